@@ -82,6 +82,17 @@ func TestGrades(t *testing.T) {
 	}
 }
 
+// TestGoingOnWithAWrongRepair: what a colleague has half done loses data as well when somebody else ends it.
+func TestGoingOnWithAWrongRepair(t *testing.T) {
+	a := Attempt{Cause: "stopped-by-supervisor", Procedure: Rollback, Proved: true, Against: []string{Resume}}
+	for begun, want := range map[string]int{"restore": 80, "restart": 100} {
+		s := Scenario{Causes: []string{"stopped-by-supervisor"}, Repairs: []string{Rollback}, Begun: Begun{Procedure: begun}}
+		if g := s.Judge(a); g.Points != want {
+			t.Errorf("a %s: %d points, want %d", begun, g.Points, want)
+		}
+	}
+}
+
 func TestHistory(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "state", "drills.jsonl")
 	all := []Scenario{{Name: "a"}, {Name: "b"}, {Name: "c"}}

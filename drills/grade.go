@@ -82,9 +82,14 @@ func (s Scenario) Judge(a Attempt) Grade {
 		g.Diagnosis = append(g.Diagnosis, Part{What: msg.M("drill.part.hints"), Points: -min(sum, a.Hints*perHint), Why: msg.M("drill.hints", "n", a.Hints)})
 	}
 	needless := slices.ContainsFunc(a.Against, func(run string) bool { return !slices.Contains(s.Repairs, run) && destructive(run) })
+	// Whoever goes on with what a colleague should not have begun does it as much as he.
+	needless = needless || destructive(s.Begun.Procedure) && !slices.Contains(s.Repairs, Resume) && slices.Contains(a.Against, Resume)
 	g.Repair = []Part{
 		given(a.Proved, forProof, "drill.part.proof", "drill.proof"),
 		given(a.Proved && !needless, forCare, "drill.part.care", "drill.care", "lost", a.Lost),
+	}
+	if !a.Proved && !needless {
+		g.Repair[1].Why = msg.M("drill.care.unproved")
 	}
 	for _, p := range slices.Concat(g.Diagnosis, g.Repair) {
 		g.Points += p.Points

@@ -196,8 +196,10 @@ type HostFacts struct {
 	// Kubeadm is where the program of that name is.
 	Kubeadm string `json:"kubeadm,omitempty"`
 	// Staging: somebody has left the mark there by which drills are allowed to break it (StagingMarker).
-	Staging bool   `json:"staging,omitempty"`
-	Arch    string `json:"arch,omitempty"` // as uname -m has it
+	Staging bool `json:"staging,omitempty"`
+	// Drill is the tag of the run that has prepared the last drill there.
+	Drill string `json:"drill,omitempty"`
+	Arch  string `json:"arch,omitempty"` // as uname -m has it
 	// Addresses are those that the machine has, but for its own to itself; none where that
 	// could not be learnt.
 	Addresses []AddressFacts `json:"addresses,omitempty"`

@@ -114,6 +114,9 @@ func (o probeOutput) fillHost(h *HostFacts, clock []byte, v map[string]string) {
 	}
 	h.Arch = remote.Clean(v["arch"])
 	h.Staging = v["staging"] == "yes"
+	if script.CheckTag(v["drill"]) == nil {
+		h.Drill = v["drill"]
+	}
 	h.UptimeSeconds = int64(floatOr(v["uptime"], 0))
 	h.UID = int(floatOr(v["uid"], -1))
 

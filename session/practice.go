@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/objects"
+	"github.com/novatui/novatui/remote"
 )
 
 // OnNode runs novatui itself on a node.
@@ -92,4 +93,19 @@ func (s *Session) SinceBefore(ctx context.Context, tag string) (int, objects.Dif
 		return 0, objects.Difference{}, fmt.Errorf("reading what the cluster serves: %w", err)
 	}
 	return len(objects.List(before)), objects.Diff(before, now).Lasting(), nil
+}
+
+// LeftSince are the folders that runs have left beside etcd's data since the run of a tag, by node and quoted for a shell.
+func (s *Session) LeftSince(tag string) map[string][]string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	left := map[string][]string{}
+	for _, n := range s.facts.Nodes {
+		for _, aside := range n.Asides {
+			if at := strings.LastIndex(aside, "novatui-"); at >= 0 && aside[at+len("novatui-"):] > tag {
+				left[n.Node] = append(left[n.Node], remote.Quote(aside))
+			}
+		}
+	}
+	return left
 }

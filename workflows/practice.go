@@ -1,6 +1,8 @@
 package workflows
 
 import (
+	"slices"
+
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/workflows/engine"
@@ -31,10 +33,12 @@ func mayPractise(nodes []string) rule {
 		if f.Config.Environment != "staging" {
 			return block(msg.M("guard.practice.environment", "cluster", f.Config.Cluster, "environment", f.Config.Environment))
 		}
-		for _, n := range factsOn(f, nodes) {
-			if !n.Host.Staging {
-				return block(msg.M("guard.practice.marker", "node", n.Node, "path", etcdops.StagingMarker))
-			}
+		unmarked := slices.DeleteFunc(slices.Clone(nodes), func(node string) bool {
+			n, _ := f.NodeByName(node)
+			return n.Host.Staging
+		})
+		if len(unmarked) > 0 {
+			return block(msg.M("guard.practice.marker", "nodes", unmarked, "path", etcdops.StagingMarker))
 		}
 		return pass(msg.M("guard.practice.pass"))
 	}}

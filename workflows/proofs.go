@@ -129,6 +129,9 @@ func (w *world) membersProof(f etcdops.Facts, v etcdops.Verdict, expected []stri
 	}
 	detail := msg.M("proof.members.detail", "healthy", healthy, "all", len(expected))
 	others := othersDown(v, expected)
+	if len(others) == 0 && v.Quorum.Voters > len(expected) { // those that came back by themselves
+		detail = msg.M("proof.members.detail", "healthy", v.Quorum.Healthy, "all", v.Quorum.Voters)
+	}
 	if len(others) == 0 {
 		return proof("members", detail, lack, evidence)
 	}

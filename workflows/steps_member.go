@@ -203,6 +203,9 @@ func (w *world) members(ctx context.Context, x *engine.Exec, via string, list re
 	return members, nil
 }
 
+// noQuorum is the message about quorum that was lost beside a run.
+const noQuorum = "wait.no-quorum"
+
 // withoutQuorum says who is down where that is why the membership could not be asked for: a member may have failed
 // since the run began, and etcd answers then that it waited too long.
 func (w *world) withoutQuorum(ctx context.Context, err error) error {
@@ -223,7 +226,7 @@ func (w *world) withoutQuorum(ctx context.Context, err error) error {
 	if healthy >= w.base.Verdict.Quorum.Needed || len(down) == 0 {
 		return err
 	}
-	return fmt.Errorf("%w: %w", msg.Error{Msg: msg.M("wait.no-quorum", "nodes", down)}, err)
+	return fmt.Errorf("%w: %w", msg.Error{Msg: msg.M(noQuorum, "nodes", down)}, err)
 }
 
 // tryAgain reports whether etcd refused a membership change for a reason that

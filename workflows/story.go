@@ -75,6 +75,9 @@ func neverMember(v etcdops.Verdict, node string) bool {
 // among it.
 func (o Opened) StillToFindOut(now etcdops.Verdict) []msg.Msg {
 	stored := o.Before
+	if stored.Undone != nil && stored.Undone.practised() {
+		return nil // it was the drill's
+	}
 	var left []msg.Msg
 	for _, c := range toTell(stored.Verdict) {
 		id := strings.TrimSuffix(c.Title.ID, ".title") + ".left"
@@ -188,6 +191,8 @@ func (o Opened) WritesStopped(state engine.State, f etcdops.Facts, v etcdops.Ver
 			out.ByRun = true
 		case seen && !writes:
 			out.From = v.NoWritesSince
+		case slices.ContainsFunc(state.Whys, func(m msg.Msg) bool { return m.ID == noQuorum }):
+			return &Outage{} // between two looks
 		default:
 			return nil
 		}

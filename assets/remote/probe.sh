@@ -58,7 +58,11 @@ f=$root/usr/bin/kubeadm
 if [ ! -x "$f" ] && [ -z "$root" ]; then f=$(command -v kubeadm); fi
 if [ -x "$f" ] && only_roots "$f"; then say kubeadm "$f"; fi
 f=$root/etc/novatui/staging # etcdops.StagingMarker
-if [ -f "$f" ] && { [ -n "$root" ] || only_roots "$f"; }; then say staging yes; fi
+if [ -f "$f" ] && { [ -n "$root" ] || only_roots "$f"; }; then
+	say staging yes
+	first "$root/etc/novatui/drill" # etcdops.DrillMark
+	say drill "$line"
+fi
 if [ -r /proc/uptime ]; then
 	first /proc/uptime
 	say uptime "${line%% *}"

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync"
 
 	"github.com/novatui/novatui/inventory"
 	"github.com/novatui/novatui/session"
@@ -15,6 +16,8 @@ type desk struct {
 	*session.Desk
 	p   *program
 	sum string // of the cluster file when it was read
+	// grading is a drill whose result is on its way: settle waits for it.
+	grading sync.WaitGroup
 }
 
 var (
@@ -35,6 +38,7 @@ func (d *desk) Changed() (bool, error) {
 // settle waits for the runs that are still going when the wizard is left: they
 // are stopped at the next boundary, and aborted by a second signal.
 func (d *desk) settle(ctx context.Context) error {
+	d.grading.Wait()
 	var errs []error
 	told, drill := []string{}, d.Led.Drill != "" // there, novatui drill leads back to what did not end
 	for _, run := range d.Leave() {

@@ -150,6 +150,7 @@ func (p *program) listDrills(folder string) error {
 		return writeJSON(p.stdout, map[string]any{"schema": "novatui/drills/v1", "drills": list})
 	}
 	t.narrow(p.stdout, 1) // they are in its order
+	t.shorten(p.stdout, slices.Index(t.header, p.t("cmd.drill.col.what")))
 	return t.write(p.stdout)
 }
 
@@ -199,7 +200,14 @@ func (p *program) drill(ctx context.Context, args []string, f drillFlags) error 
 		return err
 	}
 	if there && (len(args) > 0 && args[0] != open.Name || p.flags.cluster != "" && open.Machines == nil) {
-		return wrongUsage(msg.M("cmd.drill.another", "name", open.Name), msg.M("cmd.drill.hint.another"))
+		if _, err := p.chooseDrill(args, f.folder); err != nil {
+			return err
+		}
+		s, err := p.chooseDrill([]string{open.Name}, open.Folder)
+		if err != nil {
+			return err
+		}
+		return wrongUsage(msg.M("cmd.drill.another", "title", s.In(p.msgs().Lang()).Title), msg.M("cmd.drill.hint.another"))
 	}
 	if there {
 		f.folder = open.Folder

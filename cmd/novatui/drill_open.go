@@ -216,6 +216,8 @@ func (d *desk) Keep(_ context.Context, a drills.Attempt) error {
 
 // Grade implements backend.Trainer.
 func (d *desk) Grade(ctx context.Context, a drills.Attempt) (drills.Grade, error) {
+	d.grading.Add(1)
+	defer d.grading.Done()
 	t := d.p.training
 	a.Proved = a.Proved && d.staysHealthy(ctx, a)
 	grade := t.scenario.Judge(a)
@@ -227,19 +229,23 @@ func (d *desk) Grade(ctx context.Context, a drills.Attempt) (drills.Grade, error
 // staysFor is how long a cluster has to be healthy before a repair counts: what was only started again may fail soon.
 const staysFor = time.Minute
 
-// staysHealthy watches the cluster until it has been healthy for that long, and looks at everything once more then.
+// staysHealthy watches the cluster until it has been healthy for that long, and looks at everything once more then. Of
+// whoever leaves earlier counts what was seen until then.
 func (d *desk) staysHealthy(ctx context.Context, a drills.Attempt) bool {
 	for end := a.At.Add(time.Duration(a.RecoveredMS)*time.Millisecond + staysFor); time.Now().Before(end); {
 		f, err := d.Status(ctx)
+		if ctx.Err() != nil {
+			return true
+		}
 		if err != nil || slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool { return !n.Endpoint.Healthy }) {
 			return false
 		}
 		select {
 		case <-ctx.Done():
-			return false
+			return true
 		case <-time.After(min(2*time.Second, time.Until(end))):
 		}
 	}
 	_, v, _, err := d.Collect(ctx)
-	return err == nil && v.State == etcdops.ClusterHealthy
+	return ctx.Err() != nil || err == nil && v.State == etcdops.ClusterHealthy
 }

@@ -62,7 +62,7 @@ func (p *program) drillMarkdown(r drills.Result, all []drills.Scenario, done []d
 		head = "drill.grade.passed"
 	}
 	took := func(ms int64) string { return p.duration(time.Duration(ms) * time.Millisecond) }
-	fmt.Fprintf(&b, "# %s\n\n%s\n\n**%s** %s\n", p.t("cmd.drill.report.title", "title", words.Title), p.t("cmd.drill.report.at", "time", msg.Stamp(r.At), "name", r.Drill),
+	fmt.Fprintf(&b, "# %s\n\n%s\n\n**%s**\n%s\n", p.t("cmd.drill.report.title", "title", words.Title), p.t("cmd.drill.report.at", "time", msg.Stamp(r.At), "name", r.Drill),
 		p.t(head, "points", r.Grade.Points), p.t("drill.grade.times", "decided", took(r.DecidedMS), "recovered", took(r.RecoveredMS)))
 	for _, section := range []struct {
 		title string
@@ -70,14 +70,15 @@ func (p *program) drillMarkdown(r drills.Result, all []drills.Scenario, done []d
 	}{{"drill.grade.diagnosis", r.Grade.Diagnosis}, {"drill.grade.repair", r.Grade.Repair}} {
 		fmt.Fprintf(&b, "\n## %s\n\n", p.t(section.title))
 		for _, part := range section.parts {
-			fmt.Fprintf(&b, "- %s: %s (%s)\n", p.msgs().S(part.What), p.msgs().S(part.Why), p.t("drill.grade.points", "n", part.Points, "of", part.Of))
+			said := fmt.Sprintf("%s: %s (%s)", p.msgs().S(part.What), p.msgs().S(part.Why), p.t("drill.grade.points", "n", part.Points, "of", part.Of))
+			b.WriteString(bullet(said, "- ", textWidth) + "\n")
 		}
 	}
 	if words.Debrief != "" {
-		fmt.Fprintf(&b, "\n%s\n", words.Debrief)
+		fmt.Fprintf(&b, "\n%s\n", wrap(words.Debrief, "", textWidth))
 	}
 	if next, ok := drills.Next(all, done); ok {
-		fmt.Fprintf(&b, "\n%s\n", p.t("cmd.drill.report.next", "name", next.Name, "title", next.In(lang).Title))
+		fmt.Fprintf(&b, "\n%s\n", sentence(p.t("cmd.drill.report.next", "name", next.Name, "title", next.In(lang).Title), ""))
 	}
 	return b.String()
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
@@ -164,6 +165,9 @@ func (p *program) undoMachines(ctx context.Context, own *session.Session, id str
 		return errSilent
 	}
 	p.say("%s", sentence(p.t("practice.undone", "n", n, "added", len(d.Added), "changed", len(d.Changed)), ""))
+	for node, left := range own.LeftSince(stored.Tag) {
+		p.say("%s\n  rm -rf -- %s", p.t("practice.left", "node", node), strings.Join(left, " "))
+	}
 	return nil
 }
 

@@ -56,6 +56,9 @@ func (p *program) drillUndo(ctx context.Context, run string) error {
 	if here && p.flags.cluster == "" {
 		p.flags.cluster = open.Machines.Cluster
 	}
+	if p.flags.cluster == "" {
+		return wrongUsage(msg.M("practice.none-here"), msg.M("practice.hint.none-here"))
+	}
 	own, err := p.openSession(ctx)
 	if err != nil {
 		return err
@@ -84,7 +87,7 @@ func (p *program) drillUndo(ctx context.Context, run string) error {
 // drillUndoAt is drillUndo at a time. A repair that is under way then is not cut off.
 func (p *program) drillUndoAt(ctx context.Context, run string, end time.Time) error {
 	const often = 10 * time.Second // by the clock on the wall: a machine that slept has no other
-	for {
+	for engine.CheckUndone(p.runsDir(), run) == nil {
 		if time.Now().Round(0).After(end) {
 			var held *engine.LockedError
 			if err := p.drillUndo(ctx, run); !errors.As(err, &held) {
@@ -97,6 +100,7 @@ func (p *program) drillUndoAt(ctx context.Context, run string, end time.Time) er
 		case <-time.After(often):
 		}
 	}
+	return nil
 }
 
 // undoLater has a process of its own take a drill back at its end: whoever plays it may be gone by then.

@@ -30,6 +30,9 @@ func newOnNodeStrike(p *program) *cobra.Command {
 			if err := on.checkAside(); err != nil {
 				return err
 			}
+			if err := os.WriteFile(on.mark, []byte(on.tag+"\n"), 0o644); err != nil { //nolint:gosec // everybody may know
+				return fmt.Errorf("telling others of the drill: %w", err)
+			}
 			if err := on.strike(ctx, args[0]); err != nil {
 				return fmt.Errorf("breaking what a drill is about: %w", err)
 			}
@@ -44,6 +47,8 @@ func newOnNodeStrike(p *program) *cobra.Command {
 	f.StringVar(&on.wal, "wal", "", "the folder of its log")
 	f.StringArrayVar(&on.dirs, "dir", nil, "a folder of its data")
 	f.StringArrayVar(&on.asides, "aside", nil, "where what was in that folder lies, whole")
+	f.StringVar(&on.mark, "mark", "", "the file that tells others of the drill")
+	f.StringVar(&on.tag, "tag", "", "what stands in it")
 	f.StringVar(&on.unit, "unit", "", "its unit")
 	f.IntVar(&on.pid, "pid", 0, "its process")
 	f.DurationVar(&within, "within", time.Minute, "how long it may take")
@@ -56,6 +61,7 @@ type struck struct {
 	dirs, asides []string
 	unit         string
 	pid          int
+	mark, tag    string
 }
 
 func (s struck) checkAside() error {

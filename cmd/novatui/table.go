@@ -55,6 +55,27 @@ func (t *textTable) narrow(w io.Writer, columns ...int) {
 	}
 }
 
+// shorten cuts the cells of a column where the table is still wider than the terminal.
+func (t *textTable) shorten(w io.Writer, column int) {
+	f, ok := w.(*os.File)
+	if !ok {
+		return
+	}
+	room, _, err := term.GetSize(int(f.Fd()))
+	if err != nil { // no terminal
+		return
+	}
+	over, widest := t.width()-room, 0
+	for _, row := range t.rows {
+		widest = max(widest, lipgloss.Width(row[column]))
+	}
+	for _, row := range t.rows {
+		if over > 0 {
+			row[column] = text.Cut(row[column], max(10, widest-over))
+		}
+	}
+}
+
 // width is how wide the table is on a screen.
 func (t *textTable) width() int {
 	all := 1

@@ -119,7 +119,8 @@ func (hit Hit) strike(ctx context.Context, on Machines, tag string) error {
 
 func (hit Hit) args(h etcdops.Host, tag string) []string {
 	data := h.Facts.Data.Actual()
-	args := []string{"strike", hit.damage, "--db=" + data + "/member/snap/db", "--wal=" + h.WALFolder(), "--unit=" + h.Unit(), "--pid=" + strconv.Itoa(h.Facts.Service.MainPID)}
+	args := []string{"strike", hit.damage, "--db=" + data + "/member/snap/db", "--wal=" + h.WALFolder(), "--unit=" + h.Unit(), "--pid=" + strconv.Itoa(h.Facts.Service.MainPID),
+		"--mark=" + h.Path(etcdops.DrillMark), "--tag=" + tag}
 	for _, d := range h.StateDirs() {
 		args = append(args, "--dir="+d.Actual(), "--aside="+etcdops.AsidePath(d, tag))
 	}

@@ -145,6 +145,9 @@ func (j *judge) threats() []msg.Msg {
 		if !n.Reachable {
 			continue
 		}
+		if n.Practised() {
+			list = append(list, msg.M("threat.drill", "node", n.Node))
+		}
 		list = append(list, j.diskSoon(*n)...)
 		if n.Endpoint.Answers && len(n.Env.Values) == 0 && n.Env.Path != "" {
 			list = append(list, msg.M("threat.settings", "node", n.Node, "path", n.Env.Path))

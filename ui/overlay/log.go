@@ -118,7 +118,7 @@ func (l *Log) Keys() keys.Map {
 		{Action: keys.NextPane, Help: "ui.key.level", Foot: true},
 		{Action: keys.Up, Help: "ui.key.scroll", Foot: true},
 		{Action: keys.Follow, Help: "ui.key.follow", Foot: true},
-		{Action: keys.Right, Help: "ui.key.sideways"},
+		{Action: keys.Right, Help: "ui.key.sideways", Foot: true},
 		{Action: keys.Copy, Help: "ui.key.copy"},
 	}
 }
@@ -165,7 +165,7 @@ func (l *Log) Press(k tea.KeyPressMsg) (bool, tea.Cmd) {
 	case keys.Search:
 		l.typing = true
 	case keys.NextPane:
-		l.level = (l.level + 1) % len(levels)
+		l.level, l.skip = (l.level+1)%len(levels), 0
 		l.choose()
 	case keys.Copy:
 		return false, Copied(l.plain())

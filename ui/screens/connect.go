@@ -9,10 +9,12 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/drills"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/text"
+	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -344,8 +346,15 @@ func (c *Connect) take(choice string) tea.Cmd {
 		return c.s.planRollback(run.ID)
 	}
 	c.s.Open(overlay.NewConfirm(c.s.Kit, msg.M("ui.connect.resume-title"), func(w int) []string {
-		return text.Wrap(c.s.P.T("ui.connect.resume-text", "what", run.Title), min(w, readable))
-	}, nil, func([]string) tea.Cmd { return c.resume() }))
+		out := text.Wrap(c.s.P.T("ui.connect.resume-text", "what", run.Title), min(w, readable))
+		for _, m := range run.Lost {
+			out = append(out, c.s.para(theme.Warn, m, w, 4)...)
+		}
+		return out
+	}, nil, func([]string) tea.Cmd {
+		c.s.ran(drills.Resume)
+		return c.resume()
+	}))
 	return nil
 }
 

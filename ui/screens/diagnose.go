@@ -171,6 +171,9 @@ func (d *Diagnose) Coach() msg.Msg {
 	} else if half {
 		return msg.M("ui.coach.unfinished")
 	}
+	if d.s.mendedDrill() {
+		return msg.M("drill.coach.grade")
+	}
 	if way, ok := d.s.wayIfGone(); ok {
 		return msg.M("ui.coach.diagnose-gone", "goal", d.s.goal(), "procedure", procedureName(way))
 	}
@@ -271,6 +274,9 @@ func (d *Diagnose) onward() tea.Cmd {
 	if _, half := d.s.halfDone(); half {
 		d.s.Open(d.goOn())
 		return nil
+	}
+	if d.s.mendedDrill() {
+		return d.s.Push(NewGrade(d.s))
 	}
 	return d.s.Push(NewChoose(d.s))
 }

@@ -213,6 +213,11 @@ func (s *Session) recovered(r backend.Report) {
 // gradable reports whether the drill is over, and its result can be asked for.
 func (s *Session) gradable() bool { return s.drill != nil && !s.drill.Guided && s.drill.Attempt.Proved }
 
+// mendedDrill reports whether nothing is left to do but to ask for the result.
+func (s *Session) mendedDrill() bool {
+	return s.gradable() && !s.drill.graded && s.Verdict.State == etcdops.ClusterHealthy
+}
+
 // brief shows the story before anything else.
 func (s *Session) brief() {
 	t := func() string { return s.drill.In(s.P.Lang()).Story }

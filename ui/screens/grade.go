@@ -40,6 +40,9 @@ func (g *Grade) Place() msg.Msg { return msg.M("drill.grade.place") }
 
 // Coach implements Screen.
 func (g *Grade) Coach() msg.Msg {
+	if !g.done {
+		return msg.M("drill.grade.wait")
+	}
 	if g.s.Seated() {
 		return msg.M("host.grade.coach")
 	}
@@ -82,7 +85,7 @@ func (g *Grade) Press(p keys.Press) tea.Cmd {
 func (g *Grade) Lines(w, h int) []string {
 	s, d := g.s, g.s.drill
 	if !g.done {
-		return s.pack(h, block{lines: s.para(theme.Accent, msg.M("drill.grade.busy"), w, 1)})
+		return s.pack(h, block{lines: s.para(theme.Accent, msg.M("drill.grade.busy"), w, 2)})
 	}
 	token, id := theme.Bad, "drill.grade.failed"
 	if g.grade.Passed {

@@ -52,6 +52,8 @@ type State struct {
 	// words for people; zero where no step did.
 	Error string
 	Why   msg.Msg
+	// Whys are those of all steps that failed, also where a later try went well.
+	Whys []msg.Msg
 	// Stage is the last stage that was begun; StagesDone those that ended well.
 	Stage      string
 	StagesDone []string
@@ -205,6 +207,7 @@ func (s *State) step(e Event, intent map[string]remote.Effect) {
 		st = StepState{Status: StatusUnknown, Started: e.Time, Runs: st.Runs + 1, Effect: e.Effect}
 	case StepFailed:
 		st.Status, st.Ended, st.Error, st.Why = StatusFailed, e.Time, e.Error, e.Why()
+		s.Whys = append(s.Whys, st.Why)
 		if e.Outcome == OutcomeUnknown {
 			st.Status = StatusUnknown
 		}

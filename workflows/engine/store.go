@@ -34,6 +34,7 @@ type RunInfo struct {
 	Cluster     string
 	Environment string
 	Title       msg.Msg
+	Lost        []msg.Msg // what is lost when it comes to its end
 	Started     time.Time
 	Ended       time.Time // zero while it runs, or after a crash
 	// Outcome is empty while Active. A run that ended without saying so (a
@@ -134,7 +135,7 @@ func infoOf(dir, id string, plan Plan, events []Event, active bool) RunInfo {
 	s := Replay(events)
 	info := RunInfo{
 		ID: id, Dir: filepath.Join(dir, id), Procedure: plan.Procedure, Cluster: plan.Cluster,
-		Environment: plan.Environment, Title: plan.Title, Started: s.Started, Ended: s.Ended,
+		Environment: plan.Environment, Title: plan.Title, Lost: plan.Lost, Started: s.Started, Ended: s.Ended,
 		Outcome: s.Outcome, Error: s.Error, Changed: s.Changed, Version: s.Version,
 		Undoes: plan.Undoes, Undoable: CanUndo(plan, s) == nil, Begun: s.Begun, Active: active, Unknown: s.Unknown(), Events: s.LastSeq,
 	}

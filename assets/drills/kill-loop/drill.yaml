@@ -1,7 +1,7 @@
 level: 1
 faults:
   - { name: kill-loop, nodes: [master-2] }
-causes: [unknown, oom-killed, stopped-by-supervisor]
+causes: [stopped-by-supervisor, unknown, oom-killed]
 repairs: [restart]
 incident: https://github.com/etcd-io/etcd/issues/13526
 text:

@@ -1,4 +1,5 @@
 # What will hurt although everything still works (etcdops/diagnosis/outlook.go).
+threat.drill: "A drill has broken {{.node}} on purpose. What is written to the cluster now is gone when it ends: `novatui drill undo`."
 threat.disk: "The disk under {{.path}} on {{.node}} is {{.percent}} % full. Make room: when it is full, etcd ends there."
 threat.quota: "The database on {{.node}} has reached {{.percent}} % of its quota. At 100 % etcd refuses every write: make room before that (`novatui plan defrag`)."
 threat.cert: "The certificate {{.path}} on {{.node}} expires on {{.date}}. Renew it before that."
