@@ -1,7 +1,7 @@
 // Package login proves that whoever gets in with ssh gets in with novatui. Its
 // tests log in to real OpenSSH servers with real sudo, doas and PAM, in the ways in
 // which operators have them set up: bastions that want a one-time code, approvals on a
-// phone, certificates, hardened servers. docs/ssh.md lists these habits, and for each of
+// phone, certificates, hardened servers. habits.md lists these habits, and for each of
 // them the test that proves it.
 //
 // The tests live in a world of their own: the test program starts itself again in

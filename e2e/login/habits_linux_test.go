@@ -22,7 +22,7 @@ type row struct {
 	proof []string
 }
 
-// rows are all habits, in the order of docs/ssh.md.
+// rows are all habits, in the order of habits.md.
 var rows = slices.Concat(configRows, wayRows, keyRows, hostKeyRows, loginRows, rootRows, lineRows, terminalRows, safetyRows)
 
 // TestHabits runs each row against real servers, with ssh beside novatui.
@@ -74,7 +74,7 @@ func isThere(t *testing.T, name string) {
 	t.Errorf("there is no %s in %s", test, folder)
 }
 
-// TestTheDocumentIsTrue compares docs/ssh.md with the rows.
+// TestTheDocumentIsTrue compares habits.md with the rows.
 func TestTheDocumentIsTrue(t *testing.T) {
 	want := "| | habit | novatui | proved by |\n|---|---|---|---|\n"
 	for _, r := range rows {
@@ -88,12 +88,12 @@ func TestTheDocumentIsTrue(t *testing.T) {
 		}
 		want += fmt.Sprintf("| %s | %s | %s | %s |\n", r.number, r.habit, r.kept, strings.Join(proof, ", "))
 	}
-	b, err := os.ReadFile("../../docs/ssh.md")
+	b, err := os.ReadFile("habits.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	if !strings.Contains(string(b), "\n\n"+want) {
-		t.Errorf("docs/ssh.md does not have this table:\n%s", want)
+		t.Errorf("habits.md does not have this table:\n%s", want)
 	}
 	if len(rows) != 48 {
 		t.Errorf("%d rows, not 48", len(rows))

@@ -12,7 +12,7 @@ import (
 var terminalRows = []row{
 	{"11a", "NO_COLOR, pipes, statuses, `/dev/full`, completion in a shell", "yes", commandLine,
 		[]string{"cmd/novatui.TestScripts", "cmd/novatui.TestClosedPagerDoesNotKillTheRun", "ui.TestLookOfTheEnvironment"}},
-	{"11b", "CLICOLOR=0, a locale in KOI8-R, a man page, help at 60 columns", "partly: there is no man page, and help is 79 columns wide", oldEnvironment,
+	{"11b", "CLICOLOR=0, a locale in KOI8-R, a man page, help at 60 columns", "partly: man pages come with the packages, and help is 79 columns wide", oldEnvironment,
 		[]string{"cmd/novatui.TestHelpSpeaksEveryLanguage"}},
 	{"11c", "stdin or stderr redirected, with a terminal there; Ctrl-C at a passphrase", "yes", redirected, nil},
 	{"12", "tmux at 60x20 and 30x8, Ctrl-Z, old terminals", "yes", terminals, []string{"ui.TestRunInATerminal", "ui.TestAnyKeysAnySize"}},
