@@ -132,16 +132,7 @@ var logKeys = keys.Map{
 // Press implements Overlay.
 func (l *Log) Press(k tea.KeyPressMsg) (bool, tea.Cmd) {
 	if l.typing {
-		switch k.Keystroke() {
-		case "enter":
-			l.typing = false
-		case "esc", "ctrl+c":
-			l.typing = false
-			l.filter.Set("")
-		default:
-			l.filter.Press(k)
-		}
-		l.choose()
+		l.typeFilter(k)
 		return false, nil
 	}
 	p, _ := logKeys.Find(k)
@@ -177,6 +168,19 @@ func (l *Log) Press(k tea.KeyPressMsg) (bool, tea.Cmd) {
 	}
 	l.up = max(0, min(l.up, len(l.shown)))
 	return false, nil
+}
+
+func (l *Log) typeFilter(k tea.KeyPressMsg) {
+	switch k.Keystroke() {
+	case "enter":
+		l.typing = false
+	case "esc", "ctrl+c":
+		l.typing = false
+		l.filter.Set("")
+	default:
+		l.filter.Press(k)
+	}
+	l.choose()
 }
 
 // Paste implements Overlay.
