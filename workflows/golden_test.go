@@ -56,6 +56,10 @@ func goldenCases() map[string]goldenCase {
 			v.Members = append(v.Members[:1:1], v.Members[2:]...)
 			v.Quorum.Voters, v.Quorum.Healthy = 2, 2
 		}, rejoinOf("master-2")},
+		"rejoin-on-a-disk-of-its-own": {3, func(f *etcdops.Facts, v *etcdops.Verdict) {
+			broken(f, v, 1)
+			f.Nodes[1].Data.MountPoint = true
+		}, rejoinOf("master-2")},
 		"rejoin-of-five": {5, func(f *etcdops.Facts, v *etcdops.Verdict) { broken(f, v, 3) }, rejoinOf("master-4")},
 		"remove":         {3, func(f *etcdops.Facts, v *etcdops.Verdict) { silence(f, v, 2) }, removalOf("master-3")},
 		"remove-two-of-five": {5, func(f *etcdops.Facts, v *etcdops.Verdict) {

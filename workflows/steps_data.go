@@ -70,6 +70,9 @@ func (w *world) makeDataDir(node string) engine.Step {
 		mk, err := h.MakeDir(d.Actual(), h.DataOwner())
 		s.Commands = append(s.Commands, w.on(node, mk, err))
 	}
+	if len(s.Commands) == 0 { // all that is left of the step is its probe
+		s.Do = func(context.Context, *engine.Exec) error { return nil }
+	}
 	return w.doneWhen(s, paths, func(found pathStats) (bool, error) {
 		for _, p := range paths {
 			d := found[p]
