@@ -54,15 +54,15 @@ func (b *Builder) Lost(m ...msg.Msg) *Builder { b.plan.Lost = append(b.plan.Lost
 
 // NoReturn names the stage after which there is no way back, and why.
 func (b *Builder) NoReturn(stageID string, why msg.Msg) *Builder {
-	b.plan.NoReturnStage, b.plan.NoReturn = stageID, why
+	b.plan.NoReturnStage, b.plan.NoReturn, b.plan.NoReturnCosts = stageID, why, false
 	return b
 }
 
 // NoReturnCosts names the stage after which going back is possible, but costs
 // what is said.
 func (b *Builder) NoReturnCosts(stageID string, what msg.Msg) *Builder {
-	b.plan.NoReturnCosts = true
-	return b.NoReturn(stageID, what)
+	b.NoReturn(stageID, what).plan.NoReturnCosts = true
+	return b
 }
 
 // WayBack says how the run is taken back as long as there is a way back.

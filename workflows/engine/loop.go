@@ -36,6 +36,7 @@ func (r *Run) main(ctx context.Context) {
 	heeded := r.heedOthers(ctx)
 	ends, err := protect("the run loop", func() ([]stepEnd, error) { return r.stages(ctx) })
 	heeded()
+	r.leave(ctx, ends, err)
 	withdrawn := r.withdraw(ctx)
 	r.finish(r.conclude(ends, err))
 	if withdrawn {

@@ -123,6 +123,9 @@ type Step struct {
 	Checks   []NodeCommand `json:"checks,omitempty"`
 	// Undo takes away what the step has written, where it ran ahead of an approval that did not come.
 	Undo []NodeCommand `json:"-"`
+	// Leave takes back, by the commands of Undo, what must not outlast the run, when that ends early. It is called
+	// however much of that is done already. Such a step needs a Recheck.
+	Leave func(ctx context.Context, x *Exec) error `json:"-"`
 	// IfItFails tells the operator what a failure here means.
 	IfItFails msg.Msg `json:"if_it_fails,omitzero"`
 
