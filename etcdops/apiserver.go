@@ -31,8 +31,12 @@ func (h Plane) HoldsAPI() bool {
 }
 
 // APIHinders reports whether the API server would keep etcd from being started for up to a
-// minute: the kubelet that runs both waits for it, and it waits for its etcd.
-func (h Plane) APIHinders() bool { return h.Facts.Platform.Traits().Pods && h.HoldsAPI() }
+// minute: the kubelet that runs both waits for it, and it waits for its etcd. One of OpenShift's turns to the
+// other members.
+func (h Plane) APIHinders() bool {
+	row := h.Facts.Platform.Traits()
+	return row.Pods && !row.Operated && h.HoldsAPI()
+}
 
 // PlaneFacts is one thing about a manifest of the control plane beside etcd.
 type PlaneFacts struct {
@@ -78,7 +82,7 @@ func (h Plane) LetGoByHand() string {
 	var lines []string
 	for _, p := range h.Facts.Plane {
 		if p.Held != "" {
-			lines = append(lines, "mv "+remote.Quote(p.Held)+" "+remote.Quote(h.Path("/etc/kubernetes/manifests/"+p.Name+".yaml")))
+			lines = append(lines, "mv "+remote.Quote(p.Held)+" "+remote.Quote(h.Path(h.Facts.Platform.Traits().Manifest(p.Name))))
 		}
 	}
 	return strings.Join(lines, " && ")
@@ -106,7 +110,7 @@ func (h Plane) Show(name string) remote.Command {
 }
 
 // Read reads the answer of Show.
-func (h Plane) Read(answer []byte) ServiceFacts { return kubeadm{}.read(answer) }
+func (h Plane) Read(answer []byte) ServiceFacts { return staticPod{}.read(answer) }
 
 // APIManifest is where the manifest of the API server lies while a run holds it. It is changed
 // only there: the kubelet runs every file of its own folder, also a copy of before.

@@ -152,6 +152,8 @@ type NodeFacts struct {
 	// keys in it. Without names it could not be read.
 	KeyFile  string   `json:"key_file,omitempty"`
 	KeyNames []string `json:"key_names,omitempty"`
+	// OpenShift is zero on other platforms.
+	OpenShift OpenShiftFacts `json:"openshift,omitzero"`
 	// OldAddressTaken: another machine accepts connections of etcd's peers at the address
 	// that this one had before (Moved).
 	OldAddressTaken bool `json:"old_address_taken,omitempty"`

@@ -26,6 +26,8 @@ type EnvFacts struct {
 	From map[string]string `json:"from,omitempty"`
 	// Skipped is the first setting in the file that systemd drops.
 	Skipped string `json:"skipped,omitempty"`
+	// Masters are the members as an operator knows them, in the form of an initial cluster.
+	Masters string `json:"masters,omitempty"`
 	// Mapped: etcd has these paths elsewhere, in a container.
 	Mapped bool   `json:"mapped,omitempty"`
 	Error  string `json:"error,omitempty"`
@@ -63,7 +65,7 @@ func (e EnvFacts) DataDir() string        { return e.Values["ETCD_DATA_DIR"] }
 func (e EnvFacts) WALDir() string         { return e.Values["ETCD_WAL_DIR"] }
 func (e EnvFacts) Token() string          { return e.Values["ETCD_INITIAL_CLUSTER_TOKEN"] }
 func (e EnvFacts) State() string          { return e.Values["ETCD_INITIAL_CLUSTER_STATE"] }
-func (e EnvFacts) InitialCluster() string { return e.Values["ETCD_INITIAL_CLUSTER"] }
+func (e EnvFacts) InitialCluster() string { return cmp.Or(e.Masters, e.Values["ETCD_INITIAL_CLUSTER"]) }
 
 // PeerURLs is ETCD_INITIAL_ADVERTISE_PEER_URLS, split.
 func (e EnvFacts) PeerURLs() []string { return splitList(e.Values["ETCD_INITIAL_ADVERTISE_PEER_URLS"]) }

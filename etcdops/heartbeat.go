@@ -51,6 +51,8 @@ type KubernetesFacts struct {
 	// CompactedAt is the revision at which an API server last had the history dropped. The
 	// next time, after five minutes, it is dropped up to there. 0: none has done it yet.
 	CompactedAt int64 `json:"compacted_at,omitempty"`
+	// Operators are those of OpenShift, as they are now.
+	Operators OperatorFacts `json:"operators,omitzero"`
 }
 
 // Heartbeat is the last sign of life of a part of Kubernetes.
@@ -80,6 +82,17 @@ func (k KubernetesFacts) SilentNodes() []string {
 	var silent []string
 	for _, n := range k.Nodes {
 		if !n.At.IsZero() && last.Sub(n.At) > nodeSilence {
+			silent = append(silent, n.Name)
+		}
+	}
+	return silent
+}
+
+// SilentSince are the nodes that have not reported after a revision.
+func (k KubernetesFacts) SilentSince(revision int64) []string {
+	var silent []string
+	for _, n := range k.Nodes {
+		if n.Revision <= revision {
 			silent = append(silent, n.Name)
 		}
 	}
@@ -133,7 +146,11 @@ func (c *Collector) Kubernetes(ctx context.Context, n NodeFacts, revision int64)
 	if err != nil {
 		return KubernetesFacts{}, fmt.Errorf("reading Kubernetes' signs of life: %w", err)
 	}
-	k, err := e.kubernetes(ctx, heartbeatTimeout, n.Platform.Traits().Registry, revision)
+	row := n.Platform.Traits()
+	k, err := e.kubernetes(ctx, heartbeatTimeout, row.Registry, revision)
+	if err == nil && row.Operated {
+		k.Operators, err = e.operators(ctx, row.Registry)
+	}
 	if err != nil {
 		return KubernetesFacts{}, fmt.Errorf("reading Kubernetes' signs of life on %s: %w", n.Node, err)
 	}

@@ -47,7 +47,7 @@ func TestReadPod(t *testing.T) {
 		{"nobody could be asked", "manifest=/etc/kubernetes/manifests/etcd.yaml\naway=\nnow=1766160000\nkubelet=active\n", ServiceFacts{SinceSeconds: -1}},
 	} {
 		c.want.Name, c.want.User = podName, "root"
-		if got := (kubeadm{}).read([]byte(c.said)); !reflect.DeepEqual(got, c.want) {
+		if got := (staticPod{}).read([]byte(c.said)); !reflect.DeepEqual(got, c.want) {
 			t.Errorf("%s:\n%+v, want\n%+v", c.name, got, c.want)
 		}
 	}
@@ -249,7 +249,7 @@ esac`,
 		// Whoever waits for the end of what was taken off can tell that this is not among it.
 		for name, foreign := range map[string]bool{APIServerName: false, controllers: false, scheduler: true} {
 			said, errOut, _ := runScript(shell, "", "show-pod.sh", dir, name)
-			if s := (kubeadm{}).read([]byte(said)); s.TakenOff != foreign || s.Held == foreign || s.Running() != foreign {
+			if s := (staticPod{}).read([]byte(said)); s.TakenOff != foreign || s.Held == foreign || s.Running() != foreign {
 				t.Errorf("%v: %s: %+v %s", shell, name, s, errOut)
 			}
 		}

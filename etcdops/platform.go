@@ -15,7 +15,7 @@ import (
 var ErrPlatform = errors.New("platform not supported yet")
 
 // Platform is how etcd is run on a node, or in a cluster. novatui repairs etcd as a
-// service of systemd and in the static pods of kubeadm; the others it recognises, names
+// service of systemd and in the static pods of kubeadm and OpenShift; the others it recognises, names
 // and leaves alone.
 type Platform string
 
@@ -27,6 +27,8 @@ const (
 	PlatformK3s       Platform = "k3s"
 	PlatformRKE2      Platform = "rke2"
 	PlatformK0s       Platform = "k0s"
+	// PlatformFenced is OpenShift on two masters, where Pacemaker runs etcd.
+	PlatformFenced Platform = "openshift-fenced"
 	// PlatformTalos has no SSH, so that only the cluster file can say it.
 	PlatformTalos Platform = "talos"
 	// PlatformContainer: a unit that starts etcd in a container.
@@ -83,6 +85,9 @@ func (e *PlatformError) Unwrap() error { return ErrPlatform }
 // Platform is how etcd is run in the cluster: what the cluster file says, or else what
 // most nodes show. It is empty where no node was seen.
 func (f Facts) Platform() Platform {
+	if slices.ContainsFunc(f.Nodes, func(n NodeFacts) bool { return n.Platform == PlatformFenced }) {
+		return PlatformFenced // a cluster file calls it openshift too
+	}
 	if p := f.Config.Platform; p != "" && p != "auto" {
 		return Platform(p)
 	}
@@ -132,9 +137,12 @@ func (o probeOutput) fillPlatform(n *NodeFacts) {
 	n.APIEtcd, n.APIEtcdIn = splitList(remote.Clean(said["etcd_servers"])), remote.Clean(said["etcd_servers_in"])
 	n.KeyFile, n.KeyNames = remote.Clean(said["key_file"]), strings.Fields(remote.Clean(said["key_names"]))
 	if api := o.find("api"); api != nil {
-		n.API = kubeadm{}.read(api)
+		n.API = staticPod{}.read(api)
 		n.API.Name = "static pod " + APIServerName
 		n.Plane = readPlane(o.find("plane"))
+	}
+	if o.fillOpenShift(n) {
+		return
 	}
 	if o.find("pod") != nil {
 		n.Platform = PlatformKubeadm

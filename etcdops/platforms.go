@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"github.com/novatui/novatui/assets/msg"
 )
 
 // Traits are what sets a way of running etcd apart from the others. Whoever has to know how etcd is run asks
@@ -33,19 +35,32 @@ type Traits struct {
 	// MakesCerts: it has a tool that renews certificates, those of Kubernetes too, and files of its own in
 	// which addresses stand.
 	MakesCerts bool
+	// Operated: operators write the manifests, make the certificates and add the members. No manifest is edited, and
+	// what is theirs is asked of them (OpenShift).
+	Operated bool
+	// ManifestInfix stands between the name of a static pod and the ending of its manifest.
+	ManifestInfix string
+	// Theirs are the procedures that novatui refuses there, each with whose work it is and how he does it.
+	Theirs map[Procedure]msg.Msg
 }
 
 // platforms has the most telling signs first: RKE2 and OpenShift have static pods too.
 var platforms = []Traits{
 	{
-		Name: PlatformOpenShift, Signs: []string{"/etc/kubernetes/manifests/etcd-pod.yaml"}, way: openShiftWay,
-		Registry: "/kubernetes.io",
+		Name: PlatformOpenShift, driver: staticPod{}, way: openShiftWay,
+		Signs: []string{"/etc/kubernetes/manifests/etcd-pod.yaml", "/etc/kubernetes/static-pod-resources/etcd-certs"},
+		Pods:  true, Operated: true, ManifestInfix: "-pod", Registry: "/kubernetes.io",
+		Theirs: map[Procedure]msg.Msg{
+			ProcedureRenew: msg.M("openshift.theirs.renew"), ProcedureJoin: msg.M("openshift.theirs.join"),
+			ProcedureReaddress: msg.M("openshift.theirs.readdress"), ProcedurePractice: msg.M("openshift.theirs.practice"),
+		},
 		Look: []string{
 			"oc get pods -n openshift-etcd -o wide",
 			"crictl ps -a --name '^etcd$'",
 			"crictl exec $(crictl ps -q --name '^etcdctl$') etcdctl endpoint status -w table",
 		},
 	},
+	{Name: PlatformFenced, Look: []string{"pcs status", "podman logs --tail 50 etcd"}},
 	{
 		Name: PlatformRKE2, way: rke2Way,
 		Signs: []string{"/var/lib/rancher/rke2/server/db/etcd", "/var/lib/rancher/rke2/agent/pod-manifests/etcd.yaml"},
@@ -64,7 +79,7 @@ var platforms = []Traits{
 		Look: []string{"k0s status", "k0s etcd member-list", "journalctl -u k0scontroller -n 100"},
 	},
 	{
-		Name: PlatformKubeadm, Signs: []string{"/etc/kubernetes/manifests/etcd.yaml"}, driver: kubeadm{},
+		Name: PlatformKubeadm, Signs: []string{"/etc/kubernetes/manifests/etcd.yaml"}, driver: staticPod{},
 		Look: []string{
 			"crictl ps -a --name '^etcd$'",
 			"crictl logs --tail 50 $(crictl ps -a -q --name '^etcd$' | head -n 1)",
@@ -121,6 +136,11 @@ func ShortKey(key string) string {
 		}
 	}
 	return key
+}
+
+// Manifest is where the kubelet reads how to run a static pod.
+func (t Traits) Manifest(name string) string {
+	return "/etc/kubernetes/manifests/" + name + t.ManifestInfix + ".yaml"
 }
 
 // Foreign reports whether novatui can neither judge nor repair etcd there.

@@ -43,7 +43,10 @@ func (o probeOutput) fill(n *NodeFacts, cfg Config) material {
 	}
 	settings := ParseEnv
 	if pod := o.find("pod"); pod != nil {
-		n.Service, settings = kubeadm{}.read(pod), ParseManifest
+		n.Service, settings = staticPod{}.read(pod), ParseManifest
+	}
+	if o.operated() {
+		settings = n.Env.readOperated
 	}
 	o.fillEnv(&n.Env, settings)
 	var contained, driven bool

@@ -48,7 +48,7 @@ func parseProcesses(text []byte) []ProcessFacts {
 // below the Root belongs to it).
 func ownProcesses(all []ProcessFacts, root string) []ProcessFacts {
 	return slices.DeleteFunc(all, func(p ProcessFacts) bool {
-		if len(p.Argv) == 2 && p.Argv[1] == "--version" {
+		if len(p.Argv) == 2 && p.Argv[1] == "--version" || len(p.Argv) > 1 && p.Argv[1] == "grpc-proxy" {
 			return true
 		}
 		return root != "" && !slices.ContainsFunc(p.Argv, func(a string) bool { return strings.Contains(a, root+"/") })

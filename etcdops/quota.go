@@ -100,7 +100,7 @@ func (n NodeFacts) TightQuota() msg.Msg {
 	for want < 2*used && want < MaxQuota {
 		want *= 2
 	}
-	if want <= quota {
+	if want <= quota || n.Platform.Traits().Operated { // which has the largest one, and writes the manifest itself
 		return msg.M("defrag.quota.max", args...)
 	}
 	args = append(args, "gib", want>>30)

@@ -47,6 +47,8 @@ type Snapshot struct {
 	TotalKeys int64  `json:"total_keys"`
 	Version   string `json:"version,omitempty"` // storage version, from 3.6 on
 	Error     string `json:"error,omitempty"`   // why it cannot be read
+	// Pair is what OpenShift has saved with it.
+	Pair Pair `json:"pair,omitzero"`
 	// Doubt says why somebody else could have written it.
 	Doubt SnapshotDoubt `json:"doubt,omitzero"`
 }

@@ -1,6 +1,8 @@
 package etcdops
 
 import (
+	"path"
+
 	yaml "go.yaml.in/yaml/v3"
 )
 
@@ -12,6 +14,14 @@ func podLaunch(manifest []byte) (launch, bool) {
 				Name          string
 				Command, Args []string
 				Env           []struct{ Name, Value string }
+				Mounts        []struct {
+					Name string
+					Path string `yaml:"mountPath"`
+				} `yaml:"volumeMounts"`
+			}
+			Volumes []struct {
+				Name string
+				Host struct{ Path string } `yaml:"hostPath"`
 			}
 		}
 	}
@@ -25,6 +35,13 @@ func podLaunch(manifest []byte) (launch, bool) {
 		l := launch{words: append(c.Command, c.Args...), vars: map[string]string{}}
 		for _, e := range c.Env {
 			l.vars[e.Name] = e.Value
+		}
+		for _, m := range c.Mounts {
+			for _, v := range pod.Spec.Volumes {
+				if v.Name == m.Name && v.Host.Path != "" {
+					l.mounts = append(l.mounts, mounted{outside: path.Clean(v.Host.Path), inside: path.Clean(m.Path)})
+				}
+			}
 		}
 		return l, true
 	}

@@ -131,6 +131,11 @@ const (
 	ProcedureReaddress Procedure = "readdress"
 	// ProcedureRelieve does what can safely be done where a disk is full or a clock wrong.
 	ProcedureRelieve Procedure = "relieve"
+	// ProcedureBackup has OpenShift's script save a snapshot with the files of the control plane.
+	ProcedureBackup Procedure = "backup"
+	// ProcedureEncrypt and ProcedureDecrypt switch OpenShift's encryption at rest on and off.
+	ProcedureEncrypt Procedure = "encrypt"
+	ProcedureDecrypt Procedure = "decrypt"
 	// ProcedureRollback takes a run of one of the others back.
 	ProcedureRollback Procedure = "rollback"
 	// ProcedurePractice lays the data of a healthy cluster aside and goes on with a copy, which a drill may break.

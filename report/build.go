@@ -108,6 +108,8 @@ func (r *Report) timeline(plan workflows.Opened, state engine.State) (destroyed 
 func (r *Report) headline() msg.Msg {
 	proofs := r.Summary.Proofs
 	switch {
+	case r.Summary.Proved && r.Procedure == string(etcdops.ProcedureBackup): // which says nothing of the cluster
+		return msg.M("report.headline.backup", "time", r.LookedAt.Local().Format(time.TimeOnly))
 	case r.Summary.Proved && len(r.Summary.StillDown) > 0:
 		return msg.M("report.headline.partly", "time", r.LookedAt.Local().Format(time.TimeOnly),
 			"others", r.Summary.StillDown)
@@ -244,6 +246,7 @@ func afterDone(dir string, plan workflows.Opened, after Look, file GoneFile) []m
 		afterRollback(dir, plan),
 		plan.OldAddressesLeft(),
 		plan.OtherCerts(),
+		plan.LeftOnOpenShift(),
 	)
 }
 

@@ -22,8 +22,9 @@ func RunsEtcd(root string) bool {
 		_, err := os.Stat(filepath.Join(root, path))
 		return err == nil
 	}
+	manifest := etcdops.PlatformKubeadm.Traits().Manifest("etcd")
 	for _, path := range []string{
-		inventory.DefaultEnvFile, etcdops.Manifest,
+		inventory.DefaultEnvFile, manifest, etcdops.PlatformOpenShift.Traits().Manifest("etcd"),
 		"/etc/systemd/system/" + inventory.DefaultUnit, "/usr/lib/systemd/system/" + inventory.DefaultUnit, "/lib/systemd/system/" + inventory.DefaultUnit,
 	} {
 		if there(path) {
@@ -32,7 +33,7 @@ func RunsEtcd(root string) bool {
 	}
 	// The manifests of a hardened machine are for root alone, and so are those of a worker:
 	// the data tell them apart.
-	_, err := os.Stat(filepath.Join(root, etcdops.Manifest))
+	_, err := os.Stat(filepath.Join(root, manifest))
 	return errors.Is(err, fs.ErrPermission) && there("/var/lib/etcd")
 }
 

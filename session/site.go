@@ -73,6 +73,10 @@ func (s site) Inspect(ctx context.Context, f etcdops.Facts, node, path string, k
 	if err != nil {
 		return etcdops.Snapshot{Node: node, Path: path}, err
 	}
+	path, pair, err := h.FindPair(ctx, conn, path)
+	if err != nil {
+		return etcdops.Snapshot{Node: node, Path: path}, err
+	}
 	var modified time.Time
 	for _, found := range h.Facts.Snapshots {
 		if found.Path == path {
@@ -80,7 +84,7 @@ func (s site) Inspect(ctx context.Context, f etcdops.Facts, node, path string, k
 		}
 	}
 	if same, ok := seenBefore(ctx, h, conn, path, known); ok {
-		same.Node, same.Path = node, path
+		same.Node, same.Path, same.Pair = node, path, pair
 		if !modified.IsZero() {
 			same.Modified = modified
 		}
@@ -93,6 +97,7 @@ func (s site) Inspect(ctx context.Context, f etcdops.Facts, node, path string, k
 	if !modified.IsZero() {
 		seen.Modified = modified
 	}
+	seen.Pair = pair
 	return seen, nil
 }
 

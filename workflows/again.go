@@ -136,7 +136,7 @@ func (w resuming) otherMember(f etcdops.Facts, j journalled) msg.Msg {
 		case now.ID == "" && own != "" && f.MembersFrom == etcdops.FromLinearizable && j.done(StepEnv, node):
 			return msg.M("again.taken-out", "node", node) // before that it is added once more
 		case now.ID == "" || was.ID == "" || now.ID == was.ID || now.ID == own:
-		case own == "" && j.begun(StepAdd, ""): // nobody saw which one it became
+		case own == "" && (j.begun(StepAdd, "") || w.operated() && j.begun(StepRemove, node)): // nobody saw which one it became
 		case now.Unstarted():
 			// Our journal may have ended here, or somebody has removed and added the member by
 			// hand. Whoever it was did what the run does next, and the member has no data yet

@@ -70,7 +70,7 @@ func Assess(f etcdops.Facts, v etcdops.Verdict) []Assessed {
 	var list []Assessed
 	for _, p := range procedures() {
 		switch {
-		case p.offered == nil:
+		case p.offered == nil, p.operated && !foreign.Traits().Operated:
 		case foreign.Foreign():
 			list = append(list, Assessed{Procedure: p.name, Nodes: nodesOf(f), Verdict: Blocked, Why: foreign.Message()})
 		default:
@@ -85,6 +85,10 @@ func Assess(f etcdops.Facts, v etcdops.Verdict) []Assessed {
 			// What a procedure would do decides what its guards look at, as in its plan.
 			w := newWorld(nil, Stored{Facts: f, Verdict: v})
 			w.request = Request{Procedure: p.name, Nodes: nodes, Gone: gone}
+			if no, refused := notHere(p, f); refused {
+				list = append(list, assessed(p.name, nodes, w.guards(no)))
+				continue
+			}
 			a := assessed(p.name, nodes, w.guards(slices.Concat(w.goneRules(), p.guards(w, nodes))...))
 			a.Gone = w.gone()
 			a.Stages = stagesOf(f, v, p, nodes, gone)
@@ -99,8 +103,8 @@ func Assess(f etcdops.Facts, v etcdops.Verdict) []Assessed {
 func stagesOf(f etcdops.Facts, v etcdops.Verdict, p procedure, nodes, gone []string) []StageTitle {
 	base := Stored{Facts: f, Verdict: v}
 	if p.name == etcdops.ProcedureRestore && len(f.Nodes) > 0 {
-		// Which snapshot is taken changes no stage.
-		base.Snapshots = []etcdops.Snapshot{{Node: f.Nodes[0].Node, Path: "/snapshot.db"}}
+		// Which snapshot is taken changes no stage, if on OpenShift it is one of its own.
+		base.Snapshots = []etcdops.Snapshot{{Node: f.Nodes[0].Node, Path: "/snapshot.db", Pair: etcdops.Pair{Whole: true}}}
 	}
 	w := newWorld(nil, base)
 	titles := []StageTitle{}

@@ -31,13 +31,17 @@ func defrag(w *world, r Request) (engine.Plan, error) {
 	if !ok {
 		return p.finish() // its guards say why
 	}
-	order := room.leaderLast()
+	order, operators := room.leaderLast(), w.operatingVia(helper.Node)
 	p.Stage("way-back", msg.M("stage.way-back"), w.saveSnapshot(helper.Node)...)
 	p.Stage("copy", msg.M("rejoin.stage.copy"), w.keepElsewhere(helper.Node, "")...)
 	p.NoReturn("compact", msg.M("defrag.no-return"))
 	p.Stage("compact", msg.M("defrag.stage.compact"), room.compact(helper.Node, order))
 	for i, node := range order {
-		p.Stage("defrag-"+node, msg.M("defrag.stage.member", "member", w.label(node)), room.defragment(node, heirs(order, i)), room.waitServes(node))
+		p.Stage("defrag-"+node, msg.M("defrag.stage.member", "member", w.label(node)),
+			append(operators.beforeDefrag(node, i == 0), room.defragment(node, heirs(order, i)), room.waitServes(node))...)
+	}
+	if operators.pausesDefrag() {
+		p.Stage("defrag-resume", msg.M("step.defrag-resume.title"), operators.resumeDefrag())
 	}
 	if len(w.base.Facts.OutOfSpace()) > 0 {
 		p.Stage("disarm", msg.M("defrag.stage.disarm"), room.disarmNoSpace(helper.Node))
@@ -102,7 +106,7 @@ func memberNodes(f etcdops.Facts) []string {
 }
 
 func defragGuards(w *world, nodes []string) []rule {
-	return []rule{
+	return append([]rule{
 		hostsReachable(nodes),
 		allHealthy(),
 		dataEqual(),
@@ -110,5 +114,5 @@ func defragGuards(w *world, nodes []string) []rule {
 		defragSafe(),
 		defragWorth(),
 		quotaFits(),
-	}
+	}, w.operatorRules()...)
 }

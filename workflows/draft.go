@@ -3,6 +3,7 @@ package workflows
 import (
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
@@ -37,6 +38,11 @@ func (d *draft) NoReturnCosts(stage string, what msg.Msg) {
 
 // Guards adds rules that are asked when the plan is made and again before it starts.
 func (d *draft) Guards(rules ...rule) { d.Builder.Guards(d.w.guards(rules...)...) }
+
+// Estimate is how long the run takes as a rule, without operators: see Takes.
+func (d *draft) Estimate(own time.Duration) {
+	d.Builder.Estimate(own + operatorsTake(d.w.request.Procedure, d.w.base.Facts))
+}
 
 // Stage adds a stage; one without steps is left out.
 func (d *draft) Stage(id string, title msg.Msg, steps ...engine.Step) {

@@ -14,7 +14,7 @@ func (o Opened) ShouldGoneComeBack() []msg.Msg {
 		return nil
 	}
 	id := "report.todo.gone-stops"
-	if _, _, known := oldCluster(o.Before.Facts); replaces(o.Request.Procedure) && !known {
+	if _, _, known := oldCluster(o.Before.Facts); replaces(o.Request.Procedure) && (!known || o.world().scripted()) {
 		id = "report.todo.gone-serves"
 	}
 	return []msg.Msg{msg.M(id, "n", len(gone), "nodes", gone)}
@@ -26,6 +26,9 @@ func (o Opened) ReplaceGone(now etcdops.Verdict, flags string) []msg.Msg {
 	q, before := now.Quorum, o.Before.Verdict.Quorum.Voters
 	if q.Voters == 0 || len(o.Gone()) == 0 || q.Spare() >= (before-1)/2 || now.Recommended.Procedure == etcdops.ProcedureJoin {
 		return nil
+	}
+	if how, theirs := o.Before.Facts.Platform().Traits().Theirs[etcdops.ProcedureJoin]; theirs {
+		return []msg.Msg{how}
 	}
 	id, line := "report.todo.replace", "novatui plan join --node NAME"
 	if theirs := o.Before.Facts.Platform().Traits().JoinedBy; theirs != "" {

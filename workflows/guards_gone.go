@@ -78,7 +78,7 @@ func goneForGood(host string) rule {
 		id := "lost"
 		if _, _, known := oldCluster(f); v.Quorum.Holds {
 			id = "holds"
-		} else if known {
+		} else if known && !f.Platform().Traits().Operated {
 			id = "told" // see buryOld
 		}
 		said := typed(msg.M("guard.gone."+id, "node", host)).on("%s", n.Error)

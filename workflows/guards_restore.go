@@ -111,8 +111,8 @@ func (w restoring) snapshotFits() rule {
 				}
 			}
 			named, ok := etcdops.ParseSnapshotName(path.Base(s.Path))
-			if s.Own {
-				continue // it is this cluster's, as of now
+			if s.Own || w.operated() {
+				continue // it is this cluster's, as of now; or same-release compares
 			}
 			if !ok {
 				return warn(msg.M("guard.snapshot-fits.unnamed", "path", s.Path))

@@ -25,6 +25,10 @@ type procedure struct {
 	scope Scope
 	// replaces: it founds a new cluster in the place of the old one.
 	replaces bool
+	// operated: it is for OpenShift alone, and repairs nothing.
+	operated bool
+	// waits is what it takes longer where operators have a part in it, as a rough guess.
+	waits time.Duration
 	// gone: it can do without machines that are gone for good (Request.Gone).
 	gone  bool
 	build func(*world, Request) (engine.Plan, error)
@@ -58,7 +62,7 @@ type again struct {
 func procedures() []procedure {
 	all := func(f etcdops.Facts, _ etcdops.Verdict) []string { return hostsOf(f) }
 	replacing := again{acted: func(w *world) []string { return founders(w.base.Facts, w.gone()) }, needless: quorumIsBack, right: replaceRight}
-	return []procedure{
+	return append([]procedure{
 		{
 			name: etcdops.ProcedureRenew, scope: SomeNodes, build: renew, takes: renewTakes,
 			offered: renewable, guards: renewGuards,
@@ -73,7 +77,7 @@ func procedures() []procedure {
 			again:   again{needless: noneBegun(StepRestart), right: restartRight},
 		},
 		{
-			name: etcdops.ProcedureDefrag, build: defrag, takes: defragTakes,
+			name: etcdops.ProcedureDefrag, build: defrag, takes: defragTakes, waits: 2 * defragRest,
 			offered: defragOffered, guards: defragGuards,
 			again: again{acted: everyMember, needless: defragNeedless, right: sameData},
 		},
@@ -87,7 +91,7 @@ func procedures() []procedure {
 			again: again{needless: noneBegun(StepAddress, StepEnv), right: restartRight},
 		},
 		{
-			name: etcdops.ProcedureRejoin, scope: OneNode, build: rejoin, takes: always(20 * time.Second),
+			name: etcdops.ProcedureRejoin, scope: OneNode, build: rejoin, waits: 15 * time.Minute, takes: always(20 * time.Second),
 			offered: func(f etcdops.Facts, v etcdops.Verdict) []string {
 				nodes := repairable(etcdops.ProcedureRejoin)(f, v)
 				return nodes[:min(1, len(nodes))]
@@ -113,12 +117,12 @@ func procedures() []procedure {
 			},
 		},
 		{
-			name: etcdops.ProcedureSalvage, replaces: true, gone: true, build: salvage, takes: always(30 * time.Second),
+			name: etcdops.ProcedureSalvage, replaces: true, gone: true, build: salvage, waits: 15 * time.Minute, takes: always(30 * time.Second),
 			offered: all, guards: salvageGuards,
 			again: replacing,
 		},
 		{
-			name: etcdops.ProcedureRestore, replaces: true, gone: true, build: restore, takes: always(30 * time.Second),
+			name: etcdops.ProcedureRestore, replaces: true, gone: true, build: restore, waits: 30 * time.Minute, takes: always(30 * time.Second),
 			offered: all,
 			guards: func(w *world, nodes []string) []rule {
 				return append(restoreGuards(w, nodes, restoring{w}.chosen), restoring{w}.newerThanSnapshot())
@@ -133,6 +137,18 @@ func procedures() []procedure {
 		},
 		{name: etcdops.ProcedureRollback, build: rollback, takes: always(15 * time.Second)},
 		{name: etcdops.ProcedurePractice, replaces: true, build: practice, takes: always(30 * time.Second), again: replacing},
+	}, operatedProcedures()...)
+}
+
+func operatedProcedures() []procedure {
+	const rewriting = 20 * time.Minute
+	return []procedure{
+		{
+			name: etcdops.ProcedureBackup, operated: true, build: backup, takes: always(30 * time.Second), guards: backupGuards,
+			offered: func(f etcdops.Facts, _ etcdops.Verdict) []string { return memberNodes(f) },
+		},
+		{name: etcdops.ProcedureEncrypt, operated: true, build: encrypt, takes: always(rewriting), offered: whileEncryption(false), guards: encryptGuards},
+		{name: etcdops.ProcedureDecrypt, operated: true, build: encrypt, takes: always(rewriting), offered: whileEncryption(true), guards: encryptGuards},
 	}
 }
 
@@ -187,6 +203,26 @@ func Plannable() []string {
 		}
 	}
 	return names
+}
+
+// Repairs lists those of them that mend something, on whatever platform.
+func Repairs() []string {
+	return slices.DeleteFunc(Plannable(), func(name string) bool {
+		p, _ := procedureOf(etcdops.Procedure(name))
+		return p.operated
+	})
+}
+
+// Takes is Estimate on the platform of a cluster.
+func Takes(name etcdops.Procedure, f etcdops.Facts, n int) time.Duration {
+	return Estimate(name, n) + operatorsTake(name, f)
+}
+
+func operatorsTake(name etcdops.Procedure, f etcdops.Facts) time.Duration {
+	if p, _ := procedureOf(name); f.Platform().Traits().Operated {
+		return p.waits
+	}
+	return 0
 }
 
 // ScopeOf says on which nodes a procedure acts.

@@ -43,6 +43,10 @@ func rejoin(w *world, r Request) (engine.Plan, error) {
 	p.Stage("api-off", msg.M("stage.api-off"), w.apiOff(w.apiOffFor())...)
 	p.Stage("stop", msg.M("rejoin.stage.stop", "member", label), w.holdDown(node,
 		removeHealthy(node), quorumHoldsRemove(node)))
+	if w.operated() {
+		w.operatingVia(helper.Node).replaceMember(p, helper, node)
+		return p.finish()
+	}
 	if m, listed := w.base.Facts.MemberOf(node); listed {
 		p.NoReturn("remove", msg.M("rejoin.no-return", "member", label))
 		p.Stage("remove", msg.M("rejoin.stage.remove", "member", label), w.removeMember(helper, node, m))
@@ -68,7 +72,7 @@ func rejoin(w *world, r Request) (engine.Plan, error) {
 
 func rejoinGuards(w *world, node string) []rule {
 	nodes := []string{node}
-	return []rule{
+	return append([]rule{
 		hostsReachable(nodes),
 		quorumHoldsRemove(node),
 		removeHealthy(node),
@@ -88,7 +92,7 @@ func rejoinGuards(w *world, node string) []rule {
 		startable(nodes, false),
 		w.reconciler(nodesOf(w.base.Facts)),
 		clock(),
-	}
+	}, w.operatorRules(operatorsListen())...)
 }
 
 // leaderDB is what a joining member will receive: the size of the largest

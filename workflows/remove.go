@@ -45,6 +45,9 @@ func remove(w *world, r Request) (engine.Plan, error) {
 		}
 	}
 	p.Stage("remove", msg.M("remove.stage.remove", "members", names), removals...)
+	if w.operated() { // the quorum guard stays on: a rollout over the members that are left could cost quorum
+		p.Stage("secrets", msg.M("openshift.stage.secrets"), each(r.Nodes, w.operatingVia(helper.Node).deleteSecrets)...)
+	}
 	p.Stage("env", msg.M("remove.stage.env"), removal.forgetInSettings(lost)...)
 	telling{w}.tellRunning(p, nil)
 	p.Stage("prove", msg.M("stage.prove"), w.prove(nil, proofs{})...)
@@ -55,11 +58,11 @@ func remove(w *world, r Request) (engine.Plan, error) {
 type removing struct{ *world }
 
 func removeGuards(w *world, nodes []string) []rule {
-	return []rule{
+	return append([]rule{
 		lostListed(nodes),
 		quorumHoldsWithout(nodes),
 		oneAtATimeBeside(nodes),
-	}
+	}, w.operatorRules(operatorsListen())...)
 }
 
 // lostMembers are the members of the machines that are gone.

@@ -57,6 +57,9 @@ func restartGuards(w *world, nodes []string) []rule {
 		enoughSound(nodes),
 		clock(),
 	}
+	if w.operated() {
+		rules = append(rules, ownManifests(nodes))
+	}
 	// A restart stops nothing but the API servers that hinder it.
 	if off := w.apiOffFor(); len(off) > 0 {
 		rules = append(rules, w.reconciler(off))

@@ -3,6 +3,7 @@ package workflows
 import (
 	"errors"
 	"path"
+	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
@@ -88,6 +89,10 @@ const (
 // seen the new cluster; from "start" on clients write into it, and what they
 // write is in no old data. So that stage is shown.
 func (w restoring) replaceCluster(p *draft, all []string, b bundle, from origin) {
+	if w.scripted() {
+		w.foundByScript(p, all, b)
+		return
+	}
 	if w.request.Procedure == etcdops.ProcedurePractice {
 		p.WayBack(msg.M("practice.way-back")) // at no price: what is written there is nobody's
 	} else {
@@ -138,6 +143,11 @@ func (w restoring) replaceCluster(p *draft, all []string, b bundle, from origin)
 	if moved := movedNodes(w.base.Facts, w.base.Verdict); len(moved) > 0 {
 		p.Stage("kube", msg.M("readdress.stage.kube"), w.kubeAddresses(api...)...)
 	}
+	w.startAll(p, all, api)
+}
+
+// startAll lists the stages from the start of the restored members to the proof.
+func (w restoring) startAll(p *draft, all, api []string) {
 	starts := make([]engine.Step, len(all))
 	for i, node := range all {
 		starts[i] = w.startNew(node, all[:i]...)
@@ -146,6 +156,10 @@ func (w restoring) replaceCluster(p *draft, all []string, b bundle, from origin)
 	p.Stage("wait", msg.M("restore.stage.wait"), each(all, w.waitHealthy)...)
 	p.Stage("api-list", msg.M("servers.stage.while-off"), telling(w).tellWhileOff(api)...)
 	p.Stage("api-on", msg.M("stage.api-on"), w.apiOn(api)...)
+	if w.operated() && len(all) > 0 {
+		operating{w.world, all[0]}.handOver(p, all, true)
+		return
+	}
 	p.Stage("prove", msg.M("stage.prove"), w.prove(all, proofs{restored: true})...)
 }
 
@@ -185,7 +199,11 @@ func restoreGuards(w *world, all []string, data func(etcdops.Facts) (etcdops.Cop
 		mended = []string{"listen-addr-absent", "network-partition"}
 		moved = []rule{newAddress(nodes), oldAddressFree(nodes), addressEffect(nodes), certNames(nodes)}
 	}
-	return append(moved,
+	platform := []rule{encryptionKeys(data)}
+	if w.operated() {
+		platform = restoring{w}.foundingRules(all)
+	}
+	return slices.Concat(moved, []rule{
 		w.restoreWhileQuorum(),
 		clusterReachable(all),
 		oldMajorityDead(w.gone()),
@@ -199,11 +217,11 @@ func restoreGuards(w *world, all []string, data func(etcdops.Facts) (etcdops.Cop
 		certsValid(all),
 		versionsFit(),
 		restoreTools(all),
-		encryptionKeys(data),
+	}, platform, []rule{
 		startable(without(nodesOf(w.base.Facts), w.gone()), true),
 		w.reconciler(without(nodesOf(w.base.Facts), w.gone())),
 		clock(),
-	)
+	})
 }
 
 // prepare gives each node the snapshot, whole, and restores it there beside the old data.

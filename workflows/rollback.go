@@ -159,6 +159,11 @@ func rollback(w *world, r Request) (engine.Plan, error) {
 		p.Stage("data-back", msg.M("rollback.stage.data-back"), rolls.proveBack())
 	}
 	p.Stage("env", msg.M("rollback.stage.env"), each(u.on(StepEnv), rolls.envBack)...)
+	if w.operated() {
+		p.Stage("manifests", msg.M("command.manifests-back"), each(u.on(StepStart), func(node string) engine.Step {
+			return w.heldManifests("back", node, u.Request.Tag)
+		})...)
+	}
 	p.Stage("certs", msg.M("renew.stage.back"), eachCert(rolls.renewed(), rolls.certBack)...)
 	p.Stage("address-certs", msg.M("rollback.stage.address-certs"), rolls.oldCerts()...)
 	p.Stage("kube", msg.M("rollback.stage.kube"), each(u.on(StepKube), rolls.kubeAddressBack)...)

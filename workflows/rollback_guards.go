@@ -29,6 +29,9 @@ func (w rolling) rollbackGuards() []rule {
 	if w.undone.Request.Procedure == etcdops.ProcedureRenew {
 		rules = append(rules, w.oldCertsValid())
 	}
+	if w.operated() {
+		rules = append(rules, w.notRolledOut())
+	}
 	return rules
 }
 

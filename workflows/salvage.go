@@ -121,19 +121,38 @@ const (
 // a client is among them as a rule (docs/etcd.md, "The last write of a silent member"). So
 // the log of the copy is marked as committed up to its end first.
 func (w restoring) snapshotOfCopy(node string) engine.Step {
+	save, saveErr := w.host(node).SalvageSnapshot(w.request.Tag, w.snapshotPath(node), copyLimit)
+	copying := w.copyAndMark(engine.Step{Node: node})
+	s := w.snapshotBy(node, append(copying.Commands, w.on(node, save, saveErr))...)
+	s.Checks, s.Guards = append(s.Checks, copying.Checks...), copying.Guards
+	s.Title, s.Why, s.IfItFails = msg.M("step.copy-snapshot.title", "member", w.label(node)), msg.M("step.copy-snapshot.why"), msg.M("step.copy-snapshot.fail")
+	folder := s.Commands[:1]
+	s.Do = func(ctx context.Context, x *engine.Exec) error {
+		if err := x.RunAll(ctx, folder); err != nil {
+			return err
+		}
+		if err := copying.Do(ctx, x); err != nil {
+			return err
+		}
+		_, err := x.Run(ctx, node, save)
+		return err
+	}
+	return s
+}
+
+// copyAndMark has a step copy the data of its node's stopped member, and mark the log of the copy.
+func (w restoring) copyAndMark(s engine.Step) engine.Step {
+	node := s.Node
 	h, tag := w.host(node), w.request.Tag
 	copied, copyErr := h.CopyData(tag)
 	end, endErr := h.LogEnd(tag, false)
 	whole, wholeErr := h.LogEnd(tag, true)
 	mark, markErr := h.MarkLog(tag, "@{"+slotLogFile+"}", "@{"+slotLogOffset+"}", "@{"+slotLogRecord+"}")
-	save, saveErr := h.SalvageSnapshot(tag, w.snapshotPath(node), copyLimit)
-	s := w.snapshotBy(node, w.on(node, copied, copyErr), w.on(node, mark, markErr), w.on(node, save, saveErr))
-	s.Checks = append(s.Checks, w.on(node, end, endErr), w.on(node, whole, wholeErr))
-	s.Title, s.Why, s.IfItFails = msg.M("step.copy-snapshot.title", "member", w.label(node)), msg.M("step.copy-snapshot.why"), msg.M("step.copy-snapshot.fail")
+	s.Commands = []engine.NodeCommand{w.on(node, copied, copyErr), w.on(node, mark, markErr)}
+	s.Checks = []engine.NodeCommand{w.on(node, end, endErr), w.on(node, whole, wholeErr)}
 	s.Guards = w.guards(w.identityHolds([]string{node}), newestLog(node))
-	first := s.Commands[:len(s.Commands)-2] // up to the copy
 	s.Do = func(ctx context.Context, x *engine.Exec) error {
-		if err := x.RunAll(ctx, first); err != nil {
+		if _, err := x.Run(ctx, node, copied); err != nil {
 			return err
 		}
 		var asked error
@@ -150,13 +169,9 @@ func (w restoring) snapshotOfCopy(node string) engine.Step {
 		case err != nil:
 			// etcd may open it all the same, and says what is wrong if not.
 			x.Warn(msg.M("salvage.log.unread", "why", remote.Clean(err.Error())))
-		default:
-			if err := markLog(ctx, x, node, mark, log); err != nil {
-				return err
-			}
+			return nil
 		}
-		_, err = x.Run(ctx, node, save)
-		return err
+		return markLog(ctx, x, node, mark, log)
 	}
 	return s
 }

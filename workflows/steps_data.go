@@ -115,7 +115,7 @@ func (w *world) settingsBack(node string) []engine.Step {
 func (w *world) writeRestoreEnv(all []string) []engine.Step {
 	var steps []engine.Step
 	for _, node := range all {
-		if !w.node(node).Env.StartsElsewhere() {
+		if !w.node(node).Env.StartsElsewhere() && !w.operated() {
 			steps = append(steps, w.writeEnv(node, "env-restore", w.restoreEnv(node)))
 		}
 	}
@@ -188,7 +188,10 @@ func (w *world) wholeCluster() string {
 // outsideNew reports whether a node shows another cluster than the one that the run founds: by its settings
 // or, where the run does not write them, by what its member says.
 func (w *world) outsideNew(n etcdops.NodeFacts) (other, known bool) {
-	if !w.node(n.Node).Env.StartsElsewhere() {
+	if w.operated() && (w.scripted() || len(w.gone()) > 0) {
+		return false, false // the id is by chance, or that of the old cluster
+	}
+	if !w.node(n.Node).Env.StartsElsewhere() && !w.operated() {
 		return n.Env.Token() != w.freshToken(), n.Reachable && n.Env.Exists && n.Env.Error == ""
 	}
 	founded := etcdops.EnvFacts{Values: map[string]string{"ETCD_INITIAL_CLUSTER": w.wholeCluster(), "ETCD_INITIAL_CLUSTER_TOKEN": w.freshToken()}}

@@ -44,7 +44,10 @@ func (w restoring) restoreBeside(b bundle, node string) engine.Step {
 
 // bump is how far the restore moves revisions on, with the tools of a node.
 func (w *world) bump(n etcdops.NodeFacts) int64 {
-	if !n.Versions.CanBump() {
+	if _, node := w.founder(); w.node(node).OpenShift.Bumps {
+		return etcdops.DefaultBump
+	}
+	if w.scripted() || !n.Versions.CanBump() {
 		return 0
 	}
 	return cmp.Or(w.request.Bump, etcdops.DefaultBump)

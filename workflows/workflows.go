@@ -46,6 +46,8 @@ type Request struct {
 	// Bump is how far a restore moves the revisions on: etcdops.BumpAfter. Plans of before
 	// it was chosen have 0, which means etcdops.DefaultBump.
 	Bump int64 `json:"bump,omitempty"`
+	// Cipher is one of ciphers, for an encryption; empty: the first.
+	Cipher string `json:"cipher,omitempty"`
 	// Overrides are phrases typed for overridable blocks, by guard ID.
 	Overrides map[string]string `json:"overrides,omitempty"`
 }
@@ -179,10 +181,18 @@ func build(w *world, r Request) (engine.Plan, error) {
 			return engine.Plan{}, badRequest(msg.M("request.node", "node", node, "cluster", w.base.Facts.Config.Cluster))
 		}
 	}
+	if r.Cipher != "" && (r.Procedure != etcdops.ProcedureEncrypt || !slices.Contains(ciphers, r.Cipher)) {
+		return engine.Plan{}, badRequest(msg.M("request.cipher", "ciphers", ciphers))
+	}
 	w.request = r
 	if p, known := procedureOf(r.Procedure); known {
 		if len(r.Gone) > 0 && !p.gone {
 			return engine.Plan{}, badRequest(msg.M("request.gone", "procedure", string(r.Procedure)))
+		}
+		if no, refused := notHere(p, w.base.Facts); refused {
+			d := newPlan(w, r, msg.M("ui.procedure."+string(p.name)))
+			d.Guards(no)
+			return d.finish()
 		}
 		return p.build(w, r)
 	}

@@ -3,6 +3,7 @@
 # the unit of etcd, and every PATH. Standard error says what is in it, a line "file=NAME" each, as tar has
 # them; "absent=PATH" is what should be there and is not, and "starvault=1" that a StarVault runs here.
 #include lib.sh
+#include openshift.sh
 root=$1 unit=$2
 shift 2
 kube=$root/etc/kubernetes
@@ -42,6 +43,10 @@ units() {
 
 # wanted: what should be there.
 wanted() {
+	if operated; then # its parts are told the paths of their containers
+		printf '%s\n' "$kube/manifests" "$@"
+		return
+	fi
 	printf '%s\n' "$kube/pki" "$kube/manifests" "$@"
 	named
 }
@@ -52,9 +57,9 @@ walk() {
 	if [ -L "$1" ]; then find "$(readlink -f -- "$1")" \( -type f -o -type l \) -print; fi
 }
 
-# all: every file, with those that links lead to. The folders left out have copies of etcd's data.
+# all: every file, with those that links lead to. The folders left out have copies of etcd's data, or its tools.
 all() {
-	find "$kube" \( -path "$kube/tmp" -o -path "$kube/rollbackcopy" \) -prune -o \( -type f -o -type l \) -print 2>/dev/null
+	find "$kube" \( -path "$kube/tmp" -o -path "$kube/rollbackcopy" -o -path "$kube/static-pod-resources/bin" \) -prune -o \( -type f -o -type l \) -print 2>/dev/null
 	for f in config.yaml kubeadm-flags.env pki; do
 		f=$root/var/lib/kubelet/$f
 		if exists "$f"; then walk "$f"; fi

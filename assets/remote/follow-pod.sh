@@ -4,8 +4,9 @@
 #include pod.sh
 root=$1 lines=$2
 file='' reader=''
+pod_labels etcd
 while :; do
-	newest=$(ls -t "$root"/var/log/pods/kube-system_etcd-*/etcd/*.log 2>/dev/null | head -n 1)
+	newest=$(ls -t "$root/var/log/pods/$namespace"_etcd-*/etcd/*.log 2>/dev/null | head -n 1)
 	if [ -n "$newest" ] && [ "$newest" != "$file" ]; then
 		[ -z "$reader" ] || kill "$reader"
 		tail -n "$lines" -f -- "$newest" &

@@ -32,7 +32,7 @@ until_gone() {
 	turns=$(($1 * 5))
 	while :; do
 		if ids=$(pod_containers "$name") &&
-			pods=$(pod_crictl pods -q --state ready --label "component=$name" --label io.kubernetes.pod.namespace=kube-system); then
+			pods=$(pods_of "$name" ready); then
 			[ -n "$ids$pods" ] || return 0
 		fi
 		[ "$turns" -gt 0 ] || return 1
@@ -78,15 +78,15 @@ no_rival() {
 
 # move_away: takes the manifest of $name out of the kubelet's folder.
 move_away() {
-	if [ "$manifest" = "$ours/$name.yaml" ]; then return 0; fi
+	if [ "$manifest" = "$ours/$name$yaml" ]; then return 0; fi
 	mkdir -p -- "$ours" || fail "mkdir $ours"
 	[ "$name" != etcd ] || keep_log
 	# One that an earlier run has left there is kept: somebody has put another one into its
 	# place since.
-	if [ -f "$ours/$name.yaml" ]; then
-		mv -- "$ours/$name.yaml" "$ours/$name.yaml.left-$(date +%s)" || fail "mv $ours/$name.yaml"
+	if [ -f "$ours/$name$yaml" ]; then
+		mv -- "$ours/$name$yaml" "$ours/$name$yaml.left-$(date +%s)" || fail "mv $ours/$name$yaml"
 	fi
-	mv -- "$manifest" "$ours/$name.yaml" || fail "mv $manifest"
+	mv -- "$manifest" "$ours/$name$yaml" || fail "mv $manifest"
 	[ "$name" != etcd ] || lease_run "$root" >"$ours/held-by"
 	settle "$ours"
 	settle "$manifests"
@@ -133,20 +133,23 @@ end_for_kubelet() {
 	done
 }
 
-# pods_of NAME: ids of the pods of a component, also of those that have ended.
-pods_of() { pod_crictl pods -q --label "component=$1" --label io.kubernetes.pod.namespace=kube-system; }
+# pods_of NAME [STATE]: ids of the pods of a component, also of those that have ended.
+pods_of() {
+	pod_labels "$1"
+	pod_crictl pods -q ${2:+--state "$2"} --label "$labelled" --label "io.kubernetes.pod.namespace=$namespace"
+}
 
 # move_back: the kubelet must never read half of a manifest, so it goes first onto its file
 # system, then to its name. The power may have gone between the two.
 move_back() {
 	if [ -z "$away" ]; then return 0; fi
-	half="$manifests/.$name.yaml.novatui"
+	half="$manifests/.$name$yaml.novatui"
 	forget_pods
 	if [ "$manifest" != "$half" ]; then
 		mv -- "$manifest" "$half" || fail "mv $manifest"
 		settle "$half"
 	fi
-	mv -- "$half" "$manifests/$name.yaml" || fail "mv $half"
+	mv -- "$half" "$manifests/$name$yaml" || fail "mv $half"
 	settle "$manifests"
 }
 

@@ -1,5 +1,6 @@
-# A static pod of the kubelet (kubeadm): its manifest, its containers, its settings, its
+# A static pod of the kubelet (kubeadm, OpenShift): its manifest, its containers, its settings, its
 # logs. Included by scripts that set root.
+#include openshift.sh
 wider_path
 
 # The kubelet runs every file of its folder whose name does not begin with a dot, whatever
@@ -8,16 +9,25 @@ wider_path
 pod_dirs() {
 	manifests="$root/etc/kubernetes/manifests" ours="$root/etc/kubernetes/novatui"
 	kept_log="$root/var/lib/novatui/etcd.log"
+	if operated; then yaml=-pod.yaml; else yaml=.yaml; fi
+}
+
+# pod_labels NAME: the namespace of a component in $namespace, and the label of its pod in $labelled.
+pod_labels() {
+	namespace=kube-system labelled=component=$1
+	if ! operated; then return 0; fi
+	namespace=openshift-$1 labelled=app=$1
+	case $1 in kube-apiserver | kube-scheduler) labelled=app=openshift-$1 ;; esac
 }
 
 # pod_manifest NAME: the manifest of a component in $manifest. Whoever stops one by hand
 # moves its manifest away, and keeps it near as a rule: then it is in $away as well.
 pod_manifest() {
 	pod_dirs
-	manifest="$manifests/$1.yaml" away='' copies=''
+	manifest="$manifests/$1$yaml" away='' copies=''
 	if [ -f "$manifest" ]; then return 0; fi
 	# The second one is on its way back: see release in hold-pod.sh.
-	for away in "$ours/$1.yaml" "$manifests/.$1.yaml.novatui"; do
+	for away in "$ours/$1$yaml" "$manifests/.$1$yaml.novatui"; do
 		manifest=$away
 		if [ -f "$away" ]; then return 0; fi
 	done
@@ -26,6 +36,7 @@ pod_manifest() {
 	away=$(lim 5 find "$root/etc/kubernetes" "$root/root" -maxdepth 3 -type f -name "*$1*" -size -512 \
 		-user "$(id -u)" ! -perm -020 ! -perm -002 \
 		! -path "$root/etc/kubernetes/tmp/*" ! -name '*.novatui-*' ! -name '*.left-*' -exec grep -l "^ *component: *$1 *\$" {} + 2>/dev/null)
+	if operated; then away=$(operated_away "$1"); fi
 	case $away in
 		'')
 			manifest=''
@@ -56,6 +67,7 @@ pod_runtime() {
 	if [ -n "${runtime:-}" ]; then return 0; fi
 	runtime=$(sed -n 's/^containerRuntimeEndpoint: *"\{0,1\}\([^" ]*\).*/\1/p' "$root/var/lib/kubelet/config.yaml" 2>/dev/null)
 	runtime=${runtime:-$(sed -n 's/.*--container-runtime-endpoint=\([^" ]*\).*/\1/p' "$root/var/lib/kubelet/kubeadm-flags.env" 2>/dev/null)}
+	if [ -S "$root/run/crio/crio.sock" ] && operated; then runtime=unix:///run/crio/crio.sock; fi
 	runtime=${runtime:-unix:///run/containerd/containerd.sock}
 }
 
@@ -68,13 +80,15 @@ pod_crictl() {
 # pod_containers NAME [-a]: ids of the containers of a component that run, or of all, the
 # newest first. It fails where the runtime does not answer.
 pod_containers() {
-	pod_crictl ps -q ${2:+"$2"} --label "io.kubernetes.container.name=$1" --label io.kubernetes.pod.namespace=kube-system
+	pod_labels "$1"
+	pod_crictl ps -q ${2:+"$2"} --label "io.kubernetes.container.name=$1" --label "io.kubernetes.pod.namespace=$namespace"
 }
 
 # pod_rival NAME: another manifest of a component in the kubelet's folder, which it runs as
 # well: as a rule a copy that somebody left there before an edit.
 pod_rival() {
-	grep -l "^ *component: *$1 *\$" "$manifests"/* 2>/dev/null | while IFS= read -r f; do
+	pod_labels "$1"
+	grep -l -e "^ *component: *$1 *\$" -e "\"app\": *\"${labelled#app=}\"" "$manifests"/* 2>/dev/null | while IFS= read -r f; do
 		if [ "$f" != "$manifest" ]; then
 			printf '%s' "$f"
 			break
@@ -194,7 +208,10 @@ pod_args() {
 pod_env() {
 	say path "$manifest"
 	say exists 1
-	vars=$(pod_args get "$manifest" | sort)
+	if operated; then # they stand in a script there, with the paths of the container
+		say operated 1
+		vars=$given
+	else vars=$(pod_args get "$manifest" | sort); fi
 	part env.text
 	coded "$manifest"
 }
@@ -203,7 +220,7 @@ pod_env() {
 # Whoever else moved it away keeps it off on purpose.
 pod_api() {
 	pod_dirs
-	for f in "$manifests/kube-apiserver.yaml" "$ours/kube-apiserver.yaml" "$manifests/.kube-apiserver.yaml.novatui"; do
+	for f in "$manifests/kube-apiserver$yaml" "$ours/kube-apiserver$yaml" "$manifests/.kube-apiserver$yaml.novatui"; do
 		if [ -f "$f" ]; then
 			printf '%s' "$f"
 			return 0
@@ -248,7 +265,7 @@ pod_readyz() {
 # pod_kept NAME: what runs left of the manifest of a component.
 pod_kept() {
 	pod_dirs
-	for f in "$ours/$1.yaml".novatui-*; do
+	for f in "$ours/$1$yaml".novatui-*; do
 		if [ -f "$f" ]; then say kept "$f"; fi
 	done
 }
@@ -265,6 +282,7 @@ pod_tool() {
 	for layer in $layers; do
 		if [ "$layer" = silent ]; then continue; fi
 		f=$layer/usr/local/bin/$1
+		if operated; then f=$layer/usr/bin/$1; fi
 		if exists "$f"; then break; fi
 		f=''
 	done
@@ -291,6 +309,7 @@ pod_layers() {
 	fi
 	if [ -z "${found:-}" ]; then
 		image=$(sed -n 's/^[ -]*image: *["'\'']*\([^"'\'' ]*\).*/\1/p' "$manifest")
+		image=${image:-$(images_in <"$manifest")}
 		found=$(pod_image "${image%%"$newline"*}")
 	fi
 	printf '%s\n' "$found"
@@ -356,10 +375,11 @@ pod_image() {
 # The kubelet removes the logs of a pod that is off, so a run keeps them while it holds etcd
 # down ($kept_log). Later they would tell of what was repaired.
 pod_log() {
-	dir=$(ls -td "$root"/var/log/pods/kube-system_etcd-*/etcd 2>/dev/null | head -n 1)
+	pod_labels etcd
+	dir=$(ls -td "$root/var/log/pods/$namespace"_etcd-*/etcd 2>/dev/null | head -n 1)
 	if [ -n "$dir" ]; then
 		for f in $(ls -tr "$dir"/*.log 2>/dev/null | tail -n 3); do tail -n 100 -- "$f"; done
-	elif [ "$away" != "$ours/etcd.yaml" ]; then return 0
+	elif [ "$away" != "$ours/etcd$yaml" ]; then return 0
 	elif [ -f "$kept_log" ]; then tail -n 300 -- "$kept_log"
 	else
 		# Older versions have left it in a folder that others may replace: /var/log can be open to

@@ -16,7 +16,7 @@ locked() {
 # needs: the first place where a run would write and cannot, and a program that it has to have.
 needs() {
 	if [ "$runs" = pod ]; then
-		set -- "$manifests" "$manifests/etcd.yaml" "$ours"
+		set -- "$manifests" "$manifests/etcd$yaml" "$ours"
 		have crictl || say lacks crictl
 	else
 		set -- "$root/etc/systemd/system" "${envfile%/*}" "$envfile"

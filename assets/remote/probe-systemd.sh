@@ -134,9 +134,8 @@ others_env() {
 		f=$root/var/lib/rancher/$f/server/db/etcd/config
 		if [ -f "$f" ]; then config=$f; return; fi
 	done
-	for f in kubernetes/manifests/etcd-pod.yaml origin/node/pods/etcd.yaml; do
-		if [ -f "$root/etc/$f" ]; then pod=$root/etc/$f; return; fi
-	done
+	f=$root/etc/origin/node/pods/etcd.yaml
+	if [ -f "$f" ]; then pod=$f; fi
 }
 
 # files_named: the env files that a container is given, and those that a shell reads, by the commands of the

@@ -13,6 +13,7 @@
 #include pod.sh
 #include probe-needs.sh
 #include probe-units.sh
+#include probe-openshift.sh
 mark=$1 root=$2 unit=$3 envfile=$4 bindir=$5 readyz=$6 known=$7 given=$8 signs=$9
 shift 9
 
@@ -406,9 +407,12 @@ rest() {
 		if exists "$root$f"; then say has "$f"; fi
 	done
 	unit_wraps
-	say etcd_servers "$(api_arg etcd-servers)"
-	say etcd_servers_in "$(api_manifest)"
-	f=$(api_arg encryption-provider-config)
+	if operated; then f=$(openshift_keys) # where its API server looks for etcd is the operator's matter
+	else
+		say etcd_servers "$(api_arg etcd-servers)"
+		say etcd_servers_in "$(api_manifest)"
+		f=$(api_arg encryption-provider-config)
+	fi
 	if [ -n "$f" ]; then
 		say key_file "$f"
 		say key_names "$(api_keys "$root${f#"$root"}")"
@@ -420,6 +424,11 @@ rest() {
 		pod_show kube-apiserver
 		part plane
 		pod_plane
+	fi
+
+	if operated; then
+		part openshift
+		openshift_facts
 	fi
 
 	part running
@@ -465,8 +474,10 @@ rest() {
 
 # Where a unit has its data is said elsewhere: who asks finds it in what was told, and asks again with that.
 begin </dev/null
-case $last$data$runs$shown in
-	unit*LoadState=loaded* | unit*LoadState=masked*)
+told=$runs$shown
+if [ "$runs" = pod ] && operated; then told=operated; fi
+case $last$data$told in
+	unit*LoadState=loaded* | unit*LoadState=masked* | operated)
 		part again
 		say data unknown
 		part end
@@ -481,6 +492,7 @@ slow | {
 }
 
 part snapshots
+if operated; then set -- "$@" "$root/home/core/backup" "$root/home/core/assets/backup" "$root"/var/lib/etcd-snapshots/????????-??????; fi
 for d in "$@"; do
 	for f in "$d" "$d/opt/backup"; do
 		if [ -d "$f" ]; then snapshots "$f"; fi

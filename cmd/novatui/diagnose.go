@@ -115,8 +115,8 @@ func (p *program) diagnosis(f etcdops.Facts, v etcdops.Verdict, pr *msg.Printer)
 		CollectedAt: f.CollectedAt.UTC().Format(time.RFC3339), TookMillis: int64(f.Took),
 		Platform: string(f.Platform()), Look: f.Platform().Traits().Look,
 		VendorsWay: vendorsWayAsJSON(f.Platform(), pr),
-		OtherEtcd:  f.OtherEtcd(),
-		State:      string(v.State), Headline: pr.S(v.Headline), Impact: pr.S(workflows.Impact(f, v)), Quorum: v.Quorum,
+		OtherEtcd:  f.OtherEtcd(), Operators: f.Kubernetes.Operators,
+		State: string(v.State), Headline: pr.S(v.Headline), Impact: pr.S(workflows.Impact(f, v)), Quorum: v.Quorum,
 		NoWritesSince: v.NoWritesSince, Threats: texts(pr, v.Threats),
 		Members: membersAsJSON(f, v, pr), Nodes: nodesAsJSON(f), Causes: causesAsJSON(v.Causes, pr),
 		Recommended: recommendedJSON{

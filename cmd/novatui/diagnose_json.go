@@ -26,6 +26,8 @@ type diagnoseJSON struct {
 	Look     []string `json:"look,omitempty"`
 	// VendorsWay is how its vendor brings such an etcd back.
 	VendorsWay []vendorStepJSON `json:"vendors_way,omitempty"`
+	// Operators are those of OpenShift, with the state of its encryption at rest.
+	Operators etcdops.OperatorFacts `json:"operators,omitzero"`
 	// OtherEtcd are the units of further etcd on the machines: --unit chooses one.
 	OtherEtcd []string       `json:"other_etcd,omitempty"`
 	State     string         `json:"state"`

@@ -37,6 +37,9 @@ func writeDiagnosis(w io.Writer, d diagnoseJSON, pr *msg.Printer) error {
 	if !d.NoWritesSince.IsZero() {
 		b.WriteString(wrap(pr.T("cmd.diagnose.no-writes-since", "time", msg.Stamp(d.NoWritesSince)), "", textWidth) + "\n")
 	}
+	if d.Operators.Seen {
+		b.WriteString(wrap(pr.T("cmd.diagnose.openshift", "encryption", d.Operators.Encryption.Message()), "", textWidth) + "\n")
+	}
 	writeOthers(&b, d, pr)
 	b.WriteString("\n")
 	members := membersTable(d, pr)

@@ -25,13 +25,14 @@ type planFlags struct {
 	gone      []string
 	snapshots []string
 	overrides []string
+	cipher    string
 	out       string
 }
 
 func newPlan(p *program) *cobra.Command {
 	var f planFlags
 	cmd := &cobra.Command{
-		Use:     "plan " + strings.Join(planned, "|"),
+		Use:     "plan PROCEDURE",
 		GroupID: groupRepair,
 		Example: `  novatui plan restart --node master-2
   novatui plan rejoin --node master-2 --out rejoin.json
@@ -47,6 +48,7 @@ func newPlan(p *program) *cobra.Command {
 	cmd.Flags().StringSliceVar(&f.gone, "gone", nil, "help.flag.gone")
 	cmd.Flags().StringArrayVar(&f.snapshots, "snapshot", nil, "help.flag.snapshot")
 	cmd.Flags().StringArrayVar(&f.overrides, "override", nil, "help.flag.override")
+	cmd.Flags().StringVar(&f.cipher, "cipher", "", "help.flag.cipher")
 	cmd.Flags().StringVar(&f.out, "out", "", "help.flag.out")
 	_ = cmd.MarkFlagFilename("out", "json")
 	for _, flag := range []string{"node", "gone"} {
@@ -155,7 +157,7 @@ func (p *program) applyCommand(f planFlags, cluster string) string {
 
 // planRequest checks the command line before anything is connected.
 func planRequest(cmd *cobra.Command, procedure string, f planFlags) (workflows.Request, error) {
-	r := workflows.Request{Procedure: etcdops.Procedure(procedure), Nodes: f.nodes, Gone: f.gone}
+	r := workflows.Request{Procedure: etcdops.Procedure(procedure), Nodes: f.nodes, Gone: f.gone, Cipher: f.cipher}
 	scope, restores := workflows.ScopeOf(r.Procedure), r.Procedure == etcdops.ProcedureRestore
 	switch {
 	case !planProcedure(r.Procedure):

@@ -34,8 +34,8 @@ var runnable = []string{"restart", "rejoin"}
 
 func writePlanScript(w io.Writer, plan engine.Plan, facts etcdops.Facts, nodes []remote.Node, pr *msg.Printer) error {
 	s := &planScript{plan: plan, facts: facts, nodes: nodes, pr: pr, helpers: map[string]string{}}
-	// A shell cannot take novatui along to a node either.
-	runs := slices.Contains(runnable, plan.Procedure) &&
+	// A shell cannot take novatui along to a node either, nor wait for operators.
+	runs := slices.Contains(runnable, plan.Procedure) && !facts.Platform().Traits().Operated &&
 		!slices.ContainsFunc(plan.Stages, func(s engine.Stage) bool { return s.ID == "program" })
 	s.head(runs)
 	s.steps()

@@ -18,6 +18,8 @@ func (j *judge) checkEnv(c *nodeCase) {
 	switch {
 	case c.facts.Bare(), c.facts.Unasked(), c.facts.Platform == etcdops.PlatformNone && j.f.Platform().Traits().Pods:
 		return // where there is no etcd, there are no settings either
+	case c.facts.Platform.Traits().Operated:
+		return // the members are asked for at each start
 	case env.Missing():
 		j.fact(c, "bad-config", "env-missing", etcdops.Certain, "env", env.Path, env.Path+" does not exist")
 		return
@@ -216,7 +218,8 @@ func (j *judge) checkMissing(c *nodeCase) {
 		j.fact(c, "new-machine", j.newMachine(c), etcdops.Likely, "disk", c.member.ID,
 			"no manifest of etcd, no unit, no process; no data in "+c.facts.Data.Path)
 	case j.f.Platform().Traits().Pods:
-		j.fact(c, "bad-config", "no-manifest", etcdops.Likely, "unit", etcdops.Manifest, etcdops.Manifest+": not found")
+		manifest := j.f.Platform().Traits().Manifest("etcd")
+		j.fact(c, "bad-config", "no-manifest", etcdops.Likely, "unit", manifest, manifest+": not found")
 	default:
 		j.fact(c, "bad-config", "no-unit", etcdops.Likely, "unit", u.Name, u.Name+": not found")
 	}

@@ -15,10 +15,10 @@ type Beside struct {
 	StarVault bool `json:"starvault,omitempty"`
 }
 
-// The names that Nova's backup job gives, and `novatui snapshot save --full`.
+// The names that Nova's backup job gives, OpenShift's script, and `novatui snapshot save --full`.
 var (
-	ofSnapshot  = regexp.MustCompile(`^etcd_snapshot_.*?(\d{4}-\d\d-\d\d_\d{6})\.db`)
-	ofMaster    = regexp.MustCompile(`^(?:.+_kubereresources|master_files_.+?)_(\d{4}-\d\d-\d\d_\d{6})(?:_.+)?\.tar\.gz$`)
+	ofSnapshot  = regexp.MustCompile(`^(?:etcd_)?snapshot_.*?(\d{4}-\d\d-\d\d_\d{6})(?:__POSSIBLY_DIRTY__)?\.db`)
+	ofMaster    = regexp.MustCompile(`^(?:.+_kubereresources|static_kuberesources|master_files_.+?)_(\d{4}-\d\d-\d\d_\d{6})(?:_.+)?\.tar\.gz$`)
 	ofStarVault = regexp.MustCompile(`^starvault_snapshot_.*?(\d{4}-\d\d-\d\d_\d{6})\d?\.db`)
 )
 

@@ -118,7 +118,7 @@ func (c *Choose) list(w int) []string {
 // purpose says in some words what a procedure is for, and how long it takes.
 func (c *Choose) purpose(a backend.Assessed) string {
 	what := c.s.P.Or("ui.purpose."+string(a.Procedure), "")
-	if takes := workflows.Estimate(a.Procedure, len(c.nodes(a))); takes > 0 && what != "" {
+	if takes := workflows.Takes(a.Procedure, c.s.Facts, len(c.nodes(a))); takes > 0 && what != "" {
 		return c.s.P.T("ui.choose.takes", "what", what, "d", c.s.P.Duration(takes))
 	}
 	return what

@@ -87,7 +87,7 @@ help.diagnose.long: |-
   A node that cannot be reached is a finding, not a failure: the exit status is 0
   when the cluster could be judged, whatever the judgement. It is 1 when no node
   answers. It is 3 when nodes answer and let nobody in, and where etcd is run in a
-  way that novatui does not judge (OpenShift, K3s, RKE2, k0s, containers).
+  way that novatui does not judge (K3s, RKE2, k0s, containers).
 
   Output (-o): table, json (schema novatui/diagnose/v1), chat (two lines for the
   incident chat).
@@ -249,13 +249,20 @@ help.plan.long: |-
                member still has, also when it was restarted and is silent
     restore    put the whole cluster back to a snapshot; needs --snapshot
 
+  On OpenShift also:
+
+    backup     save a snapshot with the manifests and keys that belong to it
+    encrypt    switch encryption at rest on, and wait until it is complete
+    decrypt    switch it off
+
   A guard that blocks makes the exit status 3, and no file is written. Some
   blocks can be overridden by typing a phrase that the refusal names; others
   never.
 
   Output (-o): text, json (schema novatui/plan/v1, what apply reads), script.
   The script of a restart or a rejoin runs with sh from this machine, over your own
-  ssh, and goes on where it stopped; that of any other procedure is for reading.
+  ssh, and goes on where it stopped; that of any other procedure, and any on
+  OpenShift, is for reading.
 help.flag.node: "`NODE` to act on; may be given several times"
 help.flag.gone: "`NODE` whose machine is gone for good: the plan does without it"
 help.flag.out: "write the plan to `FILE` (JSON, mode 0600) for apply"

@@ -438,9 +438,6 @@ ui.runbook.restart: "Starts the members that are down, with their data as they a
 ui.runbook.rejoin: "Replaces one broken member: it leaves the cluster, its data are set aside, and it joins again and fetches everything from the others. The cluster keeps serving; nothing is deleted."
 ui.runbook.restore: "Brings the whole cluster back from a snapshot, on all nodes. What was written after the snapshot is lost. The old data are kept beside the new ones, under another name."
 ui.runbook.salvage: "Saves the newest data from a member whose data are whole, then restores the whole cluster from them. Better than an old snapshot."
-ui.runbook.backup: "Saves a snapshot from a healthy follower, verifies it and copies it off that node. Changes nothing in the cluster."
-ui.runbook.backup.1: "Save a snapshot from a healthy follower."
-ui.runbook.backup.2: "Verify it and copy it to another node."
 ui.runbook.defrag: "Lets etcd write again when its quota is used up: drops the old history of the keys and the free space in the databases, one member at a time. The cluster keeps serving, and no key loses its value."
 
 # --- choose

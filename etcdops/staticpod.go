@@ -11,16 +11,13 @@ import (
 	"github.com/novatui/novatui/remote/script"
 )
 
-// kubeadm lets the kubelet run etcd as a static pod, whose settings stand in its manifest
-// (kubeadm_manifest.go). What keeps it down is that the manifest is away: hold-pod.sh.
-type kubeadm struct{}
-
-// Manifest is where the kubelet reads how to run etcd.
-const Manifest = "/etc/kubernetes/manifests/etcd.yaml"
+// staticPod lets the kubelet run etcd as a static pod, whose settings stand in its manifest
+// (kubeadm_manifest.go, openshift.go). What keeps it down is that the manifest is away: hold-pod.sh.
+type staticPod struct{}
 
 // heldManifest is where the manifest of a component lies while it is held down.
 func heldManifest(h Host, name string) string {
-	return h.Path("/etc/kubernetes/novatui/" + name + ".yaml")
+	return h.Path("/etc/kubernetes/novatui/" + name + h.Facts.Platform.Traits().ManifestInfix + ".yaml")
 }
 
 // podName is what etcd's service is called there.
@@ -39,23 +36,23 @@ func holdPod(h Host, what string, grace int, names ...string) remote.Command {
 		append([]string{what, h.Facts.Root, strconv.Itoa(grace)}, names...)...)
 }
 
-func (kubeadm) show(h Host) remote.Command { return h.Plane().Show("etcd") }
+func (staticPod) show(h Host) remote.Command { return h.Plane().Show("etcd") }
 
-func (kubeadm) down(h Host) []remote.Command {
+func (staticPod) down(h Host) []remote.Command {
 	return []remote.Command{holdPod(h, "hold", etcdGrace, "etcd")}
 }
 
-func (kubeadm) up(h Host) []remote.Command {
+func (staticPod) up(h Host) []remote.Command {
 	return []remote.Command{holdPod(h, "release", etcdGrace, "etcd")}
 }
 
-func (kubeadm) restart(h Host) []remote.Command {
+func (staticPod) restart(h Host) []remote.Command {
 	return []remote.Command{holdPod(h, "restart", etcdGrace, "etcd")}
 }
 
 // back: a manifest that is in its place is a pod that runs, so that what is not to start
 // stays held, and what could not start before a run was not restarted by it.
-func (k kubeadm) back(h Host, was ServiceFacts, held, up bool) []remote.Command {
+func (k staticPod) back(h Host, was ServiceFacts, held, up bool) []remote.Command {
 	switch {
 	case !up || held && was.Held:
 		return nil
@@ -65,17 +62,17 @@ func (k kubeadm) back(h Host, was ServiceFacts, held, up bool) []remote.Command 
 	return k.restart(h)
 }
 
-func (kubeadm) staysHeld(was ServiceFacts, up bool) bool { return was.Held || !up }
+func (staticPod) staysHeld(was ServiceFacts, up bool) bool { return was.Held || !up }
 
-func (kubeadm) letGo(h Host) string {
-	return "mv " + remote.Quote(heldManifest(h, "etcd")) + " " + remote.Quote(h.Path(Manifest))
+func (staticPod) letGo(h Host) string {
+	return "mv " + remote.Quote(heldManifest(h, "etcd")) + " " + remote.Quote(h.Path(h.Facts.Platform.Traits().Manifest("etcd")))
 }
 
-func (kubeadm) id(h Host) string { return "pod:" + h.Facts.Root }
+func (staticPod) id(h Host) string { return "pod:" + h.Facts.Root }
 
-func (kubeadm) settings(h Host) string { return heldManifest(h, "etcd") }
+func (staticPod) settings(h Host) string { return heldManifest(h, "etcd") }
 
-func (kubeadm) follow(h Host, n int, limit time.Duration) remote.Command {
+func (staticPod) follow(h Host, n int, limit time.Duration) remote.Command {
 	return script.Command("follow-pod.sh", remote.Read, limit, msg.M("command.follow-pod"), h.Facts.Root, strconv.Itoa(n))
 }
 
@@ -90,12 +87,12 @@ func (h Host) AwaitCheck() (remote.Command, bool) {
 	wanted := v["ETCD_INITIAL_CORRUPT_CHECK"] == "true" || v["ETCD_EXPERIMENTAL_INITIAL_CORRUPT_CHECK"] == "true" ||
 		strings.Contains(v["ETCD_FEATURE_GATES"], "InitialCorruptCheck=true")
 	return script.Command("await-check.sh", remote.Read, checkLimit+quickTimeout, msg.M("command.await-check"), h.Facts.Root, strconv.Itoa(int(checkLimit/time.Second))),
-		wanted && h.Facts.Platform.Traits().Pods
+		wanted && h.Facts.Platform.Traits().Pods && !h.Facts.Platform.Traits().Operated
 }
 
 // read puts the words of kubelet and of the container runtime into ours. What keeps etcd
 // running is the kubelet, as long as the manifest lies in its folder.
-func (kubeadm) read(answer []byte) ServiceFacts {
+func (staticPod) read(answer []byte) ServiceFacts {
 	v := script.Answer(answer)
 	container := remote.Clean(strings.ToLower(strings.TrimPrefix(v["state"], "CONTAINER_")))
 	s := ServiceFacts{Name: podName, Active: container, SinceSeconds: -1, User: "root", Missing: v["manifest"] == "", Rival: remote.Clean(v["rival"])}

@@ -1,0 +1,17 @@
+# Where a master of OpenShift has its things. Included by scripts that set root.
+
+# operated: whether this is one. Its manifest of etcd may be away.
+operated() {
+	resources=$root/etc/kubernetes/static-pod-resources
+	[ -d "$resources/etcd-certs" ] || [ -f "$root/etc/kubernetes/manifests/etcd-pod.yaml" ]
+}
+
+# operated_away NAME: manifests of a component where the vendor's scripts and documents move them. The folder of
+# each revision has one too, which is the operator's.
+operated_away() {
+	lim 5 find "$root/home/core/assets/manifests-stopped" "$root/var/lib/etcd-backup" "$root/tmp" "$root/root" "$root/etc/kubernetes" \
+		-maxdepth 1 -type f -name "$1-pod.yaml" -links 1 -user "$(id -u)" ! -perm -020 ! -perm -002 2>/dev/null
+}
+
+# images_in <MANIFESTS: the images that manifests in JSON name, in their order.
+images_in() { grep -o '"image": *"[^"]*"' | sed 's/.*"\([^"]*\)"$/\1/'; }

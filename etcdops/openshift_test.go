@@ -1,0 +1,199 @@
+package etcdops
+
+import (
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"encoding/json"
+	"encoding/pem"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	certificates "k8s.io/api/certificates/v1"
+
+	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/remote/script"
+)
+
+const operatedManifest = `{"spec":{"containers":[{"name":"etcd","image":"etcd@sha256:1",
+"command":["/bin/sh","-c","export ETCD_NAME=${NODE_a_ETCD_NAME}\nexec nice -n -19 etcd \\\n --cert-file=/certs/a.crt"],
+"env":[{"name":"NODE_a_ETCD_NAME","value":"a"},{"name":"NODE_a_ETCD_URL_HOST","value":"[fd00::1]"}],
+"volumeMounts":[{"name":"certs","mountPath":"/certs/"}]}],"volumes":[{"name":"certs","hostPath":{"path":"/etc/etcd-certs"}}]}}`
+
+// TestOpenShiftIsRead: by the real probe, wherever the vendor's scripts and documents leave the manifest.
+func TestOpenShiftIsRead(t *testing.T) {
+	const resources = "etc/kubernetes/static-pod-resources/"
+	for _, dir := range []string{"etc/kubernetes/manifests", "home/core/assets/manifests-stopped", "tmp", "etc/kubernetes/novatui"} {
+		n, _ := probedIn(t, shells(t)[0], map[string]string{
+			dir + "/etcd-pod.yaml": operatedManifest, resources + "etcd-certs/x": "", resources + "etcd-pod-3/etcd-pod.yaml": "{}",
+		}, noUnit)
+		if e := n.Env; n.Platform != PlatformOpenShift || e.Name() != "a" || e.ServerCert().Cert != "/etc/etcd-certs/a.crt" ||
+			e.InitialCluster() != "a=https://[fd00::1]:2380" || !slices.Equal(n.OpenShift.Images, []string{"etcd@sha256:1"}) {
+			t.Errorf("%s: %s, %+v, %+v", dir, n.Platform, e, n.OpenShift)
+		}
+	}
+	n, _ := probedIn(t, shells(t)[0], map[string]string{resources + "etcd-certs/x": "", "etc/corosync/corosync.conf": ""}, noUnit)
+	if f := (Facts{Config: Config{Platform: "openshift"}, Nodes: []NodeFacts{n}}); !f.Platform().Foreign() {
+		t.Errorf("two masters with fencing are taken for %s", f.Platform())
+	}
+}
+
+func TestPair(t *testing.T) {
+	const name = "/static_kuberesources_2026-11-03_120000.tar.gz"
+	files := map[string]string{
+		"snapshot_2026-11-02_120000.db": "", "snapshot_2026-11-03_120000.db": "",
+		"static-pod-resources/kube-apiserver-pod-7/secrets/encryption-config/encryption-config": `{"resources":[{"providers":[` +
+			`{"aescbc":{"keys":[{"name":"5","secret":"c2VjcmV0"},{"name":"4","secret":"c2VjcmV0"}]}},{"identity":{}}]}]}`,
+	}
+	for _, part := range planeOperators() {
+		files["static-pod-resources/"+part+"-pod-7/"+part+"-pod.yaml"] = `{"image":"` + part + `@1"}`
+	}
+	dir := tree(t, files)
+	if out, err := exec.CommandContext(t.Context(), "tar", "-C", dir, "-czf", dir+name, "static-pod-resources").CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	look := func(at string) Pair {
+		out, said, status := runScript(shells(t)[0], "", "pair.sh", dir, at)
+		if status != 0 || strings.Contains(out+said, "c2VjcmV0") {
+			t.Fatalf("status %d: %s%s", status, out, said)
+		}
+		return ParsePair([]byte(out))
+	}
+	if p := look(dir); len(p.Snapshots) != 2 || !p.Whole || p.Key != "5" || len(p.Images) != 4 {
+		t.Errorf("the folder: %+v", p)
+	}
+	if p := look(dir + "/snapshot_2026-11-02_120000.db"); p.Archive == "" || p.SHA256 != "" {
+		t.Errorf("beside the archive of another day: %+v", p)
+	}
+	whole := read(t, dir+name)
+	write(t, dir+name, whole[:len(whole)-12])
+	if p := look(dir); p.SHA256 == "" || p.Whole {
+		t.Errorf("an archive that is cut off: %+v", p)
+	}
+}
+
+// TestTrapsOfTheRestoreScript: it is not started where it would do harm, and never twice.
+func TestTrapsOfTheRestoreScript(t *testing.T) {
+	for name, c := range map[string]struct{ crictl, file string }{
+		"":                    {"true", "var/lib/etcd-backup/member/db"},
+		"crictl fails":        {"false", "x"},
+		"etcd runs":           {"echo 3ad41b", "x"},
+		"other files":         {"true", "var/lib/etcd/lost+found/x"},
+		"a manifest is there": {"true", "etc/kubernetes/manifests/etcd-pod.yaml"},
+	} {
+		root := tree(t, map[string]string{c.file: "old", "etc/kubernetes/static-pod-resources/etcd-certs/x": "", "usr/local/bin/x": ""})
+		bin := root + "/usr/local/bin"
+		for file, text := range map[string]string{"crictl": c.crictl, "sync": "", RestoreScript: `rm -rf "$1/var/lib/etcd-backup/member"; echo ran >>"$1/runs"`} {
+			if err := os.WriteFile(filepath.Join(bin, file), []byte("#!/bin/sh\n"+text+"\n"), 0o755); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if err := os.MkdirAll(root+"/var/lib/etcd", 0o700); err != nil {
+			t.Fatal(err)
+		}
+		t.Setenv("PATH", bin+":"+os.Getenv("PATH"))
+		want, runs := script.Refused, ""
+		if name == "" {
+			want, runs = 0, "ran\n"
+		}
+		for range 2 {
+			_, said, status := runScript(shells(t)[0], "", "vendor-restore.sh", root, "TAG", root+"/ok", RestoreScript, root)
+			if ran, _ := os.ReadFile(root + "/runs"); status != want || string(ran) != runs {
+				t.Errorf("%s: status %d, %q: %s", name, status, ran, said)
+			}
+		}
+		if name == "" && read(t, root+"/var/lib/etcd-backup.before-TAG/member/db") != "old" {
+			t.Error("the data of an earlier run are gone")
+		}
+	}
+}
+
+const etcdObject = `{"spec":{"unsupportedConfigOverrides":{"` + guardOverride + `":true,"other":1}},"status":{"latestAvailableRevision":8,
+"nodeStatuses":[{"currentRevision":7}],"conditions":[{"type":"NodeInstallerProgressing","reason":"AllNodesAtLatestRevision"}]}}`
+
+func TestOperatorFacts(t *testing.T) {
+	o := operatorFacts([]pair{
+		{name: operatorKey(PartEtcd), value: []byte(etcdObject)},
+		{name: encryptionKey, value: []byte(`{"spec":{"encryption":{"type":"aesgcm"}}}`)},
+		{name: operatorKey("kubeapiserver"), value: []byte(`{"status":{"conditions":[{"type":"Encrypted","reason":"EncryptionCompleted"}]}}`)},
+	})
+	if !o.GuardOff || !o.OtherOverrides || o.Rollouts[PartEtcd].Done || !slices.Equal(o.Encryption.Pending, encrypters[1:]) {
+		t.Errorf("%+v", o)
+	}
+	if o := operatorFacts([]pair{{name: operatorKey(PartEtcd), value: []byte("k8s:enc:")}}); o.Seen || len(o.Unwell) > 0 {
+		t.Errorf("of what cannot be read: %+v", o)
+	}
+}
+
+const twoNodes = `{"items":[{"metadata":{"name":"a"},"status":{"addresses":[{"address":"a.example"}]}},{"metadata":{"name":"silent"}}]}`
+
+func requestBy(t testing.TB, signer, by, node, group string, names ...string) []byte {
+	der, err := x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{
+		Subject: pkix.Name{CommonName: "system:node:" + node, Organization: []string{group}}, DNSNames: names,
+	}, ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var c certificates.CertificateSigningRequest
+	c.Name, c.Spec.SignerName, c.Spec.Username = "csr-1", signer, by
+	c.Spec.Request = pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE REQUEST", Bytes: der})
+	list, err := json.Marshal(map[string]any{"items": []any{c}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return list
+}
+
+func TestWhoseRequestIsValid(t *testing.T) {
+	const client, serving, nodes = certificates.KubeAPIServerClientKubeletSignerName, certificates.KubeletServingSignerName, "system:nodes"
+	for name, c := range map[string]struct {
+		request []byte
+		valid   bool
+	}{
+		"a node for itself":             {requestBy(t, client, "system:node:a", "a", nodes), true},
+		"for its own name":              {requestBy(t, serving, "system:node:a", "a", nodes, "a.example"), true},
+		"for a silent node":             {requestBy(t, client, bootstrapper, "silent", nodes), true},
+		"for a node that reports":       {requestBy(t, client, bootstrapper, "a", nodes), false},
+		"for a stranger":                {requestBy(t, client, bootstrapper, "b", nodes), false},
+		"a node for another":            {requestBy(t, client, "system:node:a", "silent", nodes), false},
+		"for another's name":            {requestBy(t, serving, "system:node:a", "a", nodes, "api.example"), false},
+		"for the administrators' group": {requestBy(t, client, "system:node:a", "a", "system:masters"), false},
+		"the bootstrapper, for serving": {requestBy(t, serving, bootstrapper, "silent", nodes), false},
+	} {
+		got, err := ParseNodeRequests(c.request, []byte(twoNodes), []string{"silent", "b"})
+		if err != nil || len(got) != 1 || got[0].Valid != c.valid {
+			t.Errorf("%s: %+v, %v", name, got, err)
+		}
+	}
+}
+
+// FuzzOpenShift: nothing that a master says becomes an option of oc, a path that is none, or an escape on the screen.
+func FuzzOpenShift(f *testing.F) {
+	for _, seed := range []string{operatedManifest, etcdObject, twoNodes, "archive=/a\nsha256=" + strings.Repeat("a", 64) + "\nkey=\x1b[2J\n"} {
+		f.Add([]byte(seed))
+	}
+	f.Add(requestBy(f, certificates.KubeletServingSignerName, "system:node:a", "a", "system:nodes"))
+	f.Fuzz(func(t *testing.T, said []byte) {
+		var e EnvFacts
+		_, _ = e.readOperated(said)
+		p, o := ParsePair(said), operatorFacts([]pair{{name: operatorKey(PartEtcd), value: said}, {name: encryptionKey, value: said}})
+		shown := append(p.Images, e.Masters, p.Key, o.Encryption.Cipher)
+		requests, _ := ParseNodeRequests(said, []byte(twoNodes), nil)
+		for _, r := range requests {
+			if shown = append(shown, r.By, r.Node); strings.HasPrefix(r.Name, "-") {
+				t.Errorf("a request named %q", r.Name)
+			}
+		}
+		if slices.ContainsFunc(shown, func(s string) bool { return remote.Clean(s) != s }) || p.Archive != "" && !filepath.IsAbs(p.Archive) {
+			t.Errorf("%q, %+v", shown, p)
+		}
+		if pods, _ := ParsePods(said, nil); pods.Running > pods.Count {
+			t.Errorf("%+v", pods)
+		}
+	})
+}

@@ -1,0 +1,76 @@
+package workflows
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/workflows/engine"
+)
+
+// ciphers are those with which OpenShift encrypts. Every release knows the first, and 4.13 and later the second.
+var ciphers = []string{"aescbc", "aesgcm"}
+
+// encrypt switches OpenShift's encryption at rest on, or off, and waits until every object is written anew. Its
+// operators do the work. What they have begun they end, so the way back is the other procedure.
+func encrypt(w *world, r Request) (engine.Plan, error) {
+	cipher, title := cmp.Or(r.Cipher, ciphers[0]), msg.M("encrypt.title")
+	if r.Procedure == etcdops.ProcedureDecrypt {
+		cipher, title = etcdops.NoCipher, msg.M("decrypt.title")
+	}
+	p := newPlan(w, r, title)
+	p.Estimate(Estimate(r.Procedure, 1))
+	p.Kept(msg.M("encrypt.kept"))
+	p.Afterwards(msg.M("encrypt.afterwards"))
+	p.Guards(encryptGuards(w, nil)...)
+	helper, ok := w.healthyHelper()
+	if !ok {
+		return p.finish()
+	}
+	o := w.operatingVia(helper.Node)
+	done := func(e etcdops.Encryption) bool { return e.Cipher == cipher && len(e.Pending) == 0 }
+	set := o.ask(told("cipher", o.via, remote.Change, "cipher", cipher), w.on(o.via, o.master().Encrypt(cipher), nil),
+		func(k etcdops.KubernetesFacts) bool { return k.Operators.Encryption.Cipher == cipher })
+	p.NoReturn("cipher", msg.M("encrypt.no-return"))
+	p.Stage("cipher", set.Title, set)
+	p.Stage("rewritten", msg.M("step.rewritten.title"), o.await(told("rewritten", o.via, remote.Read),
+		func(_ context.Context, _ *engine.Exec, now etcdops.OperatorFacts) bool { return done(now.Encryption) }))
+	o.settle(p, nil)
+	p.Stage("prove", msg.M("stage.prove"), w.prove(nil, proofs{also: func(_ *engine.Exec, f etcdops.Facts) []Proof {
+		e, lack := f.Kubernetes.Operators.Encryption, msg.Msg{}
+		if !done(e) {
+			lack = e.Message()
+		}
+		return []Proof{proof("encryption", e.Message(), lack, nil)}
+	}})...)
+	return p.finish()
+}
+
+func encryptGuards(w *world, _ []string) []rule {
+	// From one cipher to the other the operators say "completed" before they have begun, so nothing could be proved.
+	differs := rule{"encryption-differs", func(f etcdops.Facts, v etcdops.Verdict) ruling {
+		e := f.Kubernetes.Operators.Encryption
+		switch {
+		case v.State != etcdops.ClusterHealthy:
+			return block(msg.M("guard.encryption-differs.ill"))
+		case e.Cipher == "":
+			return block(e.Message())
+		case e.On() == (w.request.Procedure == etcdops.ProcedureEncrypt):
+			return block(msg.M("guard.encryption-differs.same", "state", e.Message()))
+		}
+		return pass(e.Message())
+	}}
+	return append([]rule{differs, encryptionSettled()}, w.operatorRules(operatorsListen())...)
+}
+
+// whileEncryption offers a procedure where the cluster is healthy and the encryption is on, or off.
+func whileEncryption(on bool) func(etcdops.Facts, etcdops.Verdict) []string {
+	return func(f etcdops.Facts, v etcdops.Verdict) []string {
+		if e := f.Kubernetes.Operators.Encryption; v.State != etcdops.ClusterHealthy || e.Cipher == "" || e.On() != on {
+			return nil
+		}
+		return memberNodes(f)
+	}
+}
