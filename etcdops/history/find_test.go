@@ -76,7 +76,6 @@ func TestFindKnowsEveryLayout(t *testing.T) {
 		{"kubespray's backup", "/var/backups/etcd-2026-12-22_06:00:00/snapshot.db", db, Snapshot, Plain},
 		{"RKE's backup", "/opt/rke/etcd-snapshots/daily", db, Snapshot, Plain},
 		{"a folder behind a database", "/srv/etcd.tgz", tarred(t, entry{"etcd/", nil}, entry{"etcd/member/snap/db", db}), Snapshot, Tar},
-		{"a name that leads out", "/srv/etcd2.tgz", tarred(t, entry{"../../../../etc/passwd", db}), Snapshot, Tar},
 		{"gzip", "/opt/backup/2026.db.gz", gzipped(t, db), Snapshot, Gzip},
 		{"gzip without a name", "/backup/nightly/x", gzipped(t, db), Snapshot, Gzip},
 		{"zstd", "/tmp/before.db.zst", zstandard(t, db), Snapshot, Zstd},

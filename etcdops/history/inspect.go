@@ -43,6 +43,7 @@ const (
 	ProblemTorn     Problem = "torn"     // its end is missing
 	ProblemDamaged  Problem = "damaged"  // it makes no sense
 	ProblemNone     Problem = "none"     // there is no database of etcd in it
+	ProblemName     Problem = "name"     // one in the archive leads out of its folder
 	ProblemLarge    Problem = "large"    // more is in it than a database can be
 	ProblemRoom     Problem = "room"     // there is no room to unpack it
 	ProblemChanging Problem = "changing" // somebody writes to it
@@ -57,7 +58,7 @@ func ProblemOf(err error) Problem {
 		is Problem
 	}{
 		{errChanging, ProblemChanging}, {errTorn, ProblemTorn}, {errNoDatabase, ProblemNone}, {errTooLarge, ProblemLarge},
-		{errNoRoom, ProblemRoom}, {errDamaged, ProblemDamaged},
+		{errNoRoom, ProblemRoom}, {errLeadsOut, ProblemName}, {errDamaged, ProblemDamaged},
 	} {
 		if errors.Is(err, p.error) {
 			return p.is

@@ -74,6 +74,9 @@ func TestInspectOfWhatIsNotWhole(t *testing.T) {
 		"packed and cut off":    {gzipped(t, whole)[:2000], Torn, HashMissing, ProblemTorn},
 		"text":                  {[]byte(strings.Repeat("text ", 9000)), Damaged, HashMissing, ProblemDamaged},
 		"packed text":           {gzipped(t, []byte(strings.Repeat("text ", 9000))), Damaged, HashMissing, ProblemNone},
+		"../ before it":         {tarred(t, entry{"../../etc/passwd", whole}), Damaged, HashMissing, ProblemName},
+		"../ behind it":         {tarred(t, entry{"a.db", whole}, entry{"a/../../b", []byte("x")}), Damaged, HashOK, ProblemName},
+		"../ in a zip":          {zipped(t, entry{"../a.db", whole}), Damaged, HashMissing, ProblemName},
 		"empty":                 {nil, Damaged, HashMissing, ProblemEmpty},
 		"that of an empty etcd": {mustRead(t, openStore(t, t.TempDir()+"/db").copy()), Whole, HashMissing, ProblemEmpty},
 	} {

@@ -12,6 +12,8 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"slices"
+	"strings"
 
 	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/zstd"
@@ -31,6 +33,7 @@ const (
 // Errors that say why nothing was unpacked.
 var (
 	errTooLarge = errors.New("more is in it than a database can be")
+	errLeadsOut = errors.New("a name in it leads out of its folder (../), which no backup has")
 	errNoRoom   = errors.New("there is no room to unpack it")
 )
 
@@ -43,7 +46,7 @@ type content struct {
 	close func()
 }
 
-// openContent finds the database in a file, by what is in it alone: no name in an archive counts.
+// openContent finds the database in a file, by what is in it alone: no name in an archive says which it is.
 // The first one is taken. At most limit bytes are unpacked; errNoDatabase is of a file that
 // has none.
 func openContent(ctx context.Context, file io.ReaderAt, size, limit int64) (*content, error) {
@@ -159,15 +162,37 @@ func inCompressed(packing Packing, r io.Reader) (*content, error) {
 		if err != nil {
 			return nil, unpacking(err)
 		}
+		if leadsOut(h.Name) {
+			return nil, unpacking(errLeadsOut)
+		}
 		if h.Typeflag != tar.TypeReg || h.Size < 2*smallestPage {
 			continue
 		}
 		entry := bufio.NewReaderSize(archive, headBytes)
 		if head, _ := entry.Peek(headBytes); isDatabase(head) {
-			return &content{packing: Tar, Reader: entry, rest: all}, nil
+			return &content{packing: Tar, Reader: entry, rest: io.MultiReader(laterNames{archive}, all)}, nil
 		}
 	}
 	return nil, errNoDatabase
+}
+
+// leadsOut reports whether a name in an archive is made to harm whoever unpacks it. No name is used here, but who has
+// made such an archive may have made the database in it too.
+func leadsOut(name string) bool { return slices.Contains(strings.Split(name, "/"), "..") }
+
+// laterNames is an empty stream that fails where a name in the rest of an archive leads out.
+type laterNames struct{ archive *tar.Reader }
+
+func (l laterNames) Read([]byte) (int, error) {
+	for {
+		h, err := l.archive.Next()
+		if err != nil {
+			return 0, io.EOF // what is wrong with the stream, the stream tells
+		}
+		if leadsOut(h.Name) {
+			return 0, errLeadsOut
+		}
+	}
 }
 
 // inZip finds the database in a zip archive, whose list of entries is at its end.
@@ -179,6 +204,9 @@ func inZip(ctx context.Context, file io.ReaderAt, size, limit int64) (*content, 
 	archive, err := zip.NewReader(list, size)
 	if err != nil {
 		return nil, unpacking(err)
+	}
+	if slices.ContainsFunc(archive.File, func(f *zip.File) bool { return leadsOut(f.Name) }) {
+		return nil, unpacking(errLeadsOut)
 	}
 	list.left = 2 * mostUnpacked // what is in it is bounded by itself
 	for i, entry := range archive.File {

@@ -47,6 +47,7 @@ copies.problem.torn: "{{.path}}: cannot be restored from. Its end is missing: th
 copies.problem.damaged: "{{.path}}: cannot be restored from. It is damaged, or was never a database of etcd."
 copies.problem.none: "{{.path}}: cannot be restored from. No database of etcd is in it."
 copies.problem.large: "{{.path}}: refused. More is in it than a database of etcd can be."
+copies.problem.name: "{{.path}}: refused. A name in it leads out of its folder (../), which no backup has. Do not unpack it as root."
 copies.problem.room: "{{.path}}: could not be judged. There is no room on this machine to unpack it."
 copies.problem.changing: "{{.path}}: cannot be restored from yet. Somebody is still writing to it."
 copies.problem.hash: "{{.path}}: cannot be restored from. Its checksum is wrong: something in it was changed or damaged."
