@@ -135,11 +135,7 @@ func (h *Hosts) layAPIServer(l *layer, n *node) {
 	l.write(apiDir+"/ca.crt", string(h.authority.PEM), 0o644) // kubeadm has another one beside etcd's
 	h.layAuthorityKey(l, apiDir+"/ca.key")
 	l.write(apiDir+"/sa.key", h.serviceKey, 0o600)
-	tokens := adminToken + ",admin,admin,system:masters\n"
-	for _, m := range h.nodes {
-		tokens += fmt.Sprintf("%[1]s,system:node:%[1]s,%[1]s,system:nodes\n", m.name)
-	}
-	l.write(apiDir+"/tokens.csv", tokens, 0o600)
+	l.write(apiDir+"/tokens.csv", h.tokens(), 0o600)
 	l.write(kubeletConf, `apiVersion: v1
 kind: Config
 clusters: [{name: k, cluster: {server: "https://`+n.address+`:6443", certificate-authority: `+pkiDir+`/ca.crt}}]
@@ -147,6 +143,15 @@ users: [{name: k, user: {token: `+n.name+`}}]
 contexts: [{name: k, context: {cluster: k, user: k}}]
 current-context: k
 `, 0o600)
+}
+
+// tokens lets the administrator and the kubelets in.
+func (h *Hosts) tokens() string {
+	tokens := adminToken + ",admin,admin,system:masters\n"
+	for _, m := range h.nodes {
+		tokens += fmt.Sprintf("%[1]s,system:node:%[1]s,%[1]s,system:nodes\n", m.name)
+	}
+	return tokens
 }
 
 // apiOff stops the API server of a node: without etcd it answers nothing, and its kubelet

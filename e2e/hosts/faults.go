@@ -158,6 +158,9 @@ func (n *node) wipe(_ context.Context) error {
 // wipeData empties a member, which then does not start. The first one of kubeadm lists
 // nobody but itself: it founds a cluster of its own, and serves it.
 func wipeData(ctx context.Context, h *Hosts, n *node) error {
+	if h.options.OpenShift != "" {
+		return damaged((*node).wipe, "dataDir has been destroyed")(n, ctx)
+	}
 	if !h.options.Kubeadm || n.index > 0 {
 		return damaged((*node).wipe, etcdnode.Emptied...)(n, ctx)
 	}

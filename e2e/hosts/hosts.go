@@ -37,6 +37,7 @@ type Hosts struct {
 	program    string // novatui
 	archived   map[string]string
 	archive    string // its path on every node
+	firstCerts pairs  // what etcd begins with on OpenShift
 }
 
 // dataSize is how large the file system of Options.DataMount or VarMount is. etcd's WAL
@@ -51,6 +52,14 @@ const podsSize = "2500M"
 // program is the novatui that Novatui will run. Hosts that run in their
 // place already are taken down first.
 func (k *Kit) Start(ctx context.Context, program string, o Options) (*Hosts, error) {
+	switch o.OpenShift {
+	case "":
+	case oldOpenShift, newOpenShift:
+		o.Kubeadm = true
+	default:
+		return nil, fmt.Errorf("there is no stand-in for OpenShift %q", o.OpenShift)
+	}
+	k.dismiss(o.place())
 	if err := o.place().sweep(); err != nil {
 		return nil, err
 	}
@@ -92,6 +101,9 @@ func (k *Kit) layers(ctx context.Context, o Options, version string) (string, er
 	if !o.Kubeadm {
 		return k.etcd(ctx, version)
 	}
+	if o.OpenShift != "" {
+		return k.openShift(ctx, version, o.kubernetes())
+	}
 	images, err := k.images(ctx, version, o.kubernetes())
 	if err != nil {
 		return "", err
@@ -118,6 +130,11 @@ func (h *Hosts) start(ctx context.Context) (err error) {
 		return err
 	}
 	h.publicKey = public
+	if h.options.OpenShift != "" {
+		if h.firstCerts, err = h.missingPairs(h.nodes, nil); err != nil {
+			return err
+		}
+	}
 	for _, n := range h.machines() {
 		if err := h.lay(n); err != nil {
 			return fmt.Errorf("laying %s: %w", n.name, err)
@@ -140,6 +157,7 @@ func (h *Hosts) start(ctx context.Context) (err error) {
 
 // Down switches everything off and removes it.
 func (h *Hosts) Down() error {
+	h.kit.dismiss(h.options.place())
 	var errs []error
 	for _, n := range h.machines() {
 		errs = append(errs, n.off())
@@ -150,6 +168,7 @@ func (h *Hosts) Down() error {
 // Reset gives every node the state of after Start, whatever was done to it,
 // and returns when the cluster is healthy.
 func (h *Hosts) Reset(ctx context.Context) error {
+	h.kit.dismiss(h.options.place())
 	if err := on(h.machines(), func(n *node) error { return errors.Join(n.off(), n.unmount()) }); err != nil {
 		return err
 	}
@@ -162,7 +181,10 @@ func (h *Hosts) Reset(ctx context.Context) error {
 	if err := errors.Join(os.RemoveAll(h.options.place().operatorDir()+"/state"), h.ListAgain()); err != nil {
 		return err
 	}
-	return h.Healthy(ctx)
+	if err := h.Healthy(ctx); err != nil || h.options.OpenShift == "" {
+		return err
+	}
+	return h.operate(ctx)
 }
 
 // fresh mounts every node's file systems from its template and boots it.
@@ -216,7 +238,7 @@ func (h *Hosts) mount(ctx context.Context, n *node) error {
 		}
 		return err
 	case h.options.Kubeadm:
-		return errors.Join(n.emptyBinds(), n.kubeletFiles())
+		return errors.Join(n.emptyBinds(), n.kubeletFiles(), n.linkImages(ctx))
 	}
 	return n.emptyBinds()
 }

@@ -177,10 +177,15 @@ func writeImage(path, name, entry string, programs map[string]string) error {
 	if err := files.Close(); err != nil {
 		return fmt.Errorf("ending a layer: %w", err)
 	}
+	return packImage(path, name, entry, "/usr/local/bin", layer.Bytes())
+}
+
+// packImage writes an image of one layer, which has its programs in the folder bin.
+func packImage(path, name, entry, bin string, layer []byte) error {
 	config, err := json.Marshal(map[string]any{
 		"architecture": runtime.GOARCH, "os": "linux",
-		"config": map[string]any{"Env": []string{"PATH=/usr/local/bin"}, "Entrypoint": []string{entry}},
-		"rootfs": map[string]any{"type": "layers", "diff_ids": []string{fmt.Sprintf("sha256:%x", sha256.Sum256(layer.Bytes()))}},
+		"config": map[string]any{"Env": []string{"PATH=" + bin}, "Entrypoint": []string{entry}},
+		"rootfs": map[string]any{"type": "layers", "diff_ids": []string{fmt.Sprintf("sha256:%x", sha256.Sum256(layer))}},
 	})
 	if err != nil {
 		return err
@@ -192,7 +197,7 @@ func writeImage(path, name, entry string, programs map[string]string) error {
 	var image bytes.Buffer
 	parts := tar.NewWriter(&image)
 	err = errors.Join(addFile(parts, "manifest.json", manifest), addFile(parts, "config.json", config),
-		addFile(parts, "layer.tar", layer.Bytes()), parts.Close())
+		addFile(parts, "layer.tar", layer), parts.Close())
 	if err != nil {
 		return err
 	}

@@ -57,6 +57,8 @@ func (h *Hosts) lay(n *node) error {
 	switch {
 	case h.spare(n):
 		n.runs = bySystemd
+	case h.options.OpenShift != "":
+		h.layMaster(&l, n)
 	case h.options.Kubeadm:
 		h.layPod(&l, n)
 	default:

@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"time"
 )
@@ -32,10 +33,11 @@ type node struct {
 	address      string
 	dir          string // holds upper, work, merged and what is mounted
 	runs         supervisor
-	unit, data   string            // etcd's unit and data directory
-	binds        map[string]string // folders of the node that are not in its root, by their path there
-	cmd          *exec.Cmd
-	ended        chan struct{} // closed when the machine is off
+	unit, data   string                   // etcd's unit and data directory
+	binds        map[string]string        // folders of the node that are not in its root, by their path there
+	images       string                   // a folder of containerd that has the images already
+	cmd          atomic.Pointer[exec.Cmd] // the operators of OpenShift read it at any time
+	ended        chan struct{}            // closed when the machine is off
 }
 
 func newNode(p place, index int) *node {
@@ -94,7 +96,8 @@ func (n *node) boot() error {
 		return err
 	}
 	ended := make(chan struct{})
-	n.cmd, n.ended = cmd, ended
+	n.cmd.Store(cmd)
+	n.ended = ended
 	go func() { // off waits for it
 		defer close(ended)
 		_ = cmd.Wait() // killed, as a rule
@@ -110,7 +113,8 @@ func (n *node) off() error {
 	}
 	if n.ended != nil {
 		<-n.ended
-		n.cmd, n.ended = nil, nil
+		n.cmd.Store(nil)
+		n.ended = nil
 	}
 	return errors.Join(errs...)
 }
@@ -120,10 +124,11 @@ var errOff = errors.New("the machine is off")
 
 // leader is the process that is number 1 on the node.
 func (n *node) leader() (int, error) {
-	if n.cmd == nil {
+	cmd := n.cmd.Load()
+	if cmd == nil {
 		return 0, errOff
 	}
-	parents := []int{n.cmd.Process.Pid}
+	parents := []int{cmd.Process.Pid}
 	for len(parents) > 0 {
 		pid := parents[0]
 		parents = parents[1:]

@@ -57,6 +57,10 @@ type Options struct {
 	// KubeadmTool installs the program kubeadm too, with the settings that it keeps in the
 	// cluster and the kubeconfig of an administrator.
 	KubeadmTool bool
+	// OpenShift makes the machines of Kubeadm a stand-in for masters of OpenShift: "4.16" for the
+	// generation up to 4.17, "4.18" for the later one. Versions, Kubernetes, Sudo, SecurePath,
+	// NoisyShell and SmallTmp go with it.
+	OpenShift string
 	// Kubernetes is the version of kubelet and API server; empty: the newest that is tested.
 	Kubernetes string
 }
@@ -95,6 +99,9 @@ func (o Options) versions() string {
 	}
 	if o.Kubernetes != "" {
 		versions += ", Kubernetes " + o.Kubernetes
+	}
+	if o.OpenShift != "" {
+		versions += ", as OpenShift " + o.OpenShift
 	}
 	return versions
 }

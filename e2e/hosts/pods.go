@@ -29,7 +29,7 @@ const (
 const podScript = `manifest=` + manifestPath + ` away=/root/etcd.yaml logs='/var/log/pods/kube-system_etcd-*/etcd/*.log'
 containers() { crictl ps -q --label io.kubernetes.container.name=etcd "$@"; }
 forget() {
-	for id in $(crictl ps -q --label io.kubernetes.container.name=kube-apiserver); do crictl stop -t 0 "$id" >/dev/null; done
+	` + endAPIServer + `
 	for pod in $(crictl pods -q --label component=etcd); do
 		uid=$(crictl inspectp -o go-template --template '{{.status.metadata.uid}}' "$pod" 2>/dev/null) || continue # the kubelet was faster
 		crictl rmp -f "$pod" >/dev/null || : # or faster still
@@ -37,6 +37,8 @@ forget() {
 	done
 }
 `
+
+const endAPIServer = `for id in $(crictl ps -q --label io.kubernetes.container.name=kube-apiserver); do crictl stop -t 0 "$id" >/dev/null; done`
 
 // byKubelet is a static pod.
 var byKubelet = supervisor{
@@ -121,8 +123,8 @@ const containerdConfig = `version = 2
       NoNewKeyring = true
 `
 
-// layPod writes what kubeadm and its packages leave on a node.
-func (h *Hosts) layPod(l *layer, n *node) {
+// layKubelet writes what a node needs to run pods.
+func (h *Hosts) layKubelet(l *layer, n *node) {
 	n.runs, n.member = byKubelet, n.name
 	if !h.options.VarMount { // an overlay cannot lie on an overlay, which the root of a node is
 		n.binds = map[string]string{runtimeDir: filepath.Join(n.dir, "containerd"), kubeletDir: filepath.Join(n.dir, "kubelet")}
@@ -136,6 +138,11 @@ func (h *Hosts) layPod(l *layer, n *node) {
 	l.write("/etc/resolv.conf", "", 0o644) // without it the kubelet starts no pod
 	l.write("/etc/containerd/config.toml", containerdConfig, 0o644)
 	l.write("/etc/crictl.yaml", "runtime-endpoint: unix:///run/containerd/containerd.sock\nimage-endpoint: unix:///run/containerd/containerd.sock\n", 0o644)
+}
+
+// layPod writes what kubeadm and its packages leave on a node.
+func (h *Hosts) layPod(l *layer, n *node) {
+	h.layKubelet(l, n)
 	l.write(manifestPath, h.manifest(n, len(h.nodes), false), 0o600)
 	h.layAPIServer(l, n)
 	l.write(pkiDir+"/ca.crt", string(h.authority.PEM), 0o644)

@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -37,6 +38,8 @@ type Kit struct {
 	mu     sync.Mutex
 	making map[string]*sync.Mutex // by the folder that is made
 	warm   sync.WaitGroup
+
+	operators [Places]atomic.Pointer[operators] // of the places that run OpenShift
 }
 
 // Prepare checks that the machine can run hosts, installs the packages it
@@ -75,6 +78,9 @@ func Prepare(ctx context.Context) (*Kit, error) {
 // The end of the context of Warm must be before it.
 func (k *Kit) Close() error {
 	k.warm.Wait()
+	for p := range place(Places) {
+		k.dismiss(p)
+	}
 	return errors.Join(sweep(), k.lock.Close())
 }
 

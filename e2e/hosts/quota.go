@@ -32,7 +32,11 @@ func noSpace(ctx context.Context, h *Hosts, nodes []*node) error {
 		if n.runs.pod {
 			settings = n.path("/root/etcd.yaml") // where whoever stops a static pod puts it
 		}
-		if err := etcdnode.SetQuota(settings, size+etcdnode.QuotaRoom); err != nil {
+		set := etcdnode.SetQuota
+		if h.options.OpenShift != "" {
+			set = setOpenShiftQuota
+		}
+		if err := set(settings, size+etcdnode.QuotaRoom); err != nil {
 			return err
 		}
 	}

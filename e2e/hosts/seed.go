@@ -114,6 +114,9 @@ func write(ctx context.Context, c *clientv3.Client, prefix string, from, n int) 
 // archiveSnapshot takes a snapshot and packs it as the vendor does, the same
 // file on every node.
 func (h *Hosts) archiveSnapshot(ctx context.Context, c *clientv3.Client) error {
+	if h.options.OpenShift != "" {
+		return h.firstBackup(ctx)
+	}
 	stream, err := c.Snapshot(ctx)
 	if err != nil {
 		return err
@@ -145,6 +148,9 @@ func (h *Hosts) archiveSnapshot(ctx context.Context, c *clientv3.Client) error {
 // keep copies the data of all members into their templates, while etcd is
 // down, and starts it again.
 func (h *Hosts) keep(ctx context.Context) error {
+	if h.options.OpenShift != "" {
+		return h.keepMasters(ctx)
+	}
 	if h.options.Kubeadm {
 		if err := h.each(func(n *node) error { return n.apiOff(ctx) }); err != nil {
 			return err
