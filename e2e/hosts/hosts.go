@@ -184,6 +184,9 @@ func (h *Hosts) Reset(ctx context.Context) error {
 	if err := h.Healthy(ctx); err != nil || h.options.OpenShift == "" {
 		return err
 	}
+	if err := h.each(func(n *node) error { return n.wakeKubelet(ctx) }); err != nil {
+		return err
+	}
 	return h.operate(ctx)
 }
 

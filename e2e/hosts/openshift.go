@@ -135,3 +135,12 @@ func setOpenShiftQuota(path string, quota int64) error {
 	}
 	return os.WriteFile(path, bytes.ReplaceAll(text, []byte(openShiftQuota), strconv.AppendInt(nil, quota, 10)), 0o600)
 }
+
+// wakeKubelet returns when a kubelet has its pods from the API, before which it ends no static pod.
+// One that has waited for the API since the boot would try again only after up to half a minute.
+func (n *node) wakeKubelet(ctx context.Context) error {
+	_, err := n.sh(ctx, `up() { [ "$(crictl ps -q --name '^(guard|ovnkube-controller)$' | wc -l)" = 2 ]; }
+up || systemctl restart kubelet
+until up; do sleep 0.3; done`)
+	return err
+}

@@ -92,13 +92,9 @@ func (r *rollout) members(ctx context.Context) (*clientv3.Client, []*etcdserverp
 func (r *rollout) admit(ctx context.Context, c *clientv3.Client, members []*etcdserverpb.Member) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*memberTime)
 	defer cancel()
-	for _, m := range members {
-		if m.IsLearner {
-			var err error
-			if m.Name != "" {
-				_, err = c.MemberPromote(ctx, m.ID)
-			}
-			return errors.Join(fmt.Errorf("%w the learner %s", errRolling, m.PeerURLs), err)
+	for _, n := range r.h.nodes {
+		if m := memberAt(members, n); m != nil && m.IsLearner {
+			return errors.Join(fmt.Errorf("%w the learner on %s", errRolling, n.name), r.promote(ctx, c, n, m))
 		}
 	}
 	for _, n := range r.masters {
@@ -108,6 +104,21 @@ func (r *rollout) admit(ctx context.Context, c *clientv3.Client, members []*etcd
 		}
 	}
 	return nil
+}
+
+// promote returns when the new voter answers. Otherwise the next pass would take it for broken, and
+// restart it while the quorum may hang on it.
+func (r *rollout) promote(ctx context.Context, c *clientv3.Client, n *node, m *etcdserverpb.Member) error {
+	if m.Name == "" {
+		return nil
+	}
+	if _, err := c.MemberPromote(ctx, m.ID); err != nil {
+		return err
+	}
+	return until(ctx, func() error {
+		_, err := r.etcd[n.index].MemberList(ctx)
+		return err
+	})
 }
 
 // observeSecrets reads the certificates, after it has made those that were deleted.
