@@ -109,8 +109,9 @@ func (r *rollout) admit(ctx context.Context, c *clientv3.Client, members []*etcd
 // promote returns when the new voter answers. Otherwise the next pass would take it for broken, and
 // restart it while the quorum may hang on it.
 func (r *rollout) promote(ctx context.Context, c *clientv3.Client, n *node, m *etcdserverpb.Member) error {
-	if m.Name == "" {
-		return nil
+	// A learner is listed as started some seconds before it serves.
+	if _, err := r.etcd[n.index].Get(ctx, "health", clientv3.WithSerializable()); err != nil {
+		return err
 	}
 	if _, err := c.MemberPromote(ctx, m.ID); err != nil {
 		return err
