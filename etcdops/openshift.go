@@ -63,6 +63,9 @@ func (o probeOutput) fillOpenShift(n *NodeFacts) bool {
 		f.OVN = ovn
 	}
 	n.Platform, n.OpenShift = PlatformOpenShift, f
+	if !o.operated() { // there is no manifest, and no other file has settings
+		n.Env = EnvFacts{Path: n.Root + n.Platform.Traits().Manifest("etcd")}
+	}
 	if v["fenced"] != "" {
 		n.Platform = PlatformFenced
 	}
@@ -99,6 +102,9 @@ func (e *EnvFacts) readOperated(manifest []byte) (map[string]string, error) {
 		return nil, fmt.Errorf("%w: it has no container of that name", ErrManifest)
 	}
 	etcd, _, ok := follow(pod, nil)
+	if !ok && len(pod.words) > 0 {
+		etcd, ok = readShell(exportsAndExec(pod.words[len(pod.words)-1]), nil, pod, nil)
+	}
 	if !ok {
 		return nil, fmt.Errorf("%w: how its script starts etcd cannot be read", ErrManifest)
 	}
@@ -116,4 +122,17 @@ func (e *EnvFacts) readOperated(manifest []byte) (map[string]string, error) {
 	}
 	e.Mapped, e.Masters = true, remote.Clean(strings.Join(masters, ","))
 	return values, err
+}
+
+// exportsAndExec is what tells etcd its settings in each of the operator's scripts. The rest differs from release to
+// release, and must not make a member unknown in the middle of a restore.
+func exportsAndExec(text string) string {
+	before, command, _ := strings.Cut(text, "\nexec ")
+	var kept strings.Builder
+	for line := range strings.Lines(before) {
+		if strings.HasPrefix(line, "export ") {
+			kept.WriteString(line)
+		}
+	}
+	return kept.String() + "\nexec " + command
 }

@@ -21,7 +21,7 @@ import (
 )
 
 const operatedManifest = `{"spec":{"containers":[{"name":"etcd","image":"etcd@sha256:1",
-"command":["/bin/sh","-c","export ETCD_NAME=${NODE_a_ETCD_NAME}\nexec nice -n -19 etcd \\\n --cert-file=/certs/a.crt"],
+"command":["/bin/sh","-c","fail() { exit 1; }\nexport ETCD_NAME=${NODE_a_ETCD_NAME}\nexec nice -n -19 etcd \\\n --cert-file=/certs/a.crt"],
 "env":[{"name":"NODE_a_ETCD_NAME","value":"a"},{"name":"NODE_a_ETCD_URL_HOST","value":"[fd00::1]"}],
 "volumeMounts":[{"name":"certs","mountPath":"/certs/"}]}],"volumes":[{"name":"certs","hostPath":{"path":"/etc/etcd-certs"}}]}}`
 

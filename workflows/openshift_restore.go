@@ -143,7 +143,8 @@ func (w operating) handOver(p *draft, all []string, restored bool) {
 		w.renewKubelets(p, all)
 	}
 	p.Stage("forget", msg.M("openshift.stage.forget"), each(w.gone(), w.forgetNode)...)
-	var parts, held []string
+	// The members have new ids, for which the operator rolls etcd out in any case. Of a forced rollout the end is known.
+	parts, held := []string{etcdops.PartEtcd}, []string(nil)
 	if w.renewsNodes() {
 		w.renewNetwork(p, all)
 		parts = etcdops.PlaneParts()
@@ -151,18 +152,16 @@ func (w operating) handOver(p *draft, all []string, restored bool) {
 	if w.scripted() || len(w.gone()) > 0 {
 		w.addMembers(p, all)
 		parts, held = without(parts, []string{etcdops.PartEtcd}), all
+	} else {
+		p.Stage("guard-on", msg.M("step.guard-on.title"), w.guardOn()) // it may have been off when the data were saved
 	}
 	for _, part := range parts {
 		forced := w.redeploy(part)
 		p.Stage("redeploy-"+part, forced.Title, forced, w.rolledOut(part, all...))
 	}
-	if i := slices.IndexFunc(p.stages[first:], func(s engine.Stage) bool { return len(s.Steps) > 0 }); i >= 0 {
-		p.NoReturn(p.stages[first+i].ID, msg.M("openshift.no-return"))
-		p.WayBack(msg.M("openshift.way-back"))
-	}
-	if !slices.ContainsFunc(p.stages, func(s engine.Stage) bool { return s.ID == stageMembers }) {
-		p.Stage("guard-on", msg.M("step.guard-on.title"), w.guardOn()) // it may have been off when the data were saved
-	}
+	first += slices.IndexFunc(p.stages[first:], func(s engine.Stage) bool { return len(s.Steps) > 0 })
+	p.NoReturn(p.stages[first].ID, msg.M("openshift.no-return"))
+	p.WayBack(msg.M("openshift.way-back"))
 	w.settle(p, held)
 	p.Stage("prove", msg.M("stage.prove"), w.prove(all, proofs{restored: restored, also: w.operatorsProof})...)
 }

@@ -41,8 +41,10 @@ func (w operating) read(ctx context.Context, x *engine.Exec) (k etcdops.Kubernet
 	defer cancel()
 	var last error
 	err = x.Poll(ctx, operatorEvery, msg.M("wait.healthy", "member", w.label(w.via)), func(ctx context.Context) (bool, error) {
-		k, last = w.site.Kubernetes(ctx, w.via, 0)
-		return last == nil, nil
+		if k, last = w.site.Kubernetes(ctx, w.via, 0); last == nil {
+			return true, nil
+		}
+		return false, x.Refresh(ctx) // the last look may have found it between two manifests, or with other certificates
 	})
 	if err == nil && !k.Operators.Seen {
 		err = msg.Error{Msg: msg.M("openshift.unseen")}
@@ -174,7 +176,8 @@ func (w operating) rolledOut(part string, members ...string) engine.Step {
 		if r := o.Rollouts[part]; !r.Done || r.Latest <= number(x, slotBefore(part)) {
 			return false
 		}
-		f, err := w.status(ctx)
+		err := x.Refresh(ctx)
+		f, _ := w.now()
 		return err == nil && !slices.ContainsFunc(factsOn(f, members), func(n etcdops.NodeFacts) bool { return !n.Endpoint.Healthy || n.Endpoint.Learner })
 	})
 }

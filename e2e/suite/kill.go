@@ -107,6 +107,17 @@ func KillAtEach(t testing.TB, w World, file string, flags ...string) (killed []s
 	return killAt(t, w, file, Boundaries(t, file), flags)
 }
 
+// KillAtEachStage is KillAgainAndAgain once in each stage: at its first step, in turn before and after it is done.
+func KillAtEachStage(t testing.TB, w World, file string, flags ...string) (killed []string) {
+	t.Helper()
+	var points []string
+	for i, stage := range readPlan(t, file).Stages {
+		id := stage.Steps[0].ID
+		points = append(points, []string{"step-intent:", "step-done:"}[i%2]+id, "step-skipped:"+id)
+	}
+	return killAt(t, w, file, points, flags)
+}
+
 func killAt(t testing.TB, w World, file string, left, flags []string) (killed []string) {
 	t.Helper()
 	args := append([]string{"apply", file, "--confirm", w.Cluster()}, flags...)
