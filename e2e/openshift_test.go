@@ -272,7 +272,9 @@ func (s shift) gone() {
 	s.on("1", guardIsOn+`; [ "$(ctl member list | wc -l)" = 2 ]`)
 
 	s.must(s.h.ListAgain())
-	s.must(s.h.Break(s.t.Context(), "dead-node", "master-2"))
+	s.must(s.h.PowerCut("master-2"))
+	s.must(s.h.CableOut(s.t.Context(), "master-2"))
+	s.run("backup")
 	s.run("restore", "--snapshot", "master-1:/root/backup", "--gone", "master-2,master-3")
 	s.on("1", guardIsOn+`; running etcdctl; refused NotFound oc get node master-2; oc get csr `+stranger+` | grep Pending`)
 	if s.old {

@@ -60,7 +60,7 @@ var platforms = []Traits{
 			"crictl exec $(crictl ps -q --name '^etcdctl$') etcdctl endpoint status -w table",
 		},
 	},
-	{Name: PlatformFenced, Look: []string{"pcs status", "podman logs --tail 50 etcd"}},
+	{Name: PlatformFenced, way: fencedWay, Look: []string{"pcs status", "podman logs --tail 50 etcd"}},
 	{
 		Name: PlatformRKE2, way: rke2Way,
 		Signs: []string{"/var/lib/rancher/rke2/server/db/etcd", "/var/lib/rancher/rke2/agent/pod-manifests/etcd.yaml"},

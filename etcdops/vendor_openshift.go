@@ -80,3 +80,6 @@ func rollout(part string) string {
 	return "oc patch " + part + " cluster --type=merge \\\n" +
 		`  -p '{"spec":{"forceRedeploymentReason":"recovery-'$(date +%s)'"}}'`
 }
+
+// fencedWay has no commands: those of the other ways would work against Pacemaker.
+func fencedWay() []VendorStep { return []VendorStep{{msg.M("vendor.on.fenced"), []string{}}} }

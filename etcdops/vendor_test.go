@@ -15,7 +15,7 @@ import (
 func foreignPlatforms() []Platform {
 	var names []Platform
 	for _, p := range platforms {
-		if p.driver == nil && p.Name != PlatformNone {
+		if p.way != nil || p.driver == nil && p.Name != PlatformNone {
 			names = append(names, p.Name)
 		}
 	}

@@ -75,7 +75,6 @@ func (s *Session) Reapply(ctx context.Context, stored engine.Plan, overrides map
 // options are what every run of this session has in common.
 func (s *Session) options(plan engine.Plan, approval engine.Approval) engine.Options {
 	opened, _ := workflows.Open(plan) // whoever starts or resumes a run has built its plan
-	gone := opened.Gone()
 	s.mu.Lock()
 	s.quiet = opened.Quiet()
 	for _, node := range s.quiet { // the look before the run has just waited for them
@@ -86,7 +85,7 @@ func (s *Session) options(plan engine.Plan, approval engine.Approval) engine.Opt
 	s.mu.Unlock()
 	return engine.Options{
 		Plan: plan, Conns: s, Dir: s.Dirs.Runs(), Approval: approval,
-		Version: s.Version, OnEvent: s.OnEvent, Lease: s.Lease(approval.TakeOver, gone...),
+		Version: s.Version, OnEvent: s.OnEvent, Lease: s.Lease(approval.TakeOver, opened.WithoutSay()...),
 		Mirror: onnodes.Mirrors{Nodes: s.cluster.Nodes, Tag: plan.Tag},
 		Jobs:   onnodes.NewJobs(s.cluster.Nodes, plan.Tag),
 		Asker:  s.SSH.Asker,

@@ -46,6 +46,15 @@ func (r Request) givenUp() []string {
 // Gone lists the machines that a plan takes for gone for good.
 func (o Opened) Gone() []string { return o.world().gone() }
 
+// WithoutSay lists the machines that do not count for the majority that grants a run its lease. A backup changes nothing
+// that they could be asked about, and is needed most when they are silent.
+func (o Opened) WithoutSay() []string {
+	if o.Request.Procedure == etcdops.ProcedureBackup {
+		return o.Quiet()
+	}
+	return o.Gone()
+}
+
 // Quiet lists the machines that gave no sign of life when a plan was made: those that it takes for
 // gone, and others that it can leave alone. No plan repairs a machine that it cannot reach.
 func (o Opened) Quiet() []string {

@@ -31,4 +31,4 @@ vendors "$@"
 sync
 : >"$mark" || fail "writing $mark"
 settle "$mark"
-echo 'result=started'
+echo 'result=restored'

@@ -80,7 +80,7 @@ func TestVendorsWayFitsTheScreen(t *testing.T) {
 	run := foreignCluster(t)
 	for _, p := range []etcdops.Platform{
 		etcdops.PlatformK3s, etcdops.PlatformRKE2, etcdops.PlatformK0s,
-		etcdops.PlatformOpenShift, etcdops.PlatformTalos, etcdops.PlatformContainer,
+		etcdops.PlatformTalos, etcdops.PlatformContainer,
 	} {
 		for _, lang := range msg.Languages {
 			out, _ := run("platform: "+string(p)+"\n", "diagnose", "--lang", lang)

@@ -36,3 +36,4 @@ vendor.on.kubespray-newest: "If quorum is lost: the first command on each node t
 vendor.on.kubespray-36: "On the machine with the inventory, in kubespray's folder, if etcd is 3.6 or later. Otherwise the playbook deletes the data and then fails, because etcdctl cannot restore any more:"
 vendor.on.kubespray: "In the same folder. First put the broken nodes into the groups broken_etcd and broken_kube_control_plane. In the groups etcd and kube_control_plane the surviving nodes have to stand first, the one with the newest data before all others. While quorum holds, leave the last option out:"
 vendor.on.kubespray-after: "Afterwards empty the two groups of broken nodes: another run would delete the data of those in them."
+vendor.on.fenced: "Follow the vendor's document for two nodes with fencing. Move no manifest and no data by hand: Pacemaker starts etcd again, and may switch the other master off."
