@@ -124,6 +124,7 @@ func (w operating) guardOn() engine.Step {
 	s := w.ask(told("guard-on", w.via, remote.Change), w.on(w.via, h.GuardOn(false), nil),
 		func(k etcdops.KubernetesFacts) bool { return !k.Operators.GuardOff })
 	s.Commands = append(s.Commands, w.on(w.via, h.GuardOn(true), nil))
+	s.Recheck = s.Probe // a run that goes on may have switched the guard off again
 	s.Do = func(ctx context.Context, x *engine.Exec) error {
 		k, err := w.read(ctx, x)
 		if err == nil {
@@ -232,6 +233,8 @@ func (w operating) beforeDefrag(node string, first bool) []engine.Step {
 }
 
 func (w operating) resumeDefrag() engine.Step {
-	return w.ask(told("defrag-resume", w.via, remote.Change), w.on(w.via, w.master().ResumeDefrag(), nil),
+	s := w.ask(told("defrag-resume", w.via, remote.Change), w.on(w.via, w.master().ResumeDefrag(), nil),
 		func(k etcdops.KubernetesFacts) bool { return !k.Operators.DefragPaused })
+	s.Recheck = s.Probe // a run that goes on may have paused the operator again
+	return s
 }
