@@ -19,10 +19,35 @@ func (c *Collector) compareCopies(ctx context.Context, f *Facts) {
 		return
 	}
 	list[at].Reference = true
-	chosen := c.toCompare(f, list, at)
-	if len(chosen) == 1 {
-		return // reading it takes its time
+	if chosen := c.toCompare(f, list, at); len(chosen) > 1 { // reading the reference takes its time
+		c.compareChosen(ctx, f, chosen)
 	}
+}
+
+// CompareCopy compares one more copy with the reference. A search compares the newest ones only, and somebody may
+// choose an older one.
+func (c *Collector) CompareCopy(ctx context.Context, f Facts, node, path string) Facts {
+	list := slices.Clone(f.Copies.List)
+	reference := slices.IndexFunc(list, func(one Copy) bool { return one.Reference })
+	at := slices.IndexFunc(list, func(one Copy) bool {
+		return one.Node == node && one.Path == path && !one.Reference && one.Condition == history.Whole && one.To.Line == history.Unknown && !one.slow()
+	})
+	if reference < 0 || at < 0 {
+		return f
+	}
+	f.Copies.List = list
+	c.compareChosen(ctx, &f, []int{reference, at})
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.copies.LookedAt.Equal(f.Copies.LookedAt) {
+		c.copies = f.Copies
+	}
+	return f
+}
+
+// compareChosen compares some copies, by their places in the list, with the first of them.
+func (c *Collector) compareChosen(ctx context.Context, f *Facts, chosen []int) {
+	list := f.Copies.List
 	indexes := make([]history.Index, len(chosen))
 	remote.Each(chosen, func(i, which int) (err error) {
 		indexes[i], err = c.indexOf(ctx, f, list[which])

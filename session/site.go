@@ -61,6 +61,11 @@ func (s site) FindCopies(ctx context.Context, f etcdops.Facts, files bool) (etcd
 	return s.findCopies(ctx, f)
 }
 
+// CompareCopy compares a copy that FindCopies has only listed.
+func (s site) CompareCopy(ctx context.Context, f etcdops.Facts, node, path string) etcdops.Facts {
+	return s.collector.CompareCopy(ctx, f, node, path)
+}
+
 // Inspect looks into a snapshot file on a node. A file that cannot be read is
 // told in the answer, so that the guard snapshot-sound can say what is wrong;
 // the error is for a node that cannot be asked.

@@ -391,3 +391,5 @@ func opened(t *testing.T, p engine.Plan) Opened {
 	}
 	return o
 }
+
+func (noSite) CompareCopy(_ context.Context, f etcdops.Facts, _, _ string) etcdops.Facts { return f }

@@ -68,6 +68,8 @@ type Site interface {
 	// FindCopies finds all copies of the data on the nodes, and compares them; those in files too where a quorum
 	// serves, if files says so.
 	FindCopies(ctx context.Context, f etcdops.Facts, files bool) (etcdops.Facts, error)
+	// CompareCopy compares a copy that FindCopies has only listed.
+	CompareCopy(ctx context.Context, f etcdops.Facts, node, path string) etcdops.Facts
 	// Inspect looks into a snapshot file on a node without changing it. known
 	// is what was looked into before: a file with the sha256 of one of them is
 	// that one, and is not unpacked and read again.
@@ -124,9 +126,9 @@ func buildKnowing(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Ver
 		if err != nil {
 			return engine.Plan{}, err
 		}
-		stored.Snapshots = infos
+		stored.Snapshots, stored.Facts = infos, site.CompareCopy(ctx, f, infos[0].Node, infos[0].Path)
 		if slices.ContainsFunc(infos, func(s etcdops.Snapshot) bool { return s.Packing != history.Plain }) {
-			stored.Facts = site.Equip(ctx, f) // it unpacks them
+			stored.Facts = site.Equip(ctx, stored.Facts) // it unpacks them
 		}
 	}
 	return build(newWorld(site, stored), r)

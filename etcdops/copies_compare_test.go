@@ -1,0 +1,36 @@
+package etcdops
+
+import (
+	"runtime"
+	"slices"
+	"testing"
+
+	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/lab"
+	"github.com/novatui/novatui/lab/labtest"
+)
+
+// TestChosenCopyIsCompared: a snapshot that the search has only listed is compared when somebody chooses it.
+func TestChosenCopyIsCompared(t *testing.T) {
+	labtest.OnlyMore(t)
+	t.Parallel()
+	c, _, _ := labCluster(t, lab.Options{Nodes: 1})
+	own := newFake(t, "#!/bin/sh\nexec '"+program+"' \"$@\"\n")
+	own.facts.System, own.facts.Processor = runtime.GOOS, runtime.GOARCH
+	c.UsePrograms(NewNodePrograms(own))
+	f, err := c.Collect(t.Context())
+	if err == nil {
+		err = c.FindCopies(t.Context(), &f)
+	}
+	at := slices.IndexFunc(f.Copies.List, func(one Copy) bool { return !one.own() && one.To.Line == history.Unknown })
+	if err != nil || at < 0 {
+		t.Fatalf("no snapshot is left to compare: %v, %+v", err, f.Copies)
+	}
+	listed := f.Copies.List[at]
+	if got := c.CompareCopy(t.Context(), f, listed.Node, listed.Path).Copies.List[at]; got.To.Line != history.Older {
+		t.Errorf("the snapshot is not found older than the member: %+v", got)
+	}
+	if f.Copies.List[at].To.Line != history.Unknown {
+		t.Error("the facts of the caller were changed")
+	}
+}
