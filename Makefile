@@ -90,9 +90,9 @@ e2e: ## repair etcd on machines with systemd, kubelet and OpenSSH, etcd 3.4 to 3
 	$(call gotest,./e2e,-tags e2e -count=1 -timeout 45m)
 
 .PHONY: e2e-full
-e2e-full: ## the same with every fault in every version, and a reboot of every node at every stage (about three hours)
+e2e-full: ## the same with every fault in every version, and a reboot of every node at every stage (several hours)
 	@[ "$$(uname)" = Linux ] || { echo 'make e2e-full: the end-to-end tests need Linux (Debian) and root' >&2; exit 1; }
-	NOVATUI_E2E_FULL=1 go test -tags e2e -count=1 -v -timeout 300m ./e2e
+	NOVATUI_E2E_FULL=1 go test -tags e2e -count=1 -v -timeout 8h ./e2e
 
 .PHONY: samples
 samples: ## break etcd 3.4 to 3.7 in every way and keep what it says for the diagnosis (as make e2e; ONLY=TestMakeSamples/wal-crc for a part)

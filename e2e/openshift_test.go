@@ -107,6 +107,8 @@ func (s shift) interrupted(step string, args ...string) {
 	s.t.Helper()
 	file, typed := s.plan(args...)
 	c := s.h.Command(s.t.Context(), nil, append([]string{"apply", file, "--confirm", s.h.Cluster(), "-o", "json"}, typed...)...)
+	var said strings.Builder
+	c.Stderr = &said
 	out, err := c.StdoutPipe()
 	s.must(err)
 	s.must(c.Start())
@@ -118,7 +120,7 @@ func (s shift) interrupted(step string, args ...string) {
 		}
 	}
 	if err := c.Wait(); err == nil || !pressed {
-		s.t.Fatalf("the run was not stopped at %s: %v", step, err)
+		s.t.Fatalf("the run was not stopped at %s: %v\n%s", step, err, &said)
 	}
 }
 
