@@ -104,7 +104,11 @@ func stagesOf(f etcdops.Facts, v etcdops.Verdict, p procedure, nodes, gone []str
 	base := Stored{Facts: f, Verdict: v}
 	if p.name == etcdops.ProcedureRestore && len(f.Nodes) > 0 {
 		// Which snapshot is taken changes no stage, if on OpenShift it is one of its own.
-		base.Snapshots = []etcdops.Snapshot{{Node: f.Nodes[0].Node, Path: "/snapshot.db", Pair: etcdops.Pair{Whole: true}}}
+		holder := f.Nodes[0].Node
+		if found := f.Snapshots(); len(found) > 0 {
+			holder = found[0].Node
+		}
+		base.Snapshots = []etcdops.Snapshot{{Node: holder, Path: "/snapshot.db", Pair: etcdops.Pair{Whole: true}}}
 	}
 	w := newWorld(nil, base)
 	titles := []StageTitle{}

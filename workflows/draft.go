@@ -39,9 +39,9 @@ func (d *draft) NoReturnCosts(stage string, what msg.Msg) {
 // Guards adds rules that are asked when the plan is made and again before it starts.
 func (d *draft) Guards(rules ...rule) { d.Builder.Guards(d.w.guards(rules...)...) }
 
-// Estimate is how long the run takes as a rule, without operators: see Takes.
+// Estimate is how long the run takes as a rule, unless operators take longer.
 func (d *draft) Estimate(own time.Duration) {
-	d.Builder.Estimate(own + operatorsTake(d.w.request.Procedure, d.w.base.Facts))
+	d.Builder.Estimate(max(own, operatorsTake(d.w.request.Procedure, d.w.base.Facts)))
 }
 
 // Stage adds a stage; one without steps is left out.

@@ -138,6 +138,9 @@ func envTakesEffect(nodes []string) rule {
 				return block(msg.M("guard.identity.flag", "node", n.Node, "flag", "--"+flag, "path", n.Env.Path, "unit", n.Service.Name))
 			}
 		}
+		if f.Platform().Traits().Operated {
+			return pass(msg.M("guard.env-effect.operated"))
+		}
 		return pass(msg.M("guard.env-effect.pass"))
 	}}
 }

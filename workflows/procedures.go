@@ -27,7 +27,7 @@ type procedure struct {
 	replaces bool
 	// operated: it is for OpenShift alone, and repairs nothing.
 	operated bool
-	// waits is what it takes longer where operators have a part in it, as a rough guess.
+	// waits is how long it takes where operators have a part in it, as a rough guess.
 	waits time.Duration
 	// gone: it can do without machines that are gone for good (Request.Gone).
 	gone  bool
@@ -77,7 +77,7 @@ func procedures() []procedure {
 			again:   again{needless: noneBegun(StepRestart), right: restartRight},
 		},
 		{
-			name: etcdops.ProcedureDefrag, build: defrag, takes: defragTakes, waits: 2 * defragRest,
+			name: etcdops.ProcedureDefrag, build: defrag, takes: defragTakes, waits: 3 * defragRest,
 			offered: defragOffered, guards: defragGuards,
 			again: again{acted: everyMember, needless: defragNeedless, right: sameData},
 		},
@@ -215,7 +215,7 @@ func Repairs() []string {
 
 // Takes is Estimate on the platform of a cluster.
 func Takes(name etcdops.Procedure, f etcdops.Facts, n int) time.Duration {
-	return Estimate(name, n) + operatorsTake(name, f)
+	return max(Estimate(name, n), operatorsTake(name, f))
 }
 
 func operatorsTake(name etcdops.Procedure, f etcdops.Facts) time.Duration {

@@ -14,6 +14,9 @@ import (
 // plan's own diagnosis found, and what that meant for the users of Kubernetes.
 func (o Opened) WhatHappened() []msg.Msg {
 	r, stored := o.Request, o.Before
+	if p, _ := procedureOf(r.Procedure); p.operated && stored.Verdict.State == etcdops.ClusterHealthy {
+		return []msg.Msg{msg.M("report.cause.planned")}
+	}
 	said := o.whoWasSilent()
 	causes := slices.DeleteFunc(toTell(stored.Verdict), func(c etcdops.Cause) bool {
 		return neverMember(stored.Verdict, c.Node) && !slices.Contains(r.Nodes, c.Node)

@@ -133,7 +133,7 @@ func (c *Choose) detail(a backend.Assessed, w, h int) []string {
 	} else if a.Procedure == r.Procedure { // what speaks against it is in the plan
 		out = append(out, c.s.para(theme.Plain, r.Why, w, 4)...)
 	}
-	if !byHand(a.Procedure) {
+	if !byHand(a.Procedure) && a.Procedure != etcdops.ProcedureBackup { // which chooses one master itself
 		out = append(out, "")
 		out = append(out, c.nodeLines(a, w)...)
 	}

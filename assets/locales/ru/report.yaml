@@ -87,7 +87,7 @@ diagnosis.slow-disk.was: "Диск {{.who}} был слишком медленн
 diagnosis.network-partition.was: "{{.who}} не мог связаться с другими участниками."
 diagnosis.learner-behind.was: "{{.who}} ещё не догнал кластер и не имел права голоса."
 diagnosis.no-quorum-safe-guard.was: "etcd отклонил изменение состава, чтобы не потерять кворум."
-diagnosis.stopped-by-supervisor.was: "{{.who}} был остановлен снаружи, сам он не падал."
+diagnosis.stopped-by-supervisor.was: "{{.who}} был остановлен извне, сам он не падал."
 diagnosis.stopped-by-supervisor.suspended.was: "Процесс {{.who}} был приостановлен."
 diagnosis.stopped-by-supervisor.masked.was: "Запуск {{.who}} был запрещён: кто-то держал его остановленным."
 diagnosis.stopped-by-supervisor.manifest.was: "Манифест {{.who}} был убран: кто-то держал его остановленным."
