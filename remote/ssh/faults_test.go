@@ -295,14 +295,20 @@ func testFaultAnotherMachineAnswers(t *testing.T, o Options) {
 func TestFaultMaxStartups(t *testing.T) {
 	t.Parallel()
 	line, n := startOpenSSH(t, "MaxStartups 1", "LoginGraceTime 60").behind()
-	slow, err := net.Dial("tcp", line.Addr()) // logs in for ever
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer slow.Close() //nolint:errcheck // the test is over
-	if _, err := slow.Read(make([]byte, 8)); err != nil {
-		t.Fatal(err) // The banner: sshd counts it now.
-	}
+	var slow net.Conn // logs in for ever
+	// sshd may still count the connection that saw it start, and drops this one then.
+	eventually(t, "sshd sends its banner", func() bool {
+		c, err := net.Dial("tcp", line.Addr())
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = c.Close() })
+		slow = c
+		said := make([]byte, 4)
+		_, err = c.Read(said)
+		return err == nil && string(said) == "SSH-"
+	})
+	before := line.Accepted()
 	done := make(chan error, 1)
 	go func() {
 		c, err := New(patient()).Connect(within(t), n, nil)
@@ -311,7 +317,7 @@ func TestFaultMaxStartups(t *testing.T) {
 		}
 		done <- err
 	}()
-	eventually(t, "it is tried a second time", func() bool { return line.Accepted() >= 3 })
+	eventually(t, "it is tried a second time", func() bool { return line.Accepted() >= before+2 })
 	_ = slow.Close()
 	if err := <-done; err != nil {
 		t.Error(err)
