@@ -3,6 +3,7 @@
 package e2e_test
 
 import (
+	"bytes"
 	"context"
 	"path/filepath"
 	"slices"
@@ -17,6 +18,9 @@ import (
 // saved as a cluster of one. Then both come back with their old data, a majority of the old
 // cluster: every version of etcd must tell them that they were removed, so that they stop. At
 // last they join again. NOVATUI_E2E_FULL=1 takes every version.
+//
+// The run is killed once its member serves. That member has only flags, so neither a file nor the id of its
+// cluster, which is the old one, tells the resume whose work it is.
 func TestGone(t *testing.T) {
 	besideOthers(t)
 	for _, version := range []string{hosts.Newest, etcd36, etcd35, hosts.DebianVersion} {
@@ -24,7 +28,7 @@ func TestGone(t *testing.T) {
 			if !full && version != hosts.Newest {
 				t.Skip("a part of make e2e-full")
 			}
-			h := start(t, hosts.Options{Versions: []string{version}})
+			h := start(t, hosts.Options{Versions: []string{version}, Forms: slices.Repeat([]hosts.Form{hosts.OnlyFlags}, 3)})
 			before, err := h.Keys(t.Context(), h.Nodes()[0])
 			if err != nil {
 				t.Fatal(err)
@@ -44,7 +48,14 @@ func TestGone(t *testing.T) {
 			}
 			file := filepath.Join(t.TempDir(), "plan.json")
 			does(t, h, slices.Concat([]string{"plan", "salvage", "--out", file}, gone, said)...)
-			does(t, h, append([]string{"apply", file, "--confirm", h.Cluster()}, said...)...)
+			apply := append([]string{"apply", file, "--confirm", h.Cluster()}, said...)
+			if a := h.Novatui(t.Context(), []string{"NOVATUI_KILL_AT=step-done:wait/master-1"}, apply...); a.Exit == 0 {
+				t.Fatal("the run was not killed")
+			}
+			does(t, h, "resume")
+			if a := h.Novatui(t.Context(), nil, "runs", "-o", "json"); bytes.Contains(a.Stdout, []byte(`"overtaken"`)) {
+				t.Fatalf("the run was closed as somebody else's work: %s", a.Stdout)
+			}
 			if err := h.ListAgain(); err != nil {
 				t.Fatal(err)
 			}

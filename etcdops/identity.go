@@ -25,8 +25,7 @@ func (e EnvFacts) ClusterID() string {
 	}
 	var ids []uint64
 	for _, own := range urls {
-		slices.Sort(own)
-		ids = append(ids, idOf([]byte(strings.Join(own, "")+e.Token())))
+		ids = append(ids, founderID(own, e.Token()))
 	}
 	slices.Sort(ids)
 	var all []byte
@@ -34,6 +33,16 @@ func (e EnvFacts) ClusterID() string {
 		all = binary.BigEndian.AppendUint64(all, id)
 	}
 	return strconv.FormatUint(idOf(all), 16)
+}
+
+// FounderID is the id that etcd gives a member with these peer URLs when a cluster is founded, or restored,
+// under a token.
+func FounderID(peerURLs []string, token string) string {
+	return strconv.FormatUint(founderID(peerURLs, token), 16)
+}
+
+func founderID(peerURLs []string, token string) uint64 {
+	return idOf([]byte(strings.Join(slices.Sorted(slices.Values(peerURLs)), "") + token))
 }
 
 func idOf(b []byte) uint64 {

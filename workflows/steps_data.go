@@ -186,16 +186,16 @@ func (w *world) wholeCluster() string {
 }
 
 // outsideNew reports whether a node shows another cluster than the one that the run founds: by its settings
-// or, where the run does not write them, by what its member says.
+// or, where the run does not write them, by the id of its member. The id of the cluster would not tell, because
+// buryOld keeps the old one.
 func (w *world) outsideNew(n etcdops.NodeFacts) (other, known bool) {
-	if w.operated() && (w.scripted() || len(w.gone()) > 0) {
-		return false, false // the id is by chance, or that of the old cluster
+	if w.operated() && w.scripted() {
+		return false, false // the vendor's script takes a token by chance
 	}
 	if !w.node(n.Node).Env.StartsElsewhere() && !w.operated() {
 		return n.Env.Token() != w.freshToken(), n.Reachable && n.Env.Exists && n.Env.Error == ""
 	}
-	founded := etcdops.EnvFacts{Values: map[string]string{"ETCD_INITIAL_CLUSTER": w.wholeCluster(), "ETCD_INITIAL_CLUSTER_TOKEN": w.freshToken()}}
-	return n.Endpoint.ClusterID != founded.ClusterID(), n.Endpoint.Answers
+	return n.Endpoint.MemberID != etcdops.FounderID(w.settings(n.Node).PeerURLs(), w.freshToken()), n.Endpoint.Answers
 }
 
 // freshToken is a cluster token that no member of the old cluster has: with
