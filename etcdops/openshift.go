@@ -78,6 +78,15 @@ func (o probeOutput) fillOpenShift(n *NodeFacts) bool {
 // operated reports whether the manifest that the probe has sent is one of OpenShift's.
 func (o probeOutput) operated() bool { return script.Answer(o.find("env"))["operated"] != "" }
 
+// ForeignDataDir reports whether the data directory has no member's data, but something else. OpenShift's pod keeps
+// files of its own beside member/, and writes them again after the data were lost.
+func (n NodeFacts) ForeignDataDir() bool {
+	if !n.Data.Exists || n.Data.Empty || n.Data.HasMember {
+		return false
+	}
+	return !n.Platform.Traits().Operated || slices.ContainsFunc(n.OpenShift.Strays, func(name string) bool { return name != "lost+found" })
+}
+
 func belongsToEtcd(entry string) bool {
 	return slices.ContainsFunc([]string{"member", "revision.json", "etcd_perf", asideInfix}, func(own string) bool { return strings.HasPrefix(entry, own) })
 }

@@ -177,7 +177,7 @@ func dataDirSane(nodes []string) rule {
 			switch {
 			case n.Data.Error != "":
 				return block(msg.M("guard.data-dir-sane.unread", "node", n.Node, "path", dir)).on("%s", n.Data.Error)
-			case n.Data.Exists && !n.Data.Empty && !n.Data.HasMember:
+			case n.ForeignDataDir():
 				return block(msg.M("guard.data-dir-sane.foreign", "node", n.Node, "path", dir))
 			}
 		}

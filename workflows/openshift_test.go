@@ -169,3 +169,15 @@ func TestRefusedOnOpenShift(t *testing.T) {
 		}
 	}
 }
+
+// TestDataLostOnOpenShift: what the pod itself has left in the data directory does not keep a member from being replaced.
+func TestDataLostOnOpenShift(t *testing.T) {
+	for strays, refused := range map[string]bool{"": false, "lost+found": false, "lost+found photos": true} {
+		_, p := onOpenShift(t, rejoinOf("master-2"), brokenOn(1), func(c *shift) {
+			c.f.Nodes[1].Data.HasMember, c.f.Nodes[1].OpenShift.Strays = false, strings.Fields(strays)
+		})
+		if final, _ := blocks(p); slices.Contains(final, "data-dir-sane") != refused {
+			t.Errorf("beside %q: blocked by %v", strays, final)
+		}
+	}
+}
