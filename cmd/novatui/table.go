@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"io"
+	"math"
 	"os"
 	"regexp"
 	"slices"
@@ -27,17 +28,20 @@ type textTable struct {
 
 func (t *textTable) add(cells ...string) { t.rows = append(t.rows, cells) }
 
+// roomIn is the width of a terminal. A file or a pipe takes lines of any length.
+func roomIn(w io.Writer) int {
+	if f, ok := w.(*os.File); ok {
+		if room, _, err := term.GetSize(int(f.Fd())); err == nil {
+			return room
+		}
+	}
+	return math.MaxInt
+}
+
 // narrow leaves columns out, in this order, until the table fits into the terminal that it is
 // written to. In a file or a pipe it keeps all.
 func (t *textTable) narrow(w io.Writer, columns ...int) {
-	f, ok := w.(*os.File)
-	if !ok {
-		return
-	}
-	room, _, err := term.GetSize(int(f.Fd()))
-	if err != nil { // no terminal
-		return
-	}
+	room := roomIn(w)
 	for i, column := range columns {
 		if t.width() <= room {
 			return
@@ -57,14 +61,7 @@ func (t *textTable) narrow(w io.Writer, columns ...int) {
 
 // shorten cuts the cells of a column where the table is still wider than the terminal.
 func (t *textTable) shorten(w io.Writer, column int) {
-	f, ok := w.(*os.File)
-	if !ok {
-		return
-	}
-	room, _, err := term.GetSize(int(f.Fd()))
-	if err != nil { // no terminal
-		return
-	}
+	room := roomIn(w)
 	over, widest := t.width()-room, 0
 	for _, row := range t.rows {
 		widest = max(widest, lipgloss.Width(row[column]))
