@@ -57,7 +57,7 @@ RACE := $(if $(NOVATUI_TEST_MORE),-race)
 # into the deadlines of real servers besides.
 UNRACED = github.com/novatui/novatui/etcdops/% github.com/novatui/novatui/e2e/%
 # Those that take longest begin first, so that nothing waits for one of them alone.
-LONGEST = $(addprefix github.com/novatui/novatui/,e2e/suite remote/ssh cmd/novatui e2e/login etcdops e2e/chaos lab)
+LONGEST = $(addprefix github.com/novatui/novatui/,e2e/suite cmd/novatui remote/ssh etcdops e2e/login lab workflows/engine workflows/onnodes e2e/chaos)
 PACKAGES = $(LONGEST) $(filter-out $(LONGEST),$(shell go list ./...))
 
 # Without atexit_sleep_ms every process under the detector ends a second late; with -vet=off
@@ -122,7 +122,7 @@ golden: ## write the golden files again; look at the diff before committing it
 
 .PHONY: bench
 bench: build ## how long things take in the lab (docs/testing.md)
-	go test -run '^$$' -bench . -benchtime 3x ./...
+	$(STATIC) go test -run '^$$' -bench . -benchtime 3x -timeout 30m ./...
 
 .PHONY: bench-e2e
 bench-e2e: ## a restore of 1 GiB beside Ansible's and beside the floor, and diagnose (as make e2e, and ansible-core; 3 rounds, 10 minutes)

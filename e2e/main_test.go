@@ -45,6 +45,12 @@ func besideOthers(t *testing.T) {
 	take(t)
 }
 
+// aheadOfOthers is besideOthers for the longest test. It begins first, or it might run alone at the end.
+func aheadOfOthers(t *testing.T) {
+	take(t)
+	t.Parallel()
+}
+
 // take gives a test a set of hosts until it ends.
 func take(t testing.TB) *set {
 	s := <-free
@@ -96,6 +102,10 @@ func run(m *testing.M) (code int) {
 		free <- &set{place: i}
 	}
 	flag.Parse()
+	if err := flag.Set("test.parallel", "1000"); err != nil { // tests wait for hosts instead, so that one that has them runs
+		fmt.Fprintln(os.Stderr, "e2e:", err)
+		return 1
+	}
 	if flag.Lookup("test.run").Value.String() == "" { // everything will be needed
 		kit.Warm(warming, hosts.Newest, etcd36, etcd35, etcd36Older)
 	}

@@ -19,17 +19,20 @@ import (
 
 // TestOpenShift and TestOpenShiftUntil417 run each procedure on the stand-in, in its two generations. Where everything is
 // asked for, each run is killed in each stage and resumed. Otherwise one restore goes through.
-func TestOpenShift(t *testing.T) { shiftCases(t, "4.18") }
+func TestOpenShift(t *testing.T) {
+	aheadOfOthers(t)
+	shiftCases(t, "4.18")
+}
 
 func TestOpenShiftUntil417(t *testing.T) {
 	if !full {
 		t.Skip("a part of make e2e-full")
 	}
+	besideOthers(t)
 	shiftCases(t, "4.16")
 }
 
 func shiftCases(t *testing.T, version string) {
-	besideOthers(t)
 	for _, c := range []struct {
 		name string
 		run  func(shift)
@@ -175,6 +178,9 @@ func (s shift) rejoin() {
 	s.on("2", `cd /etc/kubernetes/static-pod-resources; refused differ cmp etcd-{certs,pod-3}/secrets/etcd-all-certs/etcd-peer-master-2.crt`)
 
 	s.breaks("wipe-data", "rejoin", "master-3")
+	if !s.old {
+		s.on("3", `soon '[ -f /var/lib/etcd/revision.json ]'`)
+	}
 	s.interrupted("secrets/master-3", "rejoin", "--node", "master-3")
 	s.on("1", guardIsOn)
 	s.typing("resume")

@@ -29,6 +29,7 @@ func (w *labWorld) copyOf(t testing.TB, node, run, file string) string {
 // shorter and torn; an operator on another machine is told of the run, who began
 // it and what is done, and finishes it.
 func TestHandOver(t *testing.T) {
+	t.Parallel()
 	for _, name := range []string{"corrupt-db", "lose-all"} {
 		t.Run(name, func(t *testing.T) {
 			labtest.OnlyMore(t)

@@ -105,6 +105,7 @@ func ranOnce(t testing.TB, w *labWorld, step string, nodes int) {
 // nodes restore. They end it by themselves, or resume waits until they have;
 // nothing runs twice.
 func TestKilledInTheMiddleOfARestore(t *testing.T) {
+	t.Parallel()
 	for _, byItself := range []bool{true, false} {
 		name := map[bool]string{true: "ends by itself", false: "resume joins it"}[byItself]
 		t.Run(name, func(t *testing.T) {

@@ -26,6 +26,7 @@ func TestClock(t *testing.T) {
 // that has died of it comes up again. Nothing more is recommended then.
 func TestFullDisk(t *testing.T) {
 	labtest.OnlyMore(t)
+	t.Parallel()
 	if os.Geteuid() != 0 || runtime.GOOS != "linux" {
 		t.Skip("only root on Linux can give a node a small disk")
 	}
@@ -68,6 +69,7 @@ func TestBesideAWriter(t *testing.T) {
 
 // TestNewAddress: a member whose machine has another address comes back there with its data.
 func TestNewAddress(t *testing.T) {
+	t.Parallel()
 	for _, platform := range []string{"systemd", "kubeadm"} {
 		t.Run(platform, func(t *testing.T) {
 			labtest.OnlyMore(t)

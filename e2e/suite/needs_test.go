@@ -21,6 +21,7 @@ type need struct {
 // a restore are refused before anything was changed, and each refusal has a sentence of its own.
 func TestEveryNeedIsSeenFirst(t *testing.T) {
 	labtest.OnlyMore(t)
+	t.Parallel()
 	for platform, needs := range map[string][]need{
 		"systemd": {
 			{"etcdctl", "tools", missing("opt/etcd/etcdctl")},

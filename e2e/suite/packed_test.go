@@ -22,6 +22,7 @@ import (
 // data are back from it. In one case a node cannot run novatui's own program, and uses its own tools.
 func TestRestoreFromPackedCopies(t *testing.T) {
 	labtest.OnlyMore(t)
+	t.Parallel()
 	for _, c := range []struct {
 		name, file string
 		pack       func(io.Writer) (io.WriteCloser, error)

@@ -12,6 +12,7 @@ import (
 // restore to its end, and the seed of the chaos campaign a restart. CI adds one for each of the
 // other procedures.
 func TestFaults(t *testing.T) {
+	t.Parallel()
 	for _, c := range suite.Cases {
 		t.Run(c.Name, func(t *testing.T) {
 			switch c.Name {
@@ -50,6 +51,7 @@ func TestSalvageOfAStoppedMember(t *testing.T) {
 // TestKubeadm: the same faults where a kubelet runs etcd in static pods. The first member of
 // such a cluster that loses its data founds an empty one under the old ids.
 func TestKubeadm(t *testing.T) {
+	t.Parallel()
 	for _, c := range suite.Cases {
 		t.Run(c.Name, func(t *testing.T) {
 			switch c.Name {

@@ -36,6 +36,7 @@ var whose = []struct {
 // TestWhoseData: who follows only the screen gets his own newest data back, each object. What another
 // cluster has taken meanwhile is served as well, or was named before it was set aside.
 func TestWhoseData(t *testing.T) {
+	t.Parallel()
 	for i, c := range whose {
 		t.Run(c.fault+"/"+c.platform, func(t *testing.T) {
 			switch { // they take half a minute each
