@@ -198,3 +198,14 @@ func TestTermsGiveWayToStages(t *testing.T) {
 	d.press("enter")
 	d.shows("has deleted them.")
 }
+
+// TestConfirmationHidesNothing: where the screen is too small for all that is at stake, it has pages.
+func TestConfirmationHidesNothing(t *testing.T) {
+	d := drive(t, "en", "one-down", 60, 20, nil)
+	d.toChoose().press("down", "down", "enter", "enter", "enter")
+	d.shows("205 changes", "Page 1 of 2", "(1 of 2)")
+	d.hides("Nothing is deleted")
+	d.press("pgdown").shows("Nothing is deleted", "Page 2 of 2")
+	d.write("restore anyway")
+	d.press("enter").shows("(2 of 2)", "nova-prod")
+}

@@ -36,6 +36,7 @@ func (w *world) operatingVia(helper string) operating {
 // then on the operator may bring the manifest back at any moment.
 func (w operating) replaceMember(p *draft, helper etcdops.NodeFacts, node string) {
 	label := w.label(node)
+	p.Kept(msg.M("openshift.rejoin.kept", "aside", w.aside(node)))
 	p.Stage("aside", msg.M("stage.aside"), w.moveAside(node), w.makeDataDir(node))
 	if m, listed := w.base.Facts.MemberOf(node); listed {
 		p.NoReturn("remove", msg.M("rejoin.no-return", "member", label))

@@ -1,6 +1,7 @@
 package overlay
 
 import (
+	"slices"
 	"strings"
 
 	tea "charm.land/bubbletea/v2"
@@ -27,6 +28,7 @@ type Confirm struct {
 	fields  []Field
 	editors []Editor
 	at      int
+	page    int // of the body, where it does not fit; it goes round
 	hint    msg.Msg
 	letter  keys.Question
 	yes     func(typed []string) tea.Cmd
@@ -64,8 +66,15 @@ func (c *Confirm) Keys() keys.Map {
 
 // Press implements Overlay.
 func (c *Confirm) Press(k tea.KeyPressMsg) (bool, tea.Cmd) {
-	if k.Keystroke() == "esc" || k.Keystroke() == "ctrl+c" {
+	switch k.Keystroke() {
+	case "esc", "ctrl+c":
 		return true, nil
+	case "pgdown":
+		c.page++
+		return false, nil
+	case "pgup":
+		c.page = max(0, c.page-1)
+		return false, nil
 	}
 	if len(c.fields) == 0 {
 		return c.pressYesNo(k)
@@ -142,10 +151,31 @@ func (c *Confirm) Paste(s string) {
 // Lines implements Overlay. The fields come first to be kept when there is
 // little room; the body is cut.
 func (c *Confirm) Lines(w, h int) []string {
+	body, tail := c.body(w), c.question(w, false)
+	if len(body)+len(tail) >= h && len(c.fields) > 1 { // what is lost counts more than the next question
+		tail = c.question(w, true)
+	}
+	if each := h - len(tail) - 2; len(body)+len(tail) >= h && each > 0 {
+		pages := slices.Collect(slices.Chunk(body, each))
+		at := c.page % len(pages)
+		body = make([]string, each+1) // the question stays in its place
+		copy(body, pages[at])
+		body[each] = c.T.S(theme.Accent, text.Cut(c.P.T("ui.confirm.page", "at", at+1, "of", len(pages)), w))
+	}
+	return fitAbove(body, tail, w, h)
+}
+
+// question is what has to be answered: all fields, or alone the one that is being typed.
+func (c *Confirm) question(w int, alone bool) []string {
 	var tail []string
 	for i, f := range c.fields {
 		label := strings.ReplaceAll(c.P.S(f.Label), f.Want, text.Glued(f.Want)) // in one piece, as it is typed
-		if i > 0 {
+		switch {
+		case alone && i != c.at:
+			continue
+		case alone:
+			label = c.P.T("ui.confirm.field", "at", i+1, "of", len(c.fields)) + " " + label
+		case i > 0:
 			tail = append(tail, "")
 		}
 		token := theme.Plain
@@ -166,7 +196,7 @@ func (c *Confirm) Lines(w, h int) []string {
 			tail = append(tail, c.T.S(theme.Strong, l))
 		}
 	}
-	return fitAbove(c.body(w), tail, w, h)
+	return tail
 }
 
 func (c *Confirm) field(i, w int) string {

@@ -106,8 +106,9 @@ func (c *Choose) list(w int) []string {
 		if a.Procedure == etcdops.ProcedureNone {
 			verdict = ""
 		}
-		out = append(out, text.Cut(c.s.cursor(i == at && c.pane == 0)+c.s.T.S(token, text.Left(c.s.P.S(procedureName(a.Procedure)), wide))+
-			"  "+text.Left(verdict, words+3)+"  "+c.s.T.S(theme.Dim, c.purpose(a)), w))
+		line := c.s.cursor(i == at && c.pane == 0) + c.s.T.S(token, text.Left(c.s.P.S(procedureName(a.Procedure)), wide)) +
+			"  " + text.Left(verdict, words+3) + "  "
+		out = append(out, text.Cut(line+c.s.T.S(theme.Dim, c.purpose(a, w-text.Width(line))), w))
 	}
 	if hidden := len(c.ranked()) - len(list); hidden > 0 {
 		out = append(out, c.s.T.S(theme.Dim, text.Cut("  "+c.s.P.T("ui.choose.hidden", "n", hidden, "key", c.s.Key(keys.More)), w)))
@@ -115,11 +116,14 @@ func (c *Choose) list(w int) []string {
 	return out
 }
 
-// purpose says in some words what a procedure is for, and how long it takes.
-func (c *Choose) purpose(a backend.Assessed) string {
+// purpose says in some words what a procedure is for, and how long it takes where that fits into w cells: half of
+// a number would be another one.
+func (c *Choose) purpose(a backend.Assessed, w int) string {
 	what := c.s.P.Or("ui.purpose."+string(a.Procedure), "")
 	if takes := workflows.Takes(a.Procedure, c.s.Facts, len(c.nodes(a))); takes > 0 && what != "" {
-		return c.s.P.T("ui.choose.takes", "what", what, "d", c.s.P.Duration(takes))
+		if both := c.s.P.T("ui.choose.takes", "what", what, "d", c.s.P.Duration(takes)); text.Width(both) <= w {
+			return both
+		}
 	}
 	return what
 }

@@ -264,13 +264,14 @@ func (r *Review) start(a engine.Approval) tea.Cmd {
 func (r *Review) stakes(w int) []string {
 	s := r.s
 	changed := r.changed()
+	const whole = 20 // lines; the confirmation has pages
 	out := s.para(theme.Plain, msg.M("ui.confirm.nodes", "nodes", changed, "n", len(changed)), w, 2)
 	for _, m := range append(slices.Clone(r.plan.Lost), r.noReturn()) { // first what cannot be had again
-		out = append(out, s.para(theme.Bad, m, w, 5)...)
+		out = append(out, s.para(theme.Bad, m, w, whole)...)
 	}
-	out = append(out, s.para(theme.Plain, r.plan.WayBack, w, 2)...) // it goes on from there
-	out = append(out, s.para(theme.Plain, r.plan.Kept, w, 3)...)
-	return append(out, s.para(theme.Warn, r.plan.Afterwards, w, 3)...)
+	out = append(out, s.para(theme.Plain, r.plan.WayBack, w, whole)...) // it goes on from there
+	out = append(out, s.para(theme.Plain, r.plan.Kept, w, whole)...)
+	return append(out, s.para(theme.Warn, r.plan.Afterwards, w, whole)...)
 }
 
 // changed are the nodes on which the plan changes anything.

@@ -60,7 +60,10 @@ func (r *Review) Lines(w, h int) []string {
 	if len(r.plan.Stages) == 0 {
 		return s.pack(h, block{lines: head}, block{lines: guards})
 	}
-	head = append(head, s.shorten(losses, max(mostLosses, h/4))...)
+	if most := max(mostLosses, h/4); len(losses) > most {
+		losses = append(losses[:most-1], s.para(theme.Dim, msg.M("ui.review.more-losses"), w, 1)...)
+	}
+	head = append(head, losses...)
 	room := h - len(head) - len(guards) - 3 // the blocks are set off from each other
 	lw := w
 	if w >= wideFrom {
@@ -191,6 +194,9 @@ func (r *Review) stageLine(i int, st engine.Stage, titles, w int) string {
 	token := theme.Plain
 	if i == r.at {
 		token = theme.Accent
+	}
+	if r.achieves(st) == "" { // the title has the line to itself
+		titles = max(titles, min(w-7, text.Width(r.s.P.S(st.Title))))
 	}
 	line := r.s.cursor(i == r.at) + t.S(theme.Dim, text.Right(fmt.Sprint(i+1), 2)+" ") +
 		t.S(token, text.Left(r.s.P.S(st.Title), titles)) + "  "

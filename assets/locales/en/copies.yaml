@@ -7,6 +7,7 @@ copies.unseen: "{{.node}} could not be searched: {{.why}}"
 copies.silent: "no member of the cluster answers, so there is nothing living to read"
 
 copies.absent: "there is no {{.path}}"
+copies.folder: "{{.path}} is a folder. Name a snapshot in it{{if .file}}: {{.file}}{{end}}"
 copies.no-file: '"live" is no file: novatui diagnose says how the cluster is'
 
 copies.col.as-of: "AS OF"

@@ -7,6 +7,7 @@ copies.unseen: "{{.node}} просмотреть не удалось: {{.why}}"
 copies.silent: "ни один узел etcd не отвечает, читать живые данные неоткуда"
 
 copies.absent: "{{.path}} не существует"
+copies.folder: "{{.path}} — это каталог. Укажите снимок в нём{{if .file}}: {{.file}}{{end}}"
 copies.no-file: 'live — не файл: о состоянии кластера скажет novatui diagnose'
 
 copies.col.as-of: "СОСТОЯНИЕ НА"
@@ -153,4 +154,4 @@ copies.hint.unread: "о файле больше скажет `novatui snapshot v
 copies.hint.foreign: "какие копии относятся к одному кластеру, скажет `novatui snapshot list`"
 copies.hint.encrypted: "его вернёт восстановление из всей копии, с теми же настройками шифрования"
 copies.hint.secret: "запишите их в файл, который можете читать только вы, или передайте по конвейеру в `kubectl apply -f -`"
-copies.hint.no-object: "{{if .live}}кластер помнит удалённое только пять–десять минут; копии старше найдёт `novatui snapshot list`{{else}}что в ней есть, покажет `novatui snapshot show COPY --namespace ПРОСТРАНСТВО`{{end}}"
+copies.hint.no-object: "{{if .live}}кластер помнит удалённое только пять–десять минут; копии старше найдёт `novatui snapshot list`{{else}}что в ней есть, покажет `novatui snapshot show КОПИЯ --namespace ПРОСТРАНСТВО`{{end}}"
