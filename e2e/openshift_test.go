@@ -251,6 +251,9 @@ func (s shift) encryption() {
 	s.run("encrypt", "--cipher", "aesgcm")
 	s.on("1", stored+`k8s:enc:aesgcm:v1:1:`)
 	backup := s.backup()
+	if a := s.novatui(nil, "snapshot", "verify", backup); !strings.Contains(string(a.Stderr), backup+"/snapshot_") {
+		s.t.Errorf("verify does not lead from the folder to its snapshot: %s", a.Stderr)
+	}
 	for range 2 {
 		s.must(s.h.RotateKeys(s.t.Context()))
 	}

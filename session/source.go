@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"path/filepath"
 	"strings"
 
@@ -31,7 +32,10 @@ type File struct{ Path, Scratch string }
 
 // said puts an error into the reader's words, where it is one of those that people meet.
 func (f File) said(err error) error {
+	info, _ := os.Stat(f.Path) // err has said it already
 	switch problem := history.ProblemOf(err); {
+	case err != nil && info != nil && info.IsDir():
+		return msg.Error{Msg: msg.M("copies.folder", "path", f.Path, "file", "")}
 	case problem != "":
 		return msg.Error{Msg: msg.M("copies.problem."+string(problem), "path", f.Path)}
 	case errors.Is(err, fs.ErrNotExist):
@@ -71,9 +75,21 @@ type copied struct {
 	of    etcdops.Copy
 }
 
+// said leads somebody who has named a folder, as that of a backup, to a snapshot in it.
+func (c copied) said(err error) error {
+	n, _ := c.facts.NodeByName(c.of.Node)
+	for _, found := range n.Snapshots {
+		if err != nil && filepath.Dir(found.Path) == filepath.Clean(c.of.Path) {
+			return msg.Error{Msg: msg.M("copies.folder", "path", c.of.Path, "file", n.Node+":"+found.Path)}
+		}
+	}
+	return err
+}
+
 // Index implements Source.
 func (c copied) Index(ctx context.Context) (history.Index, error) {
-	return c.s.collector.Index(ctx, c.facts, c.of) //nolint:wrapcheck // it names the node
+	x, err := c.s.collector.Index(ctx, c.facts, c.of)
+	return x, c.said(err)
 }
 
 // Inspect implements Source.
@@ -81,12 +97,14 @@ func (c copied) Inspect(ctx context.Context) (history.Inspection, error) {
 	if c.of.Kind == history.Member {
 		return history.Inspection{}, msg.Error{Msg: msg.M("copies.no-file")}
 	}
-	return c.s.collector.Inspect(ctx, c.facts, c.of) //nolint:wrapcheck // it names the node
+	x, err := c.s.collector.Inspect(ctx, c.facts, c.of)
+	return x, c.said(err)
 }
 
 // Values implements Source.
 func (c copied) Values(ctx context.Context, prefixes []string) (map[string][]byte, error) {
-	return c.s.collector.Values(ctx, c.facts, c.of, prefixes) //nolint:wrapcheck // as above
+	values, err := c.s.collector.Values(ctx, c.facts, c.of, prefixes)
+	return values, c.said(err)
 }
 
 // Source is a copy that the cluster has, by a name as OnNode knows it.

@@ -57,7 +57,7 @@ func ProblemOf(err error) Problem {
 		error
 		is Problem
 	}{
-		{errChanging, ProblemChanging}, {errTorn, ProblemTorn}, {errNoDatabase, ProblemNone}, {errTooLarge, ProblemLarge},
+		{errChanging, ProblemChanging}, {errTorn, ProblemTorn}, {errTooLarge, ProblemLarge}, {errNoDatabase, ProblemNone},
 		{errNoRoom, ProblemRoom}, {errLeadsOut, ProblemName}, {errDamaged, ProblemDamaged},
 	} {
 		if errors.Is(err, p.error) {

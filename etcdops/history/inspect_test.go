@@ -77,6 +77,7 @@ func TestInspectOfWhatIsNotWhole(t *testing.T) {
 		"../ before it":         {tarred(t, entry{"../../etc/passwd", whole}), Damaged, HashMissing, ProblemName},
 		"../ behind it":         {tarred(t, entry{"a.db", whole}, entry{"a/../../b", []byte("x")}), Damaged, HashOK, ProblemName},
 		"../ in a zip":          {zipped(t, entry{"../a.db", whole}), Damaged, HashMissing, ProblemName},
+		"a bomb of entries":     {tarred(t, slices.Repeat([]entry{{"a", nil}}, mostEntries+1)...), Damaged, HashMissing, ProblemLarge},
 		"empty":                 {nil, Damaged, HashMissing, ProblemEmpty},
 		"that of an empty etcd": {mustRead(t, openStore(t, t.TempDir()+"/db").copy()), Whole, HashMissing, ProblemEmpty},
 	} {

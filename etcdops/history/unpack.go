@@ -35,6 +35,8 @@ var (
 	errTooLarge = errors.New("more is in it than a database can be")
 	errLeadsOut = errors.New("a name in it leads out of its folder (../), which no backup has")
 	errNoRoom   = errors.New("there is no room to unpack it")
+	// errTooMany: a search passes such an archive by. Whoever names it learns that it was not read to its end.
+	errTooMany = fmt.Errorf("%w: %w among its first %d entries", errTooLarge, errNoDatabase, mostEntries)
 )
 
 // content is the database in a file, as a stream.
@@ -173,7 +175,7 @@ func inCompressed(packing Packing, r io.Reader) (*content, error) {
 			return &content{packing: Tar, Reader: entry, rest: io.MultiReader(laterNames{archive}, all)}, nil
 		}
 	}
-	return nil, errNoDatabase
+	return nil, errTooMany
 }
 
 // leadsOut reports whether a name in an archive is made to harm whoever unpacks it. No name is used here, but who has
@@ -211,7 +213,7 @@ func inZip(ctx context.Context, file io.ReaderAt, size, limit int64) (*content, 
 	list.left = 2 * mostUnpacked // what is in it is bounded by itself
 	for i, entry := range archive.File {
 		if i == mostEntries {
-			break
+			return nil, errTooMany
 		}
 		if !entry.Mode().IsRegular() || entry.UncompressedSize64 < 2*smallestPage {
 			continue
