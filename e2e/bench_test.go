@@ -11,7 +11,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -334,34 +333,15 @@ func restoreFloor(b *testing.B, d bigData) (files, election spent) {
 	h, archive := lostCluster(b, d, nodes...)
 	ctx, cancel := context.WithTimeout(b.Context(), suite.Limit)
 	defer cancel()
-	onAll := func(f func(i int, node string) error) {
-		errs := make([]error, len(nodes))
-		var wg sync.WaitGroup
-		for i, node := range nodes {
-			wg.Go(func() { errs[i] = f(i, node) })
-		}
-		wg.Wait()
-		if err := errors.Join(errs...); err != nil {
-			b.Fatal(err)
-		}
-	}
-	ssh := func(node, command string) ([]byte, error) {
-		out, err := h.Operate(ctx, "ssh", "-q", "-F", "none", "-i", "id_ed25519", "-o", "UserKnownHostsFile=known_hosts",
-			"-o", "IdentitiesOnly=yes", "root@"+h.Address(node), command).CombinedOutput()
-		if err != nil {
-			err = fmt.Errorf("%s: %w: %s", node, err, out)
-		}
-		return out, err
-	}
-	onAll(func(_ int, node string) error {
-		_, err := ssh(node, "systemctl stop etcd; systemctl reset-failed etcd; mv /var/lib/etcd /var/lib/etcd.old; sync")
+	onAll(b, h, func(_ int, node string) error {
+		_, err := overSSH(ctx, h, node, "systemctl stop etcd; systemctl reset-failed etcd; mv /var/lib/etcd /var/lib/etcd.old; sync")
 		return err
 	})
 	script := strings.NewReplacer("@ARCHIVE@", archive, "@DB@", filepath.Base(strings.TrimSuffix(archive, ".tar.gz"))).Replace(floorFiles)
 	took := make([]time.Duration, len(nodes))
 	ended := clocked(b, h)
-	onAll(func(i int, node string) error {
-		out, err := ssh(node, script)
+	onAll(b, h, func(i int, node string) error {
+		out, err := overSSH(ctx, h, node, script)
 		if err == nil {
 			_, err = fmt.Sscan(string(out), (*int64)(&took[i]))
 		}
@@ -370,7 +350,7 @@ func restoreFloor(b *testing.B, d bigData) (files, election spent) {
 	files = ended()
 	files.took = max(took[0], took[1], took[2])
 	ended = clocked(b, h)
-	onAll(func(_ int, node string) error {
+	onAll(b, h, func(_ int, node string) error {
 		_, err := h.Exec(ctx, node, "systemctl", "start", "--no-block", "etcd")
 		return err
 	})

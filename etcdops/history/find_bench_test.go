@@ -14,15 +14,13 @@ import (
 	"time"
 
 	"github.com/klauspost/compress/zstd"
-
-	"github.com/novatui/novatui/remote"
 )
 
 // records are how many objects of 8 kB a copy of 1 GiB has.
 const records = 130_000
 
-// large is a copy of 1 GiB. Making it takes a minute.
-func large(b *testing.B) string {
+// large is a store of 1 GiB.
+func large(b *testing.B) *store {
 	b.Helper()
 	const bytesEach = 8000
 	s := openStore(b, filepath.Join(b.TempDir(), "db"))
@@ -32,19 +30,26 @@ func large(b *testing.B) string {
 		for j := range value {
 			value[j] = "0123456789abcdef"[random.IntN(16)] // half as long when it is packed
 		}
-		s.put(fmt.Sprintf("/registry/configmaps/default/c%d", i), string(value))
+		s.put(recordKey(i), string(value))
 	}
-	plain := s.copy()
-	s.close()
-	return plain
+	return s
 }
 
-// BenchmarkVerify checks a snapshot of 1 GiB, and reads what two have at once, beside the time in which the machine
-// takes its sha256 alone.
+func recordKey(i int) string { return fmt.Sprintf("/registry/configmaps/default/c%d", i) }
+
+// snapshotFile is what etcdctl would save of a store.
+func snapshotFile(b *testing.B, s *store) string {
+	b.Helper()
+	file := s.copy()
+	lay(b, file, saved(mustRead(b, file)))
+	syscall.Sync()
+	return file
+}
+
+// BenchmarkVerify checks a snapshot of 1 GiB, beside the time in which the machine takes its sha256 alone.
 func BenchmarkVerify(b *testing.B) {
-	file := filepath.Join(b.TempDir(), "snapshot.db")
-	lay(b, file, saved(mustRead(b, large(b))))
-	var sum, verify, both time.Duration
+	file := snapshotFile(b, large(b))
+	var sum, verify time.Duration
 	took := func(total *time.Duration, do func() error) {
 		began := time.Now()
 		if err := do(); err != nil {
@@ -69,20 +74,13 @@ func BenchmarkVerify(b *testing.B) {
 			}
 			return err
 		})
-		took(&both, func() error {
-			return errors.Join(remote.Each([]string{file, file}, func(_ int, file string) error {
-				_, err := ReadPackedIndex(b.Context(), b.TempDir(), file)
-				return err
-			})...)
-		})
 	}
 	b.ReportMetric(verify.Seconds()/sum.Seconds(), "verify/sha256")
-	b.ReportMetric(both.Seconds()/float64(b.N), "s/two-indexes")
 }
 
 // BenchmarkFind looks at one copy of 1 GiB, in each form.
 func BenchmarkFind(b *testing.B) {
-	plain := large(b)
+	plain := large(b).copy()
 	for name, pack := range map[string]func(io.Writer) io.WriteCloser{
 		"snapshot.db":     nil,
 		"snapshot.db.gz":  func(w io.Writer) io.WriteCloser { z, _ := gzip.NewWriterLevel(w, gzip.BestSpeed); return z },

@@ -71,10 +71,10 @@ func BenchmarkCopy(b *testing.B) {
 	}
 }
 
-// BenchmarkCopyToThree writes 512 MB to three nodes at once, as a restore does, and has three scp do the same: the time
+// BenchmarkCopyToThree writes 2 GiB to three nodes at once, as a restore does, and has three scp do the same: the time
 // against theirs is x/scp.
 func BenchmarkCopyToThree(b *testing.B) {
-	const size = 512 << 20
+	const size = 2 << 30
 	file := filepath.Join(b.TempDir(), "file")
 	if err := os.WriteFile(file, nil, 0o600); err != nil {
 		b.Fatal(err)
@@ -122,7 +122,7 @@ func BenchmarkCopyToThree(b *testing.B) {
 						return fmt.Errorf("copying: %w", err)
 					}
 					defer in.Close() //nolint:errcheck // only read
-					cmd := remote.Command{Argv: []string{"/bin/sh", "-c", `exec cat >"$1"`, "sh", s.path("copy")}, Effect: remote.Change, Timeout: time.Minute}
+					cmd := remote.Command{Argv: []string{"/bin/sh", "-c", `exec cat >"$1"`, "sh", s.path("copy")}, Effect: remote.Change, Timeout: 5 * time.Minute}
 					_, err = c.Run(context.Background(), cmd, remote.Streams{Stdin: in, Bulk: true})
 					return err
 				})

@@ -1,0 +1,68 @@
+package history
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+	"time"
+)
+
+// BenchmarkDiff is `novatui snapshot diff` of two files of 1 GiB (at most 4 s and 200 MB). It starts the program
+// that `make bench` has built, because the memory of this process is mostly that of the store.
+func BenchmarkDiff(b *testing.B) {
+	const program, each = "../../bin/novatui", 1000
+	if _, err := os.Stat(program); err != nil {
+		b.Skip("make build first: ", err)
+	}
+	s := large(b)
+	before := snapshotFile(b, s)
+	for i := range each {
+		s.del(recordKey(i))
+		s.put(recordKey(each+i), "changed")
+		s.put(recordKey(records+i), "added")
+	}
+	after := snapshotFile(b, s)
+	most := 0.0
+	for b.Loop() {
+		var out bytes.Buffer
+		c := exec.CommandContext(b.Context(), program, "snapshot", "diff", before, after, "-o", "json")
+		c.Stdout, c.Stderr = &out, os.Stderr
+		most = max(most, ownMemory(b, c))
+		var d struct{ Removed, Added, Changed []struct{} }
+		if err := json.Unmarshal(out.Bytes(), &d); err != nil || len(d.Removed) != each || len(d.Added) != each || len(d.Changed) != each {
+			b.Fatalf("%d removed, %d added, %d changed, want %d of each: %v", len(d.Removed), len(d.Added), len(d.Changed), each, err)
+		}
+	}
+	b.ReportMetric(most, "own-MB")
+}
+
+// ownMemory runs a command, and gives the most memory that it was seen to hold, in MB. The kernel's own peak counts
+// the pages of mapped files too.
+func ownMemory(b *testing.B, c *exec.Cmd) (most float64) {
+	b.Helper()
+	if err := c.Start(); err != nil {
+		b.Fatal(err)
+	}
+	ended := make(chan error)
+	go func() { ended <- c.Wait() }()
+	for {
+		select {
+		case err := <-ended:
+			if err != nil {
+				b.Fatal(err)
+			}
+			return most
+		case <-time.After(5 * time.Millisecond):
+		}
+		status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", c.Process.Pid)) // it may have ended
+		_, rest, _ := strings.Cut(string(status), "RssAnon:")
+		var kib float64
+		if _, err := fmt.Sscan(rest, &kib); err == nil {
+			most = max(most, kib*1024/1e6)
+		}
+	}
+}
