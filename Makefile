@@ -57,12 +57,12 @@ RACE := $(if $(NOVATUI_TEST_MORE),-race)
 # into the deadlines of real servers besides.
 UNRACED = github.com/novatui/novatui/etcdops/% github.com/novatui/novatui/e2e/%
 # Those that take longest begin first, so that nothing waits for one of them alone.
-LONGEST = $(addprefix github.com/novatui/novatui/,e2e/suite cmd/novatui remote/ssh etcdops e2e/login lab workflows/engine workflows/onnodes e2e/chaos)
+LONGEST = $(addprefix github.com/novatui/novatui/,e2e/suite cmd/novatui remote/ssh workflows/engine workflows/onnodes etcdops e2e/login lab e2e/chaos)
 PACKAGES = $(LONGEST) $(filter-out $(LONGEST),$(shell go list ./...))
 
 # Without atexit_sleep_ms every process under the detector ends a second late; with -vet=off
-# nothing is vetted twice, because make lint does that. Three packages are tested at a time, and of most two tests: many of
-# them wait, so that this keeps two cores busy. Beside more than four labs the programs under
+# nothing is vetted twice, because make lint does that. Up to four packages are tested at a time, and of most two tests:
+# many of them wait, so that this keeps two cores busy. Beside more labs than these the programs under
 # test run into their own deadlines; under the detector those are reached with two packages.
 # Every test runs, whatever passed before: most build the program in a process of its own, of which go test's cache
 # knows nothing.
@@ -70,14 +70,14 @@ AT_A_TIME = -count=1 -vet=off -timeout 60m -parallel 2
 # The tests build the program as it is released, without cgo. So are they, and nothing is compiled twice.
 STATIC = CGO_ENABLED=0
 .PHONY: test
-test: ## everything that is quick, and each procedure once on real etcd (4 to 5 minutes on two cores in a fresh clone)
+test: ## everything that is quick, and each procedure once on real etcd (under 4 minutes on two cores)
 	$(STATIC) go build ./...
 ifdef RACE
 	go build $(RACE) ./...
 	$(STATIC) $(call gotest,$(filter $(UNRACED),$(PACKAGES)),$(AT_A_TIME) -p 3,-unraced)
 	GORACE="atexit_sleep_ms=0 $$GORACE" $(call gotest,$(filter-out $(UNRACED),$(PACKAGES)),$(AT_A_TIME) -p 2 $(RACE))
 else
-	$(STATIC) $(call gotest,$(PACKAGES),$(AT_A_TIME) -p 3)
+	$(STATIC) $(call gotest,$(PACKAGES),$(AT_A_TIME) -p 4)
 endif
 
 .PHONY: test-full
