@@ -1,9 +1,11 @@
 package workflows
 
 import (
+	"context"
 	"errors"
 	"path"
 	"slices"
+	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
@@ -172,7 +174,31 @@ func (w restoring) stopOld(node string) engine.Step {
 	if len(w.gone()) > 0 {
 		rules = append(rules, w.stayedAway())
 	}
-	return w.holdDown(node, rules...)
+	s := w.holdDown(node, rules...)
+	s.Do = func(ctx context.Context, x *engine.Exec) error {
+		w.followersFirst(ctx, x, node)
+		return x.RunAll(ctx, s.Commands)
+	}
+	return s
+}
+
+// followersFirst lets the leader wait until the others have ended. Stopped together with them, it would try for seven
+// seconds to hand over to one of them.
+func (w restoring) followersFirst(ctx context.Context, x *engine.Exec, node string) {
+	const limit, every = 3 * time.Second, 200 * time.Millisecond
+	f, _ := w.now()
+	n, _ := f.NodeByName(node)
+	f.Nodes = factsOn(f, without(slices.Clone(w.acted()), []string{node}))
+	if !n.Endpoint.IsLeader() || len(f.Nodes) == 0 {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	// It only saves time: whatever comes of it, the leader is stopped.
+	_ = x.Poll(ctx, every, msg.M("wait.followers"), func(ctx context.Context) (bool, error) {
+		now, err := w.site.Status(ctx, f)
+		return !slices.ContainsFunc(now.Nodes, func(n etcdops.NodeFacts) bool { return n.Service.Running() }), err
+	})
 }
 
 // byLog splits the nodes by whether the member still has its raft log. Where none has,

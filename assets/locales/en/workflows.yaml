@@ -192,6 +192,7 @@ wait.no-room: "the disk under {{.path}} on {{.node}} is full ({{.free}} free), a
 wait.no-inodes: "the disk under {{.path}} on {{.node}} can take no more files (no inodes are left), and etcd cannot work there. Remove the many small files that nobody needs, and then go on with this run"
 wait.service: "{{.unit}} on {{.node}} is {{.state}}. {{.why}}"
 wait.healthy: "{{.member}} to become healthy"
+wait.followers: "the other members to stop before their leader"
 wait.learner: "{{.member}} to catch up"
 wait.promote: "{{.member}} to be in sync with the leader"
 wait.add: "the cluster to accept a new member"
