@@ -116,7 +116,9 @@ func timeline(b *testing.B, began time.Time, events []byte) string {
 		case "stage-done":
 			say(open[e.Stage], e.Time, "stage %s", e.Stage)
 		case "step-done":
-			say(open[e.Stage+e.Step], e.Time, "  %s", e.Step)
+			if from, acted := open[e.Stage+e.Step]; acted {
+				say(from, e.Time, "  %s", e.Step)
+			}
 		case "command":
 			commands[e.Seq] = e
 		case "command-end":

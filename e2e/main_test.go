@@ -140,6 +140,14 @@ func start(t testing.TB, o hosts.Options) *hosts.Hosts {
 	s, _ := found.(*set)
 	if !ok { // a benchmark
 		s = take(t)
+		t.Cleanup(func() { // hosts that go on running would slow the next one down
+			if s.now != nil {
+				if err := s.now.Down(); err != nil {
+					t.Error(err)
+				}
+			}
+			s.now = nil
+		})
 	}
 	o.Place = s.place
 	var err error
