@@ -247,11 +247,18 @@ func (w rolling) oldDataBack() rule {
 		for _, node := range u.on(StepAside) {
 			n, _ := f.NodeByName(node)
 			for _, d := range w.host(node).StateDirs() {
-				if aside := etcdops.AsidePath(d, u.Request.Tag); !n.Reachable || slices.Contains(n.Asides, aside) {
-					return block(msg.M("guard.old-data-back.block", "node", node, "aside", aside))
+				if !n.Reachable || w.stillAside(n, d) {
+					return block(msg.M("guard.old-data-back.block", "node", node, "aside", etcdops.AsidePath(d, u.Request.Tag)))
 				}
 			}
 		}
 		return pass(msg.M("guard.old-data-back.pass"))
 	}}
+}
+
+// stillAside reports whether a directory has yet to be put back. One that held nothing is back when the restored
+// log has left it: what etcd wrote there after the plan was made stays aside.
+func (w rolling) stillAside(n etcdops.NodeFacts, d etcdops.DirFacts) bool {
+	return slices.Contains(n.Asides, etcdops.AsidePath(d, w.undone.Request.Tag)) &&
+		(!wasFree(d) || n.HasLog() != w.node(n.Node).HasLog())
 }

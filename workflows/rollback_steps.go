@@ -108,9 +108,13 @@ func (w rolling) moveBack(node string) []engine.Step {
 		for i, d := range dirs {
 			place, old, half := found[paths[3*i]], found[paths[3*i+1]], found[paths[3*i+2]]
 			switch {
-			case old.Exists() || half.Exists(), d.Empty && !place.Exists():
+			case d.Empty: // made again, whatever lies aside: see stillAside
+				if !place.Exists() {
+					return false, nil
+				}
+			case old.Exists() || half.Exists():
 				return false, nil
-			case !place.Exists() || !d.Empty && place.HasMember != d.HasMember:
+			case !place.Exists() || place.HasMember != d.HasMember:
 				return false, msg.Error{Msg: msg.M("step.back.gone", "node", node, "place", place.Path, "aside", old.Path)}
 			}
 		}
@@ -377,7 +381,7 @@ func (w rolling) heldBefore(node string) bool {
 
 // nodeAsBefore says what on a node is not as it was, if anything.
 func (w rolling) nodeAsBefore(f etcdops.Facts, node string) msg.Msg {
-	u, was := w.undone, w.node(node)
+	was := w.node(node)
 	n, _ := f.NodeByName(node)
 	differs := func(what string) msg.Msg { return msg.M("proof.rollback."+what, "node", node) }
 	// A member that is started again and again may have written a database of
@@ -390,7 +394,7 @@ func (w rolling) nodeAsBefore(f etcdops.Facts, node string) msg.Msg {
 	switch {
 	case !n.Reachable:
 		return msg.M("proof.rollback.unseen", "node", node, "why", n.WhyNot())
-	case !data || slices.Contains(n.Asides, etcdops.AsidePath(was.Data, u.Request.Tag)):
+	case !data || w.stillAside(n, was.Data):
 		return differs("data-differ")
 	case n.Env.SHA256 != was.Env.SHA256:
 		return differs("env-differs")

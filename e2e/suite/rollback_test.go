@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -303,6 +304,34 @@ func TestRollbackOfASalvage(t *testing.T) {
 	w, c := quick(t), named(t, "lose-quorum")
 	c.Break(t, w)
 	w.takeBack(t, "step-done:place/master-2")
+}
+
+// TestRollbackOfWhatWasFilledMeanwhile: a directory that was empty when the plan was made is set aside too, if etcd
+// has written into it before it was stopped. The node gets an empty one back, and what was written stays aside.
+func TestRollbackOfWhatWasFilledMeanwhile(t *testing.T) {
+	labtest.OnlyFull(t)
+	t.Parallel()
+	w := quick(t)
+	named(t, "lose-quorum").Break(t, w)
+	w.must(t, "lab", "break", "--dir", w.dir, "stop", "--node", "master-2")
+	data := filepath.Join(w.dir, "master-2/var/lib/etcd")
+	if err := errors.Join(os.RemoveAll(data), os.Mkdir(data, 0o700)); err != nil {
+		t.Fatal(err)
+	}
+	run, _ := w.begin(t, "step-done:stopped/master-2")
+	if err := os.Mkdir(filepath.Join(data, "member"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if a := w.call(t, []string{"NOVATUI_KILL_AT=step-done:place/master-2"}, "resume"); a.Exit != -1 && a.Exit != 137 {
+		t.Fatalf("the run was not killed: exit %d\n%s", a.Exit, a.Stderr)
+	}
+	if a := w.call(t, nil, "rollback", run, "--confirm", w.Cluster()); a.Exit != 0 {
+		t.Fatalf("rollback: exit %d\n%s", a.Exit, a.Stderr)
+	}
+	aside, _ := filepath.Glob(data + ".novatui-*/member")
+	if in, err := os.ReadDir(data); err != nil || len(in) > 0 || len(aside) != 2 {
+		t.Errorf("the directory has %v (%v), and aside lie %v", in, err, aside)
+	}
 }
 
 // TestRollbackOfARejoin: until the membership is removed all is as it was; after
