@@ -29,6 +29,17 @@ type Pair struct {
 	Key string `json:"key,omitempty"`
 }
 
+// Flaw says that the archive is missing or broken. It is zero where it is whole, or where none belongs to the snapshot.
+func (p Pair) Flaw() msg.Msg {
+	switch {
+	case p.Archive == "" || p.Whole:
+		return msg.Msg{}
+	case p.SHA256 == "":
+		return msg.M("guard.one-pair.missing", "path", p.Archive)
+	}
+	return msg.M("guard.one-pair.broken", "path", p.Archive)
+}
+
 // ShowPair asks what belongs to a snapshot, or to the one in a folder; ParsePair reads the answer.
 func (h Host) ShowPair(file string) (remote.Command, error) {
 	c := script.Command("pair.sh", remote.Read, 3*time.Minute, msg.M("command.pair", "path", file), h.Facts.Root, file)

@@ -107,6 +107,24 @@ func (c copied) Values(ctx context.Context, prefixes []string) (map[string][]byt
 	return values, c.said(err)
 }
 
+// PairOf finds what OpenShift has saved with a snapshot. It is zero for a copy that lies on none of its masters.
+func PairOf(ctx context.Context, from Source) (etcdops.Pair, error) {
+	c, onNode := from.(copied)
+	if !onNode {
+		return etcdops.Pair{}, nil
+	}
+	h, err := c.facts.Host(c.of.Node)
+	if err != nil {
+		return etcdops.Pair{}, fmt.Errorf("looking beside %s: %w", c.of.Path, err)
+	}
+	conn, err := c.s.Conn(ctx, c.of.Node)
+	if err != nil {
+		return etcdops.Pair{}, err
+	}
+	_, pair, err := h.FindPair(ctx, conn, c.of.Path)
+	return pair, err
+}
+
 // Source is a copy that the cluster has, by a name as OnNode knows it.
 func (s *Session) Source(ctx context.Context, name string) (Source, error) {
 	facts, _, err := s.lastFacts(ctx)

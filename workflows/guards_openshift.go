@@ -151,10 +151,8 @@ func (w restoring) onePair() rule {
 			return block(msg.M("guard.one-pair.several", "folder", path.Dir(s.Path), "node", s.Node, "path", s.Path))
 		case p.Archive == "":
 			return warn(msg.M("guard.one-pair.none"))
-		case p.SHA256 == "":
-			return typed(msg.M("guard.one-pair.missing", "path", p.Archive))
-		case !p.Whole:
-			return typed(msg.M("guard.one-pair.broken", "path", p.Archive))
+		case !p.Flaw().Zero():
+			return typed(p.Flaw())
 		case p.Doubt && s.Doubt.Reason == "": // otherwise snapshot-trusted asks
 			return typed(msg.M("guard.one-pair.doubt", "path", p.Archive))
 		}

@@ -102,6 +102,7 @@ func (p *program) verify(ctx context.Context, names []string) error {
 					return fmt.Errorf("writing the answer: %w", err)
 				}
 			}
+			p.warnOfPair(ctx, from[i])
 		}
 		if format == "json" {
 			if err := writeJSON(p.stdout, verifyJSON(all...)); err != nil {
@@ -113,6 +114,16 @@ func (p *program) verify(ctx context.Context, names []string) error {
 		}
 		return nil
 	})
+}
+
+// warnOfPair leaves the exit status alone, because a snapshot of OpenShift can be restored without its archive.
+func (p *program) warnOfPair(ctx context.Context, from session.Source) {
+	switch pair, err := session.PairOf(ctx, from); {
+	case err != nil:
+		p.say("%s", sentence(p.t("copies.pair.unseen", "why", err.Error()), ""))
+	case !pair.Flaw().Zero():
+		p.say("%s", sentence(p.t("copies.pair.flawed", "why", pair.Flaw()), ""))
+	}
 }
 
 func verifyJSON(files ...history.Inspection) map[string]any {

@@ -44,6 +44,8 @@ copies.sound: "{{.path}}: sound. Revision {{.revision}}, {{.keys}} keys, {{.size
 copies.needs-key:
   one: "An object in it is encrypted: the API servers need the key {{.key}} ({{.provider}}) in their encryption configuration."
   other: "{{.n}} objects in it are encrypted: the API servers need the key {{.key}} ({{.provider}}) in their encryption configuration."
+copies.pair.flawed: "The backup is incomplete: {{.why}}."
+copies.pair.unseen: "What was saved with it could not be checked: {{.why}}"
 copies.problem.torn: "{{.path}}: cannot be restored from. Its end is missing: the copy was not finished."
 copies.problem.damaged: "{{.path}}: cannot be restored from. It is damaged, or was never a database of etcd."
 copies.problem.none: "{{.path}}: cannot be restored from. No database of etcd is in it."
