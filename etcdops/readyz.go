@@ -15,6 +15,19 @@ import (
 // maxReadyz bounds the answer of an API server: a line for each of its checks.
 const maxReadyz = 16 << 10
 
+// Readyz asks a node's API server alone, where the last look has found one.
+func (c *Collector) Readyz(ctx context.Context, node string) ReadyzFacts {
+	s, _ := c.state(node)
+	if s.material.readyz == "" {
+		return ReadyzFacts{}
+	}
+	conn, err := c.conns.Conn(ctx, node)
+	if err != nil {
+		return ReadyzFacts{Answer: remote.Clean(err.Error())}
+	}
+	return askReadyz(ctx, s.material.readyz, conn.Dial, askTimeout)
+}
+
 // askReadyz asks a node's API server, through the node's tunnel, whether it is ready.
 // Nodes often have no tool that could ask.
 func askReadyz(ctx context.Context, url string, dial dialFunc, limit time.Duration) ReadyzFacts {

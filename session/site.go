@@ -53,6 +53,11 @@ func (s site) Status(ctx context.Context, prev etcdops.Facts) (etcdops.Facts, er
 	return f, nil
 }
 
+// Readyz asks a node's API server alone.
+func (s site) Readyz(ctx context.Context, node string) etcdops.ReadyzFacts {
+	return s.collector.Readyz(ctx, node)
+}
+
 // FindCopies finds all copies of the data on the nodes, and compares them.
 func (s site) FindCopies(ctx context.Context, f etcdops.Facts, files bool) (etcdops.Facts, error) {
 	if files {

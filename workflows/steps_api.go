@@ -76,6 +76,14 @@ func (w *world) apiOn(nodes []string) []engine.Step {
 	})
 }
 
+// apiStarts reports whether an API server that the run has brought back is not ready yet.
+func (w *world) apiStarts(ctx context.Context) bool {
+	return slices.ContainsFunc(w.apiOffFor(), func(node string) bool {
+		now := w.site.Readyz(ctx, node)
+		return now.Asked && !now.OK || now.Mute && !w.node(node).Readyz.Mute
+	})
+}
+
 // apiStep runs a command until the API server of a node is as it should be, and what goes
 // with it too.
 func (w *world) apiStep(id StepKind, node string, change remote.Command, api, watcher func(etcdops.ServiceFacts) bool) engine.Step {

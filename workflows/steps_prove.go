@@ -42,7 +42,7 @@ func (w *world) prove(repaired []string, p proofs) []engine.Step {
 		Do: func(ctx context.Context, x *engine.Exec) error {
 			ctx, cancel := context.WithTimeout(ctx, proveLimit)
 			defer cancel()
-			e := ending{expected: expected, proofs: p}
+			e := ending{expected: expected, proofs: p, began: time.Now()}
 			err := x.Poll(ctx, lookEvery, msg.M("step.prove.title"), func(ctx context.Context) (bool, error) { return w.ends(ctx, x, &e) })
 			missing := lacking(e.seen)
 			for _, m := range missing {
@@ -68,11 +68,15 @@ type ending struct {
 	proofs
 	expected []string
 	seen     []Proof
+	began    time.Time
 	// patient is since when etcd is proved, and only Kubernetes is waited for.
 	patient time.Time
 }
 
 const (
+	// apiStartLimit is how long API servers that the run has brought back are left to start. A whole look
+	// at every node takes processor time from them, and proves nothing before they are ready.
+	apiStartLimit = 15 * time.Second
 	// muteLimit is how long an API server may turn away whoever asks whether it is ready.
 	// One that has just started does so for some seconds; one that tells only those whom it
 	// knows does it for ever, and then that proof stays open.
@@ -83,6 +87,9 @@ const (
 
 // ends looks once more, and reports whether everything is proved that can be.
 func (w *world) ends(ctx context.Context, x *engine.Exec, e *ending) (bool, error) {
+	if time.Since(e.began) < apiStartLimit && w.apiStarts(ctx) {
+		return false, nil
+	}
 	if err := x.Refresh(ctx); err != nil {
 		return false, err
 	}

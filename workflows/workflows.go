@@ -65,6 +65,8 @@ type Site interface {
 	Collect(ctx context.Context, prev etcdops.Facts, nodes []string) (etcdops.Facts, error)
 	// Status asks for unit and endpoint states only, for waiting.
 	Status(ctx context.Context, prev etcdops.Facts) (etcdops.Facts, error)
+	// Readyz asks a node's API server alone, for waiting.
+	Readyz(ctx context.Context, node string) etcdops.ReadyzFacts
 	// FindCopies finds all copies of the data on the nodes, and compares them; those in files too where a quorum
 	// serves, if files says so.
 	FindCopies(ctx context.Context, f etcdops.Facts, files bool) (etcdops.Facts, error)
