@@ -38,6 +38,9 @@ type Traits struct {
 	// Operated: operators write the manifests, make the certificates and add the members. No manifest is edited, and
 	// what is theirs is asked of them (OpenShift).
 	Operated bool
+	// Client is the program with which its users talk to Kubernetes, and AdminClient the words before a command of
+	// an administrator's. Both are empty for kubectl.
+	Client, AdminClient string
 	// ManifestInfix stands between the name of a static pod and the ending of its manifest.
 	ManifestInfix string
 	// Theirs are the procedures that novatui refuses there, each with whose work it is and how he does it.
@@ -50,6 +53,7 @@ var platforms = []Traits{
 		Name: PlatformOpenShift, driver: staticPod{}, way: openShiftWay,
 		Signs: []string{"/etc/kubernetes/manifests/etcd-pod.yaml", "/etc/kubernetes/static-pod-resources/etcd-certs"},
 		Pods:  true, Operated: true, ManifestInfix: "-pod", Registry: "/kubernetes.io",
+		Client: "oc", AdminClient: "oc adm",
 		Theirs: map[Procedure]msg.Msg{
 			ProcedureRenew: msg.M("openshift.theirs.renew"), ProcedureJoin: msg.M("openshift.theirs.join"),
 			ProcedureReaddress: msg.M("openshift.theirs.readdress"), ProcedurePractice: msg.M("openshift.theirs.practice"),

@@ -162,15 +162,16 @@ func (j *judge) threats() []msg.Msg {
 	if q := j.quorum; q.Voters == 2 && q.Healthy == 2 && len(j.learners()) == 0 {
 		list = append(list, msg.M("threat.two"))
 	}
+	platform := j.f.Platform().Traits()
 	if silent := j.f.Kubernetes.SilentNodes(); len(silent) > 0 {
-		list = append(list, msg.M("threat.node-silent", "nodes", shortened(silent)))
+		list = append(list, msg.M("threat.node-silent", "nodes", shortened(silent), "client", platform.Client))
 	}
 	requests := j.f.Kubernetes.Requests
 	for _, r := range requests[:min(len(requests), enough)] {
-		list = append(list, msg.M("threat.request", "by", r.By, "name", r.Name))
+		list = append(list, msg.M("threat.request", "by", r.By, "name", r.Name, "client", platform.AdminClient))
 	}
 	if more := len(requests) - enough; more > 0 {
-		list = append(list, msg.M("threat.requests", "n", more))
+		list = append(list, msg.M("threat.requests", "n", more, "client", platform.Client))
 	}
 	return list
 }

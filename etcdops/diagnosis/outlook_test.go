@@ -87,6 +87,21 @@ func TestDownSince(t *testing.T) {
 	}
 }
 
+// TestThreatsNameThePlatformsClient: the command stands as the platform's users know it.
+func TestThreatsNameThePlatformsClient(t *testing.T) {
+	for platform, want := range map[string]string{"systemd": "kubectl certificate approve csr-x7", "openshift": "oc adm certificate approve csr-x7"} {
+		f := cluster(3)
+		f.Config.Platform = platform
+		f.Kubernetes.Requests = []etcdops.CertificateRequest{{Name: "csr-x7", By: "system:bootstrap:abc"}}
+		for _, lang := range []string{"en", "ru"} {
+			threats := Diagnose(f).Threats
+			if !slices.ContainsFunc(threats, func(m msg.Msg) bool { return strings.Contains(msg.New(lang).S(m), want) }) {
+				t.Errorf("%s, %s: %v do not say %q", platform, lang, threats, want)
+			}
+		}
+	}
+}
+
 // TestThreatsOnAHealthyCluster: a disk that is nearly full is named although
 // nothing is wrong yet.
 func TestThreatsOnAHealthyCluster(t *testing.T) {
