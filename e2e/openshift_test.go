@@ -8,6 +8,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -246,7 +247,11 @@ func (s shift) backup() string {
 	s.run("backup")
 	for _, node := range s.h.Nodes() {
 		if found, _ := filepath.Glob(s.h.Path(node, "/var/lib/etcd-snapshots") + "/*"); len(found) == 1 {
-			return node + ":/var/lib/etcd-snapshots/" + filepath.Base(found[0])
+			dir := "/var/lib/etcd-snapshots/" + filepath.Base(found[0])
+			if a := s.novatui(nil, "report", "-o", "json"); !regexp.MustCompile(`"Path": *"` + dir + `"`).Match(a.Stdout) {
+				s.t.Errorf("the report does not list %s among its files:\n%s%s", dir, a.Stdout, a.Stderr)
+			}
+			return node + ":" + dir
 		}
 	}
 	s.t.Fatal("no master has the backup")

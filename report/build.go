@@ -265,6 +265,9 @@ func (r *Report) files(dir string, plan workflows.Opened, after Look) {
 	if _, err := os.Stat(dir); err == nil { // not that of a run of another machine
 		r.Summary.Files = append(r.Summary.Files, File{Title: msg.M("report.file.run"), Path: dir})
 	}
+	if node, path := plan.Backup(); node != "" && r.Summary.Proved {
+		r.Summary.Files = append(r.Summary.Files, File{Title: msg.M("report.file.backup"), Node: node, Path: path})
+	}
 	if !after.Known || plan.Tag == "" {
 		return
 	}

@@ -30,6 +30,18 @@ func backup(w *world, r Request) (engine.Plan, error) {
 	return p.finish()
 }
 
+// Backup tells where the plan of a backup puts its files. The node is empty for every other plan.
+func (o Opened) Backup() (node, dir string) {
+	w := o.world()
+	if o.Request.Procedure != etcdops.ProcedureBackup {
+		return "", ""
+	}
+	if node, _ = w.backupSource(); node != "" {
+		dir = w.host(node).OpenShift().BackupDir(o.Request.Tag)
+	}
+	return node, dir
+}
+
 // backupSource is a healthy follower, or without quorum the member that has most.
 func (w *world) backupSource() (node string, forced bool) {
 	helper, ok := w.healthyHelper()
