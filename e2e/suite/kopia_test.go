@@ -12,7 +12,7 @@ import (
 )
 
 // TestRestoreFromKopia: where only Velero's backups of the masters are left, the commands of
-// docs/what-can-go-wrong.md, "Everything is lost", bring everybody's data back.
+// docs/snapshots.md, "Fetching a backup", bring everybody's data back.
 func TestRestoreFromKopia(t *testing.T) {
 	labtest.OnlyMore(t)
 	if _, err := exec.LookPath("kopia"); err != nil {
