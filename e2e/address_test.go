@@ -17,6 +17,9 @@ var moved = suite.Case{Name: "new-address", Fault: "new-address", Nodes: []int{1
 // TestNewAddress: the machine of one master got another address. Its member comes back with
 // its data, and who writes beside loses nothing and waits 5 s at most.
 func TestNewAddress(t *testing.T) {
+	if !full {
+		t.Skip("a part of make e2e-full; the lab has the same test")
+	}
 	besideOthers(t)
 	h, c := start(t, hosts.Options{}), moved
 	before := c.Break(t, h)

@@ -20,6 +20,9 @@ import (
 // theirs. Whoever only does what the screen says gets each of his objects back from a snapshot that
 // somebody has left on one of them.
 func TestReplacedKubernetes(t *testing.T) {
+	if !full {
+		t.Skip("a part of make e2e-full; TestWhoseData has this disaster in the lab, and TestKubeadm such a restore")
+	}
 	besideOthers(t)
 	h := start(t, hosts.Options{Kubeadm: true, Versions: []string{etcd36}})
 	api := h.API()

@@ -107,7 +107,7 @@ func run(m *testing.M) (code int) {
 		return 1
 	}
 	if flag.Lookup("test.run").Value.String() == "" { // everything will be needed
-		kit.Warm(warming, hosts.Newest, etcd36, etcd35, etcd36Older)
+		kit.Warm(warming, hosts.Newest, etcd36, etcd35)
 	}
 	done := make(chan int, 1)
 	go func() { done <- m.Run() }()

@@ -104,6 +104,9 @@ func reachable(t *testing.T, h *hosts.Hosts) []string {
 // TestWrongClock: a node whose clock is beyond its certificates is not made to
 // start anything.
 func TestWrongClock(t *testing.T) {
+	if !full {
+		t.Skip("a part of make e2e-full; the lab has a wrong clock too, and workflows the guards")
+	}
 	besideOthers(t)
 	h := start(t, hosts.Options{})
 	ctx, cancel := context.WithTimeout(t.Context(), suite.Limit)

@@ -20,7 +20,7 @@ const (
 
 // TestFaults: the faults of the lab are diagnosed right and repaired on real
 // machines too, with each minor version of etcd. Unless everything is asked for, the
-// newest has those faults that no other test of this package repairs, and the oldest has
+// newest has the fault that no other test repairs, and the oldest has
 // a restore, as 3.6 has in TestKubeadm.
 func TestFaults(t *testing.T) {
 	besideOthers(t)
@@ -28,7 +28,7 @@ func TestFaults(t *testing.T) {
 		sample := "lose-all"
 		switch version {
 		case hosts.Newest:
-			sample = "kill-loop cert-expired-all" // TestForms replaces members, and the lab has the others
+			sample = "kill-loop" // TestForms replaces members, and the lab has the others
 		case etcd36:
 			sample = ""
 		}
@@ -91,15 +91,16 @@ func TestFiveNodes(t *testing.T) {
 // procedures that change members or data either work or are refused with
 // nothing changed.
 func TestDebianEtcd(t *testing.T) {
+	if !full {
+		t.Skip("a part of make e2e-full; TestForms repairs the same release")
+	}
 	besideOthers(t)
 	o := hosts.Options{Versions: []string{hosts.DebianVersion}}
 	t.Run("stop", func(t *testing.T) { suite.Run(t, start(t, o), named(t, "stop")) })
-	var cases []suite.Case // TestForms loses a member's data, and all, on the same release
-	if full {
-		cases = append(cases, named(t, "lose-all"), named(t, "corrupt-db"), named(t, "lose-quorum"), named(t, "nospace"), named(t, "cert-expired"),
-			named(t, "cert-expired-all"), suite.Clock, moved)
-	}
-	for _, c := range cases {
+	for _, c := range []suite.Case{
+		named(t, "lose-all"), named(t, "corrupt-db"), named(t, "lose-quorum"), named(t, "nospace"), named(t, "cert-expired"),
+		named(t, "cert-expired-all"), suite.Clock, moved,
+	} {
 		t.Run(c.Name, func(t *testing.T) {
 			h := start(t, o)
 			before := c.Break(t, h)

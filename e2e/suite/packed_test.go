@@ -37,7 +37,7 @@ func TestRestoreFromPackedCopies(t *testing.T) {
 		{"gzip", "srv/snapshot.db.gz", func(to io.Writer) (io.WriteCloser, error) { return gzip.NewWriter(to), nil }, true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if c.name == "zstd" { // its reading is tested in etcdops/history
+			if !c.cannot { // they differ from every other restore only in the reading, which etcdops/history tests
 				labtest.OnlyFull(t)
 			}
 			t.Parallel()

@@ -9,15 +9,15 @@ import (
 
 // TestFaults: each fault of the lab is diagnosed right, and what is recommended
 // repairs it. make test runs a rejoin and a salvage; TestKilledInTheMiddleOfARestore takes a
-// restore to its end, and the seed of the chaos campaign a restart. CI adds one for each of the
-// other procedures.
+// restore to its end, and the seed of the chaos campaign a restart. CI adds one for each procedure
+// that it does not run on hosts.
 func TestFaults(t *testing.T) {
 	t.Parallel()
 	for _, c := range suite.Cases {
 		t.Run(c.Name, func(t *testing.T) {
 			switch c.Name {
 			case "corrupt-db", "lose-quorum":
-			case "stop", "nospace", "cert-expired-all":
+			case "nospace", "cert-expired-all":
 				labtest.OnlyMore(t)
 			default:
 				labtest.OnlyFull(t)

@@ -13,7 +13,7 @@ import (
 // TestRestoreWithoutTools: the nodes have etcd and an etcdctl that no longer restores, as many
 // images have. novatui takes its own tool along.
 func TestRestoreWithoutTools(t *testing.T) {
-	labtest.OnlyMore(t)
+	labtest.OnlyFull(t) // CI has it on hosts: TestRestoreWithNovatuiAlone
 	t.Parallel()
 	w := quick(t)
 	c := named(t, "lose-all")

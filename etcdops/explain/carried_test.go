@@ -172,7 +172,7 @@ func TestExplainWhateverCarriesIt(t *testing.T) {
 		}
 		want := ask(strings.Join(lines, "\n"))
 		for j, name := range names {
-			if (i+j)%4 != 0 && !labtest.More() {
+			if (i+j)%4 != 0 && !labtest.Full() {
 				continue
 			}
 			got := ask(carriers[name](lines))
