@@ -10,23 +10,33 @@ import (
 	"strconv"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/remote"
 )
 
-// Put copies a snapshot to a node, where a restore can begin with it, and gives its path there. Without a path it goes to
-// the first folder that is looked through for snapshots.
-func (s *Session) Put(ctx context.Context, x history.Inspection, node, path string) (string, error) {
+// Host is a node that a snapshot can be copied to.
+func (s *Session) Host(ctx context.Context, node string) (etcdops.Host, error) {
 	facts, _, err := s.lastFacts(ctx)
 	if err != nil {
-		return "", err
+		return etcdops.Host{}, err
 	}
 	if _, known := facts.NodeByName(node); !known {
-		return "", msg.Error{Msg: msg.M("request.node", "node", node, "cluster", s.cluster.Name)}
+		return etcdops.Host{}, msg.Error{Msg: msg.M("request.node", "node", node, "cluster", s.cluster.Name)}
 	}
 	h, err := facts.Host(node)
 	if err != nil {
-		return "", fmt.Errorf("copying to %s: %w", node, err)
+		return h, fmt.Errorf("copying to %s: %w", node, err)
+	}
+	return h, nil
+}
+
+// Put copies a snapshot to a node, where a restore can begin with it, and gives its path there. Without a path it goes to
+// the first folder that is looked through for snapshots.
+func (s *Session) Put(ctx context.Context, x history.Inspection, node, path string) (string, error) {
+	h, err := s.Host(ctx, node)
+	if err != nil {
+		return "", err
 	}
 	if path == "" {
 		path = h.Path(filepath.Join(h.Config.SnapshotDirs[0], filepath.Base(x.Path)))

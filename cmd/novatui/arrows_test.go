@@ -27,6 +27,7 @@ var arrows = map[string][]string{
 	"etcdops":           {"etcdops/history", "etcdops/objects", "remote", "remote/script", "assets"},
 	"etcdops/history":   {},
 	"etcdops/objects":   {"etcdops/history"},
+	"etcdops/kopia":     {"etcdops/history", "remote"},
 	"etcdops/etcdlog":   {"etcdops"},
 	"etcdops/logrules":  {"etcdops", "etcdops/etcdlog", "assets"},
 	"etcdops/diagnosis": {"etcdops", "etcdops/etcdlog", "etcdops/history", "etcdops/logrules"},

@@ -28,7 +28,8 @@ func newSnapshot(p *program) *cobra.Command {
 		Args: cobra.ArbitraryArgs,
 		RunE: needsSubcommand,
 	}
-	cmd.AddCommand(newSnapshotList(p), newSnapshotSave(p), newSnapshotTimer(p), newSnapshotVerify(p), newSnapshotShow(p), newSnapshotDiff(p), newSnapshotGet(p), newSnapshotPut(p))
+	cmd.AddCommand(newSnapshotList(p), newSnapshotSave(p), newSnapshotTimer(p), newSnapshotVerify(p), newSnapshotShow(p), newSnapshotDiff(p),
+		newSnapshotGet(p), newSnapshotPut(p), newSnapshotFetch(p))
 	return cmd
 }
 

@@ -15,13 +15,14 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/session"
 )
 
 func newSnapshotPut(p *program) *cobra.Command {
 	return &cobra.Command{
 		Use: "put FILE NODE[:PATH]",
 		Example: `  novatui snapshot put backup.db master-1
-  kopia show k9a1… | novatui snapshot put - master-1:/tmp/etcd.db.tar.gz`,
+  aws s3 cp s3://backups/etcd.db.tar.gz - | novatui snapshot put - master-1`,
 		Args: exactly(msg.M("usage.arg.file"), msg.M("usage.arg.node-path")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if _, err := p.outputFormat("path"); err != nil {
@@ -33,35 +34,47 @@ func newSnapshotPut(p *program) *cobra.Command {
 }
 
 func (p *program) putSnapshot(ctx context.Context, file, to string) error {
-	node, path, _ := strings.Cut(to, ":")
 	if file == "-" {
-		dir, err := os.MkdirTemp("", "novatui-snapshot-") // readable by its owner alone
-		if err != nil {
-			return fmt.Errorf("making a folder: %w", err)
-		}
-		defer func() { _ = os.RemoveAll(dir) }()
 		name := fmt.Sprintf("etcd_snapshot_%s", time.Now().UTC().Format("2006-01-02_150405"))
-		if path != "" {
+		if _, path, _ := strings.Cut(to, ":"); path != "" {
 			name = filepath.Base(path)
 		}
-		if file, err = keep(p.stdin, filepath.Join(dir, name)); err != nil {
+		var err error
+		if file, err = keep(name, func(w io.Writer) error { _, err := io.Copy(w, p.stdin); return err }); err != nil {
 			return err
 		}
+		defer func() { _ = os.RemoveAll(filepath.Dir(file)) }()
 	}
-	x, err := history.Inspect(ctx, string(p.stateDir()), file)
+	x, err := p.soundFile(ctx, file)
 	if err != nil {
-		return badFile(err, msg.M("usage.hint.verify"))
-	}
-	if x.Problem != "" {
-		p.say("%s", sentence(p.verdictOn(x), ""))
-		return errUnsound
+		return err
 	}
 	s, err := p.openSession(ctx)
 	if err != nil {
 		return err
 	}
 	defer s.Close()
-	if path, err = s.Put(ctx, x, node, path); err != nil {
+	return p.putOnNode(ctx, s, x, to)
+}
+
+// soundFile reads a file to its end, and says why if no restore can be made from it.
+func (p *program) soundFile(ctx context.Context, file string) (history.Inspection, error) {
+	x, err := history.Inspect(ctx, string(p.stateDir()), file)
+	if err != nil {
+		return x, badFile(err, msg.M("usage.hint.verify"))
+	}
+	if x.Problem != "" {
+		p.say("%s", sentence(p.verdictOn(x), ""))
+		return x, errUnsound
+	}
+	return x, nil
+}
+
+// putOnNode copies a file to NODE[:PATH], and says how a restore begins with it.
+func (p *program) putOnNode(ctx context.Context, s *session.Session, x history.Inspection, to string) error {
+	node, path, _ := strings.Cut(to, ":")
+	path, err := s.Put(ctx, x, node, path)
+	if err != nil {
 		return err //nolint:wrapcheck // it says what was done
 	}
 	restore := strings.TrimSpace("novatui plan restore --snapshot " + remote.Quote(node+":"+path) + " " + p.ledBy().Flags())
@@ -72,15 +85,19 @@ func (p *program) putSnapshot(ctx context.Context, file, to string) error {
 	return nil
 }
 
-// keep writes what arrives to a new file.
-func keep(from io.Reader, path string) (string, error) {
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+// keep has a snapshot written to a file in a new folder, which only its owner can enter and the caller removes.
+func keep(name string, write func(io.Writer) error) (string, error) {
+	dir, err := os.MkdirTemp("", "novatui-snapshot-")
 	if err != nil {
-		return path, fmt.Errorf("keeping a snapshot: %w", err)
+		return "", fmt.Errorf("making a folder: %w", err)
 	}
-	_, err = io.Copy(f, from)
-	if err = errors.Join(err, f.Close()); err != nil {
-		return path, fmt.Errorf("keeping a snapshot: %w", err)
+	path := filepath.Join(dir, name)
+	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err == nil {
+		err = errors.Join(write(f), f.Close())
+	}
+	if err != nil {
+		return "", errors.Join(fmt.Errorf("keeping a snapshot: %w", err), os.RemoveAll(dir))
 	}
 	return path, nil
 }

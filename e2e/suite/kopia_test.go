@@ -11,8 +11,8 @@ import (
 	"github.com/novatui/novatui/lab/labtest"
 )
 
-// TestRestoreFromKopia: where only Velero's backups of the masters are left, the commands of
-// docs/snapshots.md, "Fetching a backup", bring everybody's data back.
+// TestRestoreFromKopia: where only Velero's backups of the masters are left, snapshot fetch
+// and a restore bring everybody's data back.
 func TestRestoreFromKopia(t *testing.T) {
 	labtest.OnlyMore(t)
 	if _, err := exec.LookPath("kopia"); err != nil {
@@ -38,15 +38,7 @@ func TestRestoreFromKopia(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	u.run(t, `kopia repository connect filesystem --readonly --path="$1"`, repository)
-	id := u.find(t, filepath.Base(path))
-	streamed := filepath.Join(t.TempDir(), filepath.Base(path))
-	u.run(t, `kopia show "$1" > "$2" && novatui snapshot verify "$2"`, id, streamed)
-	put := u.run(t, `kopia show "$1" | novatui --cluster "$2" snapshot put - "$3"`, id, filepath.Join(w.dir, "novatui.yaml"), archive)
-	if put != archive+"\n" {
-		t.Errorf("snapshot put says that the copy lies at %q, want %q", put, archive)
-	}
-	u.run(t, `kopia repository disconnect`)
+	u.fetches(t, repository, archive)
 
 	plan := filepath.Join(t.TempDir(), "plan.json")
 	if a := w.Novatui(t.Context(), nil, "plan", "restore", "--snapshot", archive, "--out", plan); a.Exit != 0 {
@@ -63,17 +55,24 @@ type kopiaUser struct {
 	env []string
 }
 
+func (u kopiaUser) try(t *testing.T, script string, args ...string) suite.Answer {
+	return u.w.exec(t.Context(), "sh", u.env, append([]string{"-c", script, "sh"}, args...)...)
+}
+
 func (u kopiaUser) run(t *testing.T, script string, args ...string) string {
 	t.Helper()
-	a := u.w.exec(t.Context(), "sh", u.env, append([]string{"-c", script, "sh"}, args...)...)
+	a := u.try(t, script, args...)
 	if a.Exit != 0 {
 		t.Fatalf("%s\nexit %d\n%s\n%s", script, a.Exit, a.Stdout, a.Stderr)
 	}
 	return string(a.Stdout)
 }
 
+// tornSnapshot is newer than the sound one, and cut off.
+const tornSnapshot = "etcd_snapshot_nova-v6.0.1_k8s-v1.27.11_2099-06-11_111549.db.tar.gz"
+
 // backUp makes a repository as Velero has it: one backup a master under a name that tells only the
-// pod, and etcd's snapshot in a single one of them.
+// pod, and etcd's snapshot in a single one of them. The last one has a snapshot that is cut off.
 func (u kopiaUser) backUp(t *testing.T, snapshot string) (repository string) {
 	t.Helper()
 	repository = filepath.Join(t.TempDir(), "repository")
@@ -86,8 +85,11 @@ func (u kopiaUser) backUp(t *testing.T, snapshot string) (repository string) {
 		if err := os.WriteFile(filepath.Join(volume, "kubernetes.tar.gz"), []byte(node), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if i == 1 {
+		switch i {
+		case 1:
 			u.run(t, `cp "$1" "$2"`, snapshot, volume)
+		case 2:
+			u.run(t, `head -c 2000 "$1" > "$2"`, snapshot, filepath.Join(volume, tornSnapshot))
 		}
 		u.run(t, `kopia snapshot create "$1" \
 			--override-source="default@default:/host_pods/$2/volumes/kubernetes.io~empty-dir/backup-volume"`, volume, "pod-of-"+node)
@@ -96,22 +98,33 @@ func (u kopiaUser) backUp(t *testing.T, snapshot string) (repository string) {
 	return repository
 }
 
-// find looks through all backups for a file, as a person does who reads what kopia prints, and
-// gives the id of its content.
-func (u kopiaUser) find(t *testing.T, name string) string {
+// fetches brings the only sound snapshot of a repository to NODE:PATH, after what goes wrong on the way there.
+func (u kopiaUser) fetches(t *testing.T, repository, to string) {
 	t.Helper()
-	list := u.run(t, `kopia snapshot list --all`)
-	for _, word := range strings.Fields(list) {
-		if len(word) != len("k")+32 || word[0] != 'k' {
-			continue
-		}
-		for line := range strings.Lines(u.run(t, `kopia ls -l "$1"`, word)) {
-			// Mode, size, day, time, zone, id, name.
-			if f := strings.Fields(line); len(f) == 7 && f[6] == name {
-				return f[5]
-			}
+	const fetch = `novatui --cluster "$1" snapshot fetch "$2" `
+	name, scratch, stored := filepath.Base(to), t.TempDir(), u.run(t, `ls -lR "$1"`, repository)
+	u.env = append(u.env, "TMPDIR="+scratch)
+	args := []string{filepath.Join(u.w.dir, "novatui.yaml"), repository, to, name}
+	if list := u.run(t, fetch+`-o json`, args...); strings.Count(list, `"name"`) != 2 || strings.Index(list, tornSnapshot) > strings.Index(list, name) {
+		t.Errorf("the list is not the two snapshots, the newest first:\n%s", list)
+	}
+	for script, want := range map[string]string{
+		`KOPIA_PASSWORD=wrong ` + fetch: "password of the repository is wrong",
+		fetch + `--before 2020-01-01`:   "no snapshot of etcd from before",
+		fetch + `master-9`:              "master-9",
+		fetch + `"$3"`:                  "For older snapshots add",
+	} {
+		if a := u.try(t, script, args...); a.Exit != 1 || !strings.Contains(strings.Join(strings.Fields(string(a.Stderr)), " "), want) {
+			t.Errorf("%s: exit %d, and it should say %q\n%s", script, a.Exit, want, a.Stderr)
 		}
 	}
-	t.Fatalf("%s is in no backup of\n%s", name, list)
-	return ""
+	if put := u.run(t, fetch+`"$3" --name "$4"`, args...); put != to+"\n" {
+		t.Errorf("the copy lies at %q, want %q", put, to)
+	}
+	if left, _ := filepath.Glob(scratch + "/novatui-*"); len(left) > 0 {
+		t.Errorf("left behind: %v", left)
+	}
+	if now := u.run(t, `ls -lR "$1"`, repository); now != stored {
+		t.Errorf("the repository was changed:\n%s", now)
+	}
 }

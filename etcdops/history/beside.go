@@ -29,6 +29,9 @@ const (
 	mostBeside = 20_000
 )
 
+// NamedLikeSnapshot reports whether a backup job has named a file as its snapshot of etcd.
+func NamedLikeSnapshot(name string) bool { return ofSnapshot.MatchString(name) }
+
 // besides looks what lies beside snapshots, each folder once. Only names are read.
 func besides(copies []Copy) map[string]Beside {
 	names, all := map[string][]string{}, map[string]Beside{}

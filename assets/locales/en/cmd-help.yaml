@@ -404,7 +404,7 @@ help.snapshot.short: "Check, compare and read copies of etcd's data"
 help.snapshot.long: |-
   Check copies of etcd's data, compare them, and take single objects out of them:
   what somebody deleted comes back without a restore. No cluster is changed; put
-  writes a file to a node.
+  and fetch write a file to a node.
 
   A COPY is the FILE of a snapshot on this machine, packed or not; NODE:PATH for a
   file on a node of the cluster; or "live" for what the cluster serves now. Only
@@ -436,6 +436,24 @@ help.snapshot.put.long: |-
   Without PATH it goes to the first folder in which snapshots are looked for.
 
   Output (-o): path.
+help.snapshot.fetch.short: "Bring a snapshot from Velero's backups to a node"
+help.snapshot.fetch.long: |-
+  Read the backups that Velero has taken of the masters, also while the cluster is
+  down. It needs the program kopia, and writes nothing to the repository.
+
+  REPOSITORY is s3://BUCKET[/PREFIX] or a folder. Without PREFIX it is that of
+  Nova, kopia/nova-cluster-backup. KOPIA_PASSWORD, and for S3 AWS_ACCESS_KEY_ID
+  and AWS_SECRET_ACCESS_KEY, are asked for unless they are in the environment.
+
+  Without NODE the five newest snapshots of etcd are listed. With NODE the newest
+  is fetched, checked and copied there, as by "novatui snapshot put".
+
+  Output (-o): table, json (schema novatui/repository/v1); with NODE: path.
+  Exit status: 1 where there is no such snapshot, or it is not sound.
+help.flag.endpoint: "`HOST[:PORT]` of S3; behind http:// where it has no TLS"
+help.flag.cacert: "`FILE` of the CA that signed the certificate of S3"
+help.flag.before: "only backups from before `TIME`, by this machine's clock"
+help.flag.snapshot-name: "the snapshot of this `NAME`, and not the newest"
 help.snapshot.save.short: "Take a snapshot, check it, and keep it on this machine"
 help.snapshot.save.long: |-
   Take a snapshot of the cluster's data from a healthy member, and write it to FILE

@@ -1,0 +1,198 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/kopia"
+)
+
+// listedOfRepository is how many snapshots of a repository are listed at a time.
+const listedOfRepository = 5
+
+// fetchFlags say where a repository lies, and which of its snapshots are meant.
+type fetchFlags struct {
+	kopia.Place
+	name, before string
+}
+
+func newSnapshotFetch(p *program) *cobra.Command {
+	var f fetchFlags
+	cmd := &cobra.Command{
+		Use: "fetch REPOSITORY [NODE[:PATH]]",
+		Example: `  novatui snapshot fetch s3://velero --endpoint s3.example.com
+  novatui snapshot fetch s3://velero --endpoint s3.example.com master-1
+  novatui snapshot fetch /mnt/kopia --before '2026-06-11 14:00' master-1`,
+		Args: func(cmd *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				return exactly(msg.M("fetch.arg.repository"))(cmd, args)
+			}
+			return atMost(2)(cmd, args)
+		},
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if f.Repository = args[0]; f.InS3() && f.Endpoint == "" {
+				return wrongUsage(msg.M("fetch.no-endpoint"), helpHint(cmd))
+			}
+			if len(args) == 1 {
+				return p.listRepository(cmd.Context(), f)
+			}
+			return p.fetchSnapshot(cmd.Context(), f, args[1])
+		},
+	}
+	cmd.Flags().StringVar(&f.Endpoint, "endpoint", "", "help.flag.endpoint")
+	cmd.Flags().StringVar(&f.Authority, "cacert", "", "help.flag.cacert")
+	cmd.Flags().StringVar(&f.before, "before", "", "help.flag.before")
+	cmd.Flags().StringVar(&f.name, "name", "", "help.flag.snapshot-name")
+	return cmd
+}
+
+// moment reads --before by this machine's clock, as the list shows times; without the flag it is zero.
+func (f fetchFlags) moment() (time.Time, error) {
+	if f.before == "" {
+		return time.Time{}, nil
+	}
+	for _, layout := range []string{time.DateTime, "2006-01-02 15:04", time.DateOnly, time.RFC3339} {
+		if t, err := time.ParseInLocation(layout, f.before, time.Local); err == nil {
+			return t, nil
+		}
+	}
+	return time.Time{}, wrongUsage(msg.M("fetch.no-time", "given", f.before), msg.M("fetch.hint.time"))
+}
+
+// inRepository calls use with the newest snapshots that the flags mean: at least one, and n at most.
+func (p *program) inRepository(ctx context.Context, f fetchFlags, n int, use func(*kopia.Repository, []kopia.Snapshot) error) error {
+	before, err := f.moment()
+	if err != nil {
+		return err
+	}
+	program, err := exec.LookPath("kopia")
+	if err != nil {
+		return msg.WithHint(msg.Error{Msg: msg.M("fetch.no-kopia")}, msg.M("fetch.hint.kopia"))
+	}
+	env, err := p.withSecrets(ctx, f.Secrets())
+	if err != nil {
+		return err
+	}
+	p.say("%s", sentence(p.t("fetch.looking", "repository", f.Repository), ""))
+	r, err := kopia.Open(ctx, program, env, f.Place)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = r.Close() }() // a temporary folder of ours
+	var found []kopia.Snapshot
+	for s, err := range r.Snapshots(ctx, before) {
+		if err != nil && (len(found) == 0 || ctx.Err() != nil) {
+			return err
+		}
+		if err != nil { // an old backup that cannot be read must not hide the new ones
+			p.printError(ctx, err)
+			break
+		}
+		if f.name == "" || f.name == s.Name {
+			found = append(found, s)
+		}
+		if len(found) == n || f.name == s.Name {
+			break
+		}
+	}
+	if len(found) == 0 {
+		return msg.Error{Msg: msg.M("fetch.none", "name", f.name, "before", msg.Stamp(before))}
+	}
+	return use(r, found)
+}
+
+// withSecrets is the environment with the variables that it lacks, which are asked for.
+func (p *program) withSecrets(ctx context.Context, names []string) ([]string, error) {
+	env := slices.Clone(p.env)
+	if names = slices.DeleteFunc(names, func(name string) bool { return p.getenv(name) != "" }); len(names) == 0 {
+		return env, nil
+	}
+	tty, err := p.terminal()
+	if err != nil {
+		return nil, wrongUsage(msg.M("fetch.no-secrets", "names", names), msg.M("fetch.hint.secrets"))
+	}
+	defer tty.Close()
+	for _, name := range names {
+		if name == kopia.Password {
+			p.say("%s", sentence(p.t("fetch.password-is"), ""))
+		}
+		value, err := tty.secret(ctx, name+":")
+		if err != nil {
+			return nil, fmt.Errorf("asking for %s: %w", name, err)
+		}
+		if value == "" { // kopia would ask for it, and nobody would see that
+			return nil, wrongUsage(msg.M("fetch.no-secrets", "names", name), msg.M("fetch.hint.secrets"))
+		}
+		env = append(env, name+"="+value)
+	}
+	return env, nil
+}
+
+func (p *program) listRepository(ctx context.Context, f fetchFlags) error {
+	format, err := p.outputFormat("table", "json")
+	if err != nil {
+		return err
+	}
+	return p.inRepository(ctx, f, listedOfRepository, func(_ *kopia.Repository, found []kopia.Snapshot) error {
+		if format == "json" {
+			return writeJSON(p.stdout, map[string]any{"schema": "novatui/repository/v1", "snapshots": found})
+		}
+		// No table: a name has 66 characters, and is copied whole.
+		for _, s := range found {
+			if _, err := fmt.Fprintf(p.stdout, "%s, %s\n  %s\n", msg.Stamp(s.Saved), p.msgs().S(etcdops.SizeText(s.SizeBytes)), s.Name); err != nil {
+				return fmt.Errorf("writing the answer: %w", err)
+			}
+		}
+		if len(found) == listedOfRepository {
+			p.say("%s", sentence(p.msgs().Marked().T("fetch.older", "time", justBefore(found[len(found)-1])), ""))
+		}
+		p.say("%s", sentence(p.msgs().Marked().T("fetch.next"), ""))
+		return nil
+	})
+}
+
+// justBefore is the value of --before that leads to the snapshots before one.
+func justBefore(s kopia.Snapshot) string { return s.Saved.Local().Format(time.DateTime) }
+
+func (p *program) fetchSnapshot(ctx context.Context, f fetchFlags, to string) error {
+	if _, err := p.outputFormat("path"); err != nil {
+		return err
+	}
+	return p.inRepository(ctx, f, 1, func(r *kopia.Repository, found []kopia.Snapshot) error {
+		s, err := p.openSession(ctx)
+		if err != nil {
+			return err
+		}
+		defer s.Close()
+		node, _, _ := strings.Cut(to, ":")
+		if _, err := s.Host(ctx, node); err != nil { // before a download that may be long
+			return err
+		}
+		chosen := found[0]
+		p.say("%s", sentence(p.t("fetch.fetching", "name", chosen.Name, "time", msg.Stamp(chosen.Saved), "size", etcdops.SizeText(chosen.SizeBytes)), ""))
+		file, err := keep(chosen.Name, func(w io.Writer) error { return r.Fetch(ctx, chosen, w) })
+		if err != nil {
+			return err
+		}
+		defer func() { _ = os.RemoveAll(filepath.Dir(file)) }()
+		x, err := p.soundFile(ctx, file)
+		if x.Problem != "" {
+			p.say("%s", sentence(p.msgs().Marked().T("fetch.older", "time", justBefore(chosen)), ""))
+		}
+		if err != nil {
+			return err
+		}
+		return p.putOnNode(ctx, s, x, to)
+	})
+}
