@@ -266,6 +266,9 @@ func (r *Review) stakes(w int) []string {
 	changed := r.changed()
 	const whole = 20 // lines; the confirmation has pages
 	out := s.para(theme.Plain, msg.M("ui.confirm.nodes", "nodes", changed, "n", len(changed)), w, 2)
+	if r.req.Snapshot != "" {
+		out = append(out, r.source(w))
+	}
 	for _, m := range append(slices.Clone(r.plan.Lost), r.noReturn()) { // first what cannot be had again
 		out = append(out, s.para(theme.Bad, m, w, whole)...)
 	}

@@ -55,6 +55,9 @@ func (r *Review) Lines(w, h int) []string {
 	if age := s.Now().Sub(r.plan.CreatedAt); age > 5*time.Minute && !r.plan.CreatedAt.IsZero() {
 		head = append(head, s.para(theme.Warn, msg.M("ui.review.old", "age", s.P.Duration(age)), w, 1)...)
 	}
+	if r.req.Snapshot != "" && h >= tallFrom {
+		head = append(head, r.source(w))
+	}
 	head = append(head, r.ahead.lines(s, w)...)
 	losses, guards := r.losses(w), r.guardSummary(w)
 	if len(r.plan.Stages) == 0 {
@@ -79,6 +82,16 @@ func (r *Review) Lines(w, h int) []string {
 	}
 	return s.pack(h, block{lines: head}, block{lines: terms, rank: 2},
 		block{lines: stages, rank: 1, min: 1}, block{lines: guards})
+}
+
+// tallFrom is the height from which the review has a line for the snapshot. Below it the stages need that line, and
+// only the confirmation names the file.
+const tallFrom = 24
+
+// source names the snapshot of a restore in one line. Names of snapshots differ at their end.
+func (r *Review) source(w int) string {
+	from := r.s.P.T("ui.review.from", "node", r.req.SnapshotNode) + " "
+	return text.Cut(from+text.End(text.Clean(r.req.Snapshot), w-text.Width(from)), w)
 }
 
 // terms are what the plan keeps, and what has to be done afterwards: a line each at least, and more for the first ones

@@ -67,7 +67,7 @@ func align(t string, w int, c column) string {
 	case c.mid:
 		return text.Centre(t, w)
 	case c.path:
-		t = text.Brief(t, w)
+		t = text.End(t, w)
 	}
 	return text.Left(t, w)
 }

@@ -32,6 +32,14 @@ func Cut(s string, w int) string {
 	return ansi.Truncate(s, w, Ellipsis)
 }
 
+// End shortens s to its last w cells, with an ellipsis before them.
+func End(s string, w int) string {
+	if w <= 1 || Width(s) <= w {
+		return Cut(s, w)
+	}
+	return Ellipsis + Skip(s, Width(s)-w+1)
+}
+
 // More marks a line of prose that goes on where nobody sees it, in w cells.
 func More(line string, w int) string { return Cut(line+" "+Ellipsis, w) }
 

@@ -144,7 +144,7 @@ ui.palette.title: "What to do"
 ui.palette.none: "Nothing matches."
 
 # --- connect
-ui.connect.about: "Opens one SSH connection to each node. Nothing is changed before you confirm a plan."
+ui.connect.about: "Opens one SSH connection to each node. Nothing in use is touched before you confirm a plan."
 ui.connect.by-ssh: "Your own ssh logs in: {{.program}}, {{.version}}."
 ui.connect.by-itself: "novatui logs in by itself, without the program ssh."
 ui.connect.going:
@@ -471,6 +471,7 @@ ui.choose.snapshots-looking: "Looking for snapshots."
 
 # --- review
 ui.review.about: "The plan, before anything happens: what stands here is exactly what will run. Nothing that is in use is touched before you confirm."
+ui.review.from: "From {{.node}}:"
 ui.review.head:
   one: "{{.title}}: {{.n}} stage, about {{.d}}."
   other: "{{.title}}: {{.n}} stages, about {{.d}}."
