@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -86,10 +87,19 @@ func (p *program) getObjects(ctx context.Context, s *session.Session, from sessi
 		return !ok || !w.has(o) || w.all() && o.Fleeting()
 	})
 	if len(values) == 0 {
-		return wrongUsage(msg.M("copies.no-object", "kind", w.kind, "name", strings.TrimPrefix(w.namespace+"/"+w.name, "/"), "copy", w.copy),
-			msg.M("copies.hint.no-object", "live", w.copy == session.Live))
+		return w.missing(objects.List(x))
 	}
 	return p.writeManifests(values, w, again)
+}
+
+// missing says that a copy lacks what is wanted, or where it has an object of that name.
+func (w wanted) missing(all []objects.Found) error {
+	name, hint := strings.TrimPrefix(w.namespace+"/"+w.name, "/"), msg.M("copies.hint.no-object", "live", w.copy == session.Live)
+	if i := slices.IndexFunc(all, func(o objects.Found) bool { return o.Is(w.kind) && o.Name == w.name && o.Namespace != "" }); i >= 0 {
+		name = cmp.Or(w.namespace, "default") + "/" + w.name
+		hint = msg.M("copies.hint.namespace", "name", remote.Clean(all[i].Namespace)+"/"+w.name)
+	}
+	return wrongUsage(msg.M("copies.no-object", "kind", w.kind, "name", name, "copy", w.copy), hint)
 }
 
 // writeManifests prints objects as kubectl apply takes them. Of what Kubernetes makes again by itself, only what was

@@ -156,4 +156,5 @@ copies.hint.unread: "о файле больше скажет `novatui snapshot v
 copies.hint.foreign: "какие копии относятся к одному кластеру, скажет `novatui snapshot list`"
 copies.hint.encrypted: "его вернёт восстановление из всей копии, с теми же настройками шифрования"
 copies.hint.secret: "запишите их в файл, который можете читать только вы, или передайте по конвейеру в `kubectl apply -f -`"
+copies.hint.namespace: "объект с таким именем есть в другом пространстве имён: `{{.name}}`"
 copies.hint.no-object: "{{if .live}}кластер помнит удалённое только пять–десять минут; копии старше найдёт `novatui snapshot list`{{else}}что в ней есть, покажет `novatui snapshot show КОПИЯ --namespace ПРОСТРАНСТВО`{{end}}"
