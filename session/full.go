@@ -98,7 +98,7 @@ func (s *Session) saveMaster(ctx context.Context, facts etcdops.Facts, n etcdops
 	if err = errors.Join(err, part.Sync(), part.Close()); err != nil {
 		return m, err
 	}
-	if err := intoPlace(part.Name(), path); err != nil {
+	if err := IntoPlace(part.Name(), path); err != nil {
 		return m, err
 	}
 	m.Path = path
@@ -143,8 +143,8 @@ func FileName(name string) string {
 	}, name), ".")
 }
 
-// intoPlace gives a finished file its name, where no other has that.
-func intoPlace(part, path string) error {
+// IntoPlace gives a finished file its name, where no other has that.
+func IntoPlace(part, path string) error {
 	if err := os.Link(part, path); errors.Is(err, fs.ErrExist) {
 		return msg.Error{Msg: msg.M("copies.there", "path", path)}
 	} else if err == nil {

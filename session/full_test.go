@@ -36,7 +36,7 @@ func TestIntoPlaceReplacesNothing(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := intoPlace(filepath.Join(dir, "new"), filepath.Join(dir, "old")); err == nil {
+	if err := IntoPlace(filepath.Join(dir, "new"), filepath.Join(dir, "old")); err == nil {
 		t.Error("a file was replaced")
 	}
 	if text, err := os.ReadFile(filepath.Join(dir, "old")); err != nil || string(text) != "old" {

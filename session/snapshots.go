@@ -94,5 +94,5 @@ func (s *Session) Save(ctx context.Context, path string) (from string, x history
 	if x.Path = path; x.Problem != "" || x.Hash != history.HashOK || x.Kubernetes.UID != n.Endpoint.Kubernetes.UID {
 		return from, x, msg.Error{Msg: msg.M("copies.unsound", "node", from)}
 	}
-	return from, x, intoPlace(part.Name(), path)
+	return from, x, IntoPlace(part.Name(), path)
 }

@@ -15,7 +15,9 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/etcdops/kopia"
+	"github.com/novatui/novatui/session"
 )
 
 // listedOfRepository is how many snapshots of a repository are listed at a time.
@@ -30,10 +32,10 @@ type fetchFlags struct {
 func newSnapshotFetch(p *program) *cobra.Command {
 	var f fetchFlags
 	cmd := &cobra.Command{
-		Use: "fetch REPOSITORY [NODE[:PATH]]",
+		Use: "fetch REPOSITORY [TO]",
 		Example: `  novatui snapshot fetch s3://velero --endpoint s3.example.com
   novatui snapshot fetch s3://velero --endpoint s3.example.com master-1
-  novatui snapshot fetch /mnt/kopia --before '2026-06-11 14:00' master-1`,
+  novatui snapshot fetch /mnt/kopia --before '2026-06-11 14:00' ./`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
 				return exactly(msg.M("fetch.arg.repository"))(cmd, args)
@@ -62,8 +64,10 @@ func (f fetchFlags) moment() (time.Time, error) {
 	if f.before == "" {
 		return time.Time{}, nil
 	}
-	for _, layout := range []string{time.DateTime, "2006-01-02 15:04", time.DateOnly, time.RFC3339} {
-		if t, err := time.ParseInLocation(layout, f.before, time.Local); err == nil {
+	for _, layout := range []string{time.DateTime, time.DateTime + " MST", "2006-01-02 15:04", "2006-01-02 15:04 MST", time.DateOnly, time.RFC3339} {
+		t, err := time.ParseInLocation(layout, f.before, time.Local)
+		// Go takes the name of any zone but ours for UTC.
+		if err == nil && (layout == time.RFC3339 || t.Location() == time.Local || t.Location() == time.UTC) {
 			return t, nil
 		}
 	}
@@ -169,30 +173,53 @@ func (p *program) fetchSnapshot(ctx context.Context, f fetchFlags, to string) er
 	if _, err := p.outputFormat("path"); err != nil {
 		return err
 	}
+	node, _, _ := strings.Cut(to, ":")
+	if strings.Contains(node, "/") || node == "." {
+		return p.fetchHere(ctx, f, to)
+	}
+	s, err := p.openSession(ctx)
+	if err != nil {
+		return err
+	}
+	defer s.Close()
+	if _, err := s.Host(ctx, node); err != nil { // before a download that may be long
+		return err
+	}
+	return p.fetched(ctx, f, "", func(x history.Inspection) error { return p.putOnNode(ctx, s, x, to) })
+}
+
+func (p *program) fetchHere(ctx context.Context, f fetchFlags, dir string) error {
+	if info, err := os.Stat(dir); err != nil || !info.IsDir() {
+		return wrongUsage(msg.M("fetch.no-folder", "path", dir), msg.Msg{})
+	}
+	return p.fetched(ctx, f, dir, func(x history.Inspection) error {
+		path := filepath.Join(dir, filepath.Base(x.Path))
+		if err := session.IntoPlace(x.Path, path); err != nil {
+			return err
+		}
+		_, err := fmt.Fprintln(p.stdout, path)
+		return err //nolint:wrapcheck // it names the stream
+	})
+}
+
+// fetched calls use with the snapshot that is meant, if it is sound. Until then it lies in a folder below dir, as for keep.
+func (p *program) fetched(ctx context.Context, f fetchFlags, dir string, use func(history.Inspection) error) error {
 	return p.inRepository(ctx, f, 1, func(r *kopia.Repository, found []kopia.Snapshot) error {
-		s, err := p.openSession(ctx)
-		if err != nil {
-			return err
-		}
-		defer s.Close()
-		node, _, _ := strings.Cut(to, ":")
-		if _, err := s.Host(ctx, node); err != nil { // before a download that may be long
-			return err
-		}
-		chosen := found[0]
-		p.say("%s", sentence(p.t("fetch.fetching", "name", chosen.Name, "time", msg.Stamp(chosen.Saved), "size", etcdops.SizeText(chosen.SizeBytes)), ""))
-		file, err := keep(chosen.Name, func(w io.Writer) error { return r.Fetch(ctx, chosen, w) })
+		s := found[0]
+		p.say("%s", sentence(p.t("fetch.fetching", "name", s.Name, "time", msg.Stamp(s.Saved), "size", etcdops.SizeText(s.SizeBytes)), ""))
+		file, err := keep(dir, s.Name, func(w io.Writer) error { return r.Fetch(ctx, s, w) })
 		if err != nil {
 			return err
 		}
 		defer func() { _ = os.RemoveAll(filepath.Dir(file)) }()
 		x, err := p.soundFile(ctx, file)
 		if x.Problem != "" {
-			p.say("%s", sentence(p.msgs().Marked().T("fetch.older", "time", justBefore(chosen)), ""))
+			p.say("%s", sentence(p.msgs().Marked().T("fetch.older", "time", justBefore(s)), ""))
 		}
 		if err != nil {
 			return err
 		}
-		return p.putOnNode(ctx, s, x, to)
+		p.say("%s", sentence(p.t("fetch.sound", "time", msg.Stamp(x.Kubernetes.AsOf)), ""))
+		return use(x)
 	})
 }

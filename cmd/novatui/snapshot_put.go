@@ -40,7 +40,7 @@ func (p *program) putSnapshot(ctx context.Context, file, to string) error {
 			name = filepath.Base(path)
 		}
 		var err error
-		if file, err = keep(name, func(w io.Writer) error { _, err := io.Copy(w, p.stdin); return err }); err != nil {
+		if file, err = keep("", name, func(w io.Writer) error { _, err := io.Copy(w, p.stdin); return err }); err != nil {
 			return err
 		}
 		defer func() { _ = os.RemoveAll(filepath.Dir(file)) }()
@@ -86,8 +86,9 @@ func (p *program) putOnNode(ctx context.Context, s *session.Session, x history.I
 }
 
 // keep has a snapshot written to a file in a new folder, which only its owner can enter and the caller removes.
-func keep(name string, write func(io.Writer) error) (string, error) {
-	dir, err := os.MkdirTemp("", "novatui-snapshot-")
+// That lies in parent, or without one among the temporary files.
+func keep(parent, name string, write func(io.Writer) error) (string, error) {
+	dir, err := os.MkdirTemp(parent, "novatui-snapshot-")
 	if err != nil {
 		return "", fmt.Errorf("making a folder: %w", err)
 	}

@@ -109,10 +109,11 @@ func (u kopiaUser) fetches(t *testing.T, repository, to string) {
 		t.Errorf("the list is not the two snapshots, the newest first:\n%s", list)
 	}
 	for script, want := range map[string]string{
-		`KOPIA_PASSWORD=wrong ` + fetch: "password of the repository is wrong",
-		fetch + `--before 2020-01-01`:   "no snapshot of etcd from before",
-		fetch + `master-9`:              "master-9",
-		fetch + `"$3"`:                  "For older snapshots add",
+		`KOPIA_PASSWORD=wrong ` + fetch:              "password of the repository is wrong",
+		fetch + `--before '2020-01-01 10:00:00 UTC'`: "no snapshot of etcd from before",
+		`novatui snapshot fetch "$TMPDIR"`:           "finds no repository",
+		fetch + `master-9`:                           "master-9",
+		fetch + `"$3"`:                               "For older snapshots add",
 	} {
 		if a := u.try(t, script, args...); a.Exit != 1 || !strings.Contains(strings.Join(strings.Fields(string(a.Stderr)), " "), want) {
 			t.Errorf("%s: exit %d, and it should say %q\n%s", script, a.Exit, want, a.Stderr)
@@ -121,6 +122,7 @@ func (u kopiaUser) fetches(t *testing.T, repository, to string) {
 	if put := u.run(t, fetch+`"$3" --name "$4"`, args...); put != to+"\n" {
 		t.Errorf("the copy lies at %q, want %q", put, to)
 	}
+	u.run(t, fetch+`"$TMPDIR/" --name "$4" && cmp "$TMPDIR/$4" "${3#*:}"`, args...)
 	if left, _ := filepath.Glob(scratch + "/novatui-*"); len(left) > 0 {
 		t.Errorf("left behind: %v", left)
 	}

@@ -102,9 +102,23 @@ func Open(ctx context.Context, program string, env []string, at Place) (*Reposit
 		"KOPIA_CONFIG_PATH="+filepath.Join(dir, "settings"), "KOPIA_CACHE_DIRECTORY="+filepath.Join(dir, "cache"),
 		"KOPIA_LOG_DIR="+filepath.Join(dir, "logs"), "KOPIA_PERSIST_CREDENTIALS_ON_CONNECT=false", "KOPIA_CHECK_FOR_UPDATES=false")}
 	if _, err := r.ask(ctx, slices.Concat([]string{"repository", "connect"}, storage, []string{"--readonly"})...); err != nil {
-		return nil, errors.Join(err, r.Close())
+		_ = r.Close() // a temporary folder of ours
+		return nil, at.explained(err)
 	}
 	return r, nil
+}
+
+// explained puts the usual mistakes in naming a repository into the reader's words. kopia has no statuses for them.
+func (p Place) explained(err error) error {
+	switch said := err.Error(); {
+	case strings.Contains(said, "invalid repository password"):
+		return msg.WithHint(msg.Error{Msg: msg.M("fetch.wrong-password")}, msg.M("fetch.password-is"))
+	case strings.Contains(said, "repository not initialized"):
+		return msg.WithHint(msg.Error{Msg: msg.M("fetch.nothing-there", "repository", p.Repository)}, msg.M("fetch.hint.place", "prefix", novaPrefix))
+	case strings.Contains(said, "HTTP response to HTTPS client"):
+		return msg.Error{Msg: msg.M("fetch.no-tls")}
+	}
+	return err
 }
 
 // Close takes away all that kopia has kept.
@@ -139,8 +153,6 @@ func (r *Repository) run(ctx context.Context, limit time.Duration, out *bounded,
 		return fmt.Errorf("reading from kopia: %w", out.err)
 	case limited.Err() != nil:
 		return msg.Error{Msg: msg.M("fetch.silent", "seconds", int(limit.Seconds()))}
-	case strings.Contains(said.String(), "invalid repository password"):
-		return msg.WithHint(msg.Error{Msg: msg.M("fetch.wrong-password")}, msg.M("fetch.password-is"))
 	case said.Len() == 0:
 		return fmt.Errorf("running kopia: %w", err)
 	}

@@ -26,8 +26,8 @@ help.novatui.long: |-
 
   Without a command it opens the wizard: it connects to the nodes over SSH, says
   what is wrong and what that rests on, recommends a procedure, shows every
-  command before it runs, runs it, and proves the result. Nothing is changed
-  before you have seen the plan and said yes.
+  command before it runs, runs it, and proves the result. etcd and its data
+  stay as they are until you have seen the plan and said yes.
 
   The cluster is found from one master: --nodes ops@m1, or this machine where it
   runs etcd. Or a file describes it: --cluster FILE, else ./novatui.yaml, else
@@ -436,7 +436,7 @@ help.snapshot.put.long: |-
   Without PATH it goes to the first folder in which snapshots are looked for.
 
   Output (-o): path.
-help.snapshot.fetch.short: "Bring a snapshot from Velero's backups to a node"
+help.snapshot.fetch.short: "Fetch a snapshot from Velero's backups"
 help.snapshot.fetch.long: |-
   Read the backups that Velero has taken of the masters, also while the cluster is
   down. It needs the program kopia, and writes nothing to the repository.
@@ -445,10 +445,11 @@ help.snapshot.fetch.long: |-
   Nova, kopia/nova-cluster-backup. KOPIA_PASSWORD, and for S3 AWS_ACCESS_KEY_ID
   and AWS_SECRET_ACCESS_KEY, are asked for unless they are in the environment.
 
-  Without NODE the five newest snapshots of etcd are listed. With NODE the newest
-  is fetched, checked and copied there, as by "novatui snapshot put".
+  Without TO the five newest snapshots of etcd are listed. With TO the newest is
+  fetched and checked. TO is NODE[:PATH], as for "novatui snapshot put", or a
+  folder of this machine, written with a slash: ./ or /mnt/backup.
 
-  Output (-o): table, json (schema novatui/repository/v1); with NODE: path.
+  Output (-o): table, json (schema novatui/repository/v1); with TO: path.
   Exit status: 1 where there is no such snapshot, or it is not sound.
 help.flag.endpoint: "`HOST[:PORT]` of S3; behind http:// where it has no TLS"
 help.flag.cacert: "`FILE` of the CA that signed the certificate of S3"
