@@ -61,9 +61,16 @@ func shiftCases(t *testing.T, version string) {
 type shift struct{ standIn }
 
 func (s shift) novatui(env []string, args ...string) suite.Answer {
-	ctx, cancel := context.WithTimeout(s.t.Context(), 2*suite.Limit)
+	return patient{s.h}.Novatui(s.t.Context(), env, args...)
+}
+
+// patient gives a call twice the suite's time: one stage of an encryption waits for six restarts of API servers.
+type patient struct{ *hosts.Hosts }
+
+func (p patient) Novatui(ctx context.Context, env []string, args ...string) suite.Answer {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*suite.Limit)
 	defer cancel()
-	return s.h.Novatui(ctx, env, args...)
+	return p.Hosts.Novatui(ctx, env, args...)
 }
 
 // typing runs a command with the phrases that it asks for, which has to end well.
@@ -90,7 +97,7 @@ func (s shift) run(args ...string) {
 		s.typing(append([]string{"apply", file, "--confirm", s.h.Cluster()}, typed...)...)
 		return
 	}
-	killed := suite.KillAtEachStage(s.t, s.h, file, typed...)
+	killed := suite.KillAtEachStage(s.t, patient{s.h}, file, typed...)
 	s.t.Logf("%v %q: killed %d times in %d stages", args, typed, len(killed), len(suite.Stages(s.t, file)))
 }
 
