@@ -85,7 +85,7 @@ test-full: ## the whole campaigns of which make test takes a slice: kill -9 at e
 	NOVATUI_TEST_FULL=1 go test -count=1 -v -timeout 240m -p 1 -parallel 3 ./e2e/suite ./cmd/novatui ./etcdops
 
 .PHONY: e2e
-e2e: ## repair etcd on machines with systemd, kubelet and OpenSSH, etcd 3.4 to 3.7 (Linux, Debian, root; 14 minutes, longer where etcd and Kubernetes have to be built)
+e2e: ## repair etcd on machines with systemd, kubelet and OpenSSH, etcd 3.4 to 3.7 (Linux, Debian, root; 12 minutes, longer where etcd and Kubernetes have to be built)
 	@[ "$$(uname)" = Linux ] || { echo 'make e2e: the end-to-end tests need Linux (Debian) and root' >&2; exit 1; }
 	$(call gotest,./e2e,-tags e2e -count=1 -timeout 45m)
 
