@@ -12,7 +12,7 @@ import (
 )
 
 // speakHelp puts the help of every command into the chosen language. The texts
-// are in the catalogue (cmd-help.yaml): those of a command by its path, those of
+// are in the catalogue (help.*): those of a command by its path, those of
 // groups and flags under the ids that stand in the code in their place. It is done
 // only when help is asked for, because reading the catalogue takes milliseconds.
 func (p *program) speakHelp(root *cobra.Command) {

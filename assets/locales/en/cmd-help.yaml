@@ -92,49 +92,6 @@ help.diagnose.long: |-
   Output (-o): table, json (schema novatui/diagnose/v1), chat (two lines for the
   incident chat).
 
-help.drill.short: "Practise: the wizard on a lab with a fault"
-help.drill.long: |-
-  Start a lab, break it, and open the wizard on it. Nobody says what is wrong: look
-  at the evidence, say what it is and what you would do, then repair it. The result
-  tells what your diagnosis and your repair were worth, and what the fault was about.
-  --guided says from the beginning what novatui knows. Without NAME: what you should
-  practise next.
-
-  The lab is real: real etcd members, real SSH, real data; nothing outside of it is
-  touched. It outlives the terminal: novatui drill goes back into it, novatui drill
-  end takes it down, and left alone it ends after an hour.
-
-  --cluster FILE breaks real machines instead, where that file says environment:
-  staging and each of them has a file /etc/novatui/staging. They work with a copy of
-  their data meanwhile, and novatui drill undo gives back what they had.
-
-  A drill of your own is a folder with a file drill.yaml, for which those of novatui
-  are the examples; --scenarios names the folder that holds it.
-
-help.drill.check.short: "Play drills without a person"
-help.drill.check.long: |-
-  Play drills as somebody would who does everything right, each in a lab of its own.
-  It fails where the diagnosis finds something else than the drill calls right, where
-  the cluster does not become healthy, or where one passes without knowing anything.
-
-  Exit status: 0 when every drill can be played, 1 otherwise.
-
-help.drill.report.short: "Print the result of the last drill"
-help.drill.report.long: |-
-  Print the result of the last drill as Markdown, and what to practise next.
-
-  Output (-o): markdown, json (schema novatui/drill-result/v1).
-
-help.drill.end.short: "End the open drill"
-help.drill.end.long: |-
-  Take the lab of the open drill down. A result is kept only of one that was finished.
-
-help.drill.list.short: "List the drills"
-help.drill.list.long: |-
-  List the drills, in the order in which they are best played.
-
-  Output (-o): table, json (schema novatui/drills/v1).
-
 help.explain.short: "Say what a pasted etcd log means; connects to nothing"
 help.explain.long: |-
   Read the journal or container log of a member that is in trouble (FILE, or - for
@@ -266,22 +223,7 @@ help.plan.long: |-
 help.flag.node: "`NODE` to act on; may be given several times"
 help.flag.gone: "`NODE` whose machine is gone for good: the plan does without it"
 help.flag.out: "write the plan to `FILE` (JSON, mode 0600) for apply"
-help.flag.guided: "say from the beginning what is wrong and what to press"
-help.flag.scenarios: "take the drills of this `FOLDER`"
-help.flag.out-report: "write the report to `FILE` too"
-help.flag.sign: "sign that file with an SSH `KEY`, by ssh-keygen: the signature is FILE.sig"
 help.flag.snapshot: "snapshot to restore: `[NODE:]PATH` as diagnose lists it"
-
-help.rehearse.short: "Prove that a snapshot can be restored, in a lab"
-help.rehearse.long: |-
-  Restore a snapshot with the same procedure that a real restore has, on three
-  members of real etcd that are started on this machine for it. Then every key is
-  compared with the file, and a report is printed. Nothing is changed in any cluster.
-
-  Without FILE a snapshot is taken from the cluster first.
-
-  Output (-o): text, json (schema novatui/rehearsal/v1).
-  Exit status: 0 when the snapshot can be restored, 1 when it cannot.
 
 help.flag.speed: "how many times as fast as it went"
 replay.hint.speed: "it is a number above 0, at most 1000"
@@ -399,111 +341,6 @@ help.unlock.long: |-
   confirmed, 5 refused because its run is alive.
 help.flag.confirm-unlock: "`CLUSTER`'s name in full: take a stale lease away"
 help.flag.force: "with --confirm: take away the lease of a run that is alive"
-
-help.snapshot.short: "Check, compare and read copies of etcd's data"
-help.snapshot.long: |-
-  Check copies of etcd's data, compare them, and take single objects out of them:
-  what somebody deleted comes back without a restore. No cluster is changed; put
-  and fetch write a file to a node.
-
-  A COPY is the FILE of a snapshot on this machine, packed or not; NODE:PATH for a
-  file on a node of the cluster; or "live" for what the cluster serves now. Only
-  the last two connect to a cluster.
-help.snapshot.list.short: "List all copies of the data on the nodes"
-help.snapshot.list.long: |-
-  Look on every node for copies of etcd's data: snapshots, databases that were
-  copied or set aside, and the members' own. For each it says as of when it is,
-  whether it is sound, and how much it lacks of the newest one. With FOLDER: those in
-  folders of this machine, such as a mounted share; nothing is connected to.
-
-  Output (-o): table, json (schema novatui/snapshots/v1).
-  Exit status: as that of diagnose.
-help.snapshot.verify.short: "Say whether a restore can be made from a file"
-help.snapshot.verify.long: |-
-  Read files to their ends, through gzip, zstd, tar and zip: the checksum that etcd
-  wrote, the structure of the database, and which Kubernetes it is.
-
-  Output (-o): text, json (schema novatui/verify/v1).
-  Exit status: 0 when every file is sound, 1 when one is not, 2 for a file that
-  cannot be read.
-help.snapshot.put.short: "Check a snapshot, and copy it to a node for a restore"
-help.snapshot.put.long: |-
-  Copy a snapshot from this machine to a node, where a restore can begin with it. It
-  is checked first, and compared when it has arrived. FILE may be "-" for what another
-  program fetches from an object store. No file is replaced, and only root can read
-  the new one.
-
-  Without PATH it goes to the first folder in which snapshots are looked for.
-
-  Output (-o): path.
-help.snapshot.fetch.short: "Fetch a snapshot from Velero's backups"
-help.snapshot.fetch.long: |-
-  Read the backups that Velero has taken of the masters, also while the cluster is
-  down. It needs the program kopia, and writes nothing to the repository.
-
-  REPOSITORY is s3://BUCKET[/PREFIX] or a folder. Without PREFIX it is that of
-  Nova, kopia/nova-cluster-backup. KOPIA_PASSWORD, and for S3 AWS_ACCESS_KEY_ID
-  and AWS_SECRET_ACCESS_KEY, are asked for unless they are in the environment.
-
-  Without TO the five newest snapshots of etcd are listed. With TO the newest is
-  fetched and checked. TO is NODE[:PATH], as for "novatui snapshot put", or a
-  folder of this machine, written with a slash: ./ or /mnt/backup.
-
-  Output (-o): table, json (schema novatui/repository/v1); with TO: path.
-  Exit status: 1 where there is no such snapshot, or it is not sound.
-help.flag.endpoint: "`HOST[:PORT]` of S3; behind http:// where it has no TLS"
-help.flag.cacert: "`FILE` of the CA that signed the certificate of S3"
-help.flag.before: "only backups from before `TIME`, by this machine's clock"
-help.flag.snapshot-name: "the snapshot of this `NAME`, and not the newest"
-help.snapshot.save.short: "Take a snapshot, check it, and keep it on this machine"
-help.snapshot.save.long: |-
-  Take a snapshot of the cluster's data from a healthy member, and write it to FILE
-  on this machine. It gets its name only after it was read to its end and found to be
-  sound. No file is replaced. Whoever can read it can read all Secrets in it.
-
-  FILE may be a folder. There, and in this folder without FILE, it is called
-  etcd_snapshot_CLUSTER_TIME.db.
-
-  With --full there is an archive of each master beside it, master_files_….tar.gz,
-  with what a new master needs and etcd does not hold: all of /etc/kubernetes, the
-  files that the kubelet and the API server are told to read, such as the encryption
-  configuration, and etcd's own settings and certificates. The archives hold private
-  keys: whoever can read one can become the cluster's administrator. Only you can read
-  them here. They are also saved where no member of etcd can give a snapshot.
-
-  With --keep older snapshots of the same cluster go, and each is named. Only files that
-  this command has named are deleted, and only after the new snapshot was found to be
-  sound. One that is damaged, or holds another Kubernetes, stays.
-
-  "novatui snapshot install-timer" has systemd do all this every night.
-
-  Output (-o): path, json (schema novatui/verify/v1).
-  Exit status: 1 also where the files of some master could not be saved.
-help.snapshot.show.short: "Say which objects of Kubernetes a copy has"
-help.snapshot.show.long: |-
-  Count the objects in a copy by their kind, and name those that were changed last;
-  with --namespace, list the objects of one namespace.
-
-  Output (-o): table, json (schema novatui/objects/v1, with every object).
-help.snapshot.diff.short: "Say which objects differ between two copies"
-help.snapshot.diff.long: |-
-  Say what happens to the objects of Kubernetes on the way from the first copy to
-  the second. "diff live FILE" is what a restore from FILE would do. Events and
-  leases are left out of the table, because Kubernetes writes them all the time.
-
-  Output (-o): table, json (schema novatui/diff/v1: removed, added and changed,
-  with every object).
-help.snapshot.get.short: "Print a deleted object as YAML for kubectl"
-help.snapshot.get.long: |-
-  Print an object as it is in a copy, or a namespace with everything in it, as YAML
-  for "kubectl apply -f -". What the cluster writes itself is left out. In "live"
-  the objects of the last five to ten minutes are found even when they were deleted.
-
-  Secrets are printed with their values. What is encrypted in etcd cannot be read.
-
-  Output (-o): yaml.
-  Exit status: 2 when the copy has no such object.
-help.flag.namespace: "`NAMESPACE` whose objects are listed"
 
 help.version.short: "Print the version"
 help.version.long: |-

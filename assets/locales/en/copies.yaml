@@ -112,19 +112,57 @@ copies.more:
   one: "… and one more (-o json has all)"
   other: "… and {{.n}} more (-o json has all)"
 
-copies.encrypted: "it is encrypted: the API servers have its key \"{{.key}}\" ({{.provider}}) in their encryption configuration"
-copies.secret: "a Secret is among the objects, and its values would stand on your screen"
-copies.unknown-kind: "novatui cannot write a {{.kind}} of {{.version}}"
-copies.no-object: "{{.copy}} has no {{.kind}} {{.name}}"
-copies.left-out: "Left out: {{.key}}: {{.why}}."
-copies.made-again:
-  one: "One object is left out that Kubernetes makes again by itself."
-  other: "{{.n}} objects are left out that Kubernetes makes again by itself."
-copies.disks: "Data on disks are not in etcd. These claims get their old disks back only where those still exist: {{.claims}}"
-
 copies.hint.unread: "`novatui snapshot verify COPY` says more about a file"
 copies.hint.foreign: "`novatui snapshot list` says which copies belong together"
-copies.hint.encrypted: "a restore of the whole copy brings it back, with the same encryption configuration"
-copies.hint.secret: "write them to a file that only you can read, or pipe them into `kubectl apply -f -`"
-copies.hint.namespace: "it has one of that name in another namespace: `{{.name}}`"
-copies.hint.no-object: "{{if .live}}the cluster remembers what was deleted for five to ten minutes only; `novatui snapshot list` finds older copies{{else}}`novatui snapshot show COPY --namespace NAMESPACE` lists what it has{{end}}"
+
+help.snapshot.short: "Check, compare and read copies of etcd's data"
+help.snapshot.long: |-
+  Check copies of etcd's data, compare them, and take single objects out of them:
+  what somebody deleted comes back without a restore. No cluster is changed; put
+  and fetch write a file to a node.
+
+  A COPY is the FILE of a snapshot on this machine, packed or not; NODE:PATH for a
+  file on a node of the cluster; or "live" for what the cluster serves now. Only
+  the last two connect to a cluster.
+help.snapshot.list.short: "List all copies of the data on the nodes"
+help.snapshot.list.long: |-
+  Look on every node for copies of etcd's data: snapshots, databases that were
+  copied or set aside, and the members' own. For each it says as of when it is,
+  whether it is sound, and how much it lacks of the newest one. With FOLDER: those in
+  folders of this machine, such as a mounted share; nothing is connected to.
+
+  Output (-o): table, json (schema novatui/snapshots/v1).
+  Exit status: as that of diagnose.
+help.snapshot.verify.short: "Say whether a restore can be made from a file"
+help.snapshot.verify.long: |-
+  Read files to their ends, through gzip, zstd, tar and zip: the checksum that etcd
+  wrote, the structure of the database, and which Kubernetes it is.
+
+  Output (-o): text, json (schema novatui/verify/v1).
+  Exit status: 0 when every file is sound, 1 when one is not, 2 for a file that
+  cannot be read.
+help.snapshot.put.short: "Check a snapshot, and copy it to a node for a restore"
+help.snapshot.put.long: |-
+  Copy a snapshot from this machine to a node, where a restore can begin with it. It
+  is checked first, and compared when it has arrived. FILE may be "-" for what another
+  program fetches from an object store. No file is replaced, and only root can read
+  the new one.
+
+  Without PATH it goes to the first folder in which snapshots are looked for.
+
+  Output (-o): path.
+help.snapshot.show.short: "Say which objects of Kubernetes a copy has"
+help.snapshot.show.long: |-
+  Count the objects in a copy by their kind, and name those that were changed last;
+  with --namespace, list the objects of one namespace.
+
+  Output (-o): table, json (schema novatui/objects/v1, with every object).
+help.snapshot.diff.short: "Say which objects differ between two copies"
+help.snapshot.diff.long: |-
+  Say what happens to the objects of Kubernetes on the way from the first copy to
+  the second. "diff live FILE" is what a restore from FILE would do. Events and
+  leases are left out of the table, because Kubernetes writes them all the time.
+
+  Output (-o): table, json (schema novatui/diff/v1: removed, added and changed,
+  with every object).
+help.flag.namespace: "`NAMESPACE` whose objects are listed"

@@ -78,3 +78,49 @@ cmd.drill.passed: "passed, {{.points}}"
 cmd.drill.failed: "{{.points}}"
 cmd.drill.check.right: "{{.name}}: {{.cause}}, {{.procedure}}: healthy after {{.d}}, {{.points}} points"
 cmd.drill.check.wrong: "{{.name}}: {{.why}}"
+
+help.drill.short: "Practise: the wizard on a lab with a fault"
+help.drill.long: |-
+  Start a lab, break it, and open the wizard on it. Nobody says what is wrong: look
+  at the evidence, say what it is and what you would do, then repair it. The result
+  tells what your diagnosis and your repair were worth, and what the fault was about.
+  --guided says from the beginning what novatui knows. Without NAME: what you should
+  practise next.
+
+  The lab is real: real etcd members, real SSH, real data; nothing outside of it is
+  touched. It outlives the terminal: novatui drill goes back into it, novatui drill
+  end takes it down, and left alone it ends after an hour.
+
+  --cluster FILE breaks real machines instead, where that file says environment:
+  staging and each of them has a file /etc/novatui/staging. They work with a copy of
+  their data meanwhile, and novatui drill undo gives back what they had.
+
+  A drill of your own is a folder with a file drill.yaml, for which those of novatui
+  are the examples; --scenarios names the folder that holds it.
+
+help.drill.check.short: "Play drills without a person"
+help.drill.check.long: |-
+  Play drills as somebody would who does everything right, each in a lab of its own.
+  It fails where the diagnosis finds something else than the drill calls right, where
+  the cluster does not become healthy, or where one passes without knowing anything.
+
+  Exit status: 0 when every drill can be played, 1 otherwise.
+
+help.drill.report.short: "Print the result of the last drill"
+help.drill.report.long: |-
+  Print the result of the last drill as Markdown, and what to practise next.
+
+  Output (-o): markdown, json (schema novatui/drill-result/v1).
+
+help.drill.end.short: "End the open drill"
+help.drill.end.long: |-
+  Take the lab of the open drill down. A result is kept only of one that was finished.
+
+help.drill.list.short: "List the drills"
+help.drill.list.long: |-
+  List the drills, in the order in which they are best played.
+
+  Output (-o): table, json (schema novatui/drills/v1).
+
+help.flag.guided: "say from the beginning what is wrong and what to press"
+help.flag.scenarios: "take the drills of this `FOLDER`"

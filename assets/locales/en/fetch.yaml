@@ -22,3 +22,23 @@ fetch.looking: "Looking through the backups in {{.repository}}…"
 fetch.fetching: "Fetching {{.name}} ({{.size}}, saved {{.time}})…"
 fetch.older: "For older snapshots add: `--before '{{.time}}'`"
 fetch.next: "None was checked yet. Add a node or a folder (./) to fetch the first one, and `--name NAME` for another."
+
+help.snapshot.fetch.short: "Fetch a snapshot from Velero's backups"
+help.snapshot.fetch.long: |-
+  Read the backups that Velero has taken of the masters, also while the cluster is
+  down. It needs the program kopia, and writes nothing to the repository.
+
+  REPOSITORY is s3://BUCKET[/PREFIX] or a folder. Without PREFIX it is that of
+  Nova, kopia/nova-cluster-backup. KOPIA_PASSWORD, and for S3 AWS_ACCESS_KEY_ID
+  and AWS_SECRET_ACCESS_KEY, are asked for unless they are in the environment.
+
+  Without TO the five newest snapshots of etcd are listed. With TO the newest is
+  fetched and checked. TO is NODE[:PATH], as for "novatui snapshot put", or a
+  folder of this machine, written with a slash: ./ or /mnt/backup.
+
+  Output (-o): table, json (schema novatui/repository/v1); with TO: path.
+  Exit status: 1 where there is no such snapshot, or it is not sound.
+help.flag.endpoint: "`HOST[:PORT]` of S3; behind http:// where it has no TLS"
+help.flag.cacert: "`FILE` of the CA that signed the certificate of S3"
+help.flag.before: "only backups from before `TIME`, by this machine's clock"
+help.flag.snapshot-name: "the snapshot of this `NAME`, and not the newest"

@@ -57,3 +57,28 @@ help.flag.into: "`FOLDER` on this machine for the snapshots"
 help.flag.every: "`TIME` between two snapshots: 1h, 2h, 3h, 4h, 6h, 8h, 12h, 24h"
 help.flag.print: "print the units, and write nothing"
 help.flag.confirm-timer: "`CLUSTER`'s name in full: write without a question"
+
+help.snapshot.save.short: "Take a snapshot, check it, and keep it on this machine"
+help.snapshot.save.long: |-
+  Take a snapshot of the cluster's data from a healthy member, and write it to FILE
+  on this machine. It gets its name only after it was read to its end and found to be
+  sound. No file is replaced. Whoever can read it can read all Secrets in it.
+
+  FILE may be a folder. There, and in this folder without FILE, it is called
+  etcd_snapshot_CLUSTER_TIME.db.
+
+  With --full there is an archive of each master beside it, master_files_….tar.gz,
+  with what a new master needs and etcd does not hold: all of /etc/kubernetes, the
+  files that the kubelet and the API server are told to read, such as the encryption
+  configuration, and etcd's own settings and certificates. The archives hold private
+  keys: whoever can read one can become the cluster's administrator. Only you can read
+  them here. They are also saved where no member of etcd can give a snapshot.
+
+  With --keep older snapshots of the same cluster go, and each is named. Only files that
+  this command has named are deleted, and only after the new snapshot was found to be
+  sound. One that is damaged, or holds another Kubernetes, stays.
+
+  "novatui snapshot install-timer" has systemd do all this every night.
+
+  Output (-o): path, json (schema novatui/verify/v1).
+  Exit status: 1 also where the files of some master could not be saved.

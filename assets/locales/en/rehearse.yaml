@@ -10,3 +10,16 @@ rehearse.restored: "Restored: {{.n}} members of etcd {{.etcd}}, in {{.took}}"
 rehearse.checked: "Checked: {{if .hash}}etcd's checksum, {{end}}the structure of the database, health and hashes of all members, every key against the file"
 rehearse.differs: "Differs: {{.objects}}"
 rehearse.signed: "Signed: {{.path}}"
+
+help.flag.out-report: "write the report to `FILE` too"
+help.flag.sign: "sign that file with an SSH `KEY`, by ssh-keygen: the signature is FILE.sig"
+help.rehearse.short: "Prove that a snapshot can be restored, in a lab"
+help.rehearse.long: |-
+  Restore a snapshot with the same procedure that a real restore has, on three
+  members of real etcd that are started on this machine for it. Then every key is
+  compared with the file, and a report is printed. Nothing is changed in any cluster.
+
+  Without FILE a snapshot is taken from the cluster first.
+
+  Output (-o): text, json (schema novatui/rehearsal/v1).
+  Exit status: 0 when the snapshot can be restored, 1 when it cannot.

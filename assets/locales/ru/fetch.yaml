@@ -22,3 +22,23 @@ fetch.looking: "Просматриваются резервные копии в 
 fetch.fetching: "Скачивается {{.name}} ({{.size}}, сохранён {{.time}})…"
 fetch.older: "Для более ранних снимков добавьте: `--before '{{.time}}'`"
 fetch.next: "Снимки ещё не проверены. Добавьте узел или каталог (./), чтобы получить первый из них, и `--name NAME`, чтобы получить другой."
+
+help.snapshot.fetch.short: "Скачать снимок из резервных копий Velero"
+help.snapshot.fetch.long: |-
+  Читает резервные копии мастеров, сделанные Velero, даже если кластер не
+  работает. Нужна программа kopia. В репозиторий ничего не записывается.
+
+  REPOSITORY — это s3://BUCKET[/PREFIX] или каталог. Без PREFIX берётся префикс
+  Nova, kopia/nova-cluster-backup. KOPIA_PASSWORD, а для S3 ещё AWS_ACCESS_KEY_ID
+  и AWS_SECRET_ACCESS_KEY запрашиваются, если их нет в окружении.
+
+  Без TO выводятся пять последних снимков etcd. С TO последний снимок скачивается
+  и проверяется. TO — это NODE[:PATH], как в "novatui snapshot put", или каталог
+  этой машины, записанный с косой чертой: ./ или /mnt/backup.
+
+  Вывод (-o): table, json (схема novatui/repository/v1); с TO: path.
+  Код выхода: 1, если такого снимка нет или он неисправен.
+help.flag.endpoint: "`HOST[:PORT]` хранилища S3; с http:// впереди, если оно без TLS"
+help.flag.cacert: "`FILE` центра, подписавшего сертификат S3"
+help.flag.before: "только копии, сделанные до `TIME` по часам этой машины"
+help.flag.snapshot-name: "снимок с именем `NAME`, а не последний"
