@@ -1,10 +1,13 @@
 package etcdops
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -13,6 +16,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/objects"
 )
 
 // Served is what the cluster serves now, as a copy: by the member that has the most of it.
@@ -57,31 +61,58 @@ const valuesOutput = 400 << 20
 
 // Values reads what lies under the keys that begin with one of some prefixes.
 func (c *Collector) Values(ctx context.Context, f Facts, of Copy, prefixes []string) (map[string][]byte, error) {
+	found, err := c.Select(ctx, f, of, history.Selection{Prefixes: prefixes})
+	return found.Values, err
+}
+
+// Select reads the selected keys of a file on a node, or of a live member.
+func (c *Collector) Select(ctx context.Context, f Facts, of Copy, sel history.Selection) (found history.Selected, err error) {
 	n, _ := f.NodeByName(of.Node)
 	if of.Kind == history.Member {
 		e, err := c.endpointOf(n)
 		if err != nil {
-			return nil, err
+			return found, err
 		}
-		return e.values(ctx, indexLimit, prefixes)
+		return e.selectKeys(ctx, sel)
 	}
 	conn, err := c.conns.Conn(ctx, of.Node)
 	if err != nil {
-		return nil, fmt.Errorf("connecting: %w", err)
+		return found, fmt.Errorf("connecting: %w", err)
 	}
-	args := []string{"values", of.Path, "--root=" + n.Root, "--within=" + bulkTimeout.String()}
-	for _, p := range prefixes {
-		args = append(args, "--prefix="+p)
+	args := []string{"select", of.Path, "--root=" + n.Root, "--within=" + bulkTimeout.String()}
+	addFlags := func(flag string, values []string) {
+		for _, value := range values {
+			args = append(args, flag+value)
+		}
 	}
+	addFlags("--prefix=", sel.Prefixes)
+	addFlags("--suffix=", sel.Suffixes)
+	addFlags("--contains=", sel.Contains)
 	out, err := c.programs.Run(ctx, conn, Host{Config: c.cfg, Facts: n}, OnNode{Args: args, Limit: bulkTimeout, MaxOutput: valuesOutput})
 	if err != nil {
-		return nil, err
+		return found, err
 	}
-	var values map[string][]byte
-	if err := json.Unmarshal(out, &values); err != nil {
-		return nil, fmt.Errorf("reading the answer of %s: %w", of.Node, err)
+	if err := json.Unmarshal(out, &found); err != nil {
+		return found, fmt.Errorf("reading the answer of %s: %w", of.Node, err)
 	}
-	return values, nil
+	return found, nil
+}
+
+// selectKeys lists the member's keys, and then reads the directories that have a selected one.
+func (e *endpoint) selectKeys(ctx context.Context, sel history.Selection) (history.Selected, error) {
+	x, err := e.index(ctx, indexLimit, history.Kubernetes{})
+	if err != nil {
+		return history.Selected{}, err
+	}
+	dirs := map[string]bool{}
+	for _, c := range x.Changes {
+		if sel.Matches(c.Key) {
+			dirs[cmp.Or(c.Key[:strings.LastIndexByte(c.Key, '/')+1], c.Key)] = true
+		}
+	}
+	values, err := e.values(ctx, indexLimit, slices.Sorted(maps.Keys(dirs)))
+	maps.DeleteFunc(values, func(key string, _ []byte) bool { return !sel.Matches(key) })
+	return history.Selected{Registry: objects.Registry(x), Values: values}, err
 }
 
 func (e *endpoint) values(ctx context.Context, limit time.Duration, prefixes []string) (map[string][]byte, error) {

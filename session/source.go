@@ -107,6 +107,19 @@ func (c copied) Values(ctx context.Context, prefixes []string) (map[string][]byt
 	return values, c.said(err)
 }
 
+// Select reads the selected keys of a source, without holding its other keys in memory where it is a file.
+func Select(ctx context.Context, from Source, sel history.Selection) (history.Selected, error) {
+	switch from := from.(type) {
+	case File:
+		found, err := history.Select(ctx, from.Scratch, from.Path, sel)
+		return found, from.said(err)
+	case copied:
+		found, err := from.s.collector.Select(ctx, from.facts, from.of, sel)
+		return found, from.said(err)
+	}
+	return history.Selected{}, fmt.Errorf("selecting keys of a %T: %w", from, errors.ErrUnsupported)
+}
+
 // PairOf finds what OpenShift has saved with a snapshot. It is zero for a copy that lies on none of its masters.
 func PairOf(ctx context.Context, from Source) (etcdops.Pair, error) {
 	c, onNode := from.(copied)

@@ -33,7 +33,7 @@ func newOnNode(p *program) *cobra.Command {
 		newOnNodeInspect(p),
 		newOnNodeStrike(p),
 		newOnNodeUnpack(p),
-		newOnNodeValues(p),
+		newOnNodeSelect(p),
 	)
 	return c
 }
@@ -104,23 +104,25 @@ func newOnNodeInspect(p *program) *cobra.Command {
 	return c
 }
 
-func newOnNodeValues(p *program) *cobra.Command {
+func newOnNodeSelect(p *program) *cobra.Command {
 	var at place
-	var prefixes []string
+	var sel history.Selection
 	c := &cobra.Command{
-		Use: "values FILE", Args: cobra.ExactArgs(1),
+		Use: "select FILE", Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ctx, stop := endsWithin(cmd.Context(), at.within)
 			defer stop()
-			values, err := history.Values(ctx, at.root, args[0], prefixes)
+			found, err := history.Select(ctx, at.root, args[0], sel)
 			if err != nil {
 				return fmt.Errorf("reading objects in a copy: %w", err)
 			}
-			return writeJSON(p.stdout, values)
+			return writeJSON(p.stdout, found)
 		},
 	}
 	at.flags(c)
-	c.Flags().StringArrayVar(&prefixes, "prefix", nil, "the beginning of the keys that are wanted")
+	c.Flags().StringArrayVar(&sel.Prefixes, "prefix", nil, "select keys with this prefix")
+	c.Flags().StringArrayVar(&sel.Suffixes, "suffix", nil, "select keys with this suffix")
+	c.Flags().StringArrayVar(&sel.Contains, "contains", nil, "select keys that contain this")
 	return c
 }
 

@@ -34,11 +34,11 @@ func (o Object) Fleeting() bool { return o.Kind == "Event" || o.Kind == "Lease" 
 // namespace kube-system, which every Kubernetes has, tells it.
 func Registry(x history.Index) string {
 	for _, c := range x.Changes {
-		if prefix, ok := strings.CutSuffix(c.Key, "/namespaces/kube-system"); ok {
+		if prefix, ok := history.RegistryOf(c.Key); ok {
 			return prefix
 		}
 	}
-	return "/registry"
+	return history.DefaultRegistry
 }
 
 // Of is the object of a key; ok is false for a key that has none.
