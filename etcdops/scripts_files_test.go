@@ -1,11 +1,11 @@
 package etcdops
 
 import (
-	"crypto/rand"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
 	"maps"
+	"math/rand/v2"
 	"os"
 	"os/exec"
 	"os/user"
@@ -218,7 +218,7 @@ func whoami(t testing.TB) (name, group string) {
 
 func TestPutFile(t *testing.T) {
 	content := make([]byte, 300_000)
-	if _, err := rand.Read(content); err != nil {
+	if _, err := rand.NewChaCha8([32]byte{}).Read(content); err != nil {
 		t.Fatal(err)
 	}
 	raw := sha256.Sum256(content)
@@ -228,7 +228,7 @@ func TestPutFile(t *testing.T) {
 		file := dir + "/snap 'x'.db"
 		// Torn, then damaged: nothing appears under the final name.
 		for what, stdin := range map[string]string{
-			"torn": string(content[:100_000]), "damaged": "X" + string(content[1:]), "too much": string(content) + "X",
+			"torn": string(content[:100_000]), "damaged": string([]byte{^content[0]}) + string(content[1:]), "too much": string(content) + "X",
 		} {
 			_, errOut, status := runScript(shell, stdin, "put-file.sh", file, size, sum)
 			if _, err := os.Stat(file); status != 1 || !os.IsNotExist(err) {
