@@ -7,9 +7,9 @@ operated() {
 }
 
 # operated_away NAME: manifests of a component where the vendor's scripts and documents move them, also under
-# another name. The folder of each revision has one too, which is the operator's.
+# another name. The folder of each revision has one too, which is the operator's. On RHCOS /root is a symlink.
 operated_away() {
-	lim 5 find "$root/home/core/assets/manifests-stopped" "$root/var/lib/etcd-backup" "$root/tmp" "$root/root" "$root/etc/kubernetes" \
+	lim 5 find -H "$root/home/core/assets/manifests-stopped" "$root/var/lib/etcd-backup" "$root/tmp" "$root/root" "$root/etc/kubernetes" \
 		-maxdepth 1 -type f -name "*$1*" -size -512 -links 1 -user "$(id -u)" ! -perm -020 ! -perm -002 \
 		\( -name "$1-pod.yaml" -o -exec grep -q "^{.*\"/etc/kubernetes/static-pod-resources/$1-pod-[0-9]" {} \; \) -print 2>/dev/null
 }
