@@ -64,7 +64,10 @@ func (h Host) etcdsFiles() []string {
 // Archived is what a node says of its archive.
 type Archived struct {
 	Files  []string // as the archive has them: "etc/kubernetes/admin.conf"
+	Dirs   []string // the directories above them, other than those of the operating system
 	Absent []string // what should be on the node, and is not
+	// Ignored are processes that only have the name of a component: "kubelet[4711]". Their arguments choose no files.
+	Ignored []string
 	// StarVault: one runs there. It keeps its data itself, and they are not in the archive.
 	StarVault bool
 }
@@ -76,6 +79,10 @@ func ParseArchived(out []byte) Archived {
 		switch what, value, _ := strings.Cut(strings.TrimSuffix(line, "\n"), "="); what {
 		case "file":
 			a.Files = append(a.Files, value)
+		case "dir":
+			a.Dirs = append(a.Dirs, value)
+		case "ignored":
+			a.Ignored = append(a.Ignored, remote.OneLine(value))
 		case "absent":
 			a.Absent = append(a.Absent, remote.OneLine(value))
 		case "starvault":
@@ -93,10 +100,7 @@ func (a Archived) CheckArchive(from io.Reader) error {
 		return fmt.Errorf("unpacking: %w", err)
 	}
 	limited := &io.LimitedReader{R: plain, N: maxArchivePlain}
-	missing := map[string]bool{}
-	for _, f := range a.Files {
-		missing[f] = true
-	}
+	missing := a.entryNames()
 	r := tar.NewReader(limited)
 	for n := 0; ; n++ {
 		h, err := r.Next()
@@ -111,9 +115,9 @@ func (a Archived) CheckArchive(from io.Reader) error {
 			return noneOf(missing)
 		case err != nil:
 			return fmt.Errorf("reading its list of files: %w", err)
-		case !missing[h.Name] || !plainName(h.Name):
+		case !missing[h.Name] || !plainName(strings.TrimSuffix(h.Name, "/")):
 			return fmt.Errorf("%q is in it, which nobody named, or twice", remote.OneLine(h.Name))
-		case !slices.Contains([]byte{tar.TypeReg, tar.TypeSymlink, tar.TypeLink}, h.Typeflag):
+		case !hasExpectedType(h):
 			return fmt.Errorf("%q in it is no file", remote.OneLine(h.Name))
 		}
 		delete(missing, h.Name)
@@ -121,6 +125,26 @@ func (a Archived) CheckArchive(from io.Reader) error {
 			return fmt.Errorf("reading %q in it: %w", remote.OneLine(h.Name), err)
 		}
 	}
+}
+
+// entryNames returns the names that the archive must have. tar ends that of a directory with a slash.
+func (a Archived) entryNames() map[string]bool {
+	names := map[string]bool{}
+	for _, f := range a.Files {
+		names[f] = true
+	}
+	for _, d := range a.Dirs {
+		names[d+"/"] = true
+	}
+	return names
+}
+
+// hasExpectedType reports whether an entry is a directory where its name says so, and otherwise a file or a link.
+func hasExpectedType(h *tar.Header) bool {
+	if strings.HasSuffix(h.Name, "/") {
+		return h.Typeflag == tar.TypeDir
+	}
+	return slices.Contains([]byte{tar.TypeReg, tar.TypeSymlink, tar.TypeLink}, h.Typeflag)
 }
 
 // noneOf is an error while files are missing.

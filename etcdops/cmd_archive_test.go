@@ -121,6 +121,8 @@ func TestCheckArchive(t *testing.T) {
 		"leads out too": {[]string{"a/../../x"}, pack(file("a/../../x")), "nobody named"},
 		"absolute":      {[]string{"/etc/x"}, pack(file("/etc/x")), "nobody named"},
 		"escape":        {[]string{"\x1b[2J"}, pack(file("\x1b[2J")), "␛"},
+		"directory":     {[]string{"etc"}, pack(tar.Header{Name: "etc", Typeflag: tar.TypeDir}), "no file"},
+		"unnamed dir":   {nil, pack(tar.Header{Name: "etc/", Typeflag: tar.TypeDir}), "nobody named"},
 		"device":        {[]string{"sda"}, pack(tar.Header{Name: "sda", Typeflag: tar.TypeBlock}), "no file"},
 	} {
 		err := Archived{Files: c.told}.CheckArchive(bytes.NewReader(c.archive))

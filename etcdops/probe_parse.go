@@ -54,7 +54,7 @@ func (o probeOutput) fill(n *NodeFacts, cfg Config) material {
 		contained, driven = o.fillElsewhere(n)
 	}
 	o.fillCerts(n, &m)
-	n.Running = ownProcesses(parseProcesses(o.find("running")), n.Root)
+	n.Running = ownProcesses(parseProcesses(slices.Concat(o.find("running"), []byte("\n"), o.find("running.untrusted"))), n.Root)
 	n.Ports = parsePorts(o.find("ports"), n.Env.listenPorts())
 	m.tools = o.fillVersions(&n.Versions)
 	o.fillDirs(n)

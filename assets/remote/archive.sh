@@ -1,9 +1,11 @@
 # archive.sh ROOT UNIT PATH…: a tar, packed by gzip, of what makes this machine a master and is not in
 # etcd: all of /etc/kubernetes, what the parts of Kubernetes were told to read, the kubelet's own files,
 # the unit of etcd, and every PATH. Standard error says what is in it, a line "file=NAME" each, as tar has
-# them; "absent=PATH" is what should be there and is not, and "starvault=1" that a StarVault runs here.
+# them, and "dir=NAME" for a directory; "absent=PATH" is what should be there and is not, "ignored=NAME[PID]" a process
+# that only has the name of a component, and "starvault=1" that a StarVault runs here.
 #include lib.sh
 #include openshift.sh
+#include processes.sh
 root=$1 unit=$2
 shift 2
 kube=$root/etc/kubernetes
@@ -14,9 +16,9 @@ told() {
 	for part in $parts; do
 		cat -- "$kube/manifests/$part.yaml" 2>/dev/null
 		systemctl cat "$part.service" --no-pager 2>/dev/null
+		component_args "$part"
 	done
 	cat -- "$root/var/lib/kubelet/kubeadm-flags.env" 2>/dev/null
-	ps -A -o args= 2>/dev/null | awk '$1 ~ /(^|\/)(kubelet|kube-(apiserver|controller-manager|scheduler))$/'
 }
 
 # named: the files in that: the kubelet's and the encryption configuration, policies, certificates,
@@ -59,7 +61,7 @@ walk() {
 
 # all: every file, with those that links lead to. The folders left out have copies of etcd's data, or its tools.
 all() {
-	find "$kube" \( -path "$kube/tmp" -o -path "$kube/rollbackcopy" -o -path "$kube/static-pod-resources/bin" \) -prune -o \( -type f -o -type l \) -print 2>/dev/null
+	find -H "$kube" \( -path "$kube/tmp" -o -path "$kube/rollbackcopy" -o -path "$kube/static-pod-resources/bin" \) -prune -o \( -type f -o -type l \) -print 2>/dev/null
 	for f in config.yaml kubeadm-flags.env pki; do
 		f=$root/var/lib/kubelet/$f
 		if exists "$f"; then walk "$f"; fi
@@ -70,6 +72,40 @@ all() {
 	done
 }
 
+# resolve_links <PATHS: the same, but a path below another one, which is then a symlink, by its real directory. tar
+# cannot unpack a file through a symlink of the same archive.
+resolve_links() {
+	sort -u | awk '{
+		listed[$0] = 1
+		for (up = $0; sub(/\/[^\/]*$/, "", up) && !(up in listed);) continue
+		print (up in listed && up != $0 ? "below" : "plain"), $0
+	}' | while IFS= read -r f; do
+		case $f in
+			'below '*) f=${f#* } && printf '%s/%s\n' "$(readlink -f -- "${f%/*}")" "${f##*/}" ;;
+			*) printf '%s\n' "${f#* }" ;;
+		esac
+	done | sort -u
+}
+
+# parent_dirs <NAMES: the directories above them, so that their modes and owners are kept. Those of the operating
+# system are left out: unpacking must not change them.
+parent_dirs() {
+	awk '{ while (sub(/\/[^\/]*$/, "") && /\//) print }' | sort -u | while IFS= read -r dir; do
+		case $dir in
+			etc/default | etc/sysconfig | etc/ssl | etc/ssl/certs | etc/ssl/private | etc/pki | etc/pki/tls | etc/pki/tls/*) continue ;;
+			*/systemd | */systemd/system | usr/local/etc | usr/local/lib | usr/local/share) continue ;;
+			usr/*/* | var/*/* | home/*/*) ;;
+			usr/* | var/* | home/*) continue ;;
+		esac
+		if [ -d "$root/$dir" ] && [ ! -L "$root/$dir" ]; then printf '%s\n' "$dir"; fi
+	done
+}
+
+if ! operated; then
+	for part in $parts; do
+		find_processes "$part" "$part.service" | sed -n "s/^other \([0-9]*\) .*/ignored=${part}[\1]/p" | head -n 5 >&2
+	done
+fi
 wanted "$@" | sort -u | while IFS= read -r f; do
 	if [ ! -e "$f" ]; then printf 'absent=%s\n' "$f" >&2; fi
 done
@@ -82,7 +118,7 @@ names=$(all "$@" | while IFS= read -r f; do
 		f=$(readlink -f -- "$f")
 		if [ -f "$f" ]; then printf '%s\n' "$f"; fi
 	fi
-done | sort -u | while IFS= read -r f; do
+done | resolve_links | while IFS= read -r f; do
 	# A name with a line break comes in two parts, which are no files.
 	case $f in
 		"$root"/*) exists "$f" || continue ;;
@@ -97,9 +133,11 @@ done | sort -u | while IFS= read -r f; do
 done) || exit 1
 [ -n "$names" ] || refuse 'nothing of Kubernetes or etcd is here'
 printf '%s\n' "$names" | sed 's/^/file=/' >&2
+dirs=$(printf '%s\n' "$names" | parent_dirs)
+printf '%s\n' "$dirs" | sed -n 's/^./dir=&/p' >&2
 # Not every tar reads names from a file.
 set -f --
 IFS='
 '
-for f in $names; do set -- "$@" "$f"; done
-tar -C "$root/" -czf - -- "$@"
+for f in $dirs $names; do set -- "$@" "$f"; done
+tar -C "$root/" --no-recursion -czf - -- "$@"

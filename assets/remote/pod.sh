@@ -1,6 +1,7 @@
 # A static pod of the kubelet (kubeadm, OpenShift): its manifest, its containers, its settings, its
 # logs. Included by scripts that set root.
 #include openshift.sh
+#include processes.sh
 wider_path
 
 # The kubelet runs every file of its folder whose name does not begin with a dot, whatever
@@ -33,7 +34,7 @@ pod_manifest() {
 	done
 	# kubeadm keeps older ones in tmp, and we those of before a run. One that somebody else than
 	# root could have written would become a pod that may do everything.
-	away=$(lim 5 find "$root/etc/kubernetes" "$root/root" -maxdepth 3 -type f -name "*$1*" -size -512 \
+	away=$(lim 5 find -H "$root/etc/kubernetes" "$root/root" -maxdepth 3 -type f -name "*$1*" -size -512 \
 		-user "$(id -u)" ! -perm -020 ! -perm -002 \
 		! -path "$root/etc/kubernetes/tmp/*" ! -name '*.novatui-*' ! -name '*.left-*' -exec grep -l "^ *component: *$1 *\$" {} + 2>/dev/null)
 	if operated; then away=$(operated_away "$1"); fi
@@ -243,7 +244,7 @@ api_manifest() {
 api_arg() {
 	if f=$(pod_api); then sed -n "s/.*--$1=\([^\"' ]*\).*/\1/p" "$f"
 	elif [ -f "$root/etc/systemd/system/kube-apiserver.service" ] || [ -f "$root/usr/lib/systemd/system/kube-apiserver.service" ]; then
-		ps -A -o args= 2>/dev/null | sed -n "/kube-apiserver /s/.*--$1[= ]\([^ ]*\).*/\1/p"
+		component_args kube-apiserver | sed -n "s/.*--$1[= ]\([^ ]*\).*/\1/p"
 	fi | head -n 1
 }
 

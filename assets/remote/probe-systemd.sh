@@ -179,7 +179,8 @@ runs_env() {
 		{ pid = substr($1, 9); if (index($0, root)) own = own " " pid; else others = others " " pid }
 		END { n = split(own others, all, " "); for (i = 1; i <= n && i <= 5; i++) print all[i] }'); do
 		echo "process=$pid"
-		{ tr '\n\0' ' \n' <"$(proc_of "$pid")/environ"; } 2>/dev/null | head -c 65536 | sed -n 's/^ETCD/env=&/p'
+		proc_of "$pid"
+		{ tr '\n\0' ' \n' <"$proc/environ"; } 2>/dev/null | head -c 65536 | sed -n 's/^ETCD/env=&/p'
 	done
 	# The first question would start a docker that is off, and with it its containers; podman would make
 	# its folders.

@@ -291,15 +291,13 @@ inner_wal() {
 	done
 }
 
-# proc_of PID: the folder of a process.
-proc_of() { if [ -n "$root" ] && [ -d "$root/proc/$1" ]; then printf '%s' "$root/proc/$1"; else printf '%s' "/proc/$1"; fi; }
-
-# etcd_processes: the processes of etcd, each with its arguments.
+# etcd_processes: the node's own processes of etcd among $named_etcd, each with its arguments.
 etcd_processes() {
-	ps -A -o pid= -o stat= -o args= 2>/dev/null | awk '{ n = split($3, p, "/"); if (p[n] == "etcd") print $1, $2 }' |
-		while read -r pid stat; do
+	printf '%s\n' "$named_etcd" |
+		while read -r origin pid stat _; do
+			case $origin in '' | other) continue ;; esac
 			# A process of a container has its own numbers of processes.
-			proc=$(proc_of "$pid")
+			proc_of "$pid"
 			ns=$proc/ns/pid
 			if [ -e "$ns" ] && [ ! "$ns" -ef /proc/self/ns/pid ]; then stat="$stat container"; fi
 			printf 'process=%s %s\n' "$pid" "$stat"
@@ -312,9 +310,10 @@ etcd_processes() {
 
 # begin tells how etcd is run, and what its settings are as far as they stand in an env file.
 begin() {
-	processes=$(etcd_processes)
 	part unit
 	unit_show
+	named_etcd=$(find_processes etcd "$unit")
+	processes=$(etcd_processes)
 	runs=unit
 	if pod_runs; then
 		runs=pod
@@ -433,6 +432,9 @@ rest() {
 
 	part running
 	printf '%s\n' "$processes"
+	# Their arguments are not used, but a node on which one of them runs is not known to be without etcd.
+	part running.untrusted
+	printf '%s\n' "$named_etcd" | awk '$1 == "other" && ++n <= 20 { print "process=" $2 "\narg=etcd" }'
 
 	part ports
 	listening | head -n 500

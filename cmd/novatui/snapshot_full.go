@@ -126,6 +126,9 @@ func (p *program) sayMasters(masters []session.MasterFiles, asJSON bool) error {
 			vaults = append(vaults, m.Node)
 		}
 		p.say("%s", sentence(p.t("full.saved", "node", m.Node, "n", len(m.Files), "size", etcdops.SizeText(m.SizeBytes), "absent", m.Absent), ""))
+		if len(m.Ignored) > 0 {
+			p.say("%s", sentence(p.t("full.ignored", "node", m.Node, "processes", m.Ignored), ""))
+		}
 		if asJSON {
 			continue
 		}
