@@ -9,10 +9,12 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/remotetest"
 )
@@ -114,13 +116,10 @@ func TestTunnelsThatCannotBe(t *testing.T) {
 	s := newServer(t, remotetest.ServerOptions{})
 	c := connect(t, patient(), s.Node("n1"))
 	closed := listen(t, func(net.Conn) {})
-	ln, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_ = ln.Close()
+	// Not a port that the kernel chose: it could give that to a server of a parallel test.
+	unused := "127.0.0.1:" + strconv.Itoa(labtest.FreePorts(t, 1)[0])
 	for addr, want := range map[string]string{
-		ln.Addr().String(): "connection refused", "nonsense": "nonsense", "127.0.0.1:0": "only TCP", "127.0.0.1:x": "invalid",
+		unused: "connection refused", "nonsense": "nonsense", "127.0.0.1:0": "only TCP", "127.0.0.1:x": "invalid",
 	} {
 		_, err := c.Dial(within(t), "tcp", addr)
 		wantKind(t, err, remote.ErrUnreachable)
