@@ -133,6 +133,11 @@ func (h OpenShift) CopyPair(tag string, s Snapshot) (remote.Command, error) {
 	return detached(c), cmp.Or(script.CheckTag(tag), script.CheckPath(s.Path), script.CheckPath(s.Pair.Archive))
 }
 
+// CheckPodman refuses unless podman works and has etcd's image, which RestoreScript needs.
+func (h OpenShift) CheckPodman() remote.Command {
+	return script.Command("check-podman.sh", remote.Read, fileTimeout, msg.M("command.check-podman"), h.Facts.Root)
+}
+
 // PlaceCopy puts what CopyData has made into the empty data directory.
 func (h OpenShift) PlaceCopy(tag string) (remote.Command, error) {
 	dir := h.Facts.Data.Actual()

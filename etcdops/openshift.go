@@ -28,6 +28,8 @@ const (
 type OpenShiftFacts struct {
 	Scripts []string `json:"scripts,omitempty"`
 	HasOC   bool     `json:"has_oc,omitempty"`
+	// NoPodman is set where podman is missing. BackupScript and RestoreScript take etcdctl out of etcd's image with it.
+	NoPodman bool `json:"no_podman,omitempty"`
 	// Bumps: RestoreScript moves the revisions on, by DefaultBump.
 	Bumps bool `json:"bumps,omitempty"`
 	// ScriptRan: the data that RestoreScript has moved away still lie where its next run deletes them.
@@ -56,7 +58,7 @@ func (o probeOutput) fillOpenShift(n *NodeFacts) bool {
 	v := script.Answer(text)
 	f := OpenShiftFacts{
 		Scripts: allSaid(text, "script"), HasOC: v["oc"] != "", ScriptRan: v["ran"] != "", RestorePod: v["restore_pod"] != "",
-		Images: allSaid(text, "image"), Strays: slices.DeleteFunc(allSaid(text, "entry"), belongsToEtcd),
+		Images: allSaid(text, "image"), Strays: slices.DeleteFunc(allSaid(text, "entry"), belongsToEtcd), NoPodman: v["no_podman"] != "",
 	}
 	f.Bumps = v["bumps"] != "" || f.Recent()
 	if ovn := v["ovn"]; ovn == OVNCentral || ovn == OVNEachNode {

@@ -6,6 +6,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
@@ -48,6 +49,8 @@ type OperatorFacts struct {
 	Unwell      []string           `json:"unwell,omitempty"`
 	Rollouts    map[string]Rollout `json:"rollouts,omitempty"` // by PlaneParts
 	Encryption  Encryption         `json:"encryption"`
+	// UnwellSince is when each of Unwell last became so, where its conditions say that.
+	UnwellSince map[string]time.Time `json:"unwell_since,omitempty"`
 	// Secrets says at which revision each of etcd's was made. Their content is not read.
 	Secrets map[string]int64 `json:"-"`
 }
@@ -97,13 +100,44 @@ type operatorObject struct {
 	}
 }
 
-type condition struct{ Type, Status, Reason string }
+type condition struct{ Type, Status, Reason, LastTransitionTime string }
 
 func (o operatorObject) condition(name string) condition {
 	if i := slices.IndexFunc(o.Status.Conditions, func(c condition) bool { return c.Type == name }); i >= 0 {
 		return o.Status.Conditions[i]
 	}
 	return condition{}
+}
+
+// badConditions returns the conditions that say that an operator is unavailable or degraded.
+func (o operatorObject) badConditions() (bad []condition) {
+	if c := o.condition("Available"); c.Status != "True" {
+		bad = append(bad, c)
+	}
+	if c := o.condition("Degraded"); c.Status == "True" {
+		bad = append(bad, c)
+	}
+	return bad
+}
+
+// noteUnwell records an operator that has bad conditions, with the time of the newest if all have one.
+func (o *OperatorFacts) noteUnwell(name string, bad []condition) {
+	if len(bad) == 0 {
+		return
+	}
+	o.Unwell = append(o.Unwell, name)
+	var times []time.Time
+	for _, c := range bad {
+		at, err := time.Parse(time.RFC3339, c.LastTransitionTime)
+		if err != nil {
+			return
+		}
+		times = append(times, at)
+	}
+	if o.UnwellSince == nil {
+		o.UnwellSince = map[string]time.Time{}
+	}
+	o.UnwellSince[name] = slices.MaxFunc(times, time.Time.Compare)
 }
 
 func (o operatorObject) rollout() Rollout {
@@ -188,9 +222,7 @@ func operatorFacts(found []pair) OperatorFacts {
 		if o.condition("Progressing").Status == "True" {
 			f.Progressing = append(f.Progressing, name)
 		}
-		if o.condition("Available").Status != "True" || o.condition("Degraded").Status == "True" {
-			f.Unwell = append(f.Unwell, name)
-		}
+		f.noteUnwell(name, o.badConditions())
 	}
 	f.Encryption = encryptionOf(objects)
 	return f

@@ -61,6 +61,8 @@ func backupGuards(w *world, _ []string) []rule {
 			return block(msg.M("guard.backup-source.none"))
 		case !n.OpenShift.Has(etcdops.BackupScript):
 			return block(msg.M("guard.lacks", "node", node, "program", etcdops.BackupScript))
+		case n.OpenShift.NoPodman:
+			return block(msg.M("guard.no-podman", "node", node, "script", etcdops.BackupScript))
 		case forced:
 			return warn(msg.M("guard.backup-source.forced", "node", node))
 		}

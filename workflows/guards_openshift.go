@@ -129,7 +129,9 @@ func (w restoring) wayWorks(all []string) rule {
 				return block(msg.M("guard.vendor-way.api", "node", n.Node))
 			}
 		}
-		switch {
+		switch n, _ := f.NodeByName(node); {
+		case script == etcdops.RestoreScript && n.OpenShift.NoPodman:
+			return block(msg.M("guard.no-podman", "node", node, "script", script))
 		case undecided:
 			return pass(msg.M("guard.vendor-way.later"))
 		case script != "":

@@ -1,12 +1,11 @@
 package workflows
 
 import (
-	"context"
 	"slices"
+	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -67,25 +66,20 @@ func (w operating) settle(p *draft, held []string) {
 	p.Stage("retire", msg.M("openshift.stage.retire"), each(held, func(node string) engine.Step {
 		return w.heldManifests("retire", node, w.request.Tag)
 	})...)
-	p.Stage("settled", msg.M("step.settled.title"), w.await(told("settled", w.via, remote.Read), func(_ context.Context, _ *engine.Exec, o etcdops.OperatorFacts) bool {
-		return len(w.unsettled(o)) == 0
-	}))
-}
-
-// unsettled are the operators that are not content. With machines gone they cannot be, until there are new ones.
-func (w operating) unsettled(o etcdops.OperatorFacts) []string {
-	names := slices.Clone(o.Progressing)
-	if len(w.gone()) == 0 {
-		names = append(names, o.Unwell...)
-	}
-	slices.Sort(names)
-	return slices.Compact(names)
+	p.Stage("settled", msg.M("step.settled.title"), w.awaitSettled())
 }
 
 // operatorsProof: the quorum guard is on, and the control plane is as its operators want it.
-func (w operating) operatorsProof(_ *engine.Exec, f etcdops.Facts) []Proof {
-	o, lack := f.Kubernetes.Operators, msg.Msg{}
-	switch left := w.unsettled(o); {
+func (w operating) operatorsProof(x *engine.Exec, f etcdops.Facts) []Proof {
+	givenUp, _ := x.Value(slotOperatorsLeft)
+	return w.verifyOperators(f.Kubernetes.Operators, strings.Fields(givenUp))
+}
+
+// verifyOperators leaves the proof open for the operators that the run has stopped waiting for.
+func (w operating) verifyOperators(o etcdops.OperatorFacts, givenUp []string) []Proof {
+	var lack msg.Msg
+	u := w.findUnsettled(o)
+	switch left := slices.Concat(u.progressing, u.degraded, without(slices.Clone(u.before), givenUp)); {
 	case !o.Seen:
 		return []Proof{proof("operators", lack, lack, nil).open(msg.M("openshift.unseen"))}
 	case o.GuardOff:
@@ -94,6 +88,8 @@ func (w operating) operatorsProof(_ *engine.Exec, f etcdops.Facts) []Proof {
 		lack = msg.M("proof.operators.unsettled", "operators", left)
 	case !o.Rollouts[etcdops.PartEtcd].Done:
 		lack = msg.M("proof.operators.unsettled", "operators", []string{etcdops.PartEtcd})
+	case len(u.before) > 0:
+		return []Proof{proof("operators", lack, lack, nil).open(msg.M(operatorsLeft, "operators", u.before))}
 	}
 	return []Proof{proof("operators", msg.M("proof.operators.detail", "revision", o.Rollouts[etcdops.PartEtcd].Latest), lack, nil)}
 }

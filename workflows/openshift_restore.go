@@ -68,7 +68,8 @@ func (w restoring) foundByScript(p *draft, all []string, b bundle) {
 	h, tag, api := w.host(node).OpenShift(), w.request.Tag, w.apiOffFor()
 	if script == etcdops.RestoreScript {
 		fill, err := h.CopyPair(tag, *b.found)
-		p.Stage("pair", msg.M("openshift.stage.pair"), w.verifySnapshot(b), w.leaves(told("pair", node, remote.Change), h.PairDir(tag), w.on(node, fill, err)))
+		p.Stage("pair", msg.M("openshift.stage.pair"), w.checkPodman(node), w.verifySnapshot(b),
+			w.leaves(told("pair", node, remote.Change), h.PairDir(tag), w.on(node, fill, err)))
 	}
 	p.Stage("api-off", msg.M("stage.api-off"), w.apiOff(api)...)
 	p.Stage("stop", msg.M("restore.stage.stop"), each(all, w.stopOld)...)
@@ -96,6 +97,13 @@ func (w restoring) foundByScript(p *draft, all []string, b bundle) {
 		p.Stage("api-on", msg.M("stage.api-on"), w.apiOn(api)...)
 	}
 	operating{w.world, node}.handOver(p, all, script == etcdops.RestoreScript)
+}
+
+// checkPodman makes the step that finds a broken podman or a missing image while the cluster is still untouched.
+func (w restoring) checkPodman(node string) engine.Step {
+	s, check := told("podman", node, remote.Read), w.host(node).OpenShift().CheckPodman()
+	s.Commands = []engine.NodeCommand{w.on(node, check, nil)}
+	return s
 }
 
 // leaves makes a step of a command that is done when a path is there.

@@ -124,7 +124,7 @@ func (w *world) ends(ctx context.Context, x *engine.Exec, e *ending) (bool, erro
 	if e.patient.IsZero() {
 		e.patient = time.Now()
 	}
-	left = slices.DeleteFunc(left, func(p Proof) bool { return p.Detail.ID == quotaLeft }) // waiting does not help
+	left = slices.DeleteFunc(left, Proof.needsAnotherFix)
 	switch {
 	case len(left) > 0:
 		return time.Since(e.patient) > muteLimit, nil
@@ -134,11 +134,16 @@ func (w *world) ends(ctx context.Context, x *engine.Exec, e *ending) (bool, erro
 	return true, nil
 }
 
+// needsAnotherFix reports whether the proof lacks something that this run does not repair: waiting does not help.
+func (p Proof) needsAnotherFix() bool {
+	return p.Detail.ID == quotaLeft || p.Detail.ID == operatorsLeft
+}
+
 // onlyUntold reports whether nothing is left to prove but what Kubernetes does not tell, and
 // what another procedure has to mend.
 func onlyUntold(left []Proof) bool {
 	return !slices.ContainsFunc(left, func(p Proof) bool {
-		return p.Detail.ID != quotaLeft && (p.Result == Disproved || p.Title.ID != "proof.api" && p.Title.ID != "proof.api-writes")
+		return !p.needsAnotherFix() && (p.Result == Disproved || p.Title.ID != "proof.api" && p.Title.ID != "proof.api-writes")
 	})
 }
 

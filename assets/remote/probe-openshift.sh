@@ -8,6 +8,7 @@ openshift_facts() {
 	if [ -f "$root/etc/corosync/corosync.conf" ]; then say fenced 1; fi
 	if [ -d "$root/var/lib/etcd-backup/member" ]; then say ran 1; fi
 	if have oc; then say oc 1; fi
+	have podman || say no_podman 1
 	for name in etcd kube-apiserver kube-controller-manager kube-scheduler; do
 		pod_manifest "$name" || continue
 		if [ "$name" = etcd ] && grep -q '/var/lib/etcd-backup' "$manifest"; then say restore_pod 1; fi
