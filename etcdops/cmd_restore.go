@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 )
@@ -26,12 +27,12 @@ const DefaultBump = 1_000_000_000
 // since. So the number grows with the time, faster than any etcd writes, and is above
 // every revision that a member still tells.
 func BumpAfter(f Facts) int64 {
-	const aSecond = 10_000
+	const aSecond = history.BumpUnit
 	since := time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC)
 	bump := max(DefaultBump, aSecond*int64(f.CollectedAt.Sub(since)/time.Second))
 	for _, n := range f.Nodes {
 		if n.Endpoint.Revision >= bump {
-			bump = n.Endpoint.Revision + DefaultBump
+			bump = (n.Endpoint.Revision/history.BumpUnit+1)*history.BumpUnit + DefaultBump
 		}
 	}
 	return bump

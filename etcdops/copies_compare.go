@@ -53,8 +53,13 @@ func (c *Collector) compareChosen(ctx context.Context, f *Facts, chosen []int) {
 		indexes[i], err = c.indexOf(ctx, f, list[which])
 		return err
 	})
+	past := pastStates{collector: c, facts: f, listed: map[pastState]history.Index{}}
 	for i, which := range chosen[1:] {
 		to := history.Compare(indexes[i+1], indexes[0])
+		if to.MayHaveParted || list[which].own() && (to.Line == history.Parted || to.Absent.Count() > 0) {
+			common := min(indexes[i+1].Revision, indexes[0].Revision)
+			to = history.CompareStates(past.list(ctx, list[which], indexes[i+1], common), past.list(ctx, list[chosen[0]], indexes[0], common))
+		}
 		for _, keys := range [][]string{to.First.Objects, to.Second.Objects, to.Absent.Objects} {
 			for k := range keys {
 				keys[k] = remote.Clean(keys[k])
@@ -66,6 +71,45 @@ func (c *Collector) compareChosen(ctx context.Context, f *Facts, chosen []int) {
 		}
 	}
 	compareTwins(list)
+}
+
+// pastStates lists the keys of running members at earlier revisions. The current keys alone do not tell a key
+// that was deleted from one that the member never had.
+type pastStates struct {
+	collector *Collector
+	facts     *Facts
+	listed    map[pastState]history.Index
+}
+
+type pastState struct {
+	node     string
+	revision int64
+}
+
+// list returns the current index of a copy and, for a running member, its index at a revision, or at the
+// oldest one that is not compacted.
+func (p pastStates) list(ctx context.Context, of Copy, current history.Index, revision int64) []history.Index {
+	at := pastState{of.Node, max(revision, of.Compacted)}
+	if of.Kind != history.Member || at.revision >= current.Revision {
+		return []history.Index{current}
+	}
+	if _, ok := p.listed[at]; !ok {
+		n, _ := p.facts.NodeByName(of.Node)
+		e, err := p.collector.endpointOf(n)
+		if err != nil {
+			return []history.Index{current}
+		}
+		readable, err := e.findReadable(ctx, indexLimit, at.revision, current.Revision)
+		if err != nil || readable == current.Revision {
+			return []history.Index{current}
+		}
+		x, err := e.indexAt(ctx, indexLimit, of.Kubernetes, readable)
+		if err != nil { // compacted meanwhile: the comparison says what it cannot tell
+			return []history.Index{current}
+		}
+		p.listed[at] = x
+	}
+	return []history.Index{current, p.listed[at]}
 }
 
 // toCompare chooses the reference, the members and the newest of the others. Members that have said

@@ -3,11 +3,13 @@ package etcdops
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"go.etcd.io/etcd/api/v3/mvccpb"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/novatui/novatui/etcdops/history"
@@ -54,7 +56,12 @@ const page = 10_000
 
 // index lists all keys of the member with their last change, without their values.
 func (e *endpoint) index(ctx context.Context, limit time.Duration, k history.Kubernetes) (history.Index, error) {
-	x := history.Index{Kubernetes: k}
+	return e.indexAt(ctx, limit, k, 0)
+}
+
+// indexAt is index at an earlier revision; 0 is the current one.
+func (e *endpoint) indexAt(ctx context.Context, limit time.Duration, k history.Kubernetes, revision int64) (history.Index, error) {
+	x := history.Index{Kubernetes: k, Revision: revision}
 	err := e.call(ctx, limit, func(ctx context.Context) error {
 		for from := "\x00"; ; {
 			r, err := e.kv.Get(ctx, from, clientv3.WithFromKey(), clientv3.WithKeysOnly(), clientv3.WithSerializable(),
@@ -83,4 +90,24 @@ func (e *endpoint) index(ctx context.Context, limit time.Duration, k history.Kub
 	x.Compacted = x.Revision
 	slices.SortFunc(x.Changes, func(a, b history.Change) int { return cmp.Compare(a.Revision, b.Revision) })
 	return x, err
+}
+
+// findReadable returns the lowest revision between two that is not compacted. The member's hash names its last compaction,
+// but not every member gives a hash.
+func (e *endpoint) findReadable(ctx context.Context, limit time.Duration, low, high int64) (int64, error) {
+	err := e.call(ctx, limit, func(ctx context.Context) error {
+		for try := low; low < high; try = low + (high-low)/2 {
+			_, err := e.kv.Get(ctx, "\x00", clientv3.WithCountOnly(), clientv3.WithSerializable(), clientv3.WithRev(try))
+			switch {
+			case errors.Is(err, rpctypes.ErrCompacted):
+				low = try + 1
+			case err != nil:
+				return fmt.Errorf("reading at revision %d: %w", try, err)
+			default:
+				high = try
+			}
+		}
+		return nil
+	})
+	return high, err
 }

@@ -27,6 +27,9 @@ func (w *world) newerDataExists(stays func(etcdops.Facts) (etcdops.Copy, bool), 
 			case goesForeign:
 				said[how] = msg.M("guard.newer-data-exists.foreign", "node", node)
 			case goesPerhaps:
+				if r.MayHaveParted {
+					return typed(msg.M("guard.newer-data-exists.unproved", "node", node, "n", r.Absent.Count(), "objects", objectNames(r.Absent))).on("%s", keysOf(r.Absent))
+				}
 				said[how] = msg.M("guard.newer-data-exists.absent", "node", node, "n", r.Absent.Count(), "objects", objectNames(r.Absent))
 			case goesCovered:
 				compared++

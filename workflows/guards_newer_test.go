@@ -34,6 +34,7 @@ func TestNothingNewerGoesUnsaid(t *testing.T) {
 		"newer":              {history.Relation{Line: history.Newer, First: some}, "theirs", engine.Block, guard + "lost", "lost.newer"},
 		"parted":             {history.Relation{Line: history.Parted, First: some, Second: some}, "theirs", engine.Block, guard + "lost", "lost.newer"},
 		"deleted, or lost":   {history.Relation{Line: history.Older, Absent: some}, "theirs", engine.Warn, guard + "absent", "lost.absent"},
+		"perhaps parted":     {history.Relation{Line: history.Older, Absent: some, MayHaveParted: true}, "theirs", engine.Block, guard + "unproved", "lost.absent"},
 		"another Kubernetes": {history.Relation{Line: history.Foreign}, "another", engine.Warn, guard + "foreign", "lost.foreign"},
 		"not compared":       {history.Relation{}, "theirs", engine.Warn, guard + "unread", "lost.unread"},
 	} {

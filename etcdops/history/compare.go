@@ -2,8 +2,8 @@ package history
 
 import (
 	"cmp"
-	"math"
 	"slices"
+	"sort"
 	"strings"
 	"time"
 )
@@ -35,6 +35,9 @@ type Relation struct {
 	// Absent are keys that the older copy has and the newer one lacks, although nothing shows that
 	// they parted: they were deleted since, or lost, and the history that would tell was dropped.
 	Absent Only `json:"absent,omitzero"`
+	// MayHaveParted says that some of Absent are the last writes of the older copy, and that a restore followed.
+	// The snapshot may have lacked them.
+	MayHaveParted bool `json:"may_have_parted,omitempty"`
 }
 
 // Only is what one copy has and another one lacks.
@@ -68,25 +71,42 @@ func (r Relation) Turned() Relation {
 // Compare says how two copies lie to each other. Both know only the last change of each key up to
 // where their history was compacted. So a key that the one has and the other lacks may
 // have been deleted since, and only what cannot be true of one history counts as parted.
-func Compare(a, b Index) Relation {
+func Compare(a, b Index) Relation { return CompareStates([]Index{a}, []Index{b}) }
+
+// CompareStates is Compare with more evidence. The first index of each list is the copy itself, and any
+// others are the same copy at earlier revisions, which a running member can list.
+func CompareStates(first, second []Index) Relation {
+	a, b := first[0], second[0]
 	if a.Revision == 0 && len(a.Changes) == 0 || b.Revision == 0 && len(b.Changes) == 0 {
 		return Relation{}
 	}
 	if a.Kubernetes.Known() && b.Kubernetes.Known() && a.Kubernetes.UID != b.Kubernetes.UID {
 		return Relation{Line: Foreign}
 	}
-	la, lb := layOut(a), layOut(b)
-	parted := min(la.contradicts(lb), lb.contradicts(la))
-	r := Relation{Common: min(a.Revision, b.Revision, parted-1)}
-	r.First, r.Second = la.only(r.Common, lb), lb.only(r.Common, la)
+	sa, sb := layOutAll(first), layOutAll(second)
+	conflict := min(sa.findConflict(sb), sb.findConflict(sa))
+	r := Relation{Common: min(a.Revision, b.Revision)}
+	ownFrom, shared := min(r.Common+1, conflict), sa.findLastShared(sb, conflict)
+	if conflict != never {
+		r.Common = shared // the changes that would prove an earlier conflict may be compacted
+	}
 	// A restore only moves the number of the revision on: what counts is whether anything follows.
-	switch moreA, moreB := r.First.Changes > 0, r.Second.Changes > 0; {
+	moreA, moreB := sa.hasOwnChanges(sb, ownFrom, conflict), sb.hasOwnChanges(sa, ownFrom, conflict)
+	if moreA {
+		r.First = sa[0].only(r.Common, sb[0])
+	}
+	if moreB {
+		r.Second = sb[0].only(r.Common, sa[0])
+	}
+	switch {
 	case moreA && moreB:
 		r.Line = Parted
 	case moreA:
-		r.Line, r.Absent = Newer, lb.absentIn(la)
+		r.Line = Newer
+		r.Absent, r.MayHaveParted = sb.findAbsent(sa, shared)
 	case moreB:
-		r.Line, r.Absent = Older, la.absentIn(lb)
+		r.Line = Older
+		r.Absent, r.MayHaveParted = sa.findAbsent(sb, shared)
 	default:
 		r.Line = Same
 	}
@@ -98,17 +118,22 @@ func Compare(a, b Index) Relation {
 type layout struct {
 	Index
 	keys map[string][]int32 // changes by key, in their order
-	// single: no revision has two changes, as it is where only Kubernetes writes.
-	single bool
+	// skipped are the revisions that a restore is known to have jumped over.
+	skipped span
 }
 
-func layOut(x Index) layout {
-	l := layout{Index: x, keys: make(map[string][]int32, len(x.Changes)), single: true}
-	for i, c := range x.Changes {
-		l.keys[c.Key] = append(l.keys[c.Key], int32(i)) //nolint:gosec // MaxChanges
-		l.single = l.single && (i == 0 || x.Changes[i-1].Revision != c.Revision)
+// states are one copy at several revisions, the latest first.
+type states []layout
+
+func layOutAll(indexes []Index) states {
+	all := make(states, len(indexes))
+	for n, x := range indexes {
+		all[n] = layout{Index: x, keys: make(map[string][]int32, len(x.Changes)), skipped: x.findSkipped()}
+		for i, c := range x.Changes {
+			all[n].keys[c.Key] = append(all[n].keys[c.Key], int32(i)) //nolint:gosec // MaxChanges
+		}
 	}
-	return l
+	return all
 }
 
 // from is where the changes of a revision begin, or would.
@@ -117,74 +142,58 @@ func (x Index) from(revision int64) int {
 	return i
 }
 
-// at is the change of a key at a revision. there says whether anything was changed at it.
-func (x Index) at(revision int64, key string) (c Change, ok, there bool) {
-	for i := x.from(revision); i < len(x.Changes) && x.Changes[i].Revision == revision; i++ {
-		if there = true; x.Changes[i].Key == key {
-			return x.Changes[i], true, true
-		}
-	}
-	return Change{}, false, there
+// findChange returns the change of a key at a revision.
+func (l layout) findChange(revision int64, key string) (Change, bool) {
+	c, ok := l.findLast(revision, key)
+	return c, ok && c.Revision == revision
 }
 
-// absentIn are the keys that exist in l, and of which the other has not even a change.
-func (l layout) absentIn(other layout) Only {
-	var o Only
+// findLast returns the last known change of a key up to a revision.
+func (l layout) findLast(revision int64, key string) (Change, bool) {
+	changes := l.keys[key]
+	n := sort.Search(len(changes), func(i int) bool { return l.Changes[changes[i]].Revision > revision })
+	if n == 0 {
+		return Change{}, false
+	}
+	return l.Changes[changes[n-1]], true
+}
+
+// has reports whether the index holds this very change.
+func (l layout) has(c Change) bool {
+	d, ok := l.findChange(c.Revision, c.Key)
+	return ok && c.same(d)
+}
+
+// findAbsent returns the keys that exist in s, and of which the other has not even a change. doubt is set if one
+// of them follows the last shared change and the other was restored since, perhaps from a snapshot without it.
+func (s states) findAbsent(other states, shared int64) (absent Only, doubt bool) {
+	l := s[0]
 	for i := len(l.Changes) - 1; i >= 0; i-- {
 		c := l.Changes[i]
 		changes := l.keys[c.Key]
-		if last := int(changes[len(changes)-1]); last == i && !c.Deleted && len(other.keys[c.Key]) == 0 {
-			o.Changes++
-			o.name(c.Key)
+		known := slices.ContainsFunc(other, func(o layout) bool { return len(o.keys[c.Key]) > 0 })
+		if last := int(changes[len(changes)-1]); last == i && !c.Deleted && !known {
+			absent.Changes++
+			absent.name(c.Key)
+			doubt = doubt || c.Revision > shared && !isBusy(c.Key) && other[0].Revision-l.Revision >= Bumped
 		}
 	}
-	return o
+	return absent, doubt
+}
+
+func isBusy(key string) bool {
+	return slices.ContainsFunc(busy, func(s string) bool { return strings.Contains(key, s) })
 }
 
 // name adds a key to those that are listed, unless the parts of Kubernetes write it all the time.
 func (o *Only) name(key string) {
 	switch {
-	case slices.ContainsFunc(busy, func(s string) bool { return strings.Contains(key, s) }):
+	case isBusy(key):
 	case len(o.Objects) < shown:
 		o.Objects = append(o.Objects, key)
 	default:
 		o.More++
 	}
-}
-
-// never is the revision of a contradiction that there is not.
-const never = math.MaxInt64
-
-// contradicts is the first revision at which the history of l cannot be that of other.
-func (l layout) contradicts(other layout) int64 {
-	first := int64(never)
-	for i, c := range l.Changes {
-		if c.Revision > other.Revision || c.Revision >= first {
-			break
-		}
-		switch d, ok, there := other.at(c.Revision, c.Key); {
-		case ok && !c.same(d), !ok && there && l.single && other.single:
-			first = c.Revision
-		case !ok:
-			first = min(first, l.missing(i, other))
-		}
-	}
-	return min(first, l.bornElsewhere(other))
-}
-
-// bornElsewhere is the first revision at which a key of l came to be, and another one was changed in the
-// other history. That is left where each change since was followed by a newer one of the same key, as with leases.
-func (l layout) bornElsewhere(other layout) int64 {
-	first := int64(never)
-	for _, c := range l.Changes {
-		if c.Deleted || c.Created <= 0 || c.Created >= first || !l.single || !other.single {
-			continue
-		}
-		if _, same, there := other.at(c.Created, c.Key); there && !same {
-			first = c.Created
-		}
-	}
-	return first
 }
 
 // same reports whether two changes at one revision are one and the same.
@@ -193,56 +202,12 @@ func (c Change) same(d Change) bool {
 		(c.Digest == 0 || d.Digest == 0 || c.Digest == d.Digest)
 }
 
-// missing judges a change of l that the other lacks: it may have been dropped by a compaction,
-// because the key was changed again or deleted.
-func (l layout) missing(i int, other layout) int64 {
-	c := l.Changes[i]
-	switch {
-	case c.Revision > other.Compacted, !c.Deleted && other.inGap(c.Revision):
-		return c.Revision
-	case c.Deleted:
-		return never
-	}
-	kept := int64(0) // the last change of the key that the other kept, up to its compaction
-	for _, j := range other.keys[c.Key] {
-		if d := other.Changes[j]; d.Revision <= other.Compacted {
-			kept = d.Revision
-		}
-	}
-	if kept > 0 && kept < c.Revision {
-		return c.Revision
-	}
-	// The other says that the key was changed up to its compaction. Here that is known.
-	next := int64(never)
-	for _, j := range l.keys[c.Key] {
-		if d := l.Changes[j]; d.Revision > c.Revision {
-			next = min(next, d.Revision)
-		}
-	}
-	if next > other.Compacted && l.Revision >= other.Compacted {
-		return c.Revision
-	}
-	return never
-}
-
 // Bumped is the least by which a restore is known to move the revision on. It does so without any change, so
 // that whoever watches does not see it go back.
 const Bumped = 900_000_000
 
-// inGap reports whether a revision lies where a restore moved the number on: nothing was ever
-// changed there. The changes right after the restore may have been dropped since, because their keys
-// were changed again, so what is nearer to the end of the gap counts as behind it.
-func (x Index) inGap(revision int64) bool {
-	i := x.from(revision)
-	before, after := int64(0), x.Revision
-	if i > 0 {
-		before = x.Changes[i-1].Revision
-	}
-	if i < len(x.Changes) {
-		after = x.Changes[i].Revision
-	}
-	return after-before >= Bumped && revision-before < after-revision
-}
+// BumpUnit divides every revision bump of novatui, of OpenShift and of etcd's documentation.
+const BumpUnit = 10_000
 
 // shown is how many objects are listed by name.
 const shown = 20
@@ -257,7 +222,7 @@ func (l layout) only(common int64, other layout) Only {
 	told, last := map[string]bool{}, int64(0)
 	for i := len(l.Changes) - 1; i >= 0 && l.Changes[i].Revision > common; i-- {
 		c := l.Changes[i]
-		if d, ok, _ := other.at(c.Revision, c.Key); ok && c.same(d) {
+		if other.has(c) {
 			continue
 		}
 		if c.Revision != last {
@@ -268,6 +233,7 @@ func (l layout) only(common int64, other layout) Only {
 			o.name(c.Key)
 		}
 	}
+	o.Changes = max(o.Changes, 1) // a compaction leaves nothing of a deletion
 	return o
 }
 

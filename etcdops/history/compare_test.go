@@ -175,16 +175,22 @@ func TestCompareAnyHistory(t *testing.T) {
 			t.Errorf("round %d: of one line: %+v", round, got)
 		}
 		b := bump(t, common)
+		restored := asked(index(t, b.copy()))
 		b.put("/registry/configmaps/default/two", "x")
 		write(b, "two", r.IntN(30))
 		if got := Compare(index(t, common), asked(index(t, one))); got.Line != Older {
 			t.Errorf("round %d: of one line, by its keys: %+v", round, got)
 		}
-		if got := Compare(index(t, one), asked(index(t, b.copy()))); got.Line != Parted {
+		two := index(t, b.copy())
+		if got := CompareStates([]Index{index(t, one)}, []Index{asked(two), restored}); got.Line != Parted {
 			t.Errorf("round %d: parted, by its keys: %+v", round, got)
 		}
-		if got := Compare(index(t, one), index(t, b.copy())); got.Line != Parted || !slices.Contains(got.First.Objects, "/registry/configmaps/default/one") {
-			t.Errorf("round %d: parted: %+v", round, got)
+		// Once the restore is compacted, a key that only one created may as well have been deleted in two.
+		for _, x := range []Index{two, asked(two)} {
+			got := Compare(index(t, one), x)
+			if got.Line != Parted && !got.MayHaveParted || !slices.Contains(slices.Concat(got.First.Objects, got.Absent.Objects), "/registry/configmaps/default/one") {
+				t.Errorf("round %d: parted: %+v", round, got)
+			}
 		}
 	}
 }
@@ -238,7 +244,11 @@ func TestWhatFollowedARestoreWasChangedAgain(t *testing.T) {
 	}
 	// The other side of that restore: it went on without it.
 	alone := Index{Revision: 4, Changes: []Change{change("a", 1, 1, 1), change("b", 2, 2, 1), change("c", 3, 3, 1), change("d", 4, 4, 1)}}
-	if r := Compare(alone, serves); r.Line != Parted || r.First.Count() != 1 {
-		t.Errorf("%+v", r)
+	if r := Compare(alone, serves); !r.MayHaveParted || r.Absent.Count() != 1 {
+		t.Errorf("d may have been deleted since the restore: %+v", r)
+	}
+	atRestore := Index{Revision: 2_201_428_480_003, Compacted: 2_201_428_480_003, Changes: alone.Changes[:3]}
+	if r := CompareStates([]Index{alone}, []Index{serves, atRestore}); r.Line != Parted || r.First.Count() != 1 {
+		t.Errorf("d was not in the snapshot: %+v", r)
 	}
 }

@@ -75,3 +75,4 @@ incident.impact.replaced.done: "Kubernetes showed an empty cluster: nothing of y
 guard.newer-data-exists.absent: "{{.n}} objects in the data of {{.node}} are not in what stays: they were deleted since, or lost ({{.objects}})"
 lost.absent: "Not known: {{.n}} objects in the data of {{.node}} are not in what stays ({{.objects}}). They were deleted since, or lost. The data will lie in {{.aside}}."
 lost.absent.done: "Not known: {{.n}} objects in the data of {{.node}} were not in what stayed. They had been deleted, or lost. The data lie in {{.aside}}. The objects: {{.all}}."
+guard.newer-data-exists.unproved: "objects written on {{.node}} before a restore are missing from the data that is kept ({{.n}}: {{.objects}}). The history is compacted, so it is unknown whether they were deleted since or were never in the snapshot"
