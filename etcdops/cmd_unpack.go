@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"path"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -16,6 +17,8 @@ import (
 // Packed is a packed copy, and what is known of it.
 type Packed struct {
 	Path string
+	// Member is set where the archive at Path has several databases. SHA256 chooses among them.
+	Member string
 	// Arrives: it comes from another node, on standard input (Streams.Stdin).
 	Arrives bool
 	// Packing is Plain in plans of earlier versions, which knew .tar.gz alone and unpacked it with the
@@ -27,11 +30,20 @@ type Packed struct {
 	SHA256   string
 }
 
-// packings are the ends of names by which a packed file is known.
-var packings = []struct {
+// packingByName is how a file's name says that it is packed, and the command that unpacks it. Names count only where
+// novatui's own binary cannot read the content.
+type packingByName struct {
 	end     string
 	packing history.Packing
-}{{".tar.gz", history.Tar}, {".tgz", history.Tar}, {".gz", history.Gzip}, {".zst", history.Zstd}, {".zip", history.Zip}}
+	command string
+}
+
+var packings = []packingByName{
+	{".tar.gz", history.Tar, "tar -xf"}, {".tgz", history.Tar, "tar -xf"}, {".tar", "tar", "tar -xf"},
+	{".tar.zst", "tar.zst", "tar -xf"}, {".tar.xz", "tar.xz", "tar -xf"}, {".tar.bz2", "tar.bz2", "tar -xf"},
+	{".gz", history.Gzip, "gzip -dk"}, {".zst", history.Zstd, "zstd -d"}, {".xz", "xz", "xz -dk"}, {".bz2", "bz2", "bzip2 -dk"},
+	{".lz4", "lz4", "lz4 -d"}, {".zlib", "zlib", "pigz -dzk -S .zlib"}, {".zip", history.Zip, "unzip"},
+}
 
 // packingOf is how a file is packed by its name, and the name without that.
 func packingOf(file string) (packing history.Packing, without string) {
@@ -73,9 +85,12 @@ func (h Host) Unpack(p Packed, dest string) (remote.Command, error) {
 	switch p.Packing {
 	case history.Gzip:
 		args = append(args, "gz")
-	case history.Zstd, history.Zip:
-		err = cmp.Or(err, p.byHand(own.Why))
 	case history.Plain, history.Tar:
+		if p.Member != "" { // the script would join all files of the archive
+			err = cmp.Or(err, p.byHand(own.Why))
+		}
+	default:
+		err = cmp.Or(err, p.byHand(own.Why))
 	}
 	return p.placed(script.Command("unpack.sh", remote.Change, bulkTimeout, msg.Msg{}, args...), dest), err
 }
@@ -102,9 +117,14 @@ func (p Packed) check() error {
 
 // byHand is the error that a node cannot unpack a copy, with the command that can.
 func (p Packed) byHand(why msg.Msg) error {
-	command := "zstd -d " + remote.Quote(p.Path)
-	if p.Packing == history.Zip {
-		command = "unzip -d " + remote.Quote(path.Dir(p.Path)) + " " + remote.Quote(p.Path)
+	// The outermost layer comes off first.
+	layer := packings[max(0, slices.IndexFunc(packings, func(by packingByName) bool { return strings.HasSuffix("."+string(p.Packing), by.end) }))]
+	command := layer.command + " " + remote.Quote(p.Path)
+	switch dir := remote.Quote(path.Dir(p.Path)); layer.command {
+	case "unzip":
+		command = "unzip -d " + dir + " " + remote.Quote(p.Path)
+	case "tar -xf":
+		command += " -C " + dir
 	}
 	if why.Zero() {
 		why = msg.M("tool.own-unasked")

@@ -8,6 +8,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/remote/script"
 )
 
 // InspectSnapshot looks into a copy on a node, in whatever form it is, with novatui's own program, which
@@ -16,8 +17,7 @@ import (
 // reads the file; of a file that cannot be read, the answer says why.
 func (p *NodePrograms) InspectSnapshot(ctx context.Context, conn remote.Conn, h Host, file, tag string) (Snapshot, error) {
 	s := Snapshot{Node: h.Facts.Node, Path: file, Archive: IsArchive(file)}
-	owner, err := h.SnapshotOwner(file)
-	if err != nil {
+	if err := script.CheckPath(file); err != nil {
 		return s, fmt.Errorf("inspecting %s: %w", file, err)
 	}
 	args := []string{"inspect", file, "--root=" + h.Facts.Root, "--within=" + bulkTimeout.String()}
@@ -39,6 +39,10 @@ func (p *NodePrograms) InspectSnapshot(ctx context.Context, conn remote.Conn, h 
 		return s, fmt.Errorf("inspecting %s: %w", file, err)
 	}
 	s.takeInspection(x)
+	owner, err := h.SnapshotOwner(s.File())
+	if err != nil || x.Problem == history.ProblemAbsent {
+		return s, err
+	}
 	ctx, cancel := context.WithTimeout(ctx, owner.Timeout)
 	defer cancel()
 	res, err := conn.Run(ctx, owner, remote.Streams{})
@@ -60,8 +64,10 @@ func (s *Snapshot) takeInspection(x history.Inspection) {
 	s.Revision, s.TotalKeys, s.Version = x.Revision, x.Keys, remote.Clean(x.Version)
 	s.PeerURLs = addURLs(nil, x.PeerURLs)
 	s.CopiedDB = isCopiedDB(x.ContentBytes)
+	s.Member = x.Member
 	if x.Condition != history.Whole {
-		s.Error = remote.Clean(x.Error)
+		x.Node = s.Node
+		s.Error, s.Why = remote.Clean(x.Error), x.Renamed(s.Node+":"+s.Path).Explain()
 	}
 }
 

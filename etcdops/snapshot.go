@@ -10,13 +10,13 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/backupfile"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 )
 
-// MaxSnapshotBytes bounds what an archive may unpack to: etcd's own limit for
-// a database is 8 GiB by recommendation, and 16 leaves room.
-const MaxSnapshotBytes = 16 << 30
+// MaxSnapshotBytes is the default limit of what an archive may unpack to.
+const MaxSnapshotBytes = backupfile.DefaultMaxBytes
 
 // Snapshot is a snapshot file on a node, looked into.
 type Snapshot struct {
@@ -47,11 +47,18 @@ type Snapshot struct {
 	TotalKeys int64  `json:"total_keys"`
 	Version   string `json:"version,omitempty"` // storage version, from 3.6 on
 	Error     string `json:"error,omitempty"`   // why it cannot be read
+	// Why explains Error to the user, where novatui's own binary has inspected the file.
+	Why msg.Msg `json:"why,omitzero"`
+	// Member is set where Path is ARCHIVE#MEMBER.
+	Member string `json:"member,omitempty"`
 	// Pair is what OpenShift has saved with it.
 	Pair Pair `json:"pair,omitzero"`
 	// Doubt says why somebody else could have written it.
 	Doubt SnapshotDoubt `json:"doubt,omitzero"`
 }
+
+// File returns Path without the member of an archive.
+func (s Snapshot) File() string { return history.FileOf(s.Path, s.Member) }
 
 // InspectCommands are the commands that InspectSnapshot runs, in order. Those
 // with the effect Change change nothing but the run folder.
@@ -63,9 +70,10 @@ func (h Host) InspectCommands(file, tag string) ([]remote.Command, error) {
 	}
 	plain := h.PlainPath(file, tag)
 	packing, _ := packingOf(file)
-	err := cmp.Or(script.CheckPath(file), add(h.SnapshotOwner(file)), add(h.MakeRunDir(tag)))
+	limits, err := backupfile.LimitsFromEnv()
+	err = cmp.Or(err, script.CheckPath(file), add(h.SnapshotOwner(file)), add(h.MakeRunDir(tag)))
 	if plain != file {
-		err = cmp.Or(err, add(h.FileSHA256(file)), add(h.Unpack(Packed{Path: file, Packing: packing, MaxBytes: MaxSnapshotBytes}, plain)))
+		err = cmp.Or(err, add(h.FileSHA256(file)), add(h.Unpack(Packed{Path: file, Packing: packing, MaxBytes: limits.Bytes}, plain)))
 	}
 	err = cmp.Or(err, add(h.CheckSnapshot(plain)), add(h.SnapshotStatus(plain)))
 	return cs, cmp.Or(err, add(h.Discard(file, tag)))

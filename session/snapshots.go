@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
@@ -39,7 +40,7 @@ func (s *Session) Put(ctx context.Context, x history.Inspection, node, path stri
 		return "", err
 	}
 	if path == "" {
-		path = h.Path(filepath.Join(h.Config.SnapshotDirs[0], filepath.Base(x.Path)))
+		path = h.Path(filepath.Join(h.Config.SnapshotDirs[0], filepath.Base(x.File())))
 	}
 	command, err := h.PutFile(path, strconv.FormatInt(x.SizeBytes, 10), x.SHA256)
 	if err != nil {
@@ -49,7 +50,7 @@ func (s *Session) Put(ctx context.Context, x history.Inspection, node, path stri
 	if err != nil {
 		return path, err
 	}
-	file, err := os.Open(x.Path)
+	file, err := os.Open(x.File())
 	if err != nil {
 		return path, fmt.Errorf("copying to %s: %w", node, err)
 	}
@@ -61,7 +62,7 @@ func (s *Session) Put(ctx context.Context, x history.Inspection, node, path stri
 	if err != nil {
 		return path, fmt.Errorf("copying to %s: %w", node, err)
 	}
-	return path, nil
+	return path + strings.TrimPrefix(x.Path, x.File()), nil // with the member of an archive
 }
 
 // Save writes a snapshot of the living cluster to a new file here; where the path is a folder, or empty, to one in it. It

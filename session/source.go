@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/remote"
 )
 
 // Live is how the living cluster is named where a copy of the data is asked for.
@@ -28,16 +30,21 @@ type Source interface {
 }
 
 // File is a copy on this machine. A packed one is unpacked below Scratch for as long as it is read.
-type File struct{ Path, Scratch string }
+type File struct {
+	Path, Scratch string
+	// Name is what the user calls it, where that is not Path: standard input is read from a temporary file.
+	Name string
+}
 
 // said puts an error into the reader's words, where it is one of those that people meet.
 func (f File) said(err error) error {
 	info, _ := os.Stat(f.Path) // err has said it already
-	switch problem := history.ProblemOf(err); {
+	var problem *history.ProblemError
+	switch {
 	case err != nil && info != nil && info.IsDir():
 		return msg.Error{Msg: msg.M("copies.folder", "path", f.Path, "file", "")}
-	case problem != "":
-		return msg.Error{Msg: msg.M("copies.problem."+string(problem), "path", f.Path)}
+	case errors.As(err, &problem):
+		return msg.Error{Msg: problem.Inspection.Renamed(cmp.Or(f.Name, f.Path)).Explain()}
 	case errors.Is(err, fs.ErrNotExist):
 		return msg.Error{Msg: msg.M("copies.absent", "path", f.Path)}
 	}
@@ -53,7 +60,7 @@ func (f File) Index(ctx context.Context) (history.Index, error) {
 // Inspect implements Source.
 func (f File) Inspect(ctx context.Context) (history.Inspection, error) {
 	x, err := history.Inspect(ctx, f.Scratch, f.Path)
-	return x, f.said(err)
+	return x.Renamed(cmp.Or(f.Name, f.Path)), f.said(err)
 }
 
 // Values implements Source.
@@ -86,10 +93,26 @@ func (c copied) said(err error) error {
 	return err
 }
 
+// explainFailure replaces the error of reading a file's keys on a node by what an inspection of the file says.
+func (c copied) explainFailure(ctx context.Context, err error) error {
+	var exit *remote.ExitError
+	if c.of.Kind == history.Member || !errors.As(err, &exit) {
+		return err
+	}
+	var said msg.Error
+	switch x, inspectErr := c.Inspect(ctx); {
+	case errors.As(inspectErr, &said):
+		return said
+	case inspectErr == nil && x.Problem != "":
+		return msg.Error{Msg: x.Explain()}
+	}
+	return err
+}
+
 // Index implements Source.
 func (c copied) Index(ctx context.Context) (history.Index, error) {
 	x, err := c.s.collector.Index(ctx, c.facts, c.of)
-	return x, c.said(err)
+	return x, c.explainFailure(ctx, err)
 }
 
 // Inspect implements Source.
@@ -98,13 +121,18 @@ func (c copied) Inspect(ctx context.Context) (history.Inspection, error) {
 		return history.Inspection{}, msg.Error{Msg: msg.M("copies.no-file")}
 	}
 	x, err := c.s.collector.Inspect(ctx, c.facts, c.of)
+	x.Node = c.of.Node
+	x = x.Renamed(c.of.Node + ":" + c.of.Path)
+	if x.Problem == history.ProblemAbsent {
+		return x, msg.Error{Msg: x.Explain()}
+	}
 	return x, c.said(err)
 }
 
 // Values implements Source.
 func (c copied) Values(ctx context.Context, prefixes []string) (map[string][]byte, error) {
 	values, err := c.s.collector.Values(ctx, c.facts, c.of, prefixes)
-	return values, c.said(err)
+	return values, c.explainFailure(ctx, err)
 }
 
 // Select reads the selected keys of a source, without holding its other keys in memory where it is a file.
@@ -115,9 +143,19 @@ func Select(ctx context.Context, from Source, sel history.Selection) (history.Se
 		return found, from.said(err)
 	case copied:
 		found, err := from.s.collector.Select(ctx, from.facts, from.of, sel)
-		return found, from.said(err)
+		return found, from.explainFailure(ctx, err)
 	}
 	return history.Selected{}, fmt.Errorf("selecting keys of a %T: %w", from, errors.ErrUnsupported)
+}
+
+// ListKeys lists the keys that exist in a source.
+func ListKeys(ctx context.Context, from Source) (history.KeyList, error) {
+	if file, ok := from.(File); ok {
+		keys, err := history.ListKeys(ctx, file.Scratch, file.Path)
+		return keys, file.said(err)
+	}
+	x, err := from.Index(ctx)
+	return x.KeyList(), err
 }
 
 // PairOf finds what OpenShift has saved with a snapshot. It is zero for a copy that lies on none of its masters.

@@ -2,13 +2,16 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/backupfile"
 )
 
 // newOnNode is what novatui does on a node, where it was brought by another novatui
@@ -16,7 +19,12 @@ import (
 // settings, and ends by itself when nobody waits for it any more.
 func newOnNode(p *program) *cobra.Command {
 	c := &cobra.Command{Use: "on-node", Hidden: true, Args: cobra.NoArgs, RunE: needsSubcommand}
-	c.PersistentPreRun = func(*cobra.Command, []string) { p.oneLine = true }
+	var limits map[string]string
+	c.PersistentFlags().StringToStringVar(&limits, "limit", nil, "a limit from the operator's environment, which SSH and sudo do not pass on")
+	c.PersistentPreRunE = func(*cobra.Command, []string) error {
+		p.oneLine = true
+		return backupfile.SetLimits(limits)
+	}
 	c.AddCommand(
 		&cobra.Command{
 			// The node is asked with it whether it lets the program run.
@@ -94,6 +102,9 @@ func newOnNodeInspect(p *program) *cobra.Command {
 			ctx, stop := endsWithin(cmd.Context(), at.within)
 			defer stop()
 			x, err := history.Inspect(ctx, at.root, args[0])
+			if errors.Is(err, fs.ErrNotExist) {
+				x.Problem, x.Error, err = history.ProblemAbsent, "no such file", nil
+			}
 			if err != nil {
 				return fmt.Errorf("inspecting a copy: %w", err)
 			}

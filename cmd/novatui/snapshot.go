@@ -3,17 +3,12 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/objects"
-	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/session"
 )
 
@@ -24,7 +19,7 @@ func newSnapshot(p *program) *cobra.Command {
 		Example: `  novatui snapshot list
   novatui snapshot verify backup.db.tar.gz
   novatui snapshot diff live backup.db
-  novatui snapshot get live deployment shop/web | kubectl apply -f -`,
+  novatui snapshot get live deployment shop/web | kubectl create -f -`,
 		Args: cobra.ArbitraryArgs,
 		RunE: needsSubcommand,
 	}
@@ -43,7 +38,15 @@ func (p *program) withCopies(ctx context.Context, names []string, use func(*sess
 	var s *session.Session
 	for i, name := range names {
 		if !session.OnNode(name) {
-			sources[i] = session.File{Path: name, Scratch: string(p.stateDir())}
+			if isStdin(name) && slices.ContainsFunc(names[:i], isStdin) {
+				return wrongUsage(msg.M("usage.stdin-twice"), msg.M("usage.hint.stdin-twice"))
+			}
+			file, remove, err := p.openLocalBackup(name, "stdin")
+			if err != nil {
+				return err
+			}
+			defer remove()
+			sources[i] = file
 			continue
 		}
 		if s == nil {
@@ -117,98 +120,4 @@ func (p *program) listCopies(ctx context.Context) error {
 		}
 	}
 	return p.sawSomething(f)
-}
-
-func newSnapshotShow(p *program) *cobra.Command {
-	var namespace string
-	cmd := &cobra.Command{
-		Use: "show COPY",
-		Example: `  novatui snapshot show backup.db
-  novatui snapshot show master-1:/opt/backup/etcd.db.tar.gz --namespace shop
-  novatui snapshot show live -o json`,
-		Args: exactly(copyArg()),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			return p.withCopies(cmd.Context(), args, func(_ *session.Session, from []session.Source) error {
-				return p.showObjects(cmd.Context(), args[0], from[0], namespace)
-			})
-		},
-	}
-	cmd.Flags().StringVarP(&namespace, "namespace", "n", "", "help.flag.namespace")
-	return cmd
-}
-
-func (p *program) showObjects(ctx context.Context, name string, from session.Source, namespace string) error {
-	format, err := p.outputFormat("table", "json")
-	if err != nil {
-		return err
-	}
-	x, err := from.Index(ctx)
-	if err != nil {
-		return err //nolint:wrapcheck // it names the copy
-	}
-	all := objects.List(x)
-	if namespace != "" {
-		all = slices.DeleteFunc(all, func(o objects.Found) bool { return o.Namespace != namespace })
-	}
-	if format == "json" {
-		list := make([]objects.Object, len(all))
-		for i, o := range all {
-			list[i] = o.Object
-		}
-		return writeJSON(p.stdout, map[string]any{
-			"schema": "novatui/objects/v1", "kubernetes": x.Kubernetes, "revision": x.Revision, "objects": list,
-		})
-	}
-	p.say("%s", sentence(p.t("copies.holds", "copy", name, "n", len(all), "namespace", namespace, "known", !x.Kubernetes.AsOf.IsZero(), "time", msg.Stamp(x.Kubernetes.AsOf)), ""))
-	if len(all) == 0 {
-		return nil
-	}
-	p.say("%s", sentence(p.t("copies.changed-last", "objects", changedLast(all)), ""))
-	t := textTable{header: []string{p.t("copies.col.kind"), ">" + p.t("copies.col.n"), p.t("copies.col.namespaces")}}
-	if namespace != "" {
-		t.header = []string{p.t("copies.col.kind"), p.t("copies.col.name")}
-	}
-	for len(all) > 0 {
-		n := slices.IndexFunc(all, func(o objects.Found) bool { return o.Kind != all[0].Kind })
-		if n < 0 {
-			n = len(all)
-		}
-		if namespace == "" {
-			t.add(all[0].Kind, strconv.Itoa(n), namespacesOf(all[:n]))
-		} else {
-			for _, o := range all[:n] {
-				t.add(o.Kind, o.Name)
-			}
-		}
-		all = all[n:]
-	}
-	return t.write(p.stdout)
-}
-
-// namespacesOf says in which namespaces objects are, those with most first.
-func namespacesOf(all []objects.Found) string {
-	counts := map[string]int{}
-	for _, o := range all {
-		counts[o.Namespace]++
-	}
-	delete(counts, "")
-	names := make([]string, 0, len(counts))
-	for name := range counts {
-		names = append(names, name)
-	}
-	slices.SortFunc(names, func(a, b string) int {
-		if n := counts[b] - counts[a]; n != 0 {
-			return n
-		}
-		return strings.Compare(a, b)
-	})
-	const shown = 4
-	more := ""
-	if len(names) > shown {
-		names, more = names[:shown], ", …"
-	}
-	for i, name := range names {
-		names[i] = fmt.Sprintf("%s %d", remote.Clean(name), counts[name])
-	}
-	return strings.Join(names, ", ") + more
 }

@@ -2,8 +2,6 @@ package main
 
 import (
 	"context"
-	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -103,15 +101,4 @@ func (p *program) listChanges(d objects.Difference, older bool) error {
 		p.say("%s", p.t("copies.more", "n", left))
 	}
 	return nil
-}
-
-// changedLast names the objects that were written to last.
-func changedLast(all []objects.Found) string {
-	last := slices.DeleteFunc(slices.Clone(all), func(o objects.Found) bool { return o.Fleeting() || o.Kind == "Node" })
-	slices.SortFunc(last, func(a, b objects.Found) int { return int(b.Change.Revision - a.Change.Revision) })
-	var names []string
-	for _, o := range last[:min(5, len(last))] {
-		names = append(names, remote.Clean(o.String()))
-	}
-	return strings.Join(names, ", ")
 }

@@ -69,6 +69,8 @@ func newSnapshotVerify(p *program) *cobra.Command {
 		Use: "verify COPY...",
 		Example: `  novatui snapshot verify /backup/*.db
   novatui snapshot verify master-1:/tmp/etcd.db
+  novatui snapshot verify 'backups.zip#monday.db'
+  age --decrypt -i key.txt etcd.db.age | novatui snapshot verify -
   novatui snapshot verify etcd_snapshot.db.tar.gz -o json | jq .files[0].kubernetes`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
@@ -90,12 +92,11 @@ func (p *program) verify(ctx context.Context, names []string) error {
 	}
 	return p.withCopies(ctx, names, func(_ *session.Session, from []session.Source) error {
 		all, bad := make([]history.Inspection, 0, len(names)), false
-		for i, name := range names {
+		for i := range names {
 			x, err := from[i].Inspect(ctx)
 			if err != nil {
 				return badFile(err, msg.Msg{})
 			}
-			x.Path = name
 			all, bad = append(all, x), bad || x.Problem != ""
 			if format == "text" {
 				if _, err := fmt.Fprintln(p.stdout, sentence(p.verdictOn(x), "")); err != nil {
@@ -133,7 +134,7 @@ func verifyJSON(files ...history.Inspection) map[string]any {
 // verdictOn says what a file is, or why nobody should restore from it.
 func (p *program) verdictOn(x history.Inspection) string {
 	if x.Problem != "" {
-		return p.t("copies.problem."+string(x.Problem), "path", x.Path)
+		return p.msgs().Marked().S(x.Explain())
 	}
 	said := p.t("copies.sound", "path", x.Path, "keys", x.Keys, "revision", x.Revision, "size", etcdops.SizeText(x.ContentBytes), "kubernetes", x.Kubernetes.Known(),
 		"created", day(x.Kubernetes.Created), "known", !x.Kubernetes.AsOf.IsZero(), "time", msg.Stamp(x.Kubernetes.AsOf), "hash", x.Hash == history.HashOK, "version", x.Version)

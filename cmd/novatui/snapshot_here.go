@@ -3,11 +3,9 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io/fs"
+	"os"
 	"path/filepath"
-	"regexp"
-	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
@@ -16,12 +14,6 @@ import (
 
 // mostHere bounds how many files of a folder are read: each takes a moment.
 const mostHere = 1000
-
-// mayBeCopy are the names of files that are worth a look.
-var mayBeCopy = regexp.MustCompile(`(?i)(etcd|snapshot|\.(db|snap))`)
-
-// besidesACopy are the names of what is saved with a snapshot.
-var besidesACopy = regexp.MustCompile(`^(master_files_|starvault_snapshot_|.*_kubereresources_)`)
 
 // listHere lists the copies in folders of this machine, where a share for backups may be mounted.
 func (p *program) listHere(ctx context.Context, folders []string) error {
@@ -48,42 +40,34 @@ func (p *program) listHere(ctx context.Context, folders []string) error {
 	return p.writeCopies(list)
 }
 
-// copiesIn reads the copies below a folder.
-func (p *program) copiesIn(ctx context.Context, folder string) ([]etcdops.Copy, error) {
+// copiesIn reads every file below a directory: its content decides whether it is a backup, not its name.
+func (p *program) copiesIn(ctx context.Context, dir string) ([]etcdops.Copy, error) {
+	root := dir
+	if info, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {
+		return nil, wrongUsage(msg.M("copies.absent", "path", dir), msg.Msg{})
+	} else if err == nil && info.IsDir() {
+		root += string(filepath.Separator) // so that a link to a directory is followed
+	}
 	var list []etcdops.Copy
-	err := filepath.WalkDir(folder, func(path string, d fs.DirEntry, err error) error {
-		name := filepath.Base(path)
+	err := filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
+		var found []history.Copy
+		if err == nil && d.Type().IsRegular() {
+			found, err = history.ListFile(ctx, string(p.stateDir()), path)
+		}
 		switch {
-		case err != nil:
-			return err
 		case ctx.Err() != nil:
 			return ctx.Err()
-		case !d.Type().IsRegular() || besidesACopy.MatchString(name) || !mayBeCopy.MatchString(name):
-			return nil
-		case len(list) == mostHere:
-			return msg.Error{Msg: msg.M("copies.many-here", "folder", folder, "n", mostHere)}
+		case err != nil && path == root:
+			return badFile(err, msg.Msg{})
+		case err != nil: // such as lost+found: the rest is still worth listing
+			p.say("%s", sentence(p.t("backup.skipped", "why", err.Error()), ""))
+		case len(list)+len(found) > mostHere:
+			return msg.Error{Msg: msg.M("copies.many-here", "folder", dir, "n", mostHere)}
 		}
-		x, err := history.Inspect(ctx, string(p.stateDir()), path)
-		if err != nil {
-			return fmt.Errorf("reading a copy: %w", err)
+		for _, c := range found {
+			list = append(list, etcdops.Copy{Copy: c})
 		}
-		if x.Problem == history.ProblemNone && !strings.HasSuffix(name, ".db") {
-			return nil // its name has misled
-		}
-		if x.Problem == history.ProblemHash { // the structure alone is whole
-			x.Condition = history.Damaged
-		}
-		list = append(list, etcdops.Copy{Copy: x.Copy})
 		return nil
 	})
-	var said msg.Error
-	switch {
-	case errors.As(err, &said):
-		return nil, err //nolint:wrapcheck // it speaks for itself
-	case ctx.Err() != nil:
-		return nil, fmt.Errorf("reading the copies: %w", ctx.Err())
-	case err != nil:
-		return nil, badFile(err, msg.Msg{})
-	}
-	return list, nil
+	return list, err
 }

@@ -78,6 +78,9 @@ func (p *program) copyState(c etcdops.Copy) string {
 	if c.Condition == history.Whole && c.Doubt.Reason != "" {
 		return p.t("copies.doubt")
 	}
+	if label := c.Label(); !label.Zero() {
+		return p.msgs().S(label)
+	}
 	if c.Condition == history.Unread {
 		return p.t("copies.unread")
 	}

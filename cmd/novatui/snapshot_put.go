@@ -34,18 +34,16 @@ func newSnapshotPut(p *program) *cobra.Command {
 }
 
 func (p *program) putSnapshot(ctx context.Context, file, to string) error {
-	if file == "-" {
-		name := fmt.Sprintf("etcd_snapshot_%s", time.Now().UTC().Format("2006-01-02_150405"))
-		if _, path, _ := strings.Cut(to, ":"); path != "" {
-			name = filepath.Base(path)
-		}
-		var err error
-		if file, err = keep("", name, func(w io.Writer) error { _, err := io.Copy(w, p.stdin); return err }); err != nil {
-			return err
-		}
-		defer func() { _ = os.RemoveAll(filepath.Dir(file)) }()
+	name := "etcd_snapshot_" + time.Now().UTC().Format("2006-01-02_150405")
+	if _, path, _ := strings.Cut(to, ":"); path != "" {
+		name = filepath.Base(path)
 	}
-	x, err := p.soundFile(ctx, file)
+	local, remove, err := p.openLocalBackup(file, name)
+	if err != nil {
+		return err
+	}
+	defer remove()
+	x, err := p.verifyLocalBackup(ctx, local)
 	if err != nil {
 		return err
 	}
@@ -59,15 +57,20 @@ func (p *program) putSnapshot(ctx context.Context, file, to string) error {
 
 // soundFile reads a file to its end, and says why if no restore can be made from it.
 func (p *program) soundFile(ctx context.Context, file string) (history.Inspection, error) {
-	x, err := history.Inspect(ctx, string(p.stateDir()), file)
+	return p.verifyLocalBackup(ctx, session.File{Path: file, Scratch: string(p.stateDir())})
+}
+
+// verifyLocalBackup inspects a file, and prints why if no restore can be made from it. The inspection has the file's real path.
+func (p *program) verifyLocalBackup(ctx context.Context, file session.File) (history.Inspection, error) {
+	x, err := file.Inspect(ctx)
 	if err != nil {
-		return x, badFile(err, msg.M("usage.hint.verify"))
+		return x, badFile(err, msg.Msg{})
 	}
 	if x.Problem != "" {
 		p.say("%s", sentence(p.verdictOn(x), ""))
 		return x, errUnsound
 	}
-	return x, nil
+	return x.Renamed(file.Path), nil
 }
 
 // putOnNode copies a file to NODE[:PATH], and says how a restore begins with it.

@@ -4,7 +4,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"strings"
 	"time"
 )
 
@@ -18,7 +17,7 @@ type Beside struct {
 // The names that Nova's backup job gives, OpenShift's script, and `novatui snapshot save --full`.
 var (
 	ofSnapshot  = regexp.MustCompile(`^(?:etcd_)?snapshot_.*?(\d{4}-\d\d-\d\d_\d{6})(?:__POSSIBLY_DIRTY__)?\.db`)
-	ofMaster    = regexp.MustCompile(`^(?:.+_kubereresources|static_kuberesources|master_files_.+?)_(\d{4}-\d\d-\d\d_\d{6})(?:_.+)?\.tar\.gz$`)
+	ofMaster    = regexp.MustCompile(`^(?:.+_kube[a-z]+|master_files_.+?)_(\d{4}-\d\d-\d\d_\d{6})(?:_.+)?\.tar\.gz$`)
 	ofStarVault = regexp.MustCompile(`^starvault_snapshot_.*?(\d{4}-\d\d-\d\d_\d{6})\d?\.db`)
 )
 
@@ -68,7 +67,7 @@ func companions(dir string) []string {
 	names, _ := d.Readdirnames(mostBeside) // what was read until an error counts
 	var some []string
 	for _, name := range names {
-		if strings.Contains(name, "_kubereresources_") || strings.HasPrefix(name, "master_files_") || strings.HasPrefix(name, "starvault_snapshot_") {
+		if ofMaster.MatchString(name) || ofStarVault.MatchString(name) {
 			some = append(some, name)
 		}
 	}

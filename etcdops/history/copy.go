@@ -6,7 +6,12 @@
 // and plain data. It runs on the operator's machine, and on the nodes, where the files are.
 package history
 
-import "time"
+import (
+	"strings"
+	"time"
+
+	"github.com/novatui/novatui/internal/backupfile"
+)
 
 // Kind is where a copy was found.
 type Kind string
@@ -29,12 +34,14 @@ const (
 	Torn    Condition = "torn"    // its end is missing
 	Damaged Condition = "damaged" // it was read, and makes no sense
 	Growing Condition = "growing" // somebody still writes to it: no copy yet
+	// Unreadable is a file that may hold an intact database, but not as it is: encrypted, or mangled by a terminal.
+	Unreadable Condition = "unreadable"
 )
 
-// Packing is what a file is packed in.
+// Packing names the layers around a database as file extensions do, the innermost first: "tar.zst".
 type Packing string
 
-// The packings that are read.
+// The commonest packings.
 const (
 	Plain Packing = ""
 	Gzip  Packing = "gz"
@@ -49,7 +56,9 @@ type Copy struct {
 	Kind Kind   `json:"kind"`
 	// Path is the file: the database itself, also of a data directory. Empty for a member that
 	// answers, which is asked.
-	Path      string    `json:"path,omitempty"`
+	Path string `json:"path,omitempty"`
+	// Member is set where Path is ARCHIVE#MEMBER.
+	Member    string    `json:"member,omitempty"`
 	Packing   Packing   `json:"packing,omitempty"`
 	SizeBytes int64     `json:"size_bytes,omitempty"` // of the file as it lies there
 	Modified  time.Time `json:"modified,omitzero"`
@@ -63,6 +72,8 @@ type Copy struct {
 
 	Condition Condition `json:"condition,omitempty"`
 	Error     string    `json:"error,omitempty"` // why it is not whole, or could not be read
+	// Unreadable is the recognised reason why the file cannot be read as a backup of etcd.
+	Unreadable *backupfile.UnreadableError `json:"unreadable,omitempty"`
 
 	Kubernetes Kubernetes `json:"kubernetes,omitzero"`
 	// Sealed are the keys without which some objects cannot be read.
@@ -72,6 +83,8 @@ type Copy struct {
 	// Revision is the last one in it, and Compacted up to where its history was dropped.
 	Revision  int64 `json:"revision,omitempty"`
 	Compacted int64 `json:"compacted,omitempty"`
+	// LeaseRevision is the revision of the lease that Kubernetes.AsOf is taken from.
+	LeaseRevision int64 `json:"lease_revision,omitempty"`
 	// Keys are those that exist at Revision.
 	Keys int64 `json:"keys,omitempty"`
 	// Applied is the last entry of the raft log that is in it, and Term is that entry's. A member's log
@@ -82,6 +95,17 @@ type Copy struct {
 	Version string `json:"version,omitempty"`
 	// PeerURLs are those of the members that it knows.
 	PeerURLs []string `json:"peer_urls,omitempty"`
+}
+
+// File returns Path without the member of an archive.
+func (c Copy) File() string { return FileOf(c.Path, c.Member) }
+
+// FileOf returns ARCHIVE of a path ARCHIVE#MEMBER, and any path as it is where member is empty.
+func FileOf(path, member string) string {
+	if member == "" {
+		return path
+	}
+	return strings.TrimSuffix(path, "#"+member)
 }
 
 // Kubernetes says which Kubernetes data belong to, and as of when. All of it survives a restore.

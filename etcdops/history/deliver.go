@@ -1,15 +1,19 @@
 package history
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
+	"math"
 	"os"
 	"path/filepath"
 	"sync"
 	"syscall"
+
+	"github.com/novatui/novatui/internal/backupfile"
 )
 
 // Delivery says how a packed copy becomes a plain database file on a node.
@@ -119,18 +123,43 @@ func (d Delivery) unpack(ctx context.Context, from io.ReaderAt, size int64) (str
 	if err != nil {
 		return "", fmt.Errorf("making a file to unpack into: %w", err)
 	}
-	sum := newSums()
-	_, err = unpackTo(ctx, to, sum, from, size, d.Max+unpackChunk) // an archive has more in it
-	if err = errors.Join(err, to.Close()); err != nil {
+	if err = errors.Join(d.extractWanted(ctx, to, from, size), to.Close()); err != nil {
 		return "", err
-	}
-	if got, _, _ := sum.end(); got != d.SHA256 {
-		return "", fmt.Errorf("%w: its sha256 is %s instead of %s", errOther, got, d.SHA256)
 	}
 	if err := os.Rename(part, d.Dest); err != nil {
 		return "", fmt.Errorf("giving %s its name: %w", d.Dest, err)
 	}
 	return Unpacked, nil
+}
+
+// extractWanted writes the database that has the wanted sha256, so an archive may hold others. That sum verifies it, and
+// the file was inspected under the limits before: only Max and the context bound the work here.
+func (d Delivery) extractWanted(ctx context.Context, to *os.File, from io.ReaderAt, size int64) error {
+	var other string
+	options := backupfile.Options{
+		Limits:   backupfile.Limits{Bytes: math.MaxInt64, Entries: math.MaxInt32},
+		TempFile: func() (*os.File, error) { return os.CreateTemp(filepath.Dir(d.Dest), scratchPrefix+"*") },
+	}
+	err := backupfile.Walk(ctx, from, size, options, func(db backupfile.Database) error {
+		if _, err := to.Seek(0, io.SeekStart); err != nil {
+			return fmt.Errorf("unpacking: %w", err)
+		}
+		sum := newSums()
+		if err := extract(to, io.TeeReader(io.LimitReader(db, d.Max+1), sum)); err != nil {
+			return err
+		}
+		if other, _, _ = sum.end(); other != d.SHA256 {
+			return nil
+		}
+		return cmp.Or(to.Truncate(sum.size), errStopWalk)
+	})
+	switch {
+	case errors.Is(err, errStopWalk):
+		return nil
+	case err != nil:
+		return err
+	}
+	return fmt.Errorf("%w: its sha256 is %s instead of %s", errOther, other, d.SHA256)
 }
 
 // spool lets a stream be read at any place while it still arrives: the list of what is in a zip
@@ -171,7 +200,7 @@ func receive(r io.Reader, name string, size int64) (*spool, error) {
 // Write takes what has arrived.
 func (s *spool) Write(p []byte) (int, error) {
 	if s.have+int64(len(p)) > s.size {
-		return 0, errTooLarge
+		return 0, fmt.Errorf("more than the announced %d bytes arrive", s.size)
 	}
 	n, err := s.file.Write(p)
 	s.mu.Lock()

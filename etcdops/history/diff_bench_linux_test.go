@@ -31,7 +31,7 @@ func BenchmarkDiff(b *testing.B) {
 		var out bytes.Buffer
 		c := exec.CommandContext(b.Context(), program, "snapshot", "diff", before, after, "-o", "json")
 		c.Stdout, c.Stderr = &out, os.Stderr
-		most = max(most, ownMemory(b, c))
+		most = max(most, watchMemory(b, c, "RssAnon:"))
 		var d struct{ Removed, Added, Changed []struct{} }
 		if err := json.Unmarshal(out.Bytes(), &d); err != nil || len(d.Removed) != each || len(d.Added) != each || len(d.Changed) != each {
 			b.Fatalf("%d removed, %d added, %d changed, want %d of each: %v", len(d.Removed), len(d.Added), len(d.Changed), each, err)
@@ -40,9 +40,8 @@ func BenchmarkDiff(b *testing.B) {
 	b.ReportMetric(most, "own-MB")
 }
 
-// ownMemory runs a command, and gives the most memory that it was seen to hold, in MB. The kernel's own peak counts
-// the pages of mapped files too.
-func ownMemory(b *testing.B, c *exec.Cmd) (most float64) {
+// watchMemory runs a command, and returns the highest value of a field of its /proc/PID/status, in MB.
+func watchMemory(b *testing.B, c *exec.Cmd, field string) (most float64) {
 	b.Helper()
 	if err := c.Start(); err != nil {
 		b.Fatal(err)
@@ -59,7 +58,7 @@ func ownMemory(b *testing.B, c *exec.Cmd) (most float64) {
 		case <-time.After(5 * time.Millisecond):
 		}
 		status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", c.Process.Pid)) // it may have ended
-		_, rest, _ := strings.Cut(string(status), "RssAnon:")
+		_, rest, _ := strings.Cut(string(status), field)
 		var kib float64
 		if _, err := fmt.Sscan(rest, &kib); err == nil {
 			most = max(most, kib*1024/1e6)

@@ -3,11 +3,10 @@ package history
 import (
 	"context"
 	"errors"
-	"io"
+	"fmt"
 	"io/fs"
 	"maps"
 	"os"
-	"path/filepath"
 	"regexp"
 	"runtime"
 	"slices"
@@ -33,7 +32,7 @@ const (
 func Find(ctx context.Context, p Places) []Copy {
 	ctx, cancel := context.WithTimeout(ctx, longestLook)
 	defer cancel()
-	l := &look{copies: map[string]Copy{}}
+	l := &look{copies: map[string]Copy{}, scratch: &lazyScratch{root: rootOf(p.Root)}}
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
@@ -52,19 +51,17 @@ func Find(ctx context.Context, p Places) []Copy {
 
 // look is what one call of Find has found.
 type look struct {
-	root string
+	scratch *lazyScratch
 
-	mu      sync.Mutex
-	copies  map[string]Copy // by the file
-	scratch *scratch
-	over    bool
+	mu     sync.Mutex
+	copies map[string]Copy // by the file, and the member of an archive
+	over   bool
 }
 
 // run lists and reads what is on the machine's own disks, and then the rest: a disk of the
 // network may never answer.
 func (l *look) run(ctx context.Context, p Places) {
 	s := newSearch(p)
-	l.root = s.Root
 	for _, all := range []bool{false, true} {
 		areas := s.later
 		if !all {
@@ -109,8 +106,8 @@ func (l *look) read(ctx context.Context, files []*found) {
 		if prepared.MatchString(f.Path) {
 			continue
 		}
-		if f.Condition == Unread && f.Kind != Data && temporary(filepath.Base(f.Path)) {
-			f.Condition, f.Error = Growing, "its name is one of a file that is being written"
+		if f.Condition == Unread {
+			f.markTemporary()
 		}
 		if l.tell(f) && f.Condition == Unread {
 			unread = append(unread, f)
@@ -150,115 +147,59 @@ func (l *look) tell(f *found) bool {
 	return true
 }
 
-// forget is for a file that turned out to be no copy.
-func (l *look) forget(f *found) {
+// replace puts the databases in a file in the place of what was known of it.
+func (l *look) replace(f *found, databases []Copy) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if !l.over {
-		delete(l.copies, f.id)
+	if l.over {
+		return
+	}
+	delete(l.copies, f.id)
+	for i, c := range databases {
+		c.Owner, c.Mode, c.Doubt = f.Owner, f.Mode, f.Doubt
+		if c.Packing == Plain {
+			c.ContentBytes = 0
+		}
+		id := f.id
+		if i > 0 {
+			id += "#" + c.Member
+		}
+		l.copies[id] = c
 	}
 }
 
 // readOne reads a file, and tells what is in it.
 func (l *look) readOne(ctx context.Context, f *found) {
-	isCopy := l.fill(ctx, f)
-	if _, err := os.Lstat(f.Path); !isCopy || errors.Is(err, fs.ErrNotExist) {
-		l.forget(f)
-		return
-	}
-	l.tell(f)
-}
-
-// fill reads what is in a file, and reports whether it is a copy at all.
-func (l *look) fill(ctx context.Context, f *found) bool {
-	if !f.seen && !f.sniff(ctx) {
-		return ctx.Err() != nil
-	}
-	path := f.Path
-	if f.Packing != Plain {
-		unpacked, err := l.unpack(ctx, f)
-		defer l.remove(unpacked)
-		if err != nil {
-			f.fail(err)
-			return !errors.Is(err, errNoDatabase)
+	databases, err := l.readFile(ctx, f)
+	switch _, statErr := os.Lstat(f.Path); {
+	case errors.Is(statErr, fs.ErrNotExist):
+		l.replace(f, nil)
+	case err == nil:
+		l.replace(f, databases)
+	case ctx.Err() == nil && !errors.Is(err, errClosed): // otherwise it stays unread
+		if f.Error = err.Error(); errors.Is(err, errChanging) {
+			f.Condition = Growing
 		}
-		path = unpacked
+		l.tell(f)
 	}
-	c := Read(path)
-	if f.Kind == Snapshot && c.Condition == Whole && c.Revision <= 1 && c.Applied == 0 && len(c.PeerURLs) == 0 {
-		return false // a database of another program
-	}
-	// Reading took its time, so this is a second look at whether the file grows.
-	if f.Kind != Data && f.changed() {
-		f.Condition, f.Error = Growing, errChanging.Error()
-		return true
-	}
-	at := f.Copy
-	f.Copy = c
-	f.Kind, f.Path, f.Packing, f.SizeBytes, f.Modified = at.Kind, at.Path, at.Packing, at.SizeBytes, at.Modified
-	f.Owner, f.Mode, f.Doubt = at.Owner, at.Mode, at.Doubt
-	if f.Packing != Plain {
-		f.ContentBytes = c.SizeBytes
-	}
-	return true
 }
 
-// fail says why a packed copy could not be unpacked.
-func (f *found) fail(err error) {
-	switch {
-	case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded), errors.Is(err, errClosed):
-		return // nobody has read it: that is all
-	case f.changed():
-		f.Condition, err = Growing, errChanging
-	case errors.Is(err, errTorn):
-		f.Condition = Torn
-	case errors.Is(err, errDamaged), errors.Is(err, errTooLarge):
-		f.Condition = Damaged
+func (l *look) readFile(ctx context.Context, f *found) ([]Copy, error) {
+	if !f.seen && !f.sniff(ctx) {
+		return nil, ctx.Err()
 	}
-	f.Error = err.Error()
-}
-
-// unpack writes the database in a packed copy to a file of its own, whose name it gives also
-// when it fails.
-func (l *look) unpack(ctx context.Context, f *found) (string, error) {
-	from, err := f.open()
+	file, err := f.open()
 	if err != nil {
-		return "", err
+		return nil, err
 	}
-	defer func() { _ = from.Close() }()
-	s, err := l.openScratch()
-	if err != nil {
-		return "", err
+	defer func() { _ = file.Close() }()
+	b := &backup{file: file, info: f.first, path: f.Path, kind: f.Kind, scratch: l.scratch}
+	if f.Kind == Data { // it may have grown since it was found
+		if b.info, err = file.Stat(); err != nil {
+			return nil, fmt.Errorf("opening a database: %w", err)
+		}
 	}
-	to, err := s.file()
-	if err != nil {
-		return "", err
-	}
-	f.Packing, err = unpackTo(ctx, to, io.Discard, from, f.SizeBytes, mostUnpacked)
-	return to.Name(), errors.Join(err, to.Close())
-}
-
-// openScratch makes the folder for unpacked copies when the first one is needed.
-func (l *look) openScratch() (*scratch, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.over {
-		return nil, errClosed
-	}
-	if l.scratch != nil {
-		return l.scratch, nil
-	}
-	s, err := openScratch(l.root)
-	l.scratch = s
-	return s, err
-}
-
-func (l *look) remove(unpacked string) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.scratch != nil && unpacked != "" {
-		l.scratch.remove(unpacked)
-	}
+	return b.list(ctx, false)
 }
 
 // end gives what was found, and deletes what was unpacked. Nothing is taken any more.
@@ -266,9 +207,7 @@ func (l *look) end() []Copy {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.over = true
-	if l.scratch != nil {
-		l.scratch.close()
-	}
+	l.scratch.close()
 	var all []Copy
 	for _, c := range l.copies {
 		all = append(all, c)

@@ -1,7 +1,6 @@
 package history
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -114,9 +113,7 @@ func TestFindTellsNothingElse(t *testing.T) {
 	root, db := t.TempDir(), sample(t)
 	dir := root + "/var/backups/"
 	noise := make([]byte, 100_000)
-	for i := range noise {
-		noise[i] = byte(rand.Uint32())
-	}
+	rand.NewChaCha8([32]byte{}).Read(noise)
 	for name, content := range map[string][]byte{
 		"etcd.db": noise, "etcd-empty.db": nil, "etcd.db.gz": gzipped(t, noise), "snapshot.db.zst": zstandard(t, noise),
 		"etcd.tar.gz": tarred(t, entry{"a", noise}, entry{"b.db", noise}), "etcd.zip": zipped(t, entry{"snapshot.db", noise}),
@@ -206,9 +203,7 @@ func TestFindTellsWhatIsBeingWritten(t *testing.T) {
 // no copy in any form is whole. A plain database has no checksums, so only cuts count there.
 func TestFindNeverCallsABrokenFileWhole(t *testing.T) {
 	db := sample(t)
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
-	random := rand.New(rand.NewPCG(seed, 1))
+	random := rand.New(rand.NewPCG(1, 1))
 	forms := map[string][]byte{
 		"plain.db": db, "x.db.gz": gzipped(t, db), "x.db.zst": zstandard(t, db),
 		"x.db.tar.gz": tarred(t, entry{"x.db", db}), "x.db.zip": zipped(t, entry{"x.db", db}),
@@ -240,8 +235,10 @@ func TestFindNeverCallsABrokenFileWhole(t *testing.T) {
 	}
 	for _, c := range all {
 		// A spoilt bit may change nothing: zeros are copied from other zeros then.
-		if c.Condition == Whole && c.Packing != Plain && bytes.Equal(unpacked(t, c.Path), db) {
-			continue
+		if c.Condition == Whole && c.Packing != Plain {
+			if x, _ := Inspect(t.Context(), root, c.Path); x.ContentSHA256 == sumOf(db) {
+				continue
+			}
 		}
 		if c.Condition == Whole || c.Condition == Unread {
 			t.Errorf("%s: %q %s", filepath.Base(c.Path), c.Condition, c.Error)

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"compress/gzip"
+	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -49,9 +50,18 @@ const digested = 4 << 10
 
 // ReadIndex reads the index of a database file. Like Read it takes no lock and writes nothing.
 func ReadIndex(path string) (Index, error) {
+	return buildIndex(path, func(visit func(*record)) (Copy, error) { return read(path, visit) })
+}
+
+// ReadPackedIndex is ReadIndex for any backup file. root and path are as for Inspect.
+func ReadPackedIndex(ctx context.Context, root, path string) (Index, error) {
+	return buildIndex(path, func(visit func(*record)) (Copy, error) { return readRecords(ctx, root, path, visit) })
+}
+
+func buildIndex(path string, readAll func(visit func(*record)) (Copy, error)) (Index, error) {
 	var x Index
 	tooLarge := false
-	c, err := read(path, func(r *record) {
+	c, err := readAll(func(r *record) {
 		if r == nil {
 			x.Changes = x.Changes[:0]
 			return

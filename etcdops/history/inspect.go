@@ -2,14 +2,10 @@ package history
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
-	"errors"
 	"fmt"
-	"hash"
-	"io"
-	"os"
-	"syscall"
+	"slices"
+
+	"github.com/novatui/novatui/internal/backupfile"
 )
 
 // Hash is what the end of a snapshot says about the rest of it.
@@ -33,221 +29,160 @@ type Inspection struct {
 	EtcdSum       string `json:"etcd_sum,omitempty"`
 	// Problem is why nobody should restore from the file; empty for a sound copy.
 	Problem Problem `json:"problem,omitempty"`
+	// Databases are those to choose from, with ProblemSeveral and ProblemMember.
+	Databases []Copy `json:"databases,omitempty"`
+	// MaxBytes or MaxEntries is the limit that the file exceeds, with ProblemLarge.
+	MaxBytes   int64 `json:"max_bytes,omitempty"`
+	MaxEntries int   `json:"max_entries,omitempty"`
 }
 
-// Problem is what is wrong with a file that was to be a copy.
-type Problem string
-
-// The problems of a file.
-const (
-	ProblemTorn     Problem = "torn"     // its end is missing
-	ProblemDamaged  Problem = "damaged"  // it makes no sense
-	ProblemNone     Problem = "none"     // there is no database of etcd in it
-	ProblemName     Problem = "name"     // one in the archive leads out of its folder
-	ProblemLarge    Problem = "large"    // more is in it than a database can be
-	ProblemRoom     Problem = "room"     // there is no room to unpack it
-	ProblemChanging Problem = "changing" // somebody writes to it
-	ProblemHash     Problem = "hash"     // its checksum is wrong
-	ProblemEmpty    Problem = "empty"    // nothing was ever written to it
-)
-
-// ProblemOf names an error of a look into a file; empty for one that says nothing of the file itself.
-func ProblemOf(err error) Problem {
-	for _, p := range []struct {
-		error
-		is Problem
-	}{
-		{errChanging, ProblemChanging}, {errTorn, ProblemTorn}, {errTooLarge, ProblemLarge}, {errNoDatabase, ProblemNone},
-		{errNoRoom, ProblemRoom}, {errLeadsOut, ProblemName}, {errDamaged, ProblemDamaged},
-	} {
-		if errors.Is(err, p.error) {
-			return p.is
-		}
-	}
-	return ""
-}
-
-// judge finds a problem that reading the file to its end does not show.
-func (x *Inspection) judge() {
-	switch {
-	case x.SizeBytes == 0:
-		x.Problem = ProblemEmpty
-	case x.Problem != "":
-	case x.Condition != Whole:
-		if x.Problem = ProblemDamaged; x.Condition == Torn {
-			x.Problem = ProblemTorn
-		}
-	case x.Hash == HashMissing && x.ContentBytes%512 != 0: // a database has whole blocks, and a snapshot its hash behind them
-		x.Problem = ProblemTorn
-	case x.Hash == HashBad:
-		x.Problem = ProblemHash
-	case x.Revision <= 1 && x.Keys == 0:
-		x.Problem = ProblemEmpty
-	}
-}
-
-// Inspect looks into a file, packed or not. Of one that is no whole copy, Condition and Error say so;
-// the error is of a file that cannot be read at all. root is that of the machine (Places.Root),
-// where packed ones are unpacked for as long as it takes.
-func Inspect(ctx context.Context, root, path string) (Inspection, error) {
-	var x Inspection
-	var err error
+// Inspect verifies a backup file in any form. A file that is no intact copy is described by Problem, Condition and Error;
+// the error is for a file that cannot be opened. path may be ARCHIVE#MEMBER. root is that of the machine (Places.Root),
+// below which a compressed file is unpacked for as long as it is read.
+func Inspect(ctx context.Context, root, path string) (x Inspection, err error) {
 	for range attempts {
-		if x, err = inspect(ctx, root, path); !errors.Is(err, errChanging) {
+		if x, err = inspectOnce(ctx, root, path); x.Problem != ProblemChanging {
 			break
 		}
 	}
-	switch {
-	case err == nil:
-	case errors.Is(err, errChanging):
-		x.Condition = Growing
-	case errors.Is(err, errTorn):
-		x.Condition = Torn
-	case errors.Is(err, errDamaged), errors.Is(err, errNoDatabase), errors.Is(err, errTooLarge):
-		x.Condition = Damaged
-	case errors.Is(err, errNoRoom):
-	default:
-		return x, fmt.Errorf("looking into %s: %w", path, err)
-	}
-	if err != nil {
-		x.Error = err.Error()
-	}
-	x.Problem = ProblemOf(err)
-	x.judge()
-	return x, nil
-}
-
-func inspect(ctx context.Context, root, path string) (x Inspection, err error) {
-	x.Path = path
-	f, err := openRegular(path)
-	if err != nil {
-		return x, err
-	}
-	defer func() { _ = f.Close() }()
-	before, err := f.Stat()
-	if err != nil {
-		return x, fmt.Errorf("opening a copy: %w", err)
-	}
-	file, content := newSums(), newSums()
-	summed := make(chan error, 1)
-	go func() { // a database is gigabytes, and reading takes no longer for two
-		_, err := io.Copy(file, &bounded{ctx, io.NewSectionReader(f, 0, before.Size()), before.Size() + 1})
-		summed <- err
-	}()
-	packing, err := withPlain(ctx, root, f, content, func(plain string) error {
-		x.Copy = Read(plain)
-		return nil
-	})
-	sumErr := <-summed
-	x.SHA256, x.EtcdSum, x.Hash = file.end()
-	x.ContentBytes, x.ContentSHA256 = before.Size(), x.SHA256
-	if packing != Plain {
-		x.ContentBytes = content.size
-		x.ContentSHA256, x.EtcdSum, x.Hash = content.end()
-	}
-	x.Path, x.Packing, x.SizeBytes, x.Modified = path, packing, before.Size(), before.ModTime().UTC()
-	x.Beside = besides([]Copy{x.Copy})[path]
-	now, statErr := os.Stat(path)
-	switch {
-	case statErr == nil && (now.Size() != before.Size() || !now.ModTime().Equal(before.ModTime())):
-		return x, errChanging
-	case err != nil:
-		return x, err
-	}
-	return x, errors.Join(sumErr, statErr)
-}
-
-// openRegular opens a file; a pipe of that name would hold whoever opens it.
-func openRegular(path string) (*os.File, error) {
-	f, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0)
-	if err != nil {
-		return nil, fmt.Errorf("opening a copy: %w", err)
-	}
-	if info, err := f.Stat(); err != nil || !info.Mode().IsRegular() {
-		_ = f.Close()
-		return nil, errors.Join(fmt.Errorf("opening a copy: %s is no file", path), err)
-	}
-	return f, nil
-}
-
-// withPlain calls use with a plain database file: f itself, or what is in it, which is there for as
-// long as use runs. content gets what is unpacked.
-func withPlain(ctx context.Context, root string, f *os.File, content io.Writer, use func(plain string) error) (Packing, error) {
-	info, err := f.Stat()
-	if err != nil {
-		return Plain, fmt.Errorf("opening a copy: %w", err)
-	}
-	if packingOfFile(f) == Plain {
-		return Plain, use(f.Name())
-	}
-	s, err := openScratch(rootOf(root))
-	if err != nil {
-		return packingOfFile(f), err
-	}
-	defer s.close()
-	to, err := s.file()
-	if err != nil {
-		return packingOfFile(f), err
-	}
-	packing, err := unpackTo(ctx, to, content, f, info.Size(), mostUnpacked)
-	if err = errors.Join(err, to.Close()); err == nil {
-		err = use(to.Name())
-	}
-	return packing, err
-}
-
-// ReadPackedIndex is ReadIndex for a file that may be packed.
-func ReadPackedIndex(ctx context.Context, root, path string) (x Index, err error) {
-	f, err := openRegular(path)
-	if err != nil {
-		return x, err
-	}
-	defer func() { _ = f.Close() }()
-	_, err = withPlain(ctx, root, f, io.Discard, func(plain string) (err error) {
-		x, err = ReadIndex(plain)
-		return err
-	})
 	return x, err
 }
 
-// sums computes the checksums of a database while it passes. What etcd appends to a snapshot is the
-// sha256 of all that comes before, so the last bytes are held back.
-type sums struct {
-	hash.Hash
-	last []byte
-	size int64
+func inspectOnce(ctx context.Context, root, path string) (Inspection, error) {
+	b, err := openBackup(root, path)
+	if err != nil {
+		return Inspection{Copy: Copy{Path: path}}, err
+	}
+	defer b.close()
+	b.sumFile = true
+	x, err := b.inspectOne(ctx)
+	if err == nil && b.changed() {
+		x.fail(errChanging)
+	}
+	x.Beside = besides([]Copy{x.Copy})[path]
+	return x, err
 }
 
-func newSums() *sums { return &sums{Hash: sha256.New()} }
-
-// Write implements io.Writer.
-func (s *sums) Write(p []byte) (int, error) {
-	s.size += int64(len(p))
-	n := len(p)
-	if n >= sha256.Size {
-		_, _ = s.Hash.Write(s.last)
-		s.last = s.last[:0]
-		_, _ = s.Hash.Write(p[:n-sha256.Size])
-		p = p[n-sha256.Size:]
+// readRecords calls visit for each change in a backup file, as read does, and fails where Inspect would report a problem.
+func readRecords(ctx context.Context, root, path string, visit func(*record)) (Copy, error) {
+	b, err := openBackup(root, path)
+	if err != nil {
+		return Copy{}, err
 	}
-	s.last = append(s.last, p...)
-	if over := len(s.last) - sha256.Size; over > 0 {
-		_, _ = s.Hash.Write(s.last[:over])
-		s.last = append(s.last[:0], s.last[over:]...)
+	defer b.close()
+	b.visit = visit
+	x, err := b.inspectOne(ctx)
+	if err == nil && x.Problem != "" && (x.Problem != ProblemEmpty || x.Condition != Whole) { // an empty database can be read
+		err = &ProblemError{x}
 	}
-	return n, nil
+	return x.Copy, err
 }
 
-// end gives the sha256 of all, and that which etcd appended where it is right. A database has whole
-// blocks of 512 bytes. Nothing can be written afterwards.
-func (s *sums) end() (whole, etcd string, found Hash) {
-	inner := hex.EncodeToString(s.Sum(nil))
-	_, _ = s.Hash.Write(s.last)
-	whole, found = hex.EncodeToString(s.Sum(nil)), HashMissing
-	if s.size%512 == sha256.Size && s.size > 512 {
-		if found = HashBad; inner == hex.EncodeToString(s.last) {
-			return whole, inner, HashOK
+// inspectOne inspects the file's only database, or the chosen one. It never chooses among several.
+func (b *backup) inspectOne(ctx context.Context) (Inspection, error) {
+	all, err := b.inspectAll(ctx)
+	if err != nil {
+		return Inspection{Copy: Copy{Path: b.path}}, fmt.Errorf("reading %s: %w", b.path, err)
+	}
+	x := all[0]
+	switch {
+	case len(all) > 1:
+		x = b.describeChoice(all, errSeveral)
+	case b.member != "" && x.Problem == ProblemNone:
+		whole := *b
+		whole.member, whole.visit = "", nil
+		if all, err = whole.inspectAll(ctx); err != nil {
+			return x, fmt.Errorf("reading %s: %w", b.path, err)
+		}
+		x = b.describeChoice(all, errNoMember)
+	}
+	x.Path, x.Member = b.path, b.member
+	return x, nil
+}
+
+// describeChoice describes an archive of which the user has to name one database.
+func (b *backup) describeChoice(all []Inspection, reason error) Inspection {
+	x := b.describeFile()
+	x.SHA256, x.Packing = all[0].SHA256, all[0].Packing
+	for _, db := range all {
+		if db.Member != "" {
+			x.Databases = append(x.Databases, db.listed())
 		}
 	}
-	return whole, "", found
+	x.fail(reason)
+	return x
+}
+
+// ListFile returns the databases in a file as a search on a node lists them, and nothing for a file that is no backup of
+// etcd. root is as for Inspect.
+func ListFile(ctx context.Context, root, path string) ([]Copy, error) {
+	b, err := openBackup(root, path)
+	if err != nil {
+		return nil, err
+	}
+	defer b.close()
+	all, err := b.list(ctx, true)
+	if err != nil {
+		return nil, fmt.Errorf("reading %s: %w", path, err)
+	}
+	found := besides(all)
+	for i := range all {
+		all[i].Beside = found[all[i].Path]
+		all[i].markTemporary()
+	}
+	return all, nil
+}
+
+// list returns the databases that are worth listing. inBackupDir says that the user has named the file's directory.
+func (b *backup) list(ctx context.Context, inBackupDir bool) ([]Copy, error) {
+	all, err := b.inspectAll(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if len(all) == 1 {
+		all[0].Path, all[0].Member = b.path, ""
+	}
+	all = slices.DeleteFunc(all, func(x Inspection) bool { return b.kind == Snapshot && !b.isWorthListing(x, inBackupDir) })
+	// Reading took its time, so this is a second look at whether the file grows.
+	growing := b.kind != Data && b.changed()
+	copies := make([]Copy, len(all))
+	for i, x := range all {
+		if growing {
+			x.fail(errChanging)
+		}
+		copies[i] = x.listed()
+	}
+	return copies, nil
+}
+
+// isWorthListing is true of every file with a database of etcd in it. Only where the content cannot tell whether a file
+// is meant to be a backup, as of an encrypted one, its name does.
+func (b *backup) isWorthListing(x Inspection, inBackupDir bool) bool {
+	if x.Unreadable != nil && x.Unreadable.Cause == backupfile.CauseStarVault {
+		return false
+	}
+	switch x.Problem {
+	case ProblemEncrypted, ProblemMangled:
+		return inBackupDir || b.sawDatabase || isNamedLikeBackup(b.path)
+	case ProblemNone, ProblemEmpty:
+		failedDownload := x.Unreadable != nil && x.Unreadable.Cause == backupfile.CauseErrorPage && isNamedLikeBackup(b.path)
+		return failedDownload || x.Applied > 0 || len(x.PeerURLs) > 0 || inBackupDir && hasDatabaseExtension(b.path)
+	case ProblemDamaged:
+		if !b.sawDatabase && !backupfile.IsPacked(b.file) {
+			return inBackupDir && hasDatabaseExtension(b.path)
+		}
+	default:
+	}
+	return b.sawDatabase || isNamedLikeBackup(b.path)
+}
+
+// listed returns the copy for a list, where Condition alone says whether a restore can be made from it.
+func (x Inspection) listed() Copy {
+	if x.Condition == Whole && x.Problem == ProblemHash {
+		x.fail(fmt.Errorf("%w: the checksum is wrong", errDamaged))
+	}
+	if x.Condition == Whole && x.Problem == ProblemTorn {
+		x.fail(errTorn)
+	}
+	return x.Copy
 }

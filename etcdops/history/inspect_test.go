@@ -11,6 +11,8 @@ import (
 
 	"go.etcd.io/etcd/etcdutl/v3/snapshot"
 	"go.uber.org/zap"
+
+	"github.com/novatui/novatui/internal/backupfile"
 )
 
 func sumOf(b []byte) string {
@@ -72,12 +74,13 @@ func TestInspectOfWhatIsNotWhole(t *testing.T) {
 		"cut off in its hash":   {whole[:len(whole)-5], Whole, HashMissing, ProblemTorn},
 		"cut off":               {whole[:len(whole)/2], Torn, HashMissing, ProblemTorn},
 		"packed and cut off":    {gzipped(t, whole)[:2000], Torn, HashMissing, ProblemTorn},
-		"text":                  {[]byte(strings.Repeat("text ", 9000)), Damaged, HashMissing, ProblemDamaged},
+		"text":                  {[]byte(strings.Repeat("text ", 9000)), Damaged, HashMissing, ProblemNone},
+		"zeros":                 {make([]byte, len(db)), Damaged, HashMissing, ProblemDamaged},
 		"packed text":           {gzipped(t, []byte(strings.Repeat("text ", 9000))), Damaged, HashMissing, ProblemNone},
 		"../ before it":         {tarred(t, entry{"../../etc/passwd", whole}), Damaged, HashMissing, ProblemName},
-		"../ behind it":         {tarred(t, entry{"a.db", whole}, entry{"a/../../b", []byte("x")}), Damaged, HashOK, ProblemName},
+		"../ behind it":         {tarred(t, entry{"a.db", whole}, entry{"a/../../b", []byte("x")}), Damaged, HashMissing, ProblemName},
 		"../ in a zip":          {zipped(t, entry{"../a.db", whole}), Damaged, HashMissing, ProblemName},
-		"a bomb of entries":     {tarred(t, slices.Repeat([]entry{{"a", nil}}, mostEntries+1)...), Damaged, HashMissing, ProblemLarge},
+		"a bomb of entries":     {tarred(t, slices.Repeat([]entry{{"a", nil}}, backupfile.DefaultMaxEntries+1)...), Unreadable, HashMissing, ProblemLarge},
 		"empty":                 {nil, Damaged, HashMissing, ProblemEmpty},
 		"that of an empty etcd": {mustRead(t, openStore(t, t.TempDir()+"/db").copy()), Whole, HashMissing, ProblemEmpty},
 	} {

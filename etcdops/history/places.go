@@ -111,7 +111,7 @@ func (p area) telling(name string, isFolder bool) bool {
 		return false
 	}
 	switch filepath.Ext(name) {
-	case ".db", ".gz", ".tgz", ".zst", ".zip", ".snap", ".part":
+	case ".db", ".snap", ".part", ".tar", ".zip", ".gz", ".tgz", ".zst", ".zstd", ".tzst", ".xz", ".txz", ".bz2", ".tbz", ".tbz2", ".lz4", ".zlib", ".zz":
 		return true
 	}
 	return false

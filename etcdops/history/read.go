@@ -12,6 +12,8 @@ import (
 	"strings"
 
 	"google.golang.org/protobuf/encoding/protowire"
+
+	"github.com/novatui/novatui/internal/backupfile"
 )
 
 // The buckets of etcd's database, and the keys in its bucket meta that are read
@@ -59,14 +61,7 @@ func read(path string, visit func(*record)) (Copy, error) {
 			}
 		}
 	}
-	switch {
-	case err == nil:
-		c.Condition = Whole
-	case errors.Is(err, errTorn):
-		c.Condition = Torn
-	case errors.Is(err, errDamaged), errors.Is(err, errNoDatabase):
-		c.Condition = Damaged
-	}
+	c.Condition = conditionOf(err)
 	if err != nil {
 		c.Error = err.Error()
 		return c, fmt.Errorf("reading %s: %w", path, err)
@@ -83,31 +78,50 @@ func readOnce(path string, c *Copy, visit func(*record)) error {
 	c.Revision, c.Compacted, c.Keys, c.Applied, c.Term = 0, 0, 0, 0, 0
 	var signs signs
 	live := liveKeys{seed: maphash.MakeSeed(), keys: map[uint64]struct{}{}, seals: seals{of: map[uint64]int{}}}
-	err = errors.Join(
-		b.bucket(bucketMeta, c.readMeta),
-		b.bucket(bucketMembers, c.readMember),
-		b.bucket(bucketKey, func(key, value []byte) error {
-			r, err := parseRecord(key, value)
-			if err != nil {
-				return err
-			}
-			c.Revision = max(c.Revision, r.revision)
-			if r.key == nil {
-				return nil
-			}
-			live.take(&r)
-			signs.take(&r)
-			if visit != nil {
-				visit(&r)
-			}
+	readChange := func(key, value []byte) error {
+		r, err := parseRecord(key, value)
+		if err != nil {
+			return fmt.Errorf("%w: the record at revision %d cannot be decoded", err, r.revision)
+		}
+		c.Revision = max(c.Revision, r.revision)
+		if r.key == nil {
 			return nil
-		}))
-	if err == nil && !b.unchanged() {
+		}
+		live.take(&r)
+		signs.take(&r)
+		if visit != nil {
+			visit(&r)
+		}
+		return nil
+	}
+	buckets, err := b.scan(map[string]pairVisitor{bucketMeta: c.readMeta, bucketMembers: c.readMember, bucketKey: readChange})
+	switch {
+	case !b.unchanged(): // pages that were reused meanwhile look corrupt
 		err = errChanging
+	case err == nil:
+		err = checkBuckets(buckets)
 	}
 	c.Revision = max(c.Revision, c.Compacted, 1) // etcd begins with 1
 	c.Keys, c.Kubernetes, c.Sealed = int64(len(live.keys)), signs.kubernetes(), live.seals.all()
+	if c.LeaseRevision = 0; len(signs.revisions) > 0 {
+		c.LeaseRevision = signs.revisions[len(signs.revisions)/2]
+	}
 	return errors.Join(err, b.close())
+}
+
+// checkBuckets returns an error for the bbolt file of another program. One without any bucket is that of an etcd that
+// never finished its first start.
+func checkBuckets(names []string) error {
+	has := func(name string) bool { return slices.Contains(names, name) }
+	switch {
+	case len(names) == 0, has(bucketKey):
+		return nil
+	case has(bucketMeta) && has(bucketMembers):
+		return fmt.Errorf("%w: the bucket %q is missing", errDamaged, bucketKey)
+	case has("data") && has("config"), has("logs") && has("conf"): // vault.db and raft.db
+		return &backupfile.UnreadableError{Cause: backupfile.CauseStarVault}
+	}
+	return &backupfile.UnreadableError{Cause: backupfile.CauseOtherBolt}
 }
 
 // parseRecord reads a pair of the bucket key: revision, '_', revision within the transaction,
@@ -214,6 +228,7 @@ func (c *Copy) readMember(_, value []byte) error {
 type signs struct {
 	namespace []byte
 	leases    [][]byte // the last ones, oldest first
+	revisions []int64  // of those leases
 }
 
 // The keys of these objects. What is before them is the prefix that the API server was given:
@@ -234,9 +249,9 @@ func (s *signs) take(r *record) {
 		s.namespace = bytes.Clone(r.value)
 	case bytes.Contains(r.key, ofLeases):
 		if len(s.leases) == LastLeases {
-			s.leases = slices.Delete(s.leases, 0, 1)
+			s.leases, s.revisions = slices.Delete(s.leases, 0, 1), slices.Delete(s.revisions, 0, 1)
 		}
-		s.leases = append(s.leases, bytes.Clone(r.value))
+		s.leases, s.revisions = append(s.leases, bytes.Clone(r.value)), append(s.revisions, r.revision)
 	}
 }
 

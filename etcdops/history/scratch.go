@@ -110,6 +110,45 @@ func (s *scratch) close() {
 	_ = s.lock.Close()
 }
 
+// lazyScratch opens the scratch directory when the first file is needed, so that reading a plain file writes nothing.
+type lazyScratch struct {
+	root string
+
+	mu     sync.Mutex
+	dir    *scratch
+	closed bool
+}
+
+func (l *lazyScratch) createFile() (*os.File, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.closed {
+		return nil, errClosed
+	}
+	if l.dir == nil {
+		var err error
+		if l.dir, err = openScratch(l.root); err != nil {
+			return nil, err
+		}
+	}
+	return l.dir.file()
+}
+
+// removeFile closes and deletes a file of createFile.
+func (l *lazyScratch) removeFile(f *os.File) {
+	_ = f.Close() // its content is not needed any more
+	l.dir.remove(f.Name())
+}
+
+func (l *lazyScratch) close() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.dir != nil && !l.closed {
+		l.dir.close()
+	}
+	l.closed = true
+}
+
 // room is how many bytes may be written to the file system of dir: a tenth of it stays free, because
 // etcd stops for good when it has no room for its log.
 func room(dir string) (int64, error) {
@@ -119,6 +158,13 @@ func room(dir string) (int64, error) {
 	}
 	free := int64(st.Bavail) - int64(st.Blocks)/10 //nolint:gosec,unconvert // the types differ by system
 	return max(0, free) * int64(st.Bsize), nil     //nolint:unconvert // as above
+}
+
+// markTemporary marks a file whose name says that it is not finished.
+func (c *Copy) markTemporary() {
+	if c.Kind != Data && temporary(filepath.Base(c.File())) {
+		c.Condition, c.Error = Growing, "its name is one of a file that is being written"
+	}
 }
 
 // temporary reports whether a name is one that programs give to a file while they write it:

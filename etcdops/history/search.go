@@ -13,6 +13,8 @@ import (
 	"time"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/novatui/novatui/internal/backupfile"
 )
 
 // What looking through folders may cost.
@@ -25,6 +27,9 @@ const (
 	smallestFile = 64
 	sniffed      = 4 << 20 // bytes unpacked to see what is in a file
 )
+
+// errStopWalk ends the walk of a file at the database that was wanted.
+var errStopWalk = errors.New("found")
 
 // found is a file that may be a copy.
 type found struct {
@@ -300,31 +305,27 @@ func (f *found) sniff(ctx context.Context) bool {
 		return f.named() && !errors.Is(err, fs.ErrNotExist)
 	}
 	defer func() { _ = file.Close() }()
-	c, err := openContent(ctx, file, f.SizeBytes, sniffed)
+	options := backupfile.Options{Limits: backupfile.Limits{Bytes: sniffed, Entries: backupfile.DefaultMaxEntries}}
+	err = backupfile.Walk(ctx, file, f.SizeBytes, options, func(db backupfile.Database) error {
+		f.Packing = Packing(db.Packing)
+		return errStopWalk
+	})
 	f.seen = ctx.Err() == nil
-	if err == nil {
-		f.Packing = c.packing
-		c.close()
-		return true
-	}
-	if errors.Is(err, errNoDatabase) {
-		return false
-	}
-	// An archive that is cut off, or has other things in front.
-	f.Packing = packingOfFile(file)
-	return f.Packing != Plain && f.named()
+	// An archive may be truncated, or have other things in front.
+	return errors.Is(err, errStopWalk) || !errors.Is(err, errNoDatabase) && f.named()
 }
 
 // named reports whether a file is worth a look by its name, where what it begins with does not tell.
-func (f *found) named() bool {
-	if f.Kind != Snapshot {
-		return true
-	}
-	name := strings.ToLower(filepath.Base(f.Path))
+func (f *found) named() bool { return f.Kind != Snapshot || isNamedLikeBackup(f.Path) }
+
+func isNamedLikeBackup(path string) bool {
+	name := strings.ToLower(filepath.Base(path))
 	return slices.ContainsFunc([]string{"etcd", "snapshot", "k0s_backup", ".db"}, func(word string) bool {
 		return strings.Contains(name, word)
 	})
 }
+
+func hasDatabaseExtension(path string) bool { return filepath.Ext(path) == ".db" }
 
 // open opens the file that was found, and no other that has taken its name.
 func (f *found) open() (*os.File, error) {
@@ -337,12 +338,6 @@ func (f *found) open() (*os.File, error) {
 		return nil, errChanging
 	}
 	return file, nil
-}
-
-// changed reports whether somebody has written to the file since it was found.
-func (f *found) changed() bool {
-	now, err := os.Lstat(f.Path)
-	return err != nil || !os.SameFile(now, f.first) || now.Size() != f.first.Size() || !now.ModTime().Equal(f.first.ModTime())
 }
 
 // newestFirst is the order in which copies are told: by when their data were last served, or else

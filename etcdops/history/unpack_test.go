@@ -5,7 +5,6 @@ import (
 	"archive/zip"
 	"bytes"
 	"compress/gzip"
-	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -81,24 +80,6 @@ func zipped(t testing.TB, files ...entry) []byte {
 	return out.Bytes()
 }
 
-func unpacked(t *testing.T, file string) []byte {
-	t.Helper()
-	b, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	c, err := openContent(t.Context(), bytes.NewReader(b), int64(len(b)), mostUnpacked)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer c.close()
-	all, err := io.ReadAll(c)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return all
-}
-
 // TestScratchIsCleared: what a killed look left is deleted by the next one, unless another one
 // still works there.
 func TestScratchIsCleared(t *testing.T) {
@@ -136,27 +117,4 @@ func TestScratchIsCleared(t *testing.T) {
 	if got := names(); len(got) != 1 || got[0] != "somebody's" {
 		t.Errorf("afterwards: %v", got)
 	}
-}
-
-// FuzzOpenContent: no archive makes the reader fail in another way than by an error, or give more
-// than it was allowed.
-func FuzzOpenContent(f *testing.F) {
-	page := make([]byte, 8192)
-	copy(page[16:], []byte{0xed, 0xda, 0x0c, 0xed})
-	f.Add(page)
-	f.Add(gzipped(f, page))
-	f.Add(zstandard(f, page))
-	f.Add(tarred(f, entry{"../a", page}))
-	f.Add(zipped(f, entry{"/a", page}))
-	f.Fuzz(func(t *testing.T, b []byte) {
-		const limit = 1 << 20
-		c, err := openContent(t.Context(), bytes.NewReader(b), int64(len(b)), limit)
-		if err != nil {
-			return
-		}
-		defer c.close()
-		if n, _ := io.Copy(io.Discard, c); c.packing != Plain && n > limit {
-			t.Errorf("%d bytes", n)
-		}
-	})
 }

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 )
@@ -43,11 +42,6 @@ func RegistryOf(key string) (registry string, ok bool) {
 // Select reads the selected keys of a backup file in one pass, and holds no other key in memory. root is as for Inspect.
 func Select(ctx context.Context, root, path string, sel Selection) (Selected, error) {
 	found, size := Selected{Values: map[string][]byte{}}, 0
-	f, err := openRegular(path)
-	if err != nil {
-		return found, err
-	}
-	defer func() { _ = f.Close() }()
 	visit := func(r *record) {
 		if r == nil {
 			clear(found.Values)
@@ -67,10 +61,7 @@ func Select(ctx context.Context, root, path string, sel Selection) (Selected, er
 			found.Values[key] = bytes.Clone(r.value)
 		}
 	}
-	_, err = withPlain(ctx, root, f, io.Discard, func(plain string) error {
-		_, err := read(plain, visit)
-		return err
-	})
+	_, err := readRecords(ctx, root, path, visit)
 	if err == nil && size > mostValues {
 		err = fmt.Errorf("reading %s: the selected keys hold more than %d MiB", path, mostValues>>20)
 	}

@@ -4,6 +4,7 @@ package objects
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 	"strings"
 
@@ -92,6 +93,31 @@ func List(x history.Index) []Found {
 	}
 	slices.SortFunc(all, func(a, b Found) int { return compare(a.Object, b.Object) })
 	return all
+}
+
+// All yields the objects of a key list by kind, namespace and name: those of one namespace, or with "" all.
+func All(keys history.KeyList, namespace string) iter.Seq[Found] {
+	type directory struct {
+		path string
+		of   Object // the kind and namespace of every object in it
+	}
+	var dirs []directory
+	for _, path := range keys.Dirs() {
+		if o, ok := Of(keys.Registry, path+"name"); ok && (namespace == "" || o.Namespace == namespace) {
+			dirs = append(dirs, directory{path, o})
+		}
+	}
+	slices.SortStableFunc(dirs, func(a, b directory) int { return compare(a.of, b.of) })
+	return func(yield func(Found) bool) {
+		for _, dir := range dirs {
+			for key, revision := range keys.Keys(dir.path) {
+				o := dir.of
+				if o.Name = key[len(dir.path):]; o.Name != "" && !yield(Found{o, history.Change{Key: key, Revision: revision}}) {
+					return
+				}
+			}
+		}
+	}
 }
 
 func compare(a, b Object) int {

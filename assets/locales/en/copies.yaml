@@ -26,8 +26,9 @@ copies.col.namespace: "NAMESPACE"
 copies.col.name: "NAME"
 
 copies.state.whole: "sound"
-copies.state.torn: "its end is missing"
-copies.state.damaged: "damaged"
+copies.state.torn: "truncated"
+copies.state.damaged: "corrupt"
+copies.state.unreadable: "not readable as it is"
 copies.state.growing: "still being written"
 copies.unread: "not read"
 copies.doubt: "others could have written it"
@@ -46,15 +47,6 @@ copies.needs-key:
   other: "{{.n}} objects in it are encrypted: the API servers need the key {{.key}} ({{.provider}}) in their encryption configuration."
 copies.pair.flawed: "The backup is incomplete: {{.why}}."
 copies.pair.unseen: "What was saved with it could not be checked: {{.why}}"
-copies.problem.torn: "{{.path}}: cannot be restored from. Its end is missing: the copy was not finished."
-copies.problem.damaged: "{{.path}}: cannot be restored from. It is damaged, or was never a database of etcd."
-copies.problem.none: "{{.path}}: cannot be restored from. No database of etcd is in it."
-copies.problem.large: "{{.path}}: refused. More is in it than a database of etcd can be."
-copies.problem.name: "{{.path}}: refused. A name in it leads out of its folder (../), which no backup has. Do not unpack it as root."
-copies.problem.room: "{{.path}}: could not be judged. There is no room on this machine to unpack it."
-copies.problem.changing: "{{.path}}: cannot be restored from yet. Somebody is still writing to it."
-copies.problem.hash: "{{.path}}: cannot be restored from. Its checksum is wrong: something in it was changed or damaged."
-copies.problem.empty: "{{.path}}: cannot be restored from. It is empty: nothing was ever written to it."
 
 copies.there: "{{.path}} exists already, and novatui replaces no file"
 copies.unsound: "what {{.node}} sent is no sound snapshot, and was not kept"
@@ -121,9 +113,10 @@ help.snapshot.long: |-
   what somebody deleted comes back without a restore. No cluster is changed; put
   and fetch write a file to a node.
 
-  A COPY is the FILE of a snapshot on this machine, packed or not; NODE:PATH for a
-  file on a node of the cluster; or "live" for what the cluster serves now. Only
-  the last two connect to a cluster.
+  A COPY is a FILE on this machine, compressed or not; "-" for standard input;
+  NODE:PATH for a file on a node; or "live" for what the cluster serves now. Only
+  the last two connect to a cluster. ARCHIVE#MEMBER chooses one of several
+  databases in an archive.
 help.snapshot.list.short: "List all copies of the data on the nodes"
 help.snapshot.list.long: |-
   Look on every node for copies of etcd's data: snapshots, databases that were
@@ -135,8 +128,12 @@ help.snapshot.list.long: |-
   Exit status: as that of diagnose.
 help.snapshot.verify.short: "Say whether a restore can be made from a file"
 help.snapshot.verify.long: |-
-  Read files to their ends, through gzip, zstd, tar and zip: the checksum that etcd
-  wrote, the structure of the database, and which Kubernetes it is.
+  Verify etcd's checksum and every page of the database, as bbolt check does, and
+  say which Kubernetes it is. Files are recognised by content: plain, gzip, zstd,
+  xz, bzip2, lz4, zlib, zip and tar, also nested. "-" reads standard input.
+
+  Limits per file: 16 GiB unpacked (NOVATUI_MAX_UNPACKED_SIZE) and 10000 archive
+  entries (NOVATUI_MAX_ARCHIVE_ENTRIES).
 
   Output (-o): text, json (schema novatui/verify/v1).
   Exit status: 0 when every file is sound, 1 when one is not, 2 for a file that

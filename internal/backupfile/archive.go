@@ -1,0 +1,228 @@
+package backupfile
+
+import (
+	"archive/tar"
+	"archive/zip"
+	"compress/bzip2"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"github.com/klauspost/compress/zstd"
+)
+
+const (
+	// zipDirectoryBytes is how much of a zip's central directory is read per allowed entry: archive/zip holds all of it in memory.
+	zipDirectoryBytes = 512
+	zipEncrypted      = 0x1 // general purpose flag
+	zipMethodBzip2    = 12
+	maxNameBytes      = 1000
+)
+
+// archiveResult collects what the entries of one archive gave.
+type archiveResult struct {
+	found bool
+	// hint is why the first entry that might have been a database could not be read.
+	hint error
+}
+
+func (a *archiveResult) err() error {
+	switch {
+	case a.found:
+		return nil
+	case a.hint != nil:
+		return a.hint
+	}
+	return ErrNoDatabase
+}
+
+func (w *walker) walkTar(r io.Reader, at position) error {
+	archive := tar.NewReader(w.limit(r, at))
+	var result archiveResult
+	for {
+		h, err := archive.Next()
+		if errors.Is(err, io.EOF) {
+			return result.err()
+		}
+		if err != nil {
+			return classify(err)
+		}
+		if err := w.countEntry(h.Name); err != nil {
+			return err
+		}
+		if h.Typeflag != tar.TypeReg && h.Typeflag != tar.TypeGNUSparse {
+			continue
+		}
+		open := func() (io.ReadCloser, error) { return io.NopCloser(archive), nil }
+		if err := w.walkEntry(h.Name, open, at, &result); err != nil {
+			return err
+		}
+	}
+}
+
+// walkZip reads a zip archive, whose directory is at its end. source is what buffered reads from.
+func (w *walker) walkZip(source, buffered io.Reader, at position) error {
+	file, seekable := source.(*io.SectionReader)
+	if !seekable {
+		temp, size, err := w.spool(buffered)
+		if temp != nil {
+			defer func() { _ = errors.Join(temp.Close(), os.Remove(temp.Name())) }() // its directory is cleaned by the caller too
+		}
+		if err != nil {
+			return err
+		}
+		file = io.NewSectionReader(temp, 0, size)
+	}
+	archive, err := w.openZip(file)
+	if err != nil {
+		return err
+	}
+	var result archiveResult
+	for _, entry := range archive.File {
+		if entry.Mode()&(fs.ModeDir|fs.ModeSymlink) != 0 { // zip stores standard input as a pipe
+			continue
+		}
+		if err := w.walkEntry(entry.Name, func() (io.ReadCloser, error) { return openZipEntry(entry) }, at, &result); err != nil {
+			return err
+		}
+	}
+	return result.err()
+}
+
+func (w *walker) spool(r io.Reader) (*os.File, int64, error) {
+	if w.TempFile == nil {
+		return nil, 0, &LimitError{Bytes: w.Limits.Bytes}
+	}
+	temp, err := w.TempFile()
+	if err != nil {
+		return nil, 0, &fs.PathError{Op: "unpack", Path: "nested zip archive", Err: err}
+	}
+	size, err := io.Copy(temp, classifying{r})
+	return temp, size, err
+}
+
+func (w *walker) openZip(file *io.SectionReader) (*zip.Reader, error) {
+	directory := &limitedReaderAt{r: file, left: 1<<17 + int64(w.Limits.Entries)*zipDirectoryBytes, err: &LimitError{Entries: w.Limits.Entries}}
+	archive, err := zip.NewReader(directory, file.Size())
+	if errors.Is(err, zip.ErrFormat) { // it begins like a zip archive and has no directory
+		return nil, ErrTruncated
+	}
+	if err != nil {
+		return nil, classify(err)
+	}
+	directory.err = nil
+	for _, entry := range archive.File {
+		if err := w.countEntry(entry.Name); err != nil {
+			return nil, err
+		}
+	}
+	archive.RegisterDecompressor(zipMethodBzip2, func(r io.Reader) io.ReadCloser { return io.NopCloser(bzip2.NewReader(r)) })
+	archive.RegisterDecompressor(zstd.ZipMethodWinZip, zstd.ZipDecompressor())
+	return archive, nil
+}
+
+func openZipEntry(entry *zip.File) (io.ReadCloser, error) {
+	if entry.Flags&zipEncrypted != 0 {
+		return nil, &UnreadableError{Cause: CauseZipPassword}
+	}
+	r, err := entry.Open()
+	if errors.Is(err, zip.ErrAlgorithm) {
+		return nil, &UnreadableError{Cause: CauseZipMethod}
+	}
+	if err != nil {
+		return nil, classify(fmt.Errorf("opening a zip entry: %w", err))
+	}
+	return r, nil
+}
+
+// limitedReaderAt fails with err after left bytes, for as long as err is set.
+type limitedReaderAt struct {
+	r    io.ReaderAt
+	left int64
+	err  error
+}
+
+func (l *limitedReaderAt) ReadAt(p []byte, at int64) (int, error) {
+	if l.left -= int64(len(p)); l.left < 0 && l.err != nil {
+		return 0, l.err
+	}
+	return l.r.ReadAt(p, at)
+}
+
+// countEntry applies the limit, and refuses a name that is made to harm a user who unpacks the archive with tar. The name
+// is harmless here, but the author of such an archive may have written the database in it too.
+func (w *walker) countEntry(name string) error {
+	if w.entries++; w.entries > w.Limits.Entries {
+		return &LimitError{Entries: w.Limits.Entries}
+	}
+	if slices.Contains(strings.Split(name, "/"), "..") {
+		return ErrUnsafeName
+	}
+	return nil
+}
+
+// walkEntry looks into one file of an archive. It fails only where the archive as a whole does: a corrupt log.gz beside
+// the snapshot does not matter.
+func (w *walker) walkEntry(name string, open func() (io.ReadCloser, error), at position, result *archiveResult) error {
+	at.member = w.nameUniquely(path.Join(at.member, cleanName(name)))
+	if w.Member != "" && !isWithin(at.member, w.Member) && !isWithin(w.Member, at.member) {
+		return nil
+	}
+	before := w.databases
+	r, err := open()
+	if err == nil {
+		entry := &limitedReader{ctx: w.ctx, r: r, count: &w.extracted[len(at.layers)-1], max: w.Limits.Bytes}
+		err = w.walk(entry, at)
+		_ = r.Close() // it only frees memory
+	}
+	var unreadable *UnreadableError
+	switch {
+	case w.databases > before:
+		result.found = true
+		return err
+	case isFatal(err):
+		return err
+	case path.Base(name) == "state.bin":
+		result.hint = &UnreadableError{Cause: CauseStarVault}
+	case result.hint != nil, errors.Is(err, ErrNoDatabase):
+	case errors.As(err, &unreadable) && unreadable.Cause.isText(): // any archive may have a README
+	default:
+		result.hint = err
+	}
+	return nil
+}
+
+func (w *walker) nameUniquely(member string) string {
+	unique := member
+	for w.names[unique] > 0 {
+		w.names[member]++
+		unique = member + "~" + strconv.Itoa(w.names[member])
+	}
+	w.names[unique]++
+	return unique
+}
+
+// cleanName returns a name in an archive as a relative path that is safe to print.
+func cleanName(name string) string {
+	printable := func(r rune) rune {
+		if !unicode.IsPrint(r) {
+			return '_'
+		}
+		return r
+	}
+	name = path.Clean("/" + strings.Map(printable, name[:min(len(name), maxNameBytes)]))
+	if name == "/" {
+		return "_"
+	}
+	return name[1:]
+}
+
+// isWithin reports whether member is dir or lies below it.
+func isWithin(member, dir string) bool { return member == dir || strings.HasPrefix(member, dir+"/") }
