@@ -148,7 +148,8 @@ func Rebuild(site Site, p engine.Plan) (engine.Plan, error) {
 
 // Reapply plans a stored plan again on fresh facts: how a saved plan is
 // applied. It returns engine.ErrPlanStale when the result would do anything
-// else than the stored plan.
+// else than the stored plan. A plan of another version that makes the same changes
+// is accepted: the result then has another hash, and the caller tells the user.
 func Reapply(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Verdict, p engine.Plan, overrides map[string]string) (engine.Plan, error) {
 	o, err := Open(p)
 	if err != nil {
@@ -166,7 +167,9 @@ func Reapply(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Verdict,
 		return engine.Plan{}, err
 	}
 	if fresh.Hash != p.Hash {
-		return fresh, engine.ErrPlanStale
+		if err := checkSavedPlan(site, o, fresh); err != nil {
+			return fresh, err
+		}
 	}
 	fresh.CreatedAt = p.CreatedAt
 	return fresh, nil

@@ -4,12 +4,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/report"
 	"github.com/novatui/novatui/session"
+	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -81,6 +85,9 @@ func (p *program) apply(ctx context.Context, path string, f applyFlags) error {
 	if blocked := blocking(plan, approval.Overrides); len(blocked) > 0 {
 		return p.refuse(plan.Procedure, blocked)
 	}
+	if plan.Hash != stored.Hash {
+		p.say("%s", sentence(p.t("saved-plan.compatible"), ""))
+	}
 	begin := func() (*engine.Run, error) { return s.Begin(ctx, plan, approval, f.dry) }
 	if asks {
 		begin = func() (*engine.Run, error) { return p.beginAsking(ctx, s, plan, approval) }
@@ -118,7 +125,32 @@ func (p *program) staleOrBad(now engine.Plan, a engine.Approval, err error) erro
 	if blocked := blocking(now, a.Overrides); len(blocked) > 0 {
 		_ = p.refuse(now.Procedure, blocked)
 	}
+	var other *workflows.OtherVersionError
+	if opened, openErr := workflows.Open(now); openErr == nil && errors.As(err, &other) {
+		return msg.WithHint(err, msg.M("saved-plan.hint.replan", "command", p.planCommand(opened.Request)))
+	}
 	return msg.WithHint(err, msg.M("usage.hint.plan-again"))
+}
+
+// planCommand returns the command line that plans a request again.
+func (p *program) planCommand(r workflows.Request) string {
+	words := []string{"novatui", "plan", string(r.Procedure)}
+	for _, node := range r.Nodes {
+		words = append(words, "--node", remote.Quote(node))
+	}
+	for _, node := range r.Gone {
+		words = append(words, "--gone", remote.Quote(node))
+	}
+	for _, s := range r.Snapshots {
+		words = append(words, "--snapshot", remote.Quote(strings.TrimPrefix(s.Node+":"+s.Path, ":")))
+	}
+	if r.Cipher != "" {
+		words = append(words, "--cipher", r.Cipher)
+	}
+	if words = append(words, "--out", "new-plan.json"); r.Procedure == etcdops.ProcedureRollback {
+		words = []string{"novatui", "rollback", remote.Quote(r.Run), "--dry-run"}
+	}
+	return strings.TrimSpace(strings.Join(append(words, p.ledBy().Flags()), " "))
 }
 
 // notStarted explains why the engine refused to begin.

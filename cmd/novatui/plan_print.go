@@ -47,6 +47,7 @@ func writeTerms(b *strings.Builder, plan engine.Plan, pr *msg.Printer) {
 // writeStages prints the terms of a plan, and what it does.
 func writeStages(b *strings.Builder, plan engine.Plan, pr *msg.Printer) {
 	writeTerms(b, plan, pr)
+	b.WriteString(wrap(pr.Marked().S(describeConfirmation(plan)), "", textWidth) + "\n")
 	for i, stage := range plan.Stages {
 		fmt.Fprintf(b, "\n%2d  %s", i+1, remote.OneLine(pr.S(stage.Title)))
 		switch {
@@ -62,6 +63,15 @@ func writeStages(b *strings.Builder, plan engine.Plan, pr *msg.Printer) {
 		}
 	}
 	b.WriteString("\n" + wrap(pr.T("cmd.plan.scripts"), "", textWidth) + "\n")
+}
+
+// describeConfirmation says whether the plan needs --confirm. A point of no return does not decide that: a
+// compaction cannot be rolled back and needs none, a restore can and needs it.
+func describeConfirmation(plan engine.Plan) msg.Msg {
+	if plan.Destroys() {
+		return msg.M("saved-plan.confirm.required", "cluster", plan.Cluster)
+	}
+	return msg.M("saved-plan.confirm.optional", "final", plan.NoReturnAt() > 0)
 }
 
 // wayBackEnds says after which stage there is no way back, and why.

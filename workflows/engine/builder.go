@@ -33,7 +33,7 @@ func NewPlan(procedure, cluster, environment, tag string, now time.Time) *Builde
 	}
 	return &Builder{plan: Plan{
 		Schema: PlanSchema, Procedure: procedure, Cluster: cluster,
-		Environment: environment, Tag: tag, CreatedAt: now,
+		Environment: environment, Tag: tag, CreatedAt: now, MadeBy: moduleVersion(),
 	}}
 }
 

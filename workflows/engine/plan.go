@@ -30,6 +30,9 @@ type Plan struct {
 	// snapshots, tokens): UTC time of planning, "20261103-140314".
 	Tag       string    `json:"tag"`
 	CreatedAt time.Time `json:"created_at"`
+	// MadeBy is the module version of the program that made the plan; empty in plans of
+	// early versions. It is not part of Hash.
+	MadeBy string `json:"made_by,omitempty"`
 	// Input and Basis are the procedure's own (workflows): what was asked for,
 	// and the facts that the plan was made from. A resume builds the plan
 	// again from exactly these.

@@ -3,9 +3,13 @@ package engine
 import (
 	"encoding/json"
 	"fmt"
+	"reflect"
+	"runtime/debug"
 	"slices"
+	"sync"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/remote"
 )
 
 // People upgrade in the middle of trouble, and hand a run over to a colleague who has another version. So
@@ -61,11 +65,7 @@ func stepSums(p Plan) (map[string]string, error) {
 	sums := map[string]string{}
 	for _, stage := range h.Stages {
 		for _, step := range stage.Steps {
-			for _, c := range slices.Concat(step.Commands, step.Checks) {
-				if len(c.Argv) > 3 && c.Argv[0] == "/bin/sh" && c.Argv[1] == "-c" {
-					c.Argv[2] = "" // hashedCommands has made a copy
-				}
-			}
+			dropScriptTexts(slices.Concat(step.Commands, step.Checks))
 			b, err := json.Marshal(step)
 			if err != nil {
 				return nil, fmt.Errorf("comparing step %s: %w", step.ID, err)
@@ -74,6 +74,94 @@ func stepSums(p Plan) (map[string]string, error) {
 		}
 	}
 	return sums, nil
+}
+
+// dropScriptTexts blanks the text of each script in place; hashedCommands has copied Argv.
+func dropScriptTexts(commands []hashedCommand) {
+	for _, c := range commands {
+		if len(c.Argv) > 3 && c.Argv[0] == "/bin/sh" && c.Argv[1] == "-c" {
+			c.Argv[2] = ""
+		}
+	}
+}
+
+// moduleVersion returns the tag or commit that Go recorded when it built this program.
+var moduleVersion = sync.OnceValue(func() string {
+	if info, ok := debug.ReadBuildInfo(); ok {
+		return info.Main.Version
+	}
+	return ""
+})
+
+// change is what a step does to the nodes, without what a version is free to choose: script texts, checks,
+// commands that only read, and time limits.
+type change struct {
+	stage, step, node string
+	effect            remote.Effect
+	commands          []hashedCommand
+}
+
+func listChanges(h hashed) []change {
+	var changes []change
+	for _, stage := range h.Stages {
+		for _, step := range stage.Steps {
+			if step.Effect == remote.Read {
+				continue
+			}
+			commands := slices.DeleteFunc(step.Commands, func(c hashedCommand) bool { return c.Effect == remote.Read })
+			dropScriptTexts(commands)
+			for i := range commands {
+				commands[i].Timeout, commands[i].Detach = 0, false
+			}
+			changes = append(changes, change{stage.ID, step.ID, step.Node, step.Effect, commands})
+		}
+	}
+	return changes
+}
+
+// CompareChanges names the steps in which a saved plan and the plan of this version change the nodes differently:
+// by other commands or arguments, on other nodes, or in another order. It returns none if both mean the same.
+func CompareChanges(saved, now Plan) ([]msg.Msg, error) {
+	a, err := hashedOf(saved)
+	if err != nil {
+		return nil, err
+	}
+	b, err := hashedOf(now)
+	if err != nil {
+		return nil, err
+	}
+	var names []msg.Msg
+	if !reflect.DeepEqual(a.Input, b.Input) { // A later version knows options that this one would drop.
+		names = append(names, msg.M("saved-plan.options"))
+	}
+	for _, id := range differingSteps(listChanges(a), listChanges(b)) {
+		title := msg.Raw(remote.OneLine(id)) // The catalogue may lack the title of a step that this version lacks.
+		if _, step := now.Step(id); step != nil {
+			title = step.Title
+		}
+		names = append(names, msg.M("engine.step-named", "title", title))
+	}
+	return names, nil
+}
+
+// differingSteps returns the IDs of the changes that only one list has, or else that of the first one out of order.
+func differingSteps(a, b []change) []string {
+	var ids []string
+	for _, c := range slices.Concat(b, a) {
+		same := func(other change) bool { return reflect.DeepEqual(c, other) }
+		if (!slices.ContainsFunc(a, same) || !slices.ContainsFunc(b, same)) && !slices.Contains(ids, c.step) {
+			ids = append(ids, c.step)
+		}
+	}
+	if len(ids) > 0 {
+		return ids
+	}
+	for i := range min(len(a), len(b)) {
+		if a[i].step != b[i].step {
+			return []string{b[i].step}
+		}
+	}
+	return nil
 }
 
 // otherVersion refuses a run of another version that this one cannot go on with.

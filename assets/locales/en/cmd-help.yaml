@@ -45,11 +45,17 @@ help.apply.short: "Run a saved plan"
 help.apply.long: |-
   Run a plan that "novatui plan --out" wrote. The plan is made again from fresh
   facts first; when it would do anything else than the saved one, because the
-  cluster changed meanwhile, it is refused.
+  cluster changed meanwhile, it is refused. A plan saved by another version of
+  novatui runs if this version makes the same changes; if not, the refusal names
+  the steps that differ.
 
-  A plan with steps that cannot be undone needs the cluster's name. Give it with
-  --confirm; at a terminal it is asked for otherwise, and the nodes prepare a
-  restore meanwhile.
+  A plan that removes a member or replaces a data directory needs the cluster name:
+  rejoin, remove, restore, salvage, and some plans of join and readdress. Give it
+  with --confirm; at a terminal it is asked for otherwise, and the nodes prepare a
+  restore meanwhile. Every other plan starts without asking, even one that cannot
+  be rolled back, such as defrag, relieve or encrypt. "novatui plan" says which
+  applies. A wrong name is always refused.
+
   While it runs, a lease on every node keeps other operators off. When somebody
   else holds the cluster it is refused and says who; --take-over takes it from a
   run that gave no sign of life for 30 s.
@@ -66,7 +72,7 @@ help.apply.long: |-
   Exit status: 0 done, 1 failed and nothing changed, 2 bad plan file, 3 refused,
   4 stopped part-way, 5 another run holds the cluster, 6 outcome unknown,
   130 interrupted.
-help.flag.confirm: "`CLUSTER`'s name in full, for a plan with steps that cannot be undone"
+help.flag.confirm: "`CLUSTER`'s name in full; required to remove a member or replace a data directory"
 help.flag.dry-run: "run only what reads: probes and guards; change nothing"
 help.flag.override: "override a guard by its phrase: `GUARD=PHRASE`"
 help.flag.take-over: "take the cluster from a run that gave no sign of life for 30 s"
@@ -271,7 +277,7 @@ help.resume.long: |-
 
 help.rollback.short: "Take a run back, as far as it can go"
 help.rollback.long: |-
-  Plan the way back of a run from its journal and from fresh facts, show it, and
+  Plan the way back of a run from its journal and from fresh facts, and
   run it. What the run restored is set aside, the old data go back into place, then
   the env files and the units; at the end it is proved that everything is as it
   was when the run began. Nothing is deleted, and nothing is repaired: where the
@@ -285,8 +291,9 @@ help.rollback.long: |-
     salvage   started, what clients wrote into it is lost from service, and that
               must be typed (--override)
 
-  A plan with steps that cannot be undone needs --confirm with the cluster's name;
-  without it the plan is shown and refused. The rollback is a run of its own: it
+  A rollback that replaces a data directory needs --confirm with the cluster name;
+  without it the plan is shown and refused. Any other rollback starts without
+  asking: use --dry-run to see it first. The rollback is a run of its own: it
   can be stopped, killed and resumed, and "novatui runs" names it. The run that was
   taken back cannot be resumed any more. A rollback is not rolled back.
 

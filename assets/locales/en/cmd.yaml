@@ -165,7 +165,7 @@ cmd.outcome.running: "not finished"
 cmd.outcome.rolled-back: "rolled back"
 
 cmd.confirm.preparing: "Meanwhile the nodes restore the snapshot beside their data. Nothing is stopped; without the name it is all taken away again."
-cmd.confirm.needed: "This plan has steps without a way back. Confirm with the cluster's name: --confirm={{.cluster}}"
+cmd.confirm.needed: "This plan removes a member or replaces a data directory. Confirm with the cluster's name: --confirm={{.cluster}}"
 cmd.confirm.wrong: "--confirm={{.given}} is not the name of the cluster ({{.cluster}})"
 
 

@@ -175,7 +175,7 @@ cmd.outcome.running: "не завершён"
 cmd.outcome.rolled-back: "откачен"
 
 cmd.confirm.preparing: "Тем временем узлы восстанавливают снимок рядом со своими данными. Ничего не остановлено; без имени всё это будет убрано."
-cmd.confirm.needed: "В этом плане есть шаги без возврата. Подтвердите именем кластера: --confirm={{.cluster}}"
+cmd.confirm.needed: "Этот план удаляет участника или заменяет каталог данных. Подтвердите именем кластера: --confirm={{.cluster}}"
 cmd.confirm.wrong: "--confirm={{.given}} — это не имя кластера ({{.cluster}})"
 
 

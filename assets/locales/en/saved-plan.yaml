@@ -1,0 +1,12 @@
+# Plan files: applying one that another version saved, and when apply asks for the cluster name.
+saved-plan.compatible: "This plan was saved by another version of novatui. This version makes the same changes on the same nodes, with its own scripts and checks."
+saved-plan.other-version: "This plan was saved by another version of novatui, and this version would run it differently: {{.steps}}. Nothing was changed."
+saved-plan.other-facts: "Either the cluster changed since this plan was made, or the other version of novatui that saved the plan saw the cluster differently. These steps would differ: {{.steps}}. Nothing was changed."
+saved-plan.options: "the options of the plan"
+saved-plan.hint.replan: "Apply it with the version that saved it, or review a new plan: `{{.command}}`"
+saved-plan.confirm.required: "Running this plan requires the cluster name: `--confirm={{.cluster}}`"
+saved-plan.confirm.optional: "This plan starts without asking for confirmation{{if .final}}, although it cannot be fully rolled back{{end}}: --confirm is optional."
+saved-plan.not-json: "{{.path}} is not a plan file: invalid JSON on line {{.line}}"
+saved-plan.truncated: "the plan file {{.path}} is empty or truncated"
+saved-plan.edited: "the plan file {{.path}} was modified after it was saved: its content does not match its hash"
+saved-plan.schema: "the plan file {{.path}} has the format {{.schema}}, which needs a newer version of novatui"
