@@ -3,10 +3,13 @@ package drills
 import (
 	"io/fs"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"golang.org/x/text/encoding/unicode"
 
 	"github.com/novatui/novatui/assets"
 	"github.com/novatui/novatui/assets/msg"
@@ -123,14 +126,18 @@ func TestHistory(t *testing.T) {
 func TestBadScenario(t *testing.T) {
 	const good = "level: 1\nfaults: [{name: stop}]\ncauses: [stopped-by-supervisor]\nrepairs: [restart]\ntext: {en: {title: a, goal: b, story: c, debrief: d}}\n"
 	for want, text := range map[string]string{
-		"":                  "\ufeff" + strings.ReplaceAll(good, "\n", "\r\n"),
-		"level":             strings.Replace(good, "1", "7", 1),
-		"field levle":       strings.Replace(good, "level", "levle", 1),
-		"repairs: none":     strings.Replace(good, "[restart]", "[]", 1),
-		"en lacks":          strings.Replace(good, ", debrief: d", "", 1),
-		"no https://":       good + "incident: javascript:alert(1)\n",
-		"larger than 64":    good + strings.Repeat("#", mostFile),
-		"reading it as YAM": "{",
+		"":                                   "\ufeff" + strings.ReplaceAll(good, "\n", "\r\n"),
+		"level":                              strings.Replace(good, "1", "7", 1),
+		"field levle":                        strings.Replace(good, "level", "levle", 1),
+		"repairs: none":                      strings.Replace(good, "[restart]", "[]", 1),
+		"en lacks":                           strings.Replace(good, ", debrief: d", "", 1),
+		"no https://":                        good + "incident: javascript:alert(1)\n",
+		"larger than 64":                     good + strings.Repeat("#", mostFile),
+		"line 1: invalid YAML":               "{",
+		"mine/drill.yaml: the file is empty": "\ufeff",
+		"line 2 is not UTF-8":                "#\n# \xc6\xf3\xea\n" + good,
+		"line 2 is indented with a tab":      "text:\n\ten: {}\n",
+		"wrong type":                         strings.Replace(good, "1", "one", 1),
 	} {
 		_, err := Load(fstest.MapFS{"mine/drill.yaml": {Data: []byte(text)}}, "")
 		if want == "" && err != nil || want != "" && (err == nil || !strings.Contains(err.Error(), want)) {
@@ -149,4 +156,25 @@ func FuzzParse(f *testing.F) {
 			t.Errorf("%q is taken for %+v", b, s)
 		}
 	})
+}
+
+func TestScenarioInOtherForms(t *testing.T) {
+	file, err := fs.ReadFile(assets.Drills, "drills/"+ours(t)[0].Name+"/"+File)
+	if err != nil {
+		t.Fatal(err)
+	}
+	want, _ := Parse(file)
+	text := string(file)
+	utf16, _ := unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM).NewEncoder().String(text)
+	for name, form := range map[string]string{
+		"BOM and CRLF":         "\ufeff" + strings.ReplaceAll(text, "\n", "\r\n"),
+		"repeated BOM":         "\ufeff\ufeff\ufeff" + text,
+		"UTF-16":               "\xff\xfe" + utf16,
+		"UTF-16 without a BOM": utf16,
+		"pasted":               "```yaml\n" + strings.Replace(text, ": ", ":\u00a0", 1) + "```\n",
+	} {
+		if got, err := Parse([]byte(form)); err != nil || !reflect.DeepEqual(got, want) {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
 }

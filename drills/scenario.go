@@ -14,6 +14,9 @@ import (
 	"strings"
 
 	yaml "go.yaml.in/yaml/v3"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/textfile"
 )
 
 // File is the one that makes a folder a scenario.
@@ -118,7 +121,7 @@ func read(files fs.FS, file, name string) (s Scenario, err error) {
 		err = fmt.Errorf("the folder's name %q may have small letters, digits and dashes", name)
 	}
 	if err != nil {
-		return s, fmt.Errorf("%s: %w", file, err)
+		return s, inFile(file, err)
 	}
 	return s, nil
 }
@@ -129,11 +132,14 @@ func Parse(b []byte) (Scenario, error) {
 	if len(b) > mostFile {
 		return s, fmt.Errorf("it is larger than %d KiB", mostFile>>10)
 	}
-	b = bytes.TrimPrefix(b, []byte("\xef\xbb\xbf"))
+	b = textfile.CleanPasted(textfile.Decode(b))
+	if line := textfile.FindInvalidLine(b); line > 0 {
+		return s, msg.Error{Msg: msg.M("scenario-file.encoding", "line", line)}
+	}
 	d := yaml.NewDecoder(bytes.NewReader(b))
 	d.KnownFields(true)
 	if err := d.Decode(&s); err != nil {
-		return s, fmt.Errorf("reading it as YAML: %w", err)
+		return s, msg.Error{Msg: describeYAMLError(err, b)}
 	}
 	return s, s.check()
 }

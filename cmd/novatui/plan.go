@@ -276,28 +276,3 @@ func checkOut(path string) error {
 	}
 	return nil
 }
-
-// maxPlanBytes bounds a plan file; a plan of a large cluster has about 1 MB.
-const maxPlanBytes = 32 << 20
-
-// readPlanFile reads what plan --out or plan -o json wrote, and proves that
-// nobody changed it since.
-func readPlanFile(path string) (engine.Plan, error) {
-	hint := msg.M("usage.hint.plan-file")
-	info, err := os.Stat(path)
-	if err != nil {
-		return engine.Plan{}, badFile(fmt.Errorf("reading the plan: %w", err), hint)
-	}
-	if !info.Mode().IsRegular() || info.Size() > maxPlanBytes {
-		return engine.Plan{}, wrongUsage(msg.M("usage.not-a-plan", "path", path), hint)
-	}
-	b, err := os.ReadFile(path)
-	if err != nil {
-		return engine.Plan{}, badFile(fmt.Errorf("reading the plan: %w", err), hint)
-	}
-	plan, err := engine.DecodePlan(b)
-	if err != nil {
-		return plan, badFile(fmt.Errorf("%s: %w", path, err), hint)
-	}
-	return plan, nil
-}

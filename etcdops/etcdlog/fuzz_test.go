@@ -55,7 +55,7 @@ func FuzzParse(f *testing.F) {
 }
 
 // FuzzDecodeUTF16: files as Windows writes them. What it makes is UTF-8, in bounded
-// size, however it is read; and what is not marked as UTF-16 stays as it is.
+// size, however it is read; and what is not UTF-16 loses only its byte order mark.
 func FuzzDecodeUTF16(f *testing.F) {
 	for _, s := range []string{"", "\xff\xfe", "\xfe\xff", "\xff\xfea\x00\n\x00", "\xfe\xff\x00a\x00\n", "\xff\xfe\x00\xd8a", "\xff\xfe\x3d\xd8\x00\xde\n\x00", "x"} {
 		f.Add([]byte(s))
@@ -73,7 +73,7 @@ func FuzzDecodeUTF16(f *testing.F) {
 			t.Fatalf("in pieces %q, in one %q, %v", pieces, whole, err)
 		}
 		wide := bytes.HasPrefix(b, []byte("\xff\xfe")) || bytes.HasPrefix(b, []byte("\xfe\xff"))
-		if wide && !utf8.Valid(whole) || !wide && !bytes.Equal(whole, b) {
+		if wide && !utf8.Valid(whole) || !wide && !bytes.Contains(b, []byte{0}) && !bytes.Equal(whole, bytes.TrimPrefix(b, []byte("\ufeff"))) {
 			t.Errorf("%q became %q", b, whole)
 		}
 	})

@@ -66,9 +66,6 @@ func Open(r io.Reader) (io.Reader, error) {
 			return nil, msg.Error{Msg: msg.M(f.known)}
 		}
 	}
-	if bytes.HasPrefix(head, []byte("\ufeff")) {
-		_, _ = br.Discard(len("\ufeff"))
-	}
 	br = bufio.NewReaderSize(DecodeUTF16(br), lookBytes)
 	if head, _ = br.Peek(lookBytes); bytes.IndexByte(head, '\n') < 0 && bytes.IndexByte(head, '\r') >= 0 {
 		return &oldLines{br}, nil

@@ -10,3 +10,4 @@ saved-plan.not-json: "{{.path}} is not a plan file: invalid JSON on line {{.line
 saved-plan.truncated: "the plan file {{.path}} is empty or truncated"
 saved-plan.edited: "the plan file {{.path}} was modified after it was saved: its content does not match its hash"
 saved-plan.schema: "the plan file {{.path}} has the format {{.schema}}, which needs a newer version of novatui"
+saved-plan.missing: "the plan file {{.path}} does not exist"

@@ -10,3 +10,4 @@ saved-plan.not-json: "{{.path}} — не файл плана: ошибка JSON 
 saved-plan.truncated: "файл плана {{.path}} пуст или обрезан"
 saved-plan.edited: "файл плана {{.path}} изменён после сохранения: содержимое не совпадает с хешем"
 saved-plan.schema: "у файла плана {{.path}} формат {{.schema}}, для него нужна более новая версия novatui"
+saved-plan.missing: "файла плана {{.path}} не существует"

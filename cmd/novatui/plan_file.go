@@ -1,0 +1,57 @@
+package main
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"os"
+	"strings"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/textfile"
+	"github.com/novatui/novatui/workflows/engine"
+)
+
+// maxPlanBytes bounds a plan file; a plan of a large cluster has about 1 MB.
+const maxPlanBytes = 32 << 20
+
+// readPlanFile reads what plan --out or plan -o json wrote, and verifies that it is unmodified.
+func readPlanFile(path string) (engine.Plan, error) {
+	hint := msg.M("usage.hint.plan-file")
+	if info, err := os.Stat(path); err == nil && (!info.Mode().IsRegular() || info.Size() > maxPlanBytes) {
+		return engine.Plan{}, wrongUsage(msg.M("usage.not-a-plan", "path", path), hint)
+	}
+	data, err := os.ReadFile(path)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return engine.Plan{}, wrongUsage(msg.M("saved-plan.missing", "path", path), hint)
+	case err != nil:
+		return engine.Plan{}, badFile(err, hint)
+	}
+	text := textfile.Decode(data)
+	plan, err := engine.DecodePlan(text)
+	if err != nil {
+		return plan, wrongUsage(describeBadPlan(path, text), hint)
+	}
+	return plan, nil
+}
+
+// describeBadPlan says why a text is not a valid plan.
+func describeBadPlan(path string, text []byte) msg.Msg {
+	var head struct{ Schema string }
+	var syntax *json.SyntaxError
+	err := json.Unmarshal(text, &head)
+	switch {
+	case errors.As(err, &syntax) && strings.Contains(syntax.Error(), "unexpected end"):
+		return msg.M("saved-plan.truncated", "path", path)
+	case syntax != nil:
+		before := text[:min(max(syntax.Offset-1, 0), int64(len(text)))]
+		return msg.M("saved-plan.not-json", "path", path, "line", 1+bytes.Count(before, []byte("\n")))
+	case head.Schema == engine.PlanSchema:
+		return msg.M("saved-plan.edited", "path", path)
+	case strings.HasPrefix(head.Schema, "novatui/plan/"):
+		return msg.M("saved-plan.schema", "path", path, "schema", head.Schema)
+	}
+	return msg.M("usage.not-a-plan", "path", path)
+}
