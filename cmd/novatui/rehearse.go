@@ -30,7 +30,8 @@ func newRehearse(p *program) *cobra.Command {
 		Example: `  novatui rehearse backup.db.tar.gz
   novatui rehearse --nodes ops@m1
   novatui rehearse backup.db --out report.txt --sign ~/.ssh/id_ed25519
-  ssh-keygen -Y check-novalidate -n novatui -s report.txt.sig <report.txt    # who reads it`,
+  echo "ops $(cat id_ed25519.pub)" >signers
+  ssh-keygen -Y verify -f signers -I ops -n novatui -s report.txt.sig <report.txt`,
 		Args: atMost(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			file := ""
@@ -60,6 +61,8 @@ type rehearsal struct {
 	// Differs is what the restored cluster serves otherwise than the file has it: nothing, if all is well.
 	Differs objects.Difference `json:"differs"`
 	OK      bool               `json:"ok"`
+	// values are those that the steps of the restore recorded.
+	values map[string]string
 }
 
 // errRehearsal: the rehearsal has shown that the snapshot does not serve.
@@ -148,7 +151,15 @@ func (p *program) restoreInLab(ctx context.Context, file string, r *rehearsal) (
 	if err := p.runInLab(ctx, s, plan, r); err != nil {
 		return err
 	}
-	return compareRestored(ctx, s, session.File{Path: file, Scratch: string(p.stateDir())}, r)
+	opened, err := workflows.Open(plan)
+	if err != nil {
+		return err
+	}
+	revision, err := opened.RestoredRevision(r.values, node)
+	if err != nil {
+		return err
+	}
+	return compareRestored(ctx, s, session.File{Path: file, Scratch: string(p.stateDir())}, revision, r)
 }
 
 // approveAll types whatever a plan wants to have typed.
@@ -183,21 +194,19 @@ func (p *program) runInLab(ctx context.Context, s *session.Session, plan engine.
 		p.say("%s", sentence("novatui: "+p.msgs().S(engine.Explain(result.Err)), ""))
 		return fmt.Errorf("%w: %w", errRehearsal, result.Err)
 	}
+	r.values = run.Values()
 	return nil
 }
 
-// compareRestored compares what the lab serves with what is in the file. Nothing else writes there.
-func compareRestored(ctx context.Context, s *session.Session, file session.Source, r *rehearsal) error {
+// compareRestored compares the file with what the lab served at the revision of the restore. Later revisions differ:
+// no client renews the snapshot's leases, so etcd deletes their keys as they expire.
+func compareRestored(ctx context.Context, s *session.Session, file session.Source, revision int64, r *rehearsal) error {
 	f, _, err := s.Diagnose(ctx)
 	if err != nil {
 		return err //nolint:wrapcheck // it speaks for itself
 	}
-	live, err := s.Source(ctx, session.Live)
-	if err != nil {
-		return err //nolint:wrapcheck // it speaks for itself
-	}
 	var have, want history.Index
-	if have, err = live.Index(ctx); err == nil {
+	if have, err = s.IndexAt(ctx, f, revision); err == nil {
 		want, err = file.Index(ctx)
 	}
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/objects"
 )
 
 // reportFlags say where the report of a rehearsal goes, and who signs it.
@@ -98,10 +99,13 @@ func (p *program) rehearsed(r rehearsal) string {
 		p.t("rehearse.data", "revision", r.File.Revision, "keys", r.File.Keys, "n", r.Objects, "known", !r.File.Kubernetes.AsOf.IsZero(), "time", msg.Stamp(r.File.Kubernetes.AsOf)),
 		p.t("rehearse.restored", "n", r.Restored, "etcd", r.Etcd, "took", p.duration(time.Duration(r.TookMS)*time.Millisecond)),
 	}
-	if r.OK {
+	switch counts := r.Differs.Count(); {
+	case r.OK:
 		lines = append(lines, p.t("rehearse.checked", "hash", r.File.Hash == history.HashOK))
-	} else {
-		lines = append(lines, p.t("rehearse.differs", "objects", r.Differs.Count().Message(false)))
+	case counts == objects.Counts{}: // It counts neither events and leases nor other keys.
+		lines = append(lines, p.t("rehearse.differs-otherwise"))
+	default:
+		lines = append(lines, p.t("rehearse.differs", "objects", counts.Message(false)))
 	}
 	for i := range lines {
 		lines[i] = sentence(lines[i], "")

@@ -9,6 +9,7 @@ rehearse.data: "Data: revision {{.revision}}, {{.keys}} keys, {{.n}} objects{{if
 rehearse.restored: "Restored: {{.n}} members of etcd {{.etcd}}, in {{.took}}"
 rehearse.checked: "Checked: {{if .hash}}etcd's checksum, {{end}}the structure of the database, health and hashes of all members, every key against the file"
 rehearse.differs: "Differs: {{.objects}}"
+rehearse.differs-otherwise: "Differs: events, leases, keys outside Kubernetes, or the number of healthy members"
 rehearse.signed: "Signed: {{.path}}"
 
 help.flag.out-report: "write the report to `FILE` too"
@@ -20,6 +21,9 @@ help.rehearse.long: |-
   compared with the file, and a report is printed. Nothing is changed in any cluster.
 
   Without FILE a snapshot is taken from the cluster first.
+
+  To verify a signed report, list the public key of the expected signer in a file,
+  and run "ssh-keygen -Y verify" as in the examples. It fails for any other key.
 
   Output (-o): text, json (schema novatui/rehearsal/v1).
   Exit status: 0 when the snapshot can be restored, 1 when it cannot.

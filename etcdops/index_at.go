@@ -1,0 +1,22 @@
+package etcdops
+
+import (
+	"context"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops/history"
+)
+
+// IndexAt lists the keys that the cluster served at a revision that is not compacted away yet.
+func (c *Collector) IndexAt(ctx context.Context, f Facts, revision int64) (history.Index, error) {
+	served, ok := f.Served()
+	if !ok {
+		return history.Index{}, msg.Error{Msg: msg.M("copies.silent")}
+	}
+	n, _ := f.NodeByName(served.Node)
+	e, err := c.endpointOf(n)
+	if err != nil {
+		return history.Index{}, err
+	}
+	return e.indexAt(ctx, indexLimit, served.Kubernetes, revision)
+}
