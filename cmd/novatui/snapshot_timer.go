@@ -28,6 +28,7 @@ type timerFlags struct {
 	saveFlags
 	every   time.Duration
 	into    string
+	mount   backupMount // of into
 	confirm string
 	print   bool
 }
@@ -77,6 +78,7 @@ func (f *timerFlags) checkTimer() error {
 		return wrongUsage(msg.M("full.no-folder", "path", f.into), msg.M("usage.hint.out-no-folder"))
 	}
 	f.into, err = filepath.Abs(f.into)
+	f.mount = findBackupMount(f.into)
 	return badFile(err, msg.M("usage.hint.out-no-folder"))
 }
 
@@ -94,7 +96,15 @@ func calendar(every time.Duration) string {
 }
 
 // unitFile is a file of systemd's.
-type unitFile struct{ path, text string }
+type unitFile struct {
+	path, text string
+	// outdated is what earlier versions wrote for the same request, and may be replaced; replace says that it is there.
+	outdated string
+	replace  bool
+}
+
+// maxSaveTime limits one run of the service: while it hangs, the timer starts no other.
+const maxSaveTime = 2 * time.Hour
 
 // installTimer writes a service that saves, and the timer that starts it.
 func (p *program) installTimer(ctx context.Context, f timerFlags) error {
@@ -118,6 +128,7 @@ func (p *program) installTimer(ctx context.Context, f timerFlags) error {
 	if err != nil {
 		return err
 	}
+	p.warnAboutMount(f)
 	if f.print {
 		return p.showUnits(units)
 	}
@@ -178,26 +189,36 @@ func (p *program) timerUnits(c inventory.Cluster, f timerFlags, dir string, root
 		words = append(words, "--full")
 	}
 	line := strings.ReplaceAll(unitWord(program), "$$", "$") // systemd puts no variables into the program's own path
-	for _, w := range append(words, f.into) {
+	words = append(words, f.into)
+	for _, w := range append(words, f.mount.point) {
 		if strings.ContainsFunc(w, unicode.IsControl) {
 			return nil, wrongUsage(msg.M("timer.odd", "given", w), msg.M("timer.hint.odd"))
 		}
+	}
+	for _, w := range words {
 		line += " " + unitWord(w)
 	}
 	about := "Snapshot of etcd, cluster " + session.FileName(c.Name)
-	service := "[Unit]\nDescription=" + about + "\n"
+	unit, service := "[Unit]\nDescription="+about+"\n", "\n[Service]\nType=oneshot\nUMask=0077\n"
 	if root {
-		service += "Wants=network-online.target\nAfter=network-online.target\n"
+		unit += "Wants=network-online.target\nAfter=network-online.target\n"
+		service += "User=root\n" // This also sets HOME, where SSH's keys and novatui's own files are.
 	}
-	service += "\n[Service]\nType=oneshot\nUMask=0077\n"
-	if root { // which also sets HOME, where SSH's keys and novatui's own files are
-		service += "User=root\n"
+	start := "ExecStart=" + line + "\n"
+	mounts := "RequiresMountsFor=" + strings.ReplaceAll(unitWord(f.into), "$$", "$") + "\n"
+	limits := fmt.Sprintf("TimeoutStartSec=%dh\n", min(f.every, maxSaveTime)/time.Hour)
+	if len(f.mount.point) > 1 {
+		// RequiresMountsFor= does nothing in a user unit, or for a share that was mounted by hand. A failed
+		// AssertPathIsMountPoint= would not mark the service as failed. The slash triggers an automount.
+		limits += "ExecStartPre=/bin/mountpoint " + unitWord(f.mount.point+"/") + "\n"
 	}
-	service += "ExecStart=" + line + "\n"
 	timer := "[Unit]\nDescription=" + about + "\n\n[Timer]\nOnCalendar=" + calendar(f.every) +
 		"\nPersistent=true\n\n[Install]\nWantedBy=timers.target\n"
 	name := filepath.Join(dir, "novatui-snapshot-"+session.FileName(c.Name))
-	return []unitFile{{name + ".service", service}, {name + ".timer", timer}}, nil
+	return []unitFile{
+		{path: name + ".service", text: unit + mounts + service + limits + start, outdated: unit + service + start},
+		{path: name + ".timer", text: timer},
+	}, nil
 }
 
 // unitWord quotes a word of a command for systemd.
@@ -217,7 +238,7 @@ func (p *program) showUnits(units []unitFile) error {
 	return nil
 }
 
-// unwritten are the units that are not there yet. One with another text is somebody's decision.
+// unwritten are the units that are not there yet, or outdated. One with another text is somebody's decision.
 func unwritten(units []unitFile) ([]unitFile, error) {
 	var left []unitFile
 	for _, u := range units {
@@ -226,6 +247,9 @@ func unwritten(units []unitFile) ([]unitFile, error) {
 			left = append(left, u)
 		case err != nil:
 			return nil, badFile(err, msg.M("timer.hint.there"))
+		case u.outdated != "" && string(text) == u.outdated:
+			u.replace = true
+			left = append(left, u)
 		case string(text) != u.text:
 			return nil, wrongUsage(msg.M("timer.there", "path", u.path), msg.M("timer.hint.there"))
 		}
@@ -233,13 +257,17 @@ func unwritten(units []unitFile) ([]unitFile, error) {
 	return left, nil
 }
 
-// writeUnits writes new files. Where one has appeared meanwhile, it stays.
+// writeUnits writes new files and replaces outdated ones. Where one has appeared meanwhile, it stays.
 func writeUnits(units []unitFile) error {
 	for _, u := range units {
 		if err := os.MkdirAll(filepath.Dir(u.path), 0o755); err != nil {
 			return badFile(err, msg.M("usage.hint.writable"))
 		}
-		file, err := os.OpenFile(u.path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o644)
+		mode := os.O_CREATE | os.O_EXCL
+		if u.replace {
+			mode = os.O_TRUNC
+		}
+		file, err := os.OpenFile(u.path, mode|os.O_WRONLY, 0o644)
 		if err != nil {
 			return badFile(err, msg.M("timer.hint.there"))
 		}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -56,5 +57,77 @@ func TestTimerUnits(t *testing.T) {
 	}
 	if err := writeUnits(units); err == nil {
 		t.Error("a file was replaced")
+	}
+}
+
+func TestChooseMount(t *testing.T) {
+	const mounts = "/dev/a / ext4 rw 0 0\nnas:/x /mnt/my\\040share nfs rw 0 0\n/dev/b /srv ext4 rw 0 0\n"
+	const fstab = "/dev/a / ext4\n#nas:/old /old nfs\nnas:/y /srv/backup/ nfs nofail\n/dev/c none swap\n"
+	for dir, want := range map[string]backupMount{
+		"/mnt/my share/etcd": {point: "/mnt/my share"},
+		"/srv/backup":        {point: "/srv/backup", missing: true},
+		"/srv/backups":       {point: "/srv"},
+		"/old":               {point: "/"},
+	} {
+		if got := chooseMount(dir, mounts, fstab); got != want {
+			t.Errorf("%s: got %+v, want %+v", dir, got, want)
+		}
+	}
+}
+
+// TestTimerNeedsItsMountAndEnds asks systemd how it reads the service, and runs the service's check of the mount.
+func TestTimerNeedsItsMountAndEnds(t *testing.T) {
+	if _, err := exec.LookPath("systemd-analyze"); err != nil {
+		t.Skip("skipped because systemd is not installed")
+	}
+	unmounted := t.TempDir()
+	for _, root := range []bool{true, false} {
+		for point, mounted := range map[string]bool{"/proc": true, unmounted: false} {
+			f := timerFlags{saveFlags: saveFlags{keep: 7}, every: 24 * time.Hour, into: point + `/50% "$x"`, mount: backupMount{point: point}}
+			units, err := (&program{}).timerUnits(inventory.Cluster{Name: "prod", Path: "/etc/prod.yaml"}, f, t.TempDir(), root)
+			if err != nil {
+				t.Fatal(err)
+			}
+			_, check, _ := strings.Cut(units[0].text, "ExecStartPre=")
+			check, _, _ = strings.Cut(check, "\n")
+			if err := exec.CommandContext(t.Context(), "sh", "-c", check).Run(); (err == nil) != mounted {
+				t.Errorf("root %t, %s: %q gives %v", root, point, check, err)
+			}
+			if !root || !mounted {
+				continue
+			}
+			if err := writeUnits(units); err != nil {
+				t.Fatal(err)
+			}
+			verify := exec.CommandContext(t.Context(), "systemd-analyze", "verify", "--man=no", units[0].path)
+			verify.Env = append(os.Environ(), "SYSTEMD_LOG_LEVEL=debug") // It then prints the unit as parsed.
+			out, err := verify.CombinedOutput()
+			for _, want := range []string{"RequiresMountsFor: " + f.into + " ", "TimeoutStartSec: 2h"} {
+				if err != nil || !strings.Contains(string(out), want) {
+					t.Errorf("systemd does not report %q: %v\n%s", want, err, units[0].text)
+				}
+			}
+		}
+	}
+}
+
+func TestTimerOfAnEarlierVersionIsUpdated(t *testing.T) {
+	f := timerFlags{saveFlags: saveFlags{keep: 7}, every: time.Hour, into: "/backup"}
+	units, err := (&program{}).timerUnits(inventory.Cluster{Name: "prod", Path: "/etc/prod.yaml"}, f, t.TempDir(), false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	self, _ := os.Executable()
+	earlier := "[Unit]\nDescription=Snapshot of etcd, cluster prod\n\n[Service]\nType=oneshot\nUMask=0077\n" +
+		"ExecStart=" + self + " --batch --cluster /etc/prod.yaml snapshot save --keep 7 /backup\n"
+	if err := os.WriteFile(units[0].path, []byte(earlier), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	left, err := unwritten(units)
+	if err == nil {
+		err = writeUnits(left)
+	}
+	if got := read(t, units[0].path); err != nil || !strings.Contains(got, "TimeoutStartSec=1h\n") {
+		t.Errorf("%v\n%s", err, got)
 	}
 }

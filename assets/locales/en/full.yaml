@@ -34,6 +34,8 @@ timer.there: "{{.path}} exists already, with other content"
 timer.hint.there: "look at it, and take it away if it is not needed; --print shows what would be written"
 timer.odd: "\"{{.given}}\" cannot stand in a unit of systemd"
 timer.hint.odd: "choose a path without control characters"
+timer.not-mounted: "Warning: {{.mount}} is listed in /etc/fstab but not mounted. The service saves nothing unless it is mounted."
+timer.root-disk: "Warning: {{.path}} is on the root file system, which snapshots can fill. If a share belongs there, mount it first and run this command again."
 timer.enable: "novatui does not switch the timer on. These commands do:"
 timer.linger: "This has it run also while you are not logged in:"
 timer.try: "These save once, now, and show what came of it. SSH must let you in without a question:"
@@ -50,7 +52,11 @@ help.snapshot.install-timer.long: |-
   when, is said in the help of "snapshot save".
 
   The timer has nobody to ask: the SSH key must need no passphrase, and sudo on the
-  nodes no password. Files with other content are not replaced.
+  nodes no password. Units that an earlier version wrote with the same options are
+  updated; files with other content are not replaced.
+
+  A run fails after 2 hours (1 hour with --every 1h). If FOLDER is on its own disk or
+  a share, a run fails while that is not mounted, and writes nothing in its place.
 
   Output (-o): path.
 help.flag.into: "`FOLDER` on this machine for the snapshots"
@@ -73,6 +79,15 @@ help.snapshot.save.long: |-
   configuration, and etcd's own settings and certificates. The archives hold private
   keys: whoever can read one can become the cluster's administrator. Only you can read
   them here. They are also saved where no member of etcd can give a snapshot.
+
+  To unpack an archive on a new node, disable its etcd unit if it has one, then run
+  as root:
+
+    tar -xzpf ARCHIVE -C / --keep-directory-symlink \
+      --transform='s,kubernetes/manifests,&.saved,S'
+
+  The static pod manifests go to /etc/kubernetes/manifests.saved. Leave them there
+  until the node is restored or has rejoined: etcd without data starts an empty cluster.
 
   With --keep older snapshots of the same cluster go, and each is named. Only files that
   this command has named are deleted, and only after the new snapshot was found to be
