@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/textfile"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -45,6 +46,8 @@ type Place struct {
 	Repository string
 	// Endpoint is HOST[:PORT] of S3, behind "http://" where it has no TLS. Authority is the file of its own CA.
 	Endpoint, Authority string
+	// Region is that of the bucket, for a storage that does not tell it.
+	Region string
 }
 
 // InS3 reports whether it is in a bucket.
@@ -73,6 +76,9 @@ func (p Place) storage() ([]string, error) {
 	if plain {
 		args = append(args, "--disable-tls")
 	}
+	if p.Region != "" {
+		args = append(args, "--region="+p.Region)
+	}
 	if p.Authority != "" {
 		args = append(args, "--root-ca-pem-path="+p.Authority)
 	}
@@ -88,10 +94,6 @@ type Repository struct {
 
 // Open connects to a repository with the program at a path. env has the Secrets of the place.
 func Open(ctx context.Context, program string, env []string, at Place) (*Repository, error) {
-	storage, err := at.storage()
-	if err != nil {
-		return nil, fmt.Errorf("opening %s: %w", at.Repository, err)
-	}
 	// kopia writes the keys of S3 into its settings. Only its owner can enter this folder, and the operator's own
 	// connection to a repository stays as it is.
 	dir, err := os.MkdirTemp("", "novatui-kopia-")
@@ -101,12 +103,35 @@ func Open(ctx context.Context, program string, env []string, at Place) (*Reposit
 	r := &Repository{program: program, dir: dir, env: append(slices.Clone(env),
 		"KOPIA_CONFIG_PATH="+filepath.Join(dir, "settings"), "KOPIA_CACHE_DIRECTORY="+filepath.Join(dir, "cache"),
 		"KOPIA_LOG_DIR="+filepath.Join(dir, "logs"), "KOPIA_PERSIST_CREDENTIALS_ON_CONNECT=false", "KOPIA_CHECK_FOR_UPDATES=false")}
-	if _, err := r.ask(ctx, slices.Concat([]string{"repository", "connect"}, storage, []string{"--readonly"})...); err != nil {
+	if err := r.connect(ctx, at); err != nil {
 		_ = r.Close() // a temporary folder of ours
 		return nil, at.explained(err)
 	}
 	return r, nil
 }
+
+func (r *Repository) connect(ctx context.Context, at Place) error {
+	if at.InS3() && at.Authority != "" { // kopia finds no certificate after a byte order mark, or in UTF-16.
+		pem, err := os.ReadFile(at.Authority)
+		if err != nil {
+			return fmt.Errorf("reading the CA certificate: %w", err)
+		}
+		at.Authority = filepath.Join(r.dir, "ca.pem")
+		if err := os.WriteFile(at.Authority, textfile.Decode(pem), 0o600); err != nil {
+			return fmt.Errorf("copying the CA certificate: %w", err)
+		}
+	}
+	storage, err := at.storage()
+	if err != nil {
+		return fmt.Errorf("opening %s: %w", at.Repository, err)
+	}
+	_, err = r.ask(ctx, slices.Concat([]string{"repository", "connect"}, storage, []string{"--readonly"})...)
+	return err
+}
+
+// ErrUnreadable marks a backup or a file that kopia cannot read from the repository. Older ones may be readable,
+// which is not so after a timeout or a local failure.
+var ErrUnreadable = errors.New("unreadable")
 
 // explained puts the usual mistakes in naming a repository into the reader's words. kopia has no statuses for them.
 func (p Place) explained(err error) error {
@@ -115,6 +140,8 @@ func (p Place) explained(err error) error {
 		return msg.WithHint(msg.Error{Msg: msg.M("fetch.wrong-password")}, msg.M("fetch.password-is"))
 	case strings.Contains(said, "repository not initialized"):
 		return msg.WithHint(msg.Error{Msg: msg.M("fetch.nothing-there", "repository", p.Repository)}, msg.M("fetch.hint.place", "prefix", novaPrefix))
+	case p.InS3() && strings.Contains(said, "is wrong; expecting"):
+		return msg.WithHint(err, msg.M("fetch.hint.region"))
 	case strings.Contains(said, "HTTP response to HTTPS client"):
 		return msg.Error{Msg: msg.M("fetch.no-tls")}
 	}
@@ -156,8 +183,14 @@ func (r *Repository) run(ctx context.Context, limit time.Duration, out *bounded,
 	case said.Len() == 0:
 		return fmt.Errorf("running kopia: %w", err)
 	}
-	return msg.Error{Msg: msg.M("fetch.failed", "said", remote.OneLine(said.String()))}
+	return failure{msg.Error{Msg: msg.M("fetch.failed", "said", remote.OneLine(said.String()))}}
 }
+
+// failure is an error that kopia reported. It matches ErrUnreadable.
+type failure struct{ error }
+
+// Unwrap returns the error and its mark.
+func (f failure) Unwrap() []error { return []error{f.error, ErrUnreadable} }
 
 var errTooMuch = errors.New("it sends more than was expected")
 

@@ -73,6 +73,7 @@ func FuzzAnswers(f *testing.F) {
 
 func TestPlaces(t *testing.T) {
 	for at, want := range map[Place]string{
+		{Repository: "s3://v/a", Endpoint: "s3.example", Region: "ru-1"}:           "s3 --bucket=v --prefix=a/ --endpoint=s3.example --region=ru-1",
 		{Repository: "/mnt/repository"}:                                            "filesystem --path=/mnt/repository",
 		{Repository: "s3://velero", Endpoint: "s3.example"}:                        "s3 --bucket=velero --prefix=kopia/nova-cluster-backup/ --endpoint=s3.example",
 		{Repository: "s3://velero/", Endpoint: "http://s3.example:9000/"}:          "s3 --bucket=velero --prefix=kopia/nova-cluster-backup/ --endpoint=s3.example:9000 --disable-tls",

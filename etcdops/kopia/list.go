@@ -3,6 +3,7 @@ package kopia
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"iter"
 	"regexp"
@@ -32,7 +33,8 @@ var (
 )
 
 // Snapshots goes through the backups that were begun before a moment, the newest first, and gives each snapshot once.
-// Velero has one backup a master, and only the names of its files tell which one has etcd's data.
+// Velero has one backup a master, and only the names of its files tell which one has etcd's data. A backup that cannot be
+// read yields a *BackupError, after which the older ones follow; any other error is the last.
 func (r *Repository) Snapshots(ctx context.Context, before time.Time) iter.Seq2[Snapshot, error] {
 	return func(yield func(Snapshot, error) bool) {
 		list, err := r.ask(ctx, "snapshot", "list", "--all", "--json")
@@ -51,7 +53,11 @@ func (r *Repository) Snapshots(ctx context.Context, before time.Time) iter.Seq2[
 				return
 			}
 			found, err := r.snapshotsIn(ctx, b)
-			if err != nil {
+			if errors.Is(err, ErrUnreadable) {
+				if !yield(Snapshot{}, &BackupError{Started: b.StartTime, Err: err}) {
+					return
+				}
+			} else if err != nil {
 				yield(Snapshot{}, err)
 				return
 			}
@@ -71,8 +77,26 @@ func (r *Repository) snapshotsIn(ctx context.Context, b backup) ([]Snapshot, err
 	if err != nil {
 		return nil, err
 	}
-	return parseFolder(folder)
+	found, err := parseFolder(folder)
+	if err != nil {
+		return nil, failure{err}
+	}
+	return found, nil
 }
+
+// BackupError says that the files of one backup cannot be listed.
+type BackupError struct {
+	Started time.Time
+	Err     error
+}
+
+// Error names the backup by its time.
+func (e *BackupError) Error() string {
+	return fmt.Sprintf("backup of %s: %v", msg.Stamp(e.Started), e.Err)
+}
+
+// Unwrap returns the cause.
+func (e *BackupError) Unwrap() error { return e.Err }
 
 // entry is a file or a folder, as kopia's JSON has it.
 type entry struct {

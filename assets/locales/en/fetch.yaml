@@ -17,7 +17,11 @@ fetch.sound: "It is sound{{if .time}}, and its data are as of {{.time}}{{end}}."
 fetch.silent: "kopia had not finished after {{.seconds}} s. Does this machine reach the storage?"
 fetch.failed: "kopia has failed: {{.said}}"
 fetch.barren: "{{.count}} backups in a row have no snapshot of etcd. Older ones were not looked into; for those add: `--before '{{.time}}'`"
-fetch.none: "the repository has no snapshot of etcd{{if .name}} named {{.name}}{{end}}{{if .before}} from before {{.before}}{{end}}"
+fetch.none: "the repository has no {{if .skipped}}readable {{end}}snapshot of etcd{{if .name}} named {{.name}}{{end}}{{if .before}} from before {{.before}}{{end}}"
+fetch.skipped: "Skipping {{if .name}}{{.name}}{{else}}the backup of {{.time}}{{end}}, which cannot be read: {{.why}}"
+fetch.not-newest: "Warning: this may not be the newest snapshot. A backup of {{.time}} could not be read."
+fetch.gave-up: "stopped after {{.count}} unreadable backups: check that the storage is available"
+fetch.hint.region: "name the region of the bucket with --region"
 fetch.looking: "Looking through the backups in {{.repository}}…"
 fetch.fetching: "Fetching {{.name}} ({{.size}}, saved {{.time}})…"
 fetch.older: "For older snapshots add: `--before '{{.time}}'`"
@@ -36,9 +40,13 @@ help.snapshot.fetch.long: |-
   fetched and checked. TO is NODE[:PATH], as for "novatui snapshot put", or a
   folder of this machine, written with a slash: ./ or /mnt/backup.
 
+  A backup that kopia cannot read is reported and skipped for the next older one.
+  A snapshot that downloads but is corrupt is an error: --before selects an older one.
+
   Output (-o): table, json (schema novatui/repository/v1); with TO: path.
   Exit status: 1 where there is no such snapshot, or it is not sound.
 help.flag.endpoint: "`HOST[:PORT]` of S3; behind http:// where it has no TLS"
+help.flag.region: "`REGION` of the bucket, as in Velero's BackupStorageLocation"
 help.flag.cacert: "`FILE` of the CA that signed the certificate of S3"
 help.flag.before: "only backups from before `TIME`, by this machine's clock"
 help.flag.snapshot-name: "the snapshot of this `NAME`, and not the newest"

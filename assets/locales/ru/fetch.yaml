@@ -17,7 +17,11 @@ fetch.sound: "Снимок исправен{{if .time}}, данные в нём 
 fetch.silent: "kopia не завершилась за {{.seconds}} с. Доступно ли хранилище с этой машины?"
 fetch.failed: "ошибка kopia: {{.said}}"
 fetch.barren: "в {{.count}} резервных копиях подряд нет снимка etcd. Более ранние не просмотрены; для них добавьте: `--before '{{.time}}'`"
-fetch.none: "в репозитории нет снимка etcd{{if .name}} с именем {{.name}}{{end}}{{if .before}}, сделанного до {{.before}}{{end}}"
+fetch.none: "в репозитории нет {{if .skipped}}читаемого {{end}}снимка etcd{{if .name}} с именем {{.name}}{{end}}{{if .before}}, сделанного до {{.before}}{{end}}"
+fetch.skipped: "{{if .name}}Файл {{.name}}{{else}}Бэкап от {{.time}}{{end}} не читается и пропущен: {{.why}}"
+fetch.not-newest: "Внимание: возможно, это не самый новый снапшот. Бэкап от {{.time}} прочитать не удалось."
+fetch.gave-up: "поиск остановлен после {{.count}} нечитаемых бэкапов: проверьте, доступно ли хранилище"
+fetch.hint.region: "укажите регион бакета в --region"
 fetch.looking: "Просматриваются резервные копии в {{.repository}}…"
 fetch.fetching: "Скачивается {{.name}} ({{.size}}, сохранён {{.time}})…"
 fetch.older: "Для более ранних снимков добавьте: `--before '{{.time}}'`"
@@ -36,9 +40,13 @@ help.snapshot.fetch.long: |-
   и проверяется. TO — это NODE[:PATH], как в "novatui snapshot put", или каталог
   этой машины, записанный с косой чертой: ./ или /mnt/backup.
 
+  Если kopia не может прочитать бэкап, выводится сообщение и берётся предыдущий.
+  Скачанный, но повреждённый снапшот — ошибка: более ранний выбирается через --before.
+
   Вывод (-o): table, json (схема novatui/repository/v1); с TO: path.
   Код выхода: 1, если такого снимка нет или он неисправен.
 help.flag.endpoint: "`HOST[:PORT]` хранилища S3; с http:// впереди, если оно без TLS"
+help.flag.region: "регион бакета, `REGION`, как в BackupStorageLocation у Velero"
 help.flag.cacert: "`FILE` центра, подписавшего сертификат S3"
 help.flag.before: "только копии, сделанные до `TIME` по часам этой машины"
 help.flag.snapshot-name: "снимок с именем `NAME`, а не последний"
