@@ -1,10 +1,10 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"slices"
 	"strings"
@@ -13,6 +13,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/objects"
+	"github.com/novatui/novatui/internal/undelete"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/session"
 )
@@ -20,130 +21,112 @@ import (
 func newSnapshotGet(p *program) *cobra.Command {
 	return &cobra.Command{
 		Use: "get COPY KIND [NAMESPACE/]NAME",
-		Example: `  novatui snapshot get live deployment shop/web
-  novatui snapshot get backup.db namespace shop | kubectl apply -f -
+		Example: `  novatui snapshot get live deployment shop/web | kubectl create -f -
+  (umask 077; novatui snapshot get backup.db namespace shop > shop.yaml)
   novatui snapshot get master-1:/tmp/etcd.db widgets.example.com shop/first`,
 		Args: exactly(copyArg(), msg.M("usage.arg.kind"), msg.M("usage.arg.object")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if _, err := p.outputFormat("yaml"); err != nil {
 				return err
 			}
-			return p.withCopies(cmd.Context(), args[:1], func(s *session.Session, from []session.Source) error {
-				w := wanted{copy: args[0], kind: args[1]}
-				w.namespace, w.name, _ = strings.Cut(args[2], "/")
-				if w.name == "" {
-					w.namespace, w.name = "", args[2]
+			r := undelete.Request{Source: args[0], Live: args[0] == session.Live, Kind: args[1]}
+			for _, name := range []string{"cluster", "nodes", "unit"} {
+				if flag := cmd.Flag(name); flag != nil && flag.Changed {
+					r.Flags = append(r.Flags, "--"+name, flag.Value.String())
 				}
-				return p.getObjects(cmd.Context(), s, from[0], w)
+			}
+			r.Namespace, r.Name, _ = strings.Cut(args[2], "/")
+			if r.Name == "" {
+				r.Namespace, r.Name = "", args[2]
+			}
+			return p.withCopies(cmd.Context(), args[:1], func(s *session.Session, from []session.Source) error {
+				plan, err := planUndelete(cmd.Context(), s, from[0], r)
+				if err != nil {
+					return err
+				}
+				return p.printUndelete(plan)
 			})
 		},
 	}
 }
 
-// wanted is what somebody wants back.
-type wanted struct{ copy, kind, namespace, name string }
-
-// all reports whether it is a namespace, with everything in it.
-func (w wanted) all() bool { return (objects.Object{Kind: "Namespace"}).Is(w.kind) }
-
-func (w wanted) has(o objects.Object) bool {
-	if w.all() {
-		return o.Namespace == w.name || o.Kind == "Namespace" && o.Name == w.name
-	}
-	// Without a namespace it is kubectl's, where the kind has one.
-	return o.Is(w.kind) && o.Name == w.name && (o.Namespace == w.namespace || w.namespace == "" && o.Namespace == "default")
-}
-
-func (p *program) getObjects(ctx context.Context, s *session.Session, from session.Source, w wanted) error {
-	x, err := from.Index(ctx)
+func planUndelete(ctx context.Context, s *session.Session, from session.Source, r undelete.Request) (undelete.Plan, error) {
+	selected, err := session.Select(ctx, from, r.Selection())
 	if err != nil {
-		return badFile(err, msg.M("copies.hint.unread"))
+		return undelete.Plan{}, badFile(err, msg.M("copies.hint.unread"))
 	}
-	registry, prefixes, again := objects.Registry(x), map[string]bool{}, 0
-	for _, o := range objects.List(x) {
-		switch {
-		case !w.has(o.Object):
-		case w.all() && o.Fleeting():
-			again++
-		default:
-			prefixes[o.Change.Key[:strings.LastIndexByte(o.Change.Key, '/')+1]] = true // that of its kind and namespace
-		}
-	}
-	values := map[string][]byte{}
-	if len(prefixes) > 0 {
-		if values, err = from.Values(ctx, slices.Sorted(maps.Keys(prefixes))); err != nil {
-			return fmt.Errorf("reading objects: %w", err)
-		}
-	}
-	if w.copy == session.Live {
-		deleted, err := s.Deleted(ctx, registry+"/")
+	if r.Live {
+		deleted, err := s.Deleted(ctx, selected.Registry+"/")
 		if err != nil {
-			return err //nolint:wrapcheck // it says what was done
+			return undelete.Plan{}, err
 		}
-		maps.Copy(values, deleted)
+		// An object that was recreated between the two reads is taken as it is now.
+		maps.Copy(deleted, selected.Values)
+		selected.Values = deleted
 	}
-	maps.DeleteFunc(values, func(key string, _ []byte) bool {
-		o, ok := objects.Of(registry, key)
-		return !ok || !w.has(o) || w.all() && o.Fleeting()
-	})
-	if len(values) == 0 {
-		return w.missing(objects.List(x))
+	plan, err := undelete.Build(r, selected)
+	var refused *undelete.Error
+	if errors.As(err, &refused) {
+		return plan, wrongUsage(refused.What, refused.Hint)
 	}
-	return p.writeManifests(values, w, again)
+	return plan, err
 }
 
-// missing says that a copy lacks what is wanted, or where it has an object of that name.
-func (w wanted) missing(all []objects.Found) error {
-	name, hint := strings.TrimPrefix(w.namespace+"/"+w.name, "/"), msg.M("copies.hint.no-object", "live", w.copy == session.Live)
-	if i := slices.IndexFunc(all, func(o objects.Found) bool { return o.Is(w.kind) && o.Name == w.name && o.Namespace != "" }); i >= 0 {
-		name = cmp.Or(w.namespace, "default") + "/" + w.name
-		hint = msg.M("copies.hint.namespace", "name", remote.Clean(all[i].Namespace)+"/"+w.name)
+// printUndelete writes the manifests to stdout and everything else to stderr. It fails if the output is incomplete.
+func (p *program) printUndelete(plan undelete.Plan) error {
+	if plan.HasSecret && onTerminal(p.stdout) {
+		return wrongUsage(msg.M("copies.secret"), msg.M("copies.hint.secret"))
 	}
-	return wrongUsage(msg.M("copies.no-object", "kind", w.kind, "name", name, "copy", w.copy), hint)
-}
-
-// writeManifests prints objects as kubectl apply takes them. Of what Kubernetes makes again by itself, only what was
-// asked for by its name is among them; again of them were left out before.
-func (p *program) writeManifests(values map[string][]byte, w wanted, again int) error {
-	var manifests [3][]string
-	var disks []string
-	for _, key := range slices.Sorted(maps.Keys(values)) {
-		o, err := objects.Decode(values[key])
-		if err != nil {
-			var said msg.Error
-			if !errors.As(err, &said) {
-				return fmt.Errorf("reading %s: %w", key, err)
-			}
-			if !w.all() {
-				return badFile(err, msg.M("copies.hint.encrypted"))
-			}
-			p.say("%s", sentence(p.t("copies.left-out", "key", remote.Clean(key), "why", said.Msg), ""))
-			continue
-		}
-		if w.all() && o.MadeAgain() {
-			again++
-			continue
-		}
-		if o.GetKind() == "Secret" && onTerminal(p.stdout) {
-			return wrongUsage(msg.M("copies.secret"), msg.M("copies.hint.secret"))
-		}
-		text, err := o.Manifest()
-		if err != nil {
-			return err //nolint:wrapcheck // it names the object
-		}
-		if o.Disk() != "" {
-			disks = append(disks, remote.Clean(o.GetName()))
-		}
-		manifests[o.Turn()] = append(manifests[o.Turn()], string(text))
-	}
-	if _, err := fmt.Fprint(p.stdout, strings.Join(slices.Concat(manifests[:]...), "---\n")); err != nil {
+	if _, err := io.WriteString(p.stdout, plan.YAML); err != nil {
 		return fmt.Errorf("writing objects: %w", err)
 	}
-	if again > 0 {
-		p.say("%s", sentence(p.t("copies.made-again", "n", again), ""))
-	}
-	if len(disks) > 0 {
-		p.say("%s", sentence(p.t("copies.disks", "claims", disks), ""))
+	p.say("%s", sentence(p.t("undelete.bookkeeping"), ""))
+	p.printRecreated(plan.Recreated)
+	p.printNotes(msg.M("undelete.title.skipped"), plan.Skipped)
+	p.printNotes(msg.M("undelete.title.changed"), plan.Changed)
+	p.printNotes(msg.M("undelete.title.warnings"), plan.Warnings)
+	p.printNotes(msg.M("undelete.title.steps"), plan.Steps)
+	p.printNotes(msg.M("undelete.title.missing"), plan.Missing)
+	if len(plan.Missing) > 0 {
+		return msg.WithHint(msg.Error{Msg: msg.M("undelete.incomplete")}, msg.M("undelete.hint.incomplete"))
 	}
 	return nil
+}
+
+// printRecreated names the objects kind by kind. Events are only counted.
+func (p *program) printRecreated(ids []objects.Object) {
+	if len(ids) == 0 {
+		return
+	}
+	names := map[string][]string{}
+	for _, id := range ids {
+		names[id.Kind] = append(names[id.Kind], id.Name)
+	}
+	p.say("\n%s", sentence(p.t("undelete.title.recreated"), ""))
+	for _, kind := range slices.Sorted(maps.Keys(names)) {
+		line := fmt.Sprintf("%s (%d)", kind, len(names[kind]))
+		if kind != "Event" {
+			line += ": " + strings.Join(names[kind], ", ")
+		}
+		p.say("%s", bullet(strings.ReplaceAll(line, "\n", " "), "  - ", textWidth))
+	}
+}
+
+// printNotes prints a list. A command stands unwrapped on a line of its own, ready to paste.
+func (p *program) printNotes(title msg.Msg, notes []undelete.Note) {
+	if len(notes) == 0 {
+		return
+	}
+	p.say("\n%s", sentence(p.msgs().S(title), ""))
+	for _, note := range notes {
+		text := note.Text
+		if note.Object != (objects.Object{}) {
+			text = msg.M("undelete.note", "object", note.Object.String(), "text", text)
+		}
+		// A line break in a name must not start a line that looks like a command.
+		p.say("%s", bullet(strings.ReplaceAll(p.msgs().S(text), "\n", " "), "  - ", textWidth))
+		if note.Command != "" {
+			p.say("      %s", remote.Clean(note.Command))
+		}
+	}
 }

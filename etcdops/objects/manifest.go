@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"regexp"
+	"sync"
 
 	admission "k8s.io/api/admissionregistration/v1"
 	apps "k8s.io/api/apps/v1"
@@ -20,11 +22,14 @@ import (
 	node "k8s.io/api/node/v1"
 	policy "k8s.io/api/policy/v1"
 	rbac "k8s.io/api/rbac/v1"
+	resource "k8s.io/api/resource/v1"
 	scheduling "k8s.io/api/scheduling/v1"
 	storage "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	cbor "k8s.io/apimachinery/pkg/runtime/serializer/cbor/direct"
+	kjson "k8s.io/apimachinery/pkg/util/json"
 	"sigs.k8s.io/yaml"
 
 	"github.com/novatui/novatui/assets/msg"
@@ -36,21 +41,22 @@ type Stored struct{ unstructured.Unstructured }
 
 // known are the types that API servers store in a form of their own. What they store as JSON, such as custom
 // resources, needs none.
-func known() *runtime.Scheme {
+var known = sync.OnceValue(func() *runtime.Scheme {
 	s := runtime.NewScheme()
 	for _, add := range []func(*runtime.Scheme) error{
 		admission.AddToScheme, apps.AddToScheme, autoscaling.AddToScheme, autoscalingv1.AddToScheme, batch.AddToScheme,
 		certificates.AddToScheme, coordination.AddToScheme, core.AddToScheme, discovery.AddToScheme, flowcontrol.AddToScheme,
-		networking.AddToScheme, node.AddToScheme, policy.AddToScheme, rbac.AddToScheme, scheduling.AddToScheme, storage.AddToScheme,
+		networking.AddToScheme, node.AddToScheme, policy.AddToScheme, rbac.AddToScheme, resource.AddToScheme, scheduling.AddToScheme,
+		storage.AddToScheme,
 	} {
 		if err := add(s); err != nil {
 			panic(err) // two types of one name: every test would show it
 		}
 	}
 	return s
-}
+})
 
-var errOdd = errors.New("the object makes no sense")
+var errOdd = errors.New("the value is not a valid Kubernetes object")
 
 // Decode reads an object as an API server has stored it. One that is encrypted is named with the key that it needs.
 func Decode(value []byte) (Stored, error) {
@@ -62,11 +68,7 @@ func Decode(value []byte) (Stored, error) {
 	}
 	raw, binary := bytes.CutPrefix(value, []byte("k8s\x00"))
 	if !binary {
-		var s Stored
-		if err := json.Unmarshal(value, &s.Object); err != nil || s.GetKind() == "" {
-			return s, errOdd
-		}
-		return s, nil
+		return decodeUnstructured(value)
 	}
 	var u runtime.Unknown
 	if err := u.Unmarshal(raw); err != nil {
@@ -90,89 +92,62 @@ func Decode(value []byte) (Stored, error) {
 	return s, nil
 }
 
-// MadeAgain reports whether a part of Kubernetes makes the object again by itself: whoever brings its owner or its
-// namespace back must not bring it too.
-func (s Stored) MadeAgain() bool {
-	for _, o := range s.GetOwnerReferences() {
-		if o.Controller != nil && *o.Controller {
-			return true
-		}
+// decodeUnstructured reads JSON or CBOR with the API server's own decoders, which keep 64-bit integers exact.
+func decodeUnstructured(value []byte) (Stored, error) {
+	unmarshal := kjson.Unmarshal
+	if bytes.HasPrefix(value, []byte("\xd9\xd9\xf7")) { // the tag of self-described CBOR
+		unmarshal = cbor.Unmarshal
 	}
-	secret, _, _ := unstructured.NestedString(s.Object, "type")
-	switch s.GetKind() {
-	case "Event", "Lease", "Endpoints", "EndpointSlice", "ControllerRevision":
-		return true
-	case "ServiceAccount":
-		return s.GetName() == "default"
-	case "ConfigMap":
-		return s.GetName() == "kube-root-ca.crt"
-	case "Secret":
-		return secret == string(core.SecretTypeServiceAccountToken)
+	var s Stored
+	// The decoder's error is dropped because it can quote a Secret.
+	if err := unmarshal(value, &s.Object); err != nil || s.GetKind() == "" {
+		return Stored{}, errOdd
 	}
-	return false
+	return s, nil
 }
 
-// Turn says when the object can be made, counted from 0: a namespace before what is in it, and pods after the accounts
-// and settings that they need.
-func (s Stored) Turn() int {
-	switch s.GetKind() {
-	case "Namespace":
-		return 0
-	case "Pod", "ReplicationController", "ReplicaSet", "Deployment", "StatefulSet", "DaemonSet", "Job", "CronJob":
-		return 2
-	}
-	return 1
-}
-
-// Disk is the persistent volume on which the data of the object lie, which no copy of etcd has; empty for most.
-func (s Stored) Disk() string {
-	if s.GetKind() != "PersistentVolumeClaim" {
-		return ""
-	}
-	volume, _, _ := unstructured.NestedString(s.Object, "spec", "volumeName")
-	return volume
-}
-
-// written are the fields that a cluster writes itself, and refuses or misunderstands in a new object. An owner that
-// was made again has another uid, and the garbage collector would delete what names the old one.
-var written = [][]string{
-	{"status"}, {"metadata", "uid"}, {"metadata", "resourceVersion"}, {"metadata", "generation"}, {"metadata", "creationTimestamp"},
-	{"metadata", "deletionTimestamp"}, {"metadata", "deletionGracePeriodSeconds"}, {"metadata", "managedFields"},
-	{"metadata", "selfLink"}, {"metadata", "ownerReferences"},
-	{"metadata", "annotations", "kubectl.kubernetes.io/last-applied-configuration"},
-	{"metadata", "annotations", "deployment.kubernetes.io/revision"},
-	{"metadata", "annotations", "pv.kubernetes.io/bind-completed"}, {"metadata", "annotations", "pv.kubernetes.io/bound-by-controller"},
-}
-
-// byKind is the same for some kinds alone.
-var byKind = map[string][][]string{
-	"Namespace":        {{"spec", "finalizers"}},
-	"Service":          {{"spec", "clusterIPs"}, {"spec", "healthCheckNodePort"}},
-	"ServiceAccount":   {{"secrets"}},
-	"Pod":              {{"spec", "nodeName"}},
-	"PersistentVolume": {{"spec", "claimRef", "uid"}, {"spec", "claimRef", "resourceVersion"}},
-	"Job": {
-		{"spec", "selector"}, {"spec", "template", "metadata", "labels", "controller-uid"}, {"metadata", "labels", "controller-uid"},
-		{"spec", "template", "metadata", "labels", "batch.kubernetes.io/controller-uid"}, {"metadata", "labels", "batch.kubernetes.io/controller-uid"},
-	},
-}
-
-// Manifest is the object as kubectl apply takes it, without what a cluster writes itself.
+// Manifest is the object as YAML for kubectl, after Prepare.
 func (s Stored) Manifest() ([]byte, error) {
-	o := s.DeepCopy()
-	for _, path := range append(byKind[s.GetKind()], written...) {
-		unstructured.RemoveNestedField(o.Object, path...)
-	}
-	if ip, _, _ := unstructured.NestedString(o.Object, "spec", "clusterIP"); s.GetKind() == "Service" && ip != core.ClusterIPNone {
-		unstructured.RemoveNestedField(o.Object, "spec", "clusterIP")
-	}
-	if a := o.GetAnnotations(); a != nil && len(a) == 0 {
-		o.SetAnnotations(nil)
-	}
-	unstructured.RemoveNestedField(o.Object, "spec", "template", "metadata", "creationTimestamp")
-	text, err := yaml.Marshal(o.Object)
+	prepared, _ := s.Prepare()
+	text, err := encodeYAML(prepared.Object)
 	if err != nil {
 		return nil, fmt.Errorf("writing %s: %w", s.GetName(), err)
 	}
 	return text, nil
+}
+
+// unsafeInYAML matches what JSON leaves unescaped and a YAML parser refuses or takes for a line break.
+var unsafeInYAML = regexp.MustCompile(`[\x{7f}-\x{9f}\x{feff}\x{fffe}\x{ffff}]`)
+
+var (
+	errNotUTF8 = errors.New("a string in it is not valid UTF-8")
+	errNotYAML = errors.New("it cannot be written as YAML without changing it")
+)
+
+// encodeYAML returns a document that kubectl's parser reads back as exactly these fields.
+func encodeYAML(fields map[string]any) ([]byte, error) {
+	want, err := json.Marshal(fields)
+	if err != nil {
+		return nil, err
+	}
+	// Marshal writes this escape only in place of invalid bytes.
+	if bytes.Contains(bytes.ReplaceAll(want, []byte(`\\`), nil), []byte(`\ufffd`)) {
+		return nil, errNotUTF8
+	}
+	escaped := unsafeInYAML.ReplaceAllFunc(want, func(char []byte) []byte {
+		return fmt.Appendf(nil, `\u%04x`, bytes.Runes(char)[0])
+	})
+	readsBack := func(text []byte) bool {
+		got, err := yaml.YAMLToJSON(text)
+		return err == nil && bytes.Equal(got, want)
+	}
+	if text, err := yaml.JSONToYAML(escaped); err == nil && readsBack(text) {
+		return text, nil
+	}
+	// The emitter misquotes a few strings, such as the key "<<". The comment stops kubectl from reading the whole
+	// stream as JSON.
+	if text := fmt.Appendf(nil, "# flow style\n%s\n", escaped); readsBack(text) {
+		return text, nil
+	}
+	return nil, errNotYAML
 }

@@ -1,6 +1,7 @@
 package objects
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -44,13 +45,15 @@ func TestKindAsItIsTyped(t *testing.T) {
 	for typed, kind := range map[string]string{
 		"deploy": "Deployment", "deployments.apps": "Deployment", "Deployment": "Deployment", "svc": "Service", "services": "Service",
 		"ingresses": "Ingress", "nodes": "Node", "NS": "Namespace", "widget": "widgets.example.com", "widgets.example.com": "widgets.example.com",
-		"policy": "policies.example.com",
+		"policy": "policies.example.com", "deployments.v1.apps": "Deployment", "roles.rbac": "Role", "pods.v1.": "Pod",
 	} {
 		if !(Object{Kind: kind}).Is(typed) {
 			t.Errorf("%s is no %s", typed, kind)
 		}
 	}
-	for typed, kind := range map[string]string{"pod": "Deployment", "widgets.other.com": "widgets.example.com", "": "Deployment", "services": "Deployment"} {
+	for typed, kind := range map[string]string{
+		"pod": "Deployment", "widgets.other.com": "widgets.example.com", "": "Deployment", "services": "Deployment", "services.serving.knative.dev": "Service",
+	} {
 		if (Object{Kind: kind}).Is(typed) {
 			t.Errorf("%q is a %s", typed, kind)
 		}
@@ -116,7 +119,7 @@ func TestManifest(t *testing.T) {
 		again bool
 		want  string
 	}{
-		{service, true, `apiVersion: v1
+		{service, false, `apiVersion: v1
 kind: Service
 metadata:
   labels:
@@ -124,6 +127,9 @@ metadata:
   name: till
   namespace: shop
 spec:
+  clusterIP: 10.0.0.7
+  clusterIPs:
+  - 10.0.0.7
   ports:
   - port: 80
     targetPort: 0
@@ -154,6 +160,7 @@ func FuzzDecode(f *testing.F) {
 	f.Add([]byte(`{"kind":"Service","metadata":7,"spec":"x"}`))
 	f.Add([]byte("k8s:enc:aescbc:v1:key1:\x00\x01"))
 	f.Add([]byte("k8s:enc:"))
+	f.Add([]byte("\xd9\xd9\xf7\xa1\x44kind\x43Job"))
 	f.Fuzz(func(t *testing.T, value []byte) {
 		o, err := Decode(value)
 		if err != nil {
@@ -161,7 +168,8 @@ func FuzzDecode(f *testing.F) {
 		}
 		o.MadeAgain()
 		o.Disk()
-		if _, err := o.Manifest(); err != nil {
+		o.Finished()
+		if _, err := o.Manifest(); err != nil && !errors.Is(err, errNotUTF8) && !errors.Is(err, errNotYAML) {
 			t.Error(err)
 		}
 	})
