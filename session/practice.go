@@ -11,7 +11,10 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/objects"
+	"github.com/novatui/novatui/inventory"
 	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/engine"
 )
 
 // OnNode runs novatui itself on a node.
@@ -65,6 +68,40 @@ func (s *Session) Practised(ctx context.Context) (string, error) {
 	return ids[last], nil
 }
 
+// CheckProgramRuns returns an error unless novatui's own binary starts on every node.
+func (s *Session) CheckProgramRuns(ctx context.Context, f etcdops.Facts) error {
+	errs := remote.Each(f.Nodes, func(_ int, n etcdops.NodeFacts) error {
+		_, err := s.OnNode(ctx, etcdops.Host{Config: f.Config, Facts: n}, etcdops.OnNode{Args: []string{"ready"}})
+		return err
+	})
+	for i, err := range errs {
+		if err != nil {
+			return msg.Error{Msg: msg.M("practice.no-program", "node", f.Nodes[i].Node, "why", engine.Explain(err))}
+		}
+	}
+	return nil
+}
+
+// WhyNotStaging is workflows.WhyNotStaging with the cluster file as it is on disk now: a drill lasts for hours, and
+// the session has read the file at its start.
+func (s *Session) WhyNotStaging(f etcdops.Facts) msg.Msg {
+	f.Config.Environment = s.cluster.Environment
+	if s.cluster.Path != "" {
+		now, _, err := inventory.Load(s.cluster.Path)
+		if err != nil {
+			return msg.M("practice.revoked.unreadable", "why", engine.Explain(err))
+		}
+		f.Config.Environment = now.Environment
+	}
+	return workflows.WhyNotStaging(f)
+}
+
+// LastFacts returns the newest facts, and collects them if there are none yet.
+func (s *Session) LastFacts(ctx context.Context) (etcdops.Facts, error) {
+	f, _, err := s.lastFacts(ctx)
+	return f, err
+}
+
 // SinceBefore compares what the cluster serves with the snapshot that the run of a tag has taken before it changed
 // anything: how many objects there were, and what is not as it was then.
 func (s *Session) SinceBefore(ctx context.Context, tag string) (int, objects.Difference, error) {
@@ -72,6 +109,11 @@ func (s *Session) SinceBefore(ctx context.Context, tag string) (int, objects.Dif
 	if err != nil {
 		return 0, objects.Difference{}, err
 	}
+	return s.DiffSince(ctx, f, tag)
+}
+
+// DiffSince is SinceBefore for facts that were just collected.
+func (s *Session) DiffSince(ctx context.Context, f etcdops.Facts, tag string) (int, objects.Difference, error) {
 	if len(f.Nodes) == 0 {
 		return 0, objects.Difference{}, msg.Error{Msg: msg.M("copies.silent")}
 	}

@@ -44,5 +44,42 @@ func mayPractise(nodes []string) rule {
 	}}
 }
 
+// WhyNotStaging says why the cluster does not count as staging now. It is zero where the cluster file and every node
+// that responds allow drills.
+func WhyNotStaging(f etcdops.Facts) msg.Msg {
+	if f.Config.Environment != "staging" {
+		return msg.M("practice.revoked.environment", "environment", f.Config.Environment)
+	}
+	var unmarked []string
+	for _, n := range f.Nodes {
+		if n.Reachable && !n.Host.Staging {
+			unmarked = append(unmarked, n.Node)
+		}
+	}
+	if len(unmarked) > 0 {
+		return msg.M("practice.revoked.marker", "nodes", unmarked, "path", etcdops.StagingMarker)
+	}
+	return msg.Msg{}
+}
+
+// WritesGuard is the ID of the guard that keeps a rollback from discarding what clients wrote.
+const WritesGuard = "rollback-writes"
+
+// judgeDrillChanges rules on what was changed since a drill was prepared: only on staging is it all the drill's.
+func judgeDrillChanges(f etcdops.Facts) ruling {
+	if why := WhyNotStaging(f); !why.Zero() {
+		return warn(msg.M("guard.practice.changes", "why", why))
+	}
+	return pass(msg.M("guard.practice.undone"))
+}
+
+// judgeDrillWrites rules in the same way on what clients wrote since. aside is where that will be kept.
+func judgeDrillWrites(f etcdops.Facts, aside string) ruling {
+	if why := WhyNotStaging(f); !why.Zero() {
+		return typed(msg.M("guard.practice.real-writes", "why", why, "aside", aside))
+	}
+	return warn(msg.M("guard.practice.writes"))
+}
+
 // practised reports whether the run has prepared a drill: what others changed since belongs to it, and goes with it.
 func (u *Undone) practised() bool { return u.Request.Procedure == etcdops.ProcedurePractice }

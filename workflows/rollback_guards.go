@@ -149,7 +149,7 @@ func (w rolling) envOurs() rule {
 	return rule{"env-ours", func(f etcdops.Facts, _ etcdops.Verdict) ruling {
 		u := w.undone
 		if u.practised() {
-			return pass(msg.M("guard.practice.undone"))
+			return judgeDrillChanges(f)
 		}
 		was := newWorld(nil, Stored{Facts: u.Facts, Verdict: u.Verdict})
 		was.request = u.Request
@@ -175,7 +175,7 @@ func (w rolling) laterChanges() rule {
 	return rule{"later-changes", func(f etcdops.Facts, _ etcdops.Verdict) ruling {
 		u := w.undone
 		if u.practised() {
-			return pass(msg.M("guard.practice.undone"))
+			return judgeDrillChanges(f)
 		}
 		for _, n := range factsOn(f, u.nodes()) {
 			if path := laterTag(n, u.Request.Tag, w.request.Tag); path != "" {
@@ -223,12 +223,12 @@ func (w rolling) rollbackServing() rule {
 // service, like those that newer-data-exists and restore-while-quorum speak of:
 // therefore typed, and no block for good.
 func (w rolling) rollbackWrites() rule {
-	return rule{"rollback-writes", func(f etcdops.Facts, _ etcdops.Verdict) ruling {
+	return rule{WritesGuard, func(f etcdops.Facts, _ etcdops.Verdict) ruling {
 		if !w.undone.serves() {
 			return pass(msg.M("guard.rollback-writes.pass"))
 		}
 		if w.undone.practised() {
-			return warn(msg.M("guard.practice.writes"))
+			return judgeDrillWrites(f, w.asideSuffix())
 		}
 		newest := int64(0)
 		for _, n := range f.Nodes {

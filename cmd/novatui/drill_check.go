@@ -165,7 +165,7 @@ func (p *program) playDrill(ctx context.Context, s drills.Scenario, f drillFlags
 	defer func() { err = errors.Join(err, leave()) }()
 	a := drills.Attempt{Drill: s.Name, At: time.Now(), SeenMS: 1, DecidedMS: 1}
 	for run := 0; ; run++ {
-		_, v, assessed, err := desk.Collect(ctx)
+		v, assessed, err := p.collectDrill(ctx, desk)
 		if err != nil {
 			return "", err //nolint:wrapcheck // it speaks for itself
 		}

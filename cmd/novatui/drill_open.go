@@ -119,18 +119,19 @@ func (p *program) train(ctx context.Context, s drills.Scenario, o openDrill) err
 		return err
 	}
 	p.say("%s", ends)
-	return errors.Join(err, p.endDrill(ctx))
+	return errors.Join(err, p.endDrill(ctx, ""))
 }
 
-// endDrill takes the lab of the open drill down, or gives its machines back what they had.
-func (p *program) endDrill(ctx context.Context) error {
+// endDrill takes the lab of the open drill down, or gives its machines back what they had. confirm is the
+// cluster's name where it was given for this rollback, and not for the start of the drill.
+func (p *program) endDrill(ctx context.Context, confirm string) error {
 	o, there, err := p.openDrill()
 	if err != nil || !there {
 		return err
 	}
 	if o.Machines != nil {
 		p.flags.cluster = o.Machines.Cluster
-		return p.drillUndo(ctx, o.Machines.Run)
+		return p.drillUndo(ctx, o.Machines.Run, undoTerms{confirm: confirm})
 	}
 	l, err := lab.Open(o.Lab)
 	if err == nil {
@@ -143,22 +144,30 @@ func (p *program) endDrill(ctx context.Context) error {
 }
 
 func newDrillEnd(p *program) *cobra.Command {
-	return &cobra.Command{
-		Use:     "end",
-		Example: `  novatui drill end`,
-		Args:    exactly(),
+	var keep bool
+	c := &cobra.Command{
+		Use: "end",
+		Example: `  novatui drill end
+  novatui drill end --keep-data`,
+		Args: exactly(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if _, there, err := p.openDrill(); err != nil || !there {
+			o, there, err := p.openDrill()
+			if err != nil || !there {
 				p.say("%s", p.t("cmd.drill.none-open"))
 				return err
 			}
-			if err := p.endDrill(cmd.Context()); err != nil {
+			if keep && o.Machines != nil {
+				return p.keepDrillData(*o.Machines)
+			}
+			if err := p.endDrill(cmd.Context(), confirmFlag(cmd)); err != nil {
 				return err
 			}
 			p.say("%s", p.t("cmd.drill.ended"))
 			return nil
 		},
 	}
+	c.Flags().BoolVar(&keep, "keep-data", false, "help.flag.keep-data")
+	return c
 }
 
 // training is the drill that the wizard shows.

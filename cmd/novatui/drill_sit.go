@@ -79,7 +79,7 @@ func (p *program) play(ctx context.Context, place seat, o orders) error {
 	p.stderr = said
 	if word, errWord := place.word(); errWord == nil && word.Ended {
 		p.say("%s", sentence(p.t("host.seat.over"), ""))
-		return p.endDrill(detached(ctx))
+		return p.endDrill(detached(ctx), "")
 	}
 	if _, there, _ := p.openDrill(); there {
 		p.say("%s", sentence(p.t("host.seat.stays"), ""))

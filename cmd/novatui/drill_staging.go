@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -64,6 +65,9 @@ func (p *program) prepareMachines(ctx context.Context, own *session.Session, s d
 	if blocked := blocking(plan, nil); len(blocked) > 0 {
 		return m, p.refuse("drill", blocked)
 	}
+	if err := own.CheckProgramRuns(ctx, facts); err != nil { // It injects the faults, and verifies the rollback.
+		return m, fmt.Errorf("%w: %w", engine.ErrRefused, err)
+	}
 	approval := engine.Approval{Confirm: f.confirm}
 	begin := func() (*engine.Run, error) { return own.Begin(ctx, plan, approval, false) }
 	if f.confirm == "" && p.attended() {
@@ -80,7 +84,7 @@ func (p *program) prepareMachines(ctx context.Context, own *session.Session, s d
 	if result := run.Wait(); result.Err != nil {
 		err := p.tellEnd(result, false)
 		if _, _, nothing := p.stateDir().Undoable(m.Run); nothing == nil {
-			err = errors.Join(err, p.undoMachines(detached(ctx), own, m.Run))
+			err = errors.Join(err, p.undoMachines(detached(ctx), own, m.Run, undoTerms{until: m.Until}))
 		}
 		return m, err
 	}
@@ -99,6 +103,9 @@ func (p *program) strikeMachines(ctx context.Context, own *session.Session, s dr
 	facts, _, err := own.Diagnose(ctx)
 	if err != nil {
 		return err //nolint:wrapcheck // it speaks for itself
+	}
+	if err := requireStaging(own, facts); err != nil {
+		return err
 	}
 	hits, err := staging.Aim(s, facts, usualNodes)
 	if err == nil {
@@ -137,18 +144,21 @@ func (p *program) onMachines(ctx context.Context, own *session.Session, s drills
 		err = p.strikeMachines(ctx, own, s, m)
 	}
 	if err != nil {
-		return m, errors.Join(err, p.undoMachines(detached(ctx), own, m.Run))
+		return m, errors.Join(err, p.undoMachines(detached(ctx), own, m.Run, undoTerms{until: m.Until}))
 	}
 	return m, nil
 }
 
 // undoMachines gives a cluster back what it had before a drill, and says whether that is all there.
-func (p *program) undoMachines(ctx context.Context, own *session.Session, id string) error {
+func (p *program) undoMachines(ctx context.Context, own *session.Session, id string, terms undoTerms) error {
 	stored, _, err := own.Load(id)
 	if err != nil {
 		return err //nolint:wrapcheck // it names the run
 	}
-	run, plan, err := p.beginUndo(ctx, own, id)
+	if stored.Procedure != string(etcdops.ProcedurePractice) {
+		return msg.WithHint(refused("practice.not-a-drill", "run", id), msg.M("practice.hint.not-a-drill", "run", id))
+	}
+	run, plan, err := p.beginUndo(ctx, own, drillRun{id: id, plan: stored, undoTerms: terms})
 	if err != nil || run == nil {
 		return err
 	}
@@ -172,30 +182,53 @@ func (p *program) undoMachines(ctx context.Context, own *session.Session, id str
 }
 
 // beginUndo starts the rollback of a run, or goes on with one that stopped half-way. There is no run where all is done.
-func (p *program) beginUndo(ctx context.Context, own *session.Session, id string) (*engine.Run, engine.Plan, error) {
-	plan, err := own.PlanRollback(ctx, id)
+func (p *program) beginUndo(ctx context.Context, own *session.Session, drill drillRun) (*engine.Run, engine.Plan, error) {
+	plan, err := own.PlanRollback(ctx, drill.id)
 	var by *engine.RolledBackError
 	switch {
 	case errors.As(err, &by) && by.Done:
 		p.say("%s", p.t("practice.undone.before"))
 		return nil, plan, nil
 	case errors.As(err, &by):
-		stored, _, err := own.Load(by.By)
-		if err != nil {
-			return nil, plan, err //nolint:wrapcheck // it names the run
-		}
-		run, plan, err := own.Resume(ctx, by.By, stored, engine.Approval{TakeOver: true})
-		if err != nil {
-			return nil, plan, p.notStarted(err)
-		}
-		return run, plan, nil
+		return p.resumeUndo(ctx, own, drill, by.By)
 	case err != nil:
 		return nil, plan, p.notUndone(err)
 	}
-	if blocked := blocking(plan, nil); len(blocked) > 0 {
+	// The writes are decided on below, once they have been shown.
+	blocked := slices.DeleteFunc(blocking(plan, nil), func(g engine.Finding) bool { return g.ID == workflows.WritesGuard })
+	if len(blocked) > 0 {
 		return nil, plan, p.refuse("undo", blocked)
 	}
-	run, err := own.Begin(ctx, plan, engine.Approval{Confirm: plan.Cluster, TakeOver: true}, false)
+	facts, err := own.LastFacts(ctx)
+	if err != nil {
+		return nil, plan, err
+	}
+	approval, err := p.approveUndo(ctx, own, facts, drill, plan)
+	if err != nil {
+		return nil, plan, err
+	}
+	run, err := own.Begin(ctx, plan, approval, false)
+	if err != nil {
+		return nil, plan, p.notStarted(err)
+	}
+	return run, plan, nil
+}
+
+// resumeUndo resumes the rollback id. Its approval is checked again: the cluster may have been put to use since.
+func (p *program) resumeUndo(ctx context.Context, own *session.Session, drill drillRun, id string) (*engine.Run, engine.Plan, error) {
+	stored, _, err := own.Load(id)
+	if err != nil {
+		return nil, stored, err
+	}
+	facts, _, err := own.Diagnose(ctx)
+	if err != nil {
+		return nil, stored, err
+	}
+	approval, err := p.approveUndo(ctx, own, facts, drill, stored)
+	if err != nil {
+		return nil, stored, err
+	}
+	run, plan, err := own.Resume(ctx, id, stored, approval)
 	if err != nil {
 		return nil, plan, p.notStarted(err)
 	}
@@ -242,7 +275,7 @@ func (p *program) playMachines(ctx context.Context, s drills.Scenario, f drillFl
 	return session.NewDesk(trainee, session.NewQuestions()), func() error {
 		trainee.Close()
 		defer own.Close()
-		return p.undoMachines(detached(ctx), own, m.Run)
+		return p.undoMachines(detached(ctx), own, m.Run, undoTerms{until: m.Until})
 	}, nil
 }
 
@@ -269,7 +302,11 @@ func (d *desk) Collect(ctx context.Context) (etcdops.Facts, etcdops.Verdict, []b
 	if err := d.ended(ctx, false); err != nil {
 		return etcdops.Facts{}, etcdops.Verdict{}, nil, err
 	}
-	return d.Desk.Collect(ctx) //nolint:wrapcheck // it speaks for itself
+	f, v, assessed, err := d.Desk.Collect(ctx)
+	if err == nil {
+		err = d.checkStaging(ctx)
+	}
+	return f, v, assessed, err
 }
 
 // Plan implements backend.Backend.
@@ -277,12 +314,19 @@ func (d *desk) Plan(ctx context.Context, r backend.PlanRequest) (engine.Plan, er
 	if err := d.ended(ctx, true); err != nil {
 		return engine.Plan{}, err
 	}
-	return d.Desk.Plan(ctx, r) //nolint:wrapcheck // it speaks for itself
+	plan, err := d.Desk.Plan(ctx, r)
+	if err == nil {
+		err = d.checkStaging(ctx)
+	}
+	return plan, err
 }
 
 // Start implements backend.Backend.
 func (d *desk) Start(ctx context.Context, plan engine.Plan, a engine.Approval) (backend.Run, error) {
 	if err := d.ended(ctx, true); err != nil {
+		return nil, err
+	}
+	if err := d.checkStaging(ctx); err != nil {
 		return nil, err
 	}
 	return d.Desk.Start(ctx, plan, a) //nolint:wrapcheck // it speaks for itself
@@ -291,6 +335,9 @@ func (d *desk) Start(ctx context.Context, plan engine.Plan, a engine.Approval) (
 // ResumeRun implements backend.Backend.
 func (d *desk) ResumeRun(ctx context.Context, id string) (backend.Run, engine.Plan, error) {
 	if err := d.ended(ctx, true); err != nil {
+		return nil, engine.Plan{}, err
+	}
+	if err := d.checkStaging(ctx); err != nil {
 		return nil, engine.Plan{}, err
 	}
 	return d.Desk.ResumeRun(ctx, id) //nolint:wrapcheck // it speaks for itself

@@ -24,7 +24,8 @@ func newDrillUndo(p *program) *cobra.Command {
 	c := &cobra.Command{
 		Use: "undo [RUN]",
 		Example: `  novatui drill undo
-  novatui drill undo --cluster staging.yaml`,
+  novatui drill undo --cluster staging.yaml
+  novatui drill undo --confirm=staging`,
 		Args: atMost(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			run := ""
@@ -32,7 +33,7 @@ func newDrillUndo(p *program) *cobra.Command {
 				run = args[0]
 			}
 			if at == "" {
-				return p.drillUndo(cmd.Context(), run)
+				return p.drillUndo(cmd.Context(), run, undoTerms{confirm: confirmFlag(cmd)})
 			}
 			end, err := time.Parse(time.RFC3339, at)
 			if err != nil {
@@ -45,9 +46,12 @@ func newDrillUndo(p *program) *cobra.Command {
 	return c
 }
 
+// confirmFlag returns --confirm, which the subcommands of drill inherit.
+func confirmFlag(cmd *cobra.Command) string { return cmd.Flag("confirm").Value.String() }
+
 // drillUndo gives the machines of a drill back what they had, whoever began it and wherever. Without a name it is the
 // last one.
-func (p *program) drillUndo(ctx context.Context, run string) error {
+func (p *program) drillUndo(ctx context.Context, run string, terms undoTerms) error {
 	open, there, err := p.openDrill()
 	if err != nil {
 		return err
@@ -75,7 +79,10 @@ func (p *program) drillUndo(ctx context.Context, run string) error {
 	if run == "" {
 		return refused("practice.none", "cluster", own.Inventory().Name)
 	}
-	if err := p.undoMachines(ctx, own, run); err != nil {
+	if here && run == open.Machines.Run && open.Machines.Until.After(terms.until) {
+		terms.until = open.Machines.Until
+	}
+	if err := p.undoMachines(ctx, own, run, terms); err != nil {
 		return err
 	}
 	if here && run == open.Machines.Run {
@@ -84,13 +91,14 @@ func (p *program) drillUndo(ctx context.Context, run string) error {
 	return nil
 }
 
-// drillUndoAt is drillUndo at a time. A repair that is under way then is not cut off.
+// drillUndoAt is drillUndo at a time. A repair that is under way then is not cut off. It takes no --confirm:
+// a name that was given in advance does not confirm a loss that arises later.
 func (p *program) drillUndoAt(ctx context.Context, run string, end time.Time) error {
 	const often = 10 * time.Second // by the clock on the wall: a machine that slept has no other
-	for engine.CheckUndone(p.runsDir(), run) == nil {
+	for engine.CheckUndone(p.runsDir(), run) == nil && !p.drillKept(run) {
 		if time.Now().Round(0).After(end) {
 			var held *engine.LockedError
-			if err := p.drillUndo(ctx, run); !errors.As(err, &held) {
+			if err := p.drillUndo(ctx, run, undoTerms{until: end}); !errors.As(err, &held) {
 				return err
 			}
 		}

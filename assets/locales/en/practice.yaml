@@ -33,6 +33,29 @@ practice.left: "What the drill has broken still takes room on {{.node}}. This de
 practice.none-here: "no drill on machines is open on this computer"
 practice.hint.none-here: "one that was begun elsewhere: novatui drill undo --cluster FILE"
 practice.none: "no drill has been prepared on {{.cluster}}"
+practice.no-program: "a drill needs novatui's binary on every node, and on {{.node}} it does not run ({{.why}}). The cluster was not touched. Start the drill from a Linux machine with the nodes' CPU architecture, or fix that cause"
+practice.revoked.environment: "the cluster file says environment: {{.environment}}"
+practice.revoked.marker: "{{.path}} is missing on {{.nodes}}"
+practice.revoked.unreadable: "the cluster file cannot be read ({{.why}})"
+practice.revoked: "the drill cannot continue, because the cluster is not marked as staging: {{.why}}. Close the drill with `novatui drill end`"
+practice.ask.revoked: "{{.cluster}} is not marked as staging now: {{.why}}. What was written since the drill began may be real data."
+practice.ask.unreachable: "{{.nodes}} did not respond, so it is unknown whether {{.cluster}} is still marked as staging."
+practice.ask.overdue: "The drill on {{.cluster}} is long past its time limit. What was written since may be real work."
+practice.ask.kept: "The drill on {{.cluster}} was ended with --keep-data. What was written since may be real work."
+practice.loss: "The rollback returns the cluster to {{.time}}. Objects created since, which disappear: {{.added}}; changed, which revert: {{.changed}}; deleted, which come back: {{.removed}}."
+practice.loss.unknown: "The rollback returns the cluster to {{.time}} and discards every write since. Which objects that affects is unknown: {{.why}}"
+practice.loss.more: "… and {{.n}} more"
+practice.unconfirmed: |-
+  Nothing was changed. To roll back and discard those writes:
+    novatui drill undo {{.run}} {{.flags}} --confirm={{.cluster}}
+  To keep the current data, on the computer that began the drill:
+    novatui drill end --keep-data
+practice.data-kept: "The drill is closed and its timer is cancelled. The cluster keeps its current data; faults of the drill that are not repaired yet remain. The data from before the drill stays on the nodes as *novatui-{{.tag}}. Check the cluster with: novatui diagnose"
+practice.not-a-drill: "run {{.run}} is not a drill"
+practice.hint.not-a-drill: "to roll it back: novatui rollback {{.run}}"
+guard.practice.changes: "the cluster is not marked as staging ({{.why}}); config changes and repairs made since the drill began are rolled back too"
+guard.practice.real-writes: "the cluster is not marked as staging ({{.why}}), so what was written since the drill began may be real data. It stays on disk as *{{.aside}}, but is not served after the rollback"
+help.flag.keep-data: "on machines: close the drill without a rollback"
 help.flag.limit: "on machines: end the drill after this `TIME`"
 help.flag.at: "do it at this `TIME` (2026-01-02T15:04:05Z), and wait until then"
 help.drill.undo.short: "Give machines back what they had before a drill"
@@ -40,5 +63,9 @@ help.drill.undo.long: |-
   Give the machines of a drill (novatui drill --cluster FILE) back the data, members and
   settings that they had before it, from any machine that reaches them, and compare the
   objects with those of before. Without RUN: the last drill.
+
+  Every write since the drill began is discarded, and listed first. The cluster's name
+  must be typed, or given with --confirm, if the cluster file or a node does not say
+  staging now, or the drill is long overdue. --at ignores --confirm.
 
   Exit status: 0 when all is there; that of novatui rollback otherwise.
