@@ -52,6 +52,8 @@ type Facts struct {
 	// HashRevision is the revision at which the nodes' Hash was taken; 0 when
 	// no common one could be asked for.
 	HashRevision int64 `json:"hash_revision"`
+	// Namespaces are those that etcd serves. They are read only where a verdict cannot tell whose Kubernetes that is.
+	Namespaces []Namespace `json:"namespaces,omitempty"`
 	// Kubernetes is what its parts say of themselves in etcd.
 	Kubernetes KubernetesFacts `json:"kubernetes,omitzero"`
 	// Copies are all copies of the data, where they were looked for.
@@ -88,6 +90,8 @@ type NodeFacts struct {
 	// ErrorKind is why it did not; Error has the details.
 	ErrorKind remote.Failure `json:"error_kind,omitempty"`
 	Error     string         `json:"error,omitempty"`
+	// Uninspected is why database files cannot be read on a reachable node; zero where nothing speaks against it.
+	Uninspected msg.Msg `json:"uninspected,omitzero"`
 
 	// Platform is how etcd is run there; empty where that was not seen.
 	Platform Platform `json:"platform,omitempty"`

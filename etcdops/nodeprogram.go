@@ -103,6 +103,8 @@ type nodeProgram struct {
 	mu   sync.Mutex
 	// stamp is that of the file that was found good, and is not read again while it is the same.
 	stamp string
+	// readErr is why database files could not be read there, the last time that was tried.
+	readErr error
 }
 
 func (n *nodeProgram) known() string {
@@ -142,6 +144,7 @@ func (p *NodePrograms) Bring(ctx context.Context, conn remote.Conn, h Host) erro
 // The answer is what it wrote to standard output.
 func (p *NodePrograms) Run(ctx context.Context, conn remote.Conn, h Host, do OnNode) ([]byte, error) {
 	a, err := p.ask(ctx, conn, h, "look", do)
+	p.on(h.Facts.Node).recordRead(do, err)
 	return a.Output, err
 }
 

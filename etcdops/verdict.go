@@ -40,7 +40,7 @@ const (
 	// ClusterReplaced: a new Kubernetes serves in the place of theirs.
 	ClusterReplaced  ClusterState = "replaced"
 	ClusterNotFormed ClusterState = "not-formed"
-	ClusterUnknown   ClusterState = "unknown" // too few members were seen to say more
+	ClusterUnknown   ClusterState = "unknown" // too few members were seen, or the data was not inspected
 )
 
 // Quorum counts voters: Needed is ⌊Voters/2⌋+1.
@@ -191,6 +191,8 @@ type Verdict struct {
 	// Threats are what will hurt although it does not yet: a disk that is
 	// nearly full, a certificate that is about to expire.
 	Threats []msg.Msg `json:"threats,omitempty"`
+	// Uninspected says which database files were not read.
+	Uninspected Uninspected `json:"uninspected,omitzero"`
 }
 
 // MemberOn finds the verdict on the member of a node.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"runtime"
 	"slices"
 	"sync"
 	"time"
@@ -71,6 +72,7 @@ func (s *Session) keep(f etcdops.Facts, err error) (etcdops.Facts, error) {
 	if err != nil {
 		return f, fmt.Errorf("looking at the cluster: %w", err)
 	}
+	f = s.programs.NoteUninspected(f, etcdops.ProgramFacts{System: runtime.GOOS, Processor: runtime.GOARCH})
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.facts, s.verdict = f, sync.OnceValue(func() etcdops.Verdict { return diagnosis.Diagnose(f) })
@@ -100,6 +102,17 @@ func (s *Session) Diagnose(ctx context.Context) (etcdops.Facts, etcdops.Verdict,
 func (s *Session) withDataCopies(ctx context.Context, f etcdops.Facts) (etcdops.Facts, etcdops.Verdict, error) {
 	if _, err := s.findCopies(ctx, f); err != nil {
 		return f, etcdops.Verdict{}, err
+	}
+	f, v, err := s.lastFacts(ctx)
+	if err != nil || v.Uninspected.Question != etcdops.QuestionReplaced {
+		return f, v, err
+	}
+	// The namespaces let the operator recognise their cluster. If they cannot be read, the verdict does without them.
+	served, _ := f.Served()
+	n, _ := f.NodeByName(served.Node)
+	f.Namespaces, _ = s.collector.ReadNamespaces(ctx, n)
+	if _, err := s.keep(f, ctx.Err()); err != nil {
+		return f, v, err
 	}
 	return s.lastFacts(ctx)
 }

@@ -59,7 +59,7 @@ func (w *world) guard(r rule) engine.Guard {
 	title := titleOf(r.id)
 	return engine.Guard{ID: r.id, Title: title, Check: func() engine.Finding {
 		f, v := w.now()
-		said := r.ask(f, v)
+		said := w.addUninspected(r.id, r.ask(f, v))
 		finding := engine.Finding{ID: r.id, Title: title, Result: said.result, Reason: said.reason, Fact: said.fact}
 		if said.typed {
 			finding.Override = cmp.Or(said.phrase, OverridePhrase(r.id, f.Config.Cluster))

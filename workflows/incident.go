@@ -35,6 +35,9 @@ func (i Incident) Chat() []msg.Msg {
 	if !i.Verdict.Second.Zero() {
 		what = sentences(what, i.Verdict.Second)
 	}
+	if u := i.Verdict.Uninspected; u.Question != "" {
+		what = sentences(what, u.Note)
+	}
 	since := msg.Msg{}
 	if t := i.Verdict.NoWritesSince; !t.IsZero() {
 		since = msg.M("incident.no-writes", "time", timeOfDay(t, i.Facts.CollectedAt))

@@ -213,7 +213,11 @@ func (o Opened) WritesStopped(state engine.State, f etcdops.Facts, v etcdops.Ver
 // writable reports whether etcd takes writes; known is false where nobody could tell.
 // While an alarm is raised it refuses them, although quorum holds.
 func writable(f etcdops.Facts, v etcdops.Verdict) (works, known bool) {
-	switch v.State {
+	state := v.State
+	if v.Uninspected.Question == etcdops.QuestionReplaced { // Whose data it has is unknown, but not whether etcd works.
+		state = etcdops.ClusterDegraded
+	}
+	switch state {
 	case etcdops.ClusterHealthy:
 		return true, true
 	case etcdops.ClusterDegraded:

@@ -36,6 +36,8 @@ type diagnoseJSON struct {
 	Quorum    etcdops.Quorum `json:"quorum"`
 	// NoWritesSince is since when nothing can be written, where that is known.
 	NoWritesSince time.Time `json:"no_writes_since,omitzero"`
+	// Uninspected is present where database files on the nodes were not read.
+	Uninspected *uninspectedJSON `json:"uninspected,omitempty"`
 	// Threats are what will hurt although it does not yet.
 	Threats     []string         `json:"threats"`
 	Members     []memberJSON     `json:"members"`
@@ -53,6 +55,21 @@ type diagnoseJSON struct {
 	names runNames
 	// led leads the commands of the table to the same cluster.
 	led engine.Origin
+}
+
+type uninspectedJSON struct {
+	Nodes []string `json:"nodes"`
+	// Question is what the verdict cannot tell without the files; absent where it does not depend on them.
+	Question   etcdops.OpenQuestion `json:"question,omitempty"`
+	Why        string               `json:"why"`
+	Namespaces []etcdops.Namespace  `json:"namespaces,omitempty"`
+}
+
+func encodeUninspected(f etcdops.Facts, u etcdops.Uninspected, pr *msg.Printer) *uninspectedJSON {
+	if u.Note.Zero() {
+		return nil
+	}
+	return &uninspectedJSON{Nodes: u.Nodes, Question: u.Question, Why: pr.S(u.Note), Namespaces: f.Namespaces}
 }
 
 type memberJSON struct {

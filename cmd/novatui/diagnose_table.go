@@ -34,6 +34,9 @@ func writeDiagnosis(w io.Writer, d diagnoseJSON, pr *msg.Printer) error {
 	}
 	writeRuns(&b, d, pr)
 	b.WriteString(wrap(d.Headline, "", textWidth) + "\n" + wrap(d.Impact, "", textWidth) + "\n")
+	if d.Uninspected != nil {
+		b.WriteString(wrap(d.Uninspected.Why, "", textWidth) + "\n")
+	}
 	if !d.NoWritesSince.IsZero() {
 		b.WriteString(wrap(pr.T("cmd.diagnose.no-writes-since", "time", msg.Stamp(d.NoWritesSince)), "", textWidth) + "\n")
 	}

@@ -68,6 +68,9 @@ func (p *program) prepareMachines(ctx context.Context, own *session.Session, s d
 	if err := own.CheckProgramRuns(ctx, facts); err != nil { // It injects the faults, and verifies the rollback.
 		return m, fmt.Errorf("%w: %w", engine.ErrRefused, err)
 	}
+	if v.Uninspected.Question != "" {
+		return m, fmt.Errorf("%w: %w", engine.ErrRefused, msg.Error{Msg: v.Uninspected.Note})
+	}
 	approval := engine.Approval{Confirm: f.confirm}
 	begin := func() (*engine.Run, error) { return own.Begin(ctx, plan, approval, false) }
 	if f.confirm == "" && p.attended() {

@@ -52,6 +52,7 @@ func Diagnose(f etcdops.Facts) etcdops.Verdict {
 	j.settle(v.Recommended)
 	v.Headline, v.Second = j.headline(v.State), j.second(v)
 	v.Threats = append(j.threats(), aboutAbsent(absent)...)
+	j.checkUninspected(&v)
 	j.leaveToOperator(&v)
 	if v.State == etcdops.ClusterQuorumLost && j.unseen() == 0 {
 		v.NoWritesSince = j.noWritesSince()

@@ -85,10 +85,13 @@ func (r replacement) replaces(e etcdops.EndpointFacts, c etcdops.Copy) bool {
 	case c.Condition != history.Whole || !c.Kubernetes.Known() || c.Kubernetes.UID == r.served.UID:
 		return false
 	case !r.served.Known():
-		return e.DBSizeInUse > 0 && e.DBSizeInUse < newBytes && c.Keys > 0 // no API server has found it yet
+		return holdsNothing(e) && c.Keys > 0 // no API server has found it yet
 	}
 	return r.served.Created.After(c.Kubernetes.Created) && r.served.Created.After(c.Moment().Add(-clocks))
 }
+
+// holdsNothing reports whether a member's database is as small as a new one.
+func holdsNothing(e etcdops.EndpointFacts) bool { return e.DBSizeInUse > 0 && e.DBSizeInUse < newBytes }
 
 // ownAuthority reports whether a certificate is that of an authority which kubeadm made for this
 // cluster alone, and no company's.

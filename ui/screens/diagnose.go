@@ -220,6 +220,7 @@ func (d *Diagnose) Lines(w, h int) []string {
 		hw = left
 	}
 	head := append(s.para(d.tone(), s.Verdict.Headline, hw, 2), s.para(theme.Plain, s.Verdict.Second, hw, 2)...)
+	head = append(head, s.para(theme.Warn, s.Verdict.Uninspected.Note, hw, 3)...)
 	if !s.blind() {
 		head = append(head, s.para(theme.Plain, workflows.Impact(s.Facts, s.Verdict), hw, 2)...)
 	}

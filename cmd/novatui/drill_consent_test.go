@@ -1,0 +1,106 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/lab/labtest"
+	"github.com/novatui/novatui/workflows/engine"
+)
+
+func TestDrillOverdue(t *testing.T) {
+	began := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
+	for name, c := range map[string]struct {
+		limit, elapsed time.Duration
+		want           bool
+	}{
+		"within the limit":          {drillLimit, time.Hour, false},
+		"waited for a repair":       {drillLimit, drillLimit + 20*time.Minute, false},
+		"a long limit":              {48 * time.Hour, 48 * time.Hour, false},
+		"the timer slept for a day": {drillLimit, 24 * time.Hour, true},
+		"unknown limit, soon":       {0, time.Hour, false},
+		"unknown limit, a week":     {0, 7 * 24 * time.Hour, true},
+	} {
+		d := drillRun{plan: engine.Plan{CreatedAt: began}}
+		if c.limit > 0 {
+			d.until = began.Add(c.limit)
+		}
+		if got := d.overdue(began.Add(c.elapsed)); got != c.want {
+			t.Errorf("%s: overdue is %t", name, got)
+		}
+	}
+}
+
+// TestDrillUndoOnProduction leaves a drill open, and then takes the cluster out of staging.
+func TestDrillUndoOnProduction(t *testing.T) {
+	labtest.OnlyMore(t)
+	f := newFaultLab(t)
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	setEnvironment := func(to string) {
+		text := regexp.MustCompile(`(?m)^environment: .*`).ReplaceAllString(read(t, f.file), "environment: "+to)
+		must(os.WriteFile(f.file, []byte(text), 0o600))
+	}
+	marker := func(node string) string { return filepath.Join(f.NodeRoot(node), etcdops.StagingMarker) }
+	expect := func(want int, says string, args ...string) {
+		t.Helper()
+		stdout, stderr, status := run(t, f.home, args...)
+		if status != want || !strings.Contains(strings.Join(strings.Fields(stdout+stderr), " "), says) {
+			t.Fatalf("%v: exit status %d, want %d and %q:\n%s%s", args, status, want, says, stdout, stderr)
+		}
+	}
+	setEnvironment("staging")
+	for _, node := range f.NodeNames() {
+		must(os.MkdirAll(filepath.Dir(marker(node)), 0o755))
+		must(os.WriteFile(marker(node), nil, 0o644))
+	}
+	screen, process, wait := wizardOn(t, f, "drill", "stop", "--guided", "--confirm", "nova-lab", "--limit", "10m")
+	t.Cleanup(func() { // The timer ends when it finds this file.
+		for _, dir := range runDirs(f.home, "practice") {
+			_ = os.WriteFile(filepath.Join(dir, "data-kept"), nil, 0o600)
+		}
+	})
+	f.until("the wizard opens", func() bool {
+		screen.mu.Lock()
+		defer screen.mu.Unlock()
+		return strings.Contains(screen.out.String(), "\x1b[?1049h")
+	})
+	must(process.Kill())
+	_ = wait() // It was killed.
+	drill := filepath.Base(runDirs(f.home, "practice")[0])
+	past := "--at=" + time.Now().Add(-time.Minute).UTC().Format(time.RFC3339)
+
+	setEnvironment("production")
+	expect(3, "environment: production", "drill", "undo")
+	expect(3, "--confirm=nova-lab", "drill", "undo", drill, past, "--batch", "--confirm=nova-lab")
+	expect(3, "may be real data", "rollback", drill, "--confirm=nova-lab")
+	expect(3, "not the name of the cluster", "drill", "undo", "--confirm=other")
+	setEnvironment("staging")
+	must(os.Remove(marker("master-2")))
+	expect(3, "is missing on master-2", "drill", "end")
+	must(os.WriteFile(marker("master-2"), nil, 0o644))
+	expect(0, "keeps its current data", "drill", "end", "--keep-data")
+	expect(3, "was ended with --keep-data", "drill", "undo", "--cluster", f.file)
+	if begun := runDirs(f.home, "rollback"); len(begun) > 0 {
+		t.Fatalf("a refusal started a rollback: %v", begun)
+	}
+
+	setEnvironment("production")
+	expect(0, "which disappear: 0", "drill", "undo", "--cluster", f.file, "--confirm=nova-lab")
+	rollback := filepath.Base(runDirs(f.home, "rollback")[0])
+	expect(3, "is not a drill", "drill", "undo", rollback, "--cluster", f.file)
+}
+
+func runDirs(home, procedure string) []string {
+	dirs, _ := filepath.Glob(filepath.Join(home, "state", "novatui", "runs", "*-"+procedure+"-*")) // The pattern is valid.
+	return dirs
+}

@@ -1,0 +1,87 @@
+package diagnosis
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/history"
+)
+
+func TestUninspectedData(t *testing.T) {
+	const backup = "/backup/etcd.db"
+	noexec := func(f *etcdops.Facts) {
+		for i := range f.Nodes {
+			f.Nodes[i].Uninspected = msg.M("program.noexec", "path", "/var/lib/novatui/bin")
+		}
+	}
+	young := func(f *etcdops.Facts) { serves(f, newcomer) }
+	empty := func(f *etcdops.Facts) {
+		serves(f, history.Kubernetes{})
+		for i := range f.Nodes {
+			f.Nodes[i].Endpoint.DBSizeInUse = 20 << 10
+		}
+	}
+	authority := func(at time.Time) func(*etcdops.Facts) {
+		return func(f *etcdops.Facts) {
+			for i := range f.Nodes {
+				f.Nodes[i].Certs = []etcdops.CertFacts{{Use: "ca", Subject: "CN=etcd-ca", Issuer: "CN=etcd-ca", NotBefore: at, NotAfter: when.AddDate(9, 0, 0)}}
+			}
+		}
+	}
+	unread := func(f *etcdops.Facts) {
+		f.Copies.List = []etcdops.Copy{{Copy: history.Copy{Node: "master-1", Kind: history.Snapshot, Path: backup, Condition: history.Unread}}}
+	}
+	crashes := func(line string) func(*etcdops.Facts) {
+		return func(f *etcdops.Facts) { journal(crashing(f, 3), 7, line) }
+	}
+	corrupt := crashes(`{"level":"panic","msg":"failed to recover v3 backend from snapshot","error":"failed to find database snapshot file (snap: snapshot file doesn't exist)"}`)
+	differs := crashes(`{"level":"panic","msg":"tocommit(900) is out of range [lastIndex(400)]. Was the raft log corrupted, truncated, or lost?"}`)
+	type changes = []func(*etcdops.Facts)
+	for name, c := range map[string]struct {
+		changes   changes
+		state     etcdops.ClusterState
+		procedure etcdops.Procedure
+		unsafe    bool
+		question  etcdops.OpenQuestion
+		says      string
+	}{
+		"inspected":                   {nil, etcdops.ClusterHealthy, etcdops.ProcedureNone, false, "", ""},
+		"an old cluster":              {changes{noexec}, etcdops.ClusterHealthy, etcdops.ProcedureNone, false, "", "noexec (master-1, master-2, master-3)"},
+		"younger than a backup":       {changes{noexec, young}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, "Unknown: the data was not inspected, because"},
+		"no Kubernetes, and a backup": {changes{noexec, empty}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, "noexec"},
+		"the backup was not read":     {changes{unread, young}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, backup + " was not read in time"},
+		"unread, and not needed":      {changes{unread}, etcdops.ClusterHealthy, etcdops.ProcedureNone, false, "", ""},
+		"recreated on purpose":        {changes{noexec, young, authority(when.Add(-11 * time.Minute))}, etcdops.ClusterHealthy, etcdops.ProcedureNone, false, "", "Not checked"},
+		"younger than its CA":         {changes{noexec, young, authority(when.AddDate(-1, 0, 0))}, etcdops.ClusterReplaced, etcdops.ProcedureNone, true, etcdops.QuestionNewestCopy, "noexec"},
+		"a stopped member":            {changes{noexec, func(f *etcdops.Facts) { stopped(f, 3) }}, etcdops.ClusterDegraded, etcdops.ProcedureRestart, false, "", "Not checked"},
+		"a corrupt member":            {changes{noexec, corrupt}, etcdops.ClusterDegraded, etcdops.ProcedureRejoin, false, etcdops.QuestionNewerMember, "whether master-3 has newer data"},
+		"a member that differs":       {changes{noexec, differs}, etcdops.ClusterDegraded, etcdops.ProcedureNone, true, etcdops.QuestionNewerMember, "whether master-3 has newer data"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := cluster(3)
+			serves(&f, theirs)
+			f.Nodes[0].Snapshots = []etcdops.SnapshotFile{{Node: "master-1", Path: backup, SizeBytes: 1 << 20, Modified: when.Add(-time.Hour)}}
+			for _, change := range c.changes {
+				change(&f)
+			}
+			v := Diagnose(f)
+			if r := v.Recommended; v.State != c.state || r.Procedure != c.procedure || r.Unsafe != c.unsafe || v.Uninspected.Question != c.question {
+				t.Errorf("state %s, question %q, recommended %+v", v.State, v.Uninspected.Question, r)
+			}
+			en := msg.New("en")
+			if note := en.S(v.Uninspected.Note); !strings.Contains(note, c.says) || (note == "") != (c.says == "") {
+				t.Errorf("the note is %q, want %q in it", note, c.says)
+			}
+			if why := en.S(v.Recommended.Why); strings.Contains(why, "was found on the nodes") {
+				t.Errorf("claims a search that was not made: %s", why)
+			}
+			if disputed := c.unsafe && c.question == etcdops.QuestionNewerMember; slices.Contains(v.Uninspected.Disputed, "master-3") != disputed {
+				t.Errorf("disputed: %v", v.Uninspected.Disputed)
+			}
+		})
+	}
+}

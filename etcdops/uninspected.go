@@ -1,0 +1,120 @@
+package etcdops
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/remote"
+)
+
+// OpenQuestion is what a verdict cannot tell without the database files on the nodes.
+type OpenQuestion string
+
+// The open questions. The empty one says that the verdict does not depend on the files.
+const (
+	// QuestionReplaced: is an empty Kubernetes served in place of the real one?
+	QuestionReplaced OpenQuestion = "replaced"
+	// QuestionNewerMember: does a member that is down have newer data than the quorum?
+	QuestionNewerMember OpenQuestion = "newer-member"
+	// QuestionNewestCopy: which database or backup is the newest intact one?
+	QuestionNewestCopy OpenQuestion = "newest-copy"
+)
+
+// Uninspected says where database files were not read, and what that means for a verdict.
+type Uninspected struct {
+	Nodes    []string     `json:"nodes,omitempty"`
+	Question OpenQuestion `json:"question,omitempty"`
+	// Disputed are the nodes whose member is down, with data that is not proved useless. Only the files tell
+	// whether it is newer than the quorum's.
+	Disputed []string `json:"disputed,omitempty"`
+	// Note says all this, with the reason; it is zero where nothing was left out.
+	Note msg.Msg `json:"note,omitzero"`
+}
+
+// Namespace is a Kubernetes namespace that a member serves.
+type Namespace struct {
+	Name string `json:"name"`
+	UID  string `json:"uid"`
+}
+
+// NoteUninspected sets NodeFacts.Uninspected for every node where the binary ours does not fit, or where the last
+// attempt to read database files failed. It does not contact the nodes.
+func (p *NodePrograms) NoteUninspected(f Facts, ours ProgramFacts) Facts {
+	f.Nodes = slices.Clone(f.Nodes)
+	for i := range f.Nodes {
+		n := &f.Nodes[i]
+		n.Uninspected = msg.Msg{}
+		if !n.Reachable {
+			continue // The verdict reports the node itself.
+		}
+		err := p.on(n.Node).lastReadError()
+		if said, unseen := f.Copies.Unseen[n.Node]; unseen && err == nil {
+			err = errors.New(said)
+		}
+		if err == nil && n.Host.Arch != "" {
+			err = ours.fits(n.Host)
+		}
+		if err != nil {
+			n.Uninspected = explainUninspected(err)
+		}
+	}
+	return f
+}
+
+func explainUninspected(err error) msg.Msg {
+	switch {
+	case errors.Is(err, ErrNoProgram):
+		return explain(err)
+	case errors.Is(err, context.DeadlineExceeded):
+		return msg.M("uninspected.why.timeout")
+	}
+	return msg.M("uninspected.why.failed", "error", remote.OneLine(err.Error()))
+}
+
+// recordRead keeps the outcome of a search for copies, or the failure of a comparison that follows it.
+func (n *nodeProgram) recordRead(do OnNode, err error) {
+	if len(do.Args) == 0 || errors.Is(err, context.Canceled) || do.Args[0] != "copies" && (do.Args[0] != "index" || err == nil) {
+		return
+	}
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.readErr = err
+}
+
+func (n *nodeProgram) lastReadError() error {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.readErr
+}
+
+// ReadNamespaces lists the namespaces that the member on a node serves, by name. It uses the etcd client alone.
+func (c *Collector) ReadNamespaces(ctx context.Context, n NodeFacts) ([]Namespace, error) {
+	e, err := c.endpointOf(n)
+	if err != nil {
+		return nil, err
+	}
+	var prefixes []string
+	for _, r := range registries() {
+		prefixes = append(prefixes, r+"/namespaces/")
+	}
+	values, err := e.values(ctx, namespacesLimit, prefixes)
+	if err != nil {
+		return nil, fmt.Errorf("listing the namespaces on %s: %w", n.Node, err)
+	}
+	all := make([]Namespace, 0, len(values))
+	for key, value := range values {
+		all = append(all, Namespace{Name: remote.OneLine(path.Base(key)), UID: remote.OneLine(history.KubernetesOf(value).UID)})
+	}
+	slices.SortFunc(all, func(a, b Namespace) int { return strings.Compare(a.Name, b.Name) })
+	return all, nil
+}
+
+// namespacesLimit bounds ReadNamespaces, which a diagnosis waits for.
+const namespacesLimit = 5 * time.Second
