@@ -53,7 +53,7 @@ func newSnapshotGet(p *program) *cobra.Command {
 func planUndelete(ctx context.Context, s *session.Session, from session.Source, r undelete.Request) (undelete.Plan, error) {
 	selected, err := session.Select(ctx, from, r.Selection())
 	if err != nil {
-		return undelete.Plan{}, badFile(err, msg.M("copies.hint.unread"))
+		return undelete.Plan{}, badFile(err, msg.Msg{})
 	}
 	if r.Live {
 		deleted, err := s.Deleted(ctx, selected.Registry+"/")
