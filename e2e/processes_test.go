@@ -1,0 +1,34 @@
+//go:build e2e && linux
+
+package e2e_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/novatui/novatui/e2e/hosts"
+	"github.com/novatui/novatui/remote/script"
+)
+
+// TestRealComponentsAreRecognised by the cgroups that a real systemd, kubelet and containerd make. Processes with
+// the same names that another user starts are not.
+func TestRealComponentsAreRecognised(t *testing.T) {
+	if !full {
+		t.Skip("a part of make e2e-full; TestOnlyRealComponentsChooseFiles is quicker")
+	}
+	besideOthers(t)
+	h := start(t, hosts.Options{Kubeadm: true, Versions: []string{etcd36}})
+	said, err := h.Exec(t.Context(), h.Nodes()[0], "sh", "-c", script.Text("lib.sh")+script.Text("processes.sh")+`
+root=''
+for name in kubelet kube-apiserver etcd; do
+	setpriv --reuid=65534 --regid=65534 --clear-groups bash -c "exec -a $name sleep 60" >/dev/null 2>&1 &
+	until ps -o args= -p $! | grep -q "^$name " || ! kill -0 $!; do sleep 0.1; done
+	echo "$name:" $(find_processes "$name" "$name.service" | cut -d ' ' -f 1 | sort -u)
+	kill $!
+done`)
+	for _, want := range []string{"kubelet: other unit", "kube-apiserver: other pod", "etcd: other pod"} {
+		if err != nil || !strings.Contains(said, want) {
+			t.Errorf("want %q: %v\n%s", want, err, said)
+		}
+	}
+}
