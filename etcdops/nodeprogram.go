@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/backupfile"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 )
@@ -143,6 +144,7 @@ func (p *NodePrograms) Bring(ctx context.Context, conn remote.Conn, h Host) erro
 // Run makes sure that the program lies on a node, and runs it there: in one round trip where it does.
 // The answer is what it wrote to standard output.
 func (p *NodePrograms) Run(ctx context.Context, conn remote.Conn, h Host, do OnNode) ([]byte, error) {
+	do.Args = slices.Concat(do.Args, backupfile.LimitFlags())
 	a, err := p.ask(ctx, conn, h, "look", do)
 	p.on(h.Facts.Node).recordRead(do, err)
 	return a.Output, err
