@@ -398,7 +398,7 @@ func planCommand(r recommendedJSON, d diagnoseJSON) string {
 		newest := "NODE:PATH"
 		if r.Snapshot != "" {
 			newest = remote.Quote(r.Snapshot)
-		} else if len(snapshots) > 0 && snapshots[0].Doubt == "" {
+		} else if len(snapshots) > 0 && snapshots[0].Doubt == "" && (snapshots[0].Condition == "" || snapshots[0].Condition == string(history.Whole)) {
 			newest = remote.Quote(snapshots[0].Node + ":" + snapshots[0].Path)
 		}
 		parts = append(parts, "--snapshot", newest)
