@@ -31,6 +31,8 @@ type Collector struct {
 	compareFiles bool
 	// passes is the tag of a run: see PassOver.
 	passes string
+	// failures: see UseFailures.
+	failures func() []FailedSource
 
 	mu      sync.Mutex
 	copies  CopiesFacts // as they were found last

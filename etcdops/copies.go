@@ -27,6 +27,10 @@ type CopiesFacts struct {
 	List []Copy `json:"list,omitempty"`
 	// Unseen are the nodes that could not be searched, with the reason in the reader's words.
 	Unseen map[string]string `json:"unseen,omitempty"`
+	// Failed are the sources that failed a restore or a salvage and are unchanged, where they are now.
+	Failed []FailedSource `json:"failed,omitempty"`
+	// failures is how many failed runs were known at the search.
+	failures int
 }
 
 // Copy is one copy, and how it lies to the reference: what a quorum serves, or else the newest.
@@ -39,6 +43,8 @@ type Copy struct {
 	Instead objects.Counts `json:"instead,omitzero"`
 	// Mark is what the node's member was when this was its copy: another one has other data.
 	Mark string `json:"mark,omitempty"`
+	// WrittenAt dates a copy that was restored and has had no lease renewed since; see SortCopies.
+	WrittenAt time.Time `json:"written_at,omitzero"`
 }
 
 // Saved is what the name of a snapshot says, where it is of the vendor's form.
@@ -122,11 +128,12 @@ func (c *Collector) FindCopies(ctx context.Context, f *Facts) error {
 	if c.programs == nil {
 		return nil
 	}
-	if known := c.knownCopies(f); time.Since(known.LookedAt) < known.lasts() && slices.Equal(known.marks(), marksOf(f)) {
+	failed := c.listFailures()
+	if known := c.knownCopies(f); time.Since(known.LookedAt) < known.lasts() && slices.Equal(known.marks(), marksOf(f)) && known.failures == len(failed) {
 		f.Copies = known
 		return nil
 	}
-	f.Copies = CopiesFacts{LookedAt: time.Now(), Unseen: map[string]string{}}
+	f.Copies = CopiesFacts{LookedAt: time.Now(), Unseen: map[string]string{}, failures: len(failed)}
 	found := make([][]Copy, len(f.Nodes))
 	errs := remote.Each(f.Nodes, func(i int, n NodeFacts) (err error) {
 		found[i], err = c.copiesOn(ctx, n)
@@ -138,6 +145,7 @@ func (c *Collector) FindCopies(ctx context.Context, f *Facts) error {
 		}
 		f.Copies.List = append(f.Copies.List, copiesWith(n, ofThisEtcd(*f, n, found[i]))...)
 	}
+	c.markFailedSources(ctx, f, failed)
 	SortCopies(f.Copies.List)
 	c.compareCopies(ctx, f)
 	c.mu.Lock()
@@ -220,27 +228,30 @@ func copiesWith(n NodeFacts, found []Copy) []Copy {
 	if !e.Answers {
 		return found
 	}
-	var sealed []history.Sealed
+	var file Copy
 	found = slices.DeleteFunc(found, func(c Copy) bool {
 		if c.Kind == history.Data {
-			sealed = c.Sealed
+			file = c
 		}
 		return c.Kind == history.Data
 	})
 	return append(found, Copy{Mark: markOf(n), Copy: history.Copy{
 		Node: n.Node, Kind: history.Member, Condition: history.Whole, Kubernetes: e.Kubernetes,
-		Revision: e.Revision, Compacted: max(0, e.CompactRevision), SizeBytes: e.DBSize, Applied: e.Applied, Term: e.RaftTerm, Sealed: sealed,
+		Revision: e.Revision, Compacted: max(file.Compacted, e.CompactRevision), SizeBytes: e.DBSize, Applied: e.Applied, Term: e.RaftTerm,
+		Sealed: file.Sealed, LeaseRevision: file.LeaseRevision,
 	}})
 }
 
-// SortCopies puts the newest first: by when the data were last served, then by their revision (eras). Those
-// that nobody could read come last.
+// SortCopies puts the newest first: by when the data was last served, then by its revision (eras). Copies
+// that could not be read come last.
 func SortCopies(list []Copy) {
+	now := time.Now()
+	dateRestoredCopies(list, now)
 	files := make([]written, len(list))
 	for i, c := range list {
 		files[i] = written{c.Revision, c.Modified}
 		if c.Kind == history.Member { // it is written to now
-			files[i].at = time.Now()
+			files[i].at = now
 		}
 	}
 	last := eras(files)
@@ -251,7 +262,7 @@ func SortCopies(list []Copy) {
 			}
 			return 1
 		}
-		return cmp.Or(b.Moment().Compare(a.Moment()), last[b.Revision].Compare(last[a.Revision]), cmp.Compare(b.Revision, a.Revision),
+		return cmp.Or(compareRecency(recency{a.Moment(), a.WrittenAt, a.Revision}, recency{b.Moment(), b.WrittenAt, b.Revision}, last),
 			cmp.Compare(a.Node, b.Node), cmp.Compare(a.Path, b.Path))
 	})
 }
@@ -307,6 +318,9 @@ func (c *Collector) copiesOn(ctx context.Context, n NodeFacts) ([]Copy, error) {
 				d.Reason = "unknown"
 			}
 			d.Who, d.Path = remote.Clean(d.Who), remote.Clean(d.Path)
+		}
+		if u := copied.Unreadable; u != nil && !msg.Known("backup.cause."+string(u.Cause)) {
+			copied.Unreadable = nil
 		}
 		for i := range copied.PeerURLs {
 			copied.PeerURLs[i] = remote.Clean(copied.PeerURLs[i])

@@ -213,4 +213,6 @@ type SnapshotFile struct {
 	AsOf      time.Time         `json:"as_of,omitzero"`
 	Revision  int64             `json:"revision,omitempty"`
 	Lacks     history.Only      `json:"lacks,omitzero"`
+	// WrittenAt is Copy.WrittenAt.
+	WrittenAt time.Time `json:"written_at,omitzero"`
 }

@@ -60,14 +60,19 @@ func (f Facts) Snapshots() []SnapshotFile {
 			all = append(all, c.file())
 		}
 	}
+	for i, s := range all {
+		if _, failed := f.Copies.FindFailure(s.Node, s.Path); failed {
+			all[i].Condition = history.Damaged
+		}
+	}
 	SortSnapshots(all)
 	return all
 }
 
 func (c Copy) file() SnapshotFile {
 	s := SnapshotFile{
-		Node: c.Node, Path: c.Path, SizeBytes: c.SizeBytes, Modified: c.Modified, Archive: IsArchive(c.Path), Doubt: SnapshotDoubt(c.Doubt),
-		Kind: c.Kind, Condition: c.Condition, AsOf: c.Kubernetes.AsOf, Revision: c.Revision, Lacks: c.To.Second,
+		Node: c.Node, Path: c.Path, SizeBytes: c.SizeBytes, Modified: c.Modified, Archive: c.Packing != history.Plain, Doubt: SnapshotDoubt(c.Doubt),
+		Kind: c.Kind, Condition: c.Condition, AsOf: c.Kubernetes.AsOf, Revision: c.Revision, Lacks: c.To.Second, WrittenAt: c.WrittenAt,
 	}
 	if name, ok := ParseSnapshotName(path.Base(c.Path)); ok {
 		s.NovaVersion, s.KubernetesVersion, s.TakenAt = name.NovaVersion, name.KubernetesVersion, name.TakenAt
@@ -96,7 +101,7 @@ func SortSnapshots(files []SnapshotFile) {
 	}
 	last := eras(dated)
 	slices.SortStableFunc(files, func(a, b SnapshotFile) int {
-		return cmp.Or(cmp.Compare(rank(a), rank(b)), b.Time().Compare(a.Time()), last[b.Revision].Compare(last[a.Revision]), cmp.Compare(b.Revision, a.Revision),
+		return cmp.Or(cmp.Compare(rank(a), rank(b)), compareRecency(recency{a.Time(), a.WrittenAt, a.Revision}, recency{b.Time(), b.WrittenAt, b.Revision}, last),
 			cmp.Compare(a.Node, b.Node), cmp.Compare(a.Path, b.Path))
 	})
 }

@@ -108,6 +108,7 @@ func (s *Session) collects() {
 	s.collector = etcdops.NewCollector(configOf(s.cluster), s.cluster.Nodes, looking{s})
 	s.collector.UsePrograms(s.programs)
 	s.collector.PassOver(s.PassOver)
+	s.collector.UseFailures(s.listFailedSources)
 }
 
 // Inventory is the cluster as its file, or the list of its nodes, describes it.

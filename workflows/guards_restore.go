@@ -62,13 +62,18 @@ func (w restoring) snapshotSound() rule {
 	return rule{"snapshot-sound", func(etcdops.Facts, etcdops.Verdict) ruling {
 		for _, s := range w.base.Snapshots {
 			at := []any{"node", s.Node, "path", s.Path}
+			earlier, failed := w.base.Facts.Copies.FindFailure(s.Node, s.Path)
 			switch {
+			case !s.Why.Zero():
+				return block(s.Why).on("%s", s.Error)
 			case s.Error != "":
 				return block(msg.M("guard.snapshot-sound.unreadable", at...)).on("%s", s.Error)
 			case s.Hash == etcdops.HashBad:
 				return block(msg.M("guard.snapshot-sound.hash", at...))
 			case s.Revision <= 0 || s.TotalKeys <= 0:
 				return block(msg.M("guard.snapshot-sound.empty", at...)).on("revision %d, %d keys", s.Revision, s.TotalKeys)
+			case failed && (s.Hash != etcdops.HashMissing || s.CopiedDB):
+				return typed(msg.M("guard.snapshot-sound.failed", append(at, "run", earlier.Run)...))
 			case s.Hash == etcdops.HashMissing:
 				// A truncated snapshot has lost its hash too: only a file whose
 				// size says that it never had one may be overridden.

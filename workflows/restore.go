@@ -113,7 +113,7 @@ func (w restoring) replaceCluster(p *draft, all []string, b bundle, from origin)
 	}
 	member := w.label(b.node)
 	if from == answering {
-		p.Stage("way-back", msg.M("salvage.stage.save", "member", member), w.saveSnapshot(b.node)...)
+		p.Stage("way-back", msg.M("salvage.stage.save", "member", member), noteCorruptSource(w.saveSnapshot(b.node)[0]))
 	}
 	if from == chosen || from == answering {
 		p.Stage("prepare", msg.M("restore.stage.prepare"), w.prepare(all, b)...)
@@ -155,7 +155,7 @@ func (w restoring) startAll(p *draft, all, api []string) {
 		starts[i] = w.startNew(node, all[:i]...)
 	}
 	p.Stage("start", msg.M("restore.stage.start"), starts...)
-	p.Stage("wait", msg.M("restore.stage.wait"), each(all, w.waitHealthy)...)
+	p.Stage("wait", msg.M("restore.stage.wait"), each(all, w.waitRestored)...)
 	p.Stage("api-list", msg.M("servers.stage.while-off"), telling(w).tellWhileOff(api)...)
 	p.Stage("api-on", msg.M("stage.api-on"), w.apiOn(api)...)
 	if w.operated() && len(all) > 0 {

@@ -62,12 +62,14 @@ func (w restoring) source() (n etcdops.NodeFacts, runs bool) {
 		n := w.node(c.Node)
 		return n, n.Endpoint.Answers
 	}
-	if n, ok := w.survivor(); ok {
+	v := w.base.Verdict
+	recommended := v.Recommended.Procedure == etcdops.ProcedureSalvage && len(v.Recommended.Nodes) > 0
+	if n, ok := w.survivor(); ok && (!recommended || !diagnosis.PassedOver(w.base.Facts, n.Node)) {
 		return n, true
 	}
-	v := w.base.Verdict
-	if v.Recommended.Procedure == etcdops.ProcedureSalvage && len(v.Recommended.Nodes) > 0 {
-		return w.node(v.Recommended.Nodes[0]), false
+	if recommended {
+		n := w.node(v.Recommended.Nodes[0])
+		return n, n.Endpoint.Answers
 	}
 	if nodes := diagnosis.Newest(w.base.Facts, v.Members); len(nodes) > 0 {
 		return w.node(nodes[0]), false
@@ -137,7 +139,7 @@ func (w restoring) snapshotOfCopy(node string) engine.Step {
 		_, err := x.Run(ctx, node, save)
 		return err
 	}
-	return s
+	return noteCorruptSource(s)
 }
 
 // copyAndMark has a step copy the data of its node's stopped member, and mark the log of the copy.

@@ -43,12 +43,12 @@ func (w restoring) readAtRest(b bundle) engine.Step {
 	h := w.host(b.node)
 	check, checkErr := h.CheckSnapshot(b.path)
 	status, statusErr := h.SnapshotStatus(b.path)
-	return engine.Step{
+	return noteCorruptSource(engine.Step{
 		ID: stepID("database", b.node), Node: b.node, Effect: remote.Read,
 		Title: msg.M("step.database.title", "member", w.label(b.node)), Why: msg.M("step.database.why"), IfItFails: msg.M("step.database.fail"),
 		Checks: []engine.NodeCommand{w.on(b.node, check, checkErr), w.on(b.node, status, statusErr)},
 		Verify: func(ctx context.Context, x *engine.Exec) error {
 			return w.takeSnapshotFacts(ctx, x, b.node, check, status)
 		},
-	}
+	})
 }

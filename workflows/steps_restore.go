@@ -36,7 +36,7 @@ func (w restoring) restoreBeside(b bundle, node string) engine.Step {
 		Undo:     []engine.NodeCommand{w.on(node, withdraw, withdrawErr)},
 		Guards:   w.guards(w.identityHolds([]string{node})),
 	}
-	return w.doneWhen(s, []string{staging, staging + ".ok"}, func(found pathStats) (bool, error) {
+	return w.doneWhen(noteCorruptSource(s), []string{staging, staging + ".ok"}, func(found pathStats) (bool, error) {
 		// Without its mark a staging directory is half of a restore.
 		return found[staging].HasMember && found[staging+".ok"].Exists(), nil
 	})

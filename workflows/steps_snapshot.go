@@ -46,7 +46,7 @@ func (w *world) savedBundle(node string) bundle {
 // givenBundle is a snapshot that was looked into when the plan was made.
 func givenBundle(s etcdops.Snapshot) bundle {
 	return bundle{
-		node: s.Node, path: s.Path, archive: s.Archive, packing: s.Packing,
+		node: s.Node, path: s.File(), archive: s.Archive, packing: s.Packing,
 		fileSum: s.SHA256, fileSize: strconv.FormatInt(s.SizeBytes, 10), contentSum: s.ContentSHA256,
 		maxBytes: s.ContentBytes + 1<<20, skipHash: s.Hash == etcdops.HashMissing, found: &s,
 	}
@@ -56,6 +56,7 @@ func givenBundle(s etcdops.Snapshot) bundle {
 func (b bundle) packed(arrives bool) etcdops.Packed {
 	return etcdops.Packed{
 		Path: b.path, Arrives: arrives, Packing: b.packing, SizeBytes: b.found.SizeBytes, MaxBytes: max(b.maxBytes, 1), SHA256: b.contentSum,
+		Member: b.found.Member,
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/history"
 )
 
 // Newest lists the nodes whose data are known to be sound, the newest data first: a
@@ -64,7 +65,10 @@ func OwnDatabases(f etcdops.Facts, causes []etcdops.Cause) []OwnDatabase {
 			files = append(files, OwnDatabase{n.Node, path.Join(n.Data.Actual(), "member/snap/db")})
 		}
 	}
-	return files
+	return slices.DeleteFunc(files, func(d OwnDatabase) bool { // its content outweighs the member's log
+		c, _ := f.Copies.Of(d.Node)
+		return c.Condition == history.Damaged || c.Condition == history.Torn
+	})
 }
 
 // LeftOut lists the nodes whose data are of another cluster than those of the rest: a

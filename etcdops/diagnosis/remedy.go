@@ -7,10 +7,13 @@ import (
 	"github.com/novatui/novatui/etcdops"
 )
 
-// recommend chooses by the table of docs/procedures.md: from the causes, from
+// recommend returns the remedy, and says why a likelier source is passed over.
+func (j *judge) recommend() etcdops.Recommendation { return j.explainSource(j.chooseRemedy()) }
+
+// chooseRemedy chooses by the table of docs/procedures.md: from the causes, from
 // quorum, and from what is known of each member's data. Among several things
 // that could be done it takes first what destroys nothing.
-func (j *judge) recommend() etcdops.Recommendation {
+func (j *judge) chooseRemedy() etcdops.Recommendation {
 	switch {
 	case len(j.f.Nodes) == 0:
 		return unsafeTo("nothing-known")
@@ -25,7 +28,7 @@ func (j *judge) recommend() etcdops.Recommendation {
 	case len(j.exchanged) > 0:
 		return act(etcdops.ProcedureFixCause, j.exchanged, "exchanged")
 	case j.ahead.Kind != "":
-		return j.eitherOr(j.ahead)
+		return j.avoidFailedSalvage(j.eitherOr(j.ahead))
 	case j.cluster == "" && len(j.rivals) > 0, j.count(foreign) > 0:
 		return unsafeTo("split", "nodes", append(j.names(foreign), j.names(serving)...))
 	case j.twoLeaders():
@@ -282,7 +285,7 @@ func (j *judge) curable() []string {
 // oldMajorityGone: too few members can come back as they are.
 func (j *judge) oldMajorityGone() etcdops.Recommendation {
 	if nodes := j.soundest(); len(nodes) > 0 {
-		return act(etcdops.ProcedureSalvage, nodes[:1], "salvage", "source", nodes[0])
+		return j.salvageOrRestore(nodes)
 	}
 	if nodes := j.names(restartable); len(nodes) > 0 {
 		return act(etcdops.ProcedureRestart, nodes, "restart-to-see")
@@ -390,13 +393,13 @@ func (j *judge) voting(p prospect) int {
 	return count
 }
 
-// soundest is Newest of the voters.
+// soundest is Newest of the voters, without those whose data failed a salvage.
 func (j *judge) soundest() []string {
 	var members []etcdops.MemberVerdict
 	for _, s := range j.voters() {
 		members = append(members, s.MemberVerdict)
 	}
-	return Newest(j.f, members)
+	return slices.DeleteFunc(Newest(j.f, members), j.f.Copies.FailedSalvage)
 }
 
 // outsideOnHealthy lists healthy nodes with a cause that will hurt: all but

@@ -1,0 +1,59 @@
+package diagnosis
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/history"
+)
+
+const memberDB = "/var/lib/etcd/member/snap/db"
+
+// loneSurvivor returns a cluster in which only master-1 runs, and master-2 has an intact database and a corrupt WAL.
+func loneSurvivor(to history.Relation) etcdops.Facts {
+	f := cluster(3)
+	badWAL(&f, 2)
+	badDB(&f, 3)
+	noLeader(&f)
+	ahead, member := snapshotOf(theirs), snapshotOf(theirs)
+	ahead.Kind, ahead.Node, ahead.Path, ahead.Reference = history.Data, "master-2", memberDB, true
+	member.Kind, member.Path, member.To = history.Member, "", to
+	f.Copies = etcdops.CopiesFacts{LookedAt: when, List: []etcdops.Copy{ahead, member}}
+	return f
+}
+
+func TestNoSalvageFromAPrefix(t *testing.T) {
+	objects := history.Only{Changes: 3, Objects: []string{"/registry/configmaps/default/a"}}
+	v := Diagnose(loneSurvivor(history.Relation{Line: history.Older, Second: objects}))
+	if r := v.Recommended; r.Procedure != etcdops.ProcedureRestore || r.Snapshot != "master-2:"+memberDB {
+		t.Errorf("the survivor is behind: %+v", r)
+	}
+	checkWords(t, v)
+	if r := Diagnose(loneSurvivor(history.Relation{Line: history.Same})).Recommended; r.Procedure != etcdops.ProcedureSalvage {
+		t.Errorf("the survivor has everything: %+v", r)
+	}
+}
+
+func TestFailedSalvageIsNotRecommendedAgain(t *testing.T) {
+	f := loneSurvivor(history.Relation{Line: history.Same})
+	f.Copies.Failed = []etcdops.FailedSource{{Run: "the-run", Node: "master-1"}}
+	v := Diagnose(f)
+	if r := v.Recommended; r.Snapshot != "master-2:"+memberDB || !strings.Contains(msg.New("en").S(r.Why), "Skipped master-1: etcd found this data corrupt in run the-run") {
+		t.Errorf("recommended: %+v", r)
+	}
+	checkWords(t, v)
+
+	f = cluster(3)
+	stopped(&f, 3)
+	f.Copies.Failed = []etcdops.FailedSource{{Run: "the-run", Node: "master-3"}}
+	f.Copies.List = []etcdops.Copy{
+		{Copy: history.Copy{Node: "master-1", Kind: history.Member, Condition: history.Whole}, Reference: true},
+		{Copy: history.Copy{Node: "master-3", Kind: history.Data, Path: memberDB, Condition: history.Whole},
+			To: history.Relation{Line: history.Newer, First: history.Only{Changes: 1, Objects: []string{"/registry/configmaps/default/a"}}}},
+	}
+	if r := Diagnose(f).Recommended; !r.Unsafe {
+		t.Errorf("the member that is ahead has failed: %+v", r)
+	}
+}

@@ -1,0 +1,126 @@
+package etcdops
+
+import (
+	"context"
+	"slices"
+
+	"github.com/novatui/novatui/etcdops/history"
+)
+
+// FailedSource is data that etcd found corrupt during a restore or a salvage.
+type FailedSource struct {
+	Run  string `json:"run"`
+	Node string `json:"node"`
+	// Path is empty for a salvage, whose source is the member: its database and its log.
+	Path string `json:"path,omitempty"`
+	// File, Copy and Log are the source as the plan of that run saw it.
+	File Snapshot     `json:"-"`
+	Copy history.Copy `json:"-"`
+	Log  LogFacts     `json:"-"`
+	// RestoredRevision is that of the data directories which the run made of the source.
+	RestoredRevision int64 `json:"-"`
+}
+
+// UseFailures tells the collector how to list the sources of failed runs, so that none is offered again.
+func (c *Collector) UseFailures(list func() []FailedSource) { c.failures = list }
+
+func (c *Collector) listFailures() []FailedSource {
+	if c.failures == nil {
+		return nil
+	}
+	return c.failures()
+}
+
+// FindFailure returns the failed restore whose source had the content of this file.
+func (c CopiesFacts) FindFailure(node, path string) (FailedSource, bool) {
+	i := slices.IndexFunc(c.Failed, func(s FailedSource) bool { return s.Node == node && s.Path == path })
+	if i < 0 {
+		return FailedSource{}, false
+	}
+	return c.Failed[i], true
+}
+
+// FailedSalvage reports whether the data of a node's member is unchanged since it failed a salvage.
+func (c CopiesFacts) FailedSalvage(node string) bool {
+	_, failed := c.FindFailure(node, "")
+	return failed
+}
+
+// markFailedSources finds the content of each failed source on the nodes, under whatever name, and marks it corrupt.
+func (c *Collector) markFailedSources(ctx context.Context, f *Facts, failed []FailedSource) {
+	for _, source := range failed {
+		add := func(node, path string) {
+			if _, known := f.Copies.FindFailure(node, path); !known {
+				f.Copies.Failed = append(f.Copies.Failed, FailedSource{Run: source.Run, Node: node, Path: path})
+			}
+		}
+		if source.Path == "" {
+			if source.isSameMember(*f) {
+				add(source.Node, "")
+			}
+			continue
+		}
+		for i, one := range f.Copies.List {
+			if one.Kind != history.Member && one.file().Usable() && c.hasSameContent(ctx, *f, one.Copy, source) {
+				add(one.Node, one.Path)
+				f.Copies.List[i].Condition, f.Copies.List[i].Error = history.Damaged, "etcd found it corrupt in run "+source.Run
+			}
+		}
+		for _, n := range f.Nodes {
+			if _, unseen := f.Copies.Unseen[n.Node]; !unseen {
+				continue
+			}
+			for _, s := range n.Snapshots {
+				if c.hasSameContent(ctx, *f, history.Copy{Node: s.Node, Path: s.Path, SizeBytes: s.SizeBytes}, source) {
+					add(s.Node, s.Path)
+				}
+			}
+		}
+	}
+}
+
+// isSameMember reports whether the member that failed a salvage has taken no write since.
+func (s FailedSource) isSameMember(f Facts) bool {
+	n, _ := f.NodeByName(s.Node)
+	now, _ := f.Copies.Of(s.Node)
+	logs := s.Log.Known() && n.Log.Known()
+	if logs && (s.Log.ClusterID != n.Log.ClusterID || s.Log.Term != n.Log.Term || s.Log.Index != n.Log.Index) {
+		return false
+	}
+	if s.Copy.Revision == 0 || now.Revision == 0 {
+		return logs && s.Copy.Condition == now.Condition
+	}
+	return s.Copy.Revision == now.Revision
+}
+
+// hasSameContent reports whether a file holds the database of a failed source. Only a file that agrees in all
+// that is already known is read for its checksum.
+func (c *Collector) hasSameContent(ctx context.Context, f Facts, file history.Copy, source FailedSource) bool {
+	was, read := source.File, file.Condition == history.Whole
+	switch {
+	case read && file.Revision == source.RestoredRevision && file.Kind != history.Snapshot:
+		return true
+	case read && (file.Revision != was.Revision || file.ContentBytes > 0 && !was.Own && file.ContentBytes != was.ContentBytes):
+		return false
+	case was.Own: // each start of etcd rewrites some pages, so the checksum says nothing
+		return read && file.Node == was.Node && file.Kind != history.Snapshot && (source.Copy.Keys == 0 || file.Keys == source.Copy.Keys)
+	case !read && file.SizeBytes != was.SizeBytes:
+		return false
+	}
+	samePlace := file.Node == was.Node && file.Path == was.Path // decides where the file cannot be read
+	n, _ := f.NodeByName(file.Node)
+	conn, err := c.conns.Conn(ctx, file.Node)
+	if err != nil {
+		return samePlace
+	}
+	h := Host{Config: c.cfg, Facts: n}
+	if !read {
+		sum, err := h.SumFile(ctx, conn, file.Path)
+		return err != nil && samePlace || err == nil && sum.SHA256 == was.SHA256
+	}
+	now, err := c.programs.InspectSnapshot(ctx, conn, h, file.Path, f.CollectedAt.UTC().Format("20060102-150405"))
+	if err != nil || now.ContentSHA256 == "" {
+		return samePlace
+	}
+	return now.ContentSHA256 == was.ContentSHA256
+}
