@@ -51,12 +51,13 @@ func TestDrillUndoOnProduction(t *testing.T) {
 		must(os.WriteFile(f.file, []byte(text), 0o600))
 	}
 	marker := func(node string) string { return filepath.Join(f.NodeRoot(node), etcdops.StagingMarker) }
-	expect := func(want int, says string, args ...string) {
+	expect := func(want int, says string, args ...string) string {
 		t.Helper()
 		stdout, stderr, status := run(t, f.home, args...)
 		if status != want || !strings.Contains(strings.Join(strings.Fields(stdout+stderr), " "), says) {
 			t.Fatalf("%v: exit status %d, want %d and %q:\n%s%s", args, status, want, says, stdout, stderr)
 		}
+		return stdout + stderr
 	}
 	setEnvironment("staging")
 	for _, node := range f.NodeNames() {
@@ -95,7 +96,10 @@ func TestDrillUndoOnProduction(t *testing.T) {
 	}
 
 	setEnvironment("production")
-	expect(0, "which disappear: 0", "drill", "undo", "--cluster", f.file, "--confirm=nova-lab")
+	said := expect(0, "which disappear: 0", "drill", "undo", "--cluster", f.file, "--confirm=nova-lab")
+	if strings.Contains(said, "rm -rf") {
+		t.Errorf("suggests deleting what may be real data:\n%s", said)
+	}
 	rollback := filepath.Base(runDirs(f.home, "rollback")[0])
 	expect(3, "is not a drill", "drill", "undo", rollback, "--cluster", f.file)
 }

@@ -161,7 +161,8 @@ func (p *program) undoMachines(ctx context.Context, own *session.Session, id str
 	if stored.Procedure != string(etcdops.ProcedurePractice) {
 		return msg.WithHint(refused("practice.not-a-drill", "run", id), msg.M("practice.hint.not-a-drill", "run", id))
 	}
-	run, plan, err := p.beginUndo(ctx, own, drillRun{id: id, plan: stored, undoTerms: terms})
+	drill := drillRun{id: id, plan: stored, undoTerms: terms}
+	run, plan, err := p.beginUndo(ctx, own, drill)
 	if err != nil || run == nil {
 		return err
 	}
@@ -178,6 +179,11 @@ func (p *program) undoMachines(ctx context.Context, own *session.Session, id str
 		return errSilent
 	}
 	p.say("%s", sentence(p.t("practice.undone", "n", n, "added", len(d.Added), "changed", len(d.Changed)), ""))
+	if facts, err := own.LastFacts(ctx); err != nil || !p.whyAskAgain(own, facts, drill).Zero() {
+		// The renamed directories may hold the only copy of real writes, so nothing suggests deleting them.
+		p.say("%s", sentence(p.t("practice.discarded-kept", "tag", plan.Tag), ""))
+		return err
+	}
 	for node, left := range own.LeftSince(stored.Tag) {
 		p.say("%s\n  rm -rf -- %s", p.t("practice.left", "node", node), strings.Join(left, " "))
 	}

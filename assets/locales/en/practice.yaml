@@ -51,6 +51,7 @@ practice.unconfirmed: |-
   To keep the current data, on the computer that began the drill:
     novatui drill end --keep-data
 practice.data-kept: "The drill is closed and its timer is cancelled. The cluster keeps its current data; faults of the drill that are not repaired yet remain. The data from before the drill stays on the nodes as *novatui-{{.tag}}. Check the cluster with: novatui diagnose"
+practice.discarded-kept: "The discarded writes are kept on the nodes, in *novatui-{{.tag}} beside the data directory."
 practice.not-a-drill: "run {{.run}} is not a drill"
 practice.hint.not-a-drill: "to roll it back: novatui rollback {{.run}}"
 guard.practice.changes: "the cluster is not marked as staging ({{.why}}); config changes and repairs made since the drill began are rolled back too"

@@ -53,6 +53,7 @@ practice.unconfirmed: |-
   Оставить текущие данные (на компьютере, где начали тренировку):
     novatui drill end --keep-data
 practice.data-kept: "Тренировка закрыта, её таймер отменён. В кластере остаются текущие данные; неустранённые поломки тренировки тоже остаются. Прежние данные лежат на узлах как *novatui-{{.tag}}. Проверить кластер: novatui diagnose"
+practice.discarded-kept: "Отброшенные изменения сохранены на узлах, в *novatui-{{.tag}} рядом с каталогом данных."
 practice.not-a-drill: "операция {{.run}} — не тренировка"
 practice.hint.not-a-drill: "откатить её: novatui rollback {{.run}}"
 guard.practice.changes: "кластер не помечен как staging ({{.why}}); изменения конфигурации и ремонты с начала тренировки тоже откатятся"
