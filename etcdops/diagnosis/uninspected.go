@@ -5,8 +5,8 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/etcdlog"
 	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/remote"
 )
 
 // Only novatui's own binary reads database files on a node. Where it did not, a verdict says so, and withholds what
@@ -78,7 +78,7 @@ func (j *judge) whyUninspected(n etcdops.NodeFacts) msg.Msg {
 	for _, c := range j.f.Copies.List {
 		// Old backups are often left unread for lack of time. They count only where they could change the verdict.
 		if c.Node == n.Node && c.Condition == history.Unread && c.Doubt.Reason == "" && (c.Kind == history.Data || c.Path == j.olderFile(n)) {
-			return msg.M("uninspected.why.unread", "path", remote.OneLine(c.Path), "error", c.Error)
+			return msg.M("uninspected.why.unread", "path", etcdlog.Sanitize(c.Path), "error", c.Error)
 		}
 	}
 	return msg.Msg{}
@@ -153,7 +153,7 @@ func (j *judge) withholdHealth(v *etcdops.Verdict, node string) {
 	}
 	served := msg.M("uninspected.served.none")
 	if k.Known() {
-		served = msg.M("uninspected.served", "since", shortTime(k.Created), "uid", remote.OneLine(k.UID), "n", len(names), "names", shortened(names))
+		served = msg.M("uninspected.served", "since", shortTime(k.Created), "uid", etcdlog.Sanitize(k.UID), "n", len(names), "names", shortened(names))
 	}
 	v.State = etcdops.ClusterUnknown
 	v.Headline = msg.M("diagnosis.head.uninspected", "healthy", v.Quorum.Healthy, "voters", v.Quorum.Voters)
