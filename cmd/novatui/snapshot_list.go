@@ -26,6 +26,9 @@ func (p *program) writeCopies(list []etcdops.Copy) error {
 		if c.Kind == history.Member { // it does not count them
 			where, keys = p.t("copies.member"), ""
 		}
+		if c.Condition != history.Whole {
+			keys = "-"
+		}
 		t.add(msg.Stamp(c.Moment()), cmp.Or(c.Node, "-"), where, keys, p.msgs().S(etcdops.SizeText(c.SizeBytes)), p.copyState(c), p.differs(c))
 	}
 	spare := []int{4, 3}

@@ -207,6 +207,9 @@ func (x Inspection) Renamed(name string) Inspection {
 func (x Inspection) explainChoice() msg.Msg {
 	var list msg.Msg
 	for _, db := range x.Databases[:min(len(x.Databases), maxListed)] {
+		if x.File() == "-" { // -#MEMBER would be taken for a flag
+			db.Path = "/dev/stdin#" + db.Member
+		}
 		line := msg.M("backup.database", "name", remote.Quote(db.Path), "state", msg.M("copies.state."+string(db.Condition)),
 			"intact", db.Condition == Whole, "revision", db.Revision, "keys", db.Keys, "known", !db.Kubernetes.AsOf.IsZero(), "time", msg.Stamp(db.Kubernetes.AsOf))
 		list = msg.M("backup.lines", "first", list, "second", line)

@@ -1,0 +1,33 @@
+package main
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/objects"
+)
+
+// TestStreamedObjectsAreTheListedOnes: the streamed JSON is byte for byte that of the whole list.
+func TestStreamedObjectsAreTheListedOnes(t *testing.T) {
+	for _, keys := range [][]string{nil, {
+		"/registry/pods/shop/b", "/registry/pods/shop/a", "/registry/pods/shop-2/a", "/registry/minions/m1", "/registry/masterleases/10.0.0.1",
+		"/registry/example.com/widgets/shop/w", "/registry/services/specs/shop/web", "/registry/pods/shop/a", "/registry/pods/", "compact_rev_key",
+	}} {
+		x := history.Index{Revision: 20, Kubernetes: history.Kubernetes{UID: "8c1e"}}
+		for i, key := range keys {
+			x.Changes = append(x.Changes, history.Change{Revision: int64(i + 2), Key: key})
+		}
+		list := []objects.Object{}
+		for _, o := range objects.List(x) {
+			list = append(list, o.Object)
+		}
+		var got, want strings.Builder
+		if err := writeJSON(&want, map[string]any{"schema": "novatui/objects/v1", "kubernetes": x.Kubernetes, "revision": x.Revision, "objects": list}); err != nil {
+			t.Fatal(err)
+		}
+		if err := writeObjectsJSON(&got, x.KeyList(), objects.All(x.KeyList(), "")); err != nil || got.String() != want.String() {
+			t.Errorf("%v\ngot  %s\nwant %s", err, &got, &want)
+		}
+	}
+}
