@@ -39,9 +39,7 @@ func (s *Session) Put(ctx context.Context, x history.Inspection, node, path stri
 	if err != nil {
 		return "", err
 	}
-	if path == "" {
-		path = h.Path(filepath.Join(h.Config.SnapshotDirs[0], filepath.Base(x.File())))
-	}
+	path = putTarget(h, x.File(), path)
 	command, err := h.PutFile(path, strconv.FormatInt(x.SizeBytes, 10), x.SHA256)
 	if err != nil {
 		return path, fmt.Errorf("copying to %s: %w", node, err)

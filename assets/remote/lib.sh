@@ -209,7 +209,8 @@ snapshots() {
 found_in() {
 	dir=$1
 	shift
-	lim 5 find -H "$dir" -maxdepth 1 "$@" \( -name '*.db' -o -name '*.db.tar.gz' -o -name '*.db.tgz' \) \
+	lim 5 find -H "$dir" -maxdepth 1 "$@" \( -name '*.db' -o -name '*.db.tar' -o -name '*.db.*gz' \
+		-o -name '*.db.*zst' -o -name '*.db.*xz' -o -name '*.db.*bz2' -o -name '*.db.lz4' -o -name '*.db.zlib' -o -name '*.db.zip' \) \
 		! -name "*$newline*" -exec stat "$how" "$form" {} + 2>/dev/null
 }
 

@@ -57,11 +57,7 @@ func (p *program) diffObjects(ctx context.Context, names []string, from []sessio
 		return writeJSON(p.stdout, diffJSON{"novatui/diff/v1", names[0], names[1], d})
 	}
 	d = d.Lasting()
-	first, second := x[0].Kubernetes.AsOf, x[1].Kubernetes.AsOf
-	older := second.Before(first)
-	if first.IsZero() || second.IsZero() || first.Equal(second) {
-		older = x[1].Revision < x[0].Revision
-	}
+	older := history.Precedes(x[1], x[0])
 	p.say("%s", sentence(p.t("copies.diff.from", "from", names[0], "since", msg.Stamp(x[0].Kubernetes.AsOf), "to", names[1], "time", msg.Stamp(x[1].Kubernetes.AsOf),
 		"known", !x[0].Kubernetes.AsOf.IsZero() && !x[1].Kubernetes.AsOf.IsZero()), ""))
 	p.say("%s", sentence(p.msgs().S(d.Count().Message(older)), ""))
