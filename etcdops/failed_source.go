@@ -46,6 +46,12 @@ func (c CopiesFacts) FailedSalvage(node string) bool {
 	return failed
 }
 
+// FindCorrupt returns the database of a node's member if it is corrupt or truncated.
+func (c CopiesFacts) FindCorrupt(node string) (Copy, bool) {
+	own, _ := c.Of(node)
+	return own, own.Condition == history.Damaged || own.Condition == history.Torn
+}
+
 // markFailedSources finds the content of each failed source on the nodes, under whatever name, and marks it corrupt.
 func (c *Collector) markFailedSources(ctx context.Context, f *Facts, failed []FailedSource) {
 	for _, source := range failed {

@@ -3,9 +3,13 @@ package workflows
 import (
 	"context"
 	"fmt"
+	"slices"
 	"testing"
 
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/workflows/engine"
 )
 
 func TestOnlyCorruptDataBlamesTheSource(t *testing.T) {
@@ -26,5 +30,23 @@ func TestOnlyCorruptDataBlamesTheSource(t *testing.T) {
 	}
 	if blamesSource(context.DeadlineExceeded) {
 		t.Error("a timeout is blamed on the source")
+	}
+}
+
+func TestSalvageRefusesACorruptDatabase(t *testing.T) {
+	for condition, want := range map[history.Condition]bool{history.Whole: false, history.Damaged: true, history.Torn: true} {
+		f, v := factsOf(3)
+		loseAll(&f, &v)
+		v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureSalvage, Nodes: []string{"master-1"}}
+		f.Copies = etcdops.CopiesFacts{LookedAt: f.CollectedAt, List: []etcdops.Copy{
+			{Copy: history.Copy{Node: "master-1", Kind: history.Data, Path: "/db", Condition: condition, Error: "page 7"}},
+		}}
+		p := mustBuild(t, noSite{}, f, v, Request{Procedure: etcdops.ProcedureSalvage})
+		refused := slices.ContainsFunc(p.Guards, func(g engine.Finding) bool {
+			return g.Reason.ID == "guard.salvage.corrupt" && g.Result == engine.Block && g.Override == "" && g.Fact == "page 7"
+		})
+		if refused != want {
+			t.Errorf("%s: %+v", condition, p.Guards)
+		}
 	}
 }

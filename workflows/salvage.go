@@ -50,8 +50,20 @@ func salvage(w *world, r Request) (engine.Plan, error) {
 func salvageGuards(w *world, all []string) []rule {
 	source, runs := restoring{w}.source()
 	return append([]rule{
-		survivorThere(source.Node, runs), unreadMembers(source.Node), w.newerDataExists(ofNode(source.Node), without(slices.Clone(all), []string{source.Node})),
+		w.survivorIntact(source.Node, runs), unreadMembers(source.Node), w.newerDataExists(ofNode(source.Node), without(slices.Clone(all), []string{source.Node})),
 	}, restoreGuards(w, all, ofNode(source.Node))...)
+}
+
+// survivorIntact is survivorThere, and blocks a source whose database the plan found corrupt.
+func (w *world) survivorIntact(node string, runs bool) rule {
+	there := survivorThere(node, runs)
+	c, corrupt := w.base.Facts.Copies.FindCorrupt(node)
+	if corrupt {
+		there.ask = func(etcdops.Facts, etcdops.Verdict) ruling {
+			return block(msg.M("guard.salvage.corrupt", "node", node, "path", c.Path)).on("%s", c.Error)
+		}
+	}
+	return there
 }
 
 // source is the node whose data are salvaged, and whether its member answers: the

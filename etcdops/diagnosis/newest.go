@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
 )
 
 // Newest lists the nodes whose data are known to be sound, the newest data first: a
@@ -66,8 +65,8 @@ func OwnDatabases(f etcdops.Facts, causes []etcdops.Cause) []OwnDatabase {
 		}
 	}
 	return slices.DeleteFunc(files, func(d OwnDatabase) bool { // its content outweighs the member's log
-		c, _ := f.Copies.Of(d.Node)
-		return c.Condition == history.Damaged || c.Condition == history.Torn
+		_, corrupt := f.Copies.FindCorrupt(d.Node)
+		return corrupt
 	})
 }
 

@@ -393,13 +393,16 @@ func (j *judge) voting(p prospect) int {
 	return count
 }
 
-// soundest is Newest of the voters, without those whose data failed a salvage.
+// soundest is Newest of the voters, without those whose data is corrupt or failed a salvage.
 func (j *judge) soundest() []string {
 	var members []etcdops.MemberVerdict
 	for _, s := range j.voters() {
 		members = append(members, s.MemberVerdict)
 	}
-	return slices.DeleteFunc(Newest(j.f, members), j.f.Copies.FailedSalvage)
+	return slices.DeleteFunc(Newest(j.f, members), func(node string) bool {
+		_, corrupt := j.f.Copies.FindCorrupt(node)
+		return corrupt || j.f.Copies.FailedSalvage(node)
+	})
 }
 
 // outsideOnHealthy lists healthy nodes with a cause that will hurt: all but

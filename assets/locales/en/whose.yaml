@@ -83,3 +83,4 @@ diagnosis.rec.failed-ahead: "{{.node}} has objects that the running members lack
 diagnosis.rec.restored-since: "It was written after a restore, before any lease was renewed. {{.source}} has later lease times, but holds the state that the restore replaced."
 diagnosis.rec.salvage-newer: "Salvage from {{.source}}: {{.behind}} is behind it (changed objects: {{.n}}). All members are rebuilt from its data."
 diagnosis.rec.restore-newer: "Restore all members from {{.path}} on {{.node}} (as of {{.time}}). A salvage from {{.behind}} would lose data: that member is behind this database (changed objects: {{.n}})."
+guard.salvage.corrupt: "the database of {{.node}} is corrupt ({{.path}}). Restore from a snapshot instead; to list them, run `novatui snapshot list`"
