@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -86,14 +87,19 @@ func (p *program) rehearse(ctx context.Context, file string, f reportFlags) (err
 		}
 	}
 	r := rehearsal{Schema: "novatui/rehearsal/v1", At: time.Now().UTC().Truncate(time.Second)}
-	if r.File, err = history.Inspect(ctx, string(p.stateDir()), file); err != nil {
-		return badFile(err, msg.M("usage.hint.verify"))
+	local, remove, err := p.openLocalBackup(file, "stdin.db")
+	if err != nil {
+		return err
+	}
+	defer remove()
+	if r.File, err = local.Inspect(ctx); err != nil {
+		return badFile(err, msg.Msg{})
 	}
 	if r.File.Problem != "" {
 		p.say("%s", sentence(p.verdictOn(r.File), ""))
 		return errRehearsal
 	}
-	if err := p.restoreInLab(ctx, file, &r); err != nil {
+	if err := p.restoreInLab(ctx, local, &r); err != nil {
 		return err
 	}
 	if err = p.writeReport(ctx, f, r, format == "json"); err == nil && !r.OK {
@@ -114,7 +120,7 @@ func (p *program) saveInto(ctx context.Context, dir string) (path string, err er
 	return x.Path, err //nolint:wrapcheck // it says what was done
 }
 
-func (p *program) restoreInLab(ctx context.Context, file string, r *rehearsal) (err error) {
+func (p *program) restoreInLab(ctx context.Context, file session.File, r *rehearsal) (err error) {
 	p.say("%s", p.t("rehearse.starting"))
 	l, err := lab.Up(ctx, lab.Options{OwnedByCaller: true, Cluster: drillCluster(), Keys: 10})
 	if err != nil {
@@ -129,10 +135,12 @@ func (p *program) restoreInLab(ctx context.Context, file string, r *rehearsal) (
 		return fmt.Errorf("emptying the lab: %w", err)
 	}
 	node := l.NodeNames()[0]
-	there := filepath.Join(l.NodeRoot(node), "var/tmp", filepath.Base(file))
-	if err := copyFile(file, there); err != nil {
+	here := history.FileOf(file.Path, r.File.Member)
+	there := filepath.Join(l.NodeRoot(node), "var/tmp", filepath.Base(here))
+	if err := copyFile(here, there); err != nil {
 		return err
 	}
+	there += strings.TrimPrefix(file.Path, here) // #MEMBER, if one was chosen.
 	cluster, _, err := inventory.Load(l.ClusterFile())
 	if err != nil {
 		return fmt.Errorf("reading the lab's cluster file: %w", err)
@@ -159,7 +167,7 @@ func (p *program) restoreInLab(ctx context.Context, file string, r *rehearsal) (
 	if err != nil {
 		return err
 	}
-	return compareRestored(ctx, s, session.File{Path: file, Scratch: string(p.stateDir())}, revision, r)
+	return compareRestored(ctx, s, file, revision, r)
 }
 
 // approveAll types whatever a plan wants to have typed.

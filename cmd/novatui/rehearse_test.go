@@ -14,7 +14,7 @@ import (
 )
 
 // TestRehearsalIsSigned: with the operator's own key, so that whoever has its public half can check who has seen the
-// snapshot restored.
+// snapshot restored. The snapshot is one of two in an archive.
 func TestRehearsalIsSigned(t *testing.T) {
 	labtest.OnlyMore(t)
 	t.Parallel()
@@ -26,7 +26,12 @@ func TestRehearsalIsSigned(t *testing.T) {
 	if _, errs, status := run(t, f.home, "snapshot", "save", at("s.db"), "--cluster", f.file); status != 0 {
 		t.Fatalf("snapshot save: exit status %d\n%s", status, errs)
 	}
-	said, errs, status := run(t, f.home, "rehearse", at("s.db"), "--out", at("report.txt"), "--sign", at("key"))
+	pack := exec.CommandContext(t.Context(), "sh", "-ec", "mkdir a b; cp s.db a; cp s.db b; tar -czf two.tgz a b")
+	pack.Dir = f.home
+	if out, err := pack.CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	said, errs, status := run(t, f.home, "rehearse", at("two.tgz")+"#b/s.db", "--out", at("report.txt"), "--sign", at("key"))
 	if status != 0 || said != read(t, at("report.txt")) {
 		t.Fatalf("exit status %d, it says\n%s%s\nand the file has\n%s", status, said, errs, read(t, at("report.txt")))
 	}

@@ -20,6 +20,7 @@ help.rehearse.long: |-
   members of real etcd that are started on this machine for it. Then every key is
   compared with the file, and a report is printed. Nothing is changed in any cluster.
 
+  FILE may be "-" for standard input, or ARCHIVE#MEMBER for one of several databases.
   Without FILE a snapshot is taken from the cluster first.
 
   To verify a signed report, list the public key of the expected signer in a file,
