@@ -52,6 +52,8 @@ func describeBadPlan(path string, text []byte) msg.Msg {
 		return msg.M("saved-plan.edited", "path", path)
 	case strings.HasPrefix(head.Schema, "novatui/plan/"):
 		return msg.M("saved-plan.schema", "path", path, "schema", head.Schema)
+	case head.Schema != "":
+		return msg.M("saved-plan.other-schema", "path", path, "schema", head.Schema)
 	}
 	return msg.M("usage.not-a-plan", "path", path)
 }

@@ -11,3 +11,4 @@ saved-plan.truncated: "файл плана {{.path}} пуст или обрез�
 saved-plan.edited: "файл плана {{.path}} изменён после сохранения: содержимое не совпадает с хешем"
 saved-plan.schema: "у файла плана {{.path}} формат {{.schema}}, для него нужна более новая версия novatui"
 saved-plan.missing: "файла плана {{.path}} не существует"
+saved-plan.other-schema: "{{.path}} — не файл плана: у него схема {{.schema}}"
