@@ -10,7 +10,7 @@ image=$(sed -n 's/^\(export \)\{0,1\}ETCD_IMAGE="\{0,1\}\([^" ]*\).*/\2/p' "$set
 said=$(lim 20 podman image exists "$image" 2>&1 </dev/null)
 status=$?
 case $status in
-	0) echo 'result=present' ;;
+	0) ;;
 	1) refuse "podman does not have etcd's image. Pull it: podman pull --authfile=/var/lib/kubelet/config.json $image" ;;
 	*) refuse "podman failed with status $status: $(printf '%s' "$said" | tail -n 1)" ;;
 esac
