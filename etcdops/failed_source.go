@@ -113,6 +113,11 @@ func (c *Collector) hasSameContent(ctx context.Context, f Facts, file history.Co
 	case !read && file.SizeBytes != was.SizeBytes:
 		return false
 	}
+	return c.hasSameChecksum(ctx, f, file, was)
+}
+
+// hasSameChecksum compares a file with a snapshot: by the database in it if it was read, or else as it is.
+func (c *Collector) hasSameChecksum(ctx context.Context, f Facts, file history.Copy, was Snapshot) bool {
 	samePlace := file.Node == was.Node && file.Path == was.Path // decides where the file cannot be read
 	n, _ := f.NodeByName(file.Node)
 	conn, err := c.conns.Conn(ctx, file.Node)
@@ -120,7 +125,7 @@ func (c *Collector) hasSameContent(ctx context.Context, f Facts, file history.Co
 		return samePlace
 	}
 	h := Host{Config: c.cfg, Facts: n}
-	if !read {
+	if file.Condition != history.Whole {
 		sum, err := h.SumFile(ctx, conn, file.Path)
 		return err != nil && samePlace || err == nil && sum.SHA256 == was.SHA256
 	}

@@ -75,18 +75,9 @@ func (p *program) apply(ctx context.Context, path string, f applyFlags) error {
 		return err
 	}
 	defer s.Close()
-	if err := s.Ours(stored); err != nil {
-		return err
-	}
-	plan, err := s.Reapply(ctx, stored, approval.Overrides)
+	plan, err := p.replan(ctx, s, stored, approval)
 	if err != nil {
-		return p.staleOrBad(plan, approval, err)
-	}
-	if blocked := blocking(plan, approval.Overrides); len(blocked) > 0 {
-		return p.refuse(plan.Procedure, blocked)
-	}
-	if plan.Hash != stored.Hash {
-		p.say("%s", sentence(p.t("saved-plan.compatible"), ""))
+		return err
 	}
 	begin := func() (*engine.Run, error) { return s.Begin(ctx, plan, approval, f.dry) }
 	if asks {
@@ -100,6 +91,24 @@ func (p *program) apply(ctx context.Context, path string, f applyFlags) error {
 		p.say("%s", p.t("cmd.run.dry"))
 	}
 	return p.finish(ctx, s, run, plan, format == "json")
+}
+
+// replan builds a saved plan again from fresh facts, and refuses one that may not run.
+func (p *program) replan(ctx context.Context, s *session.Session, stored engine.Plan, approval engine.Approval) (engine.Plan, error) {
+	if err := s.Ours(stored); err != nil {
+		return engine.Plan{}, err
+	}
+	plan, err := s.Reapply(ctx, stored, approval.Overrides)
+	if err != nil {
+		return plan, p.staleOrBad(plan, approval, err)
+	}
+	if blocked := blocking(plan, approval.Overrides); len(blocked) > 0 {
+		return plan, p.refuse(plan.Procedure, blocked)
+	}
+	if plan.Hash != stored.Hash {
+		p.say("%s", sentence(p.t("saved-plan.compatible"), ""))
+	}
+	return plan, nil
 }
 
 // confirmed refuses a plan that destroys and is not confirmed, before anything

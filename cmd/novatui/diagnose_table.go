@@ -33,16 +33,7 @@ func writeDiagnosis(w io.Writer, d diagnoseJSON, pr *msg.Printer) error {
 		return writeUnjudged(w, d, pr)
 	}
 	writeRuns(&b, d, pr)
-	b.WriteString(wrap(d.Headline, "", textWidth) + "\n" + wrap(d.Impact, "", textWidth) + "\n")
-	if d.Uninspected != nil {
-		b.WriteString(wrap(d.Uninspected.Why, "", textWidth) + "\n")
-	}
-	if !d.NoWritesSince.IsZero() {
-		b.WriteString(wrap(pr.T("cmd.diagnose.no-writes-since", "time", msg.Stamp(d.NoWritesSince)), "", textWidth) + "\n")
-	}
-	if d.Operators.Seen {
-		b.WriteString(wrap(pr.T("cmd.diagnose.openshift", "encryption", d.Operators.Encryption.Message()), "", textWidth) + "\n")
-	}
+	writeSummary(&b, d, pr)
 	writeOthers(&b, d, pr)
 	b.WriteString("\n")
 	members := membersTable(d, pr)
@@ -79,6 +70,20 @@ func writeDiagnosis(w io.Writer, d diagnoseJSON, pr *msg.Printer) error {
 		return fmt.Errorf("writing the diagnosis: %w", err)
 	}
 	return nil
+}
+
+// writeSummary writes the lines above the table of members.
+func writeSummary(b *strings.Builder, d diagnoseJSON, pr *msg.Printer) {
+	b.WriteString(wrap(d.Headline, "", textWidth) + "\n" + wrap(d.Impact, "", textWidth) + "\n")
+	if d.Uninspected != nil {
+		b.WriteString(wrap(d.Uninspected.Why, "", textWidth) + "\n")
+	}
+	if !d.NoWritesSince.IsZero() {
+		b.WriteString(wrap(pr.T("cmd.diagnose.no-writes-since", "time", msg.Stamp(d.NoWritesSince)), "", textWidth) + "\n")
+	}
+	if d.Operators.Seen {
+		b.WriteString(wrap(pr.T("cmd.diagnose.openshift", "encryption", d.Operators.Encryption.Message()), "", textWidth) + "\n")
+	}
 }
 
 // writeUnjudged says what runs etcd where novatui cannot judge it, and how one looks

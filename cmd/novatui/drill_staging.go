@@ -65,11 +65,8 @@ func (p *program) prepareMachines(ctx context.Context, own *session.Session, s d
 	if blocked := blocking(plan, nil); len(blocked) > 0 {
 		return m, p.refuse("drill", blocked)
 	}
-	if err := own.CheckProgramRuns(ctx, facts); err != nil { // It injects the faults, and verifies the rollback.
+	if err := requireInspection(ctx, own, facts, v); err != nil {
 		return m, fmt.Errorf("%w: %w", engine.ErrRefused, err)
-	}
-	if v.Uninspected.Question != "" {
-		return m, fmt.Errorf("%w: %w", engine.ErrRefused, msg.Error{Msg: v.Uninspected.Note})
 	}
 	approval := engine.Approval{Confirm: f.confirm}
 	begin := func() (*engine.Run, error) { return own.Begin(ctx, plan, approval, false) }
@@ -91,14 +88,30 @@ func (p *program) prepareMachines(ctx context.Context, own *session.Session, s d
 		}
 		return m, err
 	}
-	back, err := own.PlanRollback(ctx, m.Run)
+	return m, checkRollback(ctx, own, m.Run)
+}
+
+// checkRollback fails where a drill's preparation could not be rolled back. Nothing is broken yet then.
+func checkRollback(ctx context.Context, own *session.Session, run string) error {
+	back, err := own.PlanRollback(ctx, run)
 	if err == nil && len(blocking(back, nil)) > 0 {
 		err = msg.Error{Msg: blocking(back, nil)[0].Reason}
 	}
-	if err != nil { // nothing was broken, and the cluster serves
-		return m, msg.WithHint(fmt.Errorf("checking the way back: %w", err), msg.M("practice.hint.no-way-back", "run", m.Run))
+	if err != nil {
+		return msg.WithHint(fmt.Errorf("checking the way back: %w", err), msg.M("practice.hint.no-way-back", "run", run))
 	}
-	return m, nil
+	return nil
+}
+
+// requireInspection fails where novatui's binary cannot run on a node: it injects the faults, and verifies the rollback.
+func requireInspection(ctx context.Context, own *session.Session, facts etcdops.Facts, v etcdops.Verdict) error {
+	if err := own.CheckProgramRuns(ctx, facts); err != nil {
+		return err
+	}
+	if v.Uninspected.Question != "" {
+		return msg.Error{Msg: v.Uninspected.Note}
+	}
+	return nil
 }
 
 // strikeMachines breaks them, and waits until it shows.

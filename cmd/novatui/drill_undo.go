@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -71,24 +72,35 @@ func (p *program) drillUndo(ctx context.Context, run string, terms undoTerms) er
 	if here && own.Inventory().Path == open.Machines.Cluster {
 		run = open.Machines.Run
 	}
-	if run == "" {
-		if run, err = own.Practised(ctx); err != nil {
-			return fmt.Errorf("looking for a drill on the nodes: %w", err)
-		}
+	if run, err = findDrillRun(ctx, own, run); err != nil {
+		return err
 	}
-	if run == "" {
-		return refused("practice.none", "cluster", own.Inventory().Name)
-	}
-	if here && run == open.Machines.Run && open.Machines.Until.After(terms.until) {
+	here = here && run == open.Machines.Run
+	if here && open.Machines.Until.After(terms.until) {
 		terms.until = open.Machines.Until
 	}
 	if err := p.undoMachines(ctx, own, run, terms); err != nil {
 		return err
 	}
-	if here && run == open.Machines.Run {
+	if here {
 		return p.forgetDrill()
 	}
 	return nil
+}
+
+// findDrillRun returns run, or without one the drill that the nodes know of.
+func findDrillRun(ctx context.Context, own *session.Session, run string) (string, error) {
+	if run != "" {
+		return run, nil
+	}
+	run, err := own.Practised(ctx)
+	if err != nil {
+		return "", fmt.Errorf("looking for a drill on the nodes: %w", err)
+	}
+	if run == "" {
+		return "", refused("practice.none", "cluster", own.Inventory().Name)
+	}
+	return run, nil
 }
 
 // drillUndoAt is drillUndo at a time. A repair that is under way then is not cut off. It takes no --confirm:

@@ -3,6 +3,7 @@ package history
 import (
 	"context"
 	"fmt"
+	"path/filepath"
 	"slices"
 
 	"github.com/novatui/novatui/internal/backupfile"
@@ -158,22 +159,23 @@ func (b *backup) list(ctx context.Context, inBackupDir bool) ([]Copy, error) {
 // isWorthListing is true of every file with a database of etcd in it. Only where the content cannot tell whether a file
 // is meant to be a backup, as of an encrypted one, its name does.
 func (b *backup) isWorthListing(x Inspection, inBackupDir bool) bool {
-	if x.Unreadable != nil && x.Unreadable.Cause == backupfile.CauseStarVault {
+	hasCause := func(cause backupfile.Cause) bool { return x.Unreadable != nil && x.Unreadable.Cause == cause }
+	named, claimsDatabase := isNamedLikeBackup(b.path), inBackupDir && filepath.Ext(b.path) == ".db"
+	switch {
+	case hasCause(backupfile.CauseStarVault): // it is listed with the snapshot beside it
 		return false
+	case hasCause(backupfile.CauseErrorPage):
+		return named
+	case x.Problem == ProblemEmpty:
+		return claimsDatabase || x.Applied > 0 || len(x.PeerURLs) > 0
+	case b.sawDatabase:
+		return true
+	case x.Problem == ProblemEncrypted, x.Problem == ProblemMangled:
+		return named || inBackupDir
+	case x.Problem == ProblemNone, x.Problem == ProblemDamaged && !backupfile.IsPacked(b.file):
+		return claimsDatabase
 	}
-	switch x.Problem {
-	case ProblemEncrypted, ProblemMangled:
-		return inBackupDir || b.sawDatabase || isNamedLikeBackup(b.path)
-	case ProblemNone, ProblemEmpty:
-		failedDownload := x.Unreadable != nil && x.Unreadable.Cause == backupfile.CauseErrorPage && isNamedLikeBackup(b.path)
-		return failedDownload || x.Applied > 0 || len(x.PeerURLs) > 0 || inBackupDir && hasDatabaseExtension(b.path)
-	case ProblemDamaged:
-		if !b.sawDatabase && !backupfile.IsPacked(b.file) {
-			return inBackupDir && hasDatabaseExtension(b.path)
-		}
-	default:
-	}
-	return b.sawDatabase || isNamedLikeBackup(b.path)
+	return named
 }
 
 // listed returns the copy for a list, where Condition alone says whether a restore can be made from it.

@@ -325,8 +325,6 @@ func isNamedLikeBackup(path string) bool {
 	})
 }
 
-func hasDatabaseExtension(path string) bool { return filepath.Ext(path) == ".db" }
-
 // open opens the file that was found, and no other that has taken its name.
 func (f *found) open() (*os.File, error) {
 	file, err := os.OpenFile(f.Path, os.O_RDONLY|syscall.O_NONBLOCK|syscall.O_NOFOLLOW, 0)

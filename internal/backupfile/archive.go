@@ -182,21 +182,27 @@ func (w *walker) walkEntry(name string, open func() (io.ReadCloser, error), at p
 		err = w.walk(entry, at)
 		_ = r.Close() // it only frees memory
 	}
-	var unreadable *UnreadableError
 	switch {
 	case w.databases > before:
 		result.found = true
 		return err
 	case isFatal(err):
 		return err
-	case path.Base(name) == "state.bin":
-		result.hint = &UnreadableError{Cause: CauseStarVault}
-	case result.hint != nil, errors.Is(err, ErrNoDatabase):
-	case errors.As(err, &unreadable) && unreadable.Cause.isText(): // any archive may have a README
-	default:
-		result.hint = err
 	}
+	result.noteSkipped(name, err)
 	return nil
+}
+
+// noteSkipped keeps why an entry gave no database, in case no other entry does.
+func (a *archiveResult) noteSkipped(name string, why error) {
+	var unreadable *UnreadableError
+	isText := errors.As(why, &unreadable) && unreadable.Cause.isText() // any archive may have a README
+	switch {
+	case path.Base(name) == "state.bin":
+		a.hint = &UnreadableError{Cause: CauseStarVault}
+	case a.hint == nil && !isText && !errors.Is(why, ErrNoDatabase):
+		a.hint = why
+	}
 }
 
 func (w *walker) nameUniquely(member string) string {

@@ -123,7 +123,7 @@ func DetectTrailingText(file io.ReaderAt, size int64, plain bool) *UnreadableErr
 	const block, shortestLine = 512, 8
 	start := max(0, size-headBytes) / block * block
 	tail := make([]byte, size-start)
-	if _, err := file.ReadAt(tail, start); err != nil || len(tail) < shortestLine {
+	if n, _ := file.ReadAt(tail, start); n < max(len(tail), shortestLine) {
 		return nil
 	}
 	if !plain {
