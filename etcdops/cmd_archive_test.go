@@ -72,6 +72,48 @@ func TestArchiveFindsTheEncryptionConfiguration(t *testing.T) {
 	}
 }
 
+// TestArchiveFollowsVolumeMounts: the flags of a static pod name paths in its container.
+func TestArchiveFollowsVolumeMounts(t *testing.T) {
+	root := t.TempDir()
+	manifest := strings.ReplaceAll(`spec:
+  containers:
+  - command:
+    - kube-apiserver
+    - --audit-policy-file=/audit/policy.yaml
+    - --encryption-provider-config=/audit/keys/enc.yaml
+    - --token-auth-file=/tokens.csv
+    - --oidc-ca-file=ROOT/audit-2/ca.crt
+    volumeMounts:
+    - mountPath: /audit/ # policies
+      name: audit
+    - {name: keys, mountPath: "/audit/keys"}
+    - name: keys
+      mountPath: /tokens.csv
+      subPath: static.csv
+    name: kube-apiserver
+  volumes:
+  - hostPath:
+      path: ROOT/srv/audit
+      type: Directory
+    name: audit
+  - name: keys
+    hostPath: {path: ROOT/srv/keys/}
+`, "ROOT", root)
+	want := []string{"audit-2/ca.crt", "etc/kubernetes/manifests/kube-apiserver.yaml", "srv/audit/policy.yaml", "srv/keys/enc.yaml", "srv/keys/static.csv"}
+	for _, name := range want {
+		if err := os.MkdirAll(root+"/"+name[:strings.LastIndexByte(name, '/')], 0o700); err != nil {
+			t.Fatal(err)
+		}
+		write(t, root+"/"+name, manifest)
+	}
+	for _, shell := range shells(t) {
+		_, errOut, status := runScript(shell, "", "archive.sh", root, "")
+		if a := ParseArchived([]byte(errOut)); status != 0 || !slices.Equal(a.Files, want) {
+			t.Errorf("%v: status %d, %+v\n%s", shell, status, a, errOut)
+		}
+	}
+}
+
 // TestCheckArchive: a node can send anything.
 func TestCheckArchive(t *testing.T) {
 	pack := func(headers ...tar.Header) []byte {

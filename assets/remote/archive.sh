@@ -4,6 +4,7 @@
 # them, and "dir=NAME" for a directory; "absent=PATH" is what should be there and is not, "ignored=NAME[PID]" a process
 # that only has the name of a component, and "starvault=1" that a StarVault runs here.
 #include lib.sh
+#include mounts.sh
 #include openshift.sh
 #include processes.sh
 root=$1 unit=$2
@@ -11,25 +12,25 @@ shift 2
 kube=$root/etc/kubernetes
 parts='kubelet kube-apiserver kube-controller-manager kube-scheduler'
 
-# told: what the parts of Kubernetes are started with, by their manifests, units and processes.
+# told PART: what a part of Kubernetes is started with, by its manifest, unit and processes.
 told() {
-	for part in $parts; do
-		cat -- "$kube/manifests/$part.yaml" 2>/dev/null
-		systemctl cat "$part.service" --no-pager 2>/dev/null
-		component_args "$part"
-	done
-	cat -- "$root/var/lib/kubelet/kubeadm-flags.env" 2>/dev/null
+	cat -- "$kube/manifests/$1.yaml" 2>/dev/null
+	systemctl cat "$1.service" --no-pager 2>/dev/null
+	component_args "$1"
+	if [ "$1" = kubelet ]; then cat -- "$root/var/lib/kubelet/kubeadm-flags.env" 2>/dev/null; fi
 }
 
 # named: the files in that: the kubelet's and the encryption configuration, policies, certificates,
 # kubeconfigs. The kubelet needs the one for its first start only until it has its own.
 named() {
-	told | awk '{
-		gsub(/["\047,]/, " ")
-		n = split($0, word, /[ =]+/)
-		for (i = 1; i < n; i++)
-			if (word[i] ~ /^--[a-z0-9-]*(file|config|certificate|key)$/ && word[i] !~ /bootstrap|-lo(g|ck)-file/ && word[i + 1] ~ /^\//) print word[i + 1]
-	}' | while IFS= read -r f; do
+	for part in $parts; do
+		told "$part" | awk '{
+			gsub(/["\047,]/, " ")
+			n = split($0, word, /[ =]+/)
+			for (i = 1; i < n; i++)
+				if (word[i] ~ /^--[a-z0-9-]*(file|config|certificate|key)$/ && word[i] !~ /bootstrap|-lo(g|ck)-file/ && word[i + 1] ~ /^\//) print word[i + 1]
+		}' | host_paths "$kube/manifests/$part.yaml"
+	done | while IFS= read -r f; do
 		case $f in "$root"/*) printf '%s\n' "$f" ;; esac
 	done
 }

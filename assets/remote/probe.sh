@@ -10,6 +10,7 @@
 #include lib.sh
 #include env.sh
 #include probe-systemd.sh
+#include mounts.sh
 #include pod.sh
 #include probe-needs.sh
 #include probe-units.sh
@@ -411,6 +412,7 @@ rest() {
 		say etcd_servers "$(api_arg etcd-servers)"
 		say etcd_servers_in "$(api_manifest)"
 		f=$(api_arg encryption-provider-config)
+		if [ -n "$f" ] && api=$(pod_api); then f=$(printf '%s\n' "$f" | host_paths "$api"); fi
 	fi
 	if [ -n "$f" ]; then
 		say key_file "$f"
