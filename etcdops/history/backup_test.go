@@ -176,6 +176,9 @@ func TestCauseIsNamed(t *testing.T) {
 			if out, err := exec.Command("sh", "-c", command).CombinedOutput(); err != nil {
 				t.Fatalf("%s: %v: %s", command, err, out)
 			}
+			if info, err := os.Stat(x.Path + ".out"); err != nil || info.Mode().Perm() != 0o600 {
+				t.Errorf("other users can read the result of %s: %v", command, err)
+			}
 			if x := readEveryWay(t, mustRead(t, x.Path+".out")); x.Problem != "" {
 				t.Errorf("after %s: %+v", command, x)
 			}
@@ -219,6 +222,15 @@ func TestFilesOfRealTools(t *testing.T) {
 				t.Errorf("%s: %+v", c.script, x)
 			}
 		})
+	}
+}
+
+// TestEncryptedFileInABackupDirectoryIsListed: neither its content nor its name says that it is a backup, but its place does.
+func TestEncryptedFileInABackupDirectoryIsListed(t *testing.T) {
+	root := t.TempDir()
+	lay(t, root+"/opt/backup/monday.gz.age", []byte("age-encryption.org/v1\n"+strings.Repeat("x", 99)))
+	if all := Find(t.Context(), Places{Root: root}); len(all) != 1 || all[0].Condition != Unreadable {
+		t.Errorf("%+v", all)
 	}
 }
 

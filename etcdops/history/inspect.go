@@ -170,7 +170,9 @@ func (b *backup) isWorthListing(x Inspection, inBackupDir bool) bool {
 		return claimsDatabase || x.Applied > 0 || len(x.PeerURLs) > 0
 	case b.sawDatabase:
 		return true
-	case x.Problem == ProblemEncrypted, x.Problem == ProblemMangled:
+	case x.Problem == ProblemEncrypted:
+		return true
+	case x.Problem == ProblemMangled:
 		return named || inBackupDir
 	case x.Problem == ProblemNone, x.Problem == ProblemDamaged && !backupfile.IsPacked(b.file):
 		return claimsDatabase

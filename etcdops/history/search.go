@@ -312,7 +312,8 @@ func (f *found) sniff(ctx context.Context) bool {
 	})
 	f.seen = ctx.Err() == nil
 	// An archive may be truncated, or have other things in front.
-	return errors.Is(err, errStopWalk) || !errors.Is(err, errNoDatabase) && f.named()
+	// Only a file in a backup directory, or with a telling name, gets here: that is all that can be known of an encrypted one.
+	return errors.Is(err, errStopWalk) || ProblemOf(err) == ProblemEncrypted || !errors.Is(err, errNoDatabase) && f.named()
 }
 
 // named reports whether a file is worth a look by its name, where what it begins with does not tell.

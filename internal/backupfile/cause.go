@@ -58,7 +58,7 @@ var causes = map[Cause]struct {
 	CauseGPG:          {Encrypted, "gpg --output OUT --decrypt IN"},
 	CauseOpenSSL:      {Encrypted, "openssl enc -d -aes-256-cbc -pbkdf2 -in IN -out OUT"},
 	CauseAnsibleVault: {Encrypted, "ansible-vault decrypt --output OUT IN"},
-	CauseZipPassword:  {Encrypted, "7z x -oOUT IN"},
+	CauseZipPassword:  {Encrypted, "7z x -oOUT IN"}, // unzip cannot read AES
 	Cause7z:           {Unsupported, "7z x -oOUT IN"},
 	CauseRAR:          {Unsupported, "unrar x IN OUT/"},
 	CauseZipMethod:    {Unsupported, "7z x -oOUT IN"},
@@ -91,11 +91,12 @@ func (e *UnreadableError) Error() string { return "the file cannot be read: " + 
 // Command returns the shell command that makes a readable file of the one at path, or "" where none is known.
 func (e *UnreadableError) Command(path string) string {
 	command := causes[e.Cause].command
-	if e.Nested || path == "-" || e.Offset == 0 && strings.Contains(command, "OFFSET") {
+	if command == "" || e.Nested || path == "-" || e.Offset == 0 && strings.Contains(command, "OFFSET") {
 		return ""
 	}
 	if strings.HasPrefix(path, "-") {
 		path = "./" + path
 	}
+	command = "(umask 077; " + command + ")" // the result holds the cluster's Secrets
 	return strings.NewReplacer("IN", remote.Quote(path), "OUT", remote.Quote(path+".out"), "OFFSET", strconv.FormatInt(e.Offset, 10)).Replace(command)
 }
