@@ -104,11 +104,15 @@ func TestEndlessBanner(t *testing.T) {
 	if err := os.WriteFile(n.KnownHosts[0], []byte(known), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithCancel(within(t))
+	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
-	go func() { _, err := transport(t, overSSH()).Connect(ctx, n, nil); ended <- err }()
+	o := overSSH()
+	o.Timeouts.Auth = 10 * time.Minute
+	go func() { _, err := transport(t, o).Connect(ctx, n, nil); ended <- err }()
 	const much = 64 << 20
-	eventually(t, "the server has said much", func() bool { return sent.Load() > much })
+	for next := int64(much / 16); next <= much; next += much / 16 { // progress counts, not the machine's speed
+		eventually(t, "the server has said more", func() bool { return sent.Load() > next })
+	}
 	if kept := keptWords(); kept > much/2 {
 		t.Errorf("%d bytes are kept of %d", kept, sent.Load())
 	}
