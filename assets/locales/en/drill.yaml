@@ -115,7 +115,8 @@ help.drill.report.long: |-
 help.drill.end.short: "End the open drill"
 help.drill.end.long: |-
   Take the lab of the open drill down. A result is kept only of one that was finished.
-  A drill on machines is rolled back as by novatui drill undo, unless --keep-data is given.
+  A drill on machines is rolled back as by novatui drill undo, unless
+  --keep-data is given.
 
 help.drill.list.short: "List the drills"
 help.drill.list.long: |-

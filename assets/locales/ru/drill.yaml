@@ -116,7 +116,8 @@ help.drill.report.long: |-
 help.drill.end.short: "Закончить открытую тренировку"
 help.drill.end.long: |-
   Убирает кластер открытой тренировки. Результат хранится только у законченной.
-  Тренировка на машинах откатывается, как в novatui drill undo, если не указан --keep-data.
+  Тренировка на машинах откатывается, как в novatui drill undo, если не указан
+  --keep-data.
 
 help.drill.list.short: "Перечислить тренировки"
 help.drill.list.long: |-
