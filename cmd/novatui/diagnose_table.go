@@ -60,7 +60,7 @@ func writeDiagnosis(w io.Writer, d diagnoseJSON, pr *msg.Printer) error {
 	for _, threat := range d.Threats {
 		b.WriteString(bullet(threat, "  ! ", textWidth) + "\n")
 	}
-	if len(d.runs) > 0 && (d.runs[0].Active || d.runs[0].Changed) {
+	if mustFinishRunFirst(d) {
 		// What the cluster looks like half way is no ground for another procedure.
 		b.WriteString("\n" + pr.T("runs.first") + "\n" + runWays(d.runs[0], d.names, pr))
 	} else {
@@ -70,6 +70,17 @@ func writeDiagnosis(w io.Writer, d diagnoseJSON, pr *msg.Printer) error {
 		return fmt.Errorf("writing the diagnosis: %w", err)
 	}
 	return nil
+}
+
+// mustFinishRunFirst reports whether an unfinished run takes the place of the advice. A restart that has stopped does
+// not where a member needs a rejoin: it moved no data, resuming it cannot help, and its rollback would cost quorum.
+func mustFinishRunFirst(d diagnoseJSON) bool {
+	if len(d.runs) == 0 {
+		return false
+	}
+	run := d.runs[0]
+	superseded := run.Procedure == string(etcdops.ProcedureRestart) && d.Recommended.Procedure == string(etcdops.ProcedureRejoin)
+	return run.Active || run.Changed && !superseded
 }
 
 // writeSummary writes the lines above the table of members.
