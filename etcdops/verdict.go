@@ -96,6 +96,8 @@ type Cause struct {
 	Why        msg.Msg    `json:"why"`
 	Do         []msg.Msg  `json:"do"`
 	DoNot      []msg.Msg  `json:"do_not"`
+	// Commands fix the cause, in this order.
+	Commands []FixCommand `json:"commands,omitempty"`
 	// Title is the cause in two or three words ("broken database file").
 	Title msg.Msg `json:"title"`
 	// Data says that the cause is broken, lost or foreign data of this member:
@@ -193,6 +195,8 @@ type Verdict struct {
 	Threats []msg.Msg `json:"threats,omitempty"`
 	// Uninspected says which database files were not read.
 	Uninspected Uninspected `json:"uninspected,omitzero"`
+	// Kubernetes is zero in what earlier versions have stored.
+	Kubernetes KubernetesVerdict `json:"kubernetes,omitzero"`
 }
 
 // MemberOn finds the verdict on the member of a node.

@@ -1,0 +1,78 @@
+package etcdops
+
+// Claim says whether something works. Only what was observed is working or failing.
+type Claim string
+
+// The values of a claim.
+const (
+	ClaimWorking Claim = "working"
+	ClaimFailing Claim = "failing"
+	ClaimUnknown Claim = "unknown"
+)
+
+// KubernetesState is the state of the control plane as a whole.
+type KubernetesState string
+
+// The states of a control plane.
+const (
+	KubernetesWorking  KubernetesState = "working"
+	KubernetesDegraded KubernetesState = "degraded"
+	KubernetesDown     KubernetesState = "down"
+	// KubernetesAbsent means that these nodes have no control plane, as with external etcd.
+	KubernetesAbsent  KubernetesState = "absent"
+	KubernetesUnknown KubernetesState = "unknown"
+)
+
+// DataState says whether etcd serves the cluster's objects.
+type DataState string
+
+// The states of the data.
+const (
+	DataPresent DataState = "present"
+	// DataEmpty covers a newly founded cluster too, however much its API servers have written since.
+	DataEmpty   DataState = "empty"
+	DataUnknown DataState = "unknown"
+)
+
+// Layer is a part of a control-plane node that can be broken.
+type Layer string
+
+// The layers, lowest first.
+const (
+	LayerRuntime           Layer = "runtime"
+	LayerKubelet           Layer = "kubelet"
+	LayerManifest          Layer = "manifest"
+	LayerCertificates      Layer = "certificates"
+	LayerEtcd              Layer = "etcd"
+	LayerAPIServer         Layer = "apiserver"
+	LayerControllerManager Layer = "controller-manager"
+	LayerScheduler         Layer = "scheduler"
+	LayerLoadBalancer      Layer = "load-balancer"
+)
+
+// KubernetesVerdict holds every claim about Kubernetes. Texts are rendered from it.
+type KubernetesVerdict struct {
+	State KubernetesState `json:"state"`
+	// Writes says whether the API servers' writes reach etcd now.
+	Writes Claim `json:"writes"`
+	// Deploys also needs a controller manager and a scheduler that hold their leases.
+	Deploys Claim            `json:"deploys"`
+	Data    DataState        `json:"data"`
+	Nodes   []KubernetesNode `json:"nodes"`
+}
+
+// KubernetesNode holds the claims about one node's control plane.
+type KubernetesNode struct {
+	Node string `json:"node"`
+	// API says whether the node's admin kubeconfig can read from its API server, past the cache.
+	API Claim `json:"api"`
+	// BrokenLayer is the lowest layer that was seen to be broken.
+	BrokenLayer Layer `json:"broken_layer,omitempty"`
+}
+
+// FixCommand is one shell line that can be pasted as it is.
+type FixCommand struct {
+	// Node is where root runs it; empty means the operator's machine.
+	Node string `json:"node,omitempty"`
+	Line string `json:"command"`
+}
