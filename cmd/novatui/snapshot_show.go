@@ -9,6 +9,7 @@ import (
 	"io"
 	"iter"
 	"maps"
+	"runtime/debug"
 	"slices"
 	"strconv"
 	"strings"
@@ -46,6 +47,9 @@ func (p *program) showObjects(ctx context.Context, name string, from session.Sou
 	if err != nil {
 		return err
 	}
+	// By default the heap grows to twice the key list. The list has few pointers, so collecting often is cheap.
+	const gcPercent = 25
+	defer debug.SetGCPercent(debug.SetGCPercent(gcPercent))
 	keys, err := session.ListKeys(ctx, from)
 	if err != nil {
 		return err
