@@ -13,9 +13,10 @@ import (
 
 // TestForms: etcd as people run it on their hosts, in one cluster for each release. The cluster file says
 // nothing of it. It is found healthy, each member is repaired, and then all data are lost. Afterwards
-// each unit, with its drop-ins, is what it was.
+// each unit, with its drop-ins, is what it was. Unless everything is asked for, every second member is
+// repaired: the restore stops, reconfigures and starts them all.
 func TestForms(t *testing.T) {
-	besideOthers(t)
+	aheadOfOthers(t)
 	for name, o := range map[string]hosts.Options{
 		"packages": {
 			Versions: []string{hosts.DebianVersion}, EtcdUser: true,
@@ -33,6 +34,9 @@ func TestForms(t *testing.T) {
 			}
 			before := units(t, h)
 			for i, form := range o.Forms {
+				if !full && i%2 == 0 {
+					continue
+				}
 				c := named(t, "corrupt-db")
 				c.Nodes, c.On = []int{i}, []int{i}
 				suite.Run(t, h, c)

@@ -45,7 +45,7 @@ func besideOthers(t *testing.T) {
 	take(t)
 }
 
-// aheadOfOthers is besideOthers for the longest test. It begins first, or it might run alone at the end.
+// aheadOfOthers is besideOthers for the longest tests, one per set of hosts. They begin first, or one might run alone at the end.
 func aheadOfOthers(t *testing.T) {
 	take(t)
 	t.Parallel()

@@ -70,6 +70,9 @@ spec: {colour: red, sizes: [1, 2]}
 // TestObjectsInSnapshots: what novatui says of the objects in snapshots is what Kubernetes said at those moments,
 // and a namespace that somebody has deleted comes back without a restore.
 func TestObjectsInSnapshots(t *testing.T) {
+	if !full {
+		t.Skip("a part of make e2e-full; e2e/undelete brings a namespace back through a real control plane too")
+	}
 	besideOthers(t)
 	h := start(t, hosts.Options{Kubeadm: true, Versions: []string{etcd36}})
 	k := &kubernetes{t: t, api: h.API()}
