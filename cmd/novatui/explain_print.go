@@ -55,6 +55,7 @@ func explanationAsJSON(x explain.Answer, pr *msg.Printer) explainJSON {
 // rests on, what to do and not to do, and what else was found.
 func writeExplanation(w io.Writer, x explain.Answer, pr *msg.Printer) error {
 	var b strings.Builder
+	pr = pr.Marked()
 	b.WriteString(wrap(pr.S(x.Verdict), "", textWidth) + "\n")
 	b.WriteString(wrap(pr.S(x.Why), "", textWidth) + "\n")
 	for i, c := range x.Causes {
@@ -82,7 +83,7 @@ func writeExplanation(w io.Writer, x explain.Answer, pr *msg.Printer) error {
 			b.WriteString(bullet(pr.S(not), "  - ", textWidth) + "\n")
 		}
 	}
-	if _, err := io.WriteString(w, b.String()); err != nil {
+	if _, err := io.WriteString(w, msg.Unmarked(b.String())); err != nil {
 		return fmt.Errorf("writing the explanation: %w", err)
 	}
 	return nil

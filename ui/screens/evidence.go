@@ -81,6 +81,7 @@ func (s *Session) causeEvidence(node string, w int) []string {
 		out = append(out, s.restsOn(c, w)...)
 		out = append(out, s.advices("ui.evidence.do", theme.Good, c.Do, w)...)
 		out = append(out, s.advices("ui.evidence.donot", theme.Bad, c.DoNot, w)...)
+		out = append(out, indent(s.fixCommands(c.Commands, w-4), 4)...)
 	}
 	return out
 }
