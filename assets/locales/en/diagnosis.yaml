@@ -3,8 +3,8 @@
 
 # -- head
 diagnosis.head.healthy:
-  one: "The only member is healthy. Writes work."
-  other: "All {{.n}} members are healthy. Quorum holds: {{.healthy}} healthy, {{.needed}} needed. Writes work."
+  one: "The only member is healthy."
+  other: "All {{.n}} members are healthy. Quorum holds: {{.healthy}} healthy, {{.needed}} needed."
 diagnosis.head.down:
   one: "{{.count}} of {{.total}} members is down. Quorum holds: {{.healthy}} healthy, {{.needed}} needed. {{.writes}}"
   other: "{{.count}} of {{.total}} members are down. Quorum holds: {{.healthy}} healthy, {{.needed}} needed. {{.writes}}"
@@ -21,7 +21,7 @@ diagnosis.head.quorum-lost: "Quorum is lost: {{.healthy}} of {{.voters}} voters 
 diagnosis.head.quorum-unseen:
   one: "It is not known whether quorum holds: {{.healthy}} of {{.voters}} voters are seen healthy, {{.needed}} are needed, and {{.n}} could not be looked at."
   other: "It is not known whether quorum holds: {{.healthy}} of {{.voters}} voters are seen healthy, {{.needed}} are needed, and {{.n}} could not be looked at."
-diagnosis.head.learning: "All voting members are healthy. {{.learners}} does not vote yet. Quorum holds: {{.healthy}} healthy, {{.needed}} needed. Writes work."
+diagnosis.head.learning: "All voting members are healthy. {{.learners}} does not vote yet. Quorum holds: {{.healthy}} healthy, {{.needed}} needed."
 diagnosis.head.closed:
   one: "Quorum holds: {{.healthy}} healthy, {{.needed}} needed. {{.writes}} Nothing is known of {{.n}} member: its node could not be looked at."
   other: "Quorum holds: {{.healthy}} healthy, {{.needed}} needed. {{.writes}} Nothing is known of {{.n}} members: their nodes could not be looked at."
