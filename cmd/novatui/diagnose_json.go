@@ -118,6 +118,8 @@ type causeJSON struct {
 	Why        string             `json:"why"`
 	Do         []string           `json:"do"`
 	DoNot      []string           `json:"do_not"`
+	// Commands fix the cause, in this order.
+	Commands []etcdops.FixCommand `json:"commands,omitempty"`
 }
 
 type recommendedJSON struct {
@@ -225,7 +227,7 @@ func causesAsJSON(causes []etcdops.Cause, pr *msg.Printer) []causeJSON {
 	for _, c := range causes {
 		j := causeJSON{
 			ID: c.ID, Title: pr.S(c.Title), Node: c.Node, Confidence: string(c.Confidence),
-			Evidence: c.Evidence, Why: pr.S(c.Why), Do: texts(pr, c.Do), DoNot: texts(pr, c.DoNot),
+			Evidence: c.Evidence, Why: pr.S(c.Why), Do: texts(pr, c.Do), DoNot: texts(pr, c.DoNot), Commands: c.Commands,
 		}
 		if j.Evidence == nil {
 			j.Evidence = []etcdops.Evidence{}
