@@ -45,6 +45,8 @@ type Copy struct {
 	Mark string `json:"mark,omitempty"`
 	// WrittenAt dates a copy that was restored and has had no lease renewed since; see SortCopies.
 	WrittenAt time.Time `json:"written_at,omitzero"`
+	// Empty means that it is intact and lacks the cluster's objects; see Facts.FindLoss.
+	Empty bool `json:"empty,omitempty"`
 }
 
 // Saved is what the name of a snapshot says, where it is of the vendor's form.
@@ -147,6 +149,7 @@ func (c *Collector) FindCopies(ctx context.Context, f *Facts) error {
 	}
 	c.markFailedSources(ctx, f, failed)
 	SortCopies(f.Copies.List)
+	f.markEmptyCopies()
 	c.compareCopies(ctx, f)
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -221,6 +224,9 @@ func portsOf(urls []string) []string {
 func copiesWith(n NodeFacts, found []Copy) []Copy {
 	e := n.Endpoint
 	for i := range found {
+		if found[i].Kind == history.Data && n.Env.Volume.Unmounted { // the member does not see that directory
+			found[i].Kind = history.Aside
+		}
 		if found[i].own() {
 			found[i].Mark = markOf(n)
 		}

@@ -56,6 +56,9 @@ func (c *Collector) compareChosen(ctx context.Context, f *Facts, chosen []int) {
 	past := pastStates{collector: c, facts: f, listed: map[pastState]history.Index{}}
 	for i, which := range chosen[1:] {
 		to := history.Compare(indexes[i+1], indexes[0])
+		if a, b := list[which], list[chosen[0]]; a.Empty != b.Empty && a.Kubernetes.Known() != b.Kubernetes.Known() && min(a.Revision, b.Revision) > 1 {
+			to = history.Relation{Line: history.Foreign} // without kube-system there is no UID that says so
+		}
 		if to.MayHaveParted || list[which].own() && (to.Line == history.Parted || to.Absent.Count() > 0) {
 			common := min(indexes[i+1].Revision, indexes[0].Revision)
 			to = history.CompareStates(past.list(ctx, list[which], indexes[i+1], common), past.list(ctx, list[chosen[0]], indexes[0], common))
@@ -190,7 +193,7 @@ func referenceAt(f *Facts, list []Copy) int {
 	if best >= 0 {
 		return best
 	}
-	if i := slices.IndexFunc(list, func(c Copy) bool { return c.Condition == history.Whole && !c.slow() }); i >= 0 {
+	if i := slices.IndexFunc(list, func(c Copy) bool { return c.Condition == history.Whole && !c.Empty && !c.slow() }); i >= 0 {
 		return i
 	}
 	return slices.IndexFunc(list, func(c Copy) bool { return c.Condition == history.Whole })

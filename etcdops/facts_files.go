@@ -29,8 +29,12 @@ type EnvFacts struct {
 	// Masters are the members as an operator knows them, in the form of an initial cluster.
 	Masters string `json:"masters,omitempty"`
 	// Mapped: etcd has these paths elsewhere, in a container.
-	Mapped bool   `json:"mapped,omitempty"`
-	Error  string `json:"error,omitempty"`
+	Mapped bool `json:"mapped,omitempty"`
+	// Volume is how a static pod gets at its data directory.
+	Volume DataVolume `json:"volume,omitzero"`
+	// KubeletJoined is when kubeadm or the kubelet last wrote kubelet.conf for a running cluster; zero without that file.
+	KubeletJoined time.Time `json:"kubelet_joined,omitzero"`
+	Error         string    `json:"error,omitempty"`
 }
 
 // Missing reports whether the file with the settings is not there, and nothing else has them.

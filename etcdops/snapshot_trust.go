@@ -55,7 +55,7 @@ func (f Facts) Snapshots() []SnapshotFile {
 		}
 	}
 	for _, c := range f.Copies.List {
-		empty := c.Condition == history.Whole && c.Keys == 0 // a member that was started without its data leaves one
+		empty := c.Empty || c.Condition == history.Whole && c.Keys == 0 // a member that was started without its data leaves one
 		if c.Kind != history.Member && !empty {
 			all = append(all, c.file())
 		}
@@ -67,6 +67,17 @@ func (f Facts) Snapshots() []SnapshotFile {
 	}
 	SortSnapshots(all)
 	return all
+}
+
+// ExplainNoSnapshot says why Snapshots is empty. Only the search of `snapshot list` shows that there is none.
+func (f Facts) ExplainNoSnapshot() msg.Msg {
+	switch {
+	case f.Copies.LookedAt.IsZero() || len(f.Copies.Unseen) > 0:
+		return msg.M("copies.unsearched", "dirs", f.Config.SnapshotDirs)
+	case slices.ContainsFunc(f.Copies.List, func(c Copy) bool { return c.Kind == history.Snapshot }):
+		return msg.M("copies.only-empty")
+	}
+	return msg.M("cmd.diagnose.no-snapshots")
 }
 
 func (c Copy) file() SnapshotFile {

@@ -62,7 +62,7 @@ func inContainer(l launch, files map[string][]byte) (launch, bool) {
 }
 
 // mounted is a folder of the node that a container has, maybe at another place.
-type mounted struct{ outside, inside string }
+type mounted struct{ name, outside, inside string }
 
 // onNode is where the node has a path of a container; a path that it does not have stays.
 func (l launch) onNode(p string) string {

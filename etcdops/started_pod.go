@@ -39,7 +39,7 @@ func podLaunch(manifest []byte) (launch, bool) {
 		for _, m := range c.Mounts {
 			for _, v := range pod.Spec.Volumes {
 				if v.Name == m.Name && v.Host.Path != "" {
-					l.mounts = append(l.mounts, mounted{outside: path.Clean(v.Host.Path), inside: path.Clean(m.Path)})
+					l.mounts = append(l.mounts, mounted{name: m.Name, outside: path.Clean(v.Host.Path), inside: path.Clean(m.Path)})
 				}
 			}
 		}

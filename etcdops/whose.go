@@ -1,11 +1,13 @@
 package etcdops
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"go.etcd.io/etcd/api/v3/mvccpb"
@@ -23,7 +25,8 @@ const enoughLeases = 50
 func (e *endpoint) whose(ctx context.Context) (history.Kubernetes, error) {
 	var ops []clientv3.Op
 	for _, r := range registries() {
-		ops = append(ops, clientv3.OpGet(r+"/namespaces/kube-system", clientv3.WithSerializable()))
+		ops = append(ops, clientv3.OpGet(r+systemNamespace, clientv3.WithSerializable()),
+			clientv3.OpGet(r+history.KubeadmConfigKey, clientv3.WithSerializable(), clientv3.WithKeysOnly()))
 		for _, of := range []string{"kube-system", "kube-node-lease"} {
 			ops = append(ops, clientv3.OpGet(r+"/leases/"+of+"/", clientv3.WithPrefix(), clientv3.WithSerializable(), clientv3.WithLimit(enoughLeases)))
 		}
@@ -32,23 +35,53 @@ func (e *endpoint) whose(ctx context.Context) (history.Kubernetes, error) {
 	if err != nil {
 		return history.Kubernetes{}, err //nolint:wrapcheck // call does, for all questions
 	}
-	var k history.Kubernetes
+	var namespace []byte
 	var leases []*mvccpb.KeyValue
-	for i, answer := range r.Responses {
-		kvs := answer.GetResponseRange().GetKvs()
-		if i%3 == 0 && len(kvs) > 0 {
-			k = history.KubernetesOf(kvs[0].GetValue())
-		} else if i%3 != 0 {
-			leases = append(leases, kvs...)
+	kubeadm := false
+	for _, answer := range r.Responses {
+		for _, kv := range answer.GetResponseRange().GetKvs() {
+			switch key := string(kv.GetKey()); {
+			case strings.Contains(key, "/leases/"):
+				leases = append(leases, kv)
+			case strings.HasSuffix(key, systemNamespace):
+				namespace = kv.GetValue()
+			default:
+				kubeadm = true
+			}
 		}
 	}
+	k := history.KubernetesOf(namespace)
+	k.Kubeadm, k.Orphaned = kubeadm, len(namespace) == 0 && len(leases) > 0
 	slices.SortFunc(leases, func(a, b *mvccpb.KeyValue) int { return cmp.Compare(b.GetModRevision(), a.GetModRevision()) })
 	var newest [][]byte
 	for _, l := range leases[:min(len(leases), history.LastLeases)] {
 		newest = append(newest, l.GetValue())
 	}
 	k.AsOf = history.AsOf(newest)
-	return k, nil
+	if k.Known() || k.Orphaned || kubeadm || bytes.HasPrefix(namespace, []byte("k8s:enc:")) {
+		return k, nil
+	}
+	return e.classifyKeys(ctx, len(namespace) > 0)
+}
+
+// systemNamespace is the key of kube-system, below the API server's prefix.
+const systemNamespace = "/namespaces/kube-system"
+
+// classifyKeys tells an etcd without Kubernetes from one whose API servers use another prefix. invalid says that the
+// key of kube-system exists under a usual prefix, and holds no namespace.
+func (e *endpoint) classifyKeys(ctx context.Context, invalid bool) (history.Kubernetes, error) {
+	r, err := e.kv.Get(ctx, "\x00", clientv3.WithFromKey(), clientv3.WithKeysOnly(), clientv3.WithSerializable(), clientv3.WithLimit(page))
+	if err != nil {
+		return history.Kubernetes{}, fmt.Errorf("listing keys: %w", err)
+	}
+	written := false
+	for _, kv := range r.Kvs {
+		if !invalid && bytes.HasSuffix(kv.GetKey(), []byte(systemNamespace)) {
+			return history.Kubernetes{}, nil
+		}
+		written = written || history.IsKubernetesKey(kv.GetKey())
+	}
+	return history.Kubernetes{Absent: !r.More, Orphaned: !r.More && written && !invalid}, nil
 }
 
 // page is how many keys are asked for at once.

@@ -84,6 +84,9 @@ func (d *Desk) Status(ctx context.Context) (etcdops.Facts, error) {
 // Snapshots implements backend.Backend.
 func (d *Desk) Snapshots(ctx context.Context) ([]etcdops.SnapshotFile, error) {
 	f, _, err := d.lastFacts(ctx)
+	if err == nil && f.Copies.LookedAt.IsZero() { // the wizard offers what `snapshot list` shows
+		f, err = d.findCopies(ctx, f)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -74,7 +74,7 @@ func (s *Session) Expire(ctx context.Context, x history.Inspection, masters []Ma
 // holdsSame reports whether a file is a sound copy of the Kubernetes that is in x.
 func holdsSame(ctx context.Context, path string, x history.Inspection) bool {
 	y, err := history.Inspect(ctx, filepath.Dir(path), path)
-	return err == nil && y.Problem == "" && y.Kubernetes.UID == x.Kubernetes.UID
+	return err == nil && y.Problem == "" && y.Kubernetes.UID == x.Kubernetes.UID && y.Kubernetes.Orphaned == x.Kubernetes.Orphaned
 }
 
 // eachNamed calls do for the files of a folder that are named so, with the two parts of the name that tell when

@@ -57,7 +57,12 @@ func (l looking) Conn(ctx context.Context, name string) (remote.Conn, error) {
 
 // collect asks every node and etcd for everything, and remembers the answer.
 func (s *Session) collect(ctx context.Context) (etcdops.Facts, error) {
-	f, err := s.collector.Collect(ctx)
+	return s.collectWith(ctx, s.collector.Collect)
+}
+
+// collectWith remembers the facts that collect returns.
+func (s *Session) collectWith(ctx context.Context, collect func(context.Context) (etcdops.Facts, error)) (etcdops.Facts, error) {
+	f, err := collect(ctx)
 	f = s.programs.Equip(ctx, s, f)
 	s.mu.Lock()
 	maps.DeleteFunc(s.silent, func(name string, _ silence) bool { // the next look tries them again

@@ -65,10 +65,31 @@ func (s *Session) Put(ctx context.Context, x history.Inspection, node, path stri
 
 // Save writes a snapshot of the living cluster to a new file here; where the path is a folder, or empty, to one in it. It
 // gets its name only when it was read to its end and found to be sound, and of the Kubernetes that is served.
+// It refuses an etcd without the cluster's objects.
 func (s *Session) Save(ctx context.Context, path string) (from string, x history.Inspection, err error) {
+	return s.save(ctx, path, false)
+}
+
+// SaveEvenEmpty is Save for an etcd without the cluster's objects too. Such a file has history.ProblemNoObjects.
+func (s *Session) SaveEvenEmpty(ctx context.Context, path string) (from string, x history.Inspection, err error) {
+	return s.save(ctx, path, true)
+}
+
+// LacksObjects reports whether an intact database lacks the objects of this cluster.
+func (s *Session) LacksObjects(ctx context.Context, c history.Copy) (bool, error) {
 	facts, _, err := s.lastFacts(ctx)
+	return facts.LacksObjects(c), err
+}
+
+func (s *Session) save(ctx context.Context, path string, allowEmpty bool) (from string, x history.Inspection, err error) {
+	facts, verdict, err := s.lastFacts(ctx)
 	if err != nil {
 		return "", x, err
+	}
+	refusal := msg.WithHint(msg.Error{Msg: msg.M("copies.save-empty")}, msg.M("copies.save-empty.hint"))
+	empty := verdict.Kubernetes.Data == etcdops.DataEmpty
+	if empty && !allowEmpty {
+		return "", x, refusal
 	}
 	path = s.newSnapshot(path)
 	if _, err := os.Lstat(path); err == nil {
@@ -92,6 +113,11 @@ func (s *Session) Save(ctx context.Context, path string) (from string, x history
 	n, _ := facts.NodeByName(from)
 	if x.Path = path; x.Problem != "" || x.Hash != history.HashOK || x.Kubernetes.UID != n.Endpoint.Kubernetes.UID {
 		return from, x, msg.Error{Msg: msg.M("copies.unsound", "node", from)}
+	}
+	if empty || facts.LacksObjects(x.Copy) { // the one member that sent it may have lost its data
+		if x.Problem = history.ProblemNoObjects; !allowEmpty {
+			return from, x, refusal
+		}
 	}
 	return from, x, IntoPlace(part.Name(), path)
 }

@@ -125,7 +125,7 @@ func (w *world) lostWith(stays func(etcdops.Facts) (etcdops.Copy, bool), goes []
 // anotherKubernetes reports whether a copy is of another Kubernetes than the one that stays: nothing in it
 // can be compared. An empty database is of none.
 func anotherKubernetes(c etcdops.Copy, r history.Relation) bool {
-	return r.Line == history.Foreign && c.Kubernetes.Known()
+	return r.Line == history.Foreign && (c.Kubernetes.Known() || c.Kubernetes.Orphaned || c.Kubernetes.Absent && c.Revision > 1)
 }
 
 // relation says how one copy lies to another. All were compared with the reference alone.

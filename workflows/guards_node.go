@@ -175,6 +175,8 @@ func dataDirSane(nodes []string) rule {
 				}
 			}
 			switch {
+			case n.Env.Volume.Unmounted:
+				return block(msg.M("guard.data-dir-sane.unmounted", "node", n.Node, "dir", dir))
 			case n.Data.Error != "":
 				return block(msg.M("guard.data-dir-sane.unread", "node", n.Node, "path", dir)).on("%s", n.Data.Error)
 			case n.ForeignDataDir():

@@ -63,6 +63,7 @@ func (w restoring) snapshotSound() rule {
 		for _, s := range w.base.Snapshots {
 			at := []any{"node", s.Node, "path", s.Path}
 			earlier, failed := w.base.Facts.Copies.FindFailure(s.Node, s.Path)
+			listed, _ := fromFile(s.Node, s.Path)(w.base.Facts)
 			switch {
 			case !s.Why.Zero():
 				return block(s.Why).on("%s", s.Error)
@@ -72,6 +73,8 @@ func (w restoring) snapshotSound() rule {
 				return block(msg.M("guard.snapshot-sound.hash", at...))
 			case s.Revision <= 0 || s.TotalKeys <= 0:
 				return block(msg.M("guard.snapshot-sound.empty", at...)).on("revision %d, %d keys", s.Revision, s.TotalKeys)
+			case listed.Empty:
+				return typed(msg.M("guard.snapshot-sound.no-objects", at...))
 			case failed && (s.Hash != etcdops.HashMissing || s.CopiedDB):
 				return typed(msg.M("guard.snapshot-sound.failed", append(at, "run", earlier.Run)...))
 			case s.Hash == etcdops.HashMissing:

@@ -54,15 +54,22 @@ func salvageGuards(w *world, all []string) []rule {
 	}, restoreGuards(w, all, ofNode(source.Node))...)
 }
 
-// survivorIntact is survivorThere, and blocks a source whose database the plan found corrupt.
+// survivorIntact is survivorThere, and blocks a source whose files the plan found unusable.
 func (w *world) survivorIntact(node string, runs bool) rule {
 	there := survivorThere(node, runs)
 	c, corrupt := w.base.Facts.Copies.FindCorrupt(node)
-	if corrupt {
-		there.ask = func(etcdops.Facts, etcdops.Verdict) ruling {
-			return block(msg.M("guard.salvage.corrupt", "node", node, "path", c.Path)).on("%s", c.Error)
-		}
+	var refusal ruling
+	switch {
+	case corrupt:
+		refusal = block(msg.M("guard.salvage.corrupt", "node", node, "path", c.Path)).on("%s", c.Error)
+	case c.Empty && c.Revision > 1:
+		refusal = block(msg.M("guard.salvage.no-objects", "node", node))
+	case diagnosis.WALBehindDatabase(w.base.Facts, node):
+		refusal = block(msg.M("guard.salvage.wal-behind", "node", node, "source", remote.Quote(node+":"+c.Path)))
+	default:
+		return there
 	}
+	there.ask = func(etcdops.Facts, etcdops.Verdict) ruling { return refusal }
 	return there
 }
 

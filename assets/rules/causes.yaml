@@ -12,6 +12,10 @@
 #   do, do_not    texts diagnosis.do.NAME and diagnosis.dont.NAME
 #   variants      their own do and do_not, where the cause's would be wrong
 
+- id: data-dir-not-mounted
+  remedy: fix-cause-then-restart
+  outside: true
+  explains: [already-bootstrapped, raft-lost-log, cluster-id-mismatch, unknown]
 - id: disk-full
   remedy: fix-cause-then-restart
   outside: true
@@ -210,6 +214,11 @@
   variants:
     gone: { do: [rejoin], do_not: [delete-wal, restart-again] }
     record-size: { do: [try-newer], do_not: [delete-wal, destroy-on-suspicion] }
+- id: wal-behind-db
+  remedy: data
+  data: true
+  explains: [network-partition, slow-disk, unknown]
+  do_not: [delete-wal, restart-again]
 - id: raft-lost-log
   remedy: data
   data: true

@@ -48,7 +48,11 @@ func (p *program) saveSnapshot(ctx context.Context, path string, f saveFlags) er
 		return err
 	}
 	defer s.Close()
-	from, x, err := s.Save(ctx, path)
+	save := s.Save
+	if f.allowEmpty {
+		save = s.SaveEvenEmpty
+	}
+	from, x, err := save(ctx, path)
 	if err != nil {
 		if f.full && ctx.Err() == nil { // the files are there, and needed most, when etcd is not
 			_, _ = p.saveMasters(ctx, s, path, format == "json") // what came of it is said
@@ -90,14 +94,20 @@ func (p *program) verify(ctx context.Context, names []string) error {
 	if err != nil {
 		return err
 	}
-	return p.withCopies(ctx, names, func(_ *session.Session, from []session.Source) error {
+	return p.withCopies(ctx, names, func(s *session.Session, from []session.Source) error {
 		all, bad := make([]history.Inspection, 0, len(names)), false
 		for i := range names {
 			x, err := from[i].Inspect(ctx)
 			if err != nil {
 				return badFile(err, msg.Msg{})
 			}
-			all, bad = append(all, x), bad || x.Problem != ""
+			all = append(all, x)
+		}
+		if err := markEmpty(ctx, s, names, all); err != nil {
+			return err
+		}
+		for i, x := range all {
+			bad = bad || x.Problem != ""
 			if format == "text" {
 				if _, err := fmt.Fprintln(p.stdout, sentence(p.verdictOn(x), "")); err != nil {
 					return fmt.Errorf("writing the answer: %w", err)
@@ -115,6 +125,29 @@ func (p *program) verify(ctx context.Context, names []string) error {
 		}
 		return nil
 	})
+}
+
+// markEmpty gives a problem to the intact files that lack the cluster's objects, as far as the files themselves
+// and the nodes that they lie on tell.
+func markEmpty(ctx context.Context, s *session.Session, names []string, files []history.Inspection) error {
+	list := make([]etcdops.Copy, len(files))
+	for i, x := range files {
+		list[i].Copy = x.Copy
+	}
+	etcdops.MarkEmptyFiles(list)
+	for i, c := range list {
+		empty := c.Empty && c.Keys > 0
+		if !empty && session.OnNode(names[i]) {
+			var err error
+			if empty, err = s.LacksObjects(ctx, c.Copy); err != nil {
+				return err
+			}
+		}
+		if empty && files[i].Problem == "" {
+			files[i].Problem = history.ProblemNoObjects
+		}
+	}
+	return nil
 }
 
 // warnOfPair leaves the exit status alone, because a snapshot of OpenShift can be restored without its archive.

@@ -20,11 +20,14 @@ import (
 type saveFlags struct {
 	full bool // archives of the masters
 	keep int  // days; 0 keeps everything
+	// allowEmpty saves an etcd without the cluster's objects too.
+	allowEmpty bool
 }
 
 func (f *saveFlags) register(cmd *cobra.Command, days int) {
 	cmd.Flags().BoolVar(&f.full, "full", false, "help.flag.full")
 	cmd.Flags().IntVar(&f.keep, "keep", days, "help.flag.keep")
+	cmd.Flags().BoolVar(&f.allowEmpty, "allow-empty", false, "help.flag.allow-empty")
 }
 
 // check refuses, before anything is connected to, what has no folder to work in.

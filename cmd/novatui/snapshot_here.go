@@ -30,6 +30,7 @@ func (p *program) listHere(ctx context.Context, folders []string) error {
 		list = append(list, found...)
 	}
 	etcdops.SortCopies(list)
+	etcdops.MarkEmptyFiles(list)
 	if format == "json" {
 		return writeJSON(p.stdout, copiesJSON{Schema: "novatui/snapshots/v1", Copies: list, Unseen: map[string]string{}})
 	}

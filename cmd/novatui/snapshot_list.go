@@ -78,6 +78,9 @@ func platformOf(c etcdops.Copy) string {
 
 // copyState says whether a copy can be restored from.
 func (p *program) copyState(c etcdops.Copy) string {
+	if c.Empty {
+		return p.t("copies.state.empty")
+	}
 	if c.Condition == history.Whole && c.Doubt.Reason != "" {
 		return p.t("copies.doubt")
 	}

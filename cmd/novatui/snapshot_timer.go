@@ -188,6 +188,9 @@ func (p *program) timerUnits(c inventory.Cluster, f timerFlags, dir string, root
 	if f.full {
 		words = append(words, "--full")
 	}
+	if f.allowEmpty {
+		words = append(words, "--allow-empty")
+	}
 	line := strings.ReplaceAll(unitWord(program), "$$", "$") // systemd puts no variables into the program's own path
 	words = append(words, f.into)
 	for _, w := range append(words, f.mount.point) {

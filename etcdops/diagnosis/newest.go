@@ -57,7 +57,7 @@ func OwnDatabases(f etcdops.Facts, causes []etcdops.Cause) []OwnDatabase {
 		}
 		spoken := false
 		if all(causes, func(c etcdops.Cause) bool {
-			own := c.ID == "snap-missing" || c.ID == "wal-corrupt"
+			own := c.ID == "snap-missing" || c.ID == "wal-corrupt" || c.ID == "wal-behind-db"
 			spoken = spoken || c.Node == n.Node && own
 			return c.Node != n.Node || !c.Data || own
 		}) && spoken {

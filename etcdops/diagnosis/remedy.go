@@ -21,6 +21,8 @@ func (j *judge) chooseRemedy() etcdops.Recommendation {
 		return j.hostsFirst("no-host", j.names(unseen))
 	case j.separate:
 		return unsafeTo("separate")
+	case len(j.unmountedNodes()) > 0:
+		return j.adviseMount()
 	case len(j.strangers.nodes) > 0:
 		return j.besideStrangers()
 	case j.replaced.is:
@@ -241,8 +243,7 @@ func (j *judge) withoutQuorum() etcdops.Recommendation {
 	case up >= needed && down == 0 && fix == 0:
 		return j.upButNoLeader()
 	case up+down >= needed && down > 0:
-		nodes := j.names(restartable)
-		return act(etcdops.ProcedureRestart, nodes, more(nodes, "restart-last", "restart-majority"), "needed", needed)
+		return j.restartForQuorum()
 	case up+down+fix >= needed && fix > 0:
 		if moved := j.moved(); up+down+fix-len(moved) < needed {
 			if r, ok := j.rebuiltMoved(moved); ok {
@@ -313,7 +314,7 @@ func (j *judge) oldMajorityGone() etcdops.Recommendation {
 		}
 		return unsafeTo(more(nodes, "own-database", "own-databases"), "node", nodes[0], "nodes", nodes, "path", files[0].Path)
 	}
-	return act(etcdops.ProcedureRestore, j.nodeNames(), "restore")
+	return j.withoutVerifiedCopy()
 }
 
 // stale lists the voters that hold an older copy of the data: their log lacks
@@ -400,8 +401,8 @@ func (j *judge) soundest() []string {
 		members = append(members, s.MemberVerdict)
 	}
 	return slices.DeleteFunc(Newest(j.f, members), func(node string) bool {
-		_, corrupt := j.f.Copies.FindCorrupt(node)
-		return corrupt || j.f.Copies.FailedSalvage(node)
+		own, corrupt := j.f.Copies.FindCorrupt(node)
+		return corrupt || own.Empty && own.Keys > 0 || j.f.Copies.FailedSalvage(node)
 	})
 }
 

@@ -3,7 +3,6 @@ package diagnosis
 import (
 	"fmt"
 	"maps"
-	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -16,53 +15,35 @@ import (
 // Whose data are right is judged by what is in them (etcdops/history), and never by who is alive:
 // an empty cluster serves as well as a full one, and a majority may be back on old disks.
 
-const (
-	// bornBefore is how much older than its namespace kube-system the authority of a cluster may be
-	// that really has just been set up. Some installers date it back by a week, so that a slow clock
-	// does not refuse it.
-	bornBefore = 8 * 24 * time.Hour
-	// young is for how long a cluster is asked whether it took the place of another one.
-	young = 30 * 24 * time.Hour
-	// clocks are how far those of the nodes may be apart.
-	clocks = time.Minute
-)
-
-// replacement is a Kubernetes that serves in the place of theirs.
+// replacement is an etcd without the cluster's objects that serves in its place.
 type replacement struct {
 	is     bool
 	served history.Kubernetes
-	// theirs is the newest copy of the one that was there before; without a Kind none was found.
+	// theirs is the newest copy with the objects; without a Kind none was found.
 	theirs etcdops.Copy
-	// authority made the cluster's certificates, long before what serves was born.
-	authority etcdops.CertFacts
-	node      string // on which that lies
+	loss   etcdops.Loss
 }
 
-// findReplacement looks for it. Where a new cluster was made on purpose, its authority is as young as
-// the cluster.
+// findReplacement evaluates the member that is likeliest to have the objects.
 func findReplacement(f etcdops.Facts) replacement {
 	n, ok := servingNode(f)
 	if !ok {
 		return replacement{}
 	}
-	r := replacement{served: n.Endpoint.Kubernetes}
-	for _, c := range f.Copies.List {
-		if c.Kind != history.Member && r.replaces(n.Endpoint, c) && !madeAfter(f, c.Moment()) && knowsUs(f, c.PeerURLs) {
-			r.is, r.theirs = true, c
-			return r
-		}
+	loss := f.FindLoss(n.Endpoint)
+	return replacement{is: loss.Evidence != "", served: n.Endpoint.Kubernetes, theirs: loss.Copy, loss: loss}
+}
+
+// dataState says whether etcd serves the cluster's objects.
+func (j *judge) dataState(v etcdops.Verdict) etcdops.DataState {
+	n, _ := servingNode(j.f)
+	switch {
+	case j.replaced.is, j.strangers.empty:
+		return etcdops.DataEmpty
+	case n.Endpoint.Kubernetes.Known() && j.younger.Path == "" && v.Uninspected.Question != etcdops.QuestionReplaced:
+		return etcdops.DataPresent
 	}
-	if born := r.served.Created; !born.IsZero() && f.CollectedAt.Sub(born) < young {
-		for _, n := range f.Nodes {
-			for _, c := range n.Certs {
-				if ownAuthority(c) && born.Sub(c.NotBefore) > bornBefore {
-					r.is, r.authority, r.node = true, c, n.Node
-					return r
-				}
-			}
-		}
-	}
-	return replacement{}
+	return etcdops.DataUnknown
 }
 
 // servingNode is a node whose member serves, the one with the oldest Kubernetes: as long as a member
@@ -72,101 +53,58 @@ func servingNode(f etcdops.Facts) (etcdops.NodeFacts, bool) {
 	for _, n := range f.Nodes {
 		k, best := n.Endpoint.Kubernetes, found.Endpoint.Kubernetes
 		older := k.Known() && (!best.Known() || k.Created.Before(best.Created))
-		if n.Endpoint.Answers && (found.Node == "" || older || !best.Known() && n.Endpoint.Healthy && !found.Endpoint.Healthy) {
+		fuller := !best.Known() && found.Endpoint.LacksKubernetes() && !n.Endpoint.LacksKubernetes()
+		if n.Endpoint.Answers && (found.Node == "" || older || fuller || !best.Known() && n.Endpoint.Healthy && !found.Endpoint.Healthy) {
 			found = n
 		}
 	}
 	return found, found.Node != ""
 }
 
-// replaces reports whether what a member serves was born after the last moment of a copy.
-func (r replacement) replaces(e etcdops.EndpointFacts, c etcdops.Copy) bool {
-	switch {
-	case c.Condition != history.Whole || !c.Kubernetes.Known() || c.Kubernetes.UID == r.served.UID:
-		return false
-	case !r.served.Known():
-		return holdsNothing(e) && c.Keys > 0 // no API server has found it yet
-	}
-	return r.served.Created.After(c.Kubernetes.Created) && r.served.Created.After(c.Moment().Add(-clocks))
-}
-
-// holdsNothing reports whether a member's database is as small as a new one.
-func holdsNothing(e etcdops.EndpointFacts) bool { return e.DBSizeInUse > 0 && e.DBSizeInUse < newBytes }
-
-// ownAuthority reports whether a certificate is that of an authority which kubeadm made for this
-// cluster alone, and no company's.
-func ownAuthority(c etcdops.CertFacts) bool {
-	return strings.HasSuffix(c.Use, "ca") && c.Error == "" && c.Subject == c.Issuer &&
-		slices.ContainsFunc([]string{"CN=kubernetes", "CN=etcd-ca"}, func(name string) bool { return strings.Contains(c.Subject, name) })
-}
-
-// madeAfter reports whether all authorities on the nodes are younger than a moment: then the
-// cluster was set up anew since, on purpose.
-func madeAfter(f etcdops.Facts, at time.Time) bool {
-	seen := false
-	for _, n := range f.Nodes {
-		for _, c := range n.Certs {
-			if !strings.HasSuffix(c.Use, "ca") || c.NotBefore.IsZero() {
-				continue
-			}
-			if seen = true; !c.NotBefore.After(at) {
-				return false
-			}
-		}
-	}
-	return seen
-}
-
-// knowsUs reports whether some peer URLs are of our nodes. A copy of another cluster may lie
-// on them as well.
-func knowsUs(f etcdops.Facts, urls []string) bool {
-	ours := map[string]bool{}
-	add := func(list []string) {
-		for _, s := range list {
-			if u, err := url.Parse(s); err == nil && u.Host != "" {
-				ours[u.Host] = true
-			}
-		}
-	}
-	for _, m := range f.Members {
-		add(m.PeerURLs)
-	}
-	for _, n := range f.Nodes {
-		add(n.Env.PeerURLs())
-		add(initialURLs(n.Env))
-	}
-	return slices.ContainsFunc(urls, func(s string) bool {
-		u, err := url.Parse(s)
-		return err == nil && ours[u.Host]
-	})
-}
-
-// checkReplacement names what serves in the place of theirs.
+// checkReplacement adds the cause for an etcd without the cluster's objects, with all evidence.
 func (j *judge) checkReplacement() {
 	r := j.replaced
 	if !r.is {
 		return
 	}
 	e := found{cause: "cluster-id-mismatch", confidence: etcdops.Certain, variant: "replaced"}
-	if r.theirs.Kind == "" {
-		e.confidence, e.variant = etcdops.Likely, "replaced-lost"
-		e.detail = r.authority.NotBefore.UTC().Format(time.DateOnly)
-		e.evidence = etcdops.Evidence{Source: "certs", Node: r.node, Text: fmt.Sprintf(
-			"%s: valid from %s; the namespace kube-system was created at %s", r.authority.Path, stamp(r.authority.NotBefore), stamp(r.served.Created))}
-		j.add(e)
-		return
+	switch loss := r.loss; loss.Evidence {
+	case etcdops.LossCopy:
+		e.detail = r.theirs.Node + ":" + r.theirs.Path
+		e.evidence = etcdops.Evidence{Source: "disk", Node: r.theirs.Node, Text: fmt.Sprintf(
+			"%s: Kubernetes %s, as of %s", r.theirs.Path, r.theirs.Kubernetes.UID, stamp(r.theirs.Moment()))}
+	case etcdops.LossCA:
+		e.confidence, e.variant, e.detail = etcdops.Likely, "replaced-lost", loss.Since.UTC().Format(time.DateOnly)
+		e.evidence = etcdops.Evidence{Source: "certs", Node: loss.Node, Text: fmt.Sprintf("%s: valid from %s", loss.Path, stamp(loss.Since))}
+	case etcdops.LossKubelet:
+		e.evidence = etcdops.Evidence{Source: "disk", Node: loss.Node, Text: fmt.Sprintf(
+			"%s: written at %s for a running cluster; etcd has no ConfigMap kubeadm-config", loss.Path, stamp(loss.Since))}
+		fallthrough
+	case etcdops.LossOrphaned:
+		e.variant = "replaced-lost"
 	}
-	e.detail = r.theirs.Node + ":" + r.theirs.Path
-	e.evidence = etcdops.Evidence{Source: "disk", Node: r.theirs.Node, Text: fmt.Sprintf(
-		"%s: Kubernetes %s, as of %s", r.theirs.Path, r.theirs.Kubernetes.UID, stamp(r.theirs.Moment()))}
 	j.add(e)
-	j.blameReplacement()
-	said := "holds nothing of Kubernetes"
+	e.evidence = etcdops.Evidence{Source: "status", Text: "etcd has no namespace kube-system"}
 	if r.served.Known() {
-		said = fmt.Sprintf("Kubernetes %s, created at %s", r.served.UID, stamp(r.served.Created))
+		e.evidence.Text = fmt.Sprintf("etcd serves Kubernetes %s, created at %s", r.served.UID, stamp(r.served.Created))
 	}
-	e.evidence = etcdops.Evidence{Source: "status", Text: "what serves: " + said}
 	j.add(e)
+	if r.theirs.Kind == "" && r.loss.Evidence != etcdops.LossCA {
+		j.reword("", e.cause, "diagnosis.cluster-id-mismatch.emptied")
+	}
+	j.blameReplacement()
+}
+
+// findCause returns a cause that was added.
+func (j *judge) findCause(node, id string) *etcdops.Cause {
+	return &j.causes[slices.IndexFunc(j.causes, func(c etcdops.Cause) bool { return c.Node == node && c.ID == id })]
+}
+
+// reword gives a cause the title and the explanation that the catalogue has below id, and returns the cause.
+func (j *judge) reword(node, cause, id string, args ...any) *etcdops.Cause {
+	c := j.findCause(node, cause)
+	c.Title, c.Why = msg.M(id+".title"), msg.M(id+".why", args...)
+	return c
 }
 
 // blameReplacement says why the others do not start: what took the place of their cluster turns
@@ -187,8 +125,11 @@ func shortTime(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 MST
 // insteadOfReplacement: their Kubernetes is put back, from the newest copy of it.
 func (j *judge) insteadOfReplacement() etcdops.Recommendation {
 	c := j.replaced.theirs
-	if c.Kind == "" {
+	switch {
+	case j.replaced.loss.Evidence == etcdops.LossCA:
 		return unsafeTo("replaced-lost", "since", shortTime(j.replaced.served.Created))
+	case c.Kind == "":
+		return j.withoutVerifiedCopy()
 	}
 	r := act(etcdops.ProcedureRestore, j.nodeNames(), "replaced", "api", j.hasAPI(), "node", c.Node, "path", c.Path, "time", shortTime(c.Moment()),
 		"unread", j.unreadSince(c.Moment()))
@@ -216,6 +157,18 @@ func (j *judge) fromNewestCopy() (etcdops.Recommendation, bool) {
 		"unread", j.unreadSince(s.Time()))
 	r.Snapshot = s.Node + ":" + s.Path
 	return r, true
+}
+
+// withoutVerifiedCopy advises where only a restore helps, and no copy is both verified and trusted.
+func (j *judge) withoutVerifiedCopy() etcdops.Recommendation {
+	list := j.f.Snapshots()
+	switch {
+	case len(list) > 0 && list[0].Usable() && !j.replaced.is:
+		return act(etcdops.ProcedureRestore, j.nodeNames(), "restore-unverified")
+	case j.f.Copies.LookedAt.IsZero() && !j.replaced.is:
+		return act(etcdops.ProcedureRestore, j.nodeNames(), "restore-unsearched")
+	}
+	return unsafeTo("no-copy", "unread", j.unreadSince(time.Time{}))
 }
 
 // unreadSince names what may be newer than a moment, and nobody has looked into: files for which the
@@ -297,25 +250,30 @@ func DataInDoubt(f etcdops.Facts, v etcdops.Verdict) bool {
 	if f.Platform().Foreign() {
 		return false
 	}
-	if v.State == etcdops.ClusterHealthy {
-		n, ok := servingNode(f)
-		return ok && mayReplace(f, n)
-	}
-	switch v.Recommended.Procedure {
-	case etcdops.ProcedureRestart, etcdops.ProcedureFixCause, etcdops.ProcedureRenew, etcdops.ProcedureRelieve, etcdops.ProcedureDefrag:
-		n, ok := servingNode(f)
-		return ok && mayReplace(f, n)
-	default:
+	n, serves := servingNode(f)
+	switch r := v.Recommended; {
+	case serves && mayReplace(f, n), slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool { return n.Env.Volume.Unmounted }):
+		return true
+	case v.State == etcdops.ClusterHealthy:
+		return false
+	case r.Procedure == etcdops.ProcedureRestart:
+		return !v.Quorum.Holds // the cluster will depend on these databases
+	case slices.Contains([]etcdops.Procedure{etcdops.ProcedureFixCause, etcdops.ProcedureRenew, etcdops.ProcedureRelieve, etcdops.ProcedureDefrag}, r.Procedure):
+		return false
 	}
 	return slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool { return n.Reachable })
 }
 
-// mayReplace reports whether what a member serves is so young that there may have been another one:
-// older copies lie on the nodes.
+// mayReplace reports whether a member may serve something else than the cluster's objects, so that the nodes are
+// worth a search.
 func mayReplace(f etcdops.Facts, n etcdops.NodeFacts) bool {
-	born := n.Endpoint.Kubernetes.Created
-	if !born.IsZero() && f.CollectedAt.Sub(born) > young {
+	e := n.Endpoint
+	born := e.Kubernetes.Created
+	switch {
+	case !born.IsZero() && f.CollectedAt.Sub(born) > etcdops.NewClusterAge:
 		return false
+	case f.FindLoss(e).Evidence != "", e.Kubernetes.Absent && e.RaftIndex < youngIndex:
+		return true
 	}
 	return slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool {
 		return len(n.Asides) > 0 && born.IsZero() || slices.ContainsFunc(n.Snapshots, func(s etcdops.SnapshotFile) bool {

@@ -38,7 +38,10 @@ func (j *judge) checkUninspected(v *etcdops.Verdict) {
 	case etcdops.QuestionNewestCopy:
 		u.Note = msg.M("uninspected.note.newest-copy", "why", why)
 		if j.replaced.is && j.replaced.theirs.Kind == "" {
-			v.Recommended = unsafeTo("replaced-unsearched", "since", shortTime(j.replaced.served.Created))
+			v.Recommended = unsafeTo("emptied-unsearched")
+			if j.replaced.loss.Evidence == etcdops.LossCA {
+				v.Recommended = unsafeTo("replaced-unsearched", "since", shortTime(j.replaced.served.Created))
+			}
 		}
 	default:
 		u.Note = msg.M("uninspected.note.unneeded", "why", why)
@@ -112,13 +115,13 @@ func (j *judge) olderFile(n etcdops.NodeFacts) string {
 	}
 	e := serving.Endpoint
 	born := e.Kubernetes.Created
-	if born.IsZero() && !holdsNothing(e) {
+	if born.IsZero() && !e.LacksKubernetes() {
 		return "" // It is in use, though not by a Kubernetes that could be identified.
 	}
 	var newest etcdops.SnapshotFile
 	for _, s := range n.Snapshots {
 		older := born.IsZero() && s.SizeBytes > livedBytes || s.Modified.Before(born)
-		if older && !madeAfter(j.f, s.Modified) && !s.Modified.Before(newest.Modified) {
+		if older && !j.f.CAsCreatedAfter(s.Modified) && !s.Modified.Before(newest.Modified) {
 			newest = s
 		}
 	}

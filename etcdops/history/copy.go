@@ -78,6 +78,8 @@ type Copy struct {
 	Kubernetes Kubernetes `json:"kubernetes,omitzero"`
 	// Sealed are the keys without which some objects cannot be read.
 	Sealed []Sealed `json:"sealed,omitempty"`
+	// Auth is the state of etcd's authentication in it.
+	Auth Auth `json:"auth,omitzero"`
 	// Beside is what was saved with a snapshot.
 	Beside Beside `json:"beside,omitzero"`
 	// Revision is the last one in it, and Compacted up to where its history was dropped.
@@ -116,6 +118,13 @@ type Kubernetes struct {
 	// AsOf is when a part of Kubernetes last said that it lives. Every kubelet does each ten
 	// seconds, so this is when the data were last served, by the clocks of the nodes.
 	AsOf time.Time `json:"as_of,omitzero"`
+	// Orphaned means that Kubernetes has written here, but kube-system is missing. An API server that keeps
+	// running while etcd loses its data leaves that: it renews leases, and takes the namespaces from its cache.
+	Orphaned bool `json:"orphaned,omitempty"`
+	// Kubeadm means that the ConfigMap kubeadm-config exists, which kubeadm init writes and no API server does.
+	Kubeadm bool `json:"kubeadm,omitempty"`
+	// Absent means that all keys of a running member were listed, and none is a valid kube-system.
+	Absent bool `json:"absent,omitempty"`
 }
 
 // Known reports whether it was Kubernetes' data at all.

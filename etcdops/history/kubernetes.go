@@ -47,3 +47,18 @@ func AsOf(leases [][]byte) time.Time {
 	slices.SortFunc(times, time.Time.Compare)
 	return times[len(times)/2]
 }
+
+// KubeadmConfigKey is the key of kubeadm's ConfigMap, below the API server's prefix.
+const KubeadmConfigKey = "/configmaps/kube-system/kubeadm-config"
+
+// controlPlaneKeys are what a control plane keeps writing whatever else etcd holds. Events are not among them,
+// because they often have an etcd of their own.
+var controlPlaneKeys = [][]byte{
+	[]byte("/masterleases/"), []byte("/leases/kube-node-lease/"), []byte("/leases/kube-system/"),
+	[]byte("/ranges/serviceips"), []byte("/services/specs/default/kubernetes"), []byte("/apiregistration.k8s.io/"),
+}
+
+// IsKubernetesKey reports whether a key shows that a control plane keeps its state in this etcd.
+func IsKubernetesKey(key []byte) bool {
+	return slices.ContainsFunc(controlPlaneKeys, func(part []byte) bool { return bytes.Contains(key, part) })
+}

@@ -34,6 +34,9 @@ const (
 	ProblemSeveral     Problem = "several"     // the archive has several databases
 	ProblemMember      Problem = "member"      // the archive has no database of the given name
 	ProblemAbsent      Problem = "absent"      // a node has no such file; Inspect itself returns an error
+	// ProblemNoObjects is an intact file without the cluster's objects. Inspect never sets it, since it may take other
+	// files or the nodes to tell.
+	ProblemNoObjects Problem = "no-objects"
 )
 
 // blockSize divides the size of every database. A snapshot has its sha256 behind the last block.

@@ -74,7 +74,7 @@ func readOnce(path string, c *Copy, visit func(*record)) error {
 	if err != nil {
 		return err
 	}
-	c.Kubernetes, c.PeerURLs, c.Version = Kubernetes{}, nil, ""
+	c.Kubernetes, c.PeerURLs, c.Version, c.Auth = Kubernetes{}, nil, "", Auth{}
 	c.Revision, c.Compacted, c.Keys, c.Applied, c.Term = 0, 0, 0, 0, 0
 	var signs signs
 	live := liveKeys{seed: maphash.MakeSeed(), keys: map[uint64]struct{}{}, seals: seals{of: map[uint64]int{}}}
@@ -94,7 +94,9 @@ func readOnce(path string, c *Copy, visit func(*record)) error {
 		}
 		return nil
 	}
-	buckets, err := b.scan(map[string]pairVisitor{bucketMeta: c.readMeta, bucketMembers: c.readMember, bucketKey: readChange})
+	buckets, err := b.scan(map[string]pairVisitor{
+		bucketMeta: c.readMeta, bucketMembers: c.readMember, bucketKey: readChange, bucketAuth: c.Auth.readSetting, bucketAuthUsers: c.Auth.readUser,
+	})
 	switch {
 	case !b.unchanged(): // pages that were reused meanwhile look corrupt
 		err = errChanging
@@ -229,6 +231,8 @@ type signs struct {
 	namespace []byte
 	leases    [][]byte // the last ones, oldest first
 	revisions []int64  // of those leases
+	kubeadm   bool
+	written   bool // a key that only Kubernetes writes was seen
 }
 
 // The keys of these objects. What is before them is the prefix that the API server was given:
@@ -243,10 +247,13 @@ var (
 const LastLeases = 16
 
 func (s *signs) take(r *record) {
+	s.written = s.written || IsKubernetesKey(r.key)
 	switch {
-	case r.deleted:
 	case bytes.HasSuffix(r.key, ofNamespace):
-		s.namespace = bytes.Clone(r.value)
+		s.namespace = bytes.Clone(r.value) // a deletion has no value
+	case bytes.HasSuffix(r.key, []byte(KubeadmConfigKey)):
+		s.kubeadm = !r.deleted
+	case r.deleted:
 	case bytes.Contains(r.key, ofLeases):
 		if len(s.leases) == LastLeases {
 			s.leases, s.revisions = slices.Delete(s.leases, 0, 1), slices.Delete(s.revisions, 0, 1)
@@ -257,6 +264,6 @@ func (s *signs) take(r *record) {
 
 func (s *signs) kubernetes() Kubernetes {
 	k := KubernetesOf(s.namespace)
-	k.AsOf = AsOf(s.leases)
+	k.AsOf, k.Kubeadm, k.Orphaned = AsOf(s.leases), s.kubeadm, s.written && len(s.namespace) == 0
 	return k
 }
