@@ -94,6 +94,11 @@ e2e-full: ## the same with every fault in every version, and a reboot of every n
 	@[ "$$(uname)" = Linux ] || { echo 'make e2e-full: the end-to-end tests need Linux (Debian) and root' >&2; exit 1; }
 	NOVATUI_E2E_FULL=1 go test -tags e2e -count=1 -v -timeout 8h ./e2e
 
+.PHONY: e2e-kubeadm
+e2e-kubeadm: ## check every claim and follow every screen on broken kubeadm clusters (as make e2e; ONLY=REGEX, or SLICE=N SEED=N, for a part)
+	@[ "$$(uname)" = Linux ] || { echo 'make e2e-kubeadm: the end-to-end tests need Linux (Debian) and root' >&2; exit 1; }
+	$(STATIC) go test -tags e2e -count=1 -vet=off -v -timeout 3h ./e2e/kubeadm
+
 .PHONY: samples
 samples: ## break etcd 3.4 to 3.7 in every way and keep what it says for the diagnosis (as make e2e; ONLY=TestMakeSamples/wal-crc for a part)
 	@[ "$$(uname)" = Linux ] || { echo 'make samples: it needs Linux (Debian) and root' >&2; exit 1; }
@@ -128,6 +133,7 @@ bench: build ## how long things take in the lab (docs/testing.md)
 bench-e2e: ## a restore of 1 GiB beside Ansible's and beside the floor, and diagnose (as make e2e, and ansible-core; 3 rounds, 10 minutes)
 	@[ "$$(uname)" = Linux ] || { echo 'make bench-e2e: the end-to-end benchmarks need Linux (Debian) and root' >&2; exit 1; }
 	go test -tags e2e -run '^$$' -bench . -benchtime 3x -timeout 60m ./e2e
+	$(STATIC) go test -tags e2e -run '^$$' -bench . -benchtime 15x -timeout 60m ./e2e/kubeadm
 
 .PHONY: pictures
 pictures: build ## make the pictures of the docs: plays the drill in tmux (needs tmux)

@@ -12,7 +12,7 @@ import (
 // Binaries gives the folder that holds etcd, etcdctl and, from 3.5 on, etcdutl
 // of a version ("3.6.16", or DebianVersion), from the cache or made now. It
 // does not take the machine's place for hosts: it is for tests that run etcd
-// themselves. Making one beside another process that makes the same fails.
+// themselves.
 func Binaries(ctx context.Context, version string) (string, error) {
 	k, err := cacheOnly()
 	if err != nil {

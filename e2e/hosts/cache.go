@@ -91,6 +91,11 @@ func (k *Kit) cached(ctx context.Context, name, recipe string, make func(context
 	lock := k.one(dir)
 	lock.Lock()
 	defer lock.Unlock()
+	shared, err := lockWhenFree(ctx, filepath.Join(k.cache, ".lock-"+name))
+	if err != nil {
+		return "", fmt.Errorf("waiting for another process to make %s: %w", name, err)
+	}
+	defer func() { _ = shared.Close() }()
 	if _, err := os.Stat(dir); err == nil {
 		return dir, nil
 	}

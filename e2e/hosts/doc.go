@@ -9,6 +9,6 @@
 // It needs Linux, Debian and root, and changes nothing on the machine but: some
 // Debian packages, a cache in the user's cache folder, and while a test runs
 // the namespaces nvt-*, the cgroups novatui-e2e-* and the folder
-// /var/lib/novatui-e2e. One test process at a time has hosts on a machine; a
+// /var/lib/novatui-e2e. One test process at a time has hosts in a place; a
 // companion process takes them down when it ends in whatever way.
 package hosts

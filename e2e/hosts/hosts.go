@@ -112,11 +112,25 @@ func (k *Kit) layers(ctx context.Context, o Options, version string) (string, er
 	if err != nil || !o.KubeadmTool {
 		return images + ":" + kubelet, err
 	}
-	kubeadm, err := k.kubeadm(ctx, o.kubernetes())
+	kubeadm, err := k.programLayer(ctx, o.kubernetes(), "kubeadm", "/usr/bin")
 	return images + ":" + kubelet + ":" + kubeadm, err
 }
 
-func (h *Hosts) start(ctx context.Context) (err error) {
+func (h *Hosts) start(ctx context.Context) error {
+	if err := h.layAll(ctx); err != nil {
+		return err
+	}
+	if err := h.fresh(ctx); err != nil {
+		return err
+	}
+	if err := h.seed(ctx); err != nil {
+		return fmt.Errorf("seeding: %w", err)
+	}
+	return h.Healthy(ctx)
+}
+
+// layAll writes the templates of the machines and the operator's files, and makes the network.
+func (h *Hosts) layAll(ctx context.Context) (err error) {
 	if h.authority, err = etcdnode.NewAuthority(); err != nil {
 		return err
 	}
@@ -143,16 +157,7 @@ func (h *Hosts) start(ctx context.Context) (err error) {
 	if err := h.layOperator(key); err != nil {
 		return err
 	}
-	if err := layNetwork(ctx, h.options.place(), h.machines()); err != nil {
-		return err
-	}
-	if err := h.fresh(ctx); err != nil {
-		return err
-	}
-	if err := h.seed(ctx); err != nil {
-		return fmt.Errorf("seeding: %w", err)
-	}
-	return h.Healthy(ctx)
+	return layNetwork(ctx, h.options.place(), h.machines())
 }
 
 // Down switches everything off and removes it.

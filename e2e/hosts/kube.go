@@ -20,42 +20,17 @@ import (
 )
 
 // newestKubernetes is what runs with Options.Kubeadm, unless Options.Kubernetes says another.
-const newestKubernetes = "1.34.4"
+const newestKubernetes = "1.34.3"
 
-// ofKubernetes is a module in which the programs of a Kubernetes can be built. Kubernetes names
-// the modules of its own repository at v0.0.0 and replaces them by folders; their releases are
-// the same.
-const ofKubernetes = `cd "$work/kubelet"
-go mod init novatui.invalid/kubelet
-file=$(go mod download -json "k8s.io/kubernetes@v$version" | sed -n 's/.*"GoMod": "\(.*\)".*/\1/p')
-echo "require k8s.io/kubernetes v$version" >>go.mod
-for m in $(awk '$1 ~ /^k8s.io\// && $2 == "v0.0.0" { print $1 }' "$file" | sort -u); do
-	echo "replace $m => $m v0.${version#1.}" >>go.mod
-done
-`
-
-// buildKubeadm builds kubeadm itself.
-const buildKubeadm = `set -eu
-version=$1 out=$2
-mkdir -p "$out/usr/bin"
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-export GOFLAGS=-mod=mod GOWORK=off CGO_ENABLED=0
-mkdir "$work/kubelet"
-` + ofKubernetes + `go build -trimpath -ldflags "-s -w -X k8s.io/component-base/version.gitVersion=v$version" -o "$out/usr/bin/kubeadm" k8s.io/kubernetes/cmd/kubeadm
-`
-
-// buildKubelet builds what a node of kubeadm has: the kubelet, crictl, and in the folder
-// image the API server and the program of the pause image, which keeps a pod's namespaces.
-const buildKubelet = `set -eu
-version=$1 out=$2
+// buildNodeTools builds crictl, and in the folder image the program of the pause image, which
+// keeps a pod's namespaces.
+const buildNodeTools = `set -eu
+out=$1
 mkdir -p "$out/usr/bin" "$out/image"
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 export GOFLAGS=-mod=mod GOWORK=off CGO_ENABLED=0
-mkdir "$work/kubelet" "$work/crictl" "$work/pause"
-` + ofKubernetes + `go build -trimpath -ldflags "-s -w -X k8s.io/component-base/version.gitVersion=v$version" -o "$out/usr/bin/kubelet" k8s.io/kubernetes/cmd/kubelet
-go build -trimpath -ldflags "-s -w -X k8s.io/component-base/version.gitVersion=v$version" -o "$out/image/kube-apiserver" k8s.io/kubernetes/cmd/kube-apiserver
+mkdir "$work/crictl" "$work/pause"
 cd "$work/crictl"
 go mod init novatui.invalid/crictl
 go get -tool "sigs.k8s.io/cri-tools/cmd/crictl@v1.34.0"
@@ -86,22 +61,26 @@ chroot "$1" sh -c 'apt-get update -q && apt-get install -q -y --no-install-recom
 rm -rf "$1"/var/lib/apt/lists/* "$1"/var/cache/apt/* "$1"/etc/resolv.conf
 `
 
-// kubelet is the layer of a node of kubeadm: container runtime, kubelet and crictl.
+// kubelet is the layer of a node of kubeadm: container runtime, kubelet and crictl, and in the folder
+// image the programs of the API server and of pause.
 func (k *Kit) kubelet(ctx context.Context, version string) (string, error) {
-	recipe := furnishRuntime + buildKubelet + version + runtime.Version() + runtime.GOARCH
+	kubelet, err := k.kubernetesProgram(ctx, version, "kubelet")
+	if err != nil {
+		return "", err
+	}
+	server, err := k.kubernetesProgram(ctx, version, "kube-apiserver")
+	if err != nil {
+		return "", err
+	}
+	recipe := furnishRuntime + buildNodeTools + kubelet + server + runtime.Version() + runtime.GOARCH
 	dir, err := k.furnished(ctx, "kubelet-"+version, recipe, func(ctx context.Context, root string) error {
 		return errors.Join(
 			run(ctx, "sh", "-c", furnishRuntime, "furnish", root),
-			run(ctx, "sh", "-c", buildKubelet, "build", version, root))
+			run(ctx, "sh", "-c", buildNodeTools, "build", root),
+			run(ctx, "cp", kubelet, root+"/usr/bin/"),
+			run(ctx, "cp", server, root+"/image/"))
 	})
 	return filepath.Join(dir, "upper"), err
-}
-
-// kubeadm is the layer with the program kubeadm.
-func (k *Kit) kubeadm(ctx context.Context, version string) (string, error) {
-	return k.cached(ctx, "kubeadm-"+version, buildKubeadm+version+runtime.Version()+runtime.GOARCH, func(ctx context.Context, dir string) error {
-		return run(ctx, "sh", "-c", buildKubeadm, "build", version, dir)
-	})
 }
 
 // furnished is a layer over the nodes' root file system, in the folder upper: what was
@@ -163,6 +142,10 @@ func (k *Kit) images(ctx context.Context, version, kubernetes string) (string, e
 // writeImage writes an image as docker save does: one layer that holds nothing but some
 // programs, without a shell, as the images of Kubernetes are.
 func writeImage(path, name, entry string, programs map[string]string) error {
+	programs, err := withLoaders(programs)
+	if err != nil {
+		return err
+	}
 	var layer bytes.Buffer
 	files := tar.NewWriter(&layer)
 	for inside, outside := range programs {

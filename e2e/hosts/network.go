@@ -57,16 +57,21 @@ func inSpace(ctx context.Context, space string, argv ...string) *exec.Cmd {
 	return exec.CommandContext(ctx, "nsenter", append([]string{"--net=/run/netns/" + space, "--"}, argv...)...)
 }
 
-// dial connects from the operator's namespace. A socket belongs to the
+// dial connects from the operator's namespace.
+func (p place) dial(ctx context.Context, address string) (net.Conn, error) {
+	return openSocket(p, func() (net.Conn, error) { return new(net.Dialer).DialContext(ctx, "tcp4", address) })
+}
+
+// openSocket opens a socket in the operator's namespace. A socket belongs to the
 // namespace in which it was made, so only the making runs there, on a thread
 // of its own that ends with it.
-func (p place) dial(ctx context.Context, address string) (net.Conn, error) {
+func openSocket[S any](p place, open func() (S, error)) (S, error) {
 	type result struct {
-		conn net.Conn
-		err  error
+		socket S
+		err    error
 	}
 	done := make(chan result, 1)
-	go func() { // ends with ctx, as the dial does
+	go func() { // ends when open returns
 		runtime.LockOSThread() // never unlocked: the thread ends with the goroutine
 		space, err := os.Open("/run/netns/" + p.operator())
 		if err != nil {
@@ -78,10 +83,9 @@ func (p place) dial(ctx context.Context, address string) (net.Conn, error) {
 			done <- result{err: fmt.Errorf("entering the operator's network: %w", err)}
 			return
 		}
-		var d net.Dialer
-		conn, err := d.DialContext(ctx, "tcp4", address)
-		done <- result{conn, err}
+		socket, err := open()
+		done <- result{socket, err}
 	}()
 	r := <-done
-	return r.conn, r.err
+	return r.socket, r.err
 }

@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"runtime"
 )
 
 //go:embed openshift
@@ -33,16 +32,6 @@ func (o Options) image(of string) string {
 	return fmt.Sprintf("%s@sha256:%x", releaseImages, sha256.Sum256([]byte(of+o.OpenShift)))
 }
 
-// buildKubectl builds what is behind oc. Most of its packages are the kubelet's too.
-const buildKubectl = `set -eu
-version=$1 out=$2
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-export GOFLAGS=-mod=mod GOWORK=off CGO_ENABLED=0
-mkdir "$work/kubelet"
-` + ofKubernetes + `go build -trimpath -ldflags "-s -w -X k8s.io/component-base/version.gitVersion=v$version" -o "$out/usr/libexec/kubectl" k8s.io/kubernetes/cmd/kubectl
-`
-
 // openShift is the layers of a master: its images, the kubelet, and kubectl.
 func (k *Kit) openShift(ctx context.Context, version, kubernetes string) (string, error) {
 	base, err := k.base(ctx)
@@ -57,9 +46,7 @@ func (k *Kit) openShift(ctx context.Context, version, kubernetes string) (string
 	if err != nil {
 		return "", err
 	}
-	kubectl, err := k.cached(ctx, "kubectl-"+kubernetes, buildKubectl+runtime.Version()+runtime.GOARCH, func(ctx context.Context, dir string) error {
-		return run(ctx, "sh", "-c", buildKubectl, "build", kubernetes, dir)
-	})
+	kubectl, err := k.programLayer(ctx, kubernetes, "kubectl", "/usr/libexec") // behind oc
 	if err != nil {
 		return "", err
 	}

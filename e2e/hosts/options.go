@@ -63,6 +63,8 @@ type Options struct {
 	OpenShift string
 	// Kubernetes is the version of kubelet and API server; empty: the newest that is tested.
 	Kubernetes string
+
+	blank bool // the nodes of Kubeadm have only packages: StartKubeadm has kubeadm set them up
 }
 
 // Newest is the newest etcd that the hosts are tested with: the one of this project's go.mod.

@@ -13,6 +13,9 @@ import (
 // Places is how many sets of hosts can run at the same time.
 const Places = 2
 
+// extraPlaces is how many more there are for PrepareExtra.
+const extraPlaces = 8
+
 const (
 	stateDir    = "/var/lib/novatui-e2e" // everything of the hosts that run
 	cgroupName  = "novatui-e2e-"
@@ -58,10 +61,10 @@ func (p place) sweep() error {
 	return errors.Join(append(errs, os.RemoveAll(p.dir()))...)
 }
 
-// sweep takes down all hosts of this machine.
-func sweep() error {
+// sweep takes down the hosts of some places.
+func sweep(places []place) error {
 	var errs []error
-	for p := range place(Places) {
+	for _, p := range places {
 		errs = append(errs, p.sweep())
 	}
 	return errors.Join(errs...)

@@ -32,14 +32,15 @@ var packages = map[string]string{
 
 // Kit is what hosts are made of: the cached root file system and binaries.
 type Kit struct {
-	cache string
-	lock  *os.File
+	cache  string
+	places []place    // where this process may run hosts
+	locks  []*os.File // keep other processes out of them
 
 	mu     sync.Mutex
 	making map[string]*sync.Mutex // by the folder that is made
 	warm   sync.WaitGroup
 
-	operators [Places]atomic.Pointer[operators] // of the places that run OpenShift
+	operators [Places + extraPlaces]atomic.Pointer[operators] // of the places that run OpenShift
 }
 
 // Prepare checks that the machine can run hosts, installs the packages it
@@ -47,7 +48,41 @@ type Kit struct {
 // run left behind. Close gives the place back. Errors that match ErrImpossible
 // are one line for the person who started the tests.
 func Prepare(ctx context.Context) (*Kit, error) {
-	if err := possible(); err != nil {
+	return prepare(ctx, func(k *Kit) error {
+		// The last owner may still be cleaning up.
+		ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
+		defer cancel()
+		lock, err := lockWhenFree(ctx, lockFile)
+		if err != nil {
+			return fmt.Errorf("%w: other hosts run on this machine (%s)", ErrImpossible, lockFile)
+		}
+		k.locks = append(k.locks, lock)
+		for p := range place(Places) {
+			k.places = append(k.places, p)
+		}
+		return nil
+	})
+}
+
+// PrepareExtra is Prepare for up to n places that are locked one by one, so that several
+// processes can have hosts at once. Kit.Places returns those that were free.
+func PrepareExtra(ctx context.Context, n int) (*Kit, error) {
+	return prepare(ctx, func(k *Kit) error {
+		for p := place(Places); p < Places+extraPlaces && len(k.places) < n; p++ {
+			if lock, err := tryLock(lockFile + "." + p.String()); err == nil {
+				k.places, k.locks = append(k.places, p), append(k.locks, lock)
+			}
+		}
+		if len(k.places) == 0 {
+			return fmt.Errorf("%w: other hosts run in all places (%s.*)", ErrImpossible, lockFile)
+		}
+		return nil
+	})
+}
+
+func prepare(ctx context.Context, takePlaces func(*Kit) error) (*Kit, error) {
+	k, err := cacheOnly()
+	if err != nil {
 		return nil, err
 	}
 	if err := install(ctx); err != nil {
@@ -56,32 +91,36 @@ func Prepare(ctx context.Context) (*Kit, error) {
 	if err := os.MkdirAll(filepath.Dir(lockFile), 0o755); err != nil {
 		return nil, err
 	}
-	lock, err := take(ctx)
-	if err != nil {
+	if err := takePlaces(k); err != nil {
 		return nil, err
 	}
-	user, err := os.UserCacheDir()
-	if err != nil {
-		user = "/var/cache" // root without a home
-	}
-	k := &Kit{cache: filepath.Join(user, "novatui-e2e"), lock: lock, making: map[string]*sync.Mutex{}}
-	if err := os.MkdirAll(k.cache, 0o755); err != nil {
-		return nil, errors.Join(err, k.Close())
-	}
-	if err := sweep(); err != nil {
+	if err := sweep(k.places); err != nil {
 		return nil, errors.Join(fmt.Errorf("cleaning up after an earlier run: %w", err), k.Close())
 	}
 	return k, nil
+}
+
+// Places returns the values of Options.Place that this process may use.
+func (k *Kit) Places() []int {
+	var places []int
+	for _, p := range k.places {
+		places = append(places, int(p))
+	}
+	return places
 }
 
 // Close takes down whatever hosts are left and gives the machine's place back.
 // The end of the context of Warm must be before it.
 func (k *Kit) Close() error {
 	k.warm.Wait()
-	for p := range place(Places) {
+	for _, p := range k.places {
 		k.dismiss(p)
 	}
-	return errors.Join(sweep(), k.lock.Close())
+	err := sweep(k.places)
+	for _, lock := range k.locks {
+		err = errors.Join(err, lock.Close())
+	}
+	return err
 }
 
 // Warm makes what the cache lacks of versions of etcd, and then of the kubelet, beside the
@@ -106,21 +145,25 @@ func (k *Kit) one(dir string) *sync.Mutex {
 	return k.making[dir]
 }
 
-// take takes the machine's place for hosts. Who has it may still be cleaning
-// up, so it waits a little. The place is given back when the last process that
-// holds the file has closed it.
-func take(ctx context.Context) (*os.File, error) {
-	lock, err := os.OpenFile(lockFile, os.O_CREATE|os.O_RDWR, 0o600)
+// tryLock locks a file until the last process that has it open closes it.
+func tryLock(path string) (*os.File, error) {
+	lock, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
-	defer cancel()
-	err = until(ctx, func() error { return unix.Flock(int(lock.Fd()), unix.LOCK_EX|unix.LOCK_NB) })
-	if err != nil {
-		return nil, errors.Join(fmt.Errorf("%w: other hosts run on this machine (%s)", ErrImpossible, lockFile), lock.Close())
+	if err := unix.Flock(int(lock.Fd()), unix.LOCK_EX|unix.LOCK_NB); err != nil {
+		return nil, errors.Join(fmt.Errorf("locking %s: %w", path, err), lock.Close())
 	}
 	return lock, nil
+}
+
+// lockWhenFree repeats tryLock until ctx ends.
+func lockWhenFree(ctx context.Context, path string) (lock *os.File, err error) {
+	err = until(ctx, func() error {
+		lock, err = tryLock(path)
+		return err
+	})
+	return lock, err
 }
 
 // possible says why hosts cannot run on this machine.

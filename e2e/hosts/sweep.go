@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
+	"strconv"
 	"strings"
 	"syscall"
 )
@@ -18,7 +19,7 @@ func mountedBelow(dir string) (bool, error) {
 	return strings.Contains(string(table), " "+dir+"/"), err
 }
 
-// envSweeper makes a test binary the companion that sweeps.
+// envSweeper makes a test binary the companion that sweeps the places that it lists.
 const envSweeper = "NOVATUI_E2E_SWEEPER"
 
 // Companion must be called first in TestMain. In the process that Guard starts
@@ -30,7 +31,13 @@ func Companion() {
 	}
 	signal.Ignore(syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP)
 	_, _ = io.Copy(io.Discard, os.Stdin) // ends when the tests' end of the pipe does
-	if err := sweep(); err != nil {
+	var places []place
+	for field := range strings.FieldsSeq(os.Getenv(envSweeper)) {
+		if p, err := strconv.Atoi(field); err == nil {
+			places = append(places, place(p))
+		}
+	}
+	if err := sweep(places); err != nil {
 		fmt.Fprintln(os.Stderr, "cleaning up after the end-to-end tests:", err)
 		os.Exit(1)
 	}
@@ -46,9 +53,9 @@ func (k *Kit) Guard() (release func() error, err error) {
 		return nil, err
 	}
 	c := exec.Command(exe)
-	c.Env = append(os.Environ(), envSweeper+"=1")
+	c.Env = append(os.Environ(), envSweeper+"="+strings.Trim(fmt.Sprint(k.Places()), "[]"))
 	c.Stderr = os.Stderr
-	c.ExtraFiles = []*os.File{k.lock}
+	c.ExtraFiles = k.locks
 	c.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	pipe, err := c.StdinPipe()
 	if err != nil {

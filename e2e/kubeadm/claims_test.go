@@ -1,0 +1,210 @@
+//go:build e2e && linux
+
+package kubeadm_test
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// diagnosis is the part of `diagnose -o json` that makes claims.
+type diagnosis struct {
+	State, Headline, Impact string
+	Kubernetes              struct {
+		State, Writes, Deploys, Data string
+		Nodes                        []struct {
+			Node, API   string
+			BrokenLayer string `json:"broken_layer"`
+		}
+	}
+	Causes []struct {
+		ID, Node string
+		Commands []struct{ Node, Command string }
+	}
+	Recommended struct{ Procedure string }
+	Procedures  []struct{ Name, Verdict string }
+}
+
+func (d diagnosis) String() string {
+	signs := map[string]string{"working": "+", "failing": "-", "unknown": "?"}
+	k, api := d.Kubernetes, ""
+	for _, n := range k.Nodes {
+		api += signs[n.API]
+	}
+	text := d.State
+	if k.State != "" {
+		text += fmt.Sprintf("/%s api%s writes%s deploys%s data:%s", k.State, api, signs[k.Writes], signs[k.Deploys], k.Data)
+	}
+	var ids []string
+	for _, cause := range d.Causes {
+		if !slices.Contains(ids, cause.ID) {
+			ids = append(ids, cause.ID)
+		}
+	}
+	return strings.TrimSpace(text + " " + strings.Join(ids, ","))
+}
+
+// findings collects what is wrong, one sentence each.
+type findings []string
+
+func (f *findings) require(ok bool, format string, args ...any) {
+	if !ok {
+		*f = append(*f, fmt.Sprintf(format, args...))
+	}
+}
+
+// compare adds a finding unless a claim is "unknown" or one of those that are true.
+func (f *findings) compare(field, claim string, isTrue map[string]bool) {
+	f.require(claim == "unknown" || isTrue[claim], "false claim: %s is %q", field, claim)
+}
+
+func workingIf(ok bool) map[string]bool { return map[string]bool{"working": ok, "failing": !ok} }
+
+// judgeClaims compares the fields of a diagnosis with the truth. intact says that the cluster has no fault at all.
+func judgeClaims(d diagnosis, t truth, nodes []string, intact bool) (f findings) {
+	// A client that verifies certificates, or is another user, may be refused where the oracle's is not.
+	refused := !t.some(func(n nodeTruth) bool { return n.spareReads })
+	f.compare("state", d.State, map[string]bool{
+		"healthy":     t.etcdHealthy(),
+		"degraded":    t.quorum() && t.servesSeed() && (!t.etcdHealthy() || refused),
+		"quorum-lost": !t.quorum() || refused && !t.etcdHealthy(),
+		"replaced":    t.servesEmpty(),
+		"split":       t.servesEmpty() && t.size > 1,
+	})
+	k := d.Kubernetes
+	if k.State == "" {
+		return append(f, "the JSON has no field kubernetes")
+	}
+	usable := t.endpoint && t.deploys && t.some(func(n nodeTruth) bool { return n.writes && n.seeded })
+	f.compare("kubernetes.state", k.State, map[string]bool{
+		"working":  t.endpoint && t.deploys && t.every(func(n nodeTruth) bool { return n.writes && n.seeded }),
+		"degraded": !intact && !refused,
+		"down":     !usable && !t.some(func(n nodeTruth) bool { return t.endpoint && n.writes && n.seeded }),
+	})
+	f.compare("kubernetes.writes", k.Writes, workingIf(t.writes()))
+	f.compare("kubernetes.deploys", k.Deploys, workingIf(t.deploys))
+	f.compare("kubernetes.data", k.Data, map[string]bool{"present": t.servesSeed(), "empty": t.servesEmpty()})
+	f.require(len(k.Nodes) == len(nodes), "kubernetes.nodes has %d of %d nodes", len(k.Nodes), len(nodes))
+	for _, n := range k.Nodes {
+		i := slices.Index(nodes, n.Node)
+		f.require(i >= 0, "false claim: there is no node %q", n.Node)
+		if i >= 0 {
+			f.compare("the api of "+n.Node, n.API, workingIf(t.nodes[i].reads))
+		}
+		f.require(!intact || n.BrokenLayer == "", "false claim: %s of %s is broken", n.BrokenLayer, n.Node)
+	}
+	return f
+}
+
+// cause is a finding that a diagnosis must or may have.
+type cause struct {
+	// id is a regular expression for the whole id.
+	id string
+	// nodes are where it is; none means every node. A cause without a node speaks for all.
+	nodes []string
+}
+
+func (c cause) matches(id, node string) bool {
+	return regexp.MustCompile("^("+c.id+")$").MatchString(id) && (node == "" || len(c.nodes) == 0 || slices.Contains(c.nodes, node))
+}
+
+// judgeCauses requires the situation's causes, each on its nodes, and no cause that isTrue does not confirm.
+func judgeCauses(d diagnosis, s situation, nodes []string, isTrue func(id, node string) bool) (f findings) {
+	for _, want := range s.causes {
+		where := want.nodes
+		if len(where) == 0 {
+			where = nodes
+		}
+		for _, node := range where {
+			named := false
+			for _, got := range d.Causes {
+				named = named || want.matches(got.ID, got.Node) && (got.Node == node || got.Node == "")
+			}
+			f.require(named, "missing cause: %s on %s", want.id, node)
+		}
+	}
+	for _, got := range d.Causes {
+		listed := slices.ContainsFunc(slices.Concat(s.causes, s.effects), func(c cause) bool { return c.matches(got.ID, got.Node) })
+		f.require(listed || isTrue(got.ID, got.Node), "false claim: cause %s on %q", got.ID, got.Node)
+	}
+	for _, n := range d.Kubernetes.Nodes {
+		if want, ok := s.layers[n.Node]; ok && n.BrokenLayer != "" {
+			f.require(cause{id: want}.matches(n.BrokenLayer, ""), "false claim: the lowest broken layer of %s is %s, not %s", n.Node, want, n.BrokenLayer)
+		}
+	}
+	return f
+}
+
+// confirmCause reports whether a cause that no situation needs to list is seen to be true.
+func (c *cluster) confirmCause(t truth, id, node string) bool {
+	var nodes []string
+	here := t
+	if i := slices.Index(c.Nodes(), node); i >= 0 {
+		nodes, here.size, here.nodes[0] = []string{node}, 1, t.nodes[i]
+	}
+	switch id {
+	case "unknown":
+		return true
+	case "healthy":
+		return t.etcdHealthy()
+	case "quorum-lost":
+		return !here.quorum()
+	case "apiserver-down":
+		return !here.every(func(n nodeTruth) bool { return n.reads })
+	case "controller-manager-down", "scheduler-down":
+		return !t.deploys || c.onNodes(nodes, `[ -n "$(containers kube-`+strings.TrimSuffix(id, "-down")+`)" ]`) != nil
+	case "slow-disk": // on a busy machine it is
+		return c.onNodes(nodes, `! grep -qs 'slow fdatasync' /var/log/pods/kube-system_etcd-*/etcd/*.log`) != nil
+	}
+	return false
+}
+
+// What a screen says in so many words.
+var (
+	saysWritesWork  = regexp.MustCompile(`(?i)\bwrites work|Kubernetes can write|\bwrites: +working`)
+	saysDeploysWork = regexp.MustCompile(`(?i)\bdeploys work|\bdeploys: +working`)
+	saysNoWrites    = regexp.MustCompile(`(?i)nothing can be written|writes are (refused|denied)|\bwrites fail|\bwrites: +failing`)
+	saysNoDeploys   = regexp.MustCompile(`(?i)nothing can be deployed|\bdeploys fail|\bdeploys: +failing`)
+	saysAllIsWell   = regexp.MustCompile(`Nothing to do|time for a backup|Users should notice nothing`)
+	saysNoSnapshot  = regexp.MustCompile(`No snapshot was found`)
+)
+
+func unwrap(text string) string { return strings.Join(strings.Fields(text), " ") }
+
+// judgeWords compares the sentences of the text screen with the truth.
+func judgeWords(screen string, t truth, hasBackup bool) (f findings) {
+	text := unwrap(screen)
+	usable := t.deploys && t.endpoint && t.some(func(n nodeTruth) bool { return n.seeded })
+	for _, says := range []struct {
+		words  *regexp.Regexp
+		isTrue bool
+	}{
+		{saysWritesWork, t.writes()}, {saysDeploysWork, t.deploys}, {saysNoWrites, !t.writes()}, {saysNoDeploys, !usable},
+		{saysAllIsWell, usable}, {saysNoSnapshot, !hasBackup},
+	} {
+		said := says.words.FindString(text)
+		f.require(said == "" || says.isTrue, "false claim: the screen says %q", said)
+	}
+	return f
+}
+
+// judgeAgreement compares the text screen with the JSON.
+func judgeAgreement(screen string, d diagnosis) (f findings) {
+	text, k := unwrap(screen), d.Kubernetes
+	for _, says := range []struct {
+		words  *regexp.Regexp
+		agrees bool
+	}{
+		{saysWritesWork, k.Writes == "working"}, {saysDeploysWork, k.Deploys == "working"},
+		{saysNoWrites, k.Writes != "working"}, {saysNoDeploys, k.Deploys != "working" || k.State != "working"},
+	} {
+		said := says.words.FindString(text)
+		f.require(said == "" || says.agrees || k.State == "", "the screen says %q, the JSON does not", said)
+	}
+	for _, cause := range d.Causes {
+		f.require(cause.ID == "unknown" || cause.ID == "slow-disk" || strings.Contains(text, cause.ID), "the screen lacks the cause %s of the JSON", cause.ID)
+	}
+	return f
+}

@@ -1,0 +1,172 @@
+//go:build e2e && linux
+
+package kubeadm_test
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+// commandLimit bounds one command of the operator, a whole repair included.
+const commandLimit = 6 * time.Minute
+
+// operate runs a script in the operator's shell, which has novatui in its PATH, and returns its stdout and stderr.
+func (c *cluster) operate(script string) (string, error) {
+	ctx, cancel := context.WithTimeout(c.ctx, commandLimit)
+	defer cancel()
+	command := c.Operate(ctx, "bash", "-c", script)
+	command.Env = slices.Concat(command.Env, c.env, []string{"PATH=" + binDir + ":" + os.Getenv("PATH")})
+	out, err := command.CombinedOutput()
+	return string(out), err
+}
+
+func (c *cluster) readScreen() string {
+	screen, _ := c.operate("novatui diagnose") // the exit status repeats the state
+	c.note("$ novatui diagnose\n%s", screen)
+	return screen
+}
+
+func (c *cluster) readDiagnosis() (d diagnosis) {
+	out, _ := c.operate("novatui diagnose -o json 2>/dev/null")
+	if err := json.Unmarshal([]byte(out), &d); err != nil {
+		c.t.Fatalf("diagnose -o json: %v\n%s", err, out)
+	}
+	c.note("claim: %s", d)
+	return d
+}
+
+// instruction is some lines to paste into one shell: root's on a node, or without a node the operator's.
+type instruction struct {
+	node  string
+	lines []string
+}
+
+var (
+	nodeLabel = regexp.MustCompile(`^\s*On (?:(\S+(?:, \S+)*), as root|this machine):$`)
+	// A command of novatui that stands alone on its line, or after a label.
+	novatuiLine = regexp.MustCompile(`^(?:\s*|.*(?:To run it|To go on|go on with it): +)(novatui (?:plan|apply|resume) .*)$`)
+)
+
+// parseInstructions returns what a screen tells the operator to run, in its order. Commands that apply only if a
+// machine is gone for good are left out, since none is.
+func parseInstructions(screen string) (found []instruction) {
+	lines := strings.Split(screen, "\n")
+	for i := 0; i < len(lines); i++ {
+		if label := nodeLabel.FindStringSubmatch(lines[i]); label != nil {
+			var commands []string
+			for ; i+1 < len(lines) && strings.HasPrefix(lines[i+1], "    "); i++ {
+				commands = append(commands, strings.TrimSpace(lines[i+1]))
+			}
+			for node := range strings.SplitSeq(label[1], ", ") {
+				found = append(found, instruction{node, commands})
+			}
+		} else if m := novatuiLine.FindStringSubmatch(lines[i]); m != nil && !strings.Contains(m[1], "--gone") && !strings.Contains(m[1], "plan remove") {
+			found = append(found, instruction{lines: m[1:]})
+		}
+	}
+	return found
+}
+
+func TestParseInstructions(t *testing.T) {
+	got := parseInstructions(`  + Run novatui plan defrag some day.
+On master-1, as root:
+    systemctl start kubelet
+    crictl ps
+On this machine:
+    novatui plan rejoin --node master-2
+  novatui plan salvage --gone master-3
+Plan written to p.json. To run it: novatui apply p.json --confirm=x
+`)
+	want := []instruction{
+		{node1, []string{"systemctl start kubelet", "crictl ps"}},
+		{"", []string{"novatui plan rejoin --node master-2"}},
+		{"", []string{"novatui apply p.json --confirm=x"}},
+	}
+	if fmt.Sprintf("%q", got) != fmt.Sprintf("%q", want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// operator does what the screens say and nothing else.
+type operator struct {
+	*cluster
+	findings
+	// done are the instructions that were followed. None is followed twice.
+	done []string
+	// toldHealthy is the sentence with which the last repair reported success, if it left nothing to do.
+	toldHealthy string
+}
+
+var (
+	overrideHint = regexp.MustCompile(`--override '[^']+'`)
+	saysHealthy  = regexp.MustCompile(`(Proved|Verified) healthy`)
+	// The diagnosis announces a recommendation whose preflight checks need a phrase.
+	announcesOverride = regexp.MustCompile(`--override`)
+)
+
+// follow runs the instructions of a screen, and those that they print in turn. It reports whether there was a new one.
+func (o *operator) follow(screen string) (acted bool) {
+	for _, in := range parseInstructions(screen) {
+		key := fmt.Sprint(in)
+		if slices.Contains(o.done, key) {
+			continue
+		}
+		o.done, acted = append(o.done, key), true
+		if !slices.ContainsFunc(in.lines, func(line string) bool { return in.node == "" && strings.HasPrefix(line, "novatui ") }) {
+			o.paste(in)
+			continue
+		}
+		for _, line := range in.lines {
+			o.runNovatui(line, announcesOverride.MatchString(screen))
+		}
+	}
+	return acted
+}
+
+// paste runs the lines in one shell. As in a terminal, a line that fails does not stop the next.
+func (o *operator) paste(in instruction) {
+	script := "failed=0\n"
+	for _, line := range in.lines {
+		script += line + "\n[ $? = 0 ] || failed=1\n"
+	}
+	run := o.operate
+	if in.node != "" {
+		run = func(script string) (string, error) { return o.shell(in.node, script) }
+	}
+	out, err := run(script + "exit $failed")
+	o.note("%s# %s\n%s", in.node, strings.Join(in.lines, "\n"), out)
+	o.require(err == nil, "unusable advice: a command fails on %q: %s", in.node, strings.Join(in.lines, "; "))
+	o.toldHealthy = ""
+}
+
+// runNovatui runs one printed line, with the phrases that a refusal asks for.
+func (o *operator) runNovatui(line string, mayAskForPhrase bool) {
+	out, err := o.operate(line)
+	o.note("$ %s\n%s", line, out)
+	planning := strings.HasPrefix(line, "novatui plan ")
+	if hints := overrideHint.FindAllString(unwrap(out), -1); planning && err != nil && len(hints) > 0 && !strings.Contains(line, hints[0]) {
+		o.require(mayAskForPhrase, "unusable advice: the preflight checks refuse %s", line)
+		slices.Sort(hints)
+		o.runNovatui(line+" "+strings.Join(slices.Compact(hints), " "), mayAskForPhrase)
+		return
+	}
+	o.require(err == nil, "unusable advice: %s: %v", line, err)
+	if !planning {
+		o.toldHealthy = saysHealthy.FindString(unwrap(out))
+	}
+	if planning && err == nil {
+		// A new plan may be saved under the name of the last one.
+		o.done = slices.DeleteFunc(o.done, func(key string) bool { return strings.Contains(key, "novatui apply") })
+	}
+	if !o.follow(out) && planning && err == nil && !strings.Contains(line, "--out") {
+		o.require(false, "unusable advice: %s does not say how to run the plan", line)
+		o.runNovatui(line+" --out plan.json", mayAskForPhrase)
+	}
+}
