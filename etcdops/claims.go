@@ -1,5 +1,11 @@
 package etcdops
 
+import (
+	"slices"
+
+	"github.com/novatui/novatui/assets/msg"
+)
+
 // Claim says whether something works. Only what was observed is working or failing.
 type Claim string
 
@@ -50,6 +56,14 @@ const (
 	LayerLoadBalancer      Layer = "load-balancer"
 )
 
+// Layers returns all layers, lowest first.
+func Layers() []Layer {
+	return []Layer{
+		LayerRuntime, LayerKubelet, LayerManifest, LayerCertificates, LayerEtcd,
+		LayerAPIServer, LayerControllerManager, LayerScheduler, LayerLoadBalancer,
+	}
+}
+
 // KubernetesVerdict holds every claim about Kubernetes. Texts are rendered from it.
 type KubernetesVerdict struct {
 	State KubernetesState `json:"state"`
@@ -61,6 +75,22 @@ type KubernetesVerdict struct {
 	Nodes   []KubernetesNode `json:"nodes"`
 }
 
+// ShownLayers returns the layers that some node has, lowest first. It is empty where a table of them would only
+// repeat the members: there is no control plane, and nothing but etcd is broken.
+func (k KubernetesVerdict) ShownLayers() []Layer {
+	telling := slices.ContainsFunc(k.Nodes, func(n KubernetesNode) bool {
+		return n.Layers[LayerAPIServer] != "" || n.BrokenLayer != "" && n.BrokenLayer != LayerEtcd
+	})
+	return slices.DeleteFunc(Layers(), func(l Layer) bool {
+		return !telling || !slices.ContainsFunc(k.Nodes, func(n KubernetesNode) bool { return n.Layers[l] != "" })
+	})
+}
+
+// Fails reports whether a layer fails on some node.
+func (k KubernetesVerdict) Fails(l Layer) bool {
+	return slices.ContainsFunc(k.Nodes, func(n KubernetesNode) bool { return n.Layers[l] == ClaimFailing })
+}
+
 // KubernetesNode holds the claims about one node's control plane.
 type KubernetesNode struct {
 	Node string `json:"node"`
@@ -68,6 +98,19 @@ type KubernetesNode struct {
 	API Claim `json:"api"`
 	// BrokenLayer is the lowest layer that was seen to be broken.
 	BrokenLayer Layer `json:"broken_layer,omitempty"`
+	// Layers holds the layers that the node has.
+	Layers map[Layer]Claim `json:"layers,omitempty"`
+}
+
+// LayerLabel returns the state of a layer in a word. The lowest broken layer stands out from its consequences.
+func (n KubernetesNode) LayerLabel(l Layer) msg.Msg {
+	switch {
+	case n.Layers[l] == "":
+		return msg.Raw("-")
+	case l == n.BrokenLayer:
+		return msg.M("plane.claim.lowest")
+	}
+	return msg.M("plane.claim." + string(n.Layers[l]))
 }
 
 // FixCommand is one shell line that can be pasted as it is.

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/novatui/novatui/internal/controlplane"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -75,24 +76,36 @@ func (c *Collector) Close() error {
 	return nil
 }
 
-// Collect learns everything: one probe script on every node at the same time,
-// then the questions to etcd. A node or an endpoint that fails is told in its
+// Collect learns everything: the probes of etcd and of the control plane on every node
+// at the same time, then the questions to etcd. A node or an endpoint that fails is told in its
 // own facts; the error is for what makes the whole impossible: no nodes, or the
 // context ended.
 func (c *Collector) Collect(ctx context.Context) (Facts, error) {
+	return c.collect(ctx, make(planeProbes, len(c.nodes)))
+}
+
+// CollectEtcd is Collect without the control plane, which no guard and no step depends on.
+func (c *Collector) CollectEtcd(ctx context.Context) (Facts, error) { return c.collect(ctx, nil) }
+
+func (c *Collector) collect(ctx context.Context, probes planeProbes) (Facts, error) {
 	if len(c.nodes) == 0 {
 		return Facts{}, errors.New("collecting facts: no nodes")
 	}
 	f := Facts{Config: c.cfg, CollectedAt: time.Now(), Nodes: make([]NodeFacts, len(c.nodes))}
 	answers := make([]answer, len(c.nodes))
 	errs := remote.Each(c.nodes, func(i int, n remote.Node) error {
-		f.Nodes[i], answers[i] = c.collectNode(ctx, n)
+		f.Nodes[i], answers[i] = c.collectNode(ctx, n, probes.starter(ctx, i))
 		return nil
 	})
 	f, err := c.complete(ctx, f, answers, errs)
 	if err == nil {
-		c.fillKubernetes(ctx, &f)
-		c.lookCloser(ctx, &f, true)
+		nodes := slices.Clone(f.Nodes)
+		var plane controlplane.Facts
+		remote.Each([]func(){
+			func() { c.fillKubernetes(ctx, &f); c.lookCloser(ctx, &f, true) },
+			func() { plane = c.finishPlane(ctx, nodes, probes) },
+		}, func(_ int, fn func()) error { fn(); return nil })
+		f.ControlPlane = plane
 		f.Took = Millis(time.Since(f.CollectedAt).Milliseconds())
 	}
 	return f, err
@@ -106,15 +119,15 @@ func (c *Collector) Collect(ctx context.Context) (Facts, error) {
 func (c *Collector) CollectNodes(ctx context.Context, prev Facts, names []string) (Facts, error) {
 	began := time.Now()
 	if len(prev.Nodes) != len(c.nodes) {
-		return c.Collect(ctx)
+		return c.CollectEtcd(ctx)
 	}
 	f := prev
-	f.CollectedAt, f.HashRevision = began, 0
+	f.CollectedAt, f.HashRevision, f.ControlPlane = began, 0, controlplane.Facts{}
 	f.Nodes = slices.Clone(prev.Nodes)
 	answers := make([]answer, len(c.nodes))
 	errs := remote.Each(c.nodes, func(i int, n remote.Node) error {
 		if slices.Contains(names, n.Name) || f.Nodes[i].Node != n.Name || c.toolsOf(n.Name) == nil {
-			f.Nodes[i], answers[i] = c.collectNode(ctx, n)
+			f.Nodes[i], answers[i] = c.collectNode(ctx, n, func(remote.Conn) {})
 		} else {
 			f.Nodes[i], answers[i] = c.statusNode(ctx, f.Nodes[i], began.Sub(prev.CollectedAt))
 		}
@@ -162,14 +175,26 @@ func (c *Collector) nodeName(i int, n NodeFacts) (name, address string) {
 	return c.nodes[i].Name, c.nodes[i].Address
 }
 
-// collectNode probes a node and asks its etcd.
-func (c *Collector) collectNode(ctx context.Context, node remote.Node) (NodeFacts, answer) {
-	n := NodeFacts{Node: node.Name, Address: node.Address, Root: node.Root}
+// collectNode connects to a node, and runs beside on that connection while it collects the facts about etcd.
+func (c *Collector) collectNode(ctx context.Context, node remote.Node, beside func(remote.Conn)) (n NodeFacts, a answer) {
+	n = NodeFacts{Node: node.Name, Address: node.Address, Root: node.Root}
 	conn, err := c.conns.Conn(ctx, node.Name)
 	if err != nil {
 		n.ErrorKind, n.Error = remote.FailureOf(err), remote.Clean(err.Error())
 		return n, answer{}
 	}
+	errs := remote.Each([]func(){
+		func() { n, a = c.probeNode(ctx, conn, n) },
+		func() { beside(conn) },
+	}, func(_ int, fn func()) error { fn(); return nil })
+	if errs[0] != nil { // a panic
+		n.ErrorKind, n.Error = remote.FailureProbe, errs[0].Error()
+	}
+	return n, a
+}
+
+// probeNode probes a node and asks its etcd.
+func (c *Collector) probeNode(ctx context.Context, conn remote.Conn, n NodeFacts) (NodeFacts, answer) {
 	out, m, err := c.look(ctx, conn, &n)
 	if err != nil {
 		n.ErrorKind, n.Error = remote.FailureOf(err), remote.Clean(err.Error())
@@ -179,7 +204,7 @@ func (c *Collector) collectNode(ctx context.Context, node remote.Node) (NodeFact
 	}
 	c.passOver(&n)
 	m.client, n.ClientUse = askAs(ctx, conn, n, m)
-	s := c.remember(node.Name, m, out.first.Sub(out.sent))
+	s := c.remember(n.Node, m, out.first.Sub(out.sent))
 	var a answer
 	var ready ReadyzFacts
 	taken, probed := false, n

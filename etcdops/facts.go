@@ -12,6 +12,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/controlplane"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -56,6 +57,12 @@ type Facts struct {
 	Namespaces []Namespace `json:"namespaces,omitempty"`
 	// Kubernetes is what its parts say of themselves in etcd.
 	Kubernetes KubernetesFacts `json:"kubernetes,omitzero"`
+	// Auth is the state of etcd's users and roles.
+	Auth AuthFacts `json:"auth,omitzero"`
+	// Usage is what fills the database, where the quota is reached or near.
+	Usage UsageFacts `json:"usage,omitzero"`
+	// ControlPlane describes the layers of Kubernetes on the nodes; zero in the facts that a run collects.
+	ControlPlane controlplane.Facts `json:"control_plane,omitzero"`
 	// Copies are all copies of the data, where they were looked for.
 	Copies CopiesFacts `json:"copies,omitzero"`
 }

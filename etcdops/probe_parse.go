@@ -43,7 +43,7 @@ func (o probeOutput) fill(n *NodeFacts, cfg Config) material {
 	}
 	settings := ParseEnv
 	if pod := o.find("pod"); pod != nil {
-		n.Service, settings = staticPod{}.read(pod), ParseManifest
+		n.Service, settings = staticPod{}.read(pod), n.Env.readPod
 	}
 	if o.operated() {
 		settings = n.Env.readOperated
@@ -53,6 +53,7 @@ func (o probeOutput) fill(n *NodeFacts, cfg Config) material {
 	if o.find("pod") == nil {
 		contained, driven = o.fillElsewhere(n)
 	}
+	n.Env.KubeletJoined = parseKubeletJoined(script.Answer(o.find("host"))["kubelet_joined"])
 	o.fillCerts(n, &m)
 	n.Running = ownProcesses(parseProcesses(slices.Concat(o.find("running"), []byte("\n"), o.find("running.untrusted"))), n.Root)
 	n.Ports = parsePorts(o.find("ports"), n.Env.listenPorts())

@@ -25,7 +25,7 @@ func (s site) Collect(ctx context.Context, prev etcdops.Facts, nodes []string) (
 	looked := s.verdict != nil
 	s.mu.Unlock()
 	if !looked || nodes == nil {
-		return s.collect(ctx)
+		return s.collectWith(ctx, s.collector.CollectEtcd)
 	}
 	s.mu.Lock()
 	for _, node := range nodes { // who is named is tried, also where it was silent a moment ago

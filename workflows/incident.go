@@ -1,6 +1,7 @@
 package workflows
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -85,17 +86,20 @@ func (i Incident) doing() msg.Msg {
 	return msg.M("incident.next", "why", r.Why)
 }
 
-// Impact is what the users of Kubernetes notice, as far as it was seen.
+// Impact is what the users of Kubernetes notice, rendered from the claims of the verdict.
 func Impact(f etcdops.Facts, v etcdops.Verdict) msg.Msg {
 	q := v.Quorum
 	switch v.State {
 	case etcdops.ClusterHealthy:
-		return serves(f, "unasked")
+		return describeClaims(v.Kubernetes)
 	case etcdops.ClusterDegraded:
 		if takesWrites, _ := writable(f, v); !takesWrites {
 			return msg.M("incident.impact.refused")
 		}
-		return sentences(serves(f, "unnoticed"), msg.M("incident.impact.spare", "n", q.Healthy-q.Needed+1))
+		if q.Healthy < q.Needed { // Members that were not seen make up the quorum, so the margin is unknown.
+			return describeClaims(v.Kubernetes)
+		}
+		return sentences(describeClaims(v.Kubernetes), msg.M("incident.impact.spare", "n", q.Healthy-q.Needed+1))
 	case etcdops.ClusterQuorumLost:
 		return msg.M("incident.impact.stopped")
 	case etcdops.ClusterSplit:
@@ -109,20 +113,28 @@ func Impact(f etcdops.Facts, v etcdops.Verdict) msg.Msg {
 	return msg.M("incident.impact.unknown")
 }
 
-// serves says what Kubernetes can do while etcd takes writes: its API servers may
-// have trouble of their own. Where none was asked, the words are those of unasked.
-func serves(f etcdops.Facts, unasked string) msg.Msg {
-	asked := false
-	for _, n := range f.Nodes {
-		if n.Readyz.OK {
-			return msg.M("incident.impact.works")
-		}
-		asked = asked || n.Readyz.Asked
+// describeClaims says what Kubernetes can do while etcd has quorum.
+func describeClaims(k etcdops.KubernetesVerdict) msg.Msg {
+	kubectl := func(claim etcdops.Claim) bool {
+		return slices.ContainsFunc(k.Nodes, func(n etcdops.KubernetesNode) bool { return n.API == claim })
 	}
-	if asked {
-		return msg.M("incident.impact.no-api")
+	switch {
+	case k.Writes == etcdops.ClaimFailing:
+		return msg.M("incident.impact.stopped")
+	case kubectl(etcdops.ClaimFailing) && !kubectl(etcdops.ClaimWorking):
+		return msg.M("plane.impact.no-kubectl")
+	case k.Deploys == etcdops.ClaimFailing:
+		return msg.M("plane.impact.no-deploys")
+	case k.Deploys == etcdops.ClaimWorking && k.Fails(etcdops.LayerLoadBalancer):
+		return msg.M("plane.impact.no-endpoint")
+	case k.Deploys == etcdops.ClaimWorking:
+		return msg.M("incident.impact.works")
+	case k.Writes == etcdops.ClaimWorking:
+		return msg.M("plane.impact.writes")
+	case k.State == etcdops.KubernetesAbsent:
+		return msg.M("plane.impact.absent")
 	}
-	return msg.M("incident.impact." + unasked)
+	return msg.M("incident.impact.unknown")
 }
 
 // Since is the earliest moment at which a member that is down was seen to be

@@ -18,8 +18,12 @@ func brokenMember(ready bool) (etcdops.Facts, etcdops.Verdict) {
 		Headline: msg.Raw("One of three members is down."), Second: msg.Raw("etcd3 on n3: broken database file (certain)."),
 		Recommended: etcdops.Recommendation{Procedure: etcdops.ProcedureRejoin, Nodes: []string{"n3"}, Why: msg.Raw("Rejoin etcd3.")},
 	}
+	v.Kubernetes = etcdops.KubernetesVerdict{State: etcdops.KubernetesDown, Writes: etcdops.ClaimFailing, Deploys: etcdops.ClaimFailing}
+	if ready {
+		v.Kubernetes = etcdops.KubernetesVerdict{State: etcdops.KubernetesDegraded, Writes: etcdops.ClaimWorking, Deploys: etcdops.ClaimWorking}
+	}
 	for i, node := range []string{"n1", "n2", "n3"} {
-		n := etcdops.NodeFacts{Node: node, Reachable: true, Readyz: etcdops.ReadyzFacts{Asked: true, OK: ready}}
+		n := etcdops.NodeFacts{Node: node, Reachable: true, Readyz: etcdops.ReadyzFacts{Asked: true, OK: true}}
 		n.Service = etcdops.ServiceFacts{State: etcdops.ServiceRunning, SinceSeconds: 9000}
 		state := etcdops.StateHealthy
 		if i == 2 {
@@ -74,7 +78,7 @@ func TestChatSaysWhatOthersAsk(t *testing.T) {
 func TestImpactClaimsOnlyWhatWasSeen(t *testing.T) {
 	f, v := brokenMember(false)
 	say := func() string { return msg.New("en").S(Impact(f, v)) }
-	if got := say(); !strings.Contains(got, "no API server is ready") {
+	if got := say(); !strings.Contains(got, "nothing can be deployed") {
 		t.Errorf("no API server is ready: %s", got)
 	}
 	v.State, v.Quorum = etcdops.ClusterQuorumLost, etcdops.Quorum{Voters: 3, Healthy: 1, Needed: 2}
@@ -98,11 +102,15 @@ func TestImpactClaimsOnlyWhatWasSeen(t *testing.T) {
 		t.Errorf("since %s: not the first end that the log tells", since)
 	}
 	v.State = etcdops.ClusterDegraded
-	for i := range f.Nodes {
-		f.Nodes[i].Readyz = etcdops.ReadyzFacts{}
-	}
-	if got := say(); !strings.HasPrefix(got, "Users should notice nothing so far") {
-		t.Errorf("no API server was asked: %s", got)
+	// A ready API server proves neither writes nor deploys, and one healthy voter that was seen tells no margin.
+	for want, k := range map[string]etcdops.KubernetesVerdict{
+		"It is not known what works in Kubernetes.":                 {},
+		"Kubernetes was not checked: no API server on these nodes.": {State: etcdops.KubernetesAbsent},
+		"Kubernetes writes to etcd; deploys were not verified.":     {Writes: etcdops.ClaimWorking, Deploys: etcdops.ClaimUnknown},
+	} {
+		if v.Kubernetes = k; say() != want {
+			t.Errorf("%+v: got %q, want %q", k, say(), want)
+		}
 	}
 }
 

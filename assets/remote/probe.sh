@@ -59,6 +59,9 @@ say boot_id "$line"
 f=$root/usr/bin/kubeadm
 if [ ! -x "$f" ] && [ -z "$root" ]; then f=$(command -v kubeadm); fi
 if [ -x "$f" ] && only_roots "$f"; then say kubeadm "$f"; fi
+# kubelet.conf names the rotated certificate only once a cluster has signed it.
+f=$root/etc/kubernetes/kubelet.conf
+if [ -f "$f" ] && grep -qs kubelet-client-current "$f"; then say kubelet_joined "$(meta "$f")"; fi
 f=$root/etc/novatui/staging # etcdops.StagingMarker
 if [ -f "$f" ] && { [ -n "$root" ] || only_roots "$f"; }; then
 	say staging yes
@@ -351,6 +354,10 @@ begin() {
 	done
 	unset IFS
 	set +f
+	if [ "$runs" = pod ] && ! operated; then # the flags name paths in the container
+		if [ -n "$data" ]; then data=$(printf '%s\n' "$data" | host_paths "$manifest"); fi
+		if [ -n "$wal" ]; then wal=$(printf '%s\n' "$wal" | host_paths "$manifest"); fi
+	fi
 }
 
 # rest tells everything else, in the order in which it is wanted should the

@@ -117,6 +117,7 @@ func (p *program) diagnosis(f etcdops.Facts, v etcdops.Verdict, pr *msg.Printer)
 		VendorsWay: vendorsWayAsJSON(f.Platform(), pr),
 		OtherEtcd:  f.OtherEtcd(), Operators: f.Kubernetes.Operators,
 		State: string(v.State), Headline: pr.S(v.Headline), Impact: pr.S(workflows.Impact(f, v)), Quorum: v.Quorum,
+		Kubernetes: v.Kubernetes, Auth: f.Auth, Usage: f.Usage,
 		NoWritesSince: v.NoWritesSince, Threats: texts(pr, v.Threats), Uninspected: encodeUninspected(f, v.Uninspected, pr),
 		Members: membersAsJSON(f, v, pr), Nodes: nodesAsJSON(f), Causes: causesAsJSON(v.Causes, pr),
 		Recommended: recommendedJSON{

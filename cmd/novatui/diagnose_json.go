@@ -34,6 +34,11 @@ type diagnoseJSON struct {
 	Headline  string         `json:"headline"`
 	Impact    string         `json:"impact"` // what users of Kubernetes notice
 	Quorum    etcdops.Quorum `json:"quorum"`
+	// Kubernetes holds the claims from which Headline and Impact are rendered.
+	Kubernetes etcdops.KubernetesVerdict `json:"kubernetes"`
+	// Auth is present where etcd has authentication on, and Usage where its quota is reached or near.
+	Auth  etcdops.AuthFacts  `json:"auth,omitzero"`
+	Usage etcdops.UsageFacts `json:"usage,omitzero"`
 	// NoWritesSince is since when nothing can be written, where that is known.
 	NoWritesSince time.Time `json:"no_writes_since,omitzero"`
 	// Uninspected is present where database files on the nodes were not read.
@@ -78,6 +83,7 @@ type memberJSON struct {
 	ID           string `json:"id"`
 	State        string `json:"state"`
 	Why          string `json:"why"`
+	CrashLoop    bool   `json:"crash_loop,omitempty"` // State is starting, after exits that nobody asked for.
 	Healthy      bool   `json:"healthy"`
 	Leader       bool   `json:"leader"`
 	Learner      bool   `json:"learner"`
@@ -193,6 +199,7 @@ func membersAsJSON(f etcdops.Facts, v etcdops.Verdict, pr *msg.Printer) []member
 				j.HashRevision = f.HashRevision
 			}
 			j.Error = memberError(n)
+			j.CrashLoop = m.State == etcdops.StateStarting && n.Service.FailsAgainAndAgain()
 		}
 		members = append(members, j)
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logrules"
+	"github.com/novatui/novatui/internal/planecheck"
 )
 
 // Diagnose judges a cluster by its facts.
@@ -34,10 +35,7 @@ func Diagnose(f etcdops.Facts) etcdops.Verdict {
 	j.compareData()
 	j.checkSeparate()
 	j.checkStrangers()
-	j.checkYounger()
-	j.checkReplacement()
-	j.checkAhead()
-	j.checkEmptied()
+	j.checkData()
 	j.findExchanged()
 	j.checkPeerURLs()
 	j.blameNobody()
@@ -54,16 +52,18 @@ func Diagnose(f etcdops.Facts) etcdops.Verdict {
 	v.Threats = append(j.threats(), aboutAbsent(absent)...)
 	j.checkUninspected(&v)
 	j.leaveToOperator(&v)
+	j.finishData(&v)
 	if v.State == etcdops.ClusterQuorumLost && j.unseen() == 0 {
 		v.NoWritesSince = j.noWritesSince()
 	}
+	j.addControlPlane(&v)
 	return v
 }
 
 // unjudged is the verdict on a cluster whose etcd novatui cannot see: none.
 func unjudged(f etcdops.Facts, p etcdops.Platform) etcdops.Verdict {
 	v := etcdops.Verdict{
-		State: etcdops.ClusterUnknown, Headline: p.Message(),
+		State: etcdops.ClusterUnknown, Headline: p.Message(), Kubernetes: planecheck.Unknown(f),
 		Recommended: etcdops.Recommendation{Procedure: etcdops.ProcedureNone, Unsafe: true, Why: msg.M("platform.check")},
 	}
 	if look := p.Traits().Look; len(look) > 0 {

@@ -378,7 +378,7 @@ func TestOnlyWhoWasAskedIsDown(t *testing.T) {
 		away  int // of them
 		want  string
 	}{
-		{"one node of three", 1, 0, "Quorum holds. Writes work. Nothing is known of 2 of 3 members"},
+		{"one node of three", 1, 0, "Quorum holds. Writes not verified. Nothing is known of 2 of 3 members"},
 		{"two hosts away under other names", 5, 2, "Two of five members cannot be reached"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -64,13 +64,13 @@ func (j *judge) learners() []string {
 // degraded is the headline while quorum holds: how many are down, or what else keeps
 // the cluster from being healthy.
 func (j *judge) degraded(args []any) msg.Msg {
-	writes := "works"
+	writes := msg.M(writesUnverified)
 	for i := range j.nodes {
 		for _, alarm := range j.nodes[i].facts.Endpoint.Alarms {
-			writes = map[string]string{"NOSPACE": "nospace", "CORRUPT": "corrupt"}[alarm]
+			writes = msg.M("diagnosis.writes." + strings.ToLower(alarm))
 		}
 	}
-	args = append(args, "writes", msg.M("diagnosis.writes."+writes))
+	args = append(args, "writes", writes)
 	// Of a member on a host that does not answer nobody has seen that it is down.
 	down, away, odd := 0, 0, 0
 	// A member without a node is that of an unreachable node that no member is known
@@ -113,7 +113,7 @@ func (j *judge) degraded(args []any) msg.Msg {
 		return msg.M("diagnosis.head.closed", append(args, "n", closed)...)
 	}
 	if unasked > 0 {
-		return msg.M("diagnosis.head.unasked", "writes", msg.M("diagnosis.writes."+writes), "unasked", unasked, "members", len(j.members)-both)
+		return msg.M("diagnosis.head.unasked", "writes", writes, "unasked", unasked, "members", len(j.members)-both)
 	}
 	return msg.M("diagnosis.head.alarm", args...)
 }

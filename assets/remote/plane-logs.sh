@@ -1,0 +1,44 @@
+# plane-logs.sh ROOT INVOCATION NAME…: reports why layers of the control plane fail, and changes nothing: the
+# kubelet's journal of that invocation alone, and the newest container of each named component with its log.
+# The sections are those of plane.sh.
+#include lib.sh
+#include pod.sh
+root=$1 invocation=$2
+shift 2
+
+echo '@begin'
+echo '@host'
+printf 'now=%s\n' "$(date +%s)"
+awk 'NR > 1 && NR < 10 { all = all " " $1 } END { print "swap=" all }' "$root/proc/swaps" 2>/dev/null
+if grep -qs '^[^#].*[[:space:]]swap[[:space:]]' "$root/etc/fstab"; then echo 'fstab_swap=1'; fi
+if grep -qs '^[[:space:]]*disabled_plugins.*cri"' "$root/etc/containerd/config.toml"; then echo 'cri_disabled=1'; fi
+
+echo '@units'
+lim 5 systemctl show haproxy.service keepalived.service nginx.service --no-pager \
+	--property=Id,LoadState,ActiveState,SubState,UnitFileState 2>/dev/null
+
+if [ -n "$invocation" ]; then
+	echo '@kubelet'
+	lim 5 journalctl "_SYSTEMD_INVOCATION_ID=$invocation" -n 300 --no-pager -q -o short-unix 2>/dev/null | cut -c 1-2000 | sed 's/^/|/'
+fi
+
+# From Kubernetes 1.31 on, the kubelet takes the cgroup driver from a runtime that answers this.
+if [ "$#" != 0 ] && pod_crictl runtime-config >/dev/null; then echo '@negotiated'; fi
+
+for name in "$@"; do
+	pod_labels "$name"
+	ids=$(pod_containers "$name" -a) || break
+	[ -n "$ids" ] || continue
+	printf '@attempt %s\n' "$name"
+	status=$(pod_crictl inspect -o go-template --template 'state={{.status.state}}
+code={{.status.exitCode}}
+created={{.status.createdAt}}
+attempt={{.status.metadata.attempt}}
+log={{.status.logPath}}' "${ids%%[!0-9a-f]*}")
+	printf '%s\n' "$status"
+	if pod_manifest "$name"; then printf 'changed=%s\n' "$(stat -c %Z -- "$manifest" 2>/dev/null)"; fi
+	printf 'sandboxes=%s\n' "$(pod_crictl pods -q --label "$labelled" | wc -l)"
+	log=${status##*log=}
+	case $log in "$root"/var/log/pods/*) tail -n 200 -- "$log" 2>/dev/null | cut -c 1-2000 | sed 's/^/|/' ;; esac
+done
+echo '@end'

@@ -1,0 +1,100 @@
+# plane.sh ROOT: reports the layers of the control plane on this node, and changes nothing.
+# A section begins with a line "@NAME ARGUMENT". What comes from a file is in base64, or has a "|"
+# before each line, so it cannot pass for such a line. Of all private keys only that of the
+# administrator's kubeconfig is sent.
+#include lib.sh
+#include pod.sh
+root=$1
+kube=$root/etc/kubernetes
+newline='
+'
+
+# send_file SECTION FILE: its first 256 KiB.
+send_file() {
+	[ -f "$2" ] && [ -r "$2" ] || return 0
+	case $2 in *"$newline"*) return 0 ;; esac
+	printf '@%s %s\n' "$1" "$2"
+	head -c 262144 <"$2" | if have base64; then base64; else openssl base64; fi
+}
+
+show_units() {
+	units=$(lim 5 systemctl show kubelet.service "$runtime_unit" --no-pager \
+		--property=Id,LoadState,ActiveState,SubState,UnitFileState,MainPID,NRestarts,InvocationID 2>/dev/null)
+}
+
+# A kubelet in a crash loop is active for a moment after each start, so a young one is watched until it is 3 s old.
+report_units() {
+	pod_runtime
+	case $runtime in
+		*crio*) runtime_unit=crio.service ;;
+		*docker*) runtime_unit=cri-docker.service ;;
+		*) runtime_unit=containerd.service ;;
+	esac
+	show_units
+	kubelet=$newline${units%%"$newline$newline"*}
+	case $kubelet in
+		*"${newline}NRestarts="[1-9]*)
+			pid=${kubelet#*"${newline}MainPID="}
+			age=$(ps -o etimes= -p "${pid%%"$newline"*}" 2>/dev/null)
+			if [ -n "$age" ] && [ "$((age))" -lt 3 ]; then
+				sleep "$((3 - age))"
+				show_units
+			fi
+			;;
+	esac
+	printf '@units\n%s\n' "$units"
+}
+
+# report_component NAME FILE: the age of its process, and where its manifest was moved to. FILE shows
+# that the node was set up to run it.
+report_component() {
+	if [ ! -f "$manifests/$1$yaml" ] && [ ! -f "$2" ] && [ ! -f "$ours/$1$yaml" ]; then return 0; fi
+	printf '@component %s\n' "$1"
+	if pod_manifest "$1"; then printf 'away=%s\ncopies=%s\n' "$away" "$copies"; fi
+	find_processes "$1" "$1.service" | while read -r origin pid _; do
+		if [ "$origin" != other ]; then printf 'origin=%s\nage=%s\n' "$origin" "$(ps -o etimes= -p "$pid" 2>/dev/null)"; fi
+	done
+}
+
+# report_credentials FILE…: certificates, and the servers and client certificates of kubeconfigs.
+report_credentials() {
+	for f in "$@"; do
+		shift
+		if [ -f "$f" ] && [ -r "$f" ]; then set -- "$@" "$f"; fi
+	done
+	[ "$#" != 0 ] || return 0
+	awk '
+		FNR == 1 { print "@credential " FILENAME; inside = 0 }
+		/^-----BEGIN CERTIFICATE-----/ { inside = 1 }
+		FNR <= 200 && (inside || /^ *(server|client-certificate|client-certificate-data):/) { print "|" substr($0, 1, 16384) }
+		/^-----END / { inside = 0 }' "$@"
+}
+
+echo '@begin'
+pod_dirs
+if [ -d "$manifests" ]; then
+	report_units
+	count=0
+	for f in "$manifests"/*; do
+		count=$((count + 1))
+		if [ "$count" -le 40 ]; then send_file manifest "$f"; fi
+	done
+	report_component kube-apiserver "$kube/pki/apiserver.crt"
+	report_component kube-controller-manager "$kube/controller-manager.conf"
+	report_component kube-scheduler "$kube/scheduler.conf"
+	report_credentials "$kube/pki/ca.crt" "$kube/pki/front-proxy-ca.crt" "$kube/pki/apiserver.crt" \
+		"$kube/pki/apiserver-kubelet-client.crt" "$kube/pki/apiserver-etcd-client.crt" "$kube/pki/front-proxy-client.crt" \
+		"$kube/admin.conf" "$kube/super-admin.conf" "$kube/controller-manager.conf" "$kube/scheduler.conf" \
+		"$kube/kubelet.conf" "$root/var/lib/kubelet/pki/kubelet-client-current.pem" "$root/root/.kube/config"
+	send_file admin "$kube/admin.conf"
+	echo '@host'
+	if [ -f "$kube/pki/ca.key" ]; then echo 'ca_key=1'; fi
+	if [ -f "$root/var/lib/kubelet/config.yaml" ]; then
+		awk '/^(cgroupDriver|staticPodPath):/ { sub(/: */, "="); gsub(/["\r]/, ""); print }' "$root/var/lib/kubelet/config.yaml"
+		echo 'kubelet_config=1'
+	fi
+	if [ -f "$root/etc/containerd/config.toml" ]; then
+		awk '/^[ \t]*SystemdCgroup[ \t]*=/ && !found++ { print "systemd_cgroup=" (/=[ \t]*true/ ? "true" : "false") }' "$root/etc/containerd/config.toml"
+	fi
+fi
+echo '@end'

@@ -1,0 +1,127 @@
+package etcdops
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/novatui/novatui/internal/controlplane"
+	"github.com/novatui/novatui/remote"
+)
+
+const (
+	// leaderRenewal is the age up to which a lease counts as being renewed. The controller manager and the
+	// scheduler renew theirs every 2 s; an API server renews its own every 10 s.
+	leaderRenewal = 6 * time.Second
+	serverRenewal = 13 * time.Second
+	// secretSample is how many Secrets are read for the names of their encryption keys.
+	secretSample    = 3
+	maxServerLeases = 50
+)
+
+// planeProbes holds the probe of each node's control plane; nil where it is not wanted, or failed.
+type planeProbes []*controlplane.Probe
+
+func (p planeProbes) starter(ctx context.Context, i int) func(remote.Conn) {
+	return func(conn remote.Conn) {
+		if p != nil {
+			p[i], _ = controlplane.Start(ctx, conn) // A node without a probe has no facts, and nothing is claimed of it.
+		}
+	}
+}
+
+// finishPlane reads the control plane's leases from etcd, and completes the probes with the evidence for broken layers.
+func (c *Collector) finishPlane(ctx context.Context, nodes []NodeFacts, probes planeProbes) controlplane.Facts {
+	var plane controlplane.Facts
+	if probes == nil {
+		return plane
+	}
+	serving := slices.IndexFunc(nodes, func(n NodeFacts) bool { return n.Reachable && n.Endpoint.Healthy })
+	if serving >= 0 {
+		if e, err := c.endpointOf(nodes[serving]); err == nil {
+			plane = e.readPlaneState(ctx, nodes[serving].Platform.Traits().Registry)
+		}
+	}
+	var idle []string
+	for _, l := range plane.Leases {
+		if !(Facts{Nodes: nodes, ControlPlane: plane}).LeaseRenewed(l) {
+			idle = append(idle, l.Name)
+		}
+	}
+	probes = slices.DeleteFunc(probes, func(p *controlplane.Probe) bool { return p == nil })
+	remote.Each(probes, func(_ int, p *controlplane.Probe) error {
+		p.Finish(ctx, serving >= 0, idle)
+		return nil
+	})
+	for _, p := range probes {
+		plane.Nodes = append(plane.Nodes, p.Node)
+	}
+	return plane
+}
+
+// readPlaneState reads the leases and the names of the encryption keys in use; zero if etcd does not tell.
+func (e *endpoint) readPlaneState(ctx context.Context, registry string) controlplane.Facts {
+	leases := registry + "/leases/"
+	reads := []clientv3.Op{
+		clientv3.OpGet(registry+"/secrets/", clientv3.WithPrefix(), clientv3.WithLimit(secretSample)),
+		clientv3.OpGet(leases + "kube-system/" + controlplane.ControllerManager),
+		clientv3.OpGet(leases + "kube-system/" + controlplane.Scheduler),
+		clientv3.OpGet(leases + "openshift-kube-scheduler/" + controlplane.Scheduler),
+		clientv3.OpGet(leases+"kube-system/apiserver-", clientv3.WithPrefix(), clientv3.WithLimit(maxServerLeases)),
+	}
+	var response *clientv3.TxnResponse
+	err := e.call(ctx, askTimeout, func(ctx context.Context) (err error) {
+		response, err = e.kv.Txn(ctx).Then(reads...).Commit()
+		return err
+	})
+	if err != nil {
+		return controlplane.Facts{}
+	}
+	plane := controlplane.Facts{ReadAt: time.Now()}
+	for i, r := range response.Responses {
+		for _, kv := range r.GetResponseRange().GetKvs() {
+			if i == 0 {
+				if key, ok := controlplane.ParseKeyName(kv.GetValue()); ok && !slices.Contains(plane.Keys, key) {
+					plane.Keys = append(plane.Keys, key)
+				}
+			} else if lease, ok := controlplane.ParseLease(kv.GetValue()); ok {
+				plane.Leases = append(plane.Leases, lease)
+			}
+		}
+	}
+	return plane
+}
+
+// LeaseHolder returns the node whose host holds a lease.
+func (f Facts) LeaseHolder(l controlplane.Lease) (NodeFacts, bool) {
+	short := func(host string) string { name, _, _ := strings.Cut(strings.ToLower(host), "."); return name }
+	for _, n := range f.Nodes {
+		if l.Host != "" && short(n.Host.Hostname) == short(l.Host) {
+			return n, true
+		}
+	}
+	return NodeFacts{}, false
+}
+
+// LeaseAge returns how long before it was read a lease was renewed, by its holder's clock. For a holder that is not
+// among the nodes it is by the operator's.
+func (f Facts) LeaseAge(l controlplane.Lease) time.Duration {
+	holder, _ := f.LeaseHolder(l)
+	return f.ControlPlane.ReadAt.Add(time.Duration(holder.Host.SkewMillis) * time.Millisecond).Sub(l.Renewed)
+}
+
+// LeaseRenewed reports whether a lease is being renewed, which shows that writes reach etcd.
+func (f Facts) LeaseRenewed(l controlplane.Lease) bool {
+	limit := serverRenewal
+	if l.Name == controlplane.ControllerManager || l.Name == controlplane.Scheduler {
+		limit = leaderRenewal
+	}
+	if f.Platform().Traits().Operated {
+		limit = 30 * time.Second // OpenShift's components renew up to 26 s apart.
+	}
+	age := f.LeaseAge(l)
+	return age > -leaderRenewal && age < limit
+}

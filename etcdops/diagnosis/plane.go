@@ -1,0 +1,135 @@
+package diagnosis
+
+import (
+	"slices"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/planecheck"
+)
+
+// addControlPlane adds the claims and the causes of the control plane to the verdict on etcd. They come first, and decide
+// the recommendation, where etcd needs nothing or cannot be repaired before them.
+func (j *judge) addControlPlane(v *etcdops.Verdict) {
+	result := planecheck.Check(j.f, *v)
+	v.Kubernetes = result.Kubernetes
+	findings := result.Findings
+	blocking := slices.DeleteFunc(slices.Clone(findings), func(f planecheck.Finding) bool { return !j.blocksRepair(*v, f) })
+	for i, f := range findings {
+		if f.BlocksEtcd && !j.caseOf(f.Node).facts.Endpoint.Answers {
+			v.Causes = slices.DeleteFunc(v.Causes, func(c etcdops.Cause) bool { return c.Node == f.Node && isSymptom(c) })
+			findings[i].Outside = true
+		}
+	}
+	switch {
+	case len(blocking) > 0:
+		v.Causes = append(listCauses(findings), v.Causes...)
+		v.Recommended, v.Second = recommendFix("plane.rec.first", blocking)
+	case j.needsNothing(*v) && len(findings) > 0:
+		v.Causes = append(listCauses(findings), v.Causes...)
+		v.Recommended, v.Second = recommendFix("plane.rec.fix", findings)
+	case j.needsNothing(*v) && v.Kubernetes.State == etcdops.KubernetesDown:
+		v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureFixCause, Why: msg.M("plane.rec.unexplained")}
+	default:
+		v.Causes = append(v.Causes, listCauses(deferToRenew(v.Recommended, findings))...)
+	}
+	v.Headline = j.headlineWithClaims(*v)
+}
+
+func listCauses(findings []planecheck.Finding) []etcdops.Cause {
+	causes := make([]etcdops.Cause, len(findings))
+	for i, f := range findings {
+		causes[i] = f.Cause
+	}
+	return causes
+}
+
+// deferToRenew withholds the commands for expired certificates while the procedure renew comes first: it changes which
+// of them are left.
+func deferToRenew(r etcdops.Recommendation, findings []planecheck.Finding) []planecheck.Finding {
+	for i, f := range findings {
+		if r.Procedure == etcdops.ProcedureRenew && f.ID == "kube-cert-expired" && len(f.Commands) > 0 {
+			findings[i].Commands, findings[i].Do = nil, []msg.Msg{msg.M("plane.after-renew")}
+		}
+	}
+	return findings
+}
+
+// isSymptom reports whether a cause only says that etcd does not run, which a broken layer below it explains.
+func isSymptom(c etcdops.Cause) bool {
+	switch c.ID {
+	case "unknown", "host-crash", "network-partition":
+		return true
+	case "stopped-by-supervisor":
+		return c.Title.ID == "diagnosis.stopped-by-supervisor.title" || c.Title.ID == "diagnosis.stopped-by-supervisor.kubelet.title"
+	}
+	return false
+}
+
+// blocksRepair reports whether a finding must be fixed before etcd can come back or be repaired. A full disk comes
+// before it: that is a reason for the kubelet and the runtime to fail.
+func (j *judge) blocksRepair(v etcdops.Verdict, f planecheck.Finding) bool {
+	r := v.Recommended
+	if !f.BlocksEtcd || j.has(f.Node, "disk-full") {
+		return false
+	}
+	member, _ := v.MemberOn(f.Node)
+	runs := r.Procedure != etcdops.ProcedureNone && r.Procedure != etcdops.ProcedureFixCause && r.Procedure != etcdops.ProcedureDefrag
+	return !member.Healthy || runs && slices.Contains(r.Nodes, f.Node)
+}
+
+// needsNothing reports whether the recommendation for etcd can wait for the control plane.
+func (j *judge) needsNothing(v etcdops.Verdict) bool {
+	switch r := v.Recommended; r.Procedure {
+	case etcdops.ProcedureNone:
+		return !r.Unsafe || v.Quorum.Holds && j.count(elsewhere) > 0
+	case etcdops.ProcedureRenew:
+		return !slices.ContainsFunc(j.f.Nodes, func(n etcdops.NodeFacts) bool {
+			return slices.ContainsFunc(j.f.DueCerts(n), func(c etcdops.CertFacts) bool { return j.f.Expired(n, c) })
+		})
+	default:
+		return false
+	}
+}
+
+// recommendFix returns the recommendation for findings, and the line that names the first that is more than a suspicion.
+func recommendFix(words string, findings []planecheck.Finding) (etcdops.Recommendation, msg.Msg) {
+	at := slices.IndexFunc(findings, func(f planecheck.Finding) bool { return f.Confidence != etcdops.Possible })
+	first := findings[max(at, 0)]
+	var nodes []string
+	for _, f := range findings {
+		if f.Title.ID == first.Title.ID && f.ID == first.ID && !slices.Contains(nodes, f.Node) {
+			nodes = append(nodes, f.Node)
+		}
+	}
+	why := msg.M(words, "nodes", nodes, "cause", first.Title, "commands", len(first.Commands) > 0)
+	if at < 0 {
+		why = msg.M("plane.rec.wait", "nodes", nodes, "cause", first.Title)
+	}
+	return etcdops.Recommendation{Procedure: etcdops.ProcedureFixCause, Nodes: nodes, Why: why},
+		msg.M("plane.second", "nodes", nodes, "cause", first.Title, "sure", msg.M("diagnosis.confidence."+string(first.Confidence)))
+}
+
+// headlineWithClaims returns the headline with what was seen of Kubernetes.
+func (j *judge) headlineWithClaims(v etcdops.Verdict) msg.Msg {
+	k, head := v.Kubernetes, v.Headline
+	works := k.Writes == etcdops.ClaimWorking
+	if said, ok := head.Args["writes"].(msg.Msg); ok && said.ID == writesUnverified && k.Writes != etcdops.ClaimUnknown {
+		head.Args["writes"] = msg.M("plane.writes." + string(k.Writes))
+	}
+	switch {
+	case v.State == etcdops.ClusterDegraded && k.State == etcdops.KubernetesDown, v.State == etcdops.ClusterHealthy && j.f.Auth.APIDenied():
+		return msg.M("plane.head.down-too", "etcd", head)
+	case v.State != etcdops.ClusterHealthy:
+		return head
+	case k.State == etcdops.KubernetesDown, k.State == etcdops.KubernetesDegraded:
+		head = msg.M("plane.head."+string(k.State), "healthy", v.Quorum.Healthy, "voters", v.Quorum.Voters)
+	}
+	if works {
+		return msg.M("plane.head.writes", "head", head)
+	}
+	return head
+}
+
+// writesUnverified stands in a headline until the control plane shows whether writes work.
+const writesUnverified = "plane.writes.unknown"

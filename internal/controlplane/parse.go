@@ -1,0 +1,249 @@
+package controlplane
+
+import (
+	"bytes"
+	"crypto/x509"
+	"encoding/base64"
+	"encoding/pem"
+	"errors"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/novatui/novatui/remote"
+)
+
+// maxText bounds every text that is kept from a node.
+const maxText = 600
+
+var errCutOff = errors.New("the output is cut off")
+
+func clip(s string) string {
+	s = remote.OneLine(s)
+	if len(s) > maxText {
+		return strings.ToValidUTF8(s[:maxText], "") + "…"
+	}
+	return s
+}
+
+// section is a part of a script's output; see plane.sh.
+type section struct {
+	name, arg string
+	lines     []string // written by the script
+	quoted    []string // copied from a file or a log
+}
+
+func splitSections(out []byte) ([]section, error) {
+	var all []section
+	for raw := range bytes.Lines(out) {
+		line := strings.TrimRight(string(raw), "\r\n")
+		switch {
+		case line == "@begin":
+			all = []section{{}}
+		case all == nil: // the login's own output
+		case line == "@end":
+			return all, nil
+		case strings.HasPrefix(line, "@"):
+			name, arg, _ := strings.Cut(line[1:], " ")
+			all = append(all, section{name: name, arg: remote.Clean(arg)})
+		case strings.HasPrefix(line, "|"):
+			all[len(all)-1].quoted = append(all[len(all)-1].quoted, line[1:])
+		default:
+			all[len(all)-1].lines = append(all[len(all)-1].lines, line)
+		}
+	}
+	return nil, errCutOff
+}
+
+func parseValues(lines []string) map[string]string {
+	values := map[string]string{}
+	for _, line := range lines {
+		if key, value, ok := strings.Cut(line, "="); ok {
+			values[key] = clip(value)
+		}
+	}
+	return values
+}
+
+func (s section) decodeFile() ([]byte, bool) {
+	content, err := base64.StdEncoding.DecodeString(strings.Join(s.lines, ""))
+	return content, err == nil
+}
+
+// parseProbe reads the output of plane.sh. The admin kubeconfig is returned apart: it holds a private key.
+func parseProbe(out []byte) (n Node, admin []byte, err error) {
+	sections, err := splitSections(out)
+	for _, s := range sections {
+		switch s.name {
+		case "units":
+			for _, u := range parseUnits(s.lines) {
+				if u.Name == "kubelet.service" {
+					n.Kubelet = u
+				} else {
+					n.Runtime = u
+				}
+			}
+		case "manifest":
+			if content, ok := s.decodeFile(); ok {
+				n.Manifests = append(n.Manifests, ParseManifest(s.arg, content))
+			}
+		case "component":
+			n.Components = append(n.Components, parseComponent(s))
+		case "credential":
+			n.Certs = append(n.Certs, parseCredential(s))
+		case "admin":
+			admin, _ = s.decodeFile()
+		case "host":
+			v := parseValues(s.lines)
+			n.HasCAKey, n.SystemdCgroup = v["ca_key"] != "", v["systemd_cgroup"]
+			if v["kubelet_config"] != "" {
+				n.KubeletConfig = &KubeletConfig{CgroupDriver: v["cgroupDriver"], StaticPodPath: v["staticPodPath"]}
+			}
+		}
+	}
+	return n, admin, err
+}
+
+// parseUnits reads `systemctl show` of several units, and leaves out those that do not exist.
+func parseUnits(lines []string) []Unit {
+	var units []Unit
+	for block := range strings.SplitSeq(strings.Join(lines, "\n"), "\n\n") {
+		v := parseValues(strings.Split(block, "\n"))
+		if v["Id"] == "" || v["LoadState"] == "not-found" {
+			continue
+		}
+		u := Unit{Name: v["Id"], Active: v["ActiveState"], Sub: v["SubState"], File: v["UnitFileState"], Invocation: v["InvocationID"]}
+		u.Restarts, _ = strconv.Atoi(v["NRestarts"])
+		units = append(units, u)
+	}
+	return units
+}
+
+func parseComponent(s section) Component {
+	v := parseValues(s.lines)
+	c := Component{Name: s.arg, Running: v["origin"] != "", ByUnit: v["origin"] == "unit", Away: v["away"], Copies: v["copies"]}
+	var err error
+	if c.AgeSeconds, err = strconv.ParseInt(v["age"], 10, 64); err != nil {
+		c.AgeSeconds = -1
+	}
+	return c
+}
+
+// parseCredential reads a PEM file, or the lines of a kubeconfig. Of a kubeconfig with several users nothing is
+// claimed: which one counts was not sent.
+func parseCredential(s section) Cert {
+	c := Cert{Path: s.arg}
+	text, users := []byte(strings.Join(s.quoted, "\n")), 0
+	for _, line := range s.quoted {
+		key, value, _ := strings.Cut(strings.TrimSpace(line), ":")
+		value = strings.Trim(value, ` "'`)
+		switch key {
+		case "server":
+			c.Server = clip(value)
+		case "client-certificate-data":
+			text, _ = base64.StdEncoding.DecodeString(value)
+			users++
+		}
+	}
+	if block, _ := pem.Decode(text); block != nil && users <= 1 {
+		if cert, err := x509.ParseCertificate(block.Bytes); err == nil {
+			c.Subject, c.NotAfter = clip(cert.Subject.CommonName), cert.NotAfter.UTC()
+		}
+	}
+	return c
+}
+
+// parseDetails reads the output of plane-logs.sh.
+func parseDetails(out []byte, kubelet Unit) (Details, error) {
+	var d Details
+	sections, err := splitSections(out)
+	for _, s := range sections {
+		switch s.name {
+		case "host":
+			v := parseValues(s.lines)
+			d.Now, d.Swap = parseUnixTime(v["now"]), strings.Fields(v["swap"])
+			d.SwapInFstab, d.CRIDisabled = v["fstab_swap"] != "", v["cri_disabled"] != ""
+		case "units":
+			d.Balancers = parseUnits(s.lines)
+		case "negotiated":
+			d.CgroupNegotiated = true
+		case "kubelet":
+			d.KubeletLog = keepErrors(parseJournal(s.quoted), d.Now, kubelet.Up())
+		case "attempt":
+			d.Attempts = append(d.Attempts, parseAttempt(s, d.Now))
+		}
+	}
+	return d, err
+}
+
+func parseUnixTime(text string) time.Time {
+	whole, _, _ := strings.Cut(text, ".")
+	seconds, err := strconv.ParseUint(whole, 10, 34)
+	if err != nil {
+		return time.Time{}
+	}
+	return time.Unix(int64(seconds), 0).UTC()
+}
+
+func parseAttempt(s section, now time.Time) Attempt {
+	v := parseValues(s.lines)
+	a := Attempt{Component: s.arg, Exited: v["state"] == "CONTAINER_EXITED"}
+	a.ExitCode, _ = strconv.Atoi(v["code"])
+	a.Restarts, _ = strconv.Atoi(v["attempt"])
+	a.Sandboxes, _ = strconv.Atoi(v["sandboxes"])
+	created, _ := time.Parse(time.RFC3339Nano, v["created"])
+	if a.Exited && created.Before(parseUnixTime(v["changed"])) {
+		return a
+	}
+	var lines []LogLine
+	for _, line := range s.quoted {
+		// The runtime writes "TIME STREAM TAG TEXT".
+		if parts := strings.SplitN(line, " ", 4); len(parts) == 4 {
+			at, _ := time.Parse(time.RFC3339Nano, parts[0])
+			lines = append(lines, LogLine{Time: at.UTC(), Text: parts[3]})
+		}
+	}
+	a.Log = keepErrors(lines, now, !a.Exited)
+	return a
+}
+
+// parseJournal reads `journalctl -o short-unix`: "TIME HOST NAME[PID]: TEXT".
+func parseJournal(raw []string) []LogLine {
+	var lines []LogLine
+	for _, line := range raw {
+		if parts := strings.SplitN(line, " ", 4); len(parts) == 4 {
+			lines = append(lines, LogLine{Time: parseUnixTime(parts[0]), Text: parts[3]})
+		}
+	}
+	return lines
+}
+
+const (
+	// currentFor is how long an error of a process that still runs counts. The kubelet repeats its errors about
+	// manifests every 20 s.
+	currentFor = 25 * time.Second
+	maxErrors  = 30
+)
+
+var (
+	errorText  = regexp.MustCompile(`^([EF]\d{4} |[Ee]rror\b|panic: |fatal error: )|^W\d{4} .*(Err: |failed to list)`)
+	klogHeader = regexp.MustCompile(`^[IWEF]\d{4} [\d:.]+ +\d+ \S+\] `)
+)
+
+// keepErrors returns the last errors of a log, each text once and without klog's header.
+func keepErrors(lines []LogLine, now time.Time, running bool) []LogLine {
+	var kept []LogLine
+	seen := map[string]bool{}
+	for i := len(lines) - 1; i >= 0 && len(kept) < maxErrors; i-- {
+		l := lines[i]
+		if !errorText.MatchString(l.Text) || running && now.Sub(l.Time) > currentFor {
+			continue
+		}
+		if l.Text = clip(klogHeader.ReplaceAllString(l.Text, "")); !seen[l.Text] {
+			seen[l.Text] = true
+			kept = append([]LogLine{l}, kept...)
+		}
+	}
+	return kept
+}

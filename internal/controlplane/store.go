@@ -1,0 +1,37 @@
+package controlplane
+
+import (
+	"bytes"
+	"strings"
+
+	coordination "k8s.io/api/coordination/v1"
+
+	"github.com/novatui/novatui/etcdops/history"
+)
+
+// ParseLease reads a lease of the controller manager, the scheduler or an API server as etcd stores it.
+func ParseLease(value []byte) (Lease, bool) {
+	var stored coordination.Lease
+	if !history.ReadObject(value, &stored) || stored.Name == "" {
+		return Lease{}, false
+	}
+	l := Lease{Name: clip(stored.Name), Host: clip(stored.Labels["kubernetes.io/hostname"])}
+	// A holder that shuts down clears its name, and sets the time of that.
+	if holder := stored.Spec.HolderIdentity; holder != nil && *holder != "" && stored.Spec.RenewTime != nil {
+		l.Renewed = stored.Spec.RenewTime.UTC()
+		if host, _, _ := strings.Cut(*holder, "_"); l.Host == "" {
+			l.Host = clip(host)
+		}
+	}
+	return l, true
+}
+
+// ParseKeyName returns the name of the key with which a stored object is encrypted.
+func ParseKeyName(value []byte) (string, bool) {
+	// The value begins with "k8s:enc:PROVIDER:VERSION:NAME:".
+	parts := bytes.SplitN(value, []byte(":"), 6)
+	if len(parts) < 6 || string(parts[0]) != "k8s" || string(parts[1]) != "enc" {
+		return "", false
+	}
+	return clip(string(parts[4])), true
+}
