@@ -57,15 +57,21 @@ func salvageGuards(w *world, all []string) []rule {
 // survivorIntact is survivorThere, and blocks a source whose files the plan found unusable.
 func (w *world) survivorIntact(node string, runs bool) rule {
 	there := survivorThere(node, runs)
+	alone := node == "" && len(w.base.Verdict.Members) == 1 && len(w.base.Facts.Nodes) == 1 && w.base.Facts.Nodes[0].Reachable && !w.base.Verdict.Quorum.Holds
+	if alone { // say why the only candidate is none
+		node = w.base.Facts.Nodes[0].Node
+	}
 	c, corrupt := w.base.Facts.Copies.FindCorrupt(node)
 	var refusal ruling
 	switch {
 	case corrupt:
 		refusal = block(msg.M("guard.salvage.corrupt", "node", node, "path", c.Path)).on("%s", c.Error)
-	case c.Empty && c.Revision > 1:
-		refusal = block(msg.M("guard.salvage.no-objects", "node", node))
+	case c.Empty && c.Revision > 1, node == "" && w.base.Verdict.State == etcdops.ClusterReplaced:
+		refusal = block(msg.M("guard.salvage.no-objects"))
 	case diagnosis.WALBehindDatabase(w.base.Facts, node):
 		refusal = block(msg.M("guard.salvage.wal-behind", "node", node, "source", remote.Quote(node+":"+c.Path)))
+	case alone:
+		refusal = block(msg.M("guard.salvage.only"))
 	default:
 		return there
 	}

@@ -21,6 +21,7 @@ func (p *program) writeCopies(list []etcdops.Copy) error {
 	t := textTable{header: []string{
 		p.t("copies.col.as-of"), p.t("cmd.col.node"), p.t("copies.col.copy"), ">" + p.t("copies.col.keys"), ">" + p.t("copies.col.size"), p.t("cmd.col.state"), p.t("copies.col.differs"),
 	}}
+	lost := slices.ContainsFunc(list, func(c etcdops.Copy) bool { return c.Reference && c.Empty })
 	for _, c := range list {
 		where, keys := c.Path, strconv.FormatInt(c.Keys, 10)
 		if c.Kind == history.Member { // it does not count them
@@ -29,7 +30,7 @@ func (p *program) writeCopies(list []etcdops.Copy) error {
 		if c.Condition != history.Whole {
 			keys = "-"
 		}
-		t.add(msg.Stamp(c.Moment()), cmp.Or(c.Node, "-"), where, keys, p.msgs().S(etcdops.SizeText(c.SizeBytes)), p.copyState(c), p.differs(c))
+		t.add(msg.Stamp(c.Moment()), cmp.Or(c.Node, "-"), where, keys, p.msgs().S(etcdops.SizeText(c.SizeBytes)), p.copyState(c), p.differs(c, lost))
 	}
 	spare := []int{4, 3}
 	for _, column := range []struct {
@@ -94,8 +95,11 @@ func (p *program) copyState(c etcdops.Copy) string {
 }
 
 // differs says how many objects are otherwise in a copy than in the newest data, or in those that are served.
-func (p *program) differs(c etcdops.Copy) string {
+// lost says that those lack the cluster's objects.
+func (p *program) differs(c etcdops.Copy, lost bool) string {
 	switch n := c.Instead.Removed + c.Instead.Changed + c.Instead.Added; {
+	case lost && !c.Empty && c.To.Line == history.Foreign:
+		return p.t("copies.differs.full")
 	case !c.Reference && c.To.Line == history.Unknown:
 		return p.t("copies.differs.unknown")
 	case c.To.Line == history.Foreign:

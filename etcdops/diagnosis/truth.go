@@ -92,6 +92,9 @@ func (j *judge) checkReplacement() {
 	if r.theirs.Kind == "" && r.loss.Evidence != etcdops.LossCA {
 		j.reword("", e.cause, "diagnosis.cluster-id-mismatch.emptied")
 	}
+	if c := j.findCause("", e.cause); !j.hasAPI() { // the command to stop it is that of a static pod
+		c.Do = without(c.Do, []string{"api-off"})
+	}
 	j.blameReplacement()
 }
 
