@@ -12,16 +12,13 @@ import (
 
 const (
 	// emptyCluster is the cause of an etcd that serves without the cluster's objects.
-	emptyCluster = "data-parted|new-machine"
+	emptyCluster = "cluster-id-mismatch"
 	noBackupLeft = `no (usable|intact|valid|verified) (copy|snapshot|backup)|(snapshot|backup) from (elsewhere|another)`
-	smallQuota   = `add_flag etcd --quota-backend-bytes=25165824`
-	// flood has a client create ConfigMaps of 600 kB until etcd refuses.
+	smallQuota   = `add_flag etcd --quota-backend-bytes=12582912`
+	// flood has a client create more ConfigMaps of 600 kB than fit into the small quota, however well they are packed.
 	flood = `kubectl create namespace ci
 head -c 450000 /dev/urandom | base64 -w0 >/run/report
-for i in $(seq 100); do
-	kubectl -n ci create configmap report-$i --from-file=/run/report --field-manager=leaky-operator || exit 0
-done
-exit 1`
+for i in $(seq 22); do kubectl -n ci create configmap report-$i --from-file=/run/report --field-manager=leaky-operator; done`
 	// churn rewrites one ConfigMap of 600 kB until etcd refuses: old revisions fill the database.
 	churn = `kubectl create namespace ci
 head -c 450000 /dev/urandom | base64 -w0 >/run/report
@@ -67,7 +64,7 @@ var dataSituations = []situation{
 		name: "data-gone-on-all-3", nodes: 3,
 		live:    []step{backup, on(deleteData)},
 		symptom: onlyEmpty,
-		causes:  []cause{at(emptyCluster, node1)}, effects: []cause{at(emptyCluster + "|" + dataLost)},
+		causes:  []cause{at(emptyCluster, node1)}, effects: []cause{at(emptyCluster + "|initial-cluster-mismatch|" + dataLost)},
 	},
 	{
 		name: "data-gone-1", nodes: 1, quick: true,
@@ -79,7 +76,7 @@ var dataSituations = []situation{
 		// The API server starts on the empty etcd too, and fills it with a new cluster's objects.
 		name: "data-gone-and-reboot-1", nodes: 1,
 		live:    []step{backup, on(`systemctl stop kubelet; ` + deleteData), powerCut()},
-		symptom: func(t truth) bool { return onlyEmpty(t) && t.writes() },
+		symptom: func(t truth) bool { return onlyEmpty(t) && t.deploys },
 		causes:  []cause{at(emptyCluster)},
 	},
 	{
@@ -96,8 +93,8 @@ var dataSituations = []situation{
 	},
 	{
 		name: "quota-live-objects-1", nodes: 1,
-		atBoot: []step{on(smallQuota)}, live: []step{on(flood)},
-		symptom: overQuota,
+		live:    []step{on(flood), on(`systemctl stop kubelet; ` + smallQuota + `; kill_containers etcd; systemctl start kubelet`)},
+		symptom: func(t truth) bool { return overQuota(t) && t.nodes[0].reads },
 		causes:  []cause{at("nospace-alarm")}, layers: map[string]string{node1: "etcd"},
 	},
 	{

@@ -19,7 +19,7 @@ const (
 	// deleteData empties the data directory under a running etcd. The API server goes on.
 	deleteData = `rm -rf /var/lib/etcd/*; kill_containers etcd`
 	// dataLost are the ways in which a member shows that its data directory was emptied.
-	dataLost = "raft-lost-log|already-bootstrapped|new-machine|data-parted|cluster-id-mismatch"
+	dataLost = "raft-lost-log|already-bootstrapped"
 )
 
 func corruptDatabase(node string) step {

@@ -50,12 +50,13 @@ type instruction struct {
 
 var (
 	nodeLabel = regexp.MustCompile(`^\s*On (?:(\S+(?:, \S+)*), as root|this machine):$`)
+	// A plan is recommended below this label. Elsewhere it is an alternative, which a human would weigh.
+	nextLabel = regexp.MustCompile(`^(Next\b.*|What it would do, exactly):$`)
 	// A command of novatui that stands alone on its line, or after a label.
-	novatuiLine = regexp.MustCompile(`^(?:\s*|.*(?:To run it|To go on|go on with it): +)(novatui (?:plan|apply|resume) .*)$`)
+	novatuiLine = regexp.MustCompile(`^(?:\s*|.*(?:To run it|To go on|go on with it): +)(novatui (plan|apply|resume) .*)$`)
 )
 
-// parseInstructions returns what a screen tells the operator to run, in its order. Commands that apply only if a
-// machine is gone for good are left out, since none is.
+// parseInstructions returns what a screen tells the operator to run, in its order.
 func parseInstructions(screen string) (found []instruction) {
 	lines := strings.Split(screen, "\n")
 	for i := 0; i < len(lines); i++ {
@@ -67,8 +68,8 @@ func parseInstructions(screen string) (found []instruction) {
 			for node := range strings.SplitSeq(label[1], ", ") {
 				found = append(found, instruction{node, commands})
 			}
-		} else if m := novatuiLine.FindStringSubmatch(lines[i]); m != nil && !strings.Contains(m[1], "--gone") && !strings.Contains(m[1], "plan remove") {
-			found = append(found, instruction{lines: m[1:]})
+		} else if m := novatuiLine.FindStringSubmatch(lines[i]); m != nil && (m[2] != "plan" || i > 0 && nextLabel.MatchString(lines[i-1])) {
+			found = append(found, instruction{lines: m[1:2]})
 		}
 	}
 	return found
@@ -82,11 +83,14 @@ On master-1, as root:
 On this machine:
     novatui plan rejoin --node master-2
   novatui plan salvage --gone master-3
+Next:
+  novatui plan defrag --out p.json
 Plan written to p.json. To run it: novatui apply p.json --confirm=x
 `)
 	want := []instruction{
 		{node1, []string{"systemctl start kubelet", "crictl ps"}},
 		{"", []string{"novatui plan rejoin --node master-2"}},
+		{"", []string{"novatui plan defrag --out p.json"}},
 		{"", []string{"novatui apply p.json --confirm=x"}},
 	}
 	if fmt.Sprintf("%q", got) != fmt.Sprintf("%q", want) {
@@ -106,7 +110,7 @@ type operator struct {
 
 var (
 	overrideHint = regexp.MustCompile(`--override '[^']+'`)
-	saysHealthy  = regexp.MustCompile(`(Proved|Verified) healthy`)
+	saysHealthy  = regexp.MustCompile(`(Proved|Verified) healthy|Kubernetes works`)
 	// The diagnosis announces a recommendation whose preflight checks need a phrase.
 	announcesOverride = regexp.MustCompile(`--override`)
 )
