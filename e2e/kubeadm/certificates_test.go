@@ -5,6 +5,9 @@ package kubeadm_test
 // Expired certificates of the API server and of the kubeconfigs have one id, those that etcd uses another.
 const anyCertificate = "cert-expired|kube-cert-expired"
 
+// certificateRefused is what etcd sees of a client that rejects its expired certificate.
+const certificateRefused = "cert-bad"
+
 var yearPassed = expire(etcdCertificates, apiEtcdCertificate, apiCertificates, adminKubeconfigs, controllerKubeconfigs)
 
 var certificateSituations = []situation{
@@ -12,13 +15,15 @@ var certificateSituations = []situation{
 		name: "year-passed-1", nodes: 1,
 		atBoot: []step{yearPassed}, then: []step{logged("etcd", "certificate")},
 		symptom: noAPI,
-		causes:  []cause{at(anyCertificate)}, layers: map[string]string{node1: "certificates"},
+		causes:  []cause{at(anyCertificate)}, effects: []cause{at(certificateRefused)},
+		layers: map[string]string{node1: "certificates"},
 	},
 	{
 		name: "year-passed-3", nodes: 3,
 		atBoot: []step{yearPassed}, then: []step{logged("etcd", "certificate has expired|bad certificate")},
 		symptom: noQuorum,
-		causes:  []cause{at(anyCertificate)}, layers: map[string]string{node1: "certificates", node2: "certificates", node3: "certificates"},
+		causes:  []cause{at(anyCertificate)}, effects: []cause{at(certificateRefused)},
+		layers: map[string]string{node1: "certificates", node2: "certificates", node3: "certificates"},
 	},
 	{
 		name: "admin-conf-expired-1", nodes: 1, quick: true,
@@ -30,7 +35,8 @@ var certificateSituations = []situation{
 		name: "apiserver-etcd-client-expired-1", nodes: 1,
 		atBoot: []step{expire(apiEtcdCertificate)}, then: []step{logged("etcd", "certificate has expired")},
 		symptom: onlyKubernetesDown,
-		causes:  []cause{at(anyCertificate)}, layers: map[string]string{node1: "certificates"},
+		causes:  []cause{at(anyCertificate)}, effects: []cause{at(certificateRefused)},
+		layers: map[string]string{node1: "certificates"},
 	},
 	{
 		name: "controller-confs-expired-1", nodes: 1,

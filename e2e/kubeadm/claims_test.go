@@ -64,12 +64,12 @@ func workingIf(ok bool) map[string]bool { return map[string]bool{"working": ok, 
 
 // judgeClaims compares the fields of a diagnosis with the truth. intact says that the cluster has no fault at all.
 func judgeClaims(d diagnosis, t truth, nodes []string, intact bool) (f findings) {
-	// A client that verifies certificates, or is another user, may be refused where the oracle's is not.
+	// etcd may serve the oracle's client and refuse the API servers.
 	refused := !t.some(func(n nodeTruth) bool { return n.spareReads })
 	f.compare("state", d.State, map[string]bool{
 		"healthy":     t.etcdHealthy(),
 		"degraded":    t.quorum() && t.servesSeed() && (!t.etcdHealthy() || refused),
-		"quorum-lost": !t.quorum() || refused && !t.etcdHealthy(),
+		"quorum-lost": !t.quorum(),
 		"replaced":    t.servesEmpty(),
 		"split":       t.servesEmpty() && t.size > 1,
 	})
@@ -205,6 +205,9 @@ func judgeAgreement(screen string, d diagnosis) (f findings) {
 	}
 	for _, cause := range d.Causes {
 		f.require(cause.ID == "unknown" || cause.ID == "slow-disk" || strings.Contains(text, cause.ID), "the screen lacks the cause %s of the JSON", cause.ID)
+		for _, c := range cause.Commands {
+			f.require(strings.Contains(screen, "\n    "+c.Command), "the screen lacks a command of the JSON: %s", c.Command)
+		}
 	}
 	return f
 }

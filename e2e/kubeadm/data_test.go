@@ -86,6 +86,12 @@ var dataSituations = []situation{
 		causes:  []cause{at(emptyCluster)}, left: noBackupLeft,
 	},
 	{
+		name: "data-gone-and-reboot-no-backup-1", nodes: 1,
+		atBoot:  []step{on(`rm -rf /var/lib/etcd/*`)},
+		symptom: func(t truth) bool { return onlyEmpty(t) && t.deploys },
+		causes:  []cause{at(emptyCluster)}, left: noBackupLeft,
+	},
+	{
 		name: "restored-into-unmounted-directory-1", nodes: 1,
 		live:    []step{backup, on(restoreElsewhere)},
 		symptom: onlyEmpty,

@@ -6,10 +6,12 @@ import (
 	"context"
 	"crypto/rand"
 	"crypto/tls"
+	"crypto/x509"
 	"crypto/x509/pkix"
 	"errors"
 	"fmt"
 	"net"
+	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -181,7 +183,7 @@ func (c *cluster) deploys(node string) bool {
 	return err == nil
 }
 
-// withEtcd calls f with a client of a node's member. It is etcd's user root, and accepts an expired server certificate.
+// withEtcd calls f with a client of a node's member. It is etcd's user root.
 func (c *cluster) withEtcd(node string, limit time.Duration, f func(context.Context, *clientv3.Client) error) error {
 	ctx, cancel := context.WithTimeout(c.ctx, limit)
 	defer cancel()
@@ -199,9 +201,15 @@ func (c *cluster) withEtcd(node string, limit time.Duration, f func(context.Cont
 	if err != nil {
 		return err
 	}
+	ca, err := os.ReadFile(c.Path(node, pkiDir+"etcd/ca.crt"))
+	if err != nil {
+		return err
+	}
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM(ca)
 	client, err := clientv3.New(clientv3.Config{
 		Endpoints: []string{"https://" + address}, Logger: zap.NewNop(), Context: ctx,
-		TLS:         &tls.Config{Certificates: []tls.Certificate{pair}, InsecureSkipVerify: true},
+		TLS:         &tls.Config{Certificates: []tls.Certificate{pair}, RootCAs: roots},
 		DialOptions: []grpc.DialOption{grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) { return c.Dial(ctx, address) })},
 	})
 	if err != nil {
