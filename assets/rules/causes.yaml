@@ -53,7 +53,7 @@
   remedy: fix-cause-then-restart
   outside: true
   spares_data: true
-  explains: [cert-bad, network-partition, unknown]
+  explains: [cert-bad, network-partition, peer-down, unknown]
   do: [renew-certs, then-restart]
   do_not: [rejoin-now]
   variants:
@@ -63,7 +63,7 @@
   remedy: fix-cause-then-restart
   outside: true
   spares_data: true
-  explains: [network-partition, unknown]
+  explains: [network-partition, peer-down, unknown]
   do: [fix-certs, then-restart]
   do_not: [rejoin-now]
   variants:
@@ -88,7 +88,7 @@
   remedy: fix-cause-then-restart
   outside: true
   spares_data: true
-  explains: [network-partition, unknown]
+  explains: [network-partition, peer-down, unknown]
   do: [fix-dns, then-restart]
   do_not: [rejoin-now]
 - id: bad-config
@@ -169,7 +169,7 @@
 - id: cluster-id-mismatch
   remedy: data
   data: true
-  explains: [initial-cluster-mismatch, network-partition, unknown]
+  explains: [initial-cluster-mismatch, network-partition, peer-down, unknown]
   do: [stop-foreign, rejoin]
   do_not: [let-it-serve]
   variants:
@@ -202,7 +202,7 @@
 - id: already-bootstrapped
   remedy: data
   data: true
-  explains: [raft-lost-log, wal-corrupt, db-corrupt, snap-missing, initial-cluster-mismatch, network-partition, bad-config, unknown]
+  explains: [raft-lost-log, wal-corrupt, db-corrupt, snap-missing, initial-cluster-mismatch, network-partition, peer-down, bad-config, unknown]
   do: [check-mount, rejoin]
   do_not: [state-existing-only, restart-again]
 - id: wal-corrupt
@@ -217,12 +217,12 @@
 - id: wal-behind-db
   remedy: data
   data: true
-  explains: [network-partition, slow-disk, unknown]
+  explains: [network-partition, peer-down, slow-disk, unknown]
   do_not: [delete-wal, restart-again]
 - id: raft-lost-log
   remedy: data
   data: true
-  explains: [wal-corrupt, initial-cluster-mismatch, network-partition, unknown]
+  explains: [wal-corrupt, initial-cluster-mismatch, network-partition, peer-down, unknown]
   do: [check-mount, rejoin]
   do_not: [restart-again, copy-data-dir]
   variants:
@@ -247,15 +247,22 @@
   remedy: fix-cause-then-restart
   outside: true
   spares_data: true
-  explains: [network-partition]
+  explains: [network-partition, peer-down]
   do: [faster-disk]
   do_not: [rejoin-now]
 - id: network-partition
   remedy: fix-cause-then-restart
   outside: true
   spares_data: true
-  explains: [slow-disk, unknown]
+  explains: [peer-down, slow-disk, unknown]
   do: [fix-network]
+  do_not: [rejoin-now]
+- id: peer-down
+  remedy: fix-cause-then-restart
+  outside: true
+  spares_data: true
+  explains: [slow-disk, unknown]
+  do: [check-peer]
   do_not: [rejoin-now]
 - id: learner-behind
   remedy: wait
@@ -296,7 +303,7 @@
     killed: { do: [look-for-oom, find-killer], do_not: [destroy-on-suspicion] }
 - id: quorum-lost
   remedy: unsafe-to-act
-  explains: [network-partition, slow-disk, no-quorum-safe-guard, unknown]
+  explains: [network-partition, peer-down, slow-disk, no-quorum-safe-guard, unknown]
   do: [snapshot-survivors, bring-back-majority]
   do_not: [restart-survivor, force]
 - id: healthy

@@ -12,7 +12,7 @@
   confidence: certain
   last: true
   match:
-    - {text: permission denied, level: [error, panic, fatal]}
+    - {text: permission denied, level: [error, panic, fatal], is: not-auth}
     - {msg: "permission denied", caller: etcdmain}
     - {msg: "error listing data dir"}
     - {text: "exist without desired file permission"}

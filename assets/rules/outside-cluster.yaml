@@ -21,17 +21,28 @@
   with:
     - {text: ["got healthy result from", "is healthy: successfully committed"]}
   from: etcdctl cluster-health, endpoint health; etcd issue 9492. Others answer, and no etcd that is down makes a dial time out
+- id: peer-down/refused
+  confidence: possible
+  pasted: true
+  passes: true
+  in: [log, peers]
+  match:
+    - {text: ["connection refused", "actively refused"], msg: ["prober detected unhealthy status", "health check for peer", "failed to reach the peerurl", "failed to reach the peer url", "cannot get the version of member", "failed to dial", "failed to get version", "lost the tcp streaming connection with peer", "dial tcp", "failed to get cluster response"]}
+    - {error: ["connection refused", "actively refused"], msg: ["prober detected unhealthy status", "failed to reach the peerurl", "failed to reach the peer url", "failed to get version", "lost tcp streaming connection with remote peer", "failed to get cluster response", "peer deactivated", "peer deactivated again"]}
+  from: etcd server/etcdserver/api/rafthttp/probing_status.go. A host that refuses is reached
 - id: network-partition/signs
   confidence: possible
   pasted: true
   passes: true
   in: [log, peers]
   match:
-    - {text: ["connection refused", "connection reset by peer", "actively refused"], msg: ["prober detected unhealthy status", "health check for peer", "failed to reach the peerurl", "failed to reach the peer url", "cannot get the version of member", "failed to dial", "failed to get version", "lost the tcp streaming connection with peer", "dial tcp", "failed to get cluster response"]}
-    - {error: ["connection refused", "connection reset by peer", "actively refused"], msg: ["prober detected unhealthy status", "failed to reach the peerurl", "failed to reach the peer url", "failed to get version", "lost tcp streaming connection with remote peer", "failed to get cluster response", "peer deactivated", "peer deactivated again"]}
+    - {text: ["connection reset by peer"], msg: ["prober detected unhealthy status", "health check for peer", "failed to reach the peerurl", "failed to reach the peer url", "cannot get the version of member", "failed to dial", "failed to get version", "lost the tcp streaming connection with peer", "dial tcp", "failed to get cluster response"]}
+    - {error: ["connection reset by peer"], msg: ["prober detected unhealthy status", "failed to reach the peerurl", "failed to reach the peer url", "failed to get version", "lost tcp streaming connection with remote peer", "failed to get cluster response", "peer deactivated", "peer deactivated again"]}
     - {is: not-farewell, msg: ["failed to dial ", "failed to read "], text: ["on stream msgapp", "on stream message"]}
     - {is: not-farewell, text: ["lost the tcp streaming connection with peer", "lost tcp streaming connection with remote peer", "dropped raft message since sending buffer is full", "dropped raft message since receiving buffer is full", "overloaded network", "slow network", "sending buffer is full"]}
-  from: etcd server/etcdserver/api/rafthttp/peer.go, stream.go; a peer that is down refuses too
+  unless:
+    - {text: ["connection refused", "actively refused"]}
+  from: etcd server/etcdserver/api/rafthttp/peer.go, stream.go
 - id: quorum-lost/signs
   confidence: possible
   pasted: true

@@ -7,7 +7,10 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/explain"
+	"github.com/novatui/novatui/internal/kuberules"
+	"github.com/novatui/novatui/internal/speaker"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -21,6 +24,9 @@ type explainJSON struct {
 	Verdict string             `json:"verdict"`
 	Why     string             `json:"why"`
 	Causes  []explainCauseJSON `json:"causes"`
+
+	Platform string            `json:"platform"`
+	Speakers []explain.Speaker `json:"speakers"`
 }
 
 type explainCauseJSON struct {
@@ -31,17 +37,22 @@ type explainCauseJSON struct {
 	Why        string             `json:"why"`
 	Do         []string           `json:"do"`
 	DoNot      []string           `json:"do_not"`
+
+	Symptom    bool                 `json:"symptom,omitempty"`
+	Commands   []etcdops.FixCommand `json:"commands,omitempty"`
+	CommandsOn string               `json:"commands_on,omitempty"`
 }
 
 func explanationAsJSON(x explain.Answer, pr *msg.Printer) explainJSON {
 	j := explainJSON{
 		Schema: explainSchema, Remedy: string(x.Remedy), Verdict: pr.S(x.Verdict), Why: pr.S(x.Why),
-		Causes: []explainCauseJSON{},
+		Causes: []explainCauseJSON{}, Platform: x.Platform, Speakers: append([]explain.Speaker{}, x.Speakers...),
 	}
 	for _, c := range x.Causes {
 		cj := explainCauseJSON{
 			ID: c.ID, Title: pr.S(c.Title), Confidence: string(c.Confidence), Evidence: c.Evidence,
 			Why: pr.S(c.Why), Do: texts(pr, c.Do), DoNot: texts(pr, c.DoNot),
+			Symptom: c.Symptom, Commands: c.Commands, CommandsOn: pr.S(c.CommandsOn),
 		}
 		if cj.Evidence == nil {
 			cj.Evidence = []explain.Evidence{}
@@ -58,6 +69,7 @@ func writeExplanation(w io.Writer, x explain.Answer, pr *msg.Printer) error {
 	pr = pr.Marked()
 	b.WriteString(wrap(pr.S(x.Verdict), "", textWidth) + "\n")
 	b.WriteString(wrap(pr.S(x.Why), "", textWidth) + "\n")
+	b.WriteString(formatSpeakers(x, pr))
 	for i, c := range x.Causes {
 		if i == 1 {
 			b.WriteString("\n" + pr.T("explain.behind") + "\n")
@@ -82,11 +94,35 @@ func writeExplanation(w io.Writer, x explain.Answer, pr *msg.Printer) error {
 		for _, not := range c.DoNot {
 			b.WriteString(bullet(pr.S(not), "  - ", textWidth) + "\n")
 		}
+		if len(c.Commands) > 0 {
+			b.WriteString("\n" + remote.OneLine(pr.S(c.CommandsOn)) + "\n")
+		}
+		for _, command := range c.Commands {
+			b.WriteString(commandIndent + remote.OneLine(command.Line) + "\n")
+		}
 	}
 	if _, err := io.WriteString(w, msg.Unmarked(b.String())); err != nil {
 		return fmt.Errorf("writing the explanation: %w", err)
 	}
 	return nil
+}
+
+// formatSpeakers returns the lines that name the programs in a paste and its platform, as far as they are known.
+func formatSpeakers(x explain.Answer, pr *msg.Printer) string {
+	var names []string
+	for _, s := range x.Speakers {
+		if s.Name != string(speaker.Unknown) {
+			names = append(names, s.Name)
+		}
+	}
+	text := ""
+	if len(names) > 0 {
+		text = wrap(pr.T("explain.speakers", "list", names), "", textWidth) + "\n"
+	}
+	if x.Platform != string(kuberules.Unknown) {
+		text += pr.T("explain.platform", "name", x.Platform) + "\n"
+	}
+	return text
 }
 
 // evidenceText quotes a line, with its file and number so that it can be found.

@@ -1,6 +1,7 @@
 package etcdlog
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 	"time"
@@ -34,11 +35,20 @@ func HasPrefix(line string) bool {
 	return rest != line
 }
 
+// SplitPrefix returns the message of a line without terminal colours, and the host and the
+// program or container that its prefix names.
+func SplitPrefix(line string) (host, program, message string) {
+	message, head := cutPrefix(stripEscapes(line))
+	return head.host, cmp.Or(head.who, head.container), message
+}
+
 // prefix is what the words before a message say.
 type prefix struct {
-	who string
-	pid int
-	at  time.Time
+	who       string
+	host      string
+	container string
+	pid       int
+	at        time.Time
 }
 
 func (p *prefix) cut(s string) (string, bool) {
@@ -50,6 +60,7 @@ func (p *prefix) cut(s string) (string, bool) {
 	}
 	if s[0] == '[' && strings.HasPrefix(s, "[pod/") {
 		if end := strings.Index(s, "] "); end > 0 {
+			p.container = s[strings.LastIndexByte(s[:end], '/')+1 : end]
 			return s[end+2:], true
 		}
 	}
@@ -92,7 +103,12 @@ func (p *prefix) cutJournal(s string) (string, bool) {
 	if at < 0 {
 		return s, false
 	}
-	words := strings.Fields(s[:at])
+	words := make([]string, 0, 6) // On the stack: every line of a long journal comes here.
+	for word := range strings.FieldsSeq(s[:at]) {
+		if words = append(words, word); len(words) == cap(words) {
+			return s, false
+		}
+	}
 	switch {
 	case len(words) == 5 && strings.Count(words[2], ":") == 2 && !strings.ContainsAny(words[3], "\"{="):
 	case len(words) == 3 && isTimestamp(words[0]) && !strings.ContainsAny(words[1]+words[2], "\"{=/"):
@@ -105,7 +121,7 @@ func (p *prefix) cutJournal(s string) (string, bool) {
 		p.pid, _ = strconv.Atoi(who[open+1 : len(who)-1])
 		who = who[:open]
 	}
-	p.who = who
+	p.who, p.host = who, words[len(words)-2]
 	return s[at+2:], true
 }
 

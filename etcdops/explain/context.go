@@ -51,7 +51,7 @@ func IsVersion(s string) bool {
 func (x *explainer) count() {
 	x.members, x.down = x.in.Members, x.in.Down
 	for _, s := range x.said {
-		if s.source == logrules.Etcdctl {
+		if s.text.Len() > 0 {
 			x.tool.read(s)
 		}
 	}
@@ -105,7 +105,7 @@ func (x *explainer) context() {
 // passing are causes whose traces in a log are noise where every endpoint
 // answers for a quorum: a scanner that speaks no TLS, a leader that changed, a
 // peer that was restarted.
-var passing = []string{"cert-bad", "network-partition", "quorum-lost", "slow-disk", "unknown"}
+var passing = []string{"cert-bad", "network-partition", "peer-down", "quorum-lost", "slow-disk", "unknown"}
 
 // allAnswer reports whether a tool was told by every endpoint that it is
 // healthy, and nobody is down.

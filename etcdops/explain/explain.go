@@ -1,6 +1,7 @@
 // Package explain judges a member of etcd by texts alone, without a connection: a pasted log,
 // a peer's log, what etcdctl printed. What single lines mean is known to package logrules, as
-// it is for the diagnosis of a cluster. Here is decided what the texts tell together, and
+// it is for the diagnosis of a cluster, and to package kuberules for the programs around etcd.
+// Here is decided what the texts tell together, and
 // which remedy they allow. Where they do not carry a choice, none is made.
 package explain
 
@@ -14,6 +15,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/etcdlog"
 	"github.com/novatui/novatui/etcdops/logrules"
+	"github.com/novatui/novatui/internal/kuberules"
 )
 
 // Text is a text to explain, with the name to show for it (a file's).
@@ -46,6 +48,7 @@ type Evidence struct {
 	Text     string          `json:"text"`           // cleaned
 	LastLine int             `json:"last_line,omitempty"`
 	Count    int             `json:"count,omitempty"`
+	Speaker  string          `json:"speaker,omitempty"` // the program that wrote the line
 }
 
 // same reports whether both are the same line.
@@ -59,6 +62,12 @@ type Cause struct {
 	Confidence etcdops.Confidence
 	Evidence   []Evidence
 	logrules.Words
+	// Symptom says that this is what was seen, and that the texts do not show its cause.
+	Symptom bool
+	// Commands fix the cause, or show more where the texts do not decide. CommandsOn says where
+	// they run: a paste rarely names the node.
+	Commands   []etcdops.FixCommand
+	CommandsOn msg.Msg
 }
 
 // Answer is what the texts say: the causes, best first, and what to do.
@@ -68,13 +77,17 @@ type Answer struct {
 	// Verdict is the answer in one sentence, and Why is the reason for the remedy.
 	Verdict, Why msg.Msg
 	Lines        int // read
+	// Speakers are the programs whose lines were read, in the order of their first lines.
+	Speakers []Speaker
+	// Platform is kubeadm, k3s, rke2 or unknown.
+	Platform string
 }
 
 // Texts names the causes that texts speak of, and the remedy. It reads every
 // text once, as a stream, in bounded memory, and looks at nothing else. The
 // error is one of reading; whatever could be read is explained.
 func Texts(in Input) (Answer, error) {
-	x := &explainer{rules: logrules.Known(), in: in}
+	x := &explainer{rules: logrules.Known(), in: in, kube: kuberules.NewMatcher(), platform: kuberules.Unknown}
 	for _, part := range []struct {
 		source logrules.Source
 		texts  []Text
@@ -111,6 +124,13 @@ type explainer struct {
 	causes   []weighed
 	tool     toolFacts
 	lines    int
+
+	kube     *kuberules.Matcher
+	speakers []Speaker
+	platform kuberules.Platform
+	assumed  bool // the platform may as well be RKE2
+	examined int  // lines searched for the platform's name
+	objects  objectCount
 }
 
 // finding is one rule that holds over one run of one text.

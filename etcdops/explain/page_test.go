@@ -33,7 +33,7 @@ func TestPageOfSymptoms(t *testing.T) {
 		}
 	}
 	// What has no message of its own: nobody can search for it.
-	silent := []string{"healthy", "unknown", "host-crash", "stopped-by-supervisor", "lock-held", "new-machine", "data-parted", "data-dir-not-mounted", "wal-behind-db"}
+	silent := []string{"healthy", "unknown", "host-crash", "stopped-by-supervisor", "lock-held", "new-machine", "data-parted", "data-dir-not-mounted", "wal-behind-db", "peer-down"}
 	for id := range logrules.Known().Causes {
 		if !slices.Contains(told, id) && !slices.Contains(silent, id) {
 			t.Errorf("the page does not tell of %s", id)

@@ -12,6 +12,8 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/etcdlog"
 	"github.com/novatui/novatui/etcdops/logrules"
+	"github.com/novatui/novatui/internal/kuberules"
+	"github.com/novatui/novatui/internal/speaker"
 )
 
 // Bounds of what is kept of a text, however long it is.
@@ -23,6 +25,13 @@ const (
 	keepPretty = 64       // lines of one JSON record that stands over several
 	keepLast   = 16       // newest lines, for "last words"
 )
+
+// maxToolText bounds what is kept of etcdctl's output.
+const maxToolText = 1 << 20
+
+// relayedLiteral stands in no line. It keeps the lines of other programs from being counted as
+// repetitions of etcd's.
+const relayedLiteral = "\x00relayed"
 
 // boundaries may begin a run: each of these lines is taken apart.
 var boundaries = []string{"running: ", "etcd version:", "starting ", "started ", "-- reboot --", "-- boot "}
@@ -42,14 +51,18 @@ var markLiterals = []string{
 // index finds the lines that say anything to the rules or about their run.
 type index struct {
 	*logrules.Index
-	marks  logrules.Literals // those of boundaries and markLiterals
-	bounds logrules.Literals // those of boundaries alone
+	marks   logrules.Literals // those of boundaries and markLiterals
+	bounds  logrules.Literals // those of boundaries alone
+	relayed logrules.Literals
+	kube    logrules.Literals // those that kuberules looks for in etcd's lines
 }
 
 // knownIndex is made once.
 var knownIndex = sync.OnceValue(func() *index {
 	marks := slices.Concat(boundaries, markLiterals)
-	ix := &index{Index: logrules.NewIndex(logrules.Known(), marks...)}
+	kube := kuberules.Known().EtcdPhrases()
+	ix := &index{Index: logrules.NewIndex(logrules.Known(), slices.Concat(marks, kube, []string{relayedLiteral})...)}
+	ix.kube, ix.relayed = ix.Set(kube...), ix.Set(relayedLiteral)
 	ix.marks, ix.bounds = ix.Set(marks...), ix.Set(boundaries...)
 	return ix
 })
@@ -109,7 +122,10 @@ func (x *explainer) read(source logrules.Source, t Text) error {
 	s := &said{source: source, name: t.Name}
 	s.newRun()
 	x.said = append(x.said, s)
-	rd := &textReader{x: x, s: s, ix: knownIndex()}
+	rd := &textReader{x: x, s: s, ix: knownIndex(), tracker: &speaker.Tracker{}}
+	if source == logrules.Etcdctl {
+		rd.tracker = speaker.NewTracker(speaker.Etcdctl)
+	}
 	from, err := etcdlog.Open(t.R)
 	if err != nil {
 		return err //nolint:wrapcheck // wrapped by Texts with the text's name
@@ -143,12 +159,13 @@ func (x *explainer) read(source logrules.Source, t Text) error {
 
 // textReader takes the lines of one text.
 type textReader struct {
-	x      *explainer
-	s      *said
-	ix     *index
-	pretty []byte // a JSON record over several lines, so far
-	lines  int    // of it
-	at     int    // where it began
+	x       *explainer
+	s       *said
+	ix      *index
+	tracker *speaker.Tracker
+	pretty  []byte // a JSON record over several lines, so far
+	lines   int    // of it
+	at      int    // where it began
 }
 
 // parts takes a whole line, as the stream would give it.
@@ -194,34 +211,41 @@ func (r *textReader) endPretty() {
 	}
 }
 
-// record takes what may be several records pasted onto one line.
+// record takes one record.
 func (r *textReader) record(n int, b []byte) {
-	var set logrules.Literals
-	found := r.ix.Scan(b, &set)
-	if r.s.source == logrules.Etcdctl && r.s.text.Len() < 1<<20 {
+	if r.s.source == logrules.Etcdctl && r.s.text.Len() < maxToolText {
 		r.s.text.Write(b)
 	}
 	if len(bytes.TrimSpace(b)) == 0 {
 		return
 	}
 	r.s.spoke = true
-	if !found {
+	r.route(n, b)
+}
+
+// readEtcd gives etcd's rules what may be several records pasted onto one line.
+func (r *textReader) readEtcd(n int, b []byte, from speaker.Line) {
+	var set logrules.Literals
+	if !r.ix.Scan(b, &set) {
 		r.quiet(n, b)
 		return
 	}
 	if at := bytes.Index(b, []byte(`}{"`)); at > 0 {
-		r.record(n, b[:at+1])
-		r.record(n, b[at+1:])
+		r.readEtcd(n, b[:at+1], from)
+		r.readEtcd(n, b[at+1:], from)
 		return
 	}
-	if etcdlog.MayCarry(b) && r.carried(n, b, set) {
+	if etcdlog.MayCarry(b) && r.carried(n, b, set, from) {
 		return
 	}
-	r.loud(n, b, set)
+	if !isOwn(from) {
+		set.Join(&r.ix.relayed)
+	}
+	r.loud(n, b, set, from)
 }
 
 // carried takes the lines that a record carries. It is false for a line that carries none.
-func (r *textReader) carried(n int, b []byte, set logrules.Literals) bool {
+func (r *textReader) carried(n int, b []byte, set logrules.Literals, from speaker.Line) bool {
 	if r.again(n, set) { // taking every record apart would cost more than all else
 		r.keepWords(n, b)
 		return true
@@ -234,7 +258,7 @@ func (r *textReader) carried(n int, b []byte, set logrules.Literals) bool {
 	for line := range strings.Lines(text) {
 		inner = logrules.Literals{}
 		if b := []byte(line); r.ix.Scan(b, &inner) {
-			r.loud(n, b, inner)
+			r.loud(n, b, inner, from)
 		} else if len(bytes.TrimSpace(b)) > 0 {
 			r.quiet(n, b)
 		}
@@ -277,7 +301,7 @@ func (r *textReader) again(n int, set logrules.Literals) bool {
 }
 
 // loud takes a line that has words of a rule or of a mark.
-func (r *textReader) loud(n int, b []byte, set logrules.Literals) {
+func (r *textReader) loud(n int, b []byte, set logrules.Literals, from speaker.Line) {
 	r.keepWords(n, b)
 	if r.again(n, set) {
 		return
@@ -285,6 +309,12 @@ func (r *textReader) loud(n int, b []byte, set logrules.Literals) {
 	run := r.run()
 	like := run.alike[set]
 	l := logrules.NewLine(etcdlog.Parse(etcdops.LogLine{N: n, Text: string(b)}), true)
+	l.Speaker, l.Attests = string(from.Speaker), attestable(from)
+	if from.Speaker == speaker.Etcd && set.Meets(&r.ix.kube) {
+		from.Subject = speaker.Etcd
+		from.Host, _, from.Message = etcdlog.SplitPrefix(string(b))
+		r.addToKubeRules(n, from, string(b))
+	}
 	var signs sign
 	if set.Meets(&r.ix.marks) {
 		signs = r.mark(n, l)

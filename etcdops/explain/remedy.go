@@ -3,7 +3,6 @@ package explain
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/novatui/novatui/etcdops/logrules"
 )
@@ -194,10 +193,7 @@ func (x *explainer) inOrder() bool {
 // refused reports whether the peers that are down refuse connections: their
 // hosts are there, and no etcd runs on them. To start it destroys nothing.
 func (x *explainer) refused() bool {
-	refuse := slices.ContainsFunc(x.findings, func(f finding) bool {
-		return f.rule != nil && f.rule.ID == "network-partition/signs" && strings.Contains(f.evidence.Text, "refused")
-	})
-	return x.down > 1 && refuse && !x.found("network-partition/words") && !x.found("network-partition/no-route")
+	return x.down > 1 && x.found("peer-down/refused") && !x.found("network-partition/words") && !x.found("network-partition/no-route")
 }
 
 // waitsInVain reports whether the member read its data, found them whole, and

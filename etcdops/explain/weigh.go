@@ -62,7 +62,7 @@ func (x *explainer) apply(s *said, run *run) []finding {
 	var list []finding
 	for _, f := range run.said.Findings(known) {
 		h := f.Hits[len(f.Hits)-1] // what began last
-		e := Evidence{Source: s.source, File: s.name, Line: s.number(h.First), Text: h.Line.Text}
+		e := Evidence{Source: s.source, File: s.name, Line: s.number(h.First), Text: h.Line.Text, Speaker: h.Line.Speaker}
 		if h.Count > 1 {
 			e.Count, e.LastLine = h.Count, s.number(h.Last)
 		}

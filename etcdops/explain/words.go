@@ -7,11 +7,36 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/etcdops/logrules"
+	"github.com/novatui/novatui/internal/speaker"
 )
 
 // answer puts the explanation together.
 func (x *explainer) answer() Answer {
-	out := Answer{Lines: x.lines}
+	before, after := x.mergeKube()
+	var out Answer
+	if len(before) == 0 {
+		out = x.answerEtcd()
+	} else {
+		out = x.answerFinding(before[0])
+		for _, f := range before {
+			out.Causes = append(out.Causes, x.describeFinding(f))
+		}
+		for _, c := range x.causes {
+			out.Causes = append(out.Causes, x.words(c))
+		}
+	}
+	for _, f := range after {
+		out.Causes = append(out.Causes, x.describeFinding(f))
+	}
+	x.addPlatformNotes(&out.Causes[0])
+	out.Lines, out.Platform = x.lines, string(x.platform)
+	out.Speakers = slices.DeleteFunc(x.speakers, func(s Speaker) bool { return s.Name == string(speaker.Shell) })
+	return out
+}
+
+// answerEtcd returns the answer where a cause of etcd comes first.
+func (x *explainer) answerEtcd() Answer {
+	var out Answer
 	var reason string
 	out.Remedy, reason = x.remedy()
 	for i, c := range x.causes {
@@ -38,6 +63,10 @@ func (x *explainer) answer() Answer {
 	if x.in.UnitState == "" && !slices.ContainsFunc(x.said, func(s *said) bool { return s.spoke }) {
 		out.Why = msg.M("explain.why.empty")
 	}
+	if reason == "newer-data" && x.platform.IsRancher() {
+		out.Why = msg.M("explain.why.newer-data.rancher")
+	}
+	x.adaptToPlatform(&out.Causes[0], out.Remedy, reason)
 	return out
 }
 

@@ -152,7 +152,11 @@ func (r *Run) Add(l *Line, first, last int, set *Literals) []*Hit {
 				continue
 			}
 			seen = append(seen, p)
-			if pattern := r.index.patterns[p]; r.reads(pattern.rule) && pattern.matcher.matches(l) {
+			pattern := r.index.patterns[p]
+			if pattern.role == asEvidence && l.Attests != nil && !l.Attests(pattern.rule.Cause) {
+				continue
+			}
+			if r.reads(pattern.rule) && pattern.matcher.matches(l) {
 				found = append(found, r.hit(p, l, first, last))
 			}
 		}

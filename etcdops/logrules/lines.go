@@ -67,6 +67,15 @@ var lineTests = map[string]func(*Line) bool{
 	"not-about-time": func(l *Line) bool {
 		return !strings.Contains(l.LowerMsg+l.LowerErr, "expired") && !strings.Contains(l.LowerMsg+l.LowerErr, "not yet valid")
 	},
+	// The system's refusal, not one of etcd's users and roles.
+	"not-auth": func(l *Line) bool {
+		text := l.LowerMsg + " " + l.LowerErr
+		return !strings.Contains(text, "etcdserver: permission denied") && !strings.Contains(text, "auth: permission denied")
+	},
+	// A member without quorum accepts connections and does not answer the TLS handshake.
+	"not-timeout": func(l *Line) bool {
+		return !strings.Contains(l.LowerMsg+" "+l.LowerErr, "handshake failed: context ")
+	},
 	"not-info": func(l *Line) bool { return l.Level != "info" && l.Level != "debug" },
 	"of-etcdmain": func(l *Line) bool {
 		return strings.HasPrefix(l.lowerCaller, "etcdmain") && !l.Structured

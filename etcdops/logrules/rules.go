@@ -223,8 +223,12 @@ func (a oneOrMore) in(lower string) bool {
 type Line struct {
 	etcdlog.Line
 	LowerMsg, LowerErr string // Msg and Err in lower case
-	lowerCaller        string
-	fragment           bool
+	// Speaker is the program that wrote the line, where that was determined.
+	Speaker string
+	// Attests limits the causes that the line of another program can be evidence of; nil allows all.
+	Attests     func(cause string) bool
+	lowerCaller string
+	fragment    bool
 }
 
 // NewLine makes a line ready for the rules. A fragment is a line that was taken out of its

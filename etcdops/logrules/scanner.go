@@ -11,6 +11,13 @@ type Literals [maxLiterals / 64]uint64
 func (s *Literals) add(n int)      { s[n/64] |= 1 << (n % 64) }
 func (s *Literals) has(n int) bool { return s[n/64]&(1<<(n%64)) != 0 }
 
+// Join adds the literals of another set.
+func (s *Literals) Join(o *Literals) {
+	for i := range s {
+		s[i] |= o[i]
+	}
+}
+
 // Meets reports whether two sets have a literal in common.
 func (s *Literals) Meets(o *Literals) bool {
 	for i := range s {

@@ -1,0 +1,178 @@
+# The container runtime, the kubelet and static pod manifests. kuberules.Rule documents the keys.
+# The texts of rule CAUSE/VARIANT are explain.kube.CAUSE.VARIANT.* in locales/*/explain-kube.yaml.
+
+- id: runtime-down/cri
+  confidence: certain
+  match:
+    - unknown service runtime.v1.RuntimeService | unknown service runtime.v1alpha2.RuntimeService | CRI v1 runtime API is not implemented
+  over: &kubelet-started ["@kubelet & started kubelet & server.go"]
+  explains: &follows-kubelet [kubelet-down, stopped-by-supervisor, version-mismatch, bad-config, apiserver-down, etcd-down]
+  commands:
+    kubeadm:
+      - grep -n disabled_plugins /etc/containerd/config.toml
+      - containerd --version
+  from: k8s.io/cri-client remote_runtime.go. The containerd.io package ships with the CRI plugin disabled
+- id: runtime-down
+  confidence: certain
+  match:
+    - containerd.sock | crio.sock | cri-dockerd.sock & no such file or directory | connection refused & !dockershim | /run/k3s/ | level=warn | WARN[ | ERRO[
+    - container runtime is not running | Cannot connect to the Docker daemon
+    - "@containerd & Active: inactive | Active: failed | Failed to start containerd | failed to load TOML"
+  over: *kubelet-started
+  explains: *follows-kubelet
+  commands:
+    kubeadm:
+      - systemctl enable --now containerd || journalctl -u containerd -n 30 --no-pager
+      - systemctl restart kubelet
+  from: k8s.io/cri-client remote_runtime.go; kubeadm's preflight check CRI
+- id: swap-on
+  confidence: certain
+  match:
+    - running with swap on is not supported & !WARNING
+  over: *kubelet-started
+  explains: *follows-kubelet
+  commands:
+    any:
+      - swapoff -a
+      - sed -i.bak -E '/^[^#].*\sswap\s/s/^/#/' /etc/fstab
+      - systemctl restart {unit}
+  from: kubernetes pkg/kubelet/cm/container_manager_linux.go
+- id: cgroup-driver-mismatch/refused
+  confidence: certain
+  match:
+    - cgroup driver & is different from
+    - expected cgroupsPath to be of format
+  over: *kubelet-started
+  explains: *follows-kubelet
+  commands:
+    kubeadm:
+      - grep -n cgroupDriver /var/lib/kubelet/config.yaml
+      - containerd config dump | grep SystemdCgroup
+  from: kubernetes pkg/kubelet/dockershim; runc libcontainer/specconv
+- id: kubelet-cert-expired
+  confidence: certain
+  match:
+    - existing bootstrap client certificate & is expired
+    - currently active client certificate has expired
+  over: *kubelet-started
+  explains: [kubelet-down, stopped-by-supervisor, cert-expired, cert-bad, apiserver-down, etcd-down, unauthorized]
+  commands:
+    kubeadm: &new-kubelet-conf
+      - test -f /etc/kubernetes/pki/ca.key && mv /etc/kubernetes/kubelet.conf /var/lib/kubelet/pki "$(mktemp -d /root/kubelet-old.XXXX)"
+      - kubeadm init phase kubeconfig kubelet
+      - systemctl restart kubelet
+      - kubeadm certs check-expiration
+  from: kubernetes pkg/kubelet/certificate/bootstrap; kubernetes issue 98150, website issue 42944
+- id: kubelet-down/kubeconfig
+  confidence: likely
+  match:
+    - unable to load bootstrap kubeconfig
+  over: *kubelet-started
+  explains: *follows-kubelet
+  commands:
+    kubeadm:
+      - openssl x509 -noout -enddate -in /var/lib/kubelet/pki/kubelet-client-current.pem
+      - ls -l /etc/kubernetes/kubelet.conf
+  from: kubernetes pkg/kubelet/certificate/bootstrap; kubeadm issue 2054
+- id: kubelet-down/config
+  confidence: certain
+  match:
+    - failed to load kubelet config file | failed to validate kubelet configuration
+  over: *kubelet-started
+  explains: *follows-kubelet
+  commands:
+    kubeadm: [ls -l /var/lib/kubelet/config.yaml /etc/kubernetes/kubelet.conf]
+  from: kubernetes cmd/kubelet/app/server.go
+- id: unknown-flag/kubelet
+  confidence: certain
+  match:
+    - "@kubelet & unknown flag: | unrecognized feature gate"
+    - failed to parse kubelet flag
+  over: *kubelet-started
+  values: ['unknown flag: --(?P<flag>[\w-]+)', 'feature gate: (?P<flag>\w+)']
+  explains: *follows-kubelet
+  commands:
+    kubeadm: ["grep -rsn -e {flag} /var/lib/kubelet/kubeadm-flags.env /var/lib/kubelet/config.yaml /etc/default/kubelet /etc/sysconfig/kubelet /etc/systemd/system/kubelet.service.d"]
+    rancher: ["grep -rn -e {flag} /etc/rancher/{program}"]
+  from: kubernetes cmd/kubelet/app/server.go
+- id: kubelet-down/failed
+  confidence: likely
+  match:
+    - failed to run Kubelet | Failed to start ContainerManager
+  over: *kubelet-started
+  explains: [stopped-by-supervisor, apiserver-down, etcd-down]
+  commands:
+    any: ["journalctl -u {unit} -n 50 --no-pager"]
+  from: kubernetes cmd/kubelet/app/server.go
+- id: kubelet-down
+  confidence: likely
+  match:
+    - "@kubelet & Active: inactive"
+  over: ["@kubelet & Active: active"]
+  explains: [stopped-by-supervisor, apiserver-down, etcd-down]
+  commands:
+    kubeadm: [systemctl enable --now kubelet]
+  from: systemctl status
+- id: manifest-invalid
+  confidence: certain
+  match:
+    - couldn't parse as pod | not process manifest file | can't process manifest file & !.swp | no such file
+  values: ['(?P<file>/[\w./-]*manifests/[\w.-]*\w)']
+  explains: [bad-config, stopped-by-supervisor, apiserver-down, etcd-down, control-plane-not-up]
+  commands:
+    any: ["cat -n {file}"]
+  from: kubernetes pkg/kubelet/config/file.go
+- id: manifest-duplicate
+  confidence: likely
+  match:
+    - due to duplicate pod name
+    - "@unknown & etcd.yaml | kube-apiserver.yaml | kube-controller-manager.yaml | kube-scheduler.yaml & .yaml.bak | .yaml.back | .yaml.bk | .yaml.orig | .yaml.old | .yaml.save | .yaml.copy | .yaml.1 | .yaml.2 | .yaml- | .yaml_ | .yaml~ & !/root/ | /tmp/ | /home/"
+    - "@unknown & etcd-backup.yaml | etcd-bak.yaml | etcd-old.yaml | etcd.bak | etcd_backup.yaml | etcd-copy.yaml | kube-apiserver-backup.yaml | kube-apiserver.bak & !/root/ | /tmp/ | /home/ | /var/"
+  with: ["@shell | unknown | kubelet & manifests | duplicate pod name"]
+  values: ['(?:^|[\s/])(?P<file>(?:etcd|kube-[a-z-]+)(?:\.yaml[\w.-]*\w|[-_](?:backup|bak|old|copy)\.yaml|\.bak))(?:[\s:]|$)']
+  explains: [stopped-by-supervisor, apiserver-down, etcd-down, data-dir-not-mounted, data-empty]
+  commands:
+    kubeadm:
+      - mv -n /etc/kubernetes/manifests/{file} /root/
+      - systemctl restart kubelet
+  from: kubernetes pkg/kubelet/config/config.go; kubernetes issue 129364, website issue 45758
+- id: cgroup-driver-mismatch
+  confidence: likely
+  match:
+    - Pod sandbox changed, it will be killed & (x
+  with: [back-off restarting | crashloopbackoff | stopping container & etcd | kube-apiserver | kube-scheduler | kube-controller-manager | kube-proxy]
+  unless: &other-killers [failed liveness probe | failed startup probe | oomkilled | failed to setup network for sandbox]
+  explains: &follows-sandbox [stopped-by-supervisor, apiserver-down, etcd-down, pod-crash-loop, control-plane-not-up, peer-down]
+  commands: &systemd-cgroup
+    kubeadm:
+      - grep cgroupDriver /var/lib/kubelet/config.yaml
+      - containerd config dump | grep SystemdCgroup
+      - "grep -q 'cgroupDriver: systemd' /var/lib/kubelet/config.yaml && containerd config dump | sed 's/SystemdCgroup = false/SystemdCgroup = true/' > /root/containerd.toml && install -b -D -m 644 /root/containerd.toml /etc/containerd/config.toml"
+      - systemctl restart containerd kubelet
+  from: kubernetes issue 117293, etcd issue 13670
+- id: cgroup-driver-mismatch
+  confidence: likely
+  match:
+    - Pod sandbox changed, it will be killed | Sandbox for pod has no IP | No ready sandbox for pod can be found | SystemdCgroup = false
+  with: ["@etcd & received signal | terminated signal"]
+  unless: *other-killers
+  explains: *follows-sandbox
+  commands: *systemd-cgroup
+  from: kubernetes pkg/kubelet/kuberuntime; kubernetes issue 117293
+- id: disk-full/node
+  confidence: likely
+  match:
+    - "@kubelet | containerd | kube-apiserver | kubeadm & no space left on device & !inotify | cgroup"
+  commands:
+    any: ["df -h {data} /var/lib/kubelet /var/log", "du -xh --max-depth=2 /var | sort -h | tail"]
+  explains: [apiserver-down, etcd-down]
+  from: ENOSPC
+- id: image-missing
+  confidence: likely
+  match:
+    - failed to get sandbox image | failed to pull image | ErrImagePull | ImagePullBackOff & /pause | /etcd | /kube-apiserver | hardened-etcd | mirrored-pause
+  values: ['image "(?P<image>[^"]+)"']
+  explains: [apiserver-down, etcd-down, control-plane-not-up, dns]
+  commands:
+    any: ["{crictl} pull {image}"]
+  from: containerd's CRI plugin; kubernetes pkg/kubelet/images

@@ -1,0 +1,131 @@
+# K3s and RKE2. The messages are from K3s's pkg/etcd, pkg/cluster and pkg/cli/server.
+
+- id: initial-cluster-mismatch/address-alone
+  confidence: certain
+  rancher: true
+  match: &not-a-member ["a member of the etcd cluster. Found"]
+  over: &datastore-ok [data store connection OK | Connection to etcd is ready | is up and running]
+  needs: [old, only]
+  explains: &follows-address [listen-addr-absent, network-partition, cert-bad, etcd-down, apiserver-down]
+  commands:
+    rancher:
+      - "{stop}"
+      - cp -a {data} "{data}-copy-$(date +%s)"
+      - "{program} server --cluster-reset"
+      - systemctl start {unit}
+  from: rke2 issue 3176
+- id: initial-cluster-mismatch/address
+  confidence: certain
+  rancher: true
+  match: *not-a-member
+  over: *datastore-ok
+  needs: [old]
+  explains: *follows-address
+  commands:
+    rancher: [ip -brief address, "grep -rs node-ip /etc/rancher/{program}"]
+  from: k3d issue 262
+- id: initial-cluster-mismatch/not-listed
+  confidence: likely
+  rancher: true
+  match: *not-a-member
+  over: *datastore-ok
+  explains: [etcd-down, apiserver-down]
+  commands:
+    rancher: ["cat {data}/name", "{etcdctl} member list -w table"]
+  from: k3s pkg/etcd/etcd.go Test
+- id: bad-config/token
+  confidence: certain
+  rancher: true
+  match:
+    - encrypted with different token | encrypted with a different token
+    - token does not exist, please pass --token
+  over: *datastore-ok
+  explains: &follows-start [etcd-down, apiserver-down, stopped-by-supervisor, cert-bad]
+  commands:
+    rancher: ["ls -l {server}/token", "grep -rsl token /etc/rancher/{program} /etc/systemd/system/{unit}.service*"]
+  from: rke2 issue 2410, k3s issue 4640
+- id: bad-config/join-token
+  confidence: certain
+  rancher: true
+  match:
+    - token CA hash does not match | failed to normalize token | failed to normalize server token
+    - "@k3s | rke2 & server-bootstrap | failed to validate token | failed to retrieve configuration from server & 401 Unauthorized | not authorized"
+  over: *datastore-ok
+  explains: *follows-start
+  commands:
+    rancher: ["grep -rsl token /etc/rancher/{program} /etc/systemd/system/{unit}.service*"]
+  from: k3s pkg/clientaccess/token.go
+- id: bad-config/newer-files
+  confidence: certain
+  rancher: true
+  match: [newer than datastore and could cause]
+  over: *datastore-ok
+  values: ['(?P<file>/\S+?),? (?:/.* )?newer than datastore']
+  explains: *follows-start
+  commands:
+    rancher: ['mv {file} "$(mktemp -d /root/{program}-old.XXXX)"', "systemctl restart {unit}"]
+  from: rke2 issue 4034, k3s issue 11014
+- id: bad-config/reset-with-server
+  confidence: certain
+  rancher: true
+  match: [cannot perform cluster-reset while server URL is set]
+  over: [cluster membership has been reset]
+  explains: *follows-start
+  commands:
+    rancher: ["grep -rsnE '^\"?server\"?:' /etc/rancher/{program}"]
+  from: k3s issue 8488
+- id: bad-config/reset-done
+  confidence: certain
+  rancher: true
+  match: [cluster-reset was successfully performed | cluster membership has been reset | cluster membership was previously reset]
+  over: [Starting etcd for existing cluster member | is up and running]
+  explains: *follows-start
+  commands:
+    rancher: ["grep -rsn cluster-reset /etc/rancher/{program} /etc/systemd/system/{unit}.service*", "systemctl start {unit}"]
+  from: rke2 issue 4964
+- id: bad-config/differs
+  confidence: certain
+  rancher: true
+  match: [critical configuration value mismatch | critical configuration mismatched]
+  over: *datastore-ok
+  explains: *follows-start
+  from: k3s pkg/cluster/bootstrap.go
+- id: bad-config/duplicate-name
+  confidence: certain
+  rancher: true
+  match: [duplicate node name found | due to duplicate node names]
+  over: *datastore-ok
+  explains: *follows-start
+  on: healthy
+  commands:
+    rancher: ["{kubectl} get nodes -o wide", "{etcdctl} member list -w table"]
+  from: k3s issues 4210, 10408
+- id: bad-config/node-password
+  confidence: certain
+  rancher: true
+  match: [Node password rejected]
+  over: *datastore-ok
+  explains: *follows-start
+  on: healthy
+  commands:
+    rancher: ["{kubectl} -n kube-system get secrets | grep node-password"]
+  from: k3s pkg/agent/config/config.go
+- id: snapshot-file-bad/path
+  confidence: certain
+  rancher: true
+  match: [snapshot path does not exist | snapshot path must be a file]
+  over: [cluster membership has been reset]
+  explains: *follows-start
+  commands:
+    rancher: ["ls -lt {server}/db/snapshots/*"]
+  from: k3s issue 10459
+- id: cluster-id-mismatch/restarted-alone
+  confidence: likely
+  rancher: true
+  remedy: unsafe-to-act
+  match: [tombstone file has been detected]
+  with: [Starting etcd for new cluster]
+  explains: [removed-member, etcd-down]
+  commands:
+    rancher: ["{kubectl} get nodes", "grep -rsnE '^\"?server\"?:' /etc/rancher/{program}"]
+  from: k3s issue 13623

@@ -1,0 +1,194 @@
+# The API server, the controller manager, the scheduler, kubectl and kubeadm.
+
+- id: clock-skew/certificate
+  confidence: likely
+  match:
+    - "@kubectl | kubelet | kube-apiserver | kubernetes | kube-controller-manager | kube-scheduler | k3s | rke2 & is not yet valid & is before"
+  explains: &follows-expiry [cert-expired, cert-bad, apiserver-down, etcd-down, unauthorized, apiserver-etcd-endpoint, control-plane-not-up]
+  on: each
+  commands:
+    any: [timedatectl, timedatectl set-ntp true]
+  from: Go crypto/x509
+- id: cert-expired/etcd-client
+  confidence: certain
+  match:
+    - "@kube-apiserver | kubeadm | k3s | rke2 & certificate has expired | expired certificate & :2379 | apiserver-etcd-client & !is before"
+  explains: [kube-cert-expired, cert-bad, apiserver-down, etcd-down, apiserver-etcd-endpoint]
+  on: each
+  commands: &renew
+    kubeadm:
+      - kubeadm certs check-expiration
+      - cp -a /etc/kubernetes "/root/kubernetes-$(date +%s)"
+      - kubeadm certs renew all
+      - crictl ps -q --name '^(etcd|kube-apiserver|kube-controller-manager|kube-scheduler)$' | xargs -r crictl stop
+      - install -b -D -m 600 /etc/kubernetes/admin.conf ~/.kube/config
+    rancher:
+      - systemctl restart {unit}
+      - install -b -D -m 600 {kubeconfig} ~/.kube/config
+  from: kubeadm issue 1651
+- id: kube-cert-expired
+  confidence: certain
+  match:
+    - "@kubectl | kubelet | kube-apiserver | kubernetes | kube-controller-manager | kube-scheduler | kubeadm | k3s | rke2 & certificate has expired | tls: expired certificate & !is before | webhook | pull | :2379 | apiserver-etcd-client | currently active client | metrics.k8s.io | oidc"
+    - "certificate has expired & :6443 | Unable to authenticate the request & !is before"
+    - "@kubeadm & <invalid> & .conf | apiserver"
+  explains: *follows-expiry
+  on: each
+  commands: *renew
+  from: Go crypto/x509; kubesphere issue 2958
+- id: encryption-key-missing/kms
+  confidence: certain
+  match:
+    - unable to transform key | failed to decrypt | kms-provider & dial unix | kms-providers failed
+  on: each
+  explains: &follows-key [apiserver-down, object-corrupt, db-corrupt]
+  commands:
+    kubeadm: [grep encryption-provider-config /etc/kubernetes/manifests/kube-apiserver.yaml]
+  from: k8s.io/apiserver pkg/storage/value/encrypt/envelope
+- id: encryption-key-missing
+  confidence: certain
+  match:
+    - unable to transform key | data from the storage is not transformable | identity transformer tried to read encrypted data | no matching key was found for the provided | no matching prefix found | invalid padding on input
+    - "illegal base64 data at input byte 3 & core.Secret"
+  values: ['"(?P<key>/registry/[^"]+)"']
+  explains: *follows-key
+  on: each
+  commands:
+    kubeadm:
+      - grep encryption-provider-config /etc/kubernetes/manifests/kube-apiserver.yaml
+      - grep -rls 'kind:.*EncryptionConfig' /etc/kubernetes /root | xargs -r sha256sum
+    rancher: ["{program} secrets-encrypt status", "sha256sum {server}/cred/encryption-config.json"]
+  from: k8s.io/apiserver pkg/storage/value; kubernetes issue 66844, k3s issue 5763
+- id: object-corrupt
+  confidence: likely
+  match:
+    - "@kubectl | kube-apiserver | kubernetes & proto: wrong wireType | proto: illegal wireType | illegal base64 data at input | object not decodable | illegal tag 0 & Error from server | failed to list | cacher | metav1.Status"
+  on: healthy
+  commands:
+    any: ["{etcdctl} endpoint hashkv --cluster -w table"]
+  from: k8s.io/apiserver pkg/storage/etcd3; kubernetes issue 69579
+- id: unknown-flag
+  confidence: certain
+  match:
+    - "@kube-apiserver | kube-controller-manager | kube-scheduler | kubernetes | k3s | rke2 & unknown flag: | unrecognized feature gate"
+    - "@unknown & Error: unknown flag: --"
+  unless: ["@shell | unknown & etcdctl | etcdutl"]
+  over: &serving [Serving securely on]
+  values: ['unknown flag: --(?P<flag>[\w-]+)', 'feature gate: (?P<flag>\w+)']
+  explains: &follows-flags [bad-config, apiserver-down, pod-crash-loop, control-plane-not-up]
+  commands:
+    kubeadm: ["grep -n -e {flag} /etc/kubernetes/manifests/*"]
+    rancher: ["grep -rsn -e {flag} /etc/rancher/{program} /etc/systemd/system/{unit}.service"]
+  from: spf13/pflag; etcd itself says "flag provided but not defined"
+- id: apiserver-down/config
+  confidence: likely
+  match:
+    - "@kube-apiserver | kubernetes | unknown & encryption provider config | loading audit policy file | invalid authentication config | --etcd-servers must be specified | enable-admission-plugins plugin | is not a valid mode & error | failed"
+    - "@kube-apiserver | kubernetes & command failed | Error: & no such file or directory | invalid argument | permission denied | address already in use & !etcdserver: | dial unix"
+  over: *serving
+  explains: *follows-flags
+  commands:
+    kubeadm: [cat -n /etc/kubernetes/manifests/kube-apiserver.yaml]
+    rancher: ["grep -rsn -A10 kube-apiserver-arg /etc/rancher/{program}"]
+  from: kubernetes cmd/kube-apiserver/app
+- id: apiserver-etcd-endpoint/tls
+  confidence: likely
+  match:
+    - "@kube-apiserver & addrConn.createTransport | retrying of unary invoker & x509: | remote error: tls: | first record does not look like a TLS handshake"
+  over: *serving
+  explains: [apiserver-down, etcd-down, pod-crash-loop, cert-bad]
+  commands:
+    kubeadm:
+      - kubeadm certs check-expiration
+      - openssl verify -CAfile /etc/kubernetes/pki/etcd/ca.crt /etc/kubernetes/pki/apiserver-etcd-client.crt /etc/kubernetes/pki/etcd/server.crt
+      - grep -e --etcd- /etc/kubernetes/manifests/kube-apiserver.yaml
+    rancher: ["{program} certificate check"]
+  from: grpc-go clientconn.go
+- id: apiserver-etcd-endpoint
+  confidence: likely
+  match:
+    - "@kube-apiserver & addrConn.createTransport & connection refused & !:2379: | :2399 | :2382 | :4001 | :4002 | dial unix"
+    - "@kube-apiserver & addrConn.createTransport & no such host | no route to host | i/o timeout & !127.0.0.1 | dial unix"
+  over: *serving
+  values: ['Addr: "(?P<endpoint>[^"]+)"', 'dial tcp (?P<endpoint>[\w.-]+:\d+)']
+  explains: [apiserver-down, etcd-down, pod-crash-loop, network-partition]
+  commands:
+    kubeadm: [grep -e --etcd-servers -e --listen-client-urls /etc/kubernetes/manifests/*]
+  from: grpc-go clientconn.go; kubernetes issue 71287
+- id: cert-bad/apiserver-name
+  confidence: certain
+  match:
+    - "@kubectl | kubelet | kubeadm | kubernetes & certificate is valid for & Unable to connect to the server | :6443 & !webhook"
+  values: [', not (?P<name>[\w.-]*\w)']
+  on: control-plane
+  explains: [apiserver-down]
+  commands:
+    kubeadm: [openssl x509 -noout -ext subjectAltName -in /etc/kubernetes/pki/apiserver.crt]
+    rancher: ["grep -rsn -A5 tls-san /etc/rancher/{program}"]
+  from: Go crypto/x509; kubeadm issue 338
+- id: kubeconfig-wrong/ca
+  confidence: likely
+  match:
+    - "@kubectl & certificate signed by unknown authority & Unable to connect to the server | :6443 & !webhook"
+  on: control-plane
+  commands: &copy-kubeconfig
+    any: ["{kubectl} get nodes && install -b -D -m 600 {kubeconfig} ~/.kube/config"]
+  from: kubeadm's troubleshooting guide, TLS certificate errors
+- id: stale-member
+  confidence: likely
+  match:
+    - etcd cluster is not healthy | failed to get etcd status for & failed to dial endpoint | context deadline exceeded
+  values: ['(?:endpoint|status for) (?P<endpoint>https?://[\w.-]+:\d+)']
+  explains: [etcd-down, quorum-lost, network-partition, etcd-timeout]
+  on: healthy
+  commands:
+    kubeadm: ["{etcdctl} member list -w table", "{etcdctl} endpoint health --cluster"]
+  from: kubeadm's phase check-etcd; etcd issue 12368
+- id: join-token-expired
+  confidence: certain
+  match:
+    - could not find a JWS signature in the cluster-info | is invalid for this cluster or it has expired
+    - kubeadm-certs & was not found | might have expired
+  on: healthy
+  commands:
+    kubeadm: ['kubeadm token create --print-join-command --certificate-key "$(kubeadm init phase upload-certs --upload-certs | tail -n 1)"']
+  from: kubeadm discovery/token, phases/copycerts
+- id: revision-went-back
+  confidence: likely
+  match: [Too large resource version | required revision is a future revision & !hash]
+  with: ["@shell | etcdctl | etcd | k3s | rke2 | unknown & snapshot restore | restored snapshot | cluster-reset"]
+  explains: [data-inconsistent]
+  on: each
+  commands: &restart-watchers
+    kubeadm:
+      - crictl ps -q --name '^(kube-apiserver|kube-controller-manager|kube-scheduler)$' | xargs -r crictl stop
+      - systemctl restart kubelet
+    rancher: ["systemctl restart {unit}"]
+  from: kubernetes issues 118501, 131115
+- id: revision-went-back
+  confidence: possible
+  match: [Too large resource version]
+  on: each
+  commands: *restart-watchers
+  from: k8s.io/apiserver pkg/storage/errors.go; kubernetes issue 91073
+- id: request-too-large
+  confidence: certain
+  match: ["etcdserver: request is too large | trying to send message larger than max | Request entity too large: limit is"]
+  from: etcd api/v3rpc ErrGRPCRequestTooLarge; kubernetes issue 105863
+- id: webhook-down
+  confidence: likely
+  match: ["@kubectl & failed calling webhook"]
+  values: ['calling webhook "(?P<name>[^"]+)"']
+  on: control-plane
+  commands:
+    any: ["{kubectl} get validatingwebhookconfigurations,mutatingwebhookconfigurations"]
+  from: k8s.io/apiserver pkg/admission/plugin/webhook
+- id: kubeconfig-wrong
+  confidence: likely
+  match:
+    - "@kubectl & localhost:8080 | 127.0.0.1:8080 & refused"
+    - error loading config file & permission denied
+  explains: [apiserver-down, permission]
+  on: control-plane
+  commands: *copy-kubeconfig
+  from: client-go tools/clientcmd, its default server; kubernetes issue 88205

@@ -1,0 +1,145 @@
+# Faults of etcd that show only in several lines together, or in what its clients say.
+# In a pattern for etcd, the first term is the rarest: long logs are searched for it.
+
+- id: auth-denied
+  confidence: certain
+  match:
+    - "etcdserver: permission denied | etcdserver: user name is empty | etcdserver: user name not found | etcdserver: authentication failed | etcdserver: invalid auth token"
+  explains: [permission, etcd-down, apiserver-down]
+  on: healthy
+  commands: &auth-status
+    any: ["{etcdctl} --user root user list"]
+  from: etcd api/v3rpc/rpctypes; etcd issue 8458, k3s issue 10303
+- id: auth-denied
+  confidence: likely
+  match:
+    - "@etcd & auth: permission denied | auth: user name is empty | etcdserver: permission denied | etcdserver: user name is empty"
+  on: healthy
+  commands: *auth-status
+  from: etcd server/auth/store.go
+- id: known-bug/zombies
+  confidence: likely
+  match: ["@etcd & Detected member only in v3store but missing in v2store"]
+  with: ["@etcd & prober detected unhealthy status | failed to reach the peer URL"]
+  values: ['\{ID:(?P<ids>[0-9a-f]{12,16}) ', '"remote-(?:peer|member)-id":"(?P<ids>[0-9a-f]{12,16})"']
+  same: ids
+  needs: [ids]
+  explains: [network-partition, peer-down, quorum-lost, etcd-down, no-quorum-safe-guard]
+  on: healthy
+  commands:
+    any:
+      - "{etcdctl} member list -w table"
+      - for id in {ids}; do {etcdctl} member remove "$id"; done
+  from: k3s issue 13485, etcd issue 20967
+- id: wal-behind-db
+  confidence: likely
+  remedy: restore
+  alone: true
+  match: &never-publishes ["@etcd & failed to publish local member | publish error: & request timed out"]
+  with: ["@etcd & as single-node", "@etcd & became leader at term", "@etcd & restarting local member", "@etcd & kvstore restored"]
+  values: ['"commit-index":(?P<index>\d+)', '"current-rev":(?P<revision>\d+)']
+  unless: &not-the-wal
+    - "@etcd & slow fdatasync | sync duration of | no space left on device | remote-peer-id | lost leader | stepped down to follower | database space exceeded"
+  over: &published ["@etcd & published local member | ready to serve client requests"]
+  explains: &follows-wal [quorum-lost, slow-disk, etcd-down, etcd-timeout, apiserver-down, pod-crash-loop]
+  from: >-
+    etcd issue 18534. Entries at or below the database's consistent index are skipped as applied, and so is the member's
+    own request to publish itself
+- id: wal-behind-db
+  confidence: likely
+  remedy: restore
+  alone: true
+  match: *never-publishes
+  with: ["@etcd & as single-node", "@etcd & became leader at term"]
+  unless: *not-the-wal
+  over: *published
+  explains: *follows-wal
+  from: etcd issue 18534
+- id: wal-behind-db/unproved
+  confidence: likely
+  remedy: unsafe-to-act
+  alone: true
+  match: *never-publishes
+  with: ["@etcd & became leader at term"]
+  unless: *not-the-wal
+  over: *published
+  explains: *follows-wal
+  from: etcd issue 18534
+- id: data-dir-not-mounted
+  confidence: likely
+  match:
+    - '@etcd & "member-initialized":false'
+    - "@etcd & starting local member & !restarting"
+  with: ["@shell | etcdctl | etcd | unknown & restored snapshot | snapshot restore & !/rancher/"]
+  unless: ["@etcdctl | unknown & Error: "]
+  over: ["@etcd & restarting local member"]
+  values: ['restored snapshot.*"data-dir": ?"(?P<dir>/[^"]+)"', 'snapshot restore.* --data-dir[= ]"?(?P<dir>/[^\s"]+)']
+  explains: [data-empty, unauthorized]
+  commands: &mount-restored
+    kubeadm:
+      - cp -b /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml.before
+      - "test -d {dir}/member && sed -E 's#(--data-dir=|mountPath: |path: )/var/lib/etcd.*#\\1{dir}#' /root/etcd.yaml.before > /etc/kubernetes/manifests/etcd.yaml"
+      - crictl ps -q --name '^(kube-apiserver|kube-controller-manager|kube-scheduler)$' | xargs -r crictl stop
+      - systemctl restart kubelet
+  from: etcd-io/website issue 788, kubernetes/website issue 28989
+- id: data-dir-not-mounted
+  confidence: possible
+  match: ["@kubectl & No resources found | (Forbidden) | (NotFound)"]
+  with: ["@shell | etcdctl | etcd | unknown & restored snapshot | snapshot restore & !/rancher/"]
+  unless: ["@etcdctl | unknown & Error: "]
+  values: ['restored snapshot.*"data-dir": ?"(?P<dir>/[^"]+)"', 'snapshot restore.* --data-dir[= ]"?(?P<dir>/[^\s"]+)']
+  explains: [data-empty]
+  commands:
+    kubeadm: ["grep -n -e data-dir -e 'ath: /var' /etc/kubernetes/manifests/etcd.yaml"]
+  from: kubernetes/website issue 28989
+- id: data-empty
+  confidence: possible
+  remedy: unsafe-to-act
+  match:
+    - kubernetes-admin & is forbidden & cannot list | cannot get
+    - namespaces & kube-system & not found & Error from server
+  on: control-plane
+  commands:
+    kubeadm: ["{etcdctl} get /registry/ --prefix --keys-only | grep -c .", "ls -ld /var/lib/etcd*/member/snap/db"]
+  from: since kubeadm 1.29 the rights of admin.conf are a ClusterRoleBinding, which an empty etcd lacks
+- id: version-mismatch/etcdctl-v2
+  confidence: certain
+  match:
+    - No help topic for 'snapshot' | No help topic for 'endpoint' | No help topic for 'alarm' | No help topic for 'defrag'
+    - "@etcdctl & flag provided but not defined & -cacert | -cert | -key | -write-out"
+  explains: [bad-config]
+  on: client
+  commands:
+    any: [export ETCDCTL_API=3]
+  from: etcdctl up to 3.3 speaks API v2 by default
+- id: version-mismatch/etcdutl
+  confidence: likely
+  match: ["@etcdctl & unknown flag: --data-dir | unknown command & --data-dir | restore | status"]
+  with: ["@shell & etcdctl & snapshot restore | snapshot status"]
+  explains: [bad-config]
+  from: etcd pull request 13809; etcdctl 3.6 has no snapshot restore or status
+- id: bad-config/etcdctl
+  confidence: certain
+  match: ["@etcdctl & unknown flag: | unknown shorthand flag | conflicting environment variable | snapshot must be requested to one selected node | requires exactly one argument | expects one argument"]
+  from: etcd etcdctl/ctlv3
+- id: permission/etcdctl
+  confidence: certain
+  match: ["@etcdctl | unknown & Error: open & .crt: | .key: | .pem: & permission denied"]
+  from: etcd issue 8793
+- id: cert-bad/etcdctl
+  confidence: likely
+  match:
+    - "@etcdctl | etcd-client & error reading server preface | connection error: connection closed | transport is closing & !expired"
+  unless: &etcd-objects ["@etcd & rejected connection & expired | x509:"]
+  explains: &follows-etcdctl [quorum-lost, etcd-timeout, etcd-down]
+  commands: &etcdctl-with-tls
+    any: ["{etcdctl} endpoint health"]
+  from: etcd issues 10642, 12234
+- id: cert-bad/etcdctl
+  confidence: possible
+  match: ["@etcdctl & context deadline exceeded"]
+  with: ["@shell & etcdctl & !--cacert | --cert | \\ | http:// | etcdctl.sh"]
+  unless: ["@shell & ETCDCTL_CACERT | ETCDCTL_CERT | etcd.env", "connection refused | is healthy | etcdserver:"]
+  explains: *follows-etcdctl
+  commands: *etcdctl-with-tls
+  from: etcd issue 8793

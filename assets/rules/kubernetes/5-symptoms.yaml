@@ -1,0 +1,151 @@
+# What a paste shows when it does not show the cause, lowest layer first. The commands decide.
+
+- id: pod-crash-loop/etcd
+  confidence: certain
+  symptom: true
+  remedy: unsafe-to-act
+  match:
+    - CrashLoopBackOff | Back-off restarting failed container & container=etcd | container etcd | kube-system/etcd-
+    - "@kubectl | crictl | unknown & etcd- & CrashLoopBackOff | Exited"
+  explains: [apiserver-down, etcd-down]
+  commands: &read-etcd-log
+    any: ["{etcd_log} 2>&1 | novatui explain"]
+  from: kubernetes pkg/kubelet/kuberuntime
+- id: etcd-down
+  confidence: likely
+  symptom: true
+  remedy: unsafe-to-act
+  match:
+    - ":2379: | :2379/ & connection refused"
+    - error creating storage factory | Unable to create storage backend | [-]etcd failed
+  over: &etcd-answers
+    - "@etcd & ready to serve client requests"
+    - data store connection OK | Connection to etcd is ready | is up and running | Serving securely on
+  explains: [apiserver-down]
+  commands: *read-etcd-log
+  from: kubernetes issues 89368, 96263
+- id: etcd-down/waiting
+  confidence: likely
+  rancher: true
+  symptom: true
+  remedy: unsafe-to-act
+  match:
+    - Failed to test data store connection | Failed to test etcd connection | Waiting for etcd server to become available | Failed to check local etcd status | Container for etcd not found | Pod for etcd not synced
+  over: *etcd-answers
+  explains: [apiserver-down, etcd-timeout]
+  commands: *read-etcd-log
+  from: rke2 issues 4121, 5683
+- id: etcd-timeout
+  confidence: likely
+  symptom: true
+  remedy: unsafe-to-act
+  match:
+    - "@kubectl | kube-apiserver | kubelet | kubernetes | kube-controller-manager | kube-scheduler | kubeadm | etcd-client & etcdserver: request timed out | etcdserver: leader changed | etcdserver: too many requests"
+    - "@etcdctl | etcd-client | kube-apiserver & DeadlineExceeded | Error: context deadline exceeded"
+  explains: [slow-disk]
+  on: control-plane
+  commands:
+    any: ["{etcdctl} endpoint status --cluster -w table", "{etcd_log} 2>&1 | novatui explain"]
+  from: etcd issue 13169, kubernetes issue 110932
+- id: lease-lost
+  confidence: likely
+  symptom: true
+  remedy: unsafe-to-act
+  match: [leaderelection lost | leader election lost | failed to renew lease]
+  commands: *read-etcd-log
+  from: client-go tools/leaderelection; kubernetes issues 74340, 88111
+- id: apiserver-down/crash-loop
+  confidence: certain
+  symptom: true
+  remedy: unsafe-to-act
+  match:
+    - CrashLoopBackOff | Back-off restarting failed container | Exited & kube-apiserver
+  commands:
+    any: ['{crictl} logs --tail 30 "$({crictl} ps -a -q --name kube-apiserver | head -n 1)" 2>&1 | novatui explain']
+  from: kubernetes pkg/kubelet/kuberuntime
+- id: controller-manager-down
+  confidence: certain
+  symptom: true
+  remedy: unsafe-to-act
+  match: [CrashLoopBackOff | Back-off restarting failed container & kube-controller-manager]
+  commands:
+    any: ['{crictl} logs --tail 30 "$({crictl} ps -a -q --name kube-controller-manager | head -n 1)" 2>&1 | novatui explain']
+  from: kubernetes pkg/kubelet/kuberuntime
+- id: scheduler-down
+  confidence: certain
+  symptom: true
+  remedy: unsafe-to-act
+  match: [CrashLoopBackOff | Back-off restarting failed container & kube-scheduler]
+  commands:
+    any: ['{crictl} logs --tail 30 "$({crictl} ps -a -q --name kube-scheduler | head -n 1)" 2>&1 | novatui explain']
+  from: kubernetes pkg/kubelet/kuberuntime
+- id: kubelet-down/unhealthy
+  confidence: likely
+  symptom: true
+  remedy: unsafe-to-act
+  match:
+    - kubelet isn't running or healthy | The kubelet is not healthy after
+    - "@kubelet & Main process exited | Active: activating | Active: failed & !status=0/SUCCESS"
+  over: ["@kubelet & started kubelet & server.go"]
+  explains: [control-plane-not-up, apiserver-down]
+  commands:
+    any: ["journalctl -u {unit} -n 100 --no-pager | novatui explain"]
+  from: kubeadm util/apiclient/wait.go
+- id: control-plane-not-up/upgrade
+  confidence: certain
+  symptom: true
+  remedy: unsafe-to-act
+  match: [couldn't upgrade control plane | static Pod hash for component]
+  commands: &read-node
+    kubeadm: ["{ crictl ps -a; journalctl -u kubelet -n 200 --no-pager; {etcd_log}; } 2>&1 | novatui explain"]
+    rancher: ["journalctl -u {unit} -n 500 --no-pager | novatui explain"]
+  from: kubeadm issues 2718, 2957
+- id: control-plane-not-up/etcd-join
+  confidence: certain
+  symptom: true
+  remedy: unsafe-to-act
+  match: [timeout waiting for etcd cluster to be available | error creating local etcd static pod manifest file]
+  commands: *read-node
+  from: kubeadm issues 1712, 2036
+- id: control-plane-not-up
+  confidence: certain
+  symptom: true
+  remedy: unsafe-to-act
+  match: [error execution phase wait-control-plane | couldn't initialize a Kubernetes cluster | Initial timeout of 40s passed | is not healthy after]
+  explains: [apiserver-down]
+  commands: *read-node
+  from: kubeadm's phase wait-control-plane
+- id: unauthorized
+  confidence: certain
+  symptom: true
+  remedy: unsafe-to-act
+  match: [You must be logged in to the server | asked for the client to provide credentials]
+  on: control-plane
+  commands:
+    kubeadm: ["{kubectl} get nodes || kubeadm certs check-expiration"]
+    rancher: ["{kubectl} get nodes || {program} certificate check"]
+  from: k8s.io/kubectl pkg/cmd/util/helpers.go
+- id: apiserver-down
+  confidence: likely
+  symptom: true
+  remedy: unsafe-to-act
+  match:
+    - The connection to the server & was refused
+    - ":6443 | :8443 | :6444 & connection refused"
+  over: [Successfully registered node | Node was previously registered | is up and running | Serving securely on]
+  on: control-plane
+  commands: *read-node
+  from: kubeadm issues 1026, 2527
+- id: apiserver-down/silent
+  confidence: possible
+  symptom: true
+  remedy: unsafe-to-act
+  match:
+    - Unable to connect to the server | :6443 & i/o timeout | no route to host | TLS handshake timeout | EOF | context deadline exceeded | connection reset | no such host | Client.Timeout
+    - "@kubectl & the server is currently unable to handle the request | the server was unable to return a response in the time allotted | apiserver not ready & !metrics"
+    - "@kubelet & Error getting node | Unable to register node with API server"
+  over: [Successfully registered node | Node was previously registered | is up and running]
+  on: control-plane
+  commands:
+    any: ["{kubectl} --server https://127.0.0.1:6443 --tls-server-name kubernetes get --raw '/readyz?verbose'"]
+  from: kubernetes issue 108453

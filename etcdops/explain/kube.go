@@ -1,0 +1,171 @@
+package explain
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/logrules"
+	"github.com/novatui/novatui/internal/kuberules"
+	"github.com/novatui/novatui/internal/speaker"
+)
+
+// maxSymptoms is how many symptoms are shown where no cause is found.
+const maxSymptoms = 2
+
+// mergeKube weighs the findings about the programs around etcd against etcd's own causes, and
+// drops what the others explain. It returns the findings that come before etcd's causes and
+// those that come after.
+func (x *explainer) mergeKube() (before, after []kuberules.Finding) {
+	var roots, symptoms []kuberules.Finding
+	for _, f := range x.kube.Findings() {
+		own := x.cause(f.Cause)
+		switch {
+		case f.Alone && x.members > 1:
+		case !f.Symptom && own != nil && (own.isProved() || f.Confidence == etcdops.Possible):
+		case !f.Symptom:
+			roots = append(roots, f)
+		case !strings.HasPrefix(f.Cause, "etcd-") || x.in.Down != 0 && !x.allAnswer():
+			symptoms = append(symptoms, f)
+		}
+	}
+	x.settlePlatform(slices.Concat(roots, symptoms))
+	if len(roots) == 0 {
+		if len(symptoms) == 0 || !x.causes[0].isVague() {
+			return nil, nil
+		}
+		x.causes = nil
+		return symptoms[:min(len(symptoms), maxSymptoms)], nil
+	}
+	x.causes = slices.DeleteFunc(x.causes, func(c weighed) bool {
+		return c.isVague() || !c.isProved() && slices.ContainsFunc(roots, func(f kuberules.Finding) bool {
+			return f.Cause == c.id || explains(f, c)
+		})
+	})
+	if len(x.causes) > 0 && x.outranks(x.causes[0], roots[0]) {
+		return nil, roots
+	}
+	return roots, nil
+}
+
+// isProved reports whether etcd's own lines make a cause certain.
+func (c weighed) isProved() bool {
+	return c.sure == etcdops.Certain && slices.ContainsFunc(c.evidence, func(e Evidence) bool { return e.Speaker == string(speaker.Etcd) })
+}
+
+// isVague reports whether a cause is no answer, or a guess from a client's lines.
+func (c weighed) isVague() bool {
+	if c.id == "healthy" || c.id == "unknown" && c.variant == "" && c.sure == etcdops.Possible {
+		return true
+	}
+	return c.sure == etcdops.Possible && c.id == "slow-disk" &&
+		!slices.ContainsFunc(c.evidence, func(e Evidence) bool { return e.Speaker == string(speaker.Etcd) })
+}
+
+// explains reports whether a cause of etcd follows from a finding. A suspicion explains only suspicions.
+func explains(f kuberules.Finding, c weighed) bool {
+	return slices.Contains(f.Explains, c.id) && (f.Confidence != etcdops.Possible || c.sure == etcdops.Possible)
+}
+
+// outranks reports whether a cause of etcd is named before a finding.
+func (x *explainer) outranks(c weighed, f kuberules.Finding) bool {
+	if explains(f, c) || c.id == "quorum-lost" && f.Confidence != etcdops.Possible {
+		return false
+	}
+	return c.isProved() || c.sure.Weight() > f.Confidence.Weight() || x.rules.Causes[c.id].Data && c.sure != etcdops.Possible
+}
+
+// settlePlatform takes K3s for the platform where only the messages that it shares with RKE2 tell.
+func (x *explainer) settlePlatform(findings []kuberules.Finding) {
+	rancher := x.heard(speaker.K3s) || slices.ContainsFunc(findings, func(f kuberules.Finding) bool { return f.Rancher })
+	switch {
+	case x.heard(speaker.RKE2):
+		x.platform = kuberules.RKE2
+	case rancher && !x.platform.IsRancher():
+		x.platform, x.assumed = kuberules.K3s, true
+	case x.platform == kuberules.Unknown && x.heard(speaker.Kubeadm):
+		x.platform = kuberules.Kubeadm
+	}
+}
+
+// platformText returns a message that may use the platform's macros and a finding's values.
+func (x *explainer) platformText(id string, values map[string]string) msg.Msg {
+	var args []any
+	for _, set := range []map[string]string{x.platform.Macros(), values} {
+		for name, value := range set {
+			args = append(args, name, value)
+		}
+	}
+	return msg.M(id, args...)
+}
+
+// describeFinding gives a finding its texts and commands.
+func (x *explainer) describeFinding(f kuberules.Finding) Cause {
+	text := func(parts ...string) msg.Msg {
+		for _, part := range parts {
+			if id := "explain.kube." + strings.ReplaceAll(f.ID, "/", ".") + "." + part; msg.Known(id) {
+				return x.platformText(id, f.Values)
+			}
+		}
+		return msg.M("explain.kube.dont")
+	}
+	c := Cause{ID: f.Cause, Confidence: f.Confidence, Symptom: f.Symptom, Words: logrules.Words{
+		Title: text("title"), Why: text("why"), Do: []msg.Msg{text("do")}, DoNot: []msg.Msg{text("dont")},
+	}}
+	if x.platform.IsRancher() {
+		c.Do[0] = text("do.rancher", "do")
+	}
+	host := ""
+	for _, e := range f.Evidence[:min(len(f.Evidence), maxShownLines)] {
+		s := x.said[e.First.Text]
+		shown := Evidence{Source: s.source, File: s.name, Line: s.number(e.First.Line), Text: e.Text, Speaker: string(e.Speaker)}
+		if e.Count > 1 && e.Last.Text == e.First.Text {
+			shown.Count, shown.LastLine = e.Count, s.number(e.Last.Line)
+		}
+		c.Evidence, host = append(c.Evidence, shown), cmp.Or(host, e.Host)
+	}
+	c.setCommands(f.On, host, f.CommandsOn(x.platform, f.Values))
+	if f.Symptom && !x.platform.IsRancher() {
+		c.Do = append(c.Do, msg.M("explain.do.diagnose"))
+	}
+	if x.platform == kuberules.Unknown && len(c.Commands) > 0 && f.On != kuberules.Client {
+		c.Do = append(c.Do, msg.M("explain.do.assumed-kubeadm"))
+	}
+	return c
+}
+
+// setCommands sets the commands of a cause and says where they run.
+func (c *Cause) setCommands(place kuberules.Place, host string, lines []string) {
+	if len(lines) == 0 {
+		return
+	}
+	c.CommandsOn = msg.M("explain.on." + string(place))
+	if place != kuberules.AffectedNode || !kuberules.IsPlainWord(host) {
+		host = ""
+	} else {
+		c.CommandsOn = msg.M("advice.on-node", "node", host)
+	}
+	for _, line := range lines {
+		c.Commands = append(c.Commands, etcdops.FixCommand{Node: host, Line: line})
+	}
+}
+
+// answerFinding returns the remedy and the headline for a finding that comes first.
+func (x *explainer) answerFinding(f kuberules.Finding) Answer {
+	title := x.describeFinding(f).Title
+	out := Answer{Remedy: f.Remedy, Why: msg.M("explain.why.steps")}
+	remedy := msg.M("explain.remedy.steps")
+	switch {
+	case f.Symptom:
+		out.Verdict, out.Why = msg.M("explain.verdict.symptom", "cause", title), msg.M("explain.why.symptom")
+		return out
+	case f.Remedy == logrules.Restore:
+		remedy, out.Why = msg.M("explain.remedy.restore-own"), msg.M("explain.why.own-database")
+	case f.Remedy == logrules.UnsafeToAct:
+		remedy, out.Why = msg.M("explain.remedy.unsafe-to-act"), msg.M("explain.why.check")
+	}
+	out.Verdict = msg.M("explain.verdict", "cause", title, "sure", msg.M("diagnosis.confidence."+string(f.Confidence)), "remedy", remedy)
+	return out
+}

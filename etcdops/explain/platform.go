@@ -1,0 +1,129 @@
+package explain
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/logrules"
+	"github.com/novatui/novatui/internal/kuberules"
+	"github.com/novatui/novatui/internal/speaker"
+)
+
+// step is a platform's own form of a piece of advice.
+type step struct {
+	texts    []string // ids; none drops the advice
+	commands []string
+}
+
+var restartUnit = []string{"systemctl restart {unit}"}
+
+// rancherSteps replace advice on K3s and RKE2, which manage etcd themselves and on which no
+// procedure of novatui runs.
+var rancherSteps = map[string]step{
+	"diagnosis.do.restart":               {[]string{"explain.rancher.restart"}, restartUnit},
+	"diagnosis.do.then-restart":          {[]string{"explain.rancher.restart"}, restartUnit},
+	"diagnosis.do.renew-certs":           {[]string{"explain.rancher.renew"}, restartUnit},
+	"diagnosis.do.compact-defrag-disarm": {[]string{"explain.rancher.defrag"}, restartUnit},
+	"diagnosis.do.rejoin": {[]string{"explain.rancher.rejoin"}, []string{
+		// Without a server to join, an emptied server creates a second cluster.
+		`grep -rqsE -e '^"?server"?:' -e --server -e _URL= /etc/rancher/{program} /etc/systemd/system/{unit}.service* && ` +
+			`{stop} && mv {data} "{data}-old-$(date +%s)" && systemctl start {unit}`,
+	}},
+	"explain.do.restore":               {[]string{"explain.rancher.restore"}, listSnapshots},
+	"explain.do.restore-own":           {[]string{"explain.rancher.own-database", "explain.rancher.restore"}, listSnapshots},
+	"explain.do.one-or-many":           {[]string{"explain.rancher.rejoin", "explain.rancher.restore"}, listSnapshots},
+	"diagnosis.do.own-database":        {texts: []string{"explain.rancher.own-database"}},
+	"diagnosis.do.bring-back-majority": {texts: []string{"explain.rancher.quorum"}},
+	"diagnosis.do.fix-initial-cluster": {texts: []string{"explain.rancher.membership"}},
+	"diagnosis.do.wait-or-promote":     {texts: []string{"explain.rancher.learner"}},
+	"diagnosis.do.fix-config":          {texts: []string{"explain.rancher.config"}},
+	"diagnosis.do.fix-version":         {texts: []string{"diagnosis.do.fix-version", "explain.rancher.version"}},
+	"diagnosis.do.upgrade":             {texts: []string{"diagnosis.do.upgrade", "explain.rancher.version"}},
+	"diagnosis.do.back-to-mend":        {texts: []string{"diagnosis.do.back-to-mend", "explain.rancher.version"}},
+	"diagnosis.do.look-at-log":         {texts: []string{"explain.rancher.log"}},
+	"diagnosis.do.read-reason":         {texts: []string{"explain.rancher.log"}},
+	"explain.do.diagnose":              {},
+}
+
+var listSnapshots = []string{"ls -lt {server}/db/snapshots/*"}
+
+// kubeadmSteps replace advice where etcd is a static pod, which has no unit to restart.
+var kubeadmSteps = map[string]step{
+	"diagnosis.do.restart":      {texts: []string{"explain.do.static-pod"}},
+	"diagnosis.do.then-restart": {texts: []string{"explain.do.static-pod"}},
+	"diagnosis.do.fix-address":  {texts: []string{"diagnosis.do.fix-address", "explain.do.kubeadm-address"}},
+}
+
+// adaptToPlatform rewrites the advice of etcd's first cause for the platform that the texts show.
+func (x *explainer) adaptToPlatform(c *Cause, remedy logrules.Remedy, reason string) {
+	x.extendAdvice(c, remedy, reason)
+	var steps map[string]step
+	switch {
+	case x.platform.IsRancher():
+		steps = rancherSteps
+		if x.rules.Causes[c.ID].Data || c.ID == "quorum-lost" {
+			c.DoNot = append(c.DoNot, x.platformText("explain.rancher.dont-db", nil))
+		}
+	case x.platform == kuberules.Kubeadm && c.ID == "cert-expired":
+		c.Do = []msg.Msg{msg.M("explain.do.kubeadm-renew")}
+		c.setCommands(kuberules.EachNode, "", kuberules.Known().Rule("kube-cert-expired").CommandsOn(x.platform, nil))
+	case x.platform == kuberules.Kubeadm && !x.heard(speaker.Systemd):
+		steps = kubeadmSteps
+	}
+	var do []msg.Msg
+	var commands []string
+	for _, m := range c.Do {
+		s, replaced := steps[m.ID]
+		if !replaced {
+			do = append(do, m)
+		}
+		for _, id := range s.texts {
+			if id == m.ID {
+				do = append(do, m)
+			} else if !slices.ContainsFunc(do, func(o msg.Msg) bool { return o.ID == id }) {
+				do = append(do, x.platformText(id, nil))
+			}
+		}
+		commands = append(commands, s.commands...)
+	}
+	c.Do = do
+	c.setCommands(kuberules.AffectedNode, "", x.platform.Expand(slices.Compact(commands), nil))
+}
+
+// extendAdvice adds what only the reader of a paste needs to be told.
+func (x *explainer) extendAdvice(c *Cause, remedy logrules.Remedy, reason string) {
+	inPod := x.heard(speaker.Kubelet) || !x.heard(speaker.Systemd) && x.platform != kuberules.K3s
+	switch {
+	case c.ID == "nospace-alarm":
+		c.Do = append(c.Do, msg.M("explain.do.live-objects"))
+		if x.objects.resource != "" {
+			c.Do = append(c.Do, msg.M("explain.do.most-objects", "resource", x.objects.resource, "count", strconv.FormatFloat(x.objects.count, 'f', 0, 64)))
+		}
+	case c.Title.ID == "diagnosis.stopped-by-supervisor.title" && remedy == logrules.FixCause && inPod:
+		c.Do = []msg.Msg{msg.M("explain.do.who-stops"), msg.M("explain.do.diagnose")}
+	case reason == "quorum-not-known":
+		c.Do = append(c.Do, msg.M("explain.do.one-or-many"))
+	}
+	if remedy == logrules.UnsafeToAct {
+		c.Do = append(c.Do, msg.M("explain.do.diagnose"))
+	}
+}
+
+// addPlatformNotes says what the commands of the first cause take for granted.
+func (x *explainer) addPlatformNotes(c *Cause) {
+	runs := func(program string) bool {
+		return slices.ContainsFunc(c.Commands, func(command etcdops.FixCommand) bool { return strings.Contains(command.Line, program) })
+	}
+	if runs("rke2-killall.sh") {
+		c.Do = append(c.Do, msg.M("explain.do.killall"))
+	}
+	if runs("etcdctl ") && x.platform == kuberules.K3s {
+		c.Do = append(c.Do, msg.M("explain.do.k3s-etcdctl"))
+	}
+	if x.assumed {
+		c.Do = append(c.Do, msg.M("explain.do.assumed-k3s"))
+	}
+}
