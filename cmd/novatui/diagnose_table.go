@@ -53,6 +53,7 @@ func writeDiagnosis(w io.Writer, d diagnoseJSON, pr *msg.Printer) error {
 	}
 	for _, c := range d.Causes {
 		writeCause(&b, c, pr)
+		b.WriteString(formatCommands(c.Commands, pr))
 	}
 	if len(d.Threats) > 0 {
 		b.WriteString("\n" + pr.T("cmd.diagnose.threats") + "\n")
