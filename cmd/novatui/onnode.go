@@ -42,6 +42,7 @@ func newOnNode(p *program) *cobra.Command {
 		newOnNodeStrike(p),
 		newOnNodeUnpack(p),
 		newOnNodeSelect(p),
+		newOnNodeUsage(p),
 	)
 	return c
 }
