@@ -129,6 +129,7 @@ type identity struct {
 	ca, cert []byte
 	key      secret
 	host     string // the server name to check
+	login    *Login // for requests that etcd refuses to the certificate
 }
 
 // same reports whether two identities are the same files' contents.

@@ -115,3 +115,30 @@ func (e Etcdctl) AlarmDisarm() (remote.Command, error) {
 func (e Etcdctl) AlarmList() (remote.Command, error) {
 	return e.run(remote.Read, memberTimeout, "alarm", "list", "--write-out=json")
 }
+
+// GrantRoot returns the commands that give the root role to the user of a certificate, adding the user first if add is
+// set. They are for the operator to paste: unless etcdctl's certificate isRoot, they prompt for root's password.
+func (e Etcdctl) GrantRoot(user string, add, isRoot bool) ([]remote.Command, error) {
+	if strings.HasPrefix(user, "-") {
+		return nil, fmt.Errorf("%q would be read as an option", user)
+	}
+	grant, err := e.asRootUser(isRoot, "user", "grant-role", user, "root")
+	if !add {
+		return []remote.Command{grant}, err
+	}
+	create, _ := e.asRootUser(isRoot, "user", "add", user, "--no-password") // fails only where grant does
+	return []remote.Command{create, grant}, err
+}
+
+// DisableAuth is GrantRoot for an etcd that takes no user from certificates, which is all that an API server can show.
+func (e Etcdctl) DisableAuth(isRoot bool) ([]remote.Command, error) {
+	c, err := e.asRootUser(isRoot, "auth", "disable")
+	return []remote.Command{c}, err
+}
+
+func (e Etcdctl) asRootUser(isRoot bool, args ...string) (remote.Command, error) {
+	if !isRoot {
+		args = append(args, "--user="+RootUser)
+	}
+	return e.own().run(remote.Change, memberTimeout, args...)
+}

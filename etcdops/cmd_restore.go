@@ -261,6 +261,16 @@ func (h Host) MarkLog(tag, file, offset, record string) (remote.Command, error) 
 // snapshot from it to file, and stops it again; the process is proved gone.
 // The copy is spent afterwards. limit bounds the whole.
 func (h Host) SalvageSnapshot(tag, file string, limit time.Duration) (remote.Command, error) {
+	return h.salvageWith("salvage.sh", tag, file, limit)
+}
+
+// SalvageDatabase is SalvageSnapshot for data with etcd's authentication enabled. It needs no user: the snapshot is made
+// of the database file, once etcd has applied its log to it and has stopped.
+func (h Host) SalvageDatabase(tag, file string, limit time.Duration) (remote.Command, error) {
+	return h.salvageWith("salvage-auth.sh", tag, file, limit)
+}
+
+func (h Host) salvageWith(scriptName, tag, file string, limit time.Duration) (remote.Command, error) {
 	etcd, err := h.Tool("etcd")
 	etcdctl, missing := h.Tool("etcdctl")
 	err = cmp.Or(err, missing)
@@ -268,7 +278,7 @@ func (h Host) SalvageSnapshot(tag, file string, limit time.Duration) (remote.Com
 	if name == "" {
 		name = "default"
 	}
-	c := script.Command("salvage.sh", remote.Change, limit,
+	c := script.Command(scriptName, remote.Change, limit,
 		msg.M("command.salvage", "path", file),
 		path.Join(h.RunDir(tag), "salvage"), file, etcd, etcdctl, name, strconv.Itoa(int(limit/time.Second)-15))
 	if limit < 30*time.Second {

@@ -34,12 +34,15 @@ type Collector struct {
 	passes string
 	// failures: see UseFailures.
 	failures func() []FailedSource
+	// login: see UseLogin.
+	login *Login
 
 	mu      sync.Mutex
 	copies  CopiesFacts // as they were found last
 	known   map[string]nodeState
 	clients map[string]*endpoint
 	closer  map[string]closer
+	usage   keptUsage
 }
 
 // nodeState is what the collector keeps of a node between calls. It holds
@@ -81,7 +84,15 @@ func (c *Collector) Close() error {
 // own facts; the error is for what makes the whole impossible: no nodes, or the
 // context ended.
 func (c *Collector) Collect(ctx context.Context) (Facts, error) {
-	return c.collect(ctx, make(planeProbes, len(c.nodes)))
+	f, err := c.collect(ctx, make(planeProbes, len(c.nodes)))
+	if err != nil {
+		return f, err
+	}
+	if c.promptForLogin(ctx, f.Auth) { // here and not in a run, whose steps have deadlines
+		return c.Collect(ctx)
+	}
+	c.fillUsage(ctx, &f)
+	return f, ctx.Err()
 }
 
 // CollectEtcd is Collect without the control plane, which no guard and no step depends on.
@@ -102,7 +113,7 @@ func (c *Collector) collect(ctx context.Context, probes planeProbes) (Facts, err
 		nodes := slices.Clone(f.Nodes)
 		var plane controlplane.Facts
 		remote.Each([]func(){
-			func() { c.fillKubernetes(ctx, &f); c.lookCloser(ctx, &f, true) },
+			func() { c.fillAuth(ctx, &f); c.fillKubernetes(ctx, &f); c.lookCloser(ctx, &f, true) },
 			func() { plane = c.finishPlane(ctx, nodes, probes) },
 		}, func(_ int, fn func()) error { fn(); return nil })
 		f.ControlPlane = plane
@@ -204,6 +215,7 @@ func (c *Collector) probeNode(ctx context.Context, conn remote.Conn, n NodeFacts
 	}
 	c.passOver(&n)
 	m.client, n.ClientUse = askAs(ctx, conn, n, m)
+	m.client.login = c.login
 	s := c.remember(n.Node, m, out.first.Sub(out.sent))
 	var a answer
 	var ready ReadyzFacts

@@ -33,8 +33,11 @@ type endpoint struct {
 	kv          clientv3.KV
 	cluster     clientv3.Cluster
 	maintenance clientv3.Maintenance
+	login       *Login
+	loginTurn   chan struct{} // held by the request that logs in
 
-	mu sync.Mutex
+	mu    sync.Mutex
+	grant grant
 	// failed is the last error of dialling; the waiters are calls that it
 	// ends.
 	failed  error
@@ -63,10 +66,11 @@ func newEndpoint(rawURL string, dial dialFunc, id identity, now func() time.Time
 			return nil, err
 		}
 	}
-	e := &endpoint{url: rawURL, waiters: map[int]context.CancelCauseFunc{}}
+	e := &endpoint{url: rawURL, waiters: map[int]context.CancelCauseFunc{}, login: id.login, loginTurn: make(chan struct{}, 1)}
 	e.conn, err = grpc.NewClient("passthrough:///"+addr,
 		grpc.WithTransportCredentials(insecure.NewCredentials()),
 		grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) {
+			e.setGrant(grant{})
 			c, err := dialSecure(ctx, dial, addr, secure)
 			if err != nil {
 				e.fail(err)
@@ -74,6 +78,7 @@ func newEndpoint(rawURL string, dial dialFunc, id identity, now func() time.Time
 			return c, err
 		}),
 		grpc.WithDisableServiceConfig(),
+		grpc.WithUnaryInterceptor(e.authorize),
 	)
 	if err != nil {
 		return nil, fmt.Errorf("preparing the connection to %s: %w", rawURL, err)
@@ -207,7 +212,8 @@ func (e *endpoint) ask(ctx context.Context, limit time.Duration) answer {
 	}
 	// Permission denied is an answer that went through consensus: healthy, by
 	// etcdctl's own rule.
-	a.facts.Healthy = errs[1] == nil || errors.Is(errs[1], rpctypes.ErrPermissionDenied)
+	a.facts.Healthy = errs[1] == nil || IsDenied(errs[1])
+	a.facts.Denied = IsDenied(errs[0]) || IsDenied(errs[4])
 	a.facts.TookMillis = took.Milliseconds()
 	a.facts.Revision = max(a.facts.Revision, revision)
 	if !a.facts.Healthy {

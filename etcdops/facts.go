@@ -177,6 +177,9 @@ func (n NodeFacts) Silent() bool { return !n.Reachable && n.ErrorKind.Silent() }
 // Unasked reports whether etcd runs on a node and could not be asked anything, because its settings
 // were not there or name no address: whether it serves is not known.
 func (n NodeFacts) Unasked() bool {
+	if n.Endpoint.Denied && !n.Endpoint.Answers {
+		return true
+	}
 	e := n.Endpoint
 	return n.Reachable && !e.Asked && !e.Answers && !e.PeerAnswers && (n.Service.Running() || len(n.Running) > 0) &&
 		len(Host{Facts: n}.ClientURLs()) == 0
@@ -184,6 +187,9 @@ func (n NodeFacts) Unasked() bool {
 
 // WhyNot says in words why the probe did not run on the node, or why etcd could not be asked there.
 func (n NodeFacts) WhyNot() msg.Msg {
+	if n.Endpoint.Denied && !n.Endpoint.Answers {
+		return msg.M("auth.status-denied")
+	}
 	if n.Unasked() {
 		return msg.M("failure.settings", "path", n.Env.Path)
 	}
@@ -293,6 +299,8 @@ type EndpointFacts struct {
 	// member whose client port is silent; ClusterID and Version are then from
 	// there too).
 	OwnMembersFrom string `json:"own_members_from,omitempty"`
+	// Denied means that etcd's authentication refused a read: what the keys would tell is unknown, not absent.
+	Denied bool `json:"denied,omitempty"`
 	// PeerAnswers says that the peer port was asked and answered.
 	PeerAnswers bool `json:"peer_answers,omitempty"`
 	// Via is the node through whose tunnel the endpoint was asked, when its own

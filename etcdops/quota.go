@@ -88,24 +88,39 @@ func (n NodeFacts) NearQuota() bool {
 }
 
 // TightQuota says what to set, and where, when the quota is too small for what is in use;
-// zero when it is not. The figure leaves half of the quota free, up to the most that etcd
-// recommends. Beyond that only deleting helps.
+// zero when it is not.
 func (n NodeFacts) TightQuota() msg.Msg {
-	used, quota := n.Endpoint.DBSizeInUse, n.Quota()
-	if !n.Endpoint.Answers || ofQuota(n, used) < quotaTightPercent {
+	percent := ofQuota(n, n.Endpoint.DBSizeInUse)
+	if !n.Endpoint.Answers || percent < quotaTightPercent {
 		return msg.Msg{}
 	}
-	args := []any{"node", n.Node, "percent", ofQuota(n, used), "path", n.Env.Path}
-	want := int64(DefaultQuota)
-	for want < 2*used && want < MaxQuota {
-		want *= 2
-	}
-	if want <= quota || n.Platform.Traits().Operated { // which has the largest one, and writes the manifest itself
+	args, want := []any{"node", n.Node, "percent", percent, "path", n.Env.Path}, n.LargerQuota()
+	if want == 0 {
 		return msg.M("defrag.quota.max", args...)
 	}
-	args = append(args, "gib", want>>30)
+	args = append(args, "gib", want>>30, "set", n.QuotaSetting(want))
 	if n.Platform.Traits().Pods {
-		return msg.M("defrag.quota.raise-pod", append(args, "set", "--quota-backend-bytes="+strconv.FormatInt(want, 10))...)
+		return msg.M("defrag.quota.raise-pod", args...)
 	}
-	return msg.M("defrag.quota.raise", append(args, "set", "ETCD_QUOTA_BACKEND_BYTES="+strconv.FormatInt(want, 10))...)
+	return msg.M("defrag.quota.raise", args...)
+}
+
+// LargerQuota returns a quota of which half stays free, up to the most that etcd recommends, or 0 if it cannot be raised.
+func (n NodeFacts) LargerQuota() int64 {
+	want := int64(DefaultQuota)
+	for want < 2*n.Endpoint.DBSizeInUse && want < MaxQuota {
+		want *= 2
+	}
+	if want <= n.Quota() || n.Platform.Traits().Operated { // which has the largest one, and writes the manifest itself
+		return 0
+	}
+	return want
+}
+
+// QuotaSetting returns the flag or the variable that sets the quota on the node.
+func (n NodeFacts) QuotaSetting(bytes int64) string {
+	if n.Platform.Traits().Pods {
+		return "--quota-backend-bytes=" + strconv.FormatInt(bytes, 10)
+	}
+	return "ETCD_QUOTA_BACKEND_BYTES=" + strconv.FormatInt(bytes, 10)
 }

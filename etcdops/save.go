@@ -8,6 +8,8 @@ import (
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+
+	"github.com/novatui/novatui/assets/msg"
 )
 
 // silence is how long a member may send nothing while a snapshot is taken.
@@ -31,6 +33,9 @@ func (f Facts) saver() (NodeFacts, bool) {
 // Save writes a snapshot of the data that a quorum serves, as etcdctl snapshot save does, and names the node whose
 // member sent it.
 func (c *Collector) Save(ctx context.Context, f Facts, to io.Writer) (node string, err error) {
+	if f.Auth.LacksRoot() {
+		return "", f.Auth.lackError()
+	}
 	n, ok := f.saver()
 	if !ok {
 		return "", errors.New("no member is healthy")
@@ -39,12 +44,15 @@ func (c *Collector) Save(ctx context.Context, f Facts, to io.Writer) (node strin
 	if err != nil {
 		return n.Node, err
 	}
+	if f.Auth.NeedsLogin() {
+		e.checkRoot(ctx, hashTimeout) // renews the token, which a stream cannot do
+	}
 	err = e.call(ctx, bulkTimeout, func(ctx context.Context) error {
 		ctx, cancel := context.WithCancelCause(ctx)
 		defer cancel(nil)
 		watch := time.AfterFunc(silence, func() { cancel(fmt.Errorf("nothing came for %s", silence)) })
 		defer watch.Stop()
-		parts, err := pb.NewMaintenanceClient(e.conn).Snapshot(ctx, &pb.SnapshotRequest{})
+		parts, err := pb.NewMaintenanceClient(e.conn).Snapshot(withToken(ctx, e.currentGrant().token), &pb.SnapshotRequest{})
 		for err == nil {
 			var part *pb.SnapshotResponse
 			if part, err = parts.Recv(); err == nil {
@@ -60,6 +68,9 @@ func (c *Collector) Save(ctx context.Context, f Facts, to io.Writer) (node strin
 		}
 		return err //nolint:wrapcheck // wrapped below
 	})
+	if IsDenied(err) {
+		err = msg.WithHint(err, msg.M("auth.how"))
+	}
 	if err != nil {
 		return n.Node, fmt.Errorf("taking a snapshot of %s: %w", n.Node, err)
 	}

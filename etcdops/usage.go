@@ -1,6 +1,12 @@
 package etcdops
 
-import "github.com/novatui/novatui/etcdops/objects"
+import (
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops/objects"
+)
+
+// shownShares is how many of each list a screen shows. The JSON has more.
+const shownShares = 3
 
 // UsageFacts says what fills the database of one member. It is collected only where the quota is reached or near.
 type UsageFacts struct {
@@ -15,4 +21,50 @@ type UsageFacts struct {
 	objects.Usage
 	// Error says why the database file could not be read. Live data and old revisions are unknown then.
 	Error string `json:"error,omitempty"`
+}
+
+// Measured reports whether the database was read.
+func (u UsageFacts) Measured() bool { return u.Node != "" && u.Error == "" && u.QuotaBytes > 0 }
+
+// LivePercent is how much of the quota a compaction and a defragmentation would leave in use.
+func (u UsageFacts) LivePercent() int64 { return u.LiveBytes * 100 / max(1, u.QuotaBytes) }
+
+// Overfull reports whether the live data alone leaves too little of the quota, so that a defragmentation is not enough.
+// A fifth of a small quota is used up by the history between two compactions.
+func (u UsageFacts) Overfull() bool {
+	tight := u.LivePercent() >= quotaTightPercent && u.QuotaBytes-u.LiveBytes < defragBytes
+	return u.Measured() && (tight || u.LivePercent() >= quotaFullPercent)
+}
+
+// Roomy reports whether the live data was seen to leave room, however much history is in use beside it.
+func (u UsageFacts) Roomy() bool { return u.Measured() && u.LivePercent() < quotaTightPercent }
+
+// Lines returns the report for people: a heading, then a line for each figure. It is empty where nothing was measured.
+func (u UsageFacts) Lines() []msg.Msg {
+	if u.Node == "" {
+		return nil
+	}
+	lines := []msg.Msg{msg.M("quota.db.head", "node", u.Node, "size", SizeText(u.SizeBytes), "quota", SizeText(u.QuotaBytes))}
+	if u.Error != "" {
+		return append(lines, msg.M("quota.db.unread", "free", SizeText(u.FreeBytes), "error", u.Error))
+	}
+	lines = append(lines, msg.M("quota.db.parts", "live", SizeText(u.LiveBytes), "history", SizeText(u.HistoryBytes), "free", SizeText(u.FreeBytes)))
+	// What takes less than a hundredth would only hide the rest.
+	matters := func(bytes int64) bool { return bytes*100 >= u.SizeBytes }
+	for _, list := range []struct {
+		id     string
+		shares []objects.Share
+	}{{"quota.db.kind", u.Kinds}, {"quota.db.namespace", u.Namespaces}, {"quota.db.writer", u.Writers}} {
+		for i, s := range list.shares {
+			if i < shownShares && matters(s.Bytes+s.HistoryBytes) {
+				share := msg.M("quota.db.share", "n", s.Objects, "size", SizeText(s.Bytes),
+					"churns", matters(s.HistoryBytes), "history", SizeText(s.HistoryBytes))
+				lines = append(lines, msg.M(list.id, "name", s.Name, "share", share))
+			}
+		}
+	}
+	for _, w := range u.Largest[:min(len(u.Largest), shownShares)] {
+		lines = append(lines, msg.M("quota.db.largest", "name", w.String(), "size", SizeText(w.Bytes)))
+	}
+	return lines
 }

@@ -32,6 +32,8 @@ func (d StateDir) Saved() string { return filepath.Join(string(d), "saved") }
 type Options struct {
 	SSH  ssh.Options
 	Dirs StateDir
+	// Etcd is for a cluster with etcd's authentication enabled.
+	Etcd etcdops.Credentials
 	// Led is how the operator was led to the cluster. Every run keeps it, so that the commands that are shown
 	// with a run's name need nothing more than that name.
 	Led engine.Origin
@@ -59,6 +61,7 @@ type Session struct {
 	pool      *ssh.Pool
 	collector *etcdops.Collector
 	programs  *etcdops.NodePrograms
+	login     *etcdops.Login
 
 	mu sync.Mutex
 	// fresh are connections that replaced ones whose answer was lost; replaced
@@ -99,6 +102,7 @@ func New(cluster inventory.Cluster, o Options) *Session {
 	s.transport = ssh.New(o.SSH)
 	s.pool = ssh.NewPool(s.transport, cluster.Nodes)
 	s.programs = etcdops.NewNodePrograms(thisProgram())
+	s.login = etcdops.NewLogin(o.Etcd, o.SSH.Asker)
 	s.collects()
 	return s
 }
@@ -107,6 +111,7 @@ func New(cluster inventory.Cluster, o Options) *Session {
 func (s *Session) collects() {
 	s.collector = etcdops.NewCollector(configOf(s.cluster), s.cluster.Nodes, looking{s})
 	s.collector.UsePrograms(s.programs)
+	s.collector.UseLogin(s.login)
 	s.collector.PassOver(s.PassOver)
 	s.collector.UseFailures(s.listFailedSources)
 }
@@ -153,9 +158,10 @@ func (s *Session) Conn(ctx context.Context, name string) (remote.Conn, error) {
 	c, ok := s.fresh[name]
 	s.mu.Unlock()
 	if ok && open(c) {
-		return c, nil
+		return s.login.Wrap(c), nil
 	}
-	return s.pool.Conn(ctx, n)
+	c, err = s.pool.Conn(ctx, n)
+	return s.login.Wrap(c), err
 }
 
 // open reports whether a connection has not broken, as far as it knows.
@@ -183,7 +189,7 @@ func (s *Session) Reconnect(ctx context.Context, name string) (remote.Conn, erro
 		s.replaced = append(s.replaced, old)
 	}
 	s.fresh[name] = c
-	return c, nil
+	return s.login.Wrap(c), nil
 }
 
 // Connect implements backend.Backend.

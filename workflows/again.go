@@ -27,7 +27,7 @@ func (w *world) again(s engine.State) engine.Again {
 		changed = msg.M("again.healthy")
 	}
 	if changed.Zero() {
-		return engine.Again{Guards: w.guards(later.stillRight(j)...)}
+		return engine.Again{Guards: w.guards(append(later.stillRight(j), later.authRules()...)...)}
 	}
 	held, unseen := later.heldBy(f, j)
 	if off, parts := later.planeKeptOff(f, j); len(held) == 0 && !unseen && off != "" {

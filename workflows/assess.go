@@ -89,7 +89,7 @@ func Assess(f etcdops.Facts, v etcdops.Verdict) []Assessed {
 				list = append(list, assessed(p.name, nodes, w.guards(no)))
 				continue
 			}
-			a := assessed(p.name, nodes, w.guards(slices.Concat(w.goneRules(), p.guards(w, nodes))...))
+			a := assessed(p.name, nodes, w.guards(slices.Concat(w.goneRules(), w.authRules(), p.guards(w, nodes))...))
 			a.Gone = w.gone()
 			a.Stages = stagesOf(f, v, p, nodes, gone)
 			list = append(list, a)

@@ -113,10 +113,17 @@ func defragWorth() rule {
 	}}
 }
 
-// quotaFits warns where making room will hardly help for long, and says what does. How much of
-// what is in use is history is only known when it is dropped, so the report says it again.
+// quotaFits warns where making room will hardly help for long, and says what does. Unless the
+// database was measured, how much of what is in use is history is only known when it is dropped.
 func quotaFits() rule {
 	return rule{"quota", func(f etcdops.Facts, _ etcdops.Verdict) ruling {
+		switch u := f.Usage; {
+		case u.Roomy():
+			return pass(msg.M("guard.quota.pass"))
+		case u.Overfull() && len(f.OutOfSpace()) > 0:
+			// With an override it may buy the minutes in which to stop a writer.
+			return typed(msg.M("guard.quota.overfull", "percent", u.LivePercent())).on("%s: live=%d quota=%d", u.Node, u.LiveBytes, u.QuotaBytes)
+		}
 		for _, n := range f.Nodes {
 			if tight := n.TightQuota(); !tight.Zero() {
 				return warn(msg.M("guard.quota.warn", "what", tight)).

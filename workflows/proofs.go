@@ -180,6 +180,9 @@ func hashProof(f etcdops.Facts, expected []string) Proof {
 	if p.Result == Proved {
 		p.Detail = msg.M("proof.hash.detail", "hash", hash, "revision", f.HashRevision)
 	}
+	if p.Result == Unproved && f.Auth.LacksRoot() {
+		return p.open(deniedProof(f))
+	}
 	return p
 }
 

@@ -67,8 +67,12 @@ func restartGuards(w *world, nodes []string) []rule {
 	return rules
 }
 
-// saveSurvivors takes a snapshot of each member that runs without a quorum.
+// saveSurvivors takes a snapshot of each member that runs without a quorum. Where that needs a
+// login there is none to be had, because logging in needs quorum.
 func (w *world) saveSurvivors() []engine.Step {
+	if w.base.Facts.Auth.NeedsLogin() {
+		return nil
+	}
 	var steps []engine.Step
 	for _, n := range w.base.Facts.Nodes {
 		if n.Endpoint.Answers && !n.Endpoint.Learner {

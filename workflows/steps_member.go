@@ -111,7 +111,7 @@ func (w *world) addMember(helper etcdops.NodeFacts, node string) engine.Step {
 func (w *world) promote(helper etcdops.NodeFacts, node string) engine.Step {
 	via := helper.Node
 	h := w.host(via)
-	promote, err := h.Etcdctl().MemberPromote("@{" + slotMember + "}")
+	promotes := w.promoteCommands(via, node)
 	list, listErr := h.Etcdctl().MemberList()
 	list.Quiet = true
 	voter := func(ctx context.Context, x *engine.Exec) (engine.Probed, error) {
@@ -130,21 +130,25 @@ func (w *world) promote(helper etcdops.NodeFacts, node string) engine.Step {
 	return engine.Step{
 		ID: stepID(StepPromote, node), Node: via, Effect: remote.Change,
 		Title: msg.M("step.promote.title", "member", w.label(node)), Why: msg.M("step.promote.why"), IfItFails: msg.M("step.promote.fail"),
-		Commands: []engine.NodeCommand{w.on(via, promote, err)},
+		Commands: promotes.all,
 		Checks:   []engine.NodeCommand{w.on(via, list, listErr)},
 		Probe:    voter,
 		Do: func(ctx context.Context, x *engine.Exec) error {
 			ctx, cancel := context.WithTimeout(ctx, joinLimit)
 			defer cancel()
 			return x.Poll(ctx, lookEvery*2, msg.M("wait.promote", "member", w.label(node)), func(ctx context.Context) (bool, error) {
-				r, err := x.Try(ctx, via, promote)
+				promote, found, err := w.choosePromote(ctx, promotes)
+				if !found {
+					return false, err
+				}
+				r, err := x.Try(ctx, promote.Node, promote.Command)
 				if err != nil {
 					return false, err
 				}
 				if r.Exit != 0 && strings.Contains(string(r.Stderr), "in sync with leader") {
 					return false, nil
 				}
-				return true, r.Check(via, promote)
+				return true, r.Check(promote.Node, promote.Command)
 			})
 		},
 	}

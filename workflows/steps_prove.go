@@ -136,7 +136,7 @@ func (w *world) ends(ctx context.Context, x *engine.Exec, e *ending) (bool, erro
 
 // needsAnotherFix reports whether the proof lacks something that this run does not repair: waiting does not help.
 func (p Proof) needsAnotherFix() bool {
-	return p.Detail.ID == quotaLeft || p.Detail.ID == operatorsLeft
+	return p.Detail.ID == quotaLeft || p.Detail.ID == authLeft || p.Detail.ID == operatorsLeft
 }
 
 // onlyUntold reports whether nothing is left to prove but what Kubernetes does not tell, and
@@ -289,6 +289,9 @@ func (w *world) snapshotData(ctx context.Context, x *engine.Exec, f etcdops.Fact
 		return proof("snapshot", msg.Msg{}, msg.M("proof.revision-low", "have", revision, "want", wantRevision), nil), nil
 	}
 	keys, err := w.site.CountKeys(ctx, node, began)
+	if etcdops.IsDenied(err) {
+		return proof("snapshot", msg.Msg{}, msg.Msg{}, nil).open(deniedProof(f)), nil
+	}
 	if errors.Is(err, etcdops.ErrCompacted) {
 		// The API server's own compaction, every five minutes: a late resume.
 		return proof("snapshot-revision", msg.M("proof.keys-compacted", "revision", revision), msg.Msg{}, nil), nil

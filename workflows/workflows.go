@@ -226,6 +226,7 @@ func newPlan(w *world, r Request, title msg.Msg) *draft {
 	if w.undone == nil { // a rollback has guards of its own on every step, and asks for no phrase again
 		b.Again(w.again)
 		d.Guards(w.goneRules()...)
+		d.Guards(w.authRules()...)
 	}
 	return d
 }

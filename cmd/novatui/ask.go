@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -152,6 +153,8 @@ func (a *terminalAsker) words(q remote.Question) string {
 		prompt = p.t("cmd.ask.passphrase", "file", q.Subject)
 	case "password":
 		prompt = p.t("cmd.ask.password", "node", q.Node, "host", q.Host)
+	case etcdops.QuestionEtcdPassword:
+		prompt = p.t("auth.prompt", "user", q.Subject)
 	case "root":
 		prompt = p.t("cmd.ask.root", "host", q.Host, "program", q.Subject)
 	}

@@ -35,7 +35,8 @@ var runnable = []string{"restart", "rejoin"}
 func writePlanScript(w io.Writer, plan engine.Plan, facts etcdops.Facts, nodes []remote.Node, pr *msg.Printer) error {
 	s := &planScript{plan: plan, facts: facts, nodes: nodes, pr: pr, helpers: map[string]string{}}
 	// A shell cannot take novatui along to a node either, nor wait for operators.
-	runs := slices.Contains(runnable, plan.Procedure) && !facts.Platform().Traits().Operated &&
+	// And it would have to put etcd's password on a command line, and to find the leader for a promote.
+	runs := slices.Contains(runnable, plan.Procedure) && !facts.Platform().Traits().Operated && !facts.Auth.Enabled &&
 		!slices.ContainsFunc(plan.Stages, func(s engine.Stage) bool { return s.ID == "program" })
 	s.head(runs)
 	s.steps()

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
 )
 
 // program is one invocation: its streams, its environment and the flags that
@@ -35,6 +36,8 @@ type program struct {
 	kept string
 	// looks: the command changes nothing on any node.
 	looks bool
+	// etcdUser is what flags and environment give for etcd's authentication.
+	etcdUser etcdops.Credentials
 	// oneLine: another novatui reads the errors, and not a person.
 	oneLine bool
 }
@@ -49,6 +52,8 @@ type globalFlags struct {
 	noColor bool
 	batch   bool
 	output  string
+
+	etcdUser, etcdPasswordFile string
 }
 
 // run executes the command line and returns the exit status. It is the only

@@ -63,6 +63,8 @@ func (p *program) globalFlags(root *cobra.Command) {
 	f.StringVar(&p.flags.cluster, "cluster", "", "help.flag.cluster")
 	f.StringVar(&p.flags.nodes, "nodes", "", "help.flag.nodes")
 	f.StringVar(&p.flags.unit, "unit", "", "help.flag.unit")
+	f.StringVar(&p.flags.etcdUser, "etcd-user", "", "help.flag.etcd-user")
+	f.StringVar(&p.flags.etcdPasswordFile, "etcd-password-file", "", "help.flag.etcd-password-file")
 	f.StringVar(&p.flags.lang, "lang", "", "help.flag.lang")
 	f.BoolVar(&p.flags.batch, "batch", false, "help.flag.batch")
 	f.BoolVar(&p.flags.noColor, "no-color", false, "help.flag.no-color")
@@ -87,7 +89,10 @@ func (p *program) checkGlobals(cmd *cobra.Command) error {
 	if p.flags.cluster != "" && p.flags.nodes != "" {
 		return wrongUsage(msg.M("usage.cluster-and-nodes"), msg.M("usage.hint.one-of-them"))
 	}
-	return checkUnit(p.flags.unit)
+	if err := checkUnit(p.flags.unit); err != nil {
+		return err
+	}
+	return p.readEtcdUser()
 }
 
 // rootArgs turns a word that is no command into a usage error that names the

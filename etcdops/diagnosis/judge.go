@@ -44,6 +44,7 @@ func Diagnose(f etcdops.Facts) etcdops.Verdict {
 	j.rankCauses()
 	v := etcdops.Verdict{State: j.clusterState(), Quorum: j.quorum, Members: j.verdicts()}
 	v.Recommended = j.relieved(j.certsFirst(j.recommend()))
+	v.Recommended = j.adviseAuth(j.adviseQuota(v.Recommended))
 	j.forgetAsides()
 	j.adviseCloser()
 	v.Causes = j.causes

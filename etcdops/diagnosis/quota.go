@@ -1,9 +1,12 @@
 package diagnosis
 
 import (
+	"cmp"
 	"slices"
 
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/remote"
 )
 
 // canMakeRoom reports whether nothing stands before a defragmentation: it blocks every member
@@ -13,4 +16,94 @@ func (j *judge) canMakeRoom() bool {
 	return j.count(serving) == len(j.members) && !j.corruptAlarm() && all(j.nodes, func(c nodeCase) bool {
 		return c.facts.Reachable && !slices.ContainsFunc(j.openOutside(c.facts.Node), func(o etcdops.Cause) bool { return o.ID == "disk-full" })
 	})
+}
+
+// adviseQuota replaces the recommendation to defragment where the live data alone fills the quota. Deleting what has
+// leaked comes first; where nothing stands out or no API server could delete it, the quota is raised.
+func (j *judge) adviseQuota(r etcdops.Recommendation) etcdops.Recommendation {
+	u := j.f.Usage
+	at := slices.IndexFunc(j.causes, func(c etcdops.Cause) bool { return c.ID == "nospace-alarm" })
+	if r.Procedure != etcdops.ProcedureDefrag || !u.Overfull() || at < 0 {
+		return r
+	}
+	n, _ := j.f.NodeByName(u.Node)
+	do := []msg.Msg{msg.M("quota.do.not-enough", "percent", u.LivePercent())}
+	why, larger := "quota.rec.by-hand", n.LargerQuota()
+	var commands []etcdops.FixCommand
+	deletions := u.PlanDeletions()
+	node, client, canAsk := j.findKubectl()
+	switch {
+	case len(deletions) > 0 && canAsk:
+		why, commands = "quota.rec.delete", []etcdops.FixCommand{{Line: "novatui snapshot save"}}
+		for _, d := range deletions {
+			do = append(do, describeDeletion(d)...)
+			for _, line := range d.Lines(client) {
+				commands = append(commands, etcdops.FixCommand{Node: node, Line: line})
+			}
+		}
+		if node == "" {
+			do = append(do, msg.M("quota.do.context", "client", client))
+		}
+		if larger > 0 {
+			do = append(do, msg.M("quota.do.or-raise", "how", describeRaise(n, larger)))
+		}
+	case larger > 0:
+		do = append(do, msg.M("quota.do.raise", "how", describeRaise(n, larger)))
+		if commands = j.raiseQuota(larger); commands != nil {
+			why = "quota.rec.raise"
+		}
+	default:
+		do = append(do, msg.M("quota.do.by-hand"))
+	}
+	for i := range j.causes {
+		if c := &j.causes[i]; c.ID == "nospace-alarm" {
+			c.Do = do
+		}
+	}
+	if commands != nil {
+		j.causes[at].Commands = append(commands,
+			etcdops.FixCommand{Line: "novatui plan defrag --out defrag.json"},
+			etcdops.FixCommand{Line: "novatui apply defrag.json --confirm=" + remote.Quote(j.f.Config.Cluster)})
+	}
+	return etcdops.Recommendation{Procedure: etcdops.ProcedureFixCause, Nodes: r.Nodes, Why: msg.M(why, "percent", u.LivePercent())}
+}
+
+func describeDeletion(d etcdops.Deletion) []msg.Msg {
+	do := []msg.Msg{msg.M("quota.do.delete", "n", d.Count, "kind", d.Kind, "namespace", d.Namespace, "all", d.Whole, "size", etcdops.SizeText(d.Frees))}
+	if d.Writer != "" {
+		do = append(do, msg.M("quota.do.stop-writer", "writer", d.Writer))
+	}
+	return do
+}
+
+func describeRaise(n etcdops.NodeFacts, bytes int64) msg.Msg {
+	return msg.M("quota.raise", "gib", bytes>>30, "set", n.QuotaSetting(bytes), "path", n.Env.Path)
+}
+
+// findKubectl returns where and how to reach an API server. A node's own admin.conf cannot lead to another cluster, as the
+// operator's current context can. found is false where every API server was seen not to be ready.
+func (j *judge) findKubectl() (node, client string, found bool) {
+	asked, ready := false, false
+	for _, n := range j.f.Nodes {
+		asked, ready = asked || n.Readyz.Asked, ready || n.Readyz.OK
+		if n.Readyz.OK && (n.Platform == etcdops.PlatformKubeadm || n.Host.Kubeadm != "") {
+			return n.Node, "kubectl --kubeconfig=" + remote.Quote(etcdops.Host{Facts: n}.Path("/etc/kubernetes/admin.conf")), true
+		}
+	}
+	return "", cmp.Or(j.f.Platform().Traits().Client, "kubectl"), ready || !asked
+}
+
+// raiseQuota returns the commands for one member after the other, or nil unless there are some for each.
+func (j *judge) raiseQuota(bytes int64) []etcdops.FixCommand {
+	var commands []etcdops.FixCommand
+	for _, node := range j.memberNodes() {
+		lines := etcdops.Host{Config: j.f.Config, Facts: j.caseOf(node).facts}.RaiseQuota(bytes)
+		if lines == nil {
+			return nil
+		}
+		for _, line := range lines {
+			commands = append(commands, etcdops.FixCommand{Node: node, Line: line})
+		}
+	}
+	return commands
 }

@@ -37,7 +37,7 @@ func (p *Prompt) Asks() {}
 // Title implements Overlay.
 func (p *Prompt) Title() msg.Msg {
 	switch p.q.Kind {
-	case "host-key", "passphrase", "password", "code", "sudo", "root", "confirm", "notice":
+	case "host-key", "passphrase", "password", "code", "sudo", "root", "etcd", "confirm", "notice":
 		return msg.M("ui.prompt."+p.q.Kind+".title", "node", p.q.Node)
 	}
 	return msg.M("ui.prompt.other.title", "node", p.q.Node)

@@ -1,0 +1,180 @@
+package etcdops
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/remote"
+)
+
+// UseLogin gives the collector the credentials for an etcd with authentication. Call it before Collect.
+func (c *Collector) UseLogin(l *Login) { c.login = l }
+
+// promptForLogin asks for a password where one is needed, and reports whether to collect again with it.
+func (c *Collector) promptForLogin(ctx context.Context, a AuthFacts) bool {
+	if !c.login.prompt(ctx, a) {
+		return false
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, e := range c.clients {
+		e.setGrant(grant{})
+	}
+	return true
+}
+
+// askedNode is a node whose etcd responded, if only with a refusal.
+type askedNode struct {
+	NodeFacts
+	client *endpoint
+	state  nodeState
+}
+
+func (c *Collector) listAsked(f *Facts) []askedNode {
+	var all []askedNode
+	for _, n := range f.Nodes {
+		if e := n.Endpoint; !e.Answers && !e.Denied || e.Learner || e.Via != "" {
+			continue
+		}
+		state, _ := c.state(n.Node)
+		if client, err := c.endpointOf(n); err == nil {
+			all = append(all, askedNode{n, client, state})
+		}
+	}
+	return all
+}
+
+// fillAuth finds out whether etcd checks users, and what each user may do.
+func (c *Collector) fillAuth(ctx context.Context, f *Facts) {
+	user, _ := c.login.credentials()
+	f.Auth = AuthFacts{Login: AuthUser{Name: remote.Clean(user)}}
+	asked := c.listAsked(f)
+	if f.Auth.Enabled = detectAuth(ctx, f, asked); !f.Auth.Enabled {
+		return
+	}
+	clients := make([]AuthUser, len(asked))
+	remote.Each(asked, func(i int, n askedNode) error {
+		cert, _ := Host{Facts: n.NodeFacts}.cert(cmp.Or(n.ClientUse, "client"))
+		clients[i] = userOf(n.Node, cert)
+		clients[i].Access = n.client.checkRoot(withCertificateOnly(ctx), n.state.limit)
+		return nil
+	})
+	weakest := max(0, slices.IndexFunc(clients, func(u AuthUser) bool { return u.Access.Refused() }))
+	f.Auth.Client = clients[weakest]
+	if n := asked[weakest]; user != "" && f.Auth.NeedsLogin() {
+		f.Auth.Login.Node, f.Auth.Login.Access = n.Node, n.checkLogin(ctx)
+	}
+	c.login.setNeeded(f.Auth.NeedsLogin())
+	for _, n := range asked {
+		cert, found := Host{Facts: n.NodeFacts}.cert("api")
+		api := userOf(n.Node, cert)
+		if !found || cert.Key == "" || slices.ContainsFunc(f.Auth.API, func(u AuthUser) bool { return u.Name == api.Name }) {
+			continue
+		}
+		if api.Access = c.checkAPI(ctx, n, cert); api.Access != "" {
+			f.Auth.API = append(f.Auth.API, api)
+		}
+	}
+}
+
+// detectAuth reports whether etcd checks users. A certificate with the root role meets no refusal, so etcd is asked
+// outright, but only where something is wrong: a healthy cluster is spared the request.
+func detectAuth(ctx context.Context, f *Facts, asked []askedNode) bool {
+	if slices.ContainsFunc(asked, func(n askedNode) bool {
+		return n.Endpoint.Denied || IsDenied(errors.New(n.Endpoint.HashError)) || n.client.currentGrant().token != ""
+	}) {
+		return true
+	}
+	healthy := slices.IndexFunc(asked, func(n askedNode) bool { return n.Endpoint.Healthy })
+	if healthy < 0 {
+		return false
+	}
+	via := asked[healthy]
+	troubled := slices.ContainsFunc(f.Nodes, func(n NodeFacts) bool {
+		_, hasAPI := Host{Facts: n}.cert("api")
+		e := n.Endpoint
+		return !e.Healthy || len(e.Alarms) > 0 || e.Hash != via.Endpoint.Hash || e.ClusterID != via.Endpoint.ClusterID || hasAPI && !n.Readyz.OK
+	})
+	return troubled && via.client.checksUsers(ctx, via.state.limit)
+}
+
+// checkLogin returns the access of the operator's user, or "" if etcd cannot log anybody in, as without quorum.
+func (n askedNode) checkLogin(ctx context.Context) Access {
+	access := n.client.checkRoot(ctx, n.state.limit)
+	switch g := n.client.currentGrant(); {
+	case g.rejected:
+		return AccessBadPassword
+	case g.token == "":
+		return ""
+	}
+	return access
+}
+
+// checkAPI asks etcd with the API server's certificate, whose private key is read for this alone.
+func (c *Collector) checkAPI(ctx context.Context, n askedNode, cert CertFacts) Access {
+	conn, err := c.conns.Conn(ctx, n.Node)
+	if err != nil {
+		return ""
+	}
+	key, err := readSecret(ctx, conn, cert.Key)
+	if err != nil {
+		return ""
+	}
+	m := n.state.material
+	e, err := newEndpoint(n.client.url, c.dialFrom(n.Node), identity{ca: m.client.ca, cert: m.certs["api"], key: key}, m.now)
+	if err != nil {
+		return ""
+	}
+	defer e.close()
+	if access := e.checkRoot(ctx, n.state.limit); access != AccessDenied {
+		return access
+	}
+	return e.checkKeys(ctx, n.state.limit, n.Platform.Traits().Registry)
+}
+
+// userOf returns the etcd user that a certificate stands for: its common name.
+func userOf(node string, cert CertFacts) AuthUser {
+	u := AuthUser{Node: node, Cert: cert.Path}
+	for _, part := range cert.Name {
+		if name, ok := strings.CutPrefix(part, "CN="); ok {
+			u.Name = clip(remote.Clean(name))
+		}
+	}
+	return u
+}
+
+// ClientUser returns the etcd user that novatui and etcdctl are on the node without a login.
+func (n NodeFacts) ClientUser() string {
+	cert, _ := Host{Facts: n}.cert(cmp.Or(n.ClientUse, "client"))
+	return userOf(n.Node, cert).Name
+}
+
+// Refusal says why etcd refuses a certificate.
+func (u AuthUser) Refusal() msg.Msg {
+	if u.Name == "" {
+		return msg.M("auth.cert.anonymous")
+	}
+	return msg.M("auth.cert."+string(u.Access), "user", u.Name, "path", u.Cert)
+}
+
+// ExplainLack says why novatui does not have the root role. It is meaningful where LacksRoot is true.
+func (a AuthFacts) ExplainLack() msg.Msg {
+	switch {
+	case a.Login.Name == "":
+		return a.Client.Refusal()
+	case a.Login.Access == AccessBadPassword:
+		return msg.M("auth.login.bad-password", "user", a.Login.Name)
+	case a.Login.Access == "":
+		return msg.M("auth.login.unchecked", "user", a.Login.Name)
+	}
+	return msg.M("auth.login.denied", "user", a.Login.Name)
+}
+
+// lackError is the error of a request that needs the root role.
+func (a AuthFacts) lackError() error {
+	return msg.WithHint(msg.Error{Msg: msg.M("auth.lacks-root", "why", a.ExplainLack())}, msg.M("auth.how"))
+}

@@ -1,0 +1,73 @@
+package etcdops
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/novatui/novatui/etcdops/objects"
+)
+
+func TestPlanDeletions(t *testing.T) {
+	leak := objects.Group{Kind: "ConfigMap", Namespace: "ci", Objects: 9, Bytes: 900, Whole: true}
+	with := func(change func(*objects.Group)) objects.Group {
+		g := leak
+		change(&g)
+		return g
+	}
+	for name, c := range map[string]struct {
+		group objects.Group
+		want  string
+	}{
+		"a whole namespace": {leak, "k delete configmap --namespace=ci --wait=false --all"},
+		"beside other objects": {with(func(g *objects.Group) { g.Whole, g.Names, g.NamedBytes = false, []string{"a", "b"}, 400 }),
+			"k delete configmap --namespace=ci --wait=false --ignore-not-found a b"},
+		"cluster-scoped": {with(func(g *objects.Group) { g.Kind, g.Namespace = "reports.example.com", "" }), "k delete reports.example.com --wait=false --all"},
+		"system events":  {with(func(g *objects.Group) { g.Kind, g.Namespace = "Event", "kube-system" }), "k delete event --namespace=kube-system --wait=false --all"},
+		"kube-system":    {with(func(g *objects.Group) { g.Namespace = "kube-system" }), ""},
+		"finalizers":     {with(func(g *objects.Group) { g.Finalizers = true }), ""},
+		"pods":           {with(func(g *objects.Group) { g.Kind = "Pod" }), ""},
+		"not enough":     {with(func(g *objects.Group) { g.Bytes = 100 }), ""},
+		"shell in a key": {with(func(g *objects.Group) { g.Namespace = "a;reboot" }), ""},
+		"other keys":     {with(func(g *objects.Group) { g.Kind = objects.OtherKeys }), ""},
+	} {
+		u := UsageFacts{Node: "a", QuotaBytes: 1000, LiveBytes: 980, Usage: objects.Usage{Groups: []objects.Group{c.group}}}
+		var lines []string
+		for _, d := range u.PlanDeletions() {
+			lines = append(lines, d.Lines("k")...)
+		}
+		if got := strings.Join(lines, "\n"); got != c.want {
+			t.Errorf("%s: %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestRaiseQuotaEditsTheEnvFile(t *testing.T) {
+	for _, before := range []string{"ETCD_NAME=a\n", "ETCD_NAME=a", "ETCD_NAME=a\nETCD_QUOTA_BACKEND_BYTES=1\n", "ETCD_QUOTA_BACKEND_BYTES=1\nETCD_NAME=a\n"} {
+		file := filepath.Join(t.TempDir(), "etcd's env")
+		if err := os.WriteFile(file, []byte(before), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		lines := Host{Facts: NodeFacts{Env: EnvFacts{Path: file, Exists: true}}}.RaiseQuota(DefaultQuota)
+		if out, err := exec.Command("sh", "-c", lines[0]).CombinedOutput(); err != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
+		if after, _ := os.ReadFile(file); string(after) != "ETCD_NAME=a\nETCD_QUOTA_BACKEND_BYTES=2147483648\n" {
+			t.Errorf("%q became %q", before, after)
+		}
+	}
+}
+
+func TestCredentialsDoNotPrintThePassword(t *testing.T) {
+	c := Credentials{}.WithPassword("hunter2")
+	asJSON, err := json.Marshal(c)
+	shown := []string{string(asJSON), fmt.Sprintf("%v %+v %#v", c, c, c), fmt.Sprintf("%+v", NewLogin(c, nil))}
+	if err != nil || c.User != RootUser || slices.ContainsFunc(shown, func(s string) bool { return strings.Contains(s, "hunter2") }) {
+		t.Errorf("%q, %v", shown, err)
+	}
+}

@@ -1,0 +1,111 @@
+package etcdops
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"math"
+	"path"
+	"slices"
+	"time"
+
+	"github.com/novatui/novatui/etcdops/objects"
+	"github.com/novatui/novatui/remote"
+)
+
+// usageLimit is how long a node may read its database: 8 GiB from the page cache take less.
+const usageLimit = 30 * time.Second
+
+// keptUsage is the last measurement. A run and the wizard collect facts again and again.
+type keptUsage struct {
+	usage    UsageFacts
+	at       time.Time
+	revision int64
+}
+
+// fillUsage measures the fullest database if the quota is reached or near.
+func (c *Collector) fillUsage(ctx context.Context, f *Facts) {
+	var n NodeFacts
+	alarm := len(f.OutOfSpace()) > 0
+	for _, other := range f.Nodes {
+		if other.Reachable && other.Endpoint.Answers && other.QuotaPercent() > n.QuotaPercent() {
+			n = other
+		}
+	}
+	if n.Node == "" || c.programs == nil || !alarm && !n.NearQuota() && n.TightQuota().Zero() {
+		return
+	}
+	c.mu.Lock()
+	kept := c.usage
+	c.mu.Unlock()
+	// Under the alarm only a deletion moves the revision, and that is what the operator wants to see.
+	sameData := kept.revision == n.Endpoint.Revision || !alarm && time.Since(kept.at) < closerLasts
+	if !sameData || kept.usage.QuotaBytes != n.Quota() || (kept.usage.SizeBytes-n.Endpoint.DBSize)/(n.Quota()/20+1) != 0 {
+		kept = keptUsage{c.measure(ctx, n), time.Now(), n.Endpoint.Revision}
+		c.mu.Lock()
+		c.usage = kept
+		c.mu.Unlock()
+	}
+	f.Usage = kept.usage
+}
+
+func (c *Collector) measure(ctx context.Context, n NodeFacts) UsageFacts {
+	e := n.Endpoint
+	u := UsageFacts{Node: n.Node, QuotaBytes: n.Quota(), SizeBytes: e.DBSize, FreeBytes: e.FreeInside()}
+	m, err := c.readUsage(ctx, n)
+	if err != nil {
+		u.Error = clip(remote.OneLine(err.Error()))
+		return u
+	}
+	// What a compaction has freed counts as in use until the next write, which the alarm refuses. A defragmentation
+	// fills small pages to 90%, so that the overhead of live data cannot be much more than this.
+	const maxOverhead = 1.25
+	inUse, total := float64(e.DBSize-u.FreeBytes), float64(max(1, m.LiveBytes+m.HistoryBytes))
+	overhead := math.Min(inUse/total, maxOverhead)
+	u.LiveBytes, u.HistoryBytes = int64(overhead*float64(max(0, m.LiveBytes))), int64(overhead*float64(max(0, m.HistoryBytes)))
+	u.FreeBytes = max(0, u.SizeBytes-u.LiveBytes-u.HistoryBytes)
+	u.Usage = cleanUsage(m.Usage)
+	return u
+}
+
+func (c *Collector) readUsage(ctx context.Context, n NodeFacts) (m objects.Measured, err error) {
+	conn, err := c.conns.Conn(ctx, n.Node)
+	if err != nil {
+		return m, fmt.Errorf("connecting: %w", err)
+	}
+	args := []string{"usage", path.Join(n.Data.Actual(), "member/snap/db"), "--registry=" + n.Platform.Traits().Registry, "--within=" + usageLimit.String()}
+	out, err := c.programs.Run(ctx, conn, Host{Config: c.cfg, Facts: n}, OnNode{Args: args, Limit: usageLimit})
+	if err != nil {
+		return m, err
+	}
+	if err := json.Unmarshal(out, &m); err != nil {
+		return m, fmt.Errorf("reading the answer of %s: %w", n.Node, err)
+	}
+	return m, nil
+}
+
+// cleanUsage makes the names safe to show: any user of the cluster may have chosen them.
+func cleanUsage(u objects.Usage) objects.Usage {
+	clean := func(names ...*string) {
+		for _, name := range names {
+			*name = clip(remote.OneLine(*name))
+		}
+	}
+	for _, shares := range [][]objects.Share{u.Kinds, u.Namespaces, u.Writers} {
+		for i := range shares {
+			clean(&shares[i].Name)
+		}
+	}
+	for i := range u.Largest {
+		w := &u.Largest[i]
+		clean(&w.Kind, &w.Namespace, &w.Name, &w.Writer)
+	}
+	for i := range u.Groups {
+		g := &u.Groups[i]
+		clean(&g.Kind, &g.Namespace, &g.Writer)
+		if slices.ContainsFunc(g.Names, func(name string) bool { return checkObjectName(name) != nil }) {
+			g.Names, g.NamedBytes = nil, 0
+		}
+	}
+	return u
+}
