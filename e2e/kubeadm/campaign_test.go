@@ -35,8 +35,10 @@ type situation struct {
 	layers map[string]string
 	// left marks a situation that needs a human. It is a regular expression for what the screen must say.
 	left string
-	// env is what the operator knows, as variables of their shell.
-	env []string
+	// etcdPassword is that of etcd's user root. The operator has it in ETCDCTL_USER, and types it at prompts.
+	etcdPassword string
+	// gap says why novatui is known to fail here. Such a situation still fails, but is in no slice.
+	gap string
 }
 
 func allSituations() []situation {
@@ -54,7 +56,7 @@ func chooseSituations() ([]situation, error) {
 	if err := errors.Join(sliceErr, seedErr); err != nil {
 		return nil, err
 	}
-	chosen := slices.DeleteFunc(allSituations(), func(s situation) bool { return !only.MatchString(s.name) || slice > 0 && !s.quick })
+	chosen := slices.DeleteFunc(allSituations(), func(s situation) bool { return !only.MatchString(s.name) || slice > 0 && (!s.quick || s.gap != "") })
 	if len(chosen) == 0 {
 		return nil, fmt.Errorf("ONLY=%s matches no situation", only)
 	}
@@ -68,9 +70,9 @@ func chooseSituations() ([]situation, error) {
 
 // result is a row of the table.
 type result struct {
-	situation, truth, claim, outcome string
-	findings                         findings
-	took                             time.Duration
+	situation, truth, claim, outcome, gap string
+	findings                              findings
+	took                                  time.Duration
 }
 
 func TestCampaign(t *testing.T) {
@@ -88,7 +90,7 @@ func TestCampaign(t *testing.T) {
 		place := <-places
 		wg.Go(func() {
 			r, began := &results[i], time.Now()
-			*r = result{situation: s.name, outcome: "NOT BUILT"}
+			*r = result{situation: s.name, outcome: "NOT BUILT", gap: s.gap}
 			t.Run(s.name, func(t *testing.T) {
 				play(startCluster(t, place, s.nodes), s, r)
 				for _, finding := range r.findings {
@@ -115,6 +117,9 @@ func printTable(results []result) {
 	table.Flush()
 	fmt.Println(truthLegend)
 	for _, r := range results {
+		if r.gap != "" {
+			fmt.Printf("%s: known gap: %s\n", r.situation, r.gap)
+		}
 		for _, finding := range r.findings {
 			fmt.Printf("%s: %s\n", r.situation, finding)
 		}
@@ -123,7 +128,9 @@ func printTable(results []result) {
 
 // play builds a situation, judges the first diagnosis, follows the screens and judges the end.
 func play(c *cluster, s situation, r *result) {
-	c.env = s.env
+	if s.etcdPassword != "" {
+		c.env = []string{"ETCDCTL_USER=root:" + s.etcdPassword}
+	}
 	defer func() {
 		if c.t.Failed() || len(r.findings) > 0 {
 			c.noteNodes()
@@ -137,7 +144,7 @@ func play(c *cluster, s situation, r *result) {
 		c.note("$ novatui snapshot save\n%s", out)
 		r.findings.require(err != nil, "false claim: snapshot save keeps the empty database as a good backup")
 	}
-	o := &operator{cluster: c}
+	o := &operator{cluster: c, etcdPassword: s.etcdPassword}
 	if s.left != "" {
 		r.outcome = "left to a human"
 		r.findings.require(regexp.MustCompile("(?i)"+s.left).MatchString(unwrap(seen.screen)), "the screen does not say what is left: %s", s.left)

@@ -57,8 +57,6 @@ func overQuota(t truth) bool {
 	return !t.writes() && t.every(func(n nodeTruth) bool { return n.member.alarm })
 }
 
-var knowsEtcdPassword = []string{"ETCDCTL_USER=root:" + etcdPassword}
-
 var dataSituations = []situation{
 	{
 		name: "data-gone-on-all-3", nodes: 3,
@@ -110,13 +108,13 @@ var dataSituations = []situation{
 		causes:  []cause{at("nospace-alarm", node1)}, effects: []cause{at("nospace-alarm")},
 	},
 	{
-		name: "authentication-on-1", nodes: 1, quick: true, env: knowsEtcdPassword,
+		name: "authentication-on-1", nodes: 1, quick: true, etcdPassword: etcdPassword,
 		live:    []step{enableAuthentication},
 		symptom: func(t truth) bool { return t.etcdHealthy() && !t.writes() },
 		causes:  []cause{at("auth-denied")},
 	},
 	{
-		name: "authentication-on-and-data-gone-on-one-3", nodes: 3, env: knowsEtcdPassword,
+		name: "authentication-on-and-data-gone-on-one-3", nodes: 3, etcdPassword: etcdPassword,
 		live:    []step{enableAuthentication, admitAPIServer, waitUntilWorking, on(deleteData, node3), logged("etcd", "panic|fatal", node3)},
 		symptom: oneNodeDown(3),
 		causes:  []cause{at(dataLost, node3)}, layers: map[string]string{node1: "", node2: "", node3: "etcd"},

@@ -9,6 +9,7 @@ import (
 	"os"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -102,6 +103,7 @@ Plan written to p.json. To run it: novatui apply p.json --confirm=x
 type operator struct {
 	*cluster
 	findings
+	etcdPassword string
 	// done are the instructions that were followed. None is followed twice.
 	done []string
 	// toldHealthy is the sentence with which the last repair reported success, if it left nothing to do.
@@ -117,6 +119,8 @@ var (
 
 // follow runs the instructions of a screen, and those that they print in turn. It reports whether there was a new one.
 func (o *operator) follow(screen string) (acted bool) {
+	mayAskForPhrase := announcesOverride.MatchString(screen)
+	var ran []string
 	for _, in := range parseInstructions(screen) {
 		key := fmt.Sprint(in)
 		if slices.Contains(o.done, key) {
@@ -128,17 +132,23 @@ func (o *operator) follow(screen string) (acted bool) {
 			continue
 		}
 		for _, line := range in.lines {
-			o.runNovatui(line, announcesOverride.MatchString(screen))
+			// The plan that a cause lists is recommended again at the end, and a plan names its apply as well.
+			procedure := strings.Join(strings.Fields(line + " - -")[:3], " ")
+			if !slices.Contains(ran, procedure) && (len(in.lines) == 1 || !strings.HasPrefix(line, "novatui apply ")) {
+				ran = append(ran, procedure)
+				o.runNovatui(line, mayAskForPhrase)
+			}
 		}
 	}
 	return acted
 }
 
-// paste runs the lines in one shell. As in a terminal, a line that fails does not stop the next.
+// paste runs the lines in one shell. As in a terminal, a line that fails does not stop the next,
+// and a prompt is answered with the password that the operator knows.
 func (o *operator) paste(in instruction) {
 	script := "failed=0\n"
 	for _, line := range in.lines {
-		script += line + "\n[ $? = 0 ] || failed=1\n"
+		script += "{ " + line + "\n} <<<" + strconv.Quote(o.etcdPassword) + " || failed=1\n"
 	}
 	run := o.operate
 	if in.node != "" {
