@@ -171,6 +171,11 @@ var (
 	saysNoSnapshot  = regexp.MustCompile(`No snapshot was found`)
 )
 
+// timeInName is the time of the diagnosis in the name of a backup that a command makes.
+var timeInName = regexp.MustCompile(`\d{8}-\d{6}`)
+
+func dropTimes(text string) string { return timeInName.ReplaceAllString(text, "") }
+
 func unwrap(text string) string { return strings.Join(strings.Fields(text), " ") }
 
 // judgeWords compares the sentences of the text screen with the truth.
@@ -206,7 +211,7 @@ func judgeAgreement(screen string, d diagnosis) (f findings) {
 	for _, cause := range d.Causes {
 		f.require(cause.ID == "unknown" || cause.ID == "slow-disk" || strings.Contains(text, cause.ID), "the screen lacks the cause %s of the JSON", cause.ID)
 		for _, c := range cause.Commands {
-			f.require(strings.Contains(screen, "\n    "+c.Command), "the screen lacks a command of the JSON: %s", c.Command)
+			f.require(strings.Contains(dropTimes(screen), "\n    "+dropTimes(c.Command)), "the screen lacks a command of the JSON: %s", c.Command)
 		}
 	}
 	return f

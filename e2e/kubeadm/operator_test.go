@@ -123,6 +123,9 @@ func (o *operator) follow(screen string) (acted bool) {
 	var ran []string
 	for _, in := range parseInstructions(screen) {
 		key := fmt.Sprint(in)
+		if in.node != "" {
+			key = dropTimes(key)
+		}
 		if slices.Contains(o.done, key) {
 			continue
 		}
