@@ -30,6 +30,9 @@ func (j *judge) addControlPlane(v *etcdops.Verdict) {
 		v.Recommended, v.Second = recommendFix("plane.rec.fix", findings)
 	case j.needsNothing(*v) && v.Kubernetes.State == etcdops.KubernetesDown:
 		v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureFixCause, Why: msg.M("plane.rec.unexplained")}
+	case j.needsNothing(*v) && v.Quorum.Healthy < v.Quorum.Needed:
+		// Members that were not seen keep the quorum, so they are alive, and none is to be removed.
+		v.Recommended.Why = msg.M("plane.rec.partial")
 	default:
 		v.Causes = append(v.Causes, listCauses(deferToRenew(v.Recommended, findings))...)
 	}

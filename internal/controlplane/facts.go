@@ -173,6 +173,8 @@ type Details struct {
 	Swap        []string `json:"swap,omitempty"`
 	SwapInFstab bool     `json:"swap_in_fstab,omitempty"`
 	CRIDisabled bool     `json:"cri_disabled,omitempty"`
+	// KubeadmFlags names the flags in /var/lib/kubelet/kubeadm-flags.env, with their dashes.
+	KubeadmFlags []string `json:"kubeadm_flags,omitempty"`
 	// CgroupNegotiated says that the runtime tells the kubelet which cgroup driver to use.
 	CgroupNegotiated bool `json:"cgroup_negotiated,omitempty"`
 }

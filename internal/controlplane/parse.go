@@ -163,6 +163,7 @@ func parseDetails(out []byte, kubelet Unit) (Details, error) {
 		case "host":
 			v := parseValues(s.lines)
 			d.Now, d.Swap = parseUnixTime(v["now"]), strings.Fields(v["swap"])
+			d.KubeadmFlags = strings.Fields(v["kubeadm_flags"])
 			d.SwapInFstab, d.CRIDisabled = v["fstab_swap"] != "", v["cri_disabled"] != ""
 		case "units":
 			d.Balancers = parseUnits(s.lines)
@@ -237,7 +238,8 @@ func keepErrors(lines []LogLine, now time.Time, running bool) []LogLine {
 	seen := map[string]bool{}
 	for i := len(lines) - 1; i >= 0 && len(kept) < maxErrors; i-- {
 		l := lines[i]
-		if !errorText.MatchString(l.Text) || running && now.Sub(l.Time) > currentFor {
+		// A healthy API server logs every spare connection to etcd that it cancels.
+		if !errorText.MatchString(l.Text) || strings.Contains(l.Text, " canceled") || running && now.Sub(l.Time) > currentFor {
 			continue
 		}
 		if l.Text = clip(klogHeader.ReplaceAllString(l.Text, "")); !seen[l.Text] {

@@ -138,6 +138,7 @@ func (n *node) checkKubeletCert() {
 		f.Do = append(f.Do, msg.M("plane.no-ca-key"))
 		return
 	}
-	f.fix("(umask 077; kubeadm kubeconfig user --org system:nodes --client-name "+remote.Quote(c.Subject)+" --validity-period 24h | sed "+
+	// Without a configuration kubeadm asks the internet for the newest version of Kubernetes.
+	f.fix("(umask 077; kubeadm config print init-defaults | kubeadm kubeconfig user --config /dev/stdin --org system:nodes --client-name "+remote.Quote(c.Subject)+" --validity-period 24h | sed "+
 		remote.Quote("s#server: .*#server: "+config.Server+"#")+" > "+remote.Quote(n.path("/etc/kubernetes/bootstrap-kubelet.conf"))+")", restartKubelet)
 }

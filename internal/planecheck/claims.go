@@ -92,7 +92,8 @@ func (c *cluster) seesAllNodes(servers int) bool {
 func (c *cluster) claimWrites() etcdops.Claim {
 	reads := c.anyNode(func(n *node) bool { return n.Read.OK() })
 	switch {
-	case c.etcdRejectsWrites(), c.allAPIServersFail(), c.verdict.State == etcdops.ClusterQuorumLost && !reads:
+	// A ready API server with a bad certificate still serves the connections that it has.
+	case c.etcdRejectsWrites(), c.allAPIServersFail() && !c.anyNode(func(n *node) bool { return n.host.Readyz.OK }), c.verdict.State == etcdops.ClusterQuorumLost && !reads:
 		return etcdops.ClaimFailing
 	case !c.etcdServes():
 		return etcdops.ClaimUnknown
@@ -159,7 +160,7 @@ func (c *cluster) claimState(k etcdops.KubernetesVerdict) etcdops.KubernetesStat
 		return etcdops.KubernetesUnknown
 	}
 	switch {
-	case k.Writes == etcdops.ClaimFailing, k.Data == etcdops.DataEmpty:
+	case k.Writes == etcdops.ClaimFailing, k.Data == etcdops.DataEmpty, c.allAPIServersFail():
 		return etcdops.KubernetesDown
 	case k.Deploys == etcdops.ClaimFailing, c.anyNode(func(n *node) bool { return n.findBrokenLayer() != "" || n.host.Silent() }):
 		return etcdops.KubernetesDegraded

@@ -27,11 +27,27 @@ var commonFlags = map[string]string{
 		leader-elect profiling`,
 }
 
+// removedFlags are flags that Kubernetes has removed without a successor on the command line, so deleting them is safe.
+var removedFlags = map[string]string{
+	controlplane.APIServer: "insecure-port insecure-bind-address port address kubelet-https enable-swagger-ui master-service-namespace target-ram-mb",
+	controlplane.ControllerManager: `pod-eviction-timeout enable-taint-manager port address deleting-pods-qps deleting-pods-burst
+		register-retry-count horizontal-pod-autoscaler-use-rest-clients`,
+	controlplane.Scheduler: "port address",
+	kubelet:                "container-runtime network-plugin cni-bin-dir cni-conf-dir image-pull-progress-deadline pod-infra-container-image",
+}
+
+const kubelet = "kubelet"
+
+func isRemoved(name, flag string) bool {
+	const logging = " logtostderr alsologtostderr log-dir log-file stderrthreshold"
+	return slices.Contains(strings.Fields(removedFlags[name]+logging), flag)
+}
+
 // plainFlag matches a flag that is safe to put into a sed script.
 var plainFlag = regexp.MustCompile(`^[a-z0-9-]+$`)
 
-// guessFlag returns the one known flag that a rejected flag is a typo of, and that the manifest lacks. Removing a
-// rejected flag is never advised: without --authorization-mode, for one, an API server allows everything.
+// guessFlag returns the one known flag that a rejected flag is a typo of, and that the manifest lacks. Deleting
+// just any rejected flag is not safe: without --authorization-mode, for one, an API server allows everything.
 func (n *node) guessFlag(name string, m controlplane.Manifest, rejected string) string {
 	const mostEdits = 2
 	known := strings.Fields(commonFlags[name])

@@ -112,13 +112,13 @@ func (n *node) checkCgroups() {
 	if len(rejected) == 0 && looping < 0 {
 		return
 	}
-	kubelet, runtime, wanted := "cgroupfs", "systemd", "false"
+	ours, theirs, wanted := "cgroupfs", "systemd", "false"
 	if n.KubeletConfig.CgroupDriver == "systemd" {
-		kubelet, runtime, wanted = "systemd", "cgroupfs", "true"
+		ours, theirs, wanted = "systemd", "cgroupfs", "true"
 	}
 	file := n.path(containerdConfig)
-	f := n.reportSupervisor(etcdops.LayerRuntime, "cgroup-driver-mismatch", "cgroups", "kubelet", kubelet, "runtime", runtime).
-		cite("config", "cgroup driver of the kubelet: "+kubelet+", of containerd: "+runtime).citeLog("kubelet", rejected)
+	f := n.reportSupervisor(etcdops.LayerRuntime, "cgroup-driver-mismatch", "cgroups", "kubelet", ours, "runtime", theirs).
+		cite("config", "cgroup driver of the kubelet: "+ours+", of containerd: "+theirs).citeLog("kubelet", rejected)
 	if len(rejected) == 0 {
 		a := n.Details.Attempts[looping]
 		f.cite("runtime", fmt.Sprintf("%s: %d restarts, %d pod sandboxes", a.Component, a.Restarts, a.Sandboxes))
@@ -156,6 +156,7 @@ func (n *node) checkKubelet() {
 	switch {
 	case n.Kubelet.Up():
 		n.checkStaticPodPath()
+		n.checkSandboxes()
 	case len(swap) > 0 && len(n.Details.Swap) > 0:
 		f := n.reportSupervisor(layer, "swap-on", "swap", "devices", n.Details.Swap).citeLog("kubelet", swap).fix("swapoff -a")
 		if file := n.path("/etc/fstab"); n.Details.SwapInFstab {
@@ -164,12 +165,26 @@ func (n *node) checkKubelet() {
 		f.fix(restartKubelet)
 	case n.Kubelet.Stopped():
 		n.reportSupervisor(layer, "kubelet-down", "kubelet-stopped").cite("unit", describeUnit(n.Kubelet)).fix(startUnit(n.Kubelet)...)
+	case isRemoved(kubelet, flag) && slices.Contains(n.Details.KubeadmFlags, "--"+flag):
+		file := n.path("/var/lib/kubelet/kubeadm-flags.env")
+		n.reportSupervisor(layer, "unknown-flag", "flag-removed", "name", kubelet, "flag", flag, "path", file).cite("kubelet", flagLine).
+			fix(editFile(file, n.backupOf(file), "s/--"+flag+`=[^ "]* *//`), restartKubelet)
 	case flag != "":
 		n.reportSupervisor(layer, "unknown-flag", "kubelet-flag", "flag", flag).cite("kubelet", flagLine)
 	case n.layers[etcdops.LayerRuntime] == etcdops.ClaimFailing, n.kubeletCertExpired():
 		// The kubelet exits because of these, which have their own findings.
 	default:
 		n.reportSupervisor(layer, "kubelet-down", "kubelet-failed").citeLog("kubelet", log).cite("unit", describeUnit(n.Kubelet))
+	}
+}
+
+// checkSandboxes reports a static pod that does not run because its sandbox cannot be created.
+func (n *node) checkSandboxes() {
+	for _, c := range n.Components {
+		failed := grep(grep(n.Details.KubeletLog, "CreatePodSandbox for pod failed"), `pod="kube-system/`+c.Name+"-")
+		if len(n.findings) == 0 && !c.Running && len(failed) > 0 {
+			n.reportSupervisor(etcdops.LayerRuntime, "runtime-down", "no-sandbox").citeLog("kubelet", failed)
+		}
 	}
 }
 

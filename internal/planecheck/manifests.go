@@ -110,13 +110,16 @@ func (n *node) checkFlags(name string, m controlplane.Manifest) {
 		return
 	}
 	args := []any{"name", name, "flag", rejected, "path", m.Path, "line", flag.Line}
-	meant := n.guessFlag(name, m, rejected)
-	if meant == "" || flag.Line == 0 {
-		n.report(etcdops.LayerManifest, "unknown-flag", "flag", args...).cite(name, line)
-		return
+	const layer, id = etcdops.LayerManifest, "unknown-flag"
+	switch meant := n.guessFlag(name, m, rejected); {
+	case flag.Line > 0 && isRemoved(name, rejected):
+		n.report(layer, id, "flag-removed", args...).cite(name, line).fix(n.editManifest(m, fmt.Sprintf("%d{/--%s/d;}", flag.Line, rejected)))
+	case flag.Line > 0 && meant != "":
+		n.report(layer, id, "flag-typo", append(args, "meant", meant)...).cite(name, line).
+			fix(n.editManifest(m, fmt.Sprintf("%ds/--%s/--%s/", flag.Line, rejected, meant)))
+	default:
+		n.report(layer, id, "flag", args...).cite(name, line)
 	}
-	n.report(etcdops.LayerManifest, "unknown-flag", "flag-typo", append(args, "meant", meant)...).cite(name, line).
-		fix(n.editManifest(m, fmt.Sprintf("%ds/--%s/--%s/", flag.Line, rejected, meant)))
 }
 
 // expects reports whether the node is meant to run a component. Files that kubeadm wrote for it do not suffice: it must

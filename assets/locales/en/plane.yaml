@@ -26,6 +26,7 @@ plane.rec.first: "First fix the cause on {{.nodes}} ({{.cause}}){{if .commands}}
 plane.rec.wait: "etcd needs no repair. Wait a minute for {{.nodes}} ({{.cause}}), then diagnose again."
 plane.rec.unexplained: "etcd needs no repair, but Kubernetes cannot write, and no cause was found. Read the API server's log."
 plane.rec.partial: "Only some members were checked. Name all nodes of the cluster to diagnose the others."
+plane.guard.holds-unseen: "quorum holds, as a linearizable read shows: a full restore would discard live data"
 
 plane.title: "Control plane"
 plane.layer.runtime: "RUNTIME"
@@ -66,6 +67,9 @@ plane.kubelet-flag.why: "The kubelet exits because it does not know --{{.flag}}.
 plane.kubelet-flag.do: "Correct or remove the flag, then restart the kubelet. This finds it: `grep -rsn -e --{{.flag}} /var/lib/kubelet/kubeadm-flags.env /etc/default/kubelet /etc/sysconfig/kubelet /etc/systemd/system/kubelet.service.d`"
 plane.static-pod-path.title: "wrong staticPodPath"
 plane.static-pod-path.why: "The manifests are in {{.path}}, but the kubelet reads another directory."
+plane.no-sandbox.title: "pods cannot be created"
+plane.no-sandbox.why: "The kubelet and the container runtime run, but creating the sandbox of a static pod fails."
+plane.no-sandbox.do: "Fix what the error names, often a missing pause image or /etc/resolv.conf. The kubelet then retries by itself."
 
 plane.misindented.title: "invalid manifest of {{.name}}"
 plane.misindented.why: "Line {{.line}} of {{.path}} is not indented like the other flags, so {{.name}} cannot start."
@@ -82,6 +86,8 @@ plane.flag.why: "{{.name}} exits because it does not know --{{.flag}}: a typo, o
 plane.flag.do: "Only you can tell what was meant: correct or remove the flag in {{.path}}{{if .line}}, line {{.line}}{{end}}. Keep backups outside that directory. The kubelet starts the pod by itself."
 plane.flag-typo.title: "unknown flag of {{.name}}"
 plane.flag-typo.why: "{{.name}} exits because it does not know --{{.flag}} in {{.path}}, line {{.line}}. It looks like a typo of --{{.meant}}."
+plane.flag-removed.title: "removed flag of {{.name}}"
+plane.flag-removed.why: "{{.name}} exits because Kubernetes has removed --{{.flag}}, which is still in {{.path}}. No other flag replaces it."
 plane.held.title: "{{.name}} is held by a run"
 plane.held.why: "A run of novatui moved {{.path}} away and has not finished."
 plane.held.do: "Resume that run or roll it back. This lists it: `novatui runs`"

@@ -26,6 +26,7 @@ plane.rec.first: "Сначала устраните причину на {{.nodes
 plane.rec.wait: "Чинить etcd не нужно. Подождите минуту ({{.nodes}}: {{.cause}}) и повторите диагностику."
 plane.rec.unexplained: "Чинить etcd не нужно, но Kubernetes не может писать, а причина не найдена. Прочитайте лог API-сервера."
 plane.rec.partial: "Проверены не все участники. Чтобы проверить остальных, укажите все узлы кластера."
+plane.guard.holds-unseen: "кворум есть, это подтверждает линеаризуемое чтение: полное восстановление выбросит живые данные"
 
 plane.title: "Control plane"
 plane.layer.runtime: "RUNTIME"
@@ -66,6 +67,9 @@ plane.kubelet-flag.why: "kubelet завершается, потому что н�
 plane.kubelet-flag.do: "Исправьте или уберите флаг и перезапустите kubelet. Найти его: `grep -rsn -e --{{.flag}} /var/lib/kubelet/kubeadm-flags.env /etc/default/kubelet /etc/sysconfig/kubelet /etc/systemd/system/kubelet.service.d`"
 plane.static-pod-path.title: "неверный staticPodPath"
 plane.static-pod-path.why: "Манифесты лежат в {{.path}}, а kubelet читает другой каталог."
+plane.no-sandbox.title: "не удаётся создать поды"
+plane.no-sandbox.why: "kubelet и container runtime работают, но создать sandbox статического пода не удаётся."
+plane.no-sandbox.do: "Исправьте то, что указано в ошибке: часто нет образа pause или файла /etc/resolv.conf. kubelet повторит попытку сам."
 
 plane.misindented.title: "ошибка в манифесте {{.name}}"
 plane.misindented.why: "В строке {{.line}} файла {{.path}} отступ не такой, как у остальных флагов, поэтому {{.name}} не запускается."
@@ -82,6 +86,8 @@ plane.flag.why: "{{.name}} завершается, потому что не зн
 plane.flag.do: "Что имелось в виду, знаете только вы: исправьте или уберите флаг в {{.path}}{{if .line}}, строка {{.line}}{{end}}. Копии храните вне этого каталога. kubelet запустит под сам."
 plane.flag-typo.title: "неизвестный флаг {{.name}}"
 plane.flag-typo.why: "{{.name}} завершается, потому что не знает флага --{{.flag}} в {{.path}}, строка {{.line}}. Похоже на опечатку в --{{.meant}}."
+plane.flag-removed.title: "устаревший флаг {{.name}}"
+plane.flag-removed.why: "{{.name}} завершается, потому что флаг --{{.flag}} убран из Kubernetes, но остался в {{.path}}. Другой флаг вместо него не нужен."
 plane.held.title: "{{.name}} остановлен операцией novatui"
 plane.held.why: "Операция novatui убрала {{.path}} и не завершилась."
 plane.held.do: "Продолжите или откатите эту операцию. Список операций: `novatui runs`"
