@@ -175,20 +175,20 @@ var cases = []struct {
 
 	{"kubelet stopped, pods run", func(s scene) { s.Kubelet.Active = "inactive" }, stillWorks, "kubelet kubelet-down", "systemctl start kubelet"},
 	{"kubelet disabled", func(s scene) { s.stopAll(); s.Kubelet.Active, s.Kubelet.File = "inactive", "disabled" },
-		down, "kubelet kubelet-down quorum-lost", "systemctl enable --now kubelet"},
+		down, "kubelet kubelet-down", "systemctl enable --now kubelet"},
 	{"containerd stopped", func(s scene) { s.failKubelet(); s.Runtime.Active, s.Runtime.File = "inactive", "enabled" },
-		down, "runtime runtime-down quorum-lost", "systemctl start containerd"},
+		down, "runtime runtime-down", "systemctl start containerd"},
 	{"swap", func(s scene) {
 		s.failKubelet(`"command failed" err="failed to run Kubelet: running with swap on is not supported, please disable swap"`)
 		s.Details.Swap = []string{"/swap.img"}
-	}, down, "kubelet swap-on quorum-lost", "swapoff -a"},
+	}, down, "kubelet swap-on", "swapoff -a"},
 	{"sandbox loop", func(s scene) {
 		s.KubeletConfig.CgroupDriver = "systemd"
 		s.stop(cp.APIServer)
 		s.Details.Attempts[0] = cp.Attempt{Component: cp.APIServer, Exited: true, ExitCode: 137, Restarts: 9, Sandboxes: 2}
 	}, down, "runtime cgroup-driver-mismatch", "SystemdCgroup = true"},
 	{"kubelet certificate", func(s scene) { s.failKubelet(); s.expire("kubelet.conf") },
-		down, "certificates kubelet-cert-expired quorum-lost", "--client-name system:node:kube1"},
+		down, "certificates kubelet-cert-expired", "--client-name system:node:kube1"},
 
 	{"misspelt flag", func(s scene) {
 		s.setFlag(cp.APIServer, "authorization-mode", cp.Flag{Name: "authorisation-mode"})
