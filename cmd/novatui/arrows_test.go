@@ -50,7 +50,7 @@ var arrows = map[string][]string{
 	"internal/undelete":   {"etcdops/history", "etcdops/objects", "remote"},
 	// The control plane: its facts, and their evaluation.
 	"internal/controlplane": {"etcdops/history", "internal/textfile", "remote", "remote/script"},
-	"internal/planecheck":   {"etcdops", "internal/controlplane", "remote"},
+	"internal/planecheck":   {"etcdops", "internal/controlplane", "internal/kuberules", "internal/speaker", "remote"},
 	// Tests only.
 	"lab/labtest":              {"lab/control"},
 	"etcdops/etcdlog/logtest":  {},

@@ -85,9 +85,10 @@ func (j *judge) blocksRepair(v etcdops.Verdict, f planecheck.Finding) bool {
 func (j *judge) needsNothing(v etcdops.Verdict) bool {
 	switch r := v.Recommended; r.Procedure {
 	case etcdops.ProcedureNone:
-		return !r.Unsafe || v.Quorum.Holds && j.count(elsewhere) > 0
+		onlyUnseen := j.count(elsewhere) > 0 && j.count(serving)+j.count(elsewhere) == len(j.members)
+		return !r.Unsafe && v.State == etcdops.ClusterHealthy || v.Quorum.Holds && onlyUnseen
 	case etcdops.ProcedureRenew:
-		return !slices.ContainsFunc(j.f.Nodes, func(n etcdops.NodeFacts) bool {
+		return v.State == etcdops.ClusterHealthy && !slices.ContainsFunc(j.f.Nodes, func(n etcdops.NodeFacts) bool {
 			return slices.ContainsFunc(j.f.DueCerts(n), func(c etcdops.CertFacts) bool { return j.f.Expired(n, c) })
 		})
 	default:

@@ -10,6 +10,8 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/controlplane"
+	"github.com/novatui/novatui/internal/kuberules"
+	"github.com/novatui/novatui/internal/speaker"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -171,6 +173,13 @@ func (f *Finding) fix(lines ...string) *Finding {
 func grep(log []controlplane.LogLine, texts ...string) []controlplane.LogLine {
 	return slices.DeleteFunc(slices.Clone(log), func(l controlplane.LogLine) bool {
 		return !slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(l.Text, text) })
+	})
+}
+
+// recognize returns the lines of a program's log that match a rule of assets/rules/kubernetes.
+func recognize(log []controlplane.LogLine, of speaker.Speaker, rule string) []controlplane.LogLine {
+	return slices.DeleteFunc(slices.Clone(log), func(l controlplane.LogLine) bool {
+		return !slices.ContainsFunc(kuberules.Recognize(of, []string{l.Text}), func(f kuberules.Finding) bool { return f.ID == rule })
 	})
 }
 

@@ -187,6 +187,23 @@ var cases = []struct {
 		s.stop(cp.APIServer)
 		s.Details.Attempts[0] = cp.Attempt{Component: cp.APIServer, Exited: true, ExitCode: 137, Restarts: 9, Sandboxes: 2}
 	}, down, "runtime cgroup-driver-mismatch", "SystemdCgroup = true"},
+	{"runc rejects the cgroup path", func(s scene) {
+		s.stopAll()
+		s.SystemdCgroup = "true"
+		s.Details.KubeletLog = lines(`"CreatePodSandbox for pod failed" err="runc create failed: expected cgroupsPath to be of format \"slice:prefix:name\"" pod="kube-system/kube-apiserver-kube1"`)
+	}, down, "runtime cgroup-driver-mismatch", "SystemdCgroup = false"},
+	{"no sandbox", func(s scene) {
+		s.stopAll()
+		s.Details.KubeletLog = lines(`"CreatePodSandbox for pod failed" err="open /etc/resolv.conf: no such file or directory" pod="kube-system/kube-scheduler-kube1"`)
+	}, down, "runtime runtime-down", ""},
+	{"CRI disabled", func(s scene) {
+		s.failKubelet(`"command failed" err="failed to run Kubelet: rpc error: code = Unimplemented desc = unknown service runtime.v1.RuntimeService"`)
+		s.Details.CRIDisabled = true
+	}, down, "runtime runtime-down", "disabled_plugins"},
+	{"removed flag of the kubelet", func(s scene) {
+		s.failKubelet(`"command failed" err="failed to parse kubelet flag: unknown flag: --network-plugin"`)
+		s.Details.KubeadmFlags = []string{"--network-plugin"}
+	}, down, "kubelet unknown-flag", "kubeadm-flags.env"},
 	{"kubelet certificate", func(s scene) { s.failKubelet(); s.expire("kubelet.conf") },
 		down, "certificates kubelet-cert-expired", "--client-name system:node:kube1"},
 
@@ -206,6 +223,10 @@ var cases = []struct {
 		*s.manifest(cp.APIServer) = cp.Manifest{Path: s.manifest(cp.APIServer).Path, Error: "yaml: line 16", Line: 17, Indent: 4}
 		s.stop(cp.APIServer, "Error: unknown flag: --authorisation-mode")
 	}, down, "manifest manifest-invalid", "17s/^[[:space:]]*/    /"},
+	{"pod that the kubelet rejects", func(s scene) {
+		s.stop(cp.Scheduler)
+		s.Details.KubeletLog = lines(`"Could not process manifest file" err="invalid pod" path="/etc/kubernetes/manifests/kube-scheduler.yaml"`)
+	}, noDeploys, "manifest manifest-invalid", ""},
 	{"manifest moved", func(s scene) { s.remove(cp.Scheduler); s.stop(cp.Scheduler); s.Components[2].Away = "/root/s.yaml" },
 		noDeploys, "manifest manifest-missing", "mv -n /root/s.yaml /etc/kubernetes/manifests/kube-scheduler.yaml"},
 	{"manifest deleted", func(s scene) { s.remove(cp.Scheduler); s.stop(cp.Scheduler) },
@@ -227,6 +248,10 @@ var cases = []struct {
 	{"back-off after etcd was away", func(s scene) { s.stop(cp.APIServer, "error creating storage factory: context deadline exceeded") },
 		down, "apiserver apiserver-down", "systemctl restart kubelet"},
 	{"encryption key", func(s scene) { s.ControlPlane.Keys = []string{"key1"} }, stillWorks, "apiserver encryption-key-missing", ""},
+	{"encryption key, by the log", func(s scene) {
+		s.Ready.Status = 500
+		s.Details.Attempts = []cp.Attempt{{Component: cp.APIServer, Log: lines(`cacher (secrets): failed to list *core.Secret: unable to transform key "/registry/secrets/shop/db": invalid padding on input`)}}
+	}, stillWorks, "apiserver encryption-key-missing", ""},
 	{"load balancer", func(s scene) {
 		s.Balancer = cp.Reply{URL: "https://api:6443", Failure: cp.FailureRefused}
 		s.Details.Balancers = []cp.Unit{{Name: "haproxy.service", Active: "inactive", File: "enabled"}}
@@ -302,6 +327,16 @@ func TestEtcdWithoutDataStaysDown(t *testing.T) {
 	want := "mv -n /etc/kubernetes/manifests/etcd.yaml /etc/kubernetes/etcd.yaml\nsystemctl start kubelet\n"
 	if got := listCommands(diagnosis.Diagnose(*s.Facts)); got != want {
 		t.Errorf("got\n%swant\n%s", got, want)
+	}
+}
+
+// Kubernetes is down while etcd starts, which is no reason to look above etcd.
+func TestStartingEtcdIsNotBlamedOnKubernetes(t *testing.T) {
+	s := newScene(t)
+	s.stopAll()
+	s.host.Service = etcdops.ServiceFacts{Name: s.host.Service.Name, State: etcdops.ServiceStarting}
+	if r := diagnosis.Diagnose(*s.Facts).Recommended; strings.HasPrefix(r.Why.ID, "plane.") {
+		t.Errorf("recommended %+v", r)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/controlplane"
+	"github.com/novatui/novatui/internal/speaker"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -139,7 +140,7 @@ func (n *node) checkEncryption() bool {
 		missing = slices.DeleteFunc(slices.Clone(n.cluster.facts.ControlPlane.Keys), func(key string) bool { return slices.Contains(n.host.KeyNames, key) })
 	}
 	attempt, _ := n.Attempt(controlplane.APIServer)
-	logged := grep(attempt.Log, "unable to transform key", "failed to decrypt")
+	logged := recognize(attempt.Log, speaker.APIServer, "encryption-key-missing")
 	if len(missing) == 0 && len(logged) == 0 {
 		return false
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/controlplane"
+	"github.com/novatui/novatui/internal/speaker"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -79,7 +80,7 @@ func (n *node) checkRuntime() {
 		n.layers[etcdops.LayerRuntime] = etcdops.ClaimWorking
 	}
 	name := strings.TrimSuffix(n.Runtime.Name, ".service")
-	switch noCRI := grep(n.Details.KubeletLog, "unknown service runtime.v1"); {
+	switch noCRI := recognize(n.Details.KubeletLog, speaker.Kubelet, "runtime-down/cri"); {
 	case n.Runtime.Down() && !answered:
 		words := "runtime-failed"
 		if n.Runtime.Stopped() {
@@ -103,7 +104,7 @@ func (n *node) checkCgroups() {
 	if !n.CgroupsDiffer() || n.Details.CgroupNegotiated {
 		return
 	}
-	rejected := grep(n.Details.KubeletLog, "expected cgroupsPath to be of format")
+	rejected := recognize(n.Details.KubeletLog, speaker.Kubelet, "cgroup-driver-mismatch/refused")
 	looping := slices.IndexFunc(n.Details.Attempts, func(a controlplane.Attempt) bool {
 		process, _ := n.Component(a.Component)
 		killed := a.Exited && slices.Contains([]int{0, 2, 137, 143}, a.ExitCode)
@@ -151,7 +152,7 @@ func (n *node) checkKubelet() {
 	}
 	n.layers[layer] = claimOf(n.Kubelet.Up())
 	log := n.Details.KubeletLog
-	swap := grep(log, "running with swap on is not supported")
+	swap := recognize(log, speaker.Kubelet, "swap-on")
 	flag, flagLine := findUnknownFlag(log)
 	switch {
 	case n.Kubelet.Up():

@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/controlplane"
+	"github.com/novatui/novatui/internal/speaker"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -45,7 +46,7 @@ func (n *node) backupOfManifest(m controlplane.Manifest) string {
 func (n *node) checkValid(name string, m controlplane.Manifest) {
 	const layer, id = etcdops.LayerManifest, "manifest-invalid"
 	process, _ := n.Component(name)
-	rejected := grep(grep(n.Details.KubeletLog, "Could not process manifest file"), `"`+m.Path+`"`)
+	rejected := recognize(grep(n.Details.KubeletLog, `"`+m.Path+`"`), speaker.Kubelet, id)
 	switch {
 	case m.Indent > 0:
 		n.report(layer, id, "misindented", "path", m.Path, "line", m.Line, "name", name).cite("manifest", m.Path+": "+m.Error).

@@ -21,10 +21,10 @@ plane.impact.writes.done: "Kubernetes wrote to etcd; deploys were not verified."
 plane.impact.absent: "Kubernetes was not checked: no API server on these nodes."
 plane.impact.absent.done: "Kubernetes was not checked: these nodes had no API server."
 
-plane.rec.fix: "etcd needs no repair. Fix the cause on {{.nodes}} ({{.cause}}){{if .commands}} with the commands shown for it{{end}}, then diagnose again."
+plane.rec.fix: "Fix the cause on {{.nodes}} ({{.cause}}){{if .commands}} with the commands shown for it{{end}}, then diagnose again."
 plane.rec.first: "First fix the cause on {{.nodes}} ({{.cause}}){{if .commands}} with the commands shown for it{{end}}: etcd depends on it. Then diagnose again."
-plane.rec.wait: "etcd needs no repair. Wait a minute for {{.nodes}} ({{.cause}}), then diagnose again."
-plane.rec.unexplained: "etcd needs no repair, but Kubernetes cannot write, and no cause was found. Read the API server's log."
+plane.rec.wait: "Wait a minute for {{.nodes}} ({{.cause}}), then diagnose again."
+plane.rec.unexplained: "Kubernetes cannot write, and no cause was found. Read the API server's log."
 plane.rec.partial: "Only some members were checked. Name all nodes of the cluster to diagnose the others."
 plane.guard.holds-unseen: "quorum holds, as a linearizable read shows: a full restore would discard live data"
 
