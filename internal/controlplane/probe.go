@@ -61,9 +61,12 @@ func (p *Probe) ask(ctx context.Context, limit time.Duration) {
 // Finish collects the details of the layers that look broken, and does nothing on a healthy node. etcdServes says
 // that some member serves, and idle names the components whose lease is not being renewed.
 func (p *Probe) Finish(ctx context.Context, etcdServes bool, idle []string) {
-	timedOut := slices.ContainsFunc([]Reply{p.Node.Ready, p.Node.Read, p.Node.Balancer}, func(r Reply) bool { return r.Failure == FailureTimeout })
-	if timedOut && etcdServes {
+	switch {
+	case !etcdServes:
+	case p.Node.Ready.Failure == FailureTimeout, p.Node.Read.Failure == FailureTimeout:
 		p.ask(ctx, retryTimeout)
+	case p.Node.Balancer.Failure == FailureTimeout: // The node's own API server was quick, so load is no excuse.
+		p.Node.Balancer = p.id.askEndpoint(ctx, p.conn.Dial, p.Node, requestTimeout/2)
 	}
 	n := p.Node
 	suspects := n.listSuspects(idle)
