@@ -66,7 +66,7 @@ func (w *world) survivorIntact(node string, runs bool) rule {
 	switch {
 	case corrupt:
 		refusal = block(msg.M("guard.salvage.corrupt", "node", node, "path", c.Path)).on("%s", c.Error)
-	case c.Empty && c.Revision > 1, node == "" && w.base.Verdict.State == etcdops.ClusterReplaced:
+	case c.Empty && c.Revision > 1, (alone || node == "") && w.base.Verdict.State == etcdops.ClusterReplaced:
 		refusal = block(msg.M("guard.salvage.no-objects"))
 	case diagnosis.WALBehindDatabase(w.base.Facts, node):
 		refusal = block(msg.M("guard.salvage.wal-behind", "node", node, "source", remote.Quote(node+":"+c.Path)))

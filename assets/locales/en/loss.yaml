@@ -24,6 +24,8 @@ diagnosis.rec.restore-unverified: "Restore from a snapshot: no member has usable
 diagnosis.rec.restore-unsearched: "Restore from a snapshot: no member has usable data. To search the nodes for one, run `novatui snapshot list`"
 diagnosis.rec.restart-quorum: "Restart {{.nodes}}{{if .several}} together{{end}} to regain quorum ({{.needed}} members). {{if .verified}}The data was verified and is intact.{{else}}The data was not verified; a restart discards nothing.{{end}}"
 guard.salvage.no-objects: "etcd has lost the cluster's objects. Restore from a snapshot instead; to list them, run `novatui snapshot list`"
+guard.quorum-holds-remove.no-objects: "etcd has lost the cluster's objects, so a new member would only copy the empty cluster"
+guard.enough-sound.no-objects: "etcd has lost the cluster's objects, and a restart does not bring them back"
 guard.salvage.wal-behind: "the WAL on {{.node}} is behind the database, so etcd would not serve a copy of them either. Restore from the database instead: `novatui plan restore --snapshot {{.source}}`"
 guard.snapshot-sound.no-objects: "{{.node}}:{{.path}} was taken after etcd had lost the cluster's objects. To find an earlier snapshot, run `novatui snapshot list`"
 guard.data-dir-sane.unmounted: "the etcd pod on {{.node}} does not mount {{.dir}}, so etcd would not see the new data. For the commands that correct the manifest, run `novatui diagnose`"

@@ -55,8 +55,8 @@ diagnosis.rec.restore-own: "Restore all members from the database of {{.node}} (
 copy.torn: "cannot be used: its end is missing"
 copy.damaged: "cannot be used: it is damaged"
 copy.growing: "cannot be used yet: it is still being written"
-copy.data: "the database of the member itself, which is down (revision {{.revision}})"
-copy.aside: "data that somebody set aside (revision {{.revision}})"
+copy.data: "the member's own database (revision {{.revision}})"
+copy.aside: "a data directory that is not in use (revision {{.revision}})"
 copy.lacks:
   one: "one change of the newest data is not in it"
   other: "{{.n}} changes of the newest data are not in it"

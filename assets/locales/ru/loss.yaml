@@ -24,6 +24,8 @@ diagnosis.rec.restore-unverified: "Восстановите кластер из 
 diagnosis.rec.restore-unsearched: "Восстановите кластер из снапшота: пригодных данных нет ни у одного участника. Для поиска на узлах выполните `novatui snapshot list`"
 diagnosis.rec.restart-quorum: "Перезапустите {{.nodes}}{{if .several}} одновременно{{end}}, чтобы вернуть кворум (нужно участников: {{.needed}}). {{if .verified}}Данные проверены и целы.{{else}}Данные не проверялись; перезапуск ничего не удаляет.{{end}}"
 guard.salvage.no-objects: "etcd потерял объекты кластера. Восстановите кластер из снапшота; список покажет `novatui snapshot list`"
+guard.quorum-holds-remove.no-objects: "etcd потерял объекты кластера, и новый участник лишь скопирует пустой кластер"
+guard.enough-sound.no-objects: "etcd потерял объекты кластера, перезапуск их не вернёт"
 guard.salvage.wal-behind: "WAL на {{.node}} отстаёт от базы, поэтому etcd не заработает и на их копии. Восстановите кластер из базы: `novatui plan restore --snapshot {{.source}}`"
 guard.snapshot-sound.no-objects: "{{.node}}:{{.path}} сделан после того, как etcd потерял объекты кластера. Более ранние снапшоты покажет `novatui snapshot list`"
 guard.data-dir-sane.unmounted: "под etcd на {{.node}} не монтирует {{.dir}}, поэтому etcd не увидит новых данных. Команды для исправления манифеста покажет `novatui diagnose`"

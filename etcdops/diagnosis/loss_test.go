@@ -1,0 +1,183 @@
+package diagnosis
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/history"
+)
+
+func TestEtcdWithoutTheObjects(t *testing.T) {
+	orphaned, initialised := history.Kubernetes{Orphaned: true, AsOf: when}, newcomer
+	initialised.Kubeadm = true
+	backup, before := []etcdops.Copy{snapshotOf(theirs)}, when.Add(-time.Hour)
+	for name, c := range map[string]struct {
+		served history.Kubernetes
+		copies []etcdops.Copy
+		joined time.Time
+		data   etcdops.DataState
+		advice string
+	}{
+		"API servers kept running":       {orphaned, backup, before, etcdops.DataEmpty, "replaced"},
+		"the same without a backup":      {orphaned, nil, time.Time{}, etcdops.DataEmpty, "no-copy"},
+		"API servers are off":            {history.Kubernetes{Absent: true}, backup, time.Time{}, etcdops.DataEmpty, "replaced"},
+		"refilled":                       {newcomer, backup, before, etcdops.DataEmpty, "replaced"},
+		"refilled, without a backup":     {newcomer, nil, before, etcdops.DataEmpty, "no-copy"},
+		"just set up by kubeadm":         {initialised, nil, before, etcdops.DataPresent, ""},
+		"just set up by another tool":    {newcomer, nil, when, etcdops.DataPresent, ""},
+		"the cluster's own":              {theirs, backup, before, etcdops.DataPresent, ""},
+		"not Kubernetes' etcd":           {history.Kubernetes{Absent: true}, nil, time.Time{}, etcdops.DataUnknown, ""},
+		"an etcd for events on the node": {history.Kubernetes{Absent: true}, nil, before, etcdops.DataUnknown, ""},
+		"the keys cannot be read":        {history.Kubernetes{}, backup, before, etcdops.DataUnknown, ""},
+	} {
+		for _, size := range []int{1, 3} {
+			f := cluster(size)
+			serves(&f, c.served)
+			f.Copies = etcdops.CopiesFacts{LookedAt: when, List: c.copies}
+			for i := range f.Nodes {
+				f.Nodes[i].Endpoint.DBSizeInUse, f.Nodes[i].Env.KubeletJoined = 50<<20, c.joined
+			}
+			v := Diagnose(f)
+			empty := c.data == etcdops.DataEmpty
+			if v.Kubernetes.Data != c.data || empty != (v.State == etcdops.ClusterReplaced) || empty && !DataInDoubt(f, v) {
+				t.Errorf("%s, %d nodes: state %s, data %s", name, size, v.State, v.Kubernetes.Data)
+			}
+			if empty && v.Recommended.Why.ID != "diagnosis.rec."+c.advice {
+				t.Errorf("%s, %d nodes: recommended %+v", name, size, v.Recommended)
+			}
+		}
+	}
+}
+
+func ownDatabase(f *etcdops.Facts, condition history.Condition) *etcdops.Copy {
+	own := snapshotOf(theirs)
+	own.Kind, own.Path, own.Condition, own.Applied = history.Data, "/var/lib/etcd/member/snap/db", condition, 900
+	f.Copies = etcdops.CopiesFacts{LookedAt: when, List: []etcdops.Copy{own}}
+	return &f.Copies.List[0]
+}
+
+func TestOnlyMember(t *testing.T) {
+	const (
+		own       = "master-1:/var/lib/etcd/member/snap/db"
+		backup    = "master-1:/backup/etcd.db"
+		loaded    = `{"level":"info","msg":"restarting local member","cluster-id":"dae05cd826ec589","local-member-id":"a001","commit-index":400}`
+		noPublish = `{"level":"warn","msg":"failed to publish local member to cluster through raft","error":"context deadline exceeded"}`
+	)
+	withBackup := func(f *etcdops.Facts) { f.Copies.List = append(f.Copies.List, snapshotOf(theirs)) }
+	ofPeers := regexp.MustCompile(`(?i)quorum|rejoin|majority|network|peers|the others|other member|all members|verified snapshot`)
+	for name, c := range map[string]struct {
+		fault          func(*etcdops.Facts)
+		cause          string
+		procedure      etcdops.Procedure
+		snapshot, says string
+	}{
+		"stopped, not read": {func(f *etcdops.Facts) { stopped(f, 1) }, "stopped-by-supervisor", etcdops.ProcedureRestart, "", "was not verified"},
+		"stopped, intact": {func(f *etcdops.Facts) { stopped(f, 1); ownDatabase(f, history.Whole) },
+			"stopped-by-supervisor", etcdops.ProcedureRestart, "", "is intact"},
+		"killed": {func(f *etcdops.Facts) { killLooped(f, 1) }, "unknown", etcdops.ProcedureRestart, "", "Restart etcd"},
+		"hung":   {func(f *etcdops.Facts) { hung(f, 1) }, "stopped-by-supervisor", etcdops.ProcedureRestart, "", "Restart etcd"},
+		"stopped, corrupt": {func(f *etcdops.Facts) { stopped(f, 1); ownDatabase(f, history.Damaged); withBackup(f) },
+			"db-corrupt", etcdops.ProcedureRestore, backup, "failing disk"},
+		"stopped, emptied": {func(f *etcdops.Facts) { stopped(f, 1); ownDatabase(f, history.Whole).Empty = true; withBackup(f) },
+			"cluster-id-mismatch", etcdops.ProcedureRestore, backup, "lost the cluster's objects"},
+		"corrupt, no backup": {func(f *etcdops.Facts) { badDB(f, 1); ownDatabase(f, history.Damaged) },
+			"db-corrupt", etcdops.ProcedureNone, "", "No usable copy"},
+		"corrupt WAL": {func(f *etcdops.Facts) { badWAL(f, 1); ownDatabase(f, history.Whole) }, "wal-corrupt", etcdops.ProcedureRestore, own, "failing disk"},
+		"corrupt WAL and database": {func(f *etcdops.Facts) { badWAL(f, 1); ownDatabase(f, history.Damaged) },
+			"db-corrupt", etcdops.ProcedureNone, "", "No usable copy"},
+		"WAL behind, stopped": {func(f *etcdops.Facts) { endsAt(stopped(f, 1), theCluster, 5, 400); ownDatabase(f, history.Whole) },
+			"wal-behind-db", etcdops.ProcedureRestore, own, "missing: 500"},
+		"WAL behind, running": {func(f *etcdops.Facts) {
+			n := silent(f, 1)
+			endsAt(n, theCluster, 5, 400)
+			journal(n, 1001, saysRunning, loaded, noPublish)
+			ownDatabase(f, history.Whole)
+		}, "wal-behind-db", etcdops.ProcedureRestore, own, "own database"},
+	} {
+		f := cluster(1)
+		c.fault(&f)
+		v := Diagnose(f)
+		if r := v.Recommended; r.Procedure != c.procedure || r.Snapshot != c.snapshot || !slices.ContainsFunc(v.Causes, func(k etcdops.Cause) bool { return k.ID == c.cause }) {
+			t.Errorf("%s: recommended %+v, causes %+v", name, r, v.Causes)
+		}
+		texts := []msg.Msg{v.Headline, v.Second, v.Recommended.Why}
+		for _, cause := range v.Causes {
+			texts = slices.Concat(texts, []msg.Msg{cause.Title, cause.Why}, cause.Do, cause.DoNot)
+		}
+		screen := ""
+		for _, text := range texts {
+			screen += msg.New("en").S(text) + "\n"
+		}
+		if word := ofPeers.FindString(screen); word != "" || !strings.Contains(screen, c.says) {
+			t.Errorf("%s: want %q and not %q in:\n%s", name, c.says, word, screen)
+		}
+		if !DataInDoubt(f, v) {
+			t.Errorf("%s: the database would not be read", name)
+		}
+	}
+}
+
+func TestWALBehindIsHarmlessBesideALongerOne(t *testing.T) {
+	f := cluster(3)
+	for i, index := range []uint64{400, 900, 400} {
+		endsAt(stopped(&f, i+1), theCluster, 5, index)
+	}
+	ownDatabase(&f, history.Whole)
+	if v := Diagnose(f); v.Recommended.Procedure != etcdops.ProcedureRestart {
+		t.Errorf("recommended %+v", v.Recommended)
+	}
+}
+
+func TestUnmountedDataDir(t *testing.T) {
+	const manifest = "    - --data-dir=/var/lib/etcd-new\n    - mountPath: /var/lib/etcd\n      path: /var/lib/etcd\n      path: /etc/kubernetes/pki/etcd\n"
+	restored := snapshotOf(theirs)
+	restored.Kind, restored.Path, restored.Applied, restored.Modified = history.Aside, "/var/lib/etcd-new/member/snap/db", 1, when
+	restored.PeerURLs = []string{"http://localhost:2380"}
+	for name, c := range map[string]struct {
+		size   int
+		served history.Kubernetes
+		dir    string
+	}{
+		"the only member":              {1, history.Kubernetes{Orphaned: true}, "/var/lib/etcd-new"},
+		"one of three":                 {3, history.Kubernetes{Orphaned: true}, "/var/lib/etcd"},
+		"the data is in the container": {1, theirs, ""},
+	} {
+		f := cluster(c.size)
+		serves(&f, c.served)
+		f.Copies = etcdops.CopiesFacts{LookedAt: when, List: []etcdops.Copy{restored}}
+		env := &f.Nodes[0].Env
+		env.Path = filepath.Join(t.TempDir(), "manifests/etcd.yaml")
+		env.Volume = etcdops.DataVolume{DataDir: "/var/lib/etcd-new", MountPath: "/var/lib/etcd", HostPath: "/var/lib/etcd", Unmounted: true}
+		v := Diagnose(f)
+		cause := v.Causes[0]
+		if cause.ID != "data-dir-not-mounted" || v.Recommended.Procedure != etcdops.ProcedureFixCause || (len(cause.Commands) == 0) != (c.dir == "") {
+			t.Fatalf("%s: %+v, recommended %+v", name, cause, v.Recommended)
+		}
+		if c.dir == "" || runtime.GOOS != "linux" { // the nodes have GNU sed
+			continue
+		}
+		must(t, os.MkdirAll(filepath.Dir(env.Path), 0o700))
+		must(t, os.WriteFile(env.Path, []byte(manifest), 0o600))
+		for _, command := range cause.Commands {
+			if strings.Contains(command.Line, "crictl") || strings.Contains(command.Line, "systemctl") {
+				continue // they need a node
+			}
+			if out, err := exec.Command("sh", "-c", command.Line).CombinedOutput(); err != nil {
+				t.Fatalf("%s: %v: %s", command.Line, err, out)
+			}
+		}
+		got, err := os.ReadFile(env.Path)
+		if must(t, err); strings.Count(string(got), c.dir+"\n") != 3 || !strings.HasSuffix(string(got), "/pki/etcd\n") {
+			t.Errorf("%s: the manifest became:\n%s", name, got)
+		}
+	}
+}

@@ -1,0 +1,83 @@
+package etcdops
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/novatui/novatui/etcdops/history"
+)
+
+func TestEmptyCopiesAreNoBackups(t *testing.T) {
+	now := time.Date(2026, 11, 3, 14, 0, 0, 0, time.UTC)
+	ago := func(hours int) time.Time { return now.Add(-time.Duration(hours) * time.Hour) }
+	peers := []string{"https://10.0.0.1:2380"}
+	snapshot := func(path string, k history.Kubernetes) Copy {
+		return Copy{Copy: history.Copy{Node: "m1", Kind: history.Snapshot, Path: path, Condition: history.Whole, Keys: 300, PeerURLs: peers, Kubernetes: k}}
+	}
+	list := func() []Copy {
+		return []Copy{
+			snapshot("/refilled-again", history.Kubernetes{UID: "c", Created: ago(2), AsOf: ago(1)}),
+			snapshot("/refilled", history.Kubernetes{UID: "b", Created: ago(4), AsOf: ago(3)}),
+			snapshot("/orphaned", history.Kubernetes{Orphaned: true, AsOf: ago(5)}),
+			snapshot("/good", history.Kubernetes{UID: "a", Created: ago(9000), AsOf: ago(6), Kubeadm: true}),
+			snapshot("/not-kubernetes", history.Kubernetes{}),
+		}
+	}
+	onNodes := Facts{CollectedAt: now, Nodes: []NodeFacts{{Node: "m1"}}, Members: []Member{{PeerURLs: peers}}, Copies: CopiesFacts{LookedAt: now, List: list()}}
+	onNodes.markEmptyCopies()
+	here := list()
+	MarkEmptyFiles(here)
+	for _, c := range append(here, onNodes.Copies.List...) {
+		if want := c.Path != "/good" && c.Path != "/not-kubernetes"; c.Empty != want {
+			t.Errorf("%s: empty is %t", c.Path, c.Empty)
+		}
+	}
+	if offered := onNodes.Snapshots(); len(offered) != 2 || offered[0].Path != "/good" {
+		t.Errorf("offered for a restore: %+v", offered)
+	}
+	if loss := onNodes.FindLoss(EndpointFacts{Kubernetes: here[0].Kubernetes}); loss.Copy.Path != "/good" {
+		t.Errorf("the objects are said to be in %q", loss.Copy.Path)
+	}
+}
+
+func TestNoSnapshotIsClaimedOnlyAfterASearch(t *testing.T) {
+	empty := Copy{Empty: true, Copy: history.Copy{Kind: history.Snapshot, Condition: history.Whole}}
+	for want, copies := range map[string]CopiesFacts{
+		"copies.unsearched":         {},
+		"copies.only-empty":         {LookedAt: time.Now(), List: []Copy{empty}},
+		"cmd.diagnose.no-snapshots": {LookedAt: time.Now()},
+	} {
+		if got := (Facts{Copies: copies}).ExplainNoSnapshot().ID; got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}
+
+func TestDataDirOfAPodIsFoundThroughItsVolume(t *testing.T) {
+	const manifest = `spec:
+  containers:
+  - name: etcd
+    command: [etcd, --data-dir=%s]
+    volumeMounts: [{name: etcd-data, mountPath: /var/lib/etcd}]
+  volumes: [{name: etcd-data, hostPath: {path: %s}}]
+`
+	for _, c := range []struct {
+		flag, host, onNode string
+		unmounted          bool
+	}{
+		{"/var/lib/etcd", "/var/lib/etcd", "/var/lib/etcd", false},
+		{"/var/lib/etcd", "/restored", "/restored", false},
+		{"/var/lib/etcd/new", "/restored/", "/restored/new", false},
+		{"/var/lib/etcd-restored", "/var/lib/etcd", "/var/lib/etcd-restored", true},
+	} {
+		for _, newline := range []string{"\n", "\r\n"} {
+			var e EnvFacts
+			values, err := e.readPod([]byte(strings.ReplaceAll(fmt.Sprintf(manifest, c.flag, c.host), "\n", newline)))
+			if err != nil || values["ETCD_DATA_DIR"] != c.onNode || e.Volume.Unmounted != c.unmounted || e.Volume.MountPath != "/var/lib/etcd" {
+				t.Errorf("%+v: %v, %+v, %v", c, values, e.Volume, err)
+			}
+		}
+	}
+}
