@@ -37,7 +37,7 @@ func salvage(w *world, r Request) (engine.Plan, error) {
 	}
 	switch {
 	case source.Node == "":
-	case runs:
+	case runs && !w.base.Facts.Auth.NeedsLogin(): // a login needs quorum
 		p.Lost(msg.M("salvage.lost", "member", label, "revision", source.Endpoint.Revision))
 		anew.replaceCluster(p, all, w.savedBundle(source.Node), answering)
 	default:
@@ -148,7 +148,7 @@ const (
 // a client is among them as a rule (docs/etcd.md, "The last write of a silent member"). So
 // the log of the copy is marked as committed up to its end first.
 func (w restoring) snapshotOfCopy(node string) engine.Step {
-	save, saveErr := w.host(node).SalvageSnapshot(w.request.Tag, w.snapshotPath(node), copyLimit)
+	save, saveErr := w.salvageCommand(node)
 	copying := w.copyAndMark(engine.Step{Node: node})
 	s := w.snapshotBy(node, append(copying.Commands, w.on(node, save, saveErr))...)
 	s.Checks, s.Guards = append(s.Checks, copying.Checks...), copying.Guards

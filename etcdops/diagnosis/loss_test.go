@@ -126,6 +126,15 @@ func TestOnlyMember(t *testing.T) {
 	}
 }
 
+func TestStuckMemberIsReadWhateverIsRecommended(t *testing.T) {
+	f := cluster(1)
+	silent(&f, 1).Endpoint.PeerAnswers = true
+	v := Diagnose(f)
+	if v.Recommended.Procedure = etcdops.ProcedureFixCause; !DataInDoubt(f, v) {
+		t.Error("its database would not be read")
+	}
+}
+
 func TestWALBehindIsHarmlessBesideALongerOne(t *testing.T) {
 	f := cluster(3)
 	for i, index := range []uint64{400, 900, 400} {

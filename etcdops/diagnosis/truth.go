@@ -259,12 +259,19 @@ func DataInDoubt(f etcdops.Facts, v etcdops.Verdict) bool {
 		return true
 	case v.State == etcdops.ClusterHealthy:
 		return false
+	case !v.Quorum.Holds && slices.ContainsFunc(f.Nodes, runsWithoutServing):
+		return true // only its files tell waiting for peers from being stuck
 	case r.Procedure == etcdops.ProcedureRestart:
 		return !v.Quorum.Holds // the cluster will depend on these databases
 	case slices.Contains([]etcdops.Procedure{etcdops.ProcedureFixCause, etcdops.ProcedureRenew, etcdops.ProcedureRelieve, etcdops.ProcedureDefrag}, r.Procedure):
 		return false
 	}
 	return slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool { return n.Reachable })
+}
+
+// runsWithoutServing reports whether a member has loaded its data and does not answer clients.
+func runsWithoutServing(n etcdops.NodeFacts) bool {
+	return n.Endpoint.PeerAnswers && !n.Endpoint.Answers
 }
 
 // mayReplace reports whether a member may serve something else than the cluster's objects, so that the nodes are
