@@ -27,7 +27,8 @@ for i in $(seq 100); do kubectl -n ci label --overwrite configmap report round=$
 exit 1`
 	// restoreElsewhere follows a tutorial: the snapshot goes to a directory that the pod does not mount.
 	restoreElsewhere = `etcdutl=/proc/$(crictl inspect -o go-template --template '{{.info.pid}}' "$(containers etcd)")/root/usr/local/bin/etcdutl
-$etcdutl snapshot restore ` + backupPath + ` --data-dir /var/lib/etcd-from-backup
+$etcdutl snapshot restore ` + backupPath + ` --data-dir /var/lib/etcd-from-backup \
+	$(grep -oE -e '--(name|initial-cluster|initial-advertise-peer-urls)=.*' $manifests/etcd.yaml)
 edit etcd 's#--data-dir=/var/lib/etcd#&-from-backup#'`
 	etcdPassword = "known-to-the-operator"
 )
