@@ -215,7 +215,7 @@ func (c *cluster) judge(s situation, before truth, intact bool) (j judgement) {
 		j.findings = slices.Concat(
 			judgeClaims(j.diagnosis, before, c.Nodes(), intact && before.works()),
 			judgeCauses(j.diagnosis, s, c.Nodes(), func(id, node string) bool { return c.confirmCause(before, id, node) }),
-			judgeWords(j.screen, before, c.hasBackup))
+			judgeSummary(j.diagnosis), judgeWords(j.screen, before, c.hasBackup))
 		// The text and the JSON are two diagnoses. They must agree if a JSON after the text is the same.
 		if differ := judgeAgreement(j.screen, j.diagnosis); len(differ) > 0 && c.readDiagnosis().String() == j.diagnosis.String() {
 			j.findings = append(j.findings, differ...)

@@ -23,8 +23,6 @@ type diagnosis struct {
 		ID, Node string
 		Commands []struct{ Node, Command string }
 	}
-	Recommended struct{ Procedure string }
-	Procedures  []struct{ Name, Verdict string }
 }
 
 func (d diagnosis) String() string {
@@ -195,9 +193,9 @@ func judgeWords(screen string, t truth, hasBackup bool) (f findings) {
 	return f
 }
 
-// judgeAgreement compares the text screen with the JSON.
-func judgeAgreement(screen string, d diagnosis) (f findings) {
-	text, k := unwrap(screen), d.Kubernetes
+// judgeSummary compares the sentences of the JSON, with which the screen begins, with its fields.
+func judgeSummary(d diagnosis) (f findings) {
+	text, k := unwrap(d.Headline+" "+d.Impact), d.Kubernetes
 	for _, says := range []struct {
 		words  *regexp.Regexp
 		agrees bool
@@ -206,8 +204,14 @@ func judgeAgreement(screen string, d diagnosis) (f findings) {
 		{saysNoWrites, k.Writes != "working"}, {saysNoDeploys, k.Deploys != "working" || k.State != "working"},
 	} {
 		said := says.words.FindString(text)
-		f.require(said == "" || says.agrees || k.State == "", "the screen says %q, the JSON does not", said)
+		f.require(said == "" || says.agrees || k.State == "", "the summary says %q, the fields do not", said)
 	}
+	return f
+}
+
+// judgeAgreement requires the causes and commands of the JSON on the text screen.
+func judgeAgreement(screen string, d diagnosis) (f findings) {
+	text := unwrap(screen)
 	for _, cause := range d.Causes {
 		f.require(cause.ID == "unknown" || cause.ID == "slow-disk" || strings.Contains(text, cause.ID), "the screen lacks the cause %s of the JSON", cause.ID)
 		for _, c := range cause.Commands {

@@ -18,8 +18,8 @@ const (
 	walPath      = "/var/lib/etcd/member/wal"
 	// deleteData empties the data directory under a running etcd. The API server goes on.
 	deleteData = `rm -rf /var/lib/etcd/*; kill_containers etcd`
-	// dataLost are the ways in which a member shows that its data directory was emptied.
-	dataLost = "raft-lost-log|already-bootstrapped"
+	// dataLost are the ways in which a member shows that its data directory was emptied. A missing WAL has the id of a corrupt one.
+	dataLost = "raft-lost-log|already-bootstrapped|wal-corrupt"
 )
 
 func corruptDatabase(node string) step {

@@ -115,6 +115,8 @@ var (
 	saysHealthy  = regexp.MustCompile(`(Proved|Verified) healthy|Kubernetes works`)
 	// The diagnosis announces a recommendation whose preflight checks need a phrase.
 	announcesOverride = regexp.MustCompile(`--override`)
+	// Only the operator can agree to a loss of data. Any other refusal contradicts the recommendation.
+	consentToLoss = regexp.MustCompile(`'(newer-data-exists|restore-while-quorum)=`)
 )
 
 // follow runs the instructions of a screen, and those that they print in turn. It reports whether there was a new one.
@@ -169,7 +171,8 @@ func (o *operator) runNovatui(line string, mayAskForPhrase bool) {
 	o.note("$ %s\n%s", line, out)
 	planning := strings.HasPrefix(line, "novatui plan ")
 	if hints := overrideHint.FindAllString(unwrap(out), -1); planning && err != nil && len(hints) > 0 && !strings.Contains(line, hints[0]) {
-		o.require(mayAskForPhrase, "unusable advice: the preflight checks refuse %s", line)
+		needsConsentOnly := !slices.ContainsFunc(hints, func(hint string) bool { return !consentToLoss.MatchString(hint) })
+		o.require(mayAskForPhrase && needsConsentOnly, "unusable advice: the preflight checks refuse %s: %s", line, hints)
 		slices.Sort(hints)
 		o.runNovatui(line+" "+strings.Join(slices.Compact(hints), " "), mayAskForPhrase)
 		return
