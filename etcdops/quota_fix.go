@@ -8,6 +8,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops/objects"
 	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/remote/script"
 )
 
 // deletableKinds are the built-in kinds that leak, and that an API server deletes without writing first. Under the alarm
@@ -29,6 +30,7 @@ type Deletion struct {
 func (u UsageFacts) PlanDeletions() []Deletion {
 	var plan []Deletion
 	for _, g := range u.Groups {
+		g.Whole = g.Whole && g.Kind != "Secret" // the operator must see the name of each
 		d := Deletion{g, g.Objects, g.Bytes}
 		if !g.Whole {
 			d.Count, d.Frees = int64(len(g.Names)), g.NamedBytes
@@ -67,6 +69,18 @@ func (d Deletion) Lines(client string) []string {
 		lines = append(lines, line+" --ignore-not-found "+strings.Join(names, " "))
 	}
 	return lines
+}
+
+// SaveByHand returns the command that saves a snapshot of the node's member, and its path. The file exists only once the
+// snapshot is complete. With login it prompts for root's password.
+func (h Host) SaveByHand(name string, login bool) (line, file string, err error) {
+	file = path.Join(h.Path(script.Dir), name)
+	args := []string{"snapshot", "save", file}
+	if login {
+		args = append(args, "--user="+RootUser)
+	}
+	c, err := h.Etcdctl().own().run(remote.Change, snapshotTimeout, args...)
+	return "mkdir -p " + remote.Quote(path.Dir(file)) + " && " + c.Line(), file, err
 }
 
 // RaiseQuota returns the commands that set the quota, restart etcd and wait for it, or nil where the setting is in a

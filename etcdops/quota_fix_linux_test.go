@@ -29,6 +29,8 @@ func TestPlanDeletions(t *testing.T) {
 			"k delete configmap --namespace=ci --wait=false --ignore-not-found a b"},
 		"cluster-scoped": {with(func(g *objects.Group) { g.Kind, g.Namespace = "reports.example.com", "" }), "k delete reports.example.com --wait=false --all"},
 		"system events":  {with(func(g *objects.Group) { g.Kind, g.Namespace = "Event", "kube-system" }), "k delete event --namespace=kube-system --wait=false --all"},
+		"secrets": {with(func(g *objects.Group) { g.Kind, g.Names, g.NamedBytes = "Secret", []string{"a"}, 900 }),
+			"k delete secret --namespace=ci --wait=false --ignore-not-found a"},
 		"kube-system":    {with(func(g *objects.Group) { g.Namespace = "kube-system" }), ""},
 		"finalizers":     {with(func(g *objects.Group) { g.Finalizers = true }), ""},
 		"pods":           {with(func(g *objects.Group) { g.Kind = "Pod" }), ""},

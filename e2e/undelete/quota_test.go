@@ -63,6 +63,9 @@ func TestFullQuota(t *testing.T) {
 	if r := c.try(withCluster + "novatui plan defrag"); r.status != 3 {
 		t.Errorf("a defragmentation that cannot help: status %d", r.status)
 	}
+	if deletion := d.Causes[0].Commands[1].Line; c.try(deletion).status == 0 {
+		t.Fatalf("deleted without a snapshot: %s", deletion)
+	}
 	for _, command := range d.Causes[0].Commands {
 		c.run(withCluster + command.Line)
 	}

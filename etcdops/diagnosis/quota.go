@@ -2,6 +2,7 @@ package diagnosis
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
@@ -32,12 +33,14 @@ func (j *judge) adviseQuota(r etcdops.Recommendation) etcdops.Recommendation {
 	var commands []etcdops.FixCommand
 	deletions := u.PlanDeletions()
 	node, client, canAsk := j.findKubectl()
+	save, snapshot, err := j.saveBeforeDeleting(node)
 	switch {
-	case len(deletions) > 0 && canAsk:
-		why, commands = "quota.rec.delete", []etcdops.FixCommand{{Line: "novatui snapshot save"}}
+	case len(deletions) > 0 && canAsk && err == nil:
+		why, commands = "quota.rec.delete", []etcdops.FixCommand{{Node: node, Line: save}}
 		for _, d := range deletions {
 			do = append(do, describeDeletion(d)...)
-			for _, line := range d.Lines(client) {
+			// A pasted block goes on after an error.
+			for _, line := range d.Lines("test -f " + remote.Quote(snapshot) + " && " + client) {
 				commands = append(commands, etcdops.FixCommand{Node: node, Line: line})
 			}
 		}
@@ -68,6 +71,17 @@ func (j *judge) adviseQuota(r etcdops.Recommendation) etcdops.Recommendation {
 	return etcdops.Recommendation{Procedure: etcdops.ProcedureFixCause, Nodes: r.Nodes, Why: msg.M(why, "percent", u.LivePercent())}
 }
 
+// saveBeforeDeleting returns the command that saves a snapshot where kubectl runs, and the file. Its name has the revision,
+// so that an older snapshot cannot pass for it.
+func (j *judge) saveBeforeDeleting(node string) (line, file string, err error) {
+	measured, _ := j.f.NodeByName(j.f.Usage.Node)
+	name := fmt.Sprintf("before-delete-r%d.db", measured.Endpoint.Revision)
+	if node == "" {
+		return "novatui snapshot save " + name, name, nil
+	}
+	return etcdops.Host{Config: j.f.Config, Facts: j.caseOf(node).facts}.SaveByHand(name, j.f.Auth.NeedsLogin())
+}
+
 func describeDeletion(d etcdops.Deletion) []msg.Msg {
 	do := []msg.Msg{msg.M("quota.do.delete", "n", d.Count, "kind", d.Kind, "namespace", d.Namespace, "all", d.Whole, "size", etcdops.SizeText(d.Frees))}
 	if d.Writer != "" {
@@ -86,7 +100,7 @@ func (j *judge) findKubectl() (node, client string, found bool) {
 	asked, ready := false, false
 	for _, n := range j.f.Nodes {
 		asked, ready = asked || n.Readyz.Asked, ready || n.Readyz.OK
-		if n.Readyz.OK && (n.Platform == etcdops.PlatformKubeadm || n.Host.Kubeadm != "") {
+		if n.Readyz.OK && n.Endpoint.Healthy && (n.Platform == etcdops.PlatformKubeadm || n.Host.Kubeadm != "") {
 			return n.Node, "kubectl --kubeconfig=" + remote.Quote(etcdops.Host{Facts: n}.Path("/etc/kubernetes/admin.conf")), true
 		}
 	}

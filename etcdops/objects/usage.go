@@ -38,7 +38,7 @@ type Group struct {
 	Finalizers bool `json:"finalizers,omitempty"`
 	// Whole is true if the namespace has no other object of the kind.
 	Whole bool `json:"whole,omitempty"`
-	// Names are its largest objects, and NamedBytes is their size. A whole group has none.
+	// Names are its largest objects, and NamedBytes is their size. A whole group has none, unless it is of Secrets.
 	Names      []string `json:"names,omitempty"`
 	NamedBytes int64    `json:"named_bytes,omitempty"`
 }

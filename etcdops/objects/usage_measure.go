@@ -193,7 +193,7 @@ func heavierFirst(a, b Weight) int {
 // describe returns the group of a bin, whose namespace has inPlace objects of its kind.
 func (b *bin) describe(inPlace int64) Group {
 	g := b.Group
-	if g.Whole = g.Objects >= inPlace; !g.Whole {
+	if g.Whole = g.Objects >= inPlace; !g.Whole || g.Kind == "Secret" {
 		for _, w := range b.named[:min(len(b.named), topNames)] {
 			g.Names, g.NamedBytes = append(g.Names, w.Name), g.NamedBytes+w.Bytes
 		}

@@ -33,7 +33,7 @@ diagnosis.dont.auth-rebuild: "Do not rejoin or restore for this: users and roles
 diagnosis.rec.auth-grant: "Give the API server access to etcd with the commands above. No member needs a repair."
 diagnosis.rec.auth-login: "Run the diagnosis again with --etcd-user=root: it is incomplete without an etcd user."
 
-guard.etcd-auth.title: "etcd user has the root role"
+guard.etcd-auth.title: "the etcd user must have the root role"
 guard.etcd-auth.certificate: "the client certificate needs no password"
 guard.etcd-auth.login: "logged in to etcd as {{.user}}"
 guard.etcd-auth.unchecked: "the password of the etcd user {{.user}} cannot be checked until the cluster has quorum, and no member gives a snapshot until then"

@@ -33,7 +33,7 @@ diagnosis.dont.auth-rebuild: "Не заменяйте из-за этого уч�
 diagnosis.rec.auth-grant: "Дайте API-серверу доступ к etcd командами выше. Участников чинить не нужно."
 diagnosis.rec.auth-login: "Повторите диагностику с --etcd-user=root: без пользователя etcd она неполная."
 
-guard.etcd-auth.title: "у пользователя etcd есть роль root"
+guard.etcd-auth.title: "у пользователя etcd должна быть роль root"
 guard.etcd-auth.certificate: "с клиентским сертификатом пароль не нужен"
 guard.etcd-auth.login: "выполнен вход в etcd как {{.user}}"
 guard.etcd-auth.unchecked: "пока нет кворума, нельзя проверить пароль пользователя etcd {{.user}} и снять снапшот с участника"
