@@ -110,6 +110,7 @@ func (c *cluster) shell(node, script string) (string, error) {
 // helpers are the shell functions of the scripts that break a node.
 const helpers = `set -eu
 manifests=/etc/kubernetes/manifests
+crictl() { command crictl --timeout 1m "$@"; }
 containers() { crictl ps -q --name "^($1)\$"; }
 kill_containers() { for id in $(containers "$1"); do crictl stop -t 0 "$id" >/dev/null; done; }
 # edit NAME SED-SCRIPT: the kubelet must never see half a manifest.
