@@ -93,6 +93,7 @@ func TestCampaign(t *testing.T) {
 			*r = result{situation: s.name, outcome: "NOT BUILT", gap: s.gap}
 			t.Run(s.name, func(t *testing.T) {
 				play(startCluster(t, place, s.nodes), s, r)
+				t.Logf("%s | %s | %s | %s | %d findings", s.name, r.truth, r.claim, r.outcome, len(r.findings))
 				for _, finding := range r.findings {
 					t.Error(finding)
 				}
@@ -225,6 +226,11 @@ func (c *cluster) judge(s situation, before truth, intact bool) (j judgement) {
 		}
 		if before = c.observe(); before == j.truth {
 			return j
+		}
+		// An emptied first member, for one, catches up by itself if the leader happens to change.
+		if s.symptom != nil && before.works() && !s.symptom(before) {
+			c.note("the cluster has recovered by itself")
+			s = situation{}
 		}
 	}
 	j.findings.require(false, "the truth keeps changing, last to %s", before)

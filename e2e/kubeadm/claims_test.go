@@ -161,7 +161,7 @@ func (c *cluster) confirmCause(t truth, id, node string) bool {
 
 // What a screen says in so many words.
 var (
-	saysWritesWork  = regexp.MustCompile(`(?i)\bwrites work|Kubernetes can write|\bwrites: +working`)
+	saysWritesWork  = regexp.MustCompile(`Writes work|[,;:] writes work|Kubernetes can write|(?i:\bwrites: +working)`)
 	saysDeploysWork = regexp.MustCompile(`(?i)\bdeploys work|\bdeploys: +working`)
 	saysNoWrites    = regexp.MustCompile(`(?i)nothing can be written|writes are (refused|denied)|\bwrites fail|\bwrites: +failing`)
 	saysNoDeploys   = regexp.MustCompile(`(?i)nothing can be deployed|\bdeploys fail|\bdeploys: +failing`)
