@@ -363,7 +363,8 @@ func TestEditKeepsTheOldManifest(t *testing.T) {
 		t.Fatal(err)
 	}
 	*s.manifest(cp.Scheduler) = cp.ParseManifest(file, []byte(bad))
-	if out, err := exec.Command("sh", "-ec", listCommands(diagnosis.Diagnose(*s.Facts))).CombinedOutput(); err != nil {
+	edit := diagnosis.Diagnose(*s.Facts).Causes[0].Commands[0].Line
+	if out, err := exec.Command("sh", "-ec", edit).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
 	fixed, _ := os.ReadFile(file)

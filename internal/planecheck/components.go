@@ -123,7 +123,7 @@ func (n *node) checkEtcdServers() bool {
 		f.cite("dial", describeReply(dial))
 	}
 	if len(right) > 0 && flag.Line > 0 && !slices.ContainsFunc(right, func(url string) bool { return !plainURL.MatchString(url) }) {
-		f.fix(n.editManifest(m, fmt.Sprintf(`%ds#--etcd-servers=[^ "]*#--etcd-servers=%s#`, flag.Line, strings.Join(right, ","))))
+		f.fix(n.editManifest(m, fmt.Sprintf(`%ds#--etcd-servers=[^ "]*#--etcd-servers=%s#`, flag.Line, strings.Join(right, ",")))...)
 	}
 	return true
 }

@@ -34,9 +34,10 @@ func (n *node) checkManifests() {
 	}
 }
 
-// editManifest returns the command that applies a sed script to a manifest. The backup goes outside the manifest directory.
-func (n *node) editManifest(m controlplane.Manifest, script string) string {
-	return editFile(m.Path, n.backupOfManifest(m), script)
+// editManifest returns the commands that apply a sed script to a manifest. The backup goes outside the manifest directory.
+// A kubelet that has not reached an API server since its start keeps the old pod until it is restarted.
+func (n *node) editManifest(m controlplane.Manifest, script string) []string {
+	return []string{editFile(m.Path, n.backupOfManifest(m), script), restartKubelet}
 }
 
 func (n *node) backupOfManifest(m controlplane.Manifest) string {
@@ -50,7 +51,7 @@ func (n *node) checkValid(name string, m controlplane.Manifest) {
 	switch {
 	case m.Indent > 0:
 		n.report(layer, id, "misindented", "path", m.Path, "line", m.Line, "name", name).cite("manifest", m.Path+": "+m.Error).
-			fix(n.editManifest(m, fmt.Sprintf("%ds/^[[:space:]]*/%s/", m.Line, strings.Repeat(" ", m.Indent))))
+			fix(n.editManifest(m, fmt.Sprintf("%ds/^[[:space:]]*/%s/", m.Line, strings.Repeat(" ", m.Indent)))...)
 	case m.Error != "":
 		n.report(layer, id, "invalid", "path", m.Path, "line", m.Line, "name", name).cite("manifest", m.Path+": "+m.Error)
 	case len(rejected) > 0 && !process.Running && n.rejectionIsCurrent(name):
@@ -114,10 +115,10 @@ func (n *node) checkFlags(name string, m controlplane.Manifest) {
 	const layer, id = etcdops.LayerManifest, "unknown-flag"
 	switch meant := n.guessFlag(name, m, rejected); {
 	case flag.Line > 0 && isRemoved(name, rejected):
-		n.report(layer, id, "flag-removed", args...).cite(name, line).fix(n.editManifest(m, fmt.Sprintf("%d{/--%s/d;}", flag.Line, rejected)))
+		n.report(layer, id, "flag-removed", args...).cite(name, line).fix(n.editManifest(m, fmt.Sprintf("%d{/--%s/d;}", flag.Line, rejected))...)
 	case flag.Line > 0 && meant != "":
 		n.report(layer, id, "flag-typo", append(args, "meant", meant)...).cite(name, line).
-			fix(n.editManifest(m, fmt.Sprintf("%ds/--%s/--%s/", flag.Line, rejected, meant)))
+			fix(n.editManifest(m, fmt.Sprintf("%ds/--%s/--%s/", flag.Line, rejected, meant))...)
 	default:
 		n.report(layer, id, "flag", args...).cite(name, line)
 	}
