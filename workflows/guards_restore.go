@@ -22,6 +22,9 @@ func (w *world) restoreWhileQuorum() rule {
 		if w.request.Procedure == etcdops.ProcedurePractice {
 			return pass(msg.M("guard.practice.copy")) // mayPractise decides
 		}
+		if v.Quorum.Holds && v.Quorum.Healthy < v.Quorum.Needed { // Members that were not seen make up the quorum.
+			return typed(msg.M("plane.guard.holds-unseen"))
+		}
 		if v.Quorum.Holds {
 			return typed(msg.M("guard.restore-while-quorum.holds", "healthy", v.Quorum.Healthy, "needed", v.Quorum.Needed))
 		}
