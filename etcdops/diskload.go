@@ -1,8 +1,11 @@
 package etcdops
 
 import (
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/remote"
@@ -29,6 +32,8 @@ type LoadFacts struct {
 	AllBytes int64         `json:"all_bytes"`
 	Writers  []WriterFacts `json:"writers,omitempty"`
 	Error    string        `json:"error,omitempty"`
+	// OwnWrites are the times, by the node's clock, at which novatui last wrote its large files there.
+	OwnWrites []time.Time `json:"own_writes,omitempty"`
 }
 
 // WriterFacts is a process that wrote.
@@ -43,7 +48,7 @@ const Rotating = "rotating"
 
 // DiskLoad watches the disk under a directory for a second. ParseLoad reads the answer.
 func (h Host) DiskLoad(dir string) (remote.Command, error) {
-	c := script.Command("disk-load.sh", remote.Read, quickTimeout, msg.M("command.disk-load", "path", dir), dir)
+	c := script.Command("disk-load.sh", remote.Read, quickTimeout, msg.M("command.disk-load", "path", dir), dir, h.Path(script.Dir))
 	c.Quiet = true
 	return c, script.CheckPath(dir)
 }
@@ -68,6 +73,10 @@ func ParseLoad(out []byte) LoadFacts {
 			l.Disk = value
 		case "kind":
 			l.Kind = value
+		case "own":
+			if len(l.OwnWrites) < maxOwnWrites {
+				l.OwnWrites = append(l.OwnWrites, time.Unix(int64(floatOr(value, 0)), 0).UTC())
+			}
 		case "wrote":
 			l.Writers = append(l.Writers, WriterFacts{Bytes: int64(floatOr(value, 0))})
 		case "pid":
@@ -95,3 +104,24 @@ func (l LoadFacts) Own() (own int64, other WriterFacts) {
 	}
 	return own, other
 }
+
+const (
+	maxOwnWrites = 50
+	// ownStall is how long before and after the last write to one of novatui's files etcd may wait for the disk
+	// because of it.
+	ownStall = 20 * time.Second
+)
+
+// WithoutOwnStalls returns a journal without the complaints about latency that etcd made while novatui wrote its own
+// binary or a snapshot to the node. They say nothing about the disk.
+func (l LoadFacts) WithoutOwnStalls(journal []LogLine) []LogLine {
+	if len(l.OwnWrites) == 0 {
+		return journal
+	}
+	return slices.DeleteFunc(slices.Clone(journal), func(line LogLine) bool {
+		return slices.ContainsFunc(l.OwnWrites, func(at time.Time) bool { return line.Time.Sub(at).Abs() <= ownStall }) &&
+			stallWords.MatchString(line.Text)
+	})
+}
+
+var stallWords = regexp.MustCompile(`(?i)slow fdatasync|sync duration of|send out heartbeat on time|likely overloaded|took too long`)

@@ -44,6 +44,7 @@ func Build(dir string, plan workflows.Opened, state engine.State, after Look, fi
 	r.judge(plan, state, after)
 	r.Summary.Proved = state.Outcome == engine.OutcomeDone && allProved(r.Summary.Proofs)
 	r.Summary.Headline = r.headline()
+	r.describeKubernetes(after)
 	r.Summary.Todo = r.todo(dir, plan, state, after, file)
 	r.files(dir, plan, after)
 	r.tookOutGone(file)
@@ -185,6 +186,7 @@ func (r *Report) todo(dir string, plan workflows.Opened, state engine.State, aft
 		}
 	}
 	if r.Outcome == engine.OutcomeDone {
+		todo = controlPlaneTodo(plan, after)
 		say(afterDone(dir, plan, after, file)...)
 	} else {
 		if held := heldBy(r.Run, after); len(held) > 0 {
@@ -217,6 +219,7 @@ func (r *Report) todo(dir string, plan workflows.Opened, state engine.State, aft
 		say(rec.Why)
 	}
 	say(workflows.OpenCauses(after.Facts, after.Verdict)...)
+	todo = append(todo, fixTodo(after.Verdict)...)
 	if r.Outcome == engine.OutcomeDone {
 		say(plan.StillToFindOut(after.Verdict)...)
 	}
@@ -238,14 +241,12 @@ func heldBy(run string, after Look) []string {
 // afterDone is what a run that has come to its end leaves to others.
 func afterDone(dir string, plan workflows.Opened, after Look, file GoneFile) []msg.Msg {
 	return slices.Concat(
-		plan.RestartKubernetes(after.Facts),
 		plan.NodesForgotten(after.Facts),
 		plan.APIServersLeft(after.Facts),
 		plan.ReplaceGone(after.Verdict, engine.OriginOf(dir).Flags()),
 		afterGone(plan, file),
 		afterRollback(dir, plan),
 		plan.OldAddressesLeft(),
-		plan.OtherCerts(),
 		plan.LeftOnOpenShift(),
 	)
 }

@@ -115,7 +115,7 @@ func TestReportBeginsWithWhatIsDueNow(t *testing.T) {
 		line    string
 	}{
 		"restored":                     {restore, engine.OutcomeDone, Look{}, []string{"restore.todo.api", "restore.todo.watchers"}, "systemctl restart kube-apiserver (as"},
-		"restored, with static pods":   {restore, engine.OutcomeDone, Look{Known: true, Facts: pods}, []string{"restore.todo.api", "restore.todo.watchers"}, ": crictl stop $(crictl ps -q --name kube-apiserver). "},
+		"restored, with static pods":   {restore, engine.OutcomeDone, Look{Known: true, Facts: pods}, []string{"advice.todo.restart"}, "control plane on m1"},
 		"a restore that has stopped":   {restore, engine.OutcomeStopped, Look{}, []string{"report.todo.resume", "rollback.todo"}, ""},
 		"a rejoin that cannot go back": {rejoin, engine.OutcomeStopped, Look{}, []string{"report.todo.resume", "report.todo.look"}, ""},
 	} {
@@ -155,7 +155,8 @@ func TestCommandsOfAReportCanBeCopied(t *testing.T) {
 					continue
 				}
 				found++
-				if spans := codeSpans(line); len(spans) != 1 || spans[0] != command {
+				inBlock := strings.Contains(text, "```\n"+line+"  ```") && line == "  "+command+"\n"
+				if spans := codeSpans(line); !inBlock && (len(spans) != 1 || spans[0] != command) {
 					t.Errorf("%s: the page shows %q instead of %q", lang, spans, command)
 				}
 			}

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -19,6 +21,9 @@ func (r Report) Markdown(pr *msg.Printer) string {
 		fmt.Fprintf(&b, "%s\n", md(pr.S(m)))
 	}
 	fmt.Fprintf(&b, "\n**%s**\n\n", md(pr.S(r.Summary.Headline)))
+	if k := r.Summary.Kubernetes; !k.Zero() {
+		fmt.Fprintf(&b, "%s\n\n", md(pr.S(k)))
+	}
 	item := func(id, value string) {
 		if value != "" {
 			fmt.Fprintf(&b, "- %s: %s\n", pr.T("report.head."+id), md(value))
@@ -70,7 +75,7 @@ func (r Report) Markdown(pr *msg.Printer) string {
 		fmt.Fprintf(&b, "%s\n", pr.T("report.none.todo"))
 	}
 	for _, t := range r.Summary.Todo {
-		fmt.Fprintf(&b, "- %s\n", md(pr.S(t.Text)))
+		writeTodo(&b, t, pr)
 	}
 	section("files")
 	for _, f := range r.Summary.Files {
@@ -125,8 +130,43 @@ func (r Report) writeCleanup(b *strings.Builder, pr *msg.Printer) {
 	}
 	fmt.Fprintf(b, "\n%s\n\n", md(pr.T("report.cleanup")))
 	for _, c := range r.Summary.Cleanup {
-		fmt.Fprintf(b, "- %s: %s\n", md(c.Node), code(c.Line))
+		fmt.Fprintf(b, "- %s:\n", md(c.Node))
+		writeCommands(b, c.Line)
 	}
+}
+
+// writeTodo writes an item of the list, with each command in a code block.
+func writeTodo(b *strings.Builder, t Todo, pr *msg.Printer) {
+	lead := "- "
+	for _, block := range msg.Split(strings.ReplaceAll(pr.S(t.Text), "\n", " ")) {
+		switch {
+		case block.Command && lead == "- ":
+			fmt.Fprintf(b, "- %s\n", pr.T("advice.run"))
+			fallthrough
+		case block.Command:
+			writeCommands(b, block.Text)
+		default:
+			fmt.Fprintf(b, "%s%s\n", lead, md(block.Text))
+		}
+		lead = "  "
+	}
+	for _, group := range etcdops.GroupCommands(t.Commands) {
+		fmt.Fprintf(b, "\n  %s\n", md(pr.S(group.Label)))
+		writeCommands(b, group.Lines...)
+	}
+}
+
+// writeCommands writes a code block within an item of a list. Its fence is longer than any in the commands.
+func writeCommands(b *strings.Builder, lines ...string) {
+	fence := "```"
+	for strings.Contains(strings.Join(lines, " "), fence) {
+		fence += "`"
+	}
+	fmt.Fprintf(b, "  %s\n", fence)
+	for _, line := range lines {
+		fmt.Fprintf(b, "  %s\n", strings.ReplaceAll(remote.Clean(line), "\n", " "))
+	}
+	fmt.Fprintf(b, "  %s\n", fence)
 }
 
 func (r Report) writeTimeline(b *strings.Builder, pr *msg.Printer) {

@@ -68,6 +68,14 @@ type Summary struct {
 	Todo      []Todo            `json:"Todo"`
 	Files     []File            `json:"Files"`
 	Cleanup   []Cleanup         `json:"Cleanup"`
+	// Kubernetes says what was seen of the control plane after the run. Proved is about etcd alone.
+	Kubernetes      msg.Msg                 `json:"Kubernetes,omitzero"`
+	KubernetesState etcdops.KubernetesState `json:"KubernetesState,omitempty"`
+}
+
+// KubernetesFails reports whether a part of the control plane was seen to fail after the run.
+func (s Summary) KubernetesFails() bool {
+	return s.KubernetesState == etcdops.KubernetesDown || s.KubernetesState == etcdops.KubernetesDegraded
 }
 
 // Change is what was done to a node.
@@ -83,6 +91,8 @@ type Todo struct {
 	Procedure etcdops.Procedure `json:"Procedure"`
 	Nodes     []string          `json:"Nodes"`
 	Run       string            `json:"Run,omitempty"`
+	// Commands do it, in this order.
+	Commands []etcdops.FixCommand `json:"Commands,omitempty"`
 }
 
 // File is where something lies. Node is empty for the operator's machine.

@@ -69,7 +69,8 @@ func (d *Desk) Collect(ctx context.Context) (etcdops.Facts, etcdops.Verdict, []b
 	if err != nil {
 		return f, v, nil, err
 	}
-	return f, v, workflows.Assess(f, v), nil
+	v, assessed := d.Advise(f, v)
+	return f, v, assessed, nil
 }
 
 // Status implements backend.Backend.

@@ -236,12 +236,14 @@ func (s *Session) WriteReport(ctx context.Context, id string) (report.Report, er
 		return report.Report{}, err //nolint:wrapcheck // it names what cannot be read
 	}
 	look := s.Diagnose
-	if state.Outcome == engine.OutcomeDone {
+	// A run's own facts say nothing of the control plane.
+	if state.Outcome == engine.OutcomeDone && !slices.ContainsFunc(opened.Before.Facts.Nodes, runsControlPlane) {
 		look = s.lastFacts
 	}
 	after := report.Look{}
 	facts, verdict, err := look(ctx)
 	if err == nil && ctx.Err() == nil {
+		verdict, _ = s.Advise(facts, verdict)
 		after = report.Look{Known: true, Facts: s.withCopies(ctx, facts, plan), Verdict: verdict}
 	}
 	file := report.GoneFileOf(dir, opened, after)
@@ -249,6 +251,10 @@ func (s *Session) WriteReport(ctx context.Context, id string) (report.Report, er
 		file = file.TakeOut(after)
 	}
 	return report.Build(dir, opened, state, after, file).Write(dir, s.Words()) //nolint:wrapcheck // it names the file
+}
+
+func runsControlPlane(n etcdops.NodeFacts) bool {
+	return n.APIServer != "" || n.Platform.Traits().Pods
 }
 
 // Underway keeps of a list of runs those that are under way or did not end, the ones

@@ -123,6 +123,12 @@ func quorumHoldsRemove(node string) rule {
 
 // quorumWithout judges the cluster as it would be without some members.
 func quorumWithout(v etcdops.Verdict, goes func(etcdops.MemberVerdict) bool) ruling {
+	if v.State == etcdops.ClusterReplaced {
+		return block(msg.M("guard.quorum-holds-remove.no-objects"))
+	}
+	if len(v.Members) == 1 && v.Quorum.Voters == 1 && v.State != etcdops.ClusterUnknown && goes(v.Members[0]) {
+		return block(msg.M("guard.quorum-holds-remove.only"))
+	}
 	if !v.Quorum.Holds {
 		said := "lost"
 		if v.State == etcdops.ClusterUnknown {
@@ -154,7 +160,7 @@ func oneAtATime(node string) rule {
 	return rule{"one-at-a-time", func(f etcdops.Facts, _ etcdops.Verdict) ruling {
 		for _, m := range f.Members {
 			if m.Node != node && (m.Unstarted() || m.Learner) {
-				return block(msg.M("guard.one-at-a-time.block", "member", memberLabel(m), "id", m.ID)).
+				return block(msg.M("guard.one-at-a-time.block", f.WithEtcdctl("member", memberLabel(m), "id", m.ID)...)).
 					on("member=%s started=%t learner=%t", m.ID, !m.Unstarted(), m.Learner)
 			}
 		}
@@ -290,6 +296,9 @@ func usefulRestart(nodes []string) rule {
 // enoughSound: without a quorum a restart helps only if it brings one back.
 func enoughSound(nodes []string) rule {
 	return rule{"enough-sound", func(f etcdops.Facts, v etcdops.Verdict) ruling {
+		if v.State == etcdops.ClusterReplaced {
+			return warn(msg.M("guard.enough-sound.no-objects"))
+		}
 		if v.Quorum.Holds {
 			return pass(msg.M("guard.enough-sound.holds"))
 		}

@@ -97,8 +97,8 @@ func learnerStays(nodes []string) rule {
 			for _, n := range f.Nodes {
 				v, ok := etcdops.ParseVersion(n.Endpoint.Version)
 				if m.Learner && ok && etcdops.DefectUpdatePromotes.In(v) {
-					return block(msg.M("guard.learner-stays.block", "member", memberLabel(m), "id", m.ID, "version", n.Endpoint.Version,
-						"repaired", etcdops.DefectUpdatePromotes.RepairedIn(v)))
+					return block(msg.M("guard.learner-stays.block", f.WithEtcdctl("member", memberLabel(m), "id", m.ID, "version", n.Endpoint.Version,
+						"repaired", etcdops.DefectUpdatePromotes.RepairedIn(v))...))
 				}
 			}
 		}

@@ -9,7 +9,6 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/workflows/engine"
 
-	"github.com/novatui/novatui/assets/msg"
 )
 
 // TestRenewalIsRefused where it would be worth nothing.
@@ -70,16 +69,17 @@ func TestOtherCertsOfKubeadm(t *testing.T) {
 	f, v := factsOf(3)
 	inPods(&f)
 	withKubeadmCerts(&f, f.CollectedAt.Add(-time.Hour))
-	todo := opened(t, mustBuild(t, noSite{}, f, v, renewOf("master-1"))).OtherCerts()
-	if len(todo) != 1 {
+	o := opened(t, mustBuild(t, noSite{}, f, v, renewOf("master-1")))
+	if todo := o.OtherCerts(); len(todo) != 1 {
 		t.Fatalf("%d things are left", len(todo))
 	}
-	for _, lang := range msg.Languages {
-		text := msg.New(lang).S(todo[0])
-		for _, want := range []string{"kubeadm certs renew all", "kube-controller-manager", "kube-scheduler", "admin.conf", "kubelet-client-current.pem"} {
-			if !strings.Contains(text, want) {
-				t.Errorf("%s: nothing of %s: %s", lang, want, text)
-			}
+	script := ""
+	for _, c := range o.OtherCertCommands() {
+		script += c.Node + ": " + c.Line + "\n"
+	}
+	for _, want := range []string{"master-1: kubeadm certs renew all ", "kube-apiserver|kube-controller-manager|kube-scheduler", "admin.conf ~/.kube/config"} {
+		if !strings.Contains(script, want) {
+			t.Errorf("nothing of %s:\n%s", want, script)
 		}
 	}
 }

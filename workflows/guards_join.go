@@ -17,8 +17,9 @@ func joinsByItself(node string) rule {
 		}
 		said := msg.M("guard.join-platform.kubeadm", "node", node, "print", msg.M("diagnosis.do.print-join"))
 		if m, listed := f.MemberOf(node); listed {
+			n, _ := f.NodeByName(node)
 			said = msg.M("guard.join-platform.kubeadm-again", "node", node, "print", msg.M("diagnosis.do.print-join"),
-				"remove", msg.M("diagnosis.do.remove-old-member", "detail", m.ID))
+				"remove", msg.M("diagnosis.do.remove-old-member", f.WithEtcdctl("detail", m.ID, "hostname", n.KubernetesName())...))
 		}
 		return block(said)
 	}}
@@ -50,7 +51,7 @@ func noEtcd(node string) rule {
 // othersUp: older releases of etcd take no new member as long as one is down, newer ones take it
 // when the others are a quorum.
 func (w joining) othersUp(node string) rule {
-	return rule{"others-up", func(_ etcdops.Facts, v etcdops.Verdict) ruling {
+	return rule{"others-up", func(f etcdops.Facts, v etcdops.Verdict) ruling {
 		helper, _ := w.joinHelper(node)
 		for _, m := range v.Members {
 			if m.Healthy || m.Member.Learner || m.Member.ID == "" || m.Node == node || w.givenUp(m.Node) {
@@ -58,7 +59,7 @@ func (w joining) othersUp(node string) rule {
 			}
 			label := memberLabel(m.Member)
 			if !helper.Versions.AddsBesideDown() {
-				return block(msg.M("guard.others-up.block", "member", label, "version", helper.Versions.Etcd, "id", m.Member.ID))
+				return block(msg.M("guard.others-up.block", f.WithEtcdctl("member", label, "version", helper.Versions.Etcd, "id", m.Member.ID)...))
 			}
 			return warn(msg.M("guard.others-up.warn", "member", label))
 		}
@@ -69,13 +70,13 @@ func (w joining) othersUp(node string) rule {
 // comesBack: older releases take no new member as long as another one is down. The member would
 // be removed and could not be added again.
 func (w *world) comesBack(node string) rule {
-	return rule{"others-up", func(_ etcdops.Facts, v etcdops.Verdict) ruling {
+	return rule{"others-up", func(f etcdops.Facts, v etcdops.Verdict) ruling {
 		helper, _ := w.joinHelper(node)
 		for _, m := range v.Members {
 			if m.Healthy || m.Member.Learner || m.Member.ID == "" || m.Node == node || helper.Versions.AddsBesideDown() {
 				continue
 			}
-			return block(msg.M("guard.others-up.rejoin", "member", memberLabel(m.Member), "version", helper.Versions.Etcd, "id", m.Member.ID, "node", node))
+			return block(msg.M("guard.others-up.rejoin", f.WithEtcdctl("member", memberLabel(m.Member), "version", helper.Versions.Etcd, "id", m.Member.ID, "node", node)...))
 		}
 		return pass(msg.M("guard.others-up.back"))
 	}}

@@ -91,7 +91,7 @@ func memberAgrees(f etcdops.Facts, n etcdops.NodeFacts, newData bool) (ruling, b
 		case sharesURL && m.Name != "" && m.Name != n.Env.Name() && (newData || m.Node == n.Node || m.Node == ""):
 			return block(msg.M("guard.identity.other-name", "node", n.Node, "env", n.Env.Name(), "member", m.Name)), true
 		case !sharesURL && m.Name == n.Env.Name() && m.Node != n.Node:
-			return block(msg.M("guard.identity.other-peer", "node", n.Node, "env", n.Env.PeerURLs(), "member", m.PeerURLs, "id", m.ID)), true
+			return block(msg.M("guard.identity.other-peer", f.WithEtcdctl("node", n.Node, "env", n.Env.PeerURLs(), "member", m.PeerURLs, "id", m.ID)...)), true
 		}
 	}
 	return ruling{}, false

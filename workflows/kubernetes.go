@@ -8,46 +8,73 @@ import (
 	"github.com/novatui/novatui/etcdops"
 )
 
-// RestartKubernetes is what has to be done right after a run that put a restored cluster
-// in the place of the old one, or took that back, in its order; nil after any other. The API servers answer
-// out of what they remember of the old cluster, and whoever watches them waits for its
-// revisions (docs/etcd.md, "Snapshots"). novatui does not touch them: it knows etcd.
+// RestartKubernetes says which control planes have to be restarted after a restore, a salvage or their rollback. An
+// API server answers from its cache of the old cluster (docs/etcd.md, "Snapshots"). Those that the run has restarted
+// itself are left out.
 func (o Opened) RestartKubernetes(f etcdops.Facts) []msg.Msg {
-	if procedure := etcdops.Procedure(o.Procedure); o.Afterwards.Zero() || !replaces(procedure) && procedure != etcdops.ProcedureRollback {
+	if !o.leavesRestarts() {
 		return nil
 	}
-	how := apiServers(f)
+	if nodes := o.notRestarted(f); len(nodes) > 0 {
+		return []msg.Msg{msg.M("advice.todo.restart", "nodes", nodes)}
+	}
+	if len(o.restartedAPIs()) > 0 {
+		return nil
+	}
+	// The API servers run elsewhere, in a way that nobody has seen.
 	return []msg.Msg{
-		msg.M("restore.todo.api", "line", restartOn(how, "kube-apiserver")),
-		msg.M("restore.todo.watchers", "line", restartOn(how, "kube-controller-manager", "kube-scheduler")),
+		msg.M("restore.todo.api", "line", restartEitherWay(etcdops.APIServerName)),
+		msg.M("restore.todo.watchers", "line", restartEitherWay(etcdops.Watchers()...)),
 	}
 }
 
-// apiServers is how all nodes run the API server; empty where they differ, or one was
-// not seen to.
-func apiServers(f etcdops.Facts) etcdops.APIServer {
-	if len(f.Nodes) == 0 || slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool { return n.APIServer != f.Nodes[0].APIServer }) {
-		return ""
+// RestartCommands returns the commands for RestartKubernetes, on the nodes where the control plane was seen.
+func (o Opened) RestartCommands(f etcdops.Facts) []etcdops.FixCommand {
+	var commands []etcdops.FixCommand
+	for _, node := range o.notRestarted(f) {
+		n, _ := f.NodeByName(node)
+		commands = append(commands, etcdops.FixCommand{Node: node, Line: restartCommand(n.APIServer, controlPlane()...)})
 	}
-	return f.Nodes[0].APIServer
+	return commands
 }
 
-// restartOn is the command that restarts parts of the control plane; both, where nobody
-// has seen how they are run. A static pod's container that is stopped is started again
-// by kubelet.
-func restartOn(how etcdops.APIServer, parts ...string) msg.Msg {
-	unit, pod := "systemctl restart", "crictl stop"
-	for _, part := range parts {
-		unit += " " + part
-		pod += " $(crictl ps -q --name " + part + ")"
+func (o Opened) leavesRestarts() bool {
+	procedure := etcdops.Procedure(o.Procedure)
+	return !o.Afterwards.Zero() && (replaces(procedure) || procedure == etcdops.ProcedureRollback)
+}
+
+// restartedAPIs returns the nodes whose API server the plan starts again.
+func (o Opened) restartedAPIs() []string {
+	return slices.DeleteFunc(nodesOf(o.Before.Facts), func(node string) bool {
+		_, step := o.Step(stepID("api-on", node))
+		return step == nil
+	})
+}
+
+// notRestarted returns the nodes with an API server that needs a restart and did not get one from the run.
+func (o Opened) notRestarted(f etcdops.Facts) []string {
+	var nodes []string
+	for _, n := range f.Nodes {
+		if o.leavesRestarts() && n.APIServer != "" && !slices.Contains(o.restartedAPIs(), n.Node) {
+			nodes = append(nodes, n.Node)
+		}
 	}
-	switch how {
-	case etcdops.APIServerUnit:
-		return msg.Raw(unit)
-	case etcdops.APIServerPod:
-		return msg.Raw(pod)
+	return nodes
+}
+
+func controlPlane() []string { return append([]string{etcdops.APIServerName}, etcdops.Watchers()...) }
+
+// restartCommand restarts parts of the control plane. The kubelet replaces a removed container at once, whereas a
+// stopped one waits out its back-off of up to five minutes.
+func restartCommand(how etcdops.APIServer, parts ...string) string {
+	if how == etcdops.APIServerUnit {
+		return "systemctl restart " + strings.Join(parts, " ")
 	}
-	return msg.M("restore.todo.either", "unit", unit, "pod", pod)
+	return "crictl ps -a -q --name '^(" + strings.Join(parts, "|") + ")$' | xargs -r crictl rm -f"
+}
+
+func restartEitherWay(parts ...string) msg.Msg {
+	return msg.M("restore.todo.either", "unit", restartCommand(etcdops.APIServerUnit, parts...), "pod", restartCommand(etcdops.APIServerPod, parts...))
 }
 
 // NodesForgotten tells after a restore which nodes have joined since the snapshot was taken.

@@ -103,21 +103,38 @@ func renew(w *world, r Request) (engine.Plan, error) {
 	return p.finish()
 }
 
-// OtherCerts tells after a renewal beside kubeadm what novatui leaves to it: Kubernetes has more
-// certificates, as a rule of the same day. Who has read one from a kubeconfig has to be restarted.
+// OtherCerts says after a renewal on kubeadm that the certificates of Kubernetes were left as they are.
 func (o Opened) OtherCerts() []msg.Msg {
+	if nodes := o.kubeadmRenewed(); len(nodes) > 0 {
+		return []msg.Msg{msg.M("advice.todo.certs", "nodes", nodes)}
+	}
+	return nil
+}
+
+// OtherCertCommands returns the commands for OtherCerts, node by node.
+func (o Opened) OtherCertCommands() []etcdops.FixCommand {
+	var commands []etcdops.FixCommand
+	for _, node := range o.kubeadmRenewed() {
+		for _, line := range []string{
+			"kubeadm certs renew all --kubeconfig /dev/null", // kubeadm then waits for no API server.
+			restartCommand(etcdops.APIServerPod, controlPlane()...),
+			"test ! -f ~/.kube/config || cp --backup=numbered /etc/kubernetes/admin.conf ~/.kube/config",
+		} {
+			commands = append(commands, etcdops.FixCommand{Node: node, Line: line})
+		}
+	}
+	return commands
+}
+
+// kubeadmRenewed returns the nodes of a renewal whose other certificates are kubeadm's.
+func (o Opened) kubeadmRenewed() []string {
 	if o.Request.Procedure != etcdops.ProcedureRenew {
 		return nil
 	}
-	nodes := slices.DeleteFunc(slices.Clone(o.Request.Nodes), func(node string) bool {
+	return slices.DeleteFunc(slices.Clone(o.Request.Nodes), func(node string) bool {
 		n, _ := o.Before.Facts.NodeByName(node)
 		return !n.Platform.Traits().MakesCerts
 	})
-	if len(nodes) == 0 {
-		return nil
-	}
-	return []msg.Msg{msg.M("renew.todo.others", "nodes", nodes, "line", "kubeadm certs renew all",
-		"restart", restartOn(etcdops.APIServerPod, etcdops.Watchers()...))}
 }
 
 func eachCert(all []renewal, step func(renewal) engine.Step) []engine.Step {

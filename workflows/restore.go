@@ -102,8 +102,12 @@ func (w restoring) replaceCluster(p *draft, all []string, b bundle, from origin)
 		p.WayBack(msg.M("restore.way-back"))
 	}
 	api := w.apiOffFor()
-	if len(api) < len(all) { // elsewhere the run does it itself
+	switch rest := without(all, api); {
+	case len(rest) == 0: // the run restarts them itself
+	case len(api) == 0:
 		p.Afterwards(msg.M("restore.afterwards"))
+	default:
+		p.Afterwards(msg.M("advice.afterwards.rest", "restarted", api, "nodes", rest))
 	}
 
 	apiOff := func() { p.Stage("api-off", msg.M("stage.api-off"), w.apiOff(api)...) }
@@ -219,10 +223,14 @@ func (w restoring) byLog(all []string) (empty, rest []string) {
 
 // restoreGuards are those of every procedure that founds the cluster anew from some data.
 func restoreGuards(w *world, all []string, data func(etcdops.Facts) (etcdops.Copy, bool)) []rule {
-	mended, moved := []string(nil), []rule(nil)
+	var mended []string
+	var moved []rule
+	if w.request.Procedure != etcdops.ProcedureSalvage && w.request.Procedure != etcdops.ProcedurePractice {
+		mended = []string{"nospace-alarm"} // The alarm and the full database are replaced with the data.
+	}
 	if nodes := movedNodes(w.base.Facts, w.base.Verdict); len(nodes) > 0 {
 		// Each member looks for the others where they were.
-		mended = []string{"listen-addr-absent", "network-partition"}
+		mended = append(mended, "listen-addr-absent", "network-partition")
 		moved = []rule{newAddress(nodes), oldAddressFree(nodes), addressEffect(nodes), certNames(nodes)}
 	}
 	platform := []rule{encryptionKeys(data)}

@@ -26,7 +26,7 @@ func checkSavedPlan(site Site, saved Opened, fresh engine.Plan) error {
 	// Versions compute the identity differently, and collect different facts for it.
 	sameCluster := fresh.Identity == saved.Identity || fresh.Identity == identity(saved.Before)
 	if sameVersion || !sameCluster {
-		return engine.ErrPlanStale
+		return explainStale(saved, fresh)
 	}
 	if len(fresh.Stages) == 0 {
 		return nil // A guard blocks it, and gives the reason.

@@ -107,19 +107,22 @@ func tookRoom(f etcdops.Facts, c etcdops.Cause) msg.Msg {
 }
 
 // OpenCauses are what the diagnosis after a run still holds for wrong, in its own
-// words, with the first thing to do. Suspicions are left out, and so is what its
+// words, with the first thing to do. Suspicions are left out, and so are causes with commands and what its
 // recommendation is about.
 func OpenCauses(f etcdops.Facts, v etcdops.Verdict) []msg.Msg {
 	var open []msg.Msg
 	for _, c := range toTell(v) {
 		recommended := c.Node != "" && slices.Contains(v.Recommended.Nodes, c.Node)
-		if c.Confidence == etcdops.Possible || len(c.Do) == 0 || recommended {
+		if c.Confidence == etcdops.Possible || len(c.Do) == 0 || recommended || HasFix(c) {
 			continue
 		}
 		open = append(open, msg.M("report.todo.cause", "who", who(f, c.Node), "title", c.Title, "do", c.Do[0]))
 	}
 	return open
 }
+
+// HasFix reports whether a cause is more than a suspicion and has commands that fix it.
+func HasFix(c etcdops.Cause) bool { return len(c.Commands) > 0 && c.Confidence != etcdops.Possible }
 
 // toTell picks the causes worth a sentence: the best one of each node, and of the
 // cluster. That quorum was lost is told by what it meant.

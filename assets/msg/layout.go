@@ -91,3 +91,23 @@ func standsAlone(before, marked, after string) bool {
 	}
 	return strings.HasSuffix(before, ":") || before == "" && after == "" || slices.Contains(programs, program)
 }
+
+// Completing returns a Printer that passes every command that stands alone through complete. A command in a nested
+// message passes once for each level.
+func (p *Printer) Completing(complete func(command string) string) *Printer {
+	return &Printer{lang: p.lang, localizer: p.localizer, marked: p.marked, complete: complete}
+}
+
+func editCommands(text string, edit func(string) string) string {
+	done := ""
+	for {
+		before, after, found := strings.Cut(text, commandEnds)
+		if !found {
+			return done + text
+		}
+		if lead, marked, ok := strings.Cut(before, commandBegins); ok && standsAlone(done+lead, marked, after) {
+			before = lead + commandBegins + edit(marked)
+		}
+		done, text = done+before+commandEnds, after
+	}
+}

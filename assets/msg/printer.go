@@ -23,6 +23,7 @@ type Printer struct {
 	lang      string
 	localizer *i18n.Localizer
 	marked    bool
+	complete  func(command string) string
 }
 
 // New makes a Printer for a language of Languages; any other value gets the
@@ -86,6 +87,9 @@ func (p *Printer) S(m Msg) string {
 	}
 	if err != nil {
 		return fmt.Sprintf("%s %v", m.ID, data)
+	}
+	if p.complete != nil {
+		text = editCommands(text, p.complete)
 	}
 	if !p.marked {
 		text = withoutMarks.Replace(text)

@@ -1,5 +1,6 @@
-# disk-load.sh DIR: what the disk under DIR does within about a second, and who writes
-# meanwhile. Lines KEY=VALUE; each "wrote" begins what is told of one process.
+# disk-load.sh DIR OWN: what the disk under DIR does within about a second, and who writes
+# meanwhile. Lines KEY=VALUE; each "wrote" begins what is told of one process. OWN is novatui's
+# directory: "own" is when a large file was written there, and who writes there is not listed.
 #include lib.sh
 at=$(present "$1")
 say() { printf '%s=%s\n' "$1" "$2"; }
@@ -39,6 +40,8 @@ sample() {
 before=$(sample)
 sleep 1
 after=$(sample)
+ours=" $(holders "$2" | tr '\n' ' ')"
+find "$2" -type f -size +2048 -mmin -20 -exec stat -c 'own=%Y' -- {} + 2>/dev/null | sort -ru
 told=$(printf '%s\nagain\n%s\n' "$before" "$after" | awk '
 	BEGIN { again = 0 }
 	$1 == "again" { again = 1; next }
@@ -63,6 +66,7 @@ told=$(printf '%s\nagain\n%s\n' "$before" "$after" | awk '
 	}')
 printf '%s\n' "$told" | grep '='
 printf '%s\n' "$told" | sed -n 's/^wrote //p' | sort -rn | head -n 5 | while read -r bytes pid; do
+	case $ours in *" $pid "*) continue ;; esac
 	say wrote "$bytes"
 	say pid "$pid"
 	say process "$(tr '\n' ' ' <"/proc/$pid/comm")"

@@ -275,11 +275,30 @@ holders() {
 	return 0
 }
 
+# lasting_holders DIR: holders, after a wait for those that are ending. A process keeps its files
+# for a moment after its unit or container counts as stopped. Each gets a second, and one that
+# the kernel is tearing down (PF_EXITING, or SIGKILL pending) up to ten.
+lasting_holders() {
+	waited=0
+	while held=$(holders "$1") || return 1; [ -n "$held" ] && [ "$waited" -lt 10 ]; do
+		if [ "$waited" -gt 0 ]; then
+			for holder in $held; do
+				[ ! -e "/proc/$holder" ] && [ -d /proc/self/fd ] && continue
+				sed 's/.*) //' "/proc/$holder/stat" 2>/dev/null |
+					awk '{ ending = int($7 / 4) % 2 || int($29 / 256) % 2 } END { exit !ending }' || break 2
+			done
+		fi
+		sleep 1
+		waited=$((waited + 1))
+	done
+	[ -z "$held" ] || printf '%s\n' "$held"
+}
+
 # not_held DIR…: refuses while any process holds one of them.
 not_held() {
 	for d in "$@"; do
 		[ -d "$d" ] || continue
-		pids=$(holders "$d") || refuse "cannot tell whether a process holds $d (no /proc and no lsof)"
+		pids=$(lasting_holders "$d") || refuse "cannot tell whether a process holds $d (no /proc and no lsof)"
 		[ -z "$pids" ] || refuse "$d is held by process $(printf '%s' "$pids" | tr '\n' ' ')"
 	done
 }

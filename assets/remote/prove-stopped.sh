@@ -39,7 +39,7 @@ for a in "$@"; do
 		dir:*)
 			d=${a#dir:}
 			[ -d "$d" ] || continue
-			pids=$(holders "$d") || fail "cannot tell whether a process holds $d"
+			pids=$(lasting_holders "$d") || fail "cannot tell whether a process holds $d"
 			[ -z "$pids" ] || say "$d is held by process $(printf '%s' "$pids" | tr '\n' ' ')" ;;
 		*) fail "argument $a" ;;
 	esac

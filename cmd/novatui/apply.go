@@ -168,7 +168,7 @@ func (p *program) notStarted(err error) error {
 	if errors.As(err, &refused) && len(refused.Findings) > 0 {
 		return p.refuse("apply", refused.Findings)
 	}
-	p.say("%s", sentence("novatui: "+p.msgs().Marked().S(engine.Explain(err)), ""))
+	p.say("%s", sentence("novatui: "+p.advicePrinter().S(engine.Explain(err)), ""))
 	p.sayHowToTakeOver(err)
 	return fmt.Errorf("%w: %w", errSilent, err)
 }
@@ -179,7 +179,7 @@ func (p *program) sayHowToTakeOver(err error) {
 	switch {
 	case !errors.As(err, &locked) || locked.Token == "" || locked.Lost:
 	case locked.Stale:
-		p.say("  %s", p.t("cmd.lease.take-over"))
+		p.say("%s", sentence(p.advicePrinter().T("cmd.lease.take-over"), "  "))
 	default:
 		p.say("  %s", p.t("cmd.lease.wait"))
 	}
@@ -205,6 +205,9 @@ func (p *program) conclude(ctx context.Context, s *session.Session, run *engine.
 			p.say("novatui: the report could not be written: %v", err)
 		default:
 			p.say("%s", p.msgs().S(told.Summary.Headline))
+			if k := told.Summary.Kubernetes; !k.Zero() {
+				p.say("%s", sentence(p.msgs().S(k), ""))
+			}
 			p.sayWhatRemains(told.Summary.Todo)
 			p.say("%s", p.t("cmd.run.report", "path", told.Summary.Path))
 		}
@@ -219,6 +222,9 @@ func (p *program) sayWhatRemains(todo []report.Todo) {
 	}
 	p.say("%s:", p.t("report.section.todo"))
 	for _, t := range todo {
-		p.say("%s", bullet(p.msgs().S(t.Text), "- ", textWidth))
+		p.say("%s", bullet(p.advicePrinter().S(t.Text), "- ", textWidth))
+		if len(t.Commands) > 0 {
+			p.say("%s", formatCommands(completeFixes(t.Commands, p.ledBy().Flags()), p.msgs()))
+		}
 	}
 }

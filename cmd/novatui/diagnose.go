@@ -43,15 +43,16 @@ func (p *program) diagnose(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	verdict, assessed := s.Advise(facts, verdict)
 	held, runs := s.Unfinished(ctx, facts)
 	if format == "chat" {
 		err = p.writeChat(facts, verdict, held, runs)
 	} else {
 		pr := p.msgs()
 		if format == "table" {
-			pr = pr.Marked()
+			pr = p.advicePrinter()
 		}
-		d := p.diagnosis(facts, verdict, pr)
+		d := p.diagnosis(facts, verdict, assessed, pr)
 		d.Holder, d.runs, d.names, d.led = holderOf(held), runs, p.runNames(), p.ledBy()
 		for _, r := range runs {
 			d.Runs = append(d.Runs, runAsJSON(r, p.msgs()))
@@ -109,7 +110,7 @@ func (p *program) sawSomething(f etcdops.Facts) error {
 }
 
 // diagnosis puts facts, verdict and the assessment of the procedures together.
-func (p *program) diagnosis(f etcdops.Facts, v etcdops.Verdict, pr *msg.Printer) diagnoseJSON {
+func (p *program) diagnosis(f etcdops.Facts, v etcdops.Verdict, assessed []workflows.Assessed, pr *msg.Printer) diagnoseJSON {
 	d := diagnoseJSON{
 		Schema: diagnoseSchema, Cluster: f.Config.Cluster, Environment: f.Config.Environment,
 		CollectedAt: f.CollectedAt.UTC().Format(time.RFC3339), TookMillis: int64(f.Took),
@@ -124,8 +125,8 @@ func (p *program) diagnosis(f etcdops.Facts, v etcdops.Verdict, pr *msg.Printer)
 			Procedure: string(v.Recommended.Procedure), Nodes: v.Recommended.Nodes,
 			Why: pr.S(v.Recommended.Why), Unsafe: v.Recommended.Unsafe, Snapshot: v.Recommended.Snapshot,
 		},
-		Procedures: []procedureJSON{},
-		Snapshots:  snapshotsAsJSON(f, pr),
+		Procedures: []procedureJSON{}, noSnapshot: f.ExplainNoSnapshot(),
+		Snapshots: snapshotsAsJSON(f, pr),
 	}
 	if second := pr.S(v.Second); second != "" {
 		d.Headline += "\n" + second
@@ -133,7 +134,7 @@ func (p *program) diagnosis(f etcdops.Facts, v etcdops.Verdict, pr *msg.Printer)
 	if d.Recommended.Nodes == nil {
 		d.Recommended.Nodes = []string{}
 	}
-	for _, a := range workflows.Assess(f, v) {
+	for _, a := range assessed {
 		d.Procedures = append(d.Procedures, procedureJSON{
 			Name: string(a.Procedure), Verdict: a.Verdict, Nodes: a.Nodes, Gone: a.Gone, Why: pr.S(a.Why),
 			Guards: guardsAsJSON(a.Guards, pr),

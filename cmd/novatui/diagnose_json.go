@@ -56,6 +56,8 @@ type diagnoseJSON struct {
 	// way first.
 	Runs []runJSON `json:"runs,omitempty"`
 	runs []engine.RunInfo
+	// noSnapshot says why Snapshots is empty.
+	noSnapshot msg.Msg
 	// names name them in the commands of the table.
 	names runNames
 	// led leads the commands of the table to the same cluster.

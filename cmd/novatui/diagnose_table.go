@@ -29,6 +29,7 @@ const maxEvidence = 3
 // the members, the causes with what they rest on, what to do.
 func writeDiagnosis(w io.Writer, d diagnoseJSON, pr *msg.Printer) error {
 	var b strings.Builder
+	pr = pr.Marked()
 	if etcdops.Platform(d.Platform).Foreign() {
 		return writeUnjudged(w, d, pr)
 	}
@@ -41,6 +42,9 @@ func writeDiagnosis(w io.Writer, d diagnoseJSON, pr *msg.Printer) error {
 	if err := members.write(&b); err != nil {
 		return err
 	}
+	if err := writeLayers(&b, w, d.Kubernetes, pr); err != nil {
+		return err
+	}
 	for _, n := range d.Nodes {
 		if n.Error != "" {
 			b.WriteString(wrap(n.Name+": "+n.Error, "", textWidth) + "\n")
@@ -51,9 +55,10 @@ func writeDiagnosis(w io.Writer, d diagnoseJSON, pr *msg.Printer) error {
 			b.WriteString(wrap(memberLabel(m)+": "+m.Why, "", textWidth) + "\n")
 		}
 	}
+	writeUsage(&b, d.Usage, pr)
 	for _, c := range d.Causes {
 		writeCause(&b, c, pr)
-		b.WriteString(formatCommands(c.Commands, pr))
+		b.WriteString(formatCommands(completeFixes(c.Commands, d.led.Flags()), pr))
 	}
 	if len(d.Threats) > 0 {
 		b.WriteString("\n" + pr.T("cmd.diagnose.threats") + "\n")
@@ -73,15 +78,24 @@ func writeDiagnosis(w io.Writer, d diagnoseJSON, pr *msg.Printer) error {
 	return nil
 }
 
-// mustFinishRunFirst reports whether an unfinished run takes the place of the advice. A restart that has stopped does
-// not where a member needs a rejoin: it moved no data, resuming it cannot help, and its rollback would cost quorum.
+// writeUsage says what fills the database.
+func writeUsage(b *strings.Builder, usage etcdops.UsageFacts, pr *msg.Printer) {
+	for i, line := range usage.Lines() {
+		if i == 0 {
+			b.WriteString("\n" + wrap(pr.S(line), "", textWidth) + "\n")
+		} else {
+			b.WriteString(wrap(pr.S(line), "  ", textWidth) + "\n")
+		}
+	}
+}
+
+// mustFinishRunFirst reports whether an unfinished run takes the place of the advice.
 func mustFinishRunFirst(d diagnoseJSON) bool {
 	if len(d.runs) == 0 {
 		return false
 	}
 	run := d.runs[0]
-	superseded := run.Procedure == string(etcdops.ProcedureRestart) && d.Recommended.Procedure == string(etcdops.ProcedureRejoin)
-	return run.Active || run.Changed && !superseded
+	return run.Active || run.Changed && !workflows.Superseded(run, etcdops.Procedure(d.Recommended.Procedure))
 }
 
 // writeSummary writes the lines above the table of members.
@@ -156,7 +170,7 @@ func writeRuns(b *strings.Builder, d diagnoseJSON, pr *msg.Printer) {
 	}
 	b.WriteString(runText(d.runs[0], d.names, pr))
 	if more := len(d.runs) - 1; more > 0 {
-		b.WriteString(pr.T("runs.more", "n", more) + "\n")
+		b.WriteString(wrap(pr.T("runs.more", "n", more), "", textWidth) + "\n")
 	}
 	b.WriteString("\n")
 }
@@ -181,7 +195,7 @@ func membersTable(d diagnoseJSON, pr *msg.Printer) textTable {
 	}}
 	sizes := text.New(pr.Lang())
 	for _, m := range d.Members {
-		row := []string{m.Node, m.Name, m.ID, stateText(pr, m.State), "", m.Version, "", "", "", "", m.Hash}
+		row := []string{m.Node, m.Name, m.ID, m.stateLabel(pr), "", m.Version, "", "", "", "", m.Hash}
 		if m.Leader {
 			row[4] = pr.T("common.yes")
 		}
@@ -263,7 +277,8 @@ func writeAdvice(b *strings.Builder, d diagnoseJSON, pr *msg.Printer) {
 		b.WriteString(wrap(d.Recommended.Why, "  ", textWidth) + "\n")
 	}
 	for _, p := range d.Procedures {
-		if p.Name == d.Recommended.Procedure && p.Verdict == workflows.Allowed {
+		saidAbove := p.Verdict == workflows.Blocked && p.Why != "" && strings.Contains(d.Recommended.Why, p.Why)
+		if saidAbove || p.Name == d.Recommended.Procedure && p.Verdict == workflows.Allowed {
 			continue
 		}
 		line := procedureText(pr, p.Name) + " (" + pr.T("cmd.verdict."+p.Verdict) + ")"
@@ -275,7 +290,11 @@ func writeAdvice(b *strings.Builder, d diagnoseJSON, pr *msg.Printer) {
 	writeIfGone(b, d, pr)
 	writeSnapshots(b, d, pr)
 	if r := d.Recommended; planProcedure(etcdops.Procedure(r.Procedure)) {
-		fmt.Fprintf(b, "\n%s\n  %s\n", pr.T("cmd.diagnose.next"), planCommand(r, d))
+		if planCommand(r, d) == "" {
+			b.WriteString("\n" + wrap(pr.T("advice.next.find-snapshot", "flags", d.led.Flags()), "", textWidth) + "\n")
+			return
+		}
+		fmt.Fprintf(b, "\n%s\n  %s\n", pr.T("cmd.diagnose.next"), completeCommand(planCommand(r, d), ""))
 		if slices.ContainsFunc(d.Procedures, func(p procedureJSON) bool { return p.Name == r.Procedure && p.Verdict == workflows.Confirm }) {
 			b.WriteString(wrap(pr.T("cmd.diagnose.next-confirm"), "", textWidth) + "\n")
 		}
@@ -290,15 +309,18 @@ func writeIfGone(b *strings.Builder, d diagnoseJSON, pr *msg.Printer) {
 		if len(p.Gone) == 0 || p.Verdict == workflows.Blocked {
 			continue
 		}
+		command := planCommand(recommendedJSON{Procedure: p.Name, Nodes: p.Nodes}, d)
+		if command == "" {
+			continue
+		}
 		if said == "" {
 			said = pr.T("cmd.diagnose.if-gone", "n", len(p.Gone), "nodes", p.Gone)
 			b.WriteString("\n" + wrap(said, "", textWidth) + "\n")
 		}
-		command := planCommand(recommendedJSON{Procedure: p.Name, Nodes: p.Nodes}, d)
 		if p.Name != string(etcdops.ProcedureRemove) {
 			command += " --gone " + strings.Join(p.Gone, " --gone ")
 		}
-		b.WriteString("  " + command + "\n")
+		b.WriteString("  " + completeCommand(command, "") + "\n")
 	}
 }
 
@@ -328,7 +350,7 @@ func writeSnapshots(b *strings.Builder, d diagnoseJSON, pr *msg.Printer) {
 	if len(list) == 0 {
 		// Where no node was reached, nobody has looked for one.
 		if slices.ContainsFunc(d.Nodes, func(n nodeJSON) bool { return n.Reachable }) {
-			b.WriteString("\n" + pr.T("cmd.diagnose.no-snapshots") + "\n")
+			b.WriteString("\n" + wrap(pr.S(d.noSnapshot), "", textWidth) + "\n")
 			writeSaveNow(b, d, pr, "cmd.diagnose.save-one")
 		}
 		return
@@ -364,9 +386,9 @@ func writeSnapshots(b *strings.Builder, d diagnoseJSON, pr *msg.Printer) {
 // fresh is how old the newest snapshot may be before somebody is told.
 const fresh = 24 * time.Hour
 
-// writeSaveNow says how a snapshot is taken, where a quorum serves one.
+// writeSaveNow says how a snapshot is taken, where a quorum serves data that is worth it, and no outage comes first.
 func writeSaveNow(b *strings.Builder, d diagnoseJSON, pr *msg.Printer, id string, about ...any) {
-	if d.Quorum.Holds {
+	if k := d.Kubernetes; d.Quorum.Holds && k.Data != etcdops.DataEmpty && k.State != etcdops.KubernetesDown {
 		b.WriteString(sentence(pr.T(id, append(about, "command", strings.TrimSpace("novatui snapshot save "+d.led.Flags()))...), "  ") + "\n")
 	}
 }
@@ -405,18 +427,22 @@ func writeOthers(b *strings.Builder, d diagnoseJSON, pr *msg.Printer) {
 func planProcedure(p etcdops.Procedure) bool { return slices.Contains(planned, string(p)) }
 
 // planCommand is the command line that plans the recommendation, for a restore
-// with the newest snapshot. One that somebody else could have written is never named.
+// with the newest snapshot. One that somebody else could have written is never named; without another
+// there is no command.
 func planCommand(r recommendedJSON, d diagnoseJSON) string {
 	parts, procedure, snapshots := []string{"novatui plan", r.Procedure}, etcdops.Procedure(r.Procedure), d.Snapshots
 	if flags := d.led.Flags(); flags != "" {
 		parts = append(parts, flags)
 	}
 	if procedure == etcdops.ProcedureRestore {
-		newest := "NODE:PATH"
+		newest := ""
 		if r.Snapshot != "" {
 			newest = remote.Quote(r.Snapshot)
 		} else if len(snapshots) > 0 && snapshots[0].Doubt == "" && (snapshots[0].Condition == "" || snapshots[0].Condition == string(history.Whole)) {
 			newest = remote.Quote(snapshots[0].Node + ":" + snapshots[0].Path)
+		}
+		if newest == "" {
+			return ""
 		}
 		parts = append(parts, "--snapshot", newest)
 	}

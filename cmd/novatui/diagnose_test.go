@@ -7,6 +7,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/workflows"
 )
 
 // TestDiagnosisTellsUsersAndSnapshots: the text says what the users of Kubernetes
@@ -31,7 +32,7 @@ func TestDiagnosisTellsUsersAndSnapshots(t *testing.T) {
 	} {
 		p := &program{flags: globalFlags{lang: lang, cluster: "my lab.yaml"}}
 		var b strings.Builder
-		d := p.diagnosis(f, v, p.msgs())
+		d := p.diagnosis(f, v, workflows.Assess(f, v), p.msgs())
 		d.led = p.ledBy()
 		if err := writeDiagnosis(&b, d, p.msgs()); err != nil {
 			t.Fatal(err)

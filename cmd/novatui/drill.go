@@ -221,7 +221,7 @@ func (p *program) drill(ctx context.Context, args []string, f drillFlags) error 
 		return err
 	}
 	if there {
-		p.say("%s", sentence(p.t("cmd.drill.open", "title", s.In(p.msgs().Lang()).Title, "ago", p.duration(time.Since(open.Attempt.At))), ""))
+		p.say("%s", sentence(p.advicePrinter().T("cmd.drill.open", "title", s.In(p.msgs().Lang()).Title, "ago", p.duration(time.Since(open.Attempt.At))), ""))
 		return p.train(ctx, s, open)
 	}
 	if p.flags.cluster != "" {

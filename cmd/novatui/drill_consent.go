@@ -172,6 +172,6 @@ func (p *program) keepDrillData(m staged) error {
 	if err := p.forgetDrill(); err != nil {
 		return err
 	}
-	p.say("%s", sentence(p.t("practice.data-kept", "tag", m.Tag), ""))
+	p.say("%s", sentence(p.advicePrinter().T("practice.data-kept", "tag", m.Tag), ""))
 	return nil
 }

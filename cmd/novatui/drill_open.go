@@ -99,9 +99,9 @@ func (p *program) forgetDrill() error {
 
 // train opens the wizard on the cluster of a drill. One that was graded ends with it.
 func (p *program) train(ctx context.Context, s drills.Scenario, o openDrill) error {
-	file, stays, ends := filepath.Join(o.Lab, "novatui.yaml"), p.t("cmd.drill.stays"), p.t("cmd.drill.stopping")
+	file, stays, ends := filepath.Join(o.Lab, "novatui.yaml"), p.advicePrinter().T("cmd.drill.stays"), p.t("cmd.drill.stopping")
 	if o.Machines != nil {
-		file, stays, ends = o.Machines.Cluster, p.t("practice.stays", "time", o.Machines.Until.Local().Format("15:04")), p.t("practice.undoing")
+		file, stays, ends = o.Machines.Cluster, p.advicePrinter().T("practice.stays", "time", o.Machines.Until.Local().Format("15:04")), p.t("practice.undoing")
 	}
 	cluster, _, err := inventory.Load(file)
 	if err != nil {

@@ -267,7 +267,7 @@ func (p *program) drillOnMachines(ctx context.Context, s drills.Scenario, f dril
 	open := openDrill{Name: s.Name, Folder: f.folder, Guided: f.guided, Attempt: drills.Attempt{Drill: s.Name}}
 	_, err = p.onMachines(ctx, own, s, f, func(m staged) error {
 		open.Machines = &m
-		p.say("%s", sentence(p.t("practice.breaking", "time", m.Until.Local().Format("15:04")), ""))
+		p.say("%s", sentence(p.advicePrinter().T("practice.breaking", "time", m.Until.Local().Format("15:04")), ""))
 		return errors.Join(open.write(p.drillFile()), p.undoLater(m))
 	})
 	if err != nil {

@@ -91,7 +91,7 @@ func (p *program) printError(ctx context.Context, err error) {
 	p.say("%s", sentence("novatui: "+p.words(err), ""))
 	var advised interface{ Hint() msg.Msg }
 	if errors.As(err, &advised) && !advised.Hint().Zero() {
-		p.say("%s", sentence(p.msgs().Marked().S(advised.Hint()), "  "))
+		p.say("%s", sentence(p.advicePrinter().S(advised.Hint()), "  "))
 	}
 }
 
@@ -99,9 +99,9 @@ func (p *program) printError(ctx context.Context, err error) {
 func (p *program) words(err error) string {
 	var said interface{ Message() msg.Msg }
 	if errors.As(err, &said) {
-		return p.msgs().Marked().S(said.Message())
+		return p.advicePrinter().S(said.Message())
 	}
-	return p.msgs().Marked().S(engine.Explain(err))
+	return p.advicePrinter().S(engine.Explain(err))
 }
 
 // errSilent marks an error that has been explained already.

@@ -173,7 +173,7 @@ func TestFaultBlackHoleKeys(t *testing.T) {
 		}
 	}
 	f.lines["master-3"].BlackHole(false)
-	s.sees(mark, time.Minute, "Proved healthy")
+	s.sees(mark, time.Minute, "etcd is healthy")
 	s.types("q", "Leave novatui?")
 	s.keys("\r")
 	if err := wait(); err != nil {

@@ -265,13 +265,13 @@ func (f *follower) eventText(e engine.Event) string {
 	case engine.StepSkipped:
 		return prefix + pr.T("cmd.run.skipped", "title", f.stepTitle(e.Step))
 	case engine.StepFailed:
-		return prefix + remote.OneLine(pr.T("cmd.run.failed", "title", f.stepTitle(e.Step), "error", e.Why()))
+		return prefix + f.p.formatLine(msg.M("cmd.run.failed", "title", f.stepTitle(e.Step), "error", e.Why()))
 	case engine.GuardChecked:
 		return f.guardText(e, prefix)
 	case engine.WouldRun:
 		return f.wouldText(e, prefix)
 	case engine.Warning, engine.Paused, engine.Continued, engine.RunStopped, engine.RunDone, engine.RunOvertaken:
-		return prefix + strings.TrimSpace(pr.S(e.Text))
+		return prefix + f.p.formatLine(e.Text)
 	case engine.Note, engine.CommandStart, engine.CommandEnd, engine.StepProbed, engine.StepDone, engine.StageDone, engine.ValueSet, engine.RunApproved:
 	}
 	return ""
@@ -287,7 +287,7 @@ func (f *follower) guardText(e engine.Event, prefix string) string {
 	if g.Overridden {
 		word = pr.T("cmd.guard.overridden")
 	}
-	return prefix + remote.OneLine(word+" "+g.ID+": "+pr.S(g.Reason))
+	return prefix + remote.OneLine(word+" "+g.ID) + ": " + f.p.formatLine(g.Reason)
 }
 
 func (f *follower) wouldText(e engine.Event, prefix string) string {
@@ -327,7 +327,7 @@ func (f *follower) lineText(l engine.OutputLine) string {
 func (p *program) ended(r engine.Result, asJSON bool) error {
 	err := p.tellEnd(r, asJSON)
 	if err != nil && r.Outcome != engine.OutcomeRefused && r.Outcome != engine.OutcomeLocked {
-		p.say("%s", p.t("cmd.run.how-to-resume", "run", p.runNames().of(r.Run)))
+		p.advise("cmd.run.how-to-resume", "run", p.runNames().of(r.Run))
 	}
 	return err
 }
@@ -342,7 +342,7 @@ func (p *program) tellEnd(r engine.Result, asJSON bool) error {
 		p.say("%s", p.t("cmd.run.outcome."+string(r.Outcome)))
 	}
 	if r.Err != nil {
-		p.say("%s", sentence(p.msgs().Marked().S(engine.Explain(r.Err)), "  "))
+		p.say("%s", sentence(p.advicePrinter().S(engine.Explain(r.Err)), "  "))
 	}
 	for _, step := range r.Unknown {
 		p.say("  %s", p.t("cmd.run.unknown-step", "step", step))

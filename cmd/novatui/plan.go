@@ -111,7 +111,7 @@ func (p *program) plan(cmd *cobra.Command, procedure string, f planFlags) error 
 		if err := writePlanFile(f.out, plan); err != nil {
 			return err
 		}
-		p.say("%s", p.t("cmd.plan.saved", "file", f.out, "command", p.applyCommand(f, plan.Cluster)))
+		p.advise("cmd.plan.saved", "file", f.out, "command", p.applyCommand(f, plan.Cluster))
 	}
 	switch format {
 	case "json":
@@ -235,7 +235,7 @@ func blocking(plan engine.Plan, overrides map[string]string) []engine.Finding {
 func (p *program) refuse(procedure string, blocked []engine.Finding) error {
 	pr := p.msgs()
 	for _, g := range blocked {
-		p.say("%s", sentence(pr.T("cmd.guard.block")+" "+g.ID+": "+pr.Marked().S(g.Reason), ""))
+		p.say("%s", sentence(pr.T("cmd.guard.block")+" "+g.ID+": "+p.advicePrinter().S(g.Reason), ""))
 		if g.Fact != "" {
 			p.say("  [%s]", remote.OneLine(g.Fact))
 		}

@@ -39,7 +39,7 @@ func writeTerms(b *strings.Builder, plan engine.Plan, pr *msg.Printer) {
 		"seconds", int(plan.Estimate)), "", textWidth) + "\n")
 	for _, m := range append([]msg.Msg{plan.Kept, wayBackEnds(plan), plan.WayBack, plan.Afterwards}, plan.Lost...) {
 		if !m.Zero() {
-			b.WriteString(wrap(pr.S(m), "", textWidth) + "\n")
+			b.WriteString(wrap(pr.Marked().S(m), "", textWidth) + "\n")
 		}
 	}
 }

@@ -199,7 +199,7 @@ func (p *program) runInLab(ctx context.Context, s *session.Session, plan engine.
 	result := run.Wait()
 	r.TookMS = result.Ended.Sub(result.Started).Milliseconds()
 	if result.Err != nil {
-		p.say("%s", sentence("novatui: "+p.msgs().S(engine.Explain(result.Err)), ""))
+		p.say("%s", sentence("novatui: "+p.advicePrinter().S(engine.Explain(result.Err)), ""))
 		return fmt.Errorf("%w: %w", errRehearsal, result.Err)
 	}
 	r.values = run.Values()

@@ -124,7 +124,7 @@ func (p *program) listRuns(ctx context.Context, f runsFlags) error {
 		}
 	}
 	if hidden > 0 {
-		p.say("%s", sentence(p.t("cmd.runs.drills", "n", hidden), ""))
+		p.advise("cmd.runs.drills", "n", hidden)
 	}
 	return nil
 }
@@ -161,11 +161,11 @@ func (p *program) aboutRun(r runJSON) string {
 	case r.UndoneBy != "":
 		return r.ID + ": " + p.t("rollback.runs.rolling-back", "run", r.UndoneBy)
 	case r.DrillOver:
-		return r.ID + ": " + p.t("runs.drill-over") + " " + p.t("runs.drill-again", "drill", r.Drill)
+		return r.ID + ": " + p.t("runs.drill-over") + " " + p.advicePrinter().T("runs.drill-again", "drill", r.Drill)
 	case len(r.Nodes) > 0:
-		return p.t("cmd.runs.on-nodes", "run", r.ID, "name", p.runNames().of(r.ID), "nodes", strings.Join(r.Nodes, ", "))
+		return p.advicePrinter().T("cmd.runs.on-nodes", "run", r.ID, "name", p.runNames().of(r.ID), "nodes", strings.Join(r.Nodes, ", "))
 	case r.Resumable && r.Stage != "":
-		return p.t("cmd.runs.unfinished", "run", r.ID, "stage", r.Stage, "unknown", len(r.Unknown))
+		return p.advicePrinter().T("cmd.runs.unfinished", "run", r.ID, "stage", r.Stage, "unknown", len(r.Unknown))
 	}
 	return ""
 }

@@ -135,8 +135,8 @@ func (t *textTable) write(w io.Writer) error {
 func (p *program) duration(d time.Duration) string { return text.New(p.msgs().Lang()).Duration(d) }
 
 // wrap breaks text at spaces so that lines stay within width columns, and puts
-// prefix before each. A word longer than that keeps its own line, and so does a command in the
-// text of a printer that is Marked: half of one, pasted, does something else.
+// prefix before each. A word longer than that keeps its own line. A command in the text of a Marked
+// printer stands alone on its line, indented and never broken.
 func wrap(said, prefix string, width int) string {
 	return wrapItem(said, prefix, prefix, width)
 }
@@ -150,9 +150,13 @@ func bullet(said, mark string, width int) string {
 func wrapItem(said, prefix, next string, width int) string {
 	width = max(width-lipgloss.Width(prefix), 20)
 	var lines []string
-	for _, paragraph := range strings.Split(msg.Each(remote.Clean(said), func(words string) string { return words }, text.Glued), "\n") {
+	for _, block := range msg.Split(remote.Clean(said)) {
+		if block.Command {
+			lines = append(lines, fmt.Sprintf("%-*s%s", len(commandIndent), next+"  ", block.Text))
+			continue
+		}
 		line := ""
-		for _, word := range strings.Fields(paragraph) {
+		for _, word := range strings.Fields(msg.Each(block.Text, func(words string) string { return words }, text.Glued)) {
 			if line != "" && lipgloss.Width(line)+1+lipgloss.Width(word) > width {
 				lines = append(lines, prefix+line)
 				line, prefix = "", next
@@ -174,5 +178,8 @@ var ownCommand = regexp.MustCompile(`novatui (?:(?:drill|snapshot) )?[a-z-]+( --
 // sentence wraps text for people, and keeps a command that can be copied from it on
 // one line.
 func sentence(said, prefix string) string {
-	return wrap(ownCommand.ReplaceAllStringFunc(remote.Clean(said), text.Glued), prefix, textWidth)
+	if said == msg.Unmarked(said) {
+		said = ownCommand.ReplaceAllStringFunc(remote.Clean(said), text.Glued)
+	}
+	return wrap(said, prefix, textWidth)
 }

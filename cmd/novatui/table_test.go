@@ -50,7 +50,7 @@ func TestCommandsStayWhole(t *testing.T) {
 	for _, language := range msg.Languages {
 		text := msg.New(language).Marked().S(said)
 		for name, lines := range map[string]string{"sentence": sentence(text, "  "), "wrap": wrap(text, "  ", 40)} {
-			if !strings.Contains(lines, "\n  "+command) {
+			if !strings.Contains(lines, "\n    "+command) {
 				t.Errorf("%s, %s: the command is broken:\n%s", language, name, lines)
 			}
 		}

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/ui/screens"
 	"github.com/novatui/novatui/ui/text"
@@ -23,7 +22,7 @@ func runText(r engine.RunInfo, names runNames, pr *msg.Printer) string {
 	return b.String() + runWays(r, names, pr)
 }
 
-// runWays are the commands by which one gets at a run, one a line.
+// runWays are the commands by which one gets at a run, each below its label.
 func runWays(r engine.RunInfo, names runNames, pr *msg.Printer) string {
 	var b strings.Builder
 	var ways []string
@@ -40,7 +39,7 @@ func runWays(r engine.RunInfo, names runNames, pr *msg.Printer) string {
 		ways = []string{"resume"}
 	}
 	for _, way := range ways {
-		b.WriteString("  " + remote.Clean(pr.T("runs.way."+way, "run", names.of(r.ID), "cluster", r.Cluster)) + "\n")
+		b.WriteString(wrap(pr.Marked().T("runs.way."+way, "run", names.of(r.ID), "cluster", r.Cluster), "  ", textWidth) + "\n")
 	}
 	return b.String()
 }

@@ -115,7 +115,7 @@ func (f *follower) followOther(ctx context.Context, run *engine.Watched, leave f
 			f.print()
 			result := run.Wait()
 			if result.Outcome == "" {
-				f.p.say("%s", f.p.t("runs.left", "run", f.p.runNames().of(run.ID())))
+				f.p.advise("runs.left", "run", f.p.runNames().of(run.ID()))
 				return nil
 			}
 			return f.p.ended(result, f.json)

@@ -65,7 +65,7 @@ var script = []scene{
 	{"confirm", map[string]string{"en": "Type the cluster's name", "ru": "Введите имя кластера"}, []string{"-l", clusterName}},
 	{"", nil, []string{"Enter"}},
 	{"execute", map[string]string{"en": " 8/10 ", "ru": " 8/10 "}, nil},
-	{"report", map[string]string{"en": "Proved healthy", "ru": "Работоспособность доказана"}, []string{"q"}},
+	{"report", map[string]string{"en": "etcd is healthy", "ru": "etcd исправен"}, []string{"q"}},
 }
 
 // shown are the screens of which there are pictures in all sizes and languages.

@@ -2,6 +2,7 @@ package diagnosis
 
 import (
 	"net/netip"
+	"path"
 	"slices"
 	"strings"
 	"sync"
@@ -10,6 +11,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/etcdlog"
 	"github.com/novatui/novatui/etcdops/logrules"
+	"github.com/novatui/novatui/remote"
 )
 
 // maxEvidence is how many lines are kept for one cause from one source.
@@ -49,7 +51,7 @@ func distinctLines(r *run) []distinct {
 func (j *judge) readRuns() {
 	for i := range j.nodes {
 		c := &j.nodes[i]
-		c.runs = current(splitRuns(readJournal(c.facts.Journal)))
+		c.runs = current(splitRuns(readJournal(c.facts.Load.WithoutOwnStalls(c.facts.Journal))))
 		if c.healthy && len(c.runs) > 1 {
 			c.runs = c.runs[len(c.runs)-1:]
 		}
@@ -276,8 +278,26 @@ func (j *judge) add(e found) {
 // say gives a cause its words: those of a variant where it has some.
 func (j *judge) say(c *etcdops.Cause, variant, detail, repaired string) {
 	args := []any{"node", c.Node, "member", j.memberName(c.Node), "detail", etcdlog.Sanitize(detail), "repaired", repaired}
-	w := j.rules.Causes[c.ID].Words(variant, func(string) []any { return args })
+	w := j.rules.Causes[c.ID].Words(variant, func(id string) []any {
+		if !strings.HasPrefix(id, "diagnosis.do.") {
+			return args
+		}
+		return slices.Concat(args, j.commandArgs(c.Node))
+	})
 	c.Title, c.Why, c.Do, c.DoNot = w.Title, w.Why, w.Do, w.DoNot
+}
+
+// commandArgs returns the values that the commands in a cause's advice need.
+func (j *judge) commandArgs(node string) []any {
+	n, _ := j.f.NodeByName(node)
+	args := j.f.WithEtcdctl("hostname", n.KubernetesName(), "pods", n.Platform.Traits().Pods)
+	if n.Service.Name != "" {
+		args = append(args, "unit", remote.Quote(n.Service.Name))
+	}
+	if n.Data.HasDB {
+		args = append(args, "database", remote.Quote(node+":"+path.Join(n.Data.Path, "member/snap/db")))
+	}
+	return args
 }
 
 // memberName is what to call the member of a node.

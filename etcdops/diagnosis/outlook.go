@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/etcdlog"
+	"github.com/novatui/novatui/remote"
 )
 
 // From these shares on, in percent, something is about to be full.
@@ -155,7 +156,7 @@ func (j *judge) threats() []msg.Msg {
 		list = append(list, ofRelease(*n)...)
 		list = append(list, j.peerURLSoon(&j.nodes[i])...)
 		if len(j.f.OutOfSpace()) == 0 { // otherwise that is the cause
-			list = append(list, quotaSoon(*n)...)
+			list = append(list, quotaSoon(*n, j.f.Usage)...)
 		}
 		list = append(list, certsSoon(*n, j.nodeTime(&j.nodes[i]))...)
 	}
@@ -164,7 +165,7 @@ func (j *judge) threats() []msg.Msg {
 	}
 	platform := j.f.Platform().Traits()
 	if silent := j.f.Kubernetes.SilentNodes(); len(silent) > 0 {
-		list = append(list, msg.M("threat.node-silent", "nodes", shortened(silent), "client", platform.Client))
+		list = append(list, msg.M("threat.node-silent", "nodes", shortened(silent), "first", remote.Quote(silent[0]), "client", platform.Client))
 	}
 	requests := j.f.Kubernetes.Requests
 	for _, r := range requests[:min(len(requests), enough)] {
@@ -213,12 +214,15 @@ func ofRelease(n etcdops.NodeFacts) []msg.Msg {
 }
 
 // quotaSoon is what is to be said of the quota of a database before it is reached.
-func quotaSoon(n etcdops.NodeFacts) []msg.Msg {
+func quotaSoon(n etcdops.NodeFacts, u etcdops.UsageFacts) []msg.Msg {
 	var list []msg.Msg
-	if n.NearQuota() {
+	switch {
+	case u.Overfull() && u.Node == n.Node:
+		list = append(list, msg.M("quota.threat.overfull", "node", n.Node, "percent", u.LivePercent()))
+	case n.NearQuota() && !u.Overfull():
 		list = append(list, msg.M("threat.quota", "node", n.Node, "percent", n.QuotaPercent()))
 	}
-	if tight := n.TightQuota(); !tight.Zero() {
+	if tight := n.TightQuota(); !tight.Zero() && !u.Roomy() {
 		list = append(list, tight)
 	}
 	return list

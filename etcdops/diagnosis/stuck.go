@@ -33,7 +33,7 @@ func (j *judge) wait(nodes []string) etcdops.Recommendation {
 		if s.State != etcdops.StateLearner || !j.quorum.Holds || s.m.ID == "" {
 			continue
 		}
-		about := []any{"member", j.memberName(s.Node), "id", s.m.ID, "minutes", since / 60}
+		about := j.f.WithEtcdctl("member", j.memberName(s.Node), "id", s.m.ID, "minutes", since/60)
 		switch inSync := j.hasMost(c); {
 		case inSync && since >= promotedAfter:
 			return act(etcdops.ProcedureFixCause, []string{s.Node}, "promote", about...)

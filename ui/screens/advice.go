@@ -48,6 +48,9 @@ func (d *Diagnose) advice(w int, full bool) []string {
 	if r.Procedure == etcdops.ProcedureNone && s.mended.todo > 0 {
 		out = append(out, s.para(theme.Warn, msg.M("ui.diagnose.remains", "n", s.mended.todo), w, 2)...)
 	}
+	for _, line := range s.Facts.Usage.Lines() {
+		out = append(out, s.para(theme.Plain, line, w, 1)...)
+	}
 	out = append(append(out, s.ifGone(w)...), s.threats(w, full)...)
 	return append(out, s.otherWays(w, full)...)
 }

@@ -235,8 +235,8 @@ func (d *Diagnose) Lines(w, h int) []string {
 	}
 	at := rows[max(0, min(d.at, len(rows)-1))]
 	if w >= wideFrom {
-		story := s.pack(h, block{lines: head, rank: 1, min: 2}, block{lines: s.memberTable(rows, d.at, left)}, block{lines: d.advice(left, true)},
-			block{lines: d.runbook(left), rank: 1})
+		story := s.pack(h, block{lines: head, rank: 1, min: 2}, block{lines: s.memberTable(rows, d.at, left)}, s.layerBlock(left),
+			block{lines: d.advice(left, true)}, block{lines: d.runbook(left), rank: 1})
 		rw := w - left - 6
 		right := s.pack(h, block{lines: append(s.card(at, rw, 3), "")}, block{lines: s.evidence(at, rw), rank: 1})
 		return columns(story, right, left, 6)
@@ -255,6 +255,7 @@ func (d *Diagnose) Lines(w, h int) []string {
 	return s.pack(h,
 		block{lines: head, rank: 1, min: 2},
 		block{lines: table},
+		s.layerBlock(w),
 		block{lines: card, rank: 3, min: 1},
 		block{lines: d.moreCauses(at.node, w, h), rank: 4},
 		block{lines: advice, rank: 2, min: 2},
@@ -301,8 +302,15 @@ func (d *Diagnose) waiting(w, h int) []string {
 
 // tone of the headline.
 func (d *Diagnose) tone() theme.Token {
+	kubernetes := d.s.Verdict.Kubernetes.State
+	if kubernetes == etcdops.KubernetesDown {
+		return theme.Bad
+	}
 	switch d.s.Verdict.State {
 	case etcdops.ClusterHealthy:
+		if kubernetes == etcdops.KubernetesDegraded {
+			return theme.Warn
+		}
 		return theme.Good
 	case etcdops.ClusterQuorumLost, etcdops.ClusterReplaced, etcdops.ClusterSplit:
 		return theme.Bad
@@ -331,13 +339,11 @@ func (s *Session) halfDone() (run engine.RunInfo, half bool) {
 	if s.healed() {
 		return run, false
 	}
-	r := s.Verdict.Recommended.Procedure
 	restarts := run.Procedure == string(etcdops.ProcedureRestart) || run.Procedure == string(etcdops.ProcedureRelieve)
 	if !run.Active && !restarts && workflows.StartFirst(s.Facts, s.Verdict) {
 		return run, false
 	}
-	failed := restarts && run.Outcome == engine.OutcomeStopped
-	return run, run.Active || !failed || byHand(r) || r == etcdops.ProcedureRestart || r == ""
+	return run, !workflows.Superseded(run, s.Verdict.Recommended.Procedure)
 }
 
 // healed reports whether the cluster is healthy although a run has not come to its end, and shows

@@ -43,6 +43,7 @@ func (s *Session) evidence(r member, w int) []string {
 	n, _ := s.Facts.NodeByName(r.node)
 	section("ui.evidence.state", s.stateEvidence(r, w))
 	section("ui.evidence.causes", s.causeEvidence(r.node, w))
+	section("plane.title", s.layerTable(w))
 	section("ui.evidence.endpoint", s.endpointEvidence(r.endpoint, w))
 	section("ui.evidence.unit", s.unitEvidence(n, w))
 	section("ui.evidence.files", s.fileEvidence(n, w))

@@ -173,7 +173,7 @@ func (r *Report) Lines(w, h int) []string {
 	switch {
 	case !r.report.Proved:
 		token, mark = theme.Bad, theme.Fail
-	case len(r.report.StillDown) > 0:
+	case len(r.report.StillDown) > 0, r.report.KubernetesFails():
 		token, mark = theme.Warn, theme.Caution
 	}
 	var head []string
@@ -185,6 +185,7 @@ func (r *Report) Lines(w, h int) []string {
 		proved[0] = s.T.S(token, s.T.Glyph(mark)) + " " + proved[0]
 	}
 	head = append(head, proved...)
+	head = append(head, s.para(theme.Plain, r.report.Kubernetes, w, 3)...)
 	if len(r.report.Lost) == 0 && r.report.Proved {
 		head = append(head, s.para(theme.Plain, msg.M("ui.report.nothing-lost"), w, 1)...)
 	}
@@ -367,20 +368,13 @@ func (r *Report) todoLines(w int) []string {
 			}
 			n++
 		}
-		said, command := s.P.Whole(t.Text), ""
-		if line, ok := t.Text.Args["line"].(string); ok && strings.HasSuffix(s.P.S(t.Text), text.Clean(line)) {
-			command = text.Clean(line)
-			said = strings.TrimSuffix(s.P.S(t.Text), command)
-		}
-		for i, l := range text.Wrap(said, max(10, min(w, readable)-4)) {
+		for i, l := range text.Wrap(s.P.Whole(t.Text), max(10, min(w, readable)-4)) {
 			if i > 0 {
 				lead = text.Spaces(4)
 			}
 			out = append(out, lead+s.T.S(token, l))
 		}
-		if command != "" {
-			out = append(out, s.commandToCopy(command, w)...)
-		}
+		out = append(out, indent(s.fixCommands(t.Commands, w-4), 4)...)
 	}
 	return out
 }

@@ -43,10 +43,18 @@ func (c *Connect) choices() []string {
 	if c.s.underway() {
 		return []string{"watch", "diagnose"}
 	}
-	if len(c.s.Unfinished) > 0 && c.s.Unfinished[0].Undoable {
-		return []string{"resume", "diagnose", "rollback"}
+	choices := []string{"resume", "diagnose"}
+	if len(c.s.Unfinished) == 0 {
+		return choices
 	}
-	return []string{"resume", "diagnose"}
+	run := c.s.Unfinished[0]
+	if run.Procedure == string(etcdops.ProcedureRestart) && run.Outcome == engine.OutcomeStopped && run.Error != "" {
+		choices = []string{"diagnose", "resume"} // The member may need more than a restart.
+	}
+	if run.Undoable {
+		choices = append(choices, "rollback")
+	}
+	return choices
 }
 
 func (c *Connect) chosen() string { return c.choices()[min(c.choice, len(c.choices())-1)] }

@@ -32,9 +32,17 @@ func (p *Printer) Switch() {
 // S is the text of a message, on one line and clean.
 func (p *Printer) S(m msg.Msg) string { return Clean(p.p.S(m)) }
 
-// Whole is S for Wrap, which then breaks no line within a command.
+// Whole is S for Wrap, which then puts each command on lines of its own.
 func (p *Printer) Whole(m msg.Msg) string {
-	return msg.Each(Clean(p.p.Marked().S(m)), func(s string) string { return s }, Glued)
+	var parts []string
+	for _, block := range msg.Split(Clean(p.p.Marked().S(m))) {
+		if block.Command {
+			parts = append(parts, blockStart+commandStart+Glued(block.Text)+blockStart)
+		} else {
+			parts = append(parts, msg.Each(block.Text, func(s string) string { return s }, Glued))
+		}
+	}
+	return strings.Join(parts, "")
 }
 
 // T is S for a message made on the spot.

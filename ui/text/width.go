@@ -1,6 +1,7 @@
 package text
 
 import (
+	"math"
 	"regexp"
 	"strings"
 	"unicode"
@@ -100,25 +101,40 @@ func Glued(command string) string { return strings.ReplaceAll(command, " ", Glue
 // one where that is a backslash.
 const goesOn = "\uE001"
 
+// blockStart separates the paragraphs and commands of a text, and commandStart begins a command.
+const (
+	blockStart   = "\uE002"
+	commandStart = "\uE003"
+)
+
 var plain = strings.NewReplacer(Glue, " ", goesOn, ` \`)
 
 // Wrap breaks a text without escapes into lines of at most w cells, at spaces;
 // only a word that is longer than a line is broken itself. Hyphens are no place
 // to break: paths and options must be copied whole.
-func Wrap(s string, w int) []string {
-	lines := wrap(s, w)
-	for i, l := range lines {
-		lines[i] = plain.Replace(l)
-	}
-	return lines
-}
+func Wrap(s string, w int) []string { return WrapMax(s, w, math.MaxInt) }
 
-// WrapMax is Wrap with at most n lines; what is left over ends in an ellipsis.
+// WrapMax is Wrap with at most n lines for each paragraph; what is left over ends in an ellipsis. A command is never
+// shortened.
 func WrapMax(s string, w, n int) []string {
-	lines := wrap(s, w)
 	if n <= 0 {
 		return nil
 	}
+	var out []string
+	for block := range strings.SplitSeq(s, blockStart) {
+		if command, ok := strings.CutPrefix(block, commandStart); ok {
+			for _, line := range wrap(command, w-2) {
+				out = append(out, "  "+plain.Replace(line))
+			}
+		} else if block != "" || s == "" {
+			out = append(out, wrapParagraph(block, w, n)...)
+		}
+	}
+	return out
+}
+
+func wrapParagraph(s string, w, n int) []string {
+	lines := wrap(s, w)
 	if len(lines) > n {
 		rest := strings.ReplaceAll(strings.Join(lines[n-1:], " "), goesOn, "")
 		lines = append(lines[:n-1:n-1], Cut(rest, w))
@@ -127,6 +143,36 @@ func WrapMax(s string, w, n int) []string {
 		lines[i] = plain.Replace(l)
 	}
 	return lines
+}
+
+// splitWords splits a glued command into its shell words. A backslash and a line break between quotes would become
+// part of the word.
+func splitWords(command string) []string {
+	var all []string
+	var quote rune
+	open := false
+	for part := range strings.SplitSeq(command, Glue) {
+		if open {
+			all[len(all)-1] += Glue + part
+		} else {
+			all = append(all, part)
+		}
+		escaped := false
+		for _, r := range part {
+			switch {
+			case escaped:
+				escaped = false
+			case r == '\\' && quote != '\'':
+				escaped = true
+			case quote == 0 && (r == '\'' || r == '"'):
+				quote = r
+			case r == quote:
+				quote = 0
+			}
+		}
+		open = quote != 0
+	}
+	return all
 }
 
 // wrap is Wrap with Glue and goesOn still in the lines.
@@ -172,7 +218,7 @@ func words(s string, w int) []string {
 			out = append(out, word)
 			continue
 		}
-		part, all := "", strings.Split(word, Glue)
+		part, all := "", splitWords(word)
 		for i, next := range all {
 			room := w
 			if i < len(all)-1 {

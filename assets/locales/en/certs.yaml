@@ -19,7 +19,7 @@ renew.stage.all: "New certificates on all nodes"
 renew.stage.revive: "Bring the members back"
 renew.stage.api: "Bring the Kubernetes API back"
 renew.stage.back: "Put the old certificates back"
-renew.todo.others: "Kubernetes has more certificates on {{.nodes}}, and as a rule they end on the same day. kubeadm renews those, on one node after the other: `{{.line}}`. Then restart what has read them: `{{.restart}}`. Copies of /etc/kubernetes/admin.conf have expired too: copy it anew wherever kubectl uses one (~/.kube/config). A kubelet renews its own certificate, unless that has expired as well (`openssl x509 -noout -enddate -in /var/lib/kubelet/pki/kubelet-client-current.pem`): then its node stays NotReady until it gets a new kubelet.conf from `kubeadm kubeconfig user --org system:nodes --client-name system:node:NODE`"
+renew.todo.others: "Kubernetes has more certificates on {{.nodes}}, and they usually expire on the same day. Renew them on one node at a time: `{{.line}}`. Then restart what has read them: `{{.restart}}`. Replace every copy of /etc/kubernetes/admin.conf, such as ~/.kube/config."
 renew.unsigned: "Certificates still have to be signed. Have etcd's authority sign each request, put the certificate where the arrow points, then resume: {{.files}}"
 renew.misfit: "{{.path}} on {{.node}} does not fit. It has to belong to {{.key}}, be signed by an authority in {{.ca}}, hold for {{.names}} and end after {{.date}}."
 

@@ -104,7 +104,7 @@ copies.more:
   one: "… and one more (-o json has all)"
   other: "… and {{.n}} more (-o json has all)"
 
-copies.hint.unread: "`novatui snapshot verify COPY` says more about a file"
+copies.hint.unread: "`novatui snapshot verify` says more about a file"
 copies.hint.foreign: "`novatui snapshot list` says which copies belong together"
 
 help.snapshot.short: "Check, compare and read copies of etcd's data"

@@ -194,7 +194,7 @@ proof.backup-snapshot.detail: "{{.path}}, revision {{.revision}}"
 proof.backup-archive: "its archive has all four manifests"
 
 guard.platform.title: "the procedure must fit the platform"
-guard.platform.only-openshift: "this procedure is for OpenShift{{if .backup}}. Here a backup is made so: `novatui snapshot save --full FOLDER`{{end}}"
+guard.platform.only-openshift: "this procedure is for OpenShift{{if .backup}}. Here a backup is made so: `novatui snapshot save --full ./`{{end}}"
 guard.no-podman: "{{.node}} has no podman in root's PATH, and {{.script}} needs it. Check there: `sudo podman version`"
 guard.lacks: "{{.node}} has no {{.program}}, which every master of OpenShift should have"
 guard.operators-listen.title: "the operators must be within reach"

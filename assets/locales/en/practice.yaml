@@ -18,10 +18,10 @@ ui.runbook.practice: "Lays the data of a healthy cluster aside and goes on with 
 practice.three: "drills are made for three members, and this cluster has {{.n}}"
 practice.impossible: "the drill {{.name}} needs a lab: novatui does not do that to machines"
 practice.hint.possible: "on machines it plays {{.names}}"
-practice.hint.no-way-back: "nothing was broken. The cluster works with a copy of its data now: novatui rollback {{.run}}"
+practice.hint.no-way-back: "nothing was broken. The cluster works with a copy of its data now: `novatui rollback {{.run}}`"
 practice.another-run: "another run is not finished: {{.what}} ({{.run}})"
-practice.breaking: "The way back is prepared and checked. The cluster is broken now. At {{.time}} it gets back what it had, or earlier with: novatui drill undo"
-practice.stays: "The cluster stays as it is until {{.time}}, and gets back what it had then. Back into the drill: novatui drill. To end it now: novatui drill undo"
+practice.breaking: "The way back is prepared and checked. The cluster is broken now. At {{.time}} it gets back what it had, or earlier with: `novatui drill undo`"
+practice.stays: "The cluster stays as it is until {{.time}}, and gets back what it had then. Back into the drill: `novatui drill`. To end it now: `novatui drill undo`"
 practice.undoing: "Giving the cluster back what it had before the drill …"
 practice.undone:
   one: "The cluster has what it had before the drill: {{.n}} object, none is missing. Since then {{.added}} were added and {{.changed}} changed."
@@ -50,10 +50,10 @@ practice.unconfirmed: |-
     novatui drill undo {{.run}} {{.flags}} --confirm={{.cluster}}
   To keep the current data, on the computer that began the drill:
     novatui drill end --keep-data
-practice.data-kept: "The drill is closed and its timer is cancelled. The cluster keeps its current data; faults of the drill that are not repaired yet remain. The data from before the drill stays on the nodes as *novatui-{{.tag}}. Check the cluster with: novatui diagnose"
+practice.data-kept: "The drill is closed and its timer is cancelled. The cluster keeps its current data; faults of the drill that are not repaired yet remain. The data from before the drill stays on the nodes as *novatui-{{.tag}}. Check the cluster with: `novatui diagnose`"
 practice.discarded-kept: "The discarded writes are kept on the nodes, in *novatui-{{.tag}} beside the data directory."
 practice.not-a-drill: "run {{.run}} is not a drill"
-practice.hint.not-a-drill: "to roll it back: novatui rollback {{.run}}"
+practice.hint.not-a-drill: "to roll it back: `novatui rollback {{.run}}`"
 guard.practice.changes: "the cluster is not marked as staging ({{.why}}); config changes and repairs made since the drill began are rolled back too"
 guard.practice.real-writes: "the cluster is not marked as staging ({{.why}}), so what was written since the drill began may be real data. It stays on disk as *{{.aside}}, but is not served after the rollback"
 help.flag.keep-data: "on machines: close the drill without a rollback"

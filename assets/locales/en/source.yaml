@@ -12,6 +12,6 @@ source.ssh-args: "\"{{.value}}\" in {{.key}} is not understood. Jump hosts are: 
 source.jump-key: "The jump host on the way to {{.host}} has a key of its own, {{.path}}, and the inventory names none for {{.host}}. Add it: ansible_ssh_private_key_file."
 source.no-key: "The key file {{.path}} of the Ansible inventory does not exist or cannot be read. A relative path begins at the inventory."
 source.kubeconfig: "This looks like a kubeconfig and cannot be read as one. kubectl config view shows how it is understood."
-source.no-context: "The kubeconfig has no cluster for its current context \"{{.context}}\". Choose one: kubectl config use-context NAME."
+source.no-context: "The kubeconfig has no cluster for its current context \"{{.context}}\". Choose another one from: `kubectl config get-contexts`"
 source.loopback: "The API server of the kubeconfig is at {{.value}}, which is every machine itself, or the end of a tunnel. Name a master: --nodes user@host."
 source.too-large: "The Ansible inventory is too large, or says the same too often. Name a master instead: --nodes user@host."

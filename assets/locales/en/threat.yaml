@@ -6,6 +6,6 @@ threat.cert: "The certificate {{.path}} on {{.node}} expires on {{.date}}. Renew
 threat.peer-url: "The settings of {{.member}} on {{.node}} name {{.own}} as its peer URL, the cluster knows it at {{.known}}. etcd reads that only when it gets new data: put `{{.known}}` into ETCD_INITIAL_ADVERTISE_PEER_URLS before a rejoin or restore."
 threat.settings: "The settings of etcd could not be read on {{.node}} ({{.path}}). It runs with those that it had when it was started: look at that file before it is restarted."
 threat.two: "There are two members, and neither may fail: without it nothing can be written. Let a third machine join."
-threat.node-silent: "Kubernetes hears nothing from these nodes, while others report: {{.nodes}}. Look at their kubelet (`systemctl status kubelet`). Whose machine is gone for good is taken out by: `{{or .client \"kubectl\"}} delete node NAME`"
+threat.node-silent: "Kubernetes hears nothing from these nodes, while others report: {{.nodes}}. Check their kubelet: `systemctl status kubelet`.{{if .first}} Delete a node only if it is gone for good, for example: `{{or .client \"kubectl\"}} delete node {{.first}}`{{end}}"
 threat.requests: "Besides, {{.n}} more requests for certificates wait: `{{or .client \"kubectl\"}} get csr`"
 threat.request: "{{.by}} waits for a certificate of Kubernetes. If you know that machine: `{{or .client \"kubectl\"}} certificate approve {{.name}}`"

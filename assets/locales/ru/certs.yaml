@@ -19,7 +19,7 @@ renew.stage.all: "Новые сертификаты на всех узлах"
 renew.stage.revive: "Вернуть участников в строй"
 renew.stage.api: "Вернуть API Kubernetes"
 renew.stage.back: "Вернуть старые сертификаты"
-renew.todo.others: "На {{.nodes}} есть и другие сертификаты Kubernetes; обычно их срок истекает в тот же день. Их обновляет kubeadm, по одному узлу: `{{.line}}`. Затем перезапустите тех, кто их уже прочитал: `{{.restart}}`. Копии /etc/kubernetes/admin.conf тоже просрочены: скопируйте его заново всюду, где им пользуется kubectl (~/.kube/config). Свой сертификат kubelet обновляет сам, если тот ещё не просрочен (`openssl x509 -noout -enddate -in /var/lib/kubelet/pki/kubelet-client-current.pem`); иначе узел останется NotReady, пока не получит новый kubelet.conf от `kubeadm kubeconfig user --org system:nodes --client-name system:node:NODE`"
+renew.todo.others: "На {{.nodes}} есть и другие сертификаты Kubernetes; обычно их срок истекает в тот же день. Обновите их, по одному узлу: `{{.line}}`. Затем перезапустите тех, кто их уже прочитал: `{{.restart}}`. Замените все копии /etc/kubernetes/admin.conf, например ~/.kube/config."
 renew.unsigned: "Сертификаты ещё не подписаны. Подпишите каждый запрос в удостоверяющем центре etcd, положите сертификат туда, куда указывает стрелка, и продолжите запуск: {{.files}}"
 renew.misfit: "{{.path}} на {{.node}} не подходит. Сертификат должен соответствовать ключу {{.key}}, быть подписан центром из {{.ca}}, содержать имена {{.names}} и действовать дольше, чем до {{.date}}."
 

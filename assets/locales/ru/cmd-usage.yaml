@@ -70,7 +70,7 @@ usage.hint.empty-flag: "укажите значение или уберите ф
 usage.hint.one-of-them: "оставьте что-то одно"
 usage.hint.leave-out: "уберите {{.flags}}"
 usage.hint.diagnose: "узлы, рекомендацию и снимки покажет novatui diagnose"
-usage.hint.plan-again: "novatui diagnose, затем новый план"
+usage.hint.plan-again: "Повторите диагностику и составьте новый план: `novatui diagnose`"
 usage.hint.drills: "их перечисляет novatui drill list"
 usage.hint.scenarios: "каждая тренировка — папка с файлом drill.yaml; novatui drill check играет их"
 usage.hint.texts: "дайте текстовые файлы: вывод journalctl, kubectl logs или etcdctl"

@@ -132,7 +132,7 @@ copies.more:
   many: "… и ещё {{.n}} (все — в -o json)"
   other: "… и ещё {{.n}} (все — в -o json)"
 
-copies.hint.unread: "о файле больше скажет `novatui snapshot verify COPY`"
+copies.hint.unread: "о файле больше скажет `novatui snapshot verify`"
 copies.hint.foreign: "какие копии относятся к одному кластеру, скажет `novatui snapshot list`"
 
 help.snapshot.short: "Проверить, сравнить и прочитать копии данных etcd"

@@ -12,6 +12,6 @@ source.ssh-args: "«{{.value}}» в {{.key}} непонятно. Промежу�
 source.jump-key: "У промежуточного узла на пути к {{.host}} свой ключ, {{.path}}, а для {{.host}} ключ в инвентаре не указан. Добавьте его: ansible_ssh_private_key_file."
 source.no-key: "Файла ключа {{.path}} из инвентаря Ansible нет, или он не читается. Относительный путь отсчитывается от инвентаря."
 source.kubeconfig: "Похоже на kubeconfig, но прочитать его не удаётся. Как его понимает kubectl, покажет kubectl config view."
-source.no-context: "В kubeconfig нет кластера для текущего контекста «{{.context}}». Выберите контекст: kubectl config use-context ИМЯ."
+source.no-context: "В kubeconfig нет кластера для текущего контекста «{{.context}}». Выберите другой из списка: `kubectl config get-contexts`"
 source.loopback: "API-сервер в kubeconfig указан как {{.value}}: это сама машина или конец туннеля. Назовите узел с etcd: --nodes user@host."
 source.too-large: "Инвентарь Ansible слишком велик или слишком часто повторяет одно и то же. Назовите узел с etcd: --nodes user@host."

@@ -6,6 +6,6 @@ threat.cert: "Сертификат {{.path}} на {{.node}} истекает {{.
 threat.peer-url: "В настройках {{.member}} на {{.node}} peer URL {{.own}}, а в кластере {{.known}}. etcd читает его, только когда получает данные заново: впишите `{{.known}}` в ETCD_INITIAL_ADVERTISE_PEER_URLS до повторного ввода или восстановления."
 threat.settings: "На {{.node}} не удалось прочесть настройки etcd ({{.path}}). Он работает с теми, с которыми был запущен: проверьте этот файл до перезапуска."
 threat.two: "Участников всего два, и потерять нельзя ни одного: запись остановится. Введите в кластер третью машину."
-threat.node-silent: "Kubernetes ничего не слышит от этих узлов, хотя другие отвечают: {{.nodes}}. Посмотрите там kubelet (`systemctl status kubelet`). Если машины больше нет, уберите узел: `{{or .client \"kubectl\"}} delete node ИМЯ`"
+threat.node-silent: "Kubernetes ничего не слышит от этих узлов, хотя другие отвечают: {{.nodes}}. Посмотрите там kubelet: `systemctl status kubelet`.{{if .first}} Удаляйте узел, только если он потерян насовсем, например: `{{or .client \"kubectl\"}} delete node {{.first}}`{{end}}"
 threat.requests: "Кроме того, ожидают решения другие запросы на сертификаты ({{.n}}): `{{or .client \"kubectl\"}} get csr`"
 threat.request: "{{.by}} ждёт сертификата от Kubernetes. Если эта машина вам известна: `{{or .client \"kubectl\"}} certificate approve {{.name}}`"

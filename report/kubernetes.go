@@ -1,0 +1,75 @@
+package report
+
+import (
+	"slices"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/workflows"
+)
+
+// describeKubernetes records what the last diagnosis saw of the control plane, which a healthy etcd does not imply.
+func (r *Report) describeKubernetes(after Look) {
+	if !r.Summary.Proved || r.Procedure == string(etcdops.ProcedureBackup) {
+		return
+	}
+	k := after.Verdict.Kubernetes
+	r.Summary.KubernetesState = k.State
+	var failing []string
+	for _, n := range k.Nodes {
+		if n.API == etcdops.ClaimFailing {
+			failing = append(failing, n.Node)
+		}
+	}
+	switch {
+	case k.Data == etcdops.DataEmpty && k.State != etcdops.KubernetesAbsent:
+		r.Summary.Kubernetes = msg.M("advice.kubernetes.empty")
+	case r.Summary.KubernetesFails():
+		r.Summary.Kubernetes = msg.M("advice.kubernetes."+string(k.State), "nodes", failing)
+	case k.State == etcdops.KubernetesWorking:
+		r.Summary.Kubernetes = msg.M("advice.kubernetes.working", "deploys", k.Deploys == etcdops.ClaimWorking)
+	case k.State == etcdops.KubernetesAbsent:
+		r.Summary.Kubernetes = msg.M("advice.kubernetes.absent")
+	default:
+		r.Summary.Kubernetes = msg.M("advice.kubernetes.unknown")
+	}
+}
+
+// controlPlaneTodo returns what a finished run leaves to do on the control plane.
+func controlPlaneTodo(plan workflows.Opened, after Look) []Todo {
+	var todo []Todo
+	add := func(texts []msg.Msg, commands []etcdops.FixCommand) {
+		for _, text := range texts {
+			todo = append(todo, Todo{Text: text, Commands: commands})
+		}
+	}
+	add(plan.RestartKubernetes(after.Facts), plan.RestartCommands(after.Facts))
+	// Certificates that have expired already are a cause, which has its own commands.
+	if !slices.ContainsFunc(after.Verdict.Causes, func(c etcdops.Cause) bool { return c.ID == "kube-cert-expired" && len(c.Commands) > 0 }) {
+		add(plan.OtherCerts(), plan.OtherCertCommands())
+	}
+	return todo
+}
+
+// fixTodo returns the open causes that have commands. The same cause on several nodes is one entry.
+func fixTodo(v etcdops.Verdict) []Todo {
+	var todo []Todo
+	for i, c := range v.Causes {
+		same := func(o etcdops.Cause) bool { return o.ID == c.ID && workflows.HasFix(o) }
+		if !workflows.HasFix(c) || slices.ContainsFunc(v.Causes[:i], same) {
+			continue
+		}
+		var nodes []string
+		var commands []etcdops.FixCommand
+		for _, o := range v.Causes[i:] {
+			if !same(o) {
+				continue
+			}
+			if commands = append(commands, o.Commands...); o.Node != "" {
+				nodes = append(nodes, o.Node)
+			}
+		}
+		todo = append(todo, Todo{Text: msg.M("advice.todo.cause", "nodes", nodes, "title", c.Title, "why", c.Why), Commands: commands})
+	}
+	return todo
+}

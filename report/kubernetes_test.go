@@ -1,0 +1,38 @@
+package report
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+)
+
+func TestHealthyEtcdIsNotAWorkingKubernetes(t *testing.T) {
+	failing := []etcdops.KubernetesNode{{Node: "m1", API: etcdops.ClaimFailing}}
+	for want, k := range map[string]etcdops.KubernetesVerdict{
+		"Kubernetes was not verified.":                  {},
+		"Kubernetes is still DOWN: kubectl fails on m1": {State: etcdops.KubernetesDown, Nodes: failing},
+		"Kubernetes is EMPTY":                           {State: etcdops.KubernetesWorking, Data: etcdops.DataEmpty},
+		"Kubernetes works: its API servers respond.":    {State: etcdops.KubernetesWorking, Deploys: etcdops.ClaimUnknown},
+	} {
+		r := Report{Summary: Summary{Proved: true}}
+		r.describeKubernetes(Look{Known: true, Verdict: etcdops.Verdict{Kubernetes: k}})
+		if got := r.Markdown(msg.New("en")); !strings.Contains(got, want) {
+			t.Errorf("no %q in:\n%s", want, got)
+		}
+	}
+}
+
+func TestOpenCausesAreLeftAsCommandsPerNode(t *testing.T) {
+	var v etcdops.Verdict
+	for _, node := range []string{"m1", "m2"} {
+		v.Causes = append(v.Causes, etcdops.Cause{ID: "kube-cert-expired", Node: node, Confidence: etcdops.Certain,
+			Commands: []etcdops.FixCommand{{Node: node, Line: "kubeadm certs renew all"}}})
+	}
+	r := Report{Summary: Summary{Todo: fixTodo(v)}}
+	got := r.Markdown(msg.New("en"))
+	if len(r.Summary.Todo) != 1 || !strings.Contains(got, "On m2, as root:\n  ```\n  kubeadm certs renew all\n  ```\n") {
+		t.Errorf("got\n%s", got)
+	}
+}

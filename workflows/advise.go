@@ -1,0 +1,126 @@
+package workflows
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/workflows/engine"
+)
+
+// Attempt is an earlier run on the cluster.
+type Attempt struct {
+	Plan  Opened
+	State engine.State
+}
+
+// FailureCounts is how long a failed run keeps its procedure from being recommended again.
+const FailureCounts = time.Hour
+
+// Advise is the one place where a verdict meets the guards: it returns the verdict with a recommendation that can be
+// followed, and the assessment of all procedures. Whatever shows a recommendation gets it here. attempts are recent
+// runs, newest first.
+func Advise(f etcdops.Facts, v etcdops.Verdict, attempts []Attempt) (etcdops.Verdict, []Assessed) {
+	all := Assess(f, v)
+	r := v.Recommended
+	a, runnable := findAssessed(all, r.Procedure)
+	switch {
+	case runnable && a.Verdict == Blocked && !lacksOnlyPassword(a):
+		v.Recommended = unblock(r, a, all)
+	case runnable:
+		v.Recommended = avoidRepeat(f, v, attempts)
+	case r.Procedure == etcdops.ProcedureNone && strings.HasPrefix(r.Why.ID, "diagnosis.rec.healthy"):
+		k := v.Kubernetes
+		if k.State == etcdops.KubernetesDown || k.State == etcdops.KubernetesDegraded {
+			v.Recommended.Why = msg.M("advice.rec.not-etcd")
+		}
+	}
+	return v, all
+}
+
+func findAssessed(all []Assessed, p etcdops.Procedure) (Assessed, bool) {
+	if i := slices.IndexFunc(all, func(a Assessed) bool { return a.Procedure == p }); i >= 0 {
+		return all[i], true
+	}
+	return Assessed{}, false
+}
+
+// lacksOnlyPassword reports whether etcd's password is all that blocks a procedure. The plan asks for it.
+func lacksOnlyPassword(a Assessed) bool {
+	return !slices.ContainsFunc(a.Guards, func(g engine.Finding) bool {
+		return g.Result == engine.Block && g.Override == "" && g.ID != "etcd-auth"
+	})
+}
+
+// unblockers are the procedures that remove what a guard blocks on. None of them discards data.
+var unblockers = map[string]etcdops.Procedure{"certs-valid": etcdops.ProcedureRenew, "space": etcdops.ProcedureRelieve}
+
+// unblock returns what has to happen before a blocked recommendation can run.
+func unblock(r etcdops.Recommendation, blocked Assessed, all []Assessed) etcdops.Recommendation {
+	why := msg.M("advice.rec.blocked", "procedure", msg.M("ui.procedure."+string(r.Procedure)), "reason", blocked.Why, "why", r.Why)
+	for _, g := range blocked.Guards {
+		if first, ok := findAssessed(all, unblockers[g.ID]); ok && g.Result == engine.Block && first.Verdict == Allowed {
+			return etcdops.Recommendation{Procedure: first.Procedure, Nodes: first.Nodes, Why: why}
+		}
+	}
+	return etcdops.Recommendation{Procedure: etcdops.ProcedureFixCause, Nodes: r.Nodes, Why: why}
+}
+
+// avoidRepeat returns the recommendation, unless the last run was the same one, failed, and nothing has changed since.
+func avoidRepeat(f etcdops.Facts, v etcdops.Verdict, attempts []Attempt) etcdops.Recommendation {
+	r := v.Recommended
+	at := slices.IndexFunc(attempts, func(a Attempt) bool { return a.Plan.Undoes == "" })
+	if at < 0 {
+		return r
+	}
+	last := attempts[at]
+	if !last.didTheSame(r) || f.CollectedAt.Sub(last.State.Ended) > FailureCounts || !last.sawTheSame(f, v) {
+		return r
+	}
+	for _, stage := range last.Plan.Stages {
+		for _, step := range stage.Steps {
+			if st := last.State.Step(step.ID); st.Status == engine.StatusFailed {
+				cause := st.Why
+				if cause.Zero() {
+					cause = msg.Raw(st.Error)
+				}
+				return etcdops.Recommendation{Procedure: etcdops.ProcedureFixCause, Nodes: r.Nodes, Why: msg.M("advice.rec.failed",
+					"title", last.Plan.Title, "time", msg.Stamp(last.State.Ended), "step", step.Title, "error", cause, "run", last.State.Run)}
+			}
+		}
+	}
+	return r
+}
+
+// didTheSame reports whether the run had the procedure, the nodes and the snapshot of a recommendation.
+func (a Attempt) didTheSame(r etcdops.Recommendation) bool {
+	q := a.Plan.Request
+	sameSource := r.Snapshot == "" || slices.ContainsFunc(q.Snapshots, func(s SnapshotRef) bool { return s.Node+":"+s.Path == r.Snapshot })
+	return q.Procedure == r.Procedure && sameSource && (ScopeOf(r.Procedure) == AllNodes || slices.Equal(q.Nodes, r.Nodes))
+}
+
+// sawTheSame reports whether the run was planned on the cluster as it is now, with the same causes.
+func (a Attempt) sawTheSame(f etcdops.Facts, v etcdops.Verdict) bool {
+	causes := func(v etcdops.Verdict) []string {
+		var ids []string
+		for _, c := range v.Causes {
+			if c.Confidence != etcdops.Possible {
+				ids = append(ids, c.Node+":"+c.ID)
+			}
+		}
+		slices.Sort(ids)
+		return ids
+	}
+	before := a.Plan.Before
+	return len(listChanges(before, Stored{Facts: f, Verdict: v})) == 0 && slices.Equal(causes(before.Verdict), causes(v))
+}
+
+// Superseded reports whether an unfinished run gives way to the recommendation. A restart or a relief that has ended
+// moved no data, so where something else is needed now, neither resuming it nor rolling it back helps.
+func Superseded(run engine.RunInfo, recommended etcdops.Procedure) bool {
+	was := etcdops.Procedure(run.Procedure)
+	return !run.Active && (was == etcdops.ProcedureRestart || was == etcdops.ProcedureRelieve) &&
+		!slices.Contains([]etcdops.Procedure{"", etcdops.ProcedureNone, was}, recommended)
+}
