@@ -31,7 +31,7 @@ var arrows = map[string][]string{
 	"etcdops/etcdlog":     {"etcdops", "internal/textfile"},
 	"etcdops/logrules":    {"etcdops", "etcdops/etcdlog", "assets"},
 	"etcdops/diagnosis":   {"internal/planecheck", "remote", "etcdops", "etcdops/etcdlog", "etcdops/history", "etcdops/logrules", "internal/kuberules", "internal/speaker"},
-	"etcdops/explain":     {"etcdops", "etcdops/etcdlog", "etcdops/logrules", "etcdops/diagnosis", "internal/kuberules", "internal/speaker"},
+	"etcdops/explain":     {"etcdops", "etcdops/etcdlog", "etcdops/logrules", "etcdops/diagnosis", "internal/kuberules", "internal/speaker", "remote"},
 	"internal/speaker":    {"etcdops/etcdlog"},
 	"internal/kuberules":  {"etcdops", "etcdops/etcdlog", "etcdops/logrules", "internal/speaker", "assets"},
 	"remote":              {},

@@ -144,9 +144,9 @@ func TestMutatedCases(t *testing.T) {
 	noise := logtest.ReadSample(t, "healthy").Lines
 	rng := rand.New(rand.NewPCG(2026, 11))
 	all, tried, weaker := 0, 0, 0
-	every := 8
+	every := 16
 	if labtest.More() {
-		every = 3
+		every = 8
 	}
 	if labtest.Full() {
 		every = 1

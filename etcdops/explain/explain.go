@@ -16,6 +16,7 @@ import (
 	"github.com/novatui/novatui/etcdops/etcdlog"
 	"github.com/novatui/novatui/etcdops/logrules"
 	"github.com/novatui/novatui/internal/kuberules"
+	"github.com/novatui/novatui/remote"
 )
 
 // Text is a text to explain, with the name to show for it (a file's).
@@ -95,6 +96,10 @@ func Texts(in Input) (Answer, error) {
 		for _, t := range part.texts {
 			var why msg.Error
 			if err := x.read(part.source, t); errors.As(err, &why) {
+				if why.Msg.Args == nil {
+					why.Msg.Args = msg.Args{}
+				}
+				why.Msg.Args["file"] = remote.Quote(t.Name)
 				return Answer{}, msg.Error{Msg: msg.M("explain.file", "name", t.Name, "why", why.Msg)}
 			} else if err != nil {
 				return Answer{}, fmt.Errorf("reading %s: %w", t.Name, err)
@@ -125,12 +130,13 @@ type explainer struct {
 	tool     toolFacts
 	lines    int
 
-	kube     *kuberules.Matcher
-	speakers []Speaker
-	platform kuberules.Platform
-	assumed  bool // the platform may as well be RKE2
-	examined int  // lines searched for the platform's name
-	objects  objectCount
+	kube      *kuberules.Matcher
+	speakers  []Speaker
+	platform  kuberules.Platform
+	assumed   bool // the platform may as well be RKE2
+	staticPod bool // etcd's log was taken from a pod
+	examined  int  // lines searched for the platform's name
+	objects   objectCount
 }
 
 // finding is one rule that holds over one run of one text.

@@ -130,9 +130,6 @@ func (x *explainer) describeFinding(f kuberules.Finding) Cause {
 	if f.Symptom && !x.platform.IsRancher() {
 		c.Do = append(c.Do, msg.M("explain.do.diagnose"))
 	}
-	if x.platform == kuberules.Unknown && len(c.Commands) > 0 && f.On != kuberules.Client {
-		c.Do = append(c.Do, msg.M("explain.do.assumed-kubeadm"))
-	}
 	return c
 }
 

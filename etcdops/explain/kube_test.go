@@ -82,7 +82,10 @@ func TestPastes(t *testing.T) {
 			if !strings.Contains(text, p.labels["says"]) {
 				t.Errorf("%q is missing", p.labels["says"])
 			}
-			forbidden := []string{"network is cut", "Restart etcd", "Then restart etcd", p.labels["not"]}
+			forbidden := []string{"Restart etcd", "Then restart etcd", p.labels["not"]}
+			if !strings.Contains(p.text, "2380: connect: no route") {
+				forbidden = append(forbidden, "network is cut")
+			}
 			if kuberules.Platform(a.Platform).IsRancher() {
 				forbidden = append(forbidden, "novatui plan", "novatui diagnose", "kubeadm")
 			}

@@ -45,6 +45,7 @@ var rancherSteps = map[string]step{
 	"diagnosis.do.back-to-mend":        {texts: []string{"diagnosis.do.back-to-mend", "explain.rancher.version"}},
 	"diagnosis.do.look-at-log":         {texts: []string{"explain.rancher.log"}},
 	"diagnosis.do.read-reason":         {texts: []string{"explain.rancher.log"}},
+	"explain.do.peers-gone":            {texts: []string{"explain.rancher.quorum"}},
 	"explain.do.diagnose":              {},
 }
 
@@ -61,16 +62,17 @@ var kubeadmSteps = map[string]step{
 func (x *explainer) adaptToPlatform(c *Cause, remedy logrules.Remedy, reason string) {
 	x.extendAdvice(c, remedy, reason)
 	var steps map[string]step
+	kubeadm := x.platform == kuberules.Kubeadm || x.platform == kuberules.Unknown && x.staticPod
 	switch {
 	case x.platform.IsRancher():
 		steps = rancherSteps
 		if x.rules.Causes[c.ID].Data || c.ID == "quorum-lost" {
 			c.DoNot = append(c.DoNot, x.platformText("explain.rancher.dont-db", nil))
 		}
-	case x.platform == kuberules.Kubeadm && c.ID == "cert-expired":
+	case kubeadm && c.ID == "cert-expired":
 		c.Do = []msg.Msg{msg.M("explain.do.kubeadm-renew")}
 		c.setCommands(kuberules.EachNode, "", kuberules.Known().Rule("kube-cert-expired").CommandsOn(x.platform, nil))
-	case x.platform == kuberules.Kubeadm && !x.heard(speaker.Systemd):
+	case kubeadm && !x.heard(speaker.Systemd):
 		steps = kubeadmSteps
 	}
 	var do []msg.Msg
@@ -104,6 +106,8 @@ func (x *explainer) extendAdvice(c *Cause, remedy logrules.Remedy, reason string
 		}
 	case c.Title.ID == "diagnosis.stopped-by-supervisor.title" && remedy == logrules.FixCause && inPod:
 		c.Do = []msg.Msg{msg.M("explain.do.who-stops"), msg.M("explain.do.diagnose")}
+	case (c.ID == "peer-down" || c.ID == "network-partition") && x.cause("quorum-lost") != nil && x.quorum() != quorumHolds:
+		c.Do = append(c.Do, msg.M("explain.do.peers-off"), msg.M("explain.do.peers-gone"))
 	case reason == "quorum-not-known":
 		c.Do = append(c.Do, msg.M("explain.do.one-or-many"))
 	}
@@ -122,6 +126,9 @@ func (x *explainer) addPlatformNotes(c *Cause) {
 	}
 	if runs("etcdctl ") && x.platform == kuberules.K3s {
 		c.Do = append(c.Do, msg.M("explain.do.k3s-etcdctl"))
+	}
+	if len(c.Commands) > 0 && x.platform != kuberules.Kubeadm && !x.platform.IsRancher() && c.CommandsOn.ID != "explain.on.client" {
+		c.Do = append(c.Do, msg.M("explain.do.assumed-kubeadm"))
 	}
 	if x.assumed {
 		c.Do = append(c.Do, msg.M("explain.do.assumed-k3s"))

@@ -26,7 +26,9 @@ const platformLines = 2000
 func (r *textReader) route(n int, b []byte) {
 	if r.x.examined < platformLines {
 		r.x.examined++
-		r.x.platform = r.x.platform.Refine(string(b))
+		text := string(b)
+		r.x.platform = r.x.platform.Refine(text)
+		r.x.staticPod = r.x.staticPod || containsAny(text, "crictl logs", "crictl ps", "logs etcd-", "kube-system_etcd-", "k8s_etcd")
 	}
 	if r.tracker.SkipEtcd(b) {
 		r.x.countLine(speaker.Etcd)
@@ -149,7 +151,7 @@ func supervisesEtcd(l speaker.Line) bool {
 	switch l.Speaker {
 	case speaker.Kubelet, speaker.Containerd, speaker.Crictl, speaker.Kubectl, speaker.Kubernetes:
 		return l.AboutEtcd || containsAny(l.Message, "etcd", "low on resource", "DiskPressure", "ephemeral-storage") ||
-			strings.HasPrefix(l.Message, "Warning ") || strings.HasPrefix(l.Message, "Normal ")
+			!l.Prompted && (strings.HasPrefix(l.Message, "Warning ") || strings.HasPrefix(l.Message, "Normal "))
 	default:
 		return false
 	}

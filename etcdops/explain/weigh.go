@@ -22,6 +22,9 @@ func (x *explainer) judge(s *said) {
 			if loaded && f.rule.Last && !f.rule.Stays {
 				continue
 			}
+			if f.rule.ID == "stopped-by-supervisor/farewell" && x.platform.IsRancher() {
+				continue // K3s and RKE2 stop a temporary etcd at every start.
+			}
 			x.add(x.weaken(f, age))
 		}
 		loaded = loaded || run.loaded > 0

@@ -15,6 +15,8 @@ const (
 	Kubeadm Platform = "kubeadm"
 	K3s     Platform = "k3s"
 	RKE2    Platform = "rke2"
+	// Other is a distribution that has no commands here, such as OpenShift or Talos.
+	Other Platform = "other"
 )
 
 // IsRancher reports whether the platform is K3s or RKE2, which share their code.
@@ -36,6 +38,8 @@ func (p Platform) Refine(line string) Platform {
 		return RKE2
 	case p == K3s, has("k3s[", "/rancher/k3s/", "+k3s", "k3s.service", "k3s server", "v1-k3s", "k3s kubectl", "-u k3s", "k3s/etcd/", "k3s-io/"):
 		return K3s
+	case p == Other, has("openshift", "static-pod-resources", "talos", "k0s", "microk8s"):
+		return Other
 	case p == Kubeadm, has("kubeadm", "/etc/kubernetes/pki/", "/etc/kubernetes/manifests", "/etc/kubernetes/admin.conf", "kube-system/etcd-", "kubernetes-admin"):
 		return Kubeadm
 	}

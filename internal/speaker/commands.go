@@ -11,6 +11,7 @@ type section struct {
 	speaker   Speaker // "" if the command does not tell
 	unit      Speaker // of systemctl status
 	aboutEtcd bool
+	prompted  bool
 }
 
 // maxCommandBytes bounds a line that is taken for a command.
@@ -65,7 +66,7 @@ func startsWithTool(command string) bool {
 func sectionOf(command string) section {
 	command, _, _ = strings.Cut(command, " | ")
 	words := strings.Fields(command)
-	s := section{aboutEtcd: strings.Contains(command, "etcd")}
+	s := section{aboutEtcd: strings.Contains(command, "etcd"), prompted: true}
 	runs := func(names ...string) bool {
 		return slices.ContainsFunc(words, func(w string) bool { return slices.Contains(names, path.Base(w)) })
 	}

@@ -54,6 +54,8 @@ type Line struct {
 	Message string
 	// AboutEtcd says that the command above the line asked about etcd.
 	AboutEtcd bool
+	// Prompted says that there is a command above the line.
+	Prompted bool
 }
 
 // Tracker follows one text from line to line. The zero value is ready to use.
@@ -101,7 +103,7 @@ func (t *Tracker) Next(text string) Line {
 	} else {
 		l.Speaker = t.identify(ofProgram(program), message, text != strings.TrimLeft(text, " \t"))
 	}
-	l.Subject, l.AboutEtcd = l.Speaker, t.section.aboutEtcd
+	l.Subject, l.AboutEtcd, l.Prompted = l.Speaker, t.section.aboutEtcd, t.section.prompted
 	if l.Speaker == Systemd {
 		l.Subject = cmp.Or(ofUnit(message), t.section.unit, Systemd)
 	}

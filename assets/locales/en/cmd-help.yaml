@@ -98,16 +98,17 @@ help.diagnose.long: |-
   Output (-o): table, json (schema novatui/diagnose/v1), chat (two lines for the
   incident chat).
 
-help.explain.short: "Say what a pasted etcd log means; connects to nothing"
+help.explain.short: "Explain a pasted log or error; connects to nothing"
 help.explain.long: |-
   Read the journal or container log of a member that is in trouble (FILE, or - for
   what is piped in), and say the cause, the lines that it rests on, what to do and
   what not to do. Nothing is connected to, nothing is changed. Without FILE it waits
   for lines that you paste; a line itself may stand in place of FILE.
 
-  Every form is read: JSON and older text, with or without what journalctl, docker
-  or kubectl puts before it, panics, lines of systemd and of the kernel, of k3s,
-  rke2 and kubeadm. A file may be as long as it likes; it is read once.
+  A paste may mix the output of etcd, etcdctl, kubectl, the API server, the kubelet,
+  kubeadm, K3s and RKE2, with shell prompts and the prefixes of journalctl or crictl.
+  Each line is judged by the rules of the program that wrote it. A file may be of any
+  length.
 
   More helps: a healthy member's log, what etcdctl printed, how many members there
   are and how many are down. Where the evidence does not carry a choice, the

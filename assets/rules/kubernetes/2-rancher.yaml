@@ -129,3 +129,14 @@
   commands:
     rancher: ["{kubectl} get nodes", "grep -rsnE '^\"?server\"?:' /etc/rancher/{program}"]
   from: k3s issue 13623
+- id: join-server-down
+  confidence: likely
+  rancher: true
+  match:
+    - "@k3s | rke2 & failed to get CA certs | failed to validate token & connection refused | no route to host | i/o timeout | timed out | deadline exceeded & !127.0.0.1"
+  over: *datastore-ok
+  values: ['"(?P<url>https://[\w.-]+:\d+)/']
+  explains: [etcd-down, apiserver-down, network-partition]
+  commands:
+    rancher: ["curl -ksS -m 5 {url}/ping"]
+  from: k3s pkg/clientaccess/token.go; k3s issue 2316

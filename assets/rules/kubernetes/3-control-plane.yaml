@@ -192,3 +192,13 @@
   on: control-plane
   commands: *copy-kubeconfig
   from: client-go tools/clientcmd, its default server; kubernetes issue 88205
+- id: load-balancer-down
+  confidence: likely
+  match:
+    - "@systemd | unknown & haproxy.service: | keepalived.service: & failed with result"
+    - CrashLoopBackOff & kube-vip
+  explains: [apiserver-down]
+  on: control-plane
+  commands:
+    any: ["{kubectl} --server https://127.0.0.1:6443 --tls-server-name kubernetes get --raw /readyz"]
+  from: systemd; kube-vip issue 1176

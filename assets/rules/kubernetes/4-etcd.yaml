@@ -39,7 +39,7 @@
   with: ["@etcd & as single-node", "@etcd & became leader at term", "@etcd & restarting local member", "@etcd & kvstore restored"]
   values: ['"commit-index":(?P<index>\d+)', '"current-rev":(?P<revision>\d+)']
   unless: &not-the-wal
-    - "@etcd & slow fdatasync | sync duration of | no space left on device | remote-peer-id | lost leader | stepped down to follower | database space exceeded"
+    - '@etcd & slow fdatasync | sync duration of | no space left on device | "remote-peer-id" | lost leader | stepped down to follower | database space exceeded'
   over: &published ["@etcd & published local member | ready to serve client requests"]
   explains: &follows-wal [quorum-lost, slow-disk, etcd-down, etcd-timeout, apiserver-down, pod-crash-loop]
   from: >-
@@ -143,3 +143,17 @@
   explains: *follows-etcdctl
   commands: *etcdctl-with-tls
   from: etcd issue 8793
+- id: snapshot-file-bad/copied
+  confidence: likely
+  match: [snapshot missing hash]
+  with: ["@shell | etcdctl | etcd | unknown & member/snap/db & snapshot restore | restoring snapshot"]
+  from: etcd's disaster recovery guide. Only snapshot save appends a hash
+- id: initial-cluster-mismatch/localhost
+  confidence: likely
+  match: ["@etcdctl | unknown & http://localhost:2380 & started & https://"]
+  values: ['(?P<id>[0-9a-f]{12,16})\W+started\W+\S+\W+http://localhost:2380\W+https://(?P<address>[\w.-]+):2379']
+  needs: [id]
+  explains: [control-plane-not-up, peer-down]
+  commands:
+    kubeadm: ["{etcdctl} member update {id} --peer-urls https://{address}:2380"]
+  from: kubeadm issues 2071, 2641. snapshot restore without --initial-cluster writes this peer URL
