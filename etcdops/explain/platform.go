@@ -43,8 +43,8 @@ var rancherSteps = map[string]step{
 	"diagnosis.do.fix-version":         {texts: []string{"diagnosis.do.fix-version", "explain.rancher.version"}},
 	"diagnosis.do.upgrade":             {texts: []string{"diagnosis.do.upgrade", "explain.rancher.version"}},
 	"diagnosis.do.back-to-mend":        {texts: []string{"diagnosis.do.back-to-mend", "explain.rancher.version"}},
-	"diagnosis.do.look-at-log":         {texts: []string{"explain.rancher.log"}},
-	"diagnosis.do.read-reason":         {texts: []string{"explain.rancher.log"}},
+	"diagnosis.do.look-at-log":         {texts: []string{"explain.do.etcd-log"}},
+	"diagnosis.do.read-reason":         {texts: []string{"explain.do.etcd-log"}},
 	"explain.do.peers-gone":            {texts: []string{"explain.rancher.quorum"}},
 	"explain.do.diagnose":              {},
 }
@@ -99,6 +99,8 @@ func (x *explainer) adaptToPlatform(c *Cause, remedy logrules.Remedy, reason str
 func (x *explainer) extendAdvice(c *Cause, remedy logrules.Remedy, reason string) {
 	inPod := x.heard(speaker.Kubelet) || !x.heard(speaker.Systemd) && x.platform != kuberules.K3s
 	switch {
+	case c.Title.ID == "diagnosis.unknown.title" && x.heardOnlyOthers():
+		c.Why, c.Do = msg.M("explain.why.not-etcd"), []msg.Msg{x.platformText("explain.do.etcd-log", nil)}
 	case c.ID == "nospace-alarm":
 		c.Do = append(c.Do, msg.M("explain.do.live-objects"))
 		if x.objects.resource != "" {

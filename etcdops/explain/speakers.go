@@ -101,6 +101,15 @@ func (x *explainer) heard(s speaker.Speaker) bool {
 	return slices.ContainsFunc(x.speakers, func(o Speaker) bool { return o.Name == string(s) })
 }
 
+// heardOnlyOthers reports whether the texts have lines of Kubernetes, and none of etcd.
+func (x *explainer) heardOnlyOthers() bool {
+	others := []speaker.Speaker{
+		speaker.Kubectl, speaker.APIServer, speaker.ControllerManager, speaker.Scheduler, speaker.Kubelet, speaker.Kubernetes,
+		speaker.Kubeadm, speaker.Containerd, speaker.K3s, speaker.RKE2,
+	}
+	return !x.heard(speaker.Etcd) && slices.ContainsFunc(others, x.heard)
+}
+
 // isForeignError reports whether another program calls its line an error. Such a paste is not
 // answered with "nothing is wrong".
 func isForeignError(message string) bool {

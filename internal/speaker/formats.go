@@ -167,6 +167,8 @@ func ofPhrase(message string) Speaker {
 		return Kubelet // An event, as kubectl describe prints it.
 	case hasAnyPrefix(message, []string{"[+]", "[-]"}):
 		return APIServer // The checks of /readyz.
+	case strings.Contains(message, "grpc: addrConn."):
+		return EtcdClient
 	}
 	if unit, _, ok := strings.Cut(message[:min(len(message), 48)], ".service: "); ok && !strings.Contains(unit, " ") {
 		return Systemd

@@ -306,7 +306,7 @@ explain.rancher.membership: "{{.program}} sets etcd's membership itself. On a wo
 explain.rancher.learner: "Join servers one at a time: {{.program}} promotes a learner itself, and removes one that stalls for five minutes. Check that ports 2379 and 2380 of the learner can be reached."
 explain.rancher.config: "Correct the setting in {{.config}} or in the unit; etcd's own config is generated from them."
 explain.rancher.version: "etcd comes with {{.program}}: install a release of {{.program}} that has the right etcd version."
-explain.rancher.log: "Read etcd's newest lines: `{{.etcd_log}}`"
+explain.do.etcd-log: "Read etcd's newest lines: `{{.etcd_log}}`"
 explain.rancher.dont-db: "Do not delete {{.server}}/db: it holds the snapshots too."
 diagnosis.peer-down.title: "a peer refuses connections"
 diagnosis.peer-down.said: "a peer refuses connections"
@@ -332,3 +332,4 @@ explain.kube.initial-cluster-mismatch.localhost.why: "A restore without --name, 
 explain.kube.initial-cluster-mismatch.localhost.do: "Update the peer URL, then join the other nodes. If each node was restored that way, they are separate clusters: restore them together with novatui plan restore."
 explain.kube.initial-cluster-mismatch.localhost.do.rancher: "Run {{.program}} server --cluster-reset on this server to set its peer URL, then join the others again."
 explain.kube.initial-cluster-mismatch.localhost.dont: "Do not delete the data directory: the data is not the cause."
+explain.why.not-etcd: "These lines come from the programs around etcd, and no rule knows them. They do not show whether etcd works."

@@ -306,7 +306,7 @@ explain.rancher.membership: "{{.program}} сам задаёт состав etcd.
 explain.rancher.learner: "Присоединяйте серверы по одному: {{.program}} сам повышает learner, а застрявшего на пять минут удаляет. Проверьте, что порты 2379 и 2380 у learner доступны."
 explain.rancher.config: "Исправьте параметр в {{.config}} или в юните: конфигурация самого etcd создаётся из них."
 explain.rancher.version: "etcd входит в {{.program}}: установите релиз {{.program}} с нужной версией etcd."
-explain.rancher.log: "Прочитайте последние строки etcd: `{{.etcd_log}}`"
+explain.do.etcd-log: "Прочитайте последние строки etcd: `{{.etcd_log}}`"
 explain.rancher.dont-db: "Не удаляйте {{.server}}/db: там лежат и снапшоты."
 diagnosis.peer-down.title: "другой участник отклоняет соединения"
 diagnosis.peer-down.said: "другой участник отклоняет соединения"
@@ -332,3 +332,4 @@ explain.kube.initial-cluster-mismatch.localhost.why: "Восстановлени
 explain.kube.initial-cluster-mismatch.localhost.do: "Обновите peer URL и присоедините остальные узлы. Если так восстановлен каждый узел, это отдельные кластеры: восстановите их вместе через novatui plan restore."
 explain.kube.initial-cluster-mismatch.localhost.do.rancher: "Выполните на этом сервере {{.program}} server --cluster-reset, чтобы задать его peer URL, и присоедините остальные заново."
 explain.kube.initial-cluster-mismatch.localhost.dont: "Не удаляйте каталог данных: причина не в данных."
+explain.why.not-etcd: "Эти строки написаны программами вокруг etcd, и ни одно правило их не знает. Работает ли etcd, из них не видно."

@@ -108,7 +108,7 @@
   confidence: likely
   match:
     - "@kube-apiserver & addrConn.createTransport & connection refused & !:2379: | :2399 | :2382 | :4001 | :4002 | dial unix"
-    - "@kube-apiserver & addrConn.createTransport & no such host | no route to host | i/o timeout & !127.0.0.1 | dial unix"
+    - "@kube-apiserver & addrConn.createTransport | :2379 & no such host | no route to host | i/o timeout & !127.0.0.1 | dial unix"
   over: *serving
   values: ['Addr: "(?P<endpoint>[^"]+)"', 'dial tcp (?P<endpoint>[\w.-]+:\d+)']
   explains: [apiserver-down, etcd-down, pod-crash-loop, network-partition]

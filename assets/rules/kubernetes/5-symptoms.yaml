@@ -143,7 +143,9 @@
   match:
     - Unable to connect to the server | :6443 & i/o timeout | no route to host | TLS handshake timeout | EOF | context deadline exceeded | connection reset | no such host | Client.Timeout
     - "@kubectl & the server is currently unable to handle the request | the server was unable to return a response in the time allotted | apiserver not ready & !metrics"
-    - "@kube-apiserver | kubectl | kubernetes & poststarthook & failed"
+    - "[-]poststarthook | Failed to wait for apiserver being healthy"
+    - "@kube-apiserver | kubernetes & poststarthook & failed"
+    - '@kubelet & ] node " & " not found'
     - "@kubelet & Error getting node | Unable to register node with API server"
   over: [Successfully registered node | Node was previously registered | is up and running]
   on: control-plane
