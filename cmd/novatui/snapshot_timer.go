@@ -184,6 +184,13 @@ func (p *program) timerUnits(c inventory.Cluster, f timerFlags, dir string, root
 	if p.flags.unit != "" {
 		words = append(words, "--unit", p.flags.unit)
 	}
+	if p.flags.etcdPasswordFile != "" {
+		file, err := filepath.Abs(p.flags.etcdPasswordFile)
+		if err != nil {
+			return nil, fmt.Errorf("finding the password file: %w", err)
+		}
+		words = append(words, "--etcd-user", p.etcdUser.User, "--etcd-password-file", file)
+	}
 	words = append(words, "snapshot", "save", "--keep", strconv.Itoa(f.keep))
 	if f.full {
 		words = append(words, "--full")
