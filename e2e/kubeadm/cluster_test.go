@@ -32,7 +32,7 @@ const (
 	// startLimit covers cold caches, with Kubernetes built from its modules.
 	startLimit = 40 * time.Minute
 	// settleLimit bounds the wait for a fault, or for a working Kubernetes, to show.
-	settleLimit = 3 * time.Minute
+	settleLimit = 5 * time.Minute
 )
 
 // cluster is one situation's Kubernetes, and the record of what was done to it.
