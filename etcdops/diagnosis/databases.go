@@ -17,9 +17,19 @@ func (j *judge) checkData() {
 	j.checkAhead()
 	j.checkEmptied()
 	j.checkMounts()
+	j.dropBootstrapSymptoms()
 	for i := range j.nodes {
 		j.checkDatabase(&j.nodes[i])
 	}
+}
+
+// dropBootstrapSymptoms removes the complaint about the initial cluster of a member that bootstraps only because its
+// data is gone. kubeadm never updates that flag, and every repair writes it again.
+func (j *judge) dropBootstrapSymptoms() {
+	j.causes = slices.DeleteFunc(j.causes, func(c etcdops.Cause) bool {
+		node := j.caseOf(c.Node)
+		return c.ID == "initial-cluster-mismatch" && !j.replaced.is && node != nil && j.logGone(node)
+	})
 }
 
 // finishData adds the claim about the data to a verdict, and fits its texts to a cluster of one.

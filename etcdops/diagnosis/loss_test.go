@@ -58,6 +58,29 @@ func TestEtcdWithoutTheObjects(t *testing.T) {
 	}
 }
 
+func TestOldCAAloneStopsNoBackup(t *testing.T) {
+	for kubeadm, want := range map[bool]etcdops.DataState{true: etcdops.DataPresent, false: etcdops.DataUnknown} {
+		f, k := cluster(1), newcomer
+		k.Kubeadm = kubeadm
+		serves(&f, k)
+		f.Nodes[0].Certs = []etcdops.CertFacts{{Use: "ca", Subject: "CN=etcd-ca", Issuer: "CN=etcd-ca", NotBefore: when.AddDate(-1, 0, 0), NotAfter: when.AddDate(9, 0, 0)}}
+		if v := Diagnose(f); v.Kubernetes.Data != want || kubeadm != (v.State == etcdops.ClusterHealthy) {
+			t.Errorf("set up by kubeadm: %t, state %s, data %s", kubeadm, v.State, v.Kubernetes.Data)
+		}
+	}
+}
+
+func TestOutdatedInitialClusterDoesNotBlockARejoin(t *testing.T) {
+	f := cluster(3)
+	n := crashing(&f, 2)
+	empty(n)
+	n.Env.Values["ETCD_INITIAL_CLUSTER"] = "etcd1=https://10.0.0.1:2380,etcd2=https://10.0.0.2:2380"
+	v := Diagnose(f)
+	if v.Recommended.Procedure != etcdops.ProcedureRejoin || slices.ContainsFunc(v.Causes, func(c etcdops.Cause) bool { return c.Outside }) {
+		t.Errorf("recommended %+v, causes %+v", v.Recommended, v.Causes)
+	}
+}
+
 func ownDatabase(f *etcdops.Facts, condition history.Condition) *etcdops.Copy {
 	own := snapshotOf(theirs)
 	own.Kind, own.Path, own.Condition, own.Applied = history.Data, "/var/lib/etcd/member/snap/db", condition, 900

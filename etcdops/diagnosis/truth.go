@@ -31,6 +31,9 @@ func findReplacement(f etcdops.Facts) replacement {
 		return replacement{}
 	}
 	loss := f.FindLoss(n.Endpoint)
+	if loss.Evidence == etcdops.LossCA && n.Endpoint.Kubernetes.Kubeadm {
+		loss = etcdops.Loss{} // kubeadm init was run with an existing CA
+	}
 	return replacement{is: loss.Evidence != "", served: n.Endpoint.Kubernetes, theirs: loss.Copy, loss: loss}
 }
 
@@ -38,6 +41,7 @@ func findReplacement(f etcdops.Facts) replacement {
 func (j *judge) dataState(v etcdops.Verdict) etcdops.DataState {
 	n, _ := servingNode(j.f)
 	switch {
+	case j.replaced.loss.Evidence == etcdops.LossCA: // a CA may have been made in advance, so backups go on
 	case j.replaced.is, j.strangers.empty:
 		return etcdops.DataEmpty
 	case n.Endpoint.Kubernetes.Known() && j.younger.Path == "" && v.Uninspected.Question != etcdops.QuestionReplaced:
