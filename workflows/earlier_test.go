@@ -111,7 +111,7 @@ func TestSavedPlansOfEarlierVersionsApply(t *testing.T) {
 				t.Errorf("unchanged cluster: %d stages, %v", len(plan.Stages), err)
 			}
 			_, err := reapplyEarlier(t, file, func(_ *engine.Plan, now *Stored) { now.Facts.Nodes[0].Host.MachineID = "reimaged" })
-			if !errors.Is(err, engine.ErrPlanStale) || engine.Explain(err).ID != "engine.plan-stale" {
+			if !errors.Is(err, engine.ErrPlanStale) || engine.Explain(err).ID != "advice.changed" {
 				t.Errorf("changed cluster: %v", err)
 			}
 		})

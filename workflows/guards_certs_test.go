@@ -8,7 +8,6 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/workflows/engine"
-
 )
 
 // TestRenewalIsRefused where it would be worth nothing.

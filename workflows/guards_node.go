@@ -274,7 +274,7 @@ func disagrees(f etcdops.Facts, n, first etcdops.NodeFacts, own []string) string
 		// A node that was away while members were added or removed has a part of the list, or
 		// more than it. So has one that once founded a cluster of its own: its data tell.
 		others := strings.Split(first.Env.InitialCluster(), ",")
-		more, less := without(slices.Clone(own), others), without(others, own)
+		more, less := without(own, others), without(others, own)
 		if len(more) > 0 && len(less) > 0 || len(more)+len(less) > 0 && diagnosis.TwoClusters(n, first) {
 			return first.Node
 		}

@@ -169,7 +169,7 @@ func sameRelease(p etcdops.Pair) rule {
 		seen := false
 		for _, n := range f.Nodes {
 			seen = seen || len(n.OpenShift.Images) > 0
-			if other := without(slices.Clone(n.OpenShift.Images), p.Images); len(other) > 0 {
+			if other := without(n.OpenShift.Images, p.Images); len(other) > 0 {
 				return typed(msg.M("guard.same-release.block", "node", n.Node)).on("%s", other[0])
 			}
 		}

@@ -79,7 +79,7 @@ func (w operating) operatorsProof(x *engine.Exec, f etcdops.Facts) []Proof {
 func (w operating) verifyOperators(o etcdops.OperatorFacts, givenUp []string) []Proof {
 	var lack msg.Msg
 	u := w.findUnsettled(o)
-	switch left := slices.Concat(u.progressing, u.degraded, without(slices.Clone(u.before), givenUp)); {
+	switch left := slices.Concat(u.progressing, u.degraded, without(u.before, givenUp)); {
 	case !o.Seen:
 		return []Proof{proof("operators", lack, lack, nil).open(msg.M("openshift.unseen"))}
 	case o.GuardOff:

@@ -136,7 +136,7 @@ func (w restoring) runScript(script, node string, all []string) engine.Step {
 	c, err := h.Found(w.request.Tag, script)
 	s := w.leaves(told("script", node, remote.Change, "script", script), h.FoundedMark(w.request.Tag), w.on(node, c, err))
 	rules := []rule{w.identityHolds([]string{node}), w.stayedAway()}
-	for _, other := range without(slices.Clone(all), []string{node}) {
+	for _, other := range without(all, []string{node}) {
 		rules = append(rules, stoppedFirst(other))
 	}
 	s.ID, s.NeedsCopy, s.Guards, s.Look = stepID(StepStart, node), true, w.guards(rules...), nodesOf(w.base.Facts)

@@ -45,7 +45,7 @@ func (w operating) findUnsettled(o etcdops.OperatorFacts) unsettledOperators {
 	if len(w.gone()) > 0 {
 		return u
 	}
-	for _, name := range without(slices.Clone(o.Unwell), o.Progressing) {
+	for _, name := range without(o.Unwell, o.Progressing) {
 		// Before a restore etcd is often down, and then only the condition's own time tells.
 		since, dated := o.UnwellSince[name]
 		if slices.Contains(planned.Unwell, name) || dated && since.Before(w.base.Facts.CollectedAt) {

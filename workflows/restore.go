@@ -192,7 +192,7 @@ func (w restoring) followersFirst(ctx context.Context, x *engine.Exec, node stri
 	const limit, every = 3 * time.Second, 200 * time.Millisecond
 	f, _ := w.now()
 	n, _ := f.NodeByName(node)
-	f.Nodes = factsOn(f, without(slices.Clone(w.acted()), []string{node}))
+	f.Nodes = factsOn(f, without(w.acted(), []string{node}))
 	if !n.Endpoint.IsLeader() || len(f.Nodes) == 0 {
 		return
 	}

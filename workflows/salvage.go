@@ -30,7 +30,7 @@ func salvage(w *world, r Request) (engine.Plan, error) {
 	p.Kept(msg.M("restore.kept", "aside", w.asideSuffix()))
 	p.Guards(salvageGuards(w, all)...)
 	if _, compared := ofNode(source.Node)(w.base.Facts); compared {
-		p.Lost(w.lostWith(ofNode(source.Node), without(slices.Clone(all), []string{source.Node}))...)
+		p.Lost(w.lostWith(ofNode(source.Node), without(all, []string{source.Node}))...)
 	}
 	if slices.Contains(diagnosis.Strangers(w.base.Facts), source.Node) {
 		p.Lost(msg.M("salvage.lost.anew"))
@@ -50,7 +50,7 @@ func salvage(w *world, r Request) (engine.Plan, error) {
 func salvageGuards(w *world, all []string) []rule {
 	source, runs := restoring{w}.source()
 	return append([]rule{
-		w.survivorIntact(source.Node, runs), unreadMembers(source.Node), w.newerDataExists(ofNode(source.Node), without(slices.Clone(all), []string{source.Node})),
+		w.survivorIntact(source.Node, runs), unreadMembers(source.Node), w.newerDataExists(ofNode(source.Node), without(all, []string{source.Node})),
 	}, restoreGuards(w, all, ofNode(source.Node))...)
 }
 

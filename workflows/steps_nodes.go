@@ -84,7 +84,7 @@ func (w operating) approveRequests(kind StepKind, masters []string, must bool) e
 		if err = errors.Join(nodesErr, err); err != nil {
 			return nil, false, err
 		}
-		open, err = etcdops.ParseNodeRequests(asked, known, without(slices.Clone(silent), w.labels(w.gone())))
+		open, err = etcdops.ParseNodeRequests(asked, known, without(silent, w.labels(w.gone())))
 		return open, len(without(w.labels(masters), silent)) == len(masters), err
 	}
 	valid := func(r etcdops.NodeRequest) bool { return r.Valid }

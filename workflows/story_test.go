@@ -65,8 +65,8 @@ func TestStoryOfALostMachine(t *testing.T) {
 	p := storyPlan(t, v)
 	p.Input = []byte(`{"procedure":"remove","nodes":["m3"]}`)
 	for lang, want := range map[string]string{
-		"en": "The machine m3 was gone for good, as somebody had confirmed.\nUsers should",
-		"ru": "Машины m3 больше нет: это подтвердили перед запуском.\nПользователи",
+		"en": "The machine m3 was gone for good, as somebody had confirmed.\nIt is not known what worked",
+		"ru": "Машины m3 больше нет: это подтвердили перед запуском.\nЧто работало",
 	} {
 		if got := said(lang, opened(t, p).WhatHappened()); !strings.HasPrefix(got, want) {
 			t.Errorf("%s: got\n%s\nwant\n%s", lang, got, want)
@@ -76,7 +76,7 @@ func TestStoryOfALostMachine(t *testing.T) {
 		t.Errorf("%v are no members, so the cluster is healthy without them", down)
 	}
 	p.Input = []byte(`{"procedure":"join","nodes":["m4"]}`)
-	if got := said("en", opened(t, p).WhatHappened()); !strings.HasPrefix(got, "m4 had no etcd and was no member.\nUsers") {
+	if got := said("en", opened(t, p).WhatHappened()); !strings.HasPrefix(got, "m4 had no etcd and was no member.\nIt is not known") {
 		t.Errorf("the story of its join begins with: %s", got)
 	}
 }

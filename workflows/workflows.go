@@ -258,7 +258,7 @@ func founders(f etcdops.Facts, gone []string) []string { return without(hostsOf(
 
 // without leaves some names out of a list.
 func without(names, some []string) []string {
-	return slices.DeleteFunc(names, func(name string) bool { return slices.Contains(some, name) })
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(some, name) })
 }
 
 // inspectAll resolves the request's snapshot references and looks into each.
