@@ -72,10 +72,11 @@ func WALBehindDatabase(f etcdops.Facts, node string) bool {
 		all(f.Nodes, func(o etcdops.NodeFacts) bool { return o.LacksLog() || o.Log.Known() && o.Log.Index < own.Applied })
 }
 
-// failsToPublish tells a running member that is stuck from one that went on after its WAL was read.
+// failsToPublish tells a running member that is stuck from one that went on after its WAL was read. Only the
+// end of a pod's log is read, so the lines of a stuck etcd may follow those of its predecessor without a start between.
 func failsToPublish(c *nodeCase) bool {
 	r := c.newest()
-	return r != nil && r.served < 0 && slices.ContainsFunc(r.lines, func(l etcdlog.Line) bool {
+	return r != nil && slices.ContainsFunc(r.lines[r.served+1:], func(l etcdlog.Line) bool {
 		return strings.Contains(l.Msg, "failed to publish local member") || strings.Contains(l.Msg, "publish error")
 	})
 }

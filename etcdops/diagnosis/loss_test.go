@@ -119,6 +119,12 @@ func TestOnlyMember(t *testing.T) {
 			"db-corrupt", etcdops.ProcedureNone, "", "No usable copy"},
 		"WAL behind, stopped": {func(f *etcdops.Facts) { endsAt(stopped(f, 1), theCluster, 5, 400); ownDatabase(f, history.Whole) },
 			"wal-behind-db", etcdops.ProcedureRestore, own, "missing: 500"},
+		"WAL behind, start not in the log": {func(f *etcdops.Facts) {
+			n := silent(f, 1)
+			endsAt(n, theCluster, 5, 400)
+			journal(n, 0, saysRunning, saysServing, noPublish)
+			ownDatabase(f, history.Whole)
+		}, "wal-behind-db", etcdops.ProcedureRestore, own, "own database"},
 		"WAL behind, running": {func(f *etcdops.Facts) {
 			n := silent(f, 1)
 			endsAt(n, theCluster, 5, 400)
