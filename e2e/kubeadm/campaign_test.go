@@ -23,7 +23,7 @@ type step func(*cluster) error
 type situation struct {
 	name  string
 	nodes int
-	// quick situations take under a minute and a half, and may be part of a slice.
+	// quick situations are known to pass, within two minutes on a busy machine. A slice is drawn from them.
 	quick bool
 	// atBoot runs before the kubelets start, then right after that, and live once Kubernetes works.
 	atBoot, then, live []step

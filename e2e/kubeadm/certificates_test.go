@@ -26,7 +26,7 @@ var certificateSituations = []situation{
 		layers: map[string]string{node1: "certificates", node2: "certificates", node3: "certificates"},
 	},
 	{
-		name: "admin-conf-expired-1", nodes: 1, quick: true,
+		name: "admin-conf-expired-1", nodes: 1,
 		live:    []step{expire(adminKubeconfigs)},
 		symptom: func(t truth) bool { return noAPI(t) && t.deploys },
 		causes:  []cause{at("kube-cert-expired")}, layers: map[string]string{node1: "certificates"},

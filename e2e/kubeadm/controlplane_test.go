@@ -35,7 +35,7 @@ var controlPlaneSituations = []situation{
 		causes: []cause{at("unknown-flag")}, layers: map[string]string{node1: "manifest|apiserver"},
 	},
 	{
-		name: "broken-yaml-1", nodes: 1, quick: true,
+		name: "broken-yaml-1", nodes: 1,
 		atBoot:  []step{on(breakYAML)},
 		symptom: onlyKubernetesDown,
 		causes:  []cause{at("manifest-invalid")}, layers: map[string]string{node1: "manifest"},
@@ -53,13 +53,13 @@ var controlPlaneSituations = []situation{
 		causes:  []cause{at("apiserver-etcd-endpoint")}, layers: map[string]string{node1: "manifest|apiserver"},
 	},
 	{
-		name: "kubelet-stopped-1", nodes: 1, quick: true,
+		name: "kubelet-stopped-1", nodes: 1,
 		live:    []step{on(stopKubeletAndPods)},
 		symptom: noQuorum,
 		causes:  []cause{at("kubelet-down")}, effects: []cause{at(etcdStopped)}, layers: map[string]string{node1: "kubelet"},
 	},
 	{
-		name: "kubelet-stopped-pods-run-1", nodes: 1, quick: true,
+		name: "kubelet-stopped-pods-run-1", nodes: 1,
 		live:    []step{on(`systemctl stop kubelet`)},
 		symptom: works,
 		causes:  []cause{at("kubelet-down")}, layers: map[string]string{node1: "kubelet"},
@@ -71,7 +71,7 @@ var controlPlaneSituations = []situation{
 		causes:  []cause{at("runtime-down")}, effects: []cause{at("kubelet-down|" + etcdStopped)}, layers: map[string]string{node1: "runtime"},
 	},
 	{
-		name: "swap-on-1", nodes: 1, quick: true,
+		name: "swap-on-1", nodes: 1,
 		atBoot: []step{on(swapOn)}, then: []step{kubeletLogged("swap on is not supported")},
 		symptom: noQuorum,
 		causes:  []cause{at("swap-on")}, effects: []cause{at("kubelet-down|" + etcdStopped)}, layers: map[string]string{node1: "kubelet"},
@@ -84,13 +84,13 @@ var controlPlaneSituations = []situation{
 		causes:  []cause{at("cgroup-driver-mismatch")}, effects: []cause{at(etcdStopped)}, layers: map[string]string{node1: "runtime|kubelet"},
 	},
 	{
-		name: "manifest-copy-1", nodes: 1, quick: true,
+		name: "manifest-copy-1", nodes: 1,
 		live:    []step{on(`cp $manifests/etcd.yaml $manifests/etcd.yaml.bak`)},
 		symptom: works,
 		causes:  []cause{at("manifest-duplicate")}, layers: map[string]string{node1: "manifest"},
 	},
 	{
-		name: "controller-manager-down-1", nodes: 1, quick: true,
+		name: "controller-manager-down-1", nodes: 1,
 		atBoot:  []step{on(`add_flag kube-controller-manager --pod-eviction-timeout=1m`)},
 		then:    []step{logged("kube-controller-manager", "unknown flag")},
 		symptom: noDeploys,

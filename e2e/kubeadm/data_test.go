@@ -79,7 +79,7 @@ var dataSituations = []situation{
 		causes:  []cause{at(emptyCluster)},
 	},
 	{
-		name: "data-gone-no-backup-1", nodes: 1, quick: true,
+		name: "data-gone-no-backup-1", nodes: 1,
 		live:    []step{on(deleteData)},
 		symptom: onlyEmpty,
 		causes:  []cause{at(emptyCluster)}, left: noBackupLeft,

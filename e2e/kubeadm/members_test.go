@@ -89,13 +89,13 @@ var memberSituations = []situation{
 		causes:  []cause{at("db-corrupt")}, layers: map[string]string{node1: "etcd"},
 	},
 	{
-		name: "corrupt-wal-no-backup-1", nodes: 1, quick: true,
+		name: "corrupt-wal-no-backup-1", nodes: 1,
 		atBoot: []step{corruptWAL(node1)}, then: []step{exited("etcd")},
 		symptom: noQuorum,
 		causes:  []cause{at("wal-corrupt")}, layers: map[string]string{node1: "etcd"},
 	},
 	{
-		name: "corrupt-pages-no-backup-1", nodes: 1, quick: true,
+		name: "corrupt-pages-no-backup-1", nodes: 1,
 		atBoot: []step{on(zeroPages)}, then: []step{exited("etcd")},
 		symptom: noQuorum,
 		causes:  []cause{at("db-corrupt")}, layers: map[string]string{node1: "etcd"},
