@@ -61,7 +61,8 @@ func (d *desk) settle(ctx context.Context) error {
 func (d *desk) remind(runs []string) {
 	for _, r := range d.Resumable() {
 		if slices.Contains(runs, r.ID) && !r.Active {
-			d.p.say("%s %s", d.p.t("cmd.run.outcome."+string(r.Outcome)), d.p.t("cmd.run.how-to-resume", "run", r.ID))
+			d.p.say("%s", d.p.t("cmd.run.outcome."+string(r.Outcome)))
+			d.p.advise("cmd.run.how-to-resume", "run", r.ID)
 		}
 	}
 }

@@ -81,7 +81,7 @@ func (p *program) knownRuns() string {
 		said = append(said, p.t(id, "what", r.Title, "cluster", r.Cluster, "run", r.ID))
 	}
 	if more > 0 {
-		said = append(said, p.t("runs.more", "n", more))
+		said = append(said, p.formatLine(msg.M("runs.more", "n", more)))
 	}
 	return strings.Join(said, "\n")
 }

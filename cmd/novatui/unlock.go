@@ -131,6 +131,6 @@ func (p *program) showLease(l leaseJSON) {
 	case l.Removed:
 		p.say("%s", p.t("cmd.lease.removed"))
 	case h.Stale:
-		p.say("%s", p.t("cmd.lease.take-over"))
+		p.advise("cmd.lease.take-over")
 	}
 }

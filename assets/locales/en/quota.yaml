@@ -12,7 +12,7 @@ quota.db.largest: "largest: {{.name}}, {{.size}}"
 
 quota.do.not-enough: "Compaction and defragmentation are not enough: the live data alone takes {{.percent}}% of the quota."
 quota.do.delete: "WARNING: the commands below DELETE {{if .all}}every object{{else}}the largest objects{{end}} of kind {{.kind}}{{if .namespace}} in namespace {{.namespace}}{{end}} ({{.n}}, {{.size}}), and whatever they own. Check that they are not needed. The first command saves a snapshot that keeps them, and nothing is deleted if that fails."
-quota.do.stop-writer: "Stop or fix {{.writer}} as soon as writes work, or it fills the database again."
+quota.do.stop-writer: "Stop or fix {{.writer}} as soon as you can, or it fills the database again."
 quota.do.context: "Check first that the current context of {{.client}} is this cluster."
 quota.do.or-raise: "To keep the objects, skip the deletion and {{.how}}"
 quota.do.raise: "No deletion is proposed, so {{.how}}"
