@@ -21,7 +21,7 @@ func TestDiagnosisNamesNoPlantedSnapshot(t *testing.T) {
 		pr := msg.New(lang)
 		for want, files := range map[string][]etcdops.SnapshotFile{
 			"--snapshot master-2:/backup/good.db": {planted, good},
-			"--snapshot NODE:PATH":                {planted},
+			"    novatui snapshot list\n":         {planted},
 		} {
 			d := diagnoseJSON{
 				Headline: "x", Recommended: recommendedJSON{Procedure: "restore"},
@@ -31,7 +31,7 @@ func TestDiagnosisNamesNoPlantedSnapshot(t *testing.T) {
 			if err := writeDiagnosis(&b, d, pr); err != nil {
 				t.Fatal(err)
 			}
-			if text := b.String(); !strings.Contains(text, want) || !strings.Contains(text, "nobody") {
+			if text := b.String(); !strings.Contains(text, want) || !strings.Contains(text, "nobody") || strings.Contains(text, "--snapshot master-1") {
 				t.Errorf("%s: no %q in\n%s", lang, want, text)
 			}
 		}
