@@ -68,6 +68,8 @@ func startCluster(t *testing.T) *cluster {
 	ca, cert, key := certs+"/ca.pem", certs+"/admin-"+node.Name+".pem", certs+"/admin-"+node.Name+"-key.pem"
 	// The lab's own objects only look like those of Kubernetes.
 	c.run(fmt.Sprintf("%q --endpoints %s --cacert %q --cert %q --key %q del --prefix /registry/", node.Root+"/opt/etcd/etcdctl", etcd, ca, cert, key))
+	// Beside the lab's snapshot of those objects, the new Kubernetes would rightly count as a loss of data.
+	c.run(fmt.Sprintf("rm %q/tmp/etcd_snapshot_*", node.Root))
 
 	port := labtest.FreePorts(t, 1)[0]
 	c.writeCredentials(port)
