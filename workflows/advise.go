@@ -79,6 +79,9 @@ func avoidRepeat(f etcdops.Facts, v etcdops.Verdict, attempts []Attempt) etcdops
 	if !last.didTheSame(r) || f.CollectedAt.Sub(last.State.Ended) > FailureCounts || !last.sawTheSame(f, v) {
 		return r
 	}
+	if r.Snapshot != "" && len(last.Plan.FailedSources(last.State)) > 0 {
+		return r // The verdict skips that source by its content, so the file has been replaced.
+	}
 	for _, stage := range last.Plan.Stages {
 		for _, step := range stage.Steps {
 			if st := last.State.Step(step.ID); st.Status == engine.StatusFailed {
