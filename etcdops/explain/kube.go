@@ -19,18 +19,7 @@ const maxSymptoms = 2
 // drops what the others explain. It returns the findings that come before etcd's causes and
 // those that come after.
 func (x *explainer) mergeKube() (before, after []kuberules.Finding) {
-	var roots, symptoms []kuberules.Finding
-	for _, f := range x.kube.Findings() {
-		own := x.cause(f.Cause)
-		switch {
-		case f.Alone && x.members > 1:
-		case !f.Symptom && own != nil && (own.isProved() || f.Confidence == etcdops.Possible):
-		case !f.Symptom:
-			roots = append(roots, f)
-		case !strings.HasPrefix(f.Cause, "etcd-") || x.in.Down != 0 && !x.allAnswer():
-			symptoms = append(symptoms, f)
-		}
-	}
+	roots, symptoms := x.splitFindings()
 	x.settlePlatform(slices.Concat(roots, symptoms))
 	if len(roots) == 0 {
 		if len(symptoms) == 0 || !x.causes[0].isVague() {
@@ -48,6 +37,22 @@ func (x *explainer) mergeKube() (before, after []kuberules.Finding) {
 		return nil, roots
 	}
 	return roots, nil
+}
+
+// splitFindings returns the findings that apply: the causes, and the symptoms.
+func (x *explainer) splitFindings() (roots, symptoms []kuberules.Finding) {
+	for _, f := range x.kube.Findings() {
+		own := x.cause(f.Cause)
+		switch {
+		case f.Alone && x.members > 1:
+		case !f.Symptom && own != nil && (own.isProved() || f.Confidence == etcdops.Possible):
+		case !f.Symptom:
+			roots = append(roots, f)
+		case !strings.HasPrefix(f.Cause, "etcd-") || x.in.Down != 0 && !x.allAnswer():
+			symptoms = append(symptoms, f)
+		}
+	}
+	return roots, symptoms
 }
 
 // isProved reports whether etcd's own lines make a cause certain.

@@ -141,7 +141,7 @@ func writerOf(o meta.ObjectMeta) string {
 	for _, entry := range o.ManagedFields {
 		owned := 0
 		if entry.FieldsV1 != nil && entry.Subresource == "" {
-			fields := entry.FieldsV1.Raw
+			fields := entry.FieldsV1.GetRawBytes()
 			if slices.ContainsFunc([]string{`"f:data"`, `"f:binaryData"`, `"f:spec"`}, func(f string) bool { return bytes.Contains(fields, []byte(f)) }) {
 				owned = len(fields)
 			}
