@@ -18,6 +18,7 @@ import (
 func TestFullQuota(t *testing.T) {
 	labtest.OnlyMore(t)
 	c := startCluster(t)
+	c.waitFor("kubectl get serviceaccount default") // A controller manager that is still starting would exit while etcd restarts.
 	clusterFile := strings.TrimSpace(c.run(`echo "$CLUSTER"`).stdout)
 	labDir := filepath.Dir(clusterFile)
 	const withCluster = `novatui() { command novatui --cluster "$CLUSTER" "$@"; }; `
