@@ -1,5 +1,5 @@
-# Causes that only texts tell of, with what is to be done about them.
-diagnosis.bad-config.proxy.title: "an HTTP proxy stands between the members"
-diagnosis.bad-config.proxy.said: "an HTTP proxy answers in the place of other members"
-diagnosis.bad-config.proxy.why: "The program was told to use an HTTP proxy (HTTPS_PROXY), and asks it for the way to the other members. The proxy refuses, or is not there."
-diagnosis.do.exempt-from-proxy: "Exempt the addresses of all members from the proxy: add them, or their network, to NO_PROXY where HTTPS_PROXY is set (the unit, its env file, /etc/default/k3s, /etc/environment)."
+# Causes detected only from logs, and their fixes.
+diagnosis.bad-config.proxy.title: "peer traffic goes through an HTTP proxy"
+diagnosis.bad-config.proxy.said: "an HTTP proxy responds instead of other members"
+diagnosis.bad-config.proxy.why: "HTTPS_PROXY is set, so the process connects to other members through an HTTP proxy. The proxy refuses the connections or is unreachable."
+diagnosis.do.exempt-from-proxy: "Add all member addresses, or their subnet, to NO_PROXY wherever HTTPS_PROXY is set (the unit, its env file, /etc/default/k3s, /etc/environment)."

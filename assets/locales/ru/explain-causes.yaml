@@ -1,5 +1,5 @@
-# Причины, о которых говорят только тексты, и что с ними делать.
+# Причины, которые определяются только по логам, и их исправления.
 diagnosis.bad-config.proxy.title: "между участниками стоит HTTP-прокси"
 diagnosis.bad-config.proxy.said: "вместо других участников отвечает HTTP-прокси"
-diagnosis.bad-config.proxy.why: "Программе задан HTTP-прокси (HTTPS_PROXY), и путь к другим участникам она ищет через него. Прокси отказывает или недоступен."
-diagnosis.do.exempt-from-proxy: "Исключите адреса всех участников из прокси: добавьте их или их сеть в NO_PROXY там, где задан HTTPS_PROXY (юнит, его файл переменных, /etc/default/k3s, /etc/environment)."
+diagnosis.bad-config.proxy.why: "Задан HTTPS_PROXY, поэтому процесс подключается к другим участникам через HTTP-прокси. Прокси отклоняет соединения или недоступен."
+diagnosis.do.exempt-from-proxy: "Добавьте адреса всех участников или их подсеть в NO_PROXY там, где задан HTTPS_PROXY (юнит, его env-файл, /etc/default/k3s, /etc/environment)."
