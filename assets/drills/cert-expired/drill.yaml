@@ -6,22 +6,22 @@ repairs: [renew]
 incident: https://github.com/etcd-io/etcd/issues/15740
 text:
   en:
-    title: "Exactly a year after the installation everything stops"
-    goal: "Let the members talk to each other again."
+    title: "Everything stops exactly a year after installation"
+    goal: "Restore communication between the members."
     story: |
-      00:00  pager  etcdNoLeader
-      00:01  pager  KubeAPIDown
-      00:07  nina   All three restart, and none sees the others. Do we have a backup?
+      00:00  pager   etcdNoLeader
+      00:01  pager   KubeAPIDown
+      00:07  oncall  All three keep restarting and can't see each other. Do we have a backup?
     debrief: >-
-      The certificates had run out. No data are broken, so no backup is needed: new certificates from the
-      same authority, one restart, and all is as before. A restore would have lost a night of work.
+      The certificates had expired. The data is intact, so no backup is needed: issue new certificates from
+      the same CA and restart once. A restore would have lost a night of work.
   ru:
     title: "Ровно через год после установки встало всё"
-    goal: "Пусть участники снова видят друг друга."
+    goal: "Восстановите связь между участниками."
     story: |
-      00:00  pager  etcdNoLeader
-      00:01  pager  KubeAPIDown
-      00:07  нина   Все три перезапускаются и не видят остальных. Резервная копия есть?
+      00:00  pager   etcdNoLeader
+      00:01  pager   KubeAPIDown
+      00:07  oncall  Все три перезапускаются и не видят друг друга. Бэкап есть?
     debrief: >-
-      Истекли сертификаты. Данные целы, копия не нужна: новые сертификаты от того же центра, перезапуск, и
-      всё как было. Восстановление стоило бы ночи работы.
+      Истекли сертификаты. Данные целы, бэкап не нужен: достаточно выпустить новые сертификаты от того же CA
+      и перезапустить etcd. Восстановление из бэкапа стоило бы ночи работы.

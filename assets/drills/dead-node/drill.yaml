@@ -6,23 +6,24 @@ repairs: [remove]
 incident: https://github.com/etcd-io/etcd/issues/3493
 text:
   en:
-    title: "A master burns, literally"
-    goal: "It will never run again. Make the cluster healthy without it."
+    title: "A node is on fire, literally"
+    goal: "The node is permanently lost. Make the cluster healthy without it."
     story: |
-      12:12  facilities  Smoke in rack 2. master-3 is unplugged for good.
+      12:12  facilities  Smoke in rack 2. master-3 is unplugged and won't be back.
       12:13  pager       etcdMembersDown: 1 of 3
-      12:15  ravi        A new machine comes on Thursday. Shall I add it now already?
+      12:15  ops         The replacement arrives on Thursday. Should I add it now?
     debrief: >-
-      Two of three still hold quorum, but the dead one counts: one more failure, and nothing can be
-      written. So the dead member is removed first, and only then a new one joins. Adding first makes
-      four, of which three are needed.
+      Two of three members still have quorum, but the dead one counts too: one more failure stops all
+      writes. Remove the dead member first, then add the new one. Adding first makes four members, with a
+      quorum of three.
   ru:
-    title: "Мастер сгорел, буквально"
-    goal: "Работать он больше не будет. Сделайте кластер здоровым без него."
+    title: "Узел сгорел, буквально"
+    goal: "Узел потерян навсегда. Сделайте кластер исправным без него."
     story: |
-      12:12  дата-центр  Дым в стойке 2. master-3 отключён навсегда.
+      12:12  facilities  Дым в стойке 2. master-3 отключён навсегда.
       12:13  pager       etcdMembersDown: 1 of 3
-      12:15  рави        Новая машина будет в четверг. Добавить её уже сейчас?
+      12:15  ops         Новый сервер будет в четверг. Добавить его уже сейчас?
     debrief: >-
-      Двое из трёх держат кворум, но мёртвый считается: ещё один отказ, и записи нет. Поэтому сначала
-      исключают мёртвого, и только потом входит новый. Если наоборот, участников четверо, а нужны трое.
+      У двух участников из трёх есть кворум, но потерянный тоже учитывается: ещё один отказ, и запись
+      остановится. Сначала удалите потерянного, потом добавляйте нового. Иначе участников станет четыре, а
+      для кворума нужны три.

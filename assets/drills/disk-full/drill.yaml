@@ -6,22 +6,23 @@ repairs: [relieve]
 incident: https://github.com/etcd-io/etcd/issues/2819
 text:
   en:
-    title: "A member has ended, and its log cannot be written either"
-    goal: "Bring it back, and lose none of its data."
+    title: "A member has crashed and cannot even write its log"
+    goal: "Bring the member back with all its data."
     story: |
-      02:10  pager  NodeFilesystemAlmostOutOfSpace: master-3
-      02:31  pager  etcdMembersDown: 1 of 3
-      02:35  kim    No space left. Shall I remove the oldest files of etcd?
+      02:10  pager   NodeFilesystemAlmostOutOfSpace: master-3
+      02:31  pager   etcdMembersDown: 1 of 3
+      02:35  oncall  No space left. Should I delete etcd's oldest files?
     debrief: >-
-      The disk was shared with packages and logs. What may go are their caches and old lines, never files
-      of etcd: each of them is needed. Then it starts by itself, or with one restart.
+      etcd shared its disk with packages and logs. Package caches and old logs are safe to delete. etcd's
+      files never are: it needs all of them. Once there is free space, etcd starts automatically or after
+      one restart.
   ru:
-    title: "Участник завершился, и журнал не пишется"
-    goal: "Верните его, не потеряв данных."
+    title: "Участник упал, и даже лог не пишется"
+    goal: "Верните участника со всеми его данными."
     story: |
-      02:10  pager  NodeFilesystemAlmostOutOfSpace: master-3
-      02:31  pager  etcdMembersDown: 1 of 3
-      02:35  ким    Места нет. Удалить самые старые файлы etcd?
+      02:10  pager   NodeFilesystemAlmostOutOfSpace: master-3
+      02:31  pager   etcdMembersDown: 1 of 3
+      02:35  oncall  Места нет. Удалить самые старые файлы etcd?
     debrief: >-
-      Диск делили с пакетами и журналами. Убрать можно их кэш и старые строки, но не файлы etcd: нужен
-      каждый. После этого он запускается сам или одним перезапуском.
+      etcd делил диск с пакетами и логами. Кэш пакетов и старые логи удалять можно, файлы etcd — нельзя:
+      нужен каждый. Когда место появится, etcd запустится сам или после одного перезапуска.

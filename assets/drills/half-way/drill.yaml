@@ -7,25 +7,25 @@ repairs: [resume]
 text:
   en:
     title: "A colleague's shift ended in the middle of a repair"
-    goal: "Take over, and bring the cluster to three healthy members."
+    goal: "Take over and get the cluster back to three healthy members."
     story: |
-      05:40  dora   The database of master-2 was broken. I have begun to replace the member.
-      05:52  dora   The phone rings. Back in a minute.
-      06:00  rota   Dora's shift has ended. You are on call now.
-      06:02  pager  etcdMembersDown: 1 of 3
-    debrief: >-
-      The member was taken out of the cluster already, and its etcd is kept from starting: what looks like
-      a new fault is half of a repair. Going on asks the nodes what is done, and does the rest. Another
-      procedure from here would do things twice.
-  ru:
-    title: "Смена коллеги кончилась посреди ремонта"
-    goal: "Примите смену и доведите кластер до трёх исправных участников."
-    story: |
-      05:40  дора    База на master-2 была испорчена. Начала заменять участника.
-      05:52  дора    Звонят. Вернусь через минуту.
-      06:00  график  Смена Доры закончилась. Теперь дежурите вы.
+      05:40  oncall  The database on master-2 was corrupt. I've started replacing the member.
+      05:52  oncall  Phone's ringing, back in a minute.
+      06:00  rota    The night shift has ended. You are now on call.
       06:02  pager   etcdMembersDown: 1 of 3
     debrief: >-
-      Участника уже исключили из кластера, а его etcd удерживают от запуска: то, что похоже на новую
-      поломку, — половина ремонта. Продолжение спрашивает узлы, что сделано, и делает остальное. Другая
-      процедура сделала бы часть дважды.
+      The member had already been removed and its etcd blocked from starting: what looks like a new fault is
+      a half-finished repair. Resuming checks on the nodes what is done and runs the rest. Starting another
+      procedure would repeat steps.
+  ru:
+    title: "Смена коллеги кончилась посреди восстановления"
+    goal: "Примите смену и доведите кластер до трёх исправных участников."
+    story: |
+      05:40  oncall  База на master-2 повреждена. Заменяю участника.
+      05:52  oncall  Звонят, вернусь через минуту.
+      06:00  rota    Ночная смена закончилась. Теперь дежурите вы.
+      06:02  pager   etcdMembersDown: 1 of 3
+    debrief: >-
+      Участник уже удалён из кластера, а запуск его etcd заблокирован: это не новая поломка, а незавершённая
+      операция. Если её продолжить, novatui проверит на узлах, что уже сделано, и выполнит остальное. Другая
+      процедура повторила бы часть шагов.

@@ -6,26 +6,24 @@ repairs: [restart]
 incident: https://github.com/etcd-io/etcd/issues/13526
 text:
   en:
-    title: "A member dies again and again, and then no more"
-    goal: "Find out what ends it, and bring it back."
+    title: "A member keeps dying, then stays down"
+    goal: "Find out what kills the member, and bring it back."
     story: |
       11:20  pager   etcdMemberCommunicationSlow
       11:22  pager   etcdMembersDown: 1 of 3
-      11:25  pavel   systemctl start says: start request repeated too quickly
-      11:26  pavel   There is not one error in etcd's log.
+      11:25  oncall  systemctl start fails: start request repeated too quickly
+      11:26  oncall  There isn't a single error in the etcd log.
     debrief: >-
-      Something outside killed etcd while it started, until systemd gave up. A log that ends in the middle
-      of a sentence without an error is the sign of that. The data are whole: the counter of failed starts
-      has to be reset, then it starts.
+      Something kept killing etcd during startup until systemd gave up. The sign is a log that stops
+      abruptly with no error. The data is intact: reset the unit's failed-start counter, then start it.
   ru:
-    title: "Участник падает снова и снова, а потом молчит"
-    goal: "Выясните, что его завершает, и верните его."
+    title: "Участник падает снова и снова, а потом не запускается"
+    goal: "Выясните, что убивает процесс, и верните участника."
     story: |
       11:20  pager   etcdMemberCommunicationSlow
       11:22  pager   etcdMembersDown: 1 of 3
-      11:25  павел   systemctl start отвечает: start request repeated too quickly
-      11:26  павел   В журнале etcd ни одной ошибки.
+      11:25  oncall  systemctl start выдаёт: start request repeated too quickly
+      11:26  oncall  В логе etcd ни одной ошибки.
     debrief: >-
-      etcd убивали снаружи во время запуска, пока systemd не сдался. Журнал, который обрывается без
-      ошибки, говорит именно об этом. Данные целы: надо сбросить счётчик неудачных запусков и запустить
-      службу.
+      Что-то убивало etcd во время запуска, пока systemd не прекратил попытки. Признак — лог обрывается без
+      ошибки. Данные целы: сбросьте счётчик неудачных запусков и запустите службу.

@@ -6,23 +6,23 @@ repairs: [readdress]
 incident: https://github.com/kubernetes/kubernetes/issues/89368
 text:
   en:
-    title: "After a reboot a member cannot open its port"
-    goal: "Bring it back into the cluster."
+    title: "After a reboot, a member cannot open its port"
+    goal: "Bring the member back into the cluster."
     story: |
-      07:30  network  DHCP moved to the new servers tonight.
+      07:30  network  DHCP moved to the new servers last night.
       07:41  pager    etcdMembersDown: 1 of 3
-      07:44  alex     bind: cannot assign requested address. Is the port taken?
+      07:44  oncall   bind: cannot assign requested address. Is the port in use?
     debrief: >-
-      The machine had got another address, and etcd was told to listen on the old one. The other members
-      and the certificates know only that one, too. The data are fine: the cluster has to be told where
-      the member is now.
+      The node got a new address, but etcd was configured to listen on the old one. The other members and
+      the certificates also have only the old address. The data is intact: update the member's peer URL in
+      the cluster.
   ru:
     title: "После перезагрузки участник не может открыть порт"
-    goal: "Верните его в кластер."
+    goal: "Верните участника в кластер."
     story: |
-      07:30  сеть   Ночью DHCP переехал на новые серверы.
-      07:41  pager  etcdMembersDown: 1 of 3
-      07:44  алекс  bind: cannot assign requested address. Порт занят?
+      07:30  network  Ночью DHCP переехал на новые серверы.
+      07:41  pager    etcdMembersDown: 1 of 3
+      07:44  oncall   bind: cannot assign requested address. Порт занят?
     debrief: >-
-      Машина получила другой адрес, а etcd велено слушать старый. Остальные участники и сертификаты тоже
-      знают только его. Данные в порядке: кластеру надо сообщить, где участник теперь.
+      Узел получил новый адрес, а etcd настроен слушать старый. У остальных участников и в сертификатах тоже
+      указан только старый. Данные целы: нужно обновить peer URL участника в кластере.

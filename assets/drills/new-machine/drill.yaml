@@ -6,23 +6,23 @@ repairs: [join]
 incident: https://github.com/siderolabs/talos/issues/5350
 text:
   en:
-    title: "A master was installed anew"
-    goal: "Make it a member again."
+    title: "A node was reimaged"
+    goal: "Make the node a member again."
     story: |
-      15:00  infra  master-2 has a fresh system. Nothing of before is on it.
-      15:10  pager  etcdMembersDown: 1 of 3
-      15:12  yuki   There is no etcd to start.
+      15:00  infra   master-2 has a fresh OS. Nothing from the old install is left.
+      15:10  pager   etcdMembersDown: 1 of 3
+      15:12  oncall  There's no etcd to start.
     debrief: >-
-      The cluster still counted the old member, which nobody could bring back. It is taken out, etcd is
-      installed as on the others, and the machine joins, first as a learner, so that it costs no quorum
-      while it fetches the data.
+      The cluster still counted the old member, which could never come back. Remove it, install etcd as on
+      the other nodes, and add the node as a learner first, so that it does not affect quorum while it
+      syncs.
   ru:
-    title: "Мастер установили заново"
-    goal: "Сделайте его снова участником."
+    title: "На узле переустановили систему"
+    goal: "Снова сделайте узел участником кластера."
     story: |
-      15:00  инфра  На master-2 свежая система. От прежнего ничего нет.
-      15:10  pager  etcdMembersDown: 1 of 3
-      15:12  юки    etcd, который можно запустить, там нет.
+      15:00  infra   На master-2 чистая ОС. От прежней ничего не осталось.
+      15:10  pager   etcdMembersDown: 1 of 3
+      15:12  oncall  Запускать нечего: etcd там нет.
     debrief: >-
-      Кластер считал старого участника, которого уже не вернуть. Его исключают, etcd ставят как у
-      остальных, и машина входит сначала учеником: пока она получает данные, кворума это не стоит.
+      В кластере числился старый участник, которого уже не вернуть. Удалите его, установите etcd как на
+      остальных узлах и добавьте узел сначала как learner: так он не влияет на кворум, пока получает данные.

@@ -6,23 +6,22 @@ repairs: [defrag]
 incident: https://github.com/k3s-io/k3s/issues/4787
 text:
   en:
-    title: "Nothing can be deployed, although all members are up"
-    goal: "Find out what is full, and let Kubernetes write again."
+    title: "Deployments fail although all members are up"
+    goal: "Find out what is full, and get Kubernetes writing again."
     story: |
-      16:40  ci      deploy failed: etcdserver: mvcc: database space exceeded
-      16:42  tom     The disks have 60 GB left.
-      16:45  tom     I have deleted 2,000 old objects. It does not help.
+      16:40  ci   deploy failed: etcdserver: mvcc: database space exceeded
+      16:42  dev  The disks have 60 GB free.
+      16:45  dev  I deleted 2,000 old objects. It didn't help.
     debrief: >-
-      etcd has a quota of its own. What was deleted stays in the history until that is compacted, and the
-      file shrinks only when it is defragmented. Then the alarm has to be disarmed: it does not go by
-      itself.
+      etcd has its own storage quota. Deleted objects stay in the history until compaction, and the file
+      shrinks only with defragmentation. Then disarm the alarm: it does not clear automatically.
   ru:
     title: "Ничего не выкатить, хотя все участники работают"
-    goal: "Выясните, что переполнено, и верните запись."
+    goal: "Выясните, что переполнено, и восстановите запись."
     story: |
-      16:40  ci     deploy failed: etcdserver: mvcc: database space exceeded
-      16:42  том    На дисках свободно 60 ГБ.
-      16:45  том    Удалил 2000 старых объектов. Не помогло.
+      16:40  ci   deploy failed: etcdserver: mvcc: database space exceeded
+      16:42  dev  На дисках свободно 60 ГБ.
+      16:45  dev  Удалили 2000 старых объектов. Не помогло.
     debrief: >-
-      У etcd своя квота. Удалённое остаётся в истории, пока её не сжали, а файл уменьшается только при
-      дефрагментации. Потом надо снять тревогу: сама она не уходит.
+      У etcd своя квота. Удалённые объекты остаются в истории до compaction, а файл уменьшается только при
+      дефрагментации. Затем нужно снять alarm: сам он не снимается.

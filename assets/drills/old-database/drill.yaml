@@ -6,23 +6,23 @@ repairs: [restore]
 incident: https://github.com/rancher/rancher/issues/30202
 text:
   en:
-    title: "No member starts, and yet no file is broken"
-    goal: "Lose as little as possible."
+    title: "No member starts, yet no file is corrupt"
+    goal: "Lose as little data as possible."
     story: |
-      06:20  pager  KubeAPIDown
-      06:25  petra  failed to find database snapshot file: … .snap.db
-      06:27  petra  The last backup is of yesterday. Restore it?
+      06:20  pager   KubeAPIDown
+      06:25  oncall  failed to find database snapshot file: … .snap.db
+      06:27  oncall  The last backup is from yesterday. Restore it?
     debrief: >-
-      Raft's snapshot was ahead of the database, and the file that closes the gap was missing. etcd
-      refuses to start, but the database itself is whole, and newer than yesterday's backup. Restore from
-      it.
+      The raft snapshot was ahead of the database, and the file that closes the gap was missing. etcd
+      refuses to start, but the database itself is intact and newer than yesterday's backup. Restore from
+      the database.
   ru:
-    title: "Не запускается никто, но и файлы целы"
-    goal: "Потеряйте как можно меньше."
+    title: "Ни один участник не запускается, хотя файлы целы"
+    goal: "Потеряйте как можно меньше данных."
     story: |
-      06:20  pager  KubeAPIDown
-      06:25  петра  failed to find database snapshot file: … .snap.db
-      06:27  петра  Последняя копия вчерашняя. Восстановить?
+      06:20  pager   KubeAPIDown
+      06:25  oncall  failed to find database snapshot file: … .snap.db
+      06:27  oncall  Последний бэкап вчерашний. Восстановить из него?
     debrief: >-
-      Снимок raft ушёл вперёд базы, а файла, который закрывает разрыв, нет. etcd не запускается, но сама
-      база цела и новее вчерашней копии. Восстанавливают из неё.
+      Снапшот raft опередил базу, а файла, который закрывает разрыв, нет. etcd не запускается, но сама база
+      цела и новее вчерашнего бэкапа. Восстанавливайте из неё.

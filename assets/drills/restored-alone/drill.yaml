@@ -7,22 +7,21 @@ incident: https://github.com/gardener/etcd-backup-restore/issues/847
 text:
   en:
     title: "Two clusters with one name"
-    goal: "Make it one again, and say what is lost by it."
+    goal: "Get back to one cluster and report what is lost."
     story: |
-      20:10  eva    master-3 was broken. I have restored it from the backup.
-      20:12  eva    It is healthy again!
-      20:30  pager  KubeAPIErrorsHigh: one API server answers otherwise than the others
+      20:10  ops    master-3 was broken. I restored it from the backup.
+      20:12  ops    It's healthy again!
+      20:30  pager  KubeAPIErrorsHigh: one API server responds differently from the others
     debrief: >-
-      One member restored for itself is a cluster of its own, and its API server writes into it. What was
-      written there since is in nobody else's data: it has to be named before the member joins the others
-      again.
+      A member restored alone forms a separate cluster, and its API server writes to that cluster. No other
+      member has those writes: list them before you replace the member.
   ru:
     title: "Два кластера под одним именем"
-    goal: "Сделайте из них один и скажите, что при этом пропадёт."
+    goal: "Оставьте один кластер и сообщите, что при этом пропадёт."
     story: |
-      20:10  ева    master-3 был сломан. Восстановила его из копии.
-      20:12  ева    Снова исправен!
+      20:10  ops    master-3 сломался. Восстановили его из бэкапа.
+      20:12  ops    Снова исправен!
       20:30  pager  KubeAPIErrorsHigh: один API-сервер отвечает иначе, чем остальные
     debrief: >-
-      Участник, восстановленный в одиночку, — это отдельный кластер, и его API-сервер пишет туда.
-      Записанного там больше нет ни у кого: это надо назвать, прежде чем участник войдёт к остальным.
+      Участник, восстановленный в одиночку, образует отдельный кластер, и его API-сервер пишет туда. У
+      остальных этих записей нет: составьте их список до замены участника.

@@ -6,23 +6,23 @@ repairs: [rejoin]
 incident: https://github.com/etcd-io/etcd/issues/15699
 text:
   en:
-    title: "A machine was rolled back by its hypervisor"
-    goal: "See that all members have the same data again."
+    title: "The hypervisor rolled a node back"
+    goal: "Get all members back to the same data."
     story: |
-      18:02  vmware  master-2: reverted to the state of this morning.
+      18:02  vmware  master-2: reverted to this morning's state.
       18:04  pager   etcdMembersDown: 1 of 3
-      18:07  ines    Its data are only some hours old. It will catch up, won't it?
+      18:07  ops     Its data is only a few hours old. It'll catch up, right?
     debrief: >-
-      A member that comes back with an older disk has forgotten votes and entries that the others count
-      on. It does not catch up, it ends (tocommit is out of range). Its data are set aside, and it joins
-      again.
+      A member that comes back with an older disk has lost votes and entries that the others rely on.
+      Instead of catching up, it crashes (tocommit is out of range). Rename its data directory and replace
+      the member.
   ru:
-    title: "Гипервизор откатил машину"
-    goal: "Добейтесь, чтобы данные у всех снова были одинаковы."
+    title: "Гипервизор откатил узел"
+    goal: "Добейтесь, чтобы данные всех участников снова совпадали."
     story: |
       18:02  vmware  master-2: возвращён к состоянию на утро.
       18:04  pager   etcdMembersDown: 1 of 3
-      18:07  инес    Его данным всего несколько часов. Он же догонит?
+      18:07  ops     Его данным всего несколько часов. Он же догонит?
     debrief: >-
-      Участник, вернувшийся со старым диском, забыл голоса и записи, на которые рассчитывают остальные. Он
-      не догоняет, а завершается (tocommit is out of range). Его данные откладывают, и он входит заново.
+      Участник со старым диском потерял голоса и записи, на которые рассчитывают остальные. Он не догоняет
+      их, а падает (tocommit is out of range). Переименуйте его каталог данных и замените участника.

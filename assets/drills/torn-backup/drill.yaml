@@ -5,23 +5,23 @@ causes: [db-corrupt, quorum-lost]
 repairs: [restore]
 text:
   en:
-    title: "No member has data left, and the newest backup is strange"
-    goal: "Choose what to restore from with care."
+    title: "No member has usable data, and the newest backup looks odd"
+    goal: "Choose the restore source carefully."
     story: |
       03:59  backup  etcd snapshot: started
       04:00  pager   KubeAPIDown
-      04:04  mila    All databases are broken. At least there is a backup of just now!
+      04:04  oncall  All databases are corrupt. At least we have a fresh backup!
     debrief: >-
-      The newest file was still being written when everything went down: its end is missing. A restore
-      from it fails in the middle, or gives a cluster without some objects. Check a snapshot before you
-      rely on it, and take the newest that is whole.
+      The newest backup was still being written when everything went down, so it is truncated. Restoring it
+      fails partway or gives a cluster with objects missing. Verify a snapshot before you rely on it, and
+      use the newest valid one.
   ru:
-    title: "Данных нет ни у кого, а самая новая копия странная"
-    goal: "Выбирайте, из чего восстанавливать, с умом."
+    title: "Данных нет ни у кого, а последний бэкап странный"
+    goal: "Внимательно выберите источник для восстановления."
     story: |
-      03:59  копии  снимок etcd: начат
-      04:00  pager  KubeAPIDown
-      04:04  мила   Все базы испорчены. Хорошо, что есть совсем свежая копия!
+      03:59  backup  снапшот etcd: начат
+      04:00  pager   KubeAPIDown
+      04:04  oncall  Все базы повреждены. Хорошо, что есть совсем свежий бэкап!
     debrief: >-
-      Самый новый файл ещё писался, когда всё упало: конца у него нет. Восстановление из него сорвётся или
-      даст кластер без части объектов. Проверяйте снимок заранее и берите самый новый целый.
+      Последний бэкап ещё записывался, когда всё упало, и файл обрезан. Восстановление из него прервётся или
+      даст кластер без части объектов. Проверяйте снапшот заранее и берите самый свежий из целых.
