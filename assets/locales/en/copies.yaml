@@ -1,14 +1,14 @@
-# Copies of etcd's data and the objects in them (novatui snapshot).
+# Snapshots, data directories and the objects in them (novatui snapshot).
 copies.member: "(live)"
-copies.none: "No copy of the data was found on any node."
-copies.none-here: "No copy of the data was found in {{.folders}}."
-copies.many-here: "there are more than {{.n}} copies below {{.folder}}: name a folder with fewer"
+copies.none: "No snapshot or data directory found on any node."
+copies.none-here: "No snapshot or data directory found in {{.folders}}."
+copies.many-here: "more than {{.n}} snapshots under {{.folder}}: choose a directory with fewer"
 copies.unseen: "{{.node}} could not be searched: {{.why}}"
-copies.silent: "no member of the cluster answers, so there is nothing living to read"
+copies.silent: "no member is responding, so live data cannot be read"
 
-copies.absent: "there is no {{.path}}"
-copies.folder: "{{.path}} is a folder. Name a snapshot in it{{if .file}}: {{.file}}{{end}}"
-copies.no-file: '"live" is no file: novatui diagnose says how the cluster is'
+copies.absent: "{{.path}} does not exist"
+copies.folder: "{{.path}} is a directory. Specify a snapshot in it{{if .file}}: {{.file}}{{end}}"
+copies.no-file: "\"live\" is not a file: use novatui diagnose to check the cluster"
 
 copies.col.as-of: "AS OF"
 copies.col.copy: "SNAPSHOT"
@@ -24,10 +24,10 @@ copies.col.namespaces: "TOP NAMESPACES"
 copies.col.namespace: "NAMESPACE"
 copies.col.name: "NAME"
 
-copies.state.whole: "sound"
+copies.state.whole: "valid"
 copies.state.torn: "truncated"
 copies.state.damaged: "corrupt"
-copies.state.unreadable: "not readable as it is"
+copies.state.unreadable: "not readable as is"
 copies.state.growing: "still being written"
 copies.unread: "not read"
 copies.doubt: "untrusted"
@@ -35,42 +35,42 @@ copies.doubt: "untrusted"
 copies.differs.nothing: "same objects"
 copies.differs.unknown: "not compared"
 copies.differs.foreign: "other cluster"
-copies.beside: "{{if .masters}}files of {{.masters}} {{if eq .masters 1}}master{{else}}masters{{end}}{{end}}{{if and .masters .starvault}}, {{end}}{{if .starvault}}StarVault{{end}}"
+copies.beside: "{{if .masters}}files of {{.masters}} {{if eq .masters 1}}node{{else}}nodes{{end}}{{end}}{{if and .masters .starvault}}, {{end}}{{if .starvault}}StarVault{{end}}"
 
-copies.sound: "{{.path}}: verified. Revision {{.revision}}, {{.keys}} keys, {{.size}}{{if .version}}, data of etcd {{.version}}{{end}}.{{if .kubernetes}} Cluster created {{.created}}{{if .known}}, data as of {{.time}}{{end}}.{{else}} No Kubernetes is in it that can be read.{{end}}{{if not .hash}} It has no checksum of its own, as a copied database has none: what a disk changed in it since cannot be seen.{{end}}"
+copies.sound: "{{.path}}: verified. Revision {{.revision}}, {{.keys}} keys, {{.size}}{{if .version}}, etcd {{.version}} format{{end}}.{{if .kubernetes}} Cluster created {{.created}}{{if .known}}, data as of {{.time}}{{end}}.{{else}} No readable Kubernetes data.{{end}}{{if not .hash}} Like any copied database, it has no checksum, so later disk corruption can go undetected.{{end}}"
 copies.needs-key:
-  one: "An object in it is encrypted: the API servers need the key {{.key}} ({{.provider}}) in their encryption configuration."
-  other: "{{.n}} objects in it are encrypted: the API servers need the key {{.key}} ({{.provider}}) in their encryption configuration."
+  one: "One object is encrypted: the API servers need the key {{.key}} ({{.provider}}) in their encryption configuration."
+  other: "{{.n}} objects are encrypted: the API servers need the key {{.key}} ({{.provider}}) in their encryption configuration."
 copies.pair.flawed: "The backup is incomplete: {{.why}}."
-copies.pair.unseen: "What was saved with it could not be checked: {{.why}}"
+copies.pair.unseen: "The files saved with the snapshot could not be checked: {{.why}}"
 
-copies.there: "{{.path}} exists already, and novatui replaces no file"
-copies.unsound: "what {{.node}} sent is not a valid snapshot, and was not kept"
+copies.there: "{{.path}} already exists, and novatui does not overwrite files"
+copies.unsound: "{{.node}} sent an invalid snapshot; it was discarded"
 copies.saved: "Taken from {{.node}}."
 
-copies.put: "It lies on {{.node}} now. A restore from it begins with:"
+copies.put: "Copied to {{.node}}. To restore from it:"
 
 copies.holds:
   one: "{{.copy}}{{if .known}} (as of {{.time}}){{end}}: one object{{if .namespace}} in namespace {{.namespace}}{{end}}."
   other: "{{.copy}}{{if .known}} (as of {{.time}}){{end}}: {{.n}} objects{{if .namespace}} in namespace {{.namespace}}{{end}}."
-copies.changed-last: "Changed last: {{.objects}}"
+copies.changed-last: "Last changed: {{.objects}}"
 
-copies.foreign: "{{.from}} and {{.to}} are of different Kubernetes clusters: one was founded on {{.first}}, the other on {{.second}}"
+copies.foreign: "{{.from}} and {{.to}} are from different Kubernetes clusters, created {{.first}} and {{.second}}"
 copies.diff.from: "From {{.from}}{{if .known}} (as of {{.since}}){{end}} to {{.to}}{{if .known}} (as of {{.time}}){{end}}:"
-copies.diff.same: "No object differs."
+copies.diff.same: "No objects differ."
 copies.diff.parts: "{{.parts}}."
 copies.diff.disks:
-  one: "{{.parts}}. A PersistentVolume is among them: its disk, with what is on it, stays as it is."
-  other: "{{.parts}}. {{.n}} PersistentVolumes are among them: their disks, with what is on them, stay as they are."
+  one: "{{.parts}}. This includes a PersistentVolume: its disk and contents are unchanged."
+  other: "{{.parts}}. This includes {{.n}} PersistentVolumes: their disks and contents are unchanged."
 copies.diff.back.removed:
-  one: "{{.n}} object vanishes"
-  other: "{{.n}} objects vanish"
+  one: "{{.n}} object will be deleted"
+  other: "{{.n}} objects will be deleted"
 copies.diff.back.changed:
-  one: "{{.n}} object goes back to an older state"
-  other: "{{.n}} objects go back to an older state"
+  one: "{{.n}} object will be reverted"
+  other: "{{.n}} objects will be reverted"
 copies.diff.back.added:
-  one: "{{.n}} deleted object returns"
-  other: "{{.n}} deleted objects return"
+  one: "{{.n}} deleted object will be restored"
+  other: "{{.n}} deleted objects will be restored"
 copies.diff.forward.removed:
   one: "{{.n}} object was deleted"
   other: "{{.n}} objects were deleted"
@@ -80,16 +80,16 @@ copies.diff.forward.changed:
 copies.diff.forward.added:
   one: "{{.n}} object is new"
   other: "{{.n}} objects are new"
-restore.lost.objects: "For the objects of Kubernetes, against the newest data that were found: {{.objects}}"
+restore.lost.objects: "Kubernetes objects, compared with the newest data found: {{.objects}}"
 copies.diff.back.removed.done:
-  one: "{{.n}} object vanished"
-  other: "{{.n}} objects vanished"
+  one: "{{.n}} object was deleted"
+  other: "{{.n}} objects were deleted"
 copies.diff.back.changed.done:
-  one: "{{.n}} object went back to an older state"
-  other: "{{.n}} objects went back to an older state"
+  one: "{{.n}} object was reverted"
+  other: "{{.n}} objects were reverted"
 copies.diff.back.added.done:
-  one: "{{.n}} deleted object returned"
-  other: "{{.n}} deleted objects returned"
+  one: "{{.n}} deleted object was restored"
+  other: "{{.n}} deleted objects were restored"
 copies.change.forward.removed: "deleted"
 copies.change.forward.changed: "changed"
 copies.change.forward.added: "added"
@@ -97,36 +97,36 @@ copies.more:
   one: "… and one more (-o wide shows all)"
   other: "… and {{.n}} more (-o wide shows all)"
 
-copies.hint.unread: "`novatui snapshot verify` says more about a file"
-copies.hint.foreign: "`novatui snapshot list` says which copies belong together"
+copies.hint.unread: "`novatui snapshot verify` shows details of a file"
+copies.hint.foreign: "`novatui snapshot list` shows which snapshots are from the same cluster"
 
-help.snapshot.short: "Check, compare and read copies of etcd's data"
+help.snapshot.short: "Verify, compare and inspect etcd snapshots"
 help.snapshot.long: |-
-  Check copies of etcd's data, compare them, and take single objects out of them:
-  what somebody deleted comes back without a restore. No cluster is changed; put
-  and fetch write a file to a node.
+  Verify and compare etcd snapshots, and extract objects from them to recover
+  deleted ones without a full restore. No cluster is changed; put and fetch
+  write a file to a node.
 
-  A COPY is a FILE on this machine, compressed or not; "-" for standard input;
-  NODE:PATH for a file on a node; or "live" for what the cluster serves now. Only
-  the last two connect to a cluster. ARCHIVE#MEMBER chooses one of several
+  SOURCE is a FILE on this machine, compressed or not; "-" for standard input;
+  NODE:PATH for a file on a node; or "live" for the cluster's current data. Only
+  the last two connect to a cluster. ARCHIVE#MEMBER selects one of several
   databases in an archive.
-help.snapshot.list.short: "List all copies of the data on the nodes"
+help.snapshot.list.short: "List snapshots and data directories on the nodes"
 help.snapshot.list.long: |-
-  Look on every node for copies of etcd's data: snapshots, databases that were
-  copied or set aside, and the members' own. For each it says as of when it is,
-  whether it is intact, and how it differs. With FOLDER: those in folders of this
-  machine, such as a mounted share; nothing is connected to.
+  Search every node for snapshots, copied databases, and renamed or current data
+  directories. For each, show the time of its data, whether it is intact, and how
+  it differs. With DIR, search directories on this machine instead, such as a
+  mounted share, without connecting to any node.
 
   VS LIVE counts the objects added (+), changed (~) and deleted (-) since then;
-  it is VS NEWEST when no member serves. "untrusted" means that another user could
-  have written the file. -o wide shows all columns and full paths.
+  it becomes VS NEWEST when no member is serving. "untrusted" means that another
+  user could have written the file. -o wide shows all columns and full paths.
 
   Output (-o): table, wide, json (schema novatui/snapshots/v1).
-  Exit status: as that of diagnose.
-help.snapshot.verify.short: "Say whether a restore can be made from a file"
+  Exit status: same as diagnose.
+help.snapshot.verify.short: "Check whether a file can be restored"
 help.snapshot.verify.long: |-
   Verify etcd's checksum and every page of the database, as bbolt check does, and
-  say which Kubernetes it is. Files are recognised by content: plain, gzip, zstd,
+  identify the cluster. Files are recognised by content: plain, gzip, zstd,
   xz, bzip2, lz4, zlib, zip and tar, also nested. "-" reads standard input.
 
   Limits per file: 16 GiB unpacked (NOVATUI_MAX_UNPACKED_SIZE) and 10000 archive
@@ -135,29 +135,28 @@ help.snapshot.verify.long: |-
   Output (-o): text, json (schema novatui/verify/v1).
   Exit status: 0 when every file is valid, 1 when one is not, 2 for a file that
   cannot be read.
-help.snapshot.put.short: "Check a snapshot, and copy it to a node for a restore"
+help.snapshot.put.short: "Verify a snapshot and copy it to a node for a restore"
 help.snapshot.put.long: |-
-  Copy a snapshot from this machine to a node, where a restore can begin with it. It
-  is checked first, and compared when it has arrived. FILE may be "-" for what another
-  program fetches from an object store. No file is replaced, and only root can read
-  the new one.
+  Copy a snapshot from this machine to a node for a restore. It is verified before
+  and after the transfer. FILE may be "-" to read standard input, for example from
+  an object store client. No file is overwritten, and only root can read the new one.
 
-  Without PATH it goes to the first folder in which snapshots are looked for.
+  PATH defaults to the first directory that is searched for snapshots.
 
   Output (-o): path.
-help.snapshot.show.short: "Say which objects of Kubernetes a copy has"
+help.snapshot.show.short: "Show the Kubernetes objects in a snapshot"
 help.snapshot.show.long: |-
-  Count the objects in a copy by their kind, and name those that were changed last;
-  with --namespace, list the objects of one namespace.
+  Count the objects in SOURCE by kind and show the most recently changed. With
+  --namespace, list the objects in one namespace.
 
   Output (-o): table, wide, json (schema novatui/objects/v1, with every object).
-help.snapshot.diff.short: "Say which objects differ between two copies"
+help.snapshot.diff.short: "Compare the objects in two snapshots"
 help.snapshot.diff.long: |-
-  Say what happens to the objects of Kubernetes on the way from the first copy to
-  the second. "diff live FILE" is what a restore from FILE would do. Events and
-  leases are left out of the table, because Kubernetes writes them all the time.
+  Show how Kubernetes objects change from the first SOURCE to the second.
+  "diff live FILE" shows what a restore from FILE would do. The table omits
+  events and leases, which change constantly.
   Marks: - deleted, + added, ~ changed.
 
   Output (-o): table, wide, json (schema novatui/diff/v1: removed, added and changed,
   with every object).
-help.flag.namespace: "`NAMESPACE` whose objects are listed"
+help.flag.namespace: "list the objects in this `NAMESPACE`"

@@ -1,84 +1,84 @@
-# What a master needs beside etcd's data (novatui snapshot save --full), and saving by itself.
-command.archive: "pack what a master needs beside etcd's data"
+# Full backups (novatui snapshot save --full) and scheduled snapshots.
+command.archive: "archive the node's certificates, keys and config"
 
 full.saved:
   one: "{{.node}}: {{.n}} file, {{.size}}.{{if .absent}} Not on that node: {{.absent}}.{{end}}"
   other: "{{.node}}: {{.n}} files, {{.size}}.{{if .absent}} Not on that node: {{.absent}}.{{end}}"
-full.failed: "{{.node}}: its files were not saved: {{.why}}"
-full.unsound: "what it sent is no whole archive of the files that it named: {{.why}}"
-full.too-much: "it sends more than the files of a master can be"
-full.starvault: "StarVault runs on {{.nodes}}. Its data and the tokens that unseal it are not in these archives, and novatui has no token to take its snapshot. Nova's own backup job does that; this lists the job, if it was set up:"
+full.failed: "{{.node}}: files not saved: {{.why}}"
+full.unsound: "the archive is incomplete or does not match the node's file list: {{.why}}"
+full.too-much: "the archive is too large for the files of a control-plane node"
+full.starvault: "StarVault runs on {{.nodes}}. Its data and unseal tokens are not in these archives, and novatui has no token to snapshot it. Nova's backup job does that; to check whether the job is set up:"
 full.deleted:
-  one: "Deleted, because it was over {{.n}} day old: {{.path}}"
-  other: "Deleted, because it was over {{.n}} days old: {{.path}}"
-full.kept: "Old, but kept, because it is damaged or holds another Kubernetes than the new one: {{.path}}"
+  one: "Deleted (older than {{.n}} day): {{.path}}"
+  other: "Deleted (older than {{.n}} days): {{.path}}"
+full.kept: "Old but kept (corrupt, or from a different cluster than the new snapshot): {{.path}}"
 
-full.no-folder: "{{.path}} is no folder"
-full.hint.no-folder: "--full and --keep need a folder, because there is more than one file"
-full.hint.keep: "give a number of days, 1 or more"
+full.no-folder: "{{.path}} is not a directory"
+full.hint.no-folder: "--full and --keep need a directory: they work with several files"
+full.hint.keep: "specify a number of days, 1 or more"
 
-help.flag.full: "also save the certificates, keys and settings of each master"
-help.flag.keep: "delete older snapshots in the folder after so many `DAYS`"
+help.flag.full: "also save each node's certificates, keys and config"
+help.flag.keep: "delete snapshots in the directory older than `DAYS`"
 
-timer.no-folder: "install-timer needs a folder for the snapshots"
-timer.hint.no-folder: "name it with --into FOLDER; best on a disk that none of the masters uses"
-timer.one-node: "the timer would save the files of {{.node}} alone"
-timer.hint.one-node: "name all masters with --nodes, or have a cluster file written and name that with --cluster: `novatui init --nodes {{.nodes}}`"
-timer.hint.every: "give 1h, 2h, 3h, 4h, 6h, 8h, 12h or 24h"
+timer.no-folder: "install-timer needs a directory for the snapshots"
+timer.hint.no-folder: "set it with --into DIR, preferably on a disk that no control-plane node uses"
+timer.one-node: "the timer would save only the files of {{.node}}"
+timer.hint.one-node: "list all control-plane nodes in --nodes, or create a cluster file and pass it with --cluster: `novatui init --nodes {{.nodes}}`"
+timer.hint.every: "use 1h, 2h, 3h, 4h, 6h, 8h, 12h or 24h"
 timer.ask:
-  one: "Write this file? Type yes to go on, anything else to stop:"
-  other: "Write these files? Type yes to go on, anything else to stop:"
-timer.unasked: "{{if .batch}}--batch asks nothing{{else}}There is no terminal to ask on{{end}}, so nothing was written"
-timer.hint.unasked: "--print shows the units only; `--confirm={{.cluster}}` writes them without a question"
-timer.there: "{{.path}} exists already, with other content"
-timer.hint.there: "look at it, and take it away if it is not needed; --print shows what would be written"
-timer.odd: "\"{{.given}}\" cannot stand in a unit of systemd"
+  one: "Write this file? Type yes to continue, anything else to cancel:"
+  other: "Write these files? Type yes to continue, anything else to cancel:"
+timer.unasked: "{{if .batch}}--batch disables prompts{{else}}There is no terminal for a prompt{{end}}, so nothing was written"
+timer.hint.unasked: "--print only shows the units; `--confirm={{.cluster}}` writes them without a prompt"
+timer.there: "{{.path}} already exists with different content"
+timer.hint.there: "check the file and remove it if it is not needed; --print shows what would be written"
+timer.odd: "\"{{.given}}\" cannot be used in a systemd unit"
 timer.hint.odd: "choose a path without control characters"
 timer.not-mounted: "Warning: {{.mount}} is listed in /etc/fstab but not mounted. The service saves nothing unless it is mounted."
 timer.root-disk: "Warning: {{.path}} is on the root file system, which snapshots can fill. If a share belongs there, mount it first and run this command again."
-timer.enable: "novatui does not switch the timer on. These commands do:"
-timer.linger: "This has it run also while you are not logged in:"
-timer.try: "These save once, now, and show what came of it. SSH must let you in without a question:"
+timer.enable: "novatui does not enable the timer. To enable it:"
+timer.linger: "To keep it running while you are logged out:"
+timer.try: "To run it once now and see the result (SSH must work without prompts):"
 
-help.snapshot.install-timer.short: "Have systemd on this machine save snapshots by itself"
+help.snapshot.install-timer.short: "Schedule snapshots with a systemd timer"
 help.snapshot.install-timer.long: |-
-  Write a service and a timer of systemd that run "novatui snapshot save" on this
-  machine: for root to /etc/systemd/system, for others to ~/.config/systemd/user. You
-  see them first, and are asked. They are not switched on: the commands for that are
-  printed.
+  Write a systemd service and timer that run "novatui snapshot save" on this
+  machine: to /etc/systemd/system for root, to ~/.config/systemd/user for others.
+  The units are shown for confirmation first. They are not enabled: the commands
+  to enable them are printed.
 
-  One snapshot is always taken at 04:00 local time. After seven days a snapshot is
-  deleted, as Nova's own backup job does it; --keep changes that. What is deleted, and
-  when, is said in the help of "snapshot save".
+  One snapshot is always taken at 04:00 local time. Snapshots are deleted after
+  seven days, as in Nova's backup job; --keep changes that. See the help of
+  "snapshot save" for what is deleted and when.
 
-  The timer has nobody to ask: the SSH key must need no passphrase, and sudo on the
-  nodes no password. Units that an earlier version wrote with the same options are
-  updated; files with other content are not replaced.
+  The timer runs unattended: the SSH key must not need a passphrase, nor sudo on
+  the nodes a password. Units written by an earlier version with the same options
+  are updated; files with other content are not overwritten.
 
-  A run fails after 2 hours (1 hour with --every 1h). If FOLDER is on its own disk or
-  a share, a run fails while that is not mounted, and writes nothing in its place.
+  A run times out after 2 hours (1 hour with --every 1h). If DIR is on a separate
+  disk or share that is not mounted, the run fails and writes nothing.
 
   Output (-o): path.
-help.flag.into: "`FOLDER` on this machine for the snapshots"
-help.flag.every: "`TIME` between two snapshots: 1h, 2h, 3h, 4h, 6h, 8h, 12h, 24h"
-help.flag.print: "print the units, and write nothing"
-help.flag.confirm-timer: "`CLUSTER`'s name in full: write without a question"
+help.flag.into: "`DIR` on this machine for the snapshots"
+help.flag.every: "`TIME` between snapshots: 1h, 2h, 3h, 4h, 6h, 8h, 12h, 24h"
+help.flag.print: "print the units without writing them"
+help.flag.confirm-timer: "full `CLUSTER` name: write without a prompt"
 
-help.snapshot.save.short: "Take a snapshot, check it, and keep it on this machine"
+help.snapshot.save.short: "Take a snapshot, verify it and save it on this machine"
 help.snapshot.save.long: |-
-  Take a snapshot of the cluster's data from a healthy member, and write it to FILE
-  on this machine. It gets its name only after it was read to its end and found to be
-  sound. No file is replaced. Whoever can read it can read all Secrets in it.
+  Take a snapshot from a healthy member and write it to FILE on this machine. The
+  file gets its final name only after it has been fully read and verified. No file
+  is overwritten. Anyone who can read the snapshot can read all Secrets in it.
 
-  FILE may be a folder. There, and in this folder without FILE, it is called
-  etcd_snapshot_CLUSTER_TIME.db.
+  If FILE is a directory, or is omitted (the current directory), the snapshot is
+  named etcd_snapshot_CLUSTER_TIME.db.
 
-  With --full there is an archive of each master beside it, master_files_….tar.gz,
-  with what a new master needs and etcd does not hold: all of /etc/kubernetes, the
-  files that the kubelet and the API server are told to read, such as the encryption
-  configuration, and etcd's own settings and certificates. The archives hold private
-  keys: whoever can read one can become the cluster's administrator. Only you can read
-  them here. They are also saved where no member of etcd can give a snapshot.
+  --full also saves an archive per control-plane node, master_files_….tar.gz, with
+  the files a new node needs that are not in etcd: all of /etc/kubernetes, the files
+  that the kubelet and the API server are configured to read, such as the encryption
+  configuration, and etcd's config and certificates. The archives contain private
+  keys: anyone who can read one can become cluster admin. On this machine, only you
+  can read them. They are saved even if no member can provide a snapshot.
 
   To unpack an archive on a new node, disable its etcd unit if it has one, then run
   as root:
@@ -89,11 +89,11 @@ help.snapshot.save.long: |-
   The static pod manifests go to /etc/kubernetes/manifests.saved. Leave them there
   until the node is restored or has rejoined: etcd without data starts an empty cluster.
 
-  With --keep older snapshots of the same cluster go, and each is named. Only files that
-  this command has named are deleted, and only after the new snapshot was found to be
-  sound. One that is damaged, or holds another Kubernetes, stays.
+  --keep deletes older snapshots of the same cluster and lists them. It deletes only
+  files named by this command, and only after the new snapshot is verified. Snapshots
+  that are corrupt or from another Kubernetes cluster are kept.
 
-  "novatui snapshot install-timer" has systemd do all this every night.
+  "novatui snapshot install-timer" schedules all this nightly with systemd.
 
   Output (-o): path, json (schema novatui/verify/v1).
-  Exit status: 1 also where the files of some master could not be saved.
+  Exit status: 1 also if a node's files could not be saved.

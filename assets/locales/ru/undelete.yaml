@@ -1,4 +1,4 @@
-# snapshot get: objects from a snapshot, as manifests.
+# snapshot get: объекты из снапшота в виде манифестов.
 help.snapshot.get.short: "Вывести удалённый объект как YAML для kubectl"
 help.snapshot.get.long: |-
   Выводит объект из снапшота или namespace со всем содержимым как YAML для
@@ -21,7 +21,7 @@ copies.unknown-kind: "novatui не умеет декодировать {{.kind}}
 copies.no-object: "в {{.copy}} нет {{.kind}} {{.name}}"
 copies.hint.secret: "перенаправьте вывод в файл, доступный только вам, или передайте его в `kubectl create -f -`"
 copies.hint.namespace: "объект с таким именем есть в другом namespace: `{{.name}}`\n{{.more}}"
-copies.hint.no-object: "{{if .live}}кластер хранит удалённые объекты только 5–10 минут; более старые копии найдёт `novatui snapshot list`{{else}}объекты снапшота покажет `novatui snapshot show КОПИЯ --namespace NAMESPACE`{{end}}"
+copies.hint.no-object: "{{if .live}}кластер хранит удалённые объекты только 5–10 минут; более старые снапшоты найдёт `novatui snapshot list`{{else}}объекты снапшота покажет `novatui snapshot show SOURCE --namespace NAMESPACE`{{end}}"
 
 undelete.ambiguous: "{{.kind}} неоднозначно: объект с таким именем есть в {{.kinds}}"
 undelete.hint.ambiguous: "укажите нужную API-группу, например:\n`{{.command}}`"
