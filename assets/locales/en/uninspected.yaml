@@ -1,4 +1,4 @@
-# What a verdict says where database files on the nodes were not read (etcdops/diagnosis/uninspected.go).
+# Texts for a diagnosis made without reading the nodes' database files (etcdops/diagnosis/uninspected.go).
 uninspected.on: "{{.why}} ({{.nodes}}){{if .more}}; {{.more}}{{end}}"
 uninspected.why.timeout: "uploading novatui or reading the files timed out"
 uninspected.why.failed: "uploading or running novatui failed: {{.error}}"
@@ -9,9 +9,9 @@ uninspected.note.newest-copy: "Unknown which database or backup is the newest in
 uninspected.note.unneeded: "Not checked: database files and backups on the nodes, because {{.why}}. This diagnosis does not depend on them."
 uninspected.served: "The Kubernetes in etcd was created at {{.since}} (kube-system UID {{.uid}}).{{if .n}} Namespaces ({{.n}}): {{.names}}.{{end}}"
 uninspected.served.none: "etcd has no kube-system namespace."
-diagnosis.head.uninspected: "Unknown: etcd has quorum ({{.healthy}} of {{.voters}} healthy), but it may be serving an empty Kubernetes in place of yours."
-diagnosis.rec.uninspected: "Check that this is your cluster before you change anything. {{.served}} {{.path}} on {{.node}} may hold an earlier one. Copy it to this machine and pass it to `novatui snapshot show` here. If your objects are only there, restore from it."
-diagnosis.rec.disputed: "The data on {{.node}} disagrees with the running members, and it is unknown which side is newer. Before you replace that member, copy its member/snap/db to this machine as ./db and compare: `novatui snapshot diff ./db live`"
+diagnosis.head.uninspected: "Unknown: etcd has quorum ({{.healthy}} of {{.voters}} healthy), but may be serving an empty Kubernetes instead of yours."
+diagnosis.rec.uninspected: "Check that this is your cluster before you change anything. {{.served}} {{.path}} on {{.node}} may contain an earlier cluster. Copy it to this machine and pass it to `novatui snapshot show` here. If your objects are only there, restore from it."
+diagnosis.rec.disputed: "The data on {{.node}} differs from the running members', and it is unknown which is newer. Before you replace that member, copy its member/snap/db to this machine as ./db and compare: `novatui snapshot diff ./db live`"
 diagnosis.rec.replaced-unsearched: "The Kubernetes in etcd was created at {{.since}}. If objects are missing, your data was lost: keep the API servers off, find a backup, and restore from it. The backups on the nodes were not inspected. If the cluster was recreated on purpose, nothing is wrong."
 guard.uninspected.block: "{{.reason}}. {{.note}}"
-guard.uninspected.disputed: "{{.note}} Its data directory is renamed and kept, but changes that exist only there leave the cluster"
+guard.uninspected.disputed: "{{.note}} Its data directory is renamed and kept, but the cluster loses any changes that exist only there"

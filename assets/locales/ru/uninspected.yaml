@@ -1,11 +1,11 @@
-# Что говорит диагностика, если файлы базы на узлах не прочитаны (etcdops/diagnosis/uninspected.go).
+# Тексты диагностики, при которой файлы базы на узлах не прочитаны (etcdops/diagnosis/uninspected.go).
 uninspected.on: "{{.why}} ({{.nodes}}){{if .more}}; {{.more}}{{end}}"
-uninspected.why.timeout: "загрузка novatui или чтение файлов не уложились в отведённое время"
+uninspected.why.timeout: "истёк таймаут загрузки novatui или чтения файлов"
 uninspected.why.failed: "не удалось загрузить или запустить novatui: {{.error}}"
 uninspected.why.unread: "файл {{.path}} не прочитан{{if .error}}: {{.error}}{{else}} за отведённое время{{end}}"
 uninspected.note.replaced: "Неизвестно: данные не проверены, потому что {{.why}}."
 uninspected.note.newer-member: "Неизвестно, нет ли на {{.nodes}} более новых данных, чем у работающих участников: данные не проверены, потому что {{.why}}."
-uninspected.note.newest-copy: "Неизвестно, какая из целых баз и резервных копий самая новая: данные не проверены, потому что {{.why}}."
+uninspected.note.newest-copy: "Неизвестно, какая из целых баз и бэкапов новее: данные не проверены, потому что {{.why}}."
 uninspected.note.unneeded: "Файлы базы и бэкапы на узлах не проверены, потому что {{.why}}. Этот диагноз от них не зависит."
 uninspected.served: "Kubernetes в etcd создан {{.since}} (UID kube-system: {{.uid}}).{{if .n}} Пространства имён ({{.n}}): {{.names}}.{{end}}"
 uninspected.served.none: "В etcd нет пространства имён kube-system."
