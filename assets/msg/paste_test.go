@@ -71,7 +71,7 @@ var withoutValues = map[string]string{
 }
 
 var (
-	placeholder = regexp.MustCompile(`(^|[\s:=/-])(ID|NODE|NAME|FILE|PATH|DIR|RUN|COPY|CLUSTER|FOLDER|NAMESPACE|HOST|BUCKET|URL|IP|\p{Cyrillic}+)($|[\s:/])|…|<[a-zA-Z -]+>`)
+	placeholder = regexp.MustCompile(`(^|[\s:=/-])(ID|NODE|NAME|FILE|PATH|DIR|RUN|SOURCE|CLUSTER|NAMESPACE|HOST|BUCKET|URL|IP|\p{Cyrillic}+)($|[\s:/])|…|<[a-zA-Z -]+>`)
 	argument    = regexp.MustCompile(`\.([a-z_]+)\b`)
 )
 

@@ -51,7 +51,7 @@ func newDrillHost(p *program, parent *drillFlags) *cobra.Command {
 	cmd.Flags().StringVar(&f.address, "address", "", "help.flag.address")
 	labPlatform(cmd, &f.platform)
 	cmd.AddCommand(&cobra.Command{ // what a trainee's key starts; nobody types it, so it has no texts
-		Use: "seat FOLDER", Hidden: true, Args: cobra.ExactArgs(1),
+		Use: "seat DIR", Hidden: true, Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return p.sit(cmd.Context(), args[0]) },
 	})
 	return cmd

@@ -13,9 +13,9 @@ import (
 // newMan writes the man pages that packages bring along, one a command. It is for whoever makes the packages.
 func newMan(p *program) *cobra.Command {
 	return &cobra.Command{
-		Use:    "man FOLDER",
+		Use:    "man DIR",
 		Hidden: true,
-		Args:   exactly(msg.Raw("FOLDER")),
+		Args:   exactly(msg.Raw("DIR")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			root := cmd.Root()
 			p.speakHelp(root)

@@ -71,7 +71,7 @@ func (p *program) withCopies(ctx context.Context, names []string, use func(*sess
 
 func newSnapshotList(p *program) *cobra.Command {
 	return &cobra.Command{
-		Use: "list [FOLDER...]",
+		Use: "list [DIR...]",
 		Example: `  novatui snapshot list
   novatui snapshot list /mnt/backup -o wide
   novatui snapshot list -o json | jq -r '.copies[] | select(.condition == "whole") | .path'`,

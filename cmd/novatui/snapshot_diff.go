@@ -15,7 +15,7 @@ import (
 
 func newSnapshotDiff(p *program) *cobra.Command {
 	return &cobra.Command{
-		Use: "diff COPY COPY",
+		Use: "diff SOURCE SOURCE",
 		Example: `  novatui snapshot diff live backup.db
   novatui snapshot diff monday.db tuesday.db
   novatui snapshot diff live master-1:/tmp/etcd.db -o json | jq -r '.removed[] | .kind'`,

@@ -69,7 +69,7 @@ func checkSaveFlags(cmd *cobra.Command, f backup.SaveOptions, path string) error
 
 func newSnapshotVerify(p *program) *cobra.Command {
 	return &cobra.Command{
-		Use: "verify COPY...",
+		Use: "verify SOURCE...",
 		Example: `  novatui snapshot verify /backup/*.db
   novatui snapshot verify master-1:/tmp/etcd.db
   novatui snapshot verify 'backups.zip#monday.db'

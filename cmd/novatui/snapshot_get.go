@@ -12,7 +12,7 @@ import (
 
 func newSnapshotGet(p *program) *cobra.Command {
 	return &cobra.Command{
-		Use: "get COPY KIND [NAMESPACE/]NAME",
+		Use: "get SOURCE KIND [NAMESPACE/]NAME",
 		Example: `  novatui snapshot get live deployment shop/web | kubectl create -f -
   (umask 077; novatui snapshot get backup.db namespace shop > shop.yaml)
   novatui snapshot get master-1:/tmp/etcd.db widgets.example.com shop/first`,

@@ -14,7 +14,7 @@ import (
 func newSnapshotShow(p *program) *cobra.Command {
 	var namespace string
 	cmd := &cobra.Command{
-		Use: "show COPY",
+		Use: "show SOURCE",
 		Example: `  novatui snapshot show backup.db
   novatui snapshot show master-1:/opt/backup/etcd.db.tar.gz --namespace shop
   novatui snapshot show live -o json`,

@@ -6,18 +6,8 @@ import (
 	"time"
 )
 
-// Int groups the digits of n by threes with a space: "376 222".
-func Int(n int64) string {
-	s := strconv.FormatInt(n, 10)
-	sign := ""
-	if strings.HasPrefix(s, "-") {
-		sign, s = "-", s[1:]
-	}
-	for i := len(s) - 3; i > 0; i -= 3 {
-		s = s[:i] + " " + s[i:]
-	}
-	return sign + s
-}
+// Int returns n without separators, so that a revision can be copied into a command.
+func Int(n int64) string { return strconv.FormatInt(n, 10) }
 
 // Bytes is a size in decimal units with at most three digits, as etcdctl
 // prints it: "151 MB".
@@ -36,7 +26,7 @@ func (p *Printer) Bytes(n int64) string {
 
 var byteUnits = []string{"ui.unit.b", "ui.unit.kb", "ui.unit.mb", "ui.unit.gb", "ui.unit.tb"}
 
-// Duration is a duration in at most two units: "8 s", "1 min 51 s", "3 d 4 h".
+// Duration returns a duration in at most two units: "8s", "1m51s", "3d4h".
 func (p *Printer) Duration(d time.Duration) string {
 	if d < 0 {
 		d = -d
@@ -46,7 +36,11 @@ func (p *Printer) Duration(d time.Duration) string {
 		if v == 0 {
 			return p.T(big, "v", b)
 		}
-		return p.T(big, "v", b) + " " + p.T(small, "v", v)
+		first := p.T(big, "v", b)
+		if strings.Contains(first, " ") { // A language that spaces its units spaces their parts too.
+			first += " "
+		}
+		return first + p.T(small, "v", v)
 	}
 	switch {
 	case s < 60:
@@ -61,8 +55,22 @@ func (p *Printer) Duration(d time.Duration) string {
 	return p.T("ui.unit.d", "v", s/86400)
 }
 
+// Age returns a duration in one unit, as kubectl prints ages: "72s", "26h", "364d".
+func (p *Printer) Age(d time.Duration) string {
+	const day = 24 * time.Hour
+	switch d = max(0, d); {
+	case d < 2*time.Minute:
+		return p.T("ui.unit.s", "v", int(d/time.Second))
+	case d < 2*time.Hour:
+		return p.T("ui.unit.min", "v", int(d/time.Minute))
+	case d < 2*day:
+		return p.T("ui.unit.h", "v", int(d/time.Hour))
+	}
+	return p.T("ui.unit.d", "v", int(d/day))
+}
+
 // Short is a duration in tenths of a second below ten seconds, so that a
-// living pane is seen to live: "0.3 s", "12 s", "2 min".
+// living pane is seen to live: "0.3s", "12s", "2m".
 func (p *Printer) Short(d time.Duration) string {
 	switch {
 	case d < 0:

@@ -85,9 +85,9 @@ func (v View) describeNewestSnapshot() (m msg.Msg, recent bool) {
 	case newest.IsZero():
 		return msg.M("ui.dash.snapshot.none"), false
 	case age > maxSnapshotAge:
-		return msg.M("ui.dash.snapshot.old", "age", v.formatAge(age)), false
+		return msg.M("ui.dash.snapshot.old", "age", v.P.Age(age)), false
 	}
-	return msg.M("ui.dash.snapshot.recent", "age", v.formatAge(age)), true
+	return msg.M("ui.dash.snapshot.recent", "age", v.P.Age(age)), true
 }
 
 // listPassedChecks returns what was observed on every node and is fine.
@@ -100,11 +100,11 @@ func (v View) listPassedChecks() []msg.Msg {
 	if len(nodes) > 1 && onAll(func(n etcdops.NodeFacts) bool {
 		return n.Endpoint.Hash != "" && n.Endpoint.Hash == nodes[0].Endpoint.Hash
 	}) {
-		passed = append(passed, msg.M("ui.dash.check.hashes", "age", v.formatAge(v.Now.Sub(v.Facts.CollectedAt))))
+		passed = append(passed, msg.M("ui.dash.check.hashes", "age", v.P.Age(v.Now.Sub(v.Facts.CollectedAt))))
 	}
 	if onAll(func(n etcdops.NodeFacts) bool { return findExpiry(n).Sub(v.Now) >= etcdops.CertSoon }) {
 		first := slices.MinFunc(nodes, func(a, b etcdops.NodeFacts) int { return findExpiry(a).Compare(findExpiry(b)) })
-		passed = append(passed, msg.M("ui.dash.check.certs", "d", v.formatAge(findExpiry(first).Sub(v.Now))))
+		passed = append(passed, msg.M("ui.dash.check.certs", "d", v.P.Age(findExpiry(first).Sub(v.Now))))
 	}
 	inSync := func(n etcdops.NodeFacts) bool {
 		_, off := v.Facts.ClockOff(n.Node)

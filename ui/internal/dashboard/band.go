@@ -33,11 +33,11 @@ var stateTokens = map[monitor.State]theme.Token{
 func (r Renderer) RenderBand(s monitor.Status, staleAfter time.Duration, w int) string {
 	age := r.Now.Sub(s.At)
 	style := r.T.S
-	freshness := r.T.Status(theme.OK, theme.Dim, r.P.T("ui.dash.age", "age", r.formatAge(age)))
+	freshness := r.T.Status(theme.OK, theme.Dim, r.P.T("ui.dash.age", "age", r.P.Age(age)))
 	badge := stateTokens[s.State]
 	if age > staleAfter {
 		style = func(_ theme.Token, t string) string { return r.T.S(theme.Dim, t) }
-		freshness, badge = r.T.Status(theme.Caution, theme.Warn, r.P.T("ui.dash.stale", "age", r.formatAge(age))), theme.Dim
+		freshness, badge = r.T.Status(theme.Caution, theme.Warn, r.P.T("ui.dash.stale", "age", r.P.Age(age))), theme.Dim
 	}
 	line := widget.Badge(r.T, badge, r.P.T("ui.dash.state."+string(s.State)))
 	for _, detail := range r.listDetails(s) {
@@ -75,7 +75,7 @@ func (r Renderer) listDetails(s monitor.Status) []styled {
 	case s.NoWritesSince.IsZero():
 		details = append(details, styled{theme.Bad, r.P.T("ui.dash.writes.failing")})
 	default:
-		details = append(details, styled{theme.Bad, r.P.T("ui.dash.writes.failing-for", "d", r.formatAge(r.Now.Sub(s.NoWritesSince)))})
+		details = append(details, styled{theme.Bad, r.P.T("ui.dash.writes.failing-for", "d", r.P.Age(r.Now.Sub(s.NoWritesSince)))})
 	}
 	switch {
 	case q.Voters == 0, q.Holds && q.Healthy < q.Needed: // Members that were not seen make up the quorum.
@@ -90,18 +90,4 @@ func (r Renderer) listDetails(s monitor.Status) []styled {
 		details = append(details, styled{theme.Dim, r.P.T("ui.dash.no-alarms")})
 	}
 	return details
-}
-
-// formatAge returns a duration in its largest unit, as kubectl prints ages.
-func (r Renderer) formatAge(d time.Duration) string {
-	const day = 24 * time.Hour
-	switch d = max(0, d); {
-	case d < 2*time.Minute:
-		return r.P.T("ui.dash.unit.s", "v", int(d/time.Second))
-	case d < 2*time.Hour:
-		return r.P.T("ui.dash.unit.m", "v", int(d/time.Minute))
-	case d < 2*day:
-		return r.P.T("ui.dash.unit.h", "v", int(d/time.Hour))
-	}
-	return r.P.T("ui.dash.unit.d", "v", int(d/day))
 }

@@ -35,7 +35,7 @@ func (v View) buildWrites(w, h int) widget.Panel {
 		}
 		panel.Lines = append(panel.Lines, v.T.S(theme.Dim, text.Right(tick, axisWidth-1))+" "+line)
 	}
-	span := "-" + v.formatAge(time.Duration(columns)*monitor.Step)
+	span := "-" + v.P.Age(time.Duration(columns)*monitor.Step)
 	now := v.P.T("ui.dash.now")
 	if served, ok := v.Facts.Served(); ok {
 		now = v.P.T("ui.dash.revision", "revision", strconv.FormatInt(served.Revision, 10))
@@ -79,7 +79,7 @@ func (v View) buildUsage(w, h int) widget.Panel {
 		footer = append(footer, v.wrapMarked(theme.Caution, theme.Warn, msg.M("ui.dash.usage.failed", "error", u.Error), w)...)
 	case u.Measured():
 		size, quota, bars = u.SizeBytes, u.QuotaBytes, v.listKinds(u, h-3)
-		footer = []string{v.T.S(theme.Dim, v.P.T("ui.dash.usage.measured", "node", u.Node, "age", v.formatAge(v.Now.Sub(v.UsageAt))))}
+		footer = []string{v.T.S(theme.Dim, v.P.T("ui.dash.usage.measured", "node", u.Node, "age", v.P.Age(v.Now.Sub(v.UsageAt))))}
 	case v.CanMeasure:
 		footer = append(footer, v.formatKey(keys.Label(keys.Usage), "ui.dash.key.usage"))
 	}

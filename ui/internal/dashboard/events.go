@@ -80,9 +80,9 @@ func (v View) buildEvents(w int) widget.Panel {
 	}
 	slices.SortStableFunc(rows, func(a, b row) int { return b.at.Compare(a.at) })
 	panel := widget.Panel{Title: v.P.T("ui.dash.events"), Note: v.formatKey(keys.Label(keys.Log), "ui.dash.key.log")}
-	const ageWidth = 5
+	const ageWidth = 7
 	for _, r := range rows {
-		age := v.T.S(theme.Dim, text.Right(v.formatAge(v.Now.Sub(r.at)), ageWidth))
+		age := v.T.S(theme.Dim, text.Right(v.P.Age(v.Now.Sub(r.at)), ageWidth))
 		panel.Lines = append(panel.Lines, widget.Spread(age+"  "+r.text, r.count, w-widget.PanelFrame))
 	}
 	if len(rows) == 0 {

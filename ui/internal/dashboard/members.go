@@ -31,7 +31,7 @@ func (v View) buildCard(n etcdops.NodeFacts, selected bool, w int) widget.Panel 
 		term = strconv.FormatUint(e.RaftTerm, 10)
 	}
 	if since := n.Service.SinceSeconds; e.Answers && n.Service.Running() && since >= 0 {
-		uptime = v.formatAge(time.Duration(since)*time.Second + v.Now.Sub(v.Facts.CollectedAt))
+		uptime = v.P.Age(time.Duration(since)*time.Second + v.Now.Sub(v.Facts.CollectedAt))
 	}
 	title := text.Clean(n.Node)
 	if selected {
@@ -162,7 +162,7 @@ func (v View) formatFsync(n etcdops.NodeFacts, w int) string {
 	const recentSteps = 5
 	for _, seconds := range values[max(0, len(values)-recentSteps):] {
 		if !math.IsNaN(seconds) && n.Endpoint.Answers {
-			value = v.P.T("ui.dash.unit.ms", "v", int(math.Ceil(seconds*1000)))
+			value = v.P.T("ui.unit.ms", "v", int(math.Ceil(seconds*1000)))
 		}
 	}
 	_, slow := v.Monitor.SlowFsyncPercent(n.Node)
@@ -205,14 +205,14 @@ func (v View) formatCertificates(n etcdops.NodeFacts) string {
 	}
 	left := expiry.Sub(v.Now)
 	if left < etcdops.CertSoon {
-		return v.T.S(theme.Warn, v.formatAge(left))
+		return v.T.S(theme.Warn, v.P.Age(left))
 	}
-	return v.formatAge(left)
+	return v.P.Age(left)
 }
 
 func (v View) formatClock(n etcdops.NodeFacts) string {
 	if n.Host.SkewErrorMillis < 0 {
 		return unknown
 	}
-	return v.P.T("ui.dash.unit.ms", "v", fmt.Sprintf("%+d", n.Host.SkewMillis))
+	return v.P.T("ui.unit.ms", "v", fmt.Sprintf("%+d", n.Host.SkewMillis))
 }

@@ -66,7 +66,7 @@ func (s Space) buildTotals(w int) widget.Panel {
 	size, quota := n.Endpoint.DBSize, n.Quota()
 	bars := []bar{{s.P.T("ui.space.size"), size, warnIf(n.NearQuota())}}
 	if u.Measured() {
-		panel.Note = s.T.S(theme.Dim, s.P.T("ui.dash.usage.measured", "node", u.Node, "age", s.formatAge(s.Now.Sub(s.UsageAt))))
+		panel.Note = s.T.S(theme.Dim, s.P.T("ui.dash.usage.measured", "node", u.Node, "age", s.P.Age(s.Now.Sub(s.UsageAt))))
 		bars = append(bars, bar{s.P.T("ui.space.live"), u.LiveBytes, theme.Accent},
 			bar{s.P.T("ui.dash.usage.history"), u.HistoryBytes, theme.Warn}, bar{s.P.T("ui.dash.usage.unused"), u.FreeBytes, theme.Warn})
 	}
@@ -97,5 +97,5 @@ func (s Space) formatGrowth(left int64) string {
 		return s.P.T("ui.space.growth", "size", s.P.Bytes(s.GrowthPerHour))
 	}
 	until := time.Duration(float64(left) / float64(s.GrowthPerHour) * float64(time.Hour))
-	return s.P.T("ui.space.growth.until", "size", s.P.Bytes(s.GrowthPerHour), "d", s.formatAge(until))
+	return s.P.T("ui.space.growth.until", "size", s.P.Bytes(s.GrowthPerHour), "d", s.P.Age(until))
 }

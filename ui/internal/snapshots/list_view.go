@@ -147,16 +147,10 @@ func (p *screen) formatTime(t time.Time) string {
 
 // formatAge returns an age in one unit. A time well ahead of this machine's clock has none.
 func (p *screen) formatAge(age time.Duration) string {
-	const day = 24 * time.Hour
-	switch {
-	case age < -time.Minute:
+	if age < -time.Minute {
 		return p.formatUnknown()
-	case age >= 2*day:
-		return p.s.P.T("ui.unit.d", "v", int(age/day))
-	case age >= time.Hour:
-		return p.s.P.T("ui.unit.h", "v", int(age/time.Hour))
 	}
-	return p.s.P.T("ui.unit.min", "v", int(age/time.Minute))
+	return p.s.P.Age(age)
 }
 
 func (p *screen) formatCounts(c objects.Counts) string {
