@@ -155,7 +155,7 @@ func (w *guarded) answer(terminal io.ReadWriter) (asked [2]int) {
 			return asked // the program has ended
 		}
 		shown = append(shown, buf[:n]...)
-		for i, question := range []string{"Verification code: ", "also for the other nodes: "} {
+		for i, question := range []string{"Verification code: ", "(reused on the other nodes): "} {
 			if !bytes.Contains(shown, []byte(question)) {
 				continue
 			}

@@ -60,7 +60,7 @@ func restoreAtATerminal(b *testing.B, d bigData) (serving, proved time.Duration)
 	for buf := make([]byte, 64<<10); ; {
 		n, err := tty.Read(buf)
 		shown.Write(buf[:n])
-		if !asked && strings.Contains(shown.String(), "Type the cluster's name") {
+		if !asked && strings.Contains(shown.String(), "Type the cluster name") {
 			asked = true
 			prepared(ctx, b, h)
 			syscall.Sync() // a person has read for longer than that takes

@@ -45,8 +45,9 @@ func TestReplacedKubernetes(t *testing.T) {
 		}
 	}
 	screen, _, _ := strings.Cut(suite.Follow(t, h), "$ novatui plan")
-	praise := regexp.MustCompile(`(?i)writes work|quorum holds|members are healthy`)
-	if !strings.HasPrefix(screen, "$ novatui diagnose\nYour Kubernetes is not served") || praise.MatchString(screen) ||
+	praise := regexp.MustCompile(`(?i)writes work|quorum holds|cluster has quorum|members are healthy`)
+	headline := regexp.MustCompile(`^\$ novatui diagnose\n(A new, empty Kubernetes has replaced yours|An empty etcd has replaced your cluster)`)
+	if !headline.MatchString(screen) || praise.MatchString(screen) ||
 		!slices.Contains(suite.Recommended([]byte(screen)), h.Nodes()[1]+":"+snapshot) {
 		t.Errorf("it says:\n%s", screen)
 	}

@@ -225,7 +225,7 @@ mkdir -p /var/lib/etcd/lost+found /var/lib/etcd-backup/member; unguard`)
 	s.refused("one-pair", "restore", "--snapshot", "master-1:/root/two")
 	s.refused("same-release", "restore", "--snapshot", "master-1:/root/older")
 	s.on("1", `cd /root/x; cp $backup/*.db snapshot_2026-01-01_000000.db`)
-	for lang, want := range map[string]string{"en": "is incomplete", "ru": "неполна"} {
+	for lang, want := range map[string]string{"en": "is incomplete", "ru": "Бэкап неполный"} {
 		a := s.novatui(nil, "snapshot", "verify", "master-1:/root/x/snapshot_2026-01-01_000000.db", "--lang", lang)
 		s.t.Logf("%s%s", a.Stdout, a.Stderr)
 		if a.Exit != done || !strings.Contains(string(a.Stderr), want) {

@@ -162,16 +162,6 @@ func (c *cluster) confirmCause(t truth, id, node string) bool {
 	return false
 }
 
-// What a screen says in so many words.
-var (
-	saysWritesWork  = regexp.MustCompile(`Writes work|[,;:] writes work|Kubernetes can write|(?i:\bwrites: +working)`)
-	saysDeploysWork = regexp.MustCompile(`(?i)\bdeploys work|\bdeploys: +working`)
-	saysNoWrites    = regexp.MustCompile(`(?i)nothing can be written|writes are (refused|denied)|\bwrites fail|\bwrites: +failing`)
-	saysNoDeploys   = regexp.MustCompile(`(?i)nothing can be deployed|\bdeploys fail|\bdeploys: +failing`)
-	saysAllIsWell   = regexp.MustCompile(`Nothing to do|time for a backup|Users should notice nothing`)
-	saysNoSnapshot  = regexp.MustCompile(`No snapshot was found`)
-)
-
 // timeInName is the time of the diagnosis in the name of a backup that a command makes.
 var timeInName = regexp.MustCompile(`\d{8}-\d{6}`)
 

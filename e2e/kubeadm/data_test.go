@@ -13,7 +13,6 @@ import (
 const (
 	// emptyCluster is the cause of an etcd that serves without the cluster's objects.
 	emptyCluster = "cluster-id-mismatch"
-	noBackupLeft = `no (usable|intact|valid|verified) (copy|snapshot|backup)|(snapshot|backup) from (elsewhere|another)`
 	smallQuota   = `add_flag etcd --quota-backend-bytes=12582912`
 	// flood has a client create more ConfigMaps of 600 kB than fit into the small quota, however well they are packed.
 	flood = `kubectl create namespace ci

@@ -56,13 +56,8 @@ type instruction struct {
 	lines []string
 }
 
-var (
-	nodeLabel = regexp.MustCompile(`^\s*On (?:(\S+(?:, \S+)*), as root|this machine):$`)
-	// A plan is recommended below this label. Elsewhere it is an alternative, which a human would weigh.
-	nextLabel = regexp.MustCompile(`^(Next\b.*|What it would do, exactly):$`)
-	// A command of novatui that stands alone on its line, or after a label.
-	novatuiLine = regexp.MustCompile(`^(?:\s*|.*(?:To run it|To go on|go on with it): +)(novatui (plan|apply|resume) .*)$`)
-)
+// novatuiLine matches a command of novatui that stands alone on its line, or after a label.
+var novatuiLine = regexp.MustCompile(`^(?:\s*|.*(?:To run it|[Rr]esume(?: it)?): +)(novatui (plan|apply|resume) .*)$`)
 
 // parseInstructions returns what a screen tells the operator to run, in its order.
 func parseInstructions(screen string) (found []instruction) {
@@ -91,7 +86,7 @@ On master-1, as root:
 On this machine:
     novatui plan rejoin --node master-2
   novatui plan salvage --gone master-3
-Next:
+To see the plan:
   novatui plan defrag --out p.json
 Plan written to p.json. To run it: novatui apply p.json --confirm=x
 `)
@@ -119,9 +114,6 @@ type operator struct {
 
 var (
 	overrideHint = regexp.MustCompile(`--override '[^']+'`)
-	saysHealthy  = regexp.MustCompile(`(Proved|Verified) healthy|Kubernetes works`)
-	// The diagnosis announces a recommendation whose preflight checks need a phrase.
-	announcesOverride = regexp.MustCompile(`--override`)
 	// Only the operator can agree to a loss of data. Any other refusal contradicts the recommendation.
 	consentToLoss = regexp.MustCompile(`'(newer-data-exists|restore-while-quorum)=`)
 )
