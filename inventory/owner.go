@@ -52,7 +52,7 @@ type StrangerError struct{ Stranger }
 func (e *StrangerError) Error() string { return msg.New("en").S(e.Message()) }
 
 // errExchanged: a link led elsewhere a moment ago.
-var errExchanged = errors.New("it was exchanged while it was opened")
+var errExchanged = errors.New("the file was replaced while being opened")
 
 // maxLinks is how many links the system follows to a file.
 const maxLinks = 40

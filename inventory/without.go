@@ -42,10 +42,10 @@ func sumOf(data []byte) string {
 func TakeOut(path string, names []string, sum, keep string) error {
 	info, err := os.Lstat(path)
 	if err != nil {
-		return fmt.Errorf("looking at the cluster file: %w", err)
+		return fmt.Errorf("checking the cluster file: %w", err)
 	}
 	if !info.Mode().IsRegular() || info.Mode().Perm()&0o200 == 0 {
-		return fmt.Errorf("%s is not a plain file that may be written", path)
+		return fmt.Errorf("%s is not a writable regular file", path)
 	}
 	data, _, err := read(path)
 	if err != nil {
@@ -57,21 +57,21 @@ func TakeOut(path string, names []string, sum, keep string) error {
 	}
 	tmp, err := os.CreateTemp(filepath.Dir(path), ".novatui-*")
 	if err != nil {
-		return fmt.Errorf("writing the cluster file anew: %w", err)
+		return fmt.Errorf("rewriting the cluster file: %w", err)
 	}
 	defer func() { _ = os.Remove(tmp.Name()) }() // already renamed when all went well
 	_, err = tmp.Write(left)
 	if err := errors.Join(err, likeBefore(tmp, info), tmp.Sync(), tmp.Close(), sameBut(path, tmp.Name(), names)); err != nil {
-		return fmt.Errorf("writing the cluster file anew: %w", err)
+		return fmt.Errorf("rewriting the cluster file: %w", err)
 	}
 	if Sum(path) != sum {
-		return fmt.Errorf("%s was changed meanwhile", path)
+		return fmt.Errorf("%s was modified concurrently", path)
 	}
 	if err := os.Link(path, keep); err != nil && !errors.Is(err, fs.ErrExist) {
-		return fmt.Errorf("keeping the cluster file of before: %w", err)
+		return fmt.Errorf("backing up the cluster file: %w", err)
 	}
 	if Sum(keep) != sum { // an earlier try may have ended here
-		return fmt.Errorf("%s is there, and is another file", keep)
+		return fmt.Errorf("%s already exists and is a different file", keep)
 	}
 	if err := os.Rename(tmp.Name(), path); err != nil {
 		return fmt.Errorf("replacing the cluster file: %w", err)
@@ -82,7 +82,7 @@ func TakeOut(path string, names []string, sum, keep string) error {
 // without leaves lines out of a text, which are told as LinesOf does.
 func without(text []byte, ranges []string) ([]byte, error) {
 	if len(ranges) == 0 {
-		return nil, errors.New("the nodes have no lines of their own")
+		return nil, errors.New("the nodes are not on separate lines")
 	}
 	gone := map[int]bool{}
 	for _, r := range ranges {
@@ -90,7 +90,7 @@ func without(text []byte, ranges []string) ([]byte, error) {
 		from, err := strconv.Atoi(first)
 		to, errTo := strconv.Atoi(last)
 		if err := errors.Join(err, errTo); err != nil {
-			return nil, fmt.Errorf("the lines %s: %w", r, err)
+			return nil, fmt.Errorf("lines %s: %w", r, err)
 		}
 		for ; from <= to; from++ {
 			gone[from] = true
@@ -132,7 +132,7 @@ func sameBut(path, without string, names []string) error {
 	was.Path, now.Path = "", ""
 	was.Stranger, now.Stranger = nil, nil
 	if !reflect.DeepEqual(was, now) {
-		return errors.New("the other nodes would not be the same")
+		return errors.New("the edit would change other nodes")
 	}
 	return nil
 }

@@ -84,7 +84,7 @@ func (s *supervisor) pick(f fault, names []string) ([]*node, error) {
 			return nil, fmt.Errorf("%w: no node %q", ErrBadNodes, name)
 		}
 		if slices.Contains(out, members[i]) {
-			return nil, fmt.Errorf("%w: %s is named twice", ErrBadNodes, name)
+			return nil, fmt.Errorf("%w: %s is listed twice", ErrBadNodes, name)
 		}
 		out = append(out, members[i])
 	}

@@ -215,7 +215,7 @@ func (c *crictl) show(what map[string]any) error {
 			return fmt.Errorf("reading the template: %w", err)
 		}
 		if err := t.Execute(c.out, what); err != nil {
-			return fmt.Errorf("filling the template: %w", err)
+			return fmt.Errorf("executing the template: %w", err)
 		}
 		_, err = fmt.Fprintln(c.out)
 		return err

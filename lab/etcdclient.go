@@ -28,11 +28,11 @@ func tlsFor(n nodeInfo) (*tls.Config, error) {
 	}
 	ca, err := os.ReadFile(authority)
 	if err != nil {
-		return nil, fmt.Errorf("reading the authority: %w", err)
+		return nil, fmt.Errorf("reading the CA: %w", err)
 	}
 	roots := x509.NewCertPool()
 	if !roots.AppendCertsFromPEM(ca) {
-		return nil, errors.New("the authority's file holds no certificate")
+		return nil, errors.New("the CA file contains no certificate")
 	}
 	return &tls.Config{Certificates: []tls.Certificate{pair}, RootCAs: roots, MinVersion: tls.VersionTLS12}, nil
 }
@@ -52,7 +52,7 @@ func dialEtcd(nodes ...nodeInfo) (*clientv3.Client, error) {
 		MaxCallSendMsgSize: 16 << 20,
 	})
 	if err != nil {
-		return nil, fmt.Errorf("making an etcd client: %w", err)
+		return nil, fmt.Errorf("creating an etcd client: %w", err)
 	}
 	return c, nil
 }

@@ -67,7 +67,7 @@ func faultEmptyCluster(ctx context.Context, s *supervisor, nodes []*node) error 
 	}
 	first := append(founded.BuildObjects([]string{"default", "kube-system", "kube-public", "kube-node-lease"}), dataset.GenerateObjects("clusterroles", 60)...)
 	if err := putAll(ctx, c, first); err != nil {
-		return fmt.Errorf("writing what a new Kubernetes has: %w", err)
+		return fmt.Errorf("writing the initial Kubernetes objects: %w", err)
 	}
 	return startAndDie(ctx, nodes[len(founders):], "member count is unequal", "could not retrieve cluster information")
 }
@@ -165,14 +165,14 @@ func (s *supervisor) backUpSlowly(ctx context.Context, c *clientv3.Client, n *no
 	}
 	b, err := os.ReadFile(whole)
 	if err != nil {
-		return fmt.Errorf("beginning a backup: %w", err)
+		return fmt.Errorf("starting a backup: %w", err)
 	}
 	script, half := "usr/bin/etcd-backup", len(b)/2
 	err = errors.Join(os.Remove(whole), os.WriteFile(rest, b[half:], 0o600), os.WriteFile(n.path(path), b[:half], 0o600),
 		writeNodeFile(n.path(script), fmt.Sprintf(backupScript, rest, n.path(path))), os.Chmod(n.path(script), 0o755),
 		writeNodeFile(n.path("usr/lib/systemd/system/"+unitBackup), fmt.Sprintf(backupUnit, n.path(script))))
 	if err != nil {
-		return fmt.Errorf("beginning a backup: %w", err)
+		return fmt.Errorf("starting a backup: %w", err)
 	}
 	u := n.units[unitBackup]
 	if err := u.reload(); err != nil {
@@ -236,7 +236,7 @@ func faultOldDatabase(ctx context.Context, s *supervisor, nodes []*node) error {
 	}
 	for _, n := range nodes {
 		if err := os.Rename(filepath.Join(dir, n.Name), dbOf(n)); err != nil {
-			return fmt.Errorf("putting the database of %s back: %w", n.Name, err)
+			return fmt.Errorf("reverting the database of %s: %w", n.Name, err)
 		}
 	}
 	if err := restore(); err != nil {
@@ -254,17 +254,17 @@ func (s *supervisor) snapshotOften(ctx context.Context, nodes []*node) (restore 
 			return nil, err
 		}
 		if before[n.Name], err = os.ReadFile(n.settings()); err != nil {
-			return nil, fmt.Errorf("reading the settings of %s: %w", n.Name, err)
+			return nil, fmt.Errorf("reading the config of %s: %w", n.Name, err)
 		}
 		often := snapshotCount.ReplaceAll(before[n.Name], []byte("${1}20"))
 		if err := os.WriteFile(n.settings(), often, 0o600); err != nil {
-			return nil, fmt.Errorf("changing the settings of %s: %w", n.Name, err)
+			return nil, fmt.Errorf("changing the config of %s: %w", n.Name, err)
 		}
 	}
 	return func() error {
 		for _, n := range nodes {
 			if err := os.WriteFile(n.settings(), before[n.Name], 0o600); err != nil {
-				return fmt.Errorf("restoring the settings of %s: %w", n.Name, err)
+				return fmt.Errorf("restoring the config of %s: %w", n.Name, err)
 			}
 		}
 		return nil

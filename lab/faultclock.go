@@ -76,7 +76,7 @@ func faultClock(ctx context.Context, s *supervisor, n *node) error {
 		return noEffect(n, err)
 	}
 	if ahead := time.Until(time.Unix(now, 0)); ahead < clockAhead/2 {
-		return noEffect(n, fmt.Errorf("its clock is ahead by %s only", ahead))
+		return noEffect(n, fmt.Errorf("its clock is only %s ahead", ahead))
 	}
 	return nil
 }

@@ -115,7 +115,7 @@ func faultStaleData(ctx context.Context, s *supervisor, n *node) error {
 		return err
 	}
 	if err := CopyTree(old, n.dataDir()); err != nil {
-		return fmt.Errorf("putting the old data back: %w", err)
+		return fmt.Errorf("restoring the old data: %w", err)
 	}
 	return startAndDie(ctx, []*node{n}, "is out of range")
 }
@@ -160,7 +160,7 @@ func leadElsewhere(ctx context.Context, n *node) error {
 	}
 	defer c.Close()
 	if err := etcdnode.LeadElsewhere(ctx, c); err != nil {
-		return fmt.Errorf("moving the leadership away from %s: %w", n.Name, err)
+		return fmt.Errorf("transferring leadership from %s: %w", n.Name, err)
 	}
 	return nil
 }

@@ -49,7 +49,7 @@ func faultDiskFull(ctx context.Context, s *supervisor, n *node) error {
 		return err
 	}
 	if err := n.ownDisk(ctx, filepath.Join(s.Dir, dirState)); err != nil {
-		return fmt.Errorf("giving %s a disk of its own: %w", n.Name, err)
+		return fmt.Errorf("mounting a separate disk for %s: %w", n.Name, err)
 	}
 	n.service.start()
 	if err := n.service.wait(ctx, func(st serviceState) bool { return st.Ready }); err != nil {
@@ -160,7 +160,7 @@ func otherDevice(a, b string) (bool, error) {
 	var of [2]unix.Stat_t
 	for i, path := range []string{a, b} {
 		if err := unix.Stat(path, &of[i]); err != nil {
-			return false, fmt.Errorf("looking at %s: %w", path, err)
+			return false, fmt.Errorf("checking %s: %w", path, err)
 		}
 	}
 	return of[0].Dev != of[1].Dev, nil
@@ -172,7 +172,7 @@ func mayMount() error {
 	var caps [2]unix.CapUserData
 	header := unix.CapUserHeader{Version: unix.LINUX_CAPABILITY_VERSION_3}
 	if err := unix.Capget(&header, &caps[0]); err != nil {
-		return fmt.Errorf("reading what this process may do: %w", err)
+		return fmt.Errorf("reading process capabilities: %w", err)
 	}
 	if caps[0].Effective&(1<<unix.CAP_SYS_ADMIN) == 0 {
 		return unix.EPERM

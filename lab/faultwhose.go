@@ -72,7 +72,7 @@ func Frozen(ctx context.Context, pid int, do func() error) error {
 func (s *supervisor) scratch() (string, error) {
 	dir, err := os.MkdirTemp(filepath.Join(s.Dir, dirState), "fault-")
 	if err != nil {
-		return "", fmt.Errorf("making a folder: %w", err)
+		return "", fmt.Errorf("creating a directory: %w", err)
 	}
 	return dir, nil
 }
@@ -123,7 +123,7 @@ func faultDisksBack(ctx context.Context, s *supervisor, nodes []*node) error {
 	for _, n := range nodes {
 		err := etcdnode.Empty(n.dataDir())
 		if err = errors.Join(err, CopyTree(filepath.Join(dir, n.Name), n.dataDir())); err != nil {
-			return fmt.Errorf("putting the disk of %s back: %w", n.Name, err)
+			return fmt.Errorf("reverting the disk of %s: %w", n.Name, err)
 		}
 	}
 	return s.startRevertedFirst(ctx, nodes, members)
@@ -174,7 +174,7 @@ func (s *supervisor) startServing(ctx context.Context, nodes []*node) error {
 // half of a guide. It is a cluster of its own then, beside the old one, and both take writes.
 func faultRestoredAlone(ctx context.Context, s *supervisor, nodes []*node) error {
 	if len(nodes) != 1 {
-		return fmt.Errorf("%w: one is restored alone, not %d", ErrBadNodes, len(nodes))
+		return fmt.Errorf("%w: only one node can be restored alone, not %d", ErrBadNodes, len(nodes))
 	}
 	n := nodes[0]
 	dir, err := s.scratch()

@@ -34,7 +34,7 @@ func (l *Lab) Kept() (Kept, error) {
 		err = json.Unmarshal(b, &k)
 	}
 	if err != nil {
-		return k, fmt.Errorf("reading what the fault has left: %w", err)
+		return k, fmt.Errorf("reading the data left by the fault: %w", err)
 	}
 	return k, nil
 }
@@ -45,7 +45,7 @@ func (s *supervisor) keep(k Kept) error {
 		err = os.WriteFile(keptFile(s.Dir), b, 0o600)
 	}
 	if err != nil {
-		return fmt.Errorf("noting what is left: %w", err)
+		return fmt.Errorf("recording the remaining data: %w", err)
 	}
 	return nil
 }

@@ -27,18 +27,18 @@ var (
 	// ErrNotRunning: no supervisor answers for this folder.
 	ErrNotRunning = control.ErrNotRunning
 	// ErrRunning: Up was asked to use a folder in which a lab runs.
-	ErrRunning = errors.New("a lab is running there already")
+	ErrRunning = errors.New("a lab is already running there")
 	// ErrNotEmpty: Up was asked to use a folder with something in it.
-	ErrNotEmpty = errors.New("the folder is not empty")
+	ErrNotEmpty = errors.New("the directory is not empty")
 	// ErrNoLab: the folder holds no lab.
-	ErrNoLab = errors.New("the folder holds no lab")
+	ErrNoLab = errors.New("the directory contains no lab")
 	// ErrBadOptions: Up's options make no sense.
-	ErrBadOptions = errors.New("bad lab options")
+	ErrBadOptions = errors.New("invalid lab options")
 	// ErrUnknownFault and ErrBadNodes: Break's arguments make no sense.
 	ErrUnknownFault = errors.New("unknown fault")
 	ErrBadNodes     = errors.New("bad choice of nodes")
 	// ErrNoEffect: a fault was injected, and its symptom did not show in time.
-	ErrNoEffect = errors.New("the fault did not show")
+	ErrNoEffect = errors.New("the fault did not take effect")
 	// ErrNoMount: a fault needs a file system of its own, which nobody may make here.
 	ErrNoMount = errors.New("no file system can be mounted")
 )
@@ -116,13 +116,13 @@ func (o *Options) check() error {
 	case o.Platform != PlatformSystemd && o.Platform != PlatformKubeadm:
 		return fmt.Errorf("%w: platform %q: the lab has %s and %s", ErrBadOptions, o.Platform, PlatformSystemd, PlatformKubeadm)
 	case o.Nodes < 1 || o.Nodes > maxNodes:
-		return fmt.Errorf("%w: %d nodes, not 1 to %d", ErrBadOptions, o.Nodes, maxNodes)
+		return fmt.Errorf("%w: %d nodes, must be 1 to %d", ErrBadOptions, o.Nodes, maxNodes)
 	case o.Spare < 0 || o.Nodes+o.Spare > maxNodes:
-		return fmt.Errorf("%w: %d nodes and %d spare machines, not %d at most", ErrBadOptions, o.Nodes, o.Spare, maxNodes)
+		return fmt.Errorf("%w: %d nodes and %d spares, must be at most %d in total", ErrBadOptions, o.Nodes, o.Spare, maxNodes)
 	case o.Spare > 0 && o.Platform == PlatformKubeadm:
-		return fmt.Errorf("%w: spare machines are for etcd as a unit: the lab has no kubeadm that joins them", ErrBadOptions)
+		return fmt.Errorf("%w: spare nodes need etcd as a systemd unit: the lab has no kubeadm to join them", ErrBadOptions)
 	case o.Keys < 10 || o.Keys > 200000:
-		return fmt.Errorf("%w: %d keys, not 10 to 200000", ErrBadOptions, o.Keys)
+		return fmt.Errorf("%w: %d keys, must be 10 to 200000", ErrBadOptions, o.Keys)
 	case !clusterName.MatchString(o.Cluster):
 		return fmt.Errorf("%w: cluster name %q", ErrBadOptions, o.Cluster)
 	}
@@ -166,19 +166,19 @@ func Up(ctx context.Context, o Options) (*Lab, error) {
 func claimDir(dir string) (path string, created bool, err error) {
 	if dir == "" {
 		if dir, err = os.MkdirTemp("", "novatui-lab-"); err != nil {
-			return "", false, fmt.Errorf("making the lab's folder: %w", err)
+			return "", false, fmt.Errorf("creating the lab directory: %w", err)
 		}
 		created = true
 	} else {
 		if dir, err = filepath.Abs(dir); err != nil {
-			return "", false, fmt.Errorf("finding the lab's folder: %w", err)
+			return "", false, fmt.Errorf("finding the lab directory: %w", err)
 		}
 		if created, err = claimGiven(dir); err != nil {
 			return "", false, err
 		}
 	}
 	if dir, err = filepath.EvalSymlinks(dir); err != nil {
-		return "", false, fmt.Errorf("finding the lab's folder: %w", err)
+		return "", false, fmt.Errorf("finding the lab directory: %w", err)
 	}
 	if bad := strings.IndexFunc(dir, func(r rune) bool {
 		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("/._-+@,~", r)
@@ -186,12 +186,12 @@ func claimDir(dir string) (path string, created bool, err error) {
 		if created {
 			_ = os.Remove(dir)
 		}
-		return "", false, fmt.Errorf("%w: the path %q may hold letters, digits and ._-+@,~ only: it goes into env and unit files", ErrBadOptions, dir)
+		return "", false, fmt.Errorf("%w: the path %q may contain only letters, digits and ._-+@,~ because it is used in env and unit files", ErrBadOptions, dir)
 	}
 	if err := os.Mkdir(filepath.Join(dir, dirState), 0o700); errors.Is(err, fs.ErrExist) {
 		return "", false, fmt.Errorf("%w: %s", ErrRunning, dir)
 	} else if err != nil {
-		return "", false, fmt.Errorf("making the lab's folder: %w", err)
+		return "", false, fmt.Errorf("creating the lab directory: %w", err)
 	}
 	return dir, created, nil
 }
@@ -201,12 +201,12 @@ func claimGiven(dir string) (created bool, err error) {
 	entries, err := os.ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		if err := os.MkdirAll(dir, 0o755); err != nil {
-			return false, fmt.Errorf("making the lab's folder: %w", err)
+			return false, fmt.Errorf("creating the lab directory: %w", err)
 		}
 		return true, nil
 	}
 	if err != nil {
-		return false, fmt.Errorf("reading the lab's folder: %w", err)
+		return false, fmt.Errorf("reading the lab directory: %w", err)
 	}
 	if len(entries) == 0 {
 		return false, nil
@@ -214,7 +214,7 @@ func claimGiven(dir string) (created bool, err error) {
 	if _, err := Open(dir); err == nil {
 		return false, fmt.Errorf("%w: %s", ErrRunning, dir)
 	} else if errors.Is(err, ErrNotRunning) {
-		return false, fmt.Errorf("%w: %s holds what is left of a lab: take it down first", ErrNotEmpty, dir)
+		return false, fmt.Errorf("%w: %s contains the remains of a lab: take it down first", ErrNotEmpty, dir)
 	}
 	return false, fmt.Errorf("%w: %s", ErrNotEmpty, dir)
 }
@@ -256,7 +256,7 @@ func (l *Lab) start(ctx context.Context, exe string, o orders) (err error) {
 		_ = cmd.Wait()
 	}()
 	if err := json.NewEncoder(stdin).Encode(o); err != nil {
-		return fmt.Errorf("giving orders: %w", err)
+		return fmt.Errorf("configuring the supervisor: %w", err)
 	}
 	stop := context.AfterFunc(ctx, func() {
 		_ = stdin.Close() // the supervisor takes its half-built lab down
@@ -272,7 +272,7 @@ func (l *Lab) start(ctx context.Context, exe string, o orders) (err error) {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
-		return fmt.Errorf("the supervisor ended without a word: %w%s", err, logTail(log.Name()))
+		return fmt.Errorf("the supervisor exited without a message: %w%s", err, logTail(log.Name()))
 	}
 	if ctx.Err() == nil && v.Error != "" {
 		return errors.New(v.Error)

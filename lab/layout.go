@@ -113,25 +113,25 @@ func layNode(n nodeInfo, all []nodeInfo, ca *etcdnode.Authority, tools string, u
 		err = layUnit(n, all, ca, tools, unitInEtc, files, links)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("laying node %s: %w", n.Name, err)
+		return nil, fmt.Errorf("setting up node %s: %w", n.Name, err)
 	}
 	for _, d := range []string{"etc/ssh", "opt/backup", "run/systemd/system", "tmp", "var/log"} {
 		if err := os.MkdirAll(n.path(d), 0o755); err != nil {
-			return nil, fmt.Errorf("laying node %s: %w", n.Name, err)
+			return nil, fmt.Errorf("setting up node %s: %w", n.Name, err)
 		}
 	}
 	if !n.Spare {
 		if err := os.MkdirAll(n.dataDir(), 0o700); err != nil {
-			return nil, fmt.Errorf("laying node %s: %w", n.Name, err)
+			return nil, fmt.Errorf("setting up node %s: %w", n.Name, err)
 		}
 	}
 	for name, text := range files {
 		if err := writeNodeFile(n.path(name), text); err != nil {
-			return nil, fmt.Errorf("laying node %s: %w", n.Name, err)
+			return nil, fmt.Errorf("setting up node %s: %w", n.Name, err)
 		}
 	}
 	if err := os.Chmod(n.path("usr/bin/hostname"), 0o755); err != nil {
-		return nil, fmt.Errorf("laying node %s: %w", n.Name, err)
+		return nil, fmt.Errorf("setting up node %s: %w", n.Name, err)
 	}
 	for name, target := range links {
 		err := os.MkdirAll(filepath.Dir(n.path(name)), 0o755)
@@ -139,7 +139,7 @@ func layNode(n nodeInfo, all []nodeInfo, ca *etcdnode.Authority, tools string, u
 			err = os.Symlink(target, n.path(name))
 		}
 		if err != nil {
-			return nil, fmt.Errorf("laying node %s: %w", n.Name, err)
+			return nil, fmt.Errorf("setting up node %s: %w", n.Name, err)
 		}
 	}
 	return newKey(n.path("etc/ssh/ssh_host_ed25519_key"), "root@"+n.Name)

@@ -19,7 +19,7 @@ var ofEtcd = []string{
 // the operating system is there, and nothing of etcd.
 func faultNewMachine(ctx context.Context, _ *supervisor, n *node) error {
 	if n.Kubeadm {
-		return fmt.Errorf("%w: new-machine is for etcd as a unit: the lab has no kubeadm that joins the machine", ErrBadNodes)
+		return fmt.Errorf("%w: new-machine needs etcd as a systemd unit: the lab has no kubeadm to join the node", ErrBadNodes)
 	}
 	if err := stop(ctx, n); err != nil {
 		return err

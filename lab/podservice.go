@@ -96,7 +96,7 @@ func (s podService) until(ctx context.Context, cond func() bool) error {
 		select {
 		case <-changed:
 		case <-ctx.Done():
-			return fmt.Errorf("the pod of etcd is %+v: %w", st, ctx.Err())
+			return fmt.Errorf("the etcd pod is %+v: %w", st, ctx.Err())
 		}
 	}
 }

@@ -18,7 +18,7 @@ import (
 // faultDeadNode takes the power from a node.
 func faultDeadNode(ctx context.Context, s *supervisor, n *node) error {
 	if n.sshd.IsOff() {
-		return fmt.Errorf("%w: %s has no power already", ErrBadNodes, n.Name)
+		return fmt.Errorf("%w: %s is already powered off", ErrBadNodes, n.Name)
 	}
 	for _, u := range n.units {
 		u.cut()
@@ -27,7 +27,7 @@ func faultDeadNode(ctx context.Context, s *supervisor, n *node) error {
 		n.runtime.close()
 	}
 	if err := n.sshd.PowerOff(ctx); err != nil {
-		return fmt.Errorf("silencing the SSH port of %s: %w", n.Name, err)
+		return fmt.Errorf("blocking the SSH port of %s: %w", n.Name, err)
 	}
 	// What an operator's session had left behind is in groups of its own.
 	ofNode := proc.FindByEnv(control.EnvNode + "=" + n.Name)
@@ -49,7 +49,7 @@ func (s *supervisor) powerOn(names []string) error {
 		}
 	}
 	if len(nodes) == 0 || len(names) > len(nodes) {
-		return fmt.Errorf("%w: only nodes without power can be switched on", ErrBadNodes)
+		return fmt.Errorf("%w: only powered-off nodes can be powered on", ErrBadNodes)
 	}
 	for _, n := range nodes {
 		s.logf("power on %s", n.Name)

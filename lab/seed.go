@@ -84,7 +84,7 @@ func saveSnapshot(ctx context.Context, n nodeInfo, path string, revision int64) 
 		return "", fmt.Errorf("taking the snapshot: %w", err)
 	}
 	if got.Header.Revision != revision {
-		return "", fmt.Errorf("taking the snapshot: revision is %d, not %d: somebody else writes", got.Header.Revision, revision)
+		return "", fmt.Errorf("taking the snapshot: revision is %d, not %d: another client is writing", got.Header.Revision, revision)
 	}
 	stream, err := c.Snapshot(ctx)
 	if err != nil {
@@ -111,11 +111,11 @@ func saveSnapshot(ctx context.Context, n nodeInfo, path string, revision int64) 
 func putArchives(nodes []nodeInfo, db, path string, at time.Time) error {
 	first := nodes[0].path(path)
 	if err := packSnapshot(db, first, at); err != nil {
-		return fmt.Errorf("packing the snapshot: %w", err)
+		return fmt.Errorf("compressing the snapshot: %w", err)
 	}
 	for _, n := range nodes[1:] {
 		if err := copySparse(first, n.path(path)); err != nil {
-			return fmt.Errorf("laying the snapshot: %w", err)
+			return fmt.Errorf("saving the snapshot: %w", err)
 		}
 	}
 	return nil

@@ -80,7 +80,7 @@ type supervisor struct {
 func playSupervisor() int {
 	var o orders
 	if err := json.NewDecoder(os.Stdin).Decode(&o); err != nil {
-		fmt.Fprintln(os.Stderr, "lab supervisor: reading the orders:", err)
+		fmt.Fprintln(os.Stderr, "lab supervisor: reading the config:", err)
 		return 2
 	}
 	report := os.NewFile(3, "report")
@@ -137,7 +137,7 @@ func (s *supervisor) untilLeft(ctx context.Context) {
 			}
 		}
 		if time.Since(last) > s.Idle {
-			s.logf("nobody has used the lab for %s", s.Idle)
+			s.logf("the lab has been idle for %s", s.Idle)
 			return
 		}
 	}
@@ -190,7 +190,7 @@ func (s *supervisor) boot(ctx context.Context) error {
 	}
 	s.exe = exe
 	if err := os.Chdir(s.Dir); err != nil { // for the notify sockets' short paths
-		return fmt.Errorf("entering the lab's folder: %w", err)
+		return fmt.Errorf("entering the lab directory: %w", err)
 	}
 	if s.guard, err = startGuard(exe, s.Dir); err != nil {
 		return fmt.Errorf("starting the guard: %w", err)
@@ -217,7 +217,7 @@ func (s *supervisor) boot(ctx context.Context) error {
 	s.logf("members are up")
 	data, ok := <-made
 	if !ok {
-		return errors.New("making the data failed, see supervisor.log")
+		return errors.New("generating the data failed, see supervisor.log")
 	}
 	infos := s.infos()
 	info, err := seed(ctx, infos, filepath.Join(s.Dir, dirState), data, s.kubernetes)
@@ -259,10 +259,10 @@ func (s *supervisor) asJoined(ctx context.Context) error {
 func executable() (string, error) {
 	exe, err := os.Executable()
 	if err != nil {
-		return "", fmt.Errorf("finding this program: %w", err)
+		return "", fmt.Errorf("finding the novatui binary: %w", err)
 	}
 	if exe, err = filepath.EvalSymlinks(exe); err != nil {
-		return "", fmt.Errorf("finding this program: %w", err)
+		return "", fmt.Errorf("finding the novatui binary: %w", err)
 	}
 	return exe, nil
 }
@@ -395,7 +395,7 @@ func (s *supervisor) waitUp(ctx context.Context) error {
 			return fmt.Errorf("%s did not come up: %w%s", n.Name, err, lastWords(n.service.said()))
 		}
 		if st := n.service.state(); st.Ended {
-			return fmt.Errorf("etcd on %s ended at once (%s)%s", n.Name, st.Result, lastWords(n.service.said()))
+			return fmt.Errorf("etcd on %s exited immediately (%s)%s", n.Name, st.Result, lastWords(n.service.said()))
 		}
 	}
 	return nil

@@ -118,15 +118,15 @@ func (c Command) Validate() error {
 	case len(c.Argv) == 0 || c.Argv[0] == "":
 		return fmt.Errorf("command without a program")
 	case c.Effect != Read && c.Effect != Change && c.Effect != Destroy:
-		return fmt.Errorf("command %q: effect %q is none of read, change, destroy", c.Argv[0], c.Effect)
+		return fmt.Errorf("command %q: effect %q is not one of read, change, destroy", c.Argv[0], c.Effect)
 	case c.Timeout <= 0:
 		return fmt.Errorf("command %q has no deadline", c.Argv[0])
 	case c.Detach && c.Stdin != "":
-		return fmt.Errorf("command %q: what runs detached has no standard input", c.Argv[0])
+		return fmt.Errorf("command %q: a detached command cannot have standard input", c.Argv[0])
 	}
 	for _, s := range slices.Concat(c.Argv, c.Env) {
 		if strings.ContainsRune(s, 0) {
-			return fmt.Errorf("command %q: an argument holds a NUL byte", c.Argv[0])
+			return fmt.Errorf("command %q: an argument contains a NUL byte", c.Argv[0])
 		}
 	}
 	for _, e := range c.Env {

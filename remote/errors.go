@@ -33,7 +33,7 @@ var (
 	// node was started anew, somebody killed it, its time was up) and nothing of
 	// it runs any more. It comes together with ErrOutcomeUnknown: what the command
 	// did until then must be asked of reality.
-	ErrJobGone = errors.New("the command was cut off on the node")
+	ErrJobGone = errors.New("the command was interrupted on the node")
 	// ErrDeclined: a question was answered with no, or not at all.
 	ErrDeclined = errors.New("declined")
 )
@@ -50,7 +50,7 @@ type ExitError struct {
 func (e *ExitError) Error() string {
 	s := fmt.Sprintf("%s: %s: exit status %d", e.Node, e.Line, e.Result.Exit)
 	if e.Result.Signal != "" {
-		s = fmt.Sprintf("%s: %s: ended by signal %s", e.Node, e.Line, e.Result.Signal)
+		s = fmt.Sprintf("%s: %s: killed by signal %s", e.Node, e.Line, e.Result.Signal)
 	}
 	if last := lastLine(e.Result.Stderr); last != "" {
 		s += ": " + last

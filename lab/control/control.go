@@ -104,22 +104,22 @@ func (a Address) Call(ctx context.Context, r Request, stdout, stderr io.Writer) 
 	stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
 	defer stop()
 	if err := json.NewEncoder(conn).Encode(r); err != nil {
-		return Reply{}, fmt.Errorf("asking the lab: %w", err)
+		return Reply{}, fmt.Errorf("contacting the lab: %w", err)
 	}
 	dec := json.NewDecoder(conn)
 	for {
 		var answer Reply
 		if err := dec.Decode(&answer); err != nil {
 			if ctx.Err() != nil {
-				return Reply{}, fmt.Errorf("asking the lab: %w", ctx.Err())
+				return Reply{}, fmt.Errorf("contacting the lab: %w", ctx.Err())
 			}
-			return Reply{}, fmt.Errorf("%w: the supervisor went away: %w", ErrNotRunning, err)
+			return Reply{}, fmt.Errorf("%w: the supervisor disconnected: %w", ErrNotRunning, err)
 		}
 		if _, err := stdout.Write(answer.Out); err != nil {
-			return Reply{}, fmt.Errorf("passing on what the lab says: %w", err)
+			return Reply{}, fmt.Errorf("forwarding the lab's output: %w", err)
 		}
 		if _, err := stderr.Write(answer.Err); err != nil {
-			return Reply{}, fmt.Errorf("passing on what the lab says: %w", err)
+			return Reply{}, fmt.Errorf("forwarding the lab's output: %w", err)
 		}
 		if answer.Done {
 			return answer, nil

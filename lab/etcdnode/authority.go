@@ -17,7 +17,7 @@ import (
 func (a *Authority) KeyPEM() ([]byte, error) {
 	der, err := x509.MarshalECPrivateKey(a.key)
 	if err != nil {
-		return nil, fmt.Errorf("writing the authority's key: %w", err)
+		return nil, fmt.Errorf("writing the CA key: %w", err)
 	}
 	return encode("EC PRIVATE KEY", der), nil
 }
@@ -26,11 +26,11 @@ func (a *Authority) KeyPEM() ([]byte, error) {
 func LoadAuthority(cert, key string) (*Authority, error) {
 	pair, err := tls.LoadX509KeyPair(cert, key)
 	if err != nil {
-		return nil, fmt.Errorf("reading the authority: %w", err)
+		return nil, fmt.Errorf("reading the CA: %w", err)
 	}
 	private, ok := pair.PrivateKey.(*ecdsa.PrivateKey)
 	if !ok {
-		return nil, fmt.Errorf("reading the authority: %s holds another kind of key", key)
+		return nil, fmt.Errorf("reading the CA: %s has an unsupported key type", key)
 	}
 	return &Authority{PEM: encode("CERTIFICATE", pair.Certificate[0]), cert: pair.Leaf, key: private}, nil
 }
@@ -39,7 +39,7 @@ func LoadAuthority(cert, key string) (*Authority, error) {
 func (a *Authority) Sign(request []byte) ([]byte, error) {
 	block, _ := pem.Decode(request)
 	if block == nil {
-		return nil, errors.New("this is no signing request")
+		return nil, errors.New("not a certificate signing request")
 	}
 	r, err := x509.ParseCertificateRequest(block.Bytes)
 	if err != nil {
@@ -50,7 +50,7 @@ func (a *Authority) Sign(request []byte) ([]byte, error) {
 	template.ExtraExtensions = r.Extensions // the names and usages that were asked for
 	der, err := x509.CreateCertificate(rand.Reader, template, a.cert, r.PublicKey, a.key)
 	if err != nil {
-		return nil, fmt.Errorf("answering a signing request: %w", err)
+		return nil, fmt.Errorf("signing a certificate: %w", err)
 	}
 	return encode("CERTIFICATE", der), nil
 }
@@ -68,7 +68,7 @@ func (a *Authority) EndAt(dir string, end time.Time) error {
 	}
 	for _, file := range files {
 		if err := a.endAt(file, end); err != nil {
-			return fmt.Errorf("giving %s another end: %w", file, err)
+			return fmt.Errorf("changing the expiry of %s: %w", file, err)
 		}
 	}
 	return nil

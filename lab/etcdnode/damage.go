@@ -17,19 +17,19 @@ import (
 func Scribble(path string, offset, length int64) error {
 	f, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {
-		return fmt.Errorf("damaging a file: %w", err)
+		return fmt.Errorf("corrupting a file: %w", err)
 	}
 	defer f.Close()
 	info, err := f.Stat()
 	if err != nil {
-		return fmt.Errorf("damaging a file: %w", err)
+		return fmt.Errorf("corrupting a file: %w", err)
 	}
 	length = min(length, info.Size()-offset)
 	if length <= 0 {
-		return fmt.Errorf("damaging a file: %s has only %d bytes", path, info.Size())
+		return fmt.Errorf("corrupting a file: %s has only %d bytes", path, info.Size())
 	}
 	if _, err := io.CopyN(io.NewOffsetWriter(f, offset), rand.Reader, length); err != nil {
-		return fmt.Errorf("damaging a file: %w", err)
+		return fmt.Errorf("corrupting a file: %w", err)
 	}
 	return f.Sync()
 }
@@ -83,7 +83,7 @@ func CorruptWAL(dir string) error {
 			return Scribble(segments[i], at+size-n, n)
 		}
 	}
-	return fmt.Errorf("no WAL record in %s is large enough to damage", dir)
+	return fmt.Errorf("no WAL record in %s is large enough to corrupt", dir)
 }
 
 // walSegments lists the segments of a WAL, oldest first.
@@ -132,14 +132,14 @@ func largestRecord(path string) (at, size int64, err error) {
 func Empty(dir string) error {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
-		return fmt.Errorf("emptying a folder: %w", err)
+		return fmt.Errorf("emptying a directory: %w", err)
 	}
 	for _, e := range entries {
 		if e.Name() == "lost+found" { // an empty ext4 has it
 			continue
 		}
 		if err := os.RemoveAll(filepath.Join(dir, e.Name())); err != nil {
-			return fmt.Errorf("emptying a folder: %w", err)
+			return fmt.Errorf("emptying a directory: %w", err)
 		}
 	}
 	return nil

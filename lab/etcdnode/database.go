@@ -28,7 +28,7 @@ func Keys(file string) (map[string][]byte, error) {
 	err = db.View(func(tx *bolt.Tx) error {
 		bucket := tx.Bucket([]byte("key"))
 		if bucket == nil {
-			return errors.New("no bucket of keys")
+			return errors.New("no key bucket")
 		}
 		return bucket.ForEach(func(revision, value []byte) error { // in the order of revisions
 			var kv mvccpb.KeyValue

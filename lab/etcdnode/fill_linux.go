@@ -12,11 +12,11 @@ import (
 func TakeRoom(path string, size int64) (err error) {
 	f, err := os.Create(path)
 	if err != nil {
-		return fmt.Errorf("taking room: %w", err)
+		return fmt.Errorf("allocating space: %w", err)
 	}
 	defer func() { err = errors.Join(err, f.Close()) }()
 	if err := unix.Fallocate(int(f.Fd()), 0, 0, size); err != nil {
-		return fmt.Errorf("taking room with %s: %w", path, err)
+		return fmt.Errorf("allocating space with %s: %w", path, err)
 	}
 	return nil
 }
@@ -30,7 +30,7 @@ func FillDisk(path string) (err error) {
 	defer func() { err = errors.Join(err, f.Close()) }()
 	var free unix.Statfs_t
 	if err := unix.Fstatfs(int(f.Fd()), &free); err != nil {
-		return fmt.Errorf("asking for free space: %w", err)
+		return fmt.Errorf("checking free space: %w", err)
 	}
 	// Less by less, until not even one block is to be had.
 	for chunk, at := int64(free.Bavail)*free.Bsize, int64(0); chunk >= free.Bsize; { //nolint:gosec // no disk has 2^63 blocks

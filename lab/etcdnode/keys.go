@@ -38,14 +38,14 @@ type Authority struct {
 func NewAuthority() (*Authority, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
-		return nil, fmt.Errorf("making the authority's key: %w", err)
+		return nil, fmt.Errorf("generating the CA key: %w", err)
 	}
 	template := certificate("etcd-ca", caLifetime)
 	template.IsCA, template.BasicConstraintsValid = true, true
 	template.KeyUsage = x509.KeyUsageCertSign | x509.KeyUsageDigitalSignature | x509.KeyUsageCRLSign
 	der, err := x509.CreateCertificate(rand.Reader, template, template, &key.PublicKey, key)
 	if err != nil {
-		return nil, fmt.Errorf("signing the authority: %w", err)
+		return nil, fmt.Errorf("signing the CA certificate: %w", err)
 	}
 	cert, err := x509.ParseCertificate(der)
 	return &Authority{PEM: encode("CERTIFICATE", der), cert: cert, key: key}, err
@@ -56,7 +56,7 @@ func NewAuthority() (*Authority, error) {
 func (a *Authority) Issue(commonName string, hosts ...string) (cert, key []byte, err error) {
 	private, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
-		return nil, nil, fmt.Errorf("making a key: %w", err)
+		return nil, nil, fmt.Errorf("generating a key: %w", err)
 	}
 	template := certificate(commonName, leafLifetime)
 	template.KeyUsage = x509.KeyUsageDigitalSignature
@@ -94,15 +94,15 @@ func encode(kind string, der []byte) []byte {
 func NewSSHKey(comment string) (private []byte, public string, err error) {
 	pub, priv, err := ed25519.GenerateKey(rand.Reader)
 	if err != nil {
-		return nil, "", fmt.Errorf("making an SSH key: %w", err)
+		return nil, "", fmt.Errorf("generating an SSH key: %w", err)
 	}
 	block, err := ssh.MarshalPrivateKey(priv, comment)
 	if err != nil {
-		return nil, "", fmt.Errorf("making an SSH key: %w", err)
+		return nil, "", fmt.Errorf("generating an SSH key: %w", err)
 	}
 	key, err := ssh.NewPublicKey(pub)
 	if err != nil {
-		return nil, "", fmt.Errorf("making an SSH key: %w", err)
+		return nil, "", fmt.Errorf("generating an SSH key: %w", err)
 	}
 	line := strings.TrimSuffix(string(ssh.MarshalAuthorizedKey(key)), "\n")
 	return pem.EncodeToMemory(block), line + " " + comment + "\n", nil

@@ -57,14 +57,14 @@ func UseUpQuota(ctx context.Context, c *clientv3.Client, prefix string) error {
 	value := make([]byte, 128<<10)
 	for i := 0; ; i++ {
 		if _, err := rand.Read(value); err != nil {
-			return fmt.Errorf("using up the quota: %w", err)
+			return fmt.Errorf("exhausting the quota: %w", err)
 		}
 		_, err := c.Put(ctx, prefix+strconv.Itoa(i%8), string(value))
 		if errors.Is(err, rpctypes.ErrNoSpace) {
 			return nil
 		}
 		if err != nil {
-			return fmt.Errorf("using up the quota: %w", err)
+			return fmt.Errorf("exhausting the quota: %w", err)
 		}
 	}
 }

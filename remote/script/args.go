@@ -25,13 +25,13 @@ func CheckPath(p string) error {
 	case !path.IsAbs(p):
 		return fmt.Errorf("%q is not absolute", p)
 	case path.Clean(p) != p:
-		return fmt.Errorf("%q is not in its simplest form (%q)", p, path.Clean(p))
+		return fmt.Errorf("%q is not a clean path (%q)", p, path.Clean(p))
 	case strings.ContainsFunc(p, unicode.IsControl):
-		return fmt.Errorf("%q holds control characters", p)
+		return fmt.Errorf("%q contains control characters", p)
 	case len(p) > 4000:
 		return errors.New("the path is longer than 4000 bytes")
 	case IsSlot(p):
-		return fmt.Errorf("%q holds a slot", p)
+		return fmt.Errorf("%q contains a placeholder", p)
 	}
 	return nil
 }
@@ -42,7 +42,7 @@ func CheckTag(tag string) error {
 		return (r < '0' || r > '9') && (r < 'a' || r > 'z') && (r < 'A' || r > 'Z') && r != '-' && r != '_'
 	}) < 0
 	if !ok {
-		return fmt.Errorf("%q cannot be a tag: letters, digits, - and _ only", tag)
+		return fmt.Errorf("%q is not a valid tag: use only letters, digits, - and _", tag)
 	}
 	return nil
 }

@@ -95,7 +95,7 @@ func (q *questions) put(ctx context.Context, w *watchdog, i inquiry) (answer str
 }
 
 // errAgain: the answer was wrong, which was found out here.
-var errAgain = errors.New("the answer was wrong")
+var errAgain = errors.New("incorrect response")
 
 // tick counts; with a key it notes that this question was declined now.
 func (q *questions) tick(declined string) int {

@@ -19,7 +19,7 @@ import (
 const sshStatus = 255
 
 // errNoBulk: ssh got no session, and nothing ran.
-var errNoBulk = errors.New("ssh got no session of its own")
+var errNoBulk = errors.New("ssh could not open a separate session")
 
 // bulkSession is a session that an ssh holds for us.
 func (o *openSSH) bulkSession(r route) (xssh.Channel, <-chan *xssh.Request, error) {
@@ -47,12 +47,12 @@ func (x *execution) bulkVerdict(r remote.Result) error {
 	case !x.bulk:
 		return nil
 	case r.Signal != "": // For a signal on the node, ssh has its own status.
-		return x.unknown(fmt.Errorf("ssh was ended by the signal %s on this machine", r.Signal))
+		return x.unknown(fmt.Errorf("ssh was killed by signal %s on this machine", r.Signal))
 	case r.Exit != sshStatus:
 		return nil
 	}
 	if !x.stdout.begun() && strings.Contains(string(x.stderr.before()), "session request failed") {
 		return errNoBulk // MaxSessions of the node
 	}
-	return x.unknown(errors.New("ssh ended without the status of the command"))
+	return x.unknown(errors.New("ssh exited without the command's exit status"))
 }

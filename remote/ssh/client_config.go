@@ -67,7 +67,7 @@ type destination struct {
 // says wins over ssh_config.
 func (t *Transport) resolve(d destination) (host, error) {
 	if strings.HasPrefix(d.address, "-") || d.address == "" || strings.HasPrefix(d.user, "-") {
-		return host{}, fmt.Errorf("%q is not a host", d.user+"@"+d.address)
+		return host{}, fmt.Errorf("%q is not a valid host", d.user+"@"+d.address)
 	}
 	values := settings{}
 	if !d.plain {
@@ -106,7 +106,7 @@ func (s settings) get(key string) string {
 func (t *Transport) fill(d destination, s settings) (host, error) {
 	home, err := os.UserHomeDir()
 	if err != nil {
-		return host{}, fmt.Errorf("finding the home folder: %w", err)
+		return host{}, fmt.Errorf("finding the home directory: %w", err)
 	}
 	me := localUser()
 	h := host{alias: d.address, hostname: s.get("hostname"), user: d.user, port: d.port}
@@ -234,7 +234,7 @@ func (x expander) paths(values []string) []string {
 }
 
 // noSSH says why ssh does not log in itself, which would understand everything.
-const noSSH = "but it is not installed here, cannot share a connection (ControlMaster), or is left out by NOVATUI_SSH"
+const noSSH = "but it is not installed here, cannot share a connection (ControlMaster), or is disabled by NOVATUI_SSH"
 
 // needsSSH are settings that only the program ssh understands. They decide whom to
 // trust, or how the host is reached, so that going on without them would be wrong.
@@ -254,7 +254,7 @@ func (t *Transport) parseConfig(d destination) (settings, error) {
 	if t.opts.ConfigFile == "" {
 		home, err := os.UserHomeDir()
 		if err != nil {
-			return nil, fmt.Errorf("finding the home folder: %w", err)
+			return nil, fmt.Errorf("finding the home directory: %w", err)
 		}
 		files = []string{filepath.Join(home, ".ssh", "config"), "/etc/ssh/ssh_config"}
 	}
@@ -269,7 +269,7 @@ func (t *Transport) parseConfig(d destination) (settings, error) {
 		}
 		config, err := ssh_config.DecodeBytes(b)
 		if err != nil {
-			return nil, fmt.Errorf("reading %s: %w; the program ssh would understand it, %s", file, err, noSSH)
+			return nil, fmt.Errorf("reading %s: %w; the ssh binary could parse it, %s", file, err, noSSH)
 		}
 		if err := values.add(config, d.address); err != nil {
 			return nil, fmt.Errorf("reading %s: %w", file, err)
@@ -286,7 +286,7 @@ func (s settings) add(config *ssh_config.Config, alias string) error {
 			return err
 		}
 		if value != "" && value != "none" {
-			return fmt.Errorf("only the program ssh understands %s, %s", key, noSSH)
+			return fmt.Errorf("only the ssh binary supports %s, %s", key, noSSH)
 		}
 	}
 	for key, several := range fallbackKeys {

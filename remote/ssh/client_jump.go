@@ -64,7 +64,7 @@ func (t *Transport) through(target host, like destination) ([]host, error) {
 		way[0].proxyJump = ""
 		way = append(hops, way...)
 		if len(way) > maxHops {
-			return nil, errors.New("more than " + strconv.Itoa(maxHops-1) + " jump hosts: ProxyJump goes in a circle")
+			return nil, errors.New("more than " + strconv.Itoa(maxHops-1) + " jump hosts: ProxyJump forms a loop")
 		}
 	}
 	return way, nil

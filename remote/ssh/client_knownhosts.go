@@ -188,11 +188,11 @@ func appendLine(h host, key xssh.PublicKey) (err error) {
 	}
 	defer func() { err = errors.Join(err, f.Close()) }()
 	if h.hostsGiven && !unfit(h.writeHosts, "").Zero() { // somebody has exchanged it meanwhile
-		return errors.New("it is no list of known hosts")
+		return errors.New("not a known_hosts file")
 	}
 	name := knownhosts.Normalize(h.hostKeyName())
 	if strings.ContainsAny(name, " \t\n,*?!|") {
-		return fmt.Errorf("%q cannot stand in known_hosts", name)
+		return fmt.Errorf("%q is not a valid name for known_hosts", name)
 	}
 	if h.hashHosts {
 		name = xknownhosts.HashHostname(name)

@@ -341,7 +341,7 @@ func (x *execution) verdict(r remote.Result) error {
 	}
 	switch {
 	case x.stdout.begun() && x.refusal != nil && x.s.Stdin != nil:
-		return x.unknown(errors.New("it was let in after all, without its input"))
+		return x.unknown(errors.New("it started late, without its input"))
 	case x.stdout.begun():
 		return nil
 	case x.refusal != nil && x.way.program == "sudo": // It has asked once more.

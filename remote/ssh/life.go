@@ -48,12 +48,12 @@ func (c *Conn) wait() {
 	last := c.links[len(c.links)-1]
 	<-last.over
 	if hop := c.lostHop(); hop != "" {
-		c.fail(fmt.Errorf("connection lost at the jump host %s, the node itself may well run", hop))
+		c.fail(fmt.Errorf("connection lost at the jump host %s, the node itself may still be up", hop))
 		return
 	}
 	for _, l := range c.links[:len(c.links)-1] {
 		if l.endsWithin(hopTime) {
-			c.fail(fmt.Errorf("connection lost at the jump host %s, the node itself may well run: %w", l.hop, closedBy(l, "the jump host")))
+			c.fail(fmt.Errorf("connection lost at the jump host %s, the node itself may still be up: %w", l.hop, closedBy(l, "the jump host")))
 			return
 		}
 	}
@@ -117,7 +117,7 @@ func (c *Conn) keepAlive() {
 		if tooLong {
 			err := verdict(all, c.patience())
 			if hop := c.lostHop(); hop != "" {
-				err = fmt.Errorf("connection lost: no answer to keepalives from the jump host %s; the node itself may well run", hop)
+				err = fmt.Errorf("connection lost: no response to keepalives from the jump host %s; the node itself may still be up", hop)
 			}
 			c.fail(err)
 			return
@@ -176,9 +176,9 @@ func verdict(all []*silence, most int) error {
 	}
 	silent := time.Since(s.link.raw.lastRead()).Round(time.Second)
 	if s.link.hop != "" {
-		return fmt.Errorf("connection lost: no answer to keepalives for %s from the jump host %s; the node itself may well run", silent, s.link.hop)
+		return fmt.Errorf("connection lost: no response to keepalives for %s from the jump host %s; the node itself may still be up", silent, s.link.hop)
 	}
-	return fmt.Errorf("connection lost: no answer to keepalives for %s", silent)
+	return fmt.Errorf("connection lost: no response to keepalives for %s", silent)
 }
 
 // askSession asks the node for a sign of life through a session: ssh closes its control

@@ -82,7 +82,7 @@ func (m marker) asks() string { return m.first + "-asks" }
 // empty one.
 func commandScript(m marker, c remote.Command, way rootWay, held bool) (string, error) {
 	if p := c.Argv[0]; strings.HasPrefix(p, "-") || strings.Contains(p, "=") {
-		return "", fmt.Errorf("%q is not a program", p)
+		return "", fmt.Errorf("%q is not a valid command name", p)
 	}
 	export := unsetFamilies(c.Env) + "export"
 	for _, e := range append([]string{"LC_ALL=C"}, c.Env...) {
@@ -130,7 +130,7 @@ func shellLine(script string) (string, error) {
 		line = `exec /bin/sh -c 'eval "$(printf %b "` + octal(script) + `")"'`
 	}
 	if len(line) > maxLine {
-		return "", fmt.Errorf("the command line is %d bytes long, %d are possible: use its standard input", len(line), maxLine)
+		return "", fmt.Errorf("the command line is %d bytes long, the limit is %d: use standard input", len(line), maxLine)
 	}
 	return line, nil
 }

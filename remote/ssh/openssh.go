@@ -71,7 +71,7 @@ func newOpenSSH(t *Transport, program string) (*openSSH, error) {
 	o.namesServers = namesServers(o.version)
 	for name, text := range o.configs() {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
-			return nil, errors.Join(fmt.Errorf("writing the configuration of ssh: %w", err), os.RemoveAll(dir))
+			return nil, errors.Join(fmt.Errorf("writing the ssh config: %w", err), os.RemoveAll(dir))
 		}
 	}
 	if o.ask, err = newAskServer(dir); err != nil {
@@ -96,7 +96,7 @@ func privateDir() (string, error) {
 		}
 		errs = append(errs, err)
 	}
-	return "", fmt.Errorf("making a private folder for the sockets of ssh: %w", errors.Join(errs...))
+	return "", fmt.Errorf("creating a private directory for ssh sockets: %w", errors.Join(errs...))
 }
 
 // configs are the two files that ssh reads instead of the operator's. The first one
@@ -274,7 +274,7 @@ func answersElse(err error) error {
 }
 
 // errSilent: an ssh that was connected before gets no answer from its host.
-var errSilent = errors.New("the host does not answer over the open connection")
+var errSilent = errors.New("the host is not responding on the open connection")
 
 // attach speaks over a control socket, and finds out how commands get root.
 func (o *openSSH) attach(ctx context.Context, v *visit, r route) (*Conn, error) {
@@ -306,14 +306,14 @@ func (o *openSSH) attach(ctx context.Context, v *visit, r route) (*Conn, error) 
 func dialControl(ctx context.Context, path string) (*xssh.Client, *counted, error) {
 	c, err := (&net.Dialer{Timeout: agentTime}).DialContext(ctx, "unix", path)
 	if err != nil {
-		return nil, nil, fmt.Errorf("joining ssh: %w", err)
+		return nil, nil, fmt.Errorf("attaching to the ssh connection: %w", err)
 	}
 	traffic := &counted{Conn: c}
 	_ = c.SetDeadline(time.Now().Add(agentTime)) // a Unix socket always has deadlines
 	conn, chans, reqs, err := xssh.NewControlClientConn(traffic)
 	if err != nil {
 		_ = c.Close()
-		return nil, nil, fmt.Errorf("joining ssh: %w", err)
+		return nil, nil, fmt.Errorf("attaching to the ssh connection: %w", err)
 	}
 	_ = c.SetDeadline(time.Time{})
 	return xssh.NewClient(conn, chans, reqs), traffic, nil
@@ -332,7 +332,7 @@ func listens(ctx context.Context, path string) bool {
 // look asks ssh how it would reach a host.
 func (o *openSSH) look(ctx context.Context, address string, plain bool, args []string) (route, error) {
 	if strings.HasPrefix(address, "-") || address == "" {
-		return route{}, fmt.Errorf("%q is not a host", address)
+		return route{}, fmt.Errorf("%q is not a valid host", address)
 	}
 	config := "config"
 	if plain {

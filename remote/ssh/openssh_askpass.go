@@ -64,15 +64,15 @@ func passOn(socket string, q askedQuestion) (givenAnswer, error) {
 	defer cancel()
 	c, err := (&net.Dialer{}).DialContext(ctx, "unix", socket)
 	if err != nil {
-		return givenAnswer{}, fmt.Errorf("asking novatui: %w", err)
+		return givenAnswer{}, fmt.Errorf("forwarding the prompt to novatui: %w", err)
 	}
 	defer c.Close() //nolint:errcheck // everything was said
 	if err := json.NewEncoder(c).Encode(q); err != nil {
-		return givenAnswer{}, fmt.Errorf("asking novatui: %w", err)
+		return givenAnswer{}, fmt.Errorf("forwarding the prompt to novatui: %w", err)
 	}
 	var a givenAnswer
 	if err := json.NewDecoder(io.LimitReader(c, maxAsked)).Decode(&a); err != nil {
-		return givenAnswer{}, fmt.Errorf("asking novatui: %w", err)
+		return givenAnswer{}, fmt.Errorf("forwarding the prompt to novatui: %w", err)
 	}
 	return a, nil
 }
@@ -98,20 +98,20 @@ type expected struct {
 func newAskServer(dir string) (*askServer, error) {
 	program, err := os.Executable()
 	if err != nil {
-		return nil, fmt.Errorf("finding this program, which asks for ssh: %w", err)
+		return nil, fmt.Errorf("finding the novatui binary for SSH_ASKPASS: %w", err)
 	}
 	if err := os.Symlink(program, filepath.Join(dir, askingProgram)); err != nil {
-		return nil, fmt.Errorf("preparing questions of ssh: %w", err)
+		return nil, fmt.Errorf("setting up ssh prompts: %w", err)
 	}
 	a := &askServer{dir: dir, runs: map[string]expected{}}
 	// The socket gets its name once somebody listens there: without a listener the folder would
 	// look like that of a program that was killed (see sweep).
 	path := filepath.Join(dir, askSocket)
 	if a.socket, err = net.Listen("unix", path+"-"); err != nil {
-		return nil, fmt.Errorf("preparing questions of ssh: %w", err)
+		return nil, fmt.Errorf("setting up ssh prompts: %w", err)
 	}
 	if err := os.Rename(path+"-", path); err != nil {
-		return nil, errors.Join(fmt.Errorf("preparing questions of ssh: %w", err), a.socket.Close())
+		return nil, errors.Join(fmt.Errorf("setting up ssh prompts: %w", err), a.socket.Close())
 	}
 	a.wg.Add(1)
 	go func() { defer a.wg.Done(); a.serve() }() // close waits for it

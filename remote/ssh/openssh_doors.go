@@ -100,7 +100,7 @@ func (o *openSSH) openHops(ctx context.Context, v *visit, r route, trust []strin
 	}
 	if depth > maxHops {
 		return &Error{Kind: remote.ErrUnreachable, Why: remote.FailureWay, Text: msg.M("ssh.config", "host", r.address,
-			"error", fmt.Sprintf("more than %d jump hosts: ProxyJump goes in a circle", maxHops))}
+			"error", fmt.Sprintf("more than %d jump hosts: ProxyJump forms a loop", maxHops))}
 	}
 	specs := strings.Split(r.proxyJump, ",")
 	for i, spec := range specs {

@@ -55,15 +55,15 @@ type sshLog struct {
 func newSSHLog(dir string) (*sshLog, error) {
 	f, err := os.CreateTemp(dir, "log-")
 	if err != nil {
-		return nil, fmt.Errorf("making the log of ssh: %w", err)
+		return nil, fmt.Errorf("creating the ssh log: %w", err)
 	}
 	path := f.Name()
 	if err := errors.Join(f.Close(), os.Remove(path), unix.Mkfifo(path, 0o600)); err != nil {
-		return nil, fmt.Errorf("making the log of ssh: %w", err)
+		return nil, fmt.Errorf("creating the ssh log: %w", err)
 	}
 	fd, err := unix.Open(path, unix.O_RDWR|unix.O_NONBLOCK|unix.O_CLOEXEC, 0)
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("reading the log of ssh: %w", err), os.Remove(path))
+		return nil, errors.Join(fmt.Errorf("reading the ssh log: %w", err), os.Remove(path))
 	}
 	return &sshLog{path: path, fd: fd, phase: remote.PhaseTCP}, nil
 }

@@ -37,7 +37,7 @@ func sharesConnections(program string) error {
 	}
 	values := parseSettings(string(out))
 	if master := values.get("controlmaster"); master != "" && (master != "auto" || values.get("controlpath") == "") {
-		return fmt.Errorf("%s shares no connection (ControlMaster)", program)
+		return fmt.Errorf("%s does not support connection sharing (ControlMaster)", program)
 	}
 	return nil
 }

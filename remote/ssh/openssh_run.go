@@ -103,10 +103,10 @@ func (s *sshRun) login(ctx context.Context) (err error) {
 func unnamedFile(dir string) (*os.File, error) {
 	f, err := os.CreateTemp(dir, "said-")
 	if err != nil {
-		return nil, fmt.Errorf("making a file for what servers say: %w", err)
+		return nil, fmt.Errorf("creating a file for server messages: %w", err)
 	}
 	if err := os.Remove(f.Name()); err != nil {
-		return nil, errors.Join(fmt.Errorf("making a file for what servers say: %w", err), f.Close())
+		return nil, errors.Join(fmt.Errorf("creating a file for server messages: %w", err), f.Close())
 	}
 	return f, nil
 }

@@ -45,7 +45,7 @@ func (c *Conn) findPrivilege(ctx context.Context, began time.Time) error {
 	}
 	found := regexp.MustCompile(`(?m)^`+who.first+who.second+`=(\d+)$`).FindAllStringSubmatch(string(r.Stdout), -1)
 	if len(found) == 0 {
-		return c.probeFailed(errors.New("no user id in the answer"))
+		return c.probeFailed(errors.New("no user ID in the output"))
 	}
 	if c.uid, err = strconv.Atoi(found[0][1]); err != nil {
 		return c.probeFailed(err)
@@ -67,8 +67,8 @@ func (c *Conn) probeFailed(err error) error {
 // Why a way does not lead to root.
 var (
 	errWrongPassword = errors.New("the password was not accepted")
-	errWantsPassword = errors.New("a password is wanted")
-	errNoWay         = errors.New("no way to root")
+	errWantsPassword = errors.New("a password is required")
+	errNoWay         = errors.New("cannot become root")
 )
 
 // findRoot looks for another way to root than plain sudo, which said what it lacks:

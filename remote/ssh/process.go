@@ -38,7 +38,7 @@ func (p *process) prepare() error {
 		if err != nil {
 			closeFiles(p.ours[:i]...)
 			closeFiles(p.theirs[:i]...)
-			return fmt.Errorf("making a pipe: %w", err)
+			return fmt.Errorf("creating a pipe: %w", err)
 		}
 		p.ours[i], p.theirs[i] = r, w
 		if i == 0 {

@@ -45,7 +45,7 @@ func (c *Conn) Dial(ctx context.Context, network, addr string) (net.Conn, error)
 		return fail(msg.M("ssh.tunnel", "addr", addr, "error", raw(err)), err)
 	}
 	within, cancel := context.WithTimeoutCause(ctx, c.opts.Timeouts.Session,
-		fmt.Errorf("no answer within %s", c.opts.Timeouts.Session))
+		fmt.Errorf("no response within %s", c.opts.Timeouts.Session))
 	defer cancel()
 	ch, reqs, err := c.open(within, "direct-tcpip", tunnelRequest(h, port), release)
 	if err == nil {
@@ -123,7 +123,7 @@ func newChannelConn(ch xssh.Channel, reqs <-chan *xssh.Request) *channelConn {
 	return c
 }
 
-var errNoDeadline = errors.New("a channel has no deadlines")
+var errNoDeadline = errors.New("SSH channels do not support deadlines")
 
 func (c *channelConn) LocalAddr() net.Addr              { return tunnelAddr("127.0.0.1:0") }
 func (c *channelConn) RemoteAddr() net.Addr             { return tunnelAddr("0.0.0.0:0") }

@@ -47,7 +47,7 @@ ssh.auth-too-many:
   other: "{{.target}} refused the login after {{.n}} keys: too many attempts. Tried: {{.tried}}. Set the right key in the cluster file as ssh: { identity_files: [ … ] }."
 ssh.auth-closed: "{{.target}} disconnected during login: {{.error}}"
 ssh.login-refused: "ssh could not log in as {{.target}}{{if .said}}: “{{.said}}”{{else}}.{{end}} Try ssh to {{.address}} as that user in another terminal: once that works, so will novatui."
-ssh.login-declined: "login as {{.target}} was canceled: a prompt got no reply."
+ssh.login-declined: "login as {{.target}} was cancelled: a prompt got no reply."
 ssh.tried-keys: "keys {{.keys}}"
 ssh.tried-agent-dead: "agent {{.agent}} is not responding: {{.error}}"
 ssh.tried-agent-empty: "the agent has no keys"

@@ -288,7 +288,7 @@ func ParseSpan(s string) (time.Duration, error) {
 		}
 		n, err := strconv.ParseFloat(rest[:digits], 64)
 		if err != nil {
-			return 0, fmt.Errorf("%q is no time span", s)
+			return 0, fmt.Errorf("%q is not a valid time span", s)
 		}
 		rest = strings.TrimLeft(rest[digits:], " ")
 		unit := time.Second
@@ -299,7 +299,7 @@ func ParseSpan(s string) (time.Duration, error) {
 			}
 		}
 		if rest != "" && (rest[0] < '0' || rest[0] > '9') {
-			return 0, fmt.Errorf("%q is no time span", s)
+			return 0, fmt.Errorf("%q is not a valid time span", s)
 		}
 		total += time.Duration(n * float64(unit))
 	}
