@@ -30,7 +30,7 @@ func TestReferenceIsTrue(t *testing.T) {
 			t.Errorf("example %d: %v", i+1, err)
 		}
 		for _, w := range warnings {
-			if !strings.Contains(w.Error(), "does not exist") {
+			if !strings.Contains(w.Error(), "is missing or unreadable") {
 				t.Errorf("example %d: %v", i+1, w)
 			}
 		}

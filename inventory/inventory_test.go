@@ -94,8 +94,8 @@ var problems = []struct {
 }{
 	{"empty", "", []string{"f.yaml:1: The file is empty"}},
 	{"only a comment", "# x\n", []string{"f.yaml:1: The file is empty"}},
-	{"a list", "- a\n", []string{"f.yaml:1: Here the cluster file must hold keys"}},
-	{"not YAML", "cluster: a\nnodes: [\n", []string{"This is not valid YAML"}},
+	{"a list", "- a\n", []string{"f.yaml:1: Expected keys and values in the cluster file"}},
+	{"not YAML", "cluster: a\nnodes: [\n", []string{"Invalid YAML"}},
 	{"tab", "cluster: a\nnodes:\n\t- a\n", []string{"f.yaml:3: This line is indented with a tab"}},
 	{"two documents", "cluster: a\n" + nodesOK + "---\ncluster: b\n", []string{"f.yaml:3: A second YAML document"}},
 	{"no cluster", nodesOK, []string{"f.yaml:1: The key cluster is missing"}},
@@ -105,44 +105,44 @@ var problems = []struct {
 	{"unknown key", "cluster: a\n" + nodesOK + "frobnicate: 1\n", []string{`f.yaml:3: Unknown key "frobnicate" in the cluster file. Remove it or use one of: cluster, environment`}},
 	{"misspelt key", "cluster: a\n" + nodesOK + "\nenviroment: lab\n", []string{`f.yaml:4: Unknown key "enviroment" in the cluster file. Did you mean "environment"?`}},
 	{"dash for underscore", "cluster: a\n" + nodesOK + "ssh: {identity-files: [x]}\n", []string{`Unknown key "identity-files" in ssh. Did you mean "identity_files"?`}},
-	{"key of another block", "cluster: a\nnodes:\n - name: a\n   port: 22\n", []string{`f.yaml:4: The key "port" does not stand here. Put it inside ssh`}},
+	{"key of another block", "cluster: a\nnodes:\n - name: a\n   port: 22\n", []string{`f.yaml:4: The key "port" is misplaced. Move it under ssh`}},
 	{"merge key", "cluster: a\n" + nodesOK + "ssh:\n  <<: {user: x}\n", []string{`f.yaml:4: Unknown key "<<" in ssh`}},
 	{"key that is a list", "cluster: a\n" + nodesOK + "? [a]\n: b\n", []string{`Unknown key "…"`}},
-	{"key twice", "cluster: a\n" + nodesOK + "cluster: b\n", []string{`f.yaml:3: The key "cluster" is already given on line 1`}},
-	{"name twice", "cluster: a\nnodes:\n - {name: a, address: x}\n - {name: a, address: y}\n - {name: c}\n", []string{"f.yaml:4: The name a is already taken by the node on line 3"}},
+	{"key twice", "cluster: a\n" + nodesOK + "cluster: b\n", []string{`f.yaml:3: The key "cluster" is already set on line 1`}},
+	{"name twice", "cluster: a\nnodes:\n - {name: a, address: x}\n - {name: a, address: y}\n - {name: c}\n", []string{"f.yaml:4: The name a is already used on line 3"}},
 	{"address twice", "cluster: a\nnodes:\n - {name: a, address: x}\n - {name: b, address: X, ssh: {port: 22}}\n - {name: c}\n", []string{"f.yaml:4: The address X with the same port is already on line 3"}},
-	{"node without anything", "cluster: a\nnodes:\n - {root: /x}\n", []string{"f.yaml:3: This node has neither a name nor an address"}},
-	{"node that is a word", "cluster: a\nnodes: [x]\n", []string{"f.yaml:2: Here an entry of nodes must hold keys"}},
+	{"node without anything", "cluster: a\nnodes:\n - {root: /x}\n", []string{"f.yaml:3: This node has no name or address"}},
+	{"node that is a word", "cluster: a\nnodes: [x]\n", []string{"f.yaml:2: Expected keys and values in an entry of nodes"}},
 	{"port 0", "cluster: a\n" + nodesOK + "ssh: {port: 0}\n", []string{`f.yaml:3: The value "0" of ssh.port is not a port`}},
 	{"port in words", "cluster: a\n" + nodesOK + "ssh: {port: ssh}\n", []string{`is not a port`}},
 	{"port too large", "cluster: a\n" + nodesOK + "ssh: {port: 65536}\n", []string{`is not a port`}},
-	{"environment", "cluster: a\n" + nodesOK + "environment: prod\n", []string{`f.yaml:3: The value "prod" of environment is not known. Use one of: production, staging, lab`}},
-	{"platform", "cluster: a\n" + nodesOK + "platform: kubeadmin\n", []string{`The value "kubeadmin" of platform is not known. Did you mean "kubeadm"?`}},
-	{"language", "cluster: a\n" + nodesOK + "language: de\n", []string{`The value "de" of language is not known`}},
-	{"sudo", "cluster: a\n" + nodesOK + "ssh: {sudo: always}\n", []string{`The value "always" of ssh.sudo is not known. Use one of: auto, never`}},
-	{"name with a space", "cluster: a b\n" + nodesOK, []string{`f.yaml:1: The value "a b" of cluster is no simple name`}},
-	{"name with a slash", "cluster: ../x\n" + nodesOK, []string{`is no simple name`}},
-	{"name like an option", "cluster: a\nnodes: [{name: -x}]\n", []string{`is no simple name`}},
-	{"name with a newline", "cluster: \"a\\nb\"\n" + nodesOK, []string{`f.yaml:1: The value of cluster holds a line break or an invisible character: "a␊b"`}},
-	{"address with an escape", "cluster: a\nnodes: [{name: a, address: \"x\\e[2J\"}]\n", []string{`The value of address holds a line break or an invisible character: "x␛[2J"`}},
-	{"path that reads backwards", "cluster: a\n" + nodesOK + "etcd: {bin_dir: \"/opt/\\u202Ex\"}\n", []string{`The value of etcd.bin_dir holds a line break or an invisible character`}},
-	{"address with a user", "cluster: a\nnodes: [{name: a, address: me@x}]\n", []string{`The address "me@x" holds a user`}},
-	{"address with a port", "cluster: a\nnodes: [{name: a, address: \"x:22\"}]\n", []string{`The address "x:22" holds a port`}},
-	{"address like an option", "cluster: a\nnodes: [{name: a, address: -oProxyCommand=x}]\n", []string{`is not a host name`}},
-	{"user like an option", "cluster: a\n" + nodesOK + "ssh: {user: -l}\n", []string{`"-l" is not a user name`}},
-	{"jump", "cluster: a\n" + nodesOK + "ssh: {jump: \"a,-b\"}\n", []string{`"-b" is not a jump host`}},
-	{"jump port", "cluster: a\n" + nodesOK + "ssh: {jump: \"a:70000\"}\n", []string{`"a:70000" is not a jump host`}},
-	{"path that ssh reads otherwise", "cluster: a\nnodes: [{name: a, ssh: {known_hosts: '/a\" \"/b'}}]\n", []string{`f.yaml:2: The path "/a" "/b" of ssh.known_hosts holds a quotation mark`}},
+	{"environment", "cluster: a\n" + nodesOK + "environment: prod\n", []string{`f.yaml:3: Unknown value "prod" for environment. Use one of: production, staging, lab`}},
+	{"platform", "cluster: a\n" + nodesOK + "platform: kubeadmin\n", []string{`Unknown value "kubeadmin" for platform. Did you mean "kubeadm"?`}},
+	{"language", "cluster: a\n" + nodesOK + "language: de\n", []string{`Unknown value "de" for language`}},
+	{"sudo", "cluster: a\n" + nodesOK + "ssh: {sudo: always}\n", []string{`Unknown value "always" for ssh.sudo. Use one of: auto, never`}},
+	{"name with a space", "cluster: a b\n" + nodesOK, []string{`f.yaml:1: The value "a b" of cluster is not a valid name`}},
+	{"name with a slash", "cluster: ../x\n" + nodesOK, []string{`is not a valid name`}},
+	{"name like an option", "cluster: a\nnodes: [{name: -x}]\n", []string{`is not a valid name`}},
+	{"name with a newline", "cluster: \"a\\nb\"\n" + nodesOK, []string{`f.yaml:1: The value of cluster contains a line break or an invisible character: "a␊b"`}},
+	{"address with an escape", "cluster: a\nnodes: [{name: a, address: \"x\\e[2J\"}]\n", []string{`The value of address contains a line break or an invisible character: "x␛[2J"`}},
+	{"path that reads backwards", "cluster: a\n" + nodesOK + "etcd: {bin_dir: \"/opt/\\u202Ex\"}\n", []string{`The value of etcd.bin_dir contains a line break or an invisible character`}},
+	{"address with a user", "cluster: a\nnodes: [{name: a, address: me@x}]\n", []string{`The address "me@x" includes a user`}},
+	{"address with a port", "cluster: a\nnodes: [{name: a, address: \"x:22\"}]\n", []string{`The address "x:22" includes a port`}},
+	{"address like an option", "cluster: a\nnodes: [{name: a, address: -oProxyCommand=x}]\n", []string{`is not a hostname`}},
+	{"user like an option", "cluster: a\n" + nodesOK + "ssh: {user: -l}\n", []string{`"-l" is not a valid user name`}},
+	{"jump", "cluster: a\n" + nodesOK + "ssh: {jump: \"a,-b\"}\n", []string{`"-b" is not a valid jump host`}},
+	{"jump port", "cluster: a\n" + nodesOK + "ssh: {jump: \"a:70000\"}\n", []string{`"a:70000" is not a valid jump host`}},
+	{"path that ssh reads otherwise", "cluster: a\nnodes: [{name: a, ssh: {known_hosts: '/a\" \"/b'}}]\n", []string{`f.yaml:2: The path "/a" "/b" of ssh.known_hosts contains a quote`}},
 	{"relative root", "cluster: a\nnodes: [{name: a, root: lab}]\n", []string{`f.yaml:2: The path "lab" of root must be absolute`}},
-	{"root /", "cluster: a\nnodes: [{name: a, root: /}]\n", []string{`The path of root must not be / itself`}},
+	{"root /", "cluster: a\nnodes: [{name: a, root: /}]\n", []string{`The path of root must not be /.`}},
 	{"env file relative", "cluster: a\n" + nodesOK + "etcd: {env_file: etcd.env}\n", []string{`The path "etcd.env" of etcd.env_file must be absolute`}},
-	{"bin dir with ..", "cluster: a\n" + nodesOK + "etcd: {bin_dir: /opt/../x}\n", []string{`The path "/opt/../x" of etcd.bin_dir holds ".."`}},
-	{"unit", "cluster: a\n" + nodesOK + "etcd: {unit: a/b}\n", []string{`"a/b" is not the name of a systemd unit`}},
-	{"snapshots without dir", "cluster: a\n" + nodesOK + "snapshots: [{}]\n", []string{`f.yaml:3: This entry of snapshots has no folder`}},
+	{"bin dir with ..", "cluster: a\n" + nodesOK + "etcd: {bin_dir: /opt/../x}\n", []string{`The path "/opt/../x" of etcd.bin_dir contains ".."`}},
+	{"unit", "cluster: a\n" + nodesOK + "etcd: {unit: a/b}\n", []string{`"a/b" is not a valid systemd unit name`}},
+	{"snapshots without dir", "cluster: a\n" + nodesOK + "snapshots: [{}]\n", []string{`f.yaml:3: This snapshots entry has no directory`}},
 	{"snapshots not a list", "cluster: a\n" + nodesOK + "snapshots: /tmp\n", []string{`The value of snapshots must be a list`}},
-	{"readyz", "cluster: a\n" + nodesOK + "kubernetes: {readyz: 127.0.0.1:6443}\n", []string{`is not a web address`}},
-	{"tilde of another", "cluster: a\n" + nodesOK + "ssh: {known_hosts: [~bob/x]}\n", []string{`The path "~bob/x" of ssh.known_hosts cannot be resolved`}},
-	{"value that is a list", "cluster: [a]\n" + nodesOK, []string{`f.yaml:1: The value of cluster must be one word or number`}},
+	{"readyz", "cluster: a\n" + nodesOK + "kubernetes: {readyz: 127.0.0.1:6443}\n", []string{`is not a URL`}},
+	{"tilde of another", "cluster: a\n" + nodesOK + "ssh: {known_hosts: [~bob/x]}\n", []string{`The path "~bob/x" of ssh.known_hosts cannot be expanded`}},
+	{"value that is a list", "cluster: [a]\n" + nodesOK, []string{`f.yaml:1: The value of cluster must be a single word or number`}},
 	{"several at once, in order", "cluser: a\nnodes:\n - {name: a, ssh: {port: x}}\nenvironment: x\n", []string{"f.yaml:1: Unknown key", "f.yaml:1: The key cluster", "f.yaml:3:", "f.yaml:4:"}},
 }
 
@@ -178,9 +178,9 @@ func TestProblemsNameTheLineAndTheRemedy(t *testing.T) {
 
 func TestWarnings(t *testing.T) {
 	for name, c := range map[string]struct{ text, want string }{
-		"even":      {"cluster: a\nnodes: [{name: a}, {name: b}]\n", "f.yaml:2: There are 2 nodes. An even number"},
-		"dir twice": {"cluster: a\n" + nodesOK + "snapshots: [{dir: /tmp}, {dir: /tmp/}]\n", "f.yaml:3: The folder /tmp is listed twice"},
-		"no key":    {"cluster: a\n" + nodesOK + "ssh: {identity_files: no-such-key}\n", "f.yaml:3: The key file /dir/no-such-key under"},
+		"even":      {"cluster: a\nnodes: [{name: a}, {name: b}]\n", "f.yaml:2: There are 2 nodes. An even-sized cluster"},
+		"dir twice": {"cluster: a\n" + nodesOK + "snapshots: [{dir: /tmp}, {dir: /tmp/}]\n", "f.yaml:3: The directory /tmp is listed twice"},
+		"no key":    {"cluster: a\n" + nodesOK + "ssh: {identity_files: no-such-key}\n", "f.yaml:3: The key file /dir/no-such-key in ssh.identity_files"},
 	} {
 		_, warnings, err := parse([]byte(c.text), "f.yaml", "/dir", "/dir/f.yaml", "/home/me")
 		if err != nil || len(warnings) != 1 || !strings.HasPrefix(warnings[0].Error(), c.want) {
@@ -194,7 +194,7 @@ func TestRussian(t *testing.T) {
 	if err != nil || len(warnings) != 1 {
 		t.Fatal(err, warnings)
 	}
-	if s := msg.New("ru").S(warnings[0].Message()); !strings.HasPrefix(s, "f.yaml:2: Здесь 2 узла.") {
+	if s := msg.New("ru").S(warnings[0].Message()); !strings.HasPrefix(s, "f.yaml:2: Указано 2 узла.") {
 		t.Error(s)
 	}
 }
@@ -202,7 +202,7 @@ func TestRussian(t *testing.T) {
 func TestLoadSaysWhyAFileCannotBeRead(t *testing.T) {
 	dir := t.TempDir()
 	for path, want := range map[string]string{
-		filepath.Join(dir, "none.yaml"): "There is no such file",
+		filepath.Join(dir, "none.yaml"): "No such file",
 		dir:                             "not a regular file",
 		write(t, dir, "big.yaml", strings.Repeat("#\n", maxFile)): "larger than",
 	} {
@@ -242,12 +242,12 @@ func TestFromNodes(t *testing.T) {
 		"a,a":                     "listed twice",
 		"u@a:23,A:23":             "listed twice",
 		"a,a:22":                  "listed twice",
-		"-x":                      "not a host name",
-		"u@-oProxy=x":             "not a host name",
-		"-l@a":                    "not a user name",
+		"-x":                      "not a hostname",
+		"u@-oProxy=x":             "not a hostname",
+		"-l@a":                    "not a valid user name",
 		"a:0":                     "not a port",
-		"a b":                     "not a host name",
-		"a\x1b[2J,b,c":            "not a host name",
+		"a b":                     "not a hostname",
+		"a\x1b[2J,b,c":            "not a hostname",
 	} {
 		if _, err := FromNodes(list); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\x1b") {
 			t.Errorf("%q: got %v, want %q", list, err, want)

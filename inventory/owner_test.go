@@ -53,12 +53,12 @@ func TestOwners(t *testing.T) {
 		want       string // a part of what is said
 	}{
 		"root's":                            {0, -1, 0, 0o664, "", ""},
-		"somebody's":                        {somebody, -1, 0, 0o644, "", "belongs to uid 54321"},
+		"somebody's":                        {somebody, -1, 0, 0o644, "", "is owned by uid 54321"},
 		"his who called sudo":               {somebody, -1, somebody, 0o664, "54321", ""},
 		"his, and root's group writes":      {somebody, -1, 0, 0o664, "54321", ""}, // root's own group
 		"root's, and a group writes":        {0, -1, somebody, 0o664, "", "(mode 0664)"},
-		"a link of root's to somebody's":    {somebody, 0, 0, 0o644, "", "belongs to uid 54321"},
-		"somebody's link to a file of ours": {0, somebody, 0, 0o644, "", "belongs to uid 54321"},
+		"a link of root's to somebody's":    {somebody, 0, 0, 0o644, "", "is owned by uid 54321"},
+		"somebody's link to a file of ours": {0, somebody, 0, 0o644, "", "is owned by uid 54321"},
 		"root's link to root's":             {0, 0, 0, 0o644, "", ""},
 	} {
 		t.Run(name, func(t *testing.T) {

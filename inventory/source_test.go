@@ -116,45 +116,45 @@ func TestInventoryRules(t *testing.T) {
 // the file is.
 func TestSourcesAreStrict(t *testing.T) {
 	for text, want := range map[string]string{
-		"[kube_node]\nw":                               "hosts:1: .*no hosts in any of these groups",
+		"[kube_node]\nw":                               "hosts:1: .*no hosts in the groups",
 		"[etcd]\nm[3:1]":                               "hosts:2: .*range",
 		"[etcd]\nm[1:999999999]":                       "hosts:2: .*range",
 		"[etcd]\nm[1:3":                                "hosts:2: .*range",
-		"[etcd]\nm 'open":                              "hosts:2: .*not understood",
-		"[etcd]\nm alone":                              "hosts:2: .*not understood",
-		"[etcd:what]\nm":                               "hosts:1: .*not understood",
-		"[etcd]\nm\n[x:vars]\nnothing":                 "hosts:4: .*not understood",
+		"[etcd]\nm 'open":                              "hosts:2: .*Cannot parse",
+		"[etcd]\nm alone":                              "hosts:2: .*Cannot parse",
+		"[etcd:what]\nm":                               "hosts:1: .*Cannot parse",
+		"[etcd]\nm\n[x:vars]\nnothing":                 "hosts:4: .*Cannot parse",
 		"[etcd:children]\na\n[a:children]\na":          "hosts:\\d: .*contains itself",
 		"[etcd]\nm ansible_host={{ip}}":                "hosts:2: .*Only Ansible",
-		"[etcd]\nm ansible_host='a b'":                 "hosts:2: .*not a host name",
-		"[etcd]\nm ansible_host=-oProxy=x":             "hosts:2: .*not a host name",
-		"[etcd]\nm\n[etcd:vars]\nansible_user=u # who": "hosts:4: .*comment on a line of its own",
+		"[etcd]\nm ansible_host='a b'":                 "hosts:2: .*not a hostname",
+		"[etcd]\nm ansible_host=-oProxy=x":             "hosts:2: .*not a hostname",
+		"[etcd]\nm\n[etcd:vars]\nansible_user=u # who": "hosts:4: .*comment to a separate line",
 		"cluster: c\nnodes:\n- name: m\n\taddress: x":  "hosts:4: .*indented with a tab",
 		"cluster: c\n\tnodes: [ m ]":                   "hosts:2: .*indented with a tab",
 		"[etcd]\nm ansible_port=x":                     "hosts:2: .*not a port",
-		"[etcd]\nm ansible_user=$(id)":                 "hosts:2: .*not a user name",
+		"[etcd]\nm ansible_user=$(id)":                 "hosts:2: .*not a valid user name",
 		"[etcd]\na ansible_host=m\nb ansible_host=M":   "hosts:3: .*already on line 2",
 		"[etcd]\nm ansible_ssh_common_args='-o ProxyCommand=\"nc %h %p\"'":                   "hosts:2: .*ProxyCommand=nc",
 		"[etcd]\nm ansible_ssh_extra_args='-o ProxyCommand=\"sh -c id\"'":                    "hosts:2: .*ProxyCommand=sh.* in ansible_ssh_extra_args",
 		"[etcd]\nm ansible_ssh_extra_args='-o \"ProxyCommand ssh -W %h:%p b id\"'":           "hosts:2: .*in ansible_ssh_extra_args",
 		"[etcd]\nm ansible_ssh_args='-o ProxyCommand=\"ssh -o ProxyCommand=id -W %h:%p b\"'": "hosts:2: .*in ansible_ssh_args",
 		"[etcd]\nm ansible_ssh_extra_args='-F ssh-bastion.conf'":                             "hosts:2: .*ssh-bastion.conf",
-		"[etcd]\nm ansible_ssh_extra_args='-o ProxyCommand=\"ssh -i k -W %h:%p b\"'":         "hosts:2: .*key of its own, /dir/k",
-		"[bastion]\nb ansible_ssh_private_key_file=k\n[etcd]\nm":                             "hosts:2: .*key of its own, /dir/k",
-		"[bastion]\nb ansible_user=$(id)\n[etcd]\nm":                                         "hosts:2: .*not a user name",
-		"[etcd]\nm ansible_user=\xe8\xe2\xe0\xed":                                            "hosts:2: .*not UTF-8",
-		"cluster: \xe8\nnodes: [ { name: m } ]":                                              "hosts:1: .*cluster holds letters that are not UTF-8",
-		"etcd: { hosts: [ m ] }":                                                             "hosts:1: .*hosts of a group",
+		"[etcd]\nm ansible_ssh_extra_args='-o ProxyCommand=\"ssh -i k -W %h:%p b\"'":         "hosts:2: .*its own key, /dir/k",
+		"[bastion]\nb ansible_ssh_private_key_file=k\n[etcd]\nm":                             "hosts:2: .*its own key, /dir/k",
+		"[bastion]\nb ansible_user=$(id)\n[etcd]\nm":                                         "hosts:2: .*not a valid user name",
+		"[etcd]\nm ansible_user=\xe8\xe2\xe0\xed":                                            "hosts:2: .*not valid UTF-8",
+		"cluster: \xe8\nnodes: [ { name: m } ]":                                              "hosts:1: .*cluster is not valid UTF-8",
+		"etcd: { hosts: [ m ] }":                                                             "hosts:1: .*hosts of an Ansible inventory group",
 		"[etcd]\nm ansible_ssh_common_args='-F other'":                                       "hosts:2: .*ansible_ssh_common_args",
-		"[etcd]\nm ansible_ssh_common_args='-J $(id)'":                                       "hosts:2: .*not a jump host",
-		"[etcd]\n" + strings.Repeat("m", 70):                                                 "hosts:2: .*no simple name",
-		"[etcd]\nm[1:60]":                                                                    "hosts:1: .*No etcd has as many",
+		"[etcd]\nm ansible_ssh_common_args='-J $(id)'":                                       "hosts:2: .*not a valid jump host",
+		"[etcd]\n" + strings.Repeat("m", 70):                                                 "hosts:2: .*not a valid name",
+		"[etcd]\nm[1:60]":                                                                    "hosts:1: .*too many for an etcd cluster",
 		"etcd: { hosts: { m: { ansible_host: !vault x } } }":                                 "hosts:1: .*Only Ansible",
-		"all:\n  hosts: { m: }\n  what: x\n":                                                 "hosts:3: .*not understood",
+		"all:\n  hosts: { m: }\n  what: x\n":                                                 "hosts:3: .*Cannot parse",
 		"clusters: []\ncontexts: []\ncurrent-context: \"\"\n":                                "hosts:1: .*no cluster for its current context",
 		"clusters: x\ncontexts: []\nusers: [ secret ]":                                       "hosts:1: .*looks like a kubeconfig",
-		"contexts: []\nclusters:\n- cluster: { server: \"https://127.0.0.1\" }":              "hosts:3: .*every machine itself",
-		"contexts: []\nclusters:\n- cluster: { server: nowhere }":                            "hosts:3: .*not a web address",
+		"contexts: []\nclusters:\n- cluster: { server: \"https://127.0.0.1\" }":              "hosts:3: .*a loopback address",
+		"contexts: []\nclusters:\n- cluster: { server: nowhere }":                            "hosts:3: .*not a URL",
 	} {
 		_, _, err := parseAny([]byte(text), "hosts", "/dir", "/dir/hosts", "/home/me")
 		if err == nil || !regexp.MustCompile(want).MatchString(err.Error()) || strings.Contains(err.Error(), "secret") {
@@ -218,7 +218,7 @@ func TestRetyped(t *testing.T) {
 // TestCapitals: a variable that Ansible does not know is not taken, and not passed over in silence.
 func TestCapitals(t *testing.T) {
 	c, warnings, err := parseAny([]byte("[etcd]\nm\n[etcd:vars]\nAnsible_User=ops\n"), "hosts", "/dir", "/dir/hosts", "/home/me")
-	if err != nil || c.Nodes[0].User != "" || len(warnings) != 1 || !strings.Contains(warnings[0].Error(), "hosts:4: Ansible does not know Ansible_User") {
+	if err != nil || c.Nodes[0].User != "" || len(warnings) != 1 || !strings.Contains(warnings[0].Error(), "hosts:4: Ansible does not recognize Ansible_User") {
 		t.Errorf("%+v, %v, %v", c.Nodes, warnings, err)
 	}
 }

@@ -121,7 +121,7 @@ func TestResultCheck(t *testing.T) {
 	if !errors.As(err, &exit) || err.Error() != "n1: etcdctl x: exit status 2: last ␛[31mline" {
 		t.Errorf("got %v", err)
 	}
-	if err := (Result{Exit: 137, Signal: "KILL"}).Check("n1", c); err == nil || err.Error() != "n1: etcdctl x: ended by signal KILL" {
+	if err := (Result{Exit: 137, Signal: "KILL"}).Check("n1", c); err == nil || err.Error() != "n1: etcdctl x: killed by signal KILL" {
 		t.Errorf("got %v", err)
 	}
 }

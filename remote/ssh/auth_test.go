@@ -70,7 +70,7 @@ func TestAgent(t *testing.T) {
 	t.Run("a lab does not ask it", func(t *testing.T) {
 		n := s.Node("n1")
 		n.IdentityFiles = []string{filepath.Join(t.TempDir(), "none")}
-		fails(t, transport(t, opts), n, remote.ErrAuth, "the agent was left out")
+		fails(t, transport(t, opts), n, remote.ErrAuth, "agent skipped")
 	})
 	t.Run("IdentityAgent none", func(t *testing.T) {
 		o := opts
@@ -96,11 +96,11 @@ func TestNoAgentSaysWhatWasTried(t *testing.T) {
 	opts := patient()
 	opts.ConfigFile = config(t, "")
 	fails(t, transport(t, opts), hostNode(s), remote.ErrAuth, "no agent (SSH_AUTH_SOCK is not set)", "no key files in ~/.ssh",
-		"The server takes: publickey", "ssh-add")
+		"The server accepts: publickey", "ssh-add")
 	t.Setenv("SSH_AUTH_SOCK", filepath.Join(t.TempDir(), "gone"))
-	fails(t, transport(t, opts), hostNode(s), remote.ErrAuth, "gone does not answer")
+	fails(t, transport(t, opts), hostNode(s), remote.ErrAuth, "gone is not responding")
 	t.Setenv("SSH_AUTH_SOCK", startAgent(t))
-	fails(t, transport(t, opts), hostNode(s), remote.ErrAuth, "the agent holds no keys")
+	fails(t, transport(t, opts), hostNode(s), remote.ErrAuth, "the agent has no keys")
 
 	dead, err := net.Listen("unix", filepath.Join(os.TempDir(), "novatui-dead-agent"))
 	if err != nil {
@@ -108,7 +108,7 @@ func TestNoAgentSaysWhatWasTried(t *testing.T) {
 	}
 	defer dead.Close() //nolint:errcheck // the test is over
 	t.Setenv("SSH_AUTH_SOCK", dead.Addr().String())
-	fails(t, transport(t, opts), hostNode(s), remote.ErrAuth, "novatui-dead-agent does not answer")
+	fails(t, transport(t, opts), hostNode(s), remote.ErrAuth, "novatui-dead-agent is not responding")
 
 	refusing := newServer(t, remotetest.ServerOptions{NoKeys: true})
 	fails(t, transport(t, patient()), refusing.Node("n1"), remote.ErrAuth, "was refused", refusing.Key())
@@ -230,7 +230,7 @@ func TestPasswords(t *testing.T) {
 	t.Parallel()
 	for _, method := range []string{"password", "keyboard-interactive"} {
 		s := newServer(t, remotetest.ServerOptions{NoKeys: true, Password: "s3cret", PasswordMethods: []string{method}})
-		fails(t, transport(t, patient()), s.Node("n1"), remote.ErrAuth, "nobody to ask for a password", method)
+		fails(t, transport(t, patient()), s.Node("n1"), remote.ErrAuth, "cannot prompt for a password", method)
 
 		o := answers(t, "password", "wrong", "password", "s3cret")
 		opts := patient()
@@ -255,7 +255,7 @@ func TestPasswords(t *testing.T) {
 		}
 		o = answers(t)
 		opts.Asker = o
-		fails(t, transport(t, opts), s.Node("n1"), remote.ErrAuth, "a question was declined")
+		fails(t, transport(t, opts), s.Node("n1"), remote.ErrAuth, "a prompt was declined")
 		if o.count() != 1 {
 			t.Errorf("asked %d times after a no", o.count())
 		}
@@ -272,7 +272,7 @@ func TestCodeAfterAKey(t *testing.T) {
 	if q := o.asked[0]; o.count() != 1 || q.Kind != "code" || q.Secret || !strings.Contains(q.Subject, "Verification code:") {
 		t.Errorf("asked %+v", o.asked)
 	}
-	fails(t, transport(t, patient()), s.Node("n1"), remote.ErrAuth, "The server takes: keyboard-interactive")
+	fails(t, transport(t, patient()), s.Node("n1"), remote.ErrAuth, "The server accepts: keyboard-interactive")
 }
 
 func TestQuestionsComeOneAtATime(t *testing.T) {

@@ -72,7 +72,7 @@ func TestUnreachable(t *testing.T) {
 		s := newServer(t, remotetest.ServerOptions{})
 		s.Stop()
 		faster(t, 5*time.Second, func() {
-			fails(t, transport(t, patient()), s.Node("n1"), remote.ErrUnreachable, "refuses connections")
+			fails(t, transport(t, patient()), s.Node("n1"), remote.ErrUnreachable, "refused the connection")
 		})
 	})
 	t.Run("no such name", func(t *testing.T) {
@@ -83,7 +83,7 @@ func TestUnreachable(t *testing.T) {
 		s := newServer(t, remotetest.ServerOptions{})
 		s.SilentBanner.Store(true)
 		faster(t, 5*time.Second, func() {
-			fails(t, transport(t, quick()), s.Node("n1"), remote.ErrUnreachable, "no answer within 0.7 s while checking the host key")
+			fails(t, transport(t, quick()), s.Node("n1"), remote.ErrUnreachable, "timed out after 0.7s while checking the host key")
 		})
 	})
 	t.Run("silent after the login", func(t *testing.T) {
@@ -92,7 +92,7 @@ func TestUnreachable(t *testing.T) {
 		o := patient()
 		o.Timeouts.Privilege = 700 * time.Millisecond
 		faster(t, 5*time.Second, func() {
-			fails(t, transport(t, o), s.Node("n1"), remote.ErrUnreachable, "no answer within 0.7 s while checking root's rights")
+			fails(t, transport(t, o), s.Node("n1"), remote.ErrUnreachable, "timed out after 0.7s while checking root access")
 		})
 	})
 	t.Run("accepts into a backlog and never serves", func(t *testing.T) {
@@ -104,7 +104,7 @@ func TestUnreachable(t *testing.T) {
 		defer ln.Close() //nolint:errcheck // the test is over
 		n := newServer(t, remotetest.ServerOptions{}).Node("n1")
 		n.Port = ln.Addr().(*net.TCPAddr).Port
-		faster(t, 5*time.Second, func() { fails(t, transport(t, quick()), n, remote.ErrUnreachable, "no answer within") })
+		faster(t, 5*time.Second, func() { fails(t, transport(t, quick()), n, remote.ErrUnreachable, "timed out after") })
 	})
 	t.Run("not SSH", func(t *testing.T) {
 		n := newServer(t, remotetest.ServerOptions{}).Node("n1")
@@ -167,7 +167,7 @@ func TestKeepAlive(t *testing.T) {
 	faster(t, 10*time.Second, func() {
 		_, err := c.Run(within(t), sh("sleep 60"), remote.Streams{})
 		wantKind(t, err, remote.ErrOutcomeUnknown)
-		if !strings.Contains(err.Error(), "no answer to keepalives") {
+		if !strings.Contains(err.Error(), "no response to keepalives") {
 			t.Errorf("got %v", err)
 		}
 	})
@@ -176,9 +176,9 @@ func TestKeepAlive(t *testing.T) {
 func TestShellsThatRunNothing(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ shell, want string }{
-		"nologin":    {loginShell(t, `echo "This account is currently not available."; exit 1`), "cannot run commands: its login shell ended with status 1 (This account is currently not available.)"},
-		"false":      {"/bin/false", "its login shell ended with status 1 ()"},
-		"restricted": {loginShell(t, `[ "$2" = true ] && exit 0; echo "restricted: exec" >&2; exit 1`), "restricted shell that does not run /bin/sh (restricted: exec)"},
+		"nologin":    {loginShell(t, `echo "This account is currently not available."; exit 1`), "cannot run commands: its login shell exited with status 1 (This account is currently not available.)"},
+		"false":      {"/bin/false", "its login shell exited with status 1 ()"},
+		"restricted": {loginShell(t, `[ "$2" = true ] && exit 0; echo "restricted: exec" >&2; exit 1`), "restricted shell that cannot run /bin/sh (restricted: exec)"},
 		"swallows":   {"/bin/true", "restricted shell"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -208,10 +208,10 @@ FAKE_UID=0 exec "$@"
 	for name, c := range map[string]struct{ sudo, want string }{
 		"works":               {works, ""},
 		"lectures and works":  {"echo 'We trust you have received the usual lecture'; echo lecture >&2\n" + works, ""},
-		"password":            {"echo 'sudo: требуется пароль' >&2; exit 1\n", "sudo without a password does not work (sudo: требуется пароль)"},
-		"claims to have done": {"echo ok; exit 0\n", "sudo without a password does not work"},
-		"becomes another":     {"shift 2; FAKE_UID=33 exec \"$@\"\n", "sudo without a password does not work"},
-		"is not there":        {"", "sudo without a password does not work"},
+		"password":            {"echo 'sudo: требуется пароль' >&2; exit 1\n", "passwordless sudo failed (sudo: требуется пароль)"},
+		"claims to have done": {"echo ok; exit 0\n", "passwordless sudo failed"},
+		"becomes another":     {"shift 2; FAKE_UID=33 exec \"$@\"\n", "passwordless sudo failed"},
+		"is not there":        {"", "passwordless sudo failed"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			bin := t.TempDir()
@@ -280,7 +280,7 @@ func TestJumpHosts(t *testing.T) {
 	o := patient()
 	o.Timeouts.HostKey = 3 * time.Second // for each host on the way
 	faster(t, 10*time.Second, func() {
-		err := fails(t, transport(t, o), n, remote.ErrUnreachable, "no answer within 3 s while checking the host key")
+		err := fails(t, transport(t, o), n, remote.ErrUnreachable, "timed out after 3s while checking the host key")
 		if strings.Contains(err.Error(), "jump host") {
 			t.Errorf("the jump hosts answered: %v", err)
 		}
@@ -290,9 +290,9 @@ func TestJumpHosts(t *testing.T) {
 	second.ChangeHostKeys()
 	fails(t, transport(t, patient()), n, remote.ErrHostKeyChanged, "at the jump host 127.0.0.1: ")
 	bastion.Stop()
-	fails(t, transport(t, patient()), n, remote.ErrUnreachable, "at the jump host 127.0.0.1: ", "refuses connections")
+	fails(t, transport(t, patient()), n, remote.ErrUnreachable, "at the jump host 127.0.0.1: ", "refused the connection")
 	n.Jump = "-oProxyCommand=x"
-	fails(t, transport(t, patient()), n, remote.ErrUnreachable, "is not a host")
+	fails(t, transport(t, patient()), n, remote.ErrUnreachable, "is not a valid host")
 }
 
 // config writes an ssh_config and points HOME at an empty folder.
@@ -344,7 +344,7 @@ Host *
 				t.Error("the jump host was used although the node says none")
 			}
 			n.Port = 1
-			fails(t, transport(t, o), n, remote.ErrUnreachable, "127.0.0.1:1 refuses connections")
+			fails(t, transport(t, o), n, remote.ErrUnreachable, "127.0.0.1:1 refused the connection")
 		})
 	}
 	t.Run("broken file", func(t *testing.T) {
@@ -360,7 +360,7 @@ Host *
 		faster(t, 5*time.Second, func() {
 			_, err := transport(t, o).Connect(ctx, remote.Node{Name: "n1", Address: "a"}, nil)
 			wantKind(t, err, remote.ErrUnreachable)
-			if !strings.Contains(err.Error(), "given up while reading the SSH configuration") {
+			if !strings.Contains(err.Error(), "aborted while reading the SSH configuration") {
 				t.Errorf("got %v", err)
 			}
 		})
@@ -368,7 +368,7 @@ Host *
 	t.Run("jump hosts in a circle", func(t *testing.T) {
 		o := overSSH()
 		o.ConfigFile = config(t, "Host a\n  ProxyJump b\nHost b\n  ProxyJump a\n")
-		fails(t, transport(t, o), remote.Node{Name: "n1", Address: "a"}, remote.ErrUnreachable, "goes in a circle")
+		fails(t, transport(t, o), remote.Node{Name: "n1", Address: "a"}, remote.ErrUnreachable, "forms a loop")
 	})
 }
 
@@ -407,7 +407,7 @@ Host expired
 		t.Errorf("got %q", r.Stdout)
 	}
 	faster(t, 5*time.Second, func() { _ = c.Close() })
-	for address, want := range map[string]string{"dead": "without a word", "expired": "token expired"} {
+	for address, want := range map[string]string{"dead": "with no error message", "expired": "token expired"} {
 		n.Address = address
 		faster(t, 15*time.Second, func() {
 			if err := fails(t, transport(t, o), n, remote.ErrUnreachable); !strings.Contains(err.Error(), want) {

@@ -110,7 +110,7 @@ func testFaultBlackHole(t *testing.T, o Options) {
 		out, err = inMidst(t, c, func() { began = time.Now(); hole.BlackHole(true) })
 	})
 	wantKind(t, err, remote.ErrOutcomeUnknown)
-	if !strings.Contains(err.Error(), "no answer to keepalives") || out != "first\nhalf\n" {
+	if !strings.Contains(err.Error(), "no response to keepalives") || out != "first\nhalf\n" {
 		t.Errorf("got %q, %v", out, err)
 	}
 	t.Logf("verdict after %s", time.Since(began).Round(10*time.Millisecond))
@@ -184,7 +184,7 @@ func TestFaultStoppedServer(t *testing.T) {
 	o := patient()
 	o.Timeouts.HostKey = time.Second
 	faster(t, 3*time.Second, func() {
-		fails(t, transport(t, o), s.node(), remote.ErrUnreachable, "no answer within 1 s while checking the host key")
+		fails(t, transport(t, o), s.node(), remote.ErrUnreachable, "timed out after 1s while checking the host key")
 	})
 	if err := s.process.Signal(syscall.SIGCONT); err != nil {
 		t.Fatal(err)
@@ -242,7 +242,7 @@ func testFaultBastionDies(t *testing.T, o Options) {
 		c := connect(t, brisk(o), n)
 		_, err := inMidst(t, c, fault)
 		wantKind(t, err, remote.ErrOutcomeUnknown)
-		for _, part := range []string{"the jump host 127.0.0.1", "the node itself may well run"} {
+		for _, part := range []string{"the jump host 127.0.0.1", "the node itself may still be up"} {
 			if !strings.Contains(err.Error(), part) {
 				t.Errorf("%s: %q is not in: %v", name, part, err)
 			}

@@ -34,7 +34,7 @@ func TestUnknownHostKey(t *testing.T) {
 	n := s.Node("n1")
 	n.KnownHosts = []string{filepath.Join(t.TempDir(), "new", "folder", "known_hosts"), s.KnownHosts() + ".none"}
 
-	fails(t, transport(t, patient()), n, remote.ErrHostKeyUnknown, fingerprint, "ssh-ed25519", "nobody can be asked")
+	fails(t, transport(t, patient()), n, remote.ErrHostKeyUnknown, fingerprint, "ssh-ed25519", "novatui cannot prompt")
 	for name, o := range map[string]*operator{
 		"silence": answers(t), "no": answers(t, "host-key", "no"), "a word": answers(t, "host-key", "maybe"),
 		"another fingerprint": answers(t, "host-key", fingerprint+"x"),
@@ -180,10 +180,10 @@ func TestCertificateAuthorities(t *testing.T) {
 	plain := newServer(t, remotetest.ServerOptions{})
 	s = plain
 	// skeema/knownhosts#17: an authority for * made plain hosts "changed".
-	fails(t, transport(t, patient()), with(authority("*", ca.PublicKey())), remote.ErrHostKeyUnknown, "nobody can be asked")
+	fails(t, transport(t, patient()), with(authority("*", ca.PublicKey())), remote.ErrHostKeyUnknown, "novatui cannot prompt")
 	run(t, connect(t, patient(), with(authority("*", ca.PublicKey()), s.KnownHostsLine(s.HostKeys()[0]))), "true")
 	fails(t, transport(t, patient()), with("@revoked * "+string(xssh.MarshalAuthorizedKey(s.HostKeys()[0])), s.KnownHostsLine(s.HostKeys()[0])),
-		remote.ErrHostKeyChanged, "is revoked by")
+		remote.ErrHostKeyChanged, "is revoked in")
 }
 
 func TestSeveralNodesAcceptedAtOnce(t *testing.T) {
@@ -312,7 +312,7 @@ func TestKnownHostsThatCannotBeWritten(t *testing.T) {
 	opts.Asker = answers(t, "host-key", "yes", "host-key", "yes")
 	opts.Warn = func(_ string, m msg.Msg) { warned = append(warned, msg.New("en").S(m)) }
 	run(t, connect(t, opts, n), "true")
-	if len(warned) != 1 || !strings.Contains(warned[0], "could not be saved in /proc/novatui/known_hosts") {
+	if len(warned) != 1 || !strings.Contains(warned[0], "cannot save the accepted host key to /proc/novatui/known_hosts") {
 		t.Errorf("warned %q", warned)
 	}
 }

@@ -233,7 +233,7 @@ func TestOpenSSHHostKeysAndLogin(t *testing.T) {
 	n = s.node()
 	s.key("wrong")
 	n.IdentityFiles = []string{s.path("wrong")}
-	fails(t, transport(t, patient()), n, remote.ErrAuth, s.path("wrong"), "The server takes: publickey")
+	fails(t, transport(t, patient()), n, remote.ErrAuth, s.path("wrong"), "The server accepts: publickey")
 }
 
 func TestOpenSSHMaxSessions(t *testing.T) { both(t, testOpenSSHMaxSessions) }
