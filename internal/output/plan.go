@@ -71,7 +71,7 @@ func describeConfirmation(plan engine.Plan) msg.Msg {
 	return msg.M("saved-plan.confirm.optional", "final", plan.NoReturnAt() > 0)
 }
 
-// describeNoReturn says after which stage there is no way back, and why.
+// describeNoReturn says from which stage there is no rollback, and why.
 func describeNoReturn(plan engine.Plan) msg.Msg {
 	at := plan.NoReturnAt()
 	if at == 0 {

@@ -53,12 +53,12 @@ type Plan struct {
 	Undoes    string `json:"undoes,omitempty"`
 	UndoesSeq uint64 `json:"undoes_seq,omitempty"`
 	// Kept says what happens to data ("Nothing is deleted: …"), Lost what will
-	// be lost, NoReturn why there is no way back after the stage it names.
+	// be lost, NoReturn why there is no rollback from the stage it names.
 	Kept          msg.Msg   `json:"kept"`
 	Lost          []msg.Msg `json:"lost,omitempty"`
 	NoReturn      msg.Msg   `json:"no_return,omitzero"`
 	NoReturnStage string    `json:"no_return_stage,omitempty"` // ID of the stage
-	// NoReturnCosts: there is a way back after that stage, but it costs what
+	// NoReturnCosts: there is a rollback from that stage on, but it costs what
 	// NoReturn says.
 	NoReturnCosts bool `json:"no_return_costs,omitempty"`
 	// WayBack is one sentence on how the run is taken back until then.

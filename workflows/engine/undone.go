@@ -52,8 +52,8 @@ func Changing(p Plan, s State) []string {
 	return append(ids, others...)
 }
 
-// pastReturn reports whether a changing step of the stage after which there is no
-// way back is done.
+// pastReturn reports whether a changing step of the stage from which there is no
+// rollback is done.
 func pastReturn(p Plan, s State) bool {
 	return !p.NoReturnCosts && slices.ContainsFunc(p.Stages, func(stage Stage) bool {
 		return stage.ID == p.NoReturnStage && slices.ContainsFunc(stage.Steps, func(step Step) bool {
@@ -142,7 +142,7 @@ func (r *Run) checkUndone(dir string, resumed bool) error {
 		return err
 	}
 	if now := Replay(events).LastSeq; now != r.plan.UndoesSeq {
-		return fmt.Errorf("%w: run %s went on meanwhile (event %d, the plan knows %d)", ErrPlanStale, r.plan.Undoes, now, r.plan.UndoesSeq)
+		return fmt.Errorf("%w: run %s has advanced since planning (event %d, planned at %d)", ErrPlanStale, r.plan.Undoes, now, r.plan.UndoesSeq)
 	}
 	var undone *RolledBackError
 	if err := CheckUndone(dir, r.plan.Undoes); errors.As(err, &undone) && undone.By != r.id {

@@ -46,3 +46,13 @@ func TestCanUndo(t *testing.T) {
 		})
 	}
 }
+
+// TestRollbackEndsWithinTheNamedStage: plans say "from step N", not "after", because one finished change is enough.
+func TestRollbackEndsWithinTheNamedStage(t *testing.T) {
+	plan := build(t, testBuilder("demo").NoReturn("remove", msg.Raw("it is gone")).
+		Stage("remove", msg.Raw("Remove"), evident("n1", "first", remote.Destroy, "first"), evident("n1", "second", remote.Destroy, "second")))
+	halfway := Replay([]Event{{Type: StepIntent, Step: "first", Effect: remote.Destroy}, {Type: StepDone, Step: "first"}})
+	if err := CanUndo(plan, halfway); Explain(err).ID != "rollback.past" {
+		t.Errorf("halfway through the stage: got %v, want a refusal", err)
+	}
+}
