@@ -2,6 +2,7 @@ package workflows
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/novatui/novatui/assets/msg"
@@ -20,6 +21,22 @@ func quotaFull(f *etcdops.Facts, v *etcdops.Verdict) {
 }
 
 func defragRequest() Request { return Request{Procedure: etcdops.ProcedureDefrag} }
+
+// TestDefragGainIsNoUpperLimit: the figure counts free pages, and the plan compacts before it defragments.
+func TestDefragGainIsNoUpperLimit(t *testing.T) {
+	for result, inUse := range map[engine.GuardResult]int64{engine.Warn: 1 << 30, engine.Pass: 1 << 20} {
+		f, v := factsOf(3)
+		for i := range f.Nodes {
+			f.Nodes[i].Endpoint.DBSize, f.Nodes[i].Endpoint.DBSizeInUse = 1<<30, inUse
+		}
+		gain := findingOf(t, mustBuild(t, noSite{}, f, v, defragRequest()), "defrag-worth")
+		for lang, want := range map[string]string{"en": "compaction may free more", "ru": "compaction может освободить больше"} {
+			if got := msg.New(lang).S(gain.Reason); gain.Result != result || !strings.Contains(got, want) {
+				t.Errorf("got %s %q, want %s with %q", gain.Result, got, result, want)
+			}
+		}
+	}
+}
 
 // TestDefragForbids: every member is blocked for a while, so nothing else may be wrong, and
 // nothing that it destroys may still be needed.

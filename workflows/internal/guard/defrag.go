@@ -53,7 +53,8 @@ func CheckDefragVersion() Rule {
 	}}
 }
 
-// CheckDefragGain warns where little would be gained.
+// CheckDefragGain warns where the databases have few free pages. That is not all that a run frees: etcd counts old
+// revisions as in use until they are compacted.
 func CheckDefragGain() Rule {
 	return Rule{ID: "defrag-worth", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) Result {
 		free, size := int64(0), int64(0)
