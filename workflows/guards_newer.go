@@ -53,8 +53,12 @@ func newerDataExists(in *planning.Input, stays func(etcdops.Facts) (etcdops.Copy
 
 // whyUnread says why the data of a node could not be compared; empty where nobody knows.
 func whyUnread(f etcdops.Facts, node string, own etcdops.Copy) any {
-	if own.Condition == history.Torn || own.Condition == history.Damaged {
-		return msg.M("copies.state." + string(own.Condition))
+	// Not copies.state.*: in Russian those agree with "snapshot", not with "data".
+	if own.Condition == history.Torn {
+		return msg.M("guard.newer-data-exists.torn")
+	}
+	if own.Condition == history.Damaged {
+		return msg.M("guard.newer-data-exists.damaged")
 	}
 	return f.Copies.Unseen[node]
 }

@@ -2,8 +2,10 @@ package workflows
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/workflows/engine"
@@ -62,6 +64,28 @@ func TestNothingNewerGoesUnsaid(t *testing.T) {
 				t.Errorf("the objects: %v", p.Lost[0].Args)
 			}
 		})
+	}
+}
+
+// TestUnreadDataNamesItsCondition, in Russian in the plural that «данные» takes.
+func TestUnreadDataNamesItsCondition(t *testing.T) {
+	for condition, words := range map[history.Condition]map[string]string{
+		history.Torn:    {"en": "could not be compared (truncated)", "ru": "данные на master-3 не удалось сравнить (обрезаны)"},
+		history.Damaged: {"en": "could not be compared (corrupt)", "ru": "данные на master-3 не удалось сравнить (повреждены)"},
+	} {
+		f, v := factsOf(3)
+		down(&f, &v, 2, brokenDB)
+		f.Nodes[2].Data.HasDB = true
+		f.Copies = etcdops.CopiesFacts{LookedAt: f.CollectedAt, List: []etcdops.Copy{
+			{Reference: true, Copy: history.Copy{Node: "master-1", Kind: history.Member, Condition: history.Whole}},
+			{Copy: history.Copy{Node: "master-3", Kind: history.Data, Path: "/db", Condition: condition}},
+		}}
+		reason := findingOf(t, mustBuild(t, noSite{}, f, v, rejoinOf("master-3")), "newer-data-exists").Reason
+		for lang, want := range words {
+			if got := msg.New(lang).S(reason); !strings.Contains(got, want) {
+				t.Errorf("%s: got %q, want %q in it", condition, got, want)
+			}
+		}
 	}
 }
 

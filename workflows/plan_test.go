@@ -113,6 +113,32 @@ func TestRejoinBesideAnotherOneDown(t *testing.T) {
 	}
 }
 
+// TestAddPromisesALearnerOnlyIfItAddsOne: a voting member raises the quorum before it starts.
+func TestAddPromisesALearnerOnlyIfItAddsOne(t *testing.T) {
+	for version, learner := range map[string]bool{"3.4.23": false, "3.4.24": true, "3.5.6": false, "3.5.7": true, "": false} {
+		f, v := factsOf(3)
+		down(&f, &v, 1, brokenDB)
+		for i := range f.Nodes {
+			f.Nodes[i].Versions.Etcd = version
+		}
+		_, add := mustBuild(t, noSite{}, f, v, rejoinOf("master-2")).Step("add/master-2")
+		if add == nil {
+			t.Fatalf("etcd %q: the plan adds no member", version)
+		}
+		if command := add.Commands[0].Command.Line(); strings.Contains(command, "--learner") != learner {
+			t.Errorf("etcd %q: %s", version, command)
+		}
+		for lang, words := range map[string][2]string{
+			"en": {"starts as a learner", "counts toward quorum"},
+			"ru": {"начнёт как learner", "учитываться в кворуме"},
+		} {
+			if why := msg.New(lang).S(add.Why); strings.Contains(why, words[0]) != learner || strings.Contains(why, words[1]) == learner {
+				t.Errorf("etcd %q: %s", version, why)
+			}
+		}
+	}
+}
+
 func TestRejoinOfABrokenMember(t *testing.T) {
 	f, v := factsOf(3)
 	down(&f, &v, 1, brokenDB)

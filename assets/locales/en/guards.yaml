@@ -138,6 +138,8 @@ guard.newer-data-exists.live: "{{.member}}{{if ne .member .node}} on {{.node}}{{
 guard.newer-data-exists.any: "{{.member}}{{if ne .member .node}} on {{.node}}{{end}} still responds: its data may be newer than the snapshot"
 guard.newer-data-exists.stopped: "stopped member {{.member}}{{if ne .member .node}} on {{.node}}{{end}} may have newer data"
 guard.newer-data-exists.database: "{{.node}}'s database looks intact, and a database is usually newer than a snapshot. Restore from it (`novatui plan restore --snapshot {{.node}}:{{.path}}`) unless its revision is lower"
+guard.newer-data-exists.torn: "truncated"
+guard.newer-data-exists.damaged: "corrupt"
 guard.newer-data-exists.pass: "no member is known to have newer data"
 guard.snapshot-trusted.title: "snapshot must not be writable by others"
 guard.snapshot-trusted.block: "anyone who wrote {{.path}} on {{.node}} would control the cluster: {{.why}}. Continue only if you know its origin"

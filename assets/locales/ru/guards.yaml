@@ -140,6 +140,8 @@ guard.newer-data-exists.live: "у {{.member}}{{if ne .member .node}} на {{.nod
 guard.newer-data-exists.any: "{{.member}}{{if ne .member .node}} на {{.node}}{{end}} ещё отвечает: его данные могут быть новее снапшота"
 guard.newer-data-exists.stopped: "у остановленного {{.member}}{{if ne .member .node}} на {{.node}}{{end}} данные могут быть новее"
 guard.newer-data-exists.database: "база {{.node}} выглядит целой, а база обычно новее снапшота. Восстановите кластер из неё (`novatui plan restore --snapshot {{.node}}:{{.path}}`), если её ревизия не меньше"
+guard.newer-data-exists.torn: "обрезаны"
+guard.newer-data-exists.damaged: "повреждены"
 guard.newer-data-exists.pass: "более новых данных не найдено"
 guard.snapshot-trusted.title: "снапшот должен быть защищён от чужой записи"
 guard.snapshot-trusted.block: "автор {{.path}} на {{.node}} получит контроль над кластером: {{.why}}. Продолжайте, только если знаете, откуда этот снапшот"

@@ -53,7 +53,11 @@ func (sb Member) Add(helper etcdops.NodeFacts, node string) engine.Step {
 	via, n := helper.Node, sb.In.Node(node)
 	h := sb.Host(via)
 	old, _ := sb.In.Facts.MemberOf(node)
-	add, err := h.Etcdctl().MemberAdd(n.Env.Name(), n.Env.PeerURLs(), helper.Versions.CanLearner())
+	learner, why := helper.Versions.CanLearner(), msg.M("step.add.why")
+	if !learner {
+		why = msg.M("step.add.why-voter")
+	}
+	add, err := h.Etcdctl().MemberAdd(n.Env.Name(), n.Env.PeerURLs(), learner)
 	list, listErr := h.Etcdctl().MemberList()
 	list.Quiet = true
 	added := func(ctx context.Context, x *engine.Exec) (engine.Probed, error) {
@@ -70,7 +74,7 @@ func (sb Member) Add(helper etcdops.NodeFacts, node string) engine.Step {
 	}
 	return engine.Step{
 		ID: planning.StepID(planning.StepAdd, node), Node: via, Effect: remote.Change,
-		Title: msg.M("step.add.title", "member", n.Env.Name()), Why: msg.M("step.add.why"), IfItFails: msg.M("step.add.fail"),
+		Title: msg.M("step.add.title", "member", n.Env.Name()), Why: why, IfItFails: msg.M("step.add.fail"),
 		Commands: []engine.NodeCommand{sb.On(via, add, err)},
 		Checks:   []engine.NodeCommand{sb.On(via, list, listErr)},
 		Guards: sb.Guards(
