@@ -74,7 +74,7 @@ func (pl *planner) provePair(node, dir string) engine.Step {
 		f, _ := pl.Live.Latest()
 		found, err := pl.Live.Source.Inspect(ctx, f, node, dir, nil)
 		if err != nil {
-			return fmt.Errorf("looking into %s: %w", dir, err)
+			return fmt.Errorf("inspecting %s: %w", dir, err)
 		}
 		for _, r := range []guard.Rule{guard.RequireIntactSnapshot([]etcdops.Snapshot{found}, f.Copies), guard.RequireBackupPair(found)} {
 			if said := r.Evaluate(pl.Live.Latest()); said.Status == engine.Block {

@@ -286,9 +286,9 @@ func planText(p engine.Plan) string {
 	for _, stage := range p.Stages {
 		mark := ""
 		if stage.ID == p.NoReturnStage {
-			mark = " (no way back from here)"
+			mark = " (no rollback from here)"
 			if p.NoReturnCosts {
-				mark = " (from here on, going back costs what is written since)"
+				mark = " (from here, rollback loses new writes)"
 			}
 		}
 		fmt.Fprintf(&b, "\n%s: %s%s\n", stage.ID, pr.S(stage.Title), mark)

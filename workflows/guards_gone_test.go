@@ -145,8 +145,8 @@ func TestLostOneAfterTheOther(t *testing.T) {
 // TestHowAWorkingMachineLeaves: whoever is told that a machine is not gone is told how it leaves the
 // cluster all the same, and never to switch off one that the others cannot do without.
 func TestHowAWorkingMachineLeaves(t *testing.T) {
-	off := map[string]string{"en": "switch the machine off, then plan this again", "ru": "выключите её, затем составьте этот план ещё раз"}
-	join := map[string]string{"en": "let another machine join", "ru": "добавьте ещё одну машину"}
+	off := map[string]string{"en": "power off the node, then plan again", "ru": "выключите узел и составьте план заново"}
+	join := map[string]string{"en": "add another node", "ru": "добавьте узел"}
 	for name, c := range map[string]struct {
 		members int
 		spoil   func(*etcdops.Facts, *etcdops.Verdict)

@@ -47,13 +47,13 @@ func TestChatSaysWhatOthersAsk(t *testing.T) {
 		second     string
 	}{
 		{"next step", "en", nil,
-			"nova-prod: One of three members is down. etcd3 on n3: broken database file (certain). Deploys work. One more failure can stop all writes. Since 14:03 UTC at the latest.",
-			"Next step: Rejoin etcd3. It takes about 20 s."},
-		{"Russian", "ru", nil, "Выкладки проходят. Ещё 1 отказ может остановить запись. Длится как минимум с 14:03 UTC.", "Это займёт около 20 с."},
+			"nova-prod: One of three members is down. etcd3 on n3: broken database file (certain). Deploys work. One more failure can stop all writes. Started no later than 14:03 UTC.",
+			"Next step: Rejoin etcd3. It takes about 20s."},
+		{"Russian", "ru", nil, "Деплои проходят. Ещё 1 отказ может остановить запись. Длится как минимум с 14:03 UTC.", "Это займёт около 20 с."},
 		{"under way", "en", func(i *Incident) { i.Doing, i.Left = msg.Raw("Rejoin etcd3"), 130*time.Second }, "",
-			"Being repaired now: Rejoin etcd3. About 3 min left."},
-		{"somebody else", "en", func(i *Incident) { i.Held = held }, "", "ann on laptop works on it now: Start it."},
-		{"stopped half way", "en", func(i *Incident) { i.Stopped = msg.Raw("Rejoin etcd3") }, "", "A repair stopped half way and has to be gone on with: Rejoin etcd3."},
+			"Repair in progress: Rejoin etcd3. About 3m left."},
+		{"somebody else", "en", func(i *Incident) { i.Held = held }, "", "ann on laptop is working on it: Start it."},
+		{"stopped half way", "en", func(i *Incident) { i.Stopped = msg.Raw("Rejoin etcd3") }, "", "A repair stopped part-way and must be resumed: Rejoin etcd3."},
 		{"repaired", "en", func(i *Incident) {
 			i.Verdict.State, i.Repaired, i.At = etcdops.ClusterHealthy, msg.Raw("Rejoin etcd3"), i.Facts.CollectedAt
 		}, "", "Repaired at 14:15 UTC: Rejoin etcd3."},
@@ -87,7 +87,7 @@ func TestImpactClaimsOnlyWhatWasSeen(t *testing.T) {
 		t.Errorf("quorum lost: %s", got)
 	}
 	v.State = etcdops.ClusterUnknown // a host does not answer: etcd may well run there
-	if got := say(); got != "It is not known what works in Kubernetes." {
+	if got := say(); got != "Impact on Kubernetes: unknown." {
 		t.Errorf("a host that does not answer: %s", got)
 	}
 	f.Nodes[2].Service.State = etcdops.ServiceRetrying // between two of many restarts
@@ -104,7 +104,7 @@ func TestImpactClaimsOnlyWhatWasSeen(t *testing.T) {
 	v.State = etcdops.ClusterDegraded
 	// A ready API server proves neither writes nor deploys, and one healthy voter that was seen tells no margin.
 	for want, k := range map[string]etcdops.KubernetesVerdict{
-		"It is not known what works in Kubernetes.":                 {},
+		"Impact on Kubernetes: unknown.":                            {},
 		"Kubernetes was not checked: no API server on these nodes.": {State: etcdops.KubernetesAbsent},
 		"Kubernetes writes to etcd; deploys were not verified.":     {Writes: etcdops.ClaimWorking, Deploys: etcdops.ClaimUnknown},
 	} {

@@ -96,9 +96,9 @@ func TestJoinRefused(t *testing.T) {
 		}, "join-platform", "kubeadm token create --print-join-command"},
 		{"data", func(f *etcdops.Facts) {
 			f.Nodes[3].Data.Exists, f.Nodes[3].Data.HasMember = true, true
-		}, "no-etcd", "rejoin it"},
+		}, "no-etcd", "use rejoin"},
 		{"something else's data", func(f *etcdops.Facts) { f.Nodes[3].Data.Exists = true }, "no-etcd", "/var/lib/etcd/data"},
-		{"etcd runs there", func(f *etcdops.Facts) { f.Nodes[3].Running = []etcdops.ProcessFacts{{PID: 7}} }, "no-etcd", "etcd runs"},
+		{"etcd runs there", func(f *etcdops.Facts) { f.Nodes[3].Running = []etcdops.ProcessFacts{{PID: 7}} }, "no-etcd", "etcd is running"},
 		{"another architecture", func(f *etcdops.Facts) {
 			for i := range f.Nodes {
 				f.Nodes[i].Host.Arch = "x86_64"
@@ -107,7 +107,7 @@ func TestJoinRefused(t *testing.T) {
 		}, "architecture", "aarch64"},
 		{"a port in use", func(f *etcdops.Facts) {
 			f.Nodes[3].Ports = []etcdops.PortFact{{Port: 2379, Use: "client", Listening: true, Process: "haproxy"}}
-		}, "ports-free", "haproxy listens on port 2379"},
+		}, "ports-free", "haproxy is listening on port 2379"},
 		{"no room", func(f *etcdops.Facts) { f.Nodes[3].Data.FreeBytes = 1 << 20 }, "space", "master-4"},
 		{"etcd has another network than SSH", func(f *etcdops.Facts) {
 			for i := range f.Nodes {

@@ -51,7 +51,7 @@ func (o Opened) StillDown(v etcdops.Verdict) []string {
 func (o Opened) RestoredRevision(values map[string]string, node string) (int64, error) {
 	revision, err := strconv.ParseInt(values[planning.SlotRevision], 10, 64)
 	if err != nil {
-		return 0, fmt.Errorf("the snapshot's revision is not known: %w", err)
+		return 0, fmt.Errorf("the snapshot's revision is unknown: %w", err)
 	}
 	in := o.input()
 	return revision + in.RevisionBump(in.Node(node)), nil

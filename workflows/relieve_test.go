@@ -37,7 +37,7 @@ func TestReliefIsRefused(t *testing.T) {
 		ail  func(f *etcdops.Facts)
 		says string
 	}{
-		"nothing is wrong": {func(*etcdops.Facts) {}, "has room"},
+		"nothing is wrong": {func(*etcdops.Facts) {}, "has free disk space"},
 		"too little can go": {func(f *etcdops.Facts) {
 			fullDisk(f, 1)
 			f.Nodes[1].Room.PackageBytes = 2 << 20

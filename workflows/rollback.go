@@ -25,7 +25,7 @@ type rollbackSteps struct{ *stepkit.Builder }
 // go; see engine.CanUndo for what is refused before.
 func Rollback(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Verdict, stored engine.Plan, state engine.State) (engine.Plan, error) {
 	if err := engine.CanUndo(stored, state); err != nil {
-		return engine.Plan{}, fmt.Errorf("taking back run %s: %w", state.Run, err)
+		return engine.Plan{}, fmt.Errorf("rolling back run %s: %w", state.Run, err)
 	}
 	o, err := Open(stored)
 	if err != nil {

@@ -25,7 +25,7 @@ func (sb rollbackSteps) revertEnv(node string) engine.Step {
 		was = "" // there was no such file
 	}
 	asBefore := func(ctx context.Context, x *engine.Exec) (engine.Probed, error) {
-		found, err := stepkit.RunAndParse(ctx, x, node, sums, etcdops.ParseSums, "looking at the env file of")
+		found, err := stepkit.RunAndParse(ctx, x, node, sums, etcdops.ParseSums, "inspecting the env file on")
 		return stepkit.DoneIf(found[h.Settings().File()].SHA256 == was, err)
 	}
 	return engine.Step{

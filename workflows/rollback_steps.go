@@ -242,7 +242,7 @@ func (sb rollbackSteps) proveAsBefore() engine.Step {
 			})
 			if err != nil && !missing.Zero() {
 				x.Note(missing)
-				return fmt.Errorf("not proved: %w: %w", msg.Error{Msg: missing}, err)
+				return fmt.Errorf("not verified: %w: %w", msg.Error{Msg: missing}, err)
 			}
 			proofs := make([]Proof, len(held))
 			for i, m := range held {

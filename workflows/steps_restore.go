@@ -133,7 +133,7 @@ func (sb restoreSteps) markOldMembersRemoved(node string) []engine.Step {
 			}
 			parts, err := log.Bury(cluster, old)
 			if err != nil {
-				return fmt.Errorf("naming the old members in the log of %s: %w", node, err)
+				return fmt.Errorf("marking the old members as removed in the WAL of %s: %w", node, err)
 			}
 			values := map[string]string{file: log.File}
 			for i, part := range parts {

@@ -65,8 +65,8 @@ func TestStoryOfALostMachine(t *testing.T) {
 	p := storyPlan(t, v)
 	p.Input = []byte(`{"procedure":"remove","nodes":["m3"]}`)
 	for lang, want := range map[string]string{
-		"en": "The machine m3 was gone for good, as somebody had confirmed.\nIt is not known what worked",
-		"ru": "Машины m3 больше нет: это подтвердили перед запуском.\nЧто работало",
+		"en": "Node m3 was confirmed permanently lost.\nThe impact on Kubernetes is unknown",
+		"ru": "Узел m3 потерян навсегда: это подтвердили перед операцией.\nВлияние на Kubernetes неизвестно",
 	} {
 		if got := said(lang, opened(t, p).WhatHappened()); !strings.HasPrefix(got, want) {
 			t.Errorf("%s: got\n%s\nwant\n%s", lang, got, want)
@@ -76,7 +76,7 @@ func TestStoryOfALostMachine(t *testing.T) {
 		t.Errorf("%v are no members, so the cluster is healthy without them", down)
 	}
 	p.Input = []byte(`{"procedure":"join","nodes":["m4"]}`)
-	if got := said("en", opened(t, p).WhatHappened()); !strings.HasPrefix(got, "m4 had no etcd and was no member.\nIt is not known") {
+	if got := said("en", opened(t, p).WhatHappened()); !strings.HasPrefix(got, "m4 had no etcd and was not a member.\nThe impact on Kubernetes is unknown") {
 		t.Errorf("the story of its join begins with: %s", got)
 	}
 }
@@ -113,12 +113,12 @@ func TestWhatHappenedIsWholeSentences(t *testing.T) {
 	}})
 	for lang, want := range map[string][2]string{
 		"en": {
-			"etcd2 on m2 had lost its data.\nThe same was found on etcd3.\nSomething had killed etcd1 on m1 (SIGKILL); it had not failed by itself.\nNothing could be deployed",
-			"Find out who or what killed etcd1 on m1",
+			"etcd2 on m2 had lost its data.\nAlso found on etcd3.\netcd1 on m1 had been killed (SIGKILL); it had not crashed.\nNothing could be deployed",
+			"Find out what killed etcd1 on m1",
 		},
 		"ru": {
-			"etcd2 (m2) потерял свои данные.\nТо же обнаружено у etcd3.\netcd1 (m1) убили сигналом SIGKILL, сам он не падал.\nВыкатить",
-			"Выясните, кто или что убило etcd1 (m1)",
+			"etcd2 (m2) потерял свои данные.\nТо же обнаружено у etcd3.\netcd1 (m1) убили сигналом SIGKILL, сам он не падал.\nДеплой и перенос подов не работали",
+			"Выясните, что убило etcd1 (m1)",
 		},
 	} {
 		if got := said(lang, opened(t, p).WhatHappened()); !strings.HasPrefix(got, want[0]) {
@@ -151,7 +151,7 @@ func TestFullDiskNamesWhatFilledIt(t *testing.T) {
 	if p.Basis, err = json.Marshal(stored); err != nil {
 		t.Fatal(err)
 	}
-	want := "or it fills again. Most of the room was taken by: /var/cache/apt (300 MB), /var/log/app.log (299 MB)."
+	want := "or it will fill up again. Most space was used by: /var/cache/apt (300 MB), /var/log/app.log (299 MB)."
 	if got := said("en", opened(t, p).StillToFindOut(etcdops.Verdict{})); !strings.Contains(got, want) {
 		t.Errorf("%q is missing in\n%s", want, got)
 	}

@@ -83,7 +83,7 @@ func buildKnowing(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Ver
 	if setsAside(r.Procedure) && f.Copies.LookedAt.IsZero() {
 		var err error
 		if f, err = site.FindCopies(ctx, f, r.Procedure == etcdops.ProcedureRestore); err != nil {
-			return engine.Plan{}, fmt.Errorf("looking for copies of the data: %w", err)
+			return engine.Plan{}, fmt.Errorf("searching for snapshots and data directories: %w", err)
 		}
 	}
 	stored := Stored{Facts: f, Verdict: v, Undone: known.Undone}
@@ -210,7 +210,7 @@ func inspectAll(ctx context.Context, site Site, f etcdops.Facts, r Request, know
 		for _, node := range holders {
 			info, err := site.Inspect(ctx, f, node, ref.Path, slices.Concat(known, infos))
 			if err != nil {
-				return nil, fmt.Errorf("looking into snapshot %s on %s: %w", ref.Path, node, err)
+				return nil, fmt.Errorf("inspecting snapshot %s on %s: %w", ref.Path, node, err)
 			}
 			info.Own = isOwnDatabase(f, info)
 			infos = append(infos, info)

@@ -173,16 +173,16 @@ func TestEachFindsTheCommands(t *testing.T) {
 		m    Msg
 		want string
 	}{
-		{M("report.todo.resume", "run", "a`b"), "GO ON WITH THIS RUN: [novatui resume a`b]"},
+		{M("report.todo.resume", "run", "a`b"), "RESUME THIS RUN: [novatui resume a`b]"},
 		{M("restore.todo.either", "unit", "u", "pod", "p"), "[u] (AS STATIC PODS: [p])"},
 		{M("report.todo.gone-file", "nodes", "m", "line", M("restore.todo.either", "unit", "u", "pod", "p")),
-			"TAKE M OUT OF THE CLUSTER FILE (THE OLD ONE IS KEPT BESIDE IT): [u] (AS STATIC PODS: [p])"},
+			"REMOVE M FROM THE CLUSTER FILE (THE OLD FILE IS KEPT NEXT TO IT): [u] (AS STATIC PODS: [p])"},
 	} {
 		if got := show(c.m); got != c.want {
 			t.Errorf("%q, want %q", got, c.want)
 		}
 	}
-	if got := New("en").T("report.todo.resume", "run", "a`b"); got != "Go on with this run: novatui resume a`b" {
+	if got := New("en").T("report.todo.resume", "run", "a`b"); got != "Resume this run: novatui resume a`b" {
 		t.Errorf("without marks: %q", got)
 	}
 }

@@ -72,7 +72,7 @@ func Aim(s drills.Scenario, f etcdops.Facts, usual func(fault string) []string) 
 		for _, name := range nodes {
 			i, err := strconv.Atoi(strings.TrimPrefix(name, "master-"))
 			if err != nil || i < 1 || i > lab {
-				return nil, fmt.Errorf("the drill %s strikes %q, and a lab has master-1 to master-%d", s.Name, name, lab)
+				return nil, fmt.Errorf("drill %s targets %q, but a lab has only master-1 to master-%d", s.Name, name, lab)
 			}
 			hit.hosts = append(hit.hosts, etcdops.Host{Config: f.Config, Facts: f.Nodes[i-1]})
 		}
@@ -140,7 +140,7 @@ func run(ctx context.Context, on Machines, h etcdops.Host, commands []remote.Com
 			err = res.Check(h.Facts.Node, c)
 		}
 		if err != nil {
-			return fmt.Errorf("breaking %s: %w", h.Facts.Node, err)
+			return fmt.Errorf("injecting the fault on %s: %w", h.Facts.Node, err)
 		}
 	}
 	return nil

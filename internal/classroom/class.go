@@ -122,11 +122,11 @@ func (c *class) Strike(ctx context.Context, i int) error {
 	}
 	l, err := lab.Open(o.Lab)
 	if err != nil {
-		return fmt.Errorf("breaking the lab again: %w", err)
+		return fmt.Errorf("injecting the fault again: %w", err)
 	}
 	for _, fault := range c.info.Faults {
 		if err := l.Break(ctx, fault.Name, fault.Nodes...); err != nil {
-			return fmt.Errorf("breaking the lab again: %w", err)
+			return fmt.Errorf("injecting the fault again: %w", err)
 		}
 	}
 	return c.updateControl(i, func(w *drills.Word) { w.Strikes++ })
@@ -152,7 +152,7 @@ func (c *class) removeLabs(ctx context.Context, i int) error {
 	}
 	for _, dir := range labs {
 		if errLab := lab.Cleanup(ctx, dir); errLab != nil && !errors.Is(errLab, fs.ErrNotExist) && !errors.Is(errLab, lab.ErrNoLab) {
-			err = errors.Join(err, fmt.Errorf("ending the lab of %s: %w", c.info.Trainees[i].Name, errLab))
+			err = errors.Join(err, fmt.Errorf("stopping the lab of %s: %w", c.info.Trainees[i].Name, errLab))
 		}
 	}
 	return errors.Join(err, c.store(i).Forget())
@@ -180,7 +180,7 @@ func (c *class) newSeat(i int, o Assignment, dir, key string) (line string, err 
 	}
 	self, err := os.Executable()
 	if err != nil {
-		return "", fmt.Errorf("finding this program: %w", err)
+		return "", fmt.Errorf("locating the novatui binary: %w", err)
 	}
 	c.seats, c.temps = append(c.seats, place), append(c.temps, o.Temp)
 	return formatKeyLine("exec "+remote.Quote(self)+" drill host seat "+remote.Quote(place.Dir), public), nil
@@ -211,7 +211,7 @@ func (c *class) writeResults(dir string, began time.Time, asJSON bool) error {
 	}
 	b, err := json.MarshalIndent(session, "", "  ")
 	if err != nil {
-		return fmt.Errorf("keeping the results: %w", err)
+		return fmt.Errorf("saving the results: %w", err)
 	}
 	file := filepath.Join(dir, "results.json")
 	if err := engine.WriteFile(file, append(b, '\n')); err != nil {

@@ -46,11 +46,11 @@ func Host(ctx context.Context, console output.Console, screen ui.Options, opts O
 	began := time.Now()
 	dir := filepath.Join(opts.StateDir, "host", began.Format("20060102-150405"))
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return fmt.Errorf("making the session's folder: %w", err)
+		return fmt.Errorf("creating the session directory: %w", err)
 	}
 	temp, err := os.MkdirTemp("", "novatui-")
 	if err != nil {
-		return fmt.Errorf("making a folder for the keys: %w", err)
+		return fmt.Errorf("creating the key directory: %w", err)
 	}
 	defer func() { _ = os.RemoveAll(temp) }() // the keys open nothing any more
 	lock, err := lockFile(filepath.Join(dir, "lock"))
@@ -76,7 +76,7 @@ func Host(ctx context.Context, console output.Console, screen ui.Options, opts O
 func (c *class) prepare(opts Options, server *sshServer, dir, temp string) error {
 	me, err := user.Current()
 	if err != nil {
-		return fmt.Errorf("finding out who the trainees log in as: %w", err)
+		return fmt.Errorf("looking up the trainees' login user: %w", err)
 	}
 	// The server's key stays the same, or else the trainees' ssh would refuse the second session.
 	hostKey := filepath.Join(filepath.Dir(dir), "host_key")
@@ -121,7 +121,7 @@ func newTraineeKey(path, name string) (string, error) {
 		err = os.WriteFile(path, private, 0o600)
 	}
 	if err != nil {
-		return "", fmt.Errorf("making the key of %s: %w", name, err)
+		return "", fmt.Errorf("generating the key of %s: %w", name, err)
 	}
 	return public, nil
 }
@@ -135,11 +135,11 @@ func loadHostKey(path string) (string, error) {
 		}
 	}
 	if err != nil {
-		return "", fmt.Errorf("making the key of the SSH server: %w", err)
+		return "", fmt.Errorf("generating the SSH host key: %w", err)
 	}
 	key, err := ssh.ParsePrivateKey(private)
 	if err != nil {
-		return "", fmt.Errorf("reading the key of the SSH server, %s: %w", path, err)
+		return "", fmt.Errorf("reading the SSH host key %s: %w", path, err)
 	}
 	return ssh.FingerprintSHA256(key.PublicKey()), nil
 }

@@ -290,7 +290,7 @@ func CheckTerminals() error {
 	defer func() { _, _ = master.Close(), slave.Close() }()
 	info, err := slave.Stat()
 	if err != nil {
-		return fmt.Errorf("looking at a terminal: %w", err)
+		return fmt.Errorf("inspecting a terminal: %w", err)
 	}
 	if stat, ok := info.Sys().(*syscall.Stat_t); ok && strconv.Itoa(int(stat.Gid)) != group.Gid {
 		return msg.WithHint(msg.Error{Msg: msg.M("host.no-terminals")}, msg.M("host.hint.no-terminals", "gid", group.Gid))

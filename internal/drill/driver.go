@@ -108,7 +108,7 @@ func checkRollback(ctx context.Context, own *session.Session, run string) error 
 		err = msg.Error{Msg: runner.FindBlocking(back, nil)[0].Reason}
 	}
 	if err != nil {
-		return msg.WithHint(fmt.Errorf("checking the way back: %w", err), msg.M("practice.hint.no-way-back", "run", run))
+		return msg.WithHint(fmt.Errorf("verifying the rollback: %w", err), msg.M("practice.hint.no-way-back", "run", run))
 	}
 	return nil
 }

@@ -32,12 +32,12 @@ func (d Driver) BreakLab(ctx context.Context, s drills.Scenario, o lab.Options) 
 			continue // Training.InjectLateFaults does it
 		}
 		if err := l.Break(ctx, fault.Name, fault.Nodes...); err != nil {
-			return nil, errors.Join(fmt.Errorf("breaking the drill's lab: %w", WrapLabError(err)), StopLab(ctx, l))
+			return nil, errors.Join(fmt.Errorf("injecting the fault into the lab: %w", WrapLabError(err)), StopLab(ctx, l))
 		}
 	}
 	if s.Begun.Procedure != "" {
 		if err := d.beginRepair(ctx, l, s); err != nil {
-			return nil, errors.Join(fmt.Errorf("leaving a repair half-way: %w", err), StopLab(ctx, l))
+			return nil, errors.Join(fmt.Errorf("staging an interrupted repair: %w", err), StopLab(ctx, l))
 		}
 	}
 	return l, nil

@@ -80,7 +80,7 @@ func (d Driver) play(ctx context.Context, s drills.Scenario, desk *session.Desk,
 	}
 	grade := s.Judge(a)
 	if blind := s.Judge(drills.Attempt{Proved: true}); !grade.Passed || blind.Passed { // who only follows the program
-		return "", fmt.Errorf("who does all of it right has %d points, and who knows nothing %d", grade.Points, blind.Points)
+		return "", fmt.Errorf("a correct attempt scores %d points, a blind one %d", grade.Points, blind.Points)
 	}
 	return d.T("cmd.drill.check.right", "name", s.Name, "cause", d.T("diagnosis."+a.Cause+".title"), "procedure", a.Procedure,
 		"d", d.FormatDuration(time.Since(a.At)), "points", grade.Points), nil
@@ -94,14 +94,14 @@ func (d Driver) repair(ctx context.Context, desk *session.Desk, v etcdops.Verdic
 	case slices.Contains(s.Repairs, drills.Resume):
 		run, _, err := desk.ResumeRun(ctx, runs[0].ID)
 		if err != nil {
-			return fmt.Errorf("going on with the repair: %w", err)
+			return fmt.Errorf("resuming the repair: %w", err)
 		}
 		<-run.Done()
 		return run.Wait().Err
 	case slices.Contains(s.Repairs, drills.Rollback):
 		plan, err := desk.Plan(ctx, backend.PlanRequest{Procedure: etcdops.ProcedureRollback, Run: runs[0].ID})
 		if err != nil {
-			return fmt.Errorf("taking the repair back: %w", err)
+			return fmt.Errorf("rolling back the repair: %w", err)
 		}
 		_, err = d.RunUnattended(ctx, desk.Session, plan)
 		return err
@@ -190,7 +190,7 @@ func (d Driver) beginRepair(ctx context.Context, l *lab.Lab, s drills.Scenario) 
 		select {
 		case <-changed:
 		case <-run.Done():
-			return fmt.Errorf("the repair ended before the stage %s: %w", s.Begun.Until, run.Wait().Err)
+			return fmt.Errorf("the repair ended before step %s: %w", s.Begun.Until, run.Wait().Err)
 		}
 	}
 }
@@ -205,7 +205,7 @@ func solve(s drills.Scenario, v etcdops.Verdict) (cause, procedure string, err e
 		procedure = s.Repairs[0]
 	}
 	if !slices.Contains(s.Causes, cause) || !slices.Contains(s.Repairs, procedure) {
-		return "", "", fmt.Errorf("the diagnosis says %s, %s; the scenario says %s, %s", cause, procedure, strings.Join(s.Causes, " or "), strings.Join(s.Repairs, " or "))
+		return "", "", fmt.Errorf("diagnosed %s, %s; the scenario expects %s, %s", cause, procedure, strings.Join(s.Causes, " or "), strings.Join(s.Repairs, " or "))
 	}
 	return cause, procedure, nil
 }

@@ -155,7 +155,7 @@ func injectFaults(ctx context.Context, own *session.Session, s drills.Scenario, 
 		err = staging.Strike(ctx, own, hits, m.Tag)
 	}
 	if err != nil {
-		return fmt.Errorf("breaking the cluster: %w", err)
+		return fmt.Errorf("injecting the fault: %w", err)
 	}
 	const patience = 2 * time.Minute
 	ctx, cancel := context.WithTimeout(ctx, patience)
@@ -163,14 +163,14 @@ func injectFaults(ctx context.Context, own *session.Session, s drills.Scenario, 
 	for {
 		_, v, err := own.Diagnose(ctx)
 		if err != nil {
-			return fmt.Errorf("waiting until the fault shows: %w", err)
+			return fmt.Errorf("waiting for the fault to take effect: %w", err)
 		}
 		if v.State != etcdops.ClusterHealthy || v.Quorum.Healthy < v.Quorum.Voters {
 			return nil
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("the fault does not show: %w", ctx.Err())
+			return fmt.Errorf("the fault did not take effect: %w", ctx.Err())
 		case <-time.After(time.Second):
 		}
 	}
@@ -180,7 +180,7 @@ func injectFaults(ctx context.Context, own *session.Session, s drills.Scenario, 
 func (s Store) verifyRollback(ctx context.Context, c output.Console, own *session.Session, prepared Run, rollback engine.Plan) error {
 	n, d, err := own.SinceBefore(ctx, prepared.Plan.Tag)
 	if err != nil {
-		return fmt.Errorf("comparing the cluster with what it was: %w", err)
+		return fmt.Errorf("comparing the cluster with its state before the drill: %w", err)
 	}
 	if len(d.Removed) > 0 {
 		c.PrintWrapped(c.T("practice.undone.lacks", "what", d.Count().Message(false)))
@@ -217,18 +217,18 @@ func FindRun(ctx context.Context, own *session.Session, run string) (string, err
 func (s Store) ScheduleRollback(m Machines, env []string) error {
 	exe, err := os.Executable()
 	if err != nil {
-		return fmt.Errorf("limiting the drill: %w", err)
+		return fmt.Errorf("scheduling the drill's rollback: %w", err)
 	}
 	log, err := os.OpenFile(filepath.Join(string(s.Dir), "drill-undo.log"), os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
 	if err != nil {
-		return fmt.Errorf("limiting the drill: %w", err)
+		return fmt.Errorf("scheduling the drill's rollback: %w", err)
 	}
 	defer func() { _ = log.Close() }()
 	cmd := exec.Command(exe, "drill", "undo", m.Run, "--at="+m.Until.Format(time.RFC3339), "--cluster="+m.Cluster, "--batch")
 	cmd.Env, cmd.Stdout, cmd.Stderr = env, log, log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	if err := cmd.Start(); err != nil {
-		return fmt.Errorf("limiting the drill: %w", err)
+		return fmt.Errorf("scheduling the drill's rollback: %w", err)
 	}
 	return cmd.Process.Release() //nolint:wrapcheck // it cannot fail here
 }

@@ -68,7 +68,7 @@ func (s Store) Save(o State) error {
 		err = engine.WriteFile(file, b)
 	}
 	if err != nil {
-		return fmt.Errorf("noting the drill: %w", err)
+		return fmt.Errorf("saving the drill state: %w", err)
 	}
 	return nil
 }
@@ -101,7 +101,7 @@ func (s Store) Load() (o State, there bool, err error) {
 // Forget removes the record of the open drill.
 func (s Store) Forget() error {
 	if err := os.Remove(s.file()); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("forgetting the drill: %w", err)
+		return fmt.Errorf("removing the drill state: %w", err)
 	}
 	return nil
 }

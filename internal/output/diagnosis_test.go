@@ -93,8 +93,8 @@ func TestDiagnosisTellsUsersAndSnapshots(t *testing.T) {
 		Recommended: etcdops.Recommendation{Procedure: etcdops.ProcedureRestart},
 	}
 	for lang, words := range map[string][]string{
-		"en": {"Nothing can be deployed", "since " + msg.Stamp(since)[:10], "m1 is 97 % full", "m1:/backup/g.db", "2 older ones"},
-		"ru": {"Выкатить и перенести ничего нельзя", "Запись невозможна", "заполнен на 97 %", "m1:/backup/g.db", "ещё 2"},
+		"en": {"Nothing can be deployed", "since " + msg.Stamp(since)[:10], "m1 is 97% full", "m1:/backup/g.db", "and 2 older"},
+		"ru": {"Деплои и перенос подов невозможны", "Запись невозможна", "заполнен на 97%", "m1:/backup/g.db", "ещё 2"},
 	} {
 		pr := msg.New(lang)
 		var b strings.Builder

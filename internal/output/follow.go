@@ -158,7 +158,7 @@ func (f *Follower) write(s string) {
 		return
 	}
 	if _, f.writing = fmt.Fprint(f.console.Stdout, remote.Clean(s)); f.writing != nil {
-		f.console.Printf("novatui: writing the output: %v; the run goes on", f.writing)
+		f.console.Printf("novatui: writing the output: %v; the run continues", f.writing)
 	}
 }
 

@@ -244,7 +244,7 @@ func (s *writer) writeVariables() error {
 		"owner": "OWNER", "host": "HOST", "since": s.plan.CreatedAt, "doing": s.pr.S(s.plan.Title),
 	})
 	if err != nil {
-		return fmt.Errorf("writing the lease's record: %w", err)
+		return fmt.Errorf("writing the lock record: %w", err)
 	}
 	for _, v := range [][2]string{
 		{"nodes", strings.Join(nodes, " ")}, {"touched", strings.Join(touched, " ")}, {"joining", joining.Env.Name()}, {"peer", s.peerURL(joining.Node)}, {"without_sudo", strings.Join(plain, " ")},

@@ -61,7 +61,7 @@ func restoreInLab(ctx context.Context, d drill.Driver, file session.File, r *Res
 	}
 	defer func() { err = errors.Join(err, drill.StopLab(ctx, l)) }()
 	if err := l.Break(ctx, "lose-all"); err != nil {
-		return fmt.Errorf("emptying the lab: %w", err)
+		return fmt.Errorf("wiping the lab's data: %w", err)
 	}
 	node := l.NodeNames()[0]
 	there, err := r.stage(file, l.NodeRoot(node))

@@ -68,7 +68,7 @@ func (r *Result) Compare(ctx context.Context, s *session.Session, file session.S
 		want, err = file.Index(ctx)
 	}
 	if err != nil {
-		return fmt.Errorf("comparing what was restored: %w", err)
+		return fmt.Errorf("comparing the restored data: %w", err)
 	}
 	for _, n := range f.Nodes {
 		if n.Endpoint.Healthy {

@@ -148,7 +148,7 @@ func TestResumeHeadsWhatWasBefore(t *testing.T) {
 	newRunner(said, said).Follow(t.Context(), again, plan, false)
 	text := said.String()
 	_, behind, found := strings.Cut(text, "resumed: a test")
-	if !found || !strings.HasPrefix(text, "What the run did before:") || strings.Contains(text, "can be resumed") || !strings.Contains(behind, "> next") {
+	if !found || !strings.HasPrefix(text, "Earlier in this run:") || strings.Contains(text, "you can resume") || !strings.Contains(behind, "> next") {
 		t.Errorf("it says:\n%s", text)
 	}
 }

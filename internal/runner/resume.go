@@ -237,7 +237,7 @@ func (r Runner) ReportLate(ctx context.Context, s *session.Session, id string, p
 	now := opened.Judge(facts, verdict)
 	if i := slices.IndexFunc(now, func(proof workflows.Proof) bool { return proof.Result == workflows.Disproved }); i >= 0 && plan.Undoes == "" {
 		r.Printf("%s", r.T("runs.since", "what", now[i].Detail))
-		return fmt.Errorf("%w: run %s was proved, and the cluster is not healthy any more", clierr.ErrReported, id)
+		return fmt.Errorf("%w: run %s was verified, but the cluster is no longer healthy", clierr.ErrReported, id)
 	}
 	r.Printf("%s", r.Printer.S(written.Summary.Headline))
 	return nil

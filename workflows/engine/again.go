@@ -20,7 +20,7 @@ type Again struct {
 }
 
 // ErrOvertaken says that the cluster was repaired without the run, which is closed.
-var ErrOvertaken = errors.New("the run was overtaken")
+var ErrOvertaken = errors.New("the run was superseded")
 
 // OvertakenError names the run, and says how the cluster was repaired without it. It
 // matches ErrOvertaken, and ErrRefused, because nothing was changed.
@@ -48,9 +48,9 @@ func (r *Run) admitAgain(ctx context.Context) (findings []Finding, overtaken msg
 		return findings, msg.Msg{}, err
 	}
 	if err := r.refresh(ctx, FreshFor, nil); err != nil {
-		return nil, msg.Msg{}, fmt.Errorf("collecting fresh facts: %w", err)
+		return nil, msg.Msg{}, fmt.Errorf("refreshing the cluster state: %w", err)
 	}
-	again, err := protect("judging the run again", func() (Again, error) { return r.plan.Again(r.state), nil })
+	again, err := protect("re-evaluating the run", func() (Again, error) { return r.plan.Again(r.state), nil })
 	if err != nil || !again.Overtaken.Zero() {
 		return nil, again.Overtaken, err
 	}

@@ -25,7 +25,7 @@ const aheadFor = 15 * time.Minute
 const cleanupTime = time.Minute
 
 // ErrWithdrawn is the answer to an approval that came when the run had ended, or was ending.
-var ErrWithdrawn = errors.New("what was prepared was taken away again")
+var ErrWithdrawn = errors.New("the staged files were removed")
 
 // ahead is what a run has that began before it was approved.
 type ahead struct {
@@ -46,11 +46,11 @@ func newAhead(o Options) (*ahead, error) {
 	}
 	last := slices.IndexFunc(o.Plan.Stages, func(s Stage) bool { return s.ID == o.Ahead })
 	if last < 0 || o.DryRun {
-		return nil, fmt.Errorf("%w: nothing can be done ahead of stage %q", ErrInvalidPlan, o.Ahead)
+		return nil, fmt.Errorf("%w: nothing can be staged before step %q", ErrInvalidPlan, o.Ahead)
 	}
 	for _, s := range o.Plan.Stages[:last+1] {
 		if s.Destroys() {
-			return nil, fmt.Errorf("%w: stage %s destroys, and cannot begin before it is approved", ErrInvalidPlan, s.ID)
+			return nil, fmt.Errorf("%w: step %s is destructive and cannot start before approval", ErrInvalidPlan, s.ID)
 		}
 	}
 	return &ahead{last: last, prepared: make(chan struct{}), approved: make(chan struct{})}, nil
@@ -151,7 +151,7 @@ func (r *Run) withdraw(ctx context.Context) bool {
 	clean := true
 	for _, err := range remote.Each(steps, func(_ int, s stepOf) error {
 		x := &Exec{run: r, stage: s.stage, step: s.step, phase: inUndo}
-		_, err := protect("taking back "+s.step.ID, func() (struct{}, error) {
+		_, err := protect("rolling back "+s.step.ID, func() (struct{}, error) {
 			defer x.over()
 			return struct{}{}, x.RunAll(ctx, s.step.Undo)
 		})
@@ -187,6 +187,6 @@ func (p Plan) undoable(last int) []stepOf {
 // forget removes the folder of a run of which nothing is left anywhere.
 func (r *Run) forget() {
 	if err := os.RemoveAll(r.dir); err != nil {
-		r.result.Err = errors.Join(r.result.Err, fmt.Errorf("removing the folder of the run: %w", err))
+		r.result.Err = errors.Join(r.result.Err, fmt.Errorf("removing the run directory: %w", err))
 	}
 }

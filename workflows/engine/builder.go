@@ -52,13 +52,13 @@ func (b *Builder) Kept(m msg.Msg) *Builder { b.plan.Kept = m; return b }
 // Lost adds what will be lost.
 func (b *Builder) Lost(m ...msg.Msg) *Builder { b.plan.Lost = append(b.plan.Lost, m...); return b }
 
-// NoReturn names the stage after which there is no way back, and why.
+// NoReturn names the stage from which there is no rollback, and why. Its first finished change is the limit, not its end.
 func (b *Builder) NoReturn(stageID string, why msg.Msg) *Builder {
 	b.plan.NoReturnStage, b.plan.NoReturn, b.plan.NoReturnCosts = stageID, why, false
 	return b
 }
 
-// NoReturnCosts names the stage after which going back is possible, but costs
+// NoReturnCosts names the stage from which going back is possible, but costs
 // what is said.
 func (b *Builder) NoReturnCosts(stageID string, what msg.Msg) *Builder {
 	b.NoReturn(stageID, what).plan.NoReturnCosts = true
@@ -232,8 +232,8 @@ func (p Plan) Blocked() []Finding {
 	return all
 }
 
-// NoReturnAt is the number of the stage, from 1, after which there is no way
-// back (or only one that costs); 0 when there is none.
+// NoReturnAt is the number of the stage, from 1, from which there is no
+// rollback (or only one that costs); 0 when there is none.
 func (p Plan) NoReturnAt() int {
 	if p.NoReturnStage == "" {
 		return 0
@@ -263,9 +263,9 @@ func evaluate(guards []Guard) ([]Finding, error) {
 		switch {
 		case err != nil:
 		case f.Result != Pass && f.Result != Warn && f.Result != Block:
-			err = fmt.Errorf("guard %s: result %q is none of pass, warn, block", g.ID, f.Result)
+			err = fmt.Errorf("guard %s: result %q is not pass, warn or block", g.ID, f.Result)
 		case f.Overridden:
-			err = fmt.Errorf("guard %s: only the operator overrides", g.ID)
+			err = fmt.Errorf("guard %s: only the operator can override", g.ID)
 		}
 		if err != nil {
 			errs = append(errs, err)

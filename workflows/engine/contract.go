@@ -16,14 +16,14 @@ type (
 // Errors that a caller decides by.
 var (
 	// ErrRefused: a guard blocks; nothing was changed. (exit status 3)
-	ErrRefused = errors.New("refused by a guard")
+	ErrRefused = errors.New("blocked by a preflight check")
 	// ErrPlanStale: the plan rebuilt from fresh facts differs. (3)
 	ErrPlanStale = errors.New("the cluster changed since this plan was made")
 	// ErrNotConfirmed: a plan that destroys was not confirmed by the cluster's
 	// name. (3)
 	ErrNotConfirmed = errors.New("not confirmed")
 	// ErrLocked: another run holds the cluster. (5)
-	ErrLocked = errors.New("another run holds the cluster")
+	ErrLocked = errors.New("another run holds the lock")
 	// ErrUndeclared: a step tried to run a command that it had not declared.
 	ErrUndeclared = errors.New("command was not declared by its step")
 	// ErrStopped: the run stopped part-way at a known place. (4)
@@ -40,12 +40,12 @@ var (
 	ErrInvalidPlan = errors.New("invalid plan")
 	// ErrStateDir: the folder of the runs cannot be written, or its disk is
 	// full; nothing was changed. (1)
-	ErrStateDir = errors.New("the folder of the runs cannot be used")
+	ErrStateDir = errors.New("cannot use the state directory")
 	// ErrJournal: a journal is damaged, too new, or cannot be written. (1, or
 	// 4 when it happens during a run)
 	ErrJournal = errors.New("journal")
 	// ErrRunDone: there is nothing to resume. (1)
-	ErrRunDone = errors.New("the run is done already")
+	ErrRunDone = errors.New("the run has already finished")
 	// ErrSlot: a slot @{name} has no value yet, or a value that must not be
 	// put in its place.
 	ErrSlot = errors.New("slot")

@@ -32,7 +32,7 @@ func (x *Exec) Copy(ctx context.Context, fromNode string, read remote.Command, t
 		return err
 	}
 	if to.Stdin != "" {
-		return fmt.Errorf("copying to %s: %q has an input of its own", toNode, to.Short())
+		return fmt.Errorf("copying to %s: %q already has an input", toNode, to.Short())
 	}
 	parent := ctx
 	ctx, cancel := context.WithCancelCause(parent)
@@ -111,7 +111,7 @@ func (x *Exec) Copy(ctx context.Context, fromNode string, read remote.Command, t
 const worthNoting = 100_000
 
 // errCopyOver is what the reader's side gets when the writer ended early.
-var errCopyOver = errors.New("the writing command has ended")
+var errCopyOver = errors.New("the writing command has exited")
 
 var errTooMuch = errors.New("more bytes than expected")
 

@@ -36,7 +36,7 @@ func TestCopyIsWholeOrFails(t *testing.T) {
 		"whole":             {sh(remote.Read, "cat source"), put, size, true, ""},
 		"whole, size open":  {sh(remote.Read, "cat source"), put, 0, true, ""},
 		"read fails late":   {sh(remote.Read, "cat source; echo lost >&2; exit 7"), put, size, false, "lost"},
-		"read ends early":   {sh(remote.Read, "head -c 1000 source"), put, size, false, "1000 bytes came"},
+		"read ends early":   {sh(remote.Read, "head -c 1000 source"), put, size, false, "received 1000 bytes"},
 		"read has too much": {sh(remote.Read, "cat source source"), put, size, false, "more than"},
 		"read is killed":    {sh(remote.Read, "head -c 1000000 source; kill -9 $$"), put, size, false, "signal"},
 		"write fails":       {sh(remote.Read, "cat source"), sh(remote.Change, "head -c 10 > part; echo no room >&2; exit 5"), size, false, "no room"},

@@ -27,7 +27,7 @@ type Exec struct {
 	lost   map[string]bool // nodes whose connection is not to be trusted
 }
 
-var errExecOver = errors.New("the step's function is over, its Exec cannot be used any more")
+var errExecOver = errors.New("Exec used after the step's function returned")
 
 // Run runs a command that the step declared, on a node, and waits for its end.
 // c is the command as declared: slots @{name} are filled here. A status other

@@ -33,7 +33,7 @@ func checkSlots(c remote.Command) error {
 	parts := slices.Concat(c.Argv, c.Env, []string{c.Stdin})
 	for _, s := range parts {
 		if strings.Contains(slot.ReplaceAllString(s, ""), "@{") {
-			return fmt.Errorf("command %q: @{ begins no slot", c.Argv[0])
+			return fmt.Errorf("command %q: @{ does not start a valid slot", c.Argv[0])
 		}
 	}
 	if strings.Contains(c.Argv[0], "@{") {
@@ -113,11 +113,11 @@ func eachArg(m msg.Msg, change func(string) string) msg.Msg {
 func checkValue(name, value string) error {
 	switch {
 	case !slotName.MatchString(name):
-		return fmt.Errorf("%w: %q is no name of a slot", ErrSlot, name)
+		return fmt.Errorf("%w: %q is not a valid slot name", ErrSlot, name)
 	case len(value) > maxValue:
-		return fmt.Errorf("%w: the value of %s has %d bytes, at most %d are taken", ErrSlot, name, len(value), maxValue)
+		return fmt.Errorf("%w: the value of %s has %d bytes, the limit is %d", ErrSlot, name, len(value), maxValue)
 	case hasControl(value):
-		return fmt.Errorf("%w: the value of %s holds control characters", ErrSlot, name)
+		return fmt.Errorf("%w: the value of %s contains control characters", ErrSlot, name)
 	}
 	return nil
 }

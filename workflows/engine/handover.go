@@ -191,7 +191,7 @@ func Adopt(ctx context.Context, dir string, f Found) (err error) {
 	own := err == nil
 	if own {
 		if plan.Hash != f.Plan.Hash {
-			return fmt.Errorf("%w: run %s has another plan here than on the nodes", ErrJournal, f.Info.ID)
+			return fmt.Errorf("%w: run %s has different plans on this machine and on the nodes", ErrJournal, f.Info.ID)
 		}
 		if Replay(d.events).LastSeq >= f.Info.Events {
 			return nil

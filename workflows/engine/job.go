@@ -131,7 +131,7 @@ func (x *Exec) follow(ctx context.Context, conn remote.Conn, node string, c remo
 		res.Duration = time.Since(began)
 		if err == nil && seen && res.Truncated {
 			// The status came, the rest of the output did not: it is read again.
-			err = fmt.Errorf("%w: the connection was left before the output had come whole", remote.ErrOutcomeUnknown)
+			err = fmt.Errorf("%w: disconnected before the output was complete", remote.ErrOutcomeUnknown)
 		}
 		switch {
 		case err == nil && seen:

@@ -272,7 +272,7 @@ func TestAnAbortLeavesTheJobRunningAndResumeJoinsIt(t *testing.T) {
 	s.output()
 	r.Abort()
 	res := r.Wait()
-	if res.Outcome != engine.OutcomeUnknown || !strings.Contains(res.Err.Error(), "goes on by itself on n1") {
+	if res.Outcome != engine.OutcomeUnknown || !strings.Contains(res.Err.Error(), "keeps running on n1") {
 		t.Fatalf("%s %v", res.Outcome, res.Err)
 	}
 	events, _ := r.Since(0, 0)

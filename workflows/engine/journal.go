@@ -160,7 +160,7 @@ func decodeJournal(r io.Reader) (decoded, error) {
 		case errors.Is(problem, errNewer):
 			return d, fmt.Errorf("%w: line %d: %w", ErrJournal, n, problem)
 		case problem != nil:
-			bad = fmt.Errorf("%w: line %d is damaged, and it is not the last: %w", ErrJournal, n, problem)
+			bad = fmt.Errorf("%w: line %d is corrupt and is not the last line: %w", ErrJournal, n, problem)
 			continue
 		}
 		d.events = append(d.events, e)
@@ -192,7 +192,7 @@ var errNewer = errors.New("written by a newer novatui")
 func decodeEvent(line []byte, before []Event) (Event, error) {
 	var e Event
 	if err := json.Unmarshal(line, &e); err != nil {
-		return e, fmt.Errorf("no event: %w", err)
+		return e, fmt.Errorf("not an event: %w", err)
 	}
 	if e.Schema != "" || len(before) == 0 {
 		if err := checkSchema(e.Schema); err != nil {
@@ -225,7 +225,7 @@ func checkSchema(schema string) error {
 	case err != nil || v < 1:
 		return fmt.Errorf("schema %q is not %s", schema, EventSchema)
 	case v > max:
-		return fmt.Errorf("%w: schema %s, this program knows %s", errNewer, schema, EventSchema)
+		return fmt.Errorf("%w: schema %s, this version supports %s", errNewer, schema, EventSchema)
 	}
 	return nil
 }
@@ -240,7 +240,7 @@ func WriteFile(path string, content []byte) (err error) {
 	}()
 	f, err := os.CreateTemp(filepath.Dir(path), ".new-*")
 	if err != nil {
-		return fmt.Errorf("a new file: %w", err)
+		return fmt.Errorf("creating a temporary file: %w", err)
 	}
 	_, errWrite := f.Write(content)
 	err = errors.Join(errWrite, f.Chmod(0o600), f.Sync(), f.Close())

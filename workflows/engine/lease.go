@@ -51,7 +51,7 @@ type LockedError struct {
 func (e *LockedError) Error() string {
 	text := ErrLocked.Error()
 	if e.Lost {
-		text += ", this one lost it"
+		text += "; this run lost it"
 	}
 	h := e.Holder
 	if h.Run == "" {

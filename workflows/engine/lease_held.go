@@ -161,7 +161,7 @@ func (h *nodeHeld) Check(ctx context.Context) error {
 	for range nodes {
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("asking for the lease: %w", context.Cause(ctx))
+			return fmt.Errorf("acquiring the lock: %w", context.Cause(ctx))
 		case a := <-answered:
 			all = append(all, a)
 			if a.err == nil && a.seen.Token == h.token() {
@@ -208,7 +208,7 @@ func (h *nodeHeld) giveBack() error {
 		return h.lease.Keeper.Release(ctx, node, h.record.Token)
 	}) {
 		if a.err != nil && h.nodes[a.node] {
-			errs = append(errs, fmt.Errorf("the lease on %s: %w", a.node, a.err))
+			errs = append(errs, fmt.Errorf("the lock on %s: %w", a.node, a.err))
 		}
 	}
 	return errors.Join(errs...)

@@ -145,7 +145,7 @@ func waited(ctx context.Context, d time.Duration) bool {
 func (h *nodeHeld) prepare(holder Holder) error {
 	var b [16]byte
 	if _, err := rand.Read(b[:]); err != nil {
-		return fmt.Errorf("naming the lease: %w", err)
+		return fmt.Errorf("generating the lock token: %w", err)
 	}
 	seat, err := h.lease.Local.seat()
 	if err != nil {
@@ -169,7 +169,7 @@ func (l LocalLease) seat() (string, error) {
 	}
 	var id [16]byte
 	if _, err := rand.Read(id[:]); err != nil {
-		return "", fmt.Errorf("naming %s: %w", path, err)
+		return "", fmt.Errorf("generating an ID for %s: %w", path, err)
 	}
 	s := hex.EncodeToString(id[:])
 	return s, WriteFile(path, []byte(s+"\n"))
@@ -196,7 +196,7 @@ func ask(ctx context.Context, nodes []string, fn func(ctx context.Context, node 
 func askOne(ctx context.Context, node string, fn func(ctx context.Context, node string) (LeaseSeen, error)) answer {
 	ctx, cancel := context.WithTimeout(ctx, leasePatience)
 	defer cancel()
-	seen, err := protect("the lease of "+node, func() (LeaseSeen, error) { return fn(ctx, node) })
+	seen, err := protect("the lock on "+node, func() (LeaseSeen, error) { return fn(ctx, node) })
 	return answer{node, seen, err}
 }
 
@@ -354,7 +354,7 @@ func (l NodeLease) Break(ctx context.Context, seen *LockedError) error {
 		case a.err != nil:
 			return fmt.Errorf("%s: %w", a.node, a.err)
 		case a.seen.Token != "":
-			return fmt.Errorf("%s: %w: it was not given up", a.node, ErrLocked)
+			return fmt.Errorf("%s: %w: it was not released", a.node, ErrLocked)
 		}
 	}
 	return nil

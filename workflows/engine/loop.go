@@ -74,7 +74,7 @@ func (r *Run) stages(ctx context.Context) ([]stepEnd, error) {
 			if err := r.halted(ctx); err != nil {
 				return all, err
 			}
-			return all, fmt.Errorf("stage %s was not finished", stage.ID)
+			return all, fmt.Errorf("step %s did not finish", stage.ID)
 		}
 		if _, err := r.emit(Event{Type: StageDone, Stage: stage.ID}); err != nil {
 			return all, err
@@ -264,7 +264,7 @@ func (r *Run) probe(ctx context.Context, stage *stageRun, step *Step, ask func(c
 		}
 	}
 	if err == nil && probed != Done && probed != NotDone && probed != Unknown {
-		err = fmt.Errorf("the probe answered %q", probed)
+		err = fmt.Errorf("the probe returned %q", probed)
 	}
 	e := Event{Type: StepProbed, Stage: stage.id, Step: step.ID, Node: step.Node, Probed: probed}
 	if err != nil {
@@ -289,7 +289,7 @@ func broken(err error) bool {
 func (r *Run) guard(ctx context.Context, stage *stageRun, step *Step, began time.Time) error {
 	if step.Effect != remote.Read {
 		if err := r.held.Check(ctx); err != nil {
-			return fmt.Errorf("the lease: %w", err)
+			return fmt.Errorf("the lock: %w", err)
 		}
 		maxAge := FreshFor
 		if step.Effect == remote.Destroy {
@@ -297,11 +297,11 @@ func (r *Run) guard(ctx context.Context, stage *stageRun, step *Step, began time
 		}
 		enough, err := r.lookAt(ctx, step.Look, stage.nodes, began)
 		if err != nil {
-			return fmt.Errorf("looking at %v: %w", step.Look, err)
+			return fmt.Errorf("inspecting %v: %w", step.Look, err)
 		}
 		if !enough {
 			if err := r.refreshSince(ctx, maxAge, began, stage.nodes); err != nil {
-				return fmt.Errorf("collecting fresh facts: %w", err)
+				return fmt.Errorf("refreshing the cluster state: %w", err)
 			}
 		}
 	}

@@ -168,10 +168,10 @@ func TestFailureIsToldInTheReadersLanguage(t *testing.T) {
 		{"a command fails", func(s *Step) { s.Commands = onNode("n1", refused) },
 			"exit status 3: no room for ***", "код завершения 3: no room for ***"},
 		{"it did nothing", func(s *Step) { s.Commands = onNode("n1", sh(remote.Change, ":")) },
-			"what they were to bring about is not there", "ради чего они выполнялись"},
+			"the expected result is missing", "ожидаемого результата нет"},
 		{"nobody knows", func(s *Step) {
 			s.Probe = func(context.Context, *Exec) (Probed, error) { return Unknown, nil }
-		}, "cannot be told whether", "не удаётся определить"},
+		}, "cannot determine whether", "не удаётся определить"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			l := newLocal(t)

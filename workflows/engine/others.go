@@ -20,7 +20,7 @@ const (
 )
 
 // ErrNotRunning says that no process of this machine has the run under way.
-var ErrNotRunning = errors.New("the run is not under way on this machine")
+var ErrNotRunning = errors.New("the run is not in progress on this machine")
 
 // AskStop asks the process of this machine that has a run under way to stop it at its
 // next boundary, as Run.Stop would. It is a file and no signal: a second signal aborts,

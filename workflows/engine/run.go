@@ -264,7 +264,7 @@ func newRun(o Options) (*Run, error) {
 func newRunID(p Plan) (string, error) {
 	var b [2]byte
 	if _, err := rand.Read(b[:]); err != nil {
-		return "", fmt.Errorf("naming the run: %w", err)
+		return "", fmt.Errorf("generating the run ID: %w", err)
 	}
 	return p.Tag + "-" + p.Procedure + "-" + hex.EncodeToString(b[:]), nil
 }
@@ -274,7 +274,7 @@ func (r *Run) confirmed() error {
 	if r.dry || !r.plan.Destroys() || r.approval.Confirm == r.plan.Cluster {
 		return nil
 	}
-	return fmt.Errorf("%w: the plan destroys; the name of the cluster must be given exactly", ErrNotConfirmed)
+	return fmt.Errorf("%w: the plan is destructive; confirm it with the exact cluster name", ErrNotConfirmed)
 }
 
 // acquire checks the folder of the runs and takes the lease.
@@ -319,7 +319,7 @@ func (r *Run) release() error {
 // admitPlan asks the plan's guards on fresh facts.
 func (r *Run) admitPlan(ctx context.Context) ([]Finding, error) {
 	if err := r.refresh(ctx, FreshFor, nil); err != nil {
-		return nil, fmt.Errorf("collecting fresh facts: %w", err)
+		return nil, fmt.Errorf("refreshing the cluster state: %w", err)
 	}
 	findings, err := r.ask(r.plan.Checks)
 	if err != nil {

@@ -221,7 +221,7 @@ func loadRun(dir, id string) (Plan, decoded, error) {
 func (d decoded) of(plan Plan, id string) error {
 	switch {
 	case len(d.events) == 0:
-		return fmt.Errorf("%w: it is empty, so the run never began", ErrJournal)
+		return fmt.Errorf("%w: it is empty, so the run never started", ErrJournal)
 	case d.events[0].Run != id:
 		return fmt.Errorf("%w: it belongs to run %q", ErrJournal, d.events[0].Run)
 	case d.events[0].Hash != plan.Hash:
@@ -264,7 +264,7 @@ func DecodePlan(b []byte) (Plan, error) {
 		return Plan{}, err
 	}
 	if hash != p.Hash {
-		return Plan{}, fmt.Errorf("%w: its content was changed: hash %.12s, but it says %.12s", ErrInvalidPlan, hash, p.Hash)
+		return Plan{}, fmt.Errorf("%w: its content was changed: hash %.12s, expected %.12s", ErrInvalidPlan, hash, p.Hash)
 	}
 	return p, nil
 }
@@ -282,7 +282,7 @@ func EncodePlan(p Plan) ([]byte, error) {
 // the folder is there and can be written, and its disk has room.
 func prepareDir(dir string) error {
 	if dir == "" {
-		return fmt.Errorf("%w: no folder given", ErrStateDir)
+		return fmt.Errorf("%w: no directory given", ErrStateDir)
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return fmt.Errorf("%w: %w", ErrStateDir, err)

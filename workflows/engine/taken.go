@@ -38,7 +38,7 @@ func takenUntil(folder string) (uint64, error) {
 	}
 	last, errNumber := strconv.ParseUint(strings.TrimSpace(string(b)), 10, 64)
 	if err = errors.Join(err, errNumber); err != nil {
-		return 0, fmt.Errorf("%w: what of it another machine wrote: %w", ErrJournal, err)
+		return 0, fmt.Errorf("%w: reading the handover position: %w", ErrJournal, err)
 	}
 	return last, nil
 }
@@ -56,7 +56,7 @@ func (r *Run) compareTaken(ctx context.Context) error {
 		return nil
 	}
 	if err := r.refresh(ctx, FreshFor, nil); err != nil {
-		return fmt.Errorf("collecting fresh facts: %w", err)
+		return fmt.Errorf("refreshing the cluster state: %w", err)
 	}
 	unseen, err := r.compare(r.plan.nodes())
 	r.strangers.nodes = unseen
@@ -92,7 +92,7 @@ func (r *Run) introduce(ctx context.Context, step *Step) error {
 		return nil
 	}
 	if err := r.refresh(ctx, 0, nodes); err != nil {
-		return fmt.Errorf("looking at %v: %w", nodes, err)
+		return fmt.Errorf("inspecting %v: %w", nodes, err)
 	}
 	unseen, err := r.compare(nodes)
 	switch {

@@ -41,12 +41,12 @@ func (p *problems) add(err error) {
 func (p Plan) validate(refused bool) error {
 	var all problems
 	all.unless(p.Schema == PlanSchema, "schema %q is not %s", p.Schema, PlanSchema)
-	all.unless(procedureName.MatchString(p.Procedure), "procedure %q is no name", p.Procedure)
+	all.unless(procedureName.MatchString(p.Procedure), "procedure %q is not a valid name", p.Procedure)
 	all.unless(tagName.MatchString(p.Tag), "tag %q cannot be part of a file's name", p.Tag)
-	all.unless(p.Cluster != "" && !hasControl(p.Cluster), "cluster %q is no name", p.Cluster)
+	all.unless(p.Cluster != "" && !hasControl(p.Cluster), "cluster %q is not a valid name", p.Cluster)
 	all.unless(refused || len(p.Stages) > 0, "no stage has a step")
 	for _, n := range p.Nodes {
-		all.unless(isFileName(n), "node %q is no name", n)
+		all.unless(isFileName(n), "node %q is not a valid name", n)
 	}
 	stages, steps := map[string]bool{}, map[string]bool{}
 	for _, stage := range p.Stages {
@@ -59,7 +59,7 @@ func (p Plan) validate(refused bool) error {
 			all.errs = append(all.errs, step.validate()...)
 		}
 	}
-	all.unless(p.NoReturnStage == "" || stages[p.NoReturnStage], "no way back after stage %q, which is not there", p.NoReturnStage)
+	all.unless(p.NoReturnStage == "" || stages[p.NoReturnStage], "the point of no return is stage %q, which does not exist", p.NoReturnStage)
 	all.guards(p.Checks)
 	if len(all.errs) > 0 {
 		return fmt.Errorf("%w: %s: %w", ErrInvalidPlan, p.Procedure, errors.Join(all.errs...))
@@ -78,7 +78,7 @@ func isID(s string) bool { return s != "" && !hasControl(s) }
 func (s *Step) validate() []error {
 	all := problems{prefix: "step " + strings.ReplaceAll(s.ID, "%", "%%") + ": "}
 	all.add(s.validateFunctions())
-	all.unless(isFileName(s.Node), "node %q is no name", s.Node)
+	all.unless(isFileName(s.Node), "node %q is not a valid name", s.Node)
 	for _, c := range s.Commands {
 		all.add(checkCommand(c))
 		all.unless(rank(c.Command.Effect) <= rank(s.Effect), "effect is %s, but %q is %s",
@@ -96,9 +96,9 @@ func (s *Step) validate() []error {
 func (s *Step) validateFunctions() error {
 	switch {
 	case rank(s.Effect) == 0:
-		return fmt.Errorf("effect %q is none of read, change, destroy", s.Effect)
+		return fmt.Errorf("effect %q is not read, change or destroy", s.Effect)
 	case s.Effect != remote.Read && (s.Probe == nil || s.Do == nil || s.Verify == nil):
-		return errors.New("what changes anything must have Probe, Do and Verify (a plan read from a file has none: build it again)")
+		return errors.New("a step that makes changes must have Probe, Do and Verify (a plan read from a file has none: build it again)")
 	case s.Effect == remote.Read && s.Do == nil && s.Verify == nil:
 		return errors.New("has neither Do nor Verify (a plan read from a file has none: build it again)")
 	}
@@ -111,7 +111,7 @@ func (s *Step) validateFunctions() error {
 func checkCommand(nc NodeCommand) error {
 	c := nc.Command
 	if !isFileName(nc.Node) {
-		return fmt.Errorf("command %q: node %q is no name", c.Short(), nc.Node)
+		return fmt.Errorf("command %q: node %q is not a valid name", c.Short(), nc.Node)
 	}
 	if err := c.Validate(); err != nil {
 		return err
@@ -124,11 +124,11 @@ func checkCommand(nc NodeCommand) error {
 	}
 	for _, s := range parts {
 		if !utf8.ValidString(s) {
-			return fmt.Errorf("command %q holds bytes that are not UTF-8", c.Argv[0])
+			return fmt.Errorf("command %q contains invalid UTF-8", c.Argv[0])
 		}
 		for _, secret := range c.Secrets {
 			if secret != "" && strings.Contains(s, secret) {
-				return fmt.Errorf("command %q holds one of its secrets", c.Argv[0])
+				return fmt.Errorf("command %q contains one of its secrets", c.Argv[0])
 			}
 		}
 	}

@@ -59,7 +59,7 @@ func (x *Exec) Poll(ctx context.Context, every time.Duration, what msg.Msg, fn f
 }
 
 // errAccompanied ends the command of While.
-var errAccompanied = errors.New("ended with what it accompanied")
+var errAccompanied = errors.New("stopped with the command it followed")
 
 // While calls fn and meanwhile runs a command that only reads and does not end
 // by itself (a log that is followed), so that its output is seen in the pane; when fn
@@ -73,7 +73,7 @@ func (x *Exec) While(ctx context.Context, node string, c remote.Command, fn func
 		return err
 	}
 	if c.Effect != remote.Read {
-		return fmt.Errorf("%w: %s: what accompanies a step must only read", ErrUndeclared, c.Short())
+		return fmt.Errorf("%w: %s: a background command must be read-only", ErrUndeclared, c.Short())
 	}
 	follow, end := context.WithCancelCause(ctx)
 	over := make(chan struct{})

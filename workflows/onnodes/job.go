@@ -53,7 +53,7 @@ func (j Jobs) Wrap(node string, c remote.Command, key string, outFrom, errFrom i
 	case i < 0:
 		return c, fmt.Errorf("no node %q to run a job on", node)
 	case !jobKey.MatchString(key):
-		return c, fmt.Errorf("%q cannot be the key of a job", key)
+		return c, fmt.Errorf("%q is not a valid job key", key)
 	case outFrom < 0 || errFrom < 0:
 		return c, fmt.Errorf("job %s: followed from bytes %d and %d", key, outFrom, errFrom)
 	}

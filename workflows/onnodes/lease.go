@@ -88,18 +88,18 @@ func ParseLease(out []byte) (LeaseSeen, error) {
 	v := script.Answer(out)
 	held, ok := v["held"]
 	if !ok {
-		return LeaseSeen{}, errors.New("the node says nothing of its lease")
+		return LeaseSeen{}, errors.New("the node did not report its lock")
 	}
 	seen := LeaseSeen{Token: held, Record: []byte(v["record"])}
 	if held == "" {
 		return seen, nil
 	}
 	if held != "-" && validateToken(held) != nil {
-		return LeaseSeen{}, fmt.Errorf("the node's lease has the token %q", remote.Clean(held))
+		return LeaseSeen{}, fmt.Errorf("the node's lock has an invalid token %q", remote.Clean(held))
 	}
 	age, err := strconv.ParseInt(v["age"], 10, 32)
 	if err != nil {
-		return LeaseSeen{}, fmt.Errorf("the age of the node's lease: %w", err)
+		return LeaseSeen{}, fmt.Errorf("the age of the node's lock: %w", err)
 	}
 	seen.Age = time.Duration(age) * time.Second
 	return seen, nil
@@ -108,14 +108,14 @@ func ParseLease(out []byte) (LeaseSeen, error) {
 func validateToken(token string) error {
 	bad := func(r rune) bool { return (r < '0' || r > '9') && (r < 'a' || r > 'f') }
 	if token == "" || len(token) > 64 || strings.IndexFunc(token, bad) >= 0 {
-		return fmt.Errorf("%q cannot be the token of a lease", token)
+		return fmt.Errorf("%q is not a valid lock token", token)
 	}
 	return nil
 }
 
 func validateRecord(record string) error {
 	if record == "" || len(record) > 8<<10 || strings.ContainsAny(record, "\n\x00") {
-		return errors.New("the record of a lease is one line of at most 8 KiB")
+		return errors.New("a lock record must be one line of at most 8 KiB")
 	}
 	return nil
 }

@@ -26,7 +26,7 @@ const (
 func (p Place) mirrorFile(tag, run, file string) (string, error) {
 	err := cmp.Or(script.CheckTag(tag), script.CheckTag(run))
 	if err == nil && file != path.Base(file) {
-		err = fmt.Errorf("%q is not the name of a file", file)
+		err = fmt.Errorf("%q is not a valid file name", file)
 	}
 	return path.Join(p.RunDir(tag), "run", run, file), err
 }
@@ -64,7 +64,7 @@ func ParseMirror(out []byte) (size int64, sum string, err error) {
 	size, err = strconv.ParseInt(v["size"], 10, 64)
 	sum = v["sum"]
 	if err != nil || size < -1 || sum != "" && script.CheckSHA256(sum) != nil {
-		return 0, "", errors.New("the node does not say what it has of the run")
+		return 0, "", errors.New("the node did not report its copy of the run")
 	}
 	return size, sum, nil
 }

@@ -122,7 +122,7 @@ diagnosis.stopped-by-supervisor.masked.left: "Выясните, кто и зач
 diagnosis.stopped-by-supervisor.manifest.left: "Выясните, кто и зачем убрал манифест {{.who}}, иначе это повторится."
 diagnosis.stopped-by-supervisor.kubelet.left: "Выясните, почему у {{.who}} не работал kubelet, иначе это повторится."
 diagnosis.unknown.left: "Причина отказа {{.who}} всё ещё неизвестна, он может повториться. Следите за логом."
-diagnosis.unknown.killed.left: "Выясните, что убило {{.who}} (OOM killer, человек, скрипт, watchdog), иначе это повторится."
+diagnosis.unknown.killed.left: "Выясните, что убило {{.who}}, иначе это повторится: OOM killer, человек, скрипт или watchdog."
 diagnosis.unknown.silent.left: "Почему {{.who}} перестал отвечать, всё ещё неизвестно, это может повториться. Следите за логом."
 
 restore.done:

@@ -62,7 +62,7 @@ func (lv *View) Refresh(ctx context.Context, nodes []string) error {
 	prev, _ := lv.Latest()
 	f, err := lv.Source.Collect(ctx, prev, nodes)
 	if err != nil {
-		return fmt.Errorf("collecting fresh facts: %w", err)
+		return fmt.Errorf("refreshing the cluster state: %w", err)
 	}
 	lv.Set(f, diagnosis.Diagnose(f))
 	return nil
@@ -73,7 +73,7 @@ func (lv *View) Status(ctx context.Context) (etcdops.Facts, error) {
 	prev, _ := lv.Latest()
 	f, err := lv.Source.Status(ctx, prev)
 	if err != nil {
-		return f, fmt.Errorf("asking for the state of etcd: %w", err)
+		return f, fmt.Errorf("querying etcd status: %w", err)
 	}
 	return f, nil
 }

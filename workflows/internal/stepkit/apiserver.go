@@ -87,7 +87,7 @@ func (sb API) checkPod(node, name string, good func(etcdops.ServiceFacts) bool) 
 		}
 		s := sb.Host(node).Plane().Read(r.Stdout)
 		if !s.Seen() {
-			return false, fmt.Errorf("%s told no state of %s", node, name)
+			return false, fmt.Errorf("%s reported no state for %s", node, name)
 		}
 		return good(s), nil
 	}}

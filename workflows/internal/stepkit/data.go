@@ -95,7 +95,7 @@ func (sb *Builder) Stat(node string, paths ...string) engine.NodeCommand {
 
 // RunStat runs a command of Stat and parses its output.
 func RunStat(ctx context.Context, x *engine.Exec, stat engine.NodeCommand) (PathStats, error) {
-	return RunAndParse(ctx, x, stat.Node, stat.Command, etcdops.ParseStat, "looking at the directories of")
+	return RunAndParse(ctx, x, stat.Node, stat.Command, etcdops.ParseStat, "inspecting the directories on")
 }
 
 // DoneWhen lets a step count as done by what lies at some paths of its node.

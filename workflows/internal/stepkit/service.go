@@ -32,7 +32,7 @@ const (
 )
 
 // ErrCrashed says that etcd was started and ended again.
-var ErrCrashed = errors.New("etcd does not stay up")
+var ErrCrashed = errors.New("etcd keeps exiting")
 
 // crashError is ErrCrashed with where and how, in the reader's language.
 type crashError struct{ said msg.Msg }
@@ -156,7 +156,7 @@ func (sb Service) ReadState(ctx context.Context, x *engine.Exec, node string, sh
 	}
 	s := sb.Host(node).Service().Read(r.Stdout)
 	if !s.Seen() {
-		return s, fmt.Errorf("%s told no state of etcd's service", node)
+		return s, fmt.Errorf("%s reported no state for the etcd service", node)
 	}
 	return s, nil
 }

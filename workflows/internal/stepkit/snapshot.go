@@ -74,7 +74,7 @@ func (sb Snapshot) SaveWith(node string, commands ...engine.NodeCommand) engine.
 // CheckAndRecord checks a plain snapshot's hash and fills the slots. A
 // wrong hash is an error: etcdutl snapshot status would not notice it.
 func (sb Snapshot) CheckAndRecord(ctx context.Context, x *engine.Exec, node string, check, status remote.Command) error {
-	c, err := RunAndParse(ctx, x, node, check, etcdops.ParseCheckSnapshot, "reading the check of the snapshot on")
+	c, err := RunAndParse(ctx, x, node, check, etcdops.ParseCheckSnapshot, "reading the snapshot verification result on")
 	if err != nil {
 		return err
 	}

@@ -59,10 +59,10 @@ func (vr Verifier) FinalStep(repaired []string, p Options) []engine.Step {
 			}
 			f, _ := vr.Live.Latest()
 			if full := query.CheckDiskSpace(f, expected...); err != nil && full != nil {
-				return fmt.Errorf("not proved: %w: %w", full, err)
+				return fmt.Errorf("not verified: %w: %w", full, err)
 			}
 			if err != nil && len(missing) > 0 {
-				return fmt.Errorf("not proved: %w: %w", msg.Error{Msg: missing[0].Detail}, err)
+				return fmt.Errorf("not verified: %w: %w", msg.Error{Msg: missing[0].Detail}, err)
 			}
 			if err != nil {
 				return err
@@ -195,10 +195,10 @@ func readSnapshotNumbers(x *engine.Exec) (keys, revision int64, err error) {
 	k, _ := x.Value(planning.SlotKeys)
 	r, _ := x.Value(planning.SlotRevision)
 	if keys, err = strconv.ParseInt(k, 10, 64); err != nil {
-		return 0, 0, fmt.Errorf("the snapshot's key count is not known: %w", err)
+		return 0, 0, fmt.Errorf("the snapshot's key count is unknown: %w", err)
 	}
 	if revision, err = strconv.ParseInt(r, 10, 64); err != nil {
-		return 0, 0, fmt.Errorf("the snapshot's revision is not known: %w", err)
+		return 0, 0, fmt.Errorf("the snapshot's revision is unknown: %w", err)
 	}
 	return keys, revision, nil
 }
