@@ -29,7 +29,7 @@ func TestSameAddressBehindProxies(t *testing.T) {
 			n.Sudo = "never" // it would hide the variable
 			c, err := connectWith(t, tr, n)
 			switch {
-			case err != nil && path != "" && strings.Contains(err.Error(), "same address"):
+			case err != nil && path != "" && strings.Contains(err.Error(), "share an address"):
 				refused++
 			case err != nil:
 				t.Error(err)

@@ -145,7 +145,7 @@ func withoutSSH(t *testing.T) {
 	}
 	without := []string{"HOME=" + home, "PATH=" + home}
 	a := program(t, without, "diagnose", "--nodes", s.name, "-o", "json")
-	if n := a.nodes(t)[0]; n.Reachable || !strings.Contains(n.Error, "the program ssh would understand it") {
+	if n := a.nodes(t)[0]; n.Reachable || !strings.Contains(n.Error, "the ssh binary could parse it") {
 		t.Errorf("got %+v", n)
 	}
 	if err := write(home+"/.ssh/config", 0o600, "Host "+s.name+"\n  HostName "+s.addr+"\n  User deploy\n  IdentityFile /root/.ssh/id_ed25519\n"); err != nil {

@@ -34,7 +34,7 @@ func healthyHosts(t *testing.T) {
 		t.Errorf("status %d, not 3", a.status)
 	}
 	text := program(t, nil, "diagnose", "--nodes", both)
-	for _, wrong := range []string{"for good", "unreachable", "does not answer"} {
+	for _, wrong := range []string{"permanently lost", "unreachable", "not responding"} {
 		if strings.Contains(text.stdout+text.stderr, wrong) {
 			t.Errorf("%q is said of hosts that are well:\n%s%s", wrong, text.stdout, text.stderr)
 		}

@@ -71,7 +71,7 @@ func TestOldClusterIsBackBeforeTheNewOne(t *testing.T) {
 			t.Fatal("the old cluster did not come back")
 		}
 	}
-	if a := wake(); a.Exit == 0 || !strings.Contains(unwrapped(a.Stderr), "is back with the data of before") {
+	if a := wake(); a.Exit == 0 || !strings.Contains(unwrapped(a.Stderr), "is back with its old data") {
 		t.Fatalf("the run: exit %d\n%s\n%s", a.Exit, a.Stdout, a.Stderr)
 	}
 	w.does(t, 0, "rollback", w.last(t, "salvage").ID, "--confirm", w.Cluster())

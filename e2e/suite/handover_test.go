@@ -189,7 +189,7 @@ func TestHandOverOfBadCopies(t *testing.T) {
 
 	// Nodes that are gone.
 	a = second.exec(t.Context(), second.operator, nil, "runs", "--nodes", "127.0.0.1:1", "-o", "json")
-	if a.Exit != 0 || !strings.Contains(string(a.Stderr), "this machine only") {
+	if a.Exit != 0 || !strings.Contains(string(a.Stderr), "only runs from this machine") {
 		t.Errorf("without nodes: exit %d\n%s\n%s", a.Exit, a.Stdout, a.Stderr)
 	}
 	if a = second.exec(t.Context(), second.operator, nil, "runs"); a.Exit != 0 || !strings.Contains(string(a.Stdout), run) {

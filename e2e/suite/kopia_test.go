@@ -109,9 +109,9 @@ func (u kopiaUser) fetches(t *testing.T, repository, to string) {
 		t.Errorf("the list is not the two snapshots, the newest first:\n%s", list)
 	}
 	for script, want := range map[string]string{
-		`KOPIA_PASSWORD=wrong ` + fetch:              "password of the repository is wrong",
-		fetch + `--before '2020-01-01 10:00:00 UTC'`: "no snapshot of etcd from before",
-		`novatui snapshot fetch "$TMPDIR"`:           "finds no repository",
+		`KOPIA_PASSWORD=wrong ` + fetch:              "wrong repository password",
+		fetch + `--before '2020-01-01 10:00:00 UTC'`: "no etcd snapshot from before",
+		`novatui snapshot fetch "$TMPDIR"`:           "found no repository",
 		fetch + `master-9`:                           "master-9",
 		fetch + `"$3"`:                               "For older snapshots add",
 	} {

@@ -174,7 +174,7 @@ func TestTwoOperators(t *testing.T) {
 		a := call(args...)
 		host, _ := os.Hostname()
 		if said := string(a.Stderr); a.Exit != 5 || !strings.Contains(said, run) || !strings.Contains(said, host) ||
-			!strings.Contains(said, "stop/"+first.nodes[1]) && args[0] == "apply" && !strings.Contains(said, "sign of life") {
+			!strings.Contains(said, "stop/"+first.nodes[1]) && args[0] == "apply" && !strings.Contains(said, "heartbeat") {
 			t.Errorf("%v: exit %d\n%s", args, a.Exit, a.Stderr)
 		}
 	}
@@ -195,7 +195,7 @@ func TestTwoOperators(t *testing.T) {
 	second.unleased(t)
 
 	a := wake()
-	if said := string(a.Stderr); a.Exit != 5 && a.Exit != 4 || !strings.Contains(said, "lost the cluster") {
+	if said := string(a.Stderr); a.Exit != 5 && a.Exit != 4 || !strings.Contains(said, "lost the lock") {
 		t.Errorf("woken up: exit %d\n%s", a.Exit, a.Stderr)
 	}
 	c.Proved(t, first, before)
@@ -218,7 +218,7 @@ func TestUnlock(t *testing.T) {
 	unlock := func(args ...string) (a suite.Answer) {
 		return second.Novatui(t.Context(), nil, append([]string{"unlock"}, args...)...)
 	}
-	if a := unlock(); a.Exit != 0 || !strings.Contains(string(a.Stderr), "Nobody holds") {
+	if a := unlock(); a.Exit != 0 || !strings.Contains(string(a.Stderr), "is not locked") {
 		t.Errorf("free: exit %d\n%s", a.Exit, a.Stderr)
 	}
 	first.unleased(t)
@@ -250,7 +250,7 @@ func TestUnlock(t *testing.T) {
 		t.Errorf("by force: exit %d\n%s", a.Exit, a.Stderr)
 	}
 	first.unleased(t)
-	if a := wake(); !strings.Contains(string(a.Stderr), "lost the cluster") {
+	if a := wake(); !strings.Contains(string(a.Stderr), "lost the lock") {
 		t.Errorf("woken up: exit %d\n%s", a.Exit, a.Stderr)
 	}
 	if d := suite.Diagnose(t, first); d.State == "healthy" {

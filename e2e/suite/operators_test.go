@@ -95,7 +95,7 @@ func TestTwoApplyAtOnce(t *testing.T) {
 				switch said := string(a.Stderr); {
 				case a.Exit == 0:
 					done++
-				case a.Exit != 5 || !strings.Contains(said, "holds the cluster") || len(runFolders(t, both[i])) > 0:
+				case a.Exit != 5 || !strings.Contains(said, "holds the lock") || len(runFolders(t, both[i])) > 0:
 					t.Errorf("operator %d: exit %d, runs %v\n%s\n%s", i+1, a.Exit, runFolders(t, both[i]), a.Stdout, a.Stderr)
 				}
 			}
@@ -139,7 +139,7 @@ func TestTakenOverFromASlowOne(t *testing.T) {
 			}
 			a := wake()
 			// Where it comes by nothing that is still to be done, it may prove the end as well.
-			if said := string(a.Stderr); a.Exit != 0 && !strings.Contains(said, "lost the cluster") {
+			if said := string(a.Stderr); a.Exit != 0 && !strings.Contains(said, "lost the lock") {
 				t.Errorf("woken up: exit %d\n%s\n%s", a.Exit, a.Stdout, a.Stderr)
 			}
 			if changed := changesAfter(t, first, run, strings.Split(at, ":")[0]); len(changed) > 0 {

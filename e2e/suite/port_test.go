@@ -53,7 +53,7 @@ func TestFaultPortBusy(t *testing.T) {
 	refuses(t, w, "plan", "rejoin", "--node", node)
 	file := filepath.Join(t.TempDir(), "plan.json")
 	w.mustRun(t, "plan", "restart", "--node", node, "--out", file)
-	if a := w.Novatui(ctx, nil, "apply", file, "--confirm", w.Cluster()); a.Exit != 4 || !strings.Contains(string(a.Stderr), "does not stay up") {
+	if a := w.Novatui(ctx, nil, "apply", file, "--confirm", w.Cluster()); a.Exit != 4 || !strings.Contains(string(a.Stderr), "is in a crash loop") {
 		t.Errorf("apply: exit %d, want 4\n%s", a.Exit, a.Stderr)
 	}
 	if old := w.asides(node); len(old) > 0 {

@@ -65,7 +65,7 @@ func TestRenewSignedElsewhere(t *testing.T) {
 	for _, r := range requests {
 		answer(r, old) // belongs to one of them, and ends too early
 	}
-	waits(w.call(t, nil, "resume"), "does not fit")
+	waits(w.call(t, nil, "resume"), "is not usable")
 	for _, r := range requests {
 		signed, err := ca.Sign([]byte(contentOf(t, r)))
 		if err != nil {

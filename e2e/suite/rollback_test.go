@@ -221,7 +221,7 @@ func (w *labWorld) undone(t *testing.T, run string, before map[string]seen, kept
 	if !strings.Contains(unwrapped(a.Stderr), "rolled back by "+by) {
 		t.Errorf("resume of a run that was rolled back says %s", a.Stderr)
 	}
-	if a := w.refuses(t, "rollback", by); !strings.Contains(string(a.Stderr), "is itself a rollback") {
+	if a := w.refuses(t, "rollback", by); !strings.Contains(string(a.Stderr), "is a rollback (of ") {
 		t.Errorf("rollback of a rollback says %s", a.Stderr)
 	}
 	w.refuses(t, "rollback", run)
@@ -284,7 +284,7 @@ func TestRollbackOfARestore(t *testing.T) {
 		if a := w.call(t, []string{"NOVATUI_KILL_AT=step-intent:back/master-2"}, args...); a.Exit != -1 && a.Exit != 137 {
 			t.Fatalf("the rollback was not killed: exit %d\n%s\n%s", a.Exit, a.Stdout, a.Stderr)
 		}
-		if a := w.refuses(t, "resume", run); !strings.Contains(unwrapped(a.Stderr), "being rolled back by") {
+		if a := w.refuses(t, "resume", run); !strings.Contains(unwrapped(a.Stderr), "has an unfinished rollback") {
 			t.Errorf("resume of a run that is being rolled back says %s", a.Stderr)
 		}
 		if a := w.call(t, nil, "resume"); a.Exit != 0 {
@@ -343,7 +343,7 @@ func TestRollbackOfARejoin(t *testing.T) {
 	before := c.Break(t, w)
 	w.takeBack(t, "step-intent:remove/master-2", "step-done:stop/master-2", "step-intent:stop/master-2")
 	run, _ := w.begin(t, "step-done:aside/master-2")
-	if a := w.refuses(t, "rollback", run, "--confirm", w.Cluster()); !strings.Contains(unwrapped(a.Stderr), "there is no way back") ||
+	if a := w.refuses(t, "rollback", run, "--confirm", w.Cluster()); !strings.Contains(unwrapped(a.Stderr), "can no longer be rolled back") ||
 		!strings.Contains(unwrapped(a.Stderr), "novatui resume "+run) {
 		t.Errorf("rollback after the removal says %s", a.Stderr)
 	}

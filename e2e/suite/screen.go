@@ -83,7 +83,7 @@ func Phrases(refusal []byte) []string {
 
 // Recommended is the command that diagnose prints last, without the program's name; nil: there is none.
 func Recommended(screen []byte) []string {
-	_, last, found := bytes.Cut(screen, []byte("\nWhat it would do, exactly:\n  novatui plan ")) // others are examples
+	_, last, found := bytes.Cut(screen, []byte("\nTo see the plan:\n  novatui plan ")) // others are examples
 	if !found {
 		return nil
 	}

@@ -9,7 +9,7 @@ import (
 
 func TestScreenIsReadAsPeopleDo(t *testing.T) {
 	t.Parallel()
-	screen := "  novatui plan restore --snapshot NODE:/root/own.db\nRecommended: rejoin on master-3\n\nWhat it would do, exactly:\n  novatui plan restore --cluster '/tmp/our lab/it'\\''s.yaml' --snapshot master-1:/tmp/a.db\n"
+	screen := "  novatui plan restore --snapshot NODE:/root/own.db\nRecommended: rejoin on master-3\n\nTo see the plan:\n  novatui plan restore --cluster '/tmp/our lab/it'\\''s.yaml' --snapshot master-1:/tmp/a.db\n"
 	want := []string{"plan", "restore", "--cluster", "/tmp/our lab/it's.yaml", "--snapshot", "master-1:/tmp/a.db"}
 	if got := suite.Recommended([]byte(screen)); !slices.Equal(got, want) {
 		t.Errorf("%q", got)
@@ -17,7 +17,7 @@ func TestScreenIsReadAsPeopleDo(t *testing.T) {
 	if got := suite.Recommended([]byte("Recommended: nothing\n")); got != nil {
 		t.Errorf("out of nothing: %q", got)
 	}
-	refusal := "BLOCKED newer-data-exists: 40 objects\n  If you know better: --override 'newer-data-exists=newer-data-exists nova-lab'\nRefused.\n"
+	refusal := "BLOCKED newer-data-exists: 40 objects\n  To override: --override 'newer-data-exists=newer-data-exists nova-lab'\nRefused.\n"
 	calls := 0
 	a, typed := suite.Typing([]string{"plan"}, func(args ...string) suite.Answer {
 		if calls++; slices.Contains(args, "newer-data-exists=newer-data-exists nova-lab") {
