@@ -221,7 +221,7 @@ func (w *labWorld) undone(t *testing.T, run string, before map[string]seen, kept
 	if !strings.Contains(unwrapped(a.Stderr), "rolled back by "+by) {
 		t.Errorf("resume of a run that was rolled back says %s", a.Stderr)
 	}
-	if a := w.refuses(t, "rollback", by); !strings.Contains(string(a.Stderr), "is a rollback (of ") {
+	if a := w.refuses(t, "rollback", by); !strings.Contains(unwrapped(a.Stderr), "is a rollback (of "+run+")") {
 		t.Errorf("rollback of a rollback says %s", a.Stderr)
 	}
 	w.refuses(t, "rollback", run)
