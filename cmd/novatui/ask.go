@@ -39,7 +39,7 @@ func (a *terminalAsker) Ask(ctx context.Context, q remote.Question) (string, err
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if err := ctx.Err(); err != nil {
-		return "", fmt.Errorf("asking about %s: %w", q.Node, err)
+		return "", fmt.Errorf("prompting for node %s: %w", q.Node, err)
 	}
 	tty, err := a.p.terminal()
 	if err != nil {
@@ -104,11 +104,11 @@ func (a *terminalAsker) yes(ctx context.Context, tty *terminal, about string) (s
 	answer, err := tty.line(ctx)
 	switch {
 	case ctx.Err() != nil:
-		return "", fmt.Errorf("asking about %s: %w", about, context.Cause(ctx))
+		return "", fmt.Errorf("prompting for confirmation of %s: %w", about, context.Cause(ctx))
 	case err != nil:
-		return "", fmt.Errorf("%w: no answer about %s", remote.ErrDeclined, about)
+		return "", fmt.Errorf("%w: %s was not confirmed", remote.ErrDeclined, about)
 	case !saysYes(answer):
-		return "", fmt.Errorf("%w: no to %s", remote.ErrDeclined, about)
+		return "", fmt.Errorf("%w: %s was rejected", remote.ErrDeclined, about)
 	}
 	return "yes", nil
 }
@@ -135,7 +135,7 @@ func (a *terminalAsker) askText(ctx context.Context, tty *terminal, q remote.Que
 	}
 	switch {
 	case ctx.Err() != nil:
-		return "", fmt.Errorf("asking for %s: %w", q.Host, context.Cause(ctx))
+		return "", fmt.Errorf("prompting for credentials for %s: %w", q.Host, context.Cause(ctx))
 	case err != nil, answer == "" && !q.TakesEmpty():
 		return "", fmt.Errorf("%w: no %s given for %s", remote.ErrDeclined, q.Kind, q.Host)
 	}

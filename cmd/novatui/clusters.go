@@ -107,7 +107,7 @@ func (d *decliner) Ask(_ context.Context, q remote.Question) (string, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.asked = true
-	return "", fmt.Errorf("%w: nobody is asked for the list of clusters (%s)", remote.ErrDeclined, q.Host)
+	return "", fmt.Errorf("%w: prompts are disabled while listing clusters (%s)", remote.ErrDeclined, q.Host)
 }
 
 func (d *decliner) yes() bool {
@@ -125,7 +125,7 @@ func (p *program) fromList(ctx context.Context, files []string) error {
 		var err error
 		i, err = ui.Choose(ctx, list, i, p.screen())
 		if err != nil && runner.InterruptedBy(ctx) == "" {
-			return fmt.Errorf("the list of clusters: %w", err)
+			return fmt.Errorf("listing clusters: %w", err)
 		}
 		if err != nil || i < 0 {
 			return err

@@ -27,7 +27,7 @@ func newDrillCheck(p *program, f *drillFlags) *cobra.Command {
 }
 
 // errDrill: a scenario cannot be played as it is written.
-var errDrill = fmt.Errorf("%w: not every drill can be played", errSilent)
+var errDrill = fmt.Errorf("%w: some drills failed the check", errSilent)
 
 // checkDrills plays scenarios without a person.
 func (p *program) checkDrills(ctx context.Context, names []string, f drillFlags) error {
@@ -53,7 +53,7 @@ func (p *program) checkDrills(ctx context.Context, names []string, f drillFlags)
 		}
 		said, err := p.playDrill(ctx, s, f)
 		if ctx.Err() != nil {
-			return fmt.Errorf("playing %s: %w", s.Name, ctx.Err())
+			return fmt.Errorf("running drill %s: %w", s.Name, ctx.Err())
 		}
 		if err != nil {
 			if p.flags.cluster != "" { // no more is broken on machines where something went wrong

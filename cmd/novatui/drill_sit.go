@@ -62,7 +62,7 @@ func (p *program) sit(ctx context.Context, dir string) error {
 // play is `novatui drill` in a seat.
 func (p *program) play(ctx context.Context, place classroom.Seat, o classroom.Assignment) error {
 	if err := os.Setenv("TMPDIR", o.Temp); err != nil {
-		return fmt.Errorf("choosing a place for the lab: %w", err)
+		return fmt.Errorf("choosing a directory for the lab: %w", err)
 	}
 	_, there, err := p.drillStore().Load()
 	if err != nil {

@@ -68,7 +68,7 @@ func writeInfo(c output.Console, info infoJSON) error {
 	if err := c.WriteTable(t); err != nil {
 		return err
 	}
-	return output.WriteText(c.Stdout, "who logs in", fmt.Sprintf("\n%s\n", c.T("cmd.info.login", "version", info.SSH)))
+	return output.WriteText(c.Stdout, "the SSH client", fmt.Sprintf("\n%s\n", c.T("cmd.info.login", "version", info.SSH)))
 }
 
 func (p *program) info() infoJSON {

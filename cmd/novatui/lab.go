@@ -92,7 +92,7 @@ func newLabStatus(p *program) *cobra.Command {
 			}
 			status, err := l.Status(cmd.Context())
 			if err != nil {
-				return fmt.Errorf("asking the lab: %w", err)
+				return fmt.Errorf("reading the lab status: %w", err)
 			}
 			if p.wantsJSON() {
 				return output.WriteJSON(p.stdout, status)

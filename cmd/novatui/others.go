@@ -122,7 +122,7 @@ func (p *program) agreed(ctx context.Context, question, instead msg.Msg) error {
 	answer, err := p.prompt(ctx, output.WrapSentence(p.msgs().S(question), ""))
 	switch {
 	case ctx.Err() != nil && !errors.Is(err, errNoTerminal):
-		return fmt.Errorf("asking about the cluster: %w", ctx.Err())
+		return fmt.Errorf("waiting for confirmation: %w", ctx.Err())
 	case err != nil || !saysYes(answer):
 		return wrongUsage(msg.M("others.declined"), instead)
 	}

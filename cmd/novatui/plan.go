@@ -193,7 +193,7 @@ func parseSnapshot(s string) (workflows.SnapshotRef, error) {
 		ref = workflows.SnapshotRef{Node: node, Path: path}
 	}
 	if strings.IndexFunc(s, unicode.IsControl) >= 0 {
-		return ref, fmt.Errorf("%w: the snapshot path %q holds a control character", engine.ErrRefused, s)
+		return ref, fmt.Errorf("%w: the snapshot path %q contains a control character", engine.ErrRefused, s)
 	}
 	if !filepath.IsAbs(ref.Path) {
 		return ref, wrongUsage(msg.M("usage.snapshot-path", "given", s), msg.M("usage.hint.snapshot-path"))
@@ -201,7 +201,7 @@ func parseSnapshot(s string) (workflows.SnapshotRef, error) {
 	return ref, nil
 }
 
-// parseOverrides reads GUARD=PHRASE pairs.
+// parseOverrides reads CHECK=PHRASE pairs.
 func parseOverrides(list []string) (map[string]string, error) {
 	if len(list) == 0 {
 		return nil, nil

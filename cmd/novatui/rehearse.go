@@ -46,7 +46,7 @@ func (p *program) rehearse(ctx context.Context, file string, f rehearsal.Options
 	if file == "" {
 		dir, err := os.MkdirTemp("", "novatui-rehearsal-") // readable by its owner alone
 		if err != nil {
-			return fmt.Errorf("making a folder: %w", err)
+			return fmt.Errorf("creating a temporary directory: %w", err)
 		}
 		defer func() { _ = os.RemoveAll(dir) }()
 		if file, err = p.saveInto(ctx, dir); err != nil {

@@ -87,5 +87,5 @@ func (p *program) takeFromHolder(ctx context.Context, s *session.Session, held *
 	case s.Inventory().Name:
 		return s.Lease(true).Break(ctx, held)
 	}
-	return fmt.Errorf("taking the cluster over: %w", engine.ErrNotConfirmed)
+	return fmt.Errorf("taking over the lock: %w", engine.ErrNotConfirmed)
 }

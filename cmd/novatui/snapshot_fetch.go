@@ -109,7 +109,7 @@ func (p *program) withSecrets(ctx context.Context, names []string) ([]string, er
 		}
 		value, err := tty.secret(ctx, name+":")
 		if err != nil {
-			return nil, fmt.Errorf("asking for %s: %w", name, err)
+			return nil, fmt.Errorf("prompting for %s: %w", name, err)
 		}
 		if value == "" { // kopia would ask for it, and nobody would see that
 			return nil, wrongUsage(msg.M("fetch.no-secrets", "names", name), msg.M("fetch.hint.secrets"))

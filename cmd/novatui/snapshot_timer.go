@@ -136,7 +136,7 @@ func (p *program) agreedToUnits(ctx context.Context, units []backup.Unit, cluste
 func (p *program) timerUnits(c inventory.Cluster, f timerFlags, dir string, root bool) ([]backup.Unit, error) {
 	program, err := os.Executable()
 	if err != nil {
-		return nil, fmt.Errorf("finding this program: %w", err)
+		return nil, fmt.Errorf("locating the novatui binary: %w", err)
 	}
 	words := []string{"--batch"}
 	if c.Path != "" {

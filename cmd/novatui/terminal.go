@@ -23,7 +23,7 @@ type terminal struct {
 	own *os.File // opened for this question
 }
 
-var errNoTerminal = errors.New("there is no terminal to ask on")
+var errNoTerminal = errors.New("there is no terminal for a prompt")
 
 // terminal finds the terminal for a question: the standard streams, and else /dev/tty, as
 // ssh and sudo do.
@@ -77,14 +77,14 @@ func (t *terminal) secret(ctx context.Context, question string) (string, error) 
 	fd := int(t.in.Fd())
 	before, err := unix.IoctlGetTermios(fd, getTermios)
 	if err != nil {
-		return "", fmt.Errorf("hiding what is typed: %w", err)
+		return "", fmt.Errorf("disabling terminal echo: %w", err)
 	}
 	hidden := *before
 	hidden.Lflag &^= unix.ECHO
 	hidden.Lflag |= unix.ICANON | unix.ISIG
 	hidden.Iflag |= unix.ICRNL
 	if err := unix.IoctlSetTermios(fd, setTermios, &hidden); err != nil {
-		return "", fmt.Errorf("hiding what is typed: %w", err)
+		return "", fmt.Errorf("disabling terminal echo: %w", err)
 	}
 	defer func() {
 		_ = unix.IoctlSetTermios(fd, setTermios, before) // as it was

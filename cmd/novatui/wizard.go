@@ -77,7 +77,7 @@ func (p *program) wizardOn(ctx context.Context, cluster inventory.Cluster, scena
 		p.warn(w.node, w.text)
 	}
 	if err != nil && runner.InterruptedBy(ctx) == "" {
-		err = fmt.Errorf("the wizard: %w", err)
+		err = fmt.Errorf("running the wizard: %w", err)
 	}
 	err = errors.Join(err, d.settle(ctx))
 	d.farewell()

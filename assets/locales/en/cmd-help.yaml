@@ -75,7 +75,7 @@ help.apply.long: |-
   130 interrupted.
 help.flag.confirm: "full `CLUSTER` name; required to remove a member or replace a data directory"
 help.flag.dry-run: "run only read-only probes and preflight checks; change nothing"
-help.flag.override: "override a preflight check with its phrase: `GUARD=PHRASE`"
+help.flag.override: "override a preflight check with its phrase: `CHECK=PHRASE`"
 help.flag.take-over: "take the lock from a run with no heartbeat for 30s"
 
 help.completion.short: "Print a shell completion script"
