@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"testing"
+	"time"
 
 	"github.com/creack/pty"
 
@@ -59,7 +60,7 @@ func TestApplyAsksForTheName(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		shown := readUntil(t, tty, regexp.MustCompile("Type the cluster's name"))
+		shown := readUntil(t, tty, regexp.MustCompile("Type the cluster name"))
 		f.until("master-1 prepares the restore", func() bool { return len(prepared()) > 0 })
 		if c.newer {
 			if err := errors.Join(os.Rename(data, data+".ruined"), os.Rename(copied, data)); err != nil {
@@ -69,6 +70,8 @@ func TestApplyAsksForTheName(t *testing.T) {
 		if _, err := io.WriteString(tty, c.typed); err != nil {
 			t.Fatal(err)
 		}
+		// A restore can outlast the deadline that readUntil set, and then blocks on a terminal that is no longer read.
+		_ = tty.SetReadDeadline(time.Time{})
 		rest, _ := io.ReadAll(tty) // ends with an error when the program does
 		_ = cmd.Wait()             // its status is looked at
 		_ = tty.Close()            // everything was read

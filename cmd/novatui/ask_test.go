@@ -109,7 +109,7 @@ func readUntil(t *testing.T, tty *os.File, want *regexp.Regexp) string {
 // Ctrl-C ends the waiting.
 func TestExplainWaitsForPastedLines(t *testing.T) {
 	for typed, want := range map[string]string{
-		"panic: failed to open database: invalid database\n\x04": "Cause: broken database file",
+		"panic: failed to open database: invalid database\n\x04": "Cause: corrupt database",
 		"\x03": "nterrupt",
 	} {
 		cmd := command(t, t.TempDir(), "explain")

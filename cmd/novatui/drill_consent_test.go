@@ -60,7 +60,7 @@ func TestDrillUndoOnProduction(t *testing.T) {
 	expect(3, "environment: production", "drill", "undo")
 	expect(3, "--confirm=nova-lab", "drill", "undo", drill, past, "--batch", "--confirm=nova-lab")
 	expect(3, "may be real data", "rollback", drill, "--confirm=nova-lab")
-	expect(3, "not the name of the cluster", "drill", "undo", "--confirm=other")
+	expect(3, "does not match the cluster name", "drill", "undo", "--confirm=other")
 	setEnvironment("staging")
 	must(os.Remove(marker("master-2")))
 	expect(3, "is missing on master-2", "drill", "end")
@@ -72,7 +72,7 @@ func TestDrillUndoOnProduction(t *testing.T) {
 	}
 
 	setEnvironment("production")
-	said := expect(0, "which disappear: 0", "drill", "undo", "--cluster", f.file, "--confirm=nova-lab")
+	said := expect(0, "New objects to delete: 0", "drill", "undo", "--cluster", f.file, "--confirm=nova-lab")
 	if strings.Contains(said, "rm -rf") {
 		t.Errorf("suggests deleting what may be real data:\n%s", said)
 	}

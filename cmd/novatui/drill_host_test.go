@@ -90,8 +90,8 @@ func TestHostedDrill(t *testing.T) {
 		cmd  *exec.Cmd
 		want string
 	}{
-		"a command":               {h.ssh("ssh", h.keys[0], nil, "id"), "runs no command"},
-		"a command on a terminal": {h.ssh("ssh", h.keys[0], []string{"-tt"}, "id"), "runs no command"},
+		"a command":               {h.ssh("ssh", h.keys[0], nil, "id"), "cannot run commands"},
+		"a command on a terminal": {h.ssh("ssh", h.keys[0], []string{"-tt"}, "id"), "cannot run commands"},
 		"no terminal":             {h.ssh("ssh", h.keys[0], []string{"-T"}), "needs a terminal"},
 		"a tunnel":                {h.ssh("ssh", h.keys[0], []string{"-W", behind}), "prohibited"},
 		"a tunnel back":           {h.ssh("ssh", h.keys[0], []string{"-N", "-o", "ExitOnForwardFailure=yes", "-R", "0:" + behind}), "forwarding failed"},
@@ -113,7 +113,7 @@ func TestHostedDrill(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer tty.Close()
-	readUntil(t, tty, regexp.MustCompile("From the incident's channel"))
+	readUntil(t, tty, regexp.MustCompile("Incident channel"))
 	seats, err := filepath.Glob(filepath.Join(h.state, "host/*/trainee-1/novatui/drill.json"))
 	if err != nil || len(seats) != 1 {
 		t.Errorf("his drill is not in his seat: %v %v", seats, err)
@@ -122,7 +122,7 @@ func TestHostedDrill(t *testing.T) {
 	if err := h.cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
-	shown := readUntil(t, h.tty, regexp.MustCompile(`trainee-2 +- +- +0 [^\n]*did not come`))
+	shown := readUntil(t, h.tty, regexp.MustCompile(`trainee-2 +- +- +0 [^\n]*never joined`))
 	if !strings.Contains(shown, "not finished, 0") {
 		t.Errorf("the results are\n%s", shown)
 	}
@@ -181,7 +181,7 @@ func TestHostRefuses(t *testing.T) {
 		"1 to 16":          {"--trainees", "17"},
 		"an IP address":    {"--listen", "2222"},
 		"without a port":   {"--address", "-oProxyCommand=x"},
-		"no drill":         {"nothing-of-that-name"},
+		"unknown drill":    {"nothing-of-that-name"},
 		"needs a terminal": nil,
 	} {
 		_, errs, status := run(t, home, slices.Concat([]string{"drill", "host"}, args)...)

@@ -43,12 +43,12 @@ func TestDrillOutlivesItsTerminal(t *testing.T) {
 		_ = cmd.Wait()  // with whatever status
 		return shown
 	}
-	open("incident's channel")
+	open("Incident channel")
 	state, err := filepath.Glob(filepath.Join(home, "state/novatui/drill.json"))
 	if err != nil || len(state) != 1 {
 		t.Fatalf("the drill is not noted: %v %v", state, err)
 	}
-	if shown := open("members answer as they should"); !strings.Contains(shown, "You are in a drill") {
+	if shown := open("members healthy"); !strings.Contains(shown, "Resuming the open drill") {
 		t.Errorf("the second time it shows\n%s", shown)
 	}
 	if _, errs, status := run(t, home, "drill", "stop"); status != 2 || !strings.Contains(errs, "another drill is open") {

@@ -130,11 +130,11 @@ func TestFaultBlackHoleKeys(t *testing.T) {
 	f.mustBreak("lose-all")
 	s, _, wait := wizardOn(t, f)
 	s.sees(0, time.Minute, "Recommended")
-	usual, _ := s.typing(time.Second, "every data directory", "quorum is lost", "certain")
-	s.types("\r", "What shall be done", "CHOOSE")
+	usual, _ := s.typing(time.Second, "every data directory", "quorum lost", "certain")
+	s.types("\r", "Choose a fix", "CHOOSE")
 	s.types("\r", " MB", "AS OF") // the snapshots
-	s.types("\r", "REVIEW")
-	s.types("\r", "Type the cluster's name")
+	s.types("\r", "PLAN")
+	s.types("\r", "Type the cluster name")
 	s.keys("nova-lab\r")
 	f.awaits("the stage that starts etcd", func(e engine.Event) bool {
 		return e.Type == engine.StageStarted && e.Stage == "start"
@@ -174,7 +174,7 @@ func TestFaultBlackHoleKeys(t *testing.T) {
 	}
 	f.lines["master-3"].BlackHole(false)
 	s.sees(mark, time.Minute, "etcd is healthy")
-	s.types("q", "Leave novatui?")
+	s.types("q", "Quit novatui?")
 	s.keys("\r")
 	if err := wait(); err != nil {
 		t.Error(err)

@@ -167,9 +167,9 @@ func TestFaultTerminalCloses(t *testing.T) {
 	f.mustBreak("corrupt-db", "master-2")
 	s, _, wait := wizardOn(t, f)
 	s.sees(0, time.Minute, "Recommended")
-	s.types("\r", "What shall be done", "CHOOSE")
-	s.types("\r", "REVIEW")
-	s.types("\r", "Type the cluster's name")
+	s.types("\r", "Choose a fix", "CHOOSE")
+	s.types("\r", "PLAN")
+	s.types("\r", "Type the cluster name")
 	s.keys("nova-lab\r")
 	f.awaits("etcd is being stopped", func(e engine.Event) bool {
 		return e.Type == engine.StepIntent && strings.HasPrefix(e.Step, "stop/")

@@ -31,7 +31,7 @@ func TestInitOfSilentNodes(t *testing.T) {
 		if _, none := os.Stat(out); (err == nil) != written || errors.Is(none, fs.ErrNotExist) == written {
 			t.Errorf("%s: %v, %v", nodes, err, none)
 		}
-		if !strings.Contains(said.String(), "a: 127.0.0.1:1 refuses connections") {
+		if !strings.Contains(said.String(), "a: 127.0.0.1:1 refused the connection") {
 			t.Errorf("not said why:\n%s", said.String())
 		}
 	}

@@ -18,7 +18,7 @@ func TestNodeFromTheWizard(t *testing.T) {
 	s.types("\x7f", "e evidence")
 	s.types("t", "PEER ADDRS", "STATUS")
 	s.types("\x7f", "e evidence")
-	s.types("q", "Leave novatui?")
+	s.types("q", "Quit novatui?")
 	mark := s.mark()
 	s.keys("\r")
 	if err := wait(); err != nil {

@@ -42,7 +42,7 @@ func TestScriptRepairs(t *testing.T) {
 		return string(out), err
 	}
 	half, err := run(strings.Replace(out, "\nadd_master_2() {", "\nadd_master_2() { give_up enough;", 1))
-	if err == nil || !strings.Contains(half, "master-2: etcd is stopped") || !strings.Contains(half, "master-2: etcd is held down") {
+	if err == nil || !strings.Contains(half, "master-2: etcd is stopped") || !strings.Contains(half, "master-2: etcd is blocked from starting") {
 		t.Fatalf("stopped half-way: %v\n%s", err, half)
 	}
 	if rest, err := run(out); err != nil || strings.Contains(rest, "Stop etcd") {

@@ -48,8 +48,8 @@ func foreignCluster(t *testing.T) func(more string, args ...string) (out, errOut
 func TestForeignPlatform(t *testing.T) {
 	run := foreignCluster(t)
 	for lang, c := range map[string]struct{ first, lost string }{
-		"en": {"etcd runs here inside K3s", "Quorum is lost"},
-		"ru": {"etcd здесь работает внутри K3s", "Кворум потерян"},
+		"en": {"etcd is embedded in K3s", "Quorum is lost"},
+		"ru": {"etcd встроен в K3s", "Кворум потерян"},
 	} {
 		out, _ := run("", "diagnose", "--lang", lang)
 		if !strings.HasPrefix(out, c.first) || strings.Contains(out, c.lost) || !strings.Contains(out, "k3s etcd-snapshot ls") ||

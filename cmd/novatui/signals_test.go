@@ -251,7 +251,7 @@ func TestClosedPagerDoesNotKillTheRun(t *testing.T) {
 	if _, stderr, status := out2(t, cmd.Wait(), &strings.Builder{}, &errs); status != 0 {
 		t.Fatalf("exit status %d\n%s", status, stderr)
 	}
-	if !strings.Contains(errs.String(), "the run goes on") {
+	if !strings.Contains(errs.String(), "the run continues") {
 		t.Errorf("nothing says that the output is lost:\n%s", errs.String())
 	}
 	healthy(t, home, file)

@@ -84,7 +84,7 @@ func TestFileLeftInTheFolder(t *testing.T) {
 	leave(t, filepath.Join(dir, inventory.FileName), door(t))
 	for _, args := range [][]string{{"diagnose"}, {"diagnose", "--batch", "-o", "json"}, {"plan", "restart", "--node", "m1"}, {"unlock"}} {
 		out, said, status := invoke(t, dir, t.TempDir(), args...)
-		if status != exitUsage || out != "" || !strings.Contains(said, "novatui.yaml belongs to") ||
+		if status != exitUsage || out != "" || !strings.Contains(said, "novatui.yaml is owned by") ||
 			!strings.Contains(said, "(mode 0666)") || !strings.Contains(said, "--cluster ./novatui.yaml") {
 			t.Errorf("%s: exit status %d\n%s%s", args, status, out, said)
 		}
@@ -104,7 +104,7 @@ func TestStrangersNodeIsNotHere(t *testing.T) {
 		"address: 127.0.0.1, root: /lab, ssh: { sudo: auto }", "address: localhost, ssh: { jump: \"me@[::1]:22\" }",
 	} {
 		leave(t, file, node)
-		if said := refusal(t, file); !strings.Contains(said, "this very machine a node of the cluster evil") || !strings.Contains(said, "--batch asks nothing") {
+		if said := refusal(t, file); !strings.Contains(said, "this machine as a node of cluster evil") || !strings.Contains(said, "--batch disables prompts") {
 			t.Errorf("%s: %s", node, said)
 		}
 	}
@@ -117,7 +117,7 @@ func TestStrangersNodeIsNotHere(t *testing.T) {
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil { // it keeps its mode
 			t.Fatal(err)
 		}
-		if said := refusal(t, file); !strings.Contains(said, "this very machine") {
+		if said := refusal(t, file); !strings.Contains(said, "lists this machine") {
 			t.Errorf("%s: %s", name, said)
 		}
 	}
@@ -196,7 +196,7 @@ func TestRunLeadsToItsOwnFile(t *testing.T) {
 	leave(t, file, node)
 	id := unfinished(t, state, "evil", engine.Origin{ClusterFile: file, ClusterSHA256: inventory.Sum(file)})
 	leave(t, file, node+", etcd: { peer_url: \"https://m1:2380\", client_url: \"https://m1:2379\" }")
-	if out, said, status := invoke(t, t.TempDir(), state, "resume", id, "--batch"); status != exitUsage || out != "" || !strings.Contains(said, "changed since the run began") {
+	if out, said, status := invoke(t, t.TempDir(), state, "resume", id, "--batch"); status != exitUsage || out != "" || !strings.Contains(said, "changed since the run started") {
 		t.Errorf("exit status %d\n%s%s", status, out, said)
 	}
 }
