@@ -291,7 +291,7 @@ func (o probeOutput) fillDirs(n *NodeFacts) {
 	// An answer that was cut off does not say that a log is gone.
 	for name, dir := range map[string]*DirFacts{"data": &n.Data, "wal": &n.WAL} {
 		if !o.whole(name) && dir.Error == "" {
-			dir.Error = "the probe was cut off before it had looked"
+			dir.Error = "the probe was interrupted before this check"
 		}
 	}
 	n.Asides = o.paths("aside", "data", "wal")
@@ -302,14 +302,14 @@ func (o probeOutput) fillDirs(n *NodeFacts) {
 	// The script reads the file with a reader of its own; where the two do not
 	// agree, nothing is claimed about the directory.
 	want := n.Env.DataDir()
-	if (n.Env.Exists || len(n.Env.From) > 0) && n.Env.Error == "" && n.Data.Path != want {
-		n.Data = DirFacts{Path: want, FreeInodes: -1, Error: "the probe did not look at it"}
+	if hasSettings(n.Env) && n.Data.Path != want {
+		n.Data = DirFacts{Path: want, FreeInodes: -1, Error: "the probe did not check it"}
 	}
 	if n.Data.Path == "" && n.Data.Error == "" {
-		n.Data.Error = "the settings name no data directory"
+		n.Data.Error = "no data directory is configured"
 	}
 	if wal := n.Env.WALDir(); wal != "" && n.WAL.Path != wal {
-		n.WAL = DirFacts{Path: wal, FreeInodes: -1, Error: "the probe did not look at it"}
+		n.WAL = DirFacts{Path: wal, FreeInodes: -1, Error: "the probe did not check it"}
 	}
 	if script.Answer(o.find("wal"))["inside"] == "1" && n.Data.Error == "" {
 		d := n.Data
@@ -395,4 +395,9 @@ func cleanLines(text []byte, limit int) []string {
 		}
 	}
 	return lines
+}
+
+// hasSettings reports whether etcd's settings were read. A manifest that a repair cannot edit has an error and values.
+func hasSettings(e EnvFacts) bool {
+	return (e.Exists || len(e.From) > 0) && (e.Error == "" || len(e.From) == 0 && len(e.Values) > 0)
 }

@@ -15,7 +15,7 @@ import (
 )
 
 // ErrManifest marks a manifest that does not define etcd.
-var ErrManifest = errors.New("not a manifest of etcd")
+var ErrManifest = errors.New("not an etcd manifest")
 
 // ParseManifest returns the flags and the environment of etcd in a static pod's manifest, keyed by variable name.
 func ParseManifest(text []byte) (map[string]string, error) {
@@ -39,15 +39,47 @@ func ParseManifest(text []byte) (map[string]string, error) {
 		for _, e := range c.Env {
 			values[e.Name] = e.Value
 		}
-		for _, word := range append(c.Command, c.Args...) {
-			flag, value, set := strings.Cut(word, "=")
-			if name, ok := strings.CutPrefix(flag, "--"); ok && set {
-				values["ETCD_"+strings.ToUpper(strings.ReplaceAll(name, "-", "_"))] = value
-			}
+		for _, f := range parsePodFlags(append(c.Command, c.Args...)) {
+			values[FlagToVariable(f.name)] = f.value
 		}
 		return values, nil
 	}
-	return nil, fmt.Errorf("%w: it has no container of that name", ErrManifest)
+	return nil, fmt.Errorf("%w: it has no container named etcd", ErrManifest)
+}
+
+// podFlag is a flag in a container's command or args.
+type podFlag struct {
+	name, value string
+	split       bool // the value is the next list item
+}
+
+// parsePodFlags reads --flag=value, --flag followed by its value, and --flag alone, which is "true".
+func parsePodFlags(words []string) (flags []podFlag) {
+	for i, word := range words {
+		name, value, joined := strings.Cut(strings.TrimPrefix(word, "--"), "=")
+		switch {
+		case !IsFlag(word) || name == "" || strings.Contains(name, " "):
+		case joined:
+			flags = append(flags, podFlag{name: name, value: value})
+		case i+1 < len(words) && !strings.HasPrefix(words[i+1], "-"):
+			flags = append(flags, podFlag{name: name, value: words[i+1], split: true})
+		default:
+			flags = append(flags, podFlag{name: name, value: "true"})
+		}
+	}
+	return flags
+}
+
+// explainSplitFlag names the first two-item flag that a repair depends on, or returns "". pod.sh reads and edits only
+// --flag=value: it would miss such a path, and the old value would override the one that it writes.
+func explainSplitFlag(words []string) string {
+	for _, f := range parsePodFlags(words) {
+		edited := f.name == "name" || strings.HasPrefix(f.name, "initial-cluster") || strings.HasSuffix(f.name, "-urls")
+		if f.split && (edited || slices.Contains(probed, FlagToVariable(f.name))) {
+			return remote.OneLine(fmt.Sprintf("--%s and its value are two list items: write them as one, --%[1]s=VALUE", f.name))
+		}
+	}
+	return ""
 }
 
 // DataVolume is the hostPath volume for etcd's data in a static pod.
@@ -67,6 +99,9 @@ const kubeadmDataVolume = "etcd-data"
 func ReadStaticPod(e *EnvFacts, manifest []byte) (map[string]string, error) {
 	values, err := ParseManifest(manifest)
 	pod, ok := ParsePodLaunch(manifest)
+	if why := explainSplitFlag(pod.Words); why != "" {
+		e.Error = why
+	}
 	dir := values["ETCD_DATA_DIR"]
 	if err != nil || !ok || len(pod.mounts) == 0 || script.CheckPath(dir) != nil {
 		return values, err
@@ -104,14 +139,14 @@ func (l Launch) findMount(p string) (deepest mount, ok bool) {
 func ReadOpenShiftPod(e *EnvFacts, manifest []byte) (map[string]string, error) {
 	pod, ok := ParsePodLaunch(manifest)
 	if !ok {
-		return nil, fmt.Errorf("%w: it has no container of that name", ErrManifest)
+		return nil, fmt.Errorf("%w: it has no container named etcd", ErrManifest)
 	}
 	etcd, _, ok := ResolveLaunch(pod, nil)
 	if !ok && len(pod.Words) > 0 {
 		etcd, ok = readShell(extractStartScript(pod.Words[len(pod.Words)-1]), nil, pod, nil)
 	}
 	if !ok {
-		return nil, fmt.Errorf("%w: how its script starts etcd cannot be read", ErrManifest)
+		return nil, fmt.Errorf("%w: cannot parse the script that starts etcd", ErrManifest)
 	}
 	values, _, err := NewInvocation(etcd).ResolveSettings(nil)
 	for name, value := range values {

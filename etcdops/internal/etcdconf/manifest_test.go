@@ -75,3 +75,21 @@ func TestDataDirOfAPodIsFoundThroughItsVolume(t *testing.T) {
 		}
 	}
 }
+
+func TestManifestFlagsInEveryForm(t *testing.T) {
+	for container, want := range map[string]struct{ values, problem string }{
+		"command: [etcd], args: [--name=a]":                      {"map[ETCD_NAME:a]", ""},
+		"args: [--name=a, --name=b]":                             {"map[ETCD_NAME:b]", ""},
+		"command: [etcd, --quota-backend-bytes, 9, --name=a]":    {"map[ETCD_NAME:a ETCD_QUOTA_BACKEND_BYTES:9]", ""},
+		"command: [etcd, --force-new-cluster, --name=a]":         {"map[ETCD_FORCE_NEW_CLUSTER:true ETCD_NAME:a]", ""},
+		"command: [etcd, --data-dir], args: [/d]":                {"map[ETCD_DATA_DIR:/d]", "--data-dir=VALUE"},
+		"command: [etcd], args: [--initial-cluster, a=http://x]": {"map[ETCD_INITIAL_CLUSTER:a=http://x]", "--initial-cluster=VALUE"},
+		"command: [etcd, '--name a', --]":                        {"map[]", ""},
+	} {
+		var e EnvFacts
+		values, err := ReadStaticPod(&e, []byte("spec: {containers: [{name: etcd, "+container+"}]}"))
+		if err != nil || fmt.Sprint(values) != want.values || !strings.Contains(e.Error, want.problem) || want.problem == "" && e.Error != "" {
+			t.Errorf("%s: got %v, %q, %v", container, values, e.Error, err)
+		}
+	}
+}
