@@ -28,6 +28,8 @@ type CopiesFacts struct {
 	List []Copy `json:"list,omitempty"`
 	// Unseen are the nodes that could not be searched, with the reason in the reader's words.
 	Unseen map[string]string `json:"unseen,omitempty"`
+	// Unsearched are, by node, the directories in which the search is incomplete: they may hold more backups.
+	Unsearched map[string][]string `json:"unsearched,omitempty"`
 	// Failed are the sources that failed a restore or a salvage and are unchanged, where they are now.
 	Failed []FailedSource `json:"failed,omitempty"`
 	// failures is how many failed runs were known at the search.
@@ -136,15 +138,19 @@ func (c *Collector) FindCopies(ctx context.Context, f *Facts) error {
 		f.Copies = known
 		return nil
 	}
-	f.Copies = CopiesFacts{LookedAt: time.Now(), Unseen: map[string]string{}, failures: len(failed)}
+	f.Copies = CopiesFacts{LookedAt: time.Now(), Unseen: map[string]string{}, Unsearched: map[string][]string{}, failures: len(failed)}
 	found := make([][]Copy, len(f.Nodes))
+	unsearched := make([][]string, len(f.Nodes))
 	errs := remote.Each(f.Nodes, func(i int, n NodeFacts) (err error) {
-		found[i], err = c.copiesOn(ctx, n)
+		found[i], unsearched[i], err = c.copiesOn(ctx, n)
 		return err
 	})
 	for i, n := range f.Nodes {
 		if errs[i] != nil {
 			f.Copies.Unseen[n.Node] = remote.Clean(errs[i].Error())
+		}
+		if len(unsearched[i]) > 0 {
+			f.Copies.Unsearched[n.Node] = unsearched[i]
 		}
 		f.Copies.List = append(f.Copies.List, copiesWith(n, ofThisEtcd(*f, n, found[i]))...)
 	}
@@ -286,10 +292,10 @@ func (c Copy) Moment() time.Time {
 	return c.Modified
 }
 
-// copiesOn are the files on one node.
-func (c *Collector) copiesOn(ctx context.Context, n NodeFacts) ([]Copy, error) {
+// copiesOn are the files on one node, and the directories there that were not searched to the end.
+func (c *Collector) copiesOn(ctx context.Context, n NodeFacts) (found []Copy, unsearched []string, err error) {
 	if !n.Reachable {
-		return nil, errors.New(n.Error)
+		return nil, nil, errors.New(n.Error)
 	}
 	h := Host{Config: c.cfg, Facts: n}
 	// Building the agent may take longer than a search. The request below reports a failure.
@@ -298,9 +304,9 @@ func (c *Collector) copiesOn(ctx context.Context, n NodeFacts) ([]Copy, error) {
 	defer cancel()
 	conn, err := c.conns.Conn(ctx, n.Node)
 	if err != nil {
-		return nil, fmt.Errorf("connecting: %w", err)
+		return nil, nil, fmt.Errorf("connecting: %w", err)
 	}
-	request := &protocol.Copies{Places: history.Places{Root: n.Root}}
+	request := &protocol.Search{Copies: protocol.Copies{Places: history.Places{Root: n.Root}}}
 	if dir := n.Data.Actual(); dir != "" {
 		request.Data = []string{dir}
 	}
@@ -310,10 +316,18 @@ func (c *Collector) copiesOn(ctx context.Context, n NodeFacts) ([]Copy, error) {
 	for _, dir := range c.cfg.SnapshotDirs {
 		request.Dirs = append(request.Dirs, h.Path(dir))
 	}
-	copies, err := callAgent(ctx, c.programs, conn, h, request, callLimits{timeout: copiesLimit, work: readFor, maxOutput: copiesOutput})
+	findings, err := callAgent(ctx, c.programs, conn, h, request, callLimits{timeout: copiesLimit, work: readFor, maxOutput: copiesOutput})
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
+	for _, dir := range findings.Unsearched {
+		unsearched = append(unsearched, remote.OneLine(dir))
+	}
+	return c.sanitizeCopies(n, findings.Copies), unsearched, nil
+}
+
+// sanitizeCopies returns the files that a node's agent reported, made safe to print and to use in commands.
+func (c *Collector) sanitizeCopies(n NodeFacts, copies []history.Copy) []Copy {
 	var found []Copy
 	for _, copied := range copies {
 		if script.CheckPath(copied.Path) != nil || c.passed(copied.Path) {
@@ -334,5 +348,5 @@ func (c *Collector) copiesOn(ctx context.Context, n NodeFacts) ([]Copy, error) {
 		}
 		found = append(found, Copy{Copy: copied})
 	}
-	return found, nil
+	return found
 }

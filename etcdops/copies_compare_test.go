@@ -1,6 +1,7 @@
 package etcdops
 
 import (
+	"os"
 	"runtime"
 	"slices"
 	"testing"
@@ -26,11 +27,36 @@ func TestChosenCopyIsCompared(t *testing.T) {
 	if err != nil || at < 0 {
 		t.Fatalf("no snapshot is left to compare: %v, %+v", err, f.Copies)
 	}
+	if len(f.Copies.Unsearched) > 0 {
+		t.Errorf("the search is incomplete: %v", f.Copies.Unsearched)
+	}
 	listed := f.Copies.List[at]
 	if got := c.CompareCopy(t.Context(), f, listed.Node, listed.Path).Copies.List[at]; got.To.Line != history.Older {
 		t.Errorf("the snapshot is not found older than the member: %+v", got)
 	}
 	if f.Copies.List[at].To.Line != history.Unknown {
 		t.Error("the facts of the caller were changed")
+	}
+}
+
+func TestIncompleteSearchReachesTheFacts(t *testing.T) {
+	labtest.OnlyMore(t)
+	t.Parallel()
+	c, _, _ := labCluster(t, lab.Options{Nodes: 1})
+	own := newFake(t, answering) // a lab's node runs the lab's binary
+	own.facts.System, own.facts.Processor = runtime.GOOS, runtime.GOARCH
+	c.UsePrograms(NewNodePrograms(own))
+	f, err := c.Collect(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	unreadable := f.Nodes[0].Root + "/loop"
+	if err := os.Symlink("loop", unreadable); err != nil {
+		t.Fatal(err)
+	}
+	c.cfg.SnapshotDirs = append(c.cfg.SnapshotDirs, "/loop")
+	err = c.FindCopies(t.Context(), &f)
+	if got := f.Copies.ListUnsearched(); err != nil || !slices.Contains(got, f.Nodes[0].Node+":"+unreadable) {
+		t.Errorf("unsearched: %v, %v", got, err)
 	}
 }

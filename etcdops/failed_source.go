@@ -73,10 +73,7 @@ func (c *Collector) markFailedSources(ctx context.Context, f *Facts, failed []Fa
 			}
 		}
 		for _, n := range f.Nodes {
-			if _, unseen := f.Copies.Unseen[n.Node]; !unseen {
-				continue
-			}
-			for _, s := range n.Snapshots {
+			for _, s := range f.Copies.listMissed(n) {
 				if c.hasSameContent(ctx, *f, history.Copy{Node: s.Node, Path: s.Path, SizeBytes: s.SizeBytes}, source) {
 					add(s.Node, s.Path)
 				}

@@ -45,10 +45,22 @@ func TestNoSnapshotIsClaimedOnlyAfterASearch(t *testing.T) {
 	for want, copies := range map[string]CopiesFacts{
 		"copies.unsearched":         {},
 		"copies.only-empty":         {LookedAt: time.Now(), List: []Copy{empty}},
+		"copies.incomplete":         {LookedAt: time.Now(), List: []Copy{empty}, Unsearched: map[string][]string{"m1": {"/backup"}}},
 		"cmd.diagnose.no-snapshots": {LookedAt: time.Now()},
 	} {
 		if got := (Facts{Copies: copies}).ExplainNoSnapshot().ID; got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
+	}
+}
+
+func TestIncompleteSearchKeepsWhatTheProbeSaw(t *testing.T) {
+	f := Facts{Nodes: []NodeFacts{{Node: "m1", Snapshots: []Snapshot{{Node: "m1", Path: "/backup/found"}, {Node: "m1", Path: "/backup/missed"}}}}}
+	f.Copies = CopiesFacts{
+		LookedAt: time.Now(), Unsearched: map[string][]string{"m1": {"/backup"}},
+		List: []Copy{{Copy: history.Copy{Node: "m1", Kind: history.Snapshot, Path: "/backup/found"}}},
+	}
+	if got := f.Snapshots(); len(got) != 2 || got[0].Path == got[1].Path {
+		t.Errorf("got %+v", got)
 	}
 }

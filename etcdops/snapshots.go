@@ -1,6 +1,7 @@
 package etcdops
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
@@ -14,9 +15,7 @@ import (
 func (f Facts) Snapshots() []Snapshot {
 	var all []Snapshot
 	for _, n := range f.Nodes {
-		if _, unseen := f.Copies.Unseen[n.Node]; f.Copies.LookedAt.IsZero() || unseen {
-			all = append(all, n.Snapshots...)
-		}
+		all = append(all, f.Copies.listMissed(n)...)
 	}
 	for _, c := range f.Copies.List {
 		empty := c.Empty || c.Condition == history.Whole && c.Keys == 0 // a member that was started without its data leaves one
@@ -33,9 +32,41 @@ func (f Facts) Snapshots() []Snapshot {
 	return all
 }
 
+// listMissed returns the snapshots that the probe saw on a node, and the search did not get to.
+func (c CopiesFacts) listMissed(n NodeFacts) []Snapshot {
+	if _, unseen := c.Unseen[n.Node]; !c.LookedAt.IsZero() && !unseen && len(c.Unsearched[n.Node]) == 0 {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(n.Snapshots), func(s Snapshot) bool { return c.Has(n.Node, s.Path) })
+}
+
+// Has reports whether the search found a file.
+func (c CopiesFacts) Has(node, path string) bool {
+	return slices.ContainsFunc(c.List, func(one Copy) bool { return one.Node == node && one.Path == path })
+}
+
+// ListUnsearched returns the directories in which the search is incomplete, as NODE:DIR.
+func (c CopiesFacts) ListUnsearched() []string {
+	var all []string
+	for _, node := range slices.Sorted(maps.Keys(c.Unsearched)) {
+		for _, dir := range c.Unsearched[node] {
+			all = append(all, node+":"+dir)
+		}
+	}
+	return all
+}
+
+// mostUnsearchedShown keeps the message short. The likeliest directories of a node come first.
+const mostUnsearchedShown = 5
+
 // ExplainNoSnapshot says why Snapshots is empty. Only the search of `snapshot list` shows that there is none.
 func (f Facts) ExplainNoSnapshot() msg.Msg {
-	switch {
+	switch dirs := f.Copies.ListUnsearched(); {
+	case len(dirs) > 0:
+		if len(dirs) > mostUnsearchedShown {
+			dirs = append(dirs[:mostUnsearchedShown], "…")
+		}
+		return msg.M("copies.incomplete", "dirs", dirs)
 	case f.Copies.LookedAt.IsZero() || len(f.Copies.Unseen) > 0:
 		return msg.M("copies.unsearched", "dirs", f.Config.SnapshotDirs)
 	case slices.ContainsFunc(f.Copies.List, func(c Copy) bool { return c.Kind == history.Snapshot }):

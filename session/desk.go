@@ -91,7 +91,11 @@ func (d *Desk) Snapshots(ctx context.Context) ([]etcdops.Snapshot, error) {
 	if err != nil {
 		return nil, err
 	}
-	return slices.DeleteFunc(f.Snapshots(), func(s etcdops.Snapshot) bool { return !s.Usable() }), nil
+	usable := slices.DeleteFunc(f.Snapshots(), func(s etcdops.Snapshot) bool { return !s.Usable() })
+	if len(usable) == 0 && len(f.Copies.Unsearched) > 0 { // an empty list would claim that there is none
+		return nil, msg.Error{Msg: f.ExplainNoSnapshot()}
+	}
+	return usable, nil
 }
 
 // Plan implements backend.Backend. It looks again first, so that what the

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"strings"
@@ -216,5 +217,17 @@ func (s *Session) Copies(ctx context.Context) (etcdops.Facts, error) {
 	if err != nil {
 		return facts, err
 	}
-	return s.findCopies(ctx, facts)
+	facts, err = s.findCopies(ctx, facts)
+	facts.Copies.Unseen = s.listUnseen(facts.Copies)
+	return facts, err
+}
+
+// listUnseen adds the nodes whose search is incomplete to those that could not be searched: a listing warns of both.
+func (s *Session) listUnseen(c etcdops.CopiesFacts) map[string]string {
+	unseen := map[string]string{}
+	for node, dirs := range c.Unsearched {
+		unseen[node] = s.Words().T("copies.skipped-dirs", "dirs", dirs)
+	}
+	maps.Copy(unseen, c.Unseen)
+	return unseen
 }

@@ -174,12 +174,14 @@ func (j *judge) withoutVerifiedCopy() etcdops.Recommendation {
 		return act(etcdops.ProcedureRestore, j.nodeNames(), "restore-unverified")
 	case j.f.Copies.LookedAt.IsZero() && !j.replaced.is:
 		return act(etcdops.ProcedureRestore, j.nodeNames(), "restore-unsearched")
+	case len(j.f.Copies.Unsearched) > 0:
+		return unsafeTo("no-copy-yet", "unread", j.unreadSince(time.Time{}))
 	}
 	return unsafeTo("no-copy", "unread", j.unreadSince(time.Time{}))
 }
 
 // unreadSince names what may be newer than a moment, and nobody has looked into: files for which the
-// time was up, and nodes that could not be searched.
+// time was up, and nodes and directories that could not be searched.
 func (j *judge) unreadSince(at time.Time) msg.Msg {
 	files := slices.Sorted(maps.Keys(j.f.Copies.Unseen))
 	for _, c := range j.f.Copies.List {
@@ -187,6 +189,7 @@ func (j *judge) unreadSince(at time.Time) msg.Msg {
 			files = append(files, c.Node+":"+c.Path)
 		}
 	}
+	files = append(files, j.f.Copies.ListUnsearched()...)
 	if len(files) == 0 {
 		return msg.Msg{}
 	}

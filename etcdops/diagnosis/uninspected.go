@@ -46,6 +46,9 @@ func (j *judge) checkUninspected(v *etcdops.Verdict) {
 	default:
 		u.Note = msg.M("uninspected.note.unneeded", "why", why)
 	}
+	if !slices.ContainsFunc(j.f.Nodes, j.lacksEvidence) { // The data was inspected, but there may be more backups.
+		u.Note = msg.M("uninspected.note.incomplete", "why", why)
+	}
 }
 
 // findOpenQuestion returns the gravest question that stays open, and the nodes whose files would answer it.
@@ -53,10 +56,10 @@ func (j *judge) findOpenQuestion(v etcdops.Verdict, uninspected []string) (etcdo
 	if v.State != etcdops.ClusterHealthy && v.State != etcdops.ClusterDegraded {
 		return etcdops.QuestionNewestCopy, uninspected
 	}
-	if nodes := j.uninspectedNodes(func(n etcdops.NodeFacts) bool { return j.olderFile(n) != "" }); len(nodes) > 0 {
+	if nodes := j.uninspectedNodes(func(n etcdops.NodeFacts) bool { return j.olderFile(n) != "" && j.lacksEvidence(n) }); len(nodes) > 0 {
 		return etcdops.QuestionReplaced, nodes
 	}
-	if nodes := j.uninspectedNodes(j.uncompared); len(nodes) > 0 {
+	if nodes := j.uninspectedNodes(func(n etcdops.NodeFacts) bool { return j.uncompared(n) && j.lacksEvidence(n) }); len(nodes) > 0 {
 		return etcdops.QuestionNewerMember, nodes
 	}
 	return "", uninspected
@@ -73,8 +76,30 @@ func (j *judge) uninspectedNodes(match func(etcdops.NodeFacts) bool) []string {
 	return nodes
 }
 
-// whyUninspected is zero for a node whose files were all read, or were not needed.
+// whyUninspected is zero for a node that was searched to the end, and whose files were all read or not needed.
 func (j *judge) whyUninspected(n etcdops.NodeFacts) msg.Msg {
+	why := j.whyUnread(n)
+	if dirs := j.f.Copies.Unsearched[n.Node]; why.Zero() && len(dirs) > 0 {
+		return msg.M("uninspected.why.incomplete", "dirs", shortened(dirs))
+	}
+	return why
+}
+
+// lacksEvidence reports whether a file that is known to exist on a node, and could change the verdict, was not read.
+func (j *judge) lacksEvidence(n etcdops.NodeFacts) bool {
+	if !j.whyUnread(n).Zero() {
+		return true
+	}
+	if len(j.f.Copies.Unsearched[n.Node]) == 0 {
+		return false
+	}
+	_, hasOwn := j.f.Copies.Of(n.Node)
+	older := j.olderFile(n)
+	return !n.Endpoint.Answers && n.Data.HasDB && !hasOwn || older != "" && !j.f.Copies.Has(n.Node, older)
+}
+
+// whyUnread is zero for a node whose files were all read, or were not needed.
+func (j *judge) whyUnread(n etcdops.NodeFacts) msg.Msg {
 	if !n.Uninspected.Zero() {
 		return n.Uninspected
 	}

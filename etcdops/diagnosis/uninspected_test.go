@@ -35,6 +35,9 @@ func TestUninspectedData(t *testing.T) {
 	unread := func(f *etcdops.Facts) {
 		f.Copies.List = []etcdops.Copy{{Copy: history.Copy{Node: "master-1", Kind: history.Snapshot, Path: backup, Condition: history.Unread}}}
 	}
+	incomplete := func(f *etcdops.Facts) {
+		f.Copies.LookedAt, f.Copies.Unsearched = when, map[string][]string{"master-1": {"/backup"}}
+	}
 	crashes := func(line string) func(*etcdops.Facts) {
 		return func(f *etcdops.Facts) { journal(crashing(f, 3), 7, line) }
 	}
@@ -54,6 +57,8 @@ func TestUninspectedData(t *testing.T) {
 		"younger than a backup":       {changes{noexec, young}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, "Unknown: the data was not inspected, because"},
 		"no Kubernetes, and a backup": {changes{noexec, empty}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, "noexec"},
 		"the backup was not read":     {changes{unread, young}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, backup + " was not read in time"},
+		"the backup was not reached":  {changes{incomplete, young}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, "the search is incomplete in /backup"},
+		"incomplete, and not needed":  {changes{incomplete}, etcdops.ClusterHealthy, etcdops.ProcedureNone, false, "", "whether the nodes have more backups"},
 		"unread, and not needed":      {changes{unread}, etcdops.ClusterHealthy, etcdops.ProcedureNone, false, "", ""},
 		"recreated on purpose":        {changes{noexec, young, authority(when.Add(-11 * time.Minute))}, etcdops.ClusterHealthy, etcdops.ProcedureNone, false, "", "Not checked"},
 		"younger than its CA":         {changes{noexec, young, authority(when.AddDate(-1, 0, 0))}, etcdops.ClusterReplaced, etcdops.ProcedureNone, true, etcdops.QuestionNewestCopy, "noexec"},
@@ -76,12 +81,27 @@ func TestUninspectedData(t *testing.T) {
 			if note := en.S(v.Uninspected.Note); !strings.Contains(note, c.says) || (note == "") != (c.says == "") {
 				t.Errorf("the note is %q, want %q in it", note, c.says)
 			}
-			if why := en.S(v.Recommended.Why); strings.Contains(why, "was found on the nodes") {
+			if why := en.S(v.Recommended.Why); strings.Contains(why, "found on the nodes") {
 				t.Errorf("claims a search that was not made: %s", why)
 			}
 			if disputed := c.unsafe && c.question == etcdops.QuestionNewerMember; slices.Contains(v.Uninspected.Disputed, "master-3") != disputed {
 				t.Errorf("disputed: %v", v.Uninspected.Disputed)
 			}
 		})
+	}
+}
+
+func TestIncompleteSearchRulesOutNoSnapshot(t *testing.T) {
+	f := cluster(1)
+	badDB(&f, 1)
+	ownDatabase(&f, history.Damaged)
+	f.Copies.Unsearched = map[string][]string{"master-1": {"/srv/backup"}}
+	v, en := Diagnose(f), msg.New("en")
+	if why := en.S(v.Recommended.Why); strings.Contains(why, "Nothing to restore from") || !strings.Contains(why, "master-1:/srv/backup") {
+		t.Errorf("recommended: %s", why)
+	}
+	want := "Unknown whether the nodes have more backups: the search is incomplete in /srv/backup (master-1)."
+	if u := v.Uninspected; u.Question != etcdops.QuestionNewestCopy || en.S(u.Note) != want {
+		t.Errorf("question %q, note %q", u.Question, en.S(u.Note))
 	}
 }

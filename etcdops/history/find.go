@@ -29,10 +29,23 @@ const (
 // it ends by itself, or with the program.
 //
 // Nothing is written but packed copies, which are unpacked in ScratchDir and deleted at once.
-func Find(ctx context.Context, p Places) []Copy {
+//
+// Search also returns the directories that were not searched to the end.
+func Find(ctx context.Context, p Places) []Copy { return Search(ctx, p).Copies }
+
+// Findings is the result of Search.
+type Findings struct {
+	Copies []Copy `json:"copies"`
+	// Unsearched are directories that may hold more: the time ran out, they have too many files, or they cannot be read.
+	// Only if it is empty does Copies show that there is no other backup.
+	Unsearched []string `json:"unsearched,omitempty"`
+}
+
+// Search is Find, and also reports where the search is incomplete.
+func Search(ctx context.Context, p Places) Findings {
 	ctx, cancel := context.WithTimeout(ctx, longestLook)
 	defer cancel()
-	l := &look{copies: map[string]Copy{}, scratch: &lazyScratch{root: rootOf(p.Root)}}
+	l := &look{copies: map[string]Copy{}, scratch: &lazyScratch{root: rootOf(p.Root)}, unsearched: []string{rootOf(p.Root)}}
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
@@ -56,25 +69,37 @@ type look struct {
 	mu     sync.Mutex
 	copies map[string]Copy // by the file, and the member of an archive
 	over   bool
+	// unsearched is kept current, because a disk may stop responding at any point.
+	unsearched []string
 }
 
 // run lists and reads what is on the machine's own disks, and then the rest: a disk of the
 // network may never answer.
 func (l *look) run(ctx context.Context, p Places) {
 	s := newSearch(p)
+	named, usual := s.areas()
 	for _, all := range []bool{false, true} {
-		areas := s.later
-		if !all {
-			areas = s.areas()
+		if all {
+			named, usual, s.later = nil, s.later, nil
 		}
 		listing, cancel := halfOf(ctx)
-		s.list(listing, areas, all)
+		s.list(listing, named, all)
+		s.sniffListed(listing)
+		s.list(listing, usual, all)
 		files := s.take(listing)
 		cancel()
 		markOpen(ctx, s.Root, files)
-		l.read(ctx, files)
+		unread := l.announce(files)
+		l.setUnsearched(s.listUnsearched())
+		l.read(ctx, unread)
 		l.addBeside()
 	}
+}
+
+func (l *look) setUnsearched(dirs []string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.unsearched = dirs
 }
 
 // addBeside says what was saved with the snapshots.
@@ -99,9 +124,8 @@ func halfOf(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(ctx, time.Until(end)/2)
 }
 
-// read reads files in their order. etcd serves beside it, so half of the processors are left alone.
-func (l *look) read(ctx context.Context, files []*found) {
-	var unread []*found
+// announce adds files to the result, and returns those that have to be read.
+func (l *look) announce(files []*found) (unread []*found) {
 	for _, f := range files {
 		if prepared.MatchString(f.Path) {
 			continue
@@ -113,6 +137,11 @@ func (l *look) read(ctx context.Context, files []*found) {
 			unread = append(unread, f)
 		}
 	}
+	return unread
+}
+
+// read reads files in their order. etcd serves beside it, so half of the processors are left alone.
+func (l *look) read(ctx context.Context, unread []*found) {
 	next := make(chan *found)
 	var readers sync.WaitGroup
 	for range max(1, runtime.NumCPU()/2) {
@@ -203,7 +232,7 @@ func (l *look) readFile(ctx context.Context, f *found) ([]Copy, error) {
 }
 
 // end gives what was found, and deletes what was unpacked. Nothing is taken any more.
-func (l *look) end() []Copy {
+func (l *look) end() Findings {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.over = true
@@ -213,5 +242,5 @@ func (l *look) end() []Copy {
 		all = append(all, c)
 	}
 	slices.SortFunc(all, newestFirst)
-	return all
+	return Findings{Copies: all, Unsearched: l.unsearched}
 }

@@ -352,3 +352,44 @@ func TestFindIsNotFlooded(t *testing.T) {
 		}
 	}
 }
+
+// noTimeToList never ends, but half of its remaining time is always over.
+type noTimeToList struct{ context.Context }
+
+func (noTimeToList) Deadline() (time.Time, bool) { return time.Now(), true }
+
+func TestSearchReportsWhatItSkipped(t *testing.T) {
+	root, _ := filepath.EvalSymlinks(t.TempDir())
+	lay(t, root+"/mnt/nas/etcd.db", sample(t))
+	p := Places{Root: root, Dirs: []string{"/mnt/nas", "/absent"}}
+	if got := Search(t.Context(), p); len(got.Copies) != 1 || len(got.Unsearched) > 0 {
+		t.Errorf("with enough time: %+v", got)
+	}
+	got := Search(noTimeToList{context.Background()}, p)
+	if len(got.Copies) > 0 || len(got.Unsearched) == 0 || got.Unsearched[0] != root+"/mnt/nas" || slices.Contains(got.Unsearched, root+"/absent") {
+		t.Errorf("out of time: %+v", got)
+	}
+}
+
+func TestNamedDirectoriesAreSearchedFirst(t *testing.T) {
+	root, _ := filepath.EvalSymlinks(t.TempDir())
+	db := sample(t)
+	for _, file := range []string{"/mnt/nas/nightly", "/disk/kv.old/member/snap/db", "/var/lib/novatui/etcd.db"} {
+		lay(t, root+file, db)
+	}
+	s := newSearch(Places{Root: root, Dirs: []string{"/mnt/nas"}, Data: []string{"/disk/kv"}})
+	named, usual := s.areas()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
+	s.list(ctx, named, false)
+	s.sniffListed(ctx)
+	cancel()
+	s.list(ctx, usual, false)
+	var got []string
+	for _, f := range s.take(ctx) {
+		got = append(got, strings.TrimPrefix(f.Path, root))
+	}
+	slices.Sort(got)
+	if !slices.Equal(got, []string{"/disk/kv.old/member/snap/db", "/mnt/nas/nightly"}) || !slices.Contains(s.listUnsearched(), root+"/var/lib/novatui") {
+		t.Errorf("found %v, unsearched %v", got, s.listUnsearched())
+	}
+}

@@ -53,32 +53,40 @@ type area struct {
 // mostFloors is enough for a data directory that was copied: DATE/NODE/etcd/member/snap.
 const mostFloors = 6
 
-// areas are all that are looked through, the likeliest first, and those last in which anybody may
-// write.
-func (p Places) areas() []area {
-	var all, beside []area
+// areas returns the directories to search: those that Places names, which come first because the time may run out, and
+// the usual ones, the likeliest first and the world-writable last.
+func (p Places) areas() (named, usual []area) {
 	for _, d := range slices.Concat(p.Data, usualData) {
 		// The folder member may be a link to another disk.
 		if db, err := filepath.EvalSymlinks(filepath.Join(p.inRoot(d), "member/snap/db")); err == nil {
-			all = append(all, area{path: filepath.Dir(db)})
-		}
-		all = append(all, area{path: d, floors: mostFloors})
-		beside = append(beside, area{path: filepath.Dir(d), floors: mostFloors, mixed: true, beside: filepath.Base(d)})
-		if real, err := filepath.EvalSymlinks(p.inRoot(d)); err == nil && real != p.inRoot(d) {
-			beside = append(beside, area{path: filepath.Dir(real), floors: mostFloors, mixed: true, beside: filepath.Base(real)})
+			named = append(named, area{path: filepath.Dir(db)})
 		}
 	}
-	for _, d := range usualCopies {
-		all = append(all, area{path: d, floors: mostFloors})
-	}
-	all = append(all, beside...)
-	for _, d := range p.Dirs {
-		all = append(all, area{path: d, floors: mostFloors})
-	}
+	named = slices.Concat(named, makeAreas(p.Data), makeAreas(p.Dirs), p.listAreasBeside(p.Data))
+	usual = slices.Concat(makeAreas(usualData), makeAreas(usualCopies), p.listAreasBeside(usualData))
 	for _, d := range mixedFolders {
-		all = append(all, area{path: d, floors: mostFloors, mixed: true})
+		usual = append(usual, area{path: d, floors: mostFloors, mixed: true})
 	}
-	return append(all, area{path: "/home", homes: true, floors: mostFloors})
+	return named, append(usual, area{path: "/home", homes: true, floors: mostFloors})
+}
+
+// makeAreas returns an area for each directory, in which every file counts.
+func makeAreas(dirs []string) (all []area) {
+	for _, d := range dirs {
+		all = append(all, area{path: d, floors: mostFloors})
+	}
+	return all
+}
+
+// listAreasBeside returns the areas in which data directories end up when they are renamed.
+func (p Places) listAreasBeside(dataDirs []string) (all []area) {
+	for _, d := range dataDirs {
+		all = append(all, area{path: filepath.Dir(d), floors: mostFloors, mixed: true, beside: filepath.Base(d)})
+		if real, err := filepath.EvalSymlinks(p.inRoot(d)); err == nil && real != p.inRoot(d) {
+			all = append(all, area{path: filepath.Dir(real), floors: mostFloors, mixed: true, beside: filepath.Base(real)})
+		}
+	}
+	return all
 }
 
 // inRoot is a path on the machine that a lab keeps below Root. What is below it already stays.

@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -24,6 +26,7 @@ const (
 	// only the newest are told.
 	mostOfOther  = 200
 	mostCopies   = 1000
+	mostReported = 20 // directories in Findings.Unsearched
 	smallestFile = 64
 	sniffed      = 4 << 20 // bytes unpacked to see what is in a file
 )
@@ -38,6 +41,8 @@ type found struct {
 	first fs.FileInfo
 	other int  // who owns it, if he does not own the cluster anyway
 	seen  bool // somebody has looked how it begins
+	// matches is the result of an earlier sniff.
+	matches bool
 }
 
 // search looks through the folders of one machine.
@@ -51,6 +56,7 @@ type search struct {
 	files   map[string]*found
 	others  map[int]int // files by owner
 	later   []area      // on file systems that may never answer
+	skipped []string    // directories that were not searched to the end, the likeliest first
 }
 
 func newSearch(p Places) *search {
@@ -93,9 +99,6 @@ func rootOf(given string) string {
 // unless all is set.
 func (s *search) list(ctx context.Context, areas []area, all bool) {
 	for _, p := range areas {
-		if ctx.Err() != nil {
-			return
-		}
 		p.path = s.inRoot(p.path)
 		if !all && s.mayHang(p.path) {
 			s.later = append(s.later, p)
@@ -103,6 +106,7 @@ func (s *search) list(ctx context.Context, areas []area, all bool) {
 		}
 		// An area may be a link. Those in it are not followed.
 		real, err := filepath.EvalSymlinks(p.path)
+		s.skipOnError(p.path, err)
 		if err != nil || !within(s.Root, real) || s.mounts.of(real) == unreal {
 			continue
 		}
@@ -110,6 +114,30 @@ func (s *search) list(ctx context.Context, areas []area, all bool) {
 		left := mostInArea
 		s.folder(ctx, p, &left, all)
 	}
+}
+
+// skip records a directory that may hold backups that were not listed.
+func (s *search) skip(dir string) {
+	covered := slices.ContainsFunc(s.skipped, func(known string) bool { return within(known, dir) })
+	if !covered && len(s.skipped) < mostReported {
+		s.skipped = append(s.skipped, dir)
+	}
+}
+
+// skipOnError records a directory that exists, or may exist, and cannot be read.
+func (s *search) skipOnError(dir string, err error) {
+	if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, syscall.ENOTDIR) {
+		s.skip(dir)
+	}
+}
+
+// listUnsearched returns the directories that were skipped, and those that are still put off.
+func (s *search) listUnsearched() []string {
+	pending := search{skipped: slices.Clone(s.skipped)}
+	for _, p := range s.later {
+		pending.skip(p.path)
+	}
+	return pending.skipped
 }
 
 // mayHang reports whether a path is on a disk that may never answer, or is a link, which may lead
@@ -128,6 +156,7 @@ func (s *search) mayHang(path string) bool {
 // folder looks through one folder, its files first.
 func (s *search) folder(ctx context.Context, p area, left *int, all bool) {
 	info, err := os.Lstat(p.path)
+	s.skipOnError(p.path, err)
 	if err != nil || !info.IsDir() || p.path == filepath.Join(s.Root, ScratchDir) {
 		return
 	}
@@ -156,6 +185,7 @@ func (s *search) folder(ctx context.Context, p area, left *int, all bool) {
 func (s *search) entries(ctx context.Context, p area, left *int) (below []area) {
 	dir, err := os.OpenFile(p.path, os.O_RDONLY|syscall.O_DIRECTORY|syscall.O_NOFOLLOW, 0)
 	if err != nil {
+		s.skipOnError(p.path, err)
 		return nil
 	}
 	defer func() { _ = dir.Close() }()
@@ -168,6 +198,9 @@ func (s *search) entries(ctx context.Context, p area, left *int) (below []area) 
 				below = append(below, next)
 			}
 		}
+	}
+	if !errors.Is(err, io.EOF) {
+		s.skip(p.path)
 	}
 	return below
 }
@@ -233,6 +266,7 @@ func (s *search) dropOldest(owner int) {
 	slices.SortFunc(his, worthReading)
 	for _, f := range his[min(mostOfOther, len(his)):] {
 		delete(s.files, f.id)
+		s.skip(filepath.Dir(f.Path))
 	}
 	s.others[owner] = mostOfOther
 }
@@ -257,20 +291,37 @@ func (s *search) take(ctx context.Context) []*found {
 	others := map[int]int{}
 	var copies []*found
 	for _, f := range all {
-		if f.other != 0 {
-			if others[f.other]++; others[f.other] > mostOfOther {
-				continue
-			}
+		others[f.other]++
+		if f.other != 0 && others[f.other] > mostOfOther || len(copies) == mostCopies {
+			s.skip(filepath.Dir(f.Path))
+			continue
 		}
-		if len(copies) == mostCopies {
-			break
-		}
+		f.sniffOnce(ctx)
+		switch {
 		// When the time for this is up, the name must do until somebody reads the file.
-		if ctx.Err() == nil && f.sniff(ctx) || !f.seen && f.named() {
+		case f.matches || !f.seen && f.named():
 			copies = append(copies, f)
+		case !f.seen:
+			s.skip(filepath.Dir(f.Path))
 		}
 	}
 	return copies
+}
+
+// sniffListed examines the files listed so far, so that the directories that follow cannot use up their time.
+func (s *search) sniffListed(ctx context.Context) {
+	ctx, cancel := halfOf(ctx)
+	defer cancel()
+	files := slices.SortedFunc(maps.Values(s.files), worthReading)
+	for _, f := range files[:min(len(files), mostOfOther)] {
+		f.sniffOnce(ctx)
+	}
+}
+
+func (f *found) sniffOnce(ctx context.Context) {
+	if !f.seen && !f.matches && ctx.Err() == nil {
+		f.matches = f.sniff(ctx)
+	}
 }
 
 func worthReading(a, b *found) int {
@@ -330,7 +381,7 @@ func isNamedLikeBackup(path string) bool {
 func (f *found) open() (*os.File, error) {
 	file, err := os.OpenFile(f.Path, os.O_RDONLY|syscall.O_NONBLOCK|syscall.O_NOFOLLOW, 0)
 	if err != nil {
-		return nil, fmt.Errorf("opening a copy: %w", err)
+		return nil, fmt.Errorf("opening a backup: %w", err)
 	}
 	if info, err := file.Stat(); err != nil || !os.SameFile(info, f.first) {
 		_ = file.Close()

@@ -81,8 +81,8 @@ func serve(ctx context.Context, request protocol.Request, in io.Reader, out io.W
 	switch r := request.(type) {
 	case *protocol.Ready:
 		return r.WriteResponse(out)
-	case *protocol.Copies:
-		return r.WriteResponse(out, history.Find(ctx, r.Places))
+	case *protocol.Search:
+		return r.WriteResponse(out, history.Search(ctx, r.Places))
 	case *protocol.Index:
 		index, err := history.ReadPackedIndex(ctx, r.Root, r.File)
 		if err != nil {

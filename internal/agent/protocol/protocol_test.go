@@ -22,7 +22,7 @@ func FuzzRequestsSurviveEncoding(f *testing.F) {
 		file = "/" + file
 		target, list := Target{File: file, Root: text}, []string{text, "", file}
 		for _, want := range []Request{
-			&Ready{}, &Copies{history.Places{Root: text, Data: list, Dirs: list, Users: list}}, &Index{target}, &Inspect{Target: target},
+			&Ready{}, &Search{Copies{history.Places{Root: text, Data: list, Dirs: list, Users: list}}}, &Index{target}, &Inspect{Target: target},
 			&Select{Target: target, Selection: history.Selection{Prefixes: list, Suffixes: list, Contains: list}},
 			&Usage{File: file, Registry: text}, &Unpack{Stdin, history.Delivery{Dest: file, Max: number, SHA256: text}, number},
 		} {

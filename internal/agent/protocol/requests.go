@@ -13,7 +13,7 @@ import (
 )
 
 func listRequests() []Request {
-	return []Request{&Ready{}, &Copies{}, &Index{}, &Inspect{}, &Select{}, &Usage{}, &Unpack{}}
+	return []Request{&Ready{}, &Search{}, &Index{}, &Inspect{}, &Select{}, &Usage{}, &Unpack{}}
 }
 
 // jsonResponse gives a request its response, an R in JSON.
@@ -54,8 +54,8 @@ func (*Ready) WriteResponse(w io.Writer) error { return writeLine(w, "ready") }
 type Copies struct{ history.Places }
 
 type copiesResponse struct {
-	Schema string         `json:"schema"`
-	Copies []history.Copy `json:"copies"`
+	Schema string `json:"schema"`
+	history.Findings
 }
 
 func (r *Copies) declare(flags *pflag.FlagSet) (string, []*string) {
@@ -68,13 +68,28 @@ func (r *Copies) declare(flags *pflag.FlagSet) (string, []*string) {
 
 // WriteResponse writes the response.
 func (*Copies) WriteResponse(w io.Writer, found []history.Copy) error {
-	return jsonResponse[copiesResponse]{}.WriteResponse(w, copiesResponse{"novatui/copies/v1", append([]history.Copy{}, found...)})
+	return new(Search).WriteResponse(w, history.Findings{Copies: found})
 }
 
 // ReadResponse implements Query.
 func (*Copies) ReadResponse(output []byte) ([]history.Copy, error) {
+	found, err := new(Search).ReadResponse(output)
+	return found.Copies, err
+}
+
+// Search is the request Copies with its whole response, which includes the directories that were not searched.
+type Search struct{ Copies }
+
+// WriteResponse writes the response.
+func (*Search) WriteResponse(w io.Writer, found history.Findings) error {
+	found.Copies = append([]history.Copy{}, found.Copies...)
+	return jsonResponse[copiesResponse]{}.WriteResponse(w, copiesResponse{"novatui/copies/v1", found})
+}
+
+// ReadResponse implements Query.
+func (*Search) ReadResponse(output []byte) (history.Findings, error) {
 	response, err := jsonResponse[copiesResponse]{}.ReadResponse(output)
-	return response.Copies, err
+	return response.Findings, err
 }
 
 // Target is a database or a backup on the node.
