@@ -79,14 +79,14 @@ func TestExplainCounts(t *testing.T) {
 // neither knows more than the lines that were given.
 func TestExplainSaysOneThing(t *testing.T) {
 	for _, c := range []struct{ line, cause, remedy, do, not string }{
-		{"etcd.service: Main process exited, code=killed, status=9/KILL", "unknown", "restart it", "journalctl -k", "the kernel does not speak"},
+		{"etcd.service: Main process exited, code=killed, status=9/KILL", "unknown", "Fix: restart the member", "journalctl -k", "the kernel does not speak"},
 		{`{"level":"warn","msg":"failed to apply request","error":"etcdserver: mvcc: database space exceeded"}`,
-			"nospace-alarm", "remove the cause", "Compact", "then restart"},
+			"nospace-alarm", "Fix: resolve the cause", "Compact", "then restart"},
 		{`{"level":"warn","msg":"retrying of unary invoker failed","error":"rpc error: code = DeadlineExceeded desc = latest balancer error: connection error: desc = \"transport: Error while dialing: failed to do connect handshake, response: \\\"HTTP/1.1 403 Forbidden"}`,
-			"bad-config", "remove the cause", "NO_PROXY", "refuses a flag"},
+			"bad-config", "Fix: resolve the cause", "NO_PROXY", "rejects a flag"},
 		{`{"level":"info","msg":"a1 [commit: 454] ignored snapshot [index: 398, term: 3]"}` + "\n" +
 			`{"level":"warn","msg":"failed to publish local member to cluster through raft","error":"etcdserver: request timed out"}`,
-			"data-parted", "do not act yet", "may have the newest data", "then restart"},
+			"data-parted", "Next step: do not act yet", "may have the newest data", "then restart"},
 		{`{"level":"fatal","msg":"discovery failed","error":"listen tcp 10.0.0.2:2380: bind: address already in use"}`,
 			"port-in-use", "then restart", "Then restart", "journalctl -k"},
 	} {
@@ -112,6 +112,15 @@ func TestExplainOfNothing(t *testing.T) {
 		x, err := Texts(Input{Log: []Text{{"log", strings.NewReader(text)}}, Members: Unknown, Down: Unknown})
 		if err != nil || x.Remedy != logrules.UnsafeToAct || x.Why.ID == "explain.why.empty" != want {
 			t.Errorf("%q: %s, %v", text, x.Why.ID, err)
+		}
+	}
+}
+
+func TestDoingNothingIsNotCalledAFix(t *testing.T) {
+	for remedy, want := range map[string]string{"none": "Next step:", "wait": "Next step:", "unsafe-to-act": "Next step:", "restart": "Fix:"} {
+		verdict := formatVerdict(msg.M("diagnosis.unknown.title"), "likely", msg.M("explain.remedy."+remedy))
+		if got := msg.New("en").S(verdict); !strings.Contains(got, want) {
+			t.Errorf("%s: got %q, want %q in it", remedy, got, want)
 		}
 	}
 }

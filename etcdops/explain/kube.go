@@ -178,6 +178,6 @@ func (x *explainer) answerFinding(f kuberules.Finding) Answer {
 	case f.Remedy == logrules.UnsafeToAct:
 		remedy, out.Why = msg.M("explain.remedy.unsafe-to-act"), msg.M("explain.why.check")
 	}
-	out.Verdict = msg.M("explain.verdict", "cause", title, "sure", msg.M("diagnosis.confidence."+string(f.Confidence)), "remedy", remedy)
+	out.Verdict = formatVerdict(title, string(f.Confidence), remedy)
 	return out
 }

@@ -84,7 +84,7 @@ func TestPastes(t *testing.T) {
 			}
 			forbidden := []string{"Restart etcd", "Then restart etcd", p.labels["not"]}
 			if !strings.Contains(p.text, "2380: connect: no route") {
-				forbidden = append(forbidden, "network is cut")
+				forbidden = append(forbidden, "network partition")
 			}
 			if kuberules.Platform(a.Platform).IsRancher() {
 				forbidden = append(forbidden, "novatui plan", "novatui diagnose", "kubeadm")

@@ -54,8 +54,7 @@ func (x *explainer) answerEtcd() Answer {
 	case out.Remedy == logrules.FixCause && x.rules.Causes[best.id].Remedy == logrules.FixCause && !diagnosis.AdvisesStart(out.Causes[0].Do):
 		remedy = msg.M("explain.remedy.fix-cause") // etcd runs meanwhile: the steps have no restart
 	}
-	out.Verdict = msg.M("explain.verdict", "cause", out.Causes[0].Title,
-		"sure", msg.M("diagnosis.confidence."+string(best.sure)), "remedy", remedy)
+	out.Verdict = formatVerdict(out.Causes[0].Title, string(best.sure), remedy)
 	if out.Causes[0].Title.ID == "diagnosis.unknown.title" { // there is nothing to be sure of
 		out.Verdict = msg.M("explain.verdict.unknown", "remedy", remedy)
 	}
@@ -68,6 +67,16 @@ func (x *explainer) answerEtcd() Answer {
 	}
 	x.adaptToPlatform(&out.Causes[0], out.Remedy, reason)
 	return out
+}
+
+// formatVerdict returns the first line of an answer. Waiting or doing nothing is not called a fix.
+func formatVerdict(cause msg.Msg, confidence string, remedy msg.Msg) msg.Msg {
+	id := "explain.verdict"
+	switch remedy.ID {
+	case "explain.remedy.wait", "explain.remedy.none", "explain.remedy.unsafe-to-act":
+		id = "explain.verdict.no-fix"
+	}
+	return msg.M(id, "cause", cause, "sure", msg.M("diagnosis.confidence."+confidence), "remedy", remedy)
 }
 
 // advice makes what a cause says is to be done fit the remedy: nobody is told

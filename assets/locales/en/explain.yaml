@@ -2,6 +2,7 @@
 explain.this-node: "this node"
 explain.this-member: "this member"
 explain.verdict: "Cause: {{.cause}} ({{.sure}}). Fix: {{.remedy}}"
+explain.verdict.no-fix: "Cause: {{.cause}} ({{.sure}}). Next step: {{.remedy}}"
 explain.verdict.unknown: "Cause unknown. Next step: {{.remedy}}"
 explain.remedy.restart: "restart the member."
 explain.remedy.rejoin: "replace this member (remove it and re-add it with no data)."

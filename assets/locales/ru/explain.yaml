@@ -2,6 +2,7 @@
 explain.this-node: "этом узле"
 explain.this-member: "этого участника"
 explain.verdict: "Причина: {{.cause}} ({{.sure}}). Что делать: {{.remedy}}"
+explain.verdict.no-fix: "Причина: {{.cause}} ({{.sure}}). Что дальше: {{.remedy}}"
 explain.verdict.unknown: "Причина неизвестна. Что делать: {{.remedy}}"
 explain.remedy.restart: "перезапустить участника."
 explain.remedy.rejoin: "заменить участника (удалить и добавить заново без данных)."
