@@ -189,7 +189,7 @@ func (p *NodePrograms) ask(ctx context.Context, conn remote.Conn, h Host, what s
 	case n.turn <- struct{}{}:
 		defer func() { <-n.turn }()
 	case <-ctx.Done():
-		return a, fmt.Errorf("bringing novatui to %s: %w", h.Facts.Node, ctx.Err())
+		return a, fmt.Errorf("uploading the agent to %s: %w", h.Facts.Node, ctx.Err())
 	}
 	if now := n.known(); now != before { // somebody else has just brought it
 		if a, err = n.send(ctx, conn, h, facts, nodeops.CheckAgentCommand(h, what, facts, now, do), nil); err != nil || a.There {
@@ -198,7 +198,7 @@ func (p *NodePrograms) ask(ctx context.Context, conn remote.Conn, h Host, what s
 	}
 	packed, err := agent.Packed()
 	if err != nil {
-		return a, fmt.Errorf("packing novatui: %w", err)
+		return a, fmt.Errorf("compressing the agent: %w", err)
 	}
 	return n.send(ctx, conn, h, facts, nodeops.UploadAgentCommand(h, facts, do), packed)
 }

@@ -41,7 +41,7 @@ func ParseRestoredLog(out []byte) (RestoredLog, error) {
 	o := probeOutput{parts: splitProbe(out, nodeops.LogMark)}
 	v := script.Answer(o.find("file"))
 	if v["from"] != "0" {
-		return RestoredLog{}, errors.New("the log that was restored is too long to be one")
+		return RestoredLog{}, errors.New("the restored WAL is implausibly long")
 	}
 	b, err := unpacked(o.find("tail"), v["gzip"] == "1")
 	if err != nil {
@@ -103,7 +103,7 @@ func (l RestoredLog) Bury(clusterID string, old []Member) ([LogParts]string, err
 		w.record(rec.GetType(), data)
 	}
 	if len(w.out) > LogParts*logPartSize {
-		w.err = errors.New("the log becomes too long")
+		w.err = errors.New("the WAL would be too long")
 	}
 	for i := range parts {
 		piece := w.out[min(i*logPartSize, len(w.out)):min((i+1)*logPartSize, len(w.out))]

@@ -34,13 +34,13 @@ func (id identity) config(now func() time.Time) (*tls.Config, error) {
 	if len(id.ca) > 0 {
 		c.RootCAs = x509.NewCertPool()
 		if !c.RootCAs.AppendCertsFromPEM(id.ca) {
-			return nil, errors.New("the file of authorities holds no certificate")
+			return nil, errors.New("the CA file contains no certificate")
 		}
 	}
 	if len(id.cert) > 0 && len(id.key) > 0 {
 		pair, err := tls.X509KeyPair(id.cert, id.key)
 		if err != nil {
-			return nil, errors.New("certificate and private key do not belong together or cannot be read")
+			return nil, errors.New("the certificate and private key do not match or cannot be read")
 		}
 		c.Certificates = []tls.Certificate{pair}
 	}

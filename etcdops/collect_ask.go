@@ -46,11 +46,11 @@ func isUsableAt(c CertFacts, at time.Time) bool {
 func (c *Collector) askNode(ctx context.Context, n *NodeFacts, s nodeState) answer {
 	urls := Host{Config: c.cfg, Facts: *n}.ClientURLs()
 	if len(urls) == 0 {
-		n.Endpoint = EndpointFacts{Error: "the settings name no client URL"}
+		n.Endpoint = EndpointFacts{Error: "no client URL is configured"}
 		return answer{}
 	}
 	if m, moved := n.Moved(); moved { // whoever answers there is another one
-		n.Endpoint = EndpointFacts{ClientURL: urls[0], Error: "the machine does not have the address " + m.Old}
+		n.Endpoint = EndpointFacts{ClientURL: urls[0], Error: "the node does not have the address " + m.Old}
 		return answer{}
 	}
 	e, err := c.client(n.Node, reachableURL(urls[0]))

@@ -56,7 +56,7 @@ type dialFunc func(ctx context.Context, network, addr string) (net.Conn, error)
 func newEndpoint(rawURL string, dial dialFunc, id identity, now func() time.Time) (*endpoint, error) {
 	u, err := url.Parse(rawURL)
 	if err != nil || u.Hostname() == "" {
-		return nil, fmt.Errorf("client URL %q cannot be read", rawURL)
+		return nil, fmt.Errorf("invalid client URL %q", rawURL)
 	}
 	addr := u.Host
 	if u.Port() == "" {
@@ -164,7 +164,7 @@ func (e *endpoint) call(ctx context.Context, limit time.Duration, fn func(contex
 		return cause
 	}
 	if timed.Err() != nil && ctx.Err() == nil {
-		return fmt.Errorf("no answer within %s: %w", limit.Round(time.Millisecond), context.DeadlineExceeded)
+		return fmt.Errorf("no response within %s: %w", limit.Round(time.Millisecond), context.DeadlineExceeded)
 	}
 	return rpctypes.Error(err)
 }

@@ -145,7 +145,7 @@ func (k KubernetesFacts) NotWriting(revision int64, nodes []NodeFacts) []string 
 func (c *Collector) Kubernetes(ctx context.Context, n NodeFacts, revision int64) (KubernetesFacts, error) {
 	e, err := c.endpointOf(n)
 	if err != nil {
-		return KubernetesFacts{}, fmt.Errorf("reading Kubernetes' signs of life: %w", err)
+		return KubernetesFacts{}, fmt.Errorf("reading Kubernetes heartbeats: %w", err)
 	}
 	row := n.Platform.Traits()
 	k, err := e.kubernetes(ctx, heartbeatTimeout, row.Registry, revision)
@@ -153,7 +153,7 @@ func (c *Collector) Kubernetes(ctx context.Context, n NodeFacts, revision int64)
 		k.Operators, err = e.operators(ctx, row.Registry)
 	}
 	if err != nil {
-		return KubernetesFacts{}, fmt.Errorf("reading Kubernetes' signs of life on %s: %w", n.Node, err)
+		return KubernetesFacts{}, fmt.Errorf("reading Kubernetes heartbeats on %s: %w", n.Node, err)
 	}
 	return k, nil
 }

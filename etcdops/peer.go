@@ -39,7 +39,7 @@ func askPeer(
 	defer cancel()
 	u, err := url.Parse(peerURL)
 	if err != nil || u.Host == "" {
-		return v, fmt.Errorf("peer URL %q cannot be read", peerURL)
+		return v, fmt.Errorf("invalid peer URL %q", peerURL)
 	}
 	id.host = u.Hostname()
 	secure, err := id.config(now)
@@ -83,25 +83,25 @@ func askPeer(
 func getJSON(ctx context.Context, client *http.Client, url string, into any) (http.Header, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
-		return nil, fmt.Errorf("asking %s: %w", url, err)
+		return nil, fmt.Errorf("querying %s: %w", url, err)
 	}
 	res, err := client.Do(req)
 	if err != nil {
-		return nil, fmt.Errorf("asking the peer port: %w", err)
+		return nil, fmt.Errorf("querying the peer port: %w", err)
 	}
 	defer res.Body.Close()
 	if res.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("asking %s: %s", url, remote.Clean(res.Status))
+		return nil, fmt.Errorf("querying %s: %s", url, remote.Clean(res.Status))
 	}
 	body, err := io.ReadAll(io.LimitReader(res.Body, maxPeerAnswer+1))
 	if err != nil {
-		return nil, fmt.Errorf("asking %s: %w", url, err)
+		return nil, fmt.Errorf("querying %s: %w", url, err)
 	}
 	if len(body) > maxPeerAnswer {
-		return nil, errors.New("the peer port's answer is too long")
+		return nil, errors.New("the peer port's response is too long")
 	}
 	if err := json.Unmarshal(body, into); err != nil {
-		return nil, fmt.Errorf("reading the answer of %s: %w", url, err)
+		return nil, fmt.Errorf("reading the response of %s: %w", url, err)
 	}
 	return res.Header, nil
 }

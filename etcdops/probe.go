@@ -102,7 +102,7 @@ func probe(ctx context.Context, conn remote.Conn, cfg Config, known toolsKnown, 
 	sent := time.Now()
 	res, err := conn.Run(ctx, c, remote.Streams{Stdout: sink})
 	if hung := !hangs.Stop(); hung && err != nil {
-		err = fmt.Errorf("nothing came for %s: %w", probeQuiet, context.DeadlineExceeded)
+		err = fmt.Errorf("no output for %s: %w", probeQuiet, context.DeadlineExceeded)
 	}
 	out := probeOutput{parts: splitProbe(sink.bytes(), mark), sent: sent, first: sink.first, known: known, given: strings.TrimPrefix(given, lastGiven)}
 	out.complete = len(out.parts) > 0 && out.parts[len(out.parts)-1].name == "end"
@@ -111,9 +111,9 @@ func probe(ctx context.Context, conn remote.Conn, cfg Config, known toolsKnown, 
 		return out, fmt.Errorf("probing the node: %w", err)
 	case len(out.parts) == 0:
 		return out, fmt.Errorf("probing the node: %w", cmp.Or(res.Check(conn.Node().Name, c),
-			errors.New("the script gave no answer")))
+			errors.New("the script printed no result")))
 	case !out.complete:
-		return out, errors.New("probing the node: the answer is cut off")
+		return out, errors.New("probing the node: the output is truncated")
 	}
 	return out, nil
 }
@@ -122,7 +122,7 @@ func probe(ctx context.Context, conn remote.Conn, cfg Config, known toolsKnown, 
 func newMark() (string, error) {
 	var b [16]byte
 	if _, err := rand.Read(b[:]); err != nil {
-		return "", fmt.Errorf("making a random mark: %w", err)
+		return "", fmt.Errorf("generating a random marker: %w", err)
 	}
 	return "novatui-" + hex.EncodeToString(b[:]), nil
 }
@@ -199,15 +199,15 @@ func decode(text []byte) ([]byte, error) {
 	case "b64":
 		b, err := base64.StdEncoding.DecodeString(packed)
 		if err != nil {
-			return nil, fmt.Errorf("reading a file of the node: %w", err)
+			return nil, fmt.Errorf("reading a file on the node: %w", err)
 		}
 		return b, nil
 	case "hex":
 		b, err := hex.DecodeString(packed)
 		if err != nil {
-			return nil, fmt.Errorf("reading a file of the node: %w", err)
+			return nil, fmt.Errorf("reading a file on the node: %w", err)
 		}
 		return b, nil
 	}
-	return nil, errors.New("reading a file of the node: unknown form")
+	return nil, errors.New("reading a file on the node: unknown encoding")
 }

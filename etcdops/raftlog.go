@@ -32,10 +32,10 @@ type LogEnd struct {
 }
 
 // ErrLogCut says that what was sent of a log does not show its end; the whole file does.
-var ErrLogCut = errors.New("the end of the raft log does not show in what was read")
+var ErrLogCut = errors.New("the end of the raft log is not in the part that was read")
 
 // errLogBad: etcd itself would not open such a log.
-var errLogBad = errors.New("the raft log is damaged")
+var errLogBad = errors.New("the raft log is corrupt")
 
 // The types of a log's records (server/storage/wal/wal.go).
 const (
@@ -62,7 +62,7 @@ func ParseLogEnd(out []byte) (LogEnd, error) {
 	from, err2 := strconv.ParseInt(v["from"], 10, 64)
 	whole := len(o.parts) > 0 && o.parts[len(o.parts)-1].name == "end"
 	if !whole || name == nil || err != nil || err2 != nil || size > nodeops.MaxLogFile || from < 0 || from > size {
-		return LogEnd{}, errors.New("reading the raft log: the answer makes no sense")
+		return LogEnd{}, errors.New("reading the raft log: unexpected output")
 	}
 	head, err := unpacked(o.find("head"), v["gzip"] == "1")
 	if err != nil {
@@ -117,12 +117,12 @@ func clusterOf(head []byte, size int64) (string, error) {
 	for at := 0; ; {
 		rec, next, err := r.record(at)
 		if err != nil {
-			return "", fmt.Errorf("%w: it does not say whose it is", errLogBad)
+			return "", fmt.Errorf("%w: it has no member ID", errLogBad)
 		}
 		if rec.GetType() == recordMetadata {
 			var m etcdserverpb.Metadata
 			if err := proto.Unmarshal(rec.GetData(), &m); err != nil || m.GetClusterID() == 0 {
-				return "", fmt.Errorf("%w: it does not say whose it is", errLogBad)
+				return "", fmt.Errorf("%w: it has no member ID", errLogBad)
 			}
 			return strconv.FormatUint(m.GetClusterID(), 16), nil
 		}
@@ -138,7 +138,7 @@ type logReader struct {
 }
 
 // errTorn: a record was not written whole.
-var errTorn = errors.New("the record was not written whole")
+var errTorn = errors.New("the record is incomplete")
 
 // record reads the one at an offset of the piece, and says where the next begins.
 // io.EOF: there is none. Its checksum is not compared here.

@@ -39,7 +39,7 @@ func ParseNodeRequests(requests, nodes []byte, silent []string) ([]NodeRequest, 
 	var asked certificates.CertificateSigningRequestList
 	var known core.NodeList
 	if err := json.Unmarshal(requests, &asked); err != nil {
-		return nil, fmt.Errorf("reading the requests for certificates: %w", err)
+		return nil, fmt.Errorf("reading the certificate signing requests: %w", err)
 	}
 	if err := json.Unmarshal(nodes, &known); err != nil {
 		return nil, fmt.Errorf("reading the list of nodes: %w", err)

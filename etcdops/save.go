@@ -51,7 +51,7 @@ func (c *Collector) Save(ctx context.Context, f Facts, to io.Writer) (node strin
 	err = e.call(ctx, nodeops.BulkTimeout, func(ctx context.Context) error {
 		ctx, cancel := context.WithCancelCause(ctx)
 		defer cancel(nil)
-		watch := time.AfterFunc(silence, func() { cancel(fmt.Errorf("nothing came for %s", silence)) })
+		watch := time.AfterFunc(silence, func() { cancel(fmt.Errorf("no data received for %s", silence)) })
 		defer watch.Stop()
 		parts, err := pb.NewMaintenanceClient(e.conn).Snapshot(withToken(ctx, e.currentGrant().token), &pb.SnapshotRequest{})
 		for err == nil {

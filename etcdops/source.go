@@ -118,7 +118,7 @@ func (e *endpoint) values(ctx context.Context, limit time.Duration, prefixes []s
 func (c *Collector) Deleted(ctx context.Context, f Facts, prefix string) (map[string][]byte, error) {
 	of, ok := f.Served()
 	if !ok {
-		return nil, errors.New("no member answers")
+		return nil, errors.New("no member responds")
 	}
 	n, _ := f.NodeByName(of.Node)
 	e, err := c.endpointOf(n)
@@ -156,7 +156,7 @@ func (e *endpoint) deleted(ctx context.Context, prefix string, last int64) (map[
 			return gone, err
 		}
 		if begins <= from {
-			return nil, errors.New("reading the history: it ended")
+			return nil, errors.New("reading the history: the watch was closed")
 		}
 		from = begins
 	}

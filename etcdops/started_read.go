@@ -28,7 +28,7 @@ func (o probeOutput) fillElsewhere(n *NodeFacts) (contained, driven bool) {
 func (o probeOutput) fillLaunched(n *NodeFacts, l etcdconf.Launch, files map[string][]byte, contained, known bool) {
 	if contained && !known {
 		n.Env.Values, n.Env.From = nil, nil
-		n.Env.Error = "how etcd is started in its container cannot be read"
+		n.Env.Error = "cannot parse the command that starts etcd in its container"
 		return
 	}
 	s := etcdconf.NewInvocation(l)
@@ -43,11 +43,11 @@ func (o probeOutput) fillLaunched(n *NodeFacts, l etcdconf.Launch, files map[str
 		n.Env.Exists, n.Env.SHA256 = false, ""
 	}
 	if name := s.FindDynamicSetting(); name != "" && n.Env.Error == "" {
-		n.Env.Error = name + " is made when etcd is started"
+		n.Env.Error = name + " is only set when etcd starts"
 	}
 	if len(values)+len(s.File) == 0 {
 		if !known && len(n.Service.Args) > 0 && n.Env.Error == "" {
-			n.Env.Error = "how " + nodeops.TruncateLine(n.Service.Args[0]) + " starts etcd cannot be read"
+			n.Env.Error = "cannot determine how " + nodeops.TruncateLine(n.Service.Args[0]) + " starts etcd"
 		}
 		return // nothing is known that could speak against the file
 	}
@@ -62,7 +62,7 @@ func (o probeOutput) fillLaunched(n *NodeFacts, l etcdconf.Launch, files map[str
 func (o probeOutput) fillConfigured(n *NodeFacts, s etcdconf.Invocation, name string) {
 	n.Env.Values = etcdconf.KeepPrefixed(n.Env.Values, "ETCDCTL_")
 	if etcdconf.IsUnknown(name) {
-		n.Env.Error = etcdconf.ConfigFileVariable + " is made when etcd is started"
+		n.Env.Error = etcdconf.ConfigFileVariable + " is only set when etcd starts"
 		return
 	}
 	n.Env.From = map[string]string{etcdconf.ConfigFileVariable: name}

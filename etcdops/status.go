@@ -118,11 +118,11 @@ func (c *Collector) CountKeys(ctx context.Context, n NodeFacts, revision int64) 
 func (c *Collector) endpointOf(n NodeFacts) (*endpoint, error) {
 	urls := Host{Config: c.cfg, Facts: n}.ClientURLs()
 	if _, ok := c.state(n.Node); !ok || len(urls) == 0 {
-		return nil, fmt.Errorf("nothing is known of the etcd of %s", n.Node)
+		return nil, fmt.Errorf("no information about etcd on %s", n.Node)
 	}
 	e, err := c.client(n.Node, reachableURL(urls[0]))
 	if err != nil {
-		return nil, fmt.Errorf("connecting to the etcd of %s: %w", n.Node, err)
+		return nil, fmt.Errorf("connecting to etcd on %s: %w", n.Node, err)
 	}
 	return e, nil
 }

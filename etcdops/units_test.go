@@ -306,13 +306,13 @@ func TestUnitsOfOurOwn(t *testing.T) {
 		}, "a from  in /etc/default/etcd, /var/etcd from flag"},
 		"a script that only a shell can follow": {map[string]string{
 			unit: "[Service]\nExecStart=/opt/start\n", "opt/start": "#!/bin/sh\neval \"$(cat /etc/x)\"\nexec /opt/etcd $X\n",
-		}, " from  in ,  from : how /opt/start starts etcd cannot be read"},
+		}, " from  in ,  from : cannot determine how /opt/start starts etcd"},
 		"a name that only the shell makes": {map[string]string{
 			unit: "[Service]\nExecStart=/bin/sh -c \"exec /opt/etcd --name=$(cat /etc/name) --data-dir=/var/x/$(hostname)\"\n",
-		}, " from  in , /var/x/h from flag: ETCD_NAME is made when etcd is started"},
+		}, " from  in , /var/x/h from flag: ETCD_NAME is only set when etcd starts"},
 		"a configuration file whose name only the shell makes": {map[string]string{
 			unit: "[Service]\nEnvironment=ETCD_NAME=unit\nExecStart=/bin/sh -c \"exec /opt/etcd --config-file=$(ls /etc/*.yml)\"\n",
-		}, " from  in ,  from : ETCD_CONFIG_FILE is made when etcd is started"},
+		}, " from  in ,  from : ETCD_CONFIG_FILE is only set when etcd starts"},
 		"quotes in the env file of a container": {map[string]string{
 			unit:        "[Service]\nExecStart=/usr/bin/docker run --rm -e ETCD_DATA_DIR=/var/c --env-file /etc/c.env -v /var/lib/etcd:/var/c etcd:3.5\n",
 			"etc/c.env": "ETCD_NAME=\"a\"\nETCD_DATA_DIR=/var/x\n",

@@ -35,7 +35,7 @@ func TestSpareMachines(t *testing.T) {
 				return
 			}
 			check(t, verdictCase{"", facts, healthy, "", none, "", false})
-			if v := Diagnose(facts()); !strings.Contains(describe(v), node+" may stay without etcd") {
+			if v := Diagnose(facts()); !strings.Contains(describe(v), node+" can stay without etcd") {
 				t.Errorf("nothing is said of the machine:\n%s", describe(v))
 			}
 		})

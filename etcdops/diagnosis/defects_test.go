@@ -50,22 +50,22 @@ func TestExplainDefects(t *testing.T) {
 		remedy              logrules.Remedy
 		says, not           string
 	}{
-		{"torn log of the only member", tornLog, "", 1, 1, "known-bug", logrules.FixCause, "since 3.5.7", "snapshot"},
-		{"torn log of one of three", tornLog, "3.5.6", 3, 1, "known-bug", logrules.FixCause, "since 3.5.7", "remove this member"},
-		{"what a later release could not repair", tornLater, "3.5.9", 3, 1, "wal-corrupt", logrules.Rejoin, "", "known defect"},
+		{"torn log of the only member", tornLog, "", 1, 1, "known-bug", logrules.FixCause, "Since 3.5.7", "snapshot"},
+		{"torn log of one of three", tornLog, "3.5.6", 3, 1, "known-bug", logrules.FixCause, "Since 3.5.7", "replace this member"},
+		{"what a later release could not repair", tornLater, "3.5.9", 3, 1, "wal-corrupt", logrules.Rejoin, "", "known bug"},
 		{"record of 10 MB", largeRecord, "3.4.30", 1, 1, "wal-corrupt", logrules.UnsafeToAct, "etcd 3.5.7 or later on the copy", "restore"},
-		{"promotions that 3.5 did not keep", tooManyLearn, "3.6.4", 3, 1, "known-bug", logrules.FixCause, "on 3.5.26 or a later release of 3.5", "since"},
-		{"a change of the membership in 3.6", onlyInV3, "3.6.4", 3, 0, "healthy", logrules.None, "", "defect"},
-		{"removed members in 3.5", zombieIn35, "3.5.25", 3, 0, "known-bug", logrules.FixCause, "member remove", "data are sound"},
+		{"promotions that 3.5 did not keep", tooManyLearn, "3.6.4", 3, 1, "known-bug", logrules.FixCause, "3.5.26 or a later 3.5 on all members", "Install a fixed release"},
+		{"a change of the membership in 3.6", onlyInV3, "3.6.4", 3, 0, "healthy", logrules.None, "", "bug"},
+		{"removed members in 3.5", zombieIn35, "3.5.25", 3, 0, "known-bug", logrules.FixCause, "member remove", "data is intact"},
 		{"raft's snapshot ahead, only member", snapMissing, "", 1, 1, "snap-missing", logrules.Restore, "from its own database, not from an old snapshot", "newest snapshot"},
 		{"a database that is behind, only member", dbBehind, "", 1, 1, "snap-missing", logrules.Restore, "from its own database", "newest snapshot"},
-		{"index behind, only member", snapMissing, "3.5.4", 1, 1, "snap-missing", logrules.Restore, "lacks nothing for that", "newest snapshot"},
-		{"index behind, one of three", snapMissing, "3.5.4", 3, 1, "snap-missing", logrules.Rejoin, "3.5.5 prevents it", "plan restore"},
+		{"index behind, only member", snapMissing, "3.5.4", 1, 1, "snap-missing", logrules.Restore, "loses nothing from the database", "newest snapshot"},
+		{"index behind, one of three", snapMissing, "3.5.4", 3, 1, "snap-missing", logrules.Rejoin, "3.5.5 prevents this", "plan restore"},
 		{"the same in another release", snapMissing, "3.5.9", 3, 1, "snap-missing", logrules.Rejoin, "", "3.5.5"},
-		{"users not known", unknownUser, "3.5.5", 3, 0, "known-bug", logrules.FixCause, "since 3.5.6", "The data stay"},
-		{"data parted", hashDiffers, "3.5.1", 3, 1, "data-inconsistent", logrules.Rejoin, "since 3.5.3", "speaks against the data"},
+		{"users not known", unknownUser, "3.5.5", 3, 0, "known-bug", logrules.FixCause, "3.5.6 or later", "Keep the data"},
+		{"data parted", hashDiffers, "3.5.1", 3, 1, "data-inconsistent", logrules.Rejoin, "3.5.3 or later", "sign of corruption"},
 		{"data differ in a release without that defect", hashDiffers, "3.5.9", 3, 1, "data-inconsistent", logrules.Rejoin, "", "3.5.3"},
-		{"memory that watches keep", outOfMemory, "3.5.16", 3, 1, "oom-killed", logrules.FixCause, "since 3.5.17", ""},
+		{"memory that watches keep", outOfMemory, "3.5.16", 3, 1, "oom-killed", logrules.FixCause, "3.5.17 or later", ""},
 		{"memory, and no such defect", outOfMemory, "3.5.17", 3, 1, "oom-killed", logrules.FixCause, "", "watch"},
 		{"promoted twice", votesAlready, "", 3, 0, "known-bug", logrules.None, "mark-control-plane", "Wait until"},
 		{"a learner that is behind", "Error: " + notInSync[strings.Index(notInSync, "etcdserver: "):], "", 3, 0, "learner-behind", logrules.Wait, "Wait until", "mark-control-plane"},
@@ -94,12 +94,12 @@ func TestDiagnoseDefects(t *testing.T) {
 		procedure           etcdops.Procedure
 		says                string
 	}{
-		{"torn log of the only member", tornLog, "3.5.6", 1, "known-bug", etcdops.ProcedureFixCause, "since 3.5.7"},
-		{"torn log of one of three", tornLog, "3.5.6", 3, "known-bug", etcdops.ProcedureFixCause, "since 3.5.7"},
+		{"torn log of the only member", tornLog, "3.5.6", 1, "known-bug", etcdops.ProcedureFixCause, "Since 3.5.7"},
+		{"torn log of one of three", tornLog, "3.5.6", 3, "known-bug", etcdops.ProcedureFixCause, "Since 3.5.7"},
 		{"record of 10 MB", largeRecord, "3.4.30", 1, "wal-corrupt", etcdops.ProcedureNone, "on the copy"},
 		{"promotions that 3.5 did not keep", tooManyLearn, "3.6.4", 3, "known-bug", etcdops.ProcedureFixCause, "3.5.26"},
 		{"raft's snapshot ahead, only member", snapMissing, "3.7.3", 1, "snap-missing", etcdops.ProcedureNone, "novatui plan restore --snapshot"},
-		{"index behind, one of three", snapMissing, "3.5.4", 3, "snap-missing", etcdops.ProcedureRejoin, "3.5.5 prevents it"},
+		{"index behind, one of three", snapMissing, "3.5.4", 3, "snap-missing", etcdops.ProcedureRejoin, "3.5.5 prevents this"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			f := diagnosis.Cluster(c.members)
@@ -116,7 +116,7 @@ func TestDiagnoseDefects(t *testing.T) {
 					text += "\n" + p.S(m)
 				}
 			}
-			rejoins := strings.Contains(text, "rejoin "+n.Env.Name()) // nobody else has the data of the only member
+			rejoins := strings.Contains(text, "replace "+n.Env.Name()) // nobody else has the data of the only member
 			if at < 0 || v.Recommended.Procedure != c.procedure || !strings.Contains(text, c.says) || rejoins && c.members == 1 {
 				t.Errorf("%s; it should say %q:\n%s\n%s", v.Recommended.Procedure, c.says, text, diagnosis.Describe(v))
 			}

@@ -22,7 +22,7 @@ func exchange(f *etcdops.Facts, nodes ...int) {
 	}
 }
 
-// TestExchangedData: members that run with each other's data are up, and what is to be done is to
+// TestExchangedData: members that run on each other's data are up, and what is to be done is to
 // put the data back. A restart or a rejoin would cure nothing.
 func TestExchangedData(t *testing.T) {
 	for _, nodes := range [][]int{{1, 2}, {1, 2, 3}} {
@@ -30,10 +30,10 @@ func TestExchangedData(t *testing.T) {
 		names := strings.TrimSuffix("master-1 master-2 master-3", strings.Repeat(" master-3", 3-len(nodes)))
 		check(t, verdictCase{"", facts, healthy, "bad-config master-1", fixCause, names, false})
 		v := Diagnose(facts())
-		if said := describe(v); !strings.Contains(said, "with each other's data") || !strings.Contains(said, "put each directory back") {
+		if said := describe(v); !strings.Contains(said, "on each other's data") || !strings.Contains(said, "move each directory back") {
 			t.Errorf("%v:\n%s", nodes, said)
 		}
-		if want := "belongs on master-2"; !strings.Contains(describe(v), want) {
+		if want := "expects on master-2"; !strings.Contains(describe(v), want) {
 			t.Errorf("%v: no word of %q:\n%s", nodes, want, describe(v))
 		}
 	}
@@ -57,7 +57,7 @@ func TestExchangedDataInTheLog(t *testing.T) {
 			stopped(f, i).Journal = lines
 		}
 	})())
-	if strings.Contains(describe(v), "data of another member") || v.Recommended.Procedure != restart {
+	if strings.Contains(describe(v), "another member's data") || v.Recommended.Procedure != restart {
 		t.Errorf("stopped:\n%s", describe(v))
 	}
 }

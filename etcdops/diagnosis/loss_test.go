@@ -96,7 +96,7 @@ func TestOnlyMember(t *testing.T) {
 		noPublish = `{"level":"warn","msg":"failed to publish local member to cluster through raft","error":"context deadline exceeded"}`
 	)
 	withBackup := func(f *etcdops.Facts) { f.Copies.List = append(f.Copies.List, snapshotOf(theirs)) }
-	ofPeers := regexp.MustCompile(`(?i)quorum|rejoin|majority|network|peers|the others|other member|all members|verified snapshot`)
+	ofPeers := regexp.MustCompile(`(?i)quorum|rejoin|replace (the member|this member|etcd\d)|re-add|majority|network|peers|the others|other member|all members|verified snapshot`)
 	for name, c := range map[string]struct {
 		fault          func(*etcdops.Facts)
 		cause          string
@@ -109,14 +109,14 @@ func TestOnlyMember(t *testing.T) {
 		"killed": {func(f *etcdops.Facts) { killLooped(f, 1) }, "unknown", etcdops.ProcedureRestart, "", "Restart etcd"},
 		"hung":   {func(f *etcdops.Facts) { hung(f, 1) }, "stopped-by-supervisor", etcdops.ProcedureRestart, "", "Restart etcd"},
 		"stopped, corrupt": {func(f *etcdops.Facts) { stopped(f, 1); ownDatabase(f, history.Damaged); withBackup(f) },
-			"db-corrupt", etcdops.ProcedureRestore, backup, "failing disk"},
+			"db-corrupt", etcdops.ProcedureRestore, backup, "disk failure"},
 		"stopped, emptied": {func(f *etcdops.Facts) { stopped(f, 1); ownDatabase(f, history.Whole).Empty = true; withBackup(f) },
 			"cluster-id-mismatch", etcdops.ProcedureRestore, backup, "lost the cluster's objects"},
 		"corrupt, no backup": {func(f *etcdops.Facts) { badDB(f, 1); ownDatabase(f, history.Damaged) },
-			"db-corrupt", etcdops.ProcedureNone, "", "No usable copy"},
-		"corrupt WAL": {func(f *etcdops.Facts) { badWAL(f, 1); ownDatabase(f, history.Whole) }, "wal-corrupt", etcdops.ProcedureRestore, own, "failing disk"},
+			"db-corrupt", etcdops.ProcedureNone, "", "no usable snapshot or data directory"},
+		"corrupt WAL": {func(f *etcdops.Facts) { badWAL(f, 1); ownDatabase(f, history.Whole) }, "wal-corrupt", etcdops.ProcedureRestore, own, "disk failure"},
 		"corrupt WAL and database": {func(f *etcdops.Facts) { badWAL(f, 1); ownDatabase(f, history.Damaged) },
-			"db-corrupt", etcdops.ProcedureNone, "", "No usable copy"},
+			"db-corrupt", etcdops.ProcedureNone, "", "no usable snapshot or data directory"},
 		"WAL behind, stopped": {func(f *etcdops.Facts) { endsAt(stopped(f, 1), theCluster, 5, 400); ownDatabase(f, history.Whole) },
 			"wal-behind-db", etcdops.ProcedureRestore, own, "missing: 500"},
 		"WAL behind, start not in the log": {func(f *etcdops.Facts) {

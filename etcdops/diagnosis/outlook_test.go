@@ -119,7 +119,7 @@ func TestThreatsOnAHealthyCluster(t *testing.T) {
 		said = append(said, msg.New("en").S(m))
 	}
 	all := strings.Join(said, "\n")
-	if len(said) != 5 || !strings.Contains(all, "others report: w2.") || !strings.Contains(all, "approve csr-x7") || !strings.Contains(all, "master-2 is 97 % full") || !strings.Contains(all, "93 % of its quota") || !strings.Contains(all, "expires on 2026-11-05") {
+	if len(said) != 5 || !strings.Contains(all, "others still do: w2.") || !strings.Contains(all, "approve csr-x7") || !strings.Contains(all, "master-2 is 97% full") || !strings.Contains(all, "93% of its quota") || !strings.Contains(all, "expires on 2026-11-05") {
 		t.Errorf("got:\n%s", all)
 	}
 	for range 1000 {
@@ -145,7 +145,7 @@ func TestSilenceIsSaidInWords(t *testing.T) {
 	silent(&f, 2)
 	for _, m := range Diagnose(f).Members {
 		said := msg.New("ru").S(m.Why)
-		if m.Node == "master-2" && (strings.Contains(said, "deadline") || !strings.Contains(said, "ответа нет")) {
+		if m.Node == "master-2" && (strings.Contains(said, "deadline") || !strings.Contains(said, "не отвечает: таймаут")) {
 			t.Errorf("got %q", said)
 		}
 	}
@@ -181,7 +181,7 @@ func TestMachineSetUpAgain(t *testing.T) {
 		t.Errorf("%s: do %v", c.ID, c.Do)
 	}
 	// Nobody has seen that the data are gone: their disk may only not be mounted.
-	if why := msg.New("en").S(c.Why); strings.Contains(why, "gone") || !strings.Contains(why, "not mounted") {
+	if why := msg.New("en").S(c.Why); strings.Contains(why, "gone") || strings.Contains(why, "lost") || !strings.Contains(why, "unmounted") {
 		t.Errorf("why: %s", why)
 	}
 

@@ -31,7 +31,7 @@ func TestOtherPeerURL(t *testing.T) {
 		{verdictCase{"wrong in the settings of one with a broken database", brokenBy(3, func(f *etcdops.Facts) {
 			peer(f, "https://10.0.0.2:2999", "https://10.0.0.2:2380")
 			badDB(f, 2)
-		}), degraded, "db-corrupt master-2", fixCause, "master-2", false}, false, "write https://10.0.0.2:2380 into"},
+		}), degraded, "db-corrupt master-2", fixCause, "master-2", false}, false, "set ETCD_INITIAL_ADVERTISE_PEER_URLS to https://10.0.0.2:2380"},
 		{verdictCase{"old in the cluster", brokenBy(3, func(f *etcdops.Facts) {
 			peer(f, "https://10.0.0.2:2999", "https://10.0.0.2:2999")
 		}), healthy, "bad-config master-2", fixCause, "master-2", false}, false, "member update a002 --peer-urls=https://10.0.0.2:2999"},
@@ -51,7 +51,7 @@ func TestOtherPeerURL(t *testing.T) {
 			if !strings.Contains(strings.Join(do, "\n"), c.do) {
 				t.Errorf("%q is not among what is to be done: %q", c.do, do)
 			}
-			if says := en.S(v.Recommended.Why); strings.Contains(says, "data are not the cause") && strings.HasPrefix(c.cause, "db-corrupt") {
+			if says := en.S(v.Recommended.Why); strings.Contains(says, "data is not the cause") && strings.HasPrefix(c.cause, "db-corrupt") {
 				t.Errorf("its database is broken, and the recommendation says: %s", says)
 			}
 		})

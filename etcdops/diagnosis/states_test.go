@@ -378,8 +378,8 @@ func TestOnlyWhoWasAskedIsDown(t *testing.T) {
 		away  int // of them
 		want  string
 	}{
-		{"one node of three", 1, 0, "Quorum holds. Writes not verified. Nothing is known of 2 of 3 members"},
-		{"two hosts away under other names", 5, 2, "Two of five members cannot be reached"},
+		{"one node of three", 1, 0, "Quorum holds. Writes not verified. State unknown for 2 of 3 members"},
+		{"two hosts away under other names", 5, 2, "Two of five members are unreachable"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			f := cluster(max(3, c.given))

@@ -46,7 +46,7 @@ func TestNoWaitWithoutAnEnd(t *testing.T) {
 			for i := 1; i <= 3; i++ {
 				starting(f, i, 400)
 			}
-		}), lost, "quorum-lost", none, "", true}, "they elect no leader"},
+		}), lost, "quorum-lost", none, "", true}, "they cannot elect a leader"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			check(t, c.verdictCase)
@@ -60,7 +60,7 @@ func TestNoWaitWithoutAnEnd(t *testing.T) {
 // TestLearnerIsNoVoter: nobody takes a member that does not vote yet for one more that may fail.
 func TestLearnerIsNoVoter(t *testing.T) {
 	v := Diagnose(brokenBy(3, func(f *etcdops.Facts) { learning(f, 5, 100) })())
-	if said := describe(v); strings.Contains(said, "All 3 members") || !strings.Contains(said, "etcd3 does not vote yet") || len(v.Threats) > 0 {
+	if said := describe(v); strings.Contains(said, "All 3 members") || !strings.Contains(said, "Still a learner: etcd3") || len(v.Threats) > 0 {
 		t.Errorf("%v\n%s", v.Threats, said)
 	}
 }

@@ -137,13 +137,13 @@ func TestTheNewestSoundCopyIsRecommended(t *testing.T) {
 		t.Errorf("recommended: %+v", v.Recommended)
 	}
 	said := func(v etcdops.Verdict) string { return msg.New("en").S(v.Recommended.Why) }
-	if strings.Contains(said(v), "perhaps newer") {
+	if strings.Contains(said(v), "possibly newer") {
 		t.Errorf("all was read: %s", said(v))
 	}
 	unread := etcdops.Copy{Copy: history.Copy{Node: "master-1", Kind: history.Snapshot, Path: "/backup/last.db", Modified: when}}
 	f.Copies.List = append(f.Copies.List, unread)
 	f.Copies.Unseen = map[string]string{"master-3": "no answer"}
-	if v := Diagnose(f); !strings.HasSuffix(said(v), "perhaps newer: master-3, master-1:/backup/last.db.") {
+	if v := Diagnose(f); !strings.HasSuffix(said(v), "possibly newer: master-3, master-1:/backup/last.db.") {
 		t.Errorf("not all was read: %s", said(v))
 	}
 }

@@ -11,7 +11,7 @@ import (
 func unread(f *etcdops.Facts, i int) {
 	n := &f.Nodes[i-1]
 	n.Env.Exists, n.Env.Values = false, nil
-	n.Endpoint = etcdops.EndpointFacts{Error: "the settings name no client URL"}
+	n.Endpoint = etcdops.EndpointFacts{Error: "no client URL is configured"}
 }
 
 // TestUnreadSettings: etcd runs, and nobody could ask it. So it is neither down nor lost.
@@ -25,7 +25,7 @@ func TestUnreadSettings(t *testing.T) {
 	check(t, verdictCase{"", all, unknown, "quorum-lost", fixCause, "master-1 master-2 master-3", false})
 	v := Diagnose(all())
 	said := describe(v)
-	if v.Causes[0].Confidence != etcdops.Possible || !strings.Contains(said, "It is not known whether quorum holds") || !strings.Contains(said, "/etc/etcd.env") {
+	if v.Causes[0].Confidence != etcdops.Possible || !strings.Contains(said, "Quorum is unknown") || !strings.Contains(said, "/etc/etcd.env") {
 		t.Errorf("%s", said)
 	}
 	for _, m := range v.Members {

@@ -17,13 +17,13 @@ func TestSecondNamesAllOfThem(t *testing.T) {
 		en, ru  string
 	}{
 		{"one", func(f *etcdops.Facts) { wiped(f, 2) },
-			"etcd2 on master-2: it has lost its data", "etcd2 на master-2: данные пропали, и он пытается"},
+			"etcd2 on master-2: lost its data and is trying", "etcd2 на master-2: потерял данные и пытается"},
 		{"two", func(f *etcdops.Facts) { wiped(f, 2); wiped(f, 3); noLeader(f) },
-			"etcd2 and etcd3: they have lost their data", "etcd2 и etcd3: данные пропали, и они пытаются"},
+			"etcd2 and etcd3: lost their data and are trying", "etcd2 и etcd3: потеряли данные и пытаются"},
 		{"three", func(f *etcdops.Facts) { badDB(f, 1); badDB(f, 2); badDB(f, 3); noLeader(f) },
-			"etcd1, etcd2 and etcd3: their database files are broken (certain)", "etcd1, etcd2 и etcd3: файлы базы испорчены (точно)"},
+			"etcd1, etcd2 and etcd3: databases are corrupt (certain)", "etcd1, etcd2 и etcd3: базы повреждены (точно)"},
 		{"two of two kinds", func(f *etcdops.Facts) { badDB(f, 2); badWAL(f, 3); noLeader(f) },
-			"etcd2 on master-2: its database file is broken", "etcd2 на master-2: файл базы испорчен"},
+			"etcd2 on master-2: database is corrupt", "etcd2 на master-2: база повреждена"},
 	} {
 		f := cluster(3)
 		c.breakIt(&f)
@@ -43,10 +43,10 @@ func TestHeadlineClaimsWhatWasSeen(t *testing.T) {
 		breakIt func(f *etcdops.Facts)
 		en, ru  string
 	}{
-		{3, func(f *etcdops.Facts) { stopped(f, 2) }, "One of three members is down.", "Один etcd из трёх не работает."},
-		{3, func(f *etcdops.Facts) { unreachable(f, 2) }, "One of three members cannot be reached.", "Один etcd из трёх недоступен."},
+		{3, func(f *etcdops.Facts) { stopped(f, 2) }, "One of three members is down.", "Не работает 1 из 3 участников."},
+		{3, func(f *etcdops.Facts) { unreachable(f, 2) }, "One of three members is unreachable.", "Недоступен 1 из 3 участников."},
 		{5, func(f *etcdops.Facts) { unreachable(f, 2); stopped(f, 3) },
-			"Two of five members are down or cannot be reached.", "Два etcd из пяти не работают или недоступны."},
+			"Two of five members are down or unreachable.", "Не работают или недоступны 2 из 5 участников."},
 	} {
 		f := cluster(c.members)
 		c.breakIt(&f)
@@ -73,7 +73,7 @@ func TestClockIsMeasured(t *testing.T) {
 	if got := p.S(v.Causes[0].Why); !strings.Contains(got, "by 2:01:30") {
 		t.Errorf("%q", got)
 	}
-	if got := p.S(v.Recommended.Why); strings.Contains(got, "stay so") {
+	if got := p.S(v.Recommended.Why); strings.Contains(got, "stay healthy") || strings.Contains(got, "heading for failure") {
 		t.Errorf("%q", got)
 	}
 }
@@ -81,8 +81,8 @@ func TestClockIsMeasured(t *testing.T) {
 // TestOneRestartIsNoLoop: what happened once did not happen again and again.
 func TestOneRestartIsNoLoop(t *testing.T) {
 	for n, want := range map[int][2]string{
-		1:  {"once so far", "пока один раз"},
-		21: {"again and again: 21 restarts", "снова и снова: уже 21 раз"},
+		1:  {"restarted once", "один раз перезапущен"},
+		21: {"crash loop: 21 restarts", "crash loop: 21 перезапуск"},
 	} {
 		f := cluster(3)
 		crashing(&f, 2).Service.Restarts = n

@@ -68,11 +68,11 @@ func splitMember(path string) (file, member string) {
 func openRegular(path string) (*os.File, error) {
 	f, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0)
 	if err != nil {
-		return nil, fmt.Errorf("opening a copy: %w", err)
+		return nil, fmt.Errorf("opening a backup: %w", err)
 	}
 	if info, err := f.Stat(); err != nil || !info.Mode().IsRegular() {
 		_ = f.Close()
-		return nil, errors.Join(fmt.Errorf("opening a copy: %s is no file", path), err)
+		return nil, errors.Join(fmt.Errorf("opening a backup: %s is not a regular file", path), err)
 	}
 	return f, nil
 }
@@ -133,7 +133,7 @@ func (b *backup) inspectAll(ctx context.Context) ([]Inspection, error) {
 // explainFailure looks for a more useful cause than "corrupt" where the walk of the file failed.
 func (b *backup) explainFailure(err error) error {
 	if errors.Is(err, errNoDatabase) && b.member == "" && !backupfile.IsPacked(b.file) {
-		return fmt.Errorf("%w: no meta page of bbolt, and no known format", errDamaged)
+		return fmt.Errorf("%w: no bbolt meta page, and no known format", errDamaged)
 	}
 	if !errors.Is(err, errDamaged) && !errors.Is(err, errTorn) {
 		return err

@@ -45,7 +45,7 @@ var (
 	errNoDatabase = backupfile.ErrNoDatabase
 	errTorn       = backupfile.ErrTruncated
 	errDamaged    = backupfile.ErrCorrupt
-	errChanging   = errors.New("somebody writes to the file")
+	errChanging   = errors.New("the file is being written")
 )
 
 // boltFile is a file of bbolt, mapped into memory.

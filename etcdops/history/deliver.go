@@ -32,8 +32,8 @@ const (
 
 // Errors of a delivery.
 var (
-	errOther   = errors.New("it is another database than was meant")
-	errNoPlace = errors.New("something else than a file is in its place")
+	errOther   = errors.New("it is not the expected database")
+	errNoPlace = errors.New("the destination exists and is not a regular file")
 )
 
 // UnpackFile writes the database that is in a file to Dest: whole, or not at all.
@@ -48,7 +48,7 @@ func (d Delivery) UnpackFile(ctx context.Context, path string) (string, error) {
 	defer func() { _ = f.Close() }()
 	info, err := f.Stat()
 	if err != nil {
-		return "", fmt.Errorf("opening a copy: %w", err)
+		return "", fmt.Errorf("opening a backup: %w", err)
 	}
 	return d.unpack(ctx, f, info.Size())
 }
@@ -109,7 +109,7 @@ func (d Delivery) there() (bool, error) {
 			continue
 		}
 		if err := os.Rename(d.Dest, aside); err != nil {
-			return false, fmt.Errorf("setting aside what is in its place: %w", err)
+			return false, fmt.Errorf("renaming the existing file: %w", err)
 		}
 		return false, nil
 	}
@@ -121,13 +121,13 @@ func (d Delivery) unpack(ctx context.Context, from io.ReaderAt, size int64) (str
 	part := d.Dest + ".part"
 	to, err := os.OpenFile(part, os.O_WRONLY|os.O_CREATE|os.O_TRUNC|syscall.O_NOFOLLOW, 0o600)
 	if err != nil {
-		return "", fmt.Errorf("making a file to unpack into: %w", err)
+		return "", fmt.Errorf("creating a file to unpack into: %w", err)
 	}
 	if err = errors.Join(d.extractWanted(ctx, to, from, size), to.Close()); err != nil {
 		return "", err
 	}
 	if err := os.Rename(part, d.Dest); err != nil {
-		return "", fmt.Errorf("giving %s its name: %w", d.Dest, err)
+		return "", fmt.Errorf("renaming to %s: %w", d.Dest, err)
 	}
 	return Unpacked, nil
 }
@@ -178,10 +178,10 @@ type spool struct {
 func receive(r io.Reader, name string, size int64) (*spool, error) {
 	f, err := os.OpenFile(name, os.O_RDWR|os.O_CREATE|os.O_TRUNC|syscall.O_NOFOLLOW, 0o600)
 	if err != nil {
-		return nil, fmt.Errorf("making a file for what arrives: %w", err)
+		return nil, fmt.Errorf("creating a file for the upload: %w", err)
 	}
 	if err := os.Remove(name); err != nil {
-		return nil, errors.Join(fmt.Errorf("making a file for what arrives: %w", err), f.Close())
+		return nil, errors.Join(fmt.Errorf("creating a file for the upload: %w", err), f.Close())
 	}
 	s := &spool{file: f, size: size}
 	s.more = sync.NewCond(&s.mu)
@@ -200,7 +200,7 @@ func receive(r io.Reader, name string, size int64) (*spool, error) {
 // Write takes what has arrived.
 func (s *spool) Write(p []byte) (int, error) {
 	if s.have+int64(len(p)) > s.size {
-		return 0, fmt.Errorf("more than the announced %d bytes arrive", s.size)
+		return 0, fmt.Errorf("received more than the announced %d bytes", s.size)
 	}
 	n, err := s.file.Write(p)
 	s.mu.Lock()
@@ -237,5 +237,5 @@ func (s *spool) end() error {
 	if errors.Is(s.over, io.EOF) {
 		return nil
 	}
-	return fmt.Errorf("receiving a copy: %w", s.over)
+	return fmt.Errorf("receiving a backup: %w", s.over)
 }

@@ -167,7 +167,7 @@ func moment(seconds int64) time.Time {
 // object's name is longer than some hundred bytes.
 const longestKey = 64 << 10
 
-var errIndex = errors.New("reading an index: it makes no sense")
+var errIndex = errors.New("reading an index: invalid format")
 
 // indexReader reads numbers and texts; err is the first thing that went wrong.
 type indexReader struct {

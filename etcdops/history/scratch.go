@@ -18,7 +18,7 @@ const ScratchDir = "/var/lib/novatui/tmp"
 const scratchPrefix = "unpacked-"
 
 // errClosed is of a scratch folder that a look has done with.
-var errClosed = errors.New("the look is over")
+var errClosed = errors.New("the search has ended")
 
 // scratch is the folder in which copies are unpacked, for as long as one look needs it. Looks that
 // run at the same time share the folder, and a lock on it. One that finds itself alone there
@@ -37,14 +37,14 @@ func openScratch(root string) (*scratch, error) {
 	const attempts = 5 // another look may take the folder away between two lines
 	for range attempts {
 		if err := os.MkdirAll(s.dir, 0o700); err != nil {
-			return nil, fmt.Errorf("making a folder to unpack copies in: %w", err)
+			return nil, fmt.Errorf("creating a directory to unpack backups in: %w", err)
 		}
 		info, err := os.Lstat(s.dir)
 		if err != nil {
 			continue
 		}
 		if !info.IsDir() || info.Mode().Perm()&0o022 != 0 {
-			return nil, fmt.Errorf("%s is not a folder of ours alone", s.dir)
+			return nil, fmt.Errorf("%s is not a private directory", s.dir)
 		}
 		if s.lock, err = os.Open(s.dir); err != nil {
 			continue
@@ -60,7 +60,7 @@ func openScratch(root string) (*scratch, error) {
 		}
 		_ = s.lock.Close()
 	}
-	return nil, fmt.Errorf("%s cannot be used to unpack copies in", s.dir)
+	return nil, fmt.Errorf("%s cannot be used to unpack backups", s.dir)
 }
 
 // clear deletes what a look left that was killed.
@@ -80,7 +80,7 @@ func (s *scratch) file() (*os.File, error) {
 	}
 	f, err := os.CreateTemp(s.dir, scratchPrefix+"*")
 	if err != nil {
-		return nil, fmt.Errorf("making a file to unpack into: %w", err)
+		return nil, fmt.Errorf("creating a file to unpack into: %w", err)
 	}
 	s.files[f.Name()] = true
 	return f, nil
@@ -154,7 +154,7 @@ func (l *lazyScratch) close() {
 func room(dir string) (int64, error) {
 	var st unix.Statfs_t
 	if err := unix.Statfs(dir, &st); err != nil {
-		return 0, fmt.Errorf("the free room in %s: %w", dir, err)
+		return 0, fmt.Errorf("checking free space in %s: %w", dir, err)
 	}
 	free := int64(st.Bavail) - int64(st.Blocks)/10 //nolint:gosec,unconvert // the types differ by system
 	return max(0, free) * int64(st.Bsize), nil     //nolint:unconvert // as above
@@ -163,7 +163,7 @@ func room(dir string) (int64, error) {
 // markTemporary marks a file whose name says that it is not finished.
 func (c *Copy) markTemporary() {
 	if c.Kind != Data && temporary(filepath.Base(c.File())) {
-		c.Condition, c.Error = Growing, "its name is one of a file that is being written"
+		c.Condition, c.Error = Growing, "its name suggests that it is still being written"
 	}
 }
 

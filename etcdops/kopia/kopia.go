@@ -98,7 +98,7 @@ func Open(ctx context.Context, program string, env []string, at Place) (*Reposit
 	// connection to a repository stays as it is.
 	dir, err := os.MkdirTemp("", "novatui-kopia-")
 	if err != nil {
-		return nil, fmt.Errorf("making a folder: %w", err)
+		return nil, fmt.Errorf("creating a directory: %w", err)
 	}
 	r := &Repository{program: program, dir: dir, env: append(slices.Clone(env),
 		"KOPIA_CONFIG_PATH="+filepath.Join(dir, "settings"), "KOPIA_CACHE_DIRECTORY="+filepath.Join(dir, "cache"),
@@ -175,7 +175,7 @@ func (r *Repository) run(ctx context.Context, limit time.Duration, out *bounded,
 	case err == nil:
 		return nil
 	case ctx.Err() != nil:
-		return fmt.Errorf("asking kopia: %w", ctx.Err())
+		return fmt.Errorf("querying kopia: %w", ctx.Err())
 	case out.err != nil: // which has ended kopia
 		return fmt.Errorf("reading from kopia: %w", out.err)
 	case limited.Err() != nil:
@@ -192,7 +192,7 @@ type failure struct{ error }
 // Unwrap returns the error and its mark.
 func (f failure) Unwrap() []error { return []error{f.error, ErrUnreadable} }
 
-var errTooMuch = errors.New("it sends more than was expected")
+var errTooMuch = errors.New("received more data than expected")
 
 // bounded takes a number of bytes and no more.
 type bounded struct {

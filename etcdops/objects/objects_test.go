@@ -182,11 +182,11 @@ func TestCountsInWords(t *testing.T) {
 		Added:   []Object{{Kind: "Secret", Name: "s"}},
 	}.Count()
 	for want, got := range map[string]string{
-		"2 objects vanish, 1 deleted object returns. A PersistentVolume is among them: its disk, with what is on it, stays as it is.":       msg.New("en").S(c.Message(true)),
-		"2 objects were deleted, 1 object is new. A PersistentVolume is among them: its disk, with what is on it, stays as it is.":          msg.New("en").S(c.Message(false)),
-		"2 объекта исчезнут, 1 удалённый объект появится снова. Среди них 1 PersistentVolume: его диск и данные на нём останутся как есть.": msg.New("ru").S(c.Message(true)),
-		"2 objects vanished, 1 deleted object returned. A PersistentVolume is among them: its disk, with what is on it, stays as it is.":    msg.New("en").S(c.Message(true).Done()),
-		"No object differs.": msg.New("en").S(Counts{}.Message(true)),
+		"2 objects will be deleted, 1 deleted object will be restored. This includes a PersistentVolume: its disk and contents are unchanged.":       msg.New("en").S(c.Message(true)),
+		"2 objects were deleted, 1 object is new. This includes a PersistentVolume: its disk and contents are unchanged.":                            msg.New("en").S(c.Message(false)),
+		"2 объекта будут удалены, 1 удалённый объект будет восстановлен. Среди них 1 PersistentVolume: его диск и данные на нём останутся как есть.": msg.New("ru").S(c.Message(true)),
+		"2 objects were deleted, 1 deleted object was restored. This includes a PersistentVolume: its disk and contents are unchanged.":              msg.New("en").S(c.Message(true).Done()),
+		"No objects differ.": msg.New("en").S(Counts{}.Message(true)),
 	} {
 		if got != want {
 			t.Errorf("it says\n%s\nand should\n%s", got, want)

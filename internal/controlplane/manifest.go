@@ -100,7 +100,7 @@ func decodePod(content []byte) (pod core.Pod, problem string) {
 	if slices.ContainsFunc(pod.Spec.Containers[0].Command, func(word string) bool {
 		return (strings.HasPrefix(word, "--") || strings.HasPrefix(word, "kube-")) && strings.Contains(word, " - --")
 	}) {
-		return pod, "two items of the command are read as one"
+		return pod, "two command items are parsed as one"
 	}
 	return pod, ""
 }

@@ -17,7 +17,7 @@ import (
 // maxText bounds every text that is kept from a node.
 const maxText = 600
 
-var errCutOff = errors.New("the output is cut off")
+var errCutOff = errors.New("the output is truncated")
 
 func clip(s string) string {
 	s = remote.OneLine(s)

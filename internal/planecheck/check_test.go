@@ -344,7 +344,7 @@ func TestStartingEtcdIsNotBlamedOnKubernetes(t *testing.T) {
 func TestUnseenMembersAreNotToBeRemoved(t *testing.T) {
 	s := newScene(t)
 	s.Members = append(s.Members, etcdops.Member{ID: "a2", Name: "kube2"}, etcdops.Member{ID: "a3", Name: "kube3"})
-	if why := msg.New("en").S(diagnosis.Diagnose(*s.Facts).Recommended.Why); !strings.Contains(why, "Name all nodes") {
+	if why := msg.New("en").S(diagnosis.Diagnose(*s.Facts).Recommended.Why); !strings.Contains(why, "Specify all cluster nodes") {
 		t.Errorf("recommended: %s", why)
 	}
 	s.stop(cp.APIServer)

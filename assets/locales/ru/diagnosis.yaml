@@ -70,9 +70,9 @@ platform.member: "нет диагноза"
 diagnosis.second.member: "{{.member}}{{if ne .member .node}} на {{.node}}{{end}}: {{.said}} ({{.sure}})."
 diagnosis.second.node: "{{.node}}: {{.said}} ({{.sure}})."
 diagnosis.second.cluster: "Кластер: {{.said}} ({{.sure}})."
-diagnosis.confidence.certain: "уверенность: высокая"
-diagnosis.confidence.likely: "уверенность: средняя"
-diagnosis.confidence.possible: "уверенность: низкая"
+diagnosis.confidence.certain: "точно"
+diagnosis.confidence.likely: "вероятно"
+diagnosis.confidence.possible: "возможно"
 
 # -- числа: цифрами, чтобы подходили к любому падежу
 diagnosis.number.count.1: "1"

@@ -90,7 +90,7 @@ func CheckArch(p ProgramFacts, h HostFacts) error {
 
 // ErrNoProgram means that the agent cannot run on a node and that retrying will not help. The wrapping error holds the
 // reason as a msg.Error. Callers fall back to the node's own tools.
-var ErrNoProgram = errors.New("novatui's own program cannot be used on the node")
+var ErrNoProgram = errors.New("the agent cannot run on the node")
 
 type programError struct{ why msg.Error }
 
@@ -219,12 +219,12 @@ func (h Host) ReadProgram(p ProgramFacts, c remote.Command, res remote.Result) (
 		return ProgramAnswer{}, p.explainFailure(said["why"], remote.Clean(said["said"]))
 	case !whole || said["result"] != "there" || !IsStamp(said["stamp"]):
 		return ProgramAnswer{}, fmt.Errorf("running novatui on %s: %w", h.Facts.Node,
-			cmp.Or(res.Check(h.Facts.Node, c), errors.New("the script gave no answer")))
+			cmp.Or(res.Check(h.Facts.Node, c), errors.New("the script printed no result")))
 	}
 	a := ProgramAnswer{There: true, Stamp: said["stamp"], Lab: said["lab"] != "", Output: output}
 	err := res.Check(h.Facts.Node, c)
 	if err == nil && res.Truncated {
-		err = fmt.Errorf("running novatui on %s: its answer is longer than %d bytes", h.Facts.Node, c.MaxOutput)
+		err = fmt.Errorf("running novatui on %s: its output is longer than %d bytes", h.Facts.Node, c.MaxOutput)
 	}
 	return a, err
 }

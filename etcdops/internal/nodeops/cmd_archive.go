@@ -106,7 +106,7 @@ func (a Archived) CheckArchive(from io.Reader) error {
 		h, err := r.Next()
 		switch {
 		case limited.N <= 0 || n > maxArchiveFiles:
-			return errors.New("more is in it than the files of a master can be")
+			return errors.New("too large for the files of a control-plane node")
 		case errors.Is(err, io.EOF):
 			// Read past the last file, because the gzip checksum comes at the end.
 			if _, err := io.Copy(io.Discard, limited); err != nil {
@@ -116,13 +116,13 @@ func (a Archived) CheckArchive(from io.Reader) error {
 		case err != nil:
 			return fmt.Errorf("reading its list of files: %w", err)
 		case !missing[h.Name] || !isLocalName(strings.TrimSuffix(h.Name, "/")):
-			return fmt.Errorf("%q is in it, which nobody named, or twice", remote.OneLine(h.Name))
+			return fmt.Errorf("entry %q is unexpected or duplicated", remote.OneLine(h.Name))
 		case !hasExpectedType(h):
-			return fmt.Errorf("%q in it is no file", remote.OneLine(h.Name))
+			return fmt.Errorf("entry %q is not a regular file", remote.OneLine(h.Name))
 		}
 		delete(missing, h.Name)
 		if _, err := io.Copy(io.Discard, r); err != nil {
-			return fmt.Errorf("reading %q in it: %w", remote.OneLine(h.Name), err)
+			return fmt.Errorf("reading entry %q: %w", remote.OneLine(h.Name), err)
 		}
 	}
 }
@@ -149,7 +149,7 @@ func hasExpectedType(h *tar.Header) bool {
 
 func checkNoneMissing(missing map[string]bool) error {
 	for name := range missing {
-		return fmt.Errorf("%q is not in it", remote.OneLine(name))
+		return fmt.Errorf("entry %q is missing", remote.OneLine(name))
 	}
 	return nil
 }

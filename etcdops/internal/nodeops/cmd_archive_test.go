@@ -152,20 +152,20 @@ func TestCheckArchive(t *testing.T) {
 		says    string
 	}{
 		"good":          {[]string{"a/b", "c"}, good, ""},
-		"lacks one":     {[]string{"a/b", "c", "d"}, good, "is not in it"},
-		"has another":   {[]string{"a/b"}, good, "nobody named"},
-		"twice":         {[]string{"a"}, pack(file("a"), file("a")), "nobody named"},
+		"lacks one":     {[]string{"a/b", "c", "d"}, good, "is missing"},
+		"has another":   {[]string{"a/b"}, good, "unexpected or duplicated"},
+		"twice":         {[]string{"a"}, pack(file("a"), file("a")), "unexpected or duplicated"},
 		"cut":           {[]string{"a/b", "c"}, good[:len(good)-9], "EOF"},
 		"damaged":       {[]string{"a/b", "c"}, flipped, "checksum"},
 		"no archive":    {[]string{"a"}, []byte("Last login: yesterday"), "unpacking"},
 		"empty":         {nil, nil, "unpacking"},
-		"leads out":     {[]string{"../x"}, pack(file("../x")), "nobody named"},
-		"leads out too": {[]string{"a/../../x"}, pack(file("a/../../x")), "nobody named"},
-		"absolute":      {[]string{"/etc/x"}, pack(file("/etc/x")), "nobody named"},
+		"leads out":     {[]string{"../x"}, pack(file("../x")), "unexpected or duplicated"},
+		"leads out too": {[]string{"a/../../x"}, pack(file("a/../../x")), "unexpected or duplicated"},
+		"absolute":      {[]string{"/etc/x"}, pack(file("/etc/x")), "unexpected or duplicated"},
 		"escape":        {[]string{"\x1b[2J"}, pack(file("\x1b[2J")), "␛"},
-		"directory":     {[]string{"etc"}, pack(tar.Header{Name: "etc", Typeflag: tar.TypeDir}), "no file"},
-		"unnamed dir":   {nil, pack(tar.Header{Name: "etc/", Typeflag: tar.TypeDir}), "nobody named"},
-		"device":        {[]string{"sda"}, pack(tar.Header{Name: "sda", Typeflag: tar.TypeBlock}), "no file"},
+		"directory":     {[]string{"etc"}, pack(tar.Header{Name: "etc", Typeflag: tar.TypeDir}), "not a regular file"},
+		"unnamed dir":   {nil, pack(tar.Header{Name: "etc/", Typeflag: tar.TypeDir}), "unexpected or duplicated"},
+		"device":        {[]string{"sda"}, pack(tar.Header{Name: "sda", Typeflag: tar.TypeBlock}), "not a regular file"},
 	} {
 		err := Archived{Files: c.told}.CheckArchive(bytes.NewReader(c.archive))
 		if (err == nil) != (c.says == "") || err != nil && !strings.Contains(err.Error(), c.says) {

@@ -237,7 +237,7 @@ func (s CertSpec) ReadCert(answer []byte) CertFacts {
 func ReadRequest(file []byte) (string, error) {
 	block, _ := pem.Decode(file)
 	if block == nil {
-		return "", errors.New("the file of the signing request holds none")
+		return "", errors.New("the file contains no signing request")
 	}
 	r, err := x509.ParseCertificateRequest(block.Bytes)
 	if err == nil {
@@ -268,7 +268,7 @@ func (s CertSpec) formatExtensions() ([]string, error) {
 	for _, u := range s.Usages {
 		word := map[string]string{"server": "serverAuth", "client": "clientAuth"}[u]
 		if word == "" {
-			return nil, fmt.Errorf("%q is no usage of a certificate", u)
+			return nil, fmt.Errorf("%q is not a certificate usage", u)
 		}
 		usages = append(usages, word)
 	}

@@ -71,7 +71,7 @@ func (h Installer) Enable() remote.Command { return buildSystemctl(h.Host, Quick
 func (h Installer) MakeUser(name string) (remote.Command, error) {
 	c := script.Command("make-user.sh", remote.Change, fileTimeout, msg.M("command.make-user", "user", name), name, h.Facts.Data.Path)
 	if !IsWord(name) {
-		return c, errors.New("the user of etcd's unit has an odd name")
+		return c, errors.New("invalid user name in etcd's unit")
 	}
 	return c, nil
 }

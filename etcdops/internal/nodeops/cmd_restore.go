@@ -118,7 +118,7 @@ func (r Restore) validateSums() error {
 		}
 	}
 	if r.EtcdSum != "" && r.SkipHashCheck {
-		return errors.New("the tool does not compare the checksum that etcd appended when it is told to skip it")
+		return errors.New("the tool cannot verify etcd's checksum when the hash check is skipped")
 	}
 	return nil
 }

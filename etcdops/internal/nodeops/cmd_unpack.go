@@ -110,7 +110,7 @@ func (p Packed) validate() error {
 	case p.SHA256 != "":
 		return cmp.Or(script.CheckPath(p.Path), script.CheckSHA256(p.SHA256))
 	case p.Arrives:
-		return errors.New("nobody could tell whether what arrives is whole")
+		return errors.New("the upload could not be verified")
 	}
 	return script.CheckPath(p.Path)
 }

@@ -162,7 +162,7 @@ var objectName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,252}$`)
 // CheckObjectName rejects a name that oc would parse as an option or as part of a query.
 func CheckObjectName(name string) error {
 	if !objectName.MatchString(name) {
-		return fmt.Errorf("%q cannot be the name of an object of Kubernetes", name)
+		return fmt.Errorf("%q is not a valid Kubernetes object name", name)
 	}
 	return nil
 }

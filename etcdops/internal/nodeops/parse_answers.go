@@ -31,7 +31,7 @@ func ParseSums(out []byte) (map[string]Sum, error) {
 		size, name, ok := strings.Cut(rest, " ")
 		n, err := strconv.ParseInt(size, 10, 64)
 		if !ok || err != nil || script.CheckSHA256(sum) != nil {
-			return nil, fmt.Errorf("not a line of sums: %q", line)
+			return nil, fmt.Errorf("not a checksum line: %q", line)
 		}
 		sums[name] = Sum{SHA256: sum, SizeBytes: n}
 	}
@@ -67,7 +67,7 @@ func ParseCheckSnapshot(out []byte) (SnapshotCheck, error) {
 	if err != nil || script.CheckSHA256(c.SHA256) != nil ||
 		c.Hash != HashOK && c.Hash != HashBad && c.Hash != HashMissing ||
 		(c.Hash == HashOK) != (script.CheckSHA256(c.EtcdSum) == nil) {
-		return SnapshotCheck{}, errors.New("the check of the snapshot gave no answer")
+		return SnapshotCheck{}, errors.New("the snapshot check printed no result")
 	}
 	for line := range strings.Lines(string(out)) {
 		list, ok := strings.CutPrefix(strings.TrimSpace(line), "peers=")
@@ -120,7 +120,7 @@ func ParseStat(out []byte) (map[string]PathStat, error) {
 	for line := range strings.Lines(string(out)) {
 		key, value, ok := strings.Cut(strings.TrimSuffix(line, "\n"), "=")
 		if !ok || cur == nil && key != "path" {
-			return nil, fmt.Errorf("not an answer of stat: %q", line)
+			return nil, fmt.Errorf("unexpected output of stat: %q", line)
 		}
 		switch key {
 		case "path":
@@ -280,7 +280,7 @@ func MarkContainerized(n *NodeFacts) {
 	if n.Platform == PlatformNone || n.Platform == PlatformSystemd {
 		n.Platform = PlatformContainer
 	}
-	const why = "it is a path inside of etcd's container"
+	const why = "it is a path inside etcd's container"
 	for _, dir := range []*DirFacts{&n.Data, &n.WAL} {
 		if !dir.Exists && dir.Path != "" {
 			*dir = DirFacts{Path: dir.Path, FreeInodes: -1, Error: why}

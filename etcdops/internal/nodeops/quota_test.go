@@ -18,10 +18,10 @@ func TestTightQuota(t *testing.T) {
 		want        string
 	}{
 		"roomy":                    {used: 1 << 30, quota: 2 << 30},
-		"tight":                    {used: 1700 << 20, quota: 2 << 30, want: "Set ETCD_QUOTA_BACKEND_BYTES=4294967296 (4 GiB) in /etc/etcd.env, then restart"},
-		"tight, in a pod":          {used: 1700 << 20, quota: 2 << 30, pod: true, want: "Set --quota-backend-bytes=4294967296 (4 GiB) in /etc/etcd.env; the kubelet"},
+		"tight":                    {used: 1700 << 20, quota: 2 << 30, want: "Set ETCD_QUOTA_BACKEND_BYTES=4294967296 (4 GiB) in /etc/etcd.env and restart"},
+		"tight, in a pod":          {used: 1700 << 20, quota: 2 << 30, pod: true, want: "Set --quota-backend-bytes=4294967296 (4 GiB) in /etc/etcd.env, one node at a time; the kubelet"},
 		"large":                    {used: 3500 << 20, quota: 4 << 30, want: "=8589934592 (8 GiB)"},
-		"as large as it should be": {used: 7 << 30, quota: 8 << 30, want: "no quota above 8 GiB"},
+		"as large as it should be": {used: 7 << 30, quota: 8 << 30, want: "recommends at most 8 GiB"},
 		"etcd before 3.6":          {used: 1700 << 20, env: "2147483648", want: "=4294967296"},
 		"etcd's own default":       {used: 1700 << 20, want: "=4294967296"},
 		"no quota at all":          {used: 30 << 30, env: "-1"},

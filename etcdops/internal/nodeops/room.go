@@ -124,7 +124,7 @@ func (h Host) EmptyPackageCache() (remote.Command, error) {
 	}[h.Facts.Room.PackageManager]
 	c := remote.Command{Argv: argv, Effect: remote.Change, Timeout: stopTimeout}
 	if argv == nil {
-		return c, fmt.Errorf("%q is no package manager that novatui knows", h.Facts.Room.PackageManager)
+		return c, fmt.Errorf("unknown package manager %q", h.Facts.Room.PackageManager)
 	}
 	return c, nil
 }

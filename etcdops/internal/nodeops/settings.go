@@ -92,7 +92,7 @@ func envArgs(values map[string]string) ([]string, error) {
 			return nil, fmt.Errorf("%q is not a variable's name", name)
 		}
 		if strings.ContainsFunc(values[name], unicode.IsControl) {
-			return nil, fmt.Errorf("the value of %s holds control characters", name)
+			return nil, fmt.Errorf("the value of %s contains control characters", name)
 		}
 		args = append(args, name+"="+values[name])
 	}

@@ -103,7 +103,7 @@ func (h Host) SumFile(ctx context.Context, conn remote.Conn, file string) (Sum, 
 	}
 	sum, ok := sums[file]
 	if !ok {
-		return Sum{}, fmt.Errorf("the checksum of %s: the file is not there", file)
+		return Sum{}, fmt.Errorf("the checksum of %s: the file does not exist", file)
 	}
 	return sum, nil
 }
@@ -140,7 +140,7 @@ func (s *Snapshot) applyResult(h Host, plain string, c remote.Command, res remot
 		}
 		sum, ok := sums[s.Path]
 		if !ok {
-			return errors.New("the file is not there")
+			return errors.New("the file does not exist")
 		}
 		s.SHA256, s.SizeBytes = sum.SHA256, sum.SizeBytes
 	}

@@ -21,7 +21,7 @@ type ToolDoubt struct {
 }
 
 // ErrToolMissing means that no tool on the node supports the operation.
-var ErrToolMissing = errors.New("no tool for it on the node")
+var ErrToolMissing = errors.New("the node lacks the required tool")
 
 // toolError is ErrToolMissing with a message for the user.
 type toolError struct{ why msg.Error }
