@@ -27,6 +27,8 @@ type Assessed struct {
 	// Stages are those that its plan has now, in their order: the runbook. None where it
 	// cannot even be written down.
 	Stages []StageTitle `json:"stages,omitempty"`
+	// Lost is what that plan loses or may lose. It is empty for a restore, whose loss depends on the chosen snapshot.
+	Lost []msg.Msg `json:"lost,omitempty"`
 }
 
 // OnlyIfGone reports whether nothing speaks against a procedure but the question whether
@@ -92,7 +94,7 @@ func Assess(f etcdops.Facts, v etcdops.Verdict) []Assessed {
 			}
 			a := assessed(p.name, nodes, pl.Guards(slices.Concat(goneRules(pl.In), authRules(pl.In), p.guards(pl.In, nodes))...))
 			a.Gone = pl.In.Gone()
-			a.Stages = stagesOf(f, v, p, nodes, gone)
+			a.Stages, a.Lost = stagesOf(f, v, p, nodes, gone)
 			list = append(list, a)
 		}
 	}
@@ -100,8 +102,8 @@ func Assess(f etcdops.Facts, v etcdops.Verdict) []Assessed {
 }
 
 // stagesOf writes a procedure's plan for the facts as they are, and keeps the titles of
-// its stages. The order is told nowhere else, so no text can differ from what is run.
-func stagesOf(f etcdops.Facts, v etcdops.Verdict, p procedure, nodes, gone []string) []StageTitle {
+// its stages and its losses. The order is told nowhere else, so no text can differ from what is run.
+func stagesOf(f etcdops.Facts, v etcdops.Verdict, p procedure, nodes, gone []string) (titles []StageTitle, lost []msg.Msg) {
 	base := Stored{Facts: f, Verdict: v}
 	if p.name == etcdops.ProcedureRestore && len(f.Nodes) > 0 {
 		// Which snapshot is taken changes no stage, if on OpenShift it is one of its own.
@@ -116,8 +118,11 @@ func stagesOf(f etcdops.Facts, v etcdops.Verdict, p procedure, nodes, gone []str
 		r.Nodes = nodes
 	}
 	pl := newPlanner(nil, base, r)
-	titles := []StageTitle{}
+	titles = []StageTitle{}
 	pl.outline = func(d *draft) {
+		if p.name != etcdops.ProcedureRestore {
+			lost = d.lost
+		}
 		for _, s := range d.stages {
 			if len(s.Steps) > 0 {
 				titles = append(titles, StageTitle{Title: s.Title, NoReturn: s.ID == d.noReturn, Costs: s.ID == d.noReturn && d.costs})
@@ -125,9 +130,9 @@ func stagesOf(f etcdops.Facts, v etcdops.Verdict, p procedure, nodes, gone []str
 		}
 	}
 	if _, err := build(pl); err != nil {
-		return nil // for example a rejoin where there is no node
+		return nil, nil // for example a rejoin where there is no node
 	}
-	return titles
+	return titles, lost
 }
 
 func assessed(p etcdops.Procedure, nodes []string, guards []engine.Guard) Assessed {
