@@ -21,15 +21,25 @@ var common = []string{
 	"cert-expired", "clock-skew", "listen-addr-absent", "network-partition", "cluster-id-mismatch", "data-parted", "snap-missing", "host-crash",
 }
 
-// Choices are the causes that a trainee chooses between, one of them right. They are the same each time, and the right
-// one has no place of its own.
+const quorumLost = "quorum-lost"
+
+// alsoTrue maps a cause to one whose drills it describes just as well, so that it is no fair wrong answer there.
+var alsoTrue = map[string]string{"raft-lost-log": "already-bootstrapped", "already-bootstrapped": "raft-lost-log", "db-corrupt": "snap-missing"}
+
+// Choices are the causes that a trainee chooses between. They are the same each time, and a right one has no fixed place.
 func (s Scenario) Choices() []string {
 	h := fnv.New64a()
 	_, _ = h.Write([]byte(s.Name))              //nolint:errcheck // it never fails
 	dice := rand.New(rand.NewPCG(h.Sum64(), 1)) //nolint:gosec // an order, no secret
-	others := slices.DeleteFunc(slices.Clone(common), func(c string) bool { return slices.Contains(s.Causes, c) })
+	others := slices.DeleteFunc(slices.Clone(common), func(c string) bool {
+		return slices.Contains(s.Causes, c) || slices.Contains(s.Causes, alsoTrue[c])
+	})
 	dice.Shuffle(len(others), func(i, j int) { others[i], others[j] = others[j], others[i] })
-	all := append(others[:asked-1:asked-1], s.Causes[0])
+	all := []string{s.Causes[0]}
+	if slices.Contains(s.Causes[1:], quorumLost) { // It is the first answer that comes to mind there, and counts as right.
+		all = append(all, quorumLost)
+	}
+	all = append(all, others[:asked-len(all)]...)
 	dice.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
 	return all
 }

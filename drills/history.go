@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"time"
 )
 
 // Result is a line of the history: an attempt with what it was worth then.
@@ -69,6 +70,17 @@ func History(file string) ([]Result, error) {
 	return all, nil
 }
 
+// FindBest returns the best grade of each scenario that was played, by its name.
+func FindBest(done []Result) map[string]Grade {
+	best := map[string]Grade{}
+	for _, r := range done {
+		if r.Grade.Points >= best[r.Drill].Points {
+			best[r.Drill] = r.Grade
+		}
+	}
+	return best
+}
+
 // Next is what to practise: the easiest scenario that was never passed, else the one that was passed longest ago.
 func Next(all []Scenario, done []Result) (Scenario, bool) {
 	passed := map[string]int{} // when, counted from 1
@@ -87,4 +99,9 @@ func Next(all []Scenario, done []Result) (Scenario, bool) {
 		return Scenario{}, false
 	}
 	return all[best], true
+}
+
+// StableAt returns when a repair counts: a member that was only started again may fail within the next minute.
+func (a Attempt) StableAt() time.Time {
+	return a.At.Add(time.Duration(a.RecoveredMS)*time.Millisecond + time.Minute)
 }

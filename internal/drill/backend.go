@@ -89,13 +89,10 @@ func (b *Backend) Grade(ctx context.Context, a drills.Attempt) (drills.Grade, er
 // WaitForGrade returns once a grade that is being computed has been recorded.
 func (b *Backend) WaitForGrade() { b.grading.Wait() }
 
-// minHealthyTime is how long a cluster has to be healthy before a repair counts: what was only started again may fail soon.
-const minHealthyTime = time.Minute
-
-// staysHealthy polls the cluster until it has been healthy for minHealthyTime, and then diagnoses it once more. If the
+// staysHealthy polls the cluster until the repair counts, and then diagnoses it once more. If the
 // trainee leaves earlier, what was seen until then counts.
 func (b *Backend) staysHealthy(ctx context.Context, a drills.Attempt) bool {
-	for end := a.At.Add(time.Duration(a.RecoveredMS)*time.Millisecond + minHealthyTime); time.Now().Before(end); {
+	for end := a.StableAt(); time.Now().Before(end); {
 		f, err := b.Status(ctx)
 		if ctx.Err() != nil {
 			return true

@@ -56,12 +56,7 @@ const descriptionWidth = 40
 
 // WriteList prints the scenarios, each with its best result.
 func WriteList(c output.Console, all []drills.Scenario, done []drills.Result, asJSON bool) error {
-	best := map[string]drills.Grade{}
-	for _, r := range done {
-		if r.Grade.Points >= best[r.Drill].Points {
-			best[r.Drill] = r.Grade
-		}
-	}
+	best := drills.FindBest(done)
 	t := output.Table{Columns: []output.Column{
 		{Title: c.T("cmd.drill.col.name")},
 		{Title: c.T("cmd.drill.col.level"), Drop: 1}, // The rows are in its order.
