@@ -86,7 +86,7 @@ func TestChooseCluster(t *testing.T) {
 		t.Errorf("looked at %v", f.looks)
 	}
 	d.pass(59 * time.Second)
-	d.shows("59 s ago")
+	d.shows("59s ago")
 	if len(f.looks) != 4 {
 		t.Errorf("looked again too early: %v", f.looks)
 	}
@@ -95,7 +95,7 @@ func TestChooseCluster(t *testing.T) {
 		t.Errorf("not looked at again: %v", f.looks)
 	}
 	d.press("up", "enter")
-	d.shows("What is wrong with the cluster file", `Did you mean "name"?`)
+	d.shows("Cluster file errors", `Did you mean "name"?`)
 	d.press("esc", "/")
 	d.write("prod")
 	d.shows("nova-prod", "old-prod")
@@ -107,7 +107,7 @@ func TestChooseCluster(t *testing.T) {
 	if d = driveList(t, "en", f, ""); d.m.chosen >= 0 {
 		t.Error("chosen by itself")
 	}
-	d.press("q", "enter")
+	d.press("q")
 	if !d.quit || d.m.chosen >= 0 {
 		t.Errorf("leaving chooses %d", d.m.chosen)
 	}

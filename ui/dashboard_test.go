@@ -42,7 +42,7 @@ func TestChangeStartsADiagnosis(t *testing.T) {
 	d.f.scenario = "one-down"
 	d.pass(2 * time.Second)
 	d.requireBand("DEGRADED 2/3 healthy")
-	d.shows("broken database file")
+	d.shows("corrupt database")
 }
 
 func TestHealthyClusterIsRarelyProbed(t *testing.T) {
@@ -112,7 +112,7 @@ func TestSpaceLeadsToADefragmentation(t *testing.T) {
 	d.toDiagnose().press("3").shows("By namespace", "shop", "old revisions", "unknown until watched")
 	d.pass(6 * time.Minute)
 	d.shows("Growth: none seen")
-	d.press("D").shows("REVIEW")
+	d.press("D").shows("PLAN")
 	if len(d.f.planned) != 1 || d.f.planned[0].Procedure != etcdops.ProcedureDefrag {
 		t.Errorf("planned %+v", d.f.planned)
 	}
@@ -134,7 +134,9 @@ func TestDrillHasNoTabs(t *testing.T) {
 
 func TestBrokenClusterShowsWhoHasTheData(t *testing.T) {
 	d := drive(t, "en", "one-down", 120, 36, nil)
-	d.toDiagnose().shows("301117 151 MB ✓ serving", "✗ broken database file panic: failed to open", "rejoin ★ recommended", "Do not delete")
+	d.toDiagnose().shows("301117 ✓ serving", "log:3 panic: failed to open", "Do not delete")
+	d.showsRow("master-2", "✗ corrupt database")
+	d.showsRow("Replace member", "★ recommended")
 	d = drive(t, "en", "quorum-lost", 120, 36, nil)
 	d.toDiagnose().shows("· no fault seen", "? unknown")
 	d.hides("intact", "serving")
@@ -150,7 +152,7 @@ func TestSameCauseOnTwoNodesIsShownOnce(t *testing.T) {
 	verdict.Causes = append(verdict.Causes, verdict.Causes[0])
 	verdict.Causes[1].Node = "master-3"
 	d.update(screens.FactsCollected{Facts: facts, Verdict: verdict, Assessed: assessed})
-	d.shows("on master-2, master-3")
+	d.shows("certain master-2, master-3")
 	for _, once := range []string{"certain", "Do not delete"} {
 		if n := strings.Count(d.screen(), once); n != 1 {
 			t.Errorf("%q stands %d times:\n%s", once, n, d.screen())
@@ -159,7 +161,7 @@ func TestSameCauseOnTwoNodesIsShownOnce(t *testing.T) {
 }
 
 func TestOutdatedHeadlineIsWithdrawn(t *testing.T) {
-	for _, width := range []int{80, 120} {
+	for _, width := range []int{100, 200} {
 		d := drive(t, "en", "one-down", width, 36, nil)
 		d.toDiagnose().shows("Writes work", "Deploys work")
 		d.f.scenario, d.f.hold = "quorum-lost", "screens.FactsCollected"

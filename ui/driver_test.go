@@ -167,6 +167,17 @@ func (d *driver) shows(parts ...string) {
 	}
 }
 
+// showsRow wants one line of the screen to have both parts.
+func (d *driver) showsRow(first, second string) {
+	d.t.Helper()
+	for line := range strings.Lines(d.screen()) {
+		if strings.Contains(line, first) && strings.Contains(line, second) {
+			return
+		}
+	}
+	d.t.Errorf("no line has %q and %q:\n%s", first, second, d.screen())
+}
+
 func (d *driver) hides(parts ...string) {
 	d.t.Helper()
 	flat := strings.Join(strings.Fields(d.screen()), " ")
@@ -179,8 +190,7 @@ func (d *driver) hides(parts ...string) {
 
 // toDiagnose and the others go on to a screen by the keys.
 func (d *driver) toDiagnose() *driver { d.pass(2 * time.Second); return d }
-func (d *driver) toChoose() *driver   { return d.toDiagnose().press("enter") }
-func (d *driver) toReview() *driver   { return d.toChoose().press("enter") }
+func (d *driver) toReview() *driver   { return d.toDiagnose().press("enter") }
 
 // toCommit is where the trainee of a drill says what is wrong.
 func (d *driver) toCommit() *driver { return d.press("enter").toDiagnose().press("enter") }
@@ -188,9 +198,11 @@ func (d *driver) toCommit() *driver { return d.press("enter").toDiagnose().press
 // toGrade plays a drill to its end as somebody who knows the answers.
 func (d *driver) toGrade() *driver {
 	d.toCommit()
-	for _, right := range []string{"broken database file", "rejoin"} {
-		for !strings.Contains(d.screen(), "› "+right) && !strings.Contains(d.screen(), "› "+d.m.s.P.T("diagnosis.db-corrupt.title")) && !strings.Contains(d.screen(), "› "+d.m.s.P.T("ui.procedure.rejoin")) {
-			d.press("down")
+	for _, right := range []string{"diagnosis.db-corrupt.title", "ui.purpose.rejoin"} {
+		for tries := 0; !strings.Contains(d.screen(), "› "+d.m.s.P.T(right)); tries++ {
+			if d.press("down"); tries > 20 {
+				d.t.Fatalf("%s is not offered:\n%s", right, d.screen())
+			}
 		}
 		d.press("enter")
 	}
@@ -198,7 +210,7 @@ func (d *driver) toGrade() *driver {
 	d.write(d.f.Cluster().Name)
 	d.press("enter")
 	d.pass(time.Minute)
-	d.press("enter")
+	d.press("enter", "enter")
 	return d
 }
 

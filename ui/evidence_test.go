@@ -20,8 +20,9 @@ func TestEvidenceIsOneKeyAway(t *testing.T) {
 				d.hides("ui.evidence")
 				d.press("esc", "g")
 				d.reaches(around...)
-				d = drive(t, lang, "one-down", size.w, size.h, nil)
-				d.toChoose().press("e")
+				d = drive(t, lang, "one-down", size.w, size.h, unfinished)
+				d.toDiagnose().press("down", "enter")
+				d.toDiagnose().press("enter", "2", "e") // on the Choose screen, past the unfinished run
 				d.shows(around...)
 				d.press("esc", "g") // what speaks for and against one procedure
 				d.reaches(around...)

@@ -15,16 +15,16 @@ import (
 func TestSilenceIsTheHeadline(t *testing.T) {
 	d := drive(t, "en", "one-down", 80, 24, func(f *fake) { f.slow = 3 * time.Minute })
 	d.toExecute().pass(20 * time.Second)
-	d.hides("not answered")
+	d.hides("not responded")
 	d.f.mute = "master-3"
 	d.pass(5 * time.Second)
-	d.hides("not answered")
+	d.hides("not responded")
 	d.pass(40 * time.Second)
-	d.shows("etcd3 has not answered for 4", "Keep a way back")
+	d.shows("etcd3 has not responded for 4", "Take a safety snapshot")
 	d.hides("etcd2 has", "etcd2 and")
 	d.f.mute = ""
 	d.pass(3 * time.Second)
-	d.hides("not answered")
+	d.hides("not responded")
 }
 
 // TestStoppingIsShown until the run has ended, with whom it waits for.
@@ -34,10 +34,10 @@ func TestStoppingIsShown(t *testing.T) {
 	d.shows("RUNNING")
 	d.press("s", "down", "enter")
 	d.pass(30 * time.Second)
-	d.shows("STOPPING", "Waiting for the step on master-3 to end")
+	d.shows("STOPPING", "waiting for the step on master-3 to finish")
 	d.hides("RUNNING")
 	d.pass(time.Minute)
-	d.shows("Stopped as you asked")
+	d.shows("Stopped on request")
 	d.hides("STOPPING")
 }
 
@@ -48,7 +48,7 @@ func TestClosedTerminalIsNamed(t *testing.T) {
 	d.press("s", "down", "enter")
 	d.pass(time.Minute)
 	d.shows("terminal was closed")
-	d.hides("as you asked")
+	d.hides("on request")
 }
 
 // TestNoQuestionOutlivesItsRun: what asks whether to leave, stop or abort a run goes
@@ -90,13 +90,13 @@ func TestNothingBeginsBehindAQuestion(t *testing.T) {
 func TestTimeLeftIsTold(t *testing.T) {
 	d := drive(t, "en", "one-down", 80, 24, nil)
 	d.toExecute().pass(300 * time.Millisecond)
-	d.shows("about 20 s left")
+	d.shows("about 20s left")
 	d.pass(5 * time.Second)
 	d.shows("left")
-	d.hides("about 20 s left")
+	d.hides("about 20s left")
 	d = drive(t, "en", "one-down", 80, 24, func(f *fake) { f.slow = 3 * time.Minute })
 	d.toExecute().pass(time.Minute)
-	d.shows("takes longer than usual")
+	d.shows("slower than usual")
 }
 
 // TestProofSaysWhomItWaitsFor, also while the run stops.
@@ -105,7 +105,7 @@ func TestProofSaysWhomItWaitsFor(t *testing.T) {
 	d.toExecute().pass(5 * time.Second)
 	d.hides("Not healthy yet")
 	d.pass(10 * time.Second)
-	d.shows("Prove it", "Not healthy yet: etcd2.")
+	d.shows("Verify health", "Not healthy yet: etcd2.")
 	d.press("s", "down", "enter")
 	d.shows("STOPPING", "Not healthy yet: etcd2.")
 }

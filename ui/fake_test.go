@@ -257,14 +257,14 @@ func (f *fake) verdict(facts etcdops.Facts) etcdops.Verdict {
 	state := f.state()
 	switch state {
 	case "healthy":
-		v.Headline = f.say("All three members are healthy. Quorum holds: 3 healthy, 2 needed. Writes work.", "Исправны все 3 участника. Кворум есть: исправно 3, нужно 2. Запись идёт.")
-		v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureNone, Why: f.say("Nothing to do: all members are healthy.", "Делать нечего: все участники исправны.")}
+		v.Headline = f.say("All three members are healthy. Quorum holds: 3 healthy, 2 needed. Writes work.", "Исправны все 3 участника. Кворум есть: исправно 3, нужно 2. Запись работает.")
+		v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureNone, Why: f.say("Nothing to do: all members are healthy.", "Ничего делать не нужно: все участники исправны.")}
 	case "one-down", "outside":
 		f.oneDown(&v, state)
 	case "quorum-lost":
 		v.State, v.Quorum.Healthy, v.Quorum.Holds = etcdops.ClusterQuorumLost, 0, false
-		v.Headline = f.say("Quorum is lost: 1 of three members answers, 2 needed. Nothing can be written.", "Кворум потерян: отвечает 1 из трёх, нужны 2. Запись не работает.")
-		v.Second = f.say("etcd2 and etcd3: their data are gone (certain).", "etcd2 и etcd3: данные пропали (точно).")
+		v.Headline = f.say("Quorum is lost: 1 of three members responds, 2 needed. Writes fail.", "Кворум потерян: отвечает 1 из трёх, нужны 2. Запись не работает.")
+		v.Second = f.say("etcd2 and etcd3: their data is missing (certain).", "etcd2 и etcd3: данные пропали (точно).")
 		for i := range v.Members {
 			v.Members[i].Healthy, v.Members[i].Leader, v.Members[i].Lag = false, false, -1
 			v.Members[i].State = etcdops.StateFailed
@@ -272,15 +272,15 @@ func (f *fake) verdict(facts etcdops.Facts) etcdops.Verdict {
 		}
 		v.Members[0].State, v.Members[0].Sound = etcdops.StateNoQuorum, true
 		v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureRestore, Nodes: []string{"master-1", "master-2", "master-3"},
-			Why: f.say("Restore all members from the newest verified snapshot: no majority can come back.", "Восстановить всех из самого свежего проверенного снимка: большинства не вернуть.")}
+			Why: f.say("Restore all members from the newest verified snapshot: quorum cannot be regained.", "Восстановить всех из самого свежего проверенного снапшота: кворум не вернуть.")}
 	case "k3s":
 		v = etcdops.Verdict{State: etcdops.ClusterUnknown, Headline: etcdops.PlatformK3s.Message(),
-			Recommended: etcdops.Recommendation{Procedure: etcdops.ProcedureNone, Unsafe: true, Why: f.say("Look at it yourself.", "Посмотрите сами.")}}
+			Recommended: etcdops.Recommendation{Procedure: etcdops.ProcedureNone, Unsafe: true, Why: f.say("Inspect it manually.", "Проверьте вручную.")}}
 	case "unreachable":
 		v.State, v.Quorum.Healthy = etcdops.ClusterDegraded, 2
-		v.Headline = f.say("One host does not answer. Quorum holds: 2 healthy, 2 needed. Writes work.", "Один узел не отвечает. Кворум есть: исправно 2, нужно 2. Запись идёт.")
+		v.Headline = f.say("One node is unreachable. Quorum holds: 2 healthy, 2 needed. Writes work.", "Один узел недоступен. Кворум есть: исправно 2, нужно 2. Запись работает.")
 		v.Members[2].State, v.Members[2].Healthy, v.Members[2].SoundKnown, v.Members[2].Lag = etcdops.StateUnreachable, false, false, -1
-		v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureFixCause, Nodes: []string{"master-3"}, Why: f.say("Bring the host back first.", "Сначала верните узел.")}
+		v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureFixCause, Nodes: []string{"master-3"}, Why: f.say("Bring the node back first.", "Сначала верните узел.")}
 	}
 	return v
 }
@@ -288,18 +288,18 @@ func (f *fake) verdict(facts etcdops.Facts) etcdops.Verdict {
 func (f *fake) oneDown(v *etcdops.Verdict, state string) {
 	v.State, v.Quorum.Healthy = etcdops.ClusterDegraded, 2
 	v.Members[1].State, v.Members[1].Healthy, v.Members[1].Sound, v.Members[1].Lag = etcdops.StateFailed, false, false, -1
-	v.Members[1].Why = f.say("systemd restarts it again and again: 14 restarts so far", "systemd перезапускает его снова и снова: уже 14 раз")
-	v.Headline = f.say("One of three members is down. Quorum holds: 2 healthy, 2 needed. Writes work.", "Один etcd из трёх не работает. Кворум есть: исправно 2, нужно 2. Запись идёт.")
-	v.Second = f.say("etcd2 on master-2: its database file is broken (certain).", "etcd2 на master-2: файл базы испорчен (точно).")
+	v.Members[1].Why = f.say("crash loop: 14 restarts so far", "crash loop: уже 14 перезапусков")
+	v.Headline = f.say("One of three members is down. Quorum holds: 2 healthy, 2 needed. Writes work.", "Один etcd из трёх не работает. Кворум есть: исправно 2, нужно 2. Запись работает.")
+	v.Second = f.say("etcd2 on master-2: database is corrupt (certain).", "etcd2 на master-2: база повреждена (точно).")
 	v.Causes = []etcdops.Cause{{
 		ID: "db-corrupt", Node: "master-2", Confidence: etcdops.Certain, Data: true,
-		Title:    f.say("broken database file", "испорчен файл базы"),
+		Title:    f.say("corrupt database", "база повреждена"),
 		Why:      f.say("etcd reads its database when it starts, and this one cannot be read.", "При запуске etcd читает базу, а эту прочитать нельзя."),
 		Evidence: []etcdops.Evidence{{Source: "log", Node: "master-2", Line: 3, Text: "panic: failed to open database: invalid database"}, {Source: "unit", Node: "master-2", Text: "activating (auto-restart), NRestarts=14"}},
-		Do:       []msg.Msg{f.say("rejoin the member", "пересоберите участника")},
+		Do:       []msg.Msg{f.say("replace the member", "замените участника")},
 		DoNot:    []msg.Msg{f.say("Do not delete the data directory.", "Не удаляйте каталог данных.")},
 	}}
-	v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureRejoin, Nodes: []string{"master-2"}, Why: f.say("Rejoin master-2: its data are of no use (broken database file), and the others hold quorum.", "Пересобрать master-2: его данные непригодны (испорчен файл базы), кворум держат остальные.")}
+	v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureRejoin, Nodes: []string{"master-2"}, Why: f.say("Replace the member on master-2: its data is unusable (corrupt database), and the others have quorum.", "Замените участника на master-2: его данные непригодны (база повреждена), у остальных есть кворум.")}
 	if state == "outside" {
 		v.Causes[0].ID, v.Causes[0].Data, v.Causes[0].Outside = "cert-expired", false, true
 		v.Causes[0].Title = f.say("expired certificate", "истёк сертификат")
@@ -335,14 +335,14 @@ func (f *fake) judge(v etcdops.Verdict) []backend.Assessed {
 			{Procedure: etcdops.ProcedureRejoin, Nodes: []string{"master-2"}, Verdict: backend.Allowed, Guards: f.planGuards()},
 			blocked(etcdops.ProcedureSalvage, all, "quorum-holds", "quorum holds", "кворум есть"),
 			{Procedure: etcdops.ProcedureRestore, Nodes: all, Verdict: backend.Confirm,
-				Why:    f.say("quorum holds, and the data is newer than any snapshot", "кворум есть, и данные новее любого снимка"),
+				Why:    f.say("quorum holds, and the data is newer than any snapshot", "кворум есть, и данные новее любого снапшота"),
 				Guards: []engine.Finding{f.restoreBlock()}},
 		}
 	case "quorum-lost":
 		return []backend.Assessed{
 			{Procedure: etcdops.ProcedureRestart, Nodes: all[1:], Verdict: backend.Allowed, Why: f.say("will not bring the data back", "данных не вернёт")},
 			blocked(etcdops.ProcedureRejoin, all[1:2], "quorum-holds-remove", "quorum is lost: the membership cannot be changed", "кворум потерян: состав менять нельзя"),
-			{Procedure: etcdops.ProcedureSalvage, Nodes: all, Verdict: backend.Allowed, Why: f.say("etcd1 still has newer data than the snapshot", "у etcd1 данные новее снимка")},
+			{Procedure: etcdops.ProcedureSalvage, Nodes: all, Verdict: backend.Allowed, Why: f.say("etcd1 still has newer data than the snapshot", "у etcd1 данные новее снапшота")},
 			{Procedure: etcdops.ProcedureRestore, Nodes: all, Verdict: backend.Allowed, Guards: f.planGuards()},
 		}
 	}
@@ -355,15 +355,15 @@ func (f *fake) judge(v etcdops.Verdict) []backend.Assessed {
 }
 
 func (f *fake) restoreBlock() engine.Finding {
-	b := f.finding("restore-while-quorum", "block", "quorum holds: a restore throws away what was written since the snapshot", "кворум есть: восстановление выбросит записанное после снимка")
+	b := f.finding("restore-while-quorum", "block", "quorum holds: a restore loses the writes made since the snapshot", "кворум есть: восстановление потеряет записанное после снапшота")
 	b.Override = "restore anyway"
 	return b
 }
 
 func (f *fake) planGuards() []engine.Finding {
-	out := []engine.Finding{f.finding("clock", "warn", "the clock of master-3 is 1.2 s ahead", "часы master-3 спешат на 1,2 с")}
-	for _, id := range []string{"quorum-holds-remove", "remove-healthy", "one-at-a-time", "cause-outside-data", "data-dir-sane", "space", "identity", "versions", "certs-valid", "lease", "way-back"} {
-		out = append(out, f.finding(id, "pass", "as it must be", "как должно быть"))
+	out := []engine.Finding{f.finding("clock", "warn", "the clock of master-3 is 1.2s ahead", "часы master-3 спешат на 1,2 с")}
+	for _, id := range []string{"quorum-holds-remove", "remove-healthy", "one-at-a-time", "cause-outside-data", "data-dir-sane", "space", "identity", "versions", "certs-valid", "lease", "safety-snapshot"} {
+		out = append(out, f.finding(id, "pass", "as expected", "в порядке"))
 	}
 	return out
 }
@@ -398,25 +398,25 @@ func (f *fake) Report(_ context.Context, run backend.Run) (backend.Report, error
 			msg.M("incident.impact.works.done"), msg.M("report.writes.kept"),
 		},
 		Path: "/home/ops/.local/state/novatui/runs/" + run.ID() + "/report.md", Markdown: "# Report\n\netcd is healthy.\n", Proved: true,
-		Headline: f.say("Verified at 14:05:02, 1 min 51 s after the start: etcd is healthy.", "Проверено в 14:05:02, через 1 мин 51 с после начала: etcd исправен."),
+		Headline: f.say("Verified at 14:05:02, 1m51s after the start: etcd is healthy.", "Проверено в 14:05:02, через 1 мин 51 с после начала: etcd исправен."),
 		Proofs: []workflows.Proof{
 			proof("all three members started and healthy", "все три участника запущены и исправны", "3 / 3"),
 			proof("one leader", "один лидер", "etcd1 (8e9e05c52164694d)"),
 			proof("one cluster ID", "один ID кластера", "dae05cd826ec589"),
-			proof("the same hash at one revision", "одинаковый хеш на одной ревизии", "2c7f9a10 @ 301 140"),
-			proof("no alarms", "тревог нет", ""),
+			proof("the same hash at one revision", "одинаковый хеш на одной ревизии", "2c7f9a10 @ 301140"),
+			proof("no alarms", "alarm нет", ""),
 			proof("API ready on every node", "API готов на всех узлах", "3 / 3"),
 		},
-		Changes: []backend.Change{{Node: "master-1", Text: f.say("membership of etcd2 removed and added again", "членство etcd2 убрано и добавлено снова")},
-			{Node: "master-2", Text: f.say("/var/lib/etcd set aside, /etc/etcd.env written, etcd restarted", "/var/lib/etcd отставлен, /etc/etcd.env записан, etcd перезапущен")}},
-		Todo: []backend.Todo{{Text: f.say("Save a snapshot of the healed cluster.", "Снимите снимок здорового кластера."), Procedure: "backup", Nodes: []string{"master-3"}}},
+		Changes: []backend.Change{{Node: "master-1", Text: f.say("etcd2 removed and added again", "etcd2 удалён и добавлен снова")},
+			{Node: "master-2", Text: f.say("/var/lib/etcd renamed, /etc/etcd.env written, etcd restarted", "/var/lib/etcd переименован, /etc/etcd.env записан, etcd перезапущен")}},
+		Todo: []backend.Todo{{Text: f.say("Save a snapshot of the repaired cluster.", "Сделайте снапшот исправного кластера."), Procedure: "backup", Nodes: []string{"master-3"}}},
 		Files: []backend.File{{Title: f.say("this report", "этот отчёт"), Path: "/home/ops/.local/state/novatui/runs/" + run.ID() + "/report.md"},
-			{Title: f.say("set-aside data", "отставленные данные"), Node: "master-2", Path: "/var/lib/etcd.novatui-1103"}},
+			{Title: f.say("old data", "старые данные"), Node: "master-2", Path: "/var/lib/etcd.novatui-1103"}},
 		Cleanup: []backend.Cleanup{{Node: "master-2", Line: "rm -r -- /var/lib/etcd.novatui-1103"}},
 	}
 	if f.state() != "healthy" {
 		r.Proved = false
-		r.Headline = f.say("Not proved: etcd2 is not in the cluster.", "Не доказано: etcd2 не в кластере.")
+		r.Headline = f.say("Not verified: etcd2 is not in the cluster.", "Не подтверждено: etcd2 не в кластере.")
 		r.Proofs[0].Result = workflows.Disproved
 		r.Proofs[3].Result = workflows.Unproved
 	}
@@ -434,8 +434,8 @@ func (f *fake) Changed() (bool, error) { return f.changed, f.unusable }
 
 func (f *fake) Drill() backend.Drill {
 	text := map[string]drills.Text{
-		"en": {Title: "A master is back, its etcd is not", Goal: "The database of one member is broken. Bring the cluster back to health and prove it.", Story: "03:07  pager  etcdMembersDown: 1 of 3\n03:09  maria  Shall I copy the data over?\n", Debrief: "A disk that loses power may keep half of a page."},
-		"ru": {Title: "Мастер вернулся, а etcd нет", Goal: "У одного участника сломана база. Верните кластер в строй и докажите это.", Story: "03:07  pager  etcdMembersDown: 1 of 3\n03:09  мария  Скопировать данные?\n", Debrief: "Диск, потерявший питание, может сохранить половину страницы."},
+		"en": {Title: "A node is back, its etcd is not", Goal: "The database of one member is corrupt. Repair the cluster and verify it.", Story: "03:07  pager  etcdMembersDown: 1 of 3\n03:09  maria  Should I copy the data over?\n", Debrief: "A disk that loses power may keep half of a page."},
+		"ru": {Title: "Узел вернулся, а etcd нет", Goal: "У одного участника повреждена база. Восстановите кластер и проверьте его.", Story: "03:07  pager  etcdMembersDown: 1 of 3\n03:09  мария  Скопировать данные?\n", Debrief: "Диск, потерявший питание, может сохранить половину страницы."},
 	}
 	return backend.Drill{Guided: !f.blind, Attempt: drills.Attempt{Drill: "corrupt-db", At: epoch}, Scenario: drills.Scenario{
 		Name: "corrupt-db", Causes: []string{"db-corrupt"}, Repairs: []string{"rejoin"}, Text: text, Incident: "https://example.com/incident",

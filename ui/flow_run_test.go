@@ -39,9 +39,9 @@ func TestPauseStopAbort(t *testing.T) {
 	d.toExecute()
 	d.shows("RUNNING", "1/7")
 	d.press("space")
-	d.shows("Will pause after this stage")
+	d.shows("Pausing after this step")
 	d.pass(5 * time.Second)
-	d.shows("Paused before: Stop the broken member")
+	d.shows("Paused before: Stop etcd2")
 	d.pass(time.Minute)
 	d.shows("Paused before")
 	d.press("space")
@@ -54,7 +54,7 @@ func TestPauseStopAbort(t *testing.T) {
 	}
 	d.press("s", "down", "enter")
 	d.pass(5 * time.Second)
-	d.shows("as you asked", "Nothing more will happen", "read-only", "novatui resume")
+	d.shows("on request", "Nothing more will run", "read-only", "novatui resume")
 
 	d = drive(t, "en", "one-down", 80, 24, nil)
 	d.toExecute().press("x", "enter")
@@ -67,10 +67,10 @@ func TestPauseStopAbort(t *testing.T) {
 	}
 	d.press("x", "3", "2")
 	d.pass(time.Second)
-	d.shows("Nothing more will happen")
+	d.shows("Nothing more will run")
 }
 
-// TestQuitAsks while a run goes on, and leaves only at a boundary.
+// TestQuitAsks only in a drill or during a run, which it leaves at a boundary.
 func TestQuitAsks(t *testing.T) {
 	d := drive(t, "en", "one-down", 80, 24, nil)
 	d.toExecute()
@@ -89,13 +89,18 @@ func TestQuitAsks(t *testing.T) {
 	}
 
 	d = drive(t, "en", "one-down", 80, 24, nil)
+	if d.toDiagnose().press("q"); !d.quit {
+		t.Fatal("did not leave at once without a run")
+	}
+
+	d = drive(t, "en", "one-down", 80, 24, drill)
 	d.toDiagnose().press("q", "esc")
 	if d.quit {
-		t.Fatal("left although esc was pressed")
+		t.Fatal("left a drill although esc was pressed")
 	}
 	d.press("q", "enter")
 	if !d.quit {
-		t.Fatal("did not leave")
+		t.Fatal("did not leave the drill")
 	}
 }
 
@@ -103,14 +108,14 @@ func TestQuitAsks(t *testing.T) {
 func TestFailedStep(t *testing.T) {
 	d := drive(t, "en", "one-down", 80, 24, func(f *fake) { f.ending = "failed" })
 	d.toExecute().pass(15 * time.Second)
-	d.shows("stage 3 of 7", "Replace its membership failed on master-1", "Nothing more will happen", "2 of 7 steps", "Look again", "Go on with the run", "unhealthy cluster", "read-only")
+	d.shows("step 3 of 7", "Replace the member failed on master-1", "Nothing more will run", "2 of 7 actions", "Diagnose again", "Resume the run", "unhealthy cluster", "read-only")
 	d.press("down", "enter")
 	d.pass(15 * time.Second)
 	d.shows("etcd is healthy")
 
 	d = drive(t, "en", "one-down", 80, 24, func(f *fake) { f.ending = "unknown" })
 	d.toExecute().pass(15 * time.Second)
-	d.shows("it is not known whether Replace its membership took effect", "Unknown: Replace its membership (master-1)")
+	d.shows("the outcome of Replace the member on master-1 is unknown", "Unknown: Replace the member (master-1)")
 	d.press("enter")
 	d.shows("1 Cluster")
 }
@@ -119,7 +124,7 @@ func TestFailedStep(t *testing.T) {
 func TestUnfinishedRunIsOffered(t *testing.T) {
 	d := drive(t, "en", "one-down", 80, 24, unfinished)
 	d.pass(2 * time.Second)
-	d.shows("A run of this cluster is not finished", "8 min ago")
+	d.shows("Unfinished run on this cluster", "8m ago")
 	d.press("enter", "enter")
 	if d.f.runs != 0 {
 		t.Fatal("resumed without a yes")
@@ -144,9 +149,9 @@ func TestRestartThatDidNotHelp(t *testing.T) {
 	d.pass(2 * time.Second)
 	d.press("down", "enter")
 	d.pass(time.Second)
-	d.shows("1 Cluster", "Restart etcd2: tried, and it did not help", "Recommended: Rejoin")
+	d.shows("1 Cluster", "Restart etcd2: already tried, did not help", "› Replace member", "★ recommended")
 	d.press("enter")
-	d.shows("CHOOSE")
+	d.shows("PLAN", "Replace etcd2 on master-2")
 }
 
 // TestHealthyWithAnUnfinishedRun: nobody is sent back into a run that is not needed.
@@ -155,8 +160,8 @@ func TestHealthyWithAnUnfinishedRun(t *testing.T) {
 	d.pass(2 * time.Second)
 	d.press("down", "enter")
 	d.pass(time.Second)
-	d.shows("1 Cluster", "not needed any more", "novatui resume 20261103-135500-rejoin-1")
-	d.hides("go on with the run")
+	d.shows("1 Cluster", "no longer needed", "novatui resume 20261103-135500-rejoin-1")
+	d.hides("the unfinished run")
 }
 
 // TestHealthyWithAHalfDoneRun: every member is up, and what the run has left is seen: it is gone on
@@ -170,12 +175,12 @@ func TestHealthyWithAHalfDoneRun(t *testing.T) {
 		d.pass(2 * time.Second)
 		d.press("down", "enter")
 		d.pass(time.Second)
-		d.shows("1 Cluster", "go on with the run that stopped half way")
-		d.hides("not needed any more")
+		d.shows("1 Cluster", "Recommended: resume", "the unfinished run")
+		d.hides("no longer needed")
 		if undoable {
-			d.shows("or take it back")
+			d.shows("or roll back")
 		} else {
-			d.hides("take it back")
+			d.hides("roll back")
 		}
 	}
 }
@@ -188,7 +193,7 @@ func TestTheQuestionIsAboutTheChoice(t *testing.T) {
 	d.press("down", "enter")
 	d.pass(time.Second)
 	d.press("enter", "enter")
-	d.shows("› Go on with that run", "Go on with the unfinished run?")
+	d.shows("› Resume the run", "Resume the unfinished run?")
 }
 
 // TestRollbackIsOffered beside resume, on the first screen and after a stop: its
@@ -197,10 +202,10 @@ func TestRollbackIsOffered(t *testing.T) {
 	d := drive(t, "en", "one-down", 80, 24, unfinished)
 	d.pass(time.Second)
 	d.press("down", "down")
-	d.shows("Take that run back")
+	d.shows("› Roll back the run")
 	d.press("enter")
 	d.pass(time.Second)
-	d.shows("REVIEW", "Roll back run 20261103-135500-rejoin-1", "It ends where the run began")
+	d.shows("PLAN", "Roll back run 20261103-135500-rejoin-1", "It returns to the state before the run")
 	if r := d.f.planned[len(d.f.planned)-1]; r.Procedure != etcdops.ProcedureRollback || r.Run != "20261103-135500-rejoin-1" || d.f.runs != 0 {
 		t.Fatalf("planned %+v, %d runs", r, d.f.runs)
 	}
@@ -216,10 +221,10 @@ func TestRollbackIsOffered(t *testing.T) {
 	d = drive(t, "en", "one-down", 80, 24, func(f *fake) { f.ending = "failed" })
 	d.toExecute().pass(15 * time.Second)
 	d.press("down", "down")
-	d.shows("Take the run back")
+	d.shows("Roll back the run")
 	d.press("enter")
 	d.pass(time.Second)
-	d.shows("REVIEW", "Roll back run")
+	d.shows("PLAN", "Roll back run")
 }
 
 // TestLooksAgainByItself: every ten seconds, also after a look that failed,
@@ -248,15 +253,15 @@ func TestStaleJudgementIsForgotten(t *testing.T) {
 	d.toExecute().pass(15 * time.Second)
 	d.f.hold = "screens.FactsCollected"
 	d.press("a")
-	d.shows("1 Cluster", "Looking at 3 nodes")
-	d.hides("is down", "Rejoin")
+	d.shows("1 Cluster", "Checking 3 nodes")
+	d.hides("is down", "Replace member", "corrupt database")
 }
 
 // TestUnreachableNode can be retried, and gone on without.
 func TestUnreachableNode(t *testing.T) {
 	d := drive(t, "en", "unreachable", 80, 24, nil)
 	d.pass(time.Second)
-	d.shows("2 of 3 nodes are connected", "master-3 (172.31.100.106) does not answer", "i/o timeout")
+	d.shows("2 of 3 nodes are connected", "master-3 (172.31.100.106) is not responding", "i/o timeout")
 	delete(d.f.connectErr, "master-3")
 	d.press("a")
 	d.shows("1 Cluster")

@@ -20,8 +20,8 @@ import (
 )
 
 func unfinished(f *fake) {
-	f.unfinished = []engine.RunInfo{{ID: "20261103-135500-rejoin-1", Title: f.say("Rejoin etcd2 on master-2", "Пересобрать etcd2 на master-2"),
-		Stage: f.say("Set its data aside", "Отставить данные"), Started: epoch.Add(-9 * time.Minute), Ended: epoch.Add(-8 * time.Minute), Outcome: engine.OutcomeStopped, Resumable: true, Changed: true, Undoable: true}}
+	f.unfinished = []engine.RunInfo{{ID: "20261103-135500-rejoin-1", Title: f.say("Replace etcd2 on master-2", "Заменить etcd2 на master-2"),
+		Stage: f.say("Rename the old data dir", "Переименовать каталог данных"), Started: epoch.Add(-9 * time.Minute), Ended: epoch.Add(-8 * time.Minute), Outcome: engine.OutcomeStopped, Resumable: true, Changed: true, Undoable: true}}
 }
 
 func hostKey(f *fake) {
@@ -127,7 +127,7 @@ func TestConfirmationRefuses(t *testing.T) {
 			t.Fatalf("%q was accepted", typed)
 		}
 		d.press("esc")
-		d.shows("REVIEW")
+		d.shows("PLAN")
 	}
 	for _, typed := range []string{"nova-prod", "тщмф-зкщв", " nova-prod "} {
 		d := drive(t, "en", "one-down", 80, 24, nil)
@@ -144,7 +144,7 @@ func TestConfirmationRefuses(t *testing.T) {
 // with enter alone.
 func TestPlainConfirmation(t *testing.T) {
 	d := drive(t, "en", "one-down", 80, 24, nil)
-	d.toChoose().press("down", "enter")
+	d.toDiagnose().press("down", "enter")
 	d.shows("Restart etcd2")
 	d.press("enter", "enter", "space", "n")
 	if len(d.f.approvals) != 0 {
@@ -166,8 +166,8 @@ func TestPlainConfirmation(t *testing.T) {
 // besides the cluster's name.
 func TestOverrideIsTyped(t *testing.T) {
 	d := drive(t, "en", "one-down", 80, 24, nil)
-	d.toChoose().press("down", "down", "enter", "enter")
-	d.shows("Restore the whole cluster", "must be typed"[:0])
+	d.toDiagnose().press("down", "down", "enter", "enter")
+	d.shows("Restore the cluster")
 	d.press("enter")
 	d.write("nova-prod")
 	d.press("enter")
@@ -193,10 +193,10 @@ func TestOverrideIsTyped(t *testing.T) {
 // is shown with the reason, and not taken unless the operator goes there.
 func TestPlantedSnapshotStandsLast(t *testing.T) {
 	d := drive(t, "en", "one-down", 120, 40, func(f *fake) { f.planted = true })
-	d.toChoose().press("down", "down", "enter")
-	d.shows("evil.db", "in doubt")
+	d.toDiagnose().press("down", "down", "enter")
+	d.shows("evil.db", "untrusted")
 	d.press("down", "down", "down")
-	d.shows("belongs to the user nobody")
+	d.shows("Another user could have written", "nobody, not by root")
 	d.press("up", "up", "up", "enter")
 	if got := d.f.planned[len(d.f.planned)-1]; got.SnapshotNode != "master-3" {
 		t.Errorf("the first is %+v", got)
@@ -206,9 +206,9 @@ func TestPlantedSnapshotStandsLast(t *testing.T) {
 // TestBlockedProcedureCannotBePlanned: enter on it explains instead.
 func TestBlockedProcedureCannotBePlanned(t *testing.T) {
 	d := drive(t, "en", "one-down", 80, 24, nil)
-	d.toChoose().shows("One more is not possible now")
+	d.toDiagnose().shows("1 unavailable (m)")
 	d.press("m", "down", "down", "down", "enter")
-	d.shows("Guards: salvage", "quorum holds")
+	d.shows("Preflight checks: salvage", "quorum holds")
 	if len(d.f.planned) != 0 {
 		t.Error("a blocked procedure was planned")
 	}
@@ -221,7 +221,7 @@ func TestHardBlockInPlan(t *testing.T) {
 	d.toReview()
 	r := d.m.s.Top().(*screens.Review)
 	plan := d.f.plan2()
-	plan.Guards = append(plan.Guards, d.f.finding("lease", "block", "another run holds the cluster", ""))
+	plan.Guards = append(plan.Guards, d.f.finding("lease", "block", "another run holds the lock", ""))
 	*r = *screens.NewReview(d.m.s, plan, backend.PlanRequest{})
 	d.shows("cannot run")
 	d.press("enter")
@@ -234,7 +234,7 @@ func TestHardBlockInPlan(t *testing.T) {
 
 // TestRefusedStart says so, and that nothing was changed.
 func TestRefusedStart(t *testing.T) {
-	for _, err := range []error{engine.ErrPlanStale, engine.ErrLocked, &engine.RefusedError{Findings: []engine.Finding{{ID: "space", Result: engine.Block, Reason: msg.Raw("no room")}}}} {
+	for _, err := range []error{engine.ErrPlanStale, engine.ErrLocked, &engine.RefusedError{Findings: []engine.Finding{{ID: "space", Result: engine.Block, Reason: msg.Raw("no free space")}}}} {
 		d := drive(t, "en", "one-down", 80, 24, func(f *fake) { f.startErr = err })
 		d.toExecute()
 		d.shows("Not started", "Nothing was changed")
@@ -242,7 +242,7 @@ func TestRefusedStart(t *testing.T) {
 			t.Errorf("%v: the header says that a run goes on", err)
 		}
 		d.press("esc")
-		d.shows("REVIEW", "read-only")
+		d.shows("PLAN", "read-only")
 	}
 }
 
@@ -254,7 +254,7 @@ func TestOverlayGrace(t *testing.T) {
 		hostKey(f)
 		f.questions[0].Reply = func(a string, ok bool) { answers = append(answers, fmt.Sprint(a, ok)) }
 	})
-	d.shows("Unknown host key of master-2")
+	d.shows("Unknown host key for master-2")
 	for range 20 { // typing that was meant for something else
 		d.update(key("y"))
 		d.pass(100 * time.Millisecond)
@@ -310,10 +310,10 @@ func TestCyrillicKeys(t *testing.T) {
 		before := a.toDiagnose().screen()
 		a.press(latin)
 		b.toDiagnose().press(cyrillic)
-		if a.screen() == before {
+		if a.screen() == before && !a.quit {
 			t.Errorf("%s does nothing", latin)
 		}
-		if a.screen() != b.screen() {
+		if a.screen() != b.screen() || a.quit != b.quit {
 			t.Errorf("%s does not do what %s does:\n%s", cyrillic, latin, b.screen())
 		}
 	}
@@ -322,12 +322,12 @@ func TestCyrillicKeys(t *testing.T) {
 // TestLanguageSwitchesLive on every screen, without a word left behind.
 func TestLanguageSwitchesLive(t *testing.T) {
 	d := drive(t, "en", "one-down", 80, 24, nil)
-	d.toDiagnose().shows("Recommended", "1 Cluster")
+	d.toDiagnose().shows("recommended", "1 Cluster")
 	d.press("L")
-	d.shows("Рекомендуется", "1 Кластер", "только чтение")
-	d.hides("Recommended", "evidence")
+	d.shows("рекомендуется", "1 Кластер", "только чтение")
+	d.hides("recommended", "evidence")
 	d.press("L")
-	d.shows("Recommended")
+	d.shows("recommended")
 }
 
 // TestSaving shows the path, also when it fails.

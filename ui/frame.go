@@ -6,7 +6,9 @@ import (
 	"strings"
 
 	tea "charm.land/bubbletea/v2"
+	"github.com/charmbracelet/x/ansi"
 
+	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/screens"
@@ -14,14 +16,13 @@ import (
 	"github.com/novatui/novatui/ui/theme"
 )
 
-// View implements tea.Model. The mouse stays off: terminals then select and
-// copy as they always do.
+// View implements tea.Model.
 func (m *model) View() tea.View {
 	if m.frame == "" {
 		m.frame = m.render()
 	}
 	v := tea.NewView(m.frame)
-	v.AltScreen = true
+	v.AltScreen, v.MouseMode = true, m.chooseMouseMode()
 	v.WindowTitle = text.Clean("novatui " + m.s.Info.Name)
 	return v
 }
@@ -57,6 +58,7 @@ func (m *model) render() string {
 	for i, l := range lines {
 		lines[i] = text.Cut(" "+l, m.w)
 	}
+	m.zones = zone.Extract(lines)
 	return m.s.T.Fold(strings.Join(lines, "\n"))
 }
 
@@ -95,9 +97,10 @@ func (m *model) sheet(lines []string, top overlay.Overlay, w, h int) []string {
 	inner = inner[:min(len(inner), max(0, h-1))]
 	title := " " + m.s.P.S(top.Title()) + " "
 	edge := m.s.T.Line(2) + m.s.T.S(theme.Accent, title) + m.s.T.Line(w-2-text.Width(title))
-	first := max(0, slices.Index(lines, "")) // the screen's first sentence ends there
+	// The screen's first sentences end before a blank line, a table or a panel.
+	first := max(0, slices.IndexFunc(lines, func(l string) bool { return l == "" || opensBlock(l) }))
 	room := max(0, h-len(inner)-1)
-	if _, ok := top.(*overlay.Confirm); ok {
+	if isConfirmation(top) && len(lines) != room { // unless the screen has made space for it
 		room = min(room, first+1) // nothing beside what is confirmed
 	}
 	var out []string
@@ -113,10 +116,23 @@ func (m *model) sheet(lines []string, top overlay.Overlay, w, h int) []string {
 		out[n-1] = ""
 		if n > 1 && n <= first {
 			out[n-2] = text.More(out[n-2], w)
+		} else if n > 1 && opensBlock(out[n-2]) && (n-2 == first || strings.HasPrefix(ansi.Strip(out[n-2]), "╭")) {
+			out[n-2] = ""
 		}
 	}
 	out = append(out, text.Cut(edge, w))
 	return append(out, inner...)
+}
+
+// opensBlock reports whether a line is the top of a panel, or indented like a table.
+func opensBlock(line string) bool {
+	plain := ansi.Strip(line)
+	return strings.HasPrefix(plain, "╭") || strings.HasPrefix(plain, "  ")
+}
+
+func isConfirmation(o overlay.Overlay) bool {
+	_, ok := o.(*overlay.Confirm)
+	return ok
 }
 
 // coach is the line of a drill that says what to press next.
@@ -145,6 +161,9 @@ func (m *model) header(w int) string {
 	cluster := t.S(theme.Accent, text.Clean(m.s.Info.Name))
 	environment := m.environment()
 	mode := t.S(theme.Good, p.T("ui.readonly"))
+	if top, _ := m.s.Overlays.Top(); isConfirmation(top) { // The next key may change the cluster.
+		mode = ""
+	}
 	if m.s.Preparing {
 		mode = t.S(theme.Warn, p.T("ui.preparing"))
 	}
@@ -254,13 +273,13 @@ func (m *model) footer(w int) string {
 // footKeys shows as many of the chosen keys as fit, and the help in any case.
 func (m *model) footKeys(bindings keys.Map, w int) string {
 	label := func(b keys.Binding) string {
-		return m.s.T.S(theme.Accent, m.s.Key(b.Action)) + " " + m.s.T.S(theme.Dim, m.s.P.T(b.Help))
+		return markKey(b.Action, m.s.T.S(theme.Accent, m.s.Key(b.Action))+" "+m.s.T.S(theme.Dim, m.s.P.T(b.Help)))
 	}
 	tail := ""
 	var shown []string
 	for _, b := range bindings {
 		switch {
-		case !b.Foot:
+		case !b.Foot, slices.Contains(shown, label(b)):
 		case b.Action == keys.Help:
 			tail = label(b)
 		default:

@@ -41,8 +41,9 @@ var views = []struct {
 	{"evidence", "one-down", nil, func(d *driver) { d.toDiagnose().press("e") }},
 	{"help", "one-down", nil, func(d *driver) { d.toDiagnose().press("?") }},
 	{"palette", "one-down", nil, func(d *driver) { d.toDiagnose().press(":") }},
-	{"choose", "one-down", nil, func(d *driver) { d.toChoose() }},
-	{"choose-restore", "quorum-lost", nil, func(d *driver) { d.toChoose().press("enter") }},
+	{"choose", "healthy", nil, func(d *driver) { d.toDiagnose().press("enter") }},
+	{"choose-nodes", "one-down", nil, func(d *driver) { d.toDiagnose().press("tab") }},
+	{"choose-restore", "quorum-lost", nil, func(d *driver) { d.toDiagnose().press("enter") }},
 	{"guards", "one-down", nil, func(d *driver) { d.toDiagnose().press("g") }},
 	{"review", "one-down", nil, func(d *driver) { d.toReview() }},
 	{"review-open", "one-down", nil, func(d *driver) { d.toReview().press("down", "down", "space") }},
@@ -55,7 +56,7 @@ var views = []struct {
 	{"commands", "one-down", nil, func(d *driver) { d.toReview().press("e") }},
 	{"confirm", "one-down", nil, func(d *driver) { d.toReview().press("enter"); d.write("nova-pr") }},
 	{"confirm-override", "one-down", nil, func(d *driver) {
-		d.toChoose().press("down", "down", "enter", "enter", "enter")
+		d.toDiagnose().press("down", "down", "enter", "enter", "enter")
 	}},
 	{"running", "one-down", nil, func(d *driver) { d.toExecute().pass(3200 * time.Millisecond) }},
 	{"drill-story", "one-down", blind, func(*driver) {}},
@@ -70,7 +71,8 @@ var views = []struct {
 	{"failed-step", "one-down", func(f *fake) { f.ending = "failed" }, func(d *driver) { d.toExecute().pass(15 * time.Second) }},
 	{"unknown-step", "one-down", func(f *fake) { f.ending = "unknown" }, func(d *driver) { d.toExecute().pass(15 * time.Second) }},
 	{"steps", "one-down", func(f *fake) { f.ending = "failed" }, func(d *driver) { d.toExecute().pass(15 * time.Second); d.press("e") }},
-	{"report", "one-down", nil, func(d *driver) { d.toExecute().pass(15 * time.Second) }},
+	{"result", "one-down", nil, func(d *driver) { d.toExecute().pass(15 * time.Second) }},
+	{"report", "one-down", nil, func(d *driver) { d.toExecute().pass(15 * time.Second); d.press("enter") }},
 	{"report-unproved", "one-down", func(f *fake) { f.ending = "failed" }, func(d *driver) {
 		d.toExecute().pass(15 * time.Second)
 		d.press("4", "down", "down", "down", "down", "enter")

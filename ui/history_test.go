@@ -182,7 +182,7 @@ func TestHistoryOffersOnlyWhatApplies(t *testing.T) {
 		rowUnreadable: "", rowRolledBack: "report replay", rowMismatch: "report replay",
 	} {
 		d, f := openHistory(t, "en", row, addPastRuns)
-		for command, key := range map[string]string{"report": "enter", "resume": "C", "rollback": "U", "watch": "W", "replay": ""} {
+		for command, key := range map[string]string{"report": "enter", "resume": "C", "rollback": "U", "watch": "", "replay": ""} {
 			if line := "$ novatui " + command + " " + f.stored[row].Args; strings.Contains(want, command) {
 				d.shows(line)
 			} else if d.hides(line); key != "" {
@@ -217,7 +217,7 @@ func TestHistoryChecksOffOnlyAVerifiedRun(t *testing.T) {
 func TestHistoryResumesTheSelectedRunAfterTheQuestion(t *testing.T) {
 	d, f := openHistory(t, "en", rowStopped, addPastRuns)
 	id := f.stored[rowStopped].ID
-	d.press("C").shows("Go on with the unfinished run?", "old data can't be reused", "Run "+id)
+	d.press("C").shows("Resume the unfinished run?", "old data can't be reused", "Run "+id)
 	d.press("esc").shows("Runs, 2 of 6")
 	if len(f.resumed) > 0 {
 		t.Fatal("resumed without a yes")
@@ -263,7 +263,7 @@ func TestHistoryRollbackOpensTheReview(t *testing.T) {
 	f.planErr = errors.New("the journal went on")
 	d.press("U").shows("the journal went on")
 	f.planErr = nil
-	d.press("esc", "U").shows("REVIEW")
+	d.press("esc", "U").shows("PLAN")
 	if last := f.planned[len(f.planned)-1]; last.Procedure != etcdops.ProcedureRollback || last.Run != f.stored[rowStopped].ID || f.runs > 0 {
 		t.Errorf("planned %+v, started %d runs", last, f.runs)
 	}
@@ -274,12 +274,12 @@ func TestHistoryDropsAPlanThatArrivesAfterItWasLeft(t *testing.T) {
 	d, _ := openHistory(t, "en", rowStopped, addPastRuns)
 	_, plan := d.m.Update(key("U"))
 	d.press("1").run(plan)
-	d.hides("REVIEW")
+	d.hides("PLAN")
 }
 
 func TestHistoryWatchesAndStartsNothingBesideARun(t *testing.T) {
 	d, f := openHistory(t, "en", 0, addPastRuns, addActiveRun)
-	d.shows("ann@laptop", "running", "A repair is under way", "W watch")
+	d.shows("ann@laptop", "running", "Repair in progress", "W watch")
 	d.press("W").pass(time.Second)
 	d.shows("step 1/7", "read-only")
 	d.press("esc", "down", "down", "C", "U").shows("Runs, 3 of 7", "while another run is in progress")
@@ -291,7 +291,7 @@ func TestHistoryWatchesAndStartsNothingBesideARun(t *testing.T) {
 func TestHistoryReportIsDatedAndStartsNothing(t *testing.T) {
 	d, f := openHistory(t, "en", rowRestored, addPastRuns)
 	d.press("enter").shows("Stored report of run "+f.stored[0].ID, "etcd is healthy", "Take a snapshot.")
-	d.press("enter", "r").shows("The report file", "etcd is healthy")
+	d.press("enter", "r").shows("Report file", "etcd is healthy")
 	d.press("esc", "esc").shows("Runs, 1 of 6")
 	if len(f.planned) > 0 {
 		t.Errorf("planned %v", f.planned)

@@ -105,7 +105,7 @@ func TestTrainersKeys(t *testing.T) {
 	d.press("esc", "i", "down", "и", "space", "x", "n")
 	d.pass(time.Second) // what is typed at once still belongs to the answer
 	d.press("ч")
-	d.shows("Send trainee-2 home?")
+	d.shows("Dismiss trainee-2?")
 	d.press("y")
 	d.pass(time.Second)
 	d.press("down", "З")
@@ -115,9 +115,9 @@ func TestTrainersKeys(t *testing.T) {
 	}
 	f.did, f.fails = nil, msg.Error{Msg: msg.M("host.no.more")}
 	d.press("i")
-	d.shows("trainee-3: has had every hint.")
+	d.shows("trainee-3: no hints left.")
 	d.press("q")
-	d.shows("ends the session for everybody")
+	d.shows("ends the session for everyone")
 	d.press("enter")
 	if !d.quit {
 		t.Error("it does not end")
@@ -159,8 +159,10 @@ func TestWithATrainer(t *testing.T) {
 	if got := strings.Join(s.seen.Keys, " "); got != "enter" {
 		t.Errorf("keys: %s", got)
 	}
-	d.press("?")
-	d.hides("a shell on the node", "suspend")
+	d.update(tea.WindowSizeMsg{Width: 80, Height: 60}) // for all of the help
+	d.press("?").shows("redraw screen")
+	d.hides("shell", "suspend")
+	d.update(tea.WindowSizeMsg{Width: 80, Height: 24})
 	d.press("esc", "!", "ctrl+z")
 
 	s.word.Hints = 1
@@ -175,7 +177,7 @@ func TestWithATrainer(t *testing.T) {
 	d.pass(2 * time.Second)
 	d.press("enter", "q", "ctrl+c")
 	d.shows("The trainer has paused the drill")
-	d.hides("I do not know", "Leave novatui?")
+	d.hides("I don't know", "Quit novatui?")
 	d.pass(time.Minute)
 	s.word.Paused = false
 	d.pass(2 * time.Second)
@@ -190,7 +192,7 @@ func TestWithATrainer(t *testing.T) {
 	place(drills.PlaceChooses)
 	s.word.Strikes = 1
 	d.pass(2 * time.Second)
-	d.shows("It has happened again")
+	d.shows("Broken again")
 
 	s.word.Ended = true
 	if d.pass(2 * time.Second); !d.quit {

@@ -18,22 +18,34 @@ import (
 // not on into a restore.
 func TestCoachLeadsBack(t *testing.T) {
 	d := drive(t, "en", "one-down", 80, 24, drill)
-	d.toChoose().press("down", "down")
-	d.shows("restore ▲ advised against", "Drill: recommended is rejoin, not this. ↑ goes back to it.")
+	d.toDiagnose().press("down", "down")
+	d.showsRow("› Restore snapshot", "▲ not recommended")
+	d.shows("Drill: the recommended fix is Replace member, not this one. Press ↑ to select it.")
 	d.f.scenario = "healthy"
 	d.press("a", "home")
-	d.shows("Nothing to repair.", "Drill: the cluster is healthy again")
+	d.shows("HEALTHY 3/3 healthy", "Drill: the cluster is healthy again")
 }
 
 // TestCursorStaysOnItsProcedure: fresh facts change the order of the ways to
 // act, and enter must plan the one that was read.
 func TestCursorStaysOnItsProcedure(t *testing.T) {
-	d := drive(t, "en", "one-down", 80, 24, nil)
-	d.toChoose()
-	d.shows("› rejoin ● recommended")
+	d := drive(t, "en", "one-down", 120, 36, nil)
+	d.toDiagnose()
+	d.showsRow("› Replace member", "★ recommended")
+	d.press("down", "up")
 	d.f.scenario = "quorum-lost"
 	d.press("a")
-	d.shows("restore ● recommended", "› rejoin ✗ blocked")
+	d.showsRow("Restore snapshot", "★ recommended")
+	d.showsRow("› Replace member", "✗ blocked")
+}
+
+// TestCursorFollowsTheRecommendation until the operator moves it.
+func TestCursorFollowsTheRecommendation(t *testing.T) {
+	d := drive(t, "en", "one-down", 80, 24, nil)
+	d.toDiagnose()
+	d.f.scenario = "quorum-lost"
+	d.press("a")
+	d.showsRow("› Restore snapshot", "★ recommended")
 }
 
 // TestSilentHostIsLookedForOutside: nobody gets into a machine that gives no sign of life, so the
@@ -43,8 +55,8 @@ func TestSilentHostIsLookedForOutside(t *testing.T) {
 	d.toDiagnose().press("enter")
 	d.pass(time.Second)
 	d.press("r")
-	d.shows("Look whether it runs")
-	d.hides("No procedure helps")
+	d.shows("Check the node's console")
+	d.hides("No procedure will help")
 }
 
 // TestCoachKnowsWhoIsGone: the machine of a drill never comes back, and whoever is told to mend it
@@ -60,11 +72,9 @@ func TestCoachKnowsWhoIsGone(t *testing.T) {
 	assessed = append(assessed, backend.Assessed{Procedure: etcdops.ProcedureRemove, Nodes: []string{"master-3"}, Verdict: backend.Confirm,
 		Gone: []string{"master-3"}, Guards: []engine.Finding{{ID: "gone:master-3", Result: engine.Block, Override: "master-3 is gone"}}})
 	d.update(screens.FactsCollected{Facts: facts, Verdict: verdict, Assessed: assessed})
-	d.shows("Press enter, then choose: remove.")
-	d.press("enter")
-	d.shows("Choose with ↑ and ↓: remove.")
+	d.shows("Use ↑ and ↓ to select: Remove members.")
 	d.press("down")
-	d.shows("› remove", "Press enter to see its plan.")
+	d.shows("› Remove members", "Press enter to see the plan.")
 }
 
 // TestHealthyMemberWithCause: e shows the evidence of the chosen row, and must not open that of a
@@ -91,7 +101,7 @@ func TestFailingIsNotStarting(t *testing.T) {
 		t.Fatal(err)
 	}
 	verdict.Members[1].State = etcdops.StateStarting
-	for restarts, want := range map[int]string{0: "etcd2 ◌ starting", 14: "etcd2 ✗ failing"} {
+	for restarts, want := range map[int]string{0: "master-2 ◌ starting", 14: "master-2 ✗ crash loop"} {
 		facts.Nodes[1].Service.State, facts.Nodes[1].Service.Restarts = etcdops.ServiceStarting, restarts
 		d.update(screens.FactsCollected{Facts: facts, Verdict: verdict, Assessed: assessed})
 		d.shows(want)
@@ -104,12 +114,12 @@ func TestLookAgain(t *testing.T) {
 	d.toDiagnose()
 	d.f.hold = "screens.FactsCollected"
 	d.update(key("a"))
-	d.shows("Looking at the cluster again.")
+	d.shows("Refreshing…")
 	d = drive(t, "en", "one-down", 80, 24, nil)
 	d.toDiagnose()
 	d.f.unusable = errors.New("line 3: no such key")
 	d.press("a")
-	d.shows("cannot be used so: line 3")
+	d.shows("is now invalid: line 3")
 	d.f.unusable, d.f.changed = nil, true
 	d.press("a")
 	if !d.m.reread || !d.m.leaving {
@@ -132,7 +142,7 @@ func TestFlashMakesWay(t *testing.T) {
 	d.pass(overlay.Grace)
 	d.press("s", "down", "enter")
 	d.pass(6 * time.Second)
-	d.shows("Stopped as you asked, with", "enter choose")
+	d.shows("Stopped on request,", "enter choose")
 	d.hides("Stopping", "STOPPING", "interrupted")
 }
 
@@ -144,16 +154,16 @@ func TestStoppedRunIsGoneOnWith(t *testing.T) {
 	unfinished(d.f)
 	d.press("s", "down", "enter")
 	d.pass(6 * time.Second)
-	d.shows("Stopped as you asked", "Press enter to look again")
+	d.shows("Stopped on request", "Press enter to diagnose again")
 	d.press("enter")
-	d.shows("Recommended: go on with the run that stopped half way", "Press enter to go on with it.")
-	d.hides("Recommended: Rejoin")
+	d.shows("Recommended: resume or roll back the unfinished run", "Press enter to resume it.")
+	d.hides("Replace member", "★ recommended")
 	d.press("enter", "enter", "y")
 	d.shows("RUNNING")
 	d.f.unfinished = nil
 	d.pass(20 * time.Second)
 	d.press("a")
-	d.hides("go on with the run")
+	d.hides("unfinished")
 }
 
 // TestNoSentenceIsCutInSilence: a sheet over a long first sentence leaves its
@@ -173,7 +183,7 @@ func TestWhatWasLostIsRead(t *testing.T) {
 	d := drive(t, "en", "one-down", 80, 24, nil)
 	long := "rm -rf -- /var/lib/" + strings.Repeat("x", 70) + "/end"
 	d.m.s.Push(screens.NewReport(d.m.s, backend.Report{
-		Proved: true, Headline: msg.Raw("Proved healthy."), Lost: []msg.Msg{msg.Raw("What was written since noon is lost.")},
+		Proved: true, Headline: msg.Raw("Verified healthy."), Lost: []msg.Msg{msg.Raw("What was written since noon is lost.")},
 		Cleanup: []backend.Cleanup{{Node: "master-1", Line: long}},
 	}, "1"))
 	if lines := strings.Split(d.screen(), "\n"); !strings.Contains(lines[3], "since noon is lost") {
@@ -192,20 +202,29 @@ func TestTermsGiveWayToStages(t *testing.T) {
 	plan := d.f.plan(backend.PlanRequest{Procedure: etcdops.ProcedureRestore})
 	plan.Kept = msg.Raw(strings.Repeat("Everything is kept. ", 8))
 	d.m.s.Push(screens.NewReview(d.m.s, plan, backend.PlanRequest{}))
-	d.shows("Everything written after", "enter shows losses and terms", "1 Keep a way back", "3 Replace its membership")
+	d.shows("All writes after", "enter shows losses and terms", "1 Take a safety snapshot", "3 Replace the member")
 	d.press("end")
 	d.shows("from here, rollback loses new writes")
 	d.press("enter")
-	d.shows("has deleted them.", strings.TrimSpace(strings.Repeat("Everything is kept. ", 8)))
+	d.shows("unless deleted.", strings.TrimSpace(strings.Repeat("Everything is kept. ", 8)))
 }
 
 // TestConfirmationHidesNothing: where the screen is too small for all that is at stake, it has pages.
 func TestConfirmationHidesNothing(t *testing.T) {
 	d := drive(t, "en", "one-down", 60, 20, nil)
-	d.toChoose().press("down", "down", "enter", "enter", "enter")
+	d.toDiagnose().press("down", "down", "enter", "enter", "enter")
 	d.shows("205 changes", "Page 1 of 2", "(1 of 2)")
 	d.hides("Nothing is deleted")
 	d.press("pgdown").shows("Nothing is deleted", "Page 2 of 2")
 	d.write("restore anyway")
 	d.press("enter").shows("(2 of 2)", "nova-prod")
+}
+
+// TestScoreIsProvisionalUntilGraded: the trainee does not wait for the grade on an empty screen.
+func TestScoreIsProvisionalUntilGraded(t *testing.T) {
+	d := drive(t, "en", "one-down", 80, 24, func(f *fake) { blind(f); f.hold = "screens.gradedDrill" })
+	d.toGrade().shows("Provisional", "cause: correct", "Debrief")
+	d = drive(t, "en", "one-down", 80, 24, blind)
+	d.toGrade().shows("Passed: 100 of 100")
+	d.hides("Provisional")
 }

@@ -9,7 +9,7 @@ import (
 func TestLogIsFiltered(t *testing.T) {
 	d := drive(t, "en", "one-down", 80, 24, nil)
 	d.toDiagnose().press("l")
-	d.shows("Log of etcd on master-2", "14:03:01 info: saved snapshot", "warn: slow fdatasync", "fatal: discovery failed", "3 of 3")
+	d.shows("etcd log on master-2", "14:03:01 info: saved snapshot", "warn: slow fdatasync", "fatal: discovery failed", "3 of 3")
 	d.press("tab")
 	d.shows("warn: slow fdatasync", "warnings and errors", "2 of 3")
 	d.hides("saved snapshot")
@@ -23,7 +23,7 @@ func TestLogIsFiltered(t *testing.T) {
 	d.press("/", "esc")
 	d.shows("3 of 3")
 	d.press("esc")
-	d.hides("Log of etcd")
+	d.hides("etcd log on")
 }
 
 // TestNodeIsLookedAtDuringARun too; there s stops, and ! is the shell.

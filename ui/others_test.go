@@ -41,7 +41,7 @@ func oneNamed(f *fake) {
 func TestOthersJoin(t *testing.T) {
 	d := drive(t, "en", "healthy", 80, 24, oneNamed)
 	d.pass(time.Second)
-	d.shows("2 more members", "etcd2 172.31.100.105 etcd's settings on master-1", "172.31.100.106 etcd's log on master-1")
+	d.shows("2 more members", "etcd2 172.31.100.105 etcd config on master-1", "172.31.100.106 etcd log on master-1")
 	if d.f.nodes != 1 || d.f.looks != 0 {
 		t.Fatalf("%d nodes and %d looks before the answer", d.f.nodes, d.f.looks)
 	}
@@ -57,9 +57,9 @@ func TestOthersDeclined(t *testing.T) {
 	d.pass(time.Second)
 	d.press("esc")
 	d.pass(5 * time.Second)
-	d.hides("1 Cluster", "Go on with all")
+	d.hides("1 Cluster", "Continue with all")
 	d.press("enter")
-	d.shows("Go on with all 3 nodes")
+	d.shows("Continue with all 3 nodes")
 	d.press("2")
 	d.pass(time.Second)
 	d.shows("1 Cluster", "master-1")
@@ -77,11 +77,11 @@ func TestOthersInRounds(t *testing.T) {
 		f.others = []backend.Others{first, second}
 	})
 	d.pass(time.Second)
-	d.shows("Go on with all 2 nodes")
+	d.shows("Continue with all 2 nodes")
 	d.press("enter")
 	d.pass(time.Second)
-	d.shows("Go on with all 3 nodes", "172.31.100.106")
-	d.hides("172.31.100.105 etcd's")
+	d.shows("Continue with all 3 nodes", "172.31.100.106")
+	d.hides("172.31.100.105 etcd config")
 	d.press("enter")
 	d.pass(time.Second)
 	d.shows("1 Cluster", "master-3")
@@ -93,7 +93,7 @@ func TestAlone(t *testing.T) {
 	for key, leaves := range map[string]bool{"1": true, "2": false} {
 		d := drive(t, "en", "healthy", 80, 24, func(f *fake) { f.nodes, f.others = 1, alone })
 		d.pass(time.Second)
-		d.shows("may still not be the only master")
+		d.shows("may not be the only control-plane node")
 		if d.f.looks != 0 {
 			t.Error("judged before the answer")
 		}

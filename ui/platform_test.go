@@ -6,7 +6,7 @@ import "testing"
 // shows how one looks at it there; the state of a unit that does not run it is not shown.
 func TestForeignPlatform(t *testing.T) {
 	for lang, first := range map[string]string{
-		"en": "etcd runs here inside K3s", "ru": "etcd здесь работает внутри K3s",
+		"en": "etcd is embedded in K3s", "ru": "etcd встроен в K3s",
 	} {
 		d := drive(t, lang, "k3s", 100, 30, nil)
 		d.toDiagnose().shows(first, "k3s etcd-snapshot ls")

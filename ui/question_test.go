@@ -82,7 +82,7 @@ func trustsOnYes(t *testing.T, lang string, press tea.KeyPressMsg, want keys.Act
 		hostKey(f)
 		f.questions[0].Reply = func(a string, ok bool) { answers = append(answers, fmt.Sprint(a, ok)) }
 	})
-	d.shows(map[string]string{"en": "y: it is the same", "ru": "д: совпадает"}[lang])
+	d.shows(map[string]string{"en": "y: it matches", "ru": "д: совпадает"}[lang])
 	d.pass(time.Second)
 	d.update(press)
 	expected := map[keys.Action]string{keys.Yes: "[yestrue]", keys.No: "[false]", "": "[]"}[want]
@@ -91,12 +91,12 @@ func trustsOnYes(t *testing.T, lang string, press tea.KeyPressMsg, want keys.Act
 	}
 }
 
-// TestLeaveTwice: q or Ctrl-C asks whether to leave, and the same key again means it.
+// TestLeaveTwice: in a drill q or Ctrl-C asks whether to leave, and the same key again means it.
 func TestLeaveTwice(t *testing.T) {
 	for _, key := range []string{"q", "ctrl+c"} {
-		d := driveList(t, "en", someClusters(), "")
-		d.press(key)
-		d.shows("Leave novatui?")
+		d := drive(t, "en", "one-down", 80, 24, drill)
+		d.toDiagnose().press(key)
+		d.shows("Quit novatui?")
 		if d.quit {
 			t.Errorf("%s left at once", key)
 		}

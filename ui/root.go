@@ -9,6 +9,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/screens"
@@ -39,6 +40,9 @@ type model struct {
 	class         *screens.Class // the trainer's table, nil elsewhere
 	// frame is the last view, and empty once a message may have changed it.
 	frame string
+	// zones are the clickable parts of that view.
+	zones    zone.Map
+	mouseOff bool
 	// openTabs are the screens of the tabs that were visited, by their keys.
 	openTabs map[keys.Action]screens.Screen
 }
@@ -146,6 +150,10 @@ func (m *model) Update(t tea.Msg) (tea.Model, tea.Cmd) {
 		return m, nil
 	case tea.KeyPressMsg:
 		return m, m.key(t)
+	case tea.MouseWheelMsg:
+		return m, m.scroll(t.Mouse())
+	case tea.MouseClickMsg:
+		return m, m.click(t.Mouse())
 	case tea.PasteMsg:
 		m.paste(t.Content)
 		return m, nil
@@ -153,10 +161,9 @@ func (m *model) Update(t tea.Msg) (tea.Model, tea.Cmd) {
 		m.s.Flash(msg.M("ui.copied"))
 		return m, tea.SetClipboard(t.Text)
 	case quit:
-		m.askQuit()
-		return m, nil
+		return m, m.askQuit()
 	}
-	return m, tea.Batch(m.handle(t), m.broadcast(t), m.leave())
+	return m, tea.Batch(m.handle(t), m.handleLaunch(t), m.broadcast(t), m.leave())
 }
 
 // handle takes the messages that are the root's before the screens see them.
@@ -236,15 +243,16 @@ var everywhere = keys.Map{
 	{Action: keys.Help, Help: "ui.key.help", Foot: true},
 	{Action: keys.Palette, Help: "ui.key.palette"},
 	{Action: keys.Language, Help: "ui.key.language"},
+	{Action: keys.Mouse, Help: "ui.key.mouse"},
 	{Action: keys.Repaint, Help: "ui.key.repaint"},
 	{Action: keys.Suspend, Help: "ui.key.suspend"},
-	{Action: keys.Quit, Help: "ui.key.quit"},
+	{Action: keys.Quit, Help: "ui.key.quit", Foot: true},
 }
 
 // everywhere are those of this wizard. Where a trainer hosts the drill there is no shell to go back to.
 func (m *model) everywhere() keys.Map {
 	if !m.s.Seated() {
-		return append(m.listTabKeys(), everywhere...)
+		return slices.Concat(m.listShortcuts(), m.listTabKeys(), everywhere)
 	}
 	return slices.DeleteFunc(slices.Clone(everywhere), func(b keys.Binding) bool { return b.Action == keys.Suspend })
 }
@@ -288,7 +296,10 @@ func (m *model) act(a keys.Action) tea.Cmd {
 	case keys.Help:
 		m.s.Open(overlay.NewHelp(m.s.Kit, m.s.Top().About(), m.s.Top().Keys(), m.everywhere()))
 	case keys.Palette:
-		m.s.Open(overlay.NewPalette(m.s.Kit, append(m.s.Top().Keys(), m.everywhere()...), m.run))
+		m.openPalette()
+	case keys.Mouse:
+		m.mouseOff = !m.mouseOff
+		m.s.Flash(msg.M("ui.mouse", "off", m.mouseOff))
 	case keys.Language:
 		m.s.P.Switch()
 	case keys.Repaint:
@@ -298,7 +309,7 @@ func (m *model) act(a keys.Action) tea.Cmd {
 			return tea.Suspend
 		}
 	case keys.Quit:
-		m.askQuit()
+		return m.askQuit()
 	default:
 		return m.switchTab(a)
 	}
@@ -307,12 +318,13 @@ func (m *model) act(a keys.Action) tea.Cmd {
 
 // run does an action chosen from the palette.
 func (m *model) run(a keys.Action) tea.Cmd {
-	for _, b := range m.everywhere() {
-		if b.Action == a {
-			return m.act(a)
-		}
+	if a != keys.Quit && slices.ContainsFunc(m.s.Top().Keys(), func(b keys.Binding) bool { return b.Action == a }) {
+		return m.s.Top().Press(keys.Press{Action: a})
 	}
-	return m.s.Top().Press(keys.Press{Action: a})
+	if slices.ContainsFunc(m.everywhere(), func(b keys.Binding) bool { return b.Action == a }) {
+		return m.act(a)
+	}
+	return nil // The screen has changed since the action was offered.
 }
 
 func (m *model) paste(content string) {
@@ -328,9 +340,8 @@ func (m *model) paste(content string) {
 	}
 }
 
-// askQuit asks before the program ends; while a run goes on it can only be
-// left at a boundary.
-func (m *model) askQuit() {
+// askQuit quits at once, unless that ends a drill or a class. An active run is only left between two steps.
+func (m *model) askQuit() tea.Cmd {
 	now := func() tea.Cmd {
 		m.leaving = true
 		return tea.Quit
@@ -340,7 +351,6 @@ func (m *model) askQuit() {
 	case m.class != nil:
 		about = m.class.Leaving()
 	case m.s.Graded():
-		about = msg.M("ui.quit.graded")
 	case m.s.Seated():
 		about = msg.M("host.quit.seat")
 		later, running = about, msg.M("host.quit.running")
@@ -348,11 +358,14 @@ func (m *model) askQuit() {
 		about = msg.M("ui.quit.drill")
 		later, running = about, msg.M("ui.quit.running-drill")
 	}
-	if !m.s.Running {
+	switch {
+	case !m.s.Running && about.Zero() && !m.s.Starting():
+		return now()
+	case !m.s.Running:
 		m.s.Open(overlay.NewMenu(m.s.Kit, msg.M("ui.quit.title"), about, []overlay.Item{
 			{Label: msg.M("ui.quit.yes"), Do: now}, {Label: msg.M("ui.quit.no")},
 		}).Again(now))
-		return
+		return nil
 	}
 	goOn := m.s.Hold()
 	m.s.OpenForRun(overlay.NewMenu(m.s.Kit, msg.M("ui.quit.running"), running, []overlay.Item{
@@ -363,4 +376,5 @@ func (m *model) askQuit() {
 			return m.leave()
 		}},
 	}).Else(goOn))
+	return nil
 }

@@ -103,17 +103,13 @@ func TestRunInATerminal(t *testing.T) {
 	}()
 	u.await("One of three members is down")
 	u.write("\r")
-	u.await("What shall be done")
-	u.write("\r")
 	u.await("7 steps")
 	u.write("\r")
-	u.await("Type the cluster's name")
+	u.await("Type the cluster name")
 	u.write("nova-prod\r")
 	u.await("RUNNING")
 	u.await("etcd is healthy")
 	u.write("q")
-	u.await("Leave novatui?")
-	u.write("\r")
 	select {
 	case err := <-done:
 		if err != nil {

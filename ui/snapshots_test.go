@@ -199,7 +199,7 @@ func TestSnapshotIsVerifiedOnlyIfEveryCopyIs(t *testing.T) {
 func TestSnapshotRestoreIsReviewed(t *testing.T) {
 	d, f := openSnapshots(t, "en", "quorum-lost")
 	d.press("down", "R").shows("novatui snapshot put /home/ops/old.db master-1")
-	d.press("esc", "up", "R").shows("REVIEW")
+	d.press("esc", "up", "R").shows("PLAN")
 	if len(f.planned) != 1 || f.planned[0].Procedure != etcdops.ProcedureRestore || f.planned[0].Snapshot != "/backup/etcd.db" {
 		t.Errorf("planned %+v", f.planned)
 	}

@@ -6,10 +6,13 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/monitor"
 	"github.com/novatui/novatui/internal/runhistory"
 	"github.com/novatui/novatui/internal/snapshotview"
 	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/ui/internal/drillsview"
+	"github.com/novatui/novatui/ui/internal/launch"
 	"github.com/novatui/novatui/ui/internal/snapshots"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/keys"
@@ -38,6 +41,29 @@ var tabs = []tab{
 	{keys.SnapshotsTab, "ui.tab.snapshots", implements[snapshotview.Source], snapshots.New},
 	{keys.SpaceTab, "ui.tab.space", implements[monitor.Source], screens.NewSpace},
 	{keys.HistoryTab, "ui.tab.history", implements[runhistory.Source], screens.NewHistory},
+	{keys.DrillsTab, "ui.tab.drills", implements[launch.Source], drillsview.New},
+}
+
+// shortcuts are actions of a tab that every other tab offers too.
+var shortcuts = []struct {
+	keys.Binding
+	tab keys.Action
+}{
+	{keys.Binding{Action: keys.Backup, Help: "ui.snapshots.key.backup"}, keys.SnapshotsTab},
+	{keys.Binding{Action: keys.Defrag, Help: "ui.space.key.defrag"}, keys.SpaceTab},
+}
+
+// listShortcuts returns the shortcuts to the other tabs that can be opened now.
+func (m *model) listShortcuts() keys.Map {
+	active, _ := m.findActiveTab()
+	var bindings keys.Map
+	for _, s := range shortcuts {
+		if s.tab != active && slices.ContainsFunc(m.listTabKeys(), func(b keys.Binding) bool { return b.Action == s.tab }) {
+			s.Foot = active == keys.ClusterTab && m.s.Verdict.State == etcdops.ClusterHealthy
+			bindings = append(bindings, s.Binding)
+		}
+	}
+	return bindings
 }
 
 // findActiveTab returns the key of the tab on top. There is none in a drill, and further along the path of a repair.
@@ -70,6 +96,12 @@ func (m *model) listTabKeys() keys.Map {
 
 // switchTab shows a tab. Its screen is kept, so that work which it has started still reports to it.
 func (m *model) switchTab(action keys.Action) tea.Cmd {
+	for _, s := range shortcuts {
+		if s.Action == action {
+			opened := m.switchTab(s.tab)
+			return tea.Batch(opened, m.s.Top().Press(keys.Press{Action: action}))
+		}
+	}
 	active, ok := m.findActiveTab()
 	at := slices.IndexFunc(tabs, func(t tab) bool { return t.action == action })
 	if !ok || at < 0 || action == active {
@@ -98,8 +130,8 @@ func (m *model) renderTabs(w int) string {
 			full, short = append(full, badge), append(short, badge)
 			continue
 		}
-		full = append(full, " "+m.s.T.S(theme.Accent, digit)+" "+m.s.T.S(theme.Dim, label)+" ")
-		short = append(short, m.s.T.S(theme.Accent, digit))
+		full = append(full, markKey(b.Action, " "+m.s.T.S(theme.Accent, digit)+" "+m.s.T.S(theme.Dim, label)+" "))
+		short = append(short, markKey(b.Action, m.s.T.S(theme.Accent, digit)))
 	}
 	if line := strings.Join(full, ""); text.Width(line) <= w {
 		return line

@@ -21,7 +21,7 @@ func TestTakeOverNeedsTheName(t *testing.T) {
 		Holder: engine.Holder{Run: "20261103-140314-rejoin-ab12", Owner: "ann", Host: "laptop"}}
 	d := drive(t, "en", "one-down", 80, 24, func(f *fake) { f.startErr = held })
 	d.toExecute()
-	d.shows("Somebody else holds", "ann on laptop", "Type the cluster's name")
+	d.shows("Another run holds the lock", "ann on laptop", "Type the cluster name")
 	d.pass(time.Second)
 	d.press("enter")
 	if d.m.s.Running {

@@ -23,7 +23,7 @@ func (f *fake) Watch(context.Context, string) (backend.Run, engine.Plan, error) 
 
 func repairedByAnn(f *fake) {
 	f.unfinished = []engine.RunInfo{{
-		ID: "20261103-135500-rejoin-1", Title: msg.Raw("Rejoin etcd1 on master-1"), Started: epoch.Add(-8 * time.Minute),
+		ID: "20261103-135500-rejoin-1", Title: msg.Raw("Replace etcd1 on master-1"), Started: epoch.Add(-8 * time.Minute),
 		Active: true, Changed: true, StageAt: 3, Stages: 9, Stage: msg.Raw("Stop etcd1"),
 		Step: msg.Raw("Stop etcd on master-1"), StepSince: epoch.Add(-time.Minute),
 		Process: engine.Holder{Owner: "ann", PID: 4711, Since: epoch.Add(-8 * time.Minute)},
@@ -35,15 +35,15 @@ func repairedByAnn(f *fake) {
 // leave it. No other repair is recommended.
 func TestRepairUnderWayIsShownFirst(t *testing.T) {
 	d := drive(t, "en", "one-down", 80, 24, repairedByAnn)
-	d.shows("A repair is under way: Rejoin etcd1", "stage 3 of 9", "Stop etcd on master-1", "ann", "Watch that run")
+	d.shows("Repair in progress: Replace etcd1", "step 3 of 9", "Stop etcd on master-1", "ann", "Watch the run")
 	d.pass(2 * time.Second)
 	d.press("down", "enter")
 	d.pass(time.Second)
-	d.shows("1 Cluster", "A repair is under way: Rejoin etcd1", "stage 3 of 9")
-	d.hides("Recommended")
+	d.shows("1 Cluster", "Repair in progress: Replace etcd1", "step 3 of 9")
+	d.hides("Recommended", "recommended", "Replace member")
 	d.press("enter", "enter")
 	d.pass(time.Second)
-	d.shows("step 1/7", "Keep a way back", "read-only")
+	d.shows("step 1/7", "Take a safety snapshot", "read-only")
 	d.hides("pause")
 	if d.m.s.Running {
 		t.Error("the wizard says that it changes things")
@@ -61,11 +61,11 @@ func TestRefusedPlanPromisesNothing(t *testing.T) {
 	d := drive(t, "en", "one-down", 80, 24, nil)
 	d.toDiagnose()
 	d.run(d.m.s.Push(screens.NewReview(d.m.s, engine.Plan{
-		Title: msg.Raw("Roll back run 7"), Kept: msg.Raw("The old data go back into place."), Estimate: 15, Cluster: "nova-prod",
+		Title: msg.Raw("Roll back run 7"), Kept: msg.Raw("The old data is moved back."), Estimate: 15, Cluster: "nova-prod",
 		Guards: []engine.Finding{{ID: "rollback-possible", Result: engine.Block, Reason: msg.Raw("etcd1 was removed")}},
 	}, backend.PlanRequest{Procedure: etcdops.ProcedureRollback, Run: "7"})))
 	d.shows("Roll back run 7", "cannot run", "etcd1 was removed")
-	d.hides("steps", "15 s", "go back into place", "Data loss")
+	d.hides("steps", "15s", "moved back", "Data loss")
 }
 
 // TestOvertakenRunGoes: a run that turns out to be needless is not offered again.
@@ -78,5 +78,5 @@ func TestOvertakenRunGoes(t *testing.T) {
 	d.press("y")
 	d.shows("was repaired without this run")
 	d.press("esc")
-	d.hides("is not finished")
+	d.hides("Unfinished run")
 }

@@ -12,8 +12,8 @@ import (
 
 const module = "github.com/novatui/novatui"
 
-// arrows are the packages of ours that each package may import: the table of
-// docs/architecture.md. Programs (cmd, e2e, docs) may import everything.
+// arrows are the packages of ours that each package may import. docs/architecture.md gives
+// the reasons. Programs (cmd, e2e, docs) may import everything.
 // A folder stands for the packages below it too.
 var arrows = map[string][]string{
 	"session":              {"internal/monitor", "internal/runhistory", "internal/debuglog", "internal/agent/agentfile", "internal/agent/protocol", "ui/backend", "report", "workflows", "workflows/engine", "workflows/onnodes", "etcdops", "etcdops/diagnosis", "etcdops/history", "etcdops/objects", "inventory", "remote", "remote/ssh"},
@@ -120,7 +120,7 @@ func TestArrows(t *testing.T) {
 		if !known {
 			free := []string{"cmd/", "e2e/", "docs/"} // programs and whole-cluster tests
 			if !slices.ContainsFunc(free, func(dir string) bool { return strings.HasPrefix(name+"/", dir) }) {
-				t.Errorf("%s is not in the table of docs/architecture.md: decide what it may import", name)
+				t.Errorf("%s is not in arrows: decide what it may import", name)
 			}
 			continue
 		}

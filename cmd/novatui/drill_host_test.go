@@ -201,4 +201,7 @@ func TestNoShellInASeat(t *testing.T) {
 	if shell, err := b.Shell(t.Context(), "master-1"); err == nil || shell != nil {
 		t.Errorf("%v, %v", shell, err)
 	}
+	if command, err := d.PrepareCommand(t.Context(), "novatui version", "en"); !errors.Is(err, errors.ErrUnsupported) {
+		t.Errorf("%v, %v", command, err)
+	}
 }

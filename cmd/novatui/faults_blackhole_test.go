@@ -129,11 +129,9 @@ func TestFaultBlackHoleKeys(t *testing.T) {
 	f := newFaultLab(t)
 	f.mustBreak("lose-all")
 	s, _, wait := wizardOn(t, f)
-	s.sees(0, time.Minute, "Recommended")
+	s.sees(0, time.Minute, "★ recommended")
 	usual, _ := s.typing(time.Second, "every data directory", "quorum lost", "certain")
-	s.types("\r", "Choose a fix", "CHOOSE")
-	s.types("\r", " MB", "AS OF") // the snapshots
-	s.types("\r", "PLAN")
+	s.types("\r", "Preflight")
 	s.types("\r", "Type the cluster name")
 	s.keys("nova-lab\r")
 	f.awaits("the stage that starts etcd", func(e engine.Event) bool {
@@ -174,8 +172,7 @@ func TestFaultBlackHoleKeys(t *testing.T) {
 	}
 	f.lines["master-3"].BlackHole(false)
 	s.sees(mark, time.Minute, "etcd is healthy")
-	s.types("q", "Quit novatui?")
-	s.keys("\r")
+	s.keys("q")
 	if err := wait(); err != nil {
 		t.Error(err)
 	}

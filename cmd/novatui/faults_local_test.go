@@ -166,9 +166,8 @@ func TestFaultTerminalCloses(t *testing.T) {
 	f := newFaultLab(t)
 	f.mustBreak("corrupt-db", "master-2")
 	s, _, wait := wizardOn(t, f)
-	s.sees(0, time.Minute, "Recommended")
-	s.types("\r", "Choose a fix", "CHOOSE")
-	s.types("\r", "PLAN")
+	s.sees(0, time.Minute, "★ recommended")
+	s.types("\r", "Preflight")
 	s.types("\r", "Type the cluster name")
 	s.keys("nova-lab\r")
 	f.awaits("etcd is being stopped", func(e engine.Event) bool {

@@ -8,7 +8,7 @@ import (
 	"github.com/novatui/novatui/remote"
 )
 
-// TestNodeFromTheWizard: the live log of a node and etcdctl's own tables, on a real
+// TestNodeFromTheWizard: the live log of a node, etcdctl's own tables and another command, on a real
 // terminal; and the wizard leaves its result in the shell behind it.
 func TestNodeFromTheWizard(t *testing.T) {
 	f := newFaultLab(t)
@@ -18,9 +18,11 @@ func TestNodeFromTheWizard(t *testing.T) {
 	s.types("\x7f", "e evidence")
 	s.types("t", "PEER ADDRS", "STATUS")
 	s.types("\x7f", "e evidence")
-	s.types("q", "Quit novatui?")
+	s.types(":runs -o json\r", "Press any key")
+	s.sees(0, time.Second, `"novatui/runs/v1"`)
+	s.types(" ", "e evidence")
 	mark := s.mark()
-	s.keys("\r")
+	s.keys("q")
 	if err := wait(); err != nil {
 		t.Error(err)
 	}

@@ -30,6 +30,8 @@ type program struct {
 	format string
 	// formats are the values of -o that the command has declared with offerFormats.
 	formats []string
+	// commands are the names of the commands that the help lists.
+	commands []string
 	// training is the drill that the wizard shows, nil outside one.
 	training *drill.Training
 	// printer is chosen when first needed: reading the catalogue costs

@@ -47,6 +47,11 @@ func newRoot(p *program) *cobra.Command {
 		newDrill(p), newLab(p), newRehearse(p),
 		newInit(p), newInfo(p), newVersion(p), newCompletion(p), newMan(p),
 	)
+	for _, cmd := range root.Commands() {
+		if !cmd.Hidden {
+			p.commands = append(p.commands, cmd.Name())
+		}
+	}
 	root.SetHelpCommand(newHelp())
 	root.SetHelpCommandGroupID(groupProgram)
 	help := root.HelpFunc()

@@ -25,13 +25,17 @@ import (
 	"github.com/novatui/novatui/ui/backend"
 )
 
-// nodeShell is the operator's own ssh to a node, on a terminal of its own between
-// the real one and ssh. What is typed reaches ssh as it is, Ctrl-C too: to the
-// wizard, and to a repair that goes on in it, it is never a signal.
+// terminalCommand runs a program on a pseudo-terminal of its own. What is typed reaches it as it is, Ctrl-C too: to
+// the wizard, and to a run in it, that is never a signal.
+type terminalCommand struct {
+	p   *program
+	cmd *exec.Cmd
+}
+
+// nodeShell is the operator's own ssh to a node.
 type nodeShell struct {
-	p    *program
+	terminalCommand
 	node string
-	cmd  *exec.Cmd
 	path string // of the record
 }
 
@@ -47,7 +51,7 @@ func (d *desk) Shell(ctx context.Context, node string) (backend.Shell, error) {
 	program, args := cmp.Or(d.p.getenv("SHELL"), "/bin/sh"), []string(nil)
 	if !n.Local {
 		if program, err = exec.LookPath("ssh"); err != nil {
-			return nil, fmt.Errorf("a shell needs the program ssh on this machine: %w", err)
+			return nil, fmt.Errorf("a shell needs ssh on this machine: %w", err)
 		}
 		args = sshArgs(n)
 	}
@@ -57,7 +61,7 @@ func (d *desk) Shell(ctx context.Context, node string) (backend.Shell, error) {
 	}
 	cmd := exec.CommandContext(ctx, program, args...) //nolint:gosec // the arguments are the cluster file's
 	cmd.Env = d.p.env
-	return &nodeShell{p: d.p, node: node, cmd: cmd, path: path}, nil
+	return &nodeShell{terminalCommand: terminalCommand{p: d.p, cmd: cmd}, node: node, path: path}, nil
 }
 
 // shellRecord is where a shell is recorded: with the newest run that was begun here,
@@ -80,9 +84,9 @@ func sshArgs(n remote.Node) []string {
 
 // SetStdin, SetStdout and SetStderr implement backend.Shell: the shell uses the
 // terminal that the program was started on.
-func (s *nodeShell) SetStdin(io.Reader)  {}
-func (s *nodeShell) SetStdout(io.Writer) {}
-func (s *nodeShell) SetStderr(io.Writer) {}
+func (s *terminalCommand) SetStdin(io.Reader)  {}
+func (s *terminalCommand) SetStdout(io.Writer) {}
+func (s *terminalCommand) SetStderr(io.Writer) {}
 
 // Run implements backend.Shell. It returns when the shell has ended.
 func (s *nodeShell) Run() (err error) {
@@ -93,22 +97,34 @@ func (s *nodeShell) Run() (err error) {
 	defer func() { err = errors.Join(err, record.Close()) }()
 	_, _ = fmt.Fprintf(record, "--- %s %s\n", time.Now().Format(time.RFC3339), s.node)
 	_, _ = fmt.Fprintf(s.p.stdout, "\r\n%s\r\n\r\n", output.Wrap(s.p.t("cmd.shell.begins", "node", s.node, "path", s.path), "", output.Width))
+	err = s.run(record)
+	var exit *exec.ExitError
+	if errors.As(err, &exit) && exit.ExitCode() != 255 {
+		return nil // the status of the last command, as a shell ends
+	}
+	if err != nil {
+		return fmt.Errorf("ssh: %w", err)
+	}
+	return nil
+}
 
+// run runs the program to its end, and writes its output to record as plain lines.
+func (s *terminalCommand) run(record io.Writer) (err error) {
 	before, err := term.MakeRaw(int(s.p.stdin.Fd()))
 	if err != nil {
-		return fmt.Errorf("taking the terminal: %w", err)
+		return fmt.Errorf("setting the terminal to raw mode: %w", err)
 	}
 	defer func() { err = errors.Join(err, term.Restore(int(s.p.stdin.Fd()), before)) }()
 	size, err := pty.GetsizeFull(s.p.stdin)
 	if err != nil {
-		return fmt.Errorf("asking for the size of the terminal: %w", err)
+		return fmt.Errorf("reading the terminal size: %w", err)
 	}
 	own, err := pty.StartWithSize(s.cmd, size)
 	if err != nil {
-		return fmt.Errorf("starting ssh: %w", err)
+		return fmt.Errorf("starting %s: %w", s.cmd.Path, err)
 	}
 	defer own.Close()
-	// The wizard's own context ends ssh (Shell), and with ssh ends all of this.
+	// The wizard's own context ends the program, and with it all of this.
 	ctx, ended := context.WithCancel(context.Background())
 	defer ended()
 	lines := &session.LineSplitter{To: func(lines []string) {
@@ -124,18 +140,11 @@ func (s *nodeShell) Run() (err error) {
 		func() { s.resize(ctx, own, size) },
 		func() { defer ended(); err = s.cmd.Wait() },
 	}, func(_ int, do func()) error { do(); return nil })
-	var exit *exec.ExitError
-	if errors.As(err, &exit) && exit.ExitCode() != 255 {
-		return nil // the status of the last command, as a shell ends
-	}
-	if err != nil {
-		return fmt.Errorf("ssh: %w", err)
-	}
-	return nil
+	return err //nolint:wrapcheck // The callers know the program.
 }
 
 // resize hands on the size of the terminal when it changes.
-func (s *nodeShell) resize(ctx context.Context, own *os.File, last *pty.Winsize) {
+func (s *terminalCommand) resize(ctx context.Context, own *os.File, last *pty.Winsize) {
 	look := time.NewTicker(250 * time.Millisecond)
 	defer look.Stop()
 	for {

@@ -70,7 +70,7 @@ func Typing(args []string, run func(args ...string) Answer) (a Answer, typed []s
 	}
 }
 
-// Phrases are those that a refusal names: GUARD=PHRASE, for --override.
+// Phrases are those that a refusal names: CHECK=PHRASE, for --override.
 func Phrases(refusal []byte) []string {
 	var all []string
 	for _, line := range strings.Split(string(refusal), "\n") {

@@ -69,11 +69,14 @@ const (
 	Resume   Action = "resume"
 	Rollback Action = "rollback"
 	Watch    Action = "watch"
+	Rehearse Action = "rehearse"
+	Mouse    Action = "mouse"
 
 	ClusterTab   Action = "cluster-tab"
 	SnapshotsTab Action = "snapshots-tab"
 	SpaceTab     Action = "space-tab"
 	HistoryTab   Action = "history-tab"
+	DrillsTab    Action = "drills-tab"
 )
 
 // strokes are the keys of each action, the one that is shown first.
@@ -133,11 +136,14 @@ var strokes = map[Action][]string{
 	Resume:   {"C"},
 	Rollback: {"U"},
 	Watch:    {"W"},
+	Rehearse: {"T"},
+	Mouse:    {"M"},
 
 	ClusterTab:   {"1"},
 	SnapshotsTab: {"2"},
 	SpaceTab:     {"3"},
 	HistoryTab:   {"4"},
+	DrillsTab:    {"5"},
 }
 
 // Binding is an action that is possible now.

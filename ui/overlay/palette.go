@@ -1,6 +1,7 @@
 package overlay
 
 import (
+	"slices"
 	"strings"
 
 	tea "charm.land/bubbletea/v2"
@@ -19,6 +20,21 @@ type Palette struct {
 	editor  Editor
 	at      int
 	run     func(keys.Action) tea.Cmd
+	// Commands are the names of novatui's commands, and RunCommand runs a line that begins with "novatui" and one of them.
+	Commands   []string
+	RunCommand func(line string) tea.Cmd
+}
+
+// runLine is the action of the entry that runs what was typed as a command.
+const runLine keys.Action = "run-line"
+
+// findCommand returns what was typed as a command line, or nothing if its first word is no command.
+func (p *Palette) findCommand() string {
+	line := strings.TrimPrefix(strings.TrimSpace(p.editor.Value()), "novatui ")
+	if name, _, _ := strings.Cut(line, " "); slices.Contains(p.Commands, name) {
+		return "novatui " + line
+	}
+	return ""
 }
 
 // NewPalette makes a palette over the actions of a screen.
@@ -59,9 +75,12 @@ func (p *Palette) matching() keys.Map {
 	for _, b := range p.actions {
 		if label := p.P.T(b.Help); matches(label) {
 			byLabel = append(byLabel, b)
-		} else if matches(label + " " + p.AllKeys(b.Action)) {
+		} else if matches(label+" "+p.AllKeys(b.Action)) || matches(string(b.Action)) {
 			byKey = append(byKey, b)
 		}
+	}
+	if p.findCommand() != "" {
+		byKey = append(byKey, keys.Binding{Action: runLine})
 	}
 	return append(byLabel, byKey...)
 }
@@ -73,7 +92,9 @@ func (p *Palette) Press(k tea.KeyPressMsg) (bool, tea.Cmd) {
 	case "esc", "ctrl+c":
 		return true, nil
 	case "enter":
-		if p.at < len(found) {
+		if p.at < len(found) && found[p.at].Action == runLine {
+			return true, p.RunCommand(p.findCommand())
+		} else if p.at < len(found) {
 			return true, p.run(found[p.at].Action)
 		}
 		return false, nil
@@ -95,6 +116,9 @@ func (p *Palette) Paste(s string) { p.editor.Insert(s); p.at = 0 }
 // Lines implements Overlay.
 func (p *Palette) Lines(w, h int) []string {
 	out := []string{p.T.S(theme.Accent, ":") + p.editor.View(p.T.Glyph(theme.Caret), w-1)}
+	if len(p.Commands) > 0 && p.editor.Blank() {
+		out[0] = text.Cut(out[0]+"  "+p.T.S(theme.Dim, p.P.T("ui.palette.hint")), w)
+	}
 	found := p.matching()
 	if len(found) == 0 {
 		return append(out, p.T.S(theme.Dim, text.Cut(p.P.T("ui.palette.none"), w)))
@@ -106,7 +130,10 @@ func (p *Palette) Lines(w, h int) []string {
 		if i == p.at {
 			lead, token = p.T.Glyph(theme.Cursor)+" ", theme.Accent
 		}
-		line := lead + text.Left(p.Key(found[i].Action), 10) + " " + p.P.T(found[i].Help)
+		line := lead + "$ " + p.findCommand()
+		if found[i].Action != runLine {
+			line = lead + text.Left(p.Key(found[i].Action), 10) + " " + p.P.T(found[i].Help)
+		}
 		out = append(out, p.T.S(token, text.Cut(line, w)))
 	}
 	return out

@@ -8,6 +8,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows/engine"
@@ -108,6 +109,9 @@ func (s *Session) logTail(n etcdops.NodeFacts, w, most int) []string {
 type tale struct {
 	lines   []toldLine
 	trouble int
+	// processes and errors are as in timeline.Member, for the entire log.
+	processes [][2]time.Time
+	errors    []time.Time
 }
 
 // toldLine is a line as it is shown.
@@ -122,7 +126,8 @@ const mostTelling = 8
 // telling leaves out of a log what only its neighbours explain: stack traces, and
 // what systemd says of the unit, which the card tells in its first line; but of a kill
 // etcd itself says nothing. It is worked out when a log arrives, not when it is drawn.
-func telling(log []etcdops.LogLine) tale {
+// skew is how far the node's clock is ahead.
+func telling(log []etcdops.LogLine, skew time.Duration) tale {
 	var kept []etcdops.LogLine
 	for _, l := range log {
 		ofUnit := l.Unit == "systemd" || strings.Contains(l.Text, ".service: ")
@@ -136,6 +141,21 @@ func telling(log []etcdops.LogLine) tale {
 		tail = append([]etcdops.LogLine{kept[bad]}, tail[1:]...)
 	}
 	told := tale{lines: make([]toldLine, len(tail)), trouble: lastTrouble(tail)}
+	for i, l := range kept {
+		at := l.Time.Add(-skew)
+		switch {
+		case l.Time.IsZero():
+			continue
+		case l.PID == 0 || l.Unit == "kernel" || l.Unit == "systemd":
+		case len(told.processes) > 0 && kept[i-1].PID == l.PID:
+			told.processes[len(told.processes)-1][1] = at
+		default:
+			told.processes = append(told.processes, [2]time.Time{at, at})
+		}
+		if trouble(l.Text) {
+			told.errors = append(told.errors, at)
+		}
+	}
 	for i, l := range tail {
 		stamp := "        "
 		if !l.Time.IsZero() {
@@ -259,40 +279,23 @@ func (s *Session) apis() (ok, asked int) {
 	return ok, asked
 }
 
-// causes lists what is wrong on a node, or with the cluster, each with its
-// best evidence; at most n lines of evidence each.
-func (s *Session) causes(node string, w, n int) []string {
-	var out []string
-	for _, c := range s.Verdict.Causes {
-		if c.Node != node && c.Node != "" {
-			continue
-		}
-		out = append(out, s.causeTitle(c, w))
-		for i, e := range c.Evidence {
-			if i >= n {
-				out = append(out, s.T.S(theme.Dim, text.Cut("    "+s.P.T("ui.more-evidence", "n", len(c.Evidence)-n), w)))
-				break
-			}
-			out = append(out, s.evidenceLine(e, w))
-		}
-	}
-	return out
-}
-
 func (s *Session) causeTitle(c etcdops.Cause, w int) string {
 	title := s.P.S(c.Title)
 	if title == "" {
 		title = text.Clean(c.ID)
 	}
-	return text.Cut(s.T.S(theme.Strong, title)+s.T.S(theme.Dim, "  "+s.P.Or("ui.confidence."+string(c.Confidence), string(c.Confidence))), w)
+	dots := strings.Repeat("●", c.Confidence.Weight()) + strings.Repeat("○", etcdops.Certain.Weight()-c.Confidence.Weight())
+	return text.Cut(s.T.S(theme.Strong, title)+s.T.S(theme.Dim, "  "+dots+" "+s.P.Or("ui.confidence."+string(c.Confidence), string(c.Confidence))), w)
 }
 
-func (s *Session) evidenceLine(e etcdops.Evidence, w int) string {
+// renderEvidence returns a line of evidence behind its source, in at most two rows.
+func (s *Session) renderEvidence(e etcdops.Evidence, w int) []string {
 	where := e.Source
 	if e.Line > 0 {
 		where += ":" + strconv.Itoa(e.Line)
 	}
-	return text.Cut("    "+s.T.S(theme.Dim, text.Clean(where)+"  ")+s.T.S(theme.Command, text.Clean(text.Compact(e.Text))), w)
+	where = text.Clean(where) + "  "
+	return widget.Hang(s.T.S(theme.Dim, where), s.para(theme.Command, msg.Raw(text.Compact(e.Text)), w-text.Width(where), 2))
 }
 
 // guardLines lists findings: what blocks first, then warnings, then the rest.

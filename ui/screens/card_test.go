@@ -18,7 +18,7 @@ func TestCardShowsTheKill(t *testing.T) {
 			etcdops.LogLine{Unit: "systemd", Text: "etcd.service: Main process exited, code=killed, status=9/KILL"},
 			etcdops.LogLine{Unit: "systemd", Text: "etcd.service: Failed with result 'signal'."})
 	}
-	told := telling(log)
+	told := telling(log, 0)
 	if last := told.lines[len(told.lines)-1]; len(told.lines) != 6 || !last.bad || !strings.Contains(last.text, "code=killed") {
 		t.Errorf("%+v", told)
 	}

@@ -10,26 +10,31 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
-	"github.com/novatui/novatui/ui/overlay"
-	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
-// Choose offers the procedures, the best first, with what speaks against each.
+// Choose offers the procedures, the best first. It is the Fix panel of a broken cluster, and a screen of its own for a
+// healthy one.
 type Choose struct {
-	s    *Session
-	on   etcdops.Procedure // under the cursor
-	pane int               // 0 procedures, 1 nodes, 2 snapshots
+	s     *Session
+	owner Screen            // the screen that shows it
+	on    etcdops.Procedure // under the cursor; empty for the recommended one
+	pane  int               // 0 procedures, 1 nodes, 2 snapshots
 
 	picked map[etcdops.Procedure]map[string]bool // nodes chosen by the operator
 	nodeAt int
 
 	snapshots []etcdops.Snapshot
 	snapErr   error
+	snapAsked bool
 	snapDone  bool
 	snapAt    int
+	snapMoved bool // by the operator
+	// enterWhenListed repeats an enter that came before the snapshots were listed.
+	enterWhenListed bool
 
 	all bool // also what is not possible
 
@@ -39,12 +44,14 @@ type Choose struct {
 
 type (
 	planned struct {
+		by   *Choose
 		n    int
 		plan engine.Plan
 		err  error
 		req  backend.PlanRequest
 	}
 	snapshotsListed struct {
+		by    *Choose
 		files []etcdops.Snapshot
 		err   error
 	}
@@ -52,11 +59,16 @@ type (
 
 // NewChoose makes the screen.
 func NewChoose(s *Session) *Choose {
-	c := &Choose{s: s, picked: map[etcdops.Procedure]map[string]bool{}}
+	c := newFixPanel(s, nil)
+	c.owner = c
 	if first, ok := c.current(); ok {
 		c.on = first.Procedure
 	}
 	return c
+}
+
+func newFixPanel(s *Session, owner Screen) *Choose {
+	return &Choose{s: s, owner: owner, picked: map[etcdops.Procedure]map[string]bool{}}
 }
 
 // Step implements Screen.
@@ -69,38 +81,56 @@ func (c *Choose) About() msg.Msg { return msg.M("ui.choose.about") }
 func (c *Choose) Place() msg.Msg { return msg.Msg{} }
 
 // Init implements Screen.
-func (c *Choose) Init() tea.Cmd {
-	return c.s.Do(func(ctx context.Context) tea.Msg {
-		files, err := c.s.Back.Snapshots(ctx)
-		return snapshotsListed{files: files, err: err}
-	})
-}
+func (c *Choose) Init() tea.Cmd { return c.listSnapshots() }
 
 // Update implements Screen.
 func (c *Choose) Update(m tea.Msg) tea.Cmd {
 	switch m := m.(type) {
 	case Tick:
-		if c.s.Top() == Screen(c) && c.planning == 0 {
+		if c.s.Top() == c.owner && c.planning == 0 {
 			return c.s.Refresh()
 		}
+	case FactsCollected:
+		if c.pane == 0 && !c.snapMoved && c.snapDone { // The list follows the diagnosis until the operator opens it.
+			c.snapAsked = false
+		}
+		if a, ok := c.current(); ok && !slices.Contains(c.panes(a), c.pane) {
+			c.pane = 0
+		}
+		return c.listSnapshots()
 	case snapshotsListed:
-		c.snapDone, c.snapErr, c.snapshots = true, m.err, m.files
-		etcdops.SortSnapshots(c.snapshots)
-		c.snapAt = max(0, slices.IndexFunc(c.snapshots, func(f etcdops.Snapshot) bool {
-			return f.Node+":"+f.Path == c.s.Verdict.Recommended.Snapshot
-		}))
+		if m.by == c {
+			return c.takeSnapshots(m)
+		}
+	case zone.Target:
+		c.click(m)
+		return c.listSnapshots()
 	case planned:
-		if m.n != c.planning {
-			return nil // the operator has gone on to something else
+		if m.by == c && m.n == c.planning {
+			return c.showPlan(m)
 		}
-		c.planning = 0
-		if m.err != nil {
-			c.s.Open(refusal(c.s, msg.M("ui.choose.plan-failed", "procedure", procedureName(m.req.Procedure)), m.err))
-			return nil
-		}
+	}
+	return nil
+}
+
+func (c *Choose) showPlan(m planned) tea.Cmd {
+	switch c.planning = 0; {
+	case c.s.Top() != c.owner: // The operator has opened something else.
+	case m.err != nil:
+		c.s.Open(refusal(c.s, msg.M("ui.choose.plan-failed", "procedure", procedureName(m.req.Procedure)), m.err))
+	default:
 		return c.s.Push(NewReview(c.s, m.plan, m.req))
 	}
 	return nil
+}
+
+func (c *Choose) click(t zone.Target) {
+	if t.Kind == zone.Row {
+		c.pane = 0
+	}
+	if a, ok := c.current(); ok && (t.Kind == zone.Row || t.Kind == zone.Option && c.pane != 0) {
+		c.pick(a, t.Index)
+	}
 }
 
 // options are the assessed procedures: the recommended one first, then what
@@ -206,12 +236,6 @@ func (c *Choose) panes(a backend.Assessed) []int {
 	return []int{0}
 }
 
-// towardsSnapshots reports whether enter goes to the list of snapshots: the snapshot is
-// chosen in sight, never by default alone.
-func (c *Choose) towardsSnapshots(a backend.Assessed) bool {
-	return a.Procedure == etcdops.ProcedureRestore && c.pane == 0 && len(c.snapshots) > 0
-}
-
 // Keys implements Screen.
 func (c *Choose) Keys() keys.Map {
 	a, ok := c.current()
@@ -229,27 +253,21 @@ func (c *Choose) Keys() keys.Map {
 		enter = "ui.key.snapshots"
 	}
 	m := keys.Map{{Action: keys.Enter, Help: enter, Foot: true}}
-	if len(c.panes(a)) > 1 && !c.towardsSnapshots(a) {
-		help := "ui.key.nodes"
-		if a.Procedure == etcdops.ProcedureRestore {
-			help = "ui.key.snapshots"
-		}
-		m = append(m, keys.Binding{Action: keys.NextPane, Help: help, Foot: true})
-	}
 	if c.pane == 1 {
 		m = append(m, keys.Binding{Action: keys.Toggle, Help: "ui.key.toggle", Foot: true})
 	}
-	return append(m,
-		keys.Binding{Action: keys.Guards, Help: "ui.key.guards", Foot: true},
-		keys.Binding{Action: keys.Runbook, Help: "ui.key.runbook", Foot: true}, back,
-		keys.Binding{Action: keys.More, Help: "ui.key.impossible"},
-		keys.Binding{Action: keys.Evidence, Help: "ui.key.evidence"},
-		keys.Binding{Action: keys.Again, Help: "ui.key.lookagain"},
-		keys.Binding{Action: keys.Pick, Help: "ui.key.pickitem"},
-		keys.Binding{Action: keys.Up, Quiet: true}, keys.Binding{Action: keys.Down, Quiet: true},
-		keys.Binding{Action: keys.Right, Quiet: true}, keys.Binding{Action: keys.Left, Quiet: true},
-		keys.Binding{Action: keys.PrevPane, Quiet: true},
-	)
+	m = append(m, keys.Map{
+		{Action: keys.Down, Help: "ui.incident.key.select", Foot: len(c.options()) > 1 || c.pane != 0}, {Action: keys.NextPane, Help: "ui.incident.key.focus"},
+		{Action: keys.Guards, Help: "ui.key.guards"}, {Action: keys.Runbook, Help: "ui.key.runbook", Foot: true}, {Action: keys.More, Help: "ui.key.impossible"},
+		{Action: keys.Up, Quiet: true}, {Action: keys.PrevPane, Quiet: true},
+	}...)
+	if c.owner != Screen(c) {
+		return m
+	}
+	return append(m, keys.Map{
+		back, {Action: keys.Evidence, Help: "ui.key.evidence"}, {Action: keys.Again, Help: "ui.key.lookagain"},
+		{Action: keys.Pick, Help: "ui.key.pickitem"}, {Action: keys.Right, Quiet: true}, {Action: keys.Left, Quiet: true},
+	}...)
 }
 
 // Press implements Screen.
@@ -279,29 +297,31 @@ func (c *Choose) Press(p keys.Press) tea.Cmd {
 	case keys.Guards:
 		c.s.Open(c.guards(a))
 	case keys.Runbook:
-		c.s.Open(c.s.runbook(a.Procedure))
+		c.s.Open(c.describe(a))
 	case keys.Evidence:
 		c.s.Open(c.causes())
 	case keys.Again:
-		return tea.Batch(c.s.LookAgain(), c.Init())
+		c.pane, c.snapMoved = 0, false
+		return c.s.LookAgain()
 	case keys.Enter, keys.Right:
 		return c.enter(a)
 	}
-	return nil
+	return c.listSnapshots()
 }
 
 func (c *Choose) back() tea.Cmd {
-	if c.pane != 0 {
-		c.pane = 0
-		return nil
+	pending := c.planning != 0 || c.enterWhenListed
+	if c.pane == 0 && (!pending || c.owner == Screen(c)) {
+		c.s.Pop()
 	}
-	c.planning = 0
-	c.s.Pop()
+	c.pane, c.planning, c.enterWhenListed = 0, 0, false
 	return nil
 }
 
 func (c *Choose) nextPane(a backend.Assessed) {
 	panes := c.panes(a)
+	c.on = a.Procedure
+	c.nodeAt = max(0, slices.IndexFunc(c.s.NodeNames(), func(n string) bool { return slices.Contains(c.nodes(a), n) }))
 	c.pane = panes[(slices.Index(panes, c.pane)+1)%len(panes)]
 }
 
@@ -314,11 +334,11 @@ func (c *Choose) move(down bool) {
 	switch c.pane {
 	case 0:
 		list := c.options()
-		c.on = list[bounded(c.at(list), len(list))].Procedure
+		c.on, c.enterWhenListed = list[bounded(c.at(list), len(list))].Procedure, false
 	case 1:
 		c.nodeAt = bounded(c.nodeAt, len(c.s.Info.Nodes))
 	case 2:
-		c.snapAt = bounded(c.snapAt, len(c.snapshots))
+		c.snapAt, c.snapMoved = bounded(c.snapAt, len(c.snapshots)), true
 	}
 }
 
@@ -330,7 +350,7 @@ func (c *Choose) pick(a backend.Assessed, i int) {
 		c.nodeAt = i
 		c.toggle(a, c.s.NodeNames()[i])
 	case c.pane == 2 && i < len(c.snapshots):
-		c.snapAt = i
+		c.snapAt, c.snapMoved = i, true
 	}
 }
 
@@ -344,16 +364,22 @@ func (c *Choose) enter(a backend.Assessed) tea.Cmd {
 	case a.Verdict == backend.Blocked:
 		c.s.Open(c.guards(a))
 		return nil
+	case a.Procedure == etcdops.ProcedureRestore && !c.snapDone:
+		c.on, c.enterWhenListed = a.Procedure, true
+		return c.listSnapshots()
+	case a.Procedure == etcdops.ProcedureRestore && c.snapErr != nil:
+		c.s.Flash(errText(c.snapErr))
+		return nil
 	case a.Procedure == etcdops.ProcedureRestore && len(c.snapshots) == 0:
 		c.s.Flash(msg.M("ui.choose.nosnapshot"))
 		return nil
 	case c.towardsSnapshots(a):
-		c.pane = 2
+		c.on, c.pane = a.Procedure, 2
 		return nil
 	}
 	req := backend.PlanRequest{Procedure: a.Procedure, Nodes: c.nodes(a), Gone: a.Gone}
 	if choosesNodes(a.Procedure) && len(req.Nodes) == 0 {
-		c.pane = 1
+		c.on, c.pane = a.Procedure, 1
 		c.s.Flash(msg.M("ui.choose.nonode"))
 		return nil
 	}
@@ -366,35 +392,6 @@ func (c *Choose) enter(a backend.Assessed) tea.Cmd {
 	n := c.asked
 	return c.s.Do(func(ctx context.Context) tea.Msg {
 		plan, err := c.s.Back.Plan(ctx, req)
-		return planned{n: n, plan: plan, err: err, req: req}
-	})
-}
-
-// guards opens one procedure with all its guards.
-func (c *Choose) guards(a backend.Assessed) overlay.Overlay {
-	return overlay.NewViewer(c.s.Kit, msg.M("ui.guards.of", "procedure", procedureName(a.Procedure)), func(w int) []string {
-		return c.s.withGrounds(c.s.assessment(a, w), a.Nodes, w)
-	})
-}
-
-// handiwork opens what a person has to do, with the causes that say it more exactly.
-func (c *Choose) handiwork(p etcdops.Procedure) overlay.Overlay {
-	return overlay.NewViewer(c.s.Kit, procedureName(p), func(w int) []string {
-		out := c.s.runbookLines(p, w)
-		if causes := c.s.groundsOf(nil, w); len(causes) > 0 {
-			out = append(append(out, ""), causes...)
-		}
-		return out
-	})
-}
-
-// causes opens everything that is wrong, with what to do about it.
-func (c *Choose) causes() overlay.Overlay {
-	return overlay.NewViewer(c.s.Kit, msg.M("ui.causes.title"), func(w int) []string {
-		out := c.s.groundsOf(nil, w)
-		if len(out) == 0 {
-			return c.s.para(theme.Plain, msg.M("ui.causes.none"), w, 3)
-		}
-		return out
+		return planned{by: c, n: n, plan: plan, err: err, req: req}
 	})
 }

@@ -1,19 +1,22 @@
 package screens
 
 import (
+	"fmt"
+	"math"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/ui/internal/planview"
+	"github.com/novatui/novatui/ui/internal/widget"
+	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
+	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows"
-	"github.com/novatui/novatui/workflows/engine"
 )
 
 // Coach implements Screen.
@@ -30,7 +33,7 @@ func (c *Choose) Coach() msg.Msg {
 	if way, ok := c.s.wayIfGone(); ok && a.Procedure == way {
 		return msg.M("ui.coach.gone-chosen")
 	} else if ok {
-		return msg.M("ui.coach.choose-gone", "procedure", procedureName(way))
+		return msg.M("ui.coach.choose-gone", "procedure", c.s.nameFix(way))
 	}
 	best := c.options()[0]
 	if byHand(a.Procedure) || best.Procedure == etcdops.ProcedureNone {
@@ -38,214 +41,192 @@ func (c *Choose) Coach() msg.Msg {
 	}
 	switch {
 	case best.Procedure != a.Procedure && c.pane != 0:
-		return msg.M("ui.coach.choose-other-list", "procedure", procedureName(best.Procedure))
+		return msg.M("ui.coach.choose-other-list", "procedure", c.s.nameFix(best.Procedure))
 	case best.Procedure != a.Procedure:
-		return msg.M("ui.coach.choose-other", "procedure", procedureName(best.Procedure))
-	case a.Procedure == etcdops.ProcedureRestore && c.pane != 2:
+		return msg.M("ui.coach.choose-other", "procedure", c.s.nameFix(best.Procedure))
+	case c.towardsSnapshots(a):
 		return msg.M("ui.coach.snapshot")
-	case a.Procedure == etcdops.ProcedureRestore:
+	case c.pane == 2:
 		return msg.M("ui.coach.snapshot-chosen")
 	}
-	return msg.M("ui.coach.choose", "procedure", procedureName(a.Procedure))
+	return msg.M("ui.coach.choose", "procedure", c.s.nameFix(a.Procedure))
 }
 
 // Lines implements Screen.
-func (c *Choose) Lines(w, h int) []string {
+func (c *Choose) Lines(w, h int) []string { return c.buildPanel(w, h, true).Render(c.s.T, w, h) }
+
+// buildPanel returns the Fix panel for w by h cells: the procedures side by side, and the selected one in detail.
+func (c *Choose) buildPanel(w, h int, focused bool) widget.Panel {
+	s := c.s
+	panel := widget.Panel{Title: s.P.T("ui.incident.fix"), Note: s.formatKey(keys.Guards, "ui.key.guards"), Focused: focused}
+	w, h = w-widget.PanelFrame, h-2
 	a, ok := c.current()
-	if !ok {
-		return c.s.pack(h, block{lines: c.s.para(theme.Strong, msg.M("ui.choose.none"), w, 3)})
+	if _, half := s.halfDone(); half && c.owner != Screen(c) {
+		panel.Lines = s.pack(h, block{lines: s.renderUnfinished(w), rank: 1, min: 1, width: w})
+		return panel
+	} else if !ok {
+		panel.Lines = s.para(theme.Strong, msg.M("ui.choose.none"), w, 3)
+		return panel
 	}
-	head := c.s.para(theme.Strong, msg.M("ui.choose.head"), w, 2)
-	if c.planning != 0 {
-		head = []string{c.s.T.Status(theme.Busy, theme.Accent, text.Cut(c.s.P.T("ui.choose.planning", "procedure", procedureName(a.Procedure)), w-3))}
+	if c.planning != 0 || c.enterWhenListed {
+		panel.Note = s.T.Status(theme.Busy, theme.Accent, s.P.T("ui.incident.planning"))
 	}
-	if w >= wideFrom {
-		lw := (w - 4) / 2
-		rw := w - lw - 4
-		right := append(c.detail(a, rw, h-3), "")
-		right = append(right, c.s.runbookSteps(a.Procedure, rw)...)
-		if against := failing(a.Guards); len(against) > 0 {
-			right = append(append(right, ""), c.s.guardLines(against, false, rw)...)
-		}
-		return c.s.pack(h, block{lines: head}, block{lines: columns(c.list(lw), c.s.shorten(right, h-len(head)-1), lw, 4), rank: 1})
+	if !byHand(a.Procedure) { // It is the argument of `novatui plan`.
+		panel.Title += "  " + s.T.S(theme.Dim, string(a.Procedure))
 	}
-	list := c.list(w)
-	return c.s.pack(h, block{lines: head, rank: 3}, block{lines: list}, block{lines: c.detail(a, w, h-len(list)-3), rank: 1, min: 1})
+	list, cut := c.renderProcedures(w, max(2, h-3))
+	reason := block{lines: s.para(theme.Plain, s.explainFix(a), w, wholeText), rank: 1, min: 1, width: w}
+	remarks := block{lines: s.renderRemarks(w), rank: 2, min: 1, width: w}
+	if c.pane != 0 { // The open list needs the space.
+		list, cut = c.renderProcedures(w, 2)
+		reason.min, remarks.min = 0, 0
+	}
+	if cut {
+		panel.Title += s.T.S(theme.Dim, fmt.Sprintf("  %d/%d", c.at(c.options())+1, len(c.options())))
+	}
+	if commands := s.listFixCommands(); byHand(a.Procedure) && len(commands) > 0 {
+		panel.Open = true
+		panel.Lines = s.pack(h, block{lines: list}, reason, s.fitCommands(w, h-len(list)-len(reason.lines)), remarks)
+		return panel
+	}
+	var steps []string
+	if w >= detailFrom && h >= minPanelHeight && a.Verdict != backend.Blocked {
+		steps = s.runbookSteps(a.Procedure, w)
+	}
+	target := block{lines: c.renderTarget(a, w, h-len(list)-reason.min)}
+	panel.Lines = s.pack(h, block{lines: list}, reason, target, remarks, block{lines: steps, rank: 3, whole: true})
+	return panel
 }
 
-// failing are the findings that speak against something.
-func failing(findings []engine.Finding) []engine.Finding {
-	return slices.DeleteFunc(slices.Clone(findings), func(f engine.Finding) bool { return f.Result == engine.Pass })
+// nameFix returns what the Fix panel calls a procedure.
+func (s *Session) nameFix(p etcdops.Procedure) string {
+	if p == etcdops.ProcedureNone && s.Verdict.State != etcdops.ClusterHealthy {
+		return s.P.T("ui.incident.wait")
+	}
+	return s.P.Or("ui.purpose."+string(p), s.P.S(procedureName(p)))
 }
 
-// list is a line for each procedure: its name, whether it may be done, what it is for and how long it takes.
-func (c *Choose) list(w int) []string {
-	list := c.options()
-	wide, words, at := 0, text.Width(c.s.P.T("ui.verdict.recommended")), c.at(list)
-	for _, a := range list {
-		wide = max(wide, text.Width(c.s.P.S(procedureName(a.Procedure))))
-		words = max(words, text.Width(c.s.verdictWord(a)))
-	}
-	out := make([]string, 0, len(list)+1)
-	for i, a := range list {
-		token := theme.Plain
-		if i == at {
-			token = theme.Strong
-			if c.pane == 0 {
-				token = theme.Accent
-			}
-		}
-		l, word := c.s.verdictLook(a), c.s.verdictWord(a)
-		if byHand(a.Procedure) {
-			l, word = look{theme.Cursor, theme.Accent}, c.s.P.T("ui.verdict.byhand")
-		}
-		if a.Procedure == c.s.Verdict.Recommended.Procedure && a.Verdict != backend.Blocked {
-			word = c.s.P.T("ui.verdict.recommended")
-		}
-		verdict := c.s.T.Status(l.mark, l.token, word)
-		if a.Procedure == etcdops.ProcedureNone {
-			verdict = ""
-		}
-		line := c.s.cursor(i == at && c.pane == 0) + c.s.T.S(token, text.Left(c.s.P.S(procedureName(a.Procedure)), wide)) +
-			"  " + text.Left(verdict, words+3) + "  "
-		out = append(out, text.Cut(line+c.s.T.S(theme.Dim, c.purpose(a, w-text.Width(line))), w))
-	}
+// renderProcedures returns a row for each procedure with its cost, in at most h lines around the selected one, and
+// reports whether rows are left out.
+func (c *Choose) renderProcedures(w, h int) (lines []string, cut bool) {
+	s, list := c.s, c.options()
+	cols := make([]column, 4)
 	if hidden := len(c.ranked()) - len(list); hidden > 0 {
-		out = append(out, c.s.T.S(theme.Dim, text.Cut("  "+c.s.P.T("ui.choose.hidden", "n", hidden, "key", c.s.Key(keys.More)), w)))
+		cols[3].title = s.P.T("ui.choose.hidden", "n", hidden, "key", s.Key(keys.More))
 	}
-	return out
-}
-
-// purpose says in some words what a procedure is for, and how long it takes where that fits into w cells: half of
-// a number would be another one.
-func (c *Choose) purpose(a backend.Assessed, w int) string {
-	what := c.s.P.Or("ui.purpose."+string(a.Procedure), "")
-	if takes := workflows.Takes(a.Procedure, c.s.Facts, len(c.nodes(a))); takes > 0 && what != "" {
-		if both := c.s.P.T("ui.choose.takes", "what", what, "d", c.s.P.Duration(takes)); text.Width(both) <= w {
-			return both
+	rows := make([][]cell, len(list))
+	for i, a := range list {
+		l, word := s.verdictLook(a), s.verdictWord(a)
+		if a.Procedure == s.Verdict.Recommended.Procedure && a.Verdict != backend.Blocked {
+			l, word = look{theme.Leader, theme.Accent}, s.P.T("ui.verdict.recommended")
+		}
+		rows[i] = []cell{{text: s.nameFix(a.Procedure)}, {}, {}, {s.T.Glyph(l.mark) + " " + word, l.token}}
+		if byHand(a.Procedure) || a.Verdict == backend.Blocked {
+			continue
+		}
+		cols[1], cols[2] = column{title: s.P.T("ui.incident.col.loss")}, column{title: s.P.T("ui.incident.col.takes"), right: true, drop: 1}
+		rows[i][1] = c.describeLoss(a)
+		if takes := workflows.Takes(a.Procedure, s.Facts, len(c.nodes(a))); takes > 0 {
+			rows[i][2].text = "~" + s.P.Duration(takes)
 		}
 	}
-	return what
+	lines = s.renderList(zone.Row, cols, rows, c.at(list), w)
+	first := 1 + max(0, c.at(list)-(h-2))
+	return slices.Concat(lines[:1], lines[first:min(len(lines), first+h-1)]), len(lines) > h
 }
 
-// detail is what the chosen procedure does, on which nodes, from what.
-func (c *Choose) detail(a backend.Assessed, w, h int) []string {
-	out := c.s.para(theme.Plain, msg.M(c.s.runbookID(a.Procedure)), w, max(2, h/3))
-	if r := c.s.Verdict.Recommended; !a.Why.Zero() && a.Procedure != r.Procedure {
-		why := strings.TrimRight(c.s.P.S(a.Why), ".") // some are sentences, others parts of one
-		out = append(out, c.s.para(theme.Plain, msg.M("ui.choose.why", "why", why), w, 4)...)
-	} else if a.Procedure == r.Procedure { // what speaks against it is in the plan
-		out = append(out, c.s.para(theme.Plain, r.Why, w, 4)...)
+// describeLoss returns what a procedure would lose by the present facts. The plan says it exactly.
+func (c *Choose) describeLoss(a backend.Assessed) cell {
+	p := c.s.P
+	snapshot, found := c.findSnapshot()
+	switch _, otherNodes := c.picked[a.Procedure]; {
+	case a.Procedure == etcdops.ProcedureRestore && found && !snapshot.Time().IsZero():
+		return cell{p.T("ui.incident.loss.since", "d", p.Age(c.s.Now().Sub(snapshot.Time()))), theme.Warn}
+	case planview.HasCertainLoss(a.Lost):
+		return cell{p.T("ui.plan.loss.yes"), theme.Bad}
+	case a.Procedure == etcdops.ProcedureRestore || len(a.Stages) == 0 || otherNodes || len(a.Lost) > 0:
+		return cell{p.T("ui.plan.unknown"), theme.Warn}
 	}
-	if !byHand(a.Procedure) && a.Procedure != etcdops.ProcedureBackup { // which chooses one master itself
-		out = append(out, "")
-		out = append(out, c.nodeLines(a, w)...)
-	}
-	if a.Procedure == etcdops.ProcedureRestore {
-		out = append(out, "")
-		out = append(out, c.snapshotLines(w, max(3, h-len(out)))...)
-	}
-	return out
+	return cell{p.T("ui.incident.loss.none"), theme.Good}
 }
 
-func (c *Choose) nodeLines(a backend.Assessed, w int) []string {
-	if !choosesNodes(a.Procedure) {
-		return c.s.para(theme.Plain, msg.M("ui.choose.allnodes"), w, 2)
+// renderTarget returns the nodes or the snapshot that a procedure would use: one line, or the list to choose from.
+func (c *Choose) renderTarget(a backend.Assessed, w, h int) []string {
+	s := c.s
+	summarize := func(label, value string) []string {
+		label, change := s.T.S(theme.Dim, s.P.T(label))+"  ", s.formatKey(keys.NextPane, "ui.incident.key.change")
+		return []string{widget.Spread(label+text.End(text.Clean(value), w-text.Width(label+change)-2), change, w)}
 	}
-	out := []string{c.s.T.S(theme.Dim, text.Cut(c.s.P.T("ui.choose.nodes"), w))}
-	chosen := c.nodes(a)
+	snapshot, found := c.findSnapshot()
+	switch {
+	case byHand(a.Procedure) || a.Verdict == backend.Blocked:
+	case a.Procedure == etcdops.ProcedureRestore && c.pane == 0 && found && len(c.snapshots) > 0 && snapshot.Trusted():
+		return summarize("ui.plan.source", snapshot.Node+":"+folderOf(snapshot))
+	case a.Procedure == etcdops.ProcedureRestore:
+		return c.snapshotLines(w, max(2, h))
+	case c.pane == 1:
+		return c.renderNodes(a, w, h)
+	case choosesNodes(a.Procedure):
+		return summarize("ui.plan.nodes", strings.Join(c.nodes(a), ", "))
+	}
+	return nil
+}
+
+func (c *Choose) renderNodes(a backend.Assessed, w, h int) []string {
+	var rows []string
 	for i, n := range c.s.Info.Nodes {
-		box, token := "[ ] ", theme.Plain
-		if slices.Contains(chosen, n.Name) {
-			box, token = "[x] ", theme.Strong
+		line := "[ ] "
+		if slices.Contains(c.nodes(a), n.Name) {
+			line = "[x] "
 		}
-		here := c.pane == 1 && i == c.nodeAt
-		if here {
-			token = theme.Accent
-		}
-		line := c.s.cursor(here) + c.s.T.S(token, box+text.Left(n.Name, 14)) + "  "
+		line += text.Left(n.Name, 14) + "  "
 		if v, ok := c.s.Verdict.MemberOn(n.Name); ok {
-			line += text.Left(c.s.memberName(n.Name), 10) + "  " + c.s.status(v.State, n.Name)
+			line += c.s.status(v.State, n.Name)
 		}
-		out = append(out, text.Cut(line, w))
+		rows = append(rows, widget.ListRow(c.s.T, zone.Target{Kind: zone.Option, Index: i}, i == c.nodeAt, line, w))
 	}
-	return out
+	return append([]string{c.s.T.S(theme.Dim, c.s.P.T("ui.choose.nodes"))}, c.s.window(rows, c.nodeAt, max(1, h-1))...)
 }
 
-// lacks is how many changes of the newest data a copy does not have; nothing where nobody knows.
-func lacks(f etcdops.Snapshot) cell {
-	switch {
-	case f.Lacks.Changes > 0:
-		return cell{strconv.FormatInt(f.Lacks.Changes, 10), theme.Warn}
-	case f.Condition == history.Whole && f.Kind == history.Data:
-		return cell{text: "0"}
+// guards opens one procedure with all its guards.
+func (c *Choose) guards(a backend.Assessed) overlay.Overlay {
+	if byHand(a.Procedure) {
+		return c.s.allGuards()
 	}
-	return cell{"–", theme.Dim}
+	return overlay.NewViewer(c.s.Kit, msg.M("ui.guards.of", "procedure", procedureName(a.Procedure)), func(w int) []string {
+		return c.s.withGrounds(c.s.assessment(a, w), a.Nodes, w)
+	})
 }
 
-// folderOf is the path of a copy, or of the data directory that it is in: all databases have one name.
-func folderOf(f etcdops.Snapshot) string { return strings.TrimSuffix(f.Path, "/member/snap/db") }
+// describe opens all that the panel says of a procedure, uncut, and its steps.
+func (c *Choose) describe(a backend.Assessed) overlay.Overlay {
+	return overlay.NewViewer(c.s.Kit, msg.M("ui.runbook.title", "procedure", procedureName(a.Procedure)), func(w int) []string {
+		var reason []string
+		if m := c.s.explainFix(a); m.ID != c.s.runbookID(a.Procedure) {
+			reason = c.s.para(theme.Plain, m, w, wholeText)
+		}
+		return c.s.pack(math.MaxInt, block{lines: reason}, block{lines: c.s.renderRemarks(w)}, block{lines: c.s.runbookLines(a.Procedure, w)})
+	})
+}
 
-// snapshotLines lists what a restore can start from, the newest first, and last those
-// that somebody else could have written.
-func (c *Choose) snapshotLines(w, h int) []string {
-	switch {
-	case c.snapErr != nil:
-		return c.s.para(theme.Bad, errText(c.snapErr), w, 2)
-	case !c.snapDone:
-		return []string{c.s.T.Status(theme.Busy, theme.Accent, text.Cut(c.s.P.T("ui.choose.snapshots-looking"), w-3))}
-	case len(c.snapshots) == 0:
-		return c.s.para(theme.Warn, msg.M("ui.choose.nosnapshot"), w, 2)
-	}
-	cols := []column{
-		{title: c.s.P.T("ui.col.age"), right: true, min: 8},
-		{title: c.s.P.T("ui.col.node")},
-		{title: c.s.P.T("ui.col.size"), right: true},
-		{title: c.s.P.T("ui.col.nova"), drop: 3},
-		{title: c.s.P.T("ui.col.k8s"), drop: 4},
-		{title: c.s.P.T("ui.col.taken"), drop: 5},
-	}
-	// How much newer data there are is known where the copies were compared.
-	compared := slices.ContainsFunc(c.snapshots, func(f etcdops.Snapshot) bool { return f.Lacks.Changes > 0 })
-	if compared {
-		cols = append(cols, column{title: c.s.P.T("ui.col.lacks"), right: true})
-	}
-	cols = append(cols, column{title: c.s.P.T("ui.col.path"), path: true})
-	doubts := slices.ContainsFunc(c.snapshots, func(f etcdops.Snapshot) bool { return !f.Trusted() })
-	if doubts {
-		cols = append(cols, column{title: c.s.P.T("ui.col.doubt")})
-	}
-	rows := make([][]cell, len(c.snapshots))
-	for i, f := range c.snapshots {
-		dash := func(t string) cell {
-			if t == "" {
-				return cell{"–", theme.Dim}
-			}
-			return cell{text: text.Clean(t)}
+// handiwork opens what a person has to do, with the causes that say it more exactly.
+func (c *Choose) handiwork(p etcdops.Procedure) overlay.Overlay {
+	return overlay.NewViewer(c.s.Kit, procedureName(p), func(w int) []string {
+		out := c.s.runbookLines(p, w)
+		if causes := c.s.groundsOf(nil, w); len(causes) > 0 {
+			out = append(append(out, ""), causes...)
 		}
-		at := f.Time()
-		rows[i] = []cell{
-			{text: c.s.P.Duration(c.s.Now().Sub(at))}, {text: f.Node}, {text: c.s.P.Bytes(f.SizeBytes)},
-			dash(f.NovaVersion), dash(f.KubernetesVersion), {text: at.UTC().Format("2006-01-02 15:04 MST")},
+		return out
+	})
+}
+
+// causes opens everything that is wrong, with what to do about it.
+func (c *Choose) causes() overlay.Overlay {
+	return overlay.NewViewer(c.s.Kit, msg.M("ui.causes.title"), func(w int) []string {
+		out := c.s.groundsOf(nil, w)
+		if len(out) == 0 {
+			return c.s.para(theme.Plain, msg.M("ui.causes.none"), w, 3)
 		}
-		if compared {
-			rows[i] = append(rows[i], lacks(f))
-		}
-		rows[i] = append(rows[i], cell{text.Clean(folderOf(f)), theme.Dim})
-		if doubts && f.Trusted() {
-			rows[i] = append(rows[i], cell{})
-		} else if doubts {
-			rows[i] = append(rows[i], cell{c.s.P.T("ui.choose.doubtful"), theme.Warn})
-		}
-	}
-	chosen := -1
-	if c.pane == 2 {
-		chosen = c.snapAt
-	}
-	lines := c.s.table(cols, rows, chosen, w)
-	var why []string
-	if f := c.snapshots[c.snapAt]; !f.Trusted() {
-		why = c.s.para(theme.Warn, msg.M("ui.choose.doubt", "why", f.Doubt.Message()), w, 3)
-	}
-	return slices.Concat(lines[:1], c.s.window(lines[1:], c.snapAt, max(1, h-1-len(why))), why)
+		return out
+	})
 }

@@ -1,11 +1,15 @@
 package screens
 
 import (
+	"strings"
+
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/drills"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/ui/internal/widget"
+	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
@@ -51,12 +55,17 @@ func (c *Commit) Coach() msg.Msg {
 func (c *Commit) Init() tea.Cmd { return nil }
 
 // Update implements Screen.
-func (c *Commit) Update(tea.Msg) tea.Cmd { return nil }
+func (c *Commit) Update(m tea.Msg) tea.Cmd {
+	if clicked, ok := m.(zone.Target); ok && clicked.Kind == zone.Row {
+		c.at = clicked.Index
+	}
+	return nil
+}
 
 // Keys implements Screen.
 func (c *Commit) Keys() keys.Map {
 	if c.asks == compares {
-		return keys.Map{{Action: keys.Enter, Help: "ui.key.tochoose", Foot: true}, {Action: keys.Evidence, Help: "ui.key.evidence", Foot: true}}
+		return keys.Map{{Action: keys.Enter, Help: "ui.key.continue", Foot: true}, {Action: keys.Evidence, Help: "ui.key.evidence", Foot: true}}
 	}
 	return keys.Map{
 		{Action: keys.Enter, Help: "ui.key.choose", Foot: true}, {Action: keys.Hint, Help: "drill.key.hint", Foot: true},
@@ -88,10 +97,7 @@ func (c *Commit) Press(p keys.Press) tea.Cmd {
 		switch p.Action {
 		case keys.Enter:
 			c.s.Pop()
-			if d, ok := c.s.Top().(*Diagnose); ok { // which knows of what is half done
-				return d.onward()
-			}
-			return nil
+			return c.s.Collect()
 		case keys.Evidence:
 			c.s.Open(NewChoose(c.s).causes())
 		}
@@ -132,32 +138,34 @@ func (c *Commit) choose(id string) tea.Cmd {
 	return c.s.keep()
 }
 
-// Lines implements Screen.
+// Lines implements Screen. The members and the log stay above the question where there is space.
 func (c *Commit) Lines(w, h int) []string {
 	s := c.s
-	if c.asks == compares {
-		return s.pack(h, block{lines: s.para(theme.Strong, msg.M("drill.compare.head"), w, 2)}, block{lines: s.compare(w), rank: 1})
-	}
-	ask := msg.M("drill.commit.cause")
-	if c.asks == asksProcedure {
-		ask = msg.M("drill.commit.procedure")
-	}
-	ids, words := c.answers()
-	wide := 0
-	for _, word := range words {
-		wide = max(wide, text.Width(word))
-	}
-	lines := make([]string, len(words))
-	for i, word := range words {
-		token := theme.Plain
-		if i == c.at {
-			token = theme.Accent
+	panel := widget.Panel{Title: s.P.T("drill.commit.cause"), Focused: true}
+	inner := w - widget.PanelFrame
+	switch c.asks {
+	case compares:
+		panel.Title, panel.Lines = strings.TrimRight(s.P.T("drill.compare.head"), ":"), s.compare(inner)
+	case asksProcedure:
+		panel.Title = s.P.T("drill.commit.procedure")
+		fallthrough
+	default:
+		ids, words := c.answers()
+		for i, word := range words {
+			if c.asks == asksProcedure {
+				word = text.Left(s.P.Or("ui.purpose."+ids[i], word), 32) + "  " + s.T.S(theme.Dim, ids[i])
+			}
+			panel.Lines = append(panel.Lines, widget.ListRow(s.T, zone.Target{Kind: zone.Row, Index: i}, i == c.at, word, inner))
 		}
-		lines[i] = s.cursor(i == c.at) + s.T.S(token, text.Left(word, wide))
-		if c.asks == asksProcedure {
-			lines[i] += "  " + s.T.S(theme.Dim, s.P.Or("ui.purpose."+ids[i], ""))
-		}
-		lines[i] = text.Cut(lines[i], w)
 	}
-	return s.pack(h, block{lines: s.para(theme.Strong, ask, w, 2)}, block{lines: s.window(lines, c.at, max(1, h-3))})
+	var above []string
+	evidence := len(s.Info.Nodes) + 5 // the table, and a panel with the service's state
+	if rest := max(evidence, h-len(panel.Lines)-2); h-rest >= 6 && len(s.stack) > 1 {
+		if d, ok := s.stack[len(s.stack)-2].(*Diagnose); ok {
+			above = d.renderUndiagnosed(w, rest)
+		}
+	}
+	h -= len(above)
+	panel.Lines = s.window(panel.Lines, c.at, h-2)
+	return append(above, panel.Render(s.T, w, h)...)
 }

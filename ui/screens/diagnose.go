@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/text"
@@ -17,17 +18,24 @@ import (
 	"github.com/novatui/novatui/workflows/engine"
 )
 
-// Diagnose shows what is wrong, what it rests on, and what to do.
+// Diagnose is the Cluster tab: the dashboard of a healthy cluster, or the members, the cause and the fixes of a broken one.
 type Diagnose struct {
 	s      *Session
 	at     int  // chosen row
 	chosen bool // by the operator; else the first that is not healthy
-	// asTable shows the members of a healthy cluster as the endpoint status table.
+	// asTable shows the members as the endpoint status table.
 	asTable bool
+	fix     *Choose
+	// onMembers gives the focus to the members instead of the Fix panel.
+	onMembers bool
 }
 
 // NewDiagnose makes the screen.
-func NewDiagnose(s *Session) *Diagnose { return &Diagnose{s: s} }
+func NewDiagnose(s *Session) *Diagnose {
+	d := &Diagnose{s: s}
+	d.fix = newFixPanel(s, d)
+	return d
+}
 
 // Step implements Screen.
 func (d *Diagnose) Step() Step { return StepDiagnose }
@@ -43,15 +51,33 @@ func (d *Diagnose) Init() tea.Cmd { return d.s.Collect() }
 
 // Update implements Screen.
 func (d *Diagnose) Update(m tea.Msg) tea.Cmd {
-	switch m.(type) {
-	case Tick:
-		if d.s.Top() == Screen(d) {
-			return d.s.Refresh()
-		}
+	switch m := m.(type) {
 	case FactsCollected:
 		d.aim()
+	case Started:
+		if m.Err == nil { // What was selected for this repair does not hold for the next.
+			d.fix, d.onMembers = newFixPanel(d.s, d), false
+		}
+	case zone.Target:
+		if d.onMembers = m.Kind == zone.Member; d.onMembers {
+			d.at, d.chosen = m.Index, true
+		}
 	}
-	return nil
+	return d.fix.Update(m)
+}
+
+// offersFixes reports whether the Fix panel lists procedures.
+func (d *Diagnose) offersFixes() bool {
+	_, half := d.s.halfDone()
+	return d.s.HaveFacts && !half && !d.s.blind() && !d.showsDashboard() && !d.s.mendedDrill()
+}
+
+func (d *Diagnose) findSelected() member {
+	rows := d.rows()
+	if len(rows) == 0 {
+		return member{}
+	}
+	return rows[max(0, min(d.at, len(rows)-1))]
 }
 
 // aim points at the first member that needs a look, until the operator has
@@ -95,22 +121,29 @@ func (d *Diagnose) Keys() keys.Map {
 			{Action: keys.Up, Quiet: true}, {Action: keys.Down, Quiet: true}, {Action: keys.PrevPane, Quiet: true},
 		}, d.s.nodeKeys()...)
 	}
-	return append(append(keys.Map{
-		{Action: keys.Enter, Help: "ui.key.tochoose", Foot: true},
-		{Action: keys.Evidence, Help: "ui.key.evidence", Foot: true},
-	}, slices.Concat(d.s.otherKeys(), d.dashboardKeys())...), append(keys.Map{
-		{Action: keys.Copy, Help: "ui.key.chat", Foot: true},
-		{Action: keys.NextPane, Help: "ui.key.node", Foot: true},
-		{Action: keys.Runbook, Help: "ui.key.runbook", Foot: true},
-		{Action: keys.Again, Help: "ui.key.lookagain"},
-		{Action: keys.Guards, Help: "ui.key.guards"},
-		{Action: keys.Back, Help: "ui.key.back"},
-		{Action: keys.Up, Quiet: true}, {Action: keys.Down, Quiet: true}, {Action: keys.PrevPane, Quiet: true},
-	}, append(d.s.nodeKeys(), keys.Binding{Action: keys.Right, Quiet: true})...)...)
+	first := keys.Map{
+		{Action: keys.Enter, Help: "ui.key.tochoose", Foot: true}, {Action: keys.Guards, Help: "ui.key.guards"}, {Action: keys.Runbook, Help: "ui.key.runbook"},
+		{Action: keys.Up, Quiet: true}, {Action: keys.Down, Quiet: true}, {Action: keys.NextPane, Quiet: true}, {Action: keys.PrevPane, Quiet: true},
+	}
+	if d.offersFixes() {
+		first = d.fix.Keys()
+	}
+	nodeKeys := d.s.nodeKeys()
+	nodeKeys[0].Foot = true
+	return slices.Concat(first, d.s.otherKeys(), d.dashboardKeys(), nodeKeys, keys.Map{
+		{Action: keys.Evidence, Help: "ui.key.evidence", Foot: d.showsDashboard()}, {Action: keys.Left, Help: "ui.key.node"}, {Action: keys.Right, Quiet: true},
+		{Action: keys.Zoom, Help: "ui.dash.key.table"}, {Action: keys.Copy, Help: "ui.key.chat"},
+		{Action: keys.Again, Help: "ui.key.lookagain"}, {Action: keys.Back, Help: "ui.key.back"},
+	})
 }
 
 // Press implements Screen.
 func (d *Diagnose) Press(p keys.Press) tea.Cmd {
+	if d.offersFixes() {
+		if cmd, handled := d.pressOnFixes(p); handled {
+			return cmd
+		}
+	}
 	n := len(d.rows())
 	switch p.Action {
 	case keys.Again:
@@ -121,11 +154,8 @@ func (d *Diagnose) Press(p keys.Press) tea.Cmd {
 	if n == 0 {
 		return nil
 	}
-	if p.Action == keys.Right && d.showsDashboard() { // The cards stand side by side.
-		p.Action = keys.NextPane
-	}
 	switch p.Action {
-	case keys.Down, keys.NextPane:
+	case keys.Down, keys.NextPane, keys.Right:
 		d.at, d.chosen = (d.at+1)%n, true
 	case keys.Up, keys.PrevPane, keys.Left:
 		d.at, d.chosen = (d.at+n-1)%n, true
@@ -133,13 +163,41 @@ func (d *Diagnose) Press(p keys.Press) tea.Cmd {
 		if p.Digit <= n {
 			d.at, d.chosen = p.Digit-1, true
 		}
-	case keys.Enter, keys.Right:
+	case keys.Enter:
 		if d.s.blind() {
 			return d.s.Push(NewCommit(d.s))
 		}
 		return d.onward()
 	}
 	return d.open(p.Action)
+}
+
+// pressOnFixes handles the keys of the Fix panel. Tab goes through its lists, and then to the members.
+func (d *Diagnose) pressOnFixes(p keys.Press) (cmd tea.Cmd, handled bool) {
+	switch p.Action {
+	case keys.NextPane, keys.PrevPane:
+		if d.onMembers {
+			d.onMembers = false
+			return nil, true
+		}
+		cmd = d.fix.Press(p)
+		d.onMembers = d.fix.pane == 0
+		return cmd, true
+	case keys.Up, keys.Down:
+		if d.onMembers {
+			return nil, false
+		}
+	case keys.Back:
+		if d.onMembers {
+			d.onMembers = false
+			return nil, true
+		}
+	case keys.Enter, keys.Toggle, keys.More, keys.Guards, keys.Runbook, keys.Again:
+		d.onMembers = false
+	default:
+		return nil, false
+	}
+	return d.fix.Press(p), true
 }
 
 // open handles the actions that show something about the cluster or the selected member.
@@ -191,13 +249,10 @@ func (d *Diagnose) Coach() msg.Msg {
 	if d.s.mendedDrill() {
 		return msg.M("drill.coach.grade")
 	}
-	if way, ok := d.s.wayIfGone(); ok {
-		return msg.M("ui.coach.diagnose-gone", "goal", d.s.goal(), "procedure", procedureName(way))
-	}
-	if advice := d.s.coachByHand(); !advice.Zero() {
+	if advice := d.fix.Coach(); advice.ID != "ui.coach.choose" {
 		return advice
 	}
-	return msg.M("ui.coach.diagnose", "goal", d.s.goal(), "procedure", procedureName(r.Procedure))
+	return msg.M("ui.coach.diagnose", "goal", d.s.goal(), "procedure", d.s.nameFix(r.Procedure))
 }
 
 // wayIfGone is the way to act when a machine does not answer. A diagnosis cannot tell whether it
@@ -223,64 +278,6 @@ func (s *Session) coachByHand() msg.Msg {
 		return msg.M("ui.coach.fixcause")
 	}
 	return msg.Msg{}
-}
-
-// Lines implements Screen.
-func (d *Diagnose) Lines(w, h int) []string {
-	s := d.s
-	if !s.HaveFacts {
-		return d.waiting(w, h)
-	}
-	if d.showsDashboard() {
-		return d.renderDashboard(w, h)
-	}
-	if lines, ok := d.renderPanels(w, h); ok {
-		return lines
-	}
-	const left = 98 // of a wide screen, which has the evidence on the right
-	hw := w
-	if w >= wideFrom {
-		hw = left
-	}
-	head := append(d.renderHeadline(hw, false), s.para(theme.Plain, s.Verdict.Second, hw, 2)...)
-	head = append(head, s.para(theme.Warn, s.Verdict.Uninspected.Note, hw, 3)...)
-	head = append(head, s.para(theme.Plain, s.describeImpact(), hw, 2)...)
-	head = append(head, s.otherLines(hw)...)
-	if s.underway() {
-		head = append(s.underwayLines(w, 3), head...)
-	}
-	rows := d.rows()
-	table := s.memberTable(rows, d.at, min(w, 150))
-	if m := s.asOf(s.FactsAt, s.CollectErr); !m.Zero() {
-		table = append(table, s.para(theme.Warn, m, w, 1)...)
-	}
-	at := rows[max(0, min(d.at, len(rows)-1))]
-	if w >= wideFrom {
-		story := s.pack(h, block{lines: head, rank: 1, min: 2}, block{lines: s.memberTable(rows, d.at, left)}, s.layerBlock(left),
-			block{lines: d.advice(left, true)}, block{lines: d.runbook(left), rank: 1})
-		rw := w - left - 6
-		right := s.pack(h, block{lines: append(s.card(at, rw, 3), "")}, block{lines: s.evidence(at, rw), rank: 1})
-		return columns(story, right, left, 6)
-	}
-	logs := max(1, min(mostTelling, (h-14)/3))
-	card, advice := s.card(at, w, logs), d.advice(w, true)
-	// The reasons against the other ways are what teaches: the log gives way to them.
-	over := len(head) + len(table) + len(s.layerBlock(w).lines) + len(card) + len(advice) + 1 - h
-	if over > 0 && logs > 1 {
-		fewer := max(1, logs-over)
-		over, card = over-logs+fewer, s.card(at, w, fewer)
-	}
-	if over > 0 {
-		advice = d.advice(w, false)
-	}
-	return s.pack(h,
-		block{lines: head, rank: 1, min: 2},
-		block{lines: table},
-		s.layerBlock(w),
-		block{lines: card, rank: 3, min: 1},
-		block{lines: d.moreCauses(at.node, w, h), rank: 4},
-		block{lines: advice, rank: 2, min: 2},
-	)
 }
 
 // about opens the runbook; a trainee gets the story of his drill instead.
@@ -340,14 +337,6 @@ func (d *Diagnose) tone() theme.Token {
 	return theme.Strong
 }
 
-// moreCauses lists the causes where there is room beyond the card.
-func (d *Diagnose) moreCauses(node string, w, h int) []string {
-	if h < 26 {
-		return nil
-	}
-	return d.s.causes(node, w, max(2, min(4, (h-26)/3)))
-}
-
 // halfDone is the unfinished run that has to be decided on before another procedure can
 // be thought of. A restart that has failed leaves nothing half done: where the diagnosis
 // recommends another procedure by now, that comes first. In a healthy cluster there is
@@ -392,14 +381,6 @@ func (d *Diagnose) goOn() overlay.Overlay {
 		items = append(items, item)
 	}
 	return overlay.NewMenu(s.Kit, s.Unfinished[0].Title, msg.Msg{}, items)
-}
-
-// runbook is what the recommended procedure does.
-func (d *Diagnose) runbook(w int) []string {
-	if _, half := d.s.halfDone(); half || d.s.blind() {
-		return nil
-	}
-	return d.s.runbookLines(d.s.Verdict.Recommended.Procedure, w)
 }
 
 // procedureName is a procedure in words.

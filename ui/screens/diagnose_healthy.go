@@ -28,7 +28,7 @@ func (d *Diagnose) dashboardKeys() keys.Map {
 		return nil
 	}
 	bindings := keys.Map{
-		{Action: keys.Zoom, Help: "ui.dash.key.table", Foot: true}, {Action: keys.More, Help: "ui.dash.key.attention"}, {Action: keys.Left, Quiet: true},
+		{Action: keys.More, Help: "ui.dash.key.attention"},
 	}
 	if _, canPoll := d.s.Back.(monitor.Source); canPoll {
 		bindings = append(bindings, keys.Binding{Action: keys.Usage, Help: "ui.dash.key.usage"})

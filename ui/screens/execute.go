@@ -12,6 +12,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/runview"
+	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/logpane"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/workflows/engine"
@@ -47,6 +48,7 @@ type Execute struct {
 	ended     bool
 	result    engine.Result
 	reporting bool
+	summary   *backend.Report // of a run that has ended well
 	resuming  bool
 	undoing   bool // the plan of a rollback is being made
 	choice    int
@@ -204,6 +206,10 @@ func (e *Execute) Update(m tea.Msg) tea.Cmd {
 			e.reporting = false
 			return e.showReport(m)
 		}
+	case zone.Target:
+		if m.Kind == zone.Member {
+			e.at = m.Index
+		}
 	case rollbackPlanned, Started:
 		return e.after(m)
 	}
@@ -326,6 +332,10 @@ func (e *Execute) showReport(m reported) tea.Cmd {
 	}
 	e.s.mended.todo = len(m.report.Todo)
 	e.s.recovered(m.report)
+	if !e.stopped() { // The result stays on this screen, above the panes.
+		e.summary = &m.report
+		return e.status()
+	}
 	return e.s.Push(NewReport(e.s, m.report, e.run.ID()))
 }
 

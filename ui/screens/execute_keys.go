@@ -17,7 +17,8 @@ func (e *Execute) Keys() keys.Map {
 		if e.result.Outcome == engine.OutcomeDone {
 			enter = "ui.key.toreport"
 		}
-		m = keys.Map{{Action: keys.Enter, Help: enter, Foot: true}, {Action: keys.Evidence, Help: "ui.key.steps", Foot: true}}
+		m = keys.Map{{Action: keys.Enter, Help: enter, Foot: true}, {Action: keys.Again, Help: "ui.key.todiagnose", Foot: true},
+			{Action: keys.Evidence, Help: "ui.key.steps", Foot: true}}
 	} else {
 		pause := "ui.key.pause"
 		if e.paused || e.pausing() {
@@ -142,6 +143,8 @@ func (e *Execute) pressMore(a keys.Action) tea.Cmd {
 		if i := max(0, e.stage()); i < len(e.plan.Stages) {
 			e.s.Open(e.s.stageText(e.plan.Stages[i]))
 		}
+	case keys.Again:
+		return e.lookAgain()
 	case keys.Back:
 		return e.back()
 	case keys.Enter:
@@ -175,6 +178,9 @@ func (e *Execute) lookAgain() tea.Cmd {
 func (e *Execute) enter() tea.Cmd {
 	if !e.ended {
 		return nil
+	}
+	if e.summary != nil {
+		return e.s.Push(NewReport(e.s, *e.summary, e.run.ID()))
 	}
 	if e.result.Outcome == engine.OutcomeDone {
 		return e.report()

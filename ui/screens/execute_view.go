@@ -95,6 +95,9 @@ func (e *Execute) head(w int) []string {
 		return s.para(theme.Accent, msg.M("ui.execute.proving"), w, 2)
 	case e.stopped():
 		return e.failure(w)
+	case e.summary != nil:
+		view := s.buildReportView(*e.summary)
+		return append(view.RenderResult(w), view.RenderPending(w)...)
 	case e.ended:
 		return s.para(theme.Good, msg.M("ui.execute.done"), w, 2)
 	case e.paused:

@@ -7,25 +7,33 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 )
 
-// firstFix renders the commands of the best cause that has any, unless a procedure is recommended instead. They stand
-// whole and below their cause's advice, which may be a warning, or not at all.
-func (s *Session) firstFix(w int, fits bool) []string {
+// findCauseToFix returns the best cause that has commands, unless a procedure is recommended instead.
+func (s *Session) findCauseToFix() etcdops.Cause {
 	at := slices.IndexFunc(s.Verdict.Causes, func(c etcdops.Cause) bool { return len(c.Commands) > 0 })
-	switch {
-	case at < 0 || !byHand(s.Verdict.Recommended.Procedure):
-		return nil
-	case !fits:
-		return s.para(theme.Strong, msg.M("ui.diagnose.commands-elsewhere"), w, 2)
+	if at < 0 || !byHand(s.Verdict.Recommended.Procedure) {
+		return etcdops.Cause{}
 	}
-	var out []string
-	for _, do := range s.Verdict.Causes[at].Do {
-		out = append(out, s.para(theme.Plain, do, w, wholeText)...)
+	return s.Verdict.Causes[at]
+}
+
+func (s *Session) listFixCommands() []etcdops.FixCommand { return s.findCauseToFix().Commands }
+
+// fitCommands returns those commands in h lines. They stand in full below their cause's advice, which may be a
+// warning, or not at all.
+func (s *Session) fitCommands(w, h int) block {
+	var lines []string
+	for _, do := range s.findCauseToFix().Do {
+		lines = append(lines, s.para(theme.Plain, do, w, wholeText)...)
 	}
-	return append(out, s.fixCommands(s.Verdict.Causes[at].Commands, w)...)
+	if lines = append(lines, s.fixCommands(s.listFixCommands(), w)...); len(lines) > h {
+		lines = s.para(theme.Strong, msg.M("ui.diagnose.commands-elsewhere"), w, 2)
+	}
+	return block{lines: lines}
 }
 
 // fixCommands renders commands below labels that say where to run them.
@@ -39,6 +47,15 @@ func (s *Session) fixCommands(commands []etcdops.FixCommand, w int) []string {
 		}
 	}
 	return out
+}
+
+// commandToCopy is a command on lines of its own, which a shell takes as they stand on the screen.
+func (s *Session) commandToCopy(command string, w int) []string {
+	lines := text.Wrap(text.Glued(command), max(10, w-4))
+	for i, l := range lines {
+		lines[i] = "    " + s.T.S(theme.Command, l)
+	}
+	return zone.Target{Kind: zone.Command}.MarkAll(lines)
 }
 
 var (

@@ -8,6 +8,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/drills"
+	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
@@ -81,29 +82,39 @@ func (g *Grade) Press(p keys.Press) tea.Cmd {
 	return nil
 }
 
-// Lines implements Screen.
+// Lines implements Screen. The score shows at once, and becomes final when the cluster has stayed healthy.
 func (g *Grade) Lines(w, h int) []string {
-	s, d := g.s, g.s.drill
+	s, d, grade := g.s, g.s.drill, g.grade
 	if !g.done {
-		return s.pack(h, block{lines: s.para(theme.Accent, msg.M("drill.grade.busy"), w, 2)})
+		grade = d.Judge(d.Attempt)
 	}
 	token, id := theme.Bad, "drill.grade.failed"
-	if g.grade.Passed {
+	if grade.Passed {
 		token, id = theme.Good, "drill.grade.passed"
 	}
-	head := s.para(token, msg.M(id, "points", g.grade.Points), w, 2)
+	head := []string{text.Cut(widget.Badge(s.T, token, s.P.T(id, "points", grade.Points)), w)}
 	if g.err != nil {
 		head = append(head, s.para(theme.Warn, errText(g.err), w, 2)...)
 	}
-	times := msg.M("drill.grade.times", "decided", s.P.Duration(time.Duration(d.Attempt.DecidedMS)*time.Millisecond),
-		"recovered", s.P.Duration(time.Duration(d.Attempt.RecoveredMS)*time.Millisecond))
-	debrief := s.para(theme.Plain, msg.Raw(d.In(s.P.Lang()).Debrief), w, 12)
-	if d.Incident != "" {
-		debrief = append(debrief, text.Cut(s.T.S(theme.Dim, s.P.T("drill.grade.incident")+" ")+s.T.S(theme.Command, text.Clean(d.Incident)), w))
+	if !g.done {
+		left := max(0, d.Attempt.StableAt().Sub(s.Now()))
+		head = append(head, s.para(theme.Accent, msg.M("ui.drills.provisional", "left", text.Clock(left)), w, 2)...)
 	}
-	return s.pack(h, block{lines: append(head, s.para(theme.Dim, times, w, 1)...)},
-		block{lines: append(g.parts("drill.grade.diagnosis", g.grade.Diagnosis, w), g.parts("drill.grade.repair", g.grade.Repair, w)...), rank: 1, min: 6},
-		block{lines: debrief, rank: 2, min: 2})
+	head = append(head, s.para(theme.Dim, msg.M("drill.grade.times", "decided", s.P.Duration(time.Duration(d.Attempt.DecidedMS)*time.Millisecond),
+		"recovered", s.P.Duration(time.Duration(d.Attempt.RecoveredMS)*time.Millisecond)), w, 1)...)
+	inner := w - widget.PanelFrame
+	score := widget.Panel{Title: s.P.T("ui.drills.score"), Focused: true}
+	score.Lines = append(g.parts("drill.grade.diagnosis", grade.Diagnosis, inner), g.parts("drill.grade.repair", grade.Repair, inner)...)
+	debrief := widget.Panel{Title: s.P.T("ui.drills.debrief"), Lines: s.para(theme.Plain, msg.Raw(d.In(s.P.Lang()).Debrief), inner, wholeText)}
+	if d.Incident != "" {
+		debrief.Lines = append(debrief.Lines, s.T.S(theme.Dim, s.P.T("drill.grade.incident")+" ")+s.T.S(theme.Command, text.Clean(d.Incident)))
+	}
+	lines := append(head, score.Render(s.T, w, len(score.Lines)+2)...)
+	if h-len(lines) < minCauseHeight { // No space for borders.
+		return append(lines, s.shorten(debrief.Lines, h-len(lines))...)
+	}
+	debrief.Lines = s.shorten(debrief.Lines, h-len(lines)-2)
+	return append(lines, debrief.Render(s.T, w, h-len(lines))...)
 }
 
 func (g *Grade) parts(title string, parts []drills.Part, w int) []string {

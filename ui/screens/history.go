@@ -11,6 +11,8 @@ import (
 	"github.com/novatui/novatui/internal/runhistory"
 	"github.com/novatui/novatui/report"
 	"github.com/novatui/novatui/ui/internal/historyview"
+	"github.com/novatui/novatui/ui/internal/launch"
+	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/theme"
@@ -79,6 +81,10 @@ func (h *historyTab) Update(m tea.Msg) tea.Cmd {
 		h.list, h.listedAt, h.loading = m.list, h.s.Now(), false
 		if !m.list.NodesAsked {
 			return h.load(true)
+		}
+	case zone.Target:
+		if m.Index < len(h.list.Runs) {
+			h.selectedID = h.list.Runs[m.Index].ID
 		}
 	case runResumed, watching:
 		if !opened && h.s.Top() == Screen(h) { // A refusal shows that the list is out of date.
@@ -169,6 +175,9 @@ func (h *historyTab) perform(action runhistory.Action, run runhistory.Run) tea.C
 	case runhistory.Rollback:
 		return h.actions.planRollback(run.ID)
 	case runhistory.Replay: // It prints to a terminal of its own.
+		if _, can := h.s.Back.(launch.Source); can {
+			return launch.Run(run.FormatCommand(action))
+		}
 		return overlay.Copied(run.FormatCommand(action))
 	}
 	return nil

@@ -1,8 +1,6 @@
 package screens
 
 import (
-	"slices"
-
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/theme"
 )
@@ -36,12 +34,4 @@ func (s *Session) layerTable(w int) []string {
 		rows = append(rows, row)
 	}
 	return s.table(cols, rows, -1, w)
-}
-
-// layerBlock is the layer table on the diagnosis screen. It gives way to everything else while no layer but etcd is broken.
-func (s *Session) layerBlock(w int) block {
-	if slices.ContainsFunc(etcdops.Layers(), func(l etcdops.Layer) bool { return l != etcdops.LayerEtcd && s.Verdict.Kubernetes.Fails(l) }) {
-		return block{lines: s.layerTable(w), rank: 2}
-	}
-	return block{lines: s.layerTable(w), rank: 5}
 }

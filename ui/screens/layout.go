@@ -1,6 +1,8 @@
 package screens
 
 import (
+	"slices"
+
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
@@ -9,10 +11,6 @@ import (
 // readable is the widest that a sentence gets; wider terminals get columns.
 const readable = 100
 
-// wideFrom is the width from which a screen shows what it is about beside
-// what it says.
-const wideFrom = 150
-
 // block is a group of lines that is set off from the next by a blank line.
 type block struct {
 	lines []string
@@ -20,12 +18,17 @@ type block struct {
 	// higher rank give way first. A rank of 0 never gives way.
 	min  int
 	rank int
+	// whole leaves the block out where it would be cut.
+	whole bool
+	// width, if set, marks a cut with an ellipsis within that many cells, which costs no line.
+	width int
 }
 
 // pack stacks blocks within h lines. When there is too little room, blanks go
 // first, from below, then lines of the blocks that may give way, and what is
 // cut is marked.
 func (s *Session) pack(h int, blocks ...block) []string {
+	blocks = dropOptional(h, blocks)
 	kept := blocks[:0:0]
 	total := 0
 	for _, b := range blocks {
@@ -50,7 +53,11 @@ func (s *Session) pack(h int, blocks ...block) []string {
 		}
 		room := max(kept[at].min, len(kept[at].lines)-(total-h))
 		total -= len(kept[at].lines) - room
-		kept[at].lines = s.shorten(kept[at].lines, room)
+		if w := kept[at].width; w > 0 && room > 0 {
+			kept[at].lines = append(kept[at].lines[:room-1:room-1], text.More(kept[at].lines[room-1], w))
+		} else {
+			kept[at].lines = s.shorten(kept[at].lines, room)
+		}
 		kept[at].rank = 0
 	}
 	var out []string
@@ -64,6 +71,20 @@ func (s *Session) pack(h int, blocks ...block) []string {
 		out = out[:max(h, 0)]
 	}
 	return out
+}
+
+// dropOptional removes, from the last on, the blocks that stand whole or not at all, until the rest fits h lines.
+func dropOptional(h int, blocks []block) []block {
+	for i := len(blocks) - 1; i >= 0; i-- {
+		total := -1
+		for _, b := range blocks {
+			total += len(b.lines) + min(1, len(b.lines))
+		}
+		if blocks[i].whole && total > h {
+			blocks = slices.Delete(blocks, i, i+1)
+		}
+	}
+	return blocks
 }
 
 // shorten keeps n lines and says how many it cut.

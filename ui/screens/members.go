@@ -5,6 +5,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 )
@@ -48,8 +49,8 @@ var looks = map[etcdops.MemberState]look{
 // stateLook is a member state as look and word. A member that is started again after
 // each end is failing: nobody should wait for it.
 func (s *Session) stateLook(st etcdops.MemberState, u etcdops.ServiceFacts) (look, string) {
-	if st == etcdops.StateStarting && u.FailsAgainAndAgain() {
-		return looks[etcdops.StateFailed], s.P.T("ui.state.failing")
+	if (st == etcdops.StateStarting || st == etcdops.StateFailed) && u.FailsAgainAndAgain() {
+		return looks[etcdops.StateFailed], s.P.T("ui.state.failing", "restarts", u.Restarts)
 	}
 	l, ok := looks[st]
 	if !ok {
@@ -145,12 +146,12 @@ func (s *Session) memberTable(rows []member, chosen, w int) []string {
 		{title: title("applied"), right: true, min: 9, drop: 7},
 		{title: title("revision"), right: true, min: 9, drop: 5},
 		{title: title("db"), right: true, min: 6, drop: 3},
-		{title: title("lag"), right: true, min: 4, drop: 2},
 		{title: title("inuse"), right: true, min: 6, drop: 10},
+		{title: title("lag"), right: true, min: 4, drop: 2},
 		{title: title("version"), right: true, drop: 8},
 		{title: title("hash"), right: true, min: 8, drop: 9},
 		{title: title("answer"), right: true, min: 6, drop: 11},
-		{title: title("age"), right: true, min: 4, drop: 1},
+		{title: title("last-seen"), right: true, min: 4, drop: 1},
 	}
 	old := false
 	cells := make([][]cell, len(rows))
@@ -164,7 +165,7 @@ func (s *Session) memberTable(rows []member, chosen, w int) []string {
 			cells[i] = cells[i][:len(cols)]
 		}
 	}
-	return s.table(cols, cells, chosen, w)
+	return s.renderList(zone.Member, cols, cells, chosen, w)
 }
 
 func (s *Session) memberCells(r member) []cell {
@@ -204,8 +205,8 @@ func (s *Session) memberCells(r member) []cell {
 		number(e.Answers, text.Int(int64(e.Applied))),
 		number(e.Answers, text.Int(e.Revision)),
 		number(e.Answers, s.P.Bytes(e.DBSize)),
-		number(r.lag >= 0, text.Int(r.lag)),
 		number(e.Answers, s.P.Bytes(e.DBSizeInUse)),
+		number(r.lag >= 0, text.Int(r.lag)),
 		number(e.Version != "", text.Clean(e.Version)),
 		number(e.Hash != "", text.Clean(e.Hash)),
 		number(e.Answers, s.P.T("ui.unit.ms", "v", e.TookMillis)),

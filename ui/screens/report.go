@@ -2,7 +2,7 @@ package screens
 
 import (
 	"context"
-	"sort"
+	"slices"
 	"strings"
 	"time"
 
@@ -11,11 +11,11 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/ui/internal/reportview"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
-	"github.com/novatui/novatui/workflows"
 )
 
 // Report is the end: what was proved, what was done, what is left to do.
@@ -72,7 +72,7 @@ func (r *Report) Update(m tea.Msg) tea.Cmd {
 func (r *Report) startable() []backend.Todo {
 	var out []backend.Todo
 	for _, t := range r.report.Todo {
-		if t.Procedure != "" && !byHand(t.Procedure) {
+		if canStart(t) {
 			out = append(out, t)
 		}
 	}
@@ -126,7 +126,7 @@ func (r *Report) Press(p keys.Press) tea.Cmd {
 		}
 		return r.start()
 	case keys.Evidence:
-		r.s.Open(overlay.NewViewer(r.s.Kit, msg.M("ui.report.proofs"), r.proofDetails))
+		r.s.Open(overlay.NewViewer(r.s.Kit, msg.M("ui.report.proofs"), r.s.buildReportView(r.report).RenderEvidence))
 	case keys.Runbook:
 		r.s.Open(overlay.NewViewer(r.s.Kit, msg.M("ui.report.file"), r.markdown))
 	case keys.Copy:
@@ -168,233 +168,37 @@ func (r *Report) Coach() msg.Msg {
 
 // Lines implements Screen.
 func (r *Report) Lines(w, h int) []string {
-	s := r.s
-	token, mark := theme.Good, theme.Done
-	switch {
-	case !r.report.Proved:
-		token, mark = theme.Bad, theme.Fail
-	case len(r.report.StillDown) > 0, r.report.KubernetesFails():
-		token, mark = theme.Warn, theme.Caution
-	}
-	var head []string
-	if len(r.report.Happened) > 0 {
-		head = s.para(theme.Plain, r.report.Happened[0], w, 2)
-	}
-	proved := s.para(token, r.report.Headline, w-3, 2)
-	if len(proved) > 0 {
-		proved[0] = s.T.S(token, s.T.Glyph(mark)) + " " + proved[0]
-	}
-	head = append(head, proved...)
-	head = append(head, s.para(theme.Plain, r.report.Kubernetes, w, 3)...)
-	if len(r.report.Lost) == 0 && r.report.Proved {
-		head = append(head, s.para(theme.Plain, msg.M("ui.report.nothing-lost"), w, 1)...)
-	}
-	for _, m := range r.report.Lost {
-		head = append(head, s.para(theme.Bad, m, w, 30)...)
-	}
+	s, view := r.s, r.s.buildReportView(r.report)
+	view.Selected = r.todo
+	head, body := view.RenderResult(w), view.RenderSections(w)
 	if r.planning {
 		head = append(head, s.T.Status(theme.Busy, theme.Accent, text.Cut(s.P.T("ui.report.planning"), w-3)))
 	}
-	body := r.story(w)
-	if w >= wideFrom {
-		lw := (w - 4) / 2
-		rw := w - lw - 4
-		right := append(r.section("ui.report.section.todo", r.todoLines(rw), rw), r.rest(rw)...)
-		body = append(body, columns(r.proofs(lw), right, lw, 4)...)
-	} else {
-		if todo := r.section("ui.report.section.todo", r.todoLines(w), w); len(todo) > 0 {
-			body = append(append(body, todo...), "")
-		}
-		body = append(append(body, r.proofs(w)...), r.rest(w)...)
-	}
 	if len(head) > h/2 { // what is long scrolls with the rest
-		head, body = nil, append(append(head, ""), body...)
+		head, body = nil, append(head, body...)
 	}
-	room := max(0, h-len(head)-1)
-	r.page = max(1, room-1)
-	if len(body) > room {
-		room = max(0, room-1)
-		r.top = max(0, min(r.top, len(body)-room))
-		shown := append([]string(nil), body[r.top:min(len(body), r.top+room)]...)
-		below := len(body) - r.top - room
-		id := "ui.below"
-		if below <= 0 {
-			id, below = "ui.above", r.top
-		}
-		body = append(shown, s.T.S(theme.Dim, "  "+s.P.T(id, "n", below)))
-	} else {
+	rows := max(0, h-len(head))
+	r.page = max(1, rows-2)
+	if len(body) <= rows {
 		r.top = 0
+		return append(head, body...)
 	}
-	return s.pack(h, block{lines: head}, block{lines: body})
+	rows = max(0, rows-1)
+	r.top = max(0, min(r.top, len(body)-rows))
+	id, hidden := "ui.below", len(body)-r.top-rows
+	if hidden <= 0 {
+		id, hidden = "ui.above", r.top
+	}
+	return slices.Concat(head, body[r.top:r.top+rows], []string{s.T.S(theme.Dim, "  "+s.P.T(id, "n", hidden))})
 }
 
-// story is what the opening sentence leaves to tell: what the fault meant for users,
-// and how long nothing could be written.
-func (r *Report) story(w int) []string {
-	if len(r.report.Happened) < 2 {
-		return nil
+func (s *Session) buildReportView(r backend.Report) reportview.View {
+	return reportview.View{
+		T: s.T, P: s.P, Report: r, Selected: -1, CanStart: canStart, RenderCommands: s.fixCommands, RenderCommand: s.commandToCopy,
 	}
-	said := make([]string, 0, len(r.report.Happened))
-	for _, m := range r.report.Happened[1:] {
-		said = append(said, r.s.P.S(m))
-	}
-	return append(text.Wrap(strings.Join(said, " "), min(w, readable)), "")
 }
 
-// proofs lists what was proved, one a line.
-func (r *Report) proofs(w int) []string {
-	s := r.s
-	out := []string{s.T.S(theme.Dim, text.Cut(s.P.T("ui.report.section.proofs"), w))}
-	for _, p := range r.report.Proofs {
-		l := proofLook(p.Result)
-		line := "  " + s.T.S(l.token, s.T.Glyph(l.mark)) + " " + s.P.S(p.Title)
-		if p.Result != workflows.Proved {
-			line += "  " + s.T.S(l.token, s.P.T("ui.proof."+string(p.Result)))
-		}
-		if d := s.P.S(p.Detail); d != "" {
-			line += s.T.S(theme.Dim, "  "+d)
-		}
-		out = append(out, text.Cut(line, w))
-	}
-	return out
-}
-
-func proofLook(p workflows.ProofResult) look {
-	switch p {
-	case workflows.Proved:
-		return look{theme.Done, theme.Good}
-	case workflows.Disproved:
-		return look{theme.Fail, theme.Bad}
-	case workflows.Unproved:
-	}
-	return look{theme.Unknown, theme.Warn}
-}
-
-// section is lines under their heading; nothing where there are none.
-func (r *Report) section(id string, lines []string, w int) []string {
-	if len(lines) == 0 {
-		return nil
-	}
-	return append([]string{r.s.T.S(theme.Dim, text.Cut(r.s.P.T(id), w))}, lines...)
-}
-
-// rest is files, changes and the commands for later: in full, since they are there
-// to be copied.
-func (r *Report) rest(w int) []string {
-	s := r.s
-	var out []string
-	section := func(id string, lines []string) {
-		if lines = r.section(id, lines, w); len(lines) > 0 {
-			out = append(append(out, ""), lines...)
-		}
-	}
-	var files []string
-	for i, f := range r.report.Files {
-		if title := s.P.S(f.Title); i == 0 || title != s.P.S(r.report.Files[i-1].Title) {
-			files = append(files, "  "+text.Cut(title, w-2))
-		}
-		where := f.Path
-		if f.Node != "" {
-			where = f.Node + ":" + f.Path
-		}
-		for _, l := range text.Wrap(text.Clean(where), max(10, w-4)) {
-			files = append(files, "    "+s.T.S(theme.Command, l))
-		}
-	}
-	section("ui.report.section.files", files)
-	section("ui.report.section.changes", r.changes(w))
-	var cleanup []string
-	for _, c := range r.report.Cleanup {
-		cleanup = append(cleanup, r.s.toCopy(c.Node, text.Clean(c.Line), w)...)
-	}
-	section("ui.report.section.cleanup", cleanup)
-	return out
-}
-
-// toCopy shows a command of a node so that it can be copied from the screen as it is:
-// beside the node's name where it fits there, else below it, and a line that is broken
-// ends in a backslash.
-func (s *Session) toCopy(node, command string, w int) []string {
-	name := "  " + s.T.S(theme.Accent, text.Left(node, 11))
-	if text.Width(command) <= w-14 {
-		return []string{name + " " + s.T.S(theme.Command, command)}
-	}
-	return append([]string{name}, s.commandToCopy(command, w)...)
-}
-
-// commandToCopy is a command on lines of its own, which a shell takes as they stand on the screen.
-func (s *Session) commandToCopy(command string, w int) []string {
-	lines := text.Wrap(text.Glued(command), max(10, w-4))
-	for i, l := range lines {
-		lines[i] = "    " + s.T.S(theme.Command, l)
-	}
-	return lines
-}
-
-// changes is what was done, node by node.
-func (r *Report) changes(w int) []string {
-	s := r.s
-	var nodes []string
-	byNode := map[string][]string{}
-	for _, c := range r.report.Changes {
-		if byNode[c.Node] == nil {
-			nodes = append(nodes, c.Node)
-		}
-		byNode[c.Node] = append(byNode[c.Node], text.Wrap(s.P.S(c.Text), max(10, min(w, readable)-14))...)
-	}
-	sort.Strings(nodes)
-	var out []string
-	for _, node := range nodes {
-		name := node
-		for _, l := range byNode[node] {
-			out = append(out, "  "+s.T.S(theme.Accent, text.Left(name, 11))+" "+l)
-			name = ""
-		}
-	}
-	return out
-}
-
-func (r *Report) todoLines(w int) []string {
-	s := r.s
-	var out []string
-	n := 0
-	for _, t := range r.report.Todo {
-		lead := "  " + s.T.Glyph(theme.Bullet) + " "
-		token := theme.Plain
-		if t.Procedure != "" && !byHand(t.Procedure) {
-			if n == r.todo {
-				lead = s.cursor(true) + s.T.Glyph(theme.Bullet) + " "
-				token = theme.Accent
-			}
-			n++
-		}
-		for i, l := range text.Wrap(s.P.Whole(t.Text), max(10, min(w, readable)-4)) {
-			if i > 0 {
-				lead = text.Spaces(4)
-			}
-			out = append(out, lead+s.T.S(token, l))
-		}
-		out = append(out, indent(s.fixCommands(t.Commands, w-4), 4)...)
-	}
-	return out
-}
-
-// proofDetails is every proof with what it rests on.
-func (r *Report) proofDetails(w int) []string {
-	s := r.s
-	var out []string
-	for _, p := range r.report.Proofs {
-		l := proofLook(p.Result)
-		out = append(out, text.Cut(s.T.Status(l.mark, l.token, s.P.T("ui.proof."+string(p.Result)))+"  "+s.T.S(theme.Strong, s.P.S(p.Title)), w))
-		out = append(out, indent(s.para(theme.Plain, p.Detail, w-4, 10), 4)...)
-		for _, e := range p.Evidence {
-			for _, t := range text.Wrap(text.Clean(s.P.S(e)), max(20, w-6)) {
-				out = append(out, "      "+s.T.S(theme.Command, t))
-			}
-		}
-	}
-	return out
-}
+func canStart(t backend.Todo) bool { return t.Procedure != "" && !byHand(t.Procedure) }
 
 // markdown is the report file as it was written. Its commands stand between backquotes.
 func (r *Report) markdown(w int) []string {

@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/planview"
+	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/workflows/engine"
@@ -32,6 +33,7 @@ type Review struct {
 	ahead    ahead
 
 	confirmation overlay.Overlay // the last one that was opened
+	planShown    bool            // above it, in the last view
 }
 
 // NewReview makes the screen for a plan.
@@ -79,6 +81,10 @@ func (r *Review) Update(m tea.Msg) tea.Cmd {
 		r.plan, r.source = m.plan, findSource(m.plan, r.req)
 		r.at = min(r.at, max(0, len(m.plan.Stages)-1))
 		return r.prepare()
+	case zone.Target:
+		if m.Kind == zone.Row {
+			r.at = m.Index
+		}
 	case prepared:
 		r.prepared(m)
 	}
@@ -130,7 +136,7 @@ func (r *Review) Keys() keys.Map {
 		{Action: keys.Enter, Help: enter, Foot: true},
 		{Action: keys.Toggle, Help: "ui.key.expand", Foot: true},
 		{Action: keys.Evidence, Help: "ui.key.commands", Foot: true},
-		{Action: keys.Guards, Help: "ui.key.guards", Foot: true},
+		{Action: keys.Guards, Help: "ui.key.guards"},
 		{Action: keys.SavePlan, Help: "ui.key.saveplan"},
 		{Action: keys.Back, Help: "ui.key.back", Foot: true},
 		{Action: keys.Runbook, Help: "ui.key.runbook-stage"},
@@ -237,7 +243,7 @@ func (r *Review) confirm() tea.Cmd {
 		fields = append(fields, overlay.Field{Label: msg.M("ui.confirm.name", "cluster", r.plan.Cluster), Want: r.plan.Cluster})
 	}
 	destroys := r.destroys()
-	r.confirmation = overlay.NewConfirm(r.s.Kit, r.plan.Title, r.buildView().RenderConfirmation, fields, func(typed []string) tea.Cmd {
+	r.confirmation = overlay.NewConfirm(r.s.Kit, msg.M("ui.plan.confirm.title"), r.renderConfirmation, fields, func(typed []string) tea.Cmd {
 		a := engine.Approval{Overrides: map[string]string{}}
 		for i, f := range soft {
 			a.Overrides[f.ID] = typed[i]

@@ -27,12 +27,23 @@ func (r *Review) Coach() msg.Msg {
 	return msg.M("ui.coach.review-yes")
 }
 
-// Lines implements Screen. Nothing shows behind the confirmation, which has the title and the terms itself.
+// Lines implements Screen. The plan stays above its confirmation if both fit. Otherwise the confirmation stands alone,
+// with all the terms.
 func (r *Review) Lines(w, h int) []string {
-	if top, open := r.s.Overlays.Top(); open && top == r.confirmation {
-		return nil
+	if top, open := r.s.Overlays.Top(); !open || top != r.confirmation {
+		return r.buildView().Render(w, h)
 	}
-	return r.buildView().Render(w, h)
+	r.planShown = true
+	var lines []string
+	lines, r.planShown = r.buildView().RenderUncut(w, h-len(r.confirmation.Lines(w, h))-1)
+	return lines
+}
+
+func (r *Review) renderConfirmation(w int) []string {
+	if r.planShown {
+		return r.buildView().RenderBriefConfirmation(w)
+	}
+	return r.buildView().RenderConfirmation(w)
 }
 
 func (r *Review) buildView() planview.View {

@@ -253,7 +253,7 @@ func (s *Session) Apply(m FactsCollected) {
 	s.HaveFacts, s.FactsAt = true, s.Now()
 	s.telling = make(map[string]tale, len(m.Facts.Nodes))
 	for _, n := range m.Facts.Nodes {
-		s.telling[n.Node] = telling(n.Journal)
+		s.telling[n.Node] = telling(n.Journal, time.Duration(n.Host.SkewMillis)*time.Millisecond)
 	}
 	s.see(m.Facts)
 	s.polls().logEvents = dashboard.FindLogEvents(m.Facts)
@@ -320,6 +320,12 @@ func (s *Session) Hold() func() tea.Cmd {
 		run.Continue()
 		return nil
 	}
+}
+
+// Starting reports whether a confirmed plan is about to become a run.
+func (s *Session) Starting() bool {
+	review, ok := s.Top().(*Review)
+	return ok && review.starting
 }
 
 // StopRun ends the run that goes on at the next boundary.

@@ -1,6 +1,8 @@
 package screens
 
 import (
+	"github.com/novatui/novatui/ui/internal/widget"
+	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 )
@@ -25,6 +27,11 @@ type cell struct {
 // table renders rows under a header line, with a cursor before the chosen row
 // (none when chosen is negative). No row is ever wrapped.
 func (s *Session) table(cols []column, rows [][]cell, chosen, w int) []string {
+	return s.renderList(zone.Row, cols, rows, chosen, w)
+}
+
+// renderList is table for rows that are zones of a kind. A table without a cursor has no zones.
+func (s *Session) renderList(kind zone.Kind, cols []column, rows [][]cell, chosen, w int) []string {
 	widths := make([]int, len(cols))
 	for i, c := range cols {
 		widths[i] = max(c.min, text.Width(c.title))
@@ -40,7 +47,7 @@ func (s *Session) table(cols []column, rows [][]cell, chosen, w int) []string {
 	}
 	out = append(out, s.T.S(theme.Dim, text.Cut(head, w)))
 	for at, r := range rows {
-		line := s.cursor(at == chosen)
+		line := ""
 		for n, i := range shown {
 			token := r[i].token
 			if at == chosen && token == theme.Plain {
@@ -48,7 +55,11 @@ func (s *Session) table(cols []column, rows [][]cell, chosen, w int) []string {
 			}
 			line += gap(n) + s.T.S(token, align(r[i].text, widths[i], cols[i]))
 		}
-		out = append(out, text.Cut(line, w))
+		if chosen < 0 {
+			out = append(out, text.Cut("  "+line, w))
+		} else {
+			out = append(out, widget.ListRow(s.T, zone.Target{Kind: kind, Index: at}, at == chosen, line, w))
+		}
 	}
 	return out
 }

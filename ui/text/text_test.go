@@ -12,11 +12,11 @@ import (
 func TestFormats(t *testing.T) {
 	en, ru := New("en"), New("ru")
 	for _, c := range []struct{ got, want string }{
-		{Int(376222), "376 222"}, {Int(999), "999"}, {Int(-1234567), "-1 234 567"}, {Int(0), "0"},
+		{Int(376222), "376222"}, {Int(999), "999"}, {Int(-1234567), "-1234567"}, {Int(0), "0"},
 		{en.Bytes(151_000_000), "151 MB"}, {en.Bytes(0), "0 B"}, {en.Bytes(1500), "1.5 kB"}, {ru.Bytes(1500), "1,5 кБ"}, {en.Bytes(999_999), "1.0 MB"}, {en.Bytes(2 << 40), "2.2 TB"},
-		{en.Duration(8 * time.Second), "8 s"}, {en.Duration(111 * time.Second), "1 min 51 s"}, {ru.Duration(2 * time.Minute), "2 мин"},
-		{en.Duration(50 * time.Hour), "2 d 2 h"}, {en.Duration(211 * 24 * time.Hour), "211 d"}, {en.Ago(482 * time.Second), "8 min ago"},
-		{en.Short(300 * time.Millisecond), "0.3 s"}, {en.Short(-time.Second), "0.0 s"}, {ru.Short(12 * time.Second), "12 с"},
+		{en.Duration(8 * time.Second), "8s"}, {en.Duration(111 * time.Second), "1m51s"}, {ru.Duration(2 * time.Minute), "2 мин"},
+		{en.Duration(50 * time.Hour), "2d2h"}, {en.Duration(211 * 24 * time.Hour), "211d"}, {en.Ago(482 * time.Second), "8m ago"},
+		{en.Short(300 * time.Millisecond), "0.3s"}, {en.Short(-time.Second), "0.0s"}, {ru.Short(12 * time.Second), "12 с"},
 		{Clock(41 * time.Second), "00:41"}, {Clock(3723 * time.Second), "1:02:03"}, {Clock(-time.Second), "00:00"},
 	} {
 		if c.got != c.want {

@@ -16,16 +16,17 @@ type Token int
 
 // The tokens. Plain is the terminal's own foreground.
 const (
-	Plain   Token = iota
-	Strong        // what matters now
-	Dim           // what may be overlooked
-	Accent        // the one accent: where you are, what to press
-	Good          // healthy, done, proved
-	Warn          // look here
-	Bad           // failed, destroys
-	Command       // text that is run or was printed by a machine
-	Alarm         // PRODUCTION, RUNNING: on a coloured ground
-	Calm          // staging and lab: on a coloured ground
+	Plain    Token = iota
+	Strong         // what matters now
+	Dim            // what may be overlooked
+	Accent         // the one accent: where you are, what to press
+	Good           // healthy, done, proved
+	Warn           // look here
+	Bad            // failed, destroys
+	Command        // text that is run or was printed by a machine
+	Alarm          // PRODUCTION, RUNNING: on a coloured ground
+	Calm           // staging and lab: on a coloured ground
+	selected       // the background of the selected row
 	tokens
 )
 
@@ -84,6 +85,11 @@ func (t *Theme) style(token Token) lipgloss.Style {
 			return s.Reverse(true)
 		}
 		return s.Foreground(lipgloss.Color("#FFFFFF")).Background(lipgloss.Color("#B3261E"))
+	case selected:
+		if !t.Colour {
+			return s
+		}
+		return s.Background(t.pick([2]string{"#E4E4E4", "#303030"})) // greys, which stay so with 256 colours
 	case Calm:
 		if !t.Colour {
 			return s
@@ -110,6 +116,15 @@ func (t *Theme) S(token Token, s string) string {
 		return s
 	}
 	return t.styles[token].before + s + t.styles[token].after
+}
+
+// Select puts a styled line on the background of the selected row.
+func (t *Theme) Select(line string) string {
+	style := t.styles[selected]
+	if style.before == "" {
+		return line
+	}
+	return style.before + strings.ReplaceAll(line, style.after, style.after+style.before) + style.after
 }
 
 // Mark is a shape that says how something stands.
@@ -183,7 +198,7 @@ var folding = strings.NewReplacer(
 	"…", "~", "–", "-", "—", "-", "·", ".", "•", "*", "×", "x", "→", ">", "←", "<", "↑", "^", "↓", "v",
 	"«", `"`, "»", `"`, "“", `"`, "”", `"`, "’", "'", "≥", ">", "≤", "<", "±", "+", "▏", "_", "│", "|", "─", "-",
 	"›", ">", "▸", "+", "▾", "-", "★", "*", "●", "*", "✓", "+", "✗", "x", "◌", "o", "▲", "!", "№", "#", "␛", "^",
-	"╭", "+", "╮", "+", "╰", "+", "╯", "+", "■", "#", "○", "o",
+	"╭", "+", "╮", "+", "╰", "+", "╯", "+", "■", "#", "○", "o", "━", "=", "┅", "~", "╌", "_", "◆", "*",
 	"▁", "_", "▂", "_", "▃", "-", "▄", "-", "▅", "=", "▆", "=", "▇", "#", "█", "#",
 	"\u00a0", " ",
 )

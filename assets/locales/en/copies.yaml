@@ -1,9 +1,9 @@
 # Snapshots, data directories and the objects in them (novatui snapshot).
 copies.member: "(live)"
-copies.none: "No snapshot or data directory found on any node."
+copies.none: "No snapshot or data directory was found."
 copies.none-here: "No snapshot or data directory found in {{.folders}}."
 copies.many-here: "more than {{.n}} snapshots under {{.folder}}: choose a directory with fewer"
-copies.unseen: "{{.node}} could not be searched: {{.why}}"
+copies.unseen: "Search incomplete on {{.node}}: {{.why}}"
 copies.silent: "no member is responding, so live data cannot be read"
 
 copies.absent: "{{.path}} does not exist"

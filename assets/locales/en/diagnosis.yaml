@@ -462,7 +462,7 @@ diagnosis.dont.add-another: "Do not add another member meanwhile."
 diagnosis.dont.force: "Do not force a new cluster while old members could still come back."
 diagnosis.dont.skip-hash-check: "Do not skip the hash check."
 diagnosis.dont.destroy-on-suspicion: "Do not wipe anything on suspicion."
-diagnosis.dont.restart-survivor: "Do not restart the surviving member: without quorum it would stop responding."
+diagnosis.dont.restart-survivor: "Do not restart a member that still responds: without quorum it would stop responding."
 
 # -- risks
 threat.data-part: "{{.node}} runs etcd {{.version}}, whose data may diverge undetected after a kill. Install {{.repaired}} or later."

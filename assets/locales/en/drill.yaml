@@ -51,7 +51,6 @@ drill.care.wrong: "data was replaced unnecessarily"
 
 drill.grade.about: "Your score and the debrief."
 drill.grade.place: "RESULT"
-drill.grade.busy: "Checking that the cluster stays healthy for a minute before scoring."
 drill.grade.passed: "Passed: {{.points}} of 100 points."
 drill.grade.failed: "Not passed: {{.points}} of 100 points, 60 needed."
 drill.grade.times: "Time to answer: {{.decided}}. Time to recovery: {{.recovered}}."

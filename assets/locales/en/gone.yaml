@@ -14,7 +14,7 @@ guard.gone.member-serves: "member {{.member}} responds, so its node is not lost"
 request.namesakes: "several members are named {{.name}}; specify the lost one by ID: {{.ids}}"
 guard.gone.no-member: "member {{.member}} no longer exists"
 guard.stayed-away.title: "lost nodes must stay down"
-guard.stayed-away.block: "{{.node}} is back with its old data. Returning nodes can form a majority of the old cluster and accept writes, which would be lost. Roll back with `novatui rollback` to get the full old cluster back. Or power off the node and resume with `novatui resume`."
+guard.stayed-away.block: "{{.node}} is back with its old data. Returning nodes can form a majority of the old cluster and accept writes, which would be lost. To get the full old cluster back: `novatui rollback`. Or power off the node and resume: `novatui resume`"
 guard.stayed-away.pass: "no lost node is back with the old cluster"
 guard.rollback-possible.left:
   one: "Cannot roll back: {{.members}} has been removed, and its data can't be reused. Resume with `novatui resume {{.run}}`."

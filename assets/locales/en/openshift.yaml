@@ -16,9 +16,9 @@ openshift.theirs.practice: "Drills do not run on OpenShift: its operators' react
 
 ui.procedure.encrypt: "encrypt"
 ui.procedure.decrypt: "decrypt"
-ui.purpose.backup: "snapshot and keys"
-ui.purpose.encrypt: "enable encryption"
-ui.purpose.decrypt: "disable encryption"
+ui.purpose.backup: "Back up"
+ui.purpose.encrypt: "Enable encryption"
+ui.purpose.decrypt: "Disable encryption"
 ui.runbook.backup: "OpenShift's script saves a snapshot plus the control plane's manifests and keys on one node, and both files are verified. Nothing changes in the cluster."
 ui.runbook.encrypt: "OpenShift encrypts Secrets, ConfigMaps, routes and OAuth tokens in etcd, and the run waits until all are rewritten. The cluster keeps serving."
 ui.runbook.decrypt: "OpenShift rewrites all objects in etcd unencrypted. Anyone with a later snapshot can read every Secret. The cluster keeps serving."

@@ -53,7 +53,6 @@ drill.care.wrong: "данные заменены без необходимост
 
 drill.grade.about: "Оценка и разбор."
 drill.grade.place: "РЕЗУЛЬТАТ"
-drill.grade.busy: "Проверяем, что кластер остаётся исправным в течение минуты. Затем будет оценка."
 drill.grade.passed: "Сдано: {{.points}} из 100."
 drill.grade.failed: "Не сдано: {{.points}} из 100, нужно 60."
 drill.grade.times: "Время до ответа: {{.decided}}. До восстановления: {{.recovered}}."

@@ -16,9 +16,9 @@ openshift.theirs.practice: "На OpenShift тренировки не прово�
 
 ui.procedure.encrypt: "шифрование"
 ui.procedure.decrypt: "расшифровка"
-ui.purpose.backup: "снапшот и ключи"
-ui.purpose.encrypt: "включить шифрование"
-ui.purpose.decrypt: "выключить шифрование"
+ui.purpose.backup: "Сделать бэкап"
+ui.purpose.encrypt: "Включить шифрование"
+ui.purpose.decrypt: "Выключить шифрование"
 ui.runbook.backup: "Скрипт OpenShift сохраняет на одном узле снапшот с манифестами и ключами control plane, затем оба файла проверяются. В кластере ничего не меняется."
 ui.runbook.encrypt: "OpenShift шифрует в etcd секреты, ConfigMap, маршруты и токены OAuth; операция ждёт, пока все они будут перезаписаны. Кластер продолжает работать."
 ui.runbook.decrypt: "OpenShift перезаписывает все объекты в etcd в открытом виде. Любой, кто получит новый снапшот, сможет прочитать все секреты. Кластер продолжает работать."

@@ -86,7 +86,7 @@ func (r Renderer) listDetails(s monitor.Status) []styled {
 	default:
 		details = append(details, styled{theme.Plain, r.P.T("ui.dash.tolerates", "n", q.Spare())})
 	}
-	if s.AlarmsKnown && len(s.Alarms) == 0 {
+	if s.AlarmsKnown && len(s.Alarms) == 0 && s.State == monitor.Healthy {
 		details = append(details, styled{theme.Dim, r.P.T("ui.dash.no-alarms")})
 	}
 	return details

@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/monitor"
 	"github.com/novatui/novatui/ui/internal/widget"
+	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 )
@@ -20,7 +21,8 @@ const (
 	valueWidth = 8
 )
 
-func (v View) buildCard(n etcdops.NodeFacts, selected bool, w int) widget.Panel {
+func (v View) buildCard(at, w int) widget.Panel {
+	n, selected := v.Facts.Nodes[at], at == v.Selected
 	label, labelWidth := v.alignLabels("ui.dash.db", "ui.dash.fsync", "ui.dash.disk", "ui.dash.term", "ui.dash.certs", "ui.dash.uptime")
 	second, _ := v.alignLabels("ui.dash.lag", "ui.dash.clock", "ui.dash.etcd")
 	pair := func(i int, first, other string) string {
@@ -37,7 +39,7 @@ func (v View) buildCard(n etcdops.NodeFacts, selected bool, w int) widget.Panel 
 	if selected {
 		title = v.T.Glyph(theme.Cursor) + " " + title
 	}
-	return widget.Panel{Title: title, Note: v.formatAPI(n), Focused: selected, Lines: []string{
+	return widget.Panel{Title: title, Note: v.formatAPI(n), Focused: selected, Zone: zone.Target{Kind: zone.Member, Index: at}, Lines: []string{
 		v.formatState(n) + "   " + v.formatRole(n),
 		label[0] + v.formatDatabase(n, w-labelWidth),
 		label[1] + v.formatFsync(n, w-labelWidth),
@@ -55,23 +57,20 @@ func (v View) listMembers(w int) []string {
 		nameWidth = max(nameWidth, min(w/4, text.Width(text.Clean(n.Node))))
 		stateWidth = max(stateWidth, text.Width(v.formatState(n)))
 	}
-	start := func(cursor, name, leader, state string) string {
-		return text.Left(cursor, 2) + text.Left(name, nameWidth) + " " + text.Left(leader, 2) + text.Left(state, stateWidth) + "  "
+	start := func(name, leader, state string) string {
+		return text.Left(name, nameWidth) + " " + text.Left(leader, 2) + text.Left(state, stateWidth) + "  "
 	}
 	const diskWidth = 6
-	column := max(valueWidth, (w-text.Width(start("", "", "", ""))-diskWidth-2)/2)
-	lines := []string{v.T.S(theme.Dim, start("", "", "", "")+text.Left(v.P.T("ui.dash.db"), column+2)+
+	column := max(valueWidth, (w-text.Width(start("", "", ""))-diskWidth-4)/2)
+	lines := []string{v.T.S(theme.Dim, "  "+start("", "", "")+text.Left(v.P.T("ui.dash.db"), column+2)+
 		text.Left(v.P.T("ui.dash.fsync"), column)+text.Right(v.P.T("ui.dash.disk"), diskWidth))}
 	for i, n := range v.Facts.Nodes {
-		cursor, leader := "", ""
-		if i == v.Selected {
-			cursor = v.T.S(theme.Accent, v.T.Glyph(theme.Cursor))
-		}
+		leader := ""
 		if n.Endpoint.Answers && n.Endpoint.IsLeader() {
 			leader = v.T.S(theme.Accent, v.T.Glyph(theme.Leader))
 		}
-		lines = append(lines, start(cursor, text.Clean(n.Node), leader, v.formatState(n))+
-			v.formatDatabase(n, column)+"  "+v.formatFsync(n, column)+text.Right(formatDiskPercent(n.Data), diskWidth))
+		lines = append(lines, widget.ListRow(v.T, zone.Target{Kind: zone.Member, Index: i}, i == v.Selected, start(text.Clean(n.Node), leader, v.formatState(n))+
+			v.formatDatabase(n, column)+"  "+v.formatFsync(n, column)+text.Right(formatDiskPercent(n.Data), diskWidth), w))
 	}
 	return lines
 }

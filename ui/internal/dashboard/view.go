@@ -69,8 +69,8 @@ func (v View) renderMembers(w, h int) []string {
 	nodes := v.Facts.Nodes
 	if v.Table == nil && w >= minCardWidth*len(nodes) && h >= cardHeight+listsHeight {
 		cards := make([]widget.Panel, len(nodes))
-		for i, n := range nodes {
-			cards[i] = v.buildCard(n, i == v.Selected, widget.ShareWidth(w, len(nodes), i)-widget.PanelFrame)
+		for i := range nodes {
+			cards[i] = v.buildCard(i, widget.ShareWidth(w, len(nodes), i)-widget.PanelFrame)
 		}
 		return widget.Row(v.T, w, cardHeight, cards...)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/runhistory"
 	"github.com/novatui/novatui/ui/internal/widget"
+	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
@@ -58,7 +59,7 @@ func Bind(a runhistory.Action) keys.Binding {
 		return keys.Binding{Action: keys.Rollback, Help: "ui.history.key.rollback", Foot: true}
 	case runhistory.Replay:
 	}
-	return keys.Binding{Action: keys.Copy, Help: "ui.history.key.replay"}
+	return keys.Binding{Action: keys.Watch, Help: "ui.history.key.replay"} // A run is either active or can be replayed.
 }
 
 // Render returns h lines of w cells.
@@ -131,14 +132,7 @@ func (v View) buildList(w, h int) widget.Panel {
 	visible := max(1, h-len(lines))
 	first := max(0, min(v.Selected-visible/2, len(runs)-visible))
 	for i := first; i < min(len(runs), first+visible); i++ {
-		cells, cursor := rows[i+1], "  "
-		if i == v.Selected {
-			cursor = v.T.S(theme.Accent, v.T.Glyph(theme.Cursor)) + " "
-			for column := range columnStatus {
-				cells[column] = v.T.S(theme.Accent, cells[column])
-			}
-		}
-		lines = append(lines, cursor+joinCells(cells, widths))
+		lines = append(lines, widget.ListRow(v.T, zone.Target{Kind: zone.Row, Index: i}, i == v.Selected, joinCells(rows[i+1], widths), w))
 	}
 	title := v.P.T("ui.history.title.position", "at", v.Selected+1, "of", len(runs))
 	return widget.Panel{Title: title, Note: v.formatState(), Lines: lines, Focused: true}

@@ -33,21 +33,46 @@ func (v View) RenderConfirmation(w int) []string {
 	if v.Source.Path != "" {
 		source = text.Wrap(text.Clean(v.Source.Node+":"+v.Source.Path), w)
 	}
-	kept := v.Plan.Kept
-	switch kept.ID {
-	case keptByRejoin:
-		kept = msg.M("ui.plan.kept.node", "aside", kept.Args["aside"])
-	case keptByRestore:
-		kept, downtime = msg.M("ui.plan.kept.cluster", "aside", kept.Args["aside"]), v.wrap(theme.Warn, msg.M("ui.plan.downtime.cluster"), w)
+	if v.Plan.Kept.ID == keptByRestore {
+		downtime = v.wrap(theme.Warn, msg.M("ui.plan.downtime.cluster"), w)
 	}
 	return slices.Concat(
+		v.wrap(theme.Strong, v.Plan.Title, w+width),
 		v.label("ui.plan.loss", width, losses),
 		v.label("ui.plan.source", width, source),
 		v.label("ui.plan.nodes", width, text.Wrap(text.Clean(strings.Join(v.listChangedNodes(), ", ")), w)),
 		v.label("ui.plan.downtime", width, downtime),
 		v.label("ui.plan.rollback", width, v.renderRollbackTerms(w)),
-		v.label("ui.plan.kept", width, v.wrap(theme.Plain, kept, w)),
+		v.label("ui.plan.kept", width, v.wrap(theme.Plain, v.describeKept(), w)),
 		v.label("ui.plan.next", width, v.wrap(theme.Plain, v.Plan.Afterwards, w)))
+}
+
+// RenderBriefConfirmation returns what stands below RenderUncut: the writes that are discarded, which the tile only
+// abbreviates, and where the old data is kept.
+func (v View) RenderBriefConfirmation(w int) []string {
+	var lines []string
+	for _, m := range v.collectLosses() {
+		if m.ID == lostWrites || m.ID == lostWritesCounted {
+			lines = append(lines, v.wrap(theme.Bad, m, w)...)
+		}
+	}
+	if !v.keepsOldData() {
+		return lines
+	}
+	width := v.measureLabels("ui.plan.kept")
+	return append(lines, v.label("ui.plan.kept", width, v.wrap(theme.Plain, v.describeKept(), w-width))...)
+}
+
+// describeKept returns Plan.Kept, shortened to the place where it is about the old data.
+func (v View) describeKept() msg.Msg {
+	switch kept := v.Plan.Kept; kept.ID {
+	case keptByRejoin:
+		return msg.M("ui.plan.kept.node", "aside", kept.Args["aside"])
+	case keptByRestore:
+		return msg.M("ui.plan.kept.cluster", "aside", kept.Args["aside"])
+	default:
+		return kept
+	}
 }
 
 // renderRollbackTerms returns from which step a rollback is impossible or loses data, and why.

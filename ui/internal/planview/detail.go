@@ -64,10 +64,10 @@ func (v View) renderCommand(c engine.NodeCommand, node string, w int) []string {
 	if c.Command.Summary == "" && CanPaste(c) {
 		// Wrap shortens a word that is longer than a line.
 		if lines := text.Wrap(text.Glued(line), w); !strings.Contains(strings.Join(lines, ""), text.Ellipsis) {
-			return hang(where+v.T.S(theme.Dim, "$ "), v.style(theme.Command, lines))
+			return widget.Hang(where+v.T.S(theme.Dim, "$ "), v.style(theme.Command, lines))
 		}
 	}
-	return hang(where+v.T.S(theme.Dim, "• "), v.style(theme.Command, wrapSummary(line, w)))
+	return widget.Hang(where+v.T.S(theme.Dim, "• "), v.style(theme.Command, wrapSummary(line, w)))
 }
 
 // wrapSummary returns a summary as lines. If it needs more than one, its paths lose their directories first.
@@ -99,6 +99,9 @@ func (v View) renderStepFacts(steps []engine.Step, w int, explain bool) []string
 	var lines []string
 	if explain {
 		lines = v.label("ui.plan.why", width, v.wrapMerged(theme.Plain, reasons, w))
+	}
+	if !explain && !v.Open { // They only read, and space opens them.
+		checkLines = nil
 	}
 	return slices.Concat(lines,
 		v.label("ui.plan.undo", width, v.renderUndo(steps, w)),

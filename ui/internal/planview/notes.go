@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows/engine"
@@ -209,7 +210,7 @@ func (v View) renderNotes(notes []note, w int) []string {
 		if n.token == theme.Bad {
 			token = theme.Bad
 		}
-		lines = append(lines, hang(lead, v.wrap(token, n.text, w-text.Width(lead)))...)
+		lines = append(lines, widget.Hang(lead, v.wrap(token, n.text, w-text.Width(lead)))...)
 	}
 	return lines
 }

@@ -58,8 +58,20 @@ const (
 )
 
 // Render returns the review screen as at most h lines of at most w cells.
-func (v View) Render(w, h int) []string {
-	boxed := w >= wideFrom && h >= tallFrom
+func (v View) Render(w, h int) []string { return v.render(w, h, w >= wideFrom && h >= tallFrom) }
+
+// RenderUncut returns the screen if h lines hold all its steps and warnings, so that a confirmation below it need not
+// repeat them.
+func (v View) RenderUncut(w, h int) ([]string, bool) {
+	notes := v.renderNotes(append(v.collectWarnings(), v.collectRemarks()...), w-widget.PanelFrame)
+	needed := len(v.renderTitle(w)) + 1 + len(v.renderTiles(w, true)) + len(v.Plan.Stages) + 1 + borderRows + len(notes) + borderRows
+	if w < wideFrom || h < needed {
+		return nil, false
+	}
+	return v.render(w, h, true), true
+}
+
+func (v View) render(w, h int, boxed bool) []string {
 	lines := v.renderTitle(w)
 	if status := v.renderStatus(); status != "" || boxed {
 		lines = append(lines, text.Cut(status, w))
@@ -168,15 +180,6 @@ func (v View) style(token theme.Token, lines []string) []string {
 	return lines
 }
 
-// hang returns lines with lead before the first, and the others indented to match.
-func hang(lead string, lines []string) []string {
-	for i, line := range lines {
-		lines[i] = lead + line
-		lead = text.Spaces(text.Width(lead))
-	}
-	return lines
-}
-
 // measureLabels returns the width of a column for the messages ids, with a gap after it.
 func (v View) measureLabels(ids ...string) int {
 	width := 0
@@ -188,7 +191,7 @@ func (v View) measureLabels(ids ...string) int {
 
 // label returns lines beside the message id, which gets a column of the given width.
 func (v View) label(id string, width int, lines []string) []string {
-	return hang(v.T.S(theme.Dim, text.Left(v.P.T(id), width)), lines)
+	return widget.Hang(v.T.S(theme.Dim, text.Left(v.P.T(id), width)), lines)
 }
 
 func clip(lines []string, h int) []string { return lines[:max(0, min(h, len(lines)))] }

@@ -7,6 +7,7 @@ import (
 	"unicode"
 
 	"github.com/novatui/novatui/ui/internal/widget"
+	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows"
@@ -61,9 +62,9 @@ func (v View) renderRows(columns []string, w int, wrap bool) (rows []string, sel
 		if i+1 == v.Plan.NoReturnAt() {
 			rows = append(rows, v.renderNoReturn(w))
 		}
-		cursor, token := "  ", theme.Plain
+		token := theme.Plain
 		if i == v.Selected {
-			cursor, token, selected = v.T.S(theme.Accent, v.T.Glyph(theme.Cursor))+" ", theme.Accent, len(rows)
+			token, selected = theme.Accent, len(rows)
 		}
 		cells := v.renderCells(i, columns)
 		titleWidth := max(1, w-numberWidth-text.Width(cells))
@@ -71,11 +72,11 @@ func (v View) renderRows(columns []string, w int, wrap bool) (rows []string, sel
 		if wrap && title[0] != "" {
 			title = text.Wrap(v.P.S(stage.Title), titleWidth)
 		}
-		for y, line := range hang(cursor+v.T.S(theme.Dim, fmt.Sprintf("%2d ", i+1)), v.style(token, title)) {
+		for y, line := range widget.Hang(v.T.S(theme.Dim, fmt.Sprintf("%2d ", i+1)), v.style(token, title)) {
 			if y == 0 {
-				line = text.Left(line, numberWidth+titleWidth) + cells
+				line = text.Left(line, numberWidth-2+titleWidth) + cells
 			}
-			rows = append(rows, line)
+			rows = append(rows, widget.ListRow(v.T, zone.Target{Kind: zone.Row, Index: i}, i == v.Selected && y == 0, line, w))
 		}
 	}
 	return rows, selected

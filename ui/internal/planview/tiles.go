@@ -113,6 +113,11 @@ func (v View) buildLossTile() tile {
 	return t
 }
 
+// HasCertainLoss reports whether any of a plan's losses is more than a possibility.
+func HasCertainLoss(lost []msg.Msg) bool {
+	return slices.ContainsFunc(View{Plan: engine.Plan{Lost: lost}}.collectLosses(), isCertainLoss)
+}
+
 // isCertainLoss reports whether a merged loss is more than a possibility.
 func isCertainLoss(m msg.Msg) bool {
 	possible := m.ID == "ui.plan.uncompared" || m.ID == lostAbsent || m.ID == lostUnreplicated ||

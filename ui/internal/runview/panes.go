@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/ui/internal/widget"
+	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
@@ -54,7 +55,7 @@ func (v View) buildPane(i, w, h int) widget.Panel {
 		footer = []string{v.Search(w)}
 	}
 	return widget.Panel{
-		Title: title, Note: v.Theme.S(theme.Dim, v.describeProgress(node, p)), Focused: i == v.Focus,
+		Title: title, Note: v.Theme.S(theme.Dim, v.describeProgress(node, p)), Focused: i == v.Focus, Zone: zone.Target{Kind: zone.Member, Index: i},
 		Lines: append(node.Log.Pane(v.Raw).View(v.Theme, w, h-len(footer)), footer...),
 	}
 }

@@ -91,8 +91,8 @@ func TestGridCells(t *testing.T) {
 	v := newView(3)
 	v.Nodes[0].Note = msg.Raw("Waiting for a leader")
 	v.State.Steps["0/2"] = engine.StepState{Status: engine.StatusSkipped}
-	checkShown(t, v.Render(198, 46), true, "step 2/10 00:05", "✓ 1 Stage 1 ✓ 2.0 s ✓ 2.0 s ✓ already done",
-		"◌ 2 Stage 2 ◌ 3.0 s Waiting for a leader ◌ 3.0 s ◌ 3.0 s", "· 3 Stage 3 · · ·")
+	checkShown(t, v.Render(198, 46), true, "step 2/10 00:05", "✓ 1 Stage 1 ✓ 2.0s ✓ 2.0s ✓ already done",
+		"◌ 2 Stage 2 ◌ 3.0s Waiting for a leader ◌ 3.0s ◌ 3.0s", "· 3 Stage 3 · · ·")
 	checkShown(t, v.Render(78, 20), true, "✓ 1 Stage 1 ✓ ✓ ✓", "output of node-1", "NODE")
 
 	v.Outcome = engine.OutcomeUnknown

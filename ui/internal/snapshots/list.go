@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/snapshotview"
 	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/ui/internal/launch"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/screens"
 	"github.com/novatui/novatui/ui/theme"
@@ -43,6 +44,9 @@ func (p *screen) listSnapshotKeys() keys.Map {
 			{Action: keys.Enter, Help: "ui.snapshots.key.changes", Foot: true}, bindings[0], {Action: keys.Verify, Help: "ui.snapshots.key.verify", Foot: true},
 			{Action: keys.Restore, Help: "ui.snapshots.key.restore", Foot: true},
 		}
+		if _, can := p.s.Back.(launch.Source); can {
+			bindings = append(bindings, keys.Binding{Action: keys.Rehearse, Help: "ui.snapshots.key.rehearse", Foot: true})
+		}
 	}
 	return append(bindings, keys.Map{
 		{Action: keys.Evidence, Help: "ui.key.details", Foot: selected}, {Action: keys.Again, Help: "ui.snapshots.key.refresh", Foot: true},
@@ -55,8 +59,6 @@ func (p *screen) pressOnList(a keys.Action) tea.Cmd {
 	switch {
 	case a == keys.Back:
 		p.s.Pop()
-	case a == keys.Backup:
-		return p.saveSnapshot()
 	case a == keys.Evidence:
 		p.s.Open(p.newSheet(msg.M("ui.snapshots.title.details"), slices.Concat(p.describeSelected(), p.describeSearch(), p.listCommands())))
 	case a == keys.Again && !selected:
@@ -68,6 +70,12 @@ func (p *screen) pressOnList(a keys.Action) tea.Cmd {
 		return p.loadChanges(p.chooseFile(snap), snap.Copy.Moment())
 	case a == keys.Verify:
 		return p.verifySnapshot(snap)
+	case a == keys.Rehearse && p.chooseFile(snap).Node != "":
+		p.s.Open(p.newSheet(msg.M("ui.snapshots.title.rehearse"), []block{
+			{text: msg.M("ui.snapshots.rehearse-local"), command: p.source.FormatCommand("rehearse"), copied: true},
+		}))
+	case a == keys.Rehearse:
+		return launch.Run(p.source.FormatCommand("rehearse", p.chooseFile(snap).Name()))
 	case a == keys.Restore:
 		return p.planRestore(p.chooseFile(snap))
 	}
@@ -76,7 +84,7 @@ func (p *screen) pressOnList(a keys.Action) tea.Cmd {
 
 // loadList searches for snapshots, and selects the given one if it is found.
 func (p *screen) loadList(selected snapshotview.File) tea.Cmd {
-	return p.startJob(msg.M("ui.snapshots.busy.list"), func(ctx context.Context) apply {
+	return p.startJob(msg.M(busyListing), func(ctx context.Context) apply {
 		listing, err := p.source.ListSnapshots(ctx)
 		return func() tea.Cmd {
 			if err != nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/novatui/novatui/etcdops/objects"
 	"github.com/novatui/novatui/internal/snapshotview"
 	"github.com/novatui/novatui/ui/internal/widget"
+	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 )
@@ -59,7 +60,7 @@ func (p *screen) renderList(w, h int) []string {
 	n, visible := len(p.listing.Snapshots), max(1, h-4-min(1, len(p.listing.Warnings)))
 	top := findTop(p.at, n, visible)
 	for i := top; i < min(n, top+visible); i++ {
-		panel.Lines = append(panel.Lines, p.renderCursor(i == p.at)+lines[i+2])
+		panel.Lines = append(panel.Lines, widget.ListRow(t, zone.Target{Kind: zone.Row, Index: i}, i == p.at, lines[i+2], w-widget.PanelFrame))
 	}
 	if n == 0 {
 		panel.Lines = append(panel.Lines, "  "+t.Status(theme.Caution, theme.Warn, p.s.P.T("ui.snapshots.none")))

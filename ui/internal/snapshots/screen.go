@@ -9,6 +9,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/snapshotview"
+	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/screens"
@@ -25,6 +26,8 @@ const (
 
 // listLasts is how old a list may be when the tab is opened again.
 const listLasts = time.Minute
+
+const busyListing = "ui.snapshots.busy.list"
 
 type screen struct {
 	s      *screens.Session
@@ -121,6 +124,8 @@ func (p *screen) Update(m tea.Msg) tea.Cmd {
 		if m.Err == nil {
 			p.listing.Live = snapshotview.DescribeLive(m.Facts)
 		}
+	case zone.Target:
+		return p.click(m)
 	case previewDue:
 		if m.serial == p.preview.serial {
 			return p.readPreview(false)
@@ -134,6 +139,19 @@ func (p *screen) Update(m tea.Msg) tea.Cmd {
 			p.readJob = nil
 			return m.apply()
 		}
+	}
+	return nil
+}
+
+func (p *screen) click(t zone.Target) tea.Cmd {
+	switch {
+	case p.job != nil:
+	case t.Kind == zone.Row && t.Index < len(p.listing.Snapshots):
+		p.closeChanges()
+		p.at = t.Index
+	case t.Kind == zone.Option && p.changes != nil && t.Index < len(p.changes.rows):
+		p.focus, p.changes.at = changesPane, t.Index
+		return p.schedulePreview()
 	}
 	return nil
 }
@@ -168,6 +186,10 @@ func (p *screen) Press(press keys.Press) tea.Cmd {
 		return p.move(press.Action)
 	}
 	switch {
+	case press.Action == keys.Backup && (p.job == nil || p.job.label.ID == busyListing): // A backup lists again afterwards.
+		p.job.stop()
+		p.closeChanges()
+		return p.saveSnapshot()
 	case p.job != nil:
 		if press.Action == keys.Back {
 			p.job.stop()

@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/objects"
 	"github.com/novatui/novatui/internal/snapshotview"
+	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
@@ -53,7 +54,7 @@ func (p *screen) renderBlocks(blocks []block, w int) []string {
 			}
 		}
 		for _, line := range wrapCommand(text.Clean(b.command), w) {
-			lines = append(lines, p.s.T.S(theme.Command, line))
+			lines = append(lines, zone.Target{Kind: zone.Command}.Mark(p.s.T.S(theme.Command, line)))
 		}
 	}
 	return lines

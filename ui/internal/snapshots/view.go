@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/etcdops/objects"
 	"github.com/novatui/novatui/internal/snapshotview"
 	"github.com/novatui/novatui/ui/internal/widget"
+	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 )
@@ -72,13 +73,6 @@ func (p *screen) renderStatusLine(w int) string {
 	return text.Cut(t.S(theme.Dim, p.s.P.T("ui.snapshots.command-hidden")), w)
 }
 
-func (p *screen) renderCursor(selected bool) string {
-	if selected {
-		return p.s.T.S(theme.Accent, p.s.T.Glyph(theme.Cursor)) + " "
-	}
-	return "  "
-}
-
 // findTop returns the first of n rows to show, so that the one at the cursor is in the middle where possible.
 func findTop(at, n, visible int) int { return max(0, min(at-visible/2, n-visible)) }
 
@@ -117,7 +111,7 @@ func (p *screen) renderTree(w, h int) []string {
 	visible := max(1, h-2-len(panel.Lines))
 	top := findTop(tree.at, len(tree.rows), visible)
 	for i := top; i < min(len(tree.rows), top+visible); i++ {
-		panel.Lines = append(panel.Lines, p.renderTreeRow(tree.rows[i], i == tree.at, inner))
+		panel.Lines = append(panel.Lines, widget.ListRow(t, zone.Target{Kind: zone.Option, Index: i}, i == tree.at, p.renderTreeRow(tree.rows[i], i == tree.at, inner-2), inner))
 	}
 	panel.Note = t.S(theme.Dim, strings.TrimSpace(formatPosition(tree.at, len(tree.rows), visible)))
 	if panel.Focused {
@@ -155,7 +149,7 @@ func (p *screen) renderTreeRow(row treeRow, selected bool, w int) string {
 	if selected {
 		token = theme.Accent
 	}
-	return widget.Spread(p.renderCursor(selected)+mark+text.Spaces(2*int(row.rowType))+sign+" "+t.S(token, text.Clean(name)), right, w)
+	return widget.Spread(mark+text.Spaces(2*int(row.rowType))+sign+" "+t.S(token, text.Clean(name)), right, w)
 }
 
 func countChanges(changes []snapshotview.Change) objects.Counts {

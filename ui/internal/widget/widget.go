@@ -7,6 +7,7 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
+	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 )
@@ -20,6 +21,10 @@ type Panel struct {
 	Title, Note string
 	Lines       []string
 	Focused     bool
+	// Open leaves out the side borders, which a selection with the mouse would copy along with a command.
+	Open bool
+	// Zone, if set, is what a click anywhere on the panel selects.
+	Zone zone.Target
 }
 
 // Render returns the panel as h lines of w cells, borders included. Lines that do not fit are dropped.
@@ -38,6 +43,9 @@ func (p Panel) Render(t *theme.Theme, w, h int) []string {
 	rule := strings.Repeat("─", max(0, w-PanelFrame-text.Width(title)-text.Width(note)))
 	lines := []string{t.S(border, "╭─") + t.S(theme.Strong, title) + t.S(border, rule) + note + t.S(border, "─╮")}
 	side := t.S(border, "│")
+	if p.Open {
+		side = " "
+	}
 	for i := range h - 2 {
 		line := ""
 		if i < len(p.Lines) {
@@ -45,7 +53,19 @@ func (p Panel) Render(t *theme.Theme, w, h int) []string {
 		}
 		lines = append(lines, side+" "+text.Left(line, w-PanelFrame)+" "+side)
 	}
-	return append(lines, t.S(border, "╰"+strings.Repeat("─", w-2)+"╯"))
+	lines = append(lines, t.S(border, "╰"+strings.Repeat("─", w-2)+"╯"))
+	if p.Zone.Kind != "" {
+		return p.Zone.MarkAll(lines)
+	}
+	return lines
+}
+
+// ListRow returns an entry of a list in w cells, which a click selects. The selected one has a cursor and a background.
+func ListRow(t *theme.Theme, target zone.Target, selected bool, line string, w int) string {
+	if selected {
+		return target.Mark(t.Select(text.Left(t.S(theme.Accent, t.Glyph(theme.Cursor))+" "+line, w)))
+	}
+	return target.Mark(text.Left("  "+line, w))
 }
 
 // Row returns panels side by side, as h lines of w cells that they share equally.
@@ -74,4 +94,13 @@ func Spread(left, right string, w int) string {
 		return text.Left(left, w)
 	}
 	return text.Right(text.Left(left, w-text.Width(right)-1)+" "+right, w)
+}
+
+// Hang returns lines with lead before the first, and the others indented to match.
+func Hang(lead string, lines []string) []string {
+	for i, line := range lines {
+		lines[i] = lead + line
+		lead = text.Spaces(text.Width(lead))
+	}
+	return lines
 }

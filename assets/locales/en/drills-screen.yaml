@@ -1,0 +1,11 @@
+# The Drills tab, and the result of a drill.
+ui.tab.drills: "Drills"
+ui.drills.about: "Practice incidents, by level, with your best score. Same as `novatui drill list`."
+ui.drills.level: "Level {{.level}}"
+ui.drills.passed: "{{.passed}}/{{.of}} passed"
+ui.drills.in-lab: "Runs in a lab on this machine. {{.cluster}} is not touched, and not monitored meanwhile."
+ui.drills.key.start: "start"
+ui.drills.key.guided: "start guided"
+ui.drills.provisional: "Provisional: the cluster must stay healthy for another {{.left}}."
+ui.drills.score: "Score"
+ui.drills.debrief: "Debrief"

@@ -1,0 +1,11 @@
+# Вкладка «Тренировки» и результат тренировки.
+ui.tab.drills: "Тренировки"
+ui.drills.about: "Учебные инциденты по уровням, с лучшим результатом. То же выводит `novatui drill list`."
+ui.drills.level: "Уровень {{.level}}"
+ui.drills.passed: "сдано {{.passed}}/{{.of}}"
+ui.drills.in-lab: "Идёт на стенде на этой машине. Кластер {{.cluster}} не затрагивается, и наблюдение за ним приостановлено."
+ui.drills.key.start: "начать"
+ui.drills.key.guided: "начать с подсказками"
+ui.drills.provisional: "Предварительно: кластер должен проработать без сбоев ещё {{.left}}."
+ui.drills.score: "Оценка"
+ui.drills.debrief: "Разбор"

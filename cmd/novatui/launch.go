@@ -1,0 +1,109 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"slices"
+
+	"golang.org/x/term"
+	"mvdan.cc/sh/v3/shell"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/drills"
+	"github.com/novatui/novatui/internal/drill"
+	"github.com/novatui/novatui/ui/backend"
+)
+
+// labCommands get no flags of the wizard's cluster: with --cluster, a drill would break that cluster and not a lab.
+var labCommands = []string{"drill", "lab"}
+
+// ListCommands returns the commands that the wizard's palette offers.
+func (d *desk) ListCommands() []string { return d.p.commands }
+
+// ListDrills returns what `novatui drill list` shows.
+func (d *desk) ListDrills() ([]drills.Scenario, []drills.Result, error) {
+	all, err := drill.LoadScenarios("")
+	if err != nil {
+		return nil, nil, err
+	}
+	done, err := drills.History(d.p.drillStore().HistoryFile())
+	return all, done, err //nolint:wrapcheck // it names the file
+}
+
+// PrepareCommand prepares another novatui process for the wizard's terminal.
+func (d *desk) PrepareCommand(ctx context.Context, line, lang string) (backend.Shell, error) {
+	if _, seated := d.p.seat(); seated {
+		return nil, errors.ErrUnsupported
+	}
+	args, err := d.buildArguments(line, lang)
+	if err != nil {
+		return nil, err
+	}
+	self, err := os.Executable()
+	if err != nil {
+		return nil, fmt.Errorf("finding novatui: %w", err)
+	}
+	cmd := exec.CommandContext(ctx, self, args...) //nolint:gosec // The operator has typed or selected it.
+	cmd.Env = d.p.env
+	return &subcommand{terminalCommand{p: d.p, cmd: cmd}, line, msg.New(lang).T("ui.palette.return"), contextReader{ctx: ctx, file: d.p.stdin}}, nil
+}
+
+// buildArguments returns the arguments of a line after the wizard's own flags, so that the line's win.
+func (d *desk) buildArguments(line, lang string) ([]string, error) {
+	words, err := shell.Fields(line, d.p.getenv)
+	if err != nil {
+		return nil, fmt.Errorf("parsing the command: %w", err)
+	}
+	if len(words) < 2 || !slices.Contains(d.p.commands, words[1]) {
+		return nil, fmt.Errorf("not a novatui command: %s", line)
+	}
+	args := []string{"--lang", lang}
+	if d.p.flags.noColor {
+		args = append(args, "--no-color")
+	}
+	if slices.Contains(labCommands, words[1]) {
+		return append(args, words[1:]...), nil
+	}
+	cluster, err := shell.Fields(d.Led.Flags(), d.p.getenv)
+	if err != nil {
+		return nil, fmt.Errorf("parsing the cluster's flags: %w", err)
+	}
+	if user := d.p.flags.etcdUser; user != "" {
+		args = append(args, "--etcd-user", user)
+	}
+	if file := d.p.flags.etcdPasswordFile; file != "" {
+		args = append(args, "--etcd-password-file", file)
+	}
+	return slices.Concat(args, cluster, words[1:]), nil
+}
+
+// subcommand is a novatui command whose output stays on the terminal until a key is pressed.
+type subcommand struct {
+	terminalCommand
+	line, returnHint string
+	// keys ends with the wizard.
+	keys io.Reader
+}
+
+// Run implements backend.Shell. A command that fails has said why itself.
+func (c *subcommand) Run() (err error) {
+	_, _ = fmt.Fprintf(c.p.stdout, "\r\n$ %s\r\n", c.line)
+	var exit *exec.ExitError
+	if err := c.run(io.Discard); err != nil && !errors.As(err, &exit) {
+		return err
+	}
+	before, err := term.MakeRaw(int(c.p.stdin.Fd()))
+	if err != nil {
+		return fmt.Errorf("setting the terminal to raw mode: %w", err)
+	}
+	defer func() { err = errors.Join(err, term.Restore(int(c.p.stdin.Fd()), before)) }()
+	_, _ = fmt.Fprintf(c.p.stdout, "\r\n%s\r\n", c.returnHint)
+	if _, err := c.keys.Read(make([]byte, 16)); err != nil {
+		return fmt.Errorf("waiting for a key: %w", err)
+	}
+	return nil
+}

@@ -1,0 +1,213 @@
+// Package reportview draws the result of a run: its outcome, what is left to do, and the sections of its report.
+package reportview
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/report"
+	"github.com/novatui/novatui/ui/internal/widget"
+	"github.com/novatui/novatui/ui/text"
+	"github.com/novatui/novatui/ui/theme"
+	"github.com/novatui/novatui/workflows"
+)
+
+// View is a report and the state of the screen that shows it.
+type View struct {
+	T      *theme.Theme
+	P      *text.Printer
+	Report report.Summary
+	// Selected counts the to-dos that CanStart accepts.
+	Selected int
+	CanStart func(report.Todo) bool
+	// RenderCommands and RenderCommand return lines that can be pasted.
+	RenderCommands func(commands []etcdops.FixCommand, w int) []string
+	RenderCommand  func(line string, w int) []string
+}
+
+const (
+	// sideBySide is the width from which the checks stand beside the changes.
+	sideBySide = 140
+	nodeWidth  = 11
+	// maxPending is how many to-dos the Run screen names.
+	maxPending = 3
+)
+
+// RenderResult returns the outcome, what Kubernetes does now, and the data loss.
+func (v View) RenderResult(w int) []string {
+	r := v.Report
+	token, label := theme.Good, "ui.outcome.verified"
+	switch {
+	case !r.Proved:
+		token, label = theme.Bad, "ui.outcome.not-verified"
+	case len(r.StillDown) > 0 || r.KubernetesFails():
+		token, label = theme.Warn, "ui.outcome.incomplete"
+	}
+	lines := v.renderBeside(token, label, r.Headline, w)
+	lines = append(lines, v.wrap(theme.Plain, r.Kubernetes, w)...)
+	if len(r.Lost) == 0 && r.Proved {
+		lines = append(lines, v.wrap(theme.Plain, msg.M("ui.report.nothing-lost"), w)...)
+	}
+	for _, m := range r.Lost {
+		lines = append(lines, v.wrap(theme.Bad, m, w)...)
+	}
+	return lines
+}
+
+// RenderPending returns the beginning of each to-do. Their commands are in the report.
+func (v View) RenderPending(w int) []string {
+	todo := v.Report.Todo
+	if len(todo) == 0 {
+		return nil
+	}
+	lines := v.renderBeside(theme.Warn, "ui.outcome.pending", msg.M("ui.outcome.pending-count", "count", len(todo)), w)
+	for _, t := range todo[:min(len(todo), maxPending)] {
+		summary, _, _ := strings.Cut(v.P.S(t.Text), ": ") // Half a command must not be shown.
+		lines = append(lines, text.Cut("[ ] "+summary, w))
+	}
+	return lines
+}
+
+// renderBeside returns a message beside a badge.
+func (v View) renderBeside(token theme.Token, label string, m msg.Msg, w int) []string {
+	badge := widget.Badge(v.T, token, v.P.T(label)) + "  "
+	return widget.Hang(badge, v.wrap(token, m, w-text.Width(badge)))
+}
+
+// RenderSections returns the rest of the report, the most urgent first. Sections with paths and commands have no side
+// borders, so that they can be copied.
+func (v View) RenderSections(w int) []string {
+	inner := w - widget.PanelFrame
+	render := func(id string, open bool, lines []string) []string {
+		if len(lines) == 0 {
+			return nil
+		}
+		return widget.Panel{Title: v.P.T(id), Lines: lines, Open: open}.Render(v.T, w, len(lines)+2)
+	}
+	var story []string
+	for _, m := range v.Report.Happened {
+		story = append(story, v.wrap(theme.Plain, m, inner)...)
+	}
+	middle := slices.Concat(render("ui.report.section.proofs", false, v.listChecks(inner)), render("ui.report.section.changes", false, v.listChanges(inner)))
+	if w >= sideBySide && len(v.Report.Proofs) > 0 && len(v.Report.Changes) > 0 {
+		half := w/2 - widget.PanelFrame
+		checks, changes := v.listChecks(half), v.listChanges(half)
+		middle = widget.Row(v.T, w, max(len(checks), len(changes))+2,
+			widget.Panel{Title: v.P.T("ui.report.section.proofs"), Lines: checks}, widget.Panel{Title: v.P.T("ui.report.section.changes"), Lines: changes})
+	}
+	return slices.Concat(
+		render("ui.report.section.todo", true, v.listTodo(inner)), render("ui.report.section.incident", false, story), middle,
+		render("ui.report.section.files", true, v.listFiles(inner)), render("ui.report.section.cleanup", true, v.listCleanup(inner)))
+}
+
+func styleResult(result workflows.ProofResult) (theme.Mark, theme.Token) {
+	switch result {
+	case workflows.Proved:
+		return theme.Done, theme.Good
+	case workflows.Disproved:
+		return theme.Fail, theme.Bad
+	case workflows.Unproved:
+	}
+	return theme.Unknown, theme.Warn
+}
+
+func (v View) listChecks(w int) []string {
+	var lines []string
+	for _, p := range v.Report.Proofs {
+		mark, token := styleResult(p.Result)
+		line := v.T.S(token, v.T.Glyph(mark)) + " " + v.P.S(p.Title)
+		if p.Result != workflows.Proved {
+			line += "  " + v.T.S(token, v.P.T("ui.proof."+string(p.Result)))
+		}
+		lines = append(lines, text.Cut(line+v.T.S(theme.Dim, "  "+v.P.S(p.Detail)), w))
+	}
+	return lines
+}
+
+// RenderEvidence returns every check in full, with its evidence.
+func (v View) RenderEvidence(w int) []string {
+	var lines []string
+	for _, p := range v.Report.Proofs {
+		mark, token := styleResult(p.Result)
+		lines = append(lines, text.Cut(v.T.Status(mark, token, v.P.T("ui.proof."+string(p.Result)))+"  "+v.T.S(theme.Strong, v.P.S(p.Title)), w))
+		lines = append(lines, widget.Hang(text.Spaces(4), v.wrap(theme.Plain, p.Detail, w-4))...)
+		for _, e := range p.Evidence {
+			lines = append(lines, widget.Hang(text.Spaces(6), v.wrap(theme.Command, e, max(20, w-6)))...)
+		}
+	}
+	return lines
+}
+
+func (v View) listChanges(w int) []string {
+	byNode := map[string][]string{}
+	for _, c := range v.Report.Changes {
+		byNode[c.Node] = append(byNode[c.Node], text.Wrap(v.P.S(c.Text), max(10, w-nodeWidth-1))...)
+	}
+	var lines []string
+	for _, node := range slices.Sorted(maps.Keys(byNode)) {
+		lines = append(lines, widget.Hang(v.formatNode(node), byNode[node])...)
+	}
+	return lines
+}
+
+func (v View) formatNode(node string) string {
+	return v.T.S(theme.Accent, text.Left(text.Clean(node), nodeWidth)) + " "
+}
+
+func (v View) listTodo(w int) []string {
+	var lines []string
+	startable := 0
+	for _, t := range v.Report.Todo {
+		lead, token := "  [ ] ", theme.Plain
+		if v.CanStart(t) {
+			if startable == v.Selected {
+				lead, token = v.T.S(theme.Accent, v.T.Glyph(theme.Cursor))+" [ ] ", theme.Accent
+			}
+			startable++
+		}
+		lines = append(lines, widget.Hang(lead, v.wrap(token, t.Text, max(10, w-6)))...)
+		lines = append(lines, widget.Hang(text.Spaces(6), v.RenderCommands(t.Commands, w-6))...)
+	}
+	return lines
+}
+
+func (v View) listFiles(w int) []string {
+	var lines []string
+	for i, f := range v.Report.Files {
+		if title := v.P.S(f.Title); i == 0 || title != v.P.S(v.Report.Files[i-1].Title) {
+			lines = append(lines, title)
+		}
+		path := f.Path
+		if f.Node != "" {
+			path = f.Node + ":" + f.Path
+		}
+		lines = append(lines, widget.Hang("  ", v.wrap(theme.Command, msg.Raw(path), max(10, w-2)))...)
+	}
+	return lines
+}
+
+// listCleanup returns each node's name with its commands below it.
+func (v View) listCleanup(w int) []string {
+	var lines []string
+	for i, c := range v.Report.Cleanup {
+		if i == 0 || c.Node != v.Report.Cleanup[i-1].Node {
+			lines = append(lines, v.T.S(theme.Accent, text.Clean(c.Node)))
+		}
+		lines = append(lines, v.RenderCommand(text.Clean(c.Line), w)...)
+	}
+	return lines
+}
+
+func (v View) wrap(token theme.Token, m msg.Msg, w int) []string {
+	if m.Zero() {
+		return nil
+	}
+	lines := text.Wrap(v.P.Whole(m), w)
+	for i, line := range lines {
+		lines[i] = v.T.S(token, line)
+	}
+	return lines
+}

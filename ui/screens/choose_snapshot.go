@@ -1,0 +1,152 @@
+package screens
+
+import (
+	"context"
+	"slices"
+	"strconv"
+	"strings"
+
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/ui/internal/zone"
+	"github.com/novatui/novatui/ui/text"
+	"github.com/novatui/novatui/ui/theme"
+)
+
+// listSnapshots searches for snapshots once a restore is selected: the search reads files on every node.
+func (c *Choose) listSnapshots() tea.Cmd {
+	if a, ok := c.current(); !ok || a.Procedure != etcdops.ProcedureRestore || a.Verdict == backend.Blocked || c.snapAsked {
+		return nil
+	}
+	c.snapAsked = true
+	return c.s.Do(func(ctx context.Context) tea.Msg {
+		files, err := c.s.Back.Snapshots(ctx)
+		return snapshotsListed{by: c, files: files, err: err}
+	})
+}
+
+func (c *Choose) takeSnapshots(m snapshotsListed) tea.Cmd {
+	if c.pane == 2 { // The rows must not move under the cursor.
+		return nil
+	}
+	c.snapDone, c.snapErr, c.snapshots = true, m.err, m.files
+	etcdops.SortSnapshots(c.snapshots)
+	c.snapAt = max(0, slices.IndexFunc(c.snapshots, c.s.isRecommendedSnapshot))
+	waiting := c.enterWhenListed
+	c.enterWhenListed = false
+	if a, ok := c.current(); ok && waiting && a.Procedure == etcdops.ProcedureRestore {
+		return c.enter(a)
+	}
+	return nil
+}
+
+func (s *Session) isRecommendedSnapshot(f etcdops.Snapshot) bool {
+	return f.Node+":"+f.Path == s.Verdict.Recommended.Snapshot
+}
+
+// findDefaultSnapshot returns the recommended snapshot, or else the first usable one that the diagnosis has seen.
+func (s *Session) findDefaultSnapshot() (etcdops.Snapshot, bool) {
+	usable := slices.DeleteFunc(s.Facts.Snapshots(), func(f etcdops.Snapshot) bool { return !f.Usable() })
+	if len(usable) == 0 {
+		return etcdops.Snapshot{}, false
+	}
+	etcdops.SortSnapshots(usable)
+	return usable[max(0, slices.IndexFunc(usable, s.isRecommendedSnapshot))], true
+}
+
+// findSnapshot returns the snapshot that a restore would use.
+func (c *Choose) findSnapshot() (etcdops.Snapshot, bool) {
+	if len(c.snapshots) > 0 {
+		return c.snapshots[c.snapAt], true
+	}
+	return c.s.findDefaultSnapshot()
+}
+
+// towardsSnapshots reports whether enter opens the list of snapshots. Only the recommended one, or one that the
+// operator has selected, is planned without it.
+func (c *Choose) towardsSnapshots(a backend.Assessed) bool {
+	return a.Procedure == etcdops.ProcedureRestore && c.pane == 0 && len(c.snapshots) > 0 && !c.snapMoved &&
+		!c.s.isRecommendedSnapshot(c.snapshots[c.snapAt])
+}
+
+// lacks is how many changes of the newest data a copy does not have; nothing where nobody knows.
+func lacks(f etcdops.Snapshot) cell {
+	switch {
+	case f.Lacks.Changes > 0:
+		return cell{strconv.FormatInt(f.Lacks.Changes, 10), theme.Warn}
+	case f.Condition == history.Whole && f.Kind == history.Data:
+		return cell{text: "0"}
+	}
+	return cell{"–", theme.Dim}
+}
+
+// folderOf is the path of a copy, or of the data directory that it is in: all databases have one name.
+func folderOf(f etcdops.Snapshot) string { return strings.TrimSuffix(f.Path, "/member/snap/db") }
+
+// snapshotLines lists what a restore can start from, the newest first, and last those
+// that somebody else could have written.
+func (c *Choose) snapshotLines(w, h int) []string {
+	switch {
+	case c.snapErr != nil:
+		return c.s.para(theme.Bad, errText(c.snapErr), w, 2)
+	case !c.snapDone:
+		return []string{c.s.T.Status(theme.Busy, theme.Accent, text.Cut(c.s.P.T("ui.choose.snapshots-looking"), w-3))}
+	case len(c.snapshots) == 0:
+		return c.s.para(theme.Warn, msg.M("ui.choose.nosnapshot"), w, 2)
+	}
+	cols := []column{
+		{title: c.s.P.T("ui.col.age"), right: true},
+		{title: c.s.P.T("ui.col.node")},
+		{title: c.s.P.T("ui.col.size"), right: true, drop: 2},
+		{title: c.s.P.T("ui.col.nova"), drop: 3},
+		{title: c.s.P.T("ui.col.k8s"), drop: 4},
+		{title: c.s.P.T("ui.col.taken"), drop: 5},
+	}
+	// How much newer data there are is known where the copies were compared.
+	compared := slices.ContainsFunc(c.snapshots, func(f etcdops.Snapshot) bool { return f.Lacks.Changes > 0 })
+	if compared {
+		cols = append(cols, column{title: c.s.P.T("ui.col.lacks"), right: true})
+	}
+	cols = append(cols, column{title: c.s.P.T("ui.col.path"), path: true})
+	doubts := slices.ContainsFunc(c.snapshots, func(f etcdops.Snapshot) bool { return !f.Trusted() })
+	if doubts {
+		cols = append(cols, column{title: c.s.P.T("ui.col.doubt")})
+	}
+	rows := make([][]cell, len(c.snapshots))
+	for i, f := range c.snapshots {
+		dash := func(t string) cell {
+			if t == "" {
+				return cell{"–", theme.Dim}
+			}
+			return cell{text: text.Clean(t)}
+		}
+		at := f.Time()
+		rows[i] = []cell{
+			{text: c.s.P.Age(c.s.Now().Sub(at))}, {text: f.Node}, {text: c.s.P.Bytes(f.SizeBytes)},
+			dash(f.NovaVersion), dash(f.KubernetesVersion), {text: at.UTC().Format("2006-01-02 15:04 MST")},
+		}
+		if compared {
+			rows[i] = append(rows[i], lacks(f))
+		}
+		rows[i] = append(rows[i], cell{text.Clean(folderOf(f)), theme.Dim})
+		if doubts && f.Trusted() {
+			rows[i] = append(rows[i], cell{})
+		} else if doubts {
+			rows[i] = append(rows[i], cell{c.s.P.T("ui.choose.doubtful"), theme.Warn})
+		}
+	}
+	chosen := -1
+	if c.pane == 2 {
+		chosen = c.snapAt
+	}
+	lines := c.s.renderList(zone.Option, cols, rows, chosen, w)
+	var why []string
+	if f := c.snapshots[c.snapAt]; !f.Trusted() {
+		why = c.s.para(theme.Warn, msg.M("ui.choose.doubt", "why", f.Doubt.Message()), w, 3)
+	}
+	return slices.Concat(lines[:1], c.s.window(lines[1:], c.snapAt, max(1, h-1-len(why))), why)
+}

@@ -1,0 +1,226 @@
+package screens
+
+import (
+	"slices"
+	"time"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/ui/internal/timeline"
+	"github.com/novatui/novatui/ui/internal/widget"
+	"github.com/novatui/novatui/ui/internal/zone"
+	"github.com/novatui/novatui/ui/keys"
+	"github.com/novatui/novatui/ui/text"
+	"github.com/novatui/novatui/ui/theme"
+	"github.com/novatui/novatui/workflows"
+)
+
+const (
+	// panelsFrom is the least width of two panels side by side, and minPanelHeight what the timeline must leave to them.
+	panelsFrom     = 110
+	minPanelHeight = 14
+	// boxedFrom is the height from which the tables have borders.
+	boxedFrom = 24
+	// minCauseHeight is the least that the Fix panel leaves to the Cause panel above it.
+	minCauseHeight = 4
+	minFixHeight   = 5
+	// wholeText is more lines than any message has.
+	wholeText = 20
+)
+
+// Lines implements Screen.
+func (d *Diagnose) Lines(w, h int) []string {
+	switch {
+	case !d.s.HaveFacts:
+		return d.waiting(w, h)
+	case d.showsDashboard():
+		return d.renderDashboard(w, h)
+	case d.s.blind():
+		return d.renderUndiagnosed(w, h)
+	}
+	lines := d.renderOverview(w, h)
+	return append(lines, d.renderCauseAndFix(w, h-len(lines))...)
+}
+
+// renderOverview returns the notices, the members, and as space allows the control plane and the timeline.
+func (d *Diagnose) renderOverview(w, h int) []string {
+	s := d.s
+	lines := slices.Concat(d.renderHeadline(w), s.para(theme.Warn, s.Verdict.Uninspected.Note, w, 3), s.otherLines(w),
+		s.para(theme.Warn, s.asOf(s.FactsAt, s.CollectErr), w, 1))
+	if s.underway() {
+		lines = append(s.underwayLines(w, 3), lines...)
+	}
+	frame := func(title string, focused bool, render func(w int) []string) []string {
+		if h < boxedFrom {
+			return render(w)
+		}
+		panel := widget.Panel{Title: s.P.T(title), Lines: render(w - widget.PanelFrame), Focused: focused}
+		if len(panel.Lines) == 0 {
+			return nil
+		}
+		return panel.Render(s.T, w, len(panel.Lines)+2)
+	}
+	lines = append(lines, frame("ui.dash.members.title", d.onMembers || s.blind(), d.renderMembers)...)
+	// A broken layer beside etcd is the cause, so its table needs less to spare.
+	spare := minPanelHeight
+	if slices.ContainsFunc(etcdops.Layers(), func(l etcdops.Layer) bool { return l != etcdops.LayerEtcd && s.Verdict.Kubernetes.Fails(l) }) {
+		spare = minCauseHeight + minFixHeight
+	}
+	if layers := frame("ui.incident.control-plane", false, s.layerTable); h-len(lines)-len(layers) >= spare {
+		lines = append(lines, layers...)
+	}
+	if past := frame("ui.incident.timeline", false, s.buildTimeline().Render); h-len(lines)-len(past) >= minPanelHeight && len(s.listFixCommands()) == 0 {
+		lines = append(lines, past...)
+	}
+	return lines
+}
+
+// renderCauseAndFix returns the two panels in h lines. Commands to paste need the full width, and no borders.
+func (d *Diagnose) renderCauseAndFix(w, h int) []string {
+	s, selected := d.s, d.findSelected()
+	cause := widget.Panel{Title: s.P.T("ui.incident.cause"), Note: s.formatKey(keys.Evidence, "ui.key.evidence")}
+	if w >= panelsFrom && len(s.listFixCommands()) == 0 {
+		left := w * 9 / 20
+		cause.Lines = s.renderCauses(selected, left-widget.PanelFrame, h-2)
+		fix := d.fix.buildPanel(w-left, h, !d.onMembers)
+		return columns(cause.Render(s.T, left, h), fix.Render(s.T, w-left, h), left, 0)
+	}
+	top := min(minCauseHeight, max(0, h-minFixHeight))
+	switch {
+	case d.fix.pane != 0 && h < minPanelHeight: // An open list needs the space.
+		top = 0
+	case len(s.listFixCommands()) == 0 && h >= minPanelHeight:
+		top = min(h*2/5, len(s.renderCauses(selected, w-widget.PanelFrame, h))+2)
+	}
+	fix := d.fix.buildPanel(w, h-top, !d.onMembers)
+	cause.Lines = s.renderCauses(selected, w-widget.PanelFrame, h-len(fix.Lines)-4)
+	if top = min(len(cause.Lines)+2, h-len(fix.Lines)-2); top < 3 {
+		top = 0
+	}
+	return append(cause.Render(s.T, w, top), fix.Render(s.T, w, h-top)...)
+}
+
+// renderUndiagnosed returns what a trainee sees before answering: the members, and the selected one's service and log.
+func (d *Diagnose) renderUndiagnosed(w, h int) []string {
+	lines := d.renderOverview(w, h)
+	selected, rest := d.findSelected(), h-len(lines)
+	panel := widget.Panel{
+		Title: text.Clean(selected.node), Note: d.s.formatKey(keys.Evidence, "ui.key.evidence"),
+		Lines: d.s.card(selected, w-widget.PanelFrame, max(1, min(mostTelling, rest-4))),
+	}
+	return append(lines, panel.Render(d.s.T, w, rest)...)
+}
+
+// formatKey returns a key with what it does, as the footer has them.
+func (s *Session) formatKey(action keys.Action, help string) string {
+	return s.T.S(theme.Accent, s.Key(action)) + " " + s.T.S(theme.Dim, s.P.T(help))
+}
+
+// plainHeadlines say no more than the status band.
+var plainHeadlines = []string{"diagnosis.head.down", "diagnosis.head.quorum-lost"}
+
+// renderHeadline returns the headline, or in its place that a poll has outdated it: it may say that writes work.
+func (d *Diagnose) renderHeadline(w int) []string {
+	s := d.s
+	switch {
+	case !s.blind() && s.evaluateStatus().Outdated:
+		return s.para(theme.Warn, msg.M("ui.dash.changed"), w, 2)
+	case slices.Contains(plainHeadlines, s.Verdict.Headline.ID):
+		return nil
+	}
+	return s.para(d.tone(), s.Verdict.Headline, w, 3)
+}
+
+// renderMembers returns the members with what is known of their data: the first question is which one has it intact.
+func (d *Diagnose) renderMembers(w int) []string {
+	s, rows := d.s, d.rows()
+	if s.blind() || d.asTable {
+		return s.memberTable(rows, d.at, w)
+	}
+	title := func(id string) string { return s.P.T("ui.col." + id) }
+	cols := []column{
+		{title: title("node")}, {title: title("state")},
+		{title: title("revision"), right: true, drop: 1}, {title: s.P.T("ui.incident.col.data")}, {title: s.P.T("ui.incident.col.error"), drop: 2},
+	}
+	cells := make([][]cell, len(rows))
+	for i, r := range rows {
+		status := s.memberCells(r)
+		revision := cell{"–", theme.Dim}
+		if r.endpoint.Answers && r.age == 0 {
+			revision = cell{text: text.Int(r.endpoint.Revision)}
+		}
+		if r.leader {
+			status[2].text += " " + s.T.Glyph(theme.Leader)
+		}
+		if r.node == "" { // a member of no known node
+			status[0] = status[1]
+		}
+		cells[i] = []cell{status[0], status[2], revision, s.describeData(r.node), {text.Cut(s.findLastError(r), w*3/10), theme.Command}}
+	}
+	if !slices.ContainsFunc(cells, func(row []cell) bool { return row[4].text != "" }) {
+		cols = cols[:4]
+	}
+	return s.renderList(zone.Member, cols, cells, d.at, w)
+}
+
+// findLastError returns the last error in the log of a member that is not healthy, unless the Cause panel cites its log.
+func (s *Session) findLastError(r member) string {
+	log := s.telling[r.node]
+	if r.state == etcdops.StateHealthy || len(log.lines) == 0 || log.trouble < 0 || len(s.Verdict.CausesOn(r.node)) > 0 {
+		return ""
+	}
+	return log.lines[log.trouble].text
+}
+
+// describeData calls data intact only if it was read or serves with the quorum.
+func (s *Session) describeData(node string) cell {
+	mark := func(m theme.Mark, token theme.Token, label string) cell {
+		return cell{s.T.Glyph(m) + " " + label, token}
+	}
+	for _, c := range s.Verdict.CausesOn(node) {
+		if c.Data && c.Confidence == etcdops.Possible {
+			return mark(theme.Unknown, theme.Warn, s.P.S(c.Title))
+		} else if c.Data {
+			return mark(theme.Fail, theme.Bad, s.P.S(c.Title))
+		}
+	}
+	m, _ := s.Verdict.MemberOn(node)
+	own, found := s.Facts.Copies.Of(node)
+	switch {
+	case !m.SoundKnown || !m.Sound:
+		return mark(theme.Unknown, theme.Warn, s.P.T("ui.state.unknown"))
+	case m.Healthy:
+		return mark(theme.Done, theme.Good, s.P.T("ui.incident.data.serving"))
+	case found && own.Kind == history.Data && own.Condition == history.Whole:
+		return mark(theme.Done, theme.Good, s.P.T("ui.incident.data.intact"))
+	}
+	return mark(theme.Idle, theme.Plain, s.P.T("ui.incident.data.no-fault"))
+}
+
+// buildTimeline returns what the services and logs of the last diagnosis say about the past.
+func (s *Session) buildTimeline() timeline.View {
+	v := timeline.View{T: s.T, P: s.P, At: s.Facts.CollectedAt.In(s.Now().Location()), WritesStopped: s.Verdict.NoWritesSince}
+	if snapshot, found := s.findDefaultSnapshot(); found {
+		v.Snapshot = snapshot.Time()
+	}
+	for _, n := range s.Facts.Nodes {
+		verdict, _ := s.Verdict.MemberOn(n.Node)
+		m := timeline.Member{Node: text.Clean(n.Node), Healthy: verdict.Healthy}
+		if service := n.Service; service.Seen() && service.SinceSeconds >= 0 {
+			m.Running, m.Down = service.Running(), service.Down()
+			m.Since = v.At.Add(-time.Duration(service.SinceSeconds) * time.Second)
+		}
+		m.Processes, m.Errors = s.telling[n.Node].processes, s.telling[n.Node].errors
+		v.Members = append(v.Members, m)
+	}
+	return v
+}
+
+// describeImpact returns what the users of Kubernetes notice, unless a poll has outdated the diagnosis.
+func (s *Session) describeImpact() msg.Msg {
+	if s.evaluateStatus().Outdated {
+		return msg.Msg{}
+	}
+	return workflows.Impact(s.Facts, s.Verdict)
+}
