@@ -24,18 +24,28 @@ type pen struct {
 }
 
 // svg draws a screen that tmux captured with its colours.
-func svg(screen string, width, height int) string {
-	w, h := float64(width)*cellWidth+2*margin, float64(height)*cellHeight+2*margin
-	var b strings.Builder
-	fmt.Fprintf(&b, `<svg xmlns="http://www.w3.org/2000/svg" width="%.0f" height="%.0f" viewBox="0 0 %.0f %.0f">`+"\n", w, h, w, h)
-	fmt.Fprintf(&b, `<rect width="100%%" height="100%%" rx="8" fill="%s"/>`+"\n", paper)
-	b.WriteString(`<g font-family="ui-monospace, 'DejaVu Sans Mono', Menlo, Consolas, monospace" font-size="14" xml:space="preserve">` + "\n")
+func svg(screen string, at size) string { return wrapDocument(strings.Join(drawRows(screen), ""), at) }
+
+func wrapDocument(body string, at size) string {
+	w, h := float64(at.w)*cellWidth+2*margin, float64(at.h)*cellHeight+2*margin
+	return fmt.Sprintf(`<svg xmlns="http://www.w3.org/2000/svg" width="%.0f" height="%.0f" viewBox="0 0 %.0f %.0f">
+<rect width="100%%" height="100%%" rx="8" fill="%s"/>
+<g font-family="ui-monospace, 'DejaVu Sans Mono', Menlo, Consolas, monospace" font-size="14" xml:space="preserve">
+%s</g>
+</svg>
+`, w, h, w, h, paper, body)
+}
+
+// drawRows returns the elements of each row of a screen.
+func drawRows(screen string) []string {
+	var rows []string
 	p := pen{}
 	for row, line := range strings.Split(strings.TrimRight(screen, "\n"), "\n") {
+		var b strings.Builder
 		drawLine(&b, line, row, &p)
+		rows = append(rows, b.String())
 	}
-	b.WriteString("</g>\n</svg>\n")
-	return b.String()
+	return rows
 }
 
 func drawLine(b *strings.Builder, line string, row int, p *pen) {
