@@ -45,7 +45,7 @@ func oldEnvironment(t *testing.T) {
 	s := serve(t, "m1")
 	cmd := exec.Command(os.Getenv(programVariable), "--nodes", s.name)
 	cmd.Env = append(cmd.Environ(), "CLICOLOR=0")
-	shown := typed(t, cmd, s.name, "q", "Quit novatui?", "\r").stdout
+	shown := typed(t, cmd, s.name, "q").stdout
 	if strings.Contains(shown, "\x1b[38;") || strings.Contains(shown, "\x1b[48;") {
 		t.Errorf("a colour was written although CLICOLOR is 0: %q", shown)
 	}

@@ -141,21 +141,7 @@ func telling(log []etcdops.LogLine, skew time.Duration) tale {
 		tail = append([]etcdops.LogLine{kept[bad]}, tail[1:]...)
 	}
 	told := tale{lines: make([]toldLine, len(tail)), trouble: lastTrouble(tail)}
-	for i, l := range kept {
-		at := l.Time.Add(-skew)
-		switch {
-		case l.Time.IsZero():
-			continue
-		case l.PID == 0 || l.Unit == "kernel" || l.Unit == "systemd":
-		case len(told.processes) > 0 && kept[i-1].PID == l.PID:
-			told.processes[len(told.processes)-1][1] = at
-		default:
-			told.processes = append(told.processes, [2]time.Time{at, at})
-		}
-		if trouble(l.Text) {
-			told.errors = append(told.errors, at)
-		}
-	}
+	told.processes, told.errors = findLogTimes(kept, skew)
 	for i, l := range tail {
 		stamp := "        "
 		if !l.Time.IsZero() {
@@ -164,6 +150,26 @@ func telling(log []etcdops.LogLine, skew time.Duration) tale {
 		told.lines[i] = toldLine{stamp: stamp, text: text.Clean(text.Compact(l.Text)), bad: trouble(l.Text)}
 	}
 	return told
+}
+
+// findLogTimes returns when each process has logged, and when there was trouble, by the operator's clock.
+func findLogTimes(log []etcdops.LogLine, skew time.Duration) (processes [][2]time.Time, errors []time.Time) {
+	for i, l := range log {
+		at := l.Time.Add(-skew)
+		switch {
+		case l.Time.IsZero():
+			continue
+		case l.PID == 0 || l.Unit == "kernel" || l.Unit == "systemd":
+		case len(processes) > 0 && log[i-1].PID == l.PID:
+			processes[len(processes)-1][1] = at
+		default:
+			processes = append(processes, [2]time.Time{at, at})
+		}
+		if trouble(l.Text) {
+			errors = append(errors, at)
+		}
+	}
+	return processes, errors
 }
 
 // stackTrace recognises the lines that Go prints below a panic.

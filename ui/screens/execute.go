@@ -191,16 +191,7 @@ func (e *Execute) Update(m tea.Msg) tea.Cmd {
 			return e.status()
 		}
 	case statusSeen:
-		e.liveBusy, e.liveErr = false, m.err
-		if m.err == nil {
-			e.live, e.liveAt = m.facts, e.s.Now()
-			e.s.see(m.facts)
-			e.reach(m.facts)
-		}
-		if e.liveOld && e.s.Top() == Screen(e) {
-			e.liveOld = false
-			return e.status()
-		}
+		return e.recordStatus(m)
 	case reported:
 		if m.run == e.run.ID() && e.reporting {
 			e.reporting = false
@@ -212,6 +203,20 @@ func (e *Execute) Update(m tea.Msg) tea.Cmd {
 		}
 	case rollbackPlanned, Started:
 		return e.after(m)
+	}
+	return nil
+}
+
+func (e *Execute) recordStatus(m statusSeen) tea.Cmd {
+	e.liveBusy, e.liveErr = false, m.err
+	if m.err == nil {
+		e.live, e.liveAt = m.facts, e.s.Now()
+		e.s.see(m.facts)
+		e.reach(m.facts)
+	}
+	if e.liveOld && e.s.Top() == Screen(e) {
+		e.liveOld = false
+		return e.status()
 	}
 	return nil
 }

@@ -53,11 +53,7 @@ func (s *Session) pack(h int, blocks ...block) []string {
 		}
 		room := max(kept[at].min, len(kept[at].lines)-(total-h))
 		total -= len(kept[at].lines) - room
-		if w := kept[at].width; w > 0 && room > 0 {
-			kept[at].lines = append(kept[at].lines[:room-1:room-1], text.More(kept[at].lines[room-1], w))
-		} else {
-			kept[at].lines = s.shorten(kept[at].lines, room)
-		}
+		kept[at].lines = s.cutBlock(kept[at], room)
 		kept[at].rank = 0
 	}
 	var out []string
@@ -71,6 +67,13 @@ func (s *Session) pack(h int, blocks ...block) []string {
 		out = out[:max(h, 0)]
 	}
 	return out
+}
+
+func (s *Session) cutBlock(b block, h int) []string {
+	if b.width == 0 || h <= 0 {
+		return s.shorten(b.lines, h)
+	}
+	return append(b.lines[:h-1:h-1], text.More(b.lines[h-1], b.width))
 }
 
 // dropOptional removes, from the last on, the blocks that stand whole or not at all, until the rest fits h lines.
