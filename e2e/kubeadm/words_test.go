@@ -17,7 +17,7 @@ var (
 	saysNoDeploys   = regexp.MustCompile(`(?i)nothing can be deployed|\bdeploys fail|\bdeploys: +failing`)
 	saysAllIsWell   = regexp.MustCompile(`Nothing to do|time for a backup|No user impact`)
 	saysNoSnapshot  = regexp.MustCompile(`No snapshots found`)
-	saysHealthy     = regexp.MustCompile(`(Proved|Verified) healthy|Kubernetes works`)
+	saysHealthy     = regexp.MustCompile(`(Proved|Verified) healthy|The control plane works`)
 )
 
 // How a screen introduces a command.

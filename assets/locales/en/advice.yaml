@@ -2,7 +2,7 @@
 advice.on-node: "On {{.node}}, as root:"
 advice.on-this-machine: "On this machine:"
 advice.run: "Run:"
-advice.kubernetes.working: "Kubernetes works: its API servers respond{{if .deploys}} and write, and the controller manager and scheduler hold their leases{{end}}."
+advice.kubernetes.working: "The control plane works: its API servers respond{{if .deploys}} and write, and the controller manager and scheduler hold their leases{{end}}. Node readiness was not checked."
 advice.kubernetes.degraded: "Kubernetes is still degraded{{if .nodes}}: kubectl fails on {{.nodes}}{{end}}."
 advice.kubernetes.down: "Kubernetes is still DOWN{{if .nodes}}: kubectl fails on {{.nodes}}{{end}}."
 advice.kubernetes.empty: "Kubernetes is EMPTY: etcd does not hold the cluster's objects."
