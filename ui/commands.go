@@ -26,7 +26,7 @@ func (m *model) openPalette() {
 func (m *model) findLauncher() (launch.Source, bool) {
 	source, can := m.s.Back.(launch.Source)
 	_, onTab := m.findActiveTab()
-	return source, can && onTab && !m.s.Running
+	return source, can && onTab && !m.s.Running && !m.s.Starting()
 }
 
 // handleLaunch hands the terminal to a command, and refreshes the diagnosis afterwards.
@@ -51,7 +51,7 @@ func (m *model) handleLaunch(message tea.Msg) tea.Cmd {
 		if message.Err != nil {
 			m.s.Flash(msg.M("ui.error.plain", "error", message.Err.Error()))
 		}
-		return m.s.Collect()
+		return m.s.RefreshAfterCommand()
 	}
 	return nil
 }

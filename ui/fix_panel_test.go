@@ -2,6 +2,7 @@ package ui
 
 import (
 	"testing"
+	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
@@ -42,4 +43,38 @@ func TestPlanForAnotherTabIsDropped(t *testing.T) {
 	d.run(pending)
 	d.hides("Preflight")
 	d.press("1", "enter").shows("Preflight")
+}
+
+// TestLateListKeepsTheChosenSnapshot: a search that ends after the operator has chosen must not choose for them.
+func TestLateListKeepsTheChosenSnapshot(t *testing.T) {
+	d := drive(t, "en", "quorum-lost", 120, 36, nil).toDiagnose()
+	facts, verdict, assessed, err := d.f.Collect(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, search := d.m.Update(screens.FactsCollected{Facts: facts, Verdict: verdict, Assessed: assessed})
+	d.press("tab", "down", "esc")
+	d.run(search)
+	if d.press("enter"); len(d.f.planned) != 1 || d.f.planned[0].SnapshotNode != "master-2" {
+		t.Errorf("planned %+v, want the second snapshot", d.f.planned)
+	}
+}
+
+func TestSelectionEndsWithItsIncident(t *testing.T) {
+	d := drive(t, "en", "one-down", 120, 36, nil).toDiagnose()
+	d.press("tab", "down", "space", "esc").shows("Nodes master-3")
+	for _, d.f.scenario = range []string{"healthy", "one-down"} {
+		d.pass(2 * time.Minute)
+	}
+	d.shows("Nodes master-2")
+}
+
+func TestQuitAsksWhileAResumeStarts(t *testing.T) {
+	d := drive(t, "en", "one-down", 80, 24, unfinished)
+	d.pass(time.Second)
+	d.f.hold = "screens.runResumed"
+	d.press("enter", "y").pass(time.Second)
+	if d.press("q").shows("Quit novatui?"); d.quit {
+		t.Error("quit under a run that was starting")
+	}
 }

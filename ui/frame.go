@@ -266,6 +266,9 @@ func (m *model) footer(w int) string {
 		bindings = keys.Map{{Action: keys.Enter, Help: "ui.key.search", Foot: true}, {Action: keys.Back, Help: "ui.key.close", Foot: true}}
 	} else {
 		bindings = append(bindings, m.everywhere()...)
+		if _, onTab := m.findActiveTab(); onTab {
+			bindings = append(bindings, keys.Binding{Action: keys.Quit, Help: "ui.key.quit", Foot: true})
+		}
 	}
 	return said + m.footKeys(bindings, max(0, w))
 }
@@ -279,7 +282,7 @@ func (m *model) footKeys(bindings keys.Map, w int) string {
 	var shown []string
 	for _, b := range bindings {
 		switch {
-		case !b.Foot, slices.Contains(shown, label(b)):
+		case !b.Foot:
 		case b.Action == keys.Help:
 			tail = label(b)
 		default:

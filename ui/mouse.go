@@ -6,6 +6,7 @@ import (
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
+	"github.com/novatui/novatui/ui/screens"
 )
 
 // chooseMouseMode leaves the mouse to the terminal while there is a command to select and paste.
@@ -23,11 +24,15 @@ func (m *model) scroll(mouse tea.Mouse) tea.Cmd {
 	case *overlay.Confirm, *overlay.Prompt:
 		return nil
 	}
+	up, down := tea.KeyUp, tea.KeyDown
+	if top == nil && m.s.Top().Step() == screens.StepExecute && !m.s.Running { // There the arrows choose how to continue.
+		up, down = tea.KeyPgUp, tea.KeyPgDown
+	}
 	switch mouse.Button {
 	case tea.MouseWheelUp:
-		return m.key(tea.KeyPressMsg{Code: tea.KeyUp})
+		return m.key(tea.KeyPressMsg{Code: up})
 	case tea.MouseWheelDown:
-		return m.key(tea.KeyPressMsg{Code: tea.KeyDown})
+		return m.key(tea.KeyPressMsg{Code: down})
 	default:
 		return nil
 	}
@@ -39,10 +44,14 @@ func (m *model) click(mouse tea.Mouse) tea.Cmd {
 	if _, covered := m.s.Overlays.Top(); !found || covered || m.s.Halted() || mouse.Button != tea.MouseLeft {
 		return nil
 	}
-	if target.Kind == zone.Key {
-		return m.run(keys.Action(target.Name))
+	if target.Kind != zone.Key {
+		return m.s.Top().Update(target)
 	}
-	return m.s.Top().Update(target)
+	action := keys.Action(target.Name)
+	if m.s.Top().Step() == screens.StepExecute && (action == keys.Enter || action == keys.Pause) { // They can resume a run.
+		return nil
+	}
+	return m.run(action)
 }
 
 // markKey makes a label do its action when it is clicked.

@@ -3,6 +3,7 @@ package ui
 import (
 	"strings"
 	"testing"
+	"time"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -64,4 +65,14 @@ func TestMouseIsReleasedForSelectingText(t *testing.T) {
 	expect(tea.MouseModeCellMotion, "after M again")
 	d.m.s.Push(screens.NewReport(d.m.s, backend.Report{Headline: msg.Raw("Done."), Cleanup: []backend.Cleanup{{Node: "master-1", Line: "rm -r /old"}}}, "1"))
 	expect(tea.MouseModeNone, "beside a command")
+}
+
+func TestMouseResumesNothing(t *testing.T) {
+	d := drive(t, "en", "one-down", 120, 36, func(f *fake) { f.ending = "failed" })
+	d.toExecute().pass(15 * time.Second)
+	before := d.m.s.Top()
+	d.update(tea.MouseWheelMsg{Button: tea.MouseWheelDown})
+	if d.press("down").click("enter choose"); d.m.s.Top() != before {
+		t.Errorf("a click has left the stopped run:\n%s", d.screen())
+	}
 }

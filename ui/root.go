@@ -246,7 +246,7 @@ var everywhere = keys.Map{
 	{Action: keys.Mouse, Help: "ui.key.mouse"},
 	{Action: keys.Repaint, Help: "ui.key.repaint"},
 	{Action: keys.Suspend, Help: "ui.key.suspend"},
-	{Action: keys.Quit, Help: "ui.key.quit", Foot: true},
+	{Action: keys.Quit, Help: "ui.key.quit"},
 }
 
 // everywhere are those of this wizard. Where a trainer hosts the drill there is no shell to go back to.

@@ -96,6 +96,9 @@ func (m *model) listTabKeys() keys.Map {
 
 // switchTab shows a tab. Its screen is kept, so that work which it has started still reports to it.
 func (m *model) switchTab(action keys.Action) tea.Cmd {
+	if m.s.Starting() { // The run's screen comes next.
+		return nil
+	}
 	for _, s := range shortcuts {
 		if s.Action == action {
 			opened := m.switchTab(s.tab)

@@ -43,6 +43,10 @@ func (d *desk) PrepareCommand(ctx context.Context, line, lang string) (backend.S
 	if err != nil {
 		return nil, err
 	}
+	if open, there, _ := d.p.drillStore().Load(); there && open.Machines != nil && slices.Contains(args, "drill") {
+		// It would be resumed on those nodes, where the Drills tab promises a lab.
+		return nil, errors.New(msg.New(lang).T("ui.drills.staging-open"))
+	}
 	self, err := os.Executable()
 	if err != nil {
 		return nil, fmt.Errorf("finding novatui: %w", err)

@@ -154,16 +154,17 @@ func telling(log []etcdops.LogLine, skew time.Duration) tale {
 
 // findLogTimes returns when each process has logged, and when there was trouble, by the operator's clock.
 func findLogTimes(log []etcdops.LogLine, skew time.Duration) (processes [][2]time.Time, errors []time.Time) {
-	for i, l := range log {
+	pid := 0 // of the last of processes
+	for _, l := range log {
 		at := l.Time.Add(-skew)
 		switch {
 		case l.Time.IsZero():
 			continue
 		case l.PID == 0 || l.Unit == "kernel" || l.Unit == "systemd":
-		case len(processes) > 0 && log[i-1].PID == l.PID:
+		case l.PID == pid:
 			processes[len(processes)-1][1] = at
 		default:
-			processes = append(processes, [2]time.Time{at, at})
+			processes, pid = append(processes, [2]time.Time{at, at}), l.PID
 		}
 		if trouble(l.Text) {
 			errors = append(errors, at)

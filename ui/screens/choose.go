@@ -258,7 +258,7 @@ func (c *Choose) Keys() keys.Map {
 	}
 	m = append(m, keys.Map{
 		{Action: keys.Down, Help: "ui.incident.key.select", Foot: len(c.options()) > 1 || c.pane != 0}, {Action: keys.NextPane, Help: "ui.incident.key.focus"},
-		{Action: keys.Guards, Help: "ui.key.guards"}, {Action: keys.Runbook, Help: "ui.key.runbook", Foot: true}, {Action: keys.More, Help: "ui.key.impossible"},
+		{Action: keys.Guards, Help: "ui.key.guards"}, {Action: keys.Runbook, Help: "ui.key.runbook"}, {Action: keys.More, Help: "ui.key.impossible"},
 		{Action: keys.Up, Quiet: true}, {Action: keys.PrevPane, Quiet: true},
 	}...)
 	if c.owner != Screen(c) {
@@ -295,8 +295,10 @@ func (c *Choose) Press(p keys.Press) tea.Cmd {
 	case keys.More:
 		c.all = !c.all
 	case keys.Guards:
+		c.on = a.Procedure // What is being read stays selected.
 		c.s.Open(c.guards(a))
 	case keys.Runbook:
+		c.on = a.Procedure
 		c.s.Open(c.describe(a))
 	case keys.Evidence:
 		c.s.Open(c.causes())
@@ -320,7 +322,9 @@ func (c *Choose) back() tea.Cmd {
 
 func (c *Choose) nextPane(a backend.Assessed) {
 	panes := c.panes(a)
-	c.on = a.Procedure
+	if len(panes) > 1 {
+		c.on = a.Procedure
+	}
 	c.nodeAt = max(0, slices.IndexFunc(c.s.NodeNames(), func(n string) bool { return slices.Contains(c.nodes(a), n) }))
 	c.pane = panes[(slices.Index(panes, c.pane)+1)%len(panes)]
 }

@@ -30,7 +30,7 @@ func (c *Choose) listSnapshots() tea.Cmd {
 }
 
 func (c *Choose) takeSnapshots(m snapshotsListed) tea.Cmd {
-	if c.pane == 2 { // The rows must not move under the cursor.
+	if c.pane == 2 || c.snapMoved { // The rows must not move under the cursor.
 		return nil
 	}
 	c.snapDone, c.snapErr, c.snapshots = true, m.err, m.files

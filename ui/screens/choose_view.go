@@ -94,6 +94,9 @@ func (c *Choose) buildPanel(w, h int, focused bool) widget.Panel {
 		steps = s.runbookSteps(a.Procedure, w)
 	}
 	target := block{lines: c.renderTarget(a, w, h-len(list)-reason.min)}
+	if len(list)+len(reason.lines)+len(target.lines)+len(remarks.lines) > h && c.planning == 0 {
+		panel.Note = s.formatKey(keys.Runbook, "ui.key.runbook")
+	}
 	panel.Lines = s.pack(h, block{lines: list}, reason, target, remarks, block{lines: steps, rank: 3, whole: true})
 	return panel
 }
@@ -205,7 +208,8 @@ func (c *Choose) describe(a backend.Assessed) overlay.Overlay {
 		if m := c.s.explainFix(a); m.ID != c.s.runbookID(a.Procedure) {
 			reason = c.s.para(theme.Plain, m, w, wholeText)
 		}
-		return c.s.pack(math.MaxInt, block{lines: reason}, block{lines: c.s.renderRemarks(w)}, block{lines: c.s.runbookLines(a.Procedure, w)})
+		return c.s.pack(math.MaxInt, block{lines: reason}, block{lines: c.s.renderRemarks(w)},
+			block{lines: c.s.para(theme.Plain, c.s.describeImpact(), w, wholeText)}, block{lines: c.s.runbookLines(a.Procedure, w)})
 	})
 }
 

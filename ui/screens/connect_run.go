@@ -46,7 +46,7 @@ func (a *runActions) askToResume(run engine.RunInfo) {
 }
 
 func (a *runActions) resume(id string) tea.Cmd {
-	a.resuming = id
+	a.resuming, a.s.starting = id, true
 	return a.s.Do(func(ctx context.Context) tea.Msg {
 		run, plan, err := a.s.Back.ResumeRun(ctx, id)
 		return runResumed{a, Started{Run: run, Plan: plan, Err: err}}

@@ -26,6 +26,8 @@ type Diagnose struct {
 	// asTable shows the members as the endpoint status table.
 	asTable bool
 	fix     *Choose
+	// recommendedNodes are those of the diagnosis for which the operator's own selection holds.
+	recommendedNodes []string
 	// onMembers gives the focus to the members instead of the Fix panel.
 	onMembers bool
 }
@@ -54,6 +56,12 @@ func (d *Diagnose) Update(m tea.Msg) tea.Cmd {
 	switch m := m.(type) {
 	case FactsCollected:
 		d.aim()
+		if nodes := d.s.Verdict.Recommended.Nodes; d.showsDashboard() { // The incident is over.
+			d.fix, d.onMembers = newFixPanel(d.s, d), false
+		} else if !slices.Equal(nodes, d.recommendedNodes) && d.fix.pane == 0 {
+			d.recommendedNodes = nodes
+			clear(d.fix.picked)
+		}
 	case Started:
 		if m.Err == nil { // What was selected for this repair does not hold for the next.
 			d.fix, d.onMembers = newFixPanel(d.s, d), false

@@ -7,6 +7,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/ui/internal/dashboard"
 	"github.com/novatui/novatui/ui/internal/timeline"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
@@ -201,9 +202,7 @@ func (s *Session) describeData(node string) cell {
 // buildTimeline returns what the services and logs of the last diagnosis say about the past.
 func (s *Session) buildTimeline() timeline.View {
 	v := timeline.View{T: s.T, P: s.P, At: s.Facts.CollectedAt.In(s.Now().Location()), WritesStopped: s.Verdict.NoWritesSince}
-	if snapshot, found := s.findDefaultSnapshot(); found {
-		v.Snapshot = snapshot.Time()
-	}
+	v.Snapshot = dashboard.FindNewestSnapshot(s.Facts)
 	for _, n := range s.Facts.Nodes {
 		verdict, _ := s.Verdict.MemberOn(n.Node)
 		m := timeline.Member{Node: text.Clean(n.Node), Healthy: verdict.Healthy}

@@ -349,7 +349,7 @@ func (e *Execute) resume() tea.Cmd {
 	if e.resuming {
 		return nil
 	}
-	e.resuming = true
+	e.resuming, e.s.starting = true, true
 	id := e.run.ID()
 	return e.s.Do(func(ctx context.Context) tea.Msg {
 		r, plan, err := e.s.Back.ResumeRun(ctx, id)

@@ -118,6 +118,8 @@ func (s *Session) Handle(m tea.Msg) tea.Cmd {
 	switch m := m.(type) {
 	case Tick, *polled:
 		return s.handlePolls(m)
+	case Started, runResumed:
+		s.starting = false
 	case notKept:
 		s.Flash(errText(m.err))
 	case toldTrainer:

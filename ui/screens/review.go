@@ -258,7 +258,7 @@ func (r *Review) confirm() tea.Cmd {
 }
 
 func (r *Review) start(a engine.Approval) tea.Cmd {
-	r.starting, r.given = true, a
+	r.starting, r.s.starting, r.given = true, true, a
 	plan := r.plan
 	return r.s.Do(func(ctx context.Context) tea.Msg {
 		run, err := r.s.Back.Start(ctx, plan, a)

@@ -96,6 +96,7 @@ type Session struct {
 	Paused    bool // it waits for the operator
 	// Stopping: it was told to end, and has not yet.
 	Stopping bool
+	starting bool
 	// runSheets are the overlays that ask something of the run that goes on.
 	runSheets []overlay.Overlay
 
@@ -322,11 +323,11 @@ func (s *Session) Hold() func() tea.Cmd {
 	}
 }
 
-// Starting reports whether a confirmed plan is about to become a run.
-func (s *Session) Starting() bool {
-	review, ok := s.Top().(*Review)
-	return ok && review.starting
-}
+// Starting reports whether a run was confirmed or resumed, and the backend has yet to say that it has begun.
+func (s *Session) Starting() bool { return s.starting }
+
+// RefreshAfterCommand diagnoses again and rereads the unfinished runs: a command may have changed both.
+func (s *Session) RefreshAfterCommand() tea.Cmd { return tea.Batch(s.Collect(), s.askUnfinished()) }
 
 // StopRun ends the run that goes on at the next boundary.
 func (s *Session) StopRun() {

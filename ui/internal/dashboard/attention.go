@@ -72,14 +72,20 @@ func (v Renderer) wrapMarked(mark theme.Mark, token theme.Token, m msg.Msg, w in
 	return lines
 }
 
-// describeNewestSnapshot speaks only of the nodes: backups elsewhere are not seen.
-func (v View) describeNewestSnapshot() (m msg.Msg, recent bool) {
+// FindNewestSnapshot returns the time of the newest usable snapshot on the nodes, or zero. A data directory is none.
+func FindNewestSnapshot(f etcdops.Facts) time.Time {
 	var newest time.Time
-	for _, s := range v.Facts.Snapshots() {
+	for _, s := range f.Snapshots() {
 		if s.Usable() && s.Trusted() && (s.Kind == "" || s.Kind == history.Snapshot) && s.Time().After(newest) {
 			newest = s.Time()
 		}
 	}
+	return newest
+}
+
+// describeNewestSnapshot speaks only of the nodes: backups elsewhere are not seen.
+func (v View) describeNewestSnapshot() (m msg.Msg, recent bool) {
+	newest := FindNewestSnapshot(v.Facts)
 	age := v.Now.Sub(newest)
 	switch {
 	case newest.IsZero():

@@ -48,7 +48,7 @@ func (v View) RenderConfirmation(w int) []string {
 }
 
 // RenderBriefConfirmation returns what stands below RenderUncut: the writes that are discarded, which the tile only
-// abbreviates, and where the old data is kept.
+// abbreviates, and why a rollback is limited.
 func (v View) RenderBriefConfirmation(w int) []string {
 	var lines []string
 	for _, m := range v.collectLosses() {
@@ -56,11 +56,10 @@ func (v View) RenderBriefConfirmation(w int) []string {
 			lines = append(lines, v.wrap(theme.Bad, m, w)...)
 		}
 	}
-	if !v.keepsOldData() {
-		return lines
+	if at := v.Plan.NoReturnAt(); at > 0 {
+		lines = append(lines, v.wrap(theme.Warn, msg.M("ui.plan.confirm.from-step", "at", at, "why", v.Plan.NoReturn), w)...)
 	}
-	width := v.measureLabels("ui.plan.kept")
-	return append(lines, v.label("ui.plan.kept", width, v.wrap(theme.Plain, v.describeKept(), w-width))...)
+	return lines
 }
 
 // describeKept returns Plan.Kept, shortened to the place where it is about the old data.
