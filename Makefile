@@ -161,7 +161,7 @@ bench-e2e: ## a restore of 1 GiB beside Ansible's and beside the floor, and diag
 	$(STATIC) go test -tags e2e -run '^$$' -bench . -benchtime 15x -timeout 60m ./e2e/kubeadm
 
 .PHONY: pictures
-pictures: bin/novatui ## make the pictures and the recording of the docs: repairs a lab in tmux (needs tmux; 3 minutes)
+pictures: bin/novatui ## make the pictures and the recording of the docs: repairs a lab in tmux (needs tmux; 4 minutes)
 	go run ./docs/pictures
 
 .PHONY: clean

@@ -126,6 +126,13 @@ func (c *Collector) UsePrograms(p *NodePrograms) { c.programs = p }
 // CompareFiles has copies that lie in files compared where a quorum serves too, which takes its time.
 func (c *Collector) CompareFiles() { c.compareFiles.Store(true) }
 
+// ForgetCopies makes the next FindCopies search again, for an operator who has just put a file on a node.
+func (c *Collector) ForgetCopies() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.copies = CopiesFacts{}
+}
+
 // FindCopies searches the nodes for copies of the data, and compares them. Of what cannot be
 // searched or read, the facts say so; there is no error but the end of the context. What was
 // found lately counts as long as the members are the same.

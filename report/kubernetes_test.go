@@ -11,7 +11,7 @@ import (
 func TestHealthyEtcdIsNotAWorkingKubernetes(t *testing.T) {
 	failing := []etcdops.KubernetesNode{{Node: "m1", API: etcdops.ClaimFailing}}
 	for want, k := range map[string]etcdops.KubernetesVerdict{
-		"Kubernetes was not verified.":                      {},
+		"Kubernetes was not fully verified.":                {},
 		"Kubernetes is still DOWN: kubectl fails on m1":     {State: etcdops.KubernetesDown, Nodes: failing},
 		"Kubernetes is EMPTY":                               {State: etcdops.KubernetesWorking, Data: etcdops.DataEmpty},
 		"The control plane works: its API servers respond.": {State: etcdops.KubernetesWorking, Deploys: etcdops.ClaimUnknown},

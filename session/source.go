@@ -213,6 +213,7 @@ func (s *Session) Deleted(ctx context.Context, prefix string) (map[string][]byte
 // Copies looks at the cluster, and finds and compares all copies of its data on the nodes.
 func (s *Session) Copies(ctx context.Context) (etcdops.Facts, error) {
 	s.collector.CompareFiles()
+	s.collector.ForgetCopies()
 	facts, _, err := s.Diagnose(ctx)
 	if err != nil {
 		return facts, err

@@ -206,7 +206,7 @@ func TestPlantedSnapshotStandsLast(t *testing.T) {
 // TestBlockedProcedureCannotBePlanned: enter on it explains instead.
 func TestBlockedProcedureCannotBePlanned(t *testing.T) {
 	d := drive(t, "en", "one-down", 80, 24, nil)
-	d.toDiagnose().shows("1 unavailable (m)")
+	d.toDiagnose().shows("+1 blocked (m)")
 	d.press("m", "down", "down", "down", "enter")
 	d.shows("Preflight checks: salvage", "quorum holds")
 	if len(d.f.planned) != 0 {

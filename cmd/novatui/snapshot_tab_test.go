@@ -57,6 +57,22 @@ etcdctl del --prefix /registry/deployments/orders/`
 	}
 }
 
+// TestSnapshotsTabRestoresALocalBackup: R copies the file to a node, and the list finds it there at once.
+func TestSnapshotsTabRestoresALocalBackup(t *testing.T) {
+	labtest.OnlyMore(t)
+	f := newFaultLab(t)
+	t.Chdir(t.TempDir())
+	if _, errs, status := run(t, f.home, "snapshot", "save", "--cluster", f.file); status != 0 {
+		t.Fatal(errs)
+	}
+	s, _, _ := wizardOn(t, f)
+	s.sees(0, time.Minute, "HEALTHY")
+	s.types("2", "this machine")
+	s.types("R", "Copy it to master-1")
+	s.types("\r", "Press any key")
+	s.types(" ", "master-1 etcd_snapshot_nova-lab")
+}
+
 // findPrivateFile returns the only file that matches a pattern, which must have the mode 0600.
 func findPrivateFile(t *testing.T, pattern string) string {
 	t.Helper()

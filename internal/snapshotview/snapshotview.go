@@ -54,7 +54,7 @@ type Listing struct {
 	Dir string
 	// Warnings name what could not be searched.
 	Warnings []msg.Msg
-	// SearchedAt is when the nodes were searched. A recent search is reused.
+	// SearchedAt is when the nodes were searched.
 	SearchedAt time.Time
 }
 

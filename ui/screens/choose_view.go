@@ -71,6 +71,12 @@ func (c *Choose) buildPanel(w, h int, focused bool) widget.Panel {
 	if c.planning != 0 || c.enterWhenListed {
 		panel.Note = s.T.Status(theme.Busy, theme.Accent, s.P.T("ui.incident.planning"))
 	}
+	return c.fillPanel(panel, a, w, h)
+}
+
+// fillPanel adds the procedures, and the details of the selected one, in w by h cells of content.
+func (c *Choose) fillPanel(panel widget.Panel, a backend.Assessed, w, h int) widget.Panel {
+	s := c.s
 	if !byHand(a.Procedure) { // It is the argument of `novatui plan`.
 		panel.Title += "  " + s.T.S(theme.Dim, string(a.Procedure))
 	}
@@ -83,6 +89,14 @@ func (c *Choose) buildPanel(w, h int, focused bool) widget.Panel {
 	}
 	if cut {
 		panel.Title += s.T.S(theme.Dim, fmt.Sprintf("  %d/%d", c.at(c.options())+1, len(c.options())))
+	}
+	if hidden := len(c.ranked()) - len(c.options()); hidden > 0 && c.pane == 0 {
+		count := s.T.S(theme.Dim, "  "+s.P.T("ui.choose.hidden", "n", hidden, "key", s.Key(keys.More)))
+		if h < minPanelHeight {
+			panel.Title += count
+		} else {
+			list = append(list, count)
+		}
 	}
 	if commands := s.listFixCommands(); byHand(a.Procedure) && len(commands) > 0 {
 		panel.Open = true
@@ -114,9 +128,6 @@ func (s *Session) nameFix(p etcdops.Procedure) string {
 func (c *Choose) renderProcedures(w, h int) (lines []string, cut bool) {
 	s, list := c.s, c.options()
 	cols := make([]column, 4)
-	if hidden := len(c.ranked()) - len(list); hidden > 0 {
-		cols[3].title = s.P.T("ui.choose.hidden", "n", hidden, "key", s.Key(keys.More))
-	}
 	rows := make([][]cell, len(list))
 	for i, a := range list {
 		l, word := s.verdictLook(a), s.verdictWord(a)

@@ -173,11 +173,11 @@ func (s *Session) compare(w int) []string {
 		cause = causeTitle(d.Attempt.Cause)
 	}
 	if d.Attempt.Procedure != "" {
-		procedure = procedureName(etcdops.Procedure(d.Attempt.Procedure))
+		procedure = msg.Raw(s.nameFix(etcdops.Procedure(d.Attempt.Procedure)))
 	}
 	good := slices.Contains(d.Repairs, d.Attempt.Procedure)
 	out := line(slices.Contains(d.Causes, d.Attempt.Cause), cause, causeTitle(d.Causes[0]))
-	out = append(out, line(good, procedure, procedureName(etcdops.Procedure(d.Repairs[0])))...)
+	out = append(out, line(good, procedure, msg.Raw(s.nameFix(etcdops.Procedure(d.Repairs[0]))))...)
 	for _, a := range d.assessed {
 		if !good && string(a.Procedure) == d.Attempt.Procedure && !a.Why.Zero() {
 			out = append(out, s.para(theme.Plain, msg.M("drill.compare.why", "procedure", procedure, "why", a.Why), w, 4)...)

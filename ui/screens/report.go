@@ -174,7 +174,7 @@ func (r *Report) Lines(w, h int) []string {
 	if r.planning {
 		head = append(head, s.T.Status(theme.Busy, theme.Accent, text.Cut(s.P.T("ui.report.planning"), w-3)))
 	}
-	if len(head) > h/2 { // what is long scrolls with the rest
+	if len(head) > h/4 { // what is long scrolls with the rest
 		head, body = nil, append(head, body...)
 	}
 	rows := max(0, h-len(head))

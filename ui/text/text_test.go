@@ -135,3 +135,10 @@ func TestSwitch(t *testing.T) {
 		t.Error("Has or Or is wrong")
 	}
 }
+
+func TestCompactDropsTheContainerRuntimesPrefix(t *testing.T) {
+	line := `2026-12-26T16:17:28.451541284Z stderr F {"level":"warn","ts":"2026-12-26T16:17:28Z","msg":"slow fdatasync"}`
+	if got, want := Compact(line), "16:17:28 warn: slow fdatasync"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

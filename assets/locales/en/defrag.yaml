@@ -63,7 +63,7 @@ guard.defrag-version.behind: "etcd {{.version}} on {{.node}} lags far behind. A 
 guard.defrag-version.pass: "no known bugs in these versions"
 guard.defrag-worth.title: "space freed must justify the pause"
 guard.defrag-worth.alarm: "etcd rejects writes until space is freed: {{.nodes}}"
-guard.defrag-worth.warn: "only {{.free}} of {{.size}} is free pages, which etcd reuses anyway; compaction may free more. Every member is paused"
+guard.defrag-worth.warn: "only {{.free}} of {{.size}} is free pages, which etcd reuses anyway; compaction may free more. Each member is paused in turn"
 guard.defrag-worth.pass: "{{.free}} of {{.size}} is free pages; compaction may free more"
 guard.quota.title: "quota must be large enough"
 guard.quota.warn: "this may not free enough space. If the report confirms it: {{.what}}"

@@ -456,7 +456,7 @@ diagnosis.dont.start-it: "Do not start etcd on {{.node}}: its data is from a dif
 diagnosis.dont.rejoin-new-machine: "Do not replace this member with novatui: that requires etcd to be installed."
 diagnosis.dont.start-there: "Do not start etcd on {{.detail}}: it would join the other cluster under its old ID, and either side's data could be overwritten."
 diagnosis.dont.state-existing-only: "Do not just set initial-cluster-state to existing: the member would return under its old ID without its raft log."
-diagnosis.dont.delete-wal: "Do not delete the WAL and start etcd."
+diagnosis.dont.delete-wal: "Do not delete the WAL to make etcd start."
 diagnosis.dont.trust-odd-member: "Do not let clients read from {{.member}} until it is replaced."
 diagnosis.dont.add-another: "Do not add another member meanwhile."
 diagnosis.dont.force: "Do not force a new cluster while old members could still come back."

@@ -1,7 +1,7 @@
 # Procedures: titles, steps (stage.*) and actions (step.*). An action's "why" gives its purpose;
 # its "fail" says what a failure means and what to do.
 stage.way-back: "Take a safety snapshot"
-stage.api-off: "Stop the Kubernetes API"
+stage.api-off: "Stop kube-apiserver"
 stage.api-on: "Start the Kubernetes API"
 stage.aside: "Rename the old data dir"
 stage.prove: "Verify health"

@@ -65,7 +65,7 @@ guard.defrag-version.behind: "etcd {{.version}} на {{.node}} сильно от
 guard.defrag-version.pass: "известных ошибок в этих версиях нет"
 guard.defrag-worth.title: "выигрыш должен стоить паузы"
 guard.defrag-worth.alarm: "etcd отклоняет запись, пока нет места: {{.nodes}}"
-guard.defrag-worth.warn: "свободных страниц лишь {{.free}} из {{.size}}, и etcd сам использует их повторно; compaction может освободить больше. Пауза нужна каждому участнику"
+guard.defrag-worth.warn: "свободных страниц лишь {{.free}} из {{.size}}, и etcd сам использует их повторно; compaction может освободить больше. Участники встают на паузу по очереди"
 guard.defrag-worth.pass: "свободных страниц {{.free}} из {{.size}}; compaction может освободить больше"
 guard.quota.title: "квоты должно хватать"
 guard.quota.warn: "места может не хватить. Если отчёт это подтвердит: {{.what}}"

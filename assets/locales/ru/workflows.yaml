@@ -1,6 +1,6 @@
 # Процедуры: названия, шаги (stage.*) и действия (step.*). why — зачем действие, fail — что значит сбой.
 stage.way-back: "Сделать страховочный снапшот"
-stage.api-off: "Остановить API Kubernetes"
+stage.api-off: "Остановить kube-apiserver"
 stage.api-on: "Запустить API Kubernetes"
 stage.aside: "Переименовать старый каталог данных"
 stage.prove: "Проверить кластер"

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/charmbracelet/x/ansi"
+
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/monitor"
 	"github.com/novatui/novatui/ui/internal/widget"
@@ -39,13 +41,21 @@ func (r Renderer) RenderBand(s monitor.Status, staleAfter time.Duration, w int) 
 		style = func(_ theme.Token, t string) string { return r.T.S(theme.Dim, t) }
 		freshness, badge = r.T.Status(theme.Caution, theme.Warn, r.P.T("ui.dash.stale", "age", r.P.Age(age))), theme.Dim
 	}
-	line := widget.Badge(r.T, badge, r.P.T("ui.dash.state."+string(s.State)))
+	label := r.P.T("ui.dash.state." + string(s.State))
+	line := widget.Badge(r.T, badge, label)
+	if badge == theme.Bad { // An outage colours the entire band.
+		style = func(_ theme.Token, t string) string { return t }
+		line, freshness = " "+label+" ", ansi.Strip(freshness)
+	}
 	for _, detail := range r.listDetails(s) {
 		longer := line + "   " + style(detail.token, detail.text)
 		if text.Width(longer)+2+text.Width(freshness) > w {
 			break
 		}
 		line = longer
+	}
+	if badge == theme.Bad {
+		return r.T.S(theme.Alarm, widget.Spread(line, freshness, w))
 	}
 	return widget.Spread(line, freshness, w)
 }

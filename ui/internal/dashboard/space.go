@@ -39,6 +39,9 @@ func (s Space) Render(w, h int) []string {
 		largest[i] = bar{text.Clean(object.String()), object.Bytes, theme.Accent}
 	}
 	rank := func(title string, bars []bar, column int) widget.Panel {
+		if len(bars) == 0 {
+			return widget.Panel{Title: s.P.T(title), Lines: []string{s.T.S(theme.Dim, s.P.T("ui.space.none"))}}
+		}
 		return widget.Panel{Title: s.P.T(title), Lines: s.renderBars(bars, u.LiveBytes, widget.ShareWidth(w, 2, column)-widget.PanelFrame)}
 	}
 	upper := rest - rest/2

@@ -12,6 +12,7 @@ import (
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/launch"
 	"github.com/novatui/novatui/ui/keys"
+	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/screens"
 	"github.com/novatui/novatui/ui/theme"
 )
@@ -144,10 +145,7 @@ func (p *screen) verifySnapshot(snap snapshotview.Snapshot) tea.Cmd {
 // planRestore opens the review of a restore. A local file has to be copied to a node first.
 func (p *screen) planRestore(f snapshotview.File) tea.Cmd {
 	if f.Node == "" {
-		p.s.Open(p.newSheet(msg.M("ui.snapshots.title.put"), []block{
-			{text: msg.M("ui.snapshots.put"), command: p.source.FormatCommand("snapshot", "put", f.Path, p.chooseNode()), copied: true},
-			{text: msg.M("ui.snapshots.put-then")},
-		}))
+		p.s.Open(p.offerPut(f))
 		return nil
 	}
 	request := backend.PlanRequest{Procedure: etcdops.ProcedureRestore, Snapshot: f.Path, SnapshotNode: f.Node}
@@ -163,6 +161,19 @@ func (p *screen) planRestore(f snapshotview.File) tea.Cmd {
 			return nil
 		}
 	})
+}
+
+// offerPut returns the offer to copy a local file to a node, or the command where the backend cannot run it.
+func (p *screen) offerPut(f snapshotview.File) overlay.Overlay {
+	title, node := msg.M("ui.snapshots.title.put"), p.chooseNode()
+	put := block{text: msg.M("ui.snapshots.put"), command: p.source.FormatCommand("snapshot", "put", f.Path, node), copied: true}
+	if _, can := p.s.Back.(launch.Source); !can {
+		return p.newSheet(title, []block{put, {text: msg.M("ui.snapshots.put-then")}})
+	}
+	return overlay.NewMenu(p.s.Kit, title, msg.Msg{}, []overlay.Item{
+		{Label: msg.M("ui.snapshots.put-now", "node", node), Note: msg.M("ui.snapshots.put-note"), Do: func() tea.Cmd { return launch.Run(put.command) }},
+		{Label: msg.M("ui.key.back")},
+	}).Show(func(w int) []string { return p.renderBlocks([]block{put}, w) })
 }
 
 func (p *screen) formatRestoreCommand(f snapshotview.File) string {

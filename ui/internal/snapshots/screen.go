@@ -9,6 +9,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/snapshotview"
+	"github.com/novatui/novatui/ui/internal/launch"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
@@ -126,6 +127,11 @@ func (p *screen) Update(m tea.Msg) tea.Cmd {
 		}
 	case zone.Target:
 		return p.click(m)
+	case launch.Ended: // The command may have saved or copied a snapshot.
+		p.listedAt = time.Time{}
+		if p.isOnTop() {
+			return p.Init()
+		}
 	case previewDue:
 		if m.serial == p.preview.serial {
 			return p.readPreview(false)
