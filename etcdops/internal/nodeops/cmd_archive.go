@@ -121,7 +121,7 @@ func (a Archived) CheckArchive(from io.Reader) error {
 			return fmt.Errorf("entry %q is not a regular file", remote.OneLine(h.Name))
 		}
 		delete(missing, h.Name)
-		if _, err := io.Copy(io.Discard, r); err != nil {
+		if _, err := io.Copy(io.Discard, r); err != nil { //nolint:gosec // r reads through limited.
 			return fmt.Errorf("reading entry %q: %w", remote.OneLine(h.Name), err)
 		}
 	}

@@ -39,14 +39,14 @@ const (
 // RenderResult returns the outcome, what Kubernetes does now, and the data loss.
 func (v View) RenderResult(w int) []string {
 	r := v.Report
-	token, label := theme.Good, "ui.outcome.verified"
+	colour, label := theme.Good, "ui.outcome.verified"
 	switch {
 	case !r.Proved:
-		token, label = theme.Bad, "ui.outcome.not-verified"
+		colour, label = theme.Bad, "ui.outcome.not-verified"
 	case len(r.StillDown) > 0 || r.KubernetesFails():
-		token, label = theme.Warn, "ui.outcome.incomplete"
+		colour, label = theme.Warn, "ui.outcome.incomplete"
 	}
-	lines := v.renderBeside(token, label, r.Headline, w)
+	lines := v.renderBeside(colour, label, r.Headline, w)
 	lines = append(lines, v.wrap(theme.Plain, r.Kubernetes, w)...)
 	if len(r.Lost) == 0 && r.Proved {
 		lines = append(lines, v.wrap(theme.Plain, msg.M("ui.report.nothing-lost"), w)...)
