@@ -9,8 +9,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strconv"
+	"strings"
 	"time"
+
+	"github.com/charmbracelet/x/ansi"
 )
 
 const clusterName = "nova-lab"
@@ -117,6 +121,12 @@ func showTabs(t *terminal) {
 	t.press("2")
 	t.waitFor(`searched \d`)
 	t.shoot("snapshots")
+	t.etcdctl(1, "del", "--prefix", "/registry/deployments/orders/")
+	t.press("Enter")
+	t.waitFor("Changed since")
+	t.press("Down", "Enter", "Down")
+	t.waitFor("apiVersion")
+	t.shoot("changes")
 	t.press("4")
 	t.waitFor(`updated`)
 	t.shoot("history")
@@ -127,6 +137,9 @@ func showTabs(t *terminal) {
 	t.waitFor("Needs attention")
 	t.writeKeys(time.Minute)
 	t.shoot("dashboard")
+	t.press("Enter")
+	t.waitFor("CHOOSE")
+	t.shoot("choose")
 }
 
 func showRestore(t *terminal) {
@@ -147,4 +160,33 @@ func showDrill(t *terminal) {
 	t.press("Enter")
 	t.waitFor("What is wrong")
 	t.shoot("quiz")
+	t.choose("stopped manually")
+	t.choose("Restart members")
+	t.waitFor("correct")
+	for _, next := range []string{"★ recommended", "Preflight", "y: start"} {
+		t.press("Enter")
+		t.waitFor(next)
+	}
+	t.press("y")
+	t.waitFor(" DONE ")
+	t.press("Enter", "Enter")
+	t.waitFor("points")
+	t.shoot("score")
+}
+
+// choose moves the cursor of a list down to an entry, and selects it.
+func (t *terminal) choose(entry string) {
+	for t.err == nil {
+		before := t.await(entry, func(plain string) bool { return strings.Contains(plain, entry) })
+		if strings.Contains(ansi.Strip(before), "› "+entry) {
+			t.press("Enter")
+			return
+		}
+		t.press("Down")
+		t.await("the cursor", func(plain string) bool { return findCursors(plain) != findCursors(ansi.Strip(before)) })
+	}
+}
+
+func findCursors(screen string) string {
+	return strings.Join(regexp.MustCompile(`› \S+ \S*`).FindAllString(screen, -1), "")
 }
