@@ -136,11 +136,15 @@ func (t *terminal) write(name, picture string) {
 	}
 }
 
+// etcdctl runs a command on the lab's first node, a number of times.
+func (t *terminal) etcdctl(times int, args ...string) {
+	const script = `set -ae; . "$0/etc/etcd.env"; n=$1; shift; for _ in $(seq "$n"); do "$0/opt/etcd/etcdctl" "$@"; done`
+	t.exec("sh", append([]string{"-c", script, filepath.Join(t.dir, "lab", "master-1"), strconv.Itoa(times)}, args...)...)
+}
+
 // writeKeys gives the lab writes at a changing rate for a while, so that the charts have something to show.
 func (t *terminal) writeKeys(d time.Duration) {
-	const put = `set -a; . "$0/etc/etcd.env"; for i in $(seq "$1"); do "$0/opt/etcd/etcdctl" put /pictures "$i"; done`
 	for began := time.Now(); t.err == nil && time.Since(began) < d; t.linger(0) {
-		burst := 1 + int(4*math.Abs(math.Sin(time.Since(began).Seconds()/7)))
-		t.exec("sh", "-c", put, filepath.Join(t.dir, "lab", "master-1"), strconv.Itoa(burst))
+		t.etcdctl(1+int(4*math.Abs(math.Sin(time.Since(began).Seconds()/7))), "put", "/pictures", "")
 	}
 }
