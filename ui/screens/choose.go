@@ -25,7 +25,9 @@ type Choose struct {
 	pane  int               // 0 procedures, 1 nodes, 2 snapshots
 
 	picked map[etcdops.Procedure]map[string]bool // nodes chosen by the operator
-	nodeAt int
+	// pickedFor are the recommended nodes for which that choice holds.
+	pickedFor []string
+	nodeAt    int
 
 	snapshots []etcdops.Snapshot
 	snapErr   error

@@ -26,8 +26,6 @@ type Diagnose struct {
 	// asTable shows the members as the endpoint status table.
 	asTable bool
 	fix     *Choose
-	// recommendedNodes are those of the diagnosis for which the operator's own selection holds.
-	recommendedNodes []string
 	// onMembers gives the focus to the members instead of the Fix panel.
 	onMembers bool
 }
@@ -58,8 +56,8 @@ func (d *Diagnose) Update(m tea.Msg) tea.Cmd {
 		d.aim()
 		if nodes := d.s.Verdict.Recommended.Nodes; d.showsDashboard() { // The incident is over.
 			d.fix, d.onMembers = newFixPanel(d.s, d), false
-		} else if !slices.Equal(nodes, d.recommendedNodes) && d.fix.pane == 0 {
-			d.recommendedNodes = nodes
+		} else if !slices.Equal(nodes, d.fix.pickedFor) && d.fix.pane == 0 {
+			d.fix.pickedFor = nodes
 			clear(d.fix.picked)
 		}
 	case Started:
