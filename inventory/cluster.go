@@ -50,6 +50,16 @@ type Cluster struct {
 	// Readyz is the readiness URL of the Kubernetes API as seen from a node;
 	// empty when there is no API server to ask.
 	Readyz string
+	// StarVault overrides how StarVault is found on the nodes.
+	StarVault StarVault
+}
+
+// StarVault is how each node reaches its own StarVault server. What is empty is discovered.
+type StarVault struct {
+	// Address is a URL as seen from the node.
+	Address string `json:"address,omitempty"`
+	// CAFile is absolute, as on a real host.
+	CAFile string `json:"ca_file,omitempty"`
 }
 
 // Etcd is where etcd lives on the nodes.

@@ -16,6 +16,7 @@ type fileFormat struct {
 	Etcd        etcdFormat       `json:"etcd,omitzero" jsonschema:"Where etcd is installed. Not used for static pods."`
 	Snapshots   []snapshotFormat `json:"snapshots,omitempty" jsonschema:"Directories on the nodes that are searched for snapshots. Default: /tmp."`
 	Kubernetes  kubernetesFormat `json:"kubernetes,omitzero" jsonschema:"The API server, where systemd runs it."`
+	StarVault   starVaultFormat  `json:"starvault,omitzero" jsonschema:"StarVault, Vault or OpenBao on the nodes. Default: discovered."`
 	Language    languageWord     `json:"language,omitempty" jsonschema:"Default: auto, from the environment."`
 }
 
@@ -53,6 +54,11 @@ type snapshotFormat struct {
 
 type kubernetesFormat struct {
 	Readyz string `json:"readyz,omitempty" jsonschema:"The API server's readiness URL as seen from a node."`
+}
+
+type starVaultFormat struct {
+	Address string `json:"address,omitempty" jsonschema:"The URL of a node's own server, as seen from that node."`
+	CAFile  string `json:"ca_file,omitempty" jsonschema:"The CA of the server's certificate: an absolute path on the nodes."`
 }
 
 // The values that the schema describes more closely than their Go types do.

@@ -232,6 +232,9 @@ func (p *parser) cluster(root *yaml.Node, c *Cluster) {
 			c.Readyz = p.url(m["readyz"], "kubernetes.readyz")
 		}
 	}
+	if n := top["starvault"]; n != nil {
+		c.StarVault = p.parseStarVault(n)
+	}
 	var common sshSettings
 	if n := top["ssh"]; n != nil {
 		common = p.ssh(n, sshSettings{})
@@ -257,6 +260,17 @@ func (p *parser) etcd(n *yaml.Node, e *Etcd) {
 	if n := m["bin_dir"]; n != nil {
 		e.BinDir = p.absolute(n, "etcd.bin_dir")
 	}
+}
+
+func (p *parser) parseStarVault(n *yaml.Node) (s StarVault) {
+	m, _ := p.mapping(n, msg.Raw("starvault"), listKeys[starVaultFormat]())
+	if n := m["address"]; n != nil {
+		s.Address = p.url(n, "starvault.address")
+	}
+	if n := m["ca_file"]; n != nil {
+		s.CAFile = p.absolute(n, "starvault.ca_file")
+	}
+	return s
 }
 
 func (p *parser) snapshots(n *yaml.Node, c *Cluster) {

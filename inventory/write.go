@@ -134,6 +134,15 @@ func rest(c Cluster) []string {
 	if c.Readyz != "" {
 		lines = append(lines, "kubernetes: { readyz: "+scalar(c.Readyz)+" }")
 	}
+	var vault flow
+	for _, k := range [][2]string{{"address", c.StarVault.Address}, {"ca_file", c.StarVault.CAFile}} {
+		if k[1] != "" {
+			vault.add(k[0], scalar(k[1]))
+		}
+	}
+	if len(vault) > 0 {
+		lines = append(lines, "starvault: "+vault.String())
+	}
 	return lines
 }
 
