@@ -12,6 +12,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops/internal/etcdconf"
 	"github.com/novatui/novatui/internal/controlplane"
+	"github.com/novatui/novatui/internal/starvault"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -38,6 +39,8 @@ type Collector struct {
 	failures func() []FailedSource
 	// login: see UseLogin.
 	login *Login
+	// vault: see UseStarVault.
+	vault starvault.Settings
 
 	mu      sync.Mutex
 	copies  CopiesFacts // as they were found last
@@ -112,13 +115,19 @@ func (c *Collector) collect(ctx context.Context, probes planeProbes) (Facts, err
 	})
 	f, err := c.complete(ctx, f, answers, errs)
 	if err == nil {
-		nodes := slices.Clone(f.Nodes)
+		nodes, members := slices.Clone(f.Nodes), slices.Clone(f.Members)
 		var plane controlplane.Facts
+		var vault starvault.Cluster
 		remote.Each([]func(){
 			func() { c.fillAuth(ctx, &f); c.fillKubernetes(ctx, &f); c.lookCloser(ctx, &f, true) },
 			func() { plane = c.finishPlane(ctx, nodes, probes) },
+			func() {
+				if probes != nil {
+					vault = c.surveyStarVault(ctx, nodes, members)
+				}
+			},
 		}, func(_ int, fn func()) error { fn(); return nil })
-		f.ControlPlane = plane
+		f.ControlPlane, f.StarVault = plane, vault
 		f.Took = Millis(time.Since(f.CollectedAt).Milliseconds())
 	}
 	return f, err
@@ -135,7 +144,7 @@ func (c *Collector) CollectNodes(ctx context.Context, prev Facts, names []string
 		return c.CollectEtcd(ctx)
 	}
 	f := prev
-	f.CollectedAt, f.HashRevision, f.ControlPlane = began, 0, controlplane.Facts{}
+	f.CollectedAt, f.HashRevision, f.ControlPlane, f.StarVault = began, 0, controlplane.Facts{}, starvault.Cluster{}
 	f.Nodes = slices.Clone(prev.Nodes)
 	answers := make([]answer, len(c.nodes))
 	errs := remote.Each(c.nodes, func(i int, n remote.Node) error {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/controlplane"
+	"github.com/novatui/novatui/internal/starvault"
 )
 
 // Facts is everything that is known about a cluster at one moment. It is plain
@@ -43,6 +44,8 @@ type Facts struct {
 	Usage UsageFacts `json:"usage,omitzero"`
 	// ControlPlane describes the layers of Kubernetes on the nodes; zero in the facts that a run collects.
 	ControlPlane controlplane.Facts `json:"control_plane,omitzero"`
+	// StarVault is the state of StarVault's servers; zero without them, and in the facts that a run collects.
+	StarVault starvault.Cluster `json:"starvault,omitzero"`
 	// Copies are all copies of the data, where they were looked for.
 	Copies CopiesFacts `json:"copies,omitzero"`
 }

@@ -29,6 +29,8 @@ type material struct {
 	tools  toolsKnown
 	given  string // to the probe, of the settings
 	readyz string // where the node's API server says whether it is ready
+	// mayRunVault: the probe saw a sign of StarVault.
+	mayRunVault bool
 }
 
 // fill puts what the probe said into the facts. It never fails: a part that is
@@ -80,6 +82,7 @@ func (o probeOutput) fill(n *NodeFacts, cfg Config) material {
 	needs := script.Answer(o.find("needs"))
 	n.Needs = NeedFacts{Locked: remote.Clean(needs["locked"]), Lacks: remote.Clean(needs["lacks"])}
 	n.Runs = cleanLines(o.find("runs"), 200)
+	m.mayRunVault = o.suggestsStarVault()
 	m.readyz = script.Answer(o.find("readyz"))["url"]
 	n.Snapshots = nodeops.ParseSnapshotFiles(o.find("snapshots"), n.Node, nodeops.ListEtcdUsers(*n))
 	o.fillPlatform(n)

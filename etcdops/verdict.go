@@ -139,6 +139,26 @@ type Verdict struct {
 	Uninspected Uninspected `json:"uninspected,omitzero"`
 	// Kubernetes is zero in what earlier versions have stored.
 	Kubernetes KubernetesVerdict `json:"kubernetes,omitzero"`
+	// StarVault is zero where none was found.
+	StarVault StarVaultVerdict `json:"starvault,omitzero"`
+}
+
+// StarVaultVerdict is what to say of StarVault, through which users log in to Kubernetes.
+type StarVaultVerdict struct {
+	// States names each node with its state.
+	States msg.Msg `json:"states"`
+	// Outage says that logins fail, and why; zero unless that was seen.
+	Outage msg.Msg `json:"outage,omitzero"`
+	// Advice is what is wrong on which nodes, with the fix.
+	Advice []msg.Msg `json:"advice,omitempty"`
+}
+
+// Warnings returns the outage, if there is one, and the advice.
+func (v StarVaultVerdict) Warnings() []msg.Msg {
+	if v.Outage.Zero() {
+		return v.Advice
+	}
+	return append([]msg.Msg{v.Outage}, v.Advice...)
 }
 
 // MemberOn finds the verdict on the member of a node.

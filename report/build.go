@@ -46,6 +46,7 @@ func Build(dir string, plan workflows.Opened, state engine.State, after Look, fi
 	r.Summary.Headline = r.headline()
 	r.describeKubernetes(after)
 	r.Summary.Todo = r.todo(dir, plan, state, after, file)
+	r.describeStarVault(after)
 	r.files(dir, plan, after)
 	r.tookOutGone(file)
 	if plan.Undoes != "" {

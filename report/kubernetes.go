@@ -35,6 +35,22 @@ func (r *Report) describeKubernetes(after Look) {
 	}
 }
 
+// describeStarVault records StarVault's state after the run. An API server that a run restarts rejects every OIDC token
+// until StarVault serves again, so after a finished run its problems come first.
+func (r *Report) describeStarVault(after Look) {
+	vault := after.Verdict.StarVault
+	r.Summary.StarVault, r.Summary.LoginsFail = vault.States, !vault.Outage.Zero()
+	var todo []Todo
+	for _, warning := range vault.Warnings() {
+		todo = append(todo, Todo{Text: warning})
+	}
+	if r.Summary.Proved && r.Summary.LoginsFail {
+		r.Summary.Todo = append(todo, r.Summary.Todo...)
+	} else {
+		r.Summary.Todo = append(r.Summary.Todo, todo...)
+	}
+}
+
 // controlPlaneTodo returns what a finished run leaves to do on the control plane.
 func controlPlaneTodo(plan workflows.Opened, after Look) []Todo {
 	var todo []Todo

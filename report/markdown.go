@@ -21,8 +21,10 @@ func (r Report) Markdown(pr *msg.Printer) string {
 		fmt.Fprintf(&b, "%s\n", md(pr.S(m)))
 	}
 	fmt.Fprintf(&b, "\n**%s**\n\n", md(pr.S(r.Summary.Headline)))
-	if k := r.Summary.Kubernetes; !k.Zero() {
-		fmt.Fprintf(&b, "%s\n\n", md(pr.S(k)))
+	for _, m := range []msg.Msg{r.Summary.Kubernetes, r.Summary.StarVault} {
+		if !m.Zero() {
+			fmt.Fprintf(&b, "%s\n\n", md(pr.S(m)))
+		}
 	}
 	item := func(id, value string) {
 		if value != "" {

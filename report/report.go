@@ -71,6 +71,9 @@ type Summary struct {
 	// Kubernetes says what was seen of the control plane after the run. Proved is about etcd alone.
 	Kubernetes      msg.Msg                 `json:"Kubernetes,omitzero"`
 	KubernetesState etcdops.KubernetesState `json:"KubernetesState,omitempty"`
+	// StarVault names its nodes' states after the run, and LoginsFail says that it was seen not to serve.
+	StarVault  msg.Msg `json:"StarVault,omitzero"`
+	LoginsFail bool    `json:"LoginsFail,omitempty"`
 }
 
 // KubernetesFails reports whether a part of the control plane was seen to fail after the run.

@@ -236,8 +236,9 @@ func (s *Session) WriteReport(ctx context.Context, id string) (report.Report, er
 		return report.Report{}, err //nolint:wrapcheck // it names what cannot be read
 	}
 	look := s.Diagnose
-	// A run's own facts say nothing of the control plane.
-	if state.Outcome == engine.OutcomeDone && !slices.ContainsFunc(opened.Before.Facts.Nodes, runsControlPlane) {
+	// A run's own facts say nothing of the control plane or StarVault.
+	before := opened.Before.Facts
+	if state.Outcome == engine.OutcomeDone && !slices.ContainsFunc(before.Nodes, runsControlPlane) && len(before.StarVault.Servers) == 0 {
 		look = s.lastFacts
 	}
 	after := report.Look{}

@@ -116,6 +116,7 @@ func (s *Session) collects() {
 	s.collector = etcdops.NewCollector(configOf(s.cluster), s.cluster.Nodes, looking{s})
 	s.collector.UsePrograms(s.programs)
 	s.collector.UseLogin(s.login)
+	s.collector.UseStarVault(s.cluster.StarVault.Address, s.cluster.StarVault.CAFile)
 	s.collector.PassOver(s.PassOver)
 	s.collector.UseFailures(s.listFailedSources)
 }

@@ -36,6 +36,9 @@ func (i Incident) Chat() []msg.Msg {
 	if !i.Verdict.Second.Zero() {
 		what = sentences(what, i.Verdict.Second)
 	}
+	if outage := i.Verdict.StarVault.Outage; !outage.Zero() {
+		what = sentences(what, outage)
+	}
 	if u := i.Verdict.Uninspected; u.Question != "" {
 		what = sentences(what, u.Note)
 	}

@@ -413,6 +413,9 @@ rest() {
 		/usr/lib/systemd/system/kube-apiserver.service /lib/systemd/system/kube-apiserver.service; do
 		if exists "$root$f"; then say has "$f"; fi
 	done
+	for f in "$root"/etc/systemd/system/*.wants/starvault.service; do
+		if exists "$f"; then say starvault enabled; fi
+	done
 	unit_wraps
 	if operated; then f=$(openshift_keys) # where its API server looks for etcd is the operator's matter
 	else

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -19,19 +20,30 @@ import (
 const maxSecretFile = 64 << 10
 
 func newStarVault(p *program) *cobra.Command {
-	cmd := &cobra.Command{Use: "starvault", GroupID: groupRepair}
-	cmd.AddCommand(newStarVaultLogin(p))
+	cmd := &cobra.Command{
+		Use:     "starvault",
+		GroupID: groupRepair,
+		Example: `  novatui starvault unseal
+  novatui starvault login alice`,
+		Args: cobra.ArbitraryArgs,
+		RunE: needsSubcommand,
+	}
+	cmd.AddCommand(newStarVaultUnseal(p), newStarVaultLogin(p))
 	return cmd
 }
 
 // findStarVault returns the server of each node; none if the cluster has no StarVault. Cluster.Leader gives the
 // active one's client, and Client.Conn the connection to its node.
 func findStarVault(ctx context.Context, s *session.Session) starvault.Cluster {
+	return surveyStarVault(ctx, s, starvault.ElectionTime)
+}
+
+func surveyStarVault(ctx context.Context, s *session.Session, patience time.Duration) starvault.Cluster {
 	var nodes []string
 	for _, n := range s.Inventory().Nodes {
 		nodes = append(nodes, n.Name)
 	}
-	return starvault.Survey(ctx, s, nodes, starvault.Settings(s.Inventory().StarVault), starvault.ElectionTime)
+	return starvault.Survey(ctx, s, nodes, starvault.Settings(s.Inventory().StarVault), patience)
 }
 
 func addTokenFlag(cmd *cobra.Command, path *string) {

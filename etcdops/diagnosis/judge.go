@@ -58,6 +58,7 @@ func Diagnose(f etcdops.Facts) etcdops.Verdict {
 		v.NoWritesSince = j.noWritesSince()
 	}
 	j.addControlPlane(&v)
+	addStarVault(&v, f)
 	return v
 }
 

@@ -37,6 +37,8 @@ type Diagnosis struct {
 	Quorum    etcdops.Quorum `json:"quorum"`
 	// Kubernetes holds the claims from which Headline and Impact are rendered.
 	Kubernetes etcdops.KubernetesVerdict `json:"kubernetes"`
+	// StarVault is present where it was found on a node.
+	StarVault *starVaultJSON `json:"starvault,omitempty"`
 	// Auth is present where etcd has authentication on, and Usage where its quota is reached or near.
 	Auth  etcdops.AuthFacts  `json:"auth,omitzero"`
 	Usage etcdops.UsageFacts `json:"usage,omitzero"`
@@ -75,7 +77,7 @@ func NewDiagnosis(f etcdops.Facts, v etcdops.Verdict, assessed []workflows.Asses
 		VendorsWay: encodeVendorSteps(f.Platform(), pr),
 		OtherEtcd:  f.OtherEtcd(), Operators: f.Kubernetes.Operators,
 		State: string(v.State), Headline: pr.S(v.Headline), Impact: pr.S(workflows.Impact(f, v)), Quorum: v.Quorum,
-		Kubernetes: v.Kubernetes, Auth: f.Auth, Usage: f.Usage,
+		Kubernetes: v.Kubernetes, Auth: f.Auth, Usage: f.Usage, StarVault: encodeStarVault(f.StarVault, v.StarVault, pr),
 		NoWritesSince: v.NoWritesSince, Threats: translateAll(pr, v.Threats), Uninspected: encodeUninspected(f, v.Uninspected, pr),
 		Members: encodeMembers(f, v, pr), Nodes: encodeNodes(f), Causes: encodeCauses(v.Causes, pr),
 		Recommended: recommendedJSON{

@@ -36,6 +36,7 @@ func (c Console) WriteDiagnosis(d Diagnosis) error {
 		b.WriteString("\n" + c.formatTable(c.buildLayersTable(d.Kubernetes)))
 	}
 	writeProblems(&b, d)
+	writeStarVault(&b, d.StarVault)
 	writeUsage(&b, d.Usage, pr)
 	for _, cause := range d.Causes {
 		writeCause(&b, cause, pr)
@@ -98,6 +99,9 @@ func mustFinishRunFirst(d Diagnosis) bool {
 // writeSummary writes the lines above the table of members.
 func writeSummary(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
 	b.WriteString(Wrap(d.Headline, "", Width) + "\n" + Wrap(d.Impact, "", Width) + "\n")
+	if d.StarVault != nil && d.StarVault.Why != "" {
+		b.WriteString(Wrap(d.StarVault.Why, "", Width) + "\n")
+	}
 	if d.Uninspected != nil {
 		b.WriteString(Wrap(d.Uninspected.Why, "", Width) + "\n")
 	}

@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/term"
 
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/clierr"
 	"github.com/novatui/novatui/internal/output"
 	"github.com/novatui/novatui/report"
@@ -149,8 +150,10 @@ func (r Runner) Conclude(ctx context.Context, s *session.Session, run *engine.Ru
 			r.Printf("novatui: the report could not be written: %v", err)
 		default:
 			r.Printf("%s", r.Printer.S(written.Summary.Headline))
-			if k := written.Summary.Kubernetes; !k.Zero() {
-				r.PrintWrapped(r.Printer.S(k))
+			for _, m := range []msg.Msg{written.Summary.Kubernetes, written.Summary.StarVault} {
+				if !m.Zero() {
+					r.PrintWrapped(r.Printer.S(m))
+				}
 			}
 			r.printTodo(written.Summary.Todo)
 			r.Printf("%s", r.T("cmd.run.report", "path", written.Summary.Path))

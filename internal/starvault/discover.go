@@ -79,7 +79,9 @@ func Discover(ctx context.Context, conn remote.Conn, settings Settings) (*Client
 		if err == nil {
 			return client, nil
 		}
-		first = cmp.Or(first, err)
+		if first = cmp.Or(first, err); errors.Is(err, context.DeadlineExceeded) {
+			break // A process that hangs on one port hangs on all.
+		}
 	}
 	return nil, cmp.Or(first, errors.New("the process has no listening port on the node; set starvault.address in the cluster file"))
 }

@@ -29,7 +29,7 @@ const (
 	Unknown      State = "unknown"
 )
 
-// Logins says whether StarVault serves the requests of a login.
+// Logins says whether StarVault serves the requests of a login. It says nothing of the directory behind it.
 type Logins string
 
 // The values of Logins.
@@ -124,7 +124,7 @@ type Server struct {
 // Cluster is StarVault on the nodes where it was found or that could not be searched, in the order of the nodes.
 type Cluster struct {
 	Servers []Server `json:"nodes"`
-	Logins  Logins   `json:"logins"`
+	Logins  Logins   `json:"requests"`
 }
 
 // Survey discovers the server of every node and reads its health. It returns the zero Cluster if no node that could
@@ -181,8 +181,7 @@ func (c *Cluster) Refresh(ctx context.Context, patience time.Duration) {
 
 // lacksLeader reports whether unsealed servers were seen without a leader that serves.
 func (c Cluster) lacksLeader() bool {
-	return len(c.NodesIn(NoLeader)) > 0 && len(c.NodesIn(Active, AuditFailing)) == 0 ||
-		len(c.NodesIn(Standby)) > 0 && c.Logins == LoginsUnknown
+	return len(c.NodesIn(NoLeader, Standby)) > 0 && len(c.NodesIn(Active, AuditFailing)) == 0 && c.Logins != LoginsWorking
 }
 
 // CanElect reports whether a majority of the servers is unsealed. The real membership needs a token.
@@ -252,25 +251,4 @@ func (c Cluster) Leader() (*Client, error) {
 		return nil, msg.Error{Msg: msg.M("starvault.not-found")}
 	}
 	return nil, msg.Error{Msg: msg.M("starvault.no-active", "states", c.Describe(), "sealed", len(c.NodesIn(Sealed)) > 0)}
-}
-
-// Describe returns every node with its state, on one line.
-func (c Cluster) Describe() msg.Msg {
-	var line msg.Msg
-	for i, server := range c.Servers {
-		item := msg.M("starvault.node-state", "node", server.Node, "state", server.Describe())
-		if i > 0 {
-			item = msg.M("starvault.list", "first", line, "next", item)
-		}
-		line = item
-	}
-	return line
-}
-
-// Describe returns the state in words.
-func (h Health) Describe() msg.Msg {
-	if h.State == Sealed {
-		return msg.M("starvault.state.sealed", "progress", h.Progress, "threshold", h.Threshold)
-	}
-	return msg.M("starvault.state." + string(h.State))
 }

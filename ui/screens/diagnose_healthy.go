@@ -44,7 +44,7 @@ func (d *Diagnose) buildDashboard() dashboard.View {
 		Renderer: dashboard.Renderer{T: s.T, P: s.P, Now: s.Now()},
 		Facts:    p.UpdateFacts(s.Facts), Verdict: s.Verdict, Monitor: &p.Monitor, Selected: d.at, LogEvents: p.logEvents,
 		Usage: p.usage, UsageAt: p.usageAt, CanMeasure: canPoll, Measuring: p.inFlight[pollKey{kind: pollUsage}],
-		Warnings: slices.Concat([]msg.Msg{s.Verdict.Second, s.Verdict.Uninspected.Note}, s.Verdict.Threats),
+		Warnings: slices.Concat(s.Verdict.StarVault.Warnings(), []msg.Msg{s.Verdict.Second, s.Verdict.Uninspected.Note}, s.Verdict.Threats),
 	}
 	if v.Usage.Node == "" {
 		v.Usage, v.UsageAt = s.Facts.Usage, s.FactsAt

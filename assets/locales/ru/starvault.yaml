@@ -6,7 +6,7 @@ starvault.untrusted: "токен и части ключа не отправле�
 starvault.not-found: "StarVault не найден ни на одном доступном узле. Если он работает в контейнере, задайте starvault.address и starvault.ca_file в файле кластера"
 starvault.no-active: "у StarVault нет активного узла: {{.states}}{{if .sealed}}. Распечатайте его: `novatui starvault unseal`{{end}}"
 starvault.node-state: "{{.node}} {{.state}}"
-starvault.list: "{{.first}}, {{.next}}"
+starvault.list: "{{.items}}"
 starvault.state.active: "активен"
 starvault.state.standby: "в резерве"
 starvault.state.no-leader: "без лидера"
@@ -27,3 +27,57 @@ starvault.shares.repeated: "Эта часть уже введена. Введи�
 starvault.shares.bad-line: "строка {{.line}} не является частью ключа в base64 или hex"
 starvault.shares.none: "части ключа не заданы"
 starvault.shares.hint: "Укажите в --shares-file путь к файлу с частями ключа, по одной в строке, или с выводом «operator init»."
+starvault.states: "StarVault: {{.states}}."
+starvault.outage: "{{if .healthy}}etcd исправен, но вход не работает{{else}}Вход не работает{{end}}: {{.cause}}. Для kubectl используйте сертификат администратора."
+starvault.cause.unavailable: "StarVault {{.causes}}"
+starvault.cause.sealed:
+  one: "запечатан на {{.count}} из {{.n}} узла"
+  few: "запечатан на {{.count}} из {{.n}} узлов"
+  many: "запечатан на {{.count}} из {{.n}} узлов"
+  other: "запечатан на {{.count}} из {{.n}} узлов"
+starvault.cause.not-running:
+  one: "не запущен на {{.count}} из {{.n}} узла"
+  few: "не запущен на {{.count}} из {{.n}} узлов"
+  many: "не запущен на {{.count}} из {{.n}} узлов"
+  other: "не запущен на {{.count}} из {{.n}} узлов"
+starvault.cause.not-initialized:
+  one: "не инициализирован на {{.count}} из {{.n}} узла"
+  few: "не инициализирован на {{.count}} из {{.n}} узлов"
+  many: "не инициализирован на {{.count}} из {{.n}} узлов"
+  other: "не инициализирован на {{.count}} из {{.n}} узлов"
+starvault.cause.no-leader: "у StarVault нет лидера"
+starvault.cause.audit-failing: "StarVault на {{.nodes}} возвращает внутреннюю ошибку: скорее всего, он не может писать в лог аудита"
+starvault.advice.audit-failing: "На {{.nodes}} найдите «failed to audit» в логе StarVault, затем освободите диск или исправьте файл лога аудита."
+starvault.advice.not-running: "StarVault не запущен на {{.nodes}}. Запустите его там, затем распечатайте: `systemctl start starvault`"
+starvault.advice.sealed: "StarVault запечатан на {{.nodes}}. Распечатайте его: `novatui starvault unseal`"
+starvault.advice.not-initialized: "У StarVault нет данных на {{.nodes}}. Добавьте его к остальным узлам или восстановите из бэкапа. Не инициализируйте его, пока на другом узле есть данные."
+starvault.advice.no-leader: "StarVault на {{.nodes}} не видит лидера и при повторной проверке. Выборы занимают до 20 с. Если это не пройдёт, проверьте, что большинство его узлов запущены, распечатаны и доступны друг другу по кластерному порту."
+starvault.advice.unknown: "Состояние StarVault на {{.node}} неизвестно ({{.error}})."
+starvault.advice.unconfirmed: "StarVault не выполнил пробный запрос, поэтому вход может не работать."
+starvault.advice.renew: "Восстановите StarVault до обновления сертификатов: в Nova подписать их может только он."
+starvault.rec.only: "etcd исправлять не нужно. Чтобы заработал вход, восстановите StarVault."
+starvault.unseal.argument: "starvault unseal не принимает аргументов: часть ключа в командной строке видна другим пользователям и остаётся в истории команд"
+starvault.unseal.automatic: "StarVault на {{.node}} использует auto-unseal ({{.type}}), части ключа его не распечатают. Восстановите его доступ к сервису ключей и перезапустите"
+starvault.unseal.rejected: "StarVault на {{.node}} отклонил части ключа: одна из них с опечаткой, от другого кластера или выдана до rekey. Узлу, который не работал во время rekey, нужны старые части"
+starvault.unseal.none-sealed: "Запечатанных узлов не найдено; части ключа не запрашивались."
+starvault.unseal.waiting: "Части ключа отправлены. Проверка узлов…"
+help.starvault.short: "Распечатать StarVault и разобраться со входом"
+help.starvault.long: |-
+  В Nova пользователи входят в Kubernetes через StarVault. Пока он запечатан, вход не
+  работает даже при исправном etcd. Его состояние на узлах показывает "novatui diagnose".
+
+  Эти команды используют API, общий для StarVault, HashiCorp Vault и OpenBao.
+help.starvault.unseal.short: "Распечатать StarVault на всех узлах"
+help.starvault.unseal.long: |-
+  Отправляет части ключа на все запечатанные узлы по SSH, ждёт лидера и показывает
+  состояние узлов. Части вводятся скрыто или читаются из --shares-file; они не
+  сохраняются и не попадают в логи. Если частей мало, узел остаётся запечатанным и
+  помнит их, поэтому каждый хранитель может запустить команду со своей частью.
+
+  Части получает только сервер, который запущен на узле от root, своим юнитом systemd
+  или статическим подом, либо сервер с проверенным сертификатом.
+
+  Вывод (-o): table, json (схема novatui/unseal/v1).
+
+  Код выхода: 0 все узлы активны или в резерве; 1 ошибка или части отклонены;
+  2 нет пригодных частей; 4 части приняты, но не все узлы готовы.

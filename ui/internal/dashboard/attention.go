@@ -119,5 +119,8 @@ func (v View) listPassedChecks() []msg.Msg {
 	if len(nodes) > 1 && onAll(inSync) {
 		passed = append(passed, msg.M("ui.dash.check.clocks"))
 	}
+	if vault := v.Verdict.StarVault; !vault.States.Zero() && len(vault.Warnings()) == 0 {
+		passed = append(passed, vault.States)
+	}
 	return passed
 }

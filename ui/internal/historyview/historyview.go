@@ -215,7 +215,7 @@ func (v View) formatStatus(r runhistory.Run) string {
 	case r.RolledBack:
 		mark, style, id = theme.Idle, theme.Dim, "cmd.outcome.rolled-back"
 	case r.Outcome == engine.OutcomeDone && r.Report != nil && r.Report.Summary.Proved:
-		if summary := r.Report.Summary; len(summary.StillDown) == 0 && !summary.KubernetesFails() {
+		if summary := r.Report.Summary; len(summary.StillDown) == 0 && !summary.KubernetesFails() && !summary.LoginsFail {
 			mark, style = theme.Done, theme.Good
 		}
 	case r.Outcome == engine.OutcomeDone:

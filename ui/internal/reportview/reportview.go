@@ -43,11 +43,14 @@ func (v View) RenderResult(w int) []string {
 	switch {
 	case !r.Proved:
 		colour, label = theme.Bad, "ui.outcome.not-verified"
-	case len(r.StillDown) > 0 || r.KubernetesFails():
+	case len(r.StillDown) > 0 || r.KubernetesFails() || r.LoginsFail:
 		colour, label = theme.Warn, "ui.outcome.incomplete"
 	}
 	lines := v.renderBeside(colour, label, r.Headline, w)
 	lines = append(lines, v.wrap(theme.Plain, r.Kubernetes, w)...)
+	if !r.StarVault.Zero() {
+		lines = append(lines, v.wrap(theme.Plain, r.StarVault, w)...)
+	}
 	if len(r.Lost) == 0 && r.Proved {
 		lines = append(lines, v.wrap(theme.Plain, msg.M("ui.report.nothing-lost"), w)...)
 	}

@@ -1,0 +1,134 @@
+package starvault
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/remote"
+)
+
+// Attempt is the result of unsealing a cluster.
+type Attempt struct {
+	// Accepted says that some server took the shares, whether or not they were enough.
+	Accepted bool
+	// Errors has one for each sealed server that was skipped or failed.
+	Errors []error
+}
+
+// CountSharesNeeded returns how many shares unseal a sealed server. It is 0 if shares can unseal none; the attempt then
+// says why.
+func (c Cluster) CountSharesNeeded(ctx context.Context) (needed int, attempt Attempt) {
+	sealed := c.listSealed()
+	errs := remote.Each(sealed, func(_ int, server Server) error { return server.Client.checkUnsealable(ctx) })
+	for i, err := range errs {
+		if err != nil {
+			attempt.Errors = append(attempt.Errors, err)
+		} else {
+			needed = max(needed, sealed[i].Threshold)
+		}
+	}
+	return needed, attempt
+}
+
+// Unseal sends the shares to all sealed servers at once. Refresh shows the result.
+func (c Cluster) Unseal(ctx context.Context, shares []Secret) (attempt Attempt) {
+	for _, err := range remote.Each(c.listSealed(), func(_ int, server Server) error {
+		if err := server.Client.checkUnsealable(ctx); err != nil {
+			return err
+		}
+		_, err := server.Client.Unseal(ctx, shares)
+		return err
+	}) {
+		if err != nil {
+			attempt.Errors = append(attempt.Errors, err)
+		} else {
+			attempt.Accepted = true
+		}
+	}
+	return attempt
+}
+
+func (c Cluster) listSealed() []Server {
+	return slices.DeleteFunc(slices.Clone(c.Servers), func(s Server) bool { return s.State != Sealed })
+}
+
+// checkUnsealable returns an error unless shares may be sent to the server, and can unseal it.
+func (c *Client) checkUnsealable(ctx context.Context) error {
+	if err := c.CheckTrusted(); err != nil {
+		return err
+	}
+	seal, err := c.ReadSeal(ctx)
+	if err == nil && seal.Type != "shamir" {
+		return msg.Error{Msg: msg.M("starvault.unseal.automatic", "node", c.Node(), "type", cleanText(seal.Type))}
+	}
+	return err
+}
+
+// Unseal sends shares until the server is unsealed, and returns its seal status. With too few shares it stays sealed
+// and keeps them, so that other holders can add theirs.
+func (c *Client) Unseal(ctx context.Context, shares []Secret) (Seal, error) {
+	before, err := c.ReadSeal(ctx)
+	if err != nil || !before.Sealed {
+		return before, err
+	}
+	seal, err := c.sendShares(ctx, shares)
+	// A wrong share of an earlier attempt spoils good ones. The server has dropped them all now.
+	if isRejection(err) && before.Progress > 0 && len(shares) >= before.Threshold {
+		seal, err = c.sendShares(ctx, shares)
+	}
+	if isRejection(err) {
+		return seal, msg.Error{Msg: msg.M("starvault.unseal.rejected", "node", c.Node())}
+	}
+	return seal, err
+}
+
+func (c *Client) sendShares(ctx context.Context, shares []Secret) (Seal, error) {
+	var seal Seal
+	for _, share := range shares {
+		request := struct {
+			Key string `json:"key"`
+		}{string(share)}
+		if err := c.Put(ctx, "sys/unseal", request, &seal); err != nil {
+			return seal, redactShares(err, shares)
+		}
+		if !seal.Sealed {
+			break
+		}
+	}
+	return seal, nil
+}
+
+// isRejection reports whether the server combined the shares and got a wrong key, or could not combine them.
+func isRejection(err error) bool {
+	var status *StatusError
+	if !errors.As(err, &status) || status.Status != http.StatusBadRequest && status.Status != http.StatusInternalServerError {
+		return false
+	}
+	for _, sign := range []string{"invalid key", "message authentication failed", "failed to compute combined key"} {
+		if strings.Contains(status.Text, sign) {
+			return true
+		}
+	}
+	return false
+}
+
+// redactShares removes shares that a server has echoed.
+func redactShares(err error, shares []Secret) error {
+	hide := func(text string) string {
+		for _, share := range shares {
+			data, _ := share.Decode()
+			text = redact(redact(text, share), Secret(hex.EncodeToString(data)))
+		}
+		return text
+	}
+	var status *StatusError
+	if errors.As(err, &status) {
+		status.Text = hide(status.Text)
+	}
+	return cleanError{text: hide(err.Error()), cause: err}
+}
