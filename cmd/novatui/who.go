@@ -1,8 +1,91 @@
 package main
 
-import "github.com/spf13/cobra"
+import (
+	"context"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/auditlog"
+	"github.com/novatui/novatui/internal/output"
+	"github.com/novatui/novatui/internal/runner"
+)
 
 func newWho(p *program) *cobra.Command {
-	cmd := &cobra.Command{Use: "who", GroupID: groupRepair}
+	var since string
+	cmd := &cobra.Command{
+		Use:     "who [KIND [NAMESPACE/]NAME]",
+		GroupID: groupRepair,
+		Example: `  novatui who configmap shop/prices
+  novatui who namespace shop
+  novatui who --since 3h`,
+		Args: func(cmd *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				return nil
+			}
+			return exactly(msg.M("usage.arg.kind"), msg.M("usage.arg.object"))(cmd, args)
+		},
+		PreRunE: p.offerFormats("table", "json", "wide"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			r, err := parseWhoRequest(cmd, args, since)
+			if err != nil {
+				return err
+			}
+			return p.runWho(cmd.Context(), r)
+		},
+	}
+	cmd.Flags().StringVar(&since, "since", "", "help.flag.who.since")
 	return cmd
+}
+
+func parseWhoRequest(cmd *cobra.Command, args []string, since string) (auditlog.Request, error) {
+	var r auditlog.Request
+	if len(args) > 0 {
+		r.Object.Kind, r.Object.Name = args[0], args[1]
+		if namespace, name, ok := strings.Cut(args[1], "/"); ok {
+			r.Object.Namespace, r.Object.Name = namespace, name
+		}
+		if r.Object.Kind == "" || r.Object.Name == "" || strings.Contains(r.Object.Name, "/") {
+			return r, wrongUsage(msg.M("who.usage.object", "given", strings.Join(args, " ")), helpHint(cmd))
+		}
+	} else if since == "" {
+		since = "1h"
+	}
+	if since == "" {
+		return r, nil
+	}
+	var ok bool
+	if r.Since, ok = auditlog.ParseSince(since, time.Now()); !ok {
+		return r, wrongUsage(msg.M("who.usage.since", "given", since), helpHint(cmd))
+	}
+	return r, nil
+}
+
+func (p *program) runWho(ctx context.Context, r auditlog.Request) error {
+	p.looks = true
+	s, err := p.openSession(ctx)
+	if err != nil {
+		return err
+	}
+	defer s.Close()
+	report, err := auditlog.Investigate(ctx, s, r)
+	if err != nil {
+		return err
+	}
+	if p.wantsJSON() {
+		err = output.WriteJSON(p.stdout, report)
+	} else {
+		err = auditlog.Print(p.console(), report)
+	}
+	if err != nil || !report.IsUnreachable() {
+		return err
+	}
+	// The facts tell refused logins from nodes that are down, which have different exit statuses.
+	facts, err := s.LastFacts(ctx)
+	if err != nil {
+		return err
+	}
+	return runner.RequireReachable(facts)
 }
