@@ -84,7 +84,7 @@ func (s *Session) options(plan engine.Plan, approval engine.Approval) engine.Opt
 	}
 	s.mu.Unlock()
 	return engine.Options{
-		Plan: plan, Conns: s, Dir: s.Dirs.Runs(), Approval: approval,
+		Plan: plan, Conns: s, Dir: s.Dirs.Runs(), Approval: approval, SSHUsers: s.pool.ListUsers(),
 		Version: s.Version, OnEvent: s.OnEvent, Lease: s.Lease(approval.TakeOver, opened.WithoutSay()...),
 		Mirror: onnodes.Mirrors{Nodes: s.cluster.Nodes, Tag: plan.Tag},
 		Jobs:   onnodes.NewJobs(s.cluster.Nodes, plan.Tag),

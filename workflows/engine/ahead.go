@@ -82,7 +82,7 @@ func (r *Run) Approve(ctx context.Context, plan Plan, a Approval) error {
 	if r.ahead.withdrawn {
 		return ErrWithdrawn
 	}
-	if _, err := r.emit(Event{Type: RunApproved, Approval: &a}); err != nil {
+	if _, err := r.emit(Event{Type: RunApproved, Approval: &a, Operator: r.operator}); err != nil {
 		return err
 	}
 	r.emitFindings("", nil, r.unsaid(findings))

@@ -93,6 +93,8 @@ type Event struct {
 	Version  string    `json:"version,omitempty"`
 	Approval *Approval `json:"approval,omitempty"`
 	DryRun   bool      `json:"dry_run,omitempty"`
+	// Operator is in run-started, run-resumed and run-approved. Earlier versions did not record it.
+	Operator *Operator `json:"operator,omitempty"`
 	// Text is for people; Error the raw error.
 	Text  msg.Msg `json:"text,omitzero"`
 	Error string  `json:"error,omitempty"`

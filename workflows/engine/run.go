@@ -33,6 +33,8 @@ type Options struct {
 	DryRun bool
 	// Version of the program, for the journal.
 	Version string
+	// SSHUsers are the accounts that Conns logged in as, by node, for the journal.
+	SSHUsers map[string]string
 	// OnEvent is called with each event after it is durable and before the run
 	// goes on. It must not call Wait.
 	OnEvent func(Event)
@@ -63,6 +65,7 @@ type Run struct {
 	now     func() time.Time
 	version string
 
+	operator *Operator
 	approval Approval
 	state    State // of the parts that ran before
 	feed     *Feed
@@ -250,6 +253,7 @@ func newRun(o Options) (*Run, error) {
 	}
 	r := &Run{
 		plan: p, conns: o.Conns, jobs: o.Jobs, asker: o.Asker, dry: o.DryRun, onEvent: o.OnEvent, now: o.Now, version: o.Version,
+		operator: identifyOperator(o.SSHUsers),
 		approval: Approval{Confirm: o.Approval.Confirm, Overrides: maps.Clone(o.Approval.Overrides), TakeOver: o.Approval.TakeOver},
 		state:    Replay(nil), feed: newFeed(p.nodes()), panes: map[string]*pane{},
 		values: values{all: map[string]string{}}, control: newControl(), done: make(chan struct{}),
@@ -385,7 +389,7 @@ func (r *Run) closeFiles() error {
 func (r *Run) opening(t EventType) Event {
 	approval := r.approval
 	return Event{Type: t, Schema: EventSchema, Hash: r.plan.Hash, Version: r.version,
-		Approval: &approval, DryRun: r.dry, Text: r.plan.Title}
+		Approval: &approval, Operator: r.operator, DryRun: r.dry, Text: r.plan.Title}
 }
 
 // launch starts the run's goroutine, which ends with Done.
