@@ -35,13 +35,13 @@ func TestReferenceIsTrue(t *testing.T) {
 			}
 		}
 	}
-	// At the top these two are only the beginning of their keys.
-	keys := slices.DeleteFunc(slices.Clone(topKeys), func(k string) bool { return k == "etcd" || k == "kubernetes" })
+	// At the top these are only the beginning of their keys.
+	keys := slices.DeleteFunc(slices.Clone(topKeys), func(k string) bool { return k == "etcd" || k == "kubernetes" || k == "starvault" })
 	keys = slices.Concat(keys, nodeKeys, sshKeys)
 	for _, k := range etcdKeys {
 		keys = append(keys, "etcd."+k)
 	}
-	keys = append(keys, "kubernetes.readyz")
+	keys = append(keys, "kubernetes.readyz", "starvault.address", "starvault.ca_file")
 	var documented []string
 	for _, m := range tableKey.FindAllStringSubmatch(string(b), -1) {
 		documented = append(documented, m[1])

@@ -58,6 +58,7 @@ ssh: { user: ops, port: 2200, jump: "root@b1:22,b2", sudo: auto, identity_files:
 etcd: { unit: etcd-main, env_file: /etc/etcd/main.env, bin_dir: /usr/local/bin/ }
 snapshots: [ { dir: /tmp }, { dir: /mnt/backup } ]
 kubernetes: { readyz: "https://127.0.0.1:6443/readyz" }
+starvault: { address: "https://127.0.0.1:8200", ca_file: /etc/starvault/ca.crt }
 nodes:
   - { name: n1, address: 127.0.0.1, root: /lab/n1, ssh: { port: 3001, jump: none } }
   - { name: n2, address: 127.0.0.1, root: /lab/n2, ssh: { port: 3002, sudo: never, user: me } }
@@ -78,6 +79,7 @@ nodes:
 		Etcd:         Etcd{Unit: "etcd-main.service", EnvFile: "/etc/etcd/main.env", BinDir: "/usr/local/bin"},
 		SnapshotDirs: []string{"/tmp", "/mnt/backup"},
 		Readyz:       "https://127.0.0.1:6443/readyz",
+		StarVault:    StarVault{Address: "https://127.0.0.1:8200", CAFile: "/etc/starvault/ca.crt"},
 	}
 	if !reflect.DeepEqual(c, want) {
 		t.Errorf("got  %+v\nwant %+v", c, want)

@@ -12,15 +12,13 @@ func addStarVault(v *etcdops.Verdict, f etcdops.Facts) {
 		return
 	}
 	v.StarVault = etcdops.StarVaultVerdict{States: msg.M("starvault.states", "states", vault.Describe()), Advice: vault.Advise()}
-	cause := vault.ExplainOutage()
-	if cause.Zero() {
-		return
+	if cause := vault.ExplainOutage(); !cause.Zero() {
+		v.StarVault.Outage = msg.M("starvault.outage", "healthy", v.State == etcdops.ClusterHealthy, "cause", cause)
+		if v.Recommended.Procedure == etcdops.ProcedureRenew {
+			v.StarVault.Advice = append(v.StarVault.Advice, msg.M("starvault.advice.renew"))
+		}
 	}
-	v.StarVault.Outage = msg.M("starvault.outage", "healthy", v.State == etcdops.ClusterHealthy, "cause", cause)
-	switch {
-	case v.Recommended.Why.ID == "diagnosis.rec.healthy":
+	if len(v.StarVault.Advice) > 0 && v.Recommended.Why.ID == "diagnosis.rec.healthy" {
 		v.Recommended.Why = msg.M("starvault.rec.only")
-	case v.Recommended.Procedure == etcdops.ProcedureRenew:
-		v.StarVault.Advice = append(v.StarVault.Advice, msg.M("starvault.advice.renew"))
 	}
 }

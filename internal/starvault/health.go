@@ -199,34 +199,52 @@ func (c *Cluster) readHealth(ctx context.Context) {
 	c.Logins = c.checkLogins(ctx)
 }
 
-// checkLogins sends one request that takes a login's way: to the leader, or else through a standby, since the leader
-// may be on a node that is not listed.
+// checkLogins sends a request that takes a login's way: to the leader, or else through the standbys, since the leader
+// may be on a node that was not seen.
 func (c *Cluster) checkLogins(ctx context.Context) Logins {
-	i := slices.IndexFunc(c.Servers, func(s Server) bool { return s.State == Active })
-	if i < 0 {
-		i = slices.IndexFunc(c.Servers, func(s Server) bool { return s.State == Standby })
-	}
-	if i < 0 {
-		// A server that was not seen may be the leader, unless it lacks a majority without those that were.
-		if unseen := len(c.NodesIn(Unknown)); 2*unseen > len(c.Servers) {
-			return LoginsUnknown
-		}
-		return LoginsFailing
-	}
 	ctx, cancel := context.WithTimeout(ctx, healthTimeout)
 	defer cancel()
-	err := c.Servers[i].Client.Get(ctx, discoveryPath, nil)
-	var status *StatusError
-	switch {
-	case err == nil:
-		return LoginsWorking
-	case !errors.As(err, &status) || status.Status != http.StatusInternalServerError || c.Servers[i].State != Active:
+	if i := slices.IndexFunc(c.Servers, func(s Server) bool { return s.State == Active }); i >= 0 {
+		switch err := c.Servers[i].Client.Get(ctx, discoveryPath, nil); {
+		case err == nil:
+			return LoginsWorking
+		case isInternalError(err):
+			c.Servers[i].State = AuditFailing
+			return LoginsFailing
+		}
 		return LoginsUnknown
-	case strings.Contains(status.Text, "internal error") || strings.Contains(status.Text, "audit"):
-		c.Servers[i].State = AuditFailing
+	}
+	unseen := len(c.NodesIn(Unknown))
+	majorityDown := 2*len(c.NodesIn(Sealed, NotRunning, NotInitialized)) >= len(c.Servers)
+	logins := LoginsUnknown
+	for i, err := range remote.Each(c.Servers, func(_ int, server Server) error {
+		if server.State != Standby {
+			return nil
+		}
+		return server.Client.Get(ctx, discoveryPath, nil)
+	}) {
+		// A standby keeps naming a dead leader until there is a new one. Only a request shows that it has none: it
+		// is redirected instead of forwarded, or hangs if the leader's node is off.
+		switch status := StatusOf(err); {
+		case c.Servers[i].State != Standby:
+		case err == nil:
+			logins = LoginsWorking
+		case majorityDown, status == http.StatusTemporaryRedirect, status >= http.StatusInternalServerError && !isInternalError(err):
+			c.Servers[i].State = NoLeader
+		}
+	}
+	// The servers that were not seen may have a leader among themselves, if they are a majority.
+	if len(c.NodesIn(Standby)) == 0 && 2*unseen <= len(c.Servers) {
 		return LoginsFailing
 	}
-	return LoginsUnknown
+	return logins
+}
+
+// isInternalError recognizes the response to a request that could not be audited.
+func isInternalError(err error) bool {
+	var status *StatusError
+	return errors.As(err, &status) && status.Status == http.StatusInternalServerError &&
+		(strings.Contains(status.Text, "internal error") || strings.Contains(status.Text, "audit"))
 }
 
 // NodesIn returns the nodes whose server is in one of the states.
