@@ -25,6 +25,8 @@ type Source interface {
 	ReadObject(ctx context.Context, f File, id objects.Object, reveal bool) (Manifest, error)
 	// WriteObjects saves a YAML file for each object; a Namespace comes with its contents.
 	WriteObjects(ctx context.Context, f File, ids []objects.Object) ([]Export, error)
+	// SearchAuditLogs returns who deleted or changed an object, as `novatui who` does. The snapshot supplies its owners.
+	SearchAuditLogs(ctx context.Context, f File, id objects.Object) (Attribution, error)
 	// FormatCommand returns `novatui ARGS` for this cluster, quoted for a shell. It does not block.
 	FormatCommand(args ...string) string
 }
@@ -138,6 +140,15 @@ type Manifest struct {
 type Note struct {
 	Text    msg.Msg
 	Command string
+}
+
+// Attribution is what the audit logs say about an object.
+type Attribution struct {
+	// Summary is the answer, and Searched says on what it is based.
+	Summary, Searched []msg.Msg
+	// Next leads up to Commands, which restore the object. It may be zero.
+	Next     msg.Msg
+	Commands []string
 }
 
 // Export is the result of one `snapshot get`.

@@ -57,6 +57,7 @@ const (
 	Verify   Action = "verify"
 	Restore  Action = "restore"
 	Reveal   Action = "reveal" // the values of a Secret
+	Who      Action = "who"    // deleted or changed an object
 	Other    Action = "other"  // another etcd of the same machines
 	Strike   Action = "strike"
 	PauseAll Action = "pause-all"
@@ -124,6 +125,7 @@ var strokes = map[Action][]string{
 	Verify:   {"v"},
 	Restore:  {"R"},
 	Reveal:   {"S"},
+	Who:      {"u"},
 	Other:    {"o"},
 	Strike:   {"b"},
 	PauseAll: {"P"},

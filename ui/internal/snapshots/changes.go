@@ -109,8 +109,12 @@ func (p *screen) listChangeKeys() keys.Map {
 	if p.focus == changesPane {
 		bindings = append(bindings, keys.Binding{Action: keys.Search, Help: "ui.key.filter", Foot: true}, keys.Binding{Action: keys.Enter, Help: "ui.key.expand", Foot: true})
 	}
+	bindings = append(bindings, keys.Binding{Action: keys.Back, Help: "ui.key.back", Foot: true})
+	if p.preview.id != (objects.Object{}) {
+		bindings = append(bindings, keys.Binding{Action: keys.Who, Help: "ui.snapshots.key.who", Foot: true})
+	}
 	return append(bindings, keys.Map{
-		{Action: keys.Back, Help: "ui.key.back", Foot: true}, {Action: keys.NextPane, Help: "ui.key.pane"}, {Action: keys.Evidence, Help: "ui.key.details"},
+		{Action: keys.NextPane, Help: "ui.key.pane"}, {Action: keys.Evidence, Help: "ui.key.details"},
 		{Action: keys.Again, Help: "ui.snapshots.key.refresh"}, {Action: keys.Copy, Help: "ui.snapshots.key.copy"},
 	}...)
 }
@@ -136,6 +140,8 @@ func (p *screen) pressOnChanges(a keys.Action) tea.Cmd {
 		return p.readPreview(!p.preview.revealed)
 	case keys.SavePane:
 		return p.writeObjects()
+	case keys.Who:
+		return p.searchAuditLogs()
 	case keys.Again:
 		return p.loadChanges(tree.file, tree.taken)
 	case keys.Evidence:

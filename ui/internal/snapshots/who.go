@@ -1,0 +1,48 @@
+package snapshots
+
+import (
+	"context"
+	"strings"
+
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/snapshotview"
+	"github.com/novatui/novatui/ui/theme"
+)
+
+// searchAuditLogs shows who deleted or changed the selected object. It runs only on a key, because it reads
+// gigabytes on the nodes.
+func (p *screen) searchAuditLogs() tea.Cmd {
+	f, id := p.changes.file, p.preview.id
+	command := p.source.FormatCommand("who", strings.ToLower(id.Kind), strings.TrimPrefix(id.Namespace+"/"+id.Name, "/"))
+	return p.startJob(msg.M("ui.snapshots.busy.who"), func(ctx context.Context) apply {
+		found, err := p.source.SearchAuditLogs(ctx, f, id)
+		return func() tea.Cmd {
+			if err != nil {
+				p.showError(msg.M("ui.snapshots.failed.who"), err, command)
+				return nil
+			}
+			p.showResult(p.newSheet(msg.M("ui.snapshots.title.who"), append(describeAttribution(found), describeCommands(command)...)))
+			return nil
+		}
+	})
+}
+
+func describeAttribution(a snapshotview.Attribution) []block {
+	var blocks []block
+	for _, line := range a.Summary {
+		blocks = append(blocks, block{token: theme.Strong, text: line})
+	}
+	blocks = append(blocks, block{}, block{token: theme.Dim, text: msg.M("ui.snapshots.who.searched")})
+	for _, line := range a.Searched {
+		blocks = append(blocks, block{text: line, item: true})
+	}
+	if !a.Next.Zero() {
+		blocks = append(blocks, block{}, block{text: a.Next})
+	}
+	for _, command := range a.Commands {
+		blocks = append(blocks, block{command: command})
+	}
+	return blocks
+}
