@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"time"
 )
 
@@ -30,6 +31,19 @@ const (
 
 // NamedLikeSnapshot reports whether a backup job has named a file as its snapshot of etcd.
 func NamedLikeSnapshot(name string) bool { return ofSnapshot.MatchString(name) }
+
+// MatchPart reports whether a file is named as a part of the same backup as a snapshot, and how far apart their times
+// are. owner is the name of a node's archive without its time, and empty for StarVault's snapshot.
+func MatchPart(snapshot, name string) (owner string, offset time.Duration, ok bool) {
+	at, named := nameTime(ofSnapshot, snapshot)
+	t, ok := nameTime(ofStarVault, name)
+	if !ok {
+		t, ok = nameTime(ofMaster, name)
+		owner = strings.Replace(name, t.Format("2006-01-02_150405"), "", 1)
+	}
+	offset = t.Sub(at).Abs()
+	return owner, offset, ok && named && offset < apart
+}
 
 // besides looks what lies beside snapshots, each folder once. Only names are read.
 func besides(copies []Copy) map[string]Beside {

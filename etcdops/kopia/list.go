@@ -20,6 +20,7 @@ type Snapshot struct {
 	Saved     time.Time `json:"saved"`
 	SizeBytes int64     `json:"size_bytes"`
 	object    string
+	started   time.Time // of the backup that has it
 }
 
 // mostBarren is how many backups in a row are looked into in vain. Each costs a start of kopia, and of Nova's every
@@ -52,7 +53,7 @@ func (r *Repository) Snapshots(ctx context.Context, before time.Time) iter.Seq2[
 				yield(Snapshot{}, msg.Error{Msg: msg.M("fetch.barren", "count", mostBarren, "time", b.StartTime.Add(time.Second).Local().Format(time.DateTime))})
 				return
 			}
-			found, err := r.snapshotsIn(ctx, b)
+			found, err := r.listFiles(ctx, b, parseFolder)
 			if errors.Is(err, ErrUnreadable) {
 				if !yield(Snapshot{}, &BackupError{Started: b.StartTime, Err: err}) {
 					return
@@ -72,14 +73,18 @@ func (r *Repository) Snapshots(ctx context.Context, before time.Time) iter.Seq2[
 	}
 }
 
-func (r *Repository) snapshotsIn(ctx context.Context, b backup) ([]Snapshot, error) {
+// listFiles returns the files of a backup that parse selects.
+func (r *Repository) listFiles(ctx context.Context, b backup, parse func([]byte) ([]Snapshot, error)) ([]Snapshot, error) {
 	folder, err := r.ask(ctx, "show", b.RootEntry.Obj)
 	if err != nil {
 		return nil, err
 	}
-	found, err := parseFolder(folder)
+	found, err := parse(folder)
 	if err != nil {
 		return nil, failure{err}
+	}
+	for i := range found {
+		found[i].started = b.StartTime
 	}
 	return found, nil
 }
@@ -126,13 +131,19 @@ func parseBackups(list []byte, before time.Time) ([]backup, error) {
 
 // parseFolder reads what "kopia show" prints of a folder, and gives its snapshots, the newest first.
 func parseFolder(text []byte) ([]Snapshot, error) {
+	files, err := parseFiles(text)
+	return slices.DeleteFunc(files, func(s Snapshot) bool { return !history.NamedLikeSnapshot(s.Name) }), err
+}
+
+// parseFiles is parseFolder for all files with a plain name.
+func parseFiles(text []byte) ([]Snapshot, error) {
 	var folder struct{ Entries []entry }
 	if err := json.Unmarshal(text, &folder); err != nil {
 		return nil, fmt.Errorf("reading the files of a backup: %w", err)
 	}
 	var found []Snapshot
 	for _, e := range folder.Entries {
-		if e.Type == "f" && history.NamedLikeSnapshot(e.Name) && plainName.MatchString(e.Name) && plainID.MatchString(e.Obj) {
+		if e.Type == "f" && plainName.MatchString(e.Name) && plainID.MatchString(e.Obj) {
 			found = append(found, Snapshot{Name: e.Name, Saved: e.Mtime, SizeBytes: e.Size, object: e.Obj})
 		}
 	}
