@@ -73,6 +73,7 @@ func TestGoldenJSON(t *testing.T) {
 	// `snapshot verify` prints the part of its schema that does not concern saving.
 	verify := pinned.ListJSONFields("verify ", reflect.TypeFor[backup.VerifyResult]())
 	want := append(pinned.ListJSONFields("verify .files", reflect.TypeOf(backup.SaveResult{}.Files)), "verify .schema string")
+	want = append(want, pinned.ListJSONFields("verify .starvault", reflect.TypeOf(backup.SaveResult{}.StarVault))...)
 	if !slices.Equal(verify, want) {
 		t.Errorf("snapshot verify has the fields %q, want %q", verify, want)
 	}

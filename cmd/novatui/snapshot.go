@@ -97,8 +97,9 @@ func (p *program) listCopies(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	nova := backup.CheckNova(ctx, s, f)
 	if p.wantsJSON() {
-		out := output.SnapshotList{Schema: "novatui/snapshots/v1", Copies: []etcdops.Copy{}, Unseen: map[string]string{}}
+		out := output.SnapshotList{Schema: "novatui/snapshots/v1", Copies: []etcdops.Copy{}, Unseen: map[string]string{}, Nova: nova}
 		out.Copies = append(out.Copies, f.Copies.List...)
 		maps.Copy(out.Unseen, f.Copies.Unseen)
 		return errors.Join(output.WriteJSON(p.stdout, out), runner.RequireReachable(f))
@@ -111,6 +112,7 @@ func (p *program) listCopies(ctx context.Context) error {
 			p.say("%s", output.WrapSentence(p.t("copies.unseen", "node", n.Node, "why", why), ""))
 		}
 	}
+	p.backups().PrintNova(nova)
 	return runner.RequireReachable(f)
 }
 

@@ -21,6 +21,7 @@ import (
 type fetchFlags struct {
 	kopia.Place
 	name, before string
+	full         bool
 }
 
 func newSnapshotFetch(p *program) *cobra.Command {
@@ -29,7 +30,8 @@ func newSnapshotFetch(p *program) *cobra.Command {
 		Use: "fetch REPOSITORY [TO]",
 		Example: `  novatui snapshot fetch s3://velero --endpoint s3.example.com
   novatui snapshot fetch s3://velero --endpoint s3.example.com --region ru-1 master-1
-  novatui snapshot fetch /mnt/kopia --before '2026-06-11 14:00' ./`,
+  novatui snapshot fetch /mnt/kopia --before '2026-06-11 14:00' ./
+  novatui snapshot fetch s3://velero --endpoint s3.example.com --full ./`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
 				return exactly(msg.M("fetch.arg.repository"))(cmd, args)
@@ -39,6 +41,9 @@ func newSnapshotFetch(p *program) *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if f.Repository = args[0]; f.InS3() && f.Endpoint == "" {
 				return wrongUsage(msg.M("fetch.no-endpoint"), helpHint(cmd))
+			}
+			if f.full && (len(args) == 1 || !isDirArgument(args[1])) {
+				return wrongUsage(msg.M("vaultbackup.fetch.needs-dir"), helpHint(cmd))
 			}
 			if len(args) == 1 {
 				return p.listRepository(cmd.Context(), f)
@@ -51,6 +56,7 @@ func newSnapshotFetch(p *program) *cobra.Command {
 	cmd.Flags().StringVar(&f.Authority, "cacert", "", "help.flag.cacert")
 	cmd.Flags().StringVar(&f.before, "before", "", "help.flag.before")
 	cmd.Flags().StringVar(&f.name, "name", "", "help.flag.snapshot-name")
+	cmd.Flags().BoolVar(&f.full, "full", false, "help.flag.fetch-full")
 	return cmd
 }
 
@@ -89,7 +95,7 @@ func (p *program) inRepository(ctx context.Context, f fetchFlags, use func(*back
 		return err
 	}
 	defer func() { _ = r.Close() }() // a temporary folder of ours
-	return use(&backup.Scan{Repository: r, Client: p.backups(), Name: f.name, Before: before})
+	return use(&backup.Scan{Repository: r, Client: p.backups(), Name: f.name, Before: before, Full: f.full})
 }
 
 // withSecrets is the environment with the variables that it lacks, which are asked for.
@@ -140,10 +146,10 @@ func (p *program) fetchSnapshot(ctx context.Context, f fetchFlags, to string) er
 	if _, err := p.outputFormat("path"); err != nil {
 		return err
 	}
-	node, _, _ := strings.Cut(to, ":")
-	if strings.Contains(node, "/") || node == "." {
+	if isDirArgument(to) {
 		return p.fetchHere(ctx, f, to)
 	}
+	node, _, _ := strings.Cut(to, ":")
 	s, err := p.openSession(ctx)
 	if err != nil {
 		return err
@@ -153,6 +159,12 @@ func (p *program) fetchSnapshot(ctx context.Context, f fetchFlags, to string) er
 		return err
 	}
 	return p.inRepository(ctx, f, func(scan *backup.Scan) error { return scan.FetchToNode(ctx, s, to) })
+}
+
+// isDirArgument tells a directory of this machine from NODE[:PATH].
+func isDirArgument(to string) bool {
+	node, _, _ := strings.Cut(to, ":")
+	return strings.Contains(node, "/") || node == "."
 }
 
 func (p *program) fetchHere(ctx context.Context, f fetchFlags, dir string) error {

@@ -19,6 +19,7 @@ func newSnapshotSave(p *program) *cobra.Command {
 		Example: `  novatui snapshot save
   novatui snapshot save /backup/before-upgrade.db --nodes ops@m1
   novatui snapshot save --full /backup
+  novatui snapshot save --full --token-file /etc/novatui/token /backup
   17 */6 * * * novatui --batch --cluster /etc/novatui/prod.yaml snapshot save /backup    # in a crontab`,
 		Args: atMost(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -38,19 +39,24 @@ func (p *program) saveSnapshot(ctx context.Context, path string, f backup.SaveOp
 	if err != nil {
 		return err
 	}
+	if err := p.loadToken(ctx, &f); err != nil {
+		return err
+	}
 	p.looks = true
 	s, err := p.openSession(ctx)
 	if err != nil {
 		return err
 	}
 	defer s.Close()
-	return p.backups().Save(ctx, s, path, f, format == "json")
+	f.JSON, f.FindVault = format == "json", findStarVault
+	return p.backups().Save(ctx, s, path, f)
 }
 
 func registerSaveFlags(cmd *cobra.Command, f *backup.SaveOptions, days int) {
 	cmd.Flags().BoolVar(&f.Full, "full", false, "help.flag.full")
 	cmd.Flags().IntVar(&f.KeepDays, "keep", days, "help.flag.keep")
 	cmd.Flags().BoolVar(&f.AllowEmpty, "allow-empty", false, "help.flag.allow-empty")
+	addTokenFlag(cmd, &f.TokenFile)
 }
 
 // checkSaveFlags refuses, before anything is connected to, what has no folder to work in.
@@ -68,11 +74,13 @@ func checkSaveFlags(cmd *cobra.Command, f backup.SaveOptions, path string) error
 }
 
 func newSnapshotVerify(p *program) *cobra.Command {
-	return &cobra.Command{
+	var f verifyFlags
+	cmd := &cobra.Command{
 		Use: "verify SOURCE...",
 		Example: `  novatui snapshot verify /backup/*.db
   novatui snapshot verify master-1:/tmp/etcd.db
   novatui snapshot verify 'backups.zip#monday.db'
+  novatui snapshot verify starvault_snapshot.db --ask-shares --restore-steps
   age --decrypt -i key.txt etcd.db.age | novatui snapshot verify -
   novatui snapshot verify etcd_snapshot.db.tar.gz -o json | jq .files[0].kubernetes`,
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -82,12 +90,18 @@ func newSnapshotVerify(p *program) *cobra.Command {
 			return nil
 		},
 		PreRunE: p.offerFormats("text", "json"),
-		RunE:    func(cmd *cobra.Command, args []string) error { return p.verify(cmd.Context(), args) },
+		RunE:    func(cmd *cobra.Command, args []string) error { return p.verify(cmd.Context(), args, f) },
 	}
+	f.register(cmd)
+	return cmd
 }
 
-func (p *program) verify(ctx context.Context, names []string) error {
+func (p *program) verify(ctx context.Context, names []string, f verifyFlags) error {
+	o, err := p.buildVerifyOptions(ctx, f)
+	if err != nil {
+		return err
+	}
 	return p.withCopies(ctx, names, func(s *session.Session, from []session.Source) error {
-		return p.backups().Verify(ctx, s, names, from, p.wantsJSON())
+		return p.backups().Verify(ctx, s, names, from, o)
 	})
 }

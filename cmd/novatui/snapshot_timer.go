@@ -39,6 +39,9 @@ func newSnapshotTimer(p *program) *cobra.Command {
 			if err := f.checkTimer(); err != nil {
 				return err
 			}
+			if err := p.checkTimerToken(cmd.Context(), &f.SaveOptions); err != nil {
+				return err
+			}
 			return p.installTimer(cmd.Context(), f)
 		},
 	}

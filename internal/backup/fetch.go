@@ -31,6 +31,8 @@ type Scan struct {
 	// Name and Before select snapshots, unless they are zero.
 	Name   string
 	Before time.Time
+	// Full makes FetchToDir download the other parts of the backup too.
+	Full bool
 	// skipped has the times of what could not be read.
 	skipped []time.Time
 }
@@ -115,7 +117,7 @@ func (scan *Scan) Print(found []kopia.Snapshot, asJSON bool) error {
 func (scan *Scan) FetchToNode(ctx context.Context, s *session.Session, to string) error {
 	node, path, _ := strings.Cut(to, ":")
 	check := func(x kopia.Snapshot) error { return s.CheckPut(ctx, x.Name, x.SizeBytes, node, path) }
-	return scan.fetch(ctx, "", check, func(x history.Inspection) error { return scan.Client.Put(ctx, s, x, to) })
+	return scan.fetch(ctx, "", check, func(_ kopia.Snapshot, x history.Inspection) error { return scan.Client.Put(ctx, s, x, to) })
 }
 
 // FetchToDir downloads the newest snapshot into a directory, if it is valid, and prints its path.
@@ -126,19 +128,21 @@ func (scan *Scan) FetchToDir(ctx context.Context, dir string) error {
 		}
 		return nil
 	}
-	return scan.fetch(ctx, dir, check, func(x history.Inspection) error {
+	return scan.fetch(ctx, dir, check, func(s kopia.Snapshot, x history.Inspection) error {
 		path := filepath.Join(dir, filepath.Base(x.Path))
 		if err := session.IntoPlace(x.Path, path); err != nil {
 			return err
 		}
-		_, err := fmt.Fprintln(scan.Client.Console.Stdout, path)
-		return err //nolint:wrapcheck // it names the stream
+		if _, err := fmt.Fprintln(scan.Client.Console.Stdout, path); err != nil || !scan.Full {
+			return err //nolint:wrapcheck // it names the stream
+		}
+		return scan.fetchParts(ctx, s, dir)
 	})
 }
 
 // fetch calls use with the newest snapshot that can be downloaded, if it is valid. check may refuse its target
 // before the download. Until use returns the file is in a directory below dir, as for writeTemp.
-func (scan *Scan) fetch(ctx context.Context, dir string, check func(kopia.Snapshot) error, use func(history.Inspection) error) error {
+func (scan *Scan) fetch(ctx context.Context, dir string, check func(kopia.Snapshot) error, use func(kopia.Snapshot, history.Inspection) error) error {
 	console := scan.Client.Console
 	return scan.each(ctx, func(s kopia.Snapshot) (bool, error) {
 		if err := check(s); err != nil {
@@ -161,6 +165,6 @@ func (scan *Scan) fetch(ctx context.Context, dir string, check func(kopia.Snapsh
 		if len(scan.skipped) > 0 && scan.Name == "" {
 			console.PrintWrapped(console.T("fetch.not-newest", "time", msg.Stamp(scan.skipped[0])))
 		}
-		return true, use(x)
+		return true, use(s, x)
 	})
 }

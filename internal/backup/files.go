@@ -18,6 +18,7 @@ import (
 	"github.com/novatui/novatui/internal/backupfile"
 	"github.com/novatui/novatui/internal/clierr"
 	"github.com/novatui/novatui/internal/output"
+	"github.com/novatui/novatui/internal/starvault"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/session"
 )
@@ -27,36 +28,66 @@ var errInvalid = fmt.Errorf("%w: not every file can be restored from", clierr.Er
 
 // VerifyResult is the JSON of `novatui snapshot verify -o json`.
 type VerifyResult struct {
-	Files  []history.Inspection `json:"files"`
-	Schema string               `json:"schema"`
+	// Files judges every file as a backup of etcd, so a snapshot of StarVault has a problem there even if it is intact.
+	Files     []history.Inspection `json:"files"`
+	Schema    string               `json:"schema"`
+	StarVault []VaultFile          `json:"starvault,omitempty"`
+}
+
+// VerifyOptions say what Verify does with a snapshot of StarVault, and how it prints.
+type VerifyOptions struct {
+	// Shares returns the shares to try on a snapshot that needs so many, or 0 if that is unknown. It may be nil.
+	Shares       func(threshold int) ([]starvault.Secret, error)
+	RestoreSteps bool
+	JSON         bool
 }
 
 // Verify inspects backups and prints what each is. It fails if one cannot be restored from. The session may be nil where
 // no name is that of a node's file.
-func (c Client) Verify(ctx context.Context, s *session.Session, names []string, from []session.Source, asJSON bool) error {
+func (c Client) Verify(ctx context.Context, s *session.Session, names []string, from []session.Source, o VerifyOptions) error {
 	all, err := Inspect(ctx, s, names, from)
 	if err != nil {
 		return err
 	}
-	bad := false
+	result, valid := VerifyResult{Schema: "novatui/verify/v1", Files: all}, true
 	for i, x := range all {
-		bad = bad || x.Problem != ""
-		if !asJSON {
-			if err := output.WriteText(c.Console.Stdout, "the answer", output.WrapSentence(c.Describe(x), "")+"\n"); err != nil {
-				return err
-			}
+		vault, err := inspectVault(ctx, s, from[i], x)
+		if err != nil {
+			return clierr.BadFile(err, msg.Msg{})
 		}
-		if warning := CheckPair(ctx, from[i]); !warning.Zero() {
-			c.Console.PrintWrapped(c.Console.Printer.S(warning))
+		if vault == nil {
+			valid, err = valid && x.Problem == "", c.printInspection(ctx, from[i], x, o.JSON)
+		} else if err = vault.tryShares(o); err == nil {
+			result.StarVault = append(result.StarVault, *vault)
+			valid, err = valid && vault.isUsable(), c.printVault(*vault, o)
 		}
-	}
-	if asJSON {
-		if err := output.WriteJSON(c.Console.Stdout, VerifyResult{Schema: "novatui/verify/v1", Files: all}); err != nil {
+		if err != nil {
 			return err
 		}
 	}
-	if bad {
+	if o.JSON {
+		if err := output.WriteJSON(c.Console.Stdout, result); err != nil {
+			return err
+		}
+	}
+	switch {
+	case !valid:
 		return errInvalid
+	case len(result.StarVault) == 0 && (o.Shares != nil || o.RestoreSteps): // Success would pass for "they open it".
+		return clierr.Usage(msg.M("vaultbackup.none-given"), msg.Msg{})
+	}
+	return nil
+}
+
+// printInspection prints the result for a backup of etcd; with asJSON only its warning.
+func (c Client) printInspection(ctx context.Context, from session.Source, x history.Inspection, asJSON bool) error {
+	if !asJSON {
+		if err := output.WriteText(c.Console.Stdout, "the answer", output.WrapSentence(c.Describe(x), "")+"\n"); err != nil {
+			return err
+		}
+	}
+	if warning := CheckPair(ctx, from); !warning.Zero() {
+		c.Console.PrintWrapped(c.Console.Printer.S(warning))
 	}
 	return nil
 }

@@ -2,6 +2,7 @@
 package backup
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/clierr"
 	"github.com/novatui/novatui/internal/output"
+	"github.com/novatui/novatui/internal/starvault"
 	"github.com/novatui/novatui/session"
 )
 
@@ -30,10 +32,16 @@ type SaveOptions struct {
 	KeepDays int  // 0 keeps everything
 	// AllowEmpty saves an etcd without the cluster's objects too.
 	AllowEmpty bool
+	// TokenFile is where Token, that of StarVault, was read from. Both are empty without one.
+	TokenFile string
+	Token     starvault.Secret
+	// FindVault is needed with Full.
+	FindVault func(context.Context, *session.Session) starvault.Cluster
+	JSON      bool
 }
 
 // Save saves a snapshot of the cluster to a file, or into a directory, and prints its path.
-func (c Client) Save(ctx context.Context, s *session.Session, path string, o SaveOptions, asJSON bool) error {
+func (c Client) Save(ctx context.Context, s *session.Session, path string, o SaveOptions) error {
 	save := s.Save
 	if o.AllowEmpty {
 		save = s.SaveEvenEmpty
@@ -41,17 +49,18 @@ func (c Client) Save(ctx context.Context, s *session.Session, path string, o Sav
 	from, x, err := save(ctx, path)
 	if err != nil {
 		if o.Full && ctx.Err() == nil { // the files are there, and needed most, when etcd is not
-			_, _ = c.saveMasters(ctx, s, path, asJSON) // what came of it is said
+			masters, _ := c.saveMasters(ctx, s, path, o.JSON)        // what came of it is said
+			_ = c.saveVault(ctx, s, path, masters, o, &SaveResult{}) // likewise
 		}
 		return err //nolint:wrapcheck // it says what was done
 	}
-	if !asJSON {
+	if !o.JSON {
 		c.Console.PrintWrapped(c.Console.T("copies.saved", "node", from) + " " + c.Describe(x))
 		if err := output.WriteText(c.Console.Stdout, "the answer", x.Path+"\n"); err != nil {
 			return err
 		}
 	}
-	return c.saveExtras(ctx, s, x, o, asJSON)
+	return c.saveExtras(ctx, s, x, o)
 }
 
 // errPartial: the snapshot was saved, and the files of some master were not.
@@ -59,11 +68,15 @@ var errPartial = fmt.Errorf("%w: not every master's files were saved", clierr.Er
 
 // SaveResult is the JSON of `novatui snapshot save -o json`.
 type SaveResult struct {
-	Schema  string               `json:"schema"`
-	Files   []history.Inspection `json:"files"`
-	Masters []masterJSON         `json:"masters,omitempty"`
-	Deleted []string             `json:"deleted,omitempty"`
-	Kept    []string             `json:"kept,omitempty"` // old ones that another cluster's data or damage kept
+	Schema    string               `json:"schema"`
+	Files     []history.Inspection `json:"files"`
+	Masters   []masterJSON         `json:"masters,omitempty"`
+	Deleted   []string             `json:"deleted,omitempty"`
+	Kept      []string             `json:"kept,omitempty"` // old ones that another cluster's data or damage kept
+	StarVault []VaultFile          `json:"starvault,omitempty"`
+	// StarVaultMissing means that a full backup lacks StarVault's snapshot: for StarVaultError, or without a token.
+	StarVaultMissing bool   `json:"starvault_missing,omitempty"`
+	StarVaultError   string `json:"starvault_error,omitempty"`
 }
 
 type masterJSON struct {
@@ -77,14 +90,15 @@ type masterJSON struct {
 }
 
 // saveExtras does what the options ask for once the snapshot is there, and prints the result.
-func (c Client) saveExtras(ctx context.Context, s *session.Session, x history.Inspection, o SaveOptions, asJSON bool) error {
+func (c Client) saveExtras(ctx context.Context, s *session.Session, x history.Inspection, o SaveOptions) error {
 	out := SaveResult{Schema: "novatui/verify/v1", Files: []history.Inspection{x}}
 	var masters []session.MasterFiles
 	var failed error
 	if o.Full {
-		if masters, failed = c.saveMasters(ctx, s, x.Path, asJSON); failed != nil && !errors.Is(failed, errPartial) {
+		if masters, failed = c.saveMasters(ctx, s, x.Path, o.JSON); failed != nil && !errors.Is(failed, errPartial) {
 			return failed
 		}
+		failed = cmp.Or(c.saveVault(ctx, s, x.Path, masters, o, &out), failed, ctx.Err())
 	}
 	for _, m := range masters {
 		j := masterJSON{Node: m.Node, Path: m.Path, SizeBytes: m.SizeBytes, Files: m.Files, Absent: m.Absent, StarVault: m.StarVault}
@@ -94,7 +108,7 @@ func (c Client) saveExtras(ctx context.Context, s *session.Session, x history.In
 		out.Masters = append(out.Masters, j)
 	}
 	if o.KeepDays > 0 {
-		e, err := s.Expire(ctx, x, masters, o.KeepDays)
+		e, err := expire(ctx, s, x, masters, out.StarVault, o.KeepDays)
 		for _, path := range e.Deleted {
 			c.Console.PrintWrapped(c.Console.T("full.deleted", "path", path, "n", o.KeepDays))
 		}
@@ -106,12 +120,22 @@ func (c Client) saveExtras(ctx context.Context, s *session.Session, x history.In
 		}
 		out.Deleted, out.Kept = e.Deleted, e.Kept
 	}
-	if asJSON {
+	if o.JSON {
 		if err := output.WriteJSON(c.Console.Stdout, out); err != nil {
 			return err
 		}
 	}
 	return failed
+}
+
+// expire deletes old backups. Each part goes only if the new backup has one in its place.
+func expire(ctx context.Context, s *session.Session, x history.Inspection, masters []session.MasterFiles, vault []VaultFile, days int) (session.Expired, error) {
+	e, err := s.Expire(ctx, x, masters, days)
+	if err != nil || len(vault) == 0 {
+		return e, err
+	}
+	more, err := expireVault(ctx, s, vault[0], days)
+	return session.Expired{Deleted: append(e.Deleted, more.Deleted...), Kept: append(e.Kept, more.Kept...)}, err
 }
 
 // saveMasters saves the files of every master beside a snapshot, or into a folder. The error is errPartial where
@@ -127,16 +151,12 @@ func (c Client) saveMasters(ctx context.Context, s *session.Session, path string
 	return masters, err
 }
 
-// printMasters tells of every archive, and what is in none of them.
+// printMasters tells of every archive.
 func (c Client) printMasters(masters []session.MasterFiles, asJSON bool) error {
-	var vaults []string
 	for _, m := range masters {
 		if m.Err != nil {
 			c.Console.PrintWrapped(c.Console.T("full.failed", "node", m.Node, "why", c.Console.FormatError(m.Err)))
 			continue
-		}
-		if m.StarVault {
-			vaults = append(vaults, m.Node)
 		}
 		c.Console.PrintWrapped(c.Console.T("full.saved", "node", m.Node, "n", len(m.Files), "size", etcdops.SizeText(m.SizeBytes), "absent", m.Absent))
 		if len(m.Ignored) > 0 {
@@ -148,10 +168,6 @@ func (c Client) printMasters(masters []session.MasterFiles, asJSON bool) error {
 		if err := output.WriteText(c.Console.Stdout, "the answer", m.Path+"\n"); err != nil {
 			return err
 		}
-	}
-	if len(vaults) > 0 {
-		c.Console.PrintWrapped(c.Console.T("full.starvault", "nodes", vaults))
-		c.Console.Printf("  kubectl get cronjobs.batch -n nova-cluster-backup")
 	}
 	return nil
 }

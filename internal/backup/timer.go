@@ -58,6 +58,9 @@ func (t Timer) Units(program string, flags []string, cluster, dir string, root b
 	if t.Full {
 		words = append(words, "--full")
 	}
+	if t.TokenFile != "" {
+		words = append(words, "--token-file", t.TokenFile)
+	}
 	if t.AllowEmpty {
 		words = append(words, "--allow-empty")
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/etcdops/objects"
+	"github.com/novatui/novatui/internal/novabackup"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -25,7 +26,15 @@ import (
 type SnapshotList struct {
 	Schema string            `json:"schema"`
 	Copies []etcdops.Copy    `json:"copies"`
-	Unseen map[string]string `json:"unseen"` // nodes that could not be searched, and why
+	Unseen map[string]string `json:"unseen"`                 // nodes that could not be searched, and why
+	Nova   *NovaBackups      `json:"nova_backups,omitempty"` // absent unless the cluster is Nova
+}
+
+// NovaBackups is the state of Nova's own backup jobs.
+type NovaBackups struct {
+	novabackup.Status
+	// AsOf is the time of the data that was read when no member responds.
+	AsOf time.Time `json:"as_of,omitzero"`
 }
 
 // pathWidth is the CutTo of a snapshot's path: enough for a file name with a date.

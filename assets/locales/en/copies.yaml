@@ -121,6 +121,8 @@ help.snapshot.list.long: |-
   it becomes VS NEWEST when no member is serving. "untrusted" means that another
   user could have written the file. -o wide shows all columns and full paths.
 
+  On Nova, also show when its own backup job last succeeded and where it writes.
+
   Output (-o): table, wide, json (schema novatui/snapshots/v1).
   Exit status: same as diagnose.
 help.snapshot.verify.short: "Check whether a file can be restored"
@@ -128,6 +130,10 @@ help.snapshot.verify.long: |-
   Verify etcd's checksum and every page of the database, as bbolt check does, and
   identify the cluster. Files are recognised by content: plain, gzip, zstd,
   xz, bzip2, lz4, zlib, zip and tar, also nested. "-" reads standard input.
+
+  For a StarVault snapshot, verify its checksums and show how many unseal shares
+  it needs. With --shares-file or --ask-shares, check offline that they open it:
+  exit status is 1 if they do not. In JSON, the result is under "starvault".
 
   Limits per file: 16 GiB unpacked (NOVATUI_MAX_UNPACKED_SIZE) and 10000 archive
   entries (NOVATUI_MAX_ARCHIVE_ENTRIES).

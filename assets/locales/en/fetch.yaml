@@ -40,6 +40,9 @@ help.snapshot.fetch.long: |-
   newest. TO is NODE[:PATH], as for "novatui snapshot put", or a directory on
   this machine, written with a slash: ./ or /mnt/backup.
 
+  --full also fetches the node archives and StarVault's snapshot of the same backup
+  into the directory. Exit status is then also 1 if a part is missing or unreadable.
+
   A backup that kopia cannot read is reported and skipped for the next older one.
   A snapshot that downloads but is corrupt is an error: --before selects an older one.
 

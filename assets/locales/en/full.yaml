@@ -7,7 +7,6 @@ full.saved:
 full.failed: "{{.node}}: files not saved: {{.why}}"
 full.unsound: "the archive is incomplete or does not match the node's file list: {{.why}}"
 full.too-much: "the archive is too large for the files of a control-plane node"
-full.starvault: "StarVault runs on {{.nodes}}. Its data and unseal tokens are not in these archives, and novatui has no token to snapshot it. Nova's backup job does that; to check whether the job is set up:"
 full.deleted:
   one: "Deleted (older than {{.n}} day): {{.path}}"
   other: "Deleted (older than {{.n}} days): {{.path}}"
@@ -80,6 +79,11 @@ help.snapshot.save.long: |-
   keys: anyone who can read one can become cluster admin. On this machine, only you
   can read them. They are saved even if no member can provide a snapshot.
 
+  With --token-file, --full also saves and verifies StarVault's snapshot,
+  starvault_snapshot_….db, from its active node. The token needs only read on
+  sys/storage/raft/snapshot. Without a token, a warning says that the backup is
+  incomplete if StarVault was found. Unseal shares are never saved.
+
   To unpack an archive on a new node, disable its etcd unit if it has one, then run
   as root:
 
@@ -92,8 +96,10 @@ help.snapshot.save.long: |-
   --keep deletes older snapshots of the same cluster and lists them. It deletes only
   files named by this command, and only after the new snapshot is verified. Snapshots
   that are corrupt or from another Kubernetes cluster are kept.
+  A StarVault snapshot is deleted with its etcd snapshot, and only after a new one
+  of the same StarVault is verified.
 
   "novatui snapshot install-timer" schedules all this nightly with systemd.
 
   Output (-o): path, json (schema novatui/verify/v1).
-  Exit status: 1 also if a node's files could not be saved.
+  Exit status: 1 also if a node's files or StarVault's snapshot could not be saved.

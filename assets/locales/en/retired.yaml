@@ -17,3 +17,4 @@ copies.problem.changing: "{{.path}}: not restorable yet. It is still being writt
 copies.problem.hash: "{{.path}}: not restorable. Checksum mismatch: modified or corrupt."
 copies.problem.empty: "{{.path}}: not restorable. Empty: nothing was ever written to it."
 copies.hint.encrypted: "a full restore with the same encryption config brings it back"
+full.starvault: "StarVault runs on {{.nodes}}. Its data and unseal tokens are not in these archives, and novatui has no token to snapshot it. Nova's backup job does that; to check whether the job is set up:"
