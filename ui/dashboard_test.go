@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/screens"
 )
@@ -34,6 +35,13 @@ func TestBandShowsLostQuorumBeforeTheDiagnosis(t *testing.T) {
 	}
 	d.shows("The state has changed", "master-2 stopped responding")
 	d.hides("Data hashes match", "Deploys work")
+}
+
+func TestSealedStarVaultNeedsAttention(t *testing.T) {
+	drive(t, "en", "healthy", 80, 24, func(f *fake) {
+		f.vault.Outage = msg.M("starvault.outage", "healthy", true, "cause", msg.M("starvault.cause.no-leader"))
+		f.vault.Advice = []msg.Msg{msg.M("starvault.advice.sealed", "nodes", []string{"master-2"})}
+	}).toDiagnose().shows("etcd is healthy, but logins fail", "novatui starvault unseal")
 }
 
 func TestChangeStartsADiagnosis(t *testing.T) {

@@ -32,6 +32,7 @@ type fake struct {
 	now      func() time.Time
 	paced    func(time.Duration) // waits in the demo; nil in tests
 	prod     bool
+	vault    etcdops.StarVaultVerdict
 	drill    bool
 	blind    bool // the drill is not guided
 	attempt  drills.Attempt
@@ -244,6 +245,7 @@ func (f *fake) Collect(context.Context) (etcdops.Facts, etcdops.Verdict, []backe
 	}
 	facts := f.facts()
 	v := f.verdict(facts)
+	v.StarVault = f.vault
 	return facts, v, f.assess(v), nil
 }
 

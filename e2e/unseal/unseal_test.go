@@ -1,0 +1,207 @@
+package unseal
+
+import (
+	"bufio"
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	"crypto/rand"
+	"crypto/x509"
+	"encoding/pem"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/creack/pty"
+
+	"github.com/novatui/novatui/e2e/vaulttest"
+	"github.com/novatui/novatui/internal/starvault"
+	"github.com/novatui/novatui/lab/labtest"
+)
+
+// TestThreeNodeVault takes one cluster through every state, since starting three voters takes most of the time.
+func TestThreeNodeVault(t *testing.T) {
+	f := startLab(t)
+	if got := f.readStarVault("diagnose"); len(got.Servers) != 0 {
+		t.Fatalf("found %+v in a lab without StarVault", got)
+	}
+	f.unseal(1, nil, "StarVault was not found")
+
+	f.startVault()
+	got := f.readStarVault("diagnose")
+	if len(got.NodesIn(starvault.Active)) != 1 || len(got.NodesIn(starvault.Standby)) != 2 || got.Logins != starvault.LoginsWorking {
+		t.Fatalf("healthy: %+v", got)
+	}
+	f.unseal(0, nil, "No sealed node")
+
+	old := f.vault.Rekey()
+	f.awaitReplication()
+	f.checkPowerCut(old)
+	f.checkNoLeader()
+	f.checkElection()
+	f.checkAuditLog()
+	f.expectNoLeak(slices.Concat(old, f.vault.Shares))
+}
+
+func TestNodeThatMissedTheRekeyNeedsTheOldShares(t *testing.T) {
+	labtest.OnlyFull(t)
+	f := startLab(t)
+	f.startVault()
+	late := f.vault.Nodes[2]
+	late.Kill()
+	old := f.vault.Rekey()
+	late.Start()
+	f.diagnose("StarVault is sealed on master-3. Unseal it")
+	f.unseal(1, f.vault.Shares, "master-3 rejected the shares", "still needs the old shares")
+	f.unseal(0, old, "master-3 standby")
+}
+
+func TestTLSAndTheClusterFile(t *testing.T) {
+	f := startLab(t)
+	root := f.lab.NodeRoot("master-1")
+	f.vault = vaulttest.Start(t, root)
+	node := f.vault.Nodes[0]
+	node.Kill()
+	ca := filepath.Join(node.Dir, "server.crt")
+	writeCertificate(t, ca, filepath.Join(node.Dir, "server.key"))
+	writeCertificate(t, filepath.Join(node.Dir, "other.crt"), filepath.Join(node.Dir, "other.key"))
+	config, _ := os.ReadFile(filepath.Join(node.Dir, "config.hcl"))
+	withTLS := fmt.Sprintf("tls_cert_file = %q\ntls_key_file = %q", ca, filepath.Join(node.Dir, "server.key"))
+	os.WriteFile(filepath.Join(node.Dir, "config.hcl"), []byte(strings.Replace(string(config), "tls_disable = true", withTLS, 1)), 0o600)
+	node.Start()
+	f.diagnose("StarVault is sealed on 1 of 1 node.")
+
+	clusterFile, _ := os.ReadFile(f.lab.ClusterFile())
+	useCA := func(name string) {
+		os.WriteFile(f.lab.ClusterFile(), fmt.Appendf(slices.Clone(clusterFile), "\nstarvault: {ca_file: /opt/starvault/%s}\n", name), 0o600)
+	}
+	useCA("other.crt")
+	f.unseal(1, f.vault.Shares, "no token or share was sent", "sealed (0/2 shares)")
+	useCA("server.crt")
+	f.unseal(0, f.vault.Shares, "master-1 active")
+}
+
+func writeCertificate(t *testing.T, certFile, keyFile string) {
+	key, _ := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	template := &x509.Certificate{NotAfter: time.Now().Add(time.Hour), DNSNames: []string{"starvault.test"}}
+	cert, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	private, _ := x509.MarshalPKCS8PrivateKey(key)
+	os.WriteFile(certFile, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: cert}), 0o600)
+	os.WriteFile(keyFile, pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: private}), 0o600)
+}
+
+func (f *fixture) awaitReplication() {
+	var leader struct {
+		Index int `json:"raft_applied_index"`
+	}
+	f.vault.Call(http.MethodGet, "sys/leader", "", &leader)
+	for _, n := range f.vault.Nodes {
+		vaulttest.Await(f.T, "the rekey is replicated", func() bool {
+			own := leader
+			n.MustCall("", http.MethodGet, "sys/leader", "", &own)
+			return own.Index >= leader.Index
+		})
+	}
+}
+
+func (f *fixture) checkPowerCut(old []string) {
+	shares := f.vault.Shares
+	f.restart(f.vault.Nodes...)
+	f.diagnose("etcd is healthy, but logins fail: StarVault is sealed on 3 of 3 nodes. Use the administrator's certificate",
+		"novatui starvault unseal --cluster", "etcd needs no repair")
+
+	if err := f.lab.Break(f.Context(), "stop", "master-3"); err != nil {
+		f.Fatal(err)
+	}
+	plan := filepath.Join(f.home, "plan.json")
+	f.expect(0, []string{"plan", "restart", "--node", "master-3", "--out", plan})
+	f.expect(0, []string{"apply", plan}, "logins fail: StarVault is sealed on 3 of 3 nodes", "novatui starvault unseal")
+
+	f.expect(2, []string{"starvault", "unseal"}, "--shares-file")
+	f.expect(2, []string{"starvault", "unseal", shares[0]}, "takes no arguments")
+	f.expect(2, []string{"starvault", "unseal", "--shares-file", shares[0]}, "cannot read the file")
+	f.unseal(1, old, "rejected the shares", "before a rekey", "sealed (0/2 shares)")
+	f.unseal(4, old[:1], "sealed (1/2 shares)")
+	f.diagnose("master-2 sealed (1/2 shares)")
+	f.unseal(0, shares, "active", "standby") // in spite of the wrong share that the servers still have
+}
+
+func (f *fixture) checkNoLeader() {
+	// The survivor is a standby, which keeps naming the dead leader.
+	leader := slices.Index(f.vault.Nodes, f.vault.AwaitLeader())
+	other, survivor := (leader+1)%3, (leader+2)%3
+	names, nodes := f.lab.NodeNames(), f.vault.Nodes
+	f.restart(nodes[other], nodes[leader])
+	f.diagnose("logins fail: StarVault is sealed on 2 of 3 nodes", names[survivor]+" no leader")
+
+	nodes[other].Kill()
+	wants := filepath.Join(f.lab.NodeRoot(names[other]), "etc/systemd/system/multi-user.target.wants")
+	os.MkdirAll(wants, 0o755)
+	os.WriteFile(filepath.Join(wants, "starvault.service"), nil, 0o644)
+	f.diagnose("sealed on 1 of 3 nodes, not running on 1 of 3 nodes", "systemctl start starvault")
+	nodes[other].Start()
+
+	shares := f.vault.Shares
+	f.unsealAtPrompt("not-a-share", shares[2], shares[2], shares[0])
+	if got := f.readStarVault("diagnose"); got.Logins != starvault.LoginsWorking || len(got.Advise()) > 0 {
+		f.Fatalf("after unsealing: %+v", got)
+	}
+}
+
+// checkElection: a diagnosis during an election must not report an outage.
+func (f *fixture) checkElection() {
+	leader := f.vault.AwaitLeader()
+	leader.Kill()
+	if got := f.readStarVault("diagnose"); got.Logins != starvault.LoginsWorking || len(got.NodesIn(starvault.Active)) != 1 {
+		f.Errorf("right after the leader was killed: %+v", got)
+	}
+}
+
+func (f *fixture) unsealAtPrompt(answers ...string) {
+	cmd := f.command("starvault", "unseal")
+	tty, err := pty.Start(cmd)
+	if err != nil {
+		f.Fatal(err)
+	}
+	defer tty.Close()
+	screen := bufio.NewReader(io.TeeReader(tty, &f.printed))
+	for _, answer := range answers {
+		for shown := ""; !strings.HasSuffix(shown, "to finish):"); {
+			part, err := screen.ReadString(':')
+			if shown += part; err != nil {
+				f.Fatalf("no prompt: %v\n%s", err, shown)
+			}
+		}
+		io.WriteString(tty, answer+"\n")
+	}
+	rest, _ := io.ReadAll(screen) // ends with an error when the program does
+	if err := cmd.Wait(); err != nil {
+		f.Fatalf("%v\n%s", err, rest)
+	}
+}
+
+func (f *fixture) checkAuditLog() {
+	leader := f.vault.AwaitLeader()
+	log := filepath.Join(leader.Dir, "audit.log")
+	f.vault.Call(http.MethodPut, "sys/audit/file", `{"type":"file","options":{"file_path":"`+log+`"}}`, nil)
+	os.Remove(log)
+	os.Mkdir(log, 0o700)
+	leader.Signal(syscall.SIGHUP)
+	vaulttest.Await(f.T, "requests fail", func() bool {
+		status, _ := leader.Call(f.vault.RootToken, http.MethodGet, "auth/token/lookup-self", "")
+		return status == http.StatusInternalServerError
+	})
+	f.diagnose("etcd is healthy, but logins fail", "audit log is unwritable", "failed to audit")
+	if data, _ := os.ReadFile(filepath.Join(leader.Dir, "server.log")); !strings.Contains(string(data), "failed to audit") {
+		f.Error("Vault's log lacks the words that the advice says to search for")
+	}
+}
