@@ -41,7 +41,7 @@ func TestSealedStarVaultNeedsAttention(t *testing.T) {
 	drive(t, "en", "healthy", 80, 24, func(f *fake) {
 		f.vault.Outage = msg.M("starvault.outage", "healthy", true, "cause", msg.M("starvault.cause.no-leader"))
 		f.vault.Advice = []msg.Msg{msg.M("starvault.advice.sealed", "nodes", []string{"master-2"})}
-	}).toDiagnose().shows("etcd is healthy, but logins fail", "novatui starvault unseal")
+	}).toDiagnose().shows("etcd is healthy, but logins through StarVault fail", "novatui starvault unseal")
 }
 
 func TestChangeStartsADiagnosis(t *testing.T) {

@@ -14,7 +14,10 @@ import (
 
 	"github.com/novatui/novatui/drills"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/auditlog"
 	"github.com/novatui/novatui/internal/backup"
+	"github.com/novatui/novatui/internal/ldaplogin"
+	"github.com/novatui/novatui/internal/runevents"
 	"github.com/novatui/novatui/internal/classroom"
 	"github.com/novatui/novatui/internal/drill"
 	"github.com/novatui/novatui/internal/output"
@@ -67,6 +70,8 @@ func TestGoldenJSON(t *testing.T) {
 		"diff": reflect.TypeFor[output.Diff](), "rehearsal": reflect.TypeFor[rehearsal.Result](), "repository": reflect.TypeFor[backup.RepositoryList](),
 		"lab": reflect.TypeFor[lab.Status](), "drill-result": reflect.TypeFor[drills.Result](), "drill-host": reflect.TypeFor[classroom.Results](),
 		"objects": reflect.TypeFor[output.ObjectList](), "drills": reflect.TypeFor[drill.List](), "faults": reflect.TypeFor[drill.FaultList](),
+		"who": reflect.TypeFor[auditlog.Report](), "audit": reflect.TypeFor[runevents.Document](), "unseal": reflect.TypeFor[unsealJSON](),
+		"login": reflect.TypeFor[ldaplogin.Document](),
 	} {
 		lines = append(lines, pinned.ListJSONFields(schema+" ", typ)...)
 	}

@@ -75,15 +75,17 @@ func explainNoStarVault(ctx context.Context, s *session.Session) (err error) {
 	return fmt.Errorf("%w: %w", session.ErrNoNode, err)
 }
 
+type unsealJSON struct {
+	Schema string `json:"schema"`
+	starvault.Cluster
+}
+
 func (p *program) reportUnseal(cluster starvault.Cluster, attempt starvault.Attempt) (err error) {
 	for _, failure := range attempt.Errors {
 		p.say("%s", output.WrapSentence("novatui: "+p.console().FormatError(failure), ""))
 	}
 	if p.wantsJSON() {
-		err = output.WriteJSON(p.stdout, struct {
-			Schema string `json:"schema"`
-			starvault.Cluster
-		}{"novatui/unseal/v1", cluster})
+		err = output.WriteJSON(p.stdout, unsealJSON{"novatui/unseal/v1", cluster})
 	} else {
 		err = p.console().WriteUnsealed(cluster)
 	}

@@ -116,7 +116,7 @@ func (f *fixture) awaitReplication() {
 func (f *fixture) checkPowerCut(old []string) {
 	shares := f.vault.Shares
 	f.restart(f.vault.Nodes...)
-	f.diagnose("etcd is healthy, but logins fail: StarVault is sealed on 3 of 3 nodes. Use the administrator's certificate",
+	f.diagnose("etcd is healthy, but logins through StarVault fail: StarVault is sealed on 3 of 3 nodes. Use the administrator's certificate",
 		"novatui starvault unseal --cluster", "etcd needs no repair")
 
 	if err := f.lab.Break(f.Context(), "stop", "master-3"); err != nil {
@@ -124,7 +124,7 @@ func (f *fixture) checkPowerCut(old []string) {
 	}
 	plan := filepath.Join(f.home, "plan.json")
 	f.expect(0, []string{"plan", "restart", "--node", "master-3", "--out", plan})
-	f.expect(0, []string{"apply", plan}, "logins fail: StarVault is sealed on 3 of 3 nodes", "novatui starvault unseal")
+	f.expect(0, []string{"apply", plan}, "logins through StarVault fail: StarVault is sealed on 3 of 3 nodes", "novatui starvault unseal")
 
 	f.expect(2, []string{"starvault", "unseal"}, "--shares-file")
 	f.expect(2, []string{"starvault", "unseal", shares[0]}, "takes no arguments")
@@ -141,7 +141,7 @@ func (f *fixture) checkNoLeader() {
 	other, survivor := (leader+1)%3, (leader+2)%3
 	names, nodes := f.lab.NodeNames(), f.vault.Nodes
 	f.restart(nodes[other], nodes[leader])
-	f.diagnose("logins fail: StarVault is sealed on 2 of 3 nodes", names[survivor]+" no leader")
+	f.diagnose("logins through StarVault fail: StarVault is sealed on 2 of 3 nodes", names[survivor]+" no leader")
 
 	nodes[other].Kill()
 	wants := filepath.Join(f.lab.NodeRoot(names[other]), "etc/systemd/system/multi-user.target.wants")
@@ -200,7 +200,7 @@ func (f *fixture) checkAuditLog() {
 		status, _ := leader.Call(f.vault.RootToken, http.MethodGet, "auth/token/lookup-self", "")
 		return status == http.StatusInternalServerError
 	})
-	f.diagnose("etcd is healthy, but logins fail", "audit log is unwritable", "failed to audit")
+	f.diagnose("etcd is healthy, but logins through StarVault fail", "audit log is unwritable", "failed to audit")
 	if data, _ := os.ReadFile(filepath.Join(leader.Dir, "server.log")); !strings.Contains(string(data), "failed to audit") {
 		f.Error("Vault's log lacks the words that the advice says to search for")
 	}

@@ -16,7 +16,7 @@ func TestStarVaultOutageDoesNotCallAFailingEtcdHealthy(t *testing.T) {
 	v := etcdops.Verdict{State: etcdops.ClusterQuorumLost, Recommended: etcdops.Recommendation{Procedure: etcdops.ProcedureRenew}}
 	addStarVault(&v, facts)
 	got := msg.New("en").T("starvault.list", "items", v.StarVault.Warnings())
-	if !strings.HasPrefix(got, "Logins fail: StarVault is sealed on 1 of 1 node.") || !strings.Contains(got, "only StarVault can sign") ||
+	if !strings.HasPrefix(got, "Logins through StarVault fail: StarVault is sealed on 1 of 1 node.") || !strings.Contains(got, "only StarVault can sign") ||
 		v.Recommended.Procedure != etcdops.ProcedureRenew {
 		t.Errorf("%s; recommended: %s", got, v.Recommended.Procedure)
 	}

@@ -45,7 +45,7 @@ func LoadReport(runsDir, id string, stored engine.Plan, events []engine.Event) (
 	return r, nil
 }
 
-// FindOwner returns the name of the user who owns a run's directory, or "". A journal does not record who started the run.
+// FindOwner returns the name of the user who owns a run's directory, or "". Older journals do not record the operator.
 func FindOwner(dir string) string {
 	info, err := os.Stat(dir)
 	if err != nil {
