@@ -57,21 +57,24 @@ starvault.unseal.none-sealed: "No sealed node was found; no shares were read."
 starvault.unseal.waiting: "Shares sent. Checking the nodes…"
 help.starvault.short: "Unseal StarVault and troubleshoot logins"
 help.starvault.long: |-
-  On Nova, users log in to Kubernetes through StarVault. While it is sealed, logins fail
-  even if etcd is healthy. "novatui diagnose" shows its state on each node.
+  On Nova, users log in to Kubernetes through StarVault. While it is sealed,
+  logins fail even if etcd is healthy. "novatui diagnose" shows its state on each
+  node.
 
-  These commands use the API that StarVault shares with HashiCorp Vault and OpenBao.
+  These commands use the API that StarVault shares with HashiCorp Vault and
+  OpenBao.
 help.starvault.unseal.short: "Unseal StarVault on all nodes"
 help.starvault.unseal.long: |-
-  Send unseal shares to every sealed node over SSH, wait for a leader, and show each
-  node's state. Shares come from a hidden prompt or --shares-file, and are never stored
-  or logged. With too few shares a node stays sealed and keeps them, so each holder can
-  run this command with their own.
+  Send unseal shares to every sealed node over SSH, wait for a leader, and show
+  each node's state. Shares come from a hidden prompt or --shares-file, and are
+  never stored or logged. With too few shares a node stays sealed and keeps them,
+  so each holder can run this command with their own.
 
-  Shares go only to a server that root, its systemd unit or a static pod started on
-  the node, or whose certificate is verified.
+  Shares go only to a server that root, its systemd unit or a static pod started
+  on the node, or whose certificate is verified.
 
   Output (-o): table, json (schema novatui/unseal/v1).
 
-  Exit status: 0 every node is active or standby; 1 failed, or the shares were rejected;
-  2 no usable shares; 4 shares were accepted, but some node is not ready.
+  Exit status: 0 every node is active or standby; 1 failed, or the shares were
+  rejected; 2 no usable shares; 4 shares were accepted, but some node is not
+  ready.
