@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/etcdops/objects"
 	"github.com/novatui/novatui/internal/kubeobject"
@@ -73,9 +74,15 @@ func selectByName(ctx context.Context, from session.Source, name string) (histor
 	return session.Select(ctx, from, history.Selection{Suffixes: []string{"/" + name}})
 }
 
+// isLiveCurrent reports whether etcd has a quorum. A member without it responds too, with data that may be stale.
+func (s *store) isLiveCurrent(ctx context.Context) bool {
+	facts, err := s.session.LastFacts(ctx)
+	return err == nil && slices.ContainsFunc(facts.Nodes, func(n etcdops.NodeFacts) bool { return n.Endpoint.Healthy })
+}
+
 func (s *store) findInEtcd(ctx context.Context, want kubeobject.Object) (record, Presence) {
 	live, err := s.session.Source(ctx, session.Live)
-	if err != nil {
+	if err != nil || !s.isLiveCurrent(ctx) {
 		return record{}, PresenceUnknown
 	}
 	selected, err := selectByName(ctx, live, want.Name)
