@@ -24,7 +24,7 @@ var arrows = map[string][]string{
 	"workflows":            {"workflows/internal/live", "workflows/internal/planning", "workflows/internal/stepkit", "workflows/internal/verify", "workflows/internal/guard", "workflows/internal/query", "workflows/engine", "etcdops", "etcdops/diagnosis", "etcdops/history", "etcdops/objects", "remote", "remote/script"},
 	"workflows/engine":     {"workflows/onnodes", "remote"},
 	"workflows/onnodes":    {"remote", "remote/script"},
-	"etcdops":              {"etcdops/internal/nodeops", "etcdops/internal/etcdconf", "internal/agent/protocol", "internal/controlplane", "internal/backupfile", "etcdops/history", "etcdops/objects", "remote", "remote/script"},
+	"etcdops":              {"etcdops/internal/nodeops", "etcdops/internal/etcdconf", "internal/agent/protocol", "internal/starvault", "internal/controlplane", "internal/backupfile", "etcdops/history", "etcdops/objects", "remote", "remote/script"},
 	"etcdops/history":      {"internal/backupfile", "remote"},
 	"etcdops/objects":      {"etcdops/history", "internal/kubeobject"},
 	"etcdops/kopia":        {"etcdops/history", "remote", "internal/textfile"},
@@ -56,19 +56,26 @@ var arrows = map[string][]string{
 	"internal/undelete":    {"internal/output", "internal/clierr", "session", "etcdops/history", "etcdops/objects", "remote"},
 	// The wizard's Snapshots tab: its interface, and the implementation.
 	"internal/snapshotview":    {"etcdops", "etcdops/objects"},
-	"internal/snapshotbrowser": {"internal/snapshotview", "internal/backup", "internal/undelete", "session", "etcdops", "etcdops/history", "etcdops/objects", "remote"},
+	"internal/snapshotbrowser": {"internal/snapshotview", "internal/auditlog", "internal/backup", "internal/undelete", "session", "etcdops", "etcdops/history", "etcdops/objects", "remote"},
 	// The control plane: its facts, and their evaluation.
 	"internal/controlplane": {"etcdops/history", "internal/textfile", "remote", "remote/script"},
 	"internal/planecheck":   {"etcdops", "internal/controlplane", "internal/kuberules", "internal/speaker", "remote"},
 	// What the commands do.
-	"internal/output":     {"internal/wordwrap", "session", "ui/screens", "ui/text", "workflows", "workflows/engine", "etcdops", "etcdops/explain", "etcdops/history", "etcdops/objects", "internal/kuberules", "internal/speaker", "remote", "internal/clierr"},
+	"internal/output":     {"internal/starvault", "internal/novabackup", "internal/wordwrap", "session", "ui/screens", "ui/text", "workflows", "workflows/engine", "etcdops", "etcdops/explain", "etcdops/history", "etcdops/objects", "internal/kuberules", "internal/speaker", "remote", "internal/clierr"},
 	"internal/planscript": {"internal/output", "workflows", "workflows/engine", "workflows/onnodes", "etcdops", "remote", "remote/script", "remote/ssh"},
 	"internal/runner":     {"internal/output", "internal/clierr", "session", "report", "workflows", "workflows/engine", "etcdops", "remote"},
 	"internal/clierr":     {},
-	"internal/backup":     {"internal/output", "internal/clierr", "internal/backupfile", "session", "workflows/engine", "etcdops", "etcdops/history", "etcdops/kopia", "remote"},
+	"internal/backup":     {"internal/starvault", "internal/vaultsnapshot", "internal/novabackup", "internal/output", "internal/clierr", "internal/backupfile", "session", "workflows/engine", "etcdops", "etcdops/history", "etcdops/kopia", "remote"},
 	"internal/rehearsal":  {"internal/backup", "internal/drill", "internal/output", "internal/clierr", "lab", "session", "workflows", "workflows/engine", "etcdops", "etcdops/history", "etcdops/objects"},
 	"internal/drill":      {"internal/runner", "inventory", "internal/output", "internal/clierr", "drills", "drills/staging", "lab", "session", "ui/backend", "workflows", "workflows/engine", "etcdops", "etcdops/objects", "remote", "assets"},
 	"internal/classroom":  {"internal/drill", "internal/output", "internal/clierr", "drills", "lab", "lab/etcdnode", "session", "ui", "ui/backend", "ui/text", "workflows/engine", "remote"},
+	// StarVault, and the audit trail.
+	"internal/starvault":     {"internal/textfile", "remote", "remote/script"},
+	"internal/vaultsnapshot": {"remote"},
+	"internal/novabackup":    {"etcdops/history", "etcdops/objects", "remote"},
+	"internal/ldaplogin":     {"internal/clierr", "internal/output", "internal/starvault", "internal/textfile", "remote"},
+	"internal/runevents":     {"internal/textfile", "workflows/engine", "remote"},
+	"internal/auditlog":      {"internal/output", "internal/kubeobject", "internal/textfile", "session", "etcdops", "etcdops/history", "etcdops/objects", "remote", "remote/script"},
 	// The agent, with all that it may contain.
 	"cmd/novatui-agent":         {"internal/agent"},
 	"internal/agent":            {"internal/agent/etcdutlcmd", "internal/agent/protocol", "etcdops/history", "internal/backupfile", "internal/kubeobject", "remote"},
