@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -21,10 +22,8 @@ func (r Report) Markdown(pr *msg.Printer) string {
 		fmt.Fprintf(&b, "%s\n", md(pr.S(m)))
 	}
 	fmt.Fprintf(&b, "\n**%s**\n\n", md(pr.S(r.Summary.Headline)))
-	for _, m := range []msg.Msg{r.Summary.Kubernetes, r.Summary.StarVault} {
-		if !m.Zero() {
-			fmt.Fprintf(&b, "%s\n\n", md(pr.S(m)))
-		}
+	for _, m := range slices.DeleteFunc([]msg.Msg{r.Summary.Kubernetes, r.Summary.StarVault}, msg.Msg.Zero) {
+		fmt.Fprintf(&b, "%s\n\n", md(pr.S(m)))
 	}
 	item := func(id, value string) {
 		if value != "" {

@@ -133,12 +133,8 @@ func (s subject) findDeletion(events []Event) *Deletion {
 	s.found = s.found || slices.ContainsFunc(events, func(e Event) bool { return s.isNamedBy(e) && e.Outcome == Succeeded })
 	events = slices.DeleteFunc(slices.Clone(events), func(e Event) bool { return !e.isDeletion() || !e.mayHaveApplied() || e.Time.Before(born) })
 
-	// A kubelet only completes the deletion of a pod, and these two controllers act on another deletion.
-	follows := func(e Event) bool {
-		return strings.HasPrefix(e.User, "system:node:") || e.isByGarbageCollector() || e.isByNamespaceController()
-	}
 	// The last one counts: it found the object, so earlier ones may have been dry runs.
-	if e, ok := findLast(events, func(e Event) bool { return s.isNamedBy(e) && !follows(e) }); ok {
+	if e, ok := findLast(events, func(e Event) bool { return s.isNamedBy(e) && !e.followsAnotherDeletion() }); ok {
 		return s.weighNamedDeletion(e, events)
 	}
 	own, hasOwn := findLast(events, s.isNamedBy)
@@ -154,6 +150,12 @@ func (s subject) findDeletion(events []Event) *Deletion {
 		return newDeletion(Direct, own, true)
 	}
 	return nil
+}
+
+// followsAnotherDeletion reports whether a request is by a kubelet, which only completes the deletion of a pod, or by a
+// controller that acts on another deletion.
+func (e Event) followsAnotherDeletion() bool {
+	return strings.HasPrefix(e.User, "system:node:") || e.isByGarbageCollector() || e.isByNamespaceController()
 }
 
 // weighNamedDeletion doubts a request that may have been a dry run, if a later one would have deleted the subject too.

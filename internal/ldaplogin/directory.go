@@ -78,9 +78,9 @@ func (c Config) timeout() time.Duration {
 
 func (c Config) buildTLS(host string) (*tls.Config, error) {
 	versions := map[string]uint16{"tls10": tls.VersionTLS10, "tls11": tls.VersionTLS11, "tls12": tls.VersionTLS12, "tls13": tls.VersionTLS13}
-	config := &tls.Config{ // #nosec G402 -- Vault's own TLS options are what is being checked
+	config := &tls.Config{
 		ServerName:         host,
-		InsecureSkipVerify: c.InsecureTLS,
+		InsecureSkipVerify: c.InsecureTLS, //nolint:gosec // Vault's own TLS options are what is being checked.
 		MinVersion:         cmp.Or(versions[c.TLSMinVersion], tls.VersionTLS12),
 		MaxVersion:         cmp.Or(versions[c.TLSMaxVersion], tls.VersionTLS12),
 	}
