@@ -35,7 +35,7 @@ search() {
 		*) head -n 1 <"$1" | stamp ;;
 	esac
 	written=$(meta "$1")
-	if [ -n "$written" ] && [ "${written##* }" -lt "$since" ]; then return 0; fi
+	if [ ! -L "$1" ] && [ -n "$written" ] && [ "${written##* }" -lt "$since" ]; then return 0; fi
 	echo '@file'
 	case $1 in
 		*.gz) { gzip -dc <"$1" 2>/dev/null || printf 'cannot decompress %s\n' "$1" >&2; } | match "$first" ;;

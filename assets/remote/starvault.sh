@@ -21,14 +21,17 @@ pids=$(ps -A -ww -o pid= -o args= 2>/dev/null | below=${root:+$root/} awk '
 	{ n = split($2, p, "/") }
 	tolower(p[n]) ~ /^(starvault|vault|bao|openbao)$/ && $3 == "server" &&
 		(ENVIRON["below"] == "" || index($0, ENVIRON["below"])) && ++found <= 500 { print $1 }')
+for f in "$root"/etc/systemd/system/*.wants/starvault.service; do
+	exists "$f" || continue
+	printf 'unit=%s\n' "${f##*/}"
+	# Its program may have another name, or be a container runtime.
+	[ -n "$pids" ] || pids=$(main_pid starvault.service | sed '/^0$/d')
+done
 for pid in $pids; do
 	is_genuine "$pid" || continue
 	printf 'pid=%s\n' "$pid"
 	# ss prints users:(("NAME",pid=1,fd=2)), and a process chooses its NAME: only the end counts.
 	listening | awk -v pid="$pid" '$2 ~ ("\",pid=" pid ",fd=[0-9]+\\)\\)$") || $2 ~ ("^[a-z]+,pid=" pid ",$") { print "listen=" $1 }'
-done
-for f in "$root"/etc/systemd/system/*.wants/starvault.service; do
-	if exists "$f"; then printf 'unit=%s\n' "${f##*/}"; fi
 done
 if [ -n "$ca_file" ] && [ -f "$root$ca_file" ]; then
 	head -c 262144 <"$root$ca_file" | awk '/-----BEGIN CERTIFICATE-----/, /-----END / { print "ca=" $0 }'

@@ -114,6 +114,11 @@ func (p *program) prepareLDAPLogin(ctx context.Context, s *session.Session, flag
 	if err != nil {
 		return nil, err
 	}
+	if flags.tokenFile == "" { // During the prompt, another process may have taken the server's port.
+		if leader, err = findStarVault(ctx, s).Leader(); err != nil {
+			return nil, err
+		}
+	}
 	if request.Mount, err = ldaplogin.FindMount(ctx, leader.WithToken(token), flags.mount); err != nil {
 		return nil, err
 	}
@@ -178,6 +183,9 @@ func (p *program) readDirectoryAccount(ctx context.Context, flags ldapLoginFlags
 		return ldaplogin.Account{}, nil
 	}
 	p.say("%s", output.WrapSentence(p.t("ldap.password.about", "dn", remote.OneLine(dn), "url", remote.OneLine(config.URL)), ""))
+	if config.ExposesPasswords() {
+		p.say("%s", output.WrapSentence(p.t("ldap.password.exposed"), ""))
+	}
 	password, err := p.promptSecret(ctx, p.t("ldap.password.prompt"), hint)
 	return ldaplogin.NewAccount(dn, password), err
 }

@@ -61,7 +61,7 @@ func TestWho(t *testing.T) {
 	}
 
 	must(t, c.lab.Break(t.Context(), "stop", "master-1", "master-2"))
-	c.askWho("cm shop/as", "etcd is unavailable", "alice (as carol) asked to delete it", "snapshot get master-1:")
+	c.askWho("cm shop/as", "etcd could not be read", "alice (as carol) asked to delete it", "snapshot get master-1:")
 	must(t, c.lab.Break(t.Context(), "dead-node", "master-3"))
 	c.askWho("--since 1d", "Changes by people", "master-3: not searched: unreachable")
 }

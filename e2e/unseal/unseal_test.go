@@ -116,7 +116,7 @@ func (f *fixture) awaitReplication() {
 func (f *fixture) checkPowerCut(old []string) {
 	shares := f.vault.Shares
 	f.restart(f.vault.Nodes...)
-	f.diagnose("etcd is healthy, but logins through StarVault fail: StarVault is sealed on 3 of 3 nodes. Use the administrator's certificate",
+	f.diagnose("etcd is healthy, but logins through StarVault fail: StarVault is sealed on 3 of 3 nodes. If kubectl logs in through it, use the administrator's certificate",
 		"novatui starvault unseal --cluster", "etcd needs no repair")
 
 	if err := f.lab.Break(f.Context(), "stop", "master-3"); err != nil {

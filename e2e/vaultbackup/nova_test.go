@@ -62,7 +62,7 @@ const novaPod = `{metadata: {labels: {app: backup}}, spec: {restartPolicy: %s,
   volumes: [{name: backup-volume, nfs: {server: nfs.example, path: /nova}}]}}`
 
 func TestListShowsNovasBackupJobs(t *testing.T) {
-	labtest.OnlyMore(t)
+	labtest.OnlyFull(t)
 	findKubernetes(t, "kube-apiserver")
 	t.Parallel()
 	s := newShell(t)

@@ -76,7 +76,7 @@ func awaitValue(t *testing.T, n *vaulttest.Node, token, want string) {
 }
 
 func TestPrintedStepsRestoreVault(t *testing.T) {
-	labtest.OnlyMore(t)
+	labtest.OnlyFull(t)
 	vaulttest.Program(t)
 	if _, err := exec.LookPath("curl"); err != nil {
 		t.Skip("needs curl")

@@ -166,3 +166,8 @@ func isWithin(dn, base string) bool {
 }
 
 func isSameDN(a, b string) bool { return strings.EqualFold(a, b) || isWithin(a, b) && isWithin(b, a) }
+
+// ExposesPasswords reports whether a bind may be unencrypted, or go to a server whose certificate is not verified.
+func (c Config) ExposesPasswords() bool {
+	return c.InsecureTLS || !c.StartTLS && strings.Contains(strings.ToLower(c.URL), "ldap://")
+}

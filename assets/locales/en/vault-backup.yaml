@@ -18,7 +18,7 @@ vaultbackup.two-share-flags: "--shares-file and --ask-shares cannot be combined"
 vaultbackup.steps-not-json: "--restore-steps has no JSON output"
 
 vaultbackup.needs-full: "--token-file needs --full"
-vaultbackup.no-token: "Warning: the backup is incomplete. StarVault runs on {{.nodes}}, and its data, including the CA keys, was not saved. Add --token-file with a token that can read sys/storage/raft/snapshot. To check whether Nova's own backup job is working: `novatui snapshot list`"
+vaultbackup.no-token: "Warning: the backup is incomplete. StarVault runs on {{.nodes}}, and its data (on Nova, with the CA keys) was not saved. Add --token-file with a token that can read sys/storage/raft/snapshot. To check whether Nova's own backup job is working: `novatui snapshot list`"
 vaultbackup.failed: "The backup is incomplete. StarVault's snapshot was not saved:"
 vaultbackup.denied: "StarVault on {{.node}} rejected the token: it has expired, or its policy lacks read on sys/storage/raft/snapshot"
 vaultbackup.saved: "Saved from StarVault's active node, {{.node}}."

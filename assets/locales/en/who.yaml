@@ -16,7 +16,7 @@ who.usage.object: "\"{{.given}}\" is not KIND [NAMESPACE/]NAME"
 who.usage.since: "--since {{.given}}: expected a duration such as 90m or 2d, or a past time such as 2026-01-31T03:00:00Z"
 who.command.config: "read the API server's audit flags"
 who.command.search: "search the audit log"
-who.presence: '{{if eq .presence "exists"}}{{.object}} exists.{{else if eq .presence "terminating"}}{{.object}} is being deleted.{{else if eq .presence "absent"}}{{.object}} is not in etcd.{{else}}etcd is unavailable, so it is unknown whether {{.object}} exists.{{end}}'
+who.presence: '{{if eq .presence "exists"}}{{.object}} exists.{{else if eq .presence "terminating"}}{{.object}} is being deleted.{{else if eq .presence "absent"}}{{.object}} is not in etcd.{{else}}etcd could not be read, so it is unknown whether {{.object}} exists.{{end}}'
 who.user: "{{.user}}{{if .as}} (as {{.as}}){{end}}"
 who.origin: "at {{.time}}{{if .from}}, from {{.from}}{{end}}{{if .client}}, with {{.client}}{{end}}"
 who.via: '{{if eq .via "delete"}}it{{else if eq .via "eviction"}}it by eviction{{else if eq .via "collection"}}the collection {{.object}}{{else if eq .via "owner"}}its owner {{.object}}{{else}}its {{.object}}{{end}}'

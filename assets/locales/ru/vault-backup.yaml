@@ -18,7 +18,7 @@ vaultbackup.two-share-flags: "--shares-file и --ask-shares нельзя ука�
 vaultbackup.steps-not-json: "у --restore-steps нет вывода в JSON"
 
 vaultbackup.needs-full: "--token-file работает только с --full"
-vaultbackup.no-token: "Внимание: бэкап неполный. На {{.nodes}} работает StarVault, а его данные, включая ключи CA, не сохранены. Добавьте --token-file с токеном, у которого есть read на sys/storage/raft/snapshot. Проверить, работает ли задание бэкапа Nova: `novatui snapshot list`"
+vaultbackup.no-token: "Внимание: бэкап неполный. На {{.nodes}} работает StarVault, а его данные (в Nova среди них ключи CA) не сохранены. Добавьте --token-file с токеном, у которого есть read на sys/storage/raft/snapshot. Проверить, работает ли задание бэкапа Nova: `novatui snapshot list`"
 vaultbackup.failed: "Бэкап неполный. Снапшот StarVault не сохранён:"
 vaultbackup.denied: "StarVault на {{.node}} отклонил токен: он истёк или в его политике нет read на sys/storage/raft/snapshot"
 vaultbackup.saved: "Сохранено с активного узла StarVault, {{.node}}."

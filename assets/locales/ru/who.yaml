@@ -16,7 +16,7 @@ who.usage.object: "«{{.given}}» не в формате KIND [NAMESPACE/]NAME"
 who.usage.since: "--since {{.given}}: нужна длительность, например 90m или 2d, или время в прошлом, например 2026-01-31T03:00:00Z"
 who.command.config: "прочитать флаги аудита API-сервера"
 who.command.search: "поиск в аудит-логе"
-who.presence: '{{if eq .presence "exists"}}Объект {{.object}} существует.{{else if eq .presence "terminating"}}Объект {{.object}} удаляется.{{else if eq .presence "absent"}}Объекта {{.object}} нет в etcd.{{else}}etcd недоступен, поэтому неизвестно, существует ли {{.object}}.{{end}}'
+who.presence: '{{if eq .presence "exists"}}Объект {{.object}} существует.{{else if eq .presence "terminating"}}Объект {{.object}} удаляется.{{else if eq .presence "absent"}}Объекта {{.object}} нет в etcd.{{else}}etcd не удалось прочитать, поэтому неизвестно, существует ли {{.object}}.{{end}}'
 who.user: "{{.user}}{{if .as}} (от имени {{.as}}){{end}}"
 who.origin: "{{.time}}{{if .from}}, с адреса {{.from}}{{end}}{{if .client}}, через {{.client}}{{end}}"
 who.via: '{{if eq .via "delete"}}его{{else if eq .via "eviction"}}его через eviction{{else if eq .via "collection"}}коллекцию {{.object}}{{else if eq .via "owner"}}его владельца {{.object}}{{else}}его {{.object}}{{end}}'
