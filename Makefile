@@ -70,7 +70,7 @@ RACE := $(if $(NOVATUI_TEST_MORE),-race)
 # The detector finds nothing in these, and makes them slow: some only read text, thousands of logs of it,
 # without goroutines; those below e2e start programs that are built without it. Logins (e2e/login) would run
 # into the deadlines of real servers besides.
-UNRACED = github.com/novatui/novatui/etcdops/% github.com/novatui/novatui/e2e/%
+UNRACED = github.com/novatui/novatui/assets/% github.com/novatui/novatui/etcdops/% github.com/novatui/novatui/e2e/%
 # Those that take longest begin first, so that nothing waits for one of them alone.
 LONGEST = $(addprefix github.com/novatui/novatui/,e2e/suite cmd/novatui remote/ssh workflows/engine workflows/onnodes etcdops e2e/login lab e2e/chaos)
 PACKAGES = $(LONGEST) $(filter-out $(LONGEST),$(shell go list ./...))
@@ -97,7 +97,7 @@ endif
 
 .PHONY: test-full
 test-full: ## the whole campaigns of which make test takes a slice: kill -9 at every moment, every fault, hand-over, rollback (two hours)
-	NOVATUI_TEST_FULL=1 go test -count=1 -v -timeout 240m -p 1 -parallel 3 ./e2e/suite ./cmd/novatui ./etcdops ./e2e/vaultbackup ./e2e/unseal ./e2e/ldaplogin
+	NOVATUI_TEST_FULL=1 go test -count=1 -v -timeout 240m -p 1 -parallel 3 ./e2e/suite ./cmd/novatui ./etcdops ./e2e/vaultbackup ./e2e/unseal ./e2e/ldaplogin ./e2e/undelete
 
 .PHONY: e2e
 e2e: ## repair etcd on machines with systemd, kubelet and OpenSSH, etcd 3.4 to 3.7 (Linux, Debian, root; 12 minutes, longer where etcd and Kubernetes have to be built)

@@ -17,7 +17,7 @@ const plantedValue = "planted-in-a-body"
 // TestWho deletes objects in each way that the audit log shows differently, and asks who did it through SSH.
 // With NOVATUI_TEST_RECORD=FILE it saves the lines that are the fixture of internal/auditlog.
 func TestWho(t *testing.T) {
-	labtest.OnlyMore(t)
+	labtest.OnlyFull(t)
 	c := startAuditedCluster(t)
 	pod := c.createVictims()
 	c.deleteVictims()
