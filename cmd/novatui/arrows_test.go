@@ -30,7 +30,7 @@ var arrows = map[string][]string{
 	"etcdops/kopia":        {"etcdops/history", "remote", "internal/textfile"},
 	"etcdops/etcdlog":      {"etcdops", "internal/textfile"},
 	"etcdops/logrules":     {"etcdops", "etcdops/etcdlog", "assets"},
-	"etcdops/diagnosis":    {"internal/planecheck", "remote", "etcdops", "etcdops/etcdlog", "etcdops/history", "etcdops/logrules", "internal/kuberules", "internal/speaker"},
+	"etcdops/diagnosis":    {"internal/controlplane", "internal/planecheck", "remote", "etcdops", "etcdops/etcdlog", "etcdops/history", "etcdops/logrules", "internal/kuberules", "internal/speaker"},
 	"etcdops/explain":      {"etcdops", "etcdops/etcdlog", "etcdops/logrules", "etcdops/diagnosis", "internal/kuberules", "internal/speaker", "remote"},
 	"internal/speaker":     {"etcdops/etcdlog"},
 	"internal/kuberules":   {"etcdops", "etcdops/etcdlog", "etcdops/logrules", "internal/speaker", "assets"},
