@@ -55,6 +55,8 @@ func (r *Review) buildView() planview.View {
 		v.Busy = msg.M("ui.plan.starting")
 	case r.again:
 		v.Busy = msg.M("ui.review.replanning")
+	case r.searching:
+		v.Busy = msg.M("ui.snapshots.busy.who")
 	}
 	switch {
 	case r.ahead.under:
