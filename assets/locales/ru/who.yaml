@@ -69,6 +69,7 @@ who.person:
   one: "{{.user}}: {{.n}} изменение{{if .deletions}} (удалений: {{.deletions}}){{end}}, последнее {{.last}}: {{.objects}}{{if .more}}, …{{end}}"
   few: "{{.user}}: {{.n}} изменения{{if .deletions}} (удалений: {{.deletions}}){{end}}, последнее {{.last}}: {{.objects}}{{if .more}}, …{{end}}"
   many: "{{.user}}: {{.n}} изменений{{if .deletions}} (удалений: {{.deletions}}){{end}}, последнее {{.last}}: {{.objects}}{{if .more}}, …{{end}}"
+  other: "{{.user}}: {{.n}} изменения{{if .deletions}} (удалений: {{.deletions}}){{end}}, последнее {{.last}}: {{.objects}}{{if .more}}, …{{end}}"
 who.more-people: "других пользователей: {{.count}}"
 who.lost: "Узнать, чьи изменения пропадут: `novatui who --since {{.since}}`"
 ui.plan.key.who: "чьи изменения"
