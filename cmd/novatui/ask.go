@@ -197,7 +197,7 @@ func (a *terminalAsker) askByProgram(ctx context.Context, program string, q remo
 const maxAnswer = 4096
 
 // readLine reads one line, byte by byte: what follows belongs to the next question. A
-// line without its end is no answer.
+// line without its end is no answer. Spaces are kept: they can be part of a password.
 func readLine(r io.Reader) (string, error) {
 	var line strings.Builder
 	var c [1]byte
@@ -206,7 +206,7 @@ func readLine(r io.Reader) (string, error) {
 			return "", fmt.Errorf("reading the answer: %w", err)
 		}
 		if c[0] == '\n' {
-			return strings.TrimSpace(line.String()), nil
+			return strings.TrimSuffix(line.String(), "\r"), nil
 		}
 		line.WriteByte(c[0])
 	}

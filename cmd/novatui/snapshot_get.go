@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/runevents"
 	"github.com/novatui/novatui/internal/undelete"
 	"github.com/novatui/novatui/session"
 )
@@ -37,7 +38,11 @@ func newSnapshotGet(p *program) *cobra.Command {
 				if plan.HasSecret && onTerminal(p.stdout) {
 					return wrongUsage(msg.M("copies.secret"), msg.M("copies.hint.secret"))
 				}
-				return undelete.Print(p.console(), plan)
+				err = undelete.Print(p.console(), plan)
+				if plan.HasSecret {
+					p.recordSecretAccess(s, runevents.SecretRead, err == nil)
+				}
+				return err
 			})
 		},
 	}

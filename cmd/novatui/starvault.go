@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -92,7 +93,7 @@ func (p *program) readShares(ctx context.Context, path string, needed int) ([]st
 		if err != nil {
 			return nil, err
 		}
-		if answer == "" {
+		if strings.TrimSpace(answer) == "" {
 			break
 		}
 		switch share, ok := starvault.ParseShare(answer); {
