@@ -90,6 +90,8 @@ type Session struct {
 	// refused are the errors of nodes of which the operator declined a question. A look, which
 	// comes by itself, does not ask him again; trying that node again does.
 	refused map[string]error
+	// chosen are the files on this machine that a restore is planned from.
+	chosen []string
 }
 
 var (
@@ -119,6 +121,7 @@ func (s *Session) collects() {
 	s.collector.UseStarVault(s.cluster.StarVault.Address, s.cluster.StarVault.CAFile)
 	s.collector.PassOver(s.PassOver)
 	s.collector.UseFailures(s.listFailedSources)
+	s.collector.UseLocalBackups(s.listLocalBackups)
 }
 
 // Inventory is the cluster as its file, or the list of its nodes, describes it.

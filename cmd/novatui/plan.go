@@ -1,7 +1,9 @@
 package main
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -12,6 +14,8 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/backup"
 	"github.com/novatui/novatui/internal/output"
 	"github.com/novatui/novatui/internal/planscript"
 	"github.com/novatui/novatui/internal/runner"
@@ -39,6 +43,7 @@ func newPlan(p *program) *cobra.Command {
 		GroupID: groupRepair,
 		Example: `  novatui plan restart --node master-2
   novatui plan rejoin --node master-2 --out rejoin.json
+  novatui plan restore --snapshot ./backups --out restore.json
   novatui plan restore --snapshot master-1:/tmp/etcd_snapshot.db.tar.gz -o script
   novatui plan restore --snapshot /tmp/etcd.db --override 'restore-while-quorum=restore-while-quorum prod'`,
 		ValidArgs: planned,
@@ -84,6 +89,9 @@ func (p *program) plan(cmd *cobra.Command, procedure string, f planFlags) error 
 		return err
 	}
 	defer s.Close()
+	if request.Snapshots, err = p.backups().ChooseSnapshots(ctx, s, request.Snapshots); err != nil {
+		return runner.WrapRequestError(err)
+	}
 	facts, verdict, err := s.Diagnose(ctx)
 	if err != nil {
 		return err
@@ -185,19 +193,26 @@ func planRequest(cmd *cobra.Command, procedure string, f planFlags) (workflows.R
 	return r, err
 }
 
-// parseSnapshot reads [NODE:]PATH. A control character in the path is refused
-// as an unsafe request, not as a typing error: no command is made of it.
+// parseSnapshot reads [NODE:]PATH. A relative path or a stream is on this machine. A control character in the path is
+// refused as an unsafe request, not as a typing error: no command is made of it.
 func parseSnapshot(s string) (workflows.SnapshotRef, error) {
 	ref := workflows.SnapshotRef{Path: s}
-	if node, path, ok := strings.Cut(s, ":"); ok && !strings.HasPrefix(s, "/") {
-		ref = workflows.SnapshotRef{Node: node, Path: path}
-	}
 	if strings.IndexFunc(s, unicode.IsControl) >= 0 {
 		return ref, fmt.Errorf("%w: the snapshot path %q contains a control character", engine.ErrRefused, s)
 	}
-	if !filepath.IsAbs(ref.Path) {
+	if filepath.IsAbs(s) {
+		return ref, nil
+	}
+	if strings.HasPrefix(s, "s3://") {
+		return ref, wrongUsage(msg.M("local.s3", "given", s), msg.M("local.hint.s3"))
+	}
+	if node, path, _ := strings.Cut(s, ":"); node == etcdops.LocalNode || !strings.Contains(node, "/") && filepath.IsAbs(path) {
+		return workflows.SnapshotRef{Node: node, Path: path}, nil
+	}
+	if _, _, err := history.ResolveLinks(s); s == "" || errors.Is(err, fs.ErrNotExist) && !backup.IsStdin(s) {
 		return ref, wrongUsage(msg.M("usage.snapshot-path", "given", s), msg.M("usage.hint.snapshot-path"))
 	}
+	ref.Node = etcdops.LocalNode
 	return ref, nil
 }
 

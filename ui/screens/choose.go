@@ -255,6 +255,9 @@ func (c *Choose) Keys() keys.Map {
 		enter = "ui.key.snapshots"
 	}
 	m := keys.Map{{Action: keys.Enter, Help: enter, Foot: true}}
+	if c.s.offersFiles() {
+		m = append(m, keys.Binding{Action: keys.File, Help: "ui.key.file", Foot: c.needsSnapshot(a)})
+	}
 	if c.pane == 1 {
 		m = append(m, keys.Binding{Action: keys.Toggle, Help: "ui.key.toggle", Foot: true})
 	}
@@ -294,6 +297,8 @@ func (c *Choose) Press(p keys.Press) tea.Cmd {
 		if c.pane == 1 {
 			c.toggle(a, c.s.NodeNames()[c.nodeAt])
 		}
+	case keys.File:
+		return c.s.PickFile()
 	case keys.More:
 		c.all = !c.all
 	case keys.Guards:
@@ -373,12 +378,8 @@ func (c *Choose) enter(a backend.Assessed) tea.Cmd {
 	case a.Procedure == etcdops.ProcedureRestore && !c.snapDone:
 		c.on, c.enterWhenListed = a.Procedure, true
 		return c.listSnapshots()
-	case a.Procedure == etcdops.ProcedureRestore && c.snapErr != nil:
-		c.s.Flash(errText(c.snapErr))
-		return nil
 	case a.Procedure == etcdops.ProcedureRestore && len(c.snapshots) == 0:
-		c.s.Flash(msg.M("ui.choose.nosnapshot"))
-		return nil
+		return c.enterWithoutSnapshots()
 	case c.towardsSnapshots(a):
 		c.on, c.pane = a.Procedure, 2
 		return nil

@@ -217,6 +217,9 @@ help.plan.long: |-
     encrypt    enable encryption at rest and wait until it completes
     decrypt    disable encryption at rest
 
+  A snapshot on this machine is uploaded by the run, and a directory stands for its
+  newest snapshot. An absolute path is looked for on the nodes first; @local:PATH is not.
+
   If a preflight check blocks the plan, the exit status is 3 and no file is written.
   Some checks can be overridden with the phrase shown in the error; others cannot.
 
@@ -226,7 +229,7 @@ help.plan.long: |-
 help.flag.node: "`NODE` to act on; may be repeated"
 help.flag.gone: "permanently lost `NODE` that the plan must do without"
 help.flag.out: "write the plan to `FILE` (JSON, mode 0600) for apply"
-help.flag.snapshot: "snapshot to restore: `[NODE:]PATH`, as listed by diagnose"
+help.flag.snapshot: "snapshot to restore: `[NODE:]PATH` on a node or this machine, or - for stdin"
 
 help.flag.speed: "playback speed"
 replay.hint.speed: "use a number above 0 and at most 1000"

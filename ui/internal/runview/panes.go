@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
@@ -83,6 +84,10 @@ func (v View) describeProgress(node Node, p progress) string {
 func (v View) renderFooter(i, w int) []string {
 	t, p, node := v.Theme, v.Printer, v.Nodes[i]
 	var lines []string
+	if percent, ok := readPercent(node.Note); ok {
+		figure := text.Right(text.Int(percent)+"%", len(" 100%"))
+		lines = append(lines, widget.Gauge(t, theme.Accent, percent, 100, w-len(figure))+figure)
+	}
 	if !node.Log.Pane(v.Raw).Following() {
 		lines = append(lines, t.S(theme.Warn, p.T("ui.execute.notfollowing")))
 	}
@@ -104,6 +109,17 @@ func (v View) renderFooter(i, w int) []string {
 		lines[y] = text.Cut(lines[y], w)
 	}
 	return lines
+}
+
+// readPercent returns how far a transfer is by its note.
+func readPercent(note msg.Msg) (int64, bool) {
+	switch percent := note.Args["percent"].(type) {
+	case int64:
+		return percent, true
+	case float64: // through JSON
+		return int64(percent), true
+	}
+	return 0, false
 }
 
 // renderTabs returns each node's number, mark and name, for when not all panes fit. If that is too long, only the

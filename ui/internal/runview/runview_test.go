@@ -9,6 +9,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows/engine"
@@ -100,6 +101,15 @@ func TestGridCells(t *testing.T) {
 	v.State.Steps["1/1"] = engine.StepState{Status: engine.StatusFailed}
 	v.State.Steps["1/2"] = engine.StepState{Status: engine.StatusNotDone}
 	checkShown(t, v.Render(198, 46), true, "? 2 Stage 2 ? unknown ✗ ·")
+}
+
+func TestUploadHasAProgressBar(t *testing.T) {
+	v := newView(3)
+	for _, percent := range []any{int64(40), 40.0} { // as noted, and as read from a journal
+		v.Nodes[0].Note = msg.M("engine.uploading", "done", 4, "total", 10, "percent", percent)
+		bar := ansi.Strip(widget.Gauge(v.Theme, theme.Accent, 1, 1, 5))
+		checkShown(t, v.Render(78, 20), true, bar, " 40% ")
+	}
 }
 
 func TestGridKeepsTheCurrentStep(t *testing.T) {

@@ -20,9 +20,12 @@ func RequireTrustedSnapshot(snapshots []etcdops.Snapshot) Rule {
 	return Rule{ID: "snapshot-trusted", Evaluate: func(etcdops.Facts, etcdops.Verdict) Result {
 		for _, s := range snapshots {
 			if s.Doubt.Reason != "" {
-				return BlockOverridable(msg.M("guard.snapshot-trusted.block", "node", s.Node, "path", s.Path, "why", s.Doubt.Message())).
+				return BlockOverridable(msg.M("guard.snapshot-trusted.block", "node", etcdops.DescribeNode(s.Node), "path", s.Path, "why", s.Doubt.Message())).
 					WithFact("%s %s %s", s.Doubt.Reason, s.Doubt.Path, s.Doubt.Who)
 			}
+		}
+		if len(snapshots) > 0 && snapshots[0].Node == etcdops.LocalNode {
+			return Pass(msg.M("guard.snapshot-trusted.local"))
 		}
 		return Pass(msg.M("guard.snapshot-trusted.pass"))
 	}}
