@@ -7,6 +7,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/guard"
+	"github.com/novatui/novatui/workflows/internal/kubecerts"
 	"github.com/novatui/novatui/workflows/internal/planning"
 	"github.com/novatui/novatui/workflows/internal/query"
 	"github.com/novatui/novatui/workflows/internal/stepkit"
@@ -247,8 +248,9 @@ func defragNeedless(in *planning.Input, j journalled) bool {
 	return len(in.Facts.OutOfSpace()) > 0 && !j.begun(StepCompact, "")
 }
 
+// renewNeedless: a healthy etcd says nothing of Kubernetes' certificates.
 func renewNeedless(in *planning.Input, j journalled) bool {
-	return !slices.ContainsFunc(query.Renewals(in.Facts, in.Request.Nodes), func(r query.Renewal) bool { return j.begun(planning.CertKind(r.Spec.Use), r.Node) })
+	return len(kubecerts.Due(in).Nodes) == 0 && !slices.ContainsFunc(query.Renewals(in.Facts, in.Request.Nodes), func(r query.Renewal) bool { return j.begun(planning.CertKind(r.Spec.Use), r.Node) })
 }
 
 func replaceRight(in *planning.Input, all []string, j journalled) []guard.Rule {
