@@ -4,9 +4,8 @@
 # (joined by "|").
 # A line from a file has a "|" before it. Anything on stderr means that the search is incomplete.
 #include lib.sh
+#include rotated.sh
 log=$1 since=$2 first=$3 second=$4 ignored=$5
-
-match() { grep -a -F -e "$1" || [ "$?" = 1 ] || echo 'grep failed' >&2; }
 
 # Nearly all requests are the components', and PCRE drops them several times faster than awk. It only saves time:
 # busybox's grep has none. The pattern matches both "user" and "impersonatedUser".
@@ -31,35 +30,10 @@ keep_writes() {
 
 stamp() { printf '@time %s\n' "$(grep -a -o '"stageTimestamp":"[^"]*"' | tail -n 1 | cut -d '"' -f 4)"; }
 
-search() {
-	[ -f "$1" ] || return 0
-	if [ ! -r "$1" ]; then
-		printf 'cannot read %s\n' "$1" >&2
-		return 0
-	fi
-	case $1 in
-		*.zst | *.xz | *.bz2 | *.lz4 | *.zip)
-			printf 'unsupported compression: %s\n' "$1" >&2
-			return 0
-			;;
-		*.gz) gzip -dc <"$1" 2>/dev/null | head -n 1 | stamp ;;
-		*) head -n 1 <"$1" | stamp ;;
-	esac
-	written=$(meta "$1")
-	if [ ! -L "$1" ] && [ -n "$written" ] && [ "${written##* }" -lt "$since" ]; then return 0; fi
-	echo '@file'
-	case $1 in
-		*.gz) { gzip -dc <"$1" 2>/dev/null || printf 'cannot decompress %s\n' "$1" >&2; } | match_first ;;
-		*) match_first <"$1" ;;
-	esac | match "$second" | keep_writes
-}
+select_lines() { match_first | match "$second" | keep_writes; }
 
 # The current file comes first: if it is rotated meanwhile, it is read twice and not missed.
 search "$log"
 if [ -f "$log" ] && [ -r "$log" ]; then tail -n 2 <"$log" | stamp; fi
-case ${log##*/} in *.*) stem=${log%.*} ending=.${log##*.} ;; *) stem=$log ending='' ;; esac
-# The API server's own names, then logrotate's.
-for file in "$stem"-[0-9][0-9][0-9][0-9]-*"$ending" "$stem"-[0-9][0-9][0-9][0-9]-*"$ending".gz "$log".[0-9]* "$log"-[0-9]*; do
-	search "$file"
-done
+search_rotated "$log"
 echo '@end'

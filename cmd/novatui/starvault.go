@@ -40,11 +40,14 @@ func findStarVault(ctx context.Context, s *session.Session) starvault.Cluster {
 }
 
 func surveyStarVault(ctx context.Context, s *session.Session, patience time.Duration) starvault.Cluster {
-	var nodes []string
+	return starvault.Survey(ctx, s, listNodeNames(s), starvault.Settings(s.Inventory().StarVault), patience)
+}
+
+func listNodeNames(s *session.Session) (names []string) {
 	for _, n := range s.Inventory().Nodes {
-		nodes = append(nodes, n.Name)
+		names = append(names, n.Name)
 	}
-	return starvault.Survey(ctx, s, nodes, starvault.Settings(s.Inventory().StarVault), patience)
+	return names
 }
 
 func addTokenFlag(cmd *cobra.Command, path *string) {

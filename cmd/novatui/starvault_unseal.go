@@ -50,7 +50,9 @@ func (p *program) unseal(ctx context.Context, sharesFile string) error {
 			return err
 		}
 		if sharesFile == "" { // A prompt can take long, and another process may have the port by now.
-			cluster = surveyStarVault(ctx, s, 0)
+			if cluster = surveyStarVault(ctx, s, 0); len(cluster.Servers) == 0 {
+				return explainNoStarVault(ctx, s)
+			}
 		}
 		attempt = cluster.Unseal(ctx, shares)
 		p.recordSecretAccess(s, runevents.Unseal, attempt.Accepted && len(attempt.Errors) == 0)
