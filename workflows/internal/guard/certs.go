@@ -6,6 +6,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/query"
 )
 
@@ -104,14 +105,14 @@ func RequireSharedCA(nodes []string) Rule {
 }
 
 // RequireKubernetesRenewable blocks with the refusal of planecheck.PlanRenewal, if there is one. Where etcd's own
-// certificates are due, the phrase lets a run renew those alone: that puts no data at stake, and brings etcd back while
-// the CA's owner is being asked.
+// certificates are due and their CAs valid, the phrase lets a run renew those alone: that puts no data at stake, and
+// brings etcd back while the CA's owner is being asked.
 func RequireKubernetesRenewable(nodes []string, refusal msg.Msg) Rule {
-	return Rule{ID: "kube-certs", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) Result {
+	return Rule{ID: "kube-certs", Evaluate: func(f etcdops.Facts, v etcdops.Verdict) Result {
 		switch {
 		case refusal.Zero():
 			return Pass(msg.M("guard.kube-certs.pass"))
-		case len(query.Renewals(f, nodes)) > 0:
+		case len(query.Renewals(f, nodes)) > 0 && RequireValidCA(nodes).Evaluate(f, v).Status != engine.Block:
 			return BlockOverridable(msg.M("guard.kube-certs.etcd-only", "why", refusal))
 		}
 		return Block(refusal)

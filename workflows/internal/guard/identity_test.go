@@ -247,6 +247,11 @@ var certRows = []testRow{
 		},
 		Cases: []testCase{
 			refuses("nothing else is due", "kubecerts.no-kubeadm", func(c *cluster) { c.verdict.Second = msg.M("kubecerts.no-kubeadm", "node", target) }),
+			refuses("an override would not help", "kubecerts.no-kubeadm", func(c *cluster) {
+				addDueCerts(c)
+				c.endCA(-day)
+				c.verdict.Second = msg.M("kubecerts.no-kubeadm", "node", target)
+			}),
 			asks("etcd's are due", "kube-certs.etcd-only", func(c *cluster) {
 				addDueCerts(c)
 				c.verdict.Second = msg.M("kubecerts.no-kubeadm", "node", target)
