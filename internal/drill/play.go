@@ -29,6 +29,9 @@ func (d Driver) PlayInLab(ctx context.Context, s drills.Scenario, platform strin
 		return "", err
 	}
 	defer func() { err = errors.Join(err, StopLab(ctx, l)) }()
+	if s.Task != "" {
+		return d.playTask(ctx, s, l)
+	}
 	desk, err := d.openLab(l, s, &Training{Scenario: s, State: State{Lab: l.Dir()}})
 	if err != nil {
 		return "", err
