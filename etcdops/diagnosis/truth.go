@@ -177,10 +177,11 @@ func (j *judge) withoutVerifiedCopy() etcdops.Recommendation {
 	case j.f.Copies.LookedAt.IsZero() && !j.replaced.is:
 		return act(etcdops.ProcedureRestore, j.nodeNames(), "restore-unsearched")
 	}
+	isLocal := func(s etcdops.Snapshot) bool { return s.Node == etcdops.LocalNode }
 	r := unsafeTo("no-copy", "unread", j.unreadSince(time.Time{}))
 	if len(j.f.Copies.Unsearched) > 0 {
 		r = unsafeTo("no-copy-yet", "unread", j.unreadSince(time.Time{}))
-	} else if dirs := j.f.Copies.LocalDirs; len(dirs) > 0 && len(list) == 0 {
+	} else if dirs := j.f.Copies.LocalDirs; len(dirs) > 0 && !slices.ContainsFunc(list, isLocal) {
 		r.Why = msg.M("diagnosis.rec.with-note", "why", r.Why, "note", msg.M("local.none-left", "dirs", shortened(dirs)))
 	}
 	r.LacksSnapshot = true
