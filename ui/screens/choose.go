@@ -256,7 +256,8 @@ func (c *Choose) Keys() keys.Map {
 	}
 	m := keys.Map{{Action: keys.Enter, Help: enter, Foot: true}}
 	if c.s.offersFiles() {
-		m = append(m, keys.Binding{Action: keys.File, Help: "ui.key.file", Foot: c.needsSnapshot(a)})
+		needed := a.Procedure == etcdops.ProcedureRestore || c.s.Verdict.Recommended.LacksSnapshot
+		m = append(m, keys.Binding{Action: keys.File, Help: "ui.key.file", Foot: needed})
 	}
 	if c.pane == 1 {
 		m = append(m, keys.Binding{Action: keys.Toggle, Help: "ui.key.toggle", Foot: true})
@@ -378,8 +379,14 @@ func (c *Choose) enter(a backend.Assessed) tea.Cmd {
 	case a.Procedure == etcdops.ProcedureRestore && !c.snapDone:
 		c.on, c.enterWhenListed = a.Procedure, true
 		return c.listSnapshots()
+	case a.Procedure == etcdops.ProcedureRestore && len(c.snapshots) == 0 && c.s.offersFiles():
+		return c.s.PickFile()
+	case a.Procedure == etcdops.ProcedureRestore && c.snapErr != nil:
+		c.s.Flash(errText(c.snapErr))
+		return nil
 	case a.Procedure == etcdops.ProcedureRestore && len(c.snapshots) == 0:
-		return c.enterWithoutSnapshots()
+		c.s.Flash(msg.M("ui.choose.nosnapshot"))
+		return nil
 	case c.towardsSnapshots(a):
 		c.on, c.pane = a.Procedure, 2
 		return nil

@@ -20,17 +20,11 @@ import (
 )
 
 // PickFile asks the root model for the file picker, which is in a package above this one.
-type PickFile struct {
-	From Screen
-	Gone []string // the nodes that a restore has to do without
-}
+type PickFile struct{ From Screen }
 
 // PickFile opens the picker of a backup on this machine.
 func (s *Session) PickFile() tea.Cmd {
 	m := PickFile{From: s.Top()}
-	if at := slices.IndexFunc(s.Assessed, func(a backend.Assessed) bool { return a.Procedure == etcdops.ProcedureRestore }); at >= 0 {
-		m.Gone = s.Assessed[at].Gone
-	}
 	return func() tea.Msg { return m }
 }
 
@@ -38,23 +32,6 @@ func (s *Session) PickFile() tea.Cmd {
 func (s *Session) offersFiles() bool {
 	_, can := s.Back.(snapshotview.Files)
 	return can && s.Info.Drill == ""
-}
-
-// needsSnapshot reports whether a restore is selected, or only the lack of a snapshot keeps it from being recommended.
-func (c *Choose) needsSnapshot(a backend.Assessed) bool {
-	return a.Procedure == etcdops.ProcedureRestore || byHand(a.Procedure) && c.s.Verdict.Recommended.LacksSnapshot
-}
-
-func (c *Choose) enterWithoutSnapshots() tea.Cmd {
-	switch {
-	case c.s.offersFiles():
-		return c.s.PickFile()
-	case c.snapErr != nil:
-		c.s.Flash(errText(c.snapErr))
-	default:
-		c.s.Flash(msg.M("ui.choose.nosnapshot"))
-	}
-	return nil
 }
 
 // listSnapshots searches for snapshots once a restore is selected: the search reads files on every node.

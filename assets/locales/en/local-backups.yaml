@@ -24,6 +24,7 @@ engine.uploading: "Uploading: {{.percent}}%, {{.done}} of {{.total}} MB"
 engine.upload-absent: "{{.path}} does not exist on this machine. Put it back and resume, or roll back"
 engine.upload-changed: "{{.path}} on this machine has changed since the plan was made. Put the original back and resume, or roll back"
 
+ui.plan.uploading: "Uploading {{.bar}} {{.percent}}%; nothing is stopped; esc cancels"
 ui.key.file: "choose a file"
 ui.picker.title: "Restore from a file on this machine"
 ui.picker.hint: "type or paste a path"

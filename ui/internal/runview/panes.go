@@ -5,7 +5,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
@@ -109,17 +108,6 @@ func (v View) renderFooter(i, w int) []string {
 		lines[y] = text.Cut(lines[y], w)
 	}
 	return lines
-}
-
-// readPercent returns how far a transfer is by its note.
-func readPercent(note msg.Msg) (int64, bool) {
-	switch percent := note.Args["percent"].(type) {
-	case int64:
-		return percent, true
-	case float64: // through JSON
-		return int64(percent), true
-	}
-	return 0, false
 }
 
 // renderTabs returns each node's number, mark and name, for when not all panes fit. If that is too long, only the

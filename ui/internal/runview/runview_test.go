@@ -112,6 +112,18 @@ func TestUploadHasAProgressBar(t *testing.T) {
 	}
 }
 
+func TestUploadIsAsFarAsTheSlowestNode(t *testing.T) {
+	note := func(node string, percent int64) engine.Event {
+		return engine.Event{Stage: "upload", Node: node, Text: msg.M("engine.uploading", "percent", percent)}
+	}
+	events := []engine.Event{note("a", 10), note("b", 30), note("a", 70), {}, {Stage: "prepare"}}
+	for n, want := range []int64{0, 10, 10, 30, 30, 0} {
+		if got, uploading := measureUpload(events[:n]); uploading != (want > 0) || uploading && got != want {
+			t.Errorf("after %d events: %d%%, %v; want %d%%", n, got, uploading, want)
+		}
+	}
+}
+
 func TestGridKeepsTheCurrentStep(t *testing.T) {
 	v := newView(3)
 	v.State.Stage = "9"

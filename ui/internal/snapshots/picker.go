@@ -41,8 +41,11 @@ type picker struct {
 }
 
 // NewPicker returns the screen. The session's backend must be a snapshotview.Files.
-func NewPicker(s *screens.Session, gone []string) screens.Screen {
-	p := &picker{s: s, files: s.Back.(snapshotview.Files), gone: gone}
+func NewPicker(s *screens.Session) screens.Screen {
+	p := &picker{s: s, files: s.Back.(snapshotview.Files)}
+	if at := slices.IndexFunc(s.Assessed, func(a backend.Assessed) bool { return a.Procedure == etcdops.ProcedureRestore }); at >= 0 {
+		p.gone = s.Assessed[at].Gone
+	}
 	if dir, err := os.Getwd(); err == nil {
 		p.path.Set(withSlash(dir))
 	}
