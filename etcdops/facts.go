@@ -13,6 +13,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/controlplane"
+	"github.com/novatui/novatui/internal/encryption"
 	"github.com/novatui/novatui/internal/starvault"
 )
 
@@ -48,6 +49,8 @@ type Facts struct {
 	StarVault starvault.Cluster `json:"starvault,omitzero"`
 	// Copies are all copies of the data, where they were looked for.
 	Copies CopiesFacts `json:"copies,omitzero"`
+	// Encryption is whether the API servers can read the data of a restore or a salvage. Only a plan's facts have it.
+	Encryption encryption.Check `json:"encryption,omitzero"`
 }
 
 // Millis is a duration in milliseconds in JSON.

@@ -97,6 +97,7 @@ func buildKnowing(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Ver
 			stored.Facts = site.Equip(ctx, stored.Facts) // it unpacks them
 		}
 	}
+	stored.Facts.Encryption = checkEncryption(ctx, site, planning.NewInput(stored, r))
 	return build(newPlanner(site, stored, r))
 }
 

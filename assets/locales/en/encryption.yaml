@@ -1,0 +1,30 @@
+# Encryption at rest: the preflight check of a restore, and decryption in snapshot get and diff.
+guard.encryption-keys.decrypted: "every API server's config decrypts samples of the data: {{.keys}}"
+guard.encryption-keys.names-only: "the API servers have keys named {{.keys}}. Whether they decrypt this data was not checked"
+guard.encryption-keys.no-servers: "the data is encrypted with {{.keys}}. Not checked: no API server's config was found on these nodes."
+guard.encryption-keys.untried: "could not check whether the encryption config on {{.nodes}} reads this data."
+guard.encryption-keys.not-checked: "key {{.key}} was not checked: {{if .kms}}only the KMS can decrypt with it{{else}}no sample could be read{{end}}."
+guard.encryption-keys.backup: "This config decrypts it: {{.file}}"
+guard.encryption-keys.lines: "{{.first}}\n{{.rest}}"
+
+guard.encryption-keys.unreadable: "{{if .objects}}{{.resources}} ({{.objects}}) would be unreadable{{else}}the API server would not start{{end}} on {{.nodes}}: {{.cause}}."
+guard.encryption-keys.different: "{{.path}} has a different key under the name {{.key}}"
+guard.encryption-keys.no-key: "{{.path}} has no key {{.key}} for them"
+guard.encryption-keys.shadowed: "{{.path}} has two keys named {{.key}}, and the wrong one comes first and garbles one object in 256"
+guard.encryption-keys.no-flag: "they are encrypted with {{.key}}, and the API server has no --encryption-provider-config"
+guard.encryption-keys.no-identity: "they are not encrypted, and {{.path}} accepts only encrypted ones. Add \"- identity: {}\" as their last provider"
+guard.encryption-keys.unusable: "{{.path}} is unusable ({{.why}})"
+
+guard.encryption-keys.install: "The right config is {{.file}}. Keep any current one, install this one as the API servers' --encryption-provider-config, then plan again."
+guard.encryption-keys.add: "Key {{.key}} is in {{.file}}. Add it to the config on those nodes, before any key of the same name, then plan again."
+guard.encryption-keys.not-found: "{{if .kms}}Add the KMS provider {{.key}} to the config on those nodes, then plan again.{{else}}Key {{.key}} was not found on the nodes or beside the snapshots. Put a backup of the encryption config from that time into the snapshot's directory and plan again, or choose a newer snapshot.{{end}}"
+
+help.flag.encryption-config: "also decrypt with the keys in `FILE`: an EncryptionConfiguration, or an archive with one"
+encryption.file.unreadable: "cannot read keys from {{.path}}: {{.why}}"
+encryption.file.hint: "name the file that kube-apiserver's --encryption-provider-config pointed to, or a node's archive from `novatui snapshot save --full`"
+encryption.unsearched: "The search for encryption keys is incomplete: {{.why}}"
+encryption.hint.no-key: "the key was not found beside the snapshot or on a node. Name the encryption config from that time with --encryption-config, or the cluster with --cluster or --nodes"
+encryption.diff.unread: "Objects that were only re-encrypted may be listed as changed: {{.why}}"
+encryption.diff.unknown:
+  one: "One changed object could not be decrypted, and may only have been re-encrypted. --encryption-config adds keys."
+  other: "{{.n}} changed objects could not be decrypted, and may only have been re-encrypted. --encryption-config adds keys."

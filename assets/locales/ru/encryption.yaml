@@ -1,0 +1,32 @@
+# Шифрование в etcd: проверка перед восстановлением и расшифровка в snapshot get и diff.
+guard.encryption-keys.decrypted: "конфиг каждого API-сервера расшифровывает выборку данных: {{.keys}}"
+guard.encryption-keys.names-only: "у API-серверов есть ключи с именами {{.keys}}. Подходят ли они к этим данным, не проверено"
+guard.encryption-keys.no-servers: "данные зашифрованы ключами {{.keys}}. Не проверено: на этих узлах не найден конфиг API-сервера."
+guard.encryption-keys.untried: "не удалось проверить, подходит ли к этим данным конфиг шифрования на {{.nodes}}."
+guard.encryption-keys.not-checked: "ключ {{.key}} не проверен: {{if .kms}}расшифровать им может только KMS{{else}}не удалось прочитать выборку{{end}}."
+guard.encryption-keys.backup: "К данным подходит конфиг {{.file}}"
+guard.encryption-keys.lines: "{{.first}}\n{{.rest}}"
+
+guard.encryption-keys.unreadable: "{{if .objects}}{{.resources}} ({{.objects}}) не будут читаться{{else}}API-сервер не запустится{{end}} на {{.nodes}}: {{.cause}}."
+guard.encryption-keys.different: "в {{.path}} под именем {{.key}} записан другой ключ"
+guard.encryption-keys.no-key: "в {{.path}} для них нет ключа {{.key}}"
+guard.encryption-keys.shadowed: "в {{.path}} два ключа с именем {{.key}}; неверный стоит первым и искажает один объект из 256"
+guard.encryption-keys.no-flag: "они зашифрованы ключом {{.key}}, а у API-сервера нет --encryption-provider-config"
+guard.encryption-keys.no-identity: "они не зашифрованы, а {{.path}} допускает только зашифрованные. Добавьте для них последним провайдером \"- identity: {}\""
+guard.encryption-keys.unusable: "файл {{.path}} непригоден ({{.why}})"
+
+guard.encryption-keys.install: "Нужный конфиг: {{.file}}. Сохраните текущий, если он есть, укажите API-серверам нужный в --encryption-provider-config и постройте план заново."
+guard.encryption-keys.add: "Ключ {{.key}} есть в {{.file}}. Добавьте его в конфиг на этих узлах, выше одноимённых ключей, и постройте план заново."
+guard.encryption-keys.not-found: "{{if .kms}}Добавьте KMS-провайдер {{.key}} в конфиг на этих узлах и постройте план заново.{{else}}Ключ {{.key}} не найден ни на узлах, ни рядом со снапшотами. Положите бэкап конфига шифрования того времени в каталог снапшота и постройте план заново или выберите снапшот новее.{{end}}"
+
+help.flag.encryption-config: "расшифровывать и ключами из `FILE`: это EncryptionConfiguration или архив с ним"
+encryption.file.unreadable: "не удалось прочитать ключи из {{.path}}: {{.why}}"
+encryption.file.hint: "укажите файл из флага --encryption-provider-config у kube-apiserver или архив узла из `novatui snapshot save --full`"
+encryption.unsearched: "Поиск ключей шифрования не завершён: {{.why}}"
+encryption.hint.no-key: "ключ не найден ни рядом со снапшотом, ни на узлах. Укажите конфиг шифрования того времени в --encryption-config или кластер в --cluster или --nodes"
+encryption.diff.unread: "Среди изменённых могут быть объекты, которые только перешифрованы: {{.why}}"
+encryption.diff.unknown:
+  one: "{{.n}} изменённый объект не удалось расшифровать: возможно, он только перешифрован. Ключи добавляет --encryption-config."
+  few: "{{.n}} изменённых объекта не удалось расшифровать: возможно, они только перешифрованы. Ключи добавляет --encryption-config."
+  many: "{{.n}} изменённых объектов не удалось расшифровать: возможно, они только перешифрованы. Ключи добавляет --encryption-config."
+  other: "{{.n}} изменённого объекта не удалось расшифровать: возможно, они только перешифрованы. Ключи добавляет --encryption-config."
