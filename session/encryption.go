@@ -52,11 +52,6 @@ func feedAgent[I, R any](ctx context.Context, s *Session, f etcdops.Facts, node 
 	return queryAgent(ctx, s, f, node, q, do)
 }
 
-// locateKeyFile returns the path of a node's encryption configuration, which in a lab is below the node's root.
-func locateKeyFile(n etcdops.NodeFacts) string {
-	return path.Join(n.Root, strings.TrimPrefix(n.KeyFile, n.Root))
-}
-
 // CheckEncryption tries each API server's keys on samples of a snapshot or a database. The samples go to the nodes, and
 // only the outcome comes back.
 func (s site) CheckEncryption(ctx context.Context, f etcdops.Facts, source encryption.Location) encryption.Check {
@@ -99,8 +94,8 @@ func (s *Session) checkKeys(ctx context.Context, f etcdops.Facts, n etcdops.Node
 	if n.KeyFile == "" {
 		return encryption.Result{Problems: encryption.Config{}.ListProblems(samples)}, nil
 	}
-	r, err := feedAgent(ctx, s, f, n.Node, &protocol.CheckKeys{File: locateKeyFile(n)}, samples, keyLimits)
-	r.Location, r.Error = encryption.Location{Path: locateKeyFile(n)}, remote.OneLine(r.Error)
+	r, err := feedAgent(ctx, s, f, n.Node, &protocol.CheckKeys{File: n.LocateKeyFile()}, samples, keyLimits)
+	r.Location, r.Error = encryption.Location{Path: n.LocateKeyFile()}, remote.OneLine(r.Error)
 	return r, err
 }
 
@@ -144,7 +139,7 @@ func listBackupDirs(f etcdops.Facts, n etcdops.NodeFacts) []string {
 		dirs = append(dirs, path.Join(n.Root, dir))
 	}
 	if n.KeyFile != "" { // an edited file often has its predecessor beside it
-		dirs = append(dirs, path.Dir(locateKeyFile(n)))
+		dirs = append(dirs, path.Dir(n.LocateKeyFile()))
 	}
 	return slices.Compact(slices.Sorted(slices.Values(dirs)))
 }
@@ -165,7 +160,7 @@ func (s *Session) Decrypt(ctx context.Context, values map[string][]byte) (map[st
 		if n.KeyFile == "" {
 			continue
 		}
-		places := encryption.Places{Files: []string{locateKeyFile(n)}, Dirs: listBackupDirs(f, n)}
+		places := encryption.Places{Files: []string{n.LocateKeyFile()}, Dirs: listBackupDirs(f, n)}
 		found, err := feedAgent(ctx, s, f, n.Node, &protocol.Decrypt{Places: places}, left, decryptLimits)
 		errs = append(errs, err)
 		maps.Copy(decrypted, found)

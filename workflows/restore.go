@@ -130,6 +130,7 @@ func (pl *planner) replaceCluster(p *draft, all []string, b etcdops.Snapshot, fr
 	if from == chosen || from == answering {
 		p.Stage("prepare", msg.M("restore.stage.prepare"), restoreSteps{pl.Builder}.prepare(all, b)...)
 	}
+	p.Stage("encryption-stage", msg.M("restore.stage.encryption-stage"), stepkit.Encryption{Builder: pl.Builder}.Stage()...)
 	if !replaced {
 		apiOff()
 	}
@@ -153,6 +154,7 @@ func (pl *planner) replaceCluster(p *draft, all []string, b etcdops.Snapshot, fr
 	p.Stage("aside", msg.M("stage.aside"), stepkit.Each(all, pl.data.MoveAside)...)
 	p.Stage("place", msg.M("restore.stage.place"), stepkit.Each(all, restoreSteps{pl.Builder}.placeRestored)...)
 	p.Stage("env", msg.M("restore.stage.env"), pl.config.WriteRestoreEnv(all)...)
+	p.Stage("encryption-config", msg.M("restore.stage.encryption-config"), stepkit.Encryption{Builder: pl.Builder}.Install()...)
 	p.Stage("certs", msg.M("readdress.stage.certs"), pl.certs.IssueForNewAddresses(movedNodes(pl.In.Facts, pl.In.Verdict)...)...)
 	if moved := movedNodes(pl.In.Facts, pl.In.Verdict); len(moved) > 0 {
 		p.Stage("kube", msg.M("readdress.stage.kube"), pl.config.WriteKubeAddresses(api...)...)

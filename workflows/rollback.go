@@ -122,6 +122,7 @@ func rollback(pl *planner, r Request) (engine.Plan, error) {
 	p.Stage("address-certs", msg.M("rollback.stage.address-certs"), undo.revertAddressCerts()...)
 	p.Stage("kube", msg.M("rollback.stage.kube"), stepkit.Each(u.BegunOn(StepKube), undo.revertKubeAddresses)...)
 	p.Stage("address", msg.M("rollback.stage.address"), stepkit.Each(u.BegunOn(StepAddress), undo.revertPeerURLs)...)
+	p.Stage("encryption-config", msg.M("rollback.stage.encryption-config"), stepkit.Encryption(undo).Revert()...)
 	p.Stage("units", msg.M("rollback.stage.units"), units...)
 	p.Stage("api-list", msg.M("servers.stage.back"), stepkit.Each(query.Without(u.BegunOn(StepAPIEtcd), alone), undo.revertEndpoints)...)
 	p.Stage("api-on", msg.M("stage.api-on"), pl.api.Start(off)...)

@@ -150,7 +150,7 @@ func (pc planComparison) retoldNode(f etcdops.Facts, n, now etcdops.NodeFacts) e
 	n.Host.Kubeadm, n.Host.Hostname, n.Host.Addresses = now.Host.Kubeadm, now.Host.Hostname, now.Host.Addresses
 	// These are looked at only while a disk is full, or a clock is wrong.
 	n.Room.JournalDir, n.Time.Service = cmp.Or(now.Room.JournalDir, n.Room.JournalDir), cmp.Or(now.Time.Service, n.Time.Service)
-	n.Authorities = now.Authorities
+	n.Authorities, n.KeyFile = now.Authorities, now.KeyFile
 	n.Certs = pc.retoldCerts(n, now.Certs)
 	if written := api.apiEtcd(n.APIEtcd); !slices.Equal(now.APIEtcd, written) {
 		n.APIEtcd = now.APIEtcd

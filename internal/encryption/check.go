@@ -33,7 +33,7 @@ type Problem struct {
 type Result struct {
 	Location
 	// SHA256 is that of the file, so that a plan installs the very one that was tried.
-	SHA256 string `json:"sha256,omitempty"`
+	SHA256   string    `json:"sha256,omitempty"`
 	Problems []Problem `json:"problems,omitempty"`
 	// Error is why the file was not tried. If it is Invalid or Absent, an API server could not use it either.
 	Error   string `json:"error,omitempty"`

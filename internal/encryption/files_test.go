@@ -42,6 +42,17 @@ func TestFindBackups(t *testing.T) {
 	}
 }
 
+func TestReadTextReturnsOnlyTheCheckedConfig(t *testing.T) {
+	path := t.TempDir() + "/node.tar.gz"
+	et.WriteArchive(t, path, map[string]string{"a.yaml": et.Rotated, keyFile: et.Original})
+	if text, err := ReadText(t.Context(), path, sumText([]byte(et.Original))); string(text) != et.Original {
+		t.Errorf("got %q, %v", text, err)
+	}
+	if text, err := ReadText(t.Context(), path, sumText(nil)); text != nil || err == nil {
+		t.Errorf("for another checksum: got %q, %v", text, err)
+	}
+}
+
 func TestLoad(t *testing.T) {
 	dir := t.TempDir()
 	must(t, os.WriteFile(dir+"/plain", []byte(et.Original), 0o600))

@@ -75,7 +75,8 @@ func listKeyNames(sealed []history.Sealed) []string {
 // evaluateSamples reports what the nodes did with the samples. sealed serves for the nodes that did not try them.
 func evaluateSamples(f etcdops.Facts, sealed []history.Sealed) Result {
 	check, servers := f.Encryption, query.ListAPIServers(f)
-	if check.Fails() {
+	plan, installs := check.PlanInstallation()
+	if check.Fails() && !installs {
 		return BlockOverridable(joinLines(slices.Concat(describeFailures(check), adviseOnKeys(check))))
 	}
 	var reason string
@@ -86,6 +87,9 @@ func evaluateSamples(f etcdops.Facts, sealed []history.Sealed) Result {
 		}
 		return i >= 0 && check.Nodes[i].Error == ""
 	})
+	if installs {
+		return askToInstall(f, plan, untried)
+	}
 	if result, _ := findMissingName(untried, sealed); result.Status == engine.Block {
 		return result
 	}
@@ -96,6 +100,18 @@ func evaluateSamples(f etcdops.Facts, sealed []history.Sealed) Result {
 		return Pass(msg.M("guard.encryption-keys.open"))
 	}
 	return Pass(msg.M("guard.encryption-keys.decrypted", "keys", formatKeys(check.Keys)))
+}
+
+// askToInstall blocks until the operator agrees to the plan's replacing the config: a key may have been retired
+// because it had leaked. The phrase differs from the one that gives up the encrypted objects.
+func askToInstall(f etcdops.Facts, plan encryption.Installation, untried []etcdops.NodeFacts) Result {
+	lines := append(describeFailures(f.Encryption), msg.M("guard.encryption-keys.replace", "file", plan.From.String()))
+	if len(untried) > 0 {
+		lines = append(lines, msg.M("guard.encryption-keys.not-replaced", "nodes", query.NodeNames(etcdops.Facts{Nodes: untried})))
+	}
+	result := BlockOverridable(joinLines(lines))
+	result.Phrase = "replace-encryption-config " + f.Config.Cluster
+	return result
 }
 
 // describeDoubts returns what a check without a failure leaves unknown.

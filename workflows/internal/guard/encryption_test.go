@@ -33,8 +33,9 @@ func TestEncryptionKeysSayWhatIsWrongAndWhatToDo(t *testing.T) {
 		"only the backup decrypts": {
 			encryption.Check{Nodes: results{differs, differs}, Backups: results{backup}}, engine.Block,
 			"secrets (41) would be unreadable on a, b: /enc.yaml has a different key under the name key1 (aescbc).\n" +
-				"The right config is /b/node.tar.gz#etc/enc.yaml. Keep any current one",
+				"The right config is /b/node.tar.gz#etc/enc.yaml. If you override this check, the run installs it",
 		},
+		"and a node is unknown": {encryption.Check{Nodes: results{differs, {Error: "noexec"}}, Backups: results{backup}}, engine.Block, "on b could not be checked and stays"},
 		"another node decrypts": {encryption.Check{Nodes: results{good, lacks(key1, encryption.KeyShadowed)}}, engine.Block, "on b: /enc.yaml has two keys named key1"},
 		"no backup has the key": {encryption.Check{Nodes: results{differs, differs}}, engine.Block, "Key key1 (aescbc) was not found"},
 		"no file has every key": {
@@ -59,6 +60,9 @@ func TestEncryptionKeysSayWhatIsWrongAndWhatToDo(t *testing.T) {
 		got := guard.RequireEncryptionKeys(findReference).Evaluate(f, etcdops.Verdict{})
 		if text := msg.New("en").S(got.Reason); got.Status != c.status || got.Overridable != (c.status == engine.Block) || !strings.Contains(text, c.want) {
 			t.Errorf("%s: got %s: %s", name, got.Status, text)
+		}
+		if _, installs := f.Encryption.PlanInstallation(); installs != (got.Phrase != "") {
+			t.Errorf("%s: the phrase is %q", name, got.Phrase)
 		}
 		if text := msg.New("ru").S(got.Reason); strings.Contains(text, "<no value>") || strings.Contains(text, "guard.") {
 			t.Errorf("%s: in Russian: %s", name, text)
