@@ -1,4 +1,4 @@
-# kube-reload.sh check|restart ROOT NAME FILE…: makes the kubelet, or the static pod NAME, run with the files as they
+# kube-reload.sh check|restart ROOT NAME FILE…: makes the kubelet, or the static pod or unit NAME, run with the files as they
 # are now. check prints state=current where its process started after the last change of a file, stale where it started
 # before, exited where the kubelet waits to start it again, and otherwise absent. No manifest is moved, so a restart
 # that is interrupted leaves nothing behind.
@@ -15,8 +15,10 @@ for f in "$@"; do
 	if [ "$((changed + 2))" -gt "$after" ]; then after=$((changed + 2)); fi
 done
 
+is_unit() { [ "$name" = kubelet ] || [ "$(main_pid "$name.service")" != 0 ]; }
+
 find_pid() {
-	if [ "$name" = kubelet ]; then main_pid kubelet.service
+	if is_unit; then main_pid "$name.service"
 	else find_processes "$name" "$name.service" | awk '$1 == "pod" { print $2; exit }'; fi
 }
 
@@ -43,8 +45,8 @@ fi
 for _ in 1 2 3 4; do
 	if [ "$(date +%s)" -le "$after" ]; then sleep 1; fi
 done
-if [ "$name" = kubelet ]; then
-	systemctl restart kubelet || fail 'systemctl restart kubelet'
+if is_unit; then
+	systemctl restart "$name" || fail "systemctl restart $name"
 	echo 'result=restarted'
 	exit 0
 fi

@@ -83,7 +83,7 @@ func (sb Steps) Renew(nodes ...string) []engine.Step {
 func (sb Steps) replaceFiles(r planecheck.NodeRenewal) engine.Step {
 	s, show := stepkit.New(stepRenew, r.Node, remote.Change, "names", listNames(r)), showCerts(r)
 	s.Checks, s.Guards = sb.OnAll(r.Node, []remote.Command{show}), sb.GuardIdentity(r.Node)
-	if len(listFilesOf(r, kubelet)) > 0 { // A kubelet that exits over its certificate comes up with the new one, and starts etcd.
+	if len(listFilesOf(r, stepkit.Kubelet)) > 0 { // A kubelet that exits over its certificate comes up with the new one, and starts etcd.
 		s.Guards = append(s.Guards, sb.Guards(guard.RequireWAL([]string{r.Node}), guard.RequireSameHistory([]string{r.Node}))...)
 	}
 	for _, c := range r.Certs {

@@ -33,7 +33,7 @@ func (sb Steps) callAPI(r planecheck.NodeRenewal) engine.Step {
 	s.Checks = sb.OnAll(r.Node, []remote.Command{call, show})
 	s.Do = func(ctx context.Context, x *engine.Exec) error {
 		result := ""
-		err := live.Poll(ctx, x, verify.Timeout, pollInterval, s.Title, func(ctx context.Context) (bool, error) {
+		err := live.Poll(ctx, x, verify.Timeout, stepkit.ComponentPollInterval, s.Title, func(ctx context.Context) (bool, error) {
 			out, err := x.Run(ctx, r.Node, call)
 			if err == nil {
 				result = remote.OneLine(script.Answer(out.Stdout)["result"])
