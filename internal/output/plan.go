@@ -119,7 +119,7 @@ func commandText(c remote.Command, pr *msg.Printer) string {
 	if line := c.Line(); c.Summary == "" || !strings.Contains(line, "\n") {
 		return "$ " + remote.OneLine(line)
 	}
-	return "* " + remote.OneLine(c.ShortIn(pr.S))
+	return "* " + remote.OneLine(msg.Unmarked(c.ShortIn(pr.S)))
 }
 
 func writeGuards(b *strings.Builder, plan engine.Plan, pr *msg.Printer) {
