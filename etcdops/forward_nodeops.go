@@ -133,6 +133,7 @@ const (
 	ProcedureFixCause    = nodeops.ProcedureFixCause
 	ProcedureJoin        = nodeops.ProcedureJoin
 	ProcedureNone        = nodeops.ProcedureNone
+	ProcedurePostRestore = nodeops.ProcedurePostRestore
 	ProcedurePractice    = nodeops.ProcedurePractice
 	ProcedureReaddress   = nodeops.ProcedureReaddress
 	ProcedureRejoin      = nodeops.ProcedureRejoin

@@ -108,7 +108,7 @@ func (d *Desk) Plan(ctx context.Context, r backend.PlanRequest) (engine.Plan, er
 	if r.Procedure == etcdops.ProcedureRollback {
 		return d.PlanRollback(ctx, r.Run)
 	}
-	request := workflows.Request{Procedure: r.Procedure, Nodes: r.Nodes}
+	request := workflows.Request{Procedure: r.Procedure, Nodes: r.Nodes, DeleteNodes: r.DeleteNodes}
 	if r.Procedure != etcdops.ProcedureRemove { // there the nodes themselves are gone
 		request.Gone = r.Gone
 	}

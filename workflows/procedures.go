@@ -127,6 +127,11 @@ func procedures() []procedure {
 			guards:  func(in *planning.Input, nodes []string) []guard.Rule { return joinGuards(in, nodes[0]) },
 			again:   again{needless: noneBegun(StepRemove, StepAdd), right: joinRight},
 		},
+		{
+			name: etcdops.ProcedurePostRestore, build: postRestore, takes: always(30 * time.Second),
+			offered: postRestoreOffered, guards: postRestoreGuards,
+			again: again{right: postRestoreRight},
+		},
 		{name: etcdops.ProcedureRollback, build: rollback, takes: always(15 * time.Second)},
 		{name: etcdops.ProcedurePractice, build: practice, takes: always(30 * time.Second), again: replacing},
 	}, operatedProcedures()...)
@@ -201,7 +206,7 @@ func Plannable() []string {
 func Repairs() []string {
 	return slices.DeleteFunc(Plannable(), func(name string) bool {
 		p, _ := procedureOf(etcdops.Procedure(name))
-		return p.operated
+		return p.operated || p.name == etcdops.ProcedurePostRestore
 	})
 }
 

@@ -30,6 +30,7 @@ var planned = workflows.Plannable()
 type planFlags struct {
 	nodes     []string
 	gone      []string
+	deleted   []string
 	snapshots []string
 	overrides []string
 	cipher    string
@@ -45,7 +46,8 @@ func newPlan(p *program) *cobra.Command {
   novatui plan rejoin --node master-2 --out rejoin.json
   novatui plan restore --snapshot ./backups --out restore.json
   novatui plan restore --snapshot master-1:/tmp/etcd_snapshot.db.tar.gz -o script
-  novatui plan restore --snapshot /tmp/etcd.db --override 'restore-while-quorum=restore-while-quorum prod'`,
+  novatui plan restore --snapshot /tmp/etcd.db --override 'restore-while-quorum=restore-while-quorum prod'
+  novatui plan postrestore --delete-node worker-7 --out postrestore.json`,
 		ValidArgs: planned,
 		Args:      exactly(msg.M("usage.arg.procedure", "procedures", planned)),
 		PreRunE:   p.offerFormats("text", "json", "script"),
@@ -57,6 +59,7 @@ func newPlan(p *program) *cobra.Command {
 	cmd.Flags().StringSliceVar(&f.gone, "gone", nil, "help.flag.gone")
 	cmd.Flags().StringArrayVar(&f.snapshots, "snapshot", nil, "help.flag.snapshot")
 	cmd.Flags().StringArrayVar(&f.overrides, "override", nil, "help.flag.override")
+	cmd.Flags().StringSliceVar(&f.deleted, "delete-node", nil, "help.flag.delete-node")
 	cmd.Flags().StringVar(&f.cipher, "cipher", "", "help.flag.cipher")
 	cmd.Flags().StringVar(&f.out, "out", "", "help.flag.out")
 	_ = cmd.MarkFlagFilename("out", "json")
@@ -106,7 +109,7 @@ func (p *program) plan(cmd *cobra.Command, procedure string, f planFlags) error 
 	if blocked := runner.FindBlocking(plan, request.Overrides); len(blocked) > 0 {
 		switch p.format {
 		case "text":
-			err = output.WritePlan(p.stdout, plan, p.msgs())
+			err = output.WritePlan(p.stdout, plan, p.advicePrinter())
 		case "json":
 			err = output.WriteJSON(p.stdout, plan)
 		}
@@ -127,7 +130,7 @@ func (p *program) plan(cmd *cobra.Command, procedure string, f planFlags) error 
 	case "script":
 		return planscript.Write(p.stdout, plan, facts, s.Inventory().Nodes, p.msgs())
 	}
-	return output.WritePlan(p.stdout, plan, p.msgs())
+	return output.WritePlan(p.stdout, plan, p.advicePrinter())
 }
 
 // nodesMeant are the nodes that a procedure is asked for. One that acts on the whole cluster takes
@@ -165,11 +168,13 @@ func (p *program) applyCommand(f planFlags, cluster string) string {
 
 // planRequest checks the command line before anything is connected.
 func planRequest(cmd *cobra.Command, procedure string, f planFlags) (workflows.Request, error) {
-	r := workflows.Request{Procedure: etcdops.Procedure(procedure), Nodes: f.nodes, Gone: f.gone, Cipher: f.cipher}
+	r := workflows.Request{Procedure: etcdops.Procedure(procedure), Nodes: f.nodes, Gone: f.gone, Cipher: f.cipher, DeleteNodes: f.deleted}
 	scope, restores := workflows.ScopeOf(r.Procedure), r.Procedure == etcdops.ProcedureRestore
 	switch {
 	case !slices.Contains(planned, string(r.Procedure)):
 		return r, wrongUsage(msg.M("usage.unknown-procedure", "given", procedure), near(procedure, planned, oneOf(planned)))
+	case len(f.deleted) > 0 && r.Procedure != etcdops.ProcedurePostRestore:
+		return r, wrongUsage(msg.M("usage.delete-node"), msg.M("usage.hint.leave-out", "flags", "--delete-node"))
 	case scope != workflows.AllNodes && len(f.nodes) == 0:
 		return r, wrongUsage(msg.M("usage.needs-node", "procedure", procedure), msg.M("usage.hint.node"))
 	case scope == workflows.OneNode && len(f.nodes) > 1:

@@ -211,6 +211,12 @@ help.plan.long: |-
                data, even if it was restarted and no longer responds
     restore    restore the entire cluster from a snapshot; needs --snapshot
 
+  After a restore or salvage, optionally:
+
+    postrestore  restart the kubelets and any control-plane component older than
+                 the restore, delete the Nodes named with --delete-node, then
+                 create a Deployment, read the Secrets and wait for a ReplicaSet
+
   On OpenShift also:
 
     backup     save a snapshot with its manifests and keys

@@ -63,6 +63,8 @@ const (
 	ProcedureReaddress Procedure = "readdress"
 	// ProcedureRelieve applies the safe fixes for a full disk or a wrong clock.
 	ProcedureRelieve Procedure = "relieve"
+	// ProcedurePostRestore restarts what still caches the data from before a restore, and smoke-tests Kubernetes.
+	ProcedurePostRestore Procedure = "postrestore"
 	// ProcedureBackup runs OpenShift's script to save a snapshot with the files of the control plane.
 	ProcedureBackup Procedure = "backup"
 	// ProcedureEncrypt and ProcedureDecrypt switch OpenShift's encryption at rest on and off.

@@ -40,7 +40,7 @@ var (
 	passes  = guardtest.Expect[cluster](engine.Pass, false)
 
 	table = slices.Concat(membershipRows, restartRows, hostRows, reliefRows, identityRows, addressRows, certRows, defragRows,
-		joinRows, goneRows, snapshotRows, restoreRows, openShiftRows)
+		joinRows, goneRows, snapshotRows, restoreRows, postRestoreRows, openShiftRows)
 )
 
 func TestGuards(t *testing.T) {

@@ -28,6 +28,8 @@ type Request struct {
 	Bump int64 `json:"bump,omitempty"`
 	// Cipher is "aescbc" or "aesgcm", for an encryption; empty: the first.
 	Cipher string `json:"cipher,omitempty"`
+	// DeleteNodes are the Node objects that a postrestore deletes, by their names in Kubernetes.
+	DeleteNodes []string `json:"delete_nodes,omitempty"`
 	// Overrides are phrases typed for overridable blocks, by guard ID.
 	Overrides map[string]string `json:"overrides,omitempty"`
 }
