@@ -122,8 +122,8 @@ func (c *cluster) runOverriding(line string) (refusal, out string, err error) {
 	return refusal, out, err
 }
 
-// restoreOldKey restores the backup on the node, whose Secret is readable only with the backup's key.
-func restoreOldKey(c *cluster) error {
+// restoreAndRollBack goes to the backup's key and back. Each time, the Secret is readable only with the right one.
+func restoreAndRollBack(c *cluster) error {
 	c.t.Cleanup(c.searchForKeys)
 	snapshot, err := c.shell(node1, "echo -n "+filepath.Dir(backupPath)+"/*.db")
 	if err != nil {
@@ -135,6 +135,12 @@ func restoreOldKey(c *cluster) error {
 		return fmt.Errorf("planning the restore: %v\n%s\n%s", err, refusal, out)
 	}
 	if err := operatorRuns(apply[0] + " --debug")(c); err != nil {
+		return err
+	}
+	if err := waitUntilWorking(c); err != nil {
+		return err
+	}
+	if _, _, err := c.runOverriding(`novatui rollback "$(ls state/novatui/runs | tail -n 1)" --debug ` + apply[1]); err != nil {
 		return err
 	}
 	return waitUntilWorking(c)
@@ -191,7 +197,7 @@ var encryptionSituations = []situation{
 			on(rewriteSecrets), saveFullBackup,
 			on(writeProviders(provider("secretbox", "key2", newKey), provider("aesgcm", "key1", oldKey))), restartAPIServers,
 			on(rewriteSecrets), on(writeProviders(provider("secretbox", "key2", newKey))),
-			restartAPIServers, operatorRuns(readAcrossRotation), moveBackupToNode, restoreOldKey,
+			restartAPIServers, operatorRuns(readAcrossRotation), moveBackupToNode, restoreAndRollBack,
 		},
 		symptom: works,
 	},
