@@ -223,8 +223,9 @@ help.plan.long: |-
     encrypt    enable encryption at rest and wait until it completes
     decrypt    disable encryption at rest
 
-  A snapshot on this machine is uploaded by the run, and a directory stands for its
-  newest snapshot. An absolute path is looked for on the nodes first; @local:PATH is not.
+  The run uploads a snapshot from this machine, and a directory stands for its
+  newest snapshot. An absolute path is looked for on the nodes first, and
+  @local:PATH only on this machine.
 
   If a preflight check blocks the plan, the exit status is 3 and no file is written.
   Some checks can be overridden with the phrase shown in the error; others cannot.
