@@ -35,6 +35,8 @@ type Facts struct {
 	// HashRevision is the revision at which the nodes' Hash was taken; 0 when
 	// no common one could be asked for.
 	HashRevision int64 `json:"hash_revision"`
+	// FullBackup is the snapshot of the newest full backup on the operator's machine. Only blank nodes need one.
+	FullBackup string `json:"full_backup,omitempty"`
 	// Namespaces are those that etcd serves. They are read only where a verdict cannot tell whose Kubernetes that is.
 	Namespaces []Namespace `json:"namespaces,omitempty"`
 	// Kubernetes is what its parts say of themselves in etcd.

@@ -136,6 +136,7 @@ const (
 	ProcedurePostRestore = nodeops.ProcedurePostRestore
 	ProcedurePractice    = nodeops.ProcedurePractice
 	ProcedureReaddress   = nodeops.ProcedureReaddress
+	ProcedureRebuild     = nodeops.ProcedureRebuild
 	ProcedureRejoin      = nodeops.ProcedureRejoin
 	ProcedureRelieve     = nodeops.ProcedureRelieve
 	ProcedureRemove      = nodeops.ProcedureRemove

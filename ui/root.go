@@ -186,7 +186,7 @@ func (m *model) handle(t tea.Msg) tea.Cmd {
 		m.s.Overlays.Close(t.prompt)
 	case screens.PickFile:
 		if m.s.Top() == t.From {
-			return m.s.Push(snapshots.NewPicker(m.s))
+			return m.s.Push(snapshots.NewPicker(m.s, t.Rebuild || m.s.Facts.IsBlank()))
 		}
 	case screens.Leave:
 		m.leaving, m.back, m.reread, m.other = true, t.Back, t.Reread, t.Other

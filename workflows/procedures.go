@@ -122,6 +122,11 @@ func procedures() []procedure {
 			again: replacing,
 		},
 		{
+			name: etcdops.ProcedureRebuild, gone: true, build: rebuildCluster, takes: always(time.Minute),
+			offered: rebuildable, guards: rebuildGuards,
+			again: again{needless: quorumIsBack},
+		},
+		{
 			name: etcdops.ProcedureJoin, scope: OneNode, gone: true, build: join, takes: always(time.Minute),
 			offered: joinable,
 			guards:  func(in *planning.Input, nodes []string) []guard.Rule { return joinGuards(in, nodes[0]) },
@@ -206,7 +211,7 @@ func Plannable() []string {
 func Repairs() []string {
 	return slices.DeleteFunc(Plannable(), func(name string) bool {
 		p, _ := procedureOf(etcdops.Procedure(name))
-		return p.operated || p.name == etcdops.ProcedurePostRestore
+		return p.operated || p.name == etcdops.ProcedurePostRestore || p.name == etcdops.ProcedureRebuild
 	})
 }
 
@@ -266,7 +271,10 @@ func replaceRight(in *planning.Input, all []string, j journalled) []guard.Rule {
 	return rules
 }
 
-func rejoinRight(_ *planning.Input, nodes []string, j journalled) []guard.Rule {
+func rejoinRight(in *planning.Input, nodes []string, j journalled) []guard.Rule {
+	if in.Rebuild != nil {
+		return rebuildMemberGuards(in, in.Request.Nodes[0])
+	}
 	rules := []guard.Rule{guard.RequireQuorumAfterRemoval(nodes[0]), guard.RequireNoPendingMember(nodes[0]), guard.RequireEnvEffective(nodes), guard.RequireJoinFlags(nodes[0]), guard.RequireCompatibleVersions(), guard.RequireValidCerts(nodes)}
 	if !j.begun(StepStop, "") {
 		rules = append(rules, guard.RequireUnhealthy(nodes[0]), guard.RequireDataCause(nodes[0]))

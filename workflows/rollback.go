@@ -35,7 +35,7 @@ func Rollback(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Verdict
 	r.Overrides = nil
 	r.Tag = stored.Tag
 	u := &planning.UndoneRun{
-		Run: state.Run, Request: r, Title: stored.Title, Facts: o.Before.Facts, Verdict: o.Before.Verdict,
+		Run: state.Run, Request: r, Title: stored.Title, Facts: o.input().Facts, Verdict: o.Before.Verdict, Rebuild: o.Before.Rebuild,
 		Begun: engine.Changing(stored, state), Joined: state.Values[planning.SlotCluster],
 		Done: state.Outcome == engine.OutcomeDone, Seq: state.LastSeq,
 	}
@@ -83,6 +83,9 @@ func rollback(pl *planner, r Request) (engine.Plan, error) {
 	u := pl.In.Undone
 	if u == nil {
 		return engine.Plan{}, badRequest(msg.M("request.rollback"))
+	}
+	if u.Rebuild != nil {
+		return rollbackRebuild(pl, r)
 	}
 	p := pl.newRollback(r)
 	p.Guards(rollbackGuards(pl.In)...)

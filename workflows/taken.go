@@ -43,6 +43,9 @@ type planComparison struct{ in *planning.Input }
 // unlike says where the run would do anything else than one that is planned for what the nodes
 // show now; zero where it would not.
 func (pc planComparison) unlike(f etcdops.Facts, unseen []string) msg.Msg {
+	if pc.in.Rebuild != nil { // Blank nodes show nothing to compare it with.
+		return msg.M("guard.run-known.rebuild")
+	}
 	would, err := stepsOf(pc.in.Stored, pc.in.Request)
 	if err != nil {
 		return msg.M("guard.run-known.other", "why", engine.Explain(err))

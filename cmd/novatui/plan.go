@@ -169,7 +169,7 @@ func (p *program) applyCommand(f planFlags, cluster string) string {
 // planRequest checks the command line before anything is connected.
 func planRequest(cmd *cobra.Command, procedure string, f planFlags) (workflows.Request, error) {
 	r := workflows.Request{Procedure: etcdops.Procedure(procedure), Nodes: f.nodes, Gone: f.gone, Cipher: f.cipher, DeleteNodes: f.deleted}
-	scope, restores := workflows.ScopeOf(r.Procedure), r.Procedure == etcdops.ProcedureRestore
+	scope, restores := workflows.ScopeOf(r.Procedure), r.Procedure == etcdops.ProcedureRestore || r.Procedure == etcdops.ProcedureRebuild
 	switch {
 	case !slices.Contains(planned, string(r.Procedure)):
 		return r, wrongUsage(msg.M("usage.unknown-procedure", "given", procedure), near(procedure, planned, oneOf(planned)))
@@ -190,6 +190,9 @@ func planRequest(cmd *cobra.Command, procedure string, f planFlags) (workflows.R
 		ref, err := parseSnapshot(s)
 		if err != nil {
 			return r, err
+		}
+		if r.Procedure == etcdops.ProcedureRebuild && ref.Node == "" { // Blank nodes have no backup.
+			ref.Node = etcdops.LocalNode
 		}
 		r.Snapshots = append(r.Snapshots, ref)
 	}

@@ -256,7 +256,7 @@ func (c *Choose) Keys() keys.Map {
 	}
 	m := keys.Map{{Action: keys.Enter, Help: enter, Foot: true}}
 	if c.s.offersFiles() {
-		needed := a.Procedure == etcdops.ProcedureRestore || c.s.Verdict.Recommended.LacksSnapshot
+		needed := a.Procedure == etcdops.ProcedureRestore || c.s.Facts.IsBlank() || c.s.Verdict.Recommended.LacksSnapshot
 		m = append(m, keys.Binding{Action: keys.File, Help: "ui.key.file", Foot: needed})
 	}
 	if c.pane == 1 {
@@ -387,6 +387,8 @@ func (c *Choose) enter(a backend.Assessed) tea.Cmd {
 	case a.Procedure == etcdops.ProcedureRestore && len(c.snapshots) == 0:
 		c.s.Flash(msg.M("ui.choose.nosnapshot"))
 		return nil
+	case a.Procedure == etcdops.ProcedureRebuild && c.s.Facts.FullBackup == "" && c.s.offersFiles():
+		return c.s.pickFile(true)
 	case c.towardsSnapshots(a):
 		c.on, c.pane = a.Procedure, 2
 		return nil
@@ -400,6 +402,8 @@ func (c *Choose) enter(a backend.Assessed) tea.Cmd {
 	if a.Procedure == etcdops.ProcedureRestore {
 		snap := c.snapshots[c.snapAt]
 		req.Snapshot, req.SnapshotNode = snap.Path, snap.Node
+	} else if a.Procedure == etcdops.ProcedureRebuild {
+		req.Snapshot, req.SnapshotNode = c.s.Facts.FullBackup, etcdops.LocalNode
 	}
 	c.asked++
 	c.planning = c.asked

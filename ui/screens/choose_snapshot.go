@@ -20,11 +20,17 @@ import (
 )
 
 // PickFile asks the root model for the file picker, which is in a package above this one.
-type PickFile struct{ From Screen }
+type PickFile struct {
+	From Screen
+	// Rebuild asks for a full backup, also where only one node is blank.
+	Rebuild bool
+}
 
 // PickFile opens the picker of a backup on this machine.
-func (s *Session) PickFile() tea.Cmd {
-	m := PickFile{From: s.Top()}
+func (s *Session) PickFile() tea.Cmd { return s.pickFile(false) }
+
+func (s *Session) pickFile(rebuild bool) tea.Cmd {
+	m := PickFile{From: s.Top(), Rebuild: rebuild}
 	return func() tea.Msg { return m }
 }
 

@@ -210,6 +210,7 @@ help.plan.long: |-
     salvage    after quorum loss, rebuild from the surviving member with the newest
                data, even if it was restarted and no longer responds
     restore    restore the entire cluster from a snapshot; needs --snapshot
+    rebuild    set up reinstalled nodes from a full backup; needs --snapshot
 
   After a restore or salvage, optionally:
 

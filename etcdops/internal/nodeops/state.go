@@ -70,6 +70,8 @@ const (
 	// ProcedureEncrypt and ProcedureDecrypt switch OpenShift's encryption at rest on and off.
 	ProcedureEncrypt Procedure = "encrypt"
 	ProcedureDecrypt Procedure = "decrypt"
+	// ProcedureRebuild sets up blank nodes from a full backup.
+	ProcedureRebuild Procedure = "rebuild"
 	// ProcedureRollback undoes a run of another procedure.
 	ProcedureRollback Procedure = "rollback"
 	// ProcedurePractice renames the data directories of a healthy cluster and runs it on a copy that a drill may break.

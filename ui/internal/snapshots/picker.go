@@ -25,10 +25,10 @@ import (
 // The file picker of Bubbles does not fit: it takes no typed path, prints names unescaped, and reads the disk in View,
 // where a share that does not respond would freeze the wizard.
 type picker struct {
-	s     *screens.Session
-	files snapshotview.Files
-	gone  []string // as in backend.PlanRequest
-	path  overlay.Editor
+	s       *screens.Session
+	files   snapshotview.Files
+	request backend.PlanRequest // without its snapshot
+	path    overlay.Editor
 
 	dir     string // that entries and listErr are about, as it was typed
 	entries []snapshotview.Entry
@@ -41,10 +41,13 @@ type picker struct {
 }
 
 // NewPicker returns the screen. The session's backend must be a snapshotview.Files.
-func NewPicker(s *screens.Session) screens.Screen {
-	p := &picker{s: s, files: s.Back.(snapshotview.Files)}
-	if at := slices.IndexFunc(s.Assessed, func(a backend.Assessed) bool { return a.Procedure == etcdops.ProcedureRestore }); at >= 0 {
-		p.gone = s.Assessed[at].Gone
+func NewPicker(s *screens.Session, rebuild bool) screens.Screen {
+	p := &picker{s: s, files: s.Back.(snapshotview.Files), request: backend.PlanRequest{Procedure: etcdops.ProcedureRestore}}
+	if rebuild {
+		p.request.Procedure = etcdops.ProcedureRebuild
+	}
+	if at := slices.IndexFunc(s.Assessed, func(a backend.Assessed) bool { return a.Procedure == p.request.Procedure }); at >= 0 {
+		p.request.Gone = s.Assessed[at].Gone
 	}
 	if dir, err := os.Getwd(); err == nil {
 		p.path.Set(withSlash(dir))
@@ -63,13 +66,19 @@ func expandHome(path string) string {
 }
 
 func (*picker) Step() screens.Step          { return screens.StepChoose }
-func (*picker) About() msg.Msg              { return msg.M("ui.picker.title") }
 func (*picker) Coach() msg.Msg              { return msg.Msg{} }
 func (*picker) Place() msg.Msg              { return msg.Msg{} }
 func (*picker) Typing() bool                { return true }
 func (p *picker) Init() tea.Cmd             { return p.loadDirectory() }
 func (p *picker) TypingKeys() keys.Map      { return p.Keys() }
 func (p *picker) split() (dir, name string) { return filepath.Split(p.path.Value()) }
+
+func (p *picker) About() msg.Msg {
+	if p.request.Procedure == etcdops.ProcedureRebuild {
+		return msg.M("ui.picker.title.rebuild")
+	}
+	return msg.M("ui.picker.title")
+}
 
 func (p *picker) Keys() keys.Map {
 	if p.planJob != nil {
@@ -218,7 +227,8 @@ func (p *picker) findSelected() (snapshotview.Entry, bool) {
 
 // planRestore opens the review of a restore from a file or a directory.
 func (p *picker) planRestore(path string) (cmd tea.Cmd) {
-	request := backend.PlanRequest{Procedure: etcdops.ProcedureRestore, Gone: p.gone, Snapshot: expandHome(path), SnapshotNode: etcdops.LocalNode}
+	request := p.request
+	request.Snapshot, request.SnapshotNode = expandHome(path), etcdops.LocalNode
 	p.planErr = nil
 	p.planJob, cmd = newJob(p.s, msg.M("ui.picker.planning"), func(ctx context.Context) apply {
 		plan, err := p.s.Back.Plan(ctx, request)

@@ -22,7 +22,7 @@ func (p *picker) Lines(w, h int) []string {
 	const borders, pathAndRule = 2, 2
 	p.page = max(1, h-len(status)-borders-pathAndRule)
 	panel := widget.Panel{
-		Title: p.s.P.T("ui.picker.title"), Focused: true, Note: t.S(theme.Dim, formatPosition(p.at, len(rows), p.page)+p.s.P.T("ui.picker.hint")),
+		Title: p.s.P.S(p.About()), Focused: true, Note: t.S(theme.Dim, formatPosition(p.at, len(rows), p.page)+p.s.P.T("ui.picker.hint")),
 		Lines: []string{label + p.path.View(t.Glyph(theme.Caret), inner-text.Width(label)), t.Line(inner)},
 	}
 	top := findTop(p.at, len(rows), p.page)

@@ -24,6 +24,14 @@ func swapNames(c *cluster) {
 
 var identityRows = []testRow{
 	{
+		Func: "RequireSameMachine", ID: "same-machine",
+		Rule: func(*cluster) guard.Rule { return guard.RequireSameMachine(newCluster().Facts, targets) },
+		Cases: []testCase{
+			refuses("reinstalled again", "identity.machine", func(c *cluster) { c.node().Host.MachineID = "other" }),
+			passes("no config", "same-machine.pass", func(c *cluster) { c.node().Env.Exists = false }),
+		},
+	},
+	{
 		Func: "RequireIdentity", ID: "identity",
 		Rule: func(c *cluster) guard.Rule { return requireIdentity(c) },
 		Cases: []testCase{
