@@ -11,6 +11,9 @@ import (
 // findFullBackup returns the snapshot of the newest full backup that this machine has saved of the cluster whose nodes
 // are blank now, or "". The cluster is known by its name or, without a cluster file, by its addresses.
 func (s *Session) findFullBackup(f etcdops.Facts) string {
+	if found := fullbackup.FindNewest(s.FullBackups, s.cluster.Name); found != "" {
+		return found
+	}
 	for _, saved := range s.listLocalBackups().Saved {
 		ours := saved.Cluster == s.cluster.Name || slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool {
 			return slices.ContainsFunc(etcdops.HostsOf(saved.Snapshot.PeerURLs), n.HasAddress)

@@ -49,6 +49,8 @@ type Options struct {
 	Waits func(why msg.Msg)
 	// PassOver is the tag of a run of which no look sees what it has laid aside: see etcdops.Collector.
 	PassOver string
+	// FullBackups is a directory to look in for a full backup, before those that are remembered.
+	FullBackups string
 	// Version and OnEvent are for the engine: see there.
 	Version string
 	OnEvent func(engine.Event)

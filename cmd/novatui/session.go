@@ -55,7 +55,7 @@ func (p *program) sessionWith(cluster inventory.Cluster, o ssh.Options) *session
 	training := p.training
 	return session.New(cluster, session.Options{
 		SSH: o, Dirs: p.stateDir(), Led: p.ledBy(), Whole: p.whole, Joined: func(nodes string) { p.flags.nodes = nodes },
-		PassOver: training.HiddenTag(), Etcd: p.etcdCredentials(),
+		PassOver: training.HiddenTag(), FullBackups: training.BackupDir(), Etcd: p.etcdCredentials(),
 		Words: p.msgs, Version: currentVersion().Version, Log: p.logger(),
 		OnEvent: func(e engine.Event) {
 			if onEvent != nil {

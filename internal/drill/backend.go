@@ -3,6 +3,7 @@ package drill
 import (
 	"context"
 	"errors"
+	"path/filepath"
 	"slices"
 	"sync"
 	"time"
@@ -49,6 +50,14 @@ func (t *Training) HiddenTag() string {
 		return ""
 	}
 	return t.State.Machines.Tag
+}
+
+// BackupDir returns where the drill's lab keeps its full backups, or "". A trainee cannot pick files on this machine.
+func (t *Training) BackupDir() string {
+	if t == nil || t.State.Lab == "" {
+		return ""
+	}
+	return filepath.Join(t.State.Lab, lab.BackupDir)
 }
 
 // Backend is the wizard's backend. During a drill it also grades, and refuses to work on a cluster whose drill has

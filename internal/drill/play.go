@@ -224,7 +224,7 @@ func chooseRepair(s drills.Scenario, v etcdops.Verdict, assessed []backend.Asses
 			}
 		}
 	}
-	if r.Procedure == etcdops.ProcedureRestore {
+	if r.Procedure == etcdops.ProcedureRestore || r.Procedure == etcdops.ProcedureRebuild {
 		r.SnapshotNode, r.Snapshot, _ = strings.Cut(v.Recommended.Snapshot, ":")
 	}
 	if workflows.ScopeOf(r.Procedure) == workflows.OneNode && len(r.Nodes) > 1 {
