@@ -173,7 +173,11 @@ func prepareRebuild(ctx context.Context, site Site, stored Stored, r Request, kn
 		return stored, err
 	}
 	source := stored.Snapshots[0]
-	backup, err := fullbackup.Read(source.File())
+	var roots []string
+	for _, n := range stored.Facts.Nodes {
+		roots = append(roots, n.Root)
+	}
+	backup, err := fullbackup.Read(source.File(), roots...)
 	if err != nil {
 		return stored, err
 	}

@@ -31,8 +31,9 @@ type Backup struct {
 	Other string `json:"other,omitempty"`
 }
 
-// Read describes the archives beside a snapshot. What is wrong with one of them is in its Node.Problem.
-func Read(snapshot string) (Backup, error) {
+// Read describes the archives beside a snapshot. What is wrong with one of them is in its Node.Problem. roots
+// are those of the cluster's nodes that have one (remote.Node.Root).
+func Read(snapshot string, roots ...string) (Backup, error) {
 	b, dir := Backup{Snapshot: snapshot}, filepath.Dir(snapshot)
 	names, err := listDir(dir)
 	if err != nil {
@@ -43,7 +44,7 @@ func Read(snapshot string) (Backup, error) {
 		if len(b.Nodes) == maxNodes {
 			break
 		}
-		n, _ := readNode(filepath.Join(dir, name))
+		n, _ := readNode(filepath.Join(dir, name), roots...)
 		n.Name = remote.OneLine(strings.TrimSuffix(strings.TrimPrefix(name, prefix), archiveSuffix))
 		b.Nodes = append(b.Nodes, n)
 	}

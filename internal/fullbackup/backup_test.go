@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/remote/script/scripttest"
 )
 
@@ -204,5 +205,23 @@ func TestInstallAndRemove(t *testing.T) {
 	expect(0, "check-removed")
 	if _, err := os.Stat(root + HeldDir + "/etcd.yaml"); err == nil || scripttest.Read(t, root+kubeletConfig) != "the package's" {
 		t.Error("the manifest is still there, or the old config is not back")
+	}
+}
+
+// TestReadUnitBelowRoot: a lab's node has its root in every path of its config, but not in its archive.
+func TestReadUnitBelowRoot(t *testing.T) {
+	const root = "/tmp/lab/m1"
+	rooted := unitFiles()
+	for name, content := range rooted {
+		rooted[name] = strings.NewReplacer("=/", "="+root+"/", "=-/", "=-"+root+"/").Replace(content)
+	}
+	archive := readBackup(t, rooted.pack()).Nodes[0].Archive
+	n, _ := readNode(archive, "", "/tmp/lab/m", root)
+	if _, err := n.ReadBundle(); err != nil || len(n.Files) != 4 || n.Env().DataDir() != "/var/lib/etcd" {
+		t.Fatalf("files %v, data in %s: %v", n.Files, n.Env().DataDir(), err)
+	}
+	env := Target{From: n}.assume(etcdops.NodeFacts{Root: root}).Env
+	if env.Path != root+"/etc/etcd.env" || env.DataDir() != root+"/var/lib/etcd" || n.Env().DataDir() != "/var/lib/etcd" {
+		t.Errorf("a plan assumes %s, with data in %s", env.Path, env.DataDir())
 	}
 }

@@ -45,6 +45,8 @@ type Node struct {
 	// Name is the node's name in the archive's file name.
 	Name    string `json:"name"`
 	Archive string `json:"archive"`
+	// Root is the node's root directory, as in a lab. Its config has it in every path; the paths here do not.
+	Root string `json:"root,omitempty"`
 	// Problem is why no node can be rebuilt from it. The other fields may be empty then.
 	Problem msg.Msg `json:"problem,omitzero"`
 	// Shared means that another user could have written the archive.
@@ -136,7 +138,7 @@ func (n Node) ListPorts() (ports []string) {
 
 // ReadBundle returns what the node is sent. It has private keys.
 func (n Node) ReadBundle() ([]byte, error) {
-	now, bundle := readNode(n.Archive)
+	now, bundle := readNode(n.Archive, n.Root)
 	switch {
 	case !now.Problem.Zero():
 		return nil, msg.Error{Msg: now.Problem}
@@ -146,12 +148,12 @@ func (n Node) ReadBundle() ([]byte, error) {
 	return bundle, nil
 }
 
-func readNode(file string) (Node, []byte) {
+func readNode(file string, roots ...string) (Node, []byte) {
 	a, shared, err := openArchive(file)
 	if err != nil {
 		return Node{Archive: file, Problem: explainUnreadable(file, err)}, nil
 	}
-	n, bundle := describeNode(a, file)
+	n, bundle := describeNode(a, file, roots...)
 	n.Shared = shared
 	return n, bundle
 }
@@ -160,11 +162,11 @@ func explainUnreadable(file string, err error) msg.Msg {
 	return msg.M("rebuild.archive.unreadable", "path", file, "why", remote.OneLine(err.Error()))
 }
 
-func describeNode(a archive, file string) (Node, []byte) {
+func describeNode(a archive, file string, roots ...string) (Node, []byte) {
 	n, pods := Node{Archive: file}, a.readPods()
 	var used, wanted []string
 	if _, isPod := pods[locateManifest("etcd")]; !isPod {
-		used, wanted = n.readUnit(a)
+		used, wanted = n.readUnit(a, roots)
 	}
 	if n.Problem.Zero() {
 		n.Problem = a.checkComplete(pods, n)

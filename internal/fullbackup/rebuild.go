@@ -6,8 +6,10 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
+	"maps"
 	"net"
 	"net/url"
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -104,7 +106,12 @@ func (r Rebuild) Assume(f etcdops.Facts) etcdops.Facts {
 func (t Target) assume(n etcdops.NodeFacts) etcdops.NodeFacts {
 	masked := etcdops.ServiceFacts{State: etcdops.ServiceStopped, Held: true, HeldByUs: true, SinceSeconds: -1}
 	n.Env, n.Data, n.WAL = t.From.Env(), t.Survey.Data, t.Survey.WAL
-	n.Env.Path = n.Root + n.Env.Path
+	n.Env.Path, n.Env.Values = n.Root+n.Env.Path, maps.Clone(n.Env.Values)
+	for name, value := range n.Env.Values {
+		if path.IsAbs(value) {
+			n.Env.Values[name] = n.Root + value
+		}
+	}
 	if t.From.HasPods() {
 		n.API, n.APIServer = masked, etcdops.APIServerPod
 	}

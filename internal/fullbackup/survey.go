@@ -70,7 +70,7 @@ func runSurvey(ctx context.Context, conns etcdops.Conns, t Target, root string) 
 	if err != nil {
 		return Survey{}, fmt.Errorf("inspecting %s: %w", t.Node, err)
 	}
-	return parseSurvey(answers, t.From), nil
+	return parseSurvey(answers, t.From, root), nil
 }
 
 func (n Node) listImages() []string { return sortUnique(slices.Collect(maps.Values(n.Images))) }
@@ -98,7 +98,7 @@ func (n Node) listSurveyItems() (items []string) {
 	return items
 }
 
-func parseSurvey(answers map[string]string, from Node) Survey {
+func parseSurvey(answers map[string]string, from Node, root string) Survey {
 	for key, value := range answers {
 		answers[key] = remote.OneLine(value)
 	}
@@ -109,7 +109,7 @@ func parseSurvey(answers map[string]string, from Node) Survey {
 		KubeletEnabled: answers["unit"] == "enabled", KubeletActive: strings.HasPrefix(answers["active"], "activ"),
 		HasCrictl: answers["crictl"] == "yes", Manifest: answers["manifest"], HasSwap: strings.Trim(answers["swap"], "0") != "",
 		Ports: sortUnique(strings.Fields(answers["ports"])), Resolved: map[string][]string{},
-		Data: parseDir(answers, from.Env().DataDir()), WAL: parseDir(answers, from.Env().WALDir()),
+		Data: parseDir(answers, root, from.Env().DataDir()), WAL: parseDir(answers, root, from.Env().WALDir()),
 		MissingImages: listMissing("image", from.listImages()), MissingFiles: listMissing("file", from.Needs),
 		MissingUsers: listMissing("user", from.Users), MissingGroups: listMissing("group", from.Groups),
 	}
@@ -128,14 +128,14 @@ func parseSurvey(answers map[string]string, from Node) Survey {
 	return s
 }
 
-func parseDir(answers map[string]string, dir string) etcdops.DirFacts {
+func parseDir(answers map[string]string, root, dir string) etcdops.DirFacts {
 	if dir == "" {
 		return etcdops.DirFacts{}
 	}
 	key := "dir:" + dir
 	state := answers[key]
-	d := etcdops.DirFacts{Path: dir, Exists: state != "absent", MountPoint: state == "mount", Empty: state == "mount" || state == "empty", FreeInodes: -1}
-	if resolved := answers[key+":real"]; resolved != path.Clean(dir) {
+	d := etcdops.DirFacts{Path: root + dir, Exists: state != "absent", MountPoint: state == "mount", Empty: state == "mount" || state == "empty", FreeInodes: -1}
+	if resolved := answers[key+":real"]; resolved != path.Clean(d.Path) {
 		d.Real = resolved
 	}
 	if kib, err := strconv.ParseUint(answers[key+":free"], 10, 50); err == nil {

@@ -29,7 +29,7 @@ var (
 
 // readUnit fills in the unit of etcd and its config. It returns the files that etcd cannot start without, and the
 // others that belong to it.
-func (n *Node) readUnit(a archive) (used, wanted []string) {
+func (n *Node) readUnit(a archive, roots []string) (used, wanted []string) {
 	hasFlags := false
 	n.Etcd = map[string]string{}
 	for _, name := range sortKeys(a) {
@@ -40,7 +40,7 @@ func (n *Node) readUnit(a archive) (used, wanted []string) {
 		n.Unit.Name, used = m[1], append(used, name)
 		text := strings.ReplaceAll(string(a.readFile(name)), "\\\n", " ")
 		for _, setting := range unitSetting.FindAllStringSubmatch(text, -1) {
-			switch value := setting[2]; setting[1] {
+			switch value := n.trimRoot(setting[2], roots); setting[1] {
 			case "User":
 				n.Unit.User = value
 			case "ExecStart":
@@ -59,6 +59,8 @@ func (n *Node) readUnit(a archive) (used, wanted []string) {
 		n.Problem = msg.M("rebuild.archive.unit", "path", n.Archive, "unit", n.Unit.Name)
 	}
 	for name, value := range n.Etcd {
+		value = n.trimRoot(value, roots)
+		n.Etcd[name] = value
 		if strings.HasSuffix(name, "_FILE") && path.IsAbs(value) {
 			used = append(used, value)
 		}
@@ -67,6 +69,17 @@ func (n *Node) readUnit(a archive) (used, wanted []string) {
 		}
 	}
 	return append(used, n.Unit.Program, n.Unit.EnvFile), wanted
+}
+
+// trimRoot returns a path of the node's config as the archive names it, and records the root that it was below.
+func (n *Node) trimRoot(name string, roots []string) string {
+	for _, root := range roots {
+		if root != "" && isBelow(name, root) {
+			n.Root = root
+			return strings.TrimPrefix(name, root)
+		}
+	}
+	return name
 }
 
 func (n *Node) readEnvFile(a archive, name string) {
