@@ -96,7 +96,7 @@ type FollowUp struct {
 // postrestore cannot run.
 func (o Opened) FollowUp(f etcdops.Facts, v etcdops.Verdict) FollowUp {
 	procedure := o.Request.Procedure
-	restored := procedure == etcdops.ProcedureRestore || procedure == etcdops.ProcedureSalvage
+	restored := procedure == etcdops.ProcedureRestore || procedure == etcdops.ProcedureSalvage || procedure == etcdops.ProcedureRebuild
 	if !restored && procedure != etcdops.ProcedurePostRestore || !canPostRestore(f, v) {
 		return FollowUp{}
 	}
