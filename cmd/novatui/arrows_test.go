@@ -16,12 +16,12 @@ const module = "github.com/novatui/novatui"
 // the reasons. Programs (cmd, e2e, docs) may import everything.
 // A folder stands for the packages below it too.
 var arrows = map[string][]string{
-	"session":              {"internal/monitor", "internal/runhistory", "internal/debuglog", "internal/agent/agentfile", "internal/agent/protocol", "ui/backend", "report", "workflows", "workflows/engine", "workflows/onnodes", "etcdops", "etcdops/diagnosis", "etcdops/history", "etcdops/objects", "inventory", "remote", "remote/ssh", "internal/encryption", "remote/script"},
+	"session":              {"internal/monitor", "internal/runhistory", "internal/debuglog", "internal/agent/agentfile", "internal/agent/protocol", "ui/backend", "report", "workflows", "workflows/engine", "workflows/onnodes", "etcdops", "etcdops/diagnosis", "etcdops/history", "etcdops/objects", "inventory", "remote", "remote/ssh", "internal/encryption", "remote/script", "internal/fullbackup"},
 	"report":               {"workflows", "workflows/engine", "etcdops", "inventory", "remote"},
 	"drills":               {"internal/textfile"},
 	"drills/staging":       {"drills", "etcdops", "remote", "remote/script"},
 	"ui":                   {"internal/wordwrap", "internal/monitor", "internal/runhistory", "ui", "drills", "report", "workflows", "workflows/engine", "etcdops", "etcdops/history", "etcdops/objects", "assets", "internal/snapshotview"},
-	"workflows":            {"workflows/internal/live", "workflows/internal/planning", "workflows/internal/stepkit", "workflows/internal/verify", "workflows/internal/guard", "workflows/internal/query", "workflows/engine", "etcdops", "etcdops/diagnosis", "etcdops/history", "etcdops/objects", "remote", "remote/script", "internal/encryption", "internal/planecheck", "workflows/internal/kubecerts", "workflows/internal/postrestore"},
+	"workflows":            {"workflows/internal/live", "workflows/internal/planning", "workflows/internal/stepkit", "workflows/internal/verify", "workflows/internal/guard", "workflows/internal/query", "workflows/engine", "etcdops", "etcdops/diagnosis", "etcdops/history", "etcdops/objects", "remote", "remote/script", "internal/encryption", "internal/planecheck", "workflows/internal/kubecerts", "workflows/internal/postrestore", "internal/fullbackup", "workflows/internal/rebuild"},
 	"workflows/engine":     {"workflows/onnodes", "remote"},
 	"workflows/onnodes":    {"remote", "remote/script"},
 	"etcdops":              {"etcdops/internal/nodeops", "etcdops/internal/etcdconf", "internal/agent/protocol", "internal/starvault", "internal/controlplane", "internal/backupfile", "etcdops/history", "etcdops/objects", "remote", "remote/script", "internal/encryption"},
@@ -66,12 +66,13 @@ var arrows = map[string][]string{
 	"internal/runner":     {"internal/output", "internal/clierr", "session", "report", "workflows", "workflows/engine", "etcdops", "remote"},
 	"internal/clierr":     {},
 	"internal/backup":     {"internal/starvault", "internal/vaultsnapshot", "internal/novabackup", "internal/output", "internal/clierr", "internal/backupfile", "session", "workflows/engine", "etcdops", "etcdops/history", "etcdops/kopia", "remote", "workflows"},
-	"internal/rehearsal":  {"internal/backup", "internal/drill", "internal/output", "internal/clierr", "lab", "session", "workflows", "workflows/engine", "etcdops", "etcdops/history", "etcdops/objects"},
+	"internal/rehearsal":  {"internal/backup", "internal/drill", "internal/output", "internal/clierr", "lab", "session", "workflows", "workflows/engine", "etcdops", "etcdops/history", "etcdops/objects", "internal/fullbackup"},
 	"internal/drill":      {"internal/runner", "inventory", "internal/output", "internal/clierr", "drills", "drills/staging", "lab", "session", "ui/backend", "workflows", "workflows/engine", "etcdops", "etcdops/objects", "remote", "assets", "internal/drilltask"},
 	"internal/classroom":  {"internal/drill", "internal/output", "internal/clierr", "drills", "lab", "lab/etcdnode", "session", "ui", "ui/backend", "ui/text", "workflows/engine", "remote"},
 	"internal/drilltask":  {"drills", "lab", "lab/control", "remote"},
 	"internal/encryption": {"etcdops/history", "internal/backupfile", "internal/kubeobject", "internal/textfile"},
 	"internal/keyring":    {"etcdops/history", "etcdops/objects", "internal/clierr", "internal/encryption", "remote", "session"},
+	"internal/fullbackup": {"etcdops", "remote", "remote/script"},
 	// StarVault, and the audit trail.
 	"internal/starvault":     {"internal/textfile", "remote", "remote/script"},
 	"internal/vaultsnapshot": {"remote"},
@@ -99,12 +100,13 @@ var arrows = map[string][]string{
 	// What only workflows imports.
 	"workflows/internal/guard":       {"workflows/engine", "workflows/internal/query", "etcdops", "etcdops/diagnosis", "etcdops/history", "remote", "internal/encryption"},
 	"workflows/internal/query":       {"etcdops", "etcdops/diagnosis"},
-	"workflows/internal/planning":    {"workflows/internal/guard", "workflows/internal/query", "etcdops", "etcdops/diagnosis"},
+	"workflows/internal/planning":    {"workflows/internal/guard", "workflows/internal/query", "etcdops", "etcdops/diagnosis", "internal/fullbackup"},
 	"workflows/internal/live":        {"workflows/engine", "etcdops", "etcdops/diagnosis"},
 	"workflows/internal/verify":      {"workflows/engine", "workflows/internal/live", "workflows/internal/planning", "workflows/internal/query", "etcdops", "remote"},
 	"workflows/internal/stepkit":     {"workflows/engine", "workflows/internal/guard", "workflows/internal/live", "workflows/internal/planning", "workflows/internal/query", "workflows/internal/verify", "etcdops", "etcdops/history", "remote", "remote/script", "internal/encryption"},
 	"workflows/internal/kubecerts":   {"etcdops", "internal/controlplane", "internal/planecheck", "remote", "remote/script", "workflows/engine", "workflows/internal/guard", "workflows/internal/live", "workflows/internal/planning", "workflows/internal/query", "workflows/internal/stepkit", "workflows/internal/verify"},
 	"workflows/internal/postrestore": {"etcdops", "internal/controlplane", "remote", "remote/script", "workflows/engine", "workflows/internal/guard", "workflows/internal/live", "workflows/internal/planning", "workflows/internal/query", "workflows/internal/stepkit", "workflows/internal/verify"},
+	"workflows/internal/rebuild":     {"etcdops", "internal/fullbackup", "remote", "remote/script", "workflows/engine", "workflows/internal/guard", "workflows/internal/planning", "workflows/internal/query", "workflows/internal/stepkit", "workflows/internal/verify"},
 	// Tests only.
 	"workflows/internal/guardtest":       {"etcdops", "workflows/engine", "workflows/internal/guard"},
 	"internal/encryption/encryptiontest": {},
