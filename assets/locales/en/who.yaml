@@ -32,7 +32,7 @@ who.attempt: "User {{.user}} {{if .refused}}was refused the deletion{{else}}did 
 who.no-deletion: "No request that deleted it was found. It may have been deleted outside the logs listed below, removed directly in etcd, lost in a restore, or never created."
 who.changed: "Last write: {{.verb}} by {{.user}} {{.origin}}."
 who.no-change: "No request that changed it was found in the logs listed below."
-who.off: "Auditing is off on all nodes, so requests are not recorded. To turn it on, give kube-apiserver --audit-policy-file and --audit-log-path."
+who.off: "Auditing is off on all nodes, so requests are not recorded. To turn it on, give kube-apiserver --audit-policy-file and --audit-log-path. A static pod needs both paths mounted, and restarts. Steps and a sample policy: https://kubernetes.io/docs/tasks/debug/debug-cluster/audit/"
 who.not-searched: "No audit log could be searched, so the requests are unknown."
 who.recent: "Changes by people since {{.since}}:"
 who.recent.none: "No changes by people since {{.since}} were found in the logs listed below."
