@@ -22,10 +22,10 @@ func WritePlan(w io.Writer, plan engine.Plan, pr *msg.Printer) error {
 	b.WriteString(Wrap(pr.T("cmd.plan.head", "title", plan.Title, "cluster", plan.Cluster,
 		"environment", plan.Environment), "", Width) + "\n")
 	if slices.ContainsFunc(plan.Guards, engine.Finding.Stops) {
-		b.WriteString(Wrap(pr.T("cmd.plan.cannot"), "", Width) + "\n")
 		if slices.ContainsFunc(plan.Guards, func(f engine.Finding) bool { return f.ID == "newer-data-exists" && f.Stops() }) {
 			writeAuditHint(&b, plan, pr)
 		}
+		b.WriteString(Wrap(pr.T("cmd.plan.cannot"), "", Width) + "\n") // The blocking checks follow this line.
 	} else {
 		writeStages(&b, plan, pr)
 		b.WriteString("\n")
