@@ -137,8 +137,11 @@ func (s *Session) isLocal(ctx context.Context, ref workflows.SnapshotRef) (bool,
 		return ref.Node == etcdops.LocalNode, nil
 	}
 	_, info, err := resolveLocal(ref.Path)
-	if err != nil || info.IsDir() {
-		return err == nil, nil
+	if err != nil {
+		return false, nil //nolint:nilerr // What this machine lacks is looked for on the nodes.
+	}
+	if info.IsDir() {
+		return true, nil
 	}
 	f, _, err := s.lastFacts(ctx)
 	if err == nil {

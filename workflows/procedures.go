@@ -69,9 +69,8 @@ func procedures() []procedure {
 		{
 			name: etcdops.ProcedureRestart, scope: SomeNodes, build: restart,
 			takes:   func(n int) time.Duration { return time.Duration(5+5*n) * time.Second },
-			offered: repairable(etcdops.ProcedureRestart),
-			guards:  restartGuards,
-			again:   again{needless: noneBegun(StepRestart), right: restartRight},
+			offered: repairable(etcdops.ProcedureRestart), guards: restartGuards,
+			again: again{needless: noneBegun(StepRestart), right: restartRight},
 		},
 		{
 			name: etcdops.ProcedureDefrag, build: defrag, takes: defragTakes, waits: 3 * stepkit.DefragRest,

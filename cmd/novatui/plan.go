@@ -186,19 +186,27 @@ func planRequest(cmd *cobra.Command, procedure string, f planFlags) (workflows.R
 	case scope == workflows.AllNodes && !restores && len(f.snapshots) > 0:
 		return r, wrongUsage(msg.M("usage.every-node", "procedure", procedure), msg.M("usage.hint.leave-out", "flags", "--node, --snapshot"))
 	}
-	for _, s := range f.snapshots {
-		ref, err := parseSnapshot(s)
-		if err != nil {
-			return r, err
-		}
-		if r.Procedure == etcdops.ProcedureRebuild && ref.Node == "" { // Blank nodes have no backup.
-			ref.Node = etcdops.LocalNode
-		}
-		r.Snapshots = append(r.Snapshots, ref)
-	}
 	var err error
+	if r.Snapshots, err = parseSnapshots(r.Procedure, f.snapshots); err != nil {
+		return r, err
+	}
 	r.Overrides, err = parseOverrides(f.overrides)
 	return r, err
+}
+
+func parseSnapshots(procedure etcdops.Procedure, given []string) ([]workflows.SnapshotRef, error) {
+	var refs []workflows.SnapshotRef
+	for _, s := range given {
+		ref, err := parseSnapshot(s)
+		if err != nil {
+			return nil, err
+		}
+		if procedure == etcdops.ProcedureRebuild && ref.Node == "" { // Blank nodes have no backup.
+			ref.Node = etcdops.LocalNode
+		}
+		refs = append(refs, ref)
+	}
+	return refs, nil
 }
 
 // parseSnapshot reads [NODE:]PATH. A relative path or a stream is on this machine. A control character in the path is

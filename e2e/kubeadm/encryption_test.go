@@ -132,7 +132,7 @@ func restoreAndRollBack(c *cluster) error {
 	refusal, out, err := c.runOverriding("novatui plan restore --out plan.json --debug --snapshot " + node1 + ":" + snapshot)
 	apply := regexp.MustCompile(`novatui apply .*?(--confirm[= ]\S+).*`).FindStringSubmatch(out)
 	if err != nil || apply == nil || !regexp.MustCompile(`has no key key1 \(aesgcm\).* is master-1:/opt/backup/master_files_`).MatchString(unwrap(refusal)) {
-		return fmt.Errorf("planning the restore: %v\n%s\n%s", err, refusal, out)
+		return errors.Join(err, fmt.Errorf("planning the restore:\n%s\n%s", refusal, out))
 	}
 	if err := operatorRuns(apply[0] + " --debug")(c); err != nil {
 		return err

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
@@ -58,6 +59,12 @@ func (n *Node) readUnit(a archive, roots []string) (used, wanted []string) {
 	case hasFlags || !isPlainPath(n.Unit.EnvFile) || n.Unit.User != "" && !accountName.MatchString(n.Unit.User):
 		n.Problem = msg.M("rebuild.archive.unit", "path", n.Archive, "unit", n.Unit.Name)
 	}
+	usedByEtcd, beside := n.listEtcdFiles(a, roots)
+	return slices.Concat(used, usedByEtcd, []string{n.Unit.Program, n.Unit.EnvFile}), append(wanted, beside...)
+}
+
+// listEtcdFiles returns the files that etcd's config names, and those beside them. It trims the roots off the config.
+func (n *Node) listEtcdFiles(a archive, roots []string) (used, wanted []string) {
 	for name, value := range n.Etcd {
 		value = n.trimRoot(value, roots)
 		n.Etcd[name] = value
@@ -68,7 +75,7 @@ func (n *Node) readUnit(a archive, roots []string) (used, wanted []string) {
 			wanted = append(wanted, a.listBeside(value)...)
 		}
 	}
-	return append(used, n.Unit.Program, n.Unit.EnvFile), wanted
+	return used, wanted
 }
 
 // trimRoot returns a path of the node's config as the archive names it, and records the root that it was below.

@@ -376,17 +376,8 @@ func (c *Choose) enter(a backend.Assessed) tea.Cmd {
 	case a.Verdict == backend.Blocked:
 		c.s.Open(c.guards(a))
 		return nil
-	case a.Procedure == etcdops.ProcedureRestore && !c.snapDone:
-		c.on, c.enterWhenListed = a.Procedure, true
-		return c.listSnapshots()
-	case a.Procedure == etcdops.ProcedureRestore && len(c.snapshots) == 0 && c.s.offersFiles():
-		return c.s.PickFile()
-	case a.Procedure == etcdops.ProcedureRestore && c.snapErr != nil:
-		c.s.Flash(errText(c.snapErr))
-		return nil
-	case a.Procedure == etcdops.ProcedureRestore && len(c.snapshots) == 0:
-		c.s.Flash(msg.M("ui.choose.nosnapshot"))
-		return nil
+	case a.Procedure == etcdops.ProcedureRestore && (!c.snapDone || c.snapErr != nil || len(c.snapshots) == 0):
+		return c.seekSnapshot()
 	case a.Procedure == etcdops.ProcedureRebuild && c.s.Facts.FullBackup == "" && c.s.offersFiles():
 		return c.s.pickFile(true)
 	case c.towardsSnapshots(a):

@@ -52,6 +52,21 @@ func (c *Choose) listSnapshots() tea.Cmd {
 	})
 }
 
+func (c *Choose) seekSnapshot() tea.Cmd {
+	switch {
+	case !c.snapDone:
+		c.on, c.enterWhenListed = etcdops.ProcedureRestore, true
+		return c.listSnapshots()
+	case len(c.snapshots) == 0 && c.s.offersFiles():
+		return c.s.PickFile()
+	case c.snapErr != nil:
+		c.s.Flash(errText(c.snapErr))
+	default:
+		c.s.Flash(msg.M("ui.choose.nosnapshot"))
+	}
+	return nil
+}
+
 func (c *Choose) takeSnapshots(m snapshotsListed) tea.Cmd {
 	if c.pane == 2 || c.snapMoved { // The rows must not move under the cursor.
 		return nil
