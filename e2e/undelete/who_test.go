@@ -53,7 +53,8 @@ func TestWho(t *testing.T) {
 
 	// Once etcd's history is compacted, the snapshot supplies the owners and the object.
 	c.run(c.etcdctl + ` compact --physical "$(` + c.etcdctl + ` put /compacted yes -w fields | sed -n 's/^"Revision" : //p')"`)
-	c.askWho("pod shop/"+pod, byAlice+"its owner Deployment shop/web", "snapshot get master-1:")
+	c.askWho("pod shop/"+pod, byAlice+"its owner Deployment shop/web", "snapshot get @local:")
+	c.run("rm backup.db") // The node's copy is left.
 	for _, object := range []string{"shop/plain", "doomed/inside"} {
 		out := c.askWho("cm "+object, "from a snapshot")
 		c.run("set -e\n" + out[strings.LastIndex(out, ":\n")+2:])
