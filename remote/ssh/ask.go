@@ -21,7 +21,7 @@ type questions struct {
 	count    int
 	declined map[string]int // key of a question → count when it was declined
 	// approved are the host keys that the operator has accepted in advance: see Transport.ReplaceKey.
-	approved []remote.Question
+	approved []approvedKey
 }
 
 func newQuestions(a remote.Asker) *questions {
@@ -99,8 +99,8 @@ func (q *questions) put(ctx context.Context, w *watchdog, i inquiry) (answer str
 
 func (q *questions) obtainAnswer(ctx context.Context, question remote.Question) (string, error) {
 	q.mu.Lock()
-	approved := slices.ContainsFunc(q.approved, func(a remote.Question) bool {
-		return a.Node == question.Node && a.Fingerprint == question.Fingerprint
+	approved := slices.ContainsFunc(q.approved, func(a approvedKey) bool {
+		return a.node == question.Node && a.Fingerprint == question.Fingerprint
 	})
 	q.mu.Unlock()
 	if approved && question.Kind == "host-key" {

@@ -12,8 +12,6 @@ import (
 
 	xssh "golang.org/x/crypto/ssh"
 	xknownhosts "golang.org/x/crypto/ssh/knownhosts"
-
-	"github.com/novatui/novatui/remote"
 )
 
 // ChangedKey is a host key that contradicts a known_hosts file. A key that is revoked, or that changed while novatui
@@ -41,8 +39,26 @@ func (t *Transport) ReplaceKey(node string, key ChangedKey) error {
 	}
 	t.ask.mu.Lock()
 	defer t.ask.mu.Unlock()
-	t.ask.approved = append(t.ask.approved, remote.Question{Node: node, Fingerprint: key.Fingerprint})
+	t.ask.approved = append(t.ask.approved, approvedKey{node, key})
 	return nil
+}
+
+// approvedKey is a host key that the operator has accepted in advance.
+type approvedKey struct {
+	node string
+	ChangedKey
+}
+
+// listApprovedTypes returns the types of a node's approved keys. Another type would need another question.
+func (q *questions) listApprovedTypes(node string) (types []string) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	for _, a := range q.approved {
+		if a.node == node {
+			types = append(types, a.Type)
+		}
+	}
+	return types
 }
 
 // disabledMark begins a line of known_hosts that was replaced. The line stays, so the change can be undone.

@@ -82,7 +82,7 @@ func (k *hostKeys) algorithms() []string {
 	if authority {
 		known = append(known, slices.DeleteFunc(slices.Clone(supported), isPlainAlgorithm)...)
 	}
-	for _, t := range types {
+	for _, t := range slices.Concat(types, k.t.ask.listApprovedTypes(k.node.Name)) {
 		known = append(known, algorithmsOf(t)...)
 	}
 	known = append(known, slices.DeleteFunc(slices.Clone(supported), isCertAlgorithm)...)
