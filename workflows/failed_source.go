@@ -107,9 +107,7 @@ func (o Opened) FailedSources(state engine.State) []etcdops.FailedSource {
 	if len(o.Before.Snapshots) > 0 {
 		s := o.Before.Snapshots[0]
 		c, _ := fromFile(s.Node, s.Path)(f)
-		if saved.Node = s.Node; s.Node == etcdops.LocalNode {
-			saved.Node = in.Targets()[0] // every node has got it
-		}
+		saved.Node = s.Node
 		failed = append(failed, etcdops.FailedSource{Run: state.Run, Node: s.Node, Path: s.Path, File: s, Copy: c.Copy})
 	} else {
 		n, _ := in.SalvageSource()

@@ -25,8 +25,7 @@ var (
 	_ backend.Rereader = (*desk)(nil)
 	_ backend.Trainer  = (*desk)(nil)
 
-	_ snapshotview.Source  = (*desk)(nil)
-	_ snapshotview.Auditor = (*desk)(nil)
+	_ snapshotview.Source = (*desk)(nil)
 )
 
 // Changed implements backend.Rereader.

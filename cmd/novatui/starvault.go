@@ -7,7 +7,6 @@ import (
 	"io"
 	"os"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -40,14 +39,11 @@ func findStarVault(ctx context.Context, s *session.Session) starvault.Cluster {
 }
 
 func surveyStarVault(ctx context.Context, s *session.Session, patience time.Duration) starvault.Cluster {
-	return starvault.Survey(ctx, s, listNodeNames(s), starvault.Settings(s.Inventory().StarVault), patience)
-}
-
-func listNodeNames(s *session.Session) (names []string) {
+	var nodes []string
 	for _, n := range s.Inventory().Nodes {
-		names = append(names, n.Name)
+		nodes = append(nodes, n.Name)
 	}
-	return names
+	return starvault.Survey(ctx, s, nodes, starvault.Settings(s.Inventory().StarVault), patience)
 }
 
 func addTokenFlag(cmd *cobra.Command, path *string) {
@@ -96,7 +92,7 @@ func (p *program) readShares(ctx context.Context, path string, needed int) ([]st
 		if err != nil {
 			return nil, err
 		}
-		if strings.TrimSpace(answer) == "" {
+		if answer == "" {
 			break
 		}
 		switch share, ok := starvault.ParseShare(answer); {

@@ -19,7 +19,6 @@ import (
 type Kubeadm struct {
 	h        *Hosts
 	balancer *balancer
-	saved    string // the directory of the saved cluster
 }
 
 // savedClusterLife is how long a saved cluster is used. Its certificates are valid for a year.
@@ -46,7 +45,6 @@ func (c *Kubeadm) start(ctx context.Context, seed string) error {
 	if err != nil {
 		return err
 	}
-	c.saved = saved
 	return h.each(func(n *node) error {
 		if err := errors.Join(n.unmount(), h.mount(ctx, n)); err != nil {
 			return err

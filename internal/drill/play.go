@@ -29,9 +29,6 @@ func (d Driver) PlayInLab(ctx context.Context, s drills.Scenario, platform strin
 		return "", err
 	}
 	defer func() { err = errors.Join(err, StopLab(ctx, l)) }()
-	if s.Task != "" {
-		return d.playTask(ctx, s, l)
-	}
 	desk, err := d.openLab(l, s, &Training{Scenario: s, State: State{Lab: l.Dir()}})
 	if err != nil {
 		return "", err
@@ -224,7 +221,7 @@ func chooseRepair(s drills.Scenario, v etcdops.Verdict, assessed []backend.Asses
 			}
 		}
 	}
-	if r.Procedure == etcdops.ProcedureRestore || r.Procedure == etcdops.ProcedureRebuild {
+	if r.Procedure == etcdops.ProcedureRestore {
 		r.SnapshotNode, r.Snapshot, _ = strings.Cut(v.Recommended.Snapshot, ":")
 	}
 	if workflows.ScopeOf(r.Procedure) == workflows.OneNode && len(r.Nodes) > 1 {

@@ -13,7 +13,6 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/drills"
 	"github.com/novatui/novatui/internal/clierr"
-	"github.com/novatui/novatui/internal/drilltask"
 	"github.com/novatui/novatui/internal/output"
 )
 
@@ -31,9 +30,6 @@ func LoadScenarios(folder string) ([]drills.Scenario, error) {
 	all, err := drills.Load(files, filepath.Base(folder))
 	if err != nil {
 		return nil, clierr.BadFile(err, msg.M("usage.hint.scenarios"))
-	}
-	for i, s := range all {
-		all[i].Missing = drilltask.FindMissing(s.Task)
 	}
 	return all, nil
 }
@@ -53,7 +49,6 @@ type drillJSON struct {
 	Incident string   `json:"incident,omitempty"`
 	Points   int      `json:"points,omitempty"` // of the best attempt on this machine
 	Passed   bool     `json:"passed,omitempty"`
-	Missing  []string `json:"missing,omitempty"` // programs that are not in PATH
 }
 
 // descriptionWidth is how far the description of a drill or a fault is cut before other columns are hidden.
@@ -71,25 +66,14 @@ func WriteList(c output.Console, all []drills.Scenario, done []drills.Result, as
 	list := make([]drillJSON, len(all))
 	for i, s := range all {
 		words, grade := s.In(c.Printer.Lang()), best[s.Name]
-		list[i] = drillJSON{Name: s.Name, Nodes: []string{}, Level: s.Level, Title: words.Title, Goal: words.Goal,
-			Incident: s.Incident, Points: grade.Points, Passed: grade.Passed, Missing: s.Missing}
-		if len(s.Faults) > 0 {
-			list[i].Nodes = append(list[i].Nodes, s.Faults[0].Nodes...)
-		}
+		list[i] = drillJSON{Name: s.Name, Nodes: append([]string{}, s.Faults[0].Nodes...), Level: s.Level, Title: words.Title, Goal: words.Goal,
+			Incident: s.Incident, Points: grade.Points, Passed: grade.Passed}
 		t.Add(s.Name, strconv.Itoa(s.Level), words.Title, formatGrade(c, grade))
 	}
 	if asJSON {
 		return output.WriteJSON(c.Stdout, List{Schema: "novatui/drills/v1", Drills: list})
 	}
-	if err := c.WriteTable(t); err != nil {
-		return err
-	}
-	for _, s := range all {
-		if len(s.Missing) > 0 {
-			c.PrintWrapped(c.T("task.unavailable", "name", s.Name, "programs", s.Missing))
-		}
-	}
-	return nil
+	return c.WriteTable(t)
 }
 
 func formatGrade(c output.Console, g drills.Grade) string {

@@ -11,7 +11,6 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/assets"
-	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote/script"
 	"github.com/novatui/novatui/remote/script/scripttest"
 )
@@ -30,7 +29,6 @@ func allScripts(t testing.TB) []string {
 }
 
 func TestScriptsPassShellcheck(t *testing.T) {
-	labtest.OnlyMore(t)
 	if _, err := exec.LookPath("shellcheck"); err != nil {
 		t.Skip("no shellcheck here")
 	}

@@ -16,7 +16,6 @@ import (
 
 	xssh "golang.org/x/crypto/ssh"
 
-	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/remotetest"
 )
@@ -81,7 +80,6 @@ func TestForgedLog(t *testing.T) {
 
 // TestEndlessBanner: a server that never stops talking fills no disk.
 func TestEndlessBanner(t *testing.T) {
-	labtest.OnlyMore(t)
 	t.Parallel()
 	if runtime.GOOS != "linux" {
 		t.Skip("the open files of a program are looked at in /proc")

@@ -11,7 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/remotetest"
 )
@@ -65,7 +64,6 @@ func viaShell(t testing.TB, shell string, m marker, argv []string) []string {
 }
 
 func TestEveryLoginShellPassesArgumentsOn(t *testing.T) {
-	labtest.OnlyMore(t)
 	t.Parallel()
 	for _, shell := range loginShells() {
 		if got := viaShell(t, shell, newMarker(), hard); !slices.Equal(got, hard) {

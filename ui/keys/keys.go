@@ -72,7 +72,6 @@ const (
 	Watch    Action = "watch"
 	Rehearse Action = "rehearse"
 	Mouse    Action = "mouse"
-	File     Action = "file" // to restore from
 
 	ClusterTab   Action = "cluster-tab"
 	SnapshotsTab Action = "snapshots-tab"
@@ -141,7 +140,6 @@ var strokes = map[Action][]string{
 	Watch:    {"W"},
 	Rehearse: {"T"},
 	Mouse:    {"M"},
-	File:     {"F"},
 
 	ClusterTab:   {"1"},
 	SnapshotsTab: {"2"},

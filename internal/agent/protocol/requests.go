@@ -13,7 +13,7 @@ import (
 )
 
 func listRequests() []Request {
-	return []Request{&Ready{}, &Search{}, &Index{}, &Inspect{}, &Select{}, &Usage{}, &Unpack{}, &Sample{}, &CheckKeys{}, &FindKeys{}, &Decrypt{}}
+	return []Request{&Ready{}, &Search{}, &Index{}, &Inspect{}, &Select{}, &Usage{}, &Unpack{}}
 }
 
 // jsonResponse gives a request its response, an R in JSON.
