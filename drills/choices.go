@@ -28,6 +28,10 @@ var alsoTrue = map[string]string{"raft-lost-log": "already-bootstrapped", "alrea
 
 // Choices are the causes that a trainee chooses between. They are the same each time, and a right one has no fixed place.
 func (s Scenario) Choices() []string {
+	if s.Task != "" {
+		causes, _ := s.Task.Quiz()
+		return causes
+	}
 	h := fnv.New64a()
 	_, _ = h.Write([]byte(s.Name))              //nolint:errcheck // it never fails
 	dice := rand.New(rand.NewPCG(h.Sum64(), 1)) //nolint:gosec // an order, no secret

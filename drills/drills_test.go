@@ -44,7 +44,7 @@ func TestOurDrills(t *testing.T) {
 			}
 		}
 		for _, cause := range s.Causes {
-			if !msg.Known("diagnosis." + cause + ".title") {
+			if s.Task == "" && !msg.Known("diagnosis."+cause+".title") {
 				t.Errorf("%s: no cause is called %s", s.Name, cause)
 			}
 		}
@@ -137,6 +137,9 @@ func TestBadScenario(t *testing.T) {
 		"mine/drill.yaml: the file is empty": "\ufeff",
 		"line 2 is not UTF-8":                "#\n# \xc6\xf3\xea\n" + good,
 		"line 2 is indented with a tab":      "text:\n\ten: {}\n",
+		"task: \"dance\" is not one of":      strings.Replace(good, "faults: [{name: stop}]", "task: dance", 1),
+		"cannot be combined":                 good + "task: starvault-sealed\n",
+		"causes: this task has":              strings.Replace(good, "faults: [{name: stop}]", "task: starvault-sealed", 1),
 		"wrong type":                         strings.Replace(good, "1", "one", 1),
 	} {
 		_, err := Load(fstest.MapFS{"mine/drill.yaml": {Data: []byte(text)}}, "")

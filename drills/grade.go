@@ -27,6 +27,8 @@ type Attempt struct {
 	// Proved: the cluster was proved healthy. Lost is how many losses of data the reports name.
 	Proved bool `json:"proved"`
 	Lost   int  `json:"lost,omitempty"`
+	// Restarted is set if a member was restarted during a task. There, Proved means solved, and Lost counts objects.
+	Restarted bool `json:"restarted,omitempty"`
 }
 
 // Part is one thing that counts.
@@ -67,6 +69,9 @@ func (s Scenario) Judge(a Attempt) Grade {
 	}
 	cause := func(id string) msg.Msg { return titled("diagnosis."+id+".title", id) }
 	way := func(name string) msg.Msg { return titled("ui.procedure."+name, name) }
+	if s.Task != "" {
+		cause, way = s.Task.Describe, s.Task.Describe
+	}
 	var g Grade
 	g.Diagnosis = []Part{
 		given(slices.Contains(s.Causes, a.Cause), forCause, "drill.part.cause", "drill.cause",
@@ -90,6 +95,9 @@ func (s Scenario) Judge(a Attempt) Grade {
 	}
 	if !a.Proved && !needless {
 		g.Repair[1].Why = msg.M("drill.care.unproved")
+	}
+	if s.Task != "" {
+		g.Repair = s.Task.judgeOutcome(a)
 	}
 	for _, p := range slices.Concat(g.Diagnosis, g.Repair) {
 		g.Points += p.Points

@@ -35,6 +35,10 @@ type Scenario struct {
 	// Platform is how the lab runs etcd; empty leaves it to whoever plays.
 	Platform string  `yaml:"platform"`
 	Faults   []Fault `yaml:"faults"`
+	// Task takes the place of Faults. Causes and Repairs are then answers of its quiz.
+	Task Task `yaml:"task"`
+	// Missing are the programs that the task needs and this machine lacks.
+	Missing []string `yaml:"-"`
 	// Begun is a repair that somebody has left half-way.
 	Begun Begun `yaml:"begun"`
 	// Causes are the names of the diagnosis of which each is right, and Repairs the procedures that are as good as the
@@ -149,8 +153,6 @@ func (s Scenario) check() error {
 	switch {
 	case s.Level < 1 || s.Level > 3:
 		return fmt.Errorf("level: %d, and not 1 to 3", s.Level)
-	case len(s.Faults) == 0:
-		return errors.New("faults: none is named")
 	case len(s.Causes) == 0:
 		return errors.New("causes: none is named")
 	case len(s.Repairs) == 0:
@@ -159,18 +161,28 @@ func (s Scenario) check() error {
 		return fmt.Errorf("incident: %q is no https:// address", s.Incident)
 	case len(s.Text) == 0:
 		return errors.New("text: there is none in any language")
+	}
+	for lang, t := range s.Text {
+		if slices.Contains([]string{t.Title, t.Goal, t.Story, t.Debrief}, "") {
+			return fmt.Errorf("text: %s lacks a title, goal, story or debrief", lang)
+		}
+	}
+	if s.Task != "" {
+		return s.checkTask()
+	}
+	return s.checkFaults()
+}
+
+func (s Scenario) checkFaults() error {
+	switch {
+	case len(s.Faults) == 0:
+		return errors.New("faults: none is named")
 	case slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.Name == "" }):
 		return errors.New("faults: one has no name")
 	case s.Faults[0].After != "":
 		return errors.New("faults: the first one is there from the beginning")
-	}
-	if (s.Begun.Procedure == "") != (s.Begun.Until == "") {
+	case (s.Begun.Procedure == "") != (s.Begun.Until == ""):
 		return errors.New("begun: it needs a procedure, and until which stage it went")
-	}
-	for lang, t := range s.Text {
-		if t.Title == "" || t.Goal == "" || t.Story == "" || t.Debrief == "" {
-			return fmt.Errorf("text: %s lacks a title, goal, story or debrief", lang)
-		}
 	}
 	return nil
 }

@@ -228,8 +228,8 @@ func applied(t *testing.T, h *hosts.Hosts, file string, flags ...string) {
 }
 
 // TestCertificatesByKubeadm: all certificates beside etcd and the API servers have expired. The
-// real kubeadm renews them, and then the others of Kubernetes, by the line that remains on the
-// screen.
+// real kubeadm renews them. The others of Kubernetes are valid, so the report does not ask for
+// their renewal, and kubeadm can still renew them later.
 func TestCertificatesByKubeadm(t *testing.T) {
 	besideOthers(t)
 	if !full {
@@ -255,8 +255,8 @@ func TestCertificatesByKubeadm(t *testing.T) {
 		}
 	}
 	report := string(h.Novatui(t.Context(), nil, "report", lastRun(t, h)).Stdout)
-	if !strings.Contains(report, "kubeadm certs renew all") {
-		t.Errorf("the report does not name the other certificates:\n%s", report)
+	if strings.Contains(report, "kubeadm certs renew all") {
+		t.Errorf("the report asks to renew certificates that are valid:\n%s", report)
 	}
 	said, err := h.Exec(t.Context(), h.Nodes()[0], "kubeadm", "certs", "renew", "all")
 	if err != nil || !strings.Contains(said, "Done renewing certificates") {

@@ -129,8 +129,28 @@ func (p *NodePrograms) Bring(ctx context.Context, conn remote.Conn, h Host) erro
 // The answer is what it wrote to standard output.
 func (p *NodePrograms) Run(ctx context.Context, conn remote.Conn, h Host, do OnNode) ([]byte, error) {
 	do.Args = slices.Concat(do.Args, backupfile.LimitFlags())
+	if do.Input != nil {
+		return p.runWithInput(ctx, conn, h, do)
+	}
 	a, err := p.ask(ctx, conn, h, "look", do)
 	p.on(h.Facts.Node).recordRead(do, err)
+	return a.Output, err
+}
+
+// runWithInput installs the agent first, because an upload needs standard input too.
+func (p *NodePrograms) runWithInput(ctx context.Context, conn remote.Conn, h Host, do OnNode) ([]byte, error) {
+	a, err := p.ask(ctx, conn, h, "look", OnNode{})
+	if err != nil {
+		return nil, err
+	}
+	_, facts, err := h.ChooseAgent(ctx, p.own)
+	if err != nil {
+		return nil, err
+	}
+	a, err = p.on(h.Facts.Node).send(ctx, conn, h, facts, nodeops.CheckAgentCommand(h, "feed", facts, a.Stamp, do), do.Input)
+	if err == nil && !a.There {
+		err = fmt.Errorf("running the agent on %s: it has just been removed", h.Facts.Node)
+	}
 	return a.Output, err
 }
 
@@ -203,10 +223,10 @@ func (p *NodePrograms) ask(ctx context.Context, conn remote.Conn, h Host, what s
 	return n.send(ctx, conn, h, facts, nodeops.UploadAgentCommand(h, facts, do), packed)
 }
 
-func (n *nodeProgram) send(ctx context.Context, conn remote.Conn, h Host, p ProgramFacts, c remote.Command, packed []byte) (ProgramAnswer, error) {
+func (n *nodeProgram) send(ctx context.Context, conn remote.Conn, h Host, p ProgramFacts, c remote.Command, input []byte) (ProgramAnswer, error) {
 	var s remote.Streams
-	if packed != nil {
-		s = remote.Streams{Stdin: bytes.NewReader(packed), Bulk: true}
+	if input != nil {
+		s = remote.Streams{Stdin: bytes.NewReader(input), Bulk: true}
 	}
 	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
 	defer cancel()

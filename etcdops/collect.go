@@ -37,6 +37,8 @@ type Collector struct {
 	passes string
 	// failures: see UseFailures.
 	failures func() []FailedSource
+	// local: see UseLocalBackups.
+	local localFiles
 	// login: see UseLogin.
 	login *Login
 	// vault: see UseStarVault.

@@ -32,8 +32,11 @@ type CopiesFacts struct {
 	Unsearched map[string][]string `json:"unsearched,omitempty"`
 	// Failed are the sources that failed a restore or a salvage and are unchanged, where they are now.
 	Failed []FailedSource `json:"failed,omitempty"`
-	// failures is how many failed runs were known at the search.
+	// LocalDirs are the directories of the operator's machine that were searched, because snapshots were saved there.
+	LocalDirs []string `json:"local_dirs,omitempty"`
+	// failures is how many failed runs were known at the search, and files what describeFiles returned.
 	failures int
+	files    string
 }
 
 // Copy is one copy, and how it lies to the reference: what a quorum serves, or else the newest.
@@ -68,7 +71,7 @@ func markOf(n NodeFacts) string {
 func (c CopiesFacts) still(f *Facts) CopiesFacts {
 	c.List = slices.DeleteFunc(slices.Clone(c.List), func(one Copy) bool {
 		n, ok := f.NodeByName(one.Node)
-		return !ok || one.own() && one.Mark != markOf(n)
+		return !ok && one.Node != LocalNode || one.own() && one.Mark != markOf(n)
 	})
 	return c
 }
@@ -133,19 +136,45 @@ func (c *Collector) ForgetCopies() {
 	c.copies = CopiesFacts{}
 }
 
-// FindCopies searches the nodes for copies of the data, and compares them. Of what cannot be
-// searched or read, the facts say so; there is no error but the end of the context. What was
-// found lately counts as long as the members are the same.
+// FindCopies searches the nodes and the operator's backups for copies of the data, and compares them. Of what cannot
+// be searched or read, the facts say so; there is no error but the end of the context. What was
+// found lately counts as long as the members and the known files are the same.
 func (c *Collector) FindCopies(ctx context.Context, f *Facts) error {
 	if c.programs == nil {
 		return nil
 	}
-	failed := c.listFailures()
-	if known := c.knownCopies(f); time.Since(known.LookedAt) < known.lasts() && slices.Equal(known.marks(), marksOf(f)) && known.failures == len(failed) {
+	failed, local := c.listFailures(), c.local.listBackups()
+	files, known := describeFiles(f, local), c.knownCopies(f)
+	if time.Since(known.LookedAt) < known.lasts() && slices.Equal(known.marks(), marksOf(f)) && known.failures == len(failed) && known.files == files {
 		f.Copies = known
 		return nil
 	}
-	f.Copies = CopiesFacts{LookedAt: time.Now(), Unseen: map[string]string{}, Unsearched: map[string][]string{}, failures: len(failed)}
+	f.Copies = CopiesFacts{LookedAt: time.Now(), Unseen: map[string]string{}, Unsearched: map[string][]string{}, failures: len(failed), files: files}
+	before := *f
+	var here localFindings
+	remote.Each([]func(){
+		func() { c.searchNodes(ctx, f) },
+		func() { here = c.local.findCopies(ctx, before, local) },
+	}, func(_ int, search func()) error { search(); return nil })
+	f.Copies.List, f.Copies.LocalDirs = append(f.Copies.List, here.copies...), here.dirs
+	if len(here.unsearched) > 0 {
+		f.Copies.Unsearched[LocalNode] = here.unsearched
+	}
+	c.markFailedSources(ctx, f, failed)
+	SortCopies(f.Copies.List)
+	f.markEmptyCopies()
+	c.compareCopies(ctx, f)
+	if errors.Is(ctx.Err(), context.Canceled) { // if it were kept, the nodes would count as unsearchable for minutes
+		return ctx.Err()
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.copies = f.Copies
+	return ctx.Err()
+}
+
+// searchNodes adds the copies on all nodes to f.Copies.
+func (c *Collector) searchNodes(ctx context.Context, f *Facts) {
 	found := make([][]Copy, len(f.Nodes))
 	unsearched := make([][]string, len(f.Nodes))
 	errs := remote.Each(f.Nodes, func(i int, n NodeFacts) (err error) {
@@ -161,17 +190,6 @@ func (c *Collector) FindCopies(ctx context.Context, f *Facts) error {
 		}
 		f.Copies.List = append(f.Copies.List, copiesWith(n, ofThisEtcd(*f, n, found[i]))...)
 	}
-	c.markFailedSources(ctx, f, failed)
-	SortCopies(f.Copies.List)
-	f.markEmptyCopies()
-	c.compareCopies(ctx, f)
-	if errors.Is(ctx.Err(), context.Canceled) { // if it were kept, the nodes would count as unsearchable for minutes
-		return ctx.Err()
-	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.copies = f.Copies
-	return ctx.Err()
 }
 
 func (c CopiesFacts) lasts() time.Duration {

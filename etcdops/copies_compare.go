@@ -201,6 +201,9 @@ func referenceAt(f *Facts, list []Copy) int {
 
 // indexOf is the index of one copy.
 func (c *Collector) indexOf(ctx context.Context, f *Facts, of Copy) (history.Index, error) {
+	if of.Node == LocalNode {
+		return history.ReadPackedIndex(ctx, c.local.listBackups().Scratch, of.Path)
+	}
 	n, _ := f.NodeByName(of.Node)
 	if of.Kind == history.Member {
 		e, err := c.endpointOf(n)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/controlplane"
+	"github.com/novatui/novatui/internal/encryption"
 	"github.com/novatui/novatui/internal/starvault"
 )
 
@@ -34,6 +35,8 @@ type Facts struct {
 	// HashRevision is the revision at which the nodes' Hash was taken; 0 when
 	// no common one could be asked for.
 	HashRevision int64 `json:"hash_revision"`
+	// FullBackup is the snapshot of the newest full backup on the operator's machine. Only blank nodes need one.
+	FullBackup string `json:"full_backup,omitempty"`
 	// Namespaces are those that etcd serves. They are read only where a verdict cannot tell whose Kubernetes that is.
 	Namespaces []Namespace `json:"namespaces,omitempty"`
 	// Kubernetes is what its parts say of themselves in etcd.
@@ -48,6 +51,8 @@ type Facts struct {
 	StarVault starvault.Cluster `json:"starvault,omitzero"`
 	// Copies are all copies of the data, where they were looked for.
 	Copies CopiesFacts `json:"copies,omitzero"`
+	// Encryption is whether the API servers can read the data of a restore or a salvage. Only a plan's facts have it.
+	Encryption encryption.Check `json:"encryption,omitzero"`
 }
 
 // Millis is a duration in milliseconds in JSON.

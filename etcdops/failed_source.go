@@ -116,6 +116,10 @@ func (c *Collector) hasSameContent(ctx context.Context, f Facts, file history.Co
 // hasSameChecksum compares a file with a snapshot: by the database in it if it was read, or else as it is.
 func (c *Collector) hasSameChecksum(ctx context.Context, f Facts, file history.Copy, was Snapshot) bool {
 	samePlace := file.Node == was.Node && file.Path == was.Path // decides where the file cannot be read
+	if file.Node == LocalNode {
+		now, err := c.local.inspect(ctx, file.Path)
+		return err != nil && samePlace || err == nil && now.ContentSHA256 == was.ContentSHA256
+	}
 	n, _ := f.NodeByName(file.Node)
 	conn, err := c.conns.Conn(ctx, file.Node)
 	if err != nil {

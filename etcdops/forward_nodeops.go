@@ -133,8 +133,10 @@ const (
 	ProcedureFixCause    = nodeops.ProcedureFixCause
 	ProcedureJoin        = nodeops.ProcedureJoin
 	ProcedureNone        = nodeops.ProcedureNone
+	ProcedurePostRestore = nodeops.ProcedurePostRestore
 	ProcedurePractice    = nodeops.ProcedurePractice
 	ProcedureReaddress   = nodeops.ProcedureReaddress
+	ProcedureRebuild     = nodeops.ProcedureRebuild
 	ProcedureRejoin      = nodeops.ProcedureRejoin
 	ProcedureRelieve     = nodeops.ProcedureRelieve
 	ProcedureRemove      = nodeops.ProcedureRemove

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 const (
@@ -81,6 +83,7 @@ func newNodeWithPods(t *testing.T, name string) toolNode {
 
 // TestOnlyRealComponentsChooseFiles: any user can give a process any name and arguments.
 func TestOnlyRealComponentsChooseFiles(t *testing.T) {
+	labtest.OnlyMore(t)
 	systemdUID := strings.ReplaceAll(ordinaryPodUID, "-", "_")
 	for name, c := range map[string]struct {
 		process namesake

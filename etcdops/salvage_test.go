@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 )
@@ -20,6 +21,7 @@ import (
 // of the first try is killed, and leaves its sockets to the second. While that one is up,
 // nobody else gets at the data, though the copy had belonged to another user.
 func TestSalvageWithTheBuilders(t *testing.T) {
+	labtest.OnlyMore(t)
 	t.Parallel()
 	// The path of a socket in a folder of this name is longer than a socket's may be.
 	tag := "20261103-140315-" + strings.Repeat("x", 40)

@@ -45,6 +45,18 @@ func (c CopiesFacts) Has(node, path string) bool {
 	return slices.ContainsFunc(c.List, func(one Copy) bool { return one.Node == node && one.Path == path })
 }
 
+// ListHolders returns the reachable nodes on which a backup with this path was found.
+func (f Facts) ListHolders(path string) []string {
+	var nodes []string
+	for _, n := range f.Nodes {
+		listed := slices.ContainsFunc(n.Snapshots, func(s Snapshot) bool { return s.Path == path })
+		if n.Reachable && (listed || f.Copies.Has(n.Node, path)) {
+			nodes = append(nodes, n.Node)
+		}
+	}
+	return nodes
+}
+
 // ListUnsearched returns the directories in which the search is incomplete, as NODE:DIR.
 func (c CopiesFacts) ListUnsearched() []string {
 	var all []string

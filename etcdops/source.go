@@ -41,6 +41,9 @@ func (c *Collector) Index(ctx context.Context, f Facts, of Copy) (history.Index,
 
 // Inspect looks into a file on a node.
 func (c *Collector) Inspect(ctx context.Context, f Facts, of Copy) (x history.Inspection, err error) {
+	if of.Node == LocalNode {
+		return c.local.inspect(ctx, of.Path)
+	}
 	n, _ := f.NodeByName(of.Node)
 	conn, err := c.conns.Conn(ctx, of.Node)
 	if err != nil {
@@ -61,6 +64,9 @@ func (c *Collector) Values(ctx context.Context, f Facts, of Copy, prefixes []str
 
 // Select reads the selected keys of a file on a node, or of a live member.
 func (c *Collector) Select(ctx context.Context, f Facts, of Copy, sel history.Selection) (found history.Selected, err error) {
+	if of.Node == LocalNode {
+		return history.Select(ctx, c.local.listBackups().Scratch, of.Path, sel)
+	}
 	n, _ := f.NodeByName(of.Node)
 	if of.Kind == history.Member {
 		e, err := c.endpointOf(n)

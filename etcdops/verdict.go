@@ -116,6 +116,8 @@ type Recommendation struct {
 	Snapshot string `json:"snapshot,omitempty"`
 	// Unsafe says that the evidence does not carry any choice: Procedure is then none.
 	Unsafe bool `json:"unsafe"`
+	// LacksSnapshot says that a restore would help, and no snapshot was found for it.
+	LacksSnapshot bool `json:"lacks_snapshot,omitempty"`
 }
 
 // Verdict is the judgement over Facts. diagnosis makes it; it is pure data.

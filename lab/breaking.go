@@ -8,7 +8,7 @@ import (
 )
 
 // breakTime bounds one injection; it is for a machine under heavy load.
-const breakTime = 60 * time.Second
+const breakTime = 2 * time.Minute
 
 // breakNodes validates, injects and notes a fault.
 func (s *supervisor) breakNodes(ctx context.Context, name string, names []string) error {

@@ -62,6 +62,7 @@ var faults = []fault{
 	{faultNameClock, one, second, each(faultClock)},
 	{"disk-full", one, second, each(faultDiskFull)},
 	{"new-machine", onePeered, second, each(faultNewMachine)},
+	{"blank-machine", some, second, faultBlankMachine},
 	{"dead-node", one, last, each(faultDeadNode)},
 	{"lose-quorum", majority, lastOnes, faultLoseQuorum},
 	{"lose-all", everyone, first, faultLoseAll},

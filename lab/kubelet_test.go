@@ -9,11 +9,13 @@ import (
 	"go.etcd.io/etcd/api/v3/version"
 
 	"github.com/novatui/novatui/lab/etcdnode"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // TestKubelet holds the stand-ins for kubelet and crictl to what was measured on real ones
 // (docs/etcd.md, "etcd as a static pod of the kubelet").
 func TestKubelet(t *testing.T) {
+	labtest.OnlyMore(t)
 	t.Parallel()
 	l := newLab(t, Options{Keys: 100, Platform: PlatformKubeadm})
 	c := dial(t, l, "master-2")

@@ -2,7 +2,9 @@ package lab
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 
 	"github.com/novatui/novatui/lab/internal/dataset"
@@ -21,11 +23,20 @@ func faultNewMachine(ctx context.Context, _ *supervisor, n *node) error {
 	if n.Kubeadm {
 		return fmt.Errorf("%w: new-machine needs etcd as a systemd unit: the lab has no kubeadm to join the node", ErrBadNodes)
 	}
+	return reinstall(ctx, n, ofEtcd)
+}
+
+// reinstall stops etcd, deletes the node's files that match the patterns, and gives it a new identity and an empty log.
+func reinstall(ctx context.Context, n *node, patterns []string) error {
 	if err := stop(ctx, n); err != nil {
 		return err
 	}
-	for _, path := range ofEtcd {
-		if err := os.RemoveAll(n.path(path)); err != nil {
+	for _, pattern := range patterns {
+		paths, err := fs.Glob(os.DirFS(n.Root), pattern) // The root's own name is not a pattern.
+		for _, path := range paths {
+			err = errors.Join(err, os.RemoveAll(n.path(path)))
+		}
+		if err != nil {
 			return fmt.Errorf("emptying %s: %w", n.Name, err)
 		}
 	}

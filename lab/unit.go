@@ -25,8 +25,8 @@ import (
 // servicePath is the PATH that systemd gives to services.
 const servicePath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
-// laterUnits are those that faults install.
-var laterUnits = []string{unitChrony, unitBackup}
+// laterUnits are those that faults and drills install.
+var laterUnits = []string{unitChrony, unitBackup, "kube-apiserver.service", "kube-controller-manager.service", "starvault.service"}
 
 // unit runs one unit of one node: it is the machine's world.
 type unit struct {

@@ -41,6 +41,7 @@ func Build(dir string, plan workflows.Opened, state engine.State, after Look, fi
 	}
 	r.NoWrites = plan.WritesStopped(state, after.Facts, after.Verdict)
 	r.Summary.Happened = append(plan.WhatHappened(), outage(r.NoWrites))
+	r.explainBump(plan, state)
 	r.judge(plan, state, after)
 	r.Summary.Proved = state.Outcome == engine.OutcomeDone && allProved(r.Summary.Proofs)
 	r.Summary.Headline = r.headline()
@@ -48,6 +49,7 @@ func Build(dir string, plan workflows.Opened, state engine.State, after Look, fi
 	r.Summary.Todo = r.todo(dir, plan, state, after, file)
 	r.describeStarVault(after)
 	r.files(dir, plan, after)
+	r.listSavedNodes(plan, state)
 	r.tookOutGone(file)
 	if plan.Undoes != "" {
 		r.rolledBack(plan, after)
@@ -115,6 +117,8 @@ func (r *Report) headline() msg.Msg {
 	case r.Summary.Proved && len(r.Summary.StillDown) > 0:
 		return msg.M("report.headline.partly", "time", r.LookedAt.Local().Format(time.TimeOnly),
 			"others", r.Summary.StillDown)
+	case r.Summary.Proved && r.Procedure == string(etcdops.ProcedurePostRestore):
+		return msg.M("postrestore.headline", "time", r.LookedAt.Local().Format(time.TimeOnly))
 	case r.Summary.Proved:
 		return msg.M("report.headline.proved", "time", r.LookedAt.Local().Format(time.TimeOnly),
 			"took", duration(r.LookedAt.Sub(r.Started)))
@@ -187,7 +191,7 @@ func (r *Report) todo(dir string, plan workflows.Opened, state engine.State, aft
 		}
 	}
 	if r.Outcome == engine.OutcomeDone {
-		todo = controlPlaneTodo(plan, after)
+		todo = append(controlPlaneTodo(plan, after), followUpTodo(plan.FollowUp(after.Facts, after.Verdict), engine.OriginOf(dir).Flags())...)
 		say(afterDone(dir, plan, after, file)...)
 	} else {
 		if held := heldBy(r.Run, after); len(held) > 0 {
@@ -256,8 +260,9 @@ func afterDone(dir string, plan workflows.Opened, after Look, file GoneFile) []m
 func threatsLeft(dir string, plan workflows.Opened, v etcdops.Verdict, todo []Todo) []msg.Msg {
 	listed := len(plan.Gone()) > 0 && engine.OriginOf(dir).ClusterFile != "" // afterGone speaks of them
 	replace := slices.ContainsFunc(todo, func(t Todo) bool { return strings.HasPrefix(t.Text.ID, "report.todo.replace") })
+	stale := slices.ContainsFunc(todo, func(t Todo) bool { return len(t.StaleNodes) > 0 })
 	return slices.DeleteFunc(slices.Clone(v.Threats), func(m msg.Msg) bool {
-		return m.ID == "threat.given-up" && listed || m.ID == "threat.two" && replace
+		return m.ID == "threat.given-up" && listed || m.ID == "threat.two" && replace || m.ID == "threat.node-silent" && stale
 	})
 }
 

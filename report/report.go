@@ -96,6 +96,8 @@ type Todo struct {
 	Run       string            `json:"Run,omitempty"`
 	// Commands do it, in this order.
 	Commands []etcdops.FixCommand `json:"Commands,omitempty"`
+	// StaleNodes are the Node objects among which the operator chooses those that the Procedure deletes.
+	StaleNodes []string `json:"StaleNodes,omitempty"`
 }
 
 // File is where something lies. Node is empty for the operator's machine.

@@ -61,6 +61,18 @@ func (d *Desk) Prepare(ctx context.Context, p engine.Plan) error {
 	}
 }
 
+// ListStagingEvents returns the events of the run that Prepare has begun, if there is one. It answers at once.
+func (d *Desk) ListStagingEvents() []engine.Event {
+	d.mu.Lock()
+	run := d.ahead
+	d.mu.Unlock()
+	if run == nil {
+		return nil
+	}
+	events, _ := run.Since(0, 0)
+	return events
+}
+
 // beginWanted begins a run ahead, and ends it at once where nobody wants it any more when it has begun.
 func (d *Desk) beginWanted(ctx context.Context, p engine.Plan) (*engine.Run, error) {
 	d.beginning.Lock()

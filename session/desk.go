@@ -39,6 +39,8 @@ type Desk struct {
 	// beginning is held while such a run begins or ends. wanted is the hash of the plan that is being read.
 	beginning sync.Mutex
 	wanted    string
+	// planning admits one Plan at a time, because each chooses the session's local files.
+	planning sync.Mutex
 	// over is the token of the lease that the next run may take over.
 	over string
 }
@@ -85,7 +87,7 @@ func (d *Desk) Status(ctx context.Context) (etcdops.Facts, error) {
 // Snapshots implements backend.Backend.
 func (d *Desk) Snapshots(ctx context.Context) ([]etcdops.Snapshot, error) {
 	f, _, err := d.lastFacts(ctx)
-	if err == nil && f.Copies.LookedAt.IsZero() { // the wizard offers what `snapshot list` shows
+	if err == nil { // the wizard offers what `snapshot list` shows
 		f, err = d.findCopies(ctx, f)
 	}
 	if err != nil {
@@ -106,11 +108,7 @@ func (d *Desk) Plan(ctx context.Context, r backend.PlanRequest) (engine.Plan, er
 	if r.Procedure == etcdops.ProcedureRollback {
 		return d.PlanRollback(ctx, r.Run)
 	}
-	f, v, err := d.Diagnose(ctx)
-	if err != nil {
-		return engine.Plan{}, err
-	}
-	request := workflows.Request{Procedure: r.Procedure, Nodes: r.Nodes}
+	request := workflows.Request{Procedure: r.Procedure, Nodes: r.Nodes, DeleteNodes: r.DeleteNodes}
 	if r.Procedure != etcdops.ProcedureRemove { // there the nodes themselves are gone
 		request.Gone = r.Gone
 	}
@@ -119,6 +117,17 @@ func (d *Desk) Plan(ctx context.Context, r backend.PlanRequest) (engine.Plan, er
 	}
 	if workflows.ScopeOf(r.Procedure) == workflows.AllNodes {
 		request.Nodes = nil
+	}
+	d.planning.Lock()
+	defer d.planning.Unlock()
+	var err error
+	if request.Snapshots, err = d.ChooseSnapshots(ctx, request.Snapshots); err != nil {
+		return engine.Plan{}, err
+	}
+	defer d.chooseLocal(nil) // A file that was only tried must not be recommended afterwards.
+	f, v, err := d.Diagnose(ctx)
+	if err != nil {
+		return engine.Plan{}, err
 	}
 	return workflows.Build(ctx, site{d.Session}, f, v, request)
 }

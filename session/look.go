@@ -78,6 +78,9 @@ func (s *Session) keep(f etcdops.Facts, err error) (etcdops.Facts, error) {
 		return f, fmt.Errorf("looking at the cluster: %w", err)
 	}
 	f = s.programs.NoteUninspected(f, etcdops.ProgramFacts{System: runtime.GOOS, Processor: runtime.GOARCH})
+	if f.IsBlank() {
+		f.FullBackup = s.findFullBackup(f)
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.facts, s.verdict = f, sync.OnceValue(func() etcdops.Verdict {
@@ -103,7 +106,7 @@ func (s *Session) Diagnose(ctx context.Context) (etcdops.Facts, etcdops.Verdict,
 		return f, etcdops.Verdict{}, err
 	}
 	f, v, err := s.lastFacts(ctx)
-	if err != nil || !diagnosis.DataInDoubt(f, v) {
+	if err != nil || f.IsBlank() || !diagnosis.DataInDoubt(f, v) && (f.Platform().Foreign() || !s.collector.NeedsLocalSearch(f)) {
 		return f, v, err
 	}
 	return s.withDataCopies(ctx, f)

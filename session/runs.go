@@ -65,6 +65,12 @@ func (s *Session) Build(ctx context.Context, f etcdops.Facts, v etcdops.Verdict,
 
 // Reapply looks at the cluster and makes a stored plan again; see workflows.Reapply.
 func (s *Session) Reapply(ctx context.Context, stored engine.Plan, overrides map[string]string) (engine.Plan, error) {
+	opened, err := workflows.Open(stored)
+	if err != nil {
+		return engine.Plan{}, err //nolint:wrapcheck // it names what cannot be read
+	}
+	s.chooseLocal(opened.Request.Snapshots)
+	defer s.chooseLocal(nil)
 	facts, verdict, err := s.Diagnose(ctx)
 	if err != nil {
 		return engine.Plan{}, err

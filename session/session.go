@@ -49,6 +49,8 @@ type Options struct {
 	Waits func(why msg.Msg)
 	// PassOver is the tag of a run of which no look sees what it has laid aside: see etcdops.Collector.
 	PassOver string
+	// FullBackups is a directory to look in for a full backup, before those that are remembered.
+	FullBackups string
 	// Version and OnEvent are for the engine: see there.
 	Version string
 	OnEvent func(engine.Event)
@@ -90,6 +92,8 @@ type Session struct {
 	// refused are the errors of nodes of which the operator declined a question. A look, which
 	// comes by itself, does not ask him again; trying that node again does.
 	refused map[string]error
+	// chosen are the files on this machine that a restore is planned from.
+	chosen []string
 }
 
 var (
@@ -119,6 +123,7 @@ func (s *Session) collects() {
 	s.collector.UseStarVault(s.cluster.StarVault.Address, s.cluster.StarVault.CAFile)
 	s.collector.PassOver(s.PassOver)
 	s.collector.UseFailures(s.listFailedSources)
+	s.collector.UseLocalBackups(s.listLocalBackups)
 }
 
 // Inventory is the cluster as its file, or the list of its nodes, describes it.

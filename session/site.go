@@ -75,6 +75,9 @@ func (s site) CompareCopy(ctx context.Context, f etcdops.Facts, node, path strin
 // told in the answer, so that the guard snapshot-sound can say what is wrong;
 // the error is for a node that cannot be asked.
 func (s site) Inspect(ctx context.Context, f etcdops.Facts, node, path string, known []etcdops.Snapshot) (etcdops.Snapshot, error) {
+	if node == etcdops.LocalNode {
+		return s.collector.InspectLocalSnapshot(ctx, path)
+	}
 	h, err := f.Host(node)
 	if err != nil {
 		return etcdops.Snapshot{}, fmt.Errorf("%w: %w", workflows.ErrRequest, err)

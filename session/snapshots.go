@@ -60,6 +60,7 @@ func (s *Session) Put(ctx context.Context, x history.Inspection, node, path stri
 	if err != nil {
 		return path, fmt.Errorf("copying to %s: %w", node, err)
 	}
+	s.outdateSearches()
 	return path + strings.TrimPrefix(x.Path, x.File()), nil // with the member of an archive
 }
 
@@ -119,5 +120,8 @@ func (s *Session) save(ctx context.Context, path string, allowEmpty bool) (from 
 			return from, x, refusal
 		}
 	}
-	return from, x, IntoPlace(part.Name(), path)
+	if err = IntoPlace(part.Name(), path); err == nil {
+		s.rememberSaved(x.Copy)
+	}
+	return from, x, err
 }

@@ -73,7 +73,7 @@ func (f File) Values(ctx context.Context, prefixes []string) (map[string][]byte,
 // OnNode says whether a name is that of a copy in a cluster, and not of a file here: Live, or NODE:PATH.
 func OnNode(name string) bool {
 	node, path, found := strings.Cut(name, ":")
-	return name == Live || found && filepath.IsAbs(path) && node != "" && !strings.Contains(node, "/")
+	return name == Live || found && filepath.IsAbs(path) && node != "" && node != etcdops.LocalNode && !strings.Contains(node, "/")
 }
 
 // copied is a copy that this session's cluster has.
@@ -179,6 +179,9 @@ func PairOf(ctx context.Context, from Source) (etcdops.Pair, error) {
 
 // Source is a copy that the cluster has, by a name as OnNode knows it.
 func (s *Session) Source(ctx context.Context, name string) (Source, error) {
+	if path, local := strings.CutPrefix(name, etcdops.LocalNode+":"); local {
+		return File{Path: path, Scratch: string(s.Dirs)}, nil
+	}
 	facts, _, err := s.lastFacts(ctx)
 	if err != nil {
 		return nil, err

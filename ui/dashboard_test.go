@@ -191,3 +191,16 @@ func TestStoppedAPIServerIsCounted(t *testing.T) {
 	d.update(screens.FactsCollected{Facts: facts, Verdict: verdict, Assessed: assessed})
 	d.shows("API ready on 2 of 3")
 }
+
+func TestSealedStarVaultIsShownBesideABrokenEtcd(t *testing.T) {
+	vault := etcdops.StarVaultVerdict{
+		States: msg.Raw("StarVault: master-1 sealed"),
+		Outage: msg.M("starvault.outage", "healthy", false, "cause", msg.M("starvault.cause.no-leader")),
+		Advice: []msg.Msg{msg.M("starvault.advice.sealed", "nodes", "master-1")},
+	}
+	seal := func(f *fake) { f.vault = vault }
+	d := drive(t, "en", "one-down", 120, 36, seal).toDiagnose()
+	d.shows("Logins through StarVault fail", "novatui starvault unseal", "★ recommended")
+	d = drive(t, "en", "one-down", 80, 24, seal).toDiagnose()
+	d.shows("StarVault: master-1 sealed", "Replace member")
+}

@@ -262,6 +262,8 @@ func (m *model) footer(w int) string {
 	bindings := append(keys.Map(nil), m.s.Top().Keys()...)
 	if top, ok := m.s.Overlays.Top(); ok {
 		bindings = top.Keys()
+	} else if own, ok := m.s.Top().(interface{ TypingKeys() keys.Map }); ok {
+		bindings = own.TypingKeys()
 	} else if typist, ok := m.s.Top().(screens.Typist); ok && typist.Typing() {
 		bindings = keys.Map{{Action: keys.Enter, Help: "ui.key.search", Foot: true}, {Action: keys.Back, Help: "ui.key.close", Foot: true}}
 	} else {

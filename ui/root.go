@@ -9,6 +9,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/ui/internal/snapshots"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
@@ -156,7 +157,7 @@ func (m *model) Update(t tea.Msg) (tea.Model, tea.Cmd) {
 		return m, m.click(t.Mouse())
 	case tea.PasteMsg:
 		m.paste(t.Content)
-		return m, nil
+		return m, m.s.Top().Update(t)
 	case overlay.Copy:
 		m.s.Flash(msg.M("ui.copied"))
 		return m, tea.SetClipboard(t.Text)
@@ -183,6 +184,10 @@ func (m *model) handle(t tea.Msg) tea.Cmd {
 		return m.ask(t)
 	case questionGone:
 		m.s.Overlays.Close(t.prompt)
+	case screens.PickFile:
+		if m.s.Top() == t.From {
+			return m.s.Push(snapshots.NewPicker(m.s, t.Rebuild || m.s.Facts.IsBlank()))
+		}
 	case screens.Leave:
 		m.leaving, m.back, m.reread, m.other = true, t.Back, t.Reread, t.Other
 		return tea.Quit

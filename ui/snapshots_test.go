@@ -198,9 +198,10 @@ func TestSnapshotIsVerifiedOnlyIfEveryCopyIs(t *testing.T) {
 
 func TestSnapshotRestoreIsReviewed(t *testing.T) {
 	d, f := openSnapshots(t, "en", "quorum-lost")
-	d.press("down", "R").shows("novatui snapshot put /home/ops/old.db master-1")
+	d.press("down", "R").shows("PLAN")
 	d.press("esc", "up", "R").shows("PLAN")
-	if len(f.planned) != 1 || f.planned[0].Procedure != etcdops.ProcedureRestore || f.planned[0].Snapshot != "/backup/etcd.db" {
+	if len(f.planned) != 2 || f.planned[0].SnapshotNode != etcdops.LocalNode || f.planned[0].Snapshot != "/home/ops/old.db" ||
+		f.planned[1].Procedure != etcdops.ProcedureRestore || f.planned[1].Snapshot != "/backup/etcd.db" {
 		t.Errorf("planned %+v", f.planned)
 	}
 	d.press("esc").shows("VS LIVE")

@@ -3,11 +3,15 @@ package ui
 import (
 	"context"
 	"errors"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/objects"
 	"github.com/novatui/novatui/internal/snapshotview"
+	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/ui/screens"
 )
 
 func (*snapshotFake) SearchAuditLogs(_ context.Context, f snapshotview.File, id objects.Object) (snapshotview.Attribution, error) {
@@ -28,4 +32,26 @@ func TestSnapshotShowsWhoDeleted(t *testing.T) {
 	d, _ = openSnapshots(t, "en", "healthy")
 	d.pressAndWait("enter", "/", "s", "e", "r", "v", "enter", "end", "u")
 	d.shows("Audit log search failed", "connection lost", "novatui who service shop/web")
+}
+
+func (*snapshotFake) ListRecentChanges(_ context.Context, since time.Time) (snapshotview.Attribution, error) {
+	return snapshotview.Attribution{
+		Summary:  []msg.Msg{msg.Raw("since " + since.Format(time.DateTime)), msg.Raw("alice: 5 changes")},
+		Searched: []msg.Msg{msg.Raw("master-3: not searched")}, Next: msg.M("ui.plan.who.all", "command", "novatui who"),
+	}, nil
+}
+
+func TestRestorePlanShowsWhoseChangesAreLost(t *testing.T) {
+	d, _ := openSnapshots(t, "en", "healthy")
+	plan := buildLabPlan(t, "restore")
+	d.m.s.Push(screens.NewReview(d.m.s, plan, backend.PlanRequest{}))
+	d.shows("u whose changes")
+	d.pressAndWait("u")
+	stated, _ := plan.Lost[0].Args["time"].(string)
+	d.shows("Whose changes will be lost", "since "+strings.TrimSuffix(stated, " UTC"), "alice: 5 changes", "master-3: not searched", "controllers")
+
+	d, _ = openSnapshots(t, "en", "healthy")
+	d.m.s.Push(screens.NewReview(d.m.s, buildLabPlan(t, "rejoin"), backend.PlanRequest{}))
+	d.pressAndWait("u")
+	d.hides("hose changes")
 }

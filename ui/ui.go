@@ -71,7 +71,7 @@ func (e *OtherError) Error() string { return e.Unit }
 // ErrNoTerminal, with what to do instead, when there is no terminal that can
 // show it, ErrBack where Options.List allows that, ErrReread and *OtherError.
 func Run(ctx context.Context, b Backend, o Options) error {
-	m, err := show(ctx, o, func(l look, w world) *model { return newModel(b, l, w) })
+	m, err := show(ctx, o, func(l look, w world) *model { return newWizard(b, l, w) })
 	switch {
 	case err == nil && m.back:
 		return ErrBack

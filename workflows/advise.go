@@ -121,9 +121,13 @@ func (a Attempt) sawTheSame(f etcdops.Facts, v etcdops.Verdict) bool {
 }
 
 // Superseded reports whether an unfinished run gives way to the recommendation. A restart or a relief that has ended
-// moved no data, so where something else is needed now, neither resuming it nor rolling it back helps.
+// moved no data, so where something else is needed now, neither resuming it nor rolling it back helps. A
+// postrestore is optional, and what made it fail has to be fixed first.
 func Superseded(run engine.RunInfo, recommended etcdops.Procedure) bool {
 	was := etcdops.Procedure(run.Procedure)
+	if was == etcdops.ProcedurePostRestore {
+		return !run.Active
+	}
 	return !run.Active && (was == etcdops.ProcedureRestart || was == etcdops.ProcedureRelieve) &&
 		!slices.Contains([]etcdops.Procedure{"", etcdops.ProcedureNone, was}, recommended)
 }

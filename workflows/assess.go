@@ -75,7 +75,10 @@ func Assess(f etcdops.Facts, v etcdops.Verdict) []Assessed {
 	for _, p := range procedures() {
 		switch {
 		case p.offered == nil, p.operated && !foreign.Traits().Operated:
-		case foreign.Foreign():
+		case f.IsBlank() && p.name != etcdops.ProcedureRebuild:
+			list = append(list, Assessed{Procedure: p.name, Nodes: query.NodeNames(f), Verdict: Blocked, Why: v.Headline})
+		case foreign.Foreign() && p.name == etcdops.ProcedureRebuild && !f.IsBlank():
+		case foreign.Foreign() && !f.IsBlank():
 			list = append(list, Assessed{Procedure: p.name, Nodes: query.NodeNames(f), Verdict: Blocked, Why: foreign.Message()})
 		default:
 			var gone []string

@@ -107,7 +107,9 @@ func (o Opened) FailedSources(state engine.State) []etcdops.FailedSource {
 	if len(o.Before.Snapshots) > 0 {
 		s := o.Before.Snapshots[0]
 		c, _ := fromFile(s.Node, s.Path)(f)
-		saved.Node = s.Node
+		if saved.Node = s.Node; s.Node == etcdops.LocalNode {
+			saved.Node = in.Targets()[0] // every node has got it
+		}
 		failed = append(failed, etcdops.FailedSource{Run: state.Run, Node: s.Node, Path: s.Path, File: s, Copy: c.Copy})
 	} else {
 		n, _ := in.SalvageSource()

@@ -85,8 +85,9 @@ func goldenCases() map[string]goldenCase {
 				f.Nodes[i].Host.Staging = true
 			}
 		}, Request{Procedure: etcdops.ProcedurePractice}},
-		"defrag":        {3, quotaFull, defragRequest()},
-		"defrag-of-one": {1, quotaFull, defragRequest()},
+		"pods-postrestore": {3, afterRestore, Request{Procedure: etcdops.ProcedurePostRestore, DeleteNodes: []string{"worker-lost"}}},
+		"defrag":           {3, quotaFull, defragRequest()},
+		"defrag-of-one":    {1, quotaFull, defragRequest()},
 		"pods-defrag": {3, func(f *etcdops.Facts, v *etcdops.Verdict) {
 			inPods(f)
 			quotaFull(f, v)

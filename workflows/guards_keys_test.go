@@ -21,7 +21,7 @@ func TestEncryptionKeys(t *testing.T) {
 		reason string
 	}{
 		"nothing is encrypted": {nil, "/enc.yaml", []string{"june"}, engine.Pass, id + "open"},
-		"the key is there":     {sealed, "/enc.yaml", []string{"june", "march"}, engine.Pass, id + "there"},
+		"the name is there":    {sealed, "/enc.yaml", []string{"june", "march"}, engine.Warn, id + "names-only"},
 		"another one is":       {sealed, "/enc.yaml", []string{"june"}, engine.Block, id + "missing"},
 		"no configuration":     {sealed, "", nil, engine.Block, id + "unset"},
 		"unreadable":           {sealed, "/enc.yaml", nil, engine.Warn, id + "unread"},

@@ -217,8 +217,13 @@ func newerThanSnapshot(in *planning.Input) guard.Rule {
 	return guard.Rule{ID: "newer-data-exists", Evaluate: func(f etcdops.Facts, v etcdops.Verdict) guard.Result {
 		if c, ok := in.ChosenCopy(f); ok && (c.Reference || c.To.Line != history.Unknown) {
 			said := newerDataExists(in, in.ChosenCopy, query.Without(query.NodeNames(f), in.Gone())).Evaluate(f, v)
-			if newer, known := newerFile(f, c); known && said.Status == engine.Pass {
-				return guard.Warn(msg.M("guard.newer-data-exists.file", "node", newer.Node, "path", newer.Path, "n", c.To.Second.Changes))
+			newer, known := newerFile(f, c)
+			file := msg.M("guard.newer-data-exists.file", "node", etcdops.DescribeNode(newer.Node), "path", newer.Path, "n", c.To.Second.Changes)
+			switch {
+			case known && said.Status == engine.Pass:
+				return guard.Warn(file)
+			case known && said.Status == engine.Warn:
+				said.Reason = msg.M("guard.newer-data-exists.both", "file", file, "members", said.Reason)
 			}
 			return said
 		}

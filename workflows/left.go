@@ -11,9 +11,10 @@ import (
 // HalfDone reports whether the cluster shows work of a procedure that was begun and not ended:
 // then an unfinished run of it is still needed, however healthy the members are. A member that does
 // not vote yet is in nobody's way, and neither is an address at which nobody is any more, until the
-// next member fails. What is still to be asked of operators does not show at all.
+// next member fails. What is still to be asked of operators does not show at all, and neither does a component
+// that still runs with the certificates that a renewal has replaced.
 func HalfDone(p etcdops.Procedure, f etcdops.Facts, v etcdops.Verdict) bool {
-	return v.State != etcdops.ClusterHealthy || operatorsTake(p, f) > 0 ||
+	return v.State != etcdops.ClusterHealthy || operatorsTake(p, f) > 0 || p == etcdops.ProcedureRenew && f.Platform().Traits().MakesCerts ||
 		slices.ContainsFunc(f.Members, func(m etcdops.Member) bool { return m.Learner || m.Unstarted() }) ||
 		slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool {
 			return n.Service.Held || len(n.HeldPlane()) > 0 || p == etcdops.ProcedureReaddress && namesOldAddress(f, n)

@@ -7,6 +7,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/guard"
+	"github.com/novatui/novatui/workflows/internal/kubecerts"
 	"github.com/novatui/novatui/workflows/internal/planning"
 	"github.com/novatui/novatui/workflows/internal/query"
 	"github.com/novatui/novatui/workflows/internal/stepkit"
@@ -68,9 +69,8 @@ func procedures() []procedure {
 		{
 			name: etcdops.ProcedureRestart, scope: SomeNodes, build: restart,
 			takes:   func(n int) time.Duration { return time.Duration(5+5*n) * time.Second },
-			offered: repairable(etcdops.ProcedureRestart),
-			guards:  restartGuards,
-			again:   again{needless: noneBegun(StepRestart), right: restartRight},
+			offered: repairable(etcdops.ProcedureRestart), guards: restartGuards,
+			again: again{needless: noneBegun(StepRestart), right: restartRight},
 		},
 		{
 			name: etcdops.ProcedureDefrag, build: defrag, takes: defragTakes, waits: 3 * stepkit.DefragRest,
@@ -121,10 +121,20 @@ func procedures() []procedure {
 			again: replacing,
 		},
 		{
+			name: etcdops.ProcedureRebuild, gone: true, build: rebuildCluster, takes: always(time.Minute),
+			offered: rebuildable, guards: rebuildGuards,
+			again: again{needless: quorumIsBack},
+		},
+		{
 			name: etcdops.ProcedureJoin, scope: OneNode, gone: true, build: join, takes: always(time.Minute),
 			offered: joinable,
 			guards:  func(in *planning.Input, nodes []string) []guard.Rule { return joinGuards(in, nodes[0]) },
 			again:   again{needless: noneBegun(StepRemove, StepAdd), right: joinRight},
+		},
+		{
+			name: etcdops.ProcedurePostRestore, build: postRestore, takes: always(30 * time.Second),
+			offered: postRestoreOffered, guards: postRestoreGuards,
+			again: again{right: postRestoreRight},
 		},
 		{name: etcdops.ProcedureRollback, build: rollback, takes: always(15 * time.Second)},
 		{name: etcdops.ProcedurePractice, build: practice, takes: always(30 * time.Second), again: replacing},
@@ -200,7 +210,7 @@ func Plannable() []string {
 func Repairs() []string {
 	return slices.DeleteFunc(Plannable(), func(name string) bool {
 		p, _ := procedureOf(etcdops.Procedure(name))
-		return p.operated
+		return p.operated || p.name == etcdops.ProcedurePostRestore || p.name == etcdops.ProcedureRebuild
 	})
 }
 
@@ -247,8 +257,9 @@ func defragNeedless(in *planning.Input, j journalled) bool {
 	return len(in.Facts.OutOfSpace()) > 0 && !j.begun(StepCompact, "")
 }
 
+// renewNeedless: a healthy etcd says nothing of Kubernetes' certificates.
 func renewNeedless(in *planning.Input, j journalled) bool {
-	return !slices.ContainsFunc(query.Renewals(in.Facts, in.Request.Nodes), func(r query.Renewal) bool { return j.begun(planning.CertKind(r.Spec.Use), r.Node) })
+	return len(kubecerts.Due(in).Nodes) == 0 && !slices.ContainsFunc(query.Renewals(in.Facts, in.Request.Nodes), func(r query.Renewal) bool { return j.begun(planning.CertKind(r.Spec.Use), r.Node) })
 }
 
 func replaceRight(in *planning.Input, all []string, j journalled) []guard.Rule {
@@ -259,7 +270,10 @@ func replaceRight(in *planning.Input, all []string, j journalled) []guard.Rule {
 	return rules
 }
 
-func rejoinRight(_ *planning.Input, nodes []string, j journalled) []guard.Rule {
+func rejoinRight(in *planning.Input, nodes []string, j journalled) []guard.Rule {
+	if in.Rebuild != nil {
+		return rebuildMemberGuards(in, in.Request.Nodes[0])
+	}
 	rules := []guard.Rule{guard.RequireQuorumAfterRemoval(nodes[0]), guard.RequireNoPendingMember(nodes[0]), guard.RequireEnvEffective(nodes), guard.RequireJoinFlags(nodes[0]), guard.RequireCompatibleVersions(), guard.RequireValidCerts(nodes)}
 	if !j.begun(StepStop, "") {
 		rules = append(rules, guard.RequireUnhealthy(nodes[0]), guard.RequireDataCause(nodes[0]))

@@ -29,6 +29,9 @@ func rejoin(pl *planner, r Request) (engine.Plan, error) {
 	if len(r.Nodes) != 1 {
 		return engine.Plan{}, badRequest(msg.M("request.rejoin"))
 	}
+	if pl.In.Rebuild != nil {
+		return rebuildMember(pl, r)
+	}
 	node := r.Nodes[0]
 	label := pl.In.Label(node)
 	p := newPlan(pl, r, msg.M("rejoin.title", "member", label, "node", node))
@@ -53,6 +56,13 @@ func rejoin(pl *planner, r Request) (engine.Plan, error) {
 		pl.replaceMember(pl.operatorVia(helper.Node), p, helper, node)
 		return p.finish()
 	}
+	pl.addMemberAgain(p, helper, node)
+	return p.finish()
+}
+
+// addMemberAgain lists the stages that follow the stop of a node's member.
+func (pl *planner) addMemberAgain(p *draft, helper etcdops.NodeFacts, node string) {
+	label := pl.In.Label(node)
 	if m, listed := pl.In.Facts.MemberOf(node); listed {
 		p.NoReturn("remove", msg.M("rejoin.no-return", "member", label))
 		p.Stage("remove", msg.M("rejoin.stage.remove", "member", label), pl.member.Remove(helper, node, m))
@@ -73,7 +83,6 @@ func rejoin(pl *planner, r Request) (engine.Plan, error) {
 	}
 	p.Stage("api-on", msg.M("stage.api-on"), pl.api.Start(pl.In.APIsToStop())...)
 	p.Stage("prove", msg.M("stage.prove"), pl.verifier.FinalStep([]string{node}, verify.Options{})...)
-	return p.finish()
 }
 
 func rejoinGuards(in *planning.Input, node string) []guard.Rule {

@@ -8,9 +8,11 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/planecheck"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/guard"
+	"github.com/novatui/novatui/workflows/internal/kubecerts"
 	"github.com/novatui/novatui/workflows/internal/live"
 	"github.com/novatui/novatui/workflows/internal/planning"
 	"github.com/novatui/novatui/workflows/internal/query"
@@ -27,20 +29,23 @@ type renewSteps struct{ *stepkit.Builder }
 //
 // etcd and the API server read their certificates anew for each connection (etcd,
 // client/pkg/transport/listener.go: GetCertificate, GetClientCertificate), so nothing that
-// waitServing is restarted. A member that was down or cut off finds the others again by itself, or
+// serves is restarted. A member that was down or cut off finds the others again by itself, or
 // is restarted where it does not. While quorum holds one node follows the other, each healthy
 // before the next; without it nothing can become healthy before all have new certificates.
+//
+// On kubeadm the other certificates of Kubernetes are renewed too (package kubecerts). The components that
+// read them only when they start are restarted once etcd serves, one node at a time.
 func renew(pl *planner, r Request) (engine.Plan, error) {
 	certs := renewSteps{pl.Builder}
 	if len(r.Nodes) == 0 {
 		return engine.Plan{}, badRequest(msg.M("request.renew"))
 	}
-	all := query.Renewals(pl.In.Facts, r.Nodes)
+	all, kube := query.Renewals(pl.In.Facts, r.Nodes), kubecerts.NewSteps(pl.Builder)
 	p := newPlan(pl, r, msg.M("renew.title", "members", pl.In.Labels(r.Nodes)))
-	p.Estimate(Estimate(etcdops.ProcedureRenew, len(r.Nodes)))
+	p.Estimate(Estimate(etcdops.ProcedureRenew, len(r.Nodes)) + kube.Estimate())
 	p.Kept(msg.M("renew.kept", "suffix", pl.In.AsideSuffix()))
 	p.WayBack(msg.M("renew.way-back"))
-	if slices.ContainsFunc(all, func(c query.Renewal) bool {
+	if kube.AnyExpired() || slices.ContainsFunc(all, func(c query.Renewal) bool {
 		return pl.In.Facts.Expired(pl.In.Node(c.Node), etcdops.CertFacts{NotAfter: c.Spec.After})
 	}) {
 		p.WayBack(msg.M("renew.no-way-back"))
@@ -50,40 +55,58 @@ func renew(pl *planner, r Request) (engine.Plan, error) {
 		p.Stage("requests", msg.M("renew.stage.requests"), stepkit.Each(unsigned, certs.writeRequest)...)
 		p.Stage("signed", msg.M("renew.stage.signed"), certs.checkSigned(unsigned))
 	}
-	on := func(node string) []query.Renewal {
-		return slices.DeleteFunc(slices.Clone(all), func(c query.Renewal) bool { return c.Node != node })
-	}
-	down := slices.DeleteFunc(slices.Clone(r.Nodes), func(node string) bool {
-		m, _ := pl.In.Verdict.MemberOn(node)
-		return m.Healthy
-	})
-	if pl.In.Verdict.Quorum.Holds {
-		for _, node := range r.Nodes {
-			steps := stepkit.Each(on(node), certs.renewCert)
-			if slices.Contains(down, node) {
-				steps = append(steps, certs.recoverMember(node))
-			}
-			p.Stage("renew-"+node, msg.M("renew.stage.one", "member", pl.In.Label(node)), append(steps, certs.waitServing(node))...)
-		}
-	} else {
-		p.Stage("renew", msg.M("renew.stage.all"), stepkit.Each(all, certs.renewCert)...)
-		p.Stage("restart", msg.M("renew.stage.revive"), stepkit.Each(down, certs.recoverMember)...)
-		p.Stage("wait", msg.M("restart.stage.wait"), stepkit.Each(r.Nodes, certs.waitServing)...)
-	}
+	certs.addRenewalStages(p, all, kube)
 	// A kubelet waits up to five minutes before it starts an API server again that has ended
 	// too often. One that is taken off and brought back is started at once.
-	api := pl.In.APIsToStop()
+	api := query.Without(pl.In.APIsToStop(), kube.Due.NodeNames())
 	p.Stage("api", msg.M("renew.stage.api"), slices.Concat(pl.api.Stop(api), pl.api.Start(api))...)
-	p.Stage("prove", msg.M("stage.prove"), pl.verifier.FinalStep(r.Nodes, verify.Options{})...)
+	for _, due := range kube.Due.Nodes {
+		steps := kube.Reload(due)
+		p.Stage("plane-"+due.Node, kubecerts.DescribeReload(steps), steps...)
+	}
+	p.Stage("prove", msg.M("stage.prove"), pl.verifier.FinalStep(r.Nodes, verify.Options{Also: kube.Verify})...)
 	return p.finish()
 }
 
-// OtherCerts says after a renewal on kubeadm that the certificates of Kubernetes were left as they are.
+// addRenewalStages adds the stages that replace the certificates and end with a healthy etcd.
+func (sb renewSteps) addRenewalStages(p *draft, all []query.Renewal, kube kubecerts.Steps) {
+	nodes := sb.In.Request.Nodes
+	down := slices.DeleteFunc(slices.Clone(nodes), func(node string) bool {
+		m, _ := sb.In.Verdict.MemberOn(node)
+		return m.Healthy
+	})
+	if !sb.In.Verdict.Quorum.Holds {
+		p.Stage("renew", msg.M("renew.stage.all"), append(stepkit.Each(all, sb.renewCert), kube.Renew(nodes...)...)...)
+		p.Stage("restart", msg.M("renew.stage.revive"), stepkit.Each(down, sb.recoverMember)...)
+		p.Stage("wait", msg.M("restart.stage.wait"), stepkit.Each(nodes, sb.waitServing)...)
+		return
+	}
+	for _, node := range nodes {
+		own := slices.DeleteFunc(slices.Clone(all), func(c query.Renewal) bool { return c.Node != node })
+		steps := append(stepkit.Each(own, sb.renewCert), kube.Renew(node)...)
+		if slices.Contains(down, node) {
+			steps = append(steps, sb.recoverMember(node))
+		}
+		p.Stage("renew-"+node, msg.M("renew.stage.one", "member", sb.In.Label(node)), append(steps, sb.waitServing(node))...)
+	}
+}
+
+// revertKubernetesCerts adds the stages that put the old certificates of Kubernetes back, one node at a time.
+func (sb rollbackSteps) revertKubernetesCerts(p *draft) {
+	kube := kubecerts.Steps{Builder: sb.Builder}
+	for _, r := range kubecerts.Replaced(sb.In.Undone) {
+		steps := append(kube.Revert(r, oldCertsValid(sb.In)), kube.Reload(r)...)
+		p.Stage("plane-"+r.Node, msg.M("kubecerts.stage.back", "node", r.Node), steps...)
+	}
+}
+
+// OtherCerts says after a renewal on kubeadm which certificates are left: the copies of those that it renewed, or all
+// those of Kubernetes if it did not check them.
 func (o Opened) OtherCerts() []msg.Msg {
 	if nodes := o.kubeadmRenewed(); len(nodes) > 0 {
 		return []msg.Msg{msg.M("advice.todo.certs", "nodes", nodes)}
 	}
-	return nil
+	return kubecerts.ListLeft(planning.NewInput(o.Before, o.Request))
 }
 
 // OtherCertCommands returns the commands for OtherCerts, node by node.
@@ -101,9 +124,9 @@ func (o Opened) OtherCertCommands() []etcdops.FixCommand {
 	return commands
 }
 
-// kubeadmRenewed returns the nodes of a renewal whose other certificates are kubeadm's.
+// kubeadmRenewed returns the nodes of a renewal whose other certificates are kubeadm's, unless it checked them.
 func (o Opened) kubeadmRenewed() []string {
-	if o.Request.Procedure != etcdops.ProcedureRenew {
+	if o.Request.Procedure != etcdops.ProcedureRenew || kubecerts.Due(planning.NewInput(o.Before, o.Request)).Checked {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(o.Request.Nodes), func(node string) bool {
@@ -112,24 +135,27 @@ func (o Opened) kubeadmRenewed() []string {
 }
 
 // renewable are the nodes that have something to renew.
-func renewable(f etcdops.Facts, _ etcdops.Verdict) []string {
+func renewable(f etcdops.Facts, v etcdops.Verdict) []string {
 	return slices.DeleteFunc(query.NodeNames(f), func(node string) bool {
-		return len(f.DueCerts(query.Node(f, node))) == 0
+		return len(f.DueCerts(query.Node(f, node))) == 0 && planecheck.PlanRenewal(f, v, []string{node}).Count == 0
 	})
 }
 
 func renewTakes(n int) time.Duration { return time.Duration(10+5*n) * time.Second }
 
 func renewGuards(in *planning.Input, nodes []string) []guard.Rule {
-	return []guard.Rule{
-		guard.RequireReachable(nodes),
-		in.RequireIdentity(nodes),
-		guard.RequireCertsDue(nodes),
+	kube := kubecerts.Due(in)
+	rules := []guard.Rule{guard.RequireReachable(nodes), in.RequireIdentity(nodes)}
+	if kube.Count > 0 {
+		rules = append(rules, guard.RequireKubernetesRenewable(nodes, kube.Refusal))
+	}
+	return append(rules,
+		guard.RequireCertsDue(nodes, kube.Count),
 		guard.RequireValidCA(nodes),
 		guard.RequireSharedCA(nodes),
 		guard.CheckSigner(nodes),
 		guard.CheckClocks(),
-	}
+	)
 }
 
 // renewCert makes a certificate anew by whoever signs it.
@@ -140,6 +166,7 @@ func (sb renewSteps) renewCert(r query.Renewal) engine.Step {
 		// Where kubeadm fails, the key that it needs too signs without it.
 		s, own := stepkit.Certs(sb).NewStep("cert-kubeadm", r.Node, r.Spec), stepkit.Certs(sb).Issue(r.Node, r.Spec, r.Signer, r.Authority)
 		c, err := h.Certs().RenewByKubeadm(r.Spec, tag)
+		c = kubecerts.NewSteps(sb.Builder).SkipDeadAPI(r.Node, c)
 		s.Commands, s.Checks = append([]engine.NodeCommand{sb.On(r.Node, c, err)}, own.Commands...), own.Checks
 		s.Do = func(ctx context.Context, x *engine.Exec) error {
 			done, err := x.Try(ctx, r.Node, c)

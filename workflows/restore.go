@@ -65,6 +65,7 @@ func Ahead(p engine.Plan) string {
 	for _, stage := range p.Stages {
 		switch stage.ID {
 		case "program": // a diagnosis brings it as well
+		case "upload": // it is withdrawn with the run directory
 		case "prepare":
 			return stage.ID
 		default:
@@ -81,7 +82,7 @@ type restoreSteps struct{ *stepkit.Builder }
 type origin int
 
 const (
-	chosen    origin = iota // a file that lies on a node
+	chosen    origin = iota // a file on a node, or on this machine
 	answering               // a member that answers, before anything is touched
 	silent                  // the data of a member that does not, once everything is stopped
 	atRest                  // the database of a member as it lies there, once everything is stopped
@@ -123,9 +124,13 @@ func (pl *planner) replaceCluster(p *draft, all []string, b etcdops.Snapshot, fr
 	if from == answering {
 		p.Stage("way-back", msg.M("salvage.stage.save", "member", member), noteCorruptSource(pl.snapshot.Save(b.Node)[0]))
 	}
+	if b.Node == etcdops.LocalNode {
+		p.Stage("upload", msg.M("restore.stage.upload"), stepkit.Each(all, func(node string) engine.Step { return pl.snapshot.Upload(b, node) })...)
+	}
 	if from == chosen || from == answering {
 		p.Stage("prepare", msg.M("restore.stage.prepare"), restoreSteps{pl.Builder}.prepare(all, b)...)
 	}
+	p.Stage("encryption-stage", msg.M("restore.stage.encryption-stage"), stepkit.Encryption{Builder: pl.Builder}.Stage()...)
 	if !replaced {
 		apiOff()
 	}
@@ -149,6 +154,7 @@ func (pl *planner) replaceCluster(p *draft, all []string, b etcdops.Snapshot, fr
 	p.Stage("aside", msg.M("stage.aside"), stepkit.Each(all, pl.data.MoveAside)...)
 	p.Stage("place", msg.M("restore.stage.place"), stepkit.Each(all, restoreSteps{pl.Builder}.placeRestored)...)
 	p.Stage("env", msg.M("restore.stage.env"), pl.config.WriteRestoreEnv(all)...)
+	p.Stage("encryption-config", msg.M("restore.stage.encryption-config"), stepkit.Encryption{Builder: pl.Builder}.Install()...)
 	p.Stage("certs", msg.M("readdress.stage.certs"), pl.certs.IssueForNewAddresses(movedNodes(pl.In.Facts, pl.In.Verdict)...)...)
 	if moved := movedNodes(pl.In.Facts, pl.In.Verdict); len(moved) > 0 {
 		p.Stage("kube", msg.M("readdress.stage.kube"), pl.config.WriteKubeAddresses(api...)...)
@@ -267,6 +273,7 @@ func (sb restoreSteps) prepare(all []string, b etcdops.Snapshot) []engine.Step {
 	var steps []engine.Step
 	for _, node := range all {
 		switch {
+		case b.Node == etcdops.LocalNode: // it was uploaded
 		case node != b.Node:
 			steps = append(steps, stepkit.Snapshot(sb).Fetch(b, node))
 		case !stepkit.IsPending(b):

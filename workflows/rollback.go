@@ -35,7 +35,7 @@ func Rollback(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Verdict
 	r.Overrides = nil
 	r.Tag = stored.Tag
 	u := &planning.UndoneRun{
-		Run: state.Run, Request: r, Title: stored.Title, Facts: o.Before.Facts, Verdict: o.Before.Verdict,
+		Run: state.Run, Request: r, Title: stored.Title, Facts: o.input().Facts, Verdict: o.Before.Verdict, Rebuild: o.Before.Rebuild,
 		Begun: engine.Changing(stored, state), Joined: state.Values[planning.SlotCluster],
 		Done: state.Outcome == engine.OutcomeDone, Seq: state.LastSeq,
 	}
@@ -84,6 +84,9 @@ func rollback(pl *planner, r Request) (engine.Plan, error) {
 	if u == nil {
 		return engine.Plan{}, badRequest(msg.M("request.rollback"))
 	}
+	if u.Rebuild != nil {
+		return rollbackRebuild(pl, r)
+	}
 	p := pl.newRollback(r)
 	p.Guards(rollbackGuards(pl.In)...)
 	if u.MayServe() && len(u.BegunOn(StepAPIOff)) < len(u.Hosts()) { // elsewhere the rollback restarts them itself
@@ -118,9 +121,11 @@ func rollback(pl *planner, r Request) (engine.Plan, error) {
 		})...)
 	}
 	p.Stage("certs", msg.M("renew.stage.back"), stepkit.Each(renewedCerts(pl.In), undo.revertRenewedCert)...)
+	undo.revertKubernetesCerts(p)
 	p.Stage("address-certs", msg.M("rollback.stage.address-certs"), undo.revertAddressCerts()...)
 	p.Stage("kube", msg.M("rollback.stage.kube"), stepkit.Each(u.BegunOn(StepKube), undo.revertKubeAddresses)...)
 	p.Stage("address", msg.M("rollback.stage.address"), stepkit.Each(u.BegunOn(StepAddress), undo.revertPeerURLs)...)
+	p.Stage("encryption-config", msg.M("rollback.stage.encryption-config"), stepkit.Encryption(undo).Revert()...)
 	p.Stage("units", msg.M("rollback.stage.units"), units...)
 	p.Stage("api-list", msg.M("servers.stage.back"), stepkit.Each(query.Without(u.BegunOn(StepAPIEtcd), alone), undo.revertEndpoints)...)
 	p.Stage("api-on", msg.M("stage.api-on"), pl.api.Start(off)...)

@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/workflows/internal/guard"
+	"github.com/novatui/novatui/workflows/internal/kubecerts"
 	"github.com/novatui/novatui/workflows/internal/planning"
 	"github.com/novatui/novatui/workflows/internal/query"
 	"github.com/novatui/novatui/workflows/internal/verify"
@@ -274,6 +275,13 @@ func oldCertsValid(in *planning.Input) guard.Rule {
 			n, _ := f.NodeByName(r.Node)
 			if f.Expired(n, etcdops.CertFacts{NotAfter: r.Spec.After}) {
 				return guard.Block(msg.M("guard.old-certs-valid.block", "path", r.Spec.Path, "node", r.Node, "date", query.FormatDate(r.Spec.After)))
+			}
+		}
+		for _, r := range kubecerts.Replaced(in.Undone) {
+			for _, c := range r.Certs {
+				if f.Expired(query.Node(f, r.Node), etcdops.CertFacts{NotAfter: c.NotAfter}) {
+					return guard.Block(msg.M("guard.old-certs-valid.kubernetes", "path", c.Path, "node", r.Node, "date", query.FormatDate(c.NotAfter)))
+				}
 			}
 		}
 		return guard.Pass(msg.M("guard.old-certs-valid.pass"))

@@ -165,6 +165,11 @@ var rollbackRows = []guardRow{
 		Rule: func(c *guardState) guard.Rule { return oldCertsValid(c.rollback().In) },
 		Cases: []guardCase{
 			refuses("expired since", "old-certs-valid.block", func(c *guardState) { c.CollectedAt = c.CollectedAt.Add(2 * time.Hour) }),
+			refuses("one of Kubernetes expired", "old-certs-valid.kubernetes", func(c *guardState) {
+				inPods(&c.base.Facts)
+				withKubernetesCerts(&c.base.Facts, c.CollectedAt.Add(-time.Hour))
+				c.begin("kube-certs")
+			}),
 			passes("expired, but not replaced", "old-certs-valid.pass", func(c *guardState) { c.CollectedAt, c.begun = c.CollectedAt.Add(2*time.Hour), nil }),
 		},
 	},

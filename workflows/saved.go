@@ -88,7 +88,11 @@ func listChanges(before, now Stored) []msg.Msg {
 	}
 	for i, s := range now.Snapshots {
 		if i < len(before.Snapshots) && !s.Own && s.SHA256 != before.Snapshots[i].SHA256 {
-			changes = append(changes, msg.M("advice.changed.snapshot", "node", s.Node, "path", s.Path))
+			id := "advice.changed.snapshot"
+			if s.SHA256 == "" {
+				id = "advice.changed.snapshot-unreadable"
+			}
+			changes = append(changes, msg.M(id, "node", s.Node, "path", s.Path))
 		}
 	}
 	return changes

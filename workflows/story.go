@@ -19,6 +19,9 @@ func (o Opened) WhatHappened() []msg.Msg {
 	if p, _ := procedureOf(r.Procedure); p.operated && stored.Verdict.State == etcdops.ClusterHealthy {
 		return []msg.Msg{msg.M("report.cause.planned")}
 	}
+	if r.Procedure == etcdops.ProcedurePostRestore {
+		return []msg.Msg{msg.M("postrestore.happened")}
+	}
 	said := o.whoWasSilent()
 	causes := slices.DeleteFunc(toTell(stored.Verdict), func(c etcdops.Cause) bool {
 		return neverMember(stored.Verdict, c.Node) && !slices.Contains(r.Nodes, c.Node)

@@ -43,6 +43,9 @@ type planComparison struct{ in *planning.Input }
 // unlike says where the run would do anything else than one that is planned for what the nodes
 // show now; zero where it would not.
 func (pc planComparison) unlike(f etcdops.Facts, unseen []string) msg.Msg {
+	if pc.in.Rebuild != nil { // Blank nodes show nothing to compare it with.
+		return msg.M("guard.run-known.rebuild")
+	}
 	would, err := stepsOf(pc.in.Stored, pc.in.Request)
 	if err != nil {
 		return msg.M("guard.run-known.other", "why", engine.Explain(err))
@@ -150,7 +153,7 @@ func (pc planComparison) retoldNode(f etcdops.Facts, n, now etcdops.NodeFacts) e
 	n.Host.Kubeadm, n.Host.Hostname, n.Host.Addresses = now.Host.Kubeadm, now.Host.Hostname, now.Host.Addresses
 	// These are looked at only while a disk is full, or a clock is wrong.
 	n.Room.JournalDir, n.Time.Service = cmp.Or(now.Room.JournalDir, n.Room.JournalDir), cmp.Or(now.Time.Service, n.Time.Service)
-	n.Authorities = now.Authorities
+	n.Authorities, n.KeyFile = now.Authorities, now.KeyFile
 	n.Certs = pc.retoldCerts(n, now.Certs)
 	if written := api.apiEtcd(n.APIEtcd); !slices.Equal(now.APIEtcd, written) {
 		n.APIEtcd = now.APIEtcd

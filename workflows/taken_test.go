@@ -48,7 +48,7 @@ func textsIn(v any, where string) []text {
 // notCompared are the facts that may change a command and say nothing about a machine: who is
 // in the membership, which whoever holds a member's certificate can change without a run; what
 // etcd and the services did then, by which steps are chosen; and what the run was asked for.
-var notCompared = regexp.MustCompile(`^\.(undone\.)?(verdict|facts\.(members|nodes\[\]\.(node|endpoint|error_kind|platform|api|unit\.(state|name)|env\.values\.ETCD_INITIAL_CLUSTER))|begun|joined|run|title|request)`)
+var notCompared = regexp.MustCompile(`^\.(undone\.)?(verdict|facts\.(members|control_plane\.nodes\[\]\.kubelet\.active|nodes\[\]\.(node|endpoint|error_kind|platform|api|unit\.(state|name)|env\.values\.ETCD_INITIAL_CLUSTER))|begun|joined|run|title|request)`)
 
 // TestNoStoredFactReachesACommandUncompared: whoever writes the copy of a run can put anything
 // into its facts. Each text in them is changed in turn, in every procedure and its rollback: where

@@ -71,14 +71,23 @@ func Build(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Verdict, r
 // buildKnowing is Build where some is known from before: snapshots that were
 // looked into, and the run that a rollback takes back.
 func buildKnowing(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Verdict, r Request, known Stored) (engine.Plan, error) {
-	if p := f.Platform(); p.Foreign() {
+	rebuilds := usesFullBackup(r) || known.Undone != nil && known.Undone.Rebuild != nil
+	if p := f.Platform(); p.Foreign() && (!rebuilds || p != etcdops.PlatformNone) {
 		return engine.Plan{}, fmt.Errorf("%w: %w", engine.ErrRefused, &etcdops.PlatformError{Platform: p})
 	}
 	if r.Tag == "" {
+		r = narrowRebuild(f, v, r)
 		r.Tag = f.CollectedAt.UTC().Format(engine.TagLayout)
 		if planning.Replaces(r.Procedure) {
 			r.Bump = etcdops.BumpAfter(f)
 		}
+	}
+	if usesFullBackup(r) {
+		stored, err := prepareRebuild(ctx, site, Stored{Facts: f, Verdict: v}, r, known.Snapshots)
+		if err != nil {
+			return engine.Plan{}, err
+		}
+		return build(newPlanner(site, stored, r))
 	}
 	if setsAside(r.Procedure) && f.Copies.LookedAt.IsZero() {
 		var err error
@@ -97,6 +106,7 @@ func buildKnowing(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Ver
 			stored.Facts = site.Equip(ctx, stored.Facts) // it unpacks them
 		}
 	}
+	stored.Facts.Encryption = checkEncryption(ctx, site, planning.NewInput(stored, r))
 	return build(newPlanner(site, stored, r))
 }
 
@@ -182,6 +192,9 @@ func newPlan(pl *planner, r Request, title msg.Msg) *draft {
 	input.Overrides = nil
 	b.Input(input)
 	basis := Stored{Facts: f, Verdict: pl.In.Verdict, Snapshots: pl.In.Snapshots}
+	if pl.In.Rebuild != nil { // Its input has the nodes as they will be.
+		basis.Facts, basis.Rebuild = pl.In.Stored.Facts, pl.In.Stored.Rebuild
+	}
 	b.Basis(stripJournals(basis))
 	b.Identity(identity(basis))
 	b.FactsAt(f.CollectedAt)

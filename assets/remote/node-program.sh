@@ -1,7 +1,8 @@
 # node-program.sh WHAT ROOT DIR NAME SIZE SHA256 KNOWN LIMIT [ARGUMENT…]: sees to it that novatui
 # itself lies in DIR as NAME, whole and root's alone, and starts. Then it is run as "NAME on-node
 # ARGUMENT…", for LIMIT seconds at most, if there are arguments. WHAT is "look", which changes
-# nothing; "tool", which also asks whether DIR/etcdutl leads to it, as which it restores snapshots;
+# nothing; "feed", which also passes standard input on to it;
+# "tool", which also asks whether DIR/etcdutl leads to it, as which it restores snapshots;
 # or "put", which sees to both and gets the program on standard input, packed by gzip. KNOWN is the
 # stamp of a file that was found good before, and is not read again.
 #
@@ -114,10 +115,11 @@ if ! there; then
 	put
 	there || fail "$file is not whole"
 fi
-if [ "$what" != look ] && ! linked; then
+if [ "$what" != look ] && [ "$what" != feed ] && ! linked; then
 	[ "$what" = put ] || missing
 	link
 fi
 printf 'result=there\nstamp=%s\nlab=%s\n\n' "$stamp" "$lab"
 if [ "$#" = 0 ]; then exit 0; fi
-lim "$limit" "$file" on-node "$@" </dev/null
+if [ "$what" != feed ]; then exec </dev/null; fi
+lim "$limit" "$file" on-node "$@"

@@ -4,6 +4,7 @@
 # administrator's kubeconfig is sent.
 #include lib.sh
 #include pod.sh
+#include credentials.sh
 root=$1
 kube=$root/etc/kubernetes
 newline='
@@ -56,20 +57,6 @@ report_component() {
 	done
 }
 
-# report_credentials FILE…: certificates, and the servers and client certificates of kubeconfigs.
-report_credentials() {
-	for f in "$@"; do
-		shift
-		if [ -f "$f" ] && [ -r "$f" ]; then set -- "$@" "$f"; fi
-	done
-	[ "$#" != 0 ] || return 0
-	awk '
-		FNR == 1 { print "@credential " FILENAME; inside = 0 }
-		/^-----BEGIN CERTIFICATE-----/ { inside = 1 }
-		FNR <= 200 && (inside || /^ *(server|client-certificate|client-certificate-data):/) { print "|" substr($0, 1, 16384) }
-		/^-----END / { inside = 0 }' "$@"
-}
-
 echo '@begin'
 pod_dirs
 if [ -d "$manifests" ]; then
@@ -89,6 +76,7 @@ if [ -d "$manifests" ]; then
 	send_file admin "$kube/admin.conf"
 	echo '@host'
 	if [ -f "$kube/pki/ca.key" ]; then echo 'ca_key=1'; fi
+	if [ -f "$kube/pki/front-proxy-ca.key" ]; then echo 'front_proxy_key=1'; fi
 	if [ -f "$root/var/lib/kubelet/config.yaml" ]; then
 		awk '/^(cgroupDriver|staticPodPath):/ { sub(/: */, "="); gsub(/["\r]/, ""); print }' "$root/var/lib/kubelet/config.yaml"
 		echo 'kubelet_config=1'

@@ -43,7 +43,7 @@ func (a *terminalAsker) Ask(ctx context.Context, q remote.Question) (string, err
 	}
 	tty, err := a.p.terminal()
 	if err != nil {
-		if program := a.p.askProgram(); program != "" {
+		if program := a.p.askProgram(); program != "" && q.Kind != "changed-keys" {
 			return a.askByProgram(ctx, program, q)
 		}
 		why := a.p.unattended(q)
@@ -66,6 +66,14 @@ func (a *terminalAsker) Ask(ctx context.Context, q remote.Question) (string, err
 		}
 		tty.prompt(a.p.t("cmd.ask.host-key-prompt"))
 		return a.yes(ctx, tty, "the host key of "+q.Host)
+	case "changed-keys":
+		a.tell(a.p.t("ui.prompt.changed-keys.text", "node", q.Node))
+		a.quote(q.Said)
+		a.tell(a.p.t("cmd.ask.host-key-compare"))
+		a.p.say("  %s", a.p.t("ui.prompt.host-key.command"))
+		a.tell(a.p.t("ui.prompt.changed-keys.file", "file", q.File))
+		tty.prompt(a.p.t("cmd.ask.changed-keys-prompt"))
+		return a.yes(ctx, tty, "the replacement")
 	case "sudo":
 		a.tell(a.p.msgs().S(q.Text))
 		tty.prompt(output.WrapSentence(a.p.t("cmd.ask.sudo"), ""))
@@ -92,7 +100,7 @@ func (a *terminalAsker) quote(said string) {
 // unattended says what would have been asked, and what to do when nobody can answer.
 func (p *program) unattended(q remote.Question) string {
 	id := q.Kind
-	if !slices.Contains([]string{"host-key", "sudo", "passphrase", "root"}, id) {
+	if !slices.Contains([]string{"host-key", "changed-keys", "sudo", "passphrase", "root"}, id) {
 		id = "other"
 	}
 	return p.t("cmd.unattended."+id, "host", q.Host, "type", q.KeyType, "fingerprint", q.Fingerprint, "subject", q.Subject, "batch", p.flags.batch)
@@ -197,7 +205,7 @@ func (a *terminalAsker) askByProgram(ctx context.Context, program string, q remo
 const maxAnswer = 4096
 
 // readLine reads one line, byte by byte: what follows belongs to the next question. A
-// line without its end is no answer.
+// line without its end is no answer. Spaces are kept: they can be part of a password.
 func readLine(r io.Reader) (string, error) {
 	var line strings.Builder
 	var c [1]byte
@@ -206,7 +214,7 @@ func readLine(r io.Reader) (string, error) {
 			return "", fmt.Errorf("reading the answer: %w", err)
 		}
 		if c[0] == '\n' {
-			return strings.TrimSpace(line.String()), nil
+			return strings.TrimSuffix(line.String(), "\r"), nil
 		}
 		line.WriteByte(c[0])
 	}

@@ -25,7 +25,8 @@ var (
 	_ backend.Rereader = (*desk)(nil)
 	_ backend.Trainer  = (*desk)(nil)
 
-	_ snapshotview.Source = (*desk)(nil)
+	_ snapshotview.Source  = (*desk)(nil)
+	_ snapshotview.Auditor = (*desk)(nil)
 )
 
 // Changed implements backend.Rereader.

@@ -91,12 +91,19 @@ func (p *program) chooseDrill(args []string, folder string) (drills.Scenario, er
 	if err != nil {
 		return drills.Scenario{}, err
 	}
+	return p.chooseAmong(all, args)
+}
+
+func (p *program) chooseAmong(all []drills.Scenario, args []string) (drills.Scenario, error) {
 	if p.flags.cluster != "" {
 		all = slices.DeleteFunc(all, func(s drills.Scenario) bool { return !staging.Possible(s) })
 	}
 	if len(args) == 0 {
 		done, err := drills.History(p.drillStore().HistoryFile())
-		next, _ := drills.Next(all, done)
+		next, found := drills.Next(all, done)
+		if !found && len(all) > 0 { // All lack a program, and starting one says which.
+			next = all[0]
+		}
 		return next, err //nolint:wrapcheck // it names the file
 	}
 	for _, s := range all {
@@ -138,22 +145,32 @@ func (p *program) drill(ctx context.Context, args []string, f drillFlags) error 
 	if err != nil {
 		return err
 	}
+	if !there {
+		return p.startDrill(ctx, s, f)
+	}
 	if err := p.needsTerminal(); err != nil {
 		return err
 	}
-	if there {
-		p.say("%s", output.WrapSentence(p.advicePrinter().T("cmd.drill.open", "title", s.In(p.msgs().Lang()).Title, "ago", p.console().FormatDuration(time.Since(open.Attempt.At))), ""))
-		return p.train(ctx, s, open)
+	p.say("%s", output.WrapSentence(p.advicePrinter().T("cmd.drill.open", "title", s.In(p.msgs().Lang()).Title, "ago", p.console().FormatDuration(time.Since(open.Attempt.At))), ""))
+	return p.train(ctx, s, open)
+}
+
+func (p *program) startDrill(ctx context.Context, s drills.Scenario, f drillFlags) error {
+	if err := drill.RequirePrograms(s); err != nil {
+		return err
+	}
+	if err := p.needsTerminal(); err != nil {
+		return err
 	}
 	if p.flags.cluster != "" {
 		return p.drillOnMachines(ctx, s, f)
 	}
-	p.say("%s", p.t("cmd.drill.starting"))
+	p.say("%s", output.WrapSentence(p.msgs().S(drill.DescribeStart(s)), ""))
 	l, err := p.drills().BreakLab(ctx, s, lab.Options{Idle: drillIdle, Platform: f.platform})
 	if err != nil {
 		return err
 	}
-	open = drill.State{Name: s.Name, Folder: f.folder, Lab: l.Dir(), Guided: f.guided, Attempt: drills.Attempt{Drill: s.Name, At: time.Now().UTC()}}
+	open := drill.State{Name: s.Name, Folder: f.folder, Lab: l.Dir(), Guided: f.guided, Attempt: drills.Attempt{Drill: s.Name, At: time.Now().UTC()}}
 	if err := p.drillStore().Save(open); err != nil {
 		return errors.Join(err, drill.StopLab(ctx, l))
 	}

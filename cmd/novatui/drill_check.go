@@ -35,22 +35,11 @@ func (p *program) checkDrills(ctx context.Context, names []string, f drillFlags)
 	if err != nil {
 		return err
 	}
-	for _, name := range names {
-		if !slices.Contains(drillNames(all), name) {
-			return wrongUsage(msg.M("usage.no-drill", "given", name), near(name, drillNames(all), msg.M("usage.hint.drills")))
-		}
+	if all, err = p.selectPlayable(all, names); err != nil {
+		return err
 	}
 	var bad error
 	for _, s := range all {
-		if len(names) > 0 && !slices.Contains(names, s.Name) {
-			continue
-		}
-		if p.flags.cluster != "" && !staging.Possible(s) {
-			if len(names) > 0 {
-				return wrongUsage(msg.M("practice.impossible", "name", s.Name), msg.M("usage.hint.drills"))
-			}
-			continue
-		}
 		said, err := p.playDrill(ctx, s, f)
 		if ctx.Err() != nil {
 			return fmt.Errorf("running drill %s: %w", s.Name, ctx.Err())
@@ -66,6 +55,34 @@ func (p *program) checkDrills(ctx context.Context, names []string, f drillFlags)
 		}
 	}
 	return bad
+}
+
+// selectPlayable returns the named scenarios, or an error if one cannot be played here. Without names it returns all
+// that can.
+func (p *program) selectPlayable(all []drills.Scenario, names []string) (playable []drills.Scenario, err error) {
+	for _, name := range names {
+		if !slices.Contains(drillNames(all), name) {
+			return nil, wrongUsage(msg.M("usage.no-drill", "given", name), near(name, drillNames(all), msg.M("usage.hint.drills")))
+		}
+	}
+	for _, s := range all {
+		named := slices.Contains(names, s.Name)
+		switch {
+		case len(names) > 0 && !named:
+		case p.flags.cluster != "" && !staging.Possible(s):
+			if named {
+				return nil, wrongUsage(msg.M("practice.impossible", "name", s.Name), msg.M("usage.hint.drills"))
+			}
+		case len(s.Missing) > 0:
+			if named {
+				return nil, drill.RequirePrograms(s)
+			}
+			p.advise("task.unavailable", "name", s.Name, "programs", s.Missing)
+		default:
+			playable = append(playable, s)
+		}
+	}
+	return playable, nil
 }
 
 func (p *program) playDrill(ctx context.Context, s drills.Scenario, f drillFlags) (string, error) {

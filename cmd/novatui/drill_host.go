@@ -5,6 +5,7 @@ import (
 	"context"
 	"net"
 	"regexp"
+	"slices"
 	"strconv"
 
 	"github.com/spf13/cobra"
@@ -12,6 +13,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/drills"
 	"github.com/novatui/novatui/internal/classroom"
+	"github.com/novatui/novatui/internal/drill"
 	"github.com/novatui/novatui/internal/output"
 	"github.com/novatui/novatui/ui/text"
 )
@@ -100,8 +102,24 @@ func (p *program) checkHost(args []string, f hostFlags) (s drills.Scenario, host
 	if f.address != "" && !hostName.MatchString(f.address) {
 		return s, "", "", wrongUsage(msg.M("usage.bad-value", "flag", "--address", "given", f.address), msg.M("host.hint.address"))
 	}
-	s, err = p.chooseDrill(args, f.folder)
+	s, err = p.chooseHostedDrill(args, f.folder)
 	return s, host, port, err
+}
+
+// chooseHostedDrill leaves out the tasks, whose shell would be one on the trainer's machine.
+func (p *program) chooseHostedDrill(args []string, folder string) (drills.Scenario, error) {
+	all, err := drill.LoadScenarios(folder)
+	if err != nil {
+		return drills.Scenario{}, err
+	}
+	if hostable := slices.DeleteFunc(slices.Clone(all), func(s drills.Scenario) bool { return s.Task != "" }); len(args) == 0 && len(hostable) > 0 {
+		all = hostable
+	}
+	s, err := p.chooseAmong(all, args)
+	if err == nil && s.Task != "" {
+		return s, wrongUsage(msg.M("task.not-hosted", "name", s.Name), msg.M("task.hint.not-hosted", "name", s.Name))
+	}
+	return s, err
 }
 
 // checkMachine refuses a session that could not be held here, and asks about one that has too little memory.

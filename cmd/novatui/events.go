@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -91,7 +92,11 @@ func (p *program) exportEvents(cmd *cobra.Command, target runevents.Target, args
 		}
 		export = func(documents []runevents.Document) error { return p.sendEvents(cmd.Context(), client, documents) }
 	}
-	runs, problems, err := p.selectEventRuns(args)
+	cluster, err := p.selectEventCluster(args)
+	if err != nil {
+		return err
+	}
+	runs, problems, err := p.selectEventRuns(args, cluster)
 	if err != nil {
 		return err
 	}
@@ -108,19 +113,33 @@ func (p *program) exportEvents(cmd *cobra.Command, target runevents.Target, args
 	for _, problem := range problems {
 		p.say("novatui: %v", problem)
 	}
-	if len(runs) > 0 {
-		err = export(documents)
+	var records []runevents.Record
+	var unreadable error
+	if len(args) == 0 {
+		records, unreadable = runevents.ReadRecords(string(p.stateDir()), cluster)
+	}
+	if len(runs)+len(records) > 0 {
+		err = export(runevents.MergeRecords(documents, records))
 	} else if len(problems) == 0 {
 		p.say("%s", p.t("cmd.runs.none", "dir", p.runsDir()))
 	}
 	if err == nil && len(problems) > 0 {
 		return msg.Error{Msg: msg.M("events.unreadable", "n", len(problems))}
 	}
-	return err
+	return cmp.Or(err, unreadable)
+}
+
+// selectEventCluster returns the name of the cluster whose events are wanted, or "" for all.
+func (p *program) selectEventCluster(args []string) (string, error) {
+	if len(args) > 0 || p.flags.cluster == "" && p.flags.nodes == "" {
+		return "", nil
+	}
+	cluster, err := p.named()
+	return cluster.Name, err
 }
 
 // selectEventRuns returns the named run, or else all runs of this machine or of the named cluster, newest first.
-func (p *program) selectEventRuns(args []string) ([]engine.RunInfo, []engine.Problem, error) {
+func (p *program) selectEventRuns(args []string, cluster string) ([]engine.RunInfo, []engine.Problem, error) {
 	if len(args) == 1 {
 		info, err := engine.Info(p.runsDir(), args[0])
 		if errors.Is(err, fs.ErrNotExist) {
@@ -131,15 +150,7 @@ func (p *program) selectEventRuns(args []string) ([]engine.RunInfo, []engine.Pro
 		}
 		return []engine.RunInfo{info}, nil, nil
 	}
-	name := ""
-	if p.flags.cluster != "" || p.flags.nodes != "" {
-		cluster, err := p.named()
-		if err != nil {
-			return nil, nil, err
-		}
-		name = cluster.Name
-	}
-	runs, problems := runhistory.ListStored(p.runsDir(), name)
+	runs, problems := runhistory.ListStored(p.runsDir(), cluster)
 	return runs, problems, nil
 }
 

@@ -1,7 +1,9 @@
 package main
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -12,6 +14,8 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/backup"
 	"github.com/novatui/novatui/internal/output"
 	"github.com/novatui/novatui/internal/planscript"
 	"github.com/novatui/novatui/internal/runner"
@@ -26,6 +30,7 @@ var planned = workflows.Plannable()
 type planFlags struct {
 	nodes     []string
 	gone      []string
+	deleted   []string
 	snapshots []string
 	overrides []string
 	cipher    string
@@ -39,8 +44,10 @@ func newPlan(p *program) *cobra.Command {
 		GroupID: groupRepair,
 		Example: `  novatui plan restart --node master-2
   novatui plan rejoin --node master-2 --out rejoin.json
+  novatui plan restore --snapshot ./backups --out restore.json
   novatui plan restore --snapshot master-1:/tmp/etcd_snapshot.db.tar.gz -o script
-  novatui plan restore --snapshot /tmp/etcd.db --override 'restore-while-quorum=restore-while-quorum prod'`,
+  novatui plan restore --snapshot /tmp/etcd.db --override 'restore-while-quorum=restore-while-quorum prod'
+  novatui plan postrestore --delete-node worker-7 --out postrestore.json`,
 		ValidArgs: planned,
 		Args:      exactly(msg.M("usage.arg.procedure", "procedures", planned)),
 		PreRunE:   p.offerFormats("text", "json", "script"),
@@ -52,6 +59,7 @@ func newPlan(p *program) *cobra.Command {
 	cmd.Flags().StringSliceVar(&f.gone, "gone", nil, "help.flag.gone")
 	cmd.Flags().StringArrayVar(&f.snapshots, "snapshot", nil, "help.flag.snapshot")
 	cmd.Flags().StringArrayVar(&f.overrides, "override", nil, "help.flag.override")
+	cmd.Flags().StringSliceVar(&f.deleted, "delete-node", nil, "help.flag.delete-node")
 	cmd.Flags().StringVar(&f.cipher, "cipher", "", "help.flag.cipher")
 	cmd.Flags().StringVar(&f.out, "out", "", "help.flag.out")
 	_ = cmd.MarkFlagFilename("out", "json")
@@ -84,6 +92,9 @@ func (p *program) plan(cmd *cobra.Command, procedure string, f planFlags) error 
 		return err
 	}
 	defer s.Close()
+	if request.Snapshots, err = p.backups().ChooseSnapshots(ctx, s, request.Snapshots); err != nil {
+		return runner.WrapRequestError(err)
+	}
 	facts, verdict, err := s.Diagnose(ctx)
 	if err != nil {
 		return err
@@ -98,7 +109,7 @@ func (p *program) plan(cmd *cobra.Command, procedure string, f planFlags) error 
 	if blocked := runner.FindBlocking(plan, request.Overrides); len(blocked) > 0 {
 		switch p.format {
 		case "text":
-			err = output.WritePlan(p.stdout, plan, p.msgs())
+			err = output.WritePlan(p.stdout, plan, p.advicePrinter())
 		case "json":
 			err = output.WriteJSON(p.stdout, plan)
 		}
@@ -119,7 +130,7 @@ func (p *program) plan(cmd *cobra.Command, procedure string, f planFlags) error 
 	case "script":
 		return planscript.Write(p.stdout, plan, facts, s.Inventory().Nodes, p.msgs())
 	}
-	return output.WritePlan(p.stdout, plan, p.msgs())
+	return output.WritePlan(p.stdout, plan, p.advicePrinter())
 }
 
 // nodesMeant are the nodes that a procedure is asked for. One that acts on the whole cluster takes
@@ -157,11 +168,13 @@ func (p *program) applyCommand(f planFlags, cluster string) string {
 
 // planRequest checks the command line before anything is connected.
 func planRequest(cmd *cobra.Command, procedure string, f planFlags) (workflows.Request, error) {
-	r := workflows.Request{Procedure: etcdops.Procedure(procedure), Nodes: f.nodes, Gone: f.gone, Cipher: f.cipher}
-	scope, restores := workflows.ScopeOf(r.Procedure), r.Procedure == etcdops.ProcedureRestore
+	r := workflows.Request{Procedure: etcdops.Procedure(procedure), Nodes: f.nodes, Gone: f.gone, Cipher: f.cipher, DeleteNodes: f.deleted}
+	scope, restores := workflows.ScopeOf(r.Procedure), r.Procedure == etcdops.ProcedureRestore || r.Procedure == etcdops.ProcedureRebuild
 	switch {
 	case !slices.Contains(planned, string(r.Procedure)):
 		return r, wrongUsage(msg.M("usage.unknown-procedure", "given", procedure), near(procedure, planned, oneOf(planned)))
+	case len(f.deleted) > 0 && r.Procedure != etcdops.ProcedurePostRestore:
+		return r, wrongUsage(msg.M("usage.delete-node"), msg.M("usage.hint.leave-out", "flags", "--delete-node"))
 	case scope != workflows.AllNodes && len(f.nodes) == 0:
 		return r, wrongUsage(msg.M("usage.needs-node", "procedure", procedure), msg.M("usage.hint.node"))
 	case scope == workflows.OneNode && len(f.nodes) > 1:
@@ -173,31 +186,49 @@ func planRequest(cmd *cobra.Command, procedure string, f planFlags) (workflows.R
 	case scope == workflows.AllNodes && !restores && len(f.snapshots) > 0:
 		return r, wrongUsage(msg.M("usage.every-node", "procedure", procedure), msg.M("usage.hint.leave-out", "flags", "--node, --snapshot"))
 	}
-	for _, s := range f.snapshots {
-		ref, err := parseSnapshot(s)
-		if err != nil {
-			return r, err
-		}
-		r.Snapshots = append(r.Snapshots, ref)
-	}
 	var err error
+	if r.Snapshots, err = parseSnapshots(r.Procedure, f.snapshots); err != nil {
+		return r, err
+	}
 	r.Overrides, err = parseOverrides(f.overrides)
 	return r, err
 }
 
-// parseSnapshot reads [NODE:]PATH. A control character in the path is refused
-// as an unsafe request, not as a typing error: no command is made of it.
+func parseSnapshots(procedure etcdops.Procedure, given []string) ([]workflows.SnapshotRef, error) {
+	var refs []workflows.SnapshotRef
+	for _, s := range given {
+		ref, err := parseSnapshot(s)
+		if err != nil {
+			return nil, err
+		}
+		if procedure == etcdops.ProcedureRebuild && ref.Node == "" { // Blank nodes have no backup.
+			ref.Node = etcdops.LocalNode
+		}
+		refs = append(refs, ref)
+	}
+	return refs, nil
+}
+
+// parseSnapshot reads [NODE:]PATH. A relative path or a stream is on this machine. A control character in the path is
+// refused as an unsafe request, not as a typing error: no command is made of it.
 func parseSnapshot(s string) (workflows.SnapshotRef, error) {
 	ref := workflows.SnapshotRef{Path: s}
-	if node, path, ok := strings.Cut(s, ":"); ok && !strings.HasPrefix(s, "/") {
-		ref = workflows.SnapshotRef{Node: node, Path: path}
-	}
 	if strings.IndexFunc(s, unicode.IsControl) >= 0 {
 		return ref, fmt.Errorf("%w: the snapshot path %q contains a control character", engine.ErrRefused, s)
 	}
-	if !filepath.IsAbs(ref.Path) {
+	if filepath.IsAbs(s) {
+		return ref, nil
+	}
+	if strings.HasPrefix(s, "s3://") {
+		return ref, wrongUsage(msg.M("local.s3", "given", s), msg.M("local.hint.s3"))
+	}
+	if node, path, _ := strings.Cut(s, ":"); node == etcdops.LocalNode || !strings.Contains(node, "/") && filepath.IsAbs(path) {
+		return workflows.SnapshotRef{Node: node, Path: path}, nil
+	}
+	if _, _, err := history.ResolveLinks(s); s == "" || errors.Is(err, fs.ErrNotExist) && !backup.IsStdin(s) {
 		return ref, wrongUsage(msg.M("usage.snapshot-path", "given", s), msg.M("usage.hint.snapshot-path"))
 	}
+	ref.Node = etcdops.LocalNode
 	return ref, nil
 }
 

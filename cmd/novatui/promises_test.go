@@ -71,7 +71,7 @@ func TestGoldenJSON(t *testing.T) {
 		"lab": reflect.TypeFor[lab.Status](), "drill-result": reflect.TypeFor[drills.Result](), "drill-host": reflect.TypeFor[classroom.Results](),
 		"objects": reflect.TypeFor[output.ObjectList](), "drills": reflect.TypeFor[drill.List](), "faults": reflect.TypeFor[drill.FaultList](),
 		"who": reflect.TypeFor[auditlog.Report](), "audit": reflect.TypeFor[runevents.Document](), "unseal": reflect.TypeFor[unsealJSON](),
-		"login": reflect.TypeFor[ldaplogin.Document](),
+		"login": reflect.TypeFor[ldaplogin.Document](), "secret-access": reflect.TypeFor[runevents.Record](),
 	} {
 		lines = append(lines, pinned.ListJSONFields(schema+" ", typ)...)
 	}

@@ -42,7 +42,7 @@ func newRoot(p *program) *cobra.Command {
 		&cobra.Group{ID: groupProgram, Title: "help.group.program"},
 	)
 	root.AddCommand(
-		newDiagnose(p), newExplain(p), newPlan(p), newApply(p), newSnapshot(p), newWho(p), newStarVault(p),
+		newDiagnose(p), newExplain(p), newPlan(p), newApply(p), newRebuild(p), newSnapshot(p), newWho(p), newStarVault(p),
 		newRuns(p), newWatch(p), newResume(p), newRollback(p), newReport(p), newReplay(p), newEvents(p), newUnlock(p),
 		newDrill(p), newLab(p), newRehearse(p),
 		newInit(p), newInfo(p), newVersion(p), newCompletion(p), newMan(p),

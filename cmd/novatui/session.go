@@ -17,6 +17,11 @@ import (
 // on the terminal. Connections are made when they are first needed: at once only where
 // nodes may be missing that nobody named.
 func (p *program) openSession(ctx context.Context) (*session.Session, error) {
+	return p.openSessionAfter(ctx, func(*session.Session, context.Context) error { return nil })
+}
+
+// openSessionAfter is openSession with something to do before the first probe.
+func (p *program) openSessionAfter(ctx context.Context, first func(*session.Session, context.Context) error) (*session.Session, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, fmt.Errorf("opening the session: %w", err)
 	}
@@ -28,7 +33,10 @@ func (p *program) openSession(ctx context.Context) (*session.Session, error) {
 	if onTerminal(p.stderr) {
 		s.Waits = func(why msg.Msg) { p.say("%s", p.msgs().S(why)) }
 	}
-	if err := p.complete(ctx, s); err != nil {
+	if err = first(s, ctx); err == nil {
+		err = p.complete(ctx, s)
+	}
+	if err != nil {
 		s.Close()
 		return nil, err
 	}
@@ -47,7 +55,7 @@ func (p *program) sessionWith(cluster inventory.Cluster, o ssh.Options) *session
 	training := p.training
 	return session.New(cluster, session.Options{
 		SSH: o, Dirs: p.stateDir(), Led: p.ledBy(), Whole: p.whole, Joined: func(nodes string) { p.flags.nodes = nodes },
-		PassOver: training.HiddenTag(), Etcd: p.etcdCredentials(),
+		PassOver: training.HiddenTag(), FullBackups: training.BackupDir(), Etcd: p.etcdCredentials(),
 		Words: p.msgs, Version: currentVersion().Version, Log: p.logger(),
 		OnEvent: func(e engine.Event) {
 			if onEvent != nil {

@@ -107,10 +107,8 @@ func (p *program) listCopies(ctx context.Context) error {
 	if err := p.console().WriteSnapshots(f.Copies.List); err != nil {
 		return err
 	}
-	for _, n := range f.Nodes {
-		if why := f.Copies.Unseen[n.Node]; why != "" {
-			p.say("%s", output.WrapSentence(p.t("copies.unseen", "node", n.Node, "why", why), ""))
-		}
+	for _, node := range slices.Sorted(maps.Keys(f.Copies.Unseen)) {
+		p.say("%s", output.WrapSentence(p.t("copies.unseen", "node", etcdops.DescribeNode(node), "why", f.Copies.Unseen[node]), ""))
 	}
 	p.backups().PrintNova(nova)
 	return runner.RequireReachable(f)

@@ -7,14 +7,14 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/etcdops/objects"
 	"github.com/novatui/novatui/internal/backup"
+	"github.com/novatui/novatui/internal/keyring"
 	"github.com/novatui/novatui/internal/output"
 	"github.com/novatui/novatui/session"
 )
 
 func newSnapshotDiff(p *program) *cobra.Command {
-	return &cobra.Command{
+	return offerEncryptionConfig(&cobra.Command{
 		Use: "diff SOURCE SOURCE",
 		Example: `  novatui snapshot diff live backup.db
   novatui snapshot diff monday.db tuesday.db
@@ -22,19 +22,22 @@ func newSnapshotDiff(p *program) *cobra.Command {
 		Args:    exactly(copyArg(), copyArg()),
 		PreRunE: p.offerFormats("table", "json", "wide"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return p.withCopies(cmd.Context(), args, func(_ *session.Session, from []session.Source) error {
-				return p.diffObjects(cmd.Context(), args, from)
+			return p.withKeys(cmd, args, func(keys *keyring.Keyring, from []session.Source) error {
+				return p.diffObjects(cmd.Context(), keys, args, from)
 			})
 		},
-	}
+	})
 }
 
-func (p *program) diffObjects(ctx context.Context, names []string, from []session.Source) error {
+func (p *program) diffObjects(ctx context.Context, keys *keyring.Keyring, names []string, from []session.Source) error {
 	x, err := backup.ReadIndexes(ctx, names, from)
 	if err != nil {
 		return err
 	}
-	d := objects.Diff(x[0], x[1])
+	d, err := keys.Diff(ctx, from, x)
+	if err != nil {
+		return err
+	}
 	if p.wantsJSON() {
 		return output.WriteJSON(p.stdout, output.Diff{Schema: "novatui/diff/v1", From: names[0], To: names[1], Difference: d})
 	}

@@ -117,6 +117,9 @@ func (p *program) withSecrets(ctx context.Context, names []string) ([]string, er
 		if err != nil {
 			return nil, fmt.Errorf("prompting for %s: %w", name, err)
 		}
+		if name != kopia.Password { // A pasted access key often ends in a space, which is never part of it.
+			value = strings.TrimSpace(value)
+		}
 		if value == "" { // kopia would ask for it, and nobody would see that
 			return nil, wrongUsage(msg.M("fetch.no-secrets", "names", name), msg.M("fetch.hint.secrets"))
 		}

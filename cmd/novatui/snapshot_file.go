@@ -9,6 +9,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/backup"
+	"github.com/novatui/novatui/internal/runevents"
 	"github.com/novatui/novatui/session"
 )
 
@@ -49,7 +50,11 @@ func (p *program) saveSnapshot(ctx context.Context, path string, f backup.SaveOp
 	}
 	defer s.Close()
 	f.JSON, f.FindVault = format == "json", findStarVault
-	return p.backups().Save(ctx, s, path, f)
+	err = p.backups().Save(ctx, s, path, f)
+	if f.Full {
+		p.recordSecretAccess(s, runevents.FullBackup, err == nil)
+	}
+	return err
 }
 
 func registerSaveFlags(cmd *cobra.Command, f *backup.SaveOptions, days int) {

@@ -6,12 +6,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/keyring"
+	"github.com/novatui/novatui/internal/runevents"
 	"github.com/novatui/novatui/internal/undelete"
 	"github.com/novatui/novatui/session"
 )
 
 func newSnapshotGet(p *program) *cobra.Command {
-	return &cobra.Command{
+	return offerEncryptionConfig(&cobra.Command{
 		Use: "get SOURCE KIND [NAMESPACE/]NAME",
 		Example: `  novatui snapshot get live deployment shop/web | kubectl create -f -
   (umask 077; novatui snapshot get backup.db namespace shop > shop.yaml)
@@ -20,7 +22,7 @@ func newSnapshotGet(p *program) *cobra.Command {
 		PreRunE: p.offerFormats("yaml"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			r := undelete.Request{Source: args[0], Live: args[0] == session.Live, Kind: args[1]}
-			for _, name := range []string{"cluster", "nodes", "unit"} {
+			for _, name := range []string{"cluster", "nodes", "unit", encryptionConfigFlag} {
 				if flag := cmd.Flag(name); flag != nil && flag.Changed {
 					r.Flags = append(r.Flags, "--"+name, flag.Value.String())
 				}
@@ -29,16 +31,20 @@ func newSnapshotGet(p *program) *cobra.Command {
 			if r.Name == "" {
 				r.Namespace, r.Name = "", args[2]
 			}
-			return p.withCopies(cmd.Context(), args[:1], func(s *session.Session, from []session.Source) error {
-				plan, err := undelete.Load(cmd.Context(), s, from[0], r)
+			return p.withKeys(cmd, args[:1], func(keys *keyring.Keyring, from []session.Source) error {
+				plan, err := undelete.Load(cmd.Context(), keys, from[0], r)
 				if err != nil {
 					return err
 				}
 				if plan.HasSecret && onTerminal(p.stdout) {
 					return wrongUsage(msg.M("copies.secret"), msg.M("copies.hint.secret"))
 				}
-				return undelete.Print(p.console(), plan)
+				err = undelete.Print(p.console(), plan)
+				if plan.HasSecret {
+					p.recordSecretAccess(keys.Session, runevents.SecretRead, err == nil)
+				}
+				return err
 			})
 		},
-	}
+	})
 }

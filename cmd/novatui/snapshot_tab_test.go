@@ -57,7 +57,7 @@ etcdctl del --prefix /registry/deployments/orders/`
 	}
 }
 
-// TestSnapshotsTabRestoresALocalBackup: R copies the file to a node, and the list finds it there at once.
+// TestSnapshotsTabRestoresALocalBackup: R plans a restore that uploads the file.
 func TestSnapshotsTabRestoresALocalBackup(t *testing.T) {
 	labtest.OnlyMore(t)
 	f := newFaultLab(t)
@@ -68,9 +68,7 @@ func TestSnapshotsTabRestoresALocalBackup(t *testing.T) {
 	s, _, _ := wizardOn(t, f)
 	s.sees(0, time.Minute, "HEALTHY")
 	s.types("2", "this machine")
-	s.types("R", "Copy it to master-1")
-	s.types("\r", "Press any key")
-	s.types(" ", "master-1 etcd_snapshot_nova-lab")
+	s.types("R", "PLAN", "Upload the snapshot")
 }
 
 // findPrivateFile returns the only file that matches a pattern, which must have the mode 0600.

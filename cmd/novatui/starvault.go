@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -39,11 +40,14 @@ func findStarVault(ctx context.Context, s *session.Session) starvault.Cluster {
 }
 
 func surveyStarVault(ctx context.Context, s *session.Session, patience time.Duration) starvault.Cluster {
-	var nodes []string
+	return starvault.Survey(ctx, s, listNodeNames(s), starvault.Settings(s.Inventory().StarVault), patience)
+}
+
+func listNodeNames(s *session.Session) (names []string) {
 	for _, n := range s.Inventory().Nodes {
-		nodes = append(nodes, n.Name)
+		names = append(names, n.Name)
 	}
-	return starvault.Survey(ctx, s, nodes, starvault.Settings(s.Inventory().StarVault), patience)
+	return names
 }
 
 func addTokenFlag(cmd *cobra.Command, path *string) {
@@ -92,7 +96,7 @@ func (p *program) readShares(ctx context.Context, path string, needed int) ([]st
 		if err != nil {
 			return nil, err
 		}
-		if answer == "" {
+		if strings.TrimSpace(answer) == "" {
 			break
 		}
 		switch share, ok := starvault.ParseShare(answer); {

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"strings"
+	"time"
 	"unicode"
 	"unicode/utf8"
 
@@ -25,10 +26,12 @@ import (
 const (
 	maxLDAPConfig   = 1 << 20 // bytes; a bundle of CAs can be large
 	maxLDAPUserName = 256
+	listenTime      = 5 * time.Minute
 )
 
 type ldapLoginFlags struct {
 	tokenFile, configFile, mount, client, bindDN, passwordFile string
+	listen                                                     bool
 }
 
 func newStarVaultLogin(p *program) *cobra.Command {
@@ -38,7 +41,8 @@ func newStarVaultLogin(p *program) *cobra.Command {
 		Example: `  novatui starvault login alice
   novatui starvault login alice --token-file token --bind-password-file pw
   novatui starvault login alice --bind-dn bob@corp.example
-  novatui starvault login alice --ldap-config ldap.json`,
+  novatui starvault login alice --ldap-config ldap.json
+  novatui starvault login alice --listen`,
 		Args:              exactly(msg.M("ldap.usage.user")),
 		ValidArgsFunction: cobra.NoFileCompletions,
 		PreRunE:           p.offerFormats("text", "json"),
@@ -50,20 +54,31 @@ func newStarVaultLogin(p *program) *cobra.Command {
 	cmd.Flags().StringVar(&flags.client, "oidc-client", "", "help.flag.oidc-client")
 	cmd.Flags().StringVar(&flags.bindDN, "bind-dn", "", "help.flag.bind-dn")
 	cmd.Flags().StringVar(&flags.passwordFile, "bind-password-file", "", "help.flag.bind-password-file")
+	cmd.Flags().BoolVar(&flags.listen, "listen", false, "help.flag.ldap-listen")
 	return cmd
 }
 
 func (f ldapLoginFlags) usesToken() bool { return f.configFile == "" || f.tokenFile != "" }
 
-func (p *program) checkLDAPLogin(ctx context.Context, user string, flags ldapLoginFlags) error {
+func checkLDAPLoginUsage(user string, flags ldapLoginFlags) error {
 	if user == "" || len(user) > maxLDAPUserName || !utf8.ValidString(user) || strings.ContainsFunc(user, unicode.IsControl) {
 		return wrongUsage(msg.M("ldap.usage.bad-user"), msg.M("ldap.usage.user-hint"))
 	}
 	if !flags.usesToken() && (flags.mount != "" || flags.client != "") {
 		return wrongUsage(msg.M("ldap.usage.needs-token"), msg.M("starvault.token.hint"))
 	}
+	if flags.listen && cmp.Or(flags.configFile, flags.client, flags.bindDN, flags.passwordFile) != "" {
+		return wrongUsage(msg.M("ldap.usage.listen"), msg.M("ldap.usage.listen-hint"))
+	}
+	return nil
+}
+
+func (p *program) checkLDAPLogin(ctx context.Context, user string, flags ldapLoginFlags) error {
+	err := checkLDAPLoginUsage(user, flags)
+	if err != nil {
+		return err
+	}
 	request := ldaplogin.Request{User: user, Client: flags.client}
-	var err error
 	if flags.configFile != "" {
 		if request.Config, err = readLDAPConfig(flags.configFile); err != nil {
 			return badFile(err, msg.M("ldap.config.hint"))
@@ -74,11 +89,14 @@ func (p *program) checkLDAPLogin(ctx context.Context, user string, flags ldapLog
 		return err
 	}
 	defer s.Close()
-	conn, err := p.prepareLDAPLogin(ctx, s, flags, &request)
+	conn, token, err := p.prepareLDAPLogin(ctx, s, flags, &request)
 	if err != nil {
 		return err
 	}
-	request.Node, request.Dial = conn.Node().Name, conn.Dial
+	request.Node, request.Dial, request.Nodes, request.Conns = conn.Node().Name, conn.Dial, listNodeNames(s), s
+	if flags.listen {
+		return p.listenForLogin(ctx, s, token, request)
+	}
 	if request.Account, err = p.readDirectoryAccount(ctx, flags, request.Config); err != nil {
 		return err
 	}
@@ -86,10 +104,36 @@ func (p *program) checkLDAPLogin(ctx context.Context, user string, flags ldapLog
 	if err != nil {
 		return err
 	}
+	return p.printLDAPReport(report)
+}
+
+func (p *program) listenForLogin(ctx context.Context, s *session.Session, token starvault.Secret, request ldaplogin.Request) error {
+	report, err := ldaplogin.Listen(ctx, request, ldaplogin.ListenOptions{
+		Wait:   listenTime,
+		Notify: func(m msg.Msg) { p.say("%s", output.WrapSentence(p.msgs().S(m), "")) },
+		Reconnect: func(ctx context.Context) (*starvault.Client, error) {
+			conn, err := s.Conn(ctx, request.Node)
+			if err != nil {
+				return nil, err
+			}
+			client, err := starvault.Discover(ctx, conn, starvault.Settings(s.Inventory().StarVault))
+			if err != nil {
+				return nil, err
+			}
+			return client.WithToken(token), nil
+		},
+	})
+	if len(report.Steps) == 0 {
+		return err
+	}
+	return cmp.Or(err, p.printLDAPReport(report))
+}
+
+func (p *program) printLDAPReport(report ldaplogin.Report) (err error) {
 	if p.wantsJSON() {
 		err = output.WriteJSON(p.stdout, ldaplogin.NewDocument(report, p.msgs()))
 	} else {
-		err = ldaplogin.WriteText(p.stdout, report, p.msgs())
+		err = ldaplogin.WriteText(p.stdout, report, p.advicePrinter())
 	}
 	if err == nil && !report.FoundNoFault() {
 		return errSilent
@@ -97,35 +141,37 @@ func (p *program) checkLDAPLogin(ctx context.Context, user string, flags ldapLog
 	return err
 }
 
-// prepareLDAPLogin adds to a request what StarVault knows, and returns the node from which to reach the directory.
-func (p *program) prepareLDAPLogin(ctx context.Context, s *session.Session, flags ldapLoginFlags, request *ldaplogin.Request) (remote.Conn, error) {
+// prepareLDAPLogin adds to a request what StarVault knows, and returns the node from which to reach the directory,
+// and the token if one is used.
+func (p *program) prepareLDAPLogin(ctx context.Context, s *session.Session, flags ldapLoginFlags, request *ldaplogin.Request) (remote.Conn, starvault.Secret, error) {
 	cluster := findStarVault(ctx, s)
 	leader, err := cluster.Leader()
 	switch {
 	case err != nil && flags.usesToken():
-		return nil, err
+		return nil, "", err
 	case err != nil:
 		p.say("%s", output.WrapSentence(p.t("ldap.no-leader"), ""))
-		return connectWithoutLeader(ctx, s, cluster)
+		conn, err := connectWithoutLeader(ctx, s, cluster)
+		return conn, "", err
 	case !flags.usesToken():
-		return leader.Conn(), nil
+		return leader.Conn(), "", nil
 	}
 	token, err := p.readToken(ctx, flags.tokenFile)
 	if err != nil {
-		return nil, err
+		return nil, "", err
 	}
 	if flags.tokenFile == "" { // During the prompt, another process may have taken the server's port.
 		if leader, err = findStarVault(ctx, s).Leader(); err != nil {
-			return nil, err
+			return nil, "", err
 		}
 	}
 	if request.Mount, err = ldaplogin.FindMount(ctx, leader.WithToken(token), flags.mount); err != nil {
-		return nil, err
+		return nil, "", err
 	}
 	if flags.configFile == "" {
 		request.Config, err = request.Mount.ReadConfig(ctx)
 	}
-	return leader.Conn(), err
+	return leader.Conn(), token, err
 }
 
 // connectWithoutLeader prefers a node that runs StarVault to the first reachable one.

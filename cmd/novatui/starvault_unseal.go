@@ -8,6 +8,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/output"
+	"github.com/novatui/novatui/internal/runevents"
 	"github.com/novatui/novatui/internal/starvault"
 	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows/engine"
@@ -49,9 +50,12 @@ func (p *program) unseal(ctx context.Context, sharesFile string) error {
 			return err
 		}
 		if sharesFile == "" { // A prompt can take long, and another process may have the port by now.
-			cluster = surveyStarVault(ctx, s, 0)
+			if cluster = surveyStarVault(ctx, s, 0); len(cluster.Servers) == 0 {
+				return explainNoStarVault(ctx, s)
+			}
 		}
 		attempt = cluster.Unseal(ctx, shares)
+		p.recordSecretAccess(s, runevents.Unseal, attempt.Accepted && len(attempt.Errors) == 0)
 		if attempt.Accepted && onTerminal(p.stderr) {
 			p.say("%s", p.t("starvault.unseal.waiting"))
 		}

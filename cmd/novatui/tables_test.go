@@ -86,7 +86,7 @@ func TestListsFitTheTerminal(t *testing.T) {
 				}
 			}
 			shown := captureTerminal(t, width, func(tty io.Writer) {
-				c, p := output.Console{Stdout: tty, Printer: msg.New(lang)}, &program{stderr: tty, printer: msg.New(lang)}
+				c, p := output.Console{Stdout: tty, Stderr: tty, Printer: msg.New(lang)}, &program{stderr: tty, printer: msg.New(lang)}
 				for _, err := range []error{drill.WriteLabStatus(c, status), drill.WriteList(c, scenarios, results, false), p.showFound(others)} {
 					if err != nil {
 						t.Error(err)

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"strings"
 	"syscall"
 
 	"golang.org/x/sys/unix"
@@ -66,7 +67,8 @@ func (t *terminal) prompt(text string) {
 
 // line reads an answer that is shown while it is typed.
 func (t *terminal) line(ctx context.Context) (string, error) {
-	return readLine(contextReader{ctx: ctx, file: t.in})
+	answer, err := readLine(contextReader{ctx: ctx, file: t.in})
+	return strings.TrimSpace(answer), err
 }
 
 // secret asks a question and reads the answer without showing it. Ctrl-C ends it at once:

@@ -37,7 +37,7 @@ var damages = map[string]string{
 
 // Possible reports whether a scenario can be played on machines.
 func Possible(s drills.Scenario) bool {
-	return s.Begun.Procedure == "" && s.Platform == "" && !slices.ContainsFunc(s.Faults, func(f drills.Fault) bool { return damages[f.Name] == "" || f.After != "" })
+	return s.Task == "" && s.Begun.Procedure == "" && s.Platform == "" && !slices.ContainsFunc(s.Faults, func(f drills.Fault) bool { return damages[f.Name] == "" || f.After != "" })
 }
 
 // Machines are the nodes of a cluster.

@@ -140,7 +140,7 @@ func TestChaos(t *testing.T) {
 			own := c
 			own.first += i
 			var w *labWorld
-			own.run(t, func(uint64) []chaos.Kind { return chaos.LabKinds }, func(t *testing.T, s chaos.Scenario) chaos.World {
+			own.run(t, func(seed uint64) chaos.Scenario { return chaos.New(seed, chaos.LabKinds) }, func(t *testing.T, s chaos.Scenario) chaos.World {
 				if w != nil && !w.fit(s.Damage) {
 					w.close()
 					w = nil
@@ -161,10 +161,10 @@ func TestChaos(t *testing.T) {
 // run runs the seeds one after the other. world gives the world for a scenario,
 // broken says that it cannot be used again; the test that is given to world
 // lasts as long as the campaign.
-func (c campaign) run(t *testing.T, kinds func(seed uint64) []chaos.Kind, world func(*testing.T, chaos.Scenario) chaos.World, broken func()) {
+func (c campaign) run(t *testing.T, decide func(seed uint64) chaos.Scenario, world func(*testing.T, chaos.Scenario) chaos.World, broken func()) {
 	runs := 0
 	for seed := c.first; seed < c.end && (c.until.IsZero() || time.Now().Before(c.until)); seed += c.worlds {
-		s := chaos.New(seed, kinds(seed))
+		s := decide(seed)
 		w := world(t, s)
 		runs++
 		if !t.Run(fmt.Sprintf("seed-%d", seed), func(t *testing.T) { one(t, w, s) }) {
@@ -186,7 +186,7 @@ func one(t *testing.T, w chaos.World, s chaos.Scenario) {
 		t.Logf("%6.1f s  "+format, append([]any{time.Since(began).Seconds()}, args...)...)
 	}}.Run(ctx, s)
 	if err != nil {
-		t.Fatalf("%v\n%s", err, repeat(r.World, s.Seed))
+		t.Fatalf("%v\n%s", err, repeat(r.World, s))
 	}
 	judged.Lock()
 	judged.runs[r.World] = append(judged.runs[r.World], r)
@@ -196,15 +196,17 @@ func one(t *testing.T, w chaos.World, s chaos.Scenario) {
 		t.Errorf("broken promise: %s", b)
 	}
 	if t.Failed() {
-		t.Logf("%s\nTo repeat it: %s", s, repeat(r.World, s.Seed))
+		t.Logf("%s\nTo repeat it: %s", s, repeat(r.World, s))
 	}
 }
 
 // repeat is the command that repeats a run.
-func repeat(world string, seed uint64) string {
+func repeat(world string, s chaos.Scenario) string {
 	test := "'^TestChaos$'"
 	if world == "hosts" {
 		test = "'^TestHosts$' -tags e2e"
+	} else if s.Damage.Procedure == "rebuild" {
+		test = "'^TestChaosRebuild$'"
 	}
-	return fmt.Sprintf("NOVATUI_CHAOS_SEED=%d go test -count=1 -v -timeout 30m -run %s ./e2e/chaos", seed, test)
+	return fmt.Sprintf("NOVATUI_CHAOS_SEED=%d go test -count=1 -v -timeout 30m -run %s ./e2e/chaos", s.Seed, test)
 }

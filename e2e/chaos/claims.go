@@ -35,6 +35,10 @@ func claimsHold(ctx context.Context, w World, j journal, clients map[string]*cli
 			if c.said[s.id] == done && !envSays(w, node, j.plan) {
 				c.wrong(s.id, "the env file does not say so")
 			}
+		case "files":
+			if _, err := os.Stat(w.Path(node, envFile)); c.said[s.id] == done && err != nil {
+				c.wrong(s.id, "%v", err)
+			}
 		case "remove":
 			c.membership(ctx, s.id, node)
 		}
@@ -145,7 +149,7 @@ func wayBack(w World, j journal) []string {
 		switch {
 		case e.Type == "step-done" || e.Type == "step-skipped":
 			finished[kind] = true
-			if slices.Contains([]string{"snapshot", "copy", "verify", "distribute"}, kind) {
+			if slices.Contains([]string{"snapshot", "copy", "verify", "distribute", "upload"}, kind) {
 				holders[node] = true
 			}
 		case e.Type == "step-intent" && destroys[e.Step]:
@@ -158,6 +162,7 @@ func wayBack(w World, j journal) []string {
 // needed are the kinds of steps that make a procedure's way back.
 var needed = map[string][]string{
 	"rejoin": {"snapshot", "copy"}, "restore": {"verify", "distribute", "prepare"}, "salvage": {"snapshot", "distribute", "prepare"},
+	"rebuild": {"upload", "files", "prepare"},
 }
 
 func copiesThere(w World, j journal, destroying Event, finished, holders map[string]bool) []string {

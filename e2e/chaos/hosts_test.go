@@ -56,7 +56,7 @@ func TestHosts(t *testing.T) {
 	mounted := false
 	c := chosen(t)
 	c.worlds = 1
-	c.run(t, hostKinds, func(t *testing.T, s chaos.Scenario) chaos.World {
+	c.run(t, func(seed uint64) chaos.Scenario { return chaos.New(seed, hostKinds(seed)) }, func(t *testing.T, s chaos.Scenario) chaos.World {
 		ctx, cancel := context.WithTimeout(t.Context(), startTime)
 		defer cancel()
 		if w != nil && mounted == ownDisk(s.Seed) {

@@ -22,6 +22,7 @@ const (
 	dataDir  = "/var/lib/etcd"
 	runsDir  = "/var/lib/novatui"
 	envFile  = "/etc/etcd.env"
+	certDir  = "/etc/ssl/etcd"
 	asideEnd = ".novatui-"
 )
 
@@ -121,7 +122,7 @@ func fingerprint(w World) map[string]string {
 	all := map[string]string{}
 	for _, node := range w.Nodes() {
 		root := filepath.Clean(w.Path(node, "/"))
-		for _, pattern := range []string{"/etc/etcd.env*", "/etc/systemd/system", dataDir + "*", runsDir, "/tmp/etcd_snapshot*"} {
+		for _, pattern := range []string{"/etc/etcd.env*", "/etc/systemd/system", certDir, dataDir + "*", runsDir, "/tmp/etcd_snapshot*"} {
 			found, _ := filepath.Glob(w.Path(node, pattern))
 			for _, top := range found {
 				_ = filepath.WalkDir(top, func(path string, d fs.DirEntry, err error) error {

@@ -143,7 +143,10 @@ func (w *labWorld) Break(ctx context.Context, fault string, nodes ...string) err
 	if fault == "lose-all" {
 		nodes = nil
 	}
-	return w.lab.Break(ctx, fault, nodes...)
+	if err := w.lab.Break(ctx, fault, nodes...); err != nil || fault != "blank-machine" {
+		return err
+	}
+	return w.useFullBackup()
 }
 
 func (w *labWorld) Path(node, path string) string {
@@ -164,6 +167,9 @@ func (w *labWorld) Keys(ctx context.Context, node string) (map[string]string, er
 }
 
 func (w *labWorld) Snapshot(context.Context) (string, map[string]string, error) {
+	if filepath.Dir(w.archive) == filepath.Join(w.dir, lab.BackupDir) { // on the operator's machine
+		return w.archive, w.archived, nil
+	}
 	return w.Nodes()[0] + ":" + w.archive, w.archived, nil
 }
 

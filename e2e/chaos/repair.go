@@ -187,7 +187,7 @@ func (o *operator) asExpected(ctx context.Context, d suite.Diagnosis, plan strin
 	switch procedure {
 	case "restart", "rejoin":
 		args = append(args, "--node", strings.Join(d.Recommended.Nodes, ","))
-	case "restore":
+	case "restore", "rebuild":
 		archive, _, err := o.World.Snapshot(ctx)
 		if err != nil {
 			o.breaks("the snapshot: %v", err)
@@ -198,7 +198,7 @@ func (o *operator) asExpected(ctx context.Context, d suite.Diagnosis, plan strin
 	default:
 		return a, false
 	}
-	if !o.want.exact && (procedure == "restore" || procedure == "salvage") {
+	if !o.want.exact && (procedure == "restore" || procedure == "salvage" || procedure == "rebuild") {
 		o.breaks("E: %s was recommended for %s", procedure, o.s.Damage.Name)
 	}
 	return o.call(ctx, append(args, "--out", plan)...), true

@@ -51,7 +51,8 @@ type run struct {
 	relics  []relic
 	want    wanted
 	units   map[string]string // the fingerprint of before
-	disks   Disks             // as they were put back; mu guards them too
+	blanked blanked
+	disks   Disks // as they were put back; mu guards them too
 }
 
 // Run breaks the cluster, repairs it under the scenario's faults, and judges.
@@ -164,13 +165,13 @@ func (x *run) prepare(ctx context.Context) error {
 	return nil
 }
 
-// unitFiles is the part of a fingerprint that says what may start. A drop-in
+// unitFiles is the part of a fingerprint that says what may start, and with which certificates. A drop-in
 // that was released is kept under a name that systemd does not read.
 func unitFiles(all map[string]string) map[string]string {
 	units := map[string]string{}
 	for path, content := range all {
 		folder := content == fs.ModeDir.String()
-		if strings.Contains(path, "/etc/systemd/") && !folder && !strings.HasSuffix(path, ".released") {
+		if (strings.Contains(path, "/etc/systemd/") || strings.Contains(path, certDir)) && !folder && !strings.HasSuffix(path, ".released") {
 			units[path] = content
 		}
 	}
@@ -186,7 +187,7 @@ func (x *run) damage(ctx context.Context) error {
 	for _, i := range d.Nodes {
 		names = append(names, x.World.Nodes()[i])
 	}
-	if d.Procedure == "restore" || d.Procedure == "salvage" {
+	if d.Procedure == "restore" || d.Procedure == "salvage" || d.Procedure == "rebuild" {
 		x.writer.onlyOld()
 	}
 	if err := x.World.Break(limited, d.Fault, names...); err != nil {
@@ -195,6 +196,9 @@ func (x *run) damage(ctx context.Context) error {
 	var err error
 	if x.relics, err = relics(x.World, d); err != nil {
 		return err
+	}
+	if d.Procedure == "rebuild" {
+		return x.noteBlanked(limited)
 	}
 	if d.Procedure != "salvage" {
 		return nil
@@ -241,12 +245,12 @@ func (x *run) judge(ctx context.Context, proved time.Time) {
 			x.breaks("%s", b)
 		}
 	}
-	for _, b := range lost(x.World, x.relics) {
-		x.breaks("%s", b)
-	}
 	x.watcher.mu.Lock()
 	looks := slices.Clone(x.watcher.looks)
 	x.watcher.mu.Unlock()
+	for _, b := range append(lost(x.World, x.relics), x.blanked.listBroken(looks, o.cluster)...) {
+		x.breaks("%s", b)
+	}
 	if b := twoClusters(looks, writes); b != "" {
 		x.breaks("C: %s", b)
 	}
@@ -260,7 +264,7 @@ func (x *run) judge(ctx context.Context, proved time.Time) {
 		}
 	}
 	if d := differences(x.units, unitFiles(fingerprint(x.World))); len(d) > 0 {
-		x.breaks("the end: the units are not as they were: %v", d)
+		x.breaks("the end: the units or certificates are not as they were: %v", d)
 	}
 	acked := 0
 	for _, w := range writes {

@@ -19,6 +19,7 @@ import (
 type Kubeadm struct {
 	h        *Hosts
 	balancer *balancer
+	saved    string // the directory of the saved cluster
 }
 
 // savedClusterLife is how long a saved cluster is used. Its certificates are valid for a year.
@@ -45,6 +46,7 @@ func (c *Kubeadm) start(ctx context.Context, seed string) error {
 	if err != nil {
 		return err
 	}
+	c.saved = saved
 	return h.each(func(n *node) error {
 		if err := errors.Join(n.unmount(), h.mount(ctx, n)); err != nil {
 			return err

@@ -114,8 +114,8 @@ type operator struct {
 
 var (
 	overrideHint = regexp.MustCompile(`--override '[^']+'`)
-	// Only the operator can agree to a loss of data. Any other refusal contradicts the recommendation.
-	consentToLoss = regexp.MustCompile(`'(newer-data-exists|restore-while-quorum)=`)
+	// Only the operator can agree to a loss of data, or to old keys. Any other refusal contradicts the recommendation.
+	consentToLoss = regexp.MustCompile(`'(newer-data-exists|restore-while-quorum)=|=replace-encryption-config `)
 )
 
 // follow runs the instructions of a screen, and those that they print in turn. It reports whether there was a new one.
@@ -171,7 +171,9 @@ func (o *operator) runNovatui(line string, mayAskForPhrase bool) {
 	planning := strings.HasPrefix(line, "novatui plan ")
 	if hints := overrideHint.FindAllString(unwrap(out), -1); planning && err != nil && len(hints) > 0 && !strings.Contains(line, hints[0]) {
 		needsConsentOnly := !slices.ContainsFunc(hints, func(hint string) bool { return !consentToLoss.MatchString(hint) })
-		o.require(mayAskForPhrase && needsConsentOnly, "unusable advice: the preflight checks refuse %s: %s", line, hints)
+		// Only a plan tries the encryption keys, so no diagnosis can announce this question.
+		asksAboutKeys := strings.Contains(unwrap(out), "=replace-encryption-config ")
+		o.require((mayAskForPhrase || asksAboutKeys) && needsConsentOnly, "unusable advice: the preflight checks refuse %s: %s", line, hints)
 		slices.Sort(hints)
 		o.runNovatui(line+" "+strings.Join(slices.Compact(hints), " "), mayAskForPhrase)
 		return

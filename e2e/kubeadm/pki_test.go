@@ -79,10 +79,14 @@ var (
 	adminKubeconfigs      = map[string]string{adminLogin: "ca", "/etc/kubernetes/super-admin.conf": "ca", "/root/.kube/config": "ca"}
 	controllerKubeconfigs = map[string]string{"/etc/kubernetes/controller-manager.conf": "ca", "/etc/kubernetes/scheduler.conf": "ca"}
 	kubeletCertificate    = map[string]string{"/var/lib/kubelet/pki/kubelet-client-2*.pem": "ca"}
+	clusterCA             = map[string]string{pkiDir + "ca.crt": "ca"}
 )
 
 // expire makes certificates end an hour ago, on every node.
-func expire(groups ...map[string]string) step {
+func expire(groups ...map[string]string) step { return expireIn(-time.Hour, groups...) }
+
+// expireIn makes certificates end after some time, on every node.
+func expireIn(left time.Duration, groups ...map[string]string) step {
 	return func(c *cluster) error {
 		return c.each(nil, func(_ int, node string) (err error) {
 			for _, group := range groups {
@@ -92,7 +96,7 @@ func expire(groups ...map[string]string) step {
 						return fmt.Errorf("%s has no %s", node, pattern)
 					}
 					for _, file := range files {
-						err = errors.Join(err, c.expireFile(node, file, ca))
+						err = errors.Join(err, c.expireFile(node, file, ca, left))
 					}
 				}
 			}
@@ -103,8 +107,8 @@ func expire(groups ...map[string]string) step {
 
 var embeddedCertificate = regexp.MustCompile(`client-certificate-data: (\S+)`)
 
-// expireFile signs the certificate of a PEM file or a kubeconfig again, with dates in the past.
-func (c *cluster) expireFile(node, file, ca string) error {
+// expireFile signs the certificate of a PEM file or a kubeconfig again, with other dates.
+func (c *cluster) expireFile(node, file, ca string, left time.Duration) error {
 	text, err := os.ReadFile(file)
 	if err != nil {
 		return err
@@ -123,7 +127,7 @@ func (c *cluster) expireFile(node, file, ca string) error {
 	if err != nil {
 		return err
 	}
-	certificate.NotAfter = time.Now().Add(-time.Hour)
+	certificate.NotAfter = time.Now().Add(left)
 	certificate.NotBefore = certificate.NotAfter.AddDate(-1, 0, 0)
 	expired, err := c.sign(node, ca, certificate)
 	if err != nil {

@@ -3,8 +3,12 @@ package ldaplogin
 import (
 	"bytes"
 	"cmp"
+	"compress/gzip"
 	"context"
+	"encoding/base64"
+	"encoding/hex"
 	"encoding/json"
+	"io"
 	"io/fs"
 	"maps"
 	"net/http"
@@ -20,14 +24,16 @@ import (
 
 	"github.com/novatui/novatui/e2e/vaulttest"
 	"github.com/novatui/novatui/internal/ldaplogin"
+	"github.com/novatui/novatui/internal/starvault"
 	"github.com/novatui/novatui/lab"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
 const (
-	userPassword    = "Planted-user-7Qx"
-	servicePassword = "Planted-service-4Zk"
-	redirectURI     = "http://127.0.0.1/callback" // never requested
+	userPassword       = "Planted-user-7Qx"
+	servicePassword    = "Planted-service-4Zk"
+	passwordWithSpaces = "  Planted spaces-2Wm "
+	redirectURI        = "http://127.0.0.1/callback" // never requested
 )
 
 // readOnlyPolicy has the permissions that --help lists.
@@ -47,11 +53,14 @@ type fixture struct {
 	program  string
 	home     string // novatui's
 	dir      string // the test's, with the secrets and certificates
+	token    string
 	accessor string
 	clientID string
 	config   object
-	secrets  []string
-	printed  bytes.Buffer
+	// secretValue is from a Secret in etcd, so snapshots contain it.
+	secretValue string
+	secrets     []string
+	printed     bytes.Buffer
 	// listBinds returns the DNs of all binds so far, if the directory logs them.
 	listBinds func() []string
 }
@@ -80,7 +89,7 @@ func newFixture(t *testing.T) *fixture {
 	must(t, err)
 	t.Cleanup(func() { remove() })
 	f := &fixture{t: t, program: program, home: t.TempDir(), dir: t.TempDir()}
-	f.lab, err = lab.Up(t.Context(), lab.Options{Program: program, Nodes: 1, Keys: 10, OwnedByCaller: true})
+	f.lab, err = lab.Up(t.Context(), lab.Options{Program: program, Nodes: 1, Keys: 300, OwnedByCaller: true})
 	must(t, err)
 	t.Cleanup(func() { f.lab.Down(context.Background()) })
 	f.vault = vaulttest.Start(t, f.lab.NodeRoot(f.lab.NodeNames()[0]))
@@ -94,8 +103,13 @@ func newFixture(t *testing.T) *fixture {
 		}
 	}
 	f.vault.Call(http.MethodPost, "auth/token/create", `{"policies":["check"]}`, &created)
-	f.writeFile("token", created.Auth.Token)
-	f.secrets = []string{created.Auth.Token, userPassword, servicePassword}
+	f.token = created.Auth.Token
+	f.writeFile("token", f.token)
+	f.secrets = []string{f.token, f.vault.RootToken, userPassword, servicePassword, strings.TrimSpace(passwordWithSpaces)}
+	for _, share := range f.vault.Shares {
+		data, _ := starvault.Secret(share).Decode()
+		f.secrets = append(f.secrets, string(data))
+	}
 	return f
 }
 
@@ -152,11 +166,21 @@ func (f *fixture) configure(changes object) object {
 	return config
 }
 
-// run runs the command, and returns its exit status, its stdout, and everything it printed.
-func (f *fixture) run(args ...string) (status int, stdout []byte, all string) {
-	cmd := exec.Command(f.program, slices.Concat([]string{"starvault", "login"}, args, []string{"--cluster", f.lab.ClusterFile(), "--debug", "--batch"})...)
+func (f *fixture) command(args ...string) *exec.Cmd {
+	cmd := exec.Command(f.program, slices.Concat(args, []string{"--cluster", f.lab.ClusterFile(), "--debug"})...)
 	cmd.Dir = f.dir
 	cmd.Env = append(os.Environ(), "HOME="+f.home, "TMPDIR="+f.home, "XDG_STATE_HOME="+f.home, "XDG_CONFIG_HOME="+f.home, "LC_ALL=C.UTF-8", "SSH_AUTH_SOCK=")
+	return cmd
+}
+
+// run is runCommand for `starvault login`.
+func (f *fixture) run(args ...string) (status int, stdout []byte, all string) {
+	return f.runCommand(slices.Concat([]string{"starvault", "login"}, args)...)
+}
+
+// runCommand returns the exit status of a command, its stdout, and everything it printed.
+func (f *fixture) runCommand(args ...string) (status int, stdout []byte, all string) {
+	cmd := f.command(slices.Concat(args, []string{"--batch"})...)
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr
 	stdout, _ = cmd.Output()
@@ -308,23 +332,35 @@ func (f *fixture) runSearches(t *testing.T, r row, d ldaplogin.Document, passwor
 	}
 }
 
-// checkSecrets searches everything that novatui printed or wrote.
+// checkSecrets searches everything that novatui printed or wrote, here or on the node, also for encoded secrets.
 func (f *fixture) checkSecrets() {
 	texts := map[string]string{"the output": f.printed.String()}
-	filepath.WalkDir(f.home, func(path string, d fs.DirEntry, err error) error {
-		if err == nil && d.Type().IsRegular() {
-			data, _ := os.ReadFile(path)
-			texts[path] = string(data)
-		}
-		return nil
-	})
-	if len(texts) == 1 {
-		f.t.Error("no debug log was found")
+	for _, dir := range []string{f.home, filepath.Join(f.lab.NodeRoot("master-1"), "var/lib/novatui")} {
+		filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
+			if err == nil && d.Type().IsRegular() && filepath.Base(filepath.Dir(path)) != "bin" { // the agent is large
+				data, _ := os.ReadFile(path)
+				if unzipped, err := gzip.NewReader(bytes.NewReader(data)); err == nil {
+					data, _ = io.ReadAll(unzipped)
+				}
+				texts[path] = string(data)
+			}
+			return nil
+		})
+	}
+	if logs, _ := filepath.Glob(filepath.Join(f.home, "novatui/debug/*")); len(logs) == 0 || texts[logs[0]] == "" {
+		f.t.Error("no debug log was searched")
 	}
 	for where, text := range texts {
-		for _, secret := range f.secrets {
-			if strings.Contains(text, secret) {
-				f.t.Errorf("%s contains %s", where, secret)
+		if f.secretValue != "" && !strings.HasSuffix(where, ".db") && strings.Contains(text, f.secretValue) {
+			f.t.Errorf("%s contains the value of a Secret", where)
+		}
+	}
+	for _, secret := range f.secrets {
+		for _, form := range []string{secret, strings.ToLower(secret), hex.EncodeToString([]byte(secret)), base64.RawStdEncoding.EncodeToString([]byte(secret))} {
+			for where, text := range texts {
+				if strings.Contains(text, form) {
+					f.t.Errorf("%s contains %q", where, form)
+				}
 			}
 		}
 	}

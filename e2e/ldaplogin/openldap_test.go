@@ -144,7 +144,7 @@ func (f *fixture) checkPasswords() {
 	if got := f.logIn("alice", "wrong"); !strings.Contains(got.text, bindFailed) {
 		f.t.Errorf("a wrong password gave %+v", got)
 	}
-	f.expect(0, f.argsFor("alice"), "No fault found", "suspect their password")
+	f.expect(0, f.argsFor("alice"), "No fault found", "suspect their password", "the token needs read and sudo on sys/audit")
 
 	before := len(f.listBinds())
 	f.expect(2, []string{"alice", "--token-file", "token", "--bind-password-file", f.writeFile("empty", "\n")}, "one non-empty line")
@@ -207,7 +207,7 @@ func (f *fixture) checkFilesAndText() {
 
 	config, _ := json.Marshal(f.configure(nil)) // with bindpass, which must be neither used nor shown
 	fromFile := []string{"--ldap-config", f.writeFile("ldap.json", string(config)), "--bind-password-file", "password"}
-	f.expect(0, append(fromFile, "bob"), "testers", "Not checked without a token")
+	f.expect(0, append(fromFile, "bob"), "testers", "Not checked without a token", "not searched: only a token")
 	f.vault.Nodes[0].Kill()
 	f.expect(1, append(fromFile, "locked"), "No active StarVault node", "the account is locked")
 }

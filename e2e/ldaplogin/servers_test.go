@@ -5,6 +5,7 @@ import (
 	"crypto/rsa"
 	"crypto/x509"
 	"crypto/x509/pkix"
+	"encoding/base64"
 	"encoding/pem"
 	"fmt"
 	"math/big"
@@ -108,6 +109,7 @@ func buildEntries(url string) string {
 	for _, name := range []string{"vault", "stale"} {
 		add("cn="+name+","+suffix, "objectClass: person", "cn: "+name, "sn: "+name, "userPassword: "+servicePassword)
 	}
+	add("cn=spaces,"+suffix, "objectClass: person", "cn: spaces", "sn: spaces", "userPassword:: "+base64.StdEncoding.EncodeToString([]byte(passwordWithSpaces)))
 	add("cn=passwords,"+suffix, "objectClass: device", "objectClass: pwdPolicy", "cn: passwords", "pwdAttribute: userPassword",
 		"pwdLockout: TRUE", "pwdMaxFailure: 3", "pwdLockoutDuration: 3600", "pwdMaxAge: 86400")
 	busy := addUser("busy", people)

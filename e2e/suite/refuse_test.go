@@ -51,6 +51,8 @@ func (w *labWorld) fingerprint(t *testing.T) string {
 				return nil // a file that etcd removed while we walked
 			case d.IsDir() && (rel == "var/lib/etcd/member" || rel == "var/log" || rel == "run" || rel == "proc"):
 				return filepath.SkipDir
+			case d.IsDir() && rel == "default.etcd": // A crash-looping etcd writes it if a test has removed its env file.
+				return filepath.SkipDir
 			case !d.Type().IsRegular() && !d.IsDir():
 				return nil
 			}

@@ -69,7 +69,10 @@ func TestRoundTrip(t *testing.T) {
 	if r := c.try("novatui snapshot get backup.db queues mail/outbox"); r.status != 2 || r.stdout != "" || !strings.Contains(r.stderr, "ambiguous") {
 		t.Errorf("a kind of two groups: %+v", r)
 	}
-	if r := c.try("novatui snapshot get backup.db namespace vault"); r.status != 1 || !strings.Contains(r.stdout, "kind: Namespace") ||
+	c.run("novatui snapshot get backup.db podtemplate vault/hidden | kubectl create --dry-run=client -f -") // encryption.yaml is beside it
+	c.run("mkdir alone && mv backup.db alone")
+	c.run("novatui snapshot get alone/backup.db namespace vault --encryption-config encryption.yaml | grep 'kind: PodTemplate'")
+	if r := c.try("novatui snapshot get alone/backup.db namespace vault"); r.status != 1 || !strings.Contains(r.stdout, "kind: Namespace") ||
 		!strings.Contains(r.stderr, "PodTemplate vault/hidden: it is encrypted") {
 		t.Errorf("a namespace with an encrypted object: %+v", r)
 	}

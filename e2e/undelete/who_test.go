@@ -17,7 +17,7 @@ const plantedValue = "planted-in-a-body"
 // TestWho deletes objects in each way that the audit log shows differently, and asks who did it through SSH.
 // With NOVATUI_TEST_RECORD=FILE it saves the lines that are the fixture of internal/auditlog.
 func TestWho(t *testing.T) {
-	labtest.OnlyFull(t)
+	labtest.OnlyMore(t)
 	c := startAuditedCluster(t)
 	pod := c.createVictims()
 	c.deleteVictims()
@@ -53,7 +53,8 @@ func TestWho(t *testing.T) {
 
 	// Once etcd's history is compacted, the snapshot supplies the owners and the object.
 	c.run(c.etcdctl + ` compact --physical "$(` + c.etcdctl + ` put /compacted yes -w fields | sed -n 's/^"Revision" : //p')"`)
-	c.askWho("pod shop/"+pod, byAlice+"its owner Deployment shop/web", "snapshot get master-1:")
+	c.askWho("pod shop/"+pod, byAlice+"its owner Deployment shop/web", "snapshot get @local:")
+	c.run("rm backup.db") // The node's copy is left.
 	for _, object := range []string{"shop/plain", "doomed/inside"} {
 		out := c.askWho("cm "+object, "from a snapshot")
 		c.run("set -e\n" + out[strings.LastIndex(out, ":\n")+2:])
@@ -62,6 +63,12 @@ func TestWho(t *testing.T) {
 
 	must(t, c.lab.Break(t.Context(), "stop", "master-1", "master-2"))
 	c.askWho("cm shop/as", "etcd could not be read", "alice (as carol) asked to delete it", "snapshot get master-1:")
+	plan := c.try(fmt.Sprintf(`novatui plan restore --cluster "$CLUSTER" --snapshot master-1:%q/tmp/etcd_snapshot_test.db`, c.lab.NodeRoot("master-1")))
+	_, since, hinted := strings.Cut(plan.stdout, "novatui who ")
+	if since, _, _ = strings.Cut(since, "\n"); !hinted {
+		t.Errorf("the plan does not say how to list the changes that it discards: %+v", plan)
+	}
+	c.askWho(since, "Changes by people", "- alice: ", "- alice (as carol): 1 change (a deletion)")
 	must(t, c.lab.Break(t.Context(), "dead-node", "master-3"))
 	c.askWho("--since 1d", "Changes by people", "master-3: not searched: unreachable")
 }

@@ -1,14 +1,12 @@
 package unseal
 
 import (
-	"bufio"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
 	"crypto/x509"
 	"encoding/pem"
 	"fmt"
-	"io"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -17,8 +15,6 @@ import (
 	"syscall"
 	"testing"
 	"time"
-
-	"github.com/creack/pty"
 
 	"github.com/novatui/novatui/e2e/vaulttest"
 	"github.com/novatui/novatui/internal/starvault"
@@ -67,7 +63,7 @@ func TestTLSAndTheClusterFile(t *testing.T) {
 	root := f.lab.NodeRoot("master-1")
 	f.vault = vaulttest.Start(t, root)
 	node := f.vault.Nodes[0]
-	node.Kill()
+	f.checkPortTakenDuringPrompt(node)
 	ca := filepath.Join(node.Dir, "server.crt")
 	writeCertificate(t, ca, filepath.Join(node.Dir, "server.key"))
 	writeCertificate(t, filepath.Join(node.Dir, "other.crt"), filepath.Join(node.Dir, "other.key"))
@@ -85,6 +81,7 @@ func TestTLSAndTheClusterFile(t *testing.T) {
 	f.unseal(1, f.vault.Shares, "no token or share was sent", "sealed (0/2 shares)")
 	useCA("server.crt")
 	f.unseal(0, f.vault.Shares, "master-1 active")
+	f.expectNoLeak(f.vault.Shares)
 }
 
 func writeCertificate(t *testing.T, certFile, keyFile string) {
@@ -166,26 +163,29 @@ func (f *fixture) checkElection() {
 	}
 }
 
+const sharePrompt = "to finish):"
+
 func (f *fixture) unsealAtPrompt(answers ...string) {
-	cmd := f.command("starvault", "unseal")
-	tty, err := pty.Start(cmd)
-	if err != nil {
-		f.Fatal(err)
-	}
-	defer tty.Close()
-	screen := bufio.NewReader(io.TeeReader(tty, &f.printed))
+	term := vaulttest.StartOnTerminal(f.T, f.command("starvault", "unseal"), &f.printed)
 	for _, answer := range answers {
-		for shown := ""; !strings.HasSuffix(shown, "to finish):"); {
-			part, err := screen.ReadString(':')
-			if shown += part; err != nil {
-				f.Fatalf("no prompt: %v\n%s", err, shown)
-			}
-		}
-		io.WriteString(tty, answer+"\n")
+		term.Await(sharePrompt)
+		term.Type(answer + "\n")
 	}
-	rest, _ := io.ReadAll(screen) // ends with an error when the program does
-	if err := cmd.Wait(); err != nil {
-		f.Fatalf("%v\n%s", err, rest)
+	term.Expect(0)
+}
+
+// checkPortTakenDuringPrompt kills a server: the shares must not go to whatever has its port after the prompt.
+func (f *fixture) checkPortTakenDuringPrompt(node *vaulttest.Node) {
+	f.restart(node)
+	term := vaulttest.StartOnTerminal(f.T, f.command("starvault", "unseal"), &f.printed)
+	term.Await(sharePrompt)
+	term.Type(" " + f.vault.Shares[0] + " \n")
+	term.Await(sharePrompt)
+	stop := node.Replace()
+	term.Type(f.vault.Shares[1] + "\n")
+	term.Expect(1, "StarVault was not found")
+	if n := stop(); n > 0 {
+		f.Errorf("%d requests went to the process that took the port", n)
 	}
 }
 

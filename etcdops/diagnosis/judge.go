@@ -20,6 +20,9 @@ import (
 
 // Diagnose judges a cluster by its facts.
 func Diagnose(f etcdops.Facts) etcdops.Verdict {
+	if f.IsBlank() {
+		return judgeBlank(f)
+	}
 	if p := f.Platform(); p.Foreign() {
 		return unjudged(f, p)
 	}
@@ -77,6 +80,23 @@ func unjudged(f etcdops.Facts, p etcdops.Platform) etcdops.Verdict {
 			m.Why = n.WhyNot()
 		}
 		v.Members = append(v.Members, m)
+	}
+	return v
+}
+
+// judgeBlank is the verdict on nodes without any etcd. They may just be the wrong ones, so the cluster's state is
+// unknown; the guards of a rebuild compare them with the backup.
+func judgeBlank(f etcdops.Facts) etcdops.Verdict {
+	v := unjudged(f, etcdops.PlatformNone)
+	v.Headline = msg.M("diagnosis.head.blank")
+	v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureRebuild, Why: msg.M("diagnosis.rec.blank")}
+	if f.FullBackup != "" {
+		v.Recommended.Snapshot, v.Recommended.Why = etcdops.LocalNode+":"+f.FullBackup, msg.M("diagnosis.rec.blank-backup", "path", f.FullBackup)
+	}
+	for i, n := range f.Nodes {
+		if v.Recommended.Nodes = append(v.Recommended.Nodes, n.Node); n.Reachable {
+			v.Members[i].State, v.Members[i].Why = etcdops.StateNoEtcd, msg.M("diagnosis.member.blank")
+		}
 	}
 	return v
 }

@@ -12,7 +12,7 @@ import (
 // the recommendation, where etcd needs nothing or cannot be repaired before them.
 func (j *judge) addControlPlane(v *etcdops.Verdict) {
 	result := planecheck.Check(j.f, *v)
-	v.Kubernetes = result.Kubernetes
+	v.Kubernetes, v.Threats = result.Kubernetes, append(v.Threats, result.Threats...)
 	findings := result.Findings
 	blocking := slices.DeleteFunc(slices.Clone(findings), func(f planecheck.Finding) bool { return !j.blocksRepair(*v, f) })
 	for i, f := range findings {
@@ -22,6 +22,7 @@ func (j *judge) addControlPlane(v *etcdops.Verdict) {
 		}
 	}
 	switch {
+	case j.adviseRenewal(v, findings, blocking):
 	case len(blocking) > 0:
 		v.Causes = append(listCauses(findings), v.Causes...)
 		v.Recommended, v.Second = recommendFix("plane.rec.first", blocking)

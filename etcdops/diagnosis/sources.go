@@ -50,7 +50,7 @@ func (j *judge) salvageOrRestore(intact []string) etcdops.Recommendation {
 		return act(etcdops.ProcedureSalvage, []string{newer.Node}, "salvage-newer", append(args, "source", newer.Node)...)
 	case behind && newer.Path != "":
 		j.fromOwn = newer.Kind == history.Data
-		r := act(etcdops.ProcedureRestore, j.nodeNames(), "restore-newer", append(args, "node", newer.Node, "path", newer.Path, "time", shortTime(newer.Moment()))...)
+		r := act(etcdops.ProcedureRestore, j.nodeNames(), "restore-newer", append(args, "node", etcdops.DescribeNode(newer.Node), "path", newer.Path, "time", shortTime(newer.Moment()))...)
 		r.Snapshot = newer.Node + ":" + newer.Path
 		return r
 	}

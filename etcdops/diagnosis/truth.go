@@ -134,11 +134,13 @@ func (j *judge) insteadOfReplacement() etcdops.Recommendation {
 	c := j.replaced.theirs
 	switch {
 	case j.replaced.loss.Evidence == etcdops.LossCA:
-		return unsafeTo("replaced-lost", "since", shortTime(j.replaced.served.Created))
+		r := unsafeTo("replaced-lost", "since", shortTime(j.replaced.served.Created))
+		r.LacksSnapshot = true
+		return r
 	case c.Kind == "":
 		return j.withoutVerifiedCopy()
 	}
-	r := act(etcdops.ProcedureRestore, j.nodeNames(), "replaced", "api", j.hasAPI(), "node", c.Node, "path", c.Path, "time", shortTime(c.Moment()),
+	r := act(etcdops.ProcedureRestore, j.nodeNames(), "replaced", "api", j.hasAPI(), "node", etcdops.DescribeNode(c.Node), "path", c.Path, "time", shortTime(c.Moment()),
 		"unread", j.unreadSince(c.Moment()))
 	r.Snapshot = c.Node + ":" + c.Path
 	return r
@@ -160,7 +162,7 @@ func (j *judge) fromNewestCopy() (etcdops.Recommendation, bool) {
 	if s.Kind == history.Data {
 		why, j.fromOwn = "restore-own", true
 	}
-	r := act(etcdops.ProcedureRestore, j.nodeNames(), why, "node", s.Node, "path", s.Path, "time", shortTime(s.Time()), "revision", s.Revision,
+	r := act(etcdops.ProcedureRestore, j.nodeNames(), why, "node", etcdops.DescribeNode(s.Node), "path", s.Path, "time", shortTime(s.Time()), "revision", s.Revision,
 		"unread", j.unreadSince(s.Time()))
 	r.Snapshot = s.Node + ":" + s.Path
 	return r, true
@@ -174,10 +176,16 @@ func (j *judge) withoutVerifiedCopy() etcdops.Recommendation {
 		return act(etcdops.ProcedureRestore, j.nodeNames(), "restore-unverified")
 	case j.f.Copies.LookedAt.IsZero() && !j.replaced.is:
 		return act(etcdops.ProcedureRestore, j.nodeNames(), "restore-unsearched")
-	case len(j.f.Copies.Unsearched) > 0:
-		return unsafeTo("no-copy-yet", "unread", j.unreadSince(time.Time{}))
 	}
-	return unsafeTo("no-copy", "unread", j.unreadSince(time.Time{}))
+	isLocal := func(s etcdops.Snapshot) bool { return s.Node == etcdops.LocalNode }
+	r := unsafeTo("no-copy", "unread", j.unreadSince(time.Time{}))
+	if len(j.f.Copies.Unsearched) > 0 {
+		r = unsafeTo("no-copy-yet", "unread", j.unreadSince(time.Time{}))
+	} else if dirs := j.f.Copies.LocalDirs; len(dirs) > 0 && !slices.ContainsFunc(list, isLocal) {
+		r.Why = msg.M("diagnosis.rec.with-note", "why", r.Why, "note", msg.M("local.none-left", "dirs", shortened(dirs)))
+	}
+	r.LacksSnapshot = true
+	return r
 }
 
 // unreadSince names what may be newer than a moment, and nobody has looked into: files for which the

@@ -25,6 +25,7 @@ type backup struct {
 
 	sumFile bool          // compute Inspection.SHA256 even where no checksum needs it
 	visit   func(*record) // as for read
+	revisit func(*record) // for a second pass over an intact database
 
 	sawDatabase bool // set by inspectAll
 }
@@ -213,6 +214,9 @@ func (b *backup) inspectDatabase(db backupfile.Database, fileSums func() checksu
 		plain, size, contentSums = temp, s.size, func() checksums { return s.result(nil) }
 	}
 	c, readErr := read(plain.Name(), b.visit)
+	if readErr == nil && b.revisit != nil {
+		_, readErr = read(plain.Name(), b.revisit)
+	}
 	c.Kind, c.Path, c.SizeBytes, c.Modified = x.Kind, b.file.Name(), x.SizeBytes, x.Modified
 	c.Packing, c.ContentBytes = Packing(db.Packing), size
 	if db.Member != "" {

@@ -43,13 +43,22 @@ type Findings struct {
 
 // Search is Find, and also reports where the search is incomplete.
 func Search(ctx context.Context, p Places) Findings {
+	l := &look{copies: map[string]Copy{}, scratch: &lazyScratch{root: rootOf(p.Root)}, unsearched: []string{rootOf(p.Root)}}
+	return l.runWithin(ctx, func(ctx context.Context) {
+		s := newSearch(p)
+		named, usual := s.areas()
+		l.run(ctx, s, named, usual)
+	})
+}
+
+// runWithin returns what run has found when it ends, or when the context does.
+func (l *look) runWithin(ctx context.Context, run func(context.Context)) Findings {
 	ctx, cancel := context.WithTimeout(ctx, longestLook)
 	defer cancel()
-	l := &look{copies: map[string]Copy{}, scratch: &lazyScratch{root: rootOf(p.Root)}, unsearched: []string{rootOf(p.Root)}}
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		l.run(ctx, p)
+		run(ctx)
 	}()
 	select {
 	case <-done:
@@ -75,9 +84,7 @@ type look struct {
 
 // run lists and reads what is on the machine's own disks, and then the rest: a disk of the
 // network may never answer.
-func (l *look) run(ctx context.Context, p Places) {
-	s := newSearch(p)
-	named, usual := s.areas()
+func (l *look) run(ctx context.Context, s *search, named, usual []area) {
 	for _, all := range []bool{false, true} {
 		if all {
 			named, usual, s.later = nil, s.later, nil

@@ -29,6 +29,8 @@ type Change struct {
 	Revision int64
 	Key      string
 	Deleted  bool
+	// Encrypted is known only where Digest is.
+	Encrypted bool
 	// Created is the revision at which the key came to be, and Version counts its changes since.
 	Created, Version int64
 	// Digest is of what was written; 0 where nobody has looked.
@@ -71,7 +73,7 @@ func buildIndex(path string, readAll func(visit func(*record)) (Copy, error)) (I
 		}
 		change := Change{
 			Revision: r.revision, Key: string(r.key), Deleted: r.deleted, Created: r.create, Version: r.version,
-			Digest: digestOf(r.value),
+			Digest: digestOf(r.value), Encrypted: bytes.HasPrefix(r.value, []byte(encryptedPrefix)),
 		}
 		if bytes.Contains(r.key, ofLeases) {
 			if at := AsOf([][]byte{r.value}); !at.IsZero() {
@@ -99,7 +101,10 @@ func digestOf(value []byte) uint32 {
 // of the one before it has, and the rest.
 const indexMagic = "novatui-index-1\n"
 
-const flagDeleted = 1
+const (
+	flagDeleted = 1 << iota
+	flagEncrypted
+)
 
 // Encode writes the index as DecodeIndex reads it.
 func (x Index) Encode(w io.Writer) error {
@@ -120,6 +125,9 @@ func (x Index) Encode(w io.Writer) error {
 		flags := int64(0)
 		if c.Deleted {
 			flags = flagDeleted
+		}
+		if c.Encrypted {
+			flags |= flagEncrypted
 		}
 		for _, n := range []int64{c.Revision - last.Revision, flags, c.Created, c.Version, int64(c.Digest), c.At, int64(same)} {
 			b = binary.AppendVarint(b, n)
@@ -215,7 +223,8 @@ func DecodeIndex(from io.Reader) (Index, error) {
 	}
 	last := Change{}
 	for range count {
-		c := Change{Revision: last.Revision + r.number(), Deleted: r.number() == flagDeleted}
+		step, flags := r.number(), r.number()
+		c := Change{Revision: last.Revision + step, Deleted: flags&flagDeleted != 0, Encrypted: flags&flagEncrypted != 0}
 		c.Created, c.Version, c.Digest, c.At = r.number(), r.number(), uint32(r.number()), r.number() //nolint:gosec // as it was written
 		same := r.number()
 		rest := r.text()

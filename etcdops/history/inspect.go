@@ -66,12 +66,32 @@ func inspectOnce(ctx context.Context, root, path string) (Inspection, error) {
 
 // readRecords calls visit for each change in a backup file, as read does, and fails where Inspect would report a problem.
 func readRecords(ctx context.Context, root, path string, visit func(*record)) (Copy, error) {
+	return readRecordsTwice(ctx, root, path, visit, nil)
+}
+
+// ReadTwice visits the revisions in a backup file in their order, and then again, but unpacks it only once. A visitor
+// gets nil where its pass starts over. root and path are as for Inspect.
+func ReadTwice(ctx context.Context, root, path string, first, second func(*Revision)) error {
+	adapt := func(visit func(*Revision)) func(*record) {
+		return func(r *record) {
+			if r == nil {
+				visit(nil)
+				return
+			}
+			visit(&Revision{Key: r.key, Value: r.value, Deleted: r.deleted})
+		}
+	}
+	_, err := readRecordsTwice(ctx, root, path, adapt(first), adapt(second))
+	return err
+}
+
+func readRecordsTwice(ctx context.Context, root, path string, visit, revisit func(*record)) (Copy, error) {
 	b, err := openBackup(root, path)
 	if err != nil {
 		return Copy{}, err
 	}
 	defer b.close()
-	b.visit = visit
+	b.visit, b.revisit = visit, revisit
 	x, err := b.inspectOne(ctx)
 	if err == nil && x.Problem != "" && (x.Problem != ProblemEmpty || x.Condition != Whole) { // an empty database can be read
 		err = &ProblemError{x}
@@ -91,7 +111,7 @@ func (b *backup) inspectOne(ctx context.Context) (Inspection, error) {
 		x = b.describeChoice(all, errSeveral)
 	case b.member != "" && x.Problem == ProblemNone:
 		whole := *b
-		whole.member, whole.visit = "", nil
+		whole.member, whole.visit, whole.revisit = "", nil, nil
 		if all, err = whole.inspectAll(ctx); err != nil {
 			return x, fmt.Errorf("reading %s: %w", b.path, err)
 		}

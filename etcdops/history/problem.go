@@ -173,6 +173,10 @@ func (c Copy) Label() msg.Msg {
 	if c.Unreadable == nil {
 		return msg.Msg{}
 	}
+	// A member's database that looks like another program's file is corrupt, and its Condition says so.
+	if (c.Kind == Data || c.Kind == Aside) && ProblemOf(c.Unreadable) == ProblemNone {
+		return msg.Msg{}
+	}
 	return msg.M("backup.label."+string(ProblemOf(c.Unreadable)), "cause", string(c.Unreadable.Cause))
 }
 

@@ -20,9 +20,11 @@ type Sealed struct {
 // mostKeys bounds what is told of a file that anybody may have written.
 const mostKeys = 20
 
+const encryptedPrefix = "k8s:enc:"
+
 // SealedBy reads which key an object needs, as it is stored: k8s:enc:PROVIDER:VERSION:KEY:DATA.
 func SealedBy(value []byte) (provider, key string, sealed bool) {
-	rest, sealed := bytes.CutPrefix(value, []byte("k8s:enc:"))
+	rest, sealed := bytes.CutPrefix(value, []byte(encryptedPrefix))
 	if !sealed {
 		return "", "", false
 	}

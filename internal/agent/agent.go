@@ -116,7 +116,7 @@ func serve(ctx context.Context, request protocol.Request, in io.Reader, out io.W
 		}
 		return r.WriteResponse(out, result)
 	}
-	return fmt.Errorf("the agent does not serve %T", request)
+	return serveEncryption(ctx, request, in, out)
 }
 
 func unpack(ctx context.Context, r *protocol.Unpack, in io.Reader) (string, error) {

@@ -57,7 +57,7 @@ func (r Report) Summarize() []msg.Msg {
 	case r.Object.Name == "" && len(r.Events) == 0:
 		return []msg.Msg{msg.M("who.recent.none", "since", msg.Stamp(r.Since))}
 	case r.Object.Name == "":
-		return []msg.Msg{msg.M("who.recent", "since", msg.Stamp(r.Since))}
+		return append([]msg.Msg{msg.M("who.recent", "since", msg.Stamp(r.Since))}, r.describePeople()...)
 	case r.Deletion != nil:
 		return append(lines, r.describeDeletion()...)
 	}
@@ -172,8 +172,12 @@ const maxRows = 30
 // Print writes the report to stdout.
 func Print(c output.Console, r Report) error {
 	var head, tail strings.Builder
-	for _, line := range r.Summarize() {
-		head.WriteString(output.Wrap(c.Printer.S(line), "", output.Width) + "\n")
+	for i, line := range r.Summarize() {
+		if i > 0 && r.Object.Name == "" { // a list of people
+			head.WriteString(output.WrapItem(c.Printer.S(line), "- ", output.Width) + "\n")
+		} else {
+			head.WriteString(output.Wrap(c.Printer.S(line), "", output.Width) + "\n")
+		}
 	}
 	if err := output.WriteText(c.Stdout, "report", head.String()+"\n"); err != nil {
 		return err

@@ -189,10 +189,12 @@ func (e Event) isByFlux() bool {
 		(strings.HasSuffix(e.User, ":kustomize-controller") || strings.HasSuffix(e.User, ":helm-controller"))
 }
 
-// isComponent must agree with keep_writes in audit-search.sh. OpenShift's system:admin is a person.
+// componentPrefixes begin the user names of Kubernetes' components; OpenShift's system:admin is a person.
+// audit-search.sh uses them in regular expressions.
+var componentPrefixes = []string{"system:node:", "system:serviceaccount:", "system:kube-", "system:apiserver"}
+
 func isComponent(user string) bool {
-	return slices.ContainsFunc([]string{"system:node:", "system:serviceaccount:", "system:kube-", "system:apiserver"},
-		func(prefix string) bool { return strings.HasPrefix(user, prefix) })
+	return slices.ContainsFunc(componentPrefixes, func(prefix string) bool { return strings.HasPrefix(user, prefix) })
 }
 
 // isChangeByPerson leaves out components, and the reviews that are created but never stored.

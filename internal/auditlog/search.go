@@ -43,12 +43,14 @@ type filter struct {
 	target        kubeobject.Object
 	since         time.Time
 	first, second []string
-	keep          func(Event) bool
+	// ignoredUsers are prefixes.
+	ignoredUsers []string
+	keep         func(Event) bool
 }
 
 func newPeopleFilter(since time.Time) filter {
 	return filter{
-		since: since, keep: Event.isChangeByPerson,
+		since: since, keep: Event.isChangeByPerson, ignoredUsers: componentPrefixes,
 		first: []string{`"verb":"create"`, `"verb":"update"`, `"verb":"patch"`, `"verb":"delete`, `"code":401`},
 	}
 }
@@ -109,12 +111,9 @@ func searchNodes(ctx context.Context, conns Nodes, nodes []remote.Node, f filter
 const searchTimeout = 10 * time.Minute
 
 func searchLog(ctx context.Context, conn remote.Conn, log string, f filter) (NodeSearch, []Event) {
-	users := "all"
-	if f.target.Name == "" {
-		users = "people"
-	}
 	command := script.Command("audit-search.sh", remote.Read, searchTimeout, msg.M("who.command.search"),
-		log, strconv.FormatInt(max(0, f.since.Unix()), 10), strings.Join(f.first, "\n"), strings.Join(f.second, "\n"), users)
+		log, strconv.FormatInt(max(0, f.since.Unix()), 10), strings.Join(f.first, "\n"), strings.Join(f.second, "\n"),
+		strings.Join(f.ignoredUsers, "|"))
 	c := newCollector(conn.Node().Name, f)
 	result, err := conn.Run(ctx, command, remote.Streams{Stdout: c})
 	search := c.search

@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -206,6 +207,34 @@ func TestParseSince(t *testing.T) {
 	} {
 		if since, ok := ParseSince(text, now); ok != (ago != 0) || ok && now.Sub(since) != ago {
 			t.Errorf("%s: %v, %t", text, since, ok)
+		}
+	}
+}
+
+// TestPeopleAreFoundWithAndWithoutPCRE also tries to hide a person behind a component's name in the request body.
+func TestPeopleAreFoundWithAndWithoutPCRE(t *testing.T) {
+	const robot = `"user":{"username":"system:serviceaccount:ci:deploy"`
+	line := findLine(t, "configmaps/plain", `"verb":"delete"`, "ResponseComplete")
+	byRobot := strings.Replace(line, `"user":{"username":"alice"`, robot, 1)
+	log := filepath.Join(t.TempDir(), "audit.log")
+	content := strings.ReplaceAll(byRobot, "plain", "by-robot") +
+		strings.NewReplacer("plain", "as-carol", `"auditID":"`, `"auditID":"1`, `"sourceIPs"`, `"impersonatedUser":{"username":"carol"},"sourceIPs"`).Replace(byRobot) +
+		strings.NewReplacer("plain", "hidden", `"auditID":"`, `"auditID":"2`, `"annotations"`, `"requestObject":{`+robot+`}},"annotations"`).Replace(line)
+	grep, err := exec.LookPath("grep")
+	bin := t.TempDir()
+	withoutPCRE := "#!/bin/sh\ncase \" $* \" in *' -P '*) exit 2 ;; esac\nexec " + grep + " \"$@\"\n"
+	if err := errors.Join(err, os.WriteFile(log, []byte(content), 0o600), os.WriteFile(filepath.Join(bin, "grep"), []byte(withoutPCRE), 0o700)); err != nil {
+		t.Fatal(err)
+	}
+	for _, path := range []string{os.Getenv("PATH"), bin + ":" + os.Getenv("PATH")} {
+		t.Setenv("PATH", path)
+		search, events := searchLog(t.Context(), &localConn{}, log, newPeopleFilter(time.Time{}))
+		var names []string
+		for _, e := range events {
+			names = append(names, e.Object.Name)
+		}
+		if slices.Sort(names); search.State != Searched || fmt.Sprint(names) != "[as-carol hidden]" {
+			t.Errorf("PATH=%s: found %v, %+v", path, names, search)
 		}
 	}
 }

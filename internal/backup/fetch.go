@@ -14,6 +14,7 @@ import (
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/etcdops/kopia"
 	"github.com/novatui/novatui/internal/output"
+	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -133,7 +134,9 @@ func (scan *Scan) FetchToDir(ctx context.Context, dir string) error {
 		if err := session.IntoPlace(x.Path, path); err != nil {
 			return err
 		}
-		if _, err := fmt.Fprintln(scan.Client.Console.Stdout, path); err != nil || !scan.Full {
+		console := scan.Client.Console
+		console.PrintWrapped(console.Printer.Marked().T("local.restore-next", "path", remote.Quote(path)))
+		if _, err := fmt.Fprintln(console.Stdout, path); err != nil || !scan.Full {
 			return err //nolint:wrapcheck // it names the stream
 		}
 		return scan.fetchParts(ctx, s, dir)

@@ -261,6 +261,11 @@ func (c Client) openStream(name string) (io.ReadCloser, error) {
 // OpenLocal returns a backup file on this machine. A stream is first written to a private temporary file called
 // stdinName, which remove deletes.
 func (c Client) OpenLocal(name, stdinName string) (file session.File, remove func(), err error) {
+	return c.spoolStream(strings.TrimPrefix(name, etcdops.LocalNode+":"), "", stdinName)
+}
+
+// spoolStream is OpenLocal with the directory of the temporary file, as for writeTemp.
+func (c Client) spoolStream(name, parent, stdinName string) (file session.File, remove func(), err error) {
 	file, remove = session.File{Path: name, Scratch: c.ScratchDir}, func() {}
 	stream, err := c.openStream(name)
 	if stream == nil || err != nil {
@@ -271,8 +276,13 @@ func (c Client) OpenLocal(name, stdinName string) (file session.File, remove fun
 	if err != nil {
 		return file, remove, clierr.BadFile(err, msg.Msg{})
 	}
+	if parent != "" {
+		if err := os.MkdirAll(parent, 0o700); err != nil {
+			return file, remove, fmt.Errorf("keeping a snapshot: %w", err)
+		}
+	}
 	var size int64
-	path, err := writeTemp("", stdinName, func(w io.Writer) (err error) {
+	path, err := writeTemp(parent, stdinName, func(w io.Writer) (err error) {
 		size, err = io.Copy(w, io.LimitReader(stream, limits.Bytes+1))
 		return err
 	})

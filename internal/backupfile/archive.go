@@ -171,7 +171,7 @@ func (w *walker) countEntry(name string) error {
 // walkEntry looks into one file of an archive. It fails only where the archive as a whole does: a corrupt log.gz beside
 // the snapshot does not matter.
 func (w *walker) walkEntry(name string, open func() (io.ReadCloser, error), at position, result *archiveResult) error {
-	at.member = w.nameUniquely(path.Join(at.member, cleanName(name)))
+	at.member, at.name = w.nameUniquely(path.Join(at.member, cleanName(name))), name
 	if w.Member != "" && !isWithin(at.member, w.Member) && !isWithin(w.Member, at.member) {
 		return nil
 	}

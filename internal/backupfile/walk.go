@@ -33,6 +33,8 @@ type Database struct {
 	io.Reader
 	// Member is its path in the archive, through nested archives. It is empty where there is no archive.
 	Member string
+	// Name is Member as the innermost archive spells it, which tar and unzip need. It is not safe to print.
+	Name string
 	// Packing names the layers around it as file extensions do, "tar.gz". It is empty for a plain file.
 	Packing string
 }
@@ -45,6 +47,8 @@ type Options struct {
 	// TempFile creates a file for a zip archive that is nested in a stream. Walk closes and deletes it.
 	// Without TempFile such an archive is too large.
 	TempFile func() (*os.File, error)
+	// Match, if set, has other files visited in place of databases. It gets the beginning of each.
+	Match func(head []byte) bool
 }
 
 // Walk calls visit for each database in a file, and reads every layer around one to its checksum. An error of visit
@@ -52,6 +56,9 @@ type Options struct {
 func Walk(ctx context.Context, file io.ReaderAt, size int64, o Options, visit func(Database) error) error {
 	if o.Member != "" {
 		o.Member = cleanName(o.Member)
+	}
+	if o.Match == nil {
+		o.Match = isDatabase
 	}
 	w := &walker{ctx: ctx, Options: o, visit: visit, names: map[string]int{}}
 	return w.walk(io.NewSectionReader(file, 0, size), position{})
@@ -76,11 +83,12 @@ type walker struct {
 // position is where a stream is in the file.
 type position struct {
 	member string
+	name   string
 	layers []string // the innermost first
 }
 
 func (p position) enter(layer string) position {
-	return position{p.member, slices.Concat([]string{layer}, p.layers)}
+	return position{p.member, p.name, slices.Concat([]string{layer}, p.layers)}
 }
 
 // walk handles one stream according to its first bytes.
@@ -102,7 +110,7 @@ func (w *walker) walk(r io.Reader, at position) error {
 		return w.walkZip(r, in, at.enter("zip"))
 	case compressed:
 		return w.walkCompressed(c, in, at.enter(c.extension))
-	case isDatabase(head):
+	case w.Match(head):
 		return w.visitDatabase(in, at)
 	case err != nil && !errors.Is(err, io.EOF):
 		return classify(err)
@@ -119,7 +127,7 @@ func (w *walker) visitDatabase(r io.Reader, at position) error {
 		return ErrNoDatabase
 	}
 	w.databases++
-	return w.visit(Database{Reader: classifying{r}, Member: at.member, Packing: strings.Join(at.layers, ".")})
+	return w.visit(Database{Reader: classifying{r}, Member: at.member, Name: at.name, Packing: strings.Join(at.layers, ".")})
 }
 
 func (w *walker) walkCompressed(c codec, r io.Reader, at position) error {

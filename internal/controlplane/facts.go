@@ -58,6 +58,8 @@ type Node struct {
 	Certs      []Cert      `json:"certs,omitempty"`
 	// HasCAKey says that kubeadm can sign certificates on this node.
 	HasCAKey bool `json:"has_ca_key,omitempty"`
+	// HasFrontProxyKey says the same of the front proxy's client certificate, which has its own CA.
+	HasFrontProxyKey bool `json:"has_front_proxy_key,omitempty"`
 	// KubeletConfig is nil if /var/lib/kubelet/config.yaml does not exist.
 	KubeletConfig *KubeletConfig `json:"kubelet_config,omitempty"`
 	// SystemdCgroup is containerd's setting of that name: "true", "false", or empty if it is not set.
@@ -122,6 +124,8 @@ type Cert struct {
 	Path     string    `json:"path"`
 	Subject  string    `json:"subject,omitempty"`
 	NotAfter time.Time `json:"not_after,omitzero"`
+	// NotBefore is zero in the facts that earlier versions stored.
+	NotBefore time.Time `json:"not_before,omitzero"`
 	// Server is that of a kubeconfig.
 	Server string `json:"server,omitempty"`
 }

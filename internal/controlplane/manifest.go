@@ -34,7 +34,7 @@ type Flag struct {
 	Line  int    `json:"line,omitempty"`
 }
 
-var keptFlags = []string{"advertise-address", "bind-address", "secure-port", "etcd-servers", "data-dir"}
+var keptFlags = []string{"advertise-address", "bind-address", "secure-port", "etcd-servers", "data-dir", "oidc-issuer-url"}
 
 // Flag returns the flag of that name, without dashes.
 func (m Manifest) Flag(name string) (Flag, bool) {

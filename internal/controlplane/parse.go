@@ -97,6 +97,7 @@ func parseProbe(out []byte) (n Node, admin []byte, err error) {
 		case "host":
 			v := parseValues(s.lines)
 			n.HasCAKey, n.SystemdCgroup = v["ca_key"] != "", v["systemd_cgroup"]
+			n.HasFrontProxyKey = v["front_proxy_key"] != ""
 			if v["kubelet_config"] != "" {
 				n.KubeletConfig = &KubeletConfig{CgroupDriver: v["cgroupDriver"], StaticPodPath: v["staticPodPath"]}
 			}
@@ -130,6 +131,12 @@ func parseComponent(s section) Component {
 	return c
 }
 
+// ParseCerts reads the output of kube-certs.sh show.
+func ParseCerts(out []byte) ([]Cert, error) {
+	n, _, err := parseProbe(out)
+	return n.Certs, err
+}
+
 // parseCredential reads a PEM file, or the lines of a kubeconfig. Of a kubeconfig with several users nothing is
 // claimed: which one counts was not sent.
 func parseCredential(s section) Cert {
@@ -148,7 +155,7 @@ func parseCredential(s section) Cert {
 	}
 	if block, _ := pem.Decode(text); block != nil && users <= 1 {
 		if cert, err := x509.ParseCertificate(block.Bytes); err == nil {
-			c.Subject, c.NotAfter = clip(cert.Subject.CommonName), cert.NotAfter.UTC()
+			c.Subject, c.NotBefore, c.NotAfter = clip(cert.Subject.CommonName), cert.NotBefore.UTC(), cert.NotAfter.UTC()
 		}
 	}
 	return c

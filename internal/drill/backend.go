@@ -3,6 +3,7 @@ package drill
 import (
 	"context"
 	"errors"
+	"path/filepath"
 	"slices"
 	"sync"
 	"time"
@@ -51,6 +52,14 @@ func (t *Training) HiddenTag() string {
 	return t.State.Machines.Tag
 }
 
+// BackupDir returns where the drill's lab keeps its full backups, or "". A trainee cannot pick files on this machine.
+func (t *Training) BackupDir() string {
+	if t == nil || t.State.Lab == "" {
+		return ""
+	}
+	return filepath.Join(t.State.Lab, lab.BackupDir)
+}
+
 // Backend is the wizard's backend. During a drill it also grades, and refuses to work on a cluster whose drill has
 // ended or that is no longer staging.
 type Backend struct {
@@ -79,7 +88,7 @@ func (b *Backend) Grade(ctx context.Context, a drills.Attempt) (drills.Grade, er
 	b.grading.Add(1)
 	defer b.grading.Done()
 	t := b.Training
-	a.Proved = a.Proved && b.staysHealthy(ctx, a)
+	a.Proved = a.Proved && (t.Scenario.Task != "" || b.staysHealthy(ctx, a)) // ObserveTask has just checked a task
 	grade := t.Scenario.Judge(a)
 	o := t.State
 	o.Attempt, o.Graded = a, true

@@ -20,6 +20,9 @@ import (
 // BreakLab starts the lab of a scenario and injects its faults.
 func (d Driver) BreakLab(ctx context.Context, s drills.Scenario, o lab.Options) (*lab.Lab, error) {
 	o.Cluster = NewClusterName()
+	if s.Task != "" {
+		return startTask(ctx, s, o)
+	}
 	if s.Platform != "" {
 		o.Platform = s.Platform
 	}

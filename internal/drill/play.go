@@ -29,6 +29,9 @@ func (d Driver) PlayInLab(ctx context.Context, s drills.Scenario, platform strin
 		return "", err
 	}
 	defer func() { err = errors.Join(err, StopLab(ctx, l)) }()
+	if s.Task != "" {
+		return d.playTask(ctx, s, l)
+	}
 	desk, err := d.openLab(l, s, &Training{Scenario: s, State: State{Lab: l.Dir()}})
 	if err != nil {
 		return "", err
@@ -221,7 +224,7 @@ func chooseRepair(s drills.Scenario, v etcdops.Verdict, assessed []backend.Asses
 			}
 		}
 	}
-	if r.Procedure == etcdops.ProcedureRestore {
+	if r.Procedure == etcdops.ProcedureRestore || r.Procedure == etcdops.ProcedureRebuild {
 		r.SnapshotNode, r.Snapshot, _ = strings.Cut(v.Recommended.Snapshot, ":")
 	}
 	if workflows.ScopeOf(r.Procedure) == workflows.OneNode && len(r.Nodes) > 1 {

@@ -13,6 +13,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/drills"
 	"github.com/novatui/novatui/internal/clierr"
+	"github.com/novatui/novatui/internal/drilltask"
 	"github.com/novatui/novatui/internal/output"
 )
 
@@ -30,6 +31,9 @@ func LoadScenarios(folder string) ([]drills.Scenario, error) {
 	all, err := drills.Load(files, filepath.Base(folder))
 	if err != nil {
 		return nil, clierr.BadFile(err, msg.M("usage.hint.scenarios"))
+	}
+	for i, s := range all {
+		all[i].Missing = drilltask.FindMissing(s.Task)
 	}
 	return all, nil
 }
@@ -49,6 +53,7 @@ type drillJSON struct {
 	Incident string   `json:"incident,omitempty"`
 	Points   int      `json:"points,omitempty"` // of the best attempt on this machine
 	Passed   bool     `json:"passed,omitempty"`
+	Missing  []string `json:"missing,omitempty"` // programs that are not in PATH
 }
 
 // descriptionWidth is how far the description of a drill or a fault is cut before other columns are hidden.
@@ -66,14 +71,25 @@ func WriteList(c output.Console, all []drills.Scenario, done []drills.Result, as
 	list := make([]drillJSON, len(all))
 	for i, s := range all {
 		words, grade := s.In(c.Printer.Lang()), best[s.Name]
-		list[i] = drillJSON{Name: s.Name, Nodes: append([]string{}, s.Faults[0].Nodes...), Level: s.Level, Title: words.Title, Goal: words.Goal,
-			Incident: s.Incident, Points: grade.Points, Passed: grade.Passed}
+		list[i] = drillJSON{Name: s.Name, Nodes: []string{}, Level: s.Level, Title: words.Title, Goal: words.Goal,
+			Incident: s.Incident, Points: grade.Points, Passed: grade.Passed, Missing: s.Missing}
+		if len(s.Faults) > 0 {
+			list[i].Nodes = append(list[i].Nodes, s.Faults[0].Nodes...)
+		}
 		t.Add(s.Name, strconv.Itoa(s.Level), words.Title, formatGrade(c, grade))
 	}
 	if asJSON {
 		return output.WriteJSON(c.Stdout, List{Schema: "novatui/drills/v1", Drills: list})
 	}
-	return c.WriteTable(t)
+	if err := c.WriteTable(t); err != nil {
+		return err
+	}
+	for _, s := range all {
+		if len(s.Missing) > 0 {
+			c.PrintWrapped(c.T("task.unavailable", "name", s.Name, "programs", s.Missing))
+		}
+	}
+	return nil
 }
 
 func formatGrade(c output.Console, g drills.Grade) string {

@@ -39,3 +39,20 @@ func FindBuiltIn(typed string) (kind, group, resource string, ok bool) {
 	}
 	return "", "", "", false
 }
+
+// ResourceOfKind returns RESOURCE.GROUP for Object.Kind, or "" for a built-in kind that is not in kinds.
+func ResourceOfKind(kindName string) string {
+	for prefix, k := range kinds {
+		switch {
+		case k.name != kindName:
+		case k.group == "core", k.name == "Event": // both API groups of events are stored as the core one
+			return findResource(prefix)
+		default:
+			return findResource(prefix) + "." + k.group
+		}
+	}
+	if strings.Contains(kindName, ".") {
+		return kindName
+	}
+	return ""
+}

@@ -1,8 +1,8 @@
 // Package ldaplogin finds out why a user cannot log in through Vault's LDAP method, by repeating Vault's steps against
 // the directory and then following the user's groups to an OIDC client.
 //
-// Failed logins lock accounts, both in Vault and in the directory. So the package only reads: it never logs in through
-// Vault, binds at most once, never with an empty password, and stops after a refusal.
+// Failed logins lock accounts, both in Vault and in the directory. So the package never logs in through Vault, binds
+// at most once, never with an empty password, and stops after a refusal. Only Listen changes anything: a log level.
 package ldaplogin
 
 import (
@@ -17,6 +17,7 @@ import (
 	"github.com/go-ldap/ldap/v3"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/starvault"
 )
 
 // Account is the directory account that searches. The zero Account searches anonymously.
@@ -33,7 +34,7 @@ func NewAccount(dn, password string) Account {
 	return Account{DN: dn, password: func() string { return password }}
 }
 
-// Request is the input of Check.
+// Request is the input of Check and Listen.
 type Request struct {
 	User    string
 	Config  Config
@@ -44,6 +45,9 @@ type Request struct {
 	Mount *Mount
 	// Client is the OIDC client to check. Empty means Nova's client for Kubernetes, or else any.
 	Client string
+	// Nodes are searched for the audit log, through Conns.
+	Nodes []string
+	Conns starvault.Conns
 }
 
 // checker is the state of one Check.
@@ -90,10 +94,13 @@ func Check(ctx context.Context, r Request) (Report, error) {
 	} else {
 		c.note(msg.M("ldap.note.no-token"))
 	}
+	c.summarizeAudit(ctx)
 	if err := ctx.Err(); err != nil {
 		return Report{}, fmt.Errorf("checking the login: %w", err)
 	}
-	c.report.Cause = cmp.Or(c.report.Cause, c.fallback)
+	if c.report.Cause = cmp.Or(c.report.Cause, c.fallback); c.report.Cause == nil {
+		c.offerListen()
+	}
 	return c.report, nil
 }
 

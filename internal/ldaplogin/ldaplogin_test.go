@@ -205,3 +205,19 @@ func TestInterruptionGivesNoVerdict(t *testing.T) {
 		t.Errorf("got %+v", report)
 	}
 }
+
+func TestExposesPasswords(t *testing.T) {
+	for _, c := range []struct {
+		config Config
+		want   bool
+	}{
+		{Config{URL: "ldaps://a"}, false},
+		{Config{URL: "ldap://a", StartTLS: true}, false},
+		{Config{URL: "ldaps://a,LDAP://b"}, true},
+		{Config{URL: "ldaps://a", InsecureTLS: true}, true},
+	} {
+		if got := c.config.ExposesPasswords(); got != c.want {
+			t.Errorf("%s, StartTLS %v: %v", c.config.URL, c.config.StartTLS, got)
+		}
+	}
+}

@@ -20,6 +20,8 @@ type Mount struct {
 	Path     string // below auth/, without slashes at its ends
 	client   *starvault.Client
 	accessor string
+	kind     string // the type, which names its logger
+	isNamed  bool   // by the operator
 }
 
 // FindMount returns the auth method at a path, or with an empty path the only one of type ldap.
@@ -43,7 +45,8 @@ func FindMount(ctx context.Context, client *starvault.Client, path string) (*Mou
 		return nil, clierr.Usage(cleanMessage(msg.M("ldap.mount.none", "path", path, "count", len(found))),
 			cleanMessage(msg.M("ldap.mount.hint", "names", joinNames(all))))
 	}
-	return &Mount{Path: found[0], client: client, accessor: response.Data[found[0]+"/"].Accessor}, nil
+	method := response.Data[found[0]+"/"]
+	return &Mount{Path: found[0], client: client, accessor: method.Accessor, kind: method.Type, isNamed: path != ""}, nil
 }
 
 func explainDenial(err error) error {

@@ -92,6 +92,8 @@ func WriteText(w io.Writer, r Report, pr *msg.Printer) error {
 		}
 	case r.Incomplete:
 		addParagraph(msg.M("ldap.verdict.unknown"))
+	case r.hasStep(StepListen):
+		addParagraph(msg.M("ldap.listen.verdict"))
 	default:
 		addParagraph(msg.M("ldap.verdict.none"))
 	}

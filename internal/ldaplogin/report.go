@@ -1,6 +1,7 @@
 package ldaplogin
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
@@ -22,6 +23,8 @@ const (
 	StepAlias      StepID = "alias"
 	StepAssignment StepID = "assignment"
 	StepLockout    StepID = "lockout"
+	StepListen     StepID = "listen"
+	StepAudit      StepID = "audit"
 )
 
 // Result is the outcome of a step.
@@ -69,7 +72,7 @@ type Cause struct {
 	Do      []msg.Msg
 }
 
-// Report is the result of Check.
+// Report is the result of Check or Listen.
 type Report struct {
 	User  string
 	Node  string // from which the directory was reached
@@ -78,6 +81,10 @@ type Report struct {
 	// Incomplete is set if a step that could not be checked may hide a fault.
 	Incomplete bool
 	Notes      []msg.Msg
+}
+
+func (r Report) hasStep(id StepID) bool {
+	return slices.ContainsFunc(r.Steps, func(s Step) bool { return s.ID == id })
 }
 
 // finding is a fault as a step reports it.

@@ -148,7 +148,7 @@ func FormatCommands(commands []etcdops.FixCommand, pr *msg.Printer) string {
 
 var (
 	// needsCluster matches our commands that find their cluster by flags; the others find it by their run.
-	needsCluster = regexp.MustCompile(`^novatui (diagnose|plan [a-z]+|unlock|starvault unseal|snapshot (list|save))( |$)`)
+	needsCluster = regexp.MustCompile(`^novatui (diagnose|plan [a-z]+|unlock|starvault (unseal|login)|snapshot (list|save))( |$)`)
 	namesCluster = regexp.MustCompile(` --(cluster|nodes)[ =]`)
 )
 

@@ -203,6 +203,12 @@ func planCommand(r recommendedJSON, d Diagnosis) string {
 	if flags := d.Origin.Flags(); flags != "" {
 		parts = append(parts, flags)
 	}
+	if procedure == etcdops.ProcedureRebuild {
+		if r.Snapshot == "" {
+			return ""
+		}
+		parts = append(parts, "--snapshot", remote.Quote(r.Snapshot))
+	}
 	if procedure == etcdops.ProcedureRestore {
 		newest := ""
 		if r.Snapshot != "" {

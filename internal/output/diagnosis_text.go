@@ -25,6 +25,9 @@ const maxEvidence = 3
 func (c Console) WriteDiagnosis(d Diagnosis) error {
 	var b strings.Builder
 	w, pr := c.Stdout, c.Printer.Marked()
+	if d.Recommended.Procedure == string(etcdops.ProcedureRebuild) {
+		return writeBlank(w, d, pr)
+	}
 	if etcdops.Platform(d.Platform).Foreign() {
 		return writeUnsupported(w, d, pr)
 	}
@@ -111,6 +114,28 @@ func writeSummary(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
 	if d.Operators.Seen {
 		b.WriteString(Wrap(pr.T("cmd.diagnose.openshift", "encryption", d.Operators.Encryption.Message()), "", Width) + "\n")
 	}
+}
+
+// writeBlank says how nodes without any etcd are rebuilt. A table of members would only be empty.
+func writeBlank(w io.Writer, d Diagnosis, pr *msg.Printer) error {
+	var b strings.Builder
+	writeRuns(&b, d, pr)
+	b.WriteString(Wrap(d.Headline, "", Width) + "\n")
+	for _, n := range d.Nodes {
+		if n.Error != "" {
+			b.WriteString(Wrap(n.Name+": "+n.Error, "", Width) + "\n")
+		}
+	}
+	if mustFinishRunFirst(d) {
+		return WriteText(w, "the diagnosis", msg.Unmarked(b.String()))
+	}
+	b.WriteString(Wrap(d.Recommended.Why, "", Width) + "\n")
+	command := strings.TrimSpace("novatui rebuild DIR " + d.Origin.Flags())
+	if d.Recommended.Snapshot != "" {
+		command = completeCommand(planCommand(d.Recommended, d), "")
+	}
+	fmt.Fprintf(&b, "\n%s\n  %s\n", pr.T("cmd.diagnose.next"), command)
+	return WriteText(w, "the diagnosis", msg.Unmarked(b.String()))
 }
 
 // writeUnsupported says what runs etcd where novatui cannot judge it, and how one looks

@@ -5,9 +5,11 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -20,7 +22,10 @@ func WritePlan(w io.Writer, plan engine.Plan, pr *msg.Printer) error {
 	b.WriteString(Wrap(pr.T("cmd.plan.head", "title", plan.Title, "cluster", plan.Cluster,
 		"environment", plan.Environment), "", Width) + "\n")
 	if slices.ContainsFunc(plan.Guards, engine.Finding.Stops) {
-		b.WriteString(Wrap(pr.T("cmd.plan.cannot"), "", Width) + "\n")
+		if slices.ContainsFunc(plan.Guards, func(f engine.Finding) bool { return f.ID == "newer-data-exists" && f.Stops() }) {
+			writeAuditHint(&b, plan, pr)
+		}
+		b.WriteString(Wrap(pr.T("cmd.plan.cannot"), "", Width) + "\n") // The blocking checks follow this line.
 	} else {
 		writeStages(&b, plan, pr)
 		b.WriteString("\n")
@@ -28,6 +33,13 @@ func WritePlan(w io.Writer, plan engine.Plan, pr *msg.Printer) error {
 		fmt.Fprintf(&b, "\n%s\n", pr.T("cmd.plan.hash", "hash", plan.Hash))
 	}
 	return WriteText(w, "the plan", b.String())
+}
+
+// writeAuditHint prints the command that lists the changes which a restore discards.
+func writeAuditHint(b *strings.Builder, plan engine.Plan, pr *msg.Printer) {
+	if since, restores := workflows.LostSince(plan); restores {
+		b.WriteString(Wrap(pr.Marked().T("who.lost", "since", since.UTC().Format(time.RFC3339)), "", Width) + "\n")
+	}
 }
 
 // WriteTerms prints how long a plan takes, and what it keeps and loses.
@@ -44,6 +56,7 @@ func WriteTerms(b *strings.Builder, plan engine.Plan, pr *msg.Printer) {
 // writeStages prints the terms of a plan, and what it does.
 func writeStages(b *strings.Builder, plan engine.Plan, pr *msg.Printer) {
 	WriteTerms(b, plan, pr)
+	writeAuditHint(b, plan, pr)
 	b.WriteString(Wrap(pr.Marked().S(describeConfirmation(plan)), "", Width) + "\n")
 	for i, stage := range plan.Stages {
 		fmt.Fprintf(b, "\n%2d  %s", i+1, remote.OneLine(pr.S(stage.Title)))
@@ -106,7 +119,7 @@ func commandText(c remote.Command, pr *msg.Printer) string {
 	if line := c.Line(); c.Summary == "" || !strings.Contains(line, "\n") {
 		return "$ " + remote.OneLine(line)
 	}
-	return "* " + remote.OneLine(c.ShortIn(pr.S))
+	return "* " + remote.OneLine(msg.Unmarked(c.ShortIn(pr.S)))
 }
 
 func writeGuards(b *strings.Builder, plan engine.Plan, pr *msg.Printer) {

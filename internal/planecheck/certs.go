@@ -19,15 +19,25 @@ var renewable = []struct{ file, reader string }{
 	{"pki/apiserver.crt", controlplane.APIServer},
 	{"pki/apiserver-etcd-client.crt", controlplane.APIServer},
 	{"pki/apiserver-kubelet-client.crt", controlplane.APIServer},
-	{"pki/front-proxy-client.crt", controlplane.APIServer},
+	{frontProxyClient, controlplane.APIServer},
 	{"kubernetes/controller-manager.conf", controlplane.ControllerManager},
 	{"kubernetes/scheduler.conf", controlplane.Scheduler},
-	{"kubernetes/admin.conf", ""},
+	{adminConfig, ""},
 	{superAdmin, ""},
 }
 
-// superAdmin is renewed with the others, but nothing fails while it alone has expired.
-const superAdmin = "kubernetes/super-admin.conf"
+// The ends of the paths of some certificates.
+const (
+	clusterCA        = "pki/ca.crt"
+	frontProxyCA     = "pki/front-proxy-ca.crt"
+	frontProxyClient = "pki/front-proxy-client.crt"
+	adminConfig      = "kubernetes/admin.conf"
+	homeConfig       = ".kube/config"
+	kubeletConfig    = "kubernetes/kubelet.conf"
+	kubeletRotated   = "kubelet-client-current.pem"
+	// superAdmin is renewed with the others, but nothing fails while it alone has expired.
+	superAdmin = "kubernetes/super-admin.conf"
+)
 
 // findExpired returns the certificate in a file, if it has expired.
 func (n *node) findExpired(file string) (controlplane.Cert, bool) {
@@ -39,39 +49,75 @@ func (f *Finding) citeCert(c controlplane.Cert) *Finding {
 	return f.cite("certs", c.Path+": expired "+c.NotAfter.Format(time.RFC3339))
 }
 
+// hasKubeadmCerts reports whether the node's control plane uses certificates in kubeadm's layout.
+func (n *node) hasKubeadmCerts() bool {
+	_, ok := n.Cert(clusterCA)
+	return ok && n.probed && n.runsStaticPods() && !n.cluster.operated()
+}
+
+func (n *node) findExpiredCA() (controlplane.Cert, bool) {
+	if ca, expired := n.findExpired(clusterCA); expired {
+		return ca, true
+	}
+	return n.findExpired(frontProxyCA)
+}
+
 func (n *node) checkCerts() {
-	if _, ok := n.Cert("pki/ca.crt"); !ok || !n.runsStaticPods() || n.cluster.operated() {
+	if !n.hasKubeadmCerts() {
 		return
 	}
 	n.layers[etcdops.LayerCertificates] = etcdops.ClaimWorking
-	for _, file := range []string{"pki/ca.crt", "pki/front-proxy-ca.crt"} {
-		if ca, expired := n.findExpired(file); expired {
-			n.report(etcdops.LayerCertificates, "kube-cert-expired", "ca-expired", "path", ca.Path).citeCert(ca)
-			n.explained = allComponents
-			return
-		}
+	if ca, expired := n.findExpiredCA(); expired {
+		n.report(etcdops.LayerCertificates, "kube-cert-expired", "ca-expired", "path", ca.Path).citeCert(ca)
+		n.explained = allComponents
+		return
 	}
 	n.checkLeafCerts()
 	n.checkKubeletCert()
 }
 
-func (n *node) canSign() bool { return n.HasCAKey && n.host.Host.Kubeadm != "" }
+// explainNoSigner returns why kubeadm cannot renew the named certificates on the node, with the steps to take; zero if it can.
+func (n *node) explainNoSigner(names ...string) msg.Msg {
+	external := func(key string) msg.Msg {
+		return msg.M("kubecerts.external-ca", "node", n.Name, "key", n.path(pkiDir+"/"+key))
+	}
+	proxy := kubeadmName(frontProxyClient)
+	switch {
+	case !n.HasCAKey && slices.ContainsFunc(names, func(name string) bool { return name != proxy }):
+		return external("ca.key")
+	case !n.HasFrontProxyKey && slices.Contains(names, proxy):
+		return external("front-proxy-ca.key")
+	case n.host.Host.Kubeadm == "" && len(names) > 0:
+		return msg.M("kubecerts.no-kubeadm", "node", n.Name)
+	}
+	return msg.Msg{}
+}
+
+// kubeadmName returns the name of a file's certificate in `kubeadm certs renew`.
+func kubeadmName(file string) string { return strings.TrimSuffix(path.Base(file), ".crt") }
+
+// homeCopiesAdmin reports whether root's kubeconfig is a copy of admin.conf, possibly of an older one.
+func (n *node) homeCopiesAdmin() bool {
+	admin, _ := n.Cert(adminConfig)
+	home, _ := n.Cert(homeConfig)
+	return home.Subject != "" && home.Subject == admin.Subject && home.Server == admin.Server
+}
 
 func (n *node) checkLeafCerts() {
 	var expired []controlplane.Cert
 	var names, readers []string
 	for _, r := range renewable {
 		if c, ok := n.findExpired(r.file); ok && (r.file != superAdmin || len(expired) > 0) {
-			expired, names = append(expired, c), append(names, strings.TrimSuffix(path.Base(r.file), ".crt"))
+			expired, names = append(expired, c), append(names, kubeadmName(r.file))
 			if r.reader != "" && !slices.Contains(readers, r.reader) {
 				readers = append(readers, r.reader)
 			}
 		}
 	}
-	admin, _ := n.Cert("kubernetes/admin.conf")
-	home, homeExpired := n.findExpired(".kube/config")
+	admin, _ := n.Cert(adminConfig)
+	home, homeExpired := n.findExpired(homeConfig)
 	var copyAdmin []string
-	if homeExpired && home.Subject == admin.Subject && home.Server == admin.Server {
+	if homeExpired && n.homeCopiesAdmin() {
 		copyAdmin = []string{"cp -p " + remote.Quote(home.Path) + " " + remote.Quote(n.backupOf(home.Path)) + " && cp " + remote.Quote(admin.Path) + " " + remote.Quote(home.Path)}
 	}
 	if len(expired) == 0 {
@@ -85,8 +131,8 @@ func (n *node) checkLeafCerts() {
 		f.citeCert(c)
 	}
 	n.explained = slices.Concat(n.explained, readers)
-	if !n.canSign() {
-		f.Do = []msg.Msg{msg.M("plane.no-ca-key")}
+	if steps := n.explainNoSigner(names...); !steps.Zero() {
+		f.Do = []msg.Msg{steps}
 		return
 	}
 	dir := n.path("/etc/kubernetes")
@@ -103,18 +149,17 @@ func restartContainers(names ...string) string {
 	return "crictl ps -q --name '^(" + strings.Join(names, "|") + ")$' | xargs -r crictl stop -t 5"
 }
 
-// findKubeletCert returns the kubelet's client certificate, if it has expired: the one embedded in its kubeconfig, or
-// else the one that it rotates.
-func (n *node) findKubeletCert() (controlplane.Cert, bool) {
-	config, joined := n.Cert("kubernetes/kubelet.conf")
-	if !joined || !config.NotAfter.IsZero() {
-		return n.findExpired("kubernetes/kubelet.conf")
+// kubeletCertFile returns the file with the kubelet's client certificate: its kubeconfig if that embeds one, or else the
+// file that it rotates.
+func (n *node) kubeletCertFile() string {
+	if config, joined := n.Cert(kubeletConfig); joined && config.NotAfter.IsZero() {
+		return kubeletRotated
 	}
-	return n.findExpired("kubelet-client-current.pem")
+	return kubeletConfig
 }
 
 func (n *node) kubeletCertExpired() bool {
-	_, expired := n.findKubeletCert()
+	_, expired := n.findExpired(n.kubeletCertFile())
 	return expired && !n.cluster.operated()
 }
 
@@ -123,7 +168,7 @@ var plainURL = regexp.MustCompile(`^https?://[\w.:\[\]-]+$`)
 
 // checkKubeletCert gives the kubelet a bootstrap kubeconfig, with which it starts and requests a new certificate itself.
 func (n *node) checkKubeletCert() {
-	c, expired := n.findKubeletCert()
+	c, expired := n.findExpired(n.kubeletCertFile())
 	if !expired {
 		return
 	}
@@ -133,8 +178,12 @@ func (n *node) checkKubeletCert() {
 	}
 	f := report(etcdops.LayerCertificates, "kubelet-cert-expired", "kubelet-cert").citeCert(c).
 		citeLog("kubelet", grep(n.Details.KubeletLog, "expired", "bootstrap kubeconfig"))
-	config, _ := n.Cert("kubernetes/kubelet.conf")
-	if !n.canSign() || !strings.HasPrefix(c.Subject, "system:node:") || !plainURL.MatchString(config.Server) {
+	if steps := n.explainNoSigner(kubelet); !steps.Zero() {
+		f.Do = append(f.Do, steps)
+		return
+	}
+	config, _ := n.Cert(kubeletConfig)
+	if !strings.HasPrefix(c.Subject, "system:node:") || !plainURL.MatchString(config.Server) {
 		f.Do = append(f.Do, msg.M("plane.no-ca-key"))
 		return
 	}

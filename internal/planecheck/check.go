@@ -27,24 +27,20 @@ type Finding struct {
 type Result struct {
 	Kubernetes etcdops.KubernetesVerdict
 	Findings   []Finding
+	// Threats are the warnings about certificates that expire soon.
+	Threats []msg.Msg
 }
 
 // Check evaluates the control plane, given the verdict on etcd.
 func Check(f etcdops.Facts, v etcdops.Verdict) Result {
-	c := &cluster{facts: f, verdict: v}
-	for _, host := range f.Nodes {
-		plane, probed := f.ControlPlane.Node(host.Node)
-		c.nodes = append(c.nodes, &node{
-			Node: plane, cluster: c, host: host, probed: probed && host.Reachable, layers: map[etcdops.Layer]etcdops.Claim{},
-		})
-	}
+	c := newCluster(f, v)
 	var r Result
 	for _, n := range c.nodes {
 		n.check()
 		r.Findings = append(r.Findings, n.findings...)
 	}
 	slices.SortStableFunc(r.Findings, func(a, b Finding) int { return rank(a.Layer) - rank(b.Layer) })
-	r.Kubernetes = c.claim()
+	r.Kubernetes, r.Threats = c.claim(), c.warnOfExpiry()
 	return r
 }
 
@@ -54,6 +50,17 @@ type cluster struct {
 	facts   etcdops.Facts
 	verdict etcdops.Verdict
 	nodes   []*node
+}
+
+func newCluster(f etcdops.Facts, v etcdops.Verdict) *cluster {
+	c := &cluster{facts: f, verdict: v}
+	for _, host := range f.Nodes {
+		plane, probed := f.ControlPlane.Node(host.Node)
+		c.nodes = append(c.nodes, &node{
+			Node: plane, cluster: c, host: host, probed: probed && host.Reachable, layers: map[etcdops.Layer]etcdops.Claim{},
+		})
+	}
+	return c
 }
 
 func (c *cluster) anyNode(match func(*node) bool) bool { return slices.ContainsFunc(c.nodes, match) }

@@ -127,6 +127,9 @@ func (s scene) expire(files ...string) {
 	}
 }
 
+// leaveKubeadm makes the platform one on which the procedure renew leaves Kubernetes' certificates to the operator.
+func (s scene) leaveKubeadm() { s.host.Platform = etcdops.PlatformSystemd }
+
 func (s scene) remove(name string) {
 	s.Manifests = slices.DeleteFunc(s.Manifests, func(m cp.Manifest) bool { return m.NamedAfter(name) })
 }
@@ -205,7 +208,7 @@ var cases = []struct {
 		s.failKubelet(`"command failed" err="failed to parse kubelet flag: unknown flag: --network-plugin"`)
 		s.Details.KubeadmFlags = []string{"--network-plugin"}
 	}, down, "kubelet unknown-flag", "kubeadm-flags.env"},
-	{"kubelet certificate", func(s scene) { s.failKubelet(); s.expire("kubelet.conf") },
+	{"kubelet certificate", func(s scene) { s.failKubelet(); s.expire("kubelet.conf"); s.leaveKubeadm() },
 		down, "certificates kubelet-cert-expired", "--client-name system:node:kube1"},
 
 	{"misspelt flag", func(s scene) {
@@ -237,10 +240,11 @@ var cases = []struct {
 
 	{"admin.conf expired", func(s scene) {
 		s.expire("admin.conf")
+		s.leaveKubeadm()
 		s.Ready.Status, s.Read.Status, s.host.Readyz.OK = 401, 401, true
 	},
 		"degraded writes:unknown deploys:unknown api:failing", "certificates kube-cert-expired", "for c in admin.conf;"},
-	{"expired without the CA's key", func(s scene) { s.expire("front-proxy-client.crt"); s.HasCAKey = false }, stillWorks, "certificates kube-cert-expired", ""},
+	{"expired without the CA's key", func(s scene) { s.expire("front-proxy-client.crt"); s.HasFrontProxyKey = false }, stillWorks, "certificates kube-cert-expired", ""},
 	{"wrong etcd endpoint", func(s scene) {
 		s.setFlag(cp.APIServer, "etcd-servers", cp.Flag{Name: "etcd-servers", Value: "https://127.0.0.1:2739"})
 		s.stop(cp.APIServer)

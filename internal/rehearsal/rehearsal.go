@@ -12,6 +12,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/backup"
 	"github.com/novatui/novatui/internal/clierr"
 	"github.com/novatui/novatui/internal/drill"
@@ -47,6 +48,7 @@ func Run(ctx context.Context, d drill.Driver, backups backup.Client, file string
 	if err := restoreInLab(ctx, d, local, &r); err != nil {
 		return err
 	}
+	r.Rebuild = assessRebuild(d.Console, history.FileOf(local.Path, r.File.Member), r)
 	if err = WriteReport(ctx, d.Console, r, o); err == nil && !r.OK {
 		return drill.ErrRehearsal
 	}

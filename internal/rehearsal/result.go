@@ -32,6 +32,8 @@ type Result struct {
 	// Differs is what the restored cluster serves otherwise than the file has it: nothing, if all is well.
 	Differs objects.Difference `json:"differs"`
 	OK      bool               `json:"ok"`
+	// Rebuild is absent unless the file is the snapshot of a full backup.
+	Rebuild *Rebuild `json:"rebuild,omitempty"`
 }
 
 // stage copies the file to a lab's node, whose file system is at root, and returns its name there.
@@ -124,6 +126,7 @@ func (r *Result) format(c output.Console, version string) string {
 	default:
 		lines = append(lines, c.T("rehearse.differs", "objects", counts.Message(false)))
 	}
+	lines = append(lines, r.Rebuild.format(c)...)
 	for i := range lines {
 		lines[i] = output.WrapSentence(lines[i], "")
 	}

@@ -1,7 +1,7 @@
 // Package runevents turns stored runs into audit events in the Elastic Common Schema (ECS), and sends them to OpenSearch.
 //
 // Events are computed from a run's plan and journal. There is no queue, so any run can be sent at any time, and a repair
-// never waits for OpenSearch.
+// never waits for OpenSearch. Commands that handle secrets have no journal, and leave a Record instead.
 package runevents
 
 import (
@@ -60,6 +60,7 @@ type Type string
 const (
 	Start  Type = "start"
 	Change Type = "change"
+	Access Type = "access"
 	End    Type = "end"
 	Info   Type = "info"
 )

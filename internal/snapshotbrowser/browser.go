@@ -13,6 +13,7 @@ import (
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/etcdops/objects"
 	"github.com/novatui/novatui/internal/backup"
+	"github.com/novatui/novatui/internal/keyring"
 	"github.com/novatui/novatui/internal/snapshotview"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/session"
@@ -56,6 +57,8 @@ func (b *Browser) openSource(ctx context.Context, f snapshotview.File) (session.
 	}
 	return b.desk.Source(ctx, f.Name())
 }
+
+func (b *Browser) openKeyring() *keyring.Keyring { return &keyring.Keyring{Session: b.desk.Session} }
 
 // listFlags returns the flags that lead a command to this cluster.
 func (b *Browser) listFlags() []string {
@@ -160,7 +163,8 @@ func (b *Browser) diffWithLive(ctx context.Context, f snapshotview.File) (object
 	if err != nil {
 		return objects.Difference{}, err
 	}
-	return objects.Diff(x[0], x[1]).Lasting(), nil
+	d, err := b.openKeyring().Diff(ctx, []session.Source{from, live}, x)
+	return d.Lasting(), err
 }
 
 func listChanges(d objects.Difference) snapshotview.Changes {

@@ -2,6 +2,7 @@ package snapshotbrowser
 
 import (
 	"context"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -25,12 +26,13 @@ func (b *Browser) ListSnapshots(ctx context.Context) (snapshotview.Listing, erro
 		return snapshotview.Listing{}, err
 	}
 	listing := snapshotview.Listing{Live: snapshotview.DescribeLive(facts), SearchedAt: facts.Copies.LookedAt}
-	for _, n := range facts.Nodes {
-		if why, unseen := facts.Copies.Unseen[n.Node]; unseen {
-			listing.Warnings = append(listing.Warnings, msg.M("copies.unseen", "node", n.Node, "why", why))
-		}
+	for _, node := range slices.Sorted(maps.Keys(facts.Copies.Unseen)) {
+		listing.Warnings = append(listing.Warnings, msg.M("copies.unseen", "node", etcdops.DescribeNode(node), "why", facts.Copies.Unseen[node]))
 	}
-	local := b.listLocal(ctx, &listing)
+	local := slices.DeleteFunc(b.listLocal(ctx, &listing), func(c etcdops.Copy) bool {
+		path, _, _ := history.ResolveLinks(c.Path)
+		return facts.Copies.Has(etcdops.LocalNode, path) // the directory is a remembered one
+	})
 	etcdops.SortCopies(local)
 	etcdops.MarkEmptyFiles(local)
 	listing.Snapshots = groupCopies(facts, local)
@@ -101,6 +103,9 @@ func groupCopies(facts etcdops.Facts, local []etcdops.Copy) []snapshotview.Snaps
 		if c.Kind == history.Member {
 			continue
 		}
+		if c.Node == etcdops.LocalNode {
+			c.Node = ""
+		}
 		at := slices.IndexFunc(all, func(s snapshotview.Snapshot) bool { return isReplica(s, c) })
 		if at < 0 {
 			at, all = len(all), append(all, snapshotview.Snapshot{Copy: c})
@@ -141,7 +146,7 @@ func (b *Browser) compareNewestLocal(ctx context.Context, all []snapshotview.Sna
 	at := slices.IndexFunc(all, func(s snapshotview.Snapshot) bool {
 		return s.Copy.Node == "" && s.Copy.Condition == history.Whole && !s.Foreign
 	})
-	if at < 0 {
+	if at < 0 || all[at].Since != nil {
 		return
 	}
 	if d, err := b.diffWithLive(ctx, all[at].Files[0]); err == nil {

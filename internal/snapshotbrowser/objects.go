@@ -34,7 +34,11 @@ func (b *Browser) ReadObject(ctx context.Context, f snapshotview.File, id object
 	}
 	for key, value := range selected.Values {
 		if found, ok := objects.Of(selected.Registry, key); ok && found == id {
-			return formatObject(id, value, reveal)
+			values := map[string][]byte{key: value}
+			if err := b.openKeyring().Decrypt(ctx, values, from); err != nil {
+				return snapshotview.Manifest{}, err
+			}
+			return formatObject(id, values[key], reveal)
 		}
 	}
 	return snapshotview.Manifest{}, msg.Error{Msg: msg.M("copies.no-object", "kind", id.Kind, "name", suffix[1:], "copy", f.Name())}
@@ -90,7 +94,7 @@ func (b *Browser) WriteObjects(ctx context.Context, f snapshotview.File, ids []o
 	for i, id := range ids {
 		requests[i] = undelete.Request{Source: f.Name(), Flags: b.listFlags(), Kind: id.Kind, Namespace: id.Namespace, Name: id.Name}
 	}
-	results, err := undelete.LoadEach(ctx, from, requests)
+	results, err := undelete.LoadEach(ctx, b.openKeyring(), from, requests)
 	if err != nil {
 		return nil, err
 	}

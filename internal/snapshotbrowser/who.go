@@ -2,7 +2,9 @@ package snapshotbrowser
 
 import (
 	"context"
+	"time"
 
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/objects"
 	"github.com/novatui/novatui/internal/auditlog"
 	"github.com/novatui/novatui/internal/snapshotview"
@@ -25,4 +27,14 @@ func (b *Browser) SearchAuditLogs(ctx context.Context, f snapshotview.File, id o
 	found := snapshotview.Attribution{Summary: report.Summarize(), Searched: report.DescribeSearch()}
 	found.Next, found.Commands = report.DescribeNextStep()
 	return found, nil
+}
+
+// ListRecentChanges implements snapshotview.Auditor.
+func (b *Browser) ListRecentChanges(ctx context.Context, since time.Time) (snapshotview.Attribution, error) {
+	report, err := auditlog.Investigate(ctx, b.desk.Session, auditlog.Request{Since: since})
+	if err != nil {
+		return snapshotview.Attribution{}, err
+	}
+	next := msg.M("ui.plan.who.all", "command", b.FormatCommand("who", "--since", since.UTC().Format(time.RFC3339)))
+	return snapshotview.Attribution{Summary: report.Summarize(), Searched: report.DescribeSearch(), Next: next}, nil
 }

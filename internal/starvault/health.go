@@ -42,6 +42,8 @@ const (
 const (
 	// ElectionTime is how long the replacement of a killed leader may take: 8 to 17 s were measured.
 	ElectionTime = 20 * time.Second
+	// followTime is how long a server that was just unsealed may take to hear of the leader.
+	followTime   = 5 * time.Second
 	pollInterval = time.Second
 	// discoveryPath needs no token, and unlike sys/health it passes through the audit log, as a login does.
 	discoveryPath = "identity/oidc/.well-known/openid-configuration"
@@ -167,9 +169,9 @@ var errUnsearched = errors.New("node not searched")
 
 // Refresh reads the health again, as Survey does.
 func (c *Cluster) Refresh(ctx context.Context, patience time.Duration) {
-	deadline := time.Now().Add(patience)
+	began := time.Now()
 	c.readHealth(ctx)
-	for checks := 1; c.lacksLeader() && (checks < 2 || c.CanElect() && time.Now().Before(deadline)); checks++ {
+	for checks := 1; c.isUnsettled(checks, time.Since(began), patience); checks++ {
 		select {
 		case <-ctx.Done():
 			return
@@ -177,6 +179,14 @@ func (c *Cluster) Refresh(ctx context.Context, patience time.Duration) {
 		}
 		c.readHealth(ctx)
 	}
+}
+
+// isUnsettled reports whether "no leader" may pass by itself, so that it is worth another check.
+func (c Cluster) isUnsettled(checks int, waited, patience time.Duration) bool {
+	if c.lacksLeader() {
+		return checks < 2 || c.CanElect() && waited < patience
+	}
+	return len(c.NodesIn(NoLeader)) > 0 && (checks < 2 || waited < min(patience, followTime))
 }
 
 // lacksLeader reports whether unsealed servers were seen without a leader that serves.

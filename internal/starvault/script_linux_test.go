@@ -1,8 +1,10 @@
 package starvault
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"syscall"
 	"testing"
 
@@ -30,6 +32,37 @@ func TestAnotherUsersProcessIsNotStarVault(t *testing.T) {
 		namesake.Wait()
 		if found := parseInstallation(string(output)); err != nil || !found.complete || found.running != want {
 			t.Errorf("uid %d: %+v, error %v", uid, found, err)
+		}
+	}
+}
+
+// The test itself stands for a server with an unknown name, and a script for systemctl.
+func TestUnitsMainProcessIsStarVault(t *testing.T) {
+	for _, c := range []struct {
+		unit             string
+		mainPID          int
+		enabled, running bool
+	}{
+		{"starvault.service", os.Getpid(), true, true},
+		{"starvault.service", 0, true, false},
+		{"other.service", os.Getpid(), false, false},
+	} {
+		root := t.TempDir()
+		for name, content := range map[string]string{
+			"etc/systemd/system/multi-user.target.wants/" + c.unit: "",
+			"bin/systemctl": fmt.Sprintf("#!/bin/sh\n[ \"$1 $2\" = 'show starvault.service' ] && echo MainPID=%d\n", c.mainPID),
+		} {
+			path := filepath.Join(root, name)
+			os.MkdirAll(filepath.Dir(path), 0o700)
+			if err := os.WriteFile(path, []byte(content), 0o700); err != nil {
+				t.Fatal(err)
+			}
+		}
+		cmd := exec.Command("/bin/sh", "-c", script.Text("starvault.sh"), "novatui", root, "")
+		cmd.Env = append(os.Environ(), "PATH="+root+"/bin:"+os.Getenv("PATH"))
+		output, err := cmd.Output()
+		if found := parseInstallation(string(output)); err != nil || !found.complete || found.enabled != c.enabled || found.running != c.running {
+			t.Errorf("%+v: %+v, error %v", c, found, err)
 		}
 	}
 }

@@ -108,7 +108,11 @@ func (b *builder) unreadable(id objects.Object, err error) error {
 	if !errors.As(err, &translated) {
 		return fmt.Errorf("reading %s: %w", id, err)
 	}
-	return &Error{What: msg.M("undelete.note", "object", id.String(), "text", translated.Msg), Hint: msg.M("undelete.hint.unreadable")}
+	hint := msg.M("undelete.hint.unreadable")
+	if provider, _, encrypted := history.SealedBy(b.store[id]); encrypted && provider != "kms" {
+		hint = msg.M("encryption.hint.no-key")
+	}
+	return &Error{What: msg.M("undelete.note", "object", id.String(), "text", translated.Msg), Hint: hint}
 }
 
 // add decides whether an object comes back. One that was requested by name always does.

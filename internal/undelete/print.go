@@ -12,19 +12,20 @@ import (
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/etcdops/objects"
 	"github.com/novatui/novatui/internal/clierr"
+	"github.com/novatui/novatui/internal/keyring"
 	"github.com/novatui/novatui/internal/output"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/session"
 )
 
 // Load reads the objects of a request from a snapshot or from the live cluster, and builds their plan.
-func Load(ctx context.Context, s *session.Session, from session.Source, r Request) (Plan, error) {
+func Load(ctx context.Context, keys *keyring.Keyring, from session.Source, r Request) (Plan, error) {
 	selected, err := session.Select(ctx, from, r.Selection())
 	if err != nil {
 		return Plan{}, clierr.BadFile(err, msg.Msg{})
 	}
 	if r.Live {
-		deleted, err := s.Deleted(ctx, selected.Registry+"/")
+		deleted, err := keys.Session.Deleted(ctx, selected.Registry+"/")
 		if err != nil {
 			return Plan{}, err
 		}
@@ -32,7 +33,23 @@ func Load(ctx context.Context, s *session.Session, from session.Source, r Reques
 		maps.Copy(deleted, selected.Values)
 		selected.Values = deleted
 	}
+	if err := decrypt(ctx, keys, from, selected, r); err != nil {
+		return Plan{}, err
+	}
 	return buildOrRefuse(r, selected)
+}
+
+// decrypt decrypts the values that some requests need. A Secret that only has the name of a requested Deployment must
+// not start a search for keys.
+func decrypt(ctx context.Context, keys *keyring.Keyring, from session.Source, selected history.Selected, requests ...Request) error {
+	needed := maps.Clone(selected.Values)
+	maps.DeleteFunc(needed, func(key string, _ []byte) bool {
+		id, ok := objects.Of(selected.Registry, key)
+		return !ok || !slices.ContainsFunc(requests, func(r Request) bool { return r.wholeNamespace() || id.Is(r.Kind) || id.Kind == "PersistentVolume" })
+	})
+	err := keys.Decrypt(ctx, needed, from)
+	maps.Copy(selected.Values, needed)
+	return err
 }
 
 // Result is the plan of one request, or why it has none.
@@ -44,7 +61,7 @@ type Result struct {
 
 // LoadEach is Load for several requests to one snapshot, which is read once. The results are in the order in which
 // their objects have to be created.
-func LoadEach(ctx context.Context, from session.Source, requests []Request) ([]Result, error) {
+func LoadEach(ctx context.Context, keys *keyring.Keyring, from session.Source, requests []Request) ([]Result, error) {
 	var union history.Selection
 	for _, r := range requests {
 		union.Suffixes = append(union.Suffixes, r.Selection().Suffixes...)
@@ -53,6 +70,9 @@ func LoadEach(ctx context.Context, from session.Source, requests []Request) ([]R
 	selected, err := session.Select(ctx, from, union)
 	if err != nil {
 		return nil, clierr.BadFile(err, msg.Msg{})
+	}
+	if err := decrypt(ctx, keys, from, selected, requests...); err != nil {
+		return nil, err
 	}
 	results := make([]Result, len(requests))
 	for i, r := range requests {

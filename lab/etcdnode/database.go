@@ -37,7 +37,7 @@ func Keys(file string) (map[string][]byte, error) {
 			}
 			if len(revision) > 17 && revision[17] == 't' {
 				delete(keys, string(kv.Key))
-			} else {
+			} else if len(kv.Key) > 0 { // etcdutl's --bump-revision writes a row without a key.
 				keys[string(kv.Key)] = kv.Value
 			}
 			return nil

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/assets"
+	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote/script"
 	"github.com/novatui/novatui/remote/script/scripttest"
 )
@@ -29,6 +30,7 @@ func allScripts(t testing.TB) []string {
 }
 
 func TestScriptsPassShellcheck(t *testing.T) {
+	labtest.OnlyMore(t)
 	if _, err := exec.LookPath("shellcheck"); err != nil {
 		t.Skip("no shellcheck here")
 	}

@@ -3,6 +3,7 @@ package ssh
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"sync"
 
@@ -19,6 +20,8 @@ type questions struct {
 	mu       sync.Mutex
 	count    int
 	declined map[string]int // key of a question → count when it was declined
+	// approved are the host keys that the operator has accepted in advance: see Transport.ReplaceKey.
+	approved []approvedKey
 }
 
 func newQuestions(a remote.Asker) *questions {
@@ -72,7 +75,7 @@ func (q *questions) put(ctx context.Context, w *watchdog, i inquiry) (answer str
 		return "", false, remote.ErrDeclined
 	}
 	for range maxPrompts {
-		answer, err = q.asker.Ask(ctx, i.Question)
+		answer, err = q.obtainAnswer(ctx, i.Question)
 		if ctx.Err() != nil {
 			return "", true, context.Cause(ctx)
 		}
@@ -92,6 +95,18 @@ func (q *questions) put(ctx context.Context, w *watchdog, i inquiry) (answer str
 		q.tick(i.key)
 	}
 	return answer, true, err
+}
+
+func (q *questions) obtainAnswer(ctx context.Context, question remote.Question) (string, error) {
+	q.mu.Lock()
+	approved := slices.ContainsFunc(q.approved, func(a approvedKey) bool {
+		return a.node == question.Node && a.Fingerprint == question.Fingerprint
+	})
+	q.mu.Unlock()
+	if approved && question.Kind == "host-key" {
+		return "yes", nil
+	}
+	return q.asker.Ask(ctx, question)
 }
 
 // errAgain: the answer was wrong, which was found out here.

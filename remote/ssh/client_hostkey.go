@@ -82,7 +82,7 @@ func (k *hostKeys) algorithms() []string {
 	if authority {
 		known = append(known, slices.DeleteFunc(slices.Clone(supported), isPlainAlgorithm)...)
 	}
-	for _, t := range types {
+	for _, t := range slices.Concat(types, k.t.ask.listApprovedTypes(k.node.Name)) {
 		known = append(known, algorithmsOf(t)...)
 	}
 	known = append(known, slices.DeleteFunc(slices.Clone(supported), isCertAlgorithm)...)
@@ -224,9 +224,12 @@ func (k *hostKeys) verdict(key xssh.PublicKey, err error) error {
 				break
 			}
 		}
-		return k.fail(remote.ErrHostKeyChanged, msg.M("ssh.host-key-changed", "host", k.shown(),
-			"file", k.known.name(w.Filename), "line", w.Line, "type", key.Type(),
-			"old", xssh.FingerprintSHA256(w.Key), "new", xssh.FingerprintSHA256(key)), err)
+		changed := ChangedKey{Host: k.host.hostKeyName(), File: k.known.name(w.Filename), Type: key.Type(), Fingerprint: xssh.FingerprintSHA256(key)}
+		return &Error{
+			Node: k.node.Name, Phase: remote.PhaseHostKey, Kind: remote.ErrHostKeyChanged, Err: err, changed: &changed,
+			Text: msg.M("ssh.host-key-changed", "host", k.shown(), "file", changed.File, "line", w.Line, "type", changed.Type,
+				"old", xssh.FingerprintSHA256(w.Key), "new", changed.Fingerprint),
+		}
 	}
 	return k.fail(remote.ErrHostKeyUnknown, msg.M("ssh.known-hosts", "error", raw(err)), err)
 }

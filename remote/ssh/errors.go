@@ -31,6 +31,8 @@ type Error struct {
 	// busy: the server hung up before anything was said. late: it did while the operator
 	// was asked.
 	busy, late bool
+	// changed: see FindChangedKey.
+	changed *ChangedKey
 }
 
 // Error is the text in English, with the node's name before it.

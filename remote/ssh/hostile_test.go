@@ -16,6 +16,7 @@ import (
 
 	xssh "golang.org/x/crypto/ssh"
 
+	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/remotetest"
 )
@@ -80,6 +81,7 @@ func TestForgedLog(t *testing.T) {
 
 // TestEndlessBanner: a server that never stops talking fills no disk.
 func TestEndlessBanner(t *testing.T) {
+	labtest.OnlyMore(t)
 	t.Parallel()
 	if runtime.GOOS != "linux" {
 		t.Skip("the open files of a program are looked at in /proc")

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/remotetest"
 )
@@ -64,6 +65,7 @@ func viaShell(t testing.TB, shell string, m marker, argv []string) []string {
 }
 
 func TestEveryLoginShellPassesArgumentsOn(t *testing.T) {
+	labtest.OnlyMore(t)
 	t.Parallel()
 	for _, shell := range loginShells() {
 		if got := viaShell(t, shell, newMarker(), hard); !slices.Equal(got, hard) {

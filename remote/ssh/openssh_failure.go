@@ -61,6 +61,7 @@ func (s *sshRun) noLogin(e *Error, before []string, spoke bool) {
 
 var (
 	offendingKey  = regexp.MustCompile(`^Offending .*key.* in (.+:\d+)$`)
+	changedHost   = regexp.MustCompile(`^(?:\S+ h|H)ost key for (\S+) has changed`)
 	revokedByFile = regexp.MustCompile(`revoked by file (.+)$`)
 )
 
@@ -86,6 +87,9 @@ func (s *sshRun) hostKeyFailure(e *Error, said []string, declined bool) {
 		e.Kind, e.Text = remote.ErrHostKeyChanged, msg.M("ssh.host-key-revoked", "host", s.r.addr(), "new", fingerprint, "file", by)
 	case file != "" && anyHas(said, "HAS CHANGED"):
 		e.Kind, e.Text = remote.ErrHostKeyChanged, msg.M("ssh.host-key-not-that", "host", s.r.addr(), "place", file, "type", kind, "new", fingerprint)
+		if host := firstFound(changedHost, said); host != "" && fingerprint != "" {
+			e.changed = &ChangedKey{Host: host, File: file[:strings.LastIndex(file, ":")], Type: kind, Fingerprint: fingerprint}
+		}
 	}
 }
 

@@ -121,6 +121,7 @@ func both(t *testing.T, test func(t *testing.T, o Options)) {
 
 // TestThisMachine: a node that is the machine itself answers as one behind sshd does.
 func TestThisMachine(t *testing.T) {
+	labtest.OnlyMore(t)
 	t.Parallel()
 	dir := t.TempDir()
 	c := connect(t, Options{}, remote.Node{Name: "n1", Address: "n1", Local: true, Sudo: "never"})

@@ -89,6 +89,8 @@ type PlanRequest struct {
 	Snapshot     string
 	SnapshotNode string
 	Run          string
+	// DeleteNodes are the Node objects that a postrestore deletes.
+	DeleteNodes []string
 }
 
 // What a report says: see there.

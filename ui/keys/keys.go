@@ -72,6 +72,7 @@ const (
 	Watch    Action = "watch"
 	Rehearse Action = "rehearse"
 	Mouse    Action = "mouse"
+	File     Action = "file" // to restore from
 
 	ClusterTab   Action = "cluster-tab"
 	SnapshotsTab Action = "snapshots-tab"
@@ -140,6 +141,7 @@ var strokes = map[Action][]string{
 	Watch:    {"W"},
 	Rehearse: {"T"},
 	Mouse:    {"M"},
+	File:     {"F"},
 
 	ClusterTab:   {"1"},
 	SnapshotsTab: {"2"},

@@ -37,13 +37,13 @@ func (p *Prompt) Asks() {}
 // Title implements Overlay.
 func (p *Prompt) Title() msg.Msg {
 	switch p.q.Kind {
-	case "host-key", "passphrase", "password", "code", "sudo", "root", "etcd", "confirm", "notice":
+	case "host-key", "changed-keys", "passphrase", "password", "code", "sudo", "root", "etcd", "confirm", "notice":
 		return msg.M("ui.prompt."+p.q.Kind+".title", "node", p.q.Node)
 	}
 	return msg.M("ui.prompt.other.title", "node", p.q.Node)
 }
 
-func (p *Prompt) hostKey() bool { return p.q.Kind == "host-key" }
+func (p *Prompt) hostKey() bool { return p.q.Kind == "host-key" || p.q.Kind == "changed-keys" }
 
 // choice reports whether the answer is a yes or a no.
 func (p *Prompt) choice() bool {
@@ -133,6 +133,13 @@ func (p *Prompt) Lines(w, h int) []string {
 		}
 	}
 	switch {
+	case p.q.Kind == "changed-keys":
+		say(theme.Strong, msg.M("ui.prompt.changed-keys.text", "node", p.q.Node))
+		body = append(append(append(body, ""), p.said(w)...), "")
+		say(theme.Plain, msg.M("ui.prompt.host-key.compare"))
+		body = append(body, "  "+p.T.S(theme.Command, text.Cut(p.P.T("ui.prompt.host-key.command"), w-2)))
+		say(theme.Plain, msg.M("ui.prompt.changed-keys.file", "file", text.Clean(p.q.File)))
+		return fitAbove(body, p.tail(p.press(), w), w, h)
 	case p.hostKey():
 		say(theme.Strong, msg.M("ui.prompt.host-key.text", "node", p.q.Node, "host", p.q.Host))
 		body = append(body, "", "  "+p.T.S(theme.Accent, text.Clean(p.q.KeyType)))

@@ -25,6 +25,9 @@ func (s *Session) card(r member, w, logs int) []string {
 		out := s.para(theme.Strong, msg.M("ui.connect.err."+errKind(n)+".title", "node", n.Node, "address", n.Address), w, 2)
 		return append(out, s.para(theme.Dim, errText(errString(n.Error)), w, 2)...)
 	}
+	if s.Facts.IsBlank() {
+		return []string{s.T.S(theme.Dim, text.Cut(n.Node+": "+s.hostLine(n), w))}
+	}
 	if p := s.Facts.Platform(); p.Foreign() {
 		// The state of a unit that does not run etcd would say something untrue.
 		if len(p.Traits().Look) == 0 {

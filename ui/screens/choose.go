@@ -255,6 +255,10 @@ func (c *Choose) Keys() keys.Map {
 		enter = "ui.key.snapshots"
 	}
 	m := keys.Map{{Action: keys.Enter, Help: enter, Foot: true}}
+	if c.s.offersFiles() {
+		needed := a.Procedure == etcdops.ProcedureRestore || c.s.Facts.IsBlank() || c.s.Verdict.Recommended.LacksSnapshot
+		m = append(m, keys.Binding{Action: keys.File, Help: "ui.key.file", Foot: needed})
+	}
 	if c.pane == 1 {
 		m = append(m, keys.Binding{Action: keys.Toggle, Help: "ui.key.toggle", Foot: true})
 	}
@@ -294,6 +298,8 @@ func (c *Choose) Press(p keys.Press) tea.Cmd {
 		if c.pane == 1 {
 			c.toggle(a, c.s.NodeNames()[c.nodeAt])
 		}
+	case keys.File:
+		return c.s.PickFile()
 	case keys.More:
 		c.all = !c.all
 	case keys.Guards:
@@ -370,15 +376,10 @@ func (c *Choose) enter(a backend.Assessed) tea.Cmd {
 	case a.Verdict == backend.Blocked:
 		c.s.Open(c.guards(a))
 		return nil
-	case a.Procedure == etcdops.ProcedureRestore && !c.snapDone:
-		c.on, c.enterWhenListed = a.Procedure, true
-		return c.listSnapshots()
-	case a.Procedure == etcdops.ProcedureRestore && c.snapErr != nil:
-		c.s.Flash(errText(c.snapErr))
-		return nil
-	case a.Procedure == etcdops.ProcedureRestore && len(c.snapshots) == 0:
-		c.s.Flash(msg.M("ui.choose.nosnapshot"))
-		return nil
+	case a.Procedure == etcdops.ProcedureRestore && (!c.snapDone || c.snapErr != nil || len(c.snapshots) == 0):
+		return c.seekSnapshot()
+	case a.Procedure == etcdops.ProcedureRebuild && c.s.Facts.FullBackup == "" && c.s.offersFiles():
+		return c.s.pickFile(true)
 	case c.towardsSnapshots(a):
 		c.on, c.pane = a.Procedure, 2
 		return nil
@@ -392,6 +393,8 @@ func (c *Choose) enter(a backend.Assessed) tea.Cmd {
 	if a.Procedure == etcdops.ProcedureRestore {
 		snap := c.snapshots[c.snapAt]
 		req.Snapshot, req.SnapshotNode = snap.Path, snap.Node
+	} else if a.Procedure == etcdops.ProcedureRebuild {
+		req.Snapshot, req.SnapshotNode = c.s.Facts.FullBackup, etcdops.LocalNode
 	}
 	c.asked++
 	c.planning = c.asked

@@ -11,11 +11,34 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/snapshotview"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/zone"
+	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 )
+
+// PickFile asks the root model for the file picker, which is in a package above this one.
+type PickFile struct {
+	From Screen
+	// Rebuild asks for a full backup, also where only one node is blank.
+	Rebuild bool
+}
+
+// PickFile opens the picker of a backup on this machine.
+func (s *Session) PickFile() tea.Cmd { return s.pickFile(false) }
+
+func (s *Session) pickFile(rebuild bool) tea.Cmd {
+	m := PickFile{From: s.Top(), Rebuild: rebuild}
+	return func() tea.Msg { return m }
+}
+
+// offersFiles reports whether there is a file picker. A drill has none: it may run on a trainer's machine.
+func (s *Session) offersFiles() bool {
+	_, can := s.Back.(snapshotview.Files)
+	return can && s.Info.Drill == ""
+}
 
 // listSnapshots searches for snapshots once a restore is selected: the search reads files on every node.
 func (c *Choose) listSnapshots() tea.Cmd {
@@ -27,6 +50,21 @@ func (c *Choose) listSnapshots() tea.Cmd {
 		files, err := c.s.Back.Snapshots(ctx)
 		return snapshotsListed{by: c, files: files, err: err}
 	})
+}
+
+func (c *Choose) seekSnapshot() tea.Cmd {
+	switch {
+	case !c.snapDone:
+		c.on, c.enterWhenListed = etcdops.ProcedureRestore, true
+		return c.listSnapshots()
+	case len(c.snapshots) == 0 && c.s.offersFiles():
+		return c.s.PickFile()
+	case c.snapErr != nil:
+		c.s.Flash(errText(c.snapErr))
+	default:
+		c.s.Flash(msg.M("ui.choose.nosnapshot"))
+	}
+	return nil
 }
 
 func (c *Choose) takeSnapshots(m snapshotsListed) tea.Cmd {
@@ -95,6 +133,8 @@ func (c *Choose) snapshotLines(w, h int) []string {
 		return c.s.para(theme.Bad, errText(c.snapErr), w, 2)
 	case !c.snapDone:
 		return []string{c.s.T.Status(theme.Busy, theme.Accent, text.Cut(c.s.P.T("ui.choose.snapshots-looking"), w-3))}
+	case len(c.snapshots) == 0 && c.s.offersFiles():
+		return c.s.para(theme.Warn, msg.M("ui.picker.none", "key", c.s.Key(keys.File)), w, 2)
 	case len(c.snapshots) == 0:
 		return c.s.para(theme.Warn, msg.M("ui.choose.nosnapshot"), w, 2)
 	}

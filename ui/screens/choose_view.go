@@ -173,6 +173,8 @@ func (c *Choose) renderTarget(a backend.Assessed, w, h int) []string {
 	}
 	snapshot, found := c.findSnapshot()
 	switch {
+	case byHand(a.Procedure) && s.Verdict.Recommended.LacksSnapshot && s.offersFiles():
+		return []string{text.Cut(s.formatKey(keys.File, "ui.picker.offer"), w)}
 	case byHand(a.Procedure) || a.Verdict == backend.Blocked:
 	case a.Procedure == etcdops.ProcedureRestore && c.pane == 0 && found && len(c.snapshots) > 0 && snapshot.Trusted():
 		return summarize("ui.plan.source", snapshot.Node+":"+folderOf(snapshot))

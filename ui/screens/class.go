@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/drills"
 	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/text"
@@ -264,7 +265,7 @@ func (c *Class) cells(i, room int) []cell {
 	return []cell{
 		{text: text.Clean(c.info.Trainees[i].Name)}, {s.T.Glyph(mark) + " " + s.P.S(where), token},
 		c.answer(t, t.Attempt.Cause, c.info.Causes), c.answer(t, t.Attempt.Procedure, c.info.Repairs),
-		{took, theme.Dim}, {hints, theme.Dim}, {points, verdict}, {lastKeys(t.Keys, room), theme.Dim},
+		{took, theme.Dim}, {hints, theme.Dim}, {points, verdict}, {widget.FormatKeys(t.Keys, room), theme.Dim},
 	}
 }
 
@@ -324,7 +325,7 @@ func (c *Class) about(i, w int) []string {
 		return c.s.para(theme.Dim, msg.M("host.one.never", "who", name), w, 2)
 	}
 	lead := c.s.P.T("host.one.keys") + " "
-	return append(c.answers(t, name, w), c.s.T.S(theme.Dim, lead+lastKeys(t.Keys, min(w, readable)-text.Width(lead))))
+	return append(c.answers(t, name, w), c.s.T.S(theme.Dim, lead+widget.FormatKeys(t.Keys, min(w, readable)-text.Width(lead))))
 }
 
 // answers are those of a trainee in words, beside the right ones.

@@ -20,6 +20,8 @@ type Connect struct {
 	links []*link
 	at    int
 	gone  bool // diagnose was opened
+	// replacing: the question about changed host keys is open.
+	replacing bool
 
 	asked    bool // the answer of Unfinished is there
 	askedAll bool // it was asked when the nodes were connected
@@ -123,6 +125,8 @@ func (c *Connect) Update(m tea.Msg) tea.Cmd {
 		}
 	case connected:
 		return c.connected(m)
+	case hostKeysReplaced:
+		return c.reconnectChanged(m.err)
 	case othersFound:
 		return c.found(m)
 	case othersJoined:
@@ -236,6 +240,9 @@ func (c *Connect) Keys() keys.Map {
 	case ready > 0:
 		m = append(m, keys.Binding{Action: keys.Enter, Help: "ui.key.goon", Foot: true})
 	}
+	if c.canReplaceKeys() {
+		m = append(m, keys.Binding{Action: keys.Restore, Help: "ui.key.reinstalled", Foot: true})
+	}
 	if failed > 0 {
 		m = append(m, keys.Binding{Action: keys.Again, Help: "ui.key.retry", Foot: true},
 			keys.Binding{Action: keys.Evidence, Help: "ui.key.details", Foot: true})
@@ -274,6 +281,8 @@ func (c *Connect) Press(p keys.Press) tea.Cmd {
 		if l := c.links[c.at]; l.err != nil {
 			return c.open(l)
 		}
+	case keys.Restore:
+		return c.replaceKeys()
 	case keys.Evidence:
 		c.details()
 	case keys.Back:

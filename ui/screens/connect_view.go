@@ -8,6 +8,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
@@ -105,6 +106,9 @@ func (c *Connect) trouble(l *link, w, raw int) []string {
 	k := kind(l.err)
 	out := c.s.para(theme.Strong, msg.M("ui.connect.err."+k+".title", "node", l.node, "address", c.s.node(l.node).Address), w, 3)
 	out = append(out, c.s.para(theme.Plain, msg.M("ui.connect.err."+k+".do", "ssh", c.s.node(l.node).SSH), w, 4)...)
+	if hasChangedKey(l) && c.canReplaceKeys() {
+		out = append(out, c.s.para(theme.Plain, msg.M("ui.connect.reinstalled", "key", c.s.Key(keys.Restore)), w, 2)...)
+	}
 	for _, t := range text.WrapMax(text.Clean(l.err.Error()), w-2, raw) {
 		out = append(out, "  "+c.s.T.S(theme.Dim, t))
 	}

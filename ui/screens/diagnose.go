@@ -198,7 +198,7 @@ func (d *Diagnose) pressOnFixes(p keys.Press) (cmd tea.Cmd, handled bool) {
 			d.onMembers = false
 			return nil, true
 		}
-	case keys.Enter, keys.Toggle, keys.More, keys.Guards, keys.Runbook, keys.Again:
+	case keys.Enter, keys.Toggle, keys.More, keys.Guards, keys.Runbook, keys.Again, keys.File:
 		d.onMembers = false
 	default:
 		return nil, false

@@ -49,6 +49,15 @@ func (d *Diagnose) renderOverview(w, h int) []string {
 	s := d.s
 	lines := slices.Concat(d.renderHeadline(w), s.para(theme.Warn, s.Verdict.Uninspected.Note, w, 3), s.otherLines(w),
 		s.para(theme.Warn, s.asOf(s.FactsAt, s.CollectErr), w, 1))
+	if warnings := s.Verdict.StarVault.Warnings(); len(warnings) > 0 && !s.blind() {
+		// etcd comes first, so only a tall screen has the advice too. The report of the repair repeats it.
+		if h < boxedFrom {
+			warnings = []msg.Msg{s.Verdict.StarVault.States}
+		}
+		for _, warning := range warnings[:min(len(warnings), 2)] {
+			lines = append(lines, s.para(theme.Warn, warning, w, 2)...)
+		}
+	}
 	if s.underway() {
 		lines = append(s.underwayLines(w, 3), lines...)
 	}

@@ -3,7 +3,6 @@ package screens
 import (
 	"context"
 	"slices"
-	"strings"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
@@ -12,6 +11,7 @@ import (
 	"github.com/novatui/novatui/drills"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
@@ -222,31 +222,7 @@ func (s *Session) mendedDrill() bool {
 func (s *Session) brief() {
 	t := func() string { return s.drill.In(s.P.Lang()).Story }
 	s.drill.story = overlay.NewMenu(s.Kit, msg.M("drill.story.title"), s.goal(), []overlay.Item{{Label: msg.M("drill.story.begin")}}).Show(func(w int) []string {
-		out := []string{""}
-		for line := range strings.Lines(t()) {
-			out = append(out, storyLine(text.Clean(strings.TrimRight(line, "\n")), w)...)
-		}
-		return append(out, "")
+		return slices.Concat([]string{""}, widget.Story(t(), w), []string{""})
 	})
 	s.Open(s.drill.story)
-}
-
-// storyLine breaks a line of a channel so that what was said stays in its column, behind the time and the name.
-func storyLine(line string, w int) []string {
-	at := 0
-	if i := strings.LastIndex(line[:min(len(line), 32)], "  "); i > 0 {
-		at = i + 2
-	}
-	if column := text.Width(line[:at]); column > 0 && column < w/2 {
-		var out []string
-		for i, l := range text.Wrap(line[at:], w-column) {
-			if lead := line[:at]; i == 0 {
-				out = append(out, lead+l)
-			} else {
-				out = append(out, text.Spaces(column)+l)
-			}
-		}
-		return out
-	}
-	return text.Wrap(line, w)
 }

@@ -1,12 +1,11 @@
 package screens
 
 import (
-	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
@@ -43,7 +42,7 @@ func (s *Session) fixCommands(commands []etcdops.FixCommand, w int) []string {
 	for _, group := range etcdops.GroupCommands(commands) {
 		out = append(out, s.para(theme.Strong, group.Label, w, 1)...)
 		for _, line := range group.Lines {
-			out = append(out, s.commandToCopy(breakLongPaths(text.Clean(line), w-margin), w)...)
+			out = append(out, s.commandToCopy(widget.BreakLongPaths(text.Clean(line), w-margin), w)...)
 		}
 	}
 	return out
@@ -56,28 +55,4 @@ func (s *Session) commandToCopy(command string, w int) []string {
 		lines[i] = "    " + s.T.S(theme.Command, l)
 	}
 	return zone.Target{Kind: zone.Command}.MarkAll(lines)
-}
-
-var (
-	// shellWord matches a word, with the spaces that its quotes hold.
-	shellWord = regexp.MustCompile(`(?:'[^']*'|"(?:\\.|[^"\\])*"|\\.|\S)+`)
-	plainPath = regexp.MustCompile(`^/[\w./-]+$`)
-)
-
-// breakLongPaths rewrites each path that is wider than a line into pieces that the shell joins again. A backslash
-// inside the path would not do, because the next line is indented.
-func breakLongPaths(command string, width int) string {
-	return shellWord.ReplaceAllStringFunc(command, func(word string) string {
-		if len(word) <= width || !plainPath.MatchString(word) {
-			return word
-		}
-		pieces := []string{""}
-		for part := range strings.SplitAfterSeq(word, "/") {
-			if len(pieces[len(pieces)-1])+len(part) >= width {
-				pieces = append(pieces, "")
-			}
-			pieces[len(pieces)-1] += part
-		}
-		return "$(printf %s " + strings.Join(pieces, " ") + ")"
-	})
 }

@@ -85,7 +85,7 @@ func (r *Report) Keys() keys.Map {
 	if r.s.gradable() {
 		m = keys.Map{{Action: keys.Enter, Help: "drill.key.grade", Foot: true}}
 	} else if len(r.startable()) > 0 {
-		m = keys.Map{{Action: keys.Enter, Help: "ui.key.starttodo", Foot: true}, {Action: keys.NextPane, Help: "ui.key.nexttodo"}}
+		m = keys.Map{{Action: keys.Enter, Help: "ui.key.starttodo", Foot: true}, {Action: keys.NextPane, Help: "ui.key.nexttodo", Foot: len(r.startable()) > 1}}
 	}
 	return append(m,
 		keys.Binding{Action: keys.Evidence, Help: "ui.key.proofs", Foot: true},
@@ -143,9 +143,17 @@ func (r *Report) start() tea.Cmd {
 	if len(list) == 0 || r.planning {
 		return nil
 	}
-	r.planning = true
 	t := list[min(r.todo, len(list)-1)]
-	req := backend.PlanRequest{Procedure: t.Procedure, Nodes: t.Nodes, Run: t.Run}
+	if len(t.StaleNodes) > 0 {
+		r.s.Open(reportview.NewNodePicker(r.s.Kit, t.StaleNodes, func(names []string) tea.Cmd { return r.plan(t, names) }))
+		return nil
+	}
+	return r.plan(t, nil)
+}
+
+func (r *Report) plan(t backend.Todo, deleteNodes []string) tea.Cmd {
+	r.planning = true
+	req := backend.PlanRequest{Procedure: t.Procedure, Nodes: t.Nodes, Run: t.Run, DeleteNodes: deleteNodes}
 	run := r.run
 	return r.s.Do(func(ctx context.Context) tea.Msg {
 		plan, err := r.s.Back.Plan(ctx, req)

@@ -31,6 +31,8 @@ type Review struct {
 	given    engine.Approval // what was typed
 	again    bool
 	ahead    ahead
+	// searching is set while the audit logs are searched.
+	searching bool
 
 	confirmation overlay.Overlay // the last one that was opened
 	planShown    bool            // above it, in the last view
@@ -87,6 +89,8 @@ func (r *Review) Update(m tea.Msg) tea.Cmd {
 		}
 	case prepared:
 		r.prepared(m)
+	case changesFound:
+		r.showChanges(m)
 	}
 	return nil
 }
@@ -132,7 +136,7 @@ func (r *Review) Keys() keys.Map {
 	if len(hard) > 0 {
 		enter = "ui.key.whyblocked"
 	}
-	return keys.Map{
+	return append(keys.Map{
 		{Action: keys.Enter, Help: enter, Foot: true},
 		{Action: keys.Toggle, Help: "ui.key.expand", Foot: true},
 		{Action: keys.Evidence, Help: "ui.key.commands", Foot: true},
@@ -146,7 +150,7 @@ func (r *Review) Keys() keys.Map {
 		{Action: keys.Up, Quiet: true}, {Action: keys.Down, Quiet: true}, {Action: keys.NextPane, Quiet: true},
 		{Action: keys.PrevPane, Quiet: true}, {Action: keys.Right, Quiet: true}, {Action: keys.Left, Quiet: true},
 		{Action: keys.Home, Quiet: true}, {Action: keys.End, Quiet: true},
-	}
+	}, r.listAuditKeys()...)
 }
 
 // Press implements Screen.
@@ -209,6 +213,8 @@ func (r *Review) pressMore(a keys.Action) tea.Cmd {
 		return overlay.Copied(script(r.plan))
 	case keys.Again:
 		return r.replan()
+	case keys.Who:
+		return r.searchAuditLogs()
 	}
 	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/planview"
+	"github.com/novatui/novatui/ui/internal/runview"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -55,6 +56,10 @@ func (r *Review) buildView() planview.View {
 		v.Busy = msg.M("ui.plan.starting")
 	case r.again:
 		v.Busy = msg.M("ui.review.replanning")
+	case r.searching:
+		v.Busy = msg.M("ui.snapshots.busy.who")
+	case r.ahead.under:
+		v.Busy = runview.DescribeUpload(r.s.T, r.s.Back)
 	}
 	switch {
 	case r.ahead.under:

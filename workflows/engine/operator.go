@@ -22,8 +22,8 @@ type Operator struct {
 	SelfDeclared bool `json:"self_declared"`
 }
 
-// identifyOperator returns the operator of this process.
-func identifyOperator(sshUsers map[string]string) *Operator {
+// IdentifyOperator returns the operator of this process.
+func IdentifyOperator(sshUsers map[string]string) *Operator {
 	o := &Operator{User: strconv.Itoa(os.Getuid()), SSHUsers: maps.Clone(sshUsers), SelfDeclared: true}
 	if u, err := user.Current(); err == nil {
 		o.User = u.Username

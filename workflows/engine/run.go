@@ -253,7 +253,7 @@ func newRun(o Options) (*Run, error) {
 	}
 	r := &Run{
 		plan: p, conns: o.Conns, jobs: o.Jobs, asker: o.Asker, dry: o.DryRun, onEvent: o.OnEvent, now: o.Now, version: o.Version,
-		operator: identifyOperator(o.SSHUsers),
+		operator: IdentifyOperator(o.SSHUsers),
 		approval: Approval{Confirm: o.Approval.Confirm, Overrides: maps.Clone(o.Approval.Overrides), TakeOver: o.Approval.TakeOver},
 		state:    Replay(nil), feed: newFeed(p.nodes()), panes: map[string]*pane{},
 		values: values{all: map[string]string{}}, control: newControl(), done: make(chan struct{}),

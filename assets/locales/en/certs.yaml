@@ -81,5 +81,5 @@ proof.certs.line: "{{.path}} until {{.date}}"
 diagnosis.rec.renew: "Renew the certificates on {{.nodes}}: they have expired, so new connections are rejected. The data is not the cause."
 diagnosis.rec.renew-all: "Renew the certificates on {{.nodes}}: they have expired, so the members reject each other. No data is lost; a restart or restore won't help."
 diagnosis.rec.renew-soon: "Renew the certificates on {{.nodes}}: they have expired or will within 30 days. Serving members are not interrupted."
-ui.runbook.renew: "Reissues expired or expiring certificates with the same names. Private keys stay on their nodes, old certificates are kept, and serving members are not restarted."
+ui.runbook.renew: "Reissues expired or expiring certificates with the same names. Private keys stay on their nodes, old certificates are kept, and serving members are not restarted. On kubeadm it includes the Kubernetes certificates and kubeconfigs, and restarts the components that use them."
 

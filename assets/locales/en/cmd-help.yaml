@@ -210,12 +210,23 @@ help.plan.long: |-
     salvage    after quorum loss, rebuild from the surviving member with the newest
                data, even if it was restarted and no longer responds
     restore    restore the entire cluster from a snapshot; needs --snapshot
+    rebuild    set up reinstalled nodes from a full backup; needs --snapshot
+
+  After a restore or salvage, optionally:
+
+    postrestore  restart the kubelets and any control-plane component older than
+                 the restore, delete the Nodes named with --delete-node, then
+                 create a Deployment, read the Secrets and wait for a ReplicaSet
 
   On OpenShift also:
 
     backup     save a snapshot with its manifests and keys
     encrypt    enable encryption at rest and wait until it completes
     decrypt    disable encryption at rest
+
+  The run uploads a snapshot from this machine, and a directory stands for its
+  newest snapshot. An absolute path is looked for on the nodes first, and
+  @local:PATH only on this machine.
 
   If a preflight check blocks the plan, the exit status is 3 and no file is written.
   Some checks can be overridden with the phrase shown in the error; others cannot.
@@ -226,7 +237,7 @@ help.plan.long: |-
 help.flag.node: "`NODE` to act on; may be repeated"
 help.flag.gone: "permanently lost `NODE` that the plan must do without"
 help.flag.out: "write the plan to `FILE` (JSON, mode 0600) for apply"
-help.flag.snapshot: "snapshot to restore: `[NODE:]PATH`, as listed by diagnose"
+help.flag.snapshot: "snapshot to restore: `[NODE:]PATH` on a node or this machine, or - for stdin"
 
 help.flag.speed: "playback speed"
 replay.hint.speed: "use a number above 0 and at most 1000"

@@ -161,7 +161,8 @@ help.snapshot.diff.long: |-
   Show how Kubernetes objects change from the first SOURCE to the second.
   "diff live FILE" shows what a restore from FILE would do. The table omits
   events and leases, which change constantly.
-  Marks: - deleted, + added, ~ changed.
+  Marks: - deleted, + added, ~ changed. An object that was only re-encrypted is not
+  listed if its keys are found, as for "snapshot get". Values are never printed.
 
   Output (-o): table, wide, json (schema novatui/diff/v1: removed, added and changed,
   with every object).

@@ -9,13 +9,17 @@ help.events.long: |-
   Without RUN, all runs stored on this machine are included, oldest first. With
   --cluster or --nodes, only that cluster's runs are included.
 
+  Without RUN, each "snapshot save --full", "snapshot get" of a Secret and "starvault
+  unseal" on this machine is an event too. A Secret read from a local file belongs to
+  no cluster.
+
   --send stores the events in the monthly indices novatui-YYYY.MM instead of printing
   them. Sending again creates no duplicates. The account needs the cluster permission
   indices:data/write/bulk, and permission to create and write to novatui-*. A missing
   index template is installed first. If the account may not do that, an administrator
   must PUT the output of --template to /_index_template/novatui.
 
-  The exit status is 1 if a run is unreadable or an event was not delivered.
+  The exit status is 1 if a run or record is unreadable, or an event was not delivered.
 
   Output (-o): json, one event per line (schema novatui/audit/v1).
 help.flag.events-template: "print the OpenSearch index template"
@@ -39,7 +43,13 @@ events.step-failed: "Step did not complete (outcome: {{.outcome}}): {{.title}}"
 events.check-overridden: "Preflight check overridden: {{.title}}"
 events.check-blocked: "Preflight check blocked the run: {{.title}}"
 events.check-warned: "Preflight check warned: {{.title}}"
+events.command: "Command {{if .completed}}completed{{else}}did not complete, and may have partly succeeded{{end}}: {{.title}}"
+events.command.full-backup: "save a full backup, which includes private keys"
+events.command.secret-read: "print a Secret from a snapshot or etcd"
+events.command.unseal: "send unseal shares to StarVault"
 
+events.record.failed: "Warning: this command was not recorded as an audit event: {{.error}}"
+events.record.corrupt: "the events are incomplete: line {{.line}} of {{.path}} is corrupt; repair or delete that line"
 events.summary: "Events: {{.total}} total, {{.stored}} new, {{.duplicates}} already stored{{if .rejected}}, {{.rejected}} rejected{{end}}{{if .unconfirmed}}, {{.unconfirmed}} not confirmed{{end}}."
 events.rejected: "Rejected {{.id}}: {{.reason}}"
 events.template-unknown: "This account may not check whether the index template is installed. Without it, exact searches and sorting fail. To print it for an administrator: `novatui events --template`"

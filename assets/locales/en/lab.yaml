@@ -13,6 +13,7 @@ lab.fault.new-address: "the node's address no longer matches etcd's listen addre
 lab.fault.clock: "the node's clock is two hours ahead, and its time service is stopped"
 lab.fault.disk-full: "the disk, shared with packages and logs, is full and etcd has crashed (needs Linux and mount privileges)"
 lab.fault.new-machine: "the node is reimaged, with no trace of etcd"
+lab.fault.blank-machine: "a full backup is saved to DIR/.lab/backups, then the node is reimaged with only the OS and packages"
 lab.fault.lose-quorum: "a majority of members lose their data directories; the rest keep running"
 lab.fault.lose-all: "the data of every member is destroyed"
 lab.fault.disks-back: "the disks of a majority are reverted to an earlier state; the rest have newer data"

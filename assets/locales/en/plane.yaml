@@ -102,7 +102,7 @@ plane.missing.by-hand: "Restore it from a backup, or copy it from another contro
 
 plane.ca-expired.title: "expired Kubernetes CA"
 plane.ca-expired.why: "{{.path}} has expired, so every certificate that it signed is rejected. kubeadm cannot renew a CA."
-plane.ca-expired.do: "Rotate the CA by hand: https://kubernetes.io/docs/tasks/tls/manual-rotation-of-ca-certificates/"
+plane.ca-expired.do: "Rotate the CA by hand:\n1. Back up /etc/kubernetes on every node.\n2. Create a new CA, and install it on every control-plane node.\n3. Reissue all certificates and kubeconfigs with it, including the kubelets'.\n4. Restart the control plane, the kubelets and the pods that call the API.\nDetails: https://kubernetes.io/docs/tasks/tls/manual-rotation-of-ca-certificates/"
 plane.certs-expired.title: "expired Kubernetes certificates"
 plane.certs-expired.why: "Expired: {{.names}}. Clients and components that present them are rejected."
 plane.certs-expired.do: "Then replace any copies of admin.conf elsewhere."
@@ -111,7 +111,7 @@ plane.home-expired.title: "expired root kubeconfig"
 plane.home-expired.why: "admin.conf is valid, but {{.path}} still has its old certificate, so kubectl gets Unauthorized."
 plane.no-ca-key: "This node lacks kubeadm or the CA key. Ask the CA's owner to issue new certificates."
 plane.kubelet-cert.title: "expired kubelet certificate"
-plane.kubelet-cert.why: "With an expired client certificate, the kubelet cannot reach the API and exits if restarted. With a bootstrap kubeconfig, it starts and requests a new certificate."
+plane.kubelet-cert.why: "With an expired client certificate, the kubelet cannot reach the API and exits if restarted."
 
 plane.etcd-endpoint.title: "wrong etcd address in API server manifest"
 plane.etcd-endpoint.why: "--etcd-servers in {{.path}}{{if .line}}, line {{.line}},{{end}} is {{.urls}}, where no member listens.{{if .right}} etcd is at {{.right}}.{{end}}"

@@ -21,7 +21,8 @@ help.rehearse.long: |-
   and print a report. No existing cluster is changed.
 
   FILE may be "-" for standard input, or ARCHIVE#MEMBER for one of several databases.
-  Without FILE, a snapshot is taken from the cluster first.
+  Without FILE, a snapshot is taken from the cluster first. For the snapshot of a full
+  backup, the report also says whether its archives are enough for "novatui rebuild".
 
   To verify a signed report, list the public key of the expected signer in a file,
   and run "ssh-keygen -Y verify" as in the examples. It fails for any other key.

@@ -7,15 +7,22 @@ help.starvault.login.long: |-
   assignment and an OIDC client. It prints each step, the cause, the fix and the
   searches as ldapsearch commands.
 
-  It changes nothing, never logs in through StarVault, and does not need the
-  user's password. StarVault does not reveal bindpass, so enter the service
-  account's password, or name any other account with --bind-dn. novatui binds at
-  most once; a wrong password counts as one failed attempt for that account.
-  Without a password it searches anonymously.
+  It never logs in through StarVault, does not need the user's password, and
+  changes nothing without --listen. StarVault does not reveal bindpass, so enter
+  the service account's password, or name any other account with --bind-dn.
+  novatui binds at most once; a wrong password counts as one failed attempt for
+  that account. Without a password it searches anonymously.
 
   The token needs read on sys/auth, sys/locked-users and auth/MOUNT/*, read and
   list on identity/*, and update on identity/lookup/*. With --ldap-config and no
-  --token-file, only the directory is checked.
+  --token-file, only the directory is checked. With read and sudo on sys/audit,
+  the last 24 hours of logins in the nodes' audit files are summarized too.
+
+  --listen reads StarVault's own log while the user logs in once, which is the
+  only check of the stored bindpass. It waits up to 5 minutes. Meanwhile the auth
+  method logs at level debug, which includes user and group names; the level is
+  restored on exit, also after Ctrl-C. The token also needs read on sys/monitor,
+  and read and update on sys/loggers/auth.ldap.*.
 
   Exit status: 0 no fault found; 1 fault found, or the check is incomplete;
   2 usage error or invalid file.
@@ -31,7 +38,7 @@ ldap.usage.needs-token: "--mount and --oidc-client need a token"
 ldap.usage.no-account: "the config has no binddn, so --bind-password-file needs --bind-dn"
 ldap.password.hint: "Pass --bind-password-file with a file that contains only the password of binddn, or of the account in --bind-dn."
 ldap.password.bad-file: "the password file must contain one non-empty line of UTF-8 or UTF-16; nothing was sent to the directory"
-ldap.password.about: "novatui will bind once as {{.dn}} to {{.url}}. A wrong password counts as one failed attempt for this account. To use another account, pass --bind-dn. A password that begins or ends with a space needs --bind-password-file."
+ldap.password.about: "novatui will bind once as {{.dn}} to {{.url}}. A wrong password counts as one failed attempt for this account. To use another account, pass --bind-dn."
 ldap.password.prompt: "Password (hidden; empty to search anonymously):"
 ldap.config.encoding: "line {{.line}} of the LDAP config is not UTF-8"
 ldap.config.syntax: "the LDAP config is not a JSON or YAML object"
@@ -183,3 +190,43 @@ ldap.fix.no-assignment: "add one of the identity groups listed above to an assig
 ldap.cause.vault-lockout: "StarVault has locked out {{.name}} after failed logins"
 ldap.fix.vault-lockout: "wait for StarVault's lockout to expire (15 minutes by default), or lift it. With Vault's CLI: `vault write -f {{.path}}`"
 ldap.password.exposed: "Warning: with this config the connection is not encrypted, or the server is not verified."
+
+# --listen: StarVault's own log of one login.
+help.flag.ldap-listen: "read StarVault's log while the user logs in once"
+ldap.usage.listen: "--listen conflicts with --ldap-config, --oidc-client, --bind-dn and --bind-password-file"
+ldap.usage.listen-hint: "--listen needs only a token."
+ldap.note.listen: "To check the stored bindpass, read StarVault's log while the user logs in once: `novatui starvault login {{.args}} --listen`"
+ldap.label.listen: "live login"
+ldap.listen.ready: "Reading StarVault's debug log on {{.node}} until {{.until}} (Ctrl-C to stop). Ask {{.user}} to log in now, only once: each failure counts towards a lockout."
+ldap.listen.restored: "The log level is back at {{.level}}."
+ldap.listen.accepted: "the directory accepted StarVault's binds for {{.user}}"
+ldap.listen.verdict: "The user's password works, and so does the stored bindpass if one is set. If access is still denied, rerun without --listen to check groups and assignments."
+ldap.listen.timeout: "no login was logged in time. StarVault may log nothing if it cannot reach the directory or read the groups, or if another node became active; rerun without --listen"
+ldap.listen.broken: "the log stream ended before a login was logged"
+ldap.listen.no-name: "StarVault logs this error without a user name. It is the first since listening began, and may be another user's."
+ldap.listen.no-logger: "StarVault reports no log level for {{.name}}; nothing was changed"
+ldap.listen.token-hint: "--listen needs read on sys/monitor, and read and update on sys/loggers/auth.ldap.*. Nothing was changed."
+ldap.listen.not-restored: "the LDAP method on {{.node}} may still log at level debug ({{.error}})"
+ldap.listen.restore-hint: "A restart of StarVault resets the level. To reset it with Vault's CLI: `vault write {{.path}} level={{.level}}`"
+ldap.cause.stored-bindpass: "the directory refuses the service account {{.dn}} with the bindpass stored in StarVault"
+ldap.fix.stored-bindpass: "write the account's current password to bindpass, and check binddn. Then check that the directory has not locked the account: every login with a stale bindpass counts as a failure."
+ldap.cause.user-credentials: "the directory refuses the user's own bind"
+ldap.fix.user-credentials: "check or reset the user's password. OpenLDAP gives the same error for a locked or expired account; rerun without --listen to check that."
+ldap.cause.logged-error: "StarVault logged the error above"
+ldap.fix.logged-error: "rerun without --listen to find the step that fails."
+
+# The summary of logins in StarVault's audit files.
+ldap.label.audit: "audit log"
+ldap.audit.command: "search StarVault's audit log for logins"
+ldap.audit.no-token: "not searched: only a token can read the file's path"
+ldap.audit.denied: "not searched: the token needs read and sudo on sys/audit"
+ldap.audit.no-devices: "not searched: cannot read sys/audit"
+ldap.audit.off: "not searched: StarVault has no audit device"
+ldap.audit.no-file-device: "not searched: no audit device writes JSON to a file with an absolute path"
+ldap.audit.nothing-read: "{{.path}} was not searched{{.gaps}}"
+ldap.audit.searched: "{{.summary}}. Searched {{.path}}{{if .nodes}} on {{.nodes}}{{end}}{{if .since}} since {{.since}}{{end}}{{.gaps}}"
+ldap.audit.gaps: "{{if .absent}}; no such file on {{.absent}}{{end}}{{if .failed}}; the search failed on {{.failed}}{{end}}{{if .truncated}}; too many logins, some were left out{{end}}{{if .skipped}}; unreadable lines: {{.skipped}}{{end}}"
+ldap.audit.none: "no LDAP login found"
+ldap.audit.all-fail: "no successful login since {{.since}} (failures: {{.failures}}, user names: {{.users}}): suspect the service account or the directory"
+ldap.audit.user-fails: "this user's logins have failed since {{.since}} (failures: {{.failures}}); {{if or .good .bad}}other users since then: {{.good}} succeeded, {{.bad}} failed{{else}}no other user has tried since{{end}}"
+ldap.audit.no-failure: "{{if .last}}this user's last login succeeded at {{.last}}{{else}}no login of this user found{{end}}; all users: {{.good}} succeeded, {{.bad}} failed"

@@ -29,6 +29,7 @@ starvault.shares.none: "no unseal shares were given"
 starvault.shares.hint: "Pass --shares-file with the path of a file that has one share per line, or the output of \"operator init\"."
 starvault.states: "StarVault: {{.states}}."
 starvault.outage: "{{if .healthy}}etcd is healthy, but logins through StarVault fail{{else}}Logins through StarVault fail{{end}}: {{.cause}}. If kubectl logs in through it, use the administrator's certificate."
+starvault.outage.unused: "{{.cause}}. It is not the API servers' OIDC issuer, so only its other clients are affected."
 starvault.cause.unavailable: "StarVault is {{.causes}}"
 starvault.cause.sealed:
   one: "sealed on {{.count}} of {{.n}} node"

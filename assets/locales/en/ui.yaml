@@ -657,6 +657,8 @@ ui.shell.failed: "Shell on {{.node}}: {{.error}}"
 # Results of the scripts in assets/remote (result=WORD), shown in the run's panes.
 ui.result.already: "up to date"
 ui.result.complete: "complete"
+ui.result.accepted: "accepted"
+ui.result.no-kubectl: "kubectl is not installed"
 ui.result.copied: "copied"
 ui.result.differs: "differs"
 ui.result.gone: "deleted"

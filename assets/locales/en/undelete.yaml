@@ -10,11 +10,13 @@ help.snapshot.get.long: |-
   the output to a file and read that list first. Finished Jobs are left out; other
   Jobs come back suspended.
 
-  Secrets are printed with their values. Objects encrypted in etcd cannot be read.
+  Secrets are printed with their values. Objects encrypted at rest are decrypted with
+  keys from --encryption-config, the snapshot's directory or the nodes. KMS is not
+  supported.
 
   Output (-o): yaml.
-  Exit status: 1 if the output is incomplete; 2 if the object is not found, is
-  encrypted, or its kind is ambiguous.
+  Exit status: 1 if the output is incomplete; 2 if the object is not found, cannot be
+  decrypted, or its kind is ambiguous.
 copies.encrypted: "it is encrypted with the key \"{{.key}}\" ({{.provider}}) of the API servers' encryption configuration"
 copies.secret: "the output contains a Secret, and its values would be shown on your screen"
 copies.unknown-kind: "novatui cannot decode a {{.kind}} of {{.version}}"
@@ -28,7 +30,7 @@ undelete.hint.ambiguous: "specify the API group, for example:\n`{{.command}}`"
 undelete.unreadable: "cannot be restored: {{.why}}"
 undelete.hint.unreadable: "only an API server can read it: restore the snapshot to a spare cluster with the same encryption configuration, and export the object with kubectl"
 undelete.incomplete: "the output is incomplete: see the list of missing objects above"
-undelete.hint.incomplete: "recreate the missing objects first, or an operator may generate new passwords in their place. To read an encrypted object, restore the snapshot to a spare cluster with the same encryption configuration"
+undelete.hint.incomplete: "recreate the missing objects first, or an operator may generate new passwords in their place. For an encrypted object, name the encryption config from that time with --encryption-config; with KMS, restore the snapshot to a spare cluster"
 
 undelete.note: "{{.object}}: {{.text}}"
 undelete.bookkeeping: "Fields that the cluster writes are removed: status, UIDs, timestamps, managedFields, generated selectors and bookkeeping annotations."

@@ -102,7 +102,7 @@ plane.missing.by-hand: "Восстановите его из бэкапа или
 
 plane.ca-expired.title: "истёк CA Kubernetes"
 plane.ca-expired.why: "Срок действия {{.path}} истёк, поэтому все подписанные им сертификаты отклоняются. kubeadm не умеет обновлять CA."
-plane.ca-expired.do: "Замените CA вручную: https://kubernetes.io/docs/tasks/tls/manual-rotation-of-ca-certificates/"
+plane.ca-expired.do: "Замените CA вручную:\n1. Сделайте бэкап /etc/kubernetes на всех узлах.\n2. Создайте новый CA и установите его на все узлы control plane.\n3. Перевыпустите с ним все сертификаты и файлы kubeconfig, в том числе для kubelet.\n4. Перезапустите control plane, kubelet и поды, которые обращаются к API.\nПодробнее: https://kubernetes.io/docs/tasks/tls/manual-rotation-of-ca-certificates/"
 plane.certs-expired.title: "истекли сертификаты Kubernetes"
 plane.certs-expired.why: "Истекли: {{.names}}. Клиенты и компоненты с этими сертификатами получают отказ."
 plane.certs-expired.do: "Затем замените копии admin.conf на других машинах."
@@ -111,7 +111,7 @@ plane.home-expired.title: "истёк kubeconfig пользователя root"
 plane.home-expired.why: "admin.conf действителен, но в {{.path}} остался старый сертификат, поэтому kubectl получает Unauthorized."
 plane.no-ca-key: "На узле нет kubeadm или ключа CA. Новые сертификаты должен выпустить владелец CA."
 plane.kubelet-cert.title: "истёк сертификат kubelet"
-plane.kubelet-cert.why: "С истёкшим клиентским сертификатом kubelet не может обращаться к API, а после перезапуска завершается. Получив bootstrap-kubeconfig, он запустится и запросит новый сертификат."
+plane.kubelet-cert.why: "С истёкшим клиентским сертификатом kubelet не может обращаться к API, а после перезапуска завершается."
 
 plane.etcd-endpoint.title: "неверный адрес etcd в манифесте API-сервера"
 plane.etcd-endpoint.why: "В {{.path}}{{if .line}}, строка {{.line}},{{end}} в --etcd-servers указано {{.urls}}, но там нет участника etcd.{{if .right}} Адрес etcd: {{.right}}.{{end}}"

@@ -7,15 +7,23 @@ help.starvault.login.long: |-
   назначение, клиент OIDC. Выводит каждый шаг, причину, исправление и запросы в
   виде команд ldapsearch.
 
-  Команда ничего не меняет, не выполняет вход через StarVault и не требует пароля
-  пользователя. StarVault не выдаёт bindpass, поэтому введите пароль сервисной
-  учётной записи или укажите любую другую в --bind-dn. Bind выполняется не более
-  одного раза; неверный пароль засчитывается этой записи как одна неудачная
-  попытка. Без пароля поиск выполняется анонимно.
+  Команда не выполняет вход через StarVault, не требует пароля пользователя и без
+  --listen ничего не меняет. StarVault не выдаёт bindpass, поэтому введите пароль
+  сервисной учётной записи или укажите любую другую в --bind-dn. Bind выполняется
+  не более одного раза; неверный пароль засчитывается этой записи как одна
+  неудачная попытка. Без пароля поиск выполняется анонимно.
 
   Токену нужны права read на sys/auth, sys/locked-users и auth/MOUNT/*, read и
   list на identity/*, update на identity/lookup/*. С --ldap-config без
-  --token-file проверяется только каталог LDAP.
+  --token-file проверяется только каталог LDAP. С правами read и sudo на
+  sys/audit выводится и сводка входов за 24 часа по файлам аудита на узлах.
+
+  С --listen novatui читает лог самого StarVault, пока пользователь один раз
+  пробует войти: только так можно проверить сохранённый bindpass. Ожидание длится
+  до 5 минут. На это время метод аутентификации пишет лог с уровнем debug, в том
+  числе имена пользователей и групп; при выходе, в том числе по Ctrl-C, уровень
+  возвращается. Токену нужны ещё read на sys/monitor, read и update на
+  sys/loggers/auth.ldap.*.
 
   Код выхода: 0 проблем не найдено; 1 найдена проблема или проверка не завершена;
   2 ошибка в аргументах или файле.
@@ -31,7 +39,7 @@ ldap.usage.needs-token: "для --mount и --oidc-client нужен токен"
 ldap.usage.no-account: "в конфигурации нет binddn, поэтому для --bind-password-file нужен --bind-dn"
 ldap.password.hint: "Укажите в --bind-password-file файл, содержащий только пароль binddn или учётной записи из --bind-dn."
 ldap.password.bad-file: "файл с паролем должен содержать одну непустую строку в UTF-8 или UTF-16; в каталог ничего не отправлено"
-ldap.password.about: "novatui один раз выполнит bind от имени {{.dn}} к {{.url}}. Неверный пароль засчитается этой учётной записи как одна неудачная попытка. Другую запись можно указать в --bind-dn. Пароль с пробелом в начале или в конце передавайте через --bind-password-file."
+ldap.password.about: "novatui один раз выполнит bind от имени {{.dn}} к {{.url}}. Неверный пароль засчитается этой учётной записи как одна неудачная попытка. Другую запись можно указать в --bind-dn."
 ldap.password.prompt: "Пароль (скрыт; пустой для анонимного поиска):"
 ldap.config.encoding: "строка {{.line}} конфигурации LDAP не в кодировке UTF-8"
 ldap.config.syntax: "конфигурация LDAP не является объектом JSON или YAML"
@@ -183,3 +191,43 @@ ldap.fix.no-assignment: "добавьте одну из перечисленны
 ldap.cause.vault-lockout: "StarVault заблокировал {{.name}} после неудачных попыток входа"
 ldap.fix.vault-lockout: "дождитесь окончания блокировки в StarVault (по умолчанию 15 минут) или снимите её. В CLI Vault: `vault write -f {{.path}}`"
 ldap.password.exposed: "Внимание: при этой конфигурации соединение не шифруется или сервер не проверяется."
+
+# --listen: StarVault's own log of one login.
+help.flag.ldap-listen: "читать лог StarVault, пока пользователь один раз пробует войти"
+ldap.usage.listen: "--listen несовместим с --ldap-config, --oidc-client, --bind-dn и --bind-password-file"
+ldap.usage.listen-hint: "Для --listen нужен только токен."
+ldap.note.listen: "Чтобы проверить сохранённый bindpass, прочитайте лог StarVault во время одной попытки входа: `novatui starvault login {{.args}} --listen`"
+ldap.label.listen: "вход"
+ldap.listen.ready: "Чтение debug-лога StarVault на {{.node}} до {{.until}} (Ctrl-C — прервать). Попросите пользователя {{.user}} войти сейчас, только один раз: каждая ошибка приближает блокировку."
+ldap.listen.restored: "Уровень логирования снова {{.level}}."
+ldap.listen.accepted: "каталог принял bind от StarVault для {{.user}}"
+ldap.listen.verdict: "Пароль пользователя верен, как и сохранённый bindpass, если он задан. Если доступа по-прежнему нет, повторите без --listen, чтобы проверить группы и назначения."
+ldap.listen.timeout: "за отведённое время вход в логе не появился. StarVault может ничего не записать, если недоступен каталог, не читаются группы или активным стал другой узел; повторите без --listen"
+ldap.listen.broken: "поток лога оборвался раньше, чем в нём появился вход"
+ldap.listen.no-name: "StarVault пишет эту ошибку без имени пользователя. Она первая с начала чтения лога и может относиться к другому пользователю."
+ldap.listen.no-logger: "StarVault не сообщает уровень логирования для {{.name}}; ничего не изменено"
+ldap.listen.token-hint: "Для --listen нужны права read на sys/monitor, read и update на sys/loggers/auth.ldap.*. Ничего не изменено."
+ldap.listen.not-restored: "у метода LDAP на {{.node}} мог остаться уровень логирования debug ({{.error}})"
+ldap.listen.restore-hint: "Перезапуск StarVault сбрасывает уровень. Вернуть его в CLI Vault: `vault write {{.path}} level={{.level}}`"
+ldap.cause.stored-bindpass: "каталог отклоняет сервисную учётную запись {{.dn}} с bindpass, сохранённым в StarVault"
+ldap.fix.stored-bindpass: "запишите в bindpass её актуальный пароль и проверьте binddn. Затем проверьте, не заблокирована ли она в каталоге: каждый вход с устаревшим bindpass считается неудачной попыткой."
+ldap.cause.user-credentials: "каталог отклоняет bind самого пользователя"
+ldap.fix.user-credentials: "проверьте или сбросьте пароль пользователя. OpenLDAP выдаёт ту же ошибку для заблокированной или просроченной записи; чтобы это проверить, повторите без --listen."
+ldap.cause.logged-error: "StarVault записал в лог ошибку, приведённую выше"
+ldap.fix.logged-error: "повторите без --listen, чтобы найти шаг с ошибкой."
+
+# The summary of logins in StarVault's audit files.
+ldap.label.audit: "лог аудита"
+ldap.audit.command: "поиск входов в логе аудита StarVault"
+ldap.audit.no-token: "поиск не выполнялся: без токена неизвестен путь к файлу"
+ldap.audit.denied: "поиск не выполнялся: токену нужны права read и sudo на sys/audit"
+ldap.audit.no-devices: "поиск не выполнялся: не удалось прочитать sys/audit"
+ldap.audit.off: "поиск не выполнялся: в StarVault не включён аудит"
+ldap.audit.no-file-device: "поиск не выполнялся: ни одно устройство аудита не пишет JSON в файл с абсолютным путём"
+ldap.audit.nothing-read: "поиск в {{.path}} не выполнен{{.gaps}}"
+ldap.audit.searched: "{{.summary}}. Просмотрен {{.path}}{{if .nodes}} на {{.nodes}}{{end}}{{if .since}} начиная с {{.since}}{{end}}{{.gaps}}"
+ldap.audit.gaps: "{{if .absent}}; файла нет на {{.absent}}{{end}}{{if .failed}}; поиск не удался на {{.failed}}{{end}}{{if .truncated}}; входов слишком много, учтены не все{{end}}{{if .skipped}}; нечитаемых строк: {{.skipped}}{{end}}"
+ldap.audit.none: "входов через LDAP не найдено"
+ldap.audit.all-fail: "с {{.since}} нет ни одного успешного входа (ошибок: {{.failures}}, разных имён: {{.users}}): проверьте сервисную учётную запись и каталог"
+ldap.audit.user-fails: "этот пользователь не может войти с {{.since}} (ошибок: {{.failures}}); {{if or .good .bad}}у остальных с тех пор успешных входов: {{.good}}, ошибок: {{.bad}}{{else}}остальные с тех пор не пробовали{{end}}"
+ldap.audit.no-failure: "{{if .last}}последний вход этого пользователя успешен: {{.last}}{{else}}входов этого пользователя не найдено{{end}}; всего успешных входов: {{.good}}, ошибок: {{.bad}}"

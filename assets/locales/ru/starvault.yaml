@@ -29,6 +29,7 @@ starvault.shares.none: "части ключа не заданы"
 starvault.shares.hint: "Укажите в --shares-file путь к файлу с частями ключа, по одной в строке, или с выводом «operator init»."
 starvault.states: "StarVault: {{.states}}."
 starvault.outage: "{{if .healthy}}etcd исправен, но вход через StarVault не работает{{else}}Вход через StarVault не работает{{end}}: {{.cause}}. Если kubectl входит через него, используйте сертификат администратора."
+starvault.outage.unused: "Внимание: {{.cause}}. API-серверы не используют его как OIDC issuer, поэтому затронуты только другие его клиенты."
 starvault.cause.unavailable: "StarVault {{.causes}}"
 starvault.cause.sealed:
   one: "запечатан на {{.count}} из {{.n}} узла"

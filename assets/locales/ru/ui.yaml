@@ -685,6 +685,8 @@ ui.tables.asking: "Выполняется etcdctl…"
 ui.shell.failed: "Консоль на {{.node}}: {{.error}}"
 
 # Результаты скриптов из assets/remote (result=WORD) в панелях операции.
+ui.result.accepted: "принято"
+ui.result.no-kubectl: "kubectl не установлен"
 ui.result.already: "уже сделано"
 ui.result.complete: "всё на месте"
 ui.result.copied: "скопировано"

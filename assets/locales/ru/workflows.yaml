@@ -270,7 +270,7 @@ guard.tools.pass: "каждый узел может развернуть сна�
 request.node: "в кластере {{.cluster}} нет узла «{{.node}}»"
 request.procedure: "неизвестная процедура «{{.procedure}}»; доступны: {{.procedures}}"
 request.snapshot: "для restore нужен снапшот: укажите один из списка diagnose"
-request.snapshot-nowhere: "ни на одном доступном узле нет снапшота {{.path}}"
+request.snapshot-nowhere: "ни на доступных узлах, ни на этой машине нет снапшота {{.path}}"
 request.rejoin: "rejoin принимает ровно один узел: участников заменяют по одному"
 request.restart: "для restart нужно указать узлы"
 request.rollback: "для `novatui rollback` нужно указать операцию. Список операций: `novatui runs`"

@@ -131,6 +131,8 @@ type OnNode struct {
 	Limit time.Duration
 	// MaxOutput limits the response, in bytes; 0 means remote.DefaultMaxOutput.
 	MaxOutput int
+	// Input is the agent's standard input, for what must not be on a command line.
+	Input []byte
 }
 
 // IsOwnTool reports whether path is the one reserved on the node for the agent acting as etcdutl.

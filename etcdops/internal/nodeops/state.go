@@ -63,11 +63,15 @@ const (
 	ProcedureReaddress Procedure = "readdress"
 	// ProcedureRelieve applies the safe fixes for a full disk or a wrong clock.
 	ProcedureRelieve Procedure = "relieve"
+	// ProcedurePostRestore restarts what still caches the data from before a restore, and smoke-tests Kubernetes.
+	ProcedurePostRestore Procedure = "postrestore"
 	// ProcedureBackup runs OpenShift's script to save a snapshot with the files of the control plane.
 	ProcedureBackup Procedure = "backup"
 	// ProcedureEncrypt and ProcedureDecrypt switch OpenShift's encryption at rest on and off.
 	ProcedureEncrypt Procedure = "encrypt"
 	ProcedureDecrypt Procedure = "decrypt"
+	// ProcedureRebuild sets up blank nodes from a full backup.
+	ProcedureRebuild Procedure = "rebuild"
 	// ProcedureRollback undoes a run of another procedure.
 	ProcedureRollback Procedure = "rollback"
 	// ProcedurePractice renames the data directories of a healthy cluster and runs it on a copy that a drill may break.

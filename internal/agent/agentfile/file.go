@@ -15,8 +15,8 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 )
 
-// compressionLevel is within 3% of the best level's size, in a tenth of its time.
-const compressionLevel = 5
+// compressionLevel is within 3% of the best level's size, and far faster.
+const compressionLevel = 6
 
 // File is an executable that can be uploaded to nodes. It is read only when a node needs it.
 type File struct {

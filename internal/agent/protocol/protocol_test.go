@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/encryption"
 	"github.com/novatui/novatui/internal/pinned"
 )
 
@@ -21,9 +22,11 @@ func FuzzRequestsSurviveEncoding(f *testing.F) {
 	f.Fuzz(func(t *testing.T, file, text string, number int64) {
 		file = "/" + file
 		target, list := Target{File: file, Root: text}, []string{text, "", file}
+		places := encryption.Places{Files: list, Snapshot: text, Dirs: list}
 		for _, want := range []Request{
 			&Ready{}, &Search{Copies{history.Places{Root: text, Data: list, Dirs: list, Users: list}}}, &Index{target}, &Inspect{Target: target},
 			&Select{Target: target, Selection: history.Selection{Prefixes: list, Suffixes: list, Contains: list}},
+			&Sample{Target: target}, &CheckKeys{File: file}, &FindKeys{Places: places}, &Decrypt{Places: places},
 			&Usage{File: file, Registry: text}, &Unpack{Stdin, history.Delivery{Dest: file, Max: number, SHA256: text}, number},
 		} {
 			args := Encode(want, Options{Version: Version, Timeout: time.Minute})

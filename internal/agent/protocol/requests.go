@@ -13,7 +13,7 @@ import (
 )
 
 func listRequests() []Request {
-	return []Request{&Ready{}, &Search{}, &Index{}, &Inspect{}, &Select{}, &Usage{}, &Unpack{}}
+	return []Request{&Ready{}, &Search{}, &Index{}, &Inspect{}, &Select{}, &Usage{}, &Unpack{}, &Sample{}, &CheckKeys{}, &FindKeys{}, &Decrypt{}}
 }
 
 // jsonResponse gives a request its response, an R in JSON.

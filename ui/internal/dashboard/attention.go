@@ -72,28 +72,32 @@ func (v Renderer) wrapMarked(mark theme.Mark, token theme.Token, m msg.Msg, w in
 	return lines
 }
 
-// FindNewestSnapshot returns the time of the newest usable snapshot on the nodes, or zero. A data directory is none.
+// FindNewestSnapshot returns the time of the newest usable snapshot that was seen, or zero. A data directory is none.
 func FindNewestSnapshot(f etcdops.Facts) time.Time {
-	var newest time.Time
-	for _, s := range f.Snapshots() {
-		if s.Usable() && s.Trusted() && (s.Kind == "" || s.Kind == history.Snapshot) && s.Time().After(newest) {
-			newest = s.Time()
-		}
-	}
-	return newest
+	taken, _ := locateNewestSnapshot(f)
+	return taken
 }
 
-// describeNewestSnapshot speaks only of the nodes: backups elsewhere are not seen.
+func locateNewestSnapshot(f etcdops.Facts) (taken time.Time, local bool) {
+	for _, s := range f.Snapshots() {
+		if s.Usable() && s.Trusted() && (s.Kind == "" || s.Kind == history.Snapshot) && s.Time().After(taken) {
+			taken, local = s.Time(), s.Node == etcdops.LocalNode
+		}
+	}
+	return taken, local
+}
+
+// describeNewestSnapshot says where the snapshot is, because backups elsewhere are not seen.
 func (v View) describeNewestSnapshot() (m msg.Msg, recent bool) {
-	newest := FindNewestSnapshot(v.Facts)
+	newest, local := locateNewestSnapshot(v.Facts)
 	age := v.Now.Sub(newest)
 	switch {
 	case newest.IsZero():
 		return msg.M("ui.dash.snapshot.none"), false
 	case age > maxSnapshotAge:
-		return msg.M("ui.dash.snapshot.old", "age", v.P.Age(age)), false
+		return msg.M("ui.dash.snapshot.old", "age", v.P.Age(age), "local", local), false
 	}
-	return msg.M("ui.dash.snapshot.recent", "age", v.P.Age(age)), true
+	return msg.M("ui.dash.snapshot.recent", "age", v.P.Age(age), "local", local), true
 }
 
 // listPassedChecks returns what was observed on every node and is fine.
@@ -108,7 +112,8 @@ func (v View) listPassedChecks() []msg.Msg {
 	}) {
 		passed = append(passed, msg.M("ui.dash.check.hashes", "age", v.P.Age(v.Now.Sub(v.Facts.CollectedAt))))
 	}
-	if onAll(func(n etcdops.NodeFacts) bool { return findExpiry(n).Sub(v.Now) >= etcdops.CertSoon }) {
+	kubernetesDue := slices.ContainsFunc(v.Verdict.Threats, func(m msg.Msg) bool { return m.ID == "threat.kube-certs" })
+	if !kubernetesDue && onAll(func(n etcdops.NodeFacts) bool { return findExpiry(n).Sub(v.Now) >= etcdops.CertSoon }) {
 		first := slices.MinFunc(nodes, func(a, b etcdops.NodeFacts) int { return findExpiry(a).Compare(findExpiry(b)) })
 		passed = append(passed, msg.M("ui.dash.check.certs", "d", v.P.Age(findExpiry(first).Sub(v.Now))))
 	}

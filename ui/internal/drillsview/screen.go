@@ -173,6 +173,9 @@ func (p *screen) buildLevel(level []int, w, h int) widget.Panel {
 func (p *screen) buildDetail(w int) widget.Panel {
 	t, words := p.s.T, p.scenarios[p.at].In(p.s.P.Lang())
 	lines := text.Wrap(text.Clean(words.Goal), w)
+	if s := p.scenarios[p.at]; len(s.Missing) > 0 {
+		lines = append(lines, renderText(p.s, theme.Warn, msg.M("task.unavailable", "name", s.Name, "programs", s.Missing), w)...)
+	}
 	lines = append(lines, "", t.S(theme.Dim, "$ ")+t.S(theme.Command, p.formatCommand()))
 	for _, line := range text.Wrap(p.s.P.T("ui.drills.in-lab", "cluster", p.s.Info.Name), w) {
 		lines = append(lines, t.S(theme.Dim, line))

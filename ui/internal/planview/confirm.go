@@ -31,7 +31,7 @@ func (v View) RenderConfirmation(w int) []string {
 		losses = v.wrap(theme.Good, msg.M("ui.plan.none"), w)
 	}
 	if v.Source.Path != "" {
-		source = text.Wrap(text.Clean(v.Source.Node+":"+v.Source.Path), w)
+		source = text.Wrap(v.formatSourceNode()+text.Clean(v.Source.Path), w)
 	}
 	if v.Plan.Kept.ID == keptByRestore {
 		downtime = v.wrap(theme.Warn, msg.M("ui.plan.downtime.cluster"), w)

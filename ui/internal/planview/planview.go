@@ -94,13 +94,21 @@ func (v View) renderTitle(w int) []string {
 	if v.Source.Path == "" {
 		return lines
 	}
-	node, facts := text.Clean(v.Source.Node)+":", v.describeSource()
+	node, facts := v.formatSourceNode(), v.describeSource()
 	pathWidth := w - text.Width(node+facts)
 	if beside := pathWidth - text.Width(title) - 2; beside >= minPathWidth && len(lines) == 1 {
 		return []string{lines[0] + "  " + node + text.End(text.Clean(v.Source.Path), beside) + facts}
 	}
 	// Names of snapshots differ at their end.
 	return append(lines, text.Cut(node+text.End(text.Clean(v.Source.Path), max(pathWidth, minPathWidth/2))+facts, w))
+}
+
+// formatSourceNode returns what precedes the source's path.
+func (v View) formatSourceNode() string {
+	if v.Source.Node == etcdops.LocalNode {
+		return v.P.T("local.machine") + ": "
+	}
+	return text.Clean(v.Source.Node) + ":"
 }
 
 // describeSource returns the result of the snapshot's checksum and its revision, each after a separator.

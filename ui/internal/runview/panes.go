@@ -83,6 +83,10 @@ func (v View) describeProgress(node Node, p progress) string {
 func (v View) renderFooter(i, w int) []string {
 	t, p, node := v.Theme, v.Printer, v.Nodes[i]
 	var lines []string
+	if percent, ok := readPercent(node.Note); ok {
+		figure := text.Right(text.Int(percent)+"%", len(" 100%"))
+		lines = append(lines, widget.Gauge(t, theme.Accent, percent, 100, w-len(figure))+figure)
+	}
 	if !node.Log.Pane(v.Raw).Following() {
 		lines = append(lines, t.S(theme.Warn, p.T("ui.execute.notfollowing")))
 	}

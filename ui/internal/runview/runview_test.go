@@ -9,6 +9,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows/engine"
@@ -100,6 +101,27 @@ func TestGridCells(t *testing.T) {
 	v.State.Steps["1/1"] = engine.StepState{Status: engine.StatusFailed}
 	v.State.Steps["1/2"] = engine.StepState{Status: engine.StatusNotDone}
 	checkShown(t, v.Render(198, 46), true, "? 2 Stage 2 ? unknown ✗ ·")
+}
+
+func TestUploadHasAProgressBar(t *testing.T) {
+	v := newView(3)
+	for _, percent := range []any{int64(40), 40.0} { // as noted, and as read from a journal
+		v.Nodes[0].Note = msg.M("engine.uploading", "done", 4, "total", 10, "percent", percent)
+		bar := ansi.Strip(widget.Gauge(v.Theme, theme.Accent, 1, 1, 5))
+		checkShown(t, v.Render(78, 20), true, bar, " 40% ")
+	}
+}
+
+func TestUploadIsAsFarAsTheSlowestNode(t *testing.T) {
+	note := func(node string, percent int64) engine.Event {
+		return engine.Event{Stage: "upload", Node: node, Text: msg.M("engine.uploading", "percent", percent)}
+	}
+	events := []engine.Event{note("a", 10), note("b", 30), note("a", 70), {}, {Stage: "prepare"}}
+	for n, want := range []int64{0, 10, 10, 30, 30, 0} {
+		if got, uploading := measureUpload(events[:n]); uploading != (want > 0) || uploading && got != want {
+			t.Errorf("after %d events: %d%%, %v; want %d%%", n, got, uploading, want)
+		}
+	}
 }
 
 func TestGridKeepsTheCurrentStep(t *testing.T) {

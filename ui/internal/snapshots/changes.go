@@ -88,7 +88,7 @@ func (p *screen) schedulePreview() tea.Cmd {
 func (p *screen) readPreview(reveal bool) (cmd tea.Cmd) {
 	f, id := p.changes.file, p.preview.id
 	p.resetPreview(id)
-	p.readJob, cmd = p.newJob(msg.Msg{}, func(ctx context.Context) apply {
+	p.readJob, cmd = newJob(p.s, msg.Msg{}, func(ctx context.Context) apply {
 		manifest, err := p.source.ReadObject(ctx, f, id, reveal)
 		return func() tea.Cmd {
 			p.preview = preview{serial: p.preview.serial, id: id, manifest: manifest, err: err, revealed: reveal}

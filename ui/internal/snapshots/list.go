@@ -1,6 +1,7 @@
 package snapshots
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -12,7 +13,6 @@ import (
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/launch"
 	"github.com/novatui/novatui/ui/keys"
-	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/screens"
 	"github.com/novatui/novatui/ui/theme"
 )
@@ -49,6 +49,9 @@ func (p *screen) listSnapshotKeys() keys.Map {
 			bindings = append(bindings, keys.Binding{Action: keys.Rehearse, Help: "ui.snapshots.key.rehearse", Foot: true})
 		}
 	}
+	if _, can := p.s.Back.(snapshotview.Files); can {
+		bindings = append(bindings, keys.Binding{Action: keys.File, Help: "ui.picker.offer", Foot: !selected})
+	}
 	return append(bindings, keys.Map{
 		{Action: keys.Evidence, Help: "ui.key.details", Foot: selected}, {Action: keys.Again, Help: "ui.snapshots.key.refresh", Foot: true},
 		{Action: keys.Copy, Help: "ui.snapshots.key.copy"}, {Action: keys.Back, Help: "ui.key.back", Foot: true},
@@ -62,6 +65,8 @@ func (p *screen) pressOnList(a keys.Action) tea.Cmd {
 		p.s.Pop()
 	case a == keys.Evidence:
 		p.s.Open(p.newSheet(msg.M("ui.snapshots.title.details"), slices.Concat(p.describeSelected(), p.describeSearch(), p.listCommands())))
+	case a == keys.File:
+		return p.s.PickFile()
 	case a == keys.Again && !selected:
 		return p.loadList(snapshotview.File{})
 	case !selected:
@@ -142,13 +147,9 @@ func (p *screen) verifySnapshot(snap snapshotview.Snapshot) tea.Cmd {
 	})
 }
 
-// planRestore opens the review of a restore. A local file has to be copied to a node first.
+// planRestore opens the review of a restore.
 func (p *screen) planRestore(f snapshotview.File) tea.Cmd {
-	if f.Node == "" {
-		p.s.Open(p.offerPut(f))
-		return nil
-	}
-	request := backend.PlanRequest{Procedure: etcdops.ProcedureRestore, Snapshot: f.Path, SnapshotNode: f.Node}
+	request := backend.PlanRequest{Procedure: etcdops.ProcedureRestore, Snapshot: f.Path, SnapshotNode: cmp.Or(f.Node, etcdops.LocalNode)}
 	return p.startJob(msg.M("ui.snapshots.busy.plan"), func(ctx context.Context) apply {
 		plan, err := p.s.Back.Plan(ctx, request)
 		return func() tea.Cmd {
@@ -163,31 +164,8 @@ func (p *screen) planRestore(f snapshotview.File) tea.Cmd {
 	})
 }
 
-// offerPut returns the offer to copy a local file to a node, or the command where the backend cannot run it.
-func (p *screen) offerPut(f snapshotview.File) overlay.Overlay {
-	title, node := msg.M("ui.snapshots.title.put"), p.chooseNode()
-	put := block{text: msg.M("ui.snapshots.put"), command: p.source.FormatCommand("snapshot", "put", f.Path, node), copied: true}
-	if _, can := p.s.Back.(launch.Source); !can {
-		return p.newSheet(title, []block{put, {text: msg.M("ui.snapshots.put-then")}})
-	}
-	return overlay.NewMenu(p.s.Kit, title, msg.Msg{}, []overlay.Item{
-		{Label: msg.M("ui.snapshots.put-now", "node", node), Note: msg.M("ui.snapshots.put-note"), Do: func() tea.Cmd { return launch.Run(put.command) }},
-		{Label: msg.M("ui.key.back")},
-	}).Show(func(w int) []string { return p.renderBlocks([]block{put}, w) })
-}
-
 func (p *screen) formatRestoreCommand(f snapshotview.File) string {
-	return p.source.FormatCommand("plan", "restore", "--snapshot", f.Name())
-}
-
-// chooseNode returns a node to copy a snapshot to, a reachable one if there is any.
-func (p *screen) chooseNode() string {
-	for _, n := range p.s.Facts.Nodes {
-		if n.Reachable {
-			return n.Node
-		}
-	}
-	return append(p.s.NodeNames(), "NODE")[0]
+	return p.source.FormatCommand("plan", "restore", "--snapshot", cmp.Or(f.Node, etcdops.LocalNode)+":"+f.Path)
 }
 
 // listCommands returns the commands that do what the keys of the list do.
@@ -195,10 +173,7 @@ func (p *screen) listCommands() []block {
 	commands := []string{p.formatCommand(), p.source.FormatCommand("snapshot", "save")}
 	if snap, ok := p.findSelected(); ok {
 		f := p.chooseFile(snap)
-		commands = append(commands, p.source.FormatCommand("snapshot", "verify", f.Name()), p.formatDiffCommand(f))
-		if f.Node != "" {
-			commands = append(commands, p.formatRestoreCommand(f))
-		}
+		commands = append(commands, p.source.FormatCommand("snapshot", "verify", f.Name()), p.formatDiffCommand(f), p.formatRestoreCommand(f))
 	}
 	return describeCommands(commands...)
 }

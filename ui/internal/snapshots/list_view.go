@@ -267,7 +267,7 @@ func (p *screen) describeSearch() []block {
 func (p *screen) renderDetails(w, h int) []string {
 	panel := widget.Panel{
 		Title: p.s.P.T("ui.snapshots.title.details"),
-		Lines: p.renderBlocks(append(p.describeSelected(), p.describeSearch()...), w-widget.PanelFrame),
+		Lines: renderBlocks(p.s.Kit, append(p.describeSelected(), p.describeSearch()...), w-widget.PanelFrame),
 	}
 	if len(panel.Lines) > h-2 {
 		panel.Note = p.s.T.S(theme.Accent, p.s.P.T("ui.snapshots.more"))

@@ -89,10 +89,10 @@ type jobDone struct {
 	apply apply
 }
 
-func (p *screen) newJob(label msg.Msg, work func(context.Context) apply) (*job, tea.Cmd) {
+func newJob(s *screens.Session, label msg.Msg, work func(context.Context) apply) (*job, tea.Cmd) {
 	cancelled, cancel := context.WithCancel(context.Background())
-	j := &job{label: label, started: p.s.Now(), cancel: cancel}
-	return j, p.s.Do(func(wizard context.Context) tea.Msg {
+	j := &job{label: label, started: s.Now(), cancel: cancel}
+	return j, s.Do(func(wizard context.Context) tea.Msg {
 		defer cancel()
 		defer context.AfterFunc(wizard, cancel)()
 		return jobDone{j, work(cancelled)}
@@ -101,7 +101,7 @@ func (p *screen) newJob(label msg.Msg, work func(context.Context) apply) (*job, 
 
 // startJob runs work with a busy line. Until it ends or is cancelled, no key starts another.
 func (p *screen) startJob(label msg.Msg, work func(context.Context) apply) (cmd tea.Cmd) {
-	p.job, cmd = p.newJob(label, work)
+	p.job, cmd = newJob(p.s, label, work)
 	return cmd
 }
 
@@ -188,7 +188,7 @@ func (p *screen) Keys() keys.Map {
 }
 
 func (p *screen) Press(press keys.Press) tea.Cmd {
-	if _, moves := p.moveCursor(press.Action, 0, 1); moves {
+	if _, moves := moveCursor(press.Action, 0, 1, p.page); moves {
 		return p.move(press.Action)
 	}
 	switch {
@@ -214,20 +214,20 @@ func (p *screen) Press(press keys.Press) tea.Cmd {
 func (p *screen) move(a keys.Action) tea.Cmd {
 	switch p.focus {
 	case listPane:
-		p.at, _ = p.moveCursor(a, p.at, len(p.listing.Snapshots))
+		p.at, _ = moveCursor(a, p.at, len(p.listing.Snapshots), p.page)
 	case changesPane:
-		p.changes.at, _ = p.moveCursor(a, p.changes.at, len(p.changes.rows))
+		p.changes.at, _ = moveCursor(a, p.changes.at, len(p.changes.rows), p.page)
 		return p.schedulePreview()
 	case yamlPane:
-		p.preview.top, _ = p.moveCursor(a, p.preview.top, len(p.preview.lines))
+		p.preview.top, _ = moveCursor(a, p.preview.top, len(p.preview.lines), p.page)
 	}
 	return nil
 }
 
 // moveCursor returns the position among n rows after an action, and whether that is a movement.
-func (p *screen) moveCursor(a keys.Action, at, n int) (int, bool) {
+func moveCursor(a keys.Action, at, n, page int) (int, bool) {
 	step, moves := map[keys.Action]int{
-		keys.Up: -1, keys.Down: 1, keys.PageUp: -max(1, p.page), keys.PageDown: max(1, p.page), keys.Home: -n, keys.End: n,
+		keys.Up: -1, keys.Down: 1, keys.PageUp: -max(1, page), keys.PageDown: max(1, page), keys.Home: -n, keys.End: n,
 	}[a]
 	return max(0, min(at+step, n-1)), moves
 }

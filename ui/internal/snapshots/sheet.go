@@ -27,7 +27,7 @@ type block struct {
 
 // newSheet returns a viewer of blocks. It has no border, so that its commands can be selected and pasted.
 func (p *screen) newSheet(title msg.Msg, blocks []block) overlay.Overlay {
-	viewer := overlay.NewViewer(p.s.Kit, title, func(w int) []string { return p.renderBlocks(blocks, w) })
+	viewer := overlay.NewViewer(p.s.Kit, title, func(w int) []string { return renderBlocks(p.s.Kit, blocks, w) })
 	viewer.Wide = true
 	var commands []string
 	for _, b := range blocks {
@@ -41,7 +41,7 @@ func (p *screen) newSheet(title msg.Msg, blocks []block) overlay.Overlay {
 	return viewer
 }
 
-func (p *screen) renderBlocks(blocks []block, w int) []string {
+func renderBlocks(kit overlay.Kit, blocks []block, w int) []string {
 	var lines []string
 	for _, b := range blocks {
 		first, next := "", ""
@@ -49,12 +49,12 @@ func (p *screen) renderBlocks(blocks []block, w int) []string {
 			first, next = "- ", "  "
 		}
 		if !b.text.Zero() || b.command == "" {
-			for _, line := range text.Wrap(p.s.P.Whole(b.text), max(1, w-len(first))) {
-				lines, first = append(lines, first+p.s.T.S(b.token, line)), next
+			for _, line := range text.Wrap(kit.P.Whole(b.text), max(1, w-len(first))) {
+				lines, first = append(lines, first+kit.T.S(b.token, line)), next
 			}
 		}
 		for _, line := range wrapCommand(text.Clean(b.command), w) {
-			lines = append(lines, zone.Target{Kind: zone.Command}.Mark(p.s.T.S(theme.Command, line)))
+			lines = append(lines, zone.Target{Kind: zone.Command}.Mark(kit.T.S(theme.Command, line)))
 		}
 	}
 	return lines

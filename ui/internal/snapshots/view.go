@@ -165,11 +165,11 @@ func (p *screen) renderYAML(w, h int) []string {
 	panel := widget.Panel{Title: text.Clean(v.id.String()), Focused: p.focus == yamlPane}
 	switch {
 	case v.id == objects.Object{}:
-		panel.Title, panel.Lines = "YAML", p.renderBlocks([]block{{token: theme.Dim, text: msg.M("ui.snapshots.yaml.none")}}, inner)
+		panel.Title, panel.Lines = "YAML", renderBlocks(p.s.Kit, []block{{token: theme.Dim, text: msg.M("ui.snapshots.yaml.none")}}, inner)
 	case v.added:
-		panel.Lines = p.renderBlocks([]block{{token: theme.Dim, text: msg.M("ui.snapshots.yaml.added")}}, inner)
+		panel.Lines = renderBlocks(p.s.Kit, []block{{token: theme.Dim, text: msg.M("ui.snapshots.yaml.added")}}, inner)
 	case v.err != nil:
-		panel.Lines = p.renderBlocks(describeError(v.err), inner)
+		panel.Lines = renderBlocks(p.s.Kit, describeError(v.err), inner)
 	case v.manifest.YAML == "":
 		panel.Lines = []string{t.Status(theme.Busy, theme.Accent, p.s.P.T("ui.snapshots.busy.read"))}
 	default:

@@ -6,6 +6,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/query"
 )
 
@@ -33,9 +34,10 @@ func RequireValidCerts(nodes []string) Rule {
 }
 
 // RequireCertsDue blocks where there is nothing to renew. A certificate that is valid for long needs no new one.
-func RequireCertsDue(nodes []string) Rule {
+// kubernetes is the number of due certificates of Kubernetes, which the facts of a running plan do not list.
+func RequireCertsDue(nodes []string, kubernetes int) Rule {
 	return Rule{ID: "certs-due", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) Result {
-		if n := len(query.Renewals(f, nodes)); n > 0 {
+		if n := len(query.Renewals(f, nodes)) + kubernetes; n > 0 {
 			return Pass(msg.M("guard.certs-due.pass", "n", n))
 		}
 		var first time.Time
@@ -99,6 +101,21 @@ func RequireSharedCA(nodes []string) Rule {
 			}
 		}
 		return Pass(msg.M("guard.one-authority.pass"))
+	}}
+}
+
+// RequireKubernetesRenewable blocks with the refusal of planecheck.PlanRenewal, if there is one. Where etcd's own
+// certificates are due and their CAs valid, the phrase lets a run renew those alone: that puts no data at stake, and
+// brings etcd back while the CA's owner is being asked.
+func RequireKubernetesRenewable(nodes []string, refusal msg.Msg) Rule {
+	return Rule{ID: "kube-certs", Evaluate: func(f etcdops.Facts, v etcdops.Verdict) Result {
+		switch {
+		case refusal.Zero():
+			return Pass(msg.M("guard.kube-certs.pass"))
+		case len(query.Renewals(f, nodes)) > 0 && RequireValidCA(nodes).Evaluate(f, v).Status != engine.Block:
+			return BlockOverridable(msg.M("guard.kube-certs.etcd-only", "why", refusal))
+		}
+		return Block(refusal)
 	}}
 }
 

@@ -40,7 +40,7 @@ var (
 	passes  = guardtest.Expect[cluster](engine.Pass, false)
 
 	table = slices.Concat(membershipRows, restartRows, hostRows, reliefRows, identityRows, addressRows, certRows, defragRows,
-		joinRows, goneRows, snapshotRows, restoreRows, openShiftRows)
+		joinRows, goneRows, snapshotRows, restoreRows, postRestoreRows, openShiftRows)
 )
 
 func TestGuards(t *testing.T) {
@@ -77,7 +77,7 @@ func TestRefusalsQuoteTheRightValue(t *testing.T) {
 		rule   guard.Rule
 		change func(*cluster)
 	}{
-		"2027-05-02": {guard.RequireCertsDue(targets), func(c *cluster) {
+		"2027-05-02": {guard.RequireCertsDue(targets, 0), func(c *cluster) {
 			guardtest.AddCerts(&c.Facts, c.CollectedAt.Add(365*day))
 			c.node().Certs[1].NotAfter = c.CollectedAt.Add(180 * day)
 			c.node().Certs = append(c.node().Certs, etcdops.CertFacts{Key: "unread.pem"})

@@ -17,14 +17,8 @@ import (
 func RequireIdentity(planned etcdops.Facts, nodes []string, newData bool, addressSettings func(node string) []string) Rule {
 	return Rule{ID: "identity", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) Result {
 		for _, n := range query.Nodes(f, nodes) {
-			if !n.Reachable {
-				return Block(msg.M("guard.identity.unseen", "node", n.Node, "why", n.WhyNot()))
-			}
-			if then := query.Node(planned, n.Node).Host.MachineID; then != "" && n.Host.MachineID != then {
-				return Block(msg.M("guard.identity.machine", "node", n.Node)).WithFact("machine-id=%s was=%s", n.Host.MachineID, then)
-			}
-			if other := findSameMachine(f, n); other != "" {
-				return Block(msg.M("guard.identity.twice", "node", n.Node, "other", other)).WithFact("machine id %s", n.Host.MachineID)
+			if r, wrong := compareMachine(planned, f, n); wrong {
+				return r
 			}
 			if r, wrong := compareEnv(f, n, newData); wrong {
 				return r
@@ -40,6 +34,31 @@ func RequireIdentity(planned etcdops.Facts, nodes []string, newData bool, addres
 		}
 		return Pass(msg.M("guard.identity.pass"))
 	}}
+}
+
+// RequireSameMachine is RequireIdentity for nodes that have no config of etcd yet.
+func RequireSameMachine(planned etcdops.Facts, nodes []string) Rule {
+	return Rule{ID: "same-machine", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) Result {
+		for _, n := range query.Nodes(f, nodes) {
+			if r, wrong := compareMachine(planned, f, n); wrong {
+				return r
+			}
+		}
+		return Pass(msg.M("guard.same-machine.pass"))
+	}}
+}
+
+func compareMachine(planned, f etcdops.Facts, n etcdops.NodeFacts) (Result, bool) {
+	if !n.Reachable {
+		return Block(msg.M("guard.identity.unseen", "node", n.Node, "why", n.WhyNot())), true
+	}
+	if then := query.Node(planned, n.Node).Host.MachineID; then != "" && n.Host.MachineID != then {
+		return Block(msg.M("guard.identity.machine", "node", n.Node)).WithFact("machine-id=%s was=%s", n.Host.MachineID, then), true
+	}
+	if other := findSameMachine(f, n); other != "" {
+		return Block(msg.M("guard.identity.twice", "node", n.Node, "other", other)).WithFact("machine id %s", n.Host.MachineID), true
+	}
+	return Result{}, false
 }
 
 // findSameMachine finds another node with the same boot id: one machine under two names. (Machine ids alone are

@@ -24,6 +24,14 @@ func swapNames(c *cluster) {
 
 var identityRows = []testRow{
 	{
+		Func: "RequireSameMachine", ID: "same-machine",
+		Rule: func(*cluster) guard.Rule { return guard.RequireSameMachine(newCluster().Facts, targets) },
+		Cases: []testCase{
+			refuses("reinstalled again", "identity.machine", func(c *cluster) { c.node().Host.MachineID = "other" }),
+			passes("no config", "same-machine.pass", func(c *cluster) { c.node().Env.Exists = false }),
+		},
+	},
+	{
 		Func: "RequireIdentity", ID: "identity",
 		Rule: func(c *cluster) guard.Rule { return requireIdentity(c) },
 		Cases: []testCase{
@@ -212,7 +220,7 @@ var certRows = []testRow{
 	{
 		Func: "RequireCertsDue", ID: "certs-due",
 		Setup: addDueCerts,
-		Rule:  func(*cluster) guard.Rule { return guard.RequireCertsDue(targets) },
+		Rule:  func(*cluster) guard.Rule { return guard.RequireCertsDue(targets, 0) },
 		Cases: []testCase{
 			refuses("none read", "certs-due.unread", func(c *cluster) { c.node().Certs = nil }),
 			refuses("only those of the CA", "certs-due.unread", func(c *cluster) { c.node().Certs = c.node().Certs[3:] }),
@@ -238,6 +246,24 @@ var certRows = []testRow{
 			refuses("another CA", "one-authority.block", func(c *cluster) { c.trustKeys("other") }),
 			passes("CA file unread", "one-authority.pass", func(c *cluster) { c.trustKeys() }),
 			passes("no CA key", "one-authority.pass", func(c *cluster) { c.Nodes[0].Authorities = nil }),
+		},
+	},
+	{
+		Func: "RequireKubernetesRenewable", ID: "kube-certs",
+		Rule: func(c *cluster) guard.Rule {
+			return guard.RequireKubernetesRenewable(targets, c.verdict.Second) // a case puts the refusal there
+		},
+		Cases: []testCase{
+			refuses("nothing else is due", "kubecerts.no-kubeadm", func(c *cluster) { c.verdict.Second = msg.M("kubecerts.no-kubeadm", "node", target) }),
+			refuses("an override would not help", "kubecerts.no-kubeadm", func(c *cluster) {
+				addDueCerts(c)
+				c.endCA(-day)
+				c.verdict.Second = msg.M("kubecerts.no-kubeadm", "node", target)
+			}),
+			asks("etcd's are due", "kube-certs.etcd-only", func(c *cluster) {
+				addDueCerts(c)
+				c.verdict.Second = msg.M("kubecerts.no-kubeadm", "node", target)
+			}),
 		},
 	},
 	{

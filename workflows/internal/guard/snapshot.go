@@ -8,8 +8,6 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/query"
 )
 
@@ -20,9 +18,12 @@ func RequireTrustedSnapshot(snapshots []etcdops.Snapshot) Rule {
 	return Rule{ID: "snapshot-trusted", Evaluate: func(etcdops.Facts, etcdops.Verdict) Result {
 		for _, s := range snapshots {
 			if s.Doubt.Reason != "" {
-				return BlockOverridable(msg.M("guard.snapshot-trusted.block", "node", s.Node, "path", s.Path, "why", s.Doubt.Message())).
+				return BlockOverridable(msg.M("guard.snapshot-trusted.block", "node", etcdops.DescribeNode(s.Node), "path", s.Path, "why", s.Doubt.Message())).
 					WithFact("%s %s %s", s.Doubt.Reason, s.Doubt.Path, s.Doubt.Who)
 			}
+		}
+		if len(snapshots) > 0 && snapshots[0].Node == etcdops.LocalNode {
+			return Pass(msg.M("guard.snapshot-trusted.local"))
 		}
 		return Pass(msg.M("guard.snapshot-trusted.pass"))
 	}}
@@ -166,48 +167,4 @@ func findNewestSnapshots(f etcdops.Facts) []etcdops.Snapshot {
 		}
 	}
 	return newest
-}
-
-// RequireEncryptionKeys blocks where an API server lacks a key of the restored data. What API servers have encrypted
-// nobody reads without the key of that time. It is looked for by its name, which stands before each object. Where
-// the data or a configuration could not be read the operator has to know.
-func RequireEncryptionKeys(data func(etcdops.Facts) (etcdops.Copy, bool)) Rule {
-	return Rule{ID: "encryption-keys", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) Result {
-		servers := slices.DeleteFunc(slices.Clone(f.Nodes), func(n etcdops.NodeFacts) bool {
-			return n.APIServer == "" && len(n.APIEtcd) == 0 && !n.Readyz.Asked
-		})
-		c, known := data(f)
-		switch {
-		case known && c.Condition == history.Whole && len(c.Sealed) == 0 && c.Kind != history.Member:
-			return Pass(msg.M("guard.encryption-keys.open"))
-		case f.Config.Readyz == "" && len(servers) == 0:
-			return Pass(msg.M("guard.encryption-keys.none"))
-		case len(c.Sealed) == 0:
-			return Warn(msg.M("guard.encryption-keys.warn"))
-		}
-		said := Pass(msg.M("guard.encryption-keys.there", "keys", listKeyNames(c.Sealed)))
-		for _, n := range servers {
-			for _, k := range c.Sealed {
-				args := []any{"key", k.Key, "n", k.Objects, "node", n.Node, "path", n.KeyFile}
-				switch {
-				case slices.Contains(n.KeyNames, k.Key):
-				case len(n.KeyNames) > 0:
-					return BlockOverridable(msg.M("guard.encryption-keys.missing", args...)).WithFact("%s: %v", n.KeyFile, n.KeyNames)
-				case n.KeyFile == "" && len(n.APIEtcd) > 0: // its other arguments were read
-					return BlockOverridable(msg.M("guard.encryption-keys.unset", args...))
-				case said.Status == engine.Pass:
-					said = Warn(msg.M("guard.encryption-keys.unread", args...))
-				}
-			}
-		}
-		return said
-	}}
-}
-
-func listKeyNames(sealed []history.Sealed) []string {
-	names := make([]string, len(sealed))
-	for i, k := range sealed {
-		names[i] = k.Key
-	}
-	return names
 }

@@ -4,6 +4,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/encryption"
 	"github.com/novatui/novatui/workflows/internal/guard"
 )
 
@@ -114,19 +115,24 @@ var snapshotRows = []testRow{
 	},
 	{
 		Func: "RequireEncryptionKeys", ID: "encryption-keys",
-		Setup: encrypt,
+		Setup: func(c *cluster) { encrypt(c); c.Copies.List[0].Sealed = nil },
 		Rule:  func(*cluster) guard.Rule { return guard.RequireEncryptionKeys(findReference) },
 		Cases: []testCase{
-			asks("key dropped", "encryption-keys.missing", func(c *cluster) { c.node().KeyNames = []string{"june"} }),
-			asks("no configuration", "encryption-keys.unset", func(c *cluster) { c.node().KeyFile, c.node().KeyNames = "", nil }),
-			warns("configuration unreadable", "encryption-keys.unread", func(c *cluster) { c.node().KeyNames = nil }),
-			warns("arguments unread", "encryption-keys.unread", func(c *cluster) { c.Nodes[0].APIServer = etcdops.APIServerPod }),
-			warns("an API server that only responds", "encryption-keys.unread", func(c *cluster) { c.Nodes[0].Readyz.Asked = true }),
+			warns("only the names match", "encryption-keys.names-only", encrypt),
+			asks("key dropped", "encryption-keys.missing", func(c *cluster) { encrypt(c); c.node().KeyNames = []string{"june"} }),
+			asks("key dropped, and no agent", "encryption-keys.missing", func(c *cluster) {
+				encrypt(c)
+				c.node().KeyNames, c.Encryption.Nodes = []string{"june"}, []encryption.Result{{Location: encryption.Location{Node: target}, Error: "noexec"}}
+			}),
+			asks("no configuration", "encryption-keys.unset", func(c *cluster) { encrypt(c); c.node().KeyFile, c.node().KeyNames = "", nil }),
+			warns("configuration unreadable", "encryption-keys.unread", func(c *cluster) { encrypt(c); c.node().KeyNames = nil }),
+			warns("arguments unread", "encryption-keys.unread", func(c *cluster) { encrypt(c); c.Nodes[0].APIServer = etcdops.APIServerPod }),
+			warns("an API server that only responds", "encryption-keys.unread", func(c *cluster) { encrypt(c); c.Nodes[0].Readyz.Asked = true }),
 			warns("data unread", "encryption-keys.warn", func(c *cluster) { c.Copies.List = nil }),
-			warns("data damaged", "encryption-keys.warn", func(c *cluster) { c.Copies.List[0].Sealed, c.Copies.List[0].Condition = nil, history.Damaged }),
-			warns("a running member's data", "encryption-keys.warn", func(c *cluster) { c.Copies.List[0].Sealed, c.Copies.List[0].Kind = nil, history.Member }),
-			passes("not encrypted", "encryption-keys.open", func(c *cluster) { c.Copies.List[0].Sealed = nil }),
-			passes("no API server", "encryption-keys.none", func(c *cluster) { c.node().APIEtcd = nil }),
+			warns("data damaged", "encryption-keys.warn", func(c *cluster) { c.Copies.List[0].Condition = history.Damaged }),
+			warns("a running member's data", "encryption-keys.warn", func(c *cluster) { c.Copies.List[0].Kind = history.Member }),
+			passes("no API server", "encryption-keys.none", func(c *cluster) { c.Copies.List, c.node().APIEtcd = nil, nil }),
+			warns("encrypted, and the API servers are elsewhere", "encryption-keys.no-servers", func(c *cluster) { encrypt(c); c.node().APIEtcd = nil }),
 			warns("API servers known from the cluster file only", "encryption-keys.warn", func(c *cluster) { c.Copies.List, c.node().APIEtcd, c.Config.Readyz = nil, nil, "true" }),
 		},
 	},

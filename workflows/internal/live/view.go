@@ -46,6 +46,7 @@ func NewView(source Source, f etcdops.Facts, v etcdops.Verdict) *View {
 func (lv *View) Set(f etcdops.Facts, v etcdops.Verdict) {
 	lv.mu.Lock()
 	defer lv.mu.Unlock()
+	f.Encryption = lv.facts.Encryption // it is checked when a plan is made, and no probe repeats that
 	lv.facts, lv.verdict = f, v
 }
 

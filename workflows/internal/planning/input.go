@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/fullbackup"
 	"github.com/novatui/novatui/workflows/internal/guard"
 	"github.com/novatui/novatui/workflows/internal/query"
 )
@@ -23,6 +24,8 @@ type Input struct {
 	Request   Request
 	// Undone is the run that a rollback takes back, and nil in every other plan.
 	Undone *UndoneRun
+	// Rebuild is nil unless blank nodes get the files of a full backup. Facts has those nodes with their files then.
+	Rebuild *fullbackup.Rebuild
 	// Stored is what NewInput was given.
 	Stored Stored
 }
@@ -30,7 +33,10 @@ type Input struct {
 // NewInput returns the input for a request on stored facts.
 func NewInput(s Stored, r Request) *Input {
 	if u := s.Undone; u != nil {
-		return &Input{Facts: u.Facts, Verdict: u.Verdict, Request: r, Undone: (*UndoneRun)(u), Stored: s}
+		return &Input{Facts: u.Facts, Verdict: u.Verdict, Request: r, Undone: (*UndoneRun)(u), Rebuild: u.Rebuild, Stored: s}
+	}
+	if s.Rebuild != nil {
+		return &Input{Facts: s.Rebuild.Assume(s.Facts), Verdict: s.Verdict, Snapshots: s.Snapshots, Request: r, Rebuild: s.Rebuild, Stored: s}
 	}
 	return &Input{Facts: s.Facts, Verdict: s.Verdict, Snapshots: s.Snapshots, Request: r, Stored: s}
 }
@@ -137,6 +143,8 @@ func (in *Input) Operated() bool { return in.Facts.Platform().Traits().Operated 
 // Targets returns the nodes whose members the run works on.
 func (in *Input) Targets() []string {
 	switch {
+	case in.Rebuild != nil:
+		return in.Rebuild.Nodes()
 	case in.Replaces():
 		return SeedNodes(in.Facts, in.Gone())
 	case in.Request.Procedure == etcdops.ProcedureDefrag:
@@ -164,6 +172,9 @@ func (in *Input) ExpectedHealthy(repaired []string) []string {
 
 // RequireIdentity binds guard.RequireIdentity to the plan.
 func (in *Input) RequireIdentity(nodes []string) guard.Rule {
+	if in.Rebuild != nil {
+		return guard.RequireSameMachine(in.Facts, nodes)
+	}
 	return guard.RequireIdentity(in.Facts, nodes, in.getsNewData(), in.AddressSettings)
 }
 
@@ -201,7 +212,7 @@ func (in *Input) FilterAPINodes(nodes []string) []string {
 func (in *Input) APIsToStop() []string {
 	nodes := in.FilterAPINodes(in.Targets())
 	switch {
-	case in.Replaces():
+	case in.Replaces(), in.Rebuild != nil:
 		return nodes
 	case in.Request.Procedure == etcdops.ProcedureReaddress:
 		return nodes // its own settings name the old address too
@@ -224,7 +235,7 @@ func (in *Input) WatchersToStop() []string {
 	if in.Undone != nil {
 		p = in.Undone.Request.Procedure
 	}
-	if Replaces(p) {
+	if Replaces(p) || in.Rebuild != nil {
 		return etcdops.Watchers()
 	}
 	return nil

@@ -5,6 +5,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/fullbackup"
 	"github.com/novatui/novatui/workflows/internal/query"
 )
 
@@ -28,6 +29,8 @@ type Request struct {
 	Bump int64 `json:"bump,omitempty"`
 	// Cipher is "aescbc" or "aesgcm", for an encryption; empty: the first.
 	Cipher string `json:"cipher,omitempty"`
+	// DeleteNodes are the Node objects that a postrestore deletes, by their names in Kubernetes.
+	DeleteNodes []string `json:"delete_nodes,omitempty"`
 	// Overrides are phrases typed for overridable blocks, by guard ID.
 	Overrides map[string]string `json:"overrides,omitempty"`
 }
@@ -44,6 +47,8 @@ type Stored struct {
 	Facts     etcdops.Facts      `json:"facts"`
 	Verdict   etcdops.Verdict    `json:"verdict"`
 	Snapshots []etcdops.Snapshot `json:"snapshots,omitempty"`
+	// Rebuild is the full backup that blank nodes get, and what they were like.
+	Rebuild *fullbackup.Rebuild `json:"rebuild,omitempty"`
 	// Undone is the run that a rollback takes back.
 	Undone *Undone `json:"undone,omitempty"`
 }
@@ -58,7 +63,8 @@ func (r Request) goneNodes() []string {
 
 // Replaces reports whether a procedure bootstraps a new cluster in the place of the old one.
 func Replaces(name etcdops.Procedure) bool {
-	return name == etcdops.ProcedureRestore || name == etcdops.ProcedureSalvage || name == etcdops.ProcedurePractice
+	return name == etcdops.ProcedureRestore || name == etcdops.ProcedureSalvage || name == etcdops.ProcedurePractice ||
+		name == etcdops.ProcedureRebuild
 }
 
 // RestoreHosts returns the nodes on which a restore bootstraps the new cluster: all but the machines that have no etcd
@@ -85,6 +91,8 @@ type Undone struct {
 	Title   msg.Msg         `json:"title"`
 	Facts   etcdops.Facts   `json:"facts"`
 	Verdict etcdops.Verdict `json:"verdict"`
+	// Rebuild is that of the run. Facts has its nodes with their files then.
+	Rebuild *fullbackup.Rebuild `json:"rebuild,omitempty"`
 	// Begun are the changing steps whose action was begun, whatever is known of
 	// its end: the steps that take them back ask reality first.
 	Begun []string `json:"begun"`

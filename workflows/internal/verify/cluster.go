@@ -26,7 +26,7 @@ func Cluster(in *planning.Input, f etcdops.Facts, v etcdops.Verdict, expected []
 	if len(expected) > 1 { // one member has nobody to be compared with
 		proofs = slices.Insert(proofs, 3, verifyHash(f, expected))
 	}
-	if in.Request.Procedure == etcdops.ProcedureRenew {
+	if in.Request.Procedure == etcdops.ProcedureRenew && len(query.Renewals(in.Facts, in.Request.Nodes)) > 0 {
 		proofs = append(proofs, verifyCerts(in, f))
 	}
 	if in.Request.Procedure == etcdops.ProcedureRemove {

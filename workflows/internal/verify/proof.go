@@ -96,15 +96,20 @@ const proofSlot = "proof."
 // Record writes the proofs to the journal of the run.
 func Record(x *engine.Exec, proofs []Proof) error {
 	for i, p := range proofs {
-		b, err := json.Marshal(p)
-		if err != nil {
-			return fmt.Errorf("keeping a proof: %w", err)
-		}
-		if err := x.Set(fmt.Sprintf("%s%02d", proofSlot, i), string(b)); err != nil {
+		if err := RecordAs(x, fmt.Sprintf("%02d", i), p); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// RecordAs writes one proof under a name, which sets its place: names that begin with a letter follow those of Record.
+func RecordAs(x *engine.Exec, name string, p Proof) error {
+	b, err := json.Marshal(p)
+	if err != nil {
+		return fmt.Errorf("keeping a proof: %w", err)
+	}
+	return x.Set(proofSlot+name, string(b))
 }
 
 // Read reads the proofs of a run from the values in its journal, in order.

@@ -1,0 +1,50 @@
+package main
+
+import (
+	"context"
+	"errors"
+
+	"github.com/spf13/cobra"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/keyring"
+	"github.com/novatui/novatui/internal/output"
+	"github.com/novatui/novatui/inventory"
+	"github.com/novatui/novatui/session"
+)
+
+const encryptionConfigFlag = "encryption-config"
+
+// offerEncryptionConfig adds the flag that withKeys reads.
+func offerEncryptionConfig(cmd *cobra.Command) *cobra.Command {
+	cmd.Flags().String(encryptionConfigFlag, "", "help.flag.encryption-config")
+	return cmd
+}
+
+// withKeys is withCopies for a command that decrypts.
+func (p *program) withKeys(cmd *cobra.Command, names []string, use func(*keyring.Keyring, []session.Source) error) error {
+	keys := &keyring.Keyring{
+		Connect: p.connectForKeys,
+		Warn:    func(m msg.Msg) { p.say("%s", output.WrapSentence(p.msgs().S(m), "")) },
+	}
+	defer keys.Close()
+	if flag := cmd.Flag(encryptionConfigFlag); flag.Changed {
+		if err := keys.AddFile(cmd.Context(), flag.Value.String()); err != nil {
+			return err
+		}
+	}
+	return p.withCopies(cmd.Context(), names, func(s *session.Session, from []session.Source) error {
+		keys.Session = s
+		return use(keys, from)
+	})
+}
+
+// connectForKeys opens the cluster for a command on local files, which works without one too.
+func (p *program) connectForKeys(ctx context.Context) (*session.Session, error) {
+	p.looks = true
+	s, err := p.openSession(ctx)
+	if errors.Is(err, inventory.ErrNotFound) && p.flags.cluster == "" {
+		return nil, nil
+	}
+	return s, err
+}

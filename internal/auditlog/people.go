@@ -1,0 +1,64 @@
+package auditlog
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/novatui/novatui/assets/msg"
+)
+
+const (
+	maxPeople = 10
+	// maxExamples is how many objects are named for each person.
+	maxExamples = 3
+)
+
+// person sums up the successful requests of one user.
+type person struct {
+	last               Event
+	changes, deletions int
+	// objects has the most recently changed first.
+	objects []string
+}
+
+// groupByPerson returns the users who changed something, the most active first. events has the oldest first.
+func groupByPerson(events []Event) []person {
+	type identity struct{ user, as string }
+	var people []person
+	index := map[identity]int{}
+	for _, e := range slices.Backward(events) {
+		if e.Outcome != Succeeded {
+			continue
+		}
+		at, known := index[identity{e.User, e.As}]
+		if !known {
+			at, people = len(people), append(people, person{last: e})
+			index[identity{e.User, e.As}] = at
+		}
+		p := &people[at]
+		p.changes++
+		if e.isDeletion() {
+			p.deletions++
+		}
+		// One more than is shown tells that there are others.
+		if object := e.formatObject(); len(p.objects) <= maxExamples && !slices.Contains(p.objects, object) {
+			p.objects = append(p.objects, object)
+		}
+	}
+	slices.SortStableFunc(people, func(a, b person) int { return cmp.Compare(b.changes, a.changes) })
+	return people
+}
+
+// describePeople returns a line for each user who changed something.
+func (r Report) describePeople() []msg.Msg {
+	people := groupByPerson(r.Events)
+	var lines []msg.Msg
+	for _, p := range people[:min(len(people), maxPeople)] {
+		lines = append(lines, msg.M("who.person", "user", p.last.formatUser(), "n", p.changes, "deletions", p.deletions,
+			"last", msg.Stamp(p.last.Time), "objects", p.objects[:min(len(p.objects), maxExamples)], "more", len(p.objects) > maxExamples))
+	}
+	if len(people) > maxPeople {
+		lines = append(lines, msg.M("who.more-people", "count", len(people)-maxPeople))
+	}
+	return lines
+}

@@ -1,0 +1,65 @@
+package backup
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/session"
+	"github.com/novatui/novatui/workflows"
+)
+
+// ChooseSnapshots is Session.ChooseSnapshots for a command line: it also takes streams, and says which file a name
+// was taken for where that is not obvious.
+func (c Client) ChooseSnapshots(ctx context.Context, s *session.Session, given []workflows.SnapshotRef) ([]workflows.SnapshotRef, error) {
+	refs := slices.Clone(given)
+	for i, ref := range refs {
+		if ref.Node != etcdops.LocalNode && ref.Node != "" {
+			continue
+		}
+		path, err := c.keepStream(ctx, s, ref.Path)
+		if err != nil {
+			return nil, err
+		}
+		if path != "" {
+			refs[i] = workflows.SnapshotRef{Node: etcdops.LocalNode, Path: path}
+		}
+	}
+	chosen, err := s.ChooseSnapshots(ctx, refs)
+	for i, ref := range chosen {
+		if _, statErr := os.Stat(ref.Path); ref.Node == "" && statErr == nil {
+			c.Console.PrintWrapped(c.Console.T("local.also-here", "path", ref.Path, "name", etcdops.LocalNode+":"+ref.Path))
+		} else if ref != refs[i] {
+			c.Console.PrintWrapped(c.Console.T("local.chosen", "path", ref.Path))
+		}
+	}
+	return chosen, err
+}
+
+// keepStream saves a valid snapshot that arrives through standard input or a pipe, because apply reads it again. It
+// returns "" for the name of a file.
+func (c Client) keepStream(ctx context.Context, s *session.Session, name string) (string, error) {
+	dir := s.Dirs.Saved()
+	file, remove, err := c.spoolStream(name, dir, "stream")
+	if err != nil || file.Name == "" {
+		return "", err
+	}
+	defer remove()
+	x, err := c.VerifyLocal(ctx, file)
+	if err != nil {
+		return "", err
+	}
+	kept := filepath.Join(dir, fmt.Sprintf("stream_%s_%.8s", time.Now().UTC().Format("2006-01-02_150405"), x.SHA256))
+	if err := os.Rename(x.File(), kept); err != nil {
+		return "", fmt.Errorf("keeping the snapshot: %w", err)
+	}
+	c.Console.PrintWrapped(c.Console.T("local.kept", "path", kept))
+	if x.Member != "" {
+		kept += "#" + x.Member
+	}
+	return kept, nil
+}

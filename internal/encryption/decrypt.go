@@ -1,0 +1,95 @@
+package encryption
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+
+	"github.com/novatui/novatui/etcdops/history"
+)
+
+// Values are stored values by their keys in etcd.
+type Values = map[string][]byte
+
+// identifyKey returns the key that a stored value names: Identity for plaintext, and zero for a garbled header.
+func identifyKey(stored []byte) KeyID {
+	provider, name, encrypted := history.SealedBy(stored)
+	if !encrypted {
+		return KeyID{Provider: Identity}
+	}
+	return KeyID{Provider(provider), name}
+}
+
+// isLocal reports whether the key itself is in a configuration, so that novatui can decrypt with it.
+func (id KeyID) isLocal() bool {
+	return id.Provider == AESCBC || id.Provider == AESGCM || id.Provider == Secretbox
+}
+
+// SelectEncrypted returns the values that a key in a configuration could decrypt.
+func SelectEncrypted(values Values) Values {
+	encrypted := Values{}
+	for etcdKey, stored := range values {
+		if identifyKey(stored).isLocal() {
+			encrypted[etcdKey] = stored
+		}
+	}
+	return encrypted
+}
+
+// decrypt returns the object in a stored value; ok is false if this is not its key.
+func (k key) decrypt(etcdKey string, stored []byte) (plaintext []byte, ok bool) {
+	ciphertext, ok := bytes.CutPrefix(stored, []byte("k8s:enc:"+string(k.Provider)+":v1:"+k.Name+":"))
+	if !ok || k.open == nil {
+		return nil, false
+	}
+	// Kubernetes' transformer panics on an IV that no block follows.
+	if k.Provider == AESCBC && len(ciphertext) < 2*cbcBlockBytes {
+		return nil, false
+	}
+	plaintext, err := k.open(etcdKey, ciphertext)
+	// CBC is not authenticated: a wrong key gives valid padding once in 256 times.
+	if err != nil || k.Provider == AESCBC && !isObject(plaintext) {
+		return nil, false
+	}
+	return plaintext, true
+}
+
+const cbcBlockBytes = 16
+
+// isObject reports whether a plaintext is in one of the API server's storage formats: protobuf, CBOR or JSON.
+func isObject(plaintext []byte) bool {
+	return bytes.HasPrefix(plaintext, []byte("k8s\x00")) || bytes.HasPrefix(plaintext, []byte("\xd9\xd9\xf7")) ||
+		bytes.HasPrefix(plaintext, []byte(`{"`)) && json.Valid(plaintext)
+}
+
+// Decrypt returns the plaintext of those values that a key of the configuration decrypts, whichever resources it is for.
+func (c Config) Decrypt(values Values) Values {
+	decrypted, keysByID := Values{}, map[KeyID][]key{}
+	for etcdKey, stored := range values {
+		id := identifyKey(stored)
+		if _, known := keysByID[id]; !known {
+			keysByID[id] = c.findKeys("", id)
+		}
+		for _, k := range keysByID[id] {
+			if plaintext, ok := k.decrypt(etcdKey, stored); ok {
+				decrypted[etcdKey] = plaintext
+				break
+			}
+		}
+	}
+	return decrypted
+}
+
+// Decrypt returns the plaintext of those values that a configuration in one of the places decrypts.
+func Decrypt(ctx context.Context, places Places, values Values) Values {
+	decrypted := Values{}
+	for _, config := range places.Search(ctx) {
+		for etcdKey, plaintext := range config.Decrypt(values) {
+			decrypted[etcdKey] = plaintext
+		}
+		if len(decrypted) == len(values) {
+			break
+		}
+	}
+	return decrypted
+}

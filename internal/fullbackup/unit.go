@@ -1,0 +1,107 @@
+package fullbackup
+
+import (
+	"maps"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+)
+
+// Unit is the systemd unit that ran etcd.
+type Unit struct {
+	Name string `json:"name"`
+	// EnvFile has etcd's config. A unit that has it elsewhere is not rebuilt.
+	EnvFile string `json:"env_file"`
+	User    string `json:"user,omitempty"`
+	// Program is what the unit starts. A backup does not have it.
+	Program string `json:"program,omitempty"`
+}
+
+var (
+	unitFile    = regexp.MustCompile(`^/(?:etc|lib|usr/lib)/systemd/system/(etcd[A-Za-z0-9_.@-]*\.service)(\.d/[^/]+\.conf)?$`)
+	unitSetting = regexp.MustCompile(`(?m)^\s*(EnvironmentFile|User|ExecStart)\s*=\s*[-@+!]*(\S+)(.*)$`)
+	// configFlag matches the flags that would override what a rebuild reads from the env file, or writes there.
+	configFlag = regexp.MustCompile(`--(name|data-dir|wal-dir|config-file|initial-)`)
+)
+
+// readUnit fills in the unit of etcd and its config. It returns the files that etcd cannot start without, and the
+// others that belong to it.
+func (n *Node) readUnit(a archive, roots []string) (used, wanted []string) {
+	hasFlags := false
+	n.Etcd = map[string]string{}
+	for _, name := range sortKeys(a) {
+		m := unitFile.FindStringSubmatch(name)
+		if m == nil || leftOver.MatchString(name) {
+			continue
+		}
+		n.Unit.Name, used = m[1], append(used, name)
+		text := strings.ReplaceAll(string(a.readFile(name)), "\\\n", " ")
+		for _, setting := range unitSetting.FindAllStringSubmatch(text, -1) {
+			switch value := n.trimRoot(setting[2], roots); setting[1] {
+			case "User":
+				n.Unit.User = value
+			case "ExecStart":
+				n.Unit.Program, hasFlags = value, hasFlags || configFlag.MatchString(setting[3])
+			default:
+				wanted = append(wanted, value)
+				n.readEnvFile(a, value)
+			}
+		}
+	}
+	switch {
+	case n.Unit.Name == "" && a.readFile(HeldDir+"/etcd.yaml") != nil: // checkComplete names the manifest.
+	case n.Unit.Name == "":
+		n.Problem = msg.M("rebuild.archive.no-etcd", "path", n.Archive)
+	case hasFlags || !isPlainPath(n.Unit.EnvFile) || n.Unit.User != "" && !accountName.MatchString(n.Unit.User):
+		n.Problem = msg.M("rebuild.archive.unit", "path", n.Archive, "unit", n.Unit.Name)
+	}
+	usedByEtcd, beside := n.listEtcdFiles(a, roots)
+	return slices.Concat(used, usedByEtcd, []string{n.Unit.Program, n.Unit.EnvFile}), append(wanted, beside...)
+}
+
+// listEtcdFiles returns the files that etcd's config names, and those beside them. It trims the roots off the config.
+func (n *Node) listEtcdFiles(a archive, roots []string) (used, wanted []string) {
+	for name, value := range n.Etcd {
+		value = n.trimRoot(value, roots)
+		n.Etcd[name] = value
+		if strings.HasSuffix(name, "_FILE") && path.IsAbs(value) {
+			used = append(used, value)
+		}
+		if path.IsAbs(value) && !strings.HasSuffix(name, "_DIR") {
+			wanted = append(wanted, a.listBeside(value)...)
+		}
+	}
+	return used, wanted
+}
+
+// trimRoot returns a path of the node's config as the archive names it, and records the root that it was below.
+func (n *Node) trimRoot(name string, roots []string) string {
+	for _, root := range roots {
+		if root != "" && isBelow(name, root) {
+			n.Root = root
+			return strings.TrimPrefix(name, root)
+		}
+	}
+	return name
+}
+
+func (n *Node) readEnvFile(a archive, name string) {
+	values, _ := etcdops.ParseEnv(a.readFile(name)) // Without values it is not etcd's.
+	if maps.Copy(n.Etcd, values); values["ETCD_DATA_DIR"] != "" {
+		n.Unit.EnvFile = name
+	}
+}
+
+// listBeside returns the files in the directory of another one: beside etcd's certificates is the key of their CA.
+func (a archive) listBeside(file string) (names []string) {
+	for name := range a {
+		if path.Dir(name) == path.Dir(file) {
+			names = append(names, name)
+		}
+	}
+	return names
+}

@@ -1,0 +1,35 @@
+package report
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/workflows"
+)
+
+func TestFollowUpTodo(t *testing.T) {
+	left := workflows.FollowUp{Offered: true, Kubelets: []string{"m1"}, Stale: []string{"a", "b"}}
+	for i := range maxNamedWorkers + 3 {
+		left.Workers = append(left.Workers, fmt.Sprint("w", i))
+	}
+	todo := followUpTodo(left, "--cluster c.yaml")
+	text := Report{Summary: Summary{Todo: todo}}.Markdown(msg.New("en"))
+	for _, want := range []string{
+		"  novatui plan postrestore --cluster c.yaml\n", "  novatui plan postrestore --cluster c.yaml --delete-node a,b\n",
+		"w19 and 3 more", "  systemctl restart kubelet\n",
+	} {
+		if !strings.Contains(text, want) {
+			t.Errorf("%q is not in:\n%s", want, text)
+		}
+	}
+	if offer := todo[0]; offer.Procedure != etcdops.ProcedurePostRestore || len(offer.StaleNodes) > 0 {
+		t.Errorf("the offer must start a postrestore that deletes nothing: %+v", offer)
+	}
+	silent := etcdops.Verdict{Threats: []msg.Msg{msg.M("threat.node-silent")}}
+	if again := threatsLeft(t.TempDir(), workflows.Opened{}, silent, todo); len(again) > 0 {
+		t.Errorf("the stale Nodes are listed twice: %v", again)
+	}
+}

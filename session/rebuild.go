@@ -1,0 +1,29 @@
+package session
+
+import (
+	"path/filepath"
+	"slices"
+
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/fullbackup"
+)
+
+// findFullBackup returns the snapshot of the newest full backup that this machine has saved of the cluster whose nodes
+// are blank now, or "". The cluster is known by its name or, without a cluster file, by its addresses.
+func (s *Session) findFullBackup(f etcdops.Facts) string {
+	if found := fullbackup.FindNewest(s.FullBackups, s.cluster.Name); found != "" {
+		return found
+	}
+	for _, saved := range s.listLocalBackups().Saved {
+		ours := saved.Cluster == s.cluster.Name || slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool {
+			return slices.ContainsFunc(etcdops.HostsOf(saved.Snapshot.PeerURLs), n.HasAddress)
+		})
+		if !ours {
+			continue
+		}
+		if found := fullbackup.FindNewest(filepath.Dir(saved.Snapshot.Path), saved.Cluster); found != "" {
+			return found
+		}
+	}
+	return ""
+}

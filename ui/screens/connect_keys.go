@@ -1,0 +1,41 @@
+package screens
+
+import (
+	"context"
+	"slices"
+
+	tea "charm.land/bubbletea/v2"
+)
+
+// hostKeyReplacer is a backend that can accept the new host keys of reinstalled nodes.
+type hostKeyReplacer interface{ ReplaceHostKeys(context.Context) error }
+
+// hostKeysReplaced says that the question about changed host keys is over.
+type hostKeysReplaced struct{ err error }
+
+func hasChangedKey(l *link) bool { return l.err != nil && kind(l.err) == "host-key-changed" }
+
+func (c *Connect) canReplaceKeys() bool {
+	_, can := c.s.Back.(hostKeyReplacer)
+	return can && !c.replacing && slices.ContainsFunc(c.links, hasChangedKey)
+}
+
+func (c *Connect) replaceKeys() tea.Cmd {
+	c.replacing = true
+	return c.s.Do(func(ctx context.Context) tea.Msg {
+		return hostKeysReplaced{c.s.Back.(hostKeyReplacer).ReplaceHostKeys(ctx)}
+	})
+}
+
+// reconnectChanged connects again to the nodes whose keys were asked about.
+func (c *Connect) reconnectChanged(err error) (cmd tea.Cmd) {
+	if c.replacing = false; err != nil {
+		c.s.Flash(errText(err))
+	}
+	for _, l := range c.links {
+		if hasChangedKey(l) {
+			cmd = tea.Batch(cmd, c.open(l))
+		}
+	}
+	return cmd
+}

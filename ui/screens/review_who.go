@@ -1,0 +1,57 @@
+package screens
+
+import (
+	"context"
+
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/snapshotview"
+	"github.com/novatui/novatui/ui/keys"
+	"github.com/novatui/novatui/ui/overlay"
+	"github.com/novatui/novatui/workflows"
+)
+
+// changesFound is the result of the search for the changes that the plan with this hash discards.
+type changesFound struct {
+	hash  string
+	found snapshotview.Attribution
+	err   error
+}
+
+// listAuditKeys returns the key that searches the audit logs, if the plan restores a snapshot.
+func (r *Review) listAuditKeys() keys.Map {
+	_, canSearch := r.s.Back.(snapshotview.Auditor)
+	if _, restores := workflows.LostSince(r.plan); !restores || !canSearch {
+		return nil
+	}
+	return keys.Map{{Action: keys.Who, Help: "ui.plan.key.who", Foot: true}}
+}
+
+// searchAuditLogs runs only on a key, because it can read gigabytes on the nodes.
+func (r *Review) searchAuditLogs() tea.Cmd {
+	if r.searching || r.listAuditKeys() == nil {
+		return nil
+	}
+	r.searching = true
+	auditor, hash := r.s.Back.(snapshotview.Auditor), r.plan.Hash
+	since, _ := workflows.LostSince(r.plan)
+	return r.s.Do(func(ctx context.Context) tea.Msg {
+		found, err := auditor.ListRecentChanges(ctx, since)
+		return changesFound{hash, found, err}
+	})
+}
+
+// showChanges opens the result, unless it would cover something: the cluster's name may be half typed.
+func (r *Review) showChanges(m changesFound) {
+	wanted := r.searching && m.hash == r.plan.Hash && !r.starting
+	r.searching = false
+	if _, covered := r.s.Overlays.Top(); !wanted || covered {
+		return
+	}
+	if m.err != nil {
+		r.s.Open(refusal(r.s, msg.M("ui.snapshots.failed.who"), m.err))
+		return
+	}
+	r.s.Open(overlay.NewViewer(r.s.Kit, msg.M("ui.plan.who.title"), func(w int) []string { return r.buildView().RenderLostChanges(m.found, w) }))
+}

@@ -1,0 +1,200 @@
+// Package kubecerts builds the steps of the procedure renew for the certificates and kubeconfigs of a kubeadm control
+// plane that etcd does not use. planecheck.PlanRenewal decides which are due. Every command runs on the node that owns
+// the file, and prints no private key.
+package kubecerts
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/controlplane"
+	"github.com/novatui/novatui/internal/planecheck"
+	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/remote/script"
+	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/internal/guard"
+	"github.com/novatui/novatui/workflows/internal/planning"
+	"github.com/novatui/novatui/workflows/internal/query"
+	"github.com/novatui/novatui/workflows/internal/stepkit"
+)
+
+// stepRenew is the kind of the step that replaces a node's files.
+const stepRenew planning.StepKind = "kube-certs"
+
+const (
+	adminConfig = "/etc/kubernetes/admin.conf"
+	pkiDir      = "/etc/kubernetes/pki"
+
+	readTimeout = time.Minute
+	// changeTimeout allows for kubeadm first trying to reach an API server that is down.
+	changeTimeout = 3 * time.Minute
+)
+
+// Due returns what a request renews of Kubernetes; nothing unless its procedure is renew.
+func Due(in *planning.Input) planecheck.Renewal {
+	if in.Request.Procedure != etcdops.ProcedureRenew {
+		return planecheck.Renewal{}
+	}
+	return planecheck.PlanRenewal(in.Facts, in.Verdict, in.Request.Nodes)
+}
+
+// Replaced returns the nodes on which a run that is being rolled back may have replaced certificates.
+func Replaced(u *planning.UndoneRun) []planecheck.NodeRenewal {
+	return slices.DeleteFunc(Due(u.Input()).Nodes, func(r planecheck.NodeRenewal) bool { return !u.HasBegun(stepRenew, r.Node) })
+}
+
+// Steps builds the steps. A rollback leaves Due empty.
+type Steps struct {
+	*stepkit.Builder
+	Due planecheck.Renewal
+}
+
+// NewSteps returns the steps for the builder's request.
+func NewSteps(b *stepkit.Builder) Steps { return Steps{Builder: b, Due: Due(b.In)} }
+
+// Estimate returns how long the steps usually take.
+func (sb Steps) Estimate() time.Duration { return time.Duration(len(sb.Due.Nodes)) * 25 * time.Second }
+
+// AnyExpired reports whether a certificate that is renewed has expired already.
+func (sb Steps) AnyExpired() bool {
+	return slices.ContainsFunc(sb.Due.Nodes, func(r planecheck.NodeRenewal) bool {
+		return slices.ContainsFunc(r.Certs, func(c planecheck.DueCert) bool { return hasExpired(sb.In, r.Node, c) })
+	})
+}
+
+func hasExpired(in *planning.Input, node string, c planecheck.DueCert) bool {
+	return in.Facts.Expired(in.Node(node), etcdops.CertFacts{NotAfter: c.NotAfter})
+}
+
+// Renew returns the steps that replace the due certificates of some nodes, and restart a kubelet that got a new one.
+func (sb Steps) Renew(nodes ...string) []engine.Step {
+	var steps []engine.Step
+	for _, r := range sb.Due.Nodes {
+		if slices.Contains(nodes, r.Node) {
+			steps = slices.Concat(steps, []engine.Step{sb.replaceFiles(r)}, sb.restartKubelet(r))
+		}
+	}
+	return steps
+}
+
+func (sb Steps) replaceFiles(r planecheck.NodeRenewal) engine.Step {
+	s, show := stepkit.New(stepRenew, r.Node, remote.Change, "names", listNames(r)), showCerts(r)
+	s.Checks, s.Guards = sb.OnAll(r.Node, []remote.Command{show}), sb.GuardIdentity(r.Node)
+	if len(listFilesOf(r, stepkit.Kubelet)) > 0 { // A kubelet that exits over its certificate comes up with the new one, and starts etcd.
+		s.Guards = append(s.Guards, sb.Guards(guard.RequireWAL([]string{r.Node}), guard.RequireSameHistory([]string{r.Node}))...)
+	}
+	for _, c := range r.Certs {
+		s.Commands = append(s.Commands, sb.On(r.Node, sb.buildRenewCommand(r.Node, c), script.CheckTag(sb.In.Request.Tag)))
+	}
+	s.Probe = func(ctx context.Context, x *engine.Exec) (engine.Probed, error) {
+		now, err := readExpiries(ctx, x, r.Node, show)
+		return stepkit.DoneIf(!slices.ContainsFunc(r.Certs, func(c planecheck.DueCert) bool { return !now[c.Path].After(c.NotAfter) }), err)
+	}
+	s.Do = func(ctx context.Context, x *engine.Exec) error {
+		now, err := readExpiries(ctx, x, r.Node, show)
+		for i, c := range r.Certs {
+			if err == nil && !now[c.Path].After(c.NotAfter) {
+				_, err = x.Run(ctx, r.Node, s.Commands[i].Command)
+			}
+		}
+		return err
+	}
+	return s
+}
+
+func (sb Steps) buildRenewCommand(node string, c planecheck.DueCert) remote.Command {
+	h, tag := sb.Host(node), sb.In.Request.Tag
+	kubeadm := h.Facts.Host.Kubeadm
+	switch c.Method {
+	case planecheck.ForKubelet:
+		return script.Command("kube-certs.sh", remote.Change, changeTimeout, msg.M("command.kube-certs.kubelet", "path", c.Path),
+			"kubelet", c.Path, tag, kubeadm, c.Subject)
+	case planecheck.FromAdmin:
+		return script.Command("kube-certs.sh", remote.Change, changeTimeout, msg.M("command.kube-certs.copy", "path", c.Path),
+			"copy", c.Path, tag, h.Path(adminConfig))
+	default:
+		return sb.SkipDeadAPI(node, script.Command("cert-kubeadm.sh", remote.Change, changeTimeout, msg.M("command.cert-kubeadm", "phase", c.Name),
+			kubeadm, c.Name, h.Path(pkiDir), c.Path, c.KeyPath(), tag))
+	}
+}
+
+// SkipDeadAPI keeps a command of cert-kubeadm.sh from asking the API where that cannot succeed. kubeadm would try for
+// ten seconds for each certificate, and then use its default validity and key type all the same.
+func (sb Steps) SkipDeadAPI(node string, renew remote.Command) remote.Command {
+	for _, r := range sb.Due.Nodes {
+		adminExpired := slices.ContainsFunc(r.Certs, func(c planecheck.DueCert) bool {
+			return c.Path == sb.Host(node).Path(adminConfig) && hasExpired(sb.In, node, c)
+		})
+		if r.Node == node && (adminExpired || !sb.In.Verdict.Quorum.Holds) {
+			renew.Argv = append(slices.Clone(renew.Argv), "/dev/null")
+		}
+	}
+	return renew
+}
+
+// Revert returns the steps that put a node's old files back, and restart a kubelet that is among their readers.
+func (sb Steps) Revert(r planecheck.NodeRenewal, stillValid guard.Rule) []engine.Step {
+	run := sb.In.Undone.Request.Tag
+	s := stepkit.New("kube-certs-back", r.Node, remote.Change, "names", listNames(r))
+	var files []string
+	for _, c := range r.Certs {
+		files = append(files, c.KeyPath(), c.Path)
+	}
+	files = slices.Compact(files)
+	for _, file := range files {
+		back, err := sb.Host(r.Node).FileBack(file, run, sb.In.Request.Tag)
+		s.Commands = append(s.Commands, sb.On(r.Node, back, err))
+	}
+	restored := stepkit.Quiet(script.Command("kube-certs.sh", remote.Read, readTimeout, msg.M("command.kube-certs.show"),
+		append([]string{"restored", run}, files...)...))
+	s.Checks, s.Probe = sb.OnAll(r.Node, []remote.Command{restored}), stepkit.ProbeSettings(r.Node, restored)
+	s.Guards = sb.Guards(stillValid, sb.In.RequireIdentity([]string{r.Node}))
+	return append([]engine.Step{s}, sb.restartKubelet(r)...)
+}
+
+func listNames(r planecheck.NodeRenewal) []string {
+	names := make([]string, len(r.Certs))
+	for i, c := range r.Certs {
+		names[i] = c.Name
+	}
+	return names
+}
+
+func showCerts(r planecheck.NodeRenewal) remote.Command {
+	args := []string{"show"}
+	for _, c := range r.Certs {
+		args = append(args, c.Path)
+	}
+	return stepkit.Quiet(script.Command("kube-certs.sh", remote.Read, readTimeout, msg.M("command.kube-certs.show"), args...))
+}
+
+// readExpiries runs a command of showCerts, and returns when the certificate of each file expires.
+func readExpiries(ctx context.Context, x *engine.Exec, node string, show remote.Command) (map[string]time.Time, error) {
+	certs, err := stepkit.RunAndParse(ctx, x, node, show, controlplane.ParseCerts, "reading the certificates on")
+	expiries := map[string]time.Time{}
+	for _, c := range certs {
+		expiries[c.Path] = c.NotAfter
+	}
+	return expiries, err
+}
+
+// ListLeft returns what a finished renewal leaves to the operator: the certificates on machines that it does not know.
+func ListLeft(in *planning.Input) []msg.Msg {
+	var kubeconfig, workers []msg.Msg
+	for _, r := range Due(in).Nodes {
+		for _, c := range r.Certs {
+			expired := hasExpired(in, r.Node, c)
+			if c.Path == in.Host(r.Node).Path(adminConfig) && kubeconfig == nil {
+				kubeconfig = []msg.Msg{msg.M("kubecerts.todo.kubeconfig", "expired", expired, "date", query.FormatDate(c.NotAfter),
+					"address", remote.Quote(in.Node(r.Node).Address), "path", remote.Quote(c.Path))}
+			}
+			if c.Method == planecheck.ForKubelet && expired {
+				workers = []msg.Msg{msg.M("kubecerts.todo.workers")}
+			}
+		}
+	}
+	return append(kubeconfig, workers...)
+}

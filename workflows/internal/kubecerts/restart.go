@@ -1,0 +1,64 @@
+package kubecerts
+
+import (
+	"slices"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/controlplane"
+	"github.com/novatui/novatui/internal/planecheck"
+	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/internal/query"
+	"github.com/novatui/novatui/workflows/internal/stepkit"
+)
+
+// listFilesOf returns the renewed files that a component reads when it starts.
+func listFilesOf(r planecheck.NodeRenewal, reader string) []string {
+	var files []string
+	for _, c := range r.Certs {
+		if c.Reader == reader {
+			files = append(files, c.Path)
+		}
+	}
+	return files
+}
+
+func (sb Steps) restartKubelet(r planecheck.NodeRenewal) []engine.Step {
+	if files := listFilesOf(r, stepkit.Kubelet); len(files) > 0 {
+		return []engine.Step{sb.restart(r.Node, stepkit.Kubelet, files)}
+	}
+	return nil
+}
+
+// Reload returns the steps that restart a node's static pods where they read a renewed file or were down, and call its
+// API server. The controllers come last: they exit if the API server cannot authorize them yet.
+func (sb Steps) Reload(r planecheck.NodeRenewal) []engine.Step {
+	apiWasDown := !sb.In.Node(r.Node).Readyz.OK
+	apiRestarts := apiWasDown || len(listFilesOf(r, controlplane.APIServer)) > 0
+	var api, controllers []engine.Step
+	for _, name := range r.Pods {
+		files := listFilesOf(r, name)
+		switch {
+		case !apiRestarts && len(files) == 0:
+		case name != controlplane.APIServer:
+			controllers = append(controllers, sb.restart(r.Node, name, files))
+		default:
+			for _, c := range query.Renewals(sb.In.Facts, []string{r.Node}) {
+				files = append(files, c.Spec.Path)
+			}
+			api = append(api, sb.restart(r.Node, name, files))
+		}
+	}
+	return slices.Concat(api, []engine.Step{sb.callAPI(r)}, controllers)
+}
+
+// DescribeReload returns the title of the stage with the steps of Reload.
+func DescribeReload(steps []engine.Step) msg.Msg {
+	if len(steps) == 1 {
+		return steps[0].Title
+	}
+	return msg.M("kubecerts.stage.restart", "node", steps[0].Node)
+}
+
+func (sb Steps) restart(node, name string, files []string) engine.Step {
+	return stepkit.Component{Builder: sb.Builder}.Restart(node, name, files)
+}

@@ -1,0 +1,225 @@
+package workflows
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/fullbackup"
+	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/internal/guard"
+	"github.com/novatui/novatui/workflows/internal/planning"
+	"github.com/novatui/novatui/workflows/internal/query"
+	"github.com/novatui/novatui/workflows/internal/rebuild"
+	"github.com/novatui/novatui/workflows/internal/stepkit"
+)
+
+// rebuildCluster brings a cluster back on nodes that have only the packages, from a full backup. The manifests stay
+// outside the kubelet's directory, and a unit stays masked, until every node has the restored data: kubeadm's first
+// manifest lists only its own member, and would bootstrap an empty cluster that the controllers then act on.
+func rebuildCluster(pl *planner, r Request) (engine.Plan, error) {
+	in := pl.In
+	if in.Rebuild == nil {
+		return engine.Plan{}, badRequest(msg.M("request.snapshot"))
+	}
+	all, source := in.Targets(), in.Snapshots[0]
+	p := pl.newRebuild(r, msg.M("rebuild.title", "n", len(all)))
+	p.Lost(lossSince(in.Facts, source))
+	p.Guards(rebuildClusterGuards(in, query.Without(query.NodeNames(in.Facts), in.Gone()))...)
+	p.Guards(guard.RequireTrustedSnapshot(in.Snapshots), guard.RequireIntactSnapshot(in.Snapshots, in.Facts.Copies),
+		rebuild.RequireFullBackup(*in.Rebuild), rebuild.RequireOldMembersGone(*in.Rebuild, in.Gone()))
+	if len(all) == 0 {
+		return p.finish()
+	}
+	p.Guards(rebuildNodeGuards(in)...)
+	p.Guards(rebuild.Pin(guard.RequireRestoreTool(all), in.Facts))
+	p.NoReturnCosts("start", msg.M("rebuild.no-return"))
+	p.WayBack(msg.M("rebuild.way-back"))
+
+	steps := restoreSteps{pl.Builder}
+	pl.installFiles(p, stepkit.Each(all, func(node string) engine.Step { return pl.snapshot.Upload(source, node) })...)
+	p.Stage("prepare", msg.M("restore.stage.prepare"), steps.prepare(all, source)...)
+	p.Stage("place", msg.M("rebuild.stage.place"), stepkit.Each(all, func(node string) engine.Step {
+		s := steps.placeRestored(node)
+		s.Effect = remote.Destroy // It decides which data the cluster has, so the cluster's name must be typed.
+		return s
+	})...)
+	p.Stage("env", msg.M("restore.stage.env"), append(pl.config.WriteRestoreEnv(all), rebuild.ForEach(pl.Builder, rebuild.Steps.EnableEtcd)...)...)
+	p.Stage("old-gone", msg.M("rebuild.stage.old-gone"), rebuild.VerifyOldClusterGone(pl.Builder))
+	pl.startAll(p, all, in.APIsToStop())
+	pl.installPods(p)
+	return p.finish()
+}
+
+// rebuildMember gives one blank node its files, and then replaces its member in the cluster that still runs. The
+// snapshot is not used.
+func rebuildMember(pl *planner, r Request) (engine.Plan, error) {
+	in, node := pl.In, r.Nodes[0]
+	helper, ok := in.ChooseJoinHelper(node)
+	p := pl.newRebuild(r, msg.M("rebuild-member.title", "node", node))
+	p.Guards(rebuildMemberGuards(in, node)...)
+	p.Guards(rebuild.RequireFullBackup(*in.Rebuild))
+	if !ok || len(in.Rebuild.Targets) == 0 {
+		return p.finish()
+	}
+	p.Guards(rebuild.RequireSameCluster(*in.Rebuild, helper))
+	p.Guards(rebuildNodeGuards(in)...)
+	p.WayBack(msg.M("rebuild.way-back"))
+	p.Afterwards(msg.M("rebuild-member.afterwards", "node", node))
+
+	p.Stage("way-back", msg.M("stage.way-back"), pl.snapshot.Save(helper.Node)...)
+	p.Stage("copy", msg.M("rejoin.stage.copy"), pl.snapshot.CopyToSecondNode(helper.Node, node)...)
+	pl.installFiles(p)
+	p.Stage("enable", msg.M("rebuild.stage.enable"), rebuild.ForEach(pl.Builder, rebuild.Steps.EnableEtcd)...)
+	pl.addMemberAgain(p, helper, node)
+	pl.installPods(p)
+	return p.finish()
+}
+
+func (pl *planner) newRebuild(r Request, title msg.Msg) *draft {
+	p := newPlan(pl, r, title)
+	p.Estimate(Estimate(etcdops.ProcedureRebuild, 1))
+	p.Kept(msg.M("rebuild.kept", "aside", pl.In.AsideSuffix()))
+	return p
+}
+
+// installFiles lists the stages up to nodes that have all their files, and run nothing.
+func (pl *planner) installFiles(p *draft, uploads ...engine.Step) {
+	p.Stage("images", msg.M("rebuild.stage.images"), rebuild.ForEach(pl.Builder, rebuild.Steps.PullImages)...)
+	p.Stage("upload", msg.M("rebuild.stage.upload"), append(uploads, rebuild.ForEach(pl.Builder, rebuild.Steps.UploadFiles)...)...)
+	p.Stage("files", msg.M("rebuild.stage.files"), rebuild.ForEach(pl.Builder, rebuild.Steps.InstallFiles)...)
+}
+
+// installPods adds the stage for the other static pods before that of the API servers, which they may depend on or
+// balance.
+func (pl *planner) installPods(p *draft) {
+	at := slices.IndexFunc(p.stages, func(s engine.Stage) bool { return s.ID == "api-on" })
+	p.stages = slices.Insert(p.stages, at, engine.Stage{ID: "static-pods", Title: msg.M("rebuild.stage.pods"), Steps: rebuild.ForEach(pl.Builder, rebuild.Steps.InstallPods)})
+}
+
+// rebuildClusterGuards are those that need no backup.
+func rebuildClusterGuards(in *planning.Input, nodes []string) []guard.Rule {
+	return []guard.Rule{guard.RequireClusterReachable(nodes), rebuild.RequireBlank(nodes), guard.RequireSameMachine(in.Facts, nodes), guard.CheckClocks()}
+}
+
+// rebuildMemberGuards are those that need no backup.
+func rebuildMemberGuards(in *planning.Input, node string) []guard.Rule {
+	helper, _ := in.ChooseJoinHelper(node)
+	return append(rebuildClusterGuards(in, []string{node}),
+		guard.RequireQuorumAfterRemoval(node), guard.RequireNoPendingMember(node), guard.RequireOthersUpToRejoin(node, helper))
+}
+
+// rebuildNodeGuards compare each node with its archive.
+func rebuildNodeGuards(in *planning.Input) []guard.Rule {
+	r, nodes := *in.Rebuild, in.Rebuild.Nodes()
+	return []guard.Rule{
+		rebuild.RequireUnused(r), rebuild.RequireAddresses(r), rebuild.RequireHostnames(r), rebuild.RequirePackages(r),
+		rebuild.RequireVersions(r, in.Snapshots[0]), rebuild.CheckImages(r), rebuild.RequireValidCerts(r),
+		rebuild.Pin(guard.RequireSpace(nodes, func(f etcdops.Facts, n etcdops.NodeFacts) int64 { return restoreNeeds(in, f, n) }), in.Facts),
+	}
+}
+
+// rebuildGuards judges a rebuild before a backup is chosen.
+func rebuildGuards(in *planning.Input, nodes []string) []guard.Rule {
+	if in.Verdict.Quorum.Holds {
+		return rebuildMemberGuards(in, nodes[0])
+	}
+	return rebuildClusterGuards(in, nodes)
+}
+
+// rebuildable gives the nodes that a rebuild is for: all where all are blank, and beside a quorum the first blank one
+// that has a member.
+func rebuildable(f etcdops.Facts, v etcdops.Verdict) []string {
+	if f.IsBlank() {
+		return query.NodeNames(f)
+	}
+	for _, n := range f.Nodes {
+		if _, listed := f.MemberOf(n.Node); listed && n.Bare() && v.Quorum.Holds && !f.Platform().Traits().Operated {
+			return []string{n.Node}
+		}
+	}
+	return nil
+}
+
+// usesFullBackup reports whether a request is for rebuildCluster or, as a rejoin with a snapshot, for rebuildMember.
+func usesFullBackup(r Request) bool {
+	return r.Procedure == etcdops.ProcedureRebuild || r.Procedure == etcdops.ProcedureRejoin && len(r.Snapshots) > 0
+}
+
+// narrowRebuild turns a rebuild beside a quorum into the rejoin of one node, which is how it is resumed and verified.
+func narrowRebuild(f etcdops.Facts, v etcdops.Verdict, r Request) Request {
+	if nodes := rebuildable(f, v); r.Procedure == etcdops.ProcedureRebuild && v.Quorum.Holds && len(nodes) == 1 {
+		r.Procedure, r.Nodes = etcdops.ProcedureRejoin, nodes
+	}
+	return r
+}
+
+// prepareRebuild reads the backup, and surveys the nodes for it.
+func prepareRebuild(ctx context.Context, site Site, stored Stored, r Request, known []etcdops.Snapshot) (Stored, error) {
+	conns, can := site.(etcdops.Conns)
+	switch {
+	case !can:
+		return stored, fmt.Errorf("connecting to the nodes: %w", errors.ErrUnsupported)
+	case len(r.Snapshots) != 1 || r.Snapshots[0].Node != etcdops.LocalNode:
+		return stored, badRequest(msg.M("request.full-backup"))
+	}
+	var err error
+	if stored.Snapshots, err = inspectAll(ctx, site, stored.Facts, r, known); err != nil {
+		return stored, err
+	}
+	source := stored.Snapshots[0]
+	var roots []string
+	for _, n := range stored.Facts.Nodes {
+		roots = append(roots, n.Root)
+	}
+	backup, err := fullbackup.Read(source.File(), roots...)
+	if err != nil {
+		return stored, err
+	}
+	nodes := slices.DeleteFunc(slices.Clone(stored.Facts.Nodes), func(n etcdops.NodeFacts) bool {
+		return !n.Reachable || slices.Contains(r.Gone, n.Node) || len(r.Nodes) > 0 && !slices.Contains(r.Nodes, n.Node)
+	})
+	prepared, err := fullbackup.Prepare(ctx, conns, backup, source.PeerURLs, nodes)
+	if err != nil {
+		return stored, err
+	}
+	stored.Rebuild = &prepared
+	assumed := prepared.Assume(stored.Facts)
+	lacksTool := slices.ContainsFunc(query.Nodes(assumed, prepared.Nodes()), func(n etcdops.NodeFacts) bool { return !n.Versions.CanBump() })
+	if lacksTool || source.Packing != history.Plain { // The agent restores then, or unpacks.
+		stored.Facts.Nodes = slices.Clone(stored.Facts.Nodes)
+		for i, n := range site.Equip(ctx, assumed).Nodes {
+			stored.Facts.Nodes[i].Versions.Own = n.Versions.Own
+		}
+	}
+	return stored, nil
+}
+
+// rollbackRebuild leaves the nodes blank again. The manifests go before the data, so that a reboot in between starts
+// no empty cluster.
+func rollbackRebuild(pl *planner, r Request) (engine.Plan, error) {
+	in, u := pl.In, pl.In.Undone
+	p := pl.newRollback(r)
+	p.Kept(msg.M("rebuild.rollback.kept", "aside", in.AsideSuffix(), "dir", in.Host(in.Rebuild.Nodes()[0]).RunDir(u.Request.Tag)))
+	nodes := in.Rebuild.Nodes()
+	p.Guards(rollbackPossible(in), guard.RequireReachable(nodes), in.RequireIdentity(nodes), laterChanges(in), rollbackServing(in), rollbackWrites(in))
+	p.Guards(rebuild.RequireBlank(query.Without(nodes, u.BegunOn(StepPlace)))) // It would be that of somebody else's repair.
+	p.Stage("stop", msg.M("rebuild.stage.stop"), rebuild.ForEach(pl.Builder, func(sb rebuild.Steps) []engine.Step {
+		return sb.StopAll(rollbackServing(in), rollbackWrites(in))
+	})...)
+	p.Stage("stopped", msg.M("restore.stage.stopped"), stepkit.Each(u.BegunOn(StepStart), pl.service.VerifyStopped)...)
+	p.Stage("files-back", msg.M("rebuild.stage.files-back"), rebuild.ForEach(pl.Builder, rebuild.Steps.RemoveFiles)...)
+	p.Stage("restored-aside", msg.M("rollback.stage.restored-aside"), stepkit.Each(u.BegunOn(StepPlace), func(node string) engine.Step {
+		s := rollbackSteps{pl.Builder}.setRestoredAside(node)
+		s.Guards = pl.GuardIdentity(node) // The others ask for etcd's config, which is gone. The command refuses an open directory.
+		return s
+	})...)
+	p.Stage("units", msg.M("rollback.stage.units"), rebuild.ForEach(pl.Builder, rebuild.Steps.RevertUnits)...)
+	p.Stage("prove", msg.M("rollback.stage.prove"), rebuild.VerifyBlank(pl.Builder))
+	return p.finish()
+}
