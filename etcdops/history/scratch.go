@@ -149,15 +149,21 @@ func (l *lazyScratch) close() {
 	l.closed = true
 }
 
-// room is how many bytes may be written to the file system of dir: a tenth of it stays free, because
-// etcd stops for good when it has no room for its log.
+// maxReserve is etcd's default quota. A tenth of a large disk would block a restore beside many free gigabytes.
+const maxReserve = 2 << 30
+
+// subtractReserve returns how many of a file system's free bytes may be used: a tenth of its size stays free, up to
+// maxReserve, because etcd exits when it has no space for its WAL.
+func subtractReserve(free, size int64) int64 { return max(0, free-min(size/10, maxReserve)) }
+
+// room is how many bytes may be written to the file system of dir.
 func room(dir string) (int64, error) {
 	var st unix.Statfs_t
 	if err := unix.Statfs(dir, &st); err != nil {
 		return 0, fmt.Errorf("checking free space in %s: %w", dir, err)
 	}
-	free := int64(st.Bavail) - int64(st.Blocks)/10 //nolint:gosec,unconvert // the types differ by system
-	return max(0, free) * int64(st.Bsize), nil     //nolint:unconvert // as above
+	block := int64(st.Bsize)                                                    //nolint:unconvert // the types differ by system
+	return subtractReserve(int64(st.Bavail)*block, int64(st.Blocks)*block), nil //nolint:gosec,unconvert // as above
 }
 
 // markTemporary marks a file whose name says that it is not finished.

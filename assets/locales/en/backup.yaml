@@ -3,7 +3,7 @@ backup.problem.torn: "{{.path}}: not restorable. It is truncated: the copy did n
 backup.problem.damaged: "{{.path}}: not restorable. It is corrupt{{if .detail}} ({{.detail}}){{end}}. Use another backup."
 backup.problem.none: "{{.path}}: not restorable. It contains no etcd database."
 backup.problem.name: "{{.path}}: rejected. A path in the archive escapes its directory (../), which never happens in a backup. Do not unpack it as root."
-backup.problem.room: "{{.path}}: not verified. There is not enough free space to unpack it (10% of the disk is kept free)."
+backup.problem.room: "{{.path}}: not verified. There is not enough free space to unpack it (10% of the disk, at most 2 GiB, is kept free)."
 backup.problem.changing: "{{.path}}: not restorable yet. It is still being written."
 backup.problem.hash: "{{.path}}: not restorable. Checksum mismatch: it is corrupt or was modified. Use another backup."
 backup.problem.empty: "{{.path}}: not restorable. It is empty: nothing was ever written to it."
