@@ -122,7 +122,8 @@ func (c *cluster) runOverriding(line string) (refusal, out string, err error) {
 	return refusal, out, err
 }
 
-// restoreAndRollBack goes to the backup's key and back. Each time, the Secret is readable only with the right one.
+// restoreAndRollBack goes to the backup's key, with a kill in both of its steps, and back. Each time, the Secret is
+// readable only with the right key.
 func restoreAndRollBack(c *cluster) error {
 	c.t.Cleanup(c.searchForKeys)
 	snapshot, err := c.shell(node1, "echo -n "+filepath.Dir(backupPath)+"/*.db")
@@ -134,7 +135,10 @@ func restoreAndRollBack(c *cluster) error {
 	if err != nil || apply == nil || !regexp.MustCompile(`has no key key1 \(aesgcm\).* is master-1:/opt/backup/master_files_`).MatchString(unwrap(refusal)) {
 		return errors.Join(err, fmt.Errorf("planning the restore:\n%s\n%s", refusal, out))
 	}
-	if err := operatorRuns(apply[0] + " --debug")(c); err != nil {
+	resume := "novatui resume " + apply[1]
+	c.expectOutput(fmt.Sprintf(killAtStep, apply[0], "encryption-stage/"), "status 137$")
+	c.expectOutput(fmt.Sprintf(killAtStep, resume, "encryption-config/"), "status 137$")
+	if err := operatorRuns(resume + " --debug")(c); err != nil {
 		return err
 	}
 	if err := waitUntilWorking(c); err != nil {
