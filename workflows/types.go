@@ -35,6 +35,7 @@ const (
 	StepKube      = planning.StepKube
 	StepPlace     = planning.StepPlace
 	StepPromote   = planning.StepPromote
+	StepReloadAPI = planning.StepReloadAPI
 	StepRemove    = planning.StepRemove
 	StepRestart   = planning.StepRestart
 	StepSnapshot  = planning.StepSnapshot

@@ -21,6 +21,7 @@ ui.plan.uncompared: "Data on {{.node}} could not be compared and may be newer."
 ui.plan.downtime: "Downtime"
 ui.plan.downtime.cluster: "entire cluster"
 ui.plan.downtime.node: "etcd on {{.node}}"
+ui.plan.downtime.api: "API on {{.node}}"
 ui.plan.downtime.nodes:
   one: "etcd on {{.n}} node"
   other: "etcd on {{.n}} nodes"

@@ -21,6 +21,7 @@ ui.plan.uncompared: "Данные на {{.node}} не удалось сравн�
 ui.plan.downtime: "Простой"
 ui.plan.downtime.cluster: "весь кластер"
 ui.plan.downtime.node: "etcd на {{.node}}"
+ui.plan.downtime.api: "API на {{.node}}"
 ui.plan.downtime.nodes:
   one: "etcd на {{.n}} узле"
   few: "etcd на {{.n}} узлах"

@@ -36,6 +36,16 @@ func TestTilesSayUnknown(t *testing.T) {
 	}
 }
 
+func TestDowntimeCountsAPIServers(t *testing.T) {
+	v := newView()
+	for _, c := range []struct{ node, want string }{{"a", "Downtime API on a"}, {"b", "Downtime one node at a time"}} {
+		v.Plan.Stages = append(v.Plan.Stages, engine.Stage{Steps: []engine.Step{{ID: "reload-kube-apiserver/" + c.node}}})
+		if got := flatten(v.renderTiles(80, false)); !strings.Contains(got, c.want) {
+			t.Errorf("got %q, want %q in it", got, c.want)
+		}
+	}
+}
+
 func TestMergeKeepsWhatDiffers(t *testing.T) {
 	absent := func(node string, n int) msg.Msg {
 		return msg.M("lost.absent", "node", node, "aside", "/old", "n", n, "objects", []string{"pods/x"})

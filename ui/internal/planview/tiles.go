@@ -125,16 +125,20 @@ func isCertainLoss(m msg.Msg) bool {
 	return !possible
 }
 
-// buildDowntimeTile states where the plan stops etcd. A plan estimates only the whole run, not the outage.
+// buildDowntimeTile states where the plan stops etcd, or else an API server. A plan estimates only the whole run, not
+// the outage.
 func (v View) buildDowntimeTile() tile {
-	var nodes []string
+	var nodes, servers []string
 	rolling := true
 	for _, stage := range v.Plan.Stages {
 		inStage := 0
 		for _, step := range stage.Steps {
-			if kind, node := workflows.About(step.ID); kind == workflows.StepStop || kind == workflows.StepRestart {
+			switch kind, node := workflows.About(step.ID); kind {
+			case workflows.StepStop, workflows.StepRestart:
 				nodes, inStage = appendNew(nodes, node), inStage+1
 				rolling = rolling && kind == workflows.StepRestart && inStage == 1
+			case workflows.StepReloadAPI: // Each has a stage of its own.
+				servers = appendNew(servers, node)
 			}
 		}
 	}
@@ -142,9 +146,11 @@ func (v View) buildDowntimeTile() tile {
 	switch {
 	case v.Plan.Kept.ID == keptByRestore:
 		t.value = v.say(theme.Warn, "ui.plan.downtime.cluster")
-	case len(nodes) == 0:
+	case len(nodes)+len(servers) == 0:
 		t.value = v.say(theme.Warn, "ui.plan.unknown")
-	case len(nodes) == 1:
+	case len(nodes) == 0 && len(servers) == 1:
+		t.value = v.say(theme.Strong, "ui.plan.downtime.api", "node", servers[0])
+	case len(nodes) == 1 && len(servers) <= 1:
 		t.value = v.say(theme.Strong, "ui.plan.downtime.node", "node", nodes[0])
 	case rolling:
 		t.value = v.say(theme.Strong, "ui.plan.downtime.rolling")

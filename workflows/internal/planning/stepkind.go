@@ -22,6 +22,7 @@ const (
 	StepKube      StepKind = "kube"
 	StepPlace     StepKind = "place"
 	StepPromote   StepKind = "promote"
+	StepReloadAPI StepKind = "reload-kube-apiserver"
 	StepRemove    StepKind = "remove"
 	StepRestart   StepKind = "restart"
 	StepSnapshot  StepKind = "snapshot"
