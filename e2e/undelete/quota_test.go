@@ -14,6 +14,8 @@ import (
 	"github.com/novatui/novatui/lab/labtest"
 )
 
+const withCluster = `novatui() { command novatui --cluster "$CLUSTER" "$@"; }; `
+
 // TestFullQuota has a client leak ConfigMaps until etcd refuses, and follows the diagnosis until Kubernetes takes writes.
 func TestFullQuota(t *testing.T) {
 	labtest.OnlyMore(t)
@@ -21,21 +23,12 @@ func TestFullQuota(t *testing.T) {
 	c.waitFor("kubectl get serviceaccount default") // A controller manager that is still starting would exit while etcd restarts.
 	clusterFile := strings.TrimSpace(c.run(`echo "$CLUSTER"`).stdout)
 	labDir := filepath.Dir(clusterFile)
-	const withCluster = `novatui() { command novatui --cluster "$CLUSTER" "$@"; }; `
 	c.run(fmt.Sprintf("novatui lab break stop --node master-1 --dir %q", labDir))
 	must(t, etcdnode.SetQuota(filepath.Join(labDir, "master-1/etc/etcd.env"), 24<<20))
 	c.run(withCluster + "novatui plan restart --node master-1 --out restart.json && novatui apply restart.json --confirm=nova-lab")
 	c.waitFor("kubectl create namespace ci")
 	c.createDeletionSamples()
-	c.run("head -c 450000 /dev/urandom | base64 -w0 >report")
-	for i := 0; ; i++ {
-		r := c.try(fmt.Sprintf("kubectl -n ci create configmap report-%d --from-file=report --field-manager=leaky-operator", i))
-		if strings.Contains(r.stderr, "database space exceeded") {
-			break
-		} else if r.status != 0 {
-			t.Fatal(r.stderr)
-		}
-	}
+	c.fillQuota()
 
 	for what, works := range map[string]bool{
 		"configmap sample": true, "secret sample": true, "event sample": true, "job sample": true, "widgets.example.com sample": true,
@@ -61,9 +54,6 @@ func TestFullQuota(t *testing.T) {
 	if d.Recommended.Procedure != "fix-cause" || !strings.Contains(screen, "written by leaky-operator") || strings.Contains(screen+asJSON, "hunter2") {
 		t.Errorf("recommended %s, with this screen:\n%s", d.Recommended.Procedure, screen)
 	}
-	if r := c.try(withCluster + "novatui plan defrag"); r.status != 3 {
-		t.Errorf("a defragmentation that cannot help: status %d", r.status)
-	}
 	if deletion := d.Causes[0].Commands[1].Line; c.try(deletion).status == 0 {
 		t.Fatalf("deleted without a snapshot: %s", deletion)
 	}
@@ -71,6 +61,24 @@ func TestFullQuota(t *testing.T) {
 		c.run(withCluster + command.Line)
 	}
 	c.run("kubectl create configmap afterwards && kubectl -n ci get configmap settings")
+}
+
+// fillQuota creates ConfigMaps until they alone fill the quota. On a slow machine the leases that are written between
+// them leave many free pages, and a defragmentation is the right answer to the first alarm.
+func (c *cluster) fillQuota() {
+	c.run("head -c 450000 /dev/urandom | base64 -w0 >report")
+	for i := 0; ; i++ {
+		r := c.try(fmt.Sprintf("kubectl -n ci create configmap report-%d --from-file=report --field-manager=leaky-operator", i))
+		switch {
+		case r.status == 0:
+		case !strings.Contains(r.stderr, "database space exceeded"):
+			c.t.Fatal(r.stderr)
+		case c.try(withCluster+"novatui plan defrag --out defrag.json").status == 3: // It cannot help any more.
+			return
+		default:
+			c.run(withCluster + "novatui apply defrag.json --confirm=nova-lab")
+		}
+	}
 }
 
 func (c *cluster) createDeletionSamples() {
