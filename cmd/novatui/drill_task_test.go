@@ -121,7 +121,7 @@ func (p *taskPlayer) finish(cause, fix string) drills.Result {
 }
 
 func TestNoLoginDrill(t *testing.T) {
-	labtest.OnlyMore(t)
+	labtest.OnlyFull(t)
 	t.Parallel()
 	vault := vaulttest.Program(t)
 	p := startTaskDrill(t, "no-login", drills.StarVaultSealed, filepath.Dir(vault))

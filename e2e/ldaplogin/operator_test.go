@@ -20,7 +20,7 @@ import (
 
 // The parts share servers, whose start takes much of the time.
 func TestListenAuditSummaryAndPrompts(t *testing.T) {
-	labtest.OnlyMore(t)
+	labtest.OnlyFull(t)
 	slapd := findProgram(t, "slapd")
 	f := newFixture(t)
 	plain, secure := f.startOpenLDAP(slapd)

@@ -69,7 +69,7 @@ func (l localLab) readRecommendation() (snapshot, why string) {
 // TestRestoreFromTheSavedDirectory: the diagnosis finds what snapshot save wrote, apply refuses another file, and a
 // killed run does not need the file once the nodes have it.
 func TestRestoreFromTheSavedDirectory(t *testing.T) {
-	labtest.OnlyMore(t)
+	labtest.OnlyFull(t)
 	t.Parallel()
 	l, lost := newLocalLab(t), suite.Case{Fault: "lose-all"}
 	before := lost.Break(t, l)
