@@ -29,6 +29,13 @@ const (
 	unitEtcd       = "etcd.service"
 )
 
+// dirMasks follows usr/bin in a node's PATH, and precedes the operator's. It hides the programs that would change the
+// operator's machine where a node is meant.
+const dirMasks = "usr/lib/novatui/masks"
+
+// kubeadmMask hides a real kubeadm, which writes to /etc/kubernetes.
+const kubeadmMask = "#!/bin/sh\necho 'kubeadm: not installed on this node of the lab' >&2\nexit 127\n"
+
 // nodeInfo is where a node of a lab is.
 type nodeInfo struct {
 	Name       string `json:"name"`   // master-1
@@ -48,6 +55,9 @@ func (n nodeInfo) path(p string) string { return filepath.Join(n.Root, p) }
 func (n nodeInfo) dataDir() string      { return n.path("var/lib/etcd") }
 func (n nodeInfo) clientURL() string    { return fmt.Sprintf("https://127.0.0.1:%d", n.ClientPort) }
 func (n nodeInfo) peerURL() string      { return fmt.Sprintf("https://127.0.0.1:%d", n.PeerPort) }
+
+// binDirs returns the beginning of the node's PATH.
+func (n nodeInfo) binDirs() string { return n.path("usr/bin") + ":" + n.path(dirMasks) }
 
 // certDir is where the node's certificates for etcd are.
 func (n nodeInfo) certDir() string {
@@ -99,6 +109,7 @@ func layNode(n nodeInfo, all []nodeInfo, ca *etcdnode.Authority, tools string, u
 		"home/" + sshUser + "/.bashrc":   shellRC(n),
 		"home/" + sshUser + "/.profile":  ". \"$HOME/.bashrc\"\n",
 		"usr/bin/hostname":               hostnameScript(n),
+		dirMasks + "/kubeadm":            kubeadmMask,
 	}
 	links := map[string]string{
 		"usr/bin/systemctl": serviceTools(tools), "usr/bin/journalctl": serviceTools(tools),
@@ -130,8 +141,10 @@ func layNode(n nodeInfo, all []nodeInfo, ca *etcdnode.Authority, tools string, u
 			return nil, fmt.Errorf("setting up node %s: %w", n.Name, err)
 		}
 	}
-	if err := os.Chmod(n.path("usr/bin/hostname"), 0o755); err != nil {
-		return nil, fmt.Errorf("setting up node %s: %w", n.Name, err)
+	for _, script := range []string{"usr/bin/hostname", dirMasks + "/kubeadm"} {
+		if err := os.Chmod(n.path(script), 0o755); err != nil { //nolint:gosec // It is a program.
+			return nil, fmt.Errorf("setting up node %s: %w", n.Name, err)
+		}
 	}
 	for name, target := range links {
 		err := os.MkdirAll(filepath.Dir(n.path(name)), 0o755)
@@ -235,7 +248,7 @@ func unitText(n nodeInfo) string {
 
 // shellRC makes an interactive shell look like one on the node.
 func shellRC(n nodeInfo) string {
-	return fmt.Sprintf("PS1='[%s@%s \\W]\\$ '\nexport PATH='%s':\"$PATH\"\n", sshUser, n.Name, n.path("usr/bin"))
+	return fmt.Sprintf("PS1='[%s@%s \\W]\\$ '\nexport PATH='%s':\"$PATH\"\n", sshUser, n.Name, n.binDirs())
 }
 
 func hostnameScript(n nodeInfo) string {

@@ -37,6 +37,7 @@ func TestSSHCommands(t *testing.T) {
 	expect(t, c, `kill -TERM $$`, -1, "signal TERM")
 	expect(t, c, `echo "$HOME $USER"; pwd; hostname; command -v systemctl journalctl`, 0,
 		filepath.Join(root, "home/ops")+" ops", filepath.Join(root, "usr/bin/systemctl"), "master-3\n")
+	expect(t, c, `command -v kubeadm`, 0, root) // A real one in the operator's PATH would write to this machine's /etc.
 	expect(t, c, `test -r '`+root+`/etc/etcd.env' && sleep 0 & wait; echo done`, 0, "done")
 
 	s, err := c.NewSession()

@@ -312,7 +312,7 @@ func (s *supervisor) build() error {
 			return err
 		}
 		n.sshd = sshd.New(sshListeners[i], sshd.Config{
-			Name: n.Name, User: sshUser, Home: n.path("home/" + sshUser), BinDir: n.path("usr/bin"), DefaultPath: servicePath,
+			Name: n.Name, User: sshUser, Home: n.path("home/" + sshUser), BinDir: n.binDirs(), DefaultPath: servicePath,
 			Env: []string{envLab + "=" + s.Dir, envNode + "=" + n.Name}, HostKey: hostKey, UserKey: user.PublicKey(), Logf: s.logf,
 		})
 		s.nodes = append(s.nodes, n)
