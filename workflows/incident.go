@@ -83,7 +83,7 @@ func (i Incident) doing() msg.Msg {
 	case r.Procedure == etcdops.ProcedureNone: // nothing to do, or nothing that would be safe
 		return r.Why
 	}
-	if d := Estimate(r.Procedure, len(r.Nodes)); d > 0 {
+	if d := Takes(r.Procedure, i.Facts, len(r.Nodes)); d > 0 {
 		return msg.M("incident.next-about", "why", r.Why, "d", long(d))
 	}
 	return msg.M("incident.next", "why", r.Why)

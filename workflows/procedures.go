@@ -216,7 +216,11 @@ func Repairs() []string {
 
 // Takes is Estimate on the platform of a cluster.
 func Takes(name etcdops.Procedure, f etcdops.Facts, n int) time.Duration {
-	return max(Estimate(name, n), operatorsTake(name, f))
+	own := Estimate(name, n)
+	if name == etcdops.ProcedureRenew {
+		own += kubecerts.Estimate(f, n)
+	}
+	return max(own, operatorsTake(name, f))
 }
 
 func operatorsTake(name etcdops.Procedure, f etcdops.Facts) time.Duration {

@@ -50,6 +50,14 @@ func TestGoldenRenewalOfKubernetes(t *testing.T) {
 	compareGolden(t, "pods-renew-kubernetes-rollback", planText(rollbackOf(t, f, v, p)))
 }
 
+func TestFixListAndPlanAgreeOnRenewalTime(t *testing.T) {
+	f, v := kubernetesDueIn(-time.Hour)
+	plan := mustBuild(t, noSite{}, f, v, renewOf("master-1", "master-2"))
+	if got := Takes(etcdops.ProcedureRenew, f, 2); got != time.Duration(plan.Estimate)*time.Second || got <= Estimate(etcdops.ProcedureRenew, 2) {
+		t.Errorf("the list of fixes estimates %s, the plan %ds", got, plan.Estimate)
+	}
+}
+
 func TestRenewalNamesWhatItCannotReach(t *testing.T) {
 	f, v := kubernetesDueIn(-time.Hour)
 	o := opened(t, mustBuild(t, noSite{}, f, v, renewOf("master-1", "master-2")))

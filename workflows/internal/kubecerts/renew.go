@@ -28,6 +28,7 @@ const (
 	adminConfig = "/etc/kubernetes/admin.conf"
 	pkiDir      = "/etc/kubernetes/pki"
 
+	timePerNode = 25 * time.Second
 	readTimeout = time.Minute
 	// changeTimeout allows for kubeadm first trying to reach an API server that is down.
 	changeTimeout = 3 * time.Minute
@@ -56,7 +57,13 @@ type Steps struct {
 func NewSteps(b *stepkit.Builder) Steps { return Steps{Builder: b, Due: Due(b.In)} }
 
 // Estimate returns how long the steps usually take.
-func (sb Steps) Estimate() time.Duration { return time.Duration(len(sb.Due.Nodes)) * 25 * time.Second }
+func (sb Steps) Estimate() time.Duration { return time.Duration(len(sb.Due.Nodes)) * timePerNode }
+
+// Estimate is Steps.Estimate before there is a plan, for a renewal on n nodes.
+func Estimate(f etcdops.Facts, n int) time.Duration {
+	due := planecheck.PlanRenewal(f, etcdops.Verdict{}, query.NodeNames(f))
+	return time.Duration(min(n, len(due.Nodes))) * timePerNode
+}
 
 // AnyExpired reports whether a certificate that is renewed has expired already.
 func (sb Steps) AnyExpired() bool {
