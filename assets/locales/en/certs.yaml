@@ -3,7 +3,7 @@ command.cert-request: "create a CSR for {{.path}}"
 command.cert-sign: "sign the CSR for {{.path}} on {{.node}} with {{.key}}"
 command.cert-place: "install the new {{.path}} and keep the old one"
 command.cert-show: "inspect {{.path}}"
-command.cert-kubeadm: "back up the old files, then: `kubeadm certs renew {{.phase}}`"
+command.cert-kubeadm: "renew {{.phase}}, keeping the old files: `kubeadm certs renew {{.phase}}`"
 
 request.renew: "renew needs the nodes to renew certificates on"
 renew.title: "Renew the certificates of {{.members}}"

@@ -3,7 +3,7 @@ command.cert-request: "создать CSR для {{.path}}"
 command.cert-sign: "подписать CSR для {{.path}} на {{.node}} ключом {{.key}}"
 command.cert-place: "установить новый {{.path}}, сохранив прежний"
 command.cert-show: "прочитать {{.path}}"
-command.cert-kubeadm: "сохранить старые файлы, затем: `kubeadm certs renew {{.phase}}`"
+command.cert-kubeadm: "обновить {{.phase}}, сохранив старые файлы: `kubeadm certs renew {{.phase}}`"
 
 request.renew: "для renew укажите узлы, на которых нужно обновить сертификаты"
 renew.title: "Обновить сертификаты {{.members}}"

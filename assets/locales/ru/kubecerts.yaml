@@ -1,7 +1,7 @@
 # Обновление сертификатов control plane в kubeadm (internal/planecheck, workflows/internal/kubecerts).
 command.kube-certs.show: "проверить сертификаты Kubernetes"
-command.kube-certs.kubelet: "сохранить {{.path}} и выпустить сертификат kubelet через kubeadm"
-command.kube-certs.copy: "сохранить {{.path}} и перенести в него сертификат из admin.conf"
+command.kube-certs.kubelet: "выпустить сертификат kubelet через kubeadm, сохранив старый {{.path}}"
+command.kube-certs.copy: "скопировать сертификат из admin.conf в {{.path}}, сохранив старый файл"
 command.kube-reload: "перезапустить {{.name}}"
 command.kube-call: "обратиться к API через kubectl"
 
@@ -46,7 +46,7 @@ step.kube-call.why: "kubectl читает namespace через API-сервер 
 step.kube-call.fail: "API-сервер не работает или отклоняет kubeconfig. Найдите причину и продолжите операцию: `novatui diagnose`"
 
 proof.kube-certs: "сертификаты Kubernetes обновлены"
-proof.kube-call: "файлы kubeconfig приняты"
+proof.kube-call: "kubeconfig приняты"
 proof.kube-call.detail: "kubectl работает на {{.nodes}}"
 
 kubecerts.todo.kubeconfig: "Ваш kubeconfig устарел, если это копия admin.conf: его сертификат {{if .expired}}истёк{{else}}истекает{{end}} {{.date}}. Замените все копии, в том числе в домашних каталогах и в CI. Получить новый под своим SSH-логином: `(umask 077; ssh {{.address}} sudo cat {{.path}} > ~/admin.conf) && export KUBECONFIG=~/admin.conf`"
