@@ -34,10 +34,11 @@ func TestSnapshotShowsWhoDeleted(t *testing.T) {
 	d.shows("Audit log search failed", "connection lost", "novatui who service shop/web")
 }
 
-func (*snapshotFake) ListRecentChanges(_ context.Context, since time.Time) (snapshotview.Attribution, error) {
+func (*snapshotFake) ListLostChanges(_ context.Context, since, written time.Time) (snapshotview.Attribution, error) {
 	return snapshotview.Attribution{
-		Summary:  []msg.Msg{msg.Raw("since " + since.Format(time.DateTime)), msg.Raw("alice: 5 changes")},
-		Searched: []msg.Msg{msg.Raw("master-3: not searched")}, Next: msg.M("ui.plan.who.all", "command", "novatui who"),
+		Summary:   []msg.Msg{msg.Raw("since " + since.Format(time.DateTime)), msg.Raw("alice: 5 changes")},
+		Uncertain: []msg.Msg{msg.M("ui.plan.who.uncertain", "from", msg.Stamp(since), "to", msg.Stamp(written)), msg.Raw("bob: 2 changes")},
+		Searched:  []msg.Msg{msg.Raw("master-3: not searched")}, Next: msg.M("ui.plan.who.all", "command", "novatui who"),
 	}, nil
 }
 
@@ -49,6 +50,7 @@ func TestRestorePlanShowsWhoseChangesAreLost(t *testing.T) {
 	d.pressAndWait("u")
 	stated, _ := plan.Lost[0].Args["time"].(string)
 	d.shows("Whose changes will be lost", "since "+strings.TrimSuffix(stated, " UTC"), "alice: 5 changes", "master-3: not searched", "controllers")
+	d.shows("Possibly lost. The snapshot was taken between", "bob: 2 changes")
 
 	d, _ = openSnapshots(t, "en", "healthy")
 	d.m.s.Push(screens.NewReview(d.m.s, buildLabPlan(t, "rejoin"), backend.PlanRequest{}))

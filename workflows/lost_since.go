@@ -17,3 +17,13 @@ func LostSince(p engine.Plan) (time.Time, bool) {
 	}
 	return time.Time{}, false
 }
+
+// SnapshotWrittenAt returns when the file that a plan restores was last written, or zero if that is unknown. The
+// snapshot has no later write. It may have some after LostSince, which comes from its leases and so is early.
+func SnapshotWrittenAt(p engine.Plan) time.Time {
+	o, err := Open(p)
+	if err != nil || len(o.Before.Snapshots) == 0 || o.Before.Snapshots[0].Own { // a member may still write to its database
+		return time.Time{}
+	}
+	return o.Before.Snapshots[0].Modified
+}

@@ -3,6 +3,7 @@ package auditlog
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 )
@@ -61,4 +62,26 @@ func (r Report) describePeople() []msg.Msg {
 		lines = append(lines, msg.M("who.more-people", "count", len(people)-maxPeople))
 	}
 	return lines
+}
+
+// SummarizeLoss divides the changes by people into those that a snapshot lacks and those that it may have. Each part
+// is empty or begins with a heading. The snapshot was taken between r.Since and written, which is zero if unknown.
+// Revisions would be exact, but an audit log has them only at level RequestResponse.
+func (r Report) SummarizeLoss(written time.Time) (lost, uncertain []msg.Msg) {
+	early, late := r, r
+	late.Since, late.Events = time.Time{}, nil
+	if !written.IsZero() && !written.Before(r.Since) { // A file that is older than its content was dated by a wrong clock.
+		late.Since = written.Truncate(time.Second).Add(time.Second) // Some file systems keep whole seconds.
+		if at := slices.IndexFunc(r.Events, func(e Event) bool { return !e.Time.Before(late.Since) }); at >= 0 {
+			early.Events, late.Events = r.Events[:at], r.Events[at:]
+		}
+	}
+	people := early.describePeople()
+	if len(people) == 0 {
+		return r.Summarize(), nil
+	}
+	if len(late.describePeople()) > 0 {
+		lost = late.Summarize()
+	}
+	return lost, append([]msg.Msg{msg.M("ui.plan.who.uncertain", "from", msg.Stamp(r.Since), "to", msg.Stamp(late.Since))}, people...)
 }

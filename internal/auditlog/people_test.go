@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/kubeobject"
 )
 
@@ -34,5 +35,38 @@ func TestRecentChangesAreSummedUpByPerson(t *testing.T) {
 	}
 	if got := printReport(t, "ru", report); !strings.Contains(got, "alice: 5 изменений") || !strings.Contains(got, "других пользователей: 2") {
 		t.Error(got)
+	}
+}
+
+// After an API server restart, a snapshot's leases were 22s older than its last write.
+func TestChangesThatASnapshotMayHaveAreNotCalledLost(t *testing.T) {
+	since := time.Unix(1e9, 0)
+	report := Report{Since: since, Nodes: []NodeSearch{{State: Searched}}, Events: []Event{
+		{User: "alice", Outcome: Succeeded, Time: since.Add(22500 * time.Millisecond)},
+		{User: "bob", Outcome: Succeeded, Time: since.Add(time.Minute)},
+	}}
+	listUsers := func(part []msg.Msg) (users string) {
+		for _, line := range part[min(1, len(part)):] {
+			user, _, _ := strings.Cut(msg.New("en").S(line), ":")
+			users += user + " "
+		}
+		return users
+	}
+	for name, c := range map[string]struct {
+		written         time.Time
+		lost, uncertain string
+		bounded         bool
+	}{
+		"written before both":      {since.Add(time.Second), "bob alice ", "", false},
+		"in the second of a write": {since.Add(22 * time.Second), "bob ", "alice ", true},
+		"copied later":             {since.Add(time.Hour), "", "bob alice ", true},
+		"dated by a slow clock":    {since.Add(-time.Hour), "", "bob alice ", false},
+		"unknown":                  {time.Time{}, "", "bob alice ", false},
+	} {
+		lost, uncertain := report.SummarizeLoss(c.written)
+		bounded := len(uncertain) > 0 && strings.Contains(msg.New("en").S(uncertain[0]), "between")
+		if listUsers(lost) != c.lost || listUsers(uncertain) != c.uncertain || bounded != c.bounded {
+			t.Errorf("%s: lost %v, uncertain %v", name, lost, uncertain)
+		}
 	}
 }

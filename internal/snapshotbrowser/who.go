@@ -29,12 +29,13 @@ func (b *Browser) SearchAuditLogs(ctx context.Context, f snapshotview.File, id o
 	return found, nil
 }
 
-// ListRecentChanges implements snapshotview.Auditor.
-func (b *Browser) ListRecentChanges(ctx context.Context, since time.Time) (snapshotview.Attribution, error) {
+// ListLostChanges implements snapshotview.Auditor.
+func (b *Browser) ListLostChanges(ctx context.Context, since, written time.Time) (snapshotview.Attribution, error) {
 	report, err := auditlog.Investigate(ctx, b.desk.Session, auditlog.Request{Since: since})
 	if err != nil {
 		return snapshotview.Attribution{}, err
 	}
 	next := msg.M("ui.plan.who.all", "command", b.FormatCommand("who", "--since", since.UTC().Format(time.RFC3339)))
-	return snapshotview.Attribution{Summary: report.Summarize(), Searched: report.DescribeSearch(), Next: next}, nil
+	lost, uncertain := report.SummarizeLoss(written)
+	return snapshotview.Attribution{Summary: lost, Uncertain: uncertain, Searched: report.DescribeSearch(), Next: next}, nil
 }

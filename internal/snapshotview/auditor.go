@@ -7,6 +7,7 @@ import (
 
 // Auditor tells the review of a restore whose changes it discards.
 type Auditor interface {
-	// ListRecentChanges returns what people changed, as `novatui who --since` does.
-	ListRecentChanges(ctx context.Context, since time.Time) (Attribution, error)
+	// ListLostChanges returns what people changed after a snapshot, which was taken between since and written. The
+	// latter is zero if it is unknown.
+	ListLostChanges(ctx context.Context, since, written time.Time) (Attribution, error)
 }

@@ -146,6 +146,8 @@ type Note struct {
 type Attribution struct {
 	// Summary is the answer, and Searched says on what it is based.
 	Summary, Searched []msg.Msg
+	// Uncertain is a heading and the changes that a snapshot may or may not have.
+	Uncertain []msg.Msg
 	// Next leads up to Commands, which restore the object. It may be zero.
 	Next     msg.Msg
 	Commands []string

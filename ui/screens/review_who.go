@@ -34,11 +34,11 @@ func (r *Review) searchAuditLogs() tea.Cmd {
 		return nil
 	}
 	r.searching = true
-	auditor, hash := r.s.Back.(snapshotview.Auditor), r.plan.Hash
+	auditor, plan := r.s.Back.(snapshotview.Auditor), r.plan
 	since, _ := workflows.LostSince(r.plan)
 	return r.s.Do(func(ctx context.Context) tea.Msg {
-		found, err := auditor.ListRecentChanges(ctx, since)
-		return changesFound{hash, found, err}
+		found, err := auditor.ListLostChanges(ctx, since, workflows.SnapshotWrittenAt(plan))
+		return changesFound{plan.Hash, found, err}
 	})
 }
 

@@ -10,9 +10,6 @@ import (
 
 // RenderLostChanges returns whose changes a restore discards, and what was searched to find out.
 func (v View) RenderLostChanges(a snapshotview.Attribution, w int) []string {
-	if len(a.Summary) == 0 {
-		return nil
-	}
 	renderList := func(items []msg.Msg) []string {
 		var notes []note
 		for _, item := range items {
@@ -20,8 +17,14 @@ func (v View) RenderLostChanges(a snapshotview.Attribution, w int) []string {
 		}
 		return v.renderNotes(notes, w)
 	}
+	var lines []string
+	for _, part := range [][]msg.Msg{a.Summary, a.Uncertain} {
+		if len(part) > 0 {
+			lines = slices.Concat(lines, v.wrap(theme.Strong, part[0], w), renderList(part[1:]), []string{""})
+		}
+	}
 	return slices.Concat(
-		v.wrap(theme.Strong, a.Summary[0], w), renderList(a.Summary[1:]), []string{""},
+		lines,
 		v.wrap(theme.Dim, msg.M("ui.snapshots.who.searched"), w), renderList(a.Searched), []string{""},
 		v.wrap(theme.Plain, a.Next, w),
 	)
