@@ -43,8 +43,11 @@ func (p *program) unseal(ctx context.Context, sharesFile string) error {
 	if len(cluster.Servers) == 0 {
 		return explainNoStarVault(ctx, s)
 	}
-	needed, attempt := cluster.CountSharesNeeded(ctx)
+	needed, threshold, attempt := cluster.CountSharesNeeded(ctx)
 	if needed > 0 {
+		if sharesFile == "" && needed < threshold {
+			p.say("%s", output.WrapSentence(p.t("starvault.unseal.progress", "accepted", threshold-needed, "threshold", threshold), ""))
+		}
 		shares, err := p.readShares(ctx, sharesFile, needed)
 		if err != nil {
 			return err
@@ -55,11 +58,11 @@ func (p *program) unseal(ctx context.Context, sharesFile string) error {
 			}
 		}
 		attempt = cluster.Unseal(ctx, shares)
-		p.recordSecretAccess(s, runevents.Unseal, attempt.Accepted && len(attempt.Errors) == 0)
 		if attempt.Accepted && onTerminal(p.stderr) {
 			p.say("%s", p.t("starvault.unseal.waiting"))
 		}
 		cluster.Refresh(ctx, starvault.ElectionTime)
+		p.recordSecretAccess(s, runevents.Unseal, isReady(cluster))
 	} else if len(cluster.NodesIn(starvault.Sealed)) == 0 {
 		p.say("%s", p.t("starvault.unseal.none-sealed"))
 	}
@@ -79,6 +82,11 @@ func explainNoStarVault(ctx context.Context, s *session.Session) (err error) {
 	return fmt.Errorf("%w: %w", session.ErrNoNode, err)
 }
 
+// isReady reports whether every server is unsealed and has a leader.
+func isReady(cluster starvault.Cluster) bool {
+	return len(cluster.NodesIn(starvault.Active, starvault.Standby)) == len(cluster.Servers)
+}
+
 type unsealJSON struct {
 	Schema string `json:"schema"`
 	starvault.Cluster
@@ -96,7 +104,7 @@ func (p *program) reportUnseal(cluster starvault.Cluster, attempt starvault.Atte
 	switch {
 	case err != nil:
 		return err
-	case len(cluster.NodesIn(starvault.Active, starvault.Standby)) == len(cluster.Servers):
+	case isReady(cluster):
 		return nil
 	case attempt.Accepted:
 		return fmt.Errorf("%w: %w", engine.ErrStopped, errSilent)

@@ -1,10 +1,13 @@
 package unseal
 
 import (
+	"bytes"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
 	"crypto/x509"
+	"encoding/hex"
+	"encoding/json"
 	"encoding/pem"
 	"fmt"
 	"net/http"
@@ -17,6 +20,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/e2e/vaulttest"
+	"github.com/novatui/novatui/internal/runevents"
 	"github.com/novatui/novatui/internal/starvault"
 	"github.com/novatui/novatui/lab/labtest"
 )
@@ -80,7 +84,7 @@ func TestTLSAndTheClusterFile(t *testing.T) {
 	useCA("other.crt")
 	f.unseal(1, f.vault.Shares, "no token or share was sent", "sealed (0/2 shares)")
 	useCA("server.crt")
-	f.unseal(0, f.vault.Shares, "master-1 active")
+	f.checkRemainingShares()
 	f.expectNoLeak(f.vault.Shares)
 }
 
@@ -130,6 +134,16 @@ func (f *fixture) checkPowerCut(old []string) {
 	f.unseal(4, old[:1], "sealed (1/2 shares)")
 	f.diagnose("master-2 sealed (1/2 shares)")
 	f.unseal(0, shares, "active", "standby") // in spite of the wrong share that the servers still have
+	var outcomes []runevents.Outcome
+	for line := range bytes.Lines(f.expect(0, []string{"events"})) {
+		var d runevents.Document
+		if json.Unmarshal(line, &d) == nil && string(d.Event.Action) == string(runevents.Unseal) {
+			outcomes = append(outcomes, d.Event.Outcome)
+		}
+	}
+	if want := []runevents.Outcome{runevents.Failure, runevents.Failure, runevents.Success}; !slices.Equal(outcomes, want) {
+		f.Errorf("a rejected, a partial and a complete unseal are exported as %q", outcomes)
+	}
 }
 
 func (f *fixture) checkNoLeader() {
@@ -172,6 +186,21 @@ func (f *fixture) unsealAtPrompt(answers ...string) {
 		term.Type(answer + "\n")
 	}
 	term.Expect(0)
+}
+
+// checkRemainingShares unseals one server with a share from each of two holders, the first time with a wrong one.
+func (f *fixture) checkRemainingShares() {
+	shares := f.vault.Shares
+	wrong, _ := starvault.Secret(shares[0]).Decode()
+	wrong[0] ^= 1
+	f.unseal(4, []string{hex.EncodeToString(wrong)}, "sealed (1/2 shares)")
+	f.unseal(1, shares[1:2], "or of the earlier ones", "enter all 2 again", "sealed (0/2 shares)")
+
+	f.unseal(4, shares[:1], "sealed (1/2 shares)")
+	term := vaulttest.StartOnTerminal(f.T, f.command("starvault", "unseal"), &f.printed)
+	term.Await(sharePrompt)
+	term.Type(shares[1] + "\n")
+	term.Expect(0, "Shares already accepted: 1 of 2", "master-1 active")
 }
 
 // checkPortTakenDuringPrompt kills a server: the shares must not go to whatever has its port after the prompt.

@@ -20,19 +20,19 @@ type Attempt struct {
 	Errors []error
 }
 
-// CountSharesNeeded returns how many shares unseal a sealed server. It is 0 if shares can unseal none; the attempt then
-// says why.
-func (c Cluster) CountSharesNeeded(ctx context.Context) (needed int, attempt Attempt) {
+// CountSharesNeeded returns how many more shares unseal every sealed server, and how many they need in all. Both are
+// 0 if shares can unseal none; the attempt then says why.
+func (c Cluster) CountSharesNeeded(ctx context.Context) (needed, threshold int, attempt Attempt) {
 	sealed := c.listSealed()
 	errs := remote.Each(sealed, func(_ int, server Server) error { return server.Client.checkUnsealable(ctx) })
 	for i, err := range errs {
 		if err != nil {
 			attempt.Errors = append(attempt.Errors, err)
 		} else {
-			needed = max(needed, sealed[i].Threshold)
+			needed, threshold = max(needed, 1, sealed[i].Threshold-sealed[i].Progress), max(threshold, sealed[i].Threshold)
 		}
 	}
-	return needed, attempt
+	return needed, threshold, attempt
 }
 
 // Unseal sends the shares to all sealed servers at once. Refresh shows the result.
@@ -78,7 +78,10 @@ func (c *Client) Unseal(ctx context.Context, shares []Secret) (Seal, error) {
 	}
 	seal, err := c.sendShares(ctx, shares)
 	// A wrong share of an earlier attempt spoils good ones. The server has dropped them all now.
-	if isRejection(err) && before.Progress > 0 && len(shares) >= before.Threshold {
+	if isRejection(err) && before.Progress > 0 {
+		if len(shares) < before.Threshold {
+			return seal, msg.Error{Msg: msg.M("starvault.unseal.rejected-together", "node", c.Node(), "threshold", before.Threshold)}
+		}
 		seal, err = c.sendShares(ctx, shares)
 	}
 	if isRejection(err) {

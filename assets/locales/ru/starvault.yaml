@@ -60,7 +60,9 @@ starvault.rec.only: "etcd исправлять не нужно, но StarVault �
 starvault.unseal.argument: "starvault unseal не принимает аргументов: часть ключа в командной строке видна другим пользователям и остаётся в истории команд"
 starvault.unseal.automatic: "StarVault на {{.node}} использует auto-unseal ({{.type}}), части ключа его не распечатают. Восстановите его доступ к сервису ключей и перезапустите"
 starvault.unseal.rejected: "StarVault на {{.node}} отклонил части ключа: одна из них с опечаткой, от другого кластера или выдана до rekey. Узлу, который не работал во время rekey, нужны старые части"
+starvault.unseal.rejected-together: "StarVault на {{.node}} отклонил части ключа: одна из этих или введённых ранее с опечаткой, от другого кластера или выдана до rekey. Все части сброшены: введите все {{.threshold}} заново"
 starvault.unseal.none-sealed: "Запечатанных узлов не найдено; части ключа не запрашивались."
+starvault.unseal.progress: "Уже принято частей ключа: {{.accepted}} из {{.threshold}}. Введите только недостающие."
 starvault.unseal.waiting: "Части ключа отправлены. Проверка узлов…"
 help.starvault.short: "Распечатать StarVault и разобраться со входом"
 help.starvault.long: |-
