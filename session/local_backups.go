@@ -27,7 +27,11 @@ func (d StateDir) savedSnapshots() string { return filepath.Join(string(d), "bac
 
 // locateRecord returns the file that remembers a snapshot.
 func (d StateDir) locateRecord(saved etcdops.SavedSnapshot) string {
-	sum := sha256.Sum256([]byte(filepath.Dir(saved.Snapshot.Path)))
+	key := filepath.Dir(saved.Snapshot.Path)
+	if saved.Cluster == "" { // Snapshots of several clusters may be fetched into one directory.
+		key += fmt.Sprint(slices.Sorted(slices.Values(saved.Snapshot.PeerURLs)))
+	}
+	sum := sha256.Sum256([]byte(key))
 	return filepath.Join(d.savedSnapshots(), fmt.Sprintf("%s-%x.json", FileName(saved.Cluster), sum[:8]))
 }
 
@@ -63,13 +67,18 @@ func (d StateDir) writeRecord(saved etcdops.SavedSnapshot) error {
 	return err
 }
 
-// rememberSaved has later searches include the directory of a snapshot. A failure must not fail the backup.
-func (s *Session) rememberSaved(snapshot history.Copy) {
-	var err error
-	if snapshot.Path, _, err = resolveLocal(snapshot.Path); err == nil && s.Dirs != "" {
-		err = s.Dirs.writeRecord(etcdops.SavedSnapshot{Cluster: s.cluster.Name, Snapshot: snapshot})
+// RememberSnapshot has later searches include the directory of a snapshot on this machine. Without a cluster's name,
+// it is offered to the cluster that has one of its peer URLs.
+func (d StateDir) RememberSnapshot(cluster string, snapshot history.Copy) (err error) {
+	if snapshot.Path, _, err = resolveLocal(snapshot.Path); err != nil || d == "" {
+		return err
 	}
-	if err != nil && s.Log != nil {
+	return d.writeRecord(etcdops.SavedSnapshot{Cluster: cluster, Snapshot: snapshot})
+}
+
+// rememberSaved remembers a snapshot of this cluster. A failure must not fail the backup.
+func (s *Session) rememberSaved(snapshot history.Copy) {
+	if err := s.Dirs.RememberSnapshot(s.cluster.Name, snapshot); err != nil && s.Log != nil {
 		s.Log.Warn("remember the backup directory", "error", err.Error())
 	}
 }

@@ -82,3 +82,23 @@ func TestPickerFitsEverySize(t *testing.T) {
 		}
 	}
 }
+
+// noSnapshotsFake is a backend whose search finds nothing.
+type noSnapshotsFake struct{ filesFake }
+
+func (noSnapshotsFake) Snapshots(context.Context) ([]etcdops.Snapshot, error) { return nil, nil }
+
+func TestFetchIsNamedWhereNoSnapshotIsFound(t *testing.T) {
+	const command = "novatui snapshot fetch --help"
+	for _, lang := range msg.Languages {
+		d := &driver{t: t, now: epoch}
+		d.f = newFake(lang, "quorum-lost", func() time.Time { return d.now })
+		d.begin(newModel(noSnapshotsFake{filesFake{d.f}}, look{lang: lang, colour: true}, d.world()), 80, 24).toDiagnose().shows(command)
+		d.press("F").shows(command)
+
+		d = &driver{t: t, now: epoch}
+		d.f = newFake(lang, "healthy", func() time.Time { return d.now })
+		d.begin(newModel(&snapshotFake{fake: d.f}, look{lang: lang, colour: true}, d.world()), 80, 24).toDiagnose().pressAndWait("2")
+		d.shows(command)
+	}
+}

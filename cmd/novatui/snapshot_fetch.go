@@ -95,7 +95,7 @@ func (p *program) inRepository(ctx context.Context, f fetchFlags, use func(*back
 		return err
 	}
 	defer func() { _ = r.Close() }() // a temporary folder of ours
-	return use(&backup.Scan{Repository: r, Client: p.backups(), Name: f.name, Before: before, Full: f.full})
+	return use(&backup.Scan{Repository: r, Client: p.backups(), Name: f.name, Before: before, Full: f.full, State: p.stateDir()})
 }
 
 // withSecrets is the environment with the variables that it lacks, which are asked for.

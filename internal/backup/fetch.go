@@ -34,6 +34,8 @@ type Scan struct {
 	Before time.Time
 	// Full makes FetchToDir download the other parts of the backup too.
 	Full bool
+	// State is where FetchToDir records the directory, so that a diagnosis finds the snapshot.
+	State session.StateDir
 	// skipped has the times of what could not be read.
 	skipped []time.Time
 }
@@ -134,6 +136,7 @@ func (scan *Scan) FetchToDir(ctx context.Context, dir string) error {
 		if err := session.IntoPlace(x.Path, path); err != nil {
 			return err
 		}
+		_ = scan.State.RememberSnapshot("", x.Renamed(path).Copy) // The command below works without the record.
 		console := scan.Client.Console
 		console.PrintWrapped(console.Printer.Marked().T("local.restore-next", "path", remote.Quote(path)))
 		if _, err := fmt.Fprintln(console.Stdout, path); err != nil || !scan.Full {

@@ -216,7 +216,7 @@ func (p *screen) formatWhere(snap snapshotview.Snapshot) string {
 func (p *screen) describeSelected() []block {
 	snap, ok := p.findSelected()
 	if !ok {
-		return nil
+		return []block{{text: msg.M("ui.snapshots.fetch")}, {}}
 	}
 	c := snap.Copy
 	var blocks []block
