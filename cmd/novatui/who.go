@@ -9,8 +9,10 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/auditlog"
+	"github.com/novatui/novatui/internal/kubeobject"
 	"github.com/novatui/novatui/internal/output"
 	"github.com/novatui/novatui/internal/runner"
+	"github.com/novatui/novatui/remote"
 )
 
 func newWho(p *program) *cobra.Command {
@@ -25,6 +27,11 @@ func newWho(p *program) *cobra.Command {
 			if len(args) == 0 {
 				return nil
 			}
+			if len(args) == 1 {
+				if _, _, _, isKind := kubeobject.FindBuiltIn(args[0]); !isKind {
+					return wrongUsage(explainMissingKind(args[0]), helpHint(cmd))
+				}
+			}
 			return exactly(msg.M("usage.arg.kind"), msg.M("usage.arg.object"))(cmd, args)
 		},
 		PreRunE: p.offerFormats("table", "json", "wide"),
@@ -38,6 +45,15 @@ func newWho(p *program) *cobra.Command {
 	}
 	cmd.Flags().StringVar(&since, "since", "", "help.flag.who.since")
 	return cmd
+}
+
+// explainMissingKind returns the error for a single argument that is no built-in kind: a name, or kubectl's KIND/NAME.
+func explainMissingKind(given string) msg.Msg {
+	kind, name, _ := strings.Cut(given, "/")
+	if _, _, _, isKind := kubeobject.FindBuiltIn(kind); isKind && name != "" {
+		return msg.M("who.usage.slash", "example", remote.Quote(kind)+" "+remote.Quote(name))
+	}
+	return msg.M("who.usage.kind", "name", remote.Quote(given))
 }
 
 func parseWhoRequest(cmd *cobra.Command, args []string, since string) (auditlog.Request, error) {

@@ -14,7 +14,10 @@ import (
 )
 
 func TestWhoRejectsWrongUsage(t *testing.T) {
-	for args, want := range map[string]string{"cm shop/": "is not KIND", "cm a/b/c": "is not KIND", "--since soon": "expected a duration"} {
+	for args, want := range map[string]string{
+		"cm shop/": "is not KIND", "cm a/b/c": "is not KIND", "--since soon": "expected a duration",
+		"shop/prices": "needs a kind", "prices": "novatui who deployment prices", "cm": "needs an object name", "node/m1": "novatui who node m1",
+	} {
 		out, errs, status := run(t, t.TempDir(), append([]string{"who"}, strings.Fields(args)...)...)
 		if status != 2 || out != "" || !strings.Contains(errs, want) {
 			t.Errorf("who %s: exit status %d\n%s%s", args, status, out, errs)

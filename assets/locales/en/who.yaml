@@ -13,6 +13,8 @@ help.who.long: |-
   request bodies.
 help.flag.who.since: "search from this `TIME`: 90m, 2d or 2026-01-31T03:00:00Z (default: 1h without an object, otherwise all files)"
 who.usage.object: "\"{{.given}}\" is not KIND [NAMESPACE/]NAME"
+who.usage.kind: "novatui who needs a kind before the name, as in: `novatui who deployment {{.name}}`"
+who.usage.slash: "the kind and the name are separate arguments: `novatui who {{.example}}`"
 who.usage.since: "--since {{.given}}: expected a duration such as 90m or 2d, or a past time such as 2026-01-31T03:00:00Z"
 who.command.config: "read the API server's audit flags"
 who.command.search: "search the audit log"

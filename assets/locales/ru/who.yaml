@@ -13,6 +13,8 @@ help.who.long: |-
   выводит тела запросов.
 help.flag.who.since: "искать с момента `TIME`: 90m, 2d или 2026-01-31T03:00:00Z (по умолчанию 1h без объекта, иначе все файлы)"
 who.usage.object: "«{{.given}}» не в формате KIND [NAMESPACE/]NAME"
+who.usage.kind: "novatui who: перед именем нужен тип объекта (kind), например: `novatui who deployment {{.name}}`"
+who.usage.slash: "тип объекта (kind) и имя указываются через пробел: `novatui who {{.example}}`"
 who.usage.since: "--since {{.given}}: нужна длительность, например 90m или 2d, или время в прошлом, например 2026-01-31T03:00:00Z"
 who.command.config: "прочитать флаги аудита API-сервера"
 who.command.search: "поиск в аудит-логе"
