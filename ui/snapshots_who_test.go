@@ -28,6 +28,8 @@ func TestSnapshotShowsWhoDeleted(t *testing.T) {
 	d, _ := openSnapshots(t, "en", "healthy")
 	d.pressAndWait("enter", "/", "s", "e", "c", "enter", "end", "u")
 	d.shows("Who did it", "alice deleted Secret shop/web", "master-3: not searched", "novatui snapshot get master-1:/backup/etcd.db", "novatui who secret shop/web")
+	d.press("L").shows("Кто это сделал", "Где искали")
+	d.press("/", "L").shows("Кто это сделал") // a letter of the search
 
 	d, _ = openSnapshots(t, "en", "healthy")
 	d.pressAndWait("enter", "/", "s", "e", "r", "v", "enter", "end", "u")

@@ -60,7 +60,7 @@ var viewerKeys = keys.Map{
 	{Action: keys.Home}, {Action: keys.End}, {Action: keys.Toggle}, {Action: keys.Copy},
 	{Action: keys.Search}, {Action: keys.NextHit}, {Action: keys.PrevHit},
 	{Action: keys.Back}, {Action: keys.Enter}, {Action: keys.Quit}, {Action: keys.Help},
-	{Action: keys.Evidence}, {Action: keys.Left}, {Action: keys.Right},
+	{Action: keys.Evidence}, {Action: keys.Left}, {Action: keys.Right}, {Action: keys.Language},
 }
 
 // Press implements Overlay.
@@ -93,6 +93,9 @@ func (v *Viewer) Press(k tea.KeyPressMsg) (bool, tea.Cmd) {
 		v.find(1)
 	case keys.PrevHit:
 		v.find(-1)
+	case keys.Language:
+		v.P.Switch()
+		v.query, v.hit = "", -1 // The hits were in the other text.
 	case keys.Copy:
 		return false, Copied(v.plain())
 	case keys.Back, keys.Enter, keys.Quit, keys.Help, keys.Evidence:

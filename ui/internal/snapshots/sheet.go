@@ -60,50 +60,6 @@ func renderBlocks(kit overlay.Kit, blocks []block, w int) []string {
 	return lines
 }
 
-// wrapCommand returns lines that a shell reads as the one command. It breaks only between words and outside quotes,
-// because every line on the screen is indented: a word that is wider than w stays whole.
-func wrapCommand(command string, w int) []string {
-	const indent, continued = "  ", ` \`
-	var lines []string
-	for _, word := range splitWords(command) {
-		switch last := len(lines) - 1; {
-		case last < 0:
-			lines = []string{indent + word}
-		case text.Width(lines[last]+" "+word+continued) <= w:
-			lines[last] += " " + word
-		default:
-			lines[last] += continued
-			lines = append(lines, indent+indent+word)
-		}
-	}
-	return lines
-}
-
-// splitWords returns the words of a shell command with their quotes.
-func splitWords(command string) []string {
-	var words []string
-	var quote byte
-	start := 0
-	for i := 0; i < len(command); i++ {
-		switch c := command[i]; {
-		case c == '\\' && quote != '\'':
-			i++
-		case quote != 0:
-			if c == quote {
-				quote = 0
-			}
-		case c == '\'' || c == '"':
-			quote = c
-		case c == ' ':
-			words, start = append(words, command[start:i]), i+1
-		}
-	}
-	if start < len(command) {
-		words = append(words, command[start:])
-	}
-	return words
-}
-
 // describeCommands returns the section that names the equivalent commands. y copies the first.
 func describeCommands(commands ...string) []block {
 	blocks := []block{{}, {token: theme.Dim, text: msg.M("ui.snapshots.equivalent")}}

@@ -23,7 +23,11 @@ func (p *screen) searchAuditLogs() tea.Cmd {
 				p.showError(msg.M("ui.snapshots.failed.who"), err, command)
 				return nil
 			}
-			p.showResult(p.newSheet(msg.M("ui.snapshots.title.who"), append(describeAttribution(found), describeCommands(command)...)))
+			equivalent := describeCommands(command)
+			for i := range equivalent { // y prefers the commands that restore the object
+				equivalent[i].copied = equivalent[i].copied && len(found.Commands) == 0
+			}
+			p.showResult(p.newSheet(msg.M("ui.snapshots.title.who"), append(describeAttribution(found), equivalent...)))
 			return nil
 		}
 	})
@@ -42,7 +46,7 @@ func describeAttribution(a snapshotview.Attribution) []block {
 		blocks = append(blocks, block{}, block{text: a.Next})
 	}
 	for _, command := range a.Commands {
-		blocks = append(blocks, block{command: command})
+		blocks = append(blocks, block{command: command, copied: true})
 	}
 	return blocks
 }
