@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"os"
 	"os/exec"
 	"slices"
 	"strings"
@@ -171,8 +170,8 @@ func isDirArgument(to string) bool {
 }
 
 func (p *program) fetchHere(ctx context.Context, f fetchFlags, dir string) error {
-	if info, err := os.Stat(dir); err != nil || !info.IsDir() {
-		return wrongUsage(msg.M("fetch.no-folder", "path", dir), msg.Msg{})
+	if err := requireDir(dir, msg.Msg{}); err != nil {
+		return err
 	}
 	return p.inRepository(ctx, f, func(scan *backup.Scan) error { return scan.FetchToDir(ctx, dir) })
 }

@@ -3,6 +3,8 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
+	"io/fs"
 	"os"
 
 	"github.com/spf13/cobra"
@@ -72,8 +74,18 @@ func checkSaveFlags(cmd *cobra.Command, f backup.SaveOptions, path string) error
 	if !f.Full && f.KeepDays == 0 {
 		return nil
 	}
-	if info, err := os.Stat(cmp.Or(path, ".")); err != nil || !info.IsDir() {
-		return wrongUsage(msg.M("full.no-folder", "path", path), msg.M("full.hint.no-folder"))
+	return requireDir(cmp.Or(path, "."), msg.M("full.hint.no-folder"))
+}
+
+// requireDir returns a usage error unless path is a directory. hint is for a path that is something else.
+func requireDir(path string, hint msg.Msg) error {
+	switch info, err := os.Stat(path); {
+	case errors.Is(err, fs.ErrNotExist):
+		return wrongUsage(msg.M("usage.dir-absent", "path", path), msg.M("usage.hint.out-no-folder"))
+	case err != nil:
+		return badFile(err, hint)
+	case !info.IsDir():
+		return wrongUsage(msg.M("full.no-folder", "path", path), hint)
 	}
 	return nil
 }

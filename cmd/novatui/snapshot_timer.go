@@ -67,9 +67,9 @@ func (f *timerFlags) checkTimer() error {
 	if backup.FormatCalendar(f.Every) == "" {
 		return wrongUsage(msg.M("usage.bad-value", "flag", "--every", "given", f.Every), msg.M("timer.hint.every"))
 	}
-	info, err := os.Stat(f.Dir)
-	if err != nil || !info.IsDir() {
-		return wrongUsage(msg.M("full.no-folder", "path", f.Dir), msg.M("usage.hint.out-no-folder"))
+	err := requireDir(f.Dir, msg.M("usage.hint.out-no-folder"))
+	if err != nil {
+		return err
 	}
 	f.Dir, err = filepath.Abs(f.Dir)
 	f.Mount = backup.FindMount(f.Dir)

@@ -10,6 +10,7 @@ local.dir.newer: "the newest backup, {{.newer}}, is corrupt, encrypted or could 
 local.s3: "{{.given}} must be downloaded first"
 local.hint.s3: "novatui snapshot fetch downloads Nova's Kopia backups. Pipe any other object to --snapshot -"
 local.restore-next: "To restore from it, run `novatui plan restore --snapshot {{.path}}`"
+usage.dir-absent: "the directory {{.path}} does not exist"
 
 advice.changed.snapshot-unreadable: "the snapshot {{.node}}:{{.path}} is missing or unreadable"
 guard.newer-data-exists.both: "{{.file}}. Also, {{.members}}"

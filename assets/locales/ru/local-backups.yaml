@@ -10,6 +10,7 @@ local.dir.newer: "самый новый бэкап, {{.newer}}, повреждё
 local.s3: "{{.given}} нужно сначала скачать"
 local.hint.s3: "бэкапы Nova из Kopia скачивает novatui snapshot fetch. Любой другой объект передайте через конвейер в --snapshot -"
 local.restore-next: "Чтобы восстановить из него кластер, выполните `novatui plan restore --snapshot {{.path}}`"
+usage.dir-absent: "каталог {{.path}} не существует"
 
 advice.changed.snapshot-unreadable: "снапшот {{.node}}:{{.path}} отсутствует или не читается"
 guard.newer-data-exists.both: "{{.file}}. Кроме того, {{.members}}"
