@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/objects"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/guard"
 	"github.com/novatui/novatui/workflows/internal/planning"
@@ -161,7 +162,7 @@ func explainLoss(in *planning.Input, f etcdops.Facts, c etcdops.Copy, r history.
 // named is how many objects a sentence names.
 const named = 4
 
-// objects are the first of them, as people call them: "configmaps/default/settings".
+// objectNames returns the first objects, as people call them: "ConfigMap default/settings".
 func objectNames(o history.Only) []string { return firstObjects(o, named) }
 
 // allObjects are those that the comparison has kept by name, for a report.
@@ -170,12 +171,21 @@ func allObjects(o history.Only) []string { return firstObjects(o, len(o.Objects)
 func firstObjects(o history.Only, n int) []string {
 	var names []string
 	for _, key := range o.Objects[:min(n, len(o.Objects))] {
-		names = append(names, etcdops.ShortKey(key))
+		names = append(names, formatKey(key))
 	}
 	if o.Count() > n {
 		names = append(names, "…")
 	}
 	return names
+}
+
+// formatKey returns the name of a key's object, or the key if it has none.
+func formatKey(key string) string {
+	short := etcdops.ShortKey(key)
+	if o, ok := objects.Of(strings.TrimSuffix(key, "/"+short), key); ok {
+		return o.String()
+	}
+	return short
 }
 
 func keysOf(o history.Only) string {

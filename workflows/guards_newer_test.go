@@ -151,3 +151,17 @@ func TestFateOf(t *testing.T) {
 		}
 	}
 }
+
+func TestLostObjectsAreNamedByKind(t *testing.T) {
+	for key, want := range map[string]string{
+		"/registry/minions/m1":                  "Node m1",
+		"/kubernetes.io/services/specs/shop/db": "Service shop/db",
+		"/registry/example.com/widgets/shop/a":  "widgets.example.com shop/a",
+		"/registry/ranges/serviceips":           "ranges/serviceips",
+		"/calico/ipam/block":                    "/calico/ipam/block",
+	} {
+		if got := objectNames(history.Only{Objects: []string{key}}); len(got) != 1 || got[0] != want {
+			t.Errorf("%s is called %q, want %q", key, got, want)
+		}
+	}
+}
