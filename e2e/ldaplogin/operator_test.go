@@ -3,6 +3,7 @@ package ldaplogin
 import (
 	"encoding/json"
 	"encoding/pem"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -13,6 +14,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/novatui/novatui/e2e/suite"
 	"github.com/novatui/novatui/e2e/vaulttest"
 	"github.com/novatui/novatui/internal/runevents"
 	"github.com/novatui/novatui/lab/labtest"
@@ -46,6 +48,7 @@ func TestEveryCommandLeaksNoSecret(t *testing.T) {
 	f.checkPasswordPrompt(secure)
 	f.checkListenLosesServer()
 	f.checkRecordedCommands()
+	f.useEtcdPassword()
 	f.checkSecrets()
 }
 
@@ -169,16 +172,47 @@ func (f *fixture) readSecret() {
 	f.secretValue = value[:16]
 }
 
-// sendEventsInVain uses a server that quotes the password that it refuses.
+// useEtcdPassword turns etcd's authentication on, and gives a wrong password and the right one.
+func (f *fixture) useEtcdPassword() {
+	const password, mistyped = "Planted-etcd-9Hv", "Planted-mistyped-3Rb"
+	f.secrets = append(f.secrets, password, mistyped)
+	etcd, err := suite.Dial(filepath.Join(f.lab.NodeRoot("master-1"), "etc/etcd.env"))
+	must(f.t, err)
+	defer etcd.Close()
+	_, addErr := etcd.UserAdd(f.t.Context(), "root", password)
+	_, grantErr := etcd.UserGrantRole(f.t.Context(), "root", "root")
+	_, enableErr := etcd.AuthEnable(f.t.Context())
+	must(f.t, errors.Join(addErr, grantErr, enableErr))
+
+	login := func(password string, args ...string) []string {
+		return append(args, "--etcd-user", "root", "--etcd-password-file", f.writeFile("etcd-password", password))
+	}
+	f.mustRun(1, login(mistyped, "snapshot", "save", f.home)...)
+	f.mustRun(0, login(password, "snapshot", "save", f.home)...)
+	f.mustRun(0, login(password, "diagnose", "-o", "json")...)
+	f.mustRun(0, login(password, "plan", "defrag", "--out", filepath.Join(f.home, "plan.json"))...)
+	f.mustRun(0, login(password, "snapshot", "install-timer", "--into", f.home, "--print")...)
+}
+
+// sendEventsInVain uses a server that quotes the password or the token that it refuses.
 func (f *fixture) sendEventsInVain() {
 	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		_, password, _ := r.BasicAuth()
-		http.Error(w, `{"error":{"reason":"refused `+password+`"}}`, http.StatusUnauthorized)
+		_, secret, isBasic := r.BasicAuth()
+		if !isBasic {
+			secret = r.Header.Get("Authorization")
+		}
+		http.Error(w, `{"error":{"reason":"refused `+secret+`"}}`, http.StatusUnauthorized)
 	}))
 	defer server.Close()
 	ca := f.writeFile("opensearch.pem", string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})))
-	_, all := f.mustRun(1, "events", "--send", server.URL, "--cacert", ca, "--user", "anna", "--password-file", f.writeFile("password", servicePassword))
-	if !strings.Contains(all, "4 not confirmed") {
-		f.t.Errorf("the records were not sent:\n%s", all)
+	const token = "Planted-opensearch-5Jd"
+	f.secrets = append(f.secrets, token)
+	for _, login := range [][]string{
+		{"--user", "anna", "--password-file", f.writeFile("password", servicePassword)},
+		{"--token-file", f.writeFile("opensearch-token", token)},
+	} {
+		if _, all := f.mustRun(1, append([]string{"events", "--send", server.URL, "--cacert", ca}, login...)...); !strings.Contains(all, "4 not confirmed") {
+			f.t.Errorf("the records were not sent:\n%s", all)
+		}
 	}
 }
