@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/fullbackup"
 )
 
 // Expired is what Expire has done with old files.
@@ -27,8 +28,8 @@ type Expired struct {
 func (s *Session) Expire(ctx context.Context, x history.Inspection, masters []MasterFiles, days int) (e Expired, err error) {
 	const moment = `_(\d{4}-\d\d-\d\d_\d{6})`
 	cluster := regexp.QuoteMeta(s.cluster.Name)
-	snapshots := regexp.MustCompile(`^` + snapshotPrefix + cluster + moment + `()` + regexp.QuoteMeta(snapshotEnd) + `$`)
-	archives := regexp.MustCompile(`^` + mastersPrefix + cluster + moment + `_(.+)` + regexp.QuoteMeta(mastersEnd) + `$`)
+	snapshots := regexp.MustCompile(`^` + fullbackup.SnapshotPrefix + cluster + moment + `()` + regexp.QuoteMeta(fullbackup.SnapshotSuffix) + `$`)
+	archives := regexp.MustCompile(`^` + fullbackup.ArchivePrefix + cluster + moment + `_(.+)` + regexp.QuoteMeta(fullbackup.ArchiveSuffix) + `$`)
 	dir, name := filepath.Split(x.Path)
 	this := snapshots.FindStringSubmatch(name)
 	if this == nil {

@@ -14,21 +14,17 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/fullbackup"
 	"github.com/novatui/novatui/remote"
 )
 
-// The names of what Save and SaveMasters write into a folder: etcd_snapshot_CLUSTER_TIME.db, and
-// master_files_CLUSTER_TIME_NODE.tar.gz beside it. Expire knows them again.
-const (
-	snapshotPrefix, snapshotEnd = "etcd_snapshot_", ".db"
-	mastersPrefix, mastersEnd   = "master_files_", ".tar.gz"
-	savedAt                     = "2006-01-02_150405"
-)
+// savedAt is the layout of the time in the names of saved files.
+const savedAt = "2006-01-02_150405"
 
 // newSnapshot is where a snapshot goes: where the path is a folder, or empty, to a new file in it.
 func (s *Session) newSnapshot(path string) string {
 	if info, err := os.Stat(cmp.Or(path, ".")); err == nil && info.IsDir() { // named as Nova names its own
-		return filepath.Join(path, snapshotPrefix+s.cluster.Name+"_"+time.Now().UTC().Format(savedAt)+snapshotEnd)
+		return filepath.Join(path, fullbackup.SnapshotPrefix+s.cluster.Name+"_"+time.Now().UTC().Format(savedAt)+fullbackup.SnapshotSuffix)
 	}
 	return path
 }
@@ -52,11 +48,10 @@ func (s *Session) SaveMasters(ctx context.Context, snapshot string) ([]MasterFil
 	if err != nil {
 		return nil, err
 	}
-	dir, name := filepath.Split(s.newSnapshot(snapshot))
-	about := strings.TrimSuffix(strings.TrimPrefix(name, snapshotPrefix), snapshotEnd)
+	snapshot = s.newSnapshot(snapshot)
 	all := make([]MasterFiles, len(facts.Nodes))
 	for i, err := range remote.Each(facts.Nodes, func(i int, n etcdops.NodeFacts) (err error) {
-		all[i], err = s.saveMaster(ctx, facts, n, filepath.Join(dir, mastersPrefix+about+"_"+FileName(n.Node)+mastersEnd))
+		all[i], err = s.saveMaster(ctx, facts, n, fullbackup.NameArchive(snapshot, FileName(n.Node)))
 		return err
 	}) {
 		all[i].Node, all[i].Err = facts.Nodes[i].Node, err

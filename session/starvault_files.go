@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/fullbackup"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -22,13 +23,13 @@ const starVaultPrefix = "starvault_snapshot_"
 // StarVaultPath returns where StarVault's snapshot goes: beside a snapshot that Save has named, or into a directory.
 func (s *Session) StarVaultPath(snapshot string) string {
 	dir, name := filepath.Split(s.newSnapshot(snapshot))
-	return filepath.Join(dir, starVaultPrefix+strings.TrimPrefix(name, snapshotPrefix))
+	return filepath.Join(dir, starVaultPrefix+strings.TrimPrefix(name, fullbackup.SnapshotPrefix))
 }
 
 // ExpireStarVault deletes the StarVault snapshots beside a new one that are older by more than so many days and whose
 // etcd snapshot is gone, so it follows Expire. Those that isSuperseded rejects are kept.
 func (s *Session) ExpireStarVault(saved string, days int, isSuperseded func(path string) bool) (e Expired, err error) {
-	named := regexp.MustCompile(`^` + starVaultPrefix + regexp.QuoteMeta(s.cluster.Name) + `_(\d{4}-\d\d-\d\d_\d{6})()` + regexp.QuoteMeta(snapshotEnd) + `$`)
+	named := regexp.MustCompile(`^` + starVaultPrefix + regexp.QuoteMeta(s.cluster.Name) + `_(\d{4}-\d\d-\d\d_\d{6})()` + regexp.QuoteMeta(fullbackup.SnapshotSuffix) + `$`)
 	dir, name := filepath.Split(saved)
 	match := named.FindStringSubmatch(name)
 	if match == nil {
@@ -39,7 +40,7 @@ func (s *Session) ExpireStarVault(saved string, days int, isSuperseded func(path
 		return e, fmt.Errorf("reading the time of %s: %w", saved, err)
 	}
 	err = eachNamed(dir, named, func(path, at, _ string) error {
-		_, err := os.Lstat(filepath.Join(dir, snapshotPrefix+s.cluster.Name+"_"+at+snapshotEnd))
+		_, err := os.Lstat(filepath.Join(dir, fullbackup.SnapshotPrefix+s.cluster.Name+"_"+at+fullbackup.SnapshotSuffix))
 		switch {
 		case !olderThan(at, now.AddDate(0, 0, -days)) || !errors.Is(err, fs.ErrNotExist):
 		case isSuperseded(path):

@@ -14,12 +14,6 @@ import (
 	"github.com/novatui/novatui/remote"
 )
 
-// The names of a full backup: etcd_snapshot_CLUSTER_TIME.db, and master_files_CLUSTER_TIME_NODE.tar.gz beside it.
-const (
-	snapshotPrefix, snapshotSuffix = "etcd_snapshot_", ".db"
-	archivePrefix, archiveSuffix   = "master_files_", ".tar.gz"
-)
-
 // maxNodes bounds the archives that are read. etcd recommends at most seven members.
 const maxNodes = 15
 
@@ -45,7 +39,7 @@ func Read(snapshot string, roots ...string) (Backup, error) {
 			break
 		}
 		n, _ := readNode(filepath.Join(dir, name), roots...)
-		n.Name = remote.OneLine(strings.TrimSuffix(strings.TrimPrefix(name, prefix), archiveSuffix))
+		n.Name = remote.OneLine(strings.TrimSuffix(strings.TrimPrefix(name, prefix), ArchiveSuffix))
 		b.Nodes = append(b.Nodes, n)
 	}
 	if len(b.Nodes) == 0 {
@@ -60,8 +54,8 @@ func FindNewest(dir, cluster string) string {
 	names, _ := listDir(dir) // A directory that cannot be read has none to offer.
 	var newest os.FileInfo
 	for _, name := range names {
-		foreign := cluster != "" && strings.HasPrefix(name, snapshotPrefix) && !strings.HasPrefix(name, snapshotPrefix+cluster+"_")
-		if foreign || strings.HasPrefix(name, archivePrefix) || len(filterArchives(names, formatArchivePrefix(name))) == 0 {
+		foreign := cluster != "" && strings.HasPrefix(name, SnapshotPrefix) && !strings.HasPrefix(name, SnapshotPrefix+cluster+"_")
+		if foreign || strings.HasPrefix(name, ArchivePrefix) || len(filterArchives(names, formatArchivePrefix(name))) == 0 {
 			continue
 		}
 		if info, err := os.Stat(filepath.Join(dir, name)); err == nil && (newest == nil || !info.ModTime().Before(newest.ModTime())) {
@@ -84,21 +78,6 @@ func listDir(dir string) ([]string, error) {
 		names[i] = e.Name()
 	}
 	return names, nil
-}
-
-// formatArchivePrefix returns how the archives of a snapshot are named. The snapshot may have been compressed since.
-func formatArchivePrefix(snapshot string) string {
-	stem := strings.TrimPrefix(snapshot, snapshotPrefix)
-	if at := strings.LastIndex(stem, snapshotSuffix); at >= 0 {
-		stem = stem[:at]
-	}
-	return archivePrefix + stem + "_"
-}
-
-func filterArchives(names []string, prefix string) []string {
-	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
-		return !strings.HasPrefix(name, prefix) || !strings.HasSuffix(name, archiveSuffix)
-	})
 }
 
 // FindProblem returns why no node can be rebuilt from the backup, or zero.

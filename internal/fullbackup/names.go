@@ -1,0 +1,50 @@
+package fullbackup
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// The names of a full backup: etcd_snapshot_CLUSTER_TIME.db, and master_files_CLUSTER_TIME_NODE.tar.gz beside it.
+const (
+	SnapshotPrefix, SnapshotSuffix = "etcd_snapshot_", ".db"
+	ArchivePrefix, ArchiveSuffix   = "master_files_", ".tar.gz"
+)
+
+// NameArchive returns the path of a node's archive beside a snapshot.
+func NameArchive(snapshot, node string) string {
+	return filepath.Join(filepath.Dir(snapshot), formatArchivePrefix(filepath.Base(snapshot))+node+ArchiveSuffix)
+}
+
+// IsArchive reports whether a file is named as the archive of a node.
+func IsArchive(file string) bool {
+	return len(filterArchives([]string{filepath.Base(file)}, ArchivePrefix)) > 0
+}
+
+// FindSnapshotOf returns the snapshot beside the archive of a node, or "" if it is not there.
+func FindSnapshotOf(archive string) string {
+	dir, found := filepath.Dir(archive), ""
+	names, _ := listDir(dir) // A directory that cannot be read has none to offer.
+	for _, name := range names {
+		if strings.HasPrefix(filepath.Base(archive), formatArchivePrefix(name)) && (found == "" || strings.HasSuffix(name, SnapshotSuffix)) {
+			found = filepath.Join(dir, name)
+		}
+	}
+	return found
+}
+
+// formatArchivePrefix returns how the archives of a snapshot are named. The snapshot may have been compressed since.
+func formatArchivePrefix(snapshot string) string {
+	stem := strings.TrimPrefix(snapshot, SnapshotPrefix)
+	if at := strings.LastIndex(stem, SnapshotSuffix); at >= 0 {
+		stem = stem[:at]
+	}
+	return ArchivePrefix + stem + "_"
+}
+
+func filterArchives(names []string, prefix string) []string {
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
+		return !strings.HasPrefix(name, prefix) || !strings.HasSuffix(name, ArchiveSuffix)
+	})
+}
