@@ -27,3 +27,14 @@ func (s *Session) findFullBackup(f etcdops.Facts) string {
 	}
 	return ""
 }
+
+// ListBackupDirs returns where this machine may have the backup of a rebuild that another one began.
+func (s site) ListBackupDirs() (dirs []string) {
+	for _, saved := range s.listLocalBackups().Saved {
+		dirs = append(dirs, filepath.Dir(saved.Snapshot.Path))
+	}
+	if s.FullBackups != "" { // A refusal is about the last directory that has a copy.
+		dirs = append(dirs, s.FullBackups)
+	}
+	return dirs
+}

@@ -153,7 +153,11 @@ func (s *Session) Resumable() []engine.RunInfo {
 
 // Resume builds the functions of a stored plan again and lets the engine go on.
 func (s *Session) Resume(ctx context.Context, id string, stored engine.Plan, approval engine.Approval) (*engine.Run, engine.Plan, error) {
-	plan, err := workflows.Rebuild(site{s}, stored)
+	_, state, err := s.Load(id)
+	if err != nil {
+		return nil, stored, err
+	}
+	plan, err := workflows.PlanResume(ctx, site{s}, stored, state)
 	if err != nil {
 		return nil, plan, fmt.Errorf("building the plan of run %s again: %w", id, err)
 	}

@@ -28,6 +28,8 @@ type planner struct {
 	verifier verify.Verifier
 	// outline, where there is one, takes the stages in place of a plan.
 	outline func(*draft)
+	// resurvey is nil except for a rebuild from another machine, and for its rollback.
+	resurvey *resurvey
 }
 
 // newPlanner returns the planner of a request. site may be nil for a plan that is never run.

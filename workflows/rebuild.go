@@ -132,8 +132,8 @@ func rebuildGuards(in *planning.Input, nodes []string) []guard.Rule {
 	return rebuildClusterGuards(in, nodes)
 }
 
-// rebuildable gives the nodes that a rebuild is for: all where all are blank, and beside a quorum the first blank one
-// that has a member.
+// rebuildable gives the nodes that a rebuild is for: all where all are blank, and beside a quorum the first one that
+// has a member and no config.
 func rebuildable(f etcdops.Facts, v etcdops.Verdict) []string {
 	if f.IsBlank() {
 		return query.NodeNames(f)
@@ -173,11 +173,7 @@ func prepareRebuild(ctx context.Context, site Site, stored Stored, r Request, kn
 		return stored, err
 	}
 	source := stored.Snapshots[0]
-	var roots []string
-	for _, n := range stored.Facts.Nodes {
-		roots = append(roots, n.Root)
-	}
-	backup, err := fullbackup.Read(source.File(), roots...)
+	backup, err := fullbackup.Read(source.File(), listRoots(stored.Facts)...)
 	if err != nil {
 		return stored, err
 	}
@@ -198,6 +194,13 @@ func prepareRebuild(ctx context.Context, site Site, stored Stored, r Request, kn
 		}
 	}
 	return stored, nil
+}
+
+func listRoots(f etcdops.Facts) (roots []string) {
+	for _, n := range f.Nodes {
+		roots = append(roots, n.Root)
+	}
+	return roots
 }
 
 // rollbackRebuild leaves the nodes blank again. The manifests go before the data, so that a reboot in between starts

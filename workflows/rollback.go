@@ -41,11 +41,17 @@ func Rollback(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Verdict
 	}
 	u.Unapproved = Ahead(stored) != "" && state.Approval.Confirm == "" && !state.Taken && len(u.BegunOn(StepStop)) == 0
 	request := Request{Procedure: etcdops.ProcedureRollback, Run: state.Run, Tag: tagAfter(f.CollectedAt, stored.Tag)}
-	back, err := buildKnowing(ctx, site, f, v, request, Stored{Undone: (*Undone)(u)})
+	pl := newPlanner(site, Stored{Facts: f, Verdict: v, Undone: (*Undone)(u)}, request)
+	if state.Taken && u.Rebuild != nil {
+		if pl, err = newTakenPlanner(ctx, site, f, pl.In.Stored, request); err != nil {
+			return engine.Plan{}, err
+		}
+	}
+	back, err := buildKnowing(ctx, site, f, v, request, Stored{Undone: pl.In.Stored.Undone})
 	if err != nil || !state.Taken {
 		return back, err
 	}
-	found, unseen := back.Taken(back.Nodes)
+	found, unseen := pl.taken(back.Nodes)
 	if len(unseen) > 0 && !found.Stops() {
 		return back, fmt.Errorf("%w: %w", engine.ErrRefused, msg.Error{Msg: msg.M("engine.taken-unseen", "nodes", unseen)})
 	}

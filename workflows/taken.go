@@ -21,10 +21,10 @@ import (
 // taken compares what the run would do on some nodes with what these show now; see
 // engine.Plan.Taken.
 func (pl *planner) taken(nodes []string) (found engine.Finding, unseen []string) {
-	compare := planComparison{pl.In}
+	compare := planComparison{in: pl.In, resurvey: pl.resurvey}
 	f, _ := pl.Live.Latest()
 	for _, node := range nodes {
-		if n, ok := f.NodeByName(node); ok && !n.Reachable {
+		if n, ok := f.NodeByName(node); ok && !n.Reachable || slices.Contains(pl.resurvey.listMissing(pl.In), node) {
 			unseen = append(unseen, node)
 		}
 	}
@@ -38,12 +38,15 @@ func (pl *planner) taken(nodes []string) (found engine.Finding, unseen []string)
 }
 
 // planComparison compares a run that comes from the nodes with what these show now.
-type planComparison struct{ in *planning.Input }
+type planComparison struct {
+	in       *planning.Input
+	resurvey *resurvey
+}
 
 // unlike says where the run would do anything else than one that is planned for what the nodes
 // show now; zero where it would not.
 func (pc planComparison) unlike(f etcdops.Facts, unseen []string) msg.Msg {
-	if pc.in.Rebuild != nil { // Blank nodes show nothing to compare it with.
+	if pc.in.Rebuild != nil && pc.resurvey == nil { // It was not made by PlanResume.
 		return msg.M("guard.run-known.rebuild")
 	}
 	would, err := stepsOf(pc.in.Stored, pc.in.Request)
@@ -110,9 +113,10 @@ func firstOther(a, b remote.Command) (of, other string) {
 func (pc planComparison) retold(f etcdops.Facts) Stored {
 	s, ran := pc.in.Stored, pc
 	if u := pc.in.Undone; u != nil { // what a rollback finds is the work of the run that it takes back
-		ran = planComparison{u.Input()}
+		ran = planComparison{in: u.Input()}
+		ran.in.Rebuild = u.Rebuild
 	}
-	s.Facts = planComparison{ran.in}.retoldFacts(f, s.Facts)
+	s.Facts = ran.retoldFacts(f, s.Facts)
 	s.Snapshots = slices.Clone(s.Snapshots)
 	for i, found := range s.Snapshots {
 		n, _ := f.NodeByName(found.Node)
@@ -123,8 +127,11 @@ func (pc planComparison) retold(f etcdops.Facts) Stored {
 	}
 	if s.Undone != nil {
 		u := *s.Undone
-		u.Facts = planComparison{ran.in}.retoldFacts(f, u.Facts)
+		u.Facts = ran.retoldFacts(f, u.Facts)
 		s.Undone = &u
+	}
+	if pc.resurvey != nil {
+		s = withRebuild(s, pc.in.Rebuild.Update(pc.resurvey.targets))
 	}
 	return s
 }
@@ -139,6 +146,8 @@ func (pc planComparison) retoldFacts(f, was etcdops.Facts) etcdops.Facts {
 			case !now.Reachable:
 			case !n.Reachable: // then nothing of it was known
 				was.Nodes[i] = etcdops.NodeFacts{Node: n.Node, Address: now.Address, Root: now.Root, ErrorKind: n.ErrorKind, Endpoint: n.Endpoint}
+			case pc.in.Rebuild != nil && slices.Contains(pc.in.Rebuild.Nodes(), n.Node):
+				was.Nodes[i] = rewindTarget(pc.retoldNode(f, was.Nodes[i], now), n)
 			default:
 				was.Nodes[i] = pc.retoldNode(f, was.Nodes[i], now)
 			}
@@ -149,7 +158,7 @@ func (pc planComparison) retoldFacts(f, was etcdops.Facts) etcdops.Facts {
 
 // retoldNode is retoldFacts for a node.
 func (pc planComparison) retoldNode(f etcdops.Facts, n, now etcdops.NodeFacts) etcdops.NodeFacts {
-	api := endpointList(pc)
+	api := endpointList{pc.in}
 	n.Host.Kubeadm, n.Host.Hostname, n.Host.Addresses = now.Host.Kubeadm, now.Host.Hostname, now.Host.Addresses
 	// These are looked at only while a disk is full, or a clock is wrong.
 	n.Room.JournalDir, n.Time.Service = cmp.Or(now.Room.JournalDir, n.Room.JournalDir), cmp.Or(now.Time.Service, n.Time.Service)

@@ -81,7 +81,7 @@ func TestNoStoredFactReachesACommandUncompared(t *testing.T) {
 			}
 			unlike := func(s Stored) msg.Msg {
 				pl := newPlanner(nil, s, r)
-				return planComparison{pl.In}.unlike(f, nil)
+				return planComparison{in: pl.In}.unlike(f, nil)
 			}
 			if odd := unlike(stored); !odd.Zero() {
 				t.Errorf("%s: a run that nobody changed is refused: %s", name, msg.New("en").S(odd))
@@ -177,7 +177,7 @@ func TestTakenOverHalfWay(t *testing.T) {
 		maps.Copy(n.Env.Values, wroteEnv(in, "master-2", "etcd1=https://10.0.0.1:2380"))
 		now.Nodes[2] = etcdops.NodeFacts{Node: "master-3", Address: n.Address, ErrorKind: "unreachable"}
 		now.Nodes[2].Address = f.Nodes[2].Address
-		if odd := (planComparison{in}).unlike(now, []string{"master-3"}); !odd.Zero() {
+		if odd := (planComparison{in: in}).unlike(now, []string{"master-3"}); !odd.Zero() {
 			t.Errorf("%s: %s", name, msg.New("en").S(odd))
 		}
 	}

@@ -38,9 +38,11 @@ tell_dir() {
 		return
 	fi
 	real=$(cd -P -- "$2" 2>/dev/null && pwd -P) || real=''
-	tell "$1:real" "$real"
+	# In the middle of a rollback a link leads to a directory that was renamed.
+	tell "$1:real" "${real:-$(readlink -f -- "$2" 2>/dev/null)}"
+	[ -z "$real" ] || tell_if "$1:mount" is_mount "$real"
 	if [ -z "$real" ]; then tell "$1" used
-	elif is_mount "$real" && [ -z "$(left_in "$real")" ]; then tell "$1" mount
+	elif is_mount "$real" && [ -z "$(left_in "$real")" ]; then tell "$1" empty
 	elif is_empty "$real"; then tell "$1" empty
 	else tell "$1" used; fi
 }

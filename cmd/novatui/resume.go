@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -10,8 +11,19 @@ import (
 	"github.com/novatui/novatui/workflows/engine"
 )
 
+// resumeFlags are those of the commands that continue from a stored run.
+type resumeFlags struct {
+	applyFlags
+	backup string
+}
+
+func (f *resumeFlags) register(cmd *cobra.Command) {
+	f.applyFlags.register(cmd)
+	cmd.Flags().StringVar(&f.backup, "backup", "", "help.flag.backup-dir")
+}
+
 func newResume(p *program) *cobra.Command {
-	var f applyFlags
+	var f resumeFlags
 	cmd := &cobra.Command{
 		Use:     "resume [RUN]",
 		GroupID: groupRuns,
@@ -38,7 +50,7 @@ func (p *program) openFor(ctx context.Context, args []string) (s *session.Sessio
 	return s, named, err
 }
 
-func (p *program) resume(ctx context.Context, args []string, f applyFlags) error {
+func (p *program) resume(ctx context.Context, args []string, f resumeFlags) error {
 	approval, err := f.approval()
 	if err != nil {
 		return err
@@ -48,6 +60,7 @@ func (p *program) resume(ctx context.Context, args []string, f applyFlags) error
 		return err
 	}
 	defer s.Close()
+	s.FullBackups = cmp.Or(f.backup, s.FullBackups)
 	named, done, err := p.runner().TakeOverLocal(ctx, s, named, approval)
 	if err != nil || done {
 		return err

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io/fs"
@@ -10,11 +11,12 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/output"
 	"github.com/novatui/novatui/internal/runner"
+	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
 func newRollback(p *program) *cobra.Command {
-	var f applyFlags
+	var f resumeFlags
 	cmd := &cobra.Command{
 		Use:     "rollback RUN",
 		GroupID: groupRuns,
@@ -31,25 +33,17 @@ func newRollback(p *program) *cobra.Command {
 	return cmd
 }
 
-func (p *program) rollback(ctx context.Context, id string, f applyFlags) error {
+func (p *program) rollback(ctx context.Context, id string, f resumeFlags) error {
 	approval, err := f.approval()
 	if err != nil {
 		return err
 	}
-	if err := p.leadTo(id); err != nil {
-		return err
-	}
-	switch _, _, err := p.stateDir().Undoable(id); {
-	case errors.Is(err, fs.ErrNotExist):
-		return wrongUsage(msg.M("usage.no-run", "run", id), msg.M("usage.hint.runs"))
-	case err != nil:
-		return p.runner().ExplainRollbackError(err)
-	}
-	s, err := p.openSession(ctx)
+	s, err := p.openUndoable(ctx, id, approval, f.dry)
 	if err != nil {
 		return err
 	}
 	defer s.Close()
+	s.FullBackups = cmp.Or(f.backup, s.FullBackups)
 	plan, err := s.PlanRollback(ctx, id)
 	if err != nil {
 		return p.runner().ExplainRollbackError(err)
@@ -62,6 +56,37 @@ func (p *program) rollback(ctx context.Context, id string, f applyFlags) error {
 		return p.runner().ExplainStartError(err)
 	}
 	return p.runner().Finish(ctx, s, run, plan, p.wantsJSON())
+}
+
+// openUndoable opens the session of a run's cluster. A run that this machine does not have is loaded from the nodes.
+func (p *program) openUndoable(ctx context.Context, id string, approval engine.Approval, dry bool) (*session.Session, error) {
+	if err := p.leadTo(id); err != nil {
+		return nil, err
+	}
+	switch _, _, err := p.stateDir().Undoable(id); {
+	case err == nil:
+		return p.openSession(ctx)
+	case !errors.Is(err, fs.ErrNotExist):
+		return nil, p.runner().ExplainRollbackError(err)
+	}
+	s, err := p.openSession(ctx)
+	switch {
+	case err != nil && p.flags.cluster+p.flags.nodes == "": // Without a cluster, the mistake is most likely the name.
+		return nil, wrongUsage(msg.M("usage.no-run", "run", id), msg.M("usage.hint.runs"))
+	case err != nil:
+		return nil, err
+	}
+	_, _, err = p.runner().LoadResumable(ctx, s, id, approval, func(held *engine.LockedError) error {
+		if dry {
+			return held
+		}
+		return p.takeFromHolder(ctx, s, held, approval.Confirm)
+	})
+	if err != nil {
+		s.Close()
+		return nil, err
+	}
+	return s, nil
 }
 
 // showRollback prints the plan where it is asked for or cannot run yet, and

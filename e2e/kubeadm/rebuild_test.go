@@ -37,6 +37,7 @@ func TestRebuild(t *testing.T) {
 		{"one-node", []step{reinstall(node1), trustHostKeys, operate(rebuildCommand), waitUntilWorking}},
 		{"wizard", []step{reinstall(), rebuildInWizard, waitUntilWorking}},
 		{"killed-and-rolled-back", []step{reinstall(), trustHostKeys, refuseUnfitNodes, rebuildWithKills, waitUntilWorking, rollBackRebuild}},
+		{"another-machine", []step{reinstall(), trustHostKeys, rebuildOnTwoMachines, waitUntilWorking, acceptPostRestore, rollBackOnThirdMachine}},
 		{"against-a-script", []step{compareWithScript}},
 	} {
 		t.Run(phase.name, func(t *testing.T) {
@@ -165,8 +166,28 @@ func killAtNewKind(command *exec.Cmd, killed map[string]bool) (string, error) {
 	return "", nil
 }
 
-func rollBackRebuild(c *cluster) error {
-	line := `novatui rollback "$(ls state/novatui/runs | grep -e -rebuild- | tail -n 1)" --confirm=` + hosts.ClusterName
+// rebuildOnTwoMachines stops a rebuild once the nodes have their files, and resumes it with an empty state directory.
+func rebuildOnTwoMachines(c *cluster) error {
+	return operate(`set -e
+XDG_STATE_HOME=$PWD/first ` + rebuildCommand + ` -o json >first.jsonl &
+until grep -q '"step":"place/' first.jsonl; do kill -0 $!; sleep 0.05; done
+kill -TERM $!
+if wait $!; then exit 1; fi
+novatui resume --confirm=` + hosts.ClusterName)(c)
+}
+
+func acceptPostRestore(c *cluster) error {
+	c.expectText(c.readReport(), `(?m)novatui plan postrestore( --cluster \S+)?$`)
+	c.expectText(c.runAsPrinted("novatui plan postrestore --out postrestore.json"), `kubectl creates objects and reads Secrets, and controllers react`)
+	return nil
+}
+
+func rollBackRebuild(c *cluster) error { return rollBackRebuildIn(c, "state") }
+
+func rollBackOnThirdMachine(c *cluster) error { return rollBackRebuildIn(c, "third") }
+
+func rollBackRebuildIn(c *cluster, stateDir string) error {
+	line := `XDG_STATE_HOME=$PWD/` + stateDir + ` novatui rollback "$(ls state/novatui/runs | grep -e -rebuild- | tail -n 1)" --confirm=` + hosts.ClusterName
 	for _, guard := range []string{"rollback-serving", "rollback-writes"} {
 		line += fmt.Sprintf(" --override '%[1]s=%[1]s %s'", guard, hosts.ClusterName)
 	}

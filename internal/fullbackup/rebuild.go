@@ -41,17 +41,21 @@ func Prepare(ctx context.Context, conns etcdops.Conns, b Backup, peerURLs []stri
 	if !b.FindProblem().Zero() {
 		return r, nil
 	}
-	r.Targets = matchArchives(b, nodes)
-	errs := remote.Each(r.Targets, func(i int, t Target) (err error) {
-		at := slices.IndexFunc(nodes, func(n etcdops.NodeFacts) bool { return n.Node == t.Node })
-		r.Targets[i].Survey, err = runSurvey(ctx, conns, t, nodes[at].Root)
-		return err
-	})
-	err := errors.Join(errs...)
-	if err == nil {
+	var err error
+	if r.Targets, err = surveyTargets(ctx, conns, b, nodes); err == nil {
 		r.Alive, err = r.FindAlive(ctx, conns)
 	}
 	return r, err
+}
+
+func surveyTargets(ctx context.Context, conns etcdops.Conns, b Backup, nodes []etcdops.NodeFacts) ([]Target, error) {
+	targets := matchArchives(b, nodes)
+	errs := remote.Each(targets, func(i int, t Target) (err error) {
+		at := slices.IndexFunc(nodes, func(n etcdops.NodeFacts) bool { return n.Node == t.Node })
+		targets[i].Survey, err = runSurvey(ctx, conns, t, nodes[at].Root)
+		return err
+	})
+	return targets, errors.Join(errs...)
 }
 
 // matchArchives gives each node at most one archive. An address decides before a name, because the certificates are

@@ -134,7 +134,7 @@ func parseDir(answers map[string]string, root, dir string) etcdops.DirFacts {
 	}
 	key := "dir:" + dir
 	state := answers[key]
-	d := etcdops.DirFacts{Path: root + dir, Exists: state != "absent", MountPoint: state == "mount", Empty: state == "mount" || state == "empty", FreeInodes: -1}
+	d := etcdops.DirFacts{Path: root + dir, Exists: state != "absent", MountPoint: answers[key+":mount"] == "yes", Empty: state == "empty", FreeInodes: -1}
 	if resolved := answers[key+":real"]; resolved != path.Clean(d.Path) {
 		d.Real = resolved
 	}
