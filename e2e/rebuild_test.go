@@ -6,6 +6,7 @@ import (
 	"errors"
 	"maps"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -13,69 +14,164 @@ import (
 	"github.com/novatui/novatui/e2e/suite"
 )
 
-// TestRebuildUnits rebuilds nodes whose etcd is a systemd unit: all of them, killed at every step, and then one beside
-// the others. It rolls the last rebuild of all back. Only with NOVATUI_E2E_FULL=1.
-func TestRebuildUnits(t *testing.T) {
+// backedUp are hosts of which there is a full backup.
+type backedUp struct {
+	*hosts.Hosts
+	t     *testing.T
+	dir   string
+	saved map[string]string
+}
+
+// startBackedUp skips the test without NOVATUI_E2E_FULL=1.
+func startBackedUp(t *testing.T) backedUp {
+	t.Helper()
 	besideOthers(t)
 	if !full {
-		t.Skip("takes three minutes: NOVATUI_E2E_FULL=1")
+		t.Skip("takes minutes: NOVATUI_E2E_FULL=1")
 	}
-	h, ctx, dir := start(t, hosts.Options{EtcdUser: true}), t.Context(), t.TempDir()
-	must := func(errs ...error) {
-		t.Helper()
-		if err := errors.Join(errs...); err != nil {
-			t.Fatal(err)
+	h := backedUp{Hosts: start(t, hosts.Options{EtcdUser: true}), t: t, dir: t.TempDir()}
+	var err error
+	h.saved, err = h.Keys(t.Context(), "master-1")
+	h.must(err)
+	h.expect(0, "snapshot", "save", "--full", h.dir)
+	return h
+}
+
+func (h backedUp) must(errs ...error) {
+	h.t.Helper()
+	if err := errors.Join(errs...); err != nil {
+		h.t.Fatal(err)
+	}
+}
+
+func (h backedUp) expect(exit int, args ...string) string {
+	h.t.Helper()
+	a := h.Novatui(h.t.Context(), nil, args...)
+	out := string(a.Stdout) + string(a.Stderr)
+	if h.t.Logf("$ novatui %s\n%s", strings.Join(args, " "), out); a.Exit != exit {
+		h.t.Fatalf("exit status %d, want %d", a.Exit, exit)
+	}
+	return out
+}
+
+func (h backedUp) checkKeys() {
+	h.t.Helper()
+	h.must(h.Healthy(h.t.Context()))
+	for _, node := range h.Nodes() {
+		if keys, err := h.Keys(h.t.Context(), node); err != nil || !maps.Equal(keys, h.saved) {
+			h.t.Fatalf("%s has %d of %d keys: %v", node, len(keys), len(h.saved), err)
 		}
 	}
-	expect := func(exit int, args ...string) string {
-		t.Helper()
-		a := h.Novatui(ctx, nil, args...)
-		out := string(a.Stdout) + string(a.Stderr)
-		if t.Logf("$ novatui %s\n%s", strings.Join(args, " "), out); a.Exit != exit {
-			t.Fatalf("exit status %d, want %d", a.Exit, exit)
-		}
-		return out
+}
+
+func (h backedUp) run(line string, nodes ...string) {
+	h.t.Helper()
+	for _, node := range nodes {
+		_, err := h.Exec(h.t.Context(), node, "sh", "-ec", line)
+		h.must(err)
 	}
-	saved, err := h.Keys(ctx, "master-1")
-	must(err)
-	checkKeys := func() {
-		t.Helper()
-		must(h.Healthy(ctx))
-		for _, node := range h.Nodes() {
-			if keys, err := h.Keys(ctx, node); err != nil || !maps.Equal(keys, saved) {
-				t.Fatalf("%s has %d of %d keys: %v", node, len(keys), len(saved), err)
-			}
-		}
+}
+
+// paste runs on nodes the line of an output that begins with a command.
+func (h backedUp) paste(out, command string, nodes ...string) {
+	h.t.Helper()
+	line := regexp.MustCompile(`(?m)^ *` + command + ` .*`).FindString(out)
+	if line == "" {
+		h.t.Fatalf("no line begins with %s", command)
 	}
+	h.run(line, nodes...)
+}
+
+// TestRebuildUnits rebuilds nodes whose etcd is a systemd unit: all of them, killed at every step, and then one beside
+// the others. It rolls the last rebuild of all back.
+func TestRebuildUnits(t *testing.T) {
+	h := startBackedUp(t)
+	ctx, dir := t.Context(), h.dir
 	rebuild := []string{"rebuild", dir, "--confirm", h.Cluster()}
-	expect(0, "snapshot", "save", "--full", dir)
 	snapshots, _ := filepath.Glob(dir + "/*.db")
-	if out := expect(0, "rehearse", snapshots[0], "-o", "json"); !strings.Contains(out, `"enough": true`) {
+	if out := h.expect(0, "rehearse", snapshots[0], "-o", "json"); !strings.Contains(out, `"enough": true`) {
 		t.Error("the rehearsal does not call the backup enough")
 	}
-	expect(3, rebuild...) // The cluster is healthy.
+	h.expect(3, rebuild...) // The cluster is healthy.
 
-	must(h.Reinstall(ctx, h.Nodes()...))
-	expect(3, rebuild...) // Nobody confirms the new host keys.
-	must(h.TrustHostKeys())
+	h.must(h.Reinstall(ctx, h.Nodes()...))
+	h.expect(3, rebuild...) // Nobody confirms the new host keys.
+	h.must(h.TrustHostKeys())
 	plan := filepath.Join(t.TempDir(), "plan.json")
-	expect(0, "plan", "rebuild", "--snapshot", dir, "--out", plan)
-	t.Logf("killed at %v", suite.KillAgainAndAgain(t, h, plan))
-	checkKeys()
+	h.expect(0, "plan", "rebuild", "--snapshot", dir, "--out", plan)
+	t.Logf("killed at %v", suite.KillAgainAndAgain(t, h.Hosts, plan))
+	h.checkKeys()
 
-	must(h.Reinstall(ctx, "master-2"), h.TrustHostKeys())
-	expect(0, rebuild...)
-	must(h.Reboot(ctx, h.Nodes()...))
-	checkKeys()
+	h.must(h.Reinstall(ctx, "master-2"), h.TrustHostKeys())
+	h.expect(0, rebuild...)
+	h.must(h.Reboot(ctx, h.Nodes()...))
+	h.checkKeys()
 
-	must(h.Reinstall(ctx, h.Nodes()...), h.TrustHostKeys())
-	expect(0, rebuild...)
+	h.must(h.Reinstall(ctx, h.Nodes()...), h.TrustHostKeys())
+	h.expect(0, rebuild...)
 	journals := h.RunFiles("journal.jsonl")
-	expect(0, "rollback", filepath.Base(filepath.Dir(journals[len(journals)-1])), "--confirm", h.Cluster(),
+	h.expect(0, "rollback", filepath.Base(filepath.Dir(journals[len(journals)-1])), "--confirm", h.Cluster(),
 		"--override", "rollback-serving=rollback-serving "+h.Cluster(), "--override", "rollback-writes=rollback-writes "+h.Cluster())
-	if out := expect(0, "diagnose"); !strings.Contains(out, "novatui plan rebuild") {
+	if out := h.expect(0, "diagnose"); !strings.Contains(out, "novatui plan rebuild") {
 		t.Error("the nodes are not blank after the rollback")
 	}
-	expect(0, rebuild...)
-	checkKeys()
+	h.expect(0, rebuild...)
+	h.checkKeys()
+}
+
+// TestRebuildOverPackage rebuilds nodes on which Debian's package has started its etcd: from a backup that has a unit of
+// its own, and from one that uses the package's.
+func TestRebuildOverPackage(t *testing.T) {
+	h := startBackedUp(t)
+	rebuild := func(dir string, nodes ...string) {
+		t.Helper()
+		h.must(h.Reinstall(t.Context(), nodes...), h.TrustHostKeys(), h.InstallPackage(t.Context(), nodes...))
+		checkAdvice := func(command string) {
+			if out := h.expect(0, "diagnose"); len(nodes) > 1 && !strings.Contains(out, command) {
+				t.Errorf("the diagnosis does not lead to %s", command)
+			}
+		}
+		checkAdvice("systemctl disable")
+		h.paste(h.expect(3, "rebuild", dir, "--confirm", h.Cluster()), "systemctl disable", nodes...)
+		checkAdvice("novatui plan rebuild")
+		h.expect(0, "rebuild", dir, "--confirm", h.Cluster())
+		h.checkKeys()
+	}
+	rebuild(h.dir, h.Nodes()...)
+
+	h.run(`systemctl disable -q --now etcd
+rm /etc/systemd/system/etcd.service
+grep -v ^ETCD_DATA_DIR /etc/etcd.env >/etc/default/etcd
+rm /etc/etcd.env
+chown -R etcd /etc/ssl/etcd
+install -d -m 700 -o etcd -g etcd /var/lib/etcd/default
+mv /var/lib/etcd/member /var/lib/etcd/default
+systemctl daemon-reload
+systemctl enable -q etcd
+systemctl start --no-block etcd`, h.Nodes()...)
+	h.checkKeys()
+	dir := t.TempDir()
+	h.expect(0, "snapshot", "save", "--full", dir)
+	rebuild(dir, h.Nodes()...)
+	rebuild(dir, "master-2")
+	h.must(h.Reboot(t.Context(), h.Nodes()...))
+	h.checkKeys()
+}
+
+// TestRebuildAtChangedAddress follows the refusal of a node that has another address, until it has only that one.
+func TestRebuildAtChangedAddress(t *testing.T) {
+	h := startBackedUp(t)
+	old, rebuild := h.Address("master-2"), []string{"rebuild", h.dir, "--confirm", h.Cluster()}
+	h.must(h.Reinstall(t.Context(), h.Nodes()...), h.ChangeAddress(t.Context(), "master-2"), h.TrustHostKeys())
+	h.paste(h.expect(3, rebuild...), "ip address add", "master-2")
+	h.expect(0, rebuild...)
+
+	h.run("ip address del "+old+"/24 dev eth0", "master-2")
+	h.expect(0, "diagnose")
+	d := suite.Diagnose(t, h.Hosts)
+	if d.Recommended.Procedure != "readdress" {
+		t.Fatalf("%s is recommended", d.Recommended.Procedure)
+	}
+	suite.Apply(t, h.Hosts, nil, suite.Plan(t, h.Hosts, d))
+	h.checkKeys()
 }

@@ -2,8 +2,20 @@ package etcdops
 
 import "slices"
 
-// IsBlank reports whether the nodes look newly installed: at least one was probed, and none of those has a trace of etcd.
+// IsBlank reports whether the nodes look newly installed: at least one was probed, and none of those has more of etcd
+// than its package brings.
 func (f Facts) IsBlank() bool {
-	return slices.ContainsFunc(f.Nodes, NodeFacts.Bare) && (f.Platform() == PlatformNone || !f.Platform().Foreign()) &&
-		!slices.ContainsFunc(f.Nodes, func(n NodeFacts) bool { return n.Endpoint.Answers || !n.Bare() && !n.Silent() })
+	return slices.ContainsFunc(f.Nodes, f.isBlankNode) && (f.Platform() == PlatformNone || !f.Platform().Foreign()) &&
+		!slices.ContainsFunc(f.Nodes, func(n NodeFacts) bool { return !f.isBlankNode(n) && (n.Endpoint.Answers || !n.Silent()) })
+}
+
+func (f Facts) isBlankNode(n NodeFacts) bool {
+	switch {
+	case !n.Unconfigured():
+		return n.Bare() && !n.Endpoint.Answers
+	case len(f.Nodes) > 1 && n.Env.Exists: // Debian starts the unit at once. Without peers it is no member of this cluster.
+		return true
+	}
+	// A package's config is enough for a cluster of one member, which may have lost the data that its snapshots have.
+	return n.Service.Down() && len(n.Running) == 0 && !n.Endpoint.Answers && n.LacksLog() && !n.Data.HasMember && len(n.Snapshots) == 0
 }

@@ -139,7 +139,7 @@ func rebuildable(f etcdops.Facts, v etcdops.Verdict) []string {
 		return query.NodeNames(f)
 	}
 	for _, n := range f.Nodes {
-		if _, listed := f.MemberOf(n.Node); listed && n.Bare() && v.Quorum.Holds && !f.Platform().Traits().Operated {
+		if _, listed := f.MemberOf(n.Node); listed && (n.Bare() || n.Unconfigured()) && v.Quorum.Holds && !f.Platform().Traits().Operated {
 			return []string{n.Node}
 		}
 	}

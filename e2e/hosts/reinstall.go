@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 
 	"github.com/novatui/novatui/lab/etcdnode"
@@ -77,3 +78,27 @@ func (h *Hosts) TrustHostKeys() error {
 
 // TrustHostKeys makes the nodes' present host keys the only ones that the operator knows.
 func (c *Kubeadm) TrustHostKeys() error { return c.h.TrustHostKeys() }
+
+// InstallPackage does on nodes what Debian's etcd-server does, with the nodes' own version of etcd: it starts a unit that
+// has no config. The user etcd must exist.
+func (h *Hosts) InstallPackage(ctx context.Context, names ...string) error {
+	unit, err := h.debianUnit()
+	if err != nil {
+		return err
+	}
+	return h.on(names, func(n *node) error {
+		_, err := n.sh(ctx, `set -e
+printf %s "$1" >/lib/systemd/system/etcd.service
+echo '## etcd(1) daemon options' >/etc/default/etcd
+ln -sf /opt/etcd/etcd /usr/bin/etcd
+install -d -m 700 -o etcd -g etcd /var/lib/etcd
+systemctl daemon-reload
+systemctl enable -q --now etcd`, unit)
+		return err
+	})
+}
+
+// ChangeAddress gives a node another address, also in the operator's cluster file.
+func (h *Hosts) ChangeAddress(ctx context.Context, name string) error {
+	return h.on([]string{name}, func(n *node) error { return h.readdress(ctx, n, network+strconv.Itoa(111+n.index)) })
+}

@@ -84,7 +84,7 @@ func unjudged(f etcdops.Facts, p etcdops.Platform) etcdops.Verdict {
 	return v
 }
 
-// judgeBlank is the verdict on nodes without any etcd. They may just be the wrong ones, so the cluster's state is
+// judgeBlank is the verdict on nodes without a configured etcd. They may just be the wrong ones, so the cluster's state is
 // unknown; the guards of a rebuild compare them with the backup.
 func judgeBlank(f etcdops.Facts) etcdops.Verdict {
 	v := unjudged(f, etcdops.PlatformNone)
@@ -96,6 +96,10 @@ func judgeBlank(f etcdops.Facts) etcdops.Verdict {
 	for i, n := range f.Nodes {
 		if v.Recommended.Nodes = append(v.Recommended.Nodes, n.Node); n.Reachable {
 			v.Members[i].State, v.Members[i].Why = etcdops.StateNoEtcd, msg.M("diagnosis.member.blank")
+		}
+		if n.Unconfigured() {
+			v.Headline = msg.M("diagnosis.head.packaged")
+			v.Members[i].State, v.Members[i].Why = etcdops.StateUnknown, msg.M("diagnosis.member.packaged")
 		}
 	}
 	return v

@@ -225,3 +225,18 @@ func TestReadUnitBelowRoot(t *testing.T) {
 		t.Errorf("a plan assumes %s, with data in %s", env.Path, env.DataDir())
 	}
 }
+
+func TestReadDebianUnit(t *testing.T) {
+	const config = "ETCD_NAME=m1\nETCD_INITIAL_ADVERTISE_PEER_URLS=https://10.0.0.1:2380\n# --data-dir\n"
+	for env, want := range map[string]string{
+		config: "/var/lib/etcd/default", config + "ETCD_DATA_DIR=/data/etcd": "/data/etcd", config + "DAEMON_ARGS=--data-dir=/data/etcd": "",
+	} {
+		n := readBackup(t, files{
+			"/lib/systemd/system/etcd.service": "Environment=ETCD_DATA_DIR=/var/lib/etcd/default\nEnvironmentFile=-/etc/default/%p\nExecStart=/usr/bin/etcd $DAEMON_ARGS",
+			"/etc/default/etcd":                env,
+		}.pack()).Nodes[0]
+		if got := n.Env().DataDir(); got != want || n.Problem.Zero() == (want == "") {
+			t.Errorf("%q: data directory %q, problem %q", env, got, n.Problem.ID)
+		}
+	}
+}

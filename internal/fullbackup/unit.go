@@ -24,6 +24,8 @@ type Unit struct {
 var (
 	unitFile    = regexp.MustCompile(`^/(?:etc|lib|usr/lib)/systemd/system/(etcd[A-Za-z0-9_.@-]*\.service)(\.d/[^/]+\.conf)?$`)
 	unitSetting = regexp.MustCompile(`(?m)^\s*(EnvironmentFile|User|ExecStart)\s*=\s*[-@+!]*(\S+)(.*)$`)
+	// unitDataDir matches the data directory that Debian's unit sets, for an env file that has none.
+	unitDataDir = regexp.MustCompile(`(?m)^\s*Environment\s*=\s*"?ETCD_DATA_DIR=(/[^\s"%]+)"?\s*$`)
 	// configFlag matches the flags that would override what a rebuild reads from the env file, or writes there.
 	configFlag = regexp.MustCompile(`--(name|data-dir|wal-dir|config-file|initial-)`)
 )
@@ -31,7 +33,7 @@ var (
 // readUnit fills in the unit of etcd and its config. It returns the files that etcd cannot start without, and the
 // others that belong to it.
 func (n *Node) readUnit(a archive, roots []string) (used, wanted []string) {
-	hasFlags := false
+	hasFlags, dataDir := false, ""
 	n.Etcd = map[string]string{}
 	for _, name := range sortKeys(a) {
 		m := unitFile.FindStringSubmatch(name)
@@ -40,6 +42,9 @@ func (n *Node) readUnit(a archive, roots []string) (used, wanted []string) {
 		}
 		n.Unit.Name, used = m[1], append(used, name)
 		text := strings.ReplaceAll(string(a.readFile(name)), "\\\n", " ")
+		for _, set := range unitDataDir.FindAllStringSubmatch(text, -1) {
+			dataDir = set[1]
+		}
 		for _, setting := range unitSetting.FindAllStringSubmatch(text, -1) {
 			switch value := n.trimRoot(setting[2], roots); setting[1] {
 			case "User":
@@ -47,11 +52,13 @@ func (n *Node) readUnit(a archive, roots []string) (used, wanted []string) {
 			case "ExecStart":
 				n.Unit.Program, hasFlags = value, hasFlags || configFlag.MatchString(setting[3])
 			default:
+				value = strings.ReplaceAll(value, "%p", strings.TrimSuffix(m[1], ".service")) // as in Debian's unit
 				wanted = append(wanted, value)
 				n.readEnvFile(a, value)
 			}
 		}
 	}
+	n.useUnitDataDir(a, wanted, dataDir)
 	switch {
 	case n.Unit.Name == "" && a.readFile(HeldDir+"/etcd.yaml") != nil: // checkComplete names the manifest.
 	case n.Unit.Name == "":
@@ -93,6 +100,21 @@ func (n *Node) readEnvFile(a archive, name string) {
 	values, _ := etcdops.ParseEnv(a.readFile(name)) // Without values it is not etcd's.
 	if maps.Copy(n.Etcd, values); values["ETCD_DATA_DIR"] != "" {
 		n.Unit.EnvFile = name
+	}
+}
+
+// useUnitDataDir completes the config of a unit whose only env file has no data directory, and no flags that could name one.
+func (n *Node) useUnitDataDir(a archive, envFiles []string, dataDir string) {
+	if n.Unit.EnvFile != "" || len(envFiles) != 1 || dataDir == "" {
+		return
+	}
+	for line := range strings.Lines(string(a.readFile(envFiles[0]))) {
+		if !strings.HasPrefix(strings.TrimSpace(line), "#") && configFlag.MatchString(line) {
+			return
+		}
+	}
+	if n.Etcd["ETCD_NAME"] != "" {
+		n.Unit.EnvFile, n.Etcd["ETCD_DATA_DIR"] = envFiles[0], dataDir
 	}
 }
 

@@ -55,8 +55,11 @@ func describeArchives(b fullbackup.Backup) []string {
 func RequireBlank(nodes []string) guard.Rule {
 	return guard.Rule{ID: "nodes-blank", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) guard.Result {
 		var asides []string
+		var packaged []etcdops.NodeFacts
 		for _, n := range query.Nodes(f, nodes) {
 			switch {
+			case n.Unconfigured() && (n.HasLog() || n.Data.HasMember):
+				packaged = append(packaged, n)
 			case len(n.Running) > 0 || n.Service.Up() || n.Endpoint.Answers:
 				return guard.Block(msg.M("guard.nodes-blank.runs", "node", n.Node))
 			case n.HasLog() || n.Data.HasMember:
@@ -68,11 +71,29 @@ func RequireBlank(nodes []string) guard.Rule {
 				}
 			}
 		}
+		if len(packaged) > 0 {
+			return guard.Block(explainPackaged(packaged))
+		}
 		if len(asides) > 0 {
 			return guard.Warn(msg.M("guard.nodes-blank.asides", "paths", asides))
 		}
 		return guard.Pass(msg.M("guard.nodes-blank.pass"))
 	}}
+}
+
+// explainPackaged returns how to stop the etcd that a package has started, for all nodes on which the steps are those of
+// the first. The data leaves its parent directory too, which is often the data directory of the backup.
+func explainPackaged(nodes []etcdops.NodeFacts) msg.Msg {
+	format := func(n etcdops.NodeFacts) string {
+		return "systemctl disable --now " + remote.Quote(n.Service.Name) + " && mv -T " + remote.Quote(n.Data.Path) + " " + remote.Quote(n.Root+"/var/lib/etcd.package-default")
+	}
+	var alike []string
+	for _, n := range nodes {
+		if format(n) == format(nodes[0]) {
+			alike = append(alike, n.Node)
+		}
+	}
+	return msg.M("guard.nodes-blank.package", "nodes", alike, "path", nodes[0].Data.Path, "command", format(nodes[0]))
 }
 
 // checkEach returns a rule's result for the first target that blocks, or else for the first that warns, or else pass.
@@ -94,8 +115,14 @@ func checkEach(r fullbackup.Rebuild, pass msg.Msg, check func(fullbackup.Target,
 
 // RequireUnused blocks on a node that is in use for something else: its kubelet would be given to another cluster.
 func RequireUnused(r fullbackup.Rebuild) guard.Rule {
-	return guard.Rule{ID: "node-unused", Evaluate: checkEach(r, msg.M("guard.node-unused.pass"), func(t fullbackup.Target, _ etcdops.NodeFacts) guard.Result {
+	return guard.Rule{ID: "node-unused", Evaluate: checkEach(r, msg.M("guard.node-unused.pass"), func(t fullbackup.Target, n etcdops.NodeFacts) guard.Result {
 		s := t.Survey
+		if n.Unconfigured() && (n.HasLog() || n.Data.HasMember) {
+			return guard.Warn(msg.M("guard.node-unused.unknown", "node", t.Node)) // Its ports and files are for RequireBlank.
+		}
+		if n.Unconfigured() && n.Service.Enabled == "enabled" && n.Service.Name != t.From.Unit.Name {
+			return guard.Block(msg.M("guard.node-unused.unit", "node", t.Node, "unit", remote.Quote(n.Service.Name)))
+		}
 		for _, dir := range []etcdops.DirFacts{s.Data, s.WAL} {
 			if dir.Exists && !dir.Empty {
 				return guard.Block(msg.M("guard.node-unused.dir", "node", t.Node, "path", dir.Path))

@@ -52,6 +52,12 @@ func (s *site) useName(resolved ...string) {
 	s.from().Hosts, s.survey().Resolved = []string{"m1.example"}, map[string][]string{"m1.example": resolved}
 }
 
+func (s *site) installPackage() {
+	n := s.node()
+	n.Platform, n.Env.Values = etcdops.PlatformSystemd, map[string]string{"ETCD_DATA_DIR": "/var/lib/etcd/default"}
+	n.Service = etcdops.ServiceFacts{Name: "etcd.service", State: etcdops.ServiceStopped, Enabled: "enabled"}
+}
+
 type cases = []guardtest.Case[site]
 
 var (
@@ -78,6 +84,8 @@ var table = []guardtest.Row[site]{
 	{Func: "RequireBlank", ID: "nodes-blank", Rule: func(*site) guard.Rule { return rebuild.RequireBlank([]string{"m1"}) }, Cases: cases{
 		refuses("a process", "nodes-blank.runs", func(s *site) { s.node().Running = []etcdops.ProcessFacts{{PID: 7}} }),
 		refuses("a WAL", "nodes-blank.data", func(s *site) { s.node().WAL.HasWAL = true }),
+		refuses("the package's etcd", "nodes-blank.package", func(s *site) { s.installPackage(); s.node().WAL.HasWAL = true }),
+		passes("the package's unit", "nodes-blank.pass", (*site).installPackage),
 		warns("renamed data", "nodes-blank.asides", func(s *site) { s.node().Asides = []string{"/var/lib/etcd.novatui-1"} }),
 		passes("a staged snapshot", "nodes-blank.pass", func(s *site) { s.node().Asides = []string{"/var/lib/etcd.novatui-1.new"} }),
 	}},
@@ -85,6 +93,9 @@ var table = []guardtest.Row[site]{
 		refuses("files in the WAL directory", "node-unused.dir", func(s *site) { s.survey().WAL.Exists = true }),
 		passes("an empty mount", "node-unused.pass", func(s *site) { s.survey().Data = etcdops.DirFacts{Exists: true, Empty: true} }),
 		refuses("the peer port", "node-unused.port", func(s *site) { s.survey().Ports = []string{"22", "2380"} }),
+		refuses("the package's unit beside a pod", "node-unused.unit", (*site).installPackage),
+		passes("the package's unit is the backup's", "node-unused.pass", func(s *site) { s.installPackage(); s.from().Unit.Name = "etcd.service" }),
+		warns("the package's etcd", "node-unused.unknown", func(s *site) { s.installPackage(); s.node().WAL.HasWAL = true }),
 		refuses("a manifest", "node-unused.manifest", func(s *site) { s.survey().Manifest = "x.yaml" }),
 		refuses("a worker", "node-unused.pods", func(s *site) { s.survey().Pods = 4 }),
 	}},
