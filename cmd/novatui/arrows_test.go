@@ -65,7 +65,7 @@ var arrows = map[string][]string{
 	"internal/planscript": {"internal/output", "workflows", "workflows/engine", "workflows/onnodes", "etcdops", "remote", "remote/script", "remote/ssh"},
 	"internal/runner":     {"internal/output", "internal/clierr", "session", "report", "workflows", "workflows/engine", "etcdops", "remote"},
 	"internal/clierr":     {},
-	"internal/backup":     {"internal/starvault", "internal/vaultsnapshot", "internal/novabackup", "internal/output", "internal/clierr", "internal/backupfile", "session", "workflows/engine", "etcdops", "etcdops/history", "etcdops/kopia", "remote", "workflows"},
+	"internal/backup":     {"internal/starvault", "internal/vaultsnapshot", "internal/novabackup", "internal/output", "internal/clierr", "internal/backupfile", "session", "workflows/engine", "etcdops", "etcdops/history", "etcdops/kopia", "remote", "workflows", "internal/fullbackup"},
 	"internal/rehearsal":  {"internal/backup", "internal/drill", "internal/output", "internal/clierr", "lab", "session", "workflows", "workflows/engine", "etcdops", "etcdops/history", "etcdops/objects", "internal/fullbackup"},
 	"internal/drill":      {"internal/runner", "inventory", "internal/output", "internal/clierr", "drills", "drills/staging", "lab", "session", "ui/backend", "workflows", "workflows/engine", "etcdops", "etcdops/objects", "remote", "assets", "internal/drilltask"},
 	"internal/classroom":  {"internal/drill", "internal/output", "internal/clierr", "drills", "lab", "lab/etcdnode", "session", "ui", "ui/backend", "ui/text", "workflows/engine", "remote"},

@@ -98,7 +98,7 @@ func Inspect(ctx context.Context, s *session.Session, names []string, from []ses
 	for i := range names {
 		x, err := from[i].Inspect(ctx)
 		if err != nil {
-			return nil, clierr.BadFile(err, msg.Msg{})
+			return nil, explainUnreadable(from[i], err)
 		}
 		all = append(all, x)
 	}
@@ -143,7 +143,7 @@ func CheckPair(ctx context.Context, from session.Source) msg.Msg {
 // Describe returns what a file is, or why nobody should restore from it.
 func (c Client) Describe(x history.Inspection) string {
 	if x.Problem != "" {
-		return c.Console.Printer.Marked().S(x.Explain())
+		return c.Console.Printer.Marked().S(explainProblem(x))
 	}
 	var sentences []string
 	for _, m := range DescribeIntact(x, msg.Raw(c.Console.FormatBytes(x.ContentBytes))) {
