@@ -248,6 +248,9 @@ func (s *Session) WriteReport(ctx context.Context, id string) (report.Report, er
 	look := s.Diagnose
 	// A run's own facts say nothing of the control plane or StarVault.
 	before := opened.Before.Facts
+	if rebuild := opened.Before.Rebuild; rebuild != nil { // Blank nodes had no control plane yet.
+		before = rebuild.Assume(before)
+	}
 	if state.Outcome == engine.OutcomeDone && !slices.ContainsFunc(before.Nodes, runsControlPlane) && len(before.StarVault.Servers) == 0 {
 		look = s.lastFacts
 	}
