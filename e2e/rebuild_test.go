@@ -119,25 +119,34 @@ func TestRebuildUnits(t *testing.T) {
 	h.checkKeys()
 }
 
-// TestRebuildOverPackage rebuilds nodes on which Debian's package has started its etcd: from a backup that has a unit of
-// its own, and from one that uses the package's.
+// rebuildOverPackage reinstalls nodes with Debian's package, which starts its etcd, and does what novatui says.
+func (h backedUp) rebuildOverPackage(dir string, nodes ...string) {
+	h.t.Helper()
+	checkAdvice := func(command string) {
+		if out := h.expect(0, "diagnose"); !regexp.MustCompile(command).MatchString(out) {
+			h.t.Errorf("the diagnosis does not lead to %s", command)
+		}
+	}
+	ctx, rebuild := h.t.Context(), []string{"rebuild", dir, "--confirm", h.Cluster()}
+	h.must(h.Reinstall(ctx, nodes...), h.TrustHostKeys(), h.InstallPackage(ctx, nodes...))
+	checkAdvice("systemctl disable")
+	h.paste(h.expect(3, rebuild...), "systemctl disable", nodes...)
+	checkAdvice(`novatui\s+(plan\s+)?rebuild`)
+	h.expect(0, rebuild...)
+	h.checkKeys()
+}
+
+func TestRebuildMemberOverPackage(t *testing.T) {
+	h := startBackedUp(t)
+	h.rebuildOverPackage(h.dir, "master-2")
+	h.must(h.Reboot(t.Context(), "master-2"))
+	h.checkKeys()
+}
+
+// TestRebuildOverPackage rebuilds from a backup that has a unit of its own, and from one that uses the package's.
 func TestRebuildOverPackage(t *testing.T) {
 	h := startBackedUp(t)
-	rebuild := func(dir string, nodes ...string) {
-		t.Helper()
-		h.must(h.Reinstall(t.Context(), nodes...), h.TrustHostKeys(), h.InstallPackage(t.Context(), nodes...))
-		checkAdvice := func(command string) {
-			if out := h.expect(0, "diagnose"); len(nodes) > 1 && !strings.Contains(out, command) {
-				t.Errorf("the diagnosis does not lead to %s", command)
-			}
-		}
-		checkAdvice("systemctl disable")
-		h.paste(h.expect(3, "rebuild", dir, "--confirm", h.Cluster()), "systemctl disable", nodes...)
-		checkAdvice("novatui plan rebuild")
-		h.expect(0, "rebuild", dir, "--confirm", h.Cluster())
-		h.checkKeys()
-	}
-	rebuild(h.dir, h.Nodes()...)
+	h.rebuildOverPackage(h.dir, h.Nodes()...)
 
 	h.run(`systemctl disable -q --now etcd
 rm /etc/systemd/system/etcd.service
@@ -152,10 +161,7 @@ systemctl start --no-block etcd`, h.Nodes()...)
 	h.checkKeys()
 	dir := t.TempDir()
 	h.expect(0, "snapshot", "save", "--full", dir)
-	rebuild(dir, h.Nodes()...)
-	rebuild(dir, "master-2")
-	h.must(h.Reboot(t.Context(), h.Nodes()...))
-	h.checkKeys()
+	h.rebuildOverPackage(dir, h.Nodes()...)
 }
 
 // TestRebuildAtChangedAddress follows the refusal of a node that has another address, until it has only that one.

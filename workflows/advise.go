@@ -29,6 +29,9 @@ func Advise(f etcdops.Facts, v etcdops.Verdict, attempts []Attempt) (etcdops.Ver
 	switch {
 	case runnable && a.Verdict == Blocked && !lacksOnlyPassword(a):
 		v.Recommended = unblock(r, a, all)
+		if why := advisePackaged(f, r, all); !why.Zero() {
+			v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureFixCause, Nodes: r.Nodes, Why: why}
+		}
 	case runnable:
 		v.Recommended = avoidRepeat(f, v, attempts)
 	case r.Procedure == etcdops.ProcedureNone && strings.HasPrefix(r.Why.ID, "diagnosis.rec.healthy"):

@@ -146,6 +146,19 @@ func rebuildable(f etcdops.Facts, v etcdops.Verdict) []string {
 	return nil
 }
 
+// advisePackaged returns what to do where a blocked recommendation is for a node that has only the config of etcd's
+// package, beside a quorum; otherwise zero. The block would be about one missing setting.
+func advisePackaged(f etcdops.Facts, r etcdops.Recommendation, all []Assessed) msg.Msg {
+	a, offered := findAssessed(all, etcdops.ProcedureRebuild)
+	switch {
+	case !offered || r.Procedure == a.Procedure || !slices.Equal(a.Nodes, r.Nodes) || !query.Node(f, a.Nodes[0]).Unconfigured():
+		return msg.Msg{}
+	case a.Verdict == Blocked:
+		return a.Why
+	}
+	return msg.M("rebuild.advice.packaged", "node", a.Nodes[0])
+}
+
 // usesFullBackup reports whether a request is for rebuildCluster or, as a rejoin with a snapshot, for rebuildMember.
 func usesFullBackup(r Request) bool {
 	return r.Procedure == etcdops.ProcedureRebuild || r.Procedure == etcdops.ProcedureRejoin && len(r.Snapshots) > 0
