@@ -78,7 +78,7 @@ func (c *Commit) Keys() keys.Map {
 func (c *Commit) answers() (ids []string, words []string) {
 	list, name := c.s.drill.Choices(), causeTitle
 	if c.asks == asksProcedure {
-		list = workflows.Repairs()
+		list = append(workflows.Repairs(), string(etcdops.ProcedureRebuild))
 		if c.s.drill.Begun.Procedure != "" {
 			list = append(list, drills.Resume, drills.Rollback)
 		}
