@@ -8,7 +8,7 @@ diagnosis.head.packaged: "etcd has only its package's default config: these node
 diagnosis.member.packaged: "only the package's default config"
 diagnosis.rec.blank: "If they replace lost control-plane nodes, rebuild them from the directory of a full backup. Otherwise check the list of nodes, the data disks' mounts and, with systemd, etcd's unit and env file in the cluster file."
 diagnosis.rec.blank-backup: "If they replace lost control-plane nodes, rebuild them from the newest full backup, {{.path}}. Otherwise check the list of nodes and the data disks' mounts."
-rebuild.advice.packaged: "etcd on {{.node}} has only its package's default config. If the node was reinstalled, rebuild it from the directory of a full backup (see `novatui rebuild --help`). Otherwise put its etcd config back, and diagnose again."
+rebuild.advice.packaged: "etcd on {{.node}} has only its package's default config. If the node was reinstalled, rebuild it from the directory of a full backup. Otherwise put its etcd config back. How to rebuild: `novatui rebuild --help`"
 usage.arg.backup: "the directory of a full backup, or its snapshot"
 request.full-backup: "A rebuild needs one full backup on this machine: its directory, or its snapshot."
 rebuild.title:
