@@ -15,7 +15,8 @@ guard.encryption-keys.no-flag: "they are encrypted with {{.key}}, and the API se
 guard.encryption-keys.no-identity: "they are not encrypted, and {{.path}} accepts only encrypted ones. Add \"- identity: {}\" as their last provider"
 guard.encryption-keys.unusable: "{{.path}} is unusable ({{.why}})"
 
-guard.encryption-keys.replace: "The right config is {{.file}}. If you override this check, the run installs it there and keeps the current one. Its keys then encrypt new writes too"
+guard.encryption-keys.consent: "the restore needs your consent to replace the encryption config. With the current one, {{.failures}}"
+guard.encryption-keys.replace: "The right config is {{.file}}. Override this check to agree: the run installs it on those nodes and keeps the current one. Its keys then encrypt new writes too"
 guard.encryption-keys.not-replaced: "The config on {{.nodes}} could not be checked and stays as it is"
 guard.encryption-keys.install: "The right config is {{.file}}. Keep any current one, install this one as the API servers' --encryption-provider-config, then plan again"
 guard.encryption-keys.add: "Key {{.key}} is in {{.file}}. Add it to the config on those nodes, before any key of the same name, then plan again"

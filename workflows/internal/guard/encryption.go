@@ -105,7 +105,10 @@ func evaluateSamples(f etcdops.Facts, sealed []history.Sealed) Result {
 // askToInstall blocks until the operator agrees to the plan's replacing the config: a key may have been retired
 // because it had leaked. The phrase differs from the one that gives up the encrypted objects.
 func askToInstall(f etcdops.Facts, plan encryption.Installation, untried []etcdops.NodeFacts) Result {
-	lines := append(describeFailures(f.Encryption), msg.M("guard.encryption-keys.replace", "file", plan.From.String()))
+	lines := []msg.Msg{
+		msg.M("guard.encryption-keys.consent", "failures", joinLines(describeFailures(f.Encryption))),
+		msg.M("guard.encryption-keys.replace", "file", plan.From.String()),
+	}
 	if len(untried) > 0 {
 		lines = append(lines, msg.M("guard.encryption-keys.not-replaced", "nodes", query.NodeNames(etcdops.Facts{Nodes: untried})))
 	}

@@ -32,8 +32,8 @@ func TestEncryptionKeysSayWhatIsWrongAndWhatToDo(t *testing.T) {
 		"every node decrypts": {encryption.Check{Nodes: results{good, good}}, engine.Pass, "decrypts samples of the data: key1 (aescbc)"},
 		"only the backup decrypts": {
 			encryption.Check{Nodes: results{differs, differs}, Backups: results{backup}}, engine.Block,
-			"secrets (41) would be unreadable on a, b: /enc.yaml has a different key under the name key1 (aescbc).\n" +
-				"The right config is /b/node.tar.gz#etc/enc.yaml. If you override this check, the run installs it",
+			"your consent to replace the encryption config. With the current one, secrets (41) would be unreadable on a, b: " +
+				"/enc.yaml has a different key under the name key1 (aescbc).\nThe right config is /b/node.tar.gz#etc/enc.yaml. Override this check to agree",
 		},
 		"and a node is unknown": {encryption.Check{Nodes: results{differs, {Error: "noexec"}}, Backups: results{backup}}, engine.Block, "on b could not be checked and stays"},
 		"another node decrypts": {encryption.Check{Nodes: results{good, lacks(key1, encryption.KeyShadowed)}}, engine.Block, "on b: /enc.yaml has two keys named key1"},
