@@ -20,7 +20,7 @@ report.writes.begin-unknown: "Запись не работала до {{.to}}. �
 report.writes.end-unknown: "Запись не работала с {{.from}}. Конец простоя неизвестен."
 report.writes.still: "Запись не работает с {{.from}}, простой продолжается."
 report.writes.still-unknown: "Запись всё ещё не работает. Начало простоя неизвестно."
-report.writes.unknown: "Был ли простой записи и сколько он длился, неизвестно."
+report.writes.unknown: "Неизвестно, прерывалась ли запись и надолго ли."
 report.todo.cause: "{{.who}}: {{.title}}. {{.do}}"
 report.hours: "{{.h}} ч {{.min}} мин"
 

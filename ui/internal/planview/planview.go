@@ -106,7 +106,7 @@ func (v View) renderTitle(w int) []string {
 // formatSourceNode returns what precedes the source's path.
 func (v View) formatSourceNode() string {
 	if v.Source.Node == etcdops.LocalNode {
-		return v.P.T("local.machine") + ": "
+		return v.P.T("ui.plan.source.local") + ": "
 	}
 	return text.Clean(v.Source.Node) + ":"
 }
