@@ -139,6 +139,7 @@ func (v View) buildDowntimeTile() tile {
 				rolling = rolling && kind == workflows.StepRestart && inStage == 1
 			case workflows.StepReloadAPI: // Each has a stage of its own.
 				servers = appendNew(servers, node)
+			default:
 			}
 		}
 	}
