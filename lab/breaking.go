@@ -21,7 +21,11 @@ func (s *supervisor) breakNodes(ctx context.Context, name string, names []string
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, breakTime)
+	limit := breakTime
+	if name == faultNameYearPassed {
+		limit += installTime
+	}
+	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	s.logf("break %s %v", name, names)
 	for _, n := range nodes {

@@ -61,7 +61,7 @@ func Dispatch(args []string) (code int, played bool) {
 			return 0, false
 		}
 		return playEtcdutl(args), true
-	case "systemctl", "journalctl", "crictl", "ctr", "kubelet", "chronyd", "chronyc", "timedatectl":
+	case "systemctl", "journalctl", "crictl", "ctr", "kubelet", "kubeadm", "chronyd", "chronyc", "timedatectl":
 		return control.Play(args), true
 	}
 	if len(args) > 1 {

@@ -47,7 +47,11 @@
 // as that process lives (kubelet.go). It follows what was measured on a real one, docs/etcd.md
 // has the list, and e2e/hosts holds a real kubelet to the same tests. The container
 // runtime (runtime.go) starts plain processes that see the node's files by their whole
-// paths. There are no images, networks or liveness probes, and no API server.
+// paths. There are no images, networks or liveness probes.
+//
+// There is no API server either, until the fault year-passed installs a real control plane from
+// the programs in PATH (controlplane.go). Its kubelets still run only static pods, and its
+// kubeadm is a stand-in (lab/internal/kubeadm).
 //
 // # Power
 //

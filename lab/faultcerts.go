@@ -3,11 +3,13 @@ package lab
 import (
 	"context"
 	"errors"
+	"fmt"
 	"path/filepath"
 	"slices"
 	"time"
 
 	"github.com/novatui/novatui/lab/etcdnode"
+	"github.com/novatui/novatui/lab/internal/kubeadm"
 )
 
 // some takes any number of nodes.
@@ -33,7 +35,7 @@ func faultCertExpired(ctx context.Context, s *supervisor, nodes []*node) error {
 		end := time.Now().Add(-time.Hour)
 		err := ca.EndAt(n.certDir(), end)
 		if n.Kubeadm {
-			err = errors.Join(err, ca.EndAt(filepath.Dir(n.path(apiClientCert)), end))
+			err = errors.Join(err, n.plane().SetExpiry(kubeadm.APIEtcdClient, end))
 		}
 		if err = errors.Join(err, stop(ctx, n)); err != nil {
 			return err
@@ -47,6 +49,40 @@ func faultCertExpired(ctx context.Context, s *supervisor, nodes []*node) error {
 	for i, n := range nodes {
 		if err := distrusted(ctx, n, seqs[i]); err != nil {
 			return err
+		}
+	}
+	return nil
+}
+
+const faultNameYearPassed = "year-passed"
+
+// faultYearPassed lets every certificate of a real control plane expire, which it installs first. etcd runs and rejects
+// its peers. The other components have died without it, and nothing starts them, because the kubelets exit. The fault is
+// over on a node when its API server accepts admin.conf again.
+func faultYearPassed(ctx context.Context, s *supervisor, nodes []*node) error {
+	if slices.ContainsFunc(nodes, func(n *node) bool { return n.hasFault(faultNameYearPassed) && n.plane().CheckAPI(ctx) != nil }) {
+		return fmt.Errorf("%w: the certificates have not been renewed yet", ErrBadNodes)
+	}
+	if !s.hasPlane {
+		if err := s.installControlPlane(ctx); err != nil {
+			return err
+		}
+		s.hasPlane = true
+	}
+	if err := faultCertExpired(ctx, s, nodes); err != nil { // It needs the kubelets.
+		return err
+	}
+	for _, n := range nodes {
+		if err := n.plane().SetEveryExpiry(time.Now().Add(-time.Hour)); err != nil {
+			return err
+		}
+		u := n.units[unitKubelet]
+		u.do(func(m *machine) { m.Restart(newJob()) })
+		if err := u.wait(ctx, func(st unitState) bool { return st.Sub == subAutoRestart }); err != nil {
+			return noEffect(n, err)
+		}
+		if err := n.runtime.killControlPlane(ctx); err != nil {
+			return noEffect(n, err)
 		}
 	}
 	return nil

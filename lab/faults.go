@@ -16,6 +16,8 @@ type FaultInfo struct {
 	Description msg.Msg `json:"description"`
 	// Nodes are the nodes that are chosen in a lab of three when none is named.
 	Nodes []string `json:"nodes"`
+	// Programs are those of Kubernetes that the fault runs on the nodes. They must be in PATH when the lab is started.
+	Programs []string `json:"programs,omitempty"`
 }
 
 // fault is one way to break nodes.
@@ -58,6 +60,7 @@ var faults = []fault{
 	{"stale-data", one, second, each(faultStaleData)},
 	{faultNameNoSpace, everyone, first, faultNoSpace},
 	{"cert-expired", some, second, faultCertExpired},
+	{faultNameYearPassed, everyone, first, faultYearPassed},
 	{"new-address", some, second, faultNewAddress},
 	{faultNameClock, one, second, each(faultClock)},
 	{"disk-full", one, second, each(faultDiskFull)},
@@ -90,6 +93,9 @@ func Faults() []FaultInfo {
 	out := make([]FaultInfo, len(faults))
 	for i, f := range faults {
 		out[i] = FaultInfo{Name: f.name, Description: msg.M("lab.fault." + f.name)}
+		if f.name == faultNameYearPassed {
+			out[i].Programs = slices.Clone(planePrograms)
+		}
 		least, _ := f.count(3)
 		for k := range least {
 			out[i].Nodes = append(out[i].Nodes, fmt.Sprintf("master-%d", f.from(3)+k+1))

@@ -19,7 +19,8 @@ import (
 //   - a manifest that goes and comes back with the same text is the same pod, whose start
 //     counts as one after a crash, unless the runtime has forgotten the old one;
 //   - one with another text waits until the pod of before is through;
-//   - a container that was stopped behind its back is started again.
+//   - a container that was stopped behind its back is started again;
+//   - it does not start with a client certificate that has expired.
 type kubelet struct {
 	node *node
 	out  io.Writer // its journal
@@ -44,6 +45,13 @@ func (n *node) manifestDir() string { return n.path("etc/kubernetes/manifests") 
 // runKubelet works until its process ends.
 func runKubelet(ctx context.Context, n *node, out io.Writer) int {
 	k := &kubelet{node: n, out: out, wait: map[string]time.Duration{}, told: map[string]bool{}}
+	if expiry, err := n.plane().ReadKubeletExpiry(); err == nil && time.Now().After(expiry) {
+		k.say("E", "bootstrap.go", `"Unhandled Error" err="part of the existing bootstrap client certificate in %s is expired: %s"`,
+			n.path("etc/kubernetes/kubelet.conf"), expiry.UTC())
+		k.say("E", "run.go", `"command failed" err="failed to run Kubelet: unable to load bootstrap kubeconfig: stat %s: no such file or directory"`,
+			n.path("etc/kubernetes/bootstrap-kubelet.conf"))
+		return exitFailure
+	}
 	k.say("I", "server.go", `"Kubelet started in standalone mode" staticPodPath=%q`, n.manifestDir())
 	for {
 		wanted, bad := manifestsIn(n.manifestDir(), n.Name)

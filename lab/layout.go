@@ -49,6 +49,8 @@ type nodeInfo struct {
 	// Kubeadm: etcd is a static pod, and otherwise a unit of systemd.
 	Kubeadm     bool `json:"kubeadm,omitempty"`
 	MetricsPort int  `json:"metrics_port,omitempty"`
+	// APIPort is for an API server: the client port of a member that the lab does not have.
+	APIPort int `json:"api_port,omitempty"`
 }
 
 func (n nodeInfo) path(p string) string { return filepath.Join(n.Root, p) }
@@ -86,6 +88,7 @@ func planNodes(dir string, count, base int, kubeadm bool) []nodeInfo {
 		}
 		if kubeadm {
 			nodes[i].Kubeadm, nodes[i].MetricsPort, nodes[i].Member = true, base+portMetrics+i, name
+			nodes[i].APIPort = nodes[i].ClientPort + count
 		}
 	}
 	return nodes

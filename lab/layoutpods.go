@@ -16,7 +16,7 @@ const unitKubelet = "kubelet.service"
 // ending.
 const apiClientCert = "etc/kubernetes/pki/apiserver-etcd-client"
 
-// kubeletUnit is the kubelet's unit. There is no API server in a lab: such a kubelet stands
+// kubeletUnit is the kubelet's unit. It speaks to no API server: such a kubelet stands
 // alone, which is what it does anyway while etcd is down.
 const kubeletUnit = `[Unit]
 Description=kubelet: The Kubernetes Node Agent

@@ -91,11 +91,15 @@ func (n *node) overcome(name string) {
 	n.faults = slices.DeleteFunc(n.faults, func(f FaultState) bool { return f.Name == name })
 }
 
-// clearFaults forgets the faults: the node's etcd came up again. That sets no clock.
+// clearFaults forgets the faults: the node's etcd came up again. That sets no clock, and renews no kubeconfig.
 func (n *node) clearFaults() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.faults = slices.DeleteFunc(n.faults, func(f FaultState) bool { return f.Name != faultNameClock })
+	n.faults = slices.DeleteFunc(n.faults, func(f FaultState) bool { return f.Name != faultNameClock && f.Name != faultNameYearPassed })
+}
+
+func (n *node) hasFault(name string) bool {
+	return slices.ContainsFunc(n.faultStates(), func(f FaultState) bool { return f.Name == name })
 }
 
 func (n *node) faultStates() []FaultState {
@@ -121,6 +125,8 @@ func (n *node) tool(ctx context.Context, name string, args []string, stdout, std
 		return runCtr(n, args, stdout, stderr)
 	case "kubelet":
 		return runKubelet(ctx, n, stdout)
+	case "kubeadm":
+		return runKubeadm(n, args, stdout, stderr)
 	case "chronyd":
 		return runChronyd(ctx, n, stdout)
 	case "chronyc":

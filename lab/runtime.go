@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"sync"
 	"syscall"
 	"time"
@@ -164,12 +165,15 @@ func (r *containerRuntime) run(s *sandbox, spec containerSpec, attempt int) erro
 				}
 			})
 		},
-		OnExit: func(_, code, status int) {
+		OnExit: func(pid, code, status int) {
 			_ = log.Close()
 			if code != proc.CodeExited {
 				status += 128
 			}
-			r.do(func() { c.Ended, c.Exit, c.Ready = time.Now(), status, false })
+			r.do(func() {
+				c.Ended, c.Exit, c.Ready = time.Now(), status, false
+				_ = os.RemoveAll(r.procDir(pid))
+			})
 		},
 	}.Start(&r.wg)
 	if err != nil {
@@ -181,7 +185,61 @@ func (r *containerRuntime) run(s *sandbox, spec containerSpec, attempt int) erro
 		defer r.recovered("readiness probe")
 		r.awaitReady(c, spec.readyURL())
 	})
-	return nil
+	if spec.Name == etcdPod {
+		return nil
+	}
+	// The nodes see each other's processes. processes.sh takes one for a static pod only on the node that has its cgroup.
+	return writeNodeFile(filepath.Join(r.procDir(c.PID), "cgroup"), "0::/kubepods/burstable/pod"+s.Manifest.uid+"/"+c.ID+"\n")
+}
+
+func (r *containerRuntime) procDir(pid int) string {
+	return filepath.Join(r.root, "proc", strconv.Itoa(pid))
+}
+
+// listControlPlane returns the containers other than etcd's; the lock is held.
+func (r *containerRuntime) listControlPlane() []*container {
+	var all []*container
+	for _, s := range r.pods {
+		all = append(all, s.Containers...)
+	}
+	return slices.DeleteFunc(all, func(c *container) bool { return c.Spec.Name == etcdPod })
+}
+
+// killControlPlane kills the containers other than etcd's, and waits until they have exited.
+func (r *containerRuntime) killControlPlane(ctx context.Context) error {
+	for {
+		running := false
+		changed := r.look(func() {
+			for _, c := range r.listControlPlane() {
+				if c.Runs() {
+					running = true
+					_ = syscall.Kill(c.PID, syscall.SIGKILL)
+				}
+			}
+		})
+		if !running {
+			return nil
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
+// checkCrashLoop returns an error, with the end of its log, if a container other than etcd's keeps exiting.
+func (r *containerRuntime) checkCrashLoop() (err error) {
+	const maxQuoted = 600
+	r.look(func() {
+		for _, c := range r.listControlPlane() {
+			if !c.Runs() && c.Attempt+1 >= killLoopCrashes {
+				log, _ := os.ReadFile(c.Log) // The error stands without it.
+				err = fmt.Errorf("%s keeps exiting with status %d: %s", c.Spec.Name, c.Exit, log[max(0, len(log)-maxQuoted):])
+			}
+		}
+	})
+	return err
 }
 
 // readyEvery is how often a container is asked whether it is ready; a kubelet asks every

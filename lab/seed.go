@@ -49,6 +49,22 @@ func seed(ctx context.Context, nodes []nodeInfo, scratch string, data dataset.Da
 	if err := eachOp(ctx, c, ops); err != nil {
 		return info, fmt.Errorf("writing updates: %w", err)
 	}
+	if info, err = placeSnapshot(ctx, nodes, scratch); err != nil {
+		return info, err
+	}
+	if err := putAll(ctx, c, append(data.After, k.BuildLeases(time.Now())...)); err != nil {
+		return info, fmt.Errorf("writing keys after the snapshot: %w", err)
+	}
+	return info, nil
+}
+
+// placeSnapshot takes a snapshot, and puts it on every node.
+func placeSnapshot(ctx context.Context, nodes []nodeInfo, scratch string) (info SnapshotInfo, err error) {
+	c, err := dialEtcd(nodes[0])
+	if err != nil {
+		return info, err
+	}
+	defer c.Close()
 	got, err := c.Get(ctx, "/registry/", clientv3.WithPrefix(), clientv3.WithCountOnly())
 	if err != nil {
 		return info, fmt.Errorf("counting keys: %w", err)
@@ -61,13 +77,7 @@ func seed(ctx context.Context, nodes []nodeInfo, scratch string, data dataset.Da
 	}
 	defer os.Remove(db)
 	info.Path = "/tmp/" + name + ".tar.gz"
-	if err := putArchives(nodes, db, info.Path, info.TakenAt); err != nil {
-		return info, err
-	}
-	if err := putAll(ctx, c, append(data.After, k.BuildLeases(time.Now())...)); err != nil {
-		return info, fmt.Errorf("writing keys after the snapshot: %w", err)
-	}
-	return info, nil
+	return info, putArchives(nodes, db, info.Path, info.TakenAt)
 }
 
 // saveSnapshot streams one member's snapshot, with the hash that etcd appends,

@@ -34,7 +34,7 @@ type NodeStatus struct {
 	ClientPort int          `json:"client_port"`
 	PeerPort   int          `json:"peer_port"`
 	Unit       UnitStatus   `json:"unit"`
-	Faults     []FaultState `json:"faults"` // injected and not overcome: cleared when etcd comes up again
+	Faults     []FaultState `json:"faults"` // injected and not overcome: most are cleared when etcd comes up again
 	Etcd       EtcdStatus   `json:"etcd"`
 }
 
@@ -82,6 +82,9 @@ func (s *supervisor) status(ctx context.Context) Status {
 	for i, n := range s.nodes {
 		if health[i].Answers && !health[i].NoSpace {
 			n.overcome(faultNameNoSpace) // its alarm was disarmed
+		}
+		if health[i].Healthy && n.hasFault(faultNameYearPassed) && n.plane().CheckAPI(ctx) == nil {
+			n.overcome(faultNameYearPassed)
 		}
 		ns := NodeStatus{
 			Name: n.Name, Member: n.Member, Root: n.Root, SSHPort: n.SSHPort, ClientPort: n.ClientPort,

@@ -71,6 +71,8 @@ type supervisor struct {
 	down    context.CancelFunc // ends the lab
 	wg      sync.WaitGroup
 	breakMu sync.Mutex // one fault at a time
+	// hasPlane is set once a control plane is installed. breakMu guards it.
+	hasPlane bool
 
 	logMu sync.Mutex
 	logTo io.Writer

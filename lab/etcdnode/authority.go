@@ -87,11 +87,7 @@ func (a *Authority) endAt(file string, end time.Time) error {
 	if err != nil || old.IsCA {
 		return err
 	}
-	template := certificate("", leafLifetime)
-	template.Subject, template.DNSNames, template.IPAddresses = old.Subject, old.DNSNames, old.IPAddresses
-	template.KeyUsage, template.ExtKeyUsage = old.KeyUsage, old.ExtKeyUsage
-	template.NotBefore, template.NotAfter = end.Add(-leafLifetime), end
-	der, err := x509.CreateCertificate(rand.Reader, template, a.cert, old.PublicKey, a.key)
+	der, err := x509.CreateCertificate(rand.Reader, copyCertificate(old, end), a.cert, old.PublicKey, a.key)
 	if err != nil {
 		return err
 	}

@@ -35,12 +35,15 @@ type Authority struct {
 }
 
 // NewAuthority makes an authority with a new key.
-func NewAuthority() (*Authority, error) {
+func NewAuthority() (*Authority, error) { return NewNamedAuthority("etcd-ca") }
+
+// NewNamedAuthority is NewAuthority with another common name than etcd's.
+func NewNamedAuthority(commonName string) (*Authority, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return nil, fmt.Errorf("generating the CA key: %w", err)
 	}
-	template := certificate("etcd-ca", caLifetime)
+	template := certificate(commonName, caLifetime)
 	template.IsCA, template.BasicConstraintsValid = true, true
 	template.KeyUsage = x509.KeyUsageCertSign | x509.KeyUsageDigitalSignature | x509.KeyUsageCRLSign
 	der, err := x509.CreateCertificate(rand.Reader, template, template, &key.PublicKey, key)
@@ -54,10 +57,6 @@ func NewAuthority() (*Authority, error) {
 // Issue makes a certificate with its key, both as PEM, for the given names and
 // addresses. It serves a server and a client, as etcd's peers need both.
 func (a *Authority) Issue(commonName string, hosts ...string) (cert, key []byte, err error) {
-	private, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		return nil, nil, fmt.Errorf("generating a key: %w", err)
-	}
 	template := certificate(commonName, leafLifetime)
 	template.KeyUsage = x509.KeyUsageDigitalSignature
 	template.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth}
@@ -68,9 +67,31 @@ func (a *Authority) Issue(commonName string, hosts ...string) (cert, key []byte,
 			template.DNSNames = append(template.DNSNames, h)
 		}
 	}
+	return a.issue(template)
+}
+
+// IssueLike is Issue with the subject, names and usages of another certificate, and an expiry that may be past.
+func (a *Authority) IssueLike(other *x509.Certificate, expiry time.Time) (cert, key []byte, err error) {
+	return a.issue(copyCertificate(other, expiry))
+}
+
+// copyCertificate returns a template that differs from a certificate in its serial number and its validity.
+func copyCertificate(old *x509.Certificate, expiry time.Time) *x509.Certificate {
+	template := certificate("", leafLifetime)
+	template.Subject, template.DNSNames, template.IPAddresses = old.Subject, old.DNSNames, old.IPAddresses
+	template.KeyUsage, template.ExtKeyUsage = old.KeyUsage, old.ExtKeyUsage
+	template.NotBefore, template.NotAfter = expiry.Add(-leafLifetime), expiry
+	return template
+}
+
+func (a *Authority) issue(template *x509.Certificate) (cert, key []byte, err error) {
+	private, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	if err != nil {
+		return nil, nil, fmt.Errorf("generating a key: %w", err)
+	}
 	der, err := x509.CreateCertificate(rand.Reader, template, a.cert, &private.PublicKey, a.key)
 	if err != nil {
-		return nil, nil, fmt.Errorf("signing %s: %w", commonName, err)
+		return nil, nil, fmt.Errorf("signing %s: %w", template.Subject.CommonName, err)
 	}
 	keyDER, err := x509.MarshalECPrivateKey(private)
 	return encode("CERTIFICATE", der), encode("EC PRIVATE KEY", keyDER), err

@@ -9,6 +9,7 @@ lab.fault.stale-data: "каталог данных заменён старой �
 lab.fault.nospace: "квота исчерпана, и etcd отклоняет любую запись"
 lab.fault.dead-node: "узел выключен (включить: lab power-on)"
 lab.fault.cert-expired: "сертификаты etcd истекли, и он перезапущен"
+lab.fault.year-passed: "из PATH ставится настоящий control plane (данные заменяются), и все его сертификаты истекают (только kubeadm)"
 lab.fault.new-address: "у узла новый адрес, а в конфигурации etcd остался старый"
 lab.fault.clock: "часы узла спешат на два часа, а служба времени не запущена"
 lab.fault.disk-full: "диск, общий с пакетами и логами, заполнен, и etcd упал (нужны Linux и права на монтирование)"
