@@ -37,7 +37,7 @@ type Scenario struct {
 	Faults   []Fault `yaml:"faults"`
 	// Task takes the place of Faults. Causes and Repairs are then answers of its quiz.
 	Task Task `yaml:"task"`
-	// Missing are the programs that the task needs and this machine lacks.
+	// Missing are the programs that the task or the faults need and this machine lacks.
 	Missing []string `yaml:"-"`
 	// Begun is a repair that somebody has left half-way.
 	Begun Begun `yaml:"begun"`

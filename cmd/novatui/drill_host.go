@@ -106,18 +106,22 @@ func (p *program) checkHost(args []string, f hostFlags) (s drills.Scenario, host
 	return s, host, port, err
 }
 
-// chooseHostedDrill leaves out the tasks, whose shell would be one on the trainer's machine.
+// chooseHostedDrill leaves out the tasks, whose shell would be one on the trainer's machine, and the drills with a
+// control plane, which need several times classroom.MemoryPerTrainee.
 func (p *program) chooseHostedDrill(args []string, folder string) (drills.Scenario, error) {
 	all, err := drill.LoadScenarios(folder)
 	if err != nil {
 		return drills.Scenario{}, err
 	}
-	if hostable := slices.DeleteFunc(slices.Clone(all), func(s drills.Scenario) bool { return s.Task != "" }); len(args) == 0 && len(hostable) > 0 {
+	if hostable := slices.DeleteFunc(slices.Clone(all), func(s drills.Scenario) bool { return s.Task != "" || drill.HasControlPlane(s) }); len(args) == 0 && len(hostable) > 0 {
 		all = hostable
 	}
 	s, err := p.chooseAmong(all, args)
 	if err == nil && s.Task != "" {
 		return s, wrongUsage(msg.M("task.not-hosted", "name", s.Name), msg.M("task.hint.not-hosted", "name", s.Name))
+	}
+	if err == nil && drill.HasControlPlane(s) {
+		return s, wrongUsage(msg.M("drill.plane.not-hosted", "name", s.Name), msg.M("task.hint.not-hosted", "name", s.Name))
 	}
 	return s, err
 }

@@ -159,8 +159,8 @@ func TestNoLoginDrillWithEtcdRestarted(t *testing.T) {
 	}
 }
 
-// startNamespaceDrill changes PATH, because requireUnsolved runs kubectl.
-func startNamespaceDrill(t *testing.T) *taskPlayer {
+// addKubernetesToPath returns the directory that it has added.
+func addKubernetesToPath(t *testing.T) string {
 	t.Helper()
 	labtest.OnlyFull(t)
 	server, err := exec.LookPath(filepath.Join(os.Getenv("NOVATUI_TEST_KUBERNETES"), "kube-apiserver"))
@@ -168,7 +168,13 @@ func startNamespaceDrill(t *testing.T) *taskPlayer {
 		t.Skipf("needs Kubernetes in NOVATUI_TEST_KUBERNETES or PATH: %v", err)
 	}
 	t.Setenv("PATH", filepath.Dir(server)+string(os.PathListSeparator)+os.Getenv("PATH"))
-	return startTaskDrill(t, "namespace-gone", drills.NamespaceDeleted, filepath.Dir(server))
+	return filepath.Dir(server)
+}
+
+// startNamespaceDrill changes PATH, because requireUnsolved runs kubectl.
+func startNamespaceDrill(t *testing.T) *taskPlayer {
+	t.Helper()
+	return startTaskDrill(t, "namespace-gone", drills.NamespaceDeleted, addKubernetesToPath(t))
 }
 
 const findDrillBackup = `backup=master-1:$(echo "$(cd ../../master-1 && pwd)"/tmp/etcd_snapshot_*.db)`
@@ -223,6 +229,9 @@ func TestTaskDrillsRefuseAndChangeNothing(t *testing.T) {
 		{"drill check namespace-gone", "kubernetes-server kubernetes-client", 3},
 		{"drill namespace-gone --cluster " + filepath.Join(home, "staging.yaml"), "only in a lab", 2},
 		{"drill host no-login", "cannot be hosted", 2},
+		{"drill year-passed", "kubernetes-server kubernetes-client", 3},
+		{"drill year-passed --cluster " + filepath.Join(home, "staging.yaml"), "only in a lab", 2},
+		{"drill host year-passed", "cannot be hosted", 2},
 	} {
 		if _, errs, status := runWithoutPrograms(strings.Fields(c.args)...); status != c.status || !strings.Contains(errs, c.want) {
 			t.Errorf("%s: exit status %d\n%s", c.args, status, errs)
@@ -241,5 +250,12 @@ func TestTaskDrillsRefuseAndChangeNothing(t *testing.T) {
 		if left, _ := os.ReadDir(dir); len(left) > 0 {
 			t.Errorf("%s has %v", dir, left)
 		}
+	}
+}
+
+func TestYearPassedDrill(t *testing.T) {
+	addKubernetesToPath(t)
+	if out, errs, status := run(t, t.TempDir(), "drill", "check", "year-passed"); status != 0 || !strings.Contains(out, "renew") || !strings.Contains(out, "100 points") {
+		t.Errorf("exit status %d\n%s%s", status, out, errs)
 	}
 }

@@ -89,6 +89,7 @@ func (b *Backend) Grade(ctx context.Context, a drills.Attempt) (drills.Grade, er
 	defer b.grading.Done()
 	t := b.Training
 	a.Proved = a.Proved && (t.Scenario.Task != "" || b.staysHealthy(ctx, a)) // ObserveTask has just checked a task
+	a.Proved = a.Proved && checkControlPlane(ctx, t.Scenario, t.State.Lab) == nil
 	grade := t.Scenario.Judge(a)
 	o := t.State
 	o.Attempt, o.Graded = a, true

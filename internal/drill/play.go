@@ -37,7 +37,10 @@ func (d Driver) PlayInLab(ctx context.Context, s drills.Scenario, platform strin
 		return "", err
 	}
 	defer desk.Close()
-	return d.play(ctx, s, desk, false)
+	if summary, err = d.play(ctx, s, desk, false); err != nil {
+		return "", err
+	}
+	return summary, checkControlPlane(ctx, s, l.Dir())
 }
 
 // PlayOnStaging is PlayInLab on the cluster of a session, which is rolled back afterwards.

@@ -33,7 +33,7 @@ func LoadScenarios(folder string) ([]drills.Scenario, error) {
 		return nil, clierr.BadFile(err, msg.M("usage.hint.scenarios"))
 	}
 	for i, s := range all {
-		all[i].Missing = drilltask.FindMissing(s.Task)
+		all[i].Missing = drilltask.FindMissing(s)
 	}
 	return all, nil
 }

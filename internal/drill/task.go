@@ -13,16 +13,20 @@ import (
 	"github.com/novatui/novatui/lab"
 )
 
-// RequirePrograms refuses a scenario whose task needs a program that is not installed.
+// RequirePrograms refuses a scenario that needs a program that is not installed.
 func RequirePrograms(s drills.Scenario) error {
 	if len(s.Missing) == 0 {
 		return nil
 	}
-	return msg.WithHint(refuse("task.missing", "name", s.Name, "programs", s.Missing), msg.M("task."+string(s.Task)+".install"))
+	needsSame := cmp.Or(s.Task, drills.NamespaceDeleted) // Faults run only programs of Kubernetes, as this task does.
+	return msg.WithHint(refuse("task.missing", "name", s.Name, "programs", s.Missing), msg.M("task."+string(needsSame)+".install"))
 }
 
 // DescribeStart returns what is shown while the lab of a scenario starts.
 func DescribeStart(s drills.Scenario) msg.Msg {
+	if HasControlPlane(s) {
+		return msg.M("drill.plane.starting")
+	}
 	if s.Task == "" {
 		return msg.M("cmd.drill.starting")
 	}

@@ -72,9 +72,23 @@ func readBaseline(labDir string) (b baseline, err error) {
 	return b, nil
 }
 
-// FindMissing returns the programs of a task that are not in PATH.
-func FindMissing(t drills.Task) (missing []string) {
-	for _, names := range tasks[t].programs {
+// ListFaultPrograms returns the programs of Kubernetes that the faults of a scenario run.
+func ListFaultPrograms(s drills.Scenario) (programs []string) {
+	for _, info := range lab.Faults() {
+		if slices.ContainsFunc(s.Faults, func(f drills.Fault) bool { return f.Name == info.Name }) {
+			programs = append(programs, info.Programs...)
+		}
+	}
+	return programs
+}
+
+// FindMissing returns the programs of a scenario's task or faults that are not in PATH.
+func FindMissing(s drills.Scenario) (missing []string) {
+	needed := slices.Clone(tasks[s.Task].programs)
+	for _, program := range ListFaultPrograms(s) {
+		needed = append(needed, []string{program})
+	}
+	for _, names := range needed {
 		if _, err := findProgram(names...); err != nil {
 			missing = append(missing, strings.Join(names, "/"))
 		}
