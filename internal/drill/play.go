@@ -211,7 +211,8 @@ func solve(s drills.Scenario, v etcdops.Verdict) (cause, procedure string, err e
 		procedure = s.Repairs[0]
 	}
 	if !slices.Contains(s.Causes, cause) || !slices.Contains(s.Repairs, procedure) {
-		return "", "", fmt.Errorf("diagnosed %s, %s; the scenario expects %s, %s", cause, procedure, strings.Join(s.Causes, " or "), strings.Join(s.Repairs, " or "))
+		return "", "", fmt.Errorf("diagnosed %s, %s; the scenario expects %s, %s. %s %s", cause, procedure,
+			strings.Join(s.Causes, " or "), strings.Join(s.Repairs, " or "), msg.New("en").S(v.Headline), msg.New("en").S(v.Recommended.Why))
 	}
 	return cause, procedure, nil
 }
