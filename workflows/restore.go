@@ -42,7 +42,11 @@ func restore(pl *planner, r Request) (engine.Plan, error) {
 	if pl.In.Verdict.State == etcdops.ClusterReplaced {
 		known.Nodes = nil // their revisions count what another Kubernetes has written
 	}
-	p.Lost(lossSince(known, source))
+	if at := r.Replay.CompleteAt; !at.IsZero() && !pl.In.Verdict.Quorum.Holds {
+		p.Lost(msg.M("replay.lost", "time", msg.Stamp(at), "from", r.Replay.BaseRevision, "revision", source.Revision))
+	} else {
+		p.Lost(lossSince(known, source))
+	}
 	if c, compared := fromFile(source.Node, source.Path)(pl.In.Facts); compared {
 		if c.Instead != (objects.Counts{}) {
 			p.Lost(msg.M("restore.lost.objects", "objects", c.Instead.Message(true)))

@@ -11,6 +11,8 @@ type (
 	Request = planning.Request
 	// SnapshotRef names a snapshot file. Without a node, it is looked for on all.
 	SnapshotRef = planning.SnapshotRef
+	// Replay says how a snapshot was rolled forward.
+	Replay = planning.Replay
 	// Stored is what a plan keeps to be built again: the facts, their verdict, and what was found in the snapshots.
 	Stored = planning.Stored
 	// Undone is the run that a rollback takes back.

@@ -73,6 +73,10 @@ var arrows = map[string][]string{
 	"internal/encryption": {"etcdops/history", "internal/backupfile", "internal/kubeobject", "internal/textfile"},
 	"internal/keyring":    {"etcdops/history", "etcdops/objects", "internal/clierr", "internal/encryption", "remote", "session"},
 	"internal/fullbackup": {"etcdops", "remote", "remote/script"},
+	// Replaying WALs.
+	"internal/raftlog":     {},
+	"internal/replay":      {"internal/raftlog", "internal/kubeobject", "etcdops/history"},
+	"internal/rollforward": {"internal/raftlog", "internal/replay", "session", "workflows", "etcdops", "etcdops/history", "remote", "remote/script"},
 	// StarVault, and the audit trail.
 	"internal/starvault":     {"internal/textfile", "remote", "remote/script"},
 	"internal/vaultsnapshot": {"remote"},

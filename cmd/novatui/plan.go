@@ -20,6 +20,7 @@ import (
 	"github.com/novatui/novatui/internal/planscript"
 	"github.com/novatui/novatui/internal/runner"
 	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -35,6 +36,8 @@ type planFlags struct {
 	overrides []string
 	cipher    string
 	out       string
+	replay    bool
+	until     string
 }
 
 func newPlan(p *program) *cobra.Command {
@@ -45,6 +48,8 @@ func newPlan(p *program) *cobra.Command {
 		Example: `  novatui plan restart --node master-2
   novatui plan rejoin --node master-2 --out rejoin.json
   novatui plan restore --snapshot ./backups --out restore.json
+  novatui plan restore --snapshot ./backups --replay --out restore.json
+  novatui plan restore --snapshot ./backups --until 'before namespace shop was deleted'
   novatui plan restore --snapshot master-1:/tmp/etcd_snapshot.db.tar.gz -o script
   novatui plan restore --snapshot /tmp/etcd.db --override 'restore-while-quorum=restore-while-quorum prod'
   novatui plan postrestore --delete-node worker-7 --out postrestore.json`,
@@ -58,6 +63,8 @@ func newPlan(p *program) *cobra.Command {
 	cmd.Flags().StringSliceVar(&f.nodes, "node", nil, "help.flag.node")
 	cmd.Flags().StringSliceVar(&f.gone, "gone", nil, "help.flag.gone")
 	cmd.Flags().StringArrayVar(&f.snapshots, "snapshot", nil, "help.flag.snapshot")
+	cmd.Flags().BoolVar(&f.replay, "replay", false, "help.flag.replay")
+	cmd.Flags().StringVar(&f.until, "until", "", "help.flag.until")
 	cmd.Flags().StringArrayVar(&f.overrides, "override", nil, "help.flag.override")
 	cmd.Flags().StringSliceVar(&f.deleted, "delete-node", nil, "help.flag.delete-node")
 	cmd.Flags().StringVar(&f.cipher, "cipher", "", "help.flag.cipher")
@@ -78,6 +85,10 @@ func newPlan(p *program) *cobra.Command {
 
 func (p *program) plan(cmd *cobra.Command, procedure string, f planFlags) error {
 	request, err := planRequest(cmd, procedure, f)
+	if err != nil {
+		return err
+	}
+	until, err := f.parseUntil(request.Procedure)
 	if err != nil {
 		return err
 	}
@@ -106,7 +117,19 @@ func (p *program) plan(cmd *cobra.Command, procedure string, f planFlags) error 
 	if err != nil {
 		return runner.WrapRequestError(err)
 	}
-	if blocked := runner.FindBlocking(plan, request.Overrides); len(blocked) > 0 {
+	if f.wantsReplay() {
+		if plan, err = p.planReplay(ctx, s, plan, until, request.Overrides); err != nil {
+			return err
+		}
+	} else if request.Procedure == etcdops.ProcedureRestore && mayReplay(facts, verdict) {
+		defer p.advise("replay.offer") // After the plan, where it is seen.
+	}
+	return p.printPlan(s, plan, facts, f, request.Overrides)
+}
+
+// printPlan prints a plan, and saves it unless a preflight check blocks it.
+func (p *program) printPlan(s *session.Session, plan engine.Plan, facts etcdops.Facts, f planFlags, overrides map[string]string) (err error) {
+	if blocked := runner.FindBlocking(plan, overrides); len(blocked) > 0 {
 		switch p.format {
 		case "text":
 			err = output.WritePlan(p.stdout, plan, p.advicePrinter())

@@ -228,6 +228,10 @@ help.plan.long: |-
   newest snapshot. An absolute path is looked for on the nodes first, and
   @local:PATH only on this machine.
 
+  --replay rolls the snapshot forward with the members' write-ahead logs (WALs), so
+  that the writes after it are kept. --until stops at an earlier point: a revision,
+  a time ("2026-01-31 14:05", 90m), or "before KIND NAMESPACE/NAME was deleted".
+
   If a preflight check blocks the plan, the exit status is 3 and no file is written.
   Some checks can be overridden with the phrase shown in the error; others cannot.
 

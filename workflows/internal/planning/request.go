@@ -1,6 +1,8 @@
 package planning
 
 import (
+	"time"
+
 	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
@@ -20,6 +22,8 @@ type Request struct {
 	// Snapshots are what to restore from. More than one is accepted only so
 	// that different files can be refused by name (guard snapshot-same).
 	Snapshots []SnapshotRef `json:"snapshots,omitempty"`
+	// Replay is set where the snapshot was made by replaying WALs.
+	Replay Replay `json:"replay,omitzero"`
 	// Run is what a rollback takes back.
 	Run string `json:"run,omitempty"`
 	// Tag names what the plan leaves behind; see engine.Plan.Tag.
@@ -33,6 +37,14 @@ type Request struct {
 	DeleteNodes []string `json:"delete_nodes,omitempty"`
 	// Overrides are phrases typed for overridable blocks, by guard ID.
 	Overrides map[string]string `json:"overrides,omitempty"`
+}
+
+// Replay says how a snapshot was rolled forward.
+type Replay struct {
+	// BaseRevision is the revision of the snapshot that it was made from.
+	BaseRevision int64 `json:"base_revision"`
+	// CompleteAt is a time up to which it has every acknowledged write; zero if that is not known.
+	CompleteAt time.Time `json:"complete_at,omitzero"`
 }
 
 // SnapshotRef names a snapshot file. Without a node, it is looked for on all.

@@ -1,0 +1,73 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/auditlog"
+	"github.com/novatui/novatui/internal/replay"
+	"github.com/novatui/novatui/internal/rollforward"
+	"github.com/novatui/novatui/internal/runner"
+	"github.com/novatui/novatui/session"
+	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/engine"
+)
+
+func (f planFlags) wantsReplay() bool { return f.replay || f.until != "" }
+
+// parseUntil checks --replay and --until.
+func (f planFlags) parseUntil(procedure etcdops.Procedure) (replay.Target, error) {
+	if f.wantsReplay() && procedure != etcdops.ProcedureRestore {
+		return replay.Target{}, wrongUsage(msg.M("replay.usage.procedure"), msg.M("usage.hint.leave-out", "flags", "--replay, --until"))
+	}
+	target, ok := replay.ParseTarget(f.until, func(text string) (time.Time, bool) { return auditlog.ParseSince(text, time.Now()) })
+	if !ok && f.until != "" {
+		return target, wrongUsage(msg.M("replay.usage.until", "given", f.until), msg.M("replay.usage.until.hint"))
+	}
+	return target, nil
+}
+
+// planReplay turns the plan of a restore into one from the replayed snapshot. The checks of the original snapshot must
+// pass first, because the new file would hide what they are about.
+func (p *program) planReplay(ctx context.Context, s *session.Session, plain engine.Plan, until replay.Target, overrides map[string]string) (engine.Plan, error) {
+	if blocked := slices.DeleteFunc(runner.FindBlocking(plain, overrides), func(g engine.Finding) bool {
+		return !strings.HasPrefix(g.ID, "snapshot-")
+	}); len(blocked) > 0 {
+		return plain, p.runner().Refuse(plain.Procedure, blocked)
+	}
+	opened, err := workflows.Open(plain)
+	if err != nil {
+		return plain, err
+	}
+	p.advise("replay.reading")
+	bar := p.console().NewProgressBar(p.t("replay.progress"))
+	result, err := rollforward.Run(ctx, s, rollforward.Request{
+		Facts: opened.Before.Facts, Snapshot: opened.Before.Snapshots[0], Until: until, Progress: bar.Update,
+	})
+	bar.Close()
+	for _, note := range result.Notes {
+		p.console().PrintWrapped(p.advicePrinter().S(note))
+	}
+	if errors.As(err, new(msg.Error)) {
+		return plain, fmt.Errorf("%w: %w", engine.ErrRefused, err)
+	}
+	if err != nil {
+		return plain, err
+	}
+	return p.buildPlan(ctx, s, workflows.Request{
+		Procedure: etcdops.ProcedureRestore, Gone: opened.Request.Gone, Overrides: overrides, Replay: result.Replay,
+		Snapshots: []workflows.SnapshotRef{{Node: etcdops.LocalNode, Path: result.Path}},
+	})
+}
+
+// mayReplay reports whether a restore would discard WALs that the cluster's own members can no longer serve.
+func mayReplay(f etcdops.Facts, v etcdops.Verdict) bool {
+	return v.State == etcdops.ClusterQuorumLost && !f.Platform().Traits().Operated &&
+		slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool { return n.Reachable && n.WAL.Exists && !n.LacksLog() })
+}

@@ -1,0 +1,125 @@
+// Package rollforward makes the snapshot for `plan restore --replay`. It downloads a snapshot and the nodes' WALs, and
+// replays them on this machine: the nodes are only read, and their agent needs no etcd server code.
+package rollforward
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/raftlog"
+	"github.com/novatui/novatui/internal/replay"
+	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/session"
+	"github.com/novatui/novatui/workflows"
+)
+
+// Request names a snapshot that was inspected, and how far to replay it.
+type Request struct {
+	Facts    etcdops.Facts
+	Snapshot etcdops.Snapshot
+	Until    replay.Target
+	// Progress is as in replay.Job.
+	Progress func(done, total uint64)
+}
+
+// Result is the new snapshot.
+type Result struct {
+	Path   string
+	Replay workflows.Replay
+	// Notes say what was read, what was reached, and what was not. They are also set beside an error.
+	Notes []msg.Msg
+}
+
+// Run writes the new snapshot to the state directory.
+func Run(ctx context.Context, s *session.Session, r Request) (result Result, err error) {
+	work := scratch{conns: s}
+	if err = os.MkdirAll(s.Dirs.Saved(), 0o700); err == nil {
+		work.dir, err = os.MkdirTemp(s.Dirs.Saved(), ".replay-")
+	}
+	if err != nil {
+		return result, fmt.Errorf("creating a directory for the replay: %w", err)
+	}
+	defer func() { _ = os.RemoveAll(work.dir) }()
+	base, err := work.fetchSnapshot(ctx, r.Facts, r.Snapshot)
+	if err != nil {
+		return result, fmt.Errorf("reading %s: %w", r.Snapshot.Path, err)
+	}
+	readAt := time.Now().UTC().Truncate(time.Second)
+	wals, notes := work.fetchWALs(ctx, r.Facts.Nodes, replay.FindFirstNeeded(base))
+	if result.Notes = notes; ctx.Err() != nil {
+		return result, ctx.Err()
+	}
+	part := filepath.Join(work.dir, "replayed.db")
+	replayed, err := replay.Run(ctx, replay.Job{Base: base, WALs: wals, Until: r.Until, Progress: r.Progress}, part)
+	if err != nil {
+		return result, err
+	}
+	// A node may be left out of the cluster file, and a member may have been added since the snapshot.
+	members := max(len(r.Facts.Nodes), len(base.PeerURLs))
+	result.Replay = workflows.Replay{BaseRevision: base.Revision}
+	if r.Until.IsZero() && replayed.Missing == 0 && replayed.CountIntact() > members/2 {
+		result.Replay.CompleteAt = readAt
+	}
+	result.Path = filepath.Join(s.Dirs.Saved(), fmt.Sprintf("replayed_%s_%s_%d.db",
+		session.FileName(r.Facts.Config.Cluster), readAt.Format("2006-01-02_150405"), replayed.Revision))
+	result.Notes = append(result.Notes, describeReplay(r, wals, replayed, result, members)...)
+	// A plan takes a file's time for that of its data, unless the data has Kubernetes' leases.
+	asOf := cmp.Or(history.Read(part).Kubernetes.AsOf, result.Replay.CompleteAt, r.Snapshot.Modified)
+	if err = os.Chtimes(part, asOf, asOf); err == nil {
+		err = os.Rename(part, result.Path)
+	}
+	if err != nil {
+		return result, fmt.Errorf("keeping the replayed snapshot: %w", err)
+	}
+	return result, nil
+}
+
+// fetchWALs returns the WALs that could be read, and a note for each node that has none.
+func (s scratch) fetchWALs(ctx context.Context, nodes []etcdops.NodeFacts, after uint64) (wals []*raftlog.WAL, notes []msg.Msg) {
+	wals = make([]*raftlog.WAL, len(nodes))
+	for i, err := range remote.Each(nodes, func(i int, n etcdops.NodeFacts) (err error) {
+		if n.Reachable && n.WAL.Exists {
+			wals[i], err = s.fetchWAL(ctx, n, after)
+		}
+		return err
+	}) {
+		switch n := nodes[i]; {
+		case !n.Reachable:
+			notes = append(notes, msg.M("replay.node.unread", "node", n.Node, "why", n.WhyNot()))
+		case err != nil:
+			notes = append(notes, msg.M("replay.node.unread", "node", n.Node, "why", remote.OneLine(err.Error())))
+		case wals[i] == nil:
+			notes = append(notes, msg.M("replay.node.none", "node", n.Node))
+		}
+	}
+	return slices.DeleteFunc(wals, func(w *raftlog.WAL) bool { return w == nil }), notes
+}
+
+func describeReplay(r Request, wals []*raftlog.WAL, replayed replay.Result, result Result, members int) (notes []msg.Msg) {
+	var used []string
+	for _, w := range wals {
+		if !slices.Contains(replayed.Used, w) {
+			notes = append(notes, msg.M("replay.node.other", "node", w.Name))
+			continue
+		}
+		if used = append(used, w.Name); w.Corrupt > 0 {
+			notes = append(notes, msg.M("replay.node.corrupt", "node", w.Name, "places", w.Corrupt, "end", w.EndLost))
+		}
+	}
+	notes = append(notes, msg.M("replay.reached", "nodes", used, "from", result.Replay.BaseRevision, "to", replayed.Revision))
+	switch {
+	case replayed.Missing > 0:
+		notes = append(notes, msg.M("replay.gap", "index", replayed.Last.Index+1, "missing", replayed.Missing))
+	case r.Until.IsZero() && result.Replay.CompleteAt.IsZero():
+		notes = append(notes, msg.M("replay.minority", "intact", replayed.CountIntact(), "members", members))
+	}
+	return append(notes, msg.M("replay.kept", "path", result.Path))
+}
