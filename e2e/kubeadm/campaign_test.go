@@ -43,7 +43,7 @@ type situation struct {
 }
 
 func allSituations() []situation {
-	return slices.Concat(memberSituations, blankSituations, dataSituations, encryptionSituations, localBackupSituations, certificateSituations, controlPlaneSituations, postRestoreSituations)
+	return slices.Concat(memberSituations, blankSituations, dataSituations, encryptionSituations, localBackupSituations, certificateSituations, controlPlaneSituations, postRestoreSituations, replaySituations)
 }
 
 // chooseSituations applies ONLY, SLICE and SEED. Those on three nodes come first, as they take longest.

@@ -1,0 +1,49 @@
+//go:build e2e && linux
+
+package kubeadm_test
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+)
+
+const (
+	planRestore = "novatui plan restore --snapshot " + node1 + ":" + backupPath + " --out restore.json "
+	// startWriter notes each ConfigMap that the API server has acknowledged, and the note survives a power cut.
+	startWriter = `cat >/root/writer <<'END'
+i=0
+while i=$((i + 1)); do kubectl create configmap written-$i -o name >>/root/acknowledged; sync /root/acknowledged; done
+END
+systemd-run -q --setenv=HOME=/root --setenv=PATH="$PATH" sh /root/writer`
+	hasAllWritten = `[ -s /root/acknowledged ]; kubectl get $(cat /root/acknowledged)`
+)
+
+var replaySituations = []situation{{
+	name: "replay-3", nodes: 3,
+	live: []step{
+		backup, on(startWriter, node1), until(`[ "$(wc -l </root/acknowledged)" -ge 20 ]`, node1),
+		powerCut(corruptDatabase(node1), corruptDatabase(node2), corruptDatabase(node3)), exited("etcd"),
+		restoreWithReplay, waitUntilWorking, on(hasAllWritten, node1),
+
+		backup, on("kubectl -n shop create configmap newer; kubectl delete namespace shop --wait=false", node1),
+		until(`[ -z "$(kubectl -n shop get configmaps -o name)" ]`, node1),
+		restoreUntilDeletion, waitUntilWorking, on("kubectl -n shop get configmap newer", node1),
+	},
+	symptom: works,
+}}
+
+func restoreWithReplay(c *cluster) error {
+	c.expectText(unwrap(c.runAsPrinted(planRestore+"--replay")), `No write that was acknowledged`)
+	return nil
+}
+
+// restoreUntilDeletion must be refused at first, because the cluster works and has later writes.
+func restoreUntilDeletion(c *cluster) error {
+	_, out, err := c.runOverriding(planRestore + "--until 'before namespace shop was deleted'")
+	apply := regexp.MustCompile(`novatui apply .*`).FindString(out)
+	if err != nil || apply == "" {
+		return errors.Join(err, fmt.Errorf("planning the restore:\n%s", out))
+	}
+	return operatorRuns(apply)(c)
+}
