@@ -180,7 +180,7 @@ func (s *writer) formatBody(step engine.Step) []string {
 	case workflows.ProveStep:
 		return s.formatProof(step.Node)
 	case workflows.StepAddress, workflows.StepAPIEtcd, workflows.StepAPIOff, workflows.StepAside, workflows.StepCompact,
-		workflows.StepDefrag, workflows.StepKube, workflows.StepPlace, workflows.StepStart, workflows.StepTestWrite:
+		workflows.StepDefrag, workflows.StepKube, workflows.StepPlace, workflows.StepReloadAPI, workflows.StepStart, workflows.StepTestWrite:
 	}
 	return lines
 }

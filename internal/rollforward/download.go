@@ -150,7 +150,7 @@ func decompress(from, to string) error {
 		}
 	}
 	return writeFile(to, maxSegmentBytes, func(w io.Writer) error {
-		_, err := io.Copy(w, content)
+		_, err := io.Copy(w, content) //nolint:gosec // writeFile limits the size.
 		return err
 	})
 }
