@@ -74,9 +74,10 @@ var arrows = map[string][]string{
 	"internal/keyring":    {"etcdops/history", "etcdops/objects", "internal/clierr", "internal/encryption", "remote", "session"},
 	"internal/fullbackup": {"etcdops", "remote", "remote/script"},
 	// Replaying WALs.
-	"internal/raftlog":     {},
-	"internal/replay":      {"internal/raftlog", "internal/kubeobject", "etcdops/history"},
-	"internal/rollforward": {"internal/raftlog", "internal/replay", "session", "workflows", "etcdops", "etcdops/history", "remote", "remote/script"},
+	"internal/raftlog":         {},
+	"internal/raftlog/waltest": {},
+	"internal/replay":          {"internal/raftlog", "internal/kubeobject", "etcdops/history"},
+	"internal/rollforward":     {"internal/raftlog", "internal/replay", "session", "workflows", "etcdops", "etcdops/history", "remote", "remote/script"},
 	// StarVault, and the audit trail.
 	"internal/starvault":     {"internal/textfile", "remote", "remote/script"},
 	"internal/vaultsnapshot": {"remote"},
