@@ -76,7 +76,7 @@ LONGEST = $(addprefix github.com/novatui/novatui/,e2e/suite cmd/novatui remote/s
 PACKAGES = $(LONGEST) $(filter-out $(LONGEST),$(shell go list ./...))
 
 # Without atexit_sleep_ms every process under the detector ends a second late; with -vet=off
-# nothing is vetted twice, because make lint does that. Up to four packages are tested at a time, and of most two tests:
+# nothing is vetted twice, because make lint does that. Up to six packages are tested at a time, and of most two tests:
 # many of them wait, so that this keeps two cores busy. Beside more labs than these the programs under
 # test run into their own deadlines; under the detector those are reached with two packages.
 # Every test runs, whatever passed before: most build the program in a process of its own, of which go test's cache
@@ -92,7 +92,7 @@ ifdef RACE
 	$(STATIC) $(call gotest,$(filter $(UNRACED),$(PACKAGES)),$(AT_A_TIME) -p 3,-unraced)
 	GORACE="atexit_sleep_ms=0 $$GORACE" $(call gotest,$(filter-out $(UNRACED),$(PACKAGES)),$(AT_A_TIME) -p 2 $(RACE))
 else
-	$(STATIC) $(call gotest,$(PACKAGES),$(AT_A_TIME) -p 4)
+	$(STATIC) $(call gotest,$(PACKAGES),$(AT_A_TIME) -p 6)
 endif
 
 .PHONY: test-full
