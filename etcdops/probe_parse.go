@@ -360,6 +360,7 @@ func parseDir(text []byte) DirFacts {
 		d.HasDB, d.DBBytes, d.DBUsedBytes = true, db.SizeBytes, usedBytes(v["dbpage"])
 	}
 	d.HasWAL = nodeops.ParseFloatOr(v["walfiles"], 0) > 0
+	d.FirstEntry = parseFirstEntry(v["walfirst"])
 	d.SizeBytes = nodeops.ParseKiB(v["du"])
 	for _, f := range strings.Fields(v["holders"]) {
 		if pid, err := strconv.Atoi(f); err == nil {

@@ -114,6 +114,8 @@ type Recommendation struct {
 	Why       msg.Msg   `json:"why"`
 	// Snapshot is what to restore from, as NODE:PATH.
 	Snapshot string `json:"snapshot,omitempty"`
+	// Recovery is how the restore gets back what no snapshot has.
+	Recovery Recovery `json:"recovery,omitempty"`
 	// Unsafe says that the evidence does not carry any choice: Procedure is then none.
 	Unsafe bool `json:"unsafe"`
 	// LacksSnapshot says that a restore would help, and no snapshot was found for it.

@@ -120,7 +120,14 @@ func (d *Desk) Plan(ctx context.Context, r backend.PlanRequest) (engine.Plan, er
 	}
 	d.planning.Lock()
 	defer d.planning.Unlock()
-	var err error
+	if r.Recovery != "" {
+		return d.planRecovery(ctx, request, r)
+	}
+	return d.buildPlan(ctx, request)
+}
+
+// buildPlan makes a plan from fresh facts.
+func (d *Desk) buildPlan(ctx context.Context, request workflows.Request) (_ engine.Plan, err error) {
 	if request.Snapshots, err = d.ChooseSnapshots(ctx, request.Snapshots); err != nil {
 		return engine.Plan{}, err
 	}

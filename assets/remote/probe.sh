@@ -262,7 +262,7 @@ directory() {
 		say dbpage "$(od -An -v -tx1 -j16 -N64 "$real/member/snap/db" 2>/dev/null | tr -d ' \n')"
 	fi
 	for f in "$real"/*.wal "$real"/member/wal/*.wal; do
-		if [ -f "$f" ]; then say walfiles 1; break; fi
+		if [ -f "$f" ]; then say walfiles 1; say walfirst "${f##*/}"; break; fi
 	done
 	used=$(lim 10 du -sk -- "$real" 2>/dev/null)
 	say du "${used%%[!0-9]*}"
@@ -291,7 +291,7 @@ inner_wal() {
 	say meta "$(meta "$1")"
 	if is_empty "$1"; then say empty 1; fi
 	for f in "$1"/*.wal; do
-		if [ -f "$f" ]; then say walfiles 1; break; fi
+		if [ -f "$f" ]; then say walfiles 1; say walfirst "${f##*/}"; break; fi
 	done
 }
 

@@ -16,7 +16,7 @@ const module = "github.com/novatui/novatui"
 // the reasons. Programs (cmd, e2e, docs) may import everything.
 // A folder stands for the packages below it too.
 var arrows = map[string][]string{
-	"session":              {"internal/monitor", "internal/runhistory", "internal/debuglog", "internal/agent/agentfile", "internal/agent/protocol", "ui/backend", "report", "workflows", "workflows/engine", "workflows/onnodes", "etcdops", "etcdops/diagnosis", "etcdops/history", "etcdops/objects", "inventory", "remote", "remote/ssh", "internal/encryption", "remote/script", "internal/fullbackup"},
+	"session":              {"internal/rollforward", "internal/monitor", "internal/runhistory", "internal/debuglog", "internal/agent/agentfile", "internal/agent/protocol", "ui/backend", "report", "workflows", "workflows/engine", "workflows/onnodes", "etcdops", "etcdops/diagnosis", "etcdops/history", "etcdops/objects", "inventory", "remote", "remote/ssh", "internal/encryption", "remote/script", "internal/fullbackup"},
 	"report":               {"workflows", "workflows/engine", "etcdops", "inventory", "remote"},
 	"drills":               {"internal/textfile"},
 	"drills/staging":       {"drills", "etcdops", "remote", "remote/script"},
@@ -77,7 +77,7 @@ var arrows = map[string][]string{
 	"internal/raftlog":         {},
 	"internal/raftlog/waltest": {},
 	"internal/replay":          {"internal/raftlog", "internal/kubeobject", "etcdops/history"},
-	"internal/rollforward":     {"internal/raftlog", "internal/replay", "session", "workflows", "etcdops", "etcdops/history", "remote", "remote/script"},
+	"internal/rollforward":     {"internal/raftlog", "internal/replay", "workflows", "workflows/engine", "etcdops", "etcdops/history", "remote", "remote/script"},
 	// StarVault, and the audit trail.
 	"internal/starvault":     {"internal/textfile", "remote", "remote/script"},
 	"internal/vaultsnapshot": {"remote"},

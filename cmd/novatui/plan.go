@@ -121,7 +121,7 @@ func (p *program) plan(cmd *cobra.Command, procedure string, f planFlags) error 
 		if plan, err = p.planReplay(ctx, s, plan, until, request.Overrides); err != nil {
 			return err
 		}
-	} else if request.Procedure == etcdops.ProcedureRestore && mayReplay(facts, verdict) {
+	} else if request.Procedure == etcdops.ProcedureRestore && mayReplay(plan) {
 		defer p.advise("replay.offer") // After the plan, where it is seen.
 	}
 	return p.printPlan(s, plan, facts, f, request.Overrides)

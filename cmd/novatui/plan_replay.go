@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
@@ -33,12 +31,9 @@ func (f planFlags) parseUntil(procedure etcdops.Procedure) (replay.Target, error
 	return target, nil
 }
 
-// planReplay turns the plan of a restore into one from the replayed snapshot. The checks of the original snapshot must
-// pass first, because the new file would hide what they are about.
+// planReplay turns the plan of a restore into one from the replayed snapshot.
 func (p *program) planReplay(ctx context.Context, s *session.Session, plain engine.Plan, until replay.Target, overrides map[string]string) (engine.Plan, error) {
-	if blocked := slices.DeleteFunc(runner.FindBlocking(plain, overrides), func(g engine.Finding) bool {
-		return !strings.HasPrefix(g.ID, "snapshot-")
-	}); len(blocked) > 0 {
+	if blocked := rollforward.SelectSnapshotChecks(runner.FindBlocking(plain, overrides)); len(blocked) > 0 {
 		return plain, p.runner().Refuse(plain.Procedure, blocked)
 	}
 	opened, err := workflows.Open(plain)
@@ -47,8 +42,9 @@ func (p *program) planReplay(ctx context.Context, s *session.Session, plain engi
 	}
 	p.advise("replay.reading")
 	bar := p.console().NewProgressBar(p.t("replay.progress"))
-	result, err := rollforward.Run(ctx, s, rollforward.Request{
-		Facts: opened.Before.Facts, Snapshot: opened.Before.Snapshots[0], Until: until, Progress: bar.Update,
+	result, err := rollforward.Run(ctx, rollforward.Request{
+		Conns: s, Facts: opened.Before.Facts, Dir: s.Dirs.Saved(), Name: session.FileName(plain.Cluster),
+		Snapshot: opened.Before.Snapshots[0], Until: until, Progress: bar.Update,
 	})
 	bar.Close()
 	for _, note := range result.Notes {
@@ -60,14 +56,14 @@ func (p *program) planReplay(ctx context.Context, s *session.Session, plain engi
 	if err != nil {
 		return plain, err
 	}
-	return p.buildPlan(ctx, s, workflows.Request{
-		Procedure: etcdops.ProcedureRestore, Gone: opened.Request.Gone, Overrides: overrides, Replay: result.Replay,
-		Snapshots: []workflows.SnapshotRef{{Node: etcdops.LocalNode, Path: result.Path}},
-	})
+	return p.buildPlan(ctx, s, result.BuildRequest(opened.Request.Gone, overrides))
 }
 
-// mayReplay reports whether a restore would discard WALs that the cluster's own members can no longer serve.
-func mayReplay(f etcdops.Facts, v etcdops.Verdict) bool {
-	return v.State == etcdops.ClusterQuorumLost && !f.Platform().Traits().Operated &&
-		slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool { return n.Reachable && n.WAL.Exists && !n.LacksLog() })
+// mayReplay reports whether a restore would discard writes that WALs have, and that no member can serve any more.
+func mayReplay(plain engine.Plan) bool {
+	opened, err := workflows.Open(plain)
+	if err != nil || len(opened.Before.Snapshots) == 0 {
+		return false
+	}
+	return opened.Before.Verdict.State == etcdops.ClusterQuorumLost && opened.Before.Facts.CanReplay(opened.Before.Snapshots[0])
 }

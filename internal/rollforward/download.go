@@ -29,6 +29,7 @@ const (
 
 	listTimeout     = time.Minute
 	downloadTimeout = 30 * time.Minute
+	abandonedAfter  = 6 * time.Hour
 )
 
 // scratch is a private directory of this machine for what is read from the nodes.
@@ -36,6 +37,27 @@ type scratch struct {
 	conns etcdops.Conns
 	dir   string
 }
+
+const scratchPrefix = ".replay-"
+
+// newScratch creates a directory inside parent. It removes those that a killed process has left: they contain Secrets.
+func newScratch(conns etcdops.Conns, parent string) (s scratch, err error) {
+	siblings, _ := os.ReadDir(parent)
+	for _, entry := range siblings {
+		if info, err := entry.Info(); err == nil && strings.HasPrefix(entry.Name(), scratchPrefix) && time.Since(info.ModTime()) > abandonedAfter {
+			scratch{dir: filepath.Join(parent, entry.Name())}.remove()
+		}
+	}
+	if err = os.MkdirAll(parent, 0o700); err == nil {
+		s.dir, err = os.MkdirTemp(parent, scratchPrefix)
+	}
+	if s.conns = conns; err != nil {
+		return s, fmt.Errorf("creating a directory for the replay: %w", err)
+	}
+	return s, nil
+}
+
+func (s scratch) remove() { _ = os.RemoveAll(s.dir) }
 
 // fetchSnapshot returns an uncompressed copy of a snapshot that was inspected.
 func (s scratch) fetchSnapshot(ctx context.Context, f etcdops.Facts, snapshot etcdops.Snapshot) (history.Copy, error) {

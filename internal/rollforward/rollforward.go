@@ -17,15 +17,17 @@ import (
 	"github.com/novatui/novatui/internal/raftlog"
 	"github.com/novatui/novatui/internal/replay"
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows"
 )
 
 // Request names a snapshot that was inspected, and how far to replay it.
 type Request struct {
-	Facts    etcdops.Facts
-	Snapshot etcdops.Snapshot
-	Until    replay.Target
+	Conns etcdops.Conns
+	Facts etcdops.Facts
+	// Dir gets the work files and the result, whose name contains Name.
+	Dir, Name string
+	Snapshot  etcdops.Snapshot
+	Until     replay.Target
 	// Progress is as in replay.Job.
 	Progress func(done, total uint64)
 }
@@ -38,16 +40,13 @@ type Result struct {
 	Notes []msg.Msg
 }
 
-// Run writes the new snapshot to the state directory.
-func Run(ctx context.Context, s *session.Session, r Request) (result Result, err error) {
-	work := scratch{conns: s}
-	if err = os.MkdirAll(s.Dirs.Saved(), 0o700); err == nil {
-		work.dir, err = os.MkdirTemp(s.Dirs.Saved(), ".replay-")
-	}
+// Run writes the new snapshot.
+func Run(ctx context.Context, r Request) (result Result, err error) {
+	work, err := newScratch(r.Conns, r.Dir)
 	if err != nil {
-		return result, fmt.Errorf("creating a directory for the replay: %w", err)
+		return result, err
 	}
-	defer func() { _ = os.RemoveAll(work.dir) }()
+	defer work.remove()
 	base, err := work.fetchSnapshot(ctx, r.Facts, r.Snapshot)
 	if err != nil {
 		return result, fmt.Errorf("reading %s: %w", r.Snapshot.Path, err)
@@ -68,8 +67,7 @@ func Run(ctx context.Context, s *session.Session, r Request) (result Result, err
 	if r.Until.IsZero() && replayed.Missing == 0 && replayed.CountIntact() > members/2 {
 		result.Replay.CompleteAt = readAt
 	}
-	result.Path = filepath.Join(s.Dirs.Saved(), fmt.Sprintf("replayed_%s_%s_%d.db",
-		session.FileName(r.Facts.Config.Cluster), readAt.Format("2006-01-02_150405"), replayed.Revision))
+	result.Path = filepath.Join(r.Dir, fmt.Sprintf("replayed_%s_%s_%d.db", r.Name, readAt.Format("2006-01-02_150405"), replayed.Revision))
 	result.Notes = append(result.Notes, describeReplay(r, wals, replayed, result, members)...)
 	// A plan takes a file's time for that of its data, unless the data has Kubernetes' leases.
 	asOf := cmp.Or(history.Read(part).Kubernetes.AsOf, result.Replay.CompleteAt, r.Snapshot.Modified)

@@ -91,6 +91,9 @@ type PlanRequest struct {
 	Run          string
 	// DeleteNodes are the Node objects that a postrestore deletes.
 	DeleteNodes []string
+	// Recovery is how a restore gets back what Snapshot lacks. Progress, if set, is called while that is under way.
+	Recovery etcdops.Recovery
+	Progress func(done, total uint64)
 }
 
 // What a report says: see there.

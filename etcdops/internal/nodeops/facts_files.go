@@ -43,6 +43,8 @@ type DirFacts struct {
 	TotalBytes  int64  `json:"total_bytes"`
 	FreeInodes  int64  `json:"free_inodes"` // -1 where the file system has no count
 	Device      string `json:"device"`      // of the file system, to tell whether a rename can work
+	// FirstEntry is the raft index with which the oldest .wal file begins, by its name; 0 if that is unknown.
+	FirstEntry uint64 `json:"first_entry,omitempty"`
 	// Holders are pids with an open file inside.
 	Holders []int  `json:"holders,omitempty"`
 	Error   string `json:"error,omitempty"`

@@ -1,0 +1,41 @@
+package session
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/rollforward"
+	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/engine"
+)
+
+// planRecovery plans the restore of a snapshot that it makes first, on this machine.
+func (d *Desk) planRecovery(ctx context.Context, plain workflows.Request, r backend.PlanRequest) (engine.Plan, error) {
+	result, err := d.replayWALs(ctx, plain, r.Progress)
+	if err != nil {
+		return engine.Plan{}, err
+	}
+	return d.buildPlan(ctx, result.BuildRequest(plain.Gone, nil))
+}
+
+func (d *Desk) replayWALs(ctx context.Context, plain workflows.Request, progress func(done, total uint64)) (rollforward.Result, error) {
+	plan, err := d.buildPlan(ctx, plain)
+	if err != nil {
+		return rollforward.Result{}, err
+	}
+	checks := rollforward.SelectSnapshotChecks(plan.Guards)
+	if i := slices.IndexFunc(checks, engine.Finding.Stops); i >= 0 {
+		return rollforward.Result{}, fmt.Errorf("%w: %w", engine.ErrRefused, msg.Error{Msg: checks[i].Reason})
+	}
+	opened, err := workflows.Open(plan)
+	if err != nil {
+		return rollforward.Result{}, err
+	}
+	return rollforward.Run(ctx, rollforward.Request{
+		Conns: d.Session, Facts: opened.Before.Facts, Dir: d.Dirs.Saved(), Name: FileName(plan.Cluster),
+		Snapshot: opened.Before.Snapshots[0], Progress: progress,
+	})
+}
