@@ -56,7 +56,7 @@ var arrows = map[string][]string{
 	"internal/undelete":    {"internal/output", "internal/clierr", "session", "etcdops/history", "etcdops/objects", "remote", "internal/keyring"},
 	// The wizard's Snapshots tab: its interface, and the implementation.
 	"internal/snapshotview":    {"etcdops", "etcdops/objects"},
-	"internal/snapshotbrowser": {"internal/snapshotview", "internal/auditlog", "internal/backup", "internal/undelete", "session", "etcdops", "etcdops/history", "etcdops/objects", "remote", "internal/keyring"},
+	"internal/snapshotbrowser": {"internal/pointintime", "internal/replay", "internal/kubeobject", "internal/snapshotview", "internal/auditlog", "internal/backup", "internal/undelete", "session", "etcdops", "etcdops/history", "etcdops/objects", "remote", "internal/keyring"},
 	// The control plane: its facts, and their evaluation.
 	"internal/controlplane": {"etcdops/history", "internal/textfile", "remote", "remote/script"},
 	"internal/planecheck":   {"etcdops", "internal/controlplane", "internal/kuberules", "internal/speaker", "remote"},
@@ -77,7 +77,8 @@ var arrows = map[string][]string{
 	"internal/raftlog":         {},
 	"internal/raftlog/waltest": {},
 	"internal/replay":          {"internal/raftlog", "internal/kubeobject", "etcdops/history"},
-	"internal/rollforward":     {"internal/raftlog", "internal/replay", "workflows", "workflows/engine", "etcdops", "etcdops/history", "remote", "remote/script"},
+	"internal/pointintime":     {"internal/clierr", "internal/replay", "internal/rollforward", "session", "etcdops", "etcdops/history"},
+	"internal/rollforward":     {"etcdops/objects", "internal/raftlog", "internal/replay", "workflows", "workflows/engine", "etcdops", "etcdops/history", "remote", "remote/script"},
 	// StarVault, and the audit trail.
 	"internal/starvault":     {"internal/textfile", "remote", "remote/script"},
 	"internal/vaultsnapshot": {"remote"},
@@ -106,7 +107,7 @@ var arrows = map[string][]string{
 	// What only workflows imports.
 	"workflows/internal/guard":       {"workflows/engine", "workflows/internal/query", "etcdops", "etcdops/diagnosis", "etcdops/history", "remote", "internal/encryption"},
 	"workflows/internal/query":       {"etcdops", "etcdops/diagnosis"},
-	"workflows/internal/planning":    {"workflows/internal/guard", "workflows/internal/query", "etcdops", "etcdops/diagnosis", "internal/fullbackup"},
+	"workflows/internal/planning":    {"etcdops/objects", "workflows/internal/guard", "workflows/internal/query", "etcdops", "etcdops/diagnosis", "internal/fullbackup"},
 	"workflows/internal/live":        {"workflows/engine", "etcdops", "etcdops/diagnosis"},
 	"workflows/internal/verify":      {"workflows/engine", "workflows/internal/live", "workflows/internal/planning", "workflows/internal/query", "etcdops", "remote"},
 	"workflows/internal/stepkit":     {"workflows/engine", "workflows/internal/guard", "workflows/internal/live", "workflows/internal/planning", "workflows/internal/query", "workflows/internal/verify", "etcdops", "etcdops/history", "remote", "remote/script", "internal/encryption"},

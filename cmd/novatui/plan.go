@@ -103,6 +103,9 @@ func (p *program) plan(cmd *cobra.Command, procedure string, f planFlags) error 
 		return err
 	}
 	defer s.Close()
+	if err := p.chooseBeforePoint(ctx, s, request.Snapshots, until); err != nil {
+		return err
+	}
 	if request.Snapshots, err = p.backups().ChooseSnapshots(ctx, s, request.Snapshots); err != nil {
 		return runner.WrapRequestError(err)
 	}

@@ -4,11 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/auditlog"
 	"github.com/novatui/novatui/internal/replay"
 	"github.com/novatui/novatui/internal/rollforward"
 	"github.com/novatui/novatui/internal/runner"
@@ -24,11 +22,10 @@ func (f planFlags) parseUntil(procedure etcdops.Procedure) (replay.Target, error
 	if f.wantsReplay() && procedure != etcdops.ProcedureRestore {
 		return replay.Target{}, wrongUsage(msg.M("replay.usage.procedure"), msg.M("usage.hint.leave-out", "flags", "--replay, --until"))
 	}
-	target, ok := replay.ParseTarget(f.until, func(text string) (time.Time, bool) { return auditlog.ParseSince(text, time.Now()) })
-	if !ok && f.until != "" {
-		return target, wrongUsage(msg.M("replay.usage.until", "given", f.until), msg.M("replay.usage.until.hint"))
+	if f.until == "" {
+		return replay.Target{}, nil
 	}
-	return target, nil
+	return parsePoint(f.until)
 }
 
 // planReplay turns the plan of a restore into one from the replayed snapshot.

@@ -10,31 +10,31 @@ import (
 	"github.com/novatui/novatui/internal/backup"
 	"github.com/novatui/novatui/internal/keyring"
 	"github.com/novatui/novatui/internal/output"
-	"github.com/novatui/novatui/session"
 )
 
 func newSnapshotDiff(p *program) *cobra.Command {
-	return offerEncryptionConfig(&cobra.Command{
+	return offerUntil(offerEncryptionConfig(&cobra.Command{
 		Use: "diff SOURCE SOURCE",
 		Example: `  novatui snapshot diff live backup.db
   novatui snapshot diff monday.db tuesday.db
+  novatui snapshot diff live live --until 90m
   novatui snapshot diff live master-1:/tmp/etcd.db -o json | jq -r '.removed[] | .kind'`,
 		Args:    exactly(copyArg(), copyArg()),
 		PreRunE: p.offerFormats("table", "json", "wide"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return p.withKeys(cmd, args, func(keys *keyring.Keyring, from []session.Source) error {
-				return p.diffObjects(cmd.Context(), keys, args, from)
+			return p.withKeys(cmd, args, func(keys *keyring.Keyring, read sources) error {
+				return p.diffObjects(cmd.Context(), keys, args, read)
 			})
 		},
-	})
+	}))
 }
 
-func (p *program) diffObjects(ctx context.Context, keys *keyring.Keyring, names []string, from []session.Source) error {
-	x, err := backup.ReadIndexes(ctx, names, from)
+func (p *program) diffObjects(ctx context.Context, keys *keyring.Keyring, names []string, read sources) error {
+	x, err := backup.ReadIndexes(ctx, read.labels, read.from)
 	if err != nil {
 		return err
 	}
-	d, err := keys.Diff(ctx, from, x)
+	d, err := keys.Diff(ctx, read.from, x)
 	if err != nil {
 		return err
 	}
@@ -43,7 +43,7 @@ func (p *program) diffObjects(ctx context.Context, keys *keyring.Keyring, names 
 	}
 	d = d.Lasting()
 	older := history.Precedes(x[1], x[0])
-	p.say("%s", output.WrapSentence(p.t("copies.diff.from", "from", names[0], "since", msg.Stamp(x[0].Kubernetes.AsOf), "to", names[1], "time", msg.Stamp(x[1].Kubernetes.AsOf),
+	p.say("%s", output.WrapSentence(p.t("copies.diff.from", "from", read.labels[0], "since", msg.Stamp(x[0].Kubernetes.AsOf), "to", read.labels[1], "time", msg.Stamp(x[1].Kubernetes.AsOf),
 		"known", !x[0].Kubernetes.AsOf.IsZero() && !x[1].Kubernetes.AsOf.IsZero()), ""))
 	p.say("%s", output.WrapSentence(p.msgs().S(d.Count().Message(older)), ""))
 	return p.console().WriteChanges(d)

@@ -13,9 +13,11 @@ import (
 )
 
 func newSnapshotGet(p *program) *cobra.Command {
-	return offerEncryptionConfig(&cobra.Command{
+	return offerUntil(offerEncryptionConfig(&cobra.Command{
 		Use: "get SOURCE KIND [NAMESPACE/]NAME",
 		Example: `  novatui snapshot get live deployment shop/web | kubectl create -f -
+  novatui snapshot get live configmap shop/app --until 'before configmap shop/app was deleted'
+  novatui snapshot get ./backups deployment shop/web --until '2026-01-31 14:05'
   (umask 077; novatui snapshot get backup.db namespace shop > shop.yaml)
   novatui snapshot get master-1:/tmp/etcd.db widgets.example.com shop/first`,
 		Args:    exactly(copyArg(), msg.M("usage.arg.kind"), msg.M("usage.arg.object")),
@@ -31,8 +33,11 @@ func newSnapshotGet(p *program) *cobra.Command {
 			if r.Name == "" {
 				r.Namespace, r.Name = "", args[2]
 			}
-			return p.withKeys(cmd, args[:1], func(keys *keyring.Keyring, from []session.Source) error {
-				plan, err := undelete.Load(cmd.Context(), keys, from[0], r)
+			return p.withKeys(cmd, args[:1], func(keys *keyring.Keyring, read sources) error {
+				if state := read.replayed; state != nil {
+					r.Source, r.Until, r.Live = state.BaseName, state.Revision, false
+				}
+				plan, err := undelete.Load(cmd.Context(), keys, read.from[0], r)
 				if err != nil {
 					return err
 				}
@@ -46,5 +51,5 @@ func newSnapshotGet(p *program) *cobra.Command {
 				return err
 			})
 		},
-	})
+	}))
 }

@@ -21,8 +21,8 @@ func offerEncryptionConfig(cmd *cobra.Command) *cobra.Command {
 	return cmd
 }
 
-// withKeys is withCopies for a command that decrypts.
-func (p *program) withKeys(cmd *cobra.Command, names []string, use func(*keyring.Keyring, []session.Source) error) error {
+// withKeys is withSources for a command that decrypts.
+func (p *program) withKeys(cmd *cobra.Command, names []string, use func(*keyring.Keyring, sources) error) error {
 	keys := &keyring.Keyring{
 		Connect: p.connectForKeys,
 		Warn:    func(m msg.Msg) { p.say("%s", output.WrapSentence(p.msgs().S(m), "")) },
@@ -33,9 +33,11 @@ func (p *program) withKeys(cmd *cobra.Command, names []string, use func(*keyring
 			return err
 		}
 	}
-	return p.withCopies(cmd.Context(), names, func(s *session.Session, from []session.Source) error {
-		keys.Session = s
-		return use(keys, from)
+	return p.withSources(cmd, names, func(s *session.Session, read sources) error {
+		if keys.Session = s; read.replayed != nil {
+			keys.Backup = read.replayed.Base
+		}
+		return use(keys, read)
 	})
 }
 

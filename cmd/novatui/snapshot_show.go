@@ -17,17 +17,18 @@ func newSnapshotShow(p *program) *cobra.Command {
 		Use: "show SOURCE",
 		Example: `  novatui snapshot show backup.db
   novatui snapshot show master-1:/opt/backup/etcd.db.tar.gz --namespace shop
+  novatui snapshot show backup.db --until 184220
   novatui snapshot show live -o json`,
 		Args:    exactly(copyArg()),
 		PreRunE: p.offerFormats("table", "json", "wide"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return p.withCopies(cmd.Context(), args, func(_ *session.Session, from []session.Source) error {
-				return p.showObjects(cmd.Context(), args[0], from[0], namespace)
+			return p.withSources(cmd, args, func(_ *session.Session, read sources) error {
+				return p.showObjects(cmd.Context(), read.labels[0], read.from[0], namespace)
 			})
 		},
 	}
 	cmd.Flags().StringVarP(&namespace, "namespace", "n", "", "help.flag.namespace")
-	return cmd
+	return offerUntil(cmd)
 }
 
 // showObjects never holds all objects in memory: a snapshot may have a million.

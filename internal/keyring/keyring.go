@@ -4,6 +4,7 @@ package keyring
 import (
 	"context"
 	"maps"
+	"slices"
 	"sync"
 
 	"github.com/novatui/novatui/assets/msg"
@@ -19,6 +20,8 @@ type Keyring struct {
 	Session *session.Session
 	// Connect is called at most once, if there is no Session and no file has a key. It returns nil without a cluster.
 	Connect func(context.Context) (*session.Session, error)
+	// Backup, if set, is searched like a source. It is the snapshot that a source was replayed from.
+	Backup session.Source
 	// Warn gets why a place could not be searched for a key that is still missing. It may be nil.
 	Warn func(msg.Msg)
 
@@ -86,7 +89,7 @@ func (k *Keyring) listDecrypters(sources []session.Source) []decrypter {
 	if k.Session != nil {
 		all = append(all, k.Session.Decrypt)
 	}
-	for _, from := range sources {
+	for _, from := range append(slices.Clip(sources), k.Backup) {
 		all = append(all, func(ctx context.Context, values encryption.Values) (encryption.Values, error) {
 			return session.DecryptWithBackup(ctx, from, values)
 		})

@@ -26,6 +26,8 @@ type Job struct {
 	Until Target
 	// Progress, if set, is called with the number of entries that are done.
 	Progress func(done, total uint64)
+	// OnVersion, if set, is called with each version of an object other than an Event or a Lease, in their order.
+	OnVersion func(Version)
 }
 
 // Result is what a replay has reached.
@@ -63,11 +65,15 @@ func Run(ctx context.Context, job Job, path string) (Result, error) {
 	if err := p.resolveTarget(ctx); err != nil {
 		return Result{}, err
 	}
+	apply, err := newApplier(ctx, job, path)
+	if err != nil {
+		return Result{}, err
+	}
 	result, err := p.run(ctx, func(s *store, e entry) (stop bool) {
 		if p.Until.Revision > 0 && s.kv.Rev() >= p.Until.Revision {
 			return true
 		}
-		s.apply(e.request, e.size)
+		apply(s, e)
 		return false
 	})
 	if err != nil {

@@ -61,8 +61,9 @@ func (p *pass) resolveTarget(ctx context.Context) (err error) {
 // findTime returns the index of the last lease that was renewed by the target's time. Leader election renews one every
 // two seconds. One clock may be wrong, so the search ends only when most of the last renewals are later.
 func (p *pass) findTime(ctx context.Context) (index uint64, err error) {
-	var recent [][]byte
+	var clock leaseClock
 	var first time.Time
+	passed := false
 	for e, err := range readEntries(ctx, p.log, p.Base.Applied+1, p.last) {
 		if err != nil {
 			return 0, err
@@ -74,7 +75,8 @@ func (p *pass) findTime(ctx context.Context) (index uint64, err error) {
 		if first.IsZero() {
 			first = renewed
 		}
-		if recent = append(recent[max(0, len(recent)-comparedLeases+1):], lease); len(recent) == comparedLeases && history.AsOf(recent).After(p.Until.Time) {
+		clock.add(lease)
+		if passed = len(clock) == comparedLeases && clock.read().After(p.Until.Time); passed {
 			break
 		}
 		if !renewed.After(p.Until.Time) {
@@ -86,11 +88,20 @@ func (p *pass) findTime(ctx context.Context) (index uint64, err error) {
 		return 0, msg.Error{Msg: msg.M("replay.no-times")}
 	case index == 0:
 		return 0, msg.Error{Msg: msg.M("replay.time-before", "time", msg.Stamp(p.Until.Time), "first", msg.Stamp(first))}
+	case !passed && p.last < p.log.End.Index: // The writes after the gap may precede the target too.
+		return 0, msg.Error{Msg: msg.M("cmd.until.time-after-gap", "time", msg.Stamp(clock.read()), "index", p.last+1)}
 	}
 	return index, nil
 }
 
 const comparedLeases = 3
+
+// leaseClock tells the time of an entry by the last leases that were renewed. One wrong clock among them does no harm.
+type leaseClock [][]byte
+
+func (c *leaseClock) add(lease []byte) { *c = append((*c)[max(0, len(*c)-comparedLeases+1):], lease) }
+
+func (c *leaseClock) read() time.Time { return history.AsOf(*c) }
 
 // findRenewal returns the Kubernetes lease that a request writes, and its time; nil if there is none.
 func findRenewal(r *pb.InternalRaftRequest) ([]byte, time.Time) {
@@ -134,7 +145,8 @@ func findKeyOf(wanted kubeobject.Object, r *pb.InternalRaftRequest) []byte {
 		}
 		registry, _, _ := strings.Cut(string(key[1:]), "/")
 		o, ok := kubeobject.Of("/"+registry, string(key))
-		return ok && o.Namespace == wanted.Namespace && o.Is(wanted.Kind)
+		// Without a namespace it is kubectl's, as for snapshot get.
+		return ok && (o.Namespace == wanted.Namespace || o.Namespace == "default" && wanted.Namespace == "") && o.Is(wanted.Kind)
 	})
 	if i < 0 {
 		return nil
@@ -145,9 +157,10 @@ func findKeyOf(wanted kubeobject.Object, r *pb.InternalRaftRequest) []byte {
 // hasObject reports whether a key exists, and its deletion has not begun. That of an encrypted object cannot be seen.
 func (s *store) hasObject(ctx context.Context, key []byte) bool {
 	found, err := s.kv.Range(ctx, key, nil, mvcc.RangeOptions{})
-	if err != nil || len(found.KVs) == 0 {
-		return false
-	}
+	return err == nil && len(found.KVs) > 0 && !isTerminating(found.KVs[0].Value)
+}
+
+func isTerminating(value []byte) bool {
 	var object meta.PartialObjectMetadata
-	return !history.ReadObject(found.KVs[0].Value, &object) || object.DeletionTimestamp == nil
+	return history.ReadObject(value, &object) && object.DeletionTimestamp != nil
 }

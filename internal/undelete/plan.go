@@ -178,6 +178,6 @@ func (b *builder) checkNamespace() {
 	_, account := b.store[objects.Object{Kind: "ServiceAccount", Namespace: b.Name, Name: "default"}]
 	_, rootCA := b.store[objects.Object{Kind: "ConfigMap", Namespace: b.Name, Name: "kube-root-ca.crt"}]
 	if len(conditions) > 0 && (!account || !rootCA) {
-		b.plan.Missing = append(b.plan.Missing, Note{id, msg.M("undelete.missing.compacted"), b.snapshotCommand("list")})
+		b.plan.Missing = append(b.plan.Missing, Note{id, msg.M("undelete.missing.compacted"), b.formatLastVersionCommand()})
 	}
 }

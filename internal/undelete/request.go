@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
@@ -19,6 +20,8 @@ import (
 type Request struct {
 	// Source is the snapshot as the user named it.
 	Source string
+	// Until is the revision up to which the snapshot was replayed; zero if it was not.
+	Until int64
 	// Flags lead another novatui command to the same cluster.
 	Flags []string
 	// Live is set if the values are the cluster's current ones and its recent deletions.
@@ -136,7 +139,18 @@ func (r Request) notFound(s store) error {
 		name = cmp.Or(r.Namespace, "default") + "/" + r.Name
 		hint = msg.M("copies.hint.namespace", "name", elsewhere, "more", hint)
 	}
-	return &Error{What: msg.M("copies.no-object", "kind", r.Kind, "name", name, "copy", r.Source), Hint: hint}
+	source := msg.Raw(r.Source)
+	if r.Until > 0 {
+		source = msg.M("cmd.until.label", "name", r.Source, "revision", r.Until)
+	}
+	hint = msg.M("cmd.until.hint.deleted", "more", hint, "command", r.formatLastVersionCommand())
+	return &Error{What: msg.M("copies.no-object", "kind", r.Kind, "name", name, "copy", source), Hint: hint}
+}
+
+// formatLastVersionCommand returns the command that prints the requested object as it was before its deletion.
+func (r Request) formatLastVersionCommand() string {
+	kind, name := strings.ToLower(r.Kind), path(objects.Object{Namespace: r.Namespace, Name: r.Name})
+	return r.snapshotCommand("get", r.Source, kind, name, "--until", "before "+kind+" "+name+" was deleted")
 }
 
 // path returns [NAMESPACE/]NAME.
@@ -144,7 +158,11 @@ func path(id objects.Object) string { return strings.TrimPrefix(id.Namespace+"/"
 
 // getCommand returns the command that prints one object of the same source.
 func (r Request) getCommand(id objects.Object) string {
-	return r.snapshotCommand("get", r.Source, strings.ToLower(id.Kind), path(id))
+	args := []string{"get", r.Source, strings.ToLower(id.Kind), path(id)}
+	if r.Until > 0 {
+		args = append(args, "--until", strconv.FormatInt(r.Until, 10))
+	}
+	return r.snapshotCommand(args...)
 }
 
 func (r Request) snapshotCommand(args ...string) string {

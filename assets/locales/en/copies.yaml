@@ -163,6 +163,7 @@ help.snapshot.diff.long: |-
   events and leases, which change constantly.
   Marks: - deleted, + added, ~ changed. An object that was only re-encrypted is not
   listed if its keys are found, as for "snapshot get". Values are never printed.
+  --until applies to the second SOURCE, or to the first if only the second is live.
 
   Output (-o): table, wide, json (schema novatui/diff/v1: removed, added and changed,
   with every object).

@@ -5,6 +5,10 @@ help.snapshot.get.long: |-
   "kubectl create -f -". "live" also finds objects deleted in the last five to ten
   minutes. If two API groups share a kind, name the group: databases.example.com.
 
+  --until first replays the members' WALs onto the snapshot, so an object comes back
+  as it was last, even if no backup has it. With "live" or a directory, novatui
+  chooses the snapshot. The cluster is only read.
+
   Stderr lists what was left out or changed, the permissions that come back, and the
   commands that restore the objects and reattach their volumes. For a namespace, save
   the output to a file and read that list first. Finished Jobs are left out; other
@@ -16,7 +20,7 @@ help.snapshot.get.long: |-
 
   Output (-o): yaml.
   Exit status: 1 if the output is incomplete; 2 if the object is not found, cannot be
-  decrypted, or its kind is ambiguous.
+  decrypted, its kind is ambiguous, or the WALs do not reach POINT.
 copies.encrypted: "it is encrypted with the key \"{{.key}}\" ({{.provider}}) of the API servers' encryption configuration"
 copies.secret: "the output contains a Secret, and its values would be shown on your screen"
 copies.unknown-kind: "novatui cannot decode a {{.kind}} of {{.version}}"
@@ -70,7 +74,7 @@ undelete.warn.live: "the output has what exists now and everything deleted since
 undelete.warn.no-namespace: "the Namespace object was not found, so its labels and annotations are unknown. If it does not exist:"
 
 undelete.missing.terminating: "it was being deleted when the snapshot was taken, so some of its objects may have been gone already. Use an older snapshot:"
-undelete.missing.compacted: "etcd has already compacted part of the deletion, so an unknown number of objects is missing. Use a snapshot:"
+undelete.missing.compacted: "etcd has already compacted part of the deletion, so an unknown number of objects is missing. Use a snapshot and the WALs:"
 
 undelete.step.release: "Free the volume {{.volume}} for its claim. The patch is rejected unless the volume is Released:"
 undelete.step.create: "Create the objects. Any that already exist are left unchanged:"
