@@ -88,6 +88,18 @@ func TestRebuildFromAnotherMachine(t *testing.T) {
 	expectSaid(t, second.does(t, 0, "diagnose"), "newly installed")
 }
 
+// TestRebuildOneNode rebuilds a node beside a quorum.
+func TestRebuildOneNode(t *testing.T) {
+	labtest.OnlyFull(t)
+	t.Parallel()
+	w := quick(t)
+	w.mustBreak(t, "blank-machine", "master-2")
+	w.does(t, 0, "rebuild", filepath.Join(w.dir, lab.BackupDir), "--confirm", w.Cluster())
+	if d := suite.Diagnose(t, w); d.State != "healthy" || len(d.Members) != 3 {
+		t.Errorf("the cluster is %s, with %+v", d.State, d.Members)
+	}
+}
+
 // TestRebuildWithoutGoneNode rebuilds two nodes while the third stays lost.
 func TestRebuildWithoutGoneNode(t *testing.T) {
 	labtest.OnlyFull(t)

@@ -164,16 +164,16 @@ func (sb Service) ReadState(ctx context.Context, x *engine.Exec, node string, sh
 // WaitHealthy waits until the member answers, has a leader and has caught up,
 // and shows its log meanwhile.
 func (sb Service) WaitHealthy(node string) engine.Step {
-	return sb.waitForNewAddress(sb.waitStep(planning.StepWait, node, HealthyLimit, func(n etcdops.NodeFacts, f etcdops.Facts) bool {
+	return sb.waitForNewConfig(sb.waitStep(planning.StepWait, node, HealthyLimit, func(n etcdops.NodeFacts, f etcdops.Facts) bool {
 		return n.Endpoint.Healthy && query.Lag(f, n) <= query.MaxLag
 	}))
 }
 
-// waitForNewAddress makes a waiting step first collect facts until they have the member's new address: the known
-// settings were read before the run changed them. On a busy machine a probe can be cut off before it reaches the
-// certificates, without which the member cannot be queried.
-func (sb Service) waitForNewAddress(s engine.Step) engine.Step {
-	if len(sb.In.Moves()) == 0 {
+// waitForNewConfig makes a waiting step first collect facts until they have the member's new address, or the config of
+// a rebuilt node: the known settings were read before the run changed them. On a busy machine a probe can be cut off
+// before it reaches the certificates, without which the member cannot be queried.
+func (sb Service) waitForNewConfig(s engine.Step) engine.Step {
+	if len(sb.In.Moves()) == 0 && sb.In.Rebuild == nil {
 		return s
 	}
 	wait := s.Do
@@ -194,9 +194,9 @@ func (sb Service) waitForNewAddress(s engine.Step) engine.Step {
 // WaitCaughtUp waits until the new member answers and has nearly all of the
 // leader's log; a learner is never "healthy" in etcd's terms.
 func (sb Service) WaitCaughtUp(node string) engine.Step {
-	return sb.waitStep(planning.StepCaughtUp, node, joinLimit, func(n etcdops.NodeFacts, f etcdops.Facts) bool {
+	return sb.waitForNewConfig(sb.waitStep(planning.StepCaughtUp, node, joinLimit, func(n etcdops.NodeFacts, f etcdops.Facts) bool {
 		return n.Endpoint.Answers && n.Endpoint.LeaderID != "" && query.Lag(f, n) <= query.MaxLag
-	})
+	}))
 }
 
 func (sb Service) waitStep(id planning.StepKind, node string, limit time.Duration, good func(etcdops.NodeFacts, etcdops.Facts) bool) engine.Step {
