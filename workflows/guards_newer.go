@@ -22,7 +22,7 @@ func newerDataExists(in *planning.Input, stays func(etcdops.Facts) (etcdops.Copy
 	return guard.Rule{ID: "newer-data-exists", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) guard.Result {
 		said, compared, unread := map[fate]msg.Msg{}, 0, []string(nil)
 		for _, node := range goes {
-			switch how, own, r := fateOf(f, stays, node); how {
+			switch how, own, r := fateOf(in, f, stays, node); how {
 			case goesAlone:
 				return guard.BlockOverridable(explainLoss(in, f, own, r)).WithFact("%s", keysOf(r.First))
 			case goesUnread:
@@ -77,7 +77,7 @@ const (
 )
 
 // fateOf compares a node's data with those that stay.
-func fateOf(f etcdops.Facts, stays func(etcdops.Facts) (etcdops.Copy, bool), node string) (fate, etcdops.Copy, history.Relation) {
+func fateOf(in *planning.Input, f etcdops.Facts, stays func(etcdops.Facts) (etcdops.Copy, bool), node string) (fate, etcdops.Copy, history.Relation) {
 	n, _ := f.NodeByName(node)
 	keep, known := stays(f)
 	own, found := f.Copies.Of(node)
@@ -94,6 +94,8 @@ func fateOf(f etcdops.Facts, stays func(etcdops.Facts) (etcdops.Copy, bool), nod
 		return goesAlone, own, r
 	case anotherKubernetes(own, r):
 		return goesForeign, own, r
+	case r.Line == history.Unknown && isReplayed(in, n):
+		return goesCovered, own, r
 	case r.Line == history.Unknown:
 		return goesUnread, own, r
 	case r.Line == history.Older && r.Absent.Count() > 0:
@@ -110,7 +112,7 @@ func lostWith(in *planning.Input, stays func(etcdops.Facts) (etcdops.Copy, bool)
 	told := map[string]bool{}
 	for _, node := range goes {
 		args := []any{"node", node, "aside", in.AsidePath(node)}
-		switch how, _, r := fateOf(in.Facts, stays, node); how {
+		switch how, _, r := fateOf(in, in.Facts, stays, node); how {
 		case goesAlone:
 			id := "lost.newer"
 			if told[keysOf(r.First)] {

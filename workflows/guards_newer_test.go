@@ -146,7 +146,7 @@ func TestFateOf(t *testing.T) {
 		reference := func(etcdops.Facts) (etcdops.Copy, bool) {
 			return etcdops.Copy{Copy: c.stays, Reference: true}, c.stays.Node != ""
 		}
-		if got, _, _ := fateOf(f, reference, "master-2"); got != c.want {
+		if got, _, _ := fateOf(newPlanner(nil, Stored{Facts: f}, Request{}).In, f, reference, "master-2"); got != c.want {
 			t.Errorf("%s: fate %d, want %d", name, got, c.want)
 		}
 	}

@@ -42,11 +42,7 @@ func restore(pl *planner, r Request) (engine.Plan, error) {
 	if pl.In.Verdict.State == etcdops.ClusterReplaced {
 		known.Nodes = nil // their revisions count what another Kubernetes has written
 	}
-	if at := r.Replay.CompleteAt; !at.IsZero() && !pl.In.Verdict.Quorum.Holds {
-		p.Lost(msg.M("replay.lost", "time", msg.Stamp(at), "from", r.Replay.BaseRevision, "revision", source.Revision))
-	} else {
-		p.Lost(lossSince(known, source))
-	}
+	p.Lost(describeRestoreLoss(pl.In, known, source)...)
 	if c, compared := fromFile(source.Node, source.Path)(pl.In.Facts); compared {
 		if c.Instead != (objects.Counts{}) {
 			p.Lost(msg.M("restore.lost.objects", "objects", c.Instead.Message(true)))
@@ -54,7 +50,7 @@ func restore(pl *planner, r Request) (engine.Plan, error) {
 		p.Lost(lostWith(pl.In, fromFile(source.Node, source.Path), all)...)
 	}
 	p.Guards(restoreGuards(pl.In, all, pl.In.ChosenCopy)...)
-	p.Guards(newerThanSnapshot(pl.In), guard.RequireTrustedSnapshot(pl.In.Snapshots), guard.RequireIntactSnapshot(pl.In.Snapshots, pl.In.Facts.Copies), guard.RequireSameSnapshot(pl.In.Snapshots), guard.RequireCompatibleSnapshot(pl.In.Snapshots, pl.In.Operated()), guard.RequireOwnSnapshot(pl.In.Snapshots))
+	p.Guards(newerThanSnapshot(pl.In), guard.RequireTrustedSnapshot(pl.In.Snapshots), guard.RequireIntactSnapshot(pl.In.Snapshots, pl.In.Facts.Copies), guard.RequireSameSnapshot(pl.In.Snapshots), guard.RequireCompatibleSnapshot(pl.In.Snapshots, pl.In.Operated() || isReplayComplete(pl.In)), guard.RequireOwnSnapshot(pl.In.Snapshots))
 	b, from := sourceOf(pl.In, source)
 	pl.replaceCluster(p, all, b, from)
 	return p.finish()

@@ -8,7 +8,9 @@ import (
 )
 
 // recommend returns the remedy, and says why a likelier source is passed over.
-func (j *judge) recommend() etcdops.Recommendation { return j.explainSource(j.chooseRemedy()) }
+func (j *judge) recommend() etcdops.Recommendation {
+	return j.explainSource(j.addRecovery(j.chooseRemedy()))
+}
 
 // chooseRemedy chooses by the table of docs/procedures.md: from the causes, from
 // quorum, and from what is known of each member's data. Among several things

@@ -209,7 +209,10 @@ func planCommand(r recommendedJSON, d Diagnosis) string {
 		}
 		parts = append(parts, "--snapshot", remote.Quote(r.Snapshot))
 	}
-	if procedure == etcdops.ProcedureRestore {
+	if r.Recovery != "" {
+		parts = append(parts, "--"+string(r.Recovery))
+	}
+	if procedure == etcdops.ProcedureRestore && r.Recovery != etcdops.RecoveryRescue {
 		newest := ""
 		if r.Snapshot != "" {
 			newest = remote.Quote(r.Snapshot)

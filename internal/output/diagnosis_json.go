@@ -82,7 +82,7 @@ func NewDiagnosis(f etcdops.Facts, v etcdops.Verdict, assessed []workflows.Asses
 		Members: encodeMembers(f, v, pr), Nodes: encodeNodes(f), Causes: encodeCauses(v.Causes, pr),
 		Recommended: recommendedJSON{
 			Procedure: string(v.Recommended.Procedure), Nodes: v.Recommended.Nodes,
-			Why: pr.S(v.Recommended.Why), Unsafe: v.Recommended.Unsafe, Snapshot: v.Recommended.Snapshot,
+			Why: pr.S(v.Recommended.Why), Unsafe: v.Recommended.Unsafe, Snapshot: v.Recommended.Snapshot, Recovery: v.Recommended.Recovery,
 		},
 		Procedures: []procedureJSON{}, noSnapshot: f.ExplainNoSnapshot(),
 		Snapshots: encodeSnapshots(f, pr),
@@ -175,6 +175,8 @@ type recommendedJSON struct {
 	Unsafe    bool     `json:"unsafe"`
 	// Snapshot is what to restore from, as NODE:PATH.
 	Snapshot string `json:"snapshot,omitempty"`
+	// Recovery is the flag of `plan restore` that gets back what no snapshot has.
+	Recovery etcdops.Recovery `json:"recovery,omitempty"`
 }
 
 type procedureJSON struct {

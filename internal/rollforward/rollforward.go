@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
@@ -63,7 +64,9 @@ func Run(ctx context.Context, r Request) (result Result, err error) {
 	}
 	// A node may be left out of the cluster file, and a member may have been added since the snapshot.
 	members := max(len(r.Facts.Nodes), len(base.PeerURLs))
-	result.Replay = workflows.Replay{BaseRevision: base.Revision}
+	result.Replay = workflows.Replay{BaseRevision: base.Revision, Missing: replayed.Missing, End: etcdops.LogFacts{
+		Term: replayed.Last.Term, Index: replayed.Last.Index, ClusterID: strconv.FormatUint(replayed.Used[0].ClusterID, 16),
+	}}
 	if r.Until.IsZero() && replayed.Missing == 0 && replayed.CountIntact() > members/2 {
 		result.Replay.CompleteAt = readAt
 	}

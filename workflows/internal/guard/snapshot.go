@@ -82,8 +82,8 @@ func RequireSameSnapshot(snapshots []etcdops.Snapshot) Rule {
 
 // RequireCompatibleSnapshot blocks on a snapshot of another version. The versions that the vendor's file name tells
 // are one for all snapshots on the nodes (the vendor binds a restore to the same patch version of the platform), and
-// the etcd that wrote it is not newer than the binaries.
-func RequireCompatibleSnapshot(snapshots []etcdops.Snapshot, operated bool) Rule {
+// the etcd that wrote it is not newer than the binaries. ignoreName is for data whose platform is known otherwise.
+func RequireCompatibleSnapshot(snapshots []etcdops.Snapshot, ignoreName bool) Rule {
 	return Rule{ID: "snapshot-fits", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) Result {
 		for _, s := range snapshots {
 			for _, n := range f.Nodes {
@@ -92,7 +92,7 @@ func RequireCompatibleSnapshot(snapshots []etcdops.Snapshot, operated bool) Rule
 				}
 			}
 			named, ok := etcdops.ParseSnapshotName(path.Base(s.Path))
-			if s.Own || operated {
+			if s.Own || ignoreName {
 				continue // it is this cluster's, as of now; or same-release compares
 			}
 			if !ok {

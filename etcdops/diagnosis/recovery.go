@@ -1,0 +1,37 @@
+package diagnosis
+
+import (
+	"slices"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+)
+
+// addRecovery makes a restore get back the writes that no snapshot has, where the members' files may still have them.
+func (j *judge) addRecovery(r etcdops.Recommendation) etcdops.Recommendation {
+	withNote := func(id string) msg.Msg { return msg.M("diagnosis.rec.with-note", "why", r.Why, "note", msg.M(id)) }
+	switch {
+	case j.replaced.is || j.fromOwn:
+	case r.Procedure == etcdops.ProcedureRestore && j.canReplay(r.Snapshot):
+		r.Why, r.Recovery = withNote("recovery.rec.replay"), etcdops.RecoveryReplay
+	case !j.f.CanRescue():
+	case r.Procedure == etcdops.ProcedureRestore:
+		r.Why = withNote("recovery.rec.may-rescue")
+	case r.LacksSnapshot && len(j.f.Copies.Unsearched) == 0:
+		r = act(etcdops.ProcedureRestore, j.nodeNames(), "rescue")
+		r.Recovery, r.LacksSnapshot = etcdops.RecoveryRescue, true
+	}
+	return r
+}
+
+// canReplay reports whether a readable WAL spans the end of a snapshot, which is given as NODE:PATH.
+func (j *judge) canReplay(source string) bool {
+	readable := j.f
+	readable.Nodes = slices.Clone(j.f.Nodes)
+	for i, n := range readable.Nodes {
+		if !n.Log.Known() {
+			readable.Nodes[i].WAL.FirstEntry = 0
+		}
+	}
+	return slices.ContainsFunc(j.f.Snapshots(), func(s etcdops.Snapshot) bool { return s.Node+":"+s.Path == source && readable.CanReplay(s) })
+}

@@ -1,0 +1,43 @@
+package diagnosis
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/history"
+)
+
+func TestRecoveryIsRecommendedOnEvidence(t *testing.T) {
+	const applied, term = 500, 4
+	for name, c := range map[string]struct {
+		first, last, lastTerm uint64 // of the WAL; last is 0 where its end is unreadable
+		noBackup              bool
+		want                  etcdops.Recovery
+		says                  string
+	}{
+		"the WAL spans the snapshot":   {first: 1, last: 900, lastTerm: 5, want: etcdops.RecoveryReplay, says: "Replay the WAL"},
+		"it begins after the snapshot": {first: 501, last: 900, lastTerm: 5, says: "--rescue"},
+		"it ends before the snapshot":  {first: 1, last: 499, lastTerm: 5, says: "--rescue"},
+		"its terms began anew":         {first: 1, last: 900, lastTerm: 2, says: "--rescue"},
+		"it is unreadable":             {first: 1, says: "newest intact source"},
+		"no backup":                    {first: 1, last: 900, lastTerm: 5, noBackup: true, want: etcdops.RecoveryRescue, says: "backup elsewhere"},
+		"no backup, nothing readable":  {first: 1, noBackup: true, says: "Nothing to restore from"},
+	} {
+		f := cluster(1)
+		badDB(&f, 1)
+		ownDatabase(&f, history.Damaged)
+		if f.Nodes[0].WAL.FirstEntry = c.first; c.last > 0 {
+			endsAt(&f.Nodes[0], theCluster, c.lastTerm, c.last)
+		}
+		if backup := snapshotOf(theirs); !c.noBackup {
+			backup.Applied, backup.Term = applied, term
+			f.Copies.List = append(f.Copies.List, backup)
+		}
+		r := Diagnose(f).Recommended
+		if why := msg.New("en").S(r.Why); r.Recovery != c.want || !strings.Contains(why, c.says) || r.LacksSnapshot != c.noBackup {
+			t.Errorf("%s: recommended %+v: %s", name, r, why)
+		}
+	}
+}

@@ -1,0 +1,26 @@
+package etcdops
+
+import (
+	"slices"
+
+	"github.com/novatui/novatui/etcdops/history"
+)
+
+// CanRescue reports whether a member's database is corrupt, and its first page or its WAL is still readable.
+func (f Facts) CanRescue() bool {
+	return !f.Platform().Traits().Operated && slices.ContainsFunc(f.Nodes, func(n NodeFacts) bool {
+		own, _ := f.Copies.Of(n.Node)
+		return (own.Condition == history.Damaged || own.Condition == history.Torn) && (n.Log.Known() || n.Data.DBUsedBytes > 0)
+	})
+}
+
+// HasMajorityOfWALs reports whether most nodes have a WAL with a readable end. One of them has each acknowledged write.
+func (f Facts) HasMajorityOfWALs() bool {
+	readable := 0
+	for _, n := range f.Nodes {
+		if n.Log.Known() {
+			readable++
+		}
+	}
+	return readable > len(f.Nodes)/2
+}

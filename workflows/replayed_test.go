@@ -1,0 +1,43 @@
+package workflows
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/workflows/internal/planning"
+)
+
+func TestCompleteReplayCoversOnlyTheWALsItRead(t *testing.T) {
+	end := etcdops.LogFacts{ClusterID: "c1", Term: 3, Index: 900}
+	for name, c := range map[string]struct {
+		log      etcdops.LogFacts
+		complete bool
+		want     []string
+	}{
+		"replayed":             {end, true, nil},
+		"not proven complete":  {end, false, []string{"lost.unread"}},
+		"it has written since": {etcdops.LogFacts{ClusterID: "c1", Term: 4, Index: 901}, true, []string{"lost.unread"}},
+		"another cluster":      {etcdops.LogFacts{ClusterID: "c2", Term: 2, Index: 10}, true, []string{"lost.unread"}},
+		"unreadable":           {etcdops.LogFacts{}, true, []string{"lost.unread"}},
+	} {
+		f, _ := factsOf(1)
+		f.Nodes[0].Log = c.log
+		f.Copies.List = []etcdops.Copy{
+			{Reference: true, Copy: history.Copy{Node: etcdops.LocalNode, Kind: history.Snapshot, Path: "/replayed.db", Condition: history.Whole}},
+			{Copy: history.Copy{Node: "master-1", Kind: history.Data, Path: "/db", Condition: history.Damaged}},
+		}
+		r := Request{Procedure: etcdops.ProcedureRestore, Replay: planning.Replay{End: end}}
+		if c.complete {
+			r.Replay.CompleteAt = f.CollectedAt
+		}
+		var got []string
+		for _, m := range lostWith(newPlanner(nil, Stored{Facts: f}, r).In, fromFile(etcdops.LocalNode, "/replayed.db"), []string{"master-1"}) {
+			got = append(got, m.ID)
+		}
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%s: the plan's losses are %v, want %v", name, got, c.want)
+		}
+	}
+}
