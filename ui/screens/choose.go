@@ -3,13 +3,13 @@ package screens
 import (
 	"context"
 	"slices"
-	"sort"
 
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/ui/internal/fixlist"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/workflows"
@@ -20,9 +20,9 @@ import (
 // healthy one.
 type Choose struct {
 	s     *Session
-	owner Screen            // the screen that shows it
-	on    etcdops.Procedure // under the cursor; empty for the recommended one
-	pane  int               // 0 procedures, 1 nodes, 2 snapshots
+	owner Screen     // the screen that shows it
+	on    fixlist.ID // under the cursor; empty for the recommended one
+	pane  int        // 0 procedures, 1 nodes, 2 snapshots
 
 	picked map[etcdops.Procedure]map[string]bool // nodes chosen by the operator
 	// pickedFor are the recommended nodes for which that choice holds.
@@ -42,6 +42,7 @@ type Choose struct {
 
 	planning int // number of the request under way, 0 for none
 	asked    int
+	progress *fixlist.Progress // of a recovery in that request
 }
 
 type (
@@ -64,7 +65,7 @@ func NewChoose(s *Session) *Choose {
 	c := newFixPanel(s, nil)
 	c.owner = c
 	if first, ok := c.current(); ok {
-		c.on = first.Procedure
+		c.on = first.ID()
 	}
 	return c
 }
@@ -138,7 +139,7 @@ func (c *Choose) click(t zone.Target) {
 // options are the assessed procedures: the recommended one first, then what
 // may be done, and the rest only when it was asked for. A recommendation that is no procedure of ours
 // (fix the cause) is put in front.
-func (c *Choose) options() []backend.Assessed {
+func (c *Choose) options() []fixlist.Fix {
 	list := c.ranked()
 	if c.all {
 		return list
@@ -147,42 +148,22 @@ func (c *Choose) options() []backend.Assessed {
 }
 
 // impossible reports whether a procedure is hidden as long as nobody asks for it.
-func (c *Choose) impossible(a backend.Assessed) bool {
-	return a.Verdict == backend.Blocked && a.Procedure != c.s.Verdict.Recommended.Procedure && a.Procedure != c.on && !a.OnlyIfGone()
+func (c *Choose) impossible(a fixlist.Fix) bool {
+	return a.Verdict == backend.Blocked && a.Procedure != c.s.Verdict.Recommended.Procedure && a.ID() != c.on && !a.OnlyIfGone()
 }
 
-func (c *Choose) ranked() []backend.Assessed {
-	r := c.s.Verdict.Recommended
-	list := slices.Clone(c.s.Assessed)
-	rank := func(a backend.Assessed) int {
-		switch {
-		case a.Procedure == r.Procedure:
-			return 0
-		case a.Verdict == backend.Allowed:
-			return 1
-		case a.Verdict == backend.Confirm:
-			return 2
-		}
-		return 3
-	}
-	sort.SliceStable(list, func(i, j int) bool { return rank(list[i]) < rank(list[j]) })
-	known := slices.ContainsFunc(list, func(a backend.Assessed) bool { return a.Procedure == r.Procedure })
-	if !known && r.Procedure != "" {
-		list = append([]backend.Assessed{{Procedure: r.Procedure, Nodes: r.Nodes, Verdict: backend.Allowed, Why: r.Why}}, list...)
-	}
-	return list
-}
+func (c *Choose) ranked() []fixlist.Fix { return fixlist.List(c.s.Facts, c.s.Verdict, c.s.Assessed) }
 
 // at is the place of the cursor: it stays on its procedure when fresh facts
 // change the order, so that enter plans what was read.
-func (c *Choose) at(list []backend.Assessed) int {
-	return max(0, slices.IndexFunc(list, func(a backend.Assessed) bool { return a.Procedure == c.on }))
+func (c *Choose) at(list []fixlist.Fix) int {
+	return max(0, slices.IndexFunc(list, func(a fixlist.Fix) bool { return a.ID() == c.on }))
 }
 
-func (c *Choose) current() (backend.Assessed, bool) {
+func (c *Choose) current() (fixlist.Fix, bool) {
 	list := c.options()
 	if len(list) == 0 {
-		return backend.Assessed{}, false
+		return fixlist.Fix{}, false
 	}
 	return list[c.at(list)], true
 }
@@ -198,7 +179,7 @@ func choosesNodes(p etcdops.Procedure) bool {
 }
 
 // nodes are the nodes that the procedure would act on.
-func (c *Choose) nodes(a backend.Assessed) []string {
+func (c *Choose) nodes(a fixlist.Fix) []string {
 	picked, ok := c.picked[a.Procedure]
 	if !ok {
 		return a.Nodes
@@ -213,7 +194,7 @@ func (c *Choose) nodes(a backend.Assessed) []string {
 }
 
 // toggle takes a node in or out, or chooses another one where a procedure is for one node.
-func (c *Choose) toggle(a backend.Assessed, node string) {
+func (c *Choose) toggle(a fixlist.Fix, node string) {
 	on := slices.Contains(c.nodes(a), node)
 	picked := map[string]bool{}
 	if workflows.ScopeOf(a.Procedure) == workflows.SomeNodes {
@@ -226,11 +207,11 @@ func (c *Choose) toggle(a backend.Assessed, node string) {
 }
 
 // panes are what can be moved between for a procedure.
-func (c *Choose) panes(a backend.Assessed) []int {
+func (c *Choose) panes(a fixlist.Fix) []int {
 	switch {
 	case byHand(a.Procedure):
 		return []int{0}
-	case a.Procedure == etcdops.ProcedureRestore && len(c.snapshots) > 0:
+	case a.NeedsSnapshot() && len(c.snapshots) > 0:
 		return []int{0, 2}
 	case choosesNodes(a.Procedure):
 		return []int{0, 1}
@@ -256,7 +237,7 @@ func (c *Choose) Keys() keys.Map {
 	}
 	m := keys.Map{{Action: keys.Enter, Help: enter, Foot: true}}
 	if c.s.offersFiles() {
-		needed := a.Procedure == etcdops.ProcedureRestore || c.s.Facts.IsBlank() || c.s.Verdict.Recommended.LacksSnapshot
+		needed := a.NeedsSnapshot() || c.s.Facts.IsBlank() || c.s.Verdict.Recommended.LacksSnapshot
 		m = append(m, keys.Binding{Action: keys.File, Help: "ui.key.file", Foot: needed})
 	}
 	if c.pane == 1 {
@@ -303,10 +284,10 @@ func (c *Choose) Press(p keys.Press) tea.Cmd {
 	case keys.More:
 		c.all = !c.all
 	case keys.Guards:
-		c.on = a.Procedure // What is being read stays selected.
+		c.on = a.ID() // What is being read stays selected.
 		c.s.Open(c.guards(a))
 	case keys.Runbook:
-		c.on = a.Procedure
+		c.on = a.ID()
 		c.s.Open(c.describe(a))
 	case keys.Evidence:
 		c.s.Open(c.causes())
@@ -328,10 +309,10 @@ func (c *Choose) back() tea.Cmd {
 	return nil
 }
 
-func (c *Choose) nextPane(a backend.Assessed) {
+func (c *Choose) nextPane(a fixlist.Fix) {
 	panes := c.panes(a)
 	if len(panes) > 1 {
-		c.on = a.Procedure
+		c.on = a.ID()
 	}
 	c.nodeAt = max(0, slices.IndexFunc(c.s.NodeNames(), func(n string) bool { return slices.Contains(c.nodes(a), n) }))
 	c.pane = panes[(slices.Index(panes, c.pane)+1)%len(panes)]
@@ -346,7 +327,7 @@ func (c *Choose) move(down bool) {
 	switch c.pane {
 	case 0:
 		list := c.options()
-		c.on, c.enterWhenListed = list[bounded(c.at(list), len(list))].Procedure, false
+		c.on, c.enterWhenListed = list[bounded(c.at(list), len(list))].ID(), false
 	case 1:
 		c.nodeAt = bounded(c.nodeAt, len(c.s.Info.Nodes))
 	case 2:
@@ -354,10 +335,10 @@ func (c *Choose) move(down bool) {
 	}
 }
 
-func (c *Choose) pick(a backend.Assessed, i int) {
+func (c *Choose) pick(a fixlist.Fix, i int) {
 	switch {
 	case c.pane == 0 && i < len(c.options()):
-		c.on = c.options()[i].Procedure
+		c.on = c.options()[i].ID()
 	case c.pane == 1 && i < len(c.s.Info.Nodes):
 		c.nodeAt = i
 		c.toggle(a, c.s.NodeNames()[i])
@@ -366,7 +347,7 @@ func (c *Choose) pick(a backend.Assessed, i int) {
 	}
 }
 
-func (c *Choose) enter(a backend.Assessed) tea.Cmd {
+func (c *Choose) enter(a fixlist.Fix) tea.Cmd {
 	switch {
 	case c.planning != 0:
 		return nil
@@ -376,25 +357,29 @@ func (c *Choose) enter(a backend.Assessed) tea.Cmd {
 	case a.Verdict == backend.Blocked:
 		c.s.Open(c.guards(a))
 		return nil
-	case a.Procedure == etcdops.ProcedureRestore && (!c.snapDone || c.snapErr != nil || len(c.snapshots) == 0):
-		return c.seekSnapshot()
+	case a.NeedsSnapshot() && (!c.snapDone || c.snapErr != nil || len(c.snapshots) == 0):
+		return c.seekSnapshot(a)
 	case a.Procedure == etcdops.ProcedureRebuild && c.s.Facts.FullBackup == "" && c.s.offersFiles():
 		return c.s.pickFile(true)
 	case c.towardsSnapshots(a):
-		c.on, c.pane = a.Procedure, 2
+		c.on, c.pane = a.ID(), 2
 		return nil
 	}
-	req := backend.PlanRequest{Procedure: a.Procedure, Nodes: c.nodes(a), Gone: a.Gone}
+	req := backend.PlanRequest{Procedure: a.Procedure, Nodes: c.nodes(a), Gone: a.Gone, Recovery: a.Recovery}
 	if choosesNodes(a.Procedure) && len(req.Nodes) == 0 {
-		c.on, c.pane = a.Procedure, 1
+		c.on, c.pane = a.ID(), 1
 		c.s.Flash(msg.M("ui.choose.nonode"))
 		return nil
 	}
-	if a.Procedure == etcdops.ProcedureRestore {
+	if a.NeedsSnapshot() {
 		snap := c.snapshots[c.snapAt]
 		req.Snapshot, req.SnapshotNode = snap.Path, snap.Node
 	} else if a.Procedure == etcdops.ProcedureRebuild {
 		req.Snapshot, req.SnapshotNode = c.s.Facts.FullBackup, etcdops.LocalNode
+	}
+	if c.progress = nil; a.Recovery != "" {
+		c.progress = new(fixlist.Progress)
+		req.Progress = c.progress.Update
 	}
 	c.asked++
 	c.planning = c.asked

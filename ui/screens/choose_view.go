@@ -9,7 +9,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/backend"
-	"github.com/novatui/novatui/ui/internal/planview"
+	"github.com/novatui/novatui/ui/internal/fixlist"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
@@ -40,16 +40,16 @@ func (c *Choose) Coach() msg.Msg {
 		return c.s.coachByHand()
 	}
 	switch {
-	case best.Procedure != a.Procedure && c.pane != 0:
-		return msg.M("ui.coach.choose-other-list", "procedure", c.s.nameFix(best.Procedure))
-	case best.Procedure != a.Procedure:
-		return msg.M("ui.coach.choose-other", "procedure", c.s.nameFix(best.Procedure))
+	case best.ID() != a.ID() && c.pane != 0:
+		return msg.M("ui.coach.choose-other-list", "procedure", c.s.nameRow(best))
+	case best.ID() != a.ID():
+		return msg.M("ui.coach.choose-other", "procedure", c.s.nameRow(best))
 	case c.towardsSnapshots(a):
 		return msg.M("ui.coach.snapshot")
 	case c.pane == 2:
 		return msg.M("ui.coach.snapshot-chosen")
 	}
-	return msg.M("ui.coach.choose", "procedure", c.s.nameFix(a.Procedure))
+	return msg.M("ui.coach.choose", "procedure", c.s.nameRow(a))
 }
 
 // Lines implements Screen.
@@ -69,16 +69,16 @@ func (c *Choose) buildPanel(w, h int, focused bool) widget.Panel {
 		return panel
 	}
 	if c.planning != 0 || c.enterWhenListed {
-		panel.Note = s.T.Status(theme.Busy, theme.Accent, s.P.T("ui.incident.planning"))
+		panel.Note = c.progress.Render(s.T, s.P)
 	}
 	return c.fillPanel(panel, a, w, h)
 }
 
 // fillPanel adds the procedures, and the details of the selected one, in w by h cells of content.
-func (c *Choose) fillPanel(panel widget.Panel, a backend.Assessed, w, h int) widget.Panel {
+func (c *Choose) fillPanel(panel widget.Panel, a fixlist.Fix, w, h int) widget.Panel {
 	s := c.s
 	if !byHand(a.Procedure) { // It is the argument of `novatui plan`.
-		panel.Title += "  " + s.T.S(theme.Dim, string(a.Procedure))
+		panel.Title += "  " + s.T.S(theme.Dim, a.FormatArguments())
 	}
 	list, cut := c.renderProcedures(w, max(2, h-3))
 	reason := block{lines: s.para(theme.Plain, s.explainFix(a), w, wholeText), rank: 1, min: 1, width: w}
@@ -117,29 +117,30 @@ func (c *Choose) fillPanel(panel widget.Panel, a backend.Assessed, w, h int) wid
 
 // nameFix returns what the Fix panel calls a procedure.
 func (s *Session) nameFix(p etcdops.Procedure) string {
-	if p == etcdops.ProcedureNone && s.Verdict.State != etcdops.ClusterHealthy {
-		return s.P.T("ui.incident.wait")
-	}
-	return s.P.Or("ui.purpose."+string(p), s.P.S(procedureName(p)))
+	return s.nameRow(fixlist.Fix{Assessed: backend.Assessed{Procedure: p}})
 }
+
+func (s *Session) nameRow(f fixlist.Fix) string { return f.FormatName(s.P, s.Verdict.State) }
 
 // renderProcedures returns a row for each procedure with its cost, in at most h lines around the selected one, and
 // reports whether rows are left out.
 func (c *Choose) renderProcedures(w, h int) (lines []string, cut bool) {
 	s, list := c.s, c.options()
+	snapshot, _ := c.findSnapshot()
 	cols := make([]column, 4)
 	rows := make([][]cell, len(list))
 	for i, a := range list {
-		l, word := s.verdictLook(a), s.verdictWord(a)
-		if a.Procedure == s.Verdict.Recommended.Procedure && a.Verdict != backend.Blocked {
+		l, word := s.verdictLook(a.Assessed), s.verdictWord(a.Assessed)
+		if a.Recommended && a.Verdict != backend.Blocked {
 			l, word = look{theme.Leader, theme.Accent}, s.P.T("ui.verdict.recommended")
 		}
-		rows[i] = []cell{{text: s.nameFix(a.Procedure)}, {}, {}, {s.T.Glyph(l.mark) + " " + word, l.token}}
+		rows[i] = []cell{{text: s.nameRow(a)}, {}, {}, {s.T.Glyph(l.mark) + " " + word, l.token}}
 		if byHand(a.Procedure) || a.Verdict == backend.Blocked {
 			continue
 		}
 		cols[1], cols[2] = column{title: s.P.T("ui.incident.col.loss")}, column{title: s.P.T("ui.incident.col.takes"), right: true, drop: 1}
-		rows[i][1] = c.describeLoss(a)
+		_, otherNodes := c.picked[a.Procedure]
+		rows[i][1].text, rows[i][1].token = a.DescribeLoss(s.P, fixlist.Choice{Facts: s.Facts, Now: s.Now(), Snapshot: snapshot, OtherNodes: otherNodes})
 		if takes := workflows.Takes(a.Procedure, s.Facts, len(c.nodes(a))); takes > 0 {
 			rows[i][2].text = "~" + s.P.Duration(takes)
 		}
@@ -149,23 +150,8 @@ func (c *Choose) renderProcedures(w, h int) (lines []string, cut bool) {
 	return slices.Concat(lines[:1], lines[first:min(len(lines), first+h-1)]), len(lines) > h
 }
 
-// describeLoss returns what a procedure would lose by the present facts. The plan says it exactly.
-func (c *Choose) describeLoss(a backend.Assessed) cell {
-	p := c.s.P
-	snapshot, found := c.findSnapshot()
-	switch _, otherNodes := c.picked[a.Procedure]; {
-	case a.Procedure == etcdops.ProcedureRestore && found && !snapshot.Time().IsZero():
-		return cell{p.T("ui.incident.loss.since", "d", p.Age(c.s.Now().Sub(snapshot.Time()))), theme.Warn}
-	case planview.HasCertainLoss(a.Lost):
-		return cell{p.T("ui.plan.loss.yes"), theme.Bad}
-	case a.Procedure == etcdops.ProcedureRestore || len(a.Stages) == 0 || otherNodes || len(a.Lost) > 0:
-		return cell{p.T("ui.plan.unknown"), theme.Warn}
-	}
-	return cell{p.T("ui.incident.loss.none"), theme.Good}
-}
-
 // renderTarget returns the nodes or the snapshot that a procedure would use: one line, or the list to choose from.
-func (c *Choose) renderTarget(a backend.Assessed, w, h int) []string {
+func (c *Choose) renderTarget(a fixlist.Fix, w, h int) []string {
 	s := c.s
 	summarize := func(label, value string) []string {
 		label, change := s.T.S(theme.Dim, s.P.T(label))+"  ", s.formatKey(keys.NextPane, "ui.incident.key.change")
@@ -173,12 +159,12 @@ func (c *Choose) renderTarget(a backend.Assessed, w, h int) []string {
 	}
 	snapshot, found := c.findSnapshot()
 	switch {
-	case byHand(a.Procedure) && s.Verdict.Recommended.LacksSnapshot && s.offersFiles():
+	case (byHand(a.Procedure) || a.Recommended) && s.Verdict.Recommended.LacksSnapshot && s.offersFiles():
 		return []string{text.Cut(s.formatKey(keys.File, "ui.picker.offer"), w)}
 	case byHand(a.Procedure) || a.Verdict == backend.Blocked:
-	case a.Procedure == etcdops.ProcedureRestore && c.pane == 0 && found && len(c.snapshots) > 0 && snapshot.Trusted():
+	case a.NeedsSnapshot() && c.pane == 0 && found && len(c.snapshots) > 0 && snapshot.Trusted():
 		return summarize("ui.plan.source", snapshot.Node+":"+folderOf(snapshot))
-	case a.Procedure == etcdops.ProcedureRestore:
+	case a.NeedsSnapshot():
 		return c.snapshotLines(w, max(2, h))
 	case c.pane == 1:
 		return c.renderNodes(a, w, h)
@@ -188,7 +174,7 @@ func (c *Choose) renderTarget(a backend.Assessed, w, h int) []string {
 	return nil
 }
 
-func (c *Choose) renderNodes(a backend.Assessed, w, h int) []string {
+func (c *Choose) renderNodes(a fixlist.Fix, w, h int) []string {
 	var rows []string
 	for i, n := range c.s.Info.Nodes {
 		line := "[ ] "
@@ -205,17 +191,17 @@ func (c *Choose) renderNodes(a backend.Assessed, w, h int) []string {
 }
 
 // guards opens one procedure with all its guards.
-func (c *Choose) guards(a backend.Assessed) overlay.Overlay {
+func (c *Choose) guards(a fixlist.Fix) overlay.Overlay {
 	if byHand(a.Procedure) {
 		return c.s.allGuards()
 	}
 	return overlay.NewViewer(c.s.Kit, msg.M("ui.guards.of", "procedure", procedureName(a.Procedure)), func(w int) []string {
-		return c.s.withGrounds(c.s.assessment(a, w), a.Nodes, w)
+		return c.s.withGrounds(c.s.assessment(a.Assessed, w), a.Nodes, w)
 	})
 }
 
 // describe opens all that the panel says of a procedure, uncut, and its steps.
-func (c *Choose) describe(a backend.Assessed) overlay.Overlay {
+func (c *Choose) describe(a fixlist.Fix) overlay.Overlay {
 	return overlay.NewViewer(c.s.Kit, msg.M("ui.runbook.title", "procedure", procedureName(a.Procedure)), func(w int) []string {
 		var reason []string
 		if m := c.s.explainFix(a); m.ID != c.s.runbookID(a.Procedure) {

@@ -27,7 +27,7 @@ func (v View) RenderConfirmation(w int) []string {
 		}
 		losses = append(losses, v.wrap(token, m, w)...)
 	}
-	if len(v.Plan.Lost) == 0 {
+	if len(losses) == 0 {
 		losses = v.wrap(theme.Good, msg.M("ui.plan.none"), w)
 	}
 	if v.Source.Path != "" {

@@ -19,6 +19,7 @@ const (
 	lostWrites        = "restore.lost"
 	lostWritesCounted = "restore.lost.counted"
 	lostUncompared    = "lost.unread"
+	lostNothing       = "replay.lost"
 	lostAbsent        = "lost.absent"
 	warnUncompared    = "guard.newer-data-exists.unread"
 	lostUnreplicated  = "salvage.lost"
@@ -106,9 +107,12 @@ func omitNodeArgs(m msg.Msg) msg.Args {
 	return args
 }
 
+// IsAssurance reports whether an entry of a plan's or a report's losses says that no write is lost.
+func IsAssurance(m msg.Msg) bool { return m.ID == lostNothing || m.ID == msg.M(lostNothing).Done().ID }
+
 // collectLosses returns everything that the plan loses or may lose, merged across nodes.
 func (v View) collectLosses() []msg.Msg {
-	losses := slices.Clone(v.Plan.Lost)
+	losses := slices.DeleteFunc(slices.Clone(v.Plan.Lost), IsAssurance)
 	for i, m := range losses {
 		if m.ID == lostUncompared { // Plan.Kept says where the data stays.
 			losses[i] = msg.M("ui.plan.uncompared", "node", m.Args["node"])

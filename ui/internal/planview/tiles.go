@@ -95,7 +95,9 @@ func (v View) buildLossTile() tile {
 	at := slices.IndexFunc(losses, func(m msg.Msg) bool { return m.ID == lostWrites || m.ID == lostWritesCounted })
 	switch {
 	case len(losses) == 0:
-		t.value = v.say(theme.Good, "ui.plan.none")
+		if t.value = v.say(theme.Good, "ui.plan.none"); len(v.Plan.Lost) > 0 {
+			t.detail = v.say(theme.Dim, "recovery.plan.replayed")
+		}
 	case at >= 0:
 		t.value = v.say(theme.Bad, "ui.plan.loss.writes")
 		if n, counted := losses[at].Args["n"]; counted {

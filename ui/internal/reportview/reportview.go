@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/report"
+	"github.com/novatui/novatui/ui/internal/planview"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
@@ -55,7 +56,11 @@ func (v View) RenderResult(w int) []string {
 		lines = append(lines, v.wrap(theme.Plain, msg.M("ui.report.nothing-lost"), w)...)
 	}
 	for _, m := range r.Lost {
-		lines = append(lines, v.wrap(theme.Bad, m, w)...)
+		token := theme.Bad
+		if planview.IsAssurance(m) {
+			token = theme.Good
+		}
+		lines = append(lines, v.wrap(token, m, w)...)
 	}
 	return lines
 }

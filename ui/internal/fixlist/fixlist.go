@@ -1,0 +1,141 @@
+// Package fixlist makes the rows of the Fix panel: which fixes there are, their order, names and losses.
+package fixlist
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/ui/internal/planview"
+	"github.com/novatui/novatui/ui/text"
+	"github.com/novatui/novatui/ui/theme"
+)
+
+// Fix is a row. A restore may have two: with a recovery, and from the snapshot alone.
+type Fix struct {
+	backend.Assessed
+	Recovery    etcdops.Recovery
+	Recommended bool
+	// besideReplay marks the restore from the snapshot alone.
+	besideReplay bool
+}
+
+// ID identifies a row while fresh facts change the order.
+type ID struct {
+	Procedure etcdops.Procedure
+	Recovery  etcdops.Recovery
+}
+
+// ID returns the row's ID.
+func (f Fix) ID() ID { return ID{f.Procedure, f.Recovery} }
+
+// NeedsSnapshot reports whether the fix starts from a snapshot that the operator can choose.
+func (f Fix) NeedsSnapshot() bool {
+	return f.Procedure == etcdops.ProcedureRestore && f.Recovery != etcdops.RecoveryRescue
+}
+
+// List returns the recommended fix, then those that are allowed, need a confirmation, and are blocked. A recommendation
+// that novatui does not run (fix the cause) is a row too.
+func List(f etcdops.Facts, v etcdops.Verdict, assessed []backend.Assessed) []Fix {
+	r := v.Recommended
+	if r.Procedure != "" && !slices.ContainsFunc(assessed, func(a backend.Assessed) bool { return a.Procedure == r.Procedure }) {
+		assessed = append([]backend.Assessed{{Procedure: r.Procedure, Nodes: r.Nodes, Verdict: backend.Allowed, Why: r.Why}}, assessed...)
+	}
+	var list []Fix
+	for _, a := range assessed {
+		plain := Fix{Assessed: a}
+		if recovery := chooseRecovery(f, r); recovery != "" && a.Procedure == etcdops.ProcedureRestore {
+			list, plain.besideReplay = append(list, Fix{Assessed: a, Recovery: recovery}), recovery == etcdops.RecoveryReplay
+		}
+		list = append(list, plain)
+	}
+	for i := range list {
+		list[i].Recommended = list[i].ID() == ID{r.Procedure, r.Recovery}
+	}
+	slices.SortStableFunc(list, func(a, b Fix) int { return cmp.Compare(a.rank(), b.rank()) })
+	return list
+}
+
+// chooseRecovery returns the recovery that is offered beside a restore, if any.
+func chooseRecovery(f etcdops.Facts, r etcdops.Recommendation) etcdops.Recovery {
+	if r.Recovery == "" && r.Procedure == etcdops.ProcedureRestore && f.CanRescue() {
+		return etcdops.RecoveryRescue
+	}
+	return r.Recovery
+}
+
+func (f Fix) rank() int {
+	switch {
+	case f.Recommended:
+		return 0
+	case f.besideReplay && f.Verdict != backend.Blocked:
+		return 1
+	case f.Verdict == backend.Allowed:
+		return 2
+	case f.Verdict == backend.Confirm:
+		return 3
+	}
+	return 4
+}
+
+// FormatName returns what the panel calls the fix, in a cluster of some state.
+func (f Fix) FormatName(p *text.Printer, state etcdops.ClusterState) string {
+	switch {
+	case f.Recovery != "":
+		return p.T("recovery.fix." + string(f.Recovery))
+	case f.besideReplay:
+		return p.T("recovery.fix.snapshot-only")
+	case f.Procedure == etcdops.ProcedureNone && state != etcdops.ClusterHealthy:
+		return p.T("ui.incident.wait")
+	}
+	return p.Or("ui.purpose."+string(f.Procedure), p.T("ui.procedure."+string(f.Procedure)))
+}
+
+// FormatArguments returns the fix as `novatui plan` takes it.
+func (f Fix) FormatArguments() string {
+	if f.Recovery == "" {
+		return string(f.Procedure)
+	}
+	return string(f.Procedure) + " --" + string(f.Recovery)
+}
+
+// Explain returns what sets a row apart from the other restore; zero if there is none.
+func (f Fix) Explain() msg.Msg {
+	switch {
+	case f.Recovery == etcdops.RecoveryRescue:
+		return msg.M("recovery.why.rescue")
+	case f.besideReplay:
+		return msg.M("recovery.why.snapshot-only")
+	}
+	return msg.Msg{}
+}
+
+// Choice is what a fix would be run with.
+type Choice struct {
+	Facts etcdops.Facts
+	Now   time.Time
+	// Snapshot is zero where none is known.
+	Snapshot etcdops.Snapshot
+	// OtherNodes means that the operator has changed the nodes for which the fix was assessed.
+	OtherNodes bool
+}
+
+// DescribeLoss returns what the fix would lose by the present facts. The plan says it exactly.
+func (f Fix) DescribeLoss(p *text.Printer, c Choice) (string, theme.Token) {
+	switch {
+	case f.Recovery == etcdops.RecoveryReplay && c.Facts.CanReplay(c.Snapshot) && c.Facts.HasMajorityOfWALs():
+		return p.T("recovery.loss.none"), theme.Good
+	case f.Recovery != "":
+		return p.T("ui.plan.unknown"), theme.Warn
+	case f.NeedsSnapshot() && !c.Snapshot.Time().IsZero():
+		return p.T("ui.incident.loss.since", "d", p.Age(c.Now.Sub(c.Snapshot.Time()))), theme.Warn
+	case planview.HasCertainLoss(f.Lost):
+		return p.T("ui.plan.loss.yes"), theme.Bad
+	case f.NeedsSnapshot() || len(f.Stages) == 0 || c.OtherNodes || len(f.Lost) > 0:
+		return p.T("ui.plan.unknown"), theme.Warn
+	}
+	return p.T("ui.incident.loss.none"), theme.Good
+}
