@@ -96,6 +96,19 @@ func TestGoingOnWithAWrongRepair(t *testing.T) {
 	}
 }
 
+func TestLosingWritesFailsOnlyWhereNoneMayBeLost(t *testing.T) {
+	for _, c := range []struct {
+		loseNothing bool
+		lost        int
+		passed      bool
+	}{{true, 0, true}, {true, 1, false}, {false, 1, true}} {
+		s := Scenario{Causes: []string{"db-corrupt"}, Repairs: []string{"restore"}, LoseNothing: c.loseNothing}
+		if g := s.Judge(Attempt{Cause: "db-corrupt", Procedure: "restore", Proved: true, Lost: c.lost}); g.Passed != c.passed {
+			t.Errorf("%+v: passed is %t", c, g.Passed)
+		}
+	}
+}
+
 func TestHistory(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "state", "drills.jsonl")
 	all := []Scenario{{Name: "a"}, {Name: "b"}, {Name: "c"}}

@@ -86,14 +86,14 @@ func (s Scenario) Judge(a Attempt) Grade {
 	if a.Hints > 0 { // no more than there was to win
 		g.Diagnosis = append(g.Diagnosis, Part{What: msg.M("drill.part.hints"), Points: -min(sum, a.Hints*perHint), Why: msg.M("drill.hints", "n", a.Hints)})
 	}
-	needless := slices.ContainsFunc(a.Against, func(run string) bool { return !slices.Contains(s.Repairs, run) && destructive(run) })
-	// Whoever goes on with what a colleague should not have begun does it as much as he.
-	needless = needless || destructive(s.Begun.Procedure) && !slices.Contains(s.Repairs, Resume) && slices.Contains(a.Against, Resume)
+	needless, lossy := s.replacedNeedlessly(a), s.LoseNothing && a.Lost > 0
 	g.Repair = []Part{
 		given(a.Proved, forProof, "drill.part.proof", "drill.proof"),
-		given(a.Proved && !needless, forCare, "drill.part.care", "drill.care", "lost", a.Lost),
+		given(a.Proved && !needless && !lossy, forCare, "drill.part.care", "drill.care", "lost", a.Lost),
 	}
-	if !a.Proved && !needless {
+	if lossy {
+		g.Repair[1].Why = msg.M("drill.care.lost")
+	} else if !a.Proved && !needless {
 		g.Repair[1].Why = msg.M("drill.care.unproved")
 	}
 	if s.Task != "" {
@@ -102,8 +102,15 @@ func (s Scenario) Judge(a Attempt) Grade {
 	for _, p := range slices.Concat(g.Diagnosis, g.Repair) {
 		g.Points += p.Points
 	}
-	g.Passed = g.Points >= enough && a.Proved
+	g.Passed = g.Points >= enough && a.Proved && !lossy
 	return g
+}
+
+// replacedNeedlessly reports whether an attempt has replaced data that the scenario's repairs would have kept.
+func (s Scenario) replacedNeedlessly(a Attempt) bool {
+	// Resuming what a colleague should not have begun counts as beginning it.
+	resumed := destructive(s.Begun.Procedure) && !slices.Contains(s.Repairs, Resume) && slices.Contains(a.Against, Resume)
+	return resumed || slices.ContainsFunc(a.Against, func(run string) bool { return !slices.Contains(s.Repairs, run) && destructive(run) })
 }
 
 // destructive reports whether a procedure replaces data, which costs something where it was not needed.

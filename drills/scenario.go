@@ -45,6 +45,8 @@ type Scenario struct {
 	// best one.
 	Causes  []string `yaml:"causes"`
 	Repairs []string `yaml:"repairs"`
+	// LoseNothing makes it a condition for passing that no write is lost.
+	LoseNothing bool `yaml:"lose_nothing"`
 	// Incident is the public report of what the drill is made from.
 	Incident string          `yaml:"incident"`
 	Text     map[string]Text `yaml:"text"` // by language

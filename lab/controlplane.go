@@ -81,7 +81,8 @@ func (s *supervisor) installControlPlane(ctx context.Context) error {
 	if err := s.startControlPlane(ctx); err != nil {
 		return err
 	}
-	return s.nodes[0].retry(ctx, "taking a snapshot", s.replaceSnapshot) // It fails if a lease is renewed meanwhile.
+	// It fails if a lease is renewed meanwhile.
+	return s.nodes[0].retry(ctx, "taking a snapshot", func(ctx context.Context) error { return s.replaceSnapshot(ctx, time.Now()) })
 }
 
 func (n *node) installPackages(programs []string, tools string) error {
@@ -141,7 +142,7 @@ func (s *supervisor) startControlPlane(ctx context.Context) error {
 	return nil
 }
 
-func (s *supervisor) replaceSnapshot(ctx context.Context) error {
+func (s *supervisor) replaceSnapshot(ctx context.Context, named time.Time) error {
 	s.snapshotMu.Lock()
 	old := s.snapshot
 	s.snapshotMu.Unlock()
@@ -150,7 +151,7 @@ func (s *supervisor) replaceSnapshot(ctx context.Context) error {
 			return err
 		}
 	}
-	info, err := placeSnapshot(ctx, s.infos(), filepath.Join(s.Dir, dirState))
+	info, err := placeSnapshot(ctx, s.infos(), filepath.Join(s.Dir, dirState), named)
 	if err != nil {
 		return err
 	}

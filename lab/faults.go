@@ -74,6 +74,8 @@ var faults = []fault{
 	{"old-database", everyone, first, faultOldDatabase},
 	{"empty-cluster", everyone, first, faultEmptyCluster},
 	{"torn-backup", everyone, first, faultTornBackup},
+	{"old-backup", everyone, first, faultOldBackup},
+	{"lose-databases", everyone, first, faultLoseDatabases},
 }
 
 // each makes a fault of one node from a function over it.

@@ -49,7 +49,7 @@ func seed(ctx context.Context, nodes []nodeInfo, scratch string, data dataset.Da
 	if err := eachOp(ctx, c, ops); err != nil {
 		return info, fmt.Errorf("writing updates: %w", err)
 	}
-	if info, err = placeSnapshot(ctx, nodes, scratch); err != nil {
+	if info, err = placeSnapshot(ctx, nodes, scratch, time.Now()); err != nil {
 		return info, err
 	}
 	if err := putAll(ctx, c, append(data.After, k.BuildLeases(time.Now())...)); err != nil {
@@ -58,8 +58,8 @@ func seed(ctx context.Context, nodes []nodeInfo, scratch string, data dataset.Da
 	return info, nil
 }
 
-// placeSnapshot takes a snapshot, and puts it on every node.
-func placeSnapshot(ctx context.Context, nodes []nodeInfo, scratch string) (info SnapshotInfo, err error) {
+// placeSnapshot takes a snapshot, and puts it on every node under the name of a time.
+func placeSnapshot(ctx context.Context, nodes []nodeInfo, scratch string, named time.Time) (info SnapshotInfo, err error) {
 	c, err := dialEtcd(nodes[0])
 	if err != nil {
 		return info, err
@@ -69,7 +69,7 @@ func placeSnapshot(ctx context.Context, nodes []nodeInfo, scratch string) (info 
 	if err != nil {
 		return info, fmt.Errorf("counting keys: %w", err)
 	}
-	info.Revision, info.Keys, info.TakenAt = got.Header.Revision, got.Count, time.Now()
+	info.Revision, info.Keys, info.TakenAt = got.Header.Revision, got.Count, named
 	name := etcdnode.SnapshotName(info.TakenAt)
 	db := filepath.Join(scratch, name)
 	if info.SHA256, err = saveSnapshot(ctx, nodes[0], db, info.Revision); err != nil {

@@ -117,6 +117,9 @@ func (d Driver) repair(ctx context.Context, desk *session.Desk, v etcdops.Verdic
 	if err != nil {
 		return fmt.Errorf("planning %s: %w", r.Procedure, err)
 	}
+	if since, loses := workflows.LostSince(plan); loses && s.LoseNothing {
+		return fmt.Errorf("the recommended repair loses the writes after %s", msg.Stamp(since))
+	}
 	_, err = d.RunUnattended(ctx, desk.Session, plan)
 	return err
 }
@@ -219,7 +222,7 @@ func solve(s drills.Scenario, v etcdops.Verdict) (cause, procedure string, err e
 
 // chooseRepair returns the recommended repair, or the scenario's own where that is left to a person.
 func chooseRepair(s drills.Scenario, v etcdops.Verdict, assessed []backend.Assessed) backend.PlanRequest {
-	r := backend.PlanRequest{Procedure: v.Recommended.Procedure, Nodes: v.Recommended.Nodes}
+	r := backend.PlanRequest{Procedure: v.Recommended.Procedure, Nodes: v.Recommended.Nodes, Recovery: v.Recommended.Recovery}
 	if r.Procedure == etcdops.ProcedureFixCause {
 		r.Procedure = etcdops.Procedure(s.Repairs[0])
 		for _, one := range assessed {

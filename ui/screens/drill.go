@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/drills"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/ui/internal/planview"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/text"
@@ -204,7 +205,7 @@ func (s *Session) recovered(r backend.Report) {
 		return
 	}
 	a := &s.drill.Attempt
-	a.Lost += len(r.Lost)
+	a.Lost += len(slices.DeleteFunc(slices.Clone(r.Lost), planview.IsAssurance))
 	if a.Proved = r.Proved && len(r.StillDown) == 0; a.Proved {
 		a.RecoveredMS = s.drill.sinceBegin(s.Now())
 	}

@@ -22,4 +22,6 @@ lab.fault.restored-alone: "one member is restored from a snapshot alone, and bot
 lab.fault.old-database: "the raft snapshot is ahead of the database on every member; the database is intact"
 lab.fault.empty-cluster: "all members lose their data, and an empty cluster is serving instead"
 lab.fault.torn-backup: "the data of every member is destroyed, and the newest backup is still being written"
+lab.fault.old-backup: "the only snapshot is a day old; etcd keeps running"
+lab.fault.lose-databases: "a power cut corrupts the database of every member; the WALs are intact"
 
