@@ -207,6 +207,8 @@ func repeat(world string, s chaos.Scenario) string {
 		test = "'^TestHosts$' -tags e2e"
 	} else if s.Damage.Procedure == "rebuild" {
 		test = "'^TestChaosRebuild$'"
+	} else if s.Damage.Fault == "lose-databases" {
+		test = "'^TestChaosRecovery$'"
 	}
 	return fmt.Sprintf("NOVATUI_CHAOS_SEED=%d go test -count=1 -v -timeout 30m -run %s ./e2e/chaos", s.Seed, test)
 }

@@ -41,7 +41,7 @@ func relics(w World, d Damage) ([]relic, error) {
 		sealed := func(string) bool { return false }
 		if slices.Contains(d.Nodes, i) {
 			switch d.Fault {
-			case "lose-all", "corrupt-db":
+			case "lose-all", "corrupt-db", loseDatabases:
 				sealed = func(string) bool { return true }
 			case "corrupt-wal":
 				sealed = func(file string) bool { return strings.HasSuffix(file, ".wal") }

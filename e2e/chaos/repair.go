@@ -155,7 +155,7 @@ func (o *operator) begin(ctx context.Context) (plan string, end bool) {
 	plan = filepath.Join(o.Dir, fmt.Sprintf("plan-%d.json", o.result.Tries))
 	before := fingerprint(o.World)
 	planned := false
-	if o.typed = nil; o.wentBack().At.IsZero() {
+	if o.typed = nil; o.wentBack().At.IsZero() && o.s.Damage.Fault != loseDatabases {
 		a, planned = o.asExpected(ctx, d, plan)
 	} else {
 		a, planned = o.bySight(ctx, plan)

@@ -156,7 +156,7 @@ func (x *run) prepare(ctx context.Context) error {
 	if x.s.Damage.Fault == "stale-data" {
 		x.want.skip = leases
 	}
-	if x.s.Damage.Procedure == "restore" {
+	if x.s.Damage.Procedure == "restore" && x.s.Damage.Fault != loseDatabases {
 		x.want = wanted{base: archived, exact: true}
 	}
 	x.writer = &writer{nodes: nodes, clients: x.clients, seed: x.s.Seed, old: chosen, fresh: true}
@@ -187,10 +187,17 @@ func (x *run) damage(ctx context.Context) error {
 	for _, i := range d.Nodes {
 		names = append(names, x.World.Nodes()[i])
 	}
-	if d.Procedure == "restore" || d.Procedure == "salvage" || d.Procedure == "rebuild" {
+	if d.Fault == loseDatabases {
+		if err := x.waitForWrites(limited); err != nil {
+			return err
+		}
+	} else if slices.Contains([]string{"restore", "salvage", "rebuild"}, d.Procedure) {
 		x.writer.onlyOld()
 	}
 	if err := x.World.Break(limited, d.Fault, names...); err != nil {
+		return err
+	}
+	if err := x.addExtra(limited); err != nil {
 		return err
 	}
 	var err error

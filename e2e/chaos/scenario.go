@@ -70,6 +70,7 @@ type Damage struct {
 	Fault     string // of suite.World.Break
 	Nodes     []int  // indices; every one for lose-all
 	Procedure string
+	Extra     Extra
 }
 
 // Fault is one fault and its moment.

@@ -28,6 +28,8 @@ type situation struct {
 	quick bool
 	// atBoot runs before the kubelets start, then right after that, and live once Kubernetes works.
 	atBoot, then, live []step
+	// repaired runs once following the screen has repaired the cluster.
+	repaired []step
 	// symptom is true once the fault shows.
 	symptom func(truth) bool
 	// causes must be named. effects are true as well, and may be named.
@@ -174,6 +176,9 @@ func play(c *cluster, s situation, r *result) {
 		return
 	}
 	r.findings = append(r.findings, c.judge(situation{}, c.observe(), true).findings.after("the repair")...)
+	for _, step := range s.repaired {
+		c.must(step(c))
+	}
 }
 
 func (f findings) after(what string) (marked findings) {

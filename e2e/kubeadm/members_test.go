@@ -100,7 +100,6 @@ var memberSituations = []situation{
 		atBoot: []step{on(zeroPages)}, then: []step{exited("etcd")},
 		symptom: noQuorum,
 		causes:  []cause{at("db-corrupt")}, layers: map[string]string{node1: "etcd"},
-		left: noBackupLeft,
 	},
 	{
 		name: "wal-behind-database-1", nodes: 1,

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 )
 
 const (
@@ -19,24 +20,32 @@ systemd-run -q --setenv=HOME=/root --setenv=PATH="$PATH" sh /root/writer`
 	hasAllWritten = `[ -s /root/acknowledged ]; kubectl get $(cat /root/acknowledged)`
 )
 
-var replaySituations = []situation{{
-	name: "replay-3", nodes: 3,
-	live: []step{
-		backup, on(startWriter, node1), until(`[ "$(wc -l </root/acknowledged)" -ge 20 ]`, node1),
-		powerCut(corruptDatabase(node1), corruptDatabase(node2), corruptDatabase(node3)), exited("etcd"),
-		restoreWithReplay, waitUntilWorking, on(hasAllWritten, node1),
+var (
+	writeSome = []step{on(startWriter, node1), until(`[ "$(wc -l </root/acknowledged)" -ge 20 ]`, node1)}
 
-		backup, on("kubectl -n shop create configmap newer; kubectl delete namespace shop --wait=false", node1),
-		until(`[ -z "$(kubectl -n shop get configmaps -o name)" ]`, node1),
-		restoreUntilDeletion, waitUntilWorking, on("kubectl -n shop get configmap newer", node1),
-	},
-	symptom: works,
-}}
-
-func restoreWithReplay(c *cluster) error {
-	c.expectText(unwrap(c.runAsPrinted(planRestore+"--replay")), `No write that was acknowledged`)
-	return nil
-}
+	replaySituations = []situation{
+		{
+			name: "replay-3", nodes: 3,
+			live: slices.Concat([]step{backup}, writeSome,
+				[]step{powerCut(corruptDatabase(node1), corruptDatabase(node2), corruptDatabase(node3)), exited("etcd")}),
+			symptom: noQuorum,
+			causes:  []cause{at("db-corrupt", node1), at("db-corrupt", node2), at("db-corrupt", node3)},
+			repaired: []step{
+				on(hasAllWritten, node1),
+				backup, on("kubectl -n shop create configmap newer; kubectl delete namespace shop --wait=false", node1),
+				until(`[ -z "$(kubectl -n shop get configmaps -o name)" ]`, node1),
+				restoreUntilDeletion, waitUntilWorking, on("kubectl -n shop get configmap newer", node1),
+			},
+		},
+		{
+			name: "rescue-no-backup-1", nodes: 1,
+			live:    slices.Concat(writeSome, []step{powerCut(corruptDatabase(node1)), exited("etcd")}),
+			symptom: noQuorum,
+			causes:  []cause{at("db-corrupt")}, layers: map[string]string{node1: "etcd"},
+			repaired: []step{on(hasAllWritten, node1)},
+		},
+	}
+)
 
 // restoreUntilDeletion must be refused at first, because the cluster works and has later writes.
 func restoreUntilDeletion(c *cluster) error {
