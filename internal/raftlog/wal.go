@@ -89,28 +89,52 @@ var segmentName = regexp.MustCompile(`^[0-9a-f]{16}-([0-9a-f]{16})\.wal$`)
 // SelectSegments returns the names of a WAL's files, in their order, without those that end before an index.
 func SelectSegments(names []string, index uint64) []string {
 	names = slices.DeleteFunc(slices.Sorted(slices.Values(names)), func(name string) bool { return !segmentName.MatchString(name) })
-	for len(names) > 1 {
-		// A file is named after the index that was next when it was created.
-		if first, _ := strconv.ParseUint(segmentName.FindStringSubmatch(names[1])[1], 16, 64); first > index {
-			break
-		}
+	for len(names) > 1 && ParseFirstIndex(names[1]) <= index {
 		names = names[1:]
 	}
 	return names
 }
 
+// ParseFirstIndex returns the index that was next when a file of SelectSegments was created.
+func ParseFirstIndex(name string) uint64 {
+	first, _ := strconv.ParseUint(segmentName.FindStringSubmatch(name)[1], 16, 64) // It has 16 hex digits.
+	return first
+}
+
+// ListSegments is SelectSegments for the files in a directory.
+func ListSegments(dir string, index uint64) ([]string, error) {
+	files, err := os.ReadDir(dir)
+	var names []string
+	for _, file := range files {
+		if file.Type().IsRegular() {
+			names = append(names, file.Name())
+		}
+	}
+	return SelectSegments(names, index), err
+}
+
+// FindCommitted returns the last index that the member knew to be committed.
+func (w *WAL) FindCommitted() (last uint64) {
+	for _, index := range w.committed {
+		last = max(last, index)
+	}
+	return last
+}
+
 // Scan indexes the WAL in a directory. Corruption is no error: it continues at the next record that it can verify.
 func Scan(ctx context.Context, name, dir string) (*WAL, error) {
-	files, err := os.ReadDir(dir)
+	return ScanFrom(ctx, name, dir, 0)
+}
+
+// ScanFrom is Scan without the files that end before an index.
+func ScanFrom(ctx context.Context, name, dir string, index uint64) (*WAL, error) {
+	files, err := ListSegments(dir, index)
 	if err != nil {
 		return nil, fmt.Errorf("listing the WAL of %s: %w", name, err)
 	}
 	s := scanner{WAL: &WAL{Name: name, committed: map[uint64]uint64{}, samples: map[EntryID]uint32{}}}
 	for _, file := range files {
-		if !segmentName.MatchString(file.Name()) || !file.Type().IsRegular() {
-			continue
-		}
-		if err := s.scanSegment(ctx, filepath.Join(dir, file.Name())); err != nil {
+		if err := s.scanSegment(ctx, filepath.Join(dir, file)); err != nil {
 			return nil, fmt.Errorf("reading the WAL of %s: %w", name, err)
 		}
 	}
