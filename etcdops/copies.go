@@ -53,6 +53,8 @@ type Copy struct {
 	WrittenAt time.Time `json:"written_at,omitzero"`
 	// Empty means that it is intact and lacks the cluster's objects; see Facts.FindLoss.
 	Empty bool `json:"empty,omitempty"`
+	// ArchivedUntil is the time of the last copy to the WAL archive that continues a snapshot on the operator's machine.
+	ArchivedUntil time.Time `json:"archived_until,omitzero"`
 }
 
 // Saved is what the name of a snapshot says, where it is of the vendor's form.
@@ -154,7 +156,7 @@ func (c *Collector) FindCopies(ctx context.Context, f *Facts) error {
 	var here localFindings
 	remote.Each([]func(){
 		func() { c.searchNodes(ctx, f) },
-		func() { here = c.local.findCopies(ctx, before, local) },
+		func() { here = c.local.findCopies(ctx, before, local); local.markArchived(here.copies) },
 	}, func(_ int, search func()) error { search(); return nil })
 	f.Copies.List, f.Copies.LocalDirs = append(f.Copies.List, here.copies...), here.dirs
 	if len(here.unsearched) > 0 {

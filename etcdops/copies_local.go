@@ -38,6 +38,17 @@ type LocalBackups struct {
 	Chosen []string
 	// Changed is when a snapshot was last saved, or copied to a node. An earlier search is out of date.
 	Changed time.Time
+	// DateArchives returns Copy.ArchivedUntil for each snapshot, or nothing if that is unknown. It may be nil.
+	DateArchives func([]Copy) []time.Time
+}
+
+func (l LocalBackups) markArchived(copies []Copy) {
+	if l.DateArchives == nil || len(copies) == 0 {
+		return
+	}
+	for i, until := range l.DateArchives(slices.Clone(copies)) {
+		copies[i].ArchivedUntil = until
+	}
 }
 
 // SavedSnapshot is a snapshot as it was when it was saved to the operator's machine.
@@ -70,9 +81,9 @@ func (l *localFiles) listBackups() LocalBackups {
 	return l.list()
 }
 
-// filterSaved returns what was saved of this cluster. Its name alone would not do: without a cluster file, that
+// FilterSaved returns what was saved of this cluster. Its name alone would not do: without a cluster file, that
 // depends on the node that was named first.
-func (f Facts) filterSaved(all []SavedSnapshot) []SavedSnapshot {
+func (f Facts) FilterSaved(all []SavedSnapshot) []SavedSnapshot {
 	return slices.DeleteFunc(slices.Clone(all), func(s SavedSnapshot) bool {
 		named := s.Cluster == f.Config.Cluster && !f.CAsCreatedAfter(Copy{Copy: s.Snapshot}.Moment())
 		return !named && !f.knowsPeer(s.Snapshot.PeerURLs)
@@ -84,7 +95,7 @@ func (f Facts) filterSaved(all []SavedSnapshot) []SavedSnapshot {
 func (c *Collector) NeedsLocalSearch(f Facts) bool {
 	local := c.local.listBackups()
 	f.Copies = CopiesFacts{}
-	for _, s := range f.filterSaved(local.Saved) {
+	for _, s := range f.FilterSaved(local.Saved) {
 		f.Copies.List = append(f.Copies.List, Copy{Copy: s.Snapshot})
 	}
 	return len(local.Chosen) > 0 || slices.ContainsFunc(f.Nodes, func(n NodeFacts) bool {
@@ -106,7 +117,7 @@ func (l *localFiles) findCopies(ctx context.Context, f Facts, local LocalBackups
 			found.copies = append(found.copies, toLocalCopy(x.Copy))
 		}
 	}
-	saved := f.filterSaved(local.Saved)
+	saved := f.FilterSaved(local.Saved)
 	if len(saved) == 0 {
 		return found
 	}

@@ -4,7 +4,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/history"
 )
 
@@ -18,18 +20,63 @@ const (
 	RecoveryRescue Recovery = "rescue"
 )
 
-// CanReplay reports whether a node's WAL spans the last entry of a snapshot. Only the replay proves that both are of one
-// history, and that the WAL is intact.
+// CanReplay reports whether a node's WAL, or the WAL archive beside a snapshot, spans the snapshot's last entry. Only the
+// replay proves that both are of one history, and that the WAL is intact.
 func (f Facts) CanReplay(s Snapshot) bool {
 	i := slices.IndexFunc(f.Copies.List, func(c Copy) bool { return c.Node == s.Node && c.Path == s.Path })
 	if i < 0 || f.Platform().Traits().Operated {
 		return false
 	}
 	base := f.Copies.List[i]
-	return base.Kind == history.Snapshot && slices.ContainsFunc(f.Nodes, func(n NodeFacts) bool {
+	return base.Kind == history.Snapshot && (!base.ArchivedUntil.IsZero() || f.WALSpans(base.Copy))
+}
+
+// WALSpans reports whether a node's WAL spans the last entry of a snapshot.
+func (f Facts) WALSpans(base history.Copy) bool {
+	return slices.ContainsFunc(f.Nodes, func(n NodeFacts) bool {
 		endsBefore := n.Log.Known() && (n.Log.Index < base.Applied || n.Log.Term < base.Term)
 		return n.Reachable && n.WAL.FirstEntry > 0 && n.WAL.FirstEntry <= base.Applied && !endsBefore
 	})
+}
+
+// PotentialLoss is how much a disaster would lose now, with the backups that are known.
+type PotentialLoss struct {
+	// DatabasesLost is for corrupt databases whose WALs survive, and DisksLost for the loss of all nodes' disks.
+	DatabasesLost LossEstimate `json:"databases_lost"`
+	DisksLost     LossEstimate `json:"disks_lost"`
+	Warnings      []msg.Msg    `json:"warnings,omitempty"`
+}
+
+// LossEstimate is the last seconds of writes, which are not in Source.
+type LossEstimate struct {
+	Source LossSource `json:"source"`
+	// Seconds is nil if the source is unknown.
+	Seconds *int64 `json:"seconds,omitempty"`
+}
+
+// LossSource is what has the newest data after a disaster.
+type LossSource string
+
+// The sources of a LossEstimate.
+const (
+	LossSourceWAL      LossSource = "wal"
+	LossSourceArchive  LossSource = "archive"
+	LossSourceSnapshot LossSource = "snapshot"
+	LossSourceUnknown  LossSource = "unknown"
+)
+
+// Describe returns both estimates as one label, or zero if there are none.
+func (p PotentialLoss) Describe(formatAge func(time.Duration) string) msg.Msg {
+	if p.DisksLost.Source == "" {
+		return msg.Msg{}
+	}
+	describe := func(e LossEstimate) msg.Msg {
+		if e.Seconds == nil {
+			return msg.M("archive.loss.unknown")
+		}
+		return msg.M("archive.loss."+string(e.Source), "age", formatAge(time.Duration(*e.Seconds)*time.Second))
+	}
+	return msg.M("archive.loss", "databases", describe(p.DatabasesLost), "disks", describe(p.DisksLost))
 }
 
 // parseFirstEntry reads the name of a WAL's file, SEQUENCE-INDEX.wal. etcd gives the very first one the index 0.

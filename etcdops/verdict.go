@@ -145,6 +145,8 @@ type Verdict struct {
 	Kubernetes KubernetesVerdict `json:"kubernetes,omitzero"`
 	// StarVault is zero where none was found.
 	StarVault StarVaultVerdict `json:"starvault,omitzero"`
+	// PotentialLoss is zero without a quorum, and before the verdict is advised on.
+	PotentialLoss PotentialLoss `json:"potential_loss,omitzero"`
 }
 
 // StarVaultVerdict is what to say of StarVault, through which users log in to Kubernetes.

@@ -6,7 +6,7 @@ import (
 	"github.com/novatui/novatui/workflows/engine"
 )
 
-// Advise is workflows.Advise with this machine's recent runs on the cluster.
+// Advise is workflows.Advise with this machine's recent runs on the cluster. It adds the potential loss.
 func (s *Session) Advise(f etcdops.Facts, v etcdops.Verdict) (etcdops.Verdict, []workflows.Assessed) {
 	recent := func(r engine.RunInfo) bool { return !r.Active && f.CollectedAt.Sub(r.Ended) <= workflows.FailureCounts }
 	var attempts []workflows.Attempt
@@ -19,5 +19,6 @@ func (s *Session) Advise(f etcdops.Facts, v etcdops.Verdict) (etcdops.Verdict, [
 			attempts = append(attempts, workflows.Attempt{Plan: opened, State: state})
 		}
 	}
+	v.PotentialLoss = s.estimateLoss(f, v)
 	return workflows.Advise(f, v, attempts)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/walarchive"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -95,7 +96,7 @@ func (s *Session) outdateSearches() {
 // listLocalBackups says where this machine has backups, without accessing them.
 func (s *Session) listLocalBackups() etcdops.LocalBackups {
 	s.mu.Lock()
-	local := etcdops.LocalBackups{Scratch: string(s.Dirs), Chosen: s.chosen}
+	local := etcdops.LocalBackups{Scratch: string(s.Dirs), Chosen: s.chosen, DateArchives: walarchive.DateArchives}
 	s.mu.Unlock()
 	if info, err := os.Stat(s.Dirs.savedSnapshots()); err == nil && s.Dirs != "" {
 		local.Changed, local.Saved = info.ModTime(), s.Dirs.readRecords()

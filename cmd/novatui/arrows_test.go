@@ -16,7 +16,7 @@ const module = "github.com/novatui/novatui"
 // the reasons. Programs (cmd, e2e, docs) may import everything.
 // A folder stands for the packages below it too.
 var arrows = map[string][]string{
-	"session":              {"internal/rollforward", "internal/monitor", "internal/runhistory", "internal/debuglog", "internal/agent/agentfile", "internal/agent/protocol", "ui/backend", "report", "workflows", "workflows/engine", "workflows/onnodes", "etcdops", "etcdops/diagnosis", "etcdops/history", "etcdops/objects", "inventory", "remote", "remote/ssh", "internal/encryption", "remote/script", "internal/fullbackup"},
+	"session":              {"internal/rollforward", "internal/monitor", "internal/runhistory", "internal/debuglog", "internal/agent/agentfile", "internal/agent/protocol", "ui/backend", "report", "workflows", "workflows/engine", "workflows/onnodes", "etcdops", "etcdops/diagnosis", "etcdops/history", "etcdops/objects", "inventory", "remote", "remote/ssh", "internal/encryption", "remote/script", "internal/fullbackup", "internal/walarchive"},
 	"report":               {"workflows", "workflows/engine", "etcdops", "inventory", "remote"},
 	"drills":               {"internal/textfile"},
 	"drills/staging":       {"drills", "etcdops", "remote", "remote/script"},
@@ -65,7 +65,7 @@ var arrows = map[string][]string{
 	"internal/planscript": {"internal/output", "workflows", "workflows/engine", "workflows/onnodes", "etcdops", "remote", "remote/script", "remote/ssh"},
 	"internal/runner":     {"internal/output", "internal/clierr", "session", "report", "workflows", "workflows/engine", "etcdops", "remote"},
 	"internal/clierr":     {},
-	"internal/backup":     {"internal/starvault", "internal/vaultsnapshot", "internal/novabackup", "internal/output", "internal/clierr", "internal/backupfile", "session", "workflows/engine", "etcdops", "etcdops/history", "etcdops/kopia", "remote", "workflows", "internal/fullbackup"},
+	"internal/backup":     {"internal/starvault", "internal/vaultsnapshot", "internal/novabackup", "internal/output", "internal/clierr", "internal/backupfile", "session", "workflows/engine", "etcdops", "etcdops/history", "etcdops/kopia", "remote", "workflows", "internal/fullbackup", "internal/walarchive"},
 	"internal/rehearsal":  {"internal/backup", "internal/drill", "internal/output", "internal/clierr", "lab", "session", "workflows", "workflows/engine", "etcdops", "etcdops/history", "etcdops/objects", "internal/fullbackup"},
 	"internal/drill":      {"internal/runner", "inventory", "internal/output", "internal/clierr", "drills", "drills/staging", "lab", "session", "ui/backend", "workflows", "workflows/engine", "etcdops", "etcdops/objects", "remote", "assets", "internal/drilltask"},
 	"internal/classroom":  {"internal/drill", "internal/output", "internal/clierr", "drills", "lab", "lab/etcdnode", "session", "ui", "ui/backend", "ui/text", "workflows/engine", "remote"},
@@ -76,9 +76,10 @@ var arrows = map[string][]string{
 	// Replaying WALs.
 	"internal/raftlog":         {},
 	"internal/raftlog/waltest": {},
+	"internal/walarchive":      {"internal/raftlog", "internal/replay", "workflows/engine", "etcdops", "etcdops/history", "remote", "remote/script"},
 	"internal/replay":          {"internal/raftlog", "internal/kubeobject", "etcdops/history"},
 	"internal/pointintime":     {"internal/clierr", "internal/replay", "internal/rollforward", "session", "etcdops", "etcdops/history"},
-	"internal/rollforward":     {"etcdops/objects", "internal/raftlog", "internal/replay", "workflows", "workflows/engine", "etcdops", "etcdops/history", "remote", "remote/script"},
+	"internal/rollforward":     {"etcdops/objects", "internal/raftlog", "internal/replay", "workflows", "workflows/engine", "etcdops", "etcdops/history", "remote", "remote/script", "internal/walarchive"},
 	// StarVault, and the audit trail.
 	"internal/starvault":     {"internal/textfile", "remote", "remote/script"},
 	"internal/vaultsnapshot": {"remote"},

@@ -17,23 +17,29 @@ import (
 
 func newSnapshotSave(p *program) *cobra.Command {
 	var f backup.SaveOptions
+	var wal followFlags
 	cmd := &cobra.Command{
 		Use: "save [FILE]",
 		Example: `  novatui snapshot save
   novatui snapshot save /backup/before-upgrade.db --nodes ops@m1
   novatui snapshot save --full /backup
+  novatui snapshot save --follow --keep 7 /backup
   novatui snapshot save --full --token-file /etc/novatui/token /backup
   17 */6 * * * novatui --batch --cluster /etc/novatui/prod.yaml snapshot save /backup    # in a crontab`,
 		Args: atMost(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := cmd.Flags().Arg(0)
-			if err := checkSaveFlags(cmd, f, path); err != nil {
+			if err := cmp.Or(wal.check(cmd, path), checkSaveFlags(cmd, f, path)); err != nil {
 				return err
+			}
+			if wal.follow {
+				return p.followWAL(cmd.Context(), path, backup.FollowOptions{SaveOptions: f, Interval: wal.interval})
 			}
 			return p.saveSnapshot(cmd.Context(), path, f)
 		},
 	}
 	registerSaveFlags(cmd, &f, 0)
+	wal.register(cmd)
 	return cmd
 }
 

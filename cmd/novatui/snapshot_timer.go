@@ -32,6 +32,7 @@ func newSnapshotTimer(p *program) *cobra.Command {
 		Use: "install-timer",
 		Example: `  novatui snapshot install-timer --into /backup --full --cluster prod.yaml
   novatui snapshot install-timer --into /backup --every 6h --keep 30
+  novatui snapshot install-timer --into /backup --full --follow
   novatui snapshot install-timer --into /backup --print`,
 		Args:    exactly(),
 		PreRunE: p.offerFormats("path"),
@@ -49,6 +50,7 @@ func newSnapshotTimer(p *program) *cobra.Command {
 	cmd.Flags().DurationVar(&f.Every, "every", 24*time.Hour, "help.flag.every")
 	cmd.Flag("every").DefValue = "24h"
 	registerSaveFlags(cmd, &f.SaveOptions, keepDays)
+	cmd.Flags().BoolVar(&f.Follow, "follow", false, "help.flag.follow-timer")
 	cmd.Flags().BoolVar(&f.print, "print", false, "help.flag.print")
 	cmd.Flags().StringVar(&f.confirm, "confirm", "", "help.flag.confirm-timer")
 	_ = cmd.MarkFlagDirname("into")
@@ -119,7 +121,7 @@ func (p *program) installTimer(ctx context.Context, f timerFlags) error {
 			return err
 		}
 	}
-	p.backups().PrintEnableSteps(units[len(units)-1].Path, root)
+	p.backups().PrintEnableSteps(units, root)
 	return nil
 }
 

@@ -6,6 +6,7 @@ import (
 	"os/user"
 	"path/filepath"
 	"slices"
+	"time"
 )
 
 // SearchLocal is Search on the operator's machine, where only the given places are searched: each of trees with its
@@ -36,13 +37,42 @@ func InspectLocal(ctx context.Context, root, path string) (Inspection, error) {
 	if err != nil {
 		return x, err
 	}
-	x.Doubt = Doubt{Reason: "unknown", Path: x.File()}
-	dir, dirErr := filepath.EvalSymlinks(filepath.Dir(x.File()))
-	if info, err := os.Lstat(x.File()); err == nil && dirErr == nil {
-		o := newOwners()
-		x.Doubt = listLocalWriters().Judge(o.of(x.File(), info), o.above(dir))
-	}
+	x.Doubt = CheckLocalWriters(x.File())
 	return x, nil
+}
+
+// CheckLocalWriters reports who else could have written a file of the operator's machine, whose path must be absolute.
+func CheckLocalWriters(file string) Doubt {
+	dir, dirErr := filepath.EvalSymlinks(filepath.Dir(file))
+	info, err := os.Lstat(file)
+	if err != nil || dirErr != nil {
+		return Doubt{Reason: "unknown", Path: file}
+	}
+	o := newOwners()
+	return listLocalWriters().Judge(o.of(file, info), o.above(dir))
+}
+
+// pendingReads bounds the threads that wait for a share.
+var pendingReads = make(chan struct{}, 32)
+
+// ReadLocal returns the result of read, or zero if that takes longer than limit: backups may be on a share that never
+// responds.
+func ReadLocal[T any](limit time.Duration, read func() T) (result T) {
+	select {
+	case pendingReads <- struct{}{}:
+	default:
+		return result
+	}
+	done := make(chan T, 1)
+	go func() {
+		defer func() { <-pendingReads }()
+		done <- read()
+	}()
+	select {
+	case result = <-done:
+	case <-time.After(limit):
+	}
+	return result
 }
 
 // ResolveLinks returns FILE or ARCHIVE#MEMBER without symlinks, and the name of the file alone.

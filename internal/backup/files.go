@@ -19,6 +19,7 @@ import (
 	"github.com/novatui/novatui/internal/clierr"
 	"github.com/novatui/novatui/internal/output"
 	"github.com/novatui/novatui/internal/starvault"
+	"github.com/novatui/novatui/internal/walarchive"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/session"
 )
@@ -215,6 +216,9 @@ func (c Client) listDir(ctx context.Context, dir string) ([]etcdops.Copy, error)
 	}
 	var list []etcdops.Copy
 	err := filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
+		if err == nil && d.IsDir() && walarchive.IsArchive(path) {
+			return fs.SkipDir
+		}
 		var found []history.Copy
 		if err == nil && d.Type().IsRegular() {
 			found, err = history.ListFile(ctx, c.ScratchDir, path)

@@ -42,11 +42,7 @@ type SaveOptions struct {
 
 // Save saves a snapshot of the cluster to a file, or into a directory, and prints its path.
 func (c Client) Save(ctx context.Context, s *session.Session, path string, o SaveOptions) error {
-	save := s.Save
-	if o.AllowEmpty {
-		save = s.SaveEvenEmpty
-	}
-	from, x, err := save(ctx, path)
+	from, x, err := takeSnapshot(ctx, s, path, o)
 	if err != nil {
 		if o.Full && ctx.Err() == nil { // the files are there, and needed most, when etcd is not
 			masters, _ := c.saveMasters(ctx, s, path, o.JSON)        // what came of it is said
@@ -61,6 +57,13 @@ func (c Client) Save(ctx context.Context, s *session.Session, path string, o Sav
 		}
 	}
 	return c.saveExtras(ctx, s, x, o)
+}
+
+func takeSnapshot(ctx context.Context, s *session.Session, path string, o SaveOptions) (from string, x history.Inspection, err error) {
+	if o.AllowEmpty {
+		return s.SaveEvenEmpty(ctx, path)
+	}
+	return s.Save(ctx, path)
 }
 
 // errPartial: the snapshot was saved, and the files of some master were not.

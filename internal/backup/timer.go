@@ -25,6 +25,8 @@ type Timer struct {
 	Every time.Duration
 	Dir   string // absolute
 	Mount Mount  // of Dir
+	// Follow adds a service that archives the WAL.
+	Follow bool
 }
 
 // FormatCalendar returns when systemd saves: once in so many hours, and always at four in the night, when few work. It is
@@ -51,8 +53,8 @@ type Unit struct {
 // maxSaveTime limits one run of the service: while it hangs, the timer starts no other.
 const maxSaveTime = 2 * time.Hour
 
-// Units returns the service and its timer, last, as files of dir. flags lead program to the cluster; root says that
-// they are units of the system, and not of a user.
+// Units returns the service, that of the WAL archive if there is one, and the timer, last, as files of dir. flags lead
+// program to the cluster; root says that they are units of the system, and not of a user.
 func (t Timer) Units(program string, flags []string, cluster, dir string, root bool) ([]Unit, error) {
 	words := append(slices.Clone(flags), "snapshot", "save", "--keep", strconv.Itoa(t.KeepDays))
 	if t.Full {
@@ -64,38 +66,49 @@ func (t Timer) Units(program string, flags []string, cluster, dir string, root b
 	if t.AllowEmpty {
 		words = append(words, "--allow-empty")
 	}
-	line := strings.ReplaceAll(quoteUnitWord(program), "$$", "$") // systemd puts no variables into the program's own path
-	words = append(words, t.Dir)
-	for _, w := range append(words, t.Mount.point) {
+	for _, w := range append(slices.Clone(words), t.Dir, t.Mount.point) {
 		if strings.ContainsFunc(w, unicode.IsControl) {
 			return nil, clierr.Usage(msg.M("timer.odd", "given", w), msg.M("timer.hint.odd"))
 		}
 	}
+	start := "ExecStart=" + strings.ReplaceAll(quoteUnitWord(program), "$$", "$") // systemd puts no variables into the program's own path
 	for _, w := range words {
-		line += " " + quoteUnitWord(w)
+		start += " " + quoteUnitWord(w)
 	}
-	about := "Snapshot of etcd, cluster " + session.FileName(cluster)
-	unit, service := "[Unit]\nDescription="+about+"\n", "\n[Service]\nType=oneshot\nUMask=0077\n"
+	cluster = session.FileName(cluster)
+	var network, mounted string
+	user, target := "UMask=0077\n", "default.target"
 	if root {
-		unit += "Wants=network-online.target\nAfter=network-online.target\n"
-		service += "User=root\n" // This also sets HOME, where SSH's keys and novatui's own files are.
+		network, target = "Wants=network-online.target\nAfter=network-online.target\n", "multi-user.target"
+		user += "User=root\n" // This also sets HOME, where SSH's keys and novatui's own files are.
 	}
-	start := "ExecStart=" + line + "\n"
 	mounts := "RequiresMountsFor=" + strings.ReplaceAll(quoteUnitWord(t.Dir), "$$", "$") + "\n"
-	limits := fmt.Sprintf("TimeoutStartSec=%dh\n", min(t.Every, maxSaveTime)/time.Hour)
 	if len(t.Mount.point) > 1 {
 		// RequiresMountsFor= does nothing in a user unit, or for a share that was mounted by hand. A failed
 		// AssertPathIsMountPoint= would not mark the service as failed. The slash triggers an automount.
-		limits += "ExecStartPre=/bin/mountpoint " + quoteUnitWord(t.Mount.point+"/") + "\n"
+		mounted = "ExecStartPre=/bin/mountpoint " + quoteUnitWord(t.Mount.point+"/") + "\n"
 	}
-	timer := "[Unit]\nDescription=" + about + "\n\n[Timer]\nOnCalendar=" + FormatCalendar(t.Every) +
-		"\nPersistent=true\n\n[Install]\nWantedBy=timers.target\n"
-	name := filepath.Join(dir, "novatui-snapshot-"+session.FileName(cluster))
-	return []Unit{
-		{Path: name + ".service", Text: unit + mounts + service + limits + start, outdated: unit + service + start},
-		{Path: name + ".timer", Text: timer},
-	}, nil
+	about, into := "[Unit]\nDescription=Snapshot of etcd, cluster "+cluster+"\n", " "+quoteUnitWord(t.Dir)+"\n"
+	oneshot, limit := "\n[Service]\nType=oneshot\n"+user, fmt.Sprintf("TimeoutStartSec=%dh\n", min(t.Every, maxSaveTime)/time.Hour)
+	name := filepath.Join(dir, "novatui-snapshot-"+cluster)
+	units := []Unit{{
+		Path: name + ".service", Text: about + network + mounts + oneshot + limit + mounted + start + into,
+		outdated: about + network + oneshot + start + into,
+	}}
+	if t.Follow {
+		units = append(units, Unit{
+			Path: filepath.Join(dir, followPrefix+cluster+".service"),
+			Text: "[Unit]\nDescription=WAL archive of etcd, cluster " + cluster + "\n" + network + mounts +
+				"\n[Service]\n" + user + "Restart=always\nRestartSec=20\n" + mounted + start + " --follow" + into +
+				"\n[Install]\nWantedBy=" + target + "\n",
+		})
+	}
+	timer := about + "\n[Timer]\nOnCalendar=" + FormatCalendar(t.Every) + "\nPersistent=true\n\n[Install]\nWantedBy=timers.target\n"
+	return append(units, Unit{Path: name + ".timer", Text: timer}), nil
 }
+
+// followPrefix begins the name of the service that archives the WAL.
+const followPrefix = "novatui-wal-"
 
 // quoteUnitWord quotes a word of a command for systemd.
 func quoteUnitWord(s string) string {
@@ -156,13 +169,17 @@ func WriteUnits(units []Unit) error {
 	return nil
 }
 
-// PrintEnableSteps says how the timer begins to work, and how one sees that it does.
-func (c Client) PrintEnableSteps(timer string, root bool) {
-	name, systemctl, journalctl := filepath.Base(timer), "systemctl", "journalctl -u"
+// PrintEnableSteps says how the result of Units begins to work, and how one sees that it does.
+func (c Client) PrintEnableSteps(units []Unit, root bool) {
+	name, systemctl, journalctl := filepath.Base(units[len(units)-1].Path), "systemctl", "journalctl -u"
 	if !root {
 		systemctl, journalctl = "systemctl --user", "journalctl --user -u"
 	}
 	service := strings.TrimSuffix(name, ".timer") + ".service"
+	follow := slices.IndexFunc(units, func(u Unit) bool { return strings.HasPrefix(filepath.Base(u.Path), followPrefix) })
+	if follow >= 0 {
+		name += " " + filepath.Base(units[follow].Path)
+	}
 	c.Console.PrintWrapped(c.Console.T("timer.enable"))
 	c.Console.Printf("  %s daemon-reload\n  %s enable --now %s", systemctl, systemctl, name)
 	if !root {
@@ -171,6 +188,10 @@ func (c Client) PrintEnableSteps(timer string, root bool) {
 	}
 	c.Console.PrintWrapped(c.Console.T("timer.try"))
 	c.Console.Printf("  %s start %s\n  %s %s -n 20", systemctl, service, journalctl, service)
+	if follow >= 0 {
+		c.Console.PrintWrapped(c.Console.T("archive.timer.remove"))
+		c.Console.Printf("  %s disable --now %s\n  rm %s", systemctl, filepath.Base(units[follow].Path), remote.Quote(units[follow].Path))
+	}
 }
 
 // Mount is the file system that a timer saves to.

@@ -130,3 +130,20 @@ func TestTimerOfAnEarlierVersionIsUpdated(t *testing.T) {
 		t.Errorf("%v\n%s", err, got)
 	}
 }
+
+func TestFollowAddsAServiceAndChangesNoOtherUnit(t *testing.T) {
+	timer := Timer{SaveOptions: SaveOptions{KeepDays: 7, Full: true}, Every: time.Hour, Dir: "/mnt/b", Mount: Mount{point: "/mnt"}}
+	plain, _ := timer.Units("/bin/true", []string{"--batch"}, "prod", t.TempDir(), true)
+	timer.Follow = true
+	units, err := timer.Units("/bin/true", []string{"--batch"}, "prod", filepath.Dir(plain[0].Path), true)
+	if err != nil || len(units) != 3 || units[0] != plain[0] || units[2] != plain[1] {
+		t.Fatal(units, err)
+	}
+	for _, want := range []string{
+		"ExecStart=/bin/true --batch snapshot save --keep 7 --full --follow /mnt/b\n", "ExecStartPre=/bin/mountpoint /mnt/\n", "Restart=always\n", "WantedBy=multi-user.target\n",
+	} {
+		if !strings.Contains(units[1].Text, want) {
+			t.Errorf("no %q in\n%s", want, units[1].Text)
+		}
+	}
+}

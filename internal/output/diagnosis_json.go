@@ -46,6 +46,8 @@ type Diagnosis struct {
 	NoWritesSince time.Time `json:"no_writes_since,omitzero"`
 	// Uninspected is present where database files on the nodes were not read.
 	Uninspected *uninspectedJSON `json:"uninspected,omitempty"`
+	// PotentialLoss is present while there is a quorum.
+	PotentialLoss *potentialLossJSON `json:"potential_loss,omitempty"`
 	// Threats are what will hurt although it does not yet.
 	Threats     []string         `json:"threats"`
 	Members     []memberJSON     `json:"members"`
@@ -85,7 +87,7 @@ func NewDiagnosis(f etcdops.Facts, v etcdops.Verdict, assessed []workflows.Asses
 			Why: pr.S(v.Recommended.Why), Unsafe: v.Recommended.Unsafe, Snapshot: v.Recommended.Snapshot, Recovery: v.Recommended.Recovery,
 		},
 		Procedures: []procedureJSON{}, noSnapshot: f.ExplainNoSnapshot(),
-		Snapshots: encodeSnapshots(f, pr),
+		Snapshots: encodeSnapshots(f, pr), PotentialLoss: encodePotentialLoss(v.PotentialLoss, pr),
 	}
 	if second := pr.S(v.Second); second != "" {
 		d.Headline += "\n" + second

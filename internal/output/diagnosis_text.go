@@ -40,6 +40,7 @@ func (c Console) WriteDiagnosis(d Diagnosis) error {
 	}
 	writeProblems(&b, d)
 	writeStarVault(&b, d.StarVault)
+	writePotentialLoss(&b, d)
 	writeUsage(&b, d.Usage, pr)
 	for _, cause := range d.Causes {
 		writeCause(&b, cause, pr)

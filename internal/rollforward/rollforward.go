@@ -54,7 +54,8 @@ func Run(ctx context.Context, r Request) (result Result, err error) {
 	}
 	readAt := time.Now().UTC().Truncate(time.Second)
 	wals, notes := work.fetchWALs(ctx, r.Facts.Nodes, replay.FindFirstNeeded(base))
-	if result.Notes = notes; ctx.Err() != nil {
+	archive, wals, archiveNotes := addArchive(ctx, r.Snapshot, base, wals)
+	if result.Notes = append(notes, archiveNotes...); ctx.Err() != nil {
 		return result, ctx.Err()
 	}
 	part := filepath.Join(work.dir, "replayed.db")
@@ -71,9 +72,10 @@ func Run(ctx context.Context, r Request) (result Result, err error) {
 		result.Replay.CompleteAt = readAt
 	}
 	result.Path = filepath.Join(r.Dir, fmt.Sprintf("replayed_%s_%s_%d.db", r.Name, readAt.Format("2006-01-02_150405"), replayed.Revision))
-	result.Notes = append(result.Notes, describeReplay(r, wals, replayed, result, members)...)
+	archivedAt := dateByArchive(archive, replayed)
+	result.Notes = append(result.Notes, describeReplay(r, wals, replayed, result, members, archivedAt)...)
 	// A plan takes a file's time for that of its data, unless the data has Kubernetes' leases.
-	asOf := cmp.Or(history.Read(part).Kubernetes.AsOf, result.Replay.CompleteAt, r.Snapshot.Modified)
+	asOf := cmp.Or(history.Read(part).Kubernetes.AsOf, result.Replay.CompleteAt, archivedAt, r.Snapshot.Modified)
 	if err = os.Chtimes(part, asOf, asOf); err == nil {
 		err = os.Rename(part, result.Path)
 	}
@@ -104,7 +106,7 @@ func (s scratch) fetchWALs(ctx context.Context, nodes []etcdops.NodeFacts, after
 	return slices.DeleteFunc(wals, func(w *raftlog.WAL) bool { return w == nil }), notes
 }
 
-func describeReplay(r Request, wals []*raftlog.WAL, replayed replay.Result, result Result, members int) (notes []msg.Msg) {
+func describeReplay(r Request, wals []*raftlog.WAL, replayed replay.Result, result Result, members int, archivedAt time.Time) (notes []msg.Msg) {
 	var used []string
 	for _, w := range wals {
 		if !slices.Contains(replayed.Used, w) {
@@ -115,11 +117,14 @@ func describeReplay(r Request, wals []*raftlog.WAL, replayed replay.Result, resu
 			notes = append(notes, msg.M("replay.node.corrupt", "node", w.Name, "places", w.Corrupt, "end", w.EndLost))
 		}
 	}
-	notes = append(notes, msg.M("replay.reached", "nodes", used, "from", result.Replay.BaseRevision, "to", replayed.Revision))
+	notes = append(notes, msg.M("replay.reached", "nodes", slices.Compact(used), "from", result.Replay.BaseRevision, "to", replayed.Revision))
 	switch {
 	case replayed.Missing > 0:
 		notes = append(notes, msg.M("replay.gap", "index", replayed.Last.Index+1, "missing", replayed.Missing))
-	case r.Until.IsZero() && result.Replay.CompleteAt.IsZero():
+	case !r.Until.IsZero() || !result.Replay.CompleteAt.IsZero():
+	case !archivedAt.IsZero():
+		notes = append(notes, msg.M("archive.reached", "time", msg.Stamp(archivedAt)))
+	default:
 		notes = append(notes, msg.M("replay.minority", "intact", replayed.CountIntact(), "members", members))
 	}
 	return append(notes, msg.M("replay.kept", "path", result.Path))

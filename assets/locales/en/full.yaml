@@ -99,6 +99,12 @@ help.snapshot.save.long: |-
   A StarVault snapshot is deleted with its etcd snapshot, and only after a new one
   of the same StarVault is verified.
 
+  --follow runs until it is stopped, and copies new entries of a member's WAL to
+  DIR/wal_CLUSTER. If all disks are lost, "plan restore --snapshot DIR --replay" then
+  loses only the last interval. It saves a snapshot if DIR has none from the last 25
+  hours that the WAL continues. Entries are deleted with their snapshots; without
+  --keep, snapshots stay and entries are kept for seven days. They contain Secrets.
+
   "novatui snapshot install-timer" schedules all this nightly with systemd.
 
   Output (-o): path, json (schema novatui/verify/v1).

@@ -29,7 +29,7 @@ func (v View) buildAttention(w, h int) widget.Panel {
 
 // ListAttention returns all warnings, then the checks that have passed, in lines of at most w cells.
 func (v View) ListAttention(w int) []string {
-	warnings, passed := slices.Clone(v.Warnings), v.listPassedChecks()
+	warnings, passed := slices.Concat(v.Warnings, v.Verdict.PotentialLoss.Warnings), v.listPassedChecks()
 	if !v.Confirmed {
 		warnings, passed = append([]msg.Msg{msg.M("ui.dash.changed")}, warnings...), nil
 	}
@@ -53,10 +53,23 @@ func (v View) ListAttention(w int) []string {
 	for _, m := range passed {
 		lines = append(lines, v.wrapMarked(theme.Done, theme.Good, m, w)...)
 	}
+	lines = append(lines, v.wrapPotentialLoss(w)...)
 	if v.Verdict.Kubernetes.Deploys == etcdops.ClaimWorking {
 		return append(lines, v.wrapMarked(theme.Done, theme.Good, v.Impact, w)...)
 	}
 	return append(lines, v.wrapMarked(theme.Unknown, theme.Dim, v.Impact, w)...)
+}
+
+// wrapPotentialLoss returns what a disaster would lose. That counts as a passed check only with a WAL archive that runs.
+func (v View) wrapPotentialLoss(w int) []string {
+	loss := v.Verdict.PotentialLoss
+	switch {
+	case !v.Confirmed:
+		return nil
+	case loss.DisksLost.Source == etcdops.LossSourceArchive && len(loss.Warnings) == 0:
+		return v.wrapMarked(theme.Done, theme.Good, loss.Describe(v.P.Age), w)
+	}
+	return v.wrapMarked(theme.Unknown, theme.Dim, loss.Describe(v.P.Age), w)
 }
 
 // wrapMarked returns a message behind a mark, with its commands on lines of their own.

@@ -1,11 +1,15 @@
 package dashboard
 
 import (
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/ui/text"
+	"github.com/novatui/novatui/ui/theme"
 )
 
 func TestLocalSnapshotIsNotCountedAsOneOnTheNodes(t *testing.T) {
@@ -17,6 +21,21 @@ func TestLocalSnapshotIsNotCountedAsOneOnTheNodes(t *testing.T) {
 		f := etcdops.Facts{Copies: etcdops.CopiesFacts{List: []etcdops.Copy{save("master-1", time.Hour), save(etcdops.LocalNode, age)}}}
 		if taken, local := locateNewestSnapshot(f); local != wantLocal || !taken.Equal(now.Add(-min(age, time.Hour))) {
 			t.Errorf("with a local snapshot %v old, the newest is of %v, local: %t", age, taken, local)
+		}
+	}
+}
+
+func TestAttentionShowsThePotentialLoss(t *testing.T) {
+	v := View{Renderer: Renderer{T: theme.New(false, false), P: text.New("en")}, Confirmed: true}
+	v.Verdict.PotentialLoss = etcdops.PotentialLoss{
+		DatabasesLost: etcdops.LossEstimate{Source: etcdops.LossSourceUnknown},
+		DisksLost:     etcdops.LossEstimate{Source: etcdops.LossSourceArchive, Seconds: new(int64(600))},
+		Warnings:      []msg.Msg{msg.M("archive.stopped", "time", "03:00", "dir", "/backup")},
+	}
+	got := strings.Join(v.ListAttention(120), "\n")
+	for _, want := range []string{"databases fail: unknown; if all disks fail: 10m (WAL archive)", "novatui snapshot save --follow /backup"} {
+		if !strings.Contains(got, want) {
+			t.Errorf("no %q in\n%s", want, got)
 		}
 	}
 }

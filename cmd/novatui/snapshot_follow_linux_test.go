@@ -1,0 +1,292 @@
+package main
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"time"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.uber.org/zap"
+	"golang.org/x/sys/unix"
+
+	"github.com/novatui/novatui/internal/walarchive"
+	"github.com/novatui/novatui/lab"
+	"github.com/novatui/novatui/lab/labtest"
+	"github.com/novatui/novatui/remote"
+)
+
+// archiveLab is a lab with a directory for its backups.
+type archiveLab struct {
+	*lab.Lab
+	t         testing.TB
+	home, dir string
+	etcd      *clientv3.Client
+	// follower is the last `snapshot save --follow`, and said its output.
+	follower *exec.Cmd
+	said     *shared
+}
+
+func newArchiveLab(t testing.TB, nodes int) *archiveLab {
+	l, err := lab.Up(t.Context(), lab.Options{OwnedByCaller: true, Program: binary, Nodes: nodes})
+	a := &archiveLab{Lab: l, t: t, home: t.TempDir(), dir: t.TempDir()}
+	a.check(err)
+	t.Cleanup(func() { a.check(l.Down(context.Background())) })
+	status, err := l.Status(t.Context())
+	a.check(err)
+	certs := filepath.Join(l.NodeRoot("master-1"), "etc/ssl/etcd/ssl")
+	pair, err := tls.LoadX509KeyPair(filepath.Join(certs, "admin-master-1.pem"), filepath.Join(certs, "admin-master-1-key.pem"))
+	a.check(err)
+	ca, err := os.ReadFile(filepath.Join(certs, "ca.pem"))
+	a.check(err)
+	config := clientv3.Config{TLS: &tls.Config{Certificates: []tls.Certificate{pair}, RootCAs: x509.NewCertPool()}, Logger: zap.NewNop()}
+	config.TLS.RootCAs.AppendCertsFromPEM(ca)
+	for _, n := range status.Nodes {
+		config.Endpoints = append(config.Endpoints, fmt.Sprint("https://127.0.0.1:", n.ClientPort))
+	}
+	a.etcd, err = clientv3.New(config)
+	a.check(err)
+	t.Cleanup(func() { _ = a.etcd.Close() })
+	return a
+}
+
+func (a *archiveLab) check(err error) {
+	a.t.Helper()
+	if err != nil {
+		a.t.Fatal(err)
+	}
+}
+
+func (a *archiveLab) buildCommand(args ...string) *exec.Cmd {
+	cmd := exec.CommandContext(a.t.Context(), binary, append(args, "--batch", "--cluster", a.ClusterFile())...)
+	cmd.Dir, cmd.Env = a.home, append(os.Environ(), "HOME="+a.home, "XDG_STATE_HOME="+a.home, "XDG_CONFIG_HOME="+a.home, "LC_ALL=C.UTF-8", "SSH_AUTH_SOCK=")
+	return cmd
+}
+
+// run requires an exit status, and returns the output without its line breaks.
+func (a *archiveLab) run(status int, args ...string) string {
+	a.t.Helper()
+	cmd := a.buildCommand(args...)
+	out, err := cmd.CombinedOutput()
+	if cmd.ProcessState.ExitCode() != status {
+		a.t.Fatalf("%v: %v\n%s", args, err, out)
+	}
+	a.t.Logf("%v\n%.2500s", args, out)
+	return strings.Join(strings.Fields(string(out)), " ")
+}
+
+func (a *archiveLab) follow(flags ...string) {
+	a.t.Helper()
+	cmd, said := a.buildCommand(append([]string{"snapshot", "save", "--follow", a.dir}, flags...)...), &shared{}
+	cmd.Stdout, cmd.Stderr, a.follower, a.said = said, said, cmd, said
+	a.check(cmd.Start())
+	a.t.Cleanup(func() { _, _ = cmd.Process.Kill(), cmd.Wait(); a.t.Log(said) })
+	a.awaitLine("Copying the WAL", 1)
+}
+
+func (a *archiveLab) await(what string, ok func() bool) {
+	a.t.Helper()
+	for deadline := time.Now().Add(3 * time.Minute); !ok(); time.Sleep(50 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			a.t.Fatalf("not within three minutes: %s", what)
+		}
+	}
+}
+
+func (a *archiveLab) awaitLine(text string, times int) {
+	a.t.Helper()
+	a.await(text, func() bool { return strings.Count(a.said.String(), text) >= times })
+}
+
+// awaitCopy waits until the archive claims all that was written before the call.
+func (a *archiveLab) awaitCopy() {
+	a.t.Helper()
+	now := time.Now()
+	a.await("a copy", func() bool {
+		states, _ := filepath.Glob(filepath.Join(a.dir, "wal_*/0*/history.json"))
+		content, _ := os.ReadFile(states[len(states)-1])
+		text, _ := lookUp(string(content), "copied_at")
+		at, _ := time.Parse(time.RFC3339Nano, text)
+		return at.After(now)
+	})
+}
+
+func (a *archiveLab) put(key, value string) {
+	a.t.Helper()
+	a.await("a write", func() bool {
+		ctx, cancel := context.WithTimeout(a.t.Context(), 5*time.Second)
+		defer cancel()
+		_, err := a.etcd.Put(ctx, "/archived/"+key, value)
+		return err == nil
+	})
+}
+
+func (a *archiveLab) requireKeys(want int64) {
+	a.t.Helper()
+	got, err := a.etcd.Get(a.t.Context(), "/archived/", clientv3.WithPrefix(), clientv3.WithCountOnly())
+	if a.check(err); got.Count != want {
+		a.t.Fatalf("%d keys are back, want %d", got.Count, want)
+	}
+}
+
+func (a *archiveLab) requireText(text string, parts ...string) {
+	a.t.Helper()
+	for _, part := range parts {
+		if !strings.Contains(text, part) {
+			a.t.Fatalf("no %q in %s", part, text)
+		}
+	}
+}
+
+func TestArchiveRestoresAClusterWithoutDisks(t *testing.T) {
+	labtest.OnlyFull(t)
+	const secret = "hunter2-in-the-WAL"
+	a := newArchiveLab(t, 3)
+	a.follow("--interval", "1s", "--debug")
+	a.requireText(a.run(5, "snapshot", "save", "--follow", a.dir), "already writes")
+	a.put("secret", secret)
+
+	// The follower's disk is full for a while, and then it is killed.
+	limit := func(bytes uint64) {
+		a.check(unix.Prlimit(a.follower.Process.Pid, unix.RLIMIT_FSIZE, &unix.Rlimit{Cur: bytes, Max: math.MaxUint64}, nil))
+	}
+	limit(1 << 20)
+	a.put("full", strings.Repeat("x", 1<<20))
+	a.awaitLine("file too large", 1)
+	limit(math.MaxUint64)
+	a.awaitCopy()
+	a.check(a.follower.Process.Kill())
+	for range 70 { // More than a segment.
+		a.put("large", strings.Repeat("\x00", 1<<20))
+	}
+	a.put("large", "")
+	a.follow("--interval", "1s", "--debug")
+
+	source, _, _ := strings.Cut(strings.SplitN(a.said.String(), "Copying the WAL of ", 2)[1], ",")
+	a.check(a.Break(t.Context(), "dead-node", source))
+	a.put("without-source", "")
+	a.awaitLine("Copying the WAL", 2)
+	a.check(a.PowerOn(t.Context(), source))
+	a.put("last", "")
+	a.awaitCopy()
+	a.requireText(a.run(0, "diagnose", "-o", "json"), `"databases_lost": { "source": "wal", "seconds": 0 }`, `"disks_lost": { "source": "archive"`)
+	if listed := a.run(0, "snapshot", "list", a.dir, "-o", "json"); strings.Count(listed, `"kind"`) != 1 {
+		t.Fatalf("want one snapshot: %s", listed)
+	}
+
+	// The members lose their data directories, and bootstrap an empty cluster with the old IDs.
+	a.check(a.Break(t.Context(), "empty-cluster"))
+	a.awaitLine("A new snapshot is needed", 1)
+	planned := a.run(0, "plan", "restore", "--snapshot", a.dir, "--replay", "--out", "plan.json")
+	a.requireText(planned, "The WAL archive has every write that was acknowledged by", "does not continue the archive's history")
+	if strings.Contains(planned, "No write that was acknowledged") {
+		t.Error("the plan claims that nothing is lost")
+	}
+	a.run(0, "apply", "plan.json", "--confirm=nova-lab")
+	a.requireKeys(5)
+
+	a.put("restored", "")
+	a.awaitLine("The WAL continues", 1)
+	a.requireText(a.run(0, "diagnose"), "Data loss if all databases fail: none; if all disks fail:", "(WAL archive)")
+	a.put("second-history", "")
+	a.awaitCopy()
+	a.check(errors.Join(a.follower.Process.Signal(syscall.SIGTERM), a.follower.Wait()))
+
+	// This time no member starts again.
+	for _, node := range a.NodeNames() {
+		a.check(errors.Join(a.Break(t.Context(), "stop", node), os.RemoveAll(filepath.Join(a.NodeRoot(node), "var/lib/etcd/member"))))
+	}
+	a.requireText(a.run(0, "plan", "restore", "--snapshot", a.dir), "again with --replay")
+	a.requireText(a.run(0, "plan", "restore", "--snapshot", a.dir, "--replay", "--out", "again.json"), "The WAL archive has every write")
+	a.run(0, "apply", "again.json", "--confirm=nova-lab")
+	a.requireKeys(7)
+
+	a.check(filepath.WalkDir(a.home, func(path string, _ os.DirEntry, err error) error {
+		if content, _ := os.ReadFile(path); filepath.Ext(path) != ".db" && strings.Contains(string(content)+a.said.String(), secret) {
+			t.Errorf("the secret is in %s, or in the output", path)
+		}
+		return err
+	}))
+	if !walarchive.IsArchive(filepath.Join(a.dir, "wal_nova-lab")) {
+		t.Error("the archive has another name")
+	}
+}
+
+// BenchmarkArchive compares the writes of a saturated member with and without a follower, in alternating turns (at most
+// 3% fewer; -benchtime 40x). The follower copies five times as often as by default, and shares the member's processors and disk.
+func BenchmarkArchive(b *testing.B) {
+	const turn = 4 * time.Second
+	a := newArchiveLab(b, 1)
+	a.follow("--interval", turn.String())
+	status, err := a.Status(b.Context())
+	a.check(err)
+	var ratios []float64
+	var on, off int64
+	var nodeTime time.Duration
+	for b.Loop() {
+		var writes [2]int64
+		for i := range 2 {
+			// What was written while the follower was stopped is copied between the turns.
+			a.awaitCopy()
+			following, before := (i+len(ratios))%2, a.readCPUTime(status.Supervisor)
+			if following == 0 {
+				a.check(a.follower.Process.Signal(syscall.SIGSTOP))
+			}
+			writes[following] = a.writeFor(turn + turn/8)
+			if following == 1 {
+				nodeTime += a.readCPUTime(status.Supervisor) - before
+			}
+			a.check(a.follower.Process.Signal(syscall.SIGCONT))
+		}
+		off, on, ratios = off+writes[0], on+writes[1], append(ratios, float64(writes[1])/float64(writes[0]))
+	}
+	mean, squares, n := float64(on)/float64(off), 0.0, float64(len(ratios))
+	for _, ratio := range ratios {
+		squares += (ratio - mean) * (ratio - mean)
+	}
+	b.ReportMetric(100*(1-mean), "%slower")
+	b.ReportMetric(100*math.Sqrt(squares/max(1, n-1)/n), "%stderr")
+	b.ReportMetric(float64(off)/n/(turn+turn/8).Seconds(), "writes/s")
+	b.ReportMetric(float64(nodeTime.Milliseconds())/n, "node-ms/pass")
+}
+
+// writeFor counts the writes of 2 kB that 16 clients achieve, and then compacts.
+func (a *archiveLab) writeFor(d time.Duration) int64 {
+	var writes atomic.Int64
+	value, end := strings.Repeat("x", 2000), time.Now().Add(d)
+	a.check(errors.Join(remote.Each(make([]int, 16), func(int, int) (err error) {
+		for ; err == nil && time.Now().Before(end); writes.Add(1) {
+			_, err = a.etcd.Put(a.t.Context(), fmt.Sprint("/registry/pods/", rand.IntN(3000)), value)
+		}
+		return err
+	})...))
+	last, err := a.etcd.Put(a.t.Context(), "/last", "")
+	a.check(err)
+	_, err = a.etcd.Compact(a.t.Context(), last.Header.Revision, clientv3.WithCompactPhysical())
+	a.check(err)
+	return writes.Load()
+}
+
+// readCPUTime returns the time of a process and of its children that have ended. A lab's supervisor is its SSH servers.
+func (a *archiveLab) readCPUTime(pid int) (total time.Duration) {
+	stat, err := os.ReadFile(fmt.Sprint("/proc/", pid, "/stat"))
+	a.check(err)
+	_, rest, _ := strings.Cut(string(stat), ") ")
+	for _, field := range strings.Fields(rest)[11:15] {
+		ticks, _ := strconv.Atoi(field)
+		total += time.Duration(ticks) * 10 * time.Millisecond
+	}
+	return total
+}

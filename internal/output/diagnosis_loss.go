@@ -1,0 +1,36 @@
+package output
+
+import (
+	"strings"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/ui/text"
+)
+
+type potentialLossJSON struct {
+	DatabasesLost etcdops.LossEstimate `json:"databases_lost"`
+	DisksLost     etcdops.LossEstimate `json:"disks_lost"`
+	Warnings      []string             `json:"warnings"`
+
+	label string
+}
+
+func encodePotentialLoss(loss etcdops.PotentialLoss, pr *msg.Printer) *potentialLossJSON {
+	label := loss.Describe(text.New(pr.Lang()).Age)
+	if label.Zero() {
+		return nil
+	}
+	return &potentialLossJSON{DatabasesLost: loss.DatabasesLost, DisksLost: loss.DisksLost, Warnings: translateAll(pr, loss.Warnings), label: pr.S(label)}
+}
+
+// writePotentialLoss leaves out a broken cluster, which has more urgent things to read.
+func writePotentialLoss(b *strings.Builder, d Diagnosis) {
+	if d.PotentialLoss == nil || d.State != string(etcdops.ClusterHealthy) {
+		return
+	}
+	b.WriteString("\n" + Wrap(d.PotentialLoss.label, "", Width) + "\n")
+	for _, warning := range d.PotentialLoss.Warnings {
+		b.WriteString(WrapItem(warning, "  ! ", Width) + "\n")
+	}
+}

@@ -1,0 +1,42 @@
+package rollforward
+
+import (
+	"context"
+	"time"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/raftlog"
+	"github.com/novatui/novatui/internal/replay"
+	"github.com/novatui/novatui/internal/walarchive"
+	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/workflows/engine"
+)
+
+// addArchive returns the nodes' WALs with those of the archive beside a snapshot on this machine, if there is one.
+func addArchive(ctx context.Context, snapshot etcdops.Snapshot, base history.Copy, nodes []*raftlog.WAL) (archive walarchive.Archive, wals []*raftlog.WAL, notes []msg.Msg) {
+	if snapshot.Node != etcdops.LocalNode {
+		return archive, nodes, nil
+	}
+	var strangers []*raftlog.WAL
+	archive, err := walarchive.Open(ctx, snapshot.Path, base)
+	if err == nil {
+		wals, strangers, err = archive.Join(ctx, nodes)
+	}
+	if err != nil {
+		return walarchive.Archive{}, nodes, []msg.Msg{msg.M("archive.unread", "why", engine.Rewritten(engine.Explain(err), remote.OneLine))}
+	}
+	for _, w := range strangers {
+		notes = append(notes, msg.M("archive.stranger", "node", w.Name))
+	}
+	return archive, wals, notes
+}
+
+// dateByArchive returns the time of the archive's last copy if a replay has reached its entries, or else zero.
+func dateByArchive(archive walarchive.Archive, replayed replay.Result) time.Time {
+	if replayed.Last.Index < archive.LastIndex {
+		return time.Time{}
+	}
+	return archive.CopiedAt.Truncate(time.Second)
+}

@@ -1,0 +1,140 @@
+package walarchive
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/remote"
+)
+
+// Machine is what the operator's machine has saved of a cluster.
+type Machine struct {
+	// Name is as in Options.
+	Name  string
+	Saved []etcdops.SavedSnapshot
+	// IsNode means that the machine is one of the nodes, so its disks may be lost with theirs.
+	IsNode bool
+}
+
+// backup is a snapshot, or the end of an archive.
+type backup struct {
+	source etcdops.LossSource
+	at     time.Time
+	// data is zero for a file that was only listed.
+	data    position
+	offNode bool
+}
+
+// localBackups is what is in the directories that snapshots were saved to.
+type localBackups struct {
+	snapshots []history.Copy
+	// histories are those with a snapshot beside them, the last copied first.
+	histories []historyDir
+}
+
+func readLocalBackups(saved []etcdops.SavedSnapshot) (local localBackups) {
+	for _, s := range saved {
+		if info, err := os.Stat(s.Snapshot.File()); err == nil && info.Size() == s.Snapshot.SizeBytes {
+			local.snapshots = append(local.snapshots, s.Snapshot)
+		}
+		dir := filepath.Dir(s.Snapshot.File())
+		histories, _ := readArchives(dir) // What cannot be read does not count.
+		if len(histories) == 0 {
+			continue
+		}
+		files, _ := listSnapshotFiles(dir)
+		for _, h := range histories {
+			if len(files) > 0 && h.beginsBefore(files[0].ModTime()) {
+				local.histories = append(local.histories, h)
+			}
+		}
+	}
+	slices.SortStableFunc(local.histories, func(a, b historyDir) int { return b.CopiedAt.Compare(a.CopiedAt) })
+	return local
+}
+
+// EstimateLoss returns what a disaster would lose of a cluster that has a quorum. It reads no snapshot and no WAL.
+func EstimateLoss(f etcdops.Facts, m Machine) etcdops.PotentialLoss {
+	var member etcdops.EndpointFacts
+	for _, n := range f.Nodes {
+		if n.Endpoint.Healthy && n.Endpoint.Applied >= member.Applied {
+			member = n.Endpoint
+		}
+	}
+	local := history.ReadLocal(shareTimeout, func() localBackups { return readLocalBackups(m.Saved) })
+	backups, now := listBackups(f, member, local, !m.IsNode), locateMember(member)
+	loss := etcdops.PotentialLoss{
+		DatabasesLost: estimateByAge(f, backups),
+		DisksLost:     estimateByAge(f, slices.DeleteFunc(slices.Clone(backups), func(b backup) bool { return !b.offNode })),
+	}
+	isReached := func(b backup) bool {
+		// An archive that runs may be ahead of what the member reported.
+		isRunning := b.source == etcdops.LossSourceArchive && f.CollectedAt.Sub(b.at) <= stoppedAfter
+		return b.data.Index > 0 && (isRunning || b.data.mayPrecede(now)) && f.WALSpans(history.Copy{Applied: b.data.Index})
+	}
+	isWALKnown := slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool { return n.WAL.FirstEntry > 0 })
+	switch {
+	case f.Platform().Traits().Operated || !isWALKnown || now.Index == 0:
+	case slices.ContainsFunc(backups, isReached):
+		loss.DatabasesLost = etcdops.LossEstimate{Source: etcdops.LossSourceWAL, Seconds: new(int64)}
+	case len(backups) > 0 && backups[0].data.Index > 0 && backups[0].at.Before(f.CollectedAt):
+		loss.Warnings = append(loss.Warnings, msg.M("archive.unreached", "time", msg.Stamp(backups[0].at)))
+	}
+	if warning := findStopped(f, m.Name, member.ClusterID, local.histories); !warning.Zero() {
+		loss.Warnings = append(loss.Warnings, warning)
+	}
+	return loss
+}
+
+// listBackups returns the backups of the Kubernetes that a member serves, newest first.
+func listBackups(f etcdops.Facts, member etcdops.EndpointFacts, local localBackups, offNode bool) (all []backup) {
+	add := func(b backup) {
+		if uid := member.Kubernetes.UID; uid == "" || b.data.Index == 0 || b.data.Kubernetes == uid {
+			all = append(all, b)
+		}
+	}
+	for _, s := range f.Snapshots() {
+		if !s.Usable() || !s.Trusted() || s.Kind != "" && s.Kind != history.Snapshot {
+			continue
+		}
+		b := backup{source: etcdops.LossSourceSnapshot, at: s.Time(), offNode: offNode && s.Node == etcdops.LocalNode}
+		if i := slices.IndexFunc(f.Copies.List, func(c etcdops.Copy) bool { return c.Node == s.Node && c.Path == s.Path }); i >= 0 {
+			b.data = locateSnapshot(f.Copies.List[i].Copy)
+		}
+		add(b)
+	}
+	for _, s := range local.snapshots {
+		add(backup{etcdops.LossSourceSnapshot, etcdops.Copy{Copy: s}.Moment(), locateSnapshot(s), offNode})
+	}
+	for _, h := range local.histories {
+		if h.ClusterID == member.ClusterID && h.Base.mayPrecede(locateMember(member)) {
+			all = append(all, backup{etcdops.LossSourceArchive, h.CopiedAt, position{h.Base.Kubernetes, h.LastIndex, member.Revision}, offNode})
+		}
+	}
+	slices.SortStableFunc(all, func(a, b backup) int { return b.at.Compare(a.at) })
+	return all
+}
+
+func estimateByAge(f etcdops.Facts, backups []backup) etcdops.LossEstimate {
+	if len(backups) == 0 {
+		return etcdops.LossEstimate{Source: etcdops.LossSourceUnknown}
+	}
+	age := max(0, f.CollectedAt.Sub(backups[0].at))
+	return etcdops.LossEstimate{Source: backups[0].source, Seconds: new(int64(age/time.Second) + 1)}
+}
+
+// findStopped returns a warning if the cluster has archives, and none of them is being written.
+func findStopped(f etcdops.Facts, name, clusterID string, histories []historyDir) msg.Msg {
+	i := slices.IndexFunc(histories, func(h historyDir) bool {
+		return h.ClusterID == clusterID || filepath.Base(h.locateRoot()) == rootPrefix+name
+	})
+	if i < 0 || f.CollectedAt.Sub(histories[i].CopiedAt) <= stoppedAfter {
+		return msg.Msg{}
+	}
+	return msg.M("archive.stopped", "time", msg.Stamp(histories[i].CopiedAt), "dir", remote.Quote(filepath.Dir(histories[i].locateRoot())))
+}

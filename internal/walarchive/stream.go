@@ -1,0 +1,219 @@
+package walarchive
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/raftlog"
+	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/remote/script"
+)
+
+const (
+	// blockBytes is the unit of wal.sh.
+	blockBytes = 4096
+	// etcd fills a segment with zeros in advance, so its size does not tell what is new. A read asks for a window, which
+	// grows while it is full of records.
+	minWindow, maxWindow = 16 << 10, 8 << 20
+	maxListBytes         = 1 << 20
+	// A segment is 64 MB and its last batch of entries.
+	maxSegmentBytes = 256 << 20
+
+	connectTimeout = 10 * time.Second
+	readTimeout    = 2 * time.Minute
+)
+
+// sourceError is a failure of one node, which another one may not have.
+type sourceError struct {
+	node string
+	err  error
+}
+
+func (e sourceError) Error() string { return e.node + ": " + e.err.Error() }
+
+func (e sourceError) Unwrap() error { return e.err }
+
+// source is the WAL of a node.
+type source struct {
+	conns etcdops.Conns
+	node  etcdops.NodeFacts
+}
+
+func (s source) wrapError(err error) error { return sourceError{s.node.Node, err} }
+
+// readBlocks returns the names of all segments, and a part of one. The names are from before that part was read.
+func (s source) readBlocks(ctx context.Context, segment string, start, length int64) (names []string, data []byte, err error) {
+	dir := s.node.WAL.Actual()
+	if err := script.CheckPath(dir); err != nil {
+		return nil, nil, s.wrapError(err)
+	}
+	connecting, cancel := context.WithTimeout(ctx, connectTimeout)
+	defer cancel()
+	conn, err := s.conns.Conn(connecting, s.node.Node)
+	if err != nil {
+		return nil, nil, s.wrapError(err)
+	}
+	command := script.Command("wal.sh", remote.Read, readTimeout, msg.M("replay.command.read", "path", dir),
+		"blocks", dir, segment, strconv.FormatInt(start/blockBytes, 10), strconv.FormatInt(length/blockBytes, 10))
+	command.Quiet = true // A WAL contains Secrets.
+	out := boundedBuffer{data: make([]byte, 0, length+blockBytes), limit: length + maxListBytes}
+	result, err := conn.Run(ctx, command, remote.Streams{Stdout: &out})
+	if err == nil {
+		err = result.Check(s.node.Node, command)
+	}
+	if err != nil {
+		return nil, nil, s.wrapError(err)
+	}
+	list, data, _ := bytes.Cut(out.data, []byte("\n"))
+	return raftlog.SelectSegments(strings.Fields(string(list)), 0), data, nil
+}
+
+type boundedBuffer struct {
+	data  []byte
+	limit int64
+}
+
+func (b *boundedBuffer) Write(p []byte) (int, error) {
+	if int64(len(b.data)+len(p)) > b.limit {
+		return 0, errors.New("the node sends more than it was asked for")
+	}
+	b.data = append(b.data, p...)
+	return len(p), nil
+}
+
+// stream appends one member's records to a directory. It writes only records whose checksums it has verified.
+type stream struct {
+	dir     string
+	segment string
+	tail    raftlog.Tail
+	// lastCopied is the bytes of the last copy, which the next one probably resembles.
+	lastCopied int64
+}
+
+// resumeStream finds the last intact record of a stream. What a crash has left after it is overwritten later.
+func resumeStream(dir streamDir) (*stream, error) {
+	names, err := raftlog.ListSegments(dir.path, 0)
+	if err != nil {
+		return nil, err
+	}
+	s := &stream{dir: dir.path, tail: raftlog.Tail{Needed: math.MaxUint64}}
+	for _, name := range names[max(0, len(names)-2):] { // The last may have no entry yet.
+		content, err := os.ReadFile(filepath.Join(dir.path, name))
+		if err != nil {
+			return nil, err
+		}
+		s.segment, s.tail.Offset = name, 0
+		if s.tail, _, err = s.tail.Advance(content); err != nil || s.tail.Offset < int64(len(content)) {
+			break
+		}
+	}
+	s.tail.Needed = dir.from
+	return s, nil
+}
+
+// copyNew appends what the source has written since the last copy. It does not chase a source that writes faster than
+// it can be read beyond the index goal.
+func (s *stream) copyNew(ctx context.Context, from source, goal uint64) error {
+	var copied int64
+	for window := min(s.lastCopied+s.lastCopied/8+minWindow, maxWindow); copied < maxSegmentBytes || s.tail.Last < goal; {
+		// The end of what is known is read again: the file may have been replaced, under the same name.
+		before := s.tail.Offset
+		start := max(0, before/blockBytes-1) * blockBytes
+		length := (before - start + window + blockBytes - 1) / blockBytes * blockBytes
+		names, data, err := from.readBlocks(ctx, s.segment, start, length)
+		if err != nil {
+			return err
+		}
+		at, present := slices.BinarySearch(names, s.segment)
+		if present {
+			wanted, err := s.appendRecords(data, start)
+			if errors.Is(err, raftlog.ErrDiscontinuous) {
+				return from.wrapError(err)
+			} else if err != nil {
+				return err
+			}
+			if copied += s.tail.Offset - before; wanted > 0 && int64(len(data)) == length {
+				window = max(wanted, min(copied/2+minWindow, maxWindow))
+				continue
+			}
+			at++
+		}
+		if at == len(names) {
+			if !present {
+				return from.wrapError(raftlog.ErrDiscontinuous)
+			}
+			break
+		}
+		// Its first record shows whether the segment before it was copied completely.
+		s.segment, s.tail.Offset = names[at], 0
+	}
+	s.lastCopied = copied
+	return nil
+}
+
+// appendRecords stores the new records in a part of the segment that begins at start. wanted is as in Tail.Advance.
+func (s *stream) appendRecords(data []byte, start int64) (wanted int64, err error) {
+	known := s.tail.Offset - start
+	if int64(len(data)) < known || s.tail.Offset > maxSegmentBytes {
+		return 0, raftlog.ErrDiscontinuous
+	}
+	if err := s.compareStored(data[:known], start); err != nil {
+		return 0, err
+	}
+	next, wanted, broken := s.tail.Advance(data[known:])
+	if next.Offset > s.tail.Offset {
+		if err := s.writeRecords(data[known : next.Offset-start]); err != nil {
+			return 0, err
+		}
+	}
+	s.tail = next
+	return wanted, broken
+}
+
+func (s *stream) compareStored(data []byte, offset int64) error {
+	if len(data) == 0 {
+		return nil
+	}
+	file, err := os.Open(filepath.Join(s.dir, s.segment))
+	if err != nil {
+		return err
+	}
+	defer func() { _ = file.Close() }()
+	stored := make([]byte, len(data))
+	if _, err := file.ReadAt(stored, offset); err != nil && !errors.Is(err, io.EOF) {
+		return err
+	}
+	if !bytes.Equal(stored, data) {
+		return raftlog.ErrDiscontinuous
+	}
+	return nil
+}
+
+func (s *stream) writeRecords(records []byte) error {
+	file, err := os.OpenFile(filepath.Join(s.dir, s.segment), os.O_WRONLY|os.O_CREATE, 0o600)
+	if err != nil {
+		return err
+	}
+	if _, err = file.WriteAt(records, s.tail.Offset); err == nil {
+		err = errors.Join(file.Truncate(s.tail.Offset+int64(len(records))), file.Sync())
+	}
+	if err = errors.Join(err, file.Close()); err == nil && s.tail.Offset == 0 {
+		err = syncDir(s.dir)
+	}
+	if err != nil {
+		return fmt.Errorf("storing WAL records: %w", err)
+	}
+	return nil
+}
