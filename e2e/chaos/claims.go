@@ -148,7 +148,9 @@ func wayBack(w World, j journal) []string {
 		kind, node := kindOf(e.Step)
 		switch {
 		case e.Type == "step-done" || e.Type == "step-skipped":
-			finished[kind] = true
+			if finished[kind] = true; kind == "upload" { // It does both, for a snapshot on the operator's machine.
+				finished["verify"], finished["distribute"] = true, true
+			}
 			if slices.Contains([]string{"snapshot", "copy", "verify", "distribute", "upload"}, kind) {
 				holders[node] = true
 			}
