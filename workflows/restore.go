@@ -43,6 +43,7 @@ func restore(pl *planner, r Request) (engine.Plan, error) {
 		known.Nodes = nil // their revisions count what another Kubernetes has written
 	}
 	p.Lost(describeRestoreLoss(pl.In, known, source)...)
+	p.Lost(describeRescueLoss(r.Rescue)...)
 	if c, compared := fromFile(source.Node, source.Path)(pl.In.Facts); compared {
 		if c.Instead != (objects.Counts{}) {
 			p.Lost(msg.M("restore.lost.objects", "objects", c.Instead.Message(true)))
@@ -51,6 +52,7 @@ func restore(pl *planner, r Request) (engine.Plan, error) {
 	}
 	p.Guards(restoreGuards(pl.In, all, pl.In.ChosenCopy)...)
 	p.Guards(newerThanSnapshot(pl.In), guard.RequireTrustedSnapshot(pl.In.Snapshots), guard.RequireIntactSnapshot(pl.In.Snapshots, pl.In.Facts.Copies), guard.RequireSameSnapshot(pl.In.Snapshots), guard.RequireCompatibleSnapshot(pl.In.Snapshots, pl.In.Operated() || isReplayComplete(pl.In)), guard.RequireOwnSnapshot(pl.In.Snapshots))
+	p.Guards(listRescueGuards(r.Rescue)...)
 	b, from := sourceOf(pl.In, source)
 	pl.replaceCluster(p, all, b, from)
 	return p.finish()

@@ -78,8 +78,10 @@ var arrows = map[string][]string{
 	"internal/raftlog/waltest": {},
 	"internal/walarchive":      {"internal/raftlog", "internal/replay", "workflows/engine", "etcdops", "etcdops/history", "remote", "remote/script"},
 	"internal/replay":          {"internal/raftlog", "internal/kubeobject", "etcdops/history"},
+	"internal/boltpages":       {"internal/backupfile"},
+	"internal/rescue":          {"internal/boltpages", "internal/raftlog", "internal/replay", "etcdops", "etcdops/history", "etcdops/objects", "remote"},
 	"internal/pointintime":     {"internal/clierr", "internal/replay", "internal/rollforward", "session", "etcdops", "etcdops/history"},
-	"internal/rollforward":     {"etcdops/objects", "internal/raftlog", "internal/replay", "workflows", "workflows/engine", "etcdops", "etcdops/history", "remote", "remote/script", "internal/walarchive"},
+	"internal/rollforward":     {"internal/rescue", "etcdops/objects", "internal/raftlog", "internal/replay", "workflows", "workflows/engine", "etcdops", "etcdops/history", "remote", "remote/script", "internal/walarchive"},
 	// StarVault, and the audit trail.
 	"internal/starvault":     {"internal/textfile", "remote", "remote/script"},
 	"internal/vaultsnapshot": {"remote"},

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -18,6 +20,7 @@ import (
 	"github.com/novatui/novatui/internal/backup"
 	"github.com/novatui/novatui/internal/output"
 	"github.com/novatui/novatui/internal/planscript"
+	"github.com/novatui/novatui/internal/replay"
 	"github.com/novatui/novatui/internal/runner"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/session"
@@ -37,6 +40,7 @@ type planFlags struct {
 	cipher    string
 	out       string
 	replay    bool
+	rescue    bool
 	until     string
 }
 
@@ -50,6 +54,7 @@ func newPlan(p *program) *cobra.Command {
   novatui plan restore --snapshot ./backups --out restore.json
   novatui plan restore --snapshot ./backups --replay --out restore.json
   novatui plan restore --snapshot ./backups --until 'before namespace shop was deleted'
+  novatui plan restore --rescue --out restore.json
   novatui plan restore --snapshot master-1:/tmp/etcd_snapshot.db.tar.gz -o script
   novatui plan restore --snapshot /tmp/etcd.db --override 'restore-while-quorum=restore-while-quorum prod'
   novatui plan postrestore --delete-node worker-7 --out postrestore.json`,
@@ -64,6 +69,7 @@ func newPlan(p *program) *cobra.Command {
 	cmd.Flags().StringSliceVar(&f.gone, "gone", nil, "help.flag.gone")
 	cmd.Flags().StringArrayVar(&f.snapshots, "snapshot", nil, "help.flag.snapshot")
 	cmd.Flags().BoolVar(&f.replay, "replay", false, "help.flag.replay")
+	cmd.Flags().BoolVar(&f.rescue, "rescue", false, "help.flag.rescue")
 	cmd.Flags().StringVar(&f.until, "until", "", "help.flag.until")
 	cmd.Flags().StringArrayVar(&f.overrides, "override", nil, "help.flag.override")
 	cmd.Flags().StringSliceVar(&f.deleted, "delete-node", nil, "help.flag.delete-node")
@@ -85,7 +91,7 @@ func newPlan(p *program) *cobra.Command {
 
 func (p *program) plan(cmd *cobra.Command, procedure string, f planFlags) error {
 	request, err := planRequest(cmd, procedure, f)
-	if err != nil {
+	if err = cmp.Or(err, f.checkRescue(request.Procedure)); err != nil {
 		return err
 	}
 	until, err := f.parseUntil(request.Procedure)
@@ -116,18 +122,26 @@ func (p *program) plan(cmd *cobra.Command, procedure string, f planFlags) error 
 	if request.Nodes, err = nodesMeant(request, verdict); err != nil {
 		return err
 	}
-	plan, err := s.Build(ctx, facts, verdict, request)
+	plan, err := p.buildAsFlagged(ctx, s, facts, verdict, request, f, until)
 	if err != nil {
-		return runner.WrapRequestError(err)
+		return err
 	}
-	if f.wantsReplay() {
-		if plan, err = p.planReplay(ctx, s, plan, until, request.Overrides); err != nil {
-			return err
-		}
-	} else if request.Procedure == etcdops.ProcedureRestore && mayReplay(plan) {
+	if request.Procedure == etcdops.ProcedureRestore && !f.wantsReplay() && !f.rescue && mayReplay(plan) {
 		defer p.advise("replay.offer") // After the plan, where it is seen.
 	}
 	return p.printPlan(s, plan, facts, f, request.Overrides)
+}
+
+// buildAsFlagged builds the plan. With --rescue, --replay or --until it makes the plan's snapshot first.
+func (p *program) buildAsFlagged(ctx context.Context, s *session.Session, facts etcdops.Facts, verdict etcdops.Verdict, request workflows.Request, f planFlags, until replay.Target) (engine.Plan, error) {
+	if f.rescue {
+		return p.planRescue(ctx, s, facts, request)
+	}
+	plan, err := s.Build(ctx, facts, verdict, request)
+	if err != nil || !f.wantsReplay() {
+		return plan, runner.WrapRequestError(err)
+	}
+	return p.planReplay(ctx, s, plan, until, request.Overrides)
 }
 
 // printPlan prints a plan, and saves it unless a preflight check blocks it.
@@ -207,7 +221,7 @@ func planRequest(cmd *cobra.Command, procedure string, f planFlags) (workflows.R
 		return r, wrongUsage(msg.M("usage.one-node", "procedure", procedure), msg.M("usage.hint.one-node"))
 	case scope != workflows.AllNodes && len(f.snapshots) > 0:
 		return r, wrongUsage(msg.M("usage.no-snapshot", "procedure", procedure), helpHint(cmd))
-	case restores && len(f.snapshots) == 0:
+	case restores && len(f.snapshots) == 0 && !f.rescue:
 		return r, wrongUsage(msg.M("usage.needs-snapshot"), msg.M("usage.hint.snapshot"))
 	case scope == workflows.AllNodes && !restores && len(f.snapshots) > 0:
 		return r, wrongUsage(msg.M("usage.every-node", "procedure", procedure), msg.M("usage.hint.leave-out", "flags", "--node, --snapshot"))

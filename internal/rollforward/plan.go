@@ -18,7 +18,7 @@ func SelectSnapshotChecks(findings []engine.Finding) []engine.Finding {
 // BuildRequest returns the request to restore the new snapshot.
 func (r Result) BuildRequest(gone []string, overrides map[string]string) workflows.Request {
 	return workflows.Request{
-		Procedure: etcdops.ProcedureRestore, Gone: gone, Overrides: overrides, Replay: r.Replay,
+		Procedure: etcdops.ProcedureRestore, Gone: gone, Overrides: overrides, Replay: r.Replay, Rescue: r.Rescue,
 		Snapshots: []workflows.SnapshotRef{{Node: etcdops.LocalNode, Path: r.Path}},
 	}
 }

@@ -37,6 +37,8 @@ type Request struct {
 type Result struct {
 	Path   string
 	Replay workflows.Replay
+	// Rescue is set only by Rescue.
+	Rescue *workflows.Rescue
 	// Notes say what was read, what was reached, and what was not. They are also set beside an error.
 	Notes []msg.Msg
 }

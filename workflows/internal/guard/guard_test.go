@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/guard"
 	"github.com/novatui/novatui/workflows/internal/guardtest"
+	"github.com/novatui/novatui/workflows/internal/planning"
 )
 
 // cluster is what a guard is given: three healthy members at first. Most cases are about the second one.
@@ -18,6 +19,7 @@ type cluster struct {
 	etcdops.Facts
 	verdict   etcdops.Verdict
 	snapshots []etcdops.Snapshot
+	rescue    planning.Rescue
 	// option is the boolean parameter of a guard that has one, and gone its list of machines.
 	option bool
 	gone   []string
@@ -40,7 +42,7 @@ var (
 	passes  = guardtest.Expect[cluster](engine.Pass, false)
 
 	table = slices.Concat(membershipRows, restartRows, hostRows, reliefRows, identityRows, addressRows, certRows, defragRows,
-		joinRows, goneRows, snapshotRows, restoreRows, postRestoreRows, openShiftRows)
+		joinRows, goneRows, snapshotRows, restoreRows, postRestoreRows, rescueRows, openShiftRows)
 )
 
 func TestGuards(t *testing.T) {

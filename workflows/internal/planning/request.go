@@ -24,6 +24,8 @@ type Request struct {
 	Snapshots []SnapshotRef `json:"snapshots,omitempty"`
 	// Replay is set where the snapshot was made by replaying WALs.
 	Replay Replay `json:"replay,omitzero"`
+	// Rescue is set where the snapshot was made from corrupt databases and WALs.
+	Rescue *Rescue `json:"rescue,omitempty"`
 	// Run is what a rollback takes back.
 	Run string `json:"run,omitempty"`
 	// Tag names what the plan leaves behind; see engine.Plan.Tag.

@@ -1,0 +1,21 @@
+package guard
+
+import (
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+)
+
+// RequireExactRescue blocks on a rescued snapshot that may differ from the cluster's last state. Controllers act on what
+// it has: an object that comes back is run again, and what a lost one owned is deleted. Overridable, because there is
+// usually nothing better.
+func RequireExactRescue(doubts []msg.Msg, complete bool, report string) Rule {
+	return Rule{ID: "rescue-exact", Evaluate: func(etcdops.Facts, etcdops.Verdict) Result {
+		switch {
+		case len(doubts) > 0:
+			return BlockOverridable(msg.M("guard.rescue-exact.objects", "doubts", doubts, "path", report))
+		case !complete:
+			return BlockOverridable(msg.M("guard.rescue-exact.end"))
+		}
+		return Pass(msg.M("guard.rescue-exact.pass"))
+	}}
+}
