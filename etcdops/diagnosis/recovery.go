@@ -11,10 +11,10 @@ import (
 func (j *judge) addRecovery(r etcdops.Recommendation) etcdops.Recommendation {
 	withNote := func(id string) msg.Msg { return msg.M("diagnosis.rec.with-note", "why", r.Why, "note", msg.M(id)) }
 	switch {
-	case j.replaced.is || j.fromOwn:
+	case j.fromOwn:
 	case r.Procedure == etcdops.ProcedureRestore && j.canReplay(r.Snapshot):
 		r.Why, r.Recovery = withNote("recovery.rec.replay"), etcdops.RecoveryReplay
-	case !j.f.CanRescue():
+	case j.replaced.is || !j.f.CanRescue():
 	case r.Procedure == etcdops.ProcedureRestore:
 		r.Why = withNote("recovery.rec.may-rescue")
 	case r.LacksSnapshot && len(j.f.Copies.Unsearched) == 0:
@@ -24,12 +24,13 @@ func (j *judge) addRecovery(r etcdops.Recommendation) etcdops.Recommendation {
 	return r
 }
 
-// canReplay reports whether a readable WAL spans the end of a snapshot, which is given as NODE:PATH.
+// canReplay reports whether a readable WAL or an archive continues a snapshot, which is given as NODE:PATH. The WALs of
+// a cluster that has replaced the real one do not count.
 func (j *judge) canReplay(source string) bool {
 	readable := j.f
 	readable.Nodes = slices.Clone(j.f.Nodes)
 	for i, n := range readable.Nodes {
-		if !n.Log.Known() {
+		if !n.Log.Known() || j.replaced.is {
 			readable.Nodes[i].WAL.FirstEntry = 0
 		}
 	}

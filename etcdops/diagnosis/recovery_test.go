@@ -3,6 +3,7 @@ package diagnosis
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
@@ -38,6 +39,19 @@ func TestRecoveryIsRecommendedOnEvidence(t *testing.T) {
 		r := Diagnose(f).Recommended
 		if why := msg.New("en").S(r.Why); r.Recovery != c.want || !strings.Contains(why, c.says) || r.LacksSnapshot != c.noBackup {
 			t.Errorf("%s: recommended %+v: %s", name, r, why)
+		}
+	}
+}
+
+func TestOnlyAnArchiveIsReplayedOverAnEmptyCluster(t *testing.T) {
+	for archivedUntil, want := range map[time.Time]etcdops.Recovery{when: etcdops.RecoveryReplay, {}: ""} {
+		f, backup := cluster(1), snapshotOf(theirs)
+		serves(&f, newcomer)
+		f.Nodes[0].WAL.FirstEntry, f.Nodes[0].Log = 1, etcdops.LogFacts{ClusterID: theCluster, Term: 2, Index: 900}
+		backup.Applied, backup.ArchivedUntil = 500, archivedUntil
+		f.Copies = etcdops.CopiesFacts{LookedAt: when, List: []etcdops.Copy{backup}}
+		if r := Diagnose(f).Recommended; r.Procedure != etcdops.ProcedureRestore || r.Recovery != want {
+			t.Errorf("archived until %v: recommended %+v", archivedUntil, r)
 		}
 	}
 }

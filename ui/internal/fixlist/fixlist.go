@@ -126,8 +126,8 @@ type Choice struct {
 // DescribeLoss returns what the fix would lose by the present facts. The plan says it exactly.
 func (f Fix) DescribeLoss(p *text.Printer, c Choice) (string, theme.Token) {
 	switch {
-	case f.Recovery == etcdops.RecoveryReplay && c.Facts.CanReplay(c.Snapshot) && c.Facts.HasMajorityOfWALs():
-		return p.T("recovery.loss.none"), theme.Good
+	case f.Recovery == etcdops.RecoveryReplay && c.Facts.CanReplay(c.Snapshot):
+		return describeReplayLoss(p, c)
 	case f.Recovery != "":
 		return p.T("ui.plan.unknown"), theme.Warn
 	case f.NeedsSnapshot() && !c.Snapshot.Time().IsZero():
@@ -138,4 +138,16 @@ func (f Fix) DescribeLoss(p *text.Printer, c Choice) (string, theme.Token) {
 		return p.T("ui.plan.unknown"), theme.Warn
 	}
 	return p.T("ui.incident.loss.none"), theme.Good
+}
+
+func describeReplayLoss(p *text.Printer, c Choice) (string, theme.Token) {
+	if c.Facts.HasMajorityOfWALs() {
+		return p.T("recovery.loss.none"), theme.Good
+	}
+	for _, file := range c.Facts.Copies.List {
+		if file.Node == c.Snapshot.Node && file.Path == c.Snapshot.Path && !file.ArchivedUntil.IsZero() {
+			return p.T("ui.incident.loss.since", "d", p.Age(c.Now.Sub(file.ArchivedUntil))), theme.Warn
+		}
+	}
+	return p.T("ui.plan.unknown"), theme.Warn
 }
