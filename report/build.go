@@ -275,7 +275,7 @@ func (r *Report) files(dir string, plan workflows.Opened, after Look) {
 	if node, path := plan.Backup(); node != "" && r.Summary.Proved {
 		r.Summary.Files = append(r.Summary.Files, File{Title: msg.M("report.file.backup"), Node: node, Path: path})
 	}
-	if plan.Request.Replay != (workflows.Replay{}) && len(plan.Before.Snapshots) > 0 {
+	if made := plan.Request.Replay != (workflows.Replay{}) || plan.Request.Rescue != nil; made && len(plan.Before.Snapshots) > 0 {
 		r.Summary.Files = append(r.Summary.Files, File{Title: msg.M("recovery.report.file"), Path: plan.Before.Snapshots[0].Path})
 	}
 	if !after.Known || plan.Tag == "" {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/rollforward"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/workflows"
@@ -14,14 +15,27 @@ import (
 
 // planRecovery plans the restore of a snapshot that it makes first, on this machine.
 func (d *Desk) planRecovery(ctx context.Context, plain workflows.Request, r backend.PlanRequest) (engine.Plan, error) {
-	result, err := d.replayWALs(ctx, plain, r.Progress)
+	makeSnapshot := d.replayWALs
+	if r.Recovery == etcdops.RecoveryRescue {
+		makeSnapshot = d.rescueData
+	}
+	result, err := makeSnapshot(ctx, plain, rollforward.Request{
+		Conns: d.Session, Dir: d.Dirs.Saved(), Name: FileName(d.cluster.Name), Progress: r.Progress,
+	})
 	if err != nil {
 		return engine.Plan{}, err
 	}
 	return d.buildPlan(ctx, result.BuildRequest(plain.Gone, nil))
 }
 
-func (d *Desk) replayWALs(ctx context.Context, plain workflows.Request, progress func(done, total uint64)) (rollforward.Result, error) {
+func (d *Desk) rescueData(ctx context.Context, _ workflows.Request, job rollforward.Request) (_ rollforward.Result, err error) {
+	if job.Facts, _, err = d.Diagnose(ctx); err != nil {
+		return rollforward.Result{}, err
+	}
+	return rollforward.Rescue(ctx, job)
+}
+
+func (d *Desk) replayWALs(ctx context.Context, plain workflows.Request, job rollforward.Request) (rollforward.Result, error) {
 	plan, err := d.buildPlan(ctx, plain)
 	if err != nil {
 		return rollforward.Result{}, err
@@ -34,8 +48,6 @@ func (d *Desk) replayWALs(ctx context.Context, plain workflows.Request, progress
 	if err != nil {
 		return rollforward.Result{}, err
 	}
-	return rollforward.Run(ctx, rollforward.Request{
-		Conns: d.Session, Facts: opened.Before.Facts, Dir: d.Dirs.Saved(), Name: FileName(plan.Cluster),
-		Snapshot: opened.Before.Snapshots[0], Progress: progress,
-	})
+	job.Facts, job.Snapshot = opened.Before.Facts, opened.Before.Snapshots[0]
+	return rollforward.Run(ctx, job)
 }
