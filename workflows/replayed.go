@@ -6,14 +6,17 @@ import (
 	"github.com/novatui/novatui/workflows/internal/planning"
 )
 
-// isReplayComplete reports whether the restored snapshot has every write that the cluster has acknowledged.
+// isReplayComplete reports whether the restored snapshot reaches the last write that the cluster has acknowledged.
 func isReplayComplete(in *planning.Input) bool {
-	return !in.Request.Replay.CompleteAt.IsZero() && !in.Verdict.Quorum.Holds
+	r := in.Request
+	return (!r.Replay.CompleteAt.IsZero() || r.Rescue != nil && r.Rescue.Complete) && !in.Verdict.Quorum.Holds
 }
 
 // describeRestoreLoss says which writes a restore from a snapshot discards.
 func describeRestoreLoss(in *planning.Input, known etcdops.Facts, source etcdops.Snapshot) []msg.Msg {
 	switch r := in.Request.Replay; {
+	case isReplayComplete(in) && r.CompleteAt.IsZero(): // The rescue lists the objects that are in doubt.
+		return nil
 	case isReplayComplete(in):
 		return []msg.Msg{msg.M("replay.lost", "time", msg.Stamp(r.CompleteAt), "from", r.BaseRevision, "revision", source.Revision)}
 	case r.Missing > 0:

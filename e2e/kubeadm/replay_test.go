@@ -3,10 +3,16 @@
 package kubeadm_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"os"
 	"regexp"
 	"slices"
+	"strings"
+	"time"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
 const (
@@ -44,8 +50,33 @@ var (
 			causes:  []cause{at("db-corrupt")}, layers: map[string]string{node1: "etcd"},
 			repaired: []step{on(hasAllWritten, node1)},
 		},
+		{
+			// The WAL of a cluster that has run for days no longer begins at entry 1, so the data must come from the pages.
+			name: "rescue-from-pages-1", nodes: 1,
+			live: slices.Concat([]step{fillFirstSegment}, writeSome,
+				[]step{powerCut(corruptDatabase(node1), purgeFirstSegment), exited("etcd")}),
+			symptom: noQuorum,
+			causes:  []cause{at("db-corrupt")}, layers: map[string]string{node1: "etcd"},
+			repaired: []step{on(hasAllWritten, node1)},
+		},
 	}
 )
+
+// fillFirstSegment makes etcd begin a second WAL file. The transactions fail, so the database does not grow.
+func fillFirstSegment(c *cluster) error {
+	const megabytes = 65
+	never, put := clientv3.Compare(clientv3.Version("/filler"), "=", 1), clientv3.OpPut("/filler", strings.Repeat("x", 1_000_000))
+	return c.withEtcd(node1, 2*time.Minute, func(ctx context.Context, client *clientv3.Client) (err error) {
+		for i := 0; i < megabytes && err == nil; i++ {
+			_, err = client.Txn(ctx).If(never).Then(put).Commit()
+		}
+		return err
+	})
+}
+
+func purgeFirstSegment(c *cluster) error {
+	return os.Remove(c.Path(node1, walPath+"/0000000000000000-0000000000000000.wal"))
+}
 
 // restoreUntilDeletion must be refused at first, because the cluster works and has later writes.
 func restoreUntilDeletion(c *cluster) error {

@@ -36,6 +36,8 @@ func (c Console) writeAdvice(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
 		fmt.Fprintf(b, "\n%s\n  %s\n", pr.T("cmd.diagnose.next"), completeCommand(planCommand(r, d), ""))
 		if slices.ContainsFunc(d.Procedures, func(p procedureJSON) bool { return p.Name == r.Procedure && p.Verdict == workflows.Confirm }) {
 			b.WriteString(Wrap(pr.T("cmd.diagnose.next-confirm"), "", Width) + "\n")
+		} else if r.Recovery == etcdops.RecoveryRescue {
+			b.WriteString(Wrap(pr.T("recovery.next.confirm"), "", Width) + "\n")
 		}
 	}
 }

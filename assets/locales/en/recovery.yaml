@@ -2,6 +2,7 @@
 recovery.rec.replay: "Replay the WAL to keep the writes after it."
 recovery.rec.may-rescue: "No WAL continues it. A rescue of the corrupt data (--rescue) may give newer objects."
 diagnosis.rec.rescue: "Rescue what is intact in the corrupt data: no usable snapshot was found. The plan lists what comes back before anything is changed. If you have a backup elsewhere, choose it instead."
+recovery.next.confirm: "Unless every object comes back exactly, this command asks for a phrase (--override)."
 recovery.fix.replay: "Restore + replay WAL"
 recovery.fix.snapshot-only: "Restore snapshot only"
 recovery.fix.rescue: "Rescue corrupt data"

@@ -20,6 +20,7 @@ const (
 	lostWritesCounted = "restore.lost.counted"
 	lostUncompared    = "lost.unread"
 	lostNothing       = "replay.lost"
+	lostInRescue      = "rescue.lost"
 	lostAbsent        = "lost.absent"
 	warnUncompared    = "guard.newer-data-exists.unread"
 	lostUnreplicated  = "salvage.lost"

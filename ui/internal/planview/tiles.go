@@ -122,7 +122,7 @@ func HasCertainLoss(lost []msg.Msg) bool {
 
 // isCertainLoss reports whether a merged loss is more than a possibility.
 func isCertainLoss(m msg.Msg) bool {
-	possible := m.ID == "ui.plan.uncompared" || m.ID == lostAbsent || m.ID == lostUnreplicated ||
+	possible := m.ID == "ui.plan.uncompared" || m.ID == lostAbsent || m.ID == lostUnreplicated || strings.HasPrefix(m.ID, lostInRescue) ||
 		strings.HasPrefix(m.ID, lostUnreplicated+".stopped")
 	return !possible
 }
