@@ -50,6 +50,7 @@ func restore(pl *planner, r Request) (engine.Plan, error) {
 		}
 		p.Lost(lostWith(pl.In, fromFile(source.Node, source.Path), all)...)
 	}
+	p.Lost(describeDiscarded(r.Replay.Discarded, source.Path)...)
 	p.Guards(restoreGuards(pl.In, all, pl.In.ChosenCopy)...)
 	p.Guards(newerThanSnapshot(pl.In), guard.RequireTrustedSnapshot(pl.In.Snapshots), guard.RequireIntactSnapshot(pl.In.Snapshots, pl.In.Facts.Copies), guard.RequireSameSnapshot(pl.In.Snapshots), guard.RequireCompatibleSnapshot(pl.In.Snapshots, pl.In.Operated() || isReplayComplete(pl.In)), guard.RequireOwnSnapshot(pl.In.Snapshots))
 	p.Guards(listRescueGuards(r.Rescue)...)

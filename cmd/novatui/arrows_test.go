@@ -80,7 +80,7 @@ var arrows = map[string][]string{
 	"internal/replay":          {"internal/raftlog", "internal/kubeobject", "etcdops/history"},
 	"internal/boltpages":       {"internal/backupfile"},
 	"internal/rescue":          {"internal/boltpages", "internal/raftlog", "internal/replay", "etcdops", "etcdops/history", "etcdops/objects", "remote"},
-	"internal/pointintime":     {"internal/clierr", "internal/replay", "internal/rollforward", "session", "etcdops", "etcdops/history"},
+	"internal/pointintime":     {"internal/walarchive", "internal/clierr", "internal/replay", "internal/rollforward", "session", "etcdops", "etcdops/history"},
 	"internal/rollforward":     {"internal/rescue", "etcdops/objects", "internal/raftlog", "internal/replay", "workflows", "workflows/engine", "etcdops", "etcdops/history", "remote", "remote/script", "internal/walarchive"},
 	// StarVault, and the audit trail.
 	"internal/starvault":     {"internal/textfile", "remote", "remote/script"},

@@ -4,6 +4,7 @@ package undelete_test
 
 import (
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/novatui/novatui/lab/labtest"
@@ -22,6 +23,14 @@ func TestUntil(t *testing.T) {
 	c.run("kubectl delete namespace mail --timeout=3m")
 	c.run(c.etcdctl + ` compact --physical "$(` + c.etcdctl + ` put /compacted yes -w fields | sed -n 's/^"Revision" : //p')"`)
 	c.run(`novatui snapshot save after.db --cluster "$CLUSTER"`) // The newest snapshot is of no help.
+
+	// This cluster still has its first entry, so it needs no snapshot at all.
+	c.run("chmod 666 before.db") // Such a file is never chosen.
+	alone := c.run(`novatui snapshot get live cm mail/app --until 'before cm mail/app was deleted' --cluster "$CLUSTER"`)
+	if !strings.Contains(alone.stdout, "level: last") || !strings.Contains(alone.stderr, "first entry") {
+		t.Errorf("without a snapshot: %+v", alone)
+	}
+	c.run("chmod 600 before.db")
 
 	for _, object := range []string{"namespace mail", "configmap mail/app"} {
 		missing := c.try(`novatui snapshot get live ` + object + ` --cluster "$CLUSTER"`)

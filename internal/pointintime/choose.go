@@ -3,6 +3,7 @@ package pointintime
 import (
 	"cmp"
 	"context"
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,6 +14,7 @@ import (
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/clierr"
 	"github.com/novatui/novatui/internal/replay"
+	"github.com/novatui/novatui/internal/walarchive"
 	"github.com/novatui/novatui/session"
 )
 
@@ -24,8 +26,10 @@ const (
 
 // MayContinue reports whether the facts suggest that the WALs continue a snapshot. Only a replay can verify it.
 func MayContinue(facts etcdops.Facts, c etcdops.Copy) bool {
-	if served, ok := facts.Served(); c.Condition != history.Whole || ok && served.Revision-c.Revision >= history.Bumped {
-		return false // A restore lies between them, which starts the indexes anew.
+	// After a restore the nodes' indexes start anew, so they may span the snapshot's by chance.
+	served, _ := facts.Served()
+	if c.Condition != history.Whole || served.Revision-c.Revision >= history.Bumped && c.ArchivedUntil.IsZero() {
+		return false
 	}
 	facts.Copies.List = []etcdops.Copy{c}
 	return facts.CanReplay(etcdops.Snapshot{Node: c.Node, Path: c.Path})
@@ -49,6 +53,9 @@ func (r Request) listCandidates(ctx context.Context, facts etcdops.Facts) []etcd
 	for _, c := range history.SearchLocal(ctx, string(r.Dirs), []string{dir}, nil).Copies {
 		c.Node = etcdops.LocalNode
 		found = append(found, etcdops.Copy{Copy: c})
+	}
+	for i, until := range walarchive.DateArchives(found) {
+		found[i].ArchivedUntil = until
 	}
 	etcdops.SortCopies(found)
 	return selectCandidates(facts, found, r.Until)
@@ -102,7 +109,19 @@ func (r Request) replayBest(ctx context.Context, facts etcdops.Facts, candidates
 			return state, err
 		}
 	}
-	return nil, cmp.Or(ctx.Err(), first, clierr.Usage(msg.M("cmd.until.no-snapshot"), msg.M("cmd.until.hint.no-snapshot")))
+	return nil, cmp.Or(ctx.Err(), first, errNoSnapshot)
+}
+
+var errNoSnapshot = clierr.Usage(msg.M("cmd.until.no-snapshot"), msg.M("cmd.until.hint.no-snapshot"))
+
+// mayPrecedeSnapshots reports whether an error of replayBest leaves it open that the WALs alone lead to the point.
+func mayPrecedeSnapshots(err error) bool {
+	return errors.Is(err, errNoSnapshot) ||
+		slices.Contains([]string{"replay.not-deleted", "replay.time-before", "replay.behind", "replay.other-term", "replay.other-writes"}, findRefusal(err).ID)
+}
+
+func hasFirstEntry(facts etcdops.Facts) bool {
+	return slices.ContainsFunc(facts.Nodes, func(n etcdops.NodeFacts) bool { return n.WAL.FirstEntry == 1 })
 }
 
 // narrowTo returns the request for a chosen snapshot, and reports the choice.

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"strings"
+	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
@@ -27,8 +28,9 @@ type Request struct {
 	// Local is the source, if it is on this machine.
 	Local session.File
 	Until replay.Target
-	// Progress is as in replay.Job.
-	Progress func(done, total uint64)
+	// Progress and OnVersion are as in replay.Job.
+	Progress  func(done, total uint64)
+	OnVersion func(replay.Version)
 	// Report, if set, gets which snapshot is chosen, and what the replay has read and reached.
 	Report func(msg.Msg)
 }
@@ -36,7 +38,8 @@ type Request struct {
 // State is the data at a point in time. It contains Secrets, and must be closed.
 type State struct {
 	File session.File
-	// Base is the snapshot that was replayed, and BaseName its name on a command line.
+	// Base is the snapshot that was replayed, and BaseName its name on a command line. After a replay from the cluster's
+	// first entry they are nil and session.Live.
 	Base     session.Source
 	BaseName string
 	// Revision is the last one in File, and BaseRevision in Base.
@@ -60,7 +63,20 @@ func Open(ctx context.Context, r Request) (state *State, err error) {
 	} else {
 		state, err = r.replay(ctx, facts)
 	}
+	if r.Name == session.Live && mayPrecedeSnapshots(err) && hasFirstEntry(facts) {
+		state, err = r.replayFromStart(ctx, facts, err)
+	}
 	return state, r.explainRefusal(err)
+}
+
+// replayFromStart replays the WALs without a snapshot. It returns otherwise if they cannot lead to the point.
+func (r Request) replayFromStart(ctx context.Context, facts etcdops.Facts, otherwise error) (*State, error) {
+	r.report(msg.M("cmd.until.from-start"))
+	state, err := r.replayFrom(ctx, facts, nil, etcdops.Snapshot{})
+	if id := findRefusal(err).ID; errors.Is(err, replay.ErrNeedsSnapshot) || id == "replay.revision-before" || id == "replay.time-before" {
+		return nil, otherwise
+	}
+	return state, err
 }
 
 func (r Request) collectFacts(ctx context.Context) (facts etcdops.Facts, err error) {
@@ -87,17 +103,33 @@ func (r Request) replay(ctx context.Context, facts etcdops.Facts) (*State, error
 	if err != nil {
 		return nil, err
 	}
+	return r.replayFrom(ctx, facts, base, snapshot)
+}
+
+func (r Request) replayFrom(ctx context.Context, facts etcdops.Facts, base session.Source, snapshot etcdops.Snapshot) (*State, error) {
 	result, remove, err := rollforward.RunTemporary(ctx, rollforward.Request{
-		Conns: r.Session, Facts: facts, Dir: r.Dirs.Saved(), Snapshot: snapshot, Until: r.Until, Progress: r.Progress,
+		Conns: r.Session, Facts: facts, Dir: r.Dirs.Saved(), Snapshot: snapshot, Until: r.Until, Progress: r.Progress, OnVersion: r.OnVersion,
 	})
 	if r.report(result.Notes...); err != nil {
 		remove()
 		return nil, err
 	}
+	r.reportEarlierTime(result.Path)
 	return &State{
 		File: session.File{Path: result.Path, Scratch: string(r.Dirs), Name: r.Name}, Base: base, BaseName: r.Name,
-		Revision: history.Read(result.Path).Revision, BaseRevision: result.Replay.BaseRevision, Complete: !result.Replay.CompleteAt.IsZero(), remove: remove,
+		Revision: result.Revision, BaseRevision: result.Replay.BaseRevision, Complete: !result.Replay.CompleteAt.IsZero(), remove: remove,
 	}, nil
+}
+
+// reportEarlierTime warns if the replayed data is well before the requested time, as when an archive ends there.
+func (r Request) reportEarlierTime(path string) {
+	const tolerance = time.Minute
+	if r.Until.Time.IsZero() {
+		return
+	}
+	if asOf := history.Read(path).Kubernetes.AsOf; !asOf.IsZero() && r.Until.Time.Sub(asOf) > tolerance {
+		r.report(msg.M("cmd.until.earlier", "time", msg.Stamp(asOf)))
+	}
 }
 
 // inspect verifies the source, and describes it as a replay needs.

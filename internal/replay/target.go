@@ -127,7 +127,11 @@ func (p *pass) findDeletion(ctx context.Context) (revision int64, err error) {
 		}
 		return false
 	})
-	if err == nil && revision == 0 {
+	switch {
+	case err != nil || revision > 0:
+	case p.last < p.log.End.Index:
+		err = msg.Error{Msg: msg.M("cmd.until.deletion-after-gap", "object", p.Until.Deleted.String(), "index", p.last+1)}
+	default:
 		err = msg.Error{Msg: msg.M("replay.not-deleted", "object", p.Until.Deleted.String())}
 	}
 	return revision, err

@@ -41,8 +41,9 @@ func TestTargetsAtTheEdges(t *testing.T) {
 	requests := []*pb.InternalRaftRequest{putKey(app, "{}"), renewLease("10:00:00"), deleteIf(app, 2), nil, renewLease("10:00:10")}
 	job := Job{Base: makeSnapshot(t, requests[0]), WALs: []*raftlog.WAL{writeWAL(t, 1, 1, requests...)}}
 	for want, until := range map[string]Target{
-		"3":                      {Deleted: kubeobject.Object{Kind: "cm", Name: "app"}},
-		"cmd.until.time-after-gap": {Time: time.Date(2026, 1, 31, 10, 0, 5, 0, time.UTC)},
+		"3":                            {Deleted: kubeobject.Object{Kind: "cm", Name: "app"}},
+		"cmd.until.deletion-after-gap": {Deleted: kubeobject.Object{Kind: "cm", Name: "other"}},
+		"cmd.until.time-after-gap":     {Time: time.Date(2026, 1, 31, 10, 0, 5, 0, time.UTC)},
 	} {
 		if job.Until = until; describe(t, job) != want {
 			t.Errorf("until %+v: got %s, want %s", until, describe(t, job), want)

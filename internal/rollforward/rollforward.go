@@ -27,16 +27,22 @@ type Request struct {
 	Facts etcdops.Facts
 	// Dir gets the work files and the result, whose name contains Name.
 	Dir, Name string
-	Snapshot  etcdops.Snapshot
-	Until     replay.Target
-	// Progress is as in replay.Job.
-	Progress func(done, total uint64)
+	// Snapshot is zero to start from the cluster's first entry. Then the error may be replay.ErrNeedsSnapshot.
+	Snapshot etcdops.Snapshot
+	Until    replay.Target
+	// Progress and OnVersion are as in replay.Job.
+	Progress  func(done, total uint64)
+	OnVersion func(replay.Version)
+	// temporary means that the result will not be restored.
+	temporary bool
 }
 
 // Result is the new snapshot.
 type Result struct {
 	Path   string
 	Replay workflows.Replay
+	// Revision is set only by Run.
+	Revision int64
 	// Rescue is set only by Rescue.
 	Rescue *workflows.Rescue
 	// Notes say what was read, what was reached, and what was not. They are also set beside an error.
@@ -50,9 +56,11 @@ func Run(ctx context.Context, r Request) (result Result, err error) {
 		return result, err
 	}
 	defer work.remove()
-	base, err := work.fetchSnapshot(ctx, r.Facts, r.Snapshot)
-	if err != nil {
-		return result, fmt.Errorf("reading %s: %w", r.Snapshot.Path, err)
+	var base history.Copy
+	if r.Snapshot.Path != "" {
+		if base, err = work.fetchSnapshot(ctx, r.Facts, r.Snapshot); err != nil {
+			return result, fmt.Errorf("reading %s: %w", r.Snapshot.Path, err)
+		}
 	}
 	readAt := time.Now().UTC().Truncate(time.Second)
 	wals, notes := work.fetchWALs(ctx, r.Facts.Nodes, replay.FindFirstNeeded(base))
@@ -60,8 +68,14 @@ func Run(ctx context.Context, r Request) (result Result, err error) {
 	if result.Notes = append(notes, archiveNotes...); ctx.Err() != nil {
 		return result, ctx.Err()
 	}
+	if r.Snapshot.Path == "" {
+		if base, err = replay.MakeFirstSnapshot(ctx, wals, r.Progress, filepath.Join(work.dir, "base.db")); err != nil {
+			return result, err
+		}
+	}
 	part := filepath.Join(work.dir, "replayed.db")
-	replayed, err := replay.Run(ctx, replay.Job{Base: base, WALs: wals, Until: r.Until, Progress: r.Progress}, part)
+	job := replay.Job{Base: base, WALs: wals, Until: r.Until, Progress: r.Progress, OnVersion: r.OnVersion}
+	replayed, err := replay.Run(ctx, job, part)
 	if err != nil {
 		return result, err
 	}
@@ -73,6 +87,12 @@ func Run(ctx context.Context, r Request) (result Result, err error) {
 	if r.Until.IsZero() && replayed.Missing == 0 && replayed.CountIntact() > members/2 {
 		result.Replay.CompleteAt = readAt
 	}
+	if !r.temporary {
+		if result.Replay.Discarded, err = work.findDiscarded(ctx, job, part); err != nil {
+			return result, err
+		}
+	}
+	result.Revision = replayed.Revision
 	result.Path = filepath.Join(r.Dir, fmt.Sprintf("replayed_%s_%s_%d.db", r.Name, readAt.Format("2006-01-02_150405"), replayed.Revision))
 	archivedAt := dateByArchive(archive, replayed)
 	result.Notes = append(result.Notes, describeReplay(r, wals, replayed, result, members, archivedAt)...)

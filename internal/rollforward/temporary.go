@@ -13,7 +13,7 @@ func RunTemporary(ctx context.Context, r Request) (result Result, remove func(),
 	if err != nil {
 		return result, func() {}, err
 	}
-	r.Dir = private.dir
+	r.Dir, r.temporary = private.dir, true
 	result, err = Run(ctx, r)
 	result.Notes = slices.DeleteFunc(result.Notes, func(note msg.Msg) bool { return note.ID == "replay.kept" })
 	return result, private.remove, err

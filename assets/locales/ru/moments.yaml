@@ -2,6 +2,7 @@
 help.flag.until.read: "сначала накатить WAL до точки `POINT`: ревизии, времени или 'before KIND NAMESPACE/NAME was deleted'"
 cmd.until.label: "{{.name}} + WAL (ревизия {{.revision}})"
 cmd.until.chosen: "Снапшот: {{.name}} (ревизия {{.revision}})"
+cmd.until.from-start: "Ни один снапшот не ведёт к этой точке. Попытка наката одних WAL, с первой записи кластера…"
 cmd.until.hint.deleted: "{{.more}}\nесли объект удалён, его последняя версия могла остаться в WAL:\n`{{.command}}`"
 
 cmd.until.no-cluster: "для --until нужны WAL участников, а кластер не указан"
@@ -13,6 +14,8 @@ cmd.until.behind: "WAL заканчиваются на записи {{.end}}, а
 cmd.until.too-old: "WAL уже не доходят до этого снапшота: ни в одном нет его записи {{.index}}. Выберите снапшот новее"
 cmd.until.other-history: "WAL не продолжают этот снапшот: он от другого кластера или сделан до восстановления. Выберите снапшот, сделанный после последнего восстановления этого кластера"
 cmd.until.conflict: "WAL на {{.one}} и {{.other}} расходятся в записи {{.index}}: один из них остался от кластера до восстановления. Найти устаревшего участника:\n`novatui diagnose`"
+cmd.until.earlier: "Данные на {{.time}}: более поздних Lease до указанного времени в WAL нет. Записей между ними может не хватать."
+cmd.until.deletion-after-gap: "в WAL разрыв на записи {{.index}}, а до него удаления {{.object}} нет. Выберите снапшот новее"
 cmd.until.time-after-gap: "в WAL разрыв на записи {{.index}}, поэтому они доходят только до {{.time}}. Выберите время раньше или снапшот новее"
 
 moments.lost.created: "Созданы после этой точки (до ревизии {{.revision}}), будут удалены ({{.n}}): {{.objects}}"

@@ -47,6 +47,8 @@ type Replay struct {
 	BaseRevision int64 `json:"base_revision"`
 	// CompleteAt is a time up to which it has every acknowledged write; zero if that is not known.
 	CompleteAt time.Time `json:"complete_at,omitzero"`
+	// Discarded is set if the replay stopped at a point in time.
+	Discarded *Discarded `json:"discarded,omitempty"`
 	// End is the last entry that was applied, and Missing counts those after it that a gap keeps out of reach.
 	End     etcdops.LogFacts `json:"end,omitzero"`
 	Missing uint64           `json:"missing,omitempty"`
