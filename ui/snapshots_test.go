@@ -29,6 +29,7 @@ type snapshotFake struct {
 	reads     []string
 	written   []objects.Object
 	ctxErr    error // of the last comparison
+	closed    int   // histories
 }
 
 func fakeSnapshot(age time.Duration, condition history.Condition, path string, nodes ...string) snapshotview.Snapshot {
@@ -44,7 +45,7 @@ func fakeSnapshot(age time.Duration, condition history.Condition, path string, n
 
 func (f *snapshotFake) ListSnapshots(context.Context) (snapshotview.Listing, error) {
 	return snapshotview.Listing{
-		Live: snapshotview.DescribeLive(f.facts()), Snapshots: slices.Clone(f.snapshots), Dir: "/home/ops", SearchedAt: f.now(),
+		Live: snapshotview.DescribeLive(f.facts()), Snapshots: slices.Clone(f.snapshots), Dir: "/home/ops", SearchedAt: f.now(), WALsSeen: true,
 		Warnings: []msg.Msg{msg.M("copies.unseen", "node", "master-3", "why", "timeout")},
 	}, nil
 }
@@ -126,7 +127,7 @@ func openSnapshots(t *testing.T, lang, scenario string) (*driver, *snapshotFake)
 		fakeSnapshot(50*time.Hour, history.Torn, "/backup/cut.db", "master-1"),
 		fakeSnapshot(80*time.Hour, history.Unread, "/backup/big.db.gz", "master-2"),
 	}}
-	f.snapshots[0].Since = &objects.Counts{Removed: 12, Changed: 2, Added: 1}
+	f.snapshots[0].Since, f.snapshots[0].Continued = &objects.Counts{Removed: 12, Changed: 2, Added: 1}, true
 	d.begin(newModel(f, look{lang: lang, colour: true}, d.world()), 120, 36).toDiagnose().press("2")
 	return d, f
 }
@@ -142,6 +143,7 @@ func TestGoldenSnapshotViews(t *testing.T) {
 		"changes":  {"enter", "down", "down", "space"},
 		"yaml":     {"enter", "/", "s", "e", "c", "enter", "end", "enter"},
 		"undelete": {"enter", "space", "w"},
+		"versions": {"H", "end", "enter"},
 	} {
 		for _, lang := range msg.Languages {
 			t.Run(name+"/"+lang, func(t *testing.T) {

@@ -57,6 +57,37 @@ etcdctl del --prefix /registry/deployments/orders/`
 	}
 }
 
+// TestSnapshotsTabUndeletesAVersion: a Secret that no snapshot has comes back from the WALs, as it was last.
+func TestSnapshotsTabUndeletesAVersion(t *testing.T) {
+	labtest.OnlyFull(t)
+	f := newFaultLab(t)
+	t.Chdir(t.TempDir())
+	if _, errs, status := run(t, f.home, "snapshot", "save", "--cluster", f.file); status != 0 {
+		t.Fatal(errs)
+	}
+	const script = `set -ea; . "$1/etc/etcd.env"; set +a; PATH=$1/opt/etcd:$PATH
+for value in planted-first planted-last; do
+	etcdctl put /registry/secrets/orders/late '{"apiVersion":"v1","kind":"Secret","data":{"password":"'$value'"}}'
+done
+etcdctl del /registry/secrets/orders/late`
+	if out, err := exec.CommandContext(t.Context(), "sh", "-c", script, "sh", f.NodeRoot(f.NodeNames()[0])).CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	s, _, _ := wizardOn(t, f, "--debug")
+	s.sees(0, time.Minute, "HEALTHY")
+	s.types("2", "this machine", "any point since")
+	s.types("H", "History since")
+	s.types("jj\r", "created", "modified", "(hidden)")
+	s.types("w", "kubectl create -f", "--until")
+
+	if written := read(t, findPrivateFile(t, filepath.Join(f.home, "state", "novatui", "saved", "*"))); !strings.Contains(written, "planted-last") {
+		t.Errorf("the wizard wrote:\n%s", written)
+	}
+	if shown := s.drawn(0) + read(t, findPrivateFile(t, filepath.Join(f.home, "state", "novatui", "debug", "*"))); strings.Contains(shown, "planted") {
+		t.Error("a Secret's value is on the screen or in the debug log")
+	}
+}
+
 // TestSnapshotsTabRestoresALocalBackup: R plans a restore that uploads the file.
 func TestSnapshotsTabRestoresALocalBackup(t *testing.T) {
 	labtest.OnlyMore(t)

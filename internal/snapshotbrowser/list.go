@@ -12,6 +12,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/etcdops/objects"
+	"github.com/novatui/novatui/internal/pointintime"
 	"github.com/novatui/novatui/internal/snapshotview"
 )
 
@@ -36,6 +37,7 @@ func (b *Browser) ListSnapshots(ctx context.Context) (snapshotview.Listing, erro
 	etcdops.SortCopies(local)
 	etcdops.MarkEmptyFiles(local)
 	listing.Snapshots = groupCopies(facts, local)
+	listing.WALsSeen = !facts.Platform().Traits().Operated && slices.ContainsFunc(facts.Nodes, func(n etcdops.NodeFacts) bool { return n.WAL.FirstEntry > 0 })
 	b.compareNewestLocal(ctx, listing.Snapshots)
 	return listing, ctx.Err()
 }
@@ -113,6 +115,7 @@ func groupCopies(facts etcdops.Facts, local []etcdops.Copy) []snapshotview.Snaps
 		s := &all[at]
 		s.Files = append(s.Files, snapshotview.File{Node: c.Node, Path: c.Path, Size: c.SizeBytes, Modified: c.Modified.UnixNano()})
 		s.Foreign = c.Kubernetes.Known() && served.Kubernetes.Known() && c.Kubernetes.UID != served.Kubernetes.UID
+		s.Continued = !s.Foreign && pointintime.MayContinue(facts, c)
 		if reference.Kind == history.Member && c.To.Line != history.Unknown && c.To.Line != history.Foreign {
 			// Instead counts what a restore would do, which is the way back.
 			s.Since = &objects.Counts{Removed: c.Instead.Added, Changed: c.Instead.Changed, Added: c.Instead.Removed, Disks: c.Instead.Disks}

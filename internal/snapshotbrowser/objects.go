@@ -111,7 +111,7 @@ func (b *Browser) WriteObjects(ctx context.Context, f snapshotview.File, ids []o
 func (b *Browser) savePlan(ctx context.Context, result undelete.Result) snapshotview.Export {
 	r, plan := result.Request, result.Plan
 	e := snapshotview.Export{
-		Object: objects.Object{Kind: r.Kind, Namespace: r.Namespace, Name: r.Name}, Err: result.Err, HasSecret: plan.HasSecret,
+		Object: objects.Object{Kind: r.Kind, Namespace: r.Namespace, Name: r.Name}, Until: r.Until, Err: result.Err, HasSecret: plan.HasSecret,
 		Missing: convertNotes(plan.Missing), Warnings: convertNotes(plan.Warnings), Changed: convertNotes(plan.Changed), Skipped: convertNotes(plan.Skipped),
 	}
 	for _, line := range plan.ListRecreated() {

@@ -58,6 +58,8 @@ type Listing struct {
 	Warnings []msg.Msg
 	// SearchedAt is when the nodes were searched.
 	SearchedAt time.Time
+	// WALsSeen means that it is known where a member's WAL begins, so that a snapshot that is not Continued is too old.
+	WALsSeen bool
 }
 
 // Live is the data that the cluster serves.
@@ -93,6 +95,8 @@ type Snapshot struct {
 	Since *objects.Counts
 	// Foreign means that it is of another Kubernetes cluster than the live data.
 	Foreign bool
+	// Continued means that a member's WAL reaches back to it. Only a replay verifies that.
+	Continued bool
 }
 
 // Verification is what `snapshot verify` says of a file.
@@ -156,6 +160,8 @@ type Attribution struct {
 // Export is the result of one `snapshot get`.
 type Export struct {
 	Object objects.Object
+	// Until is the revision up to which the snapshot was replayed; zero if it was not.
+	Until int64
 	// Path is empty where no file was written.
 	Path      string
 	Err       error

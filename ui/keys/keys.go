@@ -72,7 +72,8 @@ const (
 	Watch    Action = "watch"
 	Rehearse Action = "rehearse"
 	Mouse    Action = "mouse"
-	File     Action = "file" // to restore from
+	File     Action = "file"     // to restore from
+	Versions Action = "versions" // of objects, from the WALs
 
 	ClusterTab   Action = "cluster-tab"
 	SnapshotsTab Action = "snapshots-tab"
@@ -142,6 +143,7 @@ var strokes = map[Action][]string{
 	Rehearse: {"T"},
 	Mouse:    {"M"},
 	File:     {"F"},
+	Versions: {"H"},
 
 	ClusterTab:   {"1"},
 	SnapshotsTab: {"2"},

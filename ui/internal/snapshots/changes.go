@@ -2,6 +2,7 @@ package snapshots
 
 import (
 	"context"
+	"strconv"
 	"strings"
 	"time"
 
@@ -56,6 +57,7 @@ func (p *screen) loadChanges(f snapshotview.File, taken time.Time) tea.Cmd {
 }
 
 func (p *screen) closeChanges() {
+	p.closeHistory()
 	p.changes, p.focus = nil, listPane
 	p.resetPreview(objects.Object{})
 }
@@ -78,7 +80,15 @@ func (p *screen) schedulePreview() tea.Cmd {
 		return nil
 	}
 	p.resetPreview(change.Object)
-	if p.preview.added = change.Type == snapshotview.Added; p.preview.added {
+	p.changes.versionAt = findLastIntact(p.listVersions())
+	if p.preview.added = change.Type == snapshotview.Added && p.changes.history == nil; p.preview.added {
+		return nil
+	}
+	return p.delayRead()
+}
+
+func (p *screen) delayRead() tea.Cmd {
+	if p.findVersion().Event == snapshotview.EventDeleted {
 		return nil
 	}
 	due := previewDue{p.preview.serial}
@@ -86,10 +96,16 @@ func (p *screen) schedulePreview() tea.Cmd {
 }
 
 func (p *screen) readPreview(reveal bool) (cmd tea.Cmd) {
-	f, id := p.changes.file, p.preview.id
+	f, id, history, version := p.changes.file, p.preview.id, p.changes.history, p.findVersion()
 	p.resetPreview(id)
+	read := func(ctx context.Context) (snapshotview.Manifest, error) {
+		if history != nil {
+			return history.Values.ReadVersion(ctx, id, version, reveal)
+		}
+		return p.source.ReadObject(ctx, f, id, reveal)
+	}
 	p.readJob, cmd = newJob(p.s, msg.Msg{}, func(ctx context.Context) apply {
-		manifest, err := p.source.ReadObject(ctx, f, id, reveal)
+		manifest, err := read(ctx)
 		return func() tea.Cmd {
 			p.preview = preview{serial: p.preview.serial, id: id, manifest: manifest, err: err, revealed: reveal}
 			return nil
@@ -100,6 +116,9 @@ func (p *screen) readPreview(reveal bool) (cmd tea.Cmd) {
 
 func (p *screen) listChangeKeys() keys.Map {
 	bindings := keys.Map{{Action: keys.Toggle, Help: "ui.snapshots.key.mark", Foot: true}, {Action: keys.SavePane, Help: "ui.snapshots.key.write", Foot: true}}
+	if p.changes.history != nil { // Each version is at another revision, so they are written one by one.
+		bindings = bindings[1:]
+	}
 	switch {
 	case p.preview.revealed:
 		bindings = append(bindings, keys.Binding{Action: keys.Reveal, Help: "ui.snapshots.key.hide", Foot: true})
@@ -108,6 +127,12 @@ func (p *screen) listChangeKeys() keys.Map {
 	}
 	if p.focus == changesPane {
 		bindings = append(bindings, keys.Binding{Action: keys.Search, Help: "ui.key.filter", Foot: true}, keys.Binding{Action: keys.Enter, Help: "ui.key.expand", Foot: true})
+	}
+	if p.focus == versionsPane {
+		bindings = append(bindings, keys.Binding{Action: keys.Enter, Help: "ui.key.expand", Foot: true})
+	}
+	if p.changes.history == nil {
+		bindings = append(bindings, p.offerHistory()...)
 	}
 	bindings = append(bindings, keys.Binding{Action: keys.Back, Help: "ui.key.back", Foot: true})
 	if p.preview.id != (objects.Object{}) {
@@ -125,11 +150,7 @@ func (p *screen) pressOnChanges(a keys.Action) tea.Cmd {
 	case keys.Back:
 		return p.goBack()
 	case keys.NextPane:
-		if p.focus == yamlPane || p.preview.id == (objects.Object{}) {
-			p.focus = changesPane
-		} else {
-			p.focus = yamlPane
-		}
+		p.focus = p.findNextPane()
 	case keys.Enter:
 		p.openRow()
 	case keys.Search:
@@ -142,7 +163,12 @@ func (p *screen) pressOnChanges(a keys.Action) tea.Cmd {
 		return p.writeObjects()
 	case keys.Who:
 		return p.searchAuditLogs()
+	case keys.Versions:
+		return p.loadHistory(tree.file, tree.taken, p.preview.id)
 	case keys.Again:
+		if tree.history != nil {
+			return p.loadHistory(tree.file, tree.taken, p.preview.id)
+		}
 		return p.loadChanges(tree.file, tree.taken)
 	case keys.Evidence:
 		p.s.Open(p.newSheet(msg.M("ui.snapshots.title.details"), p.describeChanges()))
@@ -150,14 +176,29 @@ func (p *screen) pressOnChanges(a keys.Action) tea.Cmd {
 	return nil
 }
 
-// goBack leaves one level: the YAML, the filter, the changes.
+func (p *screen) findNextPane() pane {
+	switch {
+	case p.focus == yamlPane || p.preview.id == objects.Object{}:
+		return changesPane
+	case p.focus == changesPane && p.changes.history != nil:
+		return versionsPane
+	}
+	return yamlPane
+}
+
+// goBack leaves one level: the YAML, the versions, the filter, the history, the changes.
 func (p *screen) goBack() tea.Cmd {
 	switch {
-	case p.focus == yamlPane:
+	case p.focus == yamlPane && p.changes.history != nil:
+		p.focus = versionsPane
+	case p.focus != changesPane:
 		p.focus = changesPane
 	case !p.changes.filter.Blank():
 		p.changes.filter.Set("")
 		p.changes.applyFilter()
+		return p.schedulePreview()
+	case p.changes.parent != nil:
+		p.closeHistory()
 		return p.schedulePreview()
 	default:
 		p.closeChanges()
@@ -165,12 +206,12 @@ func (p *screen) goBack() tea.Cmd {
 	return nil
 }
 
-// openRow folds or unfolds a group, or moves the focus to an object's YAML.
+// openRow folds or unfolds a group, or moves the focus to an object's versions or YAML.
 func (p *screen) openRow() {
 	switch row, ok := p.changes.findSelected(); {
 	case !ok:
 	case row.rowType == objectRow:
-		p.focus = yamlPane
+		p.focus = p.findNextPane()
 	default:
 		p.changes.toggled[row.group] = !p.changes.toggled[row.group]
 		p.changes.buildRows()
@@ -192,6 +233,8 @@ func (p *screen) markRow() {
 func (p *screen) writeObjects() tea.Cmd {
 	tree, ids := p.changes, p.changes.listWanted()
 	switch {
+	case tree.history != nil:
+		return p.writeVersion()
 	case len(ids) == 0:
 		p.s.Flash(msg.M("ui.snapshots.nothing-to-write"))
 		return nil
@@ -199,7 +242,7 @@ func (p *screen) writeObjects() tea.Cmd {
 		p.s.Flash(msg.M("ui.snapshots.too-many", "max", maxFiles))
 		return nil
 	}
-	f, command := tree.file, p.formatGetCommand(tree.file, ids[0])
+	f, command := tree.file, p.formatGetCommand(tree.file, ids[0], 0)
 	return p.startJob(msg.M("ui.snapshots.busy.write"), func(ctx context.Context) apply {
 		exports, err := p.source.WriteObjects(ctx, f, ids)
 		return func() tea.Cmd {
@@ -215,8 +258,13 @@ func (p *screen) writeObjects() tea.Cmd {
 	})
 }
 
-func (p *screen) formatGetCommand(f snapshotview.File, id objects.Object) string {
-	return p.source.FormatCommand("snapshot", "get", f.Name(), strings.ToLower(id.Kind), strings.TrimPrefix(id.Namespace+"/"+id.Name, "/"))
+// formatGetCommand returns the command that prints an object. until is zero for the snapshot's own revision.
+func (p *screen) formatGetCommand(f snapshotview.File, id objects.Object, until int64) string {
+	args := []string{"snapshot", "get", f.Name(), strings.ToLower(id.Kind), strings.TrimPrefix(id.Namespace+"/"+id.Name, "/")}
+	if until > 0 {
+		args = append(args, "--until", strconv.FormatInt(until, 10))
+	}
+	return p.source.FormatCommand(args...)
 }
 
 // Typing implements screens.Typist.

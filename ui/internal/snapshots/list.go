@@ -9,6 +9,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/objects"
 	"github.com/novatui/novatui/internal/snapshotview"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/launch"
@@ -45,6 +46,7 @@ func (p *screen) listSnapshotKeys() keys.Map {
 			{Action: keys.Enter, Help: "ui.snapshots.key.changes", Foot: true}, bindings[0], {Action: keys.Verify, Help: "ui.snapshots.key.verify", Foot: true},
 			{Action: keys.Restore, Help: "ui.snapshots.key.restore", Foot: true},
 		}
+		bindings = append(bindings, p.offerHistory()...)
 		if _, can := p.s.Back.(launch.Source); can {
 			bindings = append(bindings, keys.Binding{Action: keys.Rehearse, Help: "ui.snapshots.key.rehearse", Foot: true})
 		}
@@ -74,6 +76,8 @@ func (p *screen) pressOnList(a keys.Action) tea.Cmd {
 		return p.loadList(snap.Files[0])
 	case a == keys.Enter:
 		return p.loadChanges(p.chooseFile(snap), snap.Copy.Moment())
+	case a == keys.Versions:
+		return p.loadHistory(p.chooseFile(snap), snap.Copy.Moment(), objects.Object{})
 	case a == keys.Verify:
 		return p.verifySnapshot(snap)
 	case a == keys.Rehearse && p.chooseFile(snap).Node != "":

@@ -249,6 +249,7 @@ func (p *screen) describeSelected() []block {
 	} else if !snap.Foreign {
 		add(theme.Dim, msg.M("ui.snapshots.since-unknown"))
 	}
+	add(theme.Plain, p.describeReach(snap))
 	return append(blocks, block{})
 }
 

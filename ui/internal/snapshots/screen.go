@@ -3,6 +3,7 @@ package snapshots
 
 import (
 	"context"
+	"strconv"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
@@ -22,6 +23,7 @@ type pane int
 const (
 	listPane pane = iota
 	changesPane
+	versionsPane
 	yamlPane
 )
 
@@ -33,8 +35,11 @@ const busyListing = "ui.snapshots.busy.list"
 type screen struct {
 	s      *screens.Session
 	source snapshotview.Source
-	focus  pane
-	page   int // rows of the focused pane in the last view
+	// historian is nil if the backend cannot replay WALs.
+	historian snapshotview.Historian
+
+	focus pane
+	page  int // rows of the focused pane in the last view
 
 	listing  snapshotview.Listing
 	listedAt time.Time // zero without a listing
@@ -52,7 +57,8 @@ type screen struct {
 
 // New returns the Snapshots screen. The session's backend must be a snapshotview.Source.
 func New(s *screens.Session) screens.Screen {
-	return &screen{s: s, source: s.Back.(snapshotview.Source), verified: map[snapshotview.File]snapshotview.Verification{}}
+	historian, _ := s.Back.(snapshotview.Historian)
+	return &screen{s: s, source: s.Back.(snapshotview.Source), historian: historian, verified: map[snapshotview.File]snapshotview.Verification{}}
 }
 
 func (*screen) Step() screens.Step { return screens.StepChoose }
@@ -79,6 +85,8 @@ type job struct {
 	label   msg.Msg
 	started time.Time
 	cancel  context.CancelFunc
+	// progress is nil unless the job replays WALs.
+	progress *replayProgress
 }
 
 // apply takes the result of a job into the screen. It runs in Update, unlike the work that returns it.
@@ -158,6 +166,9 @@ func (p *screen) click(t zone.Target) tea.Cmd {
 	case t.Kind == zone.Option && p.changes != nil && t.Index < len(p.changes.rows):
 		p.focus, p.changes.at = changesPane, t.Index
 		return p.schedulePreview()
+	case t.Kind == versionZone && t.Index < len(p.listVersions()):
+		p.focus = versionsPane
+		return p.selectVersion(t.Index)
 	}
 	return nil
 }
@@ -218,6 +229,9 @@ func (p *screen) move(a keys.Action) tea.Cmd {
 	case changesPane:
 		p.changes.at, _ = moveCursor(a, p.changes.at, len(p.changes.rows), p.page)
 		return p.schedulePreview()
+	case versionsPane:
+		at, _ := moveCursor(a, p.changes.versionAt, len(p.listVersions()), p.page)
+		return p.selectVersion(at)
 	case yamlPane:
 		p.preview.top, _ = moveCursor(a, p.preview.top, len(p.preview.lines), p.page)
 	}
@@ -240,10 +254,19 @@ func (p *screen) formatCommand() string {
 		}
 		return p.source.FormatCommand("snapshot", "list")
 	}
-	if p.focus == yamlPane {
-		return p.formatGetCommand(p.changes.file, p.preview.id)
+	if p.focus == yamlPane || p.focus == versionsPane {
+		return p.formatGetCommand(p.changes.file, p.preview.id, p.findVersion().Until)
 	}
-	return p.formatDiffCommand(p.changes.file)
+	return p.formatTreeCommand()
+}
+
+// formatTreeCommand returns the command that lists the changes.
+func (p *screen) formatTreeCommand() string {
+	f, history := p.changes.file, p.changes.history
+	if history == nil {
+		return p.formatDiffCommand(f)
+	}
+	return p.source.FormatCommand("snapshot", "diff", f.Name(), f.Name(), "--until", strconv.FormatInt(history.Revision, 10))
 }
 
 func (p *screen) formatDiffCommand(f snapshotview.File) string {

@@ -115,13 +115,17 @@ func describeVerification(v snapshotview.Verification) []block {
 func (p *screen) describeChanges() []block {
 	tree := p.changes
 	blocks := []block{{token: theme.Strong, text: msg.Raw(tree.file.Name())}}
-	commands := []string{p.formatDiffCommand(tree.file)}
+	commands := []string{p.formatTreeCommand()}
 	if id := p.preview.id; id != (objects.Object{}) {
 		blocks = append(blocks, block{text: msg.Raw(id.String())})
-		commands = append(commands, p.formatGetCommand(tree.file, id))
+		commands = append(commands, p.formatGetCommand(tree.file, id, p.findVersion().Until))
 	}
 	if tree.Omitted > 0 {
 		blocks = append(blocks, block{token: theme.Warn, text: msg.M("ui.snapshots.omitted-why", "max", snapshotview.MaxChanges)})
+	}
+	if tree.history != nil {
+		blocks = append(blocks, block{text: msg.M("ui.snapshots.history.times")})
+		blocks = append(blocks, describeNotes(msg.M("ui.snapshots.history.wals"), theme.Dim, tree.history.Notes)...)
 	}
 	blocks = append(blocks, describeCommands(commands...)...)
 	if len(tree.exports) == 0 {
@@ -169,7 +173,7 @@ func (p *screen) describeExports(f snapshotview.File, exports []snapshotview.Exp
 	blocks = append(blocks, describeNotes(msg.M("undelete.title.recreated"), theme.Strong, all.Recreated)...)
 	blocks = append(blocks, block{}, block{token: theme.Dim, text: msg.M("undelete.bookkeeping")}, block{token: theme.Dim, text: msg.M("ui.snapshots.equivalent")})
 	for _, e := range exports {
-		blocks = append(blocks, block{command: p.formatGetCommand(f, e.Object)})
+		blocks = append(blocks, block{command: p.formatGetCommand(f, e.Object, e.Until)})
 	}
 	return blocks
 }

@@ -28,6 +28,12 @@ type changeTree struct {
 	marked map[objects.Object]bool
 	// exports is the result of the last write.
 	exports []snapshotview.Export
+
+	// history is set if the changes are from the WALs. versionAt is then the position among the selected object's
+	// versions, and parent the tree that it was opened from, if any.
+	history   *snapshotview.History
+	versionAt int
+	parent    *changeTree
 }
 
 // group is a namespace, or with kind the objects of one kind in it. The namespace "" is the cluster scope.
@@ -129,6 +135,25 @@ func (t *changeTree) applyFilter() {
 	clear(t.toggled)
 	t.at = 0
 	t.buildRows()
+}
+
+// selectObject moves the cursor to an object, and unfolds its kind. It reports whether the tree has the object.
+func (t *changeTree) selectObject(id objects.Object) bool {
+	find := func(want rowType) int {
+		return slices.IndexFunc(t.rows, func(r treeRow) bool {
+			return r.rowType == want && slices.ContainsFunc(r.changes, func(c snapshotview.Change) bool { return c.Object == id })
+		})
+	}
+	kind := find(kindRow)
+	if kind < 0 {
+		return false
+	}
+	if row := t.rows[kind]; row.folded {
+		t.toggled[row.group] = !t.toggled[row.group]
+		t.buildRows()
+	}
+	t.at = find(objectRow)
+	return true
 }
 
 func (t *changeTree) findSelected() (treeRow, bool) {

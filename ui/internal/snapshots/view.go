@@ -2,6 +2,7 @@ package snapshots
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/charmbracelet/x/ansi"
@@ -39,14 +40,21 @@ func (p *screen) Lines(w, h int) []string {
 }
 
 func (p *screen) renderPanels(w, h int) []string {
-	const minDetails = 6
+	const minList, minDetails = 8, 6
 	split := w >= splitWidth && h >= splitHeight
 	switch {
 	case p.changes == nil && (h < 2*minDetails || p.listedAt.IsZero()):
 		return p.renderList(w, h)
 	case p.changes == nil:
 		listHeight := min(p.countListLines(), h-minDetails)
-		return append(p.renderList(w, listHeight), p.renderDetails(w, h-listHeight)...)
+		var reach []string
+		if h >= min(listHeight, minList)+timelineHeight+minDetails {
+			reach = p.renderTimeline(w)
+			listHeight = min(listHeight, h-minDetails-len(reach))
+		}
+		return slices.Concat(p.renderList(w, listHeight), reach, p.renderDetails(w, h-listHeight-len(reach)))
+	case !split && p.focus == versionsPane:
+		return p.renderObject(w, h)
 	case !split && p.focus == yamlPane:
 		return p.renderYAML(w, h)
 	case !split:
@@ -54,7 +62,7 @@ func (p *screen) renderPanels(w, h int) []string {
 	}
 	listHeight, treeWidth := min(p.countListLines(), h/3), w*2/5
 	lines := p.renderList(w, listHeight)
-	yaml := p.renderYAML(w-treeWidth, h-listHeight)
+	yaml := p.renderObject(w-treeWidth, h-listHeight)
 	for i, line := range p.renderTree(treeWidth, h-listHeight) {
 		lines = append(lines, line+yaml[i])
 	}
@@ -65,7 +73,12 @@ func (p *screen) renderPanels(w, h int) []string {
 func (p *screen) renderStatusLine(w int) string {
 	t := p.s.T
 	if p.job != nil {
-		return text.Cut(t.Status(theme.Busy, theme.Accent, p.s.P.S(p.job.label)+" "+p.s.P.Duration(p.s.Now().Sub(p.job.started))), w)
+		label, gauge := p.s.P.S(p.job.label), ""
+		if p.job.progress != nil && p.job.progress.percent.Load() > 0 {
+			percent := p.job.progress.percent.Load()
+			label, gauge = p.s.P.T("ui.snapshots.busy.replay"), fmt.Sprintf("  %s %d%%", widget.Gauge(t, theme.Accent, percent, 100, 20), percent)
+		}
+		return text.Cut(t.Status(theme.Busy, theme.Accent, label+" "+p.s.P.Duration(p.s.Now().Sub(p.job.started)))+gauge, w)
 	}
 	if command := text.Clean(p.formatCommand()); text.Width(command)+2 <= w {
 		return t.S(theme.Dim, "$ ") + t.S(theme.Command, command)
@@ -99,6 +112,12 @@ func (p *screen) renderTree(w, h int) []string {
 		left = t.S(theme.Accent, "/ ") + text.Clean(tree.filter.Value())
 	}
 	panel.Lines = []string{widget.Spread(left, summary, inner)}
+	if tree.history != nil {
+		panel.Title = p.s.P.T("ui.snapshots.title.history", "time", p.formatTime(tree.taken))
+		if !tree.history.Complete {
+			panel.Lines = append(panel.Lines, t.Status(theme.Caution, theme.Warn, p.s.P.T("ui.snapshots.history.incomplete")))
+		}
+	}
 	if tree.Omitted > 0 {
 		panel.Lines = append(panel.Lines, t.Status(theme.Caution, theme.Warn, p.s.P.T("ui.snapshots.omitted", "n", tree.Omitted)))
 	}
@@ -163,7 +182,12 @@ func countChanges(changes []snapshotview.Change) objects.Counts {
 func (p *screen) renderYAML(w, h int) []string {
 	t, v, inner := p.s.T, &p.preview, w-widget.PanelFrame
 	panel := widget.Panel{Title: text.Clean(v.id.String()), Focused: p.focus == yamlPane}
+	version := p.findVersion()
 	switch {
+	case v.id == objects.Object{} && p.changes.history != nil:
+		panel.Title, panel.Lines = "YAML", renderBlocks(p.s.Kit, []block{{token: theme.Dim, text: msg.M("ui.snapshots.history.none")}}, inner)
+	case version.Event == snapshotview.EventDeleted:
+		panel.Lines = renderBlocks(p.s.Kit, []block{{token: theme.Dim, text: msg.M("ui.snapshots.history.deleted")}}, inner)
 	case v.id == objects.Object{}:
 		panel.Title, panel.Lines = "YAML", renderBlocks(p.s.Kit, []block{{token: theme.Dim, text: msg.M("ui.snapshots.yaml.none")}}, inner)
 	case v.added:
@@ -184,7 +208,11 @@ func (p *screen) renderYAML(w, h int) []string {
 			}
 			panel.Lines = append(panel.Lines, line)
 		}
-		panel.Note = t.S(theme.Dim, formatPosition(end-1, len(v.lines), h-2)+p.s.P.T("ui.snapshots.as-of", "time", p.formatTime(p.changes.taken)))
+		asOf := p.s.P.T("ui.snapshots.as-of", "time", p.formatTime(p.changes.taken))
+		if version.Revision > 0 {
+			asOf = p.s.P.T("ui.snapshots.at-revision", "revision", version.Revision)
+		}
+		panel.Note = t.S(theme.Dim, formatPosition(end-1, len(v.lines), h-2)+asOf)
 	}
 	if panel.Focused {
 		p.page = h - 2

@@ -136,13 +136,17 @@ func (v View) renderMember(m Member, a axis) string {
 	for _, at := range m.Errors {
 		fill(at, at, failure)
 	}
+	return renderCells(v.T, cells)
+}
+
+func renderCells(t *theme.Theme, cells []cell) string {
 	var line strings.Builder
 	for from := 0; from < len(cells); {
 		to := from + 1
 		for to < len(cells) && cells[to] == cells[from] {
 			to++
 		}
-		line.WriteString(v.T.S(cells[from].token, strings.Repeat(cells[from].glyph, to-from)))
+		line.WriteString(t.S(cells[from].token, strings.Repeat(cells[from].glyph, to-from)))
 		from = to
 	}
 	return line.String()
@@ -157,25 +161,30 @@ func (v View) renderLabels(a axis) string {
 		layout = "15:04"
 	}
 	line := []rune(text.Spaces(a.cells))
-	// put places a label that points at its time with its first character, or else with its last.
 	put := func(t time.Time, pointer, id string) {
-		label, at := strings.TrimSpace(t.In(v.At.Location()).Format(layout)+" "+v.P.Or(id, "")), a.locate(t)
-		if t.IsZero() || at < 0 {
-			return
-		}
-		runes := []rune(strings.TrimSpace(pointer + " " + label))
-		for _, from := range []int{at, at - len(runes) + 1} {
-			to := from + len(runes)
-			if from >= 0 && to <= a.cells && strings.TrimSpace(string(line[max(0, from-1):min(a.cells, to+1)])) == "" {
-				copy(line[from:], runes)
-				return
-			}
-			runes = []rune(strings.TrimSpace(label + " " + pointer))
-		}
+		a.placeLabel(line, t, pointer, strings.TrimSpace(t.In(v.At.Location()).Format(layout)+" "+v.P.Or(id, "")))
 	}
 	put(v.WritesStopped, "▲", "ui.incident.timeline.writes")
 	put(v.Snapshot, "◆", "ui.incident.timeline.snapshot")
 	put(a.end, "", "")
 	put(a.start, "", "")
 	return v.T.S(theme.Dim, string(line))
+}
+
+// placeLabel puts a label into the free cells of a line. It points at its time with its first character, or else with
+// its last.
+func (a axis) placeLabel(line []rune, t time.Time, pointer, label string) {
+	at := a.locate(t)
+	if t.IsZero() || at < 0 {
+		return
+	}
+	runes := []rune(strings.TrimSpace(pointer + " " + label))
+	for _, from := range []int{at, at - len(runes) + 1} {
+		to := from + len(runes)
+		if from >= 0 && to <= a.cells && strings.TrimSpace(string(line[max(0, from-1):min(a.cells, to+1)])) == "" {
+			copy(line[from:], runes)
+			return
+		}
+		runes = []rune(strings.TrimSpace(label + " " + pointer))
+	}
 }
