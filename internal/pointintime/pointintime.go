@@ -73,8 +73,11 @@ func Open(ctx context.Context, r Request) (state *State, err error) {
 func (r Request) replayFromStart(ctx context.Context, facts etcdops.Facts, otherwise error) (*State, error) {
 	r.report(msg.M("cmd.until.from-start"))
 	state, err := r.replayFrom(ctx, facts, nil, etcdops.Snapshot{})
-	if id := findRefusal(err).ID; errors.Is(err, replay.ErrNeedsSnapshot) || id == "replay.revision-before" || id == "replay.time-before" {
+	switch id := findRefusal(err).ID; {
+	case errors.Is(err, replay.ErrNeedsSnapshot) || id == "replay.revision-before" || id == "replay.time-before":
 		return nil, otherwise
+	case id == "replay.not-deleted": // No older snapshot would help.
+		return nil, msg.Error{Msg: msg.M("cmd.until.never-deleted", "object", r.Until.Deleted.String())}
 	}
 	return state, err
 }
