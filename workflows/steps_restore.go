@@ -58,6 +58,10 @@ func (sb restoreSteps) placeRestored(node string) engine.Step {
 		Title: msg.M("step.place.title", "node", node), Why: msg.M("step.place.why"), IfItFails: msg.M("step.place.fail"),
 		Guards: sb.Guards(guard.RequireStopped(node), sb.In.RequireIdentity([]string{node})),
 	}
+	if data := h.Facts.Data; sb.In.Rebuild == nil && (!data.Exists || data.Empty) {
+		// Nothing was renamed, so no step has probed the node since etcd was stopped.
+		s.Look = []string{node}
+	}
 	var paths []string
 	for _, d := range h.StateDirs() {
 		place, err := h.PlaceRestored(d, sb.In.Request.Tag)
