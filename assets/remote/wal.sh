@@ -14,7 +14,7 @@ case $1 in
 			if [ -f "$f" ]; then printf '%s ' "${f##*/}"; fi
 		done
 		echo
-		if [ -f "$2/$3" ]; then dd bs=4096 skip="$4" count="$5" <"$2/$3" 2>/dev/null || fail "reading $2/$3"; fi
+		if [ -f "$2/$3" ]; then dd ibs=4096 obs=65536 skip="$4" count="$5" <"$2/$3" 2>/dev/null || fail "reading $2/$3"; fi
 		;;
 	*) fail "argument $1" ;;
 esac

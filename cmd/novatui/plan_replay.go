@@ -28,7 +28,7 @@ func (f planFlags) parseUntil(procedure etcdops.Procedure) (replay.Target, error
 	return parsePoint(f.until)
 }
 
-// planReplay turns the plan of a restore into one from the replayed snapshot.
+// planReplay turns the plan of a restore or a rebuild into one from the replayed snapshot.
 func (p *program) planReplay(ctx context.Context, s *session.Session, plain engine.Plan, until replay.Target, overrides map[string]string) (engine.Plan, error) {
 	if blocked := rollforward.SelectSnapshotChecks(runner.FindBlocking(plain, overrides)); len(blocked) > 0 {
 		return plain, p.runner().Refuse(plain.Procedure, blocked)
@@ -53,7 +53,15 @@ func (p *program) planReplay(ctx context.Context, s *session.Session, plain engi
 	if err != nil {
 		return plain, err
 	}
-	return p.buildPlan(ctx, s, result.BuildRequest(opened.Request.Gone, overrides))
+	request := result.BuildRequest(opened.Request.Gone, overrides)
+	if rebuild := opened.Before.Rebuild; rebuild != nil {
+		request.Procedure = etcdops.ProcedureRebuild
+		if err := rebuild.Backup.CopyArchives(result.Path); err != nil {
+			return plain, err
+		}
+		p.advise("archive.rebuild.copied")
+	}
+	return p.buildPlan(ctx, s, request)
 }
 
 // mayReplay reports whether a restore would discard writes that WALs have, and that no member can serve any more.

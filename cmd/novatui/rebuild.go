@@ -4,13 +4,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/output"
+	"github.com/novatui/novatui/internal/replay"
 	"github.com/novatui/novatui/internal/runner"
+	"github.com/novatui/novatui/internal/walarchive"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows"
@@ -19,7 +22,8 @@ import (
 
 type rebuildFlags struct {
 	applyFlags
-	gone []string
+	gone   []string
+	replay bool
 }
 
 func newRebuild(p *program) *cobra.Command {
@@ -28,6 +32,7 @@ func newRebuild(p *program) *cobra.Command {
 		Use:     "rebuild BACKUP",
 		GroupID: groupRepair,
 		Example: `  novatui rebuild ./backups
+  novatui rebuild ./backups --replay
   novatui rebuild ./backups --nodes root@10.0.0.11,root@10.0.0.12,root@10.0.0.13
   novatui rebuild ./backups/etcd_snapshot_prod_2026-01-31_020000.db --confirm=prod -o json`,
 		Args:    exactly(msg.M("usage.arg.backup")),
@@ -36,6 +41,7 @@ func newRebuild(p *program) *cobra.Command {
 	}
 	f.register(cmd)
 	cmd.Flags().StringSliceVar(&f.gone, "gone", nil, "help.flag.gone")
+	cmd.Flags().BoolVar(&f.replay, "replay", false, "help.flag.replay-archive")
 	return cmd
 }
 
@@ -59,6 +65,9 @@ func (p *program) rebuild(ctx context.Context, backup string, f rebuildFlags) er
 	plan, err := p.buildPlan(ctx, s, workflows.Request{
 		Procedure: etcdops.ProcedureRebuild, Snapshots: []workflows.SnapshotRef{ref}, Gone: f.gone, Overrides: approval.Overrides,
 	})
+	if err == nil {
+		plan, err = p.replayArchive(ctx, s, plan, f.replay, approval.Overrides)
+	}
 	if err != nil {
 		return err
 	}
@@ -82,6 +91,25 @@ func (p *program) buildPlan(ctx context.Context, s *session.Session, request wor
 	}
 	plan, err = s.Build(ctx, facts, verdict, request)
 	return plan, runner.WrapRequestError(err)
+}
+
+// replayArchive returns the plan of a rebuild from the replayed snapshot if that is wanted, and otherwise offers it.
+func (p *program) replayArchive(ctx context.Context, s *session.Session, plain engine.Plan, wanted bool, overrides map[string]string) (engine.Plan, error) {
+	opened, err := workflows.Open(plain)
+	if err != nil || opened.Before.Verdict.Quorum.Holds { // Beside a quorum the snapshot is not used.
+		return plain, err
+	}
+	if !wanted {
+		if slices.ContainsFunc(opened.Before.Snapshots, walarchive.MayContinue) {
+			p.advise("archive.rebuild.offer")
+		}
+		return plain, nil
+	}
+	// Copies of the nodes' archives would hide who could have written them.
+	if err := p.runner().CheckGuards(plain, overrides); err != nil {
+		return plain, err
+	}
+	return p.planReplay(ctx, s, plain, replay.Target{}, overrides)
 }
 
 // approveRebuild shows what a plan does, and asks for the cluster's name unless that was given.

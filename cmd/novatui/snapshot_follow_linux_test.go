@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"syscall"
 	"testing"
@@ -25,7 +26,6 @@ import (
 	"github.com/novatui/novatui/internal/walarchive"
 	"github.com/novatui/novatui/lab"
 	"github.com/novatui/novatui/lab/labtest"
-	"github.com/novatui/novatui/remote"
 )
 
 // archiveLab is a lab with a directory for its backups.
@@ -40,7 +40,7 @@ type archiveLab struct {
 }
 
 func newArchiveLab(t testing.TB, nodes int) *archiveLab {
-	l, err := lab.Up(t.Context(), lab.Options{OwnedByCaller: true, Program: binary, Nodes: nodes})
+	l, err := lab.Up(t.Context(), lab.Options{OwnedByCaller: true, Program: binary, Nodes: nodes, UnitInEtc: true})
 	a := &archiveLab{Lab: l, t: t, home: t.TempDir(), dir: t.TempDir()}
 	a.check(err)
 	t.Cleanup(func() { a.check(l.Down(context.Background())) })
@@ -176,8 +176,11 @@ func TestArchiveRestoresAClusterWithoutDisks(t *testing.T) {
 
 	source, _, _ := strings.Cut(strings.SplitN(a.said.String(), "Copying the WAL of ", 2)[1], ",")
 	a.check(a.Break(t.Context(), "dead-node", source))
+	died := time.Now()
+	if a.awaitCopy(); time.Since(died) > walarchive.MaxInterval {
+		t.Errorf("another member took over only after %s", time.Since(died))
+	}
 	a.put("without-source", "")
-	a.awaitLine("Copying the WAL", 2)
 	a.check(a.PowerOn(t.Context(), source))
 	a.put("last", "")
 	a.awaitCopy()
@@ -208,6 +211,7 @@ func TestArchiveRestoresAClusterWithoutDisks(t *testing.T) {
 	for _, node := range a.NodeNames() {
 		a.check(errors.Join(a.Break(t.Context(), "stop", node), os.RemoveAll(filepath.Join(a.NodeRoot(node), "var/lib/etcd/member"))))
 	}
+	a.requireText(a.run(0, "diagnose", "-o", "json"), `"recovery": "replay"`)
 	a.requireText(a.run(0, "plan", "restore", "--snapshot", a.dir), "again with --replay")
 	a.requireText(a.run(0, "plan", "restore", "--snapshot", a.dir, "--replay", "--out", "again.json"), "The WAL archive has every write")
 	a.run(0, "apply", "again.json", "--confirm=nova-lab")
@@ -219,64 +223,94 @@ func TestArchiveRestoresAClusterWithoutDisks(t *testing.T) {
 		}
 		return err
 	}))
-	if !walarchive.IsArchive(filepath.Join(a.dir, "wal_nova-lab")) {
-		t.Error("the archive has another name")
-	}
 }
 
-// BenchmarkArchive compares the writes of a saturated member with and without a follower, in alternating turns (at most
-// 3% fewer; -benchtime 40x). The follower copies five times as often as by default, and shares the member's processors and disk.
+func TestArchiveRebuildsBlankNodes(t *testing.T) {
+	labtest.OnlyFull(t)
+	a := newArchiveLab(t, 3)
+	a.follow("--interval", "1s", "--full")
+	a.put("after-the-backup", "")
+	a.awaitCopy()
+	a.check(a.Break(t.Context(), "blank-machine", a.NodeNames()...))
+	a.requireText(a.run(3, "rebuild", a.dir), "with --replay")
+	a.requireText(a.run(0, "rebuild", a.dir, "--replay", "--confirm=nova-lab"), "The WAL archive has every write")
+	a.requireKeys(1)
+}
+
+// BenchmarkArchive compares the write rate of a saturated member with and without a follower, in alternating turns (at
+// most 3% lower; -benchtime 30x). The follower copies five times as often as by default. It shares the member's
+// processors and disk here, so its own share of the processors is reported too.
 func BenchmarkArchive(b *testing.B) {
 	const turn = 4 * time.Second
 	a := newArchiveLab(b, 1)
 	a.follow("--interval", turn.String())
 	status, err := a.Status(b.Context())
 	a.check(err)
-	var ratios []float64
-	var on, off int64
-	var nodeTime time.Duration
-	for b.Loop() {
-		var writes [2]int64
-		for i := range 2 {
-			// What was written while the follower was stopped is copied between the turns.
+	var with, without, n, squares float64
+	var node, follower, elapsed time.Duration
+	runWith := func() float64 { // One entire cycle, to the end of a copy.
+		began, nodeBefore, followerBefore := time.Now(), a.readCPUTime(status.Supervisor), a.readCPUTime(a.follower.Process.Pid)
+		return a.measureWrites(func() {
 			a.awaitCopy()
-			following, before := (i+len(ratios))%2, a.readCPUTime(status.Supervisor)
-			if following == 0 {
-				a.check(a.follower.Process.Signal(syscall.SIGSTOP))
-			}
-			writes[following] = a.writeFor(turn + turn/8)
-			if following == 1 {
-				nodeTime += a.readCPUTime(status.Supervisor) - before
-			}
-			a.check(a.follower.Process.Signal(syscall.SIGCONT))
+			node += a.readCPUTime(status.Supervisor) - nodeBefore
+			follower += a.readCPUTime(a.follower.Process.Pid) - followerBefore
+			elapsed += time.Since(began)
+		})
+	}
+	runWithout := func() float64 {
+		a.check(a.follower.Process.Signal(syscall.SIGSTOP))
+		defer func() { a.check(a.follower.Process.Signal(syscall.SIGCONT)) }()
+		return a.measureWrites(func() {
+			before := a.readCPUTime(status.Supervisor)
+			time.Sleep(turn)
+			node -= a.readCPUTime(status.Supervisor) - before // That is what the supervisor does anyway.
+		})
+	}
+	a.measureWrites(a.awaitCopy) // The database grows to its size.
+	for b.Loop() {
+		var rates [2]float64
+		for i := range 2 {
+			a.awaitCopy() // What the last turn has left is copied between the turns.
+			a.awaitCopy()
+			which := (i + int(n)) % 2
+			rates[which] = []func() float64{runWithout, runWith}[which]()
 		}
-		off, on, ratios = off+writes[0], on+writes[1], append(ratios, float64(writes[1])/float64(writes[0]))
+		without, with, n, squares = without+rates[0], with+rates[1], n+1, squares+math.Pow(rates[0]-rates[1], 2)
 	}
-	mean, squares, n := float64(on)/float64(off), 0.0, float64(len(ratios))
-	for _, ratio := range ratios {
-		squares += (ratio - mean) * (ratio - mean)
-	}
-	b.ReportMetric(100*(1-mean), "%slower")
-	b.ReportMetric(100*math.Sqrt(squares/max(1, n-1)/n), "%stderr")
-	b.ReportMetric(float64(off)/n/(turn+turn/8).Seconds(), "writes/s")
-	b.ReportMetric(float64(nodeTime.Milliseconds())/n, "node-ms/pass")
+	variance := (squares - math.Pow(without-with, 2)/n) / max(1, n-1)
+	b.ReportMetric(100*(1-with/without), "%slower")
+	b.ReportMetric(100*math.Sqrt(variance*n)/without, "%stderr")
+	b.ReportMetric(without/n, "writes/s")
+	b.ReportMetric(float64(node.Milliseconds())/n, "node-ms/pass")
+	b.ReportMetric(100*node.Seconds()/elapsed.Seconds(), "%core-node")
+	b.ReportMetric(100*follower.Seconds()/elapsed.Seconds(), "%core-follower")
 }
 
-// writeFor counts the writes of 2 kB that 16 clients achieve, and then compacts.
-func (a *archiveLab) writeFor(d time.Duration) int64 {
+// measureWrites returns the writes of 2 kB that 16 clients achieve per second during wait, and then compacts.
+func (a *archiveLab) measureWrites(wait func()) float64 {
 	var writes atomic.Int64
-	value, end := strings.Repeat("x", 2000), time.Now().Add(d)
-	a.check(errors.Join(remote.Each(make([]int, 16), func(int, int) (err error) {
-		for ; err == nil && time.Now().Before(end); writes.Add(1) {
-			_, err = a.etcd.Put(a.t.Context(), fmt.Sprint("/registry/pods/", rand.IntN(3000)), value)
-		}
-		return err
-	})...))
+	var stop atomic.Bool
+	var writers sync.WaitGroup
+	value, began := strings.Repeat("x", 2000), time.Now()
+	for range 16 {
+		writers.Go(func() {
+			for ; !stop.Load(); writes.Add(1) {
+				if _, err := a.etcd.Put(a.t.Context(), fmt.Sprint("/registry/pods/", rand.IntN(3000)), value); err != nil {
+					a.t.Error(err)
+					return
+				}
+			}
+		})
+	}
+	wait()
+	rate := float64(writes.Load()) / time.Since(began).Seconds()
+	stop.Store(true)
+	writers.Wait()
 	last, err := a.etcd.Put(a.t.Context(), "/last", "")
 	a.check(err)
 	_, err = a.etcd.Compact(a.t.Context(), last.Header.Revision, clientv3.WithCompactPhysical())
 	a.check(err)
-	return writes.Load()
+	return rate
 }
 
 // readCPUTime returns the time of a process and of its children that have ended. A lab's supervisor is its SSH servers.

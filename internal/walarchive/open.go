@@ -172,3 +172,11 @@ func DateArchives(snapshots []etcdops.Copy) []time.Time {
 		return times
 	})
 }
+
+// MayContinue reports whether an archive beside a snapshot on this machine was being written when that was saved.
+func MayContinue(snapshot etcdops.Snapshot) bool {
+	histories, _ := readArchives(filepath.Dir(snapshot.File())) // A replay reports what cannot be read.
+	return slices.ContainsFunc(histories, func(h historyDir) bool {
+		return h.beginsBefore(snapshot.Modified) && h.CopiedAt.After(snapshot.Modified)
+	})
+}

@@ -115,7 +115,8 @@ func resumeStream(dir streamDir) (*stream, error) {
 			return nil, err
 		}
 		s.segment, s.tail.Offset = name, 0
-		if s.tail, _, err = s.tail.Advance(content); err != nil || s.tail.Offset < int64(len(content)) {
+		// A break also leaves the offset before the end.
+		if s.tail, _, _ = s.tail.Advance(content); s.tail.Offset < int64(len(content)) {
 			break
 		}
 	}

@@ -157,6 +157,7 @@ func TestSnapshotsAreNotSavedInVainAgain(t *testing.T) {
 }
 
 func TestUpkeepRenewsAndDeletes(t *testing.T) {
+	labtest.OnlyMore(t)
 	t.Parallel()
 	c := newTestCluster(t)
 	c.pass(begun, following)

@@ -28,6 +28,10 @@ archive.unread: "The WAL archive beside the snapshot is not used: {{.why}}"
 archive.stranger: "{{.node}}: the WAL is not used, because it does not continue the archive's history."
 archive.reached: "The WAL archive has every write that was acknowledged by {{.time}}. Later writes may be lost."
 
+help.flag.replay-archive: "also replay the WAL archive beside the snapshot, to keep later writes"
+archive.rebuild.offer: "The WAL archive beside the snapshot may have later writes. To keep them, run this command with --replay."
+archive.rebuild.copied: "Copies of the nodes' archives are beside it, and contain private keys: delete them too."
+
 archive.loss: "Data loss if all databases fail: {{.databases}}; if all disks fail: {{.disks}}"
 archive.loss.wal: "none"
 archive.loss.archive: "{{.age}} (WAL archive)"
