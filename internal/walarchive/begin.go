@@ -27,7 +27,7 @@ const (
 // stageStream copies a member's WAL from an index on into a new directory, and indexes it.
 func (f *follower) stageStream(ctx context.Context, dir streamDir, n etcdops.NodeFacts, first uint64, was state) (*stream, *raftlog.WAL, state, error) {
 	from := source{f.cluster, n}
-	names, _, err := from.readBlocks(ctx, "", 0, 0)
+	names, _, err := from.readPart(ctx, "", 0, 0)
 	if err != nil {
 		return nil, nil, was, err
 	}

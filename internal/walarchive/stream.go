@@ -22,8 +22,8 @@ import (
 )
 
 const (
-	// blockBytes is the unit of wal.sh.
-	blockBytes = 4096
+	// overlapBytes of what is known are read again: the file may have been replaced, under the same name.
+	overlapBytes = 4 << 10
 	// etcd fills a segment with zeros in advance, so its size does not tell what is new. A read asks for a window, which
 	// grows while it is full of records.
 	minWindow, maxWindow = 16 << 10, 8 << 20
@@ -53,8 +53,8 @@ type source struct {
 
 func (s source) wrapError(err error) error { return sourceError{s.node.Node, err} }
 
-// readBlocks returns the names of all segments, and a part of one. The names are from before that part was read.
-func (s source) readBlocks(ctx context.Context, segment string, start, length int64) (names []string, data []byte, err error) {
+// readPart returns the names of all segments, and a part of one. The names are from before that part was read.
+func (s source) readPart(ctx context.Context, segment string, start, length int64) (names []string, data []byte, err error) {
 	dir := s.node.WAL.Actual()
 	if err := script.CheckPath(dir); err != nil {
 		return nil, nil, s.wrapError(err)
@@ -66,9 +66,9 @@ func (s source) readBlocks(ctx context.Context, segment string, start, length in
 		return nil, nil, s.wrapError(err)
 	}
 	command := script.Command("wal.sh", remote.Read, readTimeout, msg.M("replay.command.read", "path", dir),
-		"blocks", dir, segment, strconv.FormatInt(start/blockBytes, 10), strconv.FormatInt(length/blockBytes, 10))
+		"part", dir, segment, strconv.FormatInt(start, 10), strconv.FormatInt(length, 10))
 	command.Quiet = true // A WAL contains Secrets.
-	out := boundedBuffer{data: make([]byte, 0, length+blockBytes), limit: length + maxListBytes}
+	out := boundedBuffer{data: make([]byte, 0, length+minWindow), limit: length + maxListBytes}
 	result, err := conn.Run(ctx, command, remote.Streams{Stdout: &out})
 	if err == nil {
 		err = result.Check(s.node.Node, command)
@@ -129,11 +129,10 @@ func resumeStream(dir streamDir) (*stream, error) {
 func (s *stream) copyNew(ctx context.Context, from source, goal uint64) error {
 	var copied int64
 	for window := min(s.lastCopied+s.lastCopied/8+minWindow, maxWindow); copied < maxSegmentBytes || s.tail.Last < goal; {
-		// The end of what is known is read again: the file may have been replaced, under the same name.
 		before := s.tail.Offset
-		start := max(0, before/blockBytes-1) * blockBytes
-		length := (before - start + window + blockBytes - 1) / blockBytes * blockBytes
-		names, data, err := from.readBlocks(ctx, s.segment, start, length)
+		start := max(0, before-overlapBytes)
+		length := before - start + window
+		names, data, err := from.readPart(ctx, s.segment, start, length)
 		if err != nil {
 			return err
 		}

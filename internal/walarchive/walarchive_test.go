@@ -57,7 +57,7 @@ func TestOnlyNewBytesAreSentIntoPrivateFiles(t *testing.T) {
 	c.pass(begun, following)
 	c.write(1, 100)
 	c.sent = 0
-	if c.pass(); c.sent > minWindow+4*blockBytes {
+	if c.pass(); c.sent > minWindow+2*overlapBytes {
 		t.Errorf("%d bytes were sent for one small entry", c.sent)
 	}
 	check(t, filepath.Walk(c.root, func(path string, info fs.FileInfo, err error) error {
