@@ -20,8 +20,8 @@ var ErrDiscontinuous = errors.New("the WAL does not continue the entries before 
 type Tail struct {
 	// Offset is where the next record begins in its segment. Set it to 0 for the next segment.
 	Offset int64
-	// Last is the index of the last entry.
-	Last uint64
+	// Last is the index of the last entry, and Term its term.
+	Last, Term uint64
 	// Needed is the index from which on no entry may be missing.
 	Needed uint64
 
@@ -70,7 +70,7 @@ func (t *Tail) addRecord(record *walpb.Record) error {
 		if proto.Unmarshal(record.GetData(), &entry) != nil || entry.GetIndex() > max(t.Last+1, t.Needed) {
 			return ErrDiscontinuous
 		}
-		t.Last = entry.GetIndex()
+		t.Last, t.Term = entry.GetIndex(), entry.GetTerm()
 	}
 	t.crc, t.started = record.GetCrc(), true
 	return nil

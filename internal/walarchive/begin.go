@@ -37,12 +37,11 @@ func (f *follower) stageStream(ctx context.Context, dir streamDir, n etcdops.Nod
 	if err := os.MkdirAll(dir.path, 0o700); err != nil {
 		return nil, nil, was, err
 	}
-	s := &stream{dir: dir.path, segment: names[0], tail: raftlog.Tail{Needed: dir.from}, lastCopied: maxWindow / 8}
+	s := &stream{dir: dir.path, segment: names[0], tail: raftlog.Tail{Needed: dir.from}}
 	now, err := f.copyCurrent(ctx, s, n, was)
 	if err != nil {
 		return nil, nil, was, err
 	}
-	s.lastCopied = 0
 	w, err := raftlog.Scan(ctx, n.Node, dir.path)
 	return s, w, now, err
 }

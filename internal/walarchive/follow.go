@@ -149,7 +149,7 @@ func (f *follower) checkLock(lock *os.File) error {
 	return err
 }
 
-// copyEntries is one pass. While all is well, it costs one member two requests and a read of its WAL.
+// copyEntries is one pass. While all is well, it costs one member four requests and a read of its WAL.
 func (f *follower) copyEntries(ctx context.Context) (err error) {
 	if f.node != nil {
 		err = f.extendStream(ctx, *f.node)
@@ -237,7 +237,7 @@ func (f *follower) resumeSource(ctx context.Context, facts etcdops.Facts) error 
 	}
 	n := facts.Nodes[i]
 	if !n.Endpoint.Healthy {
-		return cmp.Or(f.stream.copyNew(ctx, source{f.cluster, n}, 0), error(sourceError{n.Node, errUnhealthy}))
+		return cmp.Or(f.stream.copyNew(ctx, source{f.cluster, n}, toTheEnd), error(sourceError{n.Node, errUnhealthy}))
 	}
 	if err := f.extendStream(ctx, n); err != nil {
 		return err
@@ -282,13 +282,16 @@ var errUnhealthy = errors.New("the member is not healthy")
 func (f *follower) copyCurrent(ctx context.Context, s *stream, n etcdops.NodeFacts, was state) (state, error) {
 	from, at := source{f.cluster, n}, time.Now().UTC()
 	member := f.cluster.PollEndpoint(ctx, n)
+	if member.Healthy { // A poll has the index from before its read, for which the member may have had to catch up.
+		member = f.cluster.PollEndpoint(ctx, n)
+	}
 	switch {
 	case !member.Healthy:
 		return was, from.wrapError(errUnhealthy)
 	case member.ClusterID != was.ClusterID:
 		return was, from.wrapError(raftlog.ErrDiscontinuous)
 	}
-	if err := s.copyNew(ctx, from, member.Applied); err != nil {
+	if err := s.copyNew(ctx, from, raftlog.EntryID{Term: member.RaftTerm, Index: member.Applied}); err != nil {
 		return was, err
 	}
 	if s.tail.Last < member.Applied { // It is corrupt, or not the WAL that the member writes.

@@ -24,8 +24,8 @@ import (
 const (
 	// overlapBytes of what is known are read again: the file may have been replaced, under the same name.
 	overlapBytes = 4 << 10
-	// etcd fills a segment with zeros in advance, so its size does not tell what is new. A read asks for a window, which
-	// grows while it is full of records.
+	// etcd fills a segment with zeros in advance, so its size does not tell what is new. A read asks for a window, and
+	// for another while that is full of records.
 	minWindow, maxWindow = 16 << 10, 8 << 20
 	maxListBytes         = 1 << 20
 	// A segment is 64 MB and its last batch of entries.
@@ -98,8 +98,8 @@ type stream struct {
 	dir     string
 	segment string
 	tail    raftlog.Tail
-	// lastCopied is the bytes of the last copy, which the next one probably resembles.
-	lastCopied int64
+	// entryBytes is the average size of the last entries.
+	entryBytes int64
 }
 
 // resumeStream finds the last intact record of a stream. What a crash has left after it is overwritten later.
@@ -124,43 +124,53 @@ func resumeStream(dir streamDir) (*stream, error) {
 	return s, nil
 }
 
-// copyNew appends what the source has written since the last copy. It does not chase a source that writes faster than
-// it can be read beyond the index goal.
-func (s *stream) copyNew(ctx context.Context, from source, goal uint64) error {
-	var copied int64
-	for window := min(s.lastCopied+s.lastCopied/8+minWindow, maxWindow); copied < maxSegmentBytes || s.tail.Last < goal; {
-		before := s.tail.Offset
-		start := max(0, before-overlapBytes)
-		length := before - start + window
+// toTheEnd is a goal that no WAL reaches.
+var toTheEnd = raftlog.EntryID{Term: math.MaxUint64, Index: math.MaxUint64}
+
+// chooseWindow returns the probable size of the entries up to a goal, so that one read is enough and few zeros are sent.
+func (s *stream) chooseWindow(goal raftlog.EntryID, copied int64) int64 {
+	if goal == toTheEnd || goal.Index <= s.tail.Last {
+		return min(copied+minWindow, maxWindow)
+	}
+	entries := int64(min(goal.Index-s.tail.Last, maxWindow))
+	return min(max(entries*s.entryBytes*9/8, copied/16)+minWindow, maxWindow)
+}
+
+// copyNew appends what the source has written since the last copy. It may stop once it has the index of goal in the term
+// of goal: no later record replaces what was committed before.
+func (s *stream) copyNew(ctx context.Context, from source, goal raftlog.EntryID) error {
+	for copied, wanted := int64(0), int64(0); ; {
+		before := s.tail
+		start := max(0, before.Offset-overlapBytes)
+		length := before.Offset - start + max(wanted, s.chooseWindow(goal, copied))
 		names, data, err := from.readPart(ctx, s.segment, start, length)
 		if err != nil {
 			return err
 		}
 		at, present := slices.BinarySearch(names, s.segment)
 		if present {
-			wanted, err := s.appendRecords(data, start)
-			if errors.Is(err, raftlog.ErrDiscontinuous) {
+			if wanted, err = s.appendRecords(data, start); errors.Is(err, raftlog.ErrDiscontinuous) {
 				return from.wrapError(err)
 			} else if err != nil {
 				return err
 			}
-			if copied += s.tail.Offset - before; wanted > 0 && int64(len(data)) == length {
-				window = max(wanted, min(copied/2+minWindow, maxWindow))
-				continue
+			copied, at = copied+s.tail.Offset-before.Offset, at+1
+			if s.tail.Last > before.Last {
+				s.entryBytes = (s.tail.Offset - before.Offset) / int64(min(s.tail.Last-before.Last, maxSegmentBytes))
 			}
-			at++
 		}
-		if at == len(names) {
-			if !present {
-				return from.wrapError(raftlog.ErrDiscontinuous)
-			}
-			break
+		switch {
+		case present && s.tail.Last >= goal.Index && s.tail.Term >= goal.Term:
+			return nil
+		case present && wanted > 0 && int64(len(data)) == length:
+		case at < len(names): // Its first record shows whether the segment before it was copied completely.
+			s.segment, s.tail.Offset, wanted = names[at], 0, 0
+		case present:
+			return nil
+		default:
+			return from.wrapError(raftlog.ErrDiscontinuous)
 		}
-		// Its first record shows whether the segment before it was copied completely.
-		s.segment, s.tail.Offset = names[at], 0
 	}
-	s.lastCopied = copied
-	return nil
 }
 
 // appendRecords stores the new records in a part of the segment that begins at start. wanted is as in Tail.Advance.

@@ -56,6 +56,8 @@ func TestOnlyNewBytesAreSentIntoPrivateFiles(t *testing.T) {
 	c.write(5, waltest.SegmentBytes/2)
 	c.pass(begun, following)
 	c.write(1, 100)
+	c.pass()
+	c.write(1, 100)
 	c.sent = 0
 	if c.pass(); c.sent > minWindow+2*overlapBytes {
 		t.Errorf("%d bytes were sent for one small entry", c.sent)
