@@ -221,7 +221,7 @@ func planRequest(cmd *cobra.Command, procedure string, f planFlags) (workflows.R
 		return r, wrongUsage(msg.M("usage.one-node", "procedure", procedure), msg.M("usage.hint.one-node"))
 	case scope != workflows.AllNodes && len(f.snapshots) > 0:
 		return r, wrongUsage(msg.M("usage.no-snapshot", "procedure", procedure), helpHint(cmd))
-	case restores && len(f.snapshots) == 0 && !f.rescue:
+	case restores && f.lacksSource():
 		return r, wrongUsage(msg.M("usage.needs-snapshot"), msg.M("usage.hint.snapshot"))
 	case scope == workflows.AllNodes && !restores && len(f.snapshots) > 0:
 		return r, wrongUsage(msg.M("usage.every-node", "procedure", procedure), msg.M("usage.hint.leave-out", "flags", "--node, --snapshot"))

@@ -13,6 +13,8 @@ import (
 	"github.com/novatui/novatui/workflows/engine"
 )
 
+func (f planFlags) lacksSource() bool { return len(f.snapshots) == 0 && !f.rescue }
+
 // checkRescue checks that --rescue stands alone: it chooses its sources and its moment itself.
 func (f planFlags) checkRescue(procedure etcdops.Procedure) error {
 	switch {

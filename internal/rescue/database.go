@@ -9,8 +9,12 @@ import (
 	"github.com/novatui/novatui/internal/boltpages"
 )
 
-// carveAhead is how far beyond the last revision of any leaf a carved record may be.
-const carveAhead = 1000
+const (
+	// carveAhead is how far beyond the last revision of any leaf a carved record may be.
+	carveAhead = 1000
+	// minBranchLeaves is about half of what the emptiest branch has that is not the last one.
+	minBranchLeaves = 16
+)
 
 // database is what could be read of one file. Its values stay in the file.
 type database struct {
@@ -47,7 +51,7 @@ type tree struct {
 func readDatabase(name string, data []byte, isSnapshot bool) *database {
 	db := &database{File: boltpages.New(data), name: name, isSnapshot: isSnapshot}
 	leaves := db.readLeaves()
-	t := db.chooseTree(slices.Concat(leaves...))
+	t := db.chooseTree(leaves)
 	db.root, db.holes, db.records = t.root, newSpans(t.holes...), t.records
 	db.treeLast = max(t.last, db.compacting)
 	db.last = db.treeLast
@@ -87,29 +91,46 @@ func (db *database) readLeaves() (leaves [][]*record) {
 
 func isNil(r *record) bool { return r == nil }
 
-// chooseTree returns the newest tree that spans the file's records. Nothing verifies the top page of a tree, so after a
-// lost write it may be any leaf or branch; what it leaves out on either side is then a hole.
-func (db *database) chooseTree(found []*record) *tree {
+// chooseTree returns the newest tree, or an older one if that has only a part of the records.
+func (db *database) chooseTree(leaves [][]*record) *tree {
 	best := &tree{holes: []Span{{0, endless}}}
 	for i, r := range findRoots(db.File) {
 		t := db.walkTree(r)
-		first, holes := int64(endless), len(t.holes)
-		if len(t.records) > 0 {
-			first = t.records[0].revision
-		}
-		for _, outside := range newSpans(Span{0, first - 1}, Span{t.last + 1, r.compacting}).subtract(newSpans(t.holes...)) {
-			if slices.ContainsFunc(found, func(r *record) bool { return outside.First <= r.revision && r.revision <= outside.Last }) {
-				t.holes = append(t.holes, outside)
-			}
-		}
-		if len(t.holes) == holes && len(t.records) > 0 {
+		outside := t.findOutside(leaves)
+		t.holes = append(t.holes, outside...)
+		if len(outside) == 0 && len(t.records) > len(best.records) {
 			return t.noteLiveness()
 		}
-		if i == 0 || len(t.records) > len(best.records) {
+		if i == 0 || len(best.records) == 0 && len(t.records) > 0 {
 			best = t
 		}
 	}
 	return best.noteLiveness()
+}
+
+// findOutside returns what the tree leaves out on either side. No parent verifies its top page, so after a lost write
+// that may be any leaf or branch. A few free leaves before a branch are only what the last compaction has emptied.
+func (t *tree) findOutside(leaves [][]*record) (outside []Span) {
+	holes := newSpans(t.holes...)
+	first, before, after := holes.findNext(0), 0, 0
+	if len(t.records) > 0 {
+		first = min(first, t.records[0].revision)
+	}
+	for _, leaf := range leaves {
+		if leaf[len(leaf)-1].revision < first {
+			before++
+		}
+		if slices.ContainsFunc(leaf, func(r *record) bool { return t.last < r.revision && r.revision <= t.root.compacting }) {
+			after++
+		}
+	}
+	if before >= minBranchLeaves || before > 0 && len(t.leaves) <= 1 {
+		outside = append(outside, Span{0, first - 1})
+	}
+	if after > 0 && !holes.contains(endless) {
+		outside = append(outside, Span{t.last + 1, t.root.compacting})
+	}
+	return outside
 }
 
 func (db *database) walkTree(r root) *tree {

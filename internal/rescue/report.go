@@ -2,6 +2,7 @@ package rescue
 
 import (
 	"bufio"
+	"cmp"
 	"fmt"
 	"io"
 	"strconv"
@@ -34,15 +35,26 @@ type Object struct {
 	Key      string
 	Status   Status
 	Revision int64
-	// Unverified means that its value is, whatever else the status says.
-	Unverified bool
+	// Unverified means that its value is, whatever else the status says. Opaque means that, besides, the value has parts
+	// that look like garbage, as encrypted and binary data do.
+	Unverified, Opaque bool
+}
+
+func compareObjects(a, b Object) int {
+	rank := func(o Object) int {
+		if o.Opaque {
+			return 2*int(o.Status) + 1
+		}
+		return 2 * int(o.Status)
+	}
+	return cmp.Or(cmp.Compare(rank(b), rank(a)), cmp.Compare(a.Key, b.Key))
 }
 
 // Report is what a rescue has found.
 type Report struct {
 	// Revision is that of the new snapshot, and StoredRevision the last one in any file.
 	Revision, StoredRevision int64
-	// Objects are sorted by status, the worst first, and by key.
+	// Objects are sorted by status, the worst first, then opaque ones first, and by key.
 	Objects []Object
 	// LostRevisions are writes to unknown keys. LostRanges are older, and had an unknown number of objects.
 	LostRevisions, LostRanges []Span
@@ -86,6 +98,9 @@ func (r Report) Write(to io.Writer) error {
 		status, key := o.Status.String(), o.Key
 		if o.Unverified && o.Status != Unverified {
 			status += "," + Unverified.String()
+		}
+		if o.Opaque {
+			status += ",opaque"
 		}
 		if remote.OneLine(key) != key {
 			key = strconv.Quote(key)

@@ -1,15 +1,14 @@
 // Package rescue makes a snapshot from what is intact in corrupt databases. It fills their holes from each other, from
 // older snapshots, from the WAL and from free pages, and reports by object how sure the result is. All are only read.
 //
-// It expects what disks and power cuts do: sectors and pages that are zeroed, garbled, missing or not written. A flipped
-// bit within a value that has no second copy goes unnoticed, as it does in etcd.
+// It expects what disks and power cuts do: sectors and pages that are zeroed, garbled, missing or not written. Two faults
+// leave a valid database, and go unnoticed as they do in etcd, unless the WAL or another copy shows them: a flipped bit
+// within a value, and a page that has gone back to an old version of itself, whose newer version is nowhere.
 package rescue
 
 import (
-	"cmp"
 	"context"
 	"slices"
-	"strings"
 
 	"go.etcd.io/etcd/server/v3/storage/schema"
 
@@ -128,7 +127,7 @@ func (l *ledger) classify(revoked map[int64]bool) (report Report, records []*rec
 			records = append(records, r)
 		}
 	}
-	slices.SortFunc(report.Objects, func(a, b Object) int { return cmp.Or(cmp.Compare(b.Status, a.Status), strings.Compare(a.Key, b.Key)) })
+	slices.SortFunc(report.Objects, compareObjects)
 	return report, records
 }
 
@@ -161,7 +160,7 @@ func (l *ledger) classifyKey(writes []*record, lastMissing int64) (o Object, bes
 		return o, nil, !last.deleted
 	}
 	if o.Revision, o.Unverified = best.revision, !verified; !verified {
-		o.Status = max(o.Status, Unverified)
+		o.Status, o.Opaque = max(o.Status, Unverified), best.db != nil && !isWellFormed(best.value)
 	}
 	return o, best, true
 }

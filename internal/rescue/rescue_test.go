@@ -80,8 +80,12 @@ var faults = map[string]fault{
 		copy(page, c.file[random.IntN(len(c.file)/pageBytes)*pageBytes:])
 	}),
 	"old content": eachPage(func(c cluster, _ *rand.Rand, page []byte, at int) {
-		clear(page)
-		copy(page, c.snapshot[min(at, len(c.snapshot)):])
+		// An old version of the same page is left out. Without the WAL nothing shows it: see the package's comment.
+		old, oldOK := boltpages.File{Data: c.snapshot, PageSize: pageBytes}.ReadPage(at / pageBytes)
+		now, nowOK := boltpages.File{Data: c.file, PageSize: pageBytes}.ReadPage(at / pageBytes)
+		if clear(page); !oldOK || !nowOK || len(old.Elements)*len(now.Elements) == 0 || !bytes.Equal(old.Elements[0].Key, now.Elements[0].Key) {
+			copy(page, c.snapshot[min(at, len(c.snapshot)):])
+		}
 	}),
 	"lost writes": loseWrites(false),
 	"torn writes": loseWrites(true),
@@ -247,14 +251,24 @@ func TestRescue(t *testing.T) {
 	t.Run("the WAL gives everything back", func(t *testing.T) {
 		dir := t.TempDir()
 		source, path := Source{"member", filepath.Join(dir, "db")}, filepath.Join(dir, "rescued.db")
-		check(t, os.WriteFile(source.Path, faults["meta pages and zeros"](c, rand.New(rand.NewPCG(1, 1)), 5), 0o600))
+		// bbolt's layout differs from run to run, so the fault is chosen by content: all copies of some late writes.
+		data := slices.Clone(noMeta)
+		for _, r := range readDatabase("", c.file, false).records {
+			if c.stored-20 < r.revision && r.revision < c.stored-10 {
+				clear(data[r.offset:r.end])
+			}
+		}
+		if report := new(tally).rescue(t, "no WAL", c, readMembers(data), raftlog.Log{}); report.CountLostRevisions() == 0 {
+			t.Error("without the WAL, no revision is lost")
+		}
+		check(t, os.WriteFile(source.Path, data, 0o600))
 		var files Files
 		defer files.Close()
 		check(t, files.AddMember(source))
 		report, err := files.Run(t.Context(), c.writeLog(t, 1), nil, path)
 		check(t, err)
 		if !report.ReachesLogEnd || report.Revision != c.last || report.Count(Exact) != len(report.Objects) || report.AuthUncertain {
-			t.Errorf("the log ends at revision %d, and the report is %+v", c.last, report)
+			t.Errorf("the log ends at revision %d, and the report has %d, %+v", c.last, report.Revision, report.Objects[0])
 		}
 		if x, err := history.Inspect(t.Context(), dir, path); err != nil || x.Hash != history.HashOK || x.Revision != c.last || x.Applied != 0 {
 			t.Errorf("the snapshot is %+v, %v", x, err)
@@ -330,9 +344,9 @@ func TestVersionsExplainAHole(t *testing.T) {
 
 func TestReportQuotesKeys(t *testing.T) {
 	var out strings.Builder
-	report := Report{LostRanges: []Span{{3, 9}}, Objects: []Object{{"/a\n\x1b[2J", MayBeOlder, 12, true}, {"/b", Exact, 14, false}}}
+	report := Report{LostRanges: []Span{{3, 9}}, Objects: []Object{{"/a\n\x1b[2J", MayBeOlder, 12, true, true}, {"/b", Exact, 14, false, false}}}
 	check(t, report.Write(&out))
-	if want := "STATUS\tREVISION\tKEY\nlost-range\t3-9\t?\nmay-be-older,unverified\t12\t\"/a\\n\\x1b[2J\"\nexact\t14\t/b\n"; out.String() != want {
+	if want := "STATUS\tREVISION\tKEY\nlost-range\t3-9\t?\nmay-be-older,unverified,opaque\t12\t\"/a\\n\\x1b[2J\"\nexact\t14\t/b\n"; out.String() != want {
 		t.Errorf("got %q", out.String())
 	}
 }

@@ -61,20 +61,20 @@ func (r *record) confirms(other *record) bool {
 	return r.equals(other) && (!r.carved || !other.carved) && !r.hasBlankSector() && (r.offset != other.offset || isWellFormed(r.value))
 }
 
-// isSelfEvident reports whether a copy needs no other. An overflow page whose write was lost has valid content, even
-// that of an earlier version of this object, so each page needs a revision. Within a page, valid content is enough.
+// isSelfEvident reports whether a copy needs no other. Where a write was lost or torn, a page or its end has what it had
+// before, and that may be valid content of the same layout. So a record needs a revision in each of its sectors, or one
+// before and one after it in the same page, and then content in which zeros and garbage would show.
 func (r *record) isSelfEvident() bool {
-	if r.carved || !r.isStampedIn(r.db.PageSize) {
+	const lowByte = 7 // of the revision at the beginning of a record
+	first, next := r.offset+lowByte, r.end+lowByte
+	stamped, last := r.stamp/sectorBytes, (r.end-1)/sectorBytes
+	switch {
+	case r.carved:
 		return false
+	case stamped <= first/sectorBytes+1 && (last == stamped || last == stamped+1 && r.followed && last == next/sectorBytes):
+		return true
 	}
-	return r.isStampedIn(sectorBytes) || (r.followed || r.padded) && isText([]byte(r.key)) && isWellFormed(r.value)
-}
-
-// isStampedIn reports whether each block of some size that the record touches has its revision, or the next record's.
-func (r *record) isStampedIn(block int) bool {
-	const lowByte = 7 // of a revision at the beginning of a record
-	stamped, last := r.stamp/block, (r.end-1)/block
-	return stamped <= (r.offset+lowByte)/block+1 && (last == stamped || last == stamped+1 && r.followed && last == (r.end+lowByte)/block)
+	return r.followed && first/r.db.PageSize == next/r.db.PageSize && isText([]byte(r.key)) && isWellFormed(r.value)
 }
 
 func (r *record) hasBlankSector() bool {

@@ -1,0 +1,30 @@
+//go:build e2e && linux
+
+package e2e_test
+
+import (
+	"fmt"
+	"testing"
+
+	"go.etcd.io/etcd/api/v3/version"
+
+	"github.com/novatui/novatui/e2e/hosts"
+	"github.com/novatui/novatui/e2e/replaytest"
+)
+
+// TestRescue needs only etcd's programs, as TestReplay does.
+func TestRescue(t *testing.T) {
+	if !full {
+		t.Skip("only the full tier has time for it")
+	}
+	besideOthers(t)
+	for _, release := range []string{hosts.DebianVersion, etcd35, etcd36, version.Version} {
+		programs, err := kit.Programs(t.Context(), release)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for seed := range uint64(3) {
+			t.Run(fmt.Sprint(release, "/seed-", seed), func(t *testing.T) { replaytest.CompareRescue(t, programs, seed) })
+		}
+	}
+}
