@@ -37,6 +37,8 @@ type Facts struct {
 	HashRevision int64 `json:"hash_revision"`
 	// FullBackup is the snapshot of the newest full backup on the operator's machine. Only blank nodes need one.
 	FullBackup string `json:"full_backup,omitempty"`
+	// FullBackupContinued means that a WAL archive beside it may have later writes.
+	FullBackupContinued bool `json:"full_backup_continued,omitempty"`
 	// Namespaces are those that etcd serves. They are read only where a verdict cannot tell whose Kubernetes that is.
 	Namespaces []Namespace `json:"namespaces,omitempty"`
 	// Kubernetes is what its parts say of themselves in etcd.

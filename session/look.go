@@ -80,6 +80,7 @@ func (s *Session) keep(f etcdops.Facts, err error) (etcdops.Facts, error) {
 	f = s.programs.NoteUninspected(f, etcdops.ProgramFacts{System: runtime.GOOS, Processor: runtime.GOARCH})
 	if f.IsBlank() {
 		f.FullBackup = s.findFullBackup(f)
+		f.FullBackupContinued = isContinued(f.FullBackup)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()

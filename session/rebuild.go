@@ -1,12 +1,20 @@
 package session
 
 import (
+	"os"
 	"path/filepath"
 	"slices"
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/fullbackup"
+	"github.com/novatui/novatui/internal/walarchive"
 )
+
+// isContinued reports whether a WAL archive may continue a snapshot of this machine.
+func isContinued(snapshot string) bool {
+	info, err := os.Stat(snapshot)
+	return err == nil && walarchive.MayContinue(etcdops.Snapshot{Node: etcdops.LocalNode, Path: snapshot, Modified: info.ModTime()})
+}
 
 // findFullBackup returns the snapshot of the newest full backup that this machine has saved of the cluster whose nodes
 // are blank now, or "". The cluster is known by its name or, without a cluster file, by its addresses.

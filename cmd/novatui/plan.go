@@ -138,7 +138,7 @@ func (p *program) buildAsFlagged(ctx context.Context, s *session.Session, facts 
 		return p.planRescue(ctx, s, facts, request)
 	}
 	plan, err := s.Build(ctx, facts, verdict, request)
-	if err != nil || !f.wantsReplay() {
+	if err != nil || !f.wantsReplay() || plan.Procedure == string(etcdops.ProcedureRejoin) { // A rebuild beside a quorum uses no snapshot.
 		return plan, runner.WrapRequestError(err)
 	}
 	return p.planReplay(ctx, s, plan, until, request.Overrides)

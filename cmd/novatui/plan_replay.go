@@ -19,7 +19,7 @@ func (f planFlags) wantsReplay() bool { return f.replay || f.until != "" }
 
 // parseUntil checks --replay and --until.
 func (f planFlags) parseUntil(procedure etcdops.Procedure) (replay.Target, error) {
-	if f.wantsReplay() && procedure != etcdops.ProcedureRestore {
+	if f.wantsReplay() && procedure != etcdops.ProcedureRestore && procedure != etcdops.ProcedureRebuild {
 		return replay.Target{}, wrongUsage(msg.M("replay.usage.procedure"), msg.M("usage.hint.leave-out", "flags", "--replay, --until"))
 	}
 	if f.until == "" {
@@ -30,7 +30,7 @@ func (f planFlags) parseUntil(procedure etcdops.Procedure) (replay.Target, error
 
 // planReplay turns the plan of a restore or a rebuild into one from the replayed snapshot.
 func (p *program) planReplay(ctx context.Context, s *session.Session, plain engine.Plan, until replay.Target, overrides map[string]string) (engine.Plan, error) {
-	if blocked := rollforward.SelectSnapshotChecks(runner.FindBlocking(plain, overrides)); len(blocked) > 0 {
+	if blocked := rollforward.SelectSourceChecks(plain, runner.FindBlocking(plain, overrides)); len(blocked) > 0 {
 		return plain, p.runner().Refuse(plain.Procedure, blocked)
 	}
 	opened, err := workflows.Open(plain)
@@ -53,12 +53,11 @@ func (p *program) planReplay(ctx context.Context, s *session.Session, plain engi
 	if err != nil {
 		return plain, err
 	}
-	request := result.BuildRequest(opened.Request.Gone, overrides)
-	if rebuild := opened.Before.Rebuild; rebuild != nil {
-		request.Procedure = etcdops.ProcedureRebuild
-		if err := rebuild.Backup.CopyArchives(result.Path); err != nil {
-			return plain, err
-		}
+	request, err := result.ReplaceSource(opened, overrides)
+	if err != nil {
+		return plain, err
+	}
+	if request.Procedure == etcdops.ProcedureRebuild {
 		p.advise("archive.rebuild.copied")
 	}
 	return p.buildPlan(ctx, s, request)

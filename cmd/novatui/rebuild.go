@@ -105,10 +105,6 @@ func (p *program) replayArchive(ctx context.Context, s *session.Session, plain e
 		}
 		return plain, nil
 	}
-	// Copies of the nodes' archives would hide who could have written them.
-	if err := p.runner().CheckGuards(plain, overrides); err != nil {
-		return plain, err
-	}
 	return p.planReplay(ctx, s, plain, replay.Target{}, overrides)
 }
 

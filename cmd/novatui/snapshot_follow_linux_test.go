@@ -232,6 +232,8 @@ func TestArchiveRebuildsBlankNodes(t *testing.T) {
 	a.put("after-the-backup", "")
 	a.awaitCopy()
 	a.check(a.Break(t.Context(), "blank-machine", a.NodeNames()...))
+	a.requireText(a.run(0, "diagnose"), "--replay --out")
+	a.requireText(a.run(0, "plan", "rebuild", "--snapshot", a.dir, "--replay"), "The WAL archive has every write")
 	a.requireText(a.run(3, "rebuild", a.dir), "with --replay")
 	a.requireText(a.run(0, "rebuild", a.dir, "--replay", "--confirm=nova-lab"), "The WAL archive has every write")
 	a.requireKeys(1)

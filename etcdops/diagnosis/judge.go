@@ -93,6 +93,9 @@ func judgeBlank(f etcdops.Facts) etcdops.Verdict {
 	if f.FullBackup != "" {
 		v.Recommended.Snapshot, v.Recommended.Why = etcdops.LocalNode+":"+f.FullBackup, msg.M("diagnosis.rec.blank-backup", "path", f.FullBackup)
 	}
+	if f.FullBackupContinued {
+		v.Recommended = addReplay(v.Recommended)
+	}
 	for i, n := range f.Nodes {
 		if v.Recommended.Nodes = append(v.Recommended.Nodes, n.Node); n.Reachable {
 			v.Members[i].State, v.Members[i].Why = etcdops.StateNoEtcd, msg.M("diagnosis.member.blank")

@@ -9,18 +9,22 @@ import (
 
 // addRecovery makes a restore get back the writes that no snapshot has, where the members' files may still have them.
 func (j *judge) addRecovery(r etcdops.Recommendation) etcdops.Recommendation {
-	withNote := func(id string) msg.Msg { return msg.M("diagnosis.rec.with-note", "why", r.Why, "note", msg.M(id)) }
 	switch {
 	case j.fromOwn:
 	case r.Procedure == etcdops.ProcedureRestore && j.canReplay(r.Snapshot):
-		r.Why, r.Recovery = withNote("recovery.rec.replay"), etcdops.RecoveryReplay
+		r = addReplay(r)
 	case j.replaced.is || !j.f.CanRescue():
 	case r.Procedure == etcdops.ProcedureRestore:
-		r.Why = withNote("recovery.rec.may-rescue")
+		r.Why = msg.M("diagnosis.rec.with-note", "why", r.Why, "note", msg.M("recovery.rec.may-rescue"))
 	case r.LacksSnapshot && len(j.f.Copies.Unsearched) == 0:
 		r = act(etcdops.ProcedureRestore, j.nodeNames(), "rescue")
 		r.Recovery, r.LacksSnapshot = etcdops.RecoveryRescue, true
 	}
+	return r
+}
+
+func addReplay(r etcdops.Recommendation) etcdops.Recommendation {
+	r.Why, r.Recovery = msg.M("diagnosis.rec.with-note", "why", r.Why, "note", msg.M("recovery.rec.replay")), etcdops.RecoveryReplay
 	return r
 }
 

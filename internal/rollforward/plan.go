@@ -9,10 +9,13 @@ import (
 	"github.com/novatui/novatui/workflows/engine"
 )
 
-// SelectSnapshotChecks returns the findings about a plan's snapshot. They must pass before it is replayed, because the
-// new file would hide what they are about.
-func SelectSnapshotChecks(findings []engine.Finding) []engine.Finding {
-	return slices.DeleteFunc(slices.Clone(findings), func(f engine.Finding) bool { return !strings.HasPrefix(f.ID, "snapshot-") })
+// SelectSourceChecks returns the findings about the files that a plan starts from. They must pass before a replay,
+// because the new files would hide what they are about. For a rebuild that is all of them: it also copies the nodes'
+// archives.
+func SelectSourceChecks(plain engine.Plan, findings []engine.Finding) []engine.Finding {
+	return slices.DeleteFunc(slices.Clone(findings), func(f engine.Finding) bool {
+		return plain.Procedure == string(etcdops.ProcedureRestore) && !strings.HasPrefix(f.ID, "snapshot-")
+	})
 }
 
 // BuildRequest returns the request to restore the new snapshot.
@@ -21,4 +24,15 @@ func (r Result) BuildRequest(gone []string, overrides map[string]string) workflo
 		Procedure: etcdops.ProcedureRestore, Gone: gone, Overrides: overrides, Replay: r.Replay, Rescue: r.Rescue,
 		Snapshots: []workflows.SnapshotRef{{Node: etcdops.LocalNode, Path: r.Path}},
 	}
+}
+
+// ReplaceSource returns the request of a restore or a rebuild with the new snapshot in place of the plan's. For a
+// rebuild it copies the nodes' archives beside the snapshot.
+func (r Result) ReplaceSource(plain workflows.Opened, overrides map[string]string) (workflows.Request, error) {
+	request := r.BuildRequest(plain.Request.Gone, overrides)
+	if plain.Before.Rebuild == nil {
+		return request, nil
+	}
+	request.Procedure = etcdops.ProcedureRebuild
+	return request, plain.Before.Rebuild.Backup.CopyArchives(r.Path)
 }

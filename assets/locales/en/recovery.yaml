@@ -1,10 +1,11 @@
 # A restore that first gets back what no snapshot has: the recommendation, the Fix panel, the report.
-recovery.rec.replay: "Replay the WAL to keep the writes after it."
+recovery.rec.replay: "Replay the WAL to keep later writes."
 recovery.rec.may-rescue: "No WAL continues it. A rescue of the corrupt data (--rescue) may give newer objects."
 diagnosis.rec.rescue: "Rescue what is intact in the corrupt data: no usable snapshot was found. The plan lists what comes back before anything is changed. If you have a backup elsewhere, choose it instead."
 recovery.next.confirm: "Unless every object comes back exactly, this command asks for a phrase (--override)."
 recovery.fix.replay: "Restore + replay WAL"
 recovery.fix.snapshot-only: "Restore snapshot only"
+recovery.fix.rebuild: "Rebuild + replay WAL"
 recovery.fix.rescue: "Rescue corrupt data"
 recovery.why.snapshot-only: "Discards the writes after the snapshot. Choose it if the replay is refused, or if those writes are unwanted."
 recovery.why.rescue: "Reads what is intact in the corrupt databases and the WALs. The plan lists what comes back before anything is changed."

@@ -1,7 +1,7 @@
 # A restore that rolls its snapshot forward with the members' WALs.
-help.flag.replay: "for restore: also replay the members' WALs, to keep the writes after the snapshot"
+help.flag.replay: "for restore and rebuild: also replay the WALs, to keep the writes after the snapshot"
 help.flag.until: "for restore: replay the WALs only up to `POINT`: a revision, a time, or a deletion"
-replay.usage.procedure: "only restore replays WALs"
+replay.usage.procedure: "only restore and rebuild replay WALs"
 replay.usage.until: "“{{.given}}” is not a revision, a past time or a deletion"
 replay.usage.until.hint: "for example 184220, '2026-01-31 14:05', 90m, or 'before deployment shop/web was deleted'"
 replay.offer: "The members' WALs may still have the writes after this snapshot. To keep them, plan again with --replay."

@@ -5,6 +5,7 @@ diagnosis.rec.rescue: "Извлеките уцелевшее из поврежд
 recovery.next.confirm: "Если не все объекты удастся вернуть в точности, команда попросит фразу (--override)."
 recovery.fix.replay: "Снапшот + накат WAL"
 recovery.fix.snapshot-only: "Только снапшот"
+recovery.fix.rebuild: "Бэкап + накат WAL"
 recovery.fix.rescue: "Извлечь уцелевшее"
 recovery.why.snapshot-only: "Записи после снапшота будут потеряны. Выбирайте, если накатить WAL не удалось или эти записи не нужны."
 recovery.why.rescue: "Читает то, что уцелело в повреждённых базах и WAL. План покажет, что удалось вернуть, до каких-либо изменений."

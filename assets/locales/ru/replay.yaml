@@ -1,7 +1,7 @@
 # Восстановление с накатом WAL участников на снапшот.
-help.flag.replay: "для restore: накатить WAL участников, чтобы сохранить записи после снапшота"
+help.flag.replay: "для restore и rebuild: накатить WAL, чтобы сохранить записи после снапшота"
 help.flag.until: "для restore: накатить WAL только до точки `POINT`: ревизии, времени или удаления"
-replay.usage.procedure: "WAL накатывает только restore"
+replay.usage.procedure: "WAL накатывают только restore и rebuild"
 replay.usage.until: "«{{.given}}» — не ревизия, не время в прошлом и не удаление"
 replay.usage.until.hint: "например, 184220, '2026-01-31 14:05', 90m или 'before deployment shop/web was deleted'"
 replay.offer: "В WAL участников могли остаться записи, сделанные после этого снапшота. Чтобы сохранить их, постройте план заново с --replay."

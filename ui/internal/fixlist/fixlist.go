@@ -14,7 +14,7 @@ import (
 	"github.com/novatui/novatui/ui/theme"
 )
 
-// Fix is a row. A restore may have two: with a recovery, and from the snapshot alone.
+// Fix is a row. A restore or a rebuild may have two: with a recovery, and from the snapshot alone.
 type Fix struct {
 	backend.Assessed
 	Recovery    etcdops.Recovery
@@ -47,7 +47,7 @@ func List(f etcdops.Facts, v etcdops.Verdict, assessed []backend.Assessed) []Fix
 	var list []Fix
 	for _, a := range assessed {
 		plain := Fix{Assessed: a}
-		if recovery := chooseRecovery(f, r); recovery != "" && a.Procedure == etcdops.ProcedureRestore {
+		if recovery := chooseRecovery(f, r); recovery != "" && a.Procedure == r.Procedure {
 			list, plain.besideReplay = append(list, Fix{Assessed: a, Recovery: recovery}), recovery == etcdops.RecoveryReplay
 		}
 		list = append(list, plain)
@@ -59,7 +59,7 @@ func List(f etcdops.Facts, v etcdops.Verdict, assessed []backend.Assessed) []Fix
 	return list
 }
 
-// chooseRecovery returns the recovery that is offered beside a restore, if any.
+// chooseRecovery returns the recovery that is offered for the recommended procedure, if any.
 func chooseRecovery(f etcdops.Facts, r etcdops.Recommendation) etcdops.Recovery {
 	if r.Recovery == "" && r.Procedure == etcdops.ProcedureRestore && f.CanRescue() {
 		return etcdops.RecoveryRescue
@@ -84,9 +84,11 @@ func (f Fix) rank() int {
 // FormatName returns what the panel calls the fix, in a cluster of some state.
 func (f Fix) FormatName(p *text.Printer, state etcdops.ClusterState) string {
 	switch {
+	case f.Recovery != "" && f.Procedure == etcdops.ProcedureRebuild:
+		return p.T("recovery.fix.rebuild")
 	case f.Recovery != "":
 		return p.T("recovery.fix." + string(f.Recovery))
-	case f.besideReplay:
+	case f.besideReplay && f.NeedsSnapshot():
 		return p.T("recovery.fix.snapshot-only")
 	case f.Procedure == etcdops.ProcedureNone && state != etcdops.ClusterHealthy:
 		return p.T("ui.incident.wait")
