@@ -97,7 +97,7 @@ endif
 
 .PHONY: test-full
 test-full: ## the whole campaigns of which make test takes a slice: kill -9 at every moment, every fault, hand-over, rollback (two hours)
-	NOVATUI_TEST_FULL=1 go test -count=1 -v -timeout 240m -p 1 -parallel 3 ./e2e/suite ./cmd/novatui ./etcdops ./e2e/vaultbackup ./e2e/unseal ./e2e/ldaplogin ./e2e/undelete
+	NOVATUI_TEST_FULL=1 go test -count=1 -v -timeout 240m -p 1 -parallel 3 ./e2e/suite ./cmd/novatui ./etcdops ./e2e/vaultbackup ./e2e/unseal ./e2e/ldaplogin ./e2e/undelete ./internal/rescue
 
 .PHONY: e2e
 e2e: ## repair etcd on machines with systemd, kubelet and OpenSSH, etcd 3.4 to 3.7 (Linux, Debian, root; 12 minutes, longer where etcd and Kubernetes have to be built)
