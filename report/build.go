@@ -49,6 +49,7 @@ func Build(dir string, plan workflows.Opened, state engine.State, after Look, fi
 	r.Summary.Todo = r.todo(dir, plan, state, after, file)
 	r.describeStarVault(after)
 	r.files(dir, plan, after)
+	r.listRecoveredSnapshot(plan)
 	r.listSavedNodes(plan, state)
 	r.tookOutGone(file)
 	if plan.Undoes != "" {
@@ -275,9 +276,6 @@ func (r *Report) files(dir string, plan workflows.Opened, after Look) {
 	if node, path := plan.Backup(); node != "" && r.Summary.Proved {
 		r.Summary.Files = append(r.Summary.Files, File{Title: msg.M("report.file.backup"), Node: node, Path: path})
 	}
-	if made := plan.Request.Replay != (workflows.Replay{}) || plan.Request.Rescue != nil; made && len(plan.Before.Snapshots) > 0 {
-		r.Summary.Files = append(r.Summary.Files, File{Title: msg.M("recovery.report.file"), Path: plan.Before.Snapshots[0].Path})
-	}
 	if !after.Known || plan.Tag == "" {
 		return
 	}
@@ -309,6 +307,13 @@ func (r *Report) files(dir string, plan workflows.Opened, after Look) {
 		if n.Program != "" {
 			tell("report.file.program", "rm -rf -- ", n, n.Program)
 		}
+	}
+}
+
+// listRecoveredSnapshot names the snapshot that a replay or a rescue has made on the operator's machine.
+func (r *Report) listRecoveredSnapshot(plan workflows.Opened) {
+	if made := plan.Request.Replay != (workflows.Replay{}) || plan.Request.Rescue != nil; made && len(plan.Before.Snapshots) > 0 {
+		r.Summary.Files = append(r.Summary.Files, File{Title: msg.M("recovery.report.file"), Path: plan.Before.Snapshots[0].Path})
 	}
 }
 
