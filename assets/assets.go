@@ -11,6 +11,11 @@ import "embed"
 //go:embed locales
 var Locales embed.FS
 
+// EnglishLocale is the English part of Locales. A program that uses only it, as the agent does, does not contain the rest.
+//
+//go:embed locales/en
+var EnglishLocale embed.FS
+
 // Scripts are the POSIX shell scripts that are sent to nodes, remote/NAME.sh.
 //
 //go:embed remote

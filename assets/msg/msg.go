@@ -125,7 +125,7 @@ func (m *Msg) UnmarshalJSON(b []byte) error {
 type Error struct{ Msg Msg }
 
 // Error is the English text.
-func (e Error) Error() string { return New(Languages[0]).S(e.Msg) }
+func (e Error) Error() string { return newEnglish().S(e.Msg) }
 
 // WithHint is an error with advice, which is shown below it.
 func WithHint(err error, hint Msg) error { return &hinted{err, hint} }

@@ -35,7 +35,13 @@ func New(lang string) *Printer {
 			chosen = l
 		}
 	}
-	return &Printer{lang: chosen, localizer: i18n.NewLocalizer(catalogue(chosen), chosen, Languages[0])}
+	return &Printer{lang: chosen, localizer: i18n.NewLocalizer(catalogue(assets.Locales, chosen), chosen, Languages[0])}
+}
+
+// newEnglish is New without a reference to the other languages, so that the linker leaves them out of the agent.
+func newEnglish() *Printer {
+	lang := Languages[0]
+	return &Printer{lang: lang, localizer: i18n.NewLocalizer(catalogue(assets.EnglishLocale, lang), lang)}
 }
 
 // Lang is the language that the Printer prints.
@@ -99,7 +105,7 @@ func (p *Printer) S(m Msg) string {
 
 // Known reports whether the catalogue has a text for an id.
 func Known(id string) bool {
-	_, err := New(Languages[0]).localizer.Localize(&i18n.LocalizeConfig{MessageID: id})
+	_, err := newEnglish().localizer.Localize(&i18n.LocalizeConfig{MessageID: id})
 	var missing *i18n.MessageNotFoundErr
 	return !errors.As(err, &missing)
 }
@@ -153,7 +159,7 @@ var bundles = struct {
 // catalogue is a language's messages, with those of the first language to fall
 // back on. A file that does not parse is a defect of the build that the tests
 // of this package find, hence the panic.
-func catalogue(lang string) *i18n.Bundle {
+func catalogue(locales fs.FS, lang string) *i18n.Bundle {
 	bundles.Lock()
 	defer bundles.Unlock()
 	if b, ok := bundles.read[lang]; ok {
@@ -166,7 +172,7 @@ func catalogue(lang string) *i18n.Bundle {
 		folders = append(folders, lang)
 	}
 	for _, folder := range folders {
-		if err := readFolder(b, folder); err != nil {
+		if err := readFolder(b, locales, folder); err != nil {
 			panic("reading the catalogue: " + err.Error())
 		}
 	}
@@ -174,13 +180,13 @@ func catalogue(lang string) *i18n.Bundle {
 	return b
 }
 
-func readFolder(b *i18n.Bundle, lang string) error {
-	files, err := fs.Glob(assets.Locales, "locales/"+lang+"/*.yaml")
+func readFolder(b *i18n.Bundle, locales fs.FS, lang string) error {
+	files, err := fs.Glob(locales, "locales/"+lang+"/*.yaml")
 	if err != nil {
 		return fmt.Errorf("listing %s: %w", lang, err)
 	}
 	for _, file := range files {
-		text, err := assets.Locales.ReadFile(file)
+		text, err := fs.ReadFile(locales, file)
 		if err != nil {
 			return fmt.Errorf("reading %s: %w", file, err)
 		}
