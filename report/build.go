@@ -252,9 +252,17 @@ func afterDone(dir string, plan workflows.Opened, after Look, file GoneFile) []m
 		plan.ReplaceGone(after.Verdict, engine.OriginOf(dir).Flags()),
 		afterGone(plan, file),
 		afterRollback(dir, plan),
+		afterRescue(plan.Request.Rescue),
 		plan.OldAddressesLeft(),
 		plan.LeftOnOpenShift(),
 	)
+}
+
+func afterRescue(r *workflows.Rescue) []msg.Msg {
+	if r == nil || len(r.ListDoubts()) == 0 {
+		return nil
+	}
+	return []msg.Msg{msg.M("recovery.todo.check", "path", r.Report)}
 }
 
 // threatsLeft are those of a verdict, without what todo says already, and better.

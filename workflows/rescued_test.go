@@ -17,7 +17,7 @@ func TestRescueLossNamesTheWorstObjects(t *testing.T) {
 	})
 	for language, want := range map[string]string{
 		"en": "Rescued objects: 680 exact, 3 may be older, 1 lost, 2 writes to unknown objects lost, unknown objects lost in 1 range of revisions. " +
-			"Report: /saved/rescued.tsv\nCheck first: Secret shop/tls, Deployment shop/web.",
+			"Report: /saved/rescued.tsv\nObjects to check: Secret shop/tls, Deployment shop/web.",
 		"ru": "Извлечённые объекты: точных — 680, возможно устаревших — 3, потерянных — 1, потеряно 2 изменения неизвестных объектов, " +
 			"потеряны неизвестные объекты в 1 диапазоне ревизий. Отчёт: /saved/rescued.tsv\nПроверьте в первую очередь: Secret shop/tls, Deployment shop/web.",
 	} {

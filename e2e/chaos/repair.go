@@ -151,7 +151,9 @@ func (o *operator) begin(ctx context.Context) (plan string, end bool) {
 		o.Log("diagnose: exit %d: %s", a.Exit, oneLine(a.Stderr))
 		return "", false
 	}
-	o.Log("%s: %s on %v", d.State, d.Recommended.Procedure, d.Recommended.Nodes)
+	var said struct{ Recommended struct{ Why string } }
+	_ = json.Unmarshal(a.Stdout, &said) // It was parsed above.
+	o.Log("%s: %s on %v: %s", d.State, d.Recommended.Procedure, d.Recommended.Nodes, said.Recommended.Why)
 	plan = filepath.Join(o.Dir, fmt.Sprintf("plan-%d.json", o.result.Tries))
 	before := fingerprint(o.World)
 	planned := false

@@ -208,8 +208,15 @@ func (c *Choose) describe(a fixlist.Fix) overlay.Overlay {
 			reason = c.s.para(theme.Plain, m, w, wholeText)
 		}
 		return c.s.pack(math.MaxInt, block{lines: reason}, block{lines: c.s.renderRemarks(w)},
-			block{lines: c.s.para(theme.Plain, c.s.describeImpact(), w, wholeText)}, block{lines: c.s.runbookLines(a.Procedure, w)})
+			block{lines: c.s.para(theme.Plain, c.s.describeImpact(), w, wholeText)}, block{lines: c.renderRunbook(a, w)})
 	})
+}
+
+func (c *Choose) renderRunbook(a fixlist.Fix, w int) []string {
+	if a.Recovery == "" {
+		return c.s.runbookLines(a.Procedure, w)
+	}
+	return slices.Concat(c.s.para(theme.Strong, msg.M("recovery.runbook."+string(a.Recovery)), w, wholeText), []string{""}, c.s.runbookSteps(a.Procedure, w))
 }
 
 // handiwork opens what a person has to do, with the causes that say it more exactly.

@@ -26,9 +26,9 @@ rescue.count.ranges:
 rescue.count.auth: "etcd's users and roles may be older or missing (authentication may be off)"
 
 rescue.lost: "Rescued objects: {{.counts}}. Report: {{.path}}"
-rescue.lost.objects: "Check first: {{.objects}}."
+rescue.lost.objects: "Objects to check: {{.objects}}."
 
 guard.rescue-exact.title: "rescued data must be exact"
-guard.rescue-exact.objects: "{{.doubts}}. Controllers will act on this data. Review it first in {{.path}}"
+guard.rescue-exact.objects: "not every object is exact: {{.doubts}}. Without a better backup, confirm and check them afterwards: controllers will act on this data. They are listed in {{.path}}"
 guard.rescue-exact.end: "every object is exact at the rescued revision, but the WALs do not show that it was the last one"
 guard.rescue-exact.pass: "every object is exact, up to the last acknowledged write"
