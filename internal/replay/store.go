@@ -26,7 +26,7 @@ import (
 const (
 	// commitBytes and compactBytes are how much is applied between two commits, and between two compactions. They bound
 	// the memory for dirty pages and for the index of revisions.
-	commitBytes  = 4 << 20
+	commitBytes  = 16 << 20
 	compactBytes = 32 << 20
 	// minLeaseTTL is that of an etcd with the default election timeout, in seconds.
 	minLeaseTTL = 2
@@ -78,6 +78,8 @@ func withStore(path string, use func(*store) error) (err error) {
 			AuthStore: auth.NewAuthStore(log, schema.NewAuthBackend(log, s.backend), tokens, bcrypt.DefaultCost),
 			// A write over the quota is applied all the same. Only the entry that raises the alarm stops the next ones.
 			QuotaBackendBytesCfg: -1, WarningApplyDuration: math.MaxInt64,
+			// As in etcd. Otherwise each transaction copies all uncommitted writes, which takes half of the time.
+			TxnModeWriteWithSharedBuffer: true,
 		})
 		err = use(s)
 	}
