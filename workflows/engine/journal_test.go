@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -114,6 +115,7 @@ func TestTornJournal(t *testing.T) {
 
 // TestEveryPrefixOfAJournalResumes: a power cut may leave any prefix.
 func TestEveryPrefixOfAJournalResumes(t *testing.T) {
+	labtest.OnlyMore(t)
 	l := newLocal(t)
 	r, res := run(t, options(l, build(t, twoStages())))
 	if res.Outcome != OutcomeDone {
