@@ -82,6 +82,8 @@ var arrows = map[string][]string{
 	"internal/rescue":          {"internal/boltpages", "internal/raftlog", "internal/replay", "etcdops", "etcdops/history", "etcdops/objects", "remote"},
 	"internal/pointintime":     {"internal/walarchive", "internal/clierr", "internal/replay", "internal/rollforward", "session", "etcdops", "etcdops/history"},
 	"internal/rollforward":     {"internal/rescue", "etcdops/objects", "internal/raftlog", "internal/replay", "workflows", "workflows/engine", "etcdops", "etcdops/history", "remote", "remote/script", "internal/walarchive"},
+	// K3s, RKE2 and k0s.
+	"internal/distro": {},
 	// StarVault, and the audit trail.
 	"internal/starvault":     {"internal/textfile", "remote", "remote/script"},
 	"internal/vaultsnapshot": {"remote"},
@@ -105,7 +107,7 @@ var arrows = map[string][]string{
 	"lab/internal/sshd":     {"lab/internal/envfile", "lab/internal/proc"},
 	"lab/internal/unitfile": {"lab/internal/envfile"},
 	// What only etcdops imports.
-	"etcdops/internal/nodeops":  {"etcdops/internal/etcdconf", "internal/agent/protocol", "internal/backupfile", "etcdops/history", "remote", "remote/script"},
+	"etcdops/internal/nodeops":  {"internal/distro", "etcdops/internal/etcdconf", "internal/agent/protocol", "internal/backupfile", "etcdops/history", "remote", "remote/script"},
 	"etcdops/internal/etcdconf": {"internal/shellscript", "remote", "remote/script"},
 	// What only workflows imports.
 	"workflows/internal/guard":       {"workflows/engine", "workflows/internal/query", "etcdops", "etcdops/diagnosis", "etcdops/history", "remote", "internal/encryption"},

@@ -6,6 +6,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/etcdops/internal/etcdconf"
+	"github.com/novatui/novatui/internal/distro"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -117,6 +118,8 @@ type NodeFacts struct {
 	KeyNames []string `json:"key_names,omitempty"`
 	// OpenShift is zero on other platforms.
 	OpenShift OpenShiftFacts `json:"openshift,omitzero"`
+	// Distro is zero except on K3s, RKE2 and k0s.
+	Distro distro.Facts `json:"distro,omitzero"`
 	// OldAddressTaken is set if another host accepts peer connections at this node's previous address (see Moved).
 	OldAddressTaken bool `json:"old_address_taken,omitempty"`
 }

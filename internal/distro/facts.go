@@ -1,0 +1,70 @@
+// Package distro describes the Kubernetes distributions that manage their own etcd: K3s, RKE2 and k0s. It has their
+// layouts and parses their configuration. novatui only reads such a cluster; see package runbook for repairs.
+package distro
+
+// Datastore is where a server keeps the Kubernetes data.
+type Datastore string
+
+// The datastores. The zero value means unknown.
+const (
+	DatastoreEtcd     Datastore = "etcd"
+	DatastoreSQLite   Datastore = "sqlite"
+	DatastoreExternal Datastore = "external"
+)
+
+// Origin is the kind of place that sets an option.
+type Origin string
+
+// The origins. A command typed by hand sees only OriginConfig.
+const (
+	OriginConfig Origin = "config" // the config file or a drop-in
+	OriginFlag   Origin = "flag"   // the unit's command line
+	OriginEnv    Origin = "env"    // the unit's environment or its environment file
+)
+
+// Setting is one place that sets an option of the server.
+type Setting struct {
+	// Name is that of the flag, without dashes, whatever the origin.
+	Name string `json:"name"`
+	// Value is empty for a secret, which never leaves the node.
+	Value  string `json:"value,omitempty"`
+	Secret bool   `json:"secret,omitempty"`
+	Origin Origin `json:"origin"`
+	File   string `json:"file"`
+}
+
+// Facts describes a server (in k0s, a controller). It has no secrets. Paths are absolute paths on the node.
+type Facts struct {
+	// Program is the vendor's binary, and Version its release: "v1.34.3+k3s1".
+	Program string `json:"program,omitempty"`
+	Version string `json:"version,omitempty"`
+	Unit    string `json:"unit,omitempty"`
+	// DataDir is the distribution's directory, which contains etcd's.
+	DataDir    string    `json:"data_dir,omitempty"`
+	ConfigFile string    `json:"config_file,omitempty"`
+	Datastore  Datastore `json:"datastore,omitempty"`
+	// NodeName is the name of the Kubernetes node, and NodeIP the address that etcd would advertise if started now.
+	NodeName string `json:"node_name,omitempty"`
+	NodeIP   string `json:"node_ip,omitempty"`
+	// Settings are in order of rising precedence, overridden ones included.
+	Settings []Setting `json:"settings,omitempty"`
+	// Unreadable lists the configuration files that could not be read or parsed, so that Settings may be incomplete.
+	Unreadable []string `json:"unreadable,omitempty"`
+	// TokenHash is that of the token in the data directory, and ConfiguredTokenHash that of the token in Settings. Both
+	// are computed on the node, in the form of a snapshot's /bootstrap key, and are empty if unknown.
+	TokenHash           string `json:"token_hash,omitempty"`
+	ConfiguredTokenHash string `json:"configured_token_hash,omitempty"`
+	// ResetFlag and Tombstone are the paths of those markers, if they exist.
+	ResetFlag string `json:"reset_flag,omitempty"`
+	Tombstone string `json:"tombstone,omitempty"`
+}
+
+// Find returns the setting that takes effect for an option.
+func (f Facts) Find(name string) (Setting, bool) {
+	for i := len(f.Settings) - 1; i >= 0; i-- {
+		if f.Settings[i].Name == name {
+			return f.Settings[i], true
+		}
+	}
+	return Setting{}, false
+}
