@@ -2,6 +2,8 @@
 // layouts and parses their configuration. novatui only reads such a cluster; see package runbook for repairs.
 package distro
 
+import "path"
+
 // Datastore is where a server keeps the Kubernetes data.
 type Datastore string
 
@@ -39,6 +41,8 @@ type Facts struct {
 	Program string `json:"program,omitempty"`
 	Version string `json:"version,omitempty"`
 	Unit    string `json:"unit,omitempty"`
+	// Agent means that the node runs only the distribution's agent (in k0s, a worker), and so no etcd.
+	Agent bool `json:"agent,omitempty"`
 	// DataDir is the distribution's directory, which contains etcd's.
 	DataDir    string    `json:"data_dir,omitempty"`
 	ConfigFile string    `json:"config_file,omitempty"`
@@ -54,6 +58,10 @@ type Facts struct {
 	// are computed on the node, in the form of a snapshot's /bootstrap key, and are empty if unknown.
 	TokenHash           string `json:"token_hash,omitempty"`
 	ConfiguredTokenHash string `json:"configured_token_hash,omitempty"`
+	// HasJoinToken means that a k0s controller is started with a join token that is not empty.
+	HasJoinToken bool `json:"has_join_token,omitempty"`
+	// SnapshotDir is where the server saves its snapshots.
+	SnapshotDir string `json:"snapshot_dir,omitempty"`
 	// ResetFlag and Tombstone are the paths of those markers, if they exist.
 	ResetFlag string `json:"reset_flag,omitempty"`
 	Tombstone string `json:"tombstone,omitempty"`
@@ -67,4 +75,18 @@ func (f Facts) Find(name string) (Setting, bool) {
 		}
 	}
 	return Setting{}, false
+}
+
+// Path returns the absolute path of one of Layout's relative paths, or "" if either part is unknown.
+func (f Facts) Path(relative string) string {
+	if f.DataDir == "" || relative == "" {
+		return ""
+	}
+	return path.Join(f.DataDir, relative)
+}
+
+// Value returns the value that takes effect for an option, or "" if it is not set or is a secret.
+func (f Facts) Value(name string) string {
+	s, _ := f.Find(name)
+	return s.Value
 }
