@@ -281,7 +281,7 @@ func copiesWith(n NodeFacts, found []Copy) []Copy {
 	return append(found, Copy{Mark: markOf(n), Copy: history.Copy{
 		Node: n.Node, Kind: history.Member, Condition: history.Whole, Kubernetes: e.Kubernetes,
 		Revision: e.Revision, Compacted: max(file.Compacted, e.CompactRevision), SizeBytes: e.DBSize, Applied: e.Applied, Term: e.RaftTerm,
-		Sealed: file.Sealed, LeaseRevision: file.LeaseRevision,
+		Sealed: file.Sealed, LeaseRevision: file.LeaseRevision, Distro: file.Distro,
 	}})
 }
 
@@ -373,6 +373,7 @@ func (c *Collector) sanitizeCopies(n NodeFacts, copies []history.Copy) []Copy {
 		for i := range copied.PeerURLs {
 			copied.PeerURLs[i] = remote.Clean(copied.PeerURLs[i])
 		}
+		copied.Distro = copied.Distro.Clean()
 		found = append(found, Copy{Copy: copied})
 	}
 	return found

@@ -95,8 +95,13 @@ type Copy struct {
 	Term    uint64 `json:"term,omitempty"`
 	// Version is the release whose form of data it has, from 3.6 on ("3.6.0").
 	Version string `json:"version,omitempty"`
+	// ClusterVersion is the minor version of etcd that all members had ("3.5.0").
+	ClusterVersion string `json:"cluster_version,omitempty"`
+	// HasChecksum means that it ends with etcd's SHA-256, and that this is correct. A copied database has none.
+	HasChecksum bool `json:"has_checksum,omitempty"`
 	// PeerURLs are those of the members that it knows.
 	PeerURLs []string `json:"peer_urls,omitempty"`
+	Distro   Distro   `json:"distro,omitzero"`
 }
 
 // File returns Path without the member of an archive.
