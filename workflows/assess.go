@@ -21,6 +21,9 @@ type Assessed struct {
 	Gone []string `json:"gone,omitempty"`
 	// Verdict is allowed, confirm (something must be typed first) or blocked.
 	Verdict string `json:"verdict"`
+	// Runbook is the verdict for performing it by hand, on a platform where Verdict is always blocked. Why, Guards and
+	// Stages are then about the runbook. It is empty where there is none.
+	Runbook string `json:"runbook,omitempty"`
 	// Why is the one sentence that decides.
 	Why    msg.Msg          `json:"why"`
 	Guards []engine.Finding `json:"guards"`

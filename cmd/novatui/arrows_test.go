@@ -21,7 +21,7 @@ var arrows = map[string][]string{
 	"drills":               {"internal/textfile"},
 	"drills/staging":       {"drills", "etcdops", "remote", "remote/script"},
 	"ui":                   {"internal/wordwrap", "internal/monitor", "internal/runhistory", "ui", "drills", "report", "workflows", "workflows/engine", "etcdops", "etcdops/history", "etcdops/objects", "assets", "internal/snapshotview"},
-	"workflows":            {"workflows/internal/live", "workflows/internal/planning", "workflows/internal/stepkit", "workflows/internal/verify", "workflows/internal/guard", "workflows/internal/query", "workflows/engine", "etcdops", "etcdops/diagnosis", "etcdops/history", "etcdops/objects", "remote", "remote/script", "internal/encryption", "internal/planecheck", "workflows/internal/kubecerts", "workflows/internal/postrestore", "internal/fullbackup", "workflows/internal/rebuild"},
+	"workflows":            {"workflows/internal/live", "workflows/internal/planning", "workflows/internal/stepkit", "workflows/internal/verify", "workflows/internal/guard", "workflows/internal/query", "workflows/engine", "etcdops", "etcdops/diagnosis", "etcdops/history", "etcdops/objects", "remote", "remote/script", "internal/encryption", "internal/planecheck", "workflows/internal/kubecerts", "workflows/internal/postrestore", "internal/fullbackup", "workflows/internal/rebuild", "internal/runbook"},
 	"workflows/engine":     {"workflows/onnodes", "remote"},
 	"workflows/onnodes":    {"remote", "remote/script"},
 	"etcdops":              {"etcdops/internal/nodeops", "etcdops/internal/etcdconf", "internal/agent/protocol", "internal/starvault", "internal/controlplane", "internal/backupfile", "etcdops/history", "etcdops/objects", "remote", "remote/script", "internal/encryption"},
@@ -84,6 +84,8 @@ var arrows = map[string][]string{
 	"internal/rollforward":     {"internal/rescue", "etcdops/objects", "internal/raftlog", "internal/replay", "workflows", "workflows/engine", "etcdops", "etcdops/history", "remote", "remote/script", "internal/walarchive"},
 	// K3s, RKE2 and k0s.
 	"internal/distro": {},
+	// Repairs by hand.
+	"internal/runbook": {"etcdops", "internal/distro", "remote"},
 	// StarVault, and the audit trail.
 	"internal/starvault":     {"internal/textfile", "remote", "remote/script"},
 	"internal/vaultsnapshot": {"remote"},
