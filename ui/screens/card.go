@@ -8,6 +8,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/ui/internal/planview"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
@@ -324,7 +325,7 @@ func (s *Session) guardLines(findings []engine.Finding, facts bool, w int) []str
 
 func guardLook(f engine.Finding) look {
 	switch {
-	case f.Result == engine.Block && f.Overridden, f.Result == engine.Warn:
+	case f.Result == engine.Block && f.Overridden, f.Result == engine.Warn, planview.NeedsConsent(f):
 		return look{theme.Caution, theme.Warn}
 	case f.Result == engine.Block:
 		return look{theme.Fail, theme.Bad}
@@ -338,7 +339,10 @@ func (s *Session) guardLine(f engine.Finding, facts bool, w int) []string {
 	if title == "" {
 		title = text.Clean(f.ID)
 	}
-	word := s.P.Or("ui.guard."+string(f.Result), string(f.Result))
+	word, prompt := s.P.Or("ui.guard."+string(f.Result), string(f.Result)), "ui.guard.override"
+	if planview.NeedsConsent(f) {
+		word, prompt = s.P.T("ui.guard.warn"), "recovery.guard.accept"
+	}
 	lead := s.T.Status(l.mark, l.token, word)
 	out := []string{text.Cut(text.Left(lead, 12)+" "+title, w)}
 	body := theme.Dim
@@ -352,7 +356,7 @@ func (s *Session) guardLine(f engine.Finding, facts bool, w int) []string {
 		}
 	}
 	if f.Result == engine.Block && f.Override != "" && !f.Overridden {
-		out = append(out, indent(s.para(theme.Warn, msg.M("ui.guard.override", "phrase", f.Override), w-13, 3), 13)...)
+		out = append(out, indent(s.para(theme.Warn, msg.M(prompt, "phrase", f.Override), w-13, 3), 13)...)
 	}
 	return out
 }

@@ -113,6 +113,8 @@ func LabelOverrides(blocks []engine.Finding) []msg.Msg {
 		switch {
 		case slices.Index(into, into[i]) < i:
 			id = "ui.plan.confirm.also"
+		case NeedsConsent(f):
+			id = "recovery.confirm.accept"
 		case workflows.OnlyIfGone(blocks[i : i+1]):
 			id = "ui.confirm.gone"
 		}
