@@ -1,11 +1,14 @@
 package ui
 
 import (
+	"context"
 	"testing"
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/screens"
+	"github.com/novatui/novatui/workflows/engine"
 )
 
 // openRecovery opens a cluster without quorum whose diagnosis recommends a recovery, and some of whose WALs are readable.
@@ -45,5 +48,28 @@ func TestRescueNeedsNoSnapshot(t *testing.T) {
 	d.shows("› Rescue corrupt data unknown")
 	if d.press("enter"); len(d.f.planned) != 1 || d.f.planned[0].Recovery != etcdops.RecoveryRescue || d.f.planned[0].Snapshot != "" {
 		t.Errorf("planned %+v, want a rescue", d.f.planned)
+	}
+}
+
+// planSpy records whether a plan was still wanted when it was made.
+type planSpy struct {
+	backend.Backend
+	err *error
+}
+
+func (p planSpy) Plan(ctx context.Context, r backend.PlanRequest) (engine.Plan, error) {
+	*p.err = ctx.Err()
+	return p.Backend.Plan(ctx, r)
+}
+
+func TestEscCancelsAReplay(t *testing.T) {
+	d := openRecovery(t, etcdops.RecoveryReplay, 2)
+	var err error
+	d.m.s.Back = planSpy{d.f, &err}
+	_, replay := d.m.Update(key("enter"))
+	d.shows("esc cancel")
+	d.press("esc").run(replay)
+	if d.shows("Cancelled", "› Restore + replay WAL"); err == nil {
+		t.Error("the replay was not cancelled")
 	}
 }

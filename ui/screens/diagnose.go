@@ -194,7 +194,7 @@ func (d *Diagnose) pressOnFixes(p keys.Press) (cmd tea.Cmd, handled bool) {
 			return nil, false
 		}
 	case keys.Back:
-		if d.onMembers {
+		if d.onMembers && d.fix.planning == 0 {
 			d.onMembers = false
 			return nil, true
 		}

@@ -155,6 +155,16 @@ type (
 	}
 )
 
+// DoCancellable is Do for work that the operator can cancel.
+func (s *Session) DoCancellable(work func(context.Context) tea.Msg) (tea.Cmd, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(context.Background())
+	return s.Do(func(wizard context.Context) tea.Msg {
+		defer cancel()
+		defer context.AfterFunc(wizard, cancel)()
+		return work(ctx)
+	}), cancel
+}
+
 // Top is the screen that is shown.
 func (s *Session) Top() Screen { return s.stack[len(s.stack)-1] }
 
