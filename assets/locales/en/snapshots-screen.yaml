@@ -10,6 +10,7 @@ ui.snapshots.col.where: "WHERE"
 ui.snapshots.live: "live"
 ui.snapshots.local: "this machine"
 ui.snapshots.data-dir: "(data dir)"
+ui.snapshots.renamed-dir: "(renamed dir) {{.name}}"
 ui.snapshots.unknown: "unknown"
 ui.snapshots.members:
   one: "{{.n}} member"
