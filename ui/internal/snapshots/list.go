@@ -42,11 +42,9 @@ func (p *screen) listSnapshotKeys() keys.Map {
 	bindings := keys.Map{{Action: keys.Backup, Help: "ui.snapshots.key.backup", Foot: true}}
 	_, selected := p.findSelected()
 	if selected {
-		bindings = keys.Map{
-			{Action: keys.Enter, Help: "ui.snapshots.key.changes", Foot: true}, bindings[0], {Action: keys.Verify, Help: "ui.snapshots.key.verify", Foot: true},
-			{Action: keys.Restore, Help: "ui.snapshots.key.restore", Foot: true},
-		}
-		bindings = append(bindings, p.offerHistory()...)
+		bindings = slices.Concat(keys.Map{{Action: keys.Enter, Help: "ui.snapshots.key.changes", Foot: true}}, p.offerHistory(), bindings, keys.Map{
+			{Action: keys.Restore, Help: "ui.snapshots.key.restore", Foot: true}, {Action: keys.Verify, Help: "ui.snapshots.key.verify", Foot: true},
+		})
 		if _, can := p.s.Back.(launch.Source); can {
 			bindings = append(bindings, keys.Binding{Action: keys.Rehearse, Help: "ui.snapshots.key.rehearse", Foot: true})
 		}
