@@ -131,13 +131,13 @@ func (f Fix) DescribeLoss(p *text.Printer, c Choice) (string, theme.Token) {
 	case f.Recovery == etcdops.RecoveryReplay && c.Facts.CanReplay(c.Snapshot):
 		return describeReplayLoss(p, c)
 	case f.Recovery != "":
-		return p.T("ui.plan.unknown"), theme.Warn
+		return p.T("ui.plan.loss.unknown"), theme.Warn
 	case f.NeedsSnapshot() && !c.Snapshot.Time().IsZero():
 		return p.T("ui.incident.loss.since", "d", p.Age(c.Now.Sub(c.Snapshot.Time()))), theme.Warn
 	case planview.HasCertainLoss(f.Lost):
 		return p.T("ui.plan.loss.yes"), theme.Bad
 	case f.NeedsSnapshot() || len(f.Stages) == 0 || c.OtherNodes || len(f.Lost) > 0:
-		return p.T("ui.plan.unknown"), theme.Warn
+		return p.T("ui.plan.loss.unknown"), theme.Warn
 	}
 	return p.T("ui.incident.loss.none"), theme.Good
 }
@@ -151,5 +151,5 @@ func describeReplayLoss(p *text.Printer, c Choice) (string, theme.Token) {
 			return p.T("ui.incident.loss.since", "d", p.Age(c.Now.Sub(file.ArchivedUntil))), theme.Warn
 		}
 	}
-	return p.T("ui.plan.unknown"), theme.Warn
+	return p.T("ui.plan.loss.unknown"), theme.Warn
 }

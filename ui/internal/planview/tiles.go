@@ -110,7 +110,7 @@ func (v View) buildLossTile() tile {
 	case slices.ContainsFunc(losses, isCertainLoss):
 		t.value, t.detail = v.say(theme.Bad, "ui.plan.loss.yes"), v.say(theme.Dim, "ui.plan.see-below")
 	default:
-		t.value, t.detail = v.say(theme.Warn, "ui.plan.unknown"), v.say(theme.Dim, "ui.plan.see-below")
+		t.value, t.detail = v.say(theme.Warn, "ui.plan.loss.unknown"), v.say(theme.Dim, "ui.plan.see-below")
 	}
 	return t
 }
