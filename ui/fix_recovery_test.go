@@ -5,9 +5,11 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/screens"
+	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -72,4 +74,17 @@ func TestEscCancelsAReplay(t *testing.T) {
 	if d.shows("Cancelled", "› Restore + replay WAL"); err == nil {
 		t.Error("the replay was not cancelled")
 	}
+}
+
+func TestRebuildIsListedWithAndWithoutTheArchive(t *testing.T) {
+	d := drive(t, "en", "quorum-lost", 80, 24, nil).toDiagnose()
+	facts := etcdops.Facts{CollectedAt: d.now, FullBackup: "/backup/prod-0124", FullBackupContinued: true}
+	for _, node := range d.m.s.NodeNames() {
+		facts.Nodes = append(facts.Nodes, etcdops.NodeFacts{Node: node, Reachable: true, Platform: etcdops.PlatformNone, Data: etcdops.DirFacts{Path: "/var/lib/etcd"}})
+	}
+	verdict, assessed := workflows.Advise(facts, diagnosis.Diagnose(facts), nil)
+	d.update(screens.FactsCollected{Facts: facts, Verdict: verdict, Assessed: assessed})
+	d.shows("› Rebuild + replay WAL", "Rebuild, backup only")
+	d.press("r").shows("The WAL archive beside the backup")
+	d.hides("Old data directories")
 }

@@ -216,7 +216,7 @@ func (c *Choose) renderRunbook(a fixlist.Fix, w int) []string {
 	if a.Recovery == "" {
 		return c.s.runbookLines(a.Procedure, w)
 	}
-	return slices.Concat(c.s.para(theme.Strong, msg.M("recovery.runbook."+string(a.Recovery)), w, wholeText), []string{""}, c.s.runbookSteps(a.Procedure, w))
+	return slices.Concat(c.s.para(theme.Strong, a.DescribeRecovery(), w, wholeText), []string{""}, c.s.runbookSteps(a.Procedure, w))
 }
 
 // handiwork opens what a person has to do, with the causes that say it more exactly.

@@ -90,6 +90,8 @@ func (f Fix) FormatName(p *text.Printer, state etcdops.ClusterState) string {
 		return p.T("recovery.fix." + string(f.Recovery))
 	case f.besideReplay && f.NeedsSnapshot():
 		return p.T("recovery.fix.snapshot-only")
+	case f.besideReplay:
+		return p.T("recovery.fix.backup-only")
 	case f.Procedure == etcdops.ProcedureNone && state != etcdops.ClusterHealthy:
 		return p.T("ui.incident.wait")
 	}
@@ -113,6 +115,14 @@ func (f Fix) Explain() msg.Msg {
 		return msg.M("recovery.why.snapshot-only")
 	}
 	return msg.Msg{}
+}
+
+// DescribeRecovery returns what a fix with a recovery does.
+func (f Fix) DescribeRecovery() msg.Msg {
+	if f.Procedure == etcdops.ProcedureRebuild {
+		return msg.M("recovery.runbook.rebuild")
+	}
+	return msg.M("recovery.runbook." + string(f.Recovery))
 }
 
 // Choice is what a fix would be run with.
