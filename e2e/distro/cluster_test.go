@@ -55,6 +55,8 @@ type cluster struct {
 	// secrets are the names of the Secrets that must exist. No others may.
 	secrets []string
 	written int
+	// spoiled means that a scenario did not reach its end.
+	spoiled bool
 }
 
 // startCluster installs a cluster, in place of the last one.

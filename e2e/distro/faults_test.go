@@ -22,6 +22,12 @@ func (c *cluster) saveSnapshot(node, flags string) string {
 	return c.run(node, fmt.Sprintf("%s etcd-snapshot save --data-dir %s %s >/dev/null 2>&1; ls -t %[2]s/server/db/snapshots/* | head -n 1", c.options.Distro, c.DataDir, flags))
 }
 
+// firstJoins reports whether the first server has been given a server to join.
+func (c *cluster) firstJoins() bool {
+	_, err := c.Exec(context.Background(), node1, "sh", "-c", `{ systemctl cat "$1"; cat "$2" "$2".d/*; } 2>&1 | grep -Eq '^server:|--server|--token-file'`, "sh", c.Unit, c.ConfigFile)
+	return err == nil
+}
+
 // stop ends the unit and etcd.
 func (c *cluster) stop(node string) {
 	c.t.Helper()

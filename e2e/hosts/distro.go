@@ -68,7 +68,7 @@ func (s *Servers) boot(ctx context.Context) error {
 		err = run(ctx, "install", "-D", o.VendorBinary, program)
 	}
 	images := ""
-	if err == nil && o.Distro == RKE2 {
+	if err == nil && o.Distro == RKE2 && o.VendorImages == "" {
 		images, err = h.kit.rke2Images(ctx)
 	}
 	if err != nil {

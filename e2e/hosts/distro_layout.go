@@ -4,6 +4,7 @@ package hosts
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"strings"
 )
@@ -104,6 +105,12 @@ func (h *Hosts) layServer(l *layer, n *node) {
 	case K0s:
 		h.layK0s(l, n, paths)
 	}
+	if h.options.Distro == RKE2 || h.options.Distro == K3s && h.options.VendorBinary != "" {
+		layForKubelet(l, n, paths)
+	}
+	if h.options.VendorImages != "" {
+		l.do(func() error { return os.CopyFS(l.dir+paths.DataDir+"/agent/images", os.DirFS(h.options.VendorImages)) })
+	}
 }
 
 // layK3s writes all settings to config.yaml, or, if customized, passes most as install.sh does.
@@ -155,6 +162,10 @@ func (h *Hosts) layRKE2(l *layer, n *node, paths DistroPaths) {
 	l.write(units+paths.Unit, fmt.Sprintf(rancherUnit, units+"%N.env", "/usr/local/bin/rke2 server"), 0o644)
 	l.write(units+"rke2-server.env", "HOME=/root\n", 0o644)
 	l.write("/usr/local/bin/rke2-killall.sh", rke2KillAll, 0o755)
+}
+
+// layForKubelet writes what a server needs that runs a kubelet and containerd.
+func layForKubelet(l *layer, n *node, paths DistroPaths) {
 	l.write("/usr/local/sbin/prepare-node", prepareNode, 0o755)
 	l.write("/etc/systemd/system/prepare-node.service", strings.Replace(prepareUnit, "kubelet.service", paths.Unit, 1), 0o644)
 	l.link("/etc/systemd/system/prepare-node.service", "/etc/systemd/system/multi-user.target.wants/prepare-node.service")

@@ -10,6 +10,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"os/exec"
@@ -79,8 +80,8 @@ func (k *k0s) restore() error {
 	check(os.MkdirAll(k.DataDir, 0o755))
 	work := must(os.MkdirTemp("", "k0s-backup"))
 	defer func() { check(os.RemoveAll(work)) }()
-	if out, err := exec.Command("tar", "--no-same-owner", "-xzf", path, "-C", work).CombinedOutput(); err != nil {
-		return fmt.Errorf("failed to unpack backup archive `%s`: %s", path, out)
+	if err := extract(path, work); err != nil {
+		return fmt.Errorf("failed to unpack backup archive `%s`: %w", path, err)
 	}
 	config, err := readK0sConfig(work + "/k0s.yaml")
 	if err != nil {
@@ -104,4 +105,32 @@ func (k *k0s) restore() error {
 	}
 	infof("restoring from `%s/k0s.yaml` to `%s`", work, out)
 	return os.WriteFile(out, text, 0o600)
+}
+
+// extract is as strict as internal/pkg/archive of k0s: gzip only, no entry for the root, a directory before its
+// files, and no links.
+func extract(path, dir string) error {
+	unpacked, err := gzip.NewReader(bytes.NewReader(must(os.ReadFile(path))))
+	if err != nil {
+		return fmt.Errorf("opening: %w", err)
+	}
+	for archive := tar.NewReader(unpacked); ; {
+		header, err := archive.Next()
+		if errors.Is(err, io.EOF) {
+			return nil
+		} else if err != nil {
+			return fmt.Errorf("reading: %w", err)
+		}
+		switch target := filepath.Join(dir, header.Name); {
+		case !strings.HasPrefix(target, dir+"/"):
+			err = fmt.Errorf("%s: illegal file path", header.Name)
+		case header.Typeflag == tar.TypeDir:
+			err = os.Mkdir(target, header.FileInfo().Mode())
+		case header.Typeflag == tar.TypeReg:
+			err = os.WriteFile(target, must(io.ReadAll(archive)), header.FileInfo().Mode())
+		}
+		if err != nil {
+			return err
+		}
+	}
 }
