@@ -10,6 +10,7 @@ import (
 	"net"
 	"time"
 
+	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/client/v3/snapshot"
 	etcdutl "go.etcd.io/etcd/etcdutl/v3/snapshot"
@@ -46,7 +47,8 @@ var errNotLeader = errors.New("the local member is not the leader")
 
 // requireLeader stands in for the leader election of the vendors' controllers.
 func requireLeader(ctx context.Context, etcd *clientv3.Client) error {
-	status, err := etcd.Status(ctx, localEtcd)
+	// etcd.Status would open a connection each time.
+	status, err := etcdserverpb.NewMaintenanceClient(etcd.ActiveConnection()).Status(ctx, &etcdserverpb.StatusRequest{})
 	if err == nil && status.Leader != status.Header.MemberId {
 		return errNotLeader
 	}

@@ -76,6 +76,7 @@ func (k *k0s) runController(ctx context.Context) error {
 		if err := requireLeader(ctx, etcd); err != nil {
 			return err
 		}
+		defer pause(ctx, 4*time.Second)
 		return api.renewLeaderLeases(ctx, node)
 	})
 	return nil

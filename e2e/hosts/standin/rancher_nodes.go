@@ -91,9 +91,12 @@ func (s *server) runControllers(ctx context.Context) {
 		}
 		nodes, err := s.listNodes(ctx)
 		for _, node := range nodes {
-			err = errors.Join(err, s.handleRemoval(ctx, node), s.updateVoterCondition(ctx, node))
+			err = errors.Join(err, s.handleRemoval(ctx, node))
+			if round%5 == 1 {
+				err = errors.Join(err, s.updateVoterCondition(ctx, node))
+			}
 		}
-		if round%2 == 1 {
+		if round%5 == 1 {
 			err = errors.Join(err, s.api.renewLeaderLeases(ctx, s.node))
 		}
 		return err
