@@ -30,7 +30,7 @@ var arrows = map[string][]string{
 	"etcdops/kopia":        {"etcdops/history", "remote", "internal/textfile"},
 	"etcdops/etcdlog":      {"etcdops", "internal/textfile"},
 	"etcdops/logrules":     {"etcdops", "etcdops/etcdlog", "assets"},
-	"etcdops/diagnosis":    {"internal/controlplane", "internal/planecheck", "remote", "etcdops", "etcdops/etcdlog", "etcdops/history", "etcdops/logrules", "internal/kuberules", "internal/speaker"},
+	"etcdops/diagnosis":    {"internal/distro", "internal/controlplane", "internal/planecheck", "remote", "etcdops", "etcdops/etcdlog", "etcdops/history", "etcdops/logrules", "internal/kuberules", "internal/speaker"},
 	"etcdops/explain":      {"etcdops", "etcdops/etcdlog", "etcdops/logrules", "etcdops/diagnosis", "internal/kuberules", "internal/speaker", "remote"},
 	"internal/speaker":     {"etcdops/etcdlog"},
 	"internal/kuberules":   {"etcdops", "etcdops/etcdlog", "etcdops/logrules", "internal/speaker", "assets"},
@@ -59,7 +59,7 @@ var arrows = map[string][]string{
 	"internal/snapshotbrowser": {"internal/pointintime", "internal/replay", "internal/kubeobject", "internal/snapshotview", "internal/auditlog", "internal/backup", "internal/undelete", "session", "etcdops", "etcdops/history", "etcdops/objects", "remote", "internal/keyring"},
 	// The control plane: its facts, and their evaluation.
 	"internal/controlplane": {"etcdops/history", "internal/textfile", "remote", "remote/script"},
-	"internal/planecheck":   {"etcdops", "internal/controlplane", "internal/kuberules", "internal/speaker", "remote"},
+	"internal/planecheck":   {"internal/distro", "etcdops", "internal/controlplane", "internal/kuberules", "internal/speaker", "remote"},
 	// What the commands do.
 	"internal/output":     {"internal/starvault", "internal/novabackup", "internal/wordwrap", "session", "ui/screens", "ui/text", "workflows", "workflows/engine", "etcdops", "etcdops/explain", "etcdops/history", "etcdops/objects", "internal/kuberules", "internal/speaker", "remote", "internal/clierr"},
 	"internal/planscript": {"internal/output", "workflows", "workflows/engine", "workflows/onnodes", "etcdops", "remote", "remote/script", "remote/ssh"},
@@ -83,7 +83,7 @@ var arrows = map[string][]string{
 	"internal/pointintime":     {"internal/walarchive", "internal/clierr", "internal/replay", "internal/rollforward", "session", "etcdops", "etcdops/history"},
 	"internal/rollforward":     {"internal/rescue", "etcdops/objects", "internal/raftlog", "internal/replay", "workflows", "workflows/engine", "etcdops", "etcdops/history", "remote", "remote/script", "internal/walarchive"},
 	// K3s, RKE2 and k0s.
-	"internal/distro": {},
+	"internal/distro": {"remote", "remote/script"},
 	// Repairs by hand.
 	"internal/runbook": {"etcdops", "internal/distro", "remote"},
 	// StarVault, and the audit trail.

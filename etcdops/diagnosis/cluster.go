@@ -123,7 +123,7 @@ func separate(f etcdops.Facts) bool {
 			return false
 		}
 	}
-	return len(ids) > 1
+	return len(ids) > 1 && !sharesCA(f)
 }
 
 // checkSeparate says so of the cluster file instead of the members.

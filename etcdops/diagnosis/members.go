@@ -72,6 +72,8 @@ func (j *judge) stateOf(s *seat, c *nodeCase) (etcdops.MemberState, msg.Msg) {
 		return n.PlainState(), n.WhyNot()
 	}
 	switch {
+	case n.Distro.NeedsNoMember() && !s.listed:
+		return etcdops.StateNoEtcd, msg.M("distro.state.no-member", "agent", n.Distro.Agent)
 	case e.Answers && (j.inOtherCluster(e) || j.strangers.empty || j.replaced.is):
 		if j.inOtherCluster(e) {
 			return etcdops.StateWrongCluster, why("wrong-cluster", "id", e.ClusterID)
@@ -112,7 +114,7 @@ func why(id string, pairs ...any) msg.Msg { return msg.M("diagnosis.state."+id, 
 // isRemoved: its own log says so, or it answers under an id that the
 // membership does not know.
 func (j *judge) isRemoved(s *seat, c *nodeCase) bool {
-	return j.has(c.facts.Node, "removed-member") ||
+	return j.has(c.facts.Node, "removed-member") || j.has(c.facts.Node, causeTombstone) ||
 		!s.listed && len(j.f.Members) > 0 && !j.separate && c.facts.Endpoint.Answers && !j.isMemberID(c.facts.Endpoint.MemberID)
 }
 

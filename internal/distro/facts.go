@@ -2,7 +2,11 @@
 // layouts and parses their configuration. novatui only reads such a cluster; see package runbook for repairs.
 package distro
 
-import "path"
+import (
+	"path"
+	"slices"
+	"strings"
+)
 
 // Datastore is where a server keeps the Kubernetes data.
 type Datastore string
@@ -31,8 +35,11 @@ type Setting struct {
 	// Value is empty for a secret, which never leaves the node.
 	Value  string `json:"value,omitempty"`
 	Secret bool   `json:"secret,omitempty"`
-	Origin Origin `json:"origin"`
-	File   string `json:"file"`
+	// Appends means that Value is added to the list of earlier values instead of replacing them.
+	Appends bool   `json:"appends,omitempty"`
+	Origin  Origin `json:"origin"`
+	// File is the config file, the env file or the unit's file.
+	File string `json:"file"`
 }
 
 // Facts describes a server (in k0s, a controller). It has no secrets. Paths are absolute paths on the node.
@@ -43,6 +50,8 @@ type Facts struct {
 	Unit    string `json:"unit,omitempty"`
 	// Agent means that the node runs only the distribution's agent (in k0s, a worker), and so no etcd.
 	Agent bool `json:"agent,omitempty"`
+	// EtcdDisabled means that the server uses the etcd of other servers, and runs no member.
+	EtcdDisabled bool `json:"etcd_disabled,omitempty"`
 	// DataDir is the distribution's directory, which contains etcd's.
 	DataDir    string    `json:"data_dir,omitempty"`
 	ConfigFile string    `json:"config_file,omitempty"`
@@ -52,6 +61,8 @@ type Facts struct {
 	NodeIP   string `json:"node_ip,omitempty"`
 	// Settings are in order of rising precedence, overridden ones included.
 	Settings []Setting `json:"settings,omitempty"`
+	// EnvFiles are the unit's environment files that exist, in the order in which they are read.
+	EnvFiles []string `json:"env_files,omitempty"`
 	// Unreadable lists the configuration files that could not be read or parsed, so that Settings may be incomplete.
 	Unreadable []string `json:"unreadable,omitempty"`
 	// TokenHash is that of the token in the data directory, and ConfiguredTokenHash that of the token in Settings. Both
@@ -89,4 +100,44 @@ func (f Facts) Path(relative string) string {
 func (f Facts) Value(name string) string {
 	s, _ := f.Find(name)
 	return s.Value
+}
+
+// Values returns the list that takes effect for an option that can be repeated. Flags add to the config files' list.
+func (f Facts) Values(name string) []string {
+	var list []string
+	last := OriginEnv
+	for _, s := range f.Settings {
+		if s.Name != name {
+			continue
+		}
+		if !s.Appends && (s.Origin != OriginFlag || last == OriginEnv) {
+			list = nil
+		}
+		if last = s.Origin; s.Value != "" {
+			list = append(list, s.Value)
+		}
+	}
+	return list
+}
+
+// IsSet reports whether an option has a value, secret or not.
+func (f Facts) IsSet(name string) bool {
+	s, _ := f.Find(name)
+	return s.Secret || s.Value != ""
+}
+
+// IsEnabled reports whether a boolean option is true, in any spelling of Go's flags or of YAML 1.1.
+func (f Facts) IsEnabled(name string) bool {
+	return slices.Contains([]string{"true", "t", "1", "yes", "y", "on"}, strings.ToLower(f.Value(name)))
+}
+
+// HasMember reports whether the node is configured to run a member of the distribution's own etcd.
+func (f Facts) HasMember() bool { return f.Datastore == DatastoreEtcd && !f.EtcdDisabled }
+
+// NeedsNoMember reports whether the node is configured to work without an etcd member of its own.
+func (f Facts) NeedsNoMember() bool { return f.Agent || f.EtcdDisabled }
+
+// HasAPIServer reports whether the node is a server that is configured to run kube-apiserver.
+func (f Facts) HasAPIServer() bool {
+	return f.DataDir != "" && !f.Agent && !f.IsEnabled("disable-apiserver")
 }

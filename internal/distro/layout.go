@@ -41,6 +41,8 @@ type Layout struct {
 	EnvPrefix string
 	// JoinOption is the option without which a server that has no etcd data bootstraps a new cluster.
 	JoinOption string
+	// AddressOption is the option that sets the address at which other members reach etcd.
+	AddressOption string
 	// SupervisorPort is the port on which a server admits other servers.
 	SupervisorPort int
 
@@ -68,6 +70,8 @@ type Layout struct {
 	Server, Peer, Client KeyPair
 	// Kubeconfig is the admin kubeconfig that the server keeps for itself.
 	Kubeconfig string
+	// EncryptionConfig exists if Secrets are encrypted at rest.
+	EncryptionConfig string
 	// kubectl is the arguments that make Program act as kubectl. Without them, kubectl is a binary in binDir.
 	kubectl, binDir string
 }
@@ -89,7 +93,8 @@ var (
 		Family: FamilyK0s, Title: "k0s", Program: "k0s", Subcommand: "controller",
 		Unit: "k0scontroller.service", AgentUnit: "k0sworker.service",
 		ConfigFile: "/etc/k0s/k0s.yaml", DataDir: "/var/lib/k0s", EnvPrefix: "K0S_",
-		JoinOption: "token-file", SupervisorPort: 9443, Hosting: HostingChild, LoopbackOnly: true,
+		JoinOption: "token-file", AddressOption: "spec.storage.etcd.peerAddress",
+		SupervisorPort: 9443, Hosting: HostingChild, LoopbackOnly: true,
 		EtcdDir: "etcd", SQLiteFile: "db/state.db",
 		CertDir: "pki", ServerCA: "pki/etcd/ca.crt", PeerCA: "pki/etcd/ca.crt",
 		Server: newKeyPair("pki/etcd/server"), Peer: newKeyPair("pki/etcd/peer"), Client: newKeyPair("pki/apiserver-etcd-client"),
@@ -100,6 +105,7 @@ var (
 // newRancherLayout completes l with what K3s and RKE2 have in common.
 func newRancherLayout(l Layout) *Layout {
 	l.Family, l.Subcommand, l.JoinOption, l.MaintainsAtStart = FamilyRancher, "server", "server", true
+	l.AddressOption, l.EncryptionConfig = "node-ip", "server/cred/encryption-config.json"
 	l.AgentUnit, l.Killall = l.Program+"-agent.service", l.Program+"-killall.sh"
 	l.ConfigFile, l.DataDir = "/etc/rancher/"+l.Program+"/config.yaml", "/var/lib/rancher/"+l.Program
 	l.EtcdDir, l.EtcdConfig, l.SnapshotDir = "server/db/etcd", "server/db/etcd/config", "server/db/snapshots"

@@ -120,6 +120,8 @@ type NodeFacts struct {
 	OpenShift OpenShiftFacts `json:"openshift,omitzero"`
 	// Distro is zero except on K3s, RKE2 and k0s.
 	Distro distro.Facts `json:"distro,omitzero"`
+	// ServerLog is what the distribution's server itself logged, oldest first. Journal has etcd's lines.
+	ServerLog []LogLine `json:"server_log,omitempty"`
 	// OldAddressTaken is set if another host accepts peer connections at this node's previous address (see Moved).
 	OldAddressTaken bool `json:"old_address_taken,omitempty"`
 }
@@ -134,6 +136,9 @@ func (n NodeFacts) Unasked() bool {
 		return true
 	}
 	e := n.Endpoint
+	if n.Distro.Unit != "" && !n.Distro.HasMember() {
+		return false
+	}
 	return n.Reachable && !e.Asked && !e.Answers && !e.PeerAnswers && (n.Service.Running() || len(n.Running) > 0) &&
 		len(Host{Facts: n}.ClientURLs()) == 0
 }
