@@ -311,14 +311,6 @@ func SortCopies(list []Copy) {
 	})
 }
 
-// Moment is as of when a copy is: by its content, or else by its file.
-func (c Copy) Moment() time.Time {
-	if !c.Kubernetes.AsOf.IsZero() {
-		return c.Kubernetes.AsOf
-	}
-	return c.Modified
-}
-
 // copiesOn are the files on one node, and the directories there that were not searched to the end.
 func (c *Collector) copiesOn(ctx context.Context, n NodeFacts) (found []Copy, unsearched []string, err error) {
 	if !n.Reachable {
@@ -339,6 +331,9 @@ func (c *Collector) copiesOn(ctx context.Context, n NodeFacts) (found []Copy, un
 	}
 	if user := n.Service.User; user != "" {
 		request.Users = []string{user}
+	}
+	if dir := n.Distro.SnapshotDir; dir != "" {
+		request.Dirs = []string{dir}
 	}
 	for _, dir := range c.cfg.SnapshotDirs {
 		request.Dirs = append(request.Dirs, h.Path(dir))

@@ -107,6 +107,18 @@ type Copy struct {
 // File returns Path without the member of an archive.
 func (c Copy) File() string { return FileOf(c.Path, c.Member) }
 
+// Moment returns the time of the data: by its content, or else by a name of K3s or RKE2, or else by its file.
+func (c Copy) Moment() time.Time {
+	if !c.Kubernetes.AsOf.IsZero() {
+		return c.Kubernetes.AsOf
+	}
+	// A download changes the file's time. A later number than that is not a time at all.
+	if named, ok := ParseSnapshotTime(c.File()); ok && named.Before(c.Modified) {
+		return named
+	}
+	return c.Modified
+}
+
 // FileOf returns ARCHIVE of a path ARCHIVE#MEMBER, and any path as it is where member is empty.
 func FileOf(path, member string) string {
 	if member == "" {

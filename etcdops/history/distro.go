@@ -3,8 +3,11 @@ package history
 import (
 	"bytes"
 	"maps"
+	"path"
 	"regexp"
 	"slices"
+	"strconv"
+	"time"
 
 	"google.golang.org/protobuf/encoding/protowire"
 	"k8s.io/apimachinery/pkg/util/version"
@@ -44,6 +47,20 @@ var (
 	bootstrapKey  = regexp.MustCompile(`^/bootstrap/([0-9a-f]{12})$`)
 	vendorRelease = regexp.MustCompile(`^v\d{1,3}\.\d{1,3}\.\d{1,3}(-[0-9a-z.]{1,20})?\+(k3s|rke2|k0s)[0-9a-z.-]{0,20}$`)
 )
+
+// timedName is NAME-NODE-UNIXTIME[.zip], where NAME is configurable (k3s-io/k3s, pkg/etcd/snapshot.go).
+var timedName = regexp.MustCompile(`^.+-.+-([12]\d{9})(\.zip)?$`)
+
+// ParseSnapshotTime returns the time in the name of a snapshot of K3s or RKE2. The name of a k0s backup is of no use:
+// it has the node's local time, marked as UTC.
+func ParseSnapshotTime(file string) (time.Time, bool) {
+	match := timedName.FindStringSubmatch(path.Base(file))
+	if match == nil {
+		return time.Time{}, false
+	}
+	seconds, err := strconv.ParseInt(match[1], 10, 64)
+	return time.Unix(seconds, 0).UTC(), err == nil
+}
 
 // Limits of what is kept from such a file. Kubernetes supports 5,000 nodes.
 const (

@@ -1,6 +1,9 @@
 package distro
 
-import "slices"
+import (
+	"maps"
+	"slices"
+)
 
 // TokenFit says whether a server's token can decrypt the cluster's CAs in a snapshot of K3s or RKE2.
 type TokenFit string
@@ -33,4 +36,29 @@ func (f Facts) EffectiveTokenHash() string {
 		return f.ConfiguredTokenHash
 	}
 	return f.TokenHash
+}
+
+// Tokens has the EffectiveTokenHash of each server whose token could be read, by node.
+type Tokens map[string]string
+
+// Check is CheckToken for a snapshot on a node, where that node's token decides. For a snapshot elsewhere, all servers
+// must give the same result.
+func (t Tokens) Check(node string, snapshotHashes []string) TokenFit {
+	hashes := t.ListHashes(node)
+	if len(hashes) == 0 {
+		return TokenUnknown
+	}
+	fit := CheckToken(hashes[0], snapshotHashes)
+	if slices.ContainsFunc(hashes[1:], func(hash string) bool { return CheckToken(hash, snapshotHashes) != fit }) {
+		return TokenUnknown
+	}
+	return fit
+}
+
+// ListHashes returns the distinct hashes that Check compares a snapshot on a node with.
+func (t Tokens) ListHashes(node string) []string {
+	if hash, known := t[node]; known {
+		return []string{hash}
+	}
+	return slices.Compact(slices.Sorted(maps.Values(t)))
 }
