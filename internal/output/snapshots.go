@@ -70,7 +70,7 @@ func (c Console) WriteSnapshots(list []ListedSnapshot) error {
 		{Title: c.T("copies.col.keys"), Right: true, WideOnly: true},
 		{Title: c.T("copies.col.size"), Right: true, Drop: 3},
 		{Title: c.T("cmd.snapshot.col.status"), CutTo: NameWidth},
-		{Title: c.T("distro-backup.col.token"), OmitEmpty: true},
+		{Title: c.T("distro-backup.col.token"), OmitEmpty: true, Drop: 5},
 		{Title: versus, OmitEmpty: true, CutTo: NameWidth},
 		{Title: c.T("copies.col.sealed"), OmitEmpty: true, CutTo: NameWidth, Drop: 4},
 		{Title: "NOVA", OmitEmpty: true, Drop: 2},
@@ -95,7 +95,7 @@ func (c Console) WriteSnapshots(list []ListedSnapshot) error {
 		}
 		// Only the release that saved a snapshot may restore it.
 		saved, _ := snap.Saved()
-		t.Add(c.formatMoment(snap.Moment()), snap.Node, where, revision, keys, c.FormatBytes(snap.SizeBytes), c.formatState(snap), token, difference,
+		t.Add(c.formatMoment(snap.Moment()), snap.Node, where, revision, keys, c.FormatBytes(snap.SizeBytes), c.formatState(row), token, difference,
 			formatKeys(snap), saved.NovaVersion, cmp.Or(saved.KubernetesVersion, snap.Distro.Release), c.formatBeside(snap))
 	}
 	err := c.WriteTable(t)
@@ -131,7 +131,7 @@ func (c Console) formatBeside(snap etcdops.Copy) string {
 }
 
 // formatState says whether a copy can be restored from.
-func (c Console) formatState(snap etcdops.Copy) string {
+func (c Console) formatState(snap ListedSnapshot) string {
 	if snap.Empty {
 		return c.T("copies.state.empty")
 	}
@@ -140,6 +140,9 @@ func (c Console) formatState(snap etcdops.Copy) string {
 	}
 	if label := snap.Label(); !label.Zero() {
 		return c.Printer.S(label)
+	}
+	if snap.Token == distro.TokenMismatch { // Its own column may be hidden.
+		return c.T("distro-backup.status.wrong-token")
 	}
 	if snap.Condition == history.Whole && snap.Distro.K0s != nil && !snap.Distro.K0s.Complete() {
 		return c.T("distro-backup.status.incomplete")

@@ -1,9 +1,10 @@
 # The backups of K3s, RKE2 and k0s.
 distro-backup.col.token: "TOKEN"
 distro-backup.col.token.fits: "matches"
-distro-backup.col.token.mismatch: "MISMATCH"
+distro-backup.col.token.mismatch: "mismatch"
 distro-backup.col.token.unknown: "unknown"
-distro-backup.list.mismatch: "MISMATCH: the server's token cannot decrypt this snapshot. A restore needs the token that the cluster had when it was taken."
+distro-backup.list.mismatch: "Wrong token: the snapshot is intact, but a restore needs the server token that the cluster had when it was taken."
+distro-backup.status.wrong-token: "wrong token"
 distro-backup.status.incomplete: "incomplete"
 
 distro-backup.token.fits: "Token: matches (hash {{.have}})."

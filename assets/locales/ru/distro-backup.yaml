@@ -1,9 +1,10 @@
 # The backups of K3s, RKE2 and k0s.
 distro-backup.col.token: "ТОКЕН"
 distro-backup.col.token.fits: "подходит"
-distro-backup.col.token.mismatch: "ДРУГОЙ"
+distro-backup.col.token.mismatch: "не подходит"
 distro-backup.col.token.unknown: "неизвестно"
-distro-backup.list.mismatch: "ДРУГОЙ: токен сервера не расшифрует этот снапшот. Для восстановления нужен токен, который был у кластера при его создании."
+distro-backup.list.mismatch: "Не тот токен: снапшот цел, но для восстановления нужен токен сервера, который действовал, когда снапшот был снят."
+distro-backup.status.wrong-token: "не тот токен"
 distro-backup.status.incomplete: "неполный"
 
 distro-backup.token.fits: "Токен: подходит (хеш {{.have}})."
