@@ -23,11 +23,12 @@ const FailureCounts = time.Hour
 // followed, and the assessment of all procedures. Whatever shows a recommendation gets it here. attempts are recent
 // runs, newest first.
 func Advise(f etcdops.Facts, v etcdops.Verdict, attempts []Attempt) (etcdops.Verdict, []Assessed) {
+	v.Recommended = recommendRestart(f, v)
 	all := Assess(f, v)
 	r := v.Recommended
 	a, runnable := findAssessed(all, r.Procedure)
 	switch {
-	case runnable && a.Verdict == Blocked && !lacksOnlyPassword(a):
+	case runnable && a.isBlocked() && !lacksOnlyPassword(a):
 		v.Recommended = unblock(r, a, all)
 		if why := advisePackaged(f, r, all); !why.Zero() {
 			v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureFixCause, Nodes: r.Nodes, Why: why}

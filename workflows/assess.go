@@ -1,6 +1,7 @@
 package workflows
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -33,6 +34,9 @@ type Assessed struct {
 	// Lost is what that plan loses or may lose. It is empty for a restore, whose loss depends on the chosen snapshot.
 	Lost []msg.Msg `json:"lost,omitempty"`
 }
+
+// isBlocked reports whether the procedure can be neither run nor performed by hand.
+func (a Assessed) isBlocked() bool { return cmp.Or(a.Runbook, a.Verdict) == Blocked }
 
 // OnlyIfGone reports whether nothing speaks against a procedure but the question whether
 // machines are gone for good. Who knows that they are is not advised against it.
@@ -81,7 +85,7 @@ func Assess(f etcdops.Facts, v etcdops.Verdict) []Assessed {
 		case f.IsBlank() && p.name != etcdops.ProcedureRebuild:
 			list = append(list, Assessed{Procedure: p.name, Nodes: query.NodeNames(f), Verdict: Blocked, Why: v.Headline})
 		case foreign.Foreign() && p.name == etcdops.ProcedureRebuild && !f.IsBlank():
-		case foreign.Foreign() && !f.IsBlank():
+		case foreign.Foreign() && !f.IsBlank() && !isManual(f):
 			list = append(list, Assessed{Procedure: p.name, Nodes: query.NodeNames(f), Verdict: Blocked, Why: foreign.Message()})
 		default:
 			var gone []string
@@ -89,6 +93,10 @@ func Assess(f etcdops.Facts, v etcdops.Verdict) []Assessed {
 				gone = silentNodes(f)
 			}
 			nodes := query.Without(p.offered(f, v), gone)
+			if isManual(f) {
+				list = append(list, assessManual(p, f, v, Request{Procedure: p.name, Nodes: nodes, Gone: gone}))
+				continue
+			}
 			if len(nodes) == 0 {
 				continue
 			}

@@ -16,12 +16,12 @@ const module = "github.com/novatui/novatui"
 // the reasons. Programs (cmd, e2e, docs) may import everything.
 // A folder stands for the packages below it too.
 var arrows = map[string][]string{
-	"session":              {"internal/rollforward", "internal/monitor", "internal/runhistory", "internal/debuglog", "internal/agent/agentfile", "internal/agent/protocol", "ui/backend", "report", "workflows", "workflows/engine", "workflows/onnodes", "etcdops", "etcdops/diagnosis", "etcdops/history", "etcdops/objects", "inventory", "remote", "remote/ssh", "internal/encryption", "remote/script", "internal/fullbackup", "internal/walarchive"},
+	"session":              {"internal/runbook", "internal/rollforward", "internal/monitor", "internal/runhistory", "internal/debuglog", "internal/agent/agentfile", "internal/agent/protocol", "ui/backend", "report", "workflows", "workflows/engine", "workflows/onnodes", "etcdops", "etcdops/diagnosis", "etcdops/history", "etcdops/objects", "inventory", "remote", "remote/ssh", "internal/encryption", "remote/script", "internal/fullbackup", "internal/walarchive"},
 	"report":               {"workflows", "workflows/engine", "etcdops", "inventory", "remote"},
 	"drills":               {"internal/textfile"},
 	"drills/staging":       {"drills", "etcdops", "remote", "remote/script"},
 	"ui":                   {"internal/wordwrap", "internal/monitor", "internal/runhistory", "ui", "drills", "report", "workflows", "workflows/engine", "etcdops", "etcdops/history", "etcdops/objects", "assets", "internal/snapshotview"},
-	"workflows":            {"workflows/internal/live", "workflows/internal/planning", "workflows/internal/stepkit", "workflows/internal/verify", "workflows/internal/guard", "workflows/internal/query", "workflows/engine", "etcdops", "etcdops/diagnosis", "etcdops/history", "etcdops/objects", "remote", "remote/script", "internal/encryption", "internal/planecheck", "workflows/internal/kubecerts", "workflows/internal/postrestore", "internal/fullbackup", "workflows/internal/rebuild", "internal/runbook"},
+	"workflows":            {"workflows/internal/live", "workflows/internal/planning", "workflows/internal/stepkit", "workflows/internal/verify", "workflows/internal/guard", "workflows/internal/query", "workflows/engine", "etcdops", "etcdops/diagnosis", "etcdops/history", "etcdops/objects", "remote", "remote/script", "internal/encryption", "internal/planecheck", "workflows/internal/kubecerts", "workflows/internal/postrestore", "internal/fullbackup", "workflows/internal/rebuild", "internal/runbook", "workflows/internal/manual"},
 	"workflows/engine":     {"workflows/onnodes", "remote"},
 	"workflows/onnodes":    {"remote", "remote/script"},
 	"etcdops":              {"etcdops/internal/nodeops", "etcdops/internal/etcdconf", "internal/agent/protocol", "internal/starvault", "internal/controlplane", "internal/backupfile", "etcdops/history", "etcdops/objects", "remote", "remote/script", "internal/encryption"},
@@ -61,7 +61,7 @@ var arrows = map[string][]string{
 	"internal/controlplane": {"etcdops/history", "internal/textfile", "remote", "remote/script"},
 	"internal/planecheck":   {"internal/distro", "etcdops", "internal/controlplane", "internal/kuberules", "internal/speaker", "remote"},
 	// What the commands do.
-	"internal/output":     {"internal/starvault", "internal/novabackup", "internal/wordwrap", "session", "ui/screens", "ui/text", "workflows", "workflows/engine", "etcdops", "etcdops/explain", "etcdops/history", "etcdops/objects", "internal/kuberules", "internal/speaker", "remote", "internal/clierr", "internal/distro"},
+	"internal/output":     {"internal/starvault", "internal/novabackup", "internal/wordwrap", "session", "ui/screens", "ui/text", "workflows", "workflows/engine", "etcdops", "etcdops/explain", "etcdops/history", "etcdops/objects", "internal/kuberules", "internal/speaker", "remote", "internal/clierr", "internal/distro", "internal/runbook"},
 	"internal/planscript": {"internal/output", "workflows", "workflows/engine", "workflows/onnodes", "etcdops", "remote", "remote/script", "remote/ssh"},
 	"internal/runner":     {"internal/output", "internal/clierr", "session", "report", "workflows", "workflows/engine", "etcdops", "remote"},
 	"internal/clierr":     {},
@@ -85,7 +85,8 @@ var arrows = map[string][]string{
 	// K3s, RKE2 and k0s.
 	"internal/distro": {"remote", "remote/script"},
 	// Repairs by hand.
-	"internal/runbook": {"etcdops", "internal/distro", "remote"},
+	"workflows/internal/manual": {"etcdops", "etcdops/history", "internal/distro", "internal/runbook", "remote", "workflows/internal/guard", "workflows/internal/planning", "workflows/internal/query"},
+	"internal/runbook":          {"etcdops", "internal/distro", "remote"},
 	// StarVault, and the audit trail.
 	"internal/starvault":     {"internal/textfile", "remote", "remote/script"},
 	"internal/vaultsnapshot": {"remote"},
@@ -122,7 +123,7 @@ var arrows = map[string][]string{
 	"workflows/internal/postrestore": {"etcdops", "internal/controlplane", "remote", "remote/script", "workflows/engine", "workflows/internal/guard", "workflows/internal/live", "workflows/internal/planning", "workflows/internal/query", "workflows/internal/stepkit", "workflows/internal/verify"},
 	"workflows/internal/rebuild":     {"etcdops", "internal/fullbackup", "remote", "remote/script", "workflows/engine", "workflows/internal/guard", "workflows/internal/planning", "workflows/internal/query", "workflows/internal/stepkit", "workflows/internal/verify"},
 	// Tests only.
-	"workflows/internal/guardtest":       {"etcdops", "workflows/engine", "workflows/internal/guard"},
+	"workflows/internal/guardtest":       {"etcdops", "internal/distro", "workflows/engine", "workflows/internal/guard"},
 	"internal/encryption/encryptiontest": {},
 	"internal/pinned":                    {},
 	"lab/labtest":                        {"lab/control", "internal/agent/agentfile"},

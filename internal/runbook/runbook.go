@@ -37,7 +37,7 @@ type EffectKind string
 
 // The effects. A step with the zero kind has none that a probe can see.
 const (
-	// Stopped means that the unit is down and no etcd runs on the node.
+	// Stopped means that the unit is down and disabled, and that no etcd runs on the node.
 	Stopped EffectKind = "stopped"
 	// Restarted means that the unit was started after the runbook was made, and its member is healthy.
 	Restarted EffectKind = "restarted"
@@ -47,8 +47,6 @@ const (
 	Removed EffectKind = "removed"
 	// Renamed means that the old data directory is at Effect.Path.
 	Renamed EffectKind = "renamed"
-	// Standalone means that no setting of the node points to another server.
-	Standalone EffectKind = "standalone"
 	// Pointed means that the node is configured to join the server at Effect.URL.
 	Pointed EffectKind = "pointed"
 	// Reset means that the vendor's program has written the data of the new cluster.
@@ -81,7 +79,23 @@ type Goal struct {
 	Seed string `json:"seed,omitempty"`
 	// Replaces means that the seed starts a new cluster in the place of the old one.
 	Replaces bool `json:"replaces,omitempty"`
+	// OldMembers are then the IDs of the other nodes' members in the old cluster, by node.
+	OldMembers map[string]string `json:"old_members,omitempty"`
 	// Revision is the least that the seed must serve, and KubernetesUID identifies its data. Both are zero if unknown.
 	Revision      int64  `json:"revision,omitempty"`
 	KubernetesUID string `json:"kubernetes_uid,omitempty"`
+}
+
+// Access is how a command on the operator's machine reaches the cluster.
+type Access struct {
+	// Flags lead one of novatui's commands to the cluster. They are quoted for a shell.
+	Flags  string
+	Routes map[string]Route // by node
+}
+
+// Route is how a program is run on a node as root.
+type Route struct {
+	// SSH is the command line up to the program; empty if the node is the operator's machine.
+	SSH  []string
+	Sudo bool
 }
