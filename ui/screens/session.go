@@ -15,6 +15,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/dashboard"
+	"github.com/novatui/novatui/ui/internal/logtail"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/workflows/engine"
@@ -111,7 +112,7 @@ type Session struct {
 	Assessed  []backend.Assessed
 	HaveFacts bool
 	// telling are the lines of each node's log that mean something.
-	telling    map[string]tale
+	telling    map[string]logtail.Tail
 	mended     mended
 	FactsAt    time.Time
 	CollectErr error
@@ -262,9 +263,9 @@ func (s *Session) Apply(m FactsCollected) {
 	m = s.blindfold(m)
 	s.Facts, s.Verdict, s.Assessed = m.Facts, m.Verdict, m.Assessed
 	s.HaveFacts, s.FactsAt = true, s.Now()
-	s.telling = make(map[string]tale, len(m.Facts.Nodes))
+	s.telling = make(map[string]logtail.Tail, len(m.Facts.Nodes))
 	for _, n := range m.Facts.Nodes {
-		s.telling[n.Node] = telling(n.Journal, time.Duration(n.Host.SkewMillis)*time.Millisecond)
+		s.telling[n.Node] = logtail.Extract(n.Journal, time.Duration(n.Host.SkewMillis)*time.Millisecond)
 	}
 	s.see(m.Facts)
 	s.polls().logEvents = dashboard.FindLogEvents(m.Facts)
