@@ -30,7 +30,7 @@ func (s *Session) card(r member, w, logs int) []string {
 	if s.Facts.IsBlank() {
 		return []string{s.T.S(theme.Dim, text.Cut(n.Node+": "+s.hostLine(n), w))}
 	}
-	if p := s.Facts.Platform(); p.Foreign() {
+	if p := s.Facts.Platform(); !s.Facts.Diagnosed() {
 		// The state of a unit that does not run etcd would say something untrue.
 		if len(p.Traits().Look) == 0 {
 			return s.para(theme.Plain, msg.M("platform.check"), w, 2)

@@ -123,7 +123,7 @@ func (c *Choose) showPlan(m planned) tea.Cmd {
 	case m.err != nil:
 		c.s.Open(refusal(c.s, msg.M("ui.choose.plan-failed", "procedure", procedureName(m.req.Procedure)), m.err))
 	default:
-		return c.s.Push(NewReview(c.s, m.plan, m.req))
+		return c.s.ShowPlan(m.plan, m.req)
 	}
 	return nil
 }

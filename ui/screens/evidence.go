@@ -389,6 +389,9 @@ func (s *Session) runbookID(p etcdops.Procedure) string {
 	}) {
 		return "ui.runbook.fix-host"
 	}
+	if p == etcdops.ProcedureNone && s.Verdict.Recommended.Unsafe {
+		return "ui.manual.unsafe"
+	}
 	return "ui.runbook." + string(p)
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/dashboard"
+	"github.com/novatui/novatui/ui/internal/fixlist"
 	"github.com/novatui/novatui/ui/internal/logtail"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
@@ -103,6 +104,9 @@ type Session struct {
 
 	drill *drilling // nil outside a drill
 	seat  *seat     // nil without a trainer
+
+	// Manual is the repair by hand that is in progress, if any.
+	Manual ManualRepair
 
 	// Unfinished are the runs of the cluster that did not end, the newest first.
 	Unfinished []engine.RunInfo
@@ -261,7 +265,7 @@ func (s *Session) Apply(m FactsCollected) {
 		return
 	}
 	m = s.blindfold(m)
-	s.Facts, s.Verdict, s.Assessed = m.Facts, m.Verdict, m.Assessed
+	s.Facts, s.Verdict, s.Assessed = m.Facts, m.Verdict, fixlist.ApplyRunbookVerdicts(m.Assessed)
 	s.HaveFacts, s.FactsAt = true, s.Now()
 	s.telling = make(map[string]logtail.Tail, len(m.Facts.Nodes))
 	for _, n := range m.Facts.Nodes {

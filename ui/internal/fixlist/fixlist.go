@@ -37,6 +37,19 @@ func (f Fix) NeedsSnapshot() bool {
 	return f.Procedure == etcdops.ProcedureRestore && f.Recovery != etcdops.RecoveryRescue
 }
 
+// IsManual reports whether the operator performs the fix by hand, following a runbook.
+func (f Fix) IsManual() bool { return f.Runbook != "" }
+
+// ApplyRunbookVerdicts returns the procedures with the verdict of each runbook as their own. That one is always blocked,
+// for the scripts that read it as "apply will run".
+func ApplyRunbookVerdicts(assessed []backend.Assessed) []backend.Assessed {
+	assessed = slices.Clone(assessed)
+	for i, a := range assessed {
+		assessed[i].Verdict = cmp.Or(a.Runbook, a.Verdict)
+	}
+	return assessed
+}
+
 // List returns the recommended fix, then those that are allowed, need a confirmation, and are blocked. A recommendation
 // that novatui does not run (fix the cause) is a row too.
 func List(f etcdops.Facts, v etcdops.Verdict, assessed []backend.Assessed) []Fix {

@@ -14,7 +14,6 @@ import (
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/launch"
 	"github.com/novatui/novatui/ui/keys"
-	"github.com/novatui/novatui/ui/screens"
 	"github.com/novatui/novatui/ui/theme"
 )
 
@@ -159,7 +158,7 @@ func (p *screen) planRestore(f snapshotview.File) tea.Cmd {
 			case err != nil:
 				p.showError(msg.M("ui.snapshots.failed.plan"), err, p.formatRestoreCommand(f))
 			case p.isOnTop():
-				return p.s.Push(screens.NewReview(p.s, plan, request))
+				return p.s.ShowPlan(plan, request)
 			}
 			return nil
 		}
