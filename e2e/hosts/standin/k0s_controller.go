@@ -99,7 +99,7 @@ func (k *k0s) generateCredentials(config k0sConfig) {
 	k.pair("apiserver-etcd-client").ensureLeaf(k.pair("etcd/ca"), commonName("apiserver-etcd-client"), "127.0.0.1", "localhost")
 	k.pair("etcd/server").ensureLeaf(k.pair("etcd/ca"), commonName("etcd-server"), "127.0.0.1", "localhost")
 	k.pair("etcd/peer").ensureLeaf(k.pair("etcd/ca"), commonName(peer), peer)
-	writeKubeconfig(k.path("pki/admin.conf"), "https://localhost:6443", k.pair("ca"), k.pair("admin"))
+	writeKubeconfig(k.path("pki/admin.conf"), "https://localhost:6443", k.pair("ca"), k.pair("admin"), embedFile)
 }
 
 // prepareEtcd gives etcd's files to its user, and returns its flags and that user.

@@ -87,12 +87,17 @@ func clientTLS(ca, client keyPair) *tls.Config {
 	return &tls.Config{RootCAs: ca.pool(), Certificates: []tls.Certificate{must(client.load())}, MinVersion: tls.VersionTLS12}
 }
 
-func writeKubeconfig(path, server string, ca, client keyPair) {
-	encode := func(file string) string { return base64.StdEncoding.EncodeToString(must(os.ReadFile(file))) }
+// The two ways in which a kubeconfig has a file. Each returns what follows the key's stem.
+func embedFile(path string) string {
+	return "-data: " + base64.StdEncoding.EncodeToString(must(os.ReadFile(path)))
+}
+func referToFile(path string) string { return ": " + path }
+
+func writeKubeconfig(path, server string, ca, client keyPair, encode func(string) string) {
 	writeFile(path, fmt.Appendf(nil, `apiVersion: v1
 clusters:
 - cluster:
-    certificate-authority-data: %s
+    certificate-authority%s
     server: %s
   name: default
 contexts:
@@ -105,7 +110,7 @@ kind: Config
 users:
 - name: default
   user:
-    client-certificate-data: %s
-    client-key-data: %s
+    client-certificate%s
+    client-key%s
 `, encode(ca.cert()), server, encode(client.cert()), encode(client.key())), 0o600)
 }

@@ -92,6 +92,13 @@ func (r *rancher) supervisorPort() string {
 	return "6443"
 }
 
+func (r *rancher) apiServerPort() string {
+	if r.usesPods() {
+		return "6443"
+	}
+	return "6444"
+}
+
 func (r *rancher) kubeconfig() string { return "/etc/rancher/" + r.program + "/" + r.program + ".yaml" }
 
 // path returns a path in the data directory.

@@ -111,7 +111,8 @@ func (s *server) writeToken() {
 	link(token, s.path("server/node-token"))
 	link(token, s.path("server/agent-token"))
 	infof("Server node token is available at %s", token)
-	writeKubeconfig(s.kubeconfig(), "https://127.0.0.1:6443", s.pair("server-ca"), s.pair("client-admin"))
+	writeKubeconfig(s.kubeconfig(), "https://127.0.0.1:6443", s.pair("server-ca"), s.pair("client-admin"), embedFile)
+	writeKubeconfig(s.path("server/cred/admin.kubeconfig"), formatURL("127.0.0.1", s.apiServerPort()), s.pair("server-ca"), s.pair("client-admin"), referToFile)
 }
 
 // dialSupervisor trusts the CA that a server presents, if the token's hash agrees (k3s: pkg/clientaccess/token.go).
