@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/internal/distro"
+	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -70,6 +71,7 @@ var distroHosts = map[string]struct {
 }
 
 func TestProbeReadsDistributions(t *testing.T) {
+	labtest.OnlyMore(t)
 	for name, c := range distroHosts {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

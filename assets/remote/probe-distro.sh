@@ -207,7 +207,7 @@ redact() {
 distro_begin() {
 	part unit
 	say unit "$unit"
-	printf '%s\n' "$shown" | grep -v -e '^Environment' -e '^ExecStart'
+	printf '%s\n' "$shown" | grep -E '^(Id|[A-Za-z]*State|Result|ExecMain[A-Za-z]*|NRestarts|MainPID|StateChange[A-Za-z]*|User|DropInPaths)='
 	binary=$newline$shown binary=${binary#*"${newline}ExecStart={ path="} binary=${binary%%' ; '*}
 	case $binary in /*/"$program") ;; *) binary=$(command -v "$program") ;; esac
 

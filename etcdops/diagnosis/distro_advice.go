@@ -49,8 +49,7 @@ func (j *judge) recommendForOwnFault(r etcdops.Recommendation, layout *distro.La
 		// Started with their old data, the others would form the old cluster beside it.
 		j.keepDown = slices.DeleteFunc(j.memberNodes(), func(node string) bool { return node == reset[0] || !j.caseOf(node).facts.HasLog() })
 		return advise(etcdops.ProcedureFixCause, reset, "finish-reset", "unit", remote.Quote(j.caseOf(reset[0]).facts.Service.Name), "others", j.keepDown), true
-	case len(reset) > 0 && len(j.nodes) > 1 && r.Procedure == etcdops.ProcedureRestart && j.quorum.Holds && slices.Contains(reset, r.Nodes[0]):
-		j.keepDown = reset
+	case r.Procedure == etcdops.ProcedureRestart && j.quorum.Holds && slices.Contains(reset, r.Nodes[0]):
 		return advise(etcdops.ProcedureRejoin, r.Nodes[:1], "reset-beside"), true
 	case len(moved) > 0 && r.Procedure == etcdops.ProcedureFixCause && slices.Contains(r.Nodes, moved[0]):
 		return j.recommendForAddress(moved, layout), true

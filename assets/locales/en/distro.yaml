@@ -1,4 +1,5 @@
 # Texts about K3s, RKE2 and k0s (etcdops/diagnosis/distro*.go).
+distro.read-only: "{{.how}}. novatui does not change such a cluster."
 distro.head.sqlite: "{{.title}} uses SQLite here ({{.path}}), not etcd, so nothing was diagnosed."
 distro.head.external: "{{.title}} uses an external datastore here, so nothing was diagnosed. If that is etcd, run novatui on its nodes."
 distro.head.no-server: "These {{.title}} nodes run no etcd member, so nothing was diagnosed. Specify the servers that do."

@@ -1,4 +1,5 @@
 # Texts about K3s, RKE2 and k0s (etcdops/diagnosis/distro*.go).
+distro.read-only: "{{.how}}. novatui не изменяет такой кластер."
 distro.head.sqlite: "{{.title}} здесь использует SQLite ({{.path}}), а не etcd, поэтому диагностика не проводилась."
 distro.head.external: "{{.title}} здесь использует внешнее хранилище, поэтому диагностика не проводилась. Если это etcd, укажите novatui его узлы."
 distro.head.no-server: "На этих узлах {{.title}} нет участников etcd, поэтому диагностика не проводилась. Укажите серверы с etcd."
@@ -37,7 +38,7 @@ diagnosis.distro-address-changed.why: "Адрес узла изменился ({
 diagnosis.distro-reset-flag.title: "сброс кластера не завершён"
 diagnosis.distro-reset-flag.said: "после сброса не запускался"
 diagnosis.distro-reset-flag.they: "после сброса не запускались"
-diagnosis.distro-reset-flag.why: "На сервере выполнен сброс кластера (cluster-reset), обычного запуска после него не было. До этого запуска {{.detail}} запрещает повторный сброс."
+diagnosis.distro-reset-flag.why: "На сервере выполнен сброс кластера (cluster-reset), обычного запуска после него не было. Пока он не запущен, {{.detail}} запрещает повторный сброс."
 diagnosis.distro-reset-flag.running.title: "остался reset-flag"
 diagnosis.distro-reset-flag.running.said: "остался reset-flag"
 diagnosis.distro-reset-flag.running.they: "остались reset-flag"
