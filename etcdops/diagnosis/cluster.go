@@ -62,6 +62,9 @@ func referenceCluster(f etcdops.Facts) (id string, rivals []string) {
 	}
 	if id == "open" {
 		rivals = append([]string{first.id}, rivals...)
+		if original := findOriginalCluster(f); original != "" {
+			return original, slices.DeleteFunc(rivals, func(other string) bool { return other == original })
+		}
 		return "", rivals
 	}
 	return first.id, rivals

@@ -73,8 +73,28 @@ func sharesCA(f etcdops.Facts) bool {
 	return len(keys) > 0
 }
 
+// findOriginalCluster returns the ID of the cluster that a distribution's servers had before one of them bootstrapped
+// another: the only one with the oldest Kubernetes. It returns "" if there is no such cluster.
+func findOriginalCluster(f etcdops.Facts) string {
+	oldest, _ := servingNode(f)
+	original := oldest.Endpoint
+	isRival := func(n etcdops.NodeFacts) bool {
+		e := n.Endpoint
+		isYounger := e.LacksKubernetes() || e.Kubernetes.Created.After(original.Kubernetes.Created)
+		return e.ClusterID != "" && e.ClusterID != original.ClusterID && !isYounger
+	}
+	if !sharesCA(f) || !original.Kubernetes.Known() || slices.ContainsFunc(f.Nodes, isRival) {
+		return ""
+	}
+	return original.ClusterID
+}
+
 // checkDistro adds the faults that are a distribution's own.
 func (j *judge) checkDistro() {
+	if j.f.Platform().Traits().Distro != nil && !slices.ContainsFunc(j.f.Members, func(m etcdops.Member) bool { return m.Learner }) {
+		// The servers retry a promotion until it succeeds, so every join leaves refusals in the log.
+		j.causes = slices.DeleteFunc(j.causes, func(c etcdops.Cause) bool { return c.ID == "learner-behind" })
+	}
 	for i := range j.nodes {
 		c := &j.nodes[i]
 		layout := c.facts.Platform.Traits().Distro

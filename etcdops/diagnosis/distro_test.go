@@ -9,6 +9,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/distro"
 )
 
@@ -105,6 +106,12 @@ var distroCases = []verdictCase{
 	{"it has bootstrapped", servers(k0s, 3, func(f *etcdops.Facts) { alone(f, 1) }), split, causeSecondCluster + " master-1", rejoin, "master-1", false},
 	{"it has bootstrapped after its removal", servers(k3s, 3, func(f *etcdops.Facts) { unlist(f, 1); alone(f, 1) }),
 		split, causeSecondCluster + " master-1", rejoin, "master-1", false},
+	{"another one has bootstrapped beside the restored server", servers(k3s, 2, func(f *etcdops.Facts) {
+		unlist(f, 1)
+		alone(f, 1)
+		f.Nodes[0].Endpoint.Kubernetes = history.Kubernetes{UID: "new", Created: when}
+		f.Nodes[1].Endpoint.Kubernetes = history.Kubernetes{UID: "old", Created: when.AddDate(-1, 0, 0)}
+	}), split, causeSecondCluster + " master-1", rejoin, "master-1", false},
 
 	{"a reset that is not finished", servers(k3s, 3, func(f *etcdops.Facts) { stopAll(f); f.Nodes[1].Distro.ResetFlag = "/reset-flag" }),
 		lost, causeResetFlag + " master-2", fixCause, "master-2", false},
