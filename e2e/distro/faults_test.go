@@ -67,7 +67,7 @@ func (c *cluster) emptyDataDir(node, pattern string) {
 	c.restartWith(node, "rm -r "+c.EtcdDir, pattern)
 }
 
-// removeMember removes a running server from etcd, through another.
+// removeMember removes a server from etcd, through another.
 func (c *cluster) removeMember(node, through string) {
 	c.t.Helper()
 	c.waitFor("the removal of "+node, func() error {

@@ -27,7 +27,6 @@ var rancher = []hosts.Distro{hosts.K3s, hosts.RKE2}
 
 var scenarios = []scenario{
 	{name: "restart", run: restartStoppedServer},
-	{name: "second-cluster", run: rejoinSecondCluster, fresh: true},
 	{name: "stale-member", run: rejoinStaleMember},
 	{name: "restore", run: restoreSnapshot},
 	{name: "salvage", run: salvageLastServer, only: rancher},
@@ -36,7 +35,9 @@ var scenarios = []scenario{
 	{name: "wrong-token", run: refuseWrongToken, only: rancher},
 	{name: "reset-flag", run: salvageAfterReset, only: rancher},
 	{name: "changed-address", run: rejoinMovedServer},
+	{name: "second-cluster", run: rejoinSecondCluster, fresh: true},
 	{name: "removed-first", run: rejoinRemovedFirstServer, fresh: true},
+	{name: "emptied-first", run: rejoinEmptiedFirstServer, fresh: true},
 }
 
 // The checks whose phrase an operator who restores an older snapshot has to type.
@@ -134,8 +135,22 @@ func restartStoppedServer(c *cluster) {
 	c.repair(screen)
 }
 
-// rejoinSecondCluster empties the first server, which then founds a cluster beside the others.
+// rejoinEmptiedFirstServer empties the first server while it is still a member. etcd derives IDs from the peer URL, so
+// the cluster that it founds has the old IDs, and the leader's first heartbeat crashes it.
+func rejoinEmptiedFirstServer(c *cluster) {
+	c.emptyDataDir(node1, "is out of range|ready to serve client requests")
+	c.writeSecret(node2)
+	if d, _ := c.diagnose(); d.State == "healthy" {
+		c.t.Error("diagnose finds the cluster healthy")
+	}
+	c.repair(c.plan("rejoin --node " + node1))
+}
+
+// rejoinSecondCluster removes and empties the first server, which then founds a cluster beside the others, with the same
+// cluster ID.
 func rejoinSecondCluster(c *cluster) {
+	c.stop(node1)
+	c.removeMember(node1, node2)
 	c.emptyDataDir(node1, "ready to serve client requests")
 	c.writeSecret(node2)
 	c.requireCause("distro-second-cluster", node1)
