@@ -39,6 +39,9 @@ func (s *Session) card(r member, w, logs int) []string {
 		for _, command := range p.Traits().Look {
 			out = append(out, "  "+s.T.S(theme.Command, text.Cut(command, w-2)))
 		}
+		if p.Diagnosed() { // It has no etcd, so the vendor's restore does not apply.
+			return out
+		}
 		return append(out, s.para(theme.Plain, msg.M("ui.card.vendor"), w, 2)...)
 	}
 	out := []string{s.T.S(theme.Strong, text.Cut(n.Node+": ", w)) + text.Cut(s.serviceLine(n.Service), w-text.Width(n.Node)-2)}

@@ -50,3 +50,6 @@ func (s *Session) RenderMembers(p monitor.Probe, w int) []string {
 
 // CanChange reports whether novatui itself may change the cluster.
 func (s *Session) CanChange() bool { return !s.Facts.Platform().Foreign() }
+
+// HasEtcdAccess reports whether novatui can back up the cluster's etcd and plan a restore, or a rebuild of blank nodes.
+func (s *Session) HasEtcdAccess() bool { return s.Facts.Diagnosed() || s.Facts.IsBlank() }

@@ -277,6 +277,7 @@ func (r *screen) askToAbandon() {
 func (r *screen) leave() tea.Cmd {
 	if !r.isFinished() {
 		r.s.Pop()
+		r.s.Apply(screens.FactsCollected{Facts: r.seen.Facts, Verdict: r.seen.Verdict}) // The last diagnosis is from before the repair.
 		return r.s.Collect()
 	}
 	if r.savedAs != "" && len(r.plan.Book.FollowUp) > 0 {

@@ -7,7 +7,9 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/monitor"
+	"github.com/novatui/novatui/internal/runbook"
 	"github.com/novatui/novatui/ui/internal/dashboard"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
@@ -82,7 +84,7 @@ func (r *screen) renderOverview(w, h int) []string {
 		tallest = max(tallest, len(r.buildStepDetail(row, w).join()))
 	}
 	if w < besideFrom {
-		table := r.s.RenderMembers(r.seen.Probe, w)
+		table := r.renderMembers(w)
 		return append(r.renderSteps(w, max(minStepRows, h-tallest-len(table))), table...)
 	}
 	least := max(minStepRows, len(r.seen.Facts.Nodes)+1) + borderRows
@@ -92,12 +94,25 @@ func (r *screen) renderOverview(w, h int) []string {
 	if len(steps.Lines) < len(rows) {
 		steps.Note = r.s.T.S(theme.Dim, fmt.Sprintf("%d/%d", r.at+1, len(rows)))
 	}
-	table := widget.Panel{Title: r.s.P.T("ui.dash.members.title"), Lines: r.s.RenderMembers(r.seen.Probe, right-widget.PanelFrame)}
+	table := widget.Panel{Title: r.s.P.T("ui.dash.members.title"), Lines: r.renderMembers(right-widget.PanelFrame)}
 	lines := steps.Render(r.s.T, w-right, height)
 	for i, line := range table.Render(r.s.T, right, height) {
 		lines[i] += line
 	}
 	return lines
+}
+
+// renderMembers returns the member table. A diagnosis cannot tell which of two clusters is the wrong one, but the
+// runbook can.
+func (r *screen) renderMembers(w int) []string {
+	probe := r.seen.Probe
+	probe.Verdict.Members = slices.Clone(probe.Verdict.Members)
+	for i, m := range probe.Verdict.Members {
+		if slices.ContainsFunc(r.seen.Warnings, func(w runbook.Warning) bool { return w.Kind == runbook.SecondCluster && w.Node == m.Node }) {
+			probe.Verdict.Members[i].State = etcdops.StateWrongCluster
+		}
+	}
+	return r.s.RenderMembers(probe, w)
 }
 
 // renderSteps returns at most h rows around the selected one.

@@ -51,6 +51,11 @@ func (p *screen) listSnapshotKeys() keys.Map {
 	if _, can := p.s.Back.(snapshotview.Files); can {
 		bindings = append(bindings, keys.Binding{Action: keys.File, Help: "ui.picker.offer", Foot: !selected})
 	}
+	if !p.s.HasEtcdAccess() {
+		bindings = slices.DeleteFunc(bindings, func(b keys.Binding) bool {
+			return b.Action == keys.Backup || b.Action == keys.Restore || b.Action == keys.File
+		})
+	}
 	return append(bindings, keys.Map{
 		{Action: keys.Evidence, Help: "ui.key.details", Foot: selected}, {Action: keys.Again, Help: "ui.snapshots.key.refresh", Foot: true},
 		{Action: keys.Copy, Help: "ui.snapshots.key.copy"}, {Action: keys.Back, Help: "ui.key.back", Foot: true},
