@@ -23,7 +23,6 @@ const FailureCounts = time.Hour
 // followed, and the assessment of all procedures. Whatever shows a recommendation gets it here. attempts are recent
 // runs, newest first.
 func Advise(f etcdops.Facts, v etcdops.Verdict, attempts []Attempt) (etcdops.Verdict, []Assessed) {
-	v.Recommended = recommendRestart(f, v)
 	all := Assess(f, v)
 	r := v.Recommended
 	a, runnable := findAssessed(all, r.Procedure)

@@ -163,20 +163,3 @@ func assessManual(p procedure, f etcdops.Facts, v etcdops.Verdict, r Request) As
 	}
 	return a
 }
-
-// recommendRestart replaces the recommendation of a procedure that the distribution performs at each start.
-func recommendRestart(f etcdops.Facts, v etcdops.Verdict) etcdops.Recommendation {
-	r := v.Recommended
-	if !isManual(f) {
-		return r
-	}
-	m := manual.NewPlanner(planning.NewInput(Stored{Facts: f, Verdict: v}, Request{Procedure: r.Procedure}), runbook.Access{})
-	if !m.IsDoneByRestart() {
-		return r
-	}
-	if r.Procedure == etcdops.ProcedureDefrag || len(r.Nodes) == 0 {
-		r.Nodes = m.ListServers()
-	}
-	why := msg.M("runbook.advice.restart", "why", r.Why, "defrag", r.Procedure == etcdops.ProcedureDefrag)
-	return etcdops.Recommendation{Procedure: etcdops.ProcedureRestart, Nodes: r.Nodes, Why: why}
-}

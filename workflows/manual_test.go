@@ -87,10 +87,10 @@ func TestSQLiteHasNoRunbook(t *testing.T) {
 
 func TestAdviceForRunbooks(t *testing.T) {
 	f, v := guardtest.NewDistroFacts(etcdops.PlatformK3s)
-	v.Recommended.Procedure = etcdops.ProcedureDefrag
+	v.Recommended.Procedure = etcdops.ProcedureRestart
 	v, all := Advise(f, v, nil)
-	if r := v.Recommended; r.Procedure != etcdops.ProcedureRestart || len(r.Nodes) != 3 {
-		t.Errorf("instead of a defrag: %+v", r)
+	if r := v.Recommended; r.Procedure != etcdops.ProcedureRestart {
+		t.Errorf("a restart by hand became %+v", r)
 	}
 	want := map[etcdops.Procedure]string{etcdops.ProcedureRestart: Allowed, etcdops.ProcedureRejoin: Blocked, etcdops.ProcedureSalvage: Blocked, etcdops.ProcedureRestore: Confirm}
 	var names []string

@@ -57,9 +57,28 @@ func (p Planner) newServer(node string) server {
 	n := p.in.Node(node)
 	namesake := func(o etcdops.NodeFacts) bool { return o.Node != node && o.Host.Hostname == n.Host.Hostname }
 	return server{
-		NodeFacts: n, layout: p.layout, suffix: p.in.AsideSuffix(), member: findMember(p.in.Facts, n),
+		NodeFacts: n, layout: p.layout, suffix: p.in.AsideSuffix(), member: findMember(p.listMembers(), n),
 		sharesName: n.Host.Hostname == "" || slices.ContainsFunc(p.in.Facts.Nodes, namesake),
 	}
+}
+
+// listMembers returns the members of the cluster that is repaired. For a rejoin that leaves out the member of a second
+// cluster, which the facts list too.
+func (p Planner) listMembers() []etcdops.Member {
+	members := p.in.Facts.Members
+	if p.in.Request.Procedure != etcdops.ProcedureRejoin {
+		return members
+	}
+	own := slices.Clone(p.in.Node(p.ChooseSeed()).Endpoint.OwnMembers)
+	for i := range own {
+		if at := slices.IndexFunc(members, func(m etcdops.Member) bool { return m.ID == own[i].ID }); at >= 0 {
+			own[i].Node = members[at].Node
+		}
+	}
+	if len(own) == 0 {
+		return members
+	}
+	return own
 }
 
 func (p Planner) newServers(nodes []string) []server {

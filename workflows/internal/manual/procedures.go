@@ -24,7 +24,7 @@ func (p Planner) Refuse() msg.Msg {
 		return msg.M("runbook.instead.salvage")
 	case slices.Contains([]etcdops.Procedure{etcdops.ProcedureRestart, etcdops.ProcedureRejoin, etcdops.ProcedureSalvage, etcdops.ProcedureRestore}, name):
 		return msg.Msg{}
-	case p.IsDoneByRestart():
+	case name == etcdops.ProcedureRenew, name == etcdops.ProcedureDefrag && p.layout.MaintainsAtStart:
 		return msg.M("runbook.instead.restart", "product", product, "defrag", name == etcdops.ProcedureDefrag, "nodes", remote.Quote(strings.Join(p.ListServers(), ",")))
 	case name == etcdops.ProcedureDefrag:
 		return msg.M("runbook.instead.defrag")
@@ -36,13 +36,6 @@ func (p Planner) Refuse() msg.Msg {
 		return msg.M("runbook.instead.readdress", "rancher", p.isRancher())
 	}
 	return msg.M("runbook.instead.other", "product", product)
-}
-
-// IsDoneByRestart reports whether the distribution does at each start what the requested procedure does. All three
-// renew their certificates then.
-func (p Planner) IsDoneByRestart() bool {
-	name := p.in.Request.Procedure
-	return name == etcdops.ProcedureRenew || name == etcdops.ProcedureDefrag && p.layout.MaintainsAtStart
 }
 
 // findOtherDatastore returns the cluster's datastore if that is known not to be etcd.
@@ -103,9 +96,11 @@ func (p Planner) writeRejoin() runbook.Runbook {
 	goal := runbook.Goal{Nodes: p.in.ExpectedHealthy([]string{s.Node}), Seed: helper.Node}
 	save := newLocalStep("snapshot", msg.M("runbook.snapshot"), p.runOwn("novatui snapshot save"))
 	save.Verify = msg.M("runbook.snapshot.verify")
+	back := p.startOldStep(s)
+	back.Note = msg.M("runbook.rollback.rejoin")
 	return runbook.Runbook{
 		Steps:    slices.Concat([]runbook.Step{save, p.stopStep(s)}, p.removeStep(helper, s), p.joinSteps(s, helper), []runbook.Step{p.verifyStep(goal.Nodes)}),
-		FollowUp: p.vendor.revertJoin(s, helper), Goal: goal,
+		FollowUp: p.vendor.revertJoin(s, helper), Rollback: []runbook.Step{back}, Goal: goal,
 	}
 }
 

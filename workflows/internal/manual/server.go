@@ -64,17 +64,20 @@ func parseHost(urls ...string) string {
 	return u.Hostname()
 }
 
-// findMember returns a node's member. After a change of address only its name leads to it: the node's name, which K3s
-// and RKE2 follow with eight hexadecimal digits.
-func findMember(f etcdops.Facts, n etcdops.NodeFacts) etcdops.Member {
-	if m, ok := f.MemberOf(n.Node); ok || n.Distro.NodeName == "" {
-		return m
-	}
+// findMember returns a node's entry in a member list. After a change of address only its name leads to it: the node's
+// name, which K3s and RKE2 follow with eight hexadecimal digits.
+func findMember(members []etcdops.Member, n etcdops.NodeFacts) etcdops.Member {
 	name := regexp.MustCompile(`^` + regexp.QuoteMeta(n.Distro.NodeName) + `(-[0-9a-f]{8})?$`)
-	if i := slices.IndexFunc(f.Members, func(m etcdops.Member) bool { return m.Node == "" && name.MatchString(m.Name) }); i >= 0 {
-		return f.Members[i]
+	i := slices.IndexFunc(members, func(m etcdops.Member) bool { return m.Node == n.Node })
+	if i < 0 && n.Distro.NodeName != "" {
+		i = slices.IndexFunc(members, func(m etcdops.Member) bool {
+			return m.Node == "" && (name.MatchString(m.Name) || m.Unstarted() && parseHost(m.PeerURLs...) == n.Distro.NodeIP)
+		})
 	}
-	return etcdops.Member{}
+	if i < 0 {
+		return etcdops.Member{}
+	}
+	return members[i]
 }
 
 // newStep returns a step that runs commands on the node, and nowhere else.

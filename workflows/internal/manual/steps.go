@@ -164,17 +164,23 @@ func (p Planner) rollbackSteps(all []server) []runbook.Step {
 		stop = append(stop, s.newStep("rollback-stop", msg.M("runbook.stop", "unit", s.unit()), s.stop()...))
 		swap = append(swap, p.swapBackStep(s))
 		if s.HasLog() {
-			hasOldData := require(test("! -e", s.backup())+" &&\n"+test("-d", s.data()+"/member/wal"), "the old data is not back")
-			c := append(chain{s.enter(), hasOldData}, s.control("systemctl enable --now --no-block")...)
-			start = append(start, s.newStep("rollback-start", msg.M("runbook.start", "unit", s.unit()), c...))
+			start = append(start, p.startOldStep(s))
 		}
 	}
 	return slices.Concat(stop, swap, start)
 }
 
+// startOldStep starts a server on its old data. It does not wait, because quorum may need the other servers.
+func (p Planner) startOldStep(s server) runbook.Step {
+	hasOldData := require(test("! -e", s.backup())+" &&\n"+test("-d", s.data()+"/member/wal"), "the old data is not in place")
+	c := append(chain{s.enter(), hasOldData}, s.control("systemctl enable --now --no-block")...)
+	return s.newStep("rollback-start", msg.M("runbook.start", "unit", s.unit()), c...)
+}
+
 func (p Planner) swapBackStep(s server) runbook.Step {
 	undone := ".undone" + s.suffix
-	c := slices.Concat(chain{s.enter(), either(test("-e", s.backup()), "exit 0"), s.requireStopped()}, requirePeersStopped(p.listPeers(s)))
+	wasChanged := test("-e", s.backup()) + " ||\n" + test("-e", s.Distro.Path(p.layout.CertDir)+s.suffix)
+	c := slices.Concat(chain{s.enter(), either(wasChanged, "exit 0"), s.requireStopped()}, requirePeersStopped(p.listPeers(s)))
 	markers := []string{s.resetMarker()}
 	if p.layout.ResetFlag != "" {
 		markers = append(markers, path.Base(p.layout.ResetFlag))
