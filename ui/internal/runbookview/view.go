@@ -94,7 +94,7 @@ func (r *screen) renderOverview(w, h int) []string {
 	if len(steps.Lines) < len(rows) {
 		steps.Note = r.s.T.S(theme.Dim, fmt.Sprintf("%d/%d", r.at+1, len(rows)))
 	}
-	table := widget.Panel{Title: r.s.P.T("ui.dash.members.title"), Lines: r.renderMembers(right-widget.PanelFrame)}
+	table := widget.Panel{Title: r.s.P.T("ui.dash.members.title"), Lines: r.renderMembers(right - widget.PanelFrame)}
 	lines := steps.Render(r.s.T, w-right, height)
 	for i, line := range table.Render(r.s.T, right, height) {
 		lines[i] += line
