@@ -90,6 +90,9 @@ func listManualGuards(in *planning.Input, m manual.Planner) []guard.Rule {
 	}
 	nodes := in.Request.Nodes
 	mended := append([]string{"distro-reset-flag", "distro-etcd-orphaned", "distro-no-join"}, causesMendedByJoining...)
+	if m.MovesMember() { // The new member listens at the new address, and its start issues certificates for that.
+		mended = append(mended, "cert-bad", "listen-addr-absent", "network-partition")
+	}
 	var rules []guard.Rule
 	switch {
 	case in.Replaces():
@@ -100,7 +103,7 @@ func listManualGuards(in *planning.Input, m manual.Planner) []guard.Rule {
 			guard.RequireReachable(nodes), guard.RequireQuorumAfterRemoval(node), guard.RequireUnhealthy(node), guard.RequireNoPendingMember(node),
 			guard.RequireSaneDataDir(nodes), guard.RequireNoOutsideCause(nodes, mended...), newerDataExists(in, served, nodes), guard.RequireSpace(nodes, leaderDB),
 		}
-		if !slices.ContainsFunc(in.Verdict.CausesOn(node), func(c etcdops.Cause) bool { return slices.Contains(causesMendedByJoining, c.ID) }) {
+		if !m.MovesMember() && !slices.ContainsFunc(in.Verdict.CausesOn(node), func(c etcdops.Cause) bool { return slices.Contains(causesMendedByJoining, c.ID) }) {
 			rules = append(rules, guard.RequireDataCause(node))
 		}
 	default:

@@ -104,3 +104,18 @@ func TestAdviceForRunbooks(t *testing.T) {
 		t.Errorf("scripts find only %v", names)
 	}
 }
+
+func TestRejoinMendsTheEffectsOfAnAddressChange(t *testing.T) {
+	var s Stored
+	s.Facts, s.Verdict = guardtest.NewDistroFacts(etcdops.PlatformK0s)
+	guardtest.FailMember(&s.Facts, &s.Verdict, 1, etcdops.Cause{})
+	s.Verdict.Causes = []etcdops.Cause{{ID: "cert-bad", Node: "master-2", Outside: true, Confidence: etcdops.Certain}}
+	r := Request{Procedure: etcdops.ProcedureRejoin, Nodes: []string{"master-2"}}
+	if o := buildOn(t, s, r); len(o.Blocked()) == 0 {
+		t.Error("a bad certificate at the old address does not block")
+	}
+	s.Facts.Nodes[1].Distro.NodeIP = "10.0.0.9"
+	if o := buildOn(t, s, r); len(o.Blocked()) > 0 {
+		t.Errorf("blocked by %+v", o.Blocked())
+	}
+}

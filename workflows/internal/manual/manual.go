@@ -104,6 +104,14 @@ func (p Planner) IsReaddress() bool {
 	return n.HasLog() && n.Distro.NodeIP != "" && parseHost(p.in.Facts.Members[0].PeerURLs...) != n.Distro.NodeIP
 }
 
+// MovesMember reports whether a server that gets a new member has another address than its old one.
+func (p Planner) MovesMember() bool {
+	return slices.ContainsFunc(p.newServers(p.in.Targets()), func(s server) bool {
+		old := parseHost(s.member.PeerURLs...)
+		return old != "" && s.Distro.NodeIP != "" && old != s.Distro.NodeIP
+	})
+}
+
 // ChooseSeed returns the node whose cluster the others join, or "" if there is none.
 func (p Planner) ChooseSeed() string {
 	switch r := p.in.Request; {

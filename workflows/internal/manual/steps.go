@@ -119,7 +119,8 @@ func (p Planner) removeStep(helper, s server) []runbook.Step {
 		return nil // It has no member.
 	}
 	url := remote.Quote("https://" + helper.peerAddress() + "/members")
-	list := fold(slices.Concat([]string{curl + " -fS -m 5"}, formatTLS(p.layout.PeerCA, p.layout.Peer), []string{url})...)
+	// The peer port offers HTTP/2, but does not serve it.
+	list := fold(slices.Concat([]string{curl + " -fS -m 5"}, formatTLS(p.layout.PeerCA, p.layout.Peer), []string{"--http1.1", url})...)
 	listed := command(`echo "$m" | grep -q`, `"id":`+strconv.FormatUint(id, 10)+",")
 	step := helper.newStep("remove", msg.M("runbook.remove", "member", s.member.Name),
 		command("cd", helper.Distro.DataDir), "members() { "+list+"; }", "m=$(members)", either(listed, "exit 0"),
