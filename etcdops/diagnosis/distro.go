@@ -147,9 +147,11 @@ func lacksJoinOption(d distro.Facts, layout *distro.Layout) bool {
 func (j *judge) checkAddressChange(c *nodeCase, layout *distro.Layout) {
 	n := c.facts
 	known, started, next := hostOf(c.member.PeerURLs), hostOf(n.Env.PeerURLs()), layout.ConfiguredIP(n.Distro)
-	switch {
+	switch move, _ := n.Moved(); {
 	case known == "" || !n.HasLog():
 		return
+	case next == known && move.Old == known && !move.Far: // the config has the old address too
+		next = move.New
 	case next != "":
 	case started != known:
 		next = started
@@ -159,7 +161,10 @@ func (j *judge) checkAddressChange(c *nodeCase, layout *distro.Layout) {
 	if next == "" || next == known || net.ParseIP(known) == nil {
 		return
 	}
-	j.causes = slices.DeleteFunc(j.causes, func(o etcdops.Cause) bool { return o.Node == n.Node && o.ID == addressAbsent })
+	// The server's next start issues certificates for the new address.
+	j.causes = slices.DeleteFunc(j.causes, func(o etcdops.Cause) bool {
+		return o.Node == n.Node && (o.ID == addressAbsent || o.ID == "cert-bad")
+	})
 	j.fact(c, causeAddressChanged, "", etcdops.Certain, "env", known+" → "+next,
 		fmt.Sprintf("member %s has the peer URL %s; the node's address is %s", j.memberName(n.Node), c.member.PeerURLs[0], next))
 }

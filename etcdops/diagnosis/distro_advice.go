@@ -67,7 +67,9 @@ func (j *judge) recommendForAddress(moved []string, layout *distro.Layout) etcdo
 			others++
 		}
 	}
-	switch {
+	n := j.caseOf(moved[0]).facts
+	switch configured := layout.ConfiguredIP(n.Distro); {
+	case configured != "" && len(n.Host.Addresses) > 0 && !n.HasAddress(configured): // no member can start there yet
 	case j.quorum.Voters == 1 && layout.ResetFlag != "":
 		return advise(etcdops.ProcedureSalvage, moved[:1], "address-reset")
 	case others >= j.quorum.Needed:

@@ -96,6 +96,11 @@ var distroCases = []verdictCase{
 		healthy, causeAddressChanged + " master-1", salvage, "master-1", false},
 	{"a new address of the only controller", servers(k0s, 1, func(f *etcdops.Facts) { set(&f.Nodes[0], distro.K0s.AddressOption, "10.0.0.9") }),
 		healthy, causeAddressChanged + " master-1", fixCause, "master-1", false},
+	{"a new address, and the old one in the config", servers(k0s, 3, func(f *etcdops.Facts) {
+		n := set(silent(f, 2), distro.K0s.AddressOption, "10.0.0.2")
+		n.Host.Addresses = []etcdops.AddressFacts{{IP: "10.0.0.9", Bits: 24}}
+		n.Env.Values["ETCD_LISTEN_PEER_URLS"] = n.Env.PeerURLs()[0]
+	}), degraded, causeAddressChanged + " master-2", fixCause, "master-2", false},
 	{"an inferred address is no evidence", servers(k3s, 3, func(f *etcdops.Facts) { f.Nodes[0].Distro.NodeIP = "10.0.0.9" }), healthy, "", none, "", false},
 
 	{"a stale member", servers(k3s, 3, func(f *etcdops.Facts) { empty(crashing(f, 2)) }), degraded, causeDuplicateName + " master-2", rejoin, "master-2", false},
