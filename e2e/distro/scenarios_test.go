@@ -182,11 +182,10 @@ func rejoinMovedServer(c *cluster) {
 	old := c.Address(node3)
 	c.must(c.Move(c.t.Context(), node3))
 	c.waitForLog(node3, "$(date -d \"$(ps -o lstart= 1)\" +%s)", "not a member of the etcd cluster|Failed to test etcd|cannot assign requested|starting an etcd server")
-	if c.options.Distro == hosts.K0s && !c.options.Customized { // its config names the address, which the operator corrects
-		c.requireCause("listen-addr-absent", node3)
+	c.requireCause("distro-address-changed", node3)
+	if c.options.Distro == hosts.K0s { // the operator's own step: its config may name the address
 		c.run(node3, fmt.Sprintf("sed -i 's/%s$/%s/' %s", old, c.Address(node3), c.ConfigFile))
 	}
-	c.requireCause("distro-address-changed", node3)
 	c.repair(c.plan("rejoin --node " + node3))
 }
 
