@@ -119,3 +119,17 @@ func TestRejoinMendsTheEffectsOfAnAddressChange(t *testing.T) {
 		t.Errorf("blocked by %+v", o.Blocked())
 	}
 }
+
+func TestRejoinReplacesAHealthyMemberWhoseServerHangsAtANewAddress(t *testing.T) {
+	var s Stored
+	s.Facts, s.Verdict = guardtest.NewDistroFacts(etcdops.PlatformK3s)
+	s.Facts.Nodes[1].Distro.NodeIP = "10.0.0.9"
+	r := Request{Procedure: etcdops.ProcedureRejoin, Nodes: []string{"master-2"}}
+	if o := buildOn(t, s, r); len(o.Blocked()) == 0 {
+		t.Error("the member of a running server may be removed")
+	}
+	s.Facts.Nodes[1].Service.State = etcdops.ServiceStarting
+	if o := buildOn(t, s, r); len(o.Blocked()) > 0 {
+		t.Errorf("blocked by %+v", o.Blocked())
+	}
+}
