@@ -78,11 +78,7 @@ func (o probeOutput) fill(n *NodeFacts, cfg Config) material {
 	if unit := script.Answer(o.find("unit"))["unit"]; unitName.MatchString(unit) {
 		n.Unit = unit
 	}
-	for _, line := range cleanLines(o.find("others"), 20) {
-		if unit, ok := strings.CutPrefix(line, "other="); ok && unitName.MatchString(unit) {
-			n.OtherEtcd = append(n.OtherEtcd, unit)
-		}
-	}
+	n.OtherEtcd = parseOtherUnits(o.find("others"))
 	needs := script.Answer(o.find("needs"))
 	n.Needs = NeedFacts{Locked: remote.Clean(needs["locked"]), Lacks: remote.Clean(needs["lacks"])}
 	n.Runs = cleanLines(o.find("runs"), 200)
@@ -97,6 +93,15 @@ func (o probeOutput) fill(n *NodeFacts, cfg Config) material {
 		nodeops.MarkContainerized(n)
 	}
 	return m
+}
+
+func parseOtherUnits(text []byte) (units []string) {
+	for _, line := range cleanLines(text, 20) {
+		if unit, ok := strings.CutPrefix(line, "other="); ok && unitName.MatchString(unit) {
+			units = append(units, unit)
+		}
+	}
+	return units
 }
 
 func (o probeOutput) fillHost(h *HostFacts, clock []byte, v map[string]string) {

@@ -88,31 +88,37 @@ func Assess(f etcdops.Facts, v etcdops.Verdict) []Assessed {
 		case foreign.Foreign() && !f.IsBlank() && !isManual(f):
 			list = append(list, Assessed{Procedure: p.name, Nodes: query.NodeNames(f), Verdict: Blocked, Why: foreign.Message()})
 		default:
-			var gone []string
-			if p.gone && !v.Quorum.Holds {
-				gone = silentNodes(f)
+			if a, offered := assessProcedure(p, f, v); offered {
+				list = append(list, a)
 			}
-			nodes := query.Without(p.offered(f, v), gone)
-			if isManual(f) {
-				list = append(list, assessManual(p, f, v, Request{Procedure: p.name, Nodes: nodes, Gone: gone}))
-				continue
-			}
-			if len(nodes) == 0 {
-				continue
-			}
-			// What a procedure would do decides what its guards look at, as in its plan.
-			pl := newPlanner(nil, Stored{Facts: f, Verdict: v}, Request{Procedure: p.name, Nodes: nodes, Gone: gone})
-			if no, refused := notHere(p, f); refused {
-				list = append(list, assessed(p.name, nodes, pl.Guards(no)))
-				continue
-			}
-			a := assessed(p.name, nodes, pl.Guards(slices.Concat(goneRules(pl.In), authRules(pl.In), p.guards(pl.In, nodes))...))
-			a.Gone = pl.In.Gone()
-			a.Stages, a.Lost = stagesOf(f, v, p, nodes, gone)
-			list = append(list, a)
 		}
 	}
 	return list
+}
+
+// assessProcedure evaluates a procedure's guards, and reports whether there is a node to offer it for.
+func assessProcedure(p procedure, f etcdops.Facts, v etcdops.Verdict) (Assessed, bool) {
+	var gone []string
+	if p.gone && !v.Quorum.Holds {
+		gone = silentNodes(f)
+	}
+	nodes := query.Without(p.offered(f, v), gone)
+	request := Request{Procedure: p.name, Nodes: nodes, Gone: gone}
+	switch {
+	case isManual(f):
+		return assessManual(p, f, v, request), true
+	case len(nodes) == 0:
+		return Assessed{}, false
+	}
+	// What a procedure would do decides what its guards look at, as in its plan.
+	pl := newPlanner(nil, Stored{Facts: f, Verdict: v}, request)
+	if no, refused := notHere(p, f); refused {
+		return assessed(p.name, nodes, pl.Guards(no)), true
+	}
+	a := assessed(p.name, nodes, pl.Guards(slices.Concat(goneRules(pl.In), authRules(pl.In), p.guards(pl.In, nodes))...))
+	a.Gone = pl.In.Gone()
+	a.Stages, a.Lost = stagesOf(f, v, p, nodes, gone)
+	return a, true
 }
 
 // stagesOf writes a procedure's plan for the facts as they are, and keeps the titles of

@@ -68,12 +68,20 @@ func Build(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Verdict, r
 	return buildKnowing(ctx, site, f, v, r, Stored{})
 }
 
+// checkPlatform refuses a platform for which there is neither a repair nor a runbook. Blank nodes can be rebuilt.
+func checkPlatform(f etcdops.Facts, r Request, known Stored) error {
+	rebuilds := usesFullBackup(r) || known.Undone != nil && known.Undone.Rebuild != nil
+	if p := f.Platform(); p.Foreign() && !isManual(f) && (!rebuilds || p != etcdops.PlatformNone) {
+		return fmt.Errorf("%w: %w", engine.ErrRefused, &etcdops.PlatformError{Platform: p})
+	}
+	return nil
+}
+
 // buildKnowing is Build where some is known from before: snapshots that were
 // looked into, and the run that a rollback takes back.
 func buildKnowing(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Verdict, r Request, known Stored) (engine.Plan, error) {
-	rebuilds := usesFullBackup(r) || known.Undone != nil && known.Undone.Rebuild != nil
-	if p := f.Platform(); p.Foreign() && !isManual(f) && (!rebuilds || p != etcdops.PlatformNone) {
-		return engine.Plan{}, fmt.Errorf("%w: %w", engine.ErrRefused, &etcdops.PlatformError{Platform: p})
+	if err := checkPlatform(f, r, known); err != nil {
+		return engine.Plan{}, err
 	}
 	if r.Tag == "" {
 		r = narrowRebuild(f, v, r)

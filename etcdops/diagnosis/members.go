@@ -74,7 +74,7 @@ func (j *judge) stateOf(s *seat, c *nodeCase) (etcdops.MemberState, msg.Msg) {
 	switch {
 	case n.Distro.NeedsNoMember() && !s.listed:
 		return etcdops.StateNoEtcd, msg.M("distro.state.no-member", "agent", n.Distro.Agent)
-	case e.Answers && (j.inOtherCluster(e) || j.strangers.empty || j.replaced.is):
+	case j.servesOtherData(e):
 		if j.inOtherCluster(e) {
 			return etcdops.StateWrongCluster, why("wrong-cluster", "id", e.ClusterID)
 		}
@@ -91,6 +91,11 @@ func (j *judge) stateOf(s *seat, c *nodeCase) (etcdops.MemberState, msg.Msg) {
 		return j.outsideState(n)
 	}
 	return silentState(n)
+}
+
+// servesOtherData reports whether a member responds for another cluster, or for an empty one.
+func (j *judge) servesOtherData(e etcdops.EndpointFacts) bool {
+	return e.Answers && (j.inOtherCluster(e) || j.strangers.empty || j.replaced.is)
 }
 
 // outsideState is the state of a node on which the cluster has no member.
