@@ -15,7 +15,7 @@ import (
 const (
 	reportDeletedDB    = "https://github.com/rancher/rke2-docs/pull/321"
 	reportTwoClusters  = "https://github.com/k3s-io/k3s/issues/13623"
-	reportLostToken    = "https://github.com/rancher/rke2/issues/2410"
+	reportLostToken    = "https://github.com/rancher/rke2/issues/2410" //nolint:gosec // It is a URL.
 	reportEmptyPath    = "https://github.com/rancher/rke2/issues/1084"
 	reportServerSet    = "https://github.com/k3s-io/k3s/issues/8488"
 	reportHungReset    = "https://github.com/rancher/rke2/issues/3719"
