@@ -53,8 +53,7 @@ all() {
 		f=$root/var/lib/kubelet/$f
 		if exists "$f"; then walk "$f"; fi
 	done
-	# shellcheck disable=SC2086 # parts is a list of words
-	units $parts ${unit:+"$unit"}
+	for name in $parts ${unit:+"$unit"}; do units "$name"; done
 	wanted "$@" | while IFS= read -r f; do
 		if [ -e "$f" ]; then walk "$f"; fi
 	done

@@ -1,5 +1,4 @@
 # The functions that archive.sh and archive-distro.sh share. They need the variable root.
-# shellcheck disable=SC2154 # root
 
 # units UNIT…: what systemd reads for the services, where it is there.
 units() {

@@ -12,8 +12,11 @@
 #include probe-rancher.sh
 #include probe-k0s.sh
 
-# use_layout FIELD…: names the fields of a line of $layouts; see distro.Layout.ProbeRow.
+# use_layout ROW: names the fields of a line of $layouts; see distro.Layout.ProbeRow.
 use_layout() {
+	layout_row=$1
+	set --
+	for layout_field in $layout_row; do set -- "$@" "$layout_field"; done
 	program=$1 family=$2 hosting=$3 subcommand=$4 distro_unit=$5 env_prefix=$6 config_file=$root$7 distro_dir=$root$8 etcd_dir=$9
 	shift 9
 	etcd_config=$1 token_file=$2 snapshot_dir=$3 key_file=$4
@@ -29,8 +32,7 @@ distro_find() {
 	IFS=$newline
 	for row in $layouts; do
 		unset IFS
-		# shellcheck disable=SC2086 # a row is a list of words
-		use_layout $row
+		use_layout "$row"
 		if [ -d "$distro_dir/$etcd_dir" ]; then distro_rank 1 "$distro_unit" '' server; fi
 		for dir in etc usr/local/lib usr/lib lib; do
 			for f in "$root/$dir/systemd/system/$program"*.service; do
@@ -44,7 +46,9 @@ distro_find() {
 
 # distro_consider FILE: ranks a unit, unless it runs something else than a server or an agent, such as a backup.
 distro_consider() {
-	state=$newline$(unit=${1##*/} && distro_show)
+	given_unit=$unit unit=${1##*/}
+	state=$newline$(distro_show)
+	unit=$given_unit
 	command=${state#*"${newline}ExecStart="}
 	case ${command%%"$newline"*} in
 		*"$program $subcommand "* | *"$program -"*" $subcommand "*) as=server points=3 ;;
@@ -74,8 +78,7 @@ distro_show() {
 # An etcd of the usual kind comes first if it runs, or if the distribution is disabled or has no etcd of its own.
 distro_runs() {
 	distro_find || return 1
-	# shellcheck disable=SC2086 # a row is a list of words
-	use_layout $layout
+	use_layout "$layout"
 	usual_unit=$unit unit=$best_unit
 	shown=$(distro_show)
 	distro_read
