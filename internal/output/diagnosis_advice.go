@@ -1,7 +1,6 @@
 package output
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -49,7 +48,6 @@ func writeAlternatives(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
 	var order []result
 	names := map[result][]string{}
 	for _, p := range d.Procedures {
-		p.Verdict = cmp.Or(p.Runbook, p.Verdict)
 		saidAbove := p.Verdict == workflows.Blocked && p.Why != "" && strings.Contains(d.Recommended.Why, p.Why)
 		if saidAbove || p.Name == d.Recommended.Procedure && p.Verdict == workflows.Allowed {
 			continue

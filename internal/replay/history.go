@@ -75,21 +75,20 @@ func verifyHistory(ctx context.Context, base history.Copy, log raftlog.Log) erro
 }
 
 // matchPuts reports whether the snapshot's puts, newest first, are among the log's in the same order. The oldest may
-// precede the log, and the log has more: those that failed or were compacted. At least one must match in its value,
-// because other histories have the same keys.
+// precede the log, and the log has more: those that failed or were compacted.
 func matchPuts(stored, logged []put, compacted int64) bool {
-	matched, sameValue := 0, false
+	matched := 0
 	for _, p := range slices.Backward(logged) {
 		switch {
 		case matched == len(stored):
-			return sameValue
+			return matched > 0
 		case p.explains(stored[matched]):
-			matched, sameValue = matched+1, sameValue || !p.anyValue
+			matched++
 		case p.certain && stored[matched].revision > compacted && !slices.ContainsFunc(stored, p.explains):
 			return false
 		}
 	}
-	return sameValue
+	return matched > 0
 }
 
 // readLastPuts returns the newest puts of a database, newest first.

@@ -10,7 +10,6 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/ui/internal/logtail"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
@@ -153,7 +152,7 @@ func (s *Session) numbered(l etcdops.LogLine, cited, compact bool, w int) []stri
 		mark, token = ">", theme.Bad
 	case compact:
 		token = theme.Dim
-	case logtail.IsTrouble(l.Text):
+	case trouble(l.Text):
 		token = theme.Bad
 	}
 	stamp := text.Spaces(8)
@@ -388,9 +387,6 @@ func (s *Session) runbookID(p etcdops.Procedure) string {
 		return m.State != etcdops.StateUnreachable
 	}) {
 		return "ui.runbook.fix-host"
-	}
-	if p == etcdops.ProcedureNone && s.Verdict.Recommended.Unsafe {
-		return "ui.manual.unsafe"
 	}
 	return "ui.runbook." + string(p)
 }
