@@ -114,6 +114,11 @@ e2e-kubeadm: ## check every claim and follow every screen on broken kubeadm clus
 	@[ "$$(uname)" = Linux ] || { echo 'make e2e-kubeadm: the end-to-end tests need Linux (Debian) and root' >&2; exit 1; }
 	$(STATIC) go test -tags e2e -count=1 -vet=off -v -timeout 3h ./e2e/kubeadm
 
+.PHONY: e2e-distro
+e2e-distro: ## name every fault and follow every runbook on stand-ins for K3s, RKE2 and k0s (as make e2e; ONLY=TestScenarios/k0s for a part)
+	@[ "$$(uname)" = Linux ] || { echo 'make e2e-distro: the end-to-end tests need Linux (Debian) and root' >&2; exit 1; }
+	NOVATUI_E2E_FULL=1 $(STATIC) go test -tags e2e -count=1 -vet=off -v -timeout 3h -run '$(ONLY)' ./e2e/distro
+
 .PHONY: samples
 samples: ## break etcd 3.4 to 3.7 in every way and keep what it says for the diagnosis (as make e2e; ONLY=TestMakeSamples/wal-crc for a part)
 	@[ "$$(uname)" = Linux ] || { echo 'make samples: it needs Linux (Debian) and root' >&2; exit 1; }

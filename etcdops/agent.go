@@ -168,7 +168,7 @@ func (p *NodePrograms) EquipAll(ctx context.Context, conns Conns, f Facts) Facts
 func (p *NodePrograms) equip(ctx context.Context, conns Conns, f Facts, needs func(ToolVersions) bool) Facts {
 	f.Nodes = slices.Clone(f.Nodes)
 	remote.Each(f.Nodes, func(i int, n NodeFacts) error {
-		if !n.Reachable || n.Platform.Foreign() || n.Versions.Own.Path != "" || !needs(n.Versions) {
+		if !n.Reachable || !n.Platform.Diagnosed() || n.Versions.Own.Path != "" || !needs(n.Versions) {
 			return nil
 		}
 		own := &f.Nodes[i].Versions.Own

@@ -129,7 +129,7 @@ func (c *Collector) askStrangers(ctx context.Context, f *Facts) {
 		return
 	}
 	remote.Each(f.Members, func(i int, m Member) error {
-		if m.Node != "" || len(m.ClientURLs) == 0 {
+		if d := f.Platform().Traits().Distro; m.Node != "" || len(m.ClientURLs) == 0 || d != nil && d.LoopbackOnly {
 			return nil
 		}
 		e, err := newEndpoint(reachableURL(m.ClientURLs[0]), c.dialFrom(via), helper.material.client, helper.material.now)

@@ -53,6 +53,9 @@ func (c *Collector) finishPlane(ctx context.Context, nodes []NodeFacts, probes p
 	}
 	probes = slices.DeleteFunc(probes, func(p *controlplane.Probe) bool { return p == nil })
 	remote.Each(probes, func(_ int, p *controlplane.Probe) error {
+		if n, _ := (Facts{Nodes: nodes}).NodeByName(p.Node.Name); n.Distro.HasAPIServer() {
+			p.AskDistro(ctx, n.Distro.Path(n.Platform.Traits().Distro.Kubeconfig))
+		}
 		p.Finish(ctx, serving >= 0, idle)
 		return nil
 	})

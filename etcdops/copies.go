@@ -281,7 +281,7 @@ func copiesWith(n NodeFacts, found []Copy) []Copy {
 	return append(found, Copy{Mark: markOf(n), Copy: history.Copy{
 		Node: n.Node, Kind: history.Member, Condition: history.Whole, Kubernetes: e.Kubernetes,
 		Revision: e.Revision, Compacted: max(file.Compacted, e.CompactRevision), SizeBytes: e.DBSize, Applied: e.Applied, Term: e.RaftTerm,
-		Sealed: file.Sealed, LeaseRevision: file.LeaseRevision,
+		Sealed: file.Sealed, LeaseRevision: file.LeaseRevision, Distro: file.Distro,
 	}})
 }
 
@@ -311,14 +311,6 @@ func SortCopies(list []Copy) {
 	})
 }
 
-// Moment is as of when a copy is: by its content, or else by its file.
-func (c Copy) Moment() time.Time {
-	if !c.Kubernetes.AsOf.IsZero() {
-		return c.Kubernetes.AsOf
-	}
-	return c.Modified
-}
-
 // copiesOn are the files on one node, and the directories there that were not searched to the end.
 func (c *Collector) copiesOn(ctx context.Context, n NodeFacts) (found []Copy, unsearched []string, err error) {
 	if !n.Reachable {
@@ -339,6 +331,9 @@ func (c *Collector) copiesOn(ctx context.Context, n NodeFacts) (found []Copy, un
 	}
 	if user := n.Service.User; user != "" {
 		request.Users = []string{user}
+	}
+	if dir := n.Distro.SnapshotDir; dir != "" {
+		request.Dirs = []string{dir}
 	}
 	for _, dir := range c.cfg.SnapshotDirs {
 		request.Dirs = append(request.Dirs, h.Path(dir))
@@ -373,6 +368,7 @@ func (c *Collector) sanitizeCopies(n NodeFacts, copies []history.Copy) []Copy {
 		for i := range copied.PeerURLs {
 			copied.PeerURLs[i] = remote.Clean(copied.PeerURLs[i])
 		}
+		copied.Distro = copied.Distro.Clean()
 		found = append(found, Copy{Copy: copied})
 	}
 	return found

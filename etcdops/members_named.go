@@ -19,7 +19,7 @@ func seatNamed(f *Facts) {
 		}
 		var found []string
 		for _, n := range f.Nodes {
-			if _, taken := f.MemberOf(n.Node); !taken && n.Reachable && n.Env.Name() == m.Name && matchesMember(n, m) {
+			if _, taken := f.MemberOf(n.Node); !taken && n.Reachable && (n.Env.Name() == m.Name && matchesMember(n, m) || n.WasMember(m)) {
 				found = append(found, n.Node)
 			}
 		}
@@ -32,7 +32,7 @@ func seatNamed(f *Facts) {
 // matchesMember: its etcd answers under the member's id, or clients are told the same address. A
 // membership that only settings tell has nothing but names, which is how etcd reads it too.
 func matchesMember(n NodeFacts, m Member) bool {
-	return m.ID == "" || n.Endpoint.Answers && n.Endpoint.MemberID == m.ID || advertisesMember(n, m)
+	return m.ID == "" || n.Distro.HasMember() || n.Endpoint.Answers && n.Endpoint.MemberID == m.ID || advertisesMember(n, m)
 }
 
 // seatExchanged seats members whose data directories were exchanged. A member tells the others

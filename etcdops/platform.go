@@ -68,6 +68,12 @@ func (f Facts) Platform() Platform {
 	return ""
 }
 
+// Diagnosed reports whether novatui can read the cluster's etcd. A distribution may have none.
+func (f Facts) Diagnosed() bool {
+	p := f.Platform()
+	return p.Diagnosed() && (!p.Foreign() || slices.ContainsFunc(f.Nodes, func(n NodeFacts) bool { return n.Distro.HasMember() }))
+}
+
 // SetUpAgain reports whether nothing of etcd was found on a machine, as after a new
 // installation, in a cluster that can be repaired. Its old data may still lie on a disk that is
 // not mounted. Data without a manifest or a unit are something: whoever puts that back has the
@@ -99,7 +105,7 @@ func (o probeOutput) fillPlatform(n *NodeFacts) {
 		n.API.Name = "static pod " + APIServerName
 		n.Plane = readPlane(o.find("plane"))
 	}
-	if o.fillOpenShift(n) {
+	if n.Distro.Unit != "" || o.fillOpenShift(n) {
 		return
 	}
 	if o.find("pod") != nil {

@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"strings"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
@@ -53,15 +54,20 @@ func (c *Collector) ReadMetrics(ctx context.Context, n NodeFacts) ([]byte, error
 	s, _ := c.state(n.Node)
 	ctx, cancel := context.WithTimeout(ctx, s.limit)
 	defer cancel()
-	text, err := e.readMetrics(ctx)
+	base := e.url
+	// K3s and RKE2 serve only gRPC at the client URL (k3s-io/k3s, pkg/etcd/etcd.go: listenClientHTTPURLs).
+	if own, _, _ := strings.Cut(n.Env.Values["ETCD_LISTEN_METRICS_URLS"], ","); own != "" && n.Platform.Traits().Distro != nil {
+		base = own
+	}
+	text, err := e.readMetrics(ctx, base)
 	if err != nil {
 		return nil, fmt.Errorf("reading the metrics of %s: %w", n.Node, err)
 	}
 	return text, nil
 }
 
-func (e *endpoint) readMetrics(ctx context.Context) ([]byte, error) {
-	address, err := url.JoinPath(e.url, "metrics")
+func (e *endpoint) readMetrics(ctx context.Context, base string) ([]byte, error) {
+	address, err := url.JoinPath(base, "metrics")
 	if err != nil {
 		return nil, fmt.Errorf("client URL: %w", err)
 	}

@@ -30,7 +30,7 @@ const (
 func probeCommand(cfg Config, n remote.Node, mark string, known toolsKnown, given string) remote.Command {
 	args := []string{
 		mark, n.Root, cmp.Or(cfg.Unit, "etcd.service"), n.Path(cfg.EnvFile), n.Path(cfg.BinDir), cfg.Readyz, known.String(), given,
-		strings.Join(nodeops.ListMarkerFiles(), " "),
+		strings.Join(nodeops.ListMarkerFiles(), " "), nodeops.FormatLayouts(),
 	}
 	for _, dir := range cfg.SnapshotDirs {
 		args = append(args, n.Path(dir))

@@ -53,18 +53,22 @@ func (o probeOutput) fill(n *NodeFacts, cfg Config) material {
 	}
 	o.fillEnv(&n.Env, settings)
 	var contained, driven bool
-	if o.find("pod") == nil {
+	if o.find("pod") == nil && o.find("distro") == nil {
 		contained, driven = o.fillElsewhere(n)
 	}
 	n.Env.KubeletJoined = parseKubeletJoined(script.Answer(o.find("host"))["kubelet_joined"])
 	o.fillCerts(n, &m)
 	n.Running = ownProcesses(parseProcesses(slices.Concat(o.find("running"), []byte("\n"), o.find("running.untrusted"))), n.Root)
+	config, _ := decode(o.find("env.config")) // there is none before a server's first start
+	managed := nodeops.FillDistro(n, o.find("distro"), o.find("distro.version"), config)
 	n.Ports = parsePorts(o.find("ports"), etcdconf.ListenPorts(n.Env))
 	m.tools = o.fillVersions(&n.Versions)
 	o.fillDirs(n)
 	switch j := ParseJournal(o.find("journal")); {
 	case o.find("pod") != nil:
 		n.Journal = parsePodLog(o.find("journal"))
+	case managed:
+		n.Journal, n.ServerLog = nodeops.SplitServerLog(j, parsePodLog(o.find("journal.pod")))
 	case len(j) > 0:
 		n.Journal = j
 	default:
@@ -74,11 +78,7 @@ func (o probeOutput) fill(n *NodeFacts, cfg Config) material {
 	if unit := script.Answer(o.find("unit"))["unit"]; unitName.MatchString(unit) {
 		n.Unit = unit
 	}
-	for _, line := range cleanLines(o.find("others"), 20) {
-		if unit, ok := strings.CutPrefix(line, "other="); ok && unitName.MatchString(unit) {
-			n.OtherEtcd = append(n.OtherEtcd, unit)
-		}
-	}
+	n.OtherEtcd = parseOtherUnits(o.find("others"))
 	needs := script.Answer(o.find("needs"))
 	n.Needs = NeedFacts{Locked: remote.Clean(needs["locked"]), Lacks: remote.Clean(needs["lacks"])}
 	n.Runs = cleanLines(o.find("runs"), 200)
@@ -93,6 +93,15 @@ func (o probeOutput) fill(n *NodeFacts, cfg Config) material {
 		nodeops.MarkContainerized(n)
 	}
 	return m
+}
+
+func parseOtherUnits(text []byte) (units []string) {
+	for _, line := range cleanLines(text, 20) {
+		if unit, ok := strings.CutPrefix(line, "other="); ok && unitName.MatchString(unit) {
+			units = append(units, unit)
+		}
+	}
+	return units
 }
 
 func (o probeOutput) fillHost(h *HostFacts, clock []byte, v map[string]string) {
@@ -297,7 +306,7 @@ func (o probeOutput) fillDirs(n *NodeFacts) {
 			dir.Error = "the probe was interrupted before this check"
 		}
 	}
-	n.Asides = o.paths("aside", "data", "wal")
+	n.Asides = o.paths("aside", "data", "wal", "kept")
 	n.Kept = o.paths("kept", "data", "wal", "kept")
 	if found := o.paths("program", "kept"); len(found) > 0 {
 		n.Program = found[0]

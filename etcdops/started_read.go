@@ -173,13 +173,9 @@ func (o probeOutput) unitGives(n *NodeFacts, files map[string][]byte) etcdconf.L
 	return l
 }
 
-// others are the ways without a unit of etcd's own: a configuration file that a platform writes, a pod, a
-// container that somebody has made.
+// others are the ways without a unit of etcd's own: a pod, or a container that somebody has made.
 func (o probeOutput) others(files map[string][]byte) (l etcdconf.Launch, contained, ok bool) {
 	said := script.Answer(o.find("env"))
-	if config := said["config"]; config != "" {
-		return etcdconf.Launch{Words: []string{"etcd", "--config-file=" + config}}, false, true
-	}
 	if manifest, sent := files[said["manifest"]]; sent {
 		if l, ok = etcdconf.ParsePodLaunch(manifest); ok {
 			l, _, ok = etcdconf.ResolveLaunch(l, files)

@@ -231,10 +231,25 @@ var proc = regexp.MustCompile(`^commands/proc-(\d+)-(cmdline|environ)\.txt$`)
 // lookAtHost is what the program finds on such a host. Nobody is asked but the tools here.
 func lookAtHost(t *testing.T, root, unit string) NodeFacts {
 	t.Helper()
+	conn, cfg := connectToHost(t, root, unit)
+	n := NodeFacts{Node: conn.node.Name, Root: root}
+	if _, _, err := NewCollector(cfg, []remote.Node{conn.node}, oneConn{conn}).look(t.Context(), conn, &n); err != nil {
+		t.Fatal(err)
+	}
+	return n
+}
+
+// connectToHost returns a connection on which systemctl and ps report what the host's files say.
+func connectToHost(t *testing.T, root, unit string) (*localConn, Config) {
+	t.Helper()
 	cfg := Config{Unit: unit, EnvFile: "/etc/etcd.env", BinDir: "/opt/etcd"}
 	enabled, err := filepath.Glob(root + "/etc/systemd/system/*.wants/*")
 	if err != nil {
 		t.Fatal(err)
+	}
+	for _, pattern := range []string{"/etc/systemd/system/k[03]s*.service", "/usr/lib/systemd/system/rke2*.service"} {
+		units, _ := filepath.Glob(root + pattern)
+		enabled = append(enabled, units...)
 	}
 	for _, name := range append(enabled, Host{Config: cfg}.Unit()) {
 		shown, err := lab.ShowUnit(root, filepath.Base(name))
@@ -254,13 +269,7 @@ func lookAtHost(t *testing.T, root, unit string) NodeFacts {
 			t.Fatal(err)
 		}
 	}
-	node := remote.Node{Name: "n", Root: root}
-	conn := &localConn{node: node, env: []string{"PATH=" + bin + ":" + os.Getenv("PATH")}}
-	n := NodeFacts{Node: node.Name, Root: root}
-	if _, _, err := NewCollector(cfg, []remote.Node{node}, oneConn{conn}).look(t.Context(), conn, &n); err != nil {
-		t.Fatal(err)
-	}
-	return n
+	return &localConn{node: remote.Node{Name: "n", Root: root}, env: []string{"PATH=" + bin + ":" + os.Getenv("PATH")}}, cfg
 }
 
 // TestProbeStartsNoContainer: kubespray lays a script in the place of etcd that starts one, whatever it is

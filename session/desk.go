@@ -136,7 +136,7 @@ func (d *Desk) buildPlan(ctx context.Context, request workflows.Request) (_ engi
 	if err != nil {
 		return engine.Plan{}, err
 	}
-	return workflows.Build(ctx, site{d.Session}, f, v, request)
+	return d.Build(ctx, f, v, request)
 }
 
 // Start implements backend.Backend. The plan is made again from fresh facts, as

@@ -107,7 +107,7 @@ func (s *Session) Diagnose(ctx context.Context) (etcdops.Facts, etcdops.Verdict,
 		return f, etcdops.Verdict{}, err
 	}
 	f, v, err := s.lastFacts(ctx)
-	if err != nil || f.IsBlank() || !diagnosis.DataInDoubt(f, v) && (f.Platform().Foreign() || !s.collector.NeedsLocalSearch(f)) {
+	if err != nil || f.IsBlank() || !diagnosis.DataInDoubt(f, v) && (!f.Diagnosed() || !s.collector.NeedsLocalSearch(f)) {
 		return f, v, err
 	}
 	return s.withDataCopies(ctx, f)

@@ -61,7 +61,7 @@ func (s *Session) Search(ctx context.Context) (Rest, error) {
 		return Rest{}, fmt.Errorf("looking for the other members: %w", err)
 	}
 	r := Rest{Facts: f}
-	if p := f.Platform(); p == "" || p.Foreign() { // nothing is known of its members
+	if f.Platform() == "" || !f.Diagnosed() { // nothing is known of its members
 		return r, nil
 	}
 	r.Others = diagnosis.FindOthers(f, resolved(ctx, f))

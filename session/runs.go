@@ -12,6 +12,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/rollforward"
 	"github.com/novatui/novatui/inventory"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/report"
@@ -60,6 +61,10 @@ func (s *Session) Begin(ctx context.Context, plan engine.Plan, approval engine.A
 
 // Build plans a procedure on facts; see workflows.Build.
 func (s *Session) Build(ctx context.Context, f etcdops.Facts, v etcdops.Verdict, r workflows.Request) (engine.Plan, error) {
+	r, err := rollforward.RecallRescue(r)
+	if err != nil {
+		return engine.Plan{}, err
+	}
 	return workflows.Build(ctx, site{s}, f, v, r) //nolint:wrapcheck // it speaks for itself
 }
 

@@ -122,7 +122,7 @@ func (c copied) Inspect(ctx context.Context) (history.Inspection, error) {
 		return history.Inspection{}, msg.Error{Msg: msg.M("copies.no-file")}
 	}
 	x, err := c.s.collector.Inspect(ctx, c.facts, c.of)
-	x.Node = c.of.Node
+	x.Node, x.Distro = c.of.Node, x.Distro.Clean()
 	x = x.Renamed(c.of.Node + ":" + c.of.Path)
 	if x.Problem == history.ProblemAbsent {
 		return x, msg.Error{Msg: x.Explain()}

@@ -71,9 +71,6 @@ func breakNode(n *etcdops.NodeFacts) {
 func (f *fake) facts() etcdops.Facts {
 	facts := etcdops.Facts{CollectedAt: f.now(), MembersFrom: "linearizable", Config: etcdops.Config{Cluster: "nova-prod", Environment: "production"}}
 	state := f.state()
-	if state == "k3s" {
-		facts.Config.Platform = state
-	}
 	for i := range f.nodes {
 		n := f.node(i)
 		switch {
@@ -122,9 +119,6 @@ func (f *fake) verdict(facts etcdops.Facts) etcdops.Verdict {
 		v.Members[0].State, v.Members[0].Sound = etcdops.StateNoQuorum, true
 		v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureRestore, Nodes: []string{"master-1", "master-2", "master-3"},
 			Why: f.say("Restore all members from the newest verified snapshot: quorum cannot be regained.", "Восстановить всех из самого свежего проверенного снапшота: кворум не вернуть.")}
-	case "k3s":
-		v = etcdops.Verdict{State: etcdops.ClusterUnknown, Headline: etcdops.PlatformK3s.Message(),
-			Recommended: etcdops.Recommendation{Procedure: etcdops.ProcedureNone, Unsafe: true, Why: f.say("Inspect it manually.", "Проверьте вручную.")}}
 	case "unreachable":
 		v.State, v.Quorum.Healthy = etcdops.ClusterDegraded, 2
 		v.Headline = f.say("One node is unreachable. Quorum holds: 2 healthy, 2 needed. Writes work.", "Один узел недоступен. Кворум есть: исправно 2, нужно 2. Запись работает.")

@@ -27,7 +27,7 @@ var epoch = time.Date(2026, 11, 3, 14, 3, 0, 0, time.UTC)
 
 type fake struct {
 	lang     string
-	scenario string // healthy, one-down, quorum-lost, unreachable, outside, k3s
+	scenario string // healthy, one-down, quorum-lost, unreachable, outside
 	ending   string // of a run: done, failed, unknown
 	now      func() time.Time
 	paced    func(time.Duration) // waits in the demo; nil in tests

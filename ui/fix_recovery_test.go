@@ -1,11 +1,16 @@
 package ui
 
 import (
+	"context"
 	"testing"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/screens"
+	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/engine"
 )
 
 // openRecovery opens a cluster without quorum whose diagnosis recommends a recovery, and some of whose WALs are readable.
@@ -46,4 +51,40 @@ func TestRescueNeedsNoSnapshot(t *testing.T) {
 	if d.press("enter"); len(d.f.planned) != 1 || d.f.planned[0].Recovery != etcdops.RecoveryRescue || d.f.planned[0].Snapshot != "" {
 		t.Errorf("planned %+v, want a rescue", d.f.planned)
 	}
+}
+
+// planSpy records whether a plan was still wanted when it was made.
+type planSpy struct {
+	backend.Backend
+	err *error
+}
+
+func (p planSpy) Plan(ctx context.Context, r backend.PlanRequest) (engine.Plan, error) {
+	*p.err = ctx.Err()
+	return p.Backend.Plan(ctx, r)
+}
+
+func TestEscCancelsAReplay(t *testing.T) {
+	d := openRecovery(t, etcdops.RecoveryReplay, 2)
+	var err error
+	d.m.s.Back = planSpy{d.f, &err}
+	_, replay := d.m.Update(key("enter"))
+	d.shows("esc cancel")
+	d.press("esc").run(replay)
+	if d.shows("Cancelled", "› Restore + replay WAL"); err == nil {
+		t.Error("the replay was not cancelled")
+	}
+}
+
+func TestRebuildIsListedWithAndWithoutTheArchive(t *testing.T) {
+	d := drive(t, "en", "quorum-lost", 80, 24, nil).toDiagnose()
+	facts := etcdops.Facts{CollectedAt: d.now, FullBackup: "/backup/prod-0124", FullBackupContinued: true}
+	for _, node := range d.m.s.NodeNames() {
+		facts.Nodes = append(facts.Nodes, etcdops.NodeFacts{Node: node, Reachable: true, Platform: etcdops.PlatformNone, Data: etcdops.DirFacts{Path: "/var/lib/etcd"}})
+	}
+	verdict, assessed := workflows.Advise(facts, diagnosis.Diagnose(facts), nil)
+	d.update(screens.FactsCollected{Facts: facts, Verdict: verdict, Assessed: assessed})
+	d.shows("› Rebuild + replay WAL", "Rebuild, backup only")
+	d.press("r").shows("The WAL archive beside the backup")
+	d.hides("Old data directories")
 }

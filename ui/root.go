@@ -9,6 +9,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/ui/internal/runbookview"
 	"github.com/novatui/novatui/ui/internal/snapshots"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
@@ -188,14 +189,32 @@ func (m *model) handle(t tea.Msg) tea.Cmd {
 		if m.s.Top() == t.From {
 			return m.s.Push(snapshots.NewPicker(m.s, t.Rebuild || m.s.Facts.IsBlank()))
 		}
+	case screens.ShowManualPlan:
+		if m.s.Top() == t.From {
+			return runbookview.Open(m.s, t.Plan)
+		}
 	case screens.Leave:
-		m.leaving, m.back, m.reread, m.other = true, t.Back, t.Reread, t.Other
-		return tea.Quit
+		return m.leaveCluster(t)
 	case screens.Chosen:
 		m.leaving, m.chosen = true, t.Index
 		return tea.Quit
 	}
 	return m.s.Handle(t)
+}
+
+// leaveCluster ends the wizard for this cluster. It asks first if that abandons a manual repair.
+func (m *model) leaveCluster(to screens.Leave) tea.Cmd {
+	leave := func() tea.Cmd {
+		m.leaving, m.back, m.reread, m.other = true, to.Back, to.Reread, to.Other
+		return tea.Quit
+	}
+	if m.s.Manual == nil || m.s.Manual.WarnOfLeaving().Zero() {
+		return leave()
+	}
+	m.s.Open(overlay.NewMenu(m.s.Kit, msg.M("ui.manual.abandon.title"), m.s.Manual.WarnOfLeaving(), []overlay.Item{
+		{Label: msg.M("ui.manual.abandon.no")}, {Label: msg.M("ui.manual.abandon.yes"), Do: leave},
+	}))
+	return nil
 }
 
 // broadcast gives a message to every screen: the answer to a question may
@@ -207,6 +226,9 @@ func (m *model) broadcast(t tea.Msg) tea.Cmd {
 		if sc := m.openTabs[t.action]; sc != nil && !slices.Contains(all, sc) {
 			all = append(all, sc)
 		}
+	}
+	if manual := screens.Screen(m.s.Manual); manual != nil && !slices.Contains(all, manual) {
+		all = append(all, manual)
 	}
 	for _, sc := range all {
 		cmds = append(cmds, sc.Update(t))
@@ -355,6 +377,8 @@ func (m *model) askQuit() tea.Cmd {
 	switch {
 	case m.class != nil:
 		about = m.class.Leaving()
+	case m.s.Manual != nil:
+		about = m.s.Manual.WarnOfLeaving()
 	case m.s.Graded():
 	case m.s.Seated():
 		about = msg.M("host.quit.seat")

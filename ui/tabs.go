@@ -58,6 +58,9 @@ func (m *model) listShortcuts() keys.Map {
 	active, _ := m.findActiveTab()
 	var bindings keys.Map
 	for _, s := range shortcuts {
+		if s.Action == keys.Defrag && !m.s.CanChange() || !m.s.Facts.Diagnosed() {
+			continue
+		}
 		if s.tab != active && slices.ContainsFunc(m.listTabKeys(), func(b keys.Binding) bool { return b.Action == s.tab }) {
 			s.Foot = active == keys.ClusterTab && m.s.Verdict.State == etcdops.ClusterHealthy
 			bindings = append(bindings, s.Binding)

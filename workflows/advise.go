@@ -27,7 +27,7 @@ func Advise(f etcdops.Facts, v etcdops.Verdict, attempts []Attempt) (etcdops.Ver
 	r := v.Recommended
 	a, runnable := findAssessed(all, r.Procedure)
 	switch {
-	case runnable && a.Verdict == Blocked && !lacksOnlyPassword(a):
+	case runnable && a.isBlocked() && !lacksOnlyPassword(a):
 		v.Recommended = unblock(r, a, all)
 		if why := advisePackaged(f, r, all); !why.Zero() {
 			v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureFixCause, Nodes: r.Nodes, Why: why}

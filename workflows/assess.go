@@ -1,6 +1,7 @@
 package workflows
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -21,6 +22,9 @@ type Assessed struct {
 	Gone []string `json:"gone,omitempty"`
 	// Verdict is allowed, confirm (something must be typed first) or blocked.
 	Verdict string `json:"verdict"`
+	// Runbook is the verdict for performing it by hand, on a platform where Verdict is always blocked. Why, Guards and
+	// Stages are then about the runbook. It is empty where there is none.
+	Runbook string `json:"runbook,omitempty"`
 	// Why is the one sentence that decides.
 	Why    msg.Msg          `json:"why"`
 	Guards []engine.Finding `json:"guards"`
@@ -30,6 +34,9 @@ type Assessed struct {
 	// Lost is what that plan loses or may lose. It is empty for a restore, whose loss depends on the chosen snapshot.
 	Lost []msg.Msg `json:"lost,omitempty"`
 }
+
+// isBlocked reports whether the procedure can be neither run nor performed by hand.
+func (a Assessed) isBlocked() bool { return cmp.Or(a.Runbook, a.Verdict) == Blocked }
 
 // OnlyIfGone reports whether nothing speaks against a procedure but the question whether
 // machines are gone for good. Who knows that they are is not advised against it.
@@ -78,30 +85,40 @@ func Assess(f etcdops.Facts, v etcdops.Verdict) []Assessed {
 		case f.IsBlank() && p.name != etcdops.ProcedureRebuild:
 			list = append(list, Assessed{Procedure: p.name, Nodes: query.NodeNames(f), Verdict: Blocked, Why: v.Headline})
 		case foreign.Foreign() && p.name == etcdops.ProcedureRebuild && !f.IsBlank():
-		case foreign.Foreign() && !f.IsBlank():
+		case foreign.Foreign() && !f.IsBlank() && !isManual(f):
 			list = append(list, Assessed{Procedure: p.name, Nodes: query.NodeNames(f), Verdict: Blocked, Why: foreign.Message()})
 		default:
-			var gone []string
-			if p.gone && !v.Quorum.Holds {
-				gone = silentNodes(f)
+			if a, offered := assessProcedure(p, f, v); offered {
+				list = append(list, a)
 			}
-			nodes := query.Without(p.offered(f, v), gone)
-			if len(nodes) == 0 {
-				continue
-			}
-			// What a procedure would do decides what its guards look at, as in its plan.
-			pl := newPlanner(nil, Stored{Facts: f, Verdict: v}, Request{Procedure: p.name, Nodes: nodes, Gone: gone})
-			if no, refused := notHere(p, f); refused {
-				list = append(list, assessed(p.name, nodes, pl.Guards(no)))
-				continue
-			}
-			a := assessed(p.name, nodes, pl.Guards(slices.Concat(goneRules(pl.In), authRules(pl.In), p.guards(pl.In, nodes))...))
-			a.Gone = pl.In.Gone()
-			a.Stages, a.Lost = stagesOf(f, v, p, nodes, gone)
-			list = append(list, a)
 		}
 	}
 	return list
+}
+
+// assessProcedure evaluates a procedure's guards, and reports whether there is a node to offer it for.
+func assessProcedure(p procedure, f etcdops.Facts, v etcdops.Verdict) (Assessed, bool) {
+	var gone []string
+	if p.gone && !v.Quorum.Holds {
+		gone = silentNodes(f)
+	}
+	nodes := query.Without(p.offered(f, v), gone)
+	request := Request{Procedure: p.name, Nodes: nodes, Gone: gone}
+	switch {
+	case isManual(f):
+		return assessManual(p, f, v, request), true
+	case len(nodes) == 0:
+		return Assessed{}, false
+	}
+	// What a procedure would do decides what its guards look at, as in its plan.
+	pl := newPlanner(nil, Stored{Facts: f, Verdict: v}, request)
+	if no, refused := notHere(p, f); refused {
+		return assessed(p.name, nodes, pl.Guards(no)), true
+	}
+	a := assessed(p.name, nodes, pl.Guards(slices.Concat(goneRules(pl.In), authRules(pl.In), p.guards(pl.In, nodes))...))
+	a.Gone = pl.In.Gone()
+	a.Stages, a.Lost = stagesOf(f, v, p, nodes, gone)
+	return a, true
 }
 
 // stagesOf writes a procedure's plan for the facts as they are, and keeps the titles of

@@ -18,7 +18,11 @@ func notHere(p procedure, f etcdops.Facts) (r guard.Rule, refused bool) {
 	if p.operated && !row.Operated {
 		why, refused = msg.M("guard.platform.only-openshift", "backup", p.name == etcdops.ProcedureBackup), true
 	}
-	return guard.Rule{ID: "platform", Evaluate: func(etcdops.Facts, etcdops.Verdict) guard.Result { return guard.Block(why) }}, refused
+	return refuseOnPlatform(why), refused
+}
+
+func refuseOnPlatform(why msg.Msg) guard.Rule {
+	return guard.Rule{ID: "platform", Evaluate: func(etcdops.Facts, etcdops.Verdict) guard.Result { return guard.Block(why) }}
 }
 
 // operatorRules are those of a run beside operators that are at work; none on other platforms.

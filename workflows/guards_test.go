@@ -49,7 +49,7 @@ func TestGuards(t *testing.T) {
 
 func TestEveryGuardHasRow(t *testing.T) {
 	// These have no state in which a rule passes, or return no rule. TestAgain and guards_special_test.go test them.
-	guardtest.CheckComplete(t, guardTable, "again", "notHere", "taken")
+	guardtest.CheckComplete(t, guardTable, "again", "refuseOnPlatform", "taken")
 }
 
 func newGuardState() *guardState {

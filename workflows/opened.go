@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 
+	"github.com/novatui/novatui/internal/runbook"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/planning"
 )
@@ -15,6 +16,8 @@ type Opened struct {
 	Request Request
 	// Before is what the plan rests on.
 	Before Stored
+	// Book is the decoded Plan.Runbook. It has no steps unless the plan is manual and no guard stops it.
+	Book runbook.Runbook
 }
 
 // Open reads what a plan was made of.
@@ -25,6 +28,11 @@ func Open(p engine.Plan) (Opened, error) {
 	}
 	if err := json.Unmarshal(p.Basis, &o.Before); err != nil {
 		return o, fmt.Errorf("reading the plan's facts: %w", err)
+	}
+	if len(p.Runbook) > 0 {
+		if err := json.Unmarshal(p.Runbook, &o.Book); err != nil {
+			return o, fmt.Errorf("reading the plan's runbook: %w", err)
+		}
 	}
 	return o, nil
 }

@@ -38,25 +38,37 @@ func restore(pl *planner, r Request) (engine.Plan, error) {
 	p := newPlan(pl, r, msg.M("restore.title", "n", len(all)))
 	p.Estimate(Estimate(etcdops.ProcedureRestore, 1))
 	p.Kept(msg.M("restore.kept", "aside", pl.In.AsideSuffix()))
-	known := pl.In.Facts
-	if pl.In.Verdict.State == etcdops.ClusterReplaced {
-		known.Nodes = nil // their revisions count what another Kubernetes has written
-	}
-	p.Lost(describeRestoreLoss(pl.In, known, source)...)
-	p.Lost(describeRescueLoss(r.Rescue)...)
-	if c, compared := fromFile(source.Node, source.Path)(pl.In.Facts); compared {
-		if c.Instead != (objects.Counts{}) {
-			p.Lost(msg.M("restore.lost.objects", "objects", c.Instead.Message(true)))
-		}
-		p.Lost(lostWith(pl.In, fromFile(source.Node, source.Path), all)...)
-	}
-	p.Lost(describeDiscarded(r.Replay.Discarded, source.Path)...)
+	p.Lost(listRestoreLosses(pl.In, all)...)
 	p.Guards(restoreGuards(pl.In, all, pl.In.ChosenCopy)...)
-	p.Guards(newerThanSnapshot(pl.In), guard.RequireTrustedSnapshot(pl.In.Snapshots), guard.RequireIntactSnapshot(pl.In.Snapshots, pl.In.Facts.Copies), guard.RequireSameSnapshot(pl.In.Snapshots), guard.RequireCompatibleSnapshot(pl.In.Snapshots, pl.In.Operated() || isReplayComplete(pl.In)), guard.RequireOwnSnapshot(pl.In.Snapshots))
-	p.Guards(listRescueGuards(r.Rescue)...)
+	p.Guards(newerThanSnapshot(pl.In))
+	p.Guards(listSnapshotGuards(pl.In, pl.In.Operated() || isReplayComplete(pl.In))...)
 	b, from := sourceOf(pl.In, source)
 	pl.replaceCluster(p, all, b, from)
 	return p.finish()
+}
+
+// listRestoreLosses returns what a restore on some nodes discards.
+func listRestoreLosses(in *planning.Input, all []string) []msg.Msg {
+	source, known := in.Snapshots[0], in.Facts
+	if in.Verdict.State == etcdops.ClusterReplaced {
+		known.Nodes = nil // their revisions count what another Kubernetes has written
+	}
+	lost := slices.Concat(describeRestoreLoss(in, known, source), describeRescueLoss(in.Request.Rescue))
+	if c, compared := fromFile(source.Node, source.Path)(in.Facts); compared {
+		if c.Instead != (objects.Counts{}) {
+			lost = append(lost, msg.M("restore.lost.objects", "objects", c.Instead.Message(true)))
+		}
+		lost = append(lost, lostWith(in, fromFile(source.Node, source.Path), all)...)
+	}
+	return append(lost, describeDiscarded(in.Request.Replay.Discarded, source.Path)...)
+}
+
+// listSnapshotGuards returns the guards on the chosen snapshots. With ignoreName a file's name tells no version.
+func listSnapshotGuards(in *planning.Input, ignoreName bool) []guard.Rule {
+	return append([]guard.Rule{
+		guard.RequireTrustedSnapshot(in.Snapshots), guard.RequireIntactSnapshot(in.Snapshots, in.Facts.Copies), guard.RequireSameSnapshot(in.Snapshots),
+		guard.RequireCompatibleSnapshot(in.Snapshots, ignoreName), guard.RequireOwnSnapshot(in.Snapshots),
+	}, listRescueGuards(in.Request.Rescue)...)
 }
 
 // Ahead is the stage up to which a run of the plan may go while the plan is still being read, empty where it may not

@@ -51,12 +51,18 @@ func salvage(pl *planner, r Request) (engine.Plan, error) {
 }
 
 func salvageGuards(in *planning.Input, all []string) []guard.Rule {
+	source, _ := in.SalvageSource()
+	return append(listSurvivorGuards(in, all), restoreGuards(in, all, ofNode(source.Node))...)
+}
+
+// listSurvivorGuards returns the guards on the member whose data is salvaged.
+func listSurvivorGuards(in *planning.Input, all []string) []guard.Rule {
 	source, runs := in.SalvageSource()
-	return append([]guard.Rule{
+	return []guard.Rule{
 		guard.RequireIntactSurvivor(in.Facts, in.Verdict, source.Node, runs),
 		guard.RequireLogsCompared(source.Node),
 		newerDataExists(in, ofNode(source.Node), query.Without(all, []string{source.Node})),
-	}, restoreGuards(in, all, ofNode(source.Node))...)
+	}
 }
 
 // copyLimit is how long etcd may take on the copy of its data: it reads them,

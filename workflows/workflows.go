@@ -68,12 +68,20 @@ func Build(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Verdict, r
 	return buildKnowing(ctx, site, f, v, r, Stored{})
 }
 
+// checkPlatform refuses a platform for which there is neither a repair nor a runbook. Blank nodes can be rebuilt.
+func checkPlatform(f etcdops.Facts, r Request, known Stored) error {
+	rebuilds := usesFullBackup(r) || known.Undone != nil && known.Undone.Rebuild != nil
+	if p := f.Platform(); p.Foreign() && !isManual(f) && (!rebuilds || p != etcdops.PlatformNone) {
+		return fmt.Errorf("%w: %w", engine.ErrRefused, &etcdops.PlatformError{Platform: p})
+	}
+	return nil
+}
+
 // buildKnowing is Build where some is known from before: snapshots that were
 // looked into, and the run that a rollback takes back.
 func buildKnowing(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Verdict, r Request, known Stored) (engine.Plan, error) {
-	rebuilds := usesFullBackup(r) || known.Undone != nil && known.Undone.Rebuild != nil
-	if p := f.Platform(); p.Foreign() && (!rebuilds || p != etcdops.PlatformNone) {
-		return engine.Plan{}, fmt.Errorf("%w: %w", engine.ErrRefused, &etcdops.PlatformError{Platform: p})
+	if err := checkPlatform(f, r, known); err != nil {
+		return engine.Plan{}, err
 	}
 	if r.Tag == "" {
 		r = narrowRebuild(f, v, r)
@@ -82,7 +90,7 @@ func buildKnowing(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Ver
 			r.Bump = etcdops.BumpAfter(f)
 		}
 	}
-	if usesFullBackup(r) {
+	if usesFullBackup(r) && !isManual(f) {
 		stored, err := prepareRebuild(ctx, site, Stored{Facts: f, Verdict: v}, r, known.Snapshots)
 		if err != nil {
 			return engine.Plan{}, err
@@ -169,6 +177,9 @@ func build(pl *planner) (engine.Plan, error) {
 	if p, known := procedureOf(r.Procedure); known {
 		if len(r.Gone) > 0 && !p.gone {
 			return engine.Plan{}, badRequest(msg.M("request.gone", "procedure", string(r.Procedure)))
+		}
+		if isManual(pl.In.Facts) {
+			return buildManual(pl)
 		}
 		if no, refused := notHere(p, pl.In.Facts); refused {
 			d := newPlan(pl, r, msg.M("ui.procedure."+string(p.name)))

@@ -10,14 +10,6 @@ kube=$root/etc/kubernetes
 newline='
 '
 
-# send_file SECTION FILE: its first 256 KiB.
-send_file() {
-	[ -f "$2" ] && [ -r "$2" ] || return 0
-	case $2 in *"$newline"*) return 0 ;; esac
-	printf '@%s %s\n' "$1" "$2"
-	head -c 262144 <"$2" | if have base64; then base64; else openssl base64; fi
-}
-
 show_units() {
 	units=$(lim 5 systemctl show kubelet.service "$runtime_unit" --no-pager \
 		--property=Id,LoadState,ActiveState,SubState,UnitFileState,MainPID,NRestarts,InvocationID 2>/dev/null)

@@ -129,13 +129,8 @@ unit_script() {
 	if [ -f "$program" ] && [ "$(head -c 2 <"$program" | tr -d '\0')" = '#!' ]; then script=$program; fi
 }
 
-# others_env: where etcd has no unit of its own, what the platform made for it: a configuration file in
-# $config, or the manifest of a pod in $pod.
+# others_env: where etcd has no unit of its own, the manifest of a pod that the platform made for it, in $pod.
 others_env() {
-	for f in rke2 k3s; do
-		f=$root/var/lib/rancher/$f/server/db/etcd/config
-		if [ -f "$f" ]; then config=$f; return; fi
-	done
 	f=$root/etc/origin/node/pods/etcd.yaml
 	if [ -f "$f" ]; then pod=$f; fi
 }
@@ -201,14 +196,13 @@ runs_env() {
 unit_env() {
 	other=$(env_read)
 	envfile=${other:-$envfile}
-	script='' config='' pod=''
+	script='' pod=''
 	there=1
 	case $shown in
 		*LoadState=loaded* | *LoadState=masked*) unit_script ;;
 		*) if [ ! -e "$envfile" ]; then there=''; others_env; fi ;;
 	esac
 	say path "$envfile"
-	say config "$config"
 	say manifest "$pod"
 	set -f
 	IFS=$newline
@@ -225,10 +219,10 @@ unit_env() {
 		else say unreadable 1; fi
 	fi
 	files_sent
-	if [ -z "$there$config$pod" ]; then runs_env; fi
+	if [ -z "$there$pod" ]; then runs_env; fi
 	if [ -n "$given" ]; then vars=$given; fi
 	f=${given%%"$newline"*}
-	case $f in ETCD_CONFIG_FILE=*) f=${f#*=} ;; *) f=$config ;; esac
+	case $f in ETCD_CONFIG_FILE=*) f=${f#*=} ;; *) f='' ;; esac
 	if [ -f "$f" ] && [ -r "$f" ]; then
 		envfile=$f
 		part env.config

@@ -1,9 +1,9 @@
-# probe.sh MARK ROOT UNIT ENVFILE BINDIR READYZ KNOWN GIVEN SIGNS SNAPDIR…: tells everything
+# probe.sh MARK ROOT UNIT ENVFILE BINDIR READYZ KNOWN GIVEN SIGNS LAYOUTS SNAPDIR…: tells everything
 # that can be seen of etcd on this node, and changes nothing. KNOWN names the
 # tools whose version was asked before, as "tool=stamp" with spaces between; one
 # with the same stamp is not started again. GIVEN are lines NAME=VALUE, the settings of an
 # etcd that has them elsewhere than in an env file; with a first line "-" there will be no more. SIGNS are files
-# by which platforms are known. A part begins with the
+# by which platforms are known, and LAYOUTS has a line for each distribution (probe-distro.sh). A part begins with the
 # line "MARK name"; what comes before the first one is noise of the login. A
 # tool that is missing makes a part shorter, never the probe fail. What may
 # hang (a dead network file system) comes last.
@@ -15,8 +15,11 @@
 #include probe-needs.sh
 #include probe-units.sh
 #include probe-openshift.sh
+#include probe-distro.sh
 mark=$1 root=$2 unit=$3 envfile=$4 bindir=$5 readyz=$6 known=$7 given=$8 signs=$9
 shift 9
+layouts=$1
+shift
 
 newline='
 '
@@ -124,8 +127,10 @@ slow() {
 	# A busy node takes long to start a program. All of them together get 15 s: less
 	# than the probe, which would be cut off by one that hangs.
 	until=''
+	if [ "$runs" = distro ]; then distro_version; fi
 	for t in etcd etcdctl etcdutl; do
 		part "version.$t"
+		if [ "$runs:$t" = distro:etcd ]; then continue; fi # not the one that the distribution runs
 		find_tool "$t" || continue
 		case " $known " in
 			*" $t=$stamp "*)
@@ -202,7 +207,6 @@ authority() {
 # manifest also names the certificate that the API server itself shows (kube_cert), and the
 # authorities of Kubernetes.
 api_identity() {
-	api_cert='' api_key='' kube_cert='' kube_key='' kube_ca=''
 	if f=$(pod_api); then
 		flags=$(sed -n 's/^ *- *["'\'']*--\([a-z-]*file\)=\([^"'\'' ]*\).*/\1=\2/p' "$f")
 		set -f
@@ -312,8 +316,8 @@ etcd_processes() {
 		done
 }
 
-# begin tells how etcd is run, and what its settings are as far as they stand in an env file.
-begin() {
+# usual_begin: begin for an etcd that is a unit or a static pod of its own.
+usual_begin() {
 	part unit
 	unit_show
 	named_etcd=$(find_processes etcd "$unit")
@@ -327,6 +331,12 @@ begin() {
 
 	part env
 	if [ "$runs" = pod ]; then pod_env; else unit_env; fi
+}
+
+# begin tells how etcd is run, and what its settings are as far as they stand in an env file.
+begin() {
+	runs=distro
+	if distro_runs; then distro_begin; else usual_begin; fi
 	# The variables that the probe itself goes by, without a process for each.
 	data='' wal='' ca='' ctl_ca='' ctl_cert='' ctl_key='' server_cert='' server_key=''
 	peer_ca='' peer_cert='' peer_key='' old_ca='' old_cert='' old_key=''
@@ -379,7 +389,8 @@ rest() {
 	cert server "$server_cert" "$server_key"
 	cert peer "$peer_cert" "$peer_key"
 	cert client "$ctl_cert" "$ctl_key"
-	api_identity
+	api_cert='' api_key='' kube_cert='' kube_key='' kube_ca=''
+	if [ "$runs" != distro ]; then api_identity; fi
 	cert api "$api_cert" "$api_key"
 	# kubeadm makes one for who asks etcd by hand. Its manifest does not name it.
 	f=$root/etc/kubernetes/pki/etcd/healthcheck-client
@@ -418,6 +429,7 @@ rest() {
 	done
 	unit_wraps
 	if operated; then f=$(openshift_keys) # where its API server looks for etcd is the operator's matter
+	elif [ "$runs" = distro ]; then f=$(distro_keys)
 	else
 		say etcd_servers "$(api_arg etcd-servers)"
 		say etcd_servers_in "$(api_manifest)"
@@ -463,6 +475,7 @@ rest() {
 
 	part kept
 	if [ "$runs" = pod ]; then pod_kept etcd; else unit_kept; fi
+	if [ "$runs" = distro ]; then distro_asides; fi
 	pod_kept kube-apiserver
 	for cert in "$server_cert" "$peer_cert" "$ctl_cert" "$api_cert"; do
 		case $cert in /*) ;; *) continue ;; esac
@@ -480,7 +493,7 @@ rest() {
 	done
 
 	part journal
-	if [ "$runs" = pod ]; then pod_log; else unit_log; fi
+	case $runs in pod) pod_log ;; distro) distro_log ;; *) unit_log ;; esac
 	part oom
 	{ lim 5 journalctl -k -b -n 3000 --no-pager -o short-iso 2>/dev/null || dmesg 2>/dev/null; } |
 		awk '/etcd/ { l = tolower($0); if (l ~ /oom|out of memory|killed process/) print }' | tail -n 20
@@ -491,7 +504,7 @@ begin </dev/null
 told=$runs$shown
 if [ "$runs" = pod ] && operated; then told=operated; fi
 case $last$data$told in
-	unit*LoadState=loaded* | unit*LoadState=masked* | operated)
+	unit*LoadState=loaded* | unit*LoadState=masked* | operated | distro*)
 		part again
 		say data unknown
 		part end
@@ -507,6 +520,9 @@ slow | {
 
 part snapshots
 if operated; then set -- "$@" "$root/home/core/backup" "$root/home/core/assets/backup" "$root"/var/lib/etcd-snapshots/????????-??????; fi
+if [ "$runs" = distro ] && [ -n "$snapshot_dir" ]; then
+	case " $* " in *" $snapshot_dir "*) ;; *) set -- "$@" "$snapshot_dir" ;; esac
+fi
 for d in "$@"; do
 	for f in "$d" "$d/opt/backup"; do
 		if [ -d "$f" ]; then snapshots "$f"; fi

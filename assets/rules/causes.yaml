@@ -12,6 +12,65 @@
 #   do, do_not    texts diagnosis.do.NAME and diagnosis.dont.NAME
 #   variants      their own do and do_not, where the cause's would be wrong
 
+# K3s, RKE2 and k0s. From k3s-io/k3s pkg/etcd/etcd.go (Test, join, Register, Start) and pkg/cluster/managed.go, and from
+# k0sproject/k0s pkg/component/controller/etcd.go; the units of RKE2 and k0s have KillMode=process.
+- id: distro-second-cluster
+  remedy: data
+  data: true
+  explains: [cluster-id-mismatch, removed-member, network-partition, peer-down, unknown]
+  do: [stop-foreign, set-join-option, rejoin]
+  do_not: [let-it-serve]
+- id: distro-tombstone
+  remedy: data
+  data: true
+  explains: [removed-member, unknown]
+  do: [rejoin]
+  do_not: [delete-db]
+  variants:
+    no-join: { do: [set-join-option, rejoin], do_not: [delete-db] }
+- id: distro-duplicate-name
+  remedy: data
+  data: true
+  explains: [already-bootstrapped, raft-lost-log, unknown]
+  do: [check-mount, rejoin]
+  do_not: [restart-again]
+- id: distro-no-join
+  remedy: fix-cause-then-restart
+  outside: true
+  rejoin_fixes: true
+  do: [set-join-option]
+  do_not: [start-unjoined]
+- id: distro-address-changed
+  remedy: fix-cause-then-restart
+  outside: true
+  spares_data: true
+  rejoin_fixes: true
+  explains: [listen-addr-absent, cert-bad, network-partition, peer-down, unknown]
+  do: [readdress]
+  do_not: [delete-db]
+- id: distro-reset-flag
+  remedy: restart
+  spares_data: true
+  explains: [stopped-by-supervisor, unknown]
+  do: [finish-reset]
+  do_not: [reset-again]
+  variants:
+    configured: { do: [unset-reset, then-restart], do_not: [reset-again] }
+    running: { do: [restart], do_not: [reset-again] }
+- id: distro-token-mismatch
+  remedy: fix-cause-then-restart
+  outside: true
+  spares_data: true
+  explains: [stopped-by-supervisor, unknown]
+  do: [set-token, then-restart]
+  do_not: [rejoin-now]
+- id: distro-etcd-orphaned
+  remedy: restart
+  spares_data: true
+  explains: [unknown]
+  do: [restart]
+  do_not: [assume-stopped]
+
 - id: data-dir-not-mounted
   remedy: fix-cause-then-restart
   outside: true

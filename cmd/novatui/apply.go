@@ -53,6 +53,9 @@ func (p *program) apply(ctx context.Context, path string, f applyFlags) error {
 	if err != nil {
 		return err
 	}
+	if stored.Manual {
+		return p.runner().RefuseManual(stored)
+	}
 	asks := stored.Destroys() && approval.Confirm == "" && !f.dry && p.format == "text" && p.attended()
 	if !asks {
 		if err := p.runner().CheckConfirmed(stored, approval, f.dry); err != nil {

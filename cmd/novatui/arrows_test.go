@@ -16,12 +16,12 @@ const module = "github.com/novatui/novatui"
 // the reasons. Programs (cmd, e2e, docs) may import everything.
 // A folder stands for the packages below it too.
 var arrows = map[string][]string{
-	"session":              {"internal/rollforward", "internal/monitor", "internal/runhistory", "internal/debuglog", "internal/agent/agentfile", "internal/agent/protocol", "ui/backend", "report", "workflows", "workflows/engine", "workflows/onnodes", "etcdops", "etcdops/diagnosis", "etcdops/history", "etcdops/objects", "inventory", "remote", "remote/ssh", "internal/encryption", "remote/script", "internal/fullbackup", "internal/walarchive"},
+	"session":              {"internal/runbook", "internal/rollforward", "internal/monitor", "internal/runhistory", "internal/debuglog", "internal/agent/agentfile", "internal/agent/protocol", "ui/backend", "report", "workflows", "workflows/engine", "workflows/onnodes", "etcdops", "etcdops/diagnosis", "etcdops/history", "etcdops/objects", "inventory", "remote", "remote/ssh", "internal/encryption", "remote/script", "internal/fullbackup", "internal/walarchive"},
 	"report":               {"workflows", "workflows/engine", "etcdops", "inventory", "remote"},
 	"drills":               {"internal/textfile"},
 	"drills/staging":       {"drills", "etcdops", "remote", "remote/script"},
-	"ui":                   {"internal/wordwrap", "internal/monitor", "internal/runhistory", "ui", "drills", "report", "workflows", "workflows/engine", "etcdops", "etcdops/history", "etcdops/objects", "assets", "internal/snapshotview"},
-	"workflows":            {"workflows/internal/live", "workflows/internal/planning", "workflows/internal/stepkit", "workflows/internal/verify", "workflows/internal/guard", "workflows/internal/query", "workflows/engine", "etcdops", "etcdops/diagnosis", "etcdops/history", "etcdops/objects", "remote", "remote/script", "internal/encryption", "internal/planecheck", "workflows/internal/kubecerts", "workflows/internal/postrestore", "internal/fullbackup", "workflows/internal/rebuild"},
+	"ui":                   {"internal/runbook", "internal/wordwrap", "internal/monitor", "internal/runhistory", "ui", "drills", "report", "workflows", "workflows/engine", "etcdops", "etcdops/history", "etcdops/objects", "assets", "internal/snapshotview"},
+	"workflows":            {"workflows/internal/live", "workflows/internal/planning", "workflows/internal/stepkit", "workflows/internal/verify", "workflows/internal/guard", "workflows/internal/query", "workflows/engine", "etcdops", "etcdops/diagnosis", "etcdops/history", "etcdops/objects", "remote", "remote/script", "internal/encryption", "internal/planecheck", "workflows/internal/kubecerts", "workflows/internal/postrestore", "internal/fullbackup", "workflows/internal/rebuild", "internal/runbook", "workflows/internal/manual"},
 	"workflows/engine":     {"workflows/onnodes", "remote"},
 	"workflows/onnodes":    {"remote", "remote/script"},
 	"etcdops":              {"etcdops/internal/nodeops", "etcdops/internal/etcdconf", "internal/agent/protocol", "internal/starvault", "internal/controlplane", "internal/backupfile", "etcdops/history", "etcdops/objects", "remote", "remote/script", "internal/encryption"},
@@ -30,7 +30,7 @@ var arrows = map[string][]string{
 	"etcdops/kopia":        {"etcdops/history", "remote", "internal/textfile"},
 	"etcdops/etcdlog":      {"etcdops", "internal/textfile"},
 	"etcdops/logrules":     {"etcdops", "etcdops/etcdlog", "assets"},
-	"etcdops/diagnosis":    {"internal/controlplane", "internal/planecheck", "remote", "etcdops", "etcdops/etcdlog", "etcdops/history", "etcdops/logrules", "internal/kuberules", "internal/speaker"},
+	"etcdops/diagnosis":    {"internal/distro", "internal/controlplane", "internal/planecheck", "remote", "etcdops", "etcdops/etcdlog", "etcdops/history", "etcdops/logrules", "internal/kuberules", "internal/speaker"},
 	"etcdops/explain":      {"etcdops", "etcdops/etcdlog", "etcdops/logrules", "etcdops/diagnosis", "internal/kuberules", "internal/speaker", "remote"},
 	"internal/speaker":     {"etcdops/etcdlog"},
 	"internal/kuberules":   {"etcdops", "etcdops/etcdlog", "etcdops/logrules", "internal/speaker", "assets"},
@@ -49,7 +49,7 @@ var arrows = map[string][]string{
 	"internal/shellscript": {},
 	"internal/textfile":    {},
 	"internal/wordwrap":    {},
-	"internal/monitor":     {"etcdops", "etcdops/history"},
+	"internal/monitor":     {"internal/runbook", "etcdops", "etcdops/history"},
 	"internal/runhistory":  {"report", "workflows", "workflows/engine"},
 	"internal/debuglog":    {"remote", "remote/script"},
 	"internal/trust":       {"session", "inventory", "remote"},
@@ -59,20 +59,20 @@ var arrows = map[string][]string{
 	"internal/snapshotbrowser": {"internal/pointintime", "internal/replay", "internal/kubeobject", "internal/snapshotview", "internal/auditlog", "internal/backup", "internal/undelete", "session", "etcdops", "etcdops/history", "etcdops/objects", "remote", "internal/keyring"},
 	// The control plane: its facts, and their evaluation.
 	"internal/controlplane": {"etcdops/history", "internal/textfile", "remote", "remote/script"},
-	"internal/planecheck":   {"etcdops", "internal/controlplane", "internal/kuberules", "internal/speaker", "remote"},
+	"internal/planecheck":   {"internal/distro", "etcdops", "internal/controlplane", "internal/kuberules", "internal/speaker", "remote"},
 	// What the commands do.
-	"internal/output":     {"internal/starvault", "internal/novabackup", "internal/wordwrap", "session", "ui/screens", "ui/text", "workflows", "workflows/engine", "etcdops", "etcdops/explain", "etcdops/history", "etcdops/objects", "internal/kuberules", "internal/speaker", "remote", "internal/clierr"},
+	"internal/output":     {"internal/starvault", "internal/novabackup", "internal/wordwrap", "session", "ui/screens", "ui/text", "workflows", "workflows/engine", "etcdops", "etcdops/explain", "etcdops/history", "etcdops/objects", "internal/kuberules", "internal/speaker", "remote", "internal/clierr", "internal/distro", "internal/runbook"},
 	"internal/planscript": {"internal/output", "workflows", "workflows/engine", "workflows/onnodes", "etcdops", "remote", "remote/script", "remote/ssh"},
 	"internal/runner":     {"internal/output", "internal/clierr", "session", "report", "workflows", "workflows/engine", "etcdops", "remote"},
 	"internal/clierr":     {},
-	"internal/backup":     {"internal/starvault", "internal/vaultsnapshot", "internal/novabackup", "internal/output", "internal/clierr", "internal/backupfile", "session", "workflows/engine", "etcdops", "etcdops/history", "etcdops/kopia", "remote", "workflows", "internal/fullbackup", "internal/walarchive"},
+	"internal/backup":     {"internal/starvault", "internal/vaultsnapshot", "internal/novabackup", "internal/output", "internal/clierr", "internal/backupfile", "session", "workflows/engine", "etcdops", "etcdops/history", "etcdops/kopia", "remote", "workflows", "internal/fullbackup", "internal/walarchive", "internal/distro"},
 	"internal/rehearsal":  {"internal/backup", "internal/drill", "internal/output", "internal/clierr", "lab", "session", "workflows", "workflows/engine", "etcdops", "etcdops/history", "etcdops/objects", "internal/fullbackup"},
 	"internal/drill":      {"internal/runner", "inventory", "internal/output", "internal/clierr", "drills", "drills/staging", "lab", "session", "ui/backend", "workflows", "workflows/engine", "etcdops", "etcdops/objects", "remote", "assets", "internal/drilltask"},
 	"internal/classroom":  {"internal/drill", "internal/output", "internal/clierr", "drills", "lab", "lab/etcdnode", "session", "ui", "ui/backend", "ui/text", "workflows/engine", "remote"},
 	"internal/drilltask":  {"drills", "lab", "lab/control", "remote"},
 	"internal/encryption": {"etcdops/history", "internal/backupfile", "internal/kubeobject", "internal/textfile"},
 	"internal/keyring":    {"etcdops/history", "etcdops/objects", "internal/clierr", "internal/encryption", "remote", "session"},
-	"internal/fullbackup": {"etcdops", "remote", "remote/script"},
+	"internal/fullbackup": {"etcdops", "remote", "remote/script", "internal/distro"},
 	// Replaying WALs.
 	"internal/raftlog":         {},
 	"internal/raftlog/waltest": {},
@@ -82,6 +82,11 @@ var arrows = map[string][]string{
 	"internal/rescue":          {"internal/boltpages", "internal/raftlog", "internal/replay", "etcdops", "etcdops/history", "etcdops/objects", "remote"},
 	"internal/pointintime":     {"internal/walarchive", "internal/clierr", "internal/replay", "internal/rollforward", "session", "etcdops", "etcdops/history"},
 	"internal/rollforward":     {"internal/rescue", "etcdops/objects", "internal/raftlog", "internal/replay", "workflows", "workflows/engine", "etcdops", "etcdops/history", "remote", "remote/script", "internal/walarchive"},
+	// K3s, RKE2 and k0s.
+	"internal/distro": {"remote", "remote/script"},
+	// Repairs by hand.
+	"workflows/internal/manual": {"etcdops", "etcdops/history", "internal/distro", "internal/runbook", "remote", "workflows/internal/guard", "workflows/internal/planning", "workflows/internal/query"},
+	"internal/runbook":          {"etcdops", "internal/distro", "remote"},
 	// StarVault, and the audit trail.
 	"internal/starvault":     {"internal/textfile", "remote", "remote/script"},
 	"internal/vaultsnapshot": {"remote"},
@@ -105,7 +110,7 @@ var arrows = map[string][]string{
 	"lab/internal/sshd":     {"lab/internal/envfile", "lab/internal/proc"},
 	"lab/internal/unitfile": {"lab/internal/envfile"},
 	// What only etcdops imports.
-	"etcdops/internal/nodeops":  {"etcdops/internal/etcdconf", "internal/agent/protocol", "internal/backupfile", "etcdops/history", "remote", "remote/script"},
+	"etcdops/internal/nodeops":  {"internal/distro", "etcdops/internal/etcdconf", "internal/agent/protocol", "internal/backupfile", "etcdops/history", "remote", "remote/script"},
 	"etcdops/internal/etcdconf": {"internal/shellscript", "remote", "remote/script"},
 	// What only workflows imports.
 	"workflows/internal/guard":       {"workflows/engine", "workflows/internal/query", "etcdops", "etcdops/diagnosis", "etcdops/history", "remote", "internal/encryption"},
@@ -118,7 +123,7 @@ var arrows = map[string][]string{
 	"workflows/internal/postrestore": {"etcdops", "internal/controlplane", "remote", "remote/script", "workflows/engine", "workflows/internal/guard", "workflows/internal/live", "workflows/internal/planning", "workflows/internal/query", "workflows/internal/stepkit", "workflows/internal/verify"},
 	"workflows/internal/rebuild":     {"etcdops", "internal/fullbackup", "remote", "remote/script", "workflows/engine", "workflows/internal/guard", "workflows/internal/planning", "workflows/internal/query", "workflows/internal/stepkit", "workflows/internal/verify"},
 	// Tests only.
-	"workflows/internal/guardtest":       {"etcdops", "workflows/engine", "workflows/internal/guard"},
+	"workflows/internal/guardtest":       {"etcdops", "internal/distro", "workflows/engine", "workflows/internal/guard"},
 	"internal/encryption/encryptiontest": {},
 	"internal/pinned":                    {},
 	"lab/labtest":                        {"lab/control", "internal/agent/agentfile"},

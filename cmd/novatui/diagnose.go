@@ -62,7 +62,7 @@ func (p *program) diagnose(ctx context.Context) error {
 		return err
 	}
 	p.sayMissing(s.Inventory(), facts)
-	if facts.Platform().Foreign() {
+	if !facts.Diagnosed() {
 		return fmt.Errorf("%w: %w", engine.ErrRefused, errSilent) // the first sentence has said why
 	}
 	return runner.RequireReachable(facts)

@@ -78,7 +78,7 @@ func (p *program) goOnAlone(ctx context.Context, o backend.Others) error {
 
 // sayMissing says that a cluster file lacks members, and how to get one that has them.
 func (p *program) sayMissing(c inventory.Cluster, f etcdops.Facts) {
-	if c.Path == "" || f.Platform() == "" || f.Platform().Foreign() {
+	if c.Path == "" || f.Platform() == "" || !f.Diagnosed() {
 		return
 	}
 	if o := session.OthersOf(c, session.Rest{Facts: f, Others: diagnosis.FindOthers(f, nil)}); o.Nodes != "" {

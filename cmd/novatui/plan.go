@@ -162,7 +162,11 @@ func (p *program) printPlan(s *session.Session, plan engine.Plan, facts etcdops.
 		if err := writePlanFile(f.out, plan); err != nil {
 			return err
 		}
-		p.advise("cmd.plan.saved", "file", f.out, "command", p.applyCommand(f, plan.Cluster))
+		if plan.Manual {
+			p.advise("runbook.saved", "file", f.out)
+		} else {
+			p.advise("cmd.plan.saved", "file", f.out, "command", p.applyCommand(f, plan.Cluster))
+		}
 	}
 	switch p.format {
 	case "json":

@@ -3,9 +3,11 @@ package main
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -16,15 +18,20 @@ import (
 	"github.com/novatui/novatui/ui/text"
 )
 
-// foreignCluster is a cluster of one node with the files of K3s. It runs a command on it,
-// which must end as refused; more are lines for the cluster file.
-func foreignCluster(t *testing.T) func(more string, args ...string) (out, errOut string) {
+const k3sDB = "var/lib/rancher/k3s/server/db"
+
+// foreignCluster is a cluster of one node with some files, in which PORT is that of its SSH server. It runs a command on
+// it, which must end with the wanted status; more are lines for the cluster file.
+func foreignCluster(t *testing.T, want int, files map[string]string) func(more string, args ...string) (out, errOut string) {
 	t.Helper()
 	dir := t.TempDir()
-	if err := os.MkdirAll(filepath.Join(dir, "var/lib/rancher/k3s/server/db/etcd"), 0o755); err != nil {
-		t.Fatal(err)
-	}
 	s := remotetest.NewServer(t, remotetest.ServerOptions{})
+	for name, content := range files {
+		name, content = filepath.Join(dir, name), strings.ReplaceAll(content, "PORT", fmt.Sprint(s.Port()))
+		if err := errors.Join(os.MkdirAll(filepath.Dir(name), 0o755), os.WriteFile(name, []byte(content), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+	}
 	file := fmt.Sprintf("cluster: k8s\nenvironment: lab\nnodes:\n"+
 		"  - {name: m1, address: 127.0.0.1, root: %q, ssh: {port: %d, user: me, identity_files: [%q], known_hosts: [%q]}}\n",
 		dir, s.Port(), s.Key(), s.KnownHosts())
@@ -36,49 +43,73 @@ func foreignCluster(t *testing.T) func(more string, args ...string) (out, errOut
 		}
 		var o, e bytes.Buffer
 		p := &program{stdout: &o, stderr: &e, env: []string{"HOME=" + dir, "XDG_STATE_HOME=" + dir}}
-		if status := p.run(append(args, "--cluster", cluster)); status != 3 {
-			t.Errorf("%v: status %d, want 3\n%s%s", args, status, o.String(), e.String())
+		if status := p.run(append(args, "--cluster", cluster)); status != want {
+			t.Errorf("%v: status %d, want %d\n%s%s", args, status, want, o.String(), e.String())
 		}
 		return o.String(), e.String()
 	}
 }
 
-// TestForeignPlatform: on a cluster of K3s diagnose and plan name it in the first
-// sentence, judge nothing, plan nothing, and end as refused.
-func TestForeignPlatform(t *testing.T) {
-	run := foreignCluster(t)
-	for lang, c := range map[string]struct{ first, lost string }{
-		"en": {"etcd is embedded in K3s", "Quorum is lost"},
-		"ru": {"etcd встроен в K3s", "Кворум потерян"},
-	} {
-		out, _ := run("", "diagnose", "--lang", lang)
-		if !strings.HasPrefix(out, c.first) || strings.Contains(out, c.lost) || !strings.Contains(out, "k3s etcd-snapshot ls") ||
-			!strings.Contains(out, "k3s server --cluster-reset --cluster-reset-restore-path=SNAPSHOT") {
+// TestSQLiteIsNamed: K3s without etcd is named in the first sentence, and is neither diagnosed nor given a procedure.
+func TestSQLiteIsNamed(t *testing.T) {
+	run := foreignCluster(t, 3, map[string]string{k3sDB + "/etcd/name": "m1", k3sDB + "/state.db": ""})
+	for lang, first := range map[string]string{"en": "K3s uses SQLite", "ru": "K3s здесь использует SQLite"} {
+		if out, _ := run("", "diagnose", "--lang", lang); !strings.HasPrefix(out, first) || strings.Contains(out, "--cluster-reset") {
 			t.Errorf("diagnose says\n%s", out)
-		}
-		if _, said := run("", "plan", "restart", "--node", "m1", "--lang", lang); !strings.HasPrefix(said, "novatui: "+c.first) {
-			t.Errorf("plan says\n%s", said)
 		}
 	}
 	out, _ := run("", "diagnose", "-o", "json")
-	var d output.Diagnosis
-	if err := json.Unmarshal([]byte(out), &d); err != nil {
-		t.Fatal(err)
-	}
-	if d.Platform != "k3s" || d.State != "unknown" || len(d.Causes) > 0 || d.Recommended.Procedure != "none" || len(d.Look) == 0 {
+	if d := checkDistroFields(t, out); d.State != "unknown" || d.Datastore != "sqlite" || len(d.Causes) > 0 || d.Recommended.Procedure != "none" {
 		t.Errorf("%+v", d)
 	}
+}
+
+// TestDiagnosedDistroKeepsItsFields: scripts written while these platforms were only detected keep working.
+func TestDiagnosedDistroKeepsItsFields(t *testing.T) {
+	// The client URL keeps the diagnosis away from an etcd that this machine may run.
+	run := foreignCluster(t, 0, map[string]string{
+		k3sDB + "/etcd/member/wal/0-0.wal": "", k3sDB + "/etcd/config": "advertise-client-urls: https://127.0.0.1:PORT\nlisten-peer-urls: https://127.0.0.1:PORT\n" +
+			"initial-advertise-peer-urls: https://127.0.0.1:PORT\n",
+	})
+	out, _ := run("", "diagnose", "-o", "json")
+	if d := checkDistroFields(t, out); d.Datastore != "etcd" || d.Quorum.Voters != 1 {
+		t.Errorf("%+v", d)
+	}
+}
+
+// checkDistroFields checks the fields that `diagnose -o json` had on K3s before it was diagnosed.
+func checkDistroFields(t *testing.T, out string) (d output.Diagnosis) {
+	t.Helper()
+	var fields map[string]json.RawMessage
+	if err := errors.Join(json.Unmarshal([]byte(out), &d), json.Unmarshal([]byte(out), &fields)); err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range strings.Fields("schema cluster platform look vendors_way state impact quorum kubernetes members nodes causes recommended procedures") {
+		if value := string(fields[name]); value == "" || value == "null" {
+			t.Errorf("%s is %q", name, value)
+		}
+	}
+	if d.Platform != "k3s" || !slices.Contains(d.Look, "k3s etcd-snapshot ls") || !strings.Contains(string(fields["vendors_way"]), "--cluster-reset") {
+		t.Errorf("platform %s, look %q, vendors_way %s", d.Platform, d.Look, fields["vendors_way"])
+	}
+	var names []string
 	for _, p := range d.Procedures {
-		if p.Verdict != "blocked" {
+		if names = append(names, p.Name); p.Verdict != "blocked" {
 			t.Errorf("%s is %s", p.Name, p.Verdict)
 		}
 	}
+	for _, name := range strings.Fields("restart rejoin restore salvage defrag renew") {
+		if !slices.Contains(names, name) {
+			t.Errorf("procedures lack %s: %q", name, names)
+		}
+	}
+	return d
 }
 
 // TestVendorsWayFitsTheScreen: the way of each platform is printed whole, in both languages,
 // and no line is wider than 80 columns: a wrapped command is easily copied in part.
 func TestVendorsWayFitsTheScreen(t *testing.T) {
-	run := foreignCluster(t)
+	run := foreignCluster(t, 3, map[string]string{k3sDB + "/etcd/name": "m1"})
 	for _, p := range []etcdops.Platform{
 		etcdops.PlatformK3s, etcdops.PlatformRKE2, etcdops.PlatformK0s,
 		etcdops.PlatformTalos, etcdops.PlatformContainer,

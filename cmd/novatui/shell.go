@@ -97,7 +97,11 @@ func (s *nodeShell) Run() (err error) {
 	defer func() { err = errors.Join(err, record.Close()) }()
 	_, _ = fmt.Fprintf(record, "--- %s %s\n", time.Now().Format(time.RFC3339), s.node)
 	_, _ = fmt.Fprintf(s.p.stdout, "\r\n%s\r\n\r\n", output.Wrap(s.p.t("cmd.shell.begins", "node", s.node, "path", s.path), "", output.Width))
-	err = s.run(record)
+	return checkShellExit(s.run(record))
+}
+
+// checkShellExit returns an error only if ssh itself has failed, with 255, or the shell has not started.
+func checkShellExit(err error) error {
 	var exit *exec.ExitError
 	if errors.As(err, &exit) && exit.ExitCode() != 255 {
 		return nil // the status of the last command, as a shell ends
@@ -108,8 +112,9 @@ func (s *nodeShell) Run() (err error) {
 	return nil
 }
 
-// run runs the program to its end, and writes its output to record as plain lines.
-func (s *terminalCommand) run(record io.Writer) (err error) {
+// run runs the program to its end, and writes its output to record as plain lines. Each of beside runs meanwhile, until
+// its context ends.
+func (s *terminalCommand) run(record io.Writer, beside ...func(context.Context)) (err error) {
 	before, err := term.MakeRaw(int(s.p.stdin.Fd()))
 	if err != nil {
 		return fmt.Errorf("setting the terminal to raw mode: %w", err)
@@ -132,14 +137,18 @@ func (s *terminalCommand) run(record io.Writer) (err error) {
 			_, _ = fmt.Fprintln(record, l)
 		}
 	}}
-	remote.Each([]func(){
+	jobs := []func(){
 		func() { _, _ = io.Copy(own, contextReader{ctx: ctx, file: s.p.stdin}) },
 		func() {
 			_, _ = io.Copy(io.MultiWriter(s.p.stdout, plainWriter{lines}), contextReader{ctx: ctx, file: own, drain: true})
 		},
 		func() { s.resize(ctx, own, size) },
 		func() { defer ended(); err = s.cmd.Wait() },
-	}, func(_ int, do func()) error { do(); return nil })
+	}
+	for _, job := range beside {
+		jobs = append(jobs, func() { job(ctx) })
+	}
+	remote.Each(jobs, func(_ int, do func()) error { do(); return nil })
 	return err //nolint:wrapcheck // The callers know the program.
 }
 

@@ -98,13 +98,13 @@ func (p *program) listCopies(ctx context.Context) error {
 		return err
 	}
 	nova := backup.CheckNova(ctx, s, f)
+	rows := backup.NewCluster(f).CheckTokens(f.Copies.List)
 	if p.wantsJSON() {
-		out := output.SnapshotList{Schema: "novatui/snapshots/v1", Copies: []etcdops.Copy{}, Unseen: map[string]string{}, Nova: nova}
-		out.Copies = append(out.Copies, f.Copies.List...)
+		out := output.SnapshotList{Schema: "novatui/snapshots/v1", Copies: rows, Unseen: map[string]string{}, Nova: nova}
 		maps.Copy(out.Unseen, f.Copies.Unseen)
 		return errors.Join(output.WriteJSON(p.stdout, out), runner.RequireReachable(f))
 	}
-	if err := p.console().WriteSnapshots(f.Copies.List); err != nil {
+	if err := p.console().WriteSnapshots(rows); err != nil {
 		return err
 	}
 	for _, node := range slices.Sorted(maps.Keys(f.Copies.Unseen)) {
@@ -125,12 +125,17 @@ func (p *program) listHere(ctx context.Context, folders []string) error {
 	if err != nil {
 		return err
 	}
+	var cluster backup.Cluster
+	if slices.ContainsFunc(list, func(c etcdops.Copy) bool { return backup.NeedsToken(c.Copy) }) {
+		cluster = p.findTokens(ctx)
+	}
+	rows := cluster.CheckTokens(list)
 	if p.wantsJSON() {
-		return output.WriteJSON(p.stdout, output.SnapshotList{Schema: "novatui/snapshots/v1", Copies: list, Unseen: map[string]string{}})
+		return output.WriteJSON(p.stdout, output.SnapshotList{Schema: "novatui/snapshots/v1", Copies: rows, Unseen: map[string]string{}})
 	}
 	if len(list) == 0 {
 		p.say("%s", output.WrapSentence(p.t("copies.none-here", "folders", folders), ""))
 		return nil
 	}
-	return p.console().WriteSnapshots(list)
+	return p.console().WriteSnapshots(rows)
 }

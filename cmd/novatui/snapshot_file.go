@@ -124,6 +124,7 @@ func (p *program) verify(ctx context.Context, names []string, f verifyFlags) err
 	if err != nil {
 		return err
 	}
+	o.FindTokens = p.findTokens
 	return p.withCopies(ctx, names, func(s *session.Session, from []session.Source) error {
 		return p.backups().Verify(ctx, s, names, from, o)
 	})

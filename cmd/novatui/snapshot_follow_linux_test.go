@@ -239,80 +239,74 @@ func TestArchiveRebuildsBlankNodes(t *testing.T) {
 	a.requireKeys(1)
 }
 
-// BenchmarkArchive compares the write rate of a saturated member with and without a follower, in alternating turns (at
-// most 3% lower; -benchtime 30x). The follower copies five times as often as by default. It shares the member's
-// processors and disk here, so its own share of the processors is reported too.
+// BenchmarkArchive measures by how much a follower lowers the write rate of a saturated member (at most 3%; -benchtime
+// 60x). A disk's speed drifts by more than that, so each cycle is compared with its own first half, in which the follower
+// is idle. The follower copies five times as often as by default, and shares the member's processors. Memory stands in
+// for another disk.
 func BenchmarkArchive(b *testing.B) {
-	const turn = 4 * time.Second
-	a := newArchiveLab(b, 1)
-	a.follow("--interval", turn.String())
-	status, err := a.Status(b.Context())
-	a.check(err)
-	var with, without, n, squares float64
-	var node, follower, elapsed time.Duration
-	runWith := func() float64 { // One entire cycle, to the end of a copy.
-		began, nodeBefore, followerBefore := time.Now(), a.readCPUTime(status.Supervisor), a.readCPUTime(a.follower.Process.Pid)
-		return a.measureWrites(func() {
-			a.awaitCopy()
-			node += a.readCPUTime(status.Supervisor) - nodeBefore
-			follower += a.readCPUTime(a.follower.Process.Pid) - followerBefore
-			elapsed += time.Since(began)
-		})
-	}
-	runWithout := func() float64 {
-		a.check(a.follower.Process.Signal(syscall.SIGSTOP))
-		defer func() { a.check(a.follower.Process.Signal(syscall.SIGCONT)) }()
-		return a.measureWrites(func() {
-			before := a.readCPUTime(status.Supervisor)
-			time.Sleep(turn)
-			node -= a.readCPUTime(status.Supervisor) - before // That is what the supervisor does anyway.
-		})
-	}
-	a.measureWrites(a.awaitCopy) // The database grows to its size.
-	for b.Loop() {
-		var rates [2]float64
-		for i := range 2 {
-			a.awaitCopy() // What the last turn has left is copied between the turns.
-			a.awaitCopy()
-			which := (i + int(n)) % 2
-			rates[which] = []func() float64{runWithout, runWith}[which]()
-		}
-		without, with, n, squares = without+rates[0], with+rates[1], n+1, squares+math.Pow(rates[0]-rates[1], 2)
-	}
-	variance := (squares - math.Pow(without-with, 2)/n) / max(1, n-1)
-	b.ReportMetric(100*(1-with/without), "%slower")
-	b.ReportMetric(100*math.Sqrt(variance*n)/without, "%stderr")
-	b.ReportMetric(without/n, "writes/s")
-	b.ReportMetric(float64(node.Milliseconds())/n, "node-ms/pass")
-	b.ReportMetric(100*node.Seconds()/elapsed.Seconds(), "%core-node")
-	b.ReportMetric(100*follower.Seconds()/elapsed.Seconds(), "%core-follower")
+	b.Run("other-disk", func(b *testing.B) { benchmarkArchive(b, "/dev/shm") })
+	b.Run("same-disk", func(b *testing.B) { benchmarkArchive(b, b.TempDir()) })
 }
 
-// measureWrites returns the writes of 2 kB that 16 clients achieve per second during wait, and then compacts.
-func (a *archiveLab) measureWrites(wait func()) float64 {
+func benchmarkArchive(b *testing.B, parent string) {
+	const interval = 4 * time.Second
+	a := newArchiveLab(b, 1)
+	dir, err := os.MkdirTemp(parent, "novatui-archive-")
+	a.check(err)
+	b.Cleanup(func() { a.check(os.RemoveAll(dir)) })
+	a.dir = dir
+	a.follow("--interval", interval.String())
+	status, err := a.Status(b.Context())
+	a.check(err)
+	writes := a.startWriters()
+	a.awaitCopy()
+	var n, idle, lost, squares float64
+	began, node, follower := time.Now(), a.readCPUTime(status.Supervisor), a.readCPUTime(a.follower.Process.Pid)
+	for b.Loop() {
+		if int(n)%15 == 0 {
+			a.compact()
+			a.awaitCopy()
+		}
+		start, before := time.Now(), writes.Load()
+		measureRate := func() float64 { return float64(writes.Load()-before) / time.Since(start).Seconds() }
+		time.Sleep(interval / 2)
+		first := measureRate()
+		a.awaitCopy()
+		loss := first - measureRate()
+		n, idle, lost, squares = n+1, idle+first, lost+loss, squares+loss*loss
+	}
+	variance, elapsed := (squares-lost*lost/n)/max(1, n-1), time.Since(began).Seconds()
+	b.ReportMetric(100*lost/idle, "%slower")
+	b.ReportMetric(100*math.Sqrt(variance*n)/idle, "%stderr")
+	b.ReportMetric(idle/n, "writes/s")
+	b.ReportMetric(100*(a.readCPUTime(status.Supervisor)-node).Seconds()/elapsed, "%core-node")
+	b.ReportMetric(100*(a.readCPUTime(a.follower.Process.Pid)-follower).Seconds()/elapsed, "%core-follower")
+}
+
+// startWriters has 16 clients write values of 2 kB until the test ends, and returns the number of their writes.
+func (a *archiveLab) startWriters() *atomic.Int64 {
 	var writes atomic.Int64
-	var stop atomic.Bool
 	var writers sync.WaitGroup
-	value, began := strings.Repeat("x", 2000), time.Now()
+	ctx, value := a.t.Context(), strings.Repeat("x", 2000)
 	for range 16 {
 		writers.Go(func() {
-			for ; !stop.Load(); writes.Add(1) {
-				if _, err := a.etcd.Put(a.t.Context(), fmt.Sprint("/registry/pods/", rand.IntN(3000)), value); err != nil {
+			for ; ctx.Err() == nil; writes.Add(1) {
+				if _, err := a.etcd.Put(ctx, fmt.Sprint("/registry/pods/", rand.IntN(3000)), value); err != nil && ctx.Err() == nil {
 					a.t.Error(err)
 					return
 				}
 			}
 		})
 	}
-	wait()
-	rate := float64(writes.Load()) / time.Since(began).Seconds()
-	stop.Store(true)
-	writers.Wait()
+	a.t.Cleanup(writers.Wait)
+	return &writes
+}
+
+func (a *archiveLab) compact() {
 	last, err := a.etcd.Put(a.t.Context(), "/last", "")
 	a.check(err)
 	_, err = a.etcd.Compact(a.t.Context(), last.Header.Revision, clientv3.WithCompactPhysical())
 	a.check(err)
-	return rate
 }
 
 // readCPUTime returns the time of a process and of its children that have ended. A lab's supervisor is its SSH servers.

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/backup"
 	"github.com/novatui/novatui/internal/keyring"
 	"github.com/novatui/novatui/internal/output"
 	"github.com/novatui/novatui/inventory"
@@ -39,6 +40,21 @@ func (p *program) withKeys(cmd *cobra.Command, names []string, use func(*keyring
 		}
 		return use(keys, read)
 	})
+}
+
+// findTokens reads the cluster for the token check of local files. A failure is only a warning: the files can be
+// verified without it.
+func (p *program) findTokens(ctx context.Context) backup.Cluster {
+	var cluster backup.Cluster
+	s, err := p.connectForKeys(ctx)
+	if s != nil {
+		defer s.Close()
+		cluster, err = backup.ReadCluster(ctx, s)
+	}
+	if err != nil && ctx.Err() == nil {
+		p.console().PrintWrapped(p.t("distro-backup.token.unchecked", "why", p.console().FormatError(err)))
+	}
+	return cluster
 }
 
 // connectForKeys opens the cluster for a command on local files, which works without one too.

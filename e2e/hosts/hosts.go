@@ -248,7 +248,7 @@ func (h *Hosts) mount(ctx context.Context, n *node) error {
 	case h.options.Kubeadm:
 		return errors.Join(n.emptyBinds(), n.kubeletFiles(), n.linkImages(ctx))
 	}
-	return n.emptyBinds()
+	return errors.Join(n.emptyBinds(), n.linkImages(ctx))
 }
 
 // mountOwn puts a folder on a file system of its own, with what is in some others.

@@ -106,9 +106,7 @@ func (c *Kubeadm) lay(ctx context.Context) error {
 		return err
 	}
 	// kubeadm, the kubelet and the API server look for a default route.
-	err = h.each(func(n *node) error {
-		return run(ctx, "ip", "-n", n.space(), "route", "add", "default", "via", network+"1")
-	})
+	err = h.each(func(n *node) error { return n.addDefaultRoute(ctx) })
 	if err == nil && len(h.nodes) > 1 {
 		c.balancer, err = startBalancer(h.options.place(), h.nodes)
 	}
@@ -181,7 +179,12 @@ func (c *Kubeadm) Dial(ctx context.Context, address string) (net.Conn, error) {
 
 // Operate returns a command that runs in the operator's network and home, where novatui.yaml describes the cluster.
 func (c *Kubeadm) Operate(ctx context.Context, argv ...string) *exec.Cmd {
-	command := c.h.Operate(ctx, argv...)
+	return c.h.operateWithState(ctx, argv...)
+}
+
+// operateWithState is Operate with novatui's files below the operator's home.
+func (h *Hosts) operateWithState(ctx context.Context, argv ...string) *exec.Cmd {
+	command := h.Operate(ctx, argv...)
 	state := filepath.Join(command.Dir, "state")
 	command.Env = append(command.Env, "XDG_STATE_HOME="+state, "XDG_CONFIG_HOME="+state, "XDG_CACHE_HOME="+state)
 	command.WaitDelay = 5 * time.Second

@@ -59,6 +59,8 @@ func (h *Hosts) lay(n *node) error {
 		n.runs = bySystemd
 	case h.options.OpenShift != "":
 		h.layMaster(&l, n)
+	case h.options.Distro != "":
+		h.layServer(&l, n)
 	case h.options.blank:
 		h.layBlankNode(&l, n)
 	case h.options.Kubeadm:

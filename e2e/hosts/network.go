@@ -66,6 +66,11 @@ func (p place) dial(ctx context.Context, address string) (net.Conn, error) {
 // namespace in which it was made, so only the making runs there, on a thread
 // of its own that ends with it.
 func openSocket[S any](p place, open func() (S, error)) (S, error) {
+	return openSocketIn(p.operator(), open)
+}
+
+// openSocketIn is openSocket in any namespace.
+func openSocketIn[S any](name string, open func() (S, error)) (S, error) {
 	type result struct {
 		socket S
 		err    error
@@ -73,14 +78,14 @@ func openSocket[S any](p place, open func() (S, error)) (S, error) {
 	done := make(chan result, 1)
 	go func() { // ends when open returns
 		runtime.LockOSThread() // never unlocked: the thread ends with the goroutine
-		space, err := os.Open("/run/netns/" + p.operator())
+		space, err := os.Open("/run/netns/" + name)
 		if err != nil {
 			done <- result{err: err}
 			return
 		}
 		defer func() { _ = space.Close() }()
 		if err := unix.Setns(int(space.Fd()), unix.CLONE_NEWNET); err != nil {
-			done <- result{err: fmt.Errorf("entering the operator's network: %w", err)}
+			done <- result{err: fmt.Errorf("entering the network %s: %w", name, err)}
 			return
 		}
 		socket, err := open()

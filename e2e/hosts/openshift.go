@@ -124,7 +124,7 @@ func (n *node) linkImages(ctx context.Context) error {
 		return nil
 	}
 	return run(ctx, "sh", "-euc", `cd "$1"; cp --archive --link . "$2"; cp --parents --remove-destination ./*/*.db "$2"`,
-		"link", n.images, n.binds[runtimeDir])
+		"link", n.images, filepath.Join(n.dir, "containerd"))
 }
 
 // setOpenShiftQuota changes the quota in a manifest. The next revision takes that back.

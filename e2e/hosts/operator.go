@@ -45,8 +45,10 @@ func (h *Hosts) layCluster() error {
 	}
 	fmt.Fprintf(&b, "ssh:\n  user: %s\n  identity_files: [ %s/id_ed25519 ]\n  known_hosts: [ %s/known_hosts ]\n",
 		user, home, home)
-	fmt.Fprintf(&b, "snapshots: [ { dir: /tmp }, { dir: %s } ]\n", backupDir)
-	if !h.options.Kubeadm && len(h.options.Forms) == 0 { // there novatui finds everything by itself
+	if h.options.Distro == "" {
+		fmt.Fprintf(&b, "snapshots: [ { dir: /tmp }, { dir: %s } ]\n", backupDir)
+	}
+	if !h.options.Kubeadm && len(h.options.Forms) == 0 && h.options.Distro == "" { // there novatui finds everything by itself
 		fmt.Fprintf(&b, "platform: systemd\netcd: { unit: %s, env_file: %s, bin_dir: /opt/etcd }\n", etcdUnit, envPath)
 	}
 	l := layer{dir: home}

@@ -63,6 +63,16 @@ type Options struct {
 	OpenShift string
 	// Kubernetes is the version of kubelet and API server; empty: the newest that is tested.
 	Kubernetes string
+	// Distro is the distribution of StartServers. Only Nodes, Sudo, SecurePath, NoisyShell, SmallTmp and the next
+	// four options go with it.
+	Distro Distro
+	// Customized moves the distribution's data directory, and spreads its settings over drop-ins, the unit's flags and
+	// its environment file.
+	Customized bool
+	// SQLite makes one server that does not use etcd.
+	SQLite bool
+	// VendorBinary is installed in place of the stand-in. VendorImages is a directory with the image archives that it needs.
+	VendorBinary, VendorImages string
 
 	blank bool // the nodes of Kubeadm have only packages: StartKubeadm has kubeadm set them up
 }

@@ -4,14 +4,11 @@ package kubeadm_test
 
 import (
 	"errors"
-	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
-	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/e2e/hosts"
 )
 
 // holdLimit is how long a cluster waits for a person.
@@ -25,12 +22,8 @@ func hold(c *cluster, s situation, r *result, script string) {
 	}
 	r.truth = c.build(s).String()
 	command := c.Operate(c.ctx)
-	words := []string{"env"}
-	for _, word := range slices.Concat(command.Env[len(os.Environ()):], c.env, []string{"PATH=" + binDir + ":" + os.Getenv("PATH")}, command.Args) {
-		words = append(words, remote.Quote(word))
-	}
-	text := fmt.Sprintf("#!/bin/sh\ncd %s && exec %s \"${@:-bash}\"\n", remote.Quote(command.Dir), strings.Join(words, " "))
-	c.must(errors.Join(os.MkdirAll(filepath.Dir(script), 0o755), os.WriteFile(script, []byte(text), 0o755)))
+	command.Env = slices.Concat(command.Env, c.env, []string{"PATH=" + binDir + ":" + os.Getenv("PATH")})
+	c.must(hosts.WriteShellScript(script, command))
 	c.t.Logf("run %s for the operator's shell, and remove that file when you are done", script)
 	c.must(c.waitFor(holdLimit, func() error {
 		if _, err := os.Stat(script); err == nil {

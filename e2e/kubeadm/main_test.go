@@ -13,20 +13,12 @@
 package kubeadm_test
 
 import (
-	"cmp"
-	"context"
-	"errors"
 	"fmt"
 	"os"
-	"os/exec"
-	"os/signal"
-	"path/filepath"
 	"strconv"
-	"syscall"
 	"testing"
 
 	"github.com/novatui/novatui/e2e/hosts"
-	"github.com/novatui/novatui/lab/labtest"
 )
 
 var (
@@ -36,58 +28,12 @@ var (
 )
 
 func TestMain(m *testing.M) {
-	hosts.Companion()
-	code, err := run(m)
-	if err != nil {
-		fmt.Fprintln(os.Stderr, "e2e/kubeadm:", err)
-		code = cmp.Or(code, 1)
-	}
-	os.Exit(code)
-}
-
-func run(m *testing.M) (code int, err error) {
-	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP)
-	defer stop()
 	clusters, err := readNumber("CLUSTERS", 2)
 	if err != nil {
-		return 1, err
+		fmt.Fprintln(os.Stderr, "e2e/kubeadm:", err)
+		os.Exit(1)
 	}
-	if binDir, err = os.MkdirTemp("", "novatui-kubeadm-"); err != nil {
-		return 1, err
-	}
-	defer os.RemoveAll(binDir)
-	if err := installProgram(ctx); err != nil {
-		return 1, err
-	}
-	if kit, err = hosts.PrepareExtra(ctx, max(clusters, 1)); err != nil {
-		return 1, err
-	}
-	release, err := kit.Guard()
-	if err != nil {
-		return 1, errors.Join(err, kit.Close())
-	}
-	done := make(chan int, 1)
-	go func() { done <- m.Run() }()
-	select {
-	case code = <-done:
-	case <-ctx.Done():
-		code = 130
-	}
-	return code, errors.Join(kit.Close(), release())
-}
-
-// installProgram puts novatui and its agent into binDir. A given binary is copied, so that rebuilding it does not disturb the run.
-func installProgram(ctx context.Context) error {
-	path := filepath.Join(binDir, "novatui")
-	command := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags", "-s -w", "-o", path, "github.com/novatui/novatui/cmd/novatui")
-	if given := os.Getenv("NOVATUI"); given != "" {
-		command = exec.CommandContext(ctx, "cp", given, path)
-	}
-	command.Env = append(os.Environ(), "CGO_ENABLED=0")
-	if out, err := command.CombinedOutput(); err != nil {
-		return fmt.Errorf("%s: %w\n%s", command, err, out)
-	}
-	return labtest.BuildAgent(path)
+	hosts.RunTests(m, max(clusters, 1), func(k *hosts.Kit, dir string) { kit, binDir = k, dir })
 }
 
 func readNumber(variable string, otherwise int) (int, error) {

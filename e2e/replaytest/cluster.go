@@ -67,8 +67,8 @@ func (c *cluster) listFlags(m *member) []string {
 }
 
 // start takes the state "new" or "existing".
-func (c *cluster) start(m *member, state string) {
-	m.process = exec.CommandContext(c.t.Context(), filepath.Join(c.programs, "etcd"), append(c.listFlags(m), //nolint:gosec // The test's own etcd.
+func (c *cluster) start(m *member, state string, flags ...string) {
+	m.process = exec.CommandContext(c.t.Context(), filepath.Join(c.programs, "etcd"), append(slices.Concat(c.listFlags(m), flags), //nolint:gosec // The test's own etcd.
 		"--initial-cluster-state", state, "--listen-peer-urls", m.peerURL, "--listen-client-urls", m.clientURL, "--advertise-client-urls", m.clientURL,
 		"--heartbeat-interval=50", "--election-timeout=500", "--snapshot-count=200", "--max-wals=0",
 		"--bcrypt-cost=4", "--strict-reconfig-check=false")...)

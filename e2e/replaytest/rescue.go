@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -52,10 +51,7 @@ func CompareRescue(t *testing.T, programs string, seed uint64) {
 	if report.Revision == want.revision {
 		compareKeys(t, "from the pages", third.readState(want.revision).keys, want.keys)
 	} else {
-		unleased := func(s state) []string {
-			return slices.DeleteFunc(s.keys, func(line string) bool { return !strings.HasSuffix(line, " lease 0") })
-		}
-		compareKeys(t, "from the pages", unleased(third.readState(0)), unleased(want))
+		compareKeys(t, "from the pages", listUnleased(third.readState(0)), listUnleased(want))
 	}
 	third.retry("reading a user", func(ctx context.Context) error { _, err := third.root.UserGet(ctx, "tenant"); return err })
 }

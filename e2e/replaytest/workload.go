@@ -23,6 +23,9 @@ type workload struct {
 	// readsPast is off before etcd 3.7. There a transaction that reads a compacted revision fails only on the member
 	// that got it, so the members themselves diverge (removeNeedlessRangeReqs in server/etcdserver/server.go).
 	readsPast bool
+	// nestsPastQuota is on for etcd 3.4, which lets a nested put through a NOSPACE alarm (etcd-io/etcd#22134). A replay
+	// refuses it, as later releases do, so none is sent while outOfSpace.
+	nestsPastQuota, outOfSpace bool
 }
 
 func (w *workload) reconnect() {
@@ -32,6 +35,7 @@ func (w *workload) reconnect() {
 	w.retry("asking for the version", func(ctx context.Context) error {
 		status, err := w.root.Status(ctx, m.clientURL)
 		w.readsPast = err == nil && status.Version >= "3.7"
+		w.nestsPastQuota = err == nil && status.Version < "3.5"
 		return err
 	})
 }
@@ -57,6 +61,7 @@ func (w *workload) pickOp(depth int) clientv3.Op {
 		return clientv3.OpDelete(key, clientv3.WithPrefix())
 	case n < 28 && depth > 0 && w.readsPast: // It fails the transaction if the revision is compacted.
 		return clientv3.OpGet(key, clientv3.WithRev(max(1, w.revision-w.random.Int64N(40))))
+	case depth == 1 && w.nestsPastQuota && w.outOfSpace:
 	case depth < 2:
 		compare := []clientv3.Cmp{
 			clientv3.Compare(clientv3.ModRevision(key), "<", w.revision-w.random.Int64N(60)),
@@ -175,6 +180,7 @@ func (w *workload) raiseAlarm(kind pb.AlarmType) {
 			_, err := pb.NewMaintenanceClient(w.root.ActiveConnection()).Alarm(ctx, &pb.AlarmRequest{Action: action, MemberID: 1, Alarm: kind})
 			return err
 		})
+		w.outOfSpace = kind == pb.AlarmType_NOSPACE && action == pb.AlarmRequest_ACTIVATE
 		w.send(15)
 	}
 }

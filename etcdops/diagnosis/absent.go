@@ -43,6 +43,9 @@ func aboutAbsent(nodes []string) []msg.Msg {
 // notNeeded reports whether a machine without etcd may stay as it is: it is the only one, and the
 // members are all well and odd in number. One more could fail, and every write would need it.
 func (j *judge) notNeeded(c *nodeCase) bool {
+	if c.facts.Distro.NeedsNoMember() && !c.listed {
+		return true
+	}
 	waiting := 0
 	for i := range j.nodes {
 		if j.unused(&j.nodes[i]) {
@@ -61,7 +64,7 @@ func (j *judge) unused(c *nodeCase) bool {
 // allWell: there is nothing to do.
 func (j *judge) allWell() etcdops.Recommendation {
 	for i := range j.nodes {
-		if j.notNeeded(&j.nodes[i]) {
+		if j.notNeeded(&j.nodes[i]) && !j.nodes[i].facts.Distro.NeedsNoMember() {
 			return act(etcdops.ProcedureNone, nil, "healthy-spare", "node", j.nodes[i].facts.Node)
 		}
 	}

@@ -26,7 +26,7 @@ const (
 // The advice that belongs to one course and contradicts another: names of
 // rules/causes.yaml.
 var (
-	doStart  = []string{"restart", "then-restart"}
+	doStart  = []string{"restart", "then-restart", "finish-reset"}
 	doRejoin = []string{"rejoin"}
 	noStart  = []string{"restart-again", "start-it"}
 	noRejoin = []string{"rejoin-now", "rejoin-before-restart", "destroy-on-suspicion"}

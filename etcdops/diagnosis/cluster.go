@@ -62,6 +62,9 @@ func referenceCluster(f etcdops.Facts) (id string, rivals []string) {
 	}
 	if id == "open" {
 		rivals = append([]string{first.id}, rivals...)
+		if original := findOriginalCluster(f); original != "" {
+			return original, slices.DeleteFunc(rivals, func(other string) bool { return other == original })
+		}
 		return "", rivals
 	}
 	return first.id, rivals
@@ -123,7 +126,7 @@ func separate(f etcdops.Facts) bool {
 			return false
 		}
 	}
-	return len(ids) > 1
+	return len(ids) > 1 && !sharesCA(f)
 }
 
 // checkSeparate says so of the cluster file instead of the members.

@@ -18,7 +18,7 @@ func (j *judge) checkEnv(c *nodeCase) {
 	switch {
 	case c.facts.Bare(), c.facts.Unasked(), c.facts.Platform == etcdops.PlatformNone && j.f.Platform().Traits().Pods:
 		return // where there is no etcd, there are no settings either
-	case c.facts.Platform.Traits().Operated:
+	case c.facts.Platform.Traits().Operated, c.facts.Platform.Traits().Distro != nil:
 		return // the members are asked for at each start
 	case env.Missing():
 		j.fact(c, "bad-config", "env-missing", etcdops.Certain, "env", env.Path, env.Path+" does not exist")
@@ -100,7 +100,9 @@ func (j *judge) checkListed(c *nodeCase) {
 		slices.ContainsFunc(j.f.Members, func(m etcdops.Member) bool { return m.Node == "" }) {
 		return
 	}
-	if len(n.Env.PeerURLs()) == 0 || !overlap(initialURLs(n.Env), membersURLs(j.f.Members)) {
+	// A distribution's server without data adds its own member while it starts.
+	belongs := overlap(initialURLs(n.Env), membersURLs(j.f.Members)) || n.Distro.HasMember() && (n.HasLog() || !n.Service.Up())
+	if len(n.Env.PeerURLs()) == 0 || !belongs {
 		return
 	}
 	j.fact(c, "removed-member", "not-listed", etcdops.Certain, "etcdctl", "",

@@ -25,7 +25,7 @@ const (
 // journal. A member that takes part in a healthy quorum proves by that that
 // most of them do not matter now.
 func (j *judge) readFacts(c *nodeCase) {
-	if !c.facts.Reachable {
+	if !c.facts.Reachable || c.facts.Distro.NeedsNoMember() {
 		return
 	}
 	j.checkAlarms(c)
@@ -292,7 +292,7 @@ func (j *judge) checkPorts(c *nodeCase) {
 		return // etcd may run without the service
 	}
 	for _, p := range c.facts.Ports {
-		if !p.Listening || p.PID != 0 && p.PID == s.MainPID || p.Use == "metrics" {
+		if !p.Listening || p.PID != 0 && p.PID == s.MainPID || p.Use == "metrics" || holdsOwnPort(c.facts, p) {
 			continue
 		}
 		sure := etcdops.Certain

@@ -23,10 +23,11 @@ func Diagnose(f etcdops.Facts) etcdops.Verdict {
 	if f.IsBlank() {
 		return judgeBlank(f)
 	}
-	if p := f.Platform(); p.Foreign() {
-		return unjudged(f, p)
+	if !f.Diagnosed() {
+		return unjudged(f, f.Platform())
 	}
-	f, absent := withoutAbsent(f)
+	f, absent := withoutAbsent(withServersAsMembers(f))
+	layout := f.Platform().Traits().Distro
 	j := newJudge(f)
 	j.readRuns()
 	for i := range j.nodes {
@@ -41,13 +42,18 @@ func Diagnose(f etcdops.Facts) etcdops.Verdict {
 	j.checkData()
 	j.findExchanged()
 	j.checkPeerURLs()
+	j.checkDistro()
 	j.blameNobody()
 	j.judgeMembers()
 	j.blameQuorum()
 	j.rankCauses()
 	v := etcdops.Verdict{State: j.clusterState(), Quorum: j.quorum, Members: j.verdicts()}
-	v.Recommended = j.relieved(j.certsFirst(j.recommend()))
-	v.Recommended = j.adviseAuth(j.adviseQuota(v.Recommended))
+	if layout == nil {
+		v.Recommended = j.adviseQuota(j.relieved(j.certsFirst(j.recommend())))
+	} else {
+		v.Recommended = j.recommendForDistro(j.recommend(), layout)
+	}
+	v.Recommended = j.adviseAuth(v.Recommended)
 	j.forgetAsides()
 	j.adviseCloser()
 	v.Causes = j.causes
@@ -61,6 +67,9 @@ func Diagnose(f etcdops.Facts) etcdops.Verdict {
 		v.NoWritesSince = j.noWritesSince()
 	}
 	j.addControlPlane(&v)
+	if layout != nil {
+		j.rewordForDistro(&v, layout)
+	}
 	addStarVault(&v, f)
 	return v
 }
@@ -70,6 +79,9 @@ func unjudged(f etcdops.Facts, p etcdops.Platform) etcdops.Verdict {
 	v := etcdops.Verdict{
 		State: etcdops.ClusterUnknown, Headline: p.Message(), Kubernetes: planecheck.Unknown(f),
 		Recommended: etcdops.Recommendation{Procedure: etcdops.ProcedureNone, Unsafe: true, Why: msg.M("platform.check")},
+	}
+	if layout := p.Traits().Distro; layout != nil {
+		v.Headline = describeDatastore(f, layout)
 	}
 	if look := p.Traits().Look; len(look) > 0 {
 		v.Recommended.Why = msg.M("platform.look", "command", look[0])

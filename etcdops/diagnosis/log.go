@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/etcdlog"
 	"github.com/novatui/novatui/etcdops/logrules"
+	"github.com/novatui/novatui/internal/distro"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -291,6 +292,9 @@ func (j *judge) say(c *etcdops.Cause, variant, detail, repaired string) {
 func (j *judge) commandArgs(node string) []any {
 	n, _ := j.f.NodeByName(node)
 	args := j.f.WithEtcdctl("hostname", n.KubernetesName(), "pods", n.Platform.Traits().Pods)
+	if layout := n.Platform.Traits().Distro; layout != nil {
+		args = append(j.listDistroArgs(node, layout), "pods", layout.Hosting == distro.HostingPod)
+	}
 	if n.Service.Name != "" {
 		args = append(args, "unit", remote.Quote(n.Service.Name))
 	}

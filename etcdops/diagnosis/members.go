@@ -72,7 +72,9 @@ func (j *judge) stateOf(s *seat, c *nodeCase) (etcdops.MemberState, msg.Msg) {
 		return n.PlainState(), n.WhyNot()
 	}
 	switch {
-	case e.Answers && (j.inOtherCluster(e) || j.strangers.empty || j.replaced.is):
+	case n.Distro.NeedsNoMember() && !s.listed:
+		return etcdops.StateNoEtcd, msg.M("distro.state.no-member", "agent", n.Distro.Agent)
+	case j.servesOtherData(e):
 		if j.inOtherCluster(e) {
 			return etcdops.StateWrongCluster, why("wrong-cluster", "id", e.ClusterID)
 		}
@@ -89,6 +91,11 @@ func (j *judge) stateOf(s *seat, c *nodeCase) (etcdops.MemberState, msg.Msg) {
 		return j.outsideState(n)
 	}
 	return silentState(n)
+}
+
+// servesOtherData reports whether a member responds for another cluster, or for an empty one.
+func (j *judge) servesOtherData(e etcdops.EndpointFacts) bool {
+	return e.Answers && (j.inOtherCluster(e) || j.strangers.empty || j.replaced.is)
 }
 
 // outsideState is the state of a node on which the cluster has no member.
@@ -112,7 +119,7 @@ func why(id string, pairs ...any) msg.Msg { return msg.M("diagnosis.state."+id, 
 // isRemoved: its own log says so, or it answers under an id that the
 // membership does not know.
 func (j *judge) isRemoved(s *seat, c *nodeCase) bool {
-	return j.has(c.facts.Node, "removed-member") ||
+	return j.has(c.facts.Node, "removed-member") || j.has(c.facts.Node, causeTombstone) ||
 		!s.listed && len(j.f.Members) > 0 && !j.separate && c.facts.Endpoint.Answers && !j.isMemberID(c.facts.Endpoint.MemberID)
 }
 

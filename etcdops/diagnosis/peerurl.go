@@ -33,7 +33,7 @@ func (j *judge) checkPeerURLs() {
 // otherPeerURL is OtherPeerURL of a node's member. Where the cluster looks for it on another one of
 // the nodes, it is the data that were exchanged, or have just been put back (findExchanged).
 func (j *judge) otherPeerURL(c *nodeCase) (listens, other bool) {
-	if !c.listed || c.member.ID == "" || !c.facts.Reachable ||
+	if !c.listed || c.member.ID == "" || !c.facts.Reachable || c.facts.Distro.HasMember() ||
 		slices.ContainsFunc(j.f.Nodes, func(n etcdops.NodeFacts) bool {
 			return n.Node != c.facts.Node && overlap(n.Env.PeerURLs(), c.member.PeerURLs)
 		}) {

@@ -265,7 +265,7 @@ func (j *judge) eitherOr(c etcdops.Copy) etcdops.Recommendation {
 // DataInDoubt reports whether a verdict needs to know all copies of the data: something is about to
 // be set aside, or what serves may not be theirs.
 func DataInDoubt(f etcdops.Facts, v etcdops.Verdict) bool {
-	if f.Platform().Foreign() {
+	if !f.Diagnosed() {
 		return false
 	}
 	n, serves := servingNode(f)

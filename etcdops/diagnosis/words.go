@@ -158,6 +158,9 @@ func (j *judge) second(v etcdops.Verdict) msg.Msg {
 	}
 	c := v.Causes[at]
 	said := msg.M(strings.TrimSuffix(c.Title.ID, ".title") + ".said")
+	if !msg.Known(said.ID) { // a cause in the words of explain
+		said = c.Title
+	}
 	sure := msg.M("diagnosis.confidence." + string(c.Confidence))
 	if c.Node == "" {
 		return msg.M("diagnosis.second.cluster", "said", said, "sure", sure)

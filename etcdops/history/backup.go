@@ -100,8 +100,9 @@ func (b *backup) inspectAll(ctx context.Context) ([]Inspection, error) {
 	defer func() { cancel(); fileSums() }()
 
 	var all, foreign []Inspection
+	var k0s k0sSigns
 	failed := b.describeFile()
-	options := backupfile.Options{Limits: limits, Member: b.member, TempFile: b.scratch.createFile}
+	options := backupfile.Options{Limits: limits, Member: b.member, TempFile: b.scratch.createFile, Claim: k0s.claim}
 	err = backupfile.Walk(ctx, b.file, b.info.Size(), options, func(db backupfile.Database) error {
 		failed.Packing = Packing(db.Packing)
 		x, err := b.inspectDatabase(db, fileSums)
@@ -120,6 +121,9 @@ func (b *backup) inspectAll(ctx context.Context) ([]Inspection, error) {
 		all = []Inspection{failed}
 	case len(all) == 0:
 		all = foreign[:1]
+	}
+	for i := range all {
+		all[i].Distro.K0s = k0s.describe(all[i].Copy)
 	}
 	if !b.sumFile {
 		return all, nil
@@ -224,6 +228,7 @@ func (b *backup) inspectDatabase(db backupfile.Database, fileSums func() checksu
 	}
 	sums := contentSums()
 	x.Copy, x.ContentSHA256, x.EtcdSum, x.Hash = c, sums.sha256, sums.etcdSum, sums.hash
+	x.HasChecksum = sums.hash == HashOK
 	if readErr != nil && ProblemOf(readErr) == "" {
 		return x, readErr
 	}

@@ -95,12 +95,29 @@ type Copy struct {
 	Term    uint64 `json:"term,omitempty"`
 	// Version is the release whose form of data it has, from 3.6 on ("3.6.0").
 	Version string `json:"version,omitempty"`
+	// ClusterVersion is the minor version of etcd that all members had ("3.5.0").
+	ClusterVersion string `json:"cluster_version,omitempty"`
+	// HasChecksum means that it ends with etcd's SHA-256, and that this is correct. A copied database has none.
+	HasChecksum bool `json:"has_checksum,omitempty"`
 	// PeerURLs are those of the members that it knows.
 	PeerURLs []string `json:"peer_urls,omitempty"`
+	Distro   Distro   `json:"distro,omitzero"`
 }
 
 // File returns Path without the member of an archive.
 func (c Copy) File() string { return FileOf(c.Path, c.Member) }
+
+// Moment returns the time of the data: by its content, or else by a name of K3s or RKE2, or else by its file.
+func (c Copy) Moment() time.Time {
+	if !c.Kubernetes.AsOf.IsZero() {
+		return c.Kubernetes.AsOf
+	}
+	// A download changes the file's time. A later number than that is not a time at all.
+	if named, ok := ParseSnapshotTime(c.File()); ok && named.Before(c.Modified) {
+		return named
+	}
+	return c.Modified
+}
 
 // FileOf returns ARCHIVE of a path ARCHIVE#MEMBER, and any path as it is where member is empty.
 func FileOf(path, member string) string {

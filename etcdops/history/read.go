@@ -22,6 +22,7 @@ const (
 	bucketKey     = "key"
 	bucketMeta    = "meta"
 	bucketMembers = "members"
+	bucketCluster = "cluster"
 )
 
 // record is one change of one key, as the bucket key has it.
@@ -74,9 +75,10 @@ func readOnce(path string, c *Copy, visit func(*record)) error {
 	if err != nil {
 		return err
 	}
-	c.Kubernetes, c.PeerURLs, c.Version, c.Auth = Kubernetes{}, nil, "", Auth{}
+	c.Kubernetes, c.PeerURLs, c.Version, c.ClusterVersion, c.Auth = Kubernetes{}, nil, "", "", Auth{}
 	c.Revision, c.Compacted, c.Keys, c.Applied, c.Term = 0, 0, 0, 0, 0
 	var signs signs
+	distro := newDistroSigns()
 	live := liveKeys{seed: maphash.MakeSeed(), keys: map[uint64]struct{}{}, seals: seals{of: map[uint64]int{}}}
 	readChange := func(key, value []byte) error {
 		r, err := parseRecord(key, value)
@@ -89,6 +91,7 @@ func readOnce(path string, c *Copy, visit func(*record)) error {
 		}
 		live.take(&r)
 		signs.take(&r)
+		distro.take(&r)
 		if visit != nil {
 			visit(&r)
 		}
@@ -96,6 +99,7 @@ func readOnce(path string, c *Copy, visit func(*record)) error {
 	}
 	buckets, err := b.scan(map[string]pairVisitor{
 		bucketMeta: c.readMeta, bucketMembers: c.readMember, bucketKey: readChange, bucketAuth: c.Auth.readSetting, bucketAuthUsers: c.Auth.readUser,
+		bucketCluster: c.readCluster,
 	})
 	switch {
 	case !b.unchanged(): // pages that were reused meanwhile look corrupt
@@ -104,7 +108,7 @@ func readOnce(path string, c *Copy, visit func(*record)) error {
 		err = checkBuckets(buckets)
 	}
 	c.Revision = max(c.Revision, c.Compacted, 1) // etcd begins with 1
-	c.Keys, c.Kubernetes, c.Sealed = int64(len(live.keys)), signs.kubernetes(), live.seals.all()
+	c.Keys, c.Kubernetes, c.Sealed, c.Distro = int64(len(live.keys)), signs.kubernetes(), live.seals.all(), distro.result()
 	if c.LeaseRevision = 0; len(signs.revisions) > 0 {
 		c.LeaseRevision = signs.revisions[len(signs.revisions)/2]
 	}
@@ -201,16 +205,28 @@ func (c *Copy) readMeta(key, value []byte) error {
 			c.Term = binary.BigEndian.Uint64(value)
 		}
 	case "storageVersion":
-		// Anybody may have written the file.
-		if len(value) < 20 && strings.Trim(string(value), "0123456789.") == "" {
-			c.Version = string(value)
-		}
+		c.Version = parseVersion(value)
 	case "scheduledCompactRev", "finishedCompactRev":
 		if len(value) >= 8 {
 			c.Compacted = max(c.Compacted, int64(binary.BigEndian.Uint64(value))) //nolint:gosec // etcd's own revisions
 		}
 	}
 	return nil
+}
+
+func (c *Copy) readCluster(key, value []byte) error {
+	if string(key) == "clusterVersion" {
+		c.ClusterVersion = parseVersion(value)
+	}
+	return nil
+}
+
+// parseVersion returns a stored version of etcd, or "" for anything else: anybody may have written the file.
+func parseVersion(value []byte) string {
+	if len(value) < 20 && strings.Trim(string(value), "0123456789.") == "" {
+		return string(value)
+	}
+	return ""
 }
 
 // enoughMembers bounds what is told of a file that anybody may have written.

@@ -12,7 +12,6 @@ import (
 	"slices"
 	"strings"
 	"syscall"
-	"time"
 	"unicode"
 	"unicode/utf8"
 
@@ -372,7 +371,7 @@ func (f *found) named() bool { return f.Kind != Snapshot || isNamedLikeBackup(f.
 
 func isNamedLikeBackup(path string) bool {
 	name := strings.ToLower(filepath.Base(path))
-	return slices.ContainsFunc([]string{"etcd", "snapshot", "k0s_backup", ".db"}, func(word string) bool {
+	return timedName.MatchString(name) || slices.ContainsFunc([]string{"etcd", "snapshot", "k0s_backup", ".db"}, func(word string) bool {
 		return strings.Contains(name, word)
 	})
 }
@@ -393,13 +392,7 @@ func (f *found) open() (*os.File, error) {
 // newestFirst is the order in which copies are told: by when their data were last served, or else
 // by when the file was written.
 func newestFirst(a, b Copy) int {
-	when := func(c Copy) time.Time {
-		if c.Kubernetes.AsOf.IsZero() {
-			return c.Modified
-		}
-		return c.Kubernetes.AsOf
-	}
-	if n := when(b).Compare(when(a)); n != 0 {
+	if n := b.Moment().Compare(a.Moment()); n != 0 {
 		return n
 	}
 	return strings.Compare(a.Path, b.Path)

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"golang.org/x/term"
@@ -17,6 +18,7 @@ import (
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/backupfile"
 	"github.com/novatui/novatui/internal/clierr"
+	"github.com/novatui/novatui/internal/distro"
 	"github.com/novatui/novatui/internal/output"
 	"github.com/novatui/novatui/internal/starvault"
 	"github.com/novatui/novatui/internal/walarchive"
@@ -30,9 +32,16 @@ var errInvalid = fmt.Errorf("%w: not every file can be restored from", clierr.Er
 // VerifyResult is the JSON of `novatui snapshot verify -o json`.
 type VerifyResult struct {
 	// Files judges every file as a backup of etcd, so a snapshot of StarVault has a problem there even if it is intact.
-	Files     []history.Inspection `json:"files"`
-	Schema    string               `json:"schema"`
-	StarVault []VaultFile          `json:"starvault,omitempty"`
+	Files     []VerifiedFile `json:"files"`
+	Schema    string         `json:"schema"`
+	StarVault []VaultFile    `json:"starvault,omitempty"`
+}
+
+// VerifiedFile is a file in the JSON of `snapshot verify` and `snapshot save`.
+type VerifiedFile struct {
+	history.Inspection
+	// Token is empty unless the cluster is known to be K3s or RKE2.
+	Token distro.TokenFit `json:"token,omitempty"`
 }
 
 // VerifyOptions say what Verify does with a snapshot of StarVault, and how it prints.
@@ -41,6 +50,8 @@ type VerifyOptions struct {
 	Shares       func(threshold int) ([]starvault.Secret, error)
 	RestoreSteps bool
 	JSON         bool
+	// FindTokens is called if a file needs a token and there is no session. It may be nil.
+	FindTokens func(context.Context) Cluster
 }
 
 // Verify inspects backups and prints what each is. It fails if one cannot be restored from. The session may be nil where
@@ -50,14 +61,26 @@ func (c Client) Verify(ctx context.Context, s *session.Session, names []string, 
 	if err != nil {
 		return err
 	}
-	result, valid := VerifyResult{Schema: "novatui/verify/v1", Files: all}, true
+	cluster, err := ReadCluster(ctx, s)
+	if err != nil {
+		return err
+	}
+	if s == nil && o.FindTokens != nil && slices.ContainsFunc(all, func(x history.Inspection) bool { return NeedsToken(x.Copy) }) {
+		cluster = o.FindTokens(ctx)
+	}
+	return c.printVerified(ctx, s, cluster, all, from, o)
+}
+
+func (c Client) printVerified(ctx context.Context, s *session.Session, cluster Cluster, all []history.Inspection, from []session.Source, o VerifyOptions) error {
+	result, valid := VerifyResult{Schema: "novatui/verify/v1"}, true
 	for i, x := range all {
+		result.Files = append(result.Files, VerifiedFile{x, cluster.checkToken(x.Copy)})
 		vault, err := inspectVault(ctx, s, from[i], x)
 		if err != nil {
 			return clierr.BadFile(err, msg.Msg{})
 		}
 		if vault == nil {
-			valid, err = valid && x.Problem == "", c.printInspection(ctx, from[i], x, o.JSON)
+			valid, err = valid && x.Problem == "", c.printInspection(ctx, cluster, from[i], x, o.JSON)
 		} else if err = vault.tryShares(o); err == nil {
 			result.StarVault = append(result.StarVault, *vault)
 			valid, err = valid && vault.isUsable(), c.printVault(*vault, o)
@@ -81,9 +104,13 @@ func (c Client) Verify(ctx context.Context, s *session.Session, names []string, 
 }
 
 // printInspection prints the result for a backup of etcd; with asJSON only its warning.
-func (c Client) printInspection(ctx context.Context, from session.Source, x history.Inspection, asJSON bool) error {
+func (c Client) printInspection(ctx context.Context, cluster Cluster, from session.Source, x history.Inspection, asJSON bool) error {
 	if !asJSON {
-		if err := output.WriteText(c.Console.Stdout, "the answer", output.WrapSentence(c.Describe(x), "")+"\n"); err != nil {
+		text := output.WrapSentence(c.Describe(x), "") + "\n"
+		for _, note := range cluster.DescribeRestore(x) {
+			text += output.WrapItem(c.Console.Printer.S(note), "  ", output.Width) + "\n"
+		}
+		if err := output.WriteText(c.Console.Stdout, "the answer", text); err != nil {
 			return err
 		}
 	}

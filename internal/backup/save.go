@@ -71,12 +71,12 @@ var errPartial = fmt.Errorf("%w: not every master's files were saved", clierr.Er
 
 // SaveResult is the JSON of `novatui snapshot save -o json`.
 type SaveResult struct {
-	Schema    string               `json:"schema"`
-	Files     []history.Inspection `json:"files"`
-	Masters   []masterJSON         `json:"masters,omitempty"`
-	Deleted   []string             `json:"deleted,omitempty"`
-	Kept      []string             `json:"kept,omitempty"` // old ones that another cluster's data or damage kept
-	StarVault []VaultFile          `json:"starvault,omitempty"`
+	Schema    string         `json:"schema"`
+	Files     []VerifiedFile `json:"files"`
+	Masters   []masterJSON   `json:"masters,omitempty"`
+	Deleted   []string       `json:"deleted,omitempty"`
+	Kept      []string       `json:"kept,omitempty"` // old ones that another cluster's data or damage kept
+	StarVault []VaultFile    `json:"starvault,omitempty"`
 	// StarVaultMissing means that a full backup lacks StarVault's snapshot: for StarVaultError, or without a token.
 	StarVaultMissing bool   `json:"starvault_missing,omitempty"`
 	StarVaultError   string `json:"starvault_error,omitempty"`
@@ -94,7 +94,11 @@ type masterJSON struct {
 
 // saveExtras does what the options ask for once the snapshot is there, and prints the result.
 func (c Client) saveExtras(ctx context.Context, s *session.Session, x history.Inspection, o SaveOptions) error {
-	out := SaveResult{Schema: "novatui/verify/v1", Files: []history.Inspection{x}}
+	cluster, err := ReadCluster(ctx, s)
+	if err != nil {
+		return err
+	}
+	out := SaveResult{Schema: "novatui/verify/v1", Files: []VerifiedFile{{x, cluster.checkToken(x.Copy)}}}
 	var masters []session.MasterFiles
 	var failed error
 	if o.Full {
@@ -102,6 +106,9 @@ func (c Client) saveExtras(ctx context.Context, s *session.Session, x history.In
 			return failed
 		}
 		failed = cmp.Or(c.saveVault(ctx, s, x.Path, masters, o, &out), failed, ctx.Err())
+	}
+	for _, note := range cluster.DescribeSaved(x, slices.ContainsFunc(masters, cluster.isComplete)) {
+		c.Console.PrintWrapped(c.Console.Printer.Marked().S(note))
 	}
 	for _, m := range masters {
 		j := masterJSON{Node: m.Node, Path: m.Path, SizeBytes: m.SizeBytes, Files: m.Files, Absent: m.Absent, StarVault: m.StarVault}

@@ -60,6 +60,9 @@ func (w *walker) walkTar(r io.Reader, at position) error {
 		if h.Typeflag != tar.TypeReg && h.Typeflag != tar.TypeGNUSparse {
 			continue
 		}
+		if w.Claim != nil && at.member == "" && w.Claim(Entry{archive, cleanName(h.Name), strings.Join(at.layers, ".")}) {
+			continue
+		}
 		open := func() (io.ReadCloser, error) { return io.NopCloser(archive), nil }
 		if err := w.walkEntry(h.Name, open, at, &result); err != nil {
 			return err

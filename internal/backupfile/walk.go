@@ -49,6 +49,15 @@ type Options struct {
 	TempFile func() (*os.File, error)
 	// Match, if set, has other files visited in place of databases. It gets the beginning of each.
 	Match func(head []byte) bool
+	// Claim, if set, is offered each file of the outermost tar archive. Walk does not look into a file that it claims.
+	Claim func(Entry) bool
+}
+
+// Entry is a file in a tar archive. Packing is as in Database.
+type Entry struct {
+	io.Reader
+	Name    string // relative, and safe to print
+	Packing string
 }
 
 // Walk calls visit for each database in a file, and reads every layer around one to its checksum. An error of visit

@@ -36,7 +36,10 @@ type identity struct {
 }
 
 // parseKubeconfig returns what is embedded in a kubeconfig. With files, tokens or plugins, requests are anonymous.
-func parseKubeconfig(content []byte) identity {
+func parseKubeconfig(content []byte) identity { return parseKubeconfigWith(content, nil) }
+
+// parseKubeconfigWith takes what is not embedded from files, which are keyed like the kubeconfig's references to them.
+func parseKubeconfigWith(content []byte, files map[string][]byte) identity {
 	type entry struct {
 		Name    string
 		Context struct{ Cluster, User string }
@@ -63,6 +66,12 @@ func parseKubeconfig(content []byte) identity {
 	}
 	current := named(config.Contexts, config.Current).Context
 	cluster, user := named(config.Clusters, current.Cluster).Cluster, named(config.Users, current.User).User
+	if len(cluster.CA) == 0 {
+		cluster.CA = files["certificate-authority"]
+	}
+	if len(user.Cert) == 0 {
+		user.Cert, user.Key = files["client-certificate"], files["client-key"]
+	}
 	id := identity{server: cluster.Server, serverName: cluster.ServerName}
 	roots := x509.NewCertPool()
 	if !roots.AppendCertsFromPEM(cluster.CA) {
@@ -177,6 +186,9 @@ func summarize(body []byte) string {
 
 // LocalServer returns the URL at which the node's own API server listens.
 func (n Node) LocalServer() string {
+	if n.Server != "" {
+		return n.Server
+	}
 	m, _ := n.Manifest(APIServer)
 	host := m.Value("bind-address")
 	if ip := net.ParseIP(host); ip == nil || ip.IsUnspecified() {

@@ -65,6 +65,8 @@ type Node struct {
 	// SystemdCgroup is containerd's setting of that name: "true", "false", or empty if it is not set.
 	SystemdCgroup string `json:"systemd_cgroup,omitempty"`
 
+	// Server is the URL of the node's own API server where no manifest has it.
+	Server string `json:"server,omitempty"`
 	// Ready is the reply of the node's own API server to /readyz?verbose, and Read to a read past its cache.
 	Ready Reply `json:"ready,omitzero"`
 	Read  Reply `json:"read,omitzero"`

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/remote/script/scripttest"
 )
@@ -237,6 +238,17 @@ func TestReadDebianUnit(t *testing.T) {
 		}.pack()).Nodes[0]
 		if got := n.Env().DataDir(); got != want || n.Problem.Zero() == (want == "") {
 			t.Errorf("%q: data directory %q, problem %q", env, got, n.Problem.ID)
+		}
+	}
+}
+
+func TestDistroArchivesAreNotRebuilt(t *testing.T) {
+	for file, want := range map[string]string{
+		"/var/lib/rancher/k3s/server/token": "K3s", "/etc/rancher/rke2/config.yaml": "RKE2", "/etc/systemd/system/k0scontroller.service": "k0s",
+	} {
+		problem := readBackup(t, files{file: secret}.pack()).FindProblem()
+		if got := msg.New("en").S(problem); problem.ID != "distro-backup.rebuild" || !strings.Contains(got, "node of "+want) {
+			t.Errorf("%s: %s", file, got)
 		}
 	}
 }

@@ -20,6 +20,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/distro"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -163,6 +164,9 @@ func explainUnreadable(file string, err error) msg.Msg {
 }
 
 func describeNode(a archive, file string, roots ...string) (Node, []byte) {
+	if layout := a.findDistro(); layout != nil {
+		return Node{Archive: file, Problem: msg.M("distro-backup.rebuild", "path", file, "distro", layout.Title, "token", layout.TokenFile != "")}, nil
+	}
 	n, pods := Node{Archive: file}, a.readPods()
 	var used, wanted []string
 	if _, isPod := pods[locateManifest("etcd")]; !isPod {
@@ -191,6 +195,16 @@ func describeNode(a archive, file string, roots ...string) (Node, []byte) {
 	}
 	n.BundleSHA256, n.BundleBytes = fmt.Sprintf("%x", sha256.Sum256(bundle)), int64(len(bundle))
 	return n, bundle
+}
+
+// findDistro returns the distribution whose node the archive is of, or nil. Its own program restores such a node.
+func (a archive) findDistro() *distro.Layout {
+	for _, name := range sortKeys(a) {
+		if layout := distro.FindLayoutOf(name); layout != nil {
+			return layout
+		}
+	}
+	return nil
 }
 
 func (n *Node) readCAs(a archive, pods map[string]core.Pod) {

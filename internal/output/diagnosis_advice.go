@@ -1,6 +1,7 @@
 package output
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -48,6 +49,7 @@ func writeAlternatives(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
 	var order []result
 	names := map[result][]string{}
 	for _, p := range d.Procedures {
+		p.Verdict = cmp.Or(p.Runbook, p.Verdict)
 		saidAbove := p.Verdict == workflows.Blocked && p.Why != "" && strings.Contains(d.Recommended.Why, p.Why)
 		if saidAbove || p.Name == d.Recommended.Procedure && p.Verdict == workflows.Allowed {
 			continue

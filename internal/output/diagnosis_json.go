@@ -25,6 +25,10 @@ type Diagnosis struct {
 	// an etcd that novatui does not judge.
 	Platform string   `json:"platform"`
 	Look     []string `json:"look,omitempty"`
+	// Datastore is where K3s, RKE2 or k0s keeps its data: etcd, sqlite or external.
+	Datastore string `json:"datastore,omitempty"`
+	// undiagnosed means that etcd could not be read on this platform, and withoutEtcd that the platform runs none.
+	undiagnosed, withoutEtcd bool
 	// VendorsWay is how its vendor brings such an etcd back.
 	VendorsWay []vendorStepJSON `json:"vendors_way,omitempty"`
 	// Operators are those of OpenShift, with the state of its encryption at rest.
@@ -89,6 +93,13 @@ func NewDiagnosis(f etcdops.Facts, v etcdops.Verdict, assessed []workflows.Asses
 		Procedures: []procedureJSON{}, noSnapshot: f.ExplainNoSnapshot(),
 		Snapshots: encodeSnapshots(f, pr), PotentialLoss: encodePotentialLoss(v.PotentialLoss, pr),
 	}
+	d.undiagnosed = !f.Diagnosed()
+	for _, n := range f.Nodes {
+		if d.Datastore == "" || n.Distro.HasMember() {
+			d.Datastore = string(n.Distro.Datastore)
+		}
+	}
+	d.withoutEtcd = d.undiagnosed && d.Datastore != ""
 	if second := pr.S(v.Second); second != "" {
 		d.Headline += "\n" + second
 	}
@@ -97,7 +108,7 @@ func NewDiagnosis(f etcdops.Facts, v etcdops.Verdict, assessed []workflows.Asses
 	}
 	for _, a := range assessed {
 		d.Procedures = append(d.Procedures, procedureJSON{
-			Name: string(a.Procedure), Verdict: a.Verdict, Nodes: a.Nodes, Gone: a.Gone, Why: pr.S(a.Why),
+			Name: string(a.Procedure), Verdict: a.Verdict, Runbook: a.Runbook, Nodes: a.Nodes, Gone: a.Gone, Why: pr.S(a.Why),
 			Guards: encodeGuards(a.Guards, pr),
 		})
 	}
@@ -182,8 +193,10 @@ type recommendedJSON struct {
 }
 
 type procedureJSON struct {
-	Name    string      `json:"name"`
-	Verdict string      `json:"verdict"`
+	Name    string `json:"name"`
+	Verdict string `json:"verdict"`
+	// Runbook is the verdict for performing the procedure by hand, where novatui only prints its commands.
+	Runbook string      `json:"runbook,omitempty"`
 	Nodes   []string    `json:"nodes"`
 	Gone    []string    `json:"gone,omitempty"`
 	Why     string      `json:"why"`

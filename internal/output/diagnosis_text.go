@@ -28,7 +28,7 @@ func (c Console) WriteDiagnosis(d Diagnosis) error {
 	if d.Recommended.Procedure == string(etcdops.ProcedureRebuild) {
 		return writeBlank(w, d, pr)
 	}
-	if etcdops.Platform(d.Platform).Foreign() {
+	if d.undiagnosed {
 		return writeUnsupported(w, d, pr)
 	}
 	writeRuns(&b, d, pr)
@@ -152,6 +152,9 @@ func writeUnsupported(w io.Writer, d Diagnosis, pr *msg.Printer) error {
 		text += Wrap(d.Recommended.Why, "", Width) + "\n"
 	} else {
 		text += "\n" + pr.T("cmd.diagnose.look") + "\n  " + strings.Join(d.Look, "\n  ") + "\n"
+	}
+	if d.withoutEtcd { // the vendor's steps are about its own etcd
+		return WriteText(w, "the diagnosis", msg.Unmarked(text))
 	}
 	if len(d.VendorsWay) > 0 {
 		text += "\n" + Wrap(pr.T("vendor.title"), "", Width) + "\n"

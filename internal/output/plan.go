@@ -26,6 +26,10 @@ func WritePlan(w io.Writer, plan engine.Plan, pr *msg.Printer) error {
 			writeAuditHint(&b, plan, pr)
 		}
 		b.WriteString(Wrap(pr.T("cmd.plan.cannot"), "", Width) + "\n") // The blocking checks follow this line.
+	} else if plan.Manual {
+		if err := writeRunbook(&b, plan, pr); err != nil {
+			return err
+		}
 	} else {
 		writeStages(&b, plan, pr)
 		b.WriteString("\n")

@@ -18,6 +18,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/etcdops/objects"
+	"github.com/novatui/novatui/internal/distro"
 	"github.com/novatui/novatui/internal/novabackup"
 	"github.com/novatui/novatui/remote"
 )
@@ -25,9 +26,16 @@ import (
 // SnapshotList is the JSON of `novatui snapshot list -o json`.
 type SnapshotList struct {
 	Schema string            `json:"schema"`
-	Copies []etcdops.Copy    `json:"copies"`
+	Copies []ListedSnapshot  `json:"copies"`
 	Unseen map[string]string `json:"unseen"`                 // nodes that could not be searched, and why
 	Nova   *NovaBackups      `json:"nova_backups,omitempty"` // absent unless the cluster is Nova
+}
+
+// ListedSnapshot is a row of `snapshot list`.
+type ListedSnapshot struct {
+	etcdops.Copy
+	// Token is empty unless the cluster is known to be K3s or RKE2.
+	Token distro.TokenFit `json:"token,omitempty"`
 }
 
 // NovaBackups is the state of Nova's own backup jobs.
@@ -41,12 +49,15 @@ type NovaBackups struct {
 const pathWidth = 28
 
 // WriteSnapshots writes the table of `snapshot list`. A column that no snapshot has a value for is left out.
-func (c Console) WriteSnapshots(list []etcdops.Copy) error {
+func (c Console) WriteSnapshots(list []ListedSnapshot) error {
 	if len(list) == 0 {
 		c.PrintWrapped(c.T("copies.none"))
 		return nil
 	}
-	reference, compared := etcdops.CopiesFacts{List: list}.Reference()
+	var reference etcdops.Copy
+	if i := slices.IndexFunc(list, func(row ListedSnapshot) bool { return row.Reference }); i >= 0 {
+		reference = list[i].Copy
+	}
 	versus := c.T("cmd.snapshot.col.vs-newest")
 	if reference.Kind == history.Member {
 		versus = c.T("copies.col.differs")
@@ -59,14 +70,19 @@ func (c Console) WriteSnapshots(list []etcdops.Copy) error {
 		{Title: c.T("copies.col.keys"), Right: true, WideOnly: true},
 		{Title: c.T("copies.col.size"), Right: true, Drop: 3},
 		{Title: c.T("cmd.snapshot.col.status"), CutTo: NameWidth},
+		{Title: c.T("distro-backup.col.token"), OmitEmpty: true, Drop: 5},
 		{Title: versus, OmitEmpty: true, CutTo: NameWidth},
 		{Title: c.T("copies.col.sealed"), OmitEmpty: true, CutTo: NameWidth, Drop: 4},
 		{Title: "NOVA", OmitEmpty: true, Drop: 2},
 		{Title: "KUBERNETES", OmitEmpty: true, Drop: 1},
 		{Title: c.T("copies.col.beside"), OmitEmpty: true, WideOnly: true},
 	}}
-	for _, snap := range list {
-		var revision, keys, difference string
+	for _, row := range list {
+		snap := row.Copy
+		var revision, keys, token, difference string
+		if row.Token != "" {
+			token = c.T("distro-backup.col.token." + string(row.Token))
+		}
 		if snap.Condition == history.Whole {
 			revision, keys = strconv.FormatInt(snap.Revision, 10), strconv.FormatInt(snap.Keys, 10)
 		}
@@ -74,15 +90,19 @@ func (c Console) WriteSnapshots(list []etcdops.Copy) error {
 		if snap.Kind == history.Member { // A member does not count its keys.
 			where, keys = c.T("copies.member"), ""
 		}
-		if compared {
+		if reference.Reference {
 			difference = c.formatDifference(snap, reference.Empty)
 		}
 		// Only the release that saved a snapshot may restore it.
 		saved, _ := snap.Saved()
-		t.Add(c.formatMoment(snap.Moment()), snap.Node, where, revision, keys, c.FormatBytes(snap.SizeBytes), c.formatState(snap), difference,
-			formatKeys(snap), saved.NovaVersion, saved.KubernetesVersion, c.formatBeside(snap))
+		t.Add(c.formatMoment(snap.Moment()), snap.Node, where, revision, keys, c.FormatBytes(snap.SizeBytes), c.formatState(row), token, difference,
+			formatKeys(snap), saved.NovaVersion, cmp.Or(saved.KubernetesVersion, snap.Distro.Release), c.formatBeside(snap))
 	}
-	return c.WriteTable(t)
+	err := c.WriteTable(t)
+	if slices.ContainsFunc(list, func(row ListedSnapshot) bool { return row.Token == distro.TokenMismatch }) {
+		c.PrintWrapped(c.T("distro-backup.list.mismatch"))
+	}
+	return err
 }
 
 // formatMoment returns a local time to the minute, or for -o wide with seconds and zone.
@@ -111,7 +131,7 @@ func (c Console) formatBeside(snap etcdops.Copy) string {
 }
 
 // formatState says whether a copy can be restored from.
-func (c Console) formatState(snap etcdops.Copy) string {
+func (c Console) formatState(snap ListedSnapshot) string {
 	if snap.Empty {
 		return c.T("copies.state.empty")
 	}
@@ -120,6 +140,12 @@ func (c Console) formatState(snap etcdops.Copy) string {
 	}
 	if label := snap.Label(); !label.Zero() {
 		return c.Printer.S(label)
+	}
+	if snap.Token == distro.TokenMismatch { // Its own column may be hidden.
+		return c.T("distro-backup.status.wrong-token")
+	}
+	if snap.Condition == history.Whole && snap.Distro.K0s != nil && !snap.Distro.K0s.Complete() {
+		return c.T("distro-backup.status.incomplete")
 	}
 	if snap.Condition == history.Unread {
 		return c.T("copies.unread")

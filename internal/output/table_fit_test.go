@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/etcdops/objects"
+	"github.com/novatui/novatui/internal/distro"
 	"github.com/novatui/novatui/ui/text"
 )
 
@@ -24,15 +25,20 @@ const (
 
 var taken = time.Date(2026, 6, 11, 4, 0, 0, 0, time.UTC)
 
-func newLongSnapshots(reference history.Kind) []etcdops.Copy {
-	list := []etcdops.Copy{{Reference: true, Copy: history.Copy{Node: longNode, Kind: reference, Condition: history.Whole, Modified: taken}}}
+func newLongSnapshots(reference history.Kind) []ListedSnapshot {
+	list := []ListedSnapshot{{Copy: etcdops.Copy{Reference: true, Copy: history.Copy{Node: longNode, Kind: reference, Condition: history.Whole, Modified: taken}}}}
 	for _, condition := range []history.Condition{history.Whole, history.Torn, history.Damaged, history.Growing, history.Unreadable, history.Unread} {
-		list = append(list, etcdops.Copy{Copy: history.Copy{
+		list = append(list, ListedSnapshot{Copy: etcdops.Copy{Copy: history.Copy{
 			Node: longNode, Kind: history.Snapshot, Path: longPath, Condition: condition, Modified: taken, SizeBytes: 1_200_000_000,
 			Revision: 48_211_904, Keys: 310_000, Sealed: []history.Sealed{{Key: "key-2026-06"}}, Beside: history.Beside{Masters: 3},
-		}})
+		}}})
 	}
 	list[1].To.Line, list[1].Instead = history.Same, objects.Counts{Added: 610, Changed: 1900, Removed: 204}
+	return list
+}
+
+func addTokens(list []ListedSnapshot) []ListedSnapshot {
+	list[1].Token, list[2].Token = distro.TokenMismatch, distro.TokenUnknown
 	return list
 }
 
@@ -86,6 +92,7 @@ func TestTablesFit(t *testing.T) {
 		"diagnose":        {func(c Console) error { return c.WriteDiagnosis(newLongDiagnosis()) }, longNode + ":" + longPath},
 		"list, live":      {func(c Console) error { return c.WriteSnapshots(newLongSnapshots(history.Member)) }, longPath},
 		"list, no member": {func(c Console) error { return c.WriteSnapshots(newLongSnapshots(history.Data)) }, longPath},
+		"list, K3s":       {func(c Console) error { return c.WriteSnapshots(addTokens(newLongSnapshots(history.Member))) }, longPath},
 		"show":            {func(c Console) error { return writeLongObjects(c, "") }, longSpace + "-3"},
 		"show -n":         {func(c Console) error { return writeLongObjects(c, longSpace) }, longObject},
 		"diff":            {func(c Console) error { return c.WriteChanges(objects.Difference{Removed: object, Added: object}) }, longObject},
@@ -121,8 +128,8 @@ func TestTablesFit(t *testing.T) {
 
 // TestSnapshotsSayWhatTheyAreComparedWith: the header says LIVE only if a member serves.
 func TestSnapshotsSayWhatTheyAreComparedWith(t *testing.T) {
-	local := []etcdops.Copy{{Copy: history.Copy{Path: "a.db", Condition: history.Whole, Modified: taken}}}
-	for want, list := range map[string][]etcdops.Copy{
+	local := []ListedSnapshot{{Copy: etcdops.Copy{Copy: history.Copy{Path: "a.db", Condition: history.Whole, Modified: taken}}}}
+	for want, list := range map[string][]ListedSnapshot{
 		"STATUS VS LIVE NEEDS KEY NOVA KUBERNETES": newLongSnapshots(history.Member),
 		"STATUS VS NEWEST":                         newLongSnapshots(history.Data),
 		"intact +204 ~1900 -610":                   newLongSnapshots(history.Member),

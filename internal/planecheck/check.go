@@ -94,6 +94,10 @@ type node struct {
 // check goes through the layers from the lowest, so that a consequence is not reported as a cause.
 func (n *node) check() {
 	n.checkEtcd()
+	if layout := n.host.Platform.Traits().Distro; layout != nil {
+		n.checkDistro(layout)
+		return
+	}
 	if !n.probed {
 		if n.host.Readyz.Asked {
 			n.layers[etcdops.LayerAPIServer] = claimOf(n.host.Readyz.OK)

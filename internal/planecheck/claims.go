@@ -151,7 +151,7 @@ func (n *node) mayLead(name string, lease controlplane.Lease) bool {
 func (c *cluster) claimState(k etcdops.KubernetesVerdict) etcdops.KubernetesState {
 	if !c.anyNode((*node).hasAPIServer) {
 		elsewhere := func(n *node) bool { return n.host.APIServer == etcdops.APIServerUnit || len(n.Components) > 0 }
-		if c.anyNode(func(n *node) bool { return n.probed && !n.host.Bare() }) && !c.anyNode(elsewhere) {
+		if c.anyNode(func(n *node) bool { return n.probed && !n.host.Bare() }) && !c.anyNode(elsewhere) && c.facts.Platform().Traits().Distro == nil {
 			return etcdops.KubernetesAbsent
 		}
 		if k.Deploys == etcdops.ClaimWorking {

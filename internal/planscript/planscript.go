@@ -38,6 +38,9 @@ var runnable = []string{"restart", "rejoin"}
 // engine.ErrRefused.
 func Write(w io.Writer, plan engine.Plan, facts etcdops.Facts, nodes []remote.Node, pr *msg.Printer) error {
 	s := &writer{plan: plan, facts: facts, nodes: nodes, pr: pr, helpers: map[string]string{}}
+	if plan.Manual {
+		return s.writeRunbook(w)
+	}
 	// A shell cannot take novatui along to a node either, nor wait for operators.
 	// And it would have to put etcd's password on a command line, and to find the leader for a promote.
 	runs := slices.Contains(runnable, plan.Procedure) && !facts.Platform().Traits().Operated && !facts.Auth.Enabled &&

@@ -75,20 +75,21 @@ func verifyHistory(ctx context.Context, base history.Copy, log raftlog.Log) erro
 }
 
 // matchPuts reports whether the snapshot's puts, newest first, are among the log's in the same order. The oldest may
-// precede the log, and the log has more: those that failed or were compacted.
+// precede the log, and the log has more: those that failed or were compacted. At least one must match in its value,
+// because other histories have the same keys.
 func matchPuts(stored, logged []put, compacted int64) bool {
-	matched := 0
+	matched, sameValue := 0, false
 	for _, p := range slices.Backward(logged) {
 		switch {
 		case matched == len(stored):
-			return matched > 0
+			return sameValue
 		case p.explains(stored[matched]):
-			matched++
+			matched, sameValue = matched+1, sameValue || !p.anyValue
 		case p.certain && stored[matched].revision > compacted && !slices.ContainsFunc(stored, p.explains):
 			return false
 		}
 	}
-	return matched > 0
+	return sameValue
 }
 
 // readLastPuts returns the newest puts of a database, newest first.

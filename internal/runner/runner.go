@@ -75,6 +75,15 @@ func (r Runner) Refuse(procedure string, blocked []engine.Finding) error {
 	return fmt.Errorf("%s: %w: %w", procedure, engine.ErrRefused, clierr.ErrReported)
 }
 
+// RefuseManual returns the refusal of a plan that is performed by hand, with the command that prints its steps.
+func (r Runner) RefuseManual(plan engine.Plan) error {
+	opened, err := workflows.Open(plan)
+	if err != nil {
+		return engine.ErrManual
+	}
+	return msg.WithHint(engine.ErrManual, msg.M("runbook.hint.plan", "command", r.formatPlanCommand(opened.Request)))
+}
+
 // CheckConfirmed refuses a wrong cluster name, and a destructive plan without one. It connects to nothing.
 func (r Runner) CheckConfirmed(plan engine.Plan, a engine.Approval, dry bool) error {
 	switch {

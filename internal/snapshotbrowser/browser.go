@@ -95,7 +95,8 @@ func (b *Browser) SaveSnapshot(ctx context.Context) (snapshotview.Verification, 
 		return snapshotview.Verification{}, fmt.Errorf("saving a snapshot: %w", err)
 	}
 	// The refusal of an empty etcd must rest on fresh facts, as the command's does.
-	if _, _, err := b.desk.Diagnose(ctx); err != nil {
+	facts, _, err := b.desk.Diagnose(ctx)
+	if err != nil {
 		return snapshotview.Verification{}, err
 	}
 	node, x, err := b.desk.Session.Save(ctx, dir)
@@ -104,6 +105,7 @@ func (b *Browser) SaveSnapshot(ctx context.Context) (snapshotview.Verification, 
 	}
 	file, err := statFile(x.Path)
 	notes := append(describeInspection(x), msg.M("copies.saved", "node", node))
+	notes = append(notes, backup.NewCluster(facts).DescribeSaved(x, false)...)
 	return snapshotview.Verification{File: file, Valid: true, Notes: notes}, err
 }
 
@@ -122,7 +124,11 @@ func (b *Browser) VerifySnapshot(ctx context.Context, f snapshotview.File) (snap
 	if err != nil {
 		return v, err
 	}
-	v.Valid, v.Notes = all[0].Problem == "", describeInspection(all[0])
+	cluster, err := backup.ReadCluster(ctx, b.desk.Session)
+	if err != nil {
+		return v, err
+	}
+	v.Valid, v.Notes = all[0].Problem == "", append(describeInspection(all[0]), cluster.DescribeRestore(all[0])...)
 	if warning := backup.CheckPair(ctx, from); !warning.Zero() {
 		v.Notes = append(v.Notes, warning)
 	}

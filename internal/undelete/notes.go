@@ -24,7 +24,7 @@ func (b *builder) describe(e entry) {
 	for _, edit := range edits {
 		note := Note{Object: e.id, Text: edit.What}
 		if edit.Undo != "" {
-			note.Command = shellLine("kubectl", "patch", strings.ToLower(e.id.Kind), e.id.Name, "-n", e.id.Namespace, "--type=merge", "-p", edit.Undo)
+			note.Command = b.kubectl.format("patch", strings.ToLower(e.id.Kind), e.id.Name, "-n", e.id.Namespace, "--type=merge", "-p", edit.Undo)
 		}
 		b.plan.Changed = append(b.plan.Changed, note)
 	}
@@ -107,13 +107,13 @@ func (b *builder) describeClaim(e entry) {
 		b.warn(e.id, msg.M("undelete.warn.retained", "volume", name), b.getCommand(objects.Object{Kind: "PersistentVolume", Name: name}))
 	default:
 		policy := volume.Text("spec", "persistentVolumeReclaimPolicy")
-		b.warn(e.id, msg.M("undelete.warn.reclaimed", "volume", name, "known", known && policy != "", "policy", policy), releaseCommand(e))
+		b.warn(e.id, msg.M("undelete.warn.reclaimed", "volume", name, "known", known && policy != "", "policy", policy), b.releaseCommand(e))
 	}
 }
 
 // releaseCommand returns the command that lets a Released volume bind to the recreated claim, and to no other. Its
 // tests make it fail on a volume that is in use, whose claim would otherwise become Lost.
-func releaseCommand(claim entry) string {
+func (b *builder) releaseCommand(claim entry) string {
 	type operation struct {
 		Op    string `json:"op"`
 		Path  string `json:"path"`
@@ -125,7 +125,7 @@ func releaseCommand(claim entry) string {
 		{"test", "/spec/claimRef/name", claim.id.Name},
 		{"remove", "/spec/claimRef/uid", ""},
 	})
-	return shellLine("kubectl", "patch", "pv", claim.stored.Disk(), "--type=json", "-p", string(patch))
+	return b.kubectl.format("patch", "pv", claim.stored.Disk(), "--type=json", "-p", string(patch))
 }
 
 // warnOfDefinitions names the CRDs that the output needs. They are not part of it: they outlive a namespace, and an
@@ -164,24 +164,27 @@ func (b *builder) addSteps() {
 	step := func(text msg.Msg, command string) {
 		b.plan.Steps = append(b.plan.Steps, Note{Text: text, Command: command})
 	}
+	if len(b.restored) > 0 {
+		b.plan.Steps = b.kubectl.listSetup()
+	}
 	for _, e := range b.restored {
 		if e.stored.Disk() != "" && b.isRetained(e.stored) {
-			step(msg.M("undelete.step.release", "volume", e.stored.Disk()), releaseCommand(e))
+			step(msg.M("undelete.step.release", "volume", e.stored.Disk()), b.releaseCommand(e))
 		}
 	}
 	i := slices.IndexFunc(b.restored, func(e entry) bool { return e.id.Kind == "ServiceAccount" && e.id.Name == "default" })
 	switch {
 	case len(b.restored) == 0:
 	case i < 0:
-		step(msg.M("undelete.step.create"), "kubectl create -f FILE")
+		step(msg.M("undelete.step.create"), b.kubectl.format("create", "-f", "FILE"))
 	case !b.wholeNamespace():
-		step(msg.M("undelete.step.account"), "kubectl apply --server-side -f FILE")
+		step(msg.M("undelete.step.account"), b.kubectl.format("apply", "--server-side", "-f", "FILE"))
 	default:
 		// Kubernetes creates this account with the namespace, and a pod gets its pull secrets only when it is created.
 		prepared, _ := b.restored[i].stored.Prepare()
 		account, _ := json.Marshal(prepared.Object) // Manifest has marshalled it
-		step(msg.M("undelete.step.namespace"), shellLine("kubectl", "create", "-f", "FILE", "-l", core.LabelMetadataName+"="+b.Name))
-		step(msg.M("undelete.step.account"), shellLine("printf", "%s", string(account))+" | kubectl apply --server-side -f -")
-		step(msg.M("undelete.step.rest"), "kubectl create -f FILE")
+		step(msg.M("undelete.step.namespace"), b.kubectl.format("create", "-f", "FILE", "-l", core.LabelMetadataName+"="+b.Name))
+		step(msg.M("undelete.step.account"), shellLine("printf", "%s", string(account))+" | "+b.kubectl.format("apply", "--server-side", "-f", "-"))
+		step(msg.M("undelete.step.rest"), b.kubectl.format("create", "-f", "FILE"))
 	}
 }

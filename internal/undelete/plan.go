@@ -40,7 +40,8 @@ type Plan struct {
 	// Steps restore the objects, with YAML saved as FILE. Their Object is not set.
 	Steps []Note
 	// rank is that of the first object in YAML.
-	rank int
+	rank    int
+	kubectl kubectl
 }
 
 // entry is an object that comes back.
@@ -60,7 +61,7 @@ type builder struct {
 // Build plans a request from the values of its Selection. In a namespace, an object that cannot be read is reported
 // in Missing and does not hold up the others.
 func Build(r Request, selected history.Selected) (Plan, error) {
-	b := &builder{Request: r, store: newStore(selected)}
+	b := &builder{Request: r, store: newStore(selected), plan: Plan{kubectl: r.kubectl}}
 	found, shadowed, err := r.find(b.store)
 	if err != nil {
 		return Plan{}, err
@@ -162,7 +163,7 @@ func (b *builder) checkNamespace() {
 		b.warn(id, msg.M("undelete.warn.live"), "")
 	}
 	if _, present := b.store[id]; !present {
-		b.warn(id, msg.M("undelete.warn.no-namespace"), shellLine("kubectl", "create", "namespace", b.Name))
+		b.warn(id, msg.M("undelete.warn.no-namespace"), b.kubectl.format("create", "namespace", b.Name))
 	}
 	namespace, ok := b.store.lookUp(id.Kind, "", id.Name)
 	if !ok || namespace.GetDeletionTimestamp() == nil {

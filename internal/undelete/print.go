@@ -36,6 +36,9 @@ func Load(ctx context.Context, keys *keyring.Keyring, from session.Source, r Req
 	if err := decrypt(ctx, keys, from, selected, r); err != nil {
 		return Plan{}, err
 	}
+	if r.kubectl, err = findKubectl(ctx, keys.Session); err != nil {
+		return Plan{}, err
+	}
 	return buildOrRefuse(r, selected)
 }
 
@@ -74,8 +77,13 @@ func LoadEach(ctx context.Context, keys *keyring.Keyring, from session.Source, r
 	if err := decrypt(ctx, keys, from, selected, requests...); err != nil {
 		return nil, err
 	}
+	kubectl, err := findKubectl(ctx, keys.Session)
+	if err != nil {
+		return nil, err
+	}
 	results := make([]Result, len(requests))
 	for i, r := range requests {
+		r.kubectl = kubectl
 		selection, own := r.Selection(), history.Selected{Registry: selected.Registry, Values: maps.Clone(selected.Values)}
 		maps.DeleteFunc(own.Values, func(key string, _ []byte) bool { return !selection.Matches(key) })
 		plan, err := buildOrRefuse(r, own)
@@ -145,9 +153,9 @@ func (p Plan) ListSteps(path string) []Note {
 	steps := slices.Clone(p.Steps)
 	for i, step := range steps {
 		// Only a prefix is replaced: the rest of a command can hold text from the snapshot.
-		for _, start := range []string{"kubectl create -f ", "kubectl apply --server-side -f "} {
-			if rest, ok := strings.CutPrefix(step.Command, start+"FILE"); ok {
-				steps[i].Command = start + remote.Quote(path) + rest
+		for _, start := range []string{p.kubectl.format("create", "-f"), p.kubectl.format("apply", "--server-side", "-f")} {
+			if rest, ok := strings.CutPrefix(step.Command, start+" FILE"); ok {
+				steps[i].Command = start + " " + remote.Quote(path) + rest
 			}
 		}
 	}

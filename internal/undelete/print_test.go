@@ -1,6 +1,9 @@
 package undelete
 
-import "testing"
+import (
+	"slices"
+	"testing"
+)
 
 func TestStepsNameTheSavedFile(t *testing.T) {
 	const account = `printf %s '{"note":"kubectl create -f FILE"}' | kubectl apply --server-side -f -`
@@ -11,6 +14,23 @@ func TestStepsNameTheSavedFile(t *testing.T) {
 	} {
 		if got := (Plan{Steps: []Note{{Command: command}}}).ListSteps("/my dir/a.yaml")[0].Command; got != want {
 			t.Errorf("got  %s\nwant %s", got, want)
+		}
+	}
+}
+
+func TestStepsUseTheDistributionsKubectl(t *testing.T) {
+	const own = "/usr/local/bin/k3s kubectl"
+	for k, want := range map[kubectl][]string{
+		{here: own}:                    {own + " create -f /a.yaml"},
+		{there: own, node: "server-1"}: {"alias kubectl='" + own + "'", "kubectl create -f /a.yaml"},
+	} {
+		plan, err := snapshot{"namespaces/mail": mailNamespace}.build(Request{Kind: "ns", Name: "mail", kubectl: k})
+		var got []string
+		for _, step := range plan.ListSteps("/a.yaml") {
+			got = append(got, step.Command)
+		}
+		if err != nil || !slices.Equal(got, want) {
+			t.Errorf("got %q, %v; want %q", got, err, want)
 		}
 	}
 }

@@ -28,6 +28,8 @@ type Request struct {
 	Live bool
 	// Kind is as the user typed it.
 	Kind, Namespace, Name string
+	// kubectl is set by Load and LoadEach.
+	kubectl kubectl
 }
 
 // Error is a request that cannot be answered as it was made.

@@ -13,3 +13,16 @@ func (p *Pool) ListUsers() map[string]string {
 	}
 	return users
 }
+
+// FindRootProgram returns the program by which a node's commands become root's: "sudo", "doas" or "su". It is empty if
+// they run as the account that logged in, or the node has no connection.
+func (p *Pool) FindRootProgram(node string) string {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if e := p.nodes[node]; e != nil {
+		if c, ok := e.conn.(*Conn); ok {
+			return c.rootWay().program
+		}
+	}
+	return ""
+}

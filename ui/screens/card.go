@@ -8,6 +8,8 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/ui/internal/logtail"
+	"github.com/novatui/novatui/ui/internal/planview"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
@@ -28,7 +30,7 @@ func (s *Session) card(r member, w, logs int) []string {
 	if s.Facts.IsBlank() {
 		return []string{s.T.S(theme.Dim, text.Cut(n.Node+": "+s.hostLine(n), w))}
 	}
-	if p := s.Facts.Platform(); p.Foreign() {
+	if p := s.Facts.Platform(); !s.Facts.Diagnosed() {
 		// The state of a unit that does not run etcd would say something untrue.
 		if len(p.Traits().Look) == 0 {
 			return s.para(theme.Plain, msg.M("platform.check"), w, 2)
@@ -36,6 +38,9 @@ func (s *Session) card(r member, w, logs int) []string {
 		out := s.para(theme.Strong, msg.M("ui.card.look"), w, 2)
 		for _, command := range p.Traits().Look {
 			out = append(out, "  "+s.T.S(theme.Command, text.Cut(command, w-2)))
+		}
+		if p.Diagnosed() { // It has no etcd, so the vendor's restore does not apply.
+			return out
 		}
 		return append(out, s.para(theme.Plain, msg.M("ui.card.vendor"), w, 2)...)
 	}
@@ -96,127 +101,23 @@ func (s *Session) serviceLine(u etcdops.ServiceFacts) string {
 // logTail is the last lines of a node's log that mean something.
 func (s *Session) logTail(n etcdops.NodeFacts, w, most int) []string {
 	t := s.telling[n.Node]
-	from := max(0, len(t.lines)-most)
+	from := max(0, len(t.Lines)-most)
 	out := make([]string, 0, most)
-	for i, l := range t.lines[from:] {
-		if i == 0 && t.trouble >= 0 && t.trouble < from {
-			l = t.lines[t.trouble]
+	for i, l := range t.Lines[from:] {
+		if i == 0 && t.Trouble >= 0 && t.Trouble < from {
+			l = t.Lines[t.Trouble]
 		}
 		out = append(out, s.logLine(l, w))
 	}
 	return out
 }
 
-// tale is the end of a log as the card tells it, with the place of the last line
-// that speaks of trouble, -1 for none.
-type tale struct {
-	lines   []toldLine
-	trouble int
-	// processes and errors are as in timeline.Member, for the entire log.
-	processes [][2]time.Time
-	errors    []time.Time
-}
-
-// toldLine is a line as it is shown.
-type toldLine struct {
-	stamp, text string
-	bad         bool
-}
-
-// mostTelling is how many lines of a log are kept for the card.
-const mostTelling = 8
-
-// telling leaves out of a log what only its neighbours explain: stack traces, and
-// what systemd says of the unit, which the card tells in its first line; but of a kill
-// etcd itself says nothing. It is worked out when a log arrives, not when it is drawn.
-// skew is how far the node's clock is ahead.
-func telling(log []etcdops.LogLine, skew time.Duration) tale {
-	var kept []etcdops.LogLine
-	for _, l := range log {
-		ofUnit := l.Unit == "systemd" || strings.Contains(l.Text, ".service: ")
-		if strings.TrimSpace(l.Text) != "" && !stackTrace(l.Text) && (!ofUnit || strings.Contains(l.Text, sigkill)) {
-			kept = append(kept, l)
-		}
-	}
-	tail := kept[max(0, len(kept)-mostTelling):]
-	bad := lastTrouble(kept)
-	if bad >= 0 && bad < len(kept)-len(tail) {
-		tail = append([]etcdops.LogLine{kept[bad]}, tail[1:]...)
-	}
-	told := tale{lines: make([]toldLine, len(tail)), trouble: lastTrouble(tail)}
-	told.processes, told.errors = findLogTimes(kept, skew)
-	for i, l := range tail {
-		stamp := "        "
-		if !l.Time.IsZero() {
-			stamp = l.Time.Format("15:04:05")
-		}
-		told.lines[i] = toldLine{stamp: stamp, text: text.Clean(text.Compact(l.Text)), bad: trouble(l.Text)}
-	}
-	return told
-}
-
-// findLogTimes returns when each process has logged, and when there was trouble, by the operator's clock.
-func findLogTimes(log []etcdops.LogLine, skew time.Duration) (processes [][2]time.Time, errors []time.Time) {
-	pid := 0 // of the last of processes
-	for _, l := range log {
-		at := l.Time.Add(-skew)
-		switch {
-		case l.Time.IsZero():
-			continue
-		case l.PID == 0 || l.Unit == "kernel" || l.Unit == "systemd":
-		case l.PID == pid:
-			processes[len(processes)-1][1] = at
-		default:
-			processes, pid = append(processes, [2]time.Time{at, at}), l.PID
-		}
-		if trouble(l.Text) {
-			errors = append(errors, at)
-		}
-	}
-	return processes, errors
-}
-
-// stackTrace recognises the lines that Go prints below a panic.
-func stackTrace(line string) bool {
-	if strings.HasPrefix(line, "{") || strings.HasPrefix(line, "panic: ") {
-		return false
-	}
-	return strings.HasPrefix(line, "goroutine ") || strings.HasPrefix(line, "created by ") || strings.HasPrefix(line, "\t") ||
-		strings.HasPrefix(line, "  /") || strings.HasSuffix(line, ")") && strings.Contains(line, "(") && !strings.Contains(line, " ") ||
-		strings.Contains(line, "(0x") || strings.Contains(line, "({0x") || strings.HasSuffix(line, "(...)") ||
-		strings.HasPrefix(line, "go.etcd.io/") || strings.HasPrefix(line, "runtime.")
-}
-
-func (s *Session) logLine(l toldLine, w int) string {
+func (s *Session) logLine(l logtail.Line, w int) string {
 	token := theme.Command
-	if l.bad {
+	if l.Bad {
 		token = theme.Bad
 	}
-	return text.Cut("  "+s.T.S(theme.Dim, l.stamp)+"  "+s.T.S(token, l.text), w)
-}
-
-// sigkill is how systemd says that a process was killed.
-const sigkill = "status=9/KILL"
-
-// trouble recognises the lines that an engineer would look at first: etcd's
-// levels fatal, panic and error, Go's panic, and a kill. It chooses what to show and
-// what to colour, and judges nothing.
-func trouble(line string) bool {
-	for _, mark := range []string{`"level":"fatal"`, `"level":"panic"`, `"level":"error"`, "panic: ", "fatal error: ", sigkill} {
-		if strings.Contains(line, mark) {
-			return true
-		}
-	}
-	return false
-}
-
-func lastTrouble(lines []etcdops.LogLine) int {
-	for i := len(lines) - 1; i >= 0; i-- {
-		if trouble(lines[i].Text) {
-			return i
-		}
-	}
-	return -1
+	return text.Cut("  "+s.T.S(theme.Dim, l.Stamp)+"  "+s.T.S(token, l.Text), w)
 }
 
 // hostLine is disk, certificates, clock and API of a node in one line.
@@ -324,7 +225,7 @@ func (s *Session) guardLines(findings []engine.Finding, facts bool, w int) []str
 
 func guardLook(f engine.Finding) look {
 	switch {
-	case f.Result == engine.Block && f.Overridden, f.Result == engine.Warn:
+	case f.Result == engine.Block && f.Overridden, f.Result == engine.Warn, planview.NeedsConsent(f):
 		return look{theme.Caution, theme.Warn}
 	case f.Result == engine.Block:
 		return look{theme.Fail, theme.Bad}
@@ -338,7 +239,10 @@ func (s *Session) guardLine(f engine.Finding, facts bool, w int) []string {
 	if title == "" {
 		title = text.Clean(f.ID)
 	}
-	word := s.P.Or("ui.guard."+string(f.Result), string(f.Result))
+	word, prompt := s.P.Or("ui.guard."+string(f.Result), string(f.Result)), "ui.guard.override"
+	if planview.NeedsConsent(f) {
+		word, prompt = s.P.T("ui.guard.warn"), "recovery.guard.accept"
+	}
 	lead := s.T.Status(l.mark, l.token, word)
 	out := []string{text.Cut(text.Left(lead, 12)+" "+title, w)}
 	body := theme.Dim
@@ -352,7 +256,7 @@ func (s *Session) guardLine(f engine.Finding, facts bool, w int) []string {
 		}
 	}
 	if f.Result == engine.Block && f.Override != "" && !f.Overridden {
-		out = append(out, indent(s.para(theme.Warn, msg.M("ui.guard.override", "phrase", f.Override), w-13, 3), 13)...)
+		out = append(out, indent(s.para(theme.Warn, msg.M(prompt, "phrase", f.Override), w-13, 3), 13)...)
 	}
 	return out
 }

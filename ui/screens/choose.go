@@ -42,6 +42,7 @@ type Choose struct {
 
 	planning int // number of the request under way, 0 for none
 	asked    int
+	cancel   context.CancelFunc
 	progress *fixlist.Progress // of a recovery in that request
 }
 
@@ -122,7 +123,7 @@ func (c *Choose) showPlan(m planned) tea.Cmd {
 	case m.err != nil:
 		c.s.Open(refusal(c.s, msg.M("ui.choose.plan-failed", "procedure", procedureName(m.req.Procedure)), m.err))
 	default:
-		return c.s.Push(NewReview(c.s, m.plan, m.req))
+		return c.s.ShowPlan(m.plan, m.req)
 	}
 	return nil
 }
@@ -236,6 +237,10 @@ func (c *Choose) Keys() keys.Map {
 		enter = "ui.key.snapshots"
 	}
 	m := keys.Map{{Action: keys.Enter, Help: enter, Foot: true}}
+	if c.planning != 0 {
+		m = keys.Map{{Action: keys.Back, Help: "ui.snapshots.key.cancel", Foot: true}}
+		back.Foot = false
+	}
 	if c.s.offersFiles() {
 		needed := a.NeedsSnapshot() || c.s.Facts.IsBlank() || c.s.Verdict.Recommended.LacksSnapshot
 		m = append(m, keys.Binding{Action: keys.File, Help: "ui.key.file", Foot: needed})
@@ -305,6 +310,10 @@ func (c *Choose) back() tea.Cmd {
 	if c.pane == 0 && (!pending || c.owner == Screen(c)) {
 		c.s.Pop()
 	}
+	if c.planning != 0 { // A replay can take minutes, and the next plan would wait for it.
+		c.cancel()
+		c.s.Flash(msg.M("ui.snapshots.cancelled"))
+	}
 	c.pane, c.planning, c.enterWhenListed = 0, 0, false
 	return nil
 }
@@ -347,7 +356,7 @@ func (c *Choose) pick(a fixlist.Fix, i int) {
 	}
 }
 
-func (c *Choose) enter(a fixlist.Fix) tea.Cmd {
+func (c *Choose) enter(a fixlist.Fix) (cmd tea.Cmd) {
 	switch {
 	case c.planning != 0:
 		return nil
@@ -384,8 +393,9 @@ func (c *Choose) enter(a fixlist.Fix) tea.Cmd {
 	c.asked++
 	c.planning = c.asked
 	n := c.asked
-	return c.s.Do(func(ctx context.Context) tea.Msg {
+	cmd, c.cancel = c.s.DoCancellable(func(ctx context.Context) tea.Msg {
 		plan, err := c.s.Back.Plan(ctx, req)
 		return planned{by: c, n: n, plan: plan, err: err, req: req}
 	})
+	return cmd
 }

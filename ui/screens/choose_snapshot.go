@@ -38,7 +38,7 @@ func (s *Session) pickFile(rebuild bool) tea.Cmd {
 // offersFiles reports whether there is a file picker. A drill has none: it may run on a trainer's machine.
 func (s *Session) offersFiles() bool {
 	_, can := s.Back.(snapshotview.Files)
-	return can && s.Info.Drill == ""
+	return can && s.Info.Drill == "" && s.HasEtcdAccess()
 }
 
 // listSnapshots searches for snapshots once a restore is selected: the search reads files on every node.

@@ -61,7 +61,12 @@ func (c *Choose) buildPanel(w, h int, focused bool) widget.Panel {
 	panel := widget.Panel{Title: s.P.T("ui.incident.fix"), Note: s.formatKey(keys.Guards, "ui.key.guards"), Focused: focused}
 	w, h = w-widget.PanelFrame, h-2
 	a, ok := c.current()
-	if _, half := s.halfDone(); half && c.owner != Screen(c) {
+	if s.Manual != nil {
+		panel.Note = s.formatKey(keys.Enter, "ui.manual.key.resume")
+		panel.Lines = s.pack(h, block{lines: s.para(theme.Strong, msg.M("ui.manual.in-progress", "runbook", s.Manual.Describe()), w, wholeText)},
+			block{lines: s.para(theme.Plain, msg.M("ui.manual.in-progress.why"), w, wholeText), rank: 1, width: w})
+		return panel
+	} else if _, half := s.halfDone(); half && c.owner != Screen(c) {
 		panel.Lines = s.pack(h, block{lines: s.renderUnfinished(w), rank: 1, min: 1, width: w})
 		return panel
 	} else if !ok {
@@ -141,7 +146,9 @@ func (c *Choose) renderProcedures(w, h int) (lines []string, cut bool) {
 		cols[1], cols[2] = column{title: s.P.T("ui.incident.col.loss")}, column{title: s.P.T("ui.incident.col.takes"), right: true, drop: 1}
 		_, otherNodes := c.picked[a.Procedure]
 		rows[i][1].text, rows[i][1].token = a.DescribeLoss(s.P, fixlist.Choice{Facts: s.Facts, Now: s.Now(), Snapshot: snapshot, OtherNodes: otherNodes})
-		if takes := workflows.Takes(a.Procedure, s.Facts, len(c.nodes(a))); takes > 0 {
+		if a.IsManual() {
+			cols[2], rows[i][2].text = column{title: s.P.T("ui.manual.col.how")}, s.P.T("ui.verdict.byhand")
+		} else if takes := workflows.Takes(a.Procedure, s.Facts, len(c.nodes(a))); takes > 0 {
 			rows[i][2].text = "~" + s.P.Duration(takes)
 		}
 	}
@@ -216,12 +223,16 @@ func (c *Choose) renderRunbook(a fixlist.Fix, w int) []string {
 	if a.Recovery == "" {
 		return c.s.runbookLines(a.Procedure, w)
 	}
-	return slices.Concat(c.s.para(theme.Strong, msg.M("recovery.runbook."+string(a.Recovery)), w, wholeText), []string{""}, c.s.runbookSteps(a.Procedure, w))
+	return slices.Concat(c.s.para(theme.Strong, a.DescribeRecovery(), w, wholeText), []string{""}, c.s.runbookSteps(a.Procedure, w))
 }
 
 // handiwork opens what a person has to do, with the causes that say it more exactly.
 func (c *Choose) handiwork(p etcdops.Procedure) overlay.Overlay {
-	return overlay.NewViewer(c.s.Kit, procedureName(p), func(w int) []string {
+	title := procedureName(p)
+	if p == etcdops.ProcedureNone && c.s.Verdict.Recommended.Unsafe {
+		title = msg.M("ui.incident.wait")
+	}
+	return overlay.NewViewer(c.s.Kit, title, func(w int) []string {
 		out := c.s.runbookLines(p, w)
 		if causes := c.s.groundsOf(nil, w); len(causes) > 0 {
 			out = append(append(out, ""), causes...)

@@ -75,7 +75,7 @@ func (d *Diagnose) Update(m tea.Msg) tea.Cmd {
 // offersFixes reports whether the Fix panel lists procedures.
 func (d *Diagnose) offersFixes() bool {
 	_, half := d.s.halfDone()
-	return d.s.HaveFacts && !half && !d.s.blind() && !d.showsDashboard() && !d.s.mendedDrill()
+	return d.s.HaveFacts && !half && d.s.Manual == nil && !d.s.blind() && !d.showsDashboard() && !d.s.mendedDrill()
 }
 
 func (d *Diagnose) findSelected() member {
@@ -133,6 +133,8 @@ func (d *Diagnose) Keys() keys.Map {
 	}
 	if d.offersFixes() {
 		first = d.fix.Keys()
+	} else if d.s.Manual != nil {
+		first[0].Help = "ui.manual.key.resume"
 	}
 	nodeKeys := d.s.nodeKeys()
 	nodeKeys[0].Foot = true
@@ -194,7 +196,7 @@ func (d *Diagnose) pressOnFixes(p keys.Press) (cmd tea.Cmd, handled bool) {
 			return nil, false
 		}
 	case keys.Back:
-		if d.onMembers {
+		if d.onMembers && d.fix.planning == 0 {
 			d.onMembers = false
 			return nil, true
 		}
@@ -297,6 +299,9 @@ func (d *Diagnose) about() {
 
 // onward leads to what can be done.
 func (d *Diagnose) onward() tea.Cmd {
+	if d.s.Manual != nil {
+		return d.s.Push(d.s.Manual)
+	}
 	if _, half := d.s.halfDone(); half {
 		d.s.Open(d.goOn())
 		return nil

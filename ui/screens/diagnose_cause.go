@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/ui/internal/logtail"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
@@ -34,7 +35,7 @@ func (s *Session) renderCauses(selected member, w, h int) []string {
 	}
 	// The card is all there is where no cause was found, or the node cannot be reached.
 	if n, _ := s.Facts.NodeByName(selected.node); len(s.Verdict.CausesOn(selected.node)) == 0 || !n.Reachable || w >= detailFrom {
-		blocks = append(blocks, block{lines: s.card(selected, w, max(0, min(mostTelling, h-minPanelHeight))), rank: len(blocks) + 2, whole: len(s.Verdict.Causes) > 0, width: w})
+		blocks = append(blocks, block{lines: s.card(selected, w, max(0, min(logtail.MaxLines, h-minPanelHeight))), rank: len(blocks) + 2, whole: len(s.Verdict.Causes) > 0, width: w})
 	}
 	return s.pack(h, blocks...)
 }

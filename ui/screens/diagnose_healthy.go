@@ -16,7 +16,7 @@ import (
 func (d *Diagnose) showsDashboard() bool {
 	s, v := d.s, d.s.Verdict
 	k := v.Kubernetes.State
-	return s.HaveFacts && !s.blind() && len(s.Unfinished) == 0 && v.State == etcdops.ClusterHealthy && len(v.Causes) == 0 &&
+	return s.HaveFacts && !s.blind() && len(s.Unfinished) == 0 && s.Manual == nil && v.State == etcdops.ClusterHealthy && len(v.Causes) == 0 &&
 		v.Recommended.Procedure == etcdops.ProcedureNone && !v.Recommended.Unsafe &&
 		k != etcdops.KubernetesDown && k != etcdops.KubernetesDegraded &&
 		!slices.ContainsFunc(d.rows(), func(m member) bool { return m.state != etcdops.StateHealthy })

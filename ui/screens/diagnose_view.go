@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/ui/internal/dashboard"
+	"github.com/novatui/novatui/ui/internal/logtail"
 	"github.com/novatui/novatui/ui/internal/timeline"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
@@ -117,7 +118,7 @@ func (d *Diagnose) renderUndiagnosed(w, h int) []string {
 	selected, rest := d.findSelected(), h-len(lines)
 	panel := widget.Panel{
 		Title: text.Clean(selected.node), Note: d.s.formatKey(keys.Evidence, "ui.key.evidence"),
-		Lines: d.s.card(selected, w-widget.PanelFrame, max(1, min(mostTelling, rest-4))),
+		Lines: d.s.card(selected, w-widget.PanelFrame, max(1, min(logtail.MaxLines, rest-4))),
 	}
 	return append(lines, panel.Render(d.s.T, w, rest)...)
 }
@@ -177,10 +178,10 @@ func (d *Diagnose) renderMembers(w int) []string {
 // findLastError returns the last error in the log of a member that is not healthy, unless the Cause panel cites its log.
 func (s *Session) findLastError(r member) string {
 	log := s.telling[r.node]
-	if r.state == etcdops.StateHealthy || len(log.lines) == 0 || log.trouble < 0 || len(s.Verdict.CausesOn(r.node)) > 0 {
+	if r.state == etcdops.StateHealthy || len(log.Lines) == 0 || log.Trouble < 0 || len(s.Verdict.CausesOn(r.node)) > 0 {
 		return ""
 	}
-	return log.lines[log.trouble].text
+	return log.Lines[log.Trouble].Text
 }
 
 // describeData calls data intact only if it was read or serves with the quorum.
@@ -219,7 +220,7 @@ func (s *Session) buildTimeline() timeline.View {
 			m.Running, m.Down = service.Running(), service.Down()
 			m.Since = v.At.Add(-time.Duration(service.SinceSeconds) * time.Second)
 		}
-		m.Processes, m.Errors = s.telling[n.Node].processes, s.telling[n.Node].errors
+		m.Processes, m.Errors = s.telling[n.Node].Processes, s.telling[n.Node].Errors
 		v.Members = append(v.Members, m)
 	}
 	return v

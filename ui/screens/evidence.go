@@ -10,6 +10,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/ui/internal/logtail"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
@@ -152,7 +153,7 @@ func (s *Session) numbered(l etcdops.LogLine, cited, compact bool, w int) []stri
 		mark, token = ">", theme.Bad
 	case compact:
 		token = theme.Dim
-	case trouble(l.Text):
+	case logtail.IsTrouble(l.Text):
 		token = theme.Bad
 	}
 	stamp := text.Spaces(8)
@@ -387,6 +388,9 @@ func (s *Session) runbookID(p etcdops.Procedure) string {
 		return m.State != etcdops.StateUnreachable
 	}) {
 		return "ui.runbook.fix-host"
+	}
+	if p == etcdops.ProcedureNone && s.Verdict.Recommended.Unsafe {
+		return "ui.manual.unsafe"
 	}
 	return "ui.runbook." + string(p)
 }

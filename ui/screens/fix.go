@@ -14,7 +14,7 @@ import (
 // findCauseToFix returns the best cause that has commands, unless a procedure is recommended instead.
 func (s *Session) findCauseToFix() etcdops.Cause {
 	at := slices.IndexFunc(s.Verdict.Causes, func(c etcdops.Cause) bool { return len(c.Commands) > 0 })
-	if at < 0 || !byHand(s.Verdict.Recommended.Procedure) {
+	if at < 0 || s.Manual != nil || !byHand(s.Verdict.Recommended.Procedure) {
 		return etcdops.Cause{}
 	}
 	return s.Verdict.Causes[at]

@@ -62,7 +62,7 @@ func (s *Session) lookAt(a keys.Action, node string) tea.Cmd {
 	}
 	switch a {
 	case keys.Log:
-		return s.followLog(node)
+		return s.FollowLog(node)
 	case keys.Tables:
 		return s.showTables(node)
 	case keys.Shell:
@@ -74,8 +74,8 @@ func (s *Session) lookAt(a keys.Action, node string) tea.Cmd {
 	return nil
 }
 
-// followLog opens the log of a node and follows it until the view is closed.
-func (s *Session) followLog(node string) tea.Cmd {
+// FollowLog opens the log of a node and follows it until the view is closed.
+func (s *Session) FollowLog(node string) tea.Cmd {
 	view := overlay.NewLog(s.Kit, node)
 	s.Open(view)
 	return s.Do(func(ctx context.Context) tea.Msg {

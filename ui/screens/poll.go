@@ -154,6 +154,11 @@ func (s *Session) chooseRefreshInterval() time.Duration {
 // RenderStatusBand returns the line with the cluster's state and the age of the data. It is empty where there is no
 // diagnosis, during a run, and while a trainee has yet to name the fault.
 func (s *Session) RenderStatusBand(w int) string {
+	if s.Manual != nil {
+		if band := s.Manual.RenderBand(w); band != "" {
+			return band
+		}
+	}
 	if !s.HaveFacts || s.Running || s.blind() || s.Graded() || s.Top().Step() == StepExecute {
 		return ""
 	}

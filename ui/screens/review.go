@@ -198,9 +198,7 @@ func (r *Review) pressMore(a keys.Action) tea.Cmd {
 		v.Plain = func() string { return script(r.plan) }
 		r.s.Open(v)
 	case keys.Guards:
-		r.s.Open(overlay.NewViewer(r.s.Kit, msg.M("ui.guards.of", "procedure", r.plan.Title), func(w int) []string {
-			return r.s.withGrounds(r.s.guardLines(r.plan.Guards, true, w), r.plan.Nodes, w)
-		}))
+		r.s.OpenChecks(r.plan)
 	case keys.Runbook:
 		if r.at < len(r.plan.Stages) {
 			r.s.Open(r.s.stageText(r.plan.Stages[r.at]))

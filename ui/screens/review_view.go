@@ -20,7 +20,7 @@ func (r *Review) Coach() msg.Msg {
 		return msg.M("ui.coach.starting")
 	case workflows.OnlyIfGone(r.plan.Guards):
 		return msg.M("ui.coach.review-gone")
-	case len(soft) > 0:
+	case len(soft) > 0 && !planview.NeedsOnlyConfirmation(soft):
 		return msg.M("ui.coach.review-advised-against")
 	case r.destroys():
 		return msg.M("ui.coach.review-typed", "cluster", r.plan.Cluster)

@@ -15,6 +15,8 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/dashboard"
+	"github.com/novatui/novatui/ui/internal/fixlist"
+	"github.com/novatui/novatui/ui/internal/logtail"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/workflows/engine"
@@ -103,6 +105,9 @@ type Session struct {
 	drill *drilling // nil outside a drill
 	seat  *seat     // nil without a trainer
 
+	// Manual is the repair by hand that is in progress, if any.
+	Manual ManualRepair
+
 	// Unfinished are the runs of the cluster that did not end, the newest first.
 	Unfinished []engine.RunInfo
 
@@ -111,7 +116,7 @@ type Session struct {
 	Assessed  []backend.Assessed
 	HaveFacts bool
 	// telling are the lines of each node's log that mean something.
-	telling    map[string]tale
+	telling    map[string]logtail.Tail
 	mended     mended
 	FactsAt    time.Time
 	CollectErr error
@@ -154,6 +159,16 @@ type (
 		Err  error
 	}
 )
+
+// DoCancellable is Do for work that the operator can cancel.
+func (s *Session) DoCancellable(work func(context.Context) tea.Msg) (tea.Cmd, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(context.Background())
+	return s.Do(func(wizard context.Context) tea.Msg {
+		defer cancel()
+		defer context.AfterFunc(wizard, cancel)()
+		return work(ctx)
+	}), cancel
+}
 
 // Top is the screen that is shown.
 func (s *Session) Top() Screen { return s.stack[len(s.stack)-1] }
@@ -250,11 +265,11 @@ func (s *Session) Apply(m FactsCollected) {
 		return
 	}
 	m = s.blindfold(m)
-	s.Facts, s.Verdict, s.Assessed = m.Facts, m.Verdict, m.Assessed
+	s.Facts, s.Verdict, s.Assessed = m.Facts, m.Verdict, fixlist.ApplyRunbookVerdicts(m.Assessed)
 	s.HaveFacts, s.FactsAt = true, s.Now()
-	s.telling = make(map[string]tale, len(m.Facts.Nodes))
+	s.telling = make(map[string]logtail.Tail, len(m.Facts.Nodes))
 	for _, n := range m.Facts.Nodes {
-		s.telling[n.Node] = telling(n.Journal, time.Duration(n.Host.SkewMillis)*time.Millisecond)
+		s.telling[n.Node] = logtail.Extract(n.Journal, time.Duration(n.Host.SkewMillis)*time.Millisecond)
 	}
 	s.see(m.Facts)
 	s.polls().logEvents = dashboard.FindLogEvents(m.Facts)

@@ -75,16 +75,20 @@ func (p *space) Update(m tea.Msg) tea.Cmd {
 			p.s.Open(refusal(p.s, msg.M("ui.choose.plan-failed", "procedure", procedureName(m.req.Procedure)), m.err))
 			return nil
 		}
-		return p.s.Push(NewReview(p.s, m.plan, m.req))
+		return p.s.ShowPlan(m.plan, m.req)
 	}
 	return nil
 }
 
-func (*space) Keys() keys.Map {
-	return keys.Map{
+func (p *space) Keys() keys.Map {
+	bindings := keys.Map{
 		{Action: keys.Defrag, Help: "ui.space.key.defrag", Foot: true}, {Action: keys.Again, Help: "ui.space.key.measure", Foot: true},
 		{Action: keys.Back, Help: "ui.key.back", Foot: true}, {Action: keys.Usage, Quiet: true},
 	}
+	if !p.s.CanChange() {
+		return bindings[1:]
+	}
+	return bindings
 }
 
 func (p *space) Press(press keys.Press) tea.Cmd {

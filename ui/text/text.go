@@ -45,6 +45,17 @@ func (p *Printer) Whole(m msg.Msg) string {
 	return strings.Join(parts, "")
 }
 
+// ListCommands returns the commands that Whole puts on lines of their own.
+func (p *Printer) ListCommands(m msg.Msg) []string {
+	var commands []string
+	for _, block := range msg.Split(Clean(p.p.Marked().S(m))) {
+		if block.Command {
+			commands = append(commands, block.Text)
+		}
+	}
+	return commands
+}
+
 // T is S for a message made on the spot.
 func (p *Printer) T(id string, pairs ...any) string { return p.S(msg.M(id, pairs...)) }
 

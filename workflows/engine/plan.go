@@ -69,6 +69,10 @@ type Plan struct {
 	Nodes  []string  `json:"nodes"`  // every node that takes part, for the panes
 	Guards []Finding `json:"guards"` // as they stood when the plan was made
 	Stages []Stage   `json:"stages"`
+	// Manual marks a plan that the operator performs by hand. It has no stages, and Start refuses it. Runbook has its
+	// steps, in the procedure's own format, unless a guard stops it.
+	Manual  bool            `json:"manual,omitempty"`
+	Runbook json.RawMessage `json:"runbook,omitempty"`
 
 	// FactsAt is when the facts behind it were collected; zero counts as never.
 	FactsAt time.Time `json:"-"`

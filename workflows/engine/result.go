@@ -71,6 +71,9 @@ func OutcomeOf(err error) Outcome {
 	return OutcomeFailed
 }
 
+// ErrManual is the refusal to run a plan that the operator performs by hand. It matches ErrRefused.
+var ErrManual = fmt.Errorf("%w: %w", ErrRefused, msg.Error{Msg: msg.M("runbook.manual")})
+
 // RefusedError says which guards blocked. It matches ErrRefused.
 type RefusedError struct {
 	Findings []Finding // only those that block

@@ -238,6 +238,9 @@ func (r *Run) restore(ctx context.Context, o Options) error {
 
 func newRun(o Options) (*Run, error) {
 	p := o.Plan
+	if p.Manual {
+		return nil, ErrManual
+	}
 	if blocked := p.Blocked(); len(p.Stages) == 0 && len(blocked) > 0 {
 		return nil, &RefusedError{Findings: blocked}
 	}

@@ -93,7 +93,7 @@ help.diagnose.long: |-
   An unreachable node is a finding, not a failure: the exit status is 0 whenever a
   diagnosis is made. It is 1 if no node responds. It is 3 if the nodes respond but
   refuse every login, or if novatui does not diagnose this kind of etcd deployment
-  (K3s, RKE2, k0s, containers).
+  (containers, Talos, K3s on SQLite).
 
   Output (-o): table, wide, json (schema novatui/diagnose/v1), chat (two lines for the
   incident chat).

@@ -10,6 +10,7 @@ ui.snapshots.col.where: "ГДЕ"
 ui.snapshots.live: "сейчас"
 ui.snapshots.local: "эта машина"
 ui.snapshots.data-dir: "(каталог данных)"
+ui.snapshots.renamed-dir: "(старый каталог) {{.name}}"
 ui.snapshots.unknown: "неизвестно"
 ui.snapshots.members:
   one: "{{.n}} участник"

@@ -30,11 +30,16 @@ const (
 // Archive writes an archive of the control-plane node's state outside etcd, including private keys, to standard output,
 // and a list of its contents to standard error; see ParseArchived.
 func (h Host) Archive() remote.Command {
-	unit := h.Unit()
-	if h.Facts.Platform.Traits().Pods {
+	name, unit, paths := "archive.sh", h.Unit(), h.listEtcdFiles()
+	switch traits := h.Facts.Platform.Traits(); {
+	case traits.Distro != nil:
+		required, optional := traits.Distro.ListBackupPaths(h.Facts.Distro)
+		name, unit = "archive-distro.sh", h.Facts.Distro.Unit
+		paths = slices.Concat(selectPaths(required), []string{"--optional"}, selectPaths(append(optional, h.Facts.KeyFile)))
+	case traits.Pods:
 		unit = ""
 	}
-	c := script.Command("archive.sh", remote.Read, archiveTimeout, msg.M("command.archive"), append([]string{h.Facts.Root, unit}, h.listEtcdFiles()...)...)
+	c := script.Command(name, remote.Read, archiveTimeout, msg.M("command.archive"), append([]string{h.Facts.Root, unit}, paths...)...)
 	c.MaxOutput = 4 << 20 // a line for each file
 	c.Quiet = true
 	return c
@@ -55,7 +60,11 @@ func (h Host) listEtcdFiles() []string {
 	for _, a := range h.Facts.Authorities {
 		files = append(files, a.Key, a.CA)
 	}
-	// A path may be empty, or relative to etcd's working directory.
+	return selectPaths(files)
+}
+
+// selectPaths returns the distinct absolute paths. A path may be empty, or relative to a working directory.
+func selectPaths(files []string) []string {
 	files = slices.DeleteFunc(files, func(f string) bool { return script.CheckPath(f) != nil })
 	slices.Sort(files)
 	return slices.Compact(files)

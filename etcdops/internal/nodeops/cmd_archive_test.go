@@ -8,6 +8,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/novatui/novatui/internal/distro"
+	"github.com/novatui/novatui/remote/script"
 )
 
 // TestArchive packs the files of a master, with what links lead to, and nothing of etcd's data. The archive has what it says.
@@ -170,6 +173,30 @@ func TestCheckArchive(t *testing.T) {
 		err := Archived{Files: c.told}.CheckArchive(bytes.NewReader(c.archive))
 		if (err == nil) != (c.says == "") || err != nil && !strings.Contains(err.Error(), c.says) {
 			t.Errorf("%s: got %v", name, err)
+		}
+	}
+}
+
+// TestArchiveOfDistro has the token and the config, and neither etcd's data nor its snapshots.
+func TestArchiveOfDistro(t *testing.T) {
+	want := []string{"data/server/tls/etcd/server-ca.key", "data/server/token", "opt/k3s.yaml", "opt/k3s.yaml.d/a.yaml", "opt/token"}
+	files := map[string]string{"data/server/db/etcd/member/snap/db": "data", "data/server/db/snapshots/on-demand-a-1700000000": "data"}
+	for _, name := range want {
+		files[name] = "secret"
+	}
+	for _, shell := range shells(t) {
+		root := tree(t, files)
+		h := Host{Facts: NodeFacts{Root: root, Platform: PlatformK3s, Distro: distro.Facts{
+			DataDir: root + "/data", ConfigFile: root + "/opt/k3s.yaml", Settings: []distro.Setting{{Name: "token-file", Value: root + "/opt/token"}},
+		}}}
+		name, args, _ := script.Of(h.Archive())
+		out, errOut, status := runScript(shell, "", name, args...)
+		a := ParseArchived([]byte(errOut))
+		if err := a.CheckArchive(strings.NewReader(out)); status != 0 || err != nil {
+			t.Fatalf("%v: status %d, %v, %s", shell, status, err, errOut)
+		}
+		if !slices.Equal(a.Files, want) || !slices.Equal(a.Absent, []string{root + "/data/server/cred"}) {
+			t.Errorf("%v: %+v", shell, a)
 		}
 	}
 }

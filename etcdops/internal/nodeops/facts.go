@@ -6,6 +6,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/etcdops/internal/etcdconf"
+	"github.com/novatui/novatui/internal/distro"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -117,6 +118,10 @@ type NodeFacts struct {
 	KeyNames []string `json:"key_names,omitempty"`
 	// OpenShift is zero on other platforms.
 	OpenShift OpenShiftFacts `json:"openshift,omitzero"`
+	// Distro is zero except on K3s, RKE2 and k0s.
+	Distro distro.Facts `json:"distro,omitzero"`
+	// ServerLog is what the distribution's server itself logged, oldest first. Journal has etcd's lines.
+	ServerLog []LogLine `json:"server_log,omitempty"`
 	// OldAddressTaken is set if another host accepts peer connections at this node's previous address (see Moved).
 	OldAddressTaken bool `json:"old_address_taken,omitempty"`
 }
@@ -131,6 +136,9 @@ func (n NodeFacts) Unasked() bool {
 		return true
 	}
 	e := n.Endpoint
+	if n.Distro.Unit != "" && !n.Distro.HasMember() {
+		return false
+	}
 	return n.Reachable && !e.Asked && !e.Answers && !e.PeerAnswers && (n.Service.Running() || len(n.Running) > 0) &&
 		len(Host{Facts: n}.ClientURLs()) == 0
 }

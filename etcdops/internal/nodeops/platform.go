@@ -42,10 +42,13 @@ const (
 	APIServerPod  APIServer = "pod" // a static pod
 )
 
-// Message returns the notice that names what runs etcd and says that it was not diagnosed.
+// Message returns the notice that names what runs etcd and says that novatui does not repair it.
 func (p Platform) Message() msg.Msg {
 	if p == PlatformNone {
 		return msg.M("platform.none")
+	}
+	if p.Traits().Distro != nil {
+		return msg.M("distro.read-only", "how", msg.M("platform.how."+string(p)))
 	}
 	return msg.M("platform.foreign", "how", msg.M("platform.how."+string(p)))
 }

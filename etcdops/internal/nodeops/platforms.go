@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/distro"
 )
 
 // Traits describes how a platform differs from the others. Callers test a trait and never compare platform names, so
@@ -14,8 +15,10 @@ type Traits struct {
 	Name Platform
 	// Signs are the marker files that identify the platform when etcd is not running.
 	Signs []string
-	// driver starts and stops etcd and locates its config. Without one, a platform is not diagnosed or repaired.
+	// driver starts and stops etcd and locates its config. Without one, a platform is not repaired.
 	driver driver
+	// Distro is the layout of a distribution that manages its own etcd, which novatui diagnoses but never changes.
+	Distro *distro.Layout
 	// Look lists the commands for inspecting etcd manually, as root on a node.
 	Look []string
 	// vendorSteps returns the vendor's recovery procedure; see VendorsWay.
@@ -63,7 +66,7 @@ var Platforms = []Traits{
 	},
 	{Name: PlatformFenced, vendorSteps: fencedSteps, Look: []string{"pcs status", "podman logs --tail 50 etcd"}},
 	{
-		Name: PlatformRKE2, vendorSteps: rke2Steps,
+		Name: PlatformRKE2, Distro: distro.RKE2, vendorSteps: rke2Steps,
 		Signs: []string{"/var/lib/rancher/rke2/server/db/etcd", "/var/lib/rancher/rke2/agent/pod-manifests/etcd.yaml"},
 		Look: []string{
 			"systemctl status rke2-server",
@@ -72,11 +75,11 @@ var Platforms = []Traits{
 		},
 	},
 	{
-		Name: PlatformK3s, Signs: []string{"/var/lib/rancher/k3s/server/db/etcd"}, vendorSteps: k3sSteps,
+		Name: PlatformK3s, Distro: distro.K3s, Signs: []string{"/var/lib/rancher/k3s/server/db/etcd"}, vendorSteps: k3sSteps,
 		Look: []string{"systemctl status k3s", "journalctl -u k3s -n 100", "k3s etcd-snapshot ls"},
 	},
 	{
-		Name: PlatformK0s, Signs: []string{"/var/lib/k0s/etcd"}, vendorSteps: k0sSteps,
+		Name: PlatformK0s, Distro: distro.K0s, Signs: []string{"/var/lib/k0s/etcd"}, vendorSteps: k0sSteps,
 		Look: []string{"k0s status", "k0s etcd member-list", "journalctl -u k0scontroller -n 100"},
 	},
 	{
@@ -143,8 +146,11 @@ func (t Traits) Manifest(name string) string {
 	return "/etc/kubernetes/manifests/" + name + t.ManifestInfix + ".yaml"
 }
 
-// Foreign reports whether novatui can neither diagnose nor repair etcd on the platform.
+// Foreign reports whether novatui cannot repair etcd on the platform. It may still be Diagnosed.
 func (p Platform) Foreign() bool { return p.Traits().driver == nil }
+
+// Diagnosed reports whether novatui can read etcd's config and state on the platform.
+func (p Platform) Diagnosed() bool { return !p.Foreign() || p.Traits().Distro != nil }
 
 // ListMarkerFiles returns the marker files of all platforms, which the probe checks for.
 func ListMarkerFiles() []string {

@@ -157,8 +157,11 @@ type driver interface {
 
 // driver returns the driver of the host's platform, or systemd if it has none. No plan is made for such platforms.
 func (h Host) driver() driver {
-	if d := h.Facts.Platform.Traits().driver; d != nil {
-		return d
+	switch t := h.Facts.Platform.Traits(); {
+	case t.driver != nil:
+		return t.driver
+	case t.Distro != nil:
+		return distroUnit{layout: t.Distro}
 	}
 	return systemd{}
 }

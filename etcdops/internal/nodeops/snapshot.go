@@ -44,6 +44,14 @@ type Snapshot struct {
 	Revision     int64           `json:"revision"`
 	TotalKeys    int64           `json:"total_keys"`
 	Version      string          `json:"version,omitempty"` // storage version, from 3.6 on
+	// ClusterUID is that of the namespace kube-system in it.
+	ClusterUID string `json:"cluster_uid,omitempty"`
+	// ClusterVersion is the minor version of etcd that wrote it ("3.5.0").
+	ClusterVersion string `json:"cluster_version,omitempty"`
+	// HasChecksum means that it ends with etcd's SHA-256, and that this is correct.
+	HasChecksum bool `json:"has_checksum,omitempty"`
+	// Distro is what the restore of K3s, RKE2 or k0s depends on.
+	Distro history.Distro `json:"distro,omitzero"`
 	// PeerURLs are those of the members in it, which identify its cluster.
 	PeerURLs []string `json:"peer_urls,omitempty"`
 	// Lacks is the changes that the newest data has and the snapshot does not.
@@ -75,6 +83,8 @@ func NewSnapshot(node, file string) Snapshot {
 	s := Snapshot{Node: node, Path: file, Archive: IsArchive(file)}
 	if name, ok := ParseSnapshotName(path.Base(file)); ok {
 		s.NovaVersion, s.KubernetesVersion, s.TakenAt = name.NovaVersion, name.KubernetesVersion, name.TakenAt
+	} else if takenAt, ok := history.ParseSnapshotTime(file); ok {
+		s.TakenAt = takenAt
 	}
 	return s
 }
@@ -85,6 +95,8 @@ func ApplyCopy(s *Snapshot, c history.Copy) {
 	s.Kind, s.Condition, s.Packing, s.Archive = c.Kind, c.Condition, c.Packing, c.Packing != history.Plain
 	s.ContentBytes, s.AsOf, s.Revision, s.TotalKeys = c.ContentBytes, c.Kubernetes.AsOf, c.Revision, c.Keys
 	s.Version, s.PeerURLs = remote.Clean(c.Version), addURLs(nil, c.PeerURLs)
+	s.ClusterVersion, s.HasChecksum, s.Distro = remote.Clean(c.ClusterVersion), c.HasChecksum, c.Distro.Clean()
+	s.ClusterUID = remote.Clean(c.Kubernetes.UID)
 }
 
 // File returns Path without the member of an archive.

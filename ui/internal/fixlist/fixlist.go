@@ -37,6 +37,19 @@ func (f Fix) NeedsSnapshot() bool {
 	return f.Procedure == etcdops.ProcedureRestore && f.Recovery != etcdops.RecoveryRescue
 }
 
+// IsManual reports whether the operator performs the fix by hand, following a runbook.
+func (f Fix) IsManual() bool { return f.Runbook != "" }
+
+// ApplyRunbookVerdicts returns the procedures with the verdict of each runbook as their own. That one is always blocked,
+// for the scripts that read it as "apply will run".
+func ApplyRunbookVerdicts(assessed []backend.Assessed) []backend.Assessed {
+	assessed = slices.Clone(assessed)
+	for i, a := range assessed {
+		assessed[i].Verdict = cmp.Or(a.Runbook, a.Verdict)
+	}
+	return assessed
+}
+
 // List returns the recommended fix, then those that are allowed, need a confirmation, and are blocked. A recommendation
 // that novatui does not run (fix the cause) is a row too.
 func List(f etcdops.Facts, v etcdops.Verdict, assessed []backend.Assessed) []Fix {
@@ -90,6 +103,8 @@ func (f Fix) FormatName(p *text.Printer, state etcdops.ClusterState) string {
 		return p.T("recovery.fix." + string(f.Recovery))
 	case f.besideReplay && f.NeedsSnapshot():
 		return p.T("recovery.fix.snapshot-only")
+	case f.besideReplay:
+		return p.T("recovery.fix.backup-only")
 	case f.Procedure == etcdops.ProcedureNone && state != etcdops.ClusterHealthy:
 		return p.T("ui.incident.wait")
 	}
@@ -115,6 +130,14 @@ func (f Fix) Explain() msg.Msg {
 	return msg.Msg{}
 }
 
+// DescribeRecovery returns what a fix with a recovery does.
+func (f Fix) DescribeRecovery() msg.Msg {
+	if f.Procedure == etcdops.ProcedureRebuild {
+		return msg.M("recovery.runbook.rebuild")
+	}
+	return msg.M("recovery.runbook." + string(f.Recovery))
+}
+
 // Choice is what a fix would be run with.
 type Choice struct {
 	Facts etcdops.Facts
@@ -131,13 +154,13 @@ func (f Fix) DescribeLoss(p *text.Printer, c Choice) (string, theme.Token) {
 	case f.Recovery == etcdops.RecoveryReplay && c.Facts.CanReplay(c.Snapshot):
 		return describeReplayLoss(p, c)
 	case f.Recovery != "":
-		return p.T("ui.plan.unknown"), theme.Warn
+		return p.T("ui.plan.loss.unknown"), theme.Warn
 	case f.NeedsSnapshot() && !c.Snapshot.Time().IsZero():
 		return p.T("ui.incident.loss.since", "d", p.Age(c.Now.Sub(c.Snapshot.Time()))), theme.Warn
 	case planview.HasCertainLoss(f.Lost):
 		return p.T("ui.plan.loss.yes"), theme.Bad
 	case f.NeedsSnapshot() || len(f.Stages) == 0 || c.OtherNodes || len(f.Lost) > 0:
-		return p.T("ui.plan.unknown"), theme.Warn
+		return p.T("ui.plan.loss.unknown"), theme.Warn
 	}
 	return p.T("ui.incident.loss.none"), theme.Good
 }
@@ -151,5 +174,5 @@ func describeReplayLoss(p *text.Printer, c Choice) (string, theme.Token) {
 			return p.T("ui.incident.loss.since", "d", p.Age(c.Now.Sub(file.ArchivedUntil))), theme.Warn
 		}
 	}
-	return p.T("ui.plan.unknown"), theme.Warn
+	return p.T("ui.plan.loss.unknown"), theme.Warn
 }

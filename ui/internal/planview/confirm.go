@@ -19,14 +19,8 @@ const maxTextWidth = 118
 func (v View) RenderConfirmation(w int) []string {
 	width := v.measureLabels("ui.plan.loss", "ui.plan.source", "ui.plan.nodes", "ui.plan.downtime", "ui.plan.rollback", "ui.plan.kept", "ui.plan.next")
 	w = min(w, maxTextWidth) - width
-	var losses, source, downtime []string
-	for _, m := range v.collectLosses() {
-		token := theme.Warn
-		if isCertainLoss(m) {
-			token = theme.Bad
-		}
-		losses = append(losses, v.wrap(token, m, w)...)
-	}
+	var source, downtime []string
+	losses := v.renderLosses(w)
 	if len(losses) == 0 {
 		losses = v.wrap(theme.Good, msg.M("ui.plan.none"), w)
 	}
@@ -45,6 +39,18 @@ func (v View) RenderConfirmation(w int) []string {
 		v.label("ui.plan.rollback", width, v.renderRollbackTerms(w)),
 		v.label("ui.plan.kept", width, v.wrap(theme.Plain, v.describeKept(), w)),
 		v.label("ui.plan.next", width, v.wrap(theme.Plain, v.Plan.Afterwards, w)))
+}
+
+func (v View) renderLosses(w int) []string {
+	var lines []string
+	for _, m := range v.collectLosses() {
+		token := theme.Warn
+		if isCertainLoss(m) {
+			token = theme.Bad
+		}
+		lines = append(lines, v.wrap(token, m, w)...)
+	}
+	return lines
 }
 
 // RenderBriefConfirmation returns what stands below RenderUncut: the writes that are discarded, which the tile only
@@ -113,6 +119,8 @@ func LabelOverrides(blocks []engine.Finding) []msg.Msg {
 		switch {
 		case slices.Index(into, into[i]) < i:
 			id = "ui.plan.confirm.also"
+		case NeedsConsent(f):
+			id = "recovery.confirm.accept"
 		case workflows.OnlyIfGone(blocks[i : i+1]):
 			id = "ui.confirm.gone"
 		}

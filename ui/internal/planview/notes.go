@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
+	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -28,6 +29,21 @@ const (
 	keptByRestore     = "restore.kept"
 	rollbackOfRejoin  = "rejoin.way-back"
 )
+
+// checkRescueExact is the ID of the preflight check that a rescue fails unless every object is exact.
+const checkRescueExact = "rescue-exact"
+
+// NeedsConsent reports whether a finding asks to accept the expected result of a fix. Its phrase overrides nothing that
+// counts against the fix, so it is not shown as a block.
+func NeedsConsent(f engine.Finding) bool {
+	return f.Stops() && f.Override != "" && f.ID == checkRescueExact
+}
+
+// NeedsOnlyConfirmation reports whether nothing but consent, or a permanently lost node, has to be confirmed.
+func NeedsOnlyConfirmation(findings []engine.Finding) bool {
+	rest := slices.DeleteFunc(slices.Clone(findings), NeedsConsent)
+	return !slices.ContainsFunc(rest, engine.Finding.Stops) || workflows.OnlyIfGone(rest)
+}
 
 // note is one entry of the warnings panel.
 type note struct {
@@ -139,18 +155,21 @@ func (v View) repeatsLoss(f engine.Finding) bool {
 
 // splitFindings returns the blocks, those without an override first, and the warnings, each merged across nodes.
 func (v View) splitFindings() (blocks, warnings []note) {
-	var hard, soft, warned []msg.Msg
+	var hard, soft, asked, warned []msg.Msg
 	for _, f := range v.Plan.Guards {
 		switch {
 		case f.Stops() && f.Override == "":
 			hard = append(hard, f.Reason)
+		case NeedsConsent(f):
+			asked = append(asked, f.Reason)
 		case f.Stops():
 			soft = append(soft, f.Reason)
 		case f.Result != engine.Pass && !v.repeatsLoss(f):
 			warned = append(warned, f.Reason)
 		}
 	}
-	return mergeNotes(theme.Fail, theme.Bad, append(hard, soft...)), mergeNotes(theme.Caution, theme.Warn, warned)
+	blocks = mergeNotes(theme.Fail, theme.Bad, append(hard, soft...))
+	return append(blocks, mergeNotes(theme.Caution, theme.Warn, asked)...), mergeNotes(theme.Caution, theme.Warn, warned)
 }
 
 func mergeNotes(mark theme.Mark, token theme.Token, messages []msg.Msg) []note {

@@ -64,7 +64,7 @@ func (v View) Render(w, h int) []string { return v.render(w, h, w >= wideFrom &&
 // repeat them.
 func (v View) RenderUncut(w, h int) ([]string, bool) {
 	notes := v.renderNotes(append(v.collectWarnings(), v.collectRemarks()...), w-widget.PanelFrame)
-	needed := len(v.renderTitle(w)) + 1 + len(v.renderTiles(w, true)) + len(v.Plan.Stages) + 1 + borderRows + len(notes) + borderRows
+	needed := len(v.RenderTitle(w)) + 1 + len(v.renderTiles(w, true)) + len(v.Plan.Stages) + 1 + borderRows + len(notes) + borderRows
 	if w < wideFrom || h < needed {
 		return nil, false
 	}
@@ -72,7 +72,7 @@ func (v View) RenderUncut(w, h int) ([]string, bool) {
 }
 
 func (v View) render(w, h int, boxed bool) []string {
-	lines := v.renderTitle(w)
+	lines := v.RenderTitle(w)
 	if status := v.renderStatus(); status != "" || boxed {
 		lines = append(lines, text.Cut(status, w))
 	}
@@ -87,8 +87,8 @@ func (v View) render(w, h int, boxed bool) []string {
 	return clip(append(lines, warnings...), h)
 }
 
-// renderTitle returns the plan's title and its source, on one line if both fit.
-func (v View) renderTitle(w int) []string {
+// RenderTitle returns the plan's title and its source, on one line if both fit.
+func (v View) RenderTitle(w int) []string {
 	title := v.P.S(v.Plan.Title)
 	lines := v.style(theme.Strong, text.WrapMax(title, w, 2))
 	if v.Source.Path == "" {

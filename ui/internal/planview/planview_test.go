@@ -117,3 +117,22 @@ func TestCanPaste(t *testing.T) {
 		}
 	}
 }
+
+func TestInexactRescueAsksForConsent(t *testing.T) {
+	rescue := engine.Finding{ID: checkRescueExact, Result: engine.Block, Reason: msg.Raw("not exact"), Override: "accept rescue-exact"}
+	other := engine.Finding{ID: "restore-while-quorum", Result: engine.Block, Reason: msg.Raw("quorum holds"), Override: "restore anyway"}
+	v := newView()
+	for want, findings := range map[string][]engine.Finding{
+		"▲ 1 ✗ 0 needs confirmation": {rescue},
+		"▲ 1 ✗ 1 not recommended":    {rescue, other},
+	} {
+		v.Plan.Guards = findings
+		if got := flatten(v.Render(80, 24)); !strings.Contains(got, want) || !strings.Contains(got, "▲ not exact") {
+			t.Errorf("got %q, want %q and a warning in it", got, want)
+		}
+	}
+	labels := LabelOverrides([]engine.Finding{rescue, other})
+	if strings.Contains(v.P.S(labels[0]), "Blocked") || !strings.Contains(v.P.S(labels[1]), "Blocked") {
+		t.Errorf("the prompts are %q and %q, want only the second as a block", v.P.S(labels[0]), v.P.S(labels[1]))
+	}
+}

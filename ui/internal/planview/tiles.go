@@ -110,7 +110,7 @@ func (v View) buildLossTile() tile {
 	case slices.ContainsFunc(losses, isCertainLoss):
 		t.value, t.detail = v.say(theme.Bad, "ui.plan.loss.yes"), v.say(theme.Dim, "ui.plan.see-below")
 	default:
-		t.value, t.detail = v.say(theme.Warn, "ui.plan.unknown"), v.say(theme.Dim, "ui.plan.see-below")
+		t.value, t.detail = v.say(theme.Warn, "ui.plan.loss.unknown"), v.say(theme.Dim, "ui.plan.see-below")
 	}
 	return t
 }
@@ -199,7 +199,7 @@ func (v View) buildPreflightTile() tile {
 		switch {
 		case f.Stops() && f.Override == "":
 			blocked, hard = blocked+1, hard+1
-		case f.Stops():
+		case f.Stops() && !NeedsConsent(f):
 			blocked++
 		case f.Result == engine.Pass:
 			passed++
@@ -211,7 +211,7 @@ func (v View) buildPreflightTile() tile {
 	switch {
 	case hard > 0:
 		t.detail = v.say(theme.Bad, "ui.plan.preflight.blocked")
-	case blocked > 0 && workflows.OnlyIfGone(v.Plan.Guards):
+	case slices.ContainsFunc(v.Plan.Guards, engine.Finding.Stops) && NeedsOnlyConfirmation(v.Plan.Guards):
 		t.detail = v.say(theme.Warn, "ui.plan.preflight.confirm")
 	case blocked > 0:
 		t.detail = v.say(theme.Warn, "ui.plan.preflight.override")

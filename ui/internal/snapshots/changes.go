@@ -118,6 +118,8 @@ func (p *screen) listChangeKeys() keys.Map {
 	bindings := keys.Map{{Action: keys.Toggle, Help: "ui.snapshots.key.mark", Foot: true}, {Action: keys.SavePane, Help: "ui.snapshots.key.write", Foot: true}}
 	if p.changes.history != nil { // Each version is at another revision, so they are written one by one.
 		bindings = bindings[1:]
+	} else {
+		bindings = append(bindings, p.offerHistory()...)
 	}
 	switch {
 	case p.preview.revealed:
@@ -130,9 +132,6 @@ func (p *screen) listChangeKeys() keys.Map {
 	}
 	if p.focus == versionsPane {
 		bindings = append(bindings, keys.Binding{Action: keys.Enter, Help: "ui.key.expand", Foot: true})
-	}
-	if p.changes.history == nil {
-		bindings = append(bindings, p.offerHistory()...)
 	}
 	bindings = append(bindings, keys.Binding{Action: keys.Back, Help: "ui.key.back", Foot: true})
 	if p.preview.id != (objects.Object{}) {

@@ -14,7 +14,6 @@ import (
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/launch"
 	"github.com/novatui/novatui/ui/keys"
-	"github.com/novatui/novatui/ui/screens"
 	"github.com/novatui/novatui/ui/theme"
 )
 
@@ -42,17 +41,20 @@ func (p *screen) listSnapshotKeys() keys.Map {
 	bindings := keys.Map{{Action: keys.Backup, Help: "ui.snapshots.key.backup", Foot: true}}
 	_, selected := p.findSelected()
 	if selected {
-		bindings = keys.Map{
-			{Action: keys.Enter, Help: "ui.snapshots.key.changes", Foot: true}, bindings[0], {Action: keys.Verify, Help: "ui.snapshots.key.verify", Foot: true},
-			{Action: keys.Restore, Help: "ui.snapshots.key.restore", Foot: true},
-		}
-		bindings = append(bindings, p.offerHistory()...)
+		bindings = slices.Concat(keys.Map{{Action: keys.Enter, Help: "ui.snapshots.key.changes", Foot: true}}, p.offerHistory(), bindings, keys.Map{
+			{Action: keys.Restore, Help: "ui.snapshots.key.restore", Foot: true}, {Action: keys.Verify, Help: "ui.snapshots.key.verify", Foot: true},
+		})
 		if _, can := p.s.Back.(launch.Source); can {
 			bindings = append(bindings, keys.Binding{Action: keys.Rehearse, Help: "ui.snapshots.key.rehearse", Foot: true})
 		}
 	}
 	if _, can := p.s.Back.(snapshotview.Files); can {
 		bindings = append(bindings, keys.Binding{Action: keys.File, Help: "ui.picker.offer", Foot: !selected})
+	}
+	if !p.s.HasEtcdAccess() {
+		bindings = slices.DeleteFunc(bindings, func(b keys.Binding) bool {
+			return b.Action == keys.Backup || b.Action == keys.Restore || b.Action == keys.File
+		})
 	}
 	return append(bindings, keys.Map{
 		{Action: keys.Evidence, Help: "ui.key.details", Foot: selected}, {Action: keys.Again, Help: "ui.snapshots.key.refresh", Foot: true},
@@ -161,7 +163,7 @@ func (p *screen) planRestore(f snapshotview.File) tea.Cmd {
 			case err != nil:
 				p.showError(msg.M("ui.snapshots.failed.plan"), err, p.formatRestoreCommand(f))
 			case p.isOnTop():
-				return p.s.Push(screens.NewReview(p.s, plan, request))
+				return p.s.ShowPlan(plan, request)
 			}
 			return nil
 		}

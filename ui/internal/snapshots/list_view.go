@@ -206,7 +206,9 @@ func (p *screen) formatWhere(snap snapshotview.Snapshot) string {
 	}
 	slices.Sort(nodes)
 	name := path.Base(snap.Copy.Path)
-	if snap.Copy.Kind != history.Snapshot {
+	if snap.Copy.Kind == history.Aside { // A node may have several, which differ only in their names.
+		name = p.s.P.T("ui.snapshots.renamed-dir", "name", path.Base(strings.TrimSuffix(snap.Copy.Path, "/member/snap/db")))
+	} else if snap.Copy.Kind != history.Snapshot {
 		name = p.s.P.T("ui.snapshots.data-dir")
 	}
 	return text.Clean(strings.Join(nodes, ", ")) + " " + p.s.T.S(theme.Dim, text.Clean(name))

@@ -236,7 +236,7 @@ func (p *picker) planRestore(path string) (cmd tea.Cmd) {
 			if p.planJob, p.planErr = nil, err; err != nil {
 				return nil
 			}
-			return p.s.Push(screens.NewReview(p.s, plan, request))
+			return p.s.ShowPlan(plan, request)
 		}
 	})
 	return cmd

@@ -97,14 +97,10 @@ type jobDone struct {
 	apply apply
 }
 
-func newJob(s *screens.Session, label msg.Msg, work func(context.Context) apply) (*job, tea.Cmd) {
-	cancelled, cancel := context.WithCancel(context.Background())
-	j := &job{label: label, started: s.Now(), cancel: cancel}
-	return j, s.Do(func(wizard context.Context) tea.Msg {
-		defer cancel()
-		defer context.AfterFunc(wizard, cancel)()
-		return jobDone{j, work(cancelled)}
-	})
+func newJob(s *screens.Session, label msg.Msg, work func(context.Context) apply) (j *job, cmd tea.Cmd) {
+	j = &job{label: label, started: s.Now()}
+	cmd, j.cancel = s.DoCancellable(func(ctx context.Context) tea.Msg { return jobDone{j, work(ctx)} })
+	return j, cmd
 }
 
 // startJob runs work with a busy line. Until it ends or is cancelled, no key starts another.

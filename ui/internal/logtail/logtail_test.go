@@ -1,4 +1,4 @@
-package screens
+package logtail
 
 import (
 	"strings"
@@ -18,8 +18,8 @@ func TestCardShowsTheKill(t *testing.T) {
 			etcdops.LogLine{Unit: "systemd", Text: "etcd.service: Main process exited, code=killed, status=9/KILL"},
 			etcdops.LogLine{Unit: "systemd", Text: "etcd.service: Failed with result 'signal'."})
 	}
-	told := telling(log, 0)
-	if last := told.lines[len(told.lines)-1]; len(told.lines) != 6 || !last.bad || !strings.Contains(last.text, "code=killed") {
+	told := Extract(log, 0)
+	if last := told.Lines[len(told.Lines)-1]; len(told.Lines) != 6 || !last.Bad || !strings.Contains(last.Text, "code=killed") {
 		t.Errorf("%+v", told)
 	}
 }

@@ -1,0 +1,254 @@
+//go:build e2e && linux
+
+package distro_test
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/novatui/novatui/e2e/hosts"
+)
+
+// scenario breaks a healthy cluster and leaves a healthy one, which the next scenario uses.
+type scenario struct {
+	name string
+	run  func(*cluster)
+	// fresh means that the first server must still have no server to join, as after the installation.
+	fresh bool
+	// only limits the scenario to some distributions.
+	only []hosts.Distro
+}
+
+var rancher = []hosts.Distro{hosts.K3s, hosts.RKE2}
+
+var scenarios = []scenario{
+	{name: "restart", run: restartStoppedServer},
+	{name: "stale-member", run: rejoinStaleMember},
+	{name: "restore", run: restoreSnapshot},
+	{name: "salvage", run: salvageLastServer, only: rancher},
+	{name: "restore-replay", run: restoreWithReplay},
+	{name: "restore-zip", run: restoreZip, only: rancher},
+	{name: "wrong-token", run: refuseWrongToken, only: rancher},
+	{name: "reset-flag", run: salvageAfterReset, only: rancher},
+	{name: "changed-address", run: rejoinMovedServer},
+	{name: "second-cluster", run: rejoinSecondCluster, fresh: true},
+	{name: "removed-first", run: rejoinRemovedFirstServer, fresh: true},
+	{name: "emptied-first", run: rejoinEmptiedFirstServer, fresh: true},
+}
+
+// The checks whose phrase an operator who restores an older snapshot has to type.
+var consentToLoss = []string{"restore-while-quorum", "newer-data-exists"}
+
+func TestScenarios(t *testing.T) {
+	if !full {
+		t.Skip("only with NOVATUI_E2E_FULL=1")
+	}
+	for _, o := range layouts() {
+		t.Run(nameLayout(o), func(t *testing.T) { runScenarios(t, o, scenarios) })
+	}
+}
+
+// TestSlice is what CI runs.
+func TestSlice(t *testing.T) {
+	runScenarios(t, hosts.Options{Distro: hosts.K3s}, []scenario{{name: "second-cluster", run: rejoinSecondCluster}})
+}
+
+// TestVendorBinary runs the scenarios with the vendors' own programs. The nodes have no network beyond each other, so
+// RKE2 also needs its image archives, which $NOVATUI_TEST_RKE2_IMAGES names as a directory.
+func TestVendorBinary(t *testing.T) {
+	for _, o := range layouts() {
+		t.Run(nameLayout(o), func(t *testing.T) {
+			variable := "NOVATUI_TEST_" + strings.ToUpper(string(o.Distro))
+			if o.VendorBinary, o.VendorImages = os.Getenv(variable), os.Getenv(variable+"_IMAGES"); o.VendorBinary == "" {
+				t.Skip(variable + " names no binary")
+			}
+			runScenarios(t, o, scenarios)
+		})
+	}
+}
+
+func runScenarios(t *testing.T, o hosts.Options, scenarios []scenario) {
+	var c *cluster
+	for _, s := range scenarios {
+		if s.only != nil && !slices.Contains(s.only, o.Distro) {
+			continue
+		}
+		t.Run(s.name, func(t *testing.T) {
+			if c == nil || c.spoiled || s.fresh && c.firstJoins() {
+				c = startCluster(t, o)
+				c.requireHealthy()
+			}
+			c.t, c.spoiled = t, true
+			defer func() {
+				if t.Failed() {
+					c.logNodes()
+				}
+			}()
+			s.run(c)
+			c.spoiled = false
+		})
+	}
+}
+
+func TestSQLite(t *testing.T) {
+	if !full {
+		t.Skip("only with NOVATUI_E2E_FULL=1")
+	}
+	for _, o := range layouts() {
+		if o.Distro == hosts.RKE2 {
+			continue
+		}
+		t.Run(nameLayout(o), func(t *testing.T) {
+			o.SQLite = true
+			c := startCluster(t, o)
+			if d, status := c.diagnose(); d.Datastore != "sqlite" || d.State != "unknown" || status != exitRefused {
+				t.Errorf("datastore %q, state %q, status %d", d.Datastore, d.State, status)
+			}
+			c.requireRefusal("novatui diagnose", "SQLite")
+			c.requireRefusal("novatui plan restart --node "+node1, "")
+		})
+	}
+}
+
+// restartStoppedServer ends only the vendor's process. RKE2's etcd outlives a stop, and that of k0s a kill.
+func restartStoppedServer(c *cluster) {
+	c.requireDiagnosedHealthy()
+	if c.options.Distro == hosts.K0s {
+		c.run(node2, fmt.Sprintf("systemctl kill --kill-whom=main --signal=KILL %[1]s; systemctl stop %[1]s", c.Unit))
+	}
+	c.run(node2, "systemctl stop "+c.Unit)
+	if c.options.Distro != hosts.K3s {
+		c.requireCause("distro-etcd-orphaned", node2)
+	} else if d, _ := c.diagnose(); d.State != "degraded" {
+		c.t.Errorf("the state is %s with one server stopped", d.State)
+	}
+	c.writeSecret(node1)
+	screen := c.plan("restart --node " + node2)
+	if out, status := c.operate("novatui plan restart --node " + node2 + " --out plan.json"); status != 0 {
+		c.t.Fatalf("plan --out: status %d\n%s", status, out)
+	}
+	c.requireRefusal("novatui apply plan.json --confirm="+hosts.ClusterName, "")
+	c.repair(screen)
+}
+
+// rejoinEmptiedFirstServer empties the first server while it is still a member. etcd derives IDs from the peer URL, so
+// the cluster that it founds has the old IDs, and the leader's first heartbeat crashes it.
+func rejoinEmptiedFirstServer(c *cluster) {
+	c.emptyDataDir(node1, "is out of range|ready to serve client requests")
+	c.writeSecret(node2)
+	if d, _ := c.diagnose(); d.State == "healthy" {
+		c.t.Error("diagnose finds the cluster healthy")
+	}
+	c.repair(c.plan("rejoin --node " + node1))
+}
+
+// rejoinSecondCluster removes and empties the first server, which then founds a cluster beside the others, with the same
+// cluster ID.
+func rejoinSecondCluster(c *cluster) {
+	c.stop(node1)
+	c.removeMember(node1, node2)
+	c.emptyDataDir(node1, "ready to serve client requests")
+	c.writeSecret(node2)
+	c.requireCause("distro-second-cluster", node1)
+	c.repair(c.plan("rejoin --node " + node1))
+}
+
+// rejoinStaleMember empties a server whose old member is still listed, so that it is refused.
+func rejoinStaleMember(c *cluster) {
+	c.emptyDataDir(node3, "duplicate node name found|Joining existing cluster")
+	c.writeSecret(node2)
+	c.requireCause("distro-duplicate-name", node3)
+	c.repair(c.plan("rejoin --node " + node3))
+}
+
+func rejoinRemovedFirstServer(c *cluster) {
+	c.removeMember(node1, node2)
+	if c.options.Distro == hosts.K0s {
+		c.waitForLog(node1, "0", "permanently removed")
+		c.requireCause("removed-member", node1)
+	} else {
+		c.waitOnNode(node1, "test -e "+c.EtcdDir+"/tombstone")
+		c.requireCause("distro-tombstone", node1)
+	}
+	c.writeSecret(node2)
+	c.repair(c.plan("rejoin --node " + node1))
+}
+
+func rejoinMovedServer(c *cluster) {
+	old := c.Address(node3)
+	c.must(c.Move(c.t.Context(), node3))
+	c.waitForLog(node3, "$(date -d \"$(ps -o lstart= 1)\" +%s)", "not a member of the etcd cluster|Failed to test etcd|cannot assign requested|starting an etcd server")
+	c.requireCause("distro-address-changed", node3)
+	if c.options.Distro == hosts.K0s { // the operator's own step: its config may name the address
+		c.run(node3, fmt.Sprintf("sed -i 's/%s$/%s/' %s", old, c.Address(node3), c.ConfigFile))
+	}
+	c.repair(c.plan("rejoin --node " + node3))
+}
+
+// salvageLastServer leaves intact data only on a server that has joined another, with which a reset refuses.
+func salvageLastServer(c *cluster) {
+	c.corruptWAL(node1)
+	c.writeSecret(node3)
+	c.corruptWAL(node2)
+	c.repair(c.plan("salvage", "newer-data-exists"))
+}
+
+// salvageAfterReset finds a reset that nobody followed up, whose flag blocks the next one.
+func salvageAfterReset(c *cluster) {
+	for _, node := range c.Nodes() {
+		c.stop(node)
+	}
+	c.run(node1, fmt.Sprintf("%s server --cluster-reset --server= --data-dir %s", c.options.Distro, c.DataDir))
+	c.requireCause("distro-reset-flag", node1)
+	c.repair(c.plan("salvage", "newer-data-exists"))
+}
+
+// restoreSnapshot goes back to a snapshot on a server that has joined another.
+func restoreSnapshot(c *cluster) { c.restoreOlder(node2, "") }
+
+func restoreZip(c *cluster) { c.restoreOlder(node1, "--snapshot-compress") }
+
+func (c *cluster) restoreOlder(node, flags string) {
+	path, saved := c.saveSnapshot(node, flags), slices.Clone(c.secrets)
+	if flags != "" && !strings.HasSuffix(path, ".zip") {
+		c.t.Fatalf("%s is not compressed", path)
+	}
+	c.writeSecret(node1)
+	screen := c.plan("restore --snapshot "+node+":"+path, consentToLoss...)
+	c.secrets = saved
+	c.repair(screen)
+}
+
+// restoreWithReplay loses every database. A write after the snapshot is only in the WALs, and must come back.
+func restoreWithReplay(c *cluster) {
+	path := c.saveSnapshot(node1, "")
+	c.writeSecret(node1)
+	for _, node := range c.Nodes() {
+		c.stop(node)
+	}
+	for _, node := range c.Nodes() {
+		c.run(node, "yes | dd of="+c.EtcdDir+"/member/snap/db bs=4096 count=16 iflag=fullblock conv=notrunc status=none")
+	}
+	c.repair(c.plan("restore --replay --snapshot " + node1 + ":" + path))
+}
+
+// refuseWrongToken gives every server another token than the snapshot's, as after a reinstallation. The vendor would
+// notice only after replacing the data.
+func refuseWrongToken(c *cluster) {
+	const other = "e2e-other-0000000000000000"
+	path := c.saveSnapshot(node1, "")
+	replace := func(from, to string) {
+		for _, node := range c.Nodes() {
+			c.run(node, fmt.Sprintf("grep -rl %[1]s /etc/rancher /etc/default /etc/systemd/system %[3]s/server/token | xargs sed -i s/%[1]s/%[2]s/", from, to, c.DataDir))
+		}
+	}
+	replace(hosts.ServerToken, other)
+	wanted := fmt.Sprintf("%.6x", sha256.Sum256([]byte(hosts.ServerToken)))
+	c.requireRefusal("novatui plan restore --snapshot "+node1+":"+path, wanted)
+	replace(other, hosts.ServerToken)
+	c.requireHealthy()
+}

@@ -1,0 +1,24 @@
+//go:build e2e && linux
+
+package e2e_test
+
+import (
+	"testing"
+
+	"github.com/novatui/novatui/e2e/replaytest"
+)
+
+// TestDistroRestore needs only etcd's programs, in the minor versions that K3s, RKE2 and k0s ship.
+func TestDistroRestore(t *testing.T) {
+	if !full {
+		t.Skip("only the full tier has time for it")
+	}
+	besideOthers(t)
+	for _, release := range []string{etcd35, etcd36} {
+		programs, err := kit.Programs(t.Context(), release)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Run(release, func(t *testing.T) { replaytest.CompareDistroRestore(t, programs) })
+	}
+}

@@ -1,0 +1,255 @@
+package runbookview
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/ui/internal/planview"
+	"github.com/novatui/novatui/ui/internal/widget"
+	"github.com/novatui/novatui/ui/keys"
+	"github.com/novatui/novatui/ui/overlay"
+	"github.com/novatui/novatui/ui/screens"
+	"github.com/novatui/novatui/ui/text"
+	"github.com/novatui/novatui/ui/theme"
+	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/engine"
+)
+
+// checksLast is the age up to which a plan's checks are not repeated before its commands are shown.
+const checksLast = 30 * time.Second
+
+// preflight shows the checks and the losses of a manual plan. It shows none of its commands.
+type preflight struct {
+	s     *screens.Session
+	guide backend.Guide
+	plan  workflows.Opened
+	// overrides are the phrases that were typed, by the IDs of their checks.
+	overrides map[string]string
+	plannedAt time.Time
+	// cancel is set while the plan is made again.
+	cancel    context.CancelFunc
+	top, page int
+}
+
+type replanned struct {
+	by    *preflight
+	plan  engine.Plan
+	err   error
+	start bool
+}
+
+// Open shows the preflight checks of a manual plan.
+func Open(s *screens.Session, plan engine.Plan) tea.Cmd {
+	guide, ok := s.Back.(backend.Guide)
+	opened, err := workflows.Open(plan)
+	if err == nil && !ok {
+		err = engine.ErrManual
+	}
+	if err != nil {
+		s.Flash(engine.Explain(err))
+		return nil
+	}
+	return s.Push(&preflight{s: s, guide: guide, plan: opened, plannedAt: s.Now(), overrides: map[string]string{}})
+}
+
+func (*preflight) Step() screens.Step { return screens.StepReview }
+func (*preflight) About() msg.Msg     { return msg.M("ui.manual.preflight.about") }
+func (*preflight) Coach() msg.Msg     { return msg.Msg{} }
+func (*preflight) Place() msg.Msg     { return msg.M("ui.manual.preflight.place") }
+func (*preflight) Init() tea.Cmd      { return nil }
+
+func (p *preflight) Update(m tea.Msg) tea.Cmd {
+	switch m := m.(type) {
+	case screens.Tick:
+		if p.s.Top() == screens.Screen(p) && p.cancel == nil {
+			return p.s.Refresh()
+		}
+	case replanned:
+		if m.by == p {
+			return p.takePlan(m)
+		}
+	}
+	return nil
+}
+
+// takePlan starts a plan that was made again, unless it differs from the one that the operator has read.
+func (p *preflight) takePlan(m replanned) tea.Cmd {
+	p.cancel = nil
+	opened, err := workflows.Opened{}, m.err
+	if err == nil {
+		opened, err = workflows.Open(m.plan)
+	}
+	if err != nil {
+		p.s.Open(overlay.NewMenu(p.s.Kit, msg.M("ui.manual.replan-failed"), engine.Explain(err), []overlay.Item{{Label: msg.M("ui.key.back")}}))
+		return nil
+	}
+	same := isSamePlan(p.plan, opened)
+	p.plan, p.plannedAt, p.top = opened, p.s.Now(), 0
+	if !same {
+		p.s.Flash(msg.M("ui.manual.changed"))
+	}
+	if !m.start || !same || len(opened.Blocked()) > 0 {
+		return nil
+	}
+	return p.start()
+}
+
+// isSamePlan reports whether two plans have the same objections and losses and, if the first has steps, the same steps.
+func isSamePlan(read, fresh workflows.Opened) bool {
+	listIDs := func(p workflows.Opened) (ids []string) {
+		for _, f := range p.Guards {
+			if f.Result != engine.Pass {
+				ids = append(ids, f.ID+" "+f.Reason.ID)
+			}
+		}
+		for _, m := range p.Lost {
+			ids = append(ids, m.ID)
+		}
+		for i := 0; i < len(p.Book.Steps) && len(read.Book.Steps) > 0; i++ {
+			ids = append(ids, p.Book.Steps[i].ID)
+		}
+		return ids
+	}
+	return slices.Equal(listIDs(read), listIDs(fresh))
+}
+
+func (p *preflight) isRefused() bool {
+	return slices.ContainsFunc(p.plan.Blocked(), func(f engine.Finding) bool { return f.Override == "" })
+}
+
+func (p *preflight) Keys() keys.Map {
+	if p.cancel != nil {
+		return keys.Map{{Action: keys.Back, Help: "ui.snapshots.key.cancel", Foot: true}}
+	}
+	enter := "ui.manual.key.start"
+	if p.isRefused() {
+		enter = "ui.key.whyblocked"
+	} else if len(p.plan.Blocked()) > 0 {
+		enter = "ui.key.confirm"
+	}
+	return keys.Map{
+		{Action: keys.Enter, Help: enter, Foot: true}, {Action: keys.Again, Help: "ui.manual.key.recheck", Foot: true},
+		{Action: keys.Back, Help: "ui.key.back", Foot: true}, {Action: keys.Guards, Help: "ui.key.guards", Foot: true},
+		{Action: keys.Up, Quiet: true}, {Action: keys.Down, Quiet: true}, {Action: keys.PageUp, Quiet: true}, {Action: keys.PageDown, Quiet: true},
+	}
+}
+
+func (p *preflight) Press(press keys.Press) tea.Cmd {
+	switch press.Action {
+	case keys.Back:
+		if p.cancel != nil {
+			p.cancel()
+		}
+		p.s.Pop()
+	case keys.Again:
+		return p.replan(false)
+	case keys.Guards:
+		p.s.OpenChecks(p.plan.Plan)
+	case keys.Enter:
+		return p.confirm()
+	default:
+		p.top += map[keys.Action]int{keys.Up: -1, keys.Down: 1, keys.PageUp: -p.page, keys.PageDown: p.page}[press.Action]
+	}
+	return nil
+}
+
+// confirm asks for the phrase of each block, and starts.
+func (p *preflight) confirm() tea.Cmd {
+	blocks := p.plan.Blocked()
+	switch {
+	case p.isRefused():
+		p.s.OpenChecks(p.plan.Plan)
+		return nil
+	case len(blocks) == 0 && p.s.Now().Sub(p.plannedAt) <= checksLast:
+		return p.start()
+	case len(blocks) == 0:
+		return p.replan(true)
+	}
+	var fields []overlay.Field
+	for i, label := range planview.LabelOverrides(blocks) {
+		fields = append(fields, overlay.Field{Label: label, Want: blocks[i].Override})
+	}
+	body := func(w int) []string { return p.buildView().RenderManualTerms(w) }
+	p.s.Open(overlay.NewConfirm(p.s.Kit, msg.M("ui.plan.confirm.title"), body, fields, func(typed []string) tea.Cmd {
+		for i, f := range blocks {
+			p.overrides[f.ID] = typed[i]
+		}
+		return p.replan(true)
+	}))
+	return nil
+}
+
+func (p *preflight) replan(start bool) (cmd tea.Cmd) {
+	plan := p.plan.Plan
+	cmd, p.cancel = p.s.DoCancellable(func(ctx context.Context) tea.Msg {
+		fresh, err := p.guide.PlanAgain(ctx, plan, p.overrides)
+		return replanned{by: p, plan: fresh, err: err, start: start}
+	})
+	return cmd
+}
+
+func (p *preflight) start() tea.Cmd {
+	if len(p.plan.Book.Steps) == 0 {
+		p.s.Flash(msg.M("ui.manual.no-steps"))
+		return nil
+	}
+	p.s.BackTo(screens.StepDiagnose)
+	return begin(p.s, p.guide, p.plan)
+}
+
+func (p *preflight) buildView() planview.View {
+	v := planview.View{P: p.s.P, T: p.s.T, Plan: p.plan.Plan, Now: p.s.Now()}
+	if snapshots := p.plan.Before.Snapshots; len(snapshots) > 0 {
+		v.Source = snapshots[0]
+	}
+	return v
+}
+
+func (p *preflight) Lines(w, h int) []string {
+	v := p.buildView()
+	lines := v.RenderTitle(w)
+	if p.s.Manual != nil {
+		lines = append(lines, wrap(p.s.Kit, theme.Warn, msg.M("ui.manual.replaces", "runbook", p.s.Manual.Describe()), w)...)
+	}
+	h -= len(lines)
+	if w < wideFrom || len(p.plan.Book.Steps) == 0 {
+		return append(lines, p.buildChecks(v, w, h).Render(p.s.T, w, h)...)
+	}
+	left := widget.ShareWidth(w, 2, 0)
+	return append(lines, widget.Row(p.s.T, w, h, p.buildChecks(v, left, h), p.buildOutline(w-left, h))...)
+}
+
+// buildChecks returns the panel of the checks for w by h cells: what they object to, the losses, and what has passed.
+func (p *preflight) buildChecks(v planview.View, w, h int) widget.Panel {
+	k := p.s.Kit
+	w -= widget.PanelFrame
+	lead := wrap(k, theme.Plain, msg.M("ui.manual.lead"), w)
+	if p.isRefused() {
+		lead = wrap(k, theme.Strong, msg.M("ui.manual.refused"), w)
+	}
+	lines := joinBlocks(lead, v.RenderFindings(w), v.RenderManualTerms(w), v.RenderPassed(w))
+	p.page = max(1, h-borderRows)
+	p.top = max(0, min(p.top, len(lines)-p.page))
+	panel := widget.Panel{Title: k.P.T("ui.plan.preflight"), Note: v.RenderCheckCounts(), Lines: lines[p.top:], Focused: true}
+	if len(panel.Lines) > p.page {
+		panel.Lines[p.page-1] = k.T.S(theme.Accent, k.P.T("ui.below", "n", len(panel.Lines)-p.page+1))
+	}
+	if p.cancel != nil {
+		panel.Note = k.T.Status(theme.Busy, theme.Accent, k.P.T("ui.manual.rechecking"))
+	}
+	return panel
+}
+
+func (p *preflight) buildOutline(w, h int) widget.Panel {
+	rows := listRows(p.plan.Book.Steps, "")
+	panel := widget.Panel{Title: p.s.P.T("ui.manual.steps"), Lines: formatRows(p.s.Kit, rows)}
+	if visible := h - borderRows; len(rows) > visible && visible > 0 {
+		panel.Lines[visible-1] = text.Cut(p.s.T.S(theme.Dim, p.s.P.T("ui.more", "n", len(rows)-visible+1)), w)
+	}
+	return panel
+}

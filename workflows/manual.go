@@ -1,0 +1,173 @@
+package workflows
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/runbook"
+	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/internal/guard"
+	"github.com/novatui/novatui/workflows/internal/manual"
+	"github.com/novatui/novatui/workflows/internal/planning"
+	"github.com/novatui/novatui/workflows/internal/query"
+)
+
+// accessDescriber is a Site that knows how the operator's machine reaches the nodes.
+type accessDescriber interface{ DescribeAccess() runbook.Access }
+
+// isManual reports whether the cluster is repaired by hand, from a runbook.
+func isManual(f etcdops.Facts) bool { return f.Platform().Traits().Distro != nil }
+
+// buildManual builds the plan of a procedure that the operator performs. It has a runbook unless a guard stops it.
+func buildManual(pl *planner) (engine.Plan, error) {
+	var access runbook.Access
+	if site, ok := pl.Live.Source.(accessDescriber); ok {
+		access = site.DescribeAccess()
+	}
+	in, m := pl.In, manual.NewPlanner(pl.In, access)
+	d := newPlan(pl, in.Request, msg.M("ui.procedure."+string(in.Request.Procedure)))
+	if m.Refuse().Zero() {
+		if err := describeManual(d, m); err != nil {
+			return engine.Plan{}, err
+		}
+	}
+	d.Guards(listManualGuards(in, m)...)
+	plan, err := d.BuildRefused()
+	if err != nil {
+		return engine.Plan{}, err
+	}
+	plan.Manual = true
+	for i, f := range plan.Guards {
+		plan.Guards[i].Overridden = f.Override != "" && in.Request.Overrides[f.ID] == f.Override
+	}
+	if len(plan.Blocked()) > 0 {
+		return plan, nil
+	}
+	if plan.Runbook, err = json.Marshal(m.Write()); err != nil {
+		return engine.Plan{}, fmt.Errorf("encoding the runbook: %w", err)
+	}
+	return plan, nil
+}
+
+// describeManual sets a plan's title, and what it keeps and loses.
+func describeManual(d *draft, m manual.Planner) error {
+	in := d.pl.In
+	nodes, seed := in.Request.Nodes, m.ChooseSeed()
+	d.Kept(msg.M("restore.kept", "aside", in.AsideSuffix()))
+	switch name := in.Request.Procedure; {
+	case name == etcdops.ProcedureRestore:
+		d.Title(msg.M("runbook.title.restore", "node", seed))
+		d.Lost(listRestoreLosses(in, m.ListServers())...)
+	case name == etcdops.ProcedureSalvage:
+		d.Title(msg.M("runbook.title.salvage", "node", seed))
+		d.Lost(msg.M("runbook.lost.salvage", "node", seed))
+		d.Lost(lostWith(in, ofNode(seed), query.Without(m.ListServers(), []string{seed}))...)
+	case name == etcdops.ProcedureRejoin && len(nodes) == 1:
+		d.Title(msg.M("rejoin.title", "member", in.Label(nodes[0]), "node", nodes[0]))
+		d.Kept(msg.M("rejoin.kept", "aside", in.AsidePath(nodes[0])))
+		d.Lost(lostWith(in, served, nodes)...)
+	case name == etcdops.ProcedureRestart && len(nodes) > 0:
+		d.Title(msg.M("restart.title", "members", in.Labels(nodes)))
+		d.Kept(msg.M("restart.kept"))
+	case name == etcdops.ProcedureRejoin:
+		return badRequest(msg.M("request.rejoin"))
+	default:
+		return badRequest(msg.M("request.restart"))
+	}
+	return nil
+}
+
+// causesMendedByJoining end when a server gets new data and joins the cluster as a new member.
+var causesMendedByJoining = []string{"distro-address-changed", "distro-duplicate-name", "distro-tombstone", "distro-second-cluster"}
+
+// listManualGuards returns those guards of the other platforms that apply, and then the distribution's own.
+func listManualGuards(in *planning.Input, m manual.Planner) []guard.Rule {
+	if why := m.Refuse(); !why.Zero() {
+		return []guard.Rule{refuseOnPlatform(why)}
+	}
+	nodes := in.Request.Nodes
+	mended := append([]string{"distro-reset-flag", "distro-etcd-orphaned", "distro-no-join"}, causesMendedByJoining...)
+	if m.MovesMember() { // The new member listens at the new address, and its start issues certificates for that.
+		mended = append(mended, "cert-bad", "listen-addr-absent", "network-partition")
+	}
+	var rules []guard.Rule
+	switch {
+	case in.Replaces():
+		nodes, rules = m.ListServers(), listManualReplaceGuards(in, m, mended)
+	case in.Request.Procedure == etcdops.ProcedureRejoin:
+		node := nodes[0]
+		rules = []guard.Rule{
+			guard.RequireReachable(nodes), guard.RequireQuorumAfterRemoval(node), guard.RequireNoPendingMember(node),
+			guard.RequireSaneDataDir(nodes), guard.RequireNoOutsideCause(nodes, mended...), newerDataExists(in, served, nodes), guard.RequireSpace(nodes, leaderDB),
+		}
+		// At a new address a member still follows the leader, over the connections that it opens itself, but its server
+		// never finishes starting (k3s-io/k3s, pkg/etcd/etcd.go: Test).
+		if !m.MovesMember() || in.Node(node).Service.Running() {
+			rules = append(rules, guard.RequireUnhealthy(node))
+		}
+		if !m.MovesMember() && !slices.ContainsFunc(in.Verdict.CausesOn(node), func(c etcdops.Cause) bool { return slices.Contains(causesMendedByJoining, c.ID) }) {
+			rules = append(rules, guard.RequireDataCause(node))
+		}
+	default:
+		rules = []guard.Rule{
+			guard.RequireReachable(nodes), guard.RequireWAL(nodes), guard.RequireSameHistory(nodes), guard.RequireConsistent(nodes),
+			guard.CheckRestartUseful(nodes), guard.CheckQuorumAfterRestart(nodes),
+		}
+	}
+	return slices.Concat(rules, []guard.Rule{guard.RequireSameMachine(in.Facts, nodes), guard.CheckClocks()}, m.ListGuards())
+}
+
+func listManualReplaceGuards(in *planning.Input, m manual.Planner, mended []string) []guard.Rule {
+	all, seed := m.ListServers(), m.ChooseSeed()
+	var rules []guard.Rule
+	switch {
+	case m.IsReaddress():
+	case in.Request.Procedure == etcdops.ProcedureSalvage:
+		rules = append(listSurvivorGuards(in, all), requireQuorumLost(in), guard.RequireOldMajorityDead(in.Gone()))
+	default:
+		mended = append(mended, "nospace-alarm")
+		rules = []guard.Rule{requireQuorumLost(in), guard.RequireOldMajorityDead(in.Gone()), newerThanSnapshot(in)}
+		if len(in.Snapshots) > 0 {
+			rules = append(rules, listSnapshotGuards(in, true)...)
+		}
+		if !m.RestoresKeys() {
+			rules = append(rules, guard.RequireEncryptionKeys(in.ChosenCopy))
+		}
+	}
+	return append([]guard.Rule{
+		guard.RequireClusterReachable(all), guard.RequireSaneDataDir(all), guard.RequireNoOutsideCause(all, mended...),
+		guard.RequireSpace(all, func(f etcdops.Facts, n etcdops.NodeFacts) int64 {
+			if n.Node == seed {
+				return restoreNeeds(in, f, n)
+			}
+			return restoreNeeds(in, f, n) / 2 // It gets only the database.
+		}),
+	}, rules...)
+}
+
+// assessManual judges a procedure's runbook. Its Verdict stays blocked, because apply will not run it.
+func assessManual(p procedure, f etcdops.Facts, v etcdops.Verdict, r Request) Assessed {
+	if len(r.Nodes) == 0 { // No node needs it, but scripts find every procedure in the list.
+		return Assessed{Procedure: p.name, Nodes: query.NodeNames(f), Verdict: Blocked, Why: msg.M("runbook.manual")}
+	}
+	pl := newPlanner(nil, Stored{Facts: f, Verdict: v}, r)
+	m := manual.NewPlanner(pl.In, runbook.Access{})
+	if why := m.Refuse(); !why.Zero() {
+		return assessed(p.name, r.Nodes, pl.Guards(refuseOnPlatform(why)))
+	}
+	a := assessed(p.name, r.Nodes, pl.Guards(slices.Concat(goneRules(pl.In), listManualGuards(pl.In, m))...))
+	a.Runbook, a.Verdict, a.Gone = a.Verdict, Blocked, pl.In.Gone()
+	if a.Runbook == Blocked {
+		return a
+	}
+	if p.name == etcdops.ProcedureRestore { // Any snapshot gives the same steps, once it is on the seed.
+		pl.In.Snapshots = []etcdops.Snapshot{{Node: m.ChooseSeed()}}
+	}
+	for _, step := range m.Write().Steps {
+		a.Stages = append(a.Stages, StageTitle{Title: msg.M("runbook.outline", "title", step.Title, "node", step.Node)})
+	}
+	return a
+}
