@@ -25,35 +25,6 @@ func TestParsePodLog(t *testing.T) {
 	}
 }
 
-// TestTwins: the first member of kubeadm lost its data and founded the cluster a second
-// time, with the same ids. A cluster of one node alone is none.
-func TestTwins(t *testing.T) {
-	first, second := Member{ID: "a1"}, Member{ID: "b2"}
-	both := []Member{first, second}
-	nodes := func(own []Member, leader string) []NodeFacts {
-		return []NodeFacts{
-			{Node: "m1", Endpoint: EndpointFacts{Answers: true, ClusterID: "c", MemberID: "a1", LeaderID: "a1", OwnMembers: own}},
-			{Node: "m2", Endpoint: EndpointFacts{Answers: true, ClusterID: "c", MemberID: "b2", LeaderID: leader, OwnMembers: both}},
-		}
-	}
-	for _, c := range []struct {
-		nodes []NodeFacts
-		want  string
-	}{
-		{nodes([]Member{first}, "b2"), "c*"},
-		{nodes(both, "a1"), "c"},
-		{nodes([]Member{first}, "a1"), "c"}, // a member was just removed, and has not noticed
-		{nodes([]Member{first}, "b2")[:1], "c"},
-	} {
-		for range 2 { // a second look changes nothing
-			markTwins(c.nodes)
-		}
-		if got := c.nodes[0].Endpoint.ClusterID; got != c.want {
-			t.Errorf("cluster id %q, want %q", got, c.want)
-		}
-	}
-}
-
 // TestPlaneIsTakenOffWhole: a second manifest of any part of the control plane is seen by
 // the probe, and refused before the first one is moved. What a run keeps off is named, and
 // the line for a person brings all of it back.

@@ -24,7 +24,7 @@ const (
 // counts. Members get their node, and stand in the order of the nodes.
 func mergeMembers(f *Facts, answers map[string]answer) {
 	f.Members, f.MembersFrom = nil, ""
-	markTwins(f.Nodes)
+	nodeops.MarkTwins(f.Nodes)
 	main := mainCluster(f, answers)
 	var best *NodeFacts
 	for i := range f.Nodes {
@@ -86,28 +86,6 @@ func (f Facts) saidNode(m Member) string {
 		}
 	}
 	return ""
-}
-
-// twin is what marks the id of a cluster that was founded a second time.
-const twin = "*"
-
-// markTwins tells two clusters with one id apart. The ids are made of the settings, so a
-// member that lost its data and whose settings list itself alone, as kubeadm leaves them on
-// the first node, founds an empty cluster with the old cluster's id and with its own old id.
-// It knows no other member, leads itself, and the others follow somebody else.
-func markTwins(nodes []NodeFacts) {
-	for i := range nodes {
-		e := &nodes[i].Endpoint
-		if len(e.OwnMembers) != 1 || !e.IsLeader() {
-			continue
-		}
-		for _, n := range nodes {
-			if o := n.Endpoint; o.ClusterID == e.ClusterID && len(o.OwnMembers) > 1 && o.LeaderID != "" && o.LeaderID != e.MemberID {
-				e.ClusterID += twin
-				break
-			}
-		}
-	}
 }
 
 // dropForeignAnswers takes back what another node's member said. Members advertise

@@ -80,8 +80,7 @@ func findOriginalCluster(f etcdops.Facts) string {
 	original := oldest.Endpoint
 	isRival := func(n etcdops.NodeFacts) bool {
 		e := n.Endpoint
-		isYounger := e.LacksKubernetes() || e.Kubernetes.Created.After(original.Kubernetes.Created)
-		return e.ClusterID != "" && e.ClusterID != original.ClusterID && !isYounger
+		return e.ClusterID != "" && e.ClusterID != original.ClusterID && !e.HasYoungerKubernetes(original)
 	}
 	if !sharesCA(f) || !original.Kubernetes.Known() || slices.ContainsFunc(f.Nodes, isRival) {
 		return ""
