@@ -74,6 +74,12 @@ func (f Facts) Diagnosed() bool {
 	return p.Diagnosed() && (!p.Foreign() || slices.ContainsFunc(f.Nodes, func(n NodeFacts) bool { return n.Distro.HasMember() }))
 }
 
+// ListLookCommands returns the commands that inspect the cluster by hand, without those for an etcd that it does not have.
+func (f Facts) ListLookCommands() []string {
+	lacksEtcd := f.Platform().Diagnosed() && !f.Diagnosed()
+	return slices.DeleteFunc(slices.Clone(f.Platform().Traits().Look), func(command string) bool { return lacksEtcd && strings.Contains(command, "etcd") })
+}
+
 // SetUpAgain reports whether nothing of etcd was found on a machine, as after a new
 // installation, in a cluster that can be repaired. Its old data may still lie on a disk that is
 // not mounted. Data without a manifest or a unit are something: whoever puts that back has the

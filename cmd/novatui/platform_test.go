@@ -54,7 +54,7 @@ func foreignCluster(t *testing.T, want int, files map[string]string) func(more s
 func TestSQLiteIsNamed(t *testing.T) {
 	run := foreignCluster(t, 3, map[string]string{k3sDB + "/etcd/name": "m1", k3sDB + "/state.db": ""})
 	for lang, first := range map[string]string{"en": "K3s uses SQLite", "ru": "K3s здесь использует SQLite"} {
-		if out, _ := run("", "diagnose", "--lang", lang); !strings.HasPrefix(out, first) || strings.Contains(out, "--cluster-reset") {
+		if out, _ := run("", "diagnose", "--lang", lang); !strings.HasPrefix(out, first) || strings.Contains(out, "--cluster-reset") || strings.Contains(out, "etcd-snapshot") {
 			t.Errorf("diagnose says\n%s", out)
 		}
 	}

@@ -29,6 +29,8 @@ type Diagnosis struct {
 	Datastore string `json:"datastore,omitempty"`
 	// undiagnosed means that etcd could not be read on this platform, and withoutEtcd that the platform runs none.
 	undiagnosed, withoutEtcd bool
+	// lookCommands are those of Look that apply to this cluster.
+	lookCommands []string
 	// VendorsWay is how its vendor brings such an etcd back.
 	VendorsWay []vendorStepJSON `json:"vendors_way,omitempty"`
 	// Operators are those of OpenShift, with the state of its encryption at rest.
@@ -93,7 +95,7 @@ func NewDiagnosis(f etcdops.Facts, v etcdops.Verdict, assessed []workflows.Asses
 		Procedures: []procedureJSON{}, noSnapshot: f.ExplainNoSnapshot(),
 		Snapshots: encodeSnapshots(f, pr), PotentialLoss: encodePotentialLoss(v.PotentialLoss, pr),
 	}
-	d.undiagnosed = !f.Diagnosed()
+	d.undiagnosed, d.lookCommands = !f.Diagnosed(), f.ListLookCommands()
 	for _, n := range f.Nodes {
 		if d.Datastore == "" || n.Distro.HasMember() {
 			d.Datastore = string(n.Distro.Datastore)

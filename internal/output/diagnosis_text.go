@@ -148,10 +148,10 @@ func writeUnsupported(w io.Writer, d Diagnosis, pr *msg.Printer) error {
 			text += Wrap(n.Name+": "+n.Error, "", Width) + "\n"
 		}
 	}
-	if len(d.Look) == 0 {
+	if len(d.lookCommands) == 0 {
 		text += Wrap(d.Recommended.Why, "", Width) + "\n"
 	} else {
-		text += "\n" + pr.T("cmd.diagnose.look") + "\n  " + strings.Join(d.Look, "\n  ") + "\n"
+		text += "\n" + pr.T("cmd.diagnose.look") + "\n  " + strings.Join(d.lookCommands, "\n  ") + "\n"
 	}
 	if d.withoutEtcd { // the vendor's steps are about its own etcd
 		return WriteText(w, "the diagnosis", msg.Unmarked(text))

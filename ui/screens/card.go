@@ -36,7 +36,7 @@ func (s *Session) card(r member, w, logs int) []string {
 			return s.para(theme.Plain, msg.M("platform.check"), w, 2)
 		}
 		out := s.para(theme.Strong, msg.M("ui.card.look"), w, 2)
-		for _, command := range p.Traits().Look {
+		for _, command := range s.Facts.ListLookCommands() {
 			out = append(out, "  "+s.T.S(theme.Command, text.Cut(command, w-2)))
 		}
 		if p.Diagnosed() { // It has no etcd, so the vendor's restore does not apply.
