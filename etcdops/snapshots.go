@@ -80,7 +80,13 @@ func (f Facts) ExplainNoSnapshot() msg.Msg {
 		}
 		return msg.M("copies.incomplete", "dirs", dirs)
 	case f.Copies.LookedAt.IsZero() || len(f.Copies.Unseen) > 0:
-		return msg.M("copies.unsearched", "dirs", f.Config.SnapshotDirs)
+		dirs = slices.Clone(f.Config.SnapshotDirs)
+		for _, n := range f.Nodes {
+			if dir := n.Distro.SnapshotDir; dir != "" && !slices.Contains(dirs, dir) {
+				dirs = append(dirs, dir)
+			}
+		}
+		return msg.M("copies.unsearched", "dirs", dirs)
 	case slices.ContainsFunc(f.Copies.List, func(c Copy) bool { return c.Kind == history.Snapshot }):
 		return msg.M("copies.only-empty")
 	}

@@ -213,7 +213,7 @@ found_in() {
 	lim 5 find -H "$dir" -maxdepth 1 "$@" \( -name '*.db' -o -name '*.db.tar' -o -name '*.db.*gz' \
 		-o -name '*.db.*zst' -o -name '*.db.*xz' -o -name '*.db.*bz2' -o -name '*.db.lz4' -o -name '*.db.zlib' -o -name '*.db.zip' \
 		-o -name "etcd-snapshot-*-$unix_time" -o -name "etcd-snapshot-*-$unix_time.zip" \
-		-o -name "on-demand-*-$unix_time" -o -name "on-demand-*-$unix_time.zip" -o -name 'k0s_backup_*.tar.gz' \) \
+		-o -name "${snapshot_name:-on-demand}-*-$unix_time" -o -name "${snapshot_name:-on-demand}-*-$unix_time.zip" -o -name 'k0s_backup_*.tar.gz' \) \
 		! -name "*$newline*" -exec stat "$how" "$form" {} + 2>/dev/null
 }
 

@@ -524,6 +524,8 @@ if [ "$runs" = distro ] && [ -n "$snapshot_dir" ]; then
 	case " $* " in *" $snapshot_dir "*) ;; *) set -- "$@" "$snapshot_dir" ;; esac
 fi
 for d in "$@"; do
+	# In a distribution's own directory, the name that the operator gave a snapshot does not matter.
+	if [ "$runs" = distro ] && [ "$d" = "$snapshot_dir" ]; then snapshot_name='*'; else snapshot_name=''; fi
 	for f in "$d" "$d/opt/backup"; do
 		if [ -d "$f" ]; then snapshots "$f"; fi
 	done
