@@ -2,15 +2,25 @@
 # Their units, env files and config files contain tokens, so none of these is sent. They are parsed here into $settings,
 # lines "ORIGIN<tab>FILE<tab>NAME<tab>VALUE", and only redact prints those. NAME ends in "+" where VALUE adds to a list.
 #
-# Each family of distributions has a file that sets these tables:
+# Each family of distributions has a file with a function that sets these tables:
 #   aliases     SHORT=LONG names of flags
 #   variables   VARIABLE=FLAG for the environment
 #   switches    a pattern of the flags that never take the next word as their value
 #   positional  the name of an argument that is no flag
 #   wanted      a pattern of the keys to read from config files
+#   find_files  a function that adds to $config_files
+#   say_tokens  a function that reports on the tokens
 #include yaml.sh
 #include probe-rancher.sh
 #include probe-k0s.sh
+
+# use_family: sets the tables of $family.
+use_family() {
+	case $family in
+		rancher) rancher_options ;;
+		k0s) controller_options ;;
+	esac
+}
 
 # use_layout ROW: names the fields of a line of $layouts; see distro.Layout.ProbeRow.
 use_layout() {
@@ -102,7 +112,7 @@ distro_runs() {
 # the config file and data directory in use.
 distro_read() {
 	unreadable=''
-	case $family in rancher) rancher_options ;; *) controller_options ;; esac
+	use_family
 	environment=$(distro_environment)
 	from_env=$(printf '%s\n' "$environment" | variables=$variables awk -F '\t' '
 		BEGIN { for (n = split(ENVIRON["variables"], pairs, " "); n > 0; n--) { split(pairs[n], pair, "="); flag[pair[1]] = pair[2] } }
@@ -110,7 +120,7 @@ distro_read() {
 	from_flags=$(distro_flags) || unreadable=$unit_file
 	f=$(setting_in "$from_flags" config)
 	config_file=${f:-$config_file} config_files=$config_file
-	if [ "$family" = rancher ]; then rancher_files; fi
+	"$find_files"
 	settings=$from_env
 	set -f
 	IFS=$newline
@@ -225,7 +235,7 @@ distro_begin() {
 	env_files | while IFS= read -r f; do
 		if [ -f "$f" ]; then say env_file "$f"; fi
 	done
-	case $family in rancher) rancher_tokens ;; *) controller_tokens ;; esac
+	"$say_tokens"
 	for f in $markers; do
 		if [ -e "$distro_dir/$f" ]; then say has "$f"; fi
 	done

@@ -12,6 +12,7 @@ rancher_options() {
 		variables="$variables $env_prefix$pair"
 	done
 	switches='^$' positional='' wanted='^[^.]+$' version_arg=--version
+	find_files=rancher_files say_tokens=rancher_tokens
 }
 
 # rancher_files: the config file and its drop-ins, in the order in which they are read. Here the variable beats the flag.
