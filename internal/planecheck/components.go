@@ -45,6 +45,20 @@ func (n *node) findAPIFailure() (controlplane.Reply, bool) {
 	return controlplane.Reply{}, false
 }
 
+// recordAPIServerState sets the state of the API server's layer, and returns the request that failed, if any.
+func (n *node) recordAPIServerState() (controlplane.Reply, bool) {
+	failure, failed := n.findAPIFailure()
+	switch {
+	case failed:
+		n.layers[etcdops.LayerAPIServer] = etcdops.ClaimFailing
+	case n.serves():
+		n.layers[etcdops.LayerAPIServer] = etcdops.ClaimWorking
+	default:
+		n.layers[etcdops.LayerAPIServer] = etcdops.ClaimUnknown
+	}
+	return failure, failed
+}
+
 func (n *node) checkAPIServer() {
 	const name, layer = controlplane.APIServer, etcdops.LayerAPIServer
 	_, inPlace := n.Manifest(name)
@@ -54,15 +68,7 @@ func (n *node) checkAPIServer() {
 			return
 		}
 	}
-	failure, failed := n.findAPIFailure()
-	switch {
-	case failed:
-		n.layers[layer] = etcdops.ClaimFailing
-	case n.serves():
-		n.layers[layer] = etcdops.ClaimWorking
-	default:
-		n.layers[layer] = etcdops.ClaimUnknown
-	}
+	failure, failed := n.recordAPIServerState()
 	if n.checkEncryption() || !failed || n.checkEtcdServers() || slices.Contains(n.explained, name) || n.waitsForEtcd() {
 		return
 	}

@@ -13,15 +13,7 @@ func (n *node) checkDistro(layout *distro.Layout) {
 	if !n.host.Distro.HasAPIServer() {
 		return
 	}
-	failure, failed := n.findAPIFailure()
-	switch {
-	case failed:
-		n.layers[layer] = etcdops.ClaimFailing
-	case n.serves():
-		n.layers[layer] = etcdops.ClaimWorking
-	default:
-		n.layers[layer] = etcdops.ClaimUnknown
-	}
+	failure, failed := n.recordAPIServerState()
 	if !failed || n.waitsForEtcd() || n.layers[etcdops.LayerEtcd] == etcdops.ClaimFailing || n.host.Service.Down() {
 		return
 	}
