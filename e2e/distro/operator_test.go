@@ -57,7 +57,14 @@ type step struct{ head, node, script string }
 
 const operatorsMachine = "local"
 
-// stepHead matches the head of a step. Follow-up and rollback steps have a letter before their number.
+// The letters before the numbers of steps.
+const (
+	mainSteps     = ""
+	followUpSteps = "F"
+	rollbackSteps = "R"
+)
+
+// stepHead matches the head of a step.
 var stepHead = regexp.MustCompile(`^ ?([FR]?)\d+ +\[([^]]+)\] `)
 
 // parseSteps returns the steps that have a letter, or none, and commands.
@@ -79,10 +86,10 @@ func parseSteps(screen, letter string) (steps []step) {
 
 func TestParseSteps(t *testing.T) {
 	const screen = "Checks\n      evidence\nSteps\n 1  [a] Stop\n    Prose.\n      one &&\n        two\n\n10  [local] Note\nAfterwards\n      no\nR1  [b] Back\n      three\n"
-	if got, want := parseSteps(screen, ""), []step{{"1  [a] Stop", "a", "      one &&\n        two\n"}}; !slices.Equal(got, want) {
+	if got, want := parseSteps(screen, mainSteps), []step{{"1  [a] Stop", "a", "      one &&\n        two\n"}}; !slices.Equal(got, want) {
 		t.Errorf("steps %q, want %q", got, want)
 	}
-	if got, want := parseSteps(screen, "R"), []step{{"R1  [b] Back", "b", "      three\n"}}; !slices.Equal(got, want) {
+	if got, want := parseSteps(screen, rollbackSteps), []step{{"R1  [b] Back", "b", "      three\n"}}; !slices.Equal(got, want) {
 		t.Errorf("rollback %q, want %q", got, want)
 	}
 }
@@ -96,7 +103,7 @@ func (c *cluster) plan(args string, consent ...string) string {
 	line := "novatui plan " + args
 	screen, status := c.operate(line)
 	if status == exitRefused {
-		if len(parseSteps(screen, "")) > 0 {
+		if len(parseSteps(screen, mainSteps)) > 0 {
 			c.t.Errorf("%s is blocked, yet prints commands:\n%s", line, screen)
 		}
 		for _, hint := range overrideHint.FindAllStringSubmatch(screen, -1) {
@@ -106,7 +113,7 @@ func (c *cluster) plan(args string, consent ...string) string {
 		}
 		screen, status = c.operate(line)
 	}
-	if status != 0 || len(parseSteps(screen, "")) == 0 {
+	if status != 0 || len(parseSteps(screen, mainSteps)) == 0 {
 		c.t.Fatalf("%s: status %d\n%s", line, status, screen)
 	}
 	c.t.Logf("$ %s", line)
@@ -162,10 +169,11 @@ func (c *cluster) repair(screen string) {
 	for _, node := range c.Nodes() {
 		before[node] = c.listKept(node)
 	}
-	c.follow(screen, "")
+	c.follow(screen, mainSteps)
 	if err := c.checkMembers(); err != nil {
 		c.t.Errorf("the last step ended before etcd was healthy: %v", err)
 	}
+	c.follow(screen, followUpSteps)
 	c.requireHealthy()
 	for node, files := range before {
 		after := c.listKept(node)
@@ -200,7 +208,7 @@ func (c *cluster) requireRefusal(line, text string) {
 	c.t.Helper()
 	before := c.describeNodes()
 	screen, status := c.operate(line)
-	if status != exitRefused || !strings.Contains(strings.Join(strings.Fields(screen), " "), text) || len(parseSteps(screen, "")) > 0 {
+	if status != exitRefused || !strings.Contains(strings.Join(strings.Fields(screen), " "), text) || len(parseSteps(screen, mainSteps)) > 0 {
 		c.t.Errorf("%s: status %d, want a refusal with %q:\n%s", line, status, text, screen)
 	}
 	if after := c.describeNodes(); after != before {

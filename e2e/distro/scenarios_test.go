@@ -28,9 +28,10 @@ var rancher = []hosts.Distro{hosts.K3s, hosts.RKE2}
 var scenarios = []scenario{
 	{name: "restart", run: restartStoppedServer},
 	{name: "stale-member", run: rejoinStaleMember},
-	{name: "restore", run: restoreSnapshot},
+	{name: "restore-rollback", run: restoreAndRollBack},
 	{name: "salvage", run: salvageLastServer, only: rancher},
 	{name: "restore-replay", run: restoreWithReplay},
+	{name: "restore-rescue", run: restoreWithRescue, only: []hosts.Distro{hosts.K0s}},
 	{name: "restore-zip", run: restoreZip, only: rancher},
 	{name: "wrong-token", run: refuseWrongToken, only: rancher},
 	{name: "reset-flag", run: salvageAfterReset, only: rancher},
@@ -207,20 +208,39 @@ func salvageAfterReset(c *cluster) {
 	c.repair(c.plan("salvage", "newer-data-exists"))
 }
 
-// restoreSnapshot goes back to a snapshot on a server that has joined another.
-func restoreSnapshot(c *cluster) { c.restoreOlder(node2, "") }
+// restoreAndRollBack goes back to a snapshot on a server that has joined another, and then to the data of before.
+func restoreAndRollBack(c *cluster) {
+	screen, replaced := c.restoreOlder(node2, "")
+	c.follow(screen, rollbackSteps)
+	c.secrets = replaced
+	c.requireHealthy()
+	c.requireDiagnosedHealthy()
+}
 
-func restoreZip(c *cluster) { c.restoreOlder(node1, "--snapshot-compress") }
+func restoreZip(c *cluster) { c.restoreOlder(node1, "--name by-hand --snapshot-compress") }
 
-func (c *cluster) restoreOlder(node, flags string) {
+// restoreOlder restores a snapshot that lacks a write. It returns the runbook, and the Secrets of before the restore.
+func (c *cluster) restoreOlder(node, flags string) (screen string, replaced []string) {
 	path, saved := c.saveSnapshot(node, flags), slices.Clone(c.secrets)
 	if flags != "" && !strings.HasSuffix(path, ".zip") {
 		c.t.Fatalf("%s is not compressed", path)
 	}
+	if out, _ := c.operate("novatui diagnose -o json"); c.options.Distro != hosts.K0s && !strings.Contains(out, path) {
+		c.t.Errorf("diagnose does not list %s", path)
+	}
 	c.writeSecret(node1)
-	screen := c.plan("restore --snapshot "+node+":"+path, consentToLoss...)
-	c.secrets = saved
+	screen = c.plan("restore --snapshot "+node+":"+path, consentToLoss...)
+	replaced, c.secrets = c.secrets, saved
 	c.repair(screen)
+	return screen, replaced
+}
+
+// restoreWithRescue is what k0s has in place of a reset: the only intact data becomes a snapshot.
+func restoreWithRescue(c *cluster) {
+	c.corruptWAL(node1)
+	c.writeSecret(node3)
+	c.corruptWAL(node2)
+	c.repair(c.plan("restore --rescue", "newer-data-exists"))
 }
 
 // restoreWithReplay loses every database. A write after the snapshot is only in the WALs, and must come back.
