@@ -117,7 +117,8 @@ distro_read() {
 	from_env=$(printf '%s\n' "$environment" | variables=$variables awk -F '\t' '
 		BEGIN { for (n = split(ENVIRON["variables"], pairs, " "); n > 0; n--) { split(pairs[n], pair, "="); flag[pair[1]] = pair[2] } }
 		$2 in flag { print "env\t" $1 "\t" flag[$2] "\t" $3 }')
-	from_flags=$(distro_flags) || unreadable=$unit_file
+	command_file=$(distro_command_file)
+	from_flags=$(distro_flags) || unreadable=$command_file
 	f=$(setting_in "$from_flags" config)
 	config_file=${f:-$config_file} config_files=$config_file
 	"$find_files"
@@ -152,10 +153,20 @@ distro_environment() {
 	done
 }
 
+# distro_command_file: the file that has the command line of the unit in $shown: the last drop-in that sets one, if any.
+distro_command_file() {
+	last=$unit_file
+	drop_ins=$(printf '%s\n' "$shown" | sed -n 's/^DropInPaths=//p')
+	for f in $drop_ins; do
+		if grep -Eqs '^[[:space:]]*ExecStart[[:space:]]*=[[:space:]]*[^[:space:]]' "$f"; then last=$f; fi
+	done
+	printf '%s' "$last"
+}
+
 # distro_flags: the settings on the command line of the unit in $shown. systemctl does not show the quotes, so a further
 # word continues the value before it. Status 1: the unit starts something else, such as a wrapper script.
 distro_flags() {
-	printf '%s\n\n%s\n' "$environment" "$shown" | file=$unit_file program=$program aliases=$aliases switches=$switches \
+	printf '%s\n\n%s\n' "$environment" "$shown" | file=$command_file program=$program aliases=$aliases switches=$switches \
 		positional=$positional awk -F '\t' '
 		function flush() { if (name != "") print "flag\t" ENVIRON["file"] "\t" name (seen[name]++ ? "+" : "") "\t" value; name = "" }
 		!unit && NF > 1 { variable[$2] = $3; next }
@@ -228,6 +239,7 @@ distro_begin() {
 	say name "$program"
 	say role "$role"
 	say program "$binary"
+	say command_file "$command_file"
 	say config_file "$config_file"
 	say data_dir "$distro_dir"
 	printf '%s\n' "$settings" | redact

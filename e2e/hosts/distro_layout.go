@@ -150,11 +150,13 @@ func (h *Hosts) layRKE2(l *layer, n *node, paths DistroPaths) {
 	case h.options.Customized:
 		config = "data-dir: " + paths.DataDir + "\n"
 		l.write("/etc/default/rke2-server", "RKE2_TOKEN="+ServerToken+"\n", 0o600)
-		l.write("/etc/systemd/system/"+paths.Unit+".d/override.conf",
-			"[Service]\nExecStart=\nExecStart=/usr/local/bin/rke2 server --etcd-arg quota-backend-bytes=4294967296\n", 0o644)
-		if n.index > 0 {
+		command := "/usr/local/bin/rke2 server --etcd-arg quota-backend-bytes=4294967296"
+		if n.index == 1 {
 			l.write(paths.ConfigFile+".d/50-rancher.yaml", fmt.Sprintf("{\n  \"server\": %q,\n  \"tls-san\": [\"rke2.example\"]\n}\n", server), 0o600)
+		} else if n.index > 1 {
+			command += " --server " + server
 		}
+		l.write("/etc/systemd/system/"+paths.Unit+".d/override.conf", "[Service]\nExecStart=\nExecStart="+command+"\n", 0o644)
 	case n.index > 0:
 		config += "server: " + server + "\n"
 	}

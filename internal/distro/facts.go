@@ -38,7 +38,7 @@ type Setting struct {
 	// Appends means that Value is added to the list of earlier values instead of replacing them.
 	Appends bool   `json:"appends,omitempty"`
 	Origin  Origin `json:"origin"`
-	// File is the config file, the env file or the unit's file.
+	// File is the config file, the env file, the unit's file or, for a flag, Facts.CommandFile.
 	File string `json:"file"`
 }
 
@@ -48,6 +48,8 @@ type Facts struct {
 	Program string `json:"program,omitempty"`
 	Version string `json:"version,omitempty"`
 	Unit    string `json:"unit,omitempty"`
+	// CommandFile has the unit's command line: the unit's file, or a drop-in that overrides it.
+	CommandFile string `json:"command_file,omitempty"`
 	// Agent means that the node runs only the distribution's agent (in k0s, a worker), and so no etcd.
 	Agent bool `json:"agent,omitempty"`
 	// EtcdDisabled means that the server uses the etcd of other servers, and runs no member.

@@ -48,7 +48,7 @@ func (l *Layout) ParseProbe(report, version []byte, host Host) Facts {
 		Program: cmp.Or(checkPath(v["program"]), l.Program), Version: string(release.Find(version)), Agent: v["role"] == "agent",
 		DataDir: checkPath(v["data_dir"]), ConfigFile: checkPath(v["config_file"]), SnapshotDir: checkPath(v["snapshot_dir"]),
 		TokenHash: tokenHash.FindString(v["token_hash"]), ConfiguredTokenHash: tokenHash.FindString(v["configured_token_hash"]),
-		HasJoinToken: v["join_token"] != "",
+		HasJoinToken: v["join_token"] != "", CommandFile: checkPath(v["command_file"]),
 	}
 	exists := map[string]bool{}
 	for line := range strings.Lines(string(report)) {

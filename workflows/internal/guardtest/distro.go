@@ -22,7 +22,7 @@ func NewDistroFacts(platform etcdops.Platform) (etcdops.Facts, etcdops.Verdict) 
 		n.Endpoint.OwnMembers = slices.Clone(f.Members)
 		n.Distro = distro.Facts{
 			Program: "/usr/local/bin/" + l.Program, Version: "v1.35.1+" + l.Program, Unit: l.Unit, DataDir: l.DataDir, ConfigFile: l.ConfigFile,
-			Datastore: distro.DatastoreEtcd, NodeName: n.Node, NodeIP: n.Address,
+			Datastore: distro.DatastoreEtcd, NodeName: n.Node, NodeIP: n.Address, CommandFile: "/etc/systemd/system/" + l.Unit,
 		}
 		n.Data.Path = n.Distro.Path(l.EtcdDir)
 		n.Env.Values["ETCD_DATA_DIR"] = n.Data.Path
@@ -38,7 +38,7 @@ func NewDistroFacts(platform etcdops.Platform) (etcdops.Facts, etcdops.Verdict) 
 			}
 		case i > 0:
 			n.Distro.HasJoinToken = true
-			n.Distro.Settings = []distro.Setting{{Name: "token-file", Value: "/etc/k0s/token", Origin: distro.OriginFlag, File: "/etc/systemd/system/" + l.Unit}}
+			n.Distro.Settings = []distro.Setting{{Name: "token-file", Value: "/etc/k0s/token", Origin: distro.OriginFlag, File: n.Distro.CommandFile}}
 		}
 	}
 	return f, v

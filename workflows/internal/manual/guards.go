@@ -175,8 +175,12 @@ func (p Planner) requireJoinable(joiners []server, seed server) guard.Rule {
 func (p Planner) explainNoJoin(s, seed server) msg.Msg {
 	option, set := s.Distro.Find(p.layout.JoinOption)
 	if !p.isRancher() {
-		if s.Distro.HasJoinToken && !set {
+		switch {
+		case set:
+		case s.Distro.HasJoinToken:
 			return msg.M("guard.join-config.inline-token", "node", s.Node)
+		case s.Distro.CommandFile == "":
+			return msg.M("guard.distro-config.unknown", "node", s.Node, "product", p.layout.Title)
 		}
 		return msg.Msg{}
 	}

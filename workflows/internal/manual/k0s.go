@@ -7,7 +7,6 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/runbook"
-	"github.com/novatui/novatui/remote"
 )
 
 // k0s is the vendor of k0s. File names in its comments are those of k0sproject/k0s.
@@ -65,9 +64,7 @@ func (k0s) prepareJoin(s, seed server, access runbook.Access) (steps []runbook.S
 	c := chain{require(test("-s", fresh), skipped), command("install -D -C -b -m 600", "--suffix="+s.suffix, fresh, file)}
 	if named == "" {
 		add := `/^ExecStart=/s| "?controller"?|& --token-file=` + file + "|"
-		unitFile := `"$(systemctl show -p FragmentPath --value ` + remote.Quote(s.unit()) + `)"`
-		edit := fold("sed -E", remote.Quote("-i"+s.suffix), remote.Quote(add), unitFile)
-		c = append(c, either(inUnit, edit), "systemctl daemon-reload", inUnit)
+		c = append(c, either(inUnit, command("sed -E", "-i"+s.suffix, add, s.Distro.CommandFile)), "systemctl daemon-reload", inUnit)
 	}
 	point := s.newStep("point", msg.M("runbook.install-token"), c...)
 	point.Note, point.Verify = msg.M("runbook.install-token.note"), msg.M("runbook.install-token.verify", "path", file)
