@@ -86,3 +86,24 @@ func (c *cluster) removeMember(node, through string) {
 		})
 	})
 }
+
+// moveLeader makes a node's member the leader.
+func (c *cluster) moveLeader(to string) {
+	c.t.Helper()
+	c.waitFor("the leadership of "+to, func() error {
+		return c.withEtcd(to, func(ctx context.Context, etcd *clientv3.Client) error {
+			status, err := etcd.Status(ctx, etcd.Endpoints()[0])
+			if err != nil || status.Leader == status.Header.MemberId {
+				return err
+			}
+			errs := []error{errors.New("another member was the leader")}
+			for _, node := range c.Nodes() { // Only the leader accepts the request.
+				errs = append(errs, c.withEtcd(node, func(ctx context.Context, other *clientv3.Client) error {
+					_, err := other.MoveLeader(ctx, status.Header.MemberId)
+					return err
+				}))
+			}
+			return errors.Join(errs...)
+		})
+	})
+}

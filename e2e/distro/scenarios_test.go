@@ -139,7 +139,9 @@ func restartStoppedServer(c *cluster) {
 // rejoinEmptiedFirstServer empties the first server while it is still a member. etcd derives IDs from the peer URL, so
 // the cluster that it founds has the old IDs, and the leader's first heartbeat crashes it.
 func rejoinEmptiedFirstServer(c *cluster) {
-	c.emptyDataDir(node1, "is out of range|ready to serve client requests")
+	c.moveLeader(node2) // A leader elected meanwhile assumes nothing of its log, and may bring it up to date instead.
+	c.writeSecret(node1)
+	c.emptyDataDir(node1, "is out of range")
 	c.writeSecret(node2)
 	if d, _ := c.diagnose(); d.State == "healthy" {
 		c.t.Error("diagnose finds the cluster healthy")
