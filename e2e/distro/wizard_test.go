@@ -47,11 +47,10 @@ func rejoinInWizard(c *cluster) {
 		} else {
 			c.runTmux("send-keys exit Enter")
 		}
-		if screen = c.waitForScreen(fmt.Sprintf(`✓ +%[1]d .* observed| %[1]d local .* not tracked|DONE`, number)); !strings.Contains(screen, "DONE") {
+		if screen = c.waitForScreen(fmt.Sprintf(`✓ +%[1]d .* observed| %[1]d .* not tracked|DONE`, number)); !strings.Contains(screen, "DONE") {
 			c.runTmux("send-keys Enter")
 		}
 	}
-	c.waitForScreen(`DONE .* (\d+)/\d+ observed`)
 	c.requireHealthy()
 }
 
@@ -60,7 +59,7 @@ func (c *cluster) pasteInShell() string {
 	c.t.Helper()
 	c.runTmux("send-keys !")
 	screen := c.waitForScreen(`(?s)Type exit to return.*! echo FAILED\n.*[#$] *\n*$`)
-	c.runTmux("set-buffer " + remote.Quote(stepCommands.FindString(screen)) + ` \; paste-buffer -p \; send-keys Enter`)
+	c.pasteInTerminal(stepCommands.FindString(screen))
 	if screen = c.waitForScreen(`(?m)^(OK|FAILED)$`); !strings.Contains(screen, "\nOK\n") {
 		c.t.Fatalf("the step failed:\n%s", screen)
 	}
@@ -78,9 +77,13 @@ func (c *cluster) provokeSecondCluster() {
 	c.waitForScreen("─ Warning ─")
 	c.runTmux("send-keys !")
 	screen := c.waitForScreen(`(?s)Type exit to return.*systemctl disable.*[#$] *\n*$`)
-	stop := regexp.MustCompile(`systemctl disable.*`).FindString(screen)
-	c.runTmux("send-keys " + remote.Quote(stop+"; exit") + " Enter")
+	c.pasteInTerminal(regexp.MustCompile(`systemctl disable(.*\\\n)*.*`).FindString(screen) + "; exit")
 	c.waitForScreen(`─ Step \d`)
+}
+
+func (c *cluster) pasteInTerminal(commands string) {
+	c.t.Helper()
+	c.runTmux("set-buffer " + remote.Quote(commands) + ` \; paste-buffer -p \; send-keys Enter`)
 }
 
 func (c *cluster) runTmux(args string) {
