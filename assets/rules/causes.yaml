@@ -64,12 +64,6 @@
   explains: [stopped-by-supervisor, unknown]
   do: [set-token, then-restart]
   do_not: [rejoin-now]
-- id: distro-etcd-orphaned
-  remedy: restart
-  spares_data: true
-  explains: [unknown]
-  do: [restart]
-  do_not: [assume-stopped]
 
 - id: data-dir-not-mounted
   remedy: fix-cause-then-restart
@@ -344,6 +338,13 @@
     aside: { do: [resume-run], do_not: [unmask-by-hand] }
     manifest: { do: [put-manifest-back], do_not: [rejoin-now] }
     kubelet: { do: [start-kubelet], do_not: [rejoin-now] }
+# RKE2 and k0s. It comes late because its member still serves, and so explains no outage.
+- id: distro-etcd-orphaned
+  remedy: restart
+  spares_data: true
+  explains: [unknown]
+  do: [restart]
+  do_not: [assume-stopped]
 - id: snapshot-file-bad
   remedy: fix-cause-then-restart
   outside: true

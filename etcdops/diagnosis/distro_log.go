@@ -69,7 +69,11 @@ func listCurrentLines(n etcdops.NodeFacts) []string {
 // describeStartFailure returns a rule's cause in the words of `novatui explain`, with the node's real paths.
 func describeStartFailure(n etcdops.NodeFacts, f kuberules.Finding, evidence etcdops.Evidence) etcdops.Cause {
 	d, id := n.Distro, "explain.kube."+strings.ReplaceAll(f.ID, "/", ".")
-	args := []any{"program", n.Platform.Traits().Distro.Program, "unit", d.Unit, "config", d.ConfigFile, "server", d.Path("server"), "url", f.Values["url"]}
+	config := d.ConfigFile
+	if option, set := d.Find("server"); set && f.ID == "join-server-down" {
+		config = option.File
+	}
+	args := []any{"program", n.Platform.Traits().Distro.Program, "unit", d.Unit, "config", config, "server", d.Path("server"), "url", f.Values["url"]}
 	c := etcdops.Cause{
 		ID: f.Cause, Node: n.Node, Confidence: f.Confidence, Outside: true, Evidence: []etcdops.Evidence{evidence},
 		Title: msg.M(id+".title", args...), Why: msg.M(id+".why", args...), Do: []msg.Msg{msg.M(id+".do", args...)},

@@ -126,6 +126,8 @@ var distroCases = []verdictCase{
 		lost, causeResetFlag + " master-1", fixCause, "master-1", false},
 
 	{"etcd's pod outlives the unit", servers(rke2, 3, stopUnitOnly), healthy, causeOrphaned + " master-2", restart, "master-2", false},
+	{"the member that is down comes first", servers(rke2, 3, func(f *etcdops.Facts) { stopUnitOnly(f); badDB(f, 3) }),
+		degraded, "db-corrupt master-3", rejoin, "master-3", false},
 	{"etcd outlives k0s", servers(k0s, 3, stopUnitOnly), healthy, causeOrphaned + " master-2", restart, "master-2", false},
 	{"another token", servers(k3s, 3, func(f *etcdops.Facts) { crashing(f, 2).Distro.ConfiguredTokenHash = "bbbbbbbbbbbb" }),
 		degraded, causeTokenMismatch + " master-2", fixCause, "master-2", false},
