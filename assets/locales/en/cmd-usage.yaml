@@ -87,7 +87,7 @@ usage.hint.lab-folder: "pass a new or empty directory to lab up, and the same on
 usage.hint.faults: "novatui lab break --list shows all faults"
 usage.hint.node: "specify it with --node; novatui diagnose shows which"
 usage.hint.one-node: "plan and apply one node at a time"
-usage.hint.snapshot: "specify it with --snapshot [NODE:]PATH; novatui diagnose lists snapshots"
+usage.hint.snapshot: "specify it with --snapshot [NODE:]PATH; novatui snapshot list finds them"
 usage.hint.snapshot-path: "use NODE:/path, or a file or directory on this machine"
 usage.hint.override: "use --override 'CHECK=PHRASE'; the blocked check shows both"
 usage.hint.writable: "choose a writable directory"

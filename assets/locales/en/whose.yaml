@@ -62,7 +62,7 @@ copy.lacks:
   other: "{{.n}} changes behind the newest data"
 lost.newer: "The latest changes to {{.n}} objects from {{.member}}{{if ne .member .node}} on {{.node}}{{end}} will be lost ({{.objects}}). Its data will be kept at {{.aside}}."
 lost.newer.done: "The latest changes to {{.n}} objects from {{.member}}{{if ne .member .node}} on {{.node}}{{end}} were lost. Its data is kept at {{.aside}}. Objects: {{.all}}."
-lost.newer.same: "The same objects are in {{.member}}{{if ne .member .node}} on {{.node}}{{end}}. The old data will be kept at {{.aside}}."
+lost.newer.same: "The same changes will be lost from {{.member}}{{if ne .member .node}} on {{.node}}{{end}}. The old data will be kept at {{.aside}}."
 lost.newer.same.done: "{{.member}}{{if ne .member .node}} on {{.node}}{{end}} had the same objects. Its data is kept at {{.aside}}."
 lost.foreign: "Objects created in the other Kubernetes, served by {{.node}}, will be lost. Its data will be kept at {{.aside}}."
 lost.foreign.done: "Objects created in the other Kubernetes, served by {{.node}}, were lost. Its data is kept at {{.aside}}."

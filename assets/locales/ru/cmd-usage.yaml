@@ -86,7 +86,7 @@ usage.hint.lab-folder: "для lab up нужен новый или пустой 
 usage.hint.faults: "список выводит novatui lab break --list"
 usage.hint.node: "укажите его в --node; какой именно, покажет novatui diagnose"
 usage.hint.one-node: "планируйте и выполняйте по одному"
-usage.hint.snapshot: "укажите его в --snapshot [УЗЕЛ:]ПУТЬ; список выводит novatui diagnose"
+usage.hint.snapshot: "укажите его в --snapshot [УЗЕЛ:]ПУТЬ; список выводит novatui snapshot list"
 usage.hint.snapshot-path: "укажите УЗЕЛ:/путь либо файл или каталог на этой машине"
 usage.hint.override: "укажите --override 'CHECK=PHRASE'; оба значения есть в сообщении о запрете"
 usage.hint.writable: "выберите каталог, доступный для записи"
