@@ -42,6 +42,8 @@ var distroHosts = map[string]struct {
 	"a renamed data directory": {map[string]string{
 		k3sUnit: k3sServer, k3sConfig: "node-ip: 10.0.0.1\n", "var/lib/rancher/k3s/server/db/etcd-old-1/member/wal/0-0.wal": "",
 	}, "k3s etcd in /var/lib/rancher/k3s/server/db/etcd at [https://10.0.0.1:2380]; renamed [/var/lib/rancher/k3s/server/db/etcd-old-1]"},
+	"a staged snapshot": {map[string]string{k3sUnit: k3sServer, k3sWAL: "", "var/lib/rancher/k3s/restore.novatui-1/etcd-snapshot.db": "data"},
+		"k3s etcd in /var/lib/rancher/k3s/server/db/etcd; staged [/var/lib/rancher/k3s/restore.novatui-1/etcd-snapshot.db]"},
 	"a restarted server, whose generated config has no initial settings": {map[string]string{
 		k3sUnit: k3sServer, k3sWAL: "",
 		"var/lib/rancher/k3s/server/db/etcd/config": "name: h-1\nlisten-peer-urls: https://127.0.0.1:2380,https://10.0.0.9:2380\n",
@@ -123,6 +125,7 @@ func describeDistro(n NodeFacts) string {
 		{d.TokenHash+d.ConfiguredTokenHash != "", "; tokens " + d.TokenHash + " " + d.ConfiguredTokenHash},
 		{d.ResetFlag != "", "; " + d.ResetFlag + " " + d.Tombstone},
 		{len(n.Asides) > 0, fmt.Sprint("; renamed ", n.Asides)},
+		{len(d.Staged) > 0, fmt.Sprint("; staged ", d.Staged)},
 		{len(d.Unreadable) > 0, fmt.Sprint("; unreadable ", d.Unreadable)},
 	} {
 		if part.isSet {

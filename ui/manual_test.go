@@ -178,7 +178,7 @@ func TestResultNamesWhatWasNotVerified(t *testing.T) {
 	d, f := openSteps(t, "en")
 	f.probe(renameData, 1)
 	f.joinOthers()
-	d.shows("DONE", "Steps not verified: 1, 2, 3", "✓ 14:03:05 one healthy cluster", "Not done yet: 1 follow-up step")
+	d.shows("DONE", "Steps not verified: no. 1, 2, 3", "✓ 14:03:05 one healthy cluster", "Not done yet: 1 follow-up step")
 	d.hides("no etcd runs")
 	if d.press("esc"); d.m.s.Manual != nil {
 		t.Error("the finished repair is still open")

@@ -151,7 +151,7 @@ func listManualReplaceGuards(in *planning.Input, m manual.Planner, mended []stri
 // assessManual judges a procedure's runbook. Its Verdict stays blocked, because apply will not run it.
 func assessManual(p procedure, f etcdops.Facts, v etcdops.Verdict, r Request) Assessed {
 	if len(r.Nodes) == 0 { // No node needs it, but scripts find every procedure in the list.
-		return Assessed{Procedure: p.name, Nodes: query.NodeNames(f), Verdict: Blocked, Why: msg.M("runbook.manual")}
+		return Assessed{Procedure: p.name, Nodes: query.NodeNames(f), Verdict: Blocked, Why: msg.M("runbook.see-plan")}
 	}
 	pl := newPlanner(nil, Stored{Facts: f, Verdict: v}, r)
 	m := manual.NewPlanner(pl.In, runbook.Access{})

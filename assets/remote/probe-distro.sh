@@ -254,6 +254,9 @@ distro_begin() {
 	for f in "$distro_dir/$etcd_dir"[-.]*; do
 		if [ -d "$f/member" ]; then say renamed 1; fi
 	done
+	for f in "$distro_dir"/restore.novatui-*/*; do
+		if [ -s "$f" ]; then say staged "$f"; fi
+	done
 	first "$distro_dir/$etcd_dir/name"
 	say member "$line"
 	say route "$(lim 5 ip route show default 2>/dev/null | sed -n '1s/.* dev \([^ ]*\).*/\1/p')"

@@ -75,6 +75,8 @@ type Facts struct {
 	HasJoinToken bool `json:"has_join_token,omitempty"`
 	// SnapshotDir is where the server saves its snapshots.
 	SnapshotDir string `json:"snapshot_dir,omitempty"`
+	// Staged are the files that runbooks have prepared for a restore.
+	Staged []string `json:"staged,omitempty"`
 	// ResetFlag and Tombstone are the paths of those markers, if they exist.
 	ResetFlag string `json:"reset_flag,omitempty"`
 	Tombstone string `json:"tombstone,omitempty"`

@@ -61,6 +61,8 @@ func (l *Layout) ParseProbe(report, version []byte, host Host) Facts {
 			f.Unreadable = append(f.Unreadable, remote.Clean(value))
 		case "env_file":
 			f.EnvFiles = append(f.EnvFiles, remote.Clean(value))
+		case "staged":
+			f.Staged = append(f.Staged, checkPath(value))
 		case "has":
 			exists[value] = true
 		}

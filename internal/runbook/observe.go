@@ -51,6 +51,16 @@ func (r Runbook) FindCurrent(p Progress) int {
 	return next
 }
 
+// CountObservable returns the number of steps that have an effect which a probe can see.
+func (r Runbook) CountObservable() (n int) {
+	for _, s := range r.Steps {
+		if s.Effect.Kind != "" {
+			n++
+		}
+	}
+	return n
+}
+
 // IsStopped reports whether a node shows the effect Stopped.
 func IsStopped(n etcdops.NodeFacts) bool {
 	return n.Reachable && n.Service.Down() && n.Service.Enabled != "enabled" && !runsEtcd(n)
@@ -108,6 +118,8 @@ func (o observer) evaluate(e Effect) Status {
 
 func (o observer) showsFiles(e Effect) bool {
 	switch n := o.node(e.Node); e.Kind {
+	case Staged:
+		return slices.Contains(n.Distro.Staged, e.Path)
 	case Renamed:
 		return hasBackup(n, e.Path)
 	case Pointed:

@@ -37,6 +37,8 @@ type EffectKind string
 
 // The effects. A step with the zero kind has none that a probe can see.
 const (
+	// Staged means that the verified snapshot is at Effect.Path.
+	Staged EffectKind = "staged"
 	// Stopped means that the unit is down and disabled, and that no etcd runs on the node.
 	Stopped EffectKind = "stopped"
 	// Restarted means that the unit was started after the runbook was made, and its member is healthy.

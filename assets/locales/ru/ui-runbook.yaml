@@ -38,7 +38,7 @@ ui.manual.already: "Подтверждён в {{.time}}. Не повторяйт
 ui.manual.ahead: "Подождите: сначала шаг {{.step}}, он ещё не подтверждён."
 ui.manual.behind: "Уже подтверждён более поздний шаг. Этот сейчас не выполняйте."
 ui.manual.warning-first: "Сначала разберитесь с предупреждением."
-ui.manual.rollback-unobserved: "Шаги отката не отслеживаются, а предупреждения относятся к самой процедуре."
+ui.manual.rollback-unobserved: "{{if .replaces}}Откат остановит кластер и вернёт старые данные вместе с их неисправностью. Всё, что записано после восстановления, из кластера пропадёт. {{end}}Шаги отката не отслеживаются."
 ui.manual.too-long: "Команды (строк: {{.n}}): ! откроет консоль с ними, y скопирует, {{if .zoom}}z{{else}}e{{end}} покажет."
 ui.manual.more: "… ещё {{.n}}: e покажет всё"
 ui.manual.key.next: "следующий шаг"
@@ -60,7 +60,7 @@ ui.manual.shell.alert: "Введите exit: novatui предложит конс
 
 ui.manual.result: "Итог"
 ui.manual.result.now: "Сейчас: {{.headline}}"
-ui.manual.result.unverified: "Не подтверждены шаги: {{.steps}}"
+ui.manual.result.unverified: "Не подтверждены шаги № {{.steps}}"
 ui.manual.result.follow-up:
   one: "Остался {{.n}} завершающий шаг; novatui такие не отслеживает."
   few: "Осталось {{.n}} завершающих шага; novatui их не отслеживает."

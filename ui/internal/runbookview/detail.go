@@ -58,7 +58,7 @@ func (r *screen) renderPreface(step row, w int) []string {
 		done := wrapMarked(k, theme.Done, theme.Good, msg.M("ui.manual.already", "time", r.formatTime(at)), w)
 		return append(wrap(k, theme.Strong, step.Title, w), done...)
 	case r.rollingBack:
-		caution = msg.M("ui.manual.rollback-unobserved")
+		caution = msg.M("ui.manual.rollback-unobserved", "replaces", r.plan.Book.Goal.Replaces)
 	case len(r.seen.Warnings) > 0:
 		caution = msg.M("ui.manual.warning-first")
 	case ahead:
@@ -138,6 +138,9 @@ func (r *screen) renderResult(w int) []string {
 	last := map[string]time.Time{}
 	nodes, unverified := map[string][]string{}, []string(nil)
 	for _, step := range slices.Backward(listRows(r.plan.Book.Steps, "")) {
+		if step.Effect.Kind == "" {
+			continue
+		}
 		if r.seen.Progress[step.ID] != runbook.Observed {
 			unverified = slices.Insert(unverified, 0, step.number)
 			continue

@@ -78,7 +78,7 @@ func (*screen) Init() tea.Cmd      { return nil }
 
 // Describe implements screens.ManualRepair.
 func (r *screen) Describe() msg.Msg {
-	return msg.M("ui.manual.progress", "title", r.plan.Title, "done", len(r.seen.ObservedAt), "all", len(r.plan.Book.Steps))
+	return msg.M("ui.manual.progress", "title", r.plan.Title, "done", len(r.seen.ObservedAt), "all", r.plan.Book.CountObservable())
 }
 
 // WarnOfLeaving implements screens.ManualRepair.

@@ -61,7 +61,7 @@ func (r *screen) Lines(w, h int) []string {
 }
 
 func (r *screen) renderTitle(w int) string {
-	k, done, all := r.s.Kit, len(r.seen.ObservedAt), len(r.plan.Book.Steps)
+	k, done, all := r.s.Kit, len(r.seen.ObservedAt), r.plan.Book.CountObservable()
 	title := k.T.S(theme.Strong, k.P.S(r.plan.Title))
 	switch {
 	case r.rollingBack:

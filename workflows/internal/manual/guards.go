@@ -153,6 +153,9 @@ func requireRenamable(all []server) guard.Rule {
 // requireJoinable blocks where an emptied server could not be made to join the seed.
 func (p Planner) requireJoinable(joiners []server, seed server) guard.Rule {
 	return newRule("join-config", reportTwoClusters, func() guard.Result {
+		if !p.in.Replaces() && !seed.Service.Up() {
+			return guard.Block(msg.M("guard.join-config.seed-down", "node", seed.Node, "unit", seed.unit()))
+		}
 		var founders []string
 		for _, s := range joiners {
 			if !s.Reachable {

@@ -60,7 +60,7 @@ func requireVersion(source etcdops.Snapshot, seed server) guard.Rule {
 		case etcds && (etcdThen.Major != etcdNow.Major || etcdThen.Minor != etcdNow.Minor):
 			return guard.BlockOverridable(msg.M("guard.restore-version.etcd", "snapshot", source.ClusterVersion, "node", seed.Node, "installed", cmp.Or(seed.Endpoint.Version, seed.Versions.Etcd)))
 		case !releases, !etcds && then.Minor != now.Minor:
-			return guard.Warn(msg.M("guard.restore-version.unknown", "node", seed.Node))
+			return guard.Warn(msg.M("guard.restore-version.unknown", "node", seed.Node, "installed", seed.Distro.Version))
 		}
 		return guard.Pass(msg.M("guard.restore-version.pass", "snapshot", source.Distro.Release, "installed", seed.Distro.Version))
 	})

@@ -166,6 +166,9 @@ var table = []guardtest.Row[cluster]{
 	newRow("join-config", k3s, rejoin,
 		warns("first server", "join-config.unset", func(c *cluster) { c.request.Nodes = []string{"master-1"} }),
 		blocks("other token", "join-config.token", func(c *cluster) { c.node(2).Distro.ConfiguredTokenHash = "ffffffffffff" }),
+		blocks("only etcd runs", "join-config.seed-down", func(c *cluster) {
+			c.node(1).Service.State, c.node(3).Service.State = etcdops.ServiceStopped, etcdops.ServiceStopped
+		}),
 		blocks("no token", "join-config.token", func(c *cluster) {
 			d := &c.node(2).Distro
 			d.Settings, d.TokenHash, d.ConfiguredTokenHash = nil, "", ""

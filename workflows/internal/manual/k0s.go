@@ -61,14 +61,14 @@ func (k0s) prepareJoin(s, seed server, access runbook.Access) (steps []runbook.S
 	named := s.Distro.Value(s.layout.JoinOption)
 	file := cmp.Or(named, path.Join(path.Dir(s.layout.ConfigFile), "join-token"))
 	inUnit := command("systemctl show -p ExecStart", s.unit()) + " |\n  grep -q -e --token-file"
-	c := chain{require(test("-s", fresh), skipped), command("install -D -C -b -m 600", "--suffix="+s.suffix, fresh, file)}
+	c := chain{require(test("-s", fresh), notSent), command("install -D -C -b -m 600", "--suffix="+s.suffix, fresh, file)}
 	if named == "" {
 		add := `/^ExecStart=/s| "?controller"?|& --token-file=` + file + "|"
 		c = append(c, either(inUnit, command("sed -E", "-i"+s.suffix, add, s.Distro.CommandFile)), "systemctl daemon-reload", inUnit)
 	}
 	point := s.newStep("point", msg.M("runbook.install-token"), c...)
 	point.Note, point.Verify = msg.M("runbook.install-token.note"), msg.M("runbook.install-token.verify", "path", file)
-	return []runbook.Step{token, point}, chain{require(command("cmp -s", fresh, file)+" &&\n"+inUnit, skipped)}
+	return []runbook.Step{token, point}, chain{require(command("cmp -s", fresh, file)+" &&\n"+inUnit, notInstalled)}
 }
 
 func (k0s) revertJoin(_, _ server) []runbook.Step { return nil }

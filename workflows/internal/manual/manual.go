@@ -116,8 +116,7 @@ func (p Planner) MovesMember() bool {
 func (p Planner) ChooseSeed() string {
 	switch r := p.in.Request; {
 	case r.Procedure == etcdops.ProcedureRejoin:
-		helper, _ := p.in.ChooseHelper(r.Nodes...)
-		return p.in.ChooseOCNode(helper.Node)
+		return p.chooseRejoinSeed()
 	case p.IsReaddress():
 		return p.ListServers()[0]
 	case r.Procedure == etcdops.ProcedureSalvage:
@@ -125,6 +124,32 @@ func (p Planner) ChooseSeed() string {
 		return source.Node
 	}
 	return p.chooseRestoreSeed()
+}
+
+// chooseRejoinSeed returns a healthy member. It is the server that admits another, not its etcd, which may have outlived
+// it. The server that the node is configured to join spares a change of its config.
+func (p Planner) chooseRejoinSeed() string {
+	nodes := p.in.Request.Nodes
+	helper, _ := p.in.ChooseHelper(nodes...)
+	candidates := slices.DeleteFunc(append([]string{helper.Node}, p.ListServers()...), func(node string) bool {
+		m, _ := p.in.Verdict.MemberOn(node)
+		return !m.Healthy || slices.Contains(nodes, node)
+	})
+	for _, prefer := range []func(etcdops.NodeFacts) bool{
+		func(n etcdops.NodeFacts) bool { return n.Service.Running() },
+		func(n etcdops.NodeFacts) bool { return n.Readyz.OK },
+		func(n etcdops.NodeFacts) bool {
+			return parseHost(p.in.Node(nodes[0]).Distro.Value(p.layout.JoinOption)) == n.Distro.NodeIP
+		},
+	} {
+		if preferred := slices.DeleteFunc(slices.Clone(candidates), func(node string) bool { return !prefer(p.in.Node(node)) }); len(preferred) > 0 {
+			candidates = preferred
+		}
+	}
+	if len(candidates) == 0 {
+		return ""
+	}
+	return candidates[0]
 }
 
 // chooseRestoreSeed prefers a node that can restore the snapshot, and among those the one that has the file.

@@ -55,7 +55,7 @@ func TestRunbooksAreValidShellAndFitTheScreen(t *testing.T) {
 func TestRejoinRemovesTheMemberThatTheClusterLists(t *testing.T) {
 	c := newCluster(k3s, rejoin)
 	c.Facts.Members[1].ID = "ff" // that of the second cluster which the node has bootstrapped
-	old := &c.node(3).Endpoint.OwnMembers[1]
+	old := &c.node(1).Endpoint.OwnMembers[1]
 	old.Node, old.Name = "", "master-2-0a1b2c3d"
 	if got := findCommands(t, c, "remove/master-2"); !strings.Contains(got, `"id":162,`) {
 		t.Errorf("member a2 is not removed:\n%s", got)
@@ -63,6 +63,29 @@ func TestRejoinRemovesTheMemberThatTheClusterLists(t *testing.T) {
 	old.Name = "master-2-b-0a1b2c3d"
 	if got := findCommands(t, c, "remove/master-2"); got != "" {
 		t.Errorf("another node's member is removed:\n%s", got)
+	}
+}
+
+func TestRejoinChoosesARunningServer(t *testing.T) {
+	c := newCluster(rke2, rejoin)
+	if got := c.planner().ChooseSeed(); got != "master-1" {
+		t.Errorf("joins %s, although it is configured to join master-1", got)
+	}
+	c.node(1).Service.State = etcdops.ServiceStopped // Its etcd and its API server keep running.
+	if got := c.planner().ChooseSeed(); got != "master-3" {
+		t.Errorf("joins %s, although only master-3 runs its server", got)
+	}
+}
+
+func TestStagingComesFirstUntilItIsObserved(t *testing.T) {
+	c := newCluster(k3s, restore)
+	book := c.planner().Write()
+	if progress, _ := book.Observe(nil, c.Facts); progress["stage/master-2"] != runbook.NotYet {
+		t.Errorf("before: %v", progress)
+	}
+	c.node(2).Distro.Staged = []string{"/var/lib/rancher/k3s/restore.novatui-" + tag + "/etcd-snapshot.db"}
+	if progress, _ := book.Observe(nil, c.Facts); book.FindCurrent(progress) != 1 {
+		t.Errorf("after: %v", progress)
 	}
 }
 

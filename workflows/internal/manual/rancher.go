@@ -132,12 +132,12 @@ func (rancher) prepareJoin(s, seed server, _ runbook.Access) (steps []runbook.St
 		lines = append(lines, "token-file: "+strconv.Quote(s.Distro.Path(s.layout.TokenFile)))
 	}
 	c := chain{command("mkdir -p", path.Dir(dropIn)), writeLines(dropIn, lines)}
-	prepared = chain{require(command("grep -qsF", url, dropIn), skipped)}
+	prepared = chain{require(command("grep -qsF", url, dropIn), notPointed)}
 	if current.Origin == distro.OriginFlag && current.Value != url { // A flag overrides the drop-in.
 		inUnit := command("systemctl show -p ExecStart", s.unit()) + " |\n  " + command("grep -qF", url)
 		replace := "s|" + regexp.QuoteMeta(current.Value) + "|" + url + "|"
 		c = append(c, either(inUnit, command("sed -E", "-i"+s.suffix, replace, current.File)), "systemctl daemon-reload", inUnit)
-		prepared = append(prepared, require(inUnit, skipped))
+		prepared = append(prepared, require(inUnit, notPointed))
 	}
 	step := s.newStep("point", msg.M("runbook.point", "seed", seed.Node), c...)
 	step.Note, step.Verify = msg.M("runbook.point.note", "current", current.Value), msg.M("runbook.point.verify", "url", url)

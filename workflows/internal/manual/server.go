@@ -100,7 +100,7 @@ func (s server) requireStopped() string {
 }
 
 // requireBackup fails until the old data has been renamed or copied.
-func (s server) requireBackup() string { return require(test("-e", s.backup()), skipped) }
+func (s server) requireBackup() string { return require(test("-e", s.backup()), notRenamed) }
 
 // requirePeersStopped fails while an etcd listens at one of the addresses.
 func requirePeersStopped(addresses []string) chain {

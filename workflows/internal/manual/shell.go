@@ -12,10 +12,17 @@ const (
 	lineWidth = 66
 	// waitSeconds bounds every wait. A new member of a large cluster may need minutes for its snapshot.
 	waitSeconds = "900"
-	// skipped is the message of a step that misses the result of an earlier one.
-	skipped = "a step was skipped"
 	// curl ignores a proxy in root's environment, through which no etcd is reached.
 	curl = "curl -gs --noproxy '*'"
+)
+
+// The messages of a step that misses the result of an earlier one.
+const (
+	notStaged    = "skipped: stage the snapshot"
+	notRenamed   = "skipped: rename or copy the data"
+	notPointed   = "skipped: point at the server"
+	notSent      = "skipped: send the join token"
+	notInstalled = "skipped: install the join token"
 )
 
 // chain is a list of shell commands of which each runs only if the previous one succeeded.

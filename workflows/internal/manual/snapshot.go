@@ -47,6 +47,7 @@ func (p Planner) stageSteps(seed server, source etcdops.Snapshot) (steps []runbo
 	}
 	step := seed.newStep("stage", msg.M("runbook.stage"), append(c, command("mv", partialName, name))...)
 	step.Verify = msg.M("runbook.stage.verify", "path", staged)
+	step.Effect = runbook.Effect{Kind: runbook.Staged, Node: seed.Node, Path: staged}
 	return append(steps, step), staged
 }
 

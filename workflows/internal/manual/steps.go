@@ -64,7 +64,7 @@ func (p Planner) resetStep(s server, snapshot string) runbook.Step {
 	title := msg.M("runbook.reset")
 	if snapshot != "" {
 		title = msg.M("runbook.restore")
-		c = append(c, require(test("-s", snapshot), skipped))
+		c = append(c, require(test("-s", snapshot), notStaged))
 	}
 	c = slices.Concat(c, chain{"trap '' HUP"}, p.vendor.reset(s, snapshot), chain{command("touch", s.resetMarker())})
 	step := s.newStep("reset", title, c...)
