@@ -103,9 +103,7 @@ func listManualGuards(in *planning.Input, m manual.Planner) []guard.Rule {
 			guard.RequireReachable(nodes), guard.RequireQuorumAfterRemoval(node), guard.RequireNoPendingMember(node),
 			guard.RequireSaneDataDir(nodes), guard.RequireNoOutsideCause(nodes, mended...), newerDataExists(in, served, nodes), guard.RequireSpace(nodes, leaderDB),
 		}
-		// At a new address a member still follows the leader, over the connections that it opens itself, but its server
-		// never finishes starting (k3s-io/k3s, pkg/etcd/etcd.go: Test).
-		if !m.MovesMember() || in.Node(node).Service.Running() {
+		if !m.HasLeftAddress(node) {
 			rules = append(rules, guard.RequireUnhealthy(node))
 		}
 		if !m.MovesMember() && !slices.ContainsFunc(in.Verdict.CausesOn(node), func(c etcdops.Cause) bool { return slices.Contains(causesMendedByJoining, c.ID) }) {

@@ -133,3 +133,13 @@ func TestRejoinReplacesAHealthyMemberWhoseServerHangsAtANewAddress(t *testing.T)
 		t.Errorf("blocked by %+v", o.Blocked())
 	}
 }
+
+func TestRejoinReplacesAHealthyMemberThatListensAtANewAddress(t *testing.T) {
+	var s Stored
+	s.Facts, s.Verdict = guardtest.NewDistroFacts(etcdops.PlatformK0s)
+	moved := &s.Facts.Nodes[1]
+	moved.Distro.NodeIP, moved.Env.Values["ETCD_INITIAL_ADVERTISE_PEER_URLS"] = "10.0.0.9", "https://10.0.0.9:2380"
+	if o := buildOn(t, s, Request{Procedure: etcdops.ProcedureRejoin, Nodes: []string{"master-2"}}); len(o.Blocked()) > 0 {
+		t.Errorf("blocked by %+v", o.Blocked())
+	}
+}

@@ -112,6 +112,15 @@ func (p Planner) MovesMember() bool {
 	})
 }
 
+// HasLeftAddress reports whether a server that is to move no longer serves at its member's address. The member may
+// still pass for healthy, because it follows the leader over the connections that it opens itself. K3s and RKE2 then
+// never finish starting (k3s-io/k3s, pkg/etcd/etcd.go: Test), but k0s does.
+func (p Planner) HasLeftAddress(node string) bool {
+	s := p.newServer(node)
+	started := parseHost(s.Env.PeerURLs()...)
+	return p.MovesMember() && (!s.Service.Running() || started != "" && started != parseHost(s.member.PeerURLs...))
+}
+
 // ChooseSeed returns the node whose cluster the others join, or "" if there is none.
 func (p Planner) ChooseSeed() string {
 	switch r := p.in.Request; {
