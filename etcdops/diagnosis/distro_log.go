@@ -35,7 +35,9 @@ func (j *judge) readServerLog(c *nodeCase) {
 	if layout.Family != distro.FamilyRancher {
 		return
 	}
-	for _, f := range kuberules.Recognize(speaker.Speaker(layout.Program), listCurrentLines(n)) {
+	lines := listCurrentLines(n)
+	j.checkEmptyDatastore(c, lines)
+	for _, f := range kuberules.Recognize(speaker.Speaker(layout.Program), lines) {
 		evidence := etcdops.Evidence{Source: "log", Node: n.Node, Text: f.Evidence[0].Text}
 		switch proven := provenByFacts[f.ID]; {
 		case j.has(n.Node, proven):
@@ -46,6 +48,19 @@ func (j *judge) readServerLog(c *nodeCase) {
 			})
 			j.causes = append(j.causes, describeStartFailure(n, f, evidence))
 		}
+	}
+}
+
+// noBootstrapData is what a server exits with if its database has no /bootstrap key at all. It goes on to blame the
+// token, but a wrong one has another message (k3s-io/k3s, pkg/cluster/bootstrap.go and storage.go).
+const noBootstrapData = "no bootstrap data found in datastore"
+
+// checkEmptyDatastore reports a server that bootstrapped an empty member beside the cluster, and was crashed by the
+// leader before it had written anything. Its later starts end before etcd's, so etcd's log no longer shows that.
+func (j *judge) checkEmptyDatastore(c *nodeCase, lines []string) {
+	at := slices.IndexFunc(lines, func(line string) bool { return strings.Contains(line, noBootstrapData) })
+	if full, _ := servingNode(j.f); at >= 0 && j.quorum.Holds && !c.facts.Endpoint.Answers && !c.facts.Service.Running() {
+		j.fact(c, "raft-lost-log", "emptied", etcdops.Likely, "log", full.Node, lines[at])
 	}
 }
 

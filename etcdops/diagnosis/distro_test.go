@@ -108,6 +108,10 @@ var distroCases = []verdictCase{
 		degraded, causeTombstone + " master-2", rejoin, "master-2", false},
 	{"the first server is about to bootstrap", servers(k0s, 3, func(f *etcdops.Facts) { empty(stopped(f, 1)); unlist(f, 1) }),
 		degraded, causeNoJoin + " master-1", rejoin, "master-1", false},
+	{"it has bootstrapped and crashed", servers(k3s, 3, func(f *etcdops.Facts) {
+		crashing(f, 1).ServerLog = []etcdops.LogLine{{Text: `time="2026-11-03T14:03:00Z" level=fatal msg="Error: preparing server: failed to bootstrap ` +
+			`cluster data: failed to reconcile with local datastore: no bootstrap data found in datastore - check server token value and verify datastore integrity"`}}
+	}), degraded, "raft-lost-log master-1", rejoin, "master-1", false},
 	{"it has bootstrapped", servers(k0s, 3, func(f *etcdops.Facts) { alone(f, 1) }), split, causeSecondCluster + " master-1", rejoin, "master-1", false},
 	{"it has bootstrapped after its removal", servers(k3s, 3, func(f *etcdops.Facts) { unlist(f, 1); alone(f, 1) }),
 		split, causeSecondCluster + " master-1", rejoin, "master-1", false},
