@@ -143,9 +143,7 @@ func rejoinEmptiedFirstServer(c *cluster) {
 	c.writeSecret(node1)
 	c.emptyDataDir(node1, "is out of range")
 	c.writeSecret(node2)
-	if d, _ := c.diagnose(); d.State == "healthy" {
-		c.t.Error("diagnose finds the cluster healthy")
-	}
+	c.requireCause("raft-lost-log", node1)
 	c.repair(c.plan("rejoin --node " + node1))
 }
 
@@ -155,6 +153,7 @@ func rejoinSecondCluster(c *cluster) {
 	c.stop(node1)
 	c.removeMember(node1, node2)
 	c.emptyDataDir(node1, "ready to serve client requests")
+	c.waitOnNode(node1, c.Kubectl+" get namespace kube-system") // Until then its etcd is busy starting.
 	c.writeSecret(node2)
 	c.requireCause("distro-second-cluster", node1)
 	c.repair(c.plan("rejoin --node " + node1))
