@@ -39,6 +39,8 @@ type Result struct {
 	Missing uint64
 	// Used are the WALs of the snapshot's cluster.
 	Used []*raftlog.WAL
+	// Warnings say why the replay may have stopped at another moment than its target.
+	Warnings []msg.Msg
 }
 
 // CountIntact returns the number of members whose WAL was read to its end. Every acknowledged write is in the WALs of a
@@ -82,6 +84,7 @@ func Run(ctx context.Context, job Job, path string) (Result, error) {
 	if result.Revision < p.Until.Revision {
 		return Result{}, msg.Error{Msg: msg.M("replay.revision-after", "revision", p.Until.Revision, "last", result.Revision)}
 	}
+	result.Warnings = p.warnings
 	if result.Used = used; job.Until.IsZero() {
 		result.Missing = log.End.Index - min(log.End.Index, reachable)
 	}
@@ -130,6 +133,8 @@ type pass struct {
 	log  raftlog.Log
 	last uint64
 	path string
+	// warnings are those of resolveTarget.
+	warnings []msg.Msg
 }
 
 // run calls visit for each entry with a request, until it says to stop before that entry.
