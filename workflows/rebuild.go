@@ -29,7 +29,6 @@ func rebuildCluster(pl *planner, r Request) (engine.Plan, error) {
 	}
 	all, source := in.Targets(), in.Snapshots[0]
 	p := pl.newRebuild(r, msg.M("rebuild.title", "n", len(all)))
-	p.Lost(lossSince(in.Facts, source))
 	p.Guards(rebuildClusterGuards(in, query.Without(query.NodeNames(in.Facts), in.Gone()))...)
 	p.Guards(guard.RequireTrustedSnapshot(in.Snapshots), guard.RequireIntactSnapshot(in.Snapshots, in.Facts.Copies),
 		rebuild.RequireFullBackup(*in.Rebuild), rebuild.RequireOldMembersGone(*in.Rebuild, in.Gone()))

@@ -1,7 +1,8 @@
 package workflows
 
 import (
-	"github.com/novatui/novatui/assets/msg"
+	"slices"
+
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/workflows/internal/planning"
 )
@@ -9,20 +10,16 @@ import (
 // isReplayComplete reports whether the restored snapshot reaches the last write that the cluster has acknowledged.
 func isReplayComplete(in *planning.Input) bool {
 	r := in.Request
-	return (!r.Replay.CompleteAt.IsZero() || r.Rescue != nil && r.Rescue.Complete) && !in.Verdict.Quorum.Holds
+	return (!r.Replay.CompleteAt.IsZero() || r.Rescue != nil && r.Rescue.Complete) && r.Replay.Doubt.Zero() && !in.Verdict.Quorum.Holds
 }
 
-// describeRestoreLoss says which writes a restore from a snapshot discards.
-func describeRestoreLoss(in *planning.Input, known etcdops.Facts, source etcdops.Snapshot) []msg.Msg {
-	switch r := in.Request.Replay; {
-	case isReplayComplete(in) && r.CompleteAt.IsZero(): // The rescue lists the objects that are in doubt.
-		return nil
-	case isReplayComplete(in):
-		return []msg.Msg{msg.M("replay.lost", "time", msg.Stamp(r.CompleteAt), "from", r.BaseRevision, "revision", source.Revision)}
-	case r.Missing > 0:
-		return []msg.Msg{lossSince(known, source), msg.M("recovery.lost.gap", "n", r.Missing)}
-	}
-	return []msg.Msg{lossSince(known, source)}
+// hasAdvanced reports whether a member's log goes beyond the replay's end: the member may have run since.
+func hasAdvanced(in *planning.Input) bool {
+	end := in.Request.Replay.End
+	return slices.ContainsFunc(in.Facts.Nodes, func(n etcdops.NodeFacts) bool {
+		return n.Log.Known() && n.Log.ClusterID == end.ClusterID && n.Log.Newer(end) ||
+			n.Endpoint.Answers && n.Endpoint.ClusterID == end.ClusterID && n.Endpoint.Applied > end.Index
+	})
 }
 
 // isReplayed reports whether a complete replay has all that a node's member has, whose database cannot be compared. Its

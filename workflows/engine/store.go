@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/dataloss"
 )
 
 const (
@@ -265,6 +266,9 @@ func DecodePlan(b []byte) (Plan, error) {
 	}
 	if hash != p.Hash {
 		return Plan{}, fmt.Errorf("%w: its content was changed: hash %.12s, expected %.12s", ErrInvalidPlan, hash, p.Hash)
+	}
+	if p.Loss.Kind == "" {
+		p.Loss = dataloss.ConvertEarlier(p.Lost)
 	}
 	return p, nil
 }

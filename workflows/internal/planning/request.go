@@ -52,6 +52,12 @@ type Replay struct {
 	// End is the last entry that was applied, and Missing counts those after it that a gap keeps out of reach.
 	End     etcdops.LogFacts `json:"end,omitzero"`
 	Missing uint64           `json:"missing,omitempty"`
+	// Doubt says why later acknowledged writes may exist. It is set whenever the end of the log is not proved.
+	Doubt msg.Msg `json:"doubt,omitzero"`
+	// Moment is the time that --until has asked for.
+	Moment time.Time `json:"moment,omitzero"`
+	// Warnings are shown in the plan.
+	Warnings []msg.Msg `json:"warnings,omitempty"`
 }
 
 // SnapshotRef names a snapshot file. Without a node, it is looked for on all.
@@ -70,6 +76,11 @@ type Stored struct {
 	Rebuild *fullbackup.Rebuild `json:"rebuild,omitempty"`
 	// Undone is the run that a rollback takes back.
 	Undone *Undone `json:"undone,omitempty"`
+}
+
+// IsRecovered reports whether the snapshot was made by a replay or a rescue.
+func (r Request) IsRecovered() bool {
+	return r.Rescue != nil || r.Replay.BaseRevision > 0 || r.Replay.End.Index > 0 || !r.Replay.CompleteAt.IsZero()
 }
 
 // goneNodes returns the machines that a request takes for gone.
