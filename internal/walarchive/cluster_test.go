@@ -22,6 +22,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/fullbackup"
 	"github.com/novatui/novatui/internal/raftlog"
 	"github.com/novatui/novatui/internal/raftlog/waltest"
 	"github.com/novatui/novatui/remote"
@@ -72,6 +73,7 @@ func (c *testCluster) bootstrap() {
 func (c *testCluster) restart() {
 	c.follower = &follower{cluster: c, root: filepath.Join(c.dir, "wal_test"), Options: Options{
 		Dir: c.dir, Name: "test", Scratch: c.dir, Save: c.save, Report: func(m msg.Msg) { c.events = append(c.events, m.ID) },
+		CountArchives: fullbackup.CountArchives,
 	}}
 }
 

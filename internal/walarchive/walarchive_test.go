@@ -196,15 +196,16 @@ func TestUpkeepRenewsAndDeletes(t *testing.T) {
 	}
 	age(c.saved[0], 9*day)
 	age(c.saved[1], 2*day)
-	if run(0); len(c.saved) != 3 {
+	if run(1); len(c.saved) != 3 { // The history before the restore, although its snapshot stays.
 		t.Fatal("an old snapshot was not renewed")
 	}
 	run(0)
-	age(c.saved[1], 8*day)
+	age(c.saved[1], 9*day)
+	run(0) // The seven days begin with it.
+	c.requireArchived(c.saved[1])
+	age(c.saved[2], 8*day)
 	run(2) // The stream of m1, and a segment of m2.
 	c.requireArchived(c.saved[2])
-	check(t, errors.Join(os.Remove(c.saved[0].Path), os.Remove(c.saved[1].Path), os.Rename(c.saved[2].Path, c.saved[0].Path)))
-	run(1) // The history before the restore.
 }
 
 func TestOneFollowerPerArchive(t *testing.T) {
