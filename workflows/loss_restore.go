@@ -44,6 +44,9 @@ func stateRestoreLoss(in *planning.Input) dataloss.Statement {
 		}
 		s.Reason = in.Request.Replay.Doubt
 		return withoutBound(s, msg.M("loss.settle.rescue"))
+	case in.Request.Replay.Unbounded:
+		s.Reason = in.Request.Replay.Doubt
+		return withoutBound(s, msg.M("loss.settle.compare"))
 	case in.Request.IsRecovered():
 		return narrowByReplay(in, s, oneHistory, findLastRevision(in, goes))
 	case source.Revision == 0:

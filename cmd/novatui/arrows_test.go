@@ -77,12 +77,13 @@ var arrows = map[string][]string{
 	// Replaying WALs.
 	"internal/raftlog":         {},
 	"internal/raftlog/waltest": {},
-	"internal/walarchive":      {"internal/raftlog", "internal/replay", "workflows/engine", "etcdops", "etcdops/history", "remote", "remote/script"},
-	"internal/replay":          {"internal/raftlog", "internal/kubeobject", "etcdops/history"},
+	"internal/lineage":         {"internal/raftlog", "etcdops/history"},
+	"internal/walarchive":      {"internal/lineage", "internal/raftlog", "internal/replay", "workflows/engine", "etcdops", "etcdops/history", "remote", "remote/script"},
+	"internal/replay":          {"internal/lineage", "internal/raftlog", "internal/kubeobject", "etcdops/history"},
 	"internal/boltpages":       {"internal/backupfile"},
-	"internal/rescue":          {"internal/boltpages", "internal/raftlog", "internal/replay", "etcdops", "etcdops/history", "etcdops/objects", "remote"},
+	"internal/rescue":          {"internal/lineage", "internal/boltpages", "internal/raftlog", "internal/replay", "etcdops", "etcdops/history", "etcdops/objects", "remote"},
 	"internal/pointintime":     {"internal/walarchive", "internal/clierr", "internal/replay", "internal/rollforward", "session", "etcdops", "etcdops/history"},
-	"internal/rollforward":     {"internal/rescue", "etcdops/objects", "internal/raftlog", "internal/replay", "workflows", "workflows/engine", "etcdops", "etcdops/history", "remote", "remote/script", "internal/walarchive"},
+	"internal/rollforward":     {"internal/lineage", "internal/rescue", "etcdops/objects", "internal/raftlog", "internal/replay", "workflows", "workflows/engine", "etcdops", "etcdops/history", "remote", "remote/script", "internal/walarchive"},
 	// K3s, RKE2 and k0s.
 	"internal/distro": {"remote", "remote/script"},
 	// Repairs by hand.

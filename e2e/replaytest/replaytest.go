@@ -21,6 +21,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/lineage"
 	"github.com/novatui/novatui/internal/raftlog"
 	"github.com/novatui/novatui/internal/replay"
 )
@@ -129,8 +130,11 @@ func CompareHistory(t *testing.T, programs string, seed uint64) {
 		}
 	}
 	result, err := replay.Run(t.Context(), replay.Job{Base: snapshots[0], WALs: wals}, out)
-	if err != nil || result.Revision < last.revision || result.Missing > 0 || result.CountIntact() != len(wals) {
+	if err != nil || result.Revision < last.revision || result.Missing > 0 || len(result.History.WALs) != len(wals) {
 		t.Fatalf("to the end, revision %d: %+v, %v", last.revision, result, err)
+	}
+	if doubt := result.History.CheckEnd(lineage.Reach{Base: snapshots[0].Applied, Last: result.Last.Index}); !doubt.IsZero() {
+		t.Errorf("the WALs of all members leave a doubt: %+v", doubt)
 	}
 	t.Logf("%d entries to revision %d, term %d", result.Last.Index, result.Revision, result.Last.Term)
 

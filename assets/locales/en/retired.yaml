@@ -18,3 +18,4 @@ copies.problem.hash: "{{.path}}: not restorable. Checksum mismatch: modified or 
 copies.problem.empty: "{{.path}}: not restorable. Empty: nothing was ever written to it."
 copies.hint.encrypted: "a full restore with the same encryption config brings it back"
 full.starvault: "StarVault runs on {{.nodes}}. Its data and unseal tokens are not in these archives, and novatui has no token to snapshot it. Nova's backup job does that; to check whether the job is set up:"
+replay.conflict: "the WALs of {{.one}} and {{.other}} differ at entry {{.index}}, so one is from before a restore. Restore the snapshot alone, or rename the stale member's data directory"

@@ -54,6 +54,8 @@ type Replay struct {
 	Missing uint64           `json:"missing,omitempty"`
 	// Doubt says why later acknowledged writes may exist. It is set whenever the end of the log is not proved.
 	Doubt msg.Msg `json:"doubt,omitzero"`
+	// Unbounded means that those writes are of another history, whose revisions do not compare.
+	Unbounded bool `json:"unbounded,omitempty"`
 	// Moment is the time that --until has asked for.
 	Moment time.Time `json:"moment,omitzero"`
 	// Warnings are shown in the plan.
