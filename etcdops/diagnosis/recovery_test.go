@@ -15,6 +15,7 @@ func TestRecoveryIsRecommendedOnEvidence(t *testing.T) {
 	for name, c := range map[string]struct {
 		first, last, lastTerm uint64 // of the WAL; last is 0 where its end is unreadable
 		noBackup              bool
+		seen                  int64
 		want                  etcdops.Recovery
 		says                  string
 	}{
@@ -22,6 +23,7 @@ func TestRecoveryIsRecommendedOnEvidence(t *testing.T) {
 		"it begins after the snapshot": {first: 501, last: 900, lastTerm: 5, says: "--rescue"},
 		"it ends before the snapshot":  {first: 1, last: 499, lastTerm: 5, says: "--rescue"},
 		"its terms began anew":         {first: 1, last: 900, lastTerm: 2, says: "--rescue"},
+		"a restore lies between":       {first: 1, last: 900, lastTerm: 5, seen: 2_000_000_000, want: etcdops.RecoveryRescue, says: "last restore"},
 		"it is unreadable":             {first: 1, says: "newest intact source"},
 		"no backup":                    {first: 1, last: 900, lastTerm: 5, noBackup: true, want: etcdops.RecoveryRescue, says: "backup elsewhere"},
 		"no backup, nothing readable":  {first: 1, noBackup: true, says: "Nothing to restore from"},
@@ -31,6 +33,7 @@ func TestRecoveryIsRecommendedOnEvidence(t *testing.T) {
 		ownDatabase(&f, history.Damaged)
 		if f.Nodes[0].WAL.FirstEntry = c.first; c.last > 0 {
 			endsAt(&f.Nodes[0], theCluster, c.lastTerm, c.last)
+			f.Nodes[0].Log.SeenRevision = c.seen
 		}
 		if backup := snapshotOf(theirs); !c.noBackup {
 			backup.Applied, backup.Term = applied, term
