@@ -234,6 +234,12 @@ func (w *world) mustRepair(ctx context.Context, args ...string) error {
 	if errors.Is(err, errRefused) {
 		w.result.refusals = append(w.result.refusals, err)
 	}
+	if w.tidy {
+		aside, _ := filepath.Glob(filepath.Join(w.lab.Dir(), "*", "var", "lib", "etcd.novatui-*")) // The pattern is valid.
+		for _, dir := range aside {
+			err = errors.Join(err, os.RemoveAll(dir))
+		}
+	}
 	return err
 }
 
@@ -261,7 +267,7 @@ func (w *world) listAttempts(d diagnosis) (attempts [][]string) {
 		}
 	}
 	switch {
-	case r.Procedure == "restore" && r.Recovery == "rescue":
+	case r.Procedure == "restore" && (r.Recovery == "rescue" || r.Recovery == "" && w.prefersWALs && strings.Contains(r.Why, "--rescue")):
 		add("restore", "--rescue")
 	case r.Procedure == "restore" && r.Recovery == "replay":
 		add("restore", "--snapshot", r.Snapshot, "--replay")
@@ -279,8 +285,13 @@ func (w *world) listAttempts(d diagnosis) (attempts [][]string) {
 	if d.Quorum.Holds && d.State != "replaced" { // Nobody replaces a cluster that works unless it is recommended.
 		return attempts
 	}
-	if r.Procedure != "restore" {
-		add("salvage")
+	if r.Procedure != "restore" { // For a node that is gone, the diagnosis only says to bring it back.
+		if !w.prefersWALs || !w.has(corruptDB) {
+			add("salvage")
+		}
+		if len(w.listBackups()) > 0 {
+			add("restore", "--snapshot", w.backupDir(), "--replay")
+		}
 	}
 	add("restore", "--rescue")
 	if r.Snapshot != "" {

@@ -105,6 +105,10 @@ type scenario struct {
 	gone []int
 	// backupsLost takes the snapshots and the archive with the power cut.
 	backupsLost bool
+	// tidy is an operator who deletes the data that a repair has set aside.
+	tidy bool
+	// prefersWALs is an operator who tries a replay or a rescue first where the diagnosis leaves a choice.
+	prefersWALs bool
 }
 
 func (s scenario) String() string {
@@ -117,6 +121,9 @@ func (s scenario) String() string {
 	}
 	if s.backupsLost {
 		parts = append(parts, "no backup is left")
+	}
+	if s.tidy {
+		parts = append(parts, "old data is deleted")
 	}
 	return strings.Join(parts, "; ")
 }
@@ -231,5 +238,6 @@ func drawScenario(seed uint64) scenario {
 		s.gone = second
 	}
 	s.backupsLost = has(corruptDB) && !has(archiveGap) && !has(expiry) && d.chance(30)
+	s.tidy, s.prefersWALs = d.chance(60), d.chance(75)
 	return s
 }
