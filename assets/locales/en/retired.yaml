@@ -19,3 +19,4 @@ copies.problem.empty: "{{.path}}: not restorable. Empty: nothing was ever writte
 copies.hint.encrypted: "a full restore with the same encryption config brings it back"
 full.starvault: "StarVault runs on {{.nodes}}. Its data and unseal tokens are not in these archives, and novatui has no token to snapshot it. Nova's backup job does that; to check whether the job is set up:"
 replay.conflict: "the WALs of {{.one}} and {{.other}} differ at entry {{.index}}, so one is from before a restore. Restore the snapshot alone, or rename the stale member's data directory"
+who.usage.since: "--since {{.given}}: expected a duration such as 90m or 2d, or a past time such as 2026-01-31T03:00:00Z"
