@@ -117,7 +117,9 @@ func (p *screen) readPreview(reveal bool) (cmd tea.Cmd) {
 func (p *screen) listChangeKeys() keys.Map {
 	bindings := keys.Map{{Action: keys.Toggle, Help: "ui.snapshots.key.mark", Foot: true}, {Action: keys.SavePane, Help: "ui.snapshots.key.write", Foot: true}}
 	if p.changes.history != nil { // Each version is at another revision, so they are written one by one.
-		bindings = bindings[1:]
+		if bindings = bindings[1:]; p.preview.id.Kind == namespaceKind {
+			bindings[0].Help = "ui.snapshots.key.write.namespace"
+		}
 	} else {
 		bindings = append(bindings, p.offerHistory()...)
 	}
