@@ -255,6 +255,7 @@ type diagnosis struct {
 		Snapshot  string   `json:"snapshot"`
 		Recovery  string   `json:"recovery"`
 		Why       string   `json:"why"`
+		Unsafe    bool     `json:"unsafe"`
 	} `json:"recommended"`
 }
 
@@ -302,14 +303,28 @@ func (w *world) listAttempts(d diagnosis) (attempts [][]string) {
 	return attempts
 }
 
+// diagnose asks again, for a while, if it is told to wait for members that are starting.
+func (w *world) diagnose(ctx context.Context) (d diagnosis, err error) {
+	for range 4 {
+		a := w.novatui(ctx, "diagnose", "-o", "json")
+		if d = (diagnosis{}); json.Unmarshal(a.stdout, &d) != nil {
+			return d, a.asError()
+		}
+		w.logf("diagnosis: %s, %+v", d.State, d.Recommended)
+		if d.Recommended.Procedure != "none" || d.Recommended.Unsafe || d.State == "healthy" {
+			break
+		}
+		_, _, _ = w.read(ctx, 4*time.Second) // It only ends the wait early.
+	}
+	return d, nil
+}
+
 // recoverCluster follows the diagnosis until a repair has been judged, or nothing is left to try.
 func (w *world) recoverCluster(ctx context.Context) error {
-	a := w.novatui(ctx, "diagnose", "-o", "json")
-	var d diagnosis
-	if err := json.Unmarshal(a.stdout, &d); err != nil {
-		return a.asError()
+	d, err := w.diagnose(ctx)
+	if err != nil {
+		return err
 	}
-	w.logf("diagnosis: %s, %+v", d.State, d.Recommended)
 	attempts := w.listAttempts(d)
 	if len(attempts) == 0 {
 		w.result.outcome = needsNoRepair
