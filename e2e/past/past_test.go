@@ -62,8 +62,9 @@ func buildPrograms(dir string) error {
 	return err
 }
 
-// slice is what CI runs.
-var slice = []uint64{1, 2, 3}
+// slice is what CI runs: a stale node after a restore, a member that is bootstrapped anew, another history's WAL,
+// expiry, and a truncated WAL. Choose them again if drawScenario changes.
+var slice = []uint64{46, 11, 20, 32, 47}
 
 // chooseSeeds reads NOVATUI_PAST_SEED (seeds with commas), or NOVATUI_PAST_RUNS and NOVATUI_PAST_FROM.
 func chooseSeeds(t *testing.T) (seeds []uint64, isSlice bool) {
