@@ -26,7 +26,7 @@ func stateRestoreLoss(in *planning.Input) dataloss.Statement {
 	}
 	s := stateAtMost(source.Revision, dateSnapshot(in.Facts, source), msg.Msg{})
 	s.Summary = describeWritesAfter(in, s.After)
-	s.Details = describeRescueLoss(rescue)
+	s.Details = append(describeMoment(in.Request.Replay.Moment), describeRescueLoss(rescue)...)
 	if c, compared := stays(in.Facts); compared {
 		// Against an older reference, the counts would be what the restore gains.
 		if c.Instead != (objects.Counts{}) && c.To.Line != history.Newer {
@@ -48,21 +48,26 @@ func stateRestoreLoss(in *planning.Input) dataloss.Statement {
 		s.Reason = in.Request.Replay.Doubt
 		return withoutBound(s, msg.M("loss.settle.compare"))
 	case in.Request.IsRecovered():
-		return narrowByReplay(in, s, oneHistory, findLastRevision(in, goes))
-	case source.Revision == 0:
-		return withoutBound(s, msg.M("loss.settle.plan"))
+		return narrowByReplay(in, s, oneHistory, goes)
+	case source.Revision == 0: // It has not been read, so only its time is known.
+		s.Summary, s.Settle = msg.Msg{}, msg.M("loss.settle.plan")
 	case oneHistory:
 		return narrowByMembers(in, s, goes)
 	}
 	return s
 }
 
-// narrowByReplay adds what a replay or an exact rescue has proved. last is the highest revision seen on a member.
-func narrowByReplay(in *planning.Input, s dataloss.Statement, oneHistory bool, last int64) dataloss.Statement {
+// narrowByReplay adds what a replay or an exact rescue has proved.
+func narrowByReplay(in *planning.Input, s dataloss.Statement, oneHistory bool, goes []string) dataloss.Statement {
 	r, revision := in.Request.Replay, in.Snapshots[0].Revision
 	sum := msg.M("loss.sum.replay", "base", r.BaseRevision, "added", revision-r.BaseRevision, "revision", revision)
 	if in.Request.Rescue != nil {
 		sum = msg.M("loss.sum.rescue", "revision", revision)
+	}
+	isUnread := func(node string) bool { // and of another cluster, so that the replay says nothing about it
+		how, _, _ := fateOf(in, in.Facts, in.ChosenCopy, node)
+		log := in.Node(node).Log
+		return how == goesUnread && log.Known() && log.ClusterID != r.End.ClusterID
 	}
 	end := revision
 	if r.Discarded != nil {
@@ -82,17 +87,19 @@ func narrowByReplay(in *planning.Input, s dataloss.Statement, oneHistory bool, l
 		s.Reason = msg.M("loss.reason.quorum")
 	case !oneHistory:
 		s.Reason = msg.M("loss.reason.parted")
-	case last > end, r.Discarded == nil && hasAdvanced(in):
+	case findLastRevision(in, goes) > end, r.Discarded == nil && hasAdvanced(in):
 		s.Reason = msg.M("loss.reason.advanced")
+	case r.Discarded == nil && !isReplayComplete(in):
+		s.Reason = msg.M("loss.reason.end-unproved")
+	case slices.ContainsFunc(goes, isUnread):
+		s.Reason = msg.M("loss.reason.uncompared")
 	case end > revision:
 		s.Kind, s.UntilRevision = dataloss.Known, end
 		s.Summary = msg.M("loss.summary.known", "sum", sum, "n", end-revision, "last", end)
-	case r.Discarded != nil, isReplayComplete(in):
+	default:
 		none := stateNone(msg.M("loss.reason.complete", "sum", sum))
 		none.Details = s.Details
 		return none
-	default:
-		s.Reason = msg.M("loss.reason.end-unproved")
 	}
 	return s
 }
@@ -125,7 +132,7 @@ func narrowByMembers(in *planning.Input, s dataloss.Statement, goes []string) da
 	reference, _ := in.Facts.Copies.Reference()
 	voters := max(len(in.Facts.Nodes), in.Verdict.Quorum.Voters)
 	if len(in.Gone()) > 0 || len(clusters) <= voters/2 || len(slices.Compact(clusters)) > 1 || reference.Revision > newest.Revision ||
-		newest.Revision == source.Revision {
+		newest.Revision == source.Revision || newest.Revision-source.Revision >= history.Bumped {
 		return s
 	}
 	s.Kind, s.UntilRevision, s.Until = dataloss.Known, newest.Revision, newest.Kubernetes.AsOf

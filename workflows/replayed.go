@@ -2,8 +2,11 @@ package workflows
 
 import (
 	"slices"
+	"time"
 
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/workflows/internal/guard"
 	"github.com/novatui/novatui/workflows/internal/planning"
 )
 
@@ -22,9 +25,45 @@ func hasAdvanced(in *planning.Input) bool {
 	})
 }
 
-// isReplayed reports whether a complete replay has all that a node's member has, whose database cannot be compared. Its
-// WAL is read again for this, because the member may have run since.
+// isReplayed reports whether a replay has read all that a node's member has, whose database cannot be compared. The
+// WALs are read again for this, because a member may have run since.
 func isReplayed(in *planning.Input, n etcdops.NodeFacts) bool {
-	end := in.Request.Replay.End
-	return isReplayComplete(in) && n.Log.Known() && n.Log.ClusterID == end.ClusterID && n.Log.Term <= end.Term && n.Log.Index <= end.Index
+	r := in.Request.Replay
+	switch {
+	case n.Log.Known() && n.Log.ClusterID != r.End.ClusterID:
+		return false
+	case r.Discarded != nil: // It has read on to the end of the WALs, to list what it discards.
+		return r.Doubt.Zero() && r.Missing == 0 && n.Log.Known() && !in.Verdict.Quorum.Holds
+	}
+	return isReplayComplete(in) && !hasAdvanced(in) && (n.Log.Known() || in.Facts.HasMajorityOfWALs())
+}
+
+// titleRestore returns the title of a restore or a rebuild of n nodes, which names how its snapshot was made.
+func titleRestore(r Request, plain string, n int) msg.Msg {
+	switch {
+	case r.Rescue != nil:
+		return msg.M("recovered.rescue.title", "n", n)
+	case !r.IsRecovered():
+		return msg.M(plain, "n", n)
+	case r.Procedure == etcdops.ProcedureRebuild:
+		return msg.M("recovered.rebuild.title", "n", n)
+	}
+	return msg.M("recovered.replay.title", "n", n)
+}
+
+// listReplayGuards returns none for a replay without warnings.
+func listReplayGuards(r planning.Replay) []guard.Rule {
+	if len(r.Warnings) == 0 {
+		return nil
+	}
+	return []guard.Rule{guard.CheckReplay(sentences(r.Warnings...))}
+}
+
+// describeMoment says which time a restore returns to; nothing if none was asked for.
+func describeMoment(moment time.Time) []msg.Msg {
+	if moment.IsZero() {
+		return nil
+	}
+	local, utc := msg.Stamp(moment), moment.UTC().Format("2006-01-02 15:04:05 MST")
+	return []msg.Msg{msg.M("loss.moment", "local", local, "utc", utc)}
 }

@@ -32,7 +32,7 @@ func restore(pl *planner, r Request) (engine.Plan, error) {
 	}
 	source := pl.In.Snapshots[0]
 	all := planning.SeedNodes(pl.In.Facts, pl.In.Gone())
-	p := newPlan(pl, r, msg.M("restore.title", "n", len(all)))
+	p := newPlan(pl, r, titleRestore(r, "restore.title", len(all)))
 	p.Estimate(Estimate(etcdops.ProcedureRestore, 1))
 	p.Kept(msg.M("restore.kept", "aside", pl.In.AsideSuffix()))
 	p.Guards(restoreGuards(pl.In, all, pl.In.ChosenCopy)...)
@@ -48,7 +48,7 @@ func listSnapshotGuards(in *planning.Input, ignoreName bool) []guard.Rule {
 	return append([]guard.Rule{
 		guard.RequireTrustedSnapshot(in.Snapshots), guard.RequireIntactSnapshot(in.Snapshots, in.Facts.Copies), guard.RequireSameSnapshot(in.Snapshots),
 		guard.RequireCompatibleSnapshot(in.Snapshots, ignoreName), guard.RequireOwnSnapshot(in.Snapshots),
-	}, listRescueGuards(in.Request.Rescue)...)
+	}, append(listRescueGuards(in.Request.Rescue), listReplayGuards(in.Request.Replay)...)...)
 }
 
 // Ahead is the stage up to which a run of the plan may go while the plan is still being read, empty where it may not

@@ -16,7 +16,7 @@ const module = "github.com/novatui/novatui"
 // the reasons. Programs (cmd, e2e, docs) may import everything.
 // A folder stands for the packages below it too.
 var arrows = map[string][]string{
-	"session":              {"internal/runbook", "internal/rollforward", "internal/monitor", "internal/runhistory", "internal/debuglog", "internal/agent/agentfile", "internal/agent/protocol", "ui/backend", "report", "workflows", "workflows/engine", "workflows/onnodes", "etcdops", "etcdops/diagnosis", "etcdops/history", "etcdops/objects", "inventory", "remote", "remote/ssh", "internal/encryption", "remote/script", "internal/fullbackup", "internal/walarchive"},
+	"session":              {"internal/dataloss", "internal/runbook", "internal/rollforward", "internal/monitor", "internal/runhistory", "internal/debuglog", "internal/agent/agentfile", "internal/agent/protocol", "ui/backend", "report", "workflows", "workflows/engine", "workflows/onnodes", "etcdops", "etcdops/diagnosis", "etcdops/history", "etcdops/objects", "inventory", "remote", "remote/ssh", "internal/encryption", "remote/script", "internal/fullbackup", "internal/walarchive"},
 	"report":               {"internal/dataloss", "workflows", "workflows/engine", "etcdops", "inventory", "remote"},
 	"drills":               {"internal/textfile"},
 	"drills/staging":       {"drills", "etcdops", "remote", "remote/script"},

@@ -52,6 +52,16 @@ func (s Statement) ListSentences() []msg.Msg {
 	return slices.DeleteFunc(slices.Concat([]msg.Msg{s.Summary, s.Reason}, s.Details, []msg.Msg{s.Settle}), msg.Msg.Zero)
 }
 
+// Describe returns the label and then the sentences, for a text that has no heading for them.
+func (s Statement) Describe() []msg.Msg {
+	return append([]msg.Msg{s.DescribeBriefly()}, s.ListSentences()...)
+}
+
+// DescribeBriefly returns the label as a line of its own.
+func (s Statement) DescribeBriefly() msg.Msg {
+	return msg.M("loss.line", "loss", s.Label(), "bound", s.Kind == AtMost)
+}
+
 // Label returns the loss in a few words, for a table's cell or a tile.
 func (s Statement) Label() msg.Msg {
 	switch {
@@ -60,11 +70,11 @@ func (s Statement) Label() msg.Msg {
 	case s.Kind == Known && s.Objects > 0:
 		return msg.M("loss.label.objects", "n", s.Objects)
 	case s.Kind == Known && s.UntilRevision > 0:
-		return msg.M("loss.label.revisions", "first", s.AfterRevision+1, "last", s.UntilRevision)
+		return msg.M("loss.label.writes", "n", s.UntilRevision-s.AfterRevision)
 	case s.Kind == AtMost && !s.After.IsZero():
-		return msg.M("loss.label.after-time", "time", s.After.Local().Format("2006-01-02 15:04"))
+		return msg.M("loss.label.after-time", "time", s.After.UTC().Format("2006-01-02 15:04:05 MST"))
 	case s.Kind == AtMost && s.AfterRevision > 0:
-		return msg.M("loss.label.after-revision", "revision", s.AfterRevision)
+		return msg.M("loss.label.latest")
 	}
 	return msg.M("loss.label.unknown")
 }
