@@ -50,7 +50,7 @@ loss.moment: "Point in time: {{.local}}{{if ne .local .utc}} ({{.utc}}){{end}}."
 loss.check.failed: "The loss could not be checked: {{.why}}"
 loss.why.replay: "Applies the members' WALs to a snapshot. They may have writes that the survivor lacks."
 loss.no-replay: "No WAL replay is offered: no snapshot was found that a WAL continues."
-guard.replay-warnings.title: "the replay should have no warnings"
+guard.replay-warnings.title: "the replay must have no warnings"
 recovered.replay.title:
   one: "Restore the cluster ({{.n}} node) from a snapshot and the WAL"
   other: "Restore the cluster ({{.n}} nodes) from a snapshot and the WAL"
