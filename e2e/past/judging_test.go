@@ -97,6 +97,18 @@ func TestJudgeTellsHistoriesApart(t *testing.T) {
 	}
 }
 
+// A restore by hand has no bump, so that the revisions of the writes that it discards come again.
+func TestLedgerForgetsDiscardedWrites(t *testing.T) {
+	l, kept := newLedger(), version{revision: 2, exists: true, value: "kept"}
+	l.record("kept", kept)
+	l.record("discarded", version{revision: 3, exists: true, value: "created"})
+	l.record("discarded", version{revision: 5})
+	l.rebase(contents{"kept": kept}, 2)
+	if versions := l.keys["discarded"]; len(versions) > 0 {
+		t.Errorf("the ledger still has %+v", versions)
+	}
+}
+
 func TestSeedsDrawEveryEvent(t *testing.T) {
 	drawn := map[eventKind]int{}
 	for seed := range uint64(200) {

@@ -80,10 +80,18 @@ func (l *ledger) listKeys(read contents) []string {
 // rebase accepts what a repair has left. The writes that it has lost are no longer owed.
 func (l *ledger) rebase(read contents, revision int64) {
 	next := history{keys: map[string][]version{}, end: revision}
+	var lastPut int64
+	for _, v := range read {
+		lastPut = max(lastPut, v.revision)
+	}
 	for _, key := range l.listKeys(read) {
 		versions := []version{{}, read[key]}
 		for _, h := range append(slices.Clone(l.discarded), l.history) {
+			// An absent key also matches a later deletion, but not one whose key was created after the last put.
 			all := h.listVersions(key)
+			if i := slices.IndexFunc(all, func(v version) bool { return v.exists && v.revision > lastPut || v.revision > revision }); i >= 0 {
+				all = all[:i]
+			}
 			if i := findLast(all, read[key]); i >= 0 {
 				versions = all[:i+1]
 			}
