@@ -102,11 +102,12 @@ type rescueReport struct {
 	// revision is the one that the statuses refer to.
 	revision int64
 	exact    map[string]bool
-	doubts   int
+	// doubted has the other keys, and "?" if the report admits that unknown ones are lost.
+	doubted map[string]bool
 }
 
 func parseRescueReport(tsv string, revision int64) (rescueReport, error) {
-	r := rescueReport{revision: revision, exact: map[string]bool{}}
+	r := rescueReport{revision: revision, exact: map[string]bool{}, doubted: map[string]bool{}}
 	for line := range strings.Lines(tsv) {
 		switch fields := strings.Split(strings.TrimSuffix(line, "\n"), "\t"); {
 		case len(fields) < 3:
@@ -114,7 +115,7 @@ func parseRescueReport(tsv string, revision int64) (rescueReport, error) {
 		case fields[0] == "exact":
 			r.exact[fields[2]] = true
 		case fields[0] != "STATUS":
-			r.doubts++
+			r.doubted[fields[2]] = true
 		}
 	}
 	return r, nil
@@ -130,8 +131,8 @@ func (l *ledger) judgeRescue(r rescueReport, read contents) []string {
 			case r.exact[key]:
 				wrong = append(wrong, fmt.Sprintf("%s: reported exact at revision %d, but has the write of %d, not of %d",
 					key, r.revision, read[key].revision, want.revision))
-			case r.doubts == 0:
-				wrong = append(wrong, fmt.Sprintf("%s: not as written at revision %d, and the rescue names no doubt", key, want.revision))
+			case !r.doubted[key] && !r.doubted["?"]:
+				wrong = append(wrong, fmt.Sprintf("%s: not as written at revision %d, and the rescue does not name it", key, want.revision))
 			}
 		}
 		return wrong

@@ -87,6 +87,8 @@ func TestJudgeTellsHistoriesApart(t *testing.T) {
 			{"exact\t1\t" + keys[0] + "\n", now[1010], true},
 			{"exact\t1\t" + keys[0] + "\n", old[60], false},
 			{"lost\t1\t" + keys[0] + "\n", lacking, true},
+			{"lost-range\t1-9\t?\n", lacking, true},
+			{"unverified\t1\tanother\n", lacking, false},
 			{"", lacking, false},
 		} {
 			r, err := parseRescueReport(tsv+c.first, 1010)
