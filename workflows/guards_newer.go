@@ -94,7 +94,7 @@ func fateOf(in *planning.Input, f etcdops.Facts, stays func(etcdops.Facts) (etcd
 		return nothingGoes, own, history.Relation{}
 	}
 	switch r := relation(own, keep); {
-	case own.Node == keep.Node && own.Path == keep.Path:
+	case isSameCopy(own, keep):
 		return nothingGoes, own, r
 	case r.Loses() && r.First.Count() > 0:
 		return goesAlone, own, r
@@ -102,7 +102,7 @@ func fateOf(in *planning.Input, f etcdops.Facts, stays func(etcdops.Facts) (etcd
 		return goesForeign, own, r
 	case r.Line == history.Unknown && isReplayed(in, n):
 		return goesCovered, own, r
-	case (r.Line == history.Unknown || r.Line == history.Older && r.Absent.Count() > 0 && !r.MayHaveParted) && isHeldByMajority(in, n, own):
+	case isInconclusive(r) && isHeldByMajority(in, n, own):
 		return goesHeld, own, r
 	case r.Line == history.Unknown:
 		return goesUnread, own, r
@@ -112,6 +112,8 @@ func fateOf(in *planning.Input, f etcdops.Facts, stays func(etcdops.Facts) (etcd
 		return goesCovered, own, r
 	}
 }
+
+func isSameCopy(a, b etcdops.Copy) bool { return a.Node == b.Node && a.Path == b.Path }
 
 // lostWith says what the cluster loses with the data that a plan sets aside, and where nobody knows.
 func lostWith(in *planning.Input, stays func(etcdops.Facts) (etcdops.Copy, bool), goes []string) []msg.Msg {

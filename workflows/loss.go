@@ -117,6 +117,11 @@ func withoutBound(s dataloss.Statement, settle msg.Msg) dataloss.Statement {
 	return s
 }
 
+// isInconclusive reports whether a comparison shows neither that a copy is contained in another nor that they parted.
+func isInconclusive(r history.Relation) bool {
+	return r.Line == history.Unknown || r.Line == history.Older && r.Absent.Count() > 0 && !r.MayHaveParted
+}
+
 // isHeldByMajority reports whether the quorum has every write that the member with this database has acknowledged,
 // although the two cannot be compared. Raft guarantees that, unless the majority was put back to old disks. That takes
 // a restart, so a healthy member that already ran at the database's last write rules it out.

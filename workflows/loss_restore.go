@@ -119,7 +119,7 @@ func narrowByMembers(in *planning.Input, s dataloss.Statement, goes []string) da
 		n := in.Node(node)
 		member, _ := in.Facts.MemberOf(node)
 		applied := n.Log.Known() && n.Log.Index <= own.Applied
-		if how == goesUnread || how == goesPerhaps || r.Line == history.Parted || !n.Reachable || n.WAL.HasWAL && !applied {
+		if mayHideWrites(n, how, r, applied) {
 			return s
 		}
 		if applied && !member.Learner && own.Revision >= source.Revision {
@@ -137,6 +137,11 @@ func narrowByMembers(in *planning.Input, s dataloss.Statement, goes []string) da
 	}
 	s.Kind, s.UntilRevision, s.Until = dataloss.Known, newest.Revision, newest.Kubernetes.AsOf
 	return s
+}
+
+// mayHideWrites reports whether a node may have writes that its database does not show.
+func mayHideWrites(n etcdops.NodeFacts, how fate, r history.Relation, logApplied bool) bool {
+	return how == goesUnread || how == goesPerhaps || r.Line == history.Parted || !n.Reachable || n.WAL.HasWAL && !logApplied
 }
 
 // findLastRevision returns the highest revision among the members on some nodes that may continue the snapshot.

@@ -386,12 +386,7 @@ func (c *Choose) enter(a fixlist.Fix) (cmd tea.Cmd) {
 		c.progress = &c.s.recovery
 		req.Progress = c.progress.Update
 	}
-	if check := c.s.check; c.findCheck(a) == nil {
-		c.s.recovery.Restart()
-		if check != nil && check.loss.Kind == "" { // The plan would wait for it.
-			c.s.dropLossCheck()
-		}
-	}
+	c.yieldCheck(a)
 	c.asked++
 	c.planning = c.asked
 	n := c.asked

@@ -83,6 +83,17 @@ func (s *Session) dropLossCheck() {
 	}
 }
 
+// yieldCheck ends a running check that the plan of a fix cannot use, and would wait for.
+func (c *Choose) yieldCheck(a fixlist.Fix) {
+	if c.findCheck(a) != nil {
+		return
+	}
+	c.s.recovery.Restart()
+	if check := c.s.check; check != nil && check.loss.Kind == "" {
+		c.s.dropLossCheck()
+	}
+}
+
 // findCheck returns the check of a fix as it would be planned now, or nil.
 func (c *Choose) findCheck(a fixlist.Fix) *lossCheck {
 	if check := c.s.check; check != nil && a.Recovery != "" && check.situation == c.buildRequest(a).IdentifySituation(c.s.Facts) {
