@@ -97,6 +97,9 @@ func Run(ctx context.Context, r Request) (result Result, err error) {
 		result.Notes = append(result.Notes, result.Replay.Doubt)
 	default:
 		result.Notes = append(result.Notes, listReasons(doubts)...)
+		if slices.ContainsFunc(doubts, func(d lineage.Doubt) bool { return d.Reason.ID == "replay.later-database" }) {
+			result.Notes = append(result.Notes, msg.M("replay.offer-rescue"))
+		}
 	}
 	result.Path = filepath.Join(r.Dir, fmt.Sprintf("replayed_%s_%s_%d.db", r.Name, readAt.Format("2006-01-02_150405"), replayed.Revision))
 	result.Notes = append(append(result.Notes, replayed.Warnings...), msg.M("replay.kept", "path", result.Path))
