@@ -58,3 +58,16 @@ func TestOnlyAnArchiveIsReplayedOverAnEmptyCluster(t *testing.T) {
 		}
 	}
 }
+
+func TestAMemberThatWasBootstrappedAnewIsNoSource(t *testing.T) {
+	for revision, want := range map[int64]bool{1: true, 400: false} {
+		f := cluster(3)
+		crashing(&f, 1)
+		ownDatabase(&f, history.Whole).Revision = revision
+		endsAt(&f.Nodes[0], theCluster, 1, 3)
+		f.Nodes[1].Log = etcdops.LogFacts{ClusterID: theCluster, Term: 2, Index: 900, SeenRevision: 800}
+		if got := PassedOver(f, f.Nodes[0].Node); got != want {
+			t.Errorf("at revision %d: passed over is %t", revision, got)
+		}
+	}
+}
