@@ -80,7 +80,7 @@ var arrows = map[string][]string{
 	"internal/raftlog":         {},
 	"internal/raftlog/waltest": {},
 	"internal/lineage":         {"internal/raftlog", "etcdops/history"},
-	"internal/walarchive":      {"internal/lineage", "internal/raftlog", "internal/replay", "workflows/engine", "etcdops", "etcdops/history", "remote", "remote/script"},
+	"internal/walarchive":      {"internal/lineage", "internal/raftlog", "workflows/engine", "etcdops", "etcdops/history", "remote", "remote/script"},
 	"internal/replay":          {"internal/leaseclock", "internal/lineage", "internal/raftlog", "internal/kubeobject", "etcdops/history"},
 	"internal/boltpages":       {"internal/backupfile"},
 	"internal/rescue":          {"internal/lineage", "internal/boltpages", "internal/raftlog", "internal/replay", "etcdops", "etcdops/history", "etcdops/objects", "remote"},

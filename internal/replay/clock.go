@@ -12,6 +12,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/leaseclock"
+	"github.com/novatui/novatui/internal/raftlog"
 )
 
 // maxShortfall is how long before the target's time the data may end without a warning.
@@ -20,11 +21,11 @@ const maxShortfall = time.Minute
 // findTime returns the index of the last lease that was renewed by the target's time, and warns if that is in doubt.
 func (p *pass) findTime(ctx context.Context) (index uint64, err error) {
 	s := timeSearch{target: p.Until.Time, clock: leaseclock.StartAt(p.Base.Kubernetes.AsOf)}
-	for e, err := range readEntries(ctx, p.log, p.Base.Applied+1, p.last) {
+	for e, err := range p.log.ReadRequests(ctx, p.Base.Applied+1, p.last) {
 		if err != nil {
 			return 0, err
 		}
-		if r, ok := findRenewal(e.request); ok && s.add(e.Index, r) {
+		if r, ok := findRenewal(e.Request); ok && s.add(e.Index, r) {
 			break
 		}
 	}
@@ -118,7 +119,7 @@ func quoteName(name string) string { return fmt.Sprintf("%.63q", name) }
 
 // findRenewal returns the renewal of the Kubernetes lease that a request writes.
 func findRenewal(r *pb.InternalRaftRequest) (leaseclock.Renewal, bool) {
-	for _, put := range listPuts(r) {
+	for _, put := range raftlog.ListPuts(r) {
 		var lease coordination.Lease
 		if bytes.Contains(put.Key, []byte("/leases/")) && history.ReadObject(put.Value, &lease) {
 			return leaseclock.FindRenewal(&lease)

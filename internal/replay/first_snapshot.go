@@ -21,12 +21,12 @@ func MakeFirstSnapshot(ctx context.Context, h *lineage.History, progress func(do
 		return history.Copy{}, err
 	}
 	err = withStore(path, func(s *store) error {
-		for e, err := range readEntries(ctx, h.Log, 1, end.Last.Index) {
+		for e, err := range h.Log.ReadRequests(ctx, 1, end.Last.Index) {
 			if err != nil {
 				return err
 			}
-			if e.request != nil {
-				s.apply(e.request, e.size)
+			if e.Request != nil {
+				s.apply(e.Request, e.Size)
 			}
 			if s.kv.Rev() > 1 {
 				s.finish(e.EntryID)

@@ -59,7 +59,7 @@ func Run(ctx context.Context, job Job, path string) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	result, err := p.run(ctx, func(s *store, e entry) (stop bool) {
+	result, err := p.run(ctx, func(s *store, e raftlog.Entry) (stop bool) {
 		if p.Until.Revision > 0 && s.kv.Rev() >= p.Until.Revision {
 			return true
 		}
@@ -90,7 +90,7 @@ type pass struct {
 }
 
 // run calls visit for each entry with a request, until it says to stop before that entry.
-func (p pass) run(ctx context.Context, visit func(*store, entry) (stop bool)) (result Result, err error) {
+func (p pass) run(ctx context.Context, visit func(*store, raftlog.Entry) (stop bool)) (result Result, err error) {
 	if err := copyDatabase(p.Base.Path, p.path); err != nil {
 		return result, fmt.Errorf("copying the snapshot: %w", err)
 	}
@@ -98,14 +98,14 @@ func (p pass) run(ctx context.Context, visit func(*store, entry) (stop bool)) (r
 	err = withStore(p.path, func(s *store) error {
 		result.Last = raftlog.EntryID{Term: p.Base.Term, Index: first}
 		var divergence lineage.Divergence
-		for e, err := range readEntries(ctx, p.log, first+1, p.last) {
+		for e, err := range p.log.ReadRequests(ctx, first+1, p.last) {
 			if err != nil {
 				return err
 			}
-			if divergence.Observe(e.request, s.kv.Rev()) {
+			if divergence.Observe(e.Request, s.kv.Rev()) {
 				return msg.Error{Msg: msg.M("replay.diverged", "index", e.Index, "revision", s.kv.Rev())}
 			}
-			if e.request != nil && visit(s, e) {
+			if e.Request != nil && visit(s, e) {
 				break
 			}
 			if result.Last = e.EntryID; p.Progress != nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/kubeobject"
+	"github.com/novatui/novatui/internal/raftlog"
 )
 
 // Target is the point in time at which a replay stops. At most one field is set.
@@ -59,9 +60,9 @@ func (p *pass) resolveTarget(ctx context.Context) (err error) {
 // findDeletion returns the last revision at which the target's object existed before a deletion. Only applying an entry
 // tells what it deletes, so this takes a pass of its own.
 func (p *pass) findDeletion(ctx context.Context) (revision int64, err error) {
-	_, err = p.run(ctx, func(s *store, e entry) (stop bool) {
+	_, err = p.run(ctx, func(s *store, e raftlog.Entry) (stop bool) {
 		before := s.kv.Rev()
-		if s.apply(e.request, e.size); s.kv.Rev() == before {
+		if s.apply(e.Request, e.Size); s.kv.Rev() == before {
 			return false
 		}
 		for _, kv := range s.readRevision(before + 1) {

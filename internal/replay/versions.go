@@ -14,6 +14,7 @@ import (
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/kubeobject"
 	"github.com/novatui/novatui/internal/leaseclock"
+	"github.com/novatui/novatui/internal/raftlog"
 )
 
 // Event is how a version of an object came about.
@@ -49,19 +50,19 @@ type versionReporter struct {
 }
 
 // newApplier returns the function that applies an entry of a job. scratch is a private file's path.
-func newApplier(ctx context.Context, job Job, scratch string) (func(*store, entry), error) {
+func newApplier(ctx context.Context, job Job, scratch string) (func(*store, raftlog.Entry), error) {
 	if job.OnVersion == nil {
-		return func(s *store, e entry) { s.apply(e.request, e.size) }, nil
+		return func(s *store, e raftlog.Entry) { s.apply(e.Request, e.Size) }, nil
 	}
 	selected, err := history.Select(ctx, filepath.Dir(scratch), job.Base.Path, history.Selection{})
 	if err != nil {
 		return nil, fmt.Errorf("reading the snapshot's key prefix: %w", err)
 	}
 	r := &versionReporter{Job: job, registry: selected.Registry, clock: leaseclock.StartAt(job.Base.Kubernetes.AsOf)}
-	return func(s *store, e entry) {
+	return func(s *store, e raftlog.Entry) {
 		before := s.kv.Rev()
-		s.apply(e.request, e.size)
-		if renewal, ok := findRenewal(e.request); ok {
+		s.apply(e.Request, e.Size)
+		if renewal, ok := findRenewal(e.Request); ok {
 			r.clock.Add(renewal)
 		}
 		if revision := s.kv.Rev(); revision > before {

@@ -15,7 +15,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/fullbackup"
-	"github.com/novatui/novatui/internal/replay"
+	"github.com/novatui/novatui/internal/lineage"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
@@ -247,7 +247,7 @@ func (s *schedule) drawEvent(random *rand.Rand) {
 
 func TestRetentionKeepsItsPromise(t *testing.T) {
 	t.Parallel()
-	if replay.FindFirstNeeded(history.Copy{Applied: 2 * entriesPerMoment}) <= entriesPerMoment {
+	if lineage.FindFirstNeeded(history.Copy{Applied: 2 * entriesPerMoment}) <= entriesPerMoment {
 		t.Fatal("a replay needs more than the segment of its snapshot")
 	}
 	seeds := uint64(20)

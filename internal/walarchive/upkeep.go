@@ -13,8 +13,8 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/lineage"
 	"github.com/novatui/novatui/internal/raftlog"
-	"github.com/novatui/novatui/internal/replay"
 )
 
 const (
@@ -159,7 +159,7 @@ func (u *upkeep) reportGrowth(full, oldest history.Copy, start time.Time) {
 func (u *upkeep) deleteBefore(h historyDir, snapshots []history.Copy) error {
 	first := h.LastIndex
 	for _, s := range snapshots {
-		first = min(first, replay.FindFirstNeeded(s))
+		first = min(first, lineage.FindFirstNeeded(s))
 	}
 	var paths []string
 	ended := h.countStreamsBefore(first)
