@@ -62,9 +62,8 @@ func buildPrograms(dir string) error {
 	return err
 }
 
-// slice is what CI runs: a stale node after a restore, a member that is bootstrapped anew, another history's WAL,
-// expiry, and a truncated WAL. Choose them again if drawScenario changes.
-var slice = []uint64{46, 11, 20, 32, 47}
+// slice is what CI runs beside the cases: a stale node after a restore, and expiry. Choose them again if drawScenario changes.
+var slice = []uint64{46, 32}
 
 // chooseSeeds reads NOVATUI_PAST_SEED (seeds with commas), or NOVATUI_PAST_RUNS and NOVATUI_PAST_FROM.
 func chooseSeeds(t *testing.T) (seeds []uint64, isSlice bool) {
@@ -107,10 +106,13 @@ func TestPast(t *testing.T) {
 			t.Error("no statement was judged")
 		}
 	})
+	if isSlice {
+		runCases(t)
+	}
 	for _, seed := range seeds {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			t.Parallel()
-			r, log := runSeed(t, drawScenario(seed))
+			r, log := runSeed(t, drawScenario(seed), (*world).recoverCluster)
 			mu.Lock()
 			results = append(results, r)
 			mu.Unlock()
@@ -129,7 +131,7 @@ func TestPast(t *testing.T) {
 }
 
 // runSeed returns what has become of a scenario, and all that novatui has said.
-func runSeed(t *testing.T, s scenario) (r *result, log string) {
+func runSeed(t *testing.T, s scenario, repair func(*world, context.Context) error) (r *result, log string) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 	defer cancel()
@@ -153,7 +155,7 @@ func runSeed(t *testing.T, s scenario) (r *result, log string) {
 		err = w.live(ctx)
 	}
 	if err == nil {
-		err = w.recoverCluster(ctx)
+		err = repair(w, ctx)
 	}
 	if err != nil {
 		w.result.outcome, w.result.failure = notBuilt, err
