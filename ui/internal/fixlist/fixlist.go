@@ -65,6 +65,9 @@ func List(f etcdops.Facts, v etcdops.Verdict, assessed []backend.Assessed) []Fix
 			list, plain.besideReplay = append(list, Fix{Assessed: a, Recovery: recovery}), recovery == etcdops.RecoveryReplay
 		}
 		list = append(list, plain)
+		if plain.besideReplay && r.Procedure == etcdops.ProcedureRestore && f.CanRescue() { // The pages may go further than the WALs.
+			list = append(list, Fix{Assessed: a, Recovery: etcdops.RecoveryRescue})
+		}
 	}
 	for i := range list {
 		list[i].Recommended = list[i].ID() == ID{r.Procedure, r.Recovery}
