@@ -124,7 +124,9 @@ func isInconclusive(r history.Relation) bool {
 
 // isHeldByMajority reports whether the quorum has every write that the member with this database has acknowledged,
 // although the two cannot be compared. Raft guarantees that, unless the majority was put back to old disks. That takes
-// a restart, so a healthy member that already ran at the database's last write rules it out.
+// a restart, so a healthy member that already ran at the database's last write rules it out. After a power cut, the
+// member's WAL would show it, by an entry or a revision that the majority lacks. Only that WAL is left if the member
+// keeps crashing, because each start writes to the database.
 func isHeldByMajority(in *planning.Input, n etcdops.NodeFacts, own etcdops.Copy) bool {
 	f, v := in.Facts, in.Verdict
 	suspected := slices.ContainsFunc(v.Causes, func(c etcdops.Cause) bool {
@@ -138,8 +140,10 @@ func isHeldByMajority(in *planning.Input, n etcdops.NodeFacts, own etcdops.Copy)
 	return slices.ContainsFunc(f.Nodes, func(witness etcdops.NodeFacts) bool {
 		e := witness.Endpoint
 		started := f.CollectedAt.Add(-time.Duration(witness.Service.SinceSeconds) * time.Second)
-		ahead := own.Revision > e.Revision || n.Log.Known() && (n.Log.ClusterID != e.ClusterID || n.Log.Commit > e.RaftIndex)
-		return witness.Node != n.Node && e.Healthy && !ahead && witness.Service.SinceSeconds >= 0 && !started.After(lastWrite.Add(rounding))
+		ahead := max(own.Revision, n.Log.SeenRevision) > e.Revision || n.Log.Known() && (n.Log.ClusterID != e.ClusterID || n.Log.Commit > e.RaftIndex)
+		ranThen := witness.Service.SinceSeconds >= 0 && !started.After(lastWrite.Add(rounding))
+		overtook := n.Log.Known() && n.Log.Term < e.RaftTerm && n.Log.Index <= e.RaftIndex
+		return witness.Node != n.Node && e.Healthy && !ahead && (ranThen || overtook)
 	})
 }
 

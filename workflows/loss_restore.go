@@ -38,14 +38,17 @@ func stateRestoreLoss(in *planning.Input) dataloss.Statement {
 	s = widenByReplaced(in, s, stays, goes)
 	oneHistory := s.Kind == dataloss.AtMost && s.AfterRevision == source.Revision
 	switch {
+	case rescue != nil && rescue.FirstUnverified > 0 && len(rescue.ListDoubts()) == 1 && narrowByReplay(in, s, oneHistory, goes).Kind == dataloss.None:
+		s.Bounds = dataloss.Bounds{Kind: dataloss.AtMost, AfterRevision: rescue.FirstUnverified - 1, UntilRevision: source.Revision, Objects: rescue.Unverified}
+		s.Summary, s.Settle = msg.M("loss.summary.unverified", "n", rescue.Unverified), msg.M("loss.settle.rescue")
 	case rescue != nil && len(rescue.ListDoubts()) > 0:
 		if isReplayComplete(in) {
 			s.Summary, s.After = msg.Msg{}, time.Time{}
 		}
-		s.Reason = in.Request.Replay.Doubt
+		s.Reason = in.Request.Caveats.Doubt
 		return withoutBound(s, msg.M("loss.settle.rescue"))
-	case in.Request.Replay.Unbounded:
-		s.Reason = in.Request.Replay.Doubt
+	case in.Request.Caveats.Unbounded:
+		s.Reason = in.Request.Caveats.Doubt
 		return withoutBound(s, msg.M("loss.settle.compare"))
 	case in.Request.IsRecovered():
 		return narrowByReplay(in, s, oneHistory, goes)
@@ -79,8 +82,8 @@ func narrowByReplay(in *planning.Input, s dataloss.Statement, oneHistory bool, g
 		s.Summary = msg.M("loss.summary.at-least", "sum", sum, "n", end-revision, "last", end)
 	}
 	switch {
-	case !r.Doubt.Zero():
-		s.Reason = r.Doubt
+	case !in.Request.Caveats.Doubt.Zero():
+		s.Reason = in.Request.Caveats.Doubt
 	case r.Missing > 0:
 		s.Reason = msg.M("recovery.lost.gap", "n", r.Missing)
 	case in.Verdict.Quorum.Holds:
@@ -89,7 +92,7 @@ func narrowByReplay(in *planning.Input, s dataloss.Statement, oneHistory bool, g
 		s.Reason = msg.M("loss.reason.parted")
 	case findLastRevision(in, goes) > end, r.Discarded == nil && hasAdvanced(in):
 		s.Reason = msg.M("loss.reason.advanced")
-	case r.Discarded == nil && !isReplayComplete(in):
+	case !in.Request.Caveats.Checked, r.Discarded == nil && !isReplayComplete(in):
 		s.Reason = msg.M("loss.reason.end-unproved")
 	case slices.ContainsFunc(goes, isUnread):
 		s.Reason = msg.M("loss.reason.uncompared")

@@ -24,7 +24,9 @@ func TestLossOfReplacingACorruptMember(t *testing.T) {
 		"the majority was restarted since": {func(f *etcdops.Facts, _ *etcdops.Copy) {
 			f.Nodes[0].Service.SinceSeconds, f.Nodes[1].Service.SinceSeconds = 10, 10
 		}, dataloss.Unknown},
-		"its readable pages are ahead": {func(f *etcdops.Facts, own *etcdops.Copy) { own.Revision = f.Nodes[0].Endpoint.Revision + 1 }, dataloss.Unknown},
+		"a power cut, and the majority has passed its WAL": {func(f *etcdops.Facts, _ *etcdops.Copy) { cutPower(f, 0) }, dataloss.None},
+		"a power cut, and its WAL goes further":            {func(f *etcdops.Facts, _ *etcdops.Copy) { cutPower(f, 1) }, dataloss.Unknown},
+		"its readable pages are ahead":                     {func(f *etcdops.Facts, own *etcdops.Copy) { own.Revision = f.Nodes[0].Endpoint.Revision + 1 }, dataloss.Unknown},
 		"it is ahead by leases only": {func(_ *etcdops.Facts, own *etcdops.Copy) {
 			own.To = history.Relation{Line: history.Newer, Common: 5, First: history.Only{Changes: 3}}
 		}, dataloss.AtMost},
@@ -46,6 +48,13 @@ func TestLossOfReplacingACorruptMember(t *testing.T) {
 	}
 }
 
+// cutPower restarts the first two members. The third one's WAL ends a term earlier, and some entries after theirs.
+func cutPower(f *etcdops.Facts, ahead uint64) {
+	e := f.Nodes[0].Endpoint
+	f.Nodes[0].Service.SinceSeconds, f.Nodes[1].Service.SinceSeconds = 10, 10
+	f.Nodes[2].Log = etcdops.LogFacts{ClusterID: e.ClusterID, Term: e.RaftTerm - 1, Index: e.RaftIndex + ahead}
+}
+
 // replayedCluster returns three corrupt members, and the snapshot of a complete replay from revision 385 to 413.
 func replayedCluster() (Stored, Request) {
 	end := etcdops.LogFacts{ClusterID: "c1", Term: 3, Index: 900}
@@ -57,7 +66,7 @@ func replayedCluster() (Stored, Request) {
 		f.Copies.List = append(f.Copies.List, etcdops.Copy{Copy: history.Copy{Node: n.Node, Kind: history.Data, Path: "/db", Condition: history.Damaged}})
 	}
 	return Stored{Facts: f, Verdict: v, Snapshots: []etcdops.Snapshot{{Node: etcdops.LocalNode, Path: "/r.db", Revision: 413}}},
-		Request{Procedure: etcdops.ProcedureRestore, Replay: planning.Replay{BaseRevision: 385, End: end, CompleteAt: f.CollectedAt}}
+		Request{Procedure: etcdops.ProcedureRestore, Replay: planning.Replay{BaseRevision: 385, End: end, CompleteAt: f.CollectedAt}, Caveats: Caveats{Checked: true}}
 }
 
 func TestLossOfARestore(t *testing.T) {
@@ -76,16 +85,22 @@ func TestLossOfARestore(t *testing.T) {
 		want   dataloss.Bounds
 		says   string
 	}{
-		"complete":          {func(*Stored, *Request) {}, none, "Snapshot revision 385 + 28 from the WAL = 413: nothing lost."},
-		"one corrupt WAL":   {func(s *Stored, _ *Request) { s.Facts.Nodes[0].Log = etcdops.LogFacts{} }, none, "nothing lost"},
-		"no majority":       {func(_ *Stored, r *Request) { r.Replay.CompleteAt = time.Time{} }, atMost, "385 + 28 from the WAL = 413: later writes may be lost"},
-		"a doubt":           {func(_ *Stored, r *Request) { r.Replay.Doubt = msg.Raw("A later term.") }, atMost, "A later term."},
-		"a quorum serves":   {func(s *Stored, _ *Request) { s.Verdict.Quorum.Holds = true }, atMost, "accepts writes"},
-		"a log has grown":   {func(s *Stored, _ *Request) { s.Facts.Nodes[1].Log.Index++ }, atMost, "beyond the replayed WALs"},
-		"another cluster":   {func(s *Stored, _ *Request) { s.Facts.Nodes[1].Log.ClusterID = "c2" }, atMost, "could not be compared"},
-		"until":             {func(_ *Stored, r *Request) { until(r) }, known, "(7, up to revision 420)"},
-		"until, in doubt":   {func(_ *Stored, r *Request) { until(r); r.Replay.Doubt = msg.Raw("A gap.") }, atMost, "at least 7"},
-		"inexact rescue":    {func(_ *Stored, r *Request) { r.Rescue = &Rescue{Complete: true, Lost: 1} }, unknown, "1 lost"},
+		"complete":             {func(*Stored, *Request) {}, none, "Snapshot revision 385 + 28 from the WAL = 413: nothing lost."},
+		"one corrupt WAL":      {func(s *Stored, _ *Request) { s.Facts.Nodes[0].Log = etcdops.LogFacts{} }, none, "nothing lost"},
+		"no majority":          {func(_ *Stored, r *Request) { r.Replay.CompleteAt = time.Time{} }, atMost, "385 + 28 from the WAL = 413: later writes may be lost"},
+		"an earlier version's": {func(_ *Stored, r *Request) { r.Caveats = Caveats{} }, atMost, "do not show"},
+		"a doubt":              {func(_ *Stored, r *Request) { r.Caveats.Doubt = msg.Raw("A later term.") }, atMost, "A later term."},
+		"a quorum serves":      {func(s *Stored, _ *Request) { s.Verdict.Quorum.Holds = true }, atMost, "accepts writes"},
+		"a log has grown":      {func(s *Stored, _ *Request) { s.Facts.Nodes[1].Log.Index++ }, atMost, "beyond the replayed WALs"},
+		"another cluster":      {func(s *Stored, _ *Request) { s.Facts.Nodes[1].Log.ClusterID = "c2" }, atMost, "could not be compared"},
+		"until":                {func(_ *Stored, r *Request) { until(r) }, known, "(7, up to revision 420)"},
+		"until, in doubt":      {func(_ *Stored, r *Request) { until(r); r.Caveats.Doubt = msg.Raw("A gap.") }, atMost, "at least 7"},
+		"inexact rescue":       {func(_ *Stored, r *Request) { r.Rescue = &Rescue{Complete: true, Lost: 1} }, unknown, "1 lost"},
+		"unverified values": {
+			func(_ *Stored, r *Request) { r.Rescue = &Rescue{Complete: true, Unverified: 2, FirstUnverified: 300} },
+			dataloss.Bounds{Kind: dataloss.AtMost, AfterRevision: 299, UntilRevision: 413, Objects: 2}, "values of 2",
+		},
+		"another history":   {func(_ *Stored, r *Request) { r.Caveats = Caveats{Doubt: msg.Raw("A rival."), Unbounded: true} }, unknown, "A rival."},
 		"plain, unreadable": {func(_ *Stored, r *Request) { r.Replay = planning.Replay{} }, atMost, "All writes after"},
 		"plain, readable":   {func(s *Stored, r *Request) { readable(s, r, 900) }, known, "All writes after"},
 		"plain, longer WAL": {func(s *Stored, r *Request) { readable(s, r, 899) }, atMost, "All writes after"},

@@ -32,7 +32,7 @@ func rebuildCluster(pl *planner, r Request) (engine.Plan, error) {
 	p.Guards(rebuildClusterGuards(in, query.Without(query.NodeNames(in.Facts), in.Gone()))...)
 	p.Guards(guard.RequireTrustedSnapshot(in.Snapshots), guard.RequireIntactSnapshot(in.Snapshots, in.Facts.Copies),
 		rebuild.RequireFullBackup(*in.Rebuild), rebuild.RequireOldMembersGone(*in.Rebuild, in.Gone()))
-	p.Guards(listReplayGuards(r.Replay)...)
+	p.Guards(listReplayGuards(r.Caveats)...)
 	if len(all) == 0 {
 		return p.finish()
 	}

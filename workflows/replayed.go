@@ -10,10 +10,13 @@ import (
 	"github.com/novatui/novatui/workflows/internal/planning"
 )
 
+// Caveats are what a replay or a rescue has left open.
+type Caveats = planning.Caveats
+
 // isReplayComplete reports whether the restored snapshot reaches the last write that the cluster has acknowledged.
 func isReplayComplete(in *planning.Input) bool {
 	r := in.Request
-	return (!r.Replay.CompleteAt.IsZero() || r.Rescue != nil && r.Rescue.Complete) && r.Replay.Doubt.Zero() && !in.Verdict.Quorum.Holds
+	return (!r.Replay.CompleteAt.IsZero() || r.Rescue != nil && r.Rescue.Complete) && r.Caveats.Doubt.Zero() && !in.Verdict.Quorum.Holds
 }
 
 // hasAdvanced reports whether a member's log goes beyond the replay's end: the member may have run since.
@@ -33,7 +36,7 @@ func isReplayed(in *planning.Input, n etcdops.NodeFacts) bool {
 	case n.Log.Known() && n.Log.ClusterID != r.End.ClusterID:
 		return false
 	case r.Discarded != nil: // It has read on to the end of the WALs, to list what it discards.
-		return r.Doubt.Zero() && r.Missing == 0 && n.Log.Known() && !in.Verdict.Quorum.Holds
+		return in.Request.Caveats.Doubt.Zero() && r.Missing == 0 && n.Log.Known() && !in.Verdict.Quorum.Holds
 	}
 	return isReplayComplete(in) && !hasAdvanced(in) && (n.Log.Known() || in.Facts.HasMajorityOfWALs())
 }
@@ -52,11 +55,11 @@ func titleRestore(r Request, plain string, n int) msg.Msg {
 }
 
 // listReplayGuards returns none for a replay without warnings.
-func listReplayGuards(r planning.Replay) []guard.Rule {
-	if len(r.Warnings) == 0 {
+func listReplayGuards(c Caveats) []guard.Rule {
+	if len(c.Warnings) == 0 {
 		return nil
 	}
-	return []guard.Rule{guard.CheckReplay(sentences(r.Warnings...))}
+	return []guard.Rule{guard.CheckReplay(sentences(c.Warnings...))}
 }
 
 // describeMoment says which time a restore returns to; nothing if none was asked for.

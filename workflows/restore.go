@@ -48,7 +48,7 @@ func listSnapshotGuards(in *planning.Input, ignoreName bool) []guard.Rule {
 	return append([]guard.Rule{
 		guard.RequireTrustedSnapshot(in.Snapshots), guard.RequireIntactSnapshot(in.Snapshots, in.Facts.Copies), guard.RequireSameSnapshot(in.Snapshots),
 		guard.RequireCompatibleSnapshot(in.Snapshots, ignoreName), guard.RequireOwnSnapshot(in.Snapshots),
-	}, append(listRescueGuards(in.Request.Rescue), listReplayGuards(in.Request.Replay)...)...)
+	}, append(listRescueGuards(in.Request.Rescue), listReplayGuards(in.Request.Caveats)...)...)
 }
 
 // Ahead is the stage up to which a run of the plan may go while the plan is still being read, empty where it may not

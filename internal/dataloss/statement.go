@@ -67,7 +67,7 @@ func (s Statement) Label() msg.Msg {
 	switch {
 	case s.Kind == None:
 		return msg.M("loss.label.none")
-	case s.Kind == Known && s.Objects > 0:
+	case s.Objects > 0 && (s.Kind == Known || s.Kind == AtMost && s.UntilRevision > 0 && s.After.IsZero()):
 		return msg.M("loss.label.objects", "n", s.Objects)
 	case s.Kind == Known && s.UntilRevision > 0:
 		return msg.M("loss.label.writes", "n", s.UntilRevision-s.AfterRevision)

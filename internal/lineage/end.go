@@ -55,7 +55,7 @@ func (h *History) CheckEnd(r Reach) Doubt {
 	if !known {
 		return Doubt{Unproved, msg.M("replay.voters-unknown")}
 	}
-	intact := countVoters(voters, h.WALs, func(w *raftlog.WAL) bool { return !w.EndLost && w.End().Index >= r.Base })
+	intact := countVoters(voters, slices.DeleteFunc(slices.Clone(h.WALs), func(w *raftlog.WAL) bool { return w.EndLost || w.End().Index < r.Base }))
 	if intact <= len(voters)/2 {
 		return Doubt{Unproved, msg.M("replay.minority", "intact", intact, "members", len(voters))}
 	}
@@ -73,13 +73,30 @@ func (h *History) CheckRivals() Doubt {
 	return Doubt{}
 }
 
-// mayHaveQuorum reports whether the members that have not followed a successor may be a majority.
+// FindSuccessor returns the nodes of a history that has replaced this one and has had writes since, if there is one.
+func (h *History) FindSuccessor() (nodes []string) {
+	for _, other := range h.listOthers() {
+		if other.hasWrites() && other.isNewer(h) && !other.hasDisplaced(h) && !h.mayHaveQuorum(other) {
+			return other.listNodes(h)
+		}
+	}
+	return nil
+}
+
+// mayHaveQuorum reports whether the members that have not followed a successor may be a majority. A member whose WAL
+// was not read may be among them.
 func (h *History) mayHaveQuorum(successor *History) bool {
+	stayed, followed := h.listOwnWALs(successor), len(successor.listOwnWALs(h))
 	voters, known := h.listVoters(nil)
 	if !known {
-		return len(h.listNodes(successor)) >= len(successor.listNodes(h))
+		return len(stayed) >= followed
 	}
-	return countVoters(voters, h.WALs, func(w *raftlog.WAL) bool { return !successor.Includes(w) }) > len(voters)/2
+	return max(countVoters(voters, stayed), len(voters)-followed) > len(voters)/2
+}
+
+// listOwnWALs returns the members' WALs that another history does not include.
+func (h *History) listOwnWALs(other *History) []*raftlog.WAL {
+	return slices.DeleteFunc(slices.Clone(h.WALs), func(w *raftlog.WAL) bool { return w.Archived || other.Includes(w) })
 }
 
 // listVoters returns the voters at the end of the log. Members change one at a time, so a majority of these also meets
@@ -103,10 +120,10 @@ func (h *History) listVoters(stored map[uint64]bool) (voters []uint64, known boo
 	return slices.Collect(maps.Keys(votes)), known || len(stored) > 0
 }
 
-// countVoters returns how many voters have a WAL that counts.
-func countVoters(voters []uint64, wals []*raftlog.WAL, counts func(*raftlog.WAL) bool) (n int) {
+// countVoters returns how many voters have one of some WALs.
+func countVoters(voters []uint64, wals []*raftlog.WAL) (n int) {
 	for _, id := range voters {
-		if slices.ContainsFunc(wals, func(w *raftlog.WAL) bool { return w.MemberID == id && counts(w) }) {
+		if slices.ContainsFunc(wals, func(w *raftlog.WAL) bool { return w.MemberID == id }) {
 			n++
 		}
 	}

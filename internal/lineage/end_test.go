@@ -83,6 +83,7 @@ func TestCheckEnd(t *testing.T) {
 	withLearner := all.then(change(2, raftpb.ConfChangeAddLearnerNode, 4)...)
 	promoted := withLearner.then(change(2, raftpb.ConfChangeAddNode, 4)...)
 	salvaged := early.then(change(2, raftpb.ConfChangeRemoveNode, 2, 3)...).then(put(t, 3, 2022, 1)...)
+	regrown := salvaged.then(change(3, raftpb.ConfChangeAddNode, 3)...)
 	restored, restoredAlone := restore(1, 2).then(put(t, 2, 2022, 6)...), restore(1).then(put(t, 2, 2022, 6)...)
 	beforeOverflow, afterOverflow := fresh.then(put(t, 2, 2039, 9)...), restore(1, 2).then(put(t, 2, 2040, 6)...)
 	purged := make(steps, len(early)).then(all[len(early):]...)
@@ -109,7 +110,8 @@ func TestCheckEnd(t *testing.T) {
 		"the same after the IDs overflow":  {[]steps{afterOverflow, afterOverflow, beforeOverflow}, nil, len(restored), none},
 		"a quorum that a restore left out": {[]steps{restoredAlone, all, all}, nil, len(restoredAlone), "replay.rival"},
 		"a salvage, and its former peers":  {[]steps{salvaged, all, all}, nil, len(salvaged), "replay.rival"},
-		"a salvage, and a former peer":     {[]steps{salvaged, all, early}, nil, len(salvaged), none},
+		"a salvage, and one peer unread":   {[]steps{salvaged, all}, nil, len(salvaged), "replay.rival"},
+		"a salvage that a peer has joined": {[]steps{regrown, all, regrown}, nil, len(regrown), none},
 		"an empty cluster with writes":     {[]steps{bootstrap(1).then(put(t, 2, 2022, 30)...), all, all}, nil, len(all), "replay.rival"},
 	} {
 		h := lineage.Group(scanLogs(t, c.logs)).ChooseCurrent()
@@ -126,6 +128,24 @@ func TestADatabaseGoesWithTheWALBesideIt(t *testing.T) {
 	for node, want := range map[string]bool{"m1": false, "m2": false, "m3": true} {
 		if h.ExcludesDatabase(node) != want {
 			t.Errorf("the database of %s: excluded is %t", node, !want)
+		}
+	}
+}
+
+func TestFindSuccessor(t *testing.T) {
+	old := bootstrap(1, 2, 3).then(put(t, 2, 2020, 20)...)
+	restored, empty := restore(1, 2).then(put(t, 2, 2022, 2)...), bootstrap(1).then(put(t, 2, 2022, 2)...)
+	for name, c := range map[string]struct {
+		logs []steps
+		want []string
+	}{
+		"a restore has left one node out": {[]steps{restored, restored, old}, []string{"m1", "m2"}},
+		"the old quorum is still there":   {[]steps{restored, old, old}, nil},
+		"an empty cluster":                {[]steps{empty, nil, old}, nil},
+	} {
+		wals := scanLogs(t, c.logs)
+		if got := lineage.FindHistory(wals, wals[len(wals)-1]).FindSuccessor(); !slices.Equal(got, c.want) {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/maphash"
+	"slices"
 
 	bolt "go.etcd.io/bbolt"
 	"go.etcd.io/etcd/api/v3/mvccpb"
@@ -75,22 +76,33 @@ func (s *stored) readKeys(cursor *bolt.Cursor, wanted map[string][]loggedPut) er
 	return nil
 }
 
-// ReadMembers returns Reach.Members for a snapshot on this machine.
+// ReadMembers returns Reach.Members for a snapshot on this machine, or none if it leaves open who votes. etcd 3.5.1 to
+// 3.5.19 do not store a learner's promotion with the member (etcd-io/etcd#19557), so raft's own list must settle that.
+// That list alone will not do: a restore leaves the former members in it.
 func ReadMembers(path string) (map[uint64]bool, error) {
-	votes := map[uint64]bool{}
+	votes, open := map[uint64]bool{}, false
 	err := viewDatabase(path, func(tx *bolt.Tx) error {
 		members := tx.Bucket(schema.Members.Name())
 		if members == nil {
 			return nil
+		}
+		var raft struct{ Voters, Learners []uint64 }
+		if meta := tx.Bucket(schema.Meta.Name()); meta != nil {
+			_ = json.Unmarshal(meta.Get(schema.MetaConfStateName), &raft) // Without it, a learner stays open.
 		}
 		return members.ForEach(func(_, value []byte) error {
 			var m membership.Member
 			if err := json.Unmarshal(value, &m); err != nil {
 				return fmt.Errorf("decoding a member: %w", err)
 			}
-			votes[uint64(m.ID)] = !m.IsLearner
+			id := uint64(m.ID)
+			votes[id] = !m.IsLearner || slices.Contains(raft.Voters, id)
+			open = open || !votes[id] && !slices.Contains(raft.Learners, id)
 			return nil
 		})
 	})
+	if open {
+		clear(votes)
+	}
 	return votes, err
 }

@@ -75,6 +75,8 @@ type WAL struct {
 	// the last file is not as etcd leaves it. A record that a power cut has torn counts too, because sectors that were
 	// zeroed later look the same.
 	EndLost bool
+	// Archived marks a copy, which stands for no member.
+	Archived bool
 	// HasRequests means that a leader has sent it a request, and HasWrites that one of them is about keys. A bootstrap
 	// alone writes the same entries every time.
 	HasRequests, HasWrites bool

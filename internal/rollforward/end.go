@@ -92,13 +92,13 @@ func (r *Result) recordEnd(applied replay.Result, doubts []lineage.Doubt) {
 	if r.Replay.Missing = applied.Missing; applied.Last.Index > 0 {
 		r.Replay.End = etcdops.LogFacts{Term: applied.Last.Term, Index: applied.Last.Index, ClusterID: strconv.FormatUint(applied.History.FindClusterID(), 16)}
 	}
-	if len(doubts) > 0 {
-		r.Replay.Doubt, r.Replay.Unbounded = doubts[0].Reason, doubts[0].Gravity == lineage.Unbounded
+	if r.Caveats.Checked = true; len(doubts) > 0 {
+		r.Caveats.Doubt, r.Caveats.Unbounded = doubts[0].Reason, doubts[0].Gravity == lineage.Unbounded
 	}
 }
 
 // describeWALs returns a note for each WAL that is not used or not intact, and the names of those that are used.
-func describeWALs(wals []*raftlog.WAL, h *lineage.History, archived []*raftlog.WAL) (notes []msg.Msg, used []string) {
+func describeWALs(wals []*raftlog.WAL, h *lineage.History) (notes []msg.Msg, used []string) {
 	for _, w := range wals {
 		switch {
 		case !h.Includes(w) && !w.HasRequests:
@@ -107,7 +107,7 @@ func describeWALs(wals []*raftlog.WAL, h *lineage.History, archived []*raftlog.W
 			notes = append(notes, msg.M("replay.node.other", "node", w.Name))
 		case w.Corrupt > 0:
 			notes = append(notes, msg.M("replay.node.corrupt", "node", w.Name, "places", w.Corrupt, "end", w.EndLost))
-		case w.EndLost && !slices.Contains(archived, w):
+		case w.EndLost && !w.Archived:
 			notes = append(notes, msg.M("replay.node.short", "node", w.Name))
 		}
 		if h.Includes(w) {

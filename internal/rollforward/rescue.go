@@ -145,6 +145,11 @@ func summarize(r rescue.Report, path string) *workflows.Rescue {
 		MayBeDeleted: r.Count(rescue.MayBeDeleted), Lost: r.Count(rescue.Lost),
 		LostRevisions: r.CountLostRevisions(), LostRanges: len(r.LostRanges), AuthUncertain: r.AuthUncertain, Report: path,
 	}
+	for _, o := range r.Objects {
+		if o.Status == rescue.Unverified {
+			summary.FirstUnverified = min(cmp.Or(summary.FirstUnverified, o.Revision), o.Revision)
+		}
+	}
 	const maxKeyBytes = 400
 	for _, o := range r.Objects[:min(maxNamed, len(r.Objects)-summary.Exact)] {
 		summary.Keys = append(summary.Keys, remote.OneLine(strings.ToValidUTF8(o.Key[:min(len(o.Key), maxKeyBytes)], "?")))
@@ -154,7 +159,7 @@ func summarize(r rescue.Report, path string) *workflows.Rescue {
 
 func (j *rescueJob) describe(made rescued, result Result, doubts []lineage.Doubt) {
 	add := func(m ...msg.Msg) { j.notes = append(j.notes, m...) }
-	notes, used := describeWALs(j.wals, j.current, nil)
+	notes, used := describeWALs(j.wals, j.current)
 	add(notes...)
 	for _, name := range made.report.Unused {
 		add(msg.M("rescue.unused", "source", name))

@@ -39,8 +39,9 @@ type Request struct {
 
 // Result is the new snapshot.
 type Result struct {
-	Path   string
-	Replay workflows.Replay
+	Path    string
+	Replay  workflows.Replay
+	Caveats workflows.Caveats
 	// Revision is set only by Run.
 	Revision int64
 	// Rescue is set only by Rescue.
@@ -79,9 +80,14 @@ func Run(ctx context.Context, r Request) (result Result, err error) {
 	if err != nil {
 		return result, err
 	}
-	notes, used := describeWALs(wals, replayed.History, archive.WALs)
+	// A point in time is a deliberate return, also to before a restore.
+	if nodes := replayed.History.FindSuccessor(); len(nodes) > 0 && r.Until.IsZero() && !r.temporary {
+		return result, msg.Error{Msg: msg.M("replay.superseded", "nodes", nodes, "revision", replayed.Revision)}
+	}
+	notes, used := describeWALs(wals, replayed.History)
 	result.Notes = append(append(result.Notes, notes...), msg.M("replay.reached", "nodes", used, "from", base.Revision, "to", replayed.Revision))
-	result.Revision, result.Replay = replayed.Revision, workflows.Replay{BaseRevision: base.Revision, Moment: r.Until.Time, Warnings: replayed.Warnings}
+	result.Revision, result.Replay = replayed.Revision, workflows.Replay{BaseRevision: base.Revision, Moment: r.Until.Time}
+	result.Caveats.Warnings = replayed.Warnings
 	doubts, err := work.checkEnd(ctx, r, job, newest{Result: replayed, path: part}, &result)
 	if err != nil {
 		return result, err
@@ -93,8 +99,8 @@ func Run(ctx context.Context, r Request) (result Result, err error) {
 	case len(doubts) == 0:
 		result.Replay.CompleteAt = readAt
 	case !archivedAt.IsZero() && doubts[0].Gravity == lineage.Unproved:
-		result.Replay.Doubt = msg.M("archive.reached", "time", msg.Stamp(archivedAt))
-		result.Notes = append(result.Notes, result.Replay.Doubt)
+		result.Caveats.Doubt = msg.M("archive.reached", "time", msg.Stamp(archivedAt))
+		result.Notes = append(result.Notes, result.Caveats.Doubt)
 	default:
 		result.Notes = append(result.Notes, listReasons(doubts)...)
 		if slices.ContainsFunc(doubts, func(d lineage.Doubt) bool { return d.Reason.ID == "replay.later-database" }) {

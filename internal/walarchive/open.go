@@ -65,7 +65,7 @@ func (h historyDir) scanStreams(ctx context.Context, from uint64) (wals []*raftl
 		if err != nil {
 			return nil, err
 		}
-		w.EndLost, wals = true, append(wals, w)
+		w.EndLost, w.Archived, wals = true, true, append(wals, w)
 	}
 	return wals, nil
 }

@@ -26,7 +26,6 @@ archive.timer.remove: "To remove the WAL service later (its archive stays in the
 
 archive.untrusted: "one of its files is not trusted: {{.why}}"
 archive.unread: "The WAL archive beside the snapshot is not used: {{.why}}"
-archive.stranger: "{{.node}}: the WAL is not used, because it does not continue the archive's history."
 archive.reached: "The WAL archive has every write that was acknowledged by {{.time}}. Later writes may be lost."
 
 help.flag.replay-archive: "also replay the WAL archive beside the snapshot, to keep later writes"

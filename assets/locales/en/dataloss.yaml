@@ -19,6 +19,7 @@ loss.summary.known: "{{.sum}}: the later writes will be lost ({{.n}}, up to revi
 loss.summary.known.done: "{{.sum}}: the later writes were lost ({{.n}}, up to revision {{.last}})."
 loss.summary.ahead: "The writes after revision {{.revision}} that only {{.node}} has will be lost."
 loss.summary.ahead.done: "The writes after revision {{.revision}} that only {{.node}} had were lost."
+loss.summary.unverified: "Every object has its last write, but nothing confirms the values of {{.n}} of them."
 loss.reason.complete: "{{.sum}}: nothing lost."
 loss.reason.majority: "The healthy majority ({{.healthy}} of {{.voters}}) has every committed write."
 loss.reason.majority.done: "The healthy majority ({{.healthy}} of {{.voters}}) had every committed write."
