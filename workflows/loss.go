@@ -140,11 +140,15 @@ func isHeldByMajority(in *planning.Input, n etcdops.NodeFacts, own etcdops.Copy)
 	return slices.ContainsFunc(f.Nodes, func(witness etcdops.NodeFacts) bool {
 		e := witness.Endpoint
 		started := f.CollectedAt.Add(-time.Duration(witness.Service.SinceSeconds) * time.Second)
-		ahead := max(own.Revision, n.Log.SeenRevision) > e.Revision || n.Log.Known() && (n.Log.ClusterID != e.ClusterID || n.Log.Commit > e.RaftIndex)
 		ranThen := witness.Service.SinceSeconds >= 0 && !started.After(lastWrite.Add(rounding))
 		overtook := n.Log.Known() && n.Log.Term < e.RaftTerm && n.Log.Index <= e.RaftIndex
-		return witness.Node != n.Node && e.Healthy && !ahead && (ranThen || overtook)
+		return witness.Node != n.Node && e.Healthy && !isAheadOf(e, n.Log, own) && (ranThen || overtook)
 	})
+}
+
+// isAheadOf reports whether a stopped member's files show a revision or a committed entry that a running one lacks.
+func isAheadOf(e etcdops.EndpointFacts, log etcdops.LogFacts, own etcdops.Copy) bool {
+	return max(own.Revision, log.SeenRevision) > e.Revision || log.Known() && (log.ClusterID != e.ClusterID || log.Commit > e.RaftIndex)
 }
 
 // stateSalvageLoss never says none: the survivor may lag behind a member that cannot be read.

@@ -38,26 +38,38 @@ func stateRestoreLoss(in *planning.Input) dataloss.Statement {
 	s = widenByReplaced(in, s, stays, goes)
 	oneHistory := s.Kind == dataloss.AtMost && s.AfterRevision == source.Revision
 	switch {
-	case rescue != nil && rescue.FirstUnverified > 0 && len(rescue.ListDoubts()) == 1 && narrowByReplay(in, s, oneHistory, goes).Kind == dataloss.None:
-		s.Bounds = dataloss.Bounds{Kind: dataloss.AtMost, AfterRevision: rescue.FirstUnverified - 1, UntilRevision: source.Revision, Objects: rescue.Unverified}
-		s.Summary, s.Settle = msg.M("loss.summary.unverified", "n", rescue.Unverified), msg.M("loss.settle.rescue")
-	case rescue != nil && len(rescue.ListDoubts()) > 0:
-		if isReplayComplete(in) {
-			s.Summary, s.After = msg.Msg{}, time.Time{}
-		}
-		s.Reason = in.Request.Caveats.Doubt
-		return withoutBound(s, msg.M("loss.settle.rescue"))
-	case in.Request.Caveats.Unbounded:
-		s.Reason = in.Request.Caveats.Doubt
-		return withoutBound(s, msg.M("loss.settle.compare"))
 	case in.Request.IsRecovered():
-		return narrowByReplay(in, s, oneHistory, goes)
+		return stateRecoveryLoss(in, s, oneHistory, goes)
 	case source.Revision == 0: // It has not been read, so only its time is known.
 		s.Summary, s.Settle = msg.Msg{}, msg.M("loss.settle.plan")
+	case oneHistory && !s.After.IsZero() && slices.ContainsFunc(goes, func(node string) bool {
+		how, _, _ := fateOf(in, in.Facts, stays, node)
+		return how == goesUnread
+	}):
+		s.AfterRevision = 0 // A restore without a bump may have made the cluster use the snapshot's revisions again.
 	case oneHistory:
 		return narrowByMembers(in, s, goes)
 	}
 	return s
+}
+
+// stateRecoveryLoss adds what a replay or a rescue has found to the statement about its snapshot.
+func stateRecoveryLoss(in *planning.Input, s dataloss.Statement, oneHistory bool, goes []string) dataloss.Statement {
+	rescue, caveats := in.Request.Rescue, in.Request.Caveats
+	switch {
+	case rescue != nil && rescue.FirstUnverified > 0 && len(rescue.ListDoubts()) == 1 && oneHistory && !caveats.Unbounded:
+		return widenByUnverified(in, narrowByReplay(in, s, oneHistory, goes))
+	case rescue != nil && len(rescue.ListDoubts()) > 0:
+		if isReplayComplete(in) {
+			s.Summary, s.After = msg.Msg{}, time.Time{}
+		}
+		s.Reason = caveats.Doubt
+		return withoutBound(s, msg.M("loss.settle.rescue"))
+	case caveats.Unbounded:
+		s.Reason = caveats.Doubt
+		return withoutBound(s, msg.M("loss.settle.compare"))
+	}
+	return narrowByReplay(in, s, oneHistory, goes)
 }
 
 // narrowByReplay adds what a replay or an exact rescue has proved.
@@ -104,6 +116,19 @@ func narrowByReplay(in *planning.Input, s dataloss.Statement, oneHistory bool, g
 		none.Details = s.Details
 		return none
 	}
+	return s
+}
+
+// widenByUnverified takes the statement that an exact rescue would have, and moves its bound back to the first value
+// that may be corrupt.
+func widenByUnverified(in *planning.Input, s dataloss.Statement) dataloss.Statement {
+	rescue := in.Request.Rescue
+	bounds := dataloss.Bounds{Kind: dataloss.AtMost, AfterRevision: rescue.FirstUnverified - 1}
+	s.Summary, s.Settle = msg.M("loss.summary.unverified", "n", rescue.Unverified, "later", s.Kind != dataloss.None), msg.M("loss.settle.rescue")
+	if s.Kind == dataloss.None {
+		bounds.UntilRevision, bounds.Objects, s.Reason = in.Snapshots[0].Revision, rescue.Unverified, msg.Msg{}
+	}
+	s.Bounds = bounds
 	return s
 }
 

@@ -102,6 +102,10 @@ func TestLossOfARestore(t *testing.T) {
 		},
 		"another history":   {func(_ *Stored, r *Request) { r.Caveats = Caveats{Doubt: msg.Raw("A rival."), Unbounded: true} }, unknown, "A rival."},
 		"plain, unreadable": {func(_ *Stored, r *Request) { r.Replay = planning.Replay{} }, atMost, "All writes after"},
+		"plain, unreadable, dated": {
+			func(s *Stored, r *Request) { r.Replay, s.Snapshots[0].Modified = planning.Replay{}, time.Unix(1e9, 0) },
+			dataloss.Bounds{Kind: dataloss.AtMost, After: time.Unix(1e9, 0).UTC()}, "All writes after",
+		},
 		"plain, readable":   {func(s *Stored, r *Request) { readable(s, r, 900) }, known, "All writes after"},
 		"plain, longer WAL": {func(s *Stored, r *Request) { readable(s, r, 899) }, atMost, "All writes after"},
 	} {

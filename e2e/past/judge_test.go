@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 )
 
 type lossKind string
@@ -22,18 +23,28 @@ type statement struct {
 	Kind  lossKind `json:"kind"`
 	After int64    `json:"after_revision"`
 	Until int64    `json:"until_revision"`
+	// Since is the bound where After is missing.
+	Since time.Time `json:"after"`
 }
 
 func (s statement) String() string {
 	if s.Kind == lossNone || s.Kind == lossUnknown {
 		return string(s.Kind)
 	}
+	if s.isByTime() {
+		return fmt.Sprintf("%s (after %s)", s.Kind, s.Since.Format(time.TimeOnly))
+	}
 	return fmt.Sprintf("%s (after %d, until %d)", s.Kind, s.After, s.Until)
 }
 
-// covers reports whether the statement allows the loss of the write at a revision.
-func (s statement) covers(revision int64) bool {
-	return s.Kind == lossUnknown || s.Kind != lossNone && revision > s.After && (s.Until == 0 || revision <= s.Until)
+func (s statement) isByTime() bool { return s.Kind == lossAtMost && s.After == 0 && !s.Since.IsZero() }
+
+// covers reports whether the statement allows the loss of a write.
+func (s statement) covers(v version) bool {
+	if s.isByTime() {
+		return v.recorded.After(s.Since)
+	}
+	return s.Kind == lossUnknown || s.Kind != lossNone && v.revision > s.After && (s.Until == 0 || v.revision <= s.Until)
 }
 
 // listLost returns the acknowledged writes to a key that a read lacks. Without ok, the read is none of the key's versions.
@@ -73,7 +84,7 @@ func (l *ledger) judgeStatement(s statement, read contents) (wrong []string) {
 
 func (l *ledger) judgeKey(s statement, key string, read version) string {
 	lost, ok := l.listLost(key, read)
-	uncovered := slices.IndexFunc(lost, func(v version) bool { return !s.covers(v.revision) })
+	uncovered := slices.IndexFunc(lost, func(v version) bool { return !s.covers(v) })
 	switch {
 	case (!ok || uncovered >= 0) && l.isOfDiscardedBackup(s, key, read):
 		return ""
@@ -91,8 +102,9 @@ func (l *ledger) judgeKey(s statement, key string, read version) string {
 // discarded. That overwrites the writes which both histories share, and loses only the others.
 func (l *ledger) isOfDiscardedBackup(s statement, key string, read version) bool {
 	return s.Kind == lossAtMost && slices.ContainsFunc(l.discarded, func(h history) bool {
-		return s.After <= h.end && h.findAt(key, s.After).matches(read) && !slices.ContainsFunc(l.keys[key], func(v version) bool {
-			return !v.unacknowledged && !s.covers(v.revision) && !slices.Contains(h.keys[key], v)
+		explains := s.After <= h.end && h.findAt(key, s.After).matches(read) || s.isByTime() && findLast(h.listVersions(key), read) >= 0
+		return explains && !slices.ContainsFunc(l.keys[key], func(v version) bool {
+			return !v.unacknowledged && !s.covers(v) && !slices.Contains(h.keys[key], v)
 		})
 	})
 }

@@ -3,6 +3,7 @@ package past
 import (
 	"maps"
 	"slices"
+	"time"
 )
 
 // version is a key after one write. The zero value is a key that was never written.
@@ -11,6 +12,8 @@ type version struct {
 	exists   bool
 	value    string
 	lease    int64
+	// recorded is a moment after the write.
+	recorded time.Time
 	// unacknowledged is a write whose outcome the client never learned.
 	unacknowledged bool
 }
@@ -63,6 +66,7 @@ type ledger struct {
 func newLedger() *ledger { return &ledger{history: history{keys: map[string][]version{}}} }
 
 func (l *ledger) record(key string, v version) {
+	v.recorded = time.Now()
 	l.keys[key] = append(l.keys[key], v)
 	l.end = max(l.end, v.revision)
 }

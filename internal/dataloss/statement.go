@@ -18,6 +18,7 @@ const (
 	// Known means that the writes in (AfterRevision, UntilRevision] are lost, and no others.
 	Known Kind = "known"
 	// AtMost means that no write up to AfterRevision is lost. Later ones may be, up to UntilRevision if that is set.
+	// Where revisions do not compare, only After is set.
 	AtMost Kind = "at-most"
 	// Unknown means that there is no bound.
 	Unknown Kind = "unknown"
@@ -73,8 +74,10 @@ func (s Statement) Label() msg.Msg {
 		return msg.M("loss.label.writes", "n", s.UntilRevision-s.AfterRevision)
 	case s.Kind == AtMost && !s.After.IsZero():
 		return msg.M("loss.label.after-time", "time", s.After.UTC().Format("2006-01-02 15:04:05 MST"))
-	case s.Kind == AtMost && s.AfterRevision > 0:
+	case s.Kind == AtMost && s.AfterRevision > 0 && s.Settle.Zero():
 		return msg.M("loss.label.latest")
+	case s.Kind == AtMost && s.AfterRevision > 0: // The bound is not where the data ends.
+		return msg.M("loss.label.after-revision", "revision", s.AfterRevision)
 	}
 	return msg.M("loss.label.unknown")
 }
