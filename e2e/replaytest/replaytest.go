@@ -155,7 +155,7 @@ func requireRefusal(t *testing.T, base history.Copy, wals []*raftlog.WAL) {
 	for _, base.Term = range []uint64{base.Term, 0} {
 		_, err := replay.Run(t.Context(), replay.Job{Base: base, WALs: wals}, filepath.Join(t.TempDir(), "wrong.db"))
 		var refusal msg.Error
-		if !errors.As(err, &refusal) || !slices.Contains([]string{"replay.other-term", "replay.other-writes"}, refusal.Msg.ID) {
+		if !errors.As(err, &refusal) || !slices.Contains([]string{"replay.other-term", "replay.other-writes", "replay.no-writes"}, refusal.Msg.ID) {
 			t.Errorf("a snapshot at index %d with the WAL of another history: %v", base.Applied, err)
 		}
 	}

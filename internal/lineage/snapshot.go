@@ -61,6 +61,9 @@ func verifySnapshot(ctx context.Context, base history.Copy, log raftlog.Log) err
 		}
 		w.addEntry(e)
 	}
+	if len(w.puts) == 0 {
+		return msg.Error{Msg: msg.M("replay.no-writes", "index", base.Applied)}
+	}
 	stored, err := readStored(base.Path, w.byKey)
 	if err != nil {
 		return fmt.Errorf("reading the snapshot's last writes: %w", err)

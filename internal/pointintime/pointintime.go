@@ -142,7 +142,7 @@ func (r Request) inspect(ctx context.Context) (base session.Source, snapshot etc
 // readingTexts replace those refusals of a replay that advise a restore.
 var readingTexts = map[string]string{
 	"replay.no-wal": "cmd.until.no-wal", "replay.behind": "cmd.until.behind", "replay.too-old": "cmd.until.too-old",
-	"replay.other-term": "cmd.until.other-history", "replay.other-writes": "cmd.until.other-history", "replay.conflict": "cmd.until.conflict",
+	"replay.other-term": "cmd.until.other-history", "replay.other-writes": "cmd.until.other-history", "replay.diverged": "cmd.until.other-history",
 }
 
 // findRefusal returns why a replay was refused; zero for any other error.

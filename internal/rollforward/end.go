@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
@@ -94,6 +95,22 @@ func (r *Result) recordEnd(applied replay.Result, doubts []lineage.Doubt) {
 	}
 	if r.Caveats.Checked = true; len(doubts) > 0 {
 		r.Caveats.Doubt, r.Caveats.Unbounded = doubts[0].Reason, doubts[0].Gravity == lineage.Unbounded
+	}
+}
+
+// describeEnd notes up to when a replay without a target has every write, or why it may not.
+func (r *Result) describeEnd(doubts []lineage.Doubt, readAt, archivedAt time.Time) {
+	switch {
+	case len(doubts) == 0:
+		r.Replay.CompleteAt = readAt
+	case !archivedAt.IsZero() && doubts[0].Gravity == lineage.Unproved:
+		r.Caveats.Doubt = msg.M("archive.reached", "time", msg.Stamp(archivedAt))
+		r.Notes = append(r.Notes, r.Caveats.Doubt)
+	default:
+		r.Notes = append(r.Notes, listReasons(doubts)...)
+		if slices.ContainsFunc(doubts, func(d lineage.Doubt) bool { return d.Reason.ID == "replay.later-database" }) {
+			r.Notes = append(r.Notes, msg.M("replay.offer-rescue"))
+		}
 	}
 }
 

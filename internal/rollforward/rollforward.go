@@ -94,18 +94,8 @@ func Run(ctx context.Context, r Request) (result Result, err error) {
 	}
 	result.recordEnd(replayed, doubts)
 	archivedAt := dateByArchive(archive, replayed)
-	switch {
-	case !r.Until.IsZero():
-	case len(doubts) == 0:
-		result.Replay.CompleteAt = readAt
-	case !archivedAt.IsZero() && doubts[0].Gravity == lineage.Unproved:
-		result.Caveats.Doubt = msg.M("archive.reached", "time", msg.Stamp(archivedAt))
-		result.Notes = append(result.Notes, result.Caveats.Doubt)
-	default:
-		result.Notes = append(result.Notes, listReasons(doubts)...)
-		if slices.ContainsFunc(doubts, func(d lineage.Doubt) bool { return d.Reason.ID == "replay.later-database" }) {
-			result.Notes = append(result.Notes, msg.M("replay.offer-rescue"))
-		}
+	if r.Until.IsZero() {
+		result.describeEnd(doubts, readAt, archivedAt)
 	}
 	result.Path = filepath.Join(r.Dir, fmt.Sprintf("replayed_%s_%s_%d.db", r.Name, readAt.Format("2006-01-02_150405"), replayed.Revision))
 	result.Notes = append(append(result.Notes, replayed.Warnings...), msg.M("replay.kept", "path", result.Path))

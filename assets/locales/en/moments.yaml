@@ -13,7 +13,6 @@ cmd.until.no-wal: "no node has a readable WAL. Without --until, the snapshot is 
 cmd.until.behind: "the WALs end at entry {{.end}}, before the snapshot's entry {{.index}}, so they add nothing. Without --until, the snapshot is read as it is"
 cmd.until.too-old: "the WALs no longer reach back to this snapshot: none has its entry {{.index}}. Choose a newer snapshot"
 cmd.until.other-history: "the WALs do not continue this snapshot: it is of another cluster, or from before a restore. Choose a snapshot from after this cluster's last restore"
-cmd.until.conflict: "the WALs of {{.one}} and {{.other}} differ at entry {{.index}}, so one is from before a restore. To find the stale member:\n`novatui diagnose`"
 cmd.until.never-deleted: "the WALs have no deletion of {{.object}} since the cluster was created. Check its kind, namespace and name"
 cmd.until.earlier: "The data is as of {{.time}}: the WALs have no later Lease up to the requested time. Writes in between may be missing."
 cmd.until.deletion-after-gap: "the WALs have a gap at entry {{.index}}, and no deletion of {{.object}} before it. Choose a newer snapshot"

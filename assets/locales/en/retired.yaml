@@ -22,3 +22,4 @@ replay.conflict: "the WALs of {{.one}} and {{.other}} differ at entry {{.index}}
 who.usage.since: "--since {{.given}}: expected a duration such as 90m or 2d, or a past time such as 2026-01-31T03:00:00Z"
 replay.usage.until.hint: "for example 184220, '2026-01-31 14:05', 90m, or 'before deployment shop/web was deleted'"
 archive.stranger: "{{.node}}: the WAL is not used, because it does not continue the archive's history."
+cmd.until.conflict: "the WALs of {{.one}} and {{.other}} differ at entry {{.index}}, so one is from before a restore. To find the stale member:\n`novatui diagnose`"

@@ -24,3 +24,4 @@ replay.conflict: "WAL на {{.one}} и {{.other}} расходятся в зап
 who.usage.since: "--since {{.given}}: нужна длительность, например 90m или 2d, или время в прошлом, например 2026-01-31T03:00:00Z"
 replay.usage.until.hint: "например, 184220, '2026-01-31 14:05', 90m или 'before deployment shop/web was deleted'"
 archive.stranger: "{{.node}}: WAL не используется, потому что не продолжает историю из архива."
+cmd.until.conflict: "WAL на {{.one}} и {{.other}} расходятся в записи {{.index}}: один из них остался от кластера до восстановления. Найти устаревшего участника:\n`novatui diagnose`"
