@@ -51,7 +51,7 @@ var (
 				[]step{powerCut(corruptDatabase(node1), corruptDatabase(node2), corruptDatabase(node3)), exited("etcd")}),
 			symptom:  noQuorum,
 			causes:   []cause{at("db-corrupt", node1), at("db-corrupt", node2), at("db-corrupt", node3)},
-			repaired: []step{on(hasAllWritten+"; ! kubectl get configmap discarded", node1), requireNoLossStated},
+			repaired: []step{on(hasAllWritten+"; ! kubectl get configmap discarded", node1), requireTrueStatement},
 		},
 		{
 			name: "rescue-no-backup-1", nodes: 1,
@@ -109,14 +109,20 @@ func restoreAndPassOldIndex(c *cluster) error {
 	})
 }
 
-func requireNoLossStated(c *cluster) error {
+// requireTrueStatement is for a rescue that has lost no ConfigMap. It may doubt another object, such as an Event.
+func requireTrueStatement(c *cluster) error {
 	out, err := c.operate("novatui report -o json")
 	var report struct{ Loss struct{ Kind string } }
 	if err == nil {
 		err = json.Unmarshal([]byte(out), &report)
 	}
-	if err != nil || report.Loss.Kind != "none" {
-		return errors.Join(err, fmt.Errorf("the report states a loss of the kind %q", report.Loss.Kind))
+	if err != nil || report.Loss.Kind == "none" {
+		return err
+	}
+	path := regexp.MustCompile(`/[^"]*/rescued_[^"]*\.tsv`).FindString(out)
+	doubts, err := c.operate("grep -v -e ^exact -e ^STATUS '" + path + "'")
+	if err != nil || strings.Contains(doubts, "/configmaps/") || report.Loss.Kind == "known" {
+		return errors.Join(err, fmt.Errorf("the loss is stated as %q, with the doubts %q", report.Loss.Kind, doubts))
 	}
 	return nil
 }
