@@ -51,6 +51,8 @@ func TestKeepLeavesWhatARecoveryNeeds(t *testing.T) {
 	a.put("after-the-snapshot", "")
 	a.awaitCopy()
 	a.check(errors.Join(a.follower.Process.Signal(syscall.SIGTERM), a.follower.Wait()))
+	stopped := time.Now().Unix()
+	a.await("a second that names no snapshot yet", func() bool { return time.Now().Unix() > stopped })
 	a.run(0, "snapshot", "save", "--keep", "1", a.dir) // The follower may have been stopped before it had deleted anything.
 	a.requireText(a.run(0, "snapshot", "get", a.dir, "cm", "shop/app", "--until", point), "level: last")
 
