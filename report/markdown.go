@@ -8,7 +8,6 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
@@ -66,12 +65,10 @@ func (r Report) Markdown(pr *msg.Printer) string {
 		fmt.Fprintf(&b, "- %s%s\n", who, md(pr.S(c.Text)))
 	}
 	section("lost")
-	loss := r.Loss
-	if loss.Kind == dataloss.None {
-		fmt.Fprintf(&b, "%s\n", strings.TrimSpace(pr.T("report.none.lost")+" "+md(pr.S(loss.Reason))))
-		loss.Reason = msg.Msg{}
+	if len(r.Summary.Lost) == 0 {
+		fmt.Fprintf(&b, "%s\n", pr.T("report.none.lost"))
 	}
-	for _, m := range loss.ListSentences() {
+	for _, m := range r.Summary.Lost {
 		fmt.Fprintf(&b, "- %s\n", md(pr.S(m)))
 	}
 	section("todo")

@@ -129,9 +129,8 @@ func (s *Session) collects() {
 // Inventory is the cluster as its file, or the list of its nodes, describes it.
 func (s *Session) Inventory() inventory.Cluster { return s.cluster }
 
-// Close ends every connection, and deletes the intermediate files that have expired.
+// Close ends every connection.
 func (s *Session) Close() {
-	s.cleanIntermediates()
 	s.mu.Lock()
 	conns := s.replaced
 	for _, c := range s.fresh {

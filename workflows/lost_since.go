@@ -3,18 +3,19 @@ package workflows
 import (
 	"time"
 
-	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
-// LostSince returns the time after which a plan discards all writes; false if it restores no snapshot, or loses nothing.
+// LostSince returns the time after which a plan discards all writes; false if it restores no snapshot. It reads the
+// plan's own statement of the loss, which plans of every version have.
 func LostSince(p engine.Plan) (time.Time, bool) {
-	loss := p.Loss
-	if loss.Kind == "" {
-		loss = dataloss.ConvertEarlier(p.Lost)
+	for _, loss := range p.Lost {
+		if text, ok := loss.Args["time"].(string); ok && (loss.ID == "restore.lost" || loss.ID == "restore.lost.counted") {
+			at, err := time.Parse(time.DateTime+" MST", text)
+			return at, err == nil && !at.IsZero()
+		}
 	}
-	return loss.After, !loss.After.IsZero() && p.Undoes == "" && p.Procedure != string(etcdops.ProcedureRejoin) && p.Procedure != string(etcdops.ProcedureSalvage)
+	return time.Time{}, false
 }
 
 // SnapshotWrittenAt returns when the file that a plan restores was last written, or zero if that is unknown. The

@@ -6,27 +6,28 @@ import (
 	"os"
 
 	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/internal/lineage"
+	"github.com/novatui/novatui/internal/raftlog"
 )
 
 // MakeFirstSnapshot writes the data as it was after the cluster's first write, so that Run can reach any later point
 // without a backup. Its error is ErrNeedsSnapshot as for RunFromBootstrap.
-func MakeFirstSnapshot(ctx context.Context, h *lineage.History, progress func(done, total uint64), path string) (history.Copy, error) {
+func MakeFirstSnapshot(ctx context.Context, wals []*raftlog.WAL, progress func(done, total uint64), path string) (history.Copy, error) {
 	// Only later entries may show that the cluster did not start empty.
-	end, err := RunFromBootstrap(ctx, h, progress, path)
+	end, err := RunFromBootstrap(ctx, wals, progress, path)
 	if err == nil {
 		err = os.Truncate(path, 0)
 	}
 	if err != nil {
 		return history.Copy{}, err
 	}
+	log, _ := MergeLongest(wals)
 	err = withStore(path, func(s *store) error {
-		for e, err := range h.Log.ReadRequests(ctx, 1, end.Last.Index) {
+		for e, err := range readEntries(ctx, log, 1, end.Last.Index) {
 			if err != nil {
 				return err
 			}
-			if e.Request != nil {
-				s.apply(e.Request, e.Size)
+			if e.request != nil {
+				s.apply(e.request, e.size)
 			}
 			if s.kv.Rev() > 1 {
 				s.finish(e.EntryID)

@@ -305,10 +305,7 @@ func TestTemplateIsInstalledFirst(t *testing.T) {
 
 func TestHangingServerIsGivenUp(t *testing.T) {
 	s := newServer(t)
-	s.template = func(_ http.ResponseWriter, r *http.Request) {
-		<-r.Context().Done()
-		panic(http.ErrAbortHandler) // Returning would send a 200, which a client that is closing TLS may still read.
-	}
+	s.template = func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }
 	c, err := NewClient(s.start(t))
 	must(t, err)
 	if c.http.Timeout == 0 {

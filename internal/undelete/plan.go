@@ -27,8 +27,6 @@ type Plan struct {
 	// YAML holds the manifests in the order of their creation.
 	YAML      string
 	HasSecret bool
-	// Objects are those in YAML.
-	Objects []objects.Object
 	// Recreated are left out because controllers create them.
 	Recreated []objects.Object
 	// Skipped are left out because creating them would do harm.
@@ -81,7 +79,7 @@ func Build(r Request, selected history.Selected) (Plan, error) {
 	}
 	var manifests []string
 	for _, e := range b.restored {
-		manifests, b.plan.Objects = append(manifests, e.manifest), append(b.plan.Objects, e.id)
+		manifests = append(manifests, e.manifest)
 		b.describe(e)
 	}
 	b.plan.YAML = strings.Join(manifests, "---\n")
@@ -89,7 +87,7 @@ func Build(r Request, selected history.Selected) (Plan, error) {
 		b.warn(id, msg.M("undelete.warn.shadowed"), r.getCommand(id))
 	}
 	b.warnOfDefinitions()
-	if r.createsNamespace() {
+	if r.wholeNamespace() {
 		b.checkNamespace()
 		b.warnOfClusterBindings()
 	}
@@ -120,7 +118,7 @@ func (b *builder) unreadable(id objects.Object, err error) error {
 
 // add decides whether an object comes back. One that was requested by name always does.
 func (b *builder) add(id objects.Object) error {
-	if b.createsNamespace() && id.Generated() {
+	if b.wholeNamespace() && id.Generated() {
 		b.plan.Recreated = append(b.plan.Recreated, id)
 		return nil
 	}
@@ -128,7 +126,7 @@ func (b *builder) add(id objects.Object) error {
 	switch {
 	case err != nil:
 		return err
-	case !b.createsNamespace():
+	case !b.wholeNamespace():
 	case b.isRecreated(id, o):
 		b.plan.Recreated = append(b.plan.Recreated, id)
 		return nil

@@ -107,8 +107,7 @@ func isSamePlan(read, fresh workflows.Opened) bool {
 				ids = append(ids, f.ID+" "+f.Reason.ID)
 			}
 		}
-		ids = append(ids, string(p.Loss.Kind))
-		for _, m := range p.Loss.ListSentences() {
+		for _, m := range p.Lost {
 			ids = append(ids, m.ID)
 		}
 		for i := 0; i < len(p.Book.Steps) && len(read.Book.Steps) > 0; i++ {

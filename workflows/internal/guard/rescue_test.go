@@ -1,7 +1,6 @@
 package guard_test
 
 import (
-	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/workflows/internal/guard"
 	"github.com/novatui/novatui/workflows/internal/planning"
 )
@@ -22,13 +21,6 @@ var rescueRows = []testRow{
 			asks("lost ranges", "rescue-exact.objects", func(c *cluster) { c.rescue.LostRanges = 5 }),
 			asks("users", "rescue-exact.objects", func(c *cluster) { c.rescue.AuthUncertain = true }),
 			asks("no end of the WALs", "rescue-exact.end", func(c *cluster) { c.rescue.Complete = false }),
-		},
-	},
-	{
-		Func: "CheckReplay", ID: "replay-warnings",
-		Rule: func(c *cluster) guard.Rule { return guard.CheckReplay(c.warning) },
-		Cases: []testCase{
-			warns("a warning", "replay-warnings.title", func(c *cluster) { c.warning = msg.M("guard.replay-warnings.title") }),
 		},
 	},
 }
