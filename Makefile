@@ -133,6 +133,10 @@ chaos-e2e: ## the same on real machines, 40 seeds (as make e2e; half an hour)
 	@[ "$$(uname)" = Linux ] || { echo 'make chaos-e2e: the end-to-end tests need Linux (Debian) and root' >&2; exit 1; }
 	NOVATUI_CHAOS_RUNS=$${NOVATUI_CHAOS_RUNS:-40} go test -tags e2e -count=1 -v -timeout 4h -run TestHosts ./e2e/chaos
 
+.PHONY: past
+past: ## judge every loss statement on clusters with a past, 200 seeds (NOVATUI_PAST_RUNS, _FROM, _LABS at once; NOVATUI=PROGRAM tests that one)
+	NOVATUI_PAST_RUNS=$${NOVATUI_PAST_RUNS:-200} $(STATIC) go test -count=1 -vet=off -v -timeout 6h -parallel $${NOVATUI_PAST_LABS:-4} -run TestPast ./e2e/past
+
 .PHONY: lint
 lint: ## golangci-lint, and gosec on newer code (the first time builds it: about 2 minutes)
 	go run $(GOLANGCI_LINT) run ./...

@@ -238,6 +238,7 @@ func (r *logReader) take(rec *walpb.Record) error {
 		var e raftpb.Entry
 		err = proto.Unmarshal(rec.GetData(), &e)
 		r.end.Term, r.end.Index = e.GetTerm(), e.GetIndex()
+		r.end.SeenRevision = max(r.end.SeenRevision, findSeenRevision(&e))
 	case recordState:
 		var s raftpb.HardState
 		err = proto.Unmarshal(rec.GetData(), &s)
@@ -253,6 +254,18 @@ func (r *logReader) take(rec *walpb.Record) error {
 		return fmt.Errorf("%w: %w", errLogBad, err)
 	}
 	return nil
+}
+
+// findSeenRevision returns the mod revision that an entry's transaction expects a key to have, or 0.
+func findSeenRevision(e *raftpb.Entry) int64 {
+	var r etcdserverpb.InternalRaftRequest
+	if e.GetType() != raftpb.EntryNormal || proto.Unmarshal(e.GetData(), &r) != nil {
+		return 0
+	}
+	if compares := r.GetTxn().GetCompare(); len(compares) > 0 && compares[0].Result == etcdserverpb.Compare_EQUAL {
+		return compares[0].GetModRevision()
+	}
+	return 0
 }
 
 // readTail reads a piece that begins anywhere. A record is known by the next one,

@@ -1,6 +1,7 @@
 package etcdops
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -37,6 +38,21 @@ func (f Facts) WALSpans(base history.Copy) bool {
 		endsBefore := n.Log.Known() && (n.Log.Index < base.Applied || n.Log.Term < base.Term)
 		return n.Reachable && n.WAL.FirstEntry > 0 && n.WAL.FirstEntry <= base.Applied && !endsBefore
 	})
+}
+
+// IdentifyLogs returns a text that changes when a member's WAL or a WAL archive does, or whether it can be read.
+func (f Facts) IdentifyLogs() string {
+	var b strings.Builder
+	for _, n := range f.Nodes {
+		fmt.Fprintf(&b, "%s %t %t %t %t %s %d %d;", n.Node, n.Reachable, n.Endpoint.Healthy, n.Data.HasDB, n.WAL.HasWAL, n.Log.ClusterID, n.Log.Term, n.Log.Index)
+	}
+	var archived time.Time
+	for _, c := range f.Copies.List {
+		if c.ArchivedUntil.After(archived) {
+			archived = c.ArchivedUntil
+		}
+	}
+	return b.String() + strconv.FormatInt(archived.Unix(), 10)
 }
 
 // PotentialLoss is how much a disaster would lose now, with the backups that are known.

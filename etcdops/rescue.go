@@ -14,6 +14,12 @@ func (f Facts) CanRescue() bool {
 	})
 }
 
+// WasRestoredSince reports whether a member's WAL shows that a restore has bumped the revision since it was at some
+// value. Data from before that lacks all later writes, and may have some that the restore has discarded.
+func (f Facts) WasRestoredSince(revision int64) bool {
+	return revision > 0 && slices.ContainsFunc(f.Nodes, func(n NodeFacts) bool { return n.Log.SeenRevision-revision >= history.Bumped })
+}
+
 // HasMajorityOfWALs reports whether most nodes have a WAL with a readable end. One of them has each acknowledged write.
 func (f Facts) HasMajorityOfWALs() bool {
 	readable := 0

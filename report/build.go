@@ -9,6 +9,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
@@ -34,7 +35,12 @@ func Build(dir string, plan workflows.Opened, state engine.State, after Look, fi
 	} else {
 		r.Title = msg.M("report.title.open", "what", plan.Title)
 	}
-	if r.timeline(plan, state) {
+	r.Loss = dataloss.Statement{Bounds: dataloss.Bounds{Kind: dataloss.None}, Reason: msg.M("loss.reason.untouched").Done()}
+	destroyed := r.timeline(plan, state)
+	if destroyed || state.Outcome == engine.OutcomeDone {
+		r.Loss = plan.Loss.Done()
+	}
+	if r.Summary.Loss = r.Loss; destroyed {
 		for _, lost := range plan.Lost {
 			r.Summary.Lost = append(r.Summary.Lost, lost.Done())
 		}
@@ -320,7 +326,7 @@ func (r *Report) files(dir string, plan workflows.Opened, after Look) {
 
 // listRecoveredSnapshot names the snapshot that a replay or a rescue has made on the operator's machine.
 func (r *Report) listRecoveredSnapshot(plan workflows.Opened) {
-	if made := plan.Request.Replay != (workflows.Replay{}) || plan.Request.Rescue != nil; made && len(plan.Before.Snapshots) > 0 {
+	if made := plan.Request.IsRecovered(); made && len(plan.Before.Snapshots) > 0 {
 		r.Summary.Files = append(r.Summary.Files, File{Title: msg.M("recovery.report.file"), Path: plan.Before.Snapshots[0].Path})
 	}
 }

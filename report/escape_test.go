@@ -14,6 +14,7 @@ import (
 	"github.com/yuin/goldmark/text"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -125,6 +126,7 @@ func reportOf(say func() string) Report {
 	m := func() msg.Msg { return msg.Raw(say()) }
 	return Report{
 		Run: say(), Cluster: say(), Environment: say(), Title: m(), Error: say(), Why: m(), Outcome: engine.Outcome(say()), Approval: []string{say()},
+		Loss: dataloss.Statement{Bounds: dataloss.Bounds{Kind: dataloss.None}, Reason: m(), Details: []msg.Msg{m()}},
 		Summary: Summary{
 			Headline: m(), Happened: []msg.Msg{m(), m()}, Lost: []msg.Msg{m()},
 			Proofs:  []workflows.Proof{{Title: m(), Detail: m(), Result: workflows.ProofResult(say()), Evidence: []msg.Msg{m()}}},

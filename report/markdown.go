@@ -8,6 +8,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
@@ -65,10 +66,12 @@ func (r Report) Markdown(pr *msg.Printer) string {
 		fmt.Fprintf(&b, "- %s%s\n", who, md(pr.S(c.Text)))
 	}
 	section("lost")
-	if len(r.Summary.Lost) == 0 {
-		fmt.Fprintf(&b, "%s\n", pr.T("report.none.lost"))
+	loss := r.Loss
+	if loss.Kind == dataloss.None {
+		fmt.Fprintf(&b, "%s\n", strings.TrimSpace(pr.T("report.none.lost")+" "+md(pr.S(loss.Reason))))
+		loss.Reason = msg.Msg{}
 	}
-	for _, m := range r.Summary.Lost {
+	for _, m := range loss.ListSentences() {
 		fmt.Fprintf(&b, "- %s\n", md(pr.S(m)))
 	}
 	section("todo")

@@ -12,6 +12,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -44,9 +45,11 @@ type Report struct {
 	LookedAt time.Time `json:"looked_at,omitzero"`
 	// NoWrites is the time in which nothing could be written, if there was any.
 	NoWrites *workflows.Outage `json:"no_writes,omitempty"`
-	Summary  Summary           `json:"report"`
-	Timeline []Step            `json:"timeline"`
-	Approval []string          `json:"overrides,omitempty"`
+	// Loss is what the run has lost. Summary.Lost is kept for scripts.
+	Loss     dataloss.Statement `json:"loss,omitzero"`
+	Summary  Summary            `json:"report"`
+	Timeline []Step             `json:"timeline"`
+	Approval []string           `json:"overrides,omitempty"`
 }
 
 // Summary is what the wizard shows of a report.
@@ -68,6 +71,8 @@ type Summary struct {
 	Todo      []Todo            `json:"Todo"`
 	Files     []File            `json:"Files"`
 	Cleanup   []Cleanup         `json:"Cleanup"`
+	// Loss is Report.Loss, for the wizard.
+	Loss dataloss.Statement `json:"-"`
 	// Kubernetes says what was seen of the control plane after the run. Proved is about etcd alone.
 	Kubernetes      msg.Msg                 `json:"Kubernetes,omitzero"`
 	KubernetesState etcdops.KubernetesState `json:"KubernetesState,omitempty"`
@@ -148,6 +153,10 @@ func Stored(dir string, ended time.Time) (Report, error) {
 	if r.Schema != Schema || !r.Ended.Equal(ended) {
 		return r, fmt.Errorf("the report is older than the end of the run: %w", fs.ErrNotExist)
 	}
+	if r.Loss.Kind == "" {
+		r.Loss = dataloss.ConvertEarlier(r.Summary.Lost)
+	}
+	r.Summary.Loss = r.Loss
 	return r, nil
 }
 

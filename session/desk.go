@@ -41,15 +41,21 @@ type Desk struct {
 	wanted    string
 	// planning admits one Plan at a time, because each chooses the session's local files.
 	planning sync.Mutex
+	// recovered is the newest result of a replay or a rescue. planning guards it.
+	recovered *recovered
+	// check is the CheckLoss under way, and choosing keeps diagnoses from seeing its file as a backup.
+	check    *lossCheck
+	choosing sync.RWMutex
 	// over is the token of the lease that the next run may take over.
 	over string
 }
 
 var (
-	_ backend.Taker    = (*Desk)(nil)
-	_ backend.Watcher  = (*Desk)(nil)
-	_ backend.Finder   = (*Desk)(nil)
-	_ backend.Preparer = (*Desk)(nil)
+	_ backend.Taker       = (*Desk)(nil)
+	_ backend.Watcher     = (*Desk)(nil)
+	_ backend.Finder      = (*Desk)(nil)
+	_ backend.Preparer    = (*Desk)(nil)
+	_ backend.LossChecker = (*Desk)(nil)
 )
 
 // NewDesk makes one that hands the session's questions to the wizard.
@@ -67,6 +73,8 @@ func (d *Desk) NextQuestion(ctx context.Context) (backend.Question, error) {
 
 // Collect implements backend.Backend.
 func (d *Desk) Collect(ctx context.Context) (etcdops.Facts, etcdops.Verdict, []backend.Assessed, error) {
+	d.choosing.RLock()
+	defer d.choosing.RUnlock()
 	f, v, err := d.Diagnose(ctx)
 	if err != nil {
 		return f, v, nil, err
@@ -86,6 +94,8 @@ func (d *Desk) Status(ctx context.Context) (etcdops.Facts, error) {
 
 // Snapshots implements backend.Backend.
 func (d *Desk) Snapshots(ctx context.Context) ([]etcdops.Snapshot, error) {
+	d.choosing.RLock()
+	defer d.choosing.RUnlock()
 	f, _, err := d.lastFacts(ctx)
 	if err == nil { // the wizard offers what `snapshot list` shows
 		f, err = d.findCopies(ctx, f)
@@ -105,9 +115,23 @@ func (d *Desk) Snapshots(ctx context.Context) ([]etcdops.Snapshot, error) {
 func (d *Desk) Plan(ctx context.Context, r backend.PlanRequest) (engine.Plan, error) {
 	d.Withdraw()
 	d.withdrawn()
+	defer context.AfterFunc(ctx, d.yieldCheck(r))()
 	if r.Procedure == etcdops.ProcedureRollback {
 		return d.PlanRollback(ctx, r.Run)
 	}
+	d.planning.Lock()
+	defer d.planning.Unlock()
+	if r.Recovery == "" {
+		return d.buildPlan(ctx, convertRequest(r))
+	}
+	plan, err := d.planRecovery(ctx, r, d.buildPlan)
+	if err == nil {
+		d.recovered.shown = true
+	}
+	return plan, err
+}
+
+func convertRequest(r backend.PlanRequest) workflows.Request {
 	request := workflows.Request{Procedure: r.Procedure, Nodes: r.Nodes, DeleteNodes: r.DeleteNodes}
 	if r.Procedure != etcdops.ProcedureRemove { // there the nodes themselves are gone
 		request.Gone = r.Gone
@@ -118,12 +142,7 @@ func (d *Desk) Plan(ctx context.Context, r backend.PlanRequest) (engine.Plan, er
 	if workflows.ScopeOf(r.Procedure) == workflows.AllNodes {
 		request.Nodes = nil
 	}
-	d.planning.Lock()
-	defer d.planning.Unlock()
-	if r.Recovery != "" {
-		return d.planRecovery(ctx, request, r)
-	}
-	return d.buildPlan(ctx, request)
+	return request
 }
 
 // buildPlan makes a plan from fresh facts.
@@ -311,6 +330,7 @@ type Going struct {
 func (d *Desk) Leave() []Going {
 	d.Withdraw()
 	d.withdrawn()
+	d.endRecovery()
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for i, leave := range d.leave {

@@ -7,37 +7,120 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/internal/rollforward"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
-// planRecovery plans with a snapshot that it makes first, on this machine.
-func (d *Desk) planRecovery(ctx context.Context, plain workflows.Request, r backend.PlanRequest) (engine.Plan, error) {
-	makeSnapshot := d.replayWALs
-	if r.Recovery == etcdops.RecoveryRescue {
-		makeSnapshot = d.rescueData
-	}
-	request, err := makeSnapshot(ctx, plain, rollforward.Request{
-		Conns: d.Session, Dir: d.Dirs.Saved(), Name: FileName(d.cluster.Name), Progress: r.Progress,
+// recovered is a snapshot that a replay or a rescue has made.
+type recovered struct {
+	situation string
+	request   workflows.Request
+	// shown means that the operator has seen a plan with it, and may have saved that.
+	shown bool
+}
+
+// lossCheck is a CheckLoss under way.
+type lossCheck struct {
+	request backend.PlanRequest
+	cancel  context.CancelFunc
+}
+
+type planBuilder func(context.Context, workflows.Request) (engine.Plan, error)
+
+// CheckLoss implements backend.LossChecker.
+func (d *Desk) CheckLoss(ctx context.Context, r backend.PlanRequest) (dataloss.Statement, error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	d.mu.Lock()
+	d.check = &lossCheck{r, cancel}
+	d.mu.Unlock()
+	d.planning.Lock()
+	defer d.planning.Unlock()
+	plan, err := d.planRecovery(ctx, r, func(ctx context.Context, request workflows.Request) (engine.Plan, error) {
+		d.choosing.Lock()
+		defer d.choosing.Unlock()
+		return d.buildPlan(ctx, request)
 	})
+	return plan.Loss, err
+}
+
+// yieldCheck cancels a check whose result the plan for r cannot use: the plan would wait for it. It returns what
+// cancels any other.
+func (d *Desk) yieldCheck(r backend.PlanRequest) (cancel func()) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.check == nil {
+		return func() {}
+	}
+	if none := (etcdops.Facts{}); d.check.request.IdentifySituation(none) != r.IdentifySituation(none) {
+		d.check.cancel()
+	}
+	return d.check.cancel
+}
+
+// endRecovery waits for the end of a check, and deletes its snapshot.
+func (d *Desk) endRecovery() {
+	d.yieldCheck(backend.PlanRequest{})
+	d.planning.Lock()
+	defer d.planning.Unlock()
+	d.dropRecovered()
+}
+
+func (d *Desk) dropRecovered() {
+	if r := d.recovered; r != nil && !r.shown {
+		_ = d.Dirs.DiscardIntermediate(r.request.Snapshots[0].Path) // What stays expires.
+	}
+	d.recovered = nil
+}
+
+// planRecovery plans with a snapshot that it makes first, on this machine, unless the last one still holds.
+func (d *Desk) planRecovery(ctx context.Context, r backend.PlanRequest, build planBuilder) (engine.Plan, error) {
+	if plan, reused := d.reuseRecovered(ctx, r, build); reused || ctx.Err() != nil {
+		return plan, ctx.Err()
+	}
+	d.dropRecovered()
+	job := rollforward.Request{Conns: d.Session, Dir: d.Dirs.Saved(), Name: FileName(d.cluster.Name), Progress: r.Progress}
+	var request workflows.Request
+	var err error
+	if r.Recovery == etcdops.RecoveryRescue {
+		request, err = d.rescueData(ctx, convertRequest(r), &job)
+	} else {
+		request, err = d.replayWALs(ctx, convertRequest(r), &job, build)
+	}
 	if err != nil {
 		return engine.Plan{}, err
 	}
-	return d.buildPlan(ctx, request)
+	d.recovered = &recovered{situation: r.IdentifySituation(job.Facts), request: request}
+	return build(ctx, request)
 }
 
-func (d *Desk) rescueData(ctx context.Context, plain workflows.Request, job rollforward.Request) (_ workflows.Request, err error) {
+// reuseRecovered plans with the last snapshot, and reports whether the plan's fresh facts are those it was made from.
+func (d *Desk) reuseRecovered(ctx context.Context, r backend.PlanRequest, build planBuilder) (engine.Plan, bool) {
+	last, _, err := d.lastFacts(ctx)
+	if err != nil || d.recovered == nil || d.recovered.situation != r.IdentifySituation(last) || isMissing(d.recovered.request.Snapshots[0].Path) {
+		return engine.Plan{}, false
+	}
+	plan, err := build(ctx, d.recovered.request)
+	if err != nil {
+		return engine.Plan{}, false
+	}
+	opened, err := workflows.Open(plan)
+	return plan, err == nil && d.recovered.situation == r.IdentifySituation(opened.Before.Facts)
+}
+
+func (d *Desk) rescueData(ctx context.Context, plain workflows.Request, job *rollforward.Request) (_ workflows.Request, err error) {
 	if job.Facts, _, err = d.Diagnose(ctx); err != nil {
 		return plain, err
 	}
-	result, err := rollforward.Rescue(ctx, job)
+	result, err := rollforward.Rescue(ctx, *job)
 	return result.BuildRequest(plain.Gone, nil), err
 }
 
-func (d *Desk) replayWALs(ctx context.Context, plain workflows.Request, job rollforward.Request) (workflows.Request, error) {
-	plan, err := d.buildPlan(ctx, plain)
+func (d *Desk) replayWALs(ctx context.Context, plain workflows.Request, job *rollforward.Request, build planBuilder) (workflows.Request, error) {
+	plan, err := build(ctx, plain)
 	if err != nil {
 		return plain, err
 	}
@@ -50,7 +133,7 @@ func (d *Desk) replayWALs(ctx context.Context, plain workflows.Request, job roll
 		return plain, err
 	}
 	job.Facts, job.Snapshot = opened.Before.Facts, opened.Before.Snapshots[0]
-	result, err := rollforward.Run(ctx, job)
+	result, err := rollforward.Run(ctx, *job)
 	if err != nil {
 		return plain, err
 	}

@@ -8,10 +8,13 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
+	"sync"
 	"time"
 
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/fullbackup"
+	"github.com/novatui/novatui/internal/walarchive"
 )
 
 // Expired is what Expire has done with old files.
@@ -22,9 +25,9 @@ type Expired struct {
 	Kept []string
 }
 
-// Expire deletes, beside a snapshot that Save has just named and found sound, those that are older by more than
-// so many days, and the archives of masters that are so old, have no snapshot any more, and have a successor
-// among the new ones. It touches only files that Save and SaveMasters have named, for this cluster.
+// Expire deletes, beside a snapshot that Save has just named and found sound, those that a window of so many days
+// does not need (walarchive.ListUnneeded), and the archives of masters that are older, have no snapshot any more, and have
+// a successor among the new ones. It touches only files that Save and SaveMasters have named, for this cluster.
 func (s *Session) Expire(ctx context.Context, x history.Inspection, masters []MasterFiles, days int) (e Expired, err error) {
 	const moment = `_(\d{4}-\d\d-\d\d_\d{6})`
 	cluster := regexp.QuoteMeta(s.cluster.Name)
@@ -40,25 +43,35 @@ func (s *Session) Expire(ctx context.Context, x history.Inspection, masters []Ma
 		return e, fmt.Errorf("reading the time of %s: %w", x.Path, err)
 	}
 	before := now.AddDate(0, 0, -days)
-	left := map[string]bool{} // the moments of which there is a snapshot
+	counts := fullbackup.CountArchives(filepath.Clean(dir))
+	var backups []walarchive.Backup
 	err = eachNamed(dir, snapshots, func(path, at, _ string) error {
-		if !olderThan(at, before) {
-			left[at] = true
-			return nil
+		if saved, err := time.Parse(savedAt, at); err == nil {
+			backups = append(backups, walarchive.Backup{
+				Path: path, SavedAt: saved, Archives: counts[filepath.Base(path)],
+				Read: sync.OnceValues(func() (history.Copy, bool) { return readIfSame(ctx, path, x) }),
+			})
 		}
-		ours := holdsSame(ctx, path, x)
-		switch {
-		case ctx.Err() != nil:
-			return ctx.Err()
-		case ours:
-			return e.remove(path)
-		}
-		left[at] = true
-		e.Kept = append(e.Kept, path)
 		return nil
 	})
 	if err != nil {
 		return e, err
+	}
+	for _, b := range slices.Backward(walarchive.ListUnneeded(dir, FileName(s.cluster.Name), now, days, backups)) {
+		switch _, ours := b.Read(); {
+		case ctx.Err() != nil:
+			return e, ctx.Err()
+		case !ours:
+			e.Kept = append(e.Kept, b.Path)
+		default:
+			if err := e.remove(b.Path); err != nil {
+				return e, err
+			}
+		}
+	}
+	left := map[string]bool{} // the moments of which there is a snapshot
+	for _, b := range backups {
+		left[b.SavedAt.Format(savedAt)] = !slices.Contains(e.Deleted, b.Path)
 	}
 	renewed := map[string]bool{}
 	for _, m := range masters {
@@ -72,10 +85,10 @@ func (s *Session) Expire(ctx context.Context, x history.Inspection, masters []Ma
 	})
 }
 
-// holdsSame reports whether a file is a sound copy of the Kubernetes that is in x.
-func holdsSame(ctx context.Context, path string, x history.Inspection) bool {
+// readIfSame reads a file, and reports whether it is a sound copy of the Kubernetes that is in x.
+func readIfSame(ctx context.Context, path string, x history.Inspection) (history.Copy, bool) {
 	y, err := history.Inspect(ctx, filepath.Dir(path), path)
-	return err == nil && y.Problem == "" && y.Kubernetes.UID == x.Kubernetes.UID && y.Kubernetes.Orphaned == x.Kubernetes.Orphaned
+	return y.Copy, err == nil && y.Problem == "" && y.Kubernetes.UID == x.Kubernetes.UID && y.Kubernetes.Orphaned == x.Kubernetes.Orphaned
 }
 
 // eachNamed calls do for the files of a folder that are named so, with the two parts of the name that tell when

@@ -59,13 +59,20 @@ func (s *Session) Begin(ctx context.Context, plan engine.Plan, approval engine.A
 	return engine.Start(context.WithoutCancel(ctx), o)
 }
 
-// Build plans a procedure on facts; see workflows.Build.
+// Build plans a procedure on facts; see workflows.Build. It deletes the intermediate file of a plan that is finally blocked.
 func (s *Session) Build(ctx context.Context, f etcdops.Facts, v etcdops.Verdict, r workflows.Request) (engine.Plan, error) {
-	r, err := rollforward.RecallRescue(r)
+	if err := s.Dirs.claimSource(r); err != nil {
+		return engine.Plan{}, err
+	}
+	recalled, err := rollforward.RecallRescue(r)
 	if err != nil {
 		return engine.Plan{}, err
 	}
-	return workflows.Build(ctx, site{s}, f, v, r) //nolint:wrapcheck // it speaks for itself
+	plan, err := workflows.Build(ctx, site{s}, f, v, recalled)
+	if err == nil && isRecovery(r) && isFinallyBlocked(plan) {
+		_ = s.Dirs.DiscardIntermediate(findLocalSource(r)) // What stays expires, and the blocked plan says more.
+	}
+	return plan, err //nolint:wrapcheck // it speaks for itself
 }
 
 // Reapply looks at the cluster and makes a stored plan again; see workflows.Reapply.
@@ -73,6 +80,9 @@ func (s *Session) Reapply(ctx context.Context, stored engine.Plan, overrides map
 	opened, err := workflows.Open(stored)
 	if err != nil {
 		return engine.Plan{}, err //nolint:wrapcheck // it names what cannot be read
+	}
+	if err := checkIntermediate(opened.Request); err != nil {
+		return engine.Plan{}, err
 	}
 	s.chooseLocal(opened.Request.Snapshots)
 	defer s.chooseLocal(nil)
@@ -239,6 +249,7 @@ const lookAfter = 20 * time.Second
 // Of a run that ended well the last look is its proof, taken after everything
 // it changed: that one is judged, and not a second one a moment later.
 func (s *Session) WriteReport(ctx context.Context, id string) (report.Report, error) {
+	defer s.cleanIntermediates()
 	ctx, cancel := context.WithTimeout(ctx, lookAfter)
 	defer cancel()
 	plan, state, err := s.Load(id)

@@ -129,8 +129,9 @@ func (s *Session) collects() {
 // Inventory is the cluster as its file, or the list of its nodes, describes it.
 func (s *Session) Inventory() inventory.Cluster { return s.cluster }
 
-// Close ends every connection.
+// Close ends every connection, and deletes the intermediate files that have expired.
 func (s *Session) Close() {
+	s.cleanIntermediates()
 	s.mu.Lock()
 	conns := s.replaced
 	for _, c := range s.fresh {

@@ -7,13 +7,14 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/fullbackup"
 	"github.com/novatui/novatui/internal/walarchive"
 	"github.com/novatui/novatui/remote"
 )
 
 // FollowWAL copies the cluster's WAL into a directory until the context ends.
 func (s *Session) FollowWAL(ctx context.Context, o walarchive.Options) error {
-	o.Name, o.Scratch = FileName(s.cluster.Name), string(s.Dirs)
+	o.Name, o.Scratch, o.CountArchives = FileName(s.cluster.Name), string(s.Dirs), fullbackup.CountArchives
 	return walarchive.Follow(ctx, followed{s}, o)
 }
 

@@ -173,9 +173,9 @@ func (f *fake) judge(v etcdops.Verdict) []backend.Assessed {
 	switch f.state() {
 	case "one-down":
 		return []backend.Assessed{
-			{Procedure: etcdops.ProcedureRestart, Nodes: []string{"master-2"}, Verdict: backend.Allowed,
+			{Procedure: etcdops.ProcedureRestart, Nodes: []string{"master-2"}, Loss: loseNothing(), Verdict: backend.Allowed,
 				Why: f.say("not useful: tried 14 times, the same panic each time", "бесполезно: 14 попыток, каждый раз та же паника")},
-			{Procedure: etcdops.ProcedureRejoin, Nodes: []string{"master-2"}, Verdict: backend.Allowed, Guards: f.planGuards()},
+			{Procedure: etcdops.ProcedureRejoin, Nodes: []string{"master-2"}, Loss: loseNothing(), Verdict: backend.Allowed, Guards: f.planGuards()},
 			blocked(etcdops.ProcedureSalvage, all, "quorum-holds", "quorum holds", "кворум есть"),
 			{Procedure: etcdops.ProcedureRestore, Nodes: all, Verdict: backend.Confirm,
 				Why:    f.say("quorum holds, and the data is newer than any snapshot", "кворум есть, и данные новее любого снапшота"),

@@ -72,7 +72,7 @@ func (f *manualFake) PlanAgain(_ context.Context, _ engine.Plan, overrides map[s
 	p := engine.Plan{
 		Manual: true, Procedure: "restore", Tag: "1103", CreatedAt: f.now(), Guards: f.planGuards()[:5], Input: []byte("{}"),
 		Title: f.say("Restore the cluster from a snapshot", "Восстановление кластера из снапшота"),
-		Lost:  []msg.Msg{f.say("All writes after 11:03 UTC", "Все записи после 11:03 UTC")}, Kept: msg.M("restore.kept", "aside", ".novatui-1103"),
+		Loss:  loseAtMost(f.say("All writes after 11:03 UTC", "Все записи после 11:03 UTC")), Kept: msg.M("restore.kept", "aside", ".novatui-1103"),
 	}
 	if block := f.block; block.ID != "" {
 		block.Overridden = block.Override != "" && overrides[block.ID] == block.Override

@@ -8,6 +8,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/workflows/engine"
@@ -62,12 +63,13 @@ func (f *fake) plan(r backend.PlanRequest) engine.Plan {
 	p.Kept = f.say("Nothing is deleted: old data stays in /var/lib/etcd.novatui-1103.", "Ничего не удаляется: старые данные останутся в /var/lib/etcd.novatui-1103.")
 	p.NoReturn = f.say("etcd2's old data can't be reused", "старые данные etcd2 больше нельзя использовать")
 	p.NoReturnStage = "remove"
+	p.Loss = loseNothing()
 	p.WayBack = msg.M("rejoin.way-back")
 	if r.Procedure == etcdops.ProcedureRestore {
 		p.NoReturn, p.NoReturnStage, p.NoReturnCosts, p.WayBack = msg.M("restore.no-return"), "start", true, msg.M("restore.way-back")
 		p.Afterwards = msg.M("restore.afterwards")
 		p.Title = f.say("Restore the cluster (3 nodes) from a snapshot", "Восстановить кластер (3 узла) из снапшота")
-		p.Lost = []msg.Msg{f.say("All writes after the snapshot of 2026-11-03 11:03 (revision 300912) will be lost: at least 205 changes.", "Всё, что записано после снапшота от 2026-11-03 11:03 (ревизия 300912), будет потеряно: как минимум 205 изменений.")}
+		p.Loss = loseAtMost(f.say("All writes after the snapshot of 2026-11-03 11:03 (revision 300912) will be lost: at least 205 changes.", "Всё, что записано после снапшота от 2026-11-03 11:03 (ревизия 300912), будет потеряно: как минимум 205 изменений."))
 		if f.state() == "one-down" {
 			p.Guards = append(p.Guards, f.restoreBlock())
 		}
@@ -89,7 +91,7 @@ func (f *fake) rollbackPlan(p engine.Plan, r backend.PlanRequest) engine.Plan {
 	p.Undoes = r.Run
 	p.Title = f.say("Roll back run "+r.Run+" (Restore the cluster)", "Откатить операцию "+r.Run+" (Восстановить кластер)")
 	p.Kept = f.say("Nothing is deleted: the old data is moved back, the restored data is kept.", "Ничего не удаляется: старые данные вернутся на место, восстановленные останутся рядом.")
-	p.Lost = []msg.Msg{f.say("Writes to the restored cluster will no longer be served.", "Записанное клиентами в восстановленный кластер перестанет быть доступно.")}
+	p.Loss = loseAtMost(f.say("Writes to the restored cluster will no longer be served.", "Записанное клиентами в восстановленный кластер перестанет быть доступно."))
 	p.NoReturn = f.say("A rollback repairs nothing. It returns to the state before the run: quorum is lost.", "Откат ничего не чинит. Он вернёт состояние до операции: кворума нет.")
 	p.WayBack = msg.M("rollback.way-back")
 	p.Stages = []engine.Stage{
@@ -122,4 +124,12 @@ func (f *fake) Start(_ context.Context, p engine.Plan, a engine.Approval) (backe
 	f.runs++
 	f.started = newFakeRun(f, p, f.ending)
 	return f.started, nil
+}
+
+func loseNothing() dataloss.Statement {
+	return dataloss.Statement{Bounds: dataloss.Bounds{Kind: dataloss.None}, Reason: msg.M("loss.reason.majority", "healthy", 2, "voters", 3)}
+}
+
+func loseAtMost(summary msg.Msg) dataloss.Statement {
+	return dataloss.Statement{Bounds: dataloss.Bounds{Kind: dataloss.AtMost, AfterRevision: 300912}, Summary: summary}
 }

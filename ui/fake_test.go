@@ -192,6 +192,7 @@ func (f *fake) Report(_ context.Context, run backend.Run) (backend.Report, error
 		return workflows.Proof{Title: f.say(en, ru), Result: workflows.Proved, Detail: msg.Raw(d), Evidence: []msg.Msg{msg.Raw("etcdctl endpoint status --cluster -w json"), msg.Raw(d)}}
 	}
 	r := backend.Report{
+		Loss: loseNothing().Done(),
 		Happened: []msg.Msg{
 			msg.M("diagnosis.db-corrupt.was", "who", msg.M("report.who", "member", "etcd2", "node", "master-2")),
 			msg.M("incident.impact.works.done"), msg.M("report.writes.kept"),

@@ -11,7 +11,7 @@ import (
 
 func TestFixesShowTheirCost(t *testing.T) {
 	d := openIncident(t, "en", "rejoin", 120, 36)
-	d.shows("Timeline", "› Replace member unknown ~20s ★ recommended", "Restart members none known ~10s", "Restore snapshot last ")
+	d.shows("Timeline", "› Replace member none ~20s ★ recommended", "Restart members none ~10s", "Restore snapshot last ")
 	d.press("m", "down", "down", "down").shows("› Rebuild from survivor ✗ blocked")
 }
 

@@ -2,11 +2,16 @@ package ui
 
 import (
 	"context"
+	"slices"
 	"testing"
 
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/screens"
 	"github.com/novatui/novatui/workflows"
@@ -34,11 +39,49 @@ func openRecovery(t *testing.T, recovery etcdops.Recovery, readableWALs int) *dr
 
 func TestReplayIsListedBesideTheSnapshotAlone(t *testing.T) {
 	d := openRecovery(t, etcdops.RecoveryReplay, 2)
-	d.shows("restore --replay", "› Restore + replay WAL none expected", "Restore snapshot only last 3h")
+	d.shows("restore --replay", "› Restore + replay WAL unknown", "Restore snapshot only last 3h")
 	d.press("enter", "esc", "down", "enter")
 	if got := d.f.planned; len(got) != 2 || got[0].Recovery != etcdops.RecoveryReplay || got[1].Recovery != "" || got[0].Snapshot != got[1].Snapshot {
 		t.Errorf("planned %+v, want one snapshot with a replay and without", got)
 	}
+}
+
+// lossChecker counts the checks that the wizard starts, and those that it has cancelled before they ran.
+type lossChecker struct {
+	backend.Backend
+	ran, cancelled int
+}
+
+func (c *lossChecker) CheckLoss(ctx context.Context, _ backend.PlanRequest) (dataloss.Statement, error) {
+	if ctx.Err() != nil {
+		c.cancelled++
+		return dataloss.Statement{}, ctx.Err()
+	}
+	c.ran++
+	return dataloss.Statement{Bounds: dataloss.Bounds{Kind: dataloss.None}, Reason: msg.Raw("385 + 28 = 413")}, nil
+}
+
+func TestReplayIsCheckedOncePerSituation(t *testing.T) {
+	d := openRecovery(t, etcdops.RecoveryReplay, 2)
+	checker := &lossChecker{Backend: d.f}
+	d.m.s.Back = checker
+	diagnose := func(lastEntry uint64) tea.Cmd {
+		facts := d.m.s.Facts
+		facts.Nodes = slices.Clone(facts.Nodes)
+		facts.Nodes[0].Log.Index = lastEntry
+		_, cmd := d.m.Update(screens.FactsCollected{Facts: facts, Verdict: d.m.s.Verdict, Assessed: d.m.s.Assessed})
+		return cmd
+	}
+	outdated := diagnose(90)
+	d.shows("› Restore + replay WAL checking…")
+	d.run(diagnose(91))
+	d.run(outdated)
+	d.run(diagnose(91))
+	if d.shows("› Restore + replay WAL none", "385 + 28 = 413"); checker.ran != 1 || checker.cancelled != 1 {
+		t.Errorf("%d checks ran and %d were cancelled, want one of each", checker.ran, checker.cancelled)
+	}
+	diagnose(92)
+	d.shows("› Restore + replay WAL checking…")
 }
 
 func TestOneWALPromisesNothing(t *testing.T) {

@@ -77,9 +77,9 @@ func addPastRuns(f *historyFake) {
 	rejoin := f.say("Replace member etcd2 on master-2", "Заменить участника etcd2 на master-2")
 	restored := newPastRun("restore", f.say("Restore nova-prod from a snapshot", "Восстановить nova-prod из снапшота"), time.Hour, engine.OutcomeDone)
 	restored.Report.NoWrites = &workflows.Outage{From: restored.Started.Add(-4 * time.Minute), To: restored.Started.Add(35 * time.Second)}
+	restored.Report.Loss = loseAtMost(f.say("7 min of writes", "7 мин записей"))
 	restored.Report.Summary = report.Summary{
 		Proved: true, Headline: f.say("Verified at 13:04:00: etcd is healthy.", "Проверено в 13:04:00: etcd исправен."),
-		Lost: []msg.Msg{f.say("7 min of writes", "7 мин записей")},
 		Todo: []report.Todo{
 			{Text: f.say("Restart the kubelets.", "Перезапустите kubelet."), Commands: []etcdops.FixCommand{{Node: "master-1", Line: "systemctl restart kubelet"}}},
 			{Text: f.say("Take a snapshot.", "Сделайте снапшот."), Procedure: "backup"},
@@ -88,7 +88,7 @@ func addPastRuns(f *historyFake) {
 	}
 	stopped := newPastRun("rejoin", rejoin, 2*time.Hour, engine.OutcomeStopped)
 	stopped.Resumable, stopped.Undoable, stopped.Done, stopped.Left = true, true, 3, 9
-	stopped.Lost = []msg.Msg{msg.Raw("etcd2's old data can't be reused")}
+	stopped.Loss = loseAtMost(msg.Raw("etcd2's old data can't be reused"))
 	stopped.Report.Summary.Headline = f.say("Stopped after step 3.", "Остановлена после шага 3.")
 	stopped.Stage, stopped.Report.Summary.Todo = msg.Raw("Stop etcd2"), []report.Todo{{Text: msg.M("report.todo.resume", "run", stopped.ID)}}
 	onNodes := newPastRun("rejoin", rejoin, 26*time.Hour, engine.OutcomeUnknown)

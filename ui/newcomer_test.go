@@ -183,7 +183,7 @@ func TestWhatWasLostIsRead(t *testing.T) {
 	d := drive(t, "en", "one-down", 80, 24, nil)
 	long := "rm -rf -- /var/lib/" + strings.Repeat("x", 70) + "/end"
 	d.m.s.Push(screens.NewReport(d.m.s, backend.Report{
-		Proved: true, Headline: msg.Raw("Verified healthy."), Lost: []msg.Msg{msg.Raw("What was written since noon is lost.")},
+		Proved: true, Headline: msg.Raw("Verified healthy."), Loss: loseAtMost(msg.Raw("What was written since noon is lost.")),
 		Cleanup: []backend.Cleanup{{Node: "master-1", Line: long}},
 	}, "1"))
 	if lines := strings.Split(d.screen(), "\n"); !strings.Contains(lines[3], "since noon is lost") {

@@ -105,7 +105,7 @@ func TestSourceAndLossShowAtEverySize(t *testing.T) {
 		t.Run(fmt.Sprint(size), func(t *testing.T) {
 			d := openReview(t, "en", plan, size.w, size.h)
 			for _, key := range []string{"end", "space", "home", "space"} {
-				d.press(key).shows("master-1:", ".db.tar.gz", "verified", "all writes after", "2026-12-26 12:23:17 UTC", "master-1, master-2, master-3 could not be")
+				d.press(key).shows("master-1:", ".db.tar.gz", "verified", "writes after", "2026-12-26 12:23:17 UTC", "master-1, master-2, master-3 could not be")
 				checkFits(t, d.m.render(), size.w, size.h)
 			}
 			d.press("enter").shows("All writes after", "(revision 385)", "Data on master-1, master-2, master-3 could not", "Type the cluster name")

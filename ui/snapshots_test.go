@@ -96,12 +96,16 @@ func (f *snapshotFake) ReadObject(_ context.Context, _ snapshotview.File, id obj
 func (f *snapshotFake) WriteObjects(_ context.Context, _ snapshotview.File, ids []objects.Object) ([]snapshotview.Export, error) {
 	f.written = ids
 	var exports []snapshotview.Export
+	wanted := len(ids)
+	if wanted > 3 {
+		ids = []objects.Object{{Kind: "Namespace", Name: ids[0].Namespace}}
+	}
 	for _, id := range ids {
 		path := "/home/ops/.local/state/novatui/saved/" + strings.ToLower(id.Kind) + ".yaml"
 		e := snapshotview.Export{Object: id, Path: path, Steps: []snapshotview.Note{{Text: msg.M("undelete.step.create"), Command: "kubectl create -f " + path}}}
 		switch id.Kind {
 		case "Namespace":
-			e.HasSecret = true
+			e.HasSecret, e.Written, e.Wanted = true, wanted-1, wanted
 			e.Missing = []snapshotview.Note{{Text: msg.Raw("Secret shop/db: encrypted")}}
 			e.Warnings = []snapshotview.Note{{Text: msg.M("undelete.warn.crd"), Command: "novatui snapshot get a.db crd widgets.example.com"}}
 		case "Service":
@@ -236,9 +240,12 @@ func TestSnapshotUndelete(t *testing.T) {
 		t.Errorf("copied %q", got)
 	}
 	d.press("esc", "e").shows("kubectl create -f")
-	d.pressAndWait("esc", "space", "home", "space", "w")
-	if got := fmt.Sprint(f.written); got != "[Namespace shop]" {
-		t.Errorf("wrote %s, want the namespace in place of the marks in it", got)
+	d.press("esc", "space", "home", "space").shows("12 marked")
+	d.press("esc", "/", "p", "o", "d", "enter").shows("12 marked", "hidden by the filter: 3")
+	d.press("space").shows("3 marked")
+	d.pressAndWait("w")
+	if got := fmt.Sprint(f.written); got != "[Deployment shop/web Secret shop/web Service shop/web]" {
+		t.Errorf("wrote %s, want what the filter showed, without the Pods that were unmarked", got)
 	}
 	f.written = nil
 	d.press("esc", "esc", "/", "+", "enter", "end", "w").shows("Nothing here is in the snapshot")

@@ -7,6 +7,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/guard"
 	"github.com/novatui/novatui/workflows/internal/query"
@@ -33,6 +34,8 @@ type Assessed struct {
 	Stages []StageTitle `json:"stages,omitempty"`
 	// Lost is what that plan loses or may lose. It is empty for a restore, whose loss depends on the chosen snapshot.
 	Lost []msg.Msg `json:"lost,omitempty"`
+	// Loss is what it loses as recommended: on these nodes, from the recommended snapshot, with the recommended recovery.
+	Loss dataloss.Statement `json:"loss,omitzero"`
 }
 
 // isBlocked reports whether the procedure can be neither run nor performed by hand.
@@ -93,6 +96,14 @@ func Assess(f etcdops.Facts, v etcdops.Verdict) []Assessed {
 			}
 		}
 	}
+	source := findRecommendedSnapshot(f, v)
+	for i, a := range list {
+		var recovery etcdops.Recovery
+		if a.Procedure == v.Recommended.Procedure {
+			recovery = v.Recommended.Recovery
+		}
+		list[i].Loss = AssessLoss(f, v, Request{Procedure: a.Procedure, Nodes: a.Nodes, Gone: a.Gone}, source, recovery)
+	}
 	return list
 }
 
@@ -141,7 +152,7 @@ func stagesOf(f etcdops.Facts, v etcdops.Verdict, p procedure, nodes, gone []str
 	titles = []StageTitle{}
 	pl.outline = func(d *draft) {
 		if p.name != etcdops.ProcedureRestore {
-			lost = d.lost
+			lost = listLost(pl.In, stateLoss(pl.In))
 		}
 		for _, s := range d.stages {
 			if len(s.Steps) > 0 {

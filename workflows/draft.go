@@ -24,13 +24,6 @@ type draft struct {
 	// noReturn is the stage after which there is no way back, or one that costs.
 	noReturn string
 	costs    bool
-	lost     []msg.Msg
-}
-
-// Lost records what the plan loses or may lose.
-func (d *draft) Lost(m ...msg.Msg) {
-	d.lost = append(d.lost, m...)
-	d.Builder.Lost(m...)
 }
 
 // NoReturn names the stage after which there is no way back, and why.

@@ -35,6 +35,8 @@ func newerDataExists(in *planning.Input, stays func(etcdops.Facts) (etcdops.Copy
 					return guard.BlockOverridable(msg.M("guard.newer-data-exists.unproved", "node", node, "n", r.Absent.Count(), "objects", objectNames(r.Absent))).WithFact("%s", keysOf(r.Absent))
 				}
 				said[how] = msg.M("guard.newer-data-exists.absent", "node", node, "n", r.Absent.Count(), "objects", objectNames(r.Absent))
+			case goesHeld:
+				said[how] = msg.M("guard.newer-data-exists.majority")
 			case goesCovered:
 				compared++
 			case nothingGoes:
@@ -44,6 +46,9 @@ func newerDataExists(in *planning.Input, stays func(etcdops.Facts) (etcdops.Copy
 			if m, ok := said[how]; ok {
 				return guard.Warn(m)
 			}
+		}
+		if m, ok := said[goesHeld]; ok {
+			return guard.Pass(m)
 		}
 		if compared == 0 {
 			return guard.Pass(msg.M("guard.newer-data-exists.none"))
@@ -70,6 +75,7 @@ type fate int
 const (
 	nothingGoes fate = iota // there are none, or they are what stays
 	goesCovered             // all of it is in what stays
+	goesHeld                // a healthy majority has every write that it has acknowledged
 	goesPerhaps             // some of it is not there any more: deleted since, or lost
 	goesForeign             // it is of another Kubernetes
 	goesUnread              // it could not be compared
@@ -88,7 +94,7 @@ func fateOf(in *planning.Input, f etcdops.Facts, stays func(etcdops.Facts) (etcd
 		return nothingGoes, own, history.Relation{}
 	}
 	switch r := relation(own, keep); {
-	case own.Node == keep.Node && own.Path == keep.Path:
+	case isSameCopy(own, keep):
 		return nothingGoes, own, r
 	case r.Loses() && r.First.Count() > 0:
 		return goesAlone, own, r
@@ -96,6 +102,8 @@ func fateOf(in *planning.Input, f etcdops.Facts, stays func(etcdops.Facts) (etcd
 		return goesForeign, own, r
 	case r.Line == history.Unknown && isReplayed(in, n):
 		return goesCovered, own, r
+	case isInconclusive(r) && isHeldByMajority(in, n, own):
+		return goesHeld, own, r
 	case r.Line == history.Unknown:
 		return goesUnread, own, r
 	case r.Line == history.Older && r.Absent.Count() > 0:
@@ -105,8 +113,9 @@ func fateOf(in *planning.Input, f etcdops.Facts, stays func(etcdops.Facts) (etcd
 	}
 }
 
+func isSameCopy(a, b etcdops.Copy) bool { return a.Node == b.Node && a.Path == b.Path }
+
 // lostWith says what the cluster loses with the data that a plan sets aside, and where nobody knows.
-// A report says that nothing was lost only where this says nothing.
 func lostWith(in *planning.Input, stays func(etcdops.Facts) (etcdops.Copy, bool), goes []string) []msg.Msg {
 	var lost []msg.Msg
 	told := map[string]bool{}
@@ -126,7 +135,7 @@ func lostWith(in *planning.Input, stays func(etcdops.Facts) (etcdops.Copy, bool)
 			lost = append(lost, msg.M("lost.absent", append(args, "n", r.Absent.Count(), "objects", objectNames(r.Absent), "all", allObjects(r.Absent))...))
 		case goesUnread:
 			lost = append(lost, msg.M("lost.unread", append(args, "member", in.Label(node))...))
-		case nothingGoes, goesCovered:
+		case nothingGoes, goesCovered, goesHeld:
 		}
 	}
 	return lost

@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -26,6 +27,8 @@ type Incident struct {
 	// Repaired is the title of the run that ended well last, and At when.
 	Repaired msg.Msg
 	At       time.Time
+	// Loss is that of Doing, or else of Repaired.
+	Loss dataloss.Statement
 }
 
 // Chat is the message for the incident chat, in two lines: what is broken, what
@@ -68,16 +71,16 @@ func (i Incident) doing() msg.Msg {
 	r := i.Verdict.Recommended
 	switch {
 	case !i.Doing.Zero() && i.Left > 0:
-		return msg.M("incident.doing-left", "what", i.Doing, "d", long(i.Left))
+		return i.addLoss(msg.M("incident.doing-left", "what", i.Doing, "d", long(i.Left)))
 	case !i.Doing.Zero():
-		return msg.M("incident.doing", "what", i.Doing)
+		return i.addLoss(msg.M("incident.doing", "what", i.Doing))
 	case i.Held != nil:
 		h := i.Held.Holder
 		return msg.M("incident.held", "owner", h.Owner, "host", h.Host, "doing", i.Held.Doing)
 	case !i.Stopped.Zero():
 		return msg.M("incident.stopped", "what", i.Stopped)
 	case !i.Repaired.Zero() && i.Verdict.State == etcdops.ClusterHealthy:
-		return msg.M("incident.repaired", "what", i.Repaired.Done(), "time", timeOfDay(i.At, i.Facts.CollectedAt))
+		return i.addLoss(msg.M("incident.repaired", "what", i.Repaired.Done(), "time", timeOfDay(i.At, i.Facts.CollectedAt)))
 	case r.Why.Zero():
 		return msg.M("incident.looking")
 	case r.Procedure == etcdops.ProcedureNone: // nothing to do, or nothing that would be safe
@@ -87,6 +90,13 @@ func (i Incident) doing() msg.Msg {
 		return msg.M("incident.next-about", "why", r.Why, "d", long(d))
 	}
 	return msg.M("incident.next", "why", r.Why)
+}
+
+func (i Incident) addLoss(line msg.Msg) msg.Msg {
+	if i.Loss.Kind == "" {
+		return line
+	}
+	return sentences(line, i.Loss.DescribeBriefly())
 }
 
 // Impact is what the users of Kubernetes notice, rendered from the claims of the verdict.

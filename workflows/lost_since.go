@@ -3,19 +3,18 @@ package workflows
 import (
 	"time"
 
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
-// LostSince returns the time after which a plan discards all writes; false if it restores no snapshot. It reads the
-// plan's own statement of the loss, which plans of every version have.
+// LostSince returns the time after which a plan discards all writes; false if it restores no snapshot, or loses nothing.
 func LostSince(p engine.Plan) (time.Time, bool) {
-	for _, loss := range p.Lost {
-		if text, ok := loss.Args["time"].(string); ok && (loss.ID == "restore.lost" || loss.ID == "restore.lost.counted") {
-			at, err := time.Parse(time.DateTime+" MST", text)
-			return at, err == nil && !at.IsZero()
-		}
+	loss := p.Loss
+	if loss.Kind == "" {
+		loss = dataloss.ConvertEarlier(p.Lost)
 	}
-	return time.Time{}, false
+	return loss.After, !loss.After.IsZero() && p.Undoes == "" && p.Procedure != string(etcdops.ProcedureRejoin) && p.Procedure != string(etcdops.ProcedureSalvage)
 }
 
 // SnapshotWrittenAt returns when the file that a plan restores was last written, or zero if that is unknown. The

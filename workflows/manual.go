@@ -52,7 +52,7 @@ func buildManual(pl *planner) (engine.Plan, error) {
 	return plan, nil
 }
 
-// describeManual sets a plan's title, and what it keeps and loses.
+// describeManual sets a plan's title, and what it keeps.
 func describeManual(d *draft, m manual.Planner) error {
 	in := d.pl.In
 	nodes, seed := in.Request.Nodes, m.ChooseSeed()
@@ -60,15 +60,11 @@ func describeManual(d *draft, m manual.Planner) error {
 	switch name := in.Request.Procedure; {
 	case name == etcdops.ProcedureRestore:
 		d.Title(msg.M("runbook.title.restore", "node", seed))
-		d.Lost(listRestoreLosses(in, m.ListServers())...)
 	case name == etcdops.ProcedureSalvage:
 		d.Title(msg.M("runbook.title.salvage", "node", seed))
-		d.Lost(msg.M("runbook.lost.salvage", "node", seed))
-		d.Lost(lostWith(in, ofNode(seed), query.Without(m.ListServers(), []string{seed}))...)
 	case name == etcdops.ProcedureRejoin && len(nodes) == 1:
 		d.Title(msg.M("rejoin.title", "member", in.Label(nodes[0]), "node", nodes[0]))
 		d.Kept(msg.M("rejoin.kept", "aside", in.AsidePath(nodes[0])))
-		d.Lost(lostWith(in, served, nodes)...)
 	case name == etcdops.ProcedureRestart && len(nodes) > 0:
 		d.Title(msg.M("restart.title", "members", in.Labels(nodes)))
 		d.Kept(msg.M("restart.kept"))

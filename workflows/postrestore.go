@@ -39,7 +39,6 @@ func postRestore(pl *planner, r Request) (engine.Plan, error) {
 		p.Stage("kubelets-report", msg.M("step.kubelets-report.title"), steps.AwaitKubelets(nodes))
 	}
 	if names := slices.Compact(slices.Sorted(slices.Values(r.DeleteNodes))); len(names) > 0 {
-		p.Lost(msg.M("postrestore.lost", "names", names))
 		p.Stage("node-save", msg.M("postrestore.stage.save", "names", names), stepkit.Each(names, steps.SaveNode)...)
 		p.Stage("node-delete", msg.M("postrestore.stage.delete", "names", names), stepkit.Each(names, steps.DeleteNode)...)
 	}

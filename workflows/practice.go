@@ -18,7 +18,6 @@ func practice(pl *planner, r Request) (engine.Plan, error) {
 	p := newPlan(pl, r, msg.M("practice.title", "cluster", pl.In.Facts.Config.Cluster))
 	p.Estimate(Estimate(etcdops.ProcedurePractice, 1))
 	p.Kept(msg.M("practice.kept", "aside", pl.In.AsideSuffix()))
-	p.Lost(msg.M("practice.lost"))
 	p.Guards(guard.RequireStaging(all), guard.RequireAllHealthy(), guard.RequireEqualData())
 	p.Guards(restoreGuards(pl.In, all, ofNode(source.Node))...)
 	if serves {

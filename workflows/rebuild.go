@@ -28,11 +28,11 @@ func rebuildCluster(pl *planner, r Request) (engine.Plan, error) {
 		return engine.Plan{}, badRequest(msg.M("request.snapshot"))
 	}
 	all, source := in.Targets(), in.Snapshots[0]
-	p := pl.newRebuild(r, msg.M("rebuild.title", "n", len(all)))
-	p.Lost(lossSince(in.Facts, source))
+	p := pl.newRebuild(r, titleRestore(r, "rebuild.title", len(all)))
 	p.Guards(rebuildClusterGuards(in, query.Without(query.NodeNames(in.Facts), in.Gone()))...)
 	p.Guards(guard.RequireTrustedSnapshot(in.Snapshots), guard.RequireIntactSnapshot(in.Snapshots, in.Facts.Copies),
 		rebuild.RequireFullBackup(*in.Rebuild), rebuild.RequireOldMembersGone(*in.Rebuild, in.Gone()))
+	p.Guards(listReplayGuards(r.Caveats)...)
 	if len(all) == 0 {
 		return p.finish()
 	}

@@ -38,7 +38,6 @@ func rejoin(pl *planner, r Request) (engine.Plan, error) {
 	p.Estimate(Estimate(etcdops.ProcedureRejoin, 1))
 	p.Kept(msg.M("rejoin.kept", "aside", pl.In.AsidePath(node)))
 	p.WayBack(msg.M("rejoin.way-back"))
-	p.Lost(lostWith(pl.In, served, r.Nodes)...)
 	p.Guards(rejoinGuards(pl.In, node)...)
 
 	helper, ok := pl.In.ChooseHelper(node)

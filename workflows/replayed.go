@@ -1,33 +1,72 @@
 package workflows
 
 import (
+	"slices"
+	"time"
+
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/workflows/internal/guard"
 	"github.com/novatui/novatui/workflows/internal/planning"
 )
+
+// Caveats are what a replay or a rescue has left open.
+type Caveats = planning.Caveats
 
 // isReplayComplete reports whether the restored snapshot reaches the last write that the cluster has acknowledged.
 func isReplayComplete(in *planning.Input) bool {
 	r := in.Request
-	return (!r.Replay.CompleteAt.IsZero() || r.Rescue != nil && r.Rescue.Complete) && !in.Verdict.Quorum.Holds
+	return (!r.Replay.CompleteAt.IsZero() || r.Rescue != nil && r.Rescue.Complete) && r.Caveats.Doubt.Zero() && !in.Verdict.Quorum.Holds
 }
 
-// describeRestoreLoss says which writes a restore from a snapshot discards.
-func describeRestoreLoss(in *planning.Input, known etcdops.Facts, source etcdops.Snapshot) []msg.Msg {
-	switch r := in.Request.Replay; {
-	case isReplayComplete(in) && r.CompleteAt.IsZero(): // The rescue lists the objects that are in doubt.
-		return nil
-	case isReplayComplete(in):
-		return []msg.Msg{msg.M("replay.lost", "time", msg.Stamp(r.CompleteAt), "from", r.BaseRevision, "revision", source.Revision)}
-	case r.Missing > 0:
-		return []msg.Msg{lossSince(known, source), msg.M("recovery.lost.gap", "n", r.Missing)}
-	}
-	return []msg.Msg{lossSince(known, source)}
-}
-
-// isReplayed reports whether a complete replay has all that a node's member has, whose database cannot be compared. Its
-// WAL is read again for this, because the member may have run since.
-func isReplayed(in *planning.Input, n etcdops.NodeFacts) bool {
+// hasAdvanced reports whether a member's log goes beyond the replay's end: the member may have run since.
+func hasAdvanced(in *planning.Input) bool {
 	end := in.Request.Replay.End
-	return isReplayComplete(in) && n.Log.Known() && n.Log.ClusterID == end.ClusterID && n.Log.Term <= end.Term && n.Log.Index <= end.Index
+	return slices.ContainsFunc(in.Facts.Nodes, func(n etcdops.NodeFacts) bool {
+		return n.Log.Known() && n.Log.ClusterID == end.ClusterID && n.Log.Newer(end) ||
+			n.Endpoint.Answers && n.Endpoint.ClusterID == end.ClusterID && n.Endpoint.Applied > end.Index
+	})
+}
+
+// isReplayed reports whether a replay has read all that a node's member has, whose database cannot be compared. The
+// WALs are read again for this, because a member may have run since.
+func isReplayed(in *planning.Input, n etcdops.NodeFacts) bool {
+	r := in.Request.Replay
+	switch {
+	case n.Log.Known() && n.Log.ClusterID != r.End.ClusterID:
+		return false
+	case r.Discarded != nil: // It has read on to the end of the WALs, to list what it discards.
+		return in.Request.Caveats.Doubt.Zero() && r.Missing == 0 && n.Log.Known() && !in.Verdict.Quorum.Holds
+	}
+	return isReplayComplete(in) && !hasAdvanced(in) && (n.Log.Known() || in.Facts.HasMajorityOfWALs())
+}
+
+// titleRestore returns the title of a restore or a rebuild of n nodes, which names how its snapshot was made.
+func titleRestore(r Request, plain string, n int) msg.Msg {
+	switch {
+	case r.Rescue != nil:
+		return msg.M("recovered.rescue.title", "n", n)
+	case !r.IsRecovered():
+		return msg.M(plain, "n", n)
+	case r.Procedure == etcdops.ProcedureRebuild:
+		return msg.M("recovered.rebuild.title", "n", n)
+	}
+	return msg.M("recovered.replay.title", "n", n)
+}
+
+// listReplayGuards returns none for a replay without warnings.
+func listReplayGuards(c Caveats) []guard.Rule {
+	if len(c.Warnings) == 0 {
+		return nil
+	}
+	return []guard.Rule{guard.CheckReplay(sentences(c.Warnings...))}
+}
+
+// describeMoment says which time a restore returns to; nothing if none was asked for.
+func describeMoment(moment time.Time) []msg.Msg {
+	if moment.IsZero() {
+		return nil
+	}
+	local, utc := msg.Stamp(moment), moment.UTC().Format("2006-01-02 15:04:05 MST")
+	return []msg.Msg{msg.M("loss.moment", "local", local, "utc", utc)}
 }

@@ -23,7 +23,7 @@ func TestCompleteReplayCoversOnlyTheWALsItRead(t *testing.T) {
 		"unreadable":           {etcdops.LogFacts{}, true, []string{"lost.unread"}},
 	} {
 		f, _ := factsOf(1)
-		f.Nodes[0].Log = c.log
+		f.Nodes[0].Log, f.Nodes[0].Endpoint = c.log, etcdops.EndpointFacts{}
 		f.Copies.List = []etcdops.Copy{
 			{Reference: true, Copy: history.Copy{Node: etcdops.LocalNode, Kind: history.Snapshot, Path: "/replayed.db", Condition: history.Whole}},
 			{Copy: history.Copy{Node: "master-1", Kind: history.Data, Path: "/db", Condition: history.Damaged}},

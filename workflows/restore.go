@@ -2,14 +2,11 @@ package workflows
 
 import (
 	"context"
-	"path"
 	"slices"
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/etcdops/objects"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/guard"
 	"github.com/novatui/novatui/workflows/internal/live"
@@ -35,10 +32,9 @@ func restore(pl *planner, r Request) (engine.Plan, error) {
 	}
 	source := pl.In.Snapshots[0]
 	all := planning.SeedNodes(pl.In.Facts, pl.In.Gone())
-	p := newPlan(pl, r, msg.M("restore.title", "n", len(all)))
+	p := newPlan(pl, r, titleRestore(r, "restore.title", len(all)))
 	p.Estimate(Estimate(etcdops.ProcedureRestore, 1))
 	p.Kept(msg.M("restore.kept", "aside", pl.In.AsideSuffix()))
-	p.Lost(listRestoreLosses(pl.In, all)...)
 	p.Guards(restoreGuards(pl.In, all, pl.In.ChosenCopy)...)
 	p.Guards(newerThanSnapshot(pl.In))
 	p.Guards(listSnapshotGuards(pl.In, pl.In.Operated() || isReplayComplete(pl.In))...)
@@ -47,28 +43,12 @@ func restore(pl *planner, r Request) (engine.Plan, error) {
 	return p.finish()
 }
 
-// listRestoreLosses returns what a restore on some nodes discards.
-func listRestoreLosses(in *planning.Input, all []string) []msg.Msg {
-	source, known := in.Snapshots[0], in.Facts
-	if in.Verdict.State == etcdops.ClusterReplaced {
-		known.Nodes = nil // their revisions count what another Kubernetes has written
-	}
-	lost := slices.Concat(describeRestoreLoss(in, known, source), describeRescueLoss(in.Request.Rescue))
-	if c, compared := fromFile(source.Node, source.Path)(in.Facts); compared {
-		if c.Instead != (objects.Counts{}) {
-			lost = append(lost, msg.M("restore.lost.objects", "objects", c.Instead.Message(true)))
-		}
-		lost = append(lost, lostWith(in, fromFile(source.Node, source.Path), all)...)
-	}
-	return append(lost, describeDiscarded(in.Request.Replay.Discarded, source.Path)...)
-}
-
 // listSnapshotGuards returns the guards on the chosen snapshots. With ignoreName a file's name tells no version.
 func listSnapshotGuards(in *planning.Input, ignoreName bool) []guard.Rule {
 	return append([]guard.Rule{
 		guard.RequireTrustedSnapshot(in.Snapshots), guard.RequireIntactSnapshot(in.Snapshots, in.Facts.Copies), guard.RequireSameSnapshot(in.Snapshots),
 		guard.RequireCompatibleSnapshot(in.Snapshots, ignoreName), guard.RequireOwnSnapshot(in.Snapshots),
-	}, listRescueGuards(in.Request.Rescue)...)
+	}, append(listRescueGuards(in.Request.Rescue), listReplayGuards(in.Request.Caveats)...)...)
 }
 
 // Ahead is the stage up to which a run of the plan may go while the plan is still being read, empty where it may not
@@ -311,22 +291,6 @@ func restoreNeeds(in *planning.Input, f etcdops.Facts, n etcdops.NodeFacts) int6
 		size = max(size, s.ContentBytes)
 	}
 	return 3*size + 128<<20 // etcd preallocates a WAL segment of 64 MB, and one more
-}
-
-// lossSince says what a restore from this snapshot loses.
-func lossSince(f etcdops.Facts, s etcdops.Snapshot) msg.Msg {
-	taken := s.Modified
-	if named, ok := etcdops.ParseSnapshotName(path.Base(s.Path)); ok {
-		taken = named.TakenAt
-	}
-	if c, ok := fromFile(s.Node, s.Path)(f); ok && !c.Kubernetes.AsOf.IsZero() {
-		taken = c.Kubernetes.AsOf // whoever touched the file since has not changed that
-	}
-	newest := query.LastRevision(f)
-	if newest > s.Revision && newest-s.Revision < history.Bumped { // otherwise a restore lies between them, and nobody can count
-		return msg.M("restore.lost.counted", "time", taken.UTC().Format("2006-01-02 15:04:05 MST"), "revision", s.Revision, "n", newest-s.Revision)
-	}
-	return msg.M("restore.lost", "time", taken.UTC().Format("2006-01-02 15:04:05 MST"), "revision", s.Revision)
 }
 
 // sourceOf returns what a restore starts from, and when it is read.

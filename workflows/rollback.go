@@ -162,9 +162,6 @@ func (pl *planner) newRollback(r Request) *draft {
 	default:
 		p.Kept(msg.M("rollback.kept.untouched"))
 	}
-	if u.MayServe() {
-		p.Lost(msg.M("rollback.lost.writes", "aside", pl.In.AsideSuffix()))
-	}
 	if u.Verdict.State != etcdops.ClusterHealthy {
 		p.NoReturn("", msg.M("rollback.ends", "how", u.Verdict.Headline))
 	}

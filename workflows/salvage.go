@@ -2,13 +2,11 @@ package workflows
 
 import (
 	"context"
-	"slices"
 	"strconv"
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/guard"
@@ -32,19 +30,11 @@ func salvage(pl *planner, r Request) (engine.Plan, error) {
 	p.Estimate(Estimate(etcdops.ProcedureSalvage, 1))
 	p.Kept(msg.M("restore.kept", "aside", pl.In.AsideSuffix()))
 	p.Guards(salvageGuards(pl.In, all)...)
-	if _, compared := ofNode(source.Node)(pl.In.Facts); compared {
-		p.Lost(lostWith(pl.In, ofNode(source.Node), query.Without(all, []string{source.Node}))...)
-	}
-	if slices.Contains(diagnosis.Strangers(pl.In.Facts), source.Node) {
-		p.Lost(msg.M("salvage.lost.anew"))
-	}
 	switch {
 	case source.Node == "":
 	case runs && !pl.In.Facts.Auth.NeedsLogin(): // a login needs quorum
-		p.Lost(msg.M("salvage.lost", "member", label, "revision", source.Endpoint.Revision))
 		pl.replaceCluster(p, all, stepkit.NewPending(pl.In, source.Node), answering)
 	default:
-		p.Lost(lostOfStopped(label, source.Log))
 		pl.replaceCluster(p, all, stepkit.NewPending(pl.In, source.Node), silent)
 	}
 	return p.finish()

@@ -211,6 +211,8 @@ func newPlan(pl *planner, r Request, title msg.Msg) *draft {
 	b.FactsAt(f.CollectedAt)
 	b.Refresh(pl.Live.Refresh)
 	b.Taken(pl.taken)
+	loss := stateLoss(pl.In)
+	b.Loss(loss).Lost(listLost(pl.In, loss)...)
 	d := &draft{Builder: b, pl: pl}
 	if pl.In.Undone == nil { // a rollback has guards of its own on every step, and asks for no phrase again
 		b.Again(pl.again)

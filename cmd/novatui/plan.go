@@ -112,7 +112,7 @@ func (p *program) plan(cmd *cobra.Command, procedure string, f planFlags) error 
 	if err := p.chooseBeforePoint(ctx, s, request.Snapshots, until); err != nil {
 		return err
 	}
-	if request.Snapshots, err = p.backups().ChooseSnapshots(ctx, s, request.Snapshots); err != nil {
+	if request.Snapshots, err = p.backups().ChooseSources(ctx, s, request); err != nil {
 		return runner.WrapRequestError(err)
 	}
 	facts, verdict, err := s.Diagnose(ctx)
@@ -147,9 +147,10 @@ func (p *program) buildAsFlagged(ctx context.Context, s *session.Session, facts 
 // printPlan prints a plan, and saves it unless a preflight check blocks it.
 func (p *program) printPlan(s *session.Session, plan engine.Plan, facts etcdops.Facts, f planFlags, overrides map[string]string) (err error) {
 	if blocked := runner.FindBlocking(plan, overrides); len(blocked) > 0 {
+		defer p.discardIntermediate(s, session.FindIntermediate(plan))
 		switch p.format {
 		case "text":
-			err = output.WritePlan(p.stdout, plan, p.advicePrinter())
+			err = output.WritePlan(p.stdout, withoutFileCommands(plan), p.advicePrinter())
 		case "json":
 			err = output.WriteJSON(p.stdout, plan)
 		}

@@ -55,12 +55,13 @@ func (p *program) planReplay(ctx context.Context, s *session.Session, plain engi
 	}
 	request, err := result.ReplaceSource(opened, overrides)
 	if err != nil {
+		p.discardIntermediate(s, result.Path)
 		return plain, err
 	}
 	if request.Procedure == etcdops.ProcedureRebuild {
 		p.advise("archive.rebuild.copied")
 	}
-	return p.buildPlan(ctx, s, request)
+	return p.planRecovered(ctx, s, request)
 }
 
 // mayReplay reports whether a restore would discard writes that WALs have, and that no member can serve any more.

@@ -44,5 +44,5 @@ func (p *program) planRescue(ctx context.Context, s *session.Session, facts etcd
 	if err != nil {
 		return engine.Plan{}, err
 	}
-	return p.buildPlan(ctx, s, result.BuildRequest(r.Gone, r.Overrides))
+	return p.planRecovered(ctx, s, result.BuildRequest(r.Gone, r.Overrides))
 }

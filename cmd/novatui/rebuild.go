@@ -72,17 +72,19 @@ func (p *program) rebuild(ctx context.Context, backup string, f rebuildFlags) er
 		return err
 	}
 	if err := p.approveRebuild(ctx, plan, &approval); err != nil {
+		p.discardIntermediate(s, session.FindIntermediate(plan))
 		return err
 	}
 	run, err := s.Begin(ctx, plan, approval, false)
 	if err != nil {
+		defer p.discardIntermediate(s, session.FindIntermediate(plan))
 		return p.runner().ExplainStartError(err)
 	}
 	return p.runner().Finish(ctx, s, run, plan, p.wantsJSON())
 }
 
 func (p *program) buildPlan(ctx context.Context, s *session.Session, request workflows.Request) (plan engine.Plan, err error) {
-	if request.Snapshots, err = p.backups().ChooseSnapshots(ctx, s, request.Snapshots); err != nil {
+	if request.Snapshots, err = p.backups().ChooseSources(ctx, s, request); err != nil {
 		return plan, runner.WrapRequestError(err)
 	}
 	facts, verdict, err := s.Diagnose(ctx)

@@ -5,6 +5,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -13,7 +14,7 @@ import (
 	"github.com/novatui/novatui/ui/overlay"
 )
 
-// TestSnapshotsTabUndeletesANamespace: back up, delete keys, find them, and write the YAML that `snapshot get` prints.
+// TestSnapshotsTabUndeletesANamespace: back up, delete keys, mark some, and write those as `snapshot get` prints them.
 func TestSnapshotsTabUndeletesANamespace(t *testing.T) {
 	labtest.OnlyMore(t)
 	f := newFaultLab(t)
@@ -38,11 +39,13 @@ etcdctl del --prefix /registry/deployments/orders/`
 	s.types("\x7f", "back up now")
 	s.types("\r", "Changed since")
 	s.types("/orders secret -\rjj", "(hidden)")
-	s.types("\x7f w", "kubectl create -f", "Undelete")
+	s.types("kk ", "marked") // the namespace, which the filter limits to its Secrets
+	s.types("w", "kubectl create -f", "Undelete")
 
 	written := read(t, findPrivateFile(t, filepath.Join(f.home, "state", "novatui", "saved", "*.yaml")))
 	want, errs, status := run(t, f.home, "snapshot", "get", snapshot, "namespace", "orders")
-	if status != 0 || written != want || !strings.Contains(written, "kind: Deployment") {
+	secrets := slices.DeleteFunc(strings.Split(want, "---\n"), func(manifest string) bool { return !strings.Contains(manifest, "\nkind: Secret\n") })
+	if status != 0 || written != strings.Join(secrets, "---\n") || !strings.Contains(want, "kind: Deployment") {
 		t.Fatalf("the wizard wrote %d bytes, and get %d with exit status %d\n%s", len(written), len(want), status, errs)
 	}
 	tokens := regexp.MustCompile(`(?m)^  token: (\S{16})`).FindAllStringSubmatch(written, -1)

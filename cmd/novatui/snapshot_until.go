@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -9,9 +10,9 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/auditlog"
 	"github.com/novatui/novatui/internal/pointintime"
 	"github.com/novatui/novatui/internal/replay"
+	"github.com/novatui/novatui/internal/timearg"
 	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows"
 )
@@ -26,11 +27,35 @@ func offerUntil(cmd *cobra.Command) *cobra.Command {
 
 // parsePoint reads the value of --until.
 func parsePoint(text string) (replay.Target, error) {
-	target, ok := replay.ParseTarget(text, func(text string) (time.Time, bool) { return auditlog.ParseSince(text, time.Now()) })
-	if !ok {
-		return target, wrongUsage(msg.M("replay.usage.until", "given", text), msg.M("replay.usage.until.hint"))
+	why := timearg.ErrNoTime
+	target, ok := replay.ParseTarget(text, func(text string) (at time.Time, ok bool) {
+		at, why = timearg.Parse(text, time.Now())
+		return at, why == nil
+	})
+	if ok {
+		return target, nil
 	}
-	return target, nil
+	what := msg.M("replay.usage.until", "given", text)
+	if why != nil && !errors.Is(why, timearg.ErrNoTime) {
+		what = explainTime("--until", text, why)
+	}
+	return target, wrongUsage(what, msg.M("time.examples.until", "times", msg.M("time.examples")))
+}
+
+// explainTime returns the text for an error of timearg.Parse.
+func explainTime(flag, given string, err error) msg.Msg {
+	why := msg.M("time.unknown")
+	if refusal, ok := errors.AsType[msg.Error](err); ok {
+		why = refusal.Msg
+	}
+	return msg.M("time.refused", "flag", flag, "given", given, "why", why)
+}
+
+// reportTime prints how the value of a flag was understood, if it is a time.
+func (p *program) reportTime(flag string, at time.Time) {
+	if !at.IsZero() {
+		p.say("%s", p.t("time.understood", "flag", flag, "time", timearg.Describe(at)))
+	}
 }
 
 // sources are what a command reads.
@@ -54,6 +79,7 @@ func (p *program) withSources(cmd *cobra.Command, names []string, use func(*sess
 	if err != nil {
 		return err
 	}
+	p.reportTime("--until", until.Time)
 	at := len(names) - 1
 	if names[at] == session.Live && names[0] != session.Live {
 		at = 0

@@ -12,6 +12,7 @@ import (
 	"github.com/novatui/novatui/internal/kubeobject"
 	"github.com/novatui/novatui/internal/output"
 	"github.com/novatui/novatui/internal/runner"
+	"github.com/novatui/novatui/internal/timearg"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -39,6 +40,9 @@ func newWho(p *program) *cobra.Command {
 			r, err := parseWhoRequest(cmd, args, since)
 			if err != nil {
 				return err
+			}
+			if since != "" {
+				p.reportTime("--since", r.Since)
 			}
 			return p.runWho(cmd.Context(), r)
 		},
@@ -72,9 +76,9 @@ func parseWhoRequest(cmd *cobra.Command, args []string, since string) (auditlog.
 	if since == "" {
 		return r, nil
 	}
-	var ok bool
-	if r.Since, ok = auditlog.ParseSince(since, time.Now()); !ok {
-		return r, wrongUsage(msg.M("who.usage.since", "given", since), helpHint(cmd))
+	var err error
+	if r.Since, err = timearg.Parse(since, time.Now()); err != nil {
+		return r, wrongUsage(explainTime("--since", since, err), msg.M("time.examples"))
 	}
 	return r, nil
 }

@@ -4,6 +4,7 @@ package kubeadm_test
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -40,8 +41,17 @@ var (
 				on(hasAllWritten, node1),
 				backup, on("kubectl -n shop create configmap newer; kubectl delete namespace shop --wait=false", node1),
 				until(`[ -z "$(kubectl -n shop get configmaps -o name)" ]`, node1),
-				restoreUntilDeletion, waitUntilWorking, on("kubectl -n shop get configmap newer", node1),
+				restoreWorkingCluster("--until 'before namespace shop was deleted'"), waitUntilWorking, on("kubectl -n shop get configmap newer", node1),
 			},
+		},
+		{
+			// The WALs span the backup's raft index again, but are of another history.
+			name: "rescue-after-restore-3", nodes: 3,
+			live: slices.Concat([]step{backup, restoreAndPassOldIndex}, writeSome,
+				[]step{powerCut(corruptDatabase(node1), corruptDatabase(node2), corruptDatabase(node3)), exited("etcd")}),
+			symptom:  noQuorum,
+			causes:   []cause{at("db-corrupt", node1), at("db-corrupt", node2), at("db-corrupt", node3)},
+			repaired: []step{on(hasAllWritten+"; ! kubectl get configmap discarded", node1), requireTrueStatement},
 		},
 		{
 			name: "rescue-no-backup-1", nodes: 1,
@@ -78,12 +88,53 @@ func purgeFirstSegment(c *cluster) error {
 	return os.Remove(c.Path(node1, walPath+"/0000000000000000-0000000000000000.wal"))
 }
 
-// restoreUntilDeletion must be refused at first, because the cluster works and has later writes.
-func restoreUntilDeletion(c *cluster) error {
-	_, out, err := c.runOverriding(planRestore + "--until 'before namespace shop was deleted'")
-	apply := regexp.MustCompile(`novatui apply .*`).FindString(out)
-	if err != nil || apply == "" {
-		return errors.Join(err, fmt.Errorf("planning the restore:\n%s", out))
+// restoreAndPassOldIndex discards a ConfigMap by a restore, and then writes until the raft index is above the old one.
+func restoreAndPassOldIndex(c *cluster) error {
+	var old uint64
+	err := errors.Join(on("kubectl create configmap discarded", node1)(c), c.withEtcd(node1, time.Minute, func(ctx context.Context, client *clientv3.Client) error {
+		status, err := client.Status(ctx, client.Endpoints()[0])
+		if err == nil {
+			old = status.RaftIndex
+		}
+		return err
+	}))
+	if err = errors.Join(err, restoreWorkingCluster("")(c), waitUntilWorking(c)); err != nil {
+		return err
 	}
-	return operatorRuns(apply)(c)
+	return c.withEtcd(node1, 2*time.Minute, func(ctx context.Context, client *clientv3.Client) (err error) {
+		for i := uint64(0); i < old && err == nil; i++ {
+			_, err = client.Put(ctx, "/filler", fmt.Sprint(i))
+		}
+		return err
+	})
+}
+
+// requireTrueStatement is for a rescue that has lost no ConfigMap. It may doubt another object, such as an Event.
+func requireTrueStatement(c *cluster) error {
+	out, err := c.operate("novatui report -o json")
+	var report struct{ Loss struct{ Kind string } }
+	if err == nil {
+		err = json.Unmarshal([]byte(out), &report)
+	}
+	if err != nil || report.Loss.Kind == "none" {
+		return err
+	}
+	path := regexp.MustCompile(`/[^"]*/rescued_[^"]*\.tsv`).FindString(out)
+	doubts, err := c.operate("grep -v -e ^exact -e ^STATUS '" + path + "'")
+	if err != nil || strings.Contains(doubts, "/configmaps/") || report.Loss.Kind == "known" {
+		return errors.Join(err, fmt.Errorf("the loss is stated as %q, with the doubts %q", report.Loss.Kind, doubts))
+	}
+	return nil
+}
+
+// restoreWorkingCluster must be refused at first, because the cluster works and has later writes.
+func restoreWorkingCluster(flags string) step {
+	return func(c *cluster) error {
+		_, out, err := c.runOverriding(planRestore + flags)
+		apply := regexp.MustCompile(`novatui apply .*`).FindString(out)
+		if err != nil || apply == "" {
+			return errors.Join(err, fmt.Errorf("planning the restore:\n%s", out))
+		}
+		return operatorRuns(apply)(c)
+	}
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/lineage"
 	"github.com/novatui/novatui/internal/replay"
 )
 
@@ -34,7 +35,7 @@ func CompareDistroRestore(t *testing.T, programs string) {
 	replayed, fromFirst := filepath.Join(t.TempDir(), "replayed.db"), filepath.Join(t.TempDir(), "first.db")
 	_, err := replay.Run(t.Context(), replay.Job{Base: base, WALs: wals}, replayed)
 	w.check(err)
-	_, err = replay.RunFromBootstrap(t.Context(), wals, nil, fromFirst)
+	_, err = replay.RunFromBootstrap(t.Context(), lineage.Group(wals).ChooseCurrent(), nil, fromFirst)
 	w.check(err)
 	rescued, _ := w.rescuePages(wals)
 

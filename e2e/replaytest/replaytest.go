@@ -21,6 +21,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/lineage"
 	"github.com/novatui/novatui/internal/raftlog"
 	"github.com/novatui/novatui/internal/replay"
 )
@@ -129,8 +130,11 @@ func CompareHistory(t *testing.T, programs string, seed uint64) {
 		}
 	}
 	result, err := replay.Run(t.Context(), replay.Job{Base: snapshots[0], WALs: wals}, out)
-	if err != nil || result.Revision < last.revision || result.Missing > 0 || result.CountIntact() != len(wals) {
+	if err != nil || result.Revision < last.revision || result.Missing > 0 || len(result.History.WALs) != len(wals) {
 		t.Fatalf("to the end, revision %d: %+v, %v", last.revision, result, err)
+	}
+	if doubt := result.History.CheckEnd(lineage.Reach{Base: snapshots[0].Applied, Last: result.Last.Index}); !doubt.IsZero() {
+		t.Errorf("the WALs of all members leave a doubt: %+v", doubt)
 	}
 	t.Logf("%d entries to revision %d, term %d", result.Last.Index, result.Revision, result.Last.Term)
 
@@ -151,7 +155,7 @@ func requireRefusal(t *testing.T, base history.Copy, wals []*raftlog.WAL) {
 	for _, base.Term = range []uint64{base.Term, 0} {
 		_, err := replay.Run(t.Context(), replay.Job{Base: base, WALs: wals}, filepath.Join(t.TempDir(), "wrong.db"))
 		var refusal msg.Error
-		if !errors.As(err, &refusal) || !slices.Contains([]string{"replay.other-term", "replay.other-writes"}, refusal.Msg.ID) {
+		if !errors.As(err, &refusal) || !slices.Contains([]string{"replay.other-term", "replay.other-writes", "replay.no-writes"}, refusal.Msg.ID) {
 			t.Errorf("a snapshot at index %d with the WAL of another history: %v", base.Applied, err)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/lineage"
 	"github.com/novatui/novatui/internal/raftlog"
 	"github.com/novatui/novatui/internal/replay"
 	"github.com/novatui/novatui/internal/rescue"
@@ -27,7 +28,7 @@ func CompareRescue(t *testing.T, programs string, seed uint64) {
 	first.useAuthentication()
 	want, wals := first.writeAndCrash()
 	replayed := filepath.Join(t.TempDir(), "replayed.db")
-	_, err := replay.RunFromBootstrap(t.Context(), wals, nil, replayed)
+	_, err := replay.RunFromBootstrap(t.Context(), lineage.Group(wals).ChooseCurrent(), nil, replayed)
 	first.check(err)
 	if urls := history.Read(replayed).PeerURLs; !slices.Equal(urls, []string{first.members[0].peerURL}) {
 		t.Errorf("the members in the snapshot have the URLs %q", urls)
@@ -37,7 +38,7 @@ func CompareRescue(t *testing.T, programs string, seed uint64) {
 	compareKeys(t, "from the first entry", second.readState(want.revision).keys, want.keys)
 	second.send(150)
 	want, wals = second.writeAndCrash()
-	if _, err := replay.RunFromBootstrap(t.Context(), wals, nil, replayed); !errors.Is(err, replay.ErrNeedsSnapshot) {
+	if _, err := replay.RunFromBootstrap(t.Context(), lineage.Group(wals).ChooseCurrent(), nil, replayed); !errors.Is(err, replay.ErrNeedsSnapshot) {
 		t.Errorf("the WAL of a restored cluster, without a snapshot: %v", err)
 	}
 	rescued, report := second.rescuePages(wals)
@@ -93,9 +94,8 @@ func (w *workload) rescuePages(wals []*raftlog.WAL) (path string, report rescue.
 	var files rescue.Files
 	defer files.Close()
 	w.check(files.AddMember(rescue.Source{Name: "m0", Path: database}))
-	log, _ := replay.MergeLongest(wals)
 	path = filepath.Join(w.t.TempDir(), "rescued.db")
-	report, err = files.Run(w.t.Context(), log, nil, path)
+	report, err = files.Run(w.t.Context(), lineage.Group(wals).ChooseCurrent().Log, nil, path)
 	w.check(err)
 	return path, report
 }

@@ -97,6 +97,7 @@ func TestFullBackupIncludesStarVault(t *testing.T) {
 		s.write("b/starvault_snapshot_nova-lab_"+at+".db", content)
 	}
 	s.expect(0, "cp old/etcd_snapshot_* b/etcd_snapshot_nova-lab_"+expired+".db && head -c 9000 old/etcd_snapshot_* > b/etcd_snapshot_nova-lab_"+withEtcd+".db")
+	s.expect(0, "cp old/etcd_snapshot_* b/etcd_snapshot_nova-lab_2020-01-05_040000.db") // The seven days begin with it.
 	var result backup.SaveResult
 	must(t, json.Unmarshal([]byte(s.expect(0, save+"token.secret -o json", "active node, "+nodes[1], "!incomplete")), &result))
 	if len(result.StarVault) != 1 || result.StarVaultMissing || len(result.Deleted) != 2 {

@@ -9,7 +9,15 @@ import (
 
 // addRecovery makes a restore get back the writes that no snapshot has, where the members' files may still have them.
 func (j *judge) addRecovery(r etcdops.Recommendation) etcdops.Recommendation {
+	snapshots := j.f.Snapshots()
+	var source etcdops.Snapshot
+	if i := slices.IndexFunc(snapshots, func(s etcdops.Snapshot) bool { return s.Node+":"+s.Path == r.Snapshot }); i >= 0 {
+		source = snapshots[i]
+	}
 	switch {
+	case r.Procedure == etcdops.ProcedureRestore && !j.replaced.is && j.f.CanRescue() && j.f.WasRestoredSince(source.Revision):
+		r = act(etcdops.ProcedureRestore, j.nodeNames(), "rescue-restored", "source", r.Snapshot)
+		r.Recovery, j.fromOwn = etcdops.RecoveryRescue, false
 	case j.fromOwn:
 	case r.Procedure == etcdops.ProcedureRestore && j.canReplay(r.Snapshot):
 		r = addReplay(r)

@@ -15,6 +15,7 @@ func TestRecoveryIsRecommendedOnEvidence(t *testing.T) {
 	for name, c := range map[string]struct {
 		first, last, lastTerm uint64 // of the WAL; last is 0 where its end is unreadable
 		noBackup              bool
+		seen                  int64
 		want                  etcdops.Recovery
 		says                  string
 	}{
@@ -22,6 +23,7 @@ func TestRecoveryIsRecommendedOnEvidence(t *testing.T) {
 		"it begins after the snapshot": {first: 501, last: 900, lastTerm: 5, says: "--rescue"},
 		"it ends before the snapshot":  {first: 1, last: 499, lastTerm: 5, says: "--rescue"},
 		"its terms began anew":         {first: 1, last: 900, lastTerm: 2, says: "--rescue"},
+		"a restore lies between":       {first: 1, last: 900, lastTerm: 5, seen: 2_000_000_000, want: etcdops.RecoveryRescue, says: "last restore"},
 		"it is unreadable":             {first: 1, says: "newest intact source"},
 		"no backup":                    {first: 1, last: 900, lastTerm: 5, noBackup: true, want: etcdops.RecoveryRescue, says: "backup elsewhere"},
 		"no backup, nothing readable":  {first: 1, noBackup: true, says: "Nothing to restore from"},
@@ -31,6 +33,7 @@ func TestRecoveryIsRecommendedOnEvidence(t *testing.T) {
 		ownDatabase(&f, history.Damaged)
 		if f.Nodes[0].WAL.FirstEntry = c.first; c.last > 0 {
 			endsAt(&f.Nodes[0], theCluster, c.lastTerm, c.last)
+			f.Nodes[0].Log.SeenRevision = c.seen
 		}
 		if backup := snapshotOf(theirs); !c.noBackup {
 			backup.Applied, backup.Term = applied, term
@@ -52,6 +55,19 @@ func TestOnlyAnArchiveIsReplayedOverAnEmptyCluster(t *testing.T) {
 		f.Copies = etcdops.CopiesFacts{LookedAt: when, List: []etcdops.Copy{backup}}
 		if r := Diagnose(f).Recommended; r.Procedure != etcdops.ProcedureRestore || r.Recovery != want {
 			t.Errorf("archived until %v: recommended %+v", archivedUntil, r)
+		}
+	}
+}
+
+func TestAMemberThatWasBootstrappedAnewIsNoSource(t *testing.T) {
+	for revision, want := range map[int64]bool{1: true, 400: false} {
+		f := cluster(3)
+		crashing(&f, 1)
+		ownDatabase(&f, history.Whole).Revision = revision
+		endsAt(&f.Nodes[0], theCluster, 1, 3)
+		f.Nodes[1].Log = etcdops.LogFacts{ClusterID: theCluster, Term: 2, Index: 900, SeenRevision: 800}
+		if got := PassedOver(f, f.Nodes[0].Node); got != want {
+			t.Errorf("at revision %d: passed over is %t", revision, got)
 		}
 	}
 }

@@ -404,7 +404,7 @@ func (j *judge) soundest() []string {
 	}
 	return slices.DeleteFunc(Newest(j.f, members), func(node string) bool {
 		own, corrupt := j.f.Copies.FindCorrupt(node)
-		return corrupt || own.Empty && own.Keys > 0 || j.f.Copies.FailedSalvage(node)
+		return corrupt || own.Empty && own.Keys > 0 || isBootstrappedAnew(j.f, node) || j.f.Copies.FailedSalvage(node)
 	})
 }
 

@@ -13,7 +13,16 @@ import (
 // of another copy's.
 func PassedOver(f etcdops.Facts, node string) bool {
 	_, objects := findNewerCopy(f, node)
-	return objects > 0 || f.Copies.FailedSalvage(node)
+	return objects > 0 || isBootstrappedAnew(f, node) || f.Copies.FailedSalvage(node)
+}
+
+// isBootstrappedAnew reports whether a member has never had a write, while another node's WAL shows that the cluster has.
+// Its data is intact, and its IDs are the old ones.
+func isBootstrappedAnew(f etcdops.Facts, node string) bool {
+	own, _ := f.Copies.Of(node)
+	n, _ := f.NodeByName(node)
+	return max(own.Revision, n.Endpoint.Revision) == 1 && !n.Endpoint.Healthy && n.Log.Term <= 1 &&
+		slices.ContainsFunc(f.Nodes, func(other etcdops.NodeFacts) bool { return other.Log.SeenRevision > 1 })
 }
 
 // findNewerCopy returns the member's database or the trusted snapshot that has all that a member has, and

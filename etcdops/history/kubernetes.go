@@ -9,6 +9,8 @@ import (
 	coordination "k8s.io/api/coordination/v1"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/novatui/novatui/internal/leaseclock"
 )
 
 // ReadObject reads an object as an API server stores it: in protobuf, or in JSON where it is
@@ -46,6 +48,25 @@ func AsOf(leases [][]byte) time.Time {
 	}
 	slices.SortFunc(times, time.Time.Compare)
 	return times[len(times)/2]
+}
+
+// dateByLeases returns the time of the last renewals, which are in the order of their revisions. One node writes most of
+// them, so where clocks disagree, the nodes vote.
+func dateByLeases(leases [][]byte) time.Time {
+	var clock leaseclock.Clock
+	for _, lease := range leases {
+		var l coordination.Lease
+		if !ReadObject(lease, &l) {
+			continue
+		}
+		if r, ok := leaseclock.FindRenewal(&l); ok {
+			clock.Add(r)
+		}
+	}
+	if clock.FindDispute().By > 0 && clock.CountNodes() >= leaseclock.Quorum {
+		return clock.Read()
+	}
+	return AsOf(leases[max(0, len(leases)-LastLeases):])
 }
 
 // KubeadmConfigKey is the key of kubeadm's ConfigMap, below the API server's prefix.

@@ -246,7 +246,7 @@ func (c *Copy) readMember(_, value []byte) error {
 type signs struct {
 	namespace []byte
 	leases    [][]byte // the last ones, oldest first
-	revisions []int64  // of those leases
+	revisions []int64  // of the LastLeases
 	kubeadm   bool
 	written   bool // a key that only Kubernetes writes was seen
 }
@@ -262,6 +262,9 @@ var (
 // other, and the middle one is told, because a single clock may be years off.
 const LastLeases = 16
 
+// votingLeases are enough renewals to have every kubelet's among those of the leaders, which renew five times as often.
+const votingLeases = 256
+
 func (s *signs) take(r *record) {
 	s.written = s.written || IsKubernetesKey(r.key)
 	switch {
@@ -271,15 +274,13 @@ func (s *signs) take(r *record) {
 		s.kubeadm = !r.deleted
 	case r.deleted:
 	case bytes.Contains(r.key, ofLeases):
-		if len(s.leases) == LastLeases {
-			s.leases, s.revisions = slices.Delete(s.leases, 0, 1), slices.Delete(s.revisions, 0, 1)
-		}
-		s.leases, s.revisions = append(s.leases, bytes.Clone(r.value)), append(s.revisions, r.revision)
+		s.leases = append(s.leases[max(0, len(s.leases)-votingLeases+1):], bytes.Clone(r.value))
+		s.revisions = append(s.revisions[max(0, len(s.revisions)-LastLeases+1):], r.revision)
 	}
 }
 
 func (s *signs) kubernetes() Kubernetes {
 	k := KubernetesOf(s.namespace)
-	k.AsOf, k.Kubeadm, k.Orphaned = AsOf(s.leases), s.kubeadm, s.written && len(s.namespace) == 0
+	k.AsOf, k.Kubeadm, k.Orphaned = dateByLeases(s.leases), s.kubeadm, s.written && len(s.namespace) == 0
 	return k
 }

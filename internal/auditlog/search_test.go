@@ -199,18 +199,6 @@ func TestEvaluatePolicy(t *testing.T) {
 	}
 }
 
-func TestParseSince(t *testing.T) {
-	now := time.Date(2026, 1, 31, 12, 0, 0, 0, time.UTC)
-	for text, ago := range map[string]time.Duration{
-		"90m": 90 * time.Minute, "2d": 48 * time.Hour, "2026-01-31T12:00:00+03:00": 3 * time.Hour, "2026-01-31 11:00": time.Hour,
-		"-1h": 0, "0d": 0, "5": 0, "2027-01-01": 0, "yesterday": 0,
-	} {
-		if since, ok := ParseSince(text, now); ok != (ago != 0) || ok && now.Sub(since) != ago {
-			t.Errorf("%s: %v, %t", text, since, ok)
-		}
-	}
-}
-
 // TestPeopleAreFoundWithAndWithoutPCRE also tries to hide a person behind a component's name in the request body.
 func TestPeopleAreFoundWithAndWithoutPCRE(t *testing.T) {
 	const robot = `"user":{"username":"system:serviceaccount:ci:deploy"`

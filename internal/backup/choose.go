@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/fullbackup"
 	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows"
 )
@@ -38,6 +39,31 @@ func (c Client) ChooseSnapshots(ctx context.Context, s *session.Session, given [
 		}
 	}
 	return chosen, err
+}
+
+// ChooseSources is ChooseSnapshots for a request. A rebuild needs the nodes' archives, so there a directory stands for its
+// newest full backup.
+func (c Client) ChooseSources(ctx context.Context, s *session.Session, r workflows.Request) ([]workflows.SnapshotRef, error) {
+	if r.Procedure != etcdops.ProcedureRebuild || len(r.Snapshots) != 1 || !isDirectory(r.Snapshots[0].Path) {
+		return c.ChooseSnapshots(ctx, s, r.Snapshots)
+	}
+	chosen, err := s.ChooseSnapshots(ctx, r.Snapshots)
+	if err != nil {
+		return nil, err
+	}
+	newest := chosen[0].Path
+	full := fullbackup.FindNewestBeside(newest)
+	if full == "" || len(fullbackup.ListArchives(newest)) > 0 {
+		c.Console.PrintWrapped(c.Console.T("local.chosen", "path", newest))
+		return chosen, nil
+	}
+	c.Console.PrintWrapped(c.Console.T("archive.rebuild.older", "path", full, "newest", newest))
+	return s.ChooseSnapshots(ctx, []workflows.SnapshotRef{{Node: etcdops.LocalNode, Path: full}})
+}
+
+func isDirectory(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.IsDir()
 }
 
 // keepStream saves a valid snapshot that arrives through standard input or a pipe, because apply reads it again. It

@@ -104,8 +104,13 @@ func needsLargeWindow(err error) bool {
 
 func isZip(head []byte) bool { return hasAnyPrefix(head, "PK\x03\x04") }
 
-// isTar goes by the checksum of the first header, because the oldest format has no magic.
+// isTar goes by the checksum of the first header, because the oldest format has no magic. archive/tar reads a blank
+// checksum as 0 and also accepts the sum of signed bytes, which is 0 for about one bbolt meta page in 1,200.
 func isTar(head []byte) bool {
+	const checksumStart, checksumEnd = 148, 156
+	if len(head) < checksumEnd || !bytes.ContainsAny(head[checksumStart:checksumEnd], "01234567") {
+		return false
+	}
 	_, err := tar.NewReader(bytes.NewReader(head)).Next()
 	return err == nil
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/novatui/novatui/drills"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/clierr"
+	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/lab"
 	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/ui/backend"
@@ -117,8 +118,8 @@ func (d Driver) repair(ctx context.Context, desk *session.Desk, v etcdops.Verdic
 	if err != nil {
 		return fmt.Errorf("planning %s: %w", r.Procedure, err)
 	}
-	if since, loses := workflows.LostSince(plan); loses && s.LoseNothing {
-		return fmt.Errorf("the recommended repair loses the writes after %s", msg.Stamp(since))
+	if s.LoseNothing && plan.Loss.Kind != dataloss.None {
+		return fmt.Errorf("the recommended repair may lose writes: its loss is %s", plan.Loss.Kind)
 	}
 	_, err = d.RunUnattended(ctx, desk.Session, plan)
 	return err

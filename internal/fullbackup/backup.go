@@ -68,6 +68,15 @@ func FindNewest(dir, cluster string) string {
 	return filepath.Join(dir, newest.Name())
 }
 
+// FindNewestBeside is FindNewest in a snapshot's directory, for the cluster that the snapshot is named after.
+func FindNewestBeside(snapshot string) string {
+	named := savedName.FindStringSubmatch(filepath.Base(snapshot))
+	if named == nil {
+		return ""
+	}
+	return FindNewest(filepath.Dir(snapshot), named[1])
+}
+
 func listDir(dir string) ([]string, error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {

@@ -2,6 +2,7 @@ package fullbackup
 
 import (
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -11,6 +12,8 @@ const (
 	SnapshotPrefix, SnapshotSuffix = "etcd_snapshot_", ".db"
 	ArchivePrefix, ArchiveSuffix   = "master_files_", ".tar.gz"
 )
+
+var savedName = regexp.MustCompile(`^` + SnapshotPrefix + `(.+)_\d{4}-\d\d-\d\d_\d{6}\.`)
 
 // NameArchive returns the path of a node's archive beside a snapshot.
 func NameArchive(snapshot, node string) string {
@@ -32,6 +35,25 @@ func FindSnapshotOf(archive string) string {
 		}
 	}
 	return found
+}
+
+// ListArchives returns the paths of the nodes' archives beside a snapshot.
+func ListArchives(snapshot string) (paths []string) {
+	names, _ := listDir(filepath.Dir(snapshot)) // A directory that cannot be read has none to offer.
+	for _, name := range filterArchives(names, formatArchivePrefix(filepath.Base(snapshot))) {
+		paths = append(paths, filepath.Join(filepath.Dir(snapshot), name))
+	}
+	return paths
+}
+
+// CountArchives returns the number of the nodes' archives for each snapshot in a directory, by its name.
+func CountArchives(dir string) map[string]int {
+	names, _ := listDir(dir) // Nothing can be deleted from a directory that cannot be read.
+	archives, counts := filterArchives(names, ArchivePrefix), map[string]int{}
+	for _, name := range names {
+		counts[name] = len(filterArchives(archives, formatArchivePrefix(name)))
+	}
+	return counts
 }
 
 // formatArchivePrefix returns how the archives of a snapshot are named. The snapshot may have been compressed since.

@@ -111,7 +111,7 @@ func NewDiagnosis(f etcdops.Facts, v etcdops.Verdict, assessed []workflows.Asses
 	for _, a := range assessed {
 		d.Procedures = append(d.Procedures, procedureJSON{
 			Name: string(a.Procedure), Verdict: a.Verdict, Runbook: a.Runbook, Nodes: a.Nodes, Gone: a.Gone, Why: pr.S(a.Why),
-			Guards: encodeGuards(a.Guards, pr),
+			Guards: encodeGuards(a.Guards, pr), Loss: encodeLoss(a.Loss, pr),
 		})
 	}
 	return d
@@ -203,6 +203,7 @@ type procedureJSON struct {
 	Gone    []string    `json:"gone,omitempty"`
 	Why     string      `json:"why"`
 	Guards  []guardJSON `json:"guards"`
+	Loss    lossJSON    `json:"loss,omitzero"`
 }
 
 type guardJSON struct {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/ui/text"
 )
 
@@ -33,4 +34,16 @@ func writePotentialLoss(b *strings.Builder, d Diagnosis) {
 	for _, warning := range d.PotentialLoss.Warnings {
 		b.WriteString(WrapItem(warning, "  ! ", Width) + "\n")
 	}
+}
+
+// lossJSON is a statement in the reader's language.
+type lossJSON struct {
+	dataloss.Bounds
+	Summary string `json:"summary,omitempty"`
+	Reason  string `json:"reason,omitempty"`
+	Settle  string `json:"settle,omitempty"`
+}
+
+func encodeLoss(s dataloss.Statement, pr *msg.Printer) lossJSON {
+	return lossJSON{Bounds: s.Bounds, Summary: pr.S(s.Summary), Reason: pr.S(s.Reason), Settle: pr.S(s.Settle)}
 }

@@ -360,7 +360,7 @@ func (c Console) WriteChat(f etcdops.Facts, v etcdops.Verdict, held *engine.Lock
 	switch {
 	case len(runs) == 0:
 	case session.Here(runs[0]):
-		i.Doing = runs[0].Title
+		i.Doing, i.Loss = runs[0].Title, runs[0].Loss
 	default:
 		i.Stopped = runs[0].Title
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
@@ -50,11 +51,19 @@ func writeAuditHint(b *strings.Builder, plan engine.Plan, pr *msg.Printer) {
 func WriteTerms(b *strings.Builder, plan engine.Plan, pr *msg.Printer) {
 	b.WriteString(Wrap(pr.T("cmd.plan.size", "stages", pr.T("cmd.plan.stages", "n", len(plan.Stages)),
 		"seconds", int(plan.Estimate)), "", Width) + "\n")
-	for _, m := range append([]msg.Msg{plan.Kept, describeNoReturn(plan), plan.WayBack, plan.Afterwards}, plan.Lost...) {
+	for _, m := range append([]msg.Msg{plan.Kept, describeNoReturn(plan), plan.WayBack, plan.Afterwards}, describeLoss(plan)...) {
 		if !m.Zero() {
 			b.WriteString(Wrap(pr.Marked().S(m), "", Width) + "\n")
 		}
 	}
+}
+
+// describeLoss keeps, for a complete replay, the sentence that says up to when that holds: a saved plan is applied later.
+func describeLoss(plan engine.Plan) []msg.Msg {
+	if loss := plan.Loss; loss.Kind == dataloss.None {
+		return append([]msg.Msg{loss.DescribeBriefly(), loss.Reason}, plan.Lost...)
+	}
+	return plan.Loss.Describe()
 }
 
 // writeStages prints the terms of a plan, and what it does.

@@ -19,7 +19,7 @@ func writeRunbook(b *strings.Builder, plan engine.Plan, pr *msg.Printer) error {
 	if err != nil {
 		return fmt.Errorf("printing the runbook: %w", err)
 	}
-	for _, m := range append([]msg.Msg{plan.Kept}, plan.Lost...) {
+	for _, m := range append([]msg.Msg{plan.Kept}, plan.Loss.Describe()...) {
 		b.WriteString(Wrap(pr.Marked().S(m), "", Width) + "\n")
 	}
 	b.WriteString("\n")

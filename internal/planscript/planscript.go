@@ -76,6 +76,9 @@ func (s *writer) writeLine(format string, args ...any) { fmt.Fprintf(&s.b, forma
 func (s *writer) writeHeader(runs bool) {
 	s.writeLine("#!/bin/sh")
 	s.writeComment(s.pr.T("cmd.plan.head", "title", s.plan.Title, "cluster", s.plan.Cluster, "environment", s.plan.Environment))
+	for _, m := range s.plan.Loss.Describe() {
+		s.writeComment(s.pr.S(m))
+	}
 	if !s.plan.Kept.Zero() {
 		s.writeComment(s.pr.S(s.plan.Kept))
 	}

@@ -20,7 +20,7 @@ func (s *writer) writeRunbook(w io.Writer) error {
 	s.writeLine("#!/bin/sh")
 	s.writeComment(s.pr.T("cmd.plan.head", "title", s.plan.Title, "cluster", s.plan.Cluster, "environment", s.plan.Environment))
 	s.writeComment(s.pr.S(s.plan.Kept))
-	for _, lost := range s.plan.Lost {
+	for _, lost := range s.plan.Loss.Describe() {
 		s.writeComment(s.pr.S(lost))
 	}
 	for _, g := range s.plan.Guards {

@@ -104,7 +104,7 @@ func (r Request) replayBest(ctx context.Context, facts etcdops.Facts, candidates
 			if !oldestFirst {
 				return nil, first
 			}
-		case "replay.time-before", "replay.behind", "replay.other-term", "replay.other-writes":
+		case "replay.time-before", "replay.behind", "replay.other-term", "replay.other-writes", "replay.no-writes", "replay.diverged":
 		default:
 			return state, err
 		}

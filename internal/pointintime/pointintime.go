@@ -7,11 +7,9 @@ import (
 	"context"
 	"errors"
 	"strings"
-	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/clierr"
 	"github.com/novatui/novatui/internal/replay"
 	"github.com/novatui/novatui/internal/rollforward"
@@ -117,22 +115,10 @@ func (r Request) replayFrom(ctx context.Context, facts etcdops.Facts, base sessi
 		remove()
 		return nil, err
 	}
-	r.reportEarlierTime(result.Path)
 	return &State{
 		File: session.File{Path: result.Path, Scratch: string(r.Dirs), Name: r.Name}, Base: base, BaseName: r.Name,
 		Revision: result.Revision, BaseRevision: result.Replay.BaseRevision, Complete: !result.Replay.CompleteAt.IsZero(), remove: remove,
 	}, nil
-}
-
-// reportEarlierTime warns if the replayed data is well before the requested time, as when an archive ends there.
-func (r Request) reportEarlierTime(path string) {
-	const tolerance = time.Minute
-	if r.Until.Time.IsZero() {
-		return
-	}
-	if asOf := history.Read(path).Kubernetes.AsOf; !asOf.IsZero() && r.Until.Time.Sub(asOf) > tolerance {
-		r.report(msg.M("cmd.until.earlier", "time", msg.Stamp(asOf)))
-	}
 }
 
 // inspect verifies the source, and describes it as a replay needs.
@@ -156,7 +142,7 @@ func (r Request) inspect(ctx context.Context) (base session.Source, snapshot etc
 // readingTexts replace those refusals of a replay that advise a restore.
 var readingTexts = map[string]string{
 	"replay.no-wal": "cmd.until.no-wal", "replay.behind": "cmd.until.behind", "replay.too-old": "cmd.until.too-old",
-	"replay.other-term": "cmd.until.other-history", "replay.other-writes": "cmd.until.other-history", "replay.conflict": "cmd.until.conflict",
+	"replay.other-term": "cmd.until.other-history", "replay.other-writes": "cmd.until.other-history", "replay.diverged": "cmd.until.other-history",
 }
 
 // findRefusal returns why a replay was refused; zero for any other error.

@@ -20,6 +20,8 @@ import (
 // saw at most a timeout.
 type Log struct {
 	End EntryID
+	// Changes are in their order.
+	Changes []MemberChange
 	// runs have only entries of this log. Those of the most up-to-date WAL come first.
 	runs []run
 }
@@ -44,7 +46,17 @@ func (w *WAL) End() (end EntryID) {
 	return end
 }
 
-// Merge combines the WALs of one cluster. Its error is a *ConflictError.
+// FindFirst returns the first index of the member's log that could be read, or 0.
+func (w *WAL) FindFirst() (first uint64) {
+	for _, f := range w.fragments {
+		if first == 0 || f[0].first < first {
+			first = f[0].first
+		}
+	}
+	return first
+}
+
+// Merge combines the WALs of one history. Its error is a *ConflictError.
 func Merge(wals []*WAL) (Log, error) {
 	wals = slices.SortedStableFunc(slices.Values(wals), func(a, b *WAL) int {
 		return cmp.Or(cmp.Compare(b.End().Term, a.End().Term), cmp.Compare(b.End().Index, a.End().Index))
@@ -67,7 +79,16 @@ func Merge(wals []*WAL) (Log, error) {
 			log.runs, owners[r.start.file] = append(log.runs, r), w
 		}
 	}
-	return log, compareSamples(wals)
+	for _, w := range wals {
+		for _, change := range w.changes {
+			if term, _ := log.FindTerm(change.Index); term == change.Term {
+				log.Changes = append(log.Changes, change)
+			}
+		}
+	}
+	slices.SortFunc(log.Changes, func(a, b MemberChange) int { return cmp.Compare(a.Index, b.Index) })
+	log.Changes = slices.Compact(log.Changes)
+	return log, nil
 }
 
 // findValidEntries returns, by term, the last index that is known to belong to the log. A leader only appends, so all
@@ -94,24 +115,6 @@ func findValidEntries(wals []*WAL) map[uint64]uint64 {
 		}
 	}
 	return valid
-}
-
-// compareSamples finds a member from before a restore that kept the cluster ID. Its terms may be the same by chance.
-func compareSamples(wals []*WAL) error {
-	for i, a := range wals {
-		for _, b := range wals[:i] {
-			var first uint64
-			for id, sum := range a.samples {
-				if other, found := b.samples[id]; found && other != sum && (first == 0 || id.Index < first) {
-					first = id.Index
-				}
-			}
-			if first > 0 {
-				return &ConflictError{[2]string{b.Name, a.Name}, first}
-			}
-		}
-	}
-	return nil
 }
 
 func (l Log) findRun(index uint64) (run, bool) {

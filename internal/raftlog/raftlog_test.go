@@ -2,7 +2,6 @@ package raftlog_test
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -109,31 +108,51 @@ func TestTheEndOfAWAL(t *testing.T) {
 	last := makeData(1, 5)
 	for name, c := range map[string]struct {
 		edit func(content []byte, at int) []byte
-		lost bool
+		end  uint64
 	}{
-		"cut":     {edit: func(b []byte, at int) []byte { return b[:at+9] }},
-		"torn":    {edit: func(b []byte, at int) []byte { clear(b[(at+511)/512*512:]); return b }},
-		"garbage": {edit: func(b []byte, at int) []byte { copy(b[at:], bytes.Repeat([]byte{0xaa}, 2000)); return b }, lost: true},
+		"cut within a record":    {func(b []byte, at int) []byte { return b[:at+9] }, 4},
+		"cut within the zeros":   {func(b []byte, _ int) []byte { return b[:len(b)/2] }, 5},
+		"zeroed or torn":         {func(b []byte, at int) []byte { clear(b[(at+511)/512*512:]); return b }, 4},
+		"garbage":                {func(b []byte, at int) []byte { copy(b[at:], bytes.Repeat([]byte{0xaa}, 2000)); return b }, 4},
+		"only the state follows": {func(b []byte, at int) []byte { b[at+20] ^= 1; return b }, 4},
 	} {
 		w := waltest.Create(t, 1, 1)
 		appendRange(w, 1, 1, 5, 5)
+		if scan(t, w)[0].EndLost {
+			t.Fatal("an intact WAL has lost its end")
+		}
 		w.EditSegments(func(_ int, content []byte) []byte { return c.edit(content, bytes.Index(content, last)) })
-		if got := scan(t, w)[0]; got.EndLost != c.lost || got.End().Index != 4 {
+		if got := scan(t, w)[0]; !got.EndLost || got.End().Index != c.end {
 			t.Errorf("%s: ends at %v, lost: %v", name, got.End(), got.EndLost)
 		}
 	}
 }
 
-func TestWALsOfDifferentHistoriesConflict(t *testing.T) {
-	one, otherTerm, otherData := waltest.Create(t, 1, 1), waltest.Create(t, 1, 2), waltest.Create(t, 1, 3)
-	appendRange(one, 1, 1, 40, 40)
-	appendRange(otherTerm, 2, 1, 5, 5)
-	for index := range uint64(40) {
-		otherData.Append(1, index+1, index, []byte("other"))
+func TestAMissingLastFileLosesTheEnd(t *testing.T) {
+	w := waltest.Create(t, 1, 1)
+	appendRange(w, 1, 1, 150, 150)
+	w.EditSegments(func(number int, content []byte) []byte { return map[int][]byte{0: content}[number] })
+	if got := scan(t, w)[0]; !got.EndLost || got.End().Index >= 150 {
+		t.Errorf("ends at %v, lost: %v", got.End(), got.EndLost)
 	}
-	for _, other := range []*waltest.Writer{otherTerm, otherData} {
-		if _, err := raftlog.Merge(scan(t, one, other)); !errors.As(err, new(*raftlog.ConflictError)) {
-			t.Errorf("got %v, want a conflict", err)
+}
+
+func TestCompare(t *testing.T) {
+	one := waltest.Create(t, 1, 1)
+	appendRange(one, 1, 1, 40, 40)
+	for name, c := range map[string]struct {
+		write func(*waltest.Writer)
+		want  raftlog.Relation
+	}{
+		"a follower that lags": {func(w *waltest.Writer) { appendRange(w, 1, 1, 5, 5) }, raftlog.Overlapping},
+		"after a gap":          {func(w *waltest.Writer) { appendRange(w, 1, 50, 55, 55) }, raftlog.Disjoint},
+		"another term":         {func(w *waltest.Writer) { appendRange(w, 2, 1, 5, 5) }, raftlog.Conflicting},
+		"a forced new cluster": {func(w *waltest.Writer) { appendRange(w, 1, 1, 6, 6); w.Append(1, 7, 7, []byte("other")) }, raftlog.Conflicting},
+	} {
+		other := waltest.Create(t, 1, 2)
+		c.write(other)
+		if wals := scan(t, one, other); raftlog.Compare(wals[0], wals[1]) != c.want || raftlog.Compare(wals[1], wals[0]) != c.want {
+			t.Errorf("%s: got %v, want %v", name, raftlog.Compare(wals[0], wals[1]), c.want)
 		}
 	}
 }

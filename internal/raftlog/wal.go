@@ -5,7 +5,6 @@ package raftlog
 import (
 	"context"
 	"fmt"
-	"hash/crc32"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -31,6 +30,8 @@ func (id EntryID) isAfter(other EntryID) bool {
 type run struct {
 	term, first, last uint64
 	start             position
+	// digests begin with that of the run's first entry.
+	digests []digest
 }
 
 // fragment is a part of a member's log that was read without a gap.
@@ -70,19 +71,25 @@ type WAL struct {
 	ClusterID, MemberID uint64
 	// Corrupt counts the places that could not be read.
 	Corrupt int
-	// EndLost means that the last of those places is at the end, so the member may have acknowledged later entries. A
-	// record that was only partly written is no such loss: it was never acknowledged.
+	// EndLost means that the member may have acknowledged later entries: no entry follows the last of those places, or
+	// the last file is not as etcd leaves it. A record that a power cut has torn counts too, because sectors that were
+	// zeroed later look the same.
 	EndLost bool
+	// Archived marks a copy, which stands for no member.
+	Archived bool
+	// HasRequests means that a leader has sent it a request, and HasWrites that one of them is about keys. A bootstrap
+	// alone writes the same entries every time.
+	HasRequests, HasWrites bool
+	// Commit is the highest commit index that it mentions, also of an entry that it lacks.
+	Commit uint64
+	// Begun is the stamp of its first request, and Started the latest of any.
+	Begun, Started Stamp
 
 	fragments []fragment
 	// committed has, by term, the last index that the member knew to be committed.
 	committed map[uint64]uint64
-	// samples are the checksums of some entries.
-	samples map[EntryID]uint32
+	changes   []MemberChange
 }
-
-// sampleEvery is the distance between samples.
-const sampleEvery = 32
 
 var segmentName = regexp.MustCompile(`^[0-9a-f]{16}-([0-9a-f]{16})\.wal$`)
 
@@ -132,13 +139,14 @@ func ScanFrom(ctx context.Context, name, dir string, index uint64) (*WAL, error)
 	if err != nil {
 		return nil, fmt.Errorf("listing the WAL of %s: %w", name, err)
 	}
-	s := scanner{WAL: &WAL{Name: name, committed: map[uint64]uint64{}, samples: map[EntryID]uint32{}}}
+	s := scanner{WAL: &WAL{Name: name, committed: map[uint64]uint64{}}}
 	for _, file := range files {
 		if err := s.scanSegment(ctx, filepath.Join(dir, file)); err != nil {
 			return nil, fmt.Errorf("reading the WAL of %s: %w", name, err)
 		}
 	}
 	s.endFragment()
+	s.EndLost = s.EndLost || !s.endsAsAllocated
 	return s.WAL, nil
 }
 
@@ -149,6 +157,9 @@ type scanner struct {
 	crc uint32
 	// extends means that the next entry may be added to the last run.
 	extends bool
+	// endsAsAllocated means that zeros follow the last record, up to the size that etcd allocates for a file in advance.
+	// A file without them was cut short, or has had a successor.
+	endsAsAllocated bool
 }
 
 // endFragment keeps what follows from being joined to what was read. Its first index may well be the next one, but the
@@ -158,6 +169,11 @@ func (s *scanner) endFragment() {
 		s.fragments = append(s.fragments, s.current)
 	}
 	s.current = nil
+}
+
+func (s *scanner) noteCorruption() {
+	s.Corrupt, s.EndLost = s.Corrupt+1, true
+	s.endFragment()
 }
 
 func (s *scanner) scanSegment(ctx context.Context, path string) error {
@@ -176,11 +192,10 @@ func (s *scanner) scanSegment(ctx context.Context, path string) error {
 			return err
 		}
 		if !found && end > 0 && (blank || file.isTorn(end, cause)) {
+			s.endsAsAllocated = blank && end < file.info.Size() && file.info.Size() >= wal.SegmentSizeBytes
 			return nil
 		}
-		s.endFragment()
-		if s.Corrupt++; !found {
-			s.EndLost = true
+		if s.noteCorruption(); !found {
 			return nil
 		}
 		at = next
@@ -199,7 +214,7 @@ func (s *scanner) scanRecords(ctx context.Context, records recordReader) (end in
 		if err := s.addRecord(&record, at); err != nil {
 			return at.offset, err
 		}
-		s.crc, s.EndLost = record.GetCrc(), false
+		s.crc = record.GetCrc()
 	}
 	return 0, ctx.Err()
 }
@@ -208,8 +223,7 @@ func (s *scanner) addRecord(record *walpb.Record, at position) (err error) {
 	switch record.GetType() {
 	case wal.CrcType:
 		if record.GetCrc() != s.crc && len(s.current) > 0 { // A segment, or the end of one, is missing.
-			s.Corrupt++
-			s.endFragment()
+			s.noteCorruption()
 		}
 	case wal.MetadataType:
 		var m etcdserverpb.Metadata
@@ -224,6 +238,7 @@ func (s *scanner) addRecord(record *walpb.Record, at position) (err error) {
 	case wal.StateType:
 		var state raftpb.HardState
 		if err = proto.Unmarshal(record.GetData(), &state); err == nil {
+			s.Commit = max(s.Commit, state.GetCommit())
 			if term, found := s.current.findTerm(state.GetCommit()); found {
 				s.committed[term] = max(s.committed[term], state.GetCommit())
 			}
@@ -244,24 +259,23 @@ func (s *scanner) addRecord(record *walpb.Record, at position) (err error) {
 
 func (s *scanner) addEntry(entry *raftpb.Entry, at position) {
 	id, end := EntryID{entry.GetTerm(), entry.GetIndex()}, s.current.end()
-	if id.Index%sampleEvery == 0 {
-		s.samples[id] = crc32.ChecksumIEEE(entry.GetData())
+	if !s.extends || len(s.current) == 0 || id != (EntryID{end.Term, end.Index + 1}) {
+		if id.Index > end.Index+1 {
+			s.endFragment()
+		}
+		// An entry replaces the one with its index, and all after it.
+		s.current = append(s.current.truncate(id.Index), run{term: id.Term, first: id.Index, start: at})
+		s.changes = slices.DeleteFunc(s.changes, func(c MemberChange) bool { return c.Index >= id.Index })
 	}
-	switch {
-	case s.extends && len(s.current) > 0 && id == EntryID{end.Term, end.Index + 1}:
-		s.current[len(s.current)-1].last++
-		return
-	case id.Index > end.Index+1:
-		s.endFragment()
-	default: // An entry replaces the one with its index, and all after it.
-		s.current = s.current.truncate(id.Index)
-	}
-	s.current, s.extends = append(s.current, run{id.Term, id.Index, id.Index, at}), true
+	r := &s.current[len(s.current)-1]
+	r.last, r.digests = id.Index, append(r.digests, makeDigest(entry))
+	s.extends, s.EndLost = true, false
+	s.noteContent(entry)
 }
 
 // addSnapshot notes a raft snapshot. One that the leader sent replaces the member's log.
 func (s *scanner) addSnapshot(id EntryID) {
-	s.committed[id.Term] = max(s.committed[id.Term], id.Index)
+	s.committed[id.Term], s.Commit = max(s.committed[id.Term], id.Index), max(s.Commit, id.Index)
 	if term, found := s.current.findTerm(id.Index); found && term != id.Term || id.Index > s.current.end().Index {
 		s.endFragment()
 	}

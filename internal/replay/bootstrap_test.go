@@ -8,6 +8,7 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/novatui/novatui/internal/lineage"
 	"github.com/novatui/novatui/internal/raftlog"
 	"github.com/novatui/novatui/internal/raftlog/waltest"
 )
@@ -32,7 +33,7 @@ func TestRunFromBootstrap(t *testing.T) {
 		}
 		scanned, err := raftlog.Scan(t.Context(), name, w.Dir)
 		check(t, err)
-		result, err := RunFromBootstrap(t.Context(), []*raftlog.WAL{scanned}, nil, filepath.Join(t.TempDir(), "replayed.db"))
+		result, err := RunFromBootstrap(t.Context(), lineage.Group([]*raftlog.WAL{scanned}).ChooseCurrent(), nil, filepath.Join(t.TempDir(), "replayed.db"))
 		if result.Revision != c.revision || errors.Is(err, ErrNeedsSnapshot) != (c.revision == 0) {
 			t.Errorf("%s: revision %d, %v", name, result.Revision, err)
 		}

@@ -6,28 +6,27 @@ import (
 	"os"
 
 	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/internal/raftlog"
+	"github.com/novatui/novatui/internal/lineage"
 )
 
 // MakeFirstSnapshot writes the data as it was after the cluster's first write, so that Run can reach any later point
 // without a backup. Its error is ErrNeedsSnapshot as for RunFromBootstrap.
-func MakeFirstSnapshot(ctx context.Context, wals []*raftlog.WAL, progress func(done, total uint64), path string) (history.Copy, error) {
+func MakeFirstSnapshot(ctx context.Context, h *lineage.History, progress func(done, total uint64), path string) (history.Copy, error) {
 	// Only later entries may show that the cluster did not start empty.
-	end, err := RunFromBootstrap(ctx, wals, progress, path)
+	end, err := RunFromBootstrap(ctx, h, progress, path)
 	if err == nil {
 		err = os.Truncate(path, 0)
 	}
 	if err != nil {
 		return history.Copy{}, err
 	}
-	log, _ := MergeLongest(wals)
 	err = withStore(path, func(s *store) error {
-		for e, err := range readEntries(ctx, log, 1, end.Last.Index) {
+		for e, err := range h.Log.ReadRequests(ctx, 1, end.Last.Index) {
 			if err != nil {
 				return err
 			}
-			if e.request != nil {
-				s.apply(e.request, e.size)
+			if e.Request != nil {
+				s.apply(e.Request, e.Size)
 			}
 			if s.kv.Rev() > 1 {
 				s.finish(e.EntryID)

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -103,6 +104,11 @@ func (s *store) apply(r *pb.InternalRaftRequest, size int) {
 		s.backend.ForceCommit()
 		s.uncommitted = 0
 	}
+}
+
+// readsPast reports whether a transaction reads at a revision, so that a compaction decides whether it fails.
+func readsPast(txn *pb.TxnRequest) bool {
+	return slices.ContainsFunc(raftlog.ListOps(txn), func(op *pb.RequestOp) bool { return op.GetRequestRange().GetRevision() > 0 })
 }
 
 // compact runs the postponed compaction.

@@ -4,18 +4,17 @@ import (
 	"bytes"
 	"context"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
-	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/server/v3/storage/mvcc"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/kubeobject"
+	"github.com/novatui/novatui/internal/raftlog"
 )
 
 // Target is the point in time at which a replay stops. At most one field is set.
@@ -58,72 +57,18 @@ func (p *pass) resolveTarget(ctx context.Context) (err error) {
 	return err
 }
 
-// findTime returns the index of the last lease that was renewed by the target's time. Leader election renews one every
-// two seconds. One clock may be wrong, so the search ends only when most of the last renewals are later.
-func (p *pass) findTime(ctx context.Context) (index uint64, err error) {
-	var clock leaseClock
-	var first time.Time
-	passed := false
-	for e, err := range readEntries(ctx, p.log, p.Base.Applied+1, p.last) {
-		if err != nil {
-			return 0, err
-		}
-		lease, renewed := findRenewal(e.request)
-		if lease == nil {
-			continue
-		}
-		if first.IsZero() {
-			first = renewed
-		}
-		clock.add(lease)
-		if passed = len(clock) == comparedLeases && clock.read().After(p.Until.Time); passed {
-			break
-		}
-		if !renewed.After(p.Until.Time) {
-			index = e.Index
-		}
-	}
-	switch {
-	case first.IsZero():
-		return 0, msg.Error{Msg: msg.M("replay.no-times")}
-	case index == 0:
-		return 0, msg.Error{Msg: msg.M("replay.time-before", "time", msg.Stamp(p.Until.Time), "first", msg.Stamp(first))}
-	case !passed && p.last < p.log.End.Index: // The writes after the gap may precede the target too.
-		return 0, msg.Error{Msg: msg.M("cmd.until.time-after-gap", "time", msg.Stamp(clock.read()), "index", p.last+1)}
-	}
-	return index, nil
-}
-
-const comparedLeases = 3
-
-// leaseClock tells the time of an entry by the last leases that were renewed. One wrong clock among them does no harm.
-type leaseClock [][]byte
-
-func (c *leaseClock) add(lease []byte) { *c = append((*c)[max(0, len(*c)-comparedLeases+1):], lease) }
-
-func (c *leaseClock) read() time.Time { return history.AsOf(*c) }
-
-// findRenewal returns the Kubernetes lease that a request writes, and its time; nil if there is none.
-func findRenewal(r *pb.InternalRaftRequest) ([]byte, time.Time) {
-	for _, put := range listPuts(r) {
-		if !bytes.Contains(put.Key, []byte("/leases/")) {
-			continue
-		}
-		if renewed := history.AsOf([][]byte{put.Value}); !renewed.IsZero() {
-			return put.Value, renewed
-		}
-	}
-	return nil, time.Time{}
-}
-
 // findDeletion returns the last revision at which the target's object existed before a deletion. Only applying an entry
-// tells whether its transaction succeeded, so this takes a pass of its own.
+// tells what it deletes, so this takes a pass of its own.
 func (p *pass) findDeletion(ctx context.Context) (revision int64, err error) {
-	_, err = p.run(ctx, func(s *store, e entry) (stop bool) {
-		key, before := findKeyOf(p.Until.Deleted, e.request), s.kv.Rev()
-		existed := key != nil && s.hasObject(ctx, key)
-		if s.apply(e.request, e.size); existed && !s.hasObject(ctx, key) {
-			revision = before
+	_, err = p.run(ctx, func(s *store, e raftlog.Entry) (stop bool) {
+		before := s.kv.Rev()
+		if s.apply(e.Request, e.Size); s.kv.Rev() == before {
+			return false
+		}
+		for _, kv := range s.readRevision(before + 1) {
+			if isKeyOf(p.Until.Deleted, kv.Key) && s.hasObject(ctx, kv.Key, before) && !s.hasObject(ctx, kv.Key, before+1) {
+				revision = before
+			}
 		}
 		return false
 	})
@@ -137,30 +82,20 @@ func (p *pass) findDeletion(ctx context.Context) (revision int64, err error) {
 	return revision, err
 }
 
-// findKeyOf returns the key of an object, if a request may write or delete it.
-func findKeyOf(wanted kubeobject.Object, r *pb.InternalRaftRequest) []byte {
-	keys := [][]byte{r.GetPut().GetKey(), r.GetDeleteRange().GetKey()}
-	for _, op := range listOps(r.GetTxn()) {
-		keys = append(keys, op.GetRequestPut().GetKey(), op.GetRequestDeleteRange().GetKey())
+func isKeyOf(wanted kubeobject.Object, key []byte) bool {
+	if !bytes.HasSuffix(key, []byte("/"+wanted.Name)) {
+		return false
 	}
-	i := slices.IndexFunc(keys, func(key []byte) bool {
-		if !bytes.HasSuffix(key, []byte("/"+wanted.Name)) {
-			return false
-		}
-		registry, _, _ := strings.Cut(string(key[1:]), "/")
-		o, ok := kubeobject.Of("/"+registry, string(key))
-		// Without a namespace it is kubectl's, as for snapshot get.
-		return ok && (o.Namespace == wanted.Namespace || o.Namespace == "default" && wanted.Namespace == "") && o.Is(wanted.Kind)
-	})
-	if i < 0 {
-		return nil
-	}
-	return keys[i]
+	registry, _, _ := strings.Cut(string(key[1:]), "/")
+	o, ok := kubeobject.Of("/"+registry, string(key))
+	// Without a namespace it is kubectl's, as for snapshot get.
+	return ok && (o.Namespace == wanted.Namespace || o.Namespace == "default" && wanted.Namespace == "") && o.Is(wanted.Kind)
 }
 
-// hasObject reports whether a key exists, and its deletion has not begun. That of an encrypted object cannot be seen.
-func (s *store) hasObject(ctx context.Context, key []byte) bool {
-	found, err := s.kv.Range(ctx, key, nil, mvcc.RangeOptions{})
+// hasObject reports whether a key exists at a revision, and its deletion has not begun. That of an encrypted object
+// cannot be seen.
+func (s *store) hasObject(ctx context.Context, key []byte, revision int64) bool {
+	found, err := s.kv.Range(ctx, key, nil, mvcc.RangeOptions{Rev: revision})
 	return err == nil && len(found.KVs) > 0 && !isTerminating(found.KVs[0].Value)
 }
 

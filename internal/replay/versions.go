@@ -13,6 +13,8 @@ import (
 
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/kubeobject"
+	"github.com/novatui/novatui/internal/leaseclock"
+	"github.com/novatui/novatui/internal/raftlog"
 )
 
 // Event is how a version of an object came about.
@@ -33,7 +35,8 @@ type Version struct {
 	Key      string
 	Event    Event
 	Revision int64
-	// Time is that of the last leases before the write, so a few seconds early. It is zero for Original, and without leases.
+	// Time is that of the last lease before the write, which came later: by seconds, or by as long as no lease was
+	// renewed. It is zero for Original, without leases, and while clocks disagree without a majority.
 	Time time.Time
 	// Value is as it is stored, and empty for Deleted.
 	Value []byte
@@ -43,24 +46,24 @@ type Version struct {
 type versionReporter struct {
 	Job
 	registry string
-	clock    leaseClock
+	clock    *leaseclock.Clock
 }
 
 // newApplier returns the function that applies an entry of a job. scratch is a private file's path.
-func newApplier(ctx context.Context, job Job, scratch string) (func(*store, entry), error) {
+func newApplier(ctx context.Context, job Job, scratch string) (func(*store, raftlog.Entry), error) {
 	if job.OnVersion == nil {
-		return func(s *store, e entry) { s.apply(e.request, e.size) }, nil
+		return func(s *store, e raftlog.Entry) { s.apply(e.Request, e.Size) }, nil
 	}
 	selected, err := history.Select(ctx, filepath.Dir(scratch), job.Base.Path, history.Selection{})
 	if err != nil {
 		return nil, fmt.Errorf("reading the snapshot's key prefix: %w", err)
 	}
-	r := &versionReporter{Job: job, registry: selected.Registry}
-	return func(s *store, e entry) {
+	r := &versionReporter{Job: job, registry: selected.Registry, clock: leaseclock.StartAt(job.Base.Kubernetes.AsOf)}
+	return func(s *store, e raftlog.Entry) {
 		before := s.kv.Rev()
-		s.apply(e.request, e.size)
-		if lease, _ := findRenewal(e.request); lease != nil {
-			r.clock.add(lease)
+		s.apply(e.Request, e.Size)
+		if renewal, ok := findRenewal(e.Request); ok {
+			r.clock.Add(renewal)
 		}
 		if revision := s.kv.Rev(); revision > before {
 			r.reportRevision(ctx, s, revision)
@@ -80,9 +83,16 @@ func (r *versionReporter) reportRevision(ctx context.Context, s *store, revision
 			v.Event, v.Revision, v.Value = Original, found.KVs[0].ModRevision, found.KVs[0].Value
 			r.OnVersion(v)
 		}
-		v.Event, v.Revision, v.Time, v.Value = classifyWrite(kv), revision, r.clock.read(), kv.Value
+		v.Event, v.Revision, v.Time, v.Value = classifyWrite(kv), revision, r.readClock(), kv.Value
 		r.OnVersion(v)
 	}
+}
+
+func (r *versionReporter) readClock() time.Time {
+	if r.clock.FindDispute().By > 0 && r.clock.CountNodes() < leaseclock.Quorum {
+		return time.Time{}
+	}
+	return r.clock.Read()
 }
 
 func classifyWrite(kv *mvccpb.KeyValue) Event {

@@ -12,7 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/novatui/novatui/internal/boltpages"
-	"github.com/novatui/novatui/internal/replay"
+	"github.com/novatui/novatui/internal/raftlog"
 )
 
 // leases is what the databases and the log tell about etcd's leases.
@@ -60,7 +60,7 @@ func (s *leases) attach(key string, lease int64) {
 
 func (s *leases) noteGap() { clear(s.tracked) }
 
-func (s *leases) noteEntry(e replay.Entry) {
+func (s *leases) noteEntry(e raftlog.Entry) {
 	if grant := e.Request.LeaseGrant; grant != nil {
 		s.ttls[grant.ID], s.tracked[grant.ID] = max(1, grant.TTL), true
 		delete(s.revoked, grant.ID)
@@ -70,7 +70,7 @@ func (s *leases) noteEntry(e replay.Entry) {
 		delete(s.keys, revoke.ID)
 		delete(s.tracked, revoke.ID)
 	}
-	for _, put := range e.ListPuts() {
+	for _, put := range raftlog.ListPuts(e.Request) {
 		s.attach(string(put.Key), put.Lease)
 	}
 }

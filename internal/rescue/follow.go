@@ -9,8 +9,8 @@ import (
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 
+	"github.com/novatui/novatui/internal/lineage"
 	"github.com/novatui/novatui/internal/raftlog"
-	"github.com/novatui/novatui/internal/replay"
 )
 
 // A WAL has requests, not their outcomes, and etcd's applier needs an exact database to find those: one lost key would
@@ -36,6 +36,8 @@ func (l *ledger) findAnchors(ctx context.Context, log raftlog.Log) (map[uint64]i
 		copies  []*record
 		entries int
 		index   uint64
+		// admitted means that the lock of that entry, if it has one, fits the record's revisions.
+		admitted bool
 	}
 	matches := map[uint64]match{}
 	for _, r := range l.records {
@@ -44,14 +46,15 @@ func (l *ledger) findAnchors(ctx context.Context, log raftlog.Log) (map[uint64]i
 			matches[hash] = match{copies: append(matches[hash].copies, r)}
 		}
 	}
-	for e, err := range replay.ReadRequests(ctx, log) {
+	for e, err := range log.ReadAllRequests(ctx) {
 		if err != nil {
 			return nil, err
 		}
-		for _, put := range e.ListPuts() {
+		lock, locked := lineage.FindLock(e.Request)
+		for _, put := range raftlog.ListPuts(e.Request) {
 			hash := hashPut(put.Key, put.Value, put.Lease)
 			if m, found := matches[hash]; found {
-				matches[hash] = match{m.copies, m.entries + 1, e.Index}
+				matches[hash] = match{m.copies, m.entries + 1, e.Index, !locked || lock.Admits(m.copies[0].create, m.copies[0].revision)}
 			}
 		}
 	}
@@ -60,7 +63,7 @@ func (l *ledger) findAnchors(ctx context.Context, log raftlog.Log) (map[uint64]i
 		for _, r := range m.copies {
 			r.logged = m.entries > 0
 		}
-		if revision := m.copies[0].revision; m.entries == 1 && revision == m.copies[len(m.copies)-1].revision {
+		if revision := m.copies[0].revision; m.entries == 1 && m.admitted && revision == m.copies[len(m.copies)-1].revision {
 			anchors[m.index] = revision
 		}
 	}
@@ -109,12 +112,12 @@ type alarm struct {
 // followLog adds the writes of a log to the ledger. It reports whether the ledger then ends where the log does.
 func (f *follower) followLog(ctx context.Context, log raftlog.Log, progress func(done, total uint64)) (complete bool, err error) {
 	anchors, err := f.findAnchors(ctx, log)
-	if err != nil || len(anchors) == 0 {
+	if err != nil || !f.isReachable(anchors, log.End.Index) {
 		return false, err
 	}
 	f.failed, f.firstLost = true, f.findLost().findNext(0)
 	var first, previous uint64
-	for e, err := range replay.ReadRequests(ctx, log) {
+	for e, err := range log.ReadAllRequests(ctx) {
 		if err != nil {
 			return false, err
 		}
@@ -139,7 +142,21 @@ func (f *follower) followLog(ctx context.Context, log raftlog.Log, progress func
 	}
 	complete = f.acceptTail() && previous == log.End.Index
 	f.addAccepted()
+	// The entries that could not be followed may have changed any key.
+	f.endLost = f.endLost || !complete && log.End.Index > f.dbs[0].index
 	return complete, nil
+}
+
+// isReachable reports whether a log can lead from an anchor to the last compaction: an entry adds at most one revision.
+// The log from before a restore has anchors too, but its later writes were discarded, and the bump has skipped their
+// revisions and marked them as compacted.
+func (l *ledger) isReachable(anchors map[uint64]int64, end uint64) bool {
+	for index, revision := range anchors {
+		if revision+int64(end-index) >= l.compacting { //nolint:gosec // A log is far shorter than that.
+			return true
+		}
+	}
+	return false
 }
 
 func (f *follower) reachAnchor(revision int64) {

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 
 	"github.com/novatui/novatui/remote"
@@ -64,6 +65,16 @@ type Report struct {
 	ReachesLogEnd bool
 	// Unused names the files of other histories.
 	Unused []string
+	// Excess are the members' databases among them that may have later writes.
+	Excess []Excess
+}
+
+// MarkOutdated notes that the cluster had later writes, which may have changed any object.
+func (r *Report) MarkOutdated() {
+	for i, o := range r.Objects {
+		r.Objects[i].Status = max(o.Status, MayBeOlder)
+	}
+	slices.SortFunc(r.Objects, compareObjects)
 }
 
 // Count returns the number of objects with a status.

@@ -7,7 +7,7 @@ import (
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 
-	"github.com/novatui/novatui/internal/replay"
+	"github.com/novatui/novatui/internal/raftlog"
 )
 
 // outcome is the result of a comparison.
@@ -45,7 +45,7 @@ func changesAuth(r *pb.InternalRaftRequest) bool {
 	}, true)
 }
 
-func (f *follower) followEntry(e replay.Entry) {
+func (f *follower) followEntry(e raftlog.Entry) {
 	r := e.Request
 	if r == nil {
 		return

@@ -13,6 +13,7 @@ import (
 	"go.etcd.io/etcd/server/v3/storage/schema"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/boltpages"
 	"github.com/novatui/novatui/internal/raftlog"
 )
@@ -48,20 +49,37 @@ func (f *Files) Close() {
 	*f = Files{}
 }
 
-// CheckReplayed returns the report for a snapshot that a replay has made, and whether the members' databases agree
-// with it: they have no other write, and no later one. If they do not, Run may still use it.
-func (f *Files) CheckReplayed(s Source) (report Report, agree bool, err error) {
+// Excess is a member's database with writes that a new snapshot lacks.
+type Excess struct {
+	Name string
+	// Revision is the database's last. Differs means that it has other writes at the snapshot's own revisions.
+	Revision int64
+	Differs  bool
+}
+
+// CheckReplayed returns the report for a snapshot that a replay has made, and the members' databases whose readable
+// pages contradict it. If there are any, Run may still use it.
+func (f *Files) CheckReplayed(s Source) (report Report, excess []Excess, err error) {
 	if err := f.AddSnapshot(s); err != nil {
-		return report, false, err
+		return report, nil, err
 	}
 	replayed := f.snapshots[len(f.snapshots)-1]
 	report, _ = newLedger([]*database{replayed}).classify(nil)
-	dbs, _ := selectHistory(f.members, nil)
-	if len(dbs) == 0 {
-		return report, true, nil
+	return report, f.listExcess(replayed), nil
+}
+
+// listExcess leaves out a database from before a restore that has bumped the revision.
+func (f *Files) listExcess(made *database) (excess []Excess) {
+	for _, db := range f.members {
+		if len(db.records) == 0 || made.last-db.last >= history.Bumped {
+			continue
+		}
+		_, differ := made.compareRevisions(db)
+		if differ = differ || made.hasSuperseded(db); differ || db.last > made.last {
+			excess = append(excess, Excess{db.name, db.last, differ})
+		}
 	}
-	_, differ := replayed.compareRevisions(dbs[0])
-	return report, !differ && !replayed.hasSuperseded(dbs[0]) && dbs[0].last <= replayed.last, nil
+	return excess
 }
 
 // Run writes the new snapshot to a file, which it overwrites. log may be empty, and progress nil. A refusal is a
@@ -102,6 +120,7 @@ func (f *Files) find(ctx context.Context, log raftlog.Log, progress func(done, t
 	version, _ := l.copyBuckets(schema.Cluster)
 	found.buckets = slices.Concat(auth, members, version)
 	report.StoredRevision, report.ReachesLogEnd, report.Unused = stored, complete, unused
+	report.Excess = slices.DeleteFunc(f.listExcess(dbs[0]), func(e Excess) bool { return !slices.Contains(unused, e.Name) })
 	report.AuthUncertain = from == nil || from.isSnapshot || from.index < dbs[0].index || follower.authChanged
 	return report, found, nil
 }

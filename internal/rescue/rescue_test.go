@@ -308,7 +308,8 @@ func TestRescue(t *testing.T) {
 		}{"the same": {c.file, true}, "behind": {c.snapshot, false}} {
 			source, files := Source{name, filepath.Join(t.TempDir(), "db")}, readMembers(noMeta)
 			check(t, os.WriteFile(source.Path, want.replayed, 0o600))
-			report, agree, err := files.CheckReplayed(source)
+			report, excess, err := files.CheckReplayed(source)
+			agree := len(excess) == 0
 			if files.Close(); err != nil || agree != want.agree || report.Count(Exact) != len(report.Objects) || len(report.LostRanges) > 0 {
 				t.Errorf("%s: agree is %t, %d of %d are exact, %v", name, agree, report.Count(Exact), len(report.Objects), err)
 			}

@@ -119,12 +119,12 @@ func (c content) writeRecords(ctx context.Context, w *writer, log raftlog.Log) {
 	if len(byEntry) == 0 {
 		return
 	}
-	for e, err := range replay.ReadRequests(ctx, log) {
+	for e, err := range log.ReadAllRequests(ctx) {
 		if w.err = cmp.Or(w.err, err); w.err != nil {
 			return
 		}
 		for _, r := range byEntry[e.Index] {
-			for _, put := range e.ListPuts() {
+			for _, put := range raftlog.ListPuts(e.Request) {
 				if hashPut(put.Key, put.Value, put.Lease) == r.hash {
 					w.putRecord(r, put.Value)
 				}

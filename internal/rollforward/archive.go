@@ -19,18 +19,11 @@ func addArchive(ctx context.Context, snapshot etcdops.Snapshot, base history.Cop
 	if snapshot.Node != etcdops.LocalNode {
 		return archive, nodes, nil
 	}
-	var strangers []*raftlog.WAL
 	archive, err := walarchive.Open(ctx, snapshot.Path, base)
-	if err == nil {
-		wals, strangers, err = archive.Join(ctx, nodes)
-	}
 	if err != nil {
-		return walarchive.Archive{}, nodes, []msg.Msg{msg.M("archive.unread", "why", engine.Rewritten(engine.Explain(err), remote.OneLine))}
+		notes = []msg.Msg{msg.M("archive.unread", "why", engine.Rewritten(engine.Explain(err), remote.OneLine))}
 	}
-	for _, w := range strangers {
-		notes = append(notes, msg.M("archive.stranger", "node", w.Name))
-	}
-	return archive, wals, notes
+	return archive, append(nodes, archive.WALs...), notes
 }
 
 // dateByArchive returns the time of the archive's last copy if a replay has reached its entries, or else zero.

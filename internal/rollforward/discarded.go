@@ -1,33 +1,20 @@
 package rollforward
 
 import (
-	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/etcdops/objects"
-	"github.com/novatui/novatui/internal/replay"
 	"github.com/novatui/novatui/workflows"
 )
 
 // maxDiscarded bounds each list of objects in a plan.
 const maxDiscarded = 200
 
-// findDiscarded returns what a restore of the snapshot at path gives up; nil if the job has no target. It replays the
-// job to the end of the log, because no database may be left to compare with.
-func (s scratch) findDiscarded(ctx context.Context, job replay.Job, path string) (*workflows.Discarded, error) {
-	if job.Until.IsZero() {
-		return nil, nil
-	}
-	job.Until, job.OnVersion = replay.Target{}, nil
-	newest := filepath.Join(s.dir, "newest.db")
-	end, err := replay.Run(ctx, job, newest)
-	if err != nil {
-		return nil, fmt.Errorf("replaying the writes after the point in time: %w", err)
-	}
-	from, fromErr := history.ReadIndex(newest)
+// findDiscarded returns what a restore of the snapshot at path gives up.
+func findDiscarded(end newest, path string) (*workflows.Discarded, error) {
+	from, fromErr := history.ReadIndex(end.path)
 	to, toErr := history.ReadIndex(path)
 	switch err := errors.Join(fromErr, toErr); {
 	case errors.Is(err, history.ErrTooLarge):

@@ -21,7 +21,7 @@ func SelectSourceChecks(plain engine.Plan, findings []engine.Finding) []engine.F
 // BuildRequest returns the request to restore the new snapshot.
 func (r Result) BuildRequest(gone []string, overrides map[string]string) workflows.Request {
 	return workflows.Request{
-		Procedure: etcdops.ProcedureRestore, Gone: gone, Overrides: overrides, Replay: r.Replay, Rescue: r.Rescue,
+		Procedure: etcdops.ProcedureRestore, Gone: gone, Overrides: overrides, Replay: r.Replay, Rescue: r.Rescue, Caveats: r.Caveats,
 		Snapshots: []workflows.SnapshotRef{{Node: etcdops.LocalNode, Path: r.Path}},
 	}
 }

@@ -9,13 +9,12 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/lineage"
 	"github.com/novatui/novatui/internal/raftlog"
 	"github.com/novatui/novatui/internal/replay"
 	"github.com/novatui/novatui/internal/rescue"
@@ -29,16 +28,16 @@ type rescueJob struct {
 	work  scratch
 	files rescue.Files
 	wals  []*raftlog.WAL
-	notes []msg.Msg
+	// current is the history that is rescued.
+	current *lineage.History
+	notes   []msg.Msg
 }
 
 // rescued is a new snapshot in the scratch directory. Its Last is zero unless it reaches the end of the WALs or a gap.
+// Its base has at least the revision from which they were applied.
 type rescued struct {
-	replay.Result
-	path   string
+	newest
 	report rescue.Report
-	// base is the revision from which the WALs were applied.
-	base int64
 }
 
 // Rescue writes a new snapshot from what is left on the nodes: WALs, corrupt databases and older snapshots. It ignores
@@ -51,10 +50,11 @@ func Rescue(ctx context.Context, r Request) (result Result, err error) {
 	defer j.work.remove()
 	defer j.files.Close()
 	// The databases come first, so that those of running members are not ahead of their WALs.
-	j.fetchDatabases(ctx)
+	dbs := j.work.fetchDatabases(ctx, r.Facts, r.Facts.Nodes)
 	readAt := time.Now().UTC().Truncate(time.Second)
 	wals, notes := j.work.fetchWALs(ctx, r.Facts.Nodes, 0)
-	j.wals, j.notes = wals, append(j.notes, notes...)
+	j.wals, j.current = wals, lineage.Group(wals).ChooseCurrent()
+	j.notes = append(addDatabases(&j.files, dbs, j.current), notes...)
 	made, err := j.makeSnapshot(ctx)
 	if err = cmp.Or(ctx.Err(), err); err == nil {
 		result, err = j.keep(made, readAt)
@@ -70,30 +70,29 @@ func (j *rescueJob) makeSnapshot(ctx context.Context) (rescued, error) {
 		return rescued{}, err
 	}
 	if replayed.path != "" {
-		var agree bool
-		replayed.report, agree, err = j.files.CheckReplayed(rescue.Source{Name: "WAL", Path: replayed.path})
-		if err != nil || agree {
+		replayed.report, replayed.excess, err = j.files.CheckReplayed(rescue.Source{Name: "WAL", Path: replayed.path})
+		if err != nil || !slices.ContainsFunc(replayed.excess, func(e rescue.Excess) bool { return e.Revision > replayed.Revision }) {
 			return replayed, err
 		}
 	}
-	log, used := replay.MergeLongest(j.wals)
-	made := rescued{Result: replay.Result{Used: used}, path: filepath.Join(j.work.dir, "rescued.db")}
-	if made.report, err = j.files.Run(ctx, log, j.Progress, made.path); made.report.ReachesLogEnd {
-		made.Last = log.End
+	var made rescued
+	made.History, made.path = j.current, filepath.Join(j.work.dir, "rescued.db")
+	if made.report, err = j.files.Run(ctx, j.current.Log, j.Progress, made.path); made.report.ReachesLogEnd {
+		made.Last = j.current.Log.End
 	}
-	made.Revision, made.base = made.report.Revision, made.report.StoredRevision
+	made.Revision, made.base.Revision, made.excess = made.report.Revision, made.report.StoredRevision, made.report.Excess
 	return made, err
 }
 
 // replayWALs replays from the cluster's first entry, or else from an older snapshot. It returns no path if neither works.
 func (j *rescueJob) replayWALs(ctx context.Context) (made rescued, err error) {
-	made = rescued{path: filepath.Join(j.work.dir, "replayed.db"), base: 1}
-	if made.Result, err = replay.RunFromBootstrap(ctx, j.wals, j.Progress, made.path); !errors.Is(err, replay.ErrNeedsSnapshot) {
+	made.path, made.base.Revision = filepath.Join(j.work.dir, "replayed.db"), 1
+	if made.Result, err = replay.RunFromBootstrap(ctx, j.current, j.Progress, made.path); !errors.Is(err, replay.ErrNeedsSnapshot) {
 		return made, err
 	}
-	for base := range j.fetchOlderSnapshots(ctx) {
-		made.base = base.Revision
-		if made.Result, err = replay.Run(ctx, replay.Job{Base: base, WALs: j.wals, Progress: j.Progress}, made.path); !errors.As(err, new(msg.Error)) {
+	for made.base = range j.fetchOlderSnapshots(ctx) {
+		made.Result, err = replay.Run(ctx, replay.Job{Base: made.base, WALs: j.current.WALs, Progress: j.Progress}, made.path)
+		if made.History = j.current; !errors.As(err, new(msg.Error)) { // Only that knows the other nodes' histories.
 			return made, err
 		}
 	}
@@ -110,12 +109,16 @@ func (j *rescueJob) keep(made rescued, readAt time.Time) (result Result, err err
 		return result, msg.Error{Msg: msg.M("rescue.nothing")}
 	}
 	name := filepath.Join(j.Dir, fmt.Sprintf("rescued_%s_%s_%d", j.Name, readAt.Format("2006-01-02_150405"), made.Revision))
-	result = Result{Path: name + ".db", Replay: workflows.Replay{BaseRevision: made.base, Missing: made.Missing}, Rescue: summarize(made.report, name+".tsv")}
-	members := max(len(j.Facts.Nodes), len(content.PeerURLs))
-	if made.Last.Index > 0 {
-		result.Replay.End = etcdops.LogFacts{Term: made.Last.Term, Index: made.Last.Index, ClusterID: strconv.FormatUint(made.Used[0].ClusterID, 16)}
-		result.Rescue.Complete = made.Missing == 0 && made.CountIntact() > members/2
+	doubts, err := made.listDoubts(j.Facts)
+	if err != nil {
+		return result, err
 	}
+	if len(doubts) > 0 && doubts[0].Gravity >= lineage.Evident {
+		made.report.MarkOutdated()
+	}
+	result = Result{Path: name + ".db", Replay: workflows.Replay{BaseRevision: made.base.Revision}, Rescue: summarize(made.report, name+".tsv")}
+	result.recordEnd(made.Result, doubts)
+	result.Rescue.Complete = len(doubts) == 0
 	if result.Rescue.Complete && len(result.Rescue.ListDoubts()) == 0 {
 		result.Replay.CompleteAt = readAt
 	}
@@ -129,7 +132,7 @@ func (j *rescueJob) keep(made rescued, readAt time.Time) (result Result, err err
 	if err != nil {
 		return Result{}, fmt.Errorf("keeping the rescued snapshot: %w", err)
 	}
-	j.describe(made, result, members)
+	j.describe(made, result, doubts)
 	return result, nil
 }
 
@@ -142,6 +145,11 @@ func summarize(r rescue.Report, path string) *workflows.Rescue {
 		MayBeDeleted: r.Count(rescue.MayBeDeleted), Lost: r.Count(rescue.Lost),
 		LostRevisions: r.CountLostRevisions(), LostRanges: len(r.LostRanges), AuthUncertain: r.AuthUncertain, Report: path,
 	}
+	for _, o := range r.Objects {
+		if o.Status == rescue.Unverified {
+			summary.FirstUnverified = min(cmp.Or(summary.FirstUnverified, o.Revision), o.Revision)
+		}
+	}
 	const maxKeyBytes = 400
 	for _, o := range r.Objects[:min(maxNamed, len(r.Objects)-summary.Exact)] {
 		summary.Keys = append(summary.Keys, remote.OneLine(strings.ToValidUTF8(o.Key[:min(len(o.Key), maxKeyBytes)], "?")))
@@ -149,30 +157,17 @@ func summarize(r rescue.Report, path string) *workflows.Rescue {
 	return summary
 }
 
-func (j *rescueJob) describe(made rescued, result Result, members int) {
-	add := func(m msg.Msg) { j.notes = append(j.notes, m) }
-	var used []string
-	for _, w := range j.wals {
-		if !slices.Contains(made.Used, w) {
-			add(msg.M("replay.node.other", "node", w.Name))
-		} else if used = append(used, w.Name); w.Corrupt > 0 {
-			add(msg.M("replay.node.corrupt", "node", w.Name, "places", w.Corrupt, "end", w.EndLost))
-		}
-	}
+func (j *rescueJob) describe(made rescued, result Result, doubts []lineage.Doubt) {
+	add := func(m ...msg.Msg) { j.notes = append(j.notes, m...) }
+	notes, used := describeWALs(j.wals, j.current)
+	add(notes...)
 	for _, name := range made.report.Unused {
 		add(msg.M("rescue.unused", "source", name))
 	}
-	if made.Last.Index > 0 && made.Revision > made.base {
-		add(msg.M("replay.reached", "nodes", used, "from", made.base, "to", made.Revision))
+	if made.Last.Index > 0 && made.Revision > made.base.Revision {
+		add(msg.M("replay.reached", "nodes", used, "from", made.base.Revision, "to", made.Revision))
 	}
-	switch {
-	case made.Last.Index == 0:
-		add(msg.M("rescue.end-unknown", "revision", made.Revision))
-	case made.Missing > 0:
-		add(msg.M("replay.gap", "index", made.Last.Index+1, "missing", made.Missing))
-	case !result.Rescue.Complete:
-		add(msg.M("replay.minority", "intact", made.CountIntact(), "members", members))
-	}
+	add(listReasons(doubts)...)
 	add(msg.M("rescue.counts", "revision", made.Revision, "counts", result.Rescue.ListCounts()))
 	add(msg.M("rescue.report", "path", result.Rescue.Report))
 	add(msg.M("replay.kept", "path", result.Path))

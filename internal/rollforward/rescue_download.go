@@ -1,6 +1,7 @@
 package rollforward
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/lineage"
 	"github.com/novatui/novatui/internal/rescue"
 	"github.com/novatui/novatui/remote"
 )
@@ -24,24 +26,39 @@ const (
 	maxOlderSnapshots = 3
 )
 
-// fetchDatabases reads the members' databases. Of one that a bad disk cuts short, it keeps the beginning.
-func (j *rescueJob) fetchDatabases(ctx context.Context) {
-	nodes := slices.DeleteFunc(slices.Clone(j.Facts.Nodes), func(n etcdops.NodeFacts) bool { return !n.Reachable || !n.Data.HasDB })
-	locate := func(i int) string { return filepath.Join(j.work.dir, fmt.Sprintf("member-%d.db", i)) }
-	for i, err := range remote.Each(nodes, func(i int, n etcdops.NodeFacts) error {
-		return j.fetchFile(ctx, n.Node, path.Join(n.Data.Actual(), "member/snap/db"), locate(i), n.Data.DBBytes+growthBytes)
-	}) {
-		if unread := j.files.AddMember(rescue.Source{Name: nodes[i].Node, Path: locate(i)}); err == nil {
-			err = unread
-		}
-		if err != nil {
-			j.notes = append(j.notes, msg.M("rescue.database.unread", "node", nodes[i].Node, "why", remote.OneLine(err.Error())))
-		}
-	}
+// database is a member's database on this machine.
+type database struct {
+	rescue.Source
+	// err is why it was not read to its end. What a bad disk has given before that is kept.
+	err error
 }
 
-func (j *rescueJob) fetchFile(ctx context.Context, node, from, to string, limit int64) error {
-	host, err := j.Facts.Host(node)
+func (s scratch) fetchDatabases(ctx context.Context, f etcdops.Facts, nodes []etcdops.NodeFacts) []database {
+	nodes = slices.DeleteFunc(slices.Clone(nodes), func(n etcdops.NodeFacts) bool { return !n.Reachable || !n.Data.HasDB })
+	dbs := make([]database, len(nodes))
+	for i, err := range remote.Each(nodes, func(i int, n etcdops.NodeFacts) error {
+		dbs[i].Source = rescue.Source{Name: n.Node, Path: filepath.Join(s.dir, fmt.Sprintf("member-%d.db", i))}
+		return s.fetchFile(ctx, f, n.Node, path.Join(n.Data.Actual(), "member/snap/db"), dbs[i].Path, n.Data.DBBytes+growthBytes)
+	}) {
+		dbs[i].err = err
+	}
+	return dbs
+}
+
+// addDatabases reads those that may be of a history, and returns a note for each other.
+func addDatabases(files *rescue.Files, dbs []database, h *lineage.History) (notes []msg.Msg) {
+	for _, db := range dbs {
+		if h.ExcludesDatabase(db.Name) {
+			notes = append(notes, msg.M("rescue.unused", "source", db.Name))
+		} else if err := cmp.Or(db.err, files.AddMember(db.Source)); err != nil {
+			notes = append(notes, msg.M("rescue.database.unread", "node", db.Name, "why", remote.OneLine(err.Error())))
+		}
+	}
+	return notes
+}
+
+func (s scratch) fetchFile(ctx context.Context, f etcdops.Facts, node, from, to string, limit int64) error {
+	host, err := f.Host(node)
 	if err != nil {
 		return err
 	}
@@ -49,7 +66,7 @@ func (j *rescueJob) fetchFile(ctx context.Context, node, from, to string, limit 
 	if err != nil {
 		return err
 	}
-	return j.work.download(ctx, node, read, to, limit)
+	return s.download(ctx, node, read, to, limit)
 }
 
 // fetchOlderSnapshots yields the newest snapshots that a restore would accept, and adds them to the files.
@@ -71,7 +88,7 @@ func (j *rescueJob) fetchOlderSnapshots(ctx context.Context) iter.Seq[history.Co
 			}
 			if err != nil {
 				j.notes = append(j.notes, msg.M("rescue.snapshot.unread", "source", name, "why", remote.OneLine(err.Error())))
-			} else if !yield(base) {
+			} else if base.Modified = s.Modified; !yield(base) {
 				return
 			}
 		}
@@ -86,7 +103,7 @@ func (j *rescueJob) fetchOlderSnapshot(ctx context.Context, s etcdops.Snapshot) 
 	}
 	if s.Node != etcdops.LocalNode {
 		file := filepath.Join(own.dir, "downloaded")
-		if err := j.fetchFile(ctx, s.Node, s.File(), file, s.SizeBytes); err != nil {
+		if err := own.fetchFile(ctx, j.Facts, s.Node, s.File(), file, s.SizeBytes); err != nil {
 			return base, err
 		}
 		s.Node, s.Path = etcdops.LocalNode, file+s.Path[len(s.File()):]

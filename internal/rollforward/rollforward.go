@@ -9,12 +9,12 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/lineage"
 	"github.com/novatui/novatui/internal/raftlog"
 	"github.com/novatui/novatui/internal/replay"
 	"github.com/novatui/novatui/remote"
@@ -39,8 +39,9 @@ type Request struct {
 
 // Result is the new snapshot.
 type Result struct {
-	Path   string
-	Replay workflows.Replay
+	Path    string
+	Replay  workflows.Replay
+	Caveats workflows.Caveats
 	// Revision is set only by Run.
 	Revision int64
 	// Rescue is set only by Rescue.
@@ -63,13 +64,13 @@ func Run(ctx context.Context, r Request) (result Result, err error) {
 		}
 	}
 	readAt := time.Now().UTC().Truncate(time.Second)
-	wals, notes := work.fetchWALs(ctx, r.Facts.Nodes, replay.FindFirstNeeded(base))
+	wals, notes := work.fetchWALs(ctx, r.Facts.Nodes, lineage.FindFirstNeeded(base))
 	archive, wals, archiveNotes := addArchive(ctx, r.Snapshot, base, wals)
 	if result.Notes = append(notes, archiveNotes...); ctx.Err() != nil {
 		return result, ctx.Err()
 	}
 	if r.Snapshot.Path == "" {
-		if base, err = replay.MakeFirstSnapshot(ctx, wals, r.Progress, filepath.Join(work.dir, "base.db")); err != nil {
+		if base, err = replay.MakeFirstSnapshot(ctx, lineage.Group(wals).ChooseCurrent(), r.Progress, filepath.Join(work.dir, "base.db")); err != nil {
 			return result, err
 		}
 	}
@@ -79,23 +80,25 @@ func Run(ctx context.Context, r Request) (result Result, err error) {
 	if err != nil {
 		return result, err
 	}
-	// A node may be left out of the cluster file, and a member may have been added since the snapshot.
-	members := max(len(r.Facts.Nodes), len(base.PeerURLs))
-	result.Replay = workflows.Replay{BaseRevision: base.Revision, Missing: replayed.Missing, End: etcdops.LogFacts{
-		Term: replayed.Last.Term, Index: replayed.Last.Index, ClusterID: strconv.FormatUint(replayed.Used[0].ClusterID, 16),
-	}}
-	if r.Until.IsZero() && replayed.Missing == 0 && replayed.CountIntact() > members/2 {
-		result.Replay.CompleteAt = readAt
+	// A point in time is a deliberate return, also to before a restore.
+	if nodes := replayed.History.FindSuccessor(); len(nodes) > 0 && r.Until.IsZero() && !r.temporary {
+		return result, msg.Error{Msg: msg.M("replay.superseded", "nodes", nodes, "revision", replayed.Revision)}
 	}
-	if !r.temporary {
-		if result.Replay.Discarded, err = work.findDiscarded(ctx, job, part); err != nil {
-			return result, err
-		}
+	notes, used := describeWALs(wals, replayed.History)
+	result.Notes = append(append(result.Notes, notes...), msg.M("replay.reached", "nodes", used, "from", base.Revision, "to", replayed.Revision))
+	result.Revision, result.Replay = replayed.Revision, workflows.Replay{BaseRevision: base.Revision, Moment: r.Until.Time}
+	result.Caveats.Warnings = replayed.Warnings
+	doubts, err := work.checkEnd(ctx, r, job, newest{Result: replayed, path: part}, &result)
+	if err != nil {
+		return result, err
 	}
-	result.Revision = replayed.Revision
-	result.Path = filepath.Join(r.Dir, fmt.Sprintf("replayed_%s_%s_%d.db", r.Name, readAt.Format("2006-01-02_150405"), replayed.Revision))
+	result.recordEnd(replayed, doubts)
 	archivedAt := dateByArchive(archive, replayed)
-	result.Notes = append(result.Notes, describeReplay(r, wals, replayed, result, members, archivedAt)...)
+	if r.Until.IsZero() {
+		result.describeEnd(doubts, readAt, archivedAt)
+	}
+	result.Path = filepath.Join(r.Dir, fmt.Sprintf("replayed_%s_%s_%d.db", r.Name, readAt.Format("2006-01-02_150405"), replayed.Revision))
+	result.Notes = append(append(result.Notes, replayed.Warnings...), msg.M("replay.kept", "path", result.Path))
 	// A plan takes a file's time for that of its data, unless the data has Kubernetes' leases.
 	asOf := cmp.Or(history.Read(part).Kubernetes.AsOf, result.Replay.CompleteAt, archivedAt, r.Snapshot.Modified)
 	if err = os.Chtimes(part, asOf, asOf); err == nil {
@@ -105,6 +108,29 @@ func Run(ctx context.Context, r Request) (result Result, err error) {
 		return result, fmt.Errorf("keeping the replayed snapshot: %w", err)
 	}
 	return result, nil
+}
+
+// checkEnd returns the doubts about the end of a job's log, and adds to the result what its target discards. That takes
+// a replay to the end, because no database may be left to compare with.
+func (s scratch) checkEnd(ctx context.Context, r Request, job replay.Job, reached newest, result *Result) (doubts []lineage.Doubt, err error) {
+	end := reached
+	end.base = job.Base
+	end.base.Modified = r.Snapshot.Modified
+	if r.temporary { // Nothing is replaced, so the databases are not worth their download.
+		return end.listDoubts(r.Facts)
+	}
+	if !job.Until.IsZero() {
+		job.Until, job.OnVersion, end.path = replay.Target{}, nil, filepath.Join(s.dir, "newest.db")
+		if end.Result, err = replay.Run(ctx, job, end.path); err != nil {
+			return nil, fmt.Errorf("replaying the writes after the point in time: %w", err)
+		}
+		if result.Replay.Discarded, err = findDiscarded(end, reached.path); err != nil {
+			return nil, err
+		}
+	}
+	doubts, notes, err := s.checkReplay(ctx, r.Facts, end)
+	result.Notes = append(result.Notes, notes...)
+	return doubts, err
 }
 
 // fetchWALs returns the WALs that could be read, and a note for each node that has none.
@@ -126,28 +152,4 @@ func (s scratch) fetchWALs(ctx context.Context, nodes []etcdops.NodeFacts, after
 		}
 	}
 	return slices.DeleteFunc(wals, func(w *raftlog.WAL) bool { return w == nil }), notes
-}
-
-func describeReplay(r Request, wals []*raftlog.WAL, replayed replay.Result, result Result, members int, archivedAt time.Time) (notes []msg.Msg) {
-	var used []string
-	for _, w := range wals {
-		if !slices.Contains(replayed.Used, w) {
-			notes = append(notes, msg.M("replay.node.other", "node", w.Name))
-			continue
-		}
-		if used = append(used, w.Name); w.Corrupt > 0 {
-			notes = append(notes, msg.M("replay.node.corrupt", "node", w.Name, "places", w.Corrupt, "end", w.EndLost))
-		}
-	}
-	notes = append(notes, msg.M("replay.reached", "nodes", slices.Compact(used), "from", result.Replay.BaseRevision, "to", replayed.Revision))
-	switch {
-	case replayed.Missing > 0:
-		notes = append(notes, msg.M("replay.gap", "index", replayed.Last.Index+1, "missing", replayed.Missing))
-	case !r.Until.IsZero() || !result.Replay.CompleteAt.IsZero():
-	case !archivedAt.IsZero():
-		notes = append(notes, msg.M("archive.reached", "time", msg.Stamp(archivedAt)))
-	default:
-		notes = append(notes, msg.M("replay.minority", "intact", replayed.CountIntact(), "members", members))
-	}
-	return append(notes, msg.M("replay.kept", "path", result.Path))
 }

@@ -305,7 +305,10 @@ func TestTemplateIsInstalledFirst(t *testing.T) {
 
 func TestHangingServerIsGivenUp(t *testing.T) {
 	s := newServer(t)
-	s.template = func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }
+	s.template = func(_ http.ResponseWriter, r *http.Request) {
+		<-r.Context().Done()
+		panic(http.ErrAbortHandler) // Returning would send a 200, which a client that is closing TLS may still read.
+	}
 	c, err := NewClient(s.start(t))
 	must(t, err)
 	if c.http.Timeout == 0 {

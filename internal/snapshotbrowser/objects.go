@@ -90,10 +90,7 @@ func (b *Browser) WriteObjects(ctx context.Context, f snapshotview.File, ids []o
 	if err != nil {
 		return nil, err
 	}
-	requests := make([]undelete.Request, len(ids))
-	for i, id := range ids {
-		requests[i] = undelete.Request{Source: f.Name(), Flags: b.listFlags(), Kind: id.Kind, Namespace: id.Namespace, Name: id.Name}
-	}
+	requests := undelete.Request{Source: f.Name(), Flags: b.listFlags()}.SplitByNamespace(ids)
 	results, err := undelete.LoadEach(ctx, b.openKeyring(), from, requests)
 	if err != nil {
 		return nil, err
@@ -112,6 +109,7 @@ func (b *Browser) savePlan(ctx context.Context, result undelete.Result) snapshot
 	r, plan := result.Request, result.Plan
 	e := snapshotview.Export{
 		Object: objects.Object{Kind: r.Kind, Namespace: r.Namespace, Name: r.Name}, Until: r.Until, Err: result.Err, HasSecret: plan.HasSecret,
+		Written: len(plan.Objects), Wanted: len(r.Only),
 		Missing: convertNotes(plan.Missing), Warnings: convertNotes(plan.Warnings), Changed: convertNotes(plan.Changed), Skipped: convertNotes(plan.Skipped),
 	}
 	for _, line := range plan.ListRecreated() {

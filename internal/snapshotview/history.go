@@ -59,7 +59,7 @@ const (
 type Version struct {
 	Event    Event
 	Revision int64
-	// Time is approximate, and zero where it is unknown.
+	// Time is the last known one before the write, and zero if there is none.
 	Time time.Time
 	// Until is the revision at which to read this version.
 	Until int64

@@ -23,7 +23,8 @@ type Source interface {
 	CompareSnapshot(ctx context.Context, f File) (Changes, error)
 	// ReadObject returns an object as a snapshot has it. The values of a Secret are masked unless reveal is set.
 	ReadObject(ctx context.Context, f File, id objects.Object, reveal bool) (Manifest, error)
-	// WriteObjects saves a YAML file for each object; a Namespace comes with its contents.
+	// WriteObjects saves these objects and no others, in one YAML file for each namespace and cluster-scoped object.
+	// With their Namespace, those that controllers recreate and finished Jobs are left out.
 	WriteObjects(ctx context.Context, f File, ids []objects.Object) ([]Export, error)
 	// SearchAuditLogs returns who deleted or changed an object, as `novatui who` does. The snapshot supplies its owners.
 	SearchAuditLogs(ctx context.Context, f File, id objects.Object) (Attribution, error)
@@ -159,7 +160,10 @@ type Attribution struct {
 
 // Export is the result of one `snapshot get`.
 type Export struct {
+	// Object is the Namespace for several objects in it.
 	Object objects.Object
+	// Written counts the objects in the file. Wanted counts those that were asked for; zero for all of a Namespace.
+	Written, Wanted int
 	// Until is the revision up to which the snapshot was replayed; zero if it was not.
 	Until int64
 	// Path is empty where no file was written.

@@ -85,7 +85,7 @@ func (b *builder) describeService(id objects.Object, spec core.ServiceSpec) {
 		b.warn(id, msg.M("undelete.warn.load-balancer"), "")
 	}
 	endpoints := objects.Object{Kind: "Endpoints", Namespace: id.Namespace, Name: id.Name}
-	if _, present := b.store[endpoints]; present && !b.wholeNamespace() && len(spec.Selector) == 0 {
+	if _, present := b.store[endpoints]; present && (!b.wholeNamespace() || !b.wants(endpoints)) && len(spec.Selector) == 0 {
 		b.warn(id, msg.M("undelete.warn.endpoints"), b.getCommand(endpoints))
 	}
 }
@@ -177,7 +177,7 @@ func (b *builder) addSteps() {
 	case len(b.restored) == 0:
 	case i < 0:
 		step(msg.M("undelete.step.create"), b.kubectl.format("create", "-f", "FILE"))
-	case !b.wholeNamespace():
+	case !b.createsNamespace():
 		step(msg.M("undelete.step.account"), b.kubectl.format("apply", "--server-side", "-f", "FILE"))
 	default:
 		// Kubernetes creates this account with the namespace, and a pod gets its pull secrets only when it is created.

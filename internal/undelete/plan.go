@@ -27,6 +27,8 @@ type Plan struct {
 	// YAML holds the manifests in the order of their creation.
 	YAML      string
 	HasSecret bool
+	// Objects are those in YAML.
+	Objects []objects.Object
 	// Recreated are left out because controllers create them.
 	Recreated []objects.Object
 	// Skipped are left out because creating them would do harm.
@@ -79,7 +81,7 @@ func Build(r Request, selected history.Selected) (Plan, error) {
 	}
 	var manifests []string
 	for _, e := range b.restored {
-		manifests = append(manifests, e.manifest)
+		manifests, b.plan.Objects = append(manifests, e.manifest), append(b.plan.Objects, e.id)
 		b.describe(e)
 	}
 	b.plan.YAML = strings.Join(manifests, "---\n")
@@ -87,7 +89,7 @@ func Build(r Request, selected history.Selected) (Plan, error) {
 		b.warn(id, msg.M("undelete.warn.shadowed"), r.getCommand(id))
 	}
 	b.warnOfDefinitions()
-	if r.wholeNamespace() {
+	if r.createsNamespace() {
 		b.checkNamespace()
 		b.warnOfClusterBindings()
 	}
@@ -118,7 +120,7 @@ func (b *builder) unreadable(id objects.Object, err error) error {
 
 // add decides whether an object comes back. One that was requested by name always does.
 func (b *builder) add(id objects.Object) error {
-	if b.wholeNamespace() && id.Generated() {
+	if b.createsNamespace() && id.Generated() {
 		b.plan.Recreated = append(b.plan.Recreated, id)
 		return nil
 	}
@@ -126,7 +128,7 @@ func (b *builder) add(id objects.Object) error {
 	switch {
 	case err != nil:
 		return err
-	case !b.wholeNamespace():
+	case !b.createsNamespace():
 	case b.isRecreated(id, o):
 		b.plan.Recreated = append(b.plan.Recreated, id)
 		return nil

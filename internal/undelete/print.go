@@ -48,7 +48,9 @@ func decrypt(ctx context.Context, keys *keyring.Keyring, from session.Source, se
 	needed := maps.Clone(selected.Values)
 	maps.DeleteFunc(needed, func(key string, _ []byte) bool {
 		id, ok := objects.Of(selected.Registry, key)
-		return !ok || !slices.ContainsFunc(requests, func(r Request) bool { return r.wholeNamespace() || id.Is(r.Kind) || id.Kind == "PersistentVolume" })
+		return !ok || !slices.ContainsFunc(requests, func(r Request) bool {
+			return r.wholeNamespace() && r.wants(id) || id.Is(r.Kind) || id.Kind == "PersistentVolume"
+		})
 	})
 	err := keys.Decrypt(ctx, needed, from)
 	maps.Copy(selected.Values, needed)

@@ -28,6 +28,8 @@ type Request struct {
 	Live bool
 	// Kind is as the user typed it.
 	Kind, Namespace, Name string
+	// Only, unless it is nil, limits a namespace to some objects. It need not have the Namespace itself.
+	Only map[objects.Object]bool
 	// kubectl is set by Load and LoadEach.
 	kubectl kubectl
 }
@@ -38,6 +40,34 @@ type Error struct{ What, Hint msg.Msg }
 func (e *Error) Error() string { return msg.Error{Msg: e.What}.Error() }
 
 func (r Request) wholeNamespace() bool { return objects.Object{Kind: "Namespace"}.Is(r.Kind) }
+
+// SplitByNamespace returns copies of a request for exactly some objects: one for each namespace, and for each
+// cluster-scoped object.
+func (r Request) SplitByNamespace(ids []objects.Object) (requests []Request) {
+	positions := map[objects.Object]int{}
+	for _, id := range ids {
+		group := id
+		if id.Namespace != "" {
+			group = objects.Object{Kind: "Namespace", Name: id.Namespace}
+		}
+		if i, ok := positions[group]; ok {
+			requests[i].Kind, requests[i].Namespace, requests[i].Name = group.Kind, "", group.Name
+			requests[i].Only[id] = true
+			continue
+		}
+		r.Kind, r.Namespace, r.Name, r.Only = id.Kind, id.Namespace, id.Name, map[objects.Object]bool{id: true}
+		positions[group], requests = len(requests), append(requests, r)
+	}
+	return requests
+}
+
+// wants reports whether Only admits an object.
+func (r Request) wants(id objects.Object) bool { return r.Only == nil || r.Only[id] }
+
+// createsNamespace reports whether the Namespace itself comes back, and its controllers with it.
+func (r Request) createsNamespace() bool {
+	return r.wholeNamespace() && r.wants(objects.Object{Kind: "Namespace", Name: r.Name})
+}
 
 // Selection returns the keys that Build needs, so that the source is read once.
 func (r Request) Selection() history.Selection {
@@ -102,7 +132,7 @@ func isCustom(id objects.Object) bool { return strings.Contains(id.Kind, ".") }
 func (r Request) find(s store) (found, shadowed []objects.Object, err error) {
 	found = s.list(func(id objects.Object) bool {
 		if r.wholeNamespace() {
-			return id.Namespace == r.Name || id.Kind == "Namespace" && id.Name == r.Name
+			return (id.Namespace == r.Name || id.Kind == "Namespace" && id.Name == r.Name) && r.wants(id)
 		}
 		// Without a namespace it is kubectl's, where the kind has one.
 		return id.Name == r.Name && (id.Namespace == r.Namespace || r.Namespace == "" && id.Namespace == "default") && id.Is(r.Kind)

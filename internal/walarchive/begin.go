@@ -13,11 +13,13 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/lineage"
 	"github.com/novatui/novatui/internal/raftlog"
-	"github.com/novatui/novatui/internal/replay"
 )
 
 const (
+	// comparedEntries is how many entries two streams have in common. Few are without a request, which has a unique ID.
+	comparedEntries = 256
 	// maxCandidates is how many of the newest snapshots are considered as the base of a history.
 	maxCandidates = 3
 	// The pause between snapshots for one base doubles up to these limits. One that was saved in vain takes space.
@@ -77,10 +79,7 @@ func (f *follower) switchStream(ctx context.Context, n etcdops.NodeFacts) error 
 	if err != nil {
 		return err
 	}
-	switch same, err := shareEntries(ctx, []*raftlog.WAL{known}, w, next.from); {
-	case err != nil:
-		return err
-	case !same:
+	if raftlog.Compare(known, w) != raftlog.Overlapping || w.End().Index < next.from {
 		return sourceError{n.Node, raftlog.ErrDiscontinuous}
 	}
 	if err := moveDurably(staging, next.path); err != nil {
@@ -187,11 +186,11 @@ func (f *follower) createHistory(ctx context.Context, n etcdops.NodeFacts) error
 	}
 	defer remove()
 	h := historyDir{path: staging, state: state{Schema: stateSchema, ClusterID: n.Endpoint.ClusterID, Base: locateSnapshot(base), BaseSavedAt: base.Modified}}
-	s, w, now, err := f.stageStream(ctx, nameStream(staging, 1, base.Applied), n, replay.FindFirstNeeded(base), h.state)
+	s, w, now, err := f.stageStream(ctx, nameStream(staging, 1, base.Applied), n, lineage.FindFirstNeeded(base), h.state)
 	if err != nil {
 		return err
 	}
-	if err := replay.VerifyWALs(ctx, base, []*raftlog.WAL{w}); errors.As(err, new(msg.Error)) {
+	if _, err := lineage.Group([]*raftlog.WAL{w}).MatchSnapshot(ctx, base); errors.As(err, new(msg.Error)) {
 		return sourceError{n.Node, raftlog.ErrDiscontinuous}
 	} else if err != nil {
 		return err

@@ -22,6 +22,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/fullbackup"
 	"github.com/novatui/novatui/internal/raftlog"
 	"github.com/novatui/novatui/internal/raftlog/waltest"
 	"github.com/novatui/novatui/remote"
@@ -72,6 +73,7 @@ func (c *testCluster) bootstrap() {
 func (c *testCluster) restart() {
 	c.follower = &follower{cluster: c, root: filepath.Join(c.dir, "wal_test"), Options: Options{
 		Dir: c.dir, Name: "test", Scratch: c.dir, Save: c.save, Report: func(m msg.Msg) { c.events = append(c.events, m.ID) },
+		CountArchives: fullbackup.CountArchives,
 	}}
 }
 
@@ -103,19 +105,20 @@ func (c *testCluster) purge(node string) {
 	}
 }
 
-// save writes a database with the last put.
+// save writes a database with the puts, each at the revision of its index.
 func (c *testCluster) save(context.Context) (history.Copy, error) {
 	path := filepath.Join(c.dir, fmt.Sprint("snapshot-", len(c.saved), ".db"))
 	db, err := bolt.Open(path, 0o600, &bolt.Options{NoSync: true, NoGrowSync: true})
 	check(c.t, err)
-	index, put := uint64(len(c.puts)), c.puts[len(c.puts)-1]
-	value, err := proto.Marshal(&mvccpb.KeyValue{Key: put.Key, Value: put.Value, CreateRevision: int64(index), ModRevision: int64(index), Version: 1})
-	check(c.t, err)
-	check(c.t, db.Update(func(tx *bolt.Tx) error {
+	check(c.t, db.Update(func(tx *bolt.Tx) (err error) {
 		keys, _ := tx.CreateBucket([]byte("key"))
 		meta, _ := tx.CreateBucket([]byte("meta"))
-		number := binary.BigEndian.AppendUint64(nil, index)
-		return errors.Join(keys.Put(slices.Concat(number, []byte("_"), make([]byte, 8)), value), meta.Put([]byte("consistent_index"), number))
+		for i, put := range c.puts {
+			value, marshalErr := proto.Marshal(&mvccpb.KeyValue{Key: put.Key, Value: put.Value, CreateRevision: int64(i + 1), ModRevision: int64(i + 1), Version: 1})
+			number := binary.BigEndian.AppendUint64(nil, uint64(i+1))
+			err = errors.Join(err, marshalErr, keys.Put(slices.Concat(number, []byte("_"), make([]byte, 8)), value), meta.Put([]byte("consistent_index"), number))
+		}
+		return err
 	}))
 	check(c.t, db.Close())
 	c.saved = append(c.saved, history.Read(path))

@@ -182,7 +182,7 @@ func (h historyDir) beginsBefore(modified time.Time) bool {
 	return modified.After(h.BaseSavedAt.Add(-time.Minute)) // A copy of the file may have a coarser time.
 }
 
-// includes reports whether a snapshot seems to be of the history. Only replay.VerifyWALs proves that.
+// includes reports whether a snapshot seems to be of the history. Only lineage.Set.MatchSnapshot proves that.
 func (h historyDir) includes(snapshot history.Copy) bool {
 	if snapshot.Condition != history.Whole || !h.Base.mayPrecede(locateSnapshot(snapshot)) || !h.beginsBefore(snapshot.Modified) {
 		return false

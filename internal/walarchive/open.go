@@ -1,7 +1,6 @@
 package walarchive
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -9,21 +8,15 @@ import (
 	"slices"
 	"time"
 
-	"go.etcd.io/raft/v3/raftpb"
-
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/lineage"
 	"github.com/novatui/novatui/internal/raftlog"
-	"github.com/novatui/novatui/internal/replay"
 )
 
-const (
-	// comparedEntries is how many entries two logs are compared by. Few are without a request, which has a unique ID.
-	comparedEntries = 256
-	// shareTimeout is how long a diagnosis waits for the directories of this machine.
-	shareTimeout = 2 * time.Second
-)
+// shareTimeout is how long a diagnosis waits for the directories of this machine.
+const shareTimeout = 2 * time.Second
 
 // Archive is the part of a WAL archive that continues one snapshot. It is zero if there is none.
 type Archive struct {
@@ -49,7 +42,7 @@ func Open(ctx context.Context, snapshot string, base history.Copy) (Archive, err
 		if !h.continues(base) {
 			continue
 		}
-		wals, err := h.scanStreams(ctx, replay.FindFirstNeeded(base))
+		wals, err := h.scanStreams(ctx, lineage.FindFirstNeeded(base))
 		// For a snapshot that others could have written, a restore already needs an override.
 		if err == nil && history.CheckLocalWriters(file).Reason == "" {
 			err = h.checkWriters()
@@ -57,7 +50,7 @@ func Open(ctx context.Context, snapshot string, base history.Copy) (Archive, err
 		if err != nil {
 			return Archive{}, err
 		}
-		if err = replay.VerifyWALs(ctx, base, wals); err == nil {
+		if _, err = lineage.Group(wals).MatchSnapshot(ctx, base); err == nil {
 			return Archive{WALs: wals, LastIndex: h.LastIndex, CopiedAt: h.CopiedAt}, nil
 		} else if !errors.As(err, new(msg.Error)) {
 			return Archive{}, err
@@ -72,7 +65,7 @@ func (h historyDir) scanStreams(ctx context.Context, from uint64) (wals []*raftl
 		if err != nil {
 			return nil, err
 		}
-		w.EndLost, wals = true, append(wals, w)
+		w.EndLost, w.Archived, wals = true, true, append(wals, w)
 	}
 	return wals, nil
 }
@@ -91,68 +84,6 @@ func (h historyDir) checkWriters() error {
 		}
 	}
 	return nil
-}
-
-// Join returns the archive's WALs with those of the nodes, less the strangers: WALs that have the archive's cluster ID
-// and not its history. Members that lost their data directories bootstrap such a cluster.
-func (a Archive) Join(ctx context.Context, nodes []*raftlog.WAL) (joined, strangers []*raftlog.WAL, err error) {
-	if len(a.WALs) == 0 {
-		return nodes, nil, nil
-	}
-	var committed uint64
-	for _, w := range a.WALs {
-		committed = max(committed, w.FindCommitted())
-	}
-	for _, w := range nodes {
-		fits := w.ClusterID != a.WALs[0].ClusterID || beginsAfter(w, committed) // The replay reports both.
-		if !fits {
-			if fits, err = shareEntries(ctx, a.WALs, w, min(committed, w.FindCommitted())); err != nil {
-				return nil, nil, err
-			}
-		}
-		if fits {
-			joined = append(joined, w)
-		} else {
-			strangers = append(strangers, w)
-		}
-	}
-	return append(joined, a.WALs...), strangers, nil
-}
-
-// beginsAfter reports whether a WAL goes beyond an index that it lacks.
-func beginsAfter(w *raftlog.WAL, index uint64) bool {
-	log, _ := raftlog.Merge([]*raftlog.WAL{w}) // With a conflict it has nothing.
-	_, found := log.FindTerm(index)
-	return !found && log.End.Index > index
-}
-
-// shareEntries reports whether some WALs and another have the same entry at a committed index, and before it.
-func shareEntries(ctx context.Context, known []*raftlog.WAL, other *raftlog.WAL, index uint64) (bool, error) {
-	ours, ourErr := raftlog.Merge(known)
-	theirs, theirErr := raftlog.Merge([]*raftlog.WAL{other})
-	ourFirst, _ := ours.FindSpan(index)
-	theirFirst, _ := theirs.FindSpan(index)
-	if ourErr != nil || theirErr != nil || ourFirst == 0 || theirFirst == 0 {
-		return false, nil //nolint:nilerr // A conflict is an answer.
-	}
-	first := max(ourFirst, theirFirst, index-min(index, comparedEntries))
-	var entries []*raftpb.Entry
-	for entry, err := range ours.ReadEntries(ctx, first, index) {
-		if err != nil {
-			return false, err
-		}
-		entries = append(entries, entry)
-	}
-	for entry, err := range theirs.ReadEntries(ctx, first, index) {
-		if err != nil {
-			return false, err
-		}
-		if same := entries[entry.GetIndex()-first]; same.GetTerm() != entry.GetTerm() || !bytes.Equal(same.GetData(), entry.GetData()) {
-			return false, nil
-		}
-	}
-	// Two bootstraps begin with the same member changes.
-	return slices.ContainsFunc(entries, func(e *raftpb.Entry) bool { return e.GetType() == raftpb.EntryNormal && len(e.GetData()) > 0 }), nil
 }
 
 // DateArchives returns, for each snapshot on this machine, the time of the last copy to an archive that seems to

@@ -1,6 +1,7 @@
 package walarchive
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,8 +13,8 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/lineage"
 	"github.com/novatui/novatui/internal/raftlog"
-	"github.com/novatui/novatui/internal/replay"
 )
 
 const (
@@ -21,8 +22,8 @@ const (
 	// maxSnapshotAge lets a daily timer save first.
 	maxSnapshotAge = day + time.Hour
 	pauseAfterSave = time.Hour
-	// defaultRetention is how far back entries are kept where snapshots are kept for ever.
-	defaultRetention = 7 * day
+	// defaultKeepDays is how far back entries are kept where snapshots are kept for ever.
+	defaultKeepDays = 7
 	// stoppedAfter is the age of the last copy at which an archive counts as stopped.
 	stoppedAfter = 3 * MaxInterval
 )
@@ -31,11 +32,15 @@ const (
 // files with the copying, which writes to the last segment of the last stream.
 type upkeep struct {
 	dir, root, scratch string
-	retention          time.Duration
+	keepDays           int
+	now                func() time.Time
+	countArchives      func(dir string) map[string]int
 	save               func(context.Context) (history.Copy, error)
 	report             func(msg.Msg)
 
 	notBefore time.Time
+	// heldBy is the full backup that was last reported to keep old entries.
+	heldBy string
 	// read has the snapshots in each file: reading one takes seconds.
 	read map[fileVersion][]history.Copy
 }
@@ -46,11 +51,10 @@ type fileVersion struct {
 }
 
 func newUpkeep(f *follower) *upkeep {
-	u := &upkeep{dir: f.Dir, root: f.root, scratch: f.Scratch, retention: defaultRetention, save: f.saveSnapshot, report: f.Report}
-	if f.KeepDays > 0 { // A snapshot expires only when the next one is saved.
-		u.retention = time.Duration(min(f.KeepDays, 36_500)+2) * day
+	return &upkeep{
+		dir: f.Dir, root: f.root, scratch: f.Scratch, keepDays: cmp.Or(f.KeepDays, defaultKeepDays), now: time.Now,
+		countArchives: f.CountArchives, save: f.saveSnapshot, report: f.Report,
 	}
-	return u
 }
 
 func (u *upkeep) run(ctx context.Context) error {
@@ -59,30 +63,33 @@ func (u *upkeep) run(ctx context.Context) error {
 		return nil
 	}
 	running := all[len(all)-1]
-	if time.Since(running.CopiedAt) > stoppedAfter { // During an outage, everything may be needed.
+	if u.now().Sub(running.CopiedAt) > stoppedAfter { // During an outage, everything may be needed.
 		return nil
 	}
 	snapshots, err := u.listSnapshots(ctx)
 	if err != nil {
 		return fmt.Errorf("listing the snapshots: %w", err)
 	}
-	for _, h := range all[:len(all)-1] {
-		err = errors.Join(err, u.pruneEnded(h, filterSnapshots(snapshots, h.continues)))
+	archives := u.countArchives(u.dir)
+	for i, h := range all {
+		err = errors.Join(err, u.prune(newRetention(u.now(), u.keepDays, h.listBackups(snapshots, archives), all), i))
 	}
-	own := filterSnapshots(snapshots, running.includes)
-	if len(own) > 0 {
-		// A snapshot that is never deleted must not make the archive grow for ever.
-		recent := filterSnapshots(own[1:], func(s history.Copy) bool { return time.Since(s.Modified) <= u.retention })
-		err = errors.Join(err, u.deleteBefore(running, append(recent, own[0])))
-	}
-	if len(own) == 0 || time.Since(own[0].Modified) > maxSnapshotAge {
+	if newest := slices.IndexFunc(snapshots, running.includes); newest < 0 || u.now().Sub(snapshots[newest].Modified) > maxSnapshotAge {
 		err = errors.Join(err, u.renewSnapshot(ctx))
 	}
 	return err
 }
 
-func filterSnapshots(all []history.Copy, keep func(history.Copy) bool) []history.Copy {
-	return slices.DeleteFunc(slices.Clone(all), func(s history.Copy) bool { return !keep(s) })
+// listBackups describes snapshots for the retention of a history. Those of another Kubernetes replace none of its own.
+func (h historyDir) listBackups(snapshots []history.Copy, archives map[string]int) (backups []Backup) {
+	for _, s := range snapshots {
+		valid := s.Condition == history.Whole && s.Kubernetes.UID == h.Base.Kubernetes
+		backups = append(backups, Backup{
+			Path: s.Path, SavedAt: s.Modified, Archives: archives[filepath.Base(s.File())],
+			Read: func() (history.Copy, bool) { return s, valid || h.includes(s) },
+		})
+	}
+	return backups
 }
 
 // listSnapshots returns the snapshots in the directory, newest first.
@@ -109,22 +116,28 @@ func (u *upkeep) listSnapshots(ctx context.Context) (all []history.Copy, err err
 }
 
 func (u *upkeep) renewSnapshot(ctx context.Context) error {
-	if time.Now().Before(u.notBefore) {
+	if u.now().Before(u.notBefore) {
 		return nil
 	}
 	_, err := u.save(ctx)
-	if u.notBefore = time.Now().Add(pauseAfterSave); err != nil {
-		u.notBefore = time.Now().Add(maxPauseAfterFailure)
+	if u.notBefore = u.now().Add(pauseAfterSave); err != nil {
+		u.notBefore = u.now().Add(maxPauseAfterFailure)
 	}
 	return err
 }
 
-// pruneEnded keeps a history that has ended as long as one of its snapshots. It waits, in case that is only moved.
-func (u *upkeep) pruneEnded(h historyDir, snapshots []history.Copy) error {
-	if len(snapshots) > 0 {
-		return u.deleteBefore(h, snapshots)
+// prune deletes what a history has beyond the retention. One that the window reaches stays without a snapshot too, in
+// case that is only moved.
+func (u *upkeep) prune(r retention, i int) error {
+	h := r.histories[i]
+	window, full := r.listReplayed(i)
+	if i == len(r.histories)-1 && len(window) > 0 && len(full) > 0 {
+		u.reportGrowth(full[len(full)-1], window[len(window)-1], r.start)
 	}
-	if time.Since(h.CopiedAt) <= u.retention {
+	switch needed := append(window, full...); {
+	case len(needed) > 0:
+		return u.deleteBefore(h, needed)
+	case r.reaches(i):
 		return nil
 	}
 	if err := os.RemoveAll(h.path); err != nil {
@@ -134,11 +147,19 @@ func (u *upkeep) pruneEnded(h historyDir, snapshots []history.Copy) error {
 	return nil
 }
 
+// reportGrowth says once that the archive grows beyond the window, which only a new full backup ends.
+func (u *upkeep) reportGrowth(full, oldest history.Copy, start time.Time) {
+	if full.Modified.Before(start) && full.Applied < oldest.Applied && u.heldBy != full.Path {
+		u.heldBy = full.Path
+		u.report(msg.M("archive.held", "path", full.Path, "dir", u.dir))
+	}
+}
+
 // deleteBefore deletes the streams and segments that end before what the snapshots need.
 func (u *upkeep) deleteBefore(h historyDir, snapshots []history.Copy) error {
 	first := h.LastIndex
 	for _, s := range snapshots {
-		first = min(first, replay.FindFirstNeeded(s))
+		first = min(first, lineage.FindFirstNeeded(s))
 	}
 	var paths []string
 	ended := h.countStreamsBefore(first)

@@ -12,10 +12,12 @@ import (
 	"testing"
 	"time"
 
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/internal/raftlog"
+	"github.com/novatui/novatui/internal/lineage"
 	"github.com/novatui/novatui/internal/raftlog/waltest"
 	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/workflows/engine"
@@ -86,8 +88,8 @@ func TestAnotherMemberContinuesTheHistory(t *testing.T) {
 	if len(c.saved) != 1 || len(archive.WALs) != 2 {
 		t.Errorf("%d snapshots and %d streams, want 1 and 2", len(c.saved), len(archive.WALs))
 	}
-	if _, strangers, err := archive.Join(t.Context(), []*raftlog.WAL{c.scanNode("m1"), c.scanNode("m2")}); err != nil || len(strangers) > 0 {
-		t.Errorf("the members' own WALs are refused: %v, %v", strangers, err)
+	if h := lineage.Group(append(archive.WALs, c.scanNode("m1"), c.scanNode("m2"))).ChooseCurrent(); len(h.WALs) != 4 {
+		t.Errorf("the members' own WALs are refused: %v", h.WALs)
 	}
 
 	// Without a healthy member, what the source still has is copied, and no later time is claimed.
@@ -114,9 +116,9 @@ func TestRestoreWithTheSameIDsBeginsAHistory(t *testing.T) {
 	c.pass(broken, begun, following)
 	c.requireArchived(c.saved[1])
 	c.puts = before
-	joined, strangers, err := c.requireArchived(c.saved[0]).Join(t.Context(), []*raftlog.WAL{c.scanNode("m1")})
-	if err != nil || len(joined) != 1 || len(strangers) != 1 {
-		t.Errorf("two histories are mixed: %v, %v, %v", joined, strangers, err)
+	wals := append(c.requireArchived(c.saved[0]).WALs, c.scanNode("m1"))
+	if h, err := lineage.Group(wals).MatchSnapshot(t.Context(), c.saved[0]); err != nil || !slices.Equal(h.WALs, wals[:1]) {
+		t.Errorf("two histories are mixed: %v, %v", h, err)
 	}
 }
 
@@ -148,12 +150,14 @@ func TestGapNeedsANewSnapshot(t *testing.T) {
 func TestSnapshotsAreNotSavedInVainAgain(t *testing.T) {
 	t.Parallel()
 	c := newTestCluster(t)
-	c.puts[len(c.puts)-1].Key = []byte("a write that the WAL lacks")
+	logged := c.puts[len(c.puts)-1]
+	c.puts[len(c.puts)-1] = &pb.PutRequest{Key: []byte("a write that the WAL lacks")}
 	for range 2 {
 		if err := c.copyEntries(t.Context()); err == nil || len(c.saved) != 1 {
 			t.Fatalf("%d snapshots, %v", len(c.saved), err)
 		}
 	}
+	c.puts[len(c.puts)-1] = logged
 	c.write(1, 10)
 	c.pass(begun, following)
 }
@@ -196,15 +200,16 @@ func TestUpkeepRenewsAndDeletes(t *testing.T) {
 	}
 	age(c.saved[0], 9*day)
 	age(c.saved[1], 2*day)
-	if run(0); len(c.saved) != 3 {
+	if run(1); len(c.saved) != 3 { // The history before the restore, although its snapshot stays.
 		t.Fatal("an old snapshot was not renewed")
 	}
 	run(0)
-	age(c.saved[1], 8*day)
+	age(c.saved[1], 9*day)
+	run(0) // The seven days begin with it.
+	c.requireArchived(c.saved[1])
+	age(c.saved[2], 8*day)
 	run(2) // The stream of m1, and a segment of m2.
 	c.requireArchived(c.saved[2])
-	check(t, errors.Join(os.Remove(c.saved[0].Path), os.Remove(c.saved[1].Path), os.Rename(c.saved[2].Path, c.saved[0].Path)))
-	run(1) // The history before the restore.
 }
 
 func TestOneFollowerPerArchive(t *testing.T) {

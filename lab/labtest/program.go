@@ -43,7 +43,12 @@ func Build(path string, race bool) error {
 	}
 	return errors.Join(
 		build(path, append(args, "github.com/novatui/novatui/cmd/novatui")...),
-		build(path+control.BesideProgram, "github.com/novatui/novatui/lab/systemctl"))
+		BuildSystemctl(path))
+}
+
+// BuildSystemctl writes the small program that plays systemctl and journalctl beside one that plays a lab.
+func BuildSystemctl(program string) error {
+	return build(program+control.BesideProgram, "github.com/novatui/novatui/lab/systemctl")
 }
 
 // BuildAgent writes the agent for this machine beside a novatui, as make build does. Nodes of a lab do not need it.

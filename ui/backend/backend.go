@@ -12,6 +12,7 @@ import (
 
 	"github.com/novatui/novatui/drills"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -76,6 +77,12 @@ type Preparer interface {
 	Prepare(ctx context.Context, p engine.Plan) error
 	// Withdraw takes it away again, and answers at once.
 	Withdraw()
+}
+
+// LossChecker is a Backend that can run a replay or a rescue before its plan is asked for. That changes no node.
+type LossChecker interface {
+	// CheckLoss returns the loss of the plan for a request with a Recovery. Plan reuses the result in the same situation.
+	CheckLoss(ctx context.Context, r PlanRequest) (dataloss.Statement, error)
 }
 
 // Trainer is the Backend of a drill.

@@ -1,6 +1,7 @@
 package backend
 
 import (
+	"fmt"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/drills"
 	"github.com/novatui/novatui/etcdops"
@@ -94,6 +95,11 @@ type PlanRequest struct {
 	// Recovery is how a restore gets back what Snapshot lacks. Progress, if set, is called while that is under way.
 	Recovery etcdops.Recovery
 	Progress func(done, total uint64)
+}
+
+// IdentifySituation returns a text that changes whenever the request's recovery may give another result.
+func (r PlanRequest) IdentifySituation(f etcdops.Facts) string {
+	return fmt.Sprintf("%s %s %q %q %q %s", r.Procedure, r.Recovery, r.SnapshotNode, r.Snapshot, r.Gone, f.IdentifyLogs())
 }
 
 // What a report says: see there.

@@ -92,7 +92,7 @@ func (c *Choose) Update(m tea.Msg) tea.Cmd {
 	switch m := m.(type) {
 	case Tick:
 		if c.s.Top() == c.owner && c.planning == 0 {
-			return c.s.Refresh()
+			return tea.Batch(c.s.Refresh(), c.checkLoss())
 		}
 	case FactsCollected:
 		if c.pane == 0 && !c.snapMoved && c.snapDone { // The list follows the diagnosis until the operator opens it.
@@ -101,7 +101,9 @@ func (c *Choose) Update(m tea.Msg) tea.Cmd {
 		if a, ok := c.current(); ok && !slices.Contains(c.panes(a), c.pane) {
 			c.pane = 0
 		}
-		return c.listSnapshots()
+		return tea.Batch(c.listSnapshots(), c.checkLoss())
+	case lossChecked:
+		m.check.loss = m.loss
 	case snapshotsListed:
 		if m.by == c {
 			return c.takeSnapshots(m)
@@ -374,22 +376,17 @@ func (c *Choose) enter(a fixlist.Fix) (cmd tea.Cmd) {
 		c.on, c.pane = a.ID(), 2
 		return nil
 	}
-	req := backend.PlanRequest{Procedure: a.Procedure, Nodes: c.nodes(a), Gone: a.Gone, Recovery: a.Recovery}
+	req := c.buildRequest(a)
 	if choosesNodes(a.Procedure) && len(req.Nodes) == 0 {
 		c.on, c.pane = a.ID(), 1
 		c.s.Flash(msg.M("ui.choose.nonode"))
 		return nil
 	}
-	if a.NeedsSnapshot() {
-		snap := c.snapshots[c.snapAt]
-		req.Snapshot, req.SnapshotNode = snap.Path, snap.Node
-	} else if a.Procedure == etcdops.ProcedureRebuild {
-		req.Snapshot, req.SnapshotNode = c.s.Facts.FullBackup, etcdops.LocalNode
-	}
 	if c.progress = nil; a.Recovery != "" {
-		c.progress = new(fixlist.Progress)
+		c.progress = &c.s.recovery
 		req.Progress = c.progress.Update
 	}
+	c.yieldCheck(a)
 	c.asked++
 	c.planning = c.asked
 	n := c.asked

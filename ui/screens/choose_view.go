@@ -87,7 +87,8 @@ func (c *Choose) fillPanel(panel widget.Panel, a fixlist.Fix, w, h int) widget.P
 	}
 	list, cut := c.renderProcedures(w, max(2, h-3))
 	reason := block{lines: s.para(theme.Plain, s.explainFix(a), w, wholeText), rank: 1, min: 1, width: w}
-	remarks := block{lines: s.renderRemarks(w), rank: 2, min: 1, width: w}
+	reason.lines = append(c.renderCheck(a, w), reason.lines...)
+	remarks := block{lines: append(s.renderRemarks(w), s.para(theme.Dim, a.ExplainNoReplay(c.ranked()), w, wholeText)...), rank: 2, min: 1, width: w}
 	if c.pane != 0 { // The open list needs the space.
 		list, cut = c.renderProcedures(w, 2)
 		reason.min, remarks.min = 0, 0
@@ -131,7 +132,6 @@ func (s *Session) nameRow(f fixlist.Fix) string { return f.FormatName(s.P, s.Ver
 // reports whether rows are left out.
 func (c *Choose) renderProcedures(w, h int) (lines []string, cut bool) {
 	s, list := c.s, c.options()
-	snapshot, _ := c.findSnapshot()
 	cols := make([]column, 4)
 	rows := make([][]cell, len(list))
 	for i, a := range list {
@@ -144,8 +144,7 @@ func (c *Choose) renderProcedures(w, h int) (lines []string, cut bool) {
 			continue
 		}
 		cols[1], cols[2] = column{title: s.P.T("ui.incident.col.loss")}, column{title: s.P.T("ui.incident.col.takes"), right: true, drop: 1}
-		_, otherNodes := c.picked[a.Procedure]
-		rows[i][1].text, rows[i][1].token = a.DescribeLoss(s.P, fixlist.Choice{Facts: s.Facts, Now: s.Now(), Snapshot: snapshot, OtherNodes: otherNodes})
+		rows[i][1] = c.renderLoss(a)
 		if a.IsManual() {
 			cols[2], rows[i][2].text = column{title: s.P.T("ui.manual.col.how")}, s.P.T("ui.verdict.byhand")
 		} else if takes := workflows.Takes(a.Procedure, s.Facts, len(c.nodes(a))); takes > 0 {
@@ -214,7 +213,7 @@ func (c *Choose) describe(a fixlist.Fix) overlay.Overlay {
 		if m := c.s.explainFix(a); m.ID != c.s.runbookID(a.Procedure) {
 			reason = c.s.para(theme.Plain, m, w, wholeText)
 		}
-		return c.s.pack(math.MaxInt, block{lines: reason}, block{lines: c.s.renderRemarks(w)},
+		return c.s.pack(math.MaxInt, block{lines: c.renderCheck(a, w)}, block{lines: reason}, block{lines: c.s.renderRemarks(w)},
 			block{lines: c.s.para(theme.Plain, c.s.describeImpact(), w, wholeText)}, block{lines: c.renderRunbook(a, w)})
 	})
 }

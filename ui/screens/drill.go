@@ -10,8 +10,8 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/drills"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/ui/backend"
-	"github.com/novatui/novatui/ui/internal/planview"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/text"
@@ -205,7 +205,9 @@ func (s *Session) recovered(r backend.Report) {
 		return
 	}
 	a := &s.drill.Attempt
-	a.Lost += len(slices.DeleteFunc(slices.Clone(r.Lost), planview.IsAssurance))
+	if r.Loss.Kind != dataloss.None {
+		a.Lost++
+	}
 	if a.Proved = r.Proved && len(r.StillDown) == 0; a.Proved {
 		a.RecoveredMS = s.drill.sinceBegin(s.Now())
 	}

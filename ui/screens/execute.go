@@ -312,7 +312,7 @@ func (e *Execute) end(r engine.Result) tea.Cmd {
 	e.s.Flash(msg.Msg{}) // it told of a run that goes on
 	e.s.Forget()
 	if r.Outcome == engine.OutcomeDone {
-		e.s.mended = mended{title: e.plan.Title, at: e.s.Now()}
+		e.s.mended = mended{title: e.plan.Title, at: e.s.Now(), loss: e.plan.Loss}
 		return tea.Batch(e.s.askUnfinished(), e.report())
 	}
 	return tea.Batch(e.s.askUnfinished(), e.status())

@@ -7,6 +7,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/workflows"
@@ -16,19 +17,20 @@ import (
 type mended struct {
 	title msg.Msg
 	at    time.Time
+	loss  dataloss.Statement
 	todo  int // things that its report says remain to be done
 }
 
 // incident is what there is to tell others about the cluster now.
 func (s *Session) incident() workflows.Incident {
-	i := workflows.Incident{Facts: s.Facts, Verdict: s.Verdict, Repaired: s.mended.title, At: s.mended.at}
+	i := workflows.Incident{Facts: s.Facts, Verdict: s.Verdict, Repaired: s.mended.title, At: s.mended.at, Loss: s.mended.loss}
 	if len(s.Unfinished) > 0 {
 		run := s.Unfinished[0]
 		i.Held = run.Holder
 		switch {
 		case run.Holder != nil:
 		case run.Active:
-			i.Doing = run.Title
+			i.Doing, i.Loss = run.Title, run.Loss
 		default:
 			i.Stopped = run.Title
 		}
@@ -39,7 +41,7 @@ func (s *Session) incident() workflows.Incident {
 // incident is the same while a run goes on: what was broken when it began, and how
 // long it still takes. Once it has ended nothing is known before the next look.
 func (e *Execute) incident() workflows.Incident {
-	i := workflows.Incident{Facts: e.facts, Verdict: e.verdict, Doing: e.plan.Title}
+	i := workflows.Incident{Facts: e.facts, Verdict: e.verdict, Doing: e.plan.Title, Loss: e.plan.Loss}
 	i.Facts.Config.Cluster = e.s.Info.Name // a run may be gone on with before any look
 	if left := e.left - e.s.Now().Sub(e.leftAt); left > 0 {
 		i.Left = left

@@ -13,6 +13,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/dashboard"
 	"github.com/novatui/novatui/ui/internal/fixlist"
@@ -116,8 +117,11 @@ type Session struct {
 	Assessed  []backend.Assessed
 	HaveFacts bool
 	// telling are the lines of each node's log that mean something.
-	telling    map[string]logtail.Tail
-	mended     mended
+	telling map[string]logtail.Tail
+	mended  mended
+	// check is nil while the Fix panel lists no recovery, and recovery is how far the latest one is.
+	check      *lossCheck
+	recovery   fixlist.Progress
 	FactsAt    time.Time
 	CollectErr error
 	collecting bool
@@ -226,6 +230,9 @@ func (s *Session) Collect() tea.Cmd {
 // the cluster file counts.
 func (s *Session) LookAgain() tea.Cmd {
 	s.Flash(msg.M("ui.looking-again"))
+	if s.check != nil && s.check.loss.Kind == dataloss.Unknown { // It may have failed.
+		s.dropLossCheck()
+	}
 	look := s.Collect()
 	file, ok := s.Back.(backend.Rereader)
 	if !ok || s.Running {
@@ -278,6 +285,7 @@ func (s *Session) Apply(m FactsCollected) {
 // Forget makes what was judged void: a run has changed the cluster, and the
 // old judgement must not be shown as the present one.
 func (s *Session) Forget() {
+	s.dropLossCheck()
 	s.HaveFacts, s.polling = false, nil
 	s.Verdict, s.Assessed = etcdops.Verdict{}, nil
 }

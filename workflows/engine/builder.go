@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -48,6 +49,9 @@ func (b *Builder) Estimate(d time.Duration) *Builder {
 
 // Kept says what happens to the data.
 func (b *Builder) Kept(m msg.Msg) *Builder { b.plan.Kept = m; return b }
+
+// Loss states what the plan loses.
+func (b *Builder) Loss(s dataloss.Statement) *Builder { b.plan.Loss = s; return b }
 
 // Lost adds what will be lost.
 func (b *Builder) Lost(m ...msg.Msg) *Builder { b.plan.Lost = append(b.plan.Lost, m...); return b }

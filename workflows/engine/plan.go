@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -58,6 +59,8 @@ type Plan struct {
 	Lost          []msg.Msg `json:"lost,omitempty"`
 	NoReturn      msg.Msg   `json:"no_return,omitzero"`
 	NoReturnStage string    `json:"no_return_stage,omitempty"` // ID of the stage
+	// Loss is what the plan loses, and all that is shown of that. Lost is kept for scripts. Neither is part of Hash.
+	Loss dataloss.Statement `json:"loss,omitzero"`
 	// NoReturnCosts: there is a rollback from that stage on, but it costs what
 	// NoReturn says.
 	NoReturnCosts bool `json:"no_return_costs,omitempty"`

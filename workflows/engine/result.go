@@ -72,7 +72,16 @@ func OutcomeOf(err error) Outcome {
 }
 
 // ErrManual is the refusal to run a plan that the operator performs by hand. It matches ErrRefused.
-var ErrManual = fmt.Errorf("%w: %w", ErrRefused, msg.Error{Msg: msg.M("runbook.manual")})
+var ErrManual error = manualError{}
+
+// manualError has no text until it is asked: fmt.Errorf would parse all English messages at every start.
+type manualError struct{}
+
+func (e manualError) Error() string { return fmt.Sprintf("%v: %v", ErrRefused, e.Unwrap()[1]) }
+
+func (manualError) Unwrap() []error {
+	return []error{ErrRefused, msg.Error{Msg: msg.M("runbook.manual")}}
+}
 
 // RefusedError says which guards blocked. It matches ErrRefused.
 type RefusedError struct {

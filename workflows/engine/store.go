@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/dataloss"
 )
 
 const (
@@ -34,7 +35,8 @@ type RunInfo struct {
 	Cluster     string
 	Environment string
 	Title       msg.Msg
-	Lost        []msg.Msg // what is lost when it comes to its end
+	Lost        []msg.Msg          // see Plan.Lost
+	Loss        dataloss.Statement // what is lost when it comes to its end
 	Started     time.Time
 	Ended       time.Time // zero while it runs, or after a crash
 	// Outcome is empty while Active. A run that ended without saying so (a
@@ -135,7 +137,7 @@ func infoOf(dir, id string, plan Plan, events []Event, active bool) RunInfo {
 	s := Replay(events)
 	info := RunInfo{
 		ID: id, Dir: filepath.Join(dir, id), Procedure: plan.Procedure, Cluster: plan.Cluster,
-		Environment: plan.Environment, Title: plan.Title, Lost: plan.Lost, Started: s.Started, Ended: s.Ended,
+		Environment: plan.Environment, Title: plan.Title, Lost: plan.Lost, Loss: plan.Loss, Started: s.Started, Ended: s.Ended,
 		Outcome: s.Outcome, Error: s.Error, Changed: s.Changed, Version: s.Version,
 		Undoes: plan.Undoes, Undoable: CanUndo(plan, s) == nil, Begun: s.Begun, Active: active, Unknown: s.Unknown(), Events: s.LastSeq,
 	}
@@ -265,6 +267,9 @@ func DecodePlan(b []byte) (Plan, error) {
 	}
 	if hash != p.Hash {
 		return Plan{}, fmt.Errorf("%w: its content was changed: hash %.12s, expected %.12s", ErrInvalidPlan, hash, p.Hash)
+	}
+	if p.Loss.Kind == "" {
+		p.Loss = dataloss.ConvertEarlier(p.Lost)
 	}
 	return p, nil
 }

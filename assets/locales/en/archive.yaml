@@ -13,6 +13,7 @@ archive.begun: "The WAL continues {{.path}}"
 archive.following: "Copying the WAL of {{.node}}, now at entry {{.index}}, to {{.path}}"
 archive.broken: "No member's WAL continues the archive after entry {{.index}}: the cluster was restored, or entries were purged. A new snapshot is needed."
 archive.deleted: "Deleted WAL entries that no snapshot needs: {{.path}}"
+archive.held: "The archive keeps growing: all entries since the newest full backup, {{.path}}, are kept. To let them expire, add --full to the follower, or save a new full backup in {{.dir}}."
 archive.failed: "Failed, will retry: {{.why}}"
 archive.ended: "Stopped. New writes are no longer archived."
 archive.no-member: "no member is healthy"
@@ -25,12 +26,18 @@ archive.timer.remove: "To remove the WAL service later (its archive stays in the
 
 archive.untrusted: "one of its files is not trusted: {{.why}}"
 archive.unread: "The WAL archive beside the snapshot is not used: {{.why}}"
-archive.stranger: "{{.node}}: the WAL is not used, because it does not continue the archive's history."
 archive.reached: "The WAL archive has every write that was acknowledged by {{.time}}. Later writes may be lost."
 
 help.flag.replay-archive: "also replay the WAL archive beside the snapshot, to keep later writes"
 archive.rebuild.offer: "The WAL archive beside the snapshot may have later writes. To keep them, run this command with --replay."
-archive.rebuild.copied: "Copies of the nodes' archives are beside it, and contain private keys: delete them too."
+archive.rebuild.copied: "Copies of the nodes' archives are beside it. They contain private keys, and are deleted with it."
+archive.rebuild.older: "Newest full backup: {{.path}} on this machine. The newer snapshot {{.newest}} has no node archives. Its later writes come back only as far as --replay reaches, or if you restore it after the rebuild."
+
+archive.intermediate.deleted: "Deleted {{.path}}: it contains Secrets, and the plan was not run or saved."
+archive.intermediate.gone: "the plan's snapshot {{.path}} does not exist. The result of a replay or rescue is deleted when its plan is blocked, after the restore, or after three days"
+archive.intermediate.hint.replay: "plan again from the original backup, with the same --replay or --until"
+archive.intermediate.hint.rescue: "plan again: `novatui plan restore --rescue --out new-plan.json`"
+archive.intermediate.lost.more: "The command that lists all of them is shown once the plan passes its preflight checks."
 
 archive.loss: "Data loss if all databases fail: {{.databases}}; if all disks fail: {{.disks}}"
 archive.loss.wal: "none"

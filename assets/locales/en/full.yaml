@@ -17,7 +17,7 @@ full.hint.no-folder: "--full and --keep need a directory: they work with several
 full.hint.keep: "specify a number of days, 1 or more"
 
 help.flag.full: "also save each node's certificates, keys and config"
-help.flag.keep: "delete snapshots in the directory older than `DAYS`"
+help.flag.keep: "delete snapshots that are not needed to go back `DAYS` days"
 
 timer.no-folder: "install-timer needs a directory for the snapshots"
 timer.hint.no-folder: "set it with --into DIR, preferably on a disk that no control-plane node uses"
@@ -46,7 +46,7 @@ help.snapshot.install-timer.long: |-
   The units are shown for confirmation first. They are not enabled: the commands
   to enable them are printed.
 
-  One snapshot is always taken at 04:00 local time. Snapshots are deleted after
+  One snapshot is always taken at 04:00 local time. Snapshots reach back
   seven days, as in Nova's backup job; --keep changes that. See the help of
   "snapshot save" for what is deleted and when.
 
@@ -95,15 +95,17 @@ help.snapshot.save.long: |-
 
   --keep deletes older snapshots of the same cluster and lists them. It deletes only
   files named by this command, and only after the new snapshot is verified. Snapshots
-  that are corrupt or from another Kubernetes cluster are kept.
+  that are corrupt or from another Kubernetes cluster are kept. So are the newest full
+  backup and the newest snapshot older than DAYS, with which that period begins.
   A StarVault snapshot is deleted with its etcd snapshot, and only after a new one
   of the same StarVault is verified.
 
   --follow runs until it is stopped, and copies new entries of a member's WAL to
   DIR/wal_CLUSTER. If all disks are lost, "plan restore --snapshot DIR --replay" then
   loses only the last interval. It saves a snapshot if DIR has none from the last 25
-  hours that the WAL continues. Entries are deleted with their snapshots; without
-  --keep, snapshots stay and entries are kept for seven days. They contain Secrets.
+  hours that the WAL continues. Entries reach back as far as --keep says; without it,
+  seven days, and all snapshots stay. Entries since the newest full backup are kept
+  too, so renew that or use --full. They contain Secrets.
 
   "novatui snapshot install-timer" schedules all this nightly with systemd.
 

@@ -193,7 +193,8 @@ help.rebuild.short: "Rebuild reinstalled nodes from a full backup"
 help.rebuild.long: |-
   Rebuild control-plane nodes that have only the operating system and the
   packages. BACKUP is the directory that "novatui snapshot save --full" wrote
-  to, or a snapshot in it. The nodes need their old addresses and hostnames.
+  to, which stands for its newest full backup, or a snapshot in it. The nodes
+  need their old addresses and hostnames.
 
   If all nodes are blank, each gets its PKI and config, then etcd's data from
   the snapshot, and the manifests last. Beside a cluster that has quorum, one

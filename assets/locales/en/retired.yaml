@@ -18,3 +18,8 @@ copies.problem.hash: "{{.path}}: not restorable. Checksum mismatch: modified or 
 copies.problem.empty: "{{.path}}: not restorable. Empty: nothing was ever written to it."
 copies.hint.encrypted: "a full restore with the same encryption config brings it back"
 full.starvault: "StarVault runs on {{.nodes}}. Its data and unseal tokens are not in these archives, and novatui has no token to snapshot it. Nova's backup job does that; to check whether the job is set up:"
+replay.conflict: "the WALs of {{.one}} and {{.other}} differ at entry {{.index}}, so one is from before a restore. Restore the snapshot alone, or rename the stale member's data directory"
+who.usage.since: "--since {{.given}}: expected a duration such as 90m or 2d, or a past time such as 2026-01-31T03:00:00Z"
+replay.usage.until.hint: "for example 184220, '2026-01-31 14:05', 90m, or 'before deployment shop/web was deleted'"
+archive.stranger: "{{.node}}: the WAL is not used, because it does not continue the archive's history."
+cmd.until.conflict: "the WALs of {{.one}} and {{.other}} differ at entry {{.index}}, so one is from before a restore. To find the stale member:\n`novatui diagnose`"

@@ -11,11 +11,10 @@ help.who.long: |-
 
   It works while etcd is down, changes nothing in the cluster, and never prints
   request bodies.
-help.flag.who.since: "search from this `TIME`: 90m, 2d or 2026-01-31T03:00:00Z (default: 1h without an object, otherwise all files)"
+help.flag.who.since: "search from this `TIME`: 04:30, yesterday, 90m or 2026-01-31T03:00:00Z (default: 1h without an object, otherwise all files)"
 who.usage.object: "\"{{.given}}\" is not KIND [NAMESPACE/]NAME"
 who.usage.kind: "novatui who needs a kind before the name, as in: `novatui who deployment {{.name}}`"
 who.usage.slash: "the kind and the name are separate arguments: `novatui who {{.example}}`"
-who.usage.since: "--since {{.given}}: expected a duration such as 90m or 2d, or a past time such as 2026-01-31T03:00:00Z"
 who.command.config: "read the API server's audit flags"
 who.command.search: "search the audit log"
 who.presence: '{{if eq .presence "exists"}}{{.object}} exists.{{else if eq .presence "terminating"}}{{.object}} is being deleted.{{else if eq .presence "absent"}}{{.object}} is not in etcd.{{else}}etcd could not be read, so it is unknown whether {{.object}} exists.{{end}}'

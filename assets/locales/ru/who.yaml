@@ -11,11 +11,10 @@ help.who.long: |-
 
   Работает и при недоступном etcd, ничего не меняет в кластере и никогда не
   выводит тела запросов.
-help.flag.who.since: "искать с момента `TIME`: 90m, 2d или 2026-01-31T03:00:00Z (по умолчанию 1h без объекта, иначе все файлы)"
+help.flag.who.since: "искать с момента `TIME`: 04:30, yesterday, 90m или 2026-01-31T03:00:00Z (по умолчанию 1h без объекта, иначе все файлы)"
 who.usage.object: "«{{.given}}» не в формате KIND [NAMESPACE/]NAME"
 who.usage.kind: "novatui who: перед именем нужен тип объекта (kind), например: `novatui who deployment {{.name}}`"
 who.usage.slash: "тип объекта (kind) и имя указываются через пробел: `novatui who {{.example}}`"
-who.usage.since: "--since {{.given}}: нужна длительность, например 90m или 2d, или время в прошлом, например 2026-01-31T03:00:00Z"
 who.command.config: "прочитать флаги аудита API-сервера"
 who.command.search: "поиск в аудит-логе"
 who.presence: '{{if eq .presence "exists"}}Объект {{.object}} существует.{{else if eq .presence "terminating"}}Объект {{.object}} удаляется.{{else if eq .presence "absent"}}Объекта {{.object}} нет в etcd.{{else}}etcd не удалось прочитать, поэтому неизвестно, существует ли {{.object}}.{{end}}'

@@ -42,7 +42,9 @@ type LogFacts struct {
 	Commit uint64 `json:"commit"`
 	// ClusterID is the ID of the log's cluster, as etcdctl prints it.
 	ClusterID string `json:"cluster_id"`
-	Error     string `json:"error,omitempty"` // why it could not be read
+	// SeenRevision is the highest mod revision that the last transactions compare with: the data had got that far.
+	SeenRevision int64  `json:"seen_revision,omitempty"`
+	Error        string `json:"error,omitempty"` // why it could not be read
 }
 
 // Known reports whether the end of the log was read.

@@ -54,6 +54,15 @@ func (w *Writer) Append(term, index, commit uint64, data []byte) {
 	w.check(w.wal.Save(&raftpb.HardState{Term: &term, Commit: &commit}, []*raftpb.Entry{{Term: &term, Index: &index, Data: data}}))
 }
 
+// ChangeMember writes a committed entry that changes the members.
+func (w *Writer) ChangeMember(term, index uint64, kind raftpb.ConfChangeType, member uint64) {
+	w.t.Helper()
+	data, err := proto.Marshal(&raftpb.ConfChange{Type: &kind, NodeId: &member})
+	w.check(err)
+	entry := &raftpb.Entry{Term: &term, Index: &index, Type: raftpb.EntryConfChange.Enum(), Data: data}
+	w.check(w.wal.Save(&raftpb.HardState{Term: &term, Commit: &index}, []*raftpb.Entry{entry}))
+}
+
 // ReceiveSnapshot records a raft snapshot from the leader.
 func (w *Writer) ReceiveSnapshot(term, index uint64) {
 	w.t.Helper()

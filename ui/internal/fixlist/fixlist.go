@@ -8,6 +8,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/planview"
 	"github.com/novatui/novatui/ui/text"
@@ -60,10 +61,13 @@ func List(f etcdops.Facts, v etcdops.Verdict, assessed []backend.Assessed) []Fix
 	var list []Fix
 	for _, a := range assessed {
 		plain := Fix{Assessed: a}
-		if recovery := chooseRecovery(f, r); recovery != "" && a.Procedure == r.Procedure {
+		if recovery := chooseRecovery(f, r, a); recovery != "" {
 			list, plain.besideReplay = append(list, Fix{Assessed: a, Recovery: recovery}), recovery == etcdops.RecoveryReplay
 		}
 		list = append(list, plain)
+		if plain.besideReplay && r.Procedure == etcdops.ProcedureRestore && f.CanRescue() { // The pages may go further than the WALs.
+			list = append(list, Fix{Assessed: a, Recovery: etcdops.RecoveryRescue})
+		}
 	}
 	for i := range list {
 		list[i].Recommended = list[i].ID() == ID{r.Procedure, r.Recovery}
@@ -72,19 +76,28 @@ func List(f etcdops.Facts, v etcdops.Verdict, assessed []backend.Assessed) []Fix
 	return list
 }
 
-// chooseRecovery returns the recovery that is offered for the recommended procedure, if any.
-func chooseRecovery(f etcdops.Facts, r etcdops.Recommendation) etcdops.Recovery {
-	if r.Recovery == "" && r.Procedure == etcdops.ProcedureRestore && f.CanRescue() {
+// chooseRecovery returns the recovery that is offered for a procedure, if any.
+func chooseRecovery(f etcdops.Facts, r etcdops.Recommendation, a backend.Assessed) etcdops.Recovery {
+	switch {
+	case a.Procedure == etcdops.ProcedureRestore && r.Procedure == etcdops.ProcedureSalvage && a.Runbook == "":
+		// The other members' WALs may have writes that the survivor lacks.
+		if slices.ContainsFunc(f.Snapshots(), func(s etcdops.Snapshot) bool { return s.Usable() && f.CanReplay(s) }) {
+			return etcdops.RecoveryReplay
+		}
+	case a.Procedure != r.Procedure:
+	case r.Recovery == "" && r.Procedure == etcdops.ProcedureRestore && f.CanRescue():
 		return etcdops.RecoveryRescue
+	default:
+		return r.Recovery
 	}
-	return r.Recovery
+	return ""
 }
 
 func (f Fix) rank() int {
 	switch {
 	case f.Recommended:
 		return 0
-	case f.besideReplay && f.Verdict != backend.Blocked:
+	case (f.besideReplay || f.Recovery == etcdops.RecoveryReplay) && f.Verdict != backend.Blocked:
 		return 1
 	case f.Verdict == backend.Allowed:
 		return 2
@@ -124,6 +137,8 @@ func (f Fix) Explain() msg.Msg {
 	switch {
 	case f.Recovery == etcdops.RecoveryRescue:
 		return msg.M("recovery.why.rescue")
+	case f.Recovery == etcdops.RecoveryReplay:
+		return msg.M("loss.why.replay")
 	case f.besideReplay:
 		return msg.M("recovery.why.snapshot-only")
 	}
@@ -138,41 +153,23 @@ func (f Fix) DescribeRecovery() msg.Msg {
 	return msg.M("recovery.runbook." + string(f.Recovery))
 }
 
-// Choice is what a fix would be run with.
-type Choice struct {
-	Facts etcdops.Facts
-	Now   time.Time
-	// Snapshot is zero where none is known.
-	Snapshot etcdops.Snapshot
-	// OtherNodes means that the operator has changed the nodes for which the fix was assessed.
-	OtherNodes bool
-}
-
-// DescribeLoss returns what the fix would lose by the present facts. The plan says it exactly.
-func (f Fix) DescribeLoss(p *text.Printer, c Choice) (string, theme.Token) {
+// FormatLoss returns the cell for what the fix loses. Only the recommended fix is green, so that one which loses nothing
+// because it mends nothing does not look better.
+func (f Fix) FormatLoss(p *text.Printer, loss dataloss.Statement, now time.Time) (string, theme.Token) {
 	switch {
-	case f.Recovery == etcdops.RecoveryReplay && c.Facts.CanReplay(c.Snapshot):
-		return describeReplayLoss(p, c)
-	case f.Recovery != "":
-		return p.T("ui.plan.loss.unknown"), theme.Warn
-	case f.NeedsSnapshot() && !c.Snapshot.Time().IsZero():
-		return p.T("ui.incident.loss.since", "d", p.Age(c.Now.Sub(c.Snapshot.Time()))), theme.Warn
-	case planview.HasCertainLoss(f.Lost):
-		return p.T("ui.plan.loss.yes"), theme.Bad
-	case f.NeedsSnapshot() || len(f.Stages) == 0 || c.OtherNodes || len(f.Lost) > 0:
-		return p.T("ui.plan.loss.unknown"), theme.Warn
+	case loss.Kind == dataloss.None && !f.Recommended && f.Recovery == "":
+		return p.S(loss.Label()), theme.Dim
+	case loss.Kind == dataloss.AtMost && !loss.After.IsZero():
+		return p.T("ui.incident.loss.since", "d", p.Age(now.Sub(loss.After))), planview.ColourLoss(loss)
 	}
-	return p.T("ui.incident.loss.none"), theme.Good
+	return p.S(loss.Label()), planview.ColourLoss(loss)
 }
 
-func describeReplayLoss(p *text.Printer, c Choice) (string, theme.Token) {
-	if c.Facts.HasMajorityOfWALs() {
-		return p.T("recovery.loss.none"), theme.Good
+// ExplainNoReplay says why no replay is listed beside a recommended salvage; zero if one is, or for any other fix.
+func (f Fix) ExplainNoReplay(list []Fix) msg.Msg {
+	if !f.Recommended || f.Procedure != etcdops.ProcedureSalvage || f.IsManual() ||
+		slices.ContainsFunc(list, func(other Fix) bool { return other.Recovery == etcdops.RecoveryReplay }) {
+		return msg.Msg{}
 	}
-	for _, file := range c.Facts.Copies.List {
-		if file.Node == c.Snapshot.Node && file.Path == c.Snapshot.Path && !file.ArchivedUntil.IsZero() {
-			return p.T("ui.incident.loss.since", "d", p.Age(c.Now.Sub(file.ArchivedUntil))), theme.Warn
-		}
-	}
-	return p.T("ui.plan.loss.unknown"), theme.Warn
+	return msg.M("loss.no-replay")
 }

@@ -17,6 +17,12 @@ func (p *Progress) Update(done, total uint64) {
 	p.done.Store(done)
 }
 
+// Restart returns Update for a recovery that begins.
+func (p *Progress) Restart() func(done, total uint64) {
+	p.Update(0, 0)
+	return p.Update
+}
+
 // Render returns the note of a panel that waits for a plan. p is nil for a plan without a recovery.
 func (p *Progress) Render(t *theme.Theme, printer *text.Printer) string {
 	const barWidth = 12

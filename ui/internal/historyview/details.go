@@ -8,8 +8,10 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/internal/runhistory"
 	"github.com/novatui/novatui/report"
+	"github.com/novatui/novatui/ui/internal/planview"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/text"
@@ -150,8 +152,13 @@ func (v View) listImpact(r runhistory.Run) []fact {
 	}
 	facts := []fact{{"ui.history.fact.outage", v.formatOutage(r.Report), theme.Plain}}
 	if r.Report != nil && !r.RolledBack {
-		for _, lost := range r.Report.Summary.Lost {
-			facts = append(facts, fact{"ui.history.fact.lost", v.P.Whole(lost), theme.Bad})
+		loss := r.Report.Loss
+		sentences := planview.ListLossSentences(loss)
+		if loss.Kind == dataloss.None {
+			sentences = []msg.Msg{loss.Label()}
+		}
+		for _, m := range sentences {
+			facts = append(facts, fact{"ui.history.fact.lost", v.P.Whole(m), planview.ColourLoss(loss)})
 		}
 	}
 	return facts

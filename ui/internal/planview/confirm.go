@@ -20,10 +20,6 @@ func (v View) RenderConfirmation(w int) []string {
 	width := v.measureLabels("ui.plan.loss", "ui.plan.source", "ui.plan.nodes", "ui.plan.downtime", "ui.plan.rollback", "ui.plan.kept", "ui.plan.next")
 	w = min(w, maxTextWidth) - width
 	var source, downtime []string
-	losses := v.renderLosses(w)
-	if len(losses) == 0 {
-		losses = v.wrap(theme.Good, msg.M("ui.plan.none"), w)
-	}
 	if v.Source.Path != "" {
 		source = text.Wrap(v.formatSourceNode()+text.Clean(v.Source.Path), w)
 	}
@@ -32,7 +28,7 @@ func (v View) RenderConfirmation(w int) []string {
 	}
 	return slices.Concat(
 		v.wrap(theme.Strong, v.Plan.Title, w+width),
-		v.label("ui.plan.loss", width, losses),
+		v.label("ui.plan.loss", width, v.renderLoss(w)),
 		v.label("ui.plan.source", width, source),
 		v.label("ui.plan.nodes", width, text.Wrap(text.Clean(strings.Join(v.listChangedNodes(), ", ")), w)),
 		v.label("ui.plan.downtime", width, downtime),
@@ -41,31 +37,13 @@ func (v View) RenderConfirmation(w int) []string {
 		v.label("ui.plan.next", width, v.wrap(theme.Plain, v.Plan.Afterwards, w)))
 }
 
-func (v View) renderLosses(w int) []string {
-	var lines []string
-	for _, m := range v.collectLosses() {
-		token := theme.Warn
-		if isCertainLoss(m) {
-			token = theme.Bad
-		}
-		lines = append(lines, v.wrap(token, m, w)...)
-	}
-	return lines
-}
-
-// RenderBriefConfirmation returns what stands below RenderUncut: the writes that are discarded, which the tile only
-// abbreviates, and why a rollback is limited.
+// RenderBriefConfirmation returns what stands below RenderUncut, which has the loss: why a rollback is limited.
 func (v View) RenderBriefConfirmation(w int) []string {
-	var lines []string
-	for _, m := range v.collectLosses() {
-		if m.ID == lostWrites || m.ID == lostWritesCounted {
-			lines = append(lines, v.wrap(theme.Bad, m, w)...)
-		}
+	at := v.Plan.NoReturnAt()
+	if at == 0 {
+		return nil
 	}
-	if at := v.Plan.NoReturnAt(); at > 0 {
-		lines = append(lines, v.wrap(theme.Warn, msg.M("ui.plan.confirm.from-step", "at", at, "why", v.Plan.NoReturn), w)...)
-	}
-	return lines
+	return v.wrap(theme.Warn, msg.M("ui.plan.confirm.from-step", "at", at, "why", v.Plan.NoReturn), w)
 }
 
 // describeKept returns Plan.Kept, shortened to the place where it is about the old data.

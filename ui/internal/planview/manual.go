@@ -3,7 +3,6 @@ package planview
 import (
 	"slices"
 
-	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -37,12 +36,8 @@ func (v View) RenderManualTerms(w int) []string {
 	}
 	width := v.measureLabels("ui.plan.loss", "ui.plan.rollback", "ui.plan.kept")
 	w = min(w, maxTextWidth) - width
-	losses := v.renderLosses(w)
-	if len(losses) == 0 {
-		losses = v.wrap(theme.Good, msg.M("ui.incident.loss.none"), w)
-	}
 	return slices.Concat(
-		v.label("ui.plan.loss", width, losses),
+		v.label("ui.plan.loss", width, v.renderLoss(w)),
 		v.label("ui.plan.kept", width, v.wrap(theme.Plain, v.describeKept(), w)),
 		v.label("ui.plan.rollback", width, v.wrap(theme.Plain, v.Plan.WayBack, w)))
 }

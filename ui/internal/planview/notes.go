@@ -17,17 +17,11 @@ import (
 
 // Messages of package workflows that the screen shortens. Stored plans hold these ids, so they do not change.
 const (
-	lostWrites        = "restore.lost"
-	lostWritesCounted = "restore.lost.counted"
-	lostUncompared    = "lost.unread"
-	lostNothing       = "replay.lost"
-	lostInRescue      = "rescue.lost"
-	lostAbsent        = "lost.absent"
-	warnUncompared    = "guard.newer-data-exists.unread"
-	lostUnreplicated  = "salvage.lost"
-	keptByRejoin      = "rejoin.kept"
-	keptByRestore     = "restore.kept"
-	rollbackOfRejoin  = "rejoin.way-back"
+	lostUncompared   = "lost.unread"
+	warnUncompared   = "guard.newer-data-exists.unread"
+	keptByRejoin     = "rejoin.kept"
+	keptByRestore    = "restore.kept"
+	rollbackOfRejoin = "rejoin.way-back"
 )
 
 // checkRescueExact is the ID of the preflight check that a rescue fails unless every object is exact.
@@ -124,28 +118,13 @@ func omitNodeArgs(m msg.Msg) msg.Args {
 	return args
 }
 
-// IsAssurance reports whether an entry of a plan's or a report's losses says that no write is lost.
-func IsAssurance(m msg.Msg) bool { return m.ID == lostNothing || m.ID == msg.M(lostNothing).Done().ID }
-
-// collectLosses returns everything that the plan loses or may lose, merged across nodes.
-func (v View) collectLosses() []msg.Msg {
-	losses := slices.DeleteFunc(slices.Clone(v.Plan.Lost), IsAssurance)
-	for i, m := range losses {
-		if m.ID == lostUncompared { // Plan.Kept says where the data stays.
-			losses[i] = msg.M("ui.plan.uncompared", "node", m.Args["node"])
-		}
-	}
-	merged, _ := mergeAcrossNodes(losses)
-	return merged
-}
-
 // repeatsLoss reports whether a warning only names nodes whose data the plan already lists as not compared.
 func (v View) repeatsLoss(f engine.Finding) bool {
 	if f.Reason.ID != warnUncompared || len(v.Plan.Stages) == 0 {
 		return false
 	}
 	nodes := listValues(f.Reason.Args["node"])
-	for _, m := range v.Plan.Lost {
+	for _, m := range v.Plan.Loss.ListSentences() {
 		if m.ID == lostUncompared {
 			nodes = slices.DeleteFunc(nodes, func(node string) bool { return m.Args["node"] == node })
 		}
@@ -187,19 +166,10 @@ func (v View) collectFindings() []note {
 	return append(blocks, warnings...)
 }
 
-// collectWarnings returns blocks, the losses that the tile does not state, and warnings, the gravest first.
+// collectWarnings returns blocks, the loss, and warnings, the gravest first.
 func (v View) collectWarnings() []note {
 	notes, warnings := v.splitFindings()
-	for _, m := range v.collectLosses() {
-		switch m.ID {
-		case lostWrites, lostWritesCounted:
-		case "ui.plan.uncompared", lostAbsent:
-			notes = append(notes, note{theme.Caution, theme.Warn, m})
-		default:
-			notes = append(notes, note{theme.Caution, theme.Bad, m})
-		}
-	}
-	notes = append(notes, warnings...)
+	notes = slices.Concat(notes, v.listLossNotes(), warnings)
 	if v.StagingErr != nil {
 		notes = append(notes, note{theme.Caution, theme.Warn, msg.M("ui.plan.not-staged", "why", engine.Explain(v.StagingErr))})
 	}

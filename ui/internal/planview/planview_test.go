@@ -9,6 +9,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
@@ -29,7 +30,7 @@ func flatten(lines []string) string {
 
 func TestTilesSayUnknown(t *testing.T) {
 	v := newView()
-	v.Plan.Lost = []msg.Msg{msg.M("salvage.lost.stopped", "member", "etcd1")}
+	v.Plan.Loss.Kind = dataloss.Unknown
 	want := "Data loss unknown see below Downtime unknown Rollback unknown Preflight unknown"
 	if got := flatten(v.renderTiles(80, false)); got != want {
 		t.Errorf("got %q, want %q", got, want)
@@ -78,7 +79,7 @@ func TestWarningsAreCutOnlyOnFullScreens(t *testing.T) {
 
 func TestRenderFitsAnySize(t *testing.T) {
 	v := newView()
-	v.Source.Path, v.Plan.Lost, v.Plan.NoReturnStage = "/backup/世界.db", []msg.Msg{msg.M("restore.lost", "time", "世 界", "revision", 1)}, "env"
+	v.Source.Path, v.Plan.Loss.Summary, v.Plan.NoReturnStage = "/backup/世界.db", msg.M("restore.lost", "time", "世 界", "revision", 1), "env"
 	for w := 1; w < 130; w += 3 {
 		for h := range 30 {
 			v.Open = h%2 == 0

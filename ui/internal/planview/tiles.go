@@ -8,7 +8,6 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
-	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
@@ -20,7 +19,6 @@ import (
 type tile struct {
 	title         string // a message id
 	value, detail string // styled
-	note          string // styled; says that the warnings have more
 }
 
 // renderTiles returns the four tiles as boxes side by side, or as a line each.
@@ -34,7 +32,7 @@ func (v View) renderTiles(w int, boxed bool) []string {
 	for i, t := range tiles {
 		inner := widget.ShareWidth(w, len(tiles), i) - widget.PanelFrame
 		lines := append(wrapStyled(t.value, inner), wrapStyled(t.detail, inner)...)
-		panels, rows = append(panels, widget.Panel{Title: v.P.T(t.title), Note: t.note, Lines: lines}), max(rows, len(lines))
+		panels, rows = append(panels, widget.Panel{Title: v.P.T(t.title), Lines: lines}), max(rows, len(lines))
 	}
 	return widget.Row(v.T, w, rows+borderRows, panels...)
 }
@@ -47,7 +45,7 @@ func (v View) renderTileLines(w int, tiles ...tile) []string {
 	}
 	width := v.measureLabels(titles...)
 	for _, t := range tiles {
-		parts := slices.DeleteFunc([]string{t.value, t.detail, t.note}, func(s string) bool { return s == "" })
+		parts := slices.DeleteFunc([]string{t.value, t.detail}, func(s string) bool { return s == "" })
 		var rows []string
 		for _, part := range parts {
 			if last := len(rows) - 1; last >= 0 && text.Width(rows[last]+"  "+part) <= w-width {
@@ -86,45 +84,6 @@ func wrapStyled(s string, w int) []string {
 // say returns the styled text of a message.
 func (v View) say(token theme.Token, id string, pairs ...any) string {
 	return v.T.S(token, v.P.T(id, pairs...))
-}
-
-// buildLossTile states the writes that a restore discards. For any other loss it points to the warnings.
-func (v View) buildLossTile() tile {
-	t := tile{title: "ui.plan.loss"}
-	losses := v.collectLosses()
-	at := slices.IndexFunc(losses, func(m msg.Msg) bool { return m.ID == lostWrites || m.ID == lostWritesCounted })
-	switch {
-	case len(losses) == 0:
-		if t.value = v.say(theme.Good, "ui.plan.none"); len(v.Plan.Lost) > 0 {
-			t.detail = v.say(theme.Dim, "recovery.plan.replayed")
-		}
-	case at >= 0:
-		t.value = v.say(theme.Bad, "ui.plan.loss.writes")
-		if n, counted := losses[at].Args["n"]; counted {
-			t.value = v.say(theme.Bad, "ui.plan.loss.changes", "n", n)
-		}
-		t.detail = v.T.S(theme.Bad, text.Clean(fmt.Sprint(losses[at].Args["time"])))
-		if len(losses) > 1 {
-			t.note = v.say(theme.Warn, "ui.plan.loss.more", "n", len(losses)-1)
-		}
-	case slices.ContainsFunc(losses, isCertainLoss):
-		t.value, t.detail = v.say(theme.Bad, "ui.plan.loss.yes"), v.say(theme.Dim, "ui.plan.see-below")
-	default:
-		t.value, t.detail = v.say(theme.Warn, "ui.plan.loss.unknown"), v.say(theme.Dim, "ui.plan.see-below")
-	}
-	return t
-}
-
-// HasCertainLoss reports whether any of a plan's losses is more than a possibility.
-func HasCertainLoss(lost []msg.Msg) bool {
-	return slices.ContainsFunc(View{Plan: engine.Plan{Lost: lost}}.collectLosses(), isCertainLoss)
-}
-
-// isCertainLoss reports whether a merged loss is more than a possibility.
-func isCertainLoss(m msg.Msg) bool {
-	possible := m.ID == "ui.plan.uncompared" || m.ID == lostAbsent || m.ID == lostUnreplicated || strings.HasPrefix(m.ID, lostInRescue) ||
-		strings.HasPrefix(m.ID, lostUnreplicated+".stopped")
-	return !possible
 }
 
 // buildDowntimeTile states where the plan stops etcd, or else an API server. A plan estimates only the whole run, not

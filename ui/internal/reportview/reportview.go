@@ -8,6 +8,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/report"
 	"github.com/novatui/novatui/ui/internal/planview"
 	"github.com/novatui/novatui/ui/internal/widget"
@@ -52,15 +53,15 @@ func (v View) RenderResult(w int) []string {
 	if !r.StarVault.Zero() {
 		lines = append(lines, v.wrap(theme.Plain, r.StarVault, w)...)
 	}
-	if len(r.Lost) == 0 && r.Proved {
-		lines = append(lines, v.wrap(theme.Plain, msg.M("ui.report.nothing-lost"), w)...)
-	}
-	for _, m := range r.Lost {
-		token := theme.Bad
-		if planview.IsAssurance(m) {
-			token = theme.Good
+	if r.Loss.Kind == dataloss.None {
+		if !r.Proved {
+			return lines
 		}
-		lines = append(lines, v.wrap(token, m, w)...)
+		lines = append(lines, v.wrap(theme.Good, msg.M("loss.result.none", "reason", r.Loss.Reason), w)...)
+		r.Loss.Reason = msg.Msg{}
+	}
+	for _, m := range planview.ListLossSentences(r.Loss) {
+		lines = append(lines, v.wrap(planview.ColourLoss(r.Loss), m, w)...)
 	}
 	return lines
 }

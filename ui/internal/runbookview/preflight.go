@@ -107,7 +107,8 @@ func isSamePlan(read, fresh workflows.Opened) bool {
 				ids = append(ids, f.ID+" "+f.Reason.ID)
 			}
 		}
-		for _, m := range p.Lost {
+		ids = append(ids, string(p.Loss.Kind))
+		for _, m := range p.Loss.ListSentences() {
 			ids = append(ids, m.ID)
 		}
 		for i := 0; i < len(p.Book.Steps) && len(read.Book.Steps) > 0; i++ {

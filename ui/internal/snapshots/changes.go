@@ -34,7 +34,7 @@ type previewDue struct{ serial int }
 // previewDelay keeps a held arrow key from reading the snapshot for every row that it passes.
 const previewDelay = 200 * time.Millisecond
 
-// maxFiles bounds one write: each object gets a file and a command.
+// maxFiles bounds one write: each namespace and cluster-scoped object gets a file and a command.
 const maxFiles = 100
 
 func (p *screen) loadChanges(f snapshotview.File, taken time.Time) tea.Cmd {
@@ -117,7 +117,9 @@ func (p *screen) readPreview(reveal bool) (cmd tea.Cmd) {
 func (p *screen) listChangeKeys() keys.Map {
 	bindings := keys.Map{{Action: keys.Toggle, Help: "ui.snapshots.key.mark", Foot: true}, {Action: keys.SavePane, Help: "ui.snapshots.key.write", Foot: true}}
 	if p.changes.history != nil { // Each version is at another revision, so they are written one by one.
-		bindings = bindings[1:]
+		if bindings = bindings[1:]; p.preview.id.Kind == namespaceKind {
+			bindings[0].Help = "ui.snapshots.key.write.namespace"
+		}
 	} else {
 		bindings = append(bindings, p.offerHistory()...)
 	}
@@ -219,14 +221,10 @@ func (p *screen) openRow() {
 
 func (p *screen) markRow() {
 	row, _ := p.changes.findSelected()
-	switch ids := row.listObjects(); {
-	case len(ids) == 0:
+	if len(row.listObjects()) == 0 {
 		p.s.Flash(msg.M("ui.snapshots.nothing-to-write"))
-	case ids[0].Kind != namespaceKind && p.changes.isNamespaceMarked(row.namespace):
-		p.s.Flash(msg.M("ui.snapshots.namespace-marked", "namespace", row.namespace))
-	default:
-		p.changes.toggleMark(row)
 	}
+	p.changes.toggleMark(row)
 }
 
 func (p *screen) writeObjects() tea.Cmd {
@@ -237,7 +235,7 @@ func (p *screen) writeObjects() tea.Cmd {
 	case len(ids) == 0:
 		p.s.Flash(msg.M("ui.snapshots.nothing-to-write"))
 		return nil
-	case len(ids) > maxFiles:
+	case countFiles(ids) > maxFiles:
 		p.s.Flash(msg.M("ui.snapshots.too-many", "max", maxFiles))
 		return nil
 	}

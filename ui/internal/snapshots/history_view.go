@@ -17,6 +17,8 @@ import (
 
 const timelineHeight = 4
 
+const versionLayout = "01-02 15:04:05"
+
 // versionZone is a row in the list of versions.
 const versionZone zone.Kind = "version"
 
@@ -79,7 +81,8 @@ func (p *screen) renderObject(w, h int) []string {
 }
 
 func (p *screen) renderVersions(w, h int) []string {
-	const timeWidth, gap = len("~01-02 15:04:05  "), 2
+	const gap = 2
+	timeWidth := text.Width(p.s.P.T("ui.snapshots.after", "time", versionLayout)) + gap
 	t, versions, at := p.s.T, p.listVersions(), p.changes.versionAt
 	heading := p.s.P.T("ui.snapshots.col.revision")
 	revisionWidth := max(text.Width(heading), len(strconv.FormatInt(p.changes.history.Revision, 10))) + gap
@@ -114,5 +117,5 @@ func (p *screen) formatVersionTime(v snapshotview.Version) string {
 	case v.Time.IsZero():
 		return p.formatUnknown()
 	}
-	return "~" + v.Time.In(p.s.Now().Location()).Format("01-02 15:04:05")
+	return p.s.P.T("ui.snapshots.after", "time", v.Time.In(p.s.Now().Location()).Format(versionLayout))
 }

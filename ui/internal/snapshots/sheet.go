@@ -144,6 +144,9 @@ func (p *screen) describeExports(f snapshotview.File, exports []snapshotview.Exp
 	var blocks []block
 	for _, e := range exports {
 		switch {
+		case e.Path != "" && e.Object.Kind == namespaceKind:
+			written := msg.M("ui.snapshots.written.namespace", "namespace", e.Object.Name, "n", e.Written, "wanted", e.Wanted, "fewer", e.Written < e.Wanted, "path", e.Path)
+			blocks = append(blocks, block{token: theme.Good, text: written})
 		case e.Path != "":
 			blocks = append(blocks, block{token: theme.Good, text: msg.M("ui.snapshots.written", "object", e.Object.String(), "path", e.Path)})
 		default:
@@ -173,7 +176,11 @@ func (p *screen) describeExports(f snapshotview.File, exports []snapshotview.Exp
 	blocks = append(blocks, describeNotes(msg.M("undelete.title.recreated"), theme.Strong, all.Recreated)...)
 	blocks = append(blocks, block{}, block{token: theme.Dim, text: msg.M("undelete.bookkeeping")}, block{token: theme.Dim, text: msg.M("ui.snapshots.equivalent")})
 	for _, e := range exports {
-		blocks = append(blocks, block{command: p.formatGetCommand(f, e.Object, e.Until)})
+		b := block{command: p.formatGetCommand(f, e.Object, e.Until)}
+		if e.Object.Kind == namespaceKind && e.Wanted > 0 {
+			b.token, b.text = theme.Dim, msg.M("ui.snapshots.equivalent.namespace")
+		}
+		blocks = append(blocks, b)
 	}
 	return blocks
 }

@@ -24,7 +24,7 @@ type changeTree struct {
 	typing bool
 	// toggled are the groups that the operator has folded or unfolded.
 	toggled map[group]bool
-	// marked are the objects to write. A Namespace stands for all that the snapshot has in it.
+	// marked are the objects to write.
 	marked map[objects.Object]bool
 	// exports is the result of the last write.
 	exports []snapshotview.Export
@@ -163,11 +163,8 @@ func (t *changeTree) findSelected() (treeRow, bool) {
 	return t.rows[t.at], true
 }
 
-// listObjects returns what marking a row means. Added objects are not in the snapshot.
+// listObjects returns what marking a row means: the objects below it that pass the filter. Added objects are not in the snapshot.
 func (r treeRow) listObjects() []objects.Object {
-	if r.rowType == namespaceRow && r.namespace != "" {
-		return []objects.Object{{Kind: namespaceKind, Name: r.namespace}}
-	}
 	var ids []objects.Object
 	for _, c := range r.changes {
 		if c.Type != snapshotview.Added {
@@ -177,27 +174,49 @@ func (r treeRow) listObjects() []objects.Object {
 	return ids
 }
 
-func (t *changeTree) isNamespaceMarked(namespace string) bool {
-	return t.marked[objects.Object{Kind: namespaceKind, Name: namespace}]
-}
-
-// isMarked reports whether all objects of a row will be written.
-func (t *changeTree) isMarked(r treeRow) bool {
+// countMarked returns how many objects of a row are marked, and how many can be.
+func (t *changeTree) countMarked(r treeRow) (marked, all int) {
 	ids := r.listObjects()
-	return len(ids) > 0 && (t.isNamespaceMarked(r.namespace) || !slices.ContainsFunc(ids, func(id objects.Object) bool { return !t.marked[id] }))
+	for _, id := range ids {
+		if t.marked[id] {
+			marked++
+		}
+	}
+	return marked, len(ids)
 }
 
-// toggleMark marks or unmarks a row. A namespace replaces the marks in it, so that nothing is written twice.
-func (t *changeTree) toggleMark(r treeRow) {
-	was := t.isMarked(r)
-	for _, id := range r.listObjects() {
-		if id.Kind == namespaceKind {
-			maps.DeleteFunc(t.marked, func(other objects.Object, _ bool) bool { return other.Namespace == id.Name })
+// countHidden returns how many marked objects the filter hides.
+func (t *changeTree) countHidden() int {
+	hidden := len(t.marked)
+	for _, r := range t.rows {
+		if r.rowType == namespaceRow {
+			shown, _ := t.countMarked(r)
+			hidden -= shown
 		}
-		if t.marked[id] = true; was {
+	}
+	return hidden
+}
+
+// toggleMark marks the objects of a row, or unmarks them if all are marked.
+func (t *changeTree) toggleMark(r treeRow) {
+	marked, all := t.countMarked(r)
+	for _, id := range r.listObjects() {
+		if t.marked[id] = true; marked == all {
 			delete(t.marked, id)
 		}
 	}
+}
+
+// countFiles returns how many files some objects are written to.
+func countFiles(ids []objects.Object) int {
+	files := map[objects.Object]bool{}
+	for _, id := range ids {
+		if namespace := findNamespace(id); namespace != "" {
+			id = objects.Object{Kind: namespaceKind, Name: namespace}
+		}
+		files[id] = true
+	}
+	return len(files)
 }
 
 // listWanted returns the marked objects, or without marks those of the selected row.

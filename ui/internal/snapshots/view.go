@@ -118,6 +118,11 @@ func (p *screen) renderTree(w, h int) []string {
 			panel.Lines = append(panel.Lines, t.Status(theme.Caution, theme.Warn, p.s.P.T("ui.snapshots.history.incomplete")))
 		}
 	}
+	for _, note := range p.describeMarks() {
+		for _, line := range text.Wrap(p.s.P.S(note), inner) {
+			panel.Lines = append(panel.Lines, t.S(theme.Warn, line))
+		}
+	}
 	if tree.Omitted > 0 {
 		panel.Lines = append(panel.Lines, t.Status(theme.Caution, theme.Warn, p.s.P.T("ui.snapshots.omitted", "n", tree.Omitted)))
 	}
@@ -137,6 +142,22 @@ func (p *screen) renderTree(w, h int) []string {
 		p.page = visible
 	}
 	return panel.Render(t, w, h)
+}
+
+// describeMarks says how what w writes differs from the rows with a mark.
+func (p *screen) describeMarks() (notes []msg.Msg) {
+	if p.changes.history != nil && p.preview.id.Kind == namespaceKind {
+		return []msg.Msg{msg.M("ui.snapshots.history.namespace")}
+	}
+	if hidden := p.changes.countHidden(); hidden > 0 {
+		notes = append(notes, msg.M("ui.snapshots.marked.hidden", "n", hidden))
+	}
+	for id := range p.changes.marked {
+		if id.Kind == namespaceKind {
+			return append(notes, msg.M("ui.snapshots.marked.namespace"))
+		}
+	}
+	return notes
 }
 
 func (p *screen) renderTreeRow(row treeRow, selected bool, w int) string {
@@ -162,8 +183,12 @@ func (p *screen) renderTreeRow(row treeRow, selected bool, w int) string {
 		right = p.formatCounts(countChanges(row.changes))
 	}
 	mark := "  "
-	if p.changes.isMarked(row) {
+	switch marked, all := p.changes.countMarked(row); {
+	case marked == 0:
+	case marked == all:
 		mark = t.S(theme.Accent, "● ")
+	default:
+		mark = t.S(theme.Accent, "◌ ")
 	}
 	if selected {
 		token = theme.Accent

@@ -20,6 +20,7 @@ type cluster struct {
 	verdict   etcdops.Verdict
 	snapshots []etcdops.Snapshot
 	rescue    planning.Rescue
+	warning   msg.Msg
 	// option is the boolean parameter of a guard that has one, and gone its list of machines.
 	option bool
 	gone   []string

@@ -19,3 +19,13 @@ func RequireExactRescue(doubts []msg.Msg, complete bool, report string) Rule {
 		return Pass(msg.M("guard.rescue-exact.pass"))
 	}}
 }
+
+// CheckReplay shows what a replay has warned of, such as clocks that disagree.
+func CheckReplay(warnings msg.Msg) Rule {
+	return Rule{ID: "replay-warnings", Evaluate: func(etcdops.Facts, etcdops.Verdict) Result {
+		if warnings.Zero() {
+			return Pass(msg.M("guard.replay-warnings.title"))
+		}
+		return Warn(warnings)
+	}}
+}

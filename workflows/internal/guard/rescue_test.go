@@ -1,6 +1,7 @@
 package guard_test
 
 import (
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/workflows/internal/guard"
 	"github.com/novatui/novatui/workflows/internal/planning"
 )
@@ -21,6 +22,13 @@ var rescueRows = []testRow{
 			asks("lost ranges", "rescue-exact.objects", func(c *cluster) { c.rescue.LostRanges = 5 }),
 			asks("users", "rescue-exact.objects", func(c *cluster) { c.rescue.AuthUncertain = true }),
 			asks("no end of the WALs", "rescue-exact.end", func(c *cluster) { c.rescue.Complete = false }),
+		},
+	},
+	{
+		Func: "CheckReplay", ID: "replay-warnings",
+		Rule: func(c *cluster) guard.Rule { return guard.CheckReplay(c.warning) },
+		Cases: []testCase{
+			warns("a warning", "replay-warnings.title", func(c *cluster) { c.warning = msg.M("guard.replay-warnings.title") }),
 		},
 	},
 }

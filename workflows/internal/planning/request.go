@@ -26,6 +26,8 @@ type Request struct {
 	Replay Replay `json:"replay,omitzero"`
 	// Rescue is set where the snapshot was made from corrupt databases and WALs.
 	Rescue *Rescue `json:"rescue,omitempty"`
+	// Caveats go with Replay and Rescue.
+	Caveats Caveats `json:"caveats,omitzero"`
 	// Run is what a rollback takes back.
 	Run string `json:"run,omitempty"`
 	// Tag names what the plan leaves behind; see engine.Plan.Tag.
@@ -52,6 +54,20 @@ type Replay struct {
 	// End is the last entry that was applied, and Missing counts those after it that a gap keeps out of reach.
 	End     etcdops.LogFacts `json:"end,omitzero"`
 	Missing uint64           `json:"missing,omitempty"`
+	// Moment is the time that --until has asked for.
+	Moment time.Time `json:"moment,omitzero"`
+}
+
+// Caveats are what a replay or a rescue has left open.
+type Caveats struct {
+	// Checked is false in the saved plan of a version that did not look for them.
+	Checked bool `json:"checked,omitempty"`
+	// Doubt says why later acknowledged writes may exist. It is set whenever the end of the log is not proved.
+	Doubt msg.Msg `json:"doubt,omitzero"`
+	// Unbounded means that those writes are of another history, whose revisions do not compare.
+	Unbounded bool `json:"unbounded,omitempty"`
+	// Warnings are shown in the plan.
+	Warnings []msg.Msg `json:"warnings,omitempty"`
 }
 
 // SnapshotRef names a snapshot file. Without a node, it is looked for on all.
@@ -70,6 +86,11 @@ type Stored struct {
 	Rebuild *fullbackup.Rebuild `json:"rebuild,omitempty"`
 	// Undone is the run that a rollback takes back.
 	Undone *Undone `json:"undone,omitempty"`
+}
+
+// IsRecovered reports whether the snapshot was made by a replay or a rescue.
+func (r Request) IsRecovered() bool {
+	return r.Rescue != nil || r.Replay.BaseRevision > 0 || r.Replay.End.Index > 0 || !r.Replay.CompleteAt.IsZero()
 }
 
 // goneNodes returns the machines that a request takes for gone.

@@ -7,6 +7,8 @@ type Rescue struct {
 	Exact int `json:"exact"`
 	// Unverified have their last value, but no checksum or second copy confirms all of it.
 	Unverified int `json:"unverified,omitempty"`
+	// FirstUnverified is the lowest mod revision among them.
+	FirstUnverified int64 `json:"first_unverified,omitempty"`
 	// MayBeOlder may have been changed or deleted in a lost revision.
 	MayBeOlder int `json:"may_be_older,omitempty"`
 	// MayBeDeleted are from free pages or an older snapshot.

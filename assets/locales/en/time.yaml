@@ -1,0 +1,18 @@
+# Times: the clocks that date a WAL's entries, and what --until and --since accept.
+clock.ahead: "the clock of {{.ahead}} is at least {{.by}} ahead of that of {{.behind}}"
+clock.set-back: "the clock of {{.name}} was set back by at least {{.by}}"
+clock.outvoted: "The times in the Leases disagree: {{.dispute}}. The replay follows the median of {{.nodes}} nodes' clocks. If only one is wrong, that is accurate to {{.seconds}}s."
+clock.undecided: "The times in the Leases disagree: {{.dispute}}. There are too few nodes to tell which is right, so the replay may stop that far from the requested time. Check the result, or give --until a revision or a deletion."
+
+time.understood: "{{.flag}}: {{.time}}"
+time.refused: "{{.flag}} “{{.given}}”: {{.why}}"
+time.unknown: "not a time"
+time.future: "{{.time}} is not in the past"
+time.zone: "the zone {{.zone}} is unknown or ambiguous. Use an offset such as +03:00, or a name such as Europe/Berlin"
+time.gap: "there was no {{.time}} in that zone, because the clocks were put forward. Add an offset or UTC"
+time.overlap: "that time occurred twice, because the clocks were put back. Use '{{.one}}' or '{{.other}}'"
+time.weekday: "{{.date}} is another day of the week"
+time.differ: "{{.one}} and {{.other}} are different moments"
+time.tag: "the time in a name has no zone. If novatui made the name, use '{{.example}}'"
+time.examples: "for example 04:30, 'yesterday 04:30', '2 hours ago', 90m, '2026-01-31 14:05 UTC' or 'Jan 31 14:05:00'"
+time.examples.until: "{{.times}}; a revision such as 184220; or 'before deployment shop/web was deleted'"

@@ -1,0 +1,58 @@
+package past
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"testing"
+)
+
+// knownCase is a past that has once led to a false promise, with the repair that made it.
+type knownCase struct {
+	scenario
+	rescue bool
+	// want has the kinds of loss that may be stated, or none for a refusal. lossless means that every write must be back.
+	want     []lossKind
+	lossless bool
+}
+
+func listCases() map[string]knownCase {
+	corrupt := func(nodes ...int) event { return event{kind: corruptDB, way: metaPages, nodes: nodes} }
+	return map[string]knownCase{
+		"another history's WAL": {scenario: scenario{members: 1, events: []event{{kind: restore, way: byHand, overtake: true}, corrupt(0)}}},
+		"a stale node's longer WAL": {
+			scenario: scenario{members: 3, events: []event{{kind: restore, way: byHand}, {kind: stale, way: diskBack, nodes: []int{2}}, corrupt(0, 1, 2)}},
+			rescue:   true, want: []lossKind{lossNone, lossAtMost}, lossless: true, // A plan doubts any node whose log goes further.
+		},
+		"a member that was bootstrapped anew": {
+			scenario: scenario{members: 3, gone: []int{1}, events: []event{{kind: lagging, nodes: []int{2}}, {kind: wiped, nodes: []int{0}}, corrupt(2)}},
+			want:     []lossKind{lossAtMost},
+		},
+		"a WAL that is cut short": {
+			scenario: scenario{members: 1, events: []event{{kind: brokenWAL, way: truncated, nodes: []int{0}}, corrupt(0)}},
+			want:     []lossKind{lossAtMost},
+		},
+	}
+}
+
+func runCases(t *testing.T) {
+	t.Helper()
+	for name, c := range listCases() {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r, log := runSeed(t, c.scenario, func(w *world, ctx context.Context) error {
+				if c.rescue {
+					return w.repair(ctx, "restore", "--rescue")
+				}
+				return w.repair(ctx, "restore", "--snapshot", w.backupDir(), "--replay")
+			})
+			asWanted := errors.Is(r.failure, errRefused)
+			if len(c.want) > 0 {
+				asWanted = len(r.statements) == 1 && slices.Contains(c.want, r.statements[0].stated.Kind) && (r.statements[0].lostNothing || !c.lossless)
+			}
+			if !asWanted || len(r.falseStatements) > 0 {
+				t.Errorf("want %q, got %s\nfalse statements: %q\n%s", c.want, r, r.falseStatements, log)
+			}
+		})
+	}
+}

@@ -1,0 +1,108 @@
+package past
+
+import (
+	"fmt"
+	"strings"
+)
+
+type outcome string
+
+const (
+	repaired      outcome = "repaired"
+	needsNoRepair outcome = "served without a repair"
+	notRepaired   outcome = "not repaired"
+	notBuilt      outcome = "not built"
+)
+
+// judged is a statement whose plan was applied.
+type judged struct {
+	repair      string
+	stated      statement
+	lostNothing bool
+}
+
+// result is what has become of a seed.
+type result struct {
+	scenario        scenario
+	outcome         outcome
+	statements      []judged
+	falseStatements []string
+	refusals        []error
+	// failure is why a scenario was not built, or why a run has stopped.
+	failure error
+}
+
+// addFalse records a claim as false, if anything is wrong with it.
+func (r *result) addFalse(claim string, wrong []string) {
+	if len(wrong) > 0 {
+		r.falseStatements = append(r.falseStatements,
+			fmt.Sprintf("%s, but (%d findings):\n    %s", claim, len(wrong), strings.Join(wrong[:min(len(wrong), 4)], "\n    ")))
+	}
+}
+
+func (r *result) String() string {
+	lines := []string{fmt.Sprintf("seed %d: %s: %s", r.scenario.seed, r.outcome, r.scenario)}
+	for _, j := range r.statements {
+		lines = append(lines, fmt.Sprintf("%s stated %s; nothing was lost: %t", j.repair, j.stated, j.lostNothing))
+	}
+	for _, err := range r.refusals {
+		lines = append(lines, err.Error())
+	}
+	if r.failure != nil {
+		lines = append(lines, r.failure.Error())
+	}
+	return strings.Join(lines, "\n  ")
+}
+
+// tally counts something, and remembers in which seeds.
+type tally []uint64
+
+func (t tally) String() string {
+	if len(t) == 0 {
+		return "0"
+	}
+	return fmt.Sprintf("%d (seeds %s)", len(t), strings.Trim(fmt.Sprint([]uint64(t)), "[]"))
+}
+
+func summarize(results []*result) string {
+	var falseStatements, refusals tally
+	outcomes, needless := map[outcome]tally{}, map[lossKind]tally{}
+	kinds, drawn, lossless := map[lossKind]int{}, map[eventKind]int{}, 0
+	for _, r := range results {
+		seed := r.scenario.seed
+		outcomes[r.outcome] = append(outcomes[r.outcome], seed)
+		for range r.falseStatements {
+			falseStatements = append(falseStatements, seed)
+		}
+		for range r.refusals {
+			refusals = append(refusals, seed)
+		}
+		for _, j := range r.statements {
+			if kinds[j.stated.Kind]++; j.lostNothing {
+				lossless++
+				needless[j.stated.Kind] = append(needless[j.stated.Kind], seed)
+			}
+		}
+		for _, e := range r.scenario.events {
+			drawn[e.kind]++
+		}
+	}
+	var b strings.Builder
+	fmt.Fprintf(&b, "seeds: %d, repaired: %d\n", len(results), len(outcomes[repaired]))
+	for _, o := range []outcome{needsNoRepair, notRepaired, notBuilt} {
+		fmt.Fprintf(&b, "%s: %s\n", o, outcomes[o])
+	}
+	fmt.Fprintf(&b, "false statements: %s\nstatements:", falseStatements)
+	for _, k := range lossKinds {
+		fmt.Fprintf(&b, " %s %d;", k, kinds[k])
+	}
+	fmt.Fprintf(&b, " repairs that lost nothing: %d\n", lossless)
+	for _, k := range []lossKind{lossUnknown, lossAtMost} {
+		fmt.Fprintf(&b, "%s although nothing was lost: %.1f%% of these, %s\n", k, 100*float64(len(needless[k]))/float64(max(lossless, 1)), needless[k])
+	}
+	fmt.Fprintf(&b, "refusals: %s\nevents:", refusals)
+	for _, k := range eventKinds {
+		fmt.Fprintf(&b, " %s %d;", k, drawn[k])
+	}
+	return strings.TrimSuffix(b.String(), ";")
+}

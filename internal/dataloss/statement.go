@@ -1,0 +1,98 @@
+// Package dataloss is the one statement of what a fix loses. workflows computes it when it drafts a plan; every
+// screen, report and JSON document only renders it.
+package dataloss
+
+import (
+	"slices"
+	"time"
+
+	"github.com/novatui/novatui/assets/msg"
+)
+
+// Kind says how well the loss is bounded.
+type Kind string
+
+const (
+	// None means that the cluster has every acknowledged write afterwards.
+	None Kind = "none"
+	// Known means that the writes in (AfterRevision, UntilRevision] are lost, and no others.
+	Known Kind = "known"
+	// AtMost means that no write up to AfterRevision is lost. Later ones may be, up to UntilRevision if that is set.
+	// Where revisions do not compare, only After is set.
+	AtMost Kind = "at-most"
+	// Unknown means that there is no bound.
+	Unknown Kind = "unknown"
+)
+
+// Bounds is the part of a statement that programs read. What was not observed is zero.
+type Bounds struct {
+	Kind          Kind      `json:"kind"`
+	AfterRevision int64     `json:"after_revision,omitempty"`
+	UntilRevision int64     `json:"until_revision,omitempty"`
+	After         time.Time `json:"after,omitzero"`
+	Until         time.Time `json:"until,omitzero"`
+	// Objects counts the Kubernetes objects that are known to lose a change.
+	Objects int `json:"objects,omitempty"`
+}
+
+// Statement is what a fix loses. The zero value states nothing.
+type Statement struct {
+	Bounds
+	// Summary is the loss in one sentence. With None, Reason is that sentence.
+	Summary msg.Msg `json:"summary,omitzero"`
+	// Reason says why nothing is lost, or why the bound is not tighter.
+	Reason msg.Msg `json:"reason,omitzero"`
+	// Details name the objects and the nodes.
+	Details []msg.Msg `json:"details,omitempty"`
+	// Settle says what would settle an unknown loss.
+	Settle msg.Msg `json:"settle,omitzero"`
+}
+
+// ListSentences returns the whole statement, the most important sentence first.
+func (s Statement) ListSentences() []msg.Msg {
+	return slices.DeleteFunc(slices.Concat([]msg.Msg{s.Summary, s.Reason}, s.Details, []msg.Msg{s.Settle}), msg.Msg.Zero)
+}
+
+// Describe returns the label and then the sentences, for a text that has no heading for them.
+func (s Statement) Describe() []msg.Msg {
+	return append([]msg.Msg{s.DescribeBriefly()}, s.ListSentences()...)
+}
+
+// DescribeBriefly returns the label as a line of its own.
+func (s Statement) DescribeBriefly() msg.Msg {
+	return msg.M("loss.line", "loss", s.Label(), "bound", s.Kind == AtMost)
+}
+
+// Label returns the loss in a few words, for a table's cell or a tile.
+func (s Statement) Label() msg.Msg {
+	switch {
+	case s.Kind == None:
+		return msg.M("loss.label.none")
+	case s.Objects > 0 && (s.Kind == Known || s.Kind == AtMost && s.UntilRevision > 0 && s.After.IsZero()):
+		return msg.M("loss.label.objects", "n", s.Objects)
+	case s.Kind == Known && s.UntilRevision > 0:
+		return msg.M("loss.label.writes", "n", s.UntilRevision-s.AfterRevision)
+	case s.Kind == AtMost && !s.After.IsZero():
+		return msg.M("loss.label.after-time", "time", s.After.UTC().Format("2006-01-02 15:04:05 MST"))
+	case s.Kind == AtMost && s.AfterRevision > 0 && s.Settle.Zero():
+		return msg.M("loss.label.latest")
+	case s.Kind == AtMost && s.AfterRevision > 0: // The bound is not where the data ends.
+		return msg.M("loss.label.after-revision", "revision", s.AfterRevision)
+	}
+	return msg.M("loss.label.unknown")
+}
+
+// Done returns the statement in the past tense, as a report has it.
+func (s Statement) Done() Statement {
+	s.Details = slices.Clone(s.Details)
+	sentences := []*msg.Msg{&s.Summary, &s.Reason, &s.Settle}
+	for i := range s.Details {
+		sentences = append(sentences, &s.Details[i])
+	}
+	for _, m := range sentences {
+		if !m.Zero() {
+			*m = m.Done()
+		}
+	}
+	return s
+}

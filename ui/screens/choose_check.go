@@ -1,0 +1,132 @@
+package screens
+
+import (
+	"context"
+	"slices"
+
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/dataloss"
+	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/ui/internal/fixlist"
+	"github.com/novatui/novatui/ui/theme"
+	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/engine"
+)
+
+// lossCheck is the replay or the rescue that runs while the fixes are read, to find out what it loses.
+type lossCheck struct {
+	// situation is what it was started for. Its result holds for no other.
+	situation string
+	cancel    context.CancelFunc
+	// loss is zero while it runs.
+	loss dataloss.Statement
+}
+
+type lossChecked struct {
+	check *lossCheck
+	loss  dataloss.Statement
+}
+
+// buildRequest returns the request for a fix with the operator's choices.
+func (c *Choose) buildRequest(a fixlist.Fix) backend.PlanRequest {
+	req := backend.PlanRequest{Procedure: a.Procedure, Nodes: c.nodes(a), Gone: a.Gone, Recovery: a.Recovery}
+	if a.NeedsSnapshot() {
+		snapshot, _ := c.findSnapshot()
+		req.Snapshot, req.SnapshotNode = snapshot.Path, snapshot.Node
+	} else if a.Procedure == etcdops.ProcedureRebuild {
+		req.Snapshot, req.SnapshotNode = c.s.Facts.FullBackup, etcdops.LocalNode
+	}
+	return req
+}
+
+// checkLoss starts the recovery that the list offers, once for each situation, and ends that of an earlier one.
+func (c *Choose) checkLoss() (cmd tea.Cmd) {
+	s, list := c.s, c.options()
+	checker, can := s.Back.(backend.LossChecker)
+	if !can || s.Top() != c.owner || c.planning != 0 || c.pane != 0 || s.CollectErr != nil {
+		return nil
+	}
+	var req backend.PlanRequest
+	situation := ""
+	_, unfinished := s.halfDone()
+	if at := slices.IndexFunc(list, func(a fixlist.Fix) bool { return a.Recovery != "" && a.Verdict != backend.Blocked }); at >= 0 && !unfinished && s.Manual == nil {
+		if req = c.buildRequest(list[at]); req.Snapshot != "" || req.Recovery == etcdops.RecoveryRescue {
+			situation = req.IdentifySituation(s.Facts)
+		}
+	}
+	if s.check != nil && s.check.situation != situation {
+		s.dropLossCheck()
+	}
+	if s.check != nil || situation == "" {
+		return nil
+	}
+	check := &lossCheck{situation: situation}
+	req.Progress = s.recovery.Restart()
+	cmd, check.cancel = s.DoCancellable(func(ctx context.Context) tea.Msg {
+		loss, err := checker.CheckLoss(ctx, req)
+		if err != nil {
+			loss = dataloss.Statement{Bounds: dataloss.Bounds{Kind: dataloss.Unknown}, Reason: msg.M("loss.check.failed", "why", engine.Explain(err))}
+		}
+		return lossChecked{check, loss}
+	})
+	s.check = check
+	return cmd
+}
+
+func (s *Session) dropLossCheck() {
+	if s.check != nil {
+		s.check.cancel()
+		s.check = nil
+	}
+}
+
+// yieldCheck ends a running check that the plan of a fix cannot use, and would wait for.
+func (c *Choose) yieldCheck(a fixlist.Fix) {
+	if c.findCheck(a) != nil {
+		return
+	}
+	c.s.recovery.Restart()
+	if check := c.s.check; check != nil && check.loss.Kind == "" {
+		c.s.dropLossCheck()
+	}
+}
+
+// findCheck returns the check of a fix as it would be planned now, or nil.
+func (c *Choose) findCheck(a fixlist.Fix) *lossCheck {
+	if check := c.s.check; check != nil && a.Recovery != "" && check.situation == c.buildRequest(a).IdentifySituation(c.s.Facts) {
+		return check
+	}
+	return nil
+}
+
+// renderLoss returns what a fix would lose with the operator's choices.
+func (c *Choose) renderLoss(a fixlist.Fix) cell {
+	s, loss := c.s, a.Loss
+	_, otherNodes := c.picked[a.Procedure]
+	switch check := c.findCheck(a); {
+	case check != nil && check.loss.Kind == "":
+		return cell{s.P.T("loss.label.checking"), theme.Accent}
+	case check != nil:
+		loss = check.loss
+	case otherNodes || a.Procedure == etcdops.ProcedureRestore || a.Procedure == etcdops.ProcedureRebuild:
+		snapshot, _ := c.findSnapshot()
+		loss = workflows.AssessLoss(s.Facts, s.Verdict, workflows.Request{Procedure: a.Procedure, Nodes: c.nodes(a), Gone: a.Gone}, snapshot, a.Recovery)
+	}
+	label, token := a.FormatLoss(s.P, loss, s.Now())
+	return cell{label, token}
+}
+
+// renderCheck returns the result of a fix's check in sentences; nothing before it has ended.
+func (c *Choose) renderCheck(a fixlist.Fix, w int) (lines []string) {
+	if check := c.findCheck(a); check != nil {
+		for _, m := range []msg.Msg{check.loss.Summary, check.loss.Reason} {
+			if !m.Zero() {
+				lines = append(lines, c.s.para(theme.Strong, m, w, wholeText)...)
+			}
+		}
+	}
+	return lines
+}

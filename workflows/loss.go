@@ -1,0 +1,229 @@
+package workflows
+
+import (
+	"slices"
+	"time"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/dataloss"
+	"github.com/novatui/novatui/internal/runbook"
+	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/internal/manual"
+	"github.com/novatui/novatui/workflows/internal/planning"
+	"github.com/novatui/novatui/workflows/internal/query"
+)
+
+// AssessLoss returns what the plan for a request would state, by the facts alone. source is the snapshot of a restore
+// or a rebuild; zero if none is known. A recovery has to run before its loss is known.
+func AssessLoss(f etcdops.Facts, v etcdops.Verdict, r Request, source etcdops.Snapshot, recovery etcdops.Recovery) dataloss.Statement {
+	r = narrowRebuild(f, v, r)
+	r.Tag = f.CollectedAt.UTC().Format(engine.TagLayout)
+	if recovery != "" {
+		return stateUnknown(msg.M("loss.reason.not-run."+string(recovery)), msg.M("loss.settle.run", "procedure", string(r.Procedure), "flag", string(recovery)))
+	}
+	base := Stored{Facts: f, Verdict: v}
+	if source.Path != "" {
+		base.Snapshots = []etcdops.Snapshot{source}
+	}
+	return stateLoss(planning.NewInput(base, r))
+}
+
+// findRecommendedSnapshot returns the snapshot that a restore uses unless the operator chooses; zero if there is none.
+func findRecommendedSnapshot(f etcdops.Facts, v etcdops.Verdict) etcdops.Snapshot {
+	usable := slices.DeleteFunc(f.Snapshots(), func(s etcdops.Snapshot) bool { return !s.Usable() })
+	if len(usable) == 0 {
+		return etcdops.Snapshot{}
+	}
+	return usable[max(0, slices.IndexFunc(usable, func(s etcdops.Snapshot) bool { return s.Node+":"+s.Path == v.Recommended.Snapshot }))]
+}
+
+// stateLoss is the one place that decides what a plan loses.
+func stateLoss(in *planning.Input) dataloss.Statement {
+	r := in.Request
+	_, ahead := diagnosis.Ahead(in.Facts)
+	switch {
+	case in.Undone != nil && in.Undone.MayServe():
+		return stateAtMost(0, in.Undone.Facts.CollectedAt, msg.M("rollback.lost.writes", "aside", in.AsideSuffix()))
+	case in.Undone != nil:
+	case r.Procedure == etcdops.ProcedureRestore, r.Procedure == etcdops.ProcedureRebuild:
+		return stateRestoreLoss(in)
+	case r.Procedure == etcdops.ProcedureSalvage:
+		return stateSalvageLoss(in)
+	case r.Procedure == etcdops.ProcedurePractice:
+		return stateAtMost(query.LastRevision(in.Facts), time.Time{}, msg.M("practice.lost"))
+	case r.Procedure == etcdops.ProcedureRejoin && in.Verdict.Quorum.Holds:
+		return stateRejoinLoss(in)
+	case r.Procedure == etcdops.ProcedureRejoin:
+		return stateUnknown(msg.M("loss.reason.no-majority"), msg.M("loss.settle.recommended"))
+	case len(r.DeleteNodes) > 0:
+		names := slices.Compact(slices.Sorted(slices.Values(r.DeleteNodes)))
+		return dataloss.Statement{Bounds: dataloss.Bounds{Kind: dataloss.Known, Objects: len(names)}, Summary: msg.M("postrestore.lost", "names", names)}
+	case ahead, in.Verdict.State == etcdops.ClusterReplaced, !in.Verdict.Quorum.Holds && planning.Replaces(in.Verdict.Recommended.Procedure):
+		return stateUnknown(msg.M("loss.reason.not-recovered"), msg.M("loss.settle.recommended"))
+	}
+	return stateNone(msg.M("loss.reason.untouched"))
+}
+
+func stateNone(reason msg.Msg) dataloss.Statement {
+	return dataloss.Statement{Bounds: dataloss.Bounds{Kind: dataloss.None}, Reason: reason}
+}
+
+func stateAtMost(revision int64, at time.Time, summary msg.Msg) dataloss.Statement {
+	return dataloss.Statement{Bounds: dataloss.Bounds{Kind: dataloss.AtMost, AfterRevision: revision, After: at.UTC()}, Summary: summary}
+}
+
+func stateUnknown(reason, settle msg.Msg) dataloss.Statement {
+	return dataloss.Statement{Bounds: dataloss.Bounds{Kind: dataloss.Unknown}, Reason: reason, Settle: settle}
+}
+
+// stateRejoinLoss is for the replacement of a member while a quorum serves.
+func stateRejoinLoss(in *planning.Input) dataloss.Statement {
+	q := in.Verdict.Quorum
+	s := stateNone(msg.M("loss.reason.majority", "healthy", q.Healthy, "voters", q.Voters))
+	if in.Verdict.State == etcdops.ClusterReplaced {
+		s = stateUnknown(msg.M("loss.reason.not-recovered"), msg.M("loss.settle.recommended"))
+	}
+	s.Details = lostWith(in, served, in.Request.Nodes)
+	for _, node := range in.Request.Nodes {
+		switch how, own, r := fateOf(in, in.Facts, served, node); {
+		case how == goesForeign, how == goesUnread, how == goesPerhaps:
+			return withoutBound(s, msg.M("loss.settle.compare"))
+		case r.Loses() && r.First.Changes > 0:
+			s.Bounds = dataloss.Bounds{Kind: dataloss.AtMost, AfterRevision: r.Common, UntilRevision: own.Revision, After: r.Since, Objects: r.First.Count()}
+			if s.Reason = (msg.Msg{}); how != goesAlone { // Only leases and events differ, which no detail names.
+				s.Summary = msg.M("loss.summary.ahead", "node", node, "revision", r.Common)
+			}
+			if own.Kind == history.Data { // Its WAL may go further than its database.
+				s.UntilRevision = 0
+			}
+		}
+	}
+	if c, ahead := diagnosis.Ahead(in.Facts); ahead && !slices.Contains(in.Request.Nodes, c.Node) {
+		s.Reason = msg.M("loss.reason.not-recovered")
+		return withoutBound(s, msg.M("loss.settle.recommended"))
+	}
+	return s
+}
+
+// withoutBound returns the statement as unknown, with its sentences about what is lost.
+func withoutBound(s dataloss.Statement, settle msg.Msg) dataloss.Statement {
+	if s.Kind == dataloss.None {
+		s.Reason = msg.M("loss.reason.uncompared")
+	}
+	s.Kind, s.AfterRevision, s.UntilRevision, s.Settle = dataloss.Unknown, 0, 0, settle
+	return s
+}
+
+// isInconclusive reports whether a comparison shows neither that a copy is contained in another nor that they parted.
+func isInconclusive(r history.Relation) bool {
+	return r.Line == history.Unknown || r.Line == history.Older && r.Absent.Count() > 0 && !r.MayHaveParted
+}
+
+// isHeldByMajority reports whether the quorum has every write that the member with this database has acknowledged,
+// although the two cannot be compared. Raft guarantees that, unless the majority was put back to old disks. That takes
+// a restart, so a healthy member that already ran at the database's last write rules it out. After a power cut, the
+// member's WAL would show it, by an entry or a revision that the majority lacks. Only that WAL is left if the member
+// keeps crashing, because each start writes to the database.
+func isHeldByMajority(in *planning.Input, n etcdops.NodeFacts, own etcdops.Copy) bool {
+	f, v := in.Facts, in.Verdict
+	suspected := slices.ContainsFunc(v.Causes, func(c etcdops.Cause) bool {
+		return c.ID == "data-parted" || c.Node == n.Node && c.ID == "cluster-id-mismatch"
+	})
+	if in.Request.Procedure != etcdops.ProcedureRejoin || !v.Quorum.Holds || notTheirs(in) || suspected || own.Modified.IsZero() {
+		return false
+	}
+	const rounding = time.Second // of a service's age
+	lastWrite := own.Modified.Add(-time.Duration(n.Host.SkewMillis) * time.Millisecond)
+	return slices.ContainsFunc(f.Nodes, func(witness etcdops.NodeFacts) bool {
+		e := witness.Endpoint
+		started := f.CollectedAt.Add(-time.Duration(witness.Service.SinceSeconds) * time.Second)
+		ranThen := witness.Service.SinceSeconds >= 0 && !started.After(lastWrite.Add(rounding))
+		overtook := n.Log.Known() && n.Log.Term < e.RaftTerm && n.Log.Index <= e.RaftIndex
+		return witness.Node != n.Node && e.Healthy && !isAheadOf(e, n.Log, own) && (ranThen || overtook)
+	})
+}
+
+// isAheadOf reports whether a stopped member's files show a revision or a committed entry that a running one lacks.
+func isAheadOf(e etcdops.EndpointFacts, log etcdops.LogFacts, own etcdops.Copy) bool {
+	return max(own.Revision, log.SeenRevision) > e.Revision || log.Known() && (log.ClusterID != e.ClusterID || log.Commit > e.RaftIndex)
+}
+
+// stateSalvageLoss never says none: the survivor may lag behind a member that cannot be read.
+func stateSalvageLoss(in *planning.Input) dataloss.Statement {
+	source, runs := in.SalvageSource()
+	if isManual(in.Facts) {
+		source = in.Node(manual.NewPlanner(in, runbook.Access{}).ChooseSeed())
+	}
+	if source.Node == "" {
+		return stateUnknown(msg.M("loss.reason.no-source"), msg.M("loss.settle.recommended"))
+	}
+	own, compared := in.Facts.Copies.Of(source.Node)
+	revision := max(own.Revision, source.Endpoint.Revision)
+	s := stateAtMost(revision, time.Time{}, lostOfStopped(in.Label(source.Node), source.Log))
+	switch {
+	case isManual(in.Facts):
+		s.Summary = msg.M("runbook.lost.salvage", "node", source.Node)
+	case runs && !in.Facts.Auth.NeedsLogin():
+		s.Summary = msg.M("salvage.lost", "member", in.Label(source.Node), "revision", source.Endpoint.Revision)
+	}
+	others := query.Without(listReplacedNodes(in), []string{source.Node})
+	if compared || isManual(in.Facts) {
+		s.Details = lostWith(in, ofNode(source.Node), others)
+	}
+	if slices.Contains(diagnosis.Strangers(in.Facts), source.Node) {
+		s.Details = append(s.Details, msg.M("salvage.lost.anew"))
+		return withoutBound(s, msg.M("loss.settle.compare"))
+	}
+	if revision == 0 {
+		return withoutBound(s, msg.M("loss.settle.compare"))
+	}
+	return widenByReplaced(in, s, ofNode(source.Node), others)
+}
+
+// listReplacedNodes returns the nodes whose data a restore or a salvage renames.
+func listReplacedNodes(in *planning.Input) []string {
+	if isManual(in.Facts) {
+		return manual.NewPlanner(in, runbook.Access{}).ListServers()
+	}
+	return planning.SeedNodes(in.Facts, in.Gone())
+}
+
+// widenByReplaced moves an at-most statement's bound back to where a replaced member's history leaves the one that
+// stays. Revisions of two histories do not compare.
+func widenByReplaced(in *planning.Input, s dataloss.Statement, stays func(etcdops.Facts) (etcdops.Copy, bool), goes []string) dataloss.Statement {
+	for _, node := range goes {
+		how, _, r := fateOf(in, in.Facts, stays, node)
+		e := in.Node(node).Endpoint
+		switch {
+		case how == goesForeign && in.Verdict.State == etcdops.ClusterReplaced && !s.After.IsZero():
+			s.AfterRevision = 0 // The other Kubernetes is newer than the snapshot, and counts from 1.
+		case how == goesForeign, how == goesPerhaps && r.MayHaveParted:
+			return withoutBound(s, msg.M("loss.settle.compare"))
+		case r.Line == history.Parted && r.Common < s.AfterRevision:
+			s.AfterRevision, s.After = r.Common, r.Since
+		case e.Healthy && e.Revision < s.AfterRevision: // Its next write gets a revision that the kept data has used.
+			s.AfterRevision = e.Revision
+		}
+		if r.Loses() {
+			s.Objects = max(s.Objects, r.First.Count())
+		}
+	}
+	return s
+}
+
+// listLost returns the statement as the field `lost` has it, for scripts that were written before `loss`.
+func listLost(in *planning.Input, s dataloss.Statement) []msg.Msg {
+	switch r := in.Request.Replay; {
+	case s.Kind == dataloss.None && !r.CompleteAt.IsZero():
+		complete := msg.M("replay.lost", "time", msg.Stamp(r.CompleteAt), "from", r.BaseRevision, "revision", in.Snapshots[0].Revision)
+		return append([]msg.Msg{complete}, s.Details...)
+	case r.Missing > 0 && in.Request.Rescue == nil:
+		return append([]msg.Msg{s.Summary, msg.M("recovery.lost.gap", "n", r.Missing)}, s.Details...)
+	case s.Summary.Zero():
+		return s.Details
+	}
+	return append([]msg.Msg{s.Summary}, s.Details...)
+}

@@ -1,0 +1,206 @@
+package workflows
+
+import (
+	"path"
+	"slices"
+	"time"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/objects"
+	"github.com/novatui/novatui/internal/dataloss"
+	"github.com/novatui/novatui/workflows/internal/planning"
+	"github.com/novatui/novatui/workflows/internal/query"
+)
+
+// stateRestoreLoss is for a restore or a rebuild, from a snapshot as it was saved, replayed or rescued.
+func stateRestoreLoss(in *planning.Input) dataloss.Statement {
+	if len(in.Snapshots) == 0 {
+		return stateUnknown(msg.M("loss.reason.no-source"), msg.M("loss.settle.snapshot"))
+	}
+	source, rescue := in.Snapshots[0], in.Request.Rescue
+	stays, goes := fromFile(source.Node, source.Path), listReplacedNodes(in)
+	if in.Rebuild != nil { // The nodes are blank, and its facts have them as they will be.
+		goes = nil
+	}
+	s := stateAtMost(source.Revision, dateSnapshot(in.Facts, source), msg.Msg{})
+	s.Summary = describeWritesAfter(in, s.After)
+	s.Details = append(describeMoment(in.Request.Replay.Moment), describeRescueLoss(rescue)...)
+	if c, compared := stays(in.Facts); compared {
+		// Against an older reference, the counts would be what the restore gains.
+		if c.Instead != (objects.Counts{}) && c.To.Line != history.Newer {
+			s.Details = append(s.Details, msg.M("restore.lost.objects", "objects", c.Instead.Message(true)))
+		}
+		s.Details = append(s.Details, lostWith(in, stays, goes)...)
+	}
+	s.Details = append(s.Details, describeDiscarded(in.Request.Replay.Discarded, source.Path)...)
+	s = widenByReplaced(in, s, stays, goes)
+	oneHistory := s.Kind == dataloss.AtMost && s.AfterRevision == source.Revision
+	switch {
+	case in.Request.IsRecovered():
+		return stateRecoveryLoss(in, s, oneHistory, goes)
+	case source.Revision == 0: // It has not been read, so only its time is known.
+		s.Summary, s.Settle = msg.Msg{}, msg.M("loss.settle.plan")
+	case oneHistory && !s.After.IsZero() && slices.ContainsFunc(goes, func(node string) bool {
+		how, _, _ := fateOf(in, in.Facts, stays, node)
+		return how == goesUnread
+	}):
+		s.AfterRevision = 0 // A restore without a bump may have made the cluster use the snapshot's revisions again.
+	case oneHistory:
+		return narrowByMembers(in, s, goes)
+	}
+	return s
+}
+
+// stateRecoveryLoss adds what a replay or a rescue has found to the statement about its snapshot.
+func stateRecoveryLoss(in *planning.Input, s dataloss.Statement, oneHistory bool, goes []string) dataloss.Statement {
+	rescue, caveats := in.Request.Rescue, in.Request.Caveats
+	switch {
+	case rescue != nil && rescue.FirstUnverified > 0 && len(rescue.ListDoubts()) == 1 && oneHistory && !caveats.Unbounded:
+		return widenByUnverified(in, narrowByReplay(in, s, oneHistory, goes))
+	case rescue != nil && len(rescue.ListDoubts()) > 0:
+		if isReplayComplete(in) {
+			s.Summary, s.After = msg.Msg{}, time.Time{}
+		}
+		s.Reason = caveats.Doubt
+		return withoutBound(s, msg.M("loss.settle.rescue"))
+	case caveats.Unbounded:
+		s.Reason = caveats.Doubt
+		return withoutBound(s, msg.M("loss.settle.compare"))
+	}
+	return narrowByReplay(in, s, oneHistory, goes)
+}
+
+// narrowByReplay adds what a replay or an exact rescue has proved.
+func narrowByReplay(in *planning.Input, s dataloss.Statement, oneHistory bool, goes []string) dataloss.Statement {
+	r, revision := in.Request.Replay, in.Snapshots[0].Revision
+	sum := msg.M("loss.sum.replay", "base", r.BaseRevision, "added", revision-r.BaseRevision, "revision", revision)
+	if in.Request.Rescue != nil {
+		sum = msg.M("loss.sum.rescue", "revision", revision)
+	}
+	isUnread := func(node string) bool { // and of another cluster, so that the replay says nothing about it
+		how, _, _ := fateOf(in, in.Facts, in.ChosenCopy, node)
+		log := in.Node(node).Log
+		return how == goesUnread && log.Known() && log.ClusterID != r.End.ClusterID
+	}
+	end := revision
+	if r.Discarded != nil {
+		end = r.Discarded.Revision
+		s.Objects = max(s.Objects, r.Discarded.Counts.Removed+r.Discarded.Counts.Changed+r.Discarded.Counts.Added)
+	}
+	s.Summary = msg.M("loss.summary.at-most", "sum", sum)
+	if end > revision {
+		s.Summary = msg.M("loss.summary.at-least", "sum", sum, "n", end-revision, "last", end)
+	}
+	switch {
+	case !in.Request.Caveats.Doubt.Zero():
+		s.Reason = in.Request.Caveats.Doubt
+	case r.Missing > 0:
+		s.Reason = msg.M("recovery.lost.gap", "n", r.Missing)
+	case in.Verdict.Quorum.Holds:
+		s.Reason = msg.M("loss.reason.quorum")
+	case !oneHistory:
+		s.Reason = msg.M("loss.reason.parted")
+	case findLastRevision(in, goes) > end, r.Discarded == nil && hasAdvanced(in):
+		s.Reason = msg.M("loss.reason.advanced")
+	case !in.Request.Caveats.Checked, r.Discarded == nil && !isReplayComplete(in):
+		s.Reason = msg.M("loss.reason.end-unproved")
+	case slices.ContainsFunc(goes, isUnread):
+		s.Reason = msg.M("loss.reason.uncompared")
+	case end > revision:
+		s.Kind, s.UntilRevision = dataloss.Known, end
+		s.Summary = msg.M("loss.summary.known", "sum", sum, "n", end-revision, "last", end)
+	default:
+		none := stateNone(msg.M("loss.reason.complete", "sum", sum))
+		none.Details = s.Details
+		return none
+	}
+	return s
+}
+
+// widenByUnverified takes the statement that an exact rescue would have, and moves its bound back to the first value
+// that may be corrupt.
+func widenByUnverified(in *planning.Input, s dataloss.Statement) dataloss.Statement {
+	rescue := in.Request.Rescue
+	bounds := dataloss.Bounds{Kind: dataloss.AtMost, AfterRevision: rescue.FirstUnverified - 1}
+	s.Summary, s.Settle = msg.M("loss.summary.unverified", "n", rescue.Unverified, "later", s.Kind != dataloss.None), msg.M("loss.settle.rescue")
+	if s.Kind == dataloss.None {
+		bounds.UntilRevision, bounds.Objects, s.Reason = in.Snapshots[0].Revision, rescue.Unverified, msg.Msg{}
+	}
+	s.Bounds = bounds
+	return s
+}
+
+// narrowByMembers adds where the lost writes end, if the members show that: none accepts writes, each one's data was
+// compared, and a majority has applied its whole log.
+func narrowByMembers(in *planning.Input, s dataloss.Statement, goes []string) dataloss.Statement {
+	source := in.Snapshots[0]
+	if in.Verdict.Quorum.Holds {
+		s.Reason = msg.M("loss.reason.quorum")
+		return s
+	}
+	var clusters []string
+	var newest etcdops.Copy
+	for _, node := range goes {
+		how, own, r := fateOf(in, in.Facts, fromFile(source.Node, source.Path), node)
+		n := in.Node(node)
+		member, _ := in.Facts.MemberOf(node)
+		applied := n.Log.Known() && n.Log.Index <= own.Applied
+		if mayHideWrites(n, how, r, applied) {
+			return s
+		}
+		if applied && !member.Learner && own.Revision >= source.Revision {
+			clusters = append(clusters, n.Log.ClusterID)
+		}
+		if own.Revision > newest.Revision {
+			newest = own
+		}
+	}
+	reference, _ := in.Facts.Copies.Reference()
+	voters := max(len(in.Facts.Nodes), in.Verdict.Quorum.Voters)
+	if len(in.Gone()) > 0 || len(clusters) <= voters/2 || len(slices.Compact(clusters)) > 1 || reference.Revision > newest.Revision ||
+		newest.Revision == source.Revision || newest.Revision-source.Revision >= history.Bumped {
+		return s
+	}
+	s.Kind, s.UntilRevision, s.Until = dataloss.Known, newest.Revision, newest.Kubernetes.AsOf
+	return s
+}
+
+// mayHideWrites reports whether a node may have writes that its database does not show.
+func mayHideWrites(n etcdops.NodeFacts, how fate, r history.Relation, logApplied bool) bool {
+	return how == goesUnread || how == goesPerhaps || r.Line == history.Parted || !n.Reachable || n.WAL.HasWAL && !logApplied
+}
+
+// findLastRevision returns the highest revision among the members on some nodes that may continue the snapshot.
+func findLastRevision(in *planning.Input, nodes []string) (last int64) {
+	source := in.Snapshots[0]
+	for _, node := range nodes {
+		if _, own, r := fateOf(in, in.Facts, fromFile(source.Node, source.Path), node); r.Line != history.Older && r.Line != history.Same {
+			last = max(last, own.Revision, in.Node(node).Endpoint.Revision)
+		}
+	}
+	return last
+}
+
+// dateSnapshot returns a time up to which a snapshot has the cluster's writes.
+func dateSnapshot(f etcdops.Facts, s etcdops.Snapshot) time.Time {
+	if c, ok := fromFile(s.Node, s.Path)(f); ok && !c.Kubernetes.AsOf.IsZero() {
+		return c.Kubernetes.AsOf // whoever touched the file since has not changed that
+	}
+	if named, ok := etcdops.ParseSnapshotName(path.Base(s.Path)); ok {
+		return named.TakenAt
+	}
+	return s.Modified
+}
+
+// describeWritesAfter says what a restore of a snapshot loses, as it was saved.
+func describeWritesAfter(in *planning.Input, taken time.Time) msg.Msg {
+	revision, newest := in.Snapshots[0].Revision, query.LastRevision(in.Facts)
+	args := []any{"time", taken.UTC().Format("2006-01-02 15:04:05 MST"), "revision", revision}
+	// Nobody can count across a restore, or in another Kubernetes.
+	if newest > revision && newest-revision < history.Bumped && in.Verdict.State != etcdops.ClusterReplaced {
+		return msg.M("restore.lost.counted", append(args, "n", newest-revision)...)
+	}
+	return msg.M("restore.lost", args...)
+}

@@ -1,0 +1,131 @@
+package workflows
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/objects"
+	"github.com/novatui/novatui/internal/dataloss"
+	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/internal/planning"
+)
+
+func TestLossOfReplacingACorruptMember(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(f *etcdops.Facts, own *etcdops.Copy)
+		want   dataloss.Kind
+	}{
+		"the majority has run throughout": {func(*etcdops.Facts, *etcdops.Copy) {}, dataloss.None},
+		"the majority was restarted since": {func(f *etcdops.Facts, _ *etcdops.Copy) {
+			f.Nodes[0].Service.SinceSeconds, f.Nodes[1].Service.SinceSeconds = 10, 10
+		}, dataloss.Unknown},
+		"a power cut, and the majority has passed its WAL": {func(f *etcdops.Facts, _ *etcdops.Copy) { cutPower(f, 0) }, dataloss.None},
+		"a power cut, and its WAL goes further":            {func(f *etcdops.Facts, _ *etcdops.Copy) { cutPower(f, 1) }, dataloss.Unknown},
+		"its readable pages are ahead":                     {func(f *etcdops.Facts, own *etcdops.Copy) { own.Revision = f.Nodes[0].Endpoint.Revision + 1 }, dataloss.Unknown},
+		"it is ahead by leases only": {func(_ *etcdops.Facts, own *etcdops.Copy) {
+			own.To = history.Relation{Line: history.Newer, Common: 5, First: history.Only{Changes: 3}}
+		}, dataloss.AtMost},
+	} {
+		f, v := factsOf(3)
+		down(&f, &v, 2, brokenDB)
+		f.Nodes[2].Data.HasDB = true
+		f.Nodes[0].Service.SinceSeconds, f.Nodes[1].Service.SinceSeconds = 3600, 10
+		f.Copies = etcdops.CopiesFacts{LookedAt: f.CollectedAt, List: []etcdops.Copy{
+			{Reference: true, Copy: history.Copy{Node: "master-1", Kind: history.Member, Condition: history.Whole}},
+			{Copy: history.Copy{Node: "master-3", Kind: history.Data, Path: "/db", Condition: history.Damaged, Modified: f.CollectedAt.Add(-time.Minute)}},
+		}}
+		c.change(&f, &f.Copies.List[1])
+		p := mustBuild(t, noSite{}, f, v, Request{Procedure: etcdops.ProcedureRejoin, Nodes: []string{"master-3"}})
+		warns := findingOf(t, p, "newer-data-exists").Result == engine.Warn
+		if p.Loss.Kind != c.want || warns != (c.want == dataloss.Unknown) {
+			t.Errorf("%s: the loss is %+v and the check warns: %t, want %s", name, p.Loss, warns, c.want)
+		}
+	}
+}
+
+// cutPower restarts the first two members. The third one's WAL ends a term earlier, and some entries after theirs.
+func cutPower(f *etcdops.Facts, ahead uint64) {
+	e := f.Nodes[0].Endpoint
+	f.Nodes[0].Service.SinceSeconds, f.Nodes[1].Service.SinceSeconds = 10, 10
+	f.Nodes[2].Log = etcdops.LogFacts{ClusterID: e.ClusterID, Term: e.RaftTerm - 1, Index: e.RaftIndex + ahead}
+}
+
+// replayedCluster returns three corrupt members, and the snapshot of a complete replay from revision 385 to 413.
+func replayedCluster() (Stored, Request) {
+	end := etcdops.LogFacts{ClusterID: "c1", Term: 3, Index: 900}
+	f, v := factsOf(3)
+	v.Quorum.Holds = false
+	f.Copies.List = []etcdops.Copy{{Reference: true, Copy: history.Copy{Node: etcdops.LocalNode, Kind: history.Snapshot, Path: "/r.db", Condition: history.Whole, Revision: 413}}}
+	for i, n := range f.Nodes {
+		f.Nodes[i].Endpoint, f.Nodes[i].Log, f.Nodes[i].WAL.HasWAL = etcdops.EndpointFacts{}, end, true
+		f.Copies.List = append(f.Copies.List, etcdops.Copy{Copy: history.Copy{Node: n.Node, Kind: history.Data, Path: "/db", Condition: history.Damaged}})
+	}
+	return Stored{Facts: f, Verdict: v, Snapshots: []etcdops.Snapshot{{Node: etcdops.LocalNode, Path: "/r.db", Revision: 413}}},
+		Request{Procedure: etcdops.ProcedureRestore, Replay: planning.Replay{BaseRevision: 385, End: end, CompleteAt: f.CollectedAt}, Caveats: Caveats{Checked: true}}
+}
+
+func TestLossOfARestore(t *testing.T) {
+	until := func(r *Request) { r.Replay.CompleteAt, r.Replay.Discarded = time.Time{}, &Discarded{Revision: 420} }
+	readable := func(s *Stored, r *Request, applied uint64) {
+		r.Replay = planning.Replay{}
+		for i := range s.Facts.Nodes {
+			c := &s.Facts.Copies.List[i+1]
+			c.Revision, c.Applied, c.To = 420, applied, history.Relation{Line: history.Newer, Common: 413}
+		}
+	}
+	none, unknown := dataloss.Bounds{Kind: dataloss.None}, dataloss.Bounds{Kind: dataloss.Unknown}
+	atMost, known := dataloss.Bounds{Kind: dataloss.AtMost, AfterRevision: 413}, dataloss.Bounds{Kind: dataloss.Known, AfterRevision: 413, UntilRevision: 420}
+	for name, c := range map[string]struct {
+		change func(*Stored, *Request)
+		want   dataloss.Bounds
+		says   string
+	}{
+		"complete":             {func(*Stored, *Request) {}, none, "Snapshot revision 385 + 28 from the WAL = 413: nothing lost."},
+		"one corrupt WAL":      {func(s *Stored, _ *Request) { s.Facts.Nodes[0].Log = etcdops.LogFacts{} }, none, "nothing lost"},
+		"no majority":          {func(_ *Stored, r *Request) { r.Replay.CompleteAt = time.Time{} }, atMost, "385 + 28 from the WAL = 413: later writes may be lost"},
+		"an earlier version's": {func(_ *Stored, r *Request) { r.Caveats = Caveats{} }, atMost, "do not show"},
+		"a doubt":              {func(_ *Stored, r *Request) { r.Caveats.Doubt = msg.Raw("A later term.") }, atMost, "A later term."},
+		"a quorum serves":      {func(s *Stored, _ *Request) { s.Verdict.Quorum.Holds = true }, atMost, "accepts writes"},
+		"a log has grown":      {func(s *Stored, _ *Request) { s.Facts.Nodes[1].Log.Index++ }, atMost, "beyond the replayed WALs"},
+		"another cluster":      {func(s *Stored, _ *Request) { s.Facts.Nodes[1].Log.ClusterID = "c2" }, atMost, "could not be compared"},
+		"until":                {func(_ *Stored, r *Request) { until(r) }, known, "(7, up to revision 420)"},
+		"until, in doubt":      {func(_ *Stored, r *Request) { until(r); r.Caveats.Doubt = msg.Raw("A gap.") }, atMost, "at least 7"},
+		"inexact rescue":       {func(_ *Stored, r *Request) { r.Rescue = &Rescue{Complete: true, Lost: 1} }, unknown, "1 lost"},
+		"unverified values": {
+			func(_ *Stored, r *Request) { r.Rescue = &Rescue{Complete: true, Unverified: 2, FirstUnverified: 300} },
+			dataloss.Bounds{Kind: dataloss.AtMost, AfterRevision: 299, UntilRevision: 413, Objects: 2}, "values of 2",
+		},
+		"another history":   {func(_ *Stored, r *Request) { r.Caveats = Caveats{Doubt: msg.Raw("A rival."), Unbounded: true} }, unknown, "A rival."},
+		"plain, unreadable": {func(_ *Stored, r *Request) { r.Replay = planning.Replay{} }, atMost, "All writes after"},
+		"plain, unreadable, dated": {
+			func(s *Stored, r *Request) { r.Replay, s.Snapshots[0].Modified = planning.Replay{}, time.Unix(1e9, 0) },
+			dataloss.Bounds{Kind: dataloss.AtMost, After: time.Unix(1e9, 0).UTC()}, "All writes after",
+		},
+		"plain, readable":   {func(s *Stored, r *Request) { readable(s, r, 900) }, known, "All writes after"},
+		"plain, longer WAL": {func(s *Stored, r *Request) { readable(s, r, 899) }, atMost, "All writes after"},
+	} {
+		stored, request := replayedCluster()
+		c.change(&stored, &request)
+		got := stateLoss(planning.NewInput(stored, request))
+		said := msg.New("en").S(sentences(got.ListSentences()...))
+		if got.Bounds != c.want || !strings.Contains(said, c.says) || got.Kind == dataloss.None && len(got.Details) > 0 {
+			t.Errorf("%s: got %+v, %q; want %+v, %q", name, got.Bounds, said, c.want, c.says)
+		}
+	}
+}
+
+func TestObjectsGainedOverABackupAreNoLoss(t *testing.T) {
+	stored, request := replayedCluster()
+	made := &stored.Facts.Copies.List[0]
+	made.Reference, made.To.Line, made.Instead = false, history.Newer, objects.Counts{Added: 5}
+	request.Rescue = &Rescue{Complete: true, Exact: 400}
+	got := stateLoss(planning.NewInput(stored, request))
+	if got.Kind != dataloss.None || slices.ContainsFunc(got.Details, func(m msg.Msg) bool { return m.ID == "restore.lost.objects" }) {
+		t.Errorf("an exact rescue states %+v", got)
+	}
+}
