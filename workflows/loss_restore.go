@@ -176,7 +176,8 @@ func mayHideWrites(n etcdops.NodeFacts, how fate, r history.Relation, logApplied
 func findLastRevision(in *planning.Input, nodes []string) (last int64) {
 	source := in.Snapshots[0]
 	for _, node := range nodes {
-		if _, own, r := fateOf(in, in.Facts, fromFile(source.Node, source.Path), node); r.Line != history.Older && r.Line != history.Same {
+		_, own, r := fateOf(in, in.Facts, fromFile(source.Node, source.Path), node)
+		if r.Line != history.Older && r.Line != history.Same && !isStale(in, in.Node(node)) {
 			last = max(last, own.Revision, in.Node(node).Endpoint.Revision)
 		}
 	}

@@ -23,9 +23,15 @@ func isReplayComplete(in *planning.Input) bool {
 func hasAdvanced(in *planning.Input) bool {
 	end := in.Request.Replay.End
 	return slices.ContainsFunc(in.Facts.Nodes, func(n etcdops.NodeFacts) bool {
-		return n.Log.Known() && n.Log.ClusterID == end.ClusterID && n.Log.Newer(end) ||
-			n.Endpoint.Answers && n.Endpoint.ClusterID == end.ClusterID && n.Endpoint.Applied > end.Index
+		return !isStale(in, n) && (n.Log.Known() && n.Log.ClusterID == end.ClusterID && n.Log.Newer(end) ||
+			n.Endpoint.Answers && n.Endpoint.ClusterID == end.ClusterID && n.Endpoint.Applied > end.Index)
 	})
+}
+
+// isStale reports whether a replay or a rescue has found a member left behind, and its log has not grown since.
+func isStale(in *planning.Input, n etcdops.NodeFacts) bool {
+	end, found := in.Request.Caveats.Stale[n.Node]
+	return found && n.Log.Known() && n.Log.Index <= end && n.Endpoint.Applied <= end
 }
 
 // isReplayed reports whether a replay has read all that a node's member has, whose database cannot be compared. The
@@ -33,7 +39,7 @@ func hasAdvanced(in *planning.Input) bool {
 func isReplayed(in *planning.Input, n etcdops.NodeFacts) bool {
 	r := in.Request.Replay
 	switch {
-	case n.Log.Known() && n.Log.ClusterID != r.End.ClusterID:
+	case n.Log.Known() && n.Log.ClusterID != r.End.ClusterID && !isStale(in, n):
 		return false
 	case r.Discarded != nil: // It has read on to the end of the WALs, to list what it discards.
 		return in.Request.Caveats.Doubt.Zero() && r.Missing == 0 && n.Log.Known() && !in.Verdict.Quorum.Holds

@@ -22,7 +22,7 @@ func listCases() map[string]knownCase {
 		"another history's WAL": {scenario: scenario{members: 1, events: []event{{kind: restore, way: byHand, overtake: true}, corrupt(0)}}},
 		"a stale node's longer WAL": {
 			scenario: scenario{members: 3, events: []event{{kind: restore, way: byHand}, {kind: stale, way: diskBack, nodes: []int{2}}, corrupt(0, 1, 2)}},
-			rescue:   true, want: []lossKind{lossNone, lossAtMost}, lossless: true, // A plan doubts any node whose log goes further.
+			rescue:   true, want: []lossKind{lossNone}, lossless: true,
 		},
 		"a member that was bootstrapped anew": {
 			scenario: scenario{members: 3, gone: []int{1}, events: []event{{kind: lagging, nodes: []int{2}}, {kind: wiped, nodes: []int{0}}, corrupt(2)}},

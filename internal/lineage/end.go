@@ -73,6 +73,23 @@ func (h *History) CheckRivals() Doubt {
 	return Doubt{}
 }
 
+// ListStale returns the members that a restore or a salvage has left behind, each with the last index of its WAL. It
+// returns none while any other history may be the cluster's.
+func (h *History) ListStale() (ends map[string]uint64) {
+	if !h.CheckRivals().IsZero() {
+		return nil
+	}
+	ends = map[string]uint64{}
+	for _, other := range h.listOthers() {
+		for _, w := range other.listOwnWALs(h) {
+			if h.isNewer(other) {
+				ends[w.Name] = w.End().Index
+			}
+		}
+	}
+	return ends
+}
+
 // FindSuccessor returns the nodes of a history that has replaced this one and has had writes since, if there is one.
 func (h *History) FindSuccessor() (nodes []string) {
 	for _, other := range h.listOthers() {

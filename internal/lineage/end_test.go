@@ -2,6 +2,7 @@ package lineage_test
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"testing"
 	"time"
@@ -128,6 +129,23 @@ func TestADatabaseGoesWithTheWALBesideIt(t *testing.T) {
 	for node, want := range map[string]bool{"m1": false, "m2": false, "m3": true} {
 		if h.ExcludesDatabase(node) != want {
 			t.Errorf("the database of %s: excluded is %t", node, !want)
+		}
+	}
+}
+
+func TestListStale(t *testing.T) {
+	old := bootstrap(1, 2, 3).then(put(t, 2, 2020, 9)...)
+	restored, alone := restore(1, 2).then(put(t, 2, 2022, 2)...), restore(1).then(put(t, 2, 2022, 2)...)
+	for name, c := range map[string]struct {
+		logs []steps
+		want map[string]uint64
+	}{
+		"a restore has left one node out": {[]steps{restored, restored, old}, map[string]uint64{"m3": 12}},
+		"the old quorum is still there":   {[]steps{alone, old, old}, nil},
+		"a member lags":                   {[]steps{old, old, old[:5]}, nil},
+	} {
+		if got := lineage.Group(scanLogs(t, c.logs)).ChooseCurrent().ListStale(); !maps.Equal(got, c.want) {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
 	}
 }

@@ -92,6 +92,7 @@ func (s scratch) checkReplay(ctx context.Context, f etcdops.Facts, n newest) (do
 func (r *Result) recordEnd(applied replay.Result, doubts []lineage.Doubt) {
 	if r.Replay.Missing = applied.Missing; applied.Last.Index > 0 {
 		r.Replay.End = etcdops.LogFacts{Term: applied.Last.Term, Index: applied.Last.Index, ClusterID: strconv.FormatUint(applied.History.FindClusterID(), 16)}
+		r.Caveats.Stale = applied.History.ListStale()
 	}
 	if r.Caveats.Checked = true; len(doubts) > 0 {
 		r.Caveats.Doubt, r.Caveats.Unbounded = doubts[0].Reason, doubts[0].Gravity == lineage.Unbounded

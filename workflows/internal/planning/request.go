@@ -66,6 +66,8 @@ type Caveats struct {
 	Doubt msg.Msg `json:"doubt,omitzero"`
 	// Unbounded means that those writes are of another history, whose revisions do not compare.
 	Unbounded bool `json:"unbounded,omitempty"`
+	// Stale has the last index of each node whose WAL is of a history that the restored one has replaced.
+	Stale map[string]uint64 `json:"stale,omitempty"`
 	// Warnings are shown in the plan.
 	Warnings []msg.Msg `json:"warnings,omitempty"`
 }
