@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"syscall"
 	"time"
@@ -189,7 +190,7 @@ func (w *world) repair(ctx context.Context, args ...string) error {
 
 // describeRepair names a procedure without its paths.
 func describeRepair(args []string) string {
-	if i := slices.IndexFunc(args, func(arg string) bool { return arg == "--replay" || arg == "--rescue" }); i >= 0 {
+	if i := slices.IndexFunc(args, func(arg string) bool { return arg == "--replay" || arg == "--rescue" || arg == "--until" }); i >= 0 {
 		return args[0] + " " + args[i]
 	}
 	return args[0]
@@ -266,6 +267,9 @@ func (w *world) listAttempts(d diagnosis) (attempts [][]string) {
 		if !slices.ContainsFunc(attempts, func(a []string) bool { return slices.Equal(a, args) }) {
 			attempts = append(attempts, args)
 		}
+	}
+	if w.undo > 0 && r.Procedure == "restore" && r.Snapshot != "" {
+		add("restore", "--snapshot", r.Snapshot, "--until", strconv.FormatInt(w.ledger.end-w.undo, 10))
 	}
 	switch {
 	case r.Procedure == "restore" && (r.Recovery == "rescue" || r.Recovery == "" && w.prefersWALs && strings.Contains(r.Why, "--rescue")):

@@ -109,6 +109,8 @@ type scenario struct {
 	tidy bool
 	// prefersWALs is an operator who tries a replay or a rescue first where the diagnosis leaves a choice.
 	prefersWALs bool
+	// undo is how many of the last writes a replay is told to leave out, with --until.
+	undo int64
 }
 
 func (s scenario) String() string {
@@ -121,6 +123,9 @@ func (s scenario) String() string {
 	}
 	if s.backupsLost {
 		parts = append(parts, "no backup is left")
+	}
+	if s.undo > 0 {
+		parts = append(parts, fmt.Sprintf("%d writes are unwanted", s.undo))
 	}
 	if s.tidy {
 		parts = append(parts, "old data is deleted")
@@ -239,5 +244,8 @@ func drawScenario(seed uint64) scenario {
 	}
 	s.backupsLost = has(corruptDB) && !has(archiveGap) && !has(expiry) && d.chance(30)
 	s.tidy, s.prefersWALs = d.chance(60), d.chance(75)
+	if d.chance(20) {
+		s.undo = 1 + d.Int64N(8)
+	}
 	return s
 }
