@@ -9,6 +9,7 @@ import (
 
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // moved is a master whose machine has another address.
@@ -17,9 +18,7 @@ var moved = suite.Case{Name: "new-address", Fault: "new-address", Nodes: []int{1
 // TestNewAddress: the machine of one master got another address. Its member comes back with
 // its data, and who writes beside loses nothing and waits 5 s at most.
 func TestNewAddress(t *testing.T) {
-	if !full {
-		t.Skip("a part of make e2e-full; the lab has the same test")
-	}
+	labtest.OnlyFull(t)
 	besideOthers(t)
 	h, c := start(t, hosts.Options{}), moved
 	before := c.Break(t, h)
@@ -34,9 +33,7 @@ func TestNewAddress(t *testing.T) {
 // TestAllAddressesNew: every machine got another address, and no member finds another one.
 func TestAllAddressesNew(t *testing.T) {
 	besideOthers(t)
-	if !full {
-		t.Skip("a part of make e2e-full")
-	}
+	labtest.OnlyFull(t)
 	h := start(t, hosts.Options{})
 	c := suite.Case{Name: "new-address of all", Fault: "new-address", Nodes: []int{0, 1, 2}, Procedure: "salvage"}
 	before := c.Break(t, h)
@@ -48,9 +45,7 @@ func TestAllAddressesNew(t *testing.T) {
 // kind of step in turn, and ends proved healthy all the same.
 func TestNewAddressKilledAgainAndAgain(t *testing.T) {
 	besideOthers(t)
-	if !full {
-		t.Skip("a part of make e2e-full")
-	}
+	labtest.OnlyFull(t)
 	h, c := start(t, hosts.Options{}), moved
 	before := c.Break(t, h)
 	killed := suite.KillAgainAndAgain(t, h, suite.Plan(t, h, recommended(t, h, c.Procedure)))
@@ -62,9 +57,7 @@ func TestNewAddressKilledAgainAndAgain(t *testing.T) {
 // back, to settings, certificates and membership as they were, and can be made again.
 func TestNewAddressTakenBack(t *testing.T) {
 	besideOthers(t)
-	if !full {
-		t.Skip("a part of make e2e-full")
-	}
+	labtest.OnlyFull(t)
 	h, c := start(t, hosts.Options{}), moved
 	before := c.Break(t, h)
 	node := h.Nodes()[c.Nodes[0]]

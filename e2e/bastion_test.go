@@ -21,19 +21,18 @@ import (
 
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // TestBehindABastion: the nodes are behind a bastion that takes a one-time code, and who
 // logs in to them becomes root by his password. Each command asks for one code and one
-// password, however long the repair goes on and however often it connects. Only with
-// NOVATUI_E2E_FULL=1.
+// password, however long the repair goes on and however often it connects. Only in the
+// full tier.
 func TestBehindABastion(t *testing.T) {
 	besideOthers(t)
 	for _, fault := range []string{"lose-all", "wipe-data"} {
 		t.Run(fault, func(t *testing.T) {
-			if !full { // e2e/login asks for codes and passwords each time
-				t.Skip("a part of make e2e-full")
-			}
+			labtest.OnlyFull(t) // e2e/login asks for codes and passwords each time
 			w := &guarded{Hosts: start(t, hosts.Options{Sudo: true}), t: t, dir: t.TempDir()}
 			w.guard()
 			suite.Run(t, w, named(t, fault))

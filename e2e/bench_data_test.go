@@ -26,6 +26,7 @@ import (
 	"go.uber.org/zap"
 
 	"github.com/novatui/novatui/e2e/hosts"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // How large the benchmark's database is, and how it is filled. Everything that
@@ -287,9 +288,7 @@ func saveTo(ctx context.Context, c *clientv3.Client, file string) (n int64, err 
 
 // TestBigDatabase: what the benchmark restores is what it says.
 func TestBigDatabase(t *testing.T) {
-	if !full {
-		t.Skip("it takes half a minute; NOVATUI_E2E_FULL=1 asks for it")
-	}
+	labtest.OnlyFull(t)
 	d, err := bigDatabase(t.Context())
 	if err != nil {
 		t.Fatal(err)

@@ -6,13 +6,12 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/e2e/replaytest"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // TestDistroRestore needs only etcd's programs, in the minor versions that K3s, RKE2 and k0s ship.
 func TestDistroRestore(t *testing.T) {
-	if !full {
-		t.Skip("only the full tier has time for it")
-	}
+	labtest.OnlyFull(t)
 	besideOthers(t)
 	for _, release := range []string{etcd35, etcd36} {
 		programs, err := kit.Programs(t.Context(), release)

@@ -9,14 +9,13 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/e2e/hosts"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // TestDrillOnMachines: drills break machines that allow it, and afterwards those have the keys, members, settings and
 // certificates that they had. Whoever plays only follows the program.
 func TestDrillOnMachines(t *testing.T) {
-	if !full {
-		t.Skip("a part of make e2e-full")
-	}
+	labtest.OnlyFull(t)
 	besideOthers(t)
 	h := start(t, hosts.Options{})
 	for _, node := range h.Nodes() {

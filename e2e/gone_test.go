@@ -12,12 +12,13 @@ import (
 
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // TestGone: the power of two machines of three fails for good, and what the third one has is
 // saved as a cluster of one. Then both come back with their old data, a majority of the old
 // cluster: every version of etcd must tell them that they were removed, so that they stop. At
-// last they join again. NOVATUI_E2E_FULL=1 takes every version.
+// last they join again. The full tier takes every version.
 //
 // The run is killed once its member serves. That member has only flags, so neither a file nor the id of its
 // cluster, which is the old one, tells the resume whose work it is.
@@ -25,8 +26,8 @@ func TestGone(t *testing.T) {
 	besideOthers(t)
 	for _, version := range []string{hosts.Newest, etcd36, etcd35, hosts.DebianVersion} {
 		t.Run(version, func(t *testing.T) {
-			if !full && version != hosts.Newest {
-				t.Skip("a part of make e2e-full")
+			if version != hosts.Newest {
+				labtest.OnlyFull(t)
 			}
 			h := start(t, hosts.Options{Versions: []string{version}, Forms: slices.Repeat([]hosts.Form{hosts.OnlyFlags}, 3)})
 			before, err := h.Keys(t.Context(), h.Nodes()[0])

@@ -9,6 +9,7 @@ import (
 
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // TestTwoLostForGood: of five members two are lost with their machines, and two new machines of
@@ -16,9 +17,7 @@ import (
 // five seconds at most, and nothing that was acknowledged is lost.
 func TestTwoLostForGood(t *testing.T) {
 	besideOthers(t)
-	if !full {
-		t.Skip("a part of make e2e-full: seven machines keep two cores busy")
-	}
+	labtest.OnlyFull(t)
 	h := start(t, hosts.Options{Nodes: 5, Spare: 2, EtcdUser: true})
 	left, lost, fresh := h.Nodes()[:3], h.Nodes()[3:], []string{"master-6", "master-7"}
 	written := beside(t, h, left, func() { replaced(t, h, lost, fresh) })

@@ -11,14 +11,13 @@ import (
 
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // TestEncryptedObjects: a real API server encrypts a Secret. Which key a snapshot needs is told, and a restore is
 // refused where the API servers have another one.
 func TestEncryptedObjects(t *testing.T) {
-	if !full {
-		t.Skip("a part of make e2e-full; TestEncryptionKeys and TestKeysOfEncryptedObjects are quicker")
-	}
+	labtest.OnlyFull(t)
 	besideOthers(t)
 	h := start(t, hosts.Options{Kubeadm: true, Versions: []string{etcd36}})
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)

@@ -7,16 +7,15 @@ import (
 
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // TestPodsKilledAgainAndAgain: with etcd in static pods beside API servers one run is killed
 // with signal 9 at the boundaries of each kind of step in turn, and ends proved healthy all
-// the same. Only with NOVATUI_E2E_FULL=1.
+// the same. Only in the full tier.
 func TestPodsKilledAgainAndAgain(t *testing.T) {
 	besideOthers(t)
-	if !full {
-		t.Skip("takes twenty minutes: NOVATUI_E2E_FULL=1")
-	}
+	labtest.OnlyFull(t)
 	for _, fault := range []string{"stop", "corrupt-db", "nospace", "lose-quorum", "lose-all"} {
 		t.Run(fault, func(t *testing.T) {
 			c, h := named(t, fault), start(t, hosts.Options{Kubeadm: true})
@@ -30,12 +29,10 @@ func TestPodsKilledAgainAndAgain(t *testing.T) {
 
 // TestKilledAtEveryBoundary: on machines too, novatui dies with signal 9 between
 // any two steps of a rejoin and of a full restore, and resume ends proved healthy.
-// Only with NOVATUI_E2E_FULL=1.
+// Only in the full tier.
 func TestKilledAtEveryBoundary(t *testing.T) {
 	besideOthers(t)
-	if !full {
-		t.Skip("takes twelve minutes: NOVATUI_E2E_FULL=1")
-	}
+	labtest.OnlyFull(t)
 	for _, fault := range []string{"corrupt-db", "lose-all"} {
 		t.Run(fault, func(t *testing.T) {
 			c := named(t, fault)

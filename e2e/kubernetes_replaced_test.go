@@ -14,15 +14,14 @@ import (
 
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // TestReplacedKubernetes: all three masters lose their data, and an empty Kubernetes takes the place of
 // theirs. Whoever only does what the screen says gets each of his objects back from a snapshot that
 // somebody has left on one of them.
 func TestReplacedKubernetes(t *testing.T) {
-	if !full {
-		t.Skip("a part of make e2e-full; TestWhoseData has this disaster in the lab, and TestKubeadm such a restore")
-	}
+	labtest.OnlyFull(t)
 	besideOthers(t)
 	h := start(t, hosts.Options{Kubeadm: true, Versions: []string{etcd36}})
 	api := h.API()

@@ -120,7 +120,7 @@ func run(m *testing.M) (code int) {
 }
 
 // full asks for everything and not a sample (make e2e-full).
-var full = os.Getenv("NOVATUI_E2E_FULL") != ""
+var full = labtest.Full()
 
 // startTime bounds a start from cold caches: a Debian, an etcd and a kubelet are made.
 const startTime = 15 * time.Minute

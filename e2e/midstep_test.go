@@ -9,17 +9,16 @@ import (
 	"github.com/novatui/novatui/e2e/chaos"
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // TestKilledInTheMiddle: on machines too, novatui dies with signal 9 in the
 // middle of a step, a random time (seeded) after its first command was begun,
 // and resume ends proved healthy. Every step of a rejoin and of a full restore, only
-// with NOVATUI_E2E_FULL=1.
+// in the full tier.
 func TestKilledInTheMiddle(t *testing.T) {
 	besideOthers(t)
-	if !full {
-		t.Skip("a part of make e2e-full")
-	}
+	labtest.OnlyFull(t)
 	for _, fault := range []string{"corrupt-db", "lose-all"} {
 		t.Run(fault, func(t *testing.T) {
 			c := named(t, fault)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // TestUnreachable: a host that does not answer, in one way or another, is named
@@ -31,8 +32,8 @@ func TestUnreachable(t *testing.T) {
 		{"peers cut", one((*hosts.Hosts).PeersCut), one((*hosts.Hosts).PeersHealed), false, true},
 	} {
 		t.Run(way.name, func(t *testing.T) {
-			if way.name == "sshd frozen" && !full {
-				t.Skip("a part of make e2e-full; remote/ssh tests it too")
+			if way.name == "sshd frozen" {
+				labtest.OnlyFull(t)
 			}
 			h := start(t, hosts.Options{})
 			ctx, cancel := context.WithTimeout(t.Context(), suite.Limit)
@@ -104,9 +105,7 @@ func reachable(t *testing.T, h *hosts.Hosts) []string {
 // TestWrongClock: a node whose clock is beyond its certificates is not made to
 // start anything.
 func TestWrongClock(t *testing.T) {
-	if !full {
-		t.Skip("a part of make e2e-full; the lab has a wrong clock too, and workflows the guards")
-	}
+	labtest.OnlyFull(t)
 	besideOthers(t)
 	h := start(t, hosts.Options{})
 	ctx, cancel := context.WithTimeout(t.Context(), suite.Limit)

@@ -18,6 +18,7 @@ import (
 
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/etcdops/objects"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // shopManifest is a namespace as people have it, with a custom resource in it.
@@ -70,9 +71,7 @@ spec: {colour: red, sizes: [1, 2]}
 // TestObjectsInSnapshots: what novatui says of the objects in snapshots is what Kubernetes said at those moments,
 // and a namespace that somebody has deleted comes back without a restore.
 func TestObjectsInSnapshots(t *testing.T) {
-	if !full {
-		t.Skip("a part of make e2e-full; e2e/undelete brings a namespace back through a real control plane too")
-	}
+	labtest.OnlyFull(t)
 	besideOthers(t)
 	h := start(t, hosts.Options{Kubeadm: true, Versions: []string{etcd36}})
 	k := &kubernetes{t: t, api: h.API()}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/e2e/hosts"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // TestStandInOld and TestStandInNew follow the vendor's procedures by hand, without novatui: what
@@ -24,9 +25,7 @@ func TestStandInNew(t *testing.T) {
 }
 
 func standInCases(t *testing.T, version string, cases map[string]func(standIn)) {
-	if !full {
-		t.Skip("only where everything is asked for")
-	}
+	labtest.OnlyFull(t)
 	besideOthers(t)
 	cases["replace"], cases["traps"] = standIn.replace, standIn.traps
 	for name, follow := range cases {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // TestOpenShift and TestOpenShiftUntil417 run each procedure on the stand-in, in its two generations. Where everything is
@@ -26,9 +27,7 @@ func TestOpenShift(t *testing.T) {
 }
 
 func TestOpenShiftUntil417(t *testing.T) {
-	if !full {
-		t.Skip("a part of make e2e-full")
-	}
+	labtest.OnlyFull(t)
 	besideOthers(t)
 	shiftCases(t, "4.16")
 }

@@ -21,6 +21,7 @@ import (
 
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // inPods are machines where etcd runs in static pods, with the version that comes with their
@@ -32,9 +33,7 @@ var inPods = hosts.Options{Kubeadm: true, KubeadmTool: true, Versions: []string{
 // comes back with its old data: it must not serve them, and takes its place as a new member.
 func TestGoneInPods(t *testing.T) {
 	besideOthers(t)
-	if !full {
-		t.Skip("a part of make e2e-full")
-	}
+	labtest.OnlyFull(t)
 	h := start(t, inPods)
 	c := suite.Case{Name: "dead-node", Fault: "dead-node", Nodes: []int{1}}
 	before := c.Break(t, h)
@@ -232,9 +231,7 @@ func applied(t *testing.T, h *hosts.Hosts, file string, flags ...string) {
 // their renewal, and kubeadm can still renew them later.
 func TestCertificatesByKubeadm(t *testing.T) {
 	besideOthers(t)
-	if !full {
-		t.Skip("a part of make e2e-full")
-	}
+	labtest.OnlyFull(t)
 	h, c := start(t, inPods), named(t, "cert-expired-all")
 	if err := h.InitPhases(t.Context()); err != nil {
 		t.Fatal(err)
@@ -281,9 +278,7 @@ func same(t *testing.T, a, b string) bool {
 // its kubelet finds anything. Then all of them do.
 func TestNewAddressInPods(t *testing.T) {
 	besideOthers(t)
-	if !full {
-		t.Skip("a part of make e2e-full")
-	}
+	labtest.OnlyFull(t)
 	t.Run("one", func(t *testing.T) {
 		h, c := start(t, inPods), moved
 		before := c.Break(t, h)

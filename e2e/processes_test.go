@@ -7,15 +7,14 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/e2e/hosts"
+	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote/script"
 )
 
 // TestRealComponentsAreRecognised by the cgroups that a real systemd, kubelet and containerd make. Processes with
 // the same names that another user starts are not.
 func TestRealComponentsAreRecognised(t *testing.T) {
-	if !full {
-		t.Skip("a part of make e2e-full; TestOnlyRealComponentsChooseFiles is quicker")
-	}
+	labtest.OnlyFull(t)
 	besideOthers(t)
 	h := start(t, hosts.Options{Kubeadm: true, Versions: []string{etcd36}})
 	said, err := h.Exec(t.Context(), h.Nodes()[0], "sh", "-c", script.Text("lib.sh")+script.Text("processes.sh")+`

@@ -18,12 +18,13 @@ import (
 
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // TestReboot: while a rejoin or a full restore is at a stage, a node goes down
 // and comes back: by turns it reboots in order, or its power fails. The run, or
 // a resume of it, ends proved healthy; the old data are there to look at, and
-// nothing is left that the report does not name. NOVATUI_E2E_FULL=1 takes every
+// nothing is left that the report does not name. The full tier takes every
 // stage with every node, and the restore also with etcd in static pods; otherwise the power
 // fails while a restore puts the new data into place (for a reboot in order see
 // TestHeldDownAcrossReboot). During an
@@ -42,10 +43,11 @@ func TestReboot(t *testing.T) {
 	} {
 		t.Run(procedure.name, func(t *testing.T) {
 			moments := procedure.sample
+			if moments == nil {
+				labtest.OnlyFull(t)
+			}
 			if full {
 				moments = everyMoment(t, procedure.options, procedure.fault)
-			} else if moments == nil {
-				t.Skip("a part of make e2e-full")
 			}
 			for i, at := range moments {
 				t.Run(at, func(t *testing.T) { rebootAt(t, procedure.options, procedure.fault, at, i%2 == 0) })

@@ -12,6 +12,7 @@ import (
 
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // backedUp are hosts of which there is a full backup.
@@ -22,13 +23,11 @@ type backedUp struct {
 	saved map[string]string
 }
 
-// startBackedUp skips the test without NOVATUI_E2E_FULL=1.
+// startBackedUp skips the test below the full tier.
 func startBackedUp(t *testing.T) backedUp {
 	t.Helper()
 	besideOthers(t)
-	if !full {
-		t.Skip("takes minutes: NOVATUI_E2E_FULL=1")
-	}
+	labtest.OnlyFull(t)
 	h := backedUp{Hosts: start(t, hosts.Options{EtcdUser: true}), t: t, dir: t.TempDir()}
 	var err error
 	h.saved, err = h.Keys(t.Context(), "master-1")

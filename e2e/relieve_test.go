@@ -10,6 +10,7 @@ import (
 
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // TestRelieve: a full disk and a wrong clock end healthy by following only what diagnose
@@ -21,9 +22,7 @@ func TestRelieve(t *testing.T) {
 		"disk-full/in-pods": {Kubeadm: true, VarMount: true, Versions: []string{etcd36}}, "clock/in-pods": inPods,
 	} {
 		t.Run(name, func(t *testing.T) {
-			if !full {
-				t.Skip("a part of make e2e-full")
-			}
+			labtest.OnlyFull(t)
 			h := start(t, options)
 			c := suite.Clock
 			if options.VarMount {
@@ -83,20 +82,16 @@ func follow(t *testing.T, h *hosts.Hosts, d suite.Diagnosis) []string {
 // the others.
 func TestRenewBesideAWriter(t *testing.T) {
 	besideOthers(t)
-	if !full {
-		t.Skip("a part of make e2e-full")
-	}
+	labtest.OnlyFull(t)
 	h := start(t, hosts.Options{})
 	suite.RunBeside(t, h, named(t, "cert-expired"), suite.Keys{Prefix: h.Prefix(), Dial: h.Client})
 }
 
 // TestRelieveKilledAgainAndAgain: novatui is killed at the boundaries of each kind of step.
-// Only with NOVATUI_E2E_FULL=1.
+// Only in the full tier.
 func TestRelieveKilledAgainAndAgain(t *testing.T) {
 	besideOthers(t)
-	if !full {
-		t.Skip("a part of make e2e-full")
-	}
+	labtest.OnlyFull(t)
 	h := start(t, hosts.Options{VarMount: true})
 	c := suite.DiskFull
 	before := c.Break(t, h)

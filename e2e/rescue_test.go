@@ -10,13 +10,12 @@ import (
 
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/e2e/replaytest"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // TestRescue needs only etcd's programs, as TestReplay does.
 func TestRescue(t *testing.T) {
-	if !full {
-		t.Skip("only the full tier has time for it")
-	}
+	labtest.OnlyFull(t)
 	besideOthers(t)
 	for _, release := range []string{hosts.DebianVersion, etcd35, etcd36, version.Version} {
 		programs, err := kit.Programs(t.Context(), release)

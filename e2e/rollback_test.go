@@ -13,7 +13,7 @@ import (
 // TestRollback: a restore that died when the new cluster was about to start, or
 // when it was already healthy, is taken back on machines that are set up in other
 // ways than the simplest, by a rollback that dies as well and is resumed, and then
-// done again. Without NOVATUI_E2E_FULL=1 one of these.
+// done again. Below the full tier one of these.
 func TestRollback(t *testing.T) {
 	besideOthers(t)
 	points := []string{"step-done:wait/master-2"}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // readAlong runs on a node beside a salvage. The first etcd that is started on the copy, and all
@@ -49,9 +50,7 @@ ss -Hltnp
 // killed in the middle and goes on.
 func TestSalvageIsClosed(t *testing.T) {
 	besideOthers(t)
-	if !full {
-		t.Skip("a part of make e2e-full")
-	}
+	labtest.OnlyFull(t)
 	for name, o := range map[string]hosts.Options{
 		hosts.Newest: {}, etcd36: {Versions: []string{etcd36}, EtcdUser: true}, etcd35: {Versions: []string{etcd35}, SeparateWAL: true},
 		hosts.DebianVersion: {Versions: []string{hosts.DebianVersion}}, "static pods": {Kubeadm: true, Versions: []string{etcd36}},

@@ -11,6 +11,7 @@ import (
 
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // TestAPIServersLearn: a machine is gone for good, and the API servers of the others list its
@@ -18,9 +19,7 @@ import (
 // while one of them is off. Who writes through them loses nothing.
 func TestAPIServersLearn(t *testing.T) {
 	besideOthers(t)
-	if !full {
-		t.Skip("a part of make e2e-full")
-	}
+	labtest.OnlyFull(t)
 	h := start(t, hosts.Options{Kubeadm: true, ListMembers: true, Versions: []string{etcd36}})
 	left, dead := h.Nodes()[:2], h.Nodes()[2]
 	if err := h.PowerCut(dead); err != nil {

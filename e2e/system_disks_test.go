@@ -9,15 +9,14 @@ import (
 
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // TestDisksBack: two machines of three come back with an earlier state of their disks, and serve it.
 // Whoever only does what the screen says gets the newest data back, which only the third one has.
 func TestDisksBack(t *testing.T) {
 	besideOthers(t)
-	if !full { // in the lab it is tried each time
-		t.Skip("a part of make e2e-full")
-	}
+	labtest.OnlyFull(t) // in the lab it is tried each time
 	h := start(t, hosts.Options{})
 	newest := h.Nodes()[2]
 	c, err := h.Client(newest)

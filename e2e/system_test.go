@@ -11,6 +11,7 @@ import (
 
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // TestStartLimit: after systemd has given up, a start is refused by systemd,
@@ -92,8 +93,8 @@ func TestSystems(t *testing.T) {
 			[]string{"lose-quorum", "hang", "corrupt-wal", "lose-all", "corrupt-db"}, nil, true},
 	} {
 		t.Run(system.name, func(t *testing.T) {
-			if system.elsewhere && !full {
-				t.Skip("a part of make e2e-full; other tests run on this set-up too")
+			if system.elsewhere {
+				labtest.OnlyFull(t)
 			}
 			for i, fault := range system.faults {
 				if i > 0 && !full {
@@ -189,9 +190,7 @@ func stillMounted(t *testing.T, h *hosts.Hosts) {
 // again, nothing has to be repaired.
 func TestDiskFull(t *testing.T) {
 	besideOthers(t)
-	if !full { // in the lab it is tried each time
-		t.Skip("a part of make e2e-full")
-	}
+	labtest.OnlyFull(t) // in the lab it is tried each time
 	h := start(t, hosts.Options{DataMount: true})
 	node := h.Nodes()[1]
 	ctx, cancel := context.WithTimeout(t.Context(), suite.Limit)

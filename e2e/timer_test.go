@@ -9,14 +9,13 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/e2e/hosts"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // TestSnapshotTimer: what install-timer writes a real systemd takes, and its service saves a snapshot that can be
 // restored.
 func TestSnapshotTimer(t *testing.T) {
-	if !full {
-		t.Skip("a part of make e2e-full; TestTimer… in cmd/novatui reads the units")
-	}
+	labtest.OnlyFull(t)
 	besideOthers(t)
 	h := start(t, hosts.Options{})
 	node := h.Nodes()[0]

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/e2e/hosts"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // markProgram is put into containers under the names of etcd's tools. It tells every version, so
@@ -24,9 +25,7 @@ echo "${0##*/} version: 3.6.0"
 // never run by root on its machine, and etcd's own tools are found: while etcd runs, and when
 // somebody has moved its manifest away, after which there is no container of etcd.
 func TestToolsOfOtherContainers(t *testing.T) {
-	if !full {
-		t.Skip("a part of make e2e-full; TestToolsOfEtcdsOwnImage asks the same script beside a played containerd")
-	}
+	labtest.OnlyFull(t)
 	besideOthers(t)
 	h := start(t, hosts.Options{Kubeadm: true, Versions: []string{etcd36}})
 	node := h.Nodes()[1]

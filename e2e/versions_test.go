@@ -9,6 +9,7 @@ import (
 
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // The versions that are built from source; hosts.DebianVersion comes besides.
@@ -45,12 +46,10 @@ func TestFaults(t *testing.T) {
 }
 
 // TestMixedPatchVersions: members of two patch versions of one minor, as in the
-// middle of an upgrade. Only with NOVATUI_E2E_FULL=1.
+// middle of an upgrade. Only in the full tier.
 func TestMixedPatchVersions(t *testing.T) {
 	besideOthers(t)
-	if !full {
-		t.Skip("a part of make e2e-full")
-	}
+	labtest.OnlyFull(t)
 	for _, name := range []string{"lose-all", "stop", "corrupt-db", "lose-quorum"} {
 		t.Run(name, func(t *testing.T) {
 			suite.Run(t, start(t, hosts.Options{Versions: []string{etcd36Older, etcd36}}), named(t, name))
@@ -58,13 +57,11 @@ func TestMixedPatchVersions(t *testing.T) {
 	}
 }
 
-// TestFiveNodes: two of five may be down, and three of five are a majority. Only with
-// NOVATUI_E2E_FULL=1; the plans for five nodes are read by the tests of the workflows.
+// TestFiveNodes: two of five may be down, and three of five are a majority. Only in the
+// full tier; the plans for five nodes are read by the tests of the workflows.
 func TestFiveNodes(t *testing.T) {
 	besideOthers(t)
-	if !full {
-		t.Skip("a part of make e2e-full")
-	}
+	labtest.OnlyFull(t)
 	for _, c := range []suite.Case{
 		{Name: "lose-all", Fault: "lose-all", Procedure: "restore", Restored: true},
 		{Name: "corrupt-db", Fault: "corrupt-db", Nodes: []int{3}, Procedure: "rejoin", On: []int{3}, Cause: "db-corrupt"},
@@ -91,9 +88,7 @@ func TestFiveNodes(t *testing.T) {
 // procedures that change members or data either work or are refused with
 // nothing changed.
 func TestDebianEtcd(t *testing.T) {
-	if !full {
-		t.Skip("a part of make e2e-full; TestForms repairs the same release")
-	}
+	labtest.OnlyFull(t)
 	besideOthers(t)
 	o := hosts.Options{Versions: []string{hosts.DebianVersion}}
 	t.Run("stop", func(t *testing.T) { suite.Run(t, start(t, o), named(t, "stop")) })

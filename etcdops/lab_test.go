@@ -30,9 +30,6 @@ func (s sshConns) Conn(_ context.Context, node string) (remote.Conn, error) {
 // does.
 func labCluster(t testing.TB, o lab.Options) (*Collector, sshConns, *lab.Lab) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("a lab takes some seconds")
-	}
 	o.OwnedByCaller = true
 	o.Program = program
 	o.Dir = t.TempDir()

@@ -179,9 +179,6 @@ func writeAt(t testing.TB, file string, at int64, b []byte) {
 func TestLastWriteSurvivesACrash(t *testing.T) {
 	labtest.OnlyMore(t)
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("real etcd, killed again and again")
-	}
 	crashes := 1
 	if labtest.Full() {
 		crashes = 40

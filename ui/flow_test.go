@@ -352,9 +352,6 @@ func TestSaving(t *testing.T) {
 // nothing panics and every line fits.
 func TestAnyKeysAnySize(t *testing.T) {
 	seeds, steps := 30, 100
-	if testing.Short() {
-		seeds = 8
-	}
 	all := []string{"enter", "esc", "tab", "shift+tab", "up", "down", "left", "right", "pgup", "pgdown", "home", "end", "backspace", "delete", "space",
 		"ctrl+l", "ctrl+u", "ctrl+k", "ctrl+w", "ctrl+a", "ctrl+e", "ctrl+d", "ctrl+c", "1", "2", "3", "4", "9", "?", "/", ":", "z", "f", "e", "r", "w", "y", "s",
 		"x", "a", "g", "n", "N", "q", "L", "h", "j", "k", "l", "й", "у", "к", "ж", "Ж", "я", "世", "🙂", "é", "́"}

@@ -18,9 +18,6 @@ import (
 // TestHostKeyIsAskedFor: an unknown host key is shown with its fingerprint, and
 // only the whole word yes accepts and remembers it.
 func TestHostKeyIsAskedFor(t *testing.T) {
-	if testing.Short() {
-		t.Skip("needs a lab")
-	}
 	l, err := lab.Up(t.Context(), lab.Options{OwnedByCaller: true, Program: binary, Nodes: 1})
 	if err != nil {
 		t.Fatal(err)

@@ -17,7 +17,7 @@ func TestDrillsCanBePlayed(t *testing.T) {
 	labtest.OnlyMore(t)
 	t.Parallel()
 	args := []string{"drill", "check"}
-	if os.Getenv("NOVATUI_TEST_FULL") == "" {
+	if !labtest.Full() {
 		args = append(args, "stop", "two-at-once")
 	}
 	said, errs, status := run(t, t.TempDir(), args...)

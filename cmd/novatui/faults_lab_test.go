@@ -31,9 +31,6 @@ var nodeLine = regexp.MustCompile(`name: (\S+), address: 127\.0\.0\.1, ssh: \{ p
 // newFaultLab starts a lab and puts its nodes behind proxies.
 func newFaultLab(t *testing.T) *faultLab {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("needs a lab")
-	}
 	l, err := lab.Up(t.Context(), lab.Options{OwnedByCaller: true, Program: binary})
 	if err != nil {
 		t.Fatal(err)

@@ -67,8 +67,6 @@ func TestScripts(t *testing.T) {
 		},
 		Condition: func(cond string) (bool, error) {
 			switch cond {
-			case "lab":
-				return !testing.Short(), nil
 			case "more":
 				return labtest.More(), nil
 			case "full":

@@ -23,9 +23,6 @@ import (
 // share the address of this machine, which leads to nobody else; where the settings name
 // machines, these are offered, and without a terminal refused.
 func TestOthersOfALab(t *testing.T) {
-	if testing.Short() {
-		t.Skip("needs a lab")
-	}
 	l, err := lab.Up(t.Context(), lab.Options{OwnedByCaller: true, Program: binary})
 	if err != nil {
 		t.Fatal(err)
@@ -89,9 +86,6 @@ func portOf(c inventory.Cluster) string {
 // TestGlance: what the list of clusters says of a real one, and of those that a login would
 // ask about, that let nobody in, or that do not answer. Nobody is ever asked.
 func TestGlance(t *testing.T) {
-	if testing.Short() {
-		t.Skip("needs a lab")
-	}
 	l, err := lab.Up(t.Context(), lab.Options{OwnedByCaller: true, Program: binary, Nodes: 1})
 	if err != nil {
 		t.Fatal(err)

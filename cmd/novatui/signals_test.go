@@ -61,9 +61,6 @@ func out2(t *testing.T, err error, out, errs *strings.Builder) (string, string, 
 // saved plan to rejoin it.
 func brokenLab(t *testing.T) (home, file, plan string) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("needs a lab")
-	}
 	l, err := lab.Up(t.Context(), lab.Options{OwnedByCaller: true, Program: binary})
 	if err != nil {
 		t.Fatal(err)

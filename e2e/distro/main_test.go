@@ -4,14 +4,13 @@
 // printed runbook verbatim. The vendor's program is a stand-in (e2e/hosts/standin) unless a variable names a real one.
 // What checks the result shares no code with novatui.
 //
-//	NOVATUI_E2E_FULL=1     run everything, and not only one scenario on K3s
+//	NOVATUI_TEST_TIER=full run everything, and not only one scenario on K3s
 //	NOVATUI_TEST_K3S=PATH  run TestVendorBinary with this binary; also NOVATUI_TEST_RKE2 and NOVATUI_TEST_K0S
 //	NOVATUI=PATH           test this binary instead of building one
 //	HOLD=DIR               for TestHold/LAYOUT: keep a cluster up, with a script in DIR that opens the operator's shell
 package distro_test
 
 import (
-	"os"
 	"testing"
 
 	"github.com/novatui/novatui/e2e/hosts"
@@ -21,7 +20,6 @@ var (
 	kit *hosts.Kit
 	// binDir has the novatui under test, by that name.
 	binDir string
-	full   = os.Getenv("NOVATUI_E2E_FULL") != ""
 )
 
 func TestMain(m *testing.M) {

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/e2e/hosts"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // scenario breaks a healthy cluster and leaves a healthy one, which the next scenario uses.
@@ -45,9 +46,7 @@ var scenarios = []scenario{
 var consentToLoss = []string{"restore-while-quorum", "newer-data-exists"}
 
 func TestScenarios(t *testing.T) {
-	if !full {
-		t.Skip("only with NOVATUI_E2E_FULL=1")
-	}
+	labtest.OnlyFull(t)
 	for _, o := range layouts() {
 		t.Run(nameLayout(o), func(t *testing.T) { runScenarios(t, o, scenarios) })
 	}
@@ -96,9 +95,7 @@ func runScenarios(t *testing.T, o hosts.Options, scenarios []scenario) {
 }
 
 func TestSQLite(t *testing.T) {
-	if !full {
-		t.Skip("only with NOVATUI_E2E_FULL=1")
-	}
+	labtest.OnlyFull(t)
 	for _, o := range layouts() {
 		if o.Distro == hosts.RKE2 {
 			continue

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/e2e/hosts"
+	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -18,9 +19,7 @@ const tmux = "tmux -u -S tmux.sock "
 var stepCommands = regexp.MustCompile(`(?ms)^\( .*! echo FAILED$`)
 
 func TestWizard(t *testing.T) {
-	if !full {
-		t.Skip("only with NOVATUI_E2E_FULL=1")
-	}
+	labtest.OnlyFull(t)
 	for _, o := range []hosts.Options{{Distro: hosts.K3s}, {Distro: hosts.RKE2, Customized: true, Sudo: true}, {Distro: hosts.K0s}} {
 		t.Run(nameLayout(o), func(t *testing.T) { runScenarios(t, o, []scenario{{name: "rejoin", run: rejoinInWizard}}) })
 	}

@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // worldDir holds what the world is made of: servers, their logs, secrets of PAM.
@@ -277,8 +279,9 @@ func operatorEnvironment() []string {
 	env := []string{
 		partVariable + "=" + partTests, "HOME=/root", "USER=root", "LOGNAME=root", "SHELL=/bin/bash", "TERM=xterm-256color",
 		"LANG=C.UTF-8", "XDG_RUNTIME_DIR=/run/user/0", "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
+		labtest.TierVariable + "=" + labtest.ReadTier().String(),
 	}
-	for _, name := range []string{programVariable, "GORACE", "GOTRACEBACK", "GOCOVERDIR", "NOVATUI_TEST_MORE", "NOVATUI_TEST_FULL"} {
+	for _, name := range []string{programVariable, "GORACE", "GOTRACEBACK", "GOCOVERDIR"} {
 		if value, ok := os.LookupEnv(name); ok {
 			env = append(env, name+"="+value)
 		}

@@ -9,8 +9,8 @@ import (
 	"github.com/novatui/novatui/lab/labtest"
 )
 
-// TestNewMachine: a master that was installed anew becomes a member again. With
-// NOVATUI_TEST_FULL=1 the program is killed at the boundary of every kind of step on the way.
+// TestNewMachine: a master that was installed anew becomes a member again. In
+// the full tier the program is killed at the boundary of every kind of step on the way.
 func TestNewMachine(t *testing.T) {
 	labtest.OnlyMore(t)
 	t.Parallel()

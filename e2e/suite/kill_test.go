@@ -9,7 +9,7 @@ import (
 
 // TestKilledAtEveryBoundary: the program is killed with signal 9 between any two steps of
 // each procedure, right after the intent of the next one is journalled, and resume ends
-// proved healthy. Only with NOVATUI_TEST_FULL=1 (make test-full): there are more than a
+// proved healthy. Only in the full tier (make test-full): there are more than a
 // hundred such moments, each of which takes about a minute. A part of them is chosen as of
 // any tests: -run 'TestKilledAtEveryBoundary/lose-all/:place/master-2'.
 func TestKilledAtEveryBoundary(t *testing.T) { killEverywhere(t, "systemd") }

@@ -15,7 +15,7 @@ import (
 // TestKilledInTheMiddle: the program is killed with signal 9 in the middle of a
 // step, a random time (seeded) after its first command was begun, and resume
 // ends proved healthy. An undisturbed run tells which steps there are and how
-// long they take. Only with NOVATUI_TEST_FULL=1.
+// long they take. Only in the full tier.
 func TestKilledInTheMiddle(t *testing.T) {
 	labtest.OnlyFull(t)
 	for _, name := range []string{"stop", "stop two", "corrupt-db", "lose-quorum", "lose-all"} {

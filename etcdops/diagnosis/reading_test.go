@@ -116,9 +116,6 @@ func TestSamples(t *testing.T) {
 // TestRealEtcd breaks real members now and reads what they say: the samples
 // cannot have grown out of date without this failing.
 func TestRealEtcd(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts etcd several times")
-	}
 	for _, sc := range scenarios {
 		if !sc.live {
 			continue

@@ -114,9 +114,6 @@ func onlyRun(t *testing.T, dir string) string {
 // first of a run, then also of its resumption. Whatever the moment, a resume
 // ends with every step done exactly once.
 func TestKilledAtEveryEventThenResumed(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts many processes")
-	}
 	every := 4
 	if labtest.More() {
 		every = 1
