@@ -180,7 +180,26 @@ func stateSalvageLoss(in *planning.Input) dataloss.Statement {
 	if revision == 0 {
 		return withoutBound(s, msg.M("loss.settle.compare"))
 	}
-	return widenByReplaced(in, s, ofNode(source.Node), others)
+	s = widenByReplaced(in, s, ofNode(source.Node), others)
+	asOf := own.Kubernetes.AsOf
+	if s.AfterRevision == revision && !asOf.IsZero() && len(in.Facts.Nodes) > 1 && mayHaveReusedRevisions(in, ofNode(source.Node), others) {
+		s.AfterRevision, s.After = 0, asOf.UTC()
+	}
+	return s
+}
+
+// mayHaveReusedRevisions reports whether only time can bound a loss. After a restore without a bump, the cluster uses
+// the revisions of older snapshots and stale members again, and only its members' data can rule that out.
+func mayHaveReusedRevisions(in *planning.Input, stays func(etcdops.Facts) (etcdops.Copy, bool), goes []string) bool {
+	compared := false
+	for _, node := range goes {
+		how, _, _ := fateOf(in, in.Facts, stays, node)
+		if how == goesUnread {
+			return true
+		}
+		compared = compared || how != nothingGoes
+	}
+	return !compared
 }
 
 // listReplacedNodes returns the nodes whose data a restore or a salvage renames.
@@ -195,11 +214,11 @@ func listReplacedNodes(in *planning.Input) []string {
 // stays. Revisions of two histories do not compare.
 func widenByReplaced(in *planning.Input, s dataloss.Statement, stays func(etcdops.Facts) (etcdops.Copy, bool), goes []string) dataloss.Statement {
 	for _, node := range goes {
-		how, _, r := fateOf(in, in.Facts, stays, node)
+		how, own, r := fateOf(in, in.Facts, stays, node)
 		e := in.Node(node).Endpoint
 		switch {
-		case how == goesForeign && in.Verdict.State == etcdops.ClusterReplaced && !s.After.IsZero():
-			s.AfterRevision = 0 // The other Kubernetes is newer than the snapshot, and counts from 1.
+		case (how == goesForeign || own.Empty) && in.Verdict.State == etcdops.ClusterReplaced && !s.After.IsZero():
+			s.AfterRevision = 0 // The member counts from 1 again, and nothing shows which history the lost data had.
 		case how == goesForeign, how == goesPerhaps && r.MayHaveParted:
 			return withoutBound(s, msg.M("loss.settle.compare"))
 		case r.Line == history.Parted && r.Common < s.AfterRevision:

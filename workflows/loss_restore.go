@@ -42,11 +42,8 @@ func stateRestoreLoss(in *planning.Input) dataloss.Statement {
 		return stateRecoveryLoss(in, s, oneHistory, goes)
 	case source.Revision == 0: // It has not been read, so only its time is known.
 		s.Summary, s.Settle = msg.Msg{}, msg.M("loss.settle.plan")
-	case oneHistory && !s.After.IsZero() && slices.ContainsFunc(goes, func(node string) bool {
-		how, _, _ := fateOf(in, in.Facts, stays, node)
-		return how == goesUnread
-	}):
-		s.AfterRevision = 0 // A restore without a bump may have made the cluster use the snapshot's revisions again.
+	case oneHistory && !s.After.IsZero() && mayHaveReusedRevisions(in, stays, goes):
+		s.AfterRevision = 0
 	case oneHistory:
 		return narrowByMembers(in, s, goes)
 	}

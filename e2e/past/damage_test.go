@@ -97,11 +97,11 @@ func damageDatabase(d dice, path string, how way) error {
 	return err
 }
 
-// requireText fails unless a file, or one below a directory, contains a text.
+// requireText fails unless a file, or a WAL file below a directory, contains a text.
 func requireText(root, text string) error {
 	found := false
 	err := filepath.WalkDir(root, func(path string, e fs.DirEntry, err error) error {
-		if err != nil || e.IsDir() || found {
+		if err != nil || e.IsDir() || found || path != root && filepath.Ext(path) != ".wal" {
 			return err
 		}
 		used, err := readUsed(path)
