@@ -23,6 +23,7 @@ import (
 	"go.uber.org/zap"
 	"golang.org/x/sys/unix"
 
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/internal/walarchive"
 	"github.com/novatui/novatui/lab"
 	"github.com/novatui/novatui/lab/labtest"
@@ -64,9 +65,7 @@ func newArchiveLab(t testing.TB, nodes int) *archiveLab {
 
 func (a *archiveLab) check(err error) {
 	a.t.Helper()
-	if err != nil {
-		a.t.Fatal(err)
-	}
+	testkit.Must(a.t, err)
 }
 
 func (a *archiveLab) buildCommand(args ...string) *exec.Cmd {

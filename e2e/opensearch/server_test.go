@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
@@ -42,12 +43,7 @@ cluster.routing.allocation.disk.threshold_enabled: false
 `
 )
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = testkit.Must
 
 // findPrefix returns the conda environment that contains OpenSearch and Java, or skips the test.
 func findPrefix(t *testing.T) string {

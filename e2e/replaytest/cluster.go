@@ -14,6 +14,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
@@ -41,9 +42,7 @@ type cluster struct {
 
 func (c *cluster) check(err error) {
 	c.t.Helper()
-	if err != nil {
-		c.t.Fatal(err)
-	}
+	testkit.Must(c.t, err)
 }
 
 func (c *cluster) defineMember() *member {

@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab"
 	"github.com/novatui/novatui/lab/labtest"
 )
@@ -42,12 +43,7 @@ func linkKubernetes(t *testing.T, bin string) {
 	}
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = testkit.Must
 
 func startCluster(t *testing.T) *cluster {
 	t.Helper()

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
@@ -236,9 +237,4 @@ func Await(t testing.TB, what string, condition func() bool) {
 	}
 }
 
-func check(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var check = testkit.Must

@@ -7,6 +7,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/novatui/novatui/internal/testkit"
 )
 
 var local = net.IPv4(127, 0, 0, 1)
@@ -31,12 +33,7 @@ func downOne(t *testing.T, breakIt func(c *realCluster, m *realMember)) *realMem
 	return m
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = testkit.Must
 
 func remove(t *testing.T, path string) {
 	t.Helper()
