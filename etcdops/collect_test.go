@@ -19,6 +19,7 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/version"
 
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote"
 )
@@ -241,7 +242,7 @@ func TestCollectWithoutQuorum(t *testing.T) {
 	if f.MembersFrom != FromEnv || len(f.Members) != 3 || f.Members[2].Node != "master-3" || f.Members[0].ID != "" {
 		t.Errorf("members %v from %s", f.Members, f.MembersFrom)
 	}
-	eventually(t, "the ends of the logs", func() error {
+	testkit.WaitFor(t, 30*time.Second, "the ends of the logs", func() error {
 		f = c.collect()
 		for _, n := range f.Nodes {
 			if n.Log.Index == 0 || n.Log.ClusterID != n.Env.ClusterID() {

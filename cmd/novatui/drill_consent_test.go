@@ -41,7 +41,7 @@ func TestDrillUndoOnProduction(t *testing.T) {
 			_ = os.WriteFile(filepath.Join(dir, "data-kept"), nil, 0o600)
 		}
 	})
-	f.until("the wizard opens", func() bool {
+	testkit.WaitUntil(f.t, 3*time.Minute, "the wizard opens", func() bool {
 		screen.mu.Lock()
 		defer screen.mu.Unlock()
 		return strings.Contains(screen.out.String(), "\x1b[?1049h")

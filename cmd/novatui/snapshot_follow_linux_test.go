@@ -97,11 +97,7 @@ func (a *archiveLab) follow(flags ...string) {
 
 func (a *archiveLab) await(what string, ok func() bool) {
 	a.t.Helper()
-	for deadline := time.Now().Add(3 * time.Minute); !ok(); time.Sleep(50 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			a.t.Fatalf("not within three minutes: %s", what)
-		}
-	}
+	testkit.WaitUntil(a.t, 3*time.Minute, what, ok)
 }
 
 func (a *archiveLab) awaitLine(text string, times int) {

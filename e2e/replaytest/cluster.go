@@ -100,17 +100,11 @@ func (c *cluster) restore(m *member, snapshot string) {
 // retry repeats a request until it succeeds.
 func (c *cluster) retry(what string, request func(context.Context) error) {
 	c.t.Helper()
-	for deadline := time.Now().Add(settleLimit); ; {
+	testkit.WaitFor(c.t, settleLimit, what, func() error {
 		ctx, cancel := context.WithTimeout(c.t.Context(), requestTimeout)
-		err := request(ctx)
-		if cancel(); err == nil {
-			return
-		}
-		if time.Now().After(deadline) {
-			c.t.Fatalf("%s: %v", what, err)
-		}
-		time.Sleep(50 * time.Millisecond)
-	}
+		defer cancel()
+		return request(ctx)
+	})
 }
 
 // connect logs in at one member. The user is ignored while authentication is off.

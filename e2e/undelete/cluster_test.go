@@ -147,11 +147,8 @@ func (c *cluster) run(line string) result {
 // waitFor repeats a command line until it succeeds.
 func (c *cluster) waitFor(line string) {
 	c.t.Helper()
-	deadline := time.Now().Add(3 * time.Minute)
-	for r := c.try(line); r.status != 0; r = c.try(line) {
-		if time.Now().After(deadline) {
-			c.t.Fatalf("%s: still fails\n%s", line, r.stderr)
-		}
-		time.Sleep(300 * time.Millisecond)
-	}
+	testkit.WaitFor(c.t, 3*time.Minute, line, func() error {
+		r := c.try(line)
+		return testkit.Expect(r.status == 0, "got exit status %d, want 0\n%s", r.status, r.stderr)
+	})
 }

@@ -230,11 +230,7 @@ func (c *Cluster) Rekey() (old []string) {
 // Await fails the test unless the condition comes true in time.
 func Await(t testing.TB, what string, condition func() bool) {
 	t.Helper()
-	for deadline := time.Now().Add(waitLimit); !condition(); time.Sleep(100 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("timed out waiting until %s", what)
-		}
-	}
+	testkit.WaitUntil(t, waitLimit, what, condition)
 }
 
 var check = testkit.Must

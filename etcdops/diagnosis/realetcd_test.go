@@ -27,6 +27,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/server/v3/etcdmain"
 
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
@@ -150,16 +151,10 @@ func (m *realMember) output() []string {
 // waitOutput waits until the newest process wrote the text.
 func (m *realMember) waitOutput(text string, within time.Duration) {
 	m.t.Helper()
-	deadline := time.Now().Add(within)
-	for time.Now().Before(deadline) {
-		for _, l := range m.output() {
-			if strings.Contains(l, text) {
-				return
-			}
-		}
-		time.Sleep(20 * time.Millisecond)
-	}
-	m.t.Fatalf("%s never wrote %q; it wrote:\n%s", m.name, text, strings.Join(m.output(), "\n"))
+	testkit.WaitFor(m.t, within, m.name+" writes "+text, func() error {
+		out := strings.Join(m.output(), "\n")
+		return testkit.Expect(strings.Contains(out, text), "it wrote:\n%s", out)
+	})
 }
 
 func (m *realMember) waitReady() {

@@ -22,6 +22,7 @@ import (
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3client"
 
 	et "github.com/novatui/novatui/internal/encryption/encryptiontest"
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
@@ -162,17 +163,13 @@ func (c *controlPlane) kubectl(input string, args ...string) (string, error) {
 }
 
 // poll runs kubectl until its result is final.
-func (c *controlPlane) poll(final func(out string, err error) bool, input string, args ...string) (string, error) {
+func (c *controlPlane) poll(final func(out string, err error) bool, input string, args ...string) (out string, err error) {
 	c.t.Helper()
-	for deadline := time.Now().Add(2 * time.Minute); ; time.Sleep(300 * time.Millisecond) {
-		out, err := c.kubectl(input, args...)
-		if final(out, err) {
-			return out, err
-		}
-		if time.Now().After(deadline) {
-			c.t.Fatalf("kubectl %s: %v\n%s", args, err, out)
-		}
-	}
+	testkit.WaitFor(c.t, 2*time.Minute, fmt.Sprint("kubectl ", args), func() error {
+		out, err = c.kubectl(input, args...)
+		return testkit.Expect(final(out, err), "got %v\n%s", err, out)
+	})
+	return out, err
 }
 
 func (c *controlPlane) retry(input string, args ...string) string {

@@ -18,6 +18,7 @@ import (
 
 	xssh "golang.org/x/crypto/ssh"
 
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/remotetest"
@@ -79,16 +80,14 @@ func startOpenSSH(t testing.TB, lines ...string) *sshd {
 	if err := os.WriteFile(s.path("known_hosts"), []byte(known), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for end := time.Now().Add(20 * time.Second); ; time.Sleep(10 * time.Millisecond) {
+	testkit.WaitFor(t, 20*time.Second, "sshd listens", func() error {
 		c, err := net.Dial("tcp", s.addr())
-		if err == nil {
-			_ = c.Close()
-			return s
+		if err != nil {
+			return fmt.Errorf("%w\n%s", err, log)
 		}
-		if time.Now().After(end) {
-			t.Fatalf("sshd does not listen: %s", log)
-		}
-	}
+		return c.Close()
+	})
+	return s
 }
 
 func (s *sshd) path(name string) string { return filepath.Join(s.dir, name) }
