@@ -3,15 +3,8 @@ package etcdops
 import (
 	"bytes"
 	"context"
-	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
-	"crypto/x509"
-	"crypto/x509/pkix"
-	"encoding/pem"
 	"errors"
 	"fmt"
-	"math/big"
 	"net"
 	"os"
 	"os/exec"
@@ -21,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab"
 	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote"
@@ -144,8 +138,8 @@ func newCluster(t testing.TB, n int) *cluster {
 		write(t, filepath.Join(root, "etc/machine-id"), fmt.Sprintf("%032x\n", i+1))
 		write(t, filepath.Join(root, "etc/hostname"), "nova-"+name+".nova.internal\n")
 		ssl := filepath.Join(root, "etc/ssl/etcd")
-		write(t, filepath.Join(ssl, "ca.pem"), string(ca.pem))
-		ca.issue(t, filepath.Join(ssl, "member"), time.Now().Add(240*time.Hour))
+		write(t, filepath.Join(ssl, "ca.pem"), ca.PEM)
+		issueMemberCert(t, ca, filepath.Join(ssl, "member"), 240*time.Hour)
 		client := fmt.Sprintf("https://127.0.0.1:%d", ports[2*i])
 		peer := fmt.Sprintf("https://127.0.0.1:%d", ports[2*i+1])
 		env := [][2]string{
@@ -294,57 +288,12 @@ func (c *cluster) run(node string, cmd remote.Command, err error) string {
 	return string(res.Stdout)
 }
 
-type authority struct {
-	cert *x509.Certificate
-	key  *ecdsa.PrivateKey
-	pem  []byte
+func newAuthority(t testing.TB) *testkit.Cert {
+	return testkit.NewCA(t, testkit.CertSpec{Name: "etcd-ca"})
 }
 
-func newAuthority(t testing.TB) authority {
+// issueMemberCert writes BASE.pem and BASE-key.pem for 127.0.0.1.
+func issueMemberCert(t testing.TB, ca *testkit.Cert, base string, until time.Duration) {
 	t.Helper()
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
-	template := &x509.Certificate{
-		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "etcd-ca"}, IsCA: true, BasicConstraintsValid: true,
-		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(240 * time.Hour),
-		KeyUsage: x509.KeyUsageCertSign,
-	}
-	der, err := x509.CreateCertificate(rand.Reader, template, template, &key.PublicKey, key)
-	if err != nil {
-		t.Fatal(err)
-	}
-	cert, err := x509.ParseCertificate(der)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return authority{cert, key, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})}
-}
-
-// issue writes BASE.pem and BASE-key.pem for 127.0.0.1, good for servers,
-// peers and clients.
-func (a authority) issue(t testing.TB, base string, until time.Time) {
-	t.Helper()
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
-	template := &x509.Certificate{
-		SerialNumber: big.NewInt(time.Now().UnixNano()), Subject: pkix.Name{CommonName: "etcd"},
-		IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)}, DNSNames: []string{"localhost"},
-		NotBefore: time.Now().Add(-time.Hour), NotAfter: until,
-		KeyUsage:    x509.KeyUsageDigitalSignature,
-		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
-	}
-	der, err := x509.CreateCertificate(rand.Reader, template, a.cert, &key.PublicKey, a.key)
-	if err != nil {
-		t.Fatal(err)
-	}
-	keyDER, err := x509.MarshalPKCS8PrivateKey(key)
-	if err != nil {
-		t.Fatal(err)
-	}
-	write(t, base+".pem", string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})))
-	write(t, base+"-key.pem", string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: keyDER})))
+	ca.Issue(t, testkit.CertSpec{Name: "etcd", Hosts: []string{"localhost", "127.0.0.1"}, Until: until}).WriteFiles(t, base+".pem", base+"-key.pem")
 }

@@ -6,10 +6,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/rand"
-	"crypto/rsa"
-	"crypto/x509"
 	"encoding/base64"
-	"encoding/pem"
 	"fmt"
 	"os"
 	"os/exec"
@@ -81,10 +78,9 @@ func startCluster(t *testing.T) *cluster {
 }
 
 func (c *cluster) writeCredentials(port int) {
-	key, err := rsa.GenerateKey(rand.Reader, 2048)
-	must(c.t, err)
+	_, key := testkit.GenerateKey(c.t, testkit.RSA)
 	token := rand.Text()
-	c.write("accounts.key", string(pem.EncodeToMemory(&pem.Block{Type: "RSA PRIVATE KEY", Bytes: x509.MarshalPKCS1PrivateKey(key)})))
+	c.write("accounts.key", key)
 	c.write("tokens.csv", token+",admin,admin,system:masters\n")
 	c.write("kubeconfig", fmt.Sprintf(`apiVersion: v1
 kind: Config

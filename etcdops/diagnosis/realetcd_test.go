@@ -4,15 +4,8 @@ import (
 	"bufio"
 	"bytes"
 	"context"
-	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
-	"crypto/x509"
-	"crypto/x509/pkix"
-	"encoding/pem"
 	"errors"
 	"fmt"
-	"math/big"
 	"net"
 	"os"
 	"os/exec"
@@ -198,7 +191,7 @@ func (m *realMember) path(parts ...string) string {
 type realCluster struct {
 	t       *testing.T
 	members []*realMember
-	rogue   *authority // who signed the members' certificates
+	rogue   *testkit.Cert // who signed the members' certificates
 }
 
 // newRealCluster makes n members and starts none.
@@ -268,77 +261,18 @@ func (c *realCluster) put(m *realMember, from, to, bytesEach int) {
 
 type tlsFiles struct{ cert, key, ca string }
 
-// authority signs certificates for the TLS faults.
-type authority struct {
-	t    *testing.T
-	dir  string
-	cert *x509.Certificate
-	key  *ecdsa.PrivateKey
-	n    int64
+func newAuthority(t *testing.T, name string) *testkit.Cert {
+	return testkit.NewCA(t, testkit.CertSpec{Name: name, From: -48 * time.Hour, Until: 48 * time.Hour})
 }
 
-func newAuthority(t *testing.T, name string) *authority {
+// issuePeerCert writes a certificate for the address, valid between the given times relative to now.
+func issuePeerCert(t *testing.T, ca *testkit.Cert, name string, from, until time.Duration, ip net.IP) tlsFiles {
 	t.Helper()
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
-	template := &x509.Certificate{
-		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: name},
-		NotBefore: time.Now().Add(-48 * time.Hour), NotAfter: time.Now().Add(48 * time.Hour),
-		IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign,
-	}
-	der, err := x509.CreateCertificate(rand.Reader, template, template, &key.PublicKey, key)
-	if err != nil {
-		t.Fatal(err)
-	}
-	cert, err := x509.ParseCertificate(der)
-	if err != nil {
-		t.Fatal(err)
-	}
-	a := &authority{t: t, dir: t.TempDir(), cert: cert, key: key, n: 1}
-	a.write("ca.pem", "CERTIFICATE", der)
-	return a
-}
-
-func (a *authority) write(name, kind string, der []byte) string {
-	a.t.Helper()
-	path := filepath.Join(a.dir, name)
-	b := pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der})
-	if err := os.WriteFile(path, b, 0o600); err != nil {
-		a.t.Fatal(err)
-	}
-	return path
-}
-
-// issue makes a peer certificate valid within the given times, relative to
-// now, and for the given addresses.
-func (a *authority) issue(name string, from, until time.Duration, ips ...net.IP) tlsFiles {
-	a.t.Helper()
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		a.t.Fatal(err)
-	}
-	a.n++
-	template := &x509.Certificate{
-		SerialNumber: big.NewInt(a.n), Subject: pkix.Name{CommonName: name},
-		NotBefore: time.Now().Add(from), NotAfter: time.Now().Add(until), IPAddresses: ips,
-		KeyUsage:    x509.KeyUsageDigitalSignature,
-		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
-	}
-	der, err := x509.CreateCertificate(rand.Reader, template, a.cert, &key.PublicKey, a.key)
-	if err != nil {
-		a.t.Fatal(err)
-	}
-	keyDER, err := x509.MarshalECPrivateKey(key)
-	if err != nil {
-		a.t.Fatal(err)
-	}
-	return tlsFiles{
-		cert: a.write(name+".pem", "CERTIFICATE", der),
-		key:  a.write(name+"-key.pem", "EC PRIVATE KEY", keyDER),
-		ca:   filepath.Join(a.dir, "ca.pem"),
-	}
+	dir := t.TempDir()
+	files := tlsFiles{cert: dir + "/" + name + ".pem", key: dir + "/" + name + "-key.pem", ca: dir + "/ca.pem"}
+	ca.Issue(t, testkit.CertSpec{Name: name, Hosts: []string{ip.String()}, From: from, Until: until}).WriteFiles(t, files.cert, files.key)
+	must(t, os.WriteFile(files.ca, []byte(ca.PEM), 0o600))
+	return files
 }
 
 // overwrite puts bytes into a file at an offset.

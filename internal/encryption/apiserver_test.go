@@ -4,10 +4,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/rand"
-	"crypto/rsa"
-	"crypto/x509"
 	"encoding/json"
-	"encoding/pem"
 	"flag"
 	"fmt"
 	"net/url"
@@ -122,10 +119,9 @@ func startControlPlane(t *testing.T) *controlPlane {
 	c.etcd, err = embed.StartEtcd(config)
 	must(t, err)
 	t.Cleanup(c.etcd.Close)
-	key, err := rsa.GenerateKey(rand.Reader, 2048)
-	must(t, err)
+	_, key := testkit.GenerateKey(t, testkit.RSA)
 	token := rand.Text()
-	c.write("accounts.key", string(pem.EncodeToMemory(&pem.Block{Type: "RSA PRIVATE KEY", Bytes: x509.MarshalPKCS1PrivateKey(key)})))
+	c.write("accounts.key", key)
 	c.write("tokens.csv", token+",admin,admin,system:masters\n")
 	c.write("kubeconfig", fmt.Sprintf(`clusters: [{name: test, cluster: {server: "https://127.0.0.1:%d", certificate-authority: apiserver.crt}}]
 users: [{name: test, user: {token: %q}}]
