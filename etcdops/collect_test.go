@@ -89,7 +89,7 @@ func checkNodeFacts(t *testing.T, c *cluster, n NodeFacts) {
 		d.Owner == "" || d.SizeBytes == 0 || d.DBBytes == 0 || d.DBUsedBytes == 0 || d.FreeBytes == 0 || d.Device == "" || d.Error != "" {
 		t.Errorf("%s: data %+v", n.Node, d)
 	}
-	pid := c.procs[n.Node].Process.Pid
+	pid := c.procs[n.Node].Cmd.Process.Pid
 	if len(d.Holders) != 1 || d.Holders[0] != pid {
 		t.Errorf("%s: held by %v, want %d", n.Node, d.Holders, pid)
 	}
@@ -257,7 +257,7 @@ func TestCollectUnreachableAndHanging(t *testing.T) {
 	labtest.OnlyMore(t)
 	c := newCluster(t, 3)
 	c.down["master-3"] = fmt.Errorf("dial: %w", remote.ErrUnreachable)
-	if err := c.procs["master-2"].Process.Signal(syscall.SIGSTOP); err != nil {
+	if err := c.procs["master-2"].Cmd.Process.Signal(syscall.SIGSTOP); err != nil {
 		t.Fatal(err)
 	}
 	f := c.collect()
@@ -267,7 +267,7 @@ func TestCollectUnreachableAndHanging(t *testing.T) {
 	}
 	stopped := false
 	for _, p := range hanging.Running {
-		stopped = stopped || p.PID == c.procs["master-2"].Process.Pid && p.StoppedState
+		stopped = stopped || p.PID == c.procs["master-2"].Cmd.Process.Pid && p.StoppedState
 	}
 	if !stopped {
 		t.Errorf("no suspended process among %+v", hanging.Running)

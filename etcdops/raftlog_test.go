@@ -208,7 +208,7 @@ func TestLastWriteSurvivesACrash(t *testing.T) {
 			last = r.Header.Revision
 		}
 		for _, p := range c.procs {
-			_ = p.Process.Signal(syscall.SIGKILL)
+			_ = p.Cmd.Process.Signal(syscall.SIGKILL)
 		}
 		for _, n := range c.nodes {
 			c.kill(n.Name)
