@@ -62,10 +62,27 @@ func TestKilledAtEach(t *testing.T) {
 	labtest.OnlyFull(t)
 	for _, c := range repairs(t) {
 		t.Run(c.name, func(t *testing.T) {
+			labtest.MarkStandalone(t)
 			t.Parallel()
 			c.killedAtEach(t, func(w *labWorld, _ []string) suite.World { return w })
 		})
 	}
+}
+
+// TestRejoinAndRestoreKilledAtEach is the same for the two procedures that replace data most often.
+func TestRejoinAndRestoreKilledAtEach(t *testing.T) {
+	labtest.OnlyMore(t)
+	t.Parallel()
+	for _, c := range listReplacements(t) {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			c.killedAtEach(t, func(w *labWorld, _ []string) suite.World { return w })
+		})
+	}
+}
+
+func listReplacements(t *testing.T) []repair {
+	return []repair{{name: "rejoin", plan: planned(named(t, "corrupt-db"))}, {name: "restore", plan: planned(named(t, "lose-all"))}}
 }
 
 // relay is a lab whose operators change: each resume is begun on another machine, once the nodes
@@ -94,13 +111,10 @@ func (r *relay) Novatui(ctx context.Context, env []string, args ...string) suite
 // compares it with what the nodes show.
 func TestHandedOverAtEach(t *testing.T) {
 	labtest.OnlyFull(t)
-	more := []repair{
-		{name: "rejoin", plan: planned(named(t, "corrupt-db"))},
-		{name: "restore", plan: planned(named(t, "lose-all"))},
-		{name: "restore in static pods", plan: planned(named(t, "lose-all")), pods: true},
-	}
+	more := append(listReplacements(t), repair{name: "restore in static pods", plan: planned(named(t, "lose-all")), pods: true})
 	for _, c := range append(repairs(t), more...) {
 		t.Run(c.name, func(t *testing.T) {
+			labtest.MarkStandalone(t)
 			t.Parallel()
 			c.killedAtEach(t, func(w *labWorld, flags []string) suite.World { return &relay{w, t, flags} })
 		})
