@@ -51,7 +51,7 @@ func findPrefix(t *testing.T) string {
 	from := os.Getenv("NOVATUI_TEST_OPENSEARCH")
 	path, err := exec.LookPath(filepath.Join(from, "opensearch"))
 	if err != nil && from == "" {
-		t.Skip("opensearch is not in PATH; set NOVATUI_TEST_OPENSEARCH to the directory that has it (.ci/run shows how to install it)")
+		t.Skip("opensearch is not in PATH; set NOVATUI_TEST_OPENSEARCH to the directory that has it (.ci/install shows how to install it)")
 	}
 	must(t, err)
 	prefix := filepath.Dir(filepath.Dir(path))

@@ -33,7 +33,7 @@ func linkKubernetes(t *testing.T, bin string) {
 	for _, name := range []string{"kube-apiserver", "kube-controller-manager", "kubectl"} {
 		path, err := exec.LookPath(filepath.Join(from, name))
 		if err != nil && from == "" {
-			t.Skipf("%s is not in PATH; set NOVATUI_TEST_KUBERNETES to the directory that has it (.ci/run shows how to install it)", name)
+			t.Skipf("%s is not in PATH; set NOVATUI_TEST_KUBERNETES to the directory that has it (.ci/install shows how to install it)", name)
 		}
 		must(t, err)
 		must(t, os.Symlink(path, filepath.Join(bin, name)))
