@@ -181,25 +181,37 @@ func stateSalvageLoss(in *planning.Input) dataloss.Statement {
 		return withoutBound(s, msg.M("loss.settle.compare"))
 	}
 	s = widenByReplaced(in, s, ofNode(source.Node), others)
-	asOf := own.Kubernetes.AsOf
-	if s.AfterRevision == revision && !asOf.IsZero() && len(in.Facts.Nodes) > 1 && mayHaveReusedRevisions(in, ofNode(source.Node), others) {
-		s.AfterRevision, s.After = 0, asOf.UTC()
+	if !compared || s.AfterRevision != revision || !mayHaveReusedRevisions(in, ofNode(source.Node), others) {
+		return s
 	}
-	return s
+	if runs && !isManual(in.Facts) {
+		s.Summary = msg.M("salvage.lost.stopped", "member", in.Label(source.Node))
+	}
+	return boundByTime(s, own.Kubernetes.AsOf)
 }
 
 // mayHaveReusedRevisions reports whether only time can bound a loss. After a restore without a bump, the cluster uses
-// the revisions of older snapshots and stale members again, and only its members' data can rule that out.
+// the revisions of older snapshots and stale members again. Only the data of a serving quorum, or of every member, rules
+// that out.
 func mayHaveReusedRevisions(in *planning.Input, stays func(etcdops.Facts) (etcdops.Copy, bool), goes []string) bool {
-	compared := false
+	allSeen := len(in.Gone()) == 0 && in.Rebuild == nil
 	for _, node := range goes {
-		how, _, _ := fateOf(in, in.Facts, stays, node)
-		if how == goesUnread {
+		if how, _, _ := fateOf(in, in.Facts, stays, node); how == goesUnread {
 			return true
 		}
-		compared = compared || how != nothingGoes
+		_, found := in.Facts.Copies.Of(node)
+		allSeen = allSeen && found
 	}
-	return !compared
+	return !allSeen && !in.Verdict.Quorum.Holds
+}
+
+// boundByTime drops the revision from an at-most statement. Without a time, no bound is left.
+func boundByTime(s dataloss.Statement, at time.Time) dataloss.Statement {
+	s.AfterRevision, s.After = 0, at.UTC()
+	if at.IsZero() {
+		return withoutBound(s, msg.M("loss.settle.compare"))
+	}
+	return s
 }
 
 // listReplacedNodes returns the nodes whose data a restore or a salvage renames.
