@@ -38,7 +38,7 @@ type outcome struct {
 	// standsAlone is set by labtest.MarkStandalone.
 	standsAlone bool
 	hasSubtests bool
-	// why is the last line that the test has logged.
+	// why is the last line that the test has logged, or the first that its TestMain has printed.
 	why   string
 	began time.Time
 }
@@ -83,7 +83,9 @@ func (o *outcome) addEvent(e event) {
 	case "attr":
 		o.standsAlone = o.standsAlone || e.Key == labtest.StandaloneAttribute
 	case "output":
-		if line := strings.TrimSpace(e.Output); strings.Contains(line, ".go:") && strings.Contains(line, ": ") || strings.HasPrefix(line, "panic:") {
+		line := strings.TrimSpace(e.Output)
+		isLogged := strings.Contains(line, ".go:") && strings.Contains(line, ": ") || strings.HasPrefix(line, "panic:")
+		if isLogged || o.name == "" && o.why == "" {
 			o.why = line
 		}
 	case string(passed), string(failed), string(skipped):
