@@ -80,13 +80,16 @@ func startOpenSSH(t testing.TB, lines ...string) *sshd {
 	if err := os.WriteFile(s.path("known_hosts"), []byte(known), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	testkit.WaitFor(t, 20*time.Second, "sshd listens", func() error {
+	silent := testkit.Poll(20*time.Second, "sshd listens", func() error {
 		c, err := net.Dial("tcp", s.addr())
 		if err != nil {
-			return fmt.Errorf("%w\n%s", err, log)
+			return err
 		}
 		return c.Close()
 	})
+	if silent != nil {
+		t.Fatalf("%v\n%s", silent, log)
+	}
 	return s
 }
 
