@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/e2e/hosts"
-	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
@@ -72,7 +71,9 @@ func (s standIn) on(masters, script string) {
 
 func (s standIn) must(err error) {
 	s.t.Helper()
-	testkit.Must(s.t, err)
+	if err != nil {
+		s.t.Fatal(err)
+	}
 }
 
 func (s standIn) keys(node string) map[string]string {

@@ -3,6 +3,7 @@
 package e2e_test
 
 import (
+	"errors"
 	"maps"
 	"path/filepath"
 	"regexp"
@@ -11,7 +12,6 @@ import (
 
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/e2e/suite"
-	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
@@ -38,7 +38,9 @@ func startBackedUp(t *testing.T) backedUp {
 
 func (h backedUp) must(errs ...error) {
 	h.t.Helper()
-	testkit.Must(h.t, errs...)
+	if err := errors.Join(errs...); err != nil {
+		h.t.Fatal(err)
+	}
 }
 
 func (h backedUp) expect(exit int, args ...string) string {

@@ -10,21 +10,19 @@ import (
 
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/e2e/replaytest"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // TestRescue needs only etcd's programs, as TestReplay does.
 func TestRescue(t *testing.T) {
+	labtest.OnlyFull(t)
 	besideOthers(t)
-	versions, seeds := []string{hosts.DebianVersion}, uint64(1)
-	if full {
-		versions, seeds = []string{hosts.DebianVersion, etcd35, etcd36, version.Version}, 3
-	}
-	for _, release := range versions {
+	for _, release := range []string{hosts.DebianVersion, etcd35, etcd36, version.Version} {
 		programs, err := kit.Programs(t.Context(), release)
 		if err != nil {
 			t.Fatal(err)
 		}
-		for seed := range seeds {
+		for seed := range uint64(3) {
 			t.Run(fmt.Sprint(release, "/seed-", seed), func(t *testing.T) { replaytest.CompareRescue(t, programs, seed) })
 		}
 	}

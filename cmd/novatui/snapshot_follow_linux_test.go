@@ -23,7 +23,6 @@ import (
 	"go.uber.org/zap"
 	"golang.org/x/sys/unix"
 
-	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/internal/walarchive"
 	"github.com/novatui/novatui/lab"
 	"github.com/novatui/novatui/lab/labtest"
@@ -65,7 +64,9 @@ func newArchiveLab(t testing.TB, nodes int) *archiveLab {
 
 func (a *archiveLab) check(err error) {
 	a.t.Helper()
-	testkit.Must(a.t, err)
+	if err != nil {
+		a.t.Fatal(err)
+	}
 }
 
 func (a *archiveLab) buildCommand(args ...string) *exec.Cmd {
@@ -97,7 +98,11 @@ func (a *archiveLab) follow(flags ...string) {
 
 func (a *archiveLab) await(what string, ok func() bool) {
 	a.t.Helper()
-	testkit.WaitUntil(a.t, 3*time.Minute, what, ok)
+	for deadline := time.Now().Add(3 * time.Minute); !ok(); time.Sleep(50 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			a.t.Fatalf("not within three minutes: %s", what)
+		}
+	}
 }
 
 func (a *archiveLab) awaitLine(text string, times int) {

@@ -15,8 +15,6 @@ import (
 	"testing"
 	"text/tabwriter"
 	"time"
-
-	"github.com/novatui/novatui/lab/labtest"
 )
 
 // step changes a cluster, or waits for it.
@@ -95,9 +93,8 @@ func TestCampaign(t *testing.T) {
 		place := <-places
 		wg.Go(func() {
 			r, began := &results[i], time.Now()
+			*r = result{situation: s.name, outcome: "NOT BUILT", gap: s.gap}
 			t.Run(s.name, func(t *testing.T) {
-				labtest.MarkStandalone(t)
-				*r = result{situation: s.name, outcome: "NOT BUILT", gap: s.gap}
 				if c, dir := startCluster(t, place, s.nodes), os.Getenv("HOLD"); dir != "" {
 					hold(c, s, r, filepath.Join(dir, fmt.Sprint("cluster-", i+1)))
 				} else {
@@ -113,7 +110,7 @@ func TestCampaign(t *testing.T) {
 		})
 	}
 	wg.Wait()
-	printTable(slices.DeleteFunc(results, func(r result) bool { return r.situation == "" })) // -run has left these out.
+	printTable(results)
 }
 
 func printTable(results []result) {

@@ -25,7 +25,6 @@ import (
 	"github.com/novatui/novatui/e2e/vaulttest"
 	"github.com/novatui/novatui/internal/ldaplogin"
 	"github.com/novatui/novatui/internal/starvault"
-	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab"
 	"github.com/novatui/novatui/lab/labtest"
 )
@@ -66,7 +65,12 @@ type fixture struct {
 	listBinds func() []string
 }
 
-var must = testkit.Must
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
 
 func findProgram(t *testing.T, name string) string {
 	path, err := exec.LookPath(name)

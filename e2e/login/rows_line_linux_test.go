@@ -10,7 +10,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/remotetest"
 )
@@ -132,7 +131,7 @@ func TestOutage(t *testing.T) {
 		r, err := conn.Run(t.Context(), cmd, remote.Streams{})
 		ended <- end{r, err}
 	}()
-	testkit.WaitUntil(t, patience, "the command runs", func() bool { return exec.Command("test", "-e", begun).Run() == nil })
+	until(t, "the command runs", func() bool { return exec.Command("test", "-e", begun).Run() == nil })
 	way.BlackHole(true)
 	time.Sleep(22 * time.Second) // the outage itself
 	way.BlackHole(false)

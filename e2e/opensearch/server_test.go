@@ -15,7 +15,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
@@ -43,7 +42,12 @@ cluster.routing.allocation.disk.threshold_enabled: false
 `
 )
 
-var must = testkit.Must
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
 
 // findPrefix returns the conda environment that contains OpenSearch and Java, or skips the test.
 func findPrefix(t *testing.T) string {
@@ -51,7 +55,7 @@ func findPrefix(t *testing.T) string {
 	from := os.Getenv("NOVATUI_TEST_OPENSEARCH")
 	path, err := exec.LookPath(filepath.Join(from, "opensearch"))
 	if err != nil && from == "" {
-		t.Skip("opensearch is not in PATH; set NOVATUI_TEST_OPENSEARCH to the directory that has it (.ci/install shows how to install it)")
+		t.Skip("opensearch is not in PATH; set NOVATUI_TEST_OPENSEARCH to the directory that has it (.ci/run shows how to install it)")
 	}
 	must(t, err)
 	prefix := filepath.Dir(filepath.Dir(path))

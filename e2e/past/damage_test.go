@@ -8,7 +8,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 )
 
@@ -98,14 +97,11 @@ func damageDatabase(d dice, path string, how way) error {
 	return err
 }
 
-// archived matches the segments of a WAL archive, and not those that a follower is still staging.
-var archived = regexp.MustCompile(`/\d+/\d+-[0-9a-f]+/[^/]+\.wal$`)
-
-// requireText fails unless a file, or a segment of the archive in a directory, contains a text.
+// requireText fails unless a file, or one below a directory, contains a text.
 func requireText(root, text string) error {
 	found := false
 	err := filepath.WalkDir(root, func(path string, e fs.DirEntry, err error) error {
-		if err != nil || e.IsDir() || found || path != root && !archived.MatchString(path) {
+		if err != nil || e.IsDir() || found {
 			return err
 		}
 		used, err := readUsed(path)

@@ -7,8 +7,6 @@ import (
 	"path/filepath"
 	"strings"
 	"time"
-
-	"github.com/novatui/novatui/internal/testkit"
 )
 
 const (
@@ -126,7 +124,11 @@ var netScenarios = []scenario{
 			if err := m.tryPut(1000, 100000); err == nil {
 				l.t.Fatal("the quota was never reached")
 			}
-			testkit.WaitUntil(l.t, wait, "the alarm", func() bool { return strings.Contains(m.ctl("alarm", "list"), "NOSPACE") })
+			for deadline := time.Now().Add(wait); !strings.Contains(m.ctl("alarm", "list"), "NOSPACE"); time.Sleep(200 * time.Millisecond) {
+				if time.Now().After(deadline) {
+					l.t.Fatal("no alarm")
+				}
+			}
 			return shot{bad: m, log: m.output(), down: 0, total: 3,
 				ctl: []string{m.ctl("alarm", "list"), m.ctl("put", "k", "v"), l.ctl(l.members, "endpoint", "status", "-w", "table")}}
 		}},

@@ -15,8 +15,6 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
-
-	"github.com/novatui/novatui/internal/testkit"
 )
 
 // The namespaces: the operator's, which holds the bridge, and one a member.
@@ -28,7 +26,12 @@ const (
 func memberSpace(i int) string { return spacePrefix + strconv.Itoa(i+1) }
 func cable(i int) string       { return "nvsport" + strconv.Itoa(i+1) }
 
-var must = testkit.Must
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
 
 // tool runs a command of this machine.
 func tool(t testing.TB, argv ...string) string {

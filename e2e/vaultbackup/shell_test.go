@@ -13,7 +13,6 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab"
 	"github.com/novatui/novatui/lab/labtest"
 )
@@ -42,7 +41,12 @@ type shell struct {
 	printed strings.Builder
 }
 
-var must = testkit.Must
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
 
 func newShell(t *testing.T) *shell {
 	program, err := buildProgram()

@@ -14,7 +14,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
@@ -230,7 +229,16 @@ func (c *Cluster) Rekey() (old []string) {
 // Await fails the test unless the condition comes true in time.
 func Await(t testing.TB, what string, condition func() bool) {
 	t.Helper()
-	testkit.WaitUntil(t, waitLimit, what, condition)
+	for deadline := time.Now().Add(waitLimit); !condition(); time.Sleep(100 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			t.Fatalf("timed out waiting until %s", what)
+		}
+	}
 }
 
-var check = testkit.Must
+func check(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}

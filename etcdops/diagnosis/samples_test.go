@@ -91,8 +91,10 @@ func (m *realMember) hasWAL() bool {
 
 func exitOf(m *realMember) string {
 	select {
-	case <-m.process.Exited:
-		return m.process.Cmd.ProcessState.String()
+	case <-m.done:
+		m.mu.Lock()
+		defer m.mu.Unlock()
+		return m.exit.String()
 	default:
 		return "running"
 	}

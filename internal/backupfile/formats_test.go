@@ -10,9 +10,14 @@ import (
 	"testing"
 
 	bolt "go.etcd.io/bbolt"
-
-	"github.com/novatui/novatui/internal/testkit"
 )
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
 
 // findPacking returns the layers around the database in a file.
 func findPacking(t *testing.T, file []byte) (packing string, err error) {
@@ -27,10 +32,10 @@ func findPacking(t *testing.T, file []byte) (packing string, err error) {
 func TestDatabaseIsNotTakenForTar(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "db")
 	db, err := bolt.Open(path, 0o600, nil)
-	testkit.Must(t, err)
-	testkit.Must(t, db.Close())
+	must(t, err)
+	must(t, db.Close())
 	file, err := os.ReadFile(path)
-	testkit.Must(t, err)
+	must(t, err)
 
 	const txidOffset, checksumOffset = 64, 72
 	ambiguous := 0
@@ -43,26 +48,26 @@ func TestDatabaseIsNotTakenForTar(t *testing.T) {
 			continue
 		}
 		ambiguous++
-		testkit.Must(t, os.WriteFile(path, file, 0o600))
+		must(t, os.WriteFile(path, file, 0o600))
 		db, err := bolt.Open(path, 0o600, &bolt.Options{ReadOnly: true})
-		testkit.Must(t, err)
-		testkit.Must(t, db.View(func(tx *bolt.Tx) error {
+		must(t, err)
+		must(t, db.View(func(tx *bolt.Tx) error {
 			if uint64(tx.ID()) != txid {
 				t.Fatalf("bbolt rejects the meta page of transaction %d", txid)
 			}
 			return nil
 		}))
-		testkit.Must(t, db.Close())
+		must(t, db.Close())
 		if packing, err := findPacking(t, file); packing != "" || err != nil || IsPacked(bytes.NewReader(file)) {
 			t.Errorf("transaction %d: packing %q, %v", txid, packing, err)
 		}
 
 		var archive bytes.Buffer
 		w := tar.NewWriter(&archive)
-		testkit.Must(t, w.WriteHeader(&tar.Header{Name: "db", Size: int64(len(file))}))
+		must(t, w.WriteHeader(&tar.Header{Name: "db", Size: int64(len(file))}))
 		_, err = w.Write(file)
-		testkit.Must(t, err)
-		testkit.Must(t, w.Close())
+		must(t, err)
+		must(t, w.Close())
 		if packing, err := findPacking(t, archive.Bytes()); packing != "tar" || err != nil {
 			t.Errorf("transaction %d in an archive: packing %q, %v", txid, packing, err)
 		}

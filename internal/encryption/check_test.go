@@ -19,10 +19,14 @@ import (
 	"sigs.k8s.io/yaml"
 
 	et "github.com/novatui/novatui/internal/encryption/encryptiontest"
-	"github.com/novatui/novatui/internal/testkit"
 )
 
-var must = testkit.Must
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
 
 func parse(t testing.TB, text string) Config {
 	t.Helper()

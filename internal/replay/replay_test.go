@@ -17,10 +17,14 @@ import (
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/raftlog"
 	"github.com/novatui/novatui/internal/raftlog/waltest"
-	"github.com/novatui/novatui/internal/testkit"
 )
 
-var check = testkit.Must
+func check(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
 
 func putKey(key, value string) *pb.InternalRaftRequest {
 	return &pb.InternalRaftRequest{Put: &pb.PutRequest{Key: []byte(key), Value: []byte(value)}}

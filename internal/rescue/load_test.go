@@ -31,10 +31,14 @@ import (
 
 	"github.com/novatui/novatui/internal/raftlog"
 	"github.com/novatui/novatui/internal/raftlog/waltest"
-	"github.com/novatui/novatui/internal/testkit"
 )
 
-var check = testkit.Must
+func check(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
 
 // cluster is a history that etcd's own applier, store and WAL have made of requests like Kubernetes'.
 type cluster struct {

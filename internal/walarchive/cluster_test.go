@@ -25,11 +25,15 @@ import (
 	"github.com/novatui/novatui/internal/fullbackup"
 	"github.com/novatui/novatui/internal/raftlog"
 	"github.com/novatui/novatui/internal/raftlog/waltest"
-	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/remote"
 )
 
-var check = testkit.Must
+func check(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
 
 // testCluster has small WALs from etcd's own writer, which the real script reads. Each entry is a put. The tests of
 // cmd/novatui follow running members.

@@ -18,7 +18,6 @@ import (
 
 	xssh "golang.org/x/crypto/ssh"
 
-	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/remotetest"
@@ -80,17 +79,16 @@ func startOpenSSH(t testing.TB, lines ...string) *sshd {
 	if err := os.WriteFile(s.path("known_hosts"), []byte(known), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	silent := testkit.Poll(20*time.Second, "sshd listens", func() error {
+	for end := time.Now().Add(20 * time.Second); ; time.Sleep(10 * time.Millisecond) {
 		c, err := net.Dial("tcp", s.addr())
-		if err != nil {
-			return err
+		if err == nil {
+			_ = c.Close()
+			return s
 		}
-		return c.Close()
-	})
-	if silent != nil {
-		t.Fatalf("%v\n%s", silent, log)
+		if time.Now().After(end) {
+			t.Fatalf("sshd does not listen: %s", log)
+		}
 	}
-	return s
 }
 
 func (s *sshd) path(name string) string { return filepath.Join(s.dir, name) }

@@ -15,7 +15,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/remotetest"
@@ -243,9 +242,12 @@ func exists(path string) bool {
 // eventually waits for a condition that another process brings about.
 func eventually(t *testing.T, what string, ok func() bool) {
 	t.Helper()
-	if err := testkit.Poll(20*time.Second, what, func() error { return testkit.Expect(ok(), "still false") }); err != nil {
-		t.Error(err)
+	for end := time.Now().Add(20 * time.Second); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
+		if ok() {
+			return
+		}
 	}
+	t.Errorf("not within 20 s: %s", what)
 }
 
 func TestCommandsThatAreNeverSent(t *testing.T) {

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/remotetest"
 	"github.com/novatui/novatui/remote/ssh"
@@ -108,7 +107,7 @@ func TestFaultSudoExpiresInARun(t *testing.T) {
 			var asked []engine.Question
 			ask := operator(func(q engine.Question) (string, error) {
 				asked = append(asked, q)
-				testkit.WaitUntil(p["n2"].t, 30*time.Second, "the other node's work", func() bool { _, err := os.Stat(p.done("n2")); return err == nil })
+				p["n2"].until("the other node's work", func() bool { _, err := os.Stat(p.done("n2")); return err == nil })
 				if _, err := os.Stat(p.done("n1")); err == nil {
 					t.Error("the step went on")
 				}

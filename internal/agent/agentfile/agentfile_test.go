@@ -16,10 +16,14 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/testkit"
 )
 
-var must = testkit.Must
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
 
 // writeExecutable writes the headers of a Linux executable.
 func writeExecutable(t *testing.T, path, arch string, dynamic bool) string {

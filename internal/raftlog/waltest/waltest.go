@@ -13,8 +13,6 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 	"go.uber.org/zap"
 	"google.golang.org/protobuf/proto"
-
-	"github.com/novatui/novatui/internal/testkit"
 )
 
 // SegmentBytes is the size of a file, which is 64 MB in etcd.
@@ -45,7 +43,9 @@ func Create(t testing.TB, cluster, member uint64) *Writer {
 
 func (w *Writer) check(err error) {
 	w.t.Helper()
-	testkit.Must(w.t, err)
+	if err != nil {
+		w.t.Fatal(err)
+	}
 }
 
 // Append writes an entry, and then the member's commit index.
