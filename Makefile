@@ -5,13 +5,13 @@ GOVULNCHECK = golang.org/x/vuln/cmd/govulncheck@v1.11.0
 GOSEC_SINCE = 0df1983a
 GOTESTSUM = gotest.tools/gotestsum@v1.13.0
 
-# $(call gotest,PACKAGES,FLAGS,PART) is go test. With FLAKY=FILE, as CI sets it, each test that
-# has failed is run once more, alone: only what fails twice fails the run, and FILE names
-# what was run again; PART ends its name where a target tests twice. A data race, a panic and
-# more than 15 failures are never flaky.
-ifdef FLAKY
-gotest = go run $(GOTESTSUM) --format standard-quiet --rerun-fails=1 --rerun-fails-max-failures=15 \
-	--rerun-fails-run-root-test --rerun-fails-abort-on-data-race --rerun-fails-report=$(FLAKY)$(3) --packages="$(1)" -- $(2)
+# $(call gotest,PACKAGES,FLAGS,NAME) is go test. With RESULTS=DIR, as CI sets it, NAME.json there has the events, and
+# each test that has failed is run once more, alone: only what fails twice fails the run, and NAME.flaky names what was
+# run again. A data race, a panic and more than 15 failures are never flaky.
+ifdef RESULTS
+gotest = go run $(GOTESTSUM) --format standard-quiet --hide-summary skipped --jsonfile $(RESULTS)/$(3).json \
+	--rerun-fails=1 --rerun-fails-max-failures=15 --rerun-fails-run-root-test --rerun-fails-abort-on-data-race \
+	--rerun-fails-report=$(RESULTS)/$(3).flaky --packages="$(1)" -- $(2)
 else
 gotest = go test $(2) $(1)
 endif
@@ -21,6 +21,8 @@ LDFLAGS := $(if $(VERSION),-X main.version=$(VERSION))
 
 # With the path of the checkout in what is compiled, each clone would compile everything anew.
 export GOFLAGS := $(GOFLAGS) -trimpath
+# novatui is released without cgo. So is everything else built, except for the race detector, and nothing is compiled twice.
+export CGO_ENABLED := 0
 
 .DEFAULT_GOAL := help
 
@@ -32,17 +34,17 @@ PREFIX ?= /usr/local
 AGENTS = bin/novatui-agent-linux-amd64 bin/novatui-agent-linux-arm64
 
 .PHONY: build
-build: bin/novatui $(AGENTS) ## write novatui and its agents for linux/amd64 and arm64 to bin/
+build: bin/novatui $(filter %-$(shell go env GOARCH),$(AGENTS)) ## write novatui and the agent for this architecture to bin/
 
 # Static and without symbols: they run on nodes, which may have other libraries than this machine.
 .PHONY: bin/novatui $(AGENTS)
 bin/novatui:
-	CGO_ENABLED=0 go build -ldflags '-s -w $(LDFLAGS)' -o $@ ./cmd/novatui
+	go build -ldflags '-s -w $(LDFLAGS)' -o $@ ./cmd/novatui
 $(AGENTS): bin/novatui-agent-linux-%:
-	CGO_ENABLED=0 GOOS=linux GOARCH=$* go build -ldflags '-s -w' -o $@ ./cmd/novatui-agent
+	GOOS=linux GOARCH=$* go build -ldflags '-s -w' -o $@ ./cmd/novatui-agent
 
 .PHONY: install
-install: build ## install novatui and its agents below PREFIX (/usr/local)
+install: bin/novatui $(AGENTS) ## install novatui and its agents for amd64 and arm64 below PREFIX (/usr/local)
 	install -d "$(DESTDIR)$(PREFIX)/bin" "$(DESTDIR)$(PREFIX)/lib/novatui"
 	install -m 0755 bin/novatui "$(DESTDIR)$(PREFIX)/bin"
 	install -m 0755 $(AGENTS) "$(DESTDIR)$(PREFIX)/lib/novatui"
@@ -53,7 +55,7 @@ release: ## write archives, deb, rpm, checksums and an SBOM to dist/ (needs gore
 
 # What packages bring along beside the program.
 .PHONY: packaged
-packaged: build
+packaged: bin/novatui $(AGENTS)
 	rm -rf bin/packaged && mkdir -p bin/packaged/man bin/packaged/completions
 	bin/novatui man --lang en bin/packaged/man
 	for shell in bash fish; do bin/novatui completion $$shell >bin/packaged/completions/novatui.$$shell; done
@@ -63,61 +65,80 @@ packaged: build
 drill: bin/novatui ## the wizard on a lab with one broken member
 	bin/novatui drill
 
-# Data races are looked for where more is tested (CI does both), or with make test
-# RACE=-race: under the detector everything takes about twice as long.
-RACE := $(if $(NOVATUI_TEST_MORE),-race)
-
-# The detector finds nothing in these, and makes them slow: some only read text, thousands of logs of it,
-# without goroutines; those below e2e start programs that are built without it. Logins (e2e/login) would run
-# into the deadlines of real servers besides.
-UNRACED = github.com/novatui/novatui/assets/% github.com/novatui/novatui/etcdops/% github.com/novatui/novatui/e2e/%
+MODULE = github.com/novatui/novatui
 # Those that take longest begin first, so that nothing waits for one of them alone.
-LONGEST = $(addprefix github.com/novatui/novatui/,e2e/suite cmd/novatui remote/ssh workflows/engine workflows/onnodes etcdops e2e/login lab e2e/chaos)
+LONGEST = $(addprefix $(MODULE)/,e2e/suite cmd/novatui remote/ssh workflows/engine workflows/onnodes etcdops e2e/login lab e2e/chaos)
 PACKAGES = $(LONGEST) $(filter-out $(LONGEST),$(shell go list ./...))
+# These tests start other programs, often novatui itself. go test's cache knows nothing of those, so they always run.
+UNCACHED = $(LONGEST) $(filter-out $(LONGEST),$(shell go list -f '{{.ImportPath}} {{join .TestImports " "}} {{join .XTestImports " "}}' ./... | \
+	grep -E ' (os/exec|$(MODULE)/(lab|e2e)|[^ ]*(testscript|scripttest|remotetest))' | cut -d' ' -f1))
 
-# Without atexit_sleep_ms every process under the detector ends a second late; with -vet=off
-# nothing is vetted twice, because make lint does that. Up to six packages are tested at a time, and of most two tests:
-# many of them wait, so that this keeps two cores busy. Beside more labs than these the programs under
-# test run into their own deadlines; under the detector those are reached with two packages.
-# Every test runs, whatever passed before: most build the program in a process of its own, of which go test's cache
-# knows nothing.
-AT_A_TIME = -count=1 -vet=off -timeout 60m -parallel 2
-# The tests build the program as it is released, without cgo. So are they, and nothing is compiled twice.
-STATIC = CGO_ENABLED=0
+# The race detector is on from the ci tier, or with make test RACE=-race. Under it everything takes about twice as long.
+RACE := $(if $(filter ci full,$(NOVATUI_TEST_TIER))$(NOVATUI_TEST_MORE),-race)
+# It finds nothing in these: most only read or draw, without goroutines. Those below e2e start programs that are built
+# without it, and logins (e2e/login) would run into the deadlines of real servers.
+UNRACED = $(filter-out $(MODULE)/etcdops/history $(MODULE)/ui/internal/snapshots,$(filter $(addprefix $(MODULE)/,assets/% etcdops/% e2e/% \
+	ui/% report inventory $(addprefix internal/,auditlog backupfile distro encryption lineage novabackup raftlog rescue runbook \
+	textfile timearg vaultsnapshot wordwrap)),$(PACKAGES)))
+RACED = $(filter-out $(UNRACED),$(PACKAGES))
+# Nor does it find anything in the comparisons with golden files.
+GOLDEN = 'Golden|Colours'
+GOLDEN_PACKAGES = $(sort $(addprefix $(MODULE)/,$(shell grep -rlE '^func Test\w*('$(GOLDEN)')' --include='*_test.go' * | xargs -n1 dirname)))
+
+# With -vet=off nothing is vetted twice, because make lint does that. Up to six packages are tested at a time, and of most
+# two tests: many of them wait, so that this keeps two cores busy. Beside more labs than these the programs under test run
+# into their own deadlines; under the detector those are reached with two packages. Without atexit_sleep_ms every process
+# under the detector ends a second late.
+TEST_FLAGS = -vet=off -timeout 60m -parallel 2
 .PHONY: test
-test: ## everything that is quick, and each procedure once on real etcd (under 4 minutes on two cores)
-	$(STATIC) go build ./...
+test: ## everything that is quick, with a rejoin and a restore on real etcd (NOVATUI_TEST_TIER=ci for what CI runs)
+	go build ./...
 ifdef RACE
-	go build $(RACE) ./...
-	$(STATIC) $(call gotest,$(filter $(UNRACED),$(PACKAGES)),$(AT_A_TIME) -p 3,-unraced)
-	GORACE="atexit_sleep_ms=0 $$GORACE" $(call gotest,$(filter-out $(UNRACED),$(PACKAGES)),$(AT_A_TIME) -p 2 $(RACE))
+	CGO_ENABLED=1 go build $(RACE) ./...
+	$(call gotest,$(filter $(RACED),$(GOLDEN_PACKAGES)),$(TEST_FLAGS) -count=1 -run $(GOLDEN),golden)
+	$(call gotest,$(UNRACED),$(TEST_FLAGS) -count=1 -p 3,unraced)
+	CGO_ENABLED=1 GORACE="atexit_sleep_ms=0 $$GORACE" $(call gotest,$(RACED),$(TEST_FLAGS) -count=1 -p 2 -skip $(GOLDEN) $(RACE),raced)
 else
-	$(STATIC) $(call gotest,$(PACKAGES),$(AT_A_TIME) -p 6)
+	$(call gotest,$(filter-out $(UNCACHED),$(PACKAGES)),$(TEST_FLAGS),cached)
+	$(call gotest,$(UNCACHED),$(TEST_FLAGS) -count=1 -p 6,uncached)
 endif
 
 .PHONY: test-full
-test-full: ## the whole campaigns of which make test takes a slice: kill -9 at every moment, every fault, hand-over, rollback (two hours)
-	NOVATUI_TEST_FULL=1 go test -count=1 -v -timeout 240m -p 1 -parallel 3 ./e2e/suite ./cmd/novatui ./etcdops ./e2e/vaultbackup ./e2e/unseal ./e2e/ldaplogin ./e2e/undelete ./internal/rescue
+test-full: ## the full tier without hosts: kill -9 at every moment, every fault, hand-over, rollback (hours)
+	NOVATUI_TEST_TIER=full go test -count=1 -v -timeout 240m -p 1 -parallel 3 ./...
+
+TESTRUN = go run ./e2e/internal/testrun
+.PHONY: campaigns
+campaigns: ## every test at the full tier, unit by unit; resumes, and ends with a table (as make e2e; ONLY=REGEX for a part; many hours)
+	$(TESTRUN) campaigns -only '$(value ONLY)'
+
+.PHONY: rotation
+rotation: ## the share of the full tier that CI runs for this commit, or for COMMIT=HASH
+	$(TESTRUN) rotate -commit '$(COMMIT)' -flaky '$(if $(RESULTS),$(RESULTS)/rotation.flaky)'
+
+.PHONY: admit
+admit: ## add the tests that have passed in make campaigns to the rotation
+	$(TESTRUN) admit
 
 .PHONY: e2e
 e2e: ## repair etcd on machines with systemd, kubelet and OpenSSH, etcd 3.4 to 3.7 (Linux, Debian, root; 12 minutes, longer where etcd and Kubernetes have to be built)
 	@[ "$$(uname)" = Linux ] || { echo 'make e2e: the end-to-end tests need Linux (Debian) and root' >&2; exit 1; }
-	$(call gotest,./e2e,-tags e2e -count=1 -timeout 45m)
+	$(call gotest,./e2e,-tags e2e -count=1 -vet=off -timeout 45m,hosts)
 
 .PHONY: e2e-full
 e2e-full: ## the same with every fault in every version, and a reboot of every node at every stage (several hours)
 	@[ "$$(uname)" = Linux ] || { echo 'make e2e-full: the end-to-end tests need Linux (Debian) and root' >&2; exit 1; }
-	NOVATUI_E2E_FULL=1 go test -tags e2e -count=1 -v -timeout 8h ./e2e
+	NOVATUI_TEST_TIER=full go test -tags e2e -count=1 -v -timeout 8h ./e2e
 
 .PHONY: e2e-kubeadm
 e2e-kubeadm: ## check every claim and follow every screen on broken kubeadm clusters (as make e2e; ONLY=REGEX, or SLICE=N SEED=N, for a part)
 	@[ "$$(uname)" = Linux ] || { echo 'make e2e-kubeadm: the end-to-end tests need Linux (Debian) and root' >&2; exit 1; }
-	$(STATIC) go test -tags e2e -count=1 -vet=off -v -timeout 3h ./e2e/kubeadm
+	go test -tags e2e -count=1 -vet=off -v -timeout 3h ./e2e/kubeadm
 
 .PHONY: e2e-distro
 e2e-distro: ## name every fault and follow every runbook on stand-ins for K3s, RKE2 and k0s (as make e2e; ONLY=TestScenarios/k0s for a part)
 	@[ "$$(uname)" = Linux ] || { echo 'make e2e-distro: the end-to-end tests need Linux (Debian) and root' >&2; exit 1; }
-	NOVATUI_E2E_FULL=1 $(STATIC) go test -tags e2e -count=1 -vet=off -v -timeout 3h -run '$(ONLY)' ./e2e/distro
+	NOVATUI_TEST_TIER=full go test -tags e2e -count=1 -vet=off -v -timeout 3h -run '$(ONLY)' ./e2e/distro
 
 .PHONY: samples
 samples: ## break etcd 3.4 to 3.7 in every way and keep what it says for the diagnosis (as make e2e; ONLY=TestMakeSamples/wal-crc for a part)
@@ -135,7 +156,7 @@ chaos-e2e: ## the same on real machines, 40 seeds (as make e2e; half an hour)
 
 .PHONY: past
 past: ## judge every loss statement on clusters with a past, 200 seeds (NOVATUI_PAST_RUNS, _FROM, _LABS at once; NOVATUI=PROGRAM tests that one)
-	NOVATUI_PAST_RUNS=$${NOVATUI_PAST_RUNS:-200} $(STATIC) go test -count=1 -vet=off -v -timeout 6h -parallel $${NOVATUI_PAST_LABS:-4} -run TestPast ./e2e/past
+	NOVATUI_PAST_RUNS=$${NOVATUI_PAST_RUNS:-200} go test -count=1 -vet=off -v -timeout 6h -parallel $${NOVATUI_PAST_LABS:-4} -run TestPast ./e2e/past
 
 .PHONY: lint
 lint: ## golangci-lint, and gosec on newer code (the first time builds it: about 2 minutes)
@@ -161,13 +182,13 @@ golden: ## write the golden files again; look at the diff before committing it
 
 .PHONY: bench
 bench: bin/novatui ## how long things take in the lab (docs/testing.md)
-	$(STATIC) go test -run '^$$' -bench . -benchtime 3x -timeout 30m ./...
+	go test -run '^$$' -bench . -benchtime 3x -timeout 30m ./...
 
 .PHONY: bench-e2e
 bench-e2e: ## a restore of 1 GiB beside Ansible's and beside the floor, and diagnose (as make e2e, and ansible-core; 3 rounds, 10 minutes)
 	@[ "$$(uname)" = Linux ] || { echo 'make bench-e2e: the end-to-end benchmarks need Linux (Debian) and root' >&2; exit 1; }
 	go test -tags e2e -run '^$$' -bench . -benchtime 3x -timeout 60m ./e2e
-	$(STATIC) go test -tags e2e -run '^$$' -bench . -benchtime 15x -timeout 60m ./e2e/kubeadm
+	go test -tags e2e -run '^$$' -bench . -benchtime 15x -timeout 60m ./e2e/kubeadm
 
 .PHONY: pictures
 pictures: bin/novatui ## make the pictures and the recording of the docs: repairs a lab in tmux (needs tmux; 4 minutes)

@@ -21,6 +21,7 @@ import (
 
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
@@ -108,11 +109,9 @@ func (w *guarded) startBastion() {
 		_ = c.Process.Kill()
 		_ = c.Wait() // killed
 	})
-	for end := time.Now().Add(20 * time.Second); !strings.Contains(w.log.String(), "Server listening"); time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(end) {
-			w.t.Fatalf("the bastion does not listen: %s", w.log.String())
-		}
-	}
+	testkit.WaitFor(w.t, 20*time.Second, "the bastion listens", func() error {
+		return testkit.Expect(strings.Contains(w.log.String(), "Server listening"), "its log is: %s", w.log.String())
+	})
 }
 
 // Novatui implements suite.World: the operator answers on a terminal, while the program's

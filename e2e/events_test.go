@@ -12,6 +12,7 @@ import (
 
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/internal/testkit"
 )
 
 // events is the second etcd of the hosts, as kubespray lays it for Kubernetes' events.
@@ -88,17 +89,13 @@ func TestEventsCluster(t *testing.T) {
 }
 
 // await diagnoses until the cluster is in a state in which a procedure is recommended.
-func await(t *testing.T, w suite.World, state, procedure string) suite.Diagnosis {
+func await(t *testing.T, w suite.World, state, procedure string) (d suite.Diagnosis) {
 	t.Helper()
-	for end := time.Now().Add(time.Minute); ; {
-		d := suite.Diagnose(t, w)
-		if d.State == state && d.Recommended.Procedure == procedure {
-			return d
-		}
-		if time.Now().After(end) {
-			t.Fatalf("%s, and %s is recommended; want %s and %s: %+v", d.State, d.Recommended.Procedure, state, procedure, d.Causes)
-		}
-	}
+	testkit.WaitFor(t, time.Minute, state+", with "+procedure+" recommended", func() error {
+		d = suite.Diagnose(t, w)
+		return testkit.Expect(d.State == state && d.Recommended.Procedure == procedure, "got %s and %s: %+v", d.State, d.Recommended.Procedure, d.Causes)
+	})
+	return d
 }
 
 // processes are those of the first etcd on each node.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/e2e/hosts"
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
@@ -71,9 +72,7 @@ func (s standIn) on(masters, script string) {
 
 func (s standIn) must(err error) {
 	s.t.Helper()
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	testkit.Must(s.t, err)
 }
 
 func (s standIn) keys(node string) map[string]string {

@@ -3,7 +3,6 @@
 package e2e_test
 
 import (
-	"errors"
 	"maps"
 	"path/filepath"
 	"regexp"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
@@ -38,9 +38,7 @@ func startBackedUp(t *testing.T) backedUp {
 
 func (h backedUp) must(errs ...error) {
 	h.t.Helper()
-	if err := errors.Join(errs...); err != nil {
-		h.t.Fatal(err)
-	}
+	testkit.Must(h.t, errs...)
 }
 
 func (h backedUp) expect(exit int, args ...string) string {

@@ -10,19 +10,21 @@ import (
 
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/e2e/replaytest"
-	"github.com/novatui/novatui/lab/labtest"
 )
 
 // TestRescue needs only etcd's programs, as TestReplay does.
 func TestRescue(t *testing.T) {
-	labtest.OnlyFull(t)
 	besideOthers(t)
-	for _, release := range []string{hosts.DebianVersion, etcd35, etcd36, version.Version} {
+	versions, seeds := []string{hosts.DebianVersion}, uint64(1)
+	if full {
+		versions, seeds = []string{hosts.DebianVersion, etcd35, etcd36, version.Version}, 3
+	}
+	for _, release := range versions {
 		programs, err := kit.Programs(t.Context(), release)
 		if err != nil {
 			t.Fatal(err)
 		}
-		for seed := range uint64(3) {
+		for seed := range seeds {
 			t.Run(fmt.Sprint(release, "/seed-", seed), func(t *testing.T) { replaytest.CompareRescue(t, programs, seed) })
 		}
 	}

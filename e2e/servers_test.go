@@ -11,6 +11,7 @@ import (
 
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
@@ -28,11 +29,7 @@ func TestAPIServersLearn(t *testing.T) {
 	if err := h.CableOut(t.Context(), dead); err != nil { // its address would still answer
 		t.Fatal(err)
 	}
-	for end := time.Now().Add(2 * time.Minute); !healthyBut(suite.Diagnose(t, h), dead); {
-		if time.Now().After(end) {
-			t.Fatalf("without %s the others are not healthy", dead)
-		}
-	}
+	testkit.WaitUntil(t, 2*time.Minute, "all but "+dead+" are healthy", func() bool { return healthyBut(suite.Diagnose(t, h), dead) })
 	api := h.API()
 	defer api.Close()
 	besideWriter(t, api, func() { removedAndResumed(t, h, dead) })

@@ -30,21 +30,6 @@ func hosts(t testing.TB, f Facts) map[string]Host {
 	return m
 }
 
-func eventually(t testing.TB, what string, try func() error) {
-	t.Helper()
-	deadline := time.Now().Add(30 * time.Second)
-	for {
-		err := try()
-		if err == nil {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("%s: %v", what, err)
-		}
-		time.Sleep(200 * time.Millisecond)
-	}
-}
-
 func TestRestoreWithTheBuilders(t *testing.T) {
 	labtest.OnlyFull(t) // the procedures are played with the same commands
 	t.Parallel()

@@ -1,7 +1,6 @@
 package etcdops
 
 import (
-	"crypto/x509"
 	"encoding/base64"
 	"encoding/pem"
 	"os"
@@ -25,9 +24,9 @@ func certNode(t *testing.T) (Host, Facts) {
 	dir := tree(t, map[string]string{"etc/x": ""})
 	ca, other := newAuthority(t), newAuthority(t)
 	// The one that signs is the second in its file.
-	write(t, dir+"/ca.pem", string(other.pem)+string(ca.pem))
-	writeKey(t, dir+"/ca-key.pem", ca)
-	ca.issue(t, dir+"/member-master-1", time.Now().Add(-time.Minute))
+	write(t, dir+"/ca.pem", other.PEM+ca.PEM)
+	write(t, dir+"/ca-key.pem", ca.KeyPEM)
+	issueMemberCert(t, ca, dir+"/member-master-1", -time.Minute)
 	if err := os.Chmod(dir+"/member-master-1.pem", 0o640); err != nil {
 		t.Fatal(err)
 	}
@@ -47,15 +46,6 @@ func certNode(t *testing.T) (Host, Facts) {
 		t.Fatal(err)
 	}
 	return h, f
-}
-
-func writeKey(t *testing.T, file string, a authority) {
-	t.Helper()
-	der, err := x509.MarshalPKCS8PrivateKey(a.key)
-	if err != nil {
-		t.Fatal(err)
-	}
-	write(t, file, string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der})))
 }
 
 // runs runs a command of ours, and demands its status.
@@ -172,7 +162,7 @@ func TestCertificateOfOthersIsRefused(t *testing.T) {
 	s, _ := h.Certs().Of("peer")
 	old := read(t, s.Path)
 	foreign := newAuthority(t)
-	foreign.issue(t, h.Facts.Root+"/foreign", time.Now().Add(time.Hour))
+	issueMemberCert(t, foreign, h.Facts.Root+"/foreign", time.Hour)
 	for what, text := range map[string]string{"another key": read(t, h.Facts.Root+"/foreign.pem"), "no certificate": ""} {
 		der := ""
 		if block, _ := pem.Decode([]byte(text)); block != nil {
@@ -187,8 +177,8 @@ func TestCertificateOfOthersIsRefused(t *testing.T) {
 	ask, err := h.Certs().Request(s, "tag")
 	runs(t, shell, ask, err, 0)
 	request, _ := ReadRequest([]byte(read(t, h.Certs().Dir("tag")+"/"+s.RequestFile())))
-	writeKey(t, h.Facts.Root+"/foreign-key.pem", foreign)
-	write(t, h.Facts.Root+"/foreign-ca.pem", string(foreign.pem))
+	write(t, h.Facts.Root+"/foreign-key.pem", foreign.KeyPEM)
+	write(t, h.Facts.Root+"/foreign-ca.pem", foreign.PEM)
 	a := AuthorityFacts{Key: h.Facts.Root + "/foreign-key.pem", CA: h.Facts.Root + "/foreign-ca.pem", N: 1, NotAfter: time.Now().Add(time.Hour)}
 	sign, err := h.Certs().Sign(a, s, "master-1", request, "tag")
 	runs(t, shell, sign, err, 0)

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/novatui/novatui/internal/testkit"
 )
 
 // advisedUnpacking returns the tar command that a help text advises.
@@ -27,29 +29,23 @@ func TestArchiveUnpacksOnANewNode(t *testing.T) {
 	if version, _ := exec.Command("tar", "--version").Output(); !strings.Contains(string(version), "GNU") {
 		t.Skip("nodes have GNU tar")
 	}
-	must := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
 	old := newToolNode(t, map[string]string{
 		"etc/kubernetes/manifests/etcd.yaml": etcdManifest, "etc/kubernetes/manifests/kube-apiserver.yaml": "",
 		"etc/kubernetes/ssl/etcd/ca.key": "key", "etc/ssl/etcd/ssl/member.pem": "certificate", "opt/secrets/enc.yaml": "secret",
 		"etc/systemd/system/etcd.service": "", "etc/systemd/system/multi-user.target.wants/other": "", "var/lib/kubelet/config.yaml": "",
 	})
 	old.play(t, map[string]string{"systemctl": `[ "$2" != etcd.service ] || echo FragmentPath=` + old.dir + "/etc/systemd/system/etcd.service"})
-	must(os.Symlink("../etcd.service", old.dir+"/etc/systemd/system/multi-user.target.wants/etcd.service"))
-	must(os.Symlink(old.dir+"/etc/kubernetes/ssl", old.dir+"/etc/kubernetes/pki")) // as kubespray does
+	testkit.Must(t, os.Symlink("../etcd.service", old.dir+"/etc/systemd/system/multi-user.target.wants/etcd.service"))
+	testkit.Must(t, os.Symlink(old.dir+"/etc/kubernetes/ssl", old.dir+"/etc/kubernetes/pki")) // as kubespray does
 	restored := map[string]fs.FileMode{"etc/kubernetes/ssl/etcd": 0o700, "etc/ssl/etcd": 0o750, "etc/ssl/etcd/ssl": 0o710, "opt/secrets": 0o770}
 	for dir, mode := range restored {
-		must(os.Chmod(old.dir+"/"+dir, mode))
+		testkit.Must(t, os.Chmod(old.dir+"/"+dir, mode))
 	}
 	owner := os.Getuid()
 	if owner == 0 {
 		owner = 4711
 	}
-	must(os.Chown(old.dir+"/etc/ssl/etcd/ssl", owner, -1))
+	testkit.Must(t, os.Chown(old.dir+"/etc/ssl/etcd/ssl", owner, -1))
 	out, errOut, status := runScript(shells(t)[0], "", "archive.sh", old.dir, "etcd.service",
 		old.dir+"/etc/ssl/etcd/ssl/member.pem", old.dir+"/opt/secrets/enc.yaml", old.dir+"/etc/kubernetes/pki/etcd/ca.key")
 	if err := ParseArchived([]byte(errOut)).CheckArchive(strings.NewReader(out)); status != 0 || err != nil {
@@ -62,10 +58,10 @@ func TestArchiveUnpacksOnANewNode(t *testing.T) {
 		fresh := t.TempDir()
 		own := []string{".", "etc", "etc/ssl", "etc/systemd", "etc/systemd/system", "opt", "var", "var/lib"}
 		for _, dir := range own {
-			must(os.MkdirAll(fresh+"/"+dir, 0o751))
-			must(os.Chmod(fresh+"/"+dir, 0o751))
+			testkit.Must(t, os.MkdirAll(fresh+"/"+dir, 0o751))
+			testkit.Must(t, os.Chmod(fresh+"/"+dir, 0o751))
 		}
-		must(os.Symlink("../../opt", fresh+"/var/lib/kubelet")) // on another disk
+		testkit.Must(t, os.Symlink("../../opt", fresh+"/var/lib/kubelet")) // on another disk
 		command := strings.NewReplacer("ARCHIVE", archive, "АРХИВ", archive, " -C / ", " -C "+fresh+" ").Replace(advisedUnpacking(t, file))
 		if said, err := exec.Command("sh", "-c", command).CombinedOutput(); err != nil {
 			t.Fatalf("%s: %v\n%s", command, err, said)
@@ -77,7 +73,7 @@ func TestArchiveUnpacksOnANewNode(t *testing.T) {
 		}
 		for _, kept := range []string{"etc/kubernetes/manifests.saved/etcd.yaml", "etc/kubernetes/ssl/etcd/ca.key", "etc/systemd/system/etcd.service", "opt/config.yaml"} {
 			_, err := os.Stat(fresh + "/" + kept)
-			must(err)
+			testkit.Must(t, err)
 		}
 		for dir, mode := range restored {
 			if info, err := os.Stat(fresh + "/" + dir); err != nil || info.Mode().Perm() != mode {

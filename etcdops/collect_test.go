@@ -19,6 +19,7 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/version"
 
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote"
 )
@@ -88,7 +89,7 @@ func checkNodeFacts(t *testing.T, c *cluster, n NodeFacts) {
 		d.Owner == "" || d.SizeBytes == 0 || d.DBBytes == 0 || d.DBUsedBytes == 0 || d.FreeBytes == 0 || d.Device == "" || d.Error != "" {
 		t.Errorf("%s: data %+v", n.Node, d)
 	}
-	pid := c.procs[n.Node].Process.Pid
+	pid := c.procs[n.Node].Cmd.Process.Pid
 	if len(d.Holders) != 1 || d.Holders[0] != pid {
 		t.Errorf("%s: held by %v, want %d", n.Node, d.Holders, pid)
 	}
@@ -241,7 +242,7 @@ func TestCollectWithoutQuorum(t *testing.T) {
 	if f.MembersFrom != FromEnv || len(f.Members) != 3 || f.Members[2].Node != "master-3" || f.Members[0].ID != "" {
 		t.Errorf("members %v from %s", f.Members, f.MembersFrom)
 	}
-	eventually(t, "the ends of the logs", func() error {
+	testkit.WaitFor(t, 30*time.Second, "the ends of the logs", func() error {
 		f = c.collect()
 		for _, n := range f.Nodes {
 			if n.Log.Index == 0 || n.Log.ClusterID != n.Env.ClusterID() {
@@ -256,7 +257,7 @@ func TestCollectUnreachableAndHanging(t *testing.T) {
 	labtest.OnlyMore(t)
 	c := newCluster(t, 3)
 	c.down["master-3"] = fmt.Errorf("dial: %w", remote.ErrUnreachable)
-	if err := c.procs["master-2"].Process.Signal(syscall.SIGSTOP); err != nil {
+	if err := c.procs["master-2"].Cmd.Process.Signal(syscall.SIGSTOP); err != nil {
 		t.Fatal(err)
 	}
 	f := c.collect()
@@ -266,7 +267,7 @@ func TestCollectUnreachableAndHanging(t *testing.T) {
 	}
 	stopped := false
 	for _, p := range hanging.Running {
-		stopped = stopped || p.PID == c.procs["master-2"].Process.Pid && p.StoppedState
+		stopped = stopped || p.PID == c.procs["master-2"].Cmd.Process.Pid && p.StoppedState
 	}
 	if !stopped {
 		t.Errorf("no suspended process among %+v", hanging.Running)

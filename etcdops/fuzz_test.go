@@ -174,10 +174,10 @@ func FuzzAnswers(f *testing.F) {
 func FuzzCerts(f *testing.F) {
 	a := newAuthority(f)
 	base := filepath.Join(f.TempDir(), "member")
-	a.issue(f, base, time.Now().Add(time.Hour))
+	issueMemberCert(f, a, base, time.Hour)
 	leaf, key := []byte(read(f, base+".pem")), []byte(read(f, base+"-key.pem"))
-	f.Add(leaf, a.pem, key)
-	f.Add(slices.Concat([]byte("# a comment\n"), leaf, a.pem), a.pem, []byte("x"))
+	f.Add(leaf, []byte(a.PEM), key)
+	f.Add(slices.Concat([]byte("# a comment\n"), leaf, []byte(a.PEM)), []byte(a.PEM), []byte("x"))
 	f.Add([]byte("-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"), leaf, key)
 	f.Fuzz(func(t *testing.T, cert, ca, key []byte) {
 		for _, use := range []string{"server", "ca"} {

@@ -3,24 +3,17 @@ package etcdops
 import (
 	"bytes"
 	"context"
-	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
-	"crypto/x509"
-	"crypto/x509/pkix"
-	"encoding/pem"
 	"errors"
 	"fmt"
-	"math/big"
 	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab"
 	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote"
@@ -101,7 +94,7 @@ type cluster struct {
 	t     testing.TB
 	cfg   Config
 	nodes []remote.Node
-	procs map[string]*exec.Cmd
+	procs map[string]*testkit.Process
 	conns map[string]*localConn
 	down  map[string]error
 }
@@ -117,7 +110,7 @@ func (c *cluster) Conn(_ context.Context, node string) (remote.Conn, error) {
 // each answers.
 func newCluster(t testing.TB, n int) *cluster {
 	t.Helper()
-	c := &cluster{t: t, procs: map[string]*exec.Cmd{}, conns: map[string]*localConn{}, down: map[string]error{}}
+	c := &cluster{t: t, procs: map[string]*testkit.Process{}, conns: map[string]*localConn{}, down: map[string]error{}}
 	c.cfg = Config{
 		Cluster: "test", Environment: "lab", Platform: "systemd", Unit: "etcd.service",
 		EnvFile: "/etc/etcd.env", BinDir: "/opt/etcd", SnapshotDirs: []string{"/tmp"},
@@ -136,16 +129,14 @@ func newCluster(t testing.TB, n int) *cluster {
 		c.nodes = append(c.nodes, node)
 		c.conns[name] = &localConn{node: node}
 		for _, d := range []string{"etc/ssl/etcd", "opt/etcd", "var/lib", "tmp"} {
-			if err := os.MkdirAll(filepath.Join(root, d), 0o755); err != nil {
-				t.Fatal(err)
-			}
+			testkit.Must(t, os.MkdirAll(filepath.Join(root, d), 0o755))
 		}
 		linkTools(t, filepath.Join(root, "opt/etcd"))
 		write(t, filepath.Join(root, "etc/machine-id"), fmt.Sprintf("%032x\n", i+1))
 		write(t, filepath.Join(root, "etc/hostname"), "nova-"+name+".nova.internal\n")
 		ssl := filepath.Join(root, "etc/ssl/etcd")
-		write(t, filepath.Join(ssl, "ca.pem"), string(ca.pem))
-		ca.issue(t, filepath.Join(ssl, "member"), time.Now().Add(240*time.Hour))
+		write(t, filepath.Join(ssl, "ca.pem"), ca.PEM)
+		issueMemberCert(t, ca, filepath.Join(ssl, "member"), 240*time.Hour)
 		client := fmt.Sprintf("https://127.0.0.1:%d", ports[2*i])
 		peer := fmt.Sprintf("https://127.0.0.1:%d", ports[2*i+1])
 		env := [][2]string{
@@ -171,11 +162,6 @@ func newCluster(t testing.TB, n int) *cluster {
 	for _, node := range c.nodes {
 		c.start(node.Name)
 	}
-	t.Cleanup(func() {
-		for name := range c.procs {
-			c.kill(name)
-		}
-	})
 	for _, node := range c.nodes {
 		c.waitHealthy(node.Name)
 	}
@@ -185,9 +171,7 @@ func newCluster(t testing.TB, n int) *cluster {
 func linkTools(t testing.TB, dir string) {
 	t.Helper()
 	for _, tool := range []string{"etcd", "etcdctl", "etcdutl"} {
-		if err := os.Symlink(program, filepath.Join(dir, tool)); err != nil {
-			t.Fatal(err)
-		}
+		testkit.Must(t, os.Symlink(program, filepath.Join(dir, tool)))
 	}
 }
 
@@ -198,52 +182,29 @@ func (c *cluster) start(name string) {
 	c.t.Helper()
 	root := c.node(name).Root
 	values, err := ParseEnv([]byte(read(c.t, filepath.Join(root, "etc/etcd.env"))))
-	if err != nil {
-		c.t.Fatal(err)
-	}
+	testkit.Must(c.t, err)
 	p := exec.Command(filepath.Join(root, "opt/etcd/etcd"))
 	for k, v := range values {
 		if strings.HasPrefix(k, "ETCD_") {
 			p.Env = append(p.Env, k+"="+v)
 		}
 	}
-	log, err := os.OpenFile(filepath.Join(root, "etcd.log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
-	if err != nil {
-		c.t.Fatal(err)
-	}
-	defer log.Close()
-	p.Stdout, p.Stderr = log, log
-	if err := p.Start(); err != nil {
-		c.t.Fatal(err)
-	}
-	c.procs[name] = p
+	c.procs[name] = testkit.StartProcess(c.t, p)
 }
 
 func (c *cluster) kill(name string) {
-	p := c.procs[name]
-	if p == nil {
-		return
+	if p := c.procs[name]; p != nil {
+		p.Kill()
+		delete(c.procs, name)
 	}
-	_ = p.Process.Signal(syscall.SIGCONT)
-	_ = p.Process.Kill()
-	_ = p.Wait()
-	delete(c.procs, name)
 }
 
 func (c *cluster) waitHealthy(name string) {
 	c.t.Helper()
-	deadline := time.Now().Add(30 * time.Second)
-	for {
+	testkit.WaitFor(c.t, 30*time.Second, name+" is healthy", func() error {
 		out, err := c.ctl(name, "endpoint", "health")
-		if err == nil {
-			return
-		}
-		if time.Now().After(deadline) {
-			c.t.Fatalf("%s did not become healthy: %v %s\n%s", name, err, out,
-				read(c.t, filepath.Join(c.node(name).Root, "etcd.log")))
-		}
-		time.Sleep(100 * time.Millisecond)
-	}
+		return testkit.Expect(err == nil, "got %v %s\n%s", err, out, c.procs[name].Output())
+	})
 }
 
 // ctl runs the node's own etcdctl with its own env file.
@@ -272,18 +233,14 @@ func (c *cluster) collector() *Collector {
 func (c *cluster) collect() Facts {
 	c.t.Helper()
 	f, err := c.collector().Collect(c.t.Context())
-	if err != nil {
-		c.t.Fatal(err)
-	}
+	testkit.Must(c.t, err)
 	return f
 }
 
 // run runs a builder's command on its node and demands status 0.
 func (c *cluster) run(node string, cmd remote.Command, err error) string {
 	c.t.Helper()
-	if err != nil {
-		c.t.Fatal(err)
-	}
+	testkit.Must(c.t, err)
 	res, err := c.conns[node].Run(c.t.Context(), cmd, remote.Streams{})
 	if err == nil {
 		err = res.Check(node, cmd)
@@ -294,57 +251,12 @@ func (c *cluster) run(node string, cmd remote.Command, err error) string {
 	return string(res.Stdout)
 }
 
-type authority struct {
-	cert *x509.Certificate
-	key  *ecdsa.PrivateKey
-	pem  []byte
+func newAuthority(t testing.TB) *testkit.Cert {
+	return testkit.NewCA(t, testkit.CertSpec{Name: "etcd-ca"})
 }
 
-func newAuthority(t testing.TB) authority {
+// issueMemberCert writes BASE.pem and BASE-key.pem for 127.0.0.1.
+func issueMemberCert(t testing.TB, ca *testkit.Cert, base string, until time.Duration) {
 	t.Helper()
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
-	template := &x509.Certificate{
-		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "etcd-ca"}, IsCA: true, BasicConstraintsValid: true,
-		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(240 * time.Hour),
-		KeyUsage: x509.KeyUsageCertSign,
-	}
-	der, err := x509.CreateCertificate(rand.Reader, template, template, &key.PublicKey, key)
-	if err != nil {
-		t.Fatal(err)
-	}
-	cert, err := x509.ParseCertificate(der)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return authority{cert, key, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})}
-}
-
-// issue writes BASE.pem and BASE-key.pem for 127.0.0.1, good for servers,
-// peers and clients.
-func (a authority) issue(t testing.TB, base string, until time.Time) {
-	t.Helper()
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
-	template := &x509.Certificate{
-		SerialNumber: big.NewInt(time.Now().UnixNano()), Subject: pkix.Name{CommonName: "etcd"},
-		IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)}, DNSNames: []string{"localhost"},
-		NotBefore: time.Now().Add(-time.Hour), NotAfter: until,
-		KeyUsage:    x509.KeyUsageDigitalSignature,
-		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
-	}
-	der, err := x509.CreateCertificate(rand.Reader, template, a.cert, &key.PublicKey, a.key)
-	if err != nil {
-		t.Fatal(err)
-	}
-	keyDER, err := x509.MarshalPKCS8PrivateKey(key)
-	if err != nil {
-		t.Fatal(err)
-	}
-	write(t, base+".pem", string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})))
-	write(t, base+"-key.pem", string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: keyDER})))
+	ca.Issue(t, testkit.CertSpec{Name: "etcd", Hosts: []string{"localhost", "127.0.0.1"}, Until: until}).WriteFiles(t, base+".pem", base+"-key.pem")
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops/internal/nodeops"
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/inventory"
 	"github.com/novatui/novatui/lab"
 	"github.com/novatui/novatui/lab/labtest"
@@ -136,7 +137,7 @@ func TestUnitCommandsOverSSH(t *testing.T) {
 				conns.must(t, h, c, nil)
 			}
 		}
-		eventually(t, "healthy again", func() error {
+		testkit.WaitFor(t, 30*time.Second, "healthy again", func() error {
 			f, err = c.Status(t.Context(), f)
 			if n := f.Nodes[1]; err == nil && (!n.Endpoint.Healthy || !n.Service.Running()) {
 				return fmt.Errorf("%+v %+v", n.Service, n.Endpoint)

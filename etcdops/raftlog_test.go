@@ -22,6 +22,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/novatui/novatui/etcdops/internal/nodeops"
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote"
 )
@@ -185,7 +186,7 @@ func TestLastWriteSurvivesACrash(t *testing.T) {
 	}
 	c := newCluster(t, 3)
 	var f Facts
-	eventually(t, "the facts", func() error {
+	testkit.WaitFor(t, 30*time.Second, "the facts", func() error {
 		f = c.collect()
 		for _, n := range f.Nodes {
 			if !n.WAL.HasWAL { // a busy machine may cut the probe off
@@ -207,7 +208,7 @@ func TestLastWriteSurvivesACrash(t *testing.T) {
 			last = r.Header.Revision
 		}
 		for _, p := range c.procs {
-			_ = p.Process.Signal(syscall.SIGKILL)
+			_ = p.Cmd.Process.Signal(syscall.SIGKILL)
 		}
 		for _, n := range c.nodes {
 			c.kill(n.Name)

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
@@ -239,7 +240,7 @@ func (g gate) run(t *testing.T, conn remote.Conn, cmd remote.Command, do func(et
 	func() {
 		defer func() { _ = os.Remove(g.file) }()
 		var pid int
-		eventually(t, "the snapshot", func() error {
+		testkit.WaitFor(t, 30*time.Second, "the snapshot", func() error {
 			text, err := os.ReadFile(g.file + ".reached")
 			if err == nil {
 				pid, err = strconv.Atoi(strings.TrimSpace(string(text)))

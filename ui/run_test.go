@@ -12,6 +12,8 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 	"github.com/creack/pty"
+
+	"github.com/novatui/novatui/internal/testkit"
 )
 
 // terminalUnderTest is a real terminal device with whatever was written to it.
@@ -75,13 +77,9 @@ func (u *terminalUnderTest) awaitRaw(want string) {
 
 func (u *terminalUnderTest) until(want string, see func(string) string) {
 	u.t.Helper()
-	deadline := time.Now().Add(20 * time.Second)
-	for !strings.Contains(see(u.text()), want) {
-		if time.Now().After(deadline) {
-			u.t.Fatalf("%q was never shown; the end of the output is %q", want, ansi.Strip(u.text()))
-		}
-		time.Sleep(10 * time.Millisecond)
-	}
+	testkit.WaitFor(u.t, 20*time.Second, want, func() error {
+		return testkit.Expect(strings.Contains(see(u.text()), want), "the output is %q", ansi.Strip(u.text()))
+	})
 }
 
 func (u *terminalUnderTest) write(s string) {

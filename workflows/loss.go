@@ -180,7 +180,38 @@ func stateSalvageLoss(in *planning.Input) dataloss.Statement {
 	if revision == 0 {
 		return withoutBound(s, msg.M("loss.settle.compare"))
 	}
-	return widenByReplaced(in, s, ofNode(source.Node), others)
+	s = widenByReplaced(in, s, ofNode(source.Node), others)
+	if !compared || s.AfterRevision != revision || !mayHaveReusedRevisions(in, ofNode(source.Node), others) {
+		return s
+	}
+	if runs && !isManual(in.Facts) {
+		s.Summary = msg.M("salvage.lost.stopped", "member", in.Label(source.Node))
+	}
+	return boundByTime(s, own.Kubernetes.AsOf)
+}
+
+// mayHaveReusedRevisions reports whether only time can bound a loss. After a restore without a bump, the cluster uses
+// the revisions of older snapshots and stale members again. Only the data of a serving quorum, or of every member, rules
+// that out.
+func mayHaveReusedRevisions(in *planning.Input, stays func(etcdops.Facts) (etcdops.Copy, bool), goes []string) bool {
+	allSeen := len(in.Gone()) == 0 && in.Rebuild == nil
+	for _, node := range goes {
+		if how, _, _ := fateOf(in, in.Facts, stays, node); how == goesUnread {
+			return true
+		}
+		_, found := in.Facts.Copies.Of(node)
+		allSeen = allSeen && found
+	}
+	return !allSeen && !in.Verdict.Quorum.Holds
+}
+
+// boundByTime drops the revision from an at-most statement. Without a time, no bound is left.
+func boundByTime(s dataloss.Statement, at time.Time) dataloss.Statement {
+	s.AfterRevision, s.After = 0, at.UTC()
+	if at.IsZero() {
+		return withoutBound(s, msg.M("loss.settle.compare"))
+	}
+	return s
 }
 
 // listReplacedNodes returns the nodes whose data a restore or a salvage renames.
@@ -195,11 +226,11 @@ func listReplacedNodes(in *planning.Input) []string {
 // stays. Revisions of two histories do not compare.
 func widenByReplaced(in *planning.Input, s dataloss.Statement, stays func(etcdops.Facts) (etcdops.Copy, bool), goes []string) dataloss.Statement {
 	for _, node := range goes {
-		how, _, r := fateOf(in, in.Facts, stays, node)
+		how, own, r := fateOf(in, in.Facts, stays, node)
 		e := in.Node(node).Endpoint
 		switch {
-		case how == goesForeign && in.Verdict.State == etcdops.ClusterReplaced && !s.After.IsZero():
-			s.AfterRevision = 0 // The other Kubernetes is newer than the snapshot, and counts from 1.
+		case (how == goesForeign || own.Empty) && in.Verdict.State == etcdops.ClusterReplaced && !s.After.IsZero():
+			s.AfterRevision = 0 // The member counts from 1 again, and nothing shows which history the lost data had.
 		case how == goesForeign, how == goesPerhaps && r.MayHaveParted:
 			return withoutBound(s, msg.M("loss.settle.compare"))
 		case r.Line == history.Parted && r.Common < s.AfterRevision:

@@ -1,6 +1,7 @@
 package workflows
 
 import (
+	"cmp"
 	"path"
 	"slices"
 	"time"
@@ -24,10 +25,12 @@ func stateRestoreLoss(in *planning.Input) dataloss.Statement {
 	if in.Rebuild != nil { // The nodes are blank, and its facts have them as they will be.
 		goes = nil
 	}
-	s := stateAtMost(source.Revision, dateSnapshot(in.Facts, source), msg.Msg{})
+	taken := dateSnapshot(in.Facts, source)
+	s := stateAtMost(source.Revision, cmp.Or(taken, source.Modified), msg.Msg{})
 	s.Summary = describeWritesAfter(in, s.After)
 	s.Details = append(describeMoment(in.Request.Replay.Moment), describeRescueLoss(rescue)...)
-	if c, compared := stays(in.Facts); compared {
+	c, compared := stays(in.Facts)
+	if compared {
 		// Against an older reference, the counts would be what the restore gains.
 		if c.Instead != (objects.Counts{}) && c.To.Line != history.Newer {
 			s.Details = append(s.Details, msg.M("restore.lost.objects", "objects", c.Instead.Message(true)))
@@ -42,11 +45,8 @@ func stateRestoreLoss(in *planning.Input) dataloss.Statement {
 		return stateRecoveryLoss(in, s, oneHistory, goes)
 	case source.Revision == 0: // It has not been read, so only its time is known.
 		s.Summary, s.Settle = msg.Msg{}, msg.M("loss.settle.plan")
-	case oneHistory && !s.After.IsZero() && slices.ContainsFunc(goes, func(node string) bool {
-		how, _, _ := fateOf(in, in.Facts, stays, node)
-		return how == goesUnread
-	}):
-		s.AfterRevision = 0 // A restore without a bump may have made the cluster use the snapshot's revisions again.
+	case oneHistory && (compared || !taken.IsZero()) && mayHaveReusedRevisions(in, stays, goes):
+		return boundByTime(s, taken)
 	case oneHistory:
 		return narrowByMembers(in, s, goes)
 	}
@@ -184,15 +184,16 @@ func findLastRevision(in *planning.Input, nodes []string) (last int64) {
 	return last
 }
 
-// dateSnapshot returns a time up to which a snapshot has the cluster's writes.
+// dateSnapshot returns a time up to which a snapshot has the cluster's writes, or zero. The file's own time does not
+// count, because a copy has a later one.
 func dateSnapshot(f etcdops.Facts, s etcdops.Snapshot) time.Time {
 	if c, ok := fromFile(s.Node, s.Path)(f); ok && !c.Kubernetes.AsOf.IsZero() {
-		return c.Kubernetes.AsOf // whoever touched the file since has not changed that
+		return c.Kubernetes.AsOf
 	}
 	if named, ok := etcdops.ParseSnapshotName(path.Base(s.Path)); ok {
 		return named.TakenAt
 	}
-	return s.Modified
+	return time.Time{}
 }
 
 // describeWritesAfter says what a restore of a snapshot loses, as it was saved.

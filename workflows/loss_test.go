@@ -78,6 +78,8 @@ func TestLossOfARestore(t *testing.T) {
 			c.Revision, c.Applied, c.To = 420, applied, history.Relation{Line: history.Newer, Common: 413}
 		}
 	}
+	taken := time.Unix(1e9, 0).UTC()
+	byTime := dataloss.Bounds{Kind: dataloss.AtMost, After: taken}
 	none, unknown := dataloss.Bounds{Kind: dataloss.None}, dataloss.Bounds{Kind: dataloss.Unknown}
 	atMost, known := dataloss.Bounds{Kind: dataloss.AtMost, AfterRevision: 413}, dataloss.Bounds{Kind: dataloss.Known, AfterRevision: 413, UntilRevision: 420}
 	for name, c := range map[string]struct {
@@ -101,10 +103,22 @@ func TestLossOfARestore(t *testing.T) {
 			dataloss.Bounds{Kind: dataloss.AtMost, AfterRevision: 299, UntilRevision: 413, Objects: 2}, "values of 2",
 		},
 		"another history":   {func(_ *Stored, r *Request) { r.Caveats = Caveats{Doubt: msg.Raw("A rival."), Unbounded: true} }, unknown, "A rival."},
-		"plain, unreadable": {func(_ *Stored, r *Request) { r.Replay = planning.Replay{} }, atMost, "All writes after"},
+		"plain, unreadable": {func(_ *Stored, r *Request) { r.Replay = planning.Replay{} }, unknown, "All writes after"},
+		"plain, unreadable, only the file is dated": {
+			func(s *Stored, r *Request) { r.Replay, s.Snapshots[0].Modified = planning.Replay{}, taken },
+			dataloss.Bounds{Kind: dataloss.Unknown}, "compare the cluster",
+		},
 		"plain, unreadable, dated": {
-			func(s *Stored, r *Request) { r.Replay, s.Snapshots[0].Modified = planning.Replay{}, time.Unix(1e9, 0) },
-			dataloss.Bounds{Kind: dataloss.AtMost, After: time.Unix(1e9, 0).UTC()}, "All writes after",
+			func(s *Stored, r *Request) {
+				r.Replay, s.Facts.Copies.List[0].Kubernetes.AsOf = planning.Replay{}, taken
+			}, byTime, "All writes after",
+		},
+		"plain, one member's data is gone": {
+			func(s *Stored, r *Request) {
+				readable(s, r, 900)
+				s.Facts.Copies.List[0].Kubernetes.AsOf, s.Facts.Copies.List = taken, s.Facts.Copies.List[:3]
+				s.Facts.Nodes[2].Data.HasDB, s.Facts.Nodes[2].WAL.HasWAL = false, false
+			}, byTime, "All writes after",
 		},
 		"plain, readable":   {func(s *Stored, r *Request) { readable(s, r, 900) }, known, "All writes after"},
 		"plain, longer WAL": {func(s *Stored, r *Request) { readable(s, r, 899) }, atMost, "All writes after"},

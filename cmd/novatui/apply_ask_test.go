@@ -11,6 +11,7 @@ import (
 
 	"github.com/creack/pty"
 
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab"
 	"github.com/novatui/novatui/lab/labtest"
 )
@@ -61,7 +62,7 @@ func TestApplyAsksForTheName(t *testing.T) {
 			t.Fatal(err)
 		}
 		shown := readUntil(t, tty, regexp.MustCompile("Type the cluster name"))
-		f.until("master-1 prepares the restore", func() bool { return len(prepared()) > 0 })
+		testkit.WaitUntil(f.t, 3*time.Minute, "master-1 prepares the restore", func() bool { return len(prepared()) > 0 })
 		if c.newer {
 			if err := errors.Join(os.Rename(data, data+".ruined"), os.Rename(copied, data)); err != nil {
 				t.Fatal(err)

@@ -78,7 +78,7 @@ var arrows = map[string][]string{
 	"internal/fullbackup": {"etcdops", "remote", "remote/script", "internal/distro"},
 	// Replaying WALs.
 	"internal/raftlog":         {},
-	"internal/raftlog/waltest": {},
+	"internal/raftlog/waltest": {"internal/testkit"},
 	"internal/lineage":         {"internal/raftlog", "etcdops/history"},
 	"internal/walarchive":      {"internal/lineage", "internal/raftlog", "workflows/engine", "etcdops", "etcdops/history", "remote", "remote/script"},
 	"internal/replay":          {"internal/leaseclock", "internal/lineage", "internal/raftlog", "internal/kubeobject", "etcdops/history"},
@@ -128,7 +128,8 @@ var arrows = map[string][]string{
 	"workflows/internal/rebuild":     {"etcdops", "internal/fullbackup", "remote", "remote/script", "workflows/engine", "workflows/internal/guard", "workflows/internal/planning", "workflows/internal/query", "workflows/internal/stepkit", "workflows/internal/verify"},
 	// Tests only.
 	"workflows/internal/guardtest":       {"etcdops", "internal/distro", "workflows/engine", "workflows/internal/guard"},
-	"internal/encryption/encryptiontest": {},
+	"internal/encryption/encryptiontest": {"internal/testkit"},
+	"internal/testkit":                   {},
 	"internal/pinned":                    {},
 	"lab/labtest":                        {"lab/control", "internal/agent/agentfile"},
 	"etcdops/etcdlog/logtest":            {},

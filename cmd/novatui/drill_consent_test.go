@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
@@ -16,15 +17,9 @@ import (
 func TestDrillUndoOnProduction(t *testing.T) {
 	labtest.OnlyMore(t)
 	f := newFaultLab(t)
-	must := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
 	setEnvironment := func(to string) {
 		text := regexp.MustCompile(`(?m)^environment: .*`).ReplaceAllString(read(t, f.file), "environment: "+to)
-		must(os.WriteFile(f.file, []byte(text), 0o600))
+		testkit.Must(t, os.WriteFile(f.file, []byte(text), 0o600))
 	}
 	marker := func(node string) string { return filepath.Join(f.NodeRoot(node), etcdops.StagingMarker) }
 	expect := func(want int, says string, args ...string) string {
@@ -37,8 +32,8 @@ func TestDrillUndoOnProduction(t *testing.T) {
 	}
 	setEnvironment("staging")
 	for _, node := range f.NodeNames() {
-		must(os.MkdirAll(filepath.Dir(marker(node)), 0o755))
-		must(os.WriteFile(marker(node), nil, 0o644))
+		testkit.Must(t, os.MkdirAll(filepath.Dir(marker(node)), 0o755))
+		testkit.Must(t, os.WriteFile(marker(node), nil, 0o644))
 	}
 	screen, process, wait := wizardOn(t, f, "drill", "stop", "--guided", "--confirm", "nova-lab", "--limit", "10m")
 	t.Cleanup(func() { // The timer ends when it finds this file.
@@ -46,12 +41,12 @@ func TestDrillUndoOnProduction(t *testing.T) {
 			_ = os.WriteFile(filepath.Join(dir, "data-kept"), nil, 0o600)
 		}
 	})
-	f.until("the wizard opens", func() bool {
+	testkit.WaitUntil(f.t, 3*time.Minute, "the wizard opens", func() bool {
 		screen.mu.Lock()
 		defer screen.mu.Unlock()
 		return strings.Contains(screen.out.String(), "\x1b[?1049h")
 	})
-	must(process.Kill())
+	testkit.Must(t, process.Kill())
 	_ = wait() // It was killed.
 	drill := filepath.Base(runDirs(f.home, "practice")[0])
 	past := "--at=" + time.Now().Add(-time.Minute).UTC().Format(time.RFC3339)
@@ -62,9 +57,9 @@ func TestDrillUndoOnProduction(t *testing.T) {
 	expect(3, "may be real data", "rollback", drill, "--confirm=nova-lab")
 	expect(3, "does not match the cluster name", "drill", "undo", "--confirm=other")
 	setEnvironment("staging")
-	must(os.Remove(marker("master-2")))
+	testkit.Must(t, os.Remove(marker("master-2")))
 	expect(3, "is missing on master-2", "drill", "end")
-	must(os.WriteFile(marker("master-2"), nil, 0o644))
+	testkit.Must(t, os.WriteFile(marker("master-2"), nil, 0o644))
 	expect(0, "keeps its current data", "drill", "end", "--keep-data")
 	expect(3, "was ended with --keep-data", "drill", "undo", "--cluster", f.file)
 	if begun := runDirs(f.home, "rollback"); len(begun) > 0 {

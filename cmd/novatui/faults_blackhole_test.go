@@ -14,6 +14,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 	"github.com/creack/pty"
 
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -164,11 +165,7 @@ func TestFaultBlackHoleKeys(t *testing.T) {
 		goesOn := func() bool {
 			return f.has(started) || shows(s.drawn(mark), read(t, filepath.Join(f.runDir(), "transcript-"+node+".log"))[size:])
 		}
-		for end := time.Now().Add(time.Minute); !goesOn(); time.Sleep(50 * time.Millisecond) {
-			if time.Now().After(end) {
-				t.Fatalf("%s did not go on while master-3 was silent, and nothing new was drawn of it", node)
-			}
-		}
+		testkit.WaitUntil(t, time.Minute, node+" continues, or is drawn anew, while master-3 is unreachable", goesOn)
 	}
 	f.lines["master-3"].BlackHole(false)
 	s.sees(mark, time.Minute, "etcd is healthy")

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab"
 	"github.com/novatui/novatui/remote/remotetest"
 	"github.com/novatui/novatui/workflows/engine"
@@ -106,7 +107,7 @@ func (f *faultLab) runDir() string {
 // awaits waits until the only run's journal has an event.
 func (f *faultLab) awaits(what string, is func(engine.Event) bool) {
 	f.t.Helper()
-	f.until(what, func() bool { return f.has(is) })
+	testkit.WaitUntil(f.t, 3*time.Minute, what, func() bool { return f.has(is) })
 }
 
 // has reports whether the only run's journal has an event.
@@ -123,14 +124,4 @@ func (f *faultLab) has(is func(engine.Event) bool) bool {
 		}
 	}
 	return false
-}
-
-// until waits for a condition.
-func (f *faultLab) until(what string, ok func() bool) {
-	f.t.Helper()
-	for end := time.Now().Add(3 * time.Minute); !ok(); time.Sleep(20 * time.Millisecond) {
-		if time.Now().After(end) {
-			f.t.Fatalf("not within three minutes: %s", what)
-		}
-	}
 }

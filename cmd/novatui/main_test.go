@@ -64,21 +64,26 @@ func TestScripts(t *testing.T) {
 			"setvar": cmdSetvar,
 			"mode":   cmdMode,
 			"events": cmdEvents,
+			"onlyfull": func(ts *testscript.TestScript, _ bool, _ []string) {
+				labtest.OnlyFull(ts.Value(testKey{}).(testing.TB))
+			},
 		},
 		Condition: func(cond string) (bool, error) {
 			switch cond {
 			case "more":
 				return labtest.More(), nil
-			case "full":
-				return labtest.Full(), nil
 			}
 			return false, fmt.Errorf("unknown condition %q", cond)
 		},
 	})
 }
 
+// testKey is where a script's commands find its test.
+type testKey struct{}
+
 // setupScript gives every script a home of its own.
 func setupScript(env *testscript.Env) error {
+	env.Values[testKey{}] = env.T()
 	home := filepath.Join(env.WorkDir, "home")
 	if err := os.MkdirAll(home, 0o700); err != nil {
 		return err

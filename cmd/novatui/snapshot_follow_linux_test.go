@@ -23,6 +23,7 @@ import (
 	"go.uber.org/zap"
 	"golang.org/x/sys/unix"
 
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/internal/walarchive"
 	"github.com/novatui/novatui/lab"
 	"github.com/novatui/novatui/lab/labtest"
@@ -64,9 +65,7 @@ func newArchiveLab(t testing.TB, nodes int) *archiveLab {
 
 func (a *archiveLab) check(err error) {
 	a.t.Helper()
-	if err != nil {
-		a.t.Fatal(err)
-	}
+	testkit.Must(a.t, err)
 }
 
 func (a *archiveLab) buildCommand(args ...string) *exec.Cmd {
@@ -98,11 +97,7 @@ func (a *archiveLab) follow(flags ...string) {
 
 func (a *archiveLab) await(what string, ok func() bool) {
 	a.t.Helper()
-	for deadline := time.Now().Add(3 * time.Minute); !ok(); time.Sleep(50 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			a.t.Fatalf("not within three minutes: %s", what)
-		}
-	}
+	testkit.WaitUntil(a.t, 3*time.Minute, what, ok)
 }
 
 func (a *archiveLab) awaitLine(text string, times int) {

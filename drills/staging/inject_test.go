@@ -13,6 +13,7 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 	"go.uber.org/zap"
 
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/remote/script"
 )
 
@@ -24,25 +25,18 @@ func (m member) wal() string { return filepath.Join(m.data, "member/wal") }
 
 var database = bytes.Repeat([]byte("page"), 4096)
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 func newMember(t *testing.T) member {
 	t.Helper()
 	m := member{filepath.Join(t.TempDir(), "etcd"), filepath.Join(t.TempDir(), "original")}
-	must(t, errors.Join(os.MkdirAll(filepath.Dir(m.db()), 0o700), os.MkdirAll(m.original+"/member", 0o700), os.WriteFile(m.db(), database, 0o600)))
+	testkit.Must(t, errors.Join(os.MkdirAll(filepath.Dir(m.db()), 0o700), os.MkdirAll(m.original+"/member", 0o700), os.WriteFile(m.db(), database, 0o600)))
 	log, err := wal.Create(zap.NewNop(), m.wal(), []byte("odd"))
-	must(t, err)
+	testkit.Must(t, err)
 	var entries []*raftpb.Entry
 	for i, size := range []int{3, 20, 301, 9} {
 		entries = append(entries, &raftpb.Entry{Index: new(uint64(i + 1)), Term: new(uint64(1)), Data: bytes.Repeat([]byte("x"), size)})
 	}
-	must(t, errors.Join(log.Save(&raftpb.HardState{Term: new(uint64(1))}, entries), log.Close()))
-	must(t, m.readWAL())
+	testkit.Must(t, errors.Join(log.Save(&raftpb.HardState{Term: new(uint64(1))}, entries), log.Close()))
+	testkit.Must(t, m.readWAL())
 	return m
 }
 
@@ -66,7 +60,7 @@ func (m member) inject(t *testing.T, fault string) error {
 
 func TestCorruptWALBreaksAChecksum(t *testing.T) {
 	m := newMember(t)
-	must(t, m.inject(t, CorruptWAL))
+	testkit.Must(t, m.inject(t, CorruptWAL))
 	if err := m.readWAL(); !errors.Is(err, walpb.ErrCRCMismatch) {
 		t.Errorf("etcd reads the WAL with %v", err)
 	}
@@ -75,9 +69,9 @@ func TestCorruptWALBreaksAChecksum(t *testing.T) {
 func TestOverwritingKeepsTheSize(t *testing.T) {
 	for fault, intact := range map[string]int{CorruptDB: 8192, Ruin: 0} {
 		m := newMember(t)
-		must(t, m.inject(t, fault))
+		testkit.Must(t, m.inject(t, fault))
 		got, err := os.ReadFile(m.db())
-		if must(t, err); len(got) != len(database) || bytes.Count(got, []byte("page")) != intact/4 {
+		if testkit.Must(t, err); len(got) != len(database) || bytes.Count(got, []byte("page")) != intact/4 {
 			t.Errorf("%s: %d of %d bytes are intact, want %d", fault, 4*bytes.Count(got, []byte("page")), len(got), intact)
 		}
 	}
@@ -85,7 +79,7 @@ func TestOverwritingKeepsTheSize(t *testing.T) {
 
 func TestEmptyRenamesTheData(t *testing.T) {
 	m := newMember(t)
-	must(t, m.inject(t, Empty))
+	testkit.Must(t, m.inject(t, Empty))
 	left, _ := os.ReadDir(m.data)
 	if got, err := os.ReadFile(m.original + ".drill/member/db"); len(left) > 0 || !bytes.Equal(got, database) {
 		t.Errorf("left: %v; the renamed database: %v", left, err)
@@ -94,7 +88,7 @@ func TestEmptyRenamesTheData(t *testing.T) {
 
 func TestNothingIsInjectedWithoutTheOriginalData(t *testing.T) {
 	m := newMember(t)
-	must(t, os.Remove(m.original+"/member"))
+	testkit.Must(t, os.Remove(m.original+"/member"))
 	err := m.inject(t, Ruin)
 	if got, _ := os.ReadFile(m.db()); err == nil || !bytes.Equal(got, database) || m.readWAL() != nil {
 		t.Errorf("the data was changed, or the script did not refuse: %v", err)

@@ -78,6 +78,9 @@ func runScenarios(t *testing.T, o hosts.Options, scenarios []scenario) {
 			continue
 		}
 		t.Run(s.name, func(t *testing.T) {
+			if labtest.Full() {
+				labtest.MarkStandalone(t)
+			}
 			if c == nil || c.spoiled || s.fresh && c.firstJoins() {
 				c = startCluster(t, o)
 				c.requireHealthy()

@@ -15,6 +15,8 @@ import (
 	"testing"
 	"text/tabwriter"
 	"time"
+
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // step changes a cluster, or waits for it.
@@ -93,8 +95,9 @@ func TestCampaign(t *testing.T) {
 		place := <-places
 		wg.Go(func() {
 			r, began := &results[i], time.Now()
-			*r = result{situation: s.name, outcome: "NOT BUILT", gap: s.gap}
 			t.Run(s.name, func(t *testing.T) {
+				labtest.MarkStandalone(t)
+				*r = result{situation: s.name, outcome: "NOT BUILT", gap: s.gap}
 				if c, dir := startCluster(t, place, s.nodes), os.Getenv("HOLD"); dir != "" {
 					hold(c, s, r, filepath.Join(dir, fmt.Sprint("cluster-", i+1)))
 				} else {
@@ -110,7 +113,7 @@ func TestCampaign(t *testing.T) {
 		})
 	}
 	wg.Wait()
-	printTable(results)
+	printTable(slices.DeleteFunc(results, func(r result) bool { return r.situation == "" })) // -run has left these out.
 }
 
 func printTable(results []result) {

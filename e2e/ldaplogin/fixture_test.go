@@ -25,6 +25,7 @@ import (
 	"github.com/novatui/novatui/e2e/vaulttest"
 	"github.com/novatui/novatui/internal/ldaplogin"
 	"github.com/novatui/novatui/internal/starvault"
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab"
 	"github.com/novatui/novatui/lab/labtest"
 )
@@ -65,12 +66,7 @@ type fixture struct {
 	listBinds func() []string
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = testkit.Must
 
 func findProgram(t *testing.T, name string) string {
 	path, err := exec.LookPath(name)

@@ -1,14 +1,8 @@
 package ldaplogin
 
 import (
-	"crypto/rand"
-	"crypto/rsa"
-	"crypto/x509"
-	"crypto/x509/pkix"
 	"encoding/base64"
-	"encoding/pem"
 	"fmt"
-	"math/big"
 	"net"
 	"os"
 	"os/exec"
@@ -17,9 +11,9 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/novatui/novatui/e2e/vaulttest"
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
@@ -32,16 +26,8 @@ const (
 
 // newCertificate returns a self-signed certificate for 127.0.0.1 and its key.
 func newCertificate(t *testing.T, name string) (certificate, key string) {
-	private, err := rsa.GenerateKey(rand.Reader, 2048)
-	must(t, err)
-	template := &x509.Certificate{
-		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: name}, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)},
-		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour), IsCA: true, BasicConstraintsValid: true,
-	}
-	der, err := x509.CreateCertificate(rand.Reader, template, template, &private.PublicKey, private)
-	must(t, err)
-	return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})),
-		string(pem.EncodeToMemory(&pem.Block{Type: "RSA PRIVATE KEY", Bytes: x509.MarshalPKCS1PrivateKey(private)}))
+	c := testkit.SelfSign(t, testkit.CertSpec{Name: name, Hosts: []string{"127.0.0.1"}, IsCA: true, Key: testkit.RSA})
+	return c.PEM, c.KeyPEM
 }
 
 // startServer runs a program until the test ends, and returns the path of its log once it listens.

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -110,7 +111,7 @@ func TestPasswordsOfProxies(t *testing.T) {
 		_, _ = c.Run(context.Background(), remote.Command{Argv: []string{"/bin/sh", "-c",
 			`p=$$; while [ "$(cat /proc/$p/comm)" != sshd ]; do p=$(cut -d' ' -f4 /proc/$p/stat); done; kill -KILL $p`},
 			Effect: remote.Read, Timeout: patience}, remote.Streams{})
-		until(t, "the connection has ended", func() bool { return c.(interface{ Err() error }).Err() != nil })
+		testkit.WaitUntil(t, patience, "the connection has ended", func() bool { return c.(interface{ Err() error }).Err() != nil })
 	}
 	for _, q := range h.asked {
 		if user, _, _ := strings.Cut(q.Subject, "@"); !strings.HasPrefix(q.Host, user+"@") {

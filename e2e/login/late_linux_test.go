@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -79,7 +80,7 @@ func neverBegins(t *testing.T, conn remote.Conn, user string, opens time.Duratio
 	}
 	time.Sleep(opens) // Nothing shows from outside that novatui looks after it no more.
 	open()
-	until(t, "all that was to run it has ended", func() bool { return len(running(traces)) == 0 })
+	testkit.WaitUntil(t, patience, "all that was to run it has ended", func() bool { return len(running(traces)) == 0 })
 	if _, err := os.Stat(traces); err == nil {
 		t.Errorf("a command began %s after it was given up", opens)
 	}

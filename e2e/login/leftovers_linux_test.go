@@ -8,6 +8,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/novatui/novatui/internal/testkit"
 )
 
 // What stays behind when novatui is left at an odd moment.
@@ -69,7 +71,7 @@ func TestNothingStaysBehind(t *testing.T) {
 				}()
 			})
 			ended := time.Now()
-			until(t, "every ssh has ended", func() bool { time.Sleep(20 * time.Millisecond); return len(running(dir)) == 0 })
+			testkit.WaitUntil(t, patience, "every ssh has ended", func() bool { time.Sleep(20 * time.Millisecond); return len(running(dir)) == 0 })
 			if took := time.Since(ended); took > c.within {
 				t.Errorf("an ssh has lived for %s longer", took)
 			}

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/remotetest"
 )
@@ -131,7 +132,7 @@ func TestOutage(t *testing.T) {
 		r, err := conn.Run(t.Context(), cmd, remote.Streams{})
 		ended <- end{r, err}
 	}()
-	until(t, "the command runs", func() bool { return exec.Command("test", "-e", begun).Run() == nil })
+	testkit.WaitUntil(t, patience, "the command runs", func() bool { return exec.Command("test", "-e", begun).Run() == nil })
 	way.BlackHole(true)
 	time.Sleep(22 * time.Second) // the outage itself
 	way.BlackHole(false)

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/novatui/novatui/internal/testkit"
 )
 
 // The command line and the terminal.
@@ -77,7 +79,7 @@ func terminals(t *testing.T) {
 		}
 		shows := func(what string) {
 			t.Helper()
-			until(t, term+" shows "+what, func() bool {
+			testkit.WaitUntil(t, patience, term+" shows "+what, func() bool {
 				time.Sleep(100 * time.Millisecond) // each look starts a tmux
 				return strings.Contains(tmux("display", "-p", "wizard=#{alternate_on}")+tmux("capture-pane", "-p"), what)
 			})

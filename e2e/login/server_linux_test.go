@@ -9,8 +9,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -89,7 +89,7 @@ func serve(t testing.TB, name string, lines ...string) *server {
 			t.Logf("the log of %s:\n%s", s.name, s.log())
 		}
 	})
-	until(t, "sshd listens", func() bool {
+	testkit.WaitUntil(t, patience, "sshd listens", func() bool {
 		select {
 		case <-ended:
 			t.Fatalf("sshd ended: %s%s", out, s.log())
@@ -227,7 +227,7 @@ func agent(t testing.TB, keys ...string) string {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = cmd.Process.Kill(); _ = cmd.Wait() })
-	until(t, "the agent listens", func() bool { _, err := os.Stat(socket); return err == nil })
+	testkit.WaitUntil(t, patience, "the agent listens", func() bool { _, err := os.Stat(socket); return err == nil })
 	for _, k := range keys {
 		do(t, "env", "SSH_AUTH_SOCK="+socket, "ssh-add", "-q", k)
 	}
@@ -242,14 +242,4 @@ func do(t testing.TB, program string, args ...string) string {
 		t.Fatalf("%s %s: %v: %s", program, strings.Join(args, " "), err, out)
 	}
 	return string(out)
-}
-
-// until waits for something that has to happen.
-func until(t testing.TB, what string, happened func() bool) {
-	t.Helper()
-	for end := time.Now().Add(patience); !happened(); time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("waited %s in vain until %s", patience, what)
-		}
-	}
 }

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
@@ -42,12 +43,7 @@ cluster.routing.allocation.disk.threshold_enabled: false
 `
 )
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = testkit.Must
 
 // findPrefix returns the conda environment that contains OpenSearch and Java, or skips the test.
 func findPrefix(t *testing.T) string {
@@ -55,7 +51,7 @@ func findPrefix(t *testing.T) string {
 	from := os.Getenv("NOVATUI_TEST_OPENSEARCH")
 	path, err := exec.LookPath(filepath.Join(from, "opensearch"))
 	if err != nil && from == "" {
-		t.Skip("opensearch is not in PATH; set NOVATUI_TEST_OPENSEARCH to the directory that has it (.ci/run shows how to install it)")
+		t.Skip("opensearch is not in PATH; set NOVATUI_TEST_OPENSEARCH to the directory that has it (.ci/install shows how to install it)")
 	}
 	must(t, err)
 	prefix := filepath.Dir(filepath.Dir(path))

@@ -10,7 +10,8 @@ import (
 // knownCase is a past that has once led to a false promise, with the repair that made it.
 type knownCase struct {
 	scenario
-	rescue bool
+	// repair is a replay of the newest backup unless set.
+	repair []string
 	// want has the kinds of loss that may be stated, or none for a refusal. lossless means that every write must be back.
 	want     []lossKind
 	lossless bool
@@ -22,11 +23,15 @@ func listCases() map[string]knownCase {
 		"another history's WAL": {scenario: scenario{members: 1, events: []event{{kind: restore, way: byHand, overtake: true}, corrupt(0)}}},
 		"a stale node's longer WAL": {
 			scenario: scenario{members: 3, events: []event{{kind: restore, way: byHand}, {kind: stale, way: diskBack, nodes: []int{2}}, corrupt(0, 1, 2)}},
-			rescue:   true, want: []lossKind{lossNone}, lossless: true,
+			repair:   []string{"restore", "--rescue"}, want: []lossKind{lossNone}, lossless: true,
 		},
 		"a member that was bootstrapped anew": {
 			scenario: scenario{members: 3, gone: []int{1}, events: []event{{kind: lagging, nodes: []int{2}}, {kind: wiped, nodes: []int{0}}, corrupt(2)}},
 			want:     []lossKind{lossAtMost},
+		},
+		"a stale survivor": {
+			scenario: scenario{members: 3, events: []event{{kind: restore, way: byHand}, {kind: stale, way: diskBack, nodes: []int{2}}, corrupt(0, 1)}},
+			repair:   []string{"salvage"}, want: []lossKind{lossAtMost, lossUnknown},
 		},
 		"a WAL that is cut short": {
 			scenario: scenario{members: 1, events: []event{{kind: brokenWAL, way: truncated, nodes: []int{0}}, corrupt(0)}},
@@ -41,8 +46,8 @@ func runCases(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			r, log := runSeed(t, c.scenario, func(w *world, ctx context.Context) error {
-				if c.rescue {
-					return w.repair(ctx, "restore", "--rescue")
+				if c.repair != nil {
+					return w.repair(ctx, c.repair...)
 				}
 				return w.repair(ctx, "restore", "--snapshot", w.backupDir(), "--replay")
 			})

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 )
 
@@ -97,11 +98,14 @@ func damageDatabase(d dice, path string, how way) error {
 	return err
 }
 
-// requireText fails unless a file, or one below a directory, contains a text.
+// archived matches the segments of a WAL archive, and not those that a follower is still staging.
+var archived = regexp.MustCompile(`/\d+/\d+-[0-9a-f]+/[^/]+\.wal$`)
+
+// requireText fails unless a file, or a segment of the archive in a directory, contains a text.
 func requireText(root, text string) error {
 	found := false
 	err := filepath.WalkDir(root, func(path string, e fs.DirEntry, err error) error {
-		if err != nil || e.IsDir() || found {
+		if err != nil || e.IsDir() || found || path != root && !archived.MatchString(path) {
 			return err
 		}
 		used, err := readUsed(path)

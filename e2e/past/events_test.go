@@ -72,7 +72,11 @@ func (w *world) work(ctx context.Context) (err error) {
 
 // backUp saves a snapshot, and works on.
 func (w *world) backUp(ctx context.Context) error {
-	if a := w.novatui(ctx, "snapshot", "save", w.backupDir()); a.exit != 0 {
+	a := w.novatui(ctx, "snapshot", "save", w.backupDir())
+	for a.exit != 0 && ctx.Err() == nil && strings.Contains(a.asError().Error(), "already exists") { // The last one is of this second.
+		a = w.novatui(ctx, "snapshot", "save", w.backupDir())
+	}
+	if a.exit != 0 {
 		return a.asError()
 	}
 	return w.work(ctx)

@@ -62,8 +62,9 @@ func buildPrograms(dir string) error {
 	return err
 }
 
-// slice is what CI runs beside the cases: a stale node after a restore, and expiry. Choose them again if drawScenario changes.
-var slice = []uint64{46, 32}
+// slice is what CI runs beside the cases: a stale node after a restore, expiry, and a backup of a discarded history.
+// Choose them again if drawScenario changes.
+var slice = []uint64{46, 32, 94}
 
 // chooseSeeds reads NOVATUI_PAST_SEED (seeds with commas), or NOVATUI_PAST_RUNS and NOVATUI_PAST_FROM.
 func chooseSeeds(t *testing.T) (seeds []uint64, isSlice bool) {
@@ -106,7 +107,7 @@ func TestPast(t *testing.T) {
 			t.Error("no statement was judged")
 		}
 	})
-	if isSlice {
+	if os.Getenv("NOVATUI_PAST_SEED") == "" {
 		runCases(t)
 	}
 	for _, seed := range seeds {

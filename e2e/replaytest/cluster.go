@@ -14,6 +14,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
@@ -27,7 +28,7 @@ const (
 // member is an etcd process on this machine.
 type member struct {
 	name, dir, clientURL, peerURL string
-	process                       *exec.Cmd
+	process                       *testkit.Process
 }
 
 // cluster runs the etcd that is in a directory of programs.
@@ -41,9 +42,7 @@ type cluster struct {
 
 func (c *cluster) check(err error) {
 	c.t.Helper()
-	if err != nil {
-		c.t.Fatal(err)
-	}
+	testkit.Must(c.t, err)
 }
 
 func (c *cluster) defineMember() *member {
@@ -53,7 +52,6 @@ func (c *cluster) defineMember() *member {
 		clientURL: fmt.Sprint("http://127.0.0.1:", ports[0]), peerURL: fmt.Sprint("http://127.0.0.1:", ports[1]),
 	}
 	c.members, c.dirs = append(c.members, m), append(c.dirs, m.dir)
-	c.t.Cleanup(m.kill)
 	return m
 }
 
@@ -68,21 +66,16 @@ func (c *cluster) listFlags(m *member) []string {
 
 // start takes the state "new" or "existing".
 func (c *cluster) start(m *member, state string, flags ...string) {
-	m.process = exec.CommandContext(c.t.Context(), filepath.Join(c.programs, "etcd"), append(slices.Concat(c.listFlags(m), flags), //nolint:gosec // The test's own etcd.
+	cmd := exec.CommandContext(c.t.Context(), filepath.Join(c.programs, "etcd"), append(slices.Concat(c.listFlags(m), flags), //nolint:gosec // The test's own etcd.
 		"--initial-cluster-state", state, "--listen-peer-urls", m.peerURL, "--listen-client-urls", m.clientURL, "--advertise-client-urls", m.clientURL,
 		"--heartbeat-interval=50", "--election-timeout=500", "--snapshot-count=200", "--max-wals=0",
 		"--bcrypt-cost=4", "--strict-reconfig-check=false")...)
-	log, err := os.OpenFile(m.dir+".log", os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
-	c.check(err)
-	defer func() { _ = log.Close() }()
-	m.process.Stderr = log
-	c.check(m.process.Start())
+	m.process = testkit.StartProcess(c.t, cmd)
 }
 
 func (m *member) kill() {
 	if m.process != nil {
-		_, _ = m.process.Process.Kill(), m.process.Wait() // It may have exited.
-		m.process = nil
+		m.process.Kill()
 	}
 }
 
@@ -101,17 +94,11 @@ func (c *cluster) restore(m *member, snapshot string) {
 // retry repeats a request until it succeeds.
 func (c *cluster) retry(what string, request func(context.Context) error) {
 	c.t.Helper()
-	for deadline := time.Now().Add(settleLimit); ; {
+	testkit.WaitFor(c.t, settleLimit, what, func() error {
 		ctx, cancel := context.WithTimeout(c.t.Context(), requestTimeout)
-		err := request(ctx)
-		if cancel(); err == nil {
-			return
-		}
-		if time.Now().After(deadline) {
-			c.t.Fatalf("%s: %v", what, err)
-		}
-		time.Sleep(50 * time.Millisecond)
-	}
+		defer cancel()
+		return request(ctx)
+	})
 }
 
 // connect logs in at one member. The user is ignored while authentication is off.

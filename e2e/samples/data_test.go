@@ -10,6 +10,8 @@ import (
 	"time"
 
 	bolt "go.etcd.io/bbolt"
+
+	"github.com/novatui/novatui/internal/testkit"
 )
 
 // scenarios are all of them.
@@ -273,11 +275,7 @@ var logScenarios = []scenario{
 			mark := leader.mark()
 			m.start()
 			m.ready()
-			for deadline := time.Now().Add(wait); !strings.Contains(l.members[2].ctl("alarm", "list"), "CORRUPT"); time.Sleep(200 * time.Millisecond) {
-				if time.Now().After(deadline) {
-					l.t.Fatal("no alarm")
-				}
-			}
+			testkit.WaitUntil(l.t, wait, "the alarm", func() bool { return strings.Contains(l.members[2].ctl("alarm", "list"), "CORRUPT") })
 			return shot{bad: m, log: m.output(), peer: leader, peers: leader.since(mark), down: 0, total: 3,
 				ctl: []string{leader.ctl("alarm", "list"), l.hashes(), leader.ctl("put", "k", "v")}}
 		}},

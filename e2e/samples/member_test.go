@@ -6,15 +6,19 @@ import (
 	"bufio"
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"sort"
 	"strconv"
 	"strings"
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/novatui/novatui/internal/testkit"
 )
 
 // wait is how long a fault may take to show.
@@ -180,29 +184,17 @@ func text(lines []line) string {
 // says waits until the newest run has written one of the texts.
 func (m *member) says(texts ...string) {
 	m.t.Helper()
-	for deadline := time.Now().Add(wait); ; time.Sleep(50 * time.Millisecond) {
+	testkit.WaitFor(m.t, wait, fmt.Sprint(m.name, " writes one of ", texts), func() error {
 		out := text(m.output())
-		for _, s := range texts {
-			if strings.Contains(out, s) {
-				return
-			}
-		}
-		if time.Now().After(deadline) {
-			m.t.Fatalf("%s never wrote %q; it wrote:\n%s", m.name, texts, out)
-		}
-	}
+		return testkit.Expect(slices.ContainsFunc(texts, func(s string) bool { return strings.Contains(out, s) }), "it wrote:\n%s", out)
+	})
 }
 
 // ready waits until the member has joined and serves.
 func (m *member) ready() {
 	m.t.Helper()
-	for deadline := time.Now().Add(wait); ; time.Sleep(50 * time.Millisecond) {
-		if m.ping() == nil {
-			return
-		}
-		if time.Now().After(deadline) {
-			m.t.Fatalf("%s does not serve; it wrote:\n%s", m.name, text(m.output()))
-		}
+	if err := testkit.Poll(wait, m.name+" serves", m.ping); err != nil {
+		m.t.Fatalf("%v; it wrote:\n%s", err, text(m.output()))
 	}
 }
 

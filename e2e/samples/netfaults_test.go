@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"time"
+
+	"github.com/novatui/novatui/internal/testkit"
 )
 
 const (
@@ -124,11 +126,7 @@ var netScenarios = []scenario{
 			if err := m.tryPut(1000, 100000); err == nil {
 				l.t.Fatal("the quota was never reached")
 			}
-			for deadline := time.Now().Add(wait); !strings.Contains(m.ctl("alarm", "list"), "NOSPACE"); time.Sleep(200 * time.Millisecond) {
-				if time.Now().After(deadline) {
-					l.t.Fatal("no alarm")
-				}
-			}
+			testkit.WaitUntil(l.t, wait, "the alarm", func() bool { return strings.Contains(m.ctl("alarm", "list"), "NOSPACE") })
 			return shot{bad: m, log: m.output(), down: 0, total: 3,
 				ctl: []string{m.ctl("alarm", "list"), m.ctl("put", "k", "v"), l.ctl(l.members, "endpoint", "status", "-w", "table")}}
 		}},

@@ -15,6 +15,8 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/novatui/novatui/internal/testkit"
 )
 
 // The namespaces: the operator's, which holds the bridge, and one a member.
@@ -26,12 +28,7 @@ const (
 func memberSpace(i int) string { return spacePrefix + strconv.Itoa(i+1) }
 func cable(i int) string       { return "nvsport" + strconv.Itoa(i+1) }
 
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = testkit.Must
 
 // tool runs a command of this machine.
 func tool(t testing.TB, argv ...string) string {

@@ -17,6 +17,8 @@ type repair struct {
 	plan func(t *testing.T, w *labWorld) (file string, flags []string, left int)
 	lab  []string
 	pods bool
+	// restored means that the cluster must end with the snapshot's keys, and not with those that it had.
+	restored bool
 }
 
 func repairs(t *testing.T) []repair {
@@ -62,10 +64,27 @@ func TestKilledAtEach(t *testing.T) {
 	labtest.OnlyFull(t)
 	for _, c := range repairs(t) {
 		t.Run(c.name, func(t *testing.T) {
+			labtest.MarkStandalone(t)
 			t.Parallel()
 			c.killedAtEach(t, func(w *labWorld, _ []string) suite.World { return w })
 		})
 	}
+}
+
+// TestRejoinAndRestoreKilledAtEach is the same for the two procedures that replace data most often.
+func TestRejoinAndRestoreKilledAtEach(t *testing.T) {
+	labtest.OnlyMore(t)
+	t.Parallel()
+	for _, c := range listReplacements(t) {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			c.killedAtEach(t, func(w *labWorld, _ []string) suite.World { return w })
+		})
+	}
+}
+
+func listReplacements(t *testing.T) []repair {
+	return []repair{{name: "rejoin", plan: planned(named(t, "corrupt-db"))}, {name: "restore", plan: planned(named(t, "lose-all")), restored: true}}
 }
 
 // relay is a lab whose operators change: each resume is begun on another machine, once the nodes
@@ -94,13 +113,10 @@ func (r *relay) Novatui(ctx context.Context, env []string, args ...string) suite
 // compares it with what the nodes show.
 func TestHandedOverAtEach(t *testing.T) {
 	labtest.OnlyFull(t)
-	more := []repair{
-		{name: "rejoin", plan: planned(named(t, "corrupt-db"))},
-		{name: "restore", plan: planned(named(t, "lose-all"))},
-		{name: "restore in static pods", plan: planned(named(t, "lose-all")), pods: true},
-	}
+	more := append(listReplacements(t), repair{name: "restore in static pods", plan: planned(named(t, "lose-all")), pods: true, restored: true})
 	for _, c := range append(repairs(t), more...) {
 		t.Run(c.name, func(t *testing.T) {
+			labtest.MarkStandalone(t)
 			t.Parallel()
 			c.killedAtEach(t, func(w *labWorld, flags []string) suite.World { return &relay{w, t, flags} })
 		})
@@ -115,6 +131,9 @@ func (c repair) killedAtEach(t *testing.T, operators func(w *labWorld, flags []s
 	}
 	w := quickOf(t, platform, c.lab...)
 	before, err := w.Keys(t.Context(), w.nodes[0])
+	if c.restored {
+		_, before, err = w.Snapshot(t.Context())
+	}
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -139,7 +158,7 @@ func (c repair) killedAtEach(t *testing.T, operators func(w *labWorld, flags []s
 		}
 		for key, value := range before {
 			if keys[key] != value {
-				t.Fatalf("%s of %s is not as before", key, m.Node)
+				t.Fatalf("%s of %s: got %.80q, want %.80q", key, m.Node, keys[key], value)
 			}
 		}
 	}

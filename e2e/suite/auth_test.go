@@ -22,6 +22,7 @@ import (
 
 	"github.com/novatui/novatui/e2e/suite"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
@@ -115,28 +116,21 @@ func (w authWorld) Keys(ctx context.Context, node string) (map[string]string, er
 func (w authWorld) enable(node string, roots ...string) {
 	w.t.Helper()
 	c, err := w.client(node)
-	mustSucceed(w.t, err)
+	testkit.Must(w.t, err)
 	defer c.Close()
 	ctx := w.t.Context()
 	_, err = c.UserAdd(ctx, "root", rootPassword)
-	mustSucceed(w.t, err)
+	testkit.Must(w.t, err)
 	for _, name := range roots {
 		_, err = c.UserAddWithOptions(ctx, name, "", &clientv3.UserAddOptions{NoPassword: true})
-		mustSucceed(w.t, err)
+		testkit.Must(w.t, err)
 	}
 	for _, name := range append(roots, "root") {
 		_, err = c.UserGrantRole(ctx, name, "root")
-		mustSucceed(w.t, err)
+		testkit.Must(w.t, err)
 	}
 	_, err = c.AuthEnable(ctx)
-	mustSucceed(w.t, err)
-}
-
-func mustSucceed(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
+	testkit.Must(w.t, err)
 }
 
 // repair follows the recommendation, which must be the procedure.
@@ -177,7 +171,7 @@ type fullDiagnosis struct {
 
 func (w *labWorld) diagnoseFully(t *testing.T) (d fullDiagnosis) {
 	t.Helper()
-	mustSucceed(t, json.Unmarshal(w.does(t, 0, "diagnose", "--batch", "-o", "json").Stdout, &d))
+	testkit.Must(t, json.Unmarshal(w.does(t, 0, "diagnose", "--batch", "-o", "json").Stdout, &d))
 	return d
 }
 
@@ -205,7 +199,7 @@ func TestAuthenticationDeniesTheAPIServer(t *testing.T) {
 func typePassword(t *testing.T, c *exec.Cmd, prompt string, answers ...string) (screen string) {
 	t.Helper()
 	terminal, err := pty.Start(c)
-	mustSucceed(t, err)
+	testkit.Must(t, err)
 	defer terminal.Close()
 	limit := time.AfterFunc(suite.Limit, func() { c.Process.Kill() })
 	defer limit.Stop()
@@ -249,7 +243,7 @@ func TestAuthenticationRejoinAndResume(t *testing.T) {
 
 	// The other two ways to give the password: a file from Windows, and a prompt with a second try.
 	passwordFile := filepath.Join(t.TempDir(), "password")
-	mustSucceed(t, os.WriteFile(passwordFile, []byte("\ufeff"+rootPassword+"\r\n"), 0o600))
+	testkit.Must(t, os.WriteFile(passwordFile, []byte("\ufeff"+rootPassword+"\r\n"), 0o600))
 	w.does(t, 0, "snapshot", "save", t.TempDir(), "--etcd-password-file", passwordFile)
 	save := exec.Command(w.operator, "--cluster", filepath.Join(w.dir, "novatui.yaml"), "--lang=en", "snapshot", "save", t.TempDir())
 	save.Env = append(os.Environ(), "XDG_STATE_HOME="+w.state, "XDG_CONFIG_HOME="+w.state, "SSH_AUTH_SOCK=")
@@ -269,10 +263,10 @@ func TestAuthenticationByCertificatePromotesOnTheLeader(t *testing.T) {
 	var users []string
 	for _, node := range w.nodes {
 		settings, err := suite.Settings(w.settings(node))
-		mustSucceed(t, err)
+		testkit.Must(t, err)
 		paths := etcdops.EnvFacts{Values: settings}.ClientCert()
 		pair, err := tls.LoadX509KeyPair(paths.Cert, paths.Key)
-		mustSucceed(t, err)
+		testkit.Must(t, err)
 		users = append(users, pair.Leaf.Subject.CommonName)
 	}
 	w.enable(w.nodes[0], users...)

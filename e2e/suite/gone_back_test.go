@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
@@ -31,11 +32,7 @@ func TestBackWhileItIsRemoved(t *testing.T) {
 			}
 			if stage == "snapshot" || stage == "copy" {
 				w.must(t, "lab", "power-on", "--dir", w.dir)
-				for end := time.Now().Add(time.Minute); suite.Diagnose(t, w).State != "healthy"; {
-					if time.Now().After(end) {
-						t.Fatal("the member did not come back")
-					}
-				}
+				testkit.WaitUntil(t, time.Minute, "the member is back", func() bool { return suite.Diagnose(t, w).State == "healthy" })
 				if a := w.Novatui(ctx, nil, "resume", "-o", "json"); a.Exit == 0 {
 					t.Error("a machine that is back was removed")
 				}
@@ -66,11 +63,7 @@ func TestOldClusterIsBackBeforeTheNewOne(t *testing.T) {
 	file := planWithout(t, w, dead, "salvage", "--gone", strings.Join(dead, ","))
 	wake := w.frozen(t, "step-done:stopped/"+w.nodes[0], file, sayGone(dead)...)
 	w.must(t, "lab", "power-on", "--dir", w.dir)
-	for end := time.Now().Add(time.Minute); !w.writeOne(t.Context()); {
-		if time.Now().After(end) {
-			t.Fatal("the old cluster did not come back")
-		}
-	}
+	testkit.WaitUntil(t, time.Minute, "the old cluster is back", func() bool { return w.writeOne(t.Context()) })
 	if a := wake(); a.Exit == 0 || !strings.Contains(unwrapped(a.Stderr), "is back with its old data") {
 		t.Fatalf("the run: exit %d\n%s\n%s", a.Exit, a.Stdout, a.Stderr)
 	}
@@ -105,11 +98,7 @@ func TestTakenBackWithoutTheGone(t *testing.T) {
 	run = killed("step-done:env/"+w.nodes[2], dead, "salvage", "--gone", strings.Join(dead, ","))
 	w.does(t, 0, "rollback", run, "--confirm", w.Cluster())
 	w.must(t, "lab", "power-on", "--dir", w.dir)
-	for end := time.Now().Add(time.Minute); suite.Diagnose(t, w).State != "healthy"; {
-		if time.Now().After(end) {
-			t.Fatal("the old cluster did not come back")
-		}
-	}
+	testkit.WaitUntil(t, time.Minute, "the old cluster is back", func() bool { return suite.Diagnose(t, w).State == "healthy" })
 }
 
 // TestBackBesideAResume: a salvage without two of three machines dies, and they are switched on
@@ -138,11 +127,7 @@ func TestBackBesideAResume(t *testing.T) {
 				return
 			}
 			w.must(t, "lab", "power-on", "--dir", w.dir)
-			for end := time.Now().Add(time.Minute); !w.writeOne(t.Context()); {
-				if time.Now().After(end) {
-					t.Fatal("the old cluster did not come back")
-				}
-			}
+			testkit.WaitUntil(t, time.Minute, "the old cluster is back", func() bool { return w.writeOne(t.Context()) })
 			a := w.call(t, nil, "resume", "-o", "json")
 			if a.Exit != refused {
 				t.Errorf("resume: exit %d\n%s\n%s", a.Exit, a.Stdout, a.Stderr)

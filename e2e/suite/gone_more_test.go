@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
@@ -29,15 +30,10 @@ func TestRestoreWithTwoGone(t *testing.T) {
 	w.does(t, 0, append([]string{"apply", file, "--confirm", w.Cluster()}, sayGone(dead)...)...)
 	w.listsAgain(t)
 	w.must(t, "lab", "power-on", "--dir", w.dir)
-	for end := time.Now().Add(time.Minute); ; {
-		d := suite.Diagnose(t, w)
-		if d.Recommended.Procedure == "rejoin" && d.Recommended.Nodes[0] != w.nodes[0] {
-			break
-		}
-		if time.Now().After(end) {
-			t.Fatalf("recommended %+v", d.Recommended)
-		}
-	}
+	testkit.WaitFor(t, time.Minute, "a rejoin of another node than "+w.nodes[0]+" is recommended", func() error {
+		r := suite.Diagnose(t, w).Recommended
+		return testkit.Expect(r.Procedure == "rejoin" && r.Nodes[0] != w.nodes[0], "got %+v", r)
+	})
 	w.rejoins(t, 2)
 	suite.Case{Restored: true}.Proved(t, w, nil)
 }

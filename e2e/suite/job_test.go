@@ -11,18 +11,9 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 )
-
-// until waits for a condition.
-func until(t testing.TB, what string, ok func() bool) {
-	t.Helper()
-	for end := time.Now().Add(suite.Limit); !ok(); time.Sleep(2 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("waited for: %s", what)
-		}
-	}
-}
 
 // jobs are the folders of a step's jobs on all nodes.
 func (w *labWorld) jobs(t testing.TB, step string) []string {
@@ -66,7 +57,7 @@ func killInTheMiddle(t testing.TB, w *labWorld, file, node, step string) (job st
 	defer kill()
 	ended := make(chan suite.Answer, 1)
 	go func() { ended <- w.Novatui(ctx, nil, "apply", file, "--confirm", w.Cluster()) }()
-	until(t, "the job of "+step, func() bool {
+	testkit.WaitUntil(t, suite.Limit, "the job of "+step, func() bool {
 		select {
 		case a := <-ended:
 			t.Fatalf("ended before: exit %d\n%s", a.Exit, a.Stderr)
@@ -122,7 +113,7 @@ func TestKilledInTheMiddleOfARestore(t *testing.T) {
 			job := killInTheMiddle(t, w, file, slow, "prepare")
 			if byItself {
 				touch(t, goOn)
-				until(t, "the end of the job", func() bool {
+				testkit.WaitUntil(t, suite.Limit, "the end of the job", func() bool {
 					_, err := os.Stat(filepath.Join(job, "exit"))
 					return err == nil
 				})

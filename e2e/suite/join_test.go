@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
@@ -97,15 +98,10 @@ func TestJoinFinishedByHand(t *testing.T) {
 		if _, err := c.MemberRemove(t.Context(), m.ID); err != nil {
 			t.Fatal(err)
 		}
-		for end := time.Now().Add(time.Minute); ; time.Sleep(time.Second) { // etcd takes no change right after another
+		testkit.WaitFor(t, time.Minute, "the member is added", func() error { // etcd takes no change right after another
 			_, err := c.MemberAdd(t.Context(), m.PeerURLs)
-			if err == nil {
-				break
-			}
-			if time.Now().After(end) {
-				t.Fatal(err)
-			}
-		}
+			return err
+		})
 	}
 	w.does(t, 0, "resume", "-o", "json")
 	suite.NewMachine.Proved(t, w, before)

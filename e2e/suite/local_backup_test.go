@@ -2,13 +2,13 @@ package suite_test
 
 import (
 	"encoding/json"
-	"errors"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
@@ -36,9 +36,7 @@ func newLocalLab(t *testing.T) localLab {
 
 func (l localLab) check(errs ...error) {
 	l.t.Helper()
-	if err := errors.Join(errs...); err != nil {
-		l.t.Fatal(err)
-	}
+	testkit.Must(l.t, errs...)
 }
 
 // says runs novatui, which must end with a status and print a text.

@@ -6,10 +6,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/rand"
-	"crypto/rsa"
-	"crypto/x509"
 	"encoding/base64"
-	"encoding/pem"
 	"fmt"
 	"os"
 	"os/exec"
@@ -17,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab"
 	"github.com/novatui/novatui/lab/labtest"
 )
@@ -35,19 +33,14 @@ func linkKubernetes(t *testing.T, bin string) {
 	for _, name := range []string{"kube-apiserver", "kube-controller-manager", "kubectl"} {
 		path, err := exec.LookPath(filepath.Join(from, name))
 		if err != nil && from == "" {
-			t.Skipf("%s is not in PATH; set NOVATUI_TEST_KUBERNETES to the directory that has it (.ci/run shows how to install it)", name)
+			t.Skipf("%s is not in PATH; set NOVATUI_TEST_KUBERNETES to the directory that has it (.ci/install shows how to install it)", name)
 		}
 		must(t, err)
 		must(t, os.Symlink(path, filepath.Join(bin, name)))
 	}
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = testkit.Must
 
 func startCluster(t *testing.T) *cluster {
 	t.Helper()
@@ -85,10 +78,9 @@ func startCluster(t *testing.T) *cluster {
 }
 
 func (c *cluster) writeCredentials(port int) {
-	key, err := rsa.GenerateKey(rand.Reader, 2048)
-	must(c.t, err)
+	_, key := testkit.GenerateKey(c.t, testkit.RSA)
 	token := rand.Text()
-	c.write("accounts.key", string(pem.EncodeToMemory(&pem.Block{Type: "RSA PRIVATE KEY", Bytes: x509.MarshalPKCS1PrivateKey(key)})))
+	c.write("accounts.key", key)
 	c.write("tokens.csv", token+",admin,admin,system:masters\n")
 	c.write("kubeconfig", fmt.Sprintf(`apiVersion: v1
 kind: Config
@@ -151,11 +143,8 @@ func (c *cluster) run(line string) result {
 // waitFor repeats a command line until it succeeds.
 func (c *cluster) waitFor(line string) {
 	c.t.Helper()
-	deadline := time.Now().Add(3 * time.Minute)
-	for r := c.try(line); r.status != 0; r = c.try(line) {
-		if time.Now().After(deadline) {
-			c.t.Fatalf("%s: still fails\n%s", line, r.stderr)
-		}
-		time.Sleep(300 * time.Millisecond)
-	}
+	testkit.WaitFor(c.t, 3*time.Minute, line, func() error {
+		r := c.try(line)
+		return testkit.Expect(r.status == 0, "got exit status %d, want 0\n%s", r.status, r.stderr)
+	})
 }

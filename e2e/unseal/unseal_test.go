@@ -2,13 +2,8 @@ package unseal
 
 import (
 	"bytes"
-	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
-	"crypto/x509"
 	"encoding/hex"
 	"encoding/json"
-	"encoding/pem"
 	"fmt"
 	"net/http"
 	"os"
@@ -17,11 +12,11 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/novatui/novatui/e2e/vaulttest"
 	"github.com/novatui/novatui/internal/runevents"
 	"github.com/novatui/novatui/internal/starvault"
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
@@ -69,8 +64,9 @@ func TestTLSAndTheClusterFile(t *testing.T) {
 	node := f.vault.Nodes[0]
 	f.checkPortTakenDuringPrompt(node)
 	ca := filepath.Join(node.Dir, "server.crt")
-	writeCertificate(t, ca, filepath.Join(node.Dir, "server.key"))
-	writeCertificate(t, filepath.Join(node.Dir, "other.crt"), filepath.Join(node.Dir, "other.key"))
+	spec := testkit.CertSpec{Hosts: []string{"starvault.test"}}
+	testkit.SelfSign(t, spec).WriteFiles(t, ca, filepath.Join(node.Dir, "server.key"))
+	testkit.SelfSign(t, spec).WriteFiles(t, filepath.Join(node.Dir, "other.crt"), filepath.Join(node.Dir, "other.key"))
 	config, _ := os.ReadFile(filepath.Join(node.Dir, "config.hcl"))
 	withTLS := fmt.Sprintf("tls_cert_file = %q\ntls_key_file = %q", ca, filepath.Join(node.Dir, "server.key"))
 	os.WriteFile(filepath.Join(node.Dir, "config.hcl"), []byte(strings.Replace(string(config), "tls_disable = true", withTLS, 1)), 0o600)
@@ -86,18 +82,6 @@ func TestTLSAndTheClusterFile(t *testing.T) {
 	useCA("server.crt")
 	f.checkRemainingShares()
 	f.expectNoLeak(f.vault.Shares)
-}
-
-func writeCertificate(t *testing.T, certFile, keyFile string) {
-	key, _ := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	template := &x509.Certificate{NotAfter: time.Now().Add(time.Hour), DNSNames: []string{"starvault.test"}}
-	cert, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
-	if err != nil {
-		t.Fatal(err)
-	}
-	private, _ := x509.MarshalPKCS8PrivateKey(key)
-	os.WriteFile(certFile, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: cert}), 0o600)
-	os.WriteFile(keyFile, pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: private}), 0o600)
 }
 
 func (f *fixture) awaitReplication() {

@@ -4,9 +4,6 @@ package vaultbackup_test
 
 import (
 	"crypto/rand"
-	"crypto/rsa"
-	"crypto/x509"
-	"encoding/pem"
 	"fmt"
 	"os"
 	"os/exec"
@@ -15,6 +12,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/e2e/vaulttest"
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab"
 	"github.com/novatui/novatui/lab/labtest"
 )
@@ -37,9 +35,8 @@ func startAPIServer(s *shell, l *lab.Lab) (kubectl string, stop func()) {
 	ca, cert, key := certs+"/ca.pem", certs+"/admin-"+node.Name+".pem", certs+"/admin-"+node.Name+"-key.pem"
 	// The lab's own objects only look like those of Kubernetes, and beside their snapshot the new ones would be a loss.
 	s.expect(0, fmt.Sprintf("%[1]q/opt/etcd/etcdctl --endpoints %s --cacert %q --cert %q --key %q del --prefix /registry/ && rm %[1]q/tmp/etcd_snapshot_*", node.Root, etcd, ca, cert, key))
-	signer, err := rsa.GenerateKey(rand.Reader, 2048)
-	must(t, err)
-	s.write("accounts.key", string(pem.EncodeToMemory(&pem.Block{Type: "RSA PRIVATE KEY", Bytes: x509.MarshalPKCS1PrivateKey(signer)})))
+	_, signer := testkit.GenerateKey(t, testkit.RSA)
+	s.write("accounts.key", signer)
 	s.write("tokens.csv", token+",admin,admin,system:masters\n")
 	server := exec.Command(findKubernetes(t, "kube-apiserver"), "--etcd-servers="+etcd, "--etcd-cafile="+ca, "--etcd-certfile="+cert, "--etcd-keyfile="+key,
 		"--bind-address=127.0.0.1", "--advertise-address=127.0.0.1", "--endpoint-reconciler-type=none", fmt.Sprint("--secure-port=", port),

@@ -13,6 +13,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab"
 	"github.com/novatui/novatui/lab/labtest"
 )
@@ -41,12 +42,7 @@ type shell struct {
 	printed strings.Builder
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = testkit.Must
 
 func newShell(t *testing.T) *shell {
 	program, err := buildProgram()

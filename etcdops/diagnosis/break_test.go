@@ -7,6 +7,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/novatui/novatui/internal/testkit"
 )
 
 var local = net.IPv4(127, 0, 0, 1)
@@ -31,12 +33,7 @@ func downOne(t *testing.T, breakIt func(c *realCluster, m *realMember)) *realMem
 	return m
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = testkit.Must
 
 func remove(t *testing.T, path string) {
 	t.Helper()
@@ -96,7 +93,7 @@ func tlsCluster(t *testing.T) *realCluster {
 	c := newRealCluster(t, 3, "https")
 	a := newAuthority(t, "nova etcd CA")
 	for _, m := range c.members {
-		m.tls = a.issue(m.name, -time.Hour, 40*time.Hour, local)
+		m.tls = issuePeerCert(t, a, m.name, -time.Hour, 40*time.Hour, local)
 	}
 	c.startAll()
 	c.rogue = a
@@ -111,9 +108,9 @@ func tlsFault(t *testing.T, from, until time.Duration, ip net.IP) *realMember {
 	m := c.members[1]
 	m.stop(syscall.SIGTERM)
 	if ip == nil {
-		m.tls = newAuthority(t, "another CA").issue(m.name, -time.Hour, 40*time.Hour, local)
+		m.tls = issuePeerCert(t, newAuthority(t, "another CA"), m.name, -time.Hour, 40*time.Hour, local)
 	} else {
-		m.tls = c.rogue.issue("bad", from, until, ip)
+		m.tls = issuePeerCert(t, c.rogue, "bad", from, until, ip)
 	}
 	m.start()
 	time.Sleep(8 * time.Second)

@@ -1,25 +1,16 @@
 package diagnosis
 
 import (
-	"bufio"
 	"bytes"
 	"context"
-	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
-	"crypto/x509"
-	"crypto/x509/pkix"
-	"encoding/pem"
 	"errors"
 	"fmt"
-	"math/big"
 	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -27,6 +18,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/server/v3/etcdmain"
 
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
@@ -48,22 +40,17 @@ func TestMain(m *testing.M) {
 
 // realMember is one etcd process of a realCluster and what it wrote.
 type realMember struct {
-	t                *testing.T
-	name, dir        string
-	client, peer     int
-	scheme           string
-	args             []string // beside the standing ones; a later flag wins
-	cred             *syscall.Credential
-	initial, state   string
-	token            string
-	tls              tlsFiles
-	cmd              *exec.Cmd
-	done             chan struct{}
-	exit             *os.ProcessState
-	mu               sync.Mutex
-	lines            []string
-	lastPID, started int
-	peerLog          []string
+	t              *testing.T
+	name, dir      string
+	client, peer   int
+	scheme         string
+	args           []string // beside the standing ones; a later flag wins
+	cred           *syscall.Credential
+	initial, state string
+	token          string
+	tls            tlsFiles
+	process        *testkit.Process // the newest one
+	peerLog        []string
 }
 
 func (m *realMember) peerURL() string   { return m.scheme + "://127.0.0.1:" + strconv.Itoa(m.peer) }
@@ -85,81 +72,33 @@ func (m *realMember) flags() []string {
 	return append(flags, m.args...)
 }
 
-// start runs the member; its output is kept line by line.
+// start runs the member and does not wait for it.
 func (m *realMember) start() {
 	m.t.Helper()
 	exe, err := os.Executable()
-	if err != nil {
-		m.t.Fatal(err)
-	}
-	m.cmd = exec.Command(exe, m.flags()...)
-	m.cmd.Env = append(os.Environ(), asEtcd+"=1")
-	m.cmd.Dir = filepath.Dir(m.dir)
-	if m.cred != nil {
-		m.cmd.SysProcAttr = &syscall.SysProcAttr{Credential: m.cred}
-	}
-	r, w, err := os.Pipe()
-	if err != nil {
-		m.t.Fatal(err)
-	}
-	m.cmd.Stdout, m.cmd.Stderr = w, w
-	m.mu.Lock()
-	m.started = len(m.lines)
-	m.mu.Unlock()
-	if err := m.cmd.Start(); err != nil {
-		m.t.Fatal(err)
-	}
-	_ = w.Close()
-	m.lastPID = m.cmd.Process.Pid
-	done := make(chan struct{})
-	m.done = done
-	cmd := m.cmd
-	read := make(chan struct{})
-	go func() {
-		defer close(read)
-		s := bufio.NewScanner(r)
-		s.Buffer(nil, 1<<20)
-		for s.Scan() {
-			m.mu.Lock()
-			m.lines = append(m.lines, s.Text())
-			m.mu.Unlock()
-		}
-	}()
-	go func() {
-		defer close(done)
-		err := cmd.Wait()
-		var exit *exec.ExitError
-		if err != nil && !errors.As(err, &exit) {
-			m.t.Errorf("%s: %v", m.name, err)
-		}
-		<-read
-		_ = r.Close()
-		m.mu.Lock()
-		m.exit = cmd.ProcessState
-		m.mu.Unlock()
-	}()
+	must(m.t, err)
+	cmd := exec.Command(exe, m.flags()...)
+	cmd.Env, cmd.Dir = append(os.Environ(), asEtcd+"=1"), filepath.Dir(m.dir)
+	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: m.cred}
+	m.process = testkit.StartProcess(m.t, cmd)
 }
 
 // output is what the member wrote since its newest start.
 func (m *realMember) output() []string {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return append([]string(nil), m.lines[m.started:]...)
+	if m.process == nil {
+		return nil
+	}
+	lines := strings.Split(m.process.Output(), "\n")
+	return lines[:len(lines)-1] // The last one is empty or still being written.
 }
 
 // waitOutput waits until the newest process wrote the text.
 func (m *realMember) waitOutput(text string, within time.Duration) {
 	m.t.Helper()
-	deadline := time.Now().Add(within)
-	for time.Now().Before(deadline) {
-		for _, l := range m.output() {
-			if strings.Contains(l, text) {
-				return
-			}
-		}
-		time.Sleep(20 * time.Millisecond)
-	}
-	m.t.Fatalf("%s never wrote %q; it wrote:\n%s", m.name, text, strings.Join(m.output(), "\n"))
+	testkit.WaitFor(m.t, within, m.name+" writes "+text, func() error {
+		out := strings.Join(m.output(), "\n")
+		return testkit.Expect(strings.Contains(out, text), "it wrote:\n%s", out)
+	})
 }
 
 func (m *realMember) waitReady() {
@@ -171,7 +110,7 @@ func (m *realMember) waitReady() {
 func (m *realMember) waitExit(within time.Duration) {
 	m.t.Helper()
 	select {
-	case <-m.done:
+	case <-m.process.Exited:
 	case <-time.After(within):
 		m.t.Fatalf("%s is still running; it wrote:\n%s", m.name, strings.Join(m.output(), "\n"))
 	}
@@ -179,22 +118,13 @@ func (m *realMember) waitExit(within time.Duration) {
 
 func (m *realMember) signal(s syscall.Signal) {
 	m.t.Helper()
-	if err := m.cmd.Process.Signal(s); err != nil && !errors.Is(err, os.ErrProcessDone) {
+	if err := m.process.Cmd.Process.Signal(s); err != nil && !errors.Is(err, os.ErrProcessDone) {
 		m.t.Fatal(err)
 	}
 }
 
 // stop ends the member with a signal and waits.
 func (m *realMember) stop(s syscall.Signal) { m.t.Helper(); m.signal(s); m.waitExit(20 * time.Second) }
-
-func (m *realMember) cleanup() {
-	if m.cmd == nil {
-		return
-	}
-	_ = m.cmd.Process.Signal(syscall.SIGCONT)
-	_ = m.cmd.Process.Kill()
-	<-m.done
-}
 
 func (m *realMember) path(parts ...string) string {
 	return filepath.Join(append([]string{m.dir}, parts...)...)
@@ -203,7 +133,7 @@ func (m *realMember) path(parts ...string) string {
 type realCluster struct {
 	t       *testing.T
 	members []*realMember
-	rogue   *authority // who signed the members' certificates
+	rogue   *testkit.Cert // who signed the members' certificates
 }
 
 // newRealCluster makes n members and starts none.
@@ -219,12 +149,9 @@ func newRealCluster(t *testing.T, n int, scheme string) *realCluster {
 			client: ports[2*i], peer: ports[2*i+1],
 		}
 		m.dir = filepath.Join(base, m.name, "etcd")
-		if err := os.MkdirAll(m.dir, 0o700); err != nil {
-			t.Fatal(err)
-		}
+		must(t, os.MkdirAll(m.dir, 0o700))
 		initial = append(initial, m.name+"="+m.peerURL())
 		c.members = append(c.members, m)
-		t.Cleanup(m.cleanup)
 	}
 	for _, m := range c.members {
 		m.initial = strings.Join(initial, ",")
@@ -250,9 +177,7 @@ func (c *realCluster) client(members ...*realMember) *clientv3.Client {
 		endpoints = append(endpoints, m.clientURL())
 	}
 	cl, err := clientv3.New(clientv3.Config{Endpoints: endpoints, DialTimeout: 5 * time.Second})
-	if err != nil {
-		c.t.Fatal(err)
-	}
+	must(c.t, err)
 	c.t.Cleanup(func() { _ = cl.Close() })
 	return cl
 }
@@ -273,86 +198,25 @@ func (c *realCluster) put(m *realMember, from, to, bytesEach int) {
 
 type tlsFiles struct{ cert, key, ca string }
 
-// authority signs certificates for the TLS faults.
-type authority struct {
-	t    *testing.T
-	dir  string
-	cert *x509.Certificate
-	key  *ecdsa.PrivateKey
-	n    int64
+func newAuthority(t *testing.T, name string) *testkit.Cert {
+	return testkit.NewCA(t, testkit.CertSpec{Name: name, From: -48 * time.Hour, Until: 48 * time.Hour})
 }
 
-func newAuthority(t *testing.T, name string) *authority {
+// issuePeerCert writes a certificate for the address, valid between the given times relative to now.
+func issuePeerCert(t *testing.T, ca *testkit.Cert, name string, from, until time.Duration, ip net.IP) tlsFiles {
 	t.Helper()
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
-	template := &x509.Certificate{
-		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: name},
-		NotBefore: time.Now().Add(-48 * time.Hour), NotAfter: time.Now().Add(48 * time.Hour),
-		IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign,
-	}
-	der, err := x509.CreateCertificate(rand.Reader, template, template, &key.PublicKey, key)
-	if err != nil {
-		t.Fatal(err)
-	}
-	cert, err := x509.ParseCertificate(der)
-	if err != nil {
-		t.Fatal(err)
-	}
-	a := &authority{t: t, dir: t.TempDir(), cert: cert, key: key, n: 1}
-	a.write("ca.pem", "CERTIFICATE", der)
-	return a
-}
-
-func (a *authority) write(name, kind string, der []byte) string {
-	a.t.Helper()
-	path := filepath.Join(a.dir, name)
-	b := pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der})
-	if err := os.WriteFile(path, b, 0o600); err != nil {
-		a.t.Fatal(err)
-	}
-	return path
-}
-
-// issue makes a peer certificate valid within the given times, relative to
-// now, and for the given addresses.
-func (a *authority) issue(name string, from, until time.Duration, ips ...net.IP) tlsFiles {
-	a.t.Helper()
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		a.t.Fatal(err)
-	}
-	a.n++
-	template := &x509.Certificate{
-		SerialNumber: big.NewInt(a.n), Subject: pkix.Name{CommonName: name},
-		NotBefore: time.Now().Add(from), NotAfter: time.Now().Add(until), IPAddresses: ips,
-		KeyUsage:    x509.KeyUsageDigitalSignature,
-		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
-	}
-	der, err := x509.CreateCertificate(rand.Reader, template, a.cert, &key.PublicKey, a.key)
-	if err != nil {
-		a.t.Fatal(err)
-	}
-	keyDER, err := x509.MarshalECPrivateKey(key)
-	if err != nil {
-		a.t.Fatal(err)
-	}
-	return tlsFiles{
-		cert: a.write(name+".pem", "CERTIFICATE", der),
-		key:  a.write(name+"-key.pem", "EC PRIVATE KEY", keyDER),
-		ca:   filepath.Join(a.dir, "ca.pem"),
-	}
+	dir := t.TempDir()
+	files := tlsFiles{cert: dir + "/" + name + ".pem", key: dir + "/" + name + "-key.pem", ca: dir + "/ca.pem"}
+	ca.Issue(t, testkit.CertSpec{Name: name, Hosts: []string{ip.String()}, From: from, Until: until}).WriteFiles(t, files.cert, files.key)
+	must(t, os.WriteFile(files.ca, []byte(ca.PEM), 0o600))
+	return files
 }
 
 // overwrite puts bytes into a file at an offset.
 func overwrite(t *testing.T, path string, offset int64, b []byte) {
 	t.Helper()
 	f, err := os.OpenFile(path, os.O_WRONLY, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	defer func() { _ = f.Close() }()
 	if _, err := f.WriteAt(b, offset); err != nil {
 		t.Fatal(err)
@@ -374,7 +238,5 @@ func (m *realMember) walFiles() []string {
 
 func copyTree(t *testing.T, from, to string) {
 	t.Helper()
-	if err := os.CopyFS(to, os.DirFS(from)); err != nil {
-		t.Fatal(err)
-	}
+	must(t, os.CopyFS(to, os.DirFS(from)))
 }

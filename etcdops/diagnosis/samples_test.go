@@ -91,10 +91,8 @@ func (m *realMember) hasWAL() bool {
 
 func exitOf(m *realMember) string {
 	select {
-	case <-m.done:
-		m.mu.Lock()
-		defer m.mu.Unlock()
-		return m.exit.String()
+	case <-m.process.Exited:
+		return m.process.Cmd.ProcessState.String()
 	default:
 		return "running"
 	}

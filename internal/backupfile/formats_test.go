@@ -10,14 +10,9 @@ import (
 	"testing"
 
 	bolt "go.etcd.io/bbolt"
-)
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+	"github.com/novatui/novatui/internal/testkit"
+)
 
 // findPacking returns the layers around the database in a file.
 func findPacking(t *testing.T, file []byte) (packing string, err error) {
@@ -32,10 +27,10 @@ func findPacking(t *testing.T, file []byte) (packing string, err error) {
 func TestDatabaseIsNotTakenForTar(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "db")
 	db, err := bolt.Open(path, 0o600, nil)
-	must(t, err)
-	must(t, db.Close())
+	testkit.Must(t, err)
+	testkit.Must(t, db.Close())
 	file, err := os.ReadFile(path)
-	must(t, err)
+	testkit.Must(t, err)
 
 	const txidOffset, checksumOffset = 64, 72
 	ambiguous := 0
@@ -48,26 +43,26 @@ func TestDatabaseIsNotTakenForTar(t *testing.T) {
 			continue
 		}
 		ambiguous++
-		must(t, os.WriteFile(path, file, 0o600))
+		testkit.Must(t, os.WriteFile(path, file, 0o600))
 		db, err := bolt.Open(path, 0o600, &bolt.Options{ReadOnly: true})
-		must(t, err)
-		must(t, db.View(func(tx *bolt.Tx) error {
+		testkit.Must(t, err)
+		testkit.Must(t, db.View(func(tx *bolt.Tx) error {
 			if uint64(tx.ID()) != txid {
 				t.Fatalf("bbolt rejects the meta page of transaction %d", txid)
 			}
 			return nil
 		}))
-		must(t, db.Close())
+		testkit.Must(t, db.Close())
 		if packing, err := findPacking(t, file); packing != "" || err != nil || IsPacked(bytes.NewReader(file)) {
 			t.Errorf("transaction %d: packing %q, %v", txid, packing, err)
 		}
 
 		var archive bytes.Buffer
 		w := tar.NewWriter(&archive)
-		must(t, w.WriteHeader(&tar.Header{Name: "db", Size: int64(len(file))}))
+		testkit.Must(t, w.WriteHeader(&tar.Header{Name: "db", Size: int64(len(file))}))
 		_, err = w.Write(file)
-		must(t, err)
-		must(t, w.Close())
+		testkit.Must(t, err)
+		testkit.Must(t, w.Close())
 		if packing, err := findPacking(t, archive.Bytes()); packing != "tar" || err != nil {
 			t.Errorf("transaction %d in an archive: packing %q, %v", txid, packing, err)
 		}

@@ -4,10 +4,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/rand"
-	"crypto/rsa"
-	"crypto/x509"
 	"encoding/json"
-	"encoding/pem"
 	"flag"
 	"fmt"
 	"net/url"
@@ -22,6 +19,7 @@ import (
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3client"
 
 	et "github.com/novatui/novatui/internal/encryption/encryptiontest"
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
@@ -121,10 +119,9 @@ func startControlPlane(t *testing.T) *controlPlane {
 	c.etcd, err = embed.StartEtcd(config)
 	must(t, err)
 	t.Cleanup(c.etcd.Close)
-	key, err := rsa.GenerateKey(rand.Reader, 2048)
-	must(t, err)
+	_, key := testkit.GenerateKey(t, testkit.RSA)
 	token := rand.Text()
-	c.write("accounts.key", string(pem.EncodeToMemory(&pem.Block{Type: "RSA PRIVATE KEY", Bytes: x509.MarshalPKCS1PrivateKey(key)})))
+	c.write("accounts.key", key)
 	c.write("tokens.csv", token+",admin,admin,system:masters\n")
 	c.write("kubeconfig", fmt.Sprintf(`clusters: [{name: test, cluster: {server: "https://127.0.0.1:%d", certificate-authority: apiserver.crt}}]
 users: [{name: test, user: {token: %q}}]
@@ -162,17 +159,13 @@ func (c *controlPlane) kubectl(input string, args ...string) (string, error) {
 }
 
 // poll runs kubectl until its result is final.
-func (c *controlPlane) poll(final func(out string, err error) bool, input string, args ...string) (string, error) {
+func (c *controlPlane) poll(final func(out string, err error) bool, input string, args ...string) (out string, err error) {
 	c.t.Helper()
-	for deadline := time.Now().Add(2 * time.Minute); ; time.Sleep(300 * time.Millisecond) {
-		out, err := c.kubectl(input, args...)
-		if final(out, err) {
-			return out, err
-		}
-		if time.Now().After(deadline) {
-			c.t.Fatalf("kubectl %s: %v\n%s", args, err, out)
-		}
-	}
+	testkit.WaitFor(c.t, 2*time.Minute, fmt.Sprint("kubectl ", args), func() error {
+		out, err = c.kubectl(input, args...)
+		return testkit.Expect(final(out, err), "got %v\n%s", err, out)
+	})
+	return out, err
 }
 
 func (c *controlPlane) retry(input string, args ...string) string {

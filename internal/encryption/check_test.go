@@ -19,14 +19,10 @@ import (
 	"sigs.k8s.io/yaml"
 
 	et "github.com/novatui/novatui/internal/encryption/encryptiontest"
+	"github.com/novatui/novatui/internal/testkit"
 )
 
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = testkit.Must
 
 func parse(t testing.TB, text string) Config {
 	t.Helper()

@@ -31,14 +31,10 @@ import (
 
 	"github.com/novatui/novatui/internal/raftlog"
 	"github.com/novatui/novatui/internal/raftlog/waltest"
+	"github.com/novatui/novatui/internal/testkit"
 )
 
-func check(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var check = testkit.Must
 
 // cluster is a history that etcd's own applier, store and WAL have made of requests like Kubernetes'.
 type cluster struct {

@@ -16,18 +16,14 @@ import (
 	"unicode/utf8"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
 const planted = "PLANTED-s3cret"
 
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = testkit.Must
 
 func numberEvents(events ...engine.Event) []engine.Event {
 	for i := range events {

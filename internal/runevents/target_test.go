@@ -1,8 +1,6 @@
 package runevents
 
 import (
-	"crypto/ed25519"
-	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/base64"
@@ -11,11 +9,11 @@ import (
 	"os"
 	"strings"
 	"testing"
-	"time"
 
 	"golang.org/x/text/encoding/unicode"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/testkit"
 )
 
 func TestCredentialsInEveryEncoding(t *testing.T) {
@@ -48,14 +46,8 @@ func TestCredentialsInEveryEncoding(t *testing.T) {
 }
 
 func TestCertificatesAreVerified(t *testing.T) {
-	public, private, err := ed25519.GenerateKey(nil)
-	must(t, err)
-	template := &x509.Certificate{NotAfter: time.Now().Add(time.Hour)}
-	der, err := x509.CreateCertificate(rand.Reader, template, template, public, private)
-	must(t, err)
-	keyDER, err := x509.MarshalPKCS8PrivateKey(private)
-	must(t, err)
-	cert, key := encodePEM("CERTIFICATE", der), encodePEM("PRIVATE KEY", keyDER)
+	client := testkit.SelfSign(t, testkit.CertSpec{})
+	cert, key := client.PEM, client.KeyPEM
 
 	s := newServer(t)
 	s.TLS = &tls.Config{ClientAuth: tls.RequireAndVerifyClientCert, ClientCAs: x509.NewCertPool()}

@@ -25,15 +25,11 @@ import (
 	"github.com/novatui/novatui/internal/fullbackup"
 	"github.com/novatui/novatui/internal/raftlog"
 	"github.com/novatui/novatui/internal/raftlog/waltest"
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/remote"
 )
 
-func check(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var check = testkit.Must
 
 // testCluster has small WALs from etcd's own writer, which the real script reads. Each entry is a put. The tests of
 // cmd/novatui follow running members.

@@ -61,8 +61,9 @@ func BuildAgent(novatui string) error {
 func build(path string, args ...string) error {
 	args = append(append([]string{"run", "-exec", "cp"}, args...), path)
 	c := exec.Command("go", args...)
-	if !slices.Contains(args, "-race") { // that needs C
-		c.Env = append(os.Environ(), "CGO_ENABLED=0")
+	c.Env = append(os.Environ(), "CGO_ENABLED=0")
+	if slices.Contains(args, "-race") { // that needs C
+		c.Env = append(c.Env, "CGO_ENABLED=1")
 	}
 	if out, err := c.CombinedOutput(); err != nil {
 		return fmt.Errorf("building %s: %w\n%s", filepath.Base(path), err, out)

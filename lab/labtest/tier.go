@@ -22,8 +22,8 @@ const (
 // TierVariable sets the tier by its name.
 const TierVariable = "NOVATUI_TEST_TIER"
 
-// TierAttribute marks a test that only the full tier runs, in the output of go test -json.
-const TierAttribute = "tier"
+// StandaloneAttribute is what MarkStandalone leaves in the output of go test -json.
+const StandaloneAttribute = "standalone"
 
 var tierNames = []string{TierQuick: "quick", TierCI: "ci", TierFull: "full"}
 
@@ -61,11 +61,15 @@ func OnlyMore(t testing.TB) {
 	}
 }
 
-// OnlyFull skips a test below TierFull. Once it has passed there, it can enter CI's rotation.
+// OnlyFull skips a test below TierFull. What is skipped as a whole is standalone.
 func OnlyFull(t testing.TB) {
 	t.Helper()
 	if !Full() {
 		t.Skipf("needs %s=%s", TierVariable, TierFull)
 	}
-	t.Attr(TierAttribute, TierFull.String())
+	MarkStandalone(t)
 }
+
+// MarkStandalone says that a test or subtest does not depend on its siblings, nor they on it. A campaign that was
+// interrupted does not repeat it, and once it has passed it can enter CI's rotation.
+func MarkStandalone(t testing.TB) { t.Attr(StandaloneAttribute, "true") }

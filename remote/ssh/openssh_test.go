@@ -18,6 +18,7 @@ import (
 
 	xssh "golang.org/x/crypto/ssh"
 
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/remotetest"
@@ -79,16 +80,17 @@ func startOpenSSH(t testing.TB, lines ...string) *sshd {
 	if err := os.WriteFile(s.path("known_hosts"), []byte(known), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for end := time.Now().Add(20 * time.Second); ; time.Sleep(10 * time.Millisecond) {
+	silent := testkit.Poll(20*time.Second, "sshd listens", func() error {
 		c, err := net.Dial("tcp", s.addr())
-		if err == nil {
-			_ = c.Close()
-			return s
+		if err != nil {
+			return err
 		}
-		if time.Now().After(end) {
-			t.Fatalf("sshd does not listen: %s", log)
-		}
+		return c.Close()
+	})
+	if silent != nil {
+		t.Fatalf("%v\n%s", silent, log)
 	}
+	return s
 }
 
 func (s *sshd) path(name string) string { return filepath.Join(s.dir, name) }

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/remotetest"
@@ -242,12 +243,9 @@ func exists(path string) bool {
 // eventually waits for a condition that another process brings about.
 func eventually(t *testing.T, what string, ok func() bool) {
 	t.Helper()
-	for end := time.Now().Add(20 * time.Second); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
-		if ok() {
-			return
-		}
+	if err := testkit.Poll(20*time.Second, what, func() error { return testkit.Expect(ok(), "still false") }); err != nil {
+		t.Error(err)
 	}
-	t.Errorf("not within 20 s: %s", what)
 }
 
 func TestCommandsThatAreNeverSent(t *testing.T) {

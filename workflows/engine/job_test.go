@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/remotetest"
 	"github.com/novatui/novatui/remote/ssh"
@@ -157,19 +158,10 @@ func (s *site) runs() int {
 	return strings.Count(string(b), "\n")
 }
 
-func (s *site) until(what string, ok func() bool) {
-	s.t.Helper()
-	for end := time.Now().Add(30 * time.Second); !ok(); time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(end) {
-			s.t.Fatalf("waited for: %s", what)
-		}
-	}
-}
-
 // output waits until a job of the node has written something.
 func (s *site) output() {
 	s.t.Helper()
-	s.until("output of the job", func() bool {
+	testkit.WaitUntil(s.t, 30*time.Second, "output of the job", func() bool {
 		found := s.jobs()
 		if len(found) == 0 {
 			return false
@@ -217,9 +209,9 @@ func TestAJobOutlivesItsConnection(t *testing.T) {
 		s.server.DropConnections()
 		// A connection that is dropped before anybody follows the job over it is
 		// none that was lost.
-		s.until("the link to be back", func() bool { return texts(r)["engine.link-back"] > i })
+		testkit.WaitUntil(s.t, 30*time.Second, "the link to be back", func() bool { return texts(r)["engine.link-back"] > i })
 		s.touch(name)
-		s.until("more output", func() bool {
+		testkit.WaitUntil(s.t, 30*time.Second, "more output", func() bool {
 			b, _ := os.ReadFile(filepath.Join(s.jobs()[0], "out"))
 			return strings.Count(string(b), "\n") >= 1000*(i+2)
 		})
@@ -367,7 +359,7 @@ func TestAJobThatIsGoneIsAskedOfReality(t *testing.T) {
 					t.Errorf("the journal says %q", outcomes)
 				}
 				s.touch("never") // what is left of the first ends
-				s.until("the end of the first job", func() bool {
+				testkit.WaitUntil(s.t, 30*time.Second, "the end of the first job", func() bool {
 					_, err := os.Stat(filepath.Join(job, "exit"))
 					return err == nil || name == "killed"
 				})
@@ -401,7 +393,7 @@ func TestAJobWithMegabytes(t *testing.T) {
 	for range 3 {
 		was := s.server.Connections.Load()
 		s.server.DropConnections()
-		s.until("a new connection", func() bool {
+		testkit.WaitUntil(s.t, 30*time.Second, "a new connection", func() bool {
 			select {
 			case <-r.Done():
 				t.Fatalf("it ended: %v", r.Wait().Err)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/remotetest"
 	"github.com/novatui/novatui/remote/ssh"
@@ -107,7 +108,7 @@ func TestFaultSudoExpiresInARun(t *testing.T) {
 			var asked []engine.Question
 			ask := operator(func(q engine.Question) (string, error) {
 				asked = append(asked, q)
-				p["n2"].until("the other node's work", func() bool { _, err := os.Stat(p.done("n2")); return err == nil })
+				testkit.WaitUntil(p["n2"].t, 30*time.Second, "the other node's work", func() bool { _, err := os.Stat(p.done("n2")); return err == nil })
 				if _, err := os.Stat(p.done("n1")); err == nil {
 					t.Error("the step went on")
 				}

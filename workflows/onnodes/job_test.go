@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
@@ -72,15 +73,6 @@ func countLines(path string) int {
 	return bytes.Count(b, []byte("\n"))
 }
 
-func waitFor(t testing.TB, what string, ok func() bool) {
-	t.Helper()
-	for end := time.Now().Add(30 * time.Second); !ok(); time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("waited for: %s", what)
-		}
-	}
-}
-
 func jobDir(t testing.TB) string {
 	t.Helper()
 	return filepath.Join(t.TempDir(), scripttest.Odd, "tag", "jobs", "run.step.0")
@@ -122,7 +114,7 @@ func TestJobOutlivesItsFollowersAndRunsOnce(t *testing.T) {
 		if err := first.cmd.Start(); err != nil {
 			t.Fatal(err)
 		}
-		waitFor(t, "output", func() bool { return sizeOf(filepath.Join(dir, "out")) > 0 })
+		testkit.WaitUntil(t, 30*time.Second, "output", func() bool { return sizeOf(filepath.Join(dir, "out")) > 0 })
 		_ = syscall.Kill(-first.cmd.Process.Pid, syscall.SIGKILL) // as a node does with a session
 		_ = first.cmd.Wait()
 		whole := func(name string) string {
@@ -204,7 +196,7 @@ func TestJobThatWasKilledIsLost(t *testing.T) {
 		if err := r.cmd.Start(); err != nil {
 			t.Fatal(err)
 		}
-		waitFor(t, "output", func() bool { return sizeOf(filepath.Join(dir, "err")) > 0 })
+		testkit.WaitUntil(t, 30*time.Second, "output", func() bool { return sizeOf(filepath.Join(dir, "err")) > 0 })
 		pid, _, _ := strings.Cut(read(t, filepath.Join(dir, "pid")), " ")
 		out, err := exec.Command("pkill", "-KILL", "-s", pid).CombinedOutput()
 		if err != nil {
@@ -228,7 +220,7 @@ func TestJobIsNotLostWhileAnyOfItRuns(t *testing.T) {
 		if err := r.cmd.Start(); err != nil {
 			t.Fatal(err)
 		}
-		waitFor(t, "output", func() bool { return sizeOf(filepath.Join(dir, "out")) > 0 })
+		testkit.WaitUntil(t, 30*time.Second, "output", func() bool { return sizeOf(filepath.Join(dir, "out")) > 0 })
 		pid, err := strconv.Atoi(strings.Fields(read(t, filepath.Join(dir, "pid")))[0])
 		if err != nil {
 			t.Fatal(err)
@@ -264,7 +256,7 @@ func TestJobBeforeAReboot(t *testing.T) {
 			if err := r.cmd.Start(); err != nil {
 				t.Fatal(err)
 			}
-			waitFor(t, "output", func() bool { return sizeOf(filepath.Join(dir, "out")) > 0 })
+			testkit.WaitUntil(t, 30*time.Second, "output", func() bool { return sizeOf(filepath.Join(dir, "out")) > 0 })
 			write(t, filepath.Join(dir, "boot"), "another\n")
 			// Also when it had ended: its work need not have reached the disk.
 			lost(t, shell, dir, remote.ErrJobGone)
@@ -322,7 +314,7 @@ func TestJobOfAnotherRunMustEndFirst(t *testing.T) {
 		if err := first.cmd.Start(); err != nil {
 			t.Fatal(err)
 		}
-		waitFor(t, "output", func() bool { return sizeOf(filepath.Join(dir, "out")) > 0 })
+		testkit.WaitUntil(t, 30*time.Second, "output", func() bool { return sizeOf(filepath.Join(dir, "out")) > 0 })
 		runs := filepath.Dir(filepath.Dir(filepath.Dir(dir)))
 		other := filepath.Join(runs, "tag2", "jobs", "another.step.0")
 		lost(t, shell, other, remote.ErrNotStarted)
@@ -395,7 +387,7 @@ func TestJobWithoutItsTools(t *testing.T) {
 			if err := first.cmd.Start(); err != nil {
 				t.Fatal(err)
 			}
-			waitFor(t, "output", func() bool { return sizeOf(filepath.Join(dir, "out")) > 0 })
+			testkit.WaitUntil(t, 30*time.Second, "output", func() bool { return sizeOf(filepath.Join(dir, "out")) > 0 })
 			if len(tools) == 0 {
 				_ = syscall.Kill(first.cmd.Process.Pid, syscall.SIGHUP)
 			} else {
@@ -431,14 +423,14 @@ func TestFollowerEndsWithItsReader(t *testing.T) {
 		if err := server.Start(); err != nil {
 			t.Fatal(err)
 		}
-		waitFor(t, "the job", func() bool { return sizeOf(pidFile) > 0 && sizeOf(filepath.Join(dir, "pid")) > 0 })
+		testkit.WaitUntil(t, 30*time.Second, "the job", func() bool { return sizeOf(pidFile) > 0 && sizeOf(filepath.Join(dir, "pid")) > 0 })
 		follower, err := strconv.Atoi(strings.TrimSpace(read(t, pidFile)))
 		if err != nil {
 			t.Fatal(err)
 		}
 		_ = server.Process.Kill()
 		_ = server.Wait()
-		waitFor(t, "the end of the follower", func() bool {
+		testkit.WaitUntil(t, 30*time.Second, "the end of the follower", func() bool {
 			b, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", follower))
 			return err != nil || bytes.Contains(b, []byte(") Z "))
 		})

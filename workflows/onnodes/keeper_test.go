@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/onnodes"
@@ -184,7 +185,7 @@ func TestLeaseNeedsAMajority(t *testing.T) {
 	}
 	// A node that comes back is taken with the next renewal.
 	f.set(f.gone, "n1", false)
-	until(t, func() bool {
+	testkit.WaitUntil(t, 20*time.Second, "all three nodes hold the lease", func() bool {
 		seen, _ := l.Holder(t.Context())
 		return seen != nil && len(seen.Nodes) == 3
 	})
@@ -199,16 +200,6 @@ func TestLeaseNeedsAMajority(t *testing.T) {
 		t.Errorf("one of three: %v", err)
 	}
 	f.free(t)
-}
-
-// until waits for a condition.
-func until(t testing.TB, ok func() bool) {
-	t.Helper()
-	for limit := time.Now().Add(20 * time.Second); !ok(); time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(limit) {
-			t.Fatal("it did not come true")
-		}
-	}
 }
 
 // TestLeaseOfTheDeadIsTakenOver: that of this folder of runs at once, that of
@@ -256,7 +247,7 @@ func TestLeaseOfTheDeadIsTakenOver(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	until(t, func() bool { return held.Check(t.Context()) != nil })
+	testkit.WaitUntil(t, 20*time.Second, "the first holder loses the lease", func() bool { return held.Check(t.Context()) != nil })
 	if err := held.Check(t.Context()); !errors.As(err, &locked) || !locked.Lost || locked.Holder.Run != "two" {
 		t.Errorf("who lost it is told %v", err)
 	}

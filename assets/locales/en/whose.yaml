@@ -41,8 +41,12 @@ diagnosis.rec.newer-there: "Rebuild all members from {{.node}}: it has {{.mine}}
 diagnosis.rec.fewer-there: "Keep the live data and replace the member on {{.node}}: it lacks {{.theirs}} of the live objects, and has {{.mine}} that the running members lack. The plan lists what is lost; the old data directory is renamed."
 incident.impact.replaced: "Kubernetes shows an empty cluster: your objects are missing, and anything created now will be lost."
 guard.restore-while-quorum.not-theirs: "the quorum does not serve the data to keep"
-guard.newer-data-exists.lost: "{{.member}}{{if ne .member .node}} on {{.node}}{{end}} has {{.n}} objects that are missing or older in the data that the cluster will use: {{.objects}}"
-guard.newer-data-exists.lost-since: "{{.member}}{{if ne .member .node}} on {{.node}}{{end}} has {{.n}} objects, changed after {{.since}}, that are missing or older in the data that the cluster will use: {{.objects}}"
+guard.newer-data-exists.lost:
+  one: "{{.member}}{{if ne .member .node}} on {{.node}}{{end}} has {{.n}} object that is missing or older in the data that the cluster will use: {{.objects}}"
+  other: "{{.member}}{{if ne .member .node}} on {{.node}}{{end}} has {{.n}} objects that are missing or older in the data that the cluster will use: {{.objects}}"
+guard.newer-data-exists.lost-since:
+  one: "{{.member}}{{if ne .member .node}} on {{.node}}{{end}} has {{.n}} object, changed after {{.since}}, that is missing or older in the data that the cluster will use: {{.objects}}"
+  other: "{{.member}}{{if ne .member .node}} on {{.node}}{{end}} has {{.n}} objects, changed after {{.since}}, that are missing or older in the data that the cluster will use: {{.objects}}"
 guard.newer-data-exists.unread: "the data on {{.node}} could not be compared{{if .why}} ({{.why}}){{end}}, so it may be newer. Its data directory is renamed and kept"
 guard.newer-data-exists.foreign: "{{.node}} has a different Kubernetes from the one being kept: its objects remain only in the renamed data directory"
 guard.newer-data-exists.file:
@@ -60,8 +64,12 @@ copy.aside: "unused data directory (revision {{.revision}})"
 copy.lacks:
   one: "1 change behind the newest data"
   other: "{{.n}} changes behind the newest data"
-lost.newer: "The latest changes to {{.n}} objects from {{.member}}{{if ne .member .node}} on {{.node}}{{end}} will be lost ({{.objects}}). Its data will be kept at {{.aside}}."
-lost.newer.done: "The latest changes to {{.n}} objects from {{.member}}{{if ne .member .node}} on {{.node}}{{end}} were lost. Its data is kept at {{.aside}}. Objects: {{.all}}."
+lost.newer:
+  one: "The latest changes to {{.n}} object from {{.member}}{{if ne .member .node}} on {{.node}}{{end}} will be lost ({{.objects}}). Its data will be kept at {{.aside}}."
+  other: "The latest changes to {{.n}} objects from {{.member}}{{if ne .member .node}} on {{.node}}{{end}} will be lost ({{.objects}}). Its data will be kept at {{.aside}}."
+lost.newer.done:
+  one: "The latest changes to {{.n}} object from {{.member}}{{if ne .member .node}} on {{.node}}{{end}} were lost. Its data is kept at {{.aside}}. Object: {{.all}}."
+  other: "The latest changes to {{.n}} objects from {{.member}}{{if ne .member .node}} on {{.node}}{{end}} were lost. Its data is kept at {{.aside}}. Objects: {{.all}}."
 lost.newer.same: "The same changes will be lost from {{.member}}{{if ne .member .node}} on {{.node}}{{end}}. The old data will be kept at {{.aside}}."
 lost.newer.same.done: "{{.member}}{{if ne .member .node}} on {{.node}}{{end}} had the same objects. Its data is kept at {{.aside}}."
 lost.foreign: "Objects created in the other Kubernetes, served by {{.node}}, will be lost. Its data will be kept at {{.aside}}."

@@ -16,14 +16,10 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/testkit"
 )
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = testkit.Must
 
 // writeExecutable writes the headers of a Linux executable.
 func writeExecutable(t *testing.T, path, arch string, dynamic bool) string {

@@ -22,6 +22,8 @@ import (
 	bolt "go.etcd.io/bbolt"
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	"google.golang.org/protobuf/proto"
+
+	"github.com/novatui/novatui/internal/testkit"
 )
 
 // Content is in every recorded object but the ServiceAccount.
@@ -45,7 +47,7 @@ var recording []byte
 // Load returns the recording.
 func Load(t testing.TB) (r Recording) {
 	t.Helper()
-	must(t, json.Unmarshal(recording, &r))
+	testkit.Must(t, json.Unmarshal(recording, &r))
 	return r
 }
 
@@ -91,10 +93,10 @@ var (
 func WriteSnapshot(t testing.TB, path string, batches ...map[string][]byte) {
 	t.Helper()
 	db, err := bolt.Open(path, 0o600, &bolt.Options{NoSync: true})
-	must(t, err)
-	must(t, errors.Join(db.Update(func(tx *bolt.Tx) error {
+	testkit.Must(t, err)
+	testkit.Must(t, errors.Join(db.Update(func(tx *bolt.Tx) error {
 		bucket, err := tx.CreateBucket([]byte("key"))
-		must(t, err)
+		testkit.Must(t, err)
 		revision := uint64(1)
 		for _, batch := range batches {
 			for _, key := range slices.Sorted(maps.Keys(batch)) {
@@ -104,7 +106,7 @@ func WriteSnapshot(t testing.TB, path string, batches ...map[string][]byte) {
 					id = append(id, 't')
 				}
 				pair, err := proto.Marshal(&mvccpb.KeyValue{Key: []byte(key), Value: batch[key]})
-				must(t, errors.Join(err, bucket.Put(id, pair)))
+				testkit.Must(t, errors.Join(err, bucket.Put(id, pair)))
 			}
 		}
 		return nil
@@ -118,16 +120,9 @@ func WriteArchive(t testing.TB, path string, files map[string]string) {
 	compressor := gzip.NewWriter(&packed)
 	archive := tar.NewWriter(compressor)
 	for _, name := range slices.Sorted(maps.Keys(files)) {
-		must(t, archive.WriteHeader(&tar.Header{Name: name, Mode: 0o600, Size: int64(len(files[name]))}))
+		testkit.Must(t, archive.WriteHeader(&tar.Header{Name: name, Mode: 0o600, Size: int64(len(files[name]))}))
 		_, err := archive.Write([]byte(files[name]))
-		must(t, err)
+		testkit.Must(t, err)
 	}
-	must(t, errors.Join(archive.Close(), compressor.Close(), os.WriteFile(path, packed.Bytes(), 0o600)))
-}
-
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
+	testkit.Must(t, errors.Join(archive.Close(), compressor.Close(), os.WriteFile(path, packed.Bytes(), 0o600)))
 }

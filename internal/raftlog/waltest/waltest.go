@@ -13,6 +13,8 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 	"go.uber.org/zap"
 	"google.golang.org/protobuf/proto"
+
+	"github.com/novatui/novatui/internal/testkit"
 )
 
 // SegmentBytes is the size of a file, which is 64 MB in etcd.
@@ -43,9 +45,7 @@ func Create(t testing.TB, cluster, member uint64) *Writer {
 
 func (w *Writer) check(err error) {
 	w.t.Helper()
-	if err != nil {
-		w.t.Fatal(err)
-	}
+	testkit.Must(w.t, err)
 }
 
 // Append writes an entry, and then the member's commit index.

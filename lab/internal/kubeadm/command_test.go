@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/etcdnode"
 )
 
@@ -17,32 +18,25 @@ func newNode(t *testing.T) Node {
 	t.Helper()
 	n := Node{Name: "master-1", Root: t.TempDir()}
 	ca, err := etcdnode.NewAuthority()
-	must(t, err)
+	testkit.Must(t, err)
 	key, err := ca.KeyPEM()
-	must(t, err)
-	must(t, n.writeFiles(map[string][]byte{pkiDir + "/etcd/ca.crt": ca.PEM, pkiDir + "/etcd/ca.key": key}))
+	testkit.Must(t, err)
+	testkit.Must(t, n.writeFiles(map[string][]byte{pkiDir + "/etcd/ca.crt": ca.PEM, pkiDir + "/etcd/ca.key": key}))
 	for _, c := range renewable {
 		if c.ca == etcdCA {
-			must(t, n.issue(c, describeClient(c.name), time.Now()))
+			testkit.Must(t, n.issue(c, describeClient(c.name), time.Now()))
 		}
 	}
-	must(t, WriteCredentials([]Node{n}))
-	must(t, n.SetEveryExpiry(time.Now().Add(-time.Hour)))
+	testkit.Must(t, WriteCredentials([]Node{n}))
+	testkit.Must(t, n.SetEveryExpiry(time.Now().Add(-time.Hour)))
 	return n
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
 }
 
 func listValid(t *testing.T, n Node) (files []string) {
 	t.Helper()
 	for _, c := range slices.Concat(renewable, []credential{kubelet, home}) {
 		pair, err := n.load(c)
-		must(t, err)
+		testkit.Must(t, err)
 		if pair.Leaf.NotAfter.After(time.Now()) {
 			files = append(files, c.file)
 		}
@@ -52,14 +46,14 @@ func listValid(t *testing.T, n Node) (files []string) {
 
 func TestRenew(t *testing.T) {
 	n := newNode(t)
-	must(t, n.Run([]string{"certs", "renew", "admin.conf", "--cert-dir", n.path(pkiDir), "--kubeconfig", "/dev/null"}, io.Discard))
+	testkit.Must(t, n.Run([]string{"certs", "renew", "admin.conf", "--cert-dir", n.path(pkiDir), "--kubeconfig", "/dev/null"}, io.Discard))
 	if valid := listValid(t, n); !slices.Equal(valid, []string{admin.file}) {
 		t.Errorf("valid after renewing admin.conf: %v", valid)
 	}
 	if pair, err := n.load(admin); err != nil || pair.Leaf.Subject.String() != "CN=kubernetes-admin,O="+adminGroup {
 		t.Errorf("admin.conf lost its subject, error %v", err)
 	}
-	must(t, n.Run([]string{"certs", "renew", "all"}, io.Discard))
+	testkit.Must(t, n.Run([]string{"certs", "renew", "all"}, io.Discard))
 	if valid := listValid(t, n); len(valid) != len(renewable) || slices.Contains(valid, kubeletPEM) {
 		t.Errorf("valid after renewing all: %v", valid)
 	}
@@ -71,10 +65,10 @@ func TestRenew(t *testing.T) {
 func TestKubeconfigUser(t *testing.T) {
 	n, printed := newNode(t), credential{file: "printed.conf"}
 	var out bytes.Buffer
-	must(t, n.Run(strings.Fields("kubeconfig user --config /dev/stdin --org system:nodes --client-name system:node:a"), &out))
-	must(t, n.writeFiles(map[string][]byte{printed.file: out.Bytes()}))
+	testkit.Must(t, n.Run(strings.Fields("kubeconfig user --config /dev/stdin --org system:nodes --client-name system:node:a"), &out))
+	testkit.Must(t, n.writeFiles(map[string][]byte{printed.file: out.Bytes()}))
 	pair, err := n.load(printed)
-	must(t, err)
+	testkit.Must(t, err)
 	if got := pair.Leaf.Subject.String(); got != "CN=system:node:a,O=system:nodes" || pair.Leaf.Issuer.CommonName != "kubernetes" {
 		t.Errorf("%s, issued by %s", got, pair.Leaf.Issuer)
 	}

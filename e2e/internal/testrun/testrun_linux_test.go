@@ -1,0 +1,237 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"maps"
+	"net"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/novatui/novatui/lab/labtest"
+)
+
+// sampleHelpers begin each test file of a sample module. Its tests note in a file that they have run.
+var sampleHelpers = `package sample
+import ("net"; "os"; "testing")
+func standAlone(t *testing.T) { t.Attr("` + labtest.StandaloneAttribute + `", "true") }
+func note(t *testing.T) {
+	f, _ := os.OpenFile(os.Getenv("SAMPLE_LOG"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
+	f.WriteString(t.Name() + "\n")
+	f.Close()
+}
+func hang() {
+	if c, err := net.Dial("tcp", os.Getenv("SAMPLE_HANG")); err == nil { c.Read(make([]byte, 1)) }
+}
+`
+
+// sample is a module with a commit, whose tests the real go test runs.
+type sample struct {
+	tree
+	t    *testing.T
+	said *strings.Builder
+}
+
+func newSample(t *testing.T, testsByDir map[string]string) sample {
+	s := sample{t: t, said: new(strings.Builder)}
+	s.tree = tree{dir: t.TempDir(), results: t.TempDir(), out: s.said}
+	t.Setenv("SAMPLE_LOG", filepath.Join(t.TempDir(), "log"))
+	s.write("go.mod", "module sample\ngo 1.26\n")
+	s.write(rotationFile, "")
+	for dir, tests := range testsByDir {
+		s.write(dir+"/sample_test.go", sampleHelpers+tests)
+	}
+	s.commit()
+	return s
+}
+
+func (s sample) write(name, text string) {
+	path := filepath.Join(s.dir, name)
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+		s.t.Fatal(err)
+	}
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+func (s sample) commit() {
+	for _, args := range []string{"init", "add .", "-c user.name=test -c user.email=test@example.org -c commit.gpgsign=false commit --allow-empty -m sample"} {
+		if _, err := s.readOutput(s.t.Context(), "git", strings.Fields(args)...); err != nil {
+			s.t.Fatal(err)
+		}
+	}
+}
+
+// expect runs a command, which must succeed or not, and print something that matches each pattern.
+func (s sample) expect(ctx context.Context, command string, succeeds bool, patterns ...string) {
+	s.t.Helper()
+	s.said.Reset()
+	err := s.runCommand(ctx, strings.Fields(command))
+	said := fmt.Sprint(s.said, err)
+	if (err == nil) != succeeds {
+		s.t.Errorf("%s: got %v, want success: %t\n%s", command, err, succeeds, said)
+	}
+	for _, pattern := range patterns {
+		if !regexp.MustCompile(pattern).MatchString(said) {
+			s.t.Errorf("%s: want a match for %q, got\n%s", command, pattern, said)
+		}
+	}
+}
+
+func (s sample) requireRun(want ...string) {
+	s.t.Helper()
+	log, _ := os.ReadFile(os.Getenv("SAMPLE_LOG")) //nolint:gosec // The test has set it.
+	if got := strings.Fields(string(log)); !slices.Equal(got, want) {
+		s.t.Errorf("the tests that ran are %q, want %q", got, want)
+	}
+}
+
+func TestCampaignsRunEachUnitOnceForACommit(t *testing.T) {
+	s := newSample(t, map[string]string{
+		"lib":    `func TestTier(t *testing.T) { note(t); if os.Getenv("` + labtest.TierVariable + `") != "full" { t.Fail() } }`,
+		"broken": `func TestBroken(t *testing.T) { undefined() }`,
+		"e2e": `func TestRed(t *testing.T) { note(t); t.Run("a", func(t *testing.T) { t.Error("got 1, want 2") }) }
+			func TestIdle(t *testing.T) { note(t); t.Run("a", func(t *testing.T) { t.Skip("needs a moon") }) }`,
+	})
+	for range 2 {
+		s.expect(t.Context(), "campaigns", false, `packages +\w{8} +1 +1 +0 +0 `, `e2e +\w{8} +0 +1 +1 +0 `, "FAILED broken",
+			"FAILED e2e TestRed/a: .*got 1, want 2", "skipped e2e TestIdle/a: .*needs a moon", "NEVER RUN e2e TestIdle")
+		s.requireRun("TestTier", "TestRed", "TestIdle")
+	}
+	s.expect(t.Context(), "campaigns -only Idle", false)
+	s.write("lib/more.go", "package sample")
+	s.commit()
+	s.write("lib/more.go", "package sample // changed")
+	s.expect(t.Context(), "campaigns -only lib", false, "commit your changes")
+	s.commit()
+	s.expect(t.Context(), "campaigns -only lib", true)
+	s.requireRun("TestTier", "TestRed", "TestIdle", "TestTier")
+	s.expect(t.Context(), "report", false, `packages +\w{8},\w{8} +1 +1 `)
+}
+
+func TestInterruptedCampaignGoesOnWhereItWas(t *testing.T) {
+	s := newSample(t, map[string]string{"e2e": `func TestAll(t *testing.T) {
+		t.Run("red (1)", func(t *testing.T) { standAlone(t); note(t); if os.Getenv("SAMPLE_HANG") != "" { t.Error("flaky") } })
+		t.Run("setup", func(t *testing.T) { note(t) })
+		t.Run("long", func(t *testing.T) { standAlone(t); note(t); hang() })
+	}`})
+	hanging, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("SAMPLE_HANG", hanging.Addr().String())
+	ctx, interrupt := context.WithCancel(t.Context())
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		defer hanging.Close()
+		s.expect(ctx, "campaigns", false, "interrupted", `e2e +\w{8} +1 +1 +0 +1 `)
+	}()
+	if c, err := hanging.Accept(); err == nil {
+		defer c.Close()
+		s.awaitEvent(`"Test":"TestAll/long"`)
+	}
+	interrupt()
+	<-ended
+	t.Setenv("SAMPLE_HANG", "")
+	s.expect(t.Context(), "campaigns", false, `e2e +\w{8} +2 +1 +0 +0 `, `FAILED e2e TestAll/red_\(1\): .*flaky`)
+	s.requireRun("TestAll/red_(1)", "TestAll/setup", "TestAll/long", "TestAll/setup", "TestAll/long")
+}
+
+func (s sample) awaitEvent(text string) {
+	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
+		files, _ := filepath.Glob(s.results + "/*/e2e/TestAll.json")
+		if content, _ := os.ReadFile(strings.Join(files, "")); strings.Contains(string(content), text) {
+			return
+		}
+	}
+	s.t.Errorf("no event has %s", text)
+}
+
+func TestRotationHasOnlyWhatHasPassed(t *testing.T) {
+	const tests = `func TestCore(t *testing.T) {}
+		func TestAll(t *testing.T) {
+			standAlone(t)
+			t.Run("green", func(t *testing.T) { standAlone(t); note(t) })
+			t.Run("red", func(t *testing.T) { standAlone(t); t.Fail() })
+		}`
+	s := newSample(t, map[string]string{"e2e": tests})
+	s.expect(t.Context(), "campaigns", false)
+	s.expect(t.Context(), "admit", true, "1 tests, 1 of them new")
+	s.expect(t.Context(), "rotate -commit abc", true, "make rotation COMMIT=abc", regexp.QuoteMeta("-run '^TestAll$/^green$' ./e2e"))
+	s.requireRun("TestAll/green", "TestAll/green")
+	s.write("e2e/sample_test.go", sampleHelpers+strings.Replace(tests, "green", "renamed", 1))
+	s.expect(t.Context(), "rotate", false, "TestAll/green: it has not run")
+}
+
+func TestSharesFitAndReachEveryTest(t *testing.T) {
+	r, drawn := rotation{}, map[unit]bool{}
+	for i := range 60 {
+		r[unit{dir: "e2e", test: fmt.Sprint("Test", i)}] = shareTime * time.Duration(i+1) / 60
+	}
+	for commit := range 500 {
+		share, total := r.chooseShare(fmt.Sprint(commit)), time.Duration(0)
+		for _, u := range share {
+			total, drawn[u] = total+r[u], true
+		}
+		if again := r.chooseShare(fmt.Sprint(commit)); total > shareTime || !slices.Equal(share, again) {
+			t.Fatalf("commit %d: got %v in %s, then %v; want the same twice, in at most %s", commit, share, total, again, shareTime)
+		}
+	}
+	if len(drawn) != len(r) {
+		t.Errorf("500 commits have drawn %d tests, want all %d", len(drawn), len(r))
+	}
+}
+
+// TestEveryTestBelongsToACampaign fails for a file that a build tag or its directory hides from go test.
+func TestEveryTestBelongsToACampaign(t *testing.T) {
+	root := tree{dir: "../../..", out: io.Discard}
+	packages, err := root.listPackages(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	built, tests := map[string]bool{}, map[string]bool{}
+	for _, p := range packages {
+		for _, file := range p.files {
+			built[filepath.Join(root.dir, p.dir, file)] = true
+		}
+		for _, test := range p.tests {
+			tests[unit{dir: p.dir, test: test}.String()] = true
+		}
+	}
+	err = filepath.WalkDir(root.dir, func(path string, _ os.DirEntry, err error) error {
+		// A file for other systems only says why its package's tests are skipped there.
+		if err != nil || !strings.HasSuffix(path, "_test.go") || strings.HasSuffix(path, "other_test.go") || built[path] {
+			return err
+		}
+		hidden, err := listTests(path)
+		if len(hidden) > 0 {
+			t.Errorf("%s has %q, but go test -tags e2e ./... does not build it", path, hidden)
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	rotating, err := root.readRotation()
+	if err != nil {
+		t.Fatal(err)
+	}
+	named := slices.Collect(maps.Keys(optional))
+	for _, u := range slices.AppendSeq(slices.Collect(maps.Keys(rotating)), maps.Keys(seeds)) {
+		u.test, _, _ = strings.Cut(u.test, "/")
+		named = append(named, u.String())
+	}
+	for _, name := range named {
+		if !tests[name] {
+			t.Errorf("%s is in the rotation or in a table of this package, but there is no such test", name)
+		}
+	}
+}
