@@ -39,6 +39,9 @@ func stateRestoreLoss(in *planning.Input) dataloss.Statement {
 	}
 	s.Details = append(s.Details, describeDiscarded(in.Request.Replay.Discarded, source.Path)...)
 	s = widenByReplaced(in, s, stays, goes)
+	if s.Kind == dataloss.AtMost && s.AfterRevision == 0 && source.Revision > 0 && taken.IsZero() {
+		s = boundByTime(s, taken) // Only the file's own time is left, and a copy has a later one than its data.
+	}
 	oneHistory := s.Kind == dataloss.AtMost && s.AfterRevision == source.Revision
 	switch {
 	case in.Request.IsRecovered():

@@ -78,6 +78,9 @@ func TestLossOfARestore(t *testing.T) {
 			c.Revision, c.Applied, c.To = 420, applied, history.Relation{Line: history.Newer, Common: 413}
 		}
 	}
+	emptied := func(s *Stored, r *Request) {
+		r.Replay, s.Verdict.State, s.Facts.Copies.List[1].Empty = planning.Replay{}, etcdops.ClusterReplaced, true
+	}
 	taken := time.Unix(1e9, 0).UTC()
 	byTime := dataloss.Bounds{Kind: dataloss.AtMost, After: taken}
 	none, unknown := dataloss.Bounds{Kind: dataloss.None}, dataloss.Bounds{Kind: dataloss.Unknown}
@@ -112,6 +115,12 @@ func TestLossOfARestore(t *testing.T) {
 			func(s *Stored, r *Request) {
 				r.Replay, s.Facts.Copies.List[0].Kubernetes.AsOf = planning.Replay{}, taken
 			}, byTime, "All writes after",
+		},
+		"plain, over an emptied cluster, only the file is dated": {
+			func(s *Stored, r *Request) { emptied(s, r); s.Snapshots[0].Modified = taken }, unknown, "compare the cluster",
+		},
+		"plain, over an emptied cluster, dated": {
+			func(s *Stored, r *Request) { emptied(s, r); s.Facts.Copies.List[0].Kubernetes.AsOf = taken }, byTime, "All writes after",
 		},
 		"plain, one member's data is gone": {
 			func(s *Stored, r *Request) {
