@@ -78,7 +78,11 @@ func TestRejoinAndRestoreKilledAtEach(t *testing.T) {
 	for _, c := range listReplacements(t) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			c.killedAtEach(t, func(w *labWorld, _ []string) suite.World { return w })
+			for _, point := range c.killedAtEach(t, func(w *labWorld, _ []string) suite.World { return w }) {
+				if !strings.HasPrefix(point, "step-intent:program/") { // The nodes have the agent already.
+					t.Errorf("got no kill at %s, want one at every boundary", point)
+				}
+			}
 		})
 	}
 }
@@ -123,8 +127,8 @@ func TestHandedOverAtEach(t *testing.T) {
 	}
 }
 
-// killedAtEach breaks a lab, and lets the operators that it is given repair it.
-func (c repair) killedAtEach(t *testing.T, operators func(w *labWorld, flags []string) suite.World) {
+// killedAtEach breaks a lab, and lets the operators that it is given repair it. It returns the boundaries without a kill.
+func (c repair) killedAtEach(t *testing.T, operators func(w *labWorld, flags []string) suite.World) (missed []string) {
 	platform := "systemd"
 	if c.pods {
 		platform = "kubeadm"
@@ -144,7 +148,7 @@ func (c repair) killedAtEach(t *testing.T, operators func(w *labWorld, flags []s
 	if len(killed) < len(points)/2 {
 		t.Errorf("killed only at %v", killed)
 	}
-	if missed := slices.DeleteFunc(points, func(p string) bool { return slices.Contains(killed, p) }); len(missed) > 0 {
+	if missed = slices.DeleteFunc(points, func(p string) bool { return slices.Contains(killed, p) }); len(missed) > 0 {
 		t.Logf("never came by %v", missed)
 	}
 	d := suite.Diagnose(t, w)
@@ -162,6 +166,7 @@ func (c repair) killedAtEach(t *testing.T, operators func(w *labWorld, flags []s
 			}
 		}
 	}
+	return missed
 }
 
 // planned breaks a lab as a case says, and plans what is recommended.

@@ -98,13 +98,20 @@ func onTurns(points []string) []string {
 // well. It tells where that was. flags are further ones of apply.
 func KillAgainAndAgain(t testing.TB, w World, file string, flags ...string) (killed []string) {
 	t.Helper()
-	return killAt(t, w, file, onTurns(Boundaries(t, file)), flags)
+	return killAt(t, w, file, splitPoints(onTurns(Boundaries(t, file))), flags)
 }
 
-// KillAtEach is KillAgainAndAgain at every boundary of every step, on every node.
+// KillAtEach is KillAgainAndAgain at every boundary of every step, on every node. A step that ran beside a killed one
+// ends when a resume finds it done, so that counts as its step-done.
 func KillAtEach(t testing.TB, w World, file string, flags ...string) (killed []string) {
 	t.Helper()
-	return killAt(t, w, file, Boundaries(t, file), flags)
+	boundaries := splitPoints(Boundaries(t, file))
+	for i, b := range boundaries {
+		if step, isEnd := strings.CutPrefix(b[0], "step-done:"); isEnd {
+			boundaries[i] = append(b, "step-skipped:"+step)
+		}
+	}
+	return killAt(t, w, file, boundaries, flags)
 }
 
 // KillAtEachStage is KillAgainAndAgain once in each stage: at its first step, in turn before and after it is done.
@@ -115,24 +122,29 @@ func KillAtEachStage(t testing.TB, w World, file string, flags ...string) (kille
 		id := stage.Steps[0].ID
 		points = append(points, []string{"step-intent:", "step-done:"}[i%2]+id, "step-skipped:"+id)
 	}
-	return killAt(t, w, file, points, flags)
+	return killAt(t, w, file, splitPoints(points), flags)
 }
 
-func killAt(t testing.TB, w World, file string, left, flags []string) (killed []string) {
+// splitPoints makes each point a boundary of its own.
+func splitPoints(points []string) [][]string { return slices.Collect(slices.Chunk(points, 1)) }
+
+// killAt kills once at each boundary, at whichever of its points comes first. It names a boundary by its first point.
+func killAt(t testing.TB, w World, file string, left [][]string, flags []string) (killed []string) {
 	t.Helper()
 	args := append([]string{"apply", file, "--confirm", w.Cluster()}, flags...)
 	for {
-		a := call(t, w, []string{"NOVATUI_KILL_AT=" + strings.Join(left, ",")}, args...)
+		a := call(t, w, []string{"NOVATUI_KILL_AT=" + strings.Join(slices.Concat(left...), ",")}, args...)
 		if a.Exit == 0 {
 			return killed
 		}
 		_, at, _ := strings.Cut(string(a.Stderr), "killed at ")
 		at, _, _ = strings.Cut(at, "\n")
-		i := slices.Index(left, at)
+		i := slices.IndexFunc(left, func(points []string) bool { return slices.Contains(points, at) })
 		if i < 0 {
 			t.Fatalf("killed at %v; then exit %d\n%s\n%s", killed, a.Exit, tail(a.Stdout), tail(a.Stderr))
 		}
-		killed, left = append(killed, at), slices.Delete(left, i, i+1)
+		killed = append(killed, left[i][0])
+		left = slices.Delete(left, i, i+1)
 		args = []string{"resume", "-o", "json"}
 	}
 }
