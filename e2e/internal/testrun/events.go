@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -35,6 +36,9 @@ type outcome struct {
 	pkg, name string
 	status    status
 	took      time.Duration
+	// own is what go test reports: the time without that of parallel subtests.
+	own        time.Duration
+	isParallel bool
 	// standsAlone is set by labtest.MarkStandalone.
 	standsAlone bool
 	hasSubtests bool
@@ -80,6 +84,8 @@ func (o *outcome) addEvent(e event) {
 	switch e.Action {
 	case "start", "run", "cont":
 		o.began, o.status = e.Time, ""
+	case "pause":
+		o.isParallel = true
 	case "attr":
 		o.standsAlone = o.standsAlone || e.Key == labtest.StandaloneAttribute
 	case "output":
@@ -89,8 +95,8 @@ func (o *outcome) addEvent(e event) {
 			o.why = line
 		}
 	case string(passed), string(failed), string(skipped):
-		// Elapsed lacks the time of parallel subtests.
-		o.status, o.took = status(e.Action), max(time.Duration(e.Elapsed*float64(time.Second)), e.Time.Sub(cmp.Or(o.began, e.Time)))
+		o.status, o.own = status(e.Action), time.Duration(e.Elapsed*float64(time.Second))
+		o.took = max(o.own, e.Time.Sub(cmp.Or(o.began, e.Time)))
 	}
 }
 
@@ -113,25 +119,34 @@ func (all outcomes) contains(s status) bool {
 	return slices.ContainsFunc(all, func(o *outcome) bool { return o.status == s })
 }
 
-// printSlowest prints the ten slowest packages and tests in some files of events.
+// printSlowest prints the ten slowest packages and tests in some files of events. A test's time is the sum of its own
+// and that of its parallel subtests: from its start to its end, it mostly waits for other tests to make room.
 func (t tree) printSlowest(paths []string) error {
-	var all outcomes
+	packages, tests := map[string]time.Duration{}, map[string]time.Duration{}
 	for _, path := range paths {
-		read, err := readOutcomes(path)
+		all, err := readOutcomes(path)
 		if err != nil {
 			return err
 		}
-		all = append(all, read...)
-	}
-	slices.SortStableFunc(all, func(a, b *outcome) int { return cmp.Compare(b.took, a.took) })
-	list := func(title string, belongs func(*outcome) bool) {
-		fmt.Fprintln(t.out, title)
-		chosen := slices.DeleteFunc(slices.Clone(all), func(o *outcome) bool { return !belongs(o) })
-		for _, o := range chosen[:min(10, len(chosen))] {
-			fmt.Fprintf(t.out, "%6.0fs  %s\n", o.took.Seconds(), strings.TrimSpace(o.pkg+" "+o.name))
+		for _, o := range all {
+			switch top, _, isSubtest := strings.Cut(o.name, "/"); {
+			case o.name == "":
+				packages[o.pkg] += o.took
+			case !isSubtest, o.isParallel:
+				tests[o.pkg+" "+top] += o.own
+			}
 		}
 	}
-	list("slowest packages:", func(o *outcome) bool { return o.name == "" })
-	list("slowest tests:", func(o *outcome) bool { return o.name != "" && !strings.Contains(o.name, "/") })
+	t.printLongest("slowest packages:", packages)
+	t.printLongest("slowest tests:", tests)
 	return nil
+}
+
+func (t tree) printLongest(title string, took map[string]time.Duration) {
+	names := slices.Sorted(maps.Keys(took))
+	slices.SortStableFunc(names, func(a, b string) int { return cmp.Compare(took[b], took[a]) })
+	fmt.Fprintln(t.out, title)
+	for _, name := range names[:min(10, len(names))] {
+		fmt.Fprintf(t.out, "%6.0fs  %s\n", took[name].Seconds(), name)
+	}
 }

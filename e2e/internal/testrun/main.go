@@ -50,6 +50,11 @@ func (t tree) runCommand(ctx context.Context, args []string) error {
 	if len(args) == 0 {
 		return errors.New(usage)
 	}
+	defer func() {
+		if ctx.Err() != nil {
+			stopLeftovers()
+		}
+	}()
 	flags := flag.NewFlagSet(args[0], flag.ContinueOnError)
 	only := flags.String("only", "", "a regular expression for the names of the units")
 	commit := flags.String("commit", "", "the commit whose share is run (default HEAD)")

@@ -2,6 +2,8 @@ package main
 
 import (
 	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -14,12 +16,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
 // sampleHelpers begin each test file of a sample module. Its tests note in a file that they have run.
 var sampleHelpers = `package sample
-import ("net"; "os"; "testing")
+import ("net"; "os"; "os/exec"; "syscall"; "testing")
 func standAlone(t *testing.T) { t.Attr("` + labtest.StandaloneAttribute + `", "true") }
 func note(t *testing.T) {
 	f, _ := os.OpenFile(os.Getenv("SAMPLE_LOG"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
@@ -27,7 +30,14 @@ func note(t *testing.T) {
 	f.Close()
 }
 func hang() {
-	if c, err := net.Dial("tcp", os.Getenv("SAMPLE_HANG")); err == nil { c.Read(make([]byte, 1)) }
+	if c, err := net.Dial("tcp", os.Getenv("SAMPLE_HANG")); err == nil {
+		lab := exec.Command("cat") // Like a lab, it outlives the test. It keeps the connection open.
+		lab.Stdin, _ = c.(*net.TCPConn).File()
+		lab.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
+		lab.Start()
+		c.Write([]byte{0})
+		lab.Wait()
+	}
 }
 `
 
@@ -134,25 +144,50 @@ func TestInterruptedCampaignGoesOnWhereItWas(t *testing.T) {
 		defer hanging.Close()
 		s.expect(ctx, "campaigns", false, "interrupted", `e2e +\w{8} +1 +1 +0 +1 `)
 	}()
-	if c, err := hanging.Accept(); err == nil {
-		defer c.Close()
-		s.awaitEvent(`"Test":"TestAll/long"`)
-	}
+	lab, err := hanging.Accept()
+	testkit.Must(t, err)
+	defer lab.Close()
+	testkit.Must(t, lab.SetDeadline(time.Now().Add(2*time.Minute)))
+	_, err = lab.Read(make([]byte, 1))
+	err = errors.Join(err, testkit.Poll(time.Minute, "the event of the last test", func() error {
+		files, _ := filepath.Glob(s.results + "/*/e2e/TestAll.json")
+		events, _ := os.ReadFile(strings.Join(files, ""))
+		return testkit.Expect(strings.Contains(string(events), `"Test":"TestAll/long"`), "got %s", events)
+	}))
 	interrupt()
 	<-ended
+	testkit.Must(t, err)
+	if _, err := io.ReadAll(lab); err != nil {
+		t.Errorf("want the interrupted test's lab to end, got: %v", err)
+	}
 	t.Setenv("SAMPLE_HANG", "")
 	s.expect(t.Context(), "campaigns", false, `e2e +\w{8} +2 +1 +0 +0 `, `FAILED e2e TestAll/red_\(1\): .*flaky`)
 	s.requireRun("TestAll/red_(1)", "TestAll/setup", "TestAll/long", "TestAll/setup", "TestAll/long")
 }
 
-func (s sample) awaitEvent(text string) {
-	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
-		files, _ := filepath.Glob(s.results + "/*/e2e/TestAll.json")
-		if content, _ := os.ReadFile(strings.Join(files, "")); strings.Contains(string(content), text) {
-			return
-		}
+func TestSlowestTestsLeaveOutTheWaitForATurn(t *testing.T) {
+	var events strings.Builder
+	for line := range strings.Lines(`0 start - 0
+		0 run TestWaits 0
+		0 run TestWaits/first 0
+		1 pass TestWaits/first 1
+		1 run TestWaits/later 0
+		1 pause TestWaits/later 0
+		1 run TestWorks 0
+		31 pass TestWorks 30
+		31 cont TestWaits/later 0
+		35 pass TestWaits/later 4
+		35 pass TestWaits 1
+		35 pass - 35`) {
+		var second int64
+		e := event{Package: "p"}
+		_, err := fmt.Sscan(line, &second, &e.Action, &e.Test, &e.Elapsed)
+		e.Time, e.Test = time.Unix(second, 0), strings.Trim(e.Test, "-")
+		testkit.Must(t, err, json.NewEncoder(&events).Encode(e))
 	}
-	s.t.Errorf("no event has %s", text)
+	s := newSample(t, nil)
+	s.write("events", events.String())
+	s.expect(t.Context(), "slowest "+s.dir+"/events", true, `packages:\s+35s  p\s+slowest tests:\s+30s  p TestWorks\s+5s  p TestWaits\s+<nil>`)
 }
 
 func TestRotationHasOnlyWhatHasPassed(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"syscall"
 	"time"
@@ -166,8 +167,25 @@ func (t tree) prepareTest(ctx context.Context, u unit, flags ...string) *exec.Cm
 	c := exec.CommandContext(ctx, "go", u.listArguments(flags...)...) //nolint:gosec // The arguments name the tree's own tests.
 	c.Dir, c.Env = t.dir, append(os.Environ(), labtest.TierVariable+"="+labtest.TierFull.String())
 	c.Env = append(c.Env, "ONLY=", "SLICE=") // They would choose a part of the kubeadm campaign.
+	c.Env = append(c.Env, formatOwnerMark())
 	c.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	c.Cancel = func() error { return syscall.Kill(-c.Process.Pid, syscall.SIGINT) }
 	c.WaitDelay = 2 * time.Minute // Hosts are taken down.
 	return c
+}
+
+// formatOwnerMark returns a variable that every process inherits which this program's tests have started.
+func formatOwnerMark() string { return fmt.Sprint("NOVATUI_TESTRUN_PID=", os.Getpid()) }
+
+// stopLeftovers ends the labs of an interrupted test. It has not cleaned up, and a lab has a session of its own. Without
+// /proc, nothing is found.
+func stopLeftovers() {
+	paths, _ := filepath.Glob("/proc/[0-9]*/environ")
+	for _, path := range paths {
+		environment, _ := os.ReadFile(path) //nolint:gosec // A process that has ended, or is another user's, has no mark.
+		pid, err := strconv.Atoi(filepath.Base(filepath.Dir(path)))
+		if err == nil && slices.Contains(strings.Split(string(environment), "\x00"), formatOwnerMark()) {
+			_ = syscall.Kill(pid, syscall.SIGTERM) // It may have ended since.
+		}
+	}
 }
