@@ -16,6 +16,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/novatui/novatui/e2e/hosts"
+	"github.com/novatui/novatui/internal/testkit"
 )
 
 // The names of the nodes. The others have joined the first.
@@ -117,13 +118,7 @@ func (c *cluster) operate(script string) (string, int) {
 // waitFor polls a condition until it returns nil.
 func (c *cluster) waitFor(what string, condition func() error) {
 	c.t.Helper()
-	deadline := time.Now().Add(patience)
-	for err := condition(); err != nil; err = condition() {
-		if time.Now().After(deadline) {
-			c.t.Fatalf("waiting for %s: %v", what, err)
-		}
-		time.Sleep(500 * time.Millisecond)
-	}
+	testkit.WaitFor(c.t, patience, what, condition)
 }
 
 func (c *cluster) waitOnNode(node, script string) {

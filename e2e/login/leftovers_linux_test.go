@@ -71,7 +71,7 @@ func TestNothingStaysBehind(t *testing.T) {
 				}()
 			})
 			ended := time.Now()
-			testkit.WaitUntil(t, patience, "every ssh has ended", func() bool { time.Sleep(20 * time.Millisecond); return len(running(dir)) == 0 })
+			testkit.WaitUntil(t, patience, "every ssh has ended", func() bool { return len(running(dir)) == 0 })
 			if took := time.Since(ended); took > c.within {
 				t.Errorf("an ssh has lived for %s longer", took)
 			}
