@@ -189,6 +189,21 @@ func TestOverrideIsTyped(t *testing.T) {
 	}
 }
 
+func TestOverrideCannotBeSkippedWithTab(t *testing.T) {
+	d := drive(t, "en", "one-down", 80, 24, nil)
+	d.toDiagnose().press("down", "down", "enter", "enter", "enter", "tab")
+	d.write("nova-prod")
+	d.press("enter")
+	if len(d.f.approvals) != 0 {
+		t.Fatalf("got the approvals %+v, want none without the override's phrase", d.f.approvals)
+	}
+	d.write("restore anyway")
+	d.press("enter")
+	if len(d.f.approvals) != 1 {
+		t.Errorf("got the approvals %+v, want one with both fields typed", d.f.approvals)
+	}
+}
+
 // TestPlantedSnapshotStandsLast: one that any user could have written is the newest. It
 // is shown with the reason, and not taken unless the operator goes there.
 func TestPlantedSnapshotStandsLast(t *testing.T) {

@@ -139,6 +139,25 @@ func TestAddPromisesALearnerOnlyIfItAddsOne(t *testing.T) {
 	}
 }
 
+func TestRejoinRenamesASeparateWALDirectory(t *testing.T) {
+	f, v := factsOf(3)
+	down(&f, &v, 1, brokenDB)
+	n := &f.Nodes[1]
+	n.WAL = n.Data
+	n.WAL.Path, n.WAL.Real, n.Env.Values["ETCD_WAL_DIR"] = "/wal/etcd", "/wal/etcd", "/wal/etcd"
+	p := mustBuild(t, noSite{}, f, v, Request{Procedure: etcdops.ProcedureRejoin, Nodes: []string{n.Node}})
+	_, step := p.Step("aside/" + n.Node)
+	if step == nil {
+		t.Fatalf("got the stages %+v, want one that renames the data", p.Stages)
+	}
+	for _, dir := range []etcdops.DirFacts{n.Data, n.WAL} {
+		aside := etcdops.AsidePath(dir, "20261103-140314")
+		if !slices.ContainsFunc(step.Commands, func(c engine.NodeCommand) bool { return strings.Contains(c.Command.Line(), aside) }) {
+			t.Errorf("got the commands %+v, want one that renames %s to %s", step.Commands, dir.Path, aside)
+		}
+	}
+}
+
 func TestRejoinOfABrokenMember(t *testing.T) {
 	f, v := factsOf(3)
 	down(&f, &v, 1, brokenDB)

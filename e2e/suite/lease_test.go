@@ -208,7 +208,7 @@ func TestTwoOperators(t *testing.T) {
 // TestUnlock shows the holder and takes a stale lease away, and a live one only
 // by force; its run then changes nothing more.
 func TestUnlock(t *testing.T) {
-	labtest.OnlyFull(t)
+	labtest.OnlyMore(t)
 	t.Parallel()
 	first := quick(t)
 	second := first.elsewhere(t)

@@ -245,6 +245,21 @@ func (s *schedule) drawEvent(random *rand.Rand) {
 	}
 }
 
+func TestCorruptSnapshotDoesNotBeginTheWindow(t *testing.T) {
+	now := time.Now()
+	save := func(name string, daysAgo int, isValid bool) Backup {
+		return Backup{Path: name, SavedAt: now.AddDate(0, 0, -daysAgo), Read: func() (history.Copy, bool) { return history.Copy{}, isValid }}
+	}
+	backups := []Backup{save("recent", 1, true), save("corrupt", 8, false), save("needed", 9, true), save("old", 10, true)}
+	var got []string
+	for _, b := range ListUnneeded(t.TempDir(), "test", now, 7, backups) {
+		got = append(got, b.Path)
+	}
+	if want := []string{"corrupt", "old"}; !slices.Equal(got, want) {
+		t.Errorf("got %q as unneeded, want %q", got, want)
+	}
+}
+
 func TestRetentionKeepsItsPromise(t *testing.T) {
 	t.Parallel()
 	if lineage.FindFirstNeeded(history.Copy{Applied: 2 * entriesPerMoment}) <= entriesPerMoment {

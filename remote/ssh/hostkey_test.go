@@ -174,6 +174,9 @@ func TestCertificateAuthorities(t *testing.T) {
 	}
 	run(t, connect(t, patient(), with(authority("*", ca.PublicKey()))), "true")
 	fails(t, transport(t, patient()), with(authority("*", wrong.PublicKey())), remote.ErrHostKeyUnknown)
+	otherName := with(authority("*", ca.PublicKey()))
+	otherName.Address = "localhost" // The certificate is for 127.0.0.1.
+	fails(t, transport(t, patient()), otherName, remote.ErrHostKeyUnknown, "host certificate of", "is invalid")
 	// Without an authority, the plain key is asked for, not the certificate.
 	run(t, connect(t, patient(), with(s.KnownHostsLine(s.HostKeys()[1]))), "true")
 

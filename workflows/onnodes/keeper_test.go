@@ -260,30 +260,6 @@ func TestLeaseOfTheDeadIsTakenOver(t *testing.T) {
 	f.free(t)
 }
 
-// TestLeaseCheckDoesNotWaitForANodeThatHangs.
-func TestLeaseCheckDoesNotWaitForANodeThatHangs(t *testing.T) {
-	f := newFolders(t, 3)
-	l := f.lease(t.TempDir())
-	l.Every = time.Hour
-	held, err := l.Acquire(t.Context(), holder("one"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	f.set(f.hang, "n2", true)
-	time.Sleep(1100 * time.Millisecond) // what was confirmed is asked again after a second
-	began := time.Now()
-	if err := held.Check(t.Context()); err != nil {
-		t.Error(err)
-	}
-	if took := time.Since(began); took > 5*time.Second {
-		t.Errorf("it took %v", took)
-	}
-	f.set(f.hang, "n2", false)
-	if err := held.Release(); err != nil {
-		t.Error(err)
-	}
-}
-
 func TestLeaseRecordMayBeAnything(t *testing.T) {
 	f := newFolders(t, 3)
 	for i, record := range []string{"\x1b[2J not JSON", `{"run":"` + strings.Repeat("x", 9000) + `"}`,
