@@ -7,11 +7,12 @@ GOTESTSUM = gotest.tools/gotestsum@v1.13.0
 
 # $(call gotest,PACKAGES,FLAGS,NAME) is go test. With RESULTS=DIR, as CI sets it, NAME.json there has the events, and
 # each test that has failed is run once more, alone: only what fails twice fails the run, and NAME.flaky names what was
-# run again. A data race, a panic and more than 15 failures are never flaky.
+# run again. A data race, a panic, a failed TestMain, a killed binary and more than 15 failures are never flaky.
 ifdef RESULTS
 gotest = go run $(GOTESTSUM) --format standard-quiet --hide-summary skipped --jsonfile $(RESULTS)/$(3).json \
 	--rerun-fails=1 --rerun-fails-max-failures=15 --rerun-fails-run-root-test --rerun-fails-abort-on-data-race \
-	--rerun-fails-report=$(RESULTS)/$(3).flaky --packages="$(1)" -- $(2)
+	--rerun-fails-report=$(RESULTS)/$(3).flaky --packages="$(1)" -- $(2) && \
+	$(TESTRUN) retries $(RESULTS)/$(3).json
 else
 gotest = go test $(2) $(1)
 endif
@@ -74,11 +75,11 @@ UNCACHED = $(LONGEST) $(filter-out $(LONGEST),$(shell go list -f '{{.ImportPath}
 	grep -E ' (os/exec|$(MODULE)/(lab|e2e)|[^ ]*(testscript|scripttest|remotetest))' | cut -d' ' -f1))
 
 # The race detector is on from the ci tier, or with make test RACE=-race. Under it everything takes about twice as long.
-RACE := $(if $(filter ci full,$(NOVATUI_TEST_TIER))$(NOVATUI_TEST_MORE),-race)
+RACE := $(if $(filter ci full,$(NOVATUI_TEST_TIER))$(NOVATUI_TEST_MORE)$(NOVATUI_TEST_FULL)$(NOVATUI_E2E_FULL),-race)
 # It finds nothing in these: most only read or draw, without goroutines. Those below e2e start programs that are built
 # without it, and logins (e2e/login) would run into the deadlines of real servers.
 UNRACED = $(filter-out $(MODULE)/etcdops/history $(MODULE)/ui/internal/snapshots,$(filter $(addprefix $(MODULE)/,assets/% etcdops/% e2e/% \
-	ui/% report inventory $(addprefix internal/,auditlog backupfile distro encryption lineage novabackup raftlog rescue runbook \
+	ui/% report inventory $(addprefix internal/,backupfile distro encryption lineage novabackup raftlog rescue runbook \
 	textfile timearg vaultsnapshot wordwrap)),$(PACKAGES)))
 RACED = $(filter-out $(UNRACED),$(PACKAGES))
 # Nor does it find anything in the comparisons with golden files.

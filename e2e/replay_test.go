@@ -10,6 +10,7 @@ import (
 
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/e2e/replaytest"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // TestReplay needs only etcd's programs. It takes a set of hosts so that no more tests than those run at a time.
@@ -25,7 +26,10 @@ func TestReplay(t *testing.T) {
 			t.Fatal(err)
 		}
 		for seed := range seeds {
-			t.Run(fmt.Sprint(release, "/seed-", seed), func(t *testing.T) { replaytest.CompareHistory(t, programs, seed) })
+			t.Run(fmt.Sprint(release, "/seed-", seed), func(t *testing.T) {
+				labtest.MarkStandalone(t)
+				replaytest.CompareHistory(t, programs, seed)
+			})
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/e2e/replaytest"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // TestRescue needs only etcd's programs, as TestReplay does.
@@ -25,7 +26,10 @@ func TestRescue(t *testing.T) {
 			t.Fatal(err)
 		}
 		for seed := range seeds {
-			t.Run(fmt.Sprint(release, "/seed-", seed), func(t *testing.T) { replaytest.CompareRescue(t, programs, seed) })
+			t.Run(fmt.Sprint(release, "/seed-", seed), func(t *testing.T) {
+				labtest.MarkStandalone(t)
+				replaytest.CompareRescue(t, programs, seed)
+			})
 		}
 	}
 }

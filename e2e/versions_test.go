@@ -37,6 +37,7 @@ func TestFaults(t *testing.T) {
 			for _, c := range suite.Cases {
 				if full || strings.Contains(" "+sample+" ", " "+c.Name+" ") {
 					t.Run(c.Name, func(t *testing.T) {
+						labtest.MarkStandalone(t)
 						suite.Run(t, start(t, hosts.Options{Versions: []string{version}}), c)
 					})
 				}

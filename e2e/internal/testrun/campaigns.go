@@ -38,6 +38,11 @@ func (t tree) readResult(u unit, commit string) (r result, err error) {
 
 func (r result) isFinished() bool { return r.outcomes.findPackage().status != "" }
 
+// isFinal is false for a unit with a test that never ran, because what it needs may have been installed since.
+func (r result) isFinal() bool {
+	return r.isFinished() && (r.outcomes.contains(failed) || len(r.listNeverRun()) == 0)
+}
+
 // findNewest returns the unit's result that has finished last, or one without outcomes.
 func (t tree) findNewest(u unit) (newest result, err error) {
 	commits, err := os.ReadDir(t.results)
@@ -89,7 +94,7 @@ func (t tree) runCampaigns(ctx context.Context, chosen *regexp.Regexp) error {
 		return err
 	}
 	units, err := t.listUnits(ctx, chosen)
-	if err != nil {
+	if err = errors.Join(err, t.requireCommit(ctx, commit)); err != nil {
 		return err
 	}
 	fmt.Fprintf(t.out, "%d units; results in %s\n", len(units), filepath.Join(t.results, commit))
@@ -98,13 +103,16 @@ func (t tree) runCampaigns(ctx context.Context, chosen *regexp.Regexp) error {
 		if results[i], err = t.readResult(u, commit); err != nil {
 			return err
 		}
-		if results[i].isFinished() || ctx.Err() != nil {
+		if results[i].isFinal() || ctx.Err() != nil {
 			continue
 		}
 		began := time.Now()
 		fmt.Fprintf(t.out, "[%d/%d] %s: ", i+1, len(units), u)
 		if err := t.runUnit(ctx, results[i]); err != nil && ctx.Err() == nil {
 			return err
+		}
+		if err := t.requireCommit(context.WithoutCancel(ctx), commit); err != nil {
+			return errors.Join(err, os.Remove(results[i].path))
 		}
 		if results[i], err = t.readResult(u, commit); err != nil {
 			return err
@@ -120,11 +128,13 @@ func (r result) describe() string {
 		return "interrupted"
 	case r.outcomes.contains(failed):
 		return "FAILED"
+	case !r.isFinal():
+		return "skipped"
 	}
 	return "ok"
 }
 
-// requireCommit refuses to credit a commit with the result of other code. A campaign takes hours, so each unit asks.
+// requireCommit refuses to credit a commit with the result of other code. A campaign takes hours, so it asks after each unit.
 func (t tree) requireCommit(ctx context.Context, commit string) error {
 	now, err := t.readCommit(ctx)
 	if err != nil {
@@ -140,7 +150,7 @@ func (t tree) requireCommit(ctx context.Context, commit string) error {
 
 // runUnit appends to a result. It leaves out the standalone tests that have ended before an interruption.
 func (t tree) runUnit(ctx context.Context, earlier result) error {
-	if err := errors.Join(t.requireCommit(ctx, earlier.commit), os.MkdirAll(filepath.Dir(earlier.path), 0o700)); err != nil {
+	if err := os.MkdirAll(filepath.Dir(earlier.path), 0o700); err != nil {
 		return err
 	}
 	file, err := os.OpenFile(earlier.path, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
@@ -150,7 +160,7 @@ func (t tree) runUnit(ctx context.Context, earlier result) error {
 	fmt.Fprintln(file) // It ends a torn line.
 	var ended []string
 	for _, o := range earlier.outcomes {
-		if o.standsAlone && o.status != "" {
+		if o.standsAlone && (o.status == passed || o.status == failed) && !earlier.isFinished() {
 			ended = append(ended, o.name)
 		}
 	}

@@ -31,6 +31,24 @@ type event struct {
 	Elapsed                    float64
 }
 
+func (e event) isEnd() bool {
+	return slices.Contains([]status{passed, failed, skipped}, status(e.Action))
+}
+
+func readEvents(path string) (events []event, err error) {
+	content, err := os.ReadFile(path) //nolint:gosec // The developer names the file.
+	if err != nil {
+		return nil, err
+	}
+	for line := range bytes.Lines(content) {
+		var e event
+		if json.Unmarshal(line, &e) == nil && e.Package != "" { // A line may be torn, or come from the compiler.
+			events = append(events, e)
+		}
+	}
+	return events, nil
+}
+
 // outcome is what the events say of a test or, without a name, of its package.
 type outcome struct {
 	pkg, name string
@@ -52,16 +70,12 @@ type outcomes []*outcome
 
 // readOutcomes reads the output of go test -json, also that of several calls in a row. A failure stays one, whatever follows.
 func readOutcomes(path string) (all outcomes, err error) {
-	content, err := os.ReadFile(path) //nolint:gosec // The developer names the file.
+	events, err := readEvents(path)
 	if err != nil {
 		return nil, err
 	}
 	known := map[[2]string]*outcome{}
-	for line := range bytes.Lines(content) {
-		var e event
-		if json.Unmarshal(line, &e) != nil || e.Package == "" { // A line may be torn, or come from the compiler.
-			continue
-		}
+	for _, e := range events {
 		o := known[[2]string{e.Package, e.Test}]
 		if o == nil {
 			o = &outcome{pkg: e.Package, name: e.Test}

@@ -23,6 +23,7 @@ const usage = `usage: testrun COMMAND
   report [-only REGEX]                print each unit's newest result, of whichever commit
   admit                               add the tests that have passed there to the rotation
   rotate [-commit HASH] [-flaky FILE] run a commit's share of the rotation
+  retries FILE...                     fail if a retry in the output of gotestsum has hidden tests that never ran
   slowest FILE...                     print the slowest packages and tests in the output of go test -json`
 
 // tree is a module whose tests are run.
@@ -75,6 +76,8 @@ func (t tree) runCommand(ctx context.Context, args []string) error {
 		return t.admitPassed(ctx)
 	case "rotate":
 		return t.runRotation(ctx, *commit, *flaky)
+	case "retries":
+		return requireRetriesProve(flags.Args())
 	case "slowest":
 		return t.printSlowest(flags.Args())
 	}

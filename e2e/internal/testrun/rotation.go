@@ -111,9 +111,11 @@ func (t tree) runRotation(ctx context.Context, commit, flakyFile string) (err er
 	fmt.Fprintf(t.out, "%d of %d tests; to repeat them: make rotation COMMIT=%s\n", len(share), len(r), commit)
 	for _, u := range share {
 		fmt.Fprintf(t.out, "NOVATUI_TEST_TIER=full go test -tags e2e -count=1 -run '%s' ./%s\n", strings.ReplaceAll(quoteTests(u.test), "'", `'\''`), u.dir)
-		failure := t.requirePass(ctx, u)
-		if failure != nil && flakyFile != "" && t.requirePass(ctx, u) == nil {
-			failure = appendLine(flakyFile, u.String())
+		output, failure := t.requirePass(ctx, u)
+		if failure != nil && flakyFile != "" && mayBeFlaky(output) {
+			if _, again := t.requirePass(ctx, u); again == nil {
+				failure = appendLine(flakyFile, u.String())
+			}
 		}
 		err = errors.Join(err, failure)
 	}
@@ -121,7 +123,7 @@ func (t tree) runRotation(ctx context.Context, commit, flakyFile string) (err er
 }
 
 // requirePass runs a test. go test also succeeds if that is skipped or has been renamed.
-func (t tree) requirePass(ctx context.Context, u unit) error {
+func (t tree) requirePass(ctx context.Context, u unit) (output []byte, err error) {
 	began := time.Now()
 	out, err := t.prepareTest(ctx, u, "-v").CombinedOutput()
 	if err == nil && !bytes.Contains(out, []byte("--- PASS: "+u.test+" (")) {
@@ -129,10 +131,10 @@ func (t tree) requirePass(ctx context.Context, u unit) error {
 	}
 	if err != nil {
 		fmt.Fprintf(t.out, "%s", out)
-		return fmt.Errorf("%s: %w", u, err)
+		return out, fmt.Errorf("%s: %w", u, err)
 	}
 	fmt.Fprintf(t.out, "ok in %s\n", time.Since(began).Round(time.Second))
-	return nil
+	return out, nil
 }
 
 func appendLine(path, line string) error {

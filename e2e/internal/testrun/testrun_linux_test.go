@@ -113,17 +113,50 @@ func TestCampaignsRunEachUnitOnceForACommit(t *testing.T) {
 	for range 2 {
 		s.expect(t.Context(), "campaigns", false, `packages +\w{8} +1 +1 +0 +0 `, `e2e +\w{8} +0 +1 +1 +0 `, "FAILED broken",
 			"FAILED e2e TestRed/a: .*got 1, want 2", "skipped e2e TestIdle/a: .*needs a moon", "NEVER RUN e2e TestIdle")
-		s.requireRun("TestTier", "TestRed", "TestIdle")
 	}
-	s.expect(t.Context(), "campaigns -only Idle", false)
+	s.requireRun("TestTier", "TestRed", "TestIdle", "TestIdle")
 	s.write("lib/more.go", "package sample")
-	s.commit()
-	s.write("lib/more.go", "package sample // changed")
 	s.expect(t.Context(), "campaigns -only lib", false, "commit your changes")
 	s.commit()
 	s.expect(t.Context(), "campaigns -only lib", true)
-	s.requireRun("TestTier", "TestRed", "TestIdle", "TestTier")
+	s.requireRun("TestTier", "TestRed", "TestIdle", "TestIdle", "TestTier")
 	s.expect(t.Context(), "report", false, `packages +\w{8},\w{8} +1 +1 `)
+}
+
+func TestResultOfATreeThatChangedIsDropped(t *testing.T) {
+	s := newSample(t, map[string]string{"lib": `func TestEdits(t *testing.T) { os.WriteFile("edited", nil, 0o600) }`})
+	s.expect(t.Context(), "campaigns", false, "commit your changes")
+	s.expect(t.Context(), "report", false, `packages +- +0 +0 +0 +1 `)
+}
+
+func TestRetryHidesNoTestThatNeverRan(t *testing.T) {
+	s := newSample(t, map[string]string{
+		"flaky":  `func TestRed(t *testing.T) { t.Fail() }; func TestGreen(t *testing.T) {}`,
+		"setup":  `func TestMain(*testing.M) { os.Exit(1) }; func TestGreen(t *testing.T) {}`,
+		"killed": `func TestRed(t *testing.T) { t.Fail() }; func TestDies(*testing.T) { syscall.Kill(os.Getpid(), 9); select {} }`,
+	})
+	for _, dir := range []string{"flaky", "setup", "killed"} {
+		events, _ := s.prepareTest(t.Context(), unit{dir: dir}, "-json").Output() // Each of them fails.
+		s.write("events", string(events))
+		if dir == "flaky" {
+			s.expect(t.Context(), "retries "+s.dir+"/events", true)
+		} else {
+			s.expect(t.Context(), "retries "+s.dir+"/events", false, "sample/"+dir+" has failed outside its tests")
+		}
+	}
+}
+
+func TestRotationRetriesNoDataRace(t *testing.T) {
+	s := newSample(t, map[string]string{"e2e": `func failOnce(t *testing.T, text string) {
+			if os.Mkdir(t.Name(), 0o700) == nil { t.Error(text) }
+		}
+		func TestFlaky(t *testing.T) { failOnce(t, "too late") }
+		func TestRaces(t *testing.T) { failOnce(t, "WARNING: DATA RACE") }`})
+	s.write(rotationFile, "e2e TestFlaky 1s\ne2e TestRaces 1s\n")
+	s.expect(t.Context(), "rotate -flaky "+s.dir+"/flaky", false, "e2e TestRaces: exit status 1")
+	if got, err := os.ReadFile(s.dir + "/flaky"); string(got) != "e2e TestFlaky\n" {
+		t.Errorf("got %q as flaky (%v), want only TestFlaky", got, err)
+	}
 }
 
 func TestInterruptedCampaignGoesOnWhereItWas(t *testing.T) {

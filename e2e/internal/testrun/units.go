@@ -166,7 +166,8 @@ func (u unit) listArguments(flags ...string) []string {
 func (t tree) prepareTest(ctx context.Context, u unit, flags ...string) *exec.Cmd {
 	c := exec.CommandContext(ctx, "go", u.listArguments(flags...)...) //nolint:gosec // The arguments name the tree's own tests.
 	c.Dir, c.Env = t.dir, append(os.Environ(), labtest.TierVariable+"="+labtest.TierFull.String())
-	c.Env = append(c.Env, "ONLY=", "SLICE=") // They would choose a part of the kubeadm campaign.
+	// They would choose another program, or a part of a test.
+	c.Env = append(c.Env, "NOVATUI=", "HOLD=", "ONLY=", "SLICE=", "NOVATUI_CHAOS_SEED=", "NOVATUI_PAST_SEED=")
 	c.Env = append(c.Env, formatOwnerMark())
 	c.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	c.Cancel = func() error { return syscall.Kill(-c.Process.Pid, syscall.SIGINT) }
