@@ -20,7 +20,7 @@ func stateRestoreLoss(in *planning.Input) dataloss.Statement {
 	if len(in.Snapshots) == 0 {
 		return stateUnknown(msg.M("loss.reason.no-source"), msg.M("loss.settle.snapshot"))
 	}
-	source, rescue := in.Snapshots[0], in.Request.Rescue
+	source := in.Snapshots[0]
 	stays, goes := fromFile(source.Node, source.Path), listReplacedNodes(in)
 	if in.Rebuild != nil { // The nodes are blank, and its facts have them as they will be.
 		goes = nil
@@ -28,16 +28,8 @@ func stateRestoreLoss(in *planning.Input) dataloss.Statement {
 	taken := dateSnapshot(in.Facts, source)
 	s := stateAtMost(source.Revision, cmp.Or(taken, source.Modified), msg.Msg{})
 	s.Summary = describeWritesAfter(in, s.After)
-	s.Details = append(describeMoment(in.Request.Replay.Moment), describeRescueLoss(rescue)...)
-	c, compared := stays(in.Facts)
-	if compared {
-		// Against an older reference, the counts would be what the restore gains.
-		if c.Instead != (objects.Counts{}) && c.To.Line != history.Newer {
-			s.Details = append(s.Details, msg.M("restore.lost.objects", "objects", c.Instead.Message(true)))
-		}
-		s.Details = append(s.Details, lostWith(in, stays, goes)...)
-	}
-	s.Details = append(s.Details, describeDiscarded(in.Request.Replay.Discarded, source.Path)...)
+	s.Details = listRestoreDetails(in, goes)
+	_, compared := stays(in.Facts)
 	s = widenByReplaced(in, s, stays, goes)
 	if s.Kind == dataloss.AtMost && s.AfterRevision == 0 && source.Revision > 0 && taken.IsZero() {
 		s = boundByTime(s, taken) // Only the file's own time is left, and a copy has a later one than its data.
@@ -54,6 +46,21 @@ func stateRestoreLoss(in *planning.Input) dataloss.Statement {
 		return narrowByMembers(in, s, goes)
 	}
 	return s
+}
+
+// listRestoreDetails returns the sentences that name what a restore loses.
+func listRestoreDetails(in *planning.Input, goes []string) []msg.Msg {
+	source := in.Snapshots[0]
+	stays := fromFile(source.Node, source.Path)
+	details := append(describeMoment(in.Request.Replay.Moment), describeRescueLoss(in.Request.Rescue)...)
+	if c, compared := stays(in.Facts); compared {
+		// Against an older reference, the counts would be what the restore gains.
+		if c.Instead != (objects.Counts{}) && c.To.Line != history.Newer {
+			details = append(details, msg.M("restore.lost.objects", "objects", c.Instead.Message(true)))
+		}
+		details = append(details, lostWith(in, stays, goes)...)
+	}
+	return append(details, describeDiscarded(in.Request.Replay.Discarded, source.Path)...)
 }
 
 // stateRecoveryLoss adds what a replay or a rescue has found to the statement about its snapshot.
