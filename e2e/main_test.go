@@ -87,7 +87,9 @@ func run(m *testing.M) (code int) {
 	}
 	warming, enough := context.WithCancel(ctx)
 	defer func() {
-		enough()
+		if enough(); ctx.Err() != nil {
+			return // The guard takes the hosts down, once no test can start any.
+		}
 		if err := errors.Join(kit.Close(), release()); err != nil {
 			fmt.Fprintln(os.Stderr, "e2e: taking the hosts down:", err)
 			code = 1

@@ -46,7 +46,8 @@ func Companion() {
 
 // Guard starts the companion, which takes the hosts down when this process
 // ends without having done so: killed, panicked, run out of time. It keeps the
-// machine's place until then. release ends it and waits for it.
+// machine's place until then. release ends it and waits for it. After an
+// interruption release must not be called: tests still start hosts until the process ends.
 func (k *Kit) Guard() (release func() error, err error) {
 	exe, err := os.Executable()
 	if err != nil {

@@ -56,7 +56,7 @@ func runTests(m *testing.M, places int, ready func(*Kit, string)) (code int, err
 	select {
 	case code = <-done:
 	case <-ctx.Done():
-		code = 130
+		return 130, nil // The guard takes the hosts down, once no test can start any.
 	}
 	return code, errors.Join(kit.Close(), release())
 }
