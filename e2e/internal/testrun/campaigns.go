@@ -43,7 +43,7 @@ func (r result) isFinal() bool {
 	return r.isFinished() && (r.outcomes.contains(failed) || len(r.listNeverRun()) == 0)
 }
 
-// findNewest returns the unit's result that has finished last, or one without outcomes.
+// findNewest returns the unit's result that has begun last, also an interrupted one, or one without outcomes.
 func (t tree) findNewest(u unit) (newest result, err error) {
 	commits, err := os.ReadDir(t.results)
 	if err != nil {
@@ -58,7 +58,7 @@ func (t tree) findNewest(u unit) (newest result, err error) {
 		if err != nil {
 			return newest, err
 		}
-		if r.isFinished() && r.outcomes.findPackage().began.After(newest.outcomes.findPackage().began) {
+		if r.outcomes.findPackage().began.After(newest.outcomes.findPackage().began) {
 			newest = r
 		}
 	}
@@ -97,7 +97,7 @@ func (t tree) runCampaigns(ctx context.Context, chosen *regexp.Regexp) error {
 	if err = errors.Join(err, t.requireCommit(ctx, commit)); err != nil {
 		return err
 	}
-	fmt.Fprintf(t.out, "%d units; results in %s\n", len(units), filepath.Join(t.results, commit))
+	fmt.Fprintf(t.out, "units: %d; results in %s\n", len(units), filepath.Join(t.results, commit))
 	results := make([]result, len(units))
 	for i, u := range units {
 		if results[i], err = t.readResult(u, commit); err != nil {
@@ -119,7 +119,10 @@ func (t tree) runCampaigns(ctx context.Context, chosen *regexp.Regexp) error {
 		}
 		fmt.Fprintf(t.out, "%s in %s\n", results[i].describe(), time.Since(began).Round(time.Second))
 	}
-	return printTable(t.out, results)
+	if err = printTable(t.out, results); ctx.Err() != nil {
+		return errors.New("interrupted; the same command resumes")
+	}
+	return err
 }
 
 func (r result) describe() string {

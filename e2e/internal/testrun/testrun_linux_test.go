@@ -175,7 +175,8 @@ func TestInterruptedCampaignGoesOnWhereItWas(t *testing.T) {
 	go func() {
 		defer close(ended)
 		defer hanging.Close()
-		s.expect(ctx, "campaigns", false, "interrupted", `e2e +\w{8} +1 +1 +0 +1 `)
+		s.expect(ctx, "campaigns", false, "the same command resumes", `e2e +\w{8} +1 +1 +0 +1 `)
+		s.expect(t.Context(), "report", false, `e2e +\w{8} +1 +1 +0 +1 `)
 	}()
 	lab, err := hanging.Accept()
 	testkit.Must(t, err)
