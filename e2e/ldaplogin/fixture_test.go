@@ -23,7 +23,6 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/e2e/vaulttest"
-	"github.com/novatui/novatui/internal/ldaplogin"
 	"github.com/novatui/novatui/internal/starvault"
 	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab"
@@ -221,13 +220,23 @@ type row struct {
 	config     object
 	// account searches instead of the service account; "-" is no account.
 	account string
-	cause   ldaplogin.CauseID
+	cause   string
 	// unknown expects no verdict.
 	unknown bool
 	// mentions is expected in novatui's output, and vaultSays in the response to the real login.
 	mentions, vaultSays string
 	// searchStatus is the LDAP result with which a printed command repeats the fault.
 	searchStatus int
+}
+
+// document is the JSON of novatui starvault login, as a script would read it.
+type document struct {
+	Verdict string
+	Cause   *struct{ ID, Step, Effect string }
+	Steps   []struct {
+		Result   string
+		Commands []string
+	}
 }
 
 func (f *fixture) checkRows(rows []row) {
@@ -241,7 +250,7 @@ func (f *fixture) checkRows(rows []row) {
 	}
 }
 
-func (f *fixture) diagnose(t *testing.T, r row) (d ldaplogin.Document, password string) {
+func (f *fixture) diagnose(t *testing.T, r row) (d document, password string) {
 	config := f.configure(r.config)
 	args, account := []string{r.user, "-o", "json", "--token-file", "token"}, cmp.Or(r.account, config["binddn"].(string))
 	if password = config["bindpass"].(string); r.account != "" && r.account != "-" {
@@ -264,7 +273,7 @@ func (f *fixture) diagnose(t *testing.T, r row) (d ldaplogin.Document, password 
 			t.Errorf("novatui bound as %q, want at most %q", binds, allowed)
 		}
 	}
-	verdict, wantStatus, cause := "no-fault-found", 0, ldaplogin.CauseID("")
+	verdict, wantStatus, cause := "no-fault-found", 0, ""
 	if r.unknown {
 		verdict, wantStatus = "unknown", 1
 	} else if r.cause != "" {
@@ -279,7 +288,7 @@ func (f *fixture) diagnose(t *testing.T, r row) (d ldaplogin.Document, password 
 	return d, password
 }
 
-func (f *fixture) compareWithLogin(t *testing.T, r row, d ldaplogin.Document) {
+func (f *fixture) compareWithLogin(t *testing.T, r row, d document) {
 	got := f.logIn(r.user, userPassword)
 	if got.status != http.StatusOK {
 		f.write("sys/locked-users/"+f.accessor+"/unlock/"+url.PathEscape(r.user), nil)
@@ -287,13 +296,13 @@ func (f *fixture) compareWithLogin(t *testing.T, r row, d ldaplogin.Document) {
 	agrees := got.isAllowed || r.unknown
 	if d.Cause != nil {
 		switch d.Cause.Effect {
-		case ldaplogin.Refused:
+		case "refused":
 			agrees = got.status == http.StatusBadRequest || got.status == http.StatusForbidden
-		case ldaplogin.RefusedByVersion: // 1.19 lets the user in, without groups if their search failed
-			agrees = got.status == http.StatusOK && got.isAdmin == (d.Cause.Step != ldaplogin.StepGroups)
-		case ldaplogin.OIDCDenied:
+		case "refused-by-some-versions": // 1.19 lets the user in, without groups if their search failed
+			agrees = got.status == http.StatusOK && got.isAdmin == (d.Cause.Step != "groups")
+		case "oidc-denied":
 			agrees = got.status == http.StatusOK && strings.Contains(got.text, "not authorized by client assignment")
-		case ldaplogin.NoGroups, ldaplogin.NoPolicy:
+		case "no-groups", "no-policy":
 			agrees = got.status == http.StatusOK && !got.isAllowed
 		}
 	}
@@ -302,7 +311,7 @@ func (f *fixture) compareWithLogin(t *testing.T, r row, d ldaplogin.Document) {
 	}
 }
 
-func (f *fixture) runSearches(t *testing.T, r row, d ldaplogin.Document, password string) {
+func (f *fixture) runSearches(t *testing.T, r row, d document, password string) {
 	if r.cause == "not-responding" {
 		return // its command hangs, as Vault does
 	}
@@ -318,7 +327,7 @@ func (f *fixture) runSearches(t *testing.T, r row, d ldaplogin.Document, passwor
 			switch status := cmd.ProcessState.ExitCode(); {
 			case status != 0 && status == r.searchStatus:
 				repeated = true
-			case status != 0 || step.Result == ldaplogin.Pass && !bytes.Contains(out, []byte("dn:")):
+			case status != 0 || step.Result == "pass" && !bytes.Contains(out, []byte("dn:")):
 				t.Errorf("%s\nexit status %d: %s", command, status, out)
 			}
 		}

@@ -16,7 +16,6 @@ import (
 
 	"github.com/novatui/novatui/e2e/suite"
 	"github.com/novatui/novatui/e2e/vaulttest"
-	"github.com/novatui/novatui/internal/runevents"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
@@ -138,7 +137,15 @@ func (f *fixture) checkRecordedCommands() {
 	lines, _ := f.mustRun(0, "events")
 	var got []string
 	for line := range strings.Lines(lines) {
-		var d runevents.Document
+		var d struct {
+			Event   struct{ Action, Outcome string }
+			User    struct{ Name string }
+			Novatui struct {
+				Operator struct {
+					SSHUsers []string `json:"ssh_users"`
+				}
+			}
+		}
 		must(f.t, json.Unmarshal([]byte(line), &d))
 		if got = append(got, fmt.Sprint(d.Event.Action, " ", d.Event.Outcome)); d.User.Name == "" || len(d.Novatui.Operator.SSHUsers) == 0 {
 			f.t.Errorf("no operator in %s", line)
@@ -152,7 +159,7 @@ func (f *fixture) checkRecordedCommands() {
 	}
 	f.sendEventsInVain()
 
-	records := filepath.Join(f.home, "novatui", runevents.RecordsFile)
+	records := filepath.Join(f.home, "novatui", "secret-access.jsonl")
 	must(f.t, os.Rename(records, records+".old"))
 	must(f.t, os.Mkdir(records, 0o700))
 	if _, all := f.mustRun(0, "snapshot", "save", "--full", "--token-file", root, f.t.TempDir()); !strings.Contains(all, "was not recorded") {

@@ -14,7 +14,6 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/e2e/vaulttest"
-	"github.com/novatui/novatui/internal/runevents"
 	"github.com/novatui/novatui/internal/starvault"
 	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
@@ -118,14 +117,16 @@ func (f *fixture) checkPowerCut(old []string) {
 	f.unseal(4, old[:1], "sealed (1/2 shares)")
 	f.diagnose("master-2 sealed (1/2 shares)")
 	f.unseal(0, shares, "active", "standby") // in spite of the wrong share that the servers still have
-	var outcomes []runevents.Outcome
+	var outcomes []string
 	for line := range bytes.Lines(f.expect(0, []string{"events"})) {
-		var d runevents.Document
-		if json.Unmarshal(line, &d) == nil && string(d.Event.Action) == string(runevents.Unseal) {
+		var d struct {
+			Event struct{ Action, Outcome string }
+		}
+		if json.Unmarshal(line, &d) == nil && d.Event.Action == "unseal" {
 			outcomes = append(outcomes, d.Event.Outcome)
 		}
 	}
-	if want := []runevents.Outcome{runevents.Failure, runevents.Failure, runevents.Success}; !slices.Equal(outcomes, want) {
+	if want := []string{"failure", "failure", "success"}; !slices.Equal(outcomes, want) {
 		f.Errorf("a rejected, a partial and a complete unseal are exported as %q", outcomes)
 	}
 }

@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/e2e/vaulttest"
-	"github.com/novatui/novatui/internal/backup"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
@@ -98,7 +97,11 @@ func TestFullBackupIncludesStarVault(t *testing.T) {
 	}
 	s.expect(0, "cp old/etcd_snapshot_* b/etcd_snapshot_nova-lab_"+expired+".db && head -c 9000 old/etcd_snapshot_* > b/etcd_snapshot_nova-lab_"+withEtcd+".db")
 	s.expect(0, "cp old/etcd_snapshot_* b/etcd_snapshot_nova-lab_2020-01-05_040000.db") // The seven days begin with it.
-	var result backup.SaveResult
+	var result struct {
+		Files, StarVault []struct{ Path string }
+		Deleted          []string
+		StarVaultMissing bool `json:"starvault_missing"`
+	}
 	must(t, json.Unmarshal([]byte(s.expect(0, save+"token.secret -o json", "active node, "+nodes[1], "!incomplete")), &result))
 	if len(result.StarVault) != 1 || result.StarVaultMissing || len(result.Deleted) != 2 {
 		t.Fatalf("%+v", result)
