@@ -16,7 +16,7 @@ import (
 	yaml "go.yaml.in/yaml/v3"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/textfile"
+	"github.com/novatui/novatui/internal/text/textfile"
 )
 
 // File is the one that makes a folder a scenario.

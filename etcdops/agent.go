@@ -12,7 +12,7 @@ import (
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/etcdops/internal/nodeops"
 	"github.com/novatui/novatui/internal/agent/protocol"
-	"github.com/novatui/novatui/internal/backupfile"
+	"github.com/novatui/novatui/internal/format/backupfile"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 )

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops/internal/etcdconf"
-	"github.com/novatui/novatui/internal/controlplane"
+	"github.com/novatui/novatui/internal/kube/controlplane"
 	"github.com/novatui/novatui/internal/starvault"
 	"github.com/novatui/novatui/remote"
 )

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/internal/controlplane"
-	"github.com/novatui/novatui/internal/encryption"
+	"github.com/novatui/novatui/internal/kube/controlplane"
+	"github.com/novatui/novatui/internal/kube/encryption"
 	"github.com/novatui/novatui/internal/starvault"
 )
 

@@ -1,7 +1,7 @@
 package inventory
 
 import (
-	"github.com/novatui/novatui/internal/textfile"
+	"github.com/novatui/novatui/internal/text/textfile"
 )
 
 // decoded returns the text of a file in UTF-8. Each byte of a legacy encoding becomes U+FFFD: in a

@@ -3,7 +3,7 @@ package session
 import (
 	"slices"
 
-	"github.com/novatui/novatui/internal/runbook"
+	"github.com/novatui/novatui/internal/distro/runbook"
 	"github.com/novatui/novatui/remote/ssh"
 )
 

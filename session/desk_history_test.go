@@ -8,7 +8,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/novatui/novatui/internal/runhistory"
+	"github.com/novatui/novatui/internal/view/runhistory"
 	"github.com/novatui/novatui/inventory"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/monitor"
+	"github.com/novatui/novatui/internal/view/monitor"
 )
 
 var _ monitor.Source = (*Desk)(nil)

@@ -8,7 +8,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/dataloss"
-	"github.com/novatui/novatui/internal/rollforward"
+	"github.com/novatui/novatui/internal/recovery/rollforward"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
-	"github.com/novatui/novatui/internal/monitor"
+	"github.com/novatui/novatui/internal/view/monitor"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"

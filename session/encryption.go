@@ -14,7 +14,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/agent/protocol"
-	"github.com/novatui/novatui/internal/encryption"
+	"github.com/novatui/novatui/internal/kube/encryption"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 )

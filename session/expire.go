@@ -14,7 +14,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/fullbackup"
-	"github.com/novatui/novatui/internal/walarchive"
+	"github.com/novatui/novatui/internal/recovery/walarchive"
 )
 
 // Expired is what Expire has done with old files.

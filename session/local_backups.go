@@ -14,7 +14,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/internal/walarchive"
+	"github.com/novatui/novatui/internal/recovery/walarchive"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )

@@ -7,7 +7,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/fullbackup"
-	"github.com/novatui/novatui/internal/walarchive"
+	"github.com/novatui/novatui/internal/recovery/walarchive"
 )
 
 // isContinued reports whether a WAL archive may continue a snapshot of this machine.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/rollforward"
+	"github.com/novatui/novatui/internal/recovery/rollforward"
 	"github.com/novatui/novatui/inventory"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/report"

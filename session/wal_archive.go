@@ -8,7 +8,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/fullbackup"
-	"github.com/novatui/novatui/internal/walarchive"
+	"github.com/novatui/novatui/internal/recovery/walarchive"
 	"github.com/novatui/novatui/remote"
 )
 

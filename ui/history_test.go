@@ -14,7 +14,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/runhistory"
+	"github.com/novatui/novatui/internal/view/runhistory"
 	"github.com/novatui/novatui/report"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/overlay"

@@ -7,9 +7,9 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/monitor"
-	"github.com/novatui/novatui/internal/runhistory"
-	"github.com/novatui/novatui/internal/snapshotview"
+	"github.com/novatui/novatui/internal/view/monitor"
+	"github.com/novatui/novatui/internal/view/runhistory"
+	"github.com/novatui/novatui/internal/view/snapshotview"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/drillsview"
 	"github.com/novatui/novatui/ui/internal/launch"

@@ -7,7 +7,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/internal/encryption"
+	"github.com/novatui/novatui/internal/kube/encryption"
 	"github.com/novatui/novatui/workflows/internal/planning"
 	"github.com/novatui/novatui/workflows/internal/query"
 )

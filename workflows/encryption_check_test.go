@@ -13,8 +13,8 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/encryption"
-	et "github.com/novatui/novatui/internal/encryption/encryptiontest"
+	"github.com/novatui/novatui/internal/kube/encryption"
+	et "github.com/novatui/novatui/internal/kube/encryption/encryptiontest"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/stepkit"
 )

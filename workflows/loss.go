@@ -9,7 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/dataloss"
-	"github.com/novatui/novatui/internal/runbook"
+	"github.com/novatui/novatui/internal/distro/runbook"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/manual"
 	"github.com/novatui/novatui/workflows/internal/planning"

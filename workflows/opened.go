@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"github.com/novatui/novatui/internal/runbook"
+	"github.com/novatui/novatui/internal/distro/runbook"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/planning"
 )

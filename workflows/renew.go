@@ -8,7 +8,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/planecheck"
+	"github.com/novatui/novatui/internal/kube/planecheck"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/guard"

@@ -11,8 +11,8 @@ import (
 	"sync"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/output"
 	"github.com/novatui/novatui/remote"
 )
 

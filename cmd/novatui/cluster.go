@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/output"
+	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/inventory"
 	"github.com/novatui/novatui/session"
 )

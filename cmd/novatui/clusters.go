@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/cmd/novatui/internal/runner"
+	"github.com/novatui/novatui/cmd/novatui/internal/trust"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/runner"
-	"github.com/novatui/novatui/internal/trust"
 	"github.com/novatui/novatui/inventory"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/ssh"

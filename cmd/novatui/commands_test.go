@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/output"
 )
 
 // TestTextsWithCommandsGoThroughTheLayout: p.t and Console.T drop the marks, and their commands would stay in their sentence.

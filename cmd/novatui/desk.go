@@ -5,9 +5,9 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/novatui/novatui/internal/drill"
-	"github.com/novatui/novatui/internal/snapshotbrowser"
-	"github.com/novatui/novatui/internal/snapshotview"
+	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/snapshotbrowser"
+	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
+	"github.com/novatui/novatui/internal/view/snapshotview"
 	"github.com/novatui/novatui/inventory"
 	"github.com/novatui/novatui/ui/backend"
 )

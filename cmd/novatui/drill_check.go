@@ -8,10 +8,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/cmd/novatui/internal/output"
+	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
 	"github.com/novatui/novatui/drills"
 	"github.com/novatui/novatui/drills/staging"
-	"github.com/novatui/novatui/internal/drill"
-	"github.com/novatui/novatui/internal/output"
 )
 
 func newDrillCheck(p *program, f *drillFlags) *cobra.Command {

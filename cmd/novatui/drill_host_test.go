@@ -18,7 +18,7 @@ import (
 
 	"github.com/creack/pty"
 
-	"github.com/novatui/novatui/internal/classroom"
+	"github.com/novatui/novatui/cmd/novatui/internal/training/classroom"
 	"github.com/novatui/novatui/lab/etcdnode"
 	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/ui/backend"

@@ -9,9 +9,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/novatui/novatui/cmd/novatui/internal/output"
+	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
 	"github.com/novatui/novatui/drills"
-	"github.com/novatui/novatui/internal/drill"
-	"github.com/novatui/novatui/internal/output"
 	"github.com/novatui/novatui/inventory"
 	"github.com/novatui/novatui/lab"
 	"github.com/novatui/novatui/session"

@@ -8,8 +8,8 @@ import (
 	"os/exec"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/drilltask"
-	"github.com/novatui/novatui/internal/output"
+	"github.com/novatui/novatui/cmd/novatui/internal/output"
+	"github.com/novatui/novatui/cmd/novatui/internal/training/drilltask"
 	"github.com/novatui/novatui/ui/backend"
 )
 

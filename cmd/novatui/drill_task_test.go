@@ -15,10 +15,10 @@ import (
 	"github.com/creack/pty"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
+	"github.com/novatui/novatui/cmd/novatui/internal/training/drilltask"
 	"github.com/novatui/novatui/drills"
 	"github.com/novatui/novatui/e2e/vaulttest"
-	"github.com/novatui/novatui/internal/drill"
-	"github.com/novatui/novatui/internal/drilltask"
 	"github.com/novatui/novatui/lab"
 	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/session"

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/drill"
+	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
 )
 
 func newDrillUndo(p *program) *cobra.Command {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/textfile"
+	"github.com/novatui/novatui/internal/text/textfile"
 )
 
 // readEtcdUser reads the credentials from the flags, or else from etcdctl's variables. As for etcdctl, ETCDCTL_USER may

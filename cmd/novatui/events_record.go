@@ -1,9 +1,9 @@
 package main
 
 import (
-	"github.com/novatui/novatui/internal/drill"
-	"github.com/novatui/novatui/internal/output"
-	"github.com/novatui/novatui/internal/runevents"
+	"github.com/novatui/novatui/cmd/novatui/internal/audit/runevents"
+	"github.com/novatui/novatui/cmd/novatui/internal/output"
+	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
 	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows/engine"
 )

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/novatui/novatui/internal/runevents"
+	"github.com/novatui/novatui/cmd/novatui/internal/audit/runevents"
 )
 
 // unpackStoredRuns returns a state directory with the rejoin and the restore of an earlier commit.

@@ -6,9 +6,9 @@ import (
 	"syscall"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/clierr"
-	"github.com/novatui/novatui/internal/output"
-	"github.com/novatui/novatui/internal/runner"
+	"github.com/novatui/novatui/cmd/novatui/internal/clierr"
+	"github.com/novatui/novatui/cmd/novatui/internal/output"
+	"github.com/novatui/novatui/cmd/novatui/internal/runner"
 	"github.com/novatui/novatui/workflows/engine"
 )
 

@@ -11,8 +11,8 @@ import (
 	"golang.org/x/term"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/etcdops/explain"
-	"github.com/novatui/novatui/internal/output"
 )
 
 // explainFlags are the flags of `novatui explain`.

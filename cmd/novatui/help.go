@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/output"
+	"github.com/novatui/novatui/cmd/novatui/internal/output"
 )
 
 // speakHelp puts the help of every command into the chosen language. The texts

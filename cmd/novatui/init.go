@@ -9,9 +9,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/cmd/novatui/internal/output"
+	"github.com/novatui/novatui/cmd/novatui/internal/runner"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/output"
-	"github.com/novatui/novatui/internal/runner"
 	"github.com/novatui/novatui/inventory"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/session"

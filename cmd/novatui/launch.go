@@ -13,8 +13,8 @@ import (
 	"mvdan.cc/sh/v3/shell"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
 	"github.com/novatui/novatui/drills"
-	"github.com/novatui/novatui/internal/drill"
 	"github.com/novatui/novatui/ui/backend"
 )
 

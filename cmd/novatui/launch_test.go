@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/novatui/novatui/internal/drill"
+	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
 	"github.com/novatui/novatui/session"
 )
 

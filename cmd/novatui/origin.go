@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/drill"
+	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
 	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows/engine"
 )

@@ -6,9 +6,9 @@ import (
 	"fmt"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
-	"github.com/novatui/novatui/internal/output"
 	"github.com/novatui/novatui/inventory"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/session"

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/textfile"
+	"github.com/novatui/novatui/internal/text/textfile"
 	"github.com/novatui/novatui/workflows/engine"
 )
 

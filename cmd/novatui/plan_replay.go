@@ -6,10 +6,10 @@ import (
 	"fmt"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/cmd/novatui/internal/runner"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/replay"
-	"github.com/novatui/novatui/internal/rollforward"
-	"github.com/novatui/novatui/internal/runner"
+	"github.com/novatui/novatui/internal/recovery/replay"
+	"github.com/novatui/novatui/internal/recovery/rollforward"
 	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"

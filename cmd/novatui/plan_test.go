@@ -5,8 +5,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/novatui/novatui/cmd/novatui/internal/clierr"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/clierr"
 	"github.com/novatui/novatui/workflows"
 )
 

@@ -12,8 +12,8 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/output"
 	"github.com/novatui/novatui/remote/remotetest"
 	"github.com/novatui/novatui/ui/text"
 )

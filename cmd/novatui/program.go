@@ -11,11 +11,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/cmd/novatui/internal/output"
+	"github.com/novatui/novatui/cmd/novatui/internal/runner"
+	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/debuglog"
-	"github.com/novatui/novatui/internal/drill"
-	"github.com/novatui/novatui/internal/output"
-	"github.com/novatui/novatui/internal/runner"
 )
 
 // program is one invocation: its streams, its environment and the flags that

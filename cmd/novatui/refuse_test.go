@@ -3,8 +3,8 @@ package main
 import (
 	"testing"
 
+	"github.com/novatui/novatui/cmd/novatui/internal/runner"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/runner"
 	"github.com/novatui/novatui/remote"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/novatui/novatui/internal/rehearsal"
+	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/rehearsal"
 )
 
 func newRehearse(p *program) *cobra.Command {

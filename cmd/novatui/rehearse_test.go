@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/novatui/novatui/internal/rehearsal"
+	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/rehearsal"
 	"github.com/novatui/novatui/inventory"
 	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/session"

@@ -8,9 +8,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/drill"
-	"github.com/novatui/novatui/internal/output"
-	"github.com/novatui/novatui/internal/runhistory"
+	"github.com/novatui/novatui/cmd/novatui/internal/output"
+	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
+	"github.com/novatui/novatui/internal/view/runhistory"
 	"github.com/novatui/novatui/report"
 	"github.com/novatui/novatui/workflows/engine"
 )

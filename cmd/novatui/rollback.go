@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/output"
-	"github.com/novatui/novatui/internal/runner"
+	"github.com/novatui/novatui/cmd/novatui/internal/output"
+	"github.com/novatui/novatui/cmd/novatui/internal/runner"
 	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows/engine"
 )

@@ -5,10 +5,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/novatui/novatui/internal/drill"
-	"github.com/novatui/novatui/internal/output"
-	"github.com/novatui/novatui/internal/runhistory"
-	"github.com/novatui/novatui/internal/trust"
+	"github.com/novatui/novatui/cmd/novatui/internal/output"
+	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
+	"github.com/novatui/novatui/cmd/novatui/internal/trust"
+	"github.com/novatui/novatui/internal/view/runhistory"
 	"github.com/novatui/novatui/inventory"
 	"github.com/novatui/novatui/workflows/engine"
 )

@@ -18,7 +18,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/output"
+	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/ssh"
 	"github.com/novatui/novatui/session"

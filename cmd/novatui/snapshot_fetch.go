@@ -11,9 +11,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/cmd/novatui/internal/output"
+	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/backup"
 	"github.com/novatui/novatui/etcdops/kopia"
-	"github.com/novatui/novatui/internal/backup"
-	"github.com/novatui/novatui/internal/output"
 )
 
 // fetchFlags say where a repository lies, and which of its snapshots are meant.

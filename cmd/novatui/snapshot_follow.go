@@ -8,9 +8,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/backup"
-	"github.com/novatui/novatui/internal/runevents"
-	"github.com/novatui/novatui/internal/walarchive"
+	"github.com/novatui/novatui/cmd/novatui/internal/audit/runevents"
+	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/backup"
+	"github.com/novatui/novatui/internal/recovery/walarchive"
 )
 
 type followFlags struct {

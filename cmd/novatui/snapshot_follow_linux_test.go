@@ -23,8 +23,8 @@ import (
 	"go.uber.org/zap"
 	"golang.org/x/sys/unix"
 
+	"github.com/novatui/novatui/internal/recovery/walarchive"
 	"github.com/novatui/novatui/internal/testkit"
-	"github.com/novatui/novatui/internal/walarchive"
 	"github.com/novatui/novatui/lab"
 	"github.com/novatui/novatui/lab/labtest"
 )

@@ -6,9 +6,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/keyring"
-	"github.com/novatui/novatui/internal/runevents"
-	"github.com/novatui/novatui/internal/undelete"
+	"github.com/novatui/novatui/cmd/novatui/internal/audit/runevents"
+	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/keyring"
+	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/undelete"
 	"github.com/novatui/novatui/session"
 )
 

@@ -7,9 +7,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/backup"
-	"github.com/novatui/novatui/internal/keyring"
-	"github.com/novatui/novatui/internal/output"
+	"github.com/novatui/novatui/cmd/novatui/internal/output"
+	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/backup"
+	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/keyring"
 	"github.com/novatui/novatui/inventory"
 	"github.com/novatui/novatui/session"
 )

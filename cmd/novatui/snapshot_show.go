@@ -6,8 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/etcdops/objects"
-	"github.com/novatui/novatui/internal/output"
 	"github.com/novatui/novatui/session"
 )
 

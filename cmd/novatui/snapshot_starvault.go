@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/backup"
+	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/backup"
 	"github.com/novatui/novatui/internal/starvault"
 )
 

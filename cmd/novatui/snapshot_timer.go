@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/backup"
-	"github.com/novatui/novatui/internal/output"
+	"github.com/novatui/novatui/cmd/novatui/internal/output"
+	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/backup"
 	"github.com/novatui/novatui/inventory"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"

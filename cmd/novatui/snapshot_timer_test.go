@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/novatui/novatui/internal/backup"
+	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/backup"
 	"github.com/novatui/novatui/inventory"
 )
 

@@ -9,10 +9,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/pointintime"
+	"github.com/novatui/novatui/cmd/novatui/internal/timearg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/pointintime"
-	"github.com/novatui/novatui/internal/replay"
-	"github.com/novatui/novatui/internal/timearg"
+	"github.com/novatui/novatui/internal/recovery/replay"
 	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows"
 )

@@ -15,10 +15,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/ldaplogin"
-	"github.com/novatui/novatui/internal/output"
+	"github.com/novatui/novatui/cmd/novatui/internal/output"
+	"github.com/novatui/novatui/cmd/novatui/internal/vault/ldaplogin"
 	"github.com/novatui/novatui/internal/starvault"
-	"github.com/novatui/novatui/internal/textfile"
+	"github.com/novatui/novatui/internal/text/textfile"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/session"
 )

@@ -7,8 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/output"
-	"github.com/novatui/novatui/internal/runevents"
+	"github.com/novatui/novatui/cmd/novatui/internal/audit/runevents"
+	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/internal/starvault"
 	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows/engine"

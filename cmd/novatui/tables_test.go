@@ -9,9 +9,9 @@ import (
 	"github.com/creack/pty"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/cmd/novatui/internal/output"
+	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
 	"github.com/novatui/novatui/drills"
-	"github.com/novatui/novatui/internal/drill"
-	"github.com/novatui/novatui/internal/output"
 	"github.com/novatui/novatui/lab"
 	"github.com/novatui/novatui/ui/backend"
 )
@@ -59,7 +59,7 @@ func requireFit(t *testing.T, shown string, width int) {
 	}
 }
 
-// TestListsFitTheTerminal covers the tables that internal/output does not build itself.
+// TestListsFitTheTerminal covers the tables that cmd/novatui/internal/output does not build itself.
 func TestListsFitTheTerminal(t *testing.T) {
 	home := t.TempDir() + strings.Repeat("/a-long-directory", 6)
 	env := []string{"HOME=" + home, "XDG_STATE_HOME=" + home}

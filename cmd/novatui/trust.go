@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/output"
-	"github.com/novatui/novatui/internal/trust"
+	"github.com/novatui/novatui/cmd/novatui/internal/output"
+	"github.com/novatui/novatui/cmd/novatui/internal/trust"
 	"github.com/novatui/novatui/inventory"
 	"github.com/novatui/novatui/remote"
 )

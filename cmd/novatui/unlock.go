@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/output"
+	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows/engine"
 )

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/novatui/novatui/internal/runner"
+	"github.com/novatui/novatui/cmd/novatui/internal/runner"
 )
 
 func newWatch(p *program) *cobra.Command {

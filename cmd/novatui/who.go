@@ -8,11 +8,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/auditlog"
-	"github.com/novatui/novatui/internal/kubeobject"
-	"github.com/novatui/novatui/internal/output"
-	"github.com/novatui/novatui/internal/runner"
-	"github.com/novatui/novatui/internal/timearg"
+	"github.com/novatui/novatui/cmd/novatui/internal/audit/auditlog"
+	"github.com/novatui/novatui/cmd/novatui/internal/output"
+	"github.com/novatui/novatui/cmd/novatui/internal/runner"
+	"github.com/novatui/novatui/cmd/novatui/internal/timearg"
+	"github.com/novatui/novatui/internal/kube/kubeobject"
 	"github.com/novatui/novatui/remote"
 )
 

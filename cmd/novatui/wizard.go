@@ -10,9 +10,9 @@ import (
 	"golang.org/x/term"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/drill"
-	"github.com/novatui/novatui/internal/runner"
-	"github.com/novatui/novatui/internal/snapshotbrowser"
+	"github.com/novatui/novatui/cmd/novatui/internal/runner"
+	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/snapshotbrowser"
+	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
 	"github.com/novatui/novatui/inventory"
 	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/ui"

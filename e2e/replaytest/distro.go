@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/internal/lineage"
-	"github.com/novatui/novatui/internal/replay"
+	"github.com/novatui/novatui/internal/recovery/lineage"
+	"github.com/novatui/novatui/internal/recovery/replay"
 )
 
 // CompareDistroRestore restores the results of a replay and of both kinds of rescue as K3s, RKE2 and k0s do, with the

@@ -13,7 +13,7 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
-	"github.com/novatui/novatui/internal/replay"
+	"github.com/novatui/novatui/internal/recovery/replay"
 	"github.com/novatui/novatui/remote"
 )
 

@@ -21,9 +21,9 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/internal/lineage"
-	"github.com/novatui/novatui/internal/raftlog"
-	"github.com/novatui/novatui/internal/replay"
+	"github.com/novatui/novatui/internal/format/raftlog"
+	"github.com/novatui/novatui/internal/recovery/lineage"
+	"github.com/novatui/novatui/internal/recovery/replay"
 )
 
 // state is all keys at a revision.

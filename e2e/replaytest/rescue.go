@@ -13,10 +13,10 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/internal/lineage"
-	"github.com/novatui/novatui/internal/raftlog"
-	"github.com/novatui/novatui/internal/replay"
-	"github.com/novatui/novatui/internal/rescue"
+	"github.com/novatui/novatui/internal/format/raftlog"
+	"github.com/novatui/novatui/internal/recovery/lineage"
+	"github.com/novatui/novatui/internal/recovery/replay"
+	"github.com/novatui/novatui/internal/recovery/rescue"
 )
 
 // CompareRescue crashes one member of the etcd in a directory of programs, twice. Its WAL alone must give its data back,

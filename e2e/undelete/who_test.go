@@ -15,7 +15,7 @@ import (
 const plantedValue = "planted-in-a-body"
 
 // TestWho deletes objects in each way that the audit log shows differently, and asks who did it through SSH.
-// With NOVATUI_TEST_RECORD=FILE it saves the lines that are the fixture of internal/auditlog.
+// With NOVATUI_TEST_RECORD=FILE it saves the lines that are the fixture of cmd/novatui/internal/audit/auditlog.
 func TestWho(t *testing.T) {
 	labtest.OnlyMore(t)
 	c := startAuditedCluster(t)

@@ -7,8 +7,8 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/distro"
-	"github.com/novatui/novatui/internal/kuberules"
-	"github.com/novatui/novatui/internal/speaker"
+	"github.com/novatui/novatui/internal/kube/kuberules"
+	"github.com/novatui/novatui/internal/kube/speaker"
 )
 
 // provenByFacts maps the rules of assets/rules/kubernetes/2-rancher.yaml to the causes that facts prove. A log line may

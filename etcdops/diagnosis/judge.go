@@ -15,7 +15,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logrules"
-	"github.com/novatui/novatui/internal/planecheck"
+	"github.com/novatui/novatui/internal/kube/planecheck"
 )
 
 // Diagnose judges a cluster by its facts.

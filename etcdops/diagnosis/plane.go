@@ -5,7 +5,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/planecheck"
+	"github.com/novatui/novatui/internal/kube/planecheck"
 )
 
 // addControlPlane adds the claims and the causes of the control plane to the verdict on etcd. They come first, and decide

@@ -6,7 +6,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/planecheck"
+	"github.com/novatui/novatui/internal/kube/planecheck"
 )
 
 // adviseRenewal decides the recommendation where Kubernetes' certificates are the next thing to fix on kubeadm, and

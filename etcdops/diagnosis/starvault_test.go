@@ -7,7 +7,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/controlplane"
+	"github.com/novatui/novatui/internal/kube/controlplane"
 	"github.com/novatui/novatui/internal/starvault"
 )
 

@@ -3,7 +3,7 @@ package etcdlog
 import (
 	"io"
 
-	"github.com/novatui/novatui/internal/textfile"
+	"github.com/novatui/novatui/internal/text/textfile"
 )
 
 // DecodeUTF16 converts UTF-16 to UTF-8 and drops a byte order mark. Any other text is read as it is.

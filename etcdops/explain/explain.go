@@ -15,7 +15,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/etcdlog"
 	"github.com/novatui/novatui/etcdops/logrules"
-	"github.com/novatui/novatui/internal/kuberules"
+	"github.com/novatui/novatui/internal/kube/kuberules"
 	"github.com/novatui/novatui/remote"
 )
 

@@ -9,7 +9,7 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/kuberules"
+	"github.com/novatui/novatui/internal/kube/kuberules"
 )
 
 // paste is one file of testdata/pastes.txtar.

@@ -8,8 +8,8 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logrules"
-	"github.com/novatui/novatui/internal/kuberules"
-	"github.com/novatui/novatui/internal/speaker"
+	"github.com/novatui/novatui/internal/kube/kuberules"
+	"github.com/novatui/novatui/internal/kube/speaker"
 )
 
 // step is a platform's own form of a piece of advice.

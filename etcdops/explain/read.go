@@ -12,8 +12,8 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/etcdlog"
 	"github.com/novatui/novatui/etcdops/logrules"
-	"github.com/novatui/novatui/internal/kuberules"
-	"github.com/novatui/novatui/internal/speaker"
+	"github.com/novatui/novatui/internal/kube/kuberules"
+	"github.com/novatui/novatui/internal/kube/speaker"
 )
 
 // Bounds of what is kept of a text, however long it is.

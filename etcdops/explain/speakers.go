@@ -9,8 +9,8 @@ import (
 
 	"github.com/novatui/novatui/etcdops/etcdlog"
 	"github.com/novatui/novatui/etcdops/logrules"
-	"github.com/novatui/novatui/internal/kuberules"
-	"github.com/novatui/novatui/internal/speaker"
+	"github.com/novatui/novatui/internal/kube/kuberules"
+	"github.com/novatui/novatui/internal/kube/speaker"
 )
 
 // Speaker is a program whose lines the texts contain.

@@ -7,7 +7,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/etcdops/logrules"
-	"github.com/novatui/novatui/internal/speaker"
+	"github.com/novatui/novatui/internal/kube/speaker"
 )
 
 // answer puts the explanation together.

@@ -10,7 +10,7 @@ import (
 	"os"
 	"syscall"
 
-	"github.com/novatui/novatui/internal/backupfile"
+	"github.com/novatui/novatui/internal/format/backupfile"
 )
 
 // backup is an open file that may hold databases of etcd. Its inspectAll is the one place that decides what such a file is:

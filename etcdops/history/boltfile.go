@@ -8,7 +8,7 @@ import (
 	"os"
 	"syscall"
 
-	"github.com/novatui/novatui/internal/backupfile"
+	"github.com/novatui/novatui/internal/format/backupfile"
 )
 
 // A database file of etcd is one of bbolt. The library that etcd has for it is made for whoever

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/novatui/novatui/internal/backupfile"
+	"github.com/novatui/novatui/internal/format/backupfile"
 )
 
 // Kind is where a copy was found.

@@ -13,7 +13,7 @@ import (
 	"sync"
 	"syscall"
 
-	"github.com/novatui/novatui/internal/backupfile"
+	"github.com/novatui/novatui/internal/format/backupfile"
 )
 
 // Delivery says how a packed copy becomes a plain database file on a node.

@@ -12,7 +12,7 @@ import (
 	core "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	"github.com/novatui/novatui/internal/backupfile"
+	"github.com/novatui/novatui/internal/format/backupfile"
 )
 
 // encodeNode returns a Node as an API server stores it.

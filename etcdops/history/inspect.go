@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/novatui/novatui/internal/backupfile"
+	"github.com/novatui/novatui/internal/format/backupfile"
 )
 
 // Hash is what the end of a snapshot says about the rest of it.

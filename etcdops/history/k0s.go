@@ -7,7 +7,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/novatui/novatui/internal/backupfile"
+	"github.com/novatui/novatui/internal/format/backupfile"
 )
 
 // The names in an archive of `k0s backup` (k0sproject/k0s, pkg/backup: etcd_unix.go and manager_unix.go).

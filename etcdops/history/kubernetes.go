@@ -10,7 +10,7 @@ import (
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	"github.com/novatui/novatui/internal/leaseclock"
+	"github.com/novatui/novatui/internal/kube/leaseclock"
 )
 
 // ReadObject reads an object as an API server stores it: in protobuf, or in JSON where it is

@@ -3,7 +3,7 @@ package history
 import (
 	"testing"
 
-	"github.com/novatui/novatui/internal/backupfile"
+	"github.com/novatui/novatui/internal/format/backupfile"
 )
 
 func TestMemberDatabaseIsNeverLabelledAsAnotherProgram(t *testing.T) {

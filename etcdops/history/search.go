@@ -15,7 +15,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/novatui/novatui/internal/backupfile"
+	"github.com/novatui/novatui/internal/format/backupfile"
 )
 
 // What looking through folders may cost.

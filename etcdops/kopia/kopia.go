@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/textfile"
+	"github.com/novatui/novatui/internal/text/textfile"
 	"github.com/novatui/novatui/remote"
 )
 

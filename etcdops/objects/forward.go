@@ -3,7 +3,7 @@ package objects
 import (
 	"context"
 
-	"github.com/novatui/novatui/internal/kubeobject"
+	"github.com/novatui/novatui/internal/kube/kubeobject"
 )
 
 // The names and sizes of objects, which the agent works with too.

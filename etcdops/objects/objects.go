@@ -8,7 +8,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/internal/kubeobject"
+	"github.com/novatui/novatui/internal/kube/kubeobject"
 )
 
 // Registry is what an API server has put before the keys of its objects (--etcd-prefix): "/registry" as a rule. The

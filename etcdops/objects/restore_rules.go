@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/novatui/novatui/internal/kubeobject"
+	"github.com/novatui/novatui/internal/kube/kubeobject"
 )
 
 // BuiltinKind returns the kind of one of Kubernetes' own objects, and "" for a custom resource, which may have the

@@ -17,8 +17,8 @@ import (
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/agent/etcdutlcmd"
 	"github.com/novatui/novatui/internal/agent/protocol"
-	"github.com/novatui/novatui/internal/backupfile"
-	"github.com/novatui/novatui/internal/kubeobject"
+	"github.com/novatui/novatui/internal/format/backupfile"
+	"github.com/novatui/novatui/internal/kube/kubeobject"
 	"github.com/novatui/novatui/remote"
 )
 

@@ -6,7 +6,7 @@ import (
 	"io"
 
 	"github.com/novatui/novatui/internal/agent/protocol"
-	"github.com/novatui/novatui/internal/encryption"
+	"github.com/novatui/novatui/internal/kube/encryption"
 )
 
 // serveEncryption serves the requests about encryption at rest.

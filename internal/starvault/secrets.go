@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/textfile"
+	"github.com/novatui/novatui/internal/text/textfile"
 )
 
 // A share is a key of 16 to 32 bytes, and one more byte if the key was split.

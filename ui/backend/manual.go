@@ -3,7 +3,7 @@ package backend
 import (
 	"context"
 
-	"github.com/novatui/novatui/internal/monitor"
+	"github.com/novatui/novatui/internal/view/monitor"
 	"github.com/novatui/novatui/workflows/engine"
 )
 

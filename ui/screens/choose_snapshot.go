@@ -11,7 +11,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/internal/snapshotview"
+	"github.com/novatui/novatui/internal/view/snapshotview"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/fixlist"
 	"github.com/novatui/novatui/ui/internal/zone"

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/wordwrap"
+	"github.com/novatui/novatui/internal/text/wordwrap"
 	"github.com/novatui/novatui/ui/internal/planview"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/text"

@@ -8,7 +8,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/runhistory"
+	"github.com/novatui/novatui/internal/view/runhistory"
 	"github.com/novatui/novatui/report"
 	"github.com/novatui/novatui/ui/internal/historyview"
 	"github.com/novatui/novatui/ui/internal/launch"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
-	"github.com/novatui/novatui/internal/wordwrap"
+	"github.com/novatui/novatui/internal/text/wordwrap"
 )
 
 // Ellipsis marks what was cut off.

@@ -1,4 +1,4 @@
-# The control plane in the diagnosis (internal/planecheck): FINDING.title, .why and .do.
+# The control plane in the diagnosis (internal/kube/planecheck): FINDING.title, .why and .do.
 plane.command: "probe the control plane"
 
 plane.head.down: "Kubernetes is down, but etcd is healthy: {{.healthy}} of {{.voters}} members."

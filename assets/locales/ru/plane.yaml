@@ -1,4 +1,4 @@
-# Control plane в диагностике (internal/planecheck): FINDING.title, .why и .do.
+# Control plane в диагностике (internal/kube/planecheck): FINDING.title, .why и .do.
 plane.command: "проверка control plane"
 
 plane.head.down: "Kubernetes не работает, но etcd исправен: {{.healthy}} из {{.voters}}."

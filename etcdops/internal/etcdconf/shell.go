@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/novatui/novatui/internal/shellscript"
+	"github.com/novatui/novatui/internal/text/shellscript"
 )
 
 // Many hosts start etcd from a script, or from a shell in a unit or a pod. This file extracts the command that starts

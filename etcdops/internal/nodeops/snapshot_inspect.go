@@ -9,7 +9,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/internal/backupfile"
+	"github.com/novatui/novatui/internal/format/backupfile"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 )

@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/novatui/novatui/internal/encryption"
+	"github.com/novatui/novatui/internal/kube/encryption"
 )
 
 // These requests bring stored values to the keys, so that no key leaves its node.

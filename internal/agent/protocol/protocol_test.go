@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/internal/encryption"
-	"github.com/novatui/novatui/internal/pinned"
+	"github.com/novatui/novatui/internal/kube/encryption"
+	"github.com/novatui/novatui/internal/testkit/pinned"
 )
 
 func FuzzRequestsSurviveEncoding(f *testing.F) {

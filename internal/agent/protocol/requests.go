@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/internal/kubeobject"
+	"github.com/novatui/novatui/internal/kube/kubeobject"
 )
 
 func listRequests() []Request {

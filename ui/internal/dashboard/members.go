@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/monitor"
+	"github.com/novatui/novatui/internal/view/monitor"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/text"

@@ -9,7 +9,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/dataloss"
-	"github.com/novatui/novatui/internal/runhistory"
+	"github.com/novatui/novatui/internal/view/runhistory"
 	"github.com/novatui/novatui/report"
 	"github.com/novatui/novatui/ui/internal/planview"
 	"github.com/novatui/novatui/ui/internal/widget"

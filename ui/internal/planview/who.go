@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/snapshotview"
+	"github.com/novatui/novatui/internal/view/snapshotview"
 	"github.com/novatui/novatui/ui/theme"
 )
 

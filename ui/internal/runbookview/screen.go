@@ -9,8 +9,8 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/monitor"
-	"github.com/novatui/novatui/internal/runbook"
+	"github.com/novatui/novatui/internal/distro/runbook"
+	"github.com/novatui/novatui/internal/view/monitor"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"

@@ -7,7 +7,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/internal/snapshotview"
+	"github.com/novatui/novatui/internal/view/snapshotview"
 	"github.com/novatui/novatui/ui/internal/timeline"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"

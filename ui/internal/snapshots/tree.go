@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops/objects"
-	"github.com/novatui/novatui/internal/snapshotview"
+	"github.com/novatui/novatui/internal/view/snapshotview"
 	"github.com/novatui/novatui/ui/overlay"
 )
 

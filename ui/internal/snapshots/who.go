@@ -7,7 +7,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/snapshotview"
+	"github.com/novatui/novatui/internal/view/snapshotview"
 	"github.com/novatui/novatui/ui/theme"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/controlplane"
-	"github.com/novatui/novatui/internal/planecheck"
+	"github.com/novatui/novatui/internal/kube/controlplane"
+	"github.com/novatui/novatui/internal/kube/planecheck"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 	"github.com/novatui/novatui/workflows/engine"

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/controlplane"
-	"github.com/novatui/novatui/internal/planecheck"
+	"github.com/novatui/novatui/internal/kube/controlplane"
+	"github.com/novatui/novatui/internal/kube/planecheck"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/query"
 	"github.com/novatui/novatui/workflows/internal/stepkit"

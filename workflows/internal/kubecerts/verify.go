@@ -10,7 +10,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/planecheck"
+	"github.com/novatui/novatui/internal/kube/planecheck"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 	"github.com/novatui/novatui/workflows/engine"

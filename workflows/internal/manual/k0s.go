@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/runbook"
+	"github.com/novatui/novatui/internal/distro/runbook"
 )
 
 // k0s is the vendor of k0s. File names in its comments are those of k0sproject/k0s.

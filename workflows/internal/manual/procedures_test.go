@@ -9,7 +9,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/distro"
-	"github.com/novatui/novatui/internal/runbook"
+	"github.com/novatui/novatui/internal/distro/runbook"
 )
 
 func findCommands(t *testing.T, c *cluster, id string) string {

@@ -11,7 +11,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/distro"
-	"github.com/novatui/novatui/internal/runbook"
+	"github.com/novatui/novatui/internal/distro/runbook"
 )
 
 // rancher is the vendor of K3s and RKE2. File names in its comments are those of k3s-io/k3s.

@@ -8,7 +8,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/internal/runbook"
+	"github.com/novatui/novatui/internal/distro/runbook"
 )
 
 // The files in the directory in which a restore is staged. snapshotName is the one that k0s expects in its archive.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/controlplane"
+	"github.com/novatui/novatui/internal/kube/controlplane"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/guard"

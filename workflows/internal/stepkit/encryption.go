@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/encryption"
+	"github.com/novatui/novatui/internal/kube/encryption"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 	"github.com/novatui/novatui/workflows/engine"

@@ -1,0 +1,66 @@
+package backup
+
+import (
+	"context"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/cmd/novatui/internal/output"
+	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/recovery/walarchive"
+	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/session"
+)
+
+// FollowOptions say how Follow saves snapshots, and how often it copies the WAL.
+type FollowOptions struct {
+	SaveOptions
+	Interval time.Duration
+	// Saved is told the outcome of each backup.
+	Saved func(error)
+}
+
+// Follow archives the cluster's WAL in a directory, whose path is absolute, until the context ends. It prints a line for
+// each event, and the path of each file that a backup adds.
+func (c Client) Follow(ctx context.Context, s *session.Session, dir string, o FollowOptions) error {
+	var printing sync.Mutex
+	report := func(m msg.Msg) {
+		printing.Lock()
+		defer printing.Unlock()
+		c.Console.Printf("%s %s", msg.Stamp(time.Now()), c.Console.Printer.S(m))
+	}
+	warn := func(err error) {
+		why := strings.ReplaceAll(msg.Unmarked(c.Console.FormatError(err)), "\n", "; ")
+		report(msg.M("archive.failed", "why", remote.OneLine(why)))
+	}
+	err := s.FollowWAL(ctx, walarchive.Options{
+		Dir: dir, Interval: o.Interval, KeepDays: o.KeepDays, Report: report, Warn: warn,
+		Save: func(ctx context.Context) (history.Copy, error) {
+			from, x, err := takeFreshSnapshot(ctx, s, dir, o.SaveOptions)
+			if err != nil {
+				return history.Copy{}, err
+			}
+			report(msg.M("archive.saved", "node", from, "revision", x.Revision))
+			_ = output.WriteText(c.Console.Stdout, "the answer", x.Path+"\n") // A reader that is gone must not stop the archive.
+			err = c.saveExtras(ctx, s, x, o.SaveOptions)
+			if o.Saved(err); err != nil && ctx.Err() == nil {
+				report(msg.M("archive.incomplete", "why", remote.OneLine(msg.Unmarked(c.Console.FormatError(err)))))
+			}
+			return x.Copy, nil
+		},
+	})
+	if err == nil {
+		report(msg.M("archive.ended"))
+	}
+	return err
+}
+
+// takeFreshSnapshot diagnoses first, because the session may be months old.
+func takeFreshSnapshot(ctx context.Context, s *session.Session, dir string, o SaveOptions) (from string, x history.Inspection, err error) {
+	if _, _, err := s.Diagnose(ctx); err != nil {
+		return "", x, err
+	}
+	return takeSnapshot(ctx, s, dir, o)
+}

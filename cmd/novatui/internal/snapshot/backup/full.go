@@ -1,0 +1,32 @@
+package backup
+
+import (
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/cmd/novatui/internal/clierr"
+	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/fullbackup"
+	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/session"
+)
+
+// explainUnreadable returns the error for a source that cannot be inspected. For the directory of a full backup it
+// names the snapshot to use.
+func explainUnreadable(from session.Source, err error) error {
+	if file, isLocal := from.(session.File); isLocal {
+		if newest := fullbackup.FindNewest(file.Path, ""); newest != "" {
+			return clierr.Usage(msg.M("rebuild.verify.dir", "path", file.Path), msg.M("rebuild.verify.rehearse", "snapshot", remote.Quote(newest)))
+		}
+	}
+	return clierr.BadFile(err, msg.Msg{})
+}
+
+// explainProblem returns why nobody should restore from a file. The archive of a node is not meant to have a database.
+func explainProblem(x history.Inspection) msg.Msg {
+	if x.Problem != history.ProblemNone || !fullbackup.IsArchive(x.Path) {
+		return x.Explain()
+	}
+	if snapshot := fullbackup.FindSnapshotOf(x.Path); snapshot != "" {
+		return msg.M("rebuild.verify.archive", "path", x.Path, "advice", msg.M("rebuild.verify.rehearse", "snapshot", remote.Quote(snapshot)))
+	}
+	return msg.M("rebuild.verify.archive", "path", x.Path, "advice", msg.M("rebuild.verify.no-snapshot"))
+}

@@ -1,0 +1,111 @@
+package backup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/cmd/novatui/internal/output"
+	"github.com/novatui/novatui/internal/starvault"
+	"github.com/novatui/novatui/session"
+)
+
+// maxVaultDownload bounds what a server may send as its snapshot.
+const maxVaultDownload = 4 << 30
+
+// saveVault adds StarVault's snapshot to a full backup, or reports that the backup is incomplete. Only a download
+// that fails is an error, errPartial: a backup without a token is what was asked for.
+func (c Client) saveVault(ctx context.Context, s *session.Session, beside string, masters []session.MasterFiles, o SaveOptions, out *SaveResult) error {
+	cluster := o.FindVault(ctx, s)
+	if o.Token == "" {
+		nodes := listVaultNodes(cluster, masters)
+		if out.StarVaultMissing = len(nodes) > 0; out.StarVaultMissing {
+			c.Console.PrintWrapped(c.Console.AdvicePrinter().T("vaultbackup.no-token", "nodes", nodes))
+		}
+		return nil
+	}
+	f, node, err := saveVaultFile(ctx, cluster, o.Token, s.StarVaultPath(beside))
+	if err != nil {
+		out.StarVaultMissing, out.StarVaultError = true, msg.Unmarked(c.Console.FormatError(err))
+		c.Console.PrintWrapped(c.Console.T("vaultbackup.failed") + " " + c.Console.FormatError(err))
+		return errPartial
+	}
+	out.StarVault = []VaultFile{f}
+	c.Console.PrintWrapped(c.Console.T("vaultbackup.saved", "node", node) + " " + c.describeVault(f) + " " + c.Console.T("vaultbackup.keep-shares"))
+	if o.JSON {
+		return nil
+	}
+	return output.WriteText(c.Console.Stdout, "the result", f.Path+"\n")
+}
+
+// listVaultNodes returns the nodes where the search for servers or the archive's script has seen StarVault.
+func listVaultNodes(cluster starvault.Cluster, masters []session.MasterFiles) []string {
+	var nodes []string
+	for _, server := range cluster.Servers {
+		if server.State != starvault.Unknown {
+			nodes = append(nodes, server.Node)
+		}
+	}
+	for _, m := range masters {
+		if m.StarVault && !slices.Contains(nodes, m.Node) {
+			nodes = append(nodes, m.Node)
+		}
+	}
+	return nodes
+}
+
+func downloadVault(ctx context.Context, leader *starvault.Client, to io.Writer) error {
+	body, err := leader.Stream(ctx, http.MethodGet, "sys/storage/raft/snapshot", nil, maxVaultDownload)
+	if starvault.StatusOf(err) == http.StatusForbidden {
+		return msg.Error{Msg: msg.M("vaultbackup.denied", "node", leader.Node())}
+	} else if err != nil {
+		return err
+	}
+	defer func() { _ = body.Close() }()
+	if _, err := io.Copy(to, body); err != nil {
+		return fmt.Errorf("downloading from %s: %w", leader.Node(), err)
+	}
+	return nil
+}
+
+// saveVaultFile writes the leader's snapshot to a new file, which gets its name only after it was verified. A standby
+// would only redirect.
+func saveVaultFile(ctx context.Context, cluster starvault.Cluster, token starvault.Secret, path string) (f VaultFile, node string, err error) {
+	leader, err := cluster.Leader()
+	if err != nil {
+		return f, "", err
+	}
+	node = leader.Node()
+	part, err := os.CreateTemp(filepath.Dir(path), ".novatui-*")
+	if err != nil {
+		return f, "", fmt.Errorf("saving StarVault's snapshot: %w", err)
+	}
+	defer func() { _ = os.Remove(part.Name()) }()
+	err = downloadVault(ctx, leader.WithToken(token), part)
+	if err = errors.Join(err, part.Sync(), part.Close()); err != nil {
+		return f, node, err
+	}
+	f.Path = path
+	if f.Snapshot, err = readVaultFile(ctx, part.Name()); err != nil {
+		return f, node, fmt.Errorf("verifying the snapshot from %s: %w", node, err)
+	}
+	if f.Problem != "" {
+		return f, node, msg.Error{Msg: msg.M("vaultbackup.problem."+string(f.Problem), "path", node, "detail", f.Detail)}
+	}
+	return f, node, session.IntoPlace(part.Name(), path)
+}
+
+// expireVault deletes old snapshots of the same StarVault as a new one. One that was initialised anew has other CA
+// keys, and the old files may be all that is left of the right ones.
+func expireVault(ctx context.Context, s *session.Session, saved VaultFile, days int) (session.Expired, error) {
+	return s.ExpireStarVault(saved.Path, days, func(path string) bool {
+		old, err := readVaultFile(ctx, path)
+		return err == nil && old.Problem == "" && old.IsSameCluster(saved.Snapshot)
+	})
+}

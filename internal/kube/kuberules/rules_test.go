@@ -1,0 +1,39 @@
+package kuberules
+
+import (
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"github.com/novatui/novatui/internal/kube/speaker"
+)
+
+func TestRecognize(t *testing.T) {
+	lines := []string{"Error: unknown flag: --etcd-server"}
+	for of, variant := range map[speaker.Speaker]string{speaker.APIServer: "", speaker.Kubelet: "kubelet"} {
+		found := Recognize(of, lines)
+		if len(found) != 1 || found[0].Cause != "unknown-flag" || found[0].Variant != variant || found[0].Values["flag"] != "etcd-server" {
+			t.Errorf("%s: %+v", of, found)
+		}
+	}
+	if found := Recognize(speaker.Etcd, lines); len(found) > 0 {
+		t.Errorf("of etcd: %+v", found)
+	}
+}
+
+func TestBadRulesAreRefused(t *testing.T) {
+	for rule, want := range map[string]string{
+		`confidence: sure, from: f, match: [m]`:                 "confidence",
+		`confidence: certain, match: [m]`:                       "from is missing",
+		`confidence: certain, from: f, match: ["@nobody & m"]`:  "unknown speaker",
+		`confidence: certain, from: f, match: ["!m"]`:           "every line",
+		`confidence: certain, from: f, match: [m], remedy: x`:   "remedy",
+		`confidence: certain, from: f, match: [m], on: x`:       "place",
+		`confidence: certain, from: f, match: [m], values: [(]`: "values",
+	} {
+		_, err := load(fstest.MapFS{"rules/kubernetes/a.yaml": {Data: []byte("[{id: a, " + rule + "}]")}})
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want %q", rule, err, want)
+		}
+	}
+}

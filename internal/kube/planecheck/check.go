@@ -1,0 +1,215 @@
+// Package planecheck evaluates the facts about a Kubernetes control plane: which layer is broken on which node,
+// with the commands that fix it, and what can be claimed about Kubernetes. It is made of pure functions.
+package planecheck
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/kube/controlplane"
+	"github.com/novatui/novatui/internal/kube/kuberules"
+	"github.com/novatui/novatui/internal/kube/speaker"
+	"github.com/novatui/novatui/remote"
+)
+
+// Finding is a cause in the control plane.
+type Finding struct {
+	etcdops.Cause
+	Layer etcdops.Layer
+	// BlocksEtcd says that etcd cannot be started, stopped or repaired on the node until this is fixed.
+	BlocksEtcd bool
+}
+
+// Result holds the claims about Kubernetes and the findings, lowest layer first.
+type Result struct {
+	Kubernetes etcdops.KubernetesVerdict
+	Findings   []Finding
+	// Threats are the warnings about certificates that expire soon.
+	Threats []msg.Msg
+}
+
+// Check evaluates the control plane, given the verdict on etcd.
+func Check(f etcdops.Facts, v etcdops.Verdict) Result {
+	c := newCluster(f, v)
+	var r Result
+	for _, n := range c.nodes {
+		n.check()
+		r.Findings = append(r.Findings, n.findings...)
+	}
+	slices.SortStableFunc(r.Findings, func(a, b Finding) int { return rank(a.Layer) - rank(b.Layer) })
+	r.Kubernetes, r.Threats = c.claim(), c.warnOfExpiry()
+	return r
+}
+
+func rank(l etcdops.Layer) int { return slices.Index(etcdops.Layers(), l) }
+
+type cluster struct {
+	facts   etcdops.Facts
+	verdict etcdops.Verdict
+	nodes   []*node
+}
+
+func newCluster(f etcdops.Facts, v etcdops.Verdict) *cluster {
+	c := &cluster{facts: f, verdict: v}
+	for _, host := range f.Nodes {
+		plane, probed := f.ControlPlane.Node(host.Node)
+		c.nodes = append(c.nodes, &node{
+			Node: plane, cluster: c, host: host, probed: probed && host.Reachable, layers: map[etcdops.Layer]etcdops.Claim{},
+		})
+	}
+	return c
+}
+
+func (c *cluster) anyNode(match func(*node) bool) bool { return slices.ContainsFunc(c.nodes, match) }
+
+// etcdServes reports whether etcd has quorum and is known to serve the right cluster.
+func (c *cluster) etcdServes() bool {
+	state := c.verdict.State
+	return (state == etcdops.ClusterHealthy || state == etcdops.ClusterDegraded) && c.verdict.Kubernetes.Data != etcdops.DataEmpty
+}
+
+// etcdRejectsWrites reports whether etcd was seen to reject the API servers' writes although it has quorum.
+func (c *cluster) etcdRejectsWrites() bool {
+	return c.facts.Auth.APIDenied() || c.etcdServes() && c.anyNode(func(n *node) bool { return len(n.host.Endpoint.Alarms) > 0 })
+}
+
+// operated reports whether operators own the manifests and certificates, as on OpenShift.
+func (c *cluster) operated() bool { return c.facts.Platform().Traits().Operated }
+
+// node is the evaluation of one node.
+type node struct {
+	controlplane.Node
+	cluster  *cluster
+	host     etcdops.NodeFacts
+	probed   bool
+	layers   map[etcdops.Layer]etcdops.Claim
+	findings []Finding
+	// explained lists the components that cannot run because of a finding.
+	explained []string
+}
+
+// check goes through the layers from the lowest, so that a consequence is not reported as a cause.
+func (n *node) check() {
+	n.checkEtcd()
+	if layout := n.host.Platform.Traits().Distro; layout != nil {
+		n.checkDistro(layout)
+		return
+	}
+	if !n.probed {
+		if n.host.Readyz.Asked {
+			n.layers[etcdops.LayerAPIServer] = claimOf(n.host.Readyz.OK)
+		}
+		return
+	}
+	if n.runsStaticPods() {
+		n.checkRuntime()
+		n.checkKubelet()
+		n.checkManifests()
+	}
+	n.checkCerts()
+	n.checkAPIServer()
+	n.checkController(controlplane.ControllerManager)
+	n.checkController(controlplane.Scheduler)
+	n.checkBalancer()
+}
+
+func (n *node) checkEtcd() {
+	m, ok := n.cluster.verdict.MemberOn(n.host.Node)
+	switch {
+	case !ok || m.State == etcdops.StateNoEtcd:
+	case slices.Contains([]etcdops.MemberState{etcdops.StateUnknown, etcdops.StateUnreachable, etcdops.StateNoAccess, etcdops.StateLearner}, m.State):
+		n.layers[etcdops.LayerEtcd] = etcdops.ClaimUnknown
+	default:
+		n.layers[etcdops.LayerEtcd] = claimOf(m.Healthy && len(n.host.Endpoint.Alarms) == 0)
+	}
+}
+
+func claimOf(works bool) etcdops.Claim {
+	if works {
+		return etcdops.ClaimWorking
+	}
+	return etcdops.ClaimFailing
+}
+
+// runsStaticPods reports whether etcd or the API server depends on the kubelet here. An idle kubelet beside an
+// external etcd, or on a machine that has not joined yet, is no fault.
+func (n *node) runsStaticPods() bool {
+	_, api := n.Manifest(controlplane.APIServer)
+	return api || n.host.API.Installed() || n.etcdIsPod()
+}
+
+func (n *node) etcdIsPod() bool { return n.host.Service.Pod() && !n.host.Service.Missing }
+
+// report adds a finding. words names its texts in the catalogue: plane.WORDS.title, .why and, if it exists, .do.
+// The result is valid until the next report.
+func (n *node) report(layer etcdops.Layer, id, words string, args ...any) *Finding {
+	args = append(args, "node", n.Name)
+	f := Finding{Layer: layer, Cause: etcdops.Cause{
+		ID: id, Node: n.Name, Confidence: etcdops.Certain,
+		Title: msg.M("plane."+words+".title", args...), Why: msg.M("plane."+words+".why", args...),
+	}}
+	if do := "plane." + words + ".do"; msg.Known(do) {
+		f.Do = []msg.Msg{msg.M(do, args...)}
+	}
+	n.layers[layer] = etcdops.ClaimFailing
+	n.findings = append(n.findings, f)
+	return &n.findings[len(n.findings)-1]
+}
+
+func (f *Finding) cite(source, text string) *Finding {
+	f.Evidence = append(f.Evidence, etcdops.Evidence{Source: source, Node: f.Node, Text: text})
+	return f
+}
+
+// citeLog adds the last lines of a log, the newest first.
+func (f *Finding) citeLog(source string, log []controlplane.LogLine) *Finding {
+	const most = 2
+	for i := len(log) - 1; i >= max(0, len(log)-most); i-- {
+		f.cite(source, log[i].Text)
+	}
+	return f
+}
+
+func (f *Finding) fix(lines ...string) *Finding {
+	for _, line := range lines {
+		f.Commands = append(f.Commands, etcdops.FixCommand{Node: f.Node, Line: line})
+	}
+	return f
+}
+
+// grep returns the lines of a log that contain any of the texts.
+func grep(log []controlplane.LogLine, texts ...string) []controlplane.LogLine {
+	return slices.DeleteFunc(slices.Clone(log), func(l controlplane.LogLine) bool {
+		return !slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(l.Text, text) })
+	})
+}
+
+// recognize returns the lines of a program's log that match a rule of assets/rules/kubernetes.
+func recognize(log []controlplane.LogLine, of speaker.Speaker, rule string) []controlplane.LogLine {
+	return slices.DeleteFunc(slices.Clone(log), func(l controlplane.LogLine) bool {
+		return !slices.ContainsFunc(kuberules.Recognize(of, []string{l.Text}), func(f kuberules.Finding) bool { return f.ID == rule })
+	})
+}
+
+// backupOf returns the name under which a command keeps the old version of a file or directory.
+func (n *node) backupOf(file string) string {
+	return file + ".novatui-" + n.cluster.facts.CollectedAt.UTC().Format("20060102-150405")
+}
+
+// editFile returns the command that applies a sed script to a file, and keeps the old version as backup. `sed -i` would
+// put a temporary file into the manifest directory, which the kubelet would run.
+func editFile(file, backup, script string) string {
+	file, backup = remote.Quote(file), remote.Quote(backup)
+	return "cp -p " + file + " " + backup + " && sed " + remote.Quote(script) + " " + backup + " > " + file
+}
+
+// path returns a path of the node, below its root in a lab.
+func (n *node) path(file string) string { return n.host.Root + file }
+
+// startupTime is how long a component may run without being ready before that is a fault.
+const startupTime = 45 * time.Second
+
+const restartKubelet = "systemctl restart kubelet"

@@ -1,0 +1,94 @@
+package planecheck
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/novatui/novatui/internal/kube/controlplane"
+)
+
+// commonFlags are the flags that kubeadm writes, and those that operators add most often.
+var commonFlags = map[string]string{
+	controlplane.APIServer: `advertise-address allow-privileged anonymous-auth api-audiences audit-log-maxage audit-log-maxbackup
+		audit-log-maxsize audit-log-path audit-policy-file authentication-config authorization-config authorization-mode bind-address
+		client-ca-file disable-admission-plugins enable-admission-plugins enable-bootstrap-token-auth encryption-provider-config
+		etcd-cafile etcd-certfile etcd-keyfile etcd-servers feature-gates kubelet-certificate-authority kubelet-client-certificate
+		kubelet-client-key kubelet-preferred-address-types oidc-client-id oidc-groups-claim oidc-issuer-url oidc-username-claim
+		profiling proxy-client-cert-file proxy-client-key-file requestheader-allowed-names requestheader-client-ca-file
+		requestheader-extra-headers-prefix requestheader-group-headers requestheader-username-headers runtime-config secure-port
+		service-account-issuer service-account-key-file service-account-signing-key-file service-cluster-ip-range
+		service-node-port-range tls-cert-file tls-cipher-suites tls-min-version tls-private-key-file`,
+	controlplane.ControllerManager: `allocate-node-cidrs authentication-kubeconfig authorization-kubeconfig bind-address client-ca-file
+		cluster-cidr cluster-name cluster-signing-cert-file cluster-signing-key-file controllers feature-gates kubeconfig leader-elect
+		profiling requestheader-client-ca-file root-ca-file service-account-private-key-file service-cluster-ip-range
+		terminated-pod-gc-threshold use-service-account-credentials`,
+	controlplane.Scheduler: `authentication-kubeconfig authorization-kubeconfig bind-address config feature-gates kubeconfig
+		leader-elect profiling`,
+}
+
+// removedFlags are flags that Kubernetes has removed without a successor on the command line, so deleting them is safe.
+var removedFlags = map[string]string{
+	controlplane.APIServer: "insecure-port insecure-bind-address port address kubelet-https enable-swagger-ui master-service-namespace target-ram-mb",
+	controlplane.ControllerManager: `pod-eviction-timeout enable-taint-manager port address deleting-pods-qps deleting-pods-burst
+		register-retry-count horizontal-pod-autoscaler-use-rest-clients`,
+	controlplane.Scheduler: "port address",
+	kubelet:                "container-runtime network-plugin cni-bin-dir cni-conf-dir image-pull-progress-deadline pod-infra-container-image",
+}
+
+const kubelet = "kubelet"
+
+func isRemoved(name, flag string) bool {
+	const logging = " logtostderr alsologtostderr log-dir log-file stderrthreshold"
+	return slices.Contains(strings.Fields(removedFlags[name]+logging), flag)
+}
+
+// plainFlag matches a flag that is safe to put into a sed script.
+var plainFlag = regexp.MustCompile(`^[a-z0-9-]+$`)
+
+// guessFlag returns the one known flag that a rejected flag is a typo of, and that the manifest lacks. Deleting
+// just any rejected flag is not safe: without --authorization-mode, for one, an API server allows everything.
+func (n *node) guessFlag(name string, m controlplane.Manifest, rejected string) string {
+	const mostEdits = 2
+	known := strings.Fields(commonFlags[name])
+	for _, other := range n.cluster.nodes {
+		if c, _ := other.Component(name); c.Running && !c.Younger(startupTime) {
+			running, _ := other.Manifest(name)
+			for _, f := range running.Flags {
+				if plainFlag.MatchString(f.Name) {
+					known = append(known, f.Name)
+				}
+			}
+		}
+	}
+	slices.Sort(known)
+	near := slices.DeleteFunc(slices.Compact(known), func(flag string) bool {
+		_, present := m.Flag(flag)
+		return present || countEdits(flag, rejected) > min(mostEdits, len(flag)/4)
+	})
+	if len(near) != 1 {
+		return ""
+	}
+	return near[0]
+}
+
+// countEdits returns the Levenshtein distance of two ASCII words.
+func countEdits(a, b string) int {
+	row := make([]int, len(b)+1)
+	for j := range row {
+		row[j] = j
+	}
+	for i := range len(a) {
+		diagonal := row[0]
+		row[0] = i + 1
+		for j := range len(b) {
+			replace := diagonal
+			if a[i] != b[j] {
+				replace++
+			}
+			diagonal = row[j+1]
+			row[j+1] = min(replace, row[j]+1, row[j+1]+1)
+		}
+	}
+	return row[len(b)]
+}

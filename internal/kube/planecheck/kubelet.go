@@ -1,0 +1,210 @@
+package planecheck
+
+import (
+	"fmt"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/kube/controlplane"
+	"github.com/novatui/novatui/internal/kube/speaker"
+	"github.com/novatui/novatui/remote"
+)
+
+const (
+	containerdConfig = "/etc/containerd/config.toml"
+	manifestDir      = "/etc/kubernetes/manifests"
+)
+
+var allComponents = []string{controlplane.APIServer, controlplane.ControllerManager, controlplane.Scheduler}
+
+func describeUnit(u controlplane.Unit) string {
+	text := fmt.Sprintf("%s: %s (%s)", u.Name, u.Active, u.Sub)
+	if u.File != "" {
+		text += ", " + u.File
+	}
+	if u.Restarts > 0 {
+		text += fmt.Sprintf(", %d restarts", u.Restarts)
+	}
+	return text
+}
+
+// startUnit returns the commands that start a unit, now and after a reboot.
+func startUnit(u controlplane.Unit) []string {
+	name := remote.Quote(strings.TrimSuffix(u.Name, ".service"))
+	switch {
+	case strings.HasPrefix(u.File, "masked"):
+		return []string{"systemctl unmask " + name, "systemctl enable --now " + name}
+	case u.File == "disabled":
+		return []string{"systemctl enable --now " + name}
+	}
+	return []string{"systemctl start " + name}
+}
+
+// reportSupervisor reports a fault that keeps every static pod of the node from being started.
+func (n *node) reportSupervisor(layer etcdops.Layer, id, words string, args ...any) *Finding {
+	f := n.report(layer, id, words, args...)
+	f.BlocksEtcd = n.etcdIsPod()
+	n.explained = allComponents
+	if n.etcdMustStayDown() {
+		manifest := n.path(n.host.Platform.Traits().Manifest(controlplane.Etcd))
+		f.Do = append(f.Do, msg.M("plane.keep-etcd-down"))
+		if len(n.findings) == 1 {
+			f.fix("mv -n " + remote.Quote(manifest) + " " + remote.Quote(n.path("/etc/kubernetes/"+path.Base(manifest))))
+		}
+	}
+	return f
+}
+
+// etcdMustStayDown reports whether a kubelet that comes back would start an etcd that does harm: without its data
+// it can found a new, empty cluster, and beside such a cluster it can lose the only good data.
+func (n *node) etcdMustStayDown() bool {
+	_, inPlace := n.Manifest(controlplane.Etcd)
+	if !inPlace || !n.etcdIsPod() || len(n.host.Running) > 0 {
+		return false
+	}
+	v := n.cluster.verdict
+	member, _ := v.MemberOn(n.Name)
+	return member.LogGone || v.State == etcdops.ClusterSplit || v.State == etcdops.ClusterReplaced
+}
+
+func (n *node) checkRuntime() {
+	n.layers[etcdops.LayerRuntime] = etcdops.ClaimUnknown
+	// crictl may have reached a runtime that is not the unit's.
+	answered := n.host.API.Running() || n.host.Service.Pod() && n.host.Service.Running()
+	if answered || n.Runtime.Up() {
+		n.layers[etcdops.LayerRuntime] = etcdops.ClaimWorking
+	}
+	name := strings.TrimSuffix(n.Runtime.Name, ".service")
+	switch noCRI := recognize(n.Details.KubeletLog, speaker.Kubelet, "runtime-down/cri"); {
+	case n.Runtime.Down() && !answered:
+		words := "runtime-failed"
+		if n.Runtime.Stopped() {
+			words = "runtime-stopped"
+		}
+		f := n.reportSupervisor(etcdops.LayerRuntime, "runtime-down", words, "unit", name).cite("unit", describeUnit(n.Runtime))
+		if n.Runtime.Stopped() {
+			f.fix(startUnit(n.Runtime)...)
+		}
+	case len(noCRI) > 0 && n.Details.CRIDisabled:
+		file := n.path(containerdConfig)
+		n.reportSupervisor(etcdops.LayerRuntime, "runtime-down", "cri-disabled", "path", file).citeLog("kubelet", noCRI).
+			fix(editFile(file, n.backupOf(file), `/^[[:space:]]*disabled_plugins/s/"[^"]*cri",\{0,1\}//`), "systemctl restart containerd", restartKubelet)
+	default:
+		n.checkCgroups()
+	}
+}
+
+// checkCgroups reports different cgroup drivers only together with their symptom: many nodes run well with them.
+func (n *node) checkCgroups() {
+	if !n.CgroupsDiffer() || n.Details.CgroupNegotiated {
+		return
+	}
+	rejected := recognize(n.Details.KubeletLog, speaker.Kubelet, "cgroup-driver-mismatch/refused")
+	looping := slices.IndexFunc(n.Details.Attempts, func(a controlplane.Attempt) bool {
+		process, _ := n.Component(a.Component)
+		killed := a.Exited && slices.Contains([]int{0, 2, 137, 143}, a.ExitCode)
+		return a.Sandboxes > 1 && a.Restarts > 2 && (killed || process.Younger(2*time.Minute))
+	})
+	if len(rejected) == 0 && looping < 0 {
+		return
+	}
+	ours, theirs, wanted := "cgroupfs", "systemd", "false"
+	if n.KubeletConfig.CgroupDriver == "systemd" {
+		ours, theirs, wanted = "systemd", "cgroupfs", "true"
+	}
+	file := n.path(containerdConfig)
+	f := n.reportSupervisor(etcdops.LayerRuntime, "cgroup-driver-mismatch", "cgroups", "kubelet", ours, "runtime", theirs).
+		cite("config", "cgroup driver of the kubelet: "+ours+", of containerd: "+theirs).citeLog("kubelet", rejected)
+	if len(rejected) == 0 {
+		a := n.Details.Attempts[looping]
+		f.cite("runtime", fmt.Sprintf("%s: %d restarts, %d pod sandboxes", a.Component, a.Restarts, a.Sandboxes))
+		f.Confidence = etcdops.Likely
+	}
+	if n.SystemdCgroup == "" {
+		f.Do = append(f.Do, msg.M("plane.cgroups.add", "path", file))
+		return
+	}
+	f.fix(editFile(file, n.backupOf(file), "s/SystemdCgroup *=.*/SystemdCgroup = "+wanted+"/"), "systemctl restart containerd", restartKubelet)
+}
+
+var unknownFlag = regexp.MustCompile(`unknown flag: --([\w.-]+)`)
+
+// findUnknownFlag returns the flag that a program rejected, with the line that says so.
+func findUnknownFlag(log []controlplane.LogLine) (flag, line string) {
+	for _, l := range slices.Backward(log) {
+		if found := unknownFlag.FindStringSubmatch(l.Text); found != nil {
+			return found[1], l.Text
+		}
+	}
+	return "", ""
+}
+
+func (n *node) checkKubelet() {
+	const layer = etcdops.LayerKubelet
+	if n.Kubelet.Name == "" {
+		n.layers[layer] = etcdops.ClaimUnknown
+		return
+	}
+	n.layers[layer] = claimOf(n.Kubelet.Up())
+	log := n.Details.KubeletLog
+	swap := recognize(log, speaker.Kubelet, "swap-on")
+	flag, flagLine := findUnknownFlag(log)
+	switch {
+	case n.Kubelet.Up():
+		n.checkStaticPodPath()
+		n.checkSandboxes()
+	case len(swap) > 0 && len(n.Details.Swap) > 0:
+		f := n.reportSupervisor(layer, "swap-on", "swap", "devices", n.Details.Swap).citeLog("kubelet", swap).fix("swapoff -a")
+		if file := n.path("/etc/fstab"); n.Details.SwapInFstab {
+			f.fix(editFile(file, n.backupOf(file), `/^[^#].*[[:space:]]swap[[:space:]]/s/^/#/`))
+		}
+		f.fix(restartKubelet)
+	case n.Kubelet.Stopped(), n.kubeletFailedOnStop():
+		n.reportSupervisor(layer, "kubelet-down", "kubelet-stopped").cite("unit", describeUnit(n.Kubelet)).fix(startUnit(n.Kubelet)...)
+	case isRemoved(kubelet, flag) && slices.Contains(n.Details.KubeadmFlags, "--"+flag):
+		file := n.path("/var/lib/kubelet/kubeadm-flags.env")
+		n.reportSupervisor(layer, "unknown-flag", "flag-removed", "name", kubelet, "flag", flag, "path", file).cite("kubelet", flagLine).
+			fix(editFile(file, n.backupOf(file), "s/--"+flag+`=[^ "]* *//`), restartKubelet)
+	case flag != "":
+		n.reportSupervisor(layer, "unknown-flag", "kubelet-flag", "flag", flag).cite("kubelet", flagLine)
+	case n.layers[etcdops.LayerRuntime] == etcdops.ClaimFailing, n.kubeletCertExpired():
+		// The kubelet exits because of these, which have their own findings.
+	default:
+		n.reportSupervisor(layer, "kubelet-down", "kubelet-failed").citeLog("kubelet", log).cite("unit", describeUnit(n.Kubelet))
+	}
+}
+
+// kubeletFailedOnStop reports whether the unit is failed only because the kubelet did not exit cleanly when it was
+// stopped. systemd restarts one that crashes, and the kubelet logs why it gives up.
+func (n *node) kubeletFailedOnStop() bool {
+	return n.Kubelet.Active == "failed" && n.Kubelet.Restarts == 0 && len(grep(n.Details.KubeletLog, "command failed", "panic: ")) == 0
+}
+
+// checkSandboxes reports a static pod that does not run because its sandbox cannot be created.
+func (n *node) checkSandboxes() {
+	for _, c := range n.Components {
+		failed := grep(grep(n.Details.KubeletLog, "CreatePodSandbox for pod failed"), `pod="kube-system/`+c.Name+"-")
+		if len(n.findings) == 0 && !c.Running && len(failed) > 0 {
+			n.reportSupervisor(etcdops.LayerRuntime, "runtime-down", "no-sandbox").citeLog("kubelet", failed)
+		}
+	}
+}
+
+// checkStaticPodPath reports a kubelet that runs no API server because it reads another directory.
+func (n *node) checkStaticPodPath() {
+	api, wanted := n.Component(controlplane.APIServer)
+	_, inPlace := n.Manifest(controlplane.APIServer)
+	dir := n.path(manifestDir)
+	if !wanted || api.Running || !inPlace || n.KubeletConfig == nil || n.KubeletConfig.StaticPodPath == "" || path.Clean(n.KubeletConfig.StaticPodPath) == dir {
+		return
+	}
+	file := n.path("/var/lib/kubelet/config.yaml")
+	n.reportSupervisor(etcdops.LayerKubelet, "kubelet-down", "static-pod-path", "path", dir).
+		cite("config", file+": staticPodPath: "+n.KubeletConfig.StaticPodPath).
+		fix(editFile(file, n.backupOf(file), "s#^staticPodPath:.*#staticPodPath: "+dir+"#"), restartKubelet)
+}

@@ -1,0 +1,187 @@
+package planecheck
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/kube/controlplane"
+	"github.com/novatui/novatui/internal/kube/speaker"
+	"github.com/novatui/novatui/remote"
+)
+
+func (n *node) checkManifests() {
+	n.layers[etcdops.LayerManifest] = etcdops.ClaimWorking
+	for _, name := range append([]string{controlplane.Etcd}, allComponents...) {
+		m, ok := n.Manifest(name)
+		before := len(n.findings)
+		switch {
+		case !ok:
+			n.checkMissing(name)
+		case name == controlplane.Etcd && !n.etcdIsPod():
+		default:
+			n.checkValid(name, m)
+			n.checkDuplicates(name, m)
+			n.checkFlags(name, m)
+		}
+		for i := before; i < len(n.findings); i++ {
+			n.findings[i].BlocksEtcd = name == controlplane.Etcd
+			n.explained = append(slices.Clip(n.explained), name)
+		}
+	}
+}
+
+// editManifest returns the commands that apply a sed script to a manifest. The backup goes outside the manifest directory.
+// A kubelet that has not reached an API server since its start keeps the old pod until it is restarted.
+func (n *node) editManifest(m controlplane.Manifest, script string) []string {
+	return []string{editFile(m.Path, n.backupOfManifest(m), script), restartKubelet}
+}
+
+func (n *node) backupOfManifest(m controlplane.Manifest) string {
+	return n.backupOf(n.path("/etc/kubernetes/" + path.Base(m.Path)))
+}
+
+func (n *node) checkValid(name string, m controlplane.Manifest) {
+	const layer, id = etcdops.LayerManifest, "manifest-invalid"
+	process, _ := n.Component(name)
+	rejected := recognize(grep(n.Details.KubeletLog, `"`+m.Path+`"`), speaker.Kubelet, id)
+	switch {
+	case m.Indent > 0:
+		n.report(layer, id, "misindented", "path", m.Path, "line", m.Line, "name", name).cite("manifest", m.Path+": "+m.Error).
+			fix(n.editManifest(m, fmt.Sprintf("%ds/^[[:space:]]*/%s/", m.Line, strings.Repeat(" ", m.Indent)))...)
+	case m.Error != "":
+		n.report(layer, id, "invalid", "path", m.Path, "line", m.Line, "name", name).cite("manifest", m.Path+": "+m.Error)
+	case len(rejected) > 0 && !process.Running && n.rejectionIsCurrent(name):
+		n.report(layer, id, "invalid", "path", m.Path, "line", 0, "name", name).citeLog("kubelet", rejected)
+	}
+}
+
+// rejectionIsCurrent reports whether the kubelet has not accepted the manifest since it logged that it is invalid.
+func (n *node) rejectionIsCurrent(name string) bool {
+	if name == controlplane.Etcd {
+		return !n.host.Service.Running()
+	}
+	a, ok := n.Attempt(name)
+	return !ok || a.Exited
+}
+
+// checkDuplicates reports other files that define the same pod: the kubelet runs every file whose name does not begin
+// with a dot, so either may be what runs next.
+func (n *node) checkDuplicates(name string, m controlplane.Manifest) {
+	var copies []controlplane.Manifest
+	var paths []string
+	for _, other := range n.Manifests {
+		if other.Path != m.Path && other.Pod != "" && (other.Pod == m.Pod || m.Pod == "" && path.Base(other.Pod) == name) {
+			copies, paths = append(copies, other), append(paths, other.Path)
+		}
+	}
+	if len(copies) == 0 {
+		return
+	}
+	// If a healthy etcd does not hold the data directory of its usual manifest, the copy is what runs.
+	copyRuns := name == controlplane.Etcd && n.layers[etcdops.LayerEtcd] == etcdops.ClaimWorking && len(n.host.Data.Holders) == 0
+	words := "duplicate"
+	if copyRuns {
+		words = "duplicate-runs"
+	}
+	f := n.report(etcdops.LayerManifest, "manifest-duplicate", words, "name", name, "path", m.Path, "copies", paths)
+	for _, other := range copies {
+		text := other.Path + " defines the pod " + other.Pod
+		if dir := other.Value("data-dir"); dir != m.Value("data-dir") {
+			text += ", with --data-dir=" + dir
+		}
+		f.cite("manifest", text)
+		if !copyRuns {
+			f.fix("mv -n " + remote.Quote(other.Path) + " " + remote.Quote(n.backupOfManifest(other)))
+		}
+	}
+	if !copyRuns {
+		f.fix(restartKubelet) // It takes the removal of the copy for that of the pod, and keeps its back-off.
+	}
+}
+
+// checkFlags reports a flag that the newest container rejected and that is still in the manifest.
+func (n *node) checkFlags(name string, m controlplane.Manifest) {
+	attempt, _ := n.Attempt(name)
+	rejected, line := findUnknownFlag(attempt.Log)
+	flag, present := m.Flag(rejected)
+	if rejected == "" || !present {
+		return
+	}
+	args := []any{"name", name, "flag", rejected, "path", m.Path, "line", flag.Line}
+	const layer, id = etcdops.LayerManifest, "unknown-flag"
+	switch meant := n.guessFlag(name, m, rejected); {
+	case flag.Line > 0 && isRemoved(name, rejected):
+		n.report(layer, id, "flag-removed", args...).cite(name, line).fix(n.editManifest(m, fmt.Sprintf("%d{/--%s/d;}", flag.Line, rejected))...)
+	case flag.Line > 0 && meant != "":
+		n.report(layer, id, "flag-typo", append(args, "meant", meant)...).cite(name, line).
+			fix(n.editManifest(m, fmt.Sprintf("%ds/--%s/--%s/", flag.Line, rejected, meant))...)
+	default:
+		n.report(layer, id, "flag", args...).cite(name, line)
+	}
+}
+
+// expects reports whether the node is meant to run a component. Files that kubeadm wrote for it do not suffice: it must
+// also have a manifest somewhere, or have left its lease in etcd.
+func (n *node) expects(name string) bool {
+	c, setUp := n.Component(name)
+	if !setUp || c.ByUnit || n.host.APIServer == etcdops.APIServerUnit {
+		return false
+	}
+	ran := slices.ContainsFunc(n.cluster.facts.ControlPlane.Leases, func(l controlplane.Lease) bool {
+		return l.Name == name || name == controlplane.APIServer
+	})
+	return c.Away != "" || ran || n.cluster.anyNode(func(other *node) bool { _, ok := other.Manifest(name); return ok })
+}
+
+// checkMissing reports a component without a manifest. While etcd does not serve, that is how an API server is kept
+// from the wrong data, so it is no fault to fix.
+func (n *node) checkMissing(name string) {
+	const layer, id = etcdops.LayerManifest, "manifest-missing"
+	if name == controlplane.Etcd || !n.expects(name) || !n.cluster.etcdServes() {
+		return
+	}
+	c, _ := n.Component(name)
+	file := n.path(n.host.Platform.Traits().Manifest(name))
+	args := []any{"name", name, "path", file}
+	switch {
+	case slices.Contains(n.host.HeldPlane(), name):
+		n.report(layer, id, "held", args...).cite("manifest", c.Away)
+	case c.Copies != "":
+		n.report(layer, id, "moved-several", args...).cite("manifest", c.Copies)
+	case c.Away != "":
+		n.report(layer, id, "moved", args...).cite("manifest", c.Away).fix("mv -n " + remote.Quote(c.Away) + " " + remote.Quote(file))
+	case n.cluster.operated():
+	default:
+		f := n.report(layer, id, "missing", args...).cite("manifest", file+": not found").fix(n.regenerateManifest(name)...)
+		if len(f.Commands) == 0 {
+			f.Do = append(f.Do, msg.M("plane.missing.by-hand"))
+		}
+	}
+}
+
+// regenerateManifest returns the commands with which kubeadm writes a manifest from the cluster's own configuration,
+// which needs a working API server. None are safe for an API server whose encryption settings may have been added by hand.
+func (n *node) regenerateManifest(name string) []string {
+	source := slices.IndexFunc(n.cluster.nodes, func(other *node) bool { return other.Read.OK() })
+	encrypts := len(n.cluster.facts.ControlPlane.Keys) > 0 || n.cluster.anyNode(func(other *node) bool { return other.host.KeyFile != "" })
+	if source < 0 || n.host.Host.Kubeadm == "" || name == controlplane.APIServer && encrypts {
+		return nil
+	}
+	server, address := n.cluster.nodes[source].advertisedServer(), etcdops.HostsOf(n.host.Env.PeerURLs())
+	if server == "" || len(address) == 0 {
+		return nil
+	}
+	m, _ := n.cluster.nodes[source].Manifest(controlplane.APIServer)
+	config := remote.Quote(n.backupOf(n.path("/etc/kubernetes/kubeadm.yaml")))
+	return []string{
+		"kubectl --kubeconfig " + remote.Quote(n.path("/etc/kubernetes/admin.conf")) + " --server " + remote.Quote(server) +
+			" -n kube-system get configmap kubeadm-config -o 'jsonpath={.data.ClusterConfiguration}' > " + config,
+		"printf -- " + remote.Quote(`---\n%s\nkind: InitConfiguration\nlocalAPIEndpoint: {advertiseAddress: "%s", bindPort: %s}\n`) +
+			` "$(grep '^apiVersion:' ` + config + `)" ` + remote.Quote(address[0]) + " " + remote.Quote(m.Value("secure-port")) + " >> " + config,
+		"kubeadm init phase control-plane " + strings.TrimPrefix(name, "kube-") + " --config " + config,
+	}
+}

@@ -1,0 +1,143 @@
+package rollforward
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/format/raftlog"
+	"github.com/novatui/novatui/internal/recovery/lineage"
+	"github.com/novatui/novatui/internal/recovery/replay"
+	"github.com/novatui/novatui/internal/recovery/rescue"
+)
+
+// newest is a new snapshot that goes as far as its sources do.
+type newest struct {
+	replay.Result
+	path string
+	// base is the snapshot that it was made from, if any.
+	base history.Copy
+	// excess are the databases whose pages contradict it.
+	excess []rescue.Excess
+}
+
+// listDoubts returns every reason why the cluster may have acknowledged writes that the snapshot lacks, the gravest
+// first. Only an empty list means that nothing is lost.
+func (n newest) listDoubts(f etcdops.Facts) (doubts []lineage.Doubt, err error) {
+	members, err := lineage.ReadMembers(n.path)
+	if err != nil {
+		return nil, fmt.Errorf("reading the members of the new snapshot: %w", err)
+	}
+	for _, e := range n.excess {
+		doubt := lineage.Doubt{Gravity: lineage.Evident, Reason: msg.M("replay.later-database", "node", e.Name, "revision", e.Revision, "reached", n.Revision)}
+		if e.Differs {
+			doubt = lineage.Doubt{Gravity: lineage.Unbounded, Reason: msg.M("replay.rival", "nodes", []string{e.Name})}
+		}
+		doubts = append(doubts, doubt)
+	}
+	if len(doubts) == 0 {
+		doubts = append(doubts, n.findLaterCopy(f))
+	}
+	if n.Last.Index == 0 {
+		doubts = append(doubts, n.History.CheckRivals(), lineage.Doubt{Gravity: lineage.Unproved, Reason: msg.M("rescue.end-unknown", "revision", n.Revision)})
+	} else {
+		doubts = append(doubts, n.History.CheckEnd(lineage.Reach{Base: n.base.Applied, Last: n.Last.Index, Members: members}))
+	}
+	slices.SortStableFunc(doubts, func(a, b lineage.Doubt) int { return cmp.Compare(b.Gravity, a.Gravity) })
+	return slices.DeleteFunc(doubts, lineage.Doubt.IsZero), nil
+}
+
+// findLaterCopy looks for a later revision among the intact databases and snapshots, which the probe has read. A backup
+// from before the base may be of a history that a restore has discarded.
+func (n newest) findLaterCopy(f etcdops.Facts) lineage.Doubt {
+	kubernetes := history.Read(n.path).Kubernetes.UID
+	for _, c := range f.Copies.List {
+		switch {
+		case c.Condition != history.Whole || c.Revision <= n.Revision || c.Kubernetes.UID != kubernetes:
+		case c.Kind == history.Snapshot && c.Doubt.Reason == "" && c.Modified.After(n.base.Modified):
+			return lineage.Doubt{Gravity: lineage.Evident, Reason: msg.M("replay.later-snapshot", "node", etcdops.DescribeNode(c.Node), "path", c.Path, "revision", c.Revision, "reached", n.Revision)}
+		case (c.Kind == history.Member || c.Kind == history.Data) && !n.History.ExcludesDatabase(c.Node):
+			return lineage.Doubt{Gravity: lineage.Evident, Reason: msg.M("replay.later-member", "node", c.Node, "revision", c.Revision, "reached", n.Revision)}
+		}
+	}
+	return lineage.Doubt{}
+}
+
+// checkReplay is listDoubts after reading the databases that the probe could not. They show writes that were zeroed
+// in a WAL, or that only a node without a WAL has.
+func (s scratch) checkReplay(ctx context.Context, f etcdops.Facts, n newest) (doubts []lineage.Doubt, notes []msg.Msg, err error) {
+	unread := slices.DeleteFunc(slices.Clone(f.Nodes), func(node etcdops.NodeFacts) bool {
+		own, _ := f.Copies.Of(node.Node)
+		return own.Condition == history.Whole || node.Endpoint.Answers || n.History.ExcludesDatabase(node.Node)
+	})
+	var files rescue.Files
+	defer files.Close()
+	dbs := s.fetchDatabases(ctx, f, unread)
+	if notes = addDatabases(&files, dbs, n.History); len(dbs) > 0 {
+		if _, n.excess, err = files.CheckReplayed(rescue.Source{Path: n.path}); err != nil {
+			return nil, notes, fmt.Errorf("comparing the replay with the databases: %w", err)
+		}
+	}
+	doubts, err = n.listDoubts(f)
+	return doubts, notes, cmp.Or(ctx.Err(), err)
+}
+
+// recordEnd notes in a result how far the log was applied, and what that leaves open.
+func (r *Result) recordEnd(applied replay.Result, doubts []lineage.Doubt) {
+	if r.Replay.Missing = applied.Missing; applied.Last.Index > 0 {
+		r.Replay.End = etcdops.LogFacts{Term: applied.Last.Term, Index: applied.Last.Index, ClusterID: strconv.FormatUint(applied.History.FindClusterID(), 16)}
+		r.Caveats.Stale = applied.History.ListStale()
+	}
+	if r.Caveats.Checked = true; len(doubts) > 0 {
+		r.Caveats.Doubt, r.Caveats.Unbounded = doubts[0].Reason, doubts[0].Gravity == lineage.Unbounded
+	}
+}
+
+// describeEnd notes up to when a replay without a target has every write, or why it may not.
+func (r *Result) describeEnd(doubts []lineage.Doubt, readAt, archivedAt time.Time) {
+	switch {
+	case len(doubts) == 0:
+		r.Replay.CompleteAt = readAt
+	case !archivedAt.IsZero() && doubts[0].Gravity == lineage.Unproved:
+		r.Caveats.Doubt = msg.M("archive.reached", "time", msg.Stamp(archivedAt))
+		r.Notes = append(r.Notes, r.Caveats.Doubt)
+	default:
+		r.Notes = append(r.Notes, listReasons(doubts)...)
+		if slices.ContainsFunc(doubts, func(d lineage.Doubt) bool { return d.Reason.ID == "replay.later-database" }) {
+			r.Notes = append(r.Notes, msg.M("replay.offer-rescue"))
+		}
+	}
+}
+
+// describeWALs returns a note for each WAL that is not used or not intact, and the names of those that are used.
+func describeWALs(wals []*raftlog.WAL, h *lineage.History) (notes []msg.Msg, used []string) {
+	for _, w := range wals {
+		switch {
+		case !h.Includes(w) && !w.HasRequests:
+			notes = append(notes, msg.M("replay.node.empty", "node", w.Name))
+		case !h.Includes(w):
+			notes = append(notes, msg.M("replay.node.other", "node", w.Name))
+		case w.Corrupt > 0:
+			notes = append(notes, msg.M("replay.node.corrupt", "node", w.Name, "places", w.Corrupt, "end", w.EndLost))
+		case w.EndLost && !w.Archived:
+			notes = append(notes, msg.M("replay.node.short", "node", w.Name))
+		}
+		if h.Includes(w) {
+			used = append(used, w.Name)
+		}
+	}
+	return notes, slices.Compact(used)
+}
+
+func listReasons(doubts []lineage.Doubt) (reasons []msg.Msg) {
+	for _, d := range doubts {
+		reasons = append(reasons, d.Reason)
+	}
+	return reasons
+}

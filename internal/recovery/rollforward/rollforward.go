@@ -1,0 +1,155 @@
+// Package rollforward makes the snapshot for `plan restore --replay`. It downloads a snapshot and the nodes' WALs, and
+// replays them on this machine: the nodes are only read, and their agent needs no etcd server code.
+package rollforward
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/format/raftlog"
+	"github.com/novatui/novatui/internal/recovery/lineage"
+	"github.com/novatui/novatui/internal/recovery/replay"
+	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/workflows"
+)
+
+// Request names a snapshot that was inspected, and how far to replay it.
+type Request struct {
+	Conns etcdops.Conns
+	Facts etcdops.Facts
+	// Dir gets the work files and the result, whose name contains Name.
+	Dir, Name string
+	// Snapshot is zero to start from the cluster's first entry. Then the error may be replay.ErrNeedsSnapshot.
+	Snapshot etcdops.Snapshot
+	Until    replay.Target
+	// Progress and OnVersion are as in replay.Job.
+	Progress  func(done, total uint64)
+	OnVersion func(replay.Version)
+	// temporary means that the result will not be restored.
+	temporary bool
+}
+
+// Result is the new snapshot.
+type Result struct {
+	Path    string
+	Replay  workflows.Replay
+	Caveats workflows.Caveats
+	// Revision is set only by Run.
+	Revision int64
+	// Rescue is set only by Rescue.
+	Rescue *workflows.Rescue
+	// Notes say what was read, what was reached, and what was not. They are also set beside an error.
+	Notes []msg.Msg
+}
+
+// Run writes the new snapshot.
+func Run(ctx context.Context, r Request) (result Result, err error) {
+	work, err := newScratch(r.Conns, r.Dir)
+	if err != nil {
+		return result, err
+	}
+	defer work.remove()
+	var base history.Copy
+	if r.Snapshot.Path != "" {
+		if base, err = work.fetchSnapshot(ctx, r.Facts, r.Snapshot); err != nil {
+			return result, fmt.Errorf("reading %s: %w", r.Snapshot.Path, err)
+		}
+	}
+	readAt := time.Now().UTC().Truncate(time.Second)
+	wals, notes := work.fetchWALs(ctx, r.Facts.Nodes, lineage.FindFirstNeeded(base))
+	archive, wals, archiveNotes := addArchive(ctx, r.Snapshot, base, wals)
+	if result.Notes = append(notes, archiveNotes...); ctx.Err() != nil {
+		return result, ctx.Err()
+	}
+	if r.Snapshot.Path == "" {
+		if base, err = replay.MakeFirstSnapshot(ctx, lineage.Group(wals).ChooseCurrent(), r.Progress, filepath.Join(work.dir, "base.db")); err != nil {
+			return result, err
+		}
+	}
+	part := filepath.Join(work.dir, "replayed.db")
+	job := replay.Job{Base: base, WALs: wals, Until: r.Until, Progress: r.Progress, OnVersion: r.OnVersion}
+	replayed, err := replay.Run(ctx, job, part)
+	if err != nil {
+		return result, err
+	}
+	// A point in time is a deliberate return, also to before a restore.
+	if nodes := replayed.History.FindSuccessor(); len(nodes) > 0 && r.Until.IsZero() && !r.temporary {
+		return result, msg.Error{Msg: msg.M("replay.superseded", "nodes", nodes, "revision", replayed.Revision)}
+	}
+	notes, used := describeWALs(wals, replayed.History)
+	result.Notes = append(append(result.Notes, notes...), msg.M("replay.reached", "nodes", used, "from", base.Revision, "to", replayed.Revision))
+	result.Revision, result.Replay = replayed.Revision, workflows.Replay{BaseRevision: base.Revision, Moment: r.Until.Time}
+	result.Caveats.Warnings = replayed.Warnings
+	doubts, err := work.checkEnd(ctx, r, job, newest{Result: replayed, path: part}, &result)
+	if err != nil {
+		return result, err
+	}
+	result.recordEnd(replayed, doubts)
+	archivedAt := dateByArchive(archive, replayed)
+	if r.Until.IsZero() {
+		result.describeEnd(doubts, readAt, archivedAt)
+	}
+	result.Path = filepath.Join(r.Dir, fmt.Sprintf("replayed_%s_%s_%d.db", r.Name, readAt.Format("2006-01-02_150405"), replayed.Revision))
+	result.Notes = append(append(result.Notes, replayed.Warnings...), msg.M("replay.kept", "path", result.Path))
+	// A plan takes a file's time for that of its data, unless the data has Kubernetes' leases.
+	asOf := cmp.Or(history.Read(part).Kubernetes.AsOf, result.Replay.CompleteAt, archivedAt, r.Snapshot.Modified)
+	if err = os.Chtimes(part, asOf, asOf); err == nil {
+		err = os.Rename(part, result.Path)
+	}
+	if err != nil {
+		return result, fmt.Errorf("keeping the replayed snapshot: %w", err)
+	}
+	return result, nil
+}
+
+// checkEnd returns the doubts about the end of a job's log, and adds to the result what its target discards. That takes
+// a replay to the end, because no database may be left to compare with.
+func (s scratch) checkEnd(ctx context.Context, r Request, job replay.Job, reached newest, result *Result) (doubts []lineage.Doubt, err error) {
+	end := reached
+	end.base = job.Base
+	end.base.Modified = r.Snapshot.Modified
+	if r.temporary { // Nothing is replaced, so the databases are not worth their download.
+		return end.listDoubts(r.Facts)
+	}
+	if !job.Until.IsZero() {
+		job.Until, job.OnVersion, end.path = replay.Target{}, nil, filepath.Join(s.dir, "newest.db")
+		if end.Result, err = replay.Run(ctx, job, end.path); err != nil {
+			return nil, fmt.Errorf("replaying the writes after the point in time: %w", err)
+		}
+		if result.Replay.Discarded, err = findDiscarded(end, reached.path); err != nil {
+			return nil, err
+		}
+	}
+	doubts, notes, err := s.checkReplay(ctx, r.Facts, end)
+	result.Notes = append(result.Notes, notes...)
+	return doubts, err
+}
+
+// fetchWALs returns the WALs that could be read, and a note for each node that has none.
+func (s scratch) fetchWALs(ctx context.Context, nodes []etcdops.NodeFacts, after uint64) (wals []*raftlog.WAL, notes []msg.Msg) {
+	wals = make([]*raftlog.WAL, len(nodes))
+	for i, err := range remote.Each(nodes, func(i int, n etcdops.NodeFacts) (err error) {
+		if n.Reachable && n.WAL.Exists {
+			wals[i], err = s.fetchWAL(ctx, n, after)
+		}
+		return err
+	}) {
+		switch n := nodes[i]; {
+		case !n.Reachable:
+			notes = append(notes, msg.M("replay.node.unread", "node", n.Node, "why", n.WhyNot()))
+		case err != nil:
+			notes = append(notes, msg.M("replay.node.unread", "node", n.Node, "why", remote.OneLine(err.Error())))
+		case wals[i] == nil:
+			notes = append(notes, msg.M("replay.node.none", "node", n.Node))
+		}
+	}
+	return slices.DeleteFunc(wals, func(w *raftlog.WAL) bool { return w == nil }), notes
+}
