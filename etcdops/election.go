@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/novatui/novatui/internal/majority"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -78,14 +79,14 @@ func electing(f Facts) bool {
 			between = between || strings.Contains(e.HealthError, "leader changed")
 		}
 	}
-	if voters == 0 || 2*len(ids) <= voters {
+	if voters == 0 || !majority.IsReached(len(ids), voters) {
 		return false
 	}
 	if between {
 		return true
 	}
 	for leader, by := range named {
-		if 2*by > voters && slices.Contains(ids, leader) {
+		if majority.IsReached(by, voters) && slices.Contains(ids, leader) {
 			return false
 		}
 	}

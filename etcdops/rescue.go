@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/majority"
 )
 
 // CanRescue reports whether a member's database is corrupt, and its first page or its WAL is still readable.
@@ -28,5 +29,5 @@ func (f Facts) HasMajorityOfWALs() bool {
 			readable++
 		}
 	}
-	return readable > len(f.Nodes)/2
+	return majority.IsReached(readable, len(f.Nodes))
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/etcdops/objects"
 	"github.com/novatui/novatui/internal/dataloss"
+	"github.com/novatui/novatui/internal/majority"
 	"github.com/novatui/novatui/workflows/internal/planning"
 	"github.com/novatui/novatui/workflows/internal/query"
 )
@@ -169,7 +170,7 @@ func narrowByMembers(in *planning.Input, s dataloss.Statement, goes []string) da
 	}
 	reference, _ := in.Facts.Copies.Reference()
 	voters := max(len(in.Facts.Nodes), in.Verdict.Quorum.Voters)
-	if len(in.Gone()) > 0 || len(clusters) <= voters/2 || len(slices.Compact(clusters)) > 1 || reference.Revision > newest.Revision ||
+	if len(in.Gone()) > 0 || !majority.IsReached(len(clusters), voters) || len(slices.Compact(clusters)) > 1 || reference.Revision > newest.Revision ||
 		newest.Revision == source.Revision || newest.Revision-source.Revision >= history.Bumped {
 		return s
 	}

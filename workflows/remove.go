@@ -6,6 +6,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/majority"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/guard"
 	"github.com/novatui/novatui/workflows/internal/planning"
@@ -78,7 +79,7 @@ func spareWithout(in *planning.Input, lost []etcdops.Member) int {
 			q.Voters--
 		}
 	}
-	q.Needed = q.Voters/2 + 1
+	q.Needed = majority.Of(q.Voters)
 	return q.Spare()
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/majority"
 )
 
 // referenceCluster chooses, among the cluster ids that endpoints name, the one
@@ -209,7 +210,7 @@ func (j *judge) countQuorum() {
 			q.Healthy++
 		}
 	}
-	q.Needed = q.Voters/2 + 1
+	q.Needed = majority.Of(q.Voters)
 	for i := range j.nodes {
 		e := j.nodes[i].facts.Endpoint
 		j.proved = j.proved || j.nodes[i].healthy && e.Healthy
@@ -350,17 +351,17 @@ func (h *hashes) judge(group map[string][]string, voters int) {
 	if len(group) < 2 {
 		return
 	}
-	majority := ""
+	agreed := ""
 	for hash, nodes := range group {
-		if len(nodes) > voters/2 {
-			majority = hash
+		if majority.IsReached(len(nodes), voters) {
+			agreed = hash
 		}
 	}
 	for hash, nodes := range group {
 		switch {
-		case majority == "":
+		case agreed == "":
 			h.split = append(h.split, nodes...)
-		case hash != majority:
+		case hash != agreed:
 			h.odd = append(h.odd, nodes...)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/majority"
 )
 
 // recommend returns the remedy, and says why a likelier source is passed over.
@@ -212,7 +213,9 @@ func (j *judge) pending() []string {
 
 // survivesRemoval reports whether the voters that are seen to be healthy would
 // be a quorum of the membership with one voter less.
-func (j *judge) survivesRemoval() bool { return j.quorum.Healthy >= (j.quorum.Voters-1)/2+1 }
+func (j *judge) survivesRemoval() bool {
+	return majority.IsReached(j.quorum.Healthy, j.quorum.Voters-1)
+}
 
 // more chooses the words for one or for the first of several nodes.
 func more(nodes []string, one, first string) string {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/etcdops/logrules"
+	"github.com/novatui/novatui/internal/majority"
 )
 
 // quorumSeen is what the numbers say of quorum.
@@ -23,7 +24,7 @@ func (x *explainer) quorum() quorumSeen {
 	if x.members <= 0 || x.down < 0 {
 		return quorumUnknown
 	}
-	if x.members-x.down >= x.members/2+1 {
+	if majority.IsReached(x.members-x.down, x.members) {
 		return quorumHolds
 	}
 	return quorumGone

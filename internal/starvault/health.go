@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/majority"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -196,7 +197,7 @@ func (c Cluster) lacksLeader() bool {
 
 // CanElect reports whether a majority of the servers is unsealed. The real membership needs a token.
 func (c Cluster) CanElect() bool {
-	return 2*len(c.NodesIn(Active, Standby, NoLeader, AuditFailing)) > len(c.Servers)
+	return majority.IsReached(len(c.NodesIn(Active, Standby, NoLeader, AuditFailing)), len(c.Servers))
 }
 
 func (c *Cluster) readHealth(ctx context.Context) {
@@ -225,7 +226,7 @@ func (c *Cluster) checkLogins(ctx context.Context) Logins {
 		return LoginsUnknown
 	}
 	unseen := len(c.NodesIn(Unknown))
-	majorityDown := 2*len(c.NodesIn(Sealed, NotRunning, NotInitialized)) >= len(c.Servers)
+	majorityDown := !majority.IsReached(len(c.Servers)-len(c.NodesIn(Sealed, NotRunning, NotInitialized)), len(c.Servers))
 	logins := LoginsUnknown
 	for i, err := range remote.Each(c.Servers, func(_ int, server Server) error {
 		if server.State != Standby {
@@ -244,7 +245,7 @@ func (c *Cluster) checkLogins(ctx context.Context) Logins {
 		}
 	}
 	// The servers that were not seen may have a leader among themselves, if they are a majority.
-	if len(c.NodesIn(Standby)) == 0 && 2*unseen <= len(c.Servers) {
+	if len(c.NodesIn(Standby)) == 0 && !majority.IsReached(unseen, len(c.Servers)) {
 		return LoginsFailing
 	}
 	return logins

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/majority"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/onnodes"
 )
@@ -94,7 +95,7 @@ func (l NodeLease) stale(age time.Duration) bool {
 	return age.Abs() >= limit // a time in the future: the clock was set back
 }
 
-func (l NodeLease) majority() int { return len(l.Nodes)/2 + 1 }
+func (l NodeLease) majority() int { return majority.Of(len(l.Nodes)) }
 
 // Acquire implements Lease: the local lock first, then all nodes at once. On a conflict
 // everything is given back and the error is a *LockedError. A lease that this very

@@ -6,6 +6,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/format/raftlog"
+	"github.com/novatui/novatui/internal/majority"
 )
 
 // Doubt says why a cluster may have acknowledged writes that a new snapshot lacks. It is zero if there are none.
@@ -56,7 +57,7 @@ func (h *History) CheckEnd(r Reach) Doubt {
 		return Doubt{Unproved, msg.M("replay.voters-unknown")}
 	}
 	intact := countVoters(voters, slices.DeleteFunc(slices.Clone(h.WALs), func(w *raftlog.WAL) bool { return w.EndLost || w.End().Index < r.Base }))
-	if intact <= len(voters)/2 {
+	if !majority.IsReached(intact, len(voters)) {
 		return Doubt{Unproved, msg.M("replay.minority", "intact", intact, "members", len(voters))}
 	}
 	return Doubt{}
@@ -108,7 +109,7 @@ func (h *History) mayHaveQuorum(successor *History) bool {
 	if !known {
 		return len(stayed) >= followed
 	}
-	return max(countVoters(voters, stayed), len(voters)-followed) > len(voters)/2
+	return majority.IsReached(max(countVoters(voters, stayed), len(voters)-followed), len(voters))
 }
 
 // listOwnWALs returns the members' WALs that another history does not include.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/majority"
 	"github.com/novatui/novatui/workflows/internal/query"
 )
 
@@ -156,9 +157,9 @@ func CheckClusterSize(node string, gone []string) Rule {
 			}
 		}
 		if voters%2 == 0 {
-			return Warn(msg.M("guard.cluster-size.even", "n", voters, "fail", (voters-1)/2))
+			return Warn(msg.M("guard.cluster-size.even", "n", voters, "fail", majority.CountSpare(voters)))
 		}
-		return Pass(msg.M("guard.cluster-size.pass", "n", voters, "fail", (voters-1)/2))
+		return Pass(msg.M("guard.cluster-size.pass", "n", voters, "fail", majority.CountSpare(voters)))
 	}}
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/majority"
 	"github.com/novatui/novatui/workflows/internal/query"
 )
 
@@ -82,7 +83,7 @@ func evaluateQuorumWithout(v etcdops.Verdict, goes func(etcdops.MemberVerdict) b
 			healthy++
 		}
 	}
-	needed := voters/2 + 1
+	needed := majority.Of(voters)
 	if healthy < needed {
 		return Block(msg.M("guard.quorum-holds-remove.block", "healthy", healthy, "needed", needed))
 	}
