@@ -7,6 +7,7 @@ import (
 	yaml "go.yaml.in/yaml/v3"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/text/untrusted"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -134,13 +135,7 @@ func shown(s string) string {
 	return shorten(s)
 }
 
-func shorten(s string) string {
-	const most = 60
-	if r := []rune(s); len(r) > most {
-		return string(r[:most]) + "…"
-	}
-	return s
-}
+func shorten(s string) string { return untrusted.TruncateRunes(s, 60) }
 
 // choice takes one of several words; without a value, into stays as it is.
 func (p *parser) choice(n *yaml.Node, key string, into *string, words ...string) {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/text/untrusted"
 )
 
 // Effect says what a command can do to the world.
@@ -150,16 +151,4 @@ func isEnvName(s string) bool {
 
 // Quote quotes one word for a POSIX shell. A word that needs no quoting is
 // returned as it is; anything else goes between single quotes.
-func Quote(word string) string {
-	if word == "" {
-		return "''"
-	}
-	safe := func(r rune) bool {
-		return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' ||
-			strings.ContainsRune("@%_-+=:,./", r)
-	}
-	if strings.IndexFunc(word, func(r rune) bool { return !safe(r) }) < 0 {
-		return word
-	}
-	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
-}
+func Quote(word string) string { return untrusted.Quote(word) }

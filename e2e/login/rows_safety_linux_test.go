@@ -14,7 +14,7 @@ var safetyRows = []row{
 		[]string{"etcdops/internal/nodeops.TestWhoCouldHaveWritten", "etcdops.TestPlantedSnapshotIsNeverChosenByItself", "ui.TestPlantedSnapshotStandsLast", "cmd/novatui/internal/output.TestDiagnosisNamesNoPlantedSnapshot"}},
 	{"S3", "Passphrases, passwords and codes are in no file, no argument, no environment and no log", "yes", nil, []string{"e2e/login.TestSecretsNowhere"}},
 	{"S4", "Escapes of terminals in what a server says", "yes", hostileBanner,
-		[]string{"remote.TestClean", "ui/text.TestCleanLeavesNothingThatMovesTheCursor", "ui/logpane.TestHostileLinesFit"}},
+		[]string{"internal/text/untrusted.TestClean", "ui/text.TestCleanLeavesNothingThatMovesTheCursor", "ui/logpane.TestHostileLinesFit"}},
 	{"S5", "An unknown host learns neither the user's name nor his keys", "yes", toldNothing, nil},
 }
 

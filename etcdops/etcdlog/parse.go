@@ -11,6 +11,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/text/untrusted"
 )
 
 // What a line may cost: a journal is somebody else's text.
@@ -308,12 +309,5 @@ func Sanitize(text string) string {
 		}
 		return r
 	}, text)
-	if len(text) <= MaxText {
-		return text
-	}
-	cut := MaxText
-	for cut > 0 && !utf8.RuneStart(text[cut]) {
-		cut--
-	}
-	return text[:cut] + "…"
+	return untrusted.Truncate(text, MaxText)
 }

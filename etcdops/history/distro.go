@@ -12,7 +12,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"k8s.io/apimachinery/pkg/util/version"
 
-	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/internal/text/untrusted"
 )
 
 // Distro is what the restore of K3s, RKE2 or k0s depends on. It is zero for the data of other platforms.
@@ -30,13 +30,13 @@ type Distro struct {
 func (d Distro) Clean() Distro {
 	cleanAll := func(texts []string) (clean []string) {
 		for _, text := range texts {
-			clean = append(clean, remote.OneLine(text))
+			clean = append(clean, untrusted.OneLine(text))
 		}
 		return clean
 	}
-	d.TokenHashes, d.Release = cleanAll(d.TokenHashes), remote.OneLine(d.Release)
+	d.TokenHashes, d.Release = cleanAll(d.TokenHashes), untrusted.OneLine(d.Release)
 	if d.K0s != nil {
-		d.K0s = &K0sArchive{Missing: cleanAll(d.K0s.Missing), PeerAddress: remote.OneLine(d.K0s.PeerAddress)}
+		d.K0s = &K0sArchive{Missing: cleanAll(d.K0s.Missing), PeerAddress: untrusted.OneLine(d.K0s.PeerAddress)}
 	}
 	return d
 }

@@ -11,7 +11,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/format/backupfile"
-	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/internal/text/untrusted"
 )
 
 // Problem is what is wrong with a file that was to be a copy.
@@ -217,7 +217,7 @@ func (x Inspection) explainChoice() msg.Msg {
 		if x.File() == "-" { // -#MEMBER would be taken for a flag
 			db.Path = "/dev/stdin#" + db.Member
 		}
-		line := msg.M("backup.database", "name", remote.Quote(db.Path), "state", msg.M("copies.state."+string(db.Condition)),
+		line := msg.M("backup.database", "name", untrusted.Quote(db.Path), "state", msg.M("copies.state."+string(db.Condition)),
 			"intact", db.Condition == Whole, "revision", db.Revision, "keys", db.Keys, "known", !db.Kubernetes.AsOf.IsZero(), "time", msg.Stamp(db.Kubernetes.AsOf))
 		list = msg.M("backup.lines", "first", list, "second", line)
 	}

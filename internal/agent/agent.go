@@ -19,7 +19,7 @@ import (
 	"github.com/novatui/novatui/internal/agent/protocol"
 	"github.com/novatui/novatui/internal/format/backupfile"
 	"github.com/novatui/novatui/internal/kube/kubeobject"
-	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/internal/text/untrusted"
 )
 
 // Exit statuses, as novatui's.
@@ -62,7 +62,7 @@ func serveCommandLine(args []string) int {
 		err = backupfile.SetLimits(options.Limits)
 	}
 	if err != nil {
-		fmt.Fprintln(os.Stderr, remote.OneLine(err.Error()))
+		fmt.Fprintln(os.Stderr, untrusted.OneLine(err.Error()))
 		return exitUsage
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
@@ -71,7 +71,7 @@ func serveCommandLine(args []string) int {
 	defer cancel()
 	defer time.AfterFunc(options.Timeout+exitDelay, func() { os.Exit(exitFailed) }).Stop()
 	if err := serve(ctx, request, os.Stdin, os.Stdout); err != nil {
-		fmt.Fprintln(os.Stderr, remote.OneLine(err.Error()))
+		fmt.Fprintln(os.Stderr, untrusted.OneLine(err.Error()))
 		return exitFailed
 	}
 	return 0

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/text/untrusted"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -231,9 +232,5 @@ func redact(text string, secret Secret) string {
 }
 
 func cleanText(text string) string {
-	runes := []rune(remote.OneLine(text))
-	if len(runes) > maxErrorText {
-		return string(runes[:maxErrorText]) + "…"
-	}
-	return string(runes)
+	return untrusted.TruncateRunes(remote.OneLine(text), maxErrorText)
 }

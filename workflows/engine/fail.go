@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/novatui/novatui/internal/text/untrusted"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -62,12 +63,7 @@ func (s *Step) secrets() []remote.Command {
 // maxText bounds what an event says of an error or a command line, in bytes.
 const maxText = 16 << 10
 
-func clip(s string) string {
-	if len(s) <= maxText {
-		return s
-	}
-	return strings.ToValidUTF8(s[:maxText], "") + "…"
-}
+func clip(s string) string { return untrusted.Truncate(s, maxText) }
 
 func firstLine(s string) string {
 	line, _, more := strings.Cut(s, "\n")

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/novatui/novatui/internal/text/untrusted"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -106,9 +107,4 @@ func ParseJournalShort(out []byte) []LogLine {
 	return lines
 }
 
-func TruncateLine(s string) string {
-	if len(s) <= MaxLogLine {
-		return s
-	}
-	return strings.ToValidUTF8(s[:MaxLogLine], "") + "…"
-}
+func TruncateLine(s string) string { return untrusted.Truncate(s, MaxLogLine) }

@@ -11,7 +11,7 @@ import (
 	"runtime/debug"
 	"time"
 
-	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/internal/text/untrusted"
 )
 
 // buildTimeout covers an empty build cache on a slow laptop.
@@ -51,7 +51,7 @@ func (s *moduleSource) build(ctx context.Context, arch string) error {
 	var source struct{ Dir, Sum, Error string }
 	switch _ = json.Unmarshal(out, &source); { // Without a response there is no Sum.
 	case source.Error != "":
-		return fmt.Errorf("go mod download: %s", remote.OneLine(source.Error))
+		return fmt.Errorf("go mod download: %s", untrusted.OneLine(source.Error))
 	case err != nil:
 		return err
 	case source.Sum != s.module.Sum:
@@ -72,7 +72,7 @@ func runGo(ctx context.Context, dir, arch string, args ...string) ([]byte, error
 	out, err := command.Output()
 	if err != nil {
 		const shown = 300
-		return out, fmt.Errorf("go %s: %w: %s", args[0], err, remote.OneLine(string(stderr.Bytes()[max(0, stderr.Len()-shown):])))
+		return out, fmt.Errorf("go %s: %w: %s", args[0], err, untrusted.OneLine(string(stderr.Bytes()[max(0, stderr.Len()-shown):])))
 	}
 	return out, nil
 }

@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/internal/text/untrusted"
 )
 
 // Cause is the recognised reason why a file cannot be read as a backup of etcd. The values appear in JSON.
@@ -98,5 +98,5 @@ func (e *UnreadableError) Command(path string) string {
 		path = "./" + path
 	}
 	command = "(umask 077; " + command + ")" // the result holds the cluster's Secrets
-	return strings.NewReplacer("IN", remote.Quote(path), "OUT", remote.Quote(path+".out"), "OFFSET", strconv.FormatInt(e.Offset, 10)).Replace(command)
+	return strings.NewReplacer("IN", untrusted.Quote(path), "OUT", untrusted.Quote(path+".out"), "OFFSET", strconv.FormatInt(e.Offset, 10)).Replace(command)
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/novatui/novatui/internal/text/untrusted"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -19,13 +20,7 @@ const maxText = 600
 
 var errCutOff = errors.New("the output is truncated")
 
-func clip(s string) string {
-	s = remote.OneLine(s)
-	if len(s) > maxText {
-		return strings.ToValidUTF8(s[:maxText], "") + "…"
-	}
-	return s
-}
+func clip(s string) string { return untrusted.Truncate(remote.OneLine(s), maxText) }
 
 // section is a part of a script's output; see plane.sh.
 type section struct {

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/internal/text/untrusted"
 )
 
 // Status says how a key of the new snapshot compares with the cluster's. The worse, the higher.
@@ -113,7 +113,7 @@ func (r Report) Write(to io.Writer) error {
 		if o.Opaque {
 			status += ",opaque"
 		}
-		if remote.OneLine(key) != key {
+		if untrusted.OneLine(key) != key {
 			key = strconv.Quote(key)
 		}
 		fmt.Fprintf(w, "%s\t%d\t%s\n", status, o.Revision, key)

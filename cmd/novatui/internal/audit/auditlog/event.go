@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/internal/kube/kubeobject"
+	"github.com/novatui/novatui/internal/text/untrusted"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -90,12 +91,7 @@ const (
 	maxSourceIPs = 4
 )
 
-func cleanText(s string) string {
-	if len(s) > maxText {
-		s = s[:maxText] + "…"
-	}
-	return remote.OneLine(s)
-}
+func cleanText(s string) string { return remote.OneLine(untrusted.Truncate(s, maxText)) }
 
 // decodeEvent returns the event of a log line; ok is false if the line is cut or is no event.
 func decodeEvent(line []byte) (e Event, ok bool) {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/text/untrusted"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -276,10 +277,9 @@ func cleanField[S ~string](s S) S { return S(cleanText(string(s), maxText)) }
 
 // cleanText returns untrusted text as one printable line of at most limit bytes.
 func cleanText(s string, limit int) string {
-	const ellipsis = "…"
 	s = strings.ReplaceAll(remote.Clean(s), "\n", " ")
 	if len(s) <= limit {
 		return s
 	}
-	return strings.ToValidUTF8(s[:limit-len(ellipsis)], "") + ellipsis
+	return untrusted.Truncate(s, limit-len(untrusted.Ellipsis))
 }

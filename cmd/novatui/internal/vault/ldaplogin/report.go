@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/text/untrusted"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -120,8 +121,6 @@ func cleanMessage(m msg.Msg) msg.Msg {
 
 func cleanLine(s string) string {
 	const maxBytes = 1000
-	if len(s) > maxBytes {
-		s = strings.ToValidUTF8(s[:maxBytes], "") + "…"
-	}
+	s = untrusted.Truncate(s, maxBytes)
 	return strings.ReplaceAll(remote.Clean(strings.TrimSuffix(strings.TrimRight(s, "\x00\n"), ": ")), "\n", " ")
 }

@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/internal/text/untrusted"
 )
 
 // Situation names a list of steps. All but Preparation are alternatives.
@@ -54,12 +54,12 @@ func (s Snapshot) ListProcedures(path string) []Procedure {
 	procedure := func(situation Situation, steps ...Step) Procedure {
 		return Procedure{Situation: situation, Title: msg.M("vaultbackup.case." + string(situation)), Steps: steps}
 	}
-	upload := " --data-binary " + remote.Quote("@"+path)
+	upload := " --data-binary " + untrusted.Quote("@"+path)
 	force := "api POST sys/storage/raft/snapshot-force" + upload
 	join := step("join", askAddress, `api POST sys/storage/raft/join -d "{\"leader_api_addr\":\"$leader\"}"`, unseal)
 	return []Procedure{
 		procedure(Preparation,
-			step("check", "novatui snapshot verify "+remote.Quote(path)+" --ask-shares"),
+			step("check", "novatui snapshot verify "+untrusted.Quote(path)+" --ask-shares"),
 			step("define", defineAPI, defineUnseal),
 			step("find-case", "novatui diagnose")),
 		procedure(HasLeader,
@@ -99,7 +99,7 @@ func (s Snapshot) formatPeers() []string {
 	var commands []string
 	for _, m := range s.Members[:min(len(s.Members), maxMembers)] {
 		peers, _ := json.Marshal([]peer{{Member: m}}) // Strings always encode.
-		commands = append(commands, "printf '%s' "+remote.Quote(string(peers))+" > raft/peers.json")
+		commands = append(commands, "printf '%s' "+untrusted.Quote(string(peers))+" > raft/peers.json")
 	}
 	return commands
 }
