@@ -7,6 +7,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/etcdops/internal/nodeops"
+	"github.com/novatui/novatui/internal/text/nodepath"
 )
 
 // Snapshots is what a restore could start from, on all nodes, in the order of SortSnapshots. Where
@@ -62,7 +63,7 @@ func (c CopiesFacts) ListUnsearched() []string {
 	var all []string
 	for _, node := range slices.Sorted(maps.Keys(c.Unsearched)) {
 		for _, dir := range c.Unsearched[node] {
-			all = append(all, node+":"+dir)
+			all = append(all, nodepath.Join(node, dir))
 		}
 	}
 	return all

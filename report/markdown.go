@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/dataloss"
+	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
@@ -83,11 +84,7 @@ func (r Report) Markdown(pr *msg.Printer) string {
 	}
 	section("files")
 	for _, f := range r.Summary.Files {
-		where := f.Path
-		if f.Node != "" {
-			where = f.Node + ":" + f.Path
-		}
-		fmt.Fprintf(&b, "- %s: %s\n", md(pr.S(f.Title)), code(where))
+		fmt.Fprintf(&b, "- %s: %s\n", md(pr.S(f.Title)), code(nodepath.Join(f.Node, f.Path)))
 	}
 	r.writeCleanup(&b, pr)
 	section("timeline")

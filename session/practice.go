@@ -12,6 +12,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/objects"
 	"github.com/novatui/novatui/internal/agent/protocol"
+	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/inventory"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
@@ -120,7 +121,7 @@ func (s *Session) DiffSince(ctx context.Context, f etcdops.Facts, tag string) (i
 		return 0, objects.Difference{}, msg.Error{Msg: msg.M("copies.silent")}
 	}
 	h := etcdops.Host{Config: f.Config, Facts: f.Nodes[0]}
-	was, err := s.Source(ctx, h.Facts.Node+":"+path.Join(h.RunDir(tag), "snapshot.db"))
+	was, err := s.Source(ctx, nodepath.Join(h.Facts.Node, path.Join(h.RunDir(tag), "snapshot.db")))
 	if err != nil {
 		return 0, objects.Difference{}, err
 	}

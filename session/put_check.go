@@ -7,6 +7,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -46,9 +47,9 @@ func (s *Session) CheckPut(ctx context.Context, name string, size int64, node, p
 	case err != nil:
 		return fmt.Errorf("checking %s on %s: %w", path, node, err)
 	case file.Exists() && (file.Kind != "file" || file.SizeBytes != size):
-		return msg.Error{Msg: msg.M("copies.there", "path", node+":"+path)}
+		return msg.Error{Msg: msg.M("copies.there", "path", nodepath.Join(node, path))}
 	case !stats[filepath.Dir(path)].Exists():
-		return msg.Error{Msg: msg.M("fetch.no-folder", "path", node+":"+filepath.Dir(path))}
+		return msg.Error{Msg: msg.M("fetch.no-folder", "path", nodepath.Join(node, filepath.Dir(path)))}
 	}
 	return nil
 }

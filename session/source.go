@@ -14,6 +14,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -72,8 +73,8 @@ func (f File) Values(ctx context.Context, prefixes []string) (map[string][]byte,
 
 // OnNode says whether a name is that of a copy in a cluster, and not of a file here: Live, or NODE:PATH.
 func OnNode(name string) bool {
-	node, path, found := strings.Cut(name, ":")
-	return name == Live || found && filepath.IsAbs(path) && node != "" && node != etcdops.LocalNode && !strings.Contains(node, "/")
+	node, _ := nodepath.Split(name)
+	return name == Live || nodepath.Matches(name) && node != "" && node != etcdops.LocalNode
 }
 
 // copied is a copy that this session's cluster has.
@@ -88,7 +89,7 @@ func (c copied) said(err error) error {
 	n, _ := c.facts.NodeByName(c.of.Node)
 	for _, found := range n.Snapshots {
 		if err != nil && filepath.Dir(found.Path) == filepath.Clean(c.of.Path) {
-			return msg.Error{Msg: msg.M("copies.folder", "path", c.of.Path, "file", n.Node+":"+found.Path)}
+			return msg.Error{Msg: msg.M("copies.folder", "path", c.of.Path, "file", nodepath.Join(n.Node, found.Path))}
 		}
 	}
 	return err
@@ -123,7 +124,7 @@ func (c copied) Inspect(ctx context.Context) (history.Inspection, error) {
 	}
 	x, err := c.s.collector.Inspect(ctx, c.facts, c.of)
 	x.Node, x.Distro = c.of.Node, x.Distro.Clean()
-	x = x.Renamed(c.of.Node + ":" + c.of.Path)
+	x = x.Renamed(nodepath.Join(c.of.Node, c.of.Path))
 	if x.Problem == history.ProblemAbsent {
 		return x, msg.Error{Msg: x.Explain()}
 	}
@@ -186,7 +187,7 @@ func (s *Session) Source(ctx context.Context, name string) (Source, error) {
 	if err != nil {
 		return nil, err
 	}
-	node, path, _ := strings.Cut(name, ":")
+	node, path := nodepath.Split(name)
 	if name == Live {
 		of, ok := facts.Served()
 		if !ok {

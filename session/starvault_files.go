@@ -14,6 +14,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/fullbackup"
+	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -55,7 +56,7 @@ func (s *Session) ExpireStarVault(saved string, days int, isSuperseded func(path
 
 // CopyFile writes the bytes of a file on a node, as NODE:PATH names it, up to a limit.
 func (s *Session) CopyFile(ctx context.Context, name string, to io.Writer, limit int) error {
-	node, path, _ := strings.Cut(name, ":")
+	node, path := nodepath.Split(name)
 	h, err := s.Host(ctx, node)
 	if err != nil {
 		return err

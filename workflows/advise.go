@@ -7,6 +7,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -103,7 +104,7 @@ func avoidRepeat(f etcdops.Facts, v etcdops.Verdict, attempts []Attempt) etcdops
 // didTheSame reports whether the run had the procedure, the nodes and the snapshot of a recommendation.
 func (a Attempt) didTheSame(r etcdops.Recommendation) bool {
 	q := a.Plan.Request
-	sameSource := r.Snapshot == "" || slices.ContainsFunc(q.Snapshots, func(s SnapshotRef) bool { return s.Node+":"+s.Path == r.Snapshot })
+	sameSource := r.Snapshot == "" || slices.ContainsFunc(q.Snapshots, func(s SnapshotRef) bool { return nodepath.Join(s.Node, s.Path) == r.Snapshot })
 	return q.Procedure == r.Procedure && sameSource && (ScopeOf(r.Procedure) == AllNodes || slices.Equal(q.Nodes, r.Nodes))
 }
 

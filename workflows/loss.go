@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/internal/distro/runbook"
+	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/manual"
 	"github.com/novatui/novatui/workflows/internal/planning"
@@ -37,7 +38,7 @@ func findRecommendedSnapshot(f etcdops.Facts, v etcdops.Verdict) etcdops.Snapsho
 	if len(usable) == 0 {
 		return etcdops.Snapshot{}
 	}
-	return usable[max(0, slices.IndexFunc(usable, func(s etcdops.Snapshot) bool { return s.Node+":"+s.Path == v.Recommended.Snapshot }))]
+	return usable[max(0, slices.IndexFunc(usable, func(s etcdops.Snapshot) bool { return nodepath.Join(s.Node, s.Path) == v.Recommended.Snapshot }))]
 }
 
 // stateLoss is the one place that decides what a plan loses.

@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/kube/planecheck"
+	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/guard"
@@ -226,7 +227,7 @@ func (sb renewSteps) checkSigned(all []query.Renewal) engine.Step {
 			switch {
 			case c.Error == "missing":
 				request := sb.Host(r.Node).Certs().Dir(tag) + "/" + r.Spec.RequestFile()
-				missing = append(missing, r.Node+":"+request+" → "+answers[i].Path)
+				missing = append(missing, nodepath.Join(r.Node, request)+" → "+answers[i].Path)
 			case !r.Spec.Fits(c):
 				return msg.Error{Msg: msg.M("renew.misfit", "node", r.Node, "path", answers[i].Path, "key", r.Spec.Key,
 					"ca", r.Spec.CA, "names", r.Spec.SANs, "date", query.FormatDate(r.Spec.After))}

@@ -22,6 +22,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/recovery/replay"
+	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows"
@@ -267,7 +268,7 @@ func parseSnapshot(s string) (workflows.SnapshotRef, error) {
 	if strings.HasPrefix(s, "s3://") {
 		return ref, wrongUsage(msg.M("local.s3", "given", s), msg.M("local.hint.s3"))
 	}
-	if node, path, _ := strings.Cut(s, ":"); node == etcdops.LocalNode || !strings.Contains(node, "/") && filepath.IsAbs(path) {
+	if node, path := nodepath.Split(s); node == etcdops.LocalNode || nodepath.Matches(s) {
 		return workflows.SnapshotRef{Node: node, Path: path}, nil
 	}
 	if _, _, err := history.ResolveLinks(s); s == "" || errors.Is(err, fs.ErrNotExist) && !backup.IsStdin(s) {

@@ -14,6 +14,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/recovery/replay"
 	"github.com/novatui/novatui/internal/recovery/walarchive"
+	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows"
@@ -50,7 +51,7 @@ func (p *program) rebuild(ctx context.Context, backup string, f rebuildFlags) er
 	if err != nil {
 		return err
 	}
-	ref, err := parseSnapshot(etcdops.LocalNode + ":" + backup)
+	ref, err := parseSnapshot(nodepath.Join(etcdops.LocalNode, backup))
 	if err != nil {
 		return err
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/backup"
 	"github.com/novatui/novatui/etcdops/kopia"
+	"github.com/novatui/novatui/internal/text/nodepath"
 )
 
 // fetchFlags say where a repository lies, and which of its snapshots are meant.
@@ -151,7 +152,7 @@ func (p *program) fetchSnapshot(ctx context.Context, f fetchFlags, to string) er
 	if isDirArgument(to) {
 		return p.fetchHere(ctx, f, to)
 	}
-	node, _, _ := strings.Cut(to, ":")
+	node, _ := nodepath.Split(to)
 	s, err := p.openSession(ctx)
 	if err != nil {
 		return err
@@ -165,7 +166,7 @@ func (p *program) fetchSnapshot(ctx context.Context, f fetchFlags, to string) er
 
 // isDirArgument tells a directory of this machine from NODE[:PATH].
 func isDirArgument(to string) bool {
-	node, _, _ := strings.Cut(to, ":")
+	node, _ := nodepath.Split(to)
 	return strings.Contains(node, "/") || node == "."
 }
 

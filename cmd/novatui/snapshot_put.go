@@ -3,12 +3,12 @@ package main
 import (
 	"context"
 	"path/filepath"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/text/nodepath"
 )
 
 func newSnapshotPut(p *program) *cobra.Command {
@@ -26,7 +26,7 @@ func newSnapshotPut(p *program) *cobra.Command {
 
 func (p *program) putSnapshot(ctx context.Context, file, to string) error {
 	name := "etcd_snapshot_" + time.Now().UTC().Format("2006-01-02_150405")
-	if _, path, _ := strings.Cut(to, ":"); path != "" {
+	if _, path := nodepath.Split(to); path != "" {
 		name = filepath.Base(path)
 	}
 	local, remove, err := p.backups().OpenLocal(file, name)

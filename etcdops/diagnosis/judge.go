@@ -16,6 +16,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logrules"
 	"github.com/novatui/novatui/internal/kube/planecheck"
+	"github.com/novatui/novatui/internal/text/nodepath"
 )
 
 // Diagnose judges a cluster by its facts.
@@ -103,7 +104,7 @@ func judgeBlank(f etcdops.Facts) etcdops.Verdict {
 	v.Headline = msg.M("diagnosis.head.blank")
 	v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureRebuild, Why: msg.M("diagnosis.rec.blank")}
 	if f.FullBackup != "" {
-		v.Recommended.Snapshot, v.Recommended.Why = etcdops.LocalNode+":"+f.FullBackup, msg.M("diagnosis.rec.blank-backup", "path", f.FullBackup)
+		v.Recommended.Snapshot, v.Recommended.Why = nodepath.Join(etcdops.LocalNode, f.FullBackup), msg.M("diagnosis.rec.blank-backup", "path", f.FullBackup)
 	}
 	if f.FullBackupContinued {
 		v.Recommended = addReplay(v.Recommended)

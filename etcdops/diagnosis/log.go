@@ -12,6 +12,7 @@ import (
 	"github.com/novatui/novatui/etcdops/etcdlog"
 	"github.com/novatui/novatui/etcdops/logrules"
 	"github.com/novatui/novatui/internal/distro"
+	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -299,7 +300,7 @@ func (j *judge) commandArgs(node string) []any {
 		args = append(args, "unit", remote.Quote(n.Service.Name))
 	}
 	if n.Data.HasDB {
-		args = append(args, "database", remote.Quote(node+":"+path.Join(n.Data.Path, "member/snap/db")))
+		args = append(args, "database", remote.Quote(nodepath.Join(node, path.Join(n.Data.Path, "member/snap/db"))))
 	}
 	return args
 }

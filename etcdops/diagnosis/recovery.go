@@ -5,13 +5,14 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/text/nodepath"
 )
 
 // addRecovery makes a restore get back the writes that no snapshot has, where the members' files may still have them.
 func (j *judge) addRecovery(r etcdops.Recommendation) etcdops.Recommendation {
 	snapshots := j.f.Snapshots()
 	var source etcdops.Snapshot
-	if i := slices.IndexFunc(snapshots, func(s etcdops.Snapshot) bool { return s.Node+":"+s.Path == r.Snapshot }); i >= 0 {
+	if i := slices.IndexFunc(snapshots, func(s etcdops.Snapshot) bool { return nodepath.Join(s.Node, s.Path) == r.Snapshot }); i >= 0 {
 		source = snapshots[i]
 	}
 	switch {
@@ -46,5 +47,5 @@ func (j *judge) canReplay(source string) bool {
 			readable.Nodes[i].WAL.FirstEntry = 0
 		}
 	}
-	return slices.ContainsFunc(j.f.Snapshots(), func(s etcdops.Snapshot) bool { return s.Node+":"+s.Path == source && readable.CanReplay(s) })
+	return slices.ContainsFunc(j.f.Snapshots(), func(s etcdops.Snapshot) bool { return nodepath.Join(s.Node, s.Path) == source && readable.CanReplay(s) })
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/text/nodepath"
 )
 
 // PassedOver reports whether a member is no source for a salvage: it failed one, or its history is a prefix
@@ -60,7 +61,7 @@ func (j *judge) salvageOrRestore(intact []string) etcdops.Recommendation {
 	case behind && newer.Path != "":
 		j.fromOwn = newer.Kind == history.Data
 		r := act(etcdops.ProcedureRestore, j.nodeNames(), "restore-newer", append(args, "node", etcdops.DescribeNode(newer.Node), "path", newer.Path, "time", shortTime(newer.Moment()))...)
-		r.Snapshot = newer.Node + ":" + newer.Path
+		r.Snapshot = nodepath.Join(newer.Node, newer.Path)
 		return r
 	}
 	return act(etcdops.ProcedureSalvage, intact[:1], "salvage", "source", first)
@@ -81,11 +82,11 @@ func (j *judge) explainSource(r etcdops.Recommendation) etcdops.Recommendation {
 	}
 	add := func(note msg.Msg) { r.Why = msg.M("diagnosis.rec.with-note", "why", r.Why, "note", note) }
 	if replaced, ok := findReplacedState(j.f, r.Snapshot); ok {
-		add(msg.M("diagnosis.rec.restored-since", "source", replaced.Node+":"+replaced.Path))
+		add(msg.M("diagnosis.rec.restored-since", "source", nodepath.Join(replaced.Node, replaced.Path)))
 	}
 	var sources []string
 	for i, s := range j.f.Copies.Failed {
-		sources = append(sources, strings.TrimSuffix(s.Node+":"+s.Path, ":"))
+		sources = append(sources, strings.TrimSuffix(nodepath.Join(s.Node, s.Path), ":"))
 		if i+1 == len(j.f.Copies.Failed) || j.f.Copies.Failed[i+1].Run != s.Run {
 			add(msg.M("diagnosis.rec.failed-source", "sources", shortened(sources), "run", s.Run))
 			sources = nil
@@ -97,7 +98,7 @@ func (j *judge) explainSource(r etcdops.Recommendation) etcdops.Recommendation {
 // findReplacedState returns a copy that looks newer by its leases than the chosen one (NODE:PATH), which was restored since.
 func findReplacedState(f etcdops.Facts, chosen string) (etcdops.Snapshot, bool) {
 	list := f.Snapshots()
-	at := slices.IndexFunc(list, func(s etcdops.Snapshot) bool { return s.Node+":"+s.Path == chosen && !s.WrittenAt.IsZero() })
+	at := slices.IndexFunc(list, func(s etcdops.Snapshot) bool { return nodepath.Join(s.Node, s.Path) == chosen && !s.WrittenAt.IsZero() })
 	if at < 0 {
 		return etcdops.Snapshot{}, false
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/text/nodepath"
 )
 
 // Members that lost their data and are a majority found a new, empty cluster as soon
@@ -120,7 +121,7 @@ func (j *judge) checkYounger() {
 		return
 	}
 	j.add(found{
-		cause: "cluster-id-mismatch", confidence: etcdops.Possible, variant: "younger", detail: newest.Node + ":" + newest.Path,
+		cause: "cluster-id-mismatch", confidence: etcdops.Possible, variant: "younger", detail: nodepath.Join(newest.Node, newest.Path),
 		evidence: etcdops.Evidence{Source: "disk", Node: newest.Node, Text: fmt.Sprintf(
 			"%s: %d bytes, of %s; etcd serves %d bytes", newest.Path, newest.SizeBytes, newest.Modified.UTC().Format(time.RFC3339), served)},
 	})

@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/text/nodepath"
 )
 
 // Whose data are right is judged by what is in them (etcdops/history), and never by who is alive:
@@ -74,7 +75,7 @@ func (j *judge) checkReplacement() {
 	e := found{cause: "cluster-id-mismatch", confidence: etcdops.Certain, variant: "replaced"}
 	switch loss := r.loss; loss.Evidence {
 	case etcdops.LossCopy:
-		e.detail = r.theirs.Node + ":" + r.theirs.Path
+		e.detail = nodepath.Join(r.theirs.Node, r.theirs.Path)
 		e.evidence = etcdops.Evidence{Source: "disk", Node: r.theirs.Node, Text: fmt.Sprintf(
 			"%s: Kubernetes %s, as of %s", r.theirs.Path, r.theirs.Kubernetes.UID, stamp(r.theirs.Moment()))}
 	case etcdops.LossCA:
@@ -142,7 +143,7 @@ func (j *judge) insteadOfReplacement() etcdops.Recommendation {
 	}
 	r := act(etcdops.ProcedureRestore, j.nodeNames(), "replaced", "api", j.hasAPI(), "node", etcdops.DescribeNode(c.Node), "path", c.Path, "time", shortTime(c.Moment()),
 		"unread", j.unreadSince(c.Moment()))
-	r.Snapshot = c.Node + ":" + c.Path
+	r.Snapshot = nodepath.Join(c.Node, c.Path)
 	return r
 }
 
@@ -164,7 +165,7 @@ func (j *judge) fromNewestCopy() (etcdops.Recommendation, bool) {
 	}
 	r := act(etcdops.ProcedureRestore, j.nodeNames(), why, "node", etcdops.DescribeNode(s.Node), "path", s.Path, "time", shortTime(s.Time()), "revision", s.Revision,
 		"unread", j.unreadSince(s.Time()))
-	r.Snapshot = s.Node + ":" + s.Path
+	r.Snapshot = nodepath.Join(s.Node, s.Path)
 	return r, true
 }
 
@@ -194,7 +195,7 @@ func (j *judge) unreadSince(at time.Time) msg.Msg {
 	files := slices.Sorted(maps.Keys(j.f.Copies.Unseen))
 	for _, c := range j.f.Copies.List {
 		if c.Condition == history.Unread && c.Doubt.Reason == "" && c.Modified.After(at) {
-			files = append(files, c.Node+":"+c.Path)
+			files = append(files, nodepath.Join(c.Node, c.Path))
 		}
 	}
 	files = append(files, j.f.Copies.ListUnsearched()...)

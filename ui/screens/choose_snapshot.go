@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/internal/view/snapshotview"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/fixlist"
@@ -84,7 +85,7 @@ func (c *Choose) takeSnapshots(m snapshotsListed) tea.Cmd {
 }
 
 func (s *Session) isRecommendedSnapshot(f etcdops.Snapshot) bool {
-	return f.Node+":"+f.Path == s.Verdict.Recommended.Snapshot
+	return nodepath.Join(f.Node, f.Path) == s.Verdict.Recommended.Snapshot
 }
 
 // findDefaultSnapshot returns the recommended snapshot, or else the first usable one that the diagnosis has seen.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/fixlist"
 	"github.com/novatui/novatui/ui/internal/widget"
@@ -169,7 +170,7 @@ func (c *Choose) renderTarget(a fixlist.Fix, w, h int) []string {
 		return []string{text.Cut(s.formatKey(keys.File, "ui.picker.offer"), w)}
 	case byHand(a.Procedure) || a.Verdict == backend.Blocked:
 	case a.NeedsSnapshot() && c.pane == 0 && found && len(c.snapshots) > 0 && snapshot.Trusted():
-		return summarize("ui.plan.source", snapshot.Node+":"+folderOf(snapshot))
+		return summarize("ui.plan.source", nodepath.Join(snapshot.Node, folderOf(snapshot)))
 	case a.NeedsSnapshot():
 		return c.snapshotLines(w, max(2, h))
 	case c.pane == 1:

@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/format/backupfile"
+	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 )
@@ -154,7 +155,7 @@ func ApplyInspection(s *Snapshot, x history.Inspection) {
 	s.CopiedDB = isCopiedDB(x.ContentBytes)
 	if x.Condition != history.Whole {
 		x.Node = s.Node
-		s.Error, s.Why = remote.Clean(x.Error), x.Renamed(s.Node+":"+s.Path).Explain()
+		s.Error, s.Why = remote.Clean(x.Error), x.Renamed(nodepath.Join(s.Node, s.Path)).Explain()
 	}
 }
 

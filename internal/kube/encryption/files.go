@@ -18,6 +18,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/format/backupfile"
+	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/internal/text/textfile"
 )
 
@@ -43,10 +44,7 @@ type Location struct {
 
 // String returns [NODE:]PATH[#MEMBER].
 func (l Location) String() string {
-	name := l.Path
-	if l.Node != "" {
-		name = l.Node + ":" + name
-	}
+	name := nodepath.Join(l.Node, l.Path)
 	if l.Member != "" {
 		name += "#" + l.Member
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/recovery/lineage"
 	"github.com/novatui/novatui/internal/recovery/rescue"
+	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -78,7 +79,7 @@ func (j *rescueJob) fetchOlderSnapshots(ctx context.Context) iter.Seq[history.Co
 				continue
 			}
 			tried[s.Revision] = true
-			name := s.Node + ":" + s.Path
+			name := nodepath.Join(s.Node, s.Path)
 			base, err := j.fetchOlderSnapshot(ctx, s)
 			if err == nil && base.Applied == 0 { // An earlier rescue has made it, so it may not be exact.
 				continue

@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/objects"
+	"github.com/novatui/novatui/internal/text/nodepath"
 )
 
 // Source does what the `novatui snapshot` commands do. It prints nothing, and writes nothing to the cluster.
@@ -41,12 +42,7 @@ type File struct {
 }
 
 // Name returns the file as the commands take it.
-func (f File) Name() string {
-	if f.Node == "" {
-		return f.Path
-	}
-	return f.Node + ":" + f.Path
-}
+func (f File) Name() string { return nodepath.Join(f.Node, f.Path) }
 
 // Listing is the result of a search for snapshots.
 type Listing struct {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/dataloss"
+	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/internal/view/runhistory"
 	"github.com/novatui/novatui/report"
 	"github.com/novatui/novatui/ui/internal/planview"
@@ -225,7 +226,7 @@ func (v View) listRecords(r runhistory.Run) []fact {
 	if r.Report != nil && r.UndoneBy == "" { // A rollback moves the data directories back.
 		for _, file := range r.Report.Summary.Files {
 			if file.Node != "" {
-				facts = append(facts, fact{"ui.history.fact.files", text.Clean(file.Node + ":" + file.Path), theme.Command})
+				facts = append(facts, fact{"ui.history.fact.files", text.Clean(nodepath.Join(file.Node, file.Path)), theme.Command})
 			}
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/dataloss"
+	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/report"
 	"github.com/novatui/novatui/ui/internal/planview"
 	"github.com/novatui/novatui/ui/internal/widget"
@@ -189,10 +190,7 @@ func (v View) listFiles(w int) []string {
 		if title := v.P.S(f.Title); i == 0 || title != v.P.S(v.Report.Files[i-1].Title) {
 			lines = append(lines, title)
 		}
-		path := f.Path
-		if f.Node != "" {
-			path = f.Node + ":" + f.Path
-		}
+		path := nodepath.Join(f.Node, f.Path)
 		lines = append(lines, widget.Hang("  ", v.wrap(theme.Command, msg.Raw(path), max(10, w-2)))...)
 	}
 	return lines

@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/objects"
+	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/internal/view/snapshotview"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/launch"
@@ -171,7 +172,7 @@ func (p *screen) planRestore(f snapshotview.File) tea.Cmd {
 }
 
 func (p *screen) formatRestoreCommand(f snapshotview.File) string {
-	return p.source.FormatCommand("plan", "restore", "--snapshot", cmp.Or(f.Node, etcdops.LocalNode)+":"+f.Path)
+	return p.source.FormatCommand("plan", "restore", "--snapshot", nodepath.Join(cmp.Or(f.Node, etcdops.LocalNode), f.Path))
 }
 
 // listCommands returns the commands that do what the keys of the list do.

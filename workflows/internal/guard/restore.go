@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/internal/query"
 )
@@ -53,7 +54,7 @@ func RequireIntactSurvivor(f etcdops.Facts, v etcdops.Verdict, node string, runs
 	case c.Empty && c.Revision > 1, (alone || node == "") && v.State == etcdops.ClusterReplaced:
 		refusal = Block(msg.M("guard.salvage.no-objects"))
 	case diagnosis.WALBehindDatabase(f, node):
-		refusal = Block(msg.M("guard.salvage.wal-behind", "node", node, "source", remote.Quote(node+":"+c.Path)))
+		refusal = Block(msg.M("guard.salvage.wal-behind", "node", node, "source", remote.Quote(nodepath.Join(node, c.Path))))
 	case alone:
 		refusal = Block(msg.M("guard.salvage.only"))
 	default:

@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/distro/runbook"
+	"github.com/novatui/novatui/internal/text/nodepath"
 )
 
 // The files in the directory in which a restore is staged. snapshotName is the one that k0s expects in its archive.
@@ -25,7 +26,7 @@ func (p Planner) stageSteps(seed server, source etcdops.Snapshot) (steps []runbo
 	file := locateFile(source)
 	if source.Node != seed.Node {
 		received := seed.Distro.Path("received" + seed.suffix)
-		send := p.runOwn("novatui snapshot put", file, seed.Node+":"+received)
+		send := p.runOwn("novatui snapshot put", file, nodepath.Join(seed.Node, received))
 		if source.Node != etcdops.LocalNode {
 			send = runOver(p.access, source.Node, "cat", file) + " |\n" + writeOver(p.access, seed.Node, received)
 		}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/workflows/internal/query"
 )
 
@@ -52,7 +53,7 @@ func (in *Input) FindSurvivor() (etcdops.NodeFacts, bool) {
 
 // ChosenCopy returns the copy that is restored from. As long as nobody has chosen one, it is what the diagnosis recommends.
 func (in *Input) ChosenCopy(f etcdops.Facts) (etcdops.Copy, bool) {
-	node, path, _ := strings.Cut(in.Verdict.Recommended.Snapshot, ":")
+	node, path := nodepath.Split(in.Verdict.Recommended.Snapshot)
 	if len(in.Snapshots) > 0 {
 		node, path = in.Snapshots[0].Node, in.Snapshots[0].Path
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/fullbackup"
+	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/guard"
@@ -67,7 +68,7 @@ func RequireBlank(nodes []string) guard.Rule {
 			}
 			for _, path := range n.Asides {
 				if !strings.Contains(path, ".new") { // a staged snapshot
-					asides = append(asides, n.Node+":"+path)
+					asides = append(asides, nodepath.Join(n.Node, path))
 				}
 			}
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/workflows"
@@ -150,10 +151,10 @@ func writeSnapshotRows(b *strings.Builder, list []snapshotOnNode, pr *msg.Printe
 	for _, s := range list {
 		head := fmt.Sprintf("  %s  %7s  ", msg.Stamp(s.Taken), text.New(pr.Lang()).Bytes(s.SizeBytes))
 		node, path, room := remote.OneLine(s.Node), remote.OneLine(s.Path), width-text.Width(head)
-		source := node + ":" + path
+		source := nodepath.Join(node, path)
 		if text.Width(source) > room {
 			node = text.Cut(node, NameWidth)
-			source, cut = node+":"+text.End(path, max(minCellWidth, room-text.Width(node)-1)), true
+			source, cut = nodepath.Join(node, text.End(path, max(minCellWidth, room-text.Width(node)-1))), true
 		}
 		b.WriteString(head + source + "\n")
 		for _, line := range describeSnapshot(s, pr) {
@@ -221,7 +222,7 @@ func planCommand(r recommendedJSON, d Diagnosis) string {
 		if r.Snapshot != "" {
 			newest = remote.Quote(r.Snapshot)
 		} else if len(snapshots) > 0 && snapshots[0].Doubt == "" && (snapshots[0].Condition == "" || snapshots[0].Condition == string(history.Whole)) {
-			newest = remote.Quote(snapshots[0].Node + ":" + snapshots[0].Path)
+			newest = remote.Quote(nodepath.Join(snapshots[0].Node, snapshots[0].Path))
 		}
 		if newest == "" {
 			return ""

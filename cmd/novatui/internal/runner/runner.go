@@ -14,6 +14,7 @@ import (
 	"github.com/novatui/novatui/cmd/novatui/internal/clierr"
 	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows"
@@ -183,7 +184,7 @@ func (r Runner) formatPlanCommand(request workflows.Request) string {
 		words = append(words, "--gone", remote.Quote(node))
 	}
 	for _, s := range request.Snapshots {
-		words = append(words, "--snapshot", remote.Quote(strings.TrimPrefix(s.Node+":"+s.Path, ":")))
+		words = append(words, "--snapshot", remote.Quote(nodepath.Join(s.Node, s.Path)))
 	}
 	if request.Cipher != "" {
 		words = append(words, "--cipher", request.Cipher)

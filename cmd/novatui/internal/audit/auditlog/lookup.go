@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/etcdops/objects"
 	"github.com/novatui/novatui/internal/kube/kubeobject"
+	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/session"
 )
 
@@ -114,7 +115,7 @@ func (s *store) listSnapshots(ctx context.Context) []Snapshot {
 		if c.Kind != history.Snapshot || seen[content{c.Revision, c.Keys}] {
 			continue
 		}
-		name := c.Node + ":" + c.Path
+		name := nodepath.Join(c.Node, c.Path)
 		from, err := s.session.Source(ctx, name)
 		if err != nil || c.Condition != history.Whole || c.Doubt != (history.Doubt{}) || len(s.snapshots) == maxSnapshots {
 			s.partial = true

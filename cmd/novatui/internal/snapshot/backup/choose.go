@@ -10,6 +10,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/fullbackup"
+	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows"
 )
@@ -33,7 +34,7 @@ func (c Client) ChooseSnapshots(ctx context.Context, s *session.Session, given [
 	chosen, err := s.ChooseSnapshots(ctx, refs)
 	for i, ref := range chosen {
 		if _, statErr := os.Stat(ref.Path); ref.Node == "" && statErr == nil {
-			c.Console.PrintWrapped(c.Console.T("local.also-here", "path", ref.Path, "name", etcdops.LocalNode+":"+ref.Path))
+			c.Console.PrintWrapped(c.Console.T("local.also-here", "path", ref.Path, "name", nodepath.Join(etcdops.LocalNode, ref.Path)))
 		} else if ref != refs[i] {
 			c.Console.PrintWrapped(c.Console.T("local.chosen", "path", ref.Path))
 		}

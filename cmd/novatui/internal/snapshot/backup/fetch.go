@@ -7,13 +7,13 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"strings"
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/etcdops/kopia"
+	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows/engine"
@@ -118,7 +118,7 @@ func (scan *Scan) Print(found []kopia.Snapshot, asJSON bool) error {
 
 // FetchToNode downloads the newest snapshot, verifies it and copies it to NODE[:PATH].
 func (scan *Scan) FetchToNode(ctx context.Context, s *session.Session, to string) error {
-	node, path, _ := strings.Cut(to, ":")
+	node, path := nodepath.Split(to)
 	check := func(x kopia.Snapshot) error { return s.CheckPut(ctx, x.Name, x.SizeBytes, node, path) }
 	return scan.fetch(ctx, "", check, func(_ kopia.Snapshot, x history.Inspection) error { return scan.Client.Put(ctx, s, x, to) })
 }

@@ -22,6 +22,7 @@ import (
 	"github.com/novatui/novatui/internal/format/backupfile"
 	"github.com/novatui/novatui/internal/recovery/walarchive"
 	"github.com/novatui/novatui/internal/starvault"
+	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/session"
 )
@@ -205,14 +206,14 @@ func (c Client) VerifyLocal(ctx context.Context, file session.File) (history.Ins
 
 // Put copies a file to NODE[:PATH], and says how a restore begins with it.
 func (c Client) Put(ctx context.Context, s *session.Session, x history.Inspection, to string) error {
-	node, path, _ := strings.Cut(to, ":")
+	node, path := nodepath.Split(to)
 	path, err := s.Put(ctx, x, node, path)
 	if err != nil {
 		return err //nolint:wrapcheck // it says what was done
 	}
-	restore := strings.TrimSpace("novatui plan restore --snapshot " + remote.Quote(node+":"+path) + " " + c.Console.Origin.Flags())
+	restore := strings.TrimSpace("novatui plan restore --snapshot " + remote.Quote(nodepath.Join(node, path)) + " " + c.Console.Origin.Flags())
 	c.Console.Printf("%s\n  %s", c.Console.T("copies.put", "node", node), restore)
-	return output.WriteText(c.Console.Stdout, "the answer", node+":"+path+"\n")
+	return output.WriteText(c.Console.Stdout, "the answer", nodepath.Join(node, path)+"\n")
 }
 
 // maxListed bounds how many files of a folder are read: each takes a moment.

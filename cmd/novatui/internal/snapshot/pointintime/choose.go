@@ -15,6 +15,7 @@ import (
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/recovery/replay"
 	"github.com/novatui/novatui/internal/recovery/walarchive"
+	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/session"
 )
 
@@ -126,7 +127,7 @@ func hasFirstEntry(facts etcdops.Facts) bool {
 
 // narrowTo returns the request for a chosen snapshot, and reports the choice.
 func (r Request) narrowTo(c etcdops.Copy) Request {
-	r.Name, r.Local = c.Node+":"+c.Path, session.File{}
+	r.Name, r.Local = nodepath.Join(c.Node, c.Path), session.File{}
 	if c.Node == etcdops.LocalNode {
 		r.Name, r.Local = c.Path, session.File{Path: c.Path, Scratch: string(r.Dirs)}
 	}

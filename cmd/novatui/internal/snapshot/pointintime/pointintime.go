@@ -6,13 +6,13 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/cmd/novatui/internal/clierr"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/recovery/replay"
 	"github.com/novatui/novatui/internal/recovery/rollforward"
+	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/session"
 )
 
@@ -128,7 +128,7 @@ func (r Request) inspect(ctx context.Context) (base session.Source, snapshot etc
 		if base, err = r.Session.Source(ctx, r.Name); err != nil {
 			return nil, snapshot, err
 		}
-		snapshot.Node, snapshot.Path, _ = strings.Cut(r.Name, ":")
+		snapshot.Node, snapshot.Path = nodepath.Split(r.Name)
 	}
 	x, err := base.Inspect(ctx)
 	if err == nil && x.Problem != "" {

@@ -13,6 +13,7 @@ import (
 	"github.com/novatui/novatui/drills"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/dataloss"
+	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/lab"
 	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/ui/backend"
@@ -233,7 +234,7 @@ func chooseRepair(s drills.Scenario, v etcdops.Verdict, assessed []backend.Asses
 		}
 	}
 	if r.Procedure == etcdops.ProcedureRestore || r.Procedure == etcdops.ProcedureRebuild {
-		r.SnapshotNode, r.Snapshot, _ = strings.Cut(v.Recommended.Snapshot, ":")
+		r.SnapshotNode, r.Snapshot = nodepath.Split(v.Recommended.Snapshot)
 	}
 	if workflows.ScopeOf(r.Procedure) == workflows.OneNode && len(r.Nodes) > 1 {
 		r.Nodes = r.Nodes[:1]
