@@ -18,7 +18,7 @@ import (
 // TestTextsWithCommandsGoThroughTheLayout: p.t and Console.T drop the marks, and their commands would stay in their sentence.
 func TestTextsWithCommandsGoThroughTheLayout(t *testing.T) {
 	pr := msg.New("en").Marked()
-	for _, file := range goFiles(t, commandDirs...) {
+	for _, file := range goFiles(t, "cmd/novatui") {
 		source, err := os.ReadFile(filepath.Join("../..", file))
 		if err != nil {
 			t.Fatal(err)

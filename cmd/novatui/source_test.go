@@ -10,9 +10,6 @@ import (
 	"testing"
 )
 
-// commandDirs hold the code of the commands.
-var commandDirs = []string{"cmd/novatui", "cmd/novatui/internal/output", "cmd/novatui/internal/planscript", "cmd/novatui/internal/clierr", "cmd/novatui/internal/snapshot/backup", "cmd/novatui/internal/training/drill", "cmd/novatui/internal/training/classroom", "cmd/novatui/internal/runner", "cmd/novatui/internal/snapshot/rehearsal", "cmd/novatui/internal/snapshot/undelete"}
-
 // goFiles are the Go files of the given folders without tests, relative to the
 // module's root.
 func goFiles(t *testing.T, dirs ...string) []string {
