@@ -48,8 +48,10 @@ func TestGuards(t *testing.T) {
 }
 
 func TestEveryGuardHasRow(t *testing.T) {
+	covered := slices.Concat(guardtest.ListCovered(guardTable), guardtest.ListCovered(rebuildGuardTable))
 	// These have no state in which a rule passes, or return no rule. TestAgain and guards_special_test.go test them.
-	guardtest.CheckComplete(t, guardTable, "again", "refuseOnPlatform", "taken")
+	// pinFacts only gives another rule its facts.
+	guardtest.CheckComplete(t, covered, "again", "refuseOnPlatform", "taken", "pinFacts")
 }
 
 func newGuardState() *guardState {

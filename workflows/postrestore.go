@@ -8,7 +8,6 @@ import (
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/guard"
 	"github.com/novatui/novatui/workflows/internal/planning"
-	"github.com/novatui/novatui/workflows/internal/postrestore"
 	"github.com/novatui/novatui/workflows/internal/query"
 	"github.com/novatui/novatui/workflows/internal/stepkit"
 	"github.com/novatui/novatui/workflows/internal/verify"
@@ -19,22 +18,22 @@ import (
 // procedure of its own because etcd is repaired without it, and because it writes to the cluster.
 func postRestore(pl *planner, r Request) (engine.Plan, error) {
 	f := pl.In.Facts
-	if i := slices.IndexFunc(r.DeleteNodes, func(name string) bool { return !postrestore.IsNodeName(name) }); i >= 0 {
+	if i := slices.IndexFunc(r.DeleteNodes, func(name string) bool { return !isKubeNodeName(name) }); i >= 0 {
 		return engine.Plan{}, badRequest(msg.M("request.delete-node", "name", r.DeleteNodes[i]))
 	}
 	p := newPlan(pl, r, msg.M("postrestore.title"))
 	p.Estimate(Estimate(etcdops.ProcedurePostRestore, 1))
 	p.Kept(msg.M("postrestore.kept"))
 	p.Guards(postRestoreGuards(pl.In, nil)...)
-	steps := postrestore.Steps{Builder: pl.Builder, Via: postrestore.ChooseNode(f)}
+	steps := postRestoreSteps{Builder: pl.Builder, Via: chooseKubectlNode(f)}
 	if steps.Via == "" {
 		return p.finish()
 	}
 	for _, node := range findOldControlPlanes(f) {
 		restart := func(name string) engine.Step { return steps.Restart(node, name) }
-		p.Stage("control-plane/"+node, msg.M("postrestore.stage.control-plane", "node", node), stepkit.Each(postrestore.FindOldComponents(f, node), restart)...)
+		p.Stage("control-plane/"+node, msg.M("postrestore.stage.control-plane", "node", node), stepkit.Each(findOldComponents(f, node), restart)...)
 	}
-	if nodes := postrestore.FindKubelets(f); len(nodes) > 0 {
+	if nodes := findKubelets(f); len(nodes) > 0 {
 		p.Stage("kubelets", msg.M("postrestore.stage.kubelets"), stepkit.Each(nodes, steps.RestartKubelet)...)
 		p.Stage("kubelets-report", msg.M("step.kubelets-report.title"), steps.AwaitKubelets(nodes))
 	}
@@ -49,7 +48,7 @@ func postRestore(pl *planner, r Request) (engine.Plan, error) {
 }
 
 func postRestoreGuards(in *planning.Input, _ []string) []guard.Rule {
-	rules := []guard.Rule{guard.RequireKubeconfig(postrestore.ChooseNode(in.Facts)), guard.RequireServing()}
+	rules := []guard.Rule{guard.RequireKubeconfig(chooseKubectlNode(in.Facts)), guard.RequireServing()}
 	if names := in.Request.DeleteNodes; len(names) > 0 {
 		rules = append(rules, guard.RequireStaleNodes(in.Facts.Kubernetes, names))
 	}
@@ -76,7 +75,7 @@ func canPostRestore(f etcdops.Facts, v etcdops.Verdict) bool {
 }
 
 func findOldControlPlanes(f etcdops.Facts) []string {
-	return slices.DeleteFunc(query.NodeNames(f), func(node string) bool { return len(postrestore.FindOldComponents(f, node)) == 0 })
+	return slices.DeleteFunc(query.NodeNames(f), func(node string) bool { return len(findOldComponents(f, node)) == 0 })
 }
 
 // FollowUp is what Kubernetes needs after a finished restore, salvage or postrestore.
@@ -99,9 +98,9 @@ func (o Opened) FollowUp(f etcdops.Facts, v etcdops.Verdict) FollowUp {
 	if !restored && procedure != etcdops.ProcedurePostRestore || !canPostRestore(f, v) {
 		return FollowUp{}
 	}
-	kubelets := postrestore.FindKubelets(f)
+	kubelets := findKubelets(f)
 	left := FollowUp{Offered: restored}
-	left.Stale = slices.DeleteFunc(query.StaleNodes(f), func(name string) bool { return !postrestore.IsNodeName(name) })
+	left.Stale = slices.DeleteFunc(query.StaleNodes(f), func(name string) bool { return !isKubeNodeName(name) })
 	left.Workers = query.Without(query.HeartbeatNames(f.Kubernetes.Nodes), slices.Concat(query.KubeNames(f, kubelets), left.Stale))
 	if restored {
 		left.ControlPlanes, left.Kubelets = findOldControlPlanes(f), kubelets
@@ -125,8 +124,8 @@ func (o Opened) SavedNodes(state engine.State) []SavedNode {
 	var saved []SavedNode
 	for _, stage := range o.Stages {
 		for _, step := range stage.Steps {
-			if kind, name := About(step.ID); kind == postrestore.StepSaveNode && state.Step(step.ID).Status.Finished() {
-				saved = append(saved, SavedNode{Name: name, Node: step.Node, Path: postrestore.NodeFile(o.input(), step.Node, name)})
+			if kind, name := About(step.ID); kind == stepSaveNode && state.Step(step.ID).Status.Finished() {
+				saved = append(saved, SavedNode{Name: name, Node: step.Node, Path: locateSavedNode(o.input(), step.Node, name)})
 			}
 		}
 	}

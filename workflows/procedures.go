@@ -7,7 +7,6 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/guard"
-	"github.com/novatui/novatui/workflows/internal/kubecerts"
 	"github.com/novatui/novatui/workflows/internal/planning"
 	"github.com/novatui/novatui/workflows/internal/query"
 	"github.com/novatui/novatui/workflows/internal/stepkit"
@@ -218,7 +217,7 @@ func Repairs() []string {
 func Takes(name etcdops.Procedure, f etcdops.Facts, n int) time.Duration {
 	own := Estimate(name, n)
 	if name == etcdops.ProcedureRenew {
-		own += kubecerts.Estimate(f, n)
+		own += estimateKubeCerts(f, n)
 	}
 	return max(own, operatorsTake(name, f))
 }
@@ -263,7 +262,7 @@ func defragNeedless(in *planning.Input, j journalled) bool {
 
 // renewNeedless: a healthy etcd says nothing of Kubernetes' certificates.
 func renewNeedless(in *planning.Input, j journalled) bool {
-	return len(kubecerts.Due(in).Nodes) == 0 && !slices.ContainsFunc(query.Renewals(in.Facts, in.Request.Nodes), func(r query.Renewal) bool { return j.begun(planning.CertKind(r.Spec.Use), r.Node) })
+	return len(findDueKubeCerts(in).Nodes) == 0 && !slices.ContainsFunc(query.Renewals(in.Facts, in.Request.Nodes), func(r query.Renewal) bool { return j.begun(planning.CertKind(r.Spec.Use), r.Node) })
 }
 
 func replaceRight(in *planning.Input, all []string, j journalled) []guard.Rule {

@@ -15,7 +15,6 @@ import (
 	"github.com/novatui/novatui/workflows/internal/guard"
 	"github.com/novatui/novatui/workflows/internal/planning"
 	"github.com/novatui/novatui/workflows/internal/query"
-	"github.com/novatui/novatui/workflows/internal/rebuild"
 	"github.com/novatui/novatui/workflows/internal/stepkit"
 )
 
@@ -31,13 +30,13 @@ func rebuildCluster(pl *planner, r Request) (engine.Plan, error) {
 	p := pl.newRebuild(r, titleRestore(r, "rebuild.title", len(all)))
 	p.Guards(rebuildClusterGuards(in, query.Without(query.NodeNames(in.Facts), in.Gone()))...)
 	p.Guards(guard.RequireTrustedSnapshot(in.Snapshots), guard.RequireIntactSnapshot(in.Snapshots, in.Facts.Copies),
-		rebuild.RequireFullBackup(*in.Rebuild), rebuild.RequireOldMembersGone(*in.Rebuild, in.Gone()))
+		requireFullBackup(*in.Rebuild), requireOldMembersGone(*in.Rebuild, in.Gone()))
 	p.Guards(listReplayGuards(r.Caveats)...)
 	if len(all) == 0 {
 		return p.finish()
 	}
 	p.Guards(rebuildNodeGuards(in)...)
-	p.Guards(rebuild.Pin(guard.RequireRestoreTool(all), in.Facts))
+	p.Guards(pinFacts(guard.RequireRestoreTool(all), in.Facts))
 	p.NoReturnCosts("start", msg.M("rebuild.no-return"))
 	p.WayBack(msg.M("rebuild.way-back"))
 
@@ -49,8 +48,8 @@ func rebuildCluster(pl *planner, r Request) (engine.Plan, error) {
 		s.Effect = remote.Destroy // It decides which data the cluster has, so the cluster's name must be typed.
 		return s
 	})...)
-	p.Stage("env", msg.M("restore.stage.env"), append(pl.config.WriteRestoreEnv(all), rebuild.ForEach(pl.Builder, rebuild.Steps.EnableEtcd)...)...)
-	p.Stage("old-gone", msg.M("rebuild.stage.old-gone"), rebuild.VerifyOldClusterGone(pl.Builder))
+	p.Stage("env", msg.M("restore.stage.env"), append(pl.config.WriteRestoreEnv(all), buildPerBlankNode(pl.Builder, rebuildSteps.EnableEtcd)...)...)
+	p.Stage("old-gone", msg.M("rebuild.stage.old-gone"), verifyOldClusterGone(pl.Builder))
 	pl.startAll(p, all, in.APIsToStop())
 	pl.installPods(p)
 	return p.finish()
@@ -63,11 +62,11 @@ func rebuildMember(pl *planner, r Request) (engine.Plan, error) {
 	helper, ok := in.ChooseJoinHelper(node)
 	p := pl.newRebuild(r, msg.M("rebuild-member.title", "node", node))
 	p.Guards(rebuildMemberGuards(in, node)...)
-	p.Guards(rebuild.RequireFullBackup(*in.Rebuild))
+	p.Guards(requireFullBackup(*in.Rebuild))
 	if !ok || len(in.Rebuild.Targets) == 0 {
 		return p.finish()
 	}
-	p.Guards(rebuild.RequireSameCluster(*in.Rebuild, helper))
+	p.Guards(requireSameCluster(*in.Rebuild, helper))
 	p.Guards(rebuildNodeGuards(in)...)
 	p.WayBack(msg.M("rebuild.way-back"))
 	p.Afterwards(msg.M("rebuild-member.afterwards", "node", node))
@@ -75,7 +74,7 @@ func rebuildMember(pl *planner, r Request) (engine.Plan, error) {
 	p.Stage("way-back", msg.M("stage.way-back"), pl.snapshot.Save(helper.Node)...)
 	p.Stage("copy", msg.M("rejoin.stage.copy"), pl.snapshot.CopyToSecondNode(helper.Node, node)...)
 	pl.installFiles(p)
-	p.Stage("enable", msg.M("rebuild.stage.enable"), rebuild.ForEach(pl.Builder, rebuild.Steps.EnableEtcd)...)
+	p.Stage("enable", msg.M("rebuild.stage.enable"), buildPerBlankNode(pl.Builder, rebuildSteps.EnableEtcd)...)
 	pl.addMemberAgain(p, helper, node)
 	pl.installPods(p)
 	return p.finish()
@@ -90,21 +89,21 @@ func (pl *planner) newRebuild(r Request, title msg.Msg) *draft {
 
 // installFiles lists the stages up to nodes that have all their files, and run nothing.
 func (pl *planner) installFiles(p *draft, uploads ...engine.Step) {
-	p.Stage("images", msg.M("rebuild.stage.images"), rebuild.ForEach(pl.Builder, rebuild.Steps.PullImages)...)
-	p.Stage("upload", msg.M("rebuild.stage.upload"), append(uploads, rebuild.ForEach(pl.Builder, rebuild.Steps.UploadFiles)...)...)
-	p.Stage("files", msg.M("rebuild.stage.files"), rebuild.ForEach(pl.Builder, rebuild.Steps.InstallFiles)...)
+	p.Stage("images", msg.M("rebuild.stage.images"), buildPerBlankNode(pl.Builder, rebuildSteps.PullImages)...)
+	p.Stage("upload", msg.M("rebuild.stage.upload"), append(uploads, buildPerBlankNode(pl.Builder, rebuildSteps.UploadFiles)...)...)
+	p.Stage("files", msg.M("rebuild.stage.files"), buildPerBlankNode(pl.Builder, rebuildSteps.InstallFiles)...)
 }
 
 // installPods adds the stage for the other static pods before that of the API servers, which they may depend on or
 // balance.
 func (pl *planner) installPods(p *draft) {
 	at := slices.IndexFunc(p.stages, func(s engine.Stage) bool { return s.ID == "api-on" })
-	p.stages = slices.Insert(p.stages, at, engine.Stage{ID: "static-pods", Title: msg.M("rebuild.stage.pods"), Steps: rebuild.ForEach(pl.Builder, rebuild.Steps.InstallPods)})
+	p.stages = slices.Insert(p.stages, at, engine.Stage{ID: "static-pods", Title: msg.M("rebuild.stage.pods"), Steps: buildPerBlankNode(pl.Builder, rebuildSteps.InstallPods)})
 }
 
 // rebuildClusterGuards are those that need no backup.
 func rebuildClusterGuards(in *planning.Input, nodes []string) []guard.Rule {
-	return []guard.Rule{guard.RequireClusterReachable(nodes), rebuild.RequireBlank(nodes), guard.RequireSameMachine(in.Facts, nodes), guard.CheckClocks()}
+	return []guard.Rule{guard.RequireClusterReachable(nodes), requireBlank(nodes), guard.RequireSameMachine(in.Facts, nodes), guard.CheckClocks()}
 }
 
 // rebuildMemberGuards are those that need no backup.
@@ -118,9 +117,9 @@ func rebuildMemberGuards(in *planning.Input, node string) []guard.Rule {
 func rebuildNodeGuards(in *planning.Input) []guard.Rule {
 	r, nodes := *in.Rebuild, in.Rebuild.Nodes()
 	return []guard.Rule{
-		rebuild.RequireUnused(r), rebuild.RequireAddresses(r), rebuild.RequireHostnames(r), rebuild.RequirePackages(r),
-		rebuild.RequireVersions(r, in.Snapshots[0]), rebuild.CheckImages(r), rebuild.RequireValidCerts(r),
-		rebuild.Pin(guard.RequireSpace(nodes, func(f etcdops.Facts, n etcdops.NodeFacts) int64 { return restoreNeeds(in, f, n) }), in.Facts),
+		requireUnused(r), requireAddresses(r), requireHostnames(r), requirePackages(r),
+		requireVersions(r, in.Snapshots[0]), checkImages(r), requireValidCerts(r),
+		pinFacts(guard.RequireSpace(nodes, func(f etcdops.Facts, n etcdops.NodeFacts) int64 { return restoreNeeds(in, f, n) }), in.Facts),
 	}
 }
 
@@ -224,18 +223,18 @@ func rollbackRebuild(pl *planner, r Request) (engine.Plan, error) {
 	p.Kept(msg.M("rebuild.rollback.kept", "aside", in.AsideSuffix(), "dir", in.Host(in.Rebuild.Nodes()[0]).RunDir(u.Request.Tag)))
 	nodes := in.Rebuild.Nodes()
 	p.Guards(rollbackPossible(in), guard.RequireReachable(nodes), in.RequireIdentity(nodes), laterChanges(in), rollbackServing(in), rollbackWrites(in))
-	p.Guards(rebuild.RequireBlank(query.Without(nodes, u.BegunOn(StepPlace)))) // It would be that of somebody else's repair.
-	p.Stage("stop", msg.M("rebuild.stage.stop"), rebuild.ForEach(pl.Builder, func(sb rebuild.Steps) []engine.Step {
+	p.Guards(requireBlank(query.Without(nodes, u.BegunOn(StepPlace)))) // It would be that of somebody else's repair.
+	p.Stage("stop", msg.M("rebuild.stage.stop"), buildPerBlankNode(pl.Builder, func(sb rebuildSteps) []engine.Step {
 		return sb.StopAll(rollbackServing(in), rollbackWrites(in))
 	})...)
 	p.Stage("stopped", msg.M("restore.stage.stopped"), stepkit.Each(u.BegunOn(StepStart), pl.service.VerifyStopped)...)
-	p.Stage("files-back", msg.M("rebuild.stage.files-back"), rebuild.ForEach(pl.Builder, rebuild.Steps.RemoveFiles)...)
+	p.Stage("files-back", msg.M("rebuild.stage.files-back"), buildPerBlankNode(pl.Builder, rebuildSteps.RemoveFiles)...)
 	p.Stage("restored-aside", msg.M("rollback.stage.restored-aside"), stepkit.Each(u.BegunOn(StepPlace), func(node string) engine.Step {
 		s := rollbackSteps{pl.Builder}.setRestoredAside(node)
 		s.Guards = pl.GuardIdentity(node) // The others ask for etcd's config, which is gone. The command refuses an open directory.
 		return s
 	})...)
-	p.Stage("units", msg.M("rollback.stage.units"), rebuild.ForEach(pl.Builder, rebuild.Steps.RevertUnits)...)
-	p.Stage("prove", msg.M("rollback.stage.prove"), rebuild.VerifyBlank(pl.Builder))
+	p.Stage("units", msg.M("rollback.stage.units"), buildPerBlankNode(pl.Builder, rebuildSteps.RevertUnits)...)
+	p.Stage("prove", msg.M("rollback.stage.prove"), verifyBlank(pl.Builder))
 	return p.finish()
 }

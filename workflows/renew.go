@@ -13,7 +13,6 @@ import (
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/guard"
-	"github.com/novatui/novatui/workflows/internal/kubecerts"
 	"github.com/novatui/novatui/workflows/internal/live"
 	"github.com/novatui/novatui/workflows/internal/planning"
 	"github.com/novatui/novatui/workflows/internal/query"
@@ -41,7 +40,7 @@ func renew(pl *planner, r Request) (engine.Plan, error) {
 	if len(r.Nodes) == 0 {
 		return engine.Plan{}, badRequest(msg.M("request.renew"))
 	}
-	all, kube := query.Renewals(pl.In.Facts, r.Nodes), kubecerts.NewSteps(pl.Builder)
+	all, kube := query.Renewals(pl.In.Facts, r.Nodes), newKubeCertSteps(pl.Builder)
 	p := newPlan(pl, r, msg.M("renew.title", "members", pl.In.Labels(r.Nodes)))
 	p.Estimate(Estimate(etcdops.ProcedureRenew, len(r.Nodes)) + kube.Estimate())
 	p.Kept(msg.M("renew.kept", "suffix", pl.In.AsideSuffix()))
@@ -63,14 +62,14 @@ func renew(pl *planner, r Request) (engine.Plan, error) {
 	p.Stage("api", msg.M("renew.stage.api"), slices.Concat(pl.api.Stop(api), pl.api.Start(api))...)
 	for _, due := range kube.Due.Nodes {
 		steps := kube.Reload(due)
-		p.Stage("plane-"+due.Node, kubecerts.DescribeReload(steps), steps...)
+		p.Stage("plane-"+due.Node, describeReload(steps), steps...)
 	}
 	p.Stage("prove", msg.M("stage.prove"), pl.verifier.FinalStep(r.Nodes, verify.Options{Also: kube.Verify})...)
 	return p.finish()
 }
 
 // addRenewalStages adds the stages that replace the certificates and end with a healthy etcd.
-func (sb renewSteps) addRenewalStages(p *draft, all []query.Renewal, kube kubecerts.Steps) {
+func (sb renewSteps) addRenewalStages(p *draft, all []query.Renewal, kube kubeCertSteps) {
 	nodes := sb.In.Request.Nodes
 	down := slices.DeleteFunc(slices.Clone(nodes), func(node string) bool {
 		m, _ := sb.In.Verdict.MemberOn(node)
@@ -94,8 +93,8 @@ func (sb renewSteps) addRenewalStages(p *draft, all []query.Renewal, kube kubece
 
 // revertKubernetesCerts adds the stages that put the old certificates of Kubernetes back, one node at a time.
 func (sb rollbackSteps) revertKubernetesCerts(p *draft) {
-	kube := kubecerts.Steps{Builder: sb.Builder}
-	for _, r := range kubecerts.Replaced(sb.In.Undone) {
+	kube := kubeCertSteps{Builder: sb.Builder}
+	for _, r := range listReplacedKubeCerts(sb.In.Undone) {
 		steps := append(kube.Revert(r, oldCertsValid(sb.In)), kube.Reload(r)...)
 		p.Stage("plane-"+r.Node, msg.M("kubecerts.stage.back", "node", r.Node), steps...)
 	}
@@ -107,7 +106,7 @@ func (o Opened) OtherCerts() []msg.Msg {
 	if nodes := o.kubeadmRenewed(); len(nodes) > 0 {
 		return []msg.Msg{msg.M("advice.todo.certs", "nodes", nodes)}
 	}
-	return kubecerts.ListLeft(planning.NewInput(o.Before, o.Request))
+	return listKubeCertsLeft(planning.NewInput(o.Before, o.Request))
 }
 
 // OtherCertCommands returns the commands for OtherCerts, node by node.
@@ -127,7 +126,7 @@ func (o Opened) OtherCertCommands() []etcdops.FixCommand {
 
 // kubeadmRenewed returns the nodes of a renewal whose other certificates are kubeadm's, unless it checked them.
 func (o Opened) kubeadmRenewed() []string {
-	if o.Request.Procedure != etcdops.ProcedureRenew || kubecerts.Due(planning.NewInput(o.Before, o.Request)).Checked {
+	if o.Request.Procedure != etcdops.ProcedureRenew || findDueKubeCerts(planning.NewInput(o.Before, o.Request)).Checked {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(o.Request.Nodes), func(node string) bool {
@@ -145,7 +144,7 @@ func renewable(f etcdops.Facts, v etcdops.Verdict) []string {
 func renewTakes(n int) time.Duration { return time.Duration(10+5*n) * time.Second }
 
 func renewGuards(in *planning.Input, nodes []string) []guard.Rule {
-	kube := kubecerts.Due(in)
+	kube := findDueKubeCerts(in)
 	rules := []guard.Rule{guard.RequireReachable(nodes), in.RequireIdentity(nodes)}
 	if kube.Count > 0 {
 		rules = append(rules, guard.RequireKubernetesRenewable(nodes, kube.Refusal))
@@ -167,7 +166,7 @@ func (sb renewSteps) renewCert(r query.Renewal) engine.Step {
 		// Where kubeadm fails, the key that it needs too signs without it.
 		s, own := stepkit.Certs(sb).NewStep("cert-kubeadm", r.Node, r.Spec), stepkit.Certs(sb).Issue(r.Node, r.Spec, r.Signer, r.Authority)
 		c, err := h.Certs().RenewByKubeadm(r.Spec, tag)
-		c = kubecerts.NewSteps(sb.Builder).SkipDeadAPI(r.Node, c)
+		c = newKubeCertSteps(sb.Builder).SkipDeadAPI(r.Node, c)
 		s.Commands, s.Checks = append([]engine.NodeCommand{sb.On(r.Node, c, err)}, own.Commands...), own.Checks
 		s.Do = func(ctx context.Context, x *engine.Exec) error {
 			done, err := x.Try(ctx, r.Node, c)

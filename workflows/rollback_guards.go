@@ -8,7 +8,6 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/workflows/internal/guard"
-	"github.com/novatui/novatui/workflows/internal/kubecerts"
 	"github.com/novatui/novatui/workflows/internal/planning"
 	"github.com/novatui/novatui/workflows/internal/query"
 	"github.com/novatui/novatui/workflows/internal/verify"
@@ -277,7 +276,7 @@ func oldCertsValid(in *planning.Input) guard.Rule {
 				return guard.Block(msg.M("guard.old-certs-valid.block", "path", r.Spec.Path, "node", r.Node, "date", query.FormatDate(r.Spec.After)))
 			}
 		}
-		for _, r := range kubecerts.Replaced(in.Undone) {
+		for _, r := range listReplacedKubeCerts(in.Undone) {
 			for _, c := range r.Certs {
 				if f.Expired(query.Node(f, r.Node), etcdops.CertFacts{NotAfter: c.NotAfter}) {
 					return guard.Block(msg.M("guard.old-certs-valid.kubernetes", "path", c.Path, "node", r.Node, "date", query.FormatDate(c.NotAfter)))

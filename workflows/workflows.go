@@ -1,8 +1,9 @@
 // Package workflows holds novatui's procedures. Each is one file that reads
-// top-down like the runbook it replaces: guards first, then the stages. Its
-// own steps are in steps_*.go, shared ones in internal/stepkit, and the
-// verifications in internal/verify. Guards are in internal/guard, and those
-// that need a plan's input (internal/planning) in guards*.go.
+// top-down like the runbook it replaces: guards first, then the stages. What
+// only it needs is in the files that begin with its name, such as
+// rebuild_steps.go and rebuild_guards.go. Shared steps are in internal/stepkit,
+// and the verifications in internal/verify. Guards are in internal/guard, and
+// those that need a plan's input (internal/planning) in guards*.go.
 //
 // A procedure is planned from facts and a request, as plain data with
 // functions beside it. The same function builds the plan again, from the facts

@@ -85,18 +85,13 @@ func (c Case[S]) check(t *testing.T, got guard.Result) {
 }
 
 // CheckComplete fails for each function in the working directory that defines a guard and has no row, and for each
-// literal message id of a block that no blocking case expects. exempt names functions that are tested otherwise.
-func CheckComplete[S any](t *testing.T, rows []Row[S], exempt ...string) {
+// literal message id of a block that no blocking case expects. covered comes from ListCovered, and exempt names
+// functions that are tested otherwise.
+func CheckComplete(t *testing.T, covered []string, exempt ...string) {
 	t.Helper()
 	tested := map[string]bool{}
-	for _, name := range exempt {
+	for _, name := range slices.Concat(covered, exempt) {
 		tested[name] = true
-	}
-	for _, row := range rows {
-		tested[row.Func] = tested[row.Func] || len(row.Cases) > 0
-		for _, c := range row.Cases {
-			tested[c.reason] = tested[c.reason] || c.status == engine.Block
-		}
 	}
 	found := 0
 	for _, fn := range parseFuncs(t) {
@@ -116,6 +111,20 @@ func CheckComplete[S any](t *testing.T, rows []Row[S], exempt ...string) {
 	if found == 0 {
 		t.Error("no guard was found: the search is broken")
 	}
+}
+
+// ListCovered returns the guards that a table tests, and the reasons with which it expects them to block.
+func ListCovered[S any](rows []Row[S]) []string {
+	var covered []string
+	for _, row := range rows {
+		for _, c := range row.Cases {
+			covered = append(covered, row.Func)
+			if c.status == engine.Block {
+				covered = append(covered, c.reason)
+			}
+		}
+	}
+	return covered
 }
 
 func parseFuncs(t *testing.T) []*ast.FuncDecl {

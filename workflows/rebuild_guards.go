@@ -1,6 +1,4 @@
-// Package rebuild holds the guards and the steps with which blank nodes get the files of a full backup. What follows
-// that, the restore or the rejoin, is built from the steps of those procedures.
-package rebuild
+package workflows
 
 import (
 	"net/netip"
@@ -18,8 +16,8 @@ import (
 	"github.com/novatui/novatui/workflows/internal/query"
 )
 
-// RequireFullBackup blocks on a backup whose archives are missing, unusable, of other members or for none of the nodes.
-func RequireFullBackup(r fullbackup.Rebuild) guard.Rule {
+// requireFullBackup blocks on a backup whose archives are missing, unusable, of other members or for none of the nodes.
+func requireFullBackup(r fullbackup.Rebuild) guard.Rule {
 	return guard.Rule{ID: "full-backup", Evaluate: func(etcdops.Facts, etcdops.Verdict) guard.Result {
 		if problem := r.Backup.FindProblem(); !problem.Zero() {
 			return guard.Block(problem)
@@ -52,8 +50,8 @@ func describeArchives(b fullbackup.Backup) []string {
 	return described
 }
 
-// RequireBlank blocks on a node where etcd runs or has data, which may be newer than the backup.
-func RequireBlank(nodes []string) guard.Rule {
+// requireBlank blocks on a node where etcd runs or has data, which may be newer than the backup.
+func requireBlank(nodes []string) guard.Rule {
 	return guard.Rule{ID: "nodes-blank", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) guard.Result {
 		var asides []string
 		var packaged []etcdops.NodeFacts
@@ -97,9 +95,9 @@ func explainPackaged(nodes []etcdops.NodeFacts) msg.Msg {
 	return msg.M("guard.nodes-blank.package", "nodes", alike, "path", nodes[0].Data.Path, "command", format(nodes[0]))
 }
 
-// checkEach returns a rule's result for the first target that blocks, or else for the first that warns, or else pass.
+// checkEachTarget returns a rule's result for the first target that blocks, or else for the first that warns, or else pass.
 // check returns the zero result where it has no objection.
-func checkEach(r fullbackup.Rebuild, pass msg.Msg, check func(fullbackup.Target, etcdops.NodeFacts) guard.Result) func(etcdops.Facts, etcdops.Verdict) guard.Result {
+func checkEachTarget(r fullbackup.Rebuild, pass msg.Msg, check func(fullbackup.Target, etcdops.NodeFacts) guard.Result) func(etcdops.Facts, etcdops.Verdict) guard.Result {
 	return func(f etcdops.Facts, _ etcdops.Verdict) guard.Result {
 		worst := guard.Pass(pass)
 		for _, t := range r.Targets {
@@ -114,9 +112,9 @@ func checkEach(r fullbackup.Rebuild, pass msg.Msg, check func(fullbackup.Target,
 	}
 }
 
-// RequireUnused blocks on a node that is in use for something else: its kubelet would be given to another cluster.
-func RequireUnused(r fullbackup.Rebuild) guard.Rule {
-	return guard.Rule{ID: "node-unused", Evaluate: checkEach(r, msg.M("guard.node-unused.pass"), func(t fullbackup.Target, n etcdops.NodeFacts) guard.Result {
+// requireUnused blocks on a node that is in use for something else: its kubelet would be given to another cluster.
+func requireUnused(r fullbackup.Rebuild) guard.Rule {
+	return guard.Rule{ID: "node-unused", Evaluate: checkEachTarget(r, msg.M("guard.node-unused.pass"), func(t fullbackup.Target, n etcdops.NodeFacts) guard.Result {
 		s := t.Survey
 		if n.Unconfigured() && (n.HasLog() || n.Data.HasMember) {
 			return guard.Warn(msg.M("guard.node-unused.unknown", "node", t.Node)) // Its ports and files are for RequireBlank.
@@ -145,9 +143,9 @@ func RequireUnused(r fullbackup.Rebuild) guard.Rule {
 	})}
 }
 
-// RequireOldMembersGone blocks while a part of the backup's cluster may be alive: beside the rebuilt one it would be a
+// requireOldMembersGone blocks while a part of the backup's cluster may be alive: beside the rebuilt one it would be a
 // second cluster. A member is known to be gone where a blank node has its address.
-func RequireOldMembersGone(r fullbackup.Rebuild, gone []string) guard.Rule {
+func requireOldMembersGone(r fullbackup.Rebuild, gone []string) guard.Rule {
 	return guard.Rule{ID: "old-members-gone", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) guard.Result {
 		if len(r.Alive) > 0 {
 			return guard.Block(msg.M("guard.old-members-gone.alive", "addresses", r.Alive))
@@ -168,10 +166,10 @@ func RequireOldMembersGone(r fullbackup.Rebuild, gone []string) guard.Rule {
 	}}
 }
 
-// RequireSameCluster blocks where a node would join a running cluster with the certificates of another one, or with the
+// requireSameCluster blocks where a node would join a running cluster with the certificates of another one, or with the
 // etcd of before an upgrade.
-func RequireSameCluster(r fullbackup.Rebuild, helper etcdops.NodeFacts) guard.Rule {
-	return guard.Rule{ID: "backup-current", Evaluate: checkEach(r, msg.M("guard.backup-current.pass"), func(t fullbackup.Target, _ etcdops.NodeFacts) guard.Result {
+func requireSameCluster(r fullbackup.Rebuild, helper etcdops.NodeFacts) guard.Rule {
+	return guard.Rule{ID: "backup-current", Evaluate: checkEachTarget(r, msg.M("guard.backup-current.pass"), func(t fullbackup.Target, _ etcdops.NodeFacts) guard.Result {
 		saved, known := t.From.Version("etcd")
 		running, seen := etcdops.ParseVersion(helper.Endpoint.Version)
 		switch {
@@ -184,9 +182,9 @@ func RequireSameCluster(r fullbackup.Rebuild, helper etcdops.NodeFacts) guard.Ru
 	})}
 }
 
-// RequirePackages blocks on a node that lacks what its packages and its installer should have brought.
-func RequirePackages(r fullbackup.Rebuild) guard.Rule {
-	return guard.Rule{ID: "packages", Evaluate: checkEach(r, msg.M("guard.packages.pass"), func(t fullbackup.Target, _ etcdops.NodeFacts) guard.Result {
+// requirePackages blocks on a node that lacks what its packages and its installer should have brought.
+func requirePackages(r fullbackup.Rebuild) guard.Rule {
+	return guard.Rule{ID: "packages", Evaluate: checkEachTarget(r, msg.M("guard.packages.pass"), func(t fullbackup.Target, _ etcdops.NodeFacts) guard.Result {
 		switch s := t.Survey; {
 		case len(s.MissingFiles) > 0:
 			return guard.Block(msg.M("guard.packages.files", "node", t.Node, "files", s.MissingFiles))
@@ -212,9 +210,9 @@ func RequirePackages(r fullbackup.Rebuild) guard.Rule {
 // (kubernetes.io/releases/version-skew-policy).
 const maxKubeletSkew = 3
 
-// RequireVersions blocks on an etcd that cannot read the snapshot, and on a kubelet that does not fit the API server.
-func RequireVersions(r fullbackup.Rebuild, snapshot etcdops.Snapshot) guard.Rule {
-	return guard.Rule{ID: "backup-versions", Evaluate: checkEach(r, msg.M("guard.backup-versions.pass"), func(t fullbackup.Target, n etcdops.NodeFacts) guard.Result {
+// requireVersions blocks on an etcd that cannot read the snapshot, and on a kubelet that does not fit the API server.
+func requireVersions(r fullbackup.Rebuild, snapshot etcdops.Snapshot) guard.Rule {
+	return guard.Rule{ID: "backup-versions", Evaluate: checkEachTarget(r, msg.M("guard.backup-versions.pass"), func(t fullbackup.Target, n etcdops.NodeFacts) guard.Result {
 		etcd, installed := etcdops.ParseVersion(n.Versions.Etcd)
 		if saved, known := etcdops.ParseVersion(snapshot.Version); t.From.Unit.Name != "" && installed && known && !etcdops.RunsDataOf(etcd, saved) {
 			return guard.Block(msg.M("guard.backup-versions.etcd", "node", t.Node, "installed", etcd.String(), "saved", snapshot.Version))
@@ -232,9 +230,9 @@ func RequireVersions(r fullbackup.Rebuild, snapshot etcdops.Snapshot) guard.Rule
 	})}
 }
 
-// CheckImages warns of the images that the run has to pull.
-func CheckImages(r fullbackup.Rebuild) guard.Rule {
-	return guard.Rule{ID: "images", Evaluate: checkEach(r, msg.M("guard.images.pass"), func(t fullbackup.Target, _ etcdops.NodeFacts) guard.Result {
+// checkImages warns of the images that the run has to pull.
+func checkImages(r fullbackup.Rebuild) guard.Rule {
+	return guard.Rule{ID: "images", Evaluate: checkEachTarget(r, msg.M("guard.images.pass"), func(t fullbackup.Target, _ etcdops.NodeFacts) guard.Result {
 		if len(t.Survey.MissingImages) > 0 {
 			return guard.Warn(msg.M("guard.images.missing", "node", t.Node, "images", t.Survey.MissingImages))
 		}
@@ -242,9 +240,9 @@ func CheckImages(r fullbackup.Rebuild) guard.Rule {
 	})}
 }
 
-// RequireHostnames blocks on a host name for which the kubelet has no certificate.
-func RequireHostnames(r fullbackup.Rebuild) guard.Rule {
-	return guard.Rule{ID: "hostnames", Evaluate: checkEach(r, msg.M("guard.hostnames.pass"), func(t fullbackup.Target, n etcdops.NodeFacts) guard.Result {
+// requireHostnames blocks on a host name for which the kubelet has no certificate.
+func requireHostnames(r fullbackup.Rebuild) guard.Rule {
+	return guard.Rule{ID: "hostnames", Evaluate: checkEachTarget(r, msg.M("guard.hostnames.pass"), func(t fullbackup.Target, n etcdops.NodeFacts) guard.Result {
 		if want := t.From.Hostname; want != "" && !strings.EqualFold(want, n.Host.Hostname) {
 			return guard.Block(msg.M("guard.hostnames.other", "node", t.Node, "has", n.Host.Hostname, "want", want))
 		}
@@ -252,10 +250,10 @@ func RequireHostnames(r fullbackup.Rebuild) guard.Rule {
 	})}
 }
 
-// RequireAddresses blocks on a node that lacks its old address, which is in its certificates, in the kubeconfigs and in
+// requireAddresses blocks on a node that lacks its old address, which is in its certificates, in the kubeconfigs and in
 // Kubernetes' own objects. An address that was only advertised may be translated on the way, so that is overridable.
-func RequireAddresses(r fullbackup.Rebuild) guard.Rule {
-	return guard.Rule{ID: "addresses", Evaluate: checkEach(r, msg.M("guard.addresses.pass"), func(t fullbackup.Target, n etcdops.NodeFacts) guard.Result {
+func requireAddresses(r fullbackup.Rebuild) guard.Rule {
+	return guard.Rule{ID: "addresses", Evaluate: checkEachTarget(r, msg.M("guard.addresses.pass"), func(t fullbackup.Target, n etcdops.NodeFacts) guard.Result {
 		if len(n.Host.Addresses) == 0 {
 			return guard.Warn(msg.M("guard.addresses.unknown", "node", t.Node))
 		}
@@ -287,9 +285,9 @@ func formatAddAddress(n etcdops.NodeFacts, ip string) string {
 	return "ip address add " + ip + " dev " + remote.Quote(own.Device)
 }
 
-// RequireValidCerts blocks on a certificate that has expired since the backup. Overridable, because the files are
+// requireValidCerts blocks on a certificate that has expired since the backup. Overridable, because the files are
 // needed to renew it.
-func RequireValidCerts(r fullbackup.Rebuild) guard.Rule {
+func requireValidCerts(r fullbackup.Rebuild) guard.Rule {
 	return guard.Rule{ID: "backup-certs", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) guard.Result {
 		for _, t := range r.Targets {
 			if first := t.From.FirstExpiry; first.IsBefore(f.CollectedAt) {
@@ -300,7 +298,7 @@ func RequireValidCerts(r fullbackup.Rebuild) guard.Rule {
 	}}
 }
 
-// Pin returns a rule that judges the facts that a plan assumes. The fresh ones say nothing of an etcd that is not there.
-func Pin(rule guard.Rule, assumed etcdops.Facts) guard.Rule {
+// pinFacts returns a rule that judges the facts that a plan assumes. The fresh ones say nothing of an etcd that is not there.
+func pinFacts(rule guard.Rule, assumed etcdops.Facts) guard.Rule {
 	return guard.Rule{ID: rule.ID, Evaluate: func(_ etcdops.Facts, v etcdops.Verdict) guard.Result { return rule.Evaluate(assumed, v) }}
 }

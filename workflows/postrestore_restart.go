@@ -1,6 +1,4 @@
-// Package postrestore builds the steps that follow a restore: restarts of what still caches the old data, the deletion
-// of stale Node objects, and a smoke test. kubectl runs on a node, so the administrator's key and all Secrets stay there.
-package postrestore
+package workflows
 
 import (
 	"context"
@@ -22,22 +20,23 @@ import (
 )
 
 const (
-	commandTimeout = 2 * time.Minute
-	// leaseLimit is how long a kubelet may take to renew its lease, which it does every ten seconds.
-	leaseLimit   = time.Minute
-	pollInterval = stepkit.ComponentPollInterval
+	kubectlTimeout = 2 * time.Minute
+	// kubeletLeaseLimit is how long a kubelet may take to renew its lease, which it does every ten seconds.
+	kubeletLeaseLimit = time.Minute
+	kubePollInterval  = stepkit.ComponentPollInterval
 )
 
-// Steps builds the steps.
-type Steps struct {
+// postRestoreSteps builds the steps that follow a restore: restarts of what still caches the old data, the deletion of stale
+// Node objects, and a smoke test. kubectl runs on a node, so the administrator's key and all Secrets stay there.
+type postRestoreSteps struct {
 	*stepkit.Builder
 	// Via is the node that runs kubectl.
 	Via string
 }
 
-// ChooseNode returns the node that runs kubectl: one with an admin kubeconfig, if possible one whose API server is
+// chooseKubectlNode returns the node that runs kubectl: one with an admin kubeconfig, if possible one whose API server is
 // ready. It returns "" if there is none.
-func ChooseNode(f etcdops.Facts) string {
+func chooseKubectlNode(f etcdops.Facts) string {
 	nodes := slices.DeleteFunc(slices.Clone(f.ControlPlane.Nodes), func(n controlplane.Node) bool { return n.Endpoint == "" })
 	if len(nodes) == 0 {
 		return ""
@@ -45,8 +44,8 @@ func ChooseNode(f etcdops.Facts) string {
 	return nodes[max(0, slices.IndexFunc(nodes, func(n controlplane.Node) bool { return n.Ready.OK() }))].Name
 }
 
-// FindKubelets returns the nodes of members on which a kubelet runs. One that is stopped has no cache, and stays off.
-func FindKubelets(f etcdops.Facts) []string {
+// findKubelets returns the nodes of members on which a kubelet runs. One that is stopped has no cache, and stays off.
+func findKubelets(f etcdops.Facts) []string {
 	var nodes []string
 	for _, n := range f.ControlPlane.Nodes {
 		if n.Kubelet.Up() && query.Node(f, n.Name).Data.Exists {
@@ -56,9 +55,9 @@ func FindKubelets(f etcdops.Facts) []string {
 	return nodes
 }
 
-// FindOldComponents returns the parts of a node's control plane that may have run since before its etcd started. The
+// findOldComponents returns the parts of a node's control plane that may have run since before its etcd started. The
 // API server comes first: the others exit if it is not ready. A restore restarts static pods itself.
-func FindOldComponents(f etcdops.Facts, node string) []string {
+func findOldComponents(f etcdops.Facts, node string) []string {
 	const together = 10 * time.Second // After a boot they start in any order.
 	plane, _ := f.ControlPlane.Node(node)
 	n := query.Node(f, node)
@@ -72,29 +71,31 @@ func FindOldComponents(f etcdops.Facts, node string) []string {
 
 // Restart returns a step that restarts a component which is older than the last change of etcd's data directory: a
 // restore replaces that directory, and etcd touches it only when it starts.
-func (sb Steps) Restart(node, name string) engine.Step {
+func (sb postRestoreSteps) Restart(node, name string) engine.Step {
 	s := stepkit.Component{Builder: sb.Builder}.Restart(node, name, []string{sb.In.Node(node).Data.Path})
 	s.Why, s.Guards = msg.M("postrestore.why.restart"), append(s.Guards, sb.Guard(guard.RequireServing()))
 	return s
 }
 
 // RestartKubelet is Restart for the kubelet.
-func (sb Steps) RestartKubelet(node string) engine.Step { return sb.Restart(node, stepkit.Kubelet) }
+func (sb postRestoreSteps) RestartKubelet(node string) engine.Step {
+	return sb.Restart(node, stepkit.Kubelet)
+}
 
 // AwaitKubelets returns the step that waits until the kubelets of the nodes have renewed their leases.
-func (sb Steps) AwaitKubelets(nodes []string) engine.Step {
+func (sb postRestoreSteps) AwaitKubelets(nodes []string) engine.Step {
 	s := stepkit.New("kubelets-report", sb.Via, remote.Read)
 	s.Do = func(ctx context.Context, x *engine.Exec) error {
 		proof, err := sb.verifyKubelets(ctx, x, nodes)
 		if err != nil {
 			return err
 		}
-		return recordProofs(x, proof)
+		return recordPostRestoreProofs(x, proof)
 	}
 	return s
 }
 
-func (sb Steps) verifyKubelets(ctx context.Context, x *engine.Exec, nodes []string) (verify.Proof, error) {
+func (sb postRestoreSteps) verifyKubelets(ctx context.Context, x *engine.Exec, nodes []string) (verify.Proof, error) {
 	const id = "kubelets"
 	unknown := verify.Skip(verify.New(id, msg.Msg{}, msg.Msg{}, nil), msg.M("proof.kubelets.unknown"))
 	f := sb.In.Facts
@@ -113,7 +114,7 @@ func (sb Steps) verifyKubelets(ctx context.Context, x *engine.Exec, nodes []stri
 		since = max(since, h.Revision)
 	}
 	missing := names
-	err = live.Poll(ctx, x, leaseLimit, pollInterval, msg.M("postrestore.wait.kubelets"), func(ctx context.Context) (bool, error) {
+	err = live.Poll(ctx, x, kubeletLeaseLimit, kubePollInterval, msg.M("postrestore.wait.kubelets"), func(ctx context.Context) (bool, error) {
 		now, err := sb.Live.Source.Kubernetes(ctx, helper.Node, 0)
 		if err != nil {
 			return false, err
@@ -134,14 +135,14 @@ func hasTimedOut(ctx context.Context, err error) bool {
 	return ctx.Err() == nil && errors.As(err, &waited)
 }
 
-// proofOrder lists the titles of this package's proofs as the report shows them.
-var proofOrder = []string{"proof.kubelets", "proof.create", "proof.secrets", "proof.controller"}
+// postRestoreProofOrder lists the titles of this procedure's proofs as the report shows them.
+var postRestoreProofOrder = []string{"proof.kubelets", "proof.create", "proof.secrets", "proof.controller"}
 
-// recordProofs journals proofs, and returns the first that failed as an error.
-func recordProofs(x *engine.Exec, proofs ...verify.Proof) error {
+// recordPostRestoreProofs journals proofs, and returns the first that failed as an error.
+func recordPostRestoreProofs(x *engine.Exec, proofs ...verify.Proof) error {
 	var failed error
 	for _, p := range proofs {
-		if err := verify.RecordAs(x, "kubernetes-"+strconv.Itoa(slices.Index(proofOrder, p.Title.ID)), p); err != nil {
+		if err := verify.RecordAs(x, "kubernetes-"+strconv.Itoa(slices.Index(postRestoreProofOrder, p.Title.ID)), p); err != nil {
 			return err
 		}
 		if p.Result == verify.Disproved && failed == nil {

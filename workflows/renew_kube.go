@@ -1,7 +1,4 @@
-// Package kubecerts builds the steps of the procedure renew for the certificates and kubeconfigs of a kubeadm control
-// plane that etcd does not use. planecheck.PlanRenewal decides which are due. Every command runs on the node that owns
-// the file, and prints no private key.
-package kubecerts
+package workflows
 
 import (
 	"context"
@@ -21,63 +18,68 @@ import (
 	"github.com/novatui/novatui/workflows/internal/stepkit"
 )
 
-// stepRenew is the kind of the step that replaces a node's files.
-const stepRenew planning.StepKind = "kube-certs"
+// stepKubeCerts is the kind of the step that replaces a node's files.
+const stepKubeCerts planning.StepKind = "kube-certs"
 
 const (
 	adminConfig = "/etc/kubernetes/admin.conf"
 	pkiDir      = "/etc/kubernetes/pki"
 
-	timePerNode = 25 * time.Second
-	readTimeout = time.Minute
-	// changeTimeout allows for kubeadm first trying to reach an API server that is down.
-	changeTimeout = 3 * time.Minute
+	kubeCertsTimePerNode = 25 * time.Second
+	kubeadmReadTimeout   = time.Minute
+	// kubeadmChangeTimeout allows for kubeadm first trying to reach an API server that is down.
+	kubeadmChangeTimeout = 3 * time.Minute
 )
 
-// Due returns what a request renews of Kubernetes; nothing unless its procedure is renew.
-func Due(in *planning.Input) planecheck.Renewal {
+// findDueKubeCerts returns what a request renews of Kubernetes; nothing unless its procedure is renew.
+func findDueKubeCerts(in *planning.Input) planecheck.Renewal {
 	if in.Request.Procedure != etcdops.ProcedureRenew {
 		return planecheck.Renewal{}
 	}
 	return planecheck.PlanRenewal(in.Facts, in.Verdict, in.Request.Nodes)
 }
 
-// Replaced returns the nodes on which a run that is being rolled back may have replaced certificates.
-func Replaced(u *planning.UndoneRun) []planecheck.NodeRenewal {
-	return slices.DeleteFunc(Due(u.Input()).Nodes, func(r planecheck.NodeRenewal) bool { return !u.HasBegun(stepRenew, r.Node) })
+// listReplacedKubeCerts returns the nodes on which a run that is being rolled back may have replaced certificates.
+func listReplacedKubeCerts(u *planning.UndoneRun) []planecheck.NodeRenewal {
+	return slices.DeleteFunc(findDueKubeCerts(u.Input()).Nodes, func(r planecheck.NodeRenewal) bool { return !u.HasBegun(stepKubeCerts, r.Node) })
 }
 
-// Steps builds the steps. A rollback leaves Due empty.
-type Steps struct {
+// kubeCertSteps builds the steps for the certificates and kubeconfigs of a kubeadm control plane that etcd does not use.
+// planecheck.PlanRenewal decides which are due. Every command runs on the node that owns the file, and prints no private key.
+type kubeCertSteps struct {
 	*stepkit.Builder
 	Due planecheck.Renewal
 }
 
-// NewSteps returns the steps for the builder's request.
-func NewSteps(b *stepkit.Builder) Steps { return Steps{Builder: b, Due: Due(b.In)} }
+// newKubeCertSteps returns the steps for the builder's request.
+func newKubeCertSteps(b *stepkit.Builder) kubeCertSteps {
+	return kubeCertSteps{Builder: b, Due: findDueKubeCerts(b.In)}
+}
 
 // Estimate returns how long the steps usually take.
-func (sb Steps) Estimate() time.Duration { return time.Duration(len(sb.Due.Nodes)) * timePerNode }
+func (sb kubeCertSteps) Estimate() time.Duration {
+	return time.Duration(len(sb.Due.Nodes)) * kubeCertsTimePerNode
+}
 
-// Estimate is Steps.Estimate before there is a plan, for a renewal on n nodes.
-func Estimate(f etcdops.Facts, n int) time.Duration {
+// estimateKubeCerts is Steps.Estimate before there is a plan, for a renewal on n nodes.
+func estimateKubeCerts(f etcdops.Facts, n int) time.Duration {
 	due := planecheck.PlanRenewal(f, etcdops.Verdict{}, query.NodeNames(f))
-	return time.Duration(min(n, len(due.Nodes))) * timePerNode
+	return time.Duration(min(n, len(due.Nodes))) * kubeCertsTimePerNode
 }
 
 // AnyExpired reports whether a certificate that is renewed has expired already.
-func (sb Steps) AnyExpired() bool {
+func (sb kubeCertSteps) AnyExpired() bool {
 	return slices.ContainsFunc(sb.Due.Nodes, func(r planecheck.NodeRenewal) bool {
-		return slices.ContainsFunc(r.Certs, func(c planecheck.DueCert) bool { return hasExpired(sb.In, r.Node, c) })
+		return slices.ContainsFunc(r.Certs, func(c planecheck.DueCert) bool { return hasCertExpired(sb.In, r.Node, c) })
 	})
 }
 
-func hasExpired(in *planning.Input, node string, c planecheck.DueCert) bool {
+func hasCertExpired(in *planning.Input, node string, c planecheck.DueCert) bool {
 	return in.Facts.Expired(in.Node(node), etcdops.CertFacts{NotAfter: c.NotAfter})
 }
 
 // Renew returns the steps that replace the due certificates of some nodes, and restart a kubelet that got a new one.
-func (sb Steps) Renew(nodes ...string) []engine.Step {
+func (sb kubeCertSteps) Renew(nodes ...string) []engine.Step {
 	var steps []engine.Step
 	for _, r := range sb.Due.Nodes {
 		if slices.Contains(nodes, r.Node) {
@@ -87,10 +89,10 @@ func (sb Steps) Renew(nodes ...string) []engine.Step {
 	return steps
 }
 
-func (sb Steps) replaceFiles(r planecheck.NodeRenewal) engine.Step {
-	s, show := stepkit.New(stepRenew, r.Node, remote.Change, "names", listNames(r)), showCerts(r)
+func (sb kubeCertSteps) replaceFiles(r planecheck.NodeRenewal) engine.Step {
+	s, show := stepkit.New(stepKubeCerts, r.Node, remote.Change, "names", listCertNames(r)), showCerts(r)
 	s.Checks, s.Guards = sb.OnAll(r.Node, []remote.Command{show}), sb.GuardIdentity(r.Node)
-	if len(listFilesOf(r, stepkit.Kubelet)) > 0 { // A kubelet that exits over its certificate comes up with the new one, and starts etcd.
+	if len(listFilesReadBy(r, stepkit.Kubelet)) > 0 { // A kubelet that exits over its certificate comes up with the new one, and starts etcd.
 		s.Guards = append(s.Guards, sb.Guards(guard.RequireWAL([]string{r.Node}), guard.RequireSameHistory([]string{r.Node}))...)
 	}
 	for _, c := range r.Certs {
@@ -112,28 +114,28 @@ func (sb Steps) replaceFiles(r planecheck.NodeRenewal) engine.Step {
 	return s
 }
 
-func (sb Steps) buildRenewCommand(node string, c planecheck.DueCert) remote.Command {
+func (sb kubeCertSteps) buildRenewCommand(node string, c planecheck.DueCert) remote.Command {
 	h, tag := sb.Host(node), sb.In.Request.Tag
 	kubeadm := h.Facts.Host.Kubeadm
 	switch c.Method {
 	case planecheck.ForKubelet:
-		return script.Command("kube-certs.sh", remote.Change, changeTimeout, msg.M("command.kube-certs.kubelet", "path", c.Path),
+		return script.Command("kube-certs.sh", remote.Change, kubeadmChangeTimeout, msg.M("command.kube-certs.kubelet", "path", c.Path),
 			"kubelet", c.Path, tag, kubeadm, c.Subject)
 	case planecheck.FromAdmin:
-		return script.Command("kube-certs.sh", remote.Change, changeTimeout, msg.M("command.kube-certs.copy", "path", c.Path),
+		return script.Command("kube-certs.sh", remote.Change, kubeadmChangeTimeout, msg.M("command.kube-certs.copy", "path", c.Path),
 			"copy", c.Path, tag, h.Path(adminConfig))
 	default:
-		return sb.SkipDeadAPI(node, script.Command("cert-kubeadm.sh", remote.Change, changeTimeout, msg.M("command.cert-kubeadm", "phase", c.Name),
+		return sb.SkipDeadAPI(node, script.Command("cert-kubeadm.sh", remote.Change, kubeadmChangeTimeout, msg.M("command.cert-kubeadm", "phase", c.Name),
 			kubeadm, c.Name, h.Path(pkiDir), c.Path, c.KeyPath(), tag))
 	}
 }
 
 // SkipDeadAPI keeps a command of cert-kubeadm.sh from asking the API where that cannot succeed. kubeadm would try for
 // ten seconds for each certificate, and then use its default validity and key type all the same.
-func (sb Steps) SkipDeadAPI(node string, renew remote.Command) remote.Command {
+func (sb kubeCertSteps) SkipDeadAPI(node string, renew remote.Command) remote.Command {
 	for _, r := range sb.Due.Nodes {
 		adminExpired := slices.ContainsFunc(r.Certs, func(c planecheck.DueCert) bool {
-			return c.Path == sb.Host(node).Path(adminConfig) && hasExpired(sb.In, node, c)
+			return c.Path == sb.Host(node).Path(adminConfig) && hasCertExpired(sb.In, node, c)
 		})
 		if r.Node == node && (adminExpired || !sb.In.Verdict.Quorum.Holds) {
 			renew.Argv = append(slices.Clone(renew.Argv), "/dev/null")
@@ -143,9 +145,9 @@ func (sb Steps) SkipDeadAPI(node string, renew remote.Command) remote.Command {
 }
 
 // Revert returns the steps that put a node's old files back, and restart a kubelet that is among their readers.
-func (sb Steps) Revert(r planecheck.NodeRenewal, stillValid guard.Rule) []engine.Step {
+func (sb kubeCertSteps) Revert(r planecheck.NodeRenewal, stillValid guard.Rule) []engine.Step {
 	run := sb.In.Undone.Request.Tag
-	s := stepkit.New("kube-certs-back", r.Node, remote.Change, "names", listNames(r))
+	s := stepkit.New("kube-certs-back", r.Node, remote.Change, "names", listCertNames(r))
 	var files []string
 	for _, c := range r.Certs {
 		files = append(files, c.KeyPath(), c.Path)
@@ -155,14 +157,14 @@ func (sb Steps) Revert(r planecheck.NodeRenewal, stillValid guard.Rule) []engine
 		back, err := sb.Host(r.Node).FileBack(file, run, sb.In.Request.Tag)
 		s.Commands = append(s.Commands, sb.On(r.Node, back, err))
 	}
-	restored := stepkit.Quiet(script.Command("kube-certs.sh", remote.Read, readTimeout, msg.M("command.kube-certs.show"),
+	restored := stepkit.Quiet(script.Command("kube-certs.sh", remote.Read, kubeadmReadTimeout, msg.M("command.kube-certs.show"),
 		append([]string{"restored", run}, files...)...))
 	s.Checks, s.Probe = sb.OnAll(r.Node, []remote.Command{restored}), stepkit.ProbeSettings(r.Node, restored)
 	s.Guards = sb.Guards(stillValid, sb.In.RequireIdentity([]string{r.Node}))
 	return append([]engine.Step{s}, sb.restartKubelet(r)...)
 }
 
-func listNames(r planecheck.NodeRenewal) []string {
+func listCertNames(r planecheck.NodeRenewal) []string {
 	names := make([]string, len(r.Certs))
 	for i, c := range r.Certs {
 		names[i] = c.Name
@@ -175,7 +177,7 @@ func showCerts(r planecheck.NodeRenewal) remote.Command {
 	for _, c := range r.Certs {
 		args = append(args, c.Path)
 	}
-	return stepkit.Quiet(script.Command("kube-certs.sh", remote.Read, readTimeout, msg.M("command.kube-certs.show"), args...))
+	return stepkit.Quiet(script.Command("kube-certs.sh", remote.Read, kubeadmReadTimeout, msg.M("command.kube-certs.show"), args...))
 }
 
 // readExpiries runs a command of showCerts, and returns when the certificate of each file expires.
@@ -188,12 +190,12 @@ func readExpiries(ctx context.Context, x *engine.Exec, node string, show remote.
 	return expiries, err
 }
 
-// ListLeft returns what a finished renewal leaves to the operator: the certificates on machines that it does not know.
-func ListLeft(in *planning.Input) []msg.Msg {
+// listKubeCertsLeft returns what a finished renewal leaves to the operator: the certificates on machines that it does not know.
+func listKubeCertsLeft(in *planning.Input) []msg.Msg {
 	var kubeconfig, workers []msg.Msg
-	for _, r := range Due(in).Nodes {
+	for _, r := range findDueKubeCerts(in).Nodes {
 		for _, c := range r.Certs {
-			expired := hasExpired(in, r.Node, c)
+			expired := hasCertExpired(in, r.Node, c)
 			if c.Path == in.Host(r.Node).Path(adminConfig) && kubeconfig == nil {
 				kubeconfig = []msg.Msg{msg.M("kubecerts.todo.kubeconfig", "expired", expired, "date", query.FormatDate(c.NotAfter),
 					"address", remote.Quote(in.Node(r.Node).Address), "path", remote.Quote(c.Path))}

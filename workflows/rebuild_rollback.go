@@ -1,4 +1,4 @@
-package rebuild
+package workflows
 
 import (
 	"context"
@@ -12,46 +12,48 @@ import (
 	"github.com/novatui/novatui/workflows/internal/verify"
 )
 
-func (sb Steps) hasBegun(kind planning.StepKind) bool { return sb.In.Undone.HasBegun(kind, sb.Node) }
+func (sb rebuildSteps) hasBegun(kind planning.StepKind) bool {
+	return sb.In.Undone.HasBegun(kind, sb.Node)
+}
 
 // StopAll stops what the run has started, so that it stays stopped after a reboot.
-func (sb Steps) StopAll(rules ...guard.Rule) (steps []engine.Step) {
-	if sb.From.HasPods() && sb.hasBegun(StepFiles) {
-		s := sb.setUnit("pods-off", "kubelet", false, withoutPods)
+func (sb rebuildSteps) StopAll(rules ...guard.Rule) (steps []engine.Step) {
+	if sb.From.HasPods() && sb.hasBegun(stepFiles) {
+		s := sb.setUnit("pods-off", "kubelet", false, unitWithoutPods)
 		s.Guards = append(s.Guards, sb.Guards(rules...)...)
 		steps = append(steps, s)
 	}
 	if sb.From.Unit.Name != "" && sb.hasBegun(planning.StepStart) {
 		steps = append(steps, stepkit.Service{Builder: sb.Builder}.MaskAndStop(sb.Node, rules...))
 	}
-	if sb.hasBegun(StepEnable) {
-		steps = append(steps, sb.setUnit("etcd-disable", sb.From.Unit.Name, false, stopped))
+	if sb.hasBegun(stepEnable) {
+		steps = append(steps, sb.setUnit("etcd-disable", sb.From.Unit.Name, false, unitStopped))
 	}
 	return steps
 }
 
 // RemoveFiles moves what the run has written into its directory, and brings back what that had replaced.
-func (sb Steps) RemoveFiles() (steps []engine.Step) {
-	if sb.hasBegun(StepPods) {
+func (sb rebuildSteps) RemoveFiles() (steps []engine.Step) {
+	if sb.hasBegun(stepPods) {
 		steps = append(steps, sb.removeGroup("static-pods-back", podFiles))
 	}
-	if sb.hasBegun(StepFiles) {
+	if sb.hasBegun(stepFiles) {
 		steps = append(steps, sb.removeGroup("files-back", configFiles))
 	}
 	return steps
 }
 
-func (sb Steps) removeGroup(kind planning.StepKind, group fileGroup) engine.Step {
+func (sb rebuildSteps) removeGroup(kind planning.StepKind, group fileGroup) engine.Step {
 	brief := msg.M("command.rebuild-remove", "path", sb.Host(sb.Node).RunDir(sb.tag())+"/removed")
 	return sb.newStep(kind, sb.changeFiles("remove", group, brief), "check-removed")
 }
 
 // RevertUnits leaves the kubelet as the run found it, and etcd unmasked.
-func (sb Steps) RevertUnits() (steps []engine.Step) {
-	if sb.hasBegun(StepKubeletOff) || sb.From.HasPods() && sb.hasBegun(StepFiles) {
-		state := stopped
+func (sb rebuildSteps) RevertUnits() (steps []engine.Step) {
+	if sb.hasBegun(stepKubeletOff) || sb.From.HasPods() && sb.hasBegun(stepFiles) {
+		state := unitStopped
 		if sb.Survey.KubeletActive {
-			state = retrying
+			state = unitRetrying
 		}
 		steps = append(steps, sb.setUnit("kubelet-back", "kubelet", sb.Survey.KubeletEnabled, state))
 	}
@@ -70,8 +72,8 @@ func (sb Steps) RevertUnits() (steps []engine.Step) {
 	return steps
 }
 
-// VerifyBlank ends a rollback: no node that was rebuilt runs etcd or has its data in place.
-func VerifyBlank(sb *stepkit.Builder) engine.Step {
+// verifyBlank ends a rollback: no node that was rebuilt runs etcd or has its data in place.
+func verifyBlank(sb *stepkit.Builder) engine.Step {
 	nodes := sb.In.Rebuild.Nodes()
 	return engine.Step{
 		ID: verify.StepID, Node: nodes[0], Effect: remote.Read,
@@ -80,7 +82,7 @@ func VerifyBlank(sb *stepkit.Builder) engine.Step {
 			if err := x.Refresh(ctx); err != nil {
 				return err
 			}
-			for _, rule := range []guard.Rule{guard.RequireReachable(nodes), RequireBlank(nodes)} {
+			for _, rule := range []guard.Rule{guard.RequireReachable(nodes), requireBlank(nodes)} {
 				if got := rule.Evaluate(sb.Live.Latest()); got.Status == engine.Block {
 					return msg.Error{Msg: got.Reason}
 				}

@@ -1,4 +1,4 @@
-package postrestore
+package workflows
 
 import (
 	"bytes"
@@ -20,11 +20,11 @@ import (
 )
 
 const (
-	// testLabel is on the test Deployment and its ReplicaSet. It is the same in every run, so a run also deletes what an
+	// smokeLabel is on the test Deployment and its ReplicaSet. It is the same in every run, so a run also deletes what an
 	// abandoned one left.
-	testLabel = "app.kubernetes.io/name=novatui-smoke-test"
-	// testManifest has no replicas: nothing is scheduled, and no image is pulled.
-	testManifest = `apiVersion: apps/v1
+	smokeLabel = "app.kubernetes.io/name=novatui-smoke-test"
+	// smokeManifest has no replicas: nothing is scheduled, and no image is pulled.
+	smokeManifest = `apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: %[1]s
@@ -56,12 +56,12 @@ type smokeTest struct {
 	listObjects, listReplicaSets, readSecrets, showLeader remote.Command
 }
 
-func (sb Steps) kubectl(effect remote.Effect, words ...string) remote.Command {
+func (sb postRestoreSteps) kubectl(effect remote.Effect, words ...string) remote.Command {
 	brief := msg.Raw("kubectl " + strings.Join(words, " "))
-	return script.Command("kubectl.sh", effect, commandTimeout, brief, append([]string{sb.In.Node(sb.Via).Root}, words...)...)
+	return script.Command("kubectl.sh", effect, kubectlTimeout, brief, append([]string{sb.In.Node(sb.Via).Root}, words...)...)
 }
 
-func (sb Steps) newSmokeTest() smokeTest {
+func (sb postRestoreSteps) newSmokeTest() smokeTest {
 	const kinds = "deployments.apps,replicasets.apps"
 	name := "novatui-smoke-test-" + strings.ToLower(sb.In.Request.Tag)
 	list := func(kinds, label string) remote.Command {
@@ -71,19 +71,19 @@ func (sb Steps) newSmokeTest() smokeTest {
 		node: sb.Via, name: name,
 		create: sb.kubectl(remote.Change, "-n", "default", "create", "--validate=false", "-f", "-"),
 		// The ReplicaSet is named too: the garbage collector is a part of the controller manager, which may be down.
-		cleanUp:     sb.kubectl(remote.Change, "-n", "default", "delete", kinds, "-l", testLabel, "--ignore-not-found", "--wait=false"),
-		listObjects: list(kinds, testLabel), listReplicaSets: list("replicasets.apps", "app.kubernetes.io/instance="+name),
-		readSecrets: script.Command("read-secrets.sh", remote.Read, commandTimeout, msg.M("postrestore.command.secrets"), sb.In.Node(sb.Via).Root),
+		cleanUp:     sb.kubectl(remote.Change, "-n", "default", "delete", kinds, "-l", smokeLabel, "--ignore-not-found", "--wait=false"),
+		listObjects: list(kinds, smokeLabel), listReplicaSets: list("replicasets.apps", "app.kubernetes.io/instance="+name),
+		readSecrets: script.Command("read-secrets.sh", remote.Read, kubectlTimeout, msg.M("postrestore.command.secrets"), sb.In.Node(sb.Via).Root),
 		showLeader: stepkit.Quiet(sb.kubectl(remote.Read, "-n", "kube-system", "get", "lease", "kube-controller-manager",
 			"-o", "jsonpath={.spec.renewTime} {.spec.holderIdentity}")),
 	}
-	t.create.Stdin = fmt.Sprintf(testManifest, name)
+	t.create.Stdin = fmt.Sprintf(smokeManifest, name)
 	return t
 }
 
 // SmokeTest returns the step that tries what a user would: create a Deployment, read the Secrets, see the ReplicaSet
 // appear. It is one step so that a resumed run repeats all of it, and a failed check never skips the cleanup.
-func (sb Steps) SmokeTest() engine.Step {
+func (sb postRestoreSteps) SmokeTest() engine.Step {
 	t := sb.newSmokeTest()
 	s := stepkit.New("smoke-test", sb.Via, remote.Change, "name", t.name)
 	s.Commands, s.Undo = sb.OnAll(sb.Via, []remote.Command{t.create, t.cleanUp}), sb.OnAll(sb.Via, []remote.Command{t.cleanUp})
@@ -106,7 +106,7 @@ func (sb Steps) SmokeTest() engine.Step {
 func (t smokeTest) run(ctx context.Context, x *engine.Exec) error {
 	proofs, err := t.check(ctx, x)
 	if err == nil {
-		err = recordProofs(x, proofs...)
+		err = recordPostRestoreProofs(x, proofs...)
 	}
 	if err != nil {
 		return err
@@ -121,8 +121,8 @@ func (t smokeTest) check(ctx context.Context, x *engine.Exec) ([]verify.Proof, e
 	case err != nil:
 		return nil, err
 	case left.Exit == script.Refused:
-		why := msg.M("proof.smoke-test.no-kubectl", "node", t.node, "error", summarizeError(left))
-		return []verify.Proof{skip("create", why), skip("secrets", why), skip("controller", why)}, nil
+		why := msg.M("proof.smoke-test.no-kubectl", "node", t.node, "error", summarizeKubectlError(left))
+		return []verify.Proof{skipProof("create", why), skipProof("secrets", why), skipProof("controller", why)}, nil
 	case len(bytes.TrimSpace(left.Stdout)) > 0:
 		if err := t.deleteObjects(ctx, x); err != nil {
 			return nil, err
@@ -134,7 +134,7 @@ func (t smokeTest) check(ctx context.Context, x *engine.Exec) ([]verify.Proof, e
 	}
 	secrets, err := t.verifySecrets(ctx, x)
 	if err != nil || created.Result != verify.Proved {
-		return []verify.Proof{created, secrets, skip("controller", msg.M("proof.controller.no-deployment"))}, err
+		return []verify.Proof{created, secrets, skipProof("controller", msg.M("proof.controller.no-deployment"))}, err
 	}
 	controller, err := t.awaitReplicaSet(ctx, x)
 	if err != nil {
@@ -143,12 +143,12 @@ func (t smokeTest) check(ctx context.Context, x *engine.Exec) ([]verify.Proof, e
 	return []verify.Proof{created, secrets, controller}, t.deleteObjects(ctx, x)
 }
 
-func skip(id string, why msg.Msg) verify.Proof {
+func skipProof(id string, why msg.Msg) verify.Proof {
 	return verify.Skip(verify.New(id, msg.Msg{}, msg.Msg{}, nil), why)
 }
 
-// summarizeError returns the last line of a command's stderr, where kubectl has its error.
-func summarizeError(r remote.Result) string {
+// summarizeKubectlError returns the last line of a command's stderr, where kubectl has its error.
+func summarizeKubectlError(r remote.Result) string {
 	const most = 400
 	text := strings.TrimSpace(string(r.Stderr))
 	line := []rune(remote.OneLine(strings.TrimPrefix(text[strings.LastIndexByte(text, '\n')+1:], "refused: ")))
@@ -161,9 +161,9 @@ func (t smokeTest) createDeployment(ctx context.Context, x *engine.Exec) (verify
 	switch {
 	case r.Exit == 0:
 	case deniedByPolicy.Match(r.Stderr):
-		return skip("create", msg.M("proof.create.denied", "error", summarizeError(r))), err
+		return skipProof("create", msg.M("proof.create.denied", "error", summarizeKubectlError(r))), err
 	default:
-		lack = msg.M("proof.create.not", "node", t.node, "error", summarizeError(r))
+		lack = msg.M("proof.create.not", "node", t.node, "error", summarizeKubectlError(r))
 	}
 	return verify.New("create", msg.M("proof.create.detail", "name", t.name), lack, nil), err
 }
@@ -174,7 +174,7 @@ func (t smokeTest) verifySecrets(ctx context.Context, x *engine.Exec) (verify.Pr
 	detail, lack := msg.M("proof.secrets.detail", "count", count), msg.Msg{}
 	switch {
 	case r.Exit != 0 || parseErr != nil:
-		lack = msg.M("proof.secrets.not", "node", t.node, "error", summarizeError(r))
+		lack = msg.M("proof.secrets.not", "node", t.node, "error", summarizeKubectlError(r))
 	case count == 0:
 		detail = msg.M("proof.secrets.none")
 	}
@@ -189,7 +189,7 @@ func (t smokeTest) awaitReplicaSet(ctx context.Context, x *engine.Exec) (verify.
 		return verify.Proof{}, err
 	}
 	var listed remote.Result
-	err = live.Poll(ctx, x, controllerLimit, pollInterval, msg.M("postrestore.wait.replicaset"), func(ctx context.Context) (bool, error) {
+	err = live.Poll(ctx, x, controllerLimit, kubePollInterval, msg.M("postrestore.wait.replicaset"), func(ctx context.Context) (bool, error) {
 		r, err := x.Try(ctx, t.node, t.listReplicaSets)
 		if err == nil {
 			listed = r
@@ -203,7 +203,7 @@ func (t smokeTest) awaitReplicaSet(ctx context.Context, x *engine.Exec) (verify.
 	why := msg.M("proof.controller.idle", "holder", holder)
 	switch {
 	case listed.Exit != 0:
-		why = msg.Raw(summarizeError(listed))
+		why = msg.Raw(summarizeKubectlError(listed))
 	case renewed == "":
 		why = msg.M("proof.controller.no-lease")
 	case renewed == before:
@@ -233,7 +233,7 @@ func parseLeader(out []byte) (renewed, holder string) {
 
 // deleteObjects deletes until nothing is listed: the controller may create the ReplicaSet once more meanwhile.
 func (t smokeTest) deleteObjects(ctx context.Context, x *engine.Exec) error {
-	return live.Poll(ctx, x, controllerLimit, pollInterval, msg.M("postrestore.wait.cleanup"), func(ctx context.Context) (bool, error) {
+	return live.Poll(ctx, x, controllerLimit, kubePollInterval, msg.M("postrestore.wait.cleanup"), func(ctx context.Context) (bool, error) {
 		_, deleteErr := x.Run(ctx, t.node, t.cleanUp)
 		left, listErr := x.Run(ctx, t.node, t.listObjects)
 		err := errors.Join(deleteErr, listErr)

@@ -1,4 +1,4 @@
-package kubecerts
+package workflows
 
 import (
 	"context"
@@ -27,7 +27,7 @@ const (
 )
 
 // callAPI returns the step that calls the node's own API server with admin.conf and with every renewed kubeconfig.
-func (sb Steps) callAPI(r planecheck.NodeRenewal) engine.Step {
+func (sb kubeCertSteps) callAPI(r planecheck.NodeRenewal) engine.Step {
 	call, show := sb.buildCallCommand(r), showCerts(r)
 	s := stepkit.New("kube-call", r.Node, remote.Read)
 	s.Checks = sb.OnAll(r.Node, []remote.Command{call, show})
@@ -58,7 +58,7 @@ func (sb Steps) callAPI(r planecheck.NodeRenewal) engine.Step {
 	return s
 }
 
-func (sb Steps) buildCallCommand(r planecheck.NodeRenewal) remote.Command {
+func (sb kubeCertSteps) buildCallCommand(r planecheck.NodeRenewal) remote.Command {
 	admin := sb.Host(r.Node).Path(adminConfig)
 	// One object without a resourceVersion is read from etcd. Every authenticated user, and no other, may read /api.
 	args := []string{r.Server, admin, "/api/v1/namespaces/kube-system"}
@@ -75,18 +75,18 @@ func (sb Steps) buildCallCommand(r planecheck.NodeRenewal) remote.Command {
 
 // slot returns the name of a value that callAPI keeps. It has the node's number, because a node's name may have
 // characters that a slot's must not.
-func (sb Steps) slot(what, node string) string {
+func (sb kubeCertSteps) slot(what, node string) string {
 	return fmt.Sprintf("kube-%s-%d", what, slices.Index(query.NodeNames(sb.In.Facts), node))
 }
 
 // Verify returns what the steps of callAPI observed, for the report.
-func (sb Steps) Verify(x *engine.Exec, _ etcdops.Facts) []verify.Proof {
+func (sb kubeCertSteps) Verify(x *engine.Exec, _ etcdops.Facts) []verify.Proof {
 	var dates, called []string
 	var evidence []msg.Msg
 	for _, r := range sb.Due.Nodes {
 		if date, ok := x.Value(sb.slot("until", r.Node)); ok {
 			dates = append(dates, date)
-			evidence = append(evidence, verify.Evidence(r.Node, msg.M("proof.certs.line", "path", listNames(r), "date", date)))
+			evidence = append(evidence, verify.Evidence(r.Node, msg.M("proof.certs.line", "path", listCertNames(r), "date", date)))
 		}
 		if result, _ := x.Value(sb.slot("call", r.Node)); result == callAccepted {
 			called = append(called, r.Node)

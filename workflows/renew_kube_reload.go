@@ -1,4 +1,4 @@
-package kubecerts
+package workflows
 
 import (
 	"slices"
@@ -11,8 +11,8 @@ import (
 	"github.com/novatui/novatui/workflows/internal/stepkit"
 )
 
-// listFilesOf returns the renewed files that a component reads when it starts.
-func listFilesOf(r planecheck.NodeRenewal, reader string) []string {
+// listFilesReadBy returns the renewed files that a component reads when it starts.
+func listFilesReadBy(r planecheck.NodeRenewal, reader string) []string {
 	var files []string
 	for _, c := range r.Certs {
 		if c.Reader == reader {
@@ -22,8 +22,8 @@ func listFilesOf(r planecheck.NodeRenewal, reader string) []string {
 	return files
 }
 
-func (sb Steps) restartKubelet(r planecheck.NodeRenewal) []engine.Step {
-	if files := listFilesOf(r, stepkit.Kubelet); len(files) > 0 {
+func (sb kubeCertSteps) restartKubelet(r planecheck.NodeRenewal) []engine.Step {
+	if files := listFilesReadBy(r, stepkit.Kubelet); len(files) > 0 {
 		return []engine.Step{sb.restart(r.Node, stepkit.Kubelet, files)}
 	}
 	return nil
@@ -31,12 +31,12 @@ func (sb Steps) restartKubelet(r planecheck.NodeRenewal) []engine.Step {
 
 // Reload returns the steps that restart a node's static pods where they read a renewed file or were down, and call its
 // API server. The controllers come last: they exit if the API server cannot authorize them yet.
-func (sb Steps) Reload(r planecheck.NodeRenewal) []engine.Step {
+func (sb kubeCertSteps) Reload(r planecheck.NodeRenewal) []engine.Step {
 	apiWasDown := !sb.In.Node(r.Node).Readyz.OK
-	apiRestarts := apiWasDown || len(listFilesOf(r, controlplane.APIServer)) > 0
+	apiRestarts := apiWasDown || len(listFilesReadBy(r, controlplane.APIServer)) > 0
 	var api, controllers []engine.Step
 	for _, name := range r.Pods {
-		files := listFilesOf(r, name)
+		files := listFilesReadBy(r, name)
 		switch {
 		case !apiRestarts && len(files) == 0:
 		case name != controlplane.APIServer:
@@ -51,14 +51,14 @@ func (sb Steps) Reload(r planecheck.NodeRenewal) []engine.Step {
 	return slices.Concat(api, []engine.Step{sb.callAPI(r)}, controllers)
 }
 
-// DescribeReload returns the title of the stage with the steps of Reload.
-func DescribeReload(steps []engine.Step) msg.Msg {
+// describeReload returns the title of the stage with the steps of Reload.
+func describeReload(steps []engine.Step) msg.Msg {
 	if len(steps) == 1 {
 		return steps[0].Title
 	}
 	return msg.M("kubecerts.stage.restart", "node", steps[0].Node)
 }
 
-func (sb Steps) restart(node, name string, files []string) engine.Step {
+func (sb kubeCertSteps) restart(node, name string, files []string) engine.Step {
 	return stepkit.Component{Builder: sb.Builder}.Restart(node, name, files)
 }

@@ -1,4 +1,4 @@
-package postrestore
+package workflows
 
 import (
 	"bytes"
@@ -18,37 +18,37 @@ import (
 
 // The kinds of the steps that are about a Node object. Their IDs end in its name.
 const (
-	StepSaveNode   planning.StepKind = "node-save"
-	StepDeleteNode planning.StepKind = "node-delete"
+	stepSaveNode   planning.StepKind = "node-save"
+	stepDeleteNode planning.StepKind = "node-delete"
 )
 
-// nodeName matches a DNS subdomain, short enough for a file name with NodeFile's additions.
-var nodeName = regexp.MustCompile(`^[a-z0-9]([a-z0-9.-]{0,230}[a-z0-9])?$`)
+// kubeNodeName matches a DNS subdomain, short enough for a file name with the additions of locateSavedNode.
+var kubeNodeName = regexp.MustCompile(`^[a-z0-9]([a-z0-9.-]{0,230}[a-z0-9])?$`)
 
-// IsNodeName reports whether a name is safe as part of a URL and of a file name.
-func IsNodeName(name string) bool { return nodeName.MatchString(name) }
+// isKubeNodeName reports whether a name is safe as part of a URL and of a file name.
+func isKubeNodeName(name string) bool { return kubeNodeName.MatchString(name) }
 
-// NodeFile returns where a node keeps the YAML of a deleted Node object.
-func NodeFile(in *planning.Input, node, name string) string {
+// locateSavedNode returns where a node keeps the YAML of a deleted Node object.
+func locateSavedNode(in *planning.Input, node, name string) string {
 	return path.Join(in.Host(node).RunDir(in.Request.Tag), "node-"+name+".yaml")
 }
 
-func (sb Steps) newNodeStep(kind planning.StepKind, what, name string, effect remote.Effect) (engine.Step, engine.NodeCommand) {
+func (sb postRestoreSteps) newNodeStep(kind planning.StepKind, what, name string, effect remote.Effect) (engine.Step, engine.NodeCommand) {
 	s := stepkit.New(kind, sb.Via, effect, "name", name)
 	s.ID = planning.StepID(kind, name)
-	return s, sb.On(sb.Via, script.Command("node-object.sh", effect, commandTimeout, msg.M("postrestore.command."+what+"-node", "name", name),
-		what, sb.In.Node(sb.Via).Root, name, NodeFile(sb.In, sb.Via, name)), script.CheckTag(sb.In.Request.Tag))
+	return s, sb.On(sb.Via, script.Command("node-object.sh", effect, kubectlTimeout, msg.M("postrestore.command."+what+"-node", "name", name),
+		what, sb.In.Node(sb.Via).Root, name, locateSavedNode(sb.In, sb.Via, name)), script.CheckTag(sb.In.Request.Tag))
 }
 
 // SaveNode returns the step that saves the YAML of a Node object.
-func (sb Steps) SaveNode(name string) engine.Step {
-	s, save := sb.newNodeStep(StepSaveNode, "save", name, remote.Change)
-	return sb.DoneWhenExists(s, NodeFile(sb.In, sb.Via, name), save)
+func (sb postRestoreSteps) SaveNode(name string) engine.Step {
+	s, save := sb.newNodeStep(stepSaveNode, "save", name, remote.Change)
+	return sb.DoneWhenExists(s, locateSavedNode(sb.In, sb.Via, name), save)
 }
 
 // DeleteNode returns the step that deletes the object which SaveNode has saved, if it is still stale.
-func (sb Steps) DeleteNode(name string) engine.Step {
-	s, remove := sb.newNodeStep(StepDeleteNode, "delete", name, remote.Destroy)
+func (sb postRestoreSteps) DeleteNode(name string) engine.Step {
+	s, remove := sb.newNodeStep(stepDeleteNode, "delete", name, remote.Destroy)
 	find := stepkit.Quiet(sb.kubectl(remote.Read, "get", "node", name, "--ignore-not-found", "-o", "name"))
 	s.Commands, s.Checks = []engine.NodeCommand{remove}, sb.OnAll(sb.Via, []remote.Command{find})
 	s.Guards = sb.Guards(sb.In.RequireIdentity([]string{sb.Via}), guard.RequireStaleNodes(sb.In.Facts.Kubernetes, []string{name}))
@@ -58,7 +58,7 @@ func (sb Steps) DeleteNode(name string) engine.Step {
 	}
 	// Finalizers may keep the object for a while.
 	s.Verify = func(ctx context.Context, x *engine.Exec) error {
-		return live.Poll(ctx, x, leaseLimit, pollInterval, s.Title, func(ctx context.Context) (bool, error) {
+		return live.Poll(ctx, x, kubeletLeaseLimit, kubePollInterval, s.Title, func(ctx context.Context) (bool, error) {
 			probed, err := s.Probe(ctx, x)
 			return probed == engine.Done, err
 		})

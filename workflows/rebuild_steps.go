@@ -1,4 +1,4 @@
-package rebuild
+package workflows
 
 import (
 	"context"
@@ -21,10 +21,10 @@ import (
 
 // The kinds of steps that a rollback asks for.
 const (
-	StepKubeletOff planning.StepKind = "kubelet-off"
-	StepFiles      planning.StepKind = "files"
-	StepEnable     planning.StepKind = "etcd-enable"
-	StepPods       planning.StepKind = "static-pods"
+	stepKubeletOff planning.StepKind = "kubelet-off"
+	stepFiles      planning.StepKind = "files"
+	stepEnable     planning.StepKind = "etcd-enable"
+	stepPods       planning.StepKind = "static-pods"
 )
 
 const (
@@ -32,22 +32,22 @@ const (
 	pullTimeout  = 30 * time.Minute
 )
 
-// Steps builds the steps for one node. Each method returns none where the node needs none.
-type Steps struct {
+// rebuildSteps builds the steps for one node. Each method returns none where the node needs none.
+type rebuildSteps struct {
 	*stepkit.Builder
 	fullbackup.Target
 }
 
-// ForEach returns the steps of all targets.
-func ForEach(sb *stepkit.Builder, build func(Steps) []engine.Step) (steps []engine.Step) {
+// buildPerBlankNode returns the steps of all targets.
+func buildPerBlankNode(sb *stepkit.Builder, build func(rebuildSteps) []engine.Step) (steps []engine.Step) {
 	for _, t := range sb.In.Rebuild.Targets {
-		steps = append(steps, build(Steps{sb, t})...)
+		steps = append(steps, build(rebuildSteps{sb, t})...)
 	}
 	return steps
 }
 
 // newStep returns a step that runs a script, and is done when that script succeeds with check as its first argument.
-func (sb Steps) newStep(kind planning.StepKind, change remote.Command, check string) engine.Step {
+func (sb rebuildSteps) newStep(kind planning.StepKind, change remote.Command, check string) engine.Step {
 	s := stepkit.New(kind, sb.Node, remote.Change)
 	name, args, _ := script.Of(change)
 	ask := stepkit.Quiet(script.Command(name, remote.Read, filesTimeout, msg.M("command.rebuild-check", "step", s.Title), append([]string{check}, args[1:]...)...))
@@ -56,10 +56,10 @@ func (sb Steps) newStep(kind planning.StepKind, change remote.Command, check str
 	return s
 }
 
-func (sb Steps) root() string { return sb.In.Node(sb.Node).Root }
+func (sb rebuildSteps) root() string { return sb.In.Node(sb.Node).Root }
 
 // tag returns that of the run that writes the files, also in its rollback.
-func (sb Steps) tag() string {
+func (sb rebuildSteps) tag() string {
 	if u := sb.In.Undone; u != nil {
 		return u.Request.Tag
 	}
@@ -67,7 +67,7 @@ func (sb Steps) tag() string {
 }
 
 // PullImages pulls the images that the node lacked.
-func (sb Steps) PullImages() []engine.Step {
+func (sb rebuildSteps) PullImages() []engine.Step {
 	if len(sb.Survey.MissingImages) == 0 {
 		return nil
 	}
@@ -78,7 +78,7 @@ func (sb Steps) PullImages() []engine.Step {
 }
 
 // UploadFiles sends the files of the node's archive to its run directory.
-func (sb Steps) UploadFiles() []engine.Step {
+func (sb rebuildSteps) UploadFiles() []engine.Step {
 	h := sb.Host(sb.Node)
 	dest := path.Join(h.RunDir(sb.tag()), "files.tar")
 	mkdir, mkErr := h.MakeRunDir(sb.tag())
@@ -108,19 +108,19 @@ func (sb Steps) UploadFiles() []engine.Step {
 type unitState string
 
 const (
-	started  unitState = "started"
-	retrying unitState = "retrying"
-	stopped  unitState = "stopped"
-	// withoutPods is stopped, with every pod of the container runtime removed.
-	withoutPods unitState = "empty"
+	unitStarted  unitState = "started"
+	unitRetrying unitState = "retrying"
+	unitStopped  unitState = "stopped"
+	// unitWithoutPods is stopped, with every pod of the container runtime removed.
+	unitWithoutPods unitState = "empty"
 )
 
-func (sb Steps) setUnit(kind planning.StepKind, unit string, enabled bool, state unitState) engine.Step {
+func (sb rebuildSteps) setUnit(kind planning.StepKind, unit string, enabled bool, state unitState) engine.Step {
 	enable := "no"
 	if enabled {
 		enable = "yes"
 	}
-	brief := msg.M("command.rebuild-unit", "unit", unit, "enable", enabled, "start", state == started || state == retrying, "pods", state == withoutPods)
+	brief := msg.M("command.rebuild-unit", "unit", unit, "enable", enabled, "start", state == unitStarted || state == unitRetrying, "pods", state == unitWithoutPods)
 	return sb.newStep(kind, script.Command("rebuild-unit.sh", remote.Change, stepkit.UnitLimit, brief,
 		"set", sb.root(), sb.From.Runtime, unit, enable, string(state)), "check")
 }
@@ -134,13 +134,13 @@ const (
 )
 
 // changeFiles returns a command of rebuild-files.sh. It is detached, so that a resume never runs it beside itself.
-func (sb Steps) changeFiles(mode string, group fileGroup, brief msg.Msg) remote.Command {
+func (sb rebuildSteps) changeFiles(mode string, group fileGroup, brief msg.Msg) remote.Command {
 	c := script.Command("rebuild-files.sh", remote.Change, filesTimeout, brief, mode, string(group), sb.root(), sb.Host(sb.Node).RunDir(sb.tag()), sb.tag())
 	c.Detach = true
 	return c
 }
 
-func (sb Steps) installGroup(kind planning.StepKind, group fileGroup, files []string) engine.Step {
+func (sb rebuildSteps) installGroup(kind planning.StepKind, group fileGroup, files []string) engine.Step {
 	dirs := make([]string, len(files))
 	for i, file := range files {
 		dirs[i] = path.Dir(file)
@@ -151,14 +151,14 @@ func (sb Steps) installGroup(kind planning.StepKind, group fileGroup, files []st
 
 // InstallFiles writes the PKI and the config, and leaves etcd masked. A packaged kubelet restarts every ten seconds
 // until it has a config, so it is stopped while that is incomplete.
-func (sb Steps) InstallFiles() (steps []engine.Step) {
-	noEtcd := sb.Guard(RequireBlank([]string{sb.Node}))
+func (sb rebuildSteps) InstallFiles() (steps []engine.Step) {
+	noEtcd := sb.Guard(requireBlank([]string{sb.Node}))
 	if sb.From.HasPods() {
-		off := sb.setUnit(StepKubeletOff, "kubelet", false, stopped)
+		off := sb.setUnit(stepKubeletOff, "kubelet", false, unitStopped)
 		off.Guards = append(off.Guards, noEtcd)
 		steps = append(steps, off)
 	}
-	install := sb.installGroup(StepFiles, configFiles, sb.From.Files)
+	install := sb.installGroup(stepFiles, configFiles, sb.From.Files)
 	install.Guards = append(install.Guards, noEtcd)
 	switch mask := (stepkit.Service{Builder: sb.Builder}).MaskAndStop; {
 	case sb.From.Unit.Name == "":
@@ -169,29 +169,29 @@ func (sb Steps) InstallFiles() (steps []engine.Step) {
 		steps = append(steps, install, mask(sb.Node))
 	}
 	if sb.From.HasPods() {
-		steps = append(steps, sb.setUnit("kubelet-on", "kubelet", true, started))
+		steps = append(steps, sb.setUnit("kubelet-on", "kubelet", true, unitStarted))
 	}
 	return steps
 }
 
 // EnableEtcd has systemd start etcd at boot, once it is unmasked.
-func (sb Steps) EnableEtcd() []engine.Step {
+func (sb rebuildSteps) EnableEtcd() []engine.Step {
 	if sb.From.Unit.Name == "" {
 		return nil
 	}
-	return []engine.Step{sb.setUnit(StepEnable, sb.From.Unit.Name, true, stopped)}
+	return []engine.Step{sb.setUnit(stepEnable, sb.From.Unit.Name, true, unitStopped)}
 }
 
 // InstallPods writes the manifests of the node's other static pods, such as a load balancer's.
-func (sb Steps) InstallPods() []engine.Step {
+func (sb rebuildSteps) InstallPods() []engine.Step {
 	if len(sb.From.Manifests) == 0 {
 		return nil
 	}
-	return []engine.Step{sb.installGroup(StepPods, podFiles, sb.From.Manifests)}
+	return []engine.Step{sb.installGroup(stepPods, podFiles, sb.From.Manifests)}
 }
 
-// VerifyOldClusterGone repeats the search for a server of the old cluster: one may have been switched on since the plan.
-func VerifyOldClusterGone(sb *stepkit.Builder) engine.Step {
+// verifyOldClusterGone repeats the search for a server of the old cluster: one may have been switched on since the plan.
+func verifyOldClusterGone(sb *stepkit.Builder) engine.Step {
 	s := stepkit.New("old-gone", sb.In.Rebuild.Targets[0].Node, remote.Read)
 	s.Do = func(ctx context.Context, _ *engine.Exec) error {
 		conns, can := sb.Live.Source.(etcdops.Conns)
