@@ -160,7 +160,7 @@ past: ## judge every loss statement on clusters with a past, 200 seeds (NOVATUI_
 	NOVATUI_PAST_RUNS=$${NOVATUI_PAST_RUNS:-200} go test -count=1 -vet=off -v -timeout 6h -parallel $${NOVATUI_PAST_LABS:-4} -run TestPast ./e2e/past
 
 .PHONY: lint
-lint: ## golangci-lint, and gosec on newer code (the first time builds it: about 2 minutes)
+lint: ## golangci-lint, and gosec on newer code (the first run builds it, which takes minutes)
 	go run $(GOLANGCI_LINT) run ./...
 	@git cat-file -e $(GOSEC_SINCE) 2>/dev/null || { echo 'make lint: gosec is NOT run, because this clone lacks $(GOSEC_SINCE)' >&2; exit 0; }; \
 	set -x; go run $(GOLANGCI_LINT) run --config .golangci.gosec.yml --new-from-rev $(GOSEC_SINCE) ./...

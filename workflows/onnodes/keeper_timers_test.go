@@ -64,7 +64,7 @@ func TestLeaseCheckDoesNotWaitForANodeThatHangs(t *testing.T) {
 		_, held, err := f.acquireWithRealIntervals(t)
 		testkit.Must(t, err)
 		f.set(f.hang, "n2", true)
-		time.Sleep(engine.LeaseRenewed / 2) // Until then, the nodes are not asked again.
+		time.Sleep(engine.LeaseRenewed / 2) // The last confirmation is too old by then, so Check asks the nodes.
 		began := time.Now()
 		if err := held.Check(t.Context()); err != nil || time.Since(began) > 0 {
 			t.Errorf("one node hangs: got %v after %s, want no error at once", err, time.Since(began))
