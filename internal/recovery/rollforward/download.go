@@ -17,6 +17,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/download"
 	"github.com/novatui/novatui/internal/format/raftlog"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
@@ -26,6 +27,7 @@ const (
 	// A segment is 64 MB and its last batch of entries. etcd keeps five, and more between two raft snapshots.
 	maxSegmentBytes = 256 << 20
 	maxSegments     = 256
+	maxListBytes    = 1 << 20
 
 	listTimeout     = time.Minute
 	downloadTimeout = 30 * time.Minute
@@ -63,16 +65,8 @@ func (s scratch) remove() { _ = os.RemoveAll(s.dir) }
 func (s scratch) fetchSnapshot(ctx context.Context, f etcdops.Facts, snapshot etcdops.Snapshot) (history.Copy, error) {
 	file := snapshot.File()
 	if snapshot.Node != etcdops.LocalNode {
-		host, err := f.Host(snapshot.Node)
-		if err != nil {
-			return history.Copy{}, err
-		}
-		read, err := host.CatFile(file)
-		if err != nil {
-			return history.Copy{}, err
-		}
 		file = filepath.Join(s.dir, "downloaded")
-		if err := s.download(ctx, snapshot.Node, read, file, snapshot.SizeBytes); err != nil {
+		if err := s.fetchFile(ctx, f, snapshot.Node, snapshot.File(), file, snapshot.SizeBytes); err != nil {
 			return history.Copy{}, err
 		}
 	}
@@ -100,7 +94,7 @@ func (s scratch) fetchWAL(ctx context.Context, n etcdops.NodeFacts, after uint64
 	}
 	for _, name := range raftlog.SelectSegments(names, after) {
 		read, sent := buildCommand(downloadTimeout, "print", path.Join(from, name)), filepath.Join(dir, "downloaded")
-		if err := s.download(ctx, n.Node, read, sent, maxSegmentBytes); err != nil {
+		if err := s.downloadFile(ctx, n.Node, read, sent, maxSegmentBytes); err != nil {
 			return nil, err
 		}
 		if err := decompress(sent, filepath.Join(dir, name)); err != nil {
@@ -122,7 +116,7 @@ func (s scratch) listSegments(ctx context.Context, node, dir string) ([]string, 
 		return nil, err
 	}
 	var listed bytes.Buffer
-	if err := s.run(ctx, node, buildCommand(listTimeout, "list", dir), &limitedWriter{&listed, 1 << 20}); err != nil {
+	if err := s.download(ctx, node, buildCommand(listTimeout, "list", dir), &listed, maxListBytes); err != nil {
 		return nil, err
 	}
 	names := strings.Fields(listed.String())
@@ -132,29 +126,28 @@ func (s scratch) listSegments(ctx context.Context, node, dir string) ([]string, 
 	return names, nil
 }
 
-func (s scratch) run(ctx context.Context, node string, command remote.Command, stdout io.Writer) error {
+var errTooLarge = errors.New("the node sends more than the file can be")
+
+func (s scratch) download(ctx context.Context, node string, command remote.Command, to io.Writer, limit int64) error {
 	conn, err := s.conns.Conn(ctx, node)
 	if err != nil {
 		return err
 	}
-	result, err := conn.Run(ctx, command, remote.Streams{Stdout: stdout, Bulk: true})
-	if err != nil {
-		return err
-	}
-	return result.Check(node, command)
+	_, err = download.Copy(ctx, conn, download.Request{Node: node, Command: command, Limit: limit, TooLarge: errTooLarge, Bulk: true}, to)
+	return err
 }
 
-// download writes the output of a command to a private file.
-func (s scratch) download(ctx context.Context, node string, command remote.Command, path string, limit int64) error {
-	return writeFile(path, limit, func(to io.Writer) error { return s.run(ctx, node, command, to) })
+// downloadFile writes the output of a command to a private file.
+func (s scratch) downloadFile(ctx context.Context, node string, command remote.Command, path string, limit int64) error {
+	return writeFile(path, func(to io.Writer) error { return s.download(ctx, node, command, to, limit) })
 }
 
-func writeFile(path string, limit int64, write func(io.Writer) error) error {
+func writeFile(path string, write func(io.Writer) error) error {
 	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
 		return err
 	}
-	return errors.Join(write(&limitedWriter{file, limit}), file.Close())
+	return errors.Join(write(file), file.Close())
 }
 
 // decompress copies a file that may be compressed with gzip.
@@ -171,21 +164,8 @@ func decompress(from, to string) error {
 			return fmt.Errorf("reading gzip's header: %w", err)
 		}
 	}
-	return writeFile(to, maxSegmentBytes, func(w io.Writer) error {
-		_, err := io.Copy(w, content) //nolint:gosec // writeFile limits the size.
+	return writeFile(to, func(w io.Writer) error {
+		_, err := io.Copy(download.Limit(w, maxSegmentBytes, errTooLarge), content) //nolint:gosec // The writer limits the size.
 		return err
 	})
-}
-
-// limitedWriter fails once it has got more than some bytes.
-type limitedWriter struct {
-	to   io.Writer
-	left int64
-}
-
-func (w *limitedWriter) Write(p []byte) (int, error) {
-	if w.left -= int64(len(p)); w.left < 0 {
-		return 0, errors.New("the node sends more than the file can be")
-	}
-	return w.to.Write(p)
 }

@@ -70,8 +70,8 @@ func (n newest) findLaterCopy(f etcdops.Facts) lineage.Doubt {
 }
 
 // checkReplay is listDoubts after reading the databases that the probe could not. They show writes that were zeroed
-// in a WAL, or that only a node without a WAL has.
-func (s scratch) checkReplay(ctx context.Context, f etcdops.Facts, n newest) (doubts []lineage.Doubt, notes []msg.Msg, err error) {
+// in a WAL, or that only a node without a WAL has, and it records those in n.
+func (s scratch) checkReplay(ctx context.Context, f etcdops.Facts, n *newest) (doubts []lineage.Doubt, notes []msg.Msg, err error) {
 	unread := slices.DeleteFunc(slices.Clone(f.Nodes), func(node etcdops.NodeFacts) bool {
 		own, _ := f.Copies.Of(node.Node)
 		return own.Condition == history.Whole || node.Endpoint.Answers || n.History.ExcludesDatabase(node.Node)
@@ -100,7 +100,7 @@ func (r *Result) recordEnd(applied replay.Result, doubts []lineage.Doubt) {
 }
 
 // describeEnd notes up to when a replay without a target has every write, or why it may not.
-func (r *Result) describeEnd(doubts []lineage.Doubt, readAt, archivedAt time.Time) {
+func (r *Result) describeEnd(doubts []lineage.Doubt, excess []rescue.Excess, readAt, archivedAt time.Time) {
 	switch {
 	case len(doubts) == 0:
 		r.Replay.CompleteAt = readAt
@@ -109,7 +109,7 @@ func (r *Result) describeEnd(doubts []lineage.Doubt, readAt, archivedAt time.Tim
 		r.Notes = append(r.Notes, r.Caveats.Doubt)
 	default:
 		r.Notes = append(r.Notes, listReasons(doubts)...)
-		if slices.ContainsFunc(doubts, func(d lineage.Doubt) bool { return d.Reason.ID == "replay.later-database" }) {
+		if slices.ContainsFunc(excess, func(e rescue.Excess) bool { return !e.Differs }) { // A database has later writes of this history.
 			r.Notes = append(r.Notes, msg.M("replay.offer-rescue"))
 		}
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -124,7 +123,7 @@ func (j *rescueJob) keep(made rescued, readAt time.Time) (result Result, err err
 	}
 	// A plan takes a file's time for that of its data, unless the data has Kubernetes' leases.
 	asOf := cmp.Or(content.Kubernetes.AsOf, readAt)
-	err = errors.Join(os.Chtimes(made.path, asOf, asOf), writeFile(result.Rescue.Report, math.MaxInt64, made.report.Write),
+	err = errors.Join(os.Chtimes(made.path, asOf, asOf), writeFile(result.Rescue.Report, made.report.Write),
 		writeSummary(result.Path, *result.Rescue))
 	if err == nil {
 		err = os.Rename(made.path, result.Path)

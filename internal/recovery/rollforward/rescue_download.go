@@ -67,7 +67,7 @@ func (s scratch) fetchFile(ctx context.Context, f etcdops.Facts, node, from, to 
 	if err != nil {
 		return err
 	}
-	return s.download(ctx, node, read, to, limit)
+	return s.downloadFile(ctx, node, read, to, limit)
 }
 
 // fetchOlderSnapshots yields the newest snapshots that a restore would accept, and adds them to the files.

@@ -88,17 +88,21 @@ func Run(ctx context.Context, r Request) (result Result, err error) {
 	result.Notes = append(append(result.Notes, notes...), msg.M("replay.reached", "nodes", used, "from", base.Revision, "to", replayed.Revision))
 	result.Revision, result.Replay = replayed.Revision, workflows.Replay{BaseRevision: base.Revision, Moment: r.Until.Time}
 	result.Caveats.Warnings = replayed.Warnings
-	doubts, err := work.checkEnd(ctx, r, job, newest{Result: replayed, path: part}, &result)
+	end := newest{Result: replayed, path: part}
+	doubts, err := work.checkEnd(ctx, r, job, &end, &result)
 	if err != nil {
 		return result, err
 	}
 	result.recordEnd(replayed, doubts)
 	archivedAt := dateByArchive(archive, replayed)
 	if r.Until.IsZero() {
-		result.describeEnd(doubts, readAt, archivedAt)
+		result.describeEnd(doubts, end.excess, readAt, archivedAt)
 	}
 	result.Path = filepath.Join(r.Dir, fmt.Sprintf("replayed_%s_%s_%d.db", r.Name, readAt.Format("2006-01-02_150405"), replayed.Revision))
-	result.Notes = append(append(result.Notes, replayed.Warnings...), msg.M("replay.kept", "path", result.Path))
+	result.Notes = append(result.Notes, replayed.Warnings...)
+	if !r.temporary {
+		result.Notes = append(result.Notes, msg.M("replay.kept", "path", result.Path))
+	}
 	// A plan takes a file's time for that of its data, unless the data has Kubernetes' leases.
 	asOf := cmp.Or(history.Read(part).Kubernetes.AsOf, result.Replay.CompleteAt, archivedAt, r.Snapshot.Modified)
 	if err = os.Chtimes(part, asOf, asOf); err == nil {
@@ -110,21 +114,32 @@ func Run(ctx context.Context, r Request) (result Result, err error) {
 	return result, nil
 }
 
+// RunTemporary is Run for a snapshot that is only read. remove deletes it, and must also be called after an error.
+func RunTemporary(ctx context.Context, r Request) (result Result, remove func(), err error) {
+	private, err := newScratch(r.Conns, r.Dir)
+	if err != nil {
+		return result, func() {}, err
+	}
+	r.Dir, r.temporary = private.dir, true
+	result, err = Run(ctx, r)
+	return result, private.remove, err
+}
+
 // checkEnd returns the doubts about the end of a job's log, and adds to the result what its target discards. That takes
-// a replay to the end, because no database may be left to compare with.
-func (s scratch) checkEnd(ctx context.Context, r Request, job replay.Job, reached newest, result *Result) (doubts []lineage.Doubt, err error) {
-	end := reached
+// a replay to the end, because no database may be left to compare with. It moves end there.
+func (s scratch) checkEnd(ctx context.Context, r Request, job replay.Job, end *newest, result *Result) (doubts []lineage.Doubt, err error) {
 	end.base = job.Base
 	end.base.Modified = r.Snapshot.Modified
 	if r.temporary { // Nothing is replaced, so the databases are not worth their download.
 		return end.listDoubts(r.Facts)
 	}
 	if !job.Until.IsZero() {
+		reached := end.path
 		job.Until, job.OnVersion, end.path = replay.Target{}, nil, filepath.Join(s.dir, "newest.db")
 		if end.Result, err = replay.Run(ctx, job, end.path); err != nil {
 			return nil, fmt.Errorf("replaying the writes after the point in time: %w", err)
 		}
-		if result.Replay.Discarded, err = findDiscarded(end, reached.path); err != nil {
+		if result.Replay.Discarded, err = findDiscarded(*end, reached); err != nil {
 			return nil, err
 		}
 	}

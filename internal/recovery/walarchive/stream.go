@@ -16,6 +16,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/download"
 	"github.com/novatui/novatui/internal/format/raftlog"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
@@ -34,6 +35,8 @@ const (
 	connectTimeout = 10 * time.Second
 	readTimeout    = 2 * time.Minute
 )
+
+var errTooLarge = errors.New("the node sends more than it was asked for")
 
 // sourceError is a failure of one node, which another one may not have.
 type sourceError struct {
@@ -68,29 +71,13 @@ func (s source) readPart(ctx context.Context, segment string, start, length int6
 	command := script.Command("wal.sh", remote.Read, readTimeout, msg.M("replay.command.read", "path", dir),
 		"part", dir, segment, strconv.FormatInt(start, 10), strconv.FormatInt(length, 10))
 	command.Quiet = true // A WAL contains Secrets.
-	out := boundedBuffer{data: make([]byte, 0, length+minWindow), limit: length + maxListBytes}
-	result, err := conn.Run(ctx, command, remote.Streams{Stdout: &out})
-	if err == nil {
-		err = result.Check(s.node.Node, command)
-	}
+	out := bytes.NewBuffer(make([]byte, 0, length+minWindow))
+	_, err = download.Copy(ctx, conn, download.Request{Node: s.node.Node, Command: command, Limit: length + maxListBytes, TooLarge: errTooLarge}, out)
 	if err != nil {
 		return nil, nil, s.wrapError(err)
 	}
-	list, data, _ := bytes.Cut(out.data, []byte("\n"))
+	list, data, _ := bytes.Cut(out.Bytes(), []byte("\n"))
 	return raftlog.SelectSegments(strings.Fields(string(list)), 0), data, nil
-}
-
-type boundedBuffer struct {
-	data  []byte
-	limit int64
-}
-
-func (b *boundedBuffer) Write(p []byte) (int, error) {
-	if int64(len(b.data)+len(p)) > b.limit {
-		return 0, errors.New("the node sends more than it was asked for")
-	}
-	b.data = append(b.data, p...)
-	return len(p), nil
 }
 
 // stream appends one member's records to a directory. It writes only records whose checksums it has verified.
