@@ -41,8 +41,7 @@ type agents struct {
 	warn func(node string, text msg.Msg)
 }
 
-func (s *Session) agents() agents {
-	warn := s.SSH.Warn
+func newAgents(warn func(node string, text msg.Msg)) agents {
 	if warn == nil {
 		warn = func(string, msg.Msg) {}
 	}
@@ -63,4 +62,18 @@ func (a agents) FindAgent(ctx context.Context, node, arch string) (etcdops.OwnPr
 		found.beforeUpload = func() { a.warn(node, msg.M("program.sending-self", "name", agentfile.Name(arch))) }
 	}
 	return found, nil
+}
+
+// agentClient runs the agent on the nodes.
+type agentClient struct {
+	conns    etcdops.Conns
+	programs *etcdops.NodePrograms
+}
+
+func (a agentClient) run(ctx context.Context, h etcdops.Host, do etcdops.OnNode) ([]byte, error) {
+	conn, err := a.conns.Conn(ctx, h.Facts.Node)
+	if err != nil {
+		return nil, err
+	}
+	return a.programs.Run(ctx, conn, h, do) //nolint:wrapcheck // it names the node
 }

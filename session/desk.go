@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
@@ -46,8 +47,8 @@ type Desk struct {
 	// check is the CheckLoss under way, and choosing keeps diagnoses from seeing its file as a backup.
 	check    *lossCheck
 	choosing sync.RWMutex
-	// over is the token of the lease that the next run may take over.
-	over string
+	// over means that the next run, and only that, may take over a stale lease.
+	over atomic.Bool
 }
 
 var (
@@ -85,7 +86,7 @@ func (d *Desk) Collect(ctx context.Context) (etcdops.Facts, etcdops.Verdict, []b
 
 // Status implements backend.Backend.
 func (d *Desk) Status(ctx context.Context) (etcdops.Facts, error) {
-	prev, _, err := d.lastFacts(ctx)
+	prev, err := d.LastFacts(ctx)
 	if err != nil {
 		return prev, err
 	}
@@ -96,9 +97,9 @@ func (d *Desk) Status(ctx context.Context) (etcdops.Facts, error) {
 func (d *Desk) Snapshots(ctx context.Context) ([]etcdops.Snapshot, error) {
 	d.choosing.RLock()
 	defer d.choosing.RUnlock()
-	f, _, err := d.lastFacts(ctx)
+	f, err := d.LastFacts(ctx)
 	if err == nil { // the wizard offers what `snapshot list` shows
-		f, err = d.findCopies(ctx, f)
+		f, err = d.prober.findCopies(ctx, f)
 	}
 	if err != nil {
 		return nil, err
@@ -150,7 +151,7 @@ func (d *Desk) buildPlan(ctx context.Context, request workflows.Request) (_ engi
 	if request.Snapshots, err = d.ChooseSnapshots(ctx, request.Snapshots); err != nil {
 		return engine.Plan{}, err
 	}
-	defer d.chooseLocal(nil) // A file that was only tried must not be recommended afterwards.
+	defer d.backups.choose(nil) // A file that was only tried must not be recommended afterwards.
 	f, v, err := d.Diagnose(ctx)
 	if err != nil {
 		return engine.Plan{}, err
@@ -168,7 +169,7 @@ func (d *Desk) Start(ctx context.Context, p engine.Plan, a engine.Approval) (bac
 	if err != nil {
 		return nil, err
 	}
-	a.TakeOver = d.takesOver()
+	a.TakeOver = d.over.Swap(false)
 	run, err := d.Begin(ctx, plan, a, false)
 	if err != nil {
 		return nil, err
@@ -188,7 +189,7 @@ func (d *Desk) began(run *engine.Run, plan engine.Plan) backend.Run {
 // the nodes know of which are connected by now.
 func (d *Desk) Unfinished(ctx context.Context) ([]engine.RunInfo, error) {
 	runs := d.Resumable()
-	if nodes := d.connected(); len(nodes) > 0 {
+	if nodes := d.conns.connected(); len(nodes) > 0 {
 		runs = d.LookElsewhere(ctx, nodes, "").Merge(runs)
 	}
 	return Underway(runs), nil
@@ -218,25 +219,12 @@ func (d *Desk) Watch(ctx context.Context, id string) (backend.Run, engine.Plan, 
 }
 
 // TakeOver implements backend.Taker.
-func (d *Desk) TakeOver(seen *engine.LockedError) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.over = seen.Token
-}
-
-// takesOver says once whether a lease may be taken over: a stale one only.
-func (d *Desk) takesOver() bool {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	over := d.over != ""
-	d.over = ""
-	return over
-}
+func (d *Desk) TakeOver(seen *engine.LockedError) { d.over.Store(seen.Token != "") }
 
 // ResumeRun implements backend.Backend.
 func (d *Desk) ResumeRun(ctx context.Context, id string) (backend.Run, engine.Plan, error) {
-	approval := engine.Approval{TakeOver: d.takesOver()}
-	if nodes := d.connected(); len(nodes) > 0 {
+	approval := engine.Approval{TakeOver: d.over.Swap(false)}
+	if nodes := d.conns.connected(); len(nodes) > 0 {
 		if err := d.Adopt(ctx, d.LookElsewhere(ctx, nodes, id), id, approval.TakeOver); err != nil {
 			return nil, engine.Plan{}, err
 		}
@@ -371,9 +359,7 @@ func (d *Desk) Last() (headline msg.Msg, file string) {
 		}
 		return msg.Msg{}, ""
 	}
-	d.Session.mu.Lock()
-	verdict := d.verdict
-	d.Session.mu.Unlock()
+	_, verdict := d.prober.peek()
 	if verdict != nil {
 		return verdict().Headline, ""
 	}

@@ -20,7 +20,7 @@ func (d *Desk) ListRuns(ctx context.Context, askNodes bool) runhistory.History {
 	history := runhistory.History{Dir: d.Dirs.Runs(), NodesAsked: askNodes}
 	var onNodes Elsewhere
 	if askNodes {
-		connected := d.connected()
+		connected := d.conns.connected()
 		onNodes = d.LookElsewhere(ctx, connected, "")
 		for _, n := range d.cluster.Nodes {
 			if onNodes.Failed[n.Name] != nil || !slices.ContainsFunc(connected, func(c remote.Node) bool { return c.Name == n.Name }) {

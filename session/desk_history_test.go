@@ -41,7 +41,7 @@ func openStoredRuns(t *testing.T, commit string) *Desk {
 	for _, n := range opened.Before.Facts.Nodes {
 		cluster.Nodes = append(cluster.Nodes, remote.Node{Name: n.Node, Root: n.Root})
 	}
-	return NewDesk(&Session{Options: Options{Dirs: dirs}, cluster: cluster}, nil)
+	return NewDesk(New(cluster, Options{Dirs: dirs}), nil)
 }
 
 func TestListRunsReadsStoredRuns(t *testing.T) {

@@ -99,7 +99,7 @@ func (d *Desk) planRecovery(ctx context.Context, r backend.PlanRequest, build pl
 
 // reuseRecovered plans with the last snapshot, and reports whether the plan's fresh facts are those it was made from.
 func (d *Desk) reuseRecovered(ctx context.Context, r backend.PlanRequest, build planBuilder) (engine.Plan, bool) {
-	last, _, err := d.lastFacts(ctx)
+	last, err := d.LastFacts(ctx)
 	if err != nil || d.recovered == nil || d.recovered.situation != r.IdentifySituation(last) || isMissing(d.recovered.request.Snapshots[0].Path) {
 		return engine.Plan{}, false
 	}

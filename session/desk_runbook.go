@@ -48,14 +48,12 @@ func (d *Desk) WatchEtcd(ctx context.Context, record func(monitor.Probe)) {
 
 func (d *Desk) stayConnected(ctx context.Context, node string) {
 	for ok := true; ok; ok = waitFor(ctx, watchReconnectEvery) {
-		_, _ = looking{d.Session}.Conn(ctx, node) // The probe reports a node without a connection.
+		_, _ = looking{d.conns}.Conn(ctx, node) // The probe reports a node without a connection.
 	}
 }
 
 func (d *Desk) probeRepeatedly(ctx context.Context, record func(monitor.Probe)) {
-	collector := etcdops.NewCollector(configOf(d.cluster), d.cluster.Nodes, impatientConns{d.Session})
-	collector.UsePrograms(d.programs)
-	collector.UseLogin(d.login)
+	collector := d.prober.newCollector(d.cluster, impatientConns{d.conns})
 	defer func() { _ = collector.Close() }()
 	for {
 		facts, err := collector.CollectEtcd(ctx)
@@ -93,7 +91,7 @@ func waitFor(ctx context.Context, d time.Duration) bool {
 }
 
 // impatientConns gives up on a node that has no connection yet.
-type impatientConns struct{ *Session }
+type impatientConns struct{ *connections }
 
 // Conn implements etcdops.Conns.
 func (c impatientConns) Conn(ctx context.Context, node string) (remote.Conn, error) {
@@ -104,8 +102,8 @@ func (c impatientConns) Conn(ctx context.Context, node string) (remote.Conn, err
 
 // FindRootProgram returns the program by which commands on a node become root's, or nothing if they need none.
 func (d *Desk) FindRootProgram(ctx context.Context, node string) (string, error) {
-	if _, err := (looking{d.Session}).Conn(ctx, node); err != nil {
+	if _, err := (looking{d.conns}).Conn(ctx, node); err != nil {
 		return "", fmt.Errorf("connecting to %s: %w", node, err)
 	}
-	return d.pool.FindRootProgram(node), nil
+	return d.conns.pool.FindRootProgram(node), nil
 }

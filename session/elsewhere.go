@@ -7,7 +7,12 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
+	"time"
 
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/download"
+	"github.com/novatui/novatui/inventory"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/onnodes"
@@ -26,49 +31,32 @@ type Elsewhere struct {
 	Bad map[string]error
 }
 
-// copyAt is a copy of a run on a node, not fetched yet.
-type copyAt struct {
-	node remote.Node
-	onnodes.Mirrored
-}
-
 // LookElsewhere asks the given nodes for runs that this machine does not have,
 // or has less of, and for who holds the cluster. only is a run to ask for;
 // empty: the unfinished ones.
 func (s *Session) LookElsewhere(ctx context.Context, nodes []remote.Node, only string) Elsewhere {
+	return s.replicas().findRuns(ctx, nodes, only)
+}
+
+func (r replicas) findRuns(ctx context.Context, nodes []remote.Node, only string) Elsewhere {
 	h := Elsewhere{Found: map[string]engine.Found{}, Bad: map[string]error{}}
-	listed, failed := s.copies(ctx, nodes)
+	listed, failed := r.list(ctx, nodes)
 	h.Failed = failed
 	asked := slices.DeleteFunc(slices.Clone(nodes), func(n remote.Node) bool { return failed[n.Name] != nil })
 	if len(asked) == 0 {
 		return h
 	}
-	lease := s.Lease(false)
-	lease.Nodes = nil
-	for _, n := range asked {
-		lease.Nodes = append(lease.Nodes, n.Name)
-	}
-	h.Holder, _ = lease.Holder(ctx)
-	byRun := map[string][]copyAt{}
-	for _, n := range asked {
-		for _, m := range listed[n.Name] {
-			if only == "" || m.Run == only {
-				byRun[m.Run] = append(byRun[m.Run], copyAt{n, m})
-			}
-		}
-	}
+	h.Holder, _ = r.newLease(asked, false).Holder(ctx)
+	byRun := groupByRun(asked, listed)
 	var ids []string
 	for id, at := range byRun {
-		if s.wanted(id, at, only != "") {
+		if (only == "" || id == only) && r.wanted(id, at, only != "") {
 			ids = append(ids, id)
 		}
 	}
 	slices.SortFunc(ids, func(a, b string) int { return strings.Compare(b, a) }) // they begin with a time
 	for _, id := range ids[:min(len(ids), maxFetched)] {
-		found, err := s.fetch(ctx, id, byRun[id])
-		if err == nil {
-			err = s.Ours(found.Plan)
-		}
+		found, err := r.fetch(ctx, id, byRun[id])
 		if err != nil {
 			h.Bad[id] = err
 			continue
@@ -80,66 +68,14 @@ func (s *Session) LookElsewhere(ctx context.Context, nodes []remote.Node, only s
 
 // wanted: a run that is unknown here and not done (or asked for by its name), or
 // of which the nodes know more than this machine.
-func (s *Session) wanted(id string, at []copyAt, named bool) bool {
+func (r replicas) wanted(id string, at []copyAt, named bool) bool {
 	longest := slices.MaxFunc(at, func(a, b copyAt) int { return int(a.JournalBytes - b.JournalBytes) })
-	size, known := engine.JournalSize(s.Dirs.Runs(), id)
+	size, known := engine.JournalSize(r.dir, id)
 	if known {
 		return longest.JournalBytes > size
 	}
 	ended := []string{string(engine.RunDone), string(engine.RunOvertaken)}
 	return named || !slices.Contains(ended, longest.LastType)
-}
-
-// fetch reads a run's copies from its nodes and finds the newest.
-func (s *Session) fetch(ctx context.Context, id string, at []copyAt) (engine.Found, error) {
-	copies := make([]engine.Copy, len(at))
-	for i, err := range remote.Each(at, func(i int, c copyAt) error {
-		copies[i].Node = c.node.Name
-		var errPlan, errJournal error
-		copies[i].Plan, errPlan = s.fetchFile(ctx, c, "plan.json")
-		copies[i].Journal, errJournal = s.fetchFile(ctx, c, "journal.jsonl")
-		return errors.Join(errPlan, errJournal)
-	}) {
-		if err != nil { // what is not whole is no copy
-			copies[i].Plan, copies[i].Journal = nil, nil
-		}
-	}
-	return engine.Newest(s.Dirs.Runs(), id, copies)
-}
-
-func (s *Session) fetchFile(ctx context.Context, c copyAt, file string) ([]byte, error) {
-	cmd, err := onnodes.Place{Node: c.node}.MirrorFetch(c.Tag, c.Run, file, engine.MaxCopy+1)
-	if err != nil {
-		return nil, err
-	}
-	conn, err := s.Conn(ctx, c.node.Name)
-	if err != nil {
-		return nil, err
-	}
-	ctx, cancel := context.WithTimeout(ctx, cmd.Timeout)
-	defer cancel()
-	out := &bounded{room: engine.MaxCopy + 1}
-	res, err := conn.Run(ctx, cmd, remote.Streams{Stdout: out})
-	if err == nil {
-		err = res.Check(c.node.Name, cmd)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("fetching %s of run %s: %w", file, c.Run, err)
-	}
-	return out.Bytes(), nil
-}
-
-// bounded is a buffer that takes so many bytes and forgets the rest.
-type bounded struct {
-	bytes.Buffer
-	room int
-}
-
-func (b *bounded) Write(p []byte) (int, error) {
-	if room := b.room - b.Len(); room > 0 {
-		_, _ = b.Buffer.Write(p[:min(room, len(p))]) // a bytes.Buffer takes everything
-	}
-	return len(p), nil
 }
 
 // Merge puts what the nodes know into a list of this machine's runs, newest
@@ -181,9 +117,133 @@ func (s *Session) Adopt(ctx context.Context, h Elsewhere, id string, takeOver bo
 	return nil
 }
 
-// connected are the nodes that were connected to in this session.
-func (s *Session) connected() []remote.Node {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return slices.DeleteFunc(slices.Clone(s.cluster.Nodes), func(n remote.Node) bool { return !s.reached[n.Name] })
+// copiesPatience bounds asking the nodes which runs they have copies of.
+const copiesPatience = 10 * time.Second
+
+// replicas reads what the nodes know of a cluster's runs: the copies of their plans and journals, and the lease.
+type replicas struct {
+	conns   *connections
+	cluster inventory.Cluster
+	// dir has this machine's runs.
+	dir string
+}
+
+func (s *Session) replicas() replicas { return replicas{s.conns, s.cluster, s.Dirs.Runs()} }
+
+// newLease returns the cluster's lease, on which only some nodes have a say.
+func (r replicas) newLease(voters []remote.Node, takeOver bool) engine.NodeLease {
+	l := engine.NodeLease{
+		Local:  engine.LocalLease{Dir: r.dir},
+		Keeper: onnodes.Leases{Conns: r.conns, Nodes: r.cluster.Nodes}, TakeOver: takeOver,
+	}
+	for _, n := range voters {
+		l.Nodes = append(l.Nodes, n.Name)
+	}
+	return l
+}
+
+// list asks the given nodes at once which runs they have copies of; an error
+// a node that cannot be asked.
+func (r replicas) list(ctx context.Context, nodes []remote.Node) (found map[string][]onnodes.Mirrored, failed map[string]error) {
+	found, failed = map[string][]onnodes.Mirrored{}, map[string]error{}
+	ctx, cancel := context.WithTimeout(ctx, copiesPatience)
+	defer cancel()
+	var mu sync.Mutex
+	for i, err := range remote.Each(nodes, func(_ int, n remote.Node) error {
+		out, err := runCommand(ctx, r.conns, n.Name, "asking for copies of runs", onnodes.Place{Node: n}.MirrorList(), remote.Streams{})
+		if err != nil {
+			return err
+		}
+		mu.Lock()
+		defer mu.Unlock()
+		found[n.Name] = onnodes.ParseMirrored(out)
+		return nil
+	}) {
+		if err != nil {
+			failed[nodes[i].Name] = err
+		}
+	}
+	return found, failed
+}
+
+// addRunDirs adds to facts the run folders that were made on the nodes after
+// these were looked at: those with the copies of the plan's runs. A node that was silent then is
+// not waited for once more.
+func (r replicas) addRunDirs(ctx context.Context, f etcdops.Facts, plan engine.Plan) etcdops.Facts {
+	found, _ := r.list(ctx, slices.DeleteFunc(slices.Clone(r.cluster.Nodes), func(node remote.Node) bool {
+		n, looked := f.NodeByName(node.Name)
+		return looked && !n.Reachable
+	}))
+	f.Nodes = slices.Clone(f.Nodes)
+	for i := range f.Nodes {
+		n := &f.Nodes[i]
+		for _, m := range found[n.Node] {
+			dir := etcdops.Host{Facts: *n}.RunDir(m.Tag)
+			if m.Tag == plan.Tag && !slices.Contains(n.Runs, dir) {
+				n.Runs = append(slices.Clone(n.Runs), dir)
+			}
+		}
+	}
+	return f
+}
+
+// copyAt is a copy of a run on a node, not fetched yet.
+type copyAt struct {
+	node remote.Node
+	onnodes.Mirrored
+}
+
+// groupByRun returns the listed copies of each run, in the order of the nodes.
+func groupByRun(nodes []remote.Node, listed map[string][]onnodes.Mirrored) map[string][]copyAt {
+	byRun := map[string][]copyAt{}
+	for _, n := range nodes {
+		for _, m := range listed[n.Name] {
+			byRun[m.Run] = append(byRun[m.Run], copyAt{n, m})
+		}
+	}
+	return byRun
+}
+
+// fetch reads a run's copies from its nodes and finds the newest. It refuses a run of another cluster.
+func (r replicas) fetch(ctx context.Context, id string, at []copyAt) (engine.Found, error) {
+	copies := make([]engine.Copy, len(at))
+	for i, err := range remote.Each(at, func(i int, c copyAt) error {
+		copies[i].Node = c.node.Name
+		var errPlan, errJournal error
+		copies[i].Plan, errPlan = r.fetchFile(ctx, c, "plan.json")
+		copies[i].Journal, errJournal = r.fetchFile(ctx, c, "journal.jsonl")
+		return errors.Join(errPlan, errJournal)
+	}) {
+		if err != nil { // what is not whole is no copy
+			copies[i].Plan, copies[i].Journal = nil, nil
+		}
+	}
+	found, err := engine.Newest(r.dir, id, copies)
+	if err != nil {
+		return found, err
+	}
+	return found, checkOurs(r.cluster, found.Plan)
+}
+
+var errCopyTooLarge = errors.New("the copy is too large")
+
+// fetchFile returns one byte more than a copy may have if the file is too large, so that engine.Newest says so.
+func (r replicas) fetchFile(ctx context.Context, c copyAt, file string) ([]byte, error) {
+	const limit = engine.MaxCopy + 1
+	cmd, err := onnodes.Place{Node: c.node}.MirrorFetch(c.Tag, c.Run, file, limit)
+	if err != nil {
+		return nil, err
+	}
+	conn, err := r.conns.Conn(ctx, c.node.Name)
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, cmd.Timeout)
+	defer cancel()
+	var out bytes.Buffer
+	_, err = download.Copy(ctx, conn, download.Request{Node: c.node.Name, Command: cmd, Limit: limit, TooLarge: errCopyTooLarge}, &out)
+	if err != nil && !errors.Is(err, errCopyTooLarge) {
+		return nil, fmt.Errorf("fetching %s of run %s: %w", file, c.Run, err)
+	}
+	return out.Bytes(), nil
 }

@@ -27,17 +27,13 @@ var (
 )
 
 // queryAgent sends a request to a node's agent.
-func queryAgent[R any](ctx context.Context, s *Session, f etcdops.Facts, node string, q protocol.Query[R], do etcdops.OnNode) (response R, err error) {
+func queryAgent[R any](ctx context.Context, a agentClient, f etcdops.Facts, node string, q protocol.Query[R], do etcdops.OnNode) (response R, err error) {
 	h, err := f.Host(node)
 	if err != nil {
 		return response, err
 	}
-	conn, err := s.Conn(ctx, node)
-	if err != nil {
-		return response, err
-	}
 	do.Args = protocol.Encode(q, protocol.Options{Version: protocol.Version, Timeout: do.Limit})
-	out, err := s.programs.Run(ctx, conn, h, do)
+	out, err := a.run(ctx, h, do)
 	if err != nil {
 		return response, err
 	}
@@ -45,25 +41,25 @@ func queryAgent[R any](ctx context.Context, s *Session, f etcdops.Facts, node st
 }
 
 // feedAgent is queryAgent for a request with standard input.
-func feedAgent[I, R any](ctx context.Context, s *Session, f etcdops.Facts, node string, q protocol.InputQuery[I, R], input I, do etcdops.OnNode) (response R, err error) {
+func feedAgent[I, R any](ctx context.Context, a agentClient, f etcdops.Facts, node string, q protocol.InputQuery[I, R], input I, do etcdops.OnNode) (response R, err error) {
 	if do.Input, err = q.EncodeInput(input); err != nil {
 		return response, err
 	}
-	return queryAgent(ctx, s, f, node, q, do)
+	return queryAgent(ctx, a, f, node, q, do)
 }
 
 // CheckEncryption tries each API server's keys on samples of a snapshot or a database. The samples go to the nodes, and
 // only the outcome comes back.
 func (s site) CheckEncryption(ctx context.Context, f etcdops.Facts, source encryption.Location) encryption.Check {
 	source.Node = nameMachine(f, source.Node)
-	samples, err := s.readSamples(ctx, f, source)
+	samples, err := s.agent.readSamples(ctx, f, source, string(s.Dirs))
 	if err != nil {
 		return encryption.Check{Error: remote.OneLine(err.Error())}
 	}
 	servers := slices.DeleteFunc(slices.Clone(f.Nodes), func(n etcdops.NodeFacts) bool { return n.KeyFile == "" && len(n.APIEtcd) == 0 })
 	check := encryption.Check{Keys: encryption.ListKeys(samples), Nodes: make([]encryption.Result, len(servers))}
 	for i, err := range remote.Each(servers, func(i int, n etcdops.NodeFacts) (err error) {
-		check.Nodes[i], err = s.checkKeys(ctx, f, n, samples)
+		check.Nodes[i], err = s.agent.checkKeys(ctx, f, n, samples)
 		return err
 	}) {
 		if check.Nodes[i].Node = servers[i].Node; err != nil {
@@ -71,7 +67,7 @@ func (s site) CheckEncryption(ctx context.Context, f etcdops.Facts, source encry
 		}
 	}
 	if _, found := check.FindReplacement(); !found && len(check.Keys) > 0 && (check.Fails() || len(servers) == 0) {
-		check.Backups = s.findKeys(ctx, f, source, samples)
+		check.Backups = s.agent.findKeys(ctx, f, source, samples)
 	}
 	return check
 }
@@ -82,26 +78,26 @@ func nameMachine(f etcdops.Facts, node string) string {
 	return n.Node
 }
 
-func (s *Session) readSamples(ctx context.Context, f etcdops.Facts, source encryption.Location) ([]encryption.Sample, error) {
+func (a agentClient) readSamples(ctx context.Context, f etcdops.Facts, source encryption.Location, scratch string) ([]encryption.Sample, error) {
 	if source.Node == "" {
-		return encryption.ReadSamples(ctx, string(s.Dirs), source.Path)
+		return encryption.ReadSamples(ctx, scratch, source.Path)
 	}
 	n, _ := f.NodeByName(source.Node)
-	return queryAgent(ctx, s, f, source.Node, &protocol.Sample{Target: protocol.Target{File: source.Path, Root: n.Root}}, sampleLimits)
+	return queryAgent(ctx, a, f, source.Node, &protocol.Sample{Target: protocol.Target{File: source.Path, Root: n.Root}}, sampleLimits)
 }
 
-func (s *Session) checkKeys(ctx context.Context, f etcdops.Facts, n etcdops.NodeFacts, samples []encryption.Sample) (encryption.Result, error) {
+func (a agentClient) checkKeys(ctx context.Context, f etcdops.Facts, n etcdops.NodeFacts, samples []encryption.Sample) (encryption.Result, error) {
 	if n.KeyFile == "" {
 		return encryption.Result{Problems: encryption.Config{}.ListProblems(samples)}, nil
 	}
-	r, err := feedAgent(ctx, s, f, n.Node, &protocol.CheckKeys{File: n.LocateKeyFile()}, samples, keyLimits)
+	r, err := feedAgent(ctx, a, f, n.Node, &protocol.CheckKeys{File: n.LocateKeyFile()}, samples, keyLimits)
 	r.Location, r.Error = encryption.Location{Path: n.LocateKeyFile()}, remote.OneLine(r.Error)
 	return r, err
 }
 
 // findKeys searches this machine and the nodes for configurations that decrypt the samples. A machine that cannot be
 // searched adds nothing.
-func (s *Session) findKeys(ctx context.Context, f etcdops.Facts, source encryption.Location, samples []encryption.Sample) []encryption.Result {
+func (a agentClient) findKeys(ctx context.Context, f etcdops.Facts, source encryption.Location, samples []encryption.Sample) []encryption.Result {
 	machines := slices.DeleteFunc(append([]etcdops.NodeFacts{{}}, f.Nodes...), func(n etcdops.NodeFacts) bool { return n.Node != "" && !n.Reachable })
 	found := make([][]encryption.Result, len(machines))
 	remote.Each(machines, func(i int, n etcdops.NodeFacts) (err error) {
@@ -113,7 +109,7 @@ func (s *Session) findKeys(ctx context.Context, f etcdops.Facts, source encrypti
 			found[i] = encryption.FindBackups(ctx, places, samples)
 			return nil
 		}
-		found[i], err = feedAgent(ctx, s, f, n.Node, &protocol.FindKeys{Places: places}, samples, keyLimits)
+		found[i], err = feedAgent(ctx, a, f, n.Node, &protocol.FindKeys{Places: places}, samples, keyLimits)
 		for j := range found[i] {
 			found[i][j].Node = n.Node
 		}
@@ -147,7 +143,7 @@ func listBackupDirs(f etcdops.Facts, n etcdops.NodeFacts) []string {
 // Decrypt returns the plaintext of those stored values for which an API server's node has the key. Its agent decrypts
 // them. The error is about nodes that could not be asked, and comes only if values remain.
 func (s *Session) Decrypt(ctx context.Context, values map[string][]byte) (map[string][]byte, error) {
-	f, _, err := s.lastFacts(ctx)
+	f, err := s.LastFacts(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -161,7 +157,7 @@ func (s *Session) Decrypt(ctx context.Context, values map[string][]byte) (map[st
 			continue
 		}
 		places := encryption.Places{Files: []string{n.LocateKeyFile()}, Dirs: listBackupDirs(f, n)}
-		found, err := feedAgent(ctx, s, f, n.Node, &protocol.Decrypt{Places: places}, left, decryptLimits)
+		found, err := feedAgent(ctx, s.agent, f, n.Node, &protocol.Decrypt{Places: places}, left, decryptLimits)
 		errs = append(errs, err)
 		maps.Copy(decrypted, found)
 		if maps.DeleteFunc(left, func(key string, _ []byte) bool { return found[key] != nil }); len(left) == 0 {
@@ -180,7 +176,7 @@ func DecryptWithBackup(ctx context.Context, from Source, values map[string][]byt
 	case copied:
 		if from.of.Kind != history.Member {
 			request := &protocol.Decrypt{Places: encryption.Places{Snapshot: from.of.Path}}
-			return feedAgent(ctx, from.s, from.facts, from.of.Node, request, values, decryptLimits)
+			return feedAgent(ctx, from.agent, from.facts, from.of.Node, request, values, decryptLimits)
 		}
 	}
 	return nil, nil

@@ -10,11 +10,15 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/fullbackup"
 	"github.com/novatui/novatui/internal/recovery/walarchive"
+	"github.com/novatui/novatui/inventory"
+	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -77,10 +81,20 @@ func (d StateDir) RememberSnapshot(cluster string, snapshot history.Copy) (err e
 	return d.writeRecord(etcdops.SavedSnapshot{Cluster: cluster, Snapshot: snapshot})
 }
 
-// rememberSaved remembers a snapshot of this cluster. A failure must not fail the backup.
-func (s *Session) rememberSaved(snapshot history.Copy) {
-	if err := s.Dirs.RememberSnapshot(s.cluster.Name, snapshot); err != nil && s.Log != nil {
-		s.Log.Warn("remember the backup directory", "error", err.Error())
+// localBackups knows where this machine has backups of a cluster.
+type localBackups struct {
+	options *Options
+	cluster *inventory.Cluster
+
+	mu sync.Mutex
+	// chosen are the files on this machine that a restore is planned from.
+	chosen []string
+}
+
+// remember records a snapshot of this cluster. A failure must not fail the backup.
+func (b *localBackups) remember(snapshot history.Copy) {
+	if err := b.options.Dirs.RememberSnapshot(b.cluster.Name, snapshot); err != nil && b.options.Log != nil {
+		b.options.Log.Warn("remember the backup directory", "error", err.Error())
 	}
 }
 
@@ -93,56 +107,56 @@ func (s *Session) outdateSearches() {
 	}
 }
 
-// listLocalBackups says where this machine has backups, without accessing them.
-func (s *Session) listLocalBackups() etcdops.LocalBackups {
-	s.mu.Lock()
-	local := etcdops.LocalBackups{Scratch: string(s.Dirs), Chosen: s.chosen, DateArchives: walarchive.DateArchives}
-	s.mu.Unlock()
-	if info, err := os.Stat(s.Dirs.savedSnapshots()); err == nil && s.Dirs != "" {
-		local.Changed, local.Saved = info.ModTime(), s.Dirs.readRecords()
+// list says where this machine has backups, without accessing them.
+func (b *localBackups) list() etcdops.LocalBackups {
+	b.mu.Lock()
+	local := etcdops.LocalBackups{Scratch: string(b.options.Dirs), Chosen: b.chosen, DateArchives: walarchive.DateArchives}
+	b.mu.Unlock()
+	if info, err := os.Stat(b.options.Dirs.savedSnapshots()); err == nil && b.options.Dirs != "" {
+		local.Changed, local.Saved = info.ModTime(), b.options.Dirs.readRecords()
 	}
 	return local
 }
 
-// chooseLocal makes the local files among refs a part of every following diagnosis, as they would be on a node.
-func (s *Session) chooseLocal(refs []workflows.SnapshotRef) {
+// choose makes the local files among refs a part of every following diagnosis, as they would be on a node.
+func (b *localBackups) choose(refs []workflows.SnapshotRef) {
 	var paths []string
 	for _, ref := range refs {
 		if ref.Node == etcdops.LocalNode {
 			paths = append(paths, ref.Path)
 		}
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.chosen = paths
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.chosen = paths
 }
 
 // ChooseSnapshots returns the files that a restore from refs would read, and must precede its diagnosis. A path
 // without a node is that of a file on the nodes, or else on this machine. A local directory stands for its newest
 // snapshot.
 func (s *Session) ChooseSnapshots(ctx context.Context, refs []workflows.SnapshotRef) ([]workflows.SnapshotRef, error) {
-	s.chooseLocal(nil)
+	s.backups.choose(nil)
 	refs = slices.Clone(refs)
 	for i, ref := range refs {
-		local, err := s.isLocal(ctx, ref)
+		local, err := s.prober.isLocal(ctx, ref)
 		if err != nil {
 			return nil, err
 		}
 		if !local {
 			continue
 		}
-		path, err := s.chooseLocalFile(ctx, ref.Path)
+		path, err := s.prober.chooseLocalFile(ctx, ref.Path)
 		if err != nil {
 			return nil, err
 		}
 		refs[i] = workflows.SnapshotRef{Node: etcdops.LocalNode, Path: path}
 	}
-	s.chooseLocal(refs)
+	s.backups.choose(refs)
 	return refs, nil
 }
 
 // isLocal reports whether a reference means a file or a directory of this machine.
-func (s *Session) isLocal(ctx context.Context, ref workflows.SnapshotRef) (bool, error) {
+func (p *prober) isLocal(ctx context.Context, ref workflows.SnapshotRef) (bool, error) {
 	if ref.Node != "" {
 		return ref.Node == etcdops.LocalNode, nil
 	}
@@ -153,15 +167,16 @@ func (s *Session) isLocal(ctx context.Context, ref workflows.SnapshotRef) (bool,
 	if info.IsDir() {
 		return true, nil
 	}
-	f, _, err := s.lastFacts(ctx)
+	f, _, err := p.lastFacts(ctx)
 	if err == nil {
-		f, err = site{s}.FindCopies(ctx, f, true)
+		p.collector.CompareFiles()
+		f, err = p.findCopies(ctx, f)
 	}
 	return len(f.ListHolders(ref.Path)) == 0, err
 }
 
 // chooseLocalFile returns the file that a path on this machine stands for.
-func (s *Session) chooseLocalFile(ctx context.Context, given string) (string, error) {
+func (p *prober) chooseLocalFile(ctx context.Context, given string) (string, error) {
 	path, info, err := resolveLocal(given)
 	if err != nil {
 		return "", fmt.Errorf("%w: %w", workflows.ErrRequest, File{Path: given}.said(err))
@@ -169,11 +184,11 @@ func (s *Session) chooseLocalFile(ctx context.Context, given string) (string, er
 	if !info.IsDir() {
 		return path, nil
 	}
-	f, _, err := s.lastFacts(ctx)
+	f, _, err := p.lastFacts(ctx)
 	if err != nil {
 		return "", err
 	}
-	path, err = s.collector.ChooseLocalSnapshot(ctx, f, path)
+	path, err = p.collector.ChooseLocalSnapshot(ctx, f, path)
 	if errors.As(err, new(msg.Error)) {
 		err = fmt.Errorf("%w: %w", workflows.ErrRequest, err)
 	}
@@ -193,4 +208,51 @@ func resolveLocal(given string) (string, fs.FileInfo, error) {
 	}
 	info, err := os.Stat(file)
 	return path, info, err
+}
+
+func (b *localBackups) estimateLoss(f etcdops.Facts, v etcdops.Verdict) etcdops.PotentialLoss {
+	if !v.Quorum.Holds {
+		return etcdops.PotentialLoss{}
+	}
+	return walarchive.EstimateLoss(f, walarchive.Machine{
+		Name: FileName(b.cluster.Name), Saved: f.FilterSaved(b.list().Saved),
+		IsNode: slices.ContainsFunc(b.cluster.Nodes, func(n remote.Node) bool { return n.Local }),
+	})
+}
+
+// isContinued reports whether a WAL archive may continue a snapshot of this machine.
+func isContinued(snapshot string) bool {
+	info, err := os.Stat(snapshot)
+	return err == nil && walarchive.MayContinue(etcdops.Snapshot{Node: etcdops.LocalNode, Path: snapshot, Modified: info.ModTime()})
+}
+
+// findFullBackup returns the snapshot of the newest full backup that this machine has saved of the cluster whose nodes
+// are blank now, or "". The cluster is known by its name or, without a cluster file, by its addresses.
+func (b *localBackups) findFullBackup(f etcdops.Facts) string {
+	if found := fullbackup.FindNewest(b.options.FullBackups, b.cluster.Name); found != "" {
+		return found
+	}
+	for _, saved := range b.list().Saved {
+		ours := saved.Cluster == b.cluster.Name || slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool {
+			return slices.ContainsFunc(etcdops.HostsOf(saved.Snapshot.PeerURLs), n.HasAddress)
+		})
+		if !ours {
+			continue
+		}
+		if found := fullbackup.FindNewest(filepath.Dir(saved.Snapshot.Path), saved.Cluster); found != "" {
+			return found
+		}
+	}
+	return ""
+}
+
+// ListBackupDirs returns where this machine may have the backup of a rebuild that another one began.
+func (s site) ListBackupDirs() (dirs []string) {
+	for _, saved := range s.backups.list().Saved {
+		dirs = append(dirs, filepath.Dir(saved.Snapshot.Path))
+	}
+	if s.FullBackups != "" { // A refusal is about the last directory that has a copy.
+		dirs = append(dirs, s.FullBackups)
+	}
+	return dirs
 }

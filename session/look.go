@@ -3,153 +3,147 @@ package session
 import (
 	"context"
 	"fmt"
-	"maps"
 	"runtime"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/inventory"
-	"github.com/novatui/novatui/remote"
 )
 
-// looking is the session as the collector of facts has it, where errors end in
-// what people read.
-type looking struct{ *Session }
+// prober collects facts about the cluster, and keeps the newest with their verdict.
+type prober struct {
+	options        *Options
+	conns          *connections
+	programs       *etcdops.NodePrograms
+	collector      *etcdops.Collector
+	findFullBackup func(etcdops.Facts) string
+	// ahead is of the look for nodes that nobody named. A diagnosis uses it once, and only while it is fresh.
+	ahead atomic.Pointer[etcdops.Facts]
 
-// silence is that a node did not answer.
-type silence struct {
-	err error
-	at  time.Time
+	mu sync.Mutex
+	// The newest facts, and the judgement over them, which is made when somebody first
+	// asks for it; nil before the first look.
+	facts   etcdops.Facts
+	verdict func() etcdops.Verdict
 }
 
-// silentFor is how long a node that did not answer is taken to be silent, once.
-const silentFor = 30 * time.Second
+// Diagnose collects facts and judges them.
+func (s *Session) Diagnose(ctx context.Context) (etcdops.Facts, etcdops.Verdict, error) {
+	return s.prober.diagnose(ctx)
+}
 
-// Conn implements etcdops.Conns.
-func (l looking) Conn(ctx context.Context, name string) (remote.Conn, error) {
-	l.mu.Lock()
-	silent, ok := l.silent[name]
-	refused := l.refused[name]
-	l.mu.Unlock()
-	if refused != nil {
-		return nil, l.said(refused)
-	}
-	if ok && time.Since(silent.at) < silentFor {
-		return nil, l.said(silent.err)
-	}
-	c, err := l.Session.Conn(ctx, name)
-	l.remember(name, err)
-	l.mu.Lock()
-	delete(l.lately, name)
-	if err != nil && remote.FailureOf(err).Silent() {
-		l.lately[name] = silence{err, time.Now()}
-		if slices.Contains(l.quiet, name) {
-			l.silent[name] = l.lately[name]
-		}
-	}
-	l.mu.Unlock()
-	return c, l.said(err)
+// LastFacts returns the newest facts, and collects them if there are none yet.
+func (s *Session) LastFacts(ctx context.Context) (etcdops.Facts, error) {
+	f, _, err := s.prober.lastFacts(ctx)
+	return f, err
+}
+
+func (p *prober) newCollector(cluster inventory.Cluster, conns etcdops.Conns) *etcdops.Collector {
+	collector := etcdops.NewCollector(configOf(cluster), cluster.Nodes, conns)
+	collector.UsePrograms(p.programs)
+	collector.UseLogin(p.conns.login)
+	return collector
 }
 
 // collect asks every node and etcd for everything, and remembers the answer.
-func (s *Session) collect(ctx context.Context) (etcdops.Facts, error) {
-	return s.collectWith(ctx, s.collector.Collect)
+func (p *prober) collect(ctx context.Context) (etcdops.Facts, error) {
+	return p.collectWith(ctx, p.collector.Collect)
 }
 
 // collectWith remembers the facts that collect returns.
-func (s *Session) collectWith(ctx context.Context, collect func(context.Context) (etcdops.Facts, error)) (etcdops.Facts, error) {
+func (p *prober) collectWith(ctx context.Context, collect func(context.Context) (etcdops.Facts, error)) (etcdops.Facts, error) {
 	f, err := collect(ctx)
-	f = s.programs.Equip(ctx, s, f)
-	s.mu.Lock()
-	maps.DeleteFunc(s.silent, func(name string, _ silence) bool { // the next look tries them again
-		return !slices.Contains(s.quiet, name)
-	})
-	s.mu.Unlock()
-	return s.keep(f, err)
+	f = p.programs.Equip(ctx, p.conns, f)
+	p.conns.retrySilent()
+	return p.keep(f, err)
 }
 
 // keep remembers the newest facts.
-func (s *Session) keep(f etcdops.Facts, err error) (etcdops.Facts, error) {
+func (p *prober) keep(f etcdops.Facts, err error) (etcdops.Facts, error) {
 	if err != nil {
 		return f, fmt.Errorf("looking at the cluster: %w", err)
 	}
-	f = s.programs.NoteUninspected(f, etcdops.ProgramFacts{System: runtime.GOOS, Processor: runtime.GOARCH})
+	f = p.programs.NoteUninspected(f, etcdops.ProgramFacts{System: runtime.GOOS, Processor: runtime.GOARCH})
 	if f.IsBlank() {
-		f.FullBackup = s.findFullBackup(f)
+		f.FullBackup = p.findFullBackup(f)
 		f.FullBackupContinued = isContinued(f.FullBackup)
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.facts, s.verdict = f, sync.OnceValue(func() etcdops.Verdict {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.facts, p.verdict = f, sync.OnceValue(func() etcdops.Verdict {
 		v := diagnosis.Diagnose(f)
-		if s.Log != nil { // The diagnosis is a pure function, so the facts reproduce a wrong one.
-			s.Log.Info("diagnosis", "facts", f, "verdict", v)
+		if p.options.Log != nil { // The diagnosis is a pure function, so the facts reproduce a wrong one.
+			p.options.Log.Info("diagnosis", "facts", f, "verdict", v)
 		}
 		return v
 	})
 	return f, nil
 }
 
-// Diagnose collects facts and judges them.
-func (s *Session) Diagnose(ctx context.Context) (etcdops.Facts, etcdops.Verdict, error) {
-	f, ok := s.lookedAhead()
-	var err error
-	if ok {
-		f, err = s.keep(s.programs.Equip(ctx, s, f), nil)
+func (p *prober) diagnose(ctx context.Context) (f etcdops.Facts, v etcdops.Verdict, err error) {
+	ahead := p.ahead.Swap(nil)
+	if ahead != nil && time.Since(ahead.CollectedAt) <= lookAheadFor {
+		f, err = p.keep(p.programs.Equip(ctx, p.conns, *ahead), nil)
 	} else {
-		f, err = s.collect(ctx)
+		f, err = p.collect(ctx)
 	}
 	if err != nil {
 		return f, etcdops.Verdict{}, err
 	}
-	f, v, err := s.lastFacts(ctx)
-	if err != nil || f.IsBlank() || !diagnosis.DataInDoubt(f, v) && (!f.Diagnosed() || !s.collector.NeedsLocalSearch(f)) {
+	f, v, err = p.lastFacts(ctx)
+	if err != nil || f.IsBlank() || !diagnosis.DataInDoubt(f, v) && (!f.Diagnosed() || !p.collector.NeedsLocalSearch(f)) {
 		return f, v, err
 	}
-	return s.withDataCopies(ctx, f)
+	return p.withDataCopies(ctx, f)
 }
 
 // withDataCopies judges again with all copies of the data, which are searched for on the nodes.
-func (s *Session) withDataCopies(ctx context.Context, f etcdops.Facts) (etcdops.Facts, etcdops.Verdict, error) {
-	if _, err := s.findCopies(ctx, f); err != nil {
+func (p *prober) withDataCopies(ctx context.Context, f etcdops.Facts) (etcdops.Facts, etcdops.Verdict, error) {
+	if _, err := p.findCopies(ctx, f); err != nil {
 		return f, etcdops.Verdict{}, err
 	}
-	f, v, err := s.lastFacts(ctx)
+	f, v, err := p.lastFacts(ctx)
 	if err != nil || v.Uninspected.Question != etcdops.QuestionReplaced {
 		return f, v, err
 	}
 	// The namespaces let the operator recognise their cluster. If they cannot be read, the verdict does without them.
 	served, _ := f.Served()
 	n, _ := f.NodeByName(served.Node)
-	f.Namespaces, _ = s.collector.ReadNamespaces(ctx, n)
-	if _, err := s.keep(f, ctx.Err()); err != nil {
+	f.Namespaces, _ = p.collector.ReadNamespaces(ctx, n)
+	if _, err := p.keep(f, ctx.Err()); err != nil {
 		return f, v, err
 	}
-	return s.lastFacts(ctx)
+	return p.lastFacts(ctx)
 }
 
 // findCopies adds all copies of the data to facts.
-func (s *Session) findCopies(ctx context.Context, f etcdops.Facts) (etcdops.Facts, error) {
-	if s.Waits != nil {
-		s.Waits(msg.M("cmd.diagnose.reading-copies"))
+func (p *prober) findCopies(ctx context.Context, f etcdops.Facts) (etcdops.Facts, error) {
+	if p.options.Waits != nil {
+		p.options.Waits(msg.M("cmd.diagnose.reading-copies"))
 	}
-	err := s.collector.FindCopies(ctx, &f)
-	return s.keep(f, err)
+	err := p.collector.FindCopies(ctx, &f)
+	return p.keep(f, err)
+}
+
+// peek returns the newest facts without collecting any. The verdict is nil if there are none.
+func (p *prober) peek() (etcdops.Facts, func() etcdops.Verdict) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.facts, p.verdict
 }
 
 // lastFacts gives the newest facts, collecting when there are none yet.
-func (s *Session) lastFacts(ctx context.Context) (etcdops.Facts, etcdops.Verdict, error) {
-	s.mu.Lock()
-	f, verdict := s.facts, s.verdict
-	s.mu.Unlock()
+func (p *prober) lastFacts(ctx context.Context) (etcdops.Facts, etcdops.Verdict, error) {
+	f, verdict := p.peek()
 	if verdict != nil {
 		return f, verdict(), nil
 	}
-	return s.Diagnose(ctx)
+	return p.diagnose(ctx)
 }
 
 // configOf is what the cluster file says about etcd.

@@ -21,7 +21,7 @@ const (
 
 // hostOn is a node as it was seen last, with its connection.
 func (d *Desk) hostOn(ctx context.Context, node string) (etcdops.Host, remote.Conn, error) {
-	f, _, err := d.lastFacts(ctx)
+	f, err := d.LastFacts(ctx)
 	if err != nil {
 		return etcdops.Host{}, nil, err
 	}
@@ -30,7 +30,7 @@ func (d *Desk) hostOn(ctx context.Context, node string) (etcdops.Host, remote.Co
 		return h, nil, fmt.Errorf("looking at %s: %w", node, err)
 	}
 	conn, err := d.Conn(ctx, node)
-	return h, conn, d.said(err)
+	return h, conn, d.conns.said(err)
 }
 
 // FollowLog implements backend.Backend.
@@ -83,10 +83,7 @@ func (d *Desk) Tables(ctx context.Context, node string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	f, _, err := d.lastFacts(ctx)
-	if err != nil {
-		return "", err
-	}
+	f, _ := d.prober.peek()
 	var endpoints []string
 	for _, n := range f.Nodes {
 		if n.Endpoint.ClientURL != "" {

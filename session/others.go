@@ -39,9 +39,7 @@ func (s *Session) Others(ctx context.Context) (backend.Others, error) {
 	if err != nil {
 		return backend.Others{}, err
 	}
-	s.mu.Lock()
-	s.ahead = &r.Facts
-	s.mu.Unlock()
+	s.prober.ahead.Store(&r.Facts)
 	return OthersOf(s.cluster, r), nil
 }
 
@@ -174,16 +172,14 @@ func (s *Session) Join(o backend.Others) (backend.ClusterInfo, error) {
 		s.Joined(o.Nodes)
 	}
 	s.collects()
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.ahead = nil
+	s.prober.ahead.Store(nil)
 	return s.info(), err
 }
 
 // info is the cluster as the wizard shows it.
 func (s *Session) info() backend.ClusterInfo {
 	info := InfoOf(s.cluster)
-	info.Drill, info.StateDir, info.Login = s.Led.Drill, string(s.Dirs), s.loginWords()
+	info.Drill, info.StateDir, info.Login = s.Led.Drill, string(s.Dirs), s.conns.loginWords()
 	return info
 }
 
@@ -194,32 +190,6 @@ func InfoOf(c inventory.Cluster) backend.ClusterInfo {
 		info.Nodes = append(info.Nodes, backend.NodeInfo{Name: n.Name, Address: n.Address, SSH: SSHCommand(n)})
 	}
 	return info
-}
-
-// lookedAhead is the look that found the other members, once and only while it is fresh.
-func (s *Session) lookedAhead() (etcdops.Facts, bool) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	f := s.ahead
-	s.ahead = nil
-	if f == nil || time.Since(f.CollectedAt) > lookAheadFor {
-		return etcdops.Facts{}, false
-	}
-	return *f, true
-}
-
-// loginWords say who logs in to the nodes. Those of a lab let nobody but us in.
-func (s *Session) loginWords() msg.Msg {
-	for _, n := range s.cluster.Nodes {
-		if n.Root != "" || n.Local {
-			continue
-		}
-		if program, version := s.transport.LoginProgram(n); program != "" {
-			return msg.M("ui.connect.by-ssh", "program", program, "version", version)
-		}
-		return msg.M("ui.connect.by-itself")
-	}
-	return msg.Msg{}
 }
 
 // SSHCommand is what the operator types to log in to a node as novatui does.

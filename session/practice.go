@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -21,17 +22,13 @@ import (
 
 // OnNode runs novatui itself on a node.
 func (s *Session) OnNode(ctx context.Context, h etcdops.Host, do etcdops.OnNode) ([]byte, error) {
-	conn, err := s.Conn(ctx, h.Facts.Node)
-	if err != nil {
-		return nil, err
-	}
-	return s.programs.Run(ctx, conn, h, do) //nolint:wrapcheck // it names the node
+	return s.agent.run(ctx, h, do)
 }
 
 // Practised finds the run that has prepared this cluster for its last drill, whichever machine began it, and brings
 // what the nodes know of it here. It is empty where there was none.
 func (s *Session) Practised(ctx context.Context) (string, error) {
-	found, failed := s.copies(ctx, s.cluster.Nodes)
+	found, failed := s.replicas().list(ctx, s.cluster.Nodes)
 	if len(found) == 0 {
 		var errs []error
 		for node, err := range failed {
@@ -39,20 +36,11 @@ func (s *Session) Practised(ctx context.Context) (string, error) {
 		}
 		return "", errors.Join(errs...)
 	}
-	var ids []string // they begin with a time
-	for _, on := range found {
-		for _, m := range on {
-			ids = append(ids, m.Run)
-		}
-	}
-	slices.Sort(ids)
-	ids = slices.Compact(ids)
-	of := func(p etcdops.Procedure) func(string) bool {
-		return func(id string) bool { return strings.Contains(id, "-"+string(p)+"-") }
-	}
+	ids := slices.Sorted(maps.Keys(groupByRun(s.cluster.Nodes, found))) // they begin with a time
+	isOf := func(id string, p etcdops.Procedure) bool { return strings.Contains(id, "-"+string(p)+"-") }
 	last := -1
 	for i, id := range ids {
-		if of(etcdops.ProcedurePractice)(id) {
+		if isOf(id, etcdops.ProcedurePractice) {
 			last = i
 		}
 	}
@@ -60,7 +48,7 @@ func (s *Session) Practised(ctx context.Context) (string, error) {
 		return "", nil
 	}
 	for i, id := range ids[last:] { // with what has taken it back, if anything has
-		if i > 0 && !of(etcdops.ProcedureRollback)(id) {
+		if i > 0 && !isOf(id, etcdops.ProcedureRollback) {
 			continue
 		}
 		if err := s.Adopt(ctx, s.LookElsewhere(ctx, s.cluster.Nodes, id), id, true); err != nil {
@@ -97,12 +85,6 @@ func (s *Session) WhyNotStaging(f etcdops.Facts) msg.Msg {
 		f.Config.Environment = now.Environment
 	}
 	return workflows.WhyNotStaging(f)
-}
-
-// LastFacts returns the newest facts, and collects them if there are none yet.
-func (s *Session) LastFacts(ctx context.Context) (etcdops.Facts, error) {
-	f, _, err := s.lastFacts(ctx)
-	return f, err
 }
 
 // SinceBefore compares what the cluster serves with the snapshot that the run of a tag has taken before it changed
@@ -142,10 +124,9 @@ func (s *Session) DiffSince(ctx context.Context, f etcdops.Facts, tag string) (i
 
 // LeftSince are the folders that runs have left beside etcd's data since the run of a tag, by node and quoted for a shell.
 func (s *Session) LeftSince(tag string) map[string][]string {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+	facts, _ := s.prober.peek()
 	left := map[string][]string{}
-	for _, n := range s.facts.Nodes {
+	for _, n := range facts.Nodes {
 		for _, aside := range n.Asides {
 			if at := strings.LastIndex(aside, "novatui-"); at >= 0 && aside[at+len("novatui-"):] > tag {
 				left[n.Node] = append(left[n.Node], remote.Quote(aside))

@@ -41,12 +41,12 @@ func TestLooksDoNotAskAgain(t *testing.T) {
 	defer s.Close()
 	no := errors.New("no")
 	questions.setRefused("m1", true)
-	s.remember("m1", no)
-	s.remember("m2", no)
-	if _, err := (looking{s}).Conn(t.Context(), "m1"); !errors.Is(err, no) {
+	s.conns.remember("m1", no)
+	s.conns.remember("m2", no)
+	if _, err := (looking{s.conns}).Conn(t.Context(), "m1"); !errors.Is(err, no) {
 		t.Errorf("m1 was tried again: %v", err)
 	}
-	if s.refused["m2"] != nil {
+	if s.conns.refused["m2"] != nil {
 		t.Error("m2 is not tried again, although nobody declined anything")
 	}
 }

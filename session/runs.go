@@ -2,15 +2,12 @@ package session
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 	"time"
 
-	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/recovery/rollforward"
 	"github.com/novatui/novatui/inventory"
@@ -20,37 +17,6 @@ import (
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/onnodes"
 )
-
-// Ours refuses a plan or a run of another cluster than the one that the
-// cluster file describes. The name alone does not decide: labs come and go under
-// one name, and what a plan says of their nodes' folders is true of one only. Machines that the
-// plan takes for gone may have left the file since.
-func (s *Session) Ours(plan engine.Plan) error {
-	c := s.cluster
-	hint := msg.M("usage.hint.other-cluster")
-	foreign := func(id string, pairs ...any) error {
-		return msg.WithHint(fmt.Errorf("%w: %w", engine.ErrPlanStale, msg.Error{Msg: msg.M(id, pairs...)}), hint)
-	}
-	if plan.Cluster != c.Name {
-		return foreign("usage.other-cluster", "plan", plan.Cluster, "cluster", c.Name)
-	}
-	opened, err := workflows.Open(plan)
-	if err != nil {
-		return err //nolint:wrapcheck // it names what cannot be read
-	}
-	for _, n := range opened.Before.Facts.Nodes {
-		at := slices.IndexFunc(c.Nodes, func(m remote.Node) bool { return m.Name == n.Node })
-		switch {
-		case slices.Contains(opened.Gone(), n.Node):
-		case at < 0 && c.Path != "": // as after the removal of a machine that is back
-			hint = msg.M("usage.hint.unlisted", "path", c.Path)
-			return foreign("usage.unlisted", "node", n.Node, "path", c.Path)
-		case at < 0 || c.Nodes[at].Root != n.Root:
-			return foreign("usage.same-name", "cluster", c.Name, "node", n.Node)
-		}
-	}
-	return nil
-}
 
 // Begin begins to execute a plan. The run outlives ctx: whoever follows it turns signals into a stop at a boundary.
 func (s *Session) Begin(ctx context.Context, plan engine.Plan, approval engine.Approval, dry bool) (*engine.Run, error) {
@@ -84,8 +50,8 @@ func (s *Session) Reapply(ctx context.Context, stored engine.Plan, overrides map
 	if err := checkIntermediate(opened.Request); err != nil {
 		return engine.Plan{}, err
 	}
-	s.chooseLocal(opened.Request.Snapshots)
-	defer s.chooseLocal(nil)
+	s.backups.choose(opened.Request.Snapshots)
+	defer s.backups.choose(nil)
 	facts, verdict, err := s.Diagnose(ctx)
 	if err != nil {
 		return engine.Plan{}, err
@@ -96,16 +62,9 @@ func (s *Session) Reapply(ctx context.Context, stored engine.Plan, overrides map
 // options are what every run of this session has in common.
 func (s *Session) options(plan engine.Plan, approval engine.Approval) engine.Options {
 	opened, _ := workflows.Open(plan) // whoever starts or resumes a run has built its plan
-	s.mu.Lock()
-	s.quiet = opened.Quiet()
-	for _, node := range s.quiet { // the look before the run has just waited for them
-		if silent, ok := s.lately[node]; ok {
-			s.silent[node] = silent
-		}
-	}
-	s.mu.Unlock()
+	s.conns.expectSilence(opened.Quiet())
 	return engine.Options{
-		Plan: plan, Conns: s, Dir: s.Dirs.Runs(), Approval: approval, SSHUsers: s.pool.ListUsers(),
+		Plan: plan, Conns: s, Dir: s.Dirs.Runs(), Approval: approval, SSHUsers: s.ListSSHUsers(),
 		Version: s.Version, OnEvent: s.OnEvent, Lease: s.Lease(approval.TakeOver, opened.WithoutSay()...),
 		Mirror: onnodes.Mirrors{Nodes: s.cluster.Nodes, Tag: plan.Tag},
 		Jobs:   onnodes.NewJobs(s.cluster.Nodes, plan.Tag),
@@ -118,16 +77,8 @@ func (s *Session) options(plan engine.Plan, approval engine.Approval) engine.Opt
 // machine, and a lease on the nodes, of which a majority must grant it. Machines that are gone
 // for good have no say.
 func (s *Session) Lease(takeOver bool, gone ...string) engine.NodeLease {
-	l := engine.NodeLease{
-		Local:  engine.LocalLease{Dir: s.Dirs.Runs()},
-		Keeper: onnodes.Leases{Conns: s, Nodes: s.cluster.Nodes}, TakeOver: takeOver,
-	}
-	for _, n := range s.cluster.Nodes {
-		if !slices.Contains(gone, n.Name) {
-			l.Nodes = append(l.Nodes, n.Name)
-		}
-	}
-	return l
+	voters := slices.DeleteFunc(slices.Clone(s.cluster.Nodes), func(n remote.Node) bool { return slices.Contains(gone, n.Name) })
+	return s.replicas().newLease(voters, takeOver)
 }
 
 // origin is how this session was led to its cluster.
@@ -137,33 +88,6 @@ func (s *Session) origin() engine.Origin {
 		o.Nodes, o.ClusterSHA256 = "", inventory.Sum(o.ClusterFile)
 	}
 	return o
-}
-
-// ownRuns lists the runs of this cluster that this machine has, newest first. A folder that cannot be read as a
-// run is not among them; `novatui runs` names it.
-func (s *Session) ownRuns(wanted func(engine.RunInfo) bool) []engine.RunInfo {
-	runs, _ := engine.Runs(s.Dirs.Runs())
-	return slices.DeleteFunc(runs, func(r engine.RunInfo) bool {
-		if !wanted(r) {
-			return true
-		}
-		plan, _, err := s.Load(r.ID)
-		return err != nil || s.Ours(plan) != nil
-	})
-}
-
-// Load reads a run of this machine.
-func (s *Session) Load(id string) (engine.Plan, engine.State, error) {
-	plan, events, err := engine.LoadRun(s.Dirs.Runs(), id)
-	if err != nil {
-		return plan, engine.State{}, fmt.Errorf("reading run %s: %w", id, err)
-	}
-	return plan, engine.Replay(events), nil
-}
-
-// Resumable lists the runs of this cluster that are under way on this machine or can be resumed, newest first.
-func (s *Session) Resumable() []engine.RunInfo {
-	return s.ownRuns(func(r engine.RunInfo) bool { return r.Resumable || r.Active })
 }
 
 // Resume builds the functions of a stored plan again and lets the engine go on.
@@ -181,44 +105,6 @@ func (s *Session) Resume(ctx context.Context, id string, stored engine.Plan, app
 		return nil, plan, fmt.Errorf("resuming run %s: %w", id, err)
 	}
 	return run, plan, nil
-}
-
-// Unreported reports whether a run of this machine ended well and has no report:
-// the program died between the last proof and the report, and nobody was told.
-func (s *Session) Unreported(id string) bool {
-	_, state, err := s.Load(id)
-	if err != nil || state.Outcome != engine.OutcomeDone || engine.CheckUndone(s.Dirs.Runs(), id) != nil {
-		return false
-	}
-	_, err = report.Stored(filepath.Join(s.Dirs.Runs(), id), state.Ended)
-	return errors.Is(err, fs.ErrNotExist)
-}
-
-// LastUnreported is the newest run of this cluster, when it is one that nobody was told
-// the end of.
-func (s *Session) LastUnreported() []engine.RunInfo {
-	runs := s.ownRuns(func(engine.RunInfo) bool { return true })
-	if len(runs) == 0 || runs[0].Active || !s.Unreported(runs[0].ID) {
-		return nil
-	}
-	return runs[:1]
-}
-
-// Undoable reads a run and says, before anything is connected to, why it cannot
-// be taken back.
-func (d StateDir) Undoable(id string) (engine.Plan, engine.State, error) {
-	stored, events, err := engine.LoadRun(d.Runs(), id)
-	if err != nil {
-		return stored, engine.State{}, fmt.Errorf("reading run %s: %w", id, err)
-	}
-	state := engine.Replay(events)
-	if h, held := (engine.LocalLease{Dir: d.Runs()}).Holder(stored.Cluster); held && h.Run == id {
-		return stored, state, &engine.LockedError{Holder: h}
-	}
-	if err := engine.CheckUndone(d.Runs(), id); err != nil {
-		return stored, state, err //nolint:wrapcheck // it speaks for itself
-	}
-	return stored, state, engine.CanUndo(stored, state) //nolint:wrapcheck // as above
 }
 
 // PlanRollback plans to take a run back, from fresh facts.
@@ -268,13 +154,13 @@ func (s *Session) WriteReport(ctx context.Context, id string) (report.Report, er
 		before = rebuild.Assume(before)
 	}
 	if state.Outcome == engine.OutcomeDone && !slices.ContainsFunc(before.Nodes, runsControlPlane) && len(before.StarVault.Servers) == 0 {
-		look = s.lastFacts
+		look = s.prober.lastFacts
 	}
 	after := report.Look{}
 	facts, verdict, err := look(ctx)
 	if err == nil && ctx.Err() == nil {
 		verdict, _ = s.Advise(facts, verdict)
-		after = report.Look{Known: true, Facts: s.withCopies(ctx, facts, plan), Verdict: verdict}
+		after = report.Look{Known: true, Facts: s.replicas().addRunDirs(ctx, facts, plan), Verdict: verdict}
 	}
 	file := report.GoneFileOf(dir, opened, after)
 	if state.Outcome == engine.OutcomeDone {

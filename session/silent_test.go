@@ -21,14 +21,14 @@ func TestASilentHostIsWaitedForOnce(t *testing.T) {
 	s := New(c, Options{Words: english})
 	defer s.Close()
 	silent := errors.New("silent")
-	s.silent["a"] = silence{silent, time.Now()}
-	if _, err := (looking{s}).Conn(t.Context(), "a"); !errors.Is(err, silent) {
+	s.conns.silent["a"] = silence{silent, time.Now()}
+	if _, err := (looking{s.conns}).Conn(t.Context(), "a"); !errors.Is(err, silent) {
 		t.Errorf("the first look dials: %v", err)
 	}
-	if f, err := s.collect(t.Context()); err != nil || f.Nodes[0].Reachable {
+	if f, err := s.prober.collect(t.Context()); err != nil || f.Nodes[0].Reachable {
 		t.Errorf("%+v, %v", f.Nodes, err)
 	}
-	if _, err := (looking{s}).Conn(t.Context(), "a"); err == nil || errors.Is(err, silent) {
+	if _, err := (looking{s.conns}).Conn(t.Context(), "a"); err == nil || errors.Is(err, silent) {
 		t.Errorf("the next look does not try it: %v", err)
 	}
 }
@@ -45,13 +45,13 @@ func TestARunKnowsWhoIsSilent(t *testing.T) {
 		t.Fatal(err)
 	}
 	silent := errors.New("silent")
-	s.lately["a"] = silence{silent, time.Now()}
+	s.conns.lately["a"] = silence{silent, time.Now()}
 	s.options(engine.Plan{Procedure: "restart", Input: []byte("{}"), Basis: basis}, engine.Approval{})
 	for range 2 {
-		if _, err := (looking{s}).Conn(t.Context(), "a"); !errors.Is(err, silent) {
+		if _, err := (looking{s.conns}).Conn(t.Context(), "a"); !errors.Is(err, silent) {
 			t.Errorf("a look of the run dials: %v", err)
 		}
-		if _, err := s.collect(t.Context()); err != nil {
+		if _, err := s.prober.collect(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 	}

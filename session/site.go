@@ -4,11 +4,12 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/distro/runbook"
 	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/remote/ssh"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -21,30 +22,22 @@ var _ workflows.Site = site{}
 // Collect asks etcd everywhere, and the given nodes for everything; the first
 // time, and with nodes nil, all of them.
 func (s site) Collect(ctx context.Context, prev etcdops.Facts, nodes []string) (etcdops.Facts, error) {
-	s.mu.Lock()
-	looked := s.verdict != nil
-	s.mu.Unlock()
-	if !looked || nodes == nil {
-		return s.collectWith(ctx, s.collector.CollectEtcd)
+	_, verdict := s.prober.peek()
+	if verdict == nil || nodes == nil {
+		return s.prober.collectWith(ctx, s.collector.CollectEtcd)
 	}
-	s.mu.Lock()
-	for _, node := range nodes { // who is named is tried, also where it was silent a moment ago
-		delete(s.silent, node)
-	}
-	s.mu.Unlock()
+	s.conns.retry(nodes)
 	f, err := s.collector.CollectNodes(ctx, prev, nodes)
-	return s.keep(s.programs.Equip(ctx, s, f), err)
+	return s.prober.keep(s.agent.programs.Equip(ctx, s, f), err)
 }
 
 // Status asks for the states of units and endpoints only. The first time it
 // asks for everything: a run that is resumed begins with the facts of its plan,
 // and of those the collector knows neither certificates nor URLs.
 func (s site) Status(ctx context.Context, prev etcdops.Facts) (etcdops.Facts, error) {
-	s.mu.Lock()
-	looked := s.verdict != nil
-	s.mu.Unlock()
-	if !looked {
-		return s.collect(ctx)
+	_, verdict := s.prober.peek()
+	if verdict == nil {
+		return s.prober.collect(ctx)
 	}
 	f, err := s.collector.Status(ctx, prev)
 	if err != nil {
@@ -63,7 +56,7 @@ func (s site) FindCopies(ctx context.Context, f etcdops.Facts, files bool) (etcd
 	if files {
 		s.collector.CompareFiles()
 	}
-	return s.findCopies(ctx, f)
+	return s.prober.findCopies(ctx, f)
 }
 
 // CompareCopy compares a copy that FindCopies has only listed.
@@ -90,25 +83,19 @@ func (s site) Inspect(ctx context.Context, f etcdops.Facts, node, path string, k
 	if err != nil {
 		return etcdops.Snapshot{Node: node, Path: path}, err
 	}
-	var modified time.Time
-	for _, found := range h.Facts.Snapshots {
-		if found.Path == path {
-			modified = found.Modified
-		}
+	seen, found := seenBefore(ctx, h, conn, path, known)
+	if found {
+		seen.Node, seen.Path = node, path
+	} else {
+		seen, err = s.agent.programs.InspectSnapshot(ctx, conn, h, path, f.CollectedAt.UTC().Format(engine.TagLayout))
 	}
-	if same, ok := seenBefore(ctx, h, conn, path, known); ok {
-		same.Node, same.Path, same.Pair = node, path, pair
-		if !modified.IsZero() {
-			same.Modified = modified
-		}
-		return same, nil
-	}
-	seen, err := s.programs.InspectSnapshot(ctx, conn, h, path, f.CollectedAt.UTC().Format(engine.TagLayout))
 	if err != nil {
 		return seen, fmt.Errorf("looking into a snapshot on %s: %w", node, err)
 	}
-	if !modified.IsZero() {
-		seen.Modified = modified
+	for _, listed := range h.Facts.Snapshots {
+		if listed.Path == path && !listed.Modified.IsZero() {
+			seen.Modified = listed.Modified
+		}
 	}
 	seen.Pair = pair
 	return seen, nil
@@ -136,34 +123,49 @@ func seenBefore(ctx context.Context, h etcdops.Host, conn remote.Conn, path stri
 
 // Kubernetes reads through a node's endpoint what Kubernetes' parts say of themselves.
 func (s site) Kubernetes(ctx context.Context, node string, revision int64) (etcdops.KubernetesFacts, error) {
-	f, _, err := s.lastFacts(ctx)
+	n, err := s.findNodeFacts(ctx, node, "reading Kubernetes' signs of life")
 	if err != nil {
 		return etcdops.KubernetesFacts{}, err
-	}
-	n, ok := f.NodeByName(node)
-	if !ok {
-		return etcdops.KubernetesFacts{}, fmt.Errorf("reading Kubernetes' signs of life: no node %q", node)
 	}
 	return s.collector.Kubernetes(ctx, n, revision)
 }
 
 // OwnProgram has the agent, for nodes that have no tool for a snapshot.
-func (s site) OwnProgram() etcdops.OwnProgram { return s.agents() }
+func (s site) OwnProgram() etcdops.OwnProgram { return newAgents(s.SSH.Warn) }
 
 // Equip says of every node whether novatui's own program can be used there.
 func (s site) Equip(ctx context.Context, f etcdops.Facts) etcdops.Facts {
-	return s.programs.EquipAll(ctx, s, f)
+	return s.agent.programs.EquipAll(ctx, s, f)
 }
 
 // CountKeys counts the users' keys through a node's endpoint, at a revision.
 func (s site) CountKeys(ctx context.Context, node string, revision int64) (int64, error) {
-	f, _, err := s.lastFacts(ctx)
+	n, err := s.findNodeFacts(ctx, node, "counting keys")
 	if err != nil {
 		return 0, err
 	}
-	n, ok := f.NodeByName(node)
-	if !ok {
-		return 0, fmt.Errorf("counting keys: no node %q", node)
-	}
 	return s.collector.CountKeys(ctx, n, revision)
+}
+
+func (s site) findNodeFacts(ctx context.Context, node, doing string) (etcdops.NodeFacts, error) {
+	f, err := s.LastFacts(ctx)
+	n, found := f.NodeByName(node)
+	if err == nil && !found {
+		err = fmt.Errorf("%s: no node %q", doing, node)
+	}
+	return n, err
+}
+
+// DescribeAccess returns how a command on the operator's machine reaches the cluster as this session does.
+func (s site) DescribeAccess() runbook.Access {
+	access := runbook.Access{Flags: s.origin().Flags(), Routes: map[string]runbook.Route{}}
+	users := s.ListSSHUsers()
+	for _, n := range s.cluster.Nodes {
+		route := runbook.Route{Sudo: n.Sudo != "never" && users[n.Name] != "root"}
+		if !n.Local {
+			route.SSH = slices.Concat([]string{"ssh"}, ssh.Arguments(n), []string{"--", n.Address})
+		}
+		access.Routes[n.Name] = route
+	}
+	return access
 }

@@ -1,68 +1,22 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strconv"
 	"strings"
+	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/fullbackup"
 	"github.com/novatui/novatui/remote"
 )
-
-// Host is a node that a snapshot can be copied to.
-func (s *Session) Host(ctx context.Context, node string) (etcdops.Host, error) {
-	facts, _, err := s.lastFacts(ctx)
-	if err != nil {
-		return etcdops.Host{}, err
-	}
-	if _, known := facts.NodeByName(node); !known {
-		return etcdops.Host{}, msg.Error{Msg: msg.M("request.node", "node", node, "cluster", s.cluster.Name)}
-	}
-	h, err := facts.Host(node)
-	if err != nil {
-		return h, fmt.Errorf("copying to %s: %w", node, err)
-	}
-	return h, nil
-}
-
-// Put copies a snapshot to a node, where a restore can begin with it, and gives its path there. Without a path it goes to
-// the first folder that is looked through for snapshots.
-func (s *Session) Put(ctx context.Context, x history.Inspection, node, path string) (string, error) {
-	h, err := s.Host(ctx, node)
-	if err != nil {
-		return "", err
-	}
-	path = putTarget(h, x.File(), path)
-	command, err := h.PutFile(path, strconv.FormatInt(x.SizeBytes, 10), x.SHA256)
-	if err != nil {
-		return path, fmt.Errorf("copying to %s: %w", node, err)
-	}
-	conn, err := s.Conn(ctx, node)
-	if err != nil {
-		return path, err
-	}
-	file, err := os.Open(x.File())
-	if err != nil {
-		return path, fmt.Errorf("copying to %s: %w", node, err)
-	}
-	defer func() { _ = file.Close() }()
-	result, err := conn.Run(ctx, command, remote.Streams{Stdin: file, Bulk: true})
-	if err == nil {
-		err = result.Check(node, command)
-	}
-	if err != nil {
-		return path, fmt.Errorf("copying to %s: %w", node, err)
-	}
-	s.outdateSearches()
-	return path + strings.TrimPrefix(x.Path, x.File()), nil // with the member of an archive
-}
 
 // Save writes a snapshot of the living cluster to a new file here; where the path is a folder, or empty, to one in it. It
 // gets its name only when it was read to its end and found to be sound, and of the Kubernetes that is served.
@@ -78,50 +32,140 @@ func (s *Session) SaveEvenEmpty(ctx context.Context, path string) (from string, 
 
 // LacksObjects reports whether an intact database lacks the objects of this cluster.
 func (s *Session) LacksObjects(ctx context.Context, c history.Copy) (bool, error) {
-	facts, _, err := s.lastFacts(ctx)
+	facts, err := s.LastFacts(ctx)
 	return facts.LacksObjects(c), err
 }
 
 func (s *Session) save(ctx context.Context, path string, allowEmpty bool) (from string, x history.Inspection, err error) {
-	facts, verdict, err := s.lastFacts(ctx)
+	facts, verdict, err := s.prober.lastFacts(ctx)
 	if err != nil {
 		return "", x, err
 	}
+	from, x, err = saveSnapshot(ctx, s.collector, facts, nameSnapshot(s.cluster.Name, path), verdict.Kubernetes.Data == etcdops.DataEmpty, allowEmpty)
+	if err == nil {
+		s.backups.remember(x.Copy)
+	}
+	return from, x, err
+}
+
+// saveSnapshot writes a snapshot to a new file. empty means that the diagnosis has found etcd without the cluster's objects.
+func saveSnapshot(ctx context.Context, collector *etcdops.Collector, facts etcdops.Facts, path string, empty, allowEmpty bool) (from string, x history.Inspection, err error) {
 	refusal := msg.WithHint(msg.Error{Msg: msg.M("copies.save-empty")}, msg.M("copies.save-empty.hint"))
-	empty := verdict.Kubernetes.Data == etcdops.DataEmpty
 	if empty && !allowEmpty {
 		return "", x, refusal
 	}
-	path = s.newSnapshot(path)
 	if _, err := os.Lstat(path); err == nil {
 		return "", x, msg.Error{Msg: msg.M("copies.there", "path", path)}
 	}
 	if _, err := os.Stat(filepath.Dir(path)); errors.Is(err, fs.ErrNotExist) {
 		return "", x, msg.Error{Msg: msg.M("copies.absent", "path", filepath.Dir(path))}
 	}
-	part, err := os.CreateTemp(filepath.Dir(path), ".novatui-*") // readable by its owner alone: there are Secrets in it
+	err = saveFile(path, "a snapshot", func(part *os.File) (err error) {
+		from, err = collector.Save(ctx, facts, part)
+		return err
+	}, func(part string) (err error) {
+		if x, err = history.Inspect(ctx, filepath.Dir(path), part); err != nil {
+			return err
+		}
+		n, _ := facts.NodeByName(from)
+		x.Path = path
+		if x.Problem != "" || x.Hash != history.HashOK || x.Kubernetes.UID != n.Endpoint.Kubernetes.UID {
+			return msg.Error{Msg: msg.M("copies.unsound", "node", from)}
+		}
+		if empty || facts.LacksObjects(x.Copy) { // the one member that sent it may have lost its data
+			x.Problem = history.ProblemNoObjects
+			if !allowEmpty {
+				return refusal
+			}
+		}
+		return nil
+	})
+	return from, x, err
+}
+
+// savedAt is the layout of the time in the names of saved files.
+const savedAt = "2006-01-02_150405"
+
+// nameSnapshot returns where a snapshot goes: where the path is a folder, or empty, to a new file in it.
+func nameSnapshot(cluster, path string) string {
+	if info, err := os.Stat(cmp.Or(path, ".")); err == nil && info.IsDir() { // named as Nova names its own
+		return filepath.Join(path, fullbackup.SnapshotPrefix+cluster+"_"+time.Now().UTC().Format(savedAt)+fullbackup.SnapshotSuffix)
+	}
+	return path
+}
+
+// starVaultPrefix begins the name of StarVault's snapshot, starvault_snapshot_CLUSTER_TIME.db, as in Nova's own backups.
+const starVaultPrefix = "starvault_snapshot_"
+
+// StarVaultPath returns where StarVault's snapshot goes: beside a snapshot that Save has named, or into a directory.
+func (s *Session) StarVaultPath(snapshot string) string {
+	dir, name := filepath.Split(nameSnapshot(s.cluster.Name, snapshot))
+	return filepath.Join(dir, starVaultPrefix+strings.TrimPrefix(name, fullbackup.SnapshotPrefix))
+}
+
+// MasterFiles is the archive of one master: what it needs and etcd does not hold.
+type MasterFiles struct {
+	Node      string
+	Path      string // on this machine; empty where none was written
+	SizeBytes int64
+	etcdops.Archived
+	Err error // why none was written
+}
+
+// SaveMasters writes an archive of each master beside a snapshot that Save has named, or into a folder where
+// there was none to take. One that fails does not keep the others from being written.
+func (s *Session) SaveMasters(ctx context.Context, snapshot string) ([]MasterFiles, error) {
+	facts, err := s.LastFacts(ctx)
 	if err != nil {
-		return "", x, fmt.Errorf("saving a snapshot: %w", err)
+		return nil, err
+	}
+	snapshot = nameSnapshot(s.cluster.Name, snapshot)
+	all := make([]MasterFiles, len(facts.Nodes))
+	for i, err := range remote.Each(facts.Nodes, func(i int, n etcdops.NodeFacts) (err error) {
+		all[i], err = nodeFiles{s.conns, etcdops.Host{Config: facts.Config, Facts: n}}.saveArchive(ctx, fullbackup.NameArchive(snapshot, FileName(n.Node)))
+		return err
+	}) {
+		all[i].Node, all[i].Err = facts.Nodes[i].Node, err
+	}
+	return all, nil
+}
+
+// saveFile writes a new file, which gets its name only when it is on disk and verify has accepted it. Otherwise
+// nothing of it stays. Only its owner can read it: there are Secrets or private keys in it.
+func saveFile(path, what string, write func(part *os.File) error, verify func(part string) error) error {
+	part, err := os.CreateTemp(filepath.Dir(path), ".novatui-*")
+	if err != nil {
+		return fmt.Errorf("saving %s: %w", what, err)
 	}
 	defer func() { _ = os.Remove(part.Name()) }()
-	from, err = s.collector.Save(ctx, facts, part)
-	if err = errors.Join(err, part.Sync(), part.Close()); err != nil {
-		return from, x, err
+	if err := errors.Join(write(part), part.Sync(), part.Close()); err != nil {
+		return err
 	}
-	if x, err = history.Inspect(ctx, filepath.Dir(path), part.Name()); err != nil {
-		return from, x, err //nolint:wrapcheck // it names the file
+	if err := verify(part.Name()); err != nil {
+		return err
 	}
-	n, _ := facts.NodeByName(from)
-	if x.Path = path; x.Problem != "" || x.Hash != history.HashOK || x.Kubernetes.UID != n.Endpoint.Kubernetes.UID {
-		return from, x, msg.Error{Msg: msg.M("copies.unsound", "node", from)}
-	}
-	if empty || facts.LacksObjects(x.Copy) { // the one member that sent it may have lost its data
-		if x.Problem = history.ProblemNoObjects; !allowEmpty {
-			return from, x, refusal
+	return IntoPlace(part.Name(), path)
+}
+
+// FileName makes a name part of the name of a file here: it may be an address, or come from a node.
+func FileName(name string) string {
+	return strings.TrimLeft(strings.Map(func(r rune) rune {
+		if r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || r == '.' || r == '-' || r == '_' {
+			return r
 		}
+		return '-'
+	}, name), ".")
+}
+
+// IntoPlace gives a finished file its name, where no other has that.
+func IntoPlace(part, path string) error {
+	if err := os.Link(part, path); errors.Is(err, fs.ErrExist) {
+		return msg.Error{Msg: msg.M("copies.there", "path", path)}
+	} else if err == nil {
+		return nil
 	}
-	if err = IntoPlace(part.Name(), path); err == nil {
-		s.rememberSaved(x.Copy)
+	if err := os.Rename(part, path); err != nil { // not every file system has links
+		return fmt.Errorf("saving %s: %w", path, err)
 	}
-	return from, x, err
+	return nil
 }

@@ -79,9 +79,10 @@ func OnNode(name string) bool {
 
 // copied is a copy that this session's cluster has.
 type copied struct {
-	s     *Session
-	facts etcdops.Facts
-	of    etcdops.Copy
+	collector *etcdops.Collector
+	agent     agentClient
+	facts     etcdops.Facts
+	of        etcdops.Copy
 }
 
 // said leads somebody who has named a folder, as that of a backup, to a snapshot in it.
@@ -113,7 +114,7 @@ func (c copied) explainFailure(ctx context.Context, err error) error {
 
 // Index implements Source.
 func (c copied) Index(ctx context.Context) (history.Index, error) {
-	x, err := c.s.collector.Index(ctx, c.facts, c.of)
+	x, err := c.collector.Index(ctx, c.facts, c.of)
 	return x, c.explainFailure(ctx, err)
 }
 
@@ -122,7 +123,7 @@ func (c copied) Inspect(ctx context.Context) (history.Inspection, error) {
 	if c.of.Kind == history.Member {
 		return history.Inspection{}, msg.Error{Msg: msg.M("copies.no-file")}
 	}
-	x, err := c.s.collector.Inspect(ctx, c.facts, c.of)
+	x, err := c.collector.Inspect(ctx, c.facts, c.of)
 	x.Node, x.Distro = c.of.Node, x.Distro.Clean()
 	x = x.Renamed(nodepath.Join(c.of.Node, c.of.Path))
 	if x.Problem == history.ProblemAbsent {
@@ -133,7 +134,7 @@ func (c copied) Inspect(ctx context.Context) (history.Inspection, error) {
 
 // Values implements Source.
 func (c copied) Values(ctx context.Context, prefixes []string) (map[string][]byte, error) {
-	values, err := c.s.collector.Values(ctx, c.facts, c.of, prefixes)
+	values, err := c.collector.Values(ctx, c.facts, c.of, prefixes)
 	return values, c.explainFailure(ctx, err)
 }
 
@@ -144,7 +145,7 @@ func Select(ctx context.Context, from Source, sel history.Selection) (history.Se
 		found, err := history.Select(ctx, from.Scratch, from.Path, sel)
 		return found, from.said(err)
 	case copied:
-		found, err := from.s.collector.Select(ctx, from.facts, from.of, sel)
+		found, err := from.collector.Select(ctx, from.facts, from.of, sel)
 		return found, from.explainFailure(ctx, err)
 	}
 	return history.Selected{}, fmt.Errorf("selecting keys of a %T: %w", from, errors.ErrUnsupported)
@@ -170,7 +171,7 @@ func PairOf(ctx context.Context, from Source) (etcdops.Pair, error) {
 	if err != nil {
 		return etcdops.Pair{}, fmt.Errorf("looking beside %s: %w", c.of.Path, err)
 	}
-	conn, err := c.s.Conn(ctx, c.of.Node)
+	conn, err := c.agent.conns.Conn(ctx, c.of.Node)
 	if err != nil {
 		return etcdops.Pair{}, err
 	}
@@ -183,7 +184,7 @@ func (s *Session) Source(ctx context.Context, name string) (Source, error) {
 	if path, local := strings.CutPrefix(name, etcdops.LocalNode+":"); local {
 		return File{Path: path, Scratch: string(s.Dirs)}, nil
 	}
-	facts, _, err := s.lastFacts(ctx)
+	facts, err := s.LastFacts(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -193,17 +194,17 @@ func (s *Session) Source(ctx context.Context, name string) (Source, error) {
 		if !ok {
 			return nil, msg.Error{Msg: msg.M("copies.silent")}
 		}
-		return copied{s, facts, of}, nil
+		return copied{s.collector, s.agent, facts, of}, nil
 	}
-	if _, known := facts.NodeByName(node); !known {
-		return nil, msg.Error{Msg: msg.M("request.node", "node", node, "cluster", s.cluster.Name)}
+	if _, err := s.Host(ctx, node); err != nil {
+		return nil, err
 	}
-	return copied{s, facts, etcdops.Copy{Copy: history.Copy{Node: node, Kind: history.Snapshot, Path: path}}}, nil
+	return copied{s.collector, s.agent, facts, etcdops.Copy{Copy: history.Copy{Node: node, Kind: history.Snapshot, Path: path}}}, nil
 }
 
 // Deleted gives what lay under the keys below a prefix that the living cluster has deleted lately.
 func (s *Session) Deleted(ctx context.Context, prefix string) (map[string][]byte, error) {
-	facts, _, err := s.lastFacts(ctx)
+	facts, err := s.LastFacts(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -222,17 +223,27 @@ func (s *Session) Copies(ctx context.Context) (etcdops.Facts, error) {
 	if err != nil {
 		return facts, err
 	}
-	facts, err = s.findCopies(ctx, facts)
-	facts.Copies.Unseen = s.listUnseen(facts.Copies)
+	facts, err = s.prober.findCopies(ctx, facts)
+	facts.Copies.Unseen = listUnseen(facts.Copies, s.Words)
 	return facts, err
 }
 
 // listUnseen adds the nodes whose search is incomplete to those that could not be searched: a listing warns of both.
-func (s *Session) listUnseen(c etcdops.CopiesFacts) map[string]string {
+func listUnseen(c etcdops.CopiesFacts, words func() *msg.Printer) map[string]string {
 	unseen := map[string]string{}
 	for node, dirs := range c.Unsearched {
-		unseen[node] = s.Words().T("copies.skipped-dirs", "dirs", dirs)
+		unseen[node] = words().T("copies.skipped-dirs", "dirs", dirs)
 	}
 	maps.Copy(unseen, c.Unseen)
 	return unseen
+}
+
+// ReadPrefixes reads a few keys from one of the sources that Copies has found.
+func (s *Session) ReadPrefixes(ctx context.Context, f etcdops.Facts, of etcdops.Copy, prefixes []string) (map[string][]byte, error) {
+	return s.collector.ReadPrefixes(ctx, f, of, prefixes)
+}
+
+// IndexAt lists the keys that the cluster served at a revision.
+func (s *Session) IndexAt(ctx context.Context, f etcdops.Facts, revision int64) (history.Index, error) {
+	return s.collector.IndexAt(ctx, f, revision)
 }

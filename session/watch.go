@@ -23,15 +23,15 @@ var ErrNoNode = msg.Error{Msg: msg.M("usage.no-node")}
 func (s *Session) Follow(ctx context.Context, info engine.RunInfo, unseen func(error)) (*engine.Watched, engine.Plan, error) {
 	dir := s.Dirs.Runs()
 	if Here(info) {
-		plan, _, err := engine.LoadRun(dir, info.ID)
+		plan, _, err := s.Load(info.ID)
 		if err != nil {
-			return nil, plan, fmt.Errorf("reading run %s: %w", info.ID, err)
+			return nil, plan, err
 		}
 		look := func(context.Context) (engine.View, error) { return engine.LocalView(dir, info.ID) }
 		stop := func() error { return engine.AskStop(dir, info.ID) }
 		return engine.Watch(ctx, plan, info.ID, WatchHere, look, stop), plan, nil
 	}
-	copies := &copiesView{Session: s, id: info.ID, unseen: unseen}
+	copies := &copiesView{replicas: s.replicas(), id: info.ID, unseen: unseen}
 	if _, err := copies.look(ctx); err != nil {
 		return nil, copies.plan, err
 	}
@@ -42,7 +42,7 @@ func (s *Session) Follow(ctx context.Context, info engine.RunInfo, unseen func(e
 // copiesView looks at a run through its copies on the nodes. A copy is only fetched
 // when it has grown.
 type copiesView struct {
-	*Session
+	replicas
 	id     string
 	plan   engine.Plan
 	events []engine.Event
@@ -61,27 +61,19 @@ func (v *copiesView) look(ctx context.Context) (engine.View, error) {
 }
 
 func (v *copiesView) see(ctx context.Context) (engine.View, error) {
-	lease := v.Lease(false)
+	lease := v.newLease(v.cluster.Nodes, false)
 	holder, silent := lease.Holder(ctx)
 	if len(silent) == len(lease.Nodes) {
 		return engine.View{}, ErrNoNode
 	}
 	alive := holder != nil && holder.Holder.Run == v.id && !holder.Stale
-	listed, _ := v.copies(ctx, v.cluster.Nodes)
-	var at []copyAt
-	longest := int64(0)
-	for _, n := range v.cluster.Nodes {
-		for _, m := range listed[n.Name] {
-			if m.Run == v.id {
-				at, longest = append(at, copyAt{n, m}), max(longest, m.JournalBytes)
-			}
-		}
+	listed, _ := v.list(ctx, v.cluster.Nodes)
+	at, longest := groupByRun(v.cluster.Nodes, listed)[v.id], int64(0)
+	for _, c := range at {
+		longest = max(longest, c.JournalBytes)
 	}
 	if v.events == nil || longest > v.size {
 		found, err := v.fetch(ctx, v.id, at)
-		if err == nil {
-			err = v.Ours(found.Plan)
-		}
 		if err != nil {
 			return engine.View{}, err
 		}

@@ -24,7 +24,6 @@ import (
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/format/raftlog"
 	"github.com/novatui/novatui/internal/format/raftlog/waltest"
-	"github.com/novatui/novatui/internal/fullbackup"
 	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/remote"
 )
@@ -69,7 +68,6 @@ func (c *testCluster) bootstrap() {
 func (c *testCluster) restart() {
 	c.follower = &follower{cluster: c, root: filepath.Join(c.dir, "wal_test"), Options: Options{
 		Dir: c.dir, Name: "test", Scratch: c.dir, Save: c.save, Report: func(m msg.Msg) { c.events = append(c.events, m.ID) },
-		CountArchives: fullbackup.CountArchives,
 	}}
 }
 

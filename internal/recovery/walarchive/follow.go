@@ -43,8 +43,6 @@ type Options struct {
 	Interval time.Duration
 	// KeepDays is how far back snapshots and entries reach. With 0, snapshots stay for ever.
 	KeepDays int
-	// CountArchives returns the number of the nodes' archives for each snapshot in a directory, by its name.
-	CountArchives func(dir string) map[string]int
 	// Save writes a new snapshot to Dir, and deletes those that have expired.
 	Save func(context.Context) (history.Copy, error)
 	// Report gets the events, and Warn each failure that differs from the one before.

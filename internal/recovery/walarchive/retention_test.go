@@ -55,7 +55,7 @@ func newSchedule(t *testing.T, keep int) *schedule {
 	s := &schedule{t: t, keep: keep, clock: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), gone: map[string]bool{}}
 	dir := t.TempDir()
 	s.upkeep = newUpkeep(&follower{root: filepath.Join(dir, "wal_test"), Options: Options{
-		Dir: dir, KeepDays: keep, CountArchives: fullbackup.CountArchives, Report: func(msg.Msg) { s.deleted = true },
+		Dir: dir, KeepDays: keep, Report: func(msg.Msg) { s.deleted = true },
 	}})
 	s.now, s.read = func() time.Time { return s.clock }, map[fileVersion][]history.Copy{}
 	s.save = func(context.Context) (history.Copy, error) {

@@ -14,6 +14,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/format/raftlog"
+	"github.com/novatui/novatui/internal/fullbackup"
 	"github.com/novatui/novatui/internal/recovery/lineage"
 )
 
@@ -34,7 +35,6 @@ type upkeep struct {
 	dir, root, scratch string
 	keepDays           int
 	now                func() time.Time
-	countArchives      func(dir string) map[string]int
 	save               func(context.Context) (history.Copy, error)
 	report             func(msg.Msg)
 
@@ -53,7 +53,7 @@ type fileVersion struct {
 func newUpkeep(f *follower) *upkeep {
 	return &upkeep{
 		dir: f.Dir, root: f.root, scratch: f.Scratch, keepDays: cmp.Or(f.KeepDays, defaultKeepDays), now: time.Now,
-		countArchives: f.CountArchives, save: f.saveSnapshot, report: f.Report,
+		save: f.saveSnapshot, report: f.Report,
 	}
 }
 
@@ -70,7 +70,7 @@ func (u *upkeep) run(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("listing the snapshots: %w", err)
 	}
-	archives := u.countArchives(u.dir)
+	archives := fullbackup.CountArchives(u.dir)
 	for i, h := range all {
 		err = errors.Join(err, u.prune(newRetention(u.now(), u.keepDays, h.listBackups(snapshots, archives), all), i))
 	}

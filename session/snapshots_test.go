@@ -2,15 +2,20 @@ package session
 
 import (
 	"bytes"
+	"cmp"
+	"context"
 	"errors"
+	"io"
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/novatui/novatui/internal/download"
 )
 
 func TestAtMost(t *testing.T) {
 	var out bytes.Buffer
-	w := &atMost{to: &out, left: 5}
+	w := download.Limit(&out, 5, errTooMuch)
 	if _, err := w.Write([]byte("12345")); err != nil {
 		t.Error(err)
 	}
@@ -41,5 +46,29 @@ func TestIntoPlaceReplacesNothing(t *testing.T) {
 	}
 	if text, err := os.ReadFile(filepath.Join(dir, "old")); err != nil || string(text) != "old" {
 		t.Errorf("got %q, %v", text, err)
+	}
+}
+
+func TestSaveFileLeavesNoPart(t *testing.T) {
+	invalid := errors.New("invalid")
+	for name, c := range map[string]struct{ write, verify error }{
+		"complete": {}, "short": {write: io.ErrUnexpectedEOF}, "cancelled": {write: context.Canceled}, "rejected": {verify: invalid},
+	} {
+		path := filepath.Join(t.TempDir(), "snapshot.db")
+		err := saveFile(path, "a snapshot", func(part *os.File) error {
+			_, err := part.WriteString("data")
+			return cmp.Or(err, c.write)
+		}, func(string) error { return c.verify })
+		if want := cmp.Or(c.write, c.verify); !errors.Is(err, want) {
+			t.Errorf("%s: got %v, want %v", name, err, want)
+		}
+		entries, _ := os.ReadDir(filepath.Dir(path))
+		info, statErr := os.Stat(path)
+		switch {
+		case err != nil && len(entries) > 0:
+			t.Errorf("%s: %v is left", name, entries)
+		case err == nil && (len(entries) != 1 || statErr != nil || info.Mode().Perm() != 0o600 || info.Size() != 4):
+			t.Errorf("%s: got %v, %v; want one private file of 4 bytes", name, entries, statErr)
+		}
 	}
 }

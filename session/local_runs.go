@@ -1,0 +1,150 @@
+package session
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"slices"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/inventory"
+	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/report"
+	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/engine"
+)
+
+// localRuns reads the runs of a cluster that this machine has stored. It needs no connection.
+type localRuns struct {
+	dirs    StateDir
+	cluster inventory.Cluster
+}
+
+func (s *Session) localRuns() localRuns { return localRuns{s.Dirs, s.cluster} }
+
+// Ours refuses a plan or a run of another cluster than the one that the
+// cluster file describes. The name alone does not decide: labs come and go under
+// one name, and what a plan says of their nodes' folders is true of one only. Machines that the
+// plan takes for gone may have left the file since.
+func (s *Session) Ours(plan engine.Plan) error { return checkOurs(s.cluster, plan) }
+
+// Load reads a run of this machine.
+func (s *Session) Load(id string) (engine.Plan, engine.State, error) { return s.Dirs.loadRun(id) }
+
+// Resumable lists the runs of this cluster that are under way on this machine or can be resumed, newest first.
+func (s *Session) Resumable() []engine.RunInfo {
+	return s.localRuns().list(func(r engine.RunInfo) bool { return r.Resumable || r.Active })
+}
+
+// Unreported reports whether a run of this machine ended well and has no report:
+// the program died between the last proof and the report, and nobody was told.
+func (s *Session) Unreported(id string) bool {
+	_, state, err := s.Dirs.loadRun(id)
+	if err != nil || state.Outcome != engine.OutcomeDone || engine.CheckUndone(s.Dirs.Runs(), id) != nil {
+		return false
+	}
+	_, err = report.Stored(filepath.Join(s.Dirs.Runs(), id), state.Ended)
+	return errors.Is(err, fs.ErrNotExist)
+}
+
+// LastUnreported is the newest run of this cluster, when it is one that nobody was told
+// the end of.
+func (s *Session) LastUnreported() []engine.RunInfo {
+	runs := s.localRuns().list(func(engine.RunInfo) bool { return true })
+	if len(runs) == 0 || runs[0].Active || !s.Unreported(runs[0].ID) {
+		return nil
+	}
+	return runs[:1]
+}
+
+func checkOurs(c inventory.Cluster, plan engine.Plan) error {
+	hint := msg.M("usage.hint.other-cluster")
+	foreign := func(id string, pairs ...any) error {
+		return msg.WithHint(fmt.Errorf("%w: %w", engine.ErrPlanStale, msg.Error{Msg: msg.M(id, pairs...)}), hint)
+	}
+	if plan.Cluster != c.Name {
+		return foreign("usage.other-cluster", "plan", plan.Cluster, "cluster", c.Name)
+	}
+	opened, err := workflows.Open(plan)
+	if err != nil {
+		return err //nolint:wrapcheck // it names what cannot be read
+	}
+	for _, n := range opened.Before.Facts.Nodes {
+		at := slices.IndexFunc(c.Nodes, func(m remote.Node) bool { return m.Name == n.Node })
+		switch {
+		case slices.Contains(opened.Gone(), n.Node):
+		case at < 0 && c.Path != "": // as after the removal of a machine that is back
+			hint = msg.M("usage.hint.unlisted", "path", c.Path)
+			return foreign("usage.unlisted", "node", n.Node, "path", c.Path)
+		case at < 0 || c.Nodes[at].Root != n.Root:
+			return foreign("usage.same-name", "cluster", c.Name, "node", n.Node)
+		}
+	}
+	return nil
+}
+
+func (d StateDir) loadRun(id string) (engine.Plan, engine.State, error) {
+	plan, events, err := engine.LoadRun(d.Runs(), id)
+	if err != nil {
+		return plan, engine.State{}, fmt.Errorf("reading run %s: %w", id, err)
+	}
+	return plan, engine.Replay(events), nil
+}
+
+// Undoable reads a run and says, before anything is connected to, why it cannot
+// be taken back.
+func (d StateDir) Undoable(id string) (engine.Plan, engine.State, error) {
+	stored, state, err := d.loadRun(id)
+	if err != nil {
+		return stored, state, err
+	}
+	if h, held := (engine.LocalLease{Dir: d.Runs()}).Holder(stored.Cluster); held && h.Run == id {
+		return stored, state, &engine.LockedError{Holder: h}
+	}
+	if err := engine.CheckUndone(d.Runs(), id); err != nil {
+		return stored, state, err //nolint:wrapcheck // it speaks for itself
+	}
+	return stored, state, engine.CanUndo(stored, state) //nolint:wrapcheck // as above
+}
+
+// list returns the wanted runs, newest first. A folder that cannot be read as a
+// run is not among them; `novatui runs` names it.
+func (l localRuns) list(wanted func(engine.RunInfo) bool) []engine.RunInfo {
+	runs, _ := engine.Runs(l.dirs.Runs())
+	return slices.DeleteFunc(runs, func(r engine.RunInfo) bool {
+		if !wanted(r) {
+			return true
+		}
+		plan, _, err := l.dirs.loadRun(r.ID)
+		return err != nil || checkOurs(l.cluster, plan) != nil
+	})
+}
+
+// listAttempts returns the wanted runs with their plans, newest first.
+func (l localRuns) listAttempts(wanted func(engine.RunInfo) bool) (attempts []workflows.Attempt) {
+	for _, run := range l.list(wanted) {
+		plan, state, err := l.dirs.loadRun(run.ID)
+		opened, openErr := workflows.Open(plan)
+		if err == nil && openErr == nil {
+			attempts = append(attempts, workflows.Attempt{Plan: opened, State: state})
+		}
+	}
+	return attempts
+}
+
+// listFailedSources returns the sources that etcd found corrupt in the runs.
+func (l localRuns) listFailedSources() (failed []etcdops.FailedSource) {
+	for _, a := range l.listAttempts(func(r engine.RunInfo) bool { return r.Outcome != engine.OutcomeDone && !r.Active }) {
+		failed = append(failed, a.Plan.FailedSources(a.State)...)
+	}
+	return failed
+}
+
+// Advise is workflows.Advise with this machine's recent runs on the cluster. It adds the potential loss.
+func (s *Session) Advise(f etcdops.Facts, v etcdops.Verdict) (etcdops.Verdict, []workflows.Assessed) {
+	attempts := s.localRuns().listAttempts(func(r engine.RunInfo) bool { return !r.Active && f.CollectedAt.Sub(r.Ended) <= workflows.FailureCounts })
+	v.PotentialLoss = s.backups.estimateLoss(f, v)
+	return workflows.Advise(f, v, attempts)
+}
