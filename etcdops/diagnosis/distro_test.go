@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/logrules"
 	"github.com/novatui/novatui/internal/distro"
 )
 
@@ -155,16 +156,17 @@ func TestDistroAdvice(t *testing.T) {
 	// These need a static pod of kubeadm, or settings that a distribution generates.
 	unreachable := []string{"new-machine/", "new-machine/no-quorum", "bad-config/no-manifest", "bad-config/peer-url-old", "stopped-by-supervisor/kubelet"}
 	for _, p := range []etcdops.Platform{k3s, rke2, k0s} {
-		j := newJudge(servers(p, 3, func(*etcdops.Facts) {})())
-		for id, kind := range j.rules.Causes {
+		view := newClusterView(servers(p, 3, func(*etcdops.Facts) {})())
+		causes := causeBuilder{facts: view.facts, nodes: view.nodes}
+		for id, kind := range logrules.Known().Causes {
 			variants := []string{""}
 			for variant := range kind.Variants {
 				variants = append(variants, variant)
 			}
 			for _, variant := range variants {
 				v := etcdops.Verdict{Causes: []etcdops.Cause{{ID: id, Node: "master-2"}}}
-				j.say(&v.Causes[0], variant, "detail", "3.5.1")
-				j.rewordForDistro(&v, p.Traits().Distro)
+				causes.say(&v.Causes[0], variant, "detail", "3.5.1")
+				rewordForDistro(view.facts, view.nodes, &v, p.Traits().Distro)
 				for _, lang := range msg.Languages {
 					var text strings.Builder
 					for _, m := range slices.Concat(v.Causes[0].Do, v.Causes[0].DoNot) {

@@ -1,4 +1,4 @@
-# Full or slow disk, clock skew: findings (etcdops/diagnosis/relief.go)
+# Full or slow disk, clock skew: findings (etcdops/diagnosis/remedy_relief.go)
 # and the relieve procedure.
 command.space-used: "measure disk usage under {{.path}}"
 command.disk-load: "measure disk I/O for {{.path}}"

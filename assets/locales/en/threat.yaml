@@ -1,4 +1,4 @@
-# Risks in a cluster that still works (etcdops/diagnosis/outlook.go).
+# Risks in a cluster that still works (etcdops/diagnosis/verdict_threats.go).
 threat.drill: "A drill broke {{.node}} on purpose. Anything written to the cluster now is lost when you end it: `novatui drill undo`"
 threat.disk: "The disk for {{.path}} on {{.node}} is {{.percent}}% full. Free space now: etcd exits when it fills up."
 threat.quota: "The database on {{.node}} is at {{.percent}}% of its quota. At 100% etcd rejects all writes. Compact and defragment before then: `novatui plan defrag`"

@@ -1,4 +1,4 @@
-# Texts for a diagnosis made without reading the nodes' database files (etcdops/diagnosis/uninspected.go).
+# Texts for a diagnosis made without reading the nodes' database files (etcdops/diagnosis/verdict_uninspected.go).
 uninspected.on: "{{.why}} ({{.nodes}}){{if .more}}; {{.more}}{{end}}"
 uninspected.why.timeout: "uploading novatui or reading the files timed out"
 uninspected.why.failed: "uploading or running novatui failed: {{.error}}"

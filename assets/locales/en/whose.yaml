@@ -1,4 +1,4 @@
-# Which data to keep (etcdops/diagnosis/truth.go, workflows/guards_newer.go).
+# Which data to keep (etcdops/diagnosis/view_data.go, workflows/guards_newer.go).
 diagnosis.head.replaced: "A new, empty Kubernetes has replaced yours ({{.since}}). Change nothing in it; restore yours."
 diagnosis.head.replaced-empty: "An empty etcd has replaced your cluster. Change nothing in it; restore yours."
 diagnosis.cluster-id-mismatch.replaced.title: "replaced by a new Kubernetes"

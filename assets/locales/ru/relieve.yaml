@@ -1,5 +1,5 @@
 # Заполненный или медленный диск, расхождение часов: результаты диагностики
-# (etcdops/diagnosis/relief.go) и процедура relieve.
+# (etcdops/diagnosis/remedy_relief.go) и процедура relieve.
 command.space-used: "измерить занятое место в {{.path}}"
 command.disk-load: "измерить нагрузку на диск с {{.path}}"
 command.time-service: "проверить службу времени"

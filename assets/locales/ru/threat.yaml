@@ -1,4 +1,4 @@
-# Риски в кластере, который пока работает (etcdops/diagnosis/outlook.go).
+# Риски в кластере, который пока работает (etcdops/diagnosis/verdict_threats.go).
 threat.drill: "{{.node}} сломан намеренно: идёт тренировка. Всё, что сейчас пишется в кластер, пропадёт после её завершения: `novatui drill undo`"
 threat.disk: "Диск с {{.path}} на {{.node}} заполнен на {{.percent}}%. Освободите место: на полном диске etcd завершится."
 threat.quota: "База на {{.node}} заняла {{.percent}}% квоты. При 100% etcd отклоняет любую запись. Заранее выполните compaction и дефрагментацию: `novatui plan defrag`"

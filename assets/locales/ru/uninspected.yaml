@@ -1,4 +1,4 @@
-# Тексты диагностики, при которой файлы базы на узлах не прочитаны (etcdops/diagnosis/uninspected.go).
+# Тексты диагностики, при которой файлы базы на узлах не прочитаны (etcdops/diagnosis/verdict_uninspected.go).
 uninspected.on: "{{.why}} ({{.nodes}}){{if .more}}; {{.more}}{{end}}"
 uninspected.why.timeout: "истёк таймаут загрузки novatui или чтения файлов"
 uninspected.why.failed: "не удалось загрузить или запустить novatui: {{.error}}"

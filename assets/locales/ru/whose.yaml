@@ -1,4 +1,4 @@
-# Какие данные оставить (etcdops/diagnosis/truth.go, workflows/guards_newer.go).
+# Какие данные оставить (etcdops/diagnosis/view_data.go, workflows/guards_newer.go).
 diagnosis.head.replaced: "Вместо вашего Kubernetes работает новый, пустой ({{.since}}). Ничего в нём не меняйте; восстановите свой."
 diagnosis.head.replaced-empty: "Вместо вашего кластера работает пустой etcd. Ничего в нём не меняйте; восстановите свой."
 diagnosis.cluster-id-mismatch.replaced.title: "новый Kubernetes вместо вашего"

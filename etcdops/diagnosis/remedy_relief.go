@@ -19,20 +19,20 @@ import (
 const toldUses = 6
 
 // adviseCloser puts what a closer look found in the place of advice that holds everywhere.
-func (j *judge) adviseCloser() {
-	for i := range j.causes {
-		c := &j.causes[i]
-		n, known := j.f.NodeByName(c.Node)
+func adviseCloser(f etcdops.Facts, causes causeList) {
+	for i := range causes {
+		c := &causes[i]
+		n, known := f.NodeByName(c.Node)
 		if !known || !n.Reachable {
 			continue
 		}
 		switch c.ID {
 		case "disk-full":
-			j.adviseRoom(c, n)
+			adviseRoom(f, c, n)
 		case "slow-disk":
 			adviseLoad(c, n)
 		case "clock-skew":
-			j.adviseClock(c, n)
+			adviseClock(f, c, n)
 		}
 	}
 }
@@ -50,12 +50,12 @@ func evidence(node, format string, args ...any) etcdops.Evidence {
 	return etcdops.Evidence{Source: "disk", Node: node, Text: etcdlog.Sanitize(fmt.Sprintf(format, args...))}
 }
 
-func (j *judge) adviseRoom(c *etcdops.Cause, n etcdops.NodeFacts) {
+func adviseRoom(f etcdops.Facts, c *etcdops.Cause, n etcdops.NodeFacts) {
 	if _, full := n.FullDir(); !full || !n.Room.Looked {
 		return
 	}
 	var do []msg.Msg
-	relief := j.f.Relief(n.Node)
+	relief := f.Relief(n.Node)
 	if relief.Bytes > 0 && relief.Helps(n) {
 		// A run needs the lease of a majority, for which a full disk may have no room.
 		command := "journalctl --vacuum-size=500M"
@@ -122,12 +122,12 @@ func adviseLoad(c *etcdops.Cause, n etcdops.NodeFacts) {
 	c.Do = append(do, c.Do...)
 }
 
-func (j *judge) adviseClock(c *etcdops.Cause, n etcdops.NodeFacts) {
+func adviseClock(f etcdops.Facts, c *etcdops.Cause, n etcdops.NodeFacts) {
 	t := n.Time
 	args := []any{"node", n.Node, "service", t.Service}
 	switch {
-	case j.f.Relief(n.Node).Clock:
-		h := etcdops.Host{Config: j.f.Config, Facts: n}
+	case f.Relief(n.Node).Clock:
+		h := etcdops.Host{Config: f.Config, Facts: n}
 		var lines []string
 		for _, command := range h.SetClock() {
 			lines = append(lines, command.Line())
@@ -151,22 +151,22 @@ func Relievable(f etcdops.Facts, node string) bool {
 
 // relieved recommends novatui's own way where a person would have to make room on a disk or
 // to set a clock. Where nothing else is wrong, it is said before it hurts.
-func (j *judge) relieved(r etcdops.Recommendation) etcdops.Recommendation {
+func relieved(f etcdops.Facts, causes causeList, r etcdops.Recommendation) etcdops.Recommendation {
 	among := r.Nodes
 	why := "relieve"
 	switch {
 	case r.Procedure == etcdops.ProcedureFixCause:
-	case r.Procedure == etcdops.ProcedureNone && strings.HasPrefix(r.Why.ID, "diagnosis.rec.healthy"):
-		among, why = j.nodeNames(), "relieve-early"
+	case isAllWell(r):
+		among, why = listNodeNames(f), "relieve-early"
 	default:
 		return r
 	}
 	var nodes []string
 	for _, node := range among {
-		ails := slices.ContainsFunc(j.causes, func(c etcdops.Cause) bool {
+		ails := slices.ContainsFunc(causes, func(c etcdops.Cause) bool {
 			return c.Node == node && (c.ID == "disk-full" || c.ID == "clock-skew")
 		})
-		if ails && Relievable(j.f, node) {
+		if ails && Relievable(f, node) {
 			nodes = append(nodes, node)
 		}
 	}
@@ -174,18 +174,18 @@ func (j *judge) relieved(r etcdops.Recommendation) etcdops.Recommendation {
 		return r
 	}
 	// A healthy member bears a wrong clock: only a disk that fills up will end it soon.
-	if why == "relieve-early" && !slices.ContainsFunc(nodes, func(node string) bool { return j.has(node, "disk-full") }) {
+	if why == "relieve-early" && !slices.ContainsFunc(nodes, func(node string) bool { return causes.has(node, "disk-full") }) {
 		why = "relieve-clock"
 	}
-	return act(etcdops.ProcedureRelieve, nodes, why, "what", j.reliefParts(nodes))
+	return act(etcdops.ProcedureRelieve, nodes, why, "what", reliefParts(f, nodes))
 }
 
 // reliefParts names what novatui can do on the nodes.
-func (j *judge) reliefParts(nodes []string) []msg.Msg {
+func reliefParts(f etcdops.Facts, nodes []string) []msg.Msg {
 	packages, journal, clocks := int64(0), int64(0), []string{}
 	for _, node := range nodes {
-		n, _ := j.f.NodeByName(node)
-		relief := j.f.Relief(node)
+		n, _ := f.NodeByName(node)
+		relief := f.Relief(node)
 		if relief.Packages {
 			packages += n.Room.PackageBytes
 		}
@@ -207,20 +207,4 @@ func (j *judge) reliefParts(nodes []string) []msg.Msg {
 		parts = append(parts, msg.M("relieve.part.clock", "nodes", clocks))
 	}
 	return parts
-}
-
-// largeThere names what takes most of the room of a disk that is about to be full. Of one that
-// is full already the cause tells it.
-func (j *judge) largeThere(n etcdops.NodeFacts) []msg.Msg {
-	if j.has(n.Node, "disk-full") {
-		return nil
-	}
-	var large []msg.Msg
-	for _, u := range n.Room.Uses[:min(3, len(n.Room.Uses))] {
-		large = append(large, msg.M("relieve.use", "path", u.Path, "size", etcdops.SizeText(u.Bytes)))
-	}
-	if len(large) == 0 {
-		return nil
-	}
-	return []msg.Msg{msg.M("relieve.large", "node", n.Node, "what", large)}
 }

@@ -2,7 +2,6 @@ package diagnosis
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
@@ -14,8 +13,8 @@ const causeAuthDenied = "auth-denied"
 
 // adviseAuth adds the cause for users that etcd refuses, and returns the recommendation with it in mind. The cause is
 // neither in the data nor outside it in the guards' sense: it keeps no member from starting.
-func (j *judge) adviseAuth(r etcdops.Recommendation) etcdops.Recommendation {
-	a := j.f.Auth
+func adviseAuth(f etcdops.Facts, causes causeList, r etcdops.Recommendation) (etcdops.Recommendation, causeList) {
+	a := f.Auth
 	var refused []etcdops.AuthUser
 	for _, u := range a.API {
 		if u.Access.Refused() {
@@ -23,7 +22,7 @@ func (j *judge) adviseAuth(r etcdops.Recommendation) etcdops.Recommendation {
 		}
 	}
 	if len(refused) == 0 && !a.LacksRoot() {
-		return r
+		return r, causes
 	}
 	c := etcdops.Cause{ID: causeAuthDenied, Confidence: etcdops.Certain, DoNot: []msg.Msg{msg.M("diagnosis.dont.auth-rebuild")}}
 	c.Title, c.Why = msg.M("diagnosis.auth-denied.novatui.title"), msg.M("diagnosis.auth-denied.novatui.why", "why", a.ExplainLack())
@@ -31,7 +30,7 @@ func (j *judge) adviseAuth(r etcdops.Recommendation) etcdops.Recommendation {
 	if len(refused) > 0 {
 		c.Title, c.Why = msg.M("diagnosis.auth-denied.api.title"), msg.M("diagnosis.auth-denied.api.why", "why", refused[0].Refusal())
 		why, node = msg.M("diagnosis.rec.auth-grant"), refused[0].Node
-		j.adviseGrants(&c, refused)
+		adviseGrants(f, &c, refused)
 	}
 	if a.LacksRoot() {
 		c.Do = append(c.Do, msg.M("auth.how"))
@@ -43,22 +42,20 @@ func (j *judge) adviseAuth(r etcdops.Recommendation) etcdops.Recommendation {
 			c.Do = append(c.Do, msg.M("diagnosis.do.auth-check-api"))
 		}
 	}
-	j.causes = append(j.causes, c)
-	nothingToDo := r.Procedure == etcdops.ProcedureNone && strings.HasPrefix(r.Why.ID, "diagnosis.rec.healthy")
-	onlyStatusDenied := r.Why.ID == "diagnosis.rec.access-first" && all(j.nodes, func(c nodeCase) bool { return c.facts.Reachable })
-	if nothingToDo || onlyStatusDenied {
-		return etcdops.Recommendation{Procedure: etcdops.ProcedureFixCause, Nodes: []string{node}, Why: why}
+	onlyStatusDenied := r.Why.ID == "diagnosis.rec.access-first" && all(f.Nodes, func(n etcdops.NodeFacts) bool { return n.Reachable })
+	if isAllWell(r) || onlyStatusDenied {
+		r = etcdops.Recommendation{Procedure: etcdops.ProcedureFixCause, Nodes: []string{node}, Why: why}
 	}
-	return r
+	return r, append(causes, c)
 }
 
 // adviseGrants adds the commands that give the API servers the access that they had without authentication.
-func (j *judge) adviseGrants(c *etcdops.Cause, refused []etcdops.AuthUser) {
-	asRoot := j.f.Auth.Client.Access == etcdops.AccessRoot
+func adviseGrants(f etcdops.Facts, c *etcdops.Cause, refused []etcdops.AuthUser) {
+	asRoot := f.Auth.Client.Access == etcdops.AccessRoot
 	var names []string
 	for _, u := range refused {
 		c.Evidence = append(c.Evidence, describeRefusal("kube-apiserver", u))
-		h, err := j.f.Host(u.Node)
+		h, err := f.Host(u.Node)
 		if err != nil {
 			continue
 		}

@@ -41,13 +41,20 @@ var against = map[course]struct{ do, doNot []string }{
 	renewed:  {slices.Concat(doStart, doRejoin, []string{"fix-certs"}), noStart},
 }
 
+// remedy is a recommendation with what it implies for the members that it does not name.
+type remedy struct {
+	etcdops.Recommendation
+	fromOwn  bool     // the cluster is to be restored from a database that a member still has
+	keepDown []string // the nodes whose member must not be started
+}
+
 // courseOf decides on the member of a node; the empty node is the whole cluster.
-func (j *judge) courseOf(node string, r etcdops.Recommendation) course {
+func courseOf(seats seatList, node string, r remedy) course {
 	named := slices.Contains(r.Nodes, node)
 	switch {
-	case slices.Contains(j.keepDown, node):
+	case slices.Contains(r.keepDown, node):
 		return keptDown
-	case r.Procedure == etcdops.ProcedureSalvage, r.Procedure == etcdops.ProcedureRestore, j.fromOwn:
+	case r.Procedure == etcdops.ProcedureSalvage, r.Procedure == etcdops.ProcedureRestore, r.fromOwn:
 		return rebuilt
 	case named && r.Procedure == etcdops.ProcedureRejoin:
 		return rejoined
@@ -56,8 +63,8 @@ func (j *judge) courseOf(node string, r etcdops.Recommendation) course {
 	case named && (slices.Contains([]etcdops.Procedure{etcdops.ProcedureRestart, etcdops.ProcedureFixCause, etcdops.ProcedureRelieve}, r.Procedure)):
 		return started
 	}
-	for i := range j.members {
-		if s := &j.members[i]; s.Node == node && node != "" {
+	for _, s := range seats {
+		if s.Node == node && node != "" {
 			switch s.prospect {
 			case broken:
 				return rejoined
@@ -70,14 +77,14 @@ func (j *judge) courseOf(node string, r etcdops.Recommendation) course {
 	return undecided
 }
 
-// settle takes out of the causes what contradicts the course of their member.
-func (j *judge) settle(r etcdops.Recommendation) {
-	for i := range j.causes {
-		c := &j.causes[i]
-		way := j.courseOf(c.Node, r)
+// settleAdvice takes out of the causes what contradicts the course of their member.
+func settleAdvice(causes causeList, seats seatList, r remedy) {
+	for i := range causes {
+		c := &causes[i]
+		way := courseOf(seats, c.Node, r)
 		wrong := against[way]
 		if way == undecided {
-			wrong.do = j.disputed(c.Node)
+			wrong.do = causes.listDisputed(c.Node)
 		}
 		c.Do, c.DoNot = without(c.Do, wrong.do), without(c.DoNot, wrong.doNot)
 		if way == keptDown && !says(c.DoNot, []string{"start-there", "start-it"}) {
@@ -86,11 +93,11 @@ func (j *judge) settle(r etcdops.Recommendation) {
 	}
 }
 
-// disputed lists what one cause on a node advises and another advises against: where
+// listDisputed lists what one cause on a node advises and another advises against: where
 // nothing decides between them, the advice to wait is the one that stays.
-func (j *judge) disputed(node string) []string {
+func (causes causeList) listDisputed(node string) []string {
 	var do, doNot []msg.Msg
-	for _, c := range j.causes {
+	for _, c := range causes {
 		if c.Node == node {
 			do, doNot = append(do, c.Do...), append(doNot, c.DoNot...)
 		}
@@ -104,6 +111,15 @@ func (j *judge) disputed(node string) []string {
 		wrong = append(wrong, doRejoin...)
 	}
 	return wrong
+}
+
+// forgetAsides leaves out what only etcd's log says against data that an unfinished run
+// has set aside: they are not in place any more. What follows from it was judged before.
+func forgetAsides(f etcdops.Facts, causes causeList) causeList {
+	return slices.DeleteFunc(causes, func(c etcdops.Cause) bool {
+		n, ok := f.NodeByName(c.Node)
+		return ok && c.Data && asideByRun(f, n) != "" && all(c.Evidence, func(e etcdops.Evidence) bool { return e.Source == "log" })
+	})
 }
 
 // AdvisesStart reports whether one of the things that are to be done is to start or restart

@@ -9,30 +9,21 @@ import (
 	"github.com/novatui/novatui/remote"
 )
 
-// canMakeRoom reports whether nothing stands before a defragmentation: it blocks every member
-// for a while, so all must serve, and it needs room on their disks. Data that differ are
-// settled first.
-func (j *judge) canMakeRoom() bool {
-	return j.count(serving) == len(j.members) && !j.corruptAlarm() && all(j.nodes, func(c nodeCase) bool {
-		return c.facts.Reachable && !slices.ContainsFunc(j.openOutside(c.facts.Node), func(o etcdops.Cause) bool { return o.ID == "disk-full" })
-	})
-}
-
 // adviseQuota replaces the recommendation to defragment where the live data alone fills the quota. Deleting what has
 // leaked comes first; where nothing stands out or no API server could delete it, the quota is raised.
-func (j *judge) adviseQuota(r etcdops.Recommendation) etcdops.Recommendation {
-	u := j.f.Usage
-	at := slices.IndexFunc(j.causes, func(c etcdops.Cause) bool { return c.ID == "nospace-alarm" })
+func adviseQuota(f etcdops.Facts, nodes nodeList, causes causeList, r etcdops.Recommendation) etcdops.Recommendation {
+	u := f.Usage
+	at := slices.IndexFunc(causes, func(c etcdops.Cause) bool { return c.ID == "nospace-alarm" })
 	if r.Procedure != etcdops.ProcedureDefrag || !u.Overfull() || at < 0 {
 		return r
 	}
-	n, _ := j.f.NodeByName(u.Node)
+	n, _ := f.NodeByName(u.Node)
 	do := []msg.Msg{msg.M("quota.do.not-enough", "percent", u.LivePercent())}
 	why, larger := "quota.rec.by-hand", n.LargerQuota()
 	var commands []etcdops.FixCommand
 	deletions := u.PlanDeletions()
-	node, client, canAsk := j.findKubectl()
-	save, snapshot, err := j.saveBeforeDeleting(node)
+	node, client, canAsk := findKubectl(f)
+	save, snapshot, err := saveBeforeDeleting(f, node)
 	switch {
 	case len(deletions) > 0 && canAsk && err == nil:
 		why, commands = "quota.rec.delete", []etcdops.FixCommand{{Node: node, Line: save}}
@@ -51,33 +42,34 @@ func (j *judge) adviseQuota(r etcdops.Recommendation) etcdops.Recommendation {
 		}
 	case larger > 0:
 		do = append(do, msg.M("quota.do.raise", "how", describeRaise(n, larger)))
-		if commands = j.raiseQuota(larger); commands != nil {
+		if commands = raiseQuota(f, nodes, larger); commands != nil {
 			why = "quota.rec.raise"
 		}
 	default:
 		do = append(do, msg.M("quota.do.by-hand"))
 	}
-	for i := range j.causes {
-		if c := &j.causes[i]; c.ID == "nospace-alarm" {
+	for i := range causes {
+		if c := &causes[i]; c.ID == "nospace-alarm" {
 			c.Do = do
 		}
 	}
 	if commands != nil {
-		j.causes[at].Commands = append(commands,
+		causes[at].Commands = append(commands,
 			etcdops.FixCommand{Line: "novatui plan defrag --out defrag.json"},
-			etcdops.FixCommand{Line: "novatui apply defrag.json --confirm=" + remote.Quote(j.f.Config.Cluster)})
+			etcdops.FixCommand{Line: "novatui apply defrag.json --confirm=" + remote.Quote(f.Config.Cluster)})
 	}
 	return etcdops.Recommendation{Procedure: etcdops.ProcedureFixCause, Nodes: r.Nodes, Why: msg.M(why, "percent", u.LivePercent())}
 }
 
 // saveBeforeDeleting returns the command that saves a snapshot where kubectl runs, and the file. Its name has the time,
 // so that an older snapshot cannot pass for it.
-func (j *judge) saveBeforeDeleting(node string) (line, file string, err error) {
-	name := "before-delete-" + j.f.CollectedAt.UTC().Format("20060102-150405") + ".db"
+func saveBeforeDeleting(f etcdops.Facts, node string) (line, file string, err error) {
+	name := "before-delete-" + f.CollectedAt.UTC().Format("20060102-150405") + ".db"
 	if node == "" {
 		return "novatui snapshot save " + name, name, nil
 	}
-	return etcdops.Host{Config: j.f.Config, Facts: j.caseOf(node).facts}.SaveByHand(name, j.f.Auth.NeedsLogin())
+	n, _ := f.NodeByName(node)
+	return etcdops.Host{Config: f.Config, Facts: n}.SaveByHand(name, f.Auth.NeedsLogin())
 }
 
 func describeDeletion(d etcdops.Deletion) []msg.Msg {
@@ -94,22 +86,22 @@ func describeRaise(n etcdops.NodeFacts, bytes int64) msg.Msg {
 
 // findKubectl returns where and how to reach an API server. A node's own admin.conf cannot lead to another cluster, as the
 // operator's current context can. found is false where every API server was seen not to be ready.
-func (j *judge) findKubectl() (node, client string, found bool) {
+func findKubectl(f etcdops.Facts) (node, client string, found bool) {
 	asked, ready := false, false
-	for _, n := range j.f.Nodes {
+	for _, n := range f.Nodes {
 		asked, ready = asked || n.Readyz.Asked, ready || n.Readyz.OK
 		if n.Readyz.OK && n.Endpoint.Healthy && (n.Platform == etcdops.PlatformKubeadm || n.Host.Kubeadm != "") {
 			return n.Node, "kubectl --kubeconfig=" + remote.Quote(etcdops.Host{Facts: n}.Path("/etc/kubernetes/admin.conf")), true
 		}
 	}
-	return "", cmp.Or(j.f.Platform().Traits().Client, "kubectl"), ready || !asked
+	return "", cmp.Or(f.Platform().Traits().Client, "kubectl"), ready || !asked
 }
 
 // raiseQuota returns the commands for one member after the other, or nil unless there are some for each.
-func (j *judge) raiseQuota(bytes int64) []etcdops.FixCommand {
+func raiseQuota(f etcdops.Facts, nodes nodeList, bytes int64) []etcdops.FixCommand {
 	var commands []etcdops.FixCommand
-	for _, node := range j.memberNodes() {
-		lines := etcdops.Host{Config: j.f.Config, Facts: j.caseOf(node).facts}.RaiseQuota(bytes)
+	for _, node := range nodes.listMemberNodes() {
+		lines := etcdops.Host{Config: f.Config, Facts: nodes.find(node).facts}.RaiseQuota(bytes)
 		if lines == nil {
 			return nil
 		}

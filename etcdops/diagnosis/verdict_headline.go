@@ -6,67 +6,63 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/etcdlog"
 )
 
-// headline is the one sentence for the top of the screen: what is down, what
+// writeHeadline returns the one sentence for the top of the screen: what is down, what
 // quorum says, whether writes work.
-func (j *judge) headline(state etcdops.ClusterState) msg.Msg {
-	q := j.quorum
+func writeHeadline(view clusterView, seats seatList, state etcdops.ClusterState) msg.Msg {
+	q := view.quorum
 	args := []any{"healthy", q.Healthy, "needed", q.Needed, "voters", q.Voters}
-	if all(j.nodes, func(c nodeCase) bool { return !c.facts.Reachable }) {
-		if !all(j.nodes, func(c nodeCase) bool { return c.facts.Silent() }) {
-			return msg.M("diagnosis.head.no-login", "n", len(j.nodes))
+	if !view.nodes.isAnyReachable() {
+		if !all(view.nodes, func(c *nodeCase) bool { return c.facts.Silent() }) {
+			return msg.M("diagnosis.head.no-login", "n", len(view.nodes))
 		}
-		return msg.M("diagnosis.head.no-host", "n", len(j.nodes))
+		return msg.M("diagnosis.head.no-host", "n", len(view.nodes))
 	}
 	switch state {
 	case etcdops.ClusterReplaced:
-		return j.headOfReplacement()
+		return headOfReplacement(view.data.replaced)
 	case etcdops.ClusterSplit:
-		if j.separate {
-			return msg.M("diagnosis.head.separate", "clusters", len(j.rivals)+min(1, len(j.cluster)))
+		if view.cluster.separate {
+			return msg.M("diagnosis.head.separate", "clusters", len(view.cluster.rivals)+min(1, len(view.cluster.id)))
 		}
-		if j.strangers.empty {
-			return msg.M("diagnosis.head.empty", "nodes", j.strangers.nodes)
+		if view.data.strangers.empty {
+			return msg.M("diagnosis.head.empty", "nodes", view.data.strangers.nodes)
 		}
-		if j.ahead.Kind != "" {
-			return msg.M("diagnosis.head."+string(j.ahead.To.Line), "node", j.ahead.Node, "n", j.ahead.To.First.Count())
+		if view.data.ahead.Kind != "" {
+			return msg.M("diagnosis.head."+string(view.data.ahead.To.Line), "node", view.data.ahead.Node, "n", view.data.ahead.To.First.Count())
 		}
 		return msg.M("diagnosis.head.split", args...)
 	case etcdops.ClusterNotFormed:
 		return msg.M("diagnosis.head.not-formed", args...)
 	case etcdops.ClusterUnknown:
-		return msg.M("diagnosis.head.quorum-unseen", append(args, "n", j.unseen())...)
+		return msg.M("diagnosis.head.quorum-unseen", append(args, "n", seats.countUnseen(view.quorum))...)
 	case etcdops.ClusterQuorumLost:
 		return msg.M("diagnosis.head.quorum-lost", args...)
 	case etcdops.ClusterHealthy:
-		if learners := j.learners(); len(learners) > 0 {
+		if learners := seats.listLearners(); len(learners) > 0 {
 			return msg.M("diagnosis.head.learning", append(args, "learners", learners)...)
 		}
-		return msg.M("diagnosis.head.healthy", append(args, "n", len(j.members)-j.spares())...)
+		return msg.M("diagnosis.head.healthy", append(args, "n", len(seats)-seats.countSpares())...)
 	default:
-		return j.degraded(args)
+		return describeDegraded(view.facts, view.nodes, seats, args)
 	}
 }
 
-// learners are the members that do not vote yet.
-func (j *judge) learners() []string {
-	var names []string
-	for i := range j.members {
-		if s := &j.members[i]; s.State == etcdops.StateLearner {
-			names = append(names, j.memberName(s.Node))
-		}
+// headOfReplacement says first of all that what serves is not theirs.
+func headOfReplacement(replaced replacement) msg.Msg {
+	if born := replaced.served.Created; !born.IsZero() {
+		return msg.M("diagnosis.head.replaced", "since", shortTime(born))
 	}
-	return names
+	return msg.M("diagnosis.head.replaced-empty")
 }
 
-// degraded is the headline while quorum holds: how many are down, or what else keeps
+// describeDegraded returns the headline while quorum holds: how many are down, or what else keeps
 // the cluster from being healthy.
-func (j *judge) degraded(args []any) msg.Msg {
+func describeDegraded(f etcdops.Facts, nodes nodeList, seats seatList, args []any) msg.Msg {
 	writes := msg.M(writesUnverified)
-	for i := range j.nodes {
-		for _, alarm := range j.nodes[i].facts.Endpoint.Alarms {
+	for _, c := range nodes {
+		for _, alarm := range c.facts.Endpoint.Alarms {
 			writes = msg.M("diagnosis.writes." + strings.ToLower(alarm))
 		}
 	}
@@ -76,8 +72,7 @@ func (j *judge) degraded(args []any) msg.Msg {
 	// A member without a node is that of an unreachable node that no member is known
 	// to have, or else nobody was asked about it.
 	lost, unasked, closed := 0, 0, 0
-	for i := range j.members {
-		s := &j.members[i]
+	for _, s := range seats {
 		if s.prospect == elsewhere {
 			unasked++
 			continue
@@ -86,7 +81,7 @@ func (j *judge) degraded(args []any) msg.Msg {
 			closed++
 			continue
 		}
-		if s.prospect == unseen && !s.listed && len(j.f.Members) > 0 {
+		if s.prospect == unseen && !s.listed && len(f.Members) > 0 {
 			lost++
 		}
 		switch s.State {
@@ -101,8 +96,8 @@ func (j *judge) degraded(args []any) msg.Msg {
 	}
 	both := min(lost, unasked)
 	unasked -= both
-	both += j.spares()
-	args = append(args, "total", number("of", len(j.members)-both))
+	both += seats.countSpares()
+	args = append(args, "total", number("of", len(seats)-both))
 	switch missing := down + away; {
 	case missing > 0:
 		return msg.M(missingID(down, away), append(args, "n", missing, "count", number("count", missing))...)
@@ -113,7 +108,7 @@ func (j *judge) degraded(args []any) msg.Msg {
 		return msg.M("diagnosis.head.closed", append(args, "n", closed)...)
 	}
 	if unasked > 0 {
-		return msg.M("diagnosis.head.unasked", "writes", writes, "unasked", unasked, "members", len(j.members)-both)
+		return msg.M("diagnosis.head.unasked", "writes", writes, "unasked", unasked, "members", len(seats)-both)
 	}
 	return msg.M("diagnosis.head.alarm", args...)
 }
@@ -129,18 +124,6 @@ func missingID(down, away int) string {
 	return "diagnosis.head.down"
 }
 
-// spares counts the machines that have no etcd and are no members: they are named, and counted
-// among nobody.
-func (j *judge) spares() int {
-	n := 0
-	for i := range j.members {
-		if j.members[i].State == etcdops.StateNoEtcd {
-			n++
-		}
-	}
-	return n
-}
-
 // number is a small number as a word, a larger one in digits: "count" begins a
 // sentence, "of" stands after "of".
 func number(form string, n int) any {
@@ -150,13 +133,13 @@ func number(form string, n int) any {
 	return msg.M("diagnosis.number." + form + "." + string(rune('0'+n)))
 }
 
-// second names the best cause, with the members that have it and how sure it is.
-func (j *judge) second(v etcdops.Verdict) msg.Msg {
-	at := slices.IndexFunc(v.Causes, func(c etcdops.Cause) bool { return c.ID != "quorum-lost" && c.Confidence.Weight() > 0 })
+// describeBestCause names the best cause, with the members that have it and how sure it is.
+func describeBestCause(nodes nodeList, causes causeList) msg.Msg {
+	at := slices.IndexFunc(causes, func(c etcdops.Cause) bool { return c.ID != "quorum-lost" && c.Confidence.Weight() > 0 })
 	if at < 0 {
 		return msg.Msg{}
 	}
-	c := v.Causes[at]
+	c := causes[at]
 	said := msg.M(strings.TrimSuffix(c.Title.ID, ".title") + ".said")
 	if !msg.Known(said.ID) { // a cause in the words of explain
 		said = c.Title
@@ -166,9 +149,9 @@ func (j *judge) second(v etcdops.Verdict) msg.Msg {
 		return msg.M("diagnosis.second.cluster", "said", said, "sure", sure)
 	}
 	var members []string
-	for _, o := range v.Causes[at:] {
+	for _, o := range causes[at:] {
 		if o.Node != "" && o.Title.ID == c.Title.ID && o.Confidence == c.Confidence {
-			members = append(members, j.memberName(o.Node))
+			members = append(members, nodes.memberName(o.Node))
 		}
 	}
 	if last := len(members) - 1; last > 0 {
@@ -181,20 +164,4 @@ func (j *judge) second(v etcdops.Verdict) msg.Msg {
 		return msg.M("diagnosis.second.node", "node", c.Node, "said", said, "sure", sure)
 	}
 	return msg.M("diagnosis.second.member", "member", members[0], "node", c.Node, "said", said, "sure", sure)
-}
-
-// answer says in words what came instead of an answer. What is no mere silence (a
-// refused certificate, say) is quoted: its details decide.
-func answer(text string) msg.Msg {
-	for _, known := range []struct{ part, id string }{
-		{"connection refused", "refused"},
-		{"deadline exceeded", "silent"},
-		{"i/o timeout", "silent"},
-		{"cannot be reached from the node", "no-port"},
-	} {
-		if strings.Contains(text, known.part) {
-			return msg.M("diagnosis.answer." + known.id)
-		}
-	}
-	return msg.Raw(etcdlog.Sanitize(text))
 }

@@ -11,48 +11,58 @@ import (
 	"github.com/novatui/novatui/remote"
 )
 
-// recommendForDistro adapts the remedy to a distribution, where only restart, rejoin, salvage and restore have a
+// distroAdviser adapts a remedy to K3s, RKE2 or k0s.
+type distroAdviser struct {
+	facts    etcdops.Facts
+	layout   *distro.Layout
+	nodes    nodeList
+	quorum   etcdops.Quorum
+	causes   causeList
+	keepDown []string // the nodes that must not be started; an unfinished reset replaces them
+}
+
+// recommend adapts the remedy to a distribution, where only restart, rejoin, salvage and restore have a
 // runbook, and a server's start does the maintenance.
-func (j *judge) recommendForDistro(r etcdops.Recommendation, layout *distro.Layout) etcdops.Recommendation {
-	if own, ok := j.recommendForOwnFault(r, layout); ok {
+func (d *distroAdviser) recommend(r etcdops.Recommendation) etcdops.Recommendation {
+	if own, ok := d.recommendForOwnFault(r); ok {
 		return own
 	}
 	switch r.Procedure {
 	case etcdops.ProcedureRenew:
-		if j.quorum.Holds {
+		if d.quorum.Holds {
 			return advise(etcdops.ProcedureRestart, r.Nodes[:1], "renew", "all", r.Nodes)
 		}
 		return advise(etcdops.ProcedureRestart, r.Nodes, "renew-all")
 	case etcdops.ProcedureDefrag:
-		if !layout.MaintainsAtStart || j.f.Usage.Overfull() {
-			return advise(etcdops.ProcedureFixCause, r.Nodes, "quota", "option", quotaOption(layout), "maintains", layout.MaintainsAtStart)
+		if !d.layout.MaintainsAtStart || d.facts.Usage.Overfull() {
+			return advise(etcdops.ProcedureFixCause, r.Nodes, "quota", "option", quotaOption(d.layout), "maintains", d.layout.MaintainsAtStart)
 		}
-		alarmed := slices.DeleteFunc(slices.Clone(r.Nodes), func(node string) bool { return !j.has(node, "nospace-alarm") })
+		alarmed := slices.DeleteFunc(slices.Clone(r.Nodes), func(node string) bool { return !d.causes.has(node, "nospace-alarm") })
 		return advise(etcdops.ProcedureRestart, append(alarmed, r.Nodes...)[:1], "defrag")
 	case etcdops.ProcedureReaddress:
-		return advise(etcdops.ProcedureFixCause, r.Nodes, "address", "option", layout.AddressOption)
+		return advise(etcdops.ProcedureFixCause, r.Nodes, "address", "option", d.layout.AddressOption)
 	case etcdops.ProcedureJoin:
-		return advise(etcdops.ProcedureFixCause, r.Nodes, "install", "title", layout.Title, "option", layout.JoinOption)
+		return advise(etcdops.ProcedureFixCause, r.Nodes, "install", "title", d.layout.Title, "option", d.layout.JoinOption)
 	default:
 		return r
 	}
 }
 
 // recommendForOwnFault returns the remedy for a fault of the distribution's own, if that has to come before r.
-func (j *judge) recommendForOwnFault(r etcdops.Recommendation, layout *distro.Layout) (etcdops.Recommendation, bool) {
-	reset := j.nodesWith(causeResetFlag, func(n etcdops.NodeFacts) bool { return n.Distro.ResetFlag != "" && !n.Endpoint.Answers })
-	moved := j.nodesWith(causeAddressChanged, func(etcdops.NodeFacts) bool { return true })
-	orphaned := j.nodesWith(causeOrphaned, func(n etcdops.NodeFacts) bool { return len(j.openOutside(n.Node)) == 0 })
+func (d *distroAdviser) recommendForOwnFault(r etcdops.Recommendation) (etcdops.Recommendation, bool) {
+	reset := d.listNodesWith(causeResetFlag, func(n etcdops.NodeFacts) bool { return n.Distro.ResetFlag != "" && !n.Endpoint.Answers })
+	moved := d.listNodesWith(causeAddressChanged, func(etcdops.NodeFacts) bool { return true })
+	orphaned := d.listNodesWith(causeOrphaned, func(n etcdops.NodeFacts) bool { return len(d.causes.listOutside(n.Node)) == 0 })
 	isMinor := r.Procedure == etcdops.ProcedureNone && !r.Unsafe
 	switch {
-	case len(reset) == 1 && len(j.openOutside(reset[0])) == 0 && !j.quorum.Holds && r.Procedure == etcdops.ProcedureRestart:
+	case len(reset) == 1 && len(d.causes.listOutside(reset[0])) == 0 && !d.quorum.Holds && r.Procedure == etcdops.ProcedureRestart:
 		// Started with their old data, the others would form the old cluster beside it.
-		j.keepDown = slices.DeleteFunc(j.memberNodes(), func(node string) bool { return node == reset[0] || !j.caseOf(node).facts.HasLog() })
-		return advise(etcdops.ProcedureFixCause, reset, "finish-reset", "unit", remote.Quote(j.caseOf(reset[0]).facts.Service.Name), "others", j.keepDown), true
-	case r.Procedure == etcdops.ProcedureRestart && j.quorum.Holds && slices.Contains(reset, r.Nodes[0]):
+		d.keepDown = slices.DeleteFunc(d.nodes.listMemberNodes(), func(node string) bool { return node == reset[0] || !d.nodes.find(node).facts.HasLog() })
+		return advise(etcdops.ProcedureFixCause, reset, "finish-reset", "unit", remote.Quote(d.nodes.find(reset[0]).facts.Service.Name), "others", d.keepDown), true
+	case r.Procedure == etcdops.ProcedureRestart && d.quorum.Holds && slices.Contains(reset, r.Nodes[0]):
 		return advise(etcdops.ProcedureRejoin, r.Nodes[:1], "reset-beside"), true
 	case len(moved) > 0 && r.Procedure == etcdops.ProcedureFixCause && slices.Contains(r.Nodes, moved[0]):
-		return j.recommendForAddress(moved, layout), true
+		return d.recommendForAddress(moved), true
 	case len(orphaned) > 0 && isMinor:
 		return advise(etcdops.ProcedureRestart, orphaned[:1], "orphaned"), true
 	}
@@ -60,31 +70,26 @@ func (j *judge) recommendForOwnFault(r etcdops.Recommendation, layout *distro.La
 }
 
 // recommendForAddress returns the remedy for servers whose address has changed. None can update its member's peer URL.
-func (j *judge) recommendForAddress(moved []string, layout *distro.Layout) etcdops.Recommendation {
-	others := 0
-	for i := range j.nodes {
-		if j.nodes[i].healthy && j.nodes[i].facts.Node != moved[0] {
-			others++
-		}
-	}
-	n := j.caseOf(moved[0]).facts
-	switch configured := layout.ConfiguredIP(n.Distro); {
+func (d *distroAdviser) recommendForAddress(moved []string) etcdops.Recommendation {
+	others := d.nodes.listNames(func(c *nodeCase) bool { return c.healthy && c.facts.Node != moved[0] })
+	n := d.nodes.find(moved[0]).facts
+	switch configured := d.layout.ConfiguredIP(n.Distro); {
 	case configured != "" && len(n.Host.Addresses) > 0 && !n.HasAddress(configured): // no member can start there yet
-	case j.quorum.Voters == 1 && layout.ResetFlag != "":
+	case d.quorum.Voters == 1 && d.layout.ResetFlag != "":
 		return advise(etcdops.ProcedureSalvage, moved[:1], "address-reset")
-	case others >= j.quorum.Needed:
+	case len(others) >= d.quorum.Needed:
 		return advise(etcdops.ProcedureRejoin, moved[:1], "address-rejoin")
 	}
-	return advise(etcdops.ProcedureFixCause, moved, "address", "option", layout.AddressOption)
+	return advise(etcdops.ProcedureFixCause, moved, "address", "option", d.layout.AddressOption)
 }
 
 func advise(p etcdops.Procedure, nodes []string, why string, pairs ...any) etcdops.Recommendation {
 	return etcdops.Recommendation{Procedure: p, Nodes: nodes, Why: msg.M("distro.rec."+why, append(pairs, "nodes", nodes)...)}
 }
 
-// nodesWith returns the matching nodes that have a cause.
-func (j *judge) nodesWith(cause string, match func(etcdops.NodeFacts) bool) []string {
-	return slices.DeleteFunc(j.nodeNames(), func(node string) bool { return !j.has(node, cause) || !match(j.caseOf(node).facts) })
+// listNodesWith returns the matching nodes that have a cause.
+func (d *distroAdviser) listNodesWith(cause string, match func(etcdops.NodeFacts) bool) []string {
+	return d.nodes.listNames(func(c *nodeCase) bool { return d.causes.has(c.facts.Node, cause) && match(c.facts) })
 }
 
 // quotaOption returns where a server's config sets etcd's quota.
@@ -123,7 +128,7 @@ var distroWords = map[string]string{
 }
 
 // rewordForDistro puts a distribution's own commands into a verdict.
-func (j *judge) rewordForDistro(v *etcdops.Verdict, layout *distro.Layout) {
+func rewordForDistro(f etcdops.Facts, nodes nodeList, v *etcdops.Verdict, layout *distro.Layout) {
 	reword := func(list []msg.Msg, node string) (reworded []msg.Msg) {
 		for _, m := range list {
 			id, differs := distroWords[strings.TrimSuffix(m.ID, ".only")]
@@ -131,7 +136,7 @@ func (j *judge) rewordForDistro(v *etcdops.Verdict, layout *distro.Layout) {
 			case !differs:
 				reworded = append(reworded, m)
 			case id != "":
-				replaced := msg.M(id, j.listDistroArgs(node, layout)...)
+				replaced := msg.M(id, listDistroArgs(f, node, layout)...)
 				maps.Copy(replaced.Args, m.Args)
 				reworded = append(reworded, replaced)
 			}
@@ -141,21 +146,37 @@ func (j *judge) rewordForDistro(v *etcdops.Verdict, layout *distro.Layout) {
 	for i, c := range v.Causes {
 		v.Causes[i].Do = reword(c.Do, c.Node)
 	}
-	v.Threats = append(reword(v.Threats, ""), j.listDistroThreats()...)
+	v.Threats = append(reword(v.Threats, ""), listDistroThreats(f, nodes)...)
 	v.Recommended.Why = reword([]msg.Msg{v.Recommended.Why}, "")[0]
 }
 
-func (j *judge) listDistroArgs(node string, layout *distro.Layout) []any {
+func listDistroArgs(f etcdops.Facts, node string, layout *distro.Layout) []any {
 	killall := ""
 	if layout.Hosting == distro.HostingPod {
 		killall = layout.Killall
 	}
 	unit := layout.Unit
-	if n, _ := j.f.NodeByName(node); n.Distro.Unit != "" {
+	if n, _ := f.NodeByName(node); n.Distro.Unit != "" {
 		unit = n.Distro.Unit
 	}
 	return []any{
 		"node", node, "title", layout.Title, "unit", remote.Quote(unit), "agent", layout.AgentUnit, "killall", killall,
 		"maintains", layout.MaintainsAtStart, "quota", quotaOption(layout), "address", layout.AddressOption, "join", layout.JoinOption,
 	}
+}
+
+// describeDatastore returns the headline for a distribution none of whose nodes runs an etcd member.
+func describeDatastore(f etcdops.Facts, layout *distro.Layout) msg.Msg {
+	head := msg.M("distro.head.unseen", "title", layout.Title)
+	for _, n := range f.Nodes {
+		switch d := n.Distro; {
+		case d.Datastore == distro.DatastoreSQLite:
+			return msg.M("distro.head.sqlite", "title", layout.Title, "path", d.Path(layout.SQLiteFile))
+		case d.Datastore == distro.DatastoreExternal:
+			return msg.M("distro.head.external", "title", layout.Title)
+		case d.NeedsNoMember():
+			head = msg.M("distro.head.no-server", "title", layout.Title)
+		}
+	}
+	return head
 }

@@ -8,36 +8,43 @@ import (
 	"github.com/novatui/novatui/internal/kube/planecheck"
 )
 
+// planeAdviser weighs the findings of the control plane against the verdict on etcd.
+type planeAdviser struct {
+	facts etcdops.Facts
+	seats seatList
+}
+
 // addControlPlane adds the claims and the causes of the control plane to the verdict on etcd. They come first, and decide
 // the recommendation, where etcd needs nothing or cannot be repaired before them.
-func (j *judge) addControlPlane(v *etcdops.Verdict) {
-	result := planecheck.Check(j.f, *v)
+func (p planeAdviser) addControlPlane(v *etcdops.Verdict) {
+	result := planecheck.Check(p.facts, *v)
 	v.Kubernetes, v.Threats = result.Kubernetes, append(v.Threats, result.Threats...)
 	findings := result.Findings
-	blocking := slices.DeleteFunc(slices.Clone(findings), func(f planecheck.Finding) bool { return !j.blocksRepair(*v, f) })
+	blocking := slices.DeleteFunc(slices.Clone(findings), func(f planecheck.Finding) bool { return !blocksRepair(*v, f) })
 	for i, f := range findings {
-		if f.BlocksEtcd && !j.caseOf(f.Node).facts.Endpoint.Answers {
+		n, _ := p.facts.NodeByName(f.Node)
+		if f.BlocksEtcd && !n.Endpoint.Answers {
 			v.Causes = slices.DeleteFunc(v.Causes, func(c etcdops.Cause) bool { return c.Node == f.Node && isSymptom(c) })
 			findings[i].Outside = true
 		}
 	}
 	switch {
-	case j.adviseRenewal(v, findings, blocking):
+	case p.adviseRenewal(v, findings, blocking):
 	case len(blocking) > 0:
 		v.Causes = append(listCauses(findings), v.Causes...)
 		v.Recommended, v.Second = recommendFix("plane.rec.first", blocking)
-	case j.needsNothing(*v) && len(findings) > 0:
+	case p.needsNothing(*v) && len(findings) > 0:
 		v.Causes = append(listCauses(findings), v.Causes...)
 		v.Recommended, v.Second = recommendFix("plane.rec.fix", findings)
-	case j.needsNothing(*v) && v.Kubernetes.State == etcdops.KubernetesDown:
+	case p.needsNothing(*v) && v.Kubernetes.State == etcdops.KubernetesDown:
 		v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureFixCause, Why: msg.M("plane.rec.unexplained")}
-	case j.needsNothing(*v) && v.Quorum.Healthy < v.Quorum.Needed:
+	case p.needsNothing(*v) && v.Quorum.Healthy < v.Quorum.Needed:
 		// Members that were not seen keep the quorum, so they are alive, and none is to be removed.
 		v.Recommended.Why = msg.M("plane.rec.partial")
 	default:
 		v.Causes = append(v.Causes, listCauses(deferToRenew(v.Recommended, findings))...)
 	}
-	v.Headline = j.headlineWithClaims(*v)
+	v.Headline = headlineWithClaims(p.facts, *v)
 }
 
 func listCauses(findings []planecheck.Finding) []etcdops.Cause {
@@ -72,9 +79,9 @@ func isSymptom(c etcdops.Cause) bool {
 
 // blocksRepair reports whether a finding must be fixed before etcd can come back or be repaired. A full disk comes
 // before it: that is a reason for the kubelet and the runtime to fail.
-func (j *judge) blocksRepair(v etcdops.Verdict, f planecheck.Finding) bool {
+func blocksRepair(v etcdops.Verdict, f planecheck.Finding) bool {
 	r := v.Recommended
-	if !f.BlocksEtcd || j.has(f.Node, "disk-full") {
+	if !f.BlocksEtcd || causeList(v.Causes).has(f.Node, "disk-full") {
 		return false
 	}
 	member, _ := v.MemberOn(f.Node)
@@ -83,14 +90,14 @@ func (j *judge) blocksRepair(v etcdops.Verdict, f planecheck.Finding) bool {
 }
 
 // needsNothing reports whether the recommendation for etcd can wait for the control plane.
-func (j *judge) needsNothing(v etcdops.Verdict) bool {
+func (p planeAdviser) needsNothing(v etcdops.Verdict) bool {
 	switch r := v.Recommended; r.Procedure {
 	case etcdops.ProcedureNone:
-		onlyUnseen := j.count(elsewhere) > 0 && j.count(serving)+j.count(elsewhere) == len(j.members)
+		onlyUnseen := len(p.seats.with(elsewhere)) > 0 && len(p.seats.with(serving, elsewhere)) == len(p.seats)
 		return !r.Unsafe && v.State == etcdops.ClusterHealthy || v.Quorum.Holds && onlyUnseen
 	case etcdops.ProcedureRenew:
-		return v.State == etcdops.ClusterHealthy && !slices.ContainsFunc(j.f.Nodes, func(n etcdops.NodeFacts) bool {
-			return slices.ContainsFunc(j.f.DueCerts(n), func(c etcdops.CertFacts) bool { return j.f.Expired(n, c) })
+		return v.State == etcdops.ClusterHealthy && !slices.ContainsFunc(p.facts.Nodes, func(n etcdops.NodeFacts) bool {
+			return slices.ContainsFunc(p.facts.DueCerts(n), func(c etcdops.CertFacts) bool { return p.facts.Expired(n, c) })
 		})
 	default:
 		return false
@@ -116,14 +123,14 @@ func recommendFix(words string, findings []planecheck.Finding) (etcdops.Recommen
 }
 
 // headlineWithClaims returns the headline with what was seen of Kubernetes.
-func (j *judge) headlineWithClaims(v etcdops.Verdict) msg.Msg {
+func headlineWithClaims(f etcdops.Facts, v etcdops.Verdict) msg.Msg {
 	k, head := v.Kubernetes, v.Headline
 	works := k.Writes == etcdops.ClaimWorking
 	if said, ok := head.Args["writes"].(msg.Msg); ok && said.ID == writesUnverified && k.Writes != etcdops.ClaimUnknown {
 		head.Args["writes"] = msg.M("plane.writes." + string(k.Writes))
 	}
 	switch {
-	case v.State == etcdops.ClusterDegraded && k.State == etcdops.KubernetesDown, v.State == etcdops.ClusterHealthy && j.f.Auth.APIDenied():
+	case v.State == etcdops.ClusterDegraded && k.State == etcdops.KubernetesDown, v.State == etcdops.ClusterHealthy && f.Auth.APIDenied():
 		return msg.M("plane.head.down-too", "etcd", head)
 	case v.State != etcdops.ClusterHealthy:
 		return head
@@ -138,3 +145,64 @@ func (j *judge) headlineWithClaims(v etcdops.Verdict) msg.Msg {
 
 // writesUnverified stands in a headline until the control plane shows whether writes work.
 const writesUnverified = "plane.writes.unknown"
+
+// adviseRenewal decides the recommendation where Kubernetes' certificates are the next thing to fix on kubeadm, and
+// reports whether it did. blocking are the findings that keep etcd down.
+func (p planeAdviser) adviseRenewal(v *etcdops.Verdict, findings, blocking []planecheck.Finding) bool {
+	renewal := planecheck.PlanRenewal(p.facts, *v, listNodeNames(p.facts))
+	expired := slices.DeleteFunc(slices.Clone(findings), isOtherThanCert)
+	if renewal.Count == 0 || !p.certsComeNext(*v, findings, blocking) {
+		return false
+	}
+	if !renewal.Refusal.Zero() {
+		// A finding without commands has the steps for the CA's owner. Renewing etcd's certificates first would be half a repair.
+		if !slices.ContainsFunc(expired, func(f planecheck.Finding) bool { return len(f.Commands) == 0 }) {
+			return false
+		}
+		v.Causes = append(listCauses(findings), v.Causes...)
+		v.Recommended, v.Second = recommendFix("plane.rec.fix", expired)
+		return true
+	}
+	nodes := slices.DeleteFunc(listNodeNames(p.facts), func(node string) bool {
+		return !slices.Contains(renewal.NodeNames(), node) && !slices.Contains(listExpiring(p.facts), node)
+	})
+	why := msg.M("kubecerts.rec.soon", "nodes", nodes)
+	if len(expired) > 0 || len(listExpired(p.facts)) > 0 {
+		why = msg.M("kubecerts.rec.expired", "nodes", nodes)
+	}
+	if len(expired) > 0 {
+		_, v.Second = recommendFix("plane.rec.fix", expired)
+	}
+	for i, f := range findings {
+		if !isOtherThanCert(f) {
+			findings[i].Commands, findings[i].Do = nil, []msg.Msg{msg.M("kubecerts.do.renew")}
+		}
+	}
+	v.Causes = append(listCauses(findings), v.Causes...)
+	v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureRenew, Nodes: nodes, Why: why}
+	return true
+}
+
+func isOtherThanCert(f planecheck.Finding) bool { return f.Layer != etcdops.LayerCertificates }
+
+// certsComeNext reports whether no other fault must be fixed before a renewal. A renewal restarts the control plane,
+// which must be able to start again, and waits for the members of its nodes.
+func (p planeAdviser) certsComeNext(v etcdops.Verdict, findings, blocking []planecheck.Finding) bool {
+	hasExpired := slices.ContainsFunc(findings, func(f planecheck.Finding) bool { return !isOtherThanCert(f) })
+	otherFault := slices.ContainsFunc(findings, func(f planecheck.Finding) bool {
+		mayFollow := f.Layer == etcdops.LayerLoadBalancer || f.ID == string(f.Layer)+"-down" && f.Confidence != etcdops.Certain
+		return isOtherThanCert(f) && !(hasExpired && mayFollow)
+	})
+	switch {
+	case slices.ContainsFunc(blocking, isOtherThanCert):
+		return false
+	case v.Recommended.Procedure == etcdops.ProcedureRenew && !p.needsNothing(v):
+		return true
+	case otherFault:
+		return false
+	case len(blocking) > 0:
+		return !slices.ContainsFunc(v.Causes, func(c etcdops.Cause) bool { return c.Data && c.Confidence != etcdops.Possible })
+	}
+	allWell := v.Recommended.Procedure == etcdops.ProcedureRenew || isAllWell(v.Recommended)
+	return p.needsNothing(v) && (hasExpired || allWell && v.Kubernetes.State != etcdops.KubernetesDown)
+}

@@ -1,0 +1,277 @@
+package diagnosis
+
+import (
+	"fmt"
+	"net"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/distro"
+	"github.com/novatui/novatui/internal/kube/kuberules"
+	"github.com/novatui/novatui/internal/kube/speaker"
+)
+
+// The causes that only K3s, RKE2 and k0s have. assets/rules/causes.yaml names their sources.
+const (
+	causeAddressChanged = "distro-address-changed"
+	causeDuplicateName  = "distro-duplicate-name"
+	causeResetFlag      = "distro-reset-flag"
+	causeTombstone      = "distro-tombstone"
+	causeSecondCluster  = "distro-second-cluster"
+	causeOrphaned       = "distro-etcd-orphaned"
+	causeNoJoin         = "distro-no-join"
+	causeTokenMismatch  = "distro-token-mismatch" //nolint:gosec // the name of a cause
+)
+
+// checkDistro adds the faults that are a distribution's own.
+func checkDistro(causes *causeBuilder, view clusterView) {
+	f := view.facts
+	if f.Platform().Traits().Distro != nil && !slices.ContainsFunc(f.Members, func(m etcdops.Member) bool { return m.Learner }) {
+		// The servers retry a promotion until it succeeds, so every join leaves refusals in the log.
+		causes.remove(func(c etcdops.Cause) bool { return c.ID == "learner-behind" })
+	}
+	for _, c := range view.nodes {
+		layout := c.facts.Platform.Traits().Distro
+		if layout == nil || !c.facts.Reachable || c.facts.Distro.NeedsNoMember() {
+			continue
+		}
+		checkMarkers(causes, c, layout)
+		checkAddressChange(causes, c, layout)
+		checkStaleMember(causes, f, c, layout)
+		checkBootstrap(causes, view.cluster, view.quorum, c, layout)
+		checkOrphan(causes, c, layout)
+		checkToken(causes, view.nodes, c)
+		readServerLog(causes, f, view.quorum, c)
+	}
+}
+
+// checkMarkers reports the files that a cluster reset and the removal of a member leave.
+func checkMarkers(causes *causeBuilder, c *nodeCase, layout *distro.Layout) {
+	d := c.facts.Distro
+	if s, _ := d.Find("cluster-reset"); d.IsEnabled(s.Name) {
+		causes.add(finding{
+			cause: causeResetFlag, node: c.facts.Node, confidence: etcdops.Certain, variant: "configured", detail: s.File, outside: true,
+			evidence: etcdops.Evidence{Source: "env", Node: c.facts.Node, Text: s.File + ": cluster-reset is set"},
+		})
+	}
+	if d.ResetFlag != "" {
+		variant := ""
+		if c.facts.Endpoint.Answers {
+			variant = "running"
+		}
+		causes.addFact(c, causeResetFlag, variant, etcdops.Certain, "disk", d.ResetFlag, d.ResetFlag+" exists")
+	}
+	if d.Tombstone != "" {
+		variant := ""
+		if lacksJoinOption(d, layout) {
+			variant = "no-join"
+		}
+		causes.addFact(c, causeTombstone, variant, etcdops.Certain, "disk", d.ConfigFile, d.Tombstone+" exists")
+	}
+}
+
+// lacksJoinOption reports whether a server is known to bootstrap a new cluster if it starts without etcd data.
+func lacksJoinOption(d distro.Facts, layout *distro.Layout) bool {
+	return len(d.Unreadable) == 0 && !layout.Joins(d)
+}
+
+// checkAddressChange reports a server that would not advertise the address at which the cluster knows its member. The
+// address that a server picks by itself is only inferred, so it counts only if the old one is gone or no longer in use.
+func checkAddressChange(causes *causeBuilder, c *nodeCase, layout *distro.Layout) {
+	n := c.facts
+	known, started, next := hostOf(c.member.PeerURLs), hostOf(n.Env.PeerURLs()), layout.ConfiguredIP(n.Distro)
+	switch move, _ := n.Moved(); {
+	case known == "" || !n.HasLog():
+		return
+	case next == known && move.Old == known && !move.Far: // the config has the old address too
+		next = move.New
+	case next != "":
+	case started != known:
+		next = started
+	case len(n.Host.Addresses) > 0 && !n.HasAddress(known):
+		next = n.Distro.NodeIP
+	}
+	if next == "" || next == known || net.ParseIP(known) == nil {
+		return
+	}
+	// The server's next start issues certificates for the new address.
+	causes.removeOn(n.Node, addressAbsent, "cert-bad")
+	causes.addFact(c, causeAddressChanged, "", etcdops.Certain, "env", known+" → "+next,
+		fmt.Sprintf("member %s has the peer URL %s; the node's address is %s", c.memberName(), c.member.PeerURLs[0], next))
+}
+
+func hostOf(urls []string) string {
+	if len(urls) == 0 {
+		return ""
+	}
+	u, err := url.Parse(urls[0])
+	if err != nil {
+		return ""
+	}
+	return u.Hostname()
+}
+
+// checkStaleMember reports a listed member that has the server's name, but is not the one that the server runs.
+func checkStaleMember(causes *causeBuilder, f etcdops.Facts, c *nodeCase, layout *distro.Layout) {
+	n := c.facts
+	for _, m := range f.Members {
+		isOwn := n.Endpoint.Answers || !n.LacksLog()
+		if m.ID == "" || isOwn || m.Node != "" && m.Node != n.Node || !layout.NamesMember(n.Distro, m.Name) {
+			continue
+		}
+		causes.addFact(c, causeDuplicateName, "", etcdops.Certain, "etcdctl", m.Name,
+			fmt.Sprintf("member %s (%s, %s) is listed; %s has no WAL", m.Name, m.ID, strings.Join(m.PeerURLs, ","), n.Data.Path))
+	}
+}
+
+// checkBootstrap reports a server that has started a cluster of its own beside the others, or would at its next start.
+func checkBootstrap(causes *causeBuilder, cluster identity, quorum etcdops.Quorum, c *nodeCase, layout *distro.Layout) {
+	n := c.facts
+	if !lacksJoinOption(n.Distro, layout) {
+		return
+	}
+	setting := layout.JoinOption + " is not set in " + n.Distro.ConfigFile + " or " + n.Service.Name
+	switch e := n.Endpoint; {
+	case n.Distro.Datastore == distro.DatastoreSQLite:
+		causes.addFact(c, causeSecondCluster, "sqlite", etcdops.Likely, "env", layout.JoinOption, n.Distro.Path(layout.SQLiteFile)+" is its datastore; "+setting)
+	case len(e.OwnMembers) == 1 && cluster.excludes(e) && causes.list.has(n.Node, "cluster-id-mismatch"):
+		causes.addFact(c, causeSecondCluster, "", etcdops.Certain, "status", layout.JoinOption,
+			fmt.Sprintf("the only member of cluster %s, at revision %d; %s", e.ClusterID, e.Revision, setting))
+	case n.LacksLog() && !e.Answers && quorum.Holds:
+		causes.addFact(c, causeNoJoin, "", etcdops.Certain, "env", layout.JoinOption, n.Data.Path+" has no WAL; "+setting)
+	}
+}
+
+// checkOrphan reports an etcd that has outlived the server's unit.
+func checkOrphan(causes *causeBuilder, c *nodeCase, layout *distro.Layout) {
+	n := c.facts
+	at := slices.IndexFunc(n.Running, func(p etcdops.ProcessFacts) bool { return slices.Contains(n.Data.Holders, p.PID) })
+	if layout.Hosting == distro.HostingEmbedded || !n.Service.Down() || n.Service.Missing || at < 0 && !n.Endpoint.Answers {
+		return
+	}
+	text := "etcd responds at " + n.Endpoint.ClientURL
+	if at >= 0 {
+		text = fmt.Sprintf("etcd runs as process %d", n.Running[at].PID)
+	}
+	variant := ""
+	if layout.Hosting == distro.HostingPod {
+		variant = "pod"
+	}
+	causes.removeOn(n.Node, "stopped-by-supervisor")
+	causes.addFact(c, causeOrphaned, variant, etcdops.Certain, "unit", layout.Killall, text+"; "+serviceText(n.Service))
+}
+
+// holdsOwnPort reports whether a distribution's own server or etcd listens on a port. Neither need be the unit's main process.
+func holdsOwnPort(n etcdops.NodeFacts, p etcdops.PortFact) bool {
+	layout := n.Platform.Traits().Distro
+	return layout != nil && (slices.Contains(n.Data.Holders, p.PID) || n.Service.Up() && strings.HasPrefix(p.Process, layout.Program))
+}
+
+// checkToken reports a server that is down and is configured with another token than the cluster's.
+func checkToken(causes *causeBuilder, nodes nodeList, c *nodeCase) {
+	if want, differs := nodes.findTokenMismatch(c.facts); differs && !c.facts.Service.Running() {
+		causes.addFact(c, causeTokenMismatch, "", etcdops.Likely, "env", want.Node, fmt.Sprintf("the configured token has the hash %s; the one in %s on %s has %s",
+			c.facts.Distro.ConfiguredTokenHash, want.Distro.DataDir, want.Node, want.Distro.TokenHash))
+	}
+}
+
+// findTokenMismatch compares a server's configured token with the stored one of a running server, or else its own.
+func (nodes nodeList) findTokenMismatch(n etcdops.NodeFacts) (want etcdops.NodeFacts, differs bool) {
+	want = n
+	for _, c := range nodes {
+		if c.healthy && c.facts.Service.Running() && c.facts.Distro.TokenHash != "" {
+			want = c.facts
+		}
+	}
+	have := n.Distro.ConfiguredTokenHash
+	return want, have != "" && want.Distro.TokenHash != "" && have != want.Distro.TokenHash
+}
+
+// provenByFacts maps the rules of assets/rules/kubernetes/2-rancher.yaml to the causes that facts prove. A log line may
+// be older than the repair, so it is only more evidence for those.
+var provenByFacts = map[string]string{
+	"initial-cluster-mismatch/address-alone": causeAddressChanged,
+	"initial-cluster-mismatch/address":       causeAddressChanged,
+	"bad-config/duplicate-name":              causeDuplicateName,
+	"bad-config/reset-done":                  causeResetFlag,
+	"cluster-id-mismatch/restarted-alone":    causeSecondCluster,
+	"bad-config/token":                       causeTokenMismatch,
+}
+
+// startFailures are the rules for a server that cannot start, which only its log shows.
+var startFailures = []string{
+	"bad-config/token", "bad-config/join-token", "bad-config/newer-files", "bad-config/differs", "bad-config/node-password",
+	"join-server-down", "cert-bad/empty",
+}
+
+// readServerLog adds what a K3s or RKE2 server logged about itself.
+func readServerLog(causes *causeBuilder, f etcdops.Facts, quorum etcdops.Quorum, c *nodeCase) {
+	n := c.facts
+	layout := n.Platform.Traits().Distro
+	if layout.Family != distro.FamilyRancher {
+		return
+	}
+	lines := listCurrentLines(n)
+	checkEmptyDatastore(causes, f, quorum, c, lines)
+	for _, match := range kuberules.Recognize(speaker.Speaker(layout.Program), lines) {
+		evidence := etcdops.Evidence{Source: "log", Node: n.Node, Text: match.Evidence[0].Text}
+		switch proven := provenByFacts[match.ID]; {
+		case causes.list.has(n.Node, proven):
+			causes.add(finding{cause: proven, node: n.Node, confidence: etcdops.Possible, evidence: evidence})
+		case slices.Contains(startFailures, match.ID) && !n.Service.Running() && n.Service.State != etcdops.ServiceStopped:
+			causes.removeOn(n.Node, append([]string{match.Cause}, match.Explains...)...)
+			causes.list = append(causes.list, describeStartFailure(n, match, evidence))
+		}
+	}
+}
+
+// noBootstrapData is what a server exits with if its database has no /bootstrap key at all. It goes on to blame the
+// token, but a wrong one has another message (k3s-io/k3s, pkg/cluster/bootstrap.go and storage.go).
+const noBootstrapData = "no bootstrap data found in datastore"
+
+// checkEmptyDatastore reports a server that bootstrapped an empty member beside the cluster, and was crashed by the
+// leader before it had written anything. Its later starts end before etcd's, so etcd's log no longer shows that.
+func checkEmptyDatastore(causes *causeBuilder, f etcdops.Facts, quorum etcdops.Quorum, c *nodeCase, lines []string) {
+	at := slices.IndexFunc(lines, func(line string) bool { return strings.Contains(line, noBootstrapData) })
+	if full, _ := servingNode(f); at >= 0 && quorum.Holds && !c.facts.Endpoint.Answers && !c.facts.Service.Running() {
+		causes.addFact(c, "raft-lost-log", "emptied", etcdops.Likely, "log", full.Node, lines[at])
+	}
+}
+
+// listCurrentLines returns the lines of the server's last two processes: in a crash loop the last one may not have failed yet.
+func listCurrentLines(n etcdops.NodeFacts) []string {
+	var lines []string
+	var pids []int
+	for _, l := range slices.Backward(n.ServerLog) {
+		if !slices.Contains(pids, l.PID) {
+			pids = append(pids, l.PID)
+		}
+		if len(pids) > 2 || n.ServerLog[len(n.ServerLog)-1].Time.Sub(l.Time) > pause {
+			break
+		}
+		lines = append(lines, l.Text)
+	}
+	slices.Reverse(lines)
+	return lines
+}
+
+// describeStartFailure returns a rule's cause in the words of `novatui explain`, with the node's real paths.
+func describeStartFailure(n etcdops.NodeFacts, f kuberules.Finding, evidence etcdops.Evidence) etcdops.Cause {
+	d, id := n.Distro, "explain.kube."+strings.ReplaceAll(f.ID, "/", ".")
+	config := d.ConfigFile
+	if option, set := d.Find("server"); set && f.ID == "join-server-down" {
+		config = option.File
+	}
+	args := []any{"program", n.Platform.Traits().Distro.Program, "unit", d.Unit, "config", config, "server", d.Path("server"), "url", f.Values["url"]}
+	c := etcdops.Cause{
+		ID: f.Cause, Node: n.Node, Confidence: f.Confidence, Outside: true, Evidence: []etcdops.Evidence{evidence},
+		Title: msg.M(id+".title", args...), Why: msg.M(id+".why", args...), Do: []msg.Msg{msg.M(id+".do", args...)},
+	}
+	if msg.Known(id + ".dont") {
+		c.DoNot = []msg.Msg{msg.M(id+".dont", args...)}
+	}
+	return c
+}

@@ -1,0 +1,221 @@
+package diagnosis
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/novatui/novatui/etcdops"
+)
+
+// checkSeparate blames the cluster file instead of the members, where it puts separate clusters together.
+func checkSeparate(causes *causeBuilder, f etcdops.Facts, cluster identity) {
+	if !cluster.separate {
+		return
+	}
+	for _, n := range f.Nodes {
+		if e := n.Endpoint; e.Answers {
+			causes.add(finding{cause: "cluster-id-mismatch", confidence: etcdops.Certain, variant: "separate", evidence: etcdops.Evidence{
+				Source: "status", Node: n.Node, Text: fmt.Sprintf("cluster id %s, members %s", e.ClusterID, strings.Join(membersURLs(e.OwnMembers), ", ")),
+			}})
+		}
+	}
+}
+
+// checkCluster: this node's etcd belongs to another cluster than the one that
+// is to be repaired. Its endpoint says so, or, where it is down, its own log.
+func checkCluster(causes *causeBuilder, f etcdops.Facts, cluster identity, c *nodeCase) {
+	if cluster.id == "" || cluster.separate && c.facts.Endpoint.Answers {
+		return
+	}
+	e := etcdops.Evidence{Source: "status", Node: c.facts.Node}
+	own, sure := c.facts.Endpoint.ClusterID, etcdops.Certain
+	if own == "" {
+		// What a process that is gone said of itself is a hint; its data may
+		// have been changed since.
+		sure = etcdops.Possible
+		l := lastWith(c.newest(), "cluster-id")
+		own = l.Field("cluster-id")
+		e.Source, e.Line = "log", l.N
+	}
+	if own == "" || sameID(own, cluster.id) {
+		return
+	}
+	variant := ""
+	switch {
+	case cluster.isGivenUp(c.facts.Node):
+		variant = "given-up"
+	case len(c.facts.Endpoint.OwnMembers) == 1 && len(f.Nodes) > 1:
+		variant = "alone"
+	}
+	e.Text = fmt.Sprintf("cluster id %s here, %s on the others", own, cluster.id)
+	causes.add(finding{
+		cause: "cluster-id-mismatch", node: c.facts.Node, confidence: sure, variant: variant, detail: own, evidence: e,
+	})
+}
+
+// checkEnv compares the env file with the membership. It matters where etcd
+// must bootstrap: with a WAL of its own it ignores the initial cluster.
+func checkEnv(causes *causeBuilder, f etcdops.Facts, c *nodeCase) {
+	env := c.facts.Env
+	switch {
+	case c.facts.Bare(), c.facts.Unasked(), c.facts.Platform == etcdops.PlatformNone && f.Platform().Traits().Pods:
+		return // where there is no etcd, there are no settings either
+	case c.facts.Platform.Traits().Operated, c.facts.Platform.Traits().Distro != nil:
+		return // the members are asked for at each start
+	case env.Missing():
+		causes.addFact(c, "bad-config", "env-missing", etcdops.Certain, "env", env.Path, env.Path+" does not exist")
+		return
+	case env.Error != "":
+		causes.addFact(c, "bad-config", "env-broken", etcdops.Likely, "env", env.Path, env.Path+": "+env.Error)
+		return
+	case !env.Exists || c.facts.HasLog() || !c.listed || f.MembersFrom == "env" || f.MembersFrom == "":
+		return
+	}
+	if env.State() == "existing" {
+		if missing, extra := differ(initialURLs(env), membersURLs(f.Members)); len(missing)+len(extra) > 0 && env.InitialCluster() != "" {
+			causes.addFact(c, "initial-cluster-mismatch", "", etcdops.Likely, "env", strings.Join(append(missing, extra...), ", "),
+				fmt.Sprintf("ETCD_INITIAL_CLUSTER=%s; in the membership but not there: %v; there but not in it: %v",
+					env.InitialCluster(), extra, missing))
+		}
+	}
+	if c.member.Unstarted() && env.State() == "new" {
+		causes.addFact(c, "initial-cluster-mismatch", "state-new", etcdops.Certain, "env", env.Path,
+			"ETCD_INITIAL_CLUSTER_STATE=new, but the member was added to a cluster that exists")
+	}
+}
+
+// initialURLs are the peer URLs of an env file's initial cluster.
+func initialURLs(env etcdops.EnvFacts) []string {
+	var urls []string
+	for _, part := range strings.Split(env.InitialCluster(), ",") {
+		if _, url, ok := strings.Cut(strings.TrimSpace(part), "="); ok {
+			urls = append(urls, url)
+		}
+	}
+	return urls
+}
+
+func membersURLs(members []etcdops.Member) []string {
+	var urls []string
+	for _, m := range members {
+		urls = append(urls, m.PeerURLs...)
+	}
+	return urls
+}
+
+// differ lists what is only in a, and what is only in b.
+func differ(a, b []string) (onlyA, onlyB []string) {
+	for _, s := range a {
+		if !slices.Contains(b, s) {
+			onlyA = append(onlyA, s)
+		}
+	}
+	for _, s := range b {
+		if !slices.Contains(a, s) {
+			onlyB = append(onlyB, s)
+		}
+	}
+	return onlyA, onlyB
+}
+
+// checkListed: the membership, confirmed by quorum, does not know this node,
+// though its env file belongs to the cluster. Where a member exists that is no
+// node of ours, that one may be it under another URL, and nothing is said.
+func checkListed(causes *causeBuilder, f etcdops.Facts, c *nodeCase) {
+	n := c.facts
+	if c.listed || n.Endpoint.Answers || !c.confirmed || f.Spare(n) ||
+		slices.ContainsFunc(f.Members, func(m etcdops.Member) bool { return m.Node == "" }) {
+		return
+	}
+	// A distribution's server without data adds its own member while it starts.
+	belongs := overlap(initialURLs(n.Env), membersURLs(f.Members)) || n.Distro.HasMember() && (n.HasLog() || !n.Service.Up())
+	if len(n.Env.PeerURLs()) == 0 || !belongs {
+		return
+	}
+	causes.addFact(c, "removed-member", "not-listed", etcdops.Certain, "etcdctl", "",
+		fmt.Sprintf("no member has the peer URL %s", strings.Join(n.Env.PeerURLs(), ", ")))
+}
+
+// checkLogGone names the loss of a member's log by the id that fits what
+// etcd itself says about it.
+func checkLogGone(causes *causeBuilder, c *nodeCase) {
+	if !c.logGone {
+		return
+	}
+	d := c.facts.Data
+	id, variant := "already-bootstrapped", "gone"
+	switch {
+	case causes.list.has(c.facts.Node, "raft-lost-log"):
+		id = "raft-lost-log"
+	case causes.list.has(c.facts.Node, "already-bootstrapped"):
+	case d.Exists && d.HasDB && d.DBBytes > 64<<10:
+		// etcd itself makes a small new database before it refuses to bootstrap.
+		id, variant = "wal-corrupt", "gone"
+	case c.facts.Env.State() == "existing":
+		id = "raft-lost-log"
+	}
+	text := d.Path + ": no WAL inside"
+	switch {
+	case !d.Exists:
+		text = d.Path + " does not exist"
+	case d.Empty || !d.HasMember:
+		text = d.Path + " is empty"
+	}
+	causes.addFact(c, id, variant, etcdops.Certain, "disk", d.Path,
+		fmt.Sprintf("%s, but the membership lists %s as started", text, c.memberName()))
+}
+
+// addressAbsent is the cause of an etcd that is told to listen where its machine is not.
+const addressAbsent = "listen-addr-absent"
+
+// checkMoved: the settings name an address that the machine does not have. Where another
+// one plainly stands for it, the machine has moved; otherwise an interface may be down.
+func checkMoved(causes *causeBuilder, c *nodeCase) {
+	m, moved := c.facts.Moved()
+	if !moved {
+		return
+	}
+	variant, detail := "", m.Old
+	if m.New != "" {
+		variant, detail = "moved", m.Old+" → "+m.New
+	}
+	causes.addFact(c, addressAbsent, variant, etcdops.Certain, "env", detail,
+		fmt.Sprintf("%s: etcd listens on %s; the machine has %s", c.facts.Env.Path, m.Old, cmp.Or(m.New, strings.Join(m.Among, ", "), "?")))
+	if variant != "" { // The log says the same, and less: only the facts tell of the new address.
+		causes.say(causes.find(c.facts.Node, addressAbsent), variant, detail, "")
+	}
+}
+
+// checkPeerURLs names the members whose settings have another peer URL than the cluster, where
+// that is in the way now: the others look for the member where it does not listen, or it needs
+// its data anew and would be added at an address where nobody is.
+func checkPeerURLs(causes *causeBuilder, f etcdops.Facts, hashes hashComparison, nodes nodeList) {
+	for _, c := range nodes {
+		listens, other := otherPeerURL(f, c)
+		if !other || listens && !causes.list.provesBadData(c.facts.Node, hashes) {
+			continue
+		}
+		known, own := strings.Join(c.member.PeerURLs, ","), strings.Join(c.facts.Env.PeerURLs(), ",")
+		variant, detail := "peer-url", known
+		if !listens {
+			variant, detail = "peer-url-old", c.member.ID+" --peer-urls="+own
+		}
+		// The setting was read: that the member is down for it is not even likely where its data are bad.
+		causes.addFact(c, "bad-config", variant, etcdops.Likely, "env", detail,
+			fmt.Sprintf("%s: ETCD_INITIAL_ADVERTISE_PEER_URLS=%s; the cluster knows %s at %s", c.facts.Env.Path, own, c.member.Name, known))
+	}
+}
+
+// otherPeerURL is OtherPeerURL of a node's member. Where the cluster looks for it on another one of
+// the nodes, it is the data that were exchanged, or have just been put back (markExchanged).
+func otherPeerURL(f etcdops.Facts, c *nodeCase) (listens, other bool) {
+	if !c.listed || c.member.ID == "" || !c.facts.Reachable || c.facts.Distro.HasMember() ||
+		slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool {
+			return n.Node != c.facts.Node && overlap(n.Env.PeerURLs(), c.member.PeerURLs)
+		}) {
+		return false, false
+	}
+	return c.facts.OtherPeerURL(c.member)
+}

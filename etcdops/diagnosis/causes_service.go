@@ -1,0 +1,213 @@
+package diagnosis
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/etcdlog"
+)
+
+// checkService reads who or what ended an etcd that did not end itself.
+func checkService(causes *causeBuilder, f etcdops.Facts, quorum etcdops.Quorum, c *nodeCase) {
+	u := c.facts.Service
+	switch {
+	case c.notNeeded:
+	case suspended(c.facts):
+		causes.addFact(c, "stopped-by-supervisor", "suspended", etcdops.Certain, "unit", "",
+			fmt.Sprintf("process %d is in state T (stopped by a signal); %s", u.MainPID, serviceText(u)))
+	case u.Seen() && u.Restarts > 0 && killed(u) && len(c.facts.OOM) == 0:
+		causes.addFact(c, "unknown", "killed", etcdops.Likely, "unit", "", serviceText(u))
+	case !u.Seen() || u.Running():
+	case !u.Missing && f.Spare(c.facts):
+		causes.addFact(c, "new-machine", "prepared", etcdops.Likely, "unit", "", serviceText(u)+"; no data in "+c.facts.Data.Path)
+	case u.Held:
+		checkHeld(causes, f, c)
+	case c.facts.Platform.Traits().Pods && checkPod(causes, f, quorum, c):
+	case u.Missing:
+		checkMissing(causes, f, quorum, c)
+	default:
+		checkEnd(causes, c)
+	}
+}
+
+// checkHeld says who keeps a service down.
+func checkHeld(causes *causeBuilder, f etcdops.Facts, c *nodeCase) {
+	if f.HeldByGone(c.facts) {
+		causes.addFact(c, "stopped-by-supervisor", "left", etcdops.Certain, "unit", c.facts.Service.HeldBy, heldText(c.facts.Service))
+		return
+	}
+	variant, aside := "masked", asideByRun(f, c.facts)
+	switch {
+	case aside != "":
+		variant = "aside"
+	case heldByRun(f, c.facts):
+		variant = "held"
+	}
+	causes.add(finding{
+		cause: "stopped-by-supervisor", node: c.facts.Node, confidence: etcdops.Certain, variant: variant, detail: aside, outside: true,
+		evidence: etcdops.Evidence{Source: "unit", Node: c.facts.Node, Text: heldText(c.facts.Service)},
+	})
+}
+
+// checkPod reads what keeps a static pod from running, and reports whether anything does.
+func checkPod(causes *causeBuilder, f etcdops.Facts, quorum etcdops.Quorum, c *nodeCase) bool {
+	u := c.facts.Service
+	switch {
+	case u.Missing:
+		checkMissing(causes, f, quorum, c)
+	case u.State == etcdops.ServiceStopped:
+		causes.addFact(c, "stopped-by-supervisor", "manifest", etcdops.Certain, "unit", "", serviceText(u))
+	case u.Result == etcdops.ResultSupervisorDown:
+		causes.add(finding{
+			cause: "stopped-by-supervisor", node: c.facts.Node, confidence: etcdops.Certain, variant: "kubelet", outside: true,
+			evidence: etcdops.Evidence{Source: "unit", Node: c.facts.Node, Text: serviceText(u)},
+		})
+	default:
+		return false
+	}
+	return true
+}
+
+// checkMissing says what it means that a node has no service of etcd. One that has no data
+// either was set up again, as far as can be seen: a disk that is not mounted looks the same.
+// With quorum kubeadm can join it at once; without, the data of the others come first, and its
+// old member goes with them.
+func checkMissing(causes *causeBuilder, f etcdops.Facts, quorum etcdops.Quorum, c *nodeCase) {
+	switch u := c.facts.Service; {
+	case f.SetUpAgain(c.facts), !c.listed && c.facts.Bare():
+		causes.addFact(c, "new-machine", newMachine(f, quorum, c), etcdops.Likely, "disk", c.member.ID,
+			"no manifest of etcd, no unit, no process; no data in "+c.facts.Data.Path)
+	case f.Platform().Traits().Pods:
+		manifest := f.Platform().Traits().Manifest("etcd")
+		causes.addFact(c, "bad-config", "no-manifest", etcdops.Likely, "unit", manifest, manifest+": not found")
+	default:
+		causes.addFact(c, "bad-config", "no-unit", etcdops.Likely, "unit", u.Name, u.Name+": not found")
+	}
+}
+
+// newMachine chooses the words about a machine without etcd: who lets it join, and what has to
+// come first.
+func newMachine(f etcdops.Facts, quorum etcdops.Quorum, c *nodeCase) string {
+	switch joins := f.Platform().Traits().JoinedBy != ""; {
+	case joins && quorum.Holds:
+		return ""
+	case joins:
+		return "no-quorum"
+	case !quorum.Holds:
+		return "unit-no-quorum"
+	case !c.listed:
+		return "spare"
+	}
+	return "unit"
+}
+
+// heldByRun reports whether a run of novatui that did not end keeps the service down: in
+// the way that only it uses, or in another one on a node where runs have worked. One that
+// ends lets it go.
+func heldByRun(f etcdops.Facts, n etcdops.NodeFacts) bool {
+	if n.Service.HeldByUs {
+		return !f.HeldByGone(n)
+	}
+	return n.Service.Held && !n.Service.Running() && len(n.Runs) > 0
+}
+
+// asideByRun is where the run that keeps a unit down has set the data aside, empty where
+// it has not come so far. What a run sets aside and its folder on the node have one tag.
+func asideByRun(f etcdops.Facts, n etcdops.NodeFacts) string {
+	if !heldByRun(f, n) || len(n.Runs) == 0 {
+		return ""
+	}
+	tag := path.Base(slices.Max(n.Runs))
+	at := slices.IndexFunc(n.Asides, func(dir string) bool { return strings.HasSuffix(dir, "novatui-"+tag) })
+	if at < 0 {
+		return ""
+	}
+	return n.Asides[at]
+}
+
+// checkEnd reads how a service that is down came to its end.
+func checkEnd(causes *causeBuilder, c *nodeCase) {
+	u := c.facts.Service
+	switch {
+	case u.Result == etcdops.ResultOutOfMemory || causes.list.has(c.facts.Node, "oom-killed"):
+	case c.wasRebooted():
+		causes.addFact(c, "host-crash", "", etcdops.Likely, "unit", "",
+			fmt.Sprintf("the host booted %d s ago; etcd wrote no word of a stop before; %s", c.facts.Host.UptimeSeconds, serviceText(u)))
+	case u.State == etcdops.ServiceStopped && endedCleanly(u):
+		causes.addFact(c, "stopped-by-supervisor", "", etcdops.Certain, "unit", "", serviceText(u))
+	case killed(u):
+		causes.addFact(c, "unknown", "killed", etcdops.Likely, "unit", "", serviceText(u))
+	}
+}
+
+// suspended reports whether the service's own process was stopped by a signal.
+func suspended(n etcdops.NodeFacts) bool {
+	return slices.ContainsFunc(n.Running, func(p etcdops.ProcessFacts) bool {
+		return p.StoppedState && (n.Service.MainPID == 0 || p.PID == n.Service.MainPID)
+	})
+}
+
+// endedCleanly reports whether a service that is stopped was asked to: an end by SIGTERM
+// counts as success (systemd.service, SuccessExitStatus=).
+func endedCleanly(u etcdops.ServiceFacts) bool {
+	if u.ExitCode == "killed" || u.ExitCode == "dumped" {
+		return u.ExitStatus == 15 || u.ExitStatus == 2 || u.Result == etcdops.ResultSuccess
+	}
+	return u.ExitStatus == 0 && (u.Result == etcdops.ResultSuccess || u.Result == "")
+}
+
+// killed reports whether the service's process was ended by SIGKILL from outside.
+func killed(u etcdops.ServiceFacts) bool { return u.ExitCode == "killed" && u.ExitStatus == 9 }
+
+// wasRebooted reports whether the host booted after etcd's last words, which
+// were no farewell, and etcd was not started since.
+func (c *nodeCase) wasRebooted() bool {
+	r := c.newest()
+	if r == nil || !r.spoke || c.facts.Host.UptimeSeconds <= 0 || c.collectedAt.IsZero() {
+		return false
+	}
+	boot := c.now().Add(-time.Duration(c.facts.Host.UptimeSeconds) * time.Second)
+	last := r.lines[len(r.lines)-1].Time
+	return !last.IsZero() && last.Before(boot) && !saidFarewell(r)
+}
+
+func saidFarewell(r *run) bool {
+	return slices.ContainsFunc(r.lines, func(l etcdlog.Line) bool {
+		return strings.Contains(l.Msg, "received signal; shutting down") ||
+			strings.Contains(l.Msg, "signal, shutting down") || strings.Contains(l.Msg, "closed etcd server")
+	})
+}
+
+// heldText is serviceText of a service that is held down.
+func heldText(u etcdops.ServiceFacts) string {
+	text := serviceText(u)
+	if u.Enabled != "" {
+		text += ", masked (" + u.Enabled + ")"
+	}
+	if u.HeldBy != "" {
+		text += ", held by run " + u.HeldBy
+	}
+	return text
+}
+
+// serviceText is what the platform says of a service, as evidence.
+func serviceText(u etcdops.ServiceFacts) string {
+	text := u.Name + ": " + u.Words()
+	if u.Result != "" {
+		text += ", result " + u.Result
+	}
+	if u.ExitCode != "" {
+		text += fmt.Sprintf(", last exit %s %d", u.ExitCode, u.ExitStatus)
+	}
+	if u.Restarts > 0 {
+		text += fmt.Sprintf(", %d restarts", u.Restarts)
+	}
+	if u.SinceSeconds > 0 {
+		text += fmt.Sprintf(", for %d s", u.SinceSeconds)
+	}
+	return text
+}

@@ -1,0 +1,290 @@
+package diagnosis
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/history"
+)
+
+// repairChooser chooses by the members' prospects, once it is clear which cluster and whose data are to be kept.
+type repairChooser struct {
+	facts   etcdops.Facts
+	cluster identity
+	hashes  hashComparison
+	younger etcdops.Snapshot
+	nodes   nodeList
+	quorum  etcdops.Quorum
+	causes  causeList
+	seats   seatList
+}
+
+// withQuorum: the cluster serves. Restart before repair from outside before
+// rejoin; one member at a time where data are replaced.
+func (ch repairChooser) withQuorum() etcdops.Recommendation {
+	if nodes := ch.seats.listWith(doubtful); len(nodes) > 0 {
+		return unsafeTo("hashes-undecided", "nodes", nodes)
+	}
+	if nodes := listHeldByRuns(ch.facts); len(nodes) > 0 {
+		return act(etcdops.ProcedureFixCause, nodes, "resume", "run", findHolder(ch.facts, nodes))
+	}
+	if nodes := listExpired(ch.facts); len(nodes) > 0 {
+		return act(etcdops.ProcedureRenew, nodes, "renew")
+	}
+	if len(ch.cluster.superseded) > 0 { // while they serve, somebody may read old data, and write to them
+		return act(etcdops.ProcedureRejoin, ch.cluster.superseded[:1], "given-up", "all", ch.cluster.superseded)
+	}
+	if nodes := ch.seats.listWith(restartable); len(nodes) > 0 {
+		return act(etcdops.ProcedureRestart, nodes[:1], more(nodes, "restart-minority", "restart-minority-first"))
+	}
+	if nodes := ch.listMoved(); len(nodes) > 0 {
+		return act(etcdops.ProcedureReaddress, nodes, "readdress")
+	}
+	if nodes := ch.seats.listWith(fixable); len(nodes) > 0 {
+		why := "fix-outside"
+		if ch.causes.provesBadData(nodes[0], ch.hashes) {
+			why = "fix-first"
+		}
+		return act(etcdops.ProcedureFixCause, nodes, why, "cause", ch.causes.nameOutside(nodes[0]))
+	}
+	if len(ch.seats.listWith(unseen)) > 0 {
+		return hostsFirst(ch.facts, "host-first", ch.seats.listWith(unseen))
+	}
+	if nodes := ch.seats.listWith(broken); len(nodes) > 0 {
+		// One change of the membership at a time: a member that was added becomes a full one first.
+		pending := ch.seats.with(joining).filter(func(s *seat) bool { return s.listed && (s.Member.Learner || s.Member.Unstarted()) })
+		if len(pending) > 0 {
+			return ch.wait(pending.listNodes())
+		}
+		if !survivesRemoval(ch.quorum) {
+			return unsafeTo("member-elsewhere")
+		}
+		if ch.causes.has(nodes[0], "new-machine") {
+			return ch.letJoin(nodes[:1])
+		}
+		cause := ch.causes.listCredible(nodes[0]).nameFirst(func(c etcdops.Cause) bool { return c.Data })
+		return act(etcdops.ProcedureRejoin, nodes[:1], more(nodes, "rejoin", "rejoin-first"), "cause", cause)
+	}
+	if nodes := ch.seats.listWith(failing); len(nodes) > 0 {
+		return unsafeTo("unknown-failure", "nodes", nodes)
+	}
+	return ch.nothingBroken()
+}
+
+// nothingBroken: the cluster serves, and no member has to be repaired. Something else may
+// still be wrong.
+func (ch repairChooser) nothingBroken() etcdops.Recommendation {
+	if len(ch.facts.OutOfSpace()) > 0 && ch.canMakeRoom() {
+		return act(etcdops.ProcedureDefrag, ch.nodes.listMemberNodes(), "defrag")
+	}
+	// Every cause outside the data will hurt, but for those that etcd lives with while it runs.
+	hurts := func(c etcdops.Cause) bool { return c.ID != "clock-skew" && c.ID != "slow-disk" }
+	ailing := ch.nodes.listNames(func(c *nodeCase) bool {
+		return c.healthy && slices.ContainsFunc(ch.causes.listOutside(c.facts.Node), hurts)
+	})
+	if len(ailing) > 0 {
+		return act(etcdops.ProcedureFixCause, ailing, "fix-while-healthy", "cause", ch.causes.nameOutside(ailing[0]))
+	}
+	if ch.causes.contains("data-inconsistent") {
+		return unsafeTo("alarm-corrupt")
+	}
+	if len(ch.seats.with(elsewhere)) > 0 {
+		return unsafeTo("member-elsewhere")
+	}
+	if nodes := ch.seats.listWith(joining); len(nodes) > 0 {
+		return ch.wait(nodes)
+	}
+	if s := ch.younger; s.Path != "" {
+		return unsafeTo("younger", "node", s.Node, "path", s.Path)
+	}
+	// A node may be out of reach although its etcd answers, or even serves.
+	awayAndDown := ch.nodes.listNames(func(c *nodeCase) bool { return !c.facts.Reachable && !c.healthy })
+	if len(awayAndDown) > 0 {
+		return hostsFirst(ch.facts, "host-first", awayAndDown)
+	}
+	away := ch.nodes.listNames(func(c *nodeCase) bool { return !c.facts.Reachable })
+	if len(away) > 0 {
+		return act(etcdops.ProcedureFixCause, away, "host-away")
+	}
+	leaderless := ch.seats.filter(func(s *seat) bool { return s.listed && s.State == etcdops.StateNoQuorum })
+	if len(leaderless) > 0 {
+		return unsafeTo("no-leader-there", "nodes", leaderless.listNodes())
+	}
+	if nodes := listExpiring(ch.facts); len(nodes) > 0 {
+		return act(etcdops.ProcedureRenew, nodes, "renew-soon")
+	}
+	return allWell(ch.nodes)
+}
+
+// withoutQuorum: nothing can be written. Members that only have to be brought
+// back come first, because that loses nothing; then the newest sound data;
+// a snapshot last. What cannot be seen counts as alive and blocks the last two.
+func (ch repairChooser) withoutQuorum(sources *sourceChooser) etcdops.Recommendation {
+	voters := ch.seats.voters()
+	up := len(voters.with(serving, joining))
+	curable := listCurable(ch.causes, ch.seats)
+	down, fix := len(voters.with(restartable)), len(curable)
+	needed := ch.quorum.Needed
+	if nodes := listHeldByRuns(ch.facts); len(nodes) >= needed {
+		// Only a restore or a salvage stops so many. What it has set aside or put
+		// into place by now says nothing of what is lost.
+		return act(etcdops.ProcedureFixCause, nodes, "resume", "run", findHolder(ch.facts, nodes))
+	}
+	// Members with expired certificates do not talk to each other, whatever else is wrong.
+	if nodes := listExpired(ch.facts); len(nodes) > 0 {
+		return act(etcdops.ProcedureRenew, nodes, "renew-all")
+	}
+	switch {
+	case len(voters.with(doubtful)) > 0:
+		return unsafeTo("hashes-undecided", "nodes", ch.seats.listWith(doubtful))
+	case up >= needed && down == 0 && fix == 0:
+		return ch.upButNoLeader()
+	case up+down >= needed && down > 0:
+		return ch.restartForQuorum()
+	case up+down+fix >= needed && fix > 0:
+		if moved := ch.listMoved(); up+down+fix-len(moved) < needed {
+			if r, ok := ch.rebuiltMoved(moved); ok {
+				return r
+			}
+		}
+		return act(etcdops.ProcedureFixCause, curable, "fix-majority", "cause", ch.causes.nameOutside(curable[0]))
+	case len(voters.with(unseen)) > 0:
+		return hostsFirst(ch.facts, "host-first", ch.seats.listWith(unseen))
+	case len(voters.with(elsewhere)) > 0:
+		return unsafeTo("member-elsewhere")
+	case up+down+fix+len(voters.with(failing)) >= needed:
+		return unsafeTo("unknown-failure", "nodes", ch.seats.listWith(failing))
+	}
+	return ch.oldMajorityGone(sources)
+}
+
+// oldMajorityGone: too few members can come back as they are.
+func (ch repairChooser) oldMajorityGone(sources *sourceChooser) etcdops.Recommendation {
+	if nodes := listSoundest(ch.facts, ch.seats); len(nodes) > 0 {
+		return sources.salvageOrRestore(nodes)
+	}
+	if nodes := ch.seats.listWith(restartable); len(nodes) > 0 {
+		return act(etcdops.ProcedureRestart, nodes, "restart-to-see")
+	}
+	if nodes := ch.seats.listWith(fixable); len(nodes) > 0 {
+		return act(etcdops.ProcedureFixCause, nodes, "fix-first", "cause", ch.causes.nameOutside(nodes[0]))
+	}
+	if nodes := ch.seats.listWith(joining); len(nodes) > 0 {
+		return ch.wait(nodes)
+	}
+	if nodes := ch.seats.listWith(failing); len(nodes) > 0 {
+		return unsafeTo("unknown-failure", "nodes", nodes)
+	}
+	// A stale member's log lacks what it had acknowledged, but some data is there, and may be newer than a snapshot.
+	stale := ch.seats.voters().filter(func(s *seat) bool {
+		return s.node != nil && ch.causes.has(s.Node, "raft-lost-log") && s.node.isDataIntact()
+	})
+	return sources.withoutSoundMember(stale.listNodes(), OwnDatabases(ch.facts, ch.causes))
+}
+
+// upButNoLeader: enough members run, yet they elect nobody.
+func (ch repairChooser) upButNoLeader() etcdops.Recommendation {
+	nodes := ch.nodes.listNames(func(c *nodeCase) bool { return len(ch.causes.listOutside(c.facts.Node)) > 0 })
+	if len(nodes) > 0 {
+		return act(etcdops.ProcedureFixCause, nodes, "fix-majority", "cause", ch.causes.nameOutside(nodes[0]))
+	}
+	if len(ch.seats.voters().with(joining)) > 0 {
+		return ch.wait(ch.seats.listWith(joining))
+	}
+	return unsafeTo("no-leader")
+}
+
+// restartForQuorum recommends the restart that brings quorum back, and says whether the databases were verified.
+func (ch repairChooser) restartForQuorum() etcdops.Recommendation {
+	nodes := ch.seats.listWith(restartable)
+	verified := all(nodes, func(node string) bool {
+		own, _ := ch.facts.Copies.Of(node)
+		return own.Condition == history.Whole
+	})
+	return act(etcdops.ProcedureRestart, nodes, "restart-quorum", "needed", ch.quorum.Needed, "several", len(nodes) > 1, "verified", verified)
+}
+
+// rebuiltMoved recommends what helps where so many masters have new addresses that no
+// quorum can form: each member knows the others by their old ones only, and without a
+// quorum it cannot be told the new ones.
+func (ch repairChooser) rebuiltMoved(moved []string) (r etcdops.Recommendation, ok bool) {
+	sources := listSoundest(ch.facts, ch.seats)
+	if len(moved) == 0 || len(sources) == 0 || len(listCurable(ch.causes, ch.seats)) > len(moved) || len(ch.seats.voters().with(unseen, elsewhere)) > 0 {
+		return r, false
+	}
+	return act(etcdops.ProcedureSalvage, sources[:1], "salvage-moved", "source", sources[0], "moved", moved), true
+}
+
+// letJoin: a machine without etcd becomes a member, again or for the first time.
+func (ch repairChooser) letJoin(nodes []string) etcdops.Recommendation {
+	switch c := ch.nodes.find(nodes[0]); {
+	case ch.facts.Platform().Traits().JoinedBy != "":
+		return act(etcdops.ProcedureFixCause, nodes, "join-kubeadm")
+	case c.listed:
+		return act(etcdops.ProcedureJoin, nodes, "join-again")
+	}
+	return act(etcdops.ProcedureJoin, nodes, "join")
+}
+
+// allWell: there is nothing to do.
+func allWell(nodes nodeList) etcdops.Recommendation {
+	for _, c := range nodes {
+		if c.notNeeded && !c.facts.Distro.NeedsNoMember() {
+			return act(etcdops.ProcedureNone, nil, "healthy-spare", "node", c.facts.Node)
+		}
+	}
+	return act(etcdops.ProcedureNone, nil, "healthy")
+}
+
+// isAllWell reports whether a recommendation is that of allWell.
+func isAllWell(r etcdops.Recommendation) bool {
+	return r.Procedure == etcdops.ProcedureNone && strings.HasPrefix(r.Why.ID, "diagnosis.rec.healthy")
+}
+
+// To wait is an advice only as long as something goes on. How long that may take, in seconds, stands here.
+const (
+	// A learner that has the data is promoted at once by whoever has added it.
+	promotedAfter = 60
+	// One that gets them by a snapshot takes some minutes, on a slow network too.
+	learnsFor = 10 * 60
+	// Members that only have to find each other need seconds.
+	findsFor = 2 * 60
+	// systemd itself gives a start up after a minute and a half.
+	startsFor = 3 * 60
+)
+
+// wait recommends to wait for members that are on their way, or, where one has been for too long,
+// what ends that.
+func (ch repairChooser) wait(nodes []string) etcdops.Recommendation {
+	young := false
+	for _, s := range ch.seats {
+		c := s.node
+		if c == nil || !slices.Contains(nodes, s.Node) {
+			continue
+		}
+		since := c.facts.Service.SinceSeconds
+		young = young || since < findsFor
+		if s.State != etcdops.StateLearner || !ch.quorum.Holds || s.Member.ID == "" {
+			continue
+		}
+		about := ch.facts.WithEtcdctl("member", c.memberName(), "id", s.Member.ID, "minutes", since/60)
+		inSync := hasMost(ch.facts, ch.cluster, c)
+		switch {
+		case inSync && since >= promotedAfter:
+			return act(etcdops.ProcedureFixCause, []string{s.Node}, "promote", about...)
+		case !inSync && since >= learnsFor:
+			return act(etcdops.ProcedureFixCause, []string{s.Node}, "learner-stuck", about...)
+		}
+	}
+	if !ch.quorum.Holds && !young {
+		return unsafeTo("no-leader")
+	}
+	return act(etcdops.ProcedureNone, nil, "wait", "waiting", nodes)
+}
+
+// hasMost is etcd's own condition for a promotion: the learner has nine tenths of the log
+// (server/etcdserver: readyPercentThreshold).
+func hasMost(f etcdops.Facts, cluster identity, c *nodeCase) bool {
+	return c.facts.Endpoint.Answers && float64(c.facts.Endpoint.RaftIndex) >= 0.9*float64(furthestIndex(f, cluster))
+}
