@@ -32,8 +32,9 @@ help.novatui.long: |-
   The cluster is discovered from one control-plane node: --nodes ops@m1, or
   this machine if it runs etcd. Or use a cluster file: --cluster FILE, else
   ./novatui.yaml, else one in ~/.config/novatui/clusters (you choose among several).
-  No agent or root login is required: novatui uses your ssh, and sudo may prompt for
-  a password.
+  You install nothing on the nodes and need no root login: novatui uses your ssh, and
+  sudo may prompt for a password. To read database files it uploads its own agent,
+  which opens no port and exits after each request.
 help.flag.cluster: "cluster `FILE`, Ansible inventory or kubeconfig"
 help.flag.unit: "`NAME` of etcd's systemd unit, if the nodes run several (etcd-events)"
 help.flag.nodes: "one or more control-plane nodes, instead of a cluster file: `[user@]host[:port],...`"
