@@ -192,8 +192,8 @@ bench-e2e: ## a restore of 1 GiB beside Ansible's and beside the floor, and diag
 	go test -tags e2e -run '^$$' -bench . -benchtime 15x -timeout 60m ./e2e/kubeadm
 
 .PHONY: pictures
-pictures: bin/novatui ## make the pictures and the recording of the docs: repairs a lab in tmux (needs tmux; 4 minutes)
-	go run ./docs/pictures
+pictures: bin/novatui ## make the manual's pictures, or with ALL=DIR every screen, size and language there (needs tmux; 4 minutes)
+	go run ./docs/pictures -all '$(ALL)'
 
 .PHONY: clean
 clean: ## remove what build wrote

@@ -1,6 +1,7 @@
 package msg
 
 import (
+	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -88,7 +89,7 @@ func TestTextsUseTheWordsOfTheField(t *testing.T) {
 		terms [][]term
 	}{
 		{[]string{"../locales/*/*.yaml", "../drills/*/drill.yaml"}, [][]term{avoidedEverywhere, avoidedOnScreens}},
-		{[]string{"../../*.md", "../../docs/*.md"}, [][]term{avoidedEverywhere}},
+		{listPageGlobs(t), [][]term{avoidedEverywhere}},
 	} {
 		find := compileTerms(group.terms...)
 		for _, glob := range group.globs {
@@ -105,6 +106,22 @@ func TestTextsUseTheWordsOfTheField(t *testing.T) {
 			}
 		}
 	}
+}
+
+// listPageGlobs returns patterns for the pages at the top of the repository, and for those at any depth below docs.
+func listPageGlobs(t *testing.T) []string {
+	t.Helper()
+	globs := []string{"../../*.md"}
+	err := filepath.WalkDir("../../docs", func(path string, _ fs.DirEntry, err error) error {
+		if filepath.Ext(path) == ".md" {
+			globs = append(globs, path)
+		}
+		return err
+	})
+	if err != nil || len(globs) == 1 {
+		t.Fatalf("no page was found below docs: %v", err)
+	}
+	return globs
 }
 
 func TestAvoidedTermsAreFoundInProseOnly(t *testing.T) {

@@ -89,9 +89,9 @@ func TestGoldenJSON(t *testing.T) {
 
 func TestEveryDocumentedSchemaIsPinned(t *testing.T) {
 	fields := "\n" + read(t, "testdata/promised/json.txt")
-	schemas := regexp.MustCompile(`novatui/([a-z-]+)/v1`).FindAllStringSubmatch(read(t, "../../docs/architecture.md"), -1)
+	schemas := regexp.MustCompile(`novatui/([a-z-]+)/v1`).FindAllStringSubmatch(read(t, "../../docs/reference/scripting.md"), -1)
 	if len(schemas) == 0 {
-		t.Fatal("docs/architecture.md names no schema")
+		t.Fatal("docs/reference/scripting.md names no schema")
 	}
 	for _, schema := range schemas {
 		if !strings.Contains(fields, "\n"+schema[1]+" ") {

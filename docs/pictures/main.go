@@ -1,8 +1,10 @@
 // Command pictures makes the pictures of the docs from the program itself: it breaks and repairs a lab in tmux as a
-// person would, and writes each screen as SVG. It needs tmux and bin/novatui (make pictures).
+// person would, and writes the screens that the manual shows as SVG. With -all it writes every screen in every size and
+// language instead. It needs tmux and bin/novatui (make pictures).
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -17,22 +19,29 @@ import (
 	"github.com/charmbracelet/x/ansi"
 )
 
-const clusterName = "nova-lab"
+const (
+	clusterName = "nova-lab"
+	recording   = "repair.svg"
+)
+
+// manualScreens are the screens that the manual shows. No others are committed.
+var manualScreens = []string{"changes", "dashboard", "incident", "plan", "quiz", "run", "space"}
 
 func main() {
 	program := flag.String("program", "bin/novatui", "the program to show")
-	out := flag.String("out", "docs/pictures", "directory for the pictures")
+	out := flag.String("out", "docs/pictures", "directory for the manual's pictures")
+	all := flag.String("all", "", "write every screen, size and language into this `directory` instead")
 	flag.Parse()
-	if err := run(*program, *out); err != nil {
+	if err := run(*program, cmp.Or(*all, *out), *all != ""); err != nil {
 		fmt.Fprintln(os.Stderr, "pictures:", err)
 		os.Exit(1)
 	}
 }
 
-func run(program, out string) (err error) {
+func run(program, out string, all bool) (err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), 15*time.Minute)
 	defer cancel()
-	t := &terminal{ctx: ctx, out: out}
+	t := &terminal{ctx: ctx, out: out, all: all}
 	if t.program, err = filepath.Abs(program); err != nil {
 		return fmt.Errorf("finding %s: %w", program, err)
 	}
@@ -86,7 +95,7 @@ func recordRepair(t *terminal) {
 	t.press("a")
 	t.waitFor("HEALTHY")
 	t.linger(reading)
-	t.write("repair.svg", animate(t.frames, time.Since(t.began), usual))
+	t.write(recording, animate(t.frames, time.Since(t.began), usual))
 	t.began = time.Time{}
 }
 
@@ -123,8 +132,13 @@ func showTabs(t *terminal) {
 	t.shoot("snapshots")
 	t.etcdctl(1, "del", "--prefix", "/registry/deployments/orders/")
 	t.press("Enter")
-	t.waitFor("Changed since")
-	t.press("Down", "Enter", "Down")
+	// The lab's objects are random, and a kind with few changes is open from the start.
+	tree := t.await("the changes", regexp.MustCompile(`[▸▾] Deployment`).MatchString)
+	t.press("Down")
+	if strings.Contains(ansi.Strip(tree), "▸ Deployment") {
+		t.press("Enter")
+	}
+	t.press("Down")
 	t.waitFor("apiVersion")
 	t.shoot("changes")
 	t.press("4")

@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -33,6 +34,8 @@ var (
 type terminal struct {
 	ctx          context.Context //nolint:containedctx // It lives as long as one script.
 	program, out string
+	// all asks for every screen, size and language, and not only for the manual's pictures.
+	all bool
 	// dir has the lab, the state directory and tmux's socket, and is the working directory.
 	dir string
 	err error
@@ -100,20 +103,35 @@ func (t *terminal) linger(d time.Duration) {
 
 var cyrillic = regexp.MustCompile(`\p{Cyrillic}`)
 
-// shoot takes pictures of the screen in every size and language. A question takes no keys but its answer, so around
-// is what closes it before the language is switched, and what opens it again.
+// shoot takes the pictures of a screen that were asked for. around is as in shootVariants.
 func (t *terminal) shoot(name string, around ...string) {
+	switch {
+	case t.all:
+		t.shootVariants(name, around)
+	case slices.Contains(manualScreens, name):
+		t.write(name+".svg", t.drawScreen(name, usual, "en"))
+	}
+}
+
+// drawScreen resizes the terminal, and returns the screen as SVG once it is complete in that size and language.
+func (t *terminal) drawScreen(name string, at size, lang string) string {
+	t.tmux("resize-window", "-x", strconv.Itoa(at.w), "-y", strconv.Itoa(at.h))
+	last := ""
+	screen := t.await(name, func(plain string) bool {
+		// A frame is complete when its last rule has the new width, and it has stopped changing.
+		lines, settled := strings.Split(strings.TrimRight(plain, "\n"), "\n"), plain == last
+		last = plain
+		return settled && len(lines) == at.h && strings.Count(lines[at.h-2], "─") == at.w-2 && cyrillic.MatchString(lines[at.h-1]) == (lang == "ru")
+	})
+	return svg(screen, at)
+}
+
+// shootVariants takes pictures of the screen in every size and language. A question takes no keys but its answer, so
+// around is what closes it before the language is switched, and what opens it again.
+func (t *terminal) shootVariants(name string, around []string) {
 	for _, lang := range msg.Languages {
 		for _, at := range sizes {
-			t.tmux("resize-window", "-x", strconv.Itoa(at.w), "-y", strconv.Itoa(at.h))
-			last := ""
-			screen := t.await(name, func(plain string) bool {
-				// A frame is complete when its last rule has the new width, and it has stopped changing.
-				lines, settled := strings.Split(strings.TrimRight(plain, "\n"), "\n"), plain == last
-				last = plain
-				return settled && len(lines) == at.h && strings.Count(lines[at.h-2], "─") == at.w-2 && cyrillic.MatchString(lines[at.h-1]) == (lang == "ru")
-			})
-			t.write(filepath.Join(fmt.Sprintf("%dx%d", at.w, at.h), name+"."+lang+".svg"), svg(screen, at))
+			t.write(filepath.Join(fmt.Sprintf("%dx%d", at.w, at.h), name+"."+lang+".svg"), t.drawScreen(name, at, lang))
 		}
 		if len(around) == 0 {
 			t.press("L")

@@ -34,7 +34,7 @@ func TestPageOfSymptoms(t *testing.T) {
 	}
 	// What has no message of its own: nobody can search for it.
 	silent := []string{"healthy", "unknown", "host-crash", "stopped-by-supervisor", "lock-held", "new-machine", "data-parted", "data-dir-not-mounted", "wal-behind-db", "peer-down"}
-	distributions, err := os.ReadFile("../../docs/distributions.md") // Their causes are found in files, not in a log.
+	distributions, err := os.ReadFile("../../docs/incident/distributions.md") // Their causes are found in files, not in a log.
 	if err != nil {
 		t.Fatal(err)
 	}
