@@ -9,26 +9,31 @@ import (
 	"github.com/novatui/novatui/workflows/engine"
 )
 
-type applyFlags struct {
+// runOptions are those of the commands that begin or continue a run.
+type runOptions struct {
+	term     *terminal
+	sessions *connector
+
 	confirm   string
 	overrides []string
 	dry       bool
 	takeOver  bool
+	backup    string // only for a stored run
 }
 
-func (f *applyFlags) register(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.confirm, "confirm", "", "help.flag.confirm")
-	cmd.Flags().StringArrayVar(&f.overrides, "override", nil, "help.flag.override")
-	cmd.Flags().BoolVar(&f.takeOver, "take-over", false, "help.flag.take-over")
+func (o *runOptions) register(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&o.confirm, "confirm", "", "help.flag.confirm")
+	cmd.Flags().StringArrayVar(&o.overrides, "override", nil, "help.flag.override")
+	cmd.Flags().BoolVar(&o.takeOver, "take-over", false, "help.flag.take-over")
 }
 
-func (f *applyFlags) approval() (engine.Approval, error) {
-	overrides, err := parseOverrides(f.overrides)
-	return engine.Approval{Confirm: f.confirm, Overrides: overrides, TakeOver: f.takeOver}, err
+func (o *runOptions) approval() (engine.Approval, error) {
+	overrides, err := parseOverrides(o.overrides)
+	return engine.Approval{Confirm: o.confirm, Overrides: overrides, TakeOver: o.takeOver}, err
 }
 
-func newApply(p *program) *cobra.Command {
-	var f applyFlags
+func newApply(term *terminal, sessions *connector) *cobra.Command {
+	o := &runOptions{term: term, sessions: sessions}
 	cmd := &cobra.Command{
 		Use:     "apply PLAN.json",
 		GroupID: groupRepair,
@@ -36,16 +41,16 @@ func newApply(p *program) *cobra.Command {
   novatui apply rejoin.json --dry-run
   novatui apply restore.json --confirm=prod --override 'restore-while-quorum=restore-while-quorum prod' -o json`,
 		Args:    exactly(msg.M("usage.arg.plan")),
-		PreRunE: p.offerFormats("text", "json"),
-		RunE:    func(cmd *cobra.Command, args []string) error { return p.apply(cmd.Context(), args[0], f) },
+		PreRunE: term.offerFormats("text", "json"),
+		RunE:    func(cmd *cobra.Command, args []string) error { return o.apply(cmd.Context(), args[0]) },
 	}
-	f.register(cmd)
-	cmd.Flags().BoolVar(&f.dry, "dry-run", false, "help.flag.dry-run")
+	o.register(cmd)
+	cmd.Flags().BoolVar(&o.dry, "dry-run", false, "help.flag.dry-run")
 	return cmd
 }
 
-func (p *program) apply(ctx context.Context, path string, f applyFlags) error {
-	approval, err := f.approval()
+func (o *runOptions) apply(ctx context.Context, path string) error {
+	approval, err := o.approval()
 	if err != nil {
 		return err
 	}
@@ -54,34 +59,34 @@ func (p *program) apply(ctx context.Context, path string, f applyFlags) error {
 		return err
 	}
 	if stored.Manual {
-		return p.runner().RefuseManual(stored)
+		return o.term.runner().RefuseManual(stored)
 	}
-	asks := stored.Destroys() && approval.Confirm == "" && !f.dry && p.format == "text" && p.attended()
+	asks := stored.Destroys() && approval.Confirm == "" && !o.dry && o.term.format == "text" && o.term.attended()
 	if !asks {
-		if err := p.runner().CheckConfirmed(stored, approval, f.dry); err != nil {
+		if err := o.term.runner().CheckConfirmed(stored, approval, o.dry); err != nil {
 			return err
 		}
 	}
-	s, err := p.openSession(ctx)
+	s, err := o.sessions.open(ctx)
 	if err != nil {
 		return err
 	}
 	defer s.Close()
-	plan, err := p.runner().Replan(ctx, s, stored, approval)
+	plan, err := o.term.runner().Replan(ctx, s, stored, approval)
 	if err != nil {
 		return err
 	}
 	var run *engine.Run
 	if asks {
-		run, err = p.runner().BeginAsking(ctx, s, plan, approval)
+		run, err = o.term.runner().BeginAsking(ctx, s, plan, approval)
 	} else {
-		run, err = s.Begin(ctx, plan, approval, f.dry)
+		run, err = s.Begin(ctx, plan, approval, o.dry)
 	}
 	if err != nil {
-		return p.runner().ExplainStartError(err)
+		return o.term.runner().ExplainStartError(err)
 	}
-	if f.dry {
-		p.say("%s", p.t("cmd.run.dry"))
+	if o.dry {
+		o.term.printLine("cmd.run.dry")
 	}
-	return p.runner().Finish(ctx, s, run, plan, p.wantsJSON())
+	return o.term.runner().Finish(ctx, s, run, plan, o.term.wantsJSON())
 }

@@ -20,8 +20,8 @@ import (
 // terminal it asks by the operator's own SSH_ASKPASS, as ssh does. Without that, and with
 // --batch, every question is declined, with words that say what it was and what to do.
 type terminalAsker struct {
-	p  *program
-	mu sync.Mutex
+	term *terminal
+	mu   sync.Mutex
 }
 
 var _ remote.Asker = (*terminalAsker)(nil)
@@ -31,7 +31,7 @@ var _ remote.Asker = (*terminalAsker)(nil)
 // else is a no. Secrets are read without echo and never leave the answer.
 func (a *terminalAsker) Ask(ctx context.Context, q remote.Question) (string, error) {
 	if q.Kind == "notice" {
-		a.tell(a.p.t("cmd.ask.notice", "host", q.Host, "said", q.Said != ""))
+		a.term.printWrapped("cmd.ask.notice", "host", q.Host, "said", q.Said != "")
 		a.quote(q.Said)
 		<-ctx.Done() // It is shown until the login goes on; meanwhile others may ask.
 		return "", nil
@@ -41,74 +41,71 @@ func (a *terminalAsker) Ask(ctx context.Context, q remote.Question) (string, err
 	if err := ctx.Err(); err != nil {
 		return "", fmt.Errorf("prompting for node %s: %w", q.Node, err)
 	}
-	tty, err := a.p.terminal()
+	tty, err := a.term.openPrompt()
 	if err != nil {
-		if program := a.p.askProgram(); program != "" && q.Kind != "changed-keys" {
+		if program := a.askProgram(); program != "" && q.Kind != "changed-keys" {
 			return a.askByProgram(ctx, program, q)
 		}
-		why := a.p.unattended(q)
-		a.tell(q.Node + ": " + why)
+		why := a.unattended(q)
+		a.term.printParagraph(q.Node + ": " + why)
 		return "", fmt.Errorf("%w: %s", remote.ErrDeclined, why)
 	}
 	defer tty.Close()
 	switch q.Kind {
 	case "host-key":
-		a.tell(a.p.t("cmd.ask.host-key", "node", q.Node, "host", q.Host))
-		a.p.say("  %s %s", q.KeyType, q.Fingerprint)
+		a.term.printWrapped("cmd.ask.host-key", "node", q.Node, "host", q.Host)
+		a.term.printf("  %s %s", q.KeyType, q.Fingerprint)
 		if q.Said != "" {
-			a.tell(a.p.t("cmd.ask.others"))
+			a.term.printWrapped("cmd.ask.others")
 			a.quote(q.Said)
 		}
-		a.tell(a.p.t("cmd.ask.host-key-compare"))
-		a.p.say("  %s", a.p.t("ui.prompt.host-key.command"))
+		a.term.printWrapped("cmd.ask.host-key-compare")
+		a.term.printf("  %s", a.term.text("ui.prompt.host-key.command"))
 		if q.File != "" {
-			a.tell(a.p.t("ssh.host-key-file", "file", q.File))
+			a.term.printWrapped("ssh.host-key-file", "file", q.File)
 		}
-		tty.prompt(a.p.t("cmd.ask.host-key-prompt"))
+		tty.prompt(a.term.text("cmd.ask.host-key-prompt"))
 		return a.yes(ctx, tty, "the host key of "+q.Host)
 	case "changed-keys":
-		a.tell(a.p.t("ui.prompt.changed-keys.text", "node", q.Node))
+		a.term.printWrapped("ui.prompt.changed-keys.text", "node", q.Node)
 		a.quote(q.Said)
-		a.tell(a.p.t("cmd.ask.host-key-compare"))
-		a.p.say("  %s", a.p.t("ui.prompt.host-key.command"))
-		a.tell(a.p.t("ui.prompt.changed-keys.file", "file", q.File))
-		tty.prompt(a.p.t("cmd.ask.changed-keys-prompt"))
+		a.term.printWrapped("cmd.ask.host-key-compare")
+		a.term.printf("  %s", a.term.text("ui.prompt.host-key.command"))
+		a.term.printWrapped("ui.prompt.changed-keys.file", "file", q.File)
+		tty.prompt(a.term.text("cmd.ask.changed-keys-prompt"))
 		return a.yes(ctx, tty, "the replacement")
 	case "sudo":
-		a.tell(a.p.msgs().S(q.Text))
-		tty.prompt(output.WrapSentence(a.p.t("cmd.ask.sudo"), ""))
+		a.term.printMsg(q.Text)
+		tty.prompt(output.WrapSentence(a.term.text("cmd.ask.sudo"), ""))
 		return a.yes(ctx, tty, "sudo on "+q.Node)
 	case "confirm":
-		tty.prompt(q.Node + ": " + a.p.t("cmd.ask.confirm", "subject", q.Subject))
+		tty.prompt(q.Node + ": " + a.term.text("cmd.ask.confirm", "subject", q.Subject))
 		return a.yes(ctx, tty, q.Subject)
 	}
 	return a.askText(ctx, tty, q)
 }
 
-// tell says a sentence, broken between words.
-func (a *terminalAsker) tell(text string) { a.p.say("%s", output.WrapSentence(text, "")) }
-
 // quote shows the other side's own words.
 func (a *terminalAsker) quote(said string) {
 	for line := range strings.SplitSeq(said, "\n") {
 		if line != "" {
-			a.p.say("  %s", remote.Clean(line))
+			a.term.printf("  %s", remote.Clean(line))
 		}
 	}
 }
 
 // unattended says what would have been asked, and what to do when nobody can answer.
-func (p *program) unattended(q remote.Question) string {
+func (a *terminalAsker) unattended(q remote.Question) string {
 	id := q.Kind
 	if !slices.Contains([]string{"host-key", "changed-keys", "sudo", "passphrase", "root"}, id) {
 		id = "other"
 	}
-	return p.t("cmd.unattended."+id, "host", q.Host, "type", q.KeyType, "fingerprint", q.Fingerprint, "subject", q.Subject, "batch", p.flags.batch)
+	return a.term.text("cmd.unattended."+id, "host", q.Host, "type", q.KeyType, "fingerprint", q.Fingerprint, "subject", q.Subject, "batch", a.term.batch)
 }
 
 // yes takes the word "yes" in any of our languages, whichever one is shown, and
 // nothing else. It is read as it was typed: no keyboard layout is guessed.
-func (a *terminalAsker) yes(ctx context.Context, tty *terminal, about string) (string, error) {
+func (a *terminalAsker) yes(ctx context.Context, tty *promptDevice, about string) (string, error) {
 	answer, err := tty.line(ctx)
 	switch {
 	case ctx.Err() != nil:
@@ -128,10 +125,10 @@ func saysYes(answer string) bool {
 }
 
 // askText asks for a passphrase, a password, a code.
-func (a *terminalAsker) askText(ctx context.Context, tty *terminal, q remote.Question) (string, error) {
+func (a *terminalAsker) askText(ctx context.Context, tty *promptDevice, q remote.Question) (string, error) {
 	a.quote(q.Said)
 	if q.Again {
-		a.tell(a.p.t("cmd.ask.again"))
+		a.term.printWrapped("cmd.ask.again")
 	}
 	var answer string
 	var err error
@@ -152,29 +149,28 @@ func (a *terminalAsker) askText(ctx context.Context, tty *terminal, q remote.Que
 
 // words are a question in one line, with its node.
 func (a *terminalAsker) words(q remote.Question) string {
-	p := a.p
 	prompt := q.Subject
 	switch q.Kind {
 	case "passphrase":
-		prompt = p.t("cmd.ask.passphrase", "file", q.Subject)
+		prompt = a.term.text("cmd.ask.passphrase", "file", q.Subject)
 	case "password":
-		prompt = p.t("cmd.ask.password", "node", q.Node, "host", q.Host)
+		prompt = a.term.text("cmd.ask.password", "node", q.Node, "host", q.Host)
 	case etcdops.QuestionEtcdPassword:
-		prompt = p.t("auth.prompt", "user", q.Subject)
+		prompt = a.term.text("auth.prompt", "user", q.Subject)
 	case "root":
-		prompt = p.t("cmd.ask.root", "host", q.Host, "program", q.Subject)
+		prompt = a.term.text("cmd.ask.root", "host", q.Host, "program", q.Subject)
 	}
 	return q.Node + ": " + remote.Clean(strings.TrimSpace(prompt))
 }
 
 // askProgram is the operator's own program for questions without a terminal, where his
 // environment names one that ssh would use too.
-func (p *program) askProgram() string {
-	require := p.getenv("SSH_ASKPASS_REQUIRE")
-	if p.flags.batch || require == "never" || p.getenv("DISPLAY") == "" && p.getenv("WAYLAND_DISPLAY") == "" && require != "force" {
+func (a *terminalAsker) askProgram() string {
+	require := a.term.env.get("SSH_ASKPASS_REQUIRE")
+	if a.term.batch || require == "never" || a.term.env.get("DISPLAY") == "" && a.term.env.get("WAYLAND_DISPLAY") == "" && require != "force" {
 		return ""
 	}
-	return p.getenv("SSH_ASKPASS")
+	return a.term.env.get("SSH_ASKPASS")
 }
 
 // askByProgram asks by SSH_ASKPASS. A host key is shown in full, as ssh shows it.
@@ -183,16 +179,16 @@ func (a *terminalAsker) askByProgram(ctx context.Context, program string, q remo
 	choice := q.Kind == "host-key" || q.Kind == "sudo" || q.Kind == "confirm"
 	switch q.Kind {
 	case "host-key":
-		prompt = a.p.t("cmd.ask.host-key", "node", q.Node, "host", q.Host) + "\n" + q.KeyType + " " + q.Fingerprint + "\n"
+		prompt = a.term.text("cmd.ask.host-key", "node", q.Node, "host", q.Host) + "\n" + q.KeyType + " " + q.Fingerprint + "\n"
 		if q.File != "" {
-			prompt += a.p.t("ssh.host-key-file", "file", remote.Clean(q.File)) + "\n"
+			prompt += a.term.text("ssh.host-key-file", "file", remote.Clean(q.File)) + "\n"
 		}
-		prompt += a.p.t("cmd.ask.host-key-prompt")
+		prompt += a.term.text("cmd.ask.host-key-prompt")
 	case "sudo":
-		prompt = a.p.msgs().S(q.Text) + "\n" + a.p.t("cmd.ask.sudo")
+		prompt = a.term.msgs().S(q.Text) + "\n" + a.term.text("cmd.ask.sudo")
 	}
 	cmd := exec.CommandContext(ctx, program, prompt+" ") //nolint:gosec // the operator's own program
-	cmd.Env = a.p.env
+	cmd.Env = a.term.env
 	out, err := cmd.Output()
 	answer := strings.TrimRight(string(out[:min(len(out), maxAnswer)]), "\r\n")
 	if err != nil || answer == "" && !q.TakesEmpty() || choice && !saysYes(answer) {

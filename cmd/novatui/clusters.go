@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
@@ -32,7 +32,7 @@ const (
 // clusterList is the clusters of several cluster files, of which none was chosen:
 // backend.Clusters over real connections.
 type clusterList struct {
-	p        *program
+	sessions *connector
 	files    []string
 	clusters []inventory.Cluster
 	problems []string
@@ -41,14 +41,14 @@ type clusterList struct {
 
 var _ backend.Clusters = (*clusterList)(nil)
 
-func (p *program) newClusterList(files []string) *clusterList {
-	l := &clusterList{p: p, files: files, slots: make(chan struct{}, glancesAtOnce)}
+func newClusterList(term *terminal, sessions *connector, files []string) *clusterList {
+	l := &clusterList{sessions: sessions, files: files, slots: make(chan struct{}, glancesAtOnce)}
 	for _, file := range files {
 		c, _, err := inventory.Load(file) // its warnings are said when it is opened
 		problem := ""
 		if err != nil {
 			// The whole path stands below, once.
-			problem = strings.ReplaceAll(p.fileProblems(err).Error(), file, filepath.Base(file))
+			problem = strings.ReplaceAll(fileProblems(term, err).Error(), file, filepath.Base(file))
 		}
 		inventory.MarkLocal(c.Nodes, session.IsHere)
 		l.clusters, l.problems = append(l.clusters, c), append(l.problems, problem)
@@ -79,15 +79,15 @@ func (l *clusterList) Look(ctx context.Context, i int) backend.Glance {
 		theirs := l.clusters[i].Stranger
 		return backend.Glance{State: etcdops.ClusterUnknown, Said: msg.M("trust.not-looked", "owner", theirs.Owner, "mode", theirs.Mode != 0)}
 	}
-	var asked decliner
-	s := l.p.sessionWith(l.clusters[i], ssh.Options{Asker: &asked, Undisturbed: true})
+	var asker decliner
+	s := l.sessions.sessionWith(l.clusters[i], nil, ssh.Options{Asker: &asker, Undisturbed: true})
 	defer s.Close()
 	f, v, err := s.Diagnose(ctx)
 	if err != nil {
 		return backend.Glance{State: etcdops.ClusterUnknown, Said: msg.M("clusters.late", "seconds", int(glanceTime.Seconds()))}
 	}
 	g := backend.Glance{State: v.State, Said: v.Headline}
-	g.Login = v.State == etcdops.ClusterUnknown && (asked.yes() || slices.ContainsFunc(f.Nodes, wantsLogin))
+	g.Login = v.State == etcdops.ClusterUnknown && (asker.asked.Load() || slices.ContainsFunc(f.Nodes, wantsLogin))
 	return g
 }
 
@@ -97,47 +97,37 @@ func wantsLogin(n etcdops.NodeFacts) bool {
 }
 
 // decliner answers no question, and remembers that there was one.
-type decliner struct {
-	mu    sync.Mutex
-	asked bool
-}
+type decliner struct{ asked atomic.Bool }
 
 // Ask implements remote.Asker.
 func (d *decliner) Ask(_ context.Context, q remote.Question) (string, error) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.asked = true
+	d.asked.Store(true)
 	return "", fmt.Errorf("%w: prompts are disabled while listing clusters (%s)", remote.ErrDeclined, q.Host)
-}
-
-func (d *decliner) yes() bool {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	return d.asked
 }
 
 // fromList lets the operator choose one of several cluster files, and opens the wizard on it;
 // from its first screen he can come back.
-func (p *program) fromList(ctx context.Context, files []string) error {
-	language, list, i := p.fileLanguage, p.newClusterList(files), -1
+func (w *wizard) fromList(ctx context.Context, files []string) error {
+	language, list, i := w.term.fileLanguage, newClusterList(w.term, w.sessions, files), -1
 	for {
-		p.msgs() // it is made once, before several looks need it
+		w.term.msgs() // it is made once, before several looks need it
 		var err error
-		i, err = ui.Choose(ctx, list, i, p.screen())
+		i, err = ui.Choose(ctx, list, i, w.term.screen())
 		if err != nil && runner.InterruptedBy(ctx) == "" {
 			return fmt.Errorf("listing clusters: %w", err)
 		}
 		if err != nil || i < 0 {
 			return err
 		}
-		p.flags.cluster = files[i]
-		cluster, err := p.inventory(ctx)
+		w.finder.origin.ClusterFile = files[i]
+		cluster, err := w.finder.inventory(ctx)
 		if err == nil {
-			err = p.openWizard(ctx, cluster, "", true)
+			err = w.openWizard(ctx, cluster, nil, true)
 		}
 		if !errors.Is(err, ui.ErrBack) && !errors.Is(err, errNotTrusted) {
 			return err
 		}
-		p.flags.cluster, p.flags.nodes, p.fileLanguage, p.printer = "", "", language, nil
+		w.finder.origin.ClusterFile, w.finder.origin.Nodes = "", ""
+		w.term.setFileLanguage(language)
 	}
 }

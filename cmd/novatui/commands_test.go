@@ -15,7 +15,8 @@ import (
 	"github.com/novatui/novatui/etcdops"
 )
 
-// TestTextsWithCommandsGoThroughTheLayout: p.t and Console.T drop the marks, and their commands would stay in their sentence.
+// TestTextsWithCommandsGoThroughTheLayout: terminal.text, what prints with it, and Console.T drop the marks, and their
+// commands would stay in their sentence.
 func TestTextsWithCommandsGoThroughTheLayout(t *testing.T) {
 	pr := msg.New("en").Marked()
 	for _, file := range goFiles(t, "cmd/novatui") {
@@ -23,9 +24,9 @@ func TestTextsWithCommandsGoThroughTheLayout(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, call := range regexp.MustCompile(`\b(?:p\.t|[cdr]\.T|[cC]onsole\.T)\("([a-z.-]+)"[,)]`).FindAllSubmatch(source, -1) {
+		for _, call := range regexp.MustCompile(`(?:\.text|\.printLine|\.printWrapped|\b[cdr]\.T|[cC]onsole\.T)\("([a-z.-]+)"[,)]`).FindAllSubmatch(source, -1) {
 			if slices.ContainsFunc(msg.Split(pr.T(string(call[1]))), func(b msg.Block) bool { return b.Command }) {
-				t.Errorf("%s: %s has a command: print it with p.advise", file, call[1])
+				t.Errorf("%s: %s has a command: print it with terminal.advise", file, call[1])
 			}
 		}
 	}
@@ -50,11 +51,11 @@ func TestCommandsOfADiagnosisCanBePasted(t *testing.T) {
 		Commands: []etcdops.FixCommand{{Node: "kube2", Line: "sed -i 's/a  b/c/' /etc/fstab"}, {Node: "kube2", Line: "swapoff -a"}},
 	}}}
 	for _, lang := range msg.Languages {
-		p := &program{printer: msg.New(lang)}
-		p.flags.nodes = "root@kube1"
+		p := &program{term: terminal{printer: msg.New(lang)}}
+		p.term.origin.Nodes = "root@kube1"
 		var out bytes.Buffer
-		p.stdout = &out
-		if err := p.console().WriteDiagnosis(output.Diagnosis{Causes: output.NewDiagnosis(f, v, nil, p.advicePrinter()).Causes}); err != nil {
+		p.term.stdout = &out
+		if err := p.term.console().WriteDiagnosis(output.Diagnosis{Causes: output.NewDiagnosis(f, v, nil, p.term.advicePrinter()).Causes}); err != nil {
 			t.Fatal(err)
 		}
 		lines := strings.Split(out.String(), "\n")
@@ -72,7 +73,7 @@ func TestCommandsOfADiagnosisCanBePasted(t *testing.T) {
 				t.Errorf("%s: %s", lines[at], said)
 			}
 		}
-		block := "\n" + p.t("advice.on-node", "node", "kube2") + "\n    sed -i 's/a  b/c/' /etc/fstab\n    swapoff -a\n"
+		block := "\n" + p.term.text("advice.on-node", "node", "kube2") + "\n    sed -i 's/a  b/c/' /etc/fstab\n    swapoff -a\n"
 		if !strings.Contains(out.String(), block) {
 			t.Errorf("%s: no block %s in\n%s", lang, block, &out)
 		}

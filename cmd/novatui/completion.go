@@ -12,14 +12,14 @@ import (
 var shells = []string{"bash", "zsh", "fish", "powershell"}
 
 // completeFormats offers the values of -o. A command declares them in its PreRunE, which does nothing else.
-func (p *program) completeFormats(cmd *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+func (t *terminal) completeFormats(cmd *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 	if cmd.PreRunE != nil {
 		_ = cmd.PreRunE(cmd, args) // An earlier, wrong -o on the line does not change what is offered.
 	}
-	return slices.DeleteFunc(slices.Clone(p.formats), func(format string) bool { return format == "" }), cobra.ShellCompDirectiveNoFileComp
+	return slices.DeleteFunc(slices.Clone(t.formats), func(format string) bool { return format == "" }), cobra.ShellCompDirectiveNoFileComp
 }
 
-func newCompletion(p *program) *cobra.Command {
+func newCompletion(term *terminal) *cobra.Command {
 	return &cobra.Command{
 		Use:     "completion bash|zsh|fish|powershell",
 		GroupID: groupProgram,
@@ -34,13 +34,13 @@ func newCompletion(p *program) *cobra.Command {
 			var err error
 			switch args[0] {
 			case "bash":
-				err = root.GenBashCompletionV2(p.stdout, true)
+				err = root.GenBashCompletionV2(term.stdout, true)
 			case "zsh":
-				err = root.GenZshCompletion(p.stdout)
+				err = root.GenZshCompletion(term.stdout)
 			case "fish":
-				err = root.GenFishCompletion(p.stdout, true)
+				err = root.GenFishCompletion(term.stdout, true)
 			case "powershell":
-				err = root.GenPowerShellCompletionWithDesc(p.stdout)
+				err = root.GenPowerShellCompletionWithDesc(term.stdout)
 			default:
 				return wrongUsage(msg.M("usage.unknown-shell", "given", args[0]), oneOf(shells))
 			}

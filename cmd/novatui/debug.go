@@ -8,37 +8,44 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/novatui/novatui/internal/debuglog"
+	"github.com/novatui/novatui/session"
 )
 
-// openDebugLog starts the log of --debug. It names the flags without their values, one of which may hold a password.
-func (p *program) openDebugLog(cmd *cobra.Command) (err error) {
-	if !p.flags.debug {
+// debugLog is the log of --debug.
+type debugLog struct {
+	enabled bool
+	file    *debuglog.File
+}
+
+// open starts the log. It names the flags without their values, one of which may hold a password.
+func (l *debugLog) open(cmd *cobra.Command, dir session.StateDir) (err error) {
+	if !l.enabled {
 		return nil
 	}
-	if p.debugLog, err = debuglog.Create(filepath.Join(string(p.stateDir()), "debug")); err != nil {
+	if l.file, err = debuglog.Create(filepath.Join(string(dir), "debug")); err != nil {
 		return err
 	}
 	var flags []string
 	cmd.Flags().Visit(func(f *pflag.Flag) { flags = append(flags, f.Name) })
-	p.debugLog.Info("start", "command", cmd.CommandPath(), "flags", flags, "build", currentVersion())
+	l.file.Info("start", "command", cmd.CommandPath(), "flags", flags, "build", currentVersion())
 	return nil
 }
 
 // logger returns nil without --debug.
-func (p *program) logger() *slog.Logger {
-	if p.debugLog == nil {
+func (l *debugLog) logger() *slog.Logger {
+	if l.file == nil {
 		return nil
 	}
-	return p.debugLog.Logger
+	return l.file.Logger
 }
 
-func (p *program) closeDebugLog(status int) {
-	if p.debugLog == nil {
+func (l *debugLog) close(term *terminal, status int) {
+	if l.file == nil {
 		return
 	}
-	p.debugLog.Info("exit", "status", status)
-	if err := p.debugLog.Close(); err != nil {
-		p.say("novatui: %s", err)
+	l.file.Info("exit", "status", status)
+	if err := l.file.Close(); err != nil {
+		term.printf("novatui: %s", err)
 	}
-	p.say("%s", p.t("cmd.debug.written", "path", p.debugLog.Path()))
+	term.printLine("cmd.debug.written", "path", l.file.Path())
 }

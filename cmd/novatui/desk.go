@@ -16,8 +16,11 @@ import (
 type desk struct {
 	*drill.Backend
 	*snapshotbrowser.Browser
-	p   *program
-	sum string // of the cluster file when it was read
+	term *terminal
+	// login and commands are for the palette.
+	login    *etcdLogin
+	commands []string
+	sum      string // of the cluster file when it was read
 }
 
 var (
@@ -36,7 +39,7 @@ func (d *desk) Changed() (bool, error) {
 		return false, nil
 	}
 	_, _, err := inventory.Load(path)
-	return err == nil, d.p.fileProblems(err)
+	return err == nil, fileProblems(d.term, err)
 }
 
 // settle waits for the runs that are still going when the wizard is left: they
@@ -47,10 +50,10 @@ func (d *desk) settle(ctx context.Context) error {
 	told, inDrill := []string{}, d.Led.Drill != "" // there, novatui drill leads back to what did not end
 	for _, run := range d.Leave() {
 		told = append(told, run.ID())
-		d.p.runner().StopAndFollow(ctx, run.Run, run.Plan)
-		tell := d.p.runner().ReportResult
+		d.term.runner().StopAndFollow(ctx, run.Run, run.Plan)
+		tell := d.term.runner().ReportResult
 		if inDrill {
-			tell = d.p.runner().ExplainResult
+			tell = d.term.runner().ExplainResult
 		}
 		errs = append(errs, tell(run.Wait(), false))
 	}
@@ -65,8 +68,8 @@ func (d *desk) settle(ctx context.Context) error {
 func (d *desk) remind(runs []string) {
 	for _, r := range d.Resumable() {
 		if slices.Contains(runs, r.ID) && !r.Active {
-			d.p.say("%s", d.p.t("cmd.run.outcome."+string(r.Outcome)))
-			d.p.advise("cmd.run.how-to-resume", "run", r.ID)
+			d.term.printLine("cmd.run.outcome." + string(r.Outcome))
+			d.term.advise("cmd.run.how-to-resume", "run", r.ID)
 		}
 	}
 }
@@ -81,8 +84,8 @@ func (d *desk) farewell() {
 	if headline.Zero() {
 		return
 	}
-	d.p.say("%s", d.p.t("cmd.wizard.seen", "cluster", d.Inventory().Name, "what", headline))
+	d.term.printLine("cmd.wizard.seen", "cluster", d.Inventory().Name, "what", headline)
 	if file != "" {
-		d.p.say("%s", d.p.t("cmd.run.report", "path", file)) // on a line of its own, to be copied
+		d.term.printLine("cmd.run.report", "path", file) // on a line of its own, to be copied
 	}
 }

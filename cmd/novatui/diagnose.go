@@ -12,7 +12,7 @@ import (
 	"github.com/novatui/novatui/workflows/engine"
 )
 
-func newDiagnose(p *program) *cobra.Command {
+func newDiagnose(term *terminal, sessions *connector) *cobra.Command {
 	return &cobra.Command{
 		Use:     "diagnose",
 		GroupID: groupRepair,
@@ -22,14 +22,13 @@ func newDiagnose(p *program) *cobra.Command {
   novatui diagnose -o chat
   novatui diagnose -o json | jq -r .recommended.procedure`,
 		Args:    exactly(),
-		PreRunE: p.offerFormats("table", "json", "chat", "wide"),
-		RunE:    func(cmd *cobra.Command, _ []string) error { return p.diagnose(cmd.Context()) },
+		PreRunE: term.offerFormats("table", "json", "chat", "wide"),
+		RunE:    func(cmd *cobra.Command, _ []string) error { return diagnose(cmd.Context(), term, sessions) },
 	}
 }
 
-func (p *program) diagnose(ctx context.Context) error {
-	p.looks = true
-	s, err := p.openSession(ctx)
+func diagnose(ctx context.Context, term *terminal, sessions *connector) error {
+	s, err := sessions.openReadOnly(ctx)
 	if err != nil {
 		return err
 	}
@@ -40,28 +39,28 @@ func (p *program) diagnose(ctx context.Context) error {
 	}
 	verdict, assessed := s.Advise(facts, verdict)
 	held, runs := s.Unfinished(ctx, facts)
-	if p.format == "chat" {
-		err = p.console().WriteChat(facts, verdict, held, runs)
+	if term.format == "chat" {
+		err = term.console().WriteChat(facts, verdict, held, runs)
 	} else {
-		pr := p.msgs()
-		if !p.wantsJSON() {
-			pr = p.advicePrinter()
+		pr := term.msgs()
+		if !term.wantsJSON() {
+			pr = term.advicePrinter()
 		}
 		d := output.NewDiagnosis(facts, verdict, assessed, pr)
-		d.Holder, d.Unfinished, d.RunNames, d.Origin = output.NewHolder(held), runs, p.runner().RunNames(), p.ledBy()
+		d.Holder, d.Unfinished, d.RunNames, d.Origin = output.NewHolder(held), runs, term.runner().RunNames(), term.origin
 		for _, r := range runs {
-			d.Runs = append(d.Runs, output.NewRun(r, drill.IsOver(r), p.msgs()))
+			d.Runs = append(d.Runs, output.NewRun(r, drill.IsOver(r), term.msgs()))
 		}
-		if p.wantsJSON() {
-			err = output.WriteJSON(p.stdout, d)
+		if term.wantsJSON() {
+			err = output.WriteJSON(term.stdout, d)
 		} else {
-			err = p.console().WriteDiagnosis(d)
+			err = term.console().WriteDiagnosis(d)
 		}
 	}
 	if err != nil {
 		return err
 	}
-	p.sayMissing(s.Inventory(), facts)
+	sayMissing(term, s.Inventory(), facts)
 	if !facts.Diagnosed() {
 		return fmt.Errorf("%w: %w", engine.ErrRefused, errSilent) // the first sentence has said why
 	}

@@ -1,30 +1,36 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"slices"
+	"fmt"
+	"path/filepath"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
 	"github.com/novatui/novatui/drills"
-	"github.com/novatui/novatui/drills/staging"
-	"github.com/novatui/novatui/lab"
+	"github.com/novatui/novatui/inventory"
 )
 
-type drillFlags struct {
+// drillOptions are those of `novatui drill` and its subcommands.
+type drillOptions struct {
+	term     *terminal
+	finder   *clusterFinder
+	sessions *connector
+	wizard   *wizard
+
 	platform string
 	guided   bool
-	folder   string
+	folder   string // of scenarios
 	staging  drill.StagingOptions
 }
 
-func newDrill(p *program) *cobra.Command {
-	var f drillFlags
+func newDrill(term *terminal, finder *clusterFinder, sessions *connector, w *wizard) *cobra.Command {
+	o := &drillOptions{term: term, finder: finder, sessions: sessions, wizard: w}
 	cmd := &cobra.Command{
 		Use:     "drill [NAME]",
 		GroupID: groupLearn,
@@ -35,175 +41,176 @@ func newDrill(p *program) *cobra.Command {
   novatui drill --cluster staging.yaml corrupt-db
   novatui drill list`,
 		Args:              atMost(1),
-		ValidArgsFunction: f.completeNames,
-		PreRunE:           p.offerFormats(""),
-		RunE:              func(cmd *cobra.Command, args []string) error { return p.drill(cmd.Context(), args, f) },
+		ValidArgsFunction: o.completeNames,
+		PreRunE:           term.offerFormats(""),
+		RunE:              func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), args) },
 	}
-	labPlatform(cmd, &f.platform)
-	cmd.Flags().BoolVar(&f.guided, "guided", false, "help.flag.guided")
-	cmd.Flags().DurationVar(&f.staging.Limit, "limit", drill.DefaultLimit, "help.flag.limit")
-	cmd.PersistentFlags().StringVar(&f.staging.Confirm, "confirm", "", "help.flag.confirm")
-	cmd.PersistentFlags().StringVar(&f.folder, "scenarios", "", "help.flag.scenarios")
+	labPlatform(cmd, &o.platform)
+	cmd.Flags().BoolVar(&o.guided, "guided", false, "help.flag.guided")
+	cmd.Flags().DurationVar(&o.staging.Limit, "limit", drill.DefaultLimit, "help.flag.limit")
+	cmd.PersistentFlags().StringVar(&o.staging.Confirm, "confirm", "", "help.flag.confirm")
+	cmd.PersistentFlags().StringVar(&o.folder, "scenarios", "", "help.flag.scenarios")
 	_ = cmd.MarkPersistentFlagDirname("scenarios")
 	cmd.AddCommand(&cobra.Command{
 		Use: "list",
 		Example: `  novatui drill list
   novatui drill list -o json`,
 		Args:    exactly(),
-		PreRunE: p.offerFormats("table", "json", "wide"),
-		RunE:    func(*cobra.Command, []string) error { return p.listDrills(f.folder) },
-	}, newDrillCheck(p, &f), newDrillReport(p, &f), newDrillEnd(p), newDrillUndo(p), newDrillHost(p, &f))
+		PreRunE: term.offerFormats("table", "json", "wide"),
+		RunE:    func(*cobra.Command, []string) error { return o.list() },
+	}, newDrillCheck(o), newDrillReport(o), newDrillEnd(o), newDrillUndo(o), newDrillHost(o))
 	return cmd
 }
 
 // completeNames offers the names of the scenarios to a shell.
-func (f *drillFlags) completeNames(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-	all, err := drill.LoadScenarios(f.folder)
+func (o *drillOptions) completeNames(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
+	all, err := drill.LoadScenarios(o.folder)
 	if err != nil {
 		return nil, cobra.ShellCompDirectiveError
 	}
-	return drillNames(all), cobra.ShellCompDirectiveNoFileComp
+	return drill.ListNames(all), cobra.ShellCompDirectiveNoFileComp
 }
 
-func drillNames(all []drills.Scenario) []string {
-	names := make([]string, len(all))
-	for i, s := range all {
-		names[i] = s.Name
-	}
-	return names
-}
+// isOnStaging reports whether a cluster file names the machines to break, in place of a lab.
+func (o *drillOptions) isOnStaging() bool { return o.finder.origin.ClusterFile != "" }
 
-func (p *program) listDrills(folder string) error {
-	all, err := drill.LoadScenarios(folder)
+func (o *drillOptions) list() error {
+	all, done, err := o.term.env.drillStore().List(o.folder)
 	if err != nil {
 		return err
 	}
-	done, err := drills.History(p.drillStore().HistoryFile())
-	if err != nil {
-		return err //nolint:wrapcheck // it names the file
-	}
-	return drill.WriteList(p.console(), all, done, p.wantsJSON())
+	return drill.WriteList(o.term.console(), all, done, o.term.wantsJSON())
 }
 
-// chooseDrill is the one that was named, or else what is to be practised next.
-func (p *program) chooseDrill(args []string, folder string) (drills.Scenario, error) {
+// choose returns the drill that was named, or else what is to be practised next.
+func (o *drillOptions) choose(args []string, folder string) (drills.Scenario, error) {
 	all, err := drill.LoadScenarios(folder)
 	if err != nil {
 		return drills.Scenario{}, err
 	}
-	return p.chooseAmong(all, args)
+	return o.term.env.drillStore().Choose(all, args, o.isOnStaging())
 }
 
-func (p *program) chooseAmong(all []drills.Scenario, args []string) (drills.Scenario, error) {
-	if p.flags.cluster != "" {
-		all = slices.DeleteFunc(all, func(s drills.Scenario) bool { return !staging.Possible(s) })
-	}
-	if len(args) == 0 {
-		done, err := drills.History(p.drillStore().HistoryFile())
-		next, found := drills.Next(all, done)
-		if !found && len(all) > 0 { // All lack a program, and starting one says which.
-			next = all[0]
-		}
-		return next, err //nolint:wrapcheck // it names the file
-	}
-	for _, s := range all {
-		if s.Name == args[0] {
-			return s, nil
-		}
-	}
-	if p.flags.cluster != "" {
-		return drills.Scenario{}, wrongUsage(msg.M("practice.impossible", "name", args[0]), msg.M("practice.hint.possible", "names", drillNames(all)))
-	}
-	return drills.Scenario{}, wrongUsage(msg.M("usage.no-drill", "given", args[0]), near(args[0], drillNames(all), msg.M("usage.hint.drills")))
-}
-
-// drill plays one: a lab, or machines that a cluster file allows to be broken, its faults, the wizard. They outlive this
+// run plays a drill: a lab, or machines that a cluster file allows to be broken, its faults, the wizard. They outlive this
 // terminal, so that nothing is lost with it.
-func (p *program) drill(ctx context.Context, args []string, f drillFlags) error {
-	if p.flags.nodes != "" {
+func (o *drillOptions) run(ctx context.Context, args []string) error {
+	if o.finder.origin.Nodes != "" {
 		return wrongUsage(msg.M("usage.drill-cluster"), msg.M("usage.hint.leave-out", "flags", "--nodes"))
 	}
-	open, there, err := p.drillStore().Load()
-	if err != nil {
-		return err
-	}
-	if there && (len(args) > 0 && args[0] != open.Name || p.flags.cluster != "" && open.Machines == nil) {
-		if _, err := p.chooseDrill(args, f.folder); err != nil {
-			return err
-		}
-		s, err := p.chooseDrill([]string{open.Name}, open.Folder)
-		if err != nil {
-			return err
-		}
-		return wrongUsage(msg.M("cmd.drill.another", "title", s.In(p.msgs().Lang()).Title), msg.M("cmd.drill.hint.another"))
-	}
-	if there {
-		f.folder = open.Folder
-		args = []string{open.Name}
-	}
-	s, err := p.chooseDrill(args, f.folder)
+	open, there, err := o.term.env.drillStore().Load()
 	if err != nil {
 		return err
 	}
 	if !there {
-		return p.startDrill(ctx, s, f)
+		return o.start(ctx, args)
 	}
-	if err := p.needsTerminal(); err != nil {
-		return err
+	wantsAnother := len(args) > 0 && args[0] != open.Name || o.isOnStaging() && open.Machines == nil
+	if wantsAnother {
+		if _, err := o.choose(args, o.folder); err != nil {
+			return err
+		}
 	}
-	p.say("%s", output.WrapSentence(p.advicePrinter().T("cmd.drill.open", "title", s.In(p.msgs().Lang()).Title, "ago", p.console().FormatDuration(time.Since(open.Attempt.At))), ""))
-	return p.train(ctx, s, open)
-}
-
-func (p *program) startDrill(ctx context.Context, s drills.Scenario, f drillFlags) error {
-	if err := drill.RequirePrograms(s); err != nil {
-		return err
-	}
-	if err := p.needsTerminal(); err != nil {
-		return err
-	}
-	if p.flags.cluster != "" {
-		return p.drillOnMachines(ctx, s, f)
-	}
-	p.say("%s", output.WrapSentence(p.msgs().S(drill.DescribeStart(s)), ""))
-	l, err := p.drills().BreakLab(ctx, s, lab.Options{Idle: drillIdle, Platform: f.platform})
+	s, err := o.choose([]string{open.Name}, open.Folder)
 	if err != nil {
 		return err
 	}
-	open := drill.State{Name: s.Name, Folder: f.folder, Lab: l.Dir(), Guided: f.guided, Attempt: drills.Attempt{Drill: s.Name, At: time.Now().UTC()}}
-	if err := p.drillStore().Save(open); err != nil {
-		return errors.Join(err, drill.StopLab(ctx, l))
+	title := s.In(o.term.msgs().Lang()).Title
+	if wantsAnother {
+		return wrongUsage(msg.M("cmd.drill.another", "title", title), msg.M("cmd.drill.hint.another"))
 	}
-	return p.train(ctx, s, open)
+	if err := o.term.needsTerminal(); err != nil {
+		return err
+	}
+	o.term.advise("cmd.drill.open", "title", title, "ago", o.term.console().FormatDuration(time.Since(open.Attempt.At)))
+	return o.train(ctx, &drill.Training{Scenario: s, State: open})
 }
 
-func newDrillReport(p *program, f *drillFlags) *cobra.Command {
+func (o *drillOptions) start(ctx context.Context, args []string) error {
+	s, err := o.choose(args, o.folder)
+	if err != nil {
+		return err
+	}
+	if err := cmp.Or(drill.RequirePrograms(s), o.term.needsTerminal()); err != nil {
+		return err
+	}
+	t := &drill.Training{Scenario: s, State: drill.State{Name: s.Name, Folder: o.folder, Guided: o.guided, Attempt: drills.Attempt{Drill: s.Name}}}
+	if !o.isOnStaging() {
+		if err := o.sessions.drills().StartInLab(ctx, t, o.platform); err != nil {
+			return err
+		}
+		return o.train(ctx, t)
+	}
+	own, err := o.sessions.open(ctx)
+	if err != nil {
+		return err
+	}
+	defer own.Close()
+	if err := o.sessions.drills().StartOnStaging(ctx, own, t, o.staging, o.term.env); err != nil {
+		return err
+	}
+	return o.train(ctx, t)
+}
+
+// train opens the wizard on the cluster of a drill. One that was graded ends with it.
+func (o *drillOptions) train(ctx context.Context, t *drill.Training) error {
+	machines := t.State.Machines
+	file, stays, ends := filepath.Join(t.State.Lab, "novatui.yaml"), o.term.advicePrinter().T("cmd.drill.stays"), o.term.text("cmd.drill.stopping")
+	if machines != nil {
+		file, stays, ends = machines.Cluster, o.term.advicePrinter().T("practice.stays", "time", machines.Until.Local().Format("15:04")), o.term.text("practice.undoing")
+	}
+	cluster, _, err := inventory.Load(file)
+	if err != nil {
+		return fmt.Errorf("reading the drill's cluster file: %w", err)
+	}
+	err = o.wizard.openWizard(ctx, cluster, t, false)
+	switch now, there, _ := o.term.env.drillStore().Load(); {
+	case there && !now.Graded:
+		o.term.printParagraph(stays)
+		return err
+	case !there && machines != nil: // its time was over, or somebody has ended it
+		o.term.printLine("practice.undone.before")
+		return err
+	}
+	o.term.printf("%s", ends)
+	return errors.Join(err, o.end(ctx, ""))
+}
+
+func newDrillReport(o *drillOptions) *cobra.Command {
 	return &cobra.Command{
 		Use: "report",
 		Example: `  novatui drill report
   novatui drill report -o json`,
 		Args:    exactly(),
-		PreRunE: p.offerFormats("markdown", "json"),
-		RunE:    func(*cobra.Command, []string) error { return p.drillReport(f.folder) },
+		PreRunE: o.term.offerFormats("markdown", "json"),
+		RunE: func(*cobra.Command, []string) error {
+			return o.term.env.drillStore().WriteReport(o.term.console(), o.folder, o.term.wantsJSON())
+		},
 	}
 }
 
-// drillReport prints the result of the last drill, and what to practise next.
-func (p *program) drillReport(folder string) error {
-	done, err := drills.History(p.drillStore().HistoryFile())
-	if err != nil {
-		return err //nolint:wrapcheck // it names the file
+func newDrillCheck(o *drillOptions) *cobra.Command {
+	return &cobra.Command{
+		Use: "check [NAME...]",
+		Example: `  novatui drill check
+  novatui drill check stop lose-quorum
+  novatui drill check --scenarios ./our-drills`,
+		Args:    cobra.ArbitraryArgs,
+		PreRunE: o.term.offerFormats("text"),
+		RunE:    func(cmd *cobra.Command, args []string) error { return o.check(cmd.Context(), args) },
 	}
-	if len(done) == 0 {
-		return msg.WithHint(msg.Error{Msg: msg.M("cmd.drill.no-result")}, msg.M("cmd.drill.hint.no-result"))
-	}
-	last := done[len(done)-1]
-	if p.wantsJSON() {
-		return output.WriteJSON(p.stdout, last)
-	}
-	all, err := drill.LoadScenarios(folder)
-	if err != nil {
-		return err
-	}
-	return output.WriteText(p.stdout, "the report", drill.FormatReport(p.console(), last, all, done))
+}
+
+// check plays scenarios without a person.
+func (o *drillOptions) check(ctx context.Context, names []string) error {
+	return o.sessions.drills().Check(ctx, o.folder, names, o.isOnStaging(), func(s drills.Scenario) (string, error) {
+		if !o.isOnStaging() {
+			return o.sessions.drills().PlayInLab(ctx, s, o.platform)
+		}
+		own, err := o.sessions.open(ctx)
+		if err != nil {
+			return "", err
+		}
+		defer own.Close()
+		return o.sessions.drills().PlayOnStaging(ctx, own, s, o.staging)
+	})
 }

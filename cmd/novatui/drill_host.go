@@ -11,11 +11,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/cmd/novatui/internal/training/classroom"
 	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
 	"github.com/novatui/novatui/drills"
-	"github.com/novatui/novatui/ui/text"
 )
 
 // mostTrainees is how many a session has.
@@ -24,7 +22,9 @@ const mostTrainees = 16
 // hostName is a name or an address, as ssh takes one behind the user's.
 var hostName = regexp.MustCompile(`^[A-Za-z0-9:][A-Za-z0-9._:%-]*$`)
 
-type hostFlags struct {
+type hostOptions struct {
+	term *terminal
+
 	trainees int
 	listen   string
 	address  string
@@ -32,8 +32,8 @@ type hostFlags struct {
 	folder   string // of scenarios
 }
 
-func newDrillHost(p *program, parent *drillFlags) *cobra.Command {
-	var f hostFlags
+func newDrillHost(parent *drillOptions) *cobra.Command {
+	o := &hostOptions{term: parent.term}
 	cmd := &cobra.Command{
 		Use: "host [NAME]",
 		Example: `  novatui drill host lose-quorum
@@ -42,26 +42,26 @@ func newDrillHost(p *program, parent *drillFlags) *cobra.Command {
   novatui drill host stop -o json >results.json`,
 		Args:              atMost(1),
 		ValidArgsFunction: parent.completeNames,
-		PreRunE:           p.offerFormats("table", "json"),
+		PreRunE:           o.term.offerFormats("table", "json"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			f.folder = parent.folder
-			return p.hostDrill(cmd.Context(), args, f)
+			o.folder = parent.folder
+			return o.run(cmd.Context(), args)
 		},
 	}
-	cmd.Flags().IntVar(&f.trainees, "trainees", 4, "help.flag.trainees")
-	cmd.Flags().StringVar(&f.listen, "listen", ":2222", "help.flag.listen")
-	cmd.Flags().StringVar(&f.address, "address", "", "help.flag.address")
-	labPlatform(cmd, &f.platform)
+	cmd.Flags().IntVar(&o.trainees, "trainees", 4, "help.flag.trainees")
+	cmd.Flags().StringVar(&o.listen, "listen", ":2222", "help.flag.listen")
+	cmd.Flags().StringVar(&o.address, "address", "", "help.flag.address")
+	labPlatform(cmd, &o.platform)
 	cmd.AddCommand(&cobra.Command{ // what a trainee's key starts; nobody types it, so it has no texts
 		Use: "seat DIR", Hidden: true, Args: cobra.ExactArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error { return p.sit(cmd.Context(), args[0]) },
+		RunE: func(cmd *cobra.Command, args []string) error { return parent.sit(cmd.Context(), args[0]) },
 	})
 	return cmd
 }
 
-// hostDrill gives a class the same drill, a lab each, and shows the trainer how they do.
-func (p *program) hostDrill(ctx context.Context, args []string, f hostFlags) error {
-	s, host, port, err := p.checkHost(args, f)
+// run gives a class the same drill, a lab each, and shows the trainer how they do.
+func (o *hostOptions) run(ctx context.Context, args []string) error {
+	s, host, port, err := o.checkHost(args)
 	if err != nil {
 		return err
 	}
@@ -69,54 +69,54 @@ func (p *program) hostDrill(ctx context.Context, args []string, f hostFlags) err
 	if err != nil {
 		return err
 	}
-	screen := *p // where the results go into a file, the table is shown on the other stream
-	if !onTerminal(p.stdout) {
-		screen.stdout = p.stderr
+	screen := *o.term // where the results go into a file, the table is shown on the other stream
+	if !onTerminal(o.term.stdout) {
+		screen.stdout = o.term.stderr
 	}
 	if err := screen.needsTerminal(); err != nil {
 		return err
 	}
-	if err := p.checkMachine(ctx, f); err != nil {
+	if err := o.checkMachine(ctx); err != nil {
 		return err
 	}
-	o := classroom.Options{
-		Scenario: s, Folder: f.folder, Platform: f.platform, Trainees: f.trainees, StateDir: string(p.stateDir()),
-		SSHD: sshd, Host: host, Port: port, Address: f.address, JSON: p.wantsJSON(),
-		Lang: p.flags.lang, Locale: cmp.Or(p.getenv("LC_ALL"), p.getenv("LC_MESSAGES"), p.getenv("LANG")),
+	class := classroom.Options{
+		Scenario: s, Folder: o.folder, Platform: o.platform, Trainees: o.trainees, StateDir: string(o.term.env.stateDir()),
+		SSHD: sshd, Host: host, Port: port, Address: o.address, JSON: o.term.wantsJSON(),
+		Lang: o.term.lang, Locale: cmp.Or(o.term.env.get("LC_ALL"), o.term.env.get("LC_MESSAGES"), o.term.env.get("LANG")),
 	}
-	return classroom.Host(ctx, p.console(), screen.screen(), o)
+	return classroom.Host(ctx, o.term.console(), screen.screen(), class)
 }
 
 // checkHost reads the command line.
-func (p *program) checkHost(args []string, f hostFlags) (s drills.Scenario, host, port string, err error) {
-	if p.flags.cluster != "" || p.flags.nodes != "" {
+func (o *hostOptions) checkHost(args []string) (s drills.Scenario, host, port string, err error) {
+	if o.term.origin.ClusterFile+o.term.origin.Nodes != "" {
 		return s, "", "", wrongUsage(msg.M("usage.drill-cluster"), msg.M("usage.hint.leave-out", "flags", "--cluster, --nodes"))
 	}
-	if f.trainees < 1 || f.trainees > mostTrainees {
-		return s, "", "", wrongUsage(msg.M("usage.bad-value", "flag", "--trainees", "given", strconv.Itoa(f.trainees)), msg.M("host.hint.trainees", "most", mostTrainees))
+	if o.trainees < 1 || o.trainees > mostTrainees {
+		return s, "", "", wrongUsage(msg.M("usage.bad-value", "flag", "--trainees", "given", strconv.Itoa(o.trainees)), msg.M("host.hint.trainees", "most", mostTrainees))
 	}
-	host, port, err = net.SplitHostPort(f.listen)
+	host, port, err = net.SplitHostPort(o.listen)
 	if n, errPort := strconv.Atoi(port); err != nil || errPort != nil || n < 1 || n > 65535 || host != "" && net.ParseIP(host) == nil {
-		return s, "", "", wrongUsage(msg.M("usage.bad-value", "flag", "--listen", "given", f.listen), msg.M("host.hint.listen"))
+		return s, "", "", wrongUsage(msg.M("usage.bad-value", "flag", "--listen", "given", o.listen), msg.M("host.hint.listen"))
 	}
-	if f.address != "" && !hostName.MatchString(f.address) {
-		return s, "", "", wrongUsage(msg.M("usage.bad-value", "flag", "--address", "given", f.address), msg.M("host.hint.address"))
+	if o.address != "" && !hostName.MatchString(o.address) {
+		return s, "", "", wrongUsage(msg.M("usage.bad-value", "flag", "--address", "given", o.address), msg.M("host.hint.address"))
 	}
-	s, err = p.chooseHostedDrill(args, f.folder)
+	s, err = o.chooseHostedDrill(args)
 	return s, host, port, err
 }
 
 // chooseHostedDrill leaves out the tasks, whose shell would be one on the trainer's machine, and the drills with a
 // control plane, which need several times classroom.MemoryPerTrainee.
-func (p *program) chooseHostedDrill(args []string, folder string) (drills.Scenario, error) {
-	all, err := drill.LoadScenarios(folder)
+func (o *hostOptions) chooseHostedDrill(args []string) (drills.Scenario, error) {
+	all, err := drill.LoadScenarios(o.folder)
 	if err != nil {
 		return drills.Scenario{}, err
 	}
 	if hostable := slices.DeleteFunc(slices.Clone(all), func(s drills.Scenario) bool { return s.Task != "" || drill.HasControlPlane(s) }); len(args) == 0 && len(hostable) > 0 {
 		all = hostable
 	}
-	s, err := p.chooseAmong(all, args)
+	s, err := o.term.env.drillStore().Choose(all, args, false)
 	if err == nil && s.Task != "" {
 		return s, wrongUsage(msg.M("task.not-hosted", "name", s.Name), msg.M("task.hint.not-hosted", "name", s.Name))
 	}
@@ -127,19 +127,18 @@ func (p *program) chooseHostedDrill(args []string, folder string) (drills.Scenar
 }
 
 // checkMachine refuses a session that could not be held here, and asks about one that has too little memory.
-func (p *program) checkMachine(ctx context.Context, f hostFlags) error {
+func (o *hostOptions) checkMachine(ctx context.Context) error {
 	if err := classroom.CheckTerminals(); err != nil {
 		return err
 	}
-	if err := classroom.CheckPort(ctx, f.listen); err != nil {
+	if err := classroom.CheckPort(ctx, o.listen); err != nil {
 		return err
 	}
 	free, known := classroom.ReadFreeMemory()
-	need := int64(f.trainees) * classroom.MemoryPerTrainee
+	need := int64(o.trainees) * classroom.MemoryPerTrainee
 	if !known || free >= need {
 		return nil
 	}
-	pr := text.New(p.msgs().Lang())
-	p.say("%s", output.WrapSentence(p.t("host.memory", "n", f.trainees, "need", pr.Bytes(need), "free", pr.Bytes(free)), ""))
-	return p.agreed(ctx, msg.M("host.memory.ask"), msg.M("host.hint.memory", "n", max(1, free/classroom.MemoryPerTrainee)))
+	o.term.printWrapped("host.memory", "n", o.trainees, "need", o.term.console().FormatBytes(need), "free", o.term.console().FormatBytes(free))
+	return o.term.agreed(ctx, msg.M("host.memory.ask"), msg.M("host.hint.memory", "n", max(1, free/classroom.MemoryPerTrainee)))
 }

@@ -196,7 +196,7 @@ func TestHostRefuses(t *testing.T) {
 
 // TestNoShellInASeat: the lab's nodes are this machine.
 func TestNoShellInASeat(t *testing.T) {
-	d := &desk{p: &program{env: []string{classroom.SeatVariable + "=" + t.TempDir()}}}
+	d := &desk{term: &terminal{env: []string{classroom.SeatVariable + "=" + t.TempDir()}}}
 	var b backend.Backend = &seatedDesk{desk: d}
 	if shell, err := b.Shell(t.Context(), "master-1"); err == nil || shell != nil {
 		t.Errorf("%v, %v", shell, err)

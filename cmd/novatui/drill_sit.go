@@ -11,7 +11,6 @@ import (
 	"regexp"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/cmd/novatui/internal/runner"
 	"github.com/novatui/novatui/cmd/novatui/internal/training/classroom"
 	"github.com/novatui/novatui/drills"
@@ -21,31 +20,25 @@ import (
 // termName is a terminal's, which a trainee's ssh is free to choose.
 var termName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._+-]*$`)
 
-// seat is the one that this program was started for. Everything that would lead a trainee out of his drill asks for it.
-func (p *program) seat() (classroom.Seat, bool) {
-	dir := p.getenv(classroom.SeatVariable)
-	return classroom.Seat{Dir: dir}, dir != ""
-}
-
 // sit plays the drill of a seat, for the trainee who came by SSH.
-func (p *program) sit(ctx context.Context, dir string) error {
+func (o *drillOptions) sit(ctx context.Context, dir string) error {
 	place := classroom.Seat{Dir: dir}
-	o, err := place.ReadAssignment()
+	assigned, err := place.ReadAssignment()
 	if err != nil {
 		return err
 	}
-	p.flags.lang = cmp.Or(p.flags.lang, o.Lang)
-	p.env = append(p.env, classroom.SeatVariable+"="+dir, "XDG_STATE_HOME="+dir)
-	if cmp.Or(p.getenv("LC_ALL"), p.getenv("LC_CTYPE"), p.getenv("LANG")) == "" {
-		p.env = append(p.env, "LANG="+o.Locale)
+	o.term.lang = cmp.Or(o.term.lang, assigned.Lang)
+	o.term.env = append(o.term.env, classroom.SeatVariable+"="+dir, "XDG_STATE_HOME="+dir)
+	if cmp.Or(o.term.env.get("LC_ALL"), o.term.env.get("LC_CTYPE"), o.term.env.get("LANG")) == "" {
+		o.term.env = append(o.term.env, "LANG="+assigned.Locale)
 	}
-	if !termName.MatchString(p.getenv("TERM")) { // it becomes the name of a file
-		p.env = append(p.env, "TERM=xterm-256color")
+	if !termName.MatchString(o.term.env.get("TERM")) { // it becomes the name of a file
+		o.term.env = append(o.term.env, "TERM=xterm-256color")
 	}
-	if p.getenv("SSH_ORIGINAL_COMMAND") != "" {
+	if o.term.env.get("SSH_ORIGINAL_COMMAND") != "" {
 		return wrongUsage(msg.M("host.seat.command"), msg.M("host.seat.hint.command"))
 	}
-	if err := p.needsTerminal(); err != nil {
+	if err := o.term.needsTerminal(); err != nil {
 		return wrongUsage(msg.M("host.seat.terminal"), msg.M("host.seat.hint.terminal"))
 	}
 	if word, err := place.ReadControl(); err != nil || word.Ended {
@@ -56,39 +49,40 @@ func (p *program) sit(ctx context.Context, dir string) error {
 		return err
 	}
 	defer func() { _ = lock.Close() }()
-	return p.play(ctx, place, o)
+	return o.play(ctx, place, assigned)
 }
 
 // play is `novatui drill` in a seat.
-func (p *program) play(ctx context.Context, place classroom.Seat, o classroom.Assignment) error {
-	if err := os.Setenv("TMPDIR", o.Temp); err != nil {
+func (o *drillOptions) play(ctx context.Context, place classroom.Seat, assigned classroom.Assignment) error {
+	if err := os.Setenv("TMPDIR", assigned.Temp); err != nil {
 		return fmt.Errorf("choosing a directory for the lab: %w", err)
 	}
-	_, there, err := p.drillStore().Load()
+	_, there, err := o.term.env.drillStore().Load()
 	if err != nil {
 		return err
 	}
 	seen, _, _ := place.ReadProgress() // a broken file is written anew
 	if seen.Place = drills.PlaceStarts; !there {
 		seen.Attempt = drills.Attempt{}
-		p.say("%s", output.WrapSentence(p.t("host.seat.starting"), ""))
+		o.term.printWrapped("host.seat.starting")
 	}
 	if err := place.WriteProgress(seen); err != nil {
 		return err
 	}
 	// What `novatui drill` says on the way names commands that nobody can give here.
-	said := p.stderr
-	p.stderr = io.Discard
-	err = p.drill(ctx, []string{o.Drill}, drillFlags{platform: o.Platform, folder: o.Folder})
-	p.stderr = said
+	said := o.term.stderr
+	o.term.stderr = io.Discard
+	o.platform, o.folder = assigned.Platform, assigned.Folder
+	err = o.run(ctx, []string{assigned.Drill})
+	o.term.stderr = said
 	if word, errWord := place.ReadControl(); errWord == nil && word.Ended {
-		p.say("%s", output.WrapSentence(p.t("host.seat.over"), ""))
-		return p.endDrill(context.WithoutCancel(ctx), "")
+		o.term.printWrapped("host.seat.over")
+		return o.end(context.WithoutCancel(ctx), "")
 	}
-	if _, there, _ := p.drillStore().Load(); there {
-		p.say("%s", output.WrapSentence(p.t("host.seat.stays"), ""))
+	if _, there, _ := o.term.env.drillStore().Load(); there {
+		o.term.printWrapped("host.seat.stays")
 	} else if err == nil {
-		p.say("%s", output.WrapSentence(p.t("host.seat.done"), ""))
+		o.term.printWrapped("host.seat.done")
 	}
 	if runner.InterruptedBy(ctx) != "" { // his line has broken, or he came again
 		return nil

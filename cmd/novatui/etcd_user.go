@@ -13,21 +13,27 @@ import (
 	"github.com/novatui/novatui/internal/text/textfile"
 )
 
-// readEtcdUser reads the credentials from the flags, or else from etcdctl's variables. As for etcdctl, ETCDCTL_USER may
+// etcdLogin is --etcd-user and --etcd-password-file, and what they and the environment give for etcd's authentication.
+type etcdLogin struct {
+	user, passwordFile string
+	given              etcdops.Credentials
+}
+
+// read takes the credentials from the flags, or else from etcdctl's variables. As for etcdctl, ETCDCTL_USER may
 // be NAME:PASSWORD unless ETCDCTL_PASSWORD is set.
-func (p *program) readEtcdUser() error {
-	if strings.Contains(p.flags.etcdUser, ":") {
+func (l *etcdLogin) read(env environment) error {
+	if strings.Contains(l.user, ":") {
 		return wrongUsage(msg.M("auth.usage.password-in-flag"), msg.M("auth.how"))
 	}
-	user, password := p.getenv("ETCDCTL_USER"), p.getenv("ETCDCTL_PASSWORD")
+	user, password := env.get("ETCDCTL_USER"), env.get("ETCDCTL_PASSWORD")
 	if password == "" {
 		user, password, _ = strings.Cut(user, ":")
 	}
-	if user == "" && p.flags.etcdUser == "" || user != "" && p.flags.etcdUser != "" && user != p.flags.etcdUser {
+	if user == "" && l.user == "" || user != "" && l.user != "" && user != l.user {
 		password = "" // it is nobody's, or another user's
 	}
-	user = cmp.Or(p.flags.etcdUser, user)
-	if path := p.flags.etcdPasswordFile; path != "" {
+	user = cmp.Or(l.user, user)
+	if path := l.passwordFile; path != "" {
 		var err error
 		if password, err = readPasswordFile(path); err != nil {
 			return badFile(err, msg.M("auth.usage.file-hint"))
@@ -37,18 +43,13 @@ func (p *program) readEtcdUser() error {
 	if strings.ContainsFunc(user, unicode.IsControl) || strings.Contains(password, "\n") {
 		user, password = "", ""
 	}
-	p.etcdUser = etcdops.Credentials{User: user}.WithPassword(password)
+	l.given = etcdops.Credentials{User: user}.WithPassword(password)
 	return nil
 }
 
 // readPasswordFile returns the first line of a file. The file may be a pipe, as with <(pass show etcd).
 func readPasswordFile(path string) (string, error) {
-	file, err := os.Open(path)
-	if err != nil {
-		return "", fmt.Errorf("--etcd-password-file: %w", err)
-	}
-	defer file.Close()
-	data, err := io.ReadAll(io.LimitReader(file, maxAnswer))
+	data, err := readAtMost(path, maxAnswer)
 	if err != nil {
 		return "", fmt.Errorf("--etcd-password-file: %w", err)
 	}
@@ -59,10 +60,20 @@ func readPasswordFile(path string) (string, error) {
 	return password, nil
 }
 
-// etcdCredentials adds when to prompt. A script that names no user expects no prompt, even if it has a terminal.
-func (p *program) etcdCredentials() etcdops.Credentials {
-	c := p.etcdUser
-	c.Prompt = p.attended() || c.User != "" && p.interactive()
-	c.PromptFirst = p.flags.etcdUser != ""
+// credentials adds when to prompt. A script that names no user expects no prompt, even if it has a terminal.
+func (l *etcdLogin) credentials(term *terminal) etcdops.Credentials {
+	c := l.given
+	c.Prompt = term.attended() || c.User != "" && term.interactive()
+	c.PromptFirst = l.user != ""
 	return c
+}
+
+// readAtMost returns the first bytes of a file, which may be a pipe.
+func readAtMost(path string, limit int64) ([]byte, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	return io.ReadAll(io.LimitReader(file, limit))
 }

@@ -22,8 +22,8 @@ func TestReadPasswordFile(t *testing.T) {
 }
 
 func TestEtcdUserFlagTakesNoPassword(t *testing.T) {
-	p := &program{flags: globalFlags{etcdUser: "root:hunter2"}}
-	if p.readEtcdUser() == nil {
+	login := etcdLogin{user: "root:hunter2"}
+	if login.read(nil) == nil {
 		t.Error("a password on the command line was accepted")
 	}
 }

@@ -16,19 +16,23 @@ import (
 	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
 	"github.com/novatui/novatui/internal/view/runhistory"
+	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
 // maxRejections is how many rejected events are listed. One cause usually rejects them all.
 const maxRejections = 5
 
-type eventsFlags struct {
+type eventsOptions struct {
+	term   *terminal
+	finder *clusterFinder
+
 	template bool
 	target   runevents.Target
 }
 
-func newEvents(p *program) *cobra.Command {
-	var f eventsFlags
+func newEvents(term *terminal, finder *clusterFinder, runs runStore) *cobra.Command {
+	o := &eventsOptions{term: term, finder: finder}
 	cmd := &cobra.Command{
 		Use:     "events [RUN]",
 		GroupID: groupRuns,
@@ -38,33 +42,33 @@ func newEvents(p *program) *cobra.Command {
     --cacert ca.pem --user novatui --password-file password.txt
   novatui events --template`,
 		Args:              atMost(1),
-		ValidArgsFunction: p.completeRuns,
-		PreRunE:           p.offerFormats("json"),
+		ValidArgsFunction: runs.complete,
+		PreRunE:           term.offerFormats("json"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := checkEventsFlags(cmd, f, args); err != nil {
+			if err := o.checkFlags(cmd, args); err != nil {
 				return err
 			}
-			if f.template {
-				return output.WriteText(p.stdout, "the index template", runevents.Template)
+			if o.template {
+				return output.WriteText(term.stdout, "the index template", runevents.Template)
 			}
-			return p.exportEvents(cmd, f.target, args)
+			return o.exportEvents(cmd, args)
 		},
 	}
 	flags := cmd.Flags()
 	flags.SortFlags = false
-	flags.BoolVar(&f.template, "template", false, "help.flag.events-template")
-	flags.StringVar(&f.target.URL, "send", "", "help.flag.events-send")
-	flags.StringVar(&f.target.User, "user", "", "help.flag.events-user")
-	flags.StringVar(&f.target.PasswordFile, "password-file", "", "help.flag.events-password-file")
-	flags.StringVar(&f.target.TokenFile, "token-file", "", "help.flag.events-token-file")
-	flags.StringVar(&f.target.CAFile, "cacert", "", "help.flag.events-cacert")
-	flags.StringVar(&f.target.CertFile, "cert", "", "help.flag.events-cert")
-	flags.StringVar(&f.target.KeyFile, "key", "", "help.flag.events-key")
+	flags.BoolVar(&o.template, "template", false, "help.flag.events-template")
+	flags.StringVar(&o.target.URL, "send", "", "help.flag.events-send")
+	flags.StringVar(&o.target.User, "user", "", "help.flag.events-user")
+	flags.StringVar(&o.target.PasswordFile, "password-file", "", "help.flag.events-password-file")
+	flags.StringVar(&o.target.TokenFile, "token-file", "", "help.flag.events-token-file")
+	flags.StringVar(&o.target.CAFile, "cacert", "", "help.flag.events-cacert")
+	flags.StringVar(&o.target.CertFile, "cert", "", "help.flag.events-cert")
+	flags.StringVar(&o.target.KeyFile, "key", "", "help.flag.events-key")
 	return cmd
 }
 
-func checkEventsFlags(cmd *cobra.Command, f eventsFlags, args []string) error {
-	if f.template && len(args) > 0 {
+func (o *eventsOptions) checkFlags(cmd *cobra.Command, args []string) error {
+	if o.template && len(args) > 0 {
 		return tooMany(cmd, args[0])
 	}
 	for _, name := range []string{"send", "user", "password-file", "token-file", "cacert", "cert", "key"} {
@@ -72,9 +76,9 @@ func checkEventsFlags(cmd *cobra.Command, f eventsFlags, args []string) error {
 		case !flag.Changed:
 		case flag.Value.String() == "": // With an unset variable, a timer would succeed and send nothing.
 			return wrongUsage(msg.M("usage.empty-flag", "flag", "--"+name), msg.M("usage.hint.empty-flag"))
-		case f.template:
+		case o.template:
 			return wrongUsage(msg.M("events.usage.conflict", "flag", "--template", "other", "--"+name), helpHint(cmd))
-		case f.target.URL == "":
+		case o.target.URL == "":
 			return wrongUsage(msg.M("events.usage.requires", "flag", "--"+name, "other", "--send"), helpHint(cmd))
 		}
 	}
@@ -83,45 +87,45 @@ func checkEventsFlags(cmd *cobra.Command, f eventsFlags, args []string) error {
 
 // exportEvents prints or sends events. An unreadable run does not hold back the others, but fails the command, because
 // the export is incomplete.
-func (p *program) exportEvents(cmd *cobra.Command, target runevents.Target, args []string) error {
-	export := func(documents []runevents.Document) error { return runevents.WriteLines(p.stdout, documents) }
-	if target.URL != "" {
-		client, err := runevents.NewClient(target)
+func (o *eventsOptions) exportEvents(cmd *cobra.Command, args []string) error {
+	export := func(documents []runevents.Document) error { return runevents.WriteLines(o.term.stdout, documents) }
+	if o.target.URL != "" {
+		client, err := runevents.NewClient(o.target)
 		if err != nil {
 			return badFile(err, helpHint(cmd))
 		}
-		export = func(documents []runevents.Document) error { return p.sendEvents(cmd.Context(), client, documents) }
+		export = func(documents []runevents.Document) error { return o.sendEvents(cmd.Context(), client, documents) }
 	}
-	cluster, err := p.selectEventCluster(args)
+	cluster, err := o.selectEventCluster(args)
 	if err != nil {
 		return err
 	}
-	runs, problems, err := p.selectEventRuns(args, cluster)
+	runs, problems, err := o.selectEventRuns(args, cluster)
 	if err != nil {
 		return err
 	}
 	var documents []runevents.Document
 	for _, info := range slices.Backward(runs) {
-		plan, journal, err := engine.LoadRun(p.runsDir(), info.ID)
+		plan, journal, err := engine.LoadRun(o.term.env.runsDir(), info.ID)
 		if err != nil {
-			problems = append(problems, engine.Problem{Path: filepath.Join(p.runsDir(), info.ID), Err: err})
+			problems = append(problems, engine.Problem{Path: filepath.Join(o.term.env.runsDir(), info.ID), Err: err})
 			continue
 		}
 		run := runevents.Run{Plan: plan, Journal: journal, Drill: drill.IsPractice(info) || info.Origin.Drill != ""}
 		documents = append(documents, runevents.Convert(run)...)
 	}
 	for _, problem := range problems {
-		p.say("novatui: %v", problem)
+		o.term.printf("novatui: %v", problem)
 	}
 	var records []runevents.Record
 	var unreadable error
 	if len(args) == 0 {
-		records, unreadable = runevents.ReadRecords(string(p.stateDir()), cluster)
+		records, unreadable = runevents.ReadRecords(string(o.term.env.stateDir()), cluster)
 	}
 	if len(runs)+len(records) > 0 {
 		err = export(runevents.MergeRecords(documents, records))
 	} else if len(problems) == 0 {
-		p.say("%s", p.t("cmd.runs.none", "dir", p.runsDir()))
+		o.term.printLine("cmd.runs.none", "dir", o.term.env.runsDir())
 	}
 	if err == nil && len(problems) > 0 {
 		return msg.Error{Msg: msg.M("events.unreadable", "n", len(problems))}
@@ -130,42 +134,60 @@ func (p *program) exportEvents(cmd *cobra.Command, target runevents.Target, args
 }
 
 // selectEventCluster returns the name of the cluster whose events are wanted, or "" for all.
-func (p *program) selectEventCluster(args []string) (string, error) {
-	if len(args) > 0 || p.flags.cluster == "" && p.flags.nodes == "" {
+func (o *eventsOptions) selectEventCluster(args []string) (string, error) {
+	if len(args) > 0 || !o.finder.isNamed() {
 		return "", nil
 	}
-	cluster, err := p.named()
+	cluster, err := o.finder.named()
 	return cluster.Name, err
 }
 
 // selectEventRuns returns the named run, or else all runs of this machine or of the named cluster, newest first.
-func (p *program) selectEventRuns(args []string, cluster string) ([]engine.RunInfo, []engine.Problem, error) {
+func (o *eventsOptions) selectEventRuns(args []string, cluster string) ([]engine.RunInfo, []engine.Problem, error) {
 	if len(args) == 1 {
-		info, err := engine.Info(p.runsDir(), args[0])
+		info, err := engine.Info(o.term.env.runsDir(), args[0])
 		if errors.Is(err, fs.ErrNotExist) {
-			return nil, nil, wrongUsage(msg.M("usage.no-run", "run", args[0]), msg.M("usage.hint.runs"))
+			return nil, nil, newNoRunError(args[0])
 		}
 		if err != nil {
 			return nil, nil, fmt.Errorf("reading run %s: %w", args[0], err)
 		}
 		return []engine.RunInfo{info}, nil, nil
 	}
-	runs, problems := runhistory.ListStored(p.runsDir(), cluster)
+	runs, problems := runhistory.ListStored(o.term.env.runsDir(), cluster)
 	return runs, problems, nil
 }
 
-func (p *program) sendEvents(ctx context.Context, client *runevents.Client, documents []runevents.Document) error {
+func (o *eventsOptions) sendEvents(ctx context.Context, client *runevents.Client, documents []runevents.Document) error {
 	result, err := client.Send(ctx, documents)
 	if result.TemplateUnknown && result.Stored > 0 {
-		p.advise("events.template-unknown")
+		o.term.advise("events.template-unknown")
 	}
 	for _, r := range result.Rejected[:min(len(result.Rejected), maxRejections)] {
-		p.say("%s", p.t("events.rejected", "id", r.ID, "reason", r.Reason))
+		o.term.printLine("events.rejected", "id", r.ID, "reason", r.Reason)
 	}
-	p.say("%s", p.t("events.summary", "total", result.Total, "stored", result.Stored, "duplicates", result.Duplicates,
-		"rejected", len(result.Rejected), "unconfirmed", result.CountUnconfirmed()))
+	o.term.printLine("events.summary", "total", result.Total, "stored", result.Stored, "duplicates", result.Duplicates,
+		"rejected", len(result.Rejected), "unconfirmed", result.CountUnconfirmed())
 	if err == nil && len(result.Rejected) > 0 {
 		return msg.WithHint(msg.Error{Msg: msg.M("events.send.rejected", "n", len(result.Rejected))}, msg.M("events.hint.rejected"))
 	}
 	return err
+}
+
+// recordSecretAccess keeps for `novatui events` that a command handled secrets. s is nil if it read a local file.
+// A failure to record is only a warning: a full disk on this machine must not stop a recovery.
+func recordSecretAccess(term *terminal, s *session.Session, action runevents.Action, completed bool) {
+	r := runevents.Record{Action: action, Outcome: runevents.Failure}
+	if completed {
+		r.Outcome = runevents.Success
+	}
+	var sshUsers map[string]string
+	if s != nil {
+		r.Cluster, r.Environment, sshUsers = s.Inventory().Name, s.Inventory().Environment, s.ListSSHUsers()
+		r.Drill = s.Led.Drill != "" || drill.IsPractice(engine.RunInfo{Cluster: r.Cluster, Environment: r.Environment})
+	}
+	r.Operator = engine.IdentifyOperator(sshUsers)
+	if err := runevents.AppendRecord(string(term.env.stateDir()), r); err != nil {
+		term.printWrapped("events.record.failed", "error", err.Error())
+	}
 }

@@ -34,7 +34,7 @@ func unpackStoredRuns(t *testing.T, commit string) string {
 
 func runEventsCommand(state string, args ...string) (stdout, stderr string, status int) {
 	var out, said bytes.Buffer
-	p := &program{stdout: &out, stderr: &said, env: []string{"XDG_STATE_HOME=" + state, "HOME=" + state}}
+	p := &program{term: terminal{stdout: &out, stderr: &said, env: []string{"XDG_STATE_HOME=" + state, "HOME=" + state}}}
 	status = p.run(append([]string{"events"}, args...))
 	return out.String(), said.String(), status
 }

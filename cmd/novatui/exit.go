@@ -24,6 +24,7 @@ const (
 var (
 	wrongUsage = clierr.Usage
 	badFile    = clierr.BadFile
+	near       = clierr.Near
 	errSilent  = clierr.ErrReported
 )
 
@@ -47,17 +48,17 @@ func exitStatus(ctx context.Context, err error) int {
 }
 
 // printError writes one clear line, and the hint when there is one.
-func (p *program) printError(ctx context.Context, err error) {
+func (t *terminal) printError(ctx context.Context, err error) {
 	if errors.Is(err, errSilent) || errors.Is(err, syscall.EPIPE) { // whoever read the output has enough
 		return
 	}
 	if runner.InterruptedBy(ctx) != "" && errors.Is(err, context.Canceled) {
-		p.say("novatui: %s", p.t("usage.interrupted"))
+		t.printf("novatui: %s", t.text("usage.interrupted"))
 		return
 	}
-	p.say("%s", output.WrapSentence("novatui: "+p.console().FormatError(err), ""))
+	t.printParagraph("novatui: " + t.console().FormatError(err))
 	var advised interface{ Hint() msg.Msg }
 	if errors.As(err, &advised) && !advised.Hint().Zero() {
-		p.say("%s", output.WrapSentence(p.advicePrinter().S(advised.Hint()), "  "))
+		t.printf("%s", output.WrapSentence(t.advicePrinter().S(advised.Hint()), "  "))
 	}
 }

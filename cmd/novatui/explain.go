@@ -5,18 +5,20 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/term"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/etcdops/explain"
 )
 
-// explainFlags are the flags of `novatui explain`.
-type explainFlags struct {
+// explainOptions are those of `novatui explain`.
+type explainOptions struct {
+	term *terminal
+
 	peers     []string
 	etcdctl   []string
 	unitState string
@@ -25,8 +27,8 @@ type explainFlags struct {
 	version   string
 }
 
-func newExplain(p *program) *cobra.Command {
-	var f explainFlags
+func newExplain(term *terminal) *cobra.Command {
+	o := &explainOptions{term: term}
 	c := &cobra.Command{
 		Use:     "explain [FILE|-]...",
 		GroupID: groupRepair,
@@ -34,51 +36,45 @@ func newExplain(p *program) *cobra.Command {
   kubectl logs -n kube-system etcd-m2 --previous | novatui explain --members 3 --down 1
   novatui explain m2.log --peers-log m1.log --etcdctl status.txt --etcdctl members.txt
   novatui explain m2.log --unit-state "failed" -o json | jq -r .remedy`,
-		PreRunE: p.offerFormats("table", "json"),
-		RunE:    func(cmd *cobra.Command, args []string) error { return p.explain(cmd.Context(), args, f) },
+		PreRunE: term.offerFormats("table", "json"),
+		RunE:    func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), args) },
 	}
 	fl := c.Flags()
-	fl.StringArrayVar(&f.peers, "peers-log", nil, "help.flag.peers-log")
-	fl.StringArrayVar(&f.etcdctl, "etcdctl", nil, "help.flag.etcdctl")
-	fl.StringVar(&f.unitState, "unit-state", "", "help.flag.unit-state")
-	fl.IntVar(&f.members, "members", explain.Unknown, "help.flag.members")
-	fl.IntVar(&f.down, "down", explain.Unknown, "help.flag.down")
-	fl.StringVar(&f.version, "etcd-version", "", "help.flag.etcd-version")
+	fl.StringArrayVar(&o.peers, "peers-log", nil, "help.flag.peers-log")
+	fl.StringArrayVar(&o.etcdctl, "etcdctl", nil, "help.flag.etcdctl")
+	fl.StringVar(&o.unitState, "unit-state", "", "help.flag.unit-state")
+	fl.IntVar(&o.members, "members", explain.Unknown, "help.flag.members")
+	fl.IntVar(&o.down, "down", explain.Unknown, "help.flag.down")
+	fl.StringVar(&o.version, "etcd-version", "", "help.flag.etcd-version")
 	fl.SortFlags = false
 	_ = c.MarkFlagFilename("peers-log")
 	_ = c.MarkFlagFilename("etcdctl")
 	return c
 }
 
-// explain reads the texts and prints the answer.
-func (p *program) explain(ctx context.Context, files []string, f explainFlags) error {
-	if err := p.checkExplain(&files, f); err != nil {
+// run reads the texts and prints the answer.
+func (o *explainOptions) run(ctx context.Context, files []string) error {
+	if err := o.checkExplain(&files); err != nil {
 		return err
 	}
-	in := explain.Input{UnitState: f.unitState, Members: f.members, Down: f.down, Version: f.version}
+	in := explain.Input{UnitState: o.unitState, Members: o.members, Down: o.down, Version: o.version}
 	if in.Members <= 0 {
 		in.Members = explain.Unknown
 	}
 	if text := pasted(files); text != "" {
-		p.say("%s", p.t("cmd.explain.as-text"))
+		o.term.printLine("cmd.explain.as-text")
 		in.Log, files = []explain.Text{{Name: "-", R: strings.NewReader(text)}}, nil
 	}
-	var opened []io.Closer
-	defer func() {
-		for _, c := range opened {
-			_ = c.Close() // read only: nothing can be lost
-		}
-	}()
 	for _, part := range []struct {
 		names []string
 		into  *[]explain.Text
-	}{{files, &in.Log}, {f.peers, &in.Peers}, {f.etcdctl, &in.Etcdctl}} {
+	}{{files, &in.Log}, {o.peers, &in.Peers}, {o.etcdctl, &in.Etcdctl}} {
 		for _, name := range part.names {
-			t, c, err := p.openText(ctx, name)
+			t, c, err := o.openText(ctx, name)
 			if err != nil {
 				return err
 			}
-			opened = append(opened, c)
+			defer c.Close() // It is only read, so nothing can be lost.
 			*part.into = append(*part.into, t)
 		}
 	}
@@ -89,39 +85,32 @@ func (p *program) explain(ctx context.Context, files []string, f explainFlags) e
 	if err != nil {
 		return badFile(err, msg.M("usage.hint.texts"))
 	}
-	if p.wantsJSON() {
-		return output.WriteJSON(p.stdout, output.NewExplanation(x, p.msgs()))
+	if o.term.wantsJSON() {
+		return output.WriteJSON(o.term.stdout, output.NewExplanation(x, o.term.msgs()))
 	}
-	return output.WriteExplanation(p.stdout, x, p.msgs())
+	return output.WriteExplanation(o.term.stdout, x, o.term.msgs())
 }
 
 // checkExplain refuses what cannot be meant. Without a file, what is piped in or
 // typed is the log.
-func (p *program) checkExplain(files *[]string, f explainFlags) error {
+func (o *explainOptions) checkExplain(files *[]string) error {
 	switch {
-	case f.members >= 0 && f.down > f.members && f.members != 0:
-		return wrongUsage(msg.M("usage.too-many-down", "down", f.down, "members", f.members), msg.M("usage.hint.down"))
-	case f.members < explain.Unknown || f.down < explain.Unknown:
+	case o.members >= 0 && o.down > o.members && o.members != 0:
+		return wrongUsage(msg.M("usage.too-many-down", "down", o.down, "members", o.members), msg.M("usage.hint.down"))
+	case o.members < explain.Unknown || o.down < explain.Unknown:
 		return wrongUsage(msg.M("usage.negative-members"), msg.M("usage.hint.help", "command", "novatui explain"))
 	}
-	if f.version != "" && !explain.IsVersion(f.version) {
-		return wrongUsage(msg.M("usage.not-a-version", "given", f.version), msg.M("usage.hint.version"))
+	if o.version != "" && !explain.IsVersion(o.version) {
+		return wrongUsage(msg.M("usage.not-a-version", "given", o.version), msg.M("usage.hint.version"))
 	}
-	stdin := 0
-	for _, list := range [][]string{*files, f.peers, f.etcdctl} {
-		for _, name := range list {
-			if name == "-" {
-				stdin++
-			}
-		}
-	}
-	if stdin > 1 {
+	all := slices.Concat(*files, o.peers, o.etcdctl)
+	if i := slices.Index(all, "-"); i >= 0 && slices.Contains(all[i+1:], "-") {
 		return wrongUsage(msg.M("usage.stdin-twice"), msg.M("usage.hint.stdin-twice"))
 	}
-	if len(*files)+len(f.peers)+len(f.etcdctl) > 0 || f.unitState != "" {
+	if len(all) > 0 || o.unitState != "" {
 		return nil
 	}
-	if p.stdin == nil {
+	if o.term.stdin == nil {
 		return wrongUsage(msg.M("usage.nothing-to-explain"), msg.M("usage.hint.pipe"))
 	}
 	*files = []string{"-"}
@@ -147,12 +136,12 @@ func pasted(args []string) string {
 
 // openText opens a file; a folder is none. A terminal is read until Ctrl-D, or until
 // the operator interrupts the program.
-func (p *program) openText(ctx context.Context, name string) (explain.Text, io.Closer, error) {
+func (o *explainOptions) openText(ctx context.Context, name string) (explain.Text, io.Closer, error) {
 	if name == "-" {
-		if term.IsTerminal(int(p.stdin.Fd())) {
-			p.say("%s", p.t("cmd.explain.waiting"))
+		if onTerminal(o.term.stdin) {
+			o.term.printLine("cmd.explain.waiting")
 		}
-		return explain.Text{Name: "-", R: contextReader{ctx: ctx, file: p.stdin}}, io.NopCloser(p.stdin), nil
+		return explain.Text{Name: "-", R: contextReader{ctx: ctx, file: o.term.stdin}}, io.NopCloser(o.term.stdin), nil
 	}
 	f, err := os.Open(name)
 	if err != nil {

@@ -16,8 +16,7 @@ import (
 // are in the catalogue (help.*): those of a command by its path, those of
 // groups and flags under the ids that stand in the code in their place. It is done
 // only when help is asked for, because reading the catalogue takes milliseconds.
-func (p *program) speakHelp(root *cobra.Command) {
-	pr := p.msgs()
+func speakHelp(pr *msg.Printer, root *cobra.Command) {
 	for _, g := range root.Groups() {
 		g.Title = pr.S(msg.Msg{ID: g.Title})
 	}

@@ -24,7 +24,7 @@ func TestHelpSpeaksEveryLanguage(t *testing.T) {
 		var out bytes.Buffer
 		p := &program{}
 		root := newRoot(p)
-		p.flags.lang = lang
+		p.term.lang = lang
 		root.SetOut(&out)
 		root.InitDefaultHelpCmd()
 		var ask func(c *cobra.Command)

@@ -32,20 +32,20 @@ type infoPath struct {
 	Exists bool   `json:"exists"`
 }
 
-func newInfo(p *program) *cobra.Command {
+func newInfo(term *terminal) *cobra.Command {
 	return &cobra.Command{
 		Use:     "info",
 		GroupID: groupProgram,
 		Example: `  novatui info
   novatui info -o json`,
 		Args:    exactly(),
-		PreRunE: p.offerFormats("table", "json", "wide"),
+		PreRunE: term.offerFormats("table", "json", "wide"),
 		RunE: func(*cobra.Command, []string) error {
-			info := p.info()
-			if p.wantsJSON() {
-				return output.WriteJSON(p.stdout, info)
+			info := collectInfo(term.env, term.origin.ClusterFile)
+			if term.wantsJSON() {
+				return output.WriteJSON(term.stdout, info)
 			}
-			return writeInfo(p.console(), info)
+			return writeInfo(term.console(), info)
 		},
 	}
 }
@@ -71,7 +71,7 @@ func writeInfo(c output.Console, info infoJSON) error {
 	return output.WriteText(c.Stdout, "the SSH client", fmt.Sprintf("\n%s\n", c.T("cmd.info.login", "version", info.SSH)))
 }
 
-func (p *program) info() infoJSON {
+func collectInfo(env environment, clusterFile string) infoJSON {
 	info := infoJSON{Schema: "novatui/info/v1", Version: currentVersion().Version}
 	add := func(id, path string) {
 		if path == "" {
@@ -87,22 +87,22 @@ func (p *program) info() infoJSON {
 			add("agent-"+arch, cmp.Or(agents.FindInstalled(arch), filepath.Join(filepath.Dir(program), agentfile.Name(arch))))
 		}
 	}
-	if file, err := inventory.Find(inventory.FindOptions{Cluster: p.flags.cluster}); err == nil {
+	if file, err := inventory.Find(inventory.FindOptions{Cluster: clusterFile}); err == nil {
 		if abs, err := filepath.Abs(file); err == nil {
 			file = abs
 		}
 		add("cluster-file", file)
 	}
-	add("clusters", p.clustersDir())
-	add("state", string(p.stateDir()))
-	add("runs", p.runsDir())
-	add("saved", p.stateDir().Saved())
-	if home := p.getenv("HOME"); home != "" {
+	add("clusters", env.clustersDir())
+	add("state", string(env.stateDir()))
+	add("runs", env.runsDir())
+	add("saved", env.stateDir().Saved())
+	if home := env.get("HOME"); home != "" {
 		add("known-hosts", filepath.Join(home, ".ssh", "known_hosts"))
 		add("ssh-config", filepath.Join(home, ".ssh", "config"))
 	}
-	add("agent", p.getenv("SSH_AUTH_SOCK"))
-	t := ssh.New(ssh.Options{SSHBinary: p.getenv("NOVATUI_SSH")})
+	add("agent", env.get("SSH_AUTH_SOCK"))
+	t := ssh.New(ssh.Options{SSHBinary: env.get("NOVATUI_SSH")})
 	defer t.Close() //nolint:errcheck // it was only asked which ssh it takes
 	if program, version := t.LoginProgram(remote.Node{}); program != "" {
 		add("ssh", program)

@@ -18,13 +18,17 @@ import (
 	"github.com/novatui/novatui/ui/backend"
 )
 
-type initFlags struct {
+type initOptions struct {
+	term     *terminal
+	finder   *clusterFinder
+	sessions *connector
+
 	out, name string
 	global    bool
 }
 
-func newInit(p *program) *cobra.Command {
-	var f initFlags
+func newInit(term *terminal, finder *clusterFinder, sessions *connector) *cobra.Command {
+	o := &initOptions{term: term, finder: finder, sessions: sessions}
 	cmd := &cobra.Command{
 		Use:     "init",
 		GroupID: groupProgram,
@@ -32,102 +36,102 @@ func newInit(p *program) *cobra.Command {
   novatui init --cluster inventory/prod/hosts.yaml
   novatui init --nodes ops@m1 --name nova-prod --global`,
 		Args:    exactly(),
-		PreRunE: p.offerFormats(""),
-		RunE:    func(cmd *cobra.Command, _ []string) error { return p.writeClusterFile(cmd.Context(), f) },
+		PreRunE: term.offerFormats(""),
+		RunE:    func(cmd *cobra.Command, _ []string) error { return o.writeClusterFile(cmd.Context()) },
 	}
-	cmd.Flags().StringVar(&f.out, "out", "", "help.flag.out-cluster")
-	cmd.Flags().BoolVar(&f.global, "global", false, "help.flag.global")
-	cmd.Flags().StringVar(&f.name, "name", "", "help.flag.cluster-name")
+	cmd.Flags().StringVar(&o.out, "out", "", "help.flag.out-cluster")
+	cmd.Flags().BoolVar(&o.global, "global", false, "help.flag.global")
+	cmd.Flags().StringVar(&o.name, "name", "", "help.flag.cluster-name")
 	_ = cmd.MarkFlagFilename("out", "yaml", "yml")
 	return cmd
 }
 
 // writeClusterFile makes a cluster file of what was named and of what that tells.
-func (p *program) writeClusterFile(ctx context.Context, f initFlags) error {
-	if err := p.checkInit(f); err != nil {
+func (o *initOptions) writeClusterFile(ctx context.Context) error {
+	if err := o.checkInit(); err != nil {
 		return err
 	}
-	c, err := p.inventory(ctx)
+	c, err := o.finder.inventory(ctx)
 	if err != nil {
 		return err
 	}
-	c, notes, err := p.described(ctx, c)
+	c, notes, err := o.described(ctx, c)
 	if err != nil {
 		return err
 	}
-	if f.name != "" {
-		c.Name = f.name
+	if o.name != "" {
+		c.Name = o.name
 	}
-	path := p.fileOf(f, c.Name)
-	if f.global {
+	path := o.fileOf(c.Name)
+	if o.global {
 		if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 			return badFile(err, msg.M("usage.hint.writable"))
 		}
 	}
-	if err := output.CreateFile(path, inventory.File(c, p.msgs(), notes)); err != nil {
+	if err := output.CreateFile(path, inventory.File(c, o.term.msgs(), notes)); err != nil {
 		return err
 	}
 	command := "novatui"
-	if f.out != "" {
+	if o.out != "" {
 		command += " --cluster " + remote.Quote(path)
 	}
-	p.say("%s", output.WrapSentence(p.t("init.written", "cluster", c.Name, "n", len(c.Nodes), "path", path, "command", command), ""))
+	o.term.printWrapped("init.written", "cluster", c.Name, "n", len(c.Nodes), "path", path, "command", command)
 	return nil
 }
 
 // checkInit refuses what cannot work before anything is connected to. Where no node is
 // named, it names this machine, if that runs etcd.
-func (p *program) checkInit(f initFlags) error {
-	if hostname, _ := os.Hostname(); p.flags.nodes == "" && p.flags.cluster == "" {
-		p.flags.nodes = session.ThisMachine("/", hostname)
+func (o *initOptions) checkInit() error {
+	if hostname, _ := os.Hostname(); !o.finder.isNamed() {
+		o.finder.origin.Nodes = session.ThisMachine("/", hostname)
 	}
 	switch {
-	case f.out != "" && f.global:
+	case o.out != "" && o.global:
 		return wrongUsage(msg.M("init.two-places"), msg.M("usage.hint.one-of-them"))
-	case p.flags.nodes == "" && p.flags.cluster == "":
+	case !o.finder.isNamed():
 		return wrongUsage(msg.M("init.no-source"), msg.M("init.hint.source"))
-	case f.name != "" && !inventory.IsName(f.name):
-		return wrongUsage(msg.M("init.bad-name", "given", f.name), msg.M("init.hint.bad-name"))
+	case o.name != "" && !inventory.IsName(o.name):
+		return wrongUsage(msg.M("init.bad-name", "given", o.name), msg.M("init.hint.bad-name"))
 	}
-	return output.CheckAbsent(p.fileOf(f, f.name))
+	return output.CheckAbsent(o.fileOf(o.name))
 }
 
 // fileOf is where the file goes; empty while that depends on a name that is not known yet.
-func (p *program) fileOf(f initFlags, name string) string {
+func (o *initOptions) fileOf(name string) string {
 	switch {
-	case f.out != "":
-		return f.out
-	case !f.global:
+	case o.out != "":
+		return o.out
+	case !o.global:
 		return inventory.FileName
 	case name == "":
 		return ""
 	}
-	return filepath.Join(p.clustersDir(), name+".yaml")
+	return filepath.Join(o.term.env.clustersDir(), name+".yaml")
 }
 
 // described is the cluster with the members that its nodes name, and where each is known
 // from.
-func (p *program) described(ctx context.Context, c inventory.Cluster) (inventory.Cluster, map[string]string, error) {
-	s := p.newSession(c, &terminalAsker{p: p}, p.warn)
+func (o *initOptions) described(ctx context.Context, c inventory.Cluster) (inventory.Cluster, map[string]string, error) {
+	s := o.sessions.newSession(c, nil)
 	defer s.Close()
 	r, err := s.Search(ctx)
 	if err != nil {
 		return c, nil, err
 	}
-	o := session.OthersOf(c, r)
-	if err := p.showFound(o); err != nil {
+	others := session.OthersOf(c, r)
+	if err := showFound(o.term, others); err != nil {
 		return c, nil, err
 	}
 	for _, n := range r.Facts.Nodes {
 		if !n.Reachable {
-			p.say("%s", output.WrapSentence(n.Node+": "+n.Error, ""))
+			o.term.printParagraph(n.Node + ": " + n.Error)
 		}
 	}
 	if err := runner.RequireReachable(r.Facts); err != nil {
 		if len(c.Nodes) == 1 { // it would be a cluster of one, of which nobody knows anything
 			return c, nil, msg.WithHint(err, msg.M("init.hint.not-looked"))
 		}
-		p.say("%s", output.WrapSentence(p.t("init.not-looked"), ""))
+		o.term.printWrapped("init.not-looked")
 	}
 	ip := net.ParseIP(c.Name) != nil // of the first node
 	if !r.Wanders {                  // else the only node is left out
@@ -137,7 +141,7 @@ func (p *program) described(ctx context.Context, c inventory.Cluster) (inventory
 	if ip {
 		c.Name = c.Nodes[0].Name
 	}
-	return c, p.notes(c, o), nil
+	return c, o.notes(c, others), nil
 }
 
 // hostNames are what the nodes that were named by an IP address call themselves. The names
@@ -154,15 +158,15 @@ func hostNames(f etcdops.Facts, fromFile bool) map[string]string {
 }
 
 // notes say in the file where the nodes are known from that nobody named.
-func (p *program) notes(c inventory.Cluster, o backend.Others) map[string]string {
+func (o *initOptions) notes(c inventory.Cluster, others backend.Others) map[string]string {
 	notes := map[string]string{}
-	if o.Alone {
-		notes[c.Nodes[0].Name] = p.t("init.alone")
+	if others.Alone {
+		notes[c.Nodes[0].Name] = o.term.text("init.alone")
 	}
-	for _, m := range o.Found {
+	for _, m := range others.Found {
 		for _, n := range c.Nodes {
 			if n.Address == m.Address {
-				notes[n.Name] = p.t("init.note", "from", m.From)
+				notes[n.Name] = o.term.text("init.note", "from", m.From)
 			}
 		}
 	}

@@ -25,9 +25,11 @@ func TestInitOfSilentNodes(t *testing.T) {
 			t.Fatal(err)
 		}
 		var said bytes.Buffer
-		p := &program{stderr: &said}
-		p.flags.cluster, p.flags.batch, p.flags.lang = file, true, "en"
-		err := p.writeClusterFile(t.Context(), initFlags{out: out})
+		p := &program{term: terminal{stderr: &said}}
+		p.term.origin.ClusterFile, p.term.batch, p.term.lang = file, true, "en"
+		sessions := p.newConnector()
+		o := &initOptions{term: &p.term, finder: sessions.finder, sessions: sessions, out: out}
+		err := o.writeClusterFile(t.Context())
 		if _, none := os.Stat(out); (err == nil) != written || errors.Is(none, fs.ErrNotExist) == written {
 			t.Errorf("%s: %v, %v", nodes, err, none)
 		}

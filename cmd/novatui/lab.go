@@ -13,7 +13,13 @@ import (
 	"github.com/novatui/novatui/lab"
 )
 
-func newLab(p *program) *cobra.Command {
+// labOptions are those of the subcommands that work on a running lab.
+type labOptions struct {
+	dir   string
+	nodes []string
+}
+
+func newLab(term *terminal) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "lab up|status|break|power-on|down",
 		GroupID: groupLearn,
@@ -24,11 +30,17 @@ func newLab(p *program) *cobra.Command {
 		Args: cobra.ArbitraryArgs,
 		RunE: needsSubcommand,
 	}
-	cmd.AddCommand(newLabUp(p), newLabStatus(p), newLabBreak(p), newLabPowerOn(p), newLabDown(p))
+	o := &labOptions{}
+	cmd.AddCommand(newLabUp(term))
+	for _, sub := range []*cobra.Command{newLabStatus(term, o), newLabBreak(term, o), newLabPowerOn(o), newLabDown(o)} {
+		sub.Flags().StringVar(&o.dir, "dir", "", "help.flag.dir")
+		_ = sub.MarkFlagDirname("dir")
+		cmd.AddCommand(sub)
+	}
 	return cmd
 }
 
-func newLabUp(p *program) *cobra.Command {
+func newLabUp(term *terminal) *cobra.Command {
 	var o lab.Options
 	cmd := &cobra.Command{
 		Use: "up [--dir DIR] [--nodes N]",
@@ -45,7 +57,7 @@ func newLabUp(p *program) *cobra.Command {
 			if err != nil {
 				return drill.WrapLabError(err)
 			}
-			return output.WriteText(p.stdout, "the path of the cluster file", l.ClusterFile()+"\n")
+			return output.WriteText(term.stdout, "the path of the cluster file", l.ClusterFile()+"\n")
 		},
 	}
 	cmd.Flags().StringVar(&o.Dir, "dir", "", "help.flag.new-dir")
@@ -63,30 +75,23 @@ func labPlatform(cmd *cobra.Command, platform *string) {
 		cobra.FixedCompletions([]string{lab.PlatformSystemd, lab.PlatformKubeadm}, cobra.ShellCompDirectiveNoFileComp))
 }
 
-// labDir adds the flag that says which lab is meant.
-func labDir(cmd *cobra.Command, dir *string) {
-	cmd.Flags().StringVar(dir, "dir", "", "help.flag.dir")
-	_ = cmd.MarkFlagDirname("dir")
-}
-
-func openLab(cmd *cobra.Command, dir string) (*lab.Lab, error) {
-	if dir == "" {
+func (o *labOptions) open(cmd *cobra.Command) (*lab.Lab, error) {
+	if o.dir == "" {
 		return nil, wrongUsage(msg.M("usage.needs-dir", "command", cmd.CommandPath()), msg.M("usage.hint.lab-dir"))
 	}
-	l, err := lab.Open(dir)
+	l, err := lab.Open(o.dir)
 	return l, drill.WrapLabError(err)
 }
 
-func newLabStatus(p *program) *cobra.Command {
-	var dir string
+func newLabStatus(term *terminal, o *labOptions) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "status --dir DIR",
 		Example: `  novatui lab status --dir /tmp/lab
   novatui lab status --dir /tmp/lab -o json`,
 		Args:    exactly(),
-		PreRunE: p.offerFormats("table", "json", "wide"),
+		PreRunE: term.offerFormats("table", "json", "wide"),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			l, err := openLab(cmd, dir)
+			l, err := o.open(cmd)
 			if err != nil {
 				return err
 			}
@@ -94,22 +99,17 @@ func newLabStatus(p *program) *cobra.Command {
 			if err != nil {
 				return fmt.Errorf("reading the lab status: %w", err)
 			}
-			if p.wantsJSON() {
-				return output.WriteJSON(p.stdout, status)
+			if term.wantsJSON() {
+				return output.WriteJSON(term.stdout, status)
 			}
-			return drill.WriteLabStatus(p.console(), status)
+			return drill.WriteLabStatus(term.console(), status)
 		},
 	}
-	labDir(cmd, &dir)
 	return cmd
 }
 
-func newLabBreak(p *program) *cobra.Command {
-	var (
-		dir   string
-		nodes []string
-		list  bool
-	)
+func newLabBreak(term *terminal, o *labOptions) *cobra.Command {
+	var list bool
 	cmd := &cobra.Command{
 		Use: "break FAULT [--node NODE]... --dir DIR",
 		Example: `  novatui lab break --list
@@ -128,69 +128,61 @@ func newLabBreak(p *program) *cobra.Command {
 			if !list {
 				return nil
 			}
-			return p.offerFormats("table", "json", "wide")(cmd, args)
+			return term.offerFormats("table", "json", "wide")(cmd, args)
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if list {
-				return drill.WriteFaults(p.console(), p.wantsJSON())
+				return drill.WriteFaults(term.console(), term.wantsJSON())
 			}
 			if !slices.Contains(faultNames(), args[0]) {
 				return wrongUsage(msg.M("usage.no-fault", "given", args[0]), near(args[0], faultNames(), msg.M("usage.hint.faults")))
 			}
-			l, err := openLab(cmd, dir)
+			l, err := o.open(cmd)
 			if err != nil {
 				return err
 			}
-			if err := l.Break(cmd.Context(), args[0], nodes...); err != nil {
+			if err := l.Break(cmd.Context(), args[0], o.nodes...); err != nil {
 				return drill.WrapLabError(err)
 			}
-			p.say("%s", p.t("cmd.lab.broken", "fault", args[0]))
+			term.printLine("cmd.lab.broken", "fault", args[0])
 			return nil
 		},
 	}
-	labDir(cmd, &dir)
-	cmd.Flags().StringSliceVar(&nodes, "node", nil, "help.flag.node-to-break")
+	cmd.Flags().StringSliceVar(&o.nodes, "node", nil, "help.flag.node-to-break")
 	cmd.Flags().BoolVar(&list, "list", false, "help.flag.list")
 	return cmd
 }
 
-func newLabPowerOn(p *program) *cobra.Command {
-	var (
-		dir   string
-		nodes []string
-	)
+func newLabPowerOn(o *labOptions) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "power-on [--node NODE]... --dir DIR",
 		Example: `  novatui lab break dead-node --node master-3 --dir /tmp/lab
   novatui lab power-on --node master-3 --dir /tmp/lab`,
 		Args: exactly(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			l, err := openLab(cmd, dir)
+			l, err := o.open(cmd)
 			if err != nil {
 				return err
 			}
-			return drill.WrapLabError(l.PowerOn(cmd.Context(), nodes...))
+			return drill.WrapLabError(l.PowerOn(cmd.Context(), o.nodes...))
 		},
 	}
-	labDir(cmd, &dir)
-	cmd.Flags().StringSliceVar(&nodes, "node", nil, "help.flag.node-to-power")
+	cmd.Flags().StringSliceVar(&o.nodes, "node", nil, "help.flag.node-to-power")
 	return cmd
 }
 
-func newLabDown(p *program) *cobra.Command {
-	var dir string
+func newLabDown(o *labOptions) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "down --dir DIR",
 		Example: `  novatui lab down --dir /tmp/lab`,
 		Args:    exactly(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if dir == "" {
+			if o.dir == "" {
 				return wrongUsage(msg.M("usage.needs-dir", "command", cmd.CommandPath()), msg.M("usage.hint.lab-dir"))
 			}
-			return drill.WrapLabError(lab.Cleanup(context.WithoutCancel(cmd.Context()), dir))
+			return drill.WrapLabError(lab.Cleanup(context.WithoutCancel(cmd.Context()), o.dir))
 		},
 	}
-	labDir(cmd, &dir)
 	return cmd
 }
 

@@ -12,7 +12,7 @@ import (
 func TestDrillFromTheWizardNeverGetsItsCluster(t *testing.T) {
 	s := &session.Session{}
 	s.Led.ClusterFile = "/etc/prod $1.yaml"
-	d := &desk{Backend: &drill.Backend{Desk: &session.Desk{Session: s}}, p: &program{commands: []string{"drill", "snapshot"}}}
+	d := &desk{Backend: &drill.Backend{Desk: &session.Desk{Session: s}}, term: &terminal{}, login: &etcdLogin{}, commands: []string{"drill", "snapshot"}}
 	for line, want := range map[string]string{
 		"novatui drill stop":             "--lang|ru|drill|stop",
 		"novatui snapshot verify 'a b'":  "--lang|ru|--cluster|/etc/prod $1.yaml|snapshot|verify|a b",

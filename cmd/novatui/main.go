@@ -36,10 +36,7 @@ func mainStatus() int {
 		// An error leaves HOME as it was, and what needs one says so.
 		_ = os.Setenv("HOME", home)
 	}
-	p := &program{
-		stdin: os.Stdin, stdout: os.Stdout, stderr: os.Stderr,
-		env: os.Environ(),
-	}
+	p := &program{term: terminal{stdin: os.Stdin, stdout: os.Stdout, stderr: os.Stderr, env: os.Environ()}}
 	return p.run(os.Args[1:])
 }
 

@@ -11,14 +11,14 @@ import (
 )
 
 // newMan writes the man pages that packages bring along, one a command. It is for whoever makes the packages.
-func newMan(p *program) *cobra.Command {
+func newMan(term *terminal) *cobra.Command {
 	return &cobra.Command{
 		Use:    "man DIR",
 		Hidden: true,
 		Args:   exactly(msg.Raw("DIR")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			root := cmd.Root()
-			p.speakHelp(root)
+			speakHelp(term.msgs(), root)
 			root.DisableAutoGenTag = true // the same source gives the same pages
 			asTyped(root)
 			header := &doc.GenManHeader{Title: "NOVATUI", Section: "1", Source: "novatui " + currentVersion().Version}

@@ -38,7 +38,7 @@ func say(t *testing.T, state string, args ...string) (said string, status int) {
 	t.Helper()
 	t.Chdir(t.TempDir()) // where there is no cluster file
 	out := &shared{}
-	p := &program{stdout: out, stderr: out, env: []string{"XDG_STATE_HOME=" + state, "XDG_CONFIG_HOME=" + state, "LC_ALL=C.UTF-8"}}
+	p := &program{term: terminal{stdout: out, stderr: out, env: []string{"XDG_STATE_HOME=" + state, "XDG_CONFIG_HOME=" + state, "LC_ALL=C.UTF-8"}}}
 	status = p.run(args)
 	return strings.Join(strings.Fields(out.String()), " "), status
 }

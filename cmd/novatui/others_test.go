@@ -14,6 +14,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/inventory"
 	"github.com/novatui/novatui/lab"
+	"github.com/novatui/novatui/remote/ssh"
 	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/ui/backend"
 )
@@ -39,14 +40,14 @@ func TestOthersOfALab(t *testing.T) {
 	c.Path, c.Nodes = "", c.Nodes[:1]
 	others := func() (string, backend.Others, error) {
 		var out bytes.Buffer
-		p := &program{stderr: &out}
-		s := p.newSession(c, nil, func(string, msg.Msg) {})
+		p := &program{term: terminal{stderr: &out}}
+		s := p.newConnector().sessionWith(c, nil, ssh.Options{Warn: func(string, msg.Msg) {}})
 		defer s.Close()
 		o, err := s.Others(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
-		return out.String(), o, func() error { err := p.complete(t.Context(), s); t.Log(out.String()); return err }()
+		return out.String(), o, func() error { err := completeCluster(t.Context(), &p.term, s, false); t.Log(out.String()); return err }()
 	}
 
 	_, o, err := others()
@@ -115,8 +116,8 @@ func TestGlance(t *testing.T) {
 		files = append(files, file)
 	}
 	p := &program{}
-	p.msgs()
-	list := p.newClusterList(files)
+	p.term.msgs()
+	list := newClusterList(&p.term, p.newConnector(), files)
 	for i, e := range list.Entries() {
 		name := filepath.Base(e.File)
 		if e.Problem != "" {
@@ -148,13 +149,13 @@ func mustLoad(t *testing.T, file string) inventory.Cluster {
 func TestToldOfThisMachine(t *testing.T) {
 	own := ownAddress(t)
 	for nodes, local := range map[string]bool{"203.0.113.9": session.RunsEtcd("/"), "203.0.113.9," + own: true} {
-		p := &program{stderr: io.Discard}
-		p.flags.nodes = nodes
-		c, err := p.inventory(t.Context())
+		p := &program{term: terminal{stderr: io.Discard}}
+		p.term.origin.Nodes = nodes
+		c, err := p.newConnector().finder.inventory(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
-		s := p.newSession(c, nil, func(string, msg.Msg) {})
+		s := p.newConnector().sessionWith(c, nil, ssh.Options{Warn: func(string, msg.Msg) {}})
 		if _, err := s.Join(backend.Others{Nodes: "203.0.113.9," + own}); err != nil {
 			t.Error(err)
 		}

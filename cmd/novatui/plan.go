@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -32,7 +31,11 @@ import (
 // planned are the procedures that can be asked for by name.
 var planned = workflows.Plannable()
 
-type planFlags struct {
+type planOptions struct {
+	term     *terminal
+	finder   *clusterFinder
+	sessions *connector
+
 	nodes     []string
 	gone      []string
 	deleted   []string
@@ -45,8 +48,8 @@ type planFlags struct {
 	until     string
 }
 
-func newPlan(p *program) *cobra.Command {
-	var f planFlags
+func newPlan(term *terminal, finder *clusterFinder, sessions *connector) *cobra.Command {
+	o := &planOptions{term: term, finder: finder, sessions: sessions}
 	cmd := &cobra.Command{
 		Use:     "plan PROCEDURE",
 		GroupID: groupRepair,
@@ -61,25 +64,25 @@ func newPlan(p *program) *cobra.Command {
   novatui plan postrestore --delete-node worker-7 --out postrestore.json`,
 		ValidArgs: planned,
 		Args:      exactly(msg.M("usage.arg.procedure", "procedures", planned)),
-		PreRunE:   p.offerFormats("text", "json", "script"),
+		PreRunE:   term.offerFormats("text", "json", "script"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return p.plan(cmd, args[0], f)
+			return o.run(cmd, args[0])
 		},
 	}
-	cmd.Flags().StringSliceVar(&f.nodes, "node", nil, "help.flag.node")
-	cmd.Flags().StringSliceVar(&f.gone, "gone", nil, "help.flag.gone")
-	cmd.Flags().StringArrayVar(&f.snapshots, "snapshot", nil, "help.flag.snapshot")
-	cmd.Flags().BoolVar(&f.replay, "replay", false, "help.flag.replay")
-	cmd.Flags().BoolVar(&f.rescue, "rescue", false, "help.flag.rescue")
-	cmd.Flags().StringVar(&f.until, "until", "", "help.flag.until")
-	cmd.Flags().StringArrayVar(&f.overrides, "override", nil, "help.flag.override")
-	cmd.Flags().StringSliceVar(&f.deleted, "delete-node", nil, "help.flag.delete-node")
-	cmd.Flags().StringVar(&f.cipher, "cipher", "", "help.flag.cipher")
-	cmd.Flags().StringVar(&f.out, "out", "", "help.flag.out")
+	cmd.Flags().StringSliceVar(&o.nodes, "node", nil, "help.flag.node")
+	cmd.Flags().StringSliceVar(&o.gone, "gone", nil, "help.flag.gone")
+	cmd.Flags().StringArrayVar(&o.snapshots, "snapshot", nil, "help.flag.snapshot")
+	cmd.Flags().BoolVar(&o.replay, "replay", false, "help.flag.replay")
+	cmd.Flags().BoolVar(&o.rescue, "rescue", false, "help.flag.rescue")
+	cmd.Flags().StringVar(&o.until, "until", "", "help.flag.until")
+	cmd.Flags().StringArrayVar(&o.overrides, "override", nil, "help.flag.override")
+	cmd.Flags().StringSliceVar(&o.deleted, "delete-node", nil, "help.flag.delete-node")
+	cmd.Flags().StringVar(&o.cipher, "cipher", "", "help.flag.cipher")
+	cmd.Flags().StringVar(&o.out, "out", "", "help.flag.out")
 	_ = cmd.MarkFlagFilename("out", "json")
 	for _, flag := range []string{"node", "gone"} {
 		_ = cmd.RegisterFlagCompletionFunc(flag, func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-			cluster, _ := p.named() // without one there is nothing to offer
+			cluster, _ := finder.named() // without one there is nothing to offer
 			var names []string
 			for _, n := range cluster.Nodes {
 				names = append(names, n.Name)
@@ -90,30 +93,31 @@ func newPlan(p *program) *cobra.Command {
 	return cmd
 }
 
-func (p *program) plan(cmd *cobra.Command, procedure string, f planFlags) error {
-	request, err := planRequest(cmd, procedure, f)
-	if err = cmp.Or(err, f.checkRescue(request.Procedure)); err != nil {
+func (o *planOptions) run(cmd *cobra.Command, procedure string) error {
+	request, err := o.planRequest(cmd, procedure)
+	if err = cmp.Or(err, o.checkRescue(request.Procedure)); err != nil {
 		return err
 	}
-	until, err := f.parseUntil(request.Procedure)
+	until, err := o.parseUntil(request.Procedure)
 	if err != nil {
 		return err
 	}
-	if f.out != "" {
-		if err := checkOut(f.out); err != nil {
+	if o.out != "" {
+		if err := checkOut(o.out); err != nil {
 			return err
 		}
 	}
 	ctx := cmd.Context()
-	s, err := p.openSession(ctx)
+	s, err := o.sessions.open(ctx)
 	if err != nil {
 		return err
 	}
 	defer s.Close()
-	if err := p.chooseBeforePoint(ctx, s, request.Snapshots, until); err != nil {
+	pl := planner{term: o.term, s: s}
+	if err := pl.chooseBeforePoint(ctx, request.Snapshots, until); err != nil {
 		return err
 	}
-	if request.Snapshots, err = p.backups().ChooseSources(ctx, s, request); err != nil {
+	if request.Snapshots, err = o.term.backups().ChooseSources(ctx, s, request); err != nil {
 		return runner.WrapRequestError(err)
 	}
 	facts, verdict, err := s.Diagnose(ctx)
@@ -123,60 +127,60 @@ func (p *program) plan(cmd *cobra.Command, procedure string, f planFlags) error 
 	if request.Nodes, err = nodesMeant(request, verdict); err != nil {
 		return err
 	}
-	plan, err := p.buildAsFlagged(ctx, s, facts, verdict, request, f, until)
+	plan, err := o.buildAsFlagged(ctx, pl, facts, verdict, request, until)
 	if err != nil {
 		return err
 	}
-	if request.Procedure == etcdops.ProcedureRestore && !f.wantsReplay() && !f.rescue && mayReplay(plan) {
-		defer p.advise("replay.offer") // After the plan, where it is seen.
+	if request.Procedure == etcdops.ProcedureRestore && !o.wantsReplay() && !o.rescue && mayReplay(plan) {
+		defer o.term.advise("replay.offer") // After the plan, where it is seen.
 	}
-	return p.printPlan(s, plan, facts, f, request.Overrides)
+	return o.printPlan(pl, plan, facts, request.Overrides)
 }
 
 // buildAsFlagged builds the plan. With --rescue, --replay or --until it makes the plan's snapshot first.
-func (p *program) buildAsFlagged(ctx context.Context, s *session.Session, facts etcdops.Facts, verdict etcdops.Verdict, request workflows.Request, f planFlags, until replay.Target) (engine.Plan, error) {
-	if f.rescue {
-		return p.planRescue(ctx, s, facts, request)
+func (o *planOptions) buildAsFlagged(ctx context.Context, pl planner, facts etcdops.Facts, verdict etcdops.Verdict, request workflows.Request, until replay.Target) (engine.Plan, error) {
+	if o.rescue {
+		return pl.planRescue(ctx, facts, request)
 	}
-	plan, err := s.Build(ctx, facts, verdict, request)
-	if err != nil || !f.wantsReplay() || plan.Procedure == string(etcdops.ProcedureRejoin) { // A rebuild beside a quorum uses no snapshot.
+	plan, err := pl.s.Build(ctx, facts, verdict, request)
+	if err != nil || !o.wantsReplay() || plan.Procedure == string(etcdops.ProcedureRejoin) { // A rebuild beside a quorum uses no snapshot.
 		return plan, runner.WrapRequestError(err)
 	}
-	return p.planReplay(ctx, s, plan, until, request.Overrides)
+	return pl.planReplay(ctx, plan, until, request.Overrides)
 }
 
 // printPlan prints a plan, and saves it unless a preflight check blocks it.
-func (p *program) printPlan(s *session.Session, plan engine.Plan, facts etcdops.Facts, f planFlags, overrides map[string]string) (err error) {
+func (o *planOptions) printPlan(pl planner, plan engine.Plan, facts etcdops.Facts, overrides map[string]string) (err error) {
 	if blocked := runner.FindBlocking(plan, overrides); len(blocked) > 0 {
-		defer p.discardIntermediate(s, session.FindIntermediate(plan))
-		switch p.format {
+		defer pl.discardIntermediate(session.FindIntermediate(plan))
+		switch o.term.format {
 		case "text":
-			err = output.WritePlan(p.stdout, withoutFileCommands(plan), p.advicePrinter())
+			err = output.WritePlan(o.term.stdout, withoutFileCommands(plan), o.term.advicePrinter())
 		case "json":
-			err = output.WriteJSON(p.stdout, plan)
+			err = output.WriteJSON(o.term.stdout, plan)
 		}
 		if err != nil {
 			return err
 		}
-		return p.runner().Refuse(plan.Procedure, blocked)
+		return o.term.runner().Refuse(plan.Procedure, blocked)
 	}
-	if f.out != "" {
-		if err := writePlanFile(f.out, plan); err != nil {
+	if o.out != "" {
+		if err := writePlanFile(o.out, plan); err != nil {
 			return err
 		}
 		if plan.Manual {
-			p.advise("runbook.saved", "file", f.out)
+			o.term.advise("runbook.saved", "file", o.out)
 		} else {
-			p.advise("cmd.plan.saved", "file", f.out, "command", p.applyCommand(f, plan.Cluster))
+			o.term.advise("cmd.plan.saved", "file", o.out, "command", o.applyCommand(plan.Cluster))
 		}
 	}
-	switch p.format {
+	switch o.term.format {
 	case "json":
-		return output.WriteJSON(p.stdout, plan)
+		return output.WriteJSON(o.term.stdout, plan)
 	case "script":
-		return planscript.Write(p.stdout, plan, facts, s.Inventory().Nodes, p.msgs())
+		return planscript.Write(o.term.stdout, plan, facts, pl.s.Inventory().Nodes, o.term.msgs())
 	}
-	return output.WritePlan(p.stdout, plan, p.advicePrinter())
+	return output.WritePlan(o.term.stdout, plan, o.term.advicePrinter())
 }
 
 // nodesMeant are the nodes that a procedure is asked for. One that acts on the whole cluster takes
@@ -201,43 +205,68 @@ func nodesMeant(r workflows.Request, v etcdops.Verdict) ([]string, error) {
 
 // applyCommand is the command line that runs a saved plan as it is: apply asks the guards again,
 // so that what was overridden for the plan has to be overridden there too.
-func (p *program) applyCommand(f planFlags, cluster string) string {
-	parts := []string{"novatui apply", remote.Quote(f.out)}
-	if flags := p.ledBy().Flags(); flags != "" {
+func (o *planOptions) applyCommand(cluster string) string {
+	parts := []string{"novatui apply", remote.Quote(o.out)}
+	if flags := o.finder.origin.Flags(); flags != "" {
 		parts = append(parts, flags)
 	}
-	for _, o := range f.overrides {
-		parts = append(parts, "--override "+remote.Quote(o))
+	for _, override := range o.overrides {
+		parts = append(parts, "--override "+remote.Quote(override))
 	}
 	return strings.Join(append(parts, "--confirm="+remote.Quote(cluster)), " ")
 }
 
 // planRequest checks the command line before anything is connected.
-func planRequest(cmd *cobra.Command, procedure string, f planFlags) (workflows.Request, error) {
-	r := workflows.Request{Procedure: etcdops.Procedure(procedure), Nodes: f.nodes, Gone: f.gone, Cipher: f.cipher, DeleteNodes: f.deleted}
+func (o *planOptions) planRequest(cmd *cobra.Command, procedure string) (workflows.Request, error) {
+	r := workflows.Request{Procedure: etcdops.Procedure(procedure), Nodes: o.nodes, Gone: o.gone, Cipher: o.cipher, DeleteNodes: o.deleted}
 	scope, restores := workflows.ScopeOf(r.Procedure), r.Procedure == etcdops.ProcedureRestore || r.Procedure == etcdops.ProcedureRebuild
 	switch {
 	case !slices.Contains(planned, string(r.Procedure)):
 		return r, wrongUsage(msg.M("usage.unknown-procedure", "given", procedure), near(procedure, planned, oneOf(planned)))
-	case len(f.deleted) > 0 && r.Procedure != etcdops.ProcedurePostRestore:
+	case len(o.deleted) > 0 && r.Procedure != etcdops.ProcedurePostRestore:
 		return r, wrongUsage(msg.M("usage.delete-node"), msg.M("usage.hint.leave-out", "flags", "--delete-node"))
-	case scope != workflows.AllNodes && len(f.nodes) == 0:
+	case scope != workflows.AllNodes && len(o.nodes) == 0:
 		return r, wrongUsage(msg.M("usage.needs-node", "procedure", procedure), msg.M("usage.hint.node"))
-	case scope == workflows.OneNode && len(f.nodes) > 1:
+	case scope == workflows.OneNode && len(o.nodes) > 1:
 		return r, wrongUsage(msg.M("usage.one-node", "procedure", procedure), msg.M("usage.hint.one-node"))
-	case scope != workflows.AllNodes && len(f.snapshots) > 0:
+	case scope != workflows.AllNodes && len(o.snapshots) > 0:
 		return r, wrongUsage(msg.M("usage.no-snapshot", "procedure", procedure), helpHint(cmd))
-	case restores && f.lacksSource():
+	case restores && len(o.snapshots) == 0 && !o.rescue:
 		return r, wrongUsage(msg.M("usage.needs-snapshot"), msg.M("usage.hint.snapshot"))
-	case scope == workflows.AllNodes && !restores && len(f.snapshots) > 0:
+	case scope == workflows.AllNodes && !restores && len(o.snapshots) > 0:
 		return r, wrongUsage(msg.M("usage.every-node", "procedure", procedure), msg.M("usage.hint.leave-out", "flags", "--node, --snapshot"))
 	}
 	var err error
-	if r.Snapshots, err = parseSnapshots(r.Procedure, f.snapshots); err != nil {
+	if r.Snapshots, err = parseSnapshots(r.Procedure, o.snapshots); err != nil {
 		return r, err
 	}
-	r.Overrides, err = parseOverrides(f.overrides)
+	r.Overrides, err = parseOverrides(o.overrides)
 	return r, err
+}
+
+func (o *planOptions) wantsReplay() bool { return o.replay || o.until != "" }
+
+// parseUntil checks --replay and --until.
+func (o *planOptions) parseUntil(procedure etcdops.Procedure) (replay.Target, error) {
+	if o.wantsReplay() && procedure != etcdops.ProcedureRestore && procedure != etcdops.ProcedureRebuild {
+		return replay.Target{}, wrongUsage(msg.M("replay.usage.procedure"), msg.M("usage.hint.leave-out", "flags", "--replay, --until"))
+	}
+	if o.until == "" {
+		return replay.Target{}, nil
+	}
+	return parsePoint(o.until)
+}
+
+// checkRescue checks that --rescue stands alone: it chooses its sources and its moment itself.
+func (o *planOptions) checkRescue(procedure etcdops.Procedure) error {
+	switch {
+	case !o.rescue:
+	case procedure != etcdops.ProcedureRestore:
+		return wrongUsage(msg.M("usage.rescue.procedure"), msg.M("usage.hint.leave-out", "flags", "--rescue"))
+	case len(o.snapshots) > 0 || o.wantsReplay():
+		return wrongUsage(msg.M("usage.rescue.sources"), msg.M("usage.hint.leave-out", "flags", "--snapshot, --replay, --until"))
+	}
+	return nil
 }
 
 func parseSnapshots(procedure etcdops.Procedure, given []string) ([]workflows.SnapshotRef, error) {
@@ -292,34 +321,4 @@ func parseOverrides(list []string) (map[string]string, error) {
 		overrides[guard] = phrase
 	}
 	return overrides, nil
-}
-
-// writePlanFile writes a plan where only its owner can read it: it holds the
-// facts about the cluster. An existing file is replaced whole or not at all, and
-// a link stays one.
-func writePlanFile(path string, plan engine.Plan) error {
-	b, err := engine.EncodePlan(plan)
-	if err != nil {
-		return err
-	}
-	if target, err := filepath.EvalSymlinks(path); err == nil {
-		path = target
-	}
-	if err := engine.WriteFile(path, b); err != nil {
-		return badFile(err, msg.M("usage.hint.writable"))
-	}
-	return nil
-}
-
-// checkOut refuses to write a plan over what is no file: renaming one onto
-// /dev/stdout or /dev/null, as root, would take the device away from everybody.
-// It is asked before anything is connected.
-func checkOut(path string) error {
-	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
-		return wrongUsage(msg.M("usage.out-not-file", "path", path), msg.M("usage.hint.out-not-file"))
-	}
-	if info, err := os.Stat(filepath.Dir(path)); err != nil || !info.IsDir() {
-		return wrongUsage(msg.M("usage.out-no-folder", "path", filepath.Dir(path)), msg.M("usage.hint.out-no-folder"))
-	}
-	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
@@ -56,4 +57,34 @@ func describeBadPlan(path string, text []byte) msg.Msg {
 		return msg.M("saved-plan.other-schema", "path", path, "schema", head.Schema)
 	}
 	return msg.M("usage.not-a-plan", "path", path)
+}
+
+// writePlanFile writes a plan where only its owner can read it: it holds the
+// facts about the cluster. An existing file is replaced whole or not at all, and
+// a link stays one.
+func writePlanFile(path string, plan engine.Plan) error {
+	b, err := engine.EncodePlan(plan)
+	if err != nil {
+		return err
+	}
+	if target, err := filepath.EvalSymlinks(path); err == nil {
+		path = target
+	}
+	if err := engine.WriteFile(path, b); err != nil {
+		return badFile(err, msg.M("usage.hint.writable"))
+	}
+	return nil
+}
+
+// checkOut refuses to write a plan over what is no file: renaming one onto
+// /dev/stdout or /dev/null, as root, would take the device away from everybody.
+// It is asked before anything is connected.
+func checkOut(path string) error {
+	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
+		return wrongUsage(msg.M("usage.out-not-file", "path", path), msg.M("usage.hint.out-not-file"))
+	}
+	if info, err := os.Stat(filepath.Dir(path)); err != nil || !info.IsDir() {
+		return wrongUsage(msg.M("usage.out-no-folder", "path", filepath.Dir(path)), msg.M("usage.hint.out-no-folder"))
+	}
+	return nil
 }

@@ -42,7 +42,7 @@ func foreignCluster(t *testing.T, want int, files map[string]string) func(more s
 			t.Fatal(err)
 		}
 		var o, e bytes.Buffer
-		p := &program{stdout: &o, stderr: &e, env: []string{"HOME=" + dir, "XDG_STATE_HOME=" + dir}}
+		p := &program{term: terminal{stdout: &o, stderr: &e, env: []string{"HOME=" + dir, "XDG_STATE_HOME=" + dir}}}
 		if status := p.run(append(args, "--cluster", cluster)); status != want {
 			t.Errorf("%v: status %d, want %d\n%s%s", args, status, want, o.String(), e.String())
 		}

@@ -2,69 +2,19 @@ package main
 
 import (
 	"context"
-	"fmt"
-	"io"
-	"os"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/cmd/novatui/internal/runner"
-	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
-	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/debuglog"
 )
 
-// program is one invocation: its streams, its environment and the flags that
-// every command shares.
+// program is one invocation. It holds what the global flags set, and newRoot hands each command the parts that it needs.
 type program struct {
-	stdin  *os.File
-	stdout io.Writer
-	stderr io.Writer
-	env    []string
-	flags  globalFlags
-	// format is -o or the command's default, where the command declares it with offerFormats.
-	format string
-	// formats are the values of -o that the command has declared with offerFormats.
-	formats []string
-	// commands are the names of the commands that the help lists.
-	commands []string
-	// training is the drill that the wizard shows, nil outside one.
-	training *drill.Training
-	// printer is chosen when first needed: reading the catalogue costs
-	// milliseconds that `novatui version` does not have.
-	printer *msg.Printer
-	// language of the cluster file; empty until one was read.
-	fileLanguage string
-	// whole: a run keeps this --nodes, so nobody is missing in it.
-	whole bool
-	// kept is the digest that the cluster file had when the run began which leads to it; empty
-	// where the command line names the file.
-	kept string
-	// looks: the command changes nothing on any node.
-	looks bool
-	// etcdUser is what flags and environment give for etcd's authentication.
-	etcdUser etcdops.Credentials
-	// debugLog is nil without --debug.
-	debugLog *debuglog.File
-}
-
-// globalFlags are understood by every command, also by those that do not need
-// them.
-type globalFlags struct {
-	cluster string
-	nodes   string
-	unit    string
-	lang    string
-	noColor bool
-	batch   bool
-	debug   bool
-	output  string
-
-	etcdUser, etcdPasswordFile string
+	term  terminal
+	login etcdLogin
+	debug debugLog
 }
 
 // run executes the command line and returns the exit status. It is the only
@@ -74,114 +24,65 @@ func (p *program) run(args []string) int {
 	defer stop()
 	root := newRoot(p)
 	root.SetArgs(args)
-	root.SetIn(p.stdin)
-	root.SetOut(p.stdout)
-	root.SetErr(p.stderr)
+	root.SetIn(p.term.stdin)
+	root.SetOut(p.term.stdout)
+	root.SetErr(p.term.stderr)
 	if len(args) > 0 && args[0] == cobra.ShellCompRequestCmd {
-		p.speakHelp(root) // a shell shows the short texts beside the names
+		speakHelp(p.term.msgs(), root) // a shell shows the short texts beside the names
 	}
 	err := root.ExecuteContext(ctx)
 	if err != nil {
-		p.printError(ctx, err)
+		p.term.printError(ctx, err)
 	}
 	status := exitStatus(ctx, err)
-	p.closeDebugLog(status)
+	p.debug.close(&p.term, status)
 	return status
 }
 
-// msgs is the printer of the chosen language: --lang before the cluster file
-// before the environment.
-func (p *program) msgs() *msg.Printer {
-	if p.printer == nil {
-		p.printer = msg.New(p.language())
-	}
-	return p.printer
+// newConnector returns the connector, and through it the finder, that all commands of an invocation share.
+func (p *program) newConnector() *connector {
+	finder := &clusterFinder{term: &p.term, origin: &p.term.origin}
+	return &connector{term: &p.term, finder: finder, login: &p.login, debug: &p.debug}
 }
 
-func (p *program) language() string {
-	for _, lang := range []string{p.flags.lang, p.fileLanguage} {
-		if slices.Contains(msg.Languages, lang) {
-			return lang
+func (p *program) globalFlags(root *cobra.Command) {
+	f := root.PersistentFlags()
+	f.StringVar(&p.term.origin.ClusterFile, "cluster", "", "help.flag.cluster")
+	f.StringVar(&p.term.origin.Nodes, "nodes", "", "help.flag.nodes")
+	f.StringVar(&p.term.origin.Unit, "unit", "", "help.flag.unit")
+	f.StringVar(&p.login.user, "etcd-user", "", "help.flag.etcd-user")
+	f.StringVar(&p.login.passwordFile, "etcd-password-file", "", "help.flag.etcd-password-file")
+	f.StringVar(&p.term.lang, "lang", "", "help.flag.lang")
+	f.BoolVar(&p.term.batch, "batch", false, "help.flag.batch")
+	f.BoolVar(&p.debug.enabled, "debug", false, "help.flag.debug")
+	f.BoolVar(&p.term.noColor, "no-color", false, "help.flag.no-color")
+	f.StringVarP(&p.term.output, "output", "o", "", "help.flag.output")
+	root.Flags().SortFlags = false
+	f.SortFlags = false
+	_ = root.RegisterFlagCompletionFunc("lang", cobra.FixedCompletions(msg.Languages, cobra.ShellCompDirectiveNoFileComp))
+	_ = root.RegisterFlagCompletionFunc("output", p.term.completeFormats)
+	_ = root.MarkPersistentFlagFilename("cluster", "yaml", "yml")
+}
+
+// checkGlobals refuses what no command could work with.
+func (p *program) checkGlobals(cmd *cobra.Command) error {
+	if p.term.lang != "" && p.term.lang != "auto" && !slices.Contains(msg.Languages, p.term.lang) {
+		return wrongUsage(msg.M("usage.unknown-language", "given", p.term.lang), msg.M("usage.hint.language"))
+	}
+	for _, name := range []string{"cluster", "nodes", "unit"} {
+		// A variable that was not set must not choose another cluster.
+		if f := cmd.Flag(name); f != nil && f.Changed && f.Value.String() == "" {
+			return wrongUsage(msg.M("usage.empty-flag", "flag", "--"+name), msg.M("usage.hint.empty-flag"))
 		}
 	}
-	return msg.FromEnvironment(p.env)
-}
-
-// t is the text of a message of area cmd in the chosen language.
-func (p *program) t(id string, pairs ...any) string { return p.msgs().T(id, pairs...) }
-
-// getenv is os.Getenv on the environment that the program was started with.
-func (p *program) getenv(name string) string {
-	for _, e := range slices.Backward(p.env) {
-		if value, ok := strings.CutPrefix(e, name+"="); ok {
-			return value
-		}
+	if p.term.origin.ClusterFile != "" && p.term.origin.Nodes != "" {
+		return wrongUsage(msg.M("usage.cluster-and-nodes"), msg.M("usage.hint.one-of-them"))
 	}
-	return ""
-}
-
-// interactive reports whether there is somebody to ask.
-func (p *program) interactive() bool {
-	tty, err := p.terminal()
-	if err != nil {
-		return false
-	}
-	tty.Close()
-	return true
-}
-
-// colourless reports whether colour must not be used: --no-color, or NO_COLOR
-// with any value at all (https://no-color.org), or CLICOLOR=0, or a dumb terminal.
-func (p *program) colourless() bool {
-	return p.flags.noColor || p.getenv("NO_COLOR") != "" || p.getenv("CLICOLOR") == "0" || p.getenv("TERM") == "dumb"
-}
-
-// say writes a line for people. It goes to stderr, so that stdout stays data.
-func (p *program) say(format string, args ...any) {
-	// A terminal that is gone must not stop a recovery.
-	_, _ = fmt.Fprintf(p.stderr, format+"\n", args...)
-}
-
-// outputFormat checks -o against what the command offers; the first of the
-// offered ones is the default.
-func (p *program) outputFormat(offered ...string) (string, error) {
-	if p.flags.output == "" {
-		return offered[0], nil
-	}
-	if !slices.Contains(offered, p.flags.output) {
-		return "", wrongUsage(msg.M("usage.unknown-format", "given", p.flags.output), msg.M("usage.hint.formats", "formats", strings.Join(offered, ", -o ")))
-	}
-	return p.flags.output, nil
-}
-
-// offerFormats returns the PreRunE of a command that has these values of -o. It sets p.format and p.formats.
-func (p *program) offerFormats(offered ...string) func(*cobra.Command, []string) error {
-	return func(*cobra.Command, []string) (err error) {
-		p.formats = offered
-		p.format, err = p.outputFormat(offered...)
+	if err := checkUnit(p.term.origin.Unit); err != nil {
 		return err
 	}
-}
-
-func (p *program) wantsJSON() bool { return p.format == "json" }
-
-// console is where to print now. A cluster file may change the language, so ask for it after that was read.
-func (p *program) console() output.Console {
-	return output.Console{Stdout: p.stdout, Stderr: p.stderr, Printer: p.msgs(), Origin: p.ledBy(), Wide: p.format == "wide"}
-}
-
-// runner has the console of this moment, too.
-func (p *program) runner() runner.Runner {
-	r := runner.Runner{Console: p.console(), Dir: p.stateDir(), Stdin: p.stdin}
-	if p.attended() {
-		r.Prompt = p.prompt
+	if err := p.debug.open(cmd, p.term.env.stateDir()); err != nil {
+		return err
 	}
-	return r
-}
-
-func (p *program) advicePrinter() *msg.Printer { return p.console().AdvicePrinter() }
-
-// advise prints a text that may contain commands.
-func (p *program) advise(id string, pairs ...any) {
-	p.say("%s", output.WrapSentence(p.advicePrinter().T(id, pairs...), ""))
+	return p.login.read(p.term.env)
 }

@@ -4,16 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/cmd/novatui/internal/output"
-	"github.com/novatui/novatui/cmd/novatui/internal/runner"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/recovery/replay"
-	"github.com/novatui/novatui/internal/recovery/walarchive"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/session"
@@ -21,14 +17,14 @@ import (
 	"github.com/novatui/novatui/workflows/engine"
 )
 
-type rebuildFlags struct {
-	applyFlags
+type rebuildOptions struct {
+	runOptions
 	gone   []string
 	replay bool
 }
 
-func newRebuild(p *program) *cobra.Command {
-	var f rebuildFlags
+func newRebuild(term *terminal, sessions *connector) *cobra.Command {
+	o := &rebuildOptions{runOptions: runOptions{term: term, sessions: sessions}}
 	cmd := &cobra.Command{
 		Use:     "rebuild BACKUP",
 		GroupID: groupRepair,
@@ -37,17 +33,17 @@ func newRebuild(p *program) *cobra.Command {
   novatui rebuild ./backups --nodes root@10.0.0.11,root@10.0.0.12,root@10.0.0.13
   novatui rebuild ./backups/etcd_snapshot_prod_2026-01-31_020000.db --confirm=prod -o json`,
 		Args:    exactly(msg.M("usage.arg.backup")),
-		PreRunE: p.offerFormats("text", "json"),
-		RunE:    func(cmd *cobra.Command, args []string) error { return p.rebuild(cmd.Context(), args[0], f) },
+		PreRunE: term.offerFormats("text", "json"),
+		RunE:    func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), args[0]) },
 	}
-	f.register(cmd)
-	cmd.Flags().StringSliceVar(&f.gone, "gone", nil, "help.flag.gone")
-	cmd.Flags().BoolVar(&f.replay, "replay", false, "help.flag.replay-archive")
+	o.register(cmd)
+	cmd.Flags().StringSliceVar(&o.gone, "gone", nil, "help.flag.gone")
+	cmd.Flags().BoolVar(&o.replay, "replay", false, "help.flag.replay-archive")
 	return cmd
 }
 
-func (p *program) rebuild(ctx context.Context, backup string, f rebuildFlags) error {
-	approval, err := f.approval()
+func (o *rebuildOptions) run(ctx context.Context, backup string) error {
+	approval, err := o.approval()
 	if err != nil {
 		return err
 	}
@@ -55,7 +51,7 @@ func (p *program) rebuild(ctx context.Context, backup string, f rebuildFlags) er
 	if err != nil {
 		return err
 	}
-	s, err := p.openSessionAfter(ctx, (*session.Session).ReplaceHostKeys)
+	s, err := o.sessions.openWith(ctx, openOptions{replaceHostKeys: true})
 	if errors.Is(err, remote.ErrDeclined) {
 		return fmt.Errorf("%w: %w", engine.ErrRefused, err)
 	}
@@ -63,66 +59,40 @@ func (p *program) rebuild(ctx context.Context, backup string, f rebuildFlags) er
 		return err
 	}
 	defer s.Close()
-	plan, err := p.buildPlan(ctx, s, workflows.Request{
-		Procedure: etcdops.ProcedureRebuild, Snapshots: []workflows.SnapshotRef{ref}, Gone: f.gone, Overrides: approval.Overrides,
+	pl := planner{term: o.term, s: s}
+	plan, err := pl.buildPlan(ctx, workflows.Request{
+		Procedure: etcdops.ProcedureRebuild, Snapshots: []workflows.SnapshotRef{ref}, Gone: o.gone, Overrides: approval.Overrides,
 	})
 	if err == nil {
-		plan, err = p.replayArchive(ctx, s, plan, f.replay, approval.Overrides)
+		plan, err = pl.replayArchive(ctx, plan, o.replay, approval.Overrides)
 	}
 	if err != nil {
 		return err
 	}
-	if err := p.approveRebuild(ctx, plan, &approval); err != nil {
-		p.discardIntermediate(s, session.FindIntermediate(plan))
+	if err := o.approveRebuild(ctx, plan, &approval); err != nil {
+		pl.discardIntermediate(session.FindIntermediate(plan))
 		return err
 	}
 	run, err := s.Begin(ctx, plan, approval, false)
 	if err != nil {
-		defer p.discardIntermediate(s, session.FindIntermediate(plan))
-		return p.runner().ExplainStartError(err)
+		defer pl.discardIntermediate(session.FindIntermediate(plan))
+		return o.term.runner().ExplainStartError(err)
 	}
-	return p.runner().Finish(ctx, s, run, plan, p.wantsJSON())
-}
-
-func (p *program) buildPlan(ctx context.Context, s *session.Session, request workflows.Request) (plan engine.Plan, err error) {
-	if request.Snapshots, err = p.backups().ChooseSources(ctx, s, request); err != nil {
-		return plan, runner.WrapRequestError(err)
-	}
-	facts, verdict, err := s.Diagnose(ctx)
-	if err != nil {
-		return plan, err
-	}
-	plan, err = s.Build(ctx, facts, verdict, request)
-	return plan, runner.WrapRequestError(err)
-}
-
-// replayArchive returns the plan of a rebuild from the replayed snapshot if that is wanted, and otherwise offers it.
-func (p *program) replayArchive(ctx context.Context, s *session.Session, plain engine.Plan, wanted bool, overrides map[string]string) (engine.Plan, error) {
-	opened, err := workflows.Open(plain)
-	if err != nil || opened.Before.Verdict.Quorum.Holds { // Beside a quorum the snapshot is not used.
-		return plain, err
-	}
-	if !wanted {
-		if slices.ContainsFunc(opened.Before.Snapshots, walarchive.MayContinue) {
-			p.advise("archive.rebuild.offer")
-		}
-		return plain, nil
-	}
-	return p.planReplay(ctx, s, plain, replay.Target{}, overrides)
+	return o.term.runner().Finish(ctx, s, run, plan, o.term.wantsJSON())
 }
 
 // approveRebuild shows what a plan does, and asks for the cluster's name unless that was given.
-func (p *program) approveRebuild(ctx context.Context, plan engine.Plan, approval *engine.Approval) error {
-	if err := p.runner().CheckGuards(plan, approval.Overrides); err != nil {
+func (o *rebuildOptions) approveRebuild(ctx context.Context, plan engine.Plan, approval *engine.Approval) error {
+	if err := o.term.runner().CheckGuards(plan, approval.Overrides); err != nil {
 		return err
 	}
-	if p.format == "text" {
-		if err := output.WritePlanSummary(p.stdout, plan, p.msgs()); err != nil {
+	if o.term.format == "text" {
+		if err := output.WritePlanSummary(o.term.stdout, plan, o.term.msgs()); err != nil {
 			return err
 		}
 	}
-	if approval.Confirm == "" && p.format == "text" && p.attended() {
-		return p.runner().AskName(ctx, plan, approval)
+	if approval.Confirm == "" && o.term.format == "text" && o.term.attended() {
+		return o.term.runner().AskName(ctx, plan, approval)
 	}
-	return p.runner().CheckConfirmed(plan, *approval, false)
+	return o.term.runner().CheckConfirmed(plan, *approval, false)
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -11,8 +12,15 @@ import (
 	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/rehearsal"
 )
 
-func newRehearse(p *program) *cobra.Command {
-	var f rehearsal.Options
+type rehearseOptions struct {
+	term     *terminal
+	sessions *connector
+
+	rehearsal.Options
+}
+
+func newRehearse(term *terminal, sessions *connector) *cobra.Command {
+	o := &rehearseOptions{term: term, sessions: sessions}
 	cmd := &cobra.Command{
 		Use:     "rehearse [FILE]",
 		GroupID: groupLearn,
@@ -22,44 +30,37 @@ func newRehearse(p *program) *cobra.Command {
   echo "ops $(cat id_ed25519.pub)" >signers
   ssh-keygen -Y verify -f signers -I ops -n novatui -s report.txt.sig <report.txt`,
 		Args: atMost(1),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			file := cmd.Flags().Arg(0)
-			if err := f.Check(); err != nil {
-				return err
-			}
-			return p.rehearse(cmd.Context(), file, f)
-		},
+		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), cmd.Flags().Arg(0)) },
 	}
-	cmd.Flags().StringVar(&f.Out, "out", "", "help.flag.out-report")
-	cmd.Flags().StringVar(&f.Key, "sign", "", "help.flag.sign")
+	cmd.Flags().StringVar(&o.Out, "out", "", "help.flag.out-report")
+	cmd.Flags().StringVar(&o.Key, "sign", "", "help.flag.sign")
 	return cmd
 }
 
-// rehearse restores a snapshot on a lab of its own, with the procedure that a real restore has. Without a file one is
+// run restores a snapshot on a lab of its own, with the procedure that a real restore has. Without a file one is
 // taken from the cluster first.
-func (p *program) rehearse(ctx context.Context, file string, f rehearsal.Options) error {
-	format, err := p.outputFormat("text", "json")
-	if err != nil {
+func (o *rehearseOptions) run(ctx context.Context, file string) error {
+	format, err := o.term.outputFormat("text", "json")
+	if err := cmp.Or(o.Check(), err); err != nil {
 		return err
 	}
-	f.JSON, f.Version = format == "json", currentVersion().Version
+	o.JSON, o.Version = format == "json", currentVersion().Version
 	if file == "" {
 		dir, err := os.MkdirTemp("", "novatui-rehearsal-") // readable by its owner alone
 		if err != nil {
 			return fmt.Errorf("creating a temporary directory: %w", err)
 		}
 		defer func() { _ = os.RemoveAll(dir) }()
-		if file, err = p.saveInto(ctx, dir); err != nil {
+		if file, err = o.saveInto(ctx, dir); err != nil {
 			return err
 		}
 	}
-	return rehearsal.Run(ctx, p.drills(), p.backups(), file, f)
+	return rehearsal.Run(ctx, o.sessions.drills(), o.term.backups(), file, o.Options)
 }
 
 // saveInto takes a snapshot of the cluster.
-func (p *program) saveInto(ctx context.Context, dir string) (path string, err error) {
-	p.looks = true
-	s, err := p.openSession(ctx)
+func (o *rehearseOptions) saveInto(ctx context.Context, dir string) (path string, err error) {
+	s, err := o.sessions.openReadOnly(ctx)
 	if err != nil {
 		return "", err
 	}

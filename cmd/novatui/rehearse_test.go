@@ -66,8 +66,8 @@ etcdctl lease revoke "$lease"`
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := &program{env: []string{"HOME=" + f.home, "PATH=" + os.Getenv("PATH")}, stdout: io.Discard, stderr: io.Discard}
-	s := p.newSession(cluster, &terminalAsker{p: p}, p.warn)
+	p := &program{term: terminal{env: []string{"HOME=" + f.home, "PATH=" + os.Getenv("PATH")}, stdout: io.Discard, stderr: io.Discard}}
+	s := p.newConnector().newSession(cluster, nil)
 	defer s.Close()
 	for revision, same := range map[int64]bool{saved.Revision: true, saved.Revision + 1: false} {
 		var r rehearsal.Result
@@ -81,7 +81,7 @@ etcdctl lease revoke "$lease"`
 func verifyAsHelpShows(t *testing.T, dir, trusted string) ([]byte, error) {
 	t.Helper()
 	script := "cp " + trusted + " id_ed25519.pub\n"
-	for line := range strings.Lines(newRehearse(&program{}).Example) {
+	for line := range strings.Lines(newRehearse(nil, nil).Example) {
 		if !strings.HasPrefix(strings.TrimSpace(line), "novatui ") {
 			script += line
 		}
@@ -98,9 +98,9 @@ func TestHelpOfRehearseVerifiesTheSigner(t *testing.T) {
 			t.Fatalf("%v\n%s", err, out)
 		}
 	}
-	p := &program{flags: globalFlags{lang: "en"}, stdout: io.Discard, stderr: io.Discard}
+	p := &program{term: terminal{lang: "en", stdout: io.Discard, stderr: io.Discard}}
 	flags := rehearsal.Options{Out: filepath.Join(dir, "report.txt"), Key: filepath.Join(dir, "signer")}
-	if err := rehearsal.WriteReport(t.Context(), p.console(), rehearsal.Result{OK: true}, flags); err != nil {
+	if err := rehearsal.WriteReport(t.Context(), p.term.console(), rehearsal.Result{OK: true}, flags); err != nil {
 		t.Fatal(err)
 	}
 	if out, err := verifyAsHelpShows(t, dir, "signer.pub"); err != nil {

@@ -12,8 +12,14 @@ import (
 	"github.com/novatui/novatui/workflows/engine"
 )
 
-func newReplay(p *program) *cobra.Command {
-	var speed float64
+type replayOptions struct {
+	term  *terminal
+	runs  runStore
+	speed float64
+}
+
+func newReplay(term *terminal, runs runStore) *cobra.Command {
+	o := &replayOptions{term: term, runs: runs}
 	cmd := &cobra.Command{
 		Use:     "replay [RUN]",
 		GroupID: groupRuns,
@@ -21,38 +27,36 @@ func newReplay(p *program) *cobra.Command {
   novatui replay RUN --speed 4
   novatui replay RUN -o asciicast >repair.cast`,
 		Args:              atMost(1),
-		ValidArgsFunction: p.completeRuns,
-		PreRunE:           p.offerFormats("text", "asciicast"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			if speed <= 0 || speed > 1000 {
-				return wrongUsage(msg.M("usage.bad-value", "flag", "--speed", "given", speed), msg.M("replay.hint.speed"))
-			}
-			return p.replay(cmd.Context(), args, speed, p.format == "asciicast")
-		},
+		ValidArgsFunction: runs.complete,
+		PreRunE:           term.offerFormats("text", "asciicast"),
+		RunE:              func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), args) },
 	}
-	cmd.Flags().Float64Var(&speed, "speed", 1, "help.flag.speed")
+	cmd.Flags().Float64Var(&o.speed, "speed", 1, "help.flag.speed")
 	return cmd
 }
 
-// replay shows a run of this machine again as it went, or writes a recording of it.
-func (p *program) replay(ctx context.Context, args []string, speed float64, record bool) error {
-	id, err := p.chooseRun(args)
+// run shows a run of this machine again as it went, or writes a recording of it.
+func (o *replayOptions) run(ctx context.Context, args []string) error {
+	if o.speed <= 0 || o.speed > 1000 {
+		return wrongUsage(msg.M("usage.bad-value", "flag", "--speed", "given", o.speed), msg.M("replay.hint.speed"))
+	}
+	id, err := o.runs.choose(args)
 	if err != nil {
 		return err
 	}
-	plan, events, err := engine.LoadRun(p.runsDir(), id)
+	plan, events, err := engine.LoadRun(o.term.env.runsDir(), id)
 	if errors.Is(err, fs.ErrNotExist) {
-		return wrongUsage(msg.M("usage.no-run", "run", id), msg.M("usage.hint.runs"))
+		return newNoRunError(id)
 	}
 	if err != nil {
 		return fmt.Errorf("reading the run: %w", err)
 	}
-	frames, err := p.console().LoadFrames(p.runsDir(), id, plan, events)
+	frames, err := o.term.console().LoadFrames(o.term.env.runsDir(), id, plan, events)
 	if err != nil || len(frames) == 0 {
 		return err
 	}
-	if record {
-		return p.console().WriteCast(frames, p.msgs().S(plan.Title), speed)
+	if o.term.format == "asciicast" {
+		return o.term.console().WriteCast(frames, o.term.msgs().S(plan.Title), o.speed)
 	}
-	return p.console().Replay(ctx, frames, speed)
+	return o.term.console().Replay(ctx, frames, o.speed)
 }

@@ -15,8 +15,8 @@ import (
 	"github.com/novatui/novatui/workflows/engine"
 )
 
-func newRollback(p *program) *cobra.Command {
-	var f resumeFlags
+func newRollback(term *terminal, sessions *connector, runs runStore) *cobra.Command {
+	o := &runOptions{term: term, sessions: sessions}
 	cmd := &cobra.Command{
 		Use:     "rollback RUN",
 		GroupID: groupRuns,
@@ -24,63 +24,63 @@ func newRollback(p *program) *cobra.Command {
   novatui rollback RUN --confirm=prod
   novatui rollback RUN --confirm=prod --override 'rollback-writes=rollback-writes prod' -o json`,
 		Args:              exactly(msg.M("usage.arg.run")),
-		ValidArgsFunction: p.completeRuns,
-		PreRunE:           p.offerFormats("text", "json"),
-		RunE:              func(cmd *cobra.Command, args []string) error { return p.rollback(cmd.Context(), args[0], f) },
+		ValidArgsFunction: runs.complete,
+		PreRunE:           term.offerFormats("text", "json"),
+		RunE:              func(cmd *cobra.Command, args []string) error { return o.rollback(cmd.Context(), args[0]) },
 	}
-	f.register(cmd)
-	cmd.Flags().BoolVar(&f.dry, "dry-run", false, "help.flag.dry-rollback")
+	o.registerStored(cmd)
+	cmd.Flags().BoolVar(&o.dry, "dry-run", false, "help.flag.dry-rollback")
 	return cmd
 }
 
-func (p *program) rollback(ctx context.Context, id string, f resumeFlags) error {
-	approval, err := f.approval()
+func (o *runOptions) rollback(ctx context.Context, id string) error {
+	approval, err := o.approval()
 	if err != nil {
 		return err
 	}
-	s, err := p.openUndoable(ctx, id, approval, f.dry)
+	s, err := o.openUndoable(ctx, id, approval)
 	if err != nil {
 		return err
 	}
 	defer s.Close()
-	s.FullBackups = cmp.Or(f.backup, s.FullBackups)
+	s.FullBackups = cmp.Or(o.backup, s.FullBackups)
 	plan, err := s.PlanRollback(ctx, id)
 	if err != nil {
-		return p.runner().ExplainRollbackError(err)
+		return o.term.runner().ExplainRollbackError(err)
 	}
-	if err := p.showRollback(plan, approval, f.dry); err != nil || f.dry {
+	if err := o.showRollback(plan, approval); err != nil || o.dry {
 		return err
 	}
 	run, err := s.Begin(ctx, plan, approval, false)
 	if err != nil {
-		return p.runner().ExplainStartError(err)
+		return o.term.runner().ExplainStartError(err)
 	}
-	return p.runner().Finish(ctx, s, run, plan, p.wantsJSON())
+	return o.term.runner().Finish(ctx, s, run, plan, o.term.wantsJSON())
 }
 
 // openUndoable opens the session of a run's cluster. A run that this machine does not have is loaded from the nodes.
-func (p *program) openUndoable(ctx context.Context, id string, approval engine.Approval, dry bool) (*session.Session, error) {
-	if err := p.leadTo(id); err != nil {
+func (o *runOptions) openUndoable(ctx context.Context, id string, approval engine.Approval) (*session.Session, error) {
+	if err := o.sessions.finder.leadTo(id); err != nil {
 		return nil, err
 	}
-	switch _, _, err := p.stateDir().Undoable(id); {
+	switch _, _, err := o.term.env.stateDir().Undoable(id); {
 	case err == nil:
-		return p.openSession(ctx)
+		return o.sessions.open(ctx)
 	case !errors.Is(err, fs.ErrNotExist):
-		return nil, p.runner().ExplainRollbackError(err)
+		return nil, o.term.runner().ExplainRollbackError(err)
 	}
-	s, err := p.openSession(ctx)
+	s, err := o.sessions.open(ctx)
 	switch {
-	case err != nil && p.flags.cluster+p.flags.nodes == "": // Without a cluster, the mistake is most likely the name.
-		return nil, wrongUsage(msg.M("usage.no-run", "run", id), msg.M("usage.hint.runs"))
+	case err != nil && !o.sessions.finder.isNamed(): // Without a cluster, the mistake is most likely the name.
+		return nil, newNoRunError(id)
 	case err != nil:
 		return nil, err
 	}
-	_, _, err = p.runner().LoadResumable(ctx, s, id, approval, func(held *engine.LockedError) error {
-		if dry {
+	_, _, err = o.term.runner().LoadResumable(ctx, s, id, approval, func(held *engine.LockedError) error {
+		if o.dry {
 			return held
 		}
-		return p.takeFromHolder(ctx, s, held, approval.Confirm)
+		return o.takeFromHolder(ctx, s, held, approval.Confirm)
 	})
 	if err != nil {
 		s.Close()
@@ -91,19 +91,19 @@ func (p *program) openUndoable(ctx context.Context, id string, approval engine.A
 
 // showRollback prints the plan where it is asked for or cannot run yet, and
 // refuses it where a guard blocks or the cluster's name was not given.
-func (p *program) showRollback(plan engine.Plan, approval engine.Approval, dry bool) error {
+func (o *runOptions) showRollback(plan engine.Plan, approval engine.Approval) error {
 	blocked := runner.FindBlocking(plan, approval.Overrides)
 	unconfirmed := plan.Destroys() && approval.Confirm != plan.Cluster
 	switch {
-	case dry && p.wantsJSON() && len(blocked) == 0:
-		return output.WriteJSON(p.stdout, plan)
-	case p.format == "text" && (dry || unconfirmed || len(blocked) > 0):
-		if err := output.WritePlan(p.stdout, plan, p.msgs()); err != nil {
+	case o.dry && o.term.wantsJSON() && len(blocked) == 0:
+		return output.WriteJSON(o.term.stdout, plan)
+	case o.term.format == "text" && (o.dry || unconfirmed || len(blocked) > 0):
+		if err := output.WritePlan(o.term.stdout, plan, o.term.msgs()); err != nil {
 			return err
 		}
 	}
 	if len(blocked) > 0 {
-		return p.runner().Refuse(plan.Procedure, blocked)
+		return o.term.runner().Refuse(plan.Procedure, blocked)
 	}
-	return p.runner().CheckConfirmed(plan, approval, dry)
+	return o.term.runner().CheckConfirmed(plan, approval, o.dry)
 }

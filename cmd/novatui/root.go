@@ -1,7 +1,6 @@
 package main
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -19,15 +18,17 @@ const (
 // newRoot is the whole command tree. Building it must stay cheap: it happens
 // before the first screen and before `novatui version`.
 func newRoot(p *program) *cobra.Command {
+	sessions := p.newConnector()
+	term, finder := sessions.term, sessions.finder
+	runs := runStore{term: term}
+	w := &wizard{term: term, finder: finder, sessions: sessions}
 	root := &cobra.Command{
-		Use:           "novatui",
-		SilenceErrors: true,
-		SilenceUsage:  true,
-		Args:          rootArgs,
-		PreRunE:       p.offerFormats(""),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			return p.wizard(cmd.Context())
-		},
+		Use:               "novatui",
+		SilenceErrors:     true,
+		SilenceUsage:      true,
+		Args:              rootArgs,
+		PreRunE:           term.offerFormats(""),
+		RunE:              func(cmd *cobra.Command, _ []string) error { return w.run(cmd.Context()) },
 		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error { return p.checkGlobals(cmd) },
 	}
 	root.CompletionOptions.DisableDefaultCmd = true
@@ -42,66 +43,26 @@ func newRoot(p *program) *cobra.Command {
 		&cobra.Group{ID: groupProgram, Title: "help.group.program"},
 	)
 	root.AddCommand(
-		newDiagnose(p), newExplain(p), newPlan(p), newApply(p), newRebuild(p), newSnapshot(p), newWho(p), newStarVault(p),
-		newRuns(p), newWatch(p), newResume(p), newRollback(p), newReport(p), newReplay(p), newEvents(p), newUnlock(p),
-		newDrill(p), newLab(p), newRehearse(p),
-		newInit(p), newInfo(p), newVersion(p), newCompletion(p), newMan(p),
+		newDiagnose(term, sessions), newExplain(term), newPlan(term, finder, sessions), newApply(term, sessions), newRebuild(term, sessions),
+		newSnapshot(term, finder, sessions), newWho(term, sessions), newStarVault(term, sessions),
+		newRuns(term, finder, sessions, runs), newWatch(term, sessions, runs), newResume(term, sessions, runs), newRollback(term, sessions, runs),
+		newReport(term, runs), newReplay(term, runs), newEvents(term, finder, runs), newUnlock(term, sessions),
+		newDrill(term, finder, sessions, w), newLab(term), newRehearse(term, sessions),
+		newInit(term, finder, sessions), newInfo(term), newVersion(term), newCompletion(term), newMan(term),
 	)
 	for _, cmd := range root.Commands() {
 		if !cmd.Hidden {
-			p.commands = append(p.commands, cmd.Name())
+			w.commands = append(w.commands, cmd.Name())
 		}
 	}
 	root.SetHelpCommand(newHelp())
 	root.SetHelpCommandGroupID(groupProgram)
 	help := root.HelpFunc()
 	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {
-		p.speakHelp(root)
+		speakHelp(term.msgs(), root)
 		help(cmd, args)
 	})
 	return root
-}
-
-func (p *program) globalFlags(root *cobra.Command) {
-	f := root.PersistentFlags()
-	f.StringVar(&p.flags.cluster, "cluster", "", "help.flag.cluster")
-	f.StringVar(&p.flags.nodes, "nodes", "", "help.flag.nodes")
-	f.StringVar(&p.flags.unit, "unit", "", "help.flag.unit")
-	f.StringVar(&p.flags.etcdUser, "etcd-user", "", "help.flag.etcd-user")
-	f.StringVar(&p.flags.etcdPasswordFile, "etcd-password-file", "", "help.flag.etcd-password-file")
-	f.StringVar(&p.flags.lang, "lang", "", "help.flag.lang")
-	f.BoolVar(&p.flags.batch, "batch", false, "help.flag.batch")
-	f.BoolVar(&p.flags.debug, "debug", false, "help.flag.debug")
-	f.BoolVar(&p.flags.noColor, "no-color", false, "help.flag.no-color")
-	f.StringVarP(&p.flags.output, "output", "o", "", "help.flag.output")
-	root.Flags().SortFlags = false
-	f.SortFlags = false
-	_ = root.RegisterFlagCompletionFunc("lang", cobra.FixedCompletions(msg.Languages, cobra.ShellCompDirectiveNoFileComp))
-	_ = root.RegisterFlagCompletionFunc("output", p.completeFormats)
-	_ = root.MarkPersistentFlagFilename("cluster", "yaml", "yml")
-}
-
-// checkGlobals refuses what no command could work with.
-func (p *program) checkGlobals(cmd *cobra.Command) error {
-	if p.flags.lang != "" && p.flags.lang != "auto" && !slices.Contains(msg.Languages, p.flags.lang) {
-		return wrongUsage(msg.M("usage.unknown-language", "given", p.flags.lang), msg.M("usage.hint.language"))
-	}
-	for _, name := range []string{"cluster", "nodes", "unit"} {
-		// A variable that was not set must not choose another cluster.
-		if f := cmd.Flag(name); f != nil && f.Changed && f.Value.String() == "" {
-			return wrongUsage(msg.M("usage.empty-flag", "flag", "--"+name), msg.M("usage.hint.empty-flag"))
-		}
-	}
-	if p.flags.cluster != "" && p.flags.nodes != "" {
-		return wrongUsage(msg.M("usage.cluster-and-nodes"), msg.M("usage.hint.one-of-them"))
-	}
-	if err := checkUnit(p.flags.unit); err != nil {
-		return err
-	}
-	if err := p.openDebugLog(cmd); err != nil {
-		return err
-	}
-	return p.readEtcdUser()
 }
 
 // rootArgs turns a word that is no command into a usage error that names the
@@ -122,18 +83,6 @@ func subcommands(cmd *cobra.Command) []string {
 		}
 	}
 	return names
-}
-
-// near names the words that somebody may have meant who mistyped one; without any the hint stays.
-func near(given string, words []string, hint msg.Msg) msg.Msg {
-	all := &cobra.Command{SuggestionsMinimumDistance: 2}
-	for _, word := range words {
-		all.AddCommand(&cobra.Command{Use: word, Run: func(*cobra.Command, []string) {}})
-	}
-	if meant := all.SuggestionsFor(given); len(meant) > 0 {
-		return msg.M("usage.hint.near", "commands", meant)
-	}
-	return hint
 }
 
 // exactly takes n arguments, called names in the message.

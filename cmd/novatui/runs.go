@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
 	"github.com/novatui/novatui/cmd/novatui/internal/trust"
@@ -13,8 +14,17 @@ import (
 	"github.com/novatui/novatui/workflows/engine"
 )
 
-func newRuns(p *program) *cobra.Command {
-	var f runsFlags
+type runsOptions struct {
+	term     *terminal
+	finder   *clusterFinder
+	sessions *connector
+	runs     runStore
+
+	local, drills bool
+}
+
+func newRuns(term *terminal, finder *clusterFinder, sessions *connector, runs runStore) *cobra.Command {
+	o := &runsOptions{term: term, finder: finder, sessions: sessions, runs: runs}
 	cmd := &cobra.Command{
 		Use:     "runs",
 		GroupID: groupRuns,
@@ -23,98 +33,113 @@ func newRuns(p *program) *cobra.Command {
   novatui runs --drills
   novatui runs -o json`,
 		Args:    exactly(),
-		PreRunE: p.offerFormats("table", "json", "wide"),
-		RunE:    func(cmd *cobra.Command, _ []string) error { return p.listRuns(cmd.Context(), f) },
+		PreRunE: term.offerFormats("table", "json", "wide"),
+		RunE:    func(cmd *cobra.Command, _ []string) error { return o.listRuns(cmd.Context()) },
 	}
-	cmd.Flags().BoolVar(&f.local, "local", false, "help.flag.local")
-	cmd.Flags().BoolVar(&f.drills, "drills", false, "help.flag.drills")
+	cmd.Flags().BoolVar(&o.local, "local", false, "help.flag.local")
+	cmd.Flags().BoolVar(&o.drills, "drills", false, "help.flag.drills")
 	return cmd
 }
 
-type runsFlags struct{ local, drills bool }
-
 // listRuns prints the runs. The table leaves those of drills out unless they are
 // asked for, so that the real ones are found; JSON has all.
-func (p *program) listRuns(ctx context.Context, f runsFlags) error {
-	runs, err := p.allRuns(ctx, f.local)
+func (o *runsOptions) listRuns(ctx context.Context) error {
+	runs, err := o.allRuns(ctx, o.local)
 	if err != nil {
 		return err
 	}
-	out := output.RunList{Schema: "novatui/runs/v1", Dir: p.runsDir(), Runs: []output.Run{}}
+	out := output.RunList{Schema: "novatui/runs/v1", Dir: o.term.env.runsDir(), Runs: []output.Run{}}
 	hidden := 0
 	var shown []output.Run
 	for _, r := range runs {
-		j := output.NewRun(r, drill.IsOver(r), p.msgs())
+		j := output.NewRun(r, drill.IsOver(r), o.term.msgs())
 		out.Runs = append(out.Runs, j)
-		if drill.IsPractice(r) && !f.drills && p.flags.cluster == "" {
+		if drill.IsPractice(r) && !o.drills && o.finder.origin.ClusterFile == "" {
 			hidden++
 			continue
 		}
 		shown = append(shown, j)
 	}
-	if p.wantsJSON() {
-		return output.WriteJSON(p.stdout, out)
+	if o.term.wantsJSON() {
+		return output.WriteJSON(o.term.stdout, out)
 	}
 	if len(out.Runs) == 0 {
-		p.say("%s", p.t("cmd.runs.none", "dir", out.Dir))
+		o.term.printLine("cmd.runs.none", "dir", out.Dir)
 		return nil
 	}
-	if err := p.console().WriteRuns(shown, p.runner().RunNames()); err != nil {
+	if err := o.term.console().WriteRuns(shown, o.term.runner().RunNames()); err != nil {
 		return err
 	}
 	if hidden > 0 {
-		p.advise("cmd.runs.drills", "n", hidden)
+		o.term.advise("cmd.runs.drills", "n", hidden)
 	}
 	return nil
 }
 
 // allRuns lists this machine's runs, of the chosen cluster where one is chosen,
 // and what the nodes know beyond them. Nodes that cannot be asked are named.
-func (p *program) allRuns(ctx context.Context, local bool) ([]engine.RunInfo, error) {
-	chosen := p.flags.cluster != "" || p.flags.nodes != ""
+func (o *runsOptions) allRuns(ctx context.Context, local bool) ([]engine.RunInfo, error) {
 	cluster, name := inventory.Cluster{}, ""
 	var err error
 	switch {
-	case chosen:
-		if cluster, err = p.inventory(ctx); err != nil {
+	case o.finder.isNamed():
+		if cluster, err = o.finder.inventory(ctx); err != nil {
 			return nil, err
 		}
 		name = cluster.Name
 	case !local:
-		cluster, _, err = p.load()
+		cluster, _, err = o.finder.load()
 		_, here := trust.FindLocalNode(ctx, cluster)
 		local = err != nil || here // a file that was not asked for is not complained about
 	}
-	runs := p.storedRuns(name)
+	runs := o.runs.list(name)
 	if local {
 		return runs, nil
 	}
-	s := p.newSession(cluster, &terminalAsker{p: p}, p.warn)
+	s := o.sessions.newSession(cluster, nil)
 	defer s.Close()
 	h := s.LookElsewhere(ctx, cluster.Nodes, "")
-	p.runner().PrintGaps(h)
+	o.term.runner().PrintGaps(h)
 	if len(h.Failed) == len(cluster.Nodes) {
-		p.say("%s", p.t("cmd.handover.local-only"))
+		o.term.printLine("cmd.handover.local-only")
 	}
 	return h.Merge(runs), nil
 }
 
-// storedRuns lists the runs, of one cluster unless that is empty. A folder that
+// runStore reads the runs that this machine has kept, for the commands that take the name of one.
+type runStore struct{ term *terminal }
+
+func newNoRunError(id string) error {
+	return wrongUsage(msg.M("usage.no-run", "run", id), msg.M("usage.hint.runs"))
+}
+
+// list returns the runs, of one cluster unless that is empty. A folder that
 // cannot be read is said and does not hide the others.
-func (p *program) storedRuns(cluster string) []engine.RunInfo {
-	runs, problems := runhistory.ListStored(p.runsDir(), cluster)
+func (r runStore) list(cluster string) []engine.RunInfo {
+	runs, problems := runhistory.ListStored(r.term.env.runsDir(), cluster)
 	for _, problem := range problems {
-		p.say("novatui: %v", problem)
+		r.term.printf("novatui: %v", problem)
 	}
 	return runs
 }
 
-// completeRuns offers the runs' ids, newest first.
-func (p *program) completeRuns(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-	runs, _ := engine.Runs(p.runsDir())
+// complete offers the runs' ids, newest first.
+func (r runStore) complete(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
+	runs, _ := engine.Runs(r.term.env.runsDir())
 	ids := make([]string, 0, len(runs))
-	for _, r := range runs {
-		ids = append(ids, r.ID+"\t"+r.Procedure+" "+r.Cluster)
+	for _, run := range runs {
+		ids = append(ids, run.ID+"\t"+run.Procedure+" "+run.Cluster)
 	}
 	return ids, cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveKeepOrder
+}
+
+// choose returns the run that was named, or the newest.
+func (r runStore) choose(args []string) (string, error) {
+	if len(args) == 1 {
+		return args[0], nil
+	}
+	if runs := r.list(""); len(runs) > 0 {
+		return runs[0].ID, nil
+	}
+	return "", wrongUsage(msg.M("usage.no-run-yet"), msg.M("usage.hint.runs"))
 }

@@ -2,39 +2,62 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/output"
+	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
 	"github.com/novatui/novatui/inventory"
-	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/ssh"
 	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
-// openSession reads the inventory and makes a session that asks its questions
-// on the terminal. Connections are made when they are first needed: at once only where
-// nodes may be missing that nobody named.
-func (p *program) openSession(ctx context.Context) (*session.Session, error) {
-	return p.openSessionAfter(ctx, func(*session.Session, context.Context) error { return nil })
+// connector makes the sessions of an invocation.
+type connector struct {
+	term   *terminal
+	finder *clusterFinder
+	login  *etcdLogin
+	debug  *debugLog
 }
 
-// openSessionAfter is openSession with something to do before the first probe.
-func (p *program) openSessionAfter(ctx context.Context, first func(*session.Session, context.Context) error) (*session.Session, error) {
+// openOptions say how a command wants its cluster opened.
+type openOptions struct {
+	// readOnly is set if the command changes nothing on any node.
+	readOnly bool
+	// replaceHostKeys offers to replace changed host keys before the first probe.
+	replaceHostKeys bool
+}
+
+// open is openWith for a command that may change nodes.
+func (c *connector) open(ctx context.Context) (*session.Session, error) {
+	return c.openWith(ctx, openOptions{})
+}
+
+// openReadOnly is openWith for a command that changes no node.
+func (c *connector) openReadOnly(ctx context.Context) (*session.Session, error) {
+	return c.openWith(ctx, openOptions{readOnly: true})
+}
+
+// openWith reads the inventory and makes a session that asks its questions on the terminal. Connections are made when
+// they are first needed: at once only where nodes may be missing that nobody named.
+func (c *connector) openWith(ctx context.Context, o openOptions) (*session.Session, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, fmt.Errorf("opening the session: %w", err)
 	}
-	cluster, err := p.inventory(ctx)
+	cluster, err := c.finder.inventory(ctx)
 	if err != nil {
 		return nil, err
 	}
-	s := p.newSession(cluster, &terminalAsker{p: p}, p.warn)
-	if onTerminal(p.stderr) {
-		s.Waits = func(why msg.Msg) { p.say("%s", p.msgs().S(why)) }
+	s := c.newSession(cluster, nil)
+	if onTerminal(c.term.stderr) {
+		s.Waits = func(why msg.Msg) { c.term.printf("%s", c.term.msgs().S(why)) }
 	}
-	if err = first(s, ctx); err == nil {
-		err = p.complete(ctx, s)
+	if o.replaceHostKeys {
+		err = s.ReplaceHostKeys(ctx)
+	}
+	if err == nil {
+		err = completeCluster(ctx, c.term, s, o.readOnly)
 	}
 	if err != nil {
 		s.Close()
@@ -43,25 +66,48 @@ func (p *program) openSessionAfter(ctx context.Context, first func(*session.Sess
 	return s, nil
 }
 
-// warn says on the terminal what the transport has to say of a node.
-func (p *program) warn(node string, text msg.Msg) { p.say("%s: %s", node, p.msgs().S(text)) }
-
-func (p *program) newSession(cluster inventory.Cluster, asker remote.Asker, warn func(node string, text msg.Msg)) *session.Session {
-	return p.sessionWith(cluster, ssh.Options{Asker: asker, Warn: warn})
+// openIfAny opens the cluster for a command on local files, which works without one too.
+func (c *connector) openIfAny(ctx context.Context) (*session.Session, error) {
+	s, err := c.openReadOnly(ctx)
+	if errors.Is(err, inventory.ErrNotFound) && c.finder.origin.ClusterFile == "" {
+		return nil, nil
+	}
+	return s, err
 }
 
-func (p *program) sessionWith(cluster inventory.Cluster, o ssh.Options) *session.Session {
-	o.SSHBinary = p.getenv("NOVATUI_SSH")
-	training := p.training
+// openFor opens the session of the cluster that a run belongs to, where one is named.
+func (c *connector) openFor(ctx context.Context, args []string) (s *session.Session, named string, err error) {
+	if len(args) == 1 {
+		named = args[0]
+		if err := c.finder.leadTo(named); err != nil {
+			return nil, named, err
+		}
+	}
+	s, err = c.open(ctx)
+	return s, named, err
+}
+
+// newSession returns a session that asks on the terminal. With a training, it is the trainee's.
+func (c *connector) newSession(cluster inventory.Cluster, training *drill.Training) *session.Session {
+	return c.sessionWith(cluster, training, ssh.Options{Asker: &terminalAsker{term: c.term}, Warn: c.term.warn})
+}
+
+func (c *connector) sessionWith(cluster inventory.Cluster, training *drill.Training, o ssh.Options) *session.Session {
+	o.SSHBinary = c.term.env.get("NOVATUI_SSH")
 	return session.New(cluster, session.Options{
-		SSH: o, Dirs: p.stateDir(), Led: p.ledBy(), Whole: p.whole, Joined: func(nodes string) { p.flags.nodes = nodes },
-		PassOver: training.HiddenTag(), FullBackups: training.BackupDir(), Etcd: p.etcdCredentials(),
-		Words: p.msgs, Version: currentVersion().Version, Log: p.logger(),
+		SSH: o, Dirs: c.term.env.stateDir(), Led: *c.finder.origin, Whole: c.finder.whole, Joined: func(nodes string) { c.finder.origin.Nodes = nodes },
+		PassOver: training.HiddenTag(), FullBackups: training.BackupDir(), Etcd: c.login.credentials(c.term),
+		Words: c.term.msgs, Version: currentVersion().Version, Log: c.debug.logger(),
 		OnEvent: func(e engine.Event) {
 			if onEvent != nil {
 				onEvent(e)
 			}
-			training.InjectLateFaults(e, func(err error) { p.say("%s", output.WrapSentence("novatui: "+err.Error(), "")) })
+			training.InjectLateFaults(e, func(err error) { c.term.printParagraph("novatui: " + err.Error()) })
 		},
 	})
+}
+
+// drills has the console of this moment: ask for it after the cluster file was read.
+func (c *connector) drills() drill.Driver {
+	return drill.Driver{Runner: c.term.runner(), NewSession: c.newSession}
 }

@@ -19,6 +19,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/cmd/novatui/internal/output"
+	"github.com/novatui/novatui/cmd/novatui/internal/training/drilltask"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/ssh"
 	"github.com/novatui/novatui/session"
@@ -28,27 +29,33 @@ import (
 // terminalCommand runs a program on a pseudo-terminal of its own. What is typed reaches it as it is, Ctrl-C too: to
 // the wizard, and to a run in it, that is never a signal.
 type terminalCommand struct {
-	p   *program
-	cmd *exec.Cmd
+	stdin  *os.File
+	stdout io.Writer
+	cmd    *exec.Cmd
+}
+
+// attach returns the command as one that runs on this terminal.
+func (t *terminal) attach(cmd *exec.Cmd) terminalCommand {
+	return terminalCommand{stdin: t.stdin, stdout: t.stdout, cmd: cmd}
 }
 
 // nodeShell is the operator's own ssh to a node.
 type nodeShell struct {
 	terminalCommand
-	node string
-	path string // of the record
+	node, greeting string
+	path           string // of the record
 }
 
 // Shell implements backend.Backend.
 func (d *desk) Shell(ctx context.Context, node string) (backend.Shell, error) {
-	if _, sits := d.p.seat(); sits { // a lab's node is this machine
+	if _, sits := d.term.env.seat(); sits { // a lab's node is this machine
 		return nil, msg.Error{Msg: msg.M("host.no-shell")}
 	}
 	n, err := d.Node(node)
 	if err != nil {
 		return nil, err
 	}
-	program, args := cmp.Or(d.p.getenv("SHELL"), "/bin/sh"), []string(nil)
+	program, args := cmp.Or(d.term.env.get("SHELL"), "/bin/sh"), []string(nil)
 	if !n.Local {
 		if program, err = exec.LookPath("ssh"); err != nil {
 			return nil, fmt.Errorf("a shell needs ssh on this machine: %w", err)
@@ -60,8 +67,9 @@ func (d *desk) Shell(ctx context.Context, node string) (backend.Shell, error) {
 		return nil, err
 	}
 	cmd := exec.CommandContext(ctx, program, args...) //nolint:gosec // the arguments are the cluster file's
-	cmd.Env = d.p.env
-	return &nodeShell{terminalCommand: terminalCommand{p: d.p, cmd: cmd}, node: node, path: path}, nil
+	cmd.Env = d.term.env
+	greeting := output.Wrap(d.term.text("cmd.shell.begins", "node", node, "path", path), "", output.Width)
+	return &nodeShell{terminalCommand: d.term.attach(cmd), node: node, greeting: greeting, path: path}, nil
 }
 
 // shellRecord is where a shell is recorded: with the newest run that was begun here,
@@ -96,7 +104,7 @@ func (s *nodeShell) Run() (err error) {
 	}
 	defer func() { err = errors.Join(err, record.Close()) }()
 	_, _ = fmt.Fprintf(record, "--- %s %s\n", time.Now().Format(time.RFC3339), s.node)
-	_, _ = fmt.Fprintf(s.p.stdout, "\r\n%s\r\n\r\n", output.Wrap(s.p.t("cmd.shell.begins", "node", s.node, "path", s.path), "", output.Width))
+	_, _ = fmt.Fprintf(s.stdout, "\r\n%s\r\n\r\n", s.greeting)
 	return checkShellExit(s.run(record))
 }
 
@@ -115,12 +123,12 @@ func checkShellExit(err error) error {
 // run runs the program to its end, and writes its output to record as plain lines. Each of beside runs meanwhile, until
 // its context ends.
 func (s *terminalCommand) run(record io.Writer, beside ...func(context.Context)) (err error) {
-	before, err := term.MakeRaw(int(s.p.stdin.Fd()))
+	before, err := term.MakeRaw(int(s.stdin.Fd()))
 	if err != nil {
 		return fmt.Errorf("setting the terminal to raw mode: %w", err)
 	}
-	defer func() { err = errors.Join(err, term.Restore(int(s.p.stdin.Fd()), before)) }()
-	size, err := pty.GetsizeFull(s.p.stdin)
+	defer func() { err = errors.Join(err, term.Restore(int(s.stdin.Fd()), before)) }()
+	size, err := pty.GetsizeFull(s.stdin)
 	if err != nil {
 		return fmt.Errorf("reading the terminal size: %w", err)
 	}
@@ -138,9 +146,9 @@ func (s *terminalCommand) run(record io.Writer, beside ...func(context.Context))
 		}
 	}}
 	jobs := []func(){
-		func() { _, _ = io.Copy(own, contextReader{ctx: ctx, file: s.p.stdin}) },
+		func() { _, _ = io.Copy(own, contextReader{ctx: ctx, file: s.stdin}) },
 		func() {
-			_, _ = io.Copy(io.MultiWriter(s.p.stdout, plainWriter{lines}), contextReader{ctx: ctx, file: own, drain: true})
+			_, _ = io.Copy(io.MultiWriter(s.stdout, plainWriter{lines}), contextReader{ctx: ctx, file: own, drain: true})
 		},
 		func() { s.resize(ctx, own, size) },
 		func() { defer ended(); err = s.cmd.Wait() },
@@ -161,7 +169,7 @@ func (s *terminalCommand) resize(ctx context.Context, own *os.File, last *pty.Wi
 		case <-ctx.Done():
 			return
 		case <-look.C:
-			if now, err := pty.GetsizeFull(s.p.stdin); err == nil && *now != *last {
+			if now, err := pty.GetsizeFull(s.stdin); err == nil && *now != *last {
 				last = now
 				_ = pty.Setsize(own, now) // a wrong size is no reason to end a shell
 			}
@@ -176,4 +184,93 @@ type plainWriter struct{ to io.Writer }
 func (w plainWriter) Write(b []byte) (int, error) {
 	_, err := io.WriteString(w.to, strings.ReplaceAll(ansi.Strip(string(b)), "\r", ""))
 	return len(b), err
+}
+
+var _ backend.Guide = (*desk)(nil)
+
+// rootShells are the commands for root's shell, by the program that makes a node's commands root's.
+var rootShells = map[string]string{"sudo": "exec sudo -i", "doas": "exec doas -s", "su": "exec su -"}
+
+// stepShell is the shell for a step of a runbook. It is not recorded, because a step may show a join token.
+type stepShell struct {
+	terminalCommand
+	step backend.StepShell
+}
+
+// PrepareStepShell implements backend.Guide.
+func (d *desk) PrepareStepShell(ctx context.Context, step backend.StepShell) (backend.Shell, error) {
+	if _, seated := d.term.env.seat(); seated {
+		return nil, msg.Error{Msg: msg.M("host.no-shell")}
+	}
+	argv, err := d.buildStepShellArgv(ctx, step.Node)
+	if err != nil {
+		return nil, err
+	}
+	cmd := exec.CommandContext(ctx, argv[0], argv[1:]...) //nolint:gosec // The arguments are the cluster file's.
+	cmd.Env = d.term.env
+	return &stepShell{d.term.attach(cmd), step}, cmd.Err
+}
+
+func (d *desk) buildStepShellArgv(ctx context.Context, node string) ([]string, error) {
+	own := []string{cmp.Or(d.term.env.get("SHELL"), "/bin/sh")}
+	if node == "" {
+		return own, nil
+	}
+	n, err := d.Node(node)
+	if err != nil {
+		return nil, err
+	}
+	program, err := d.FindRootProgram(ctx, node)
+	switch {
+	case err != nil:
+		return nil, err
+	case !n.Local: // With a command, sshd prints no message of the day, which would push the banner off the screen.
+		return append(append([]string{"ssh"}, sshArgs(n)...), cmp.Or(rootShells[program], `exec "$SHELL" -l`)), nil
+	case program != "":
+		return []string{"/bin/sh", "-c", rootShells[program]}, nil
+	}
+	return own, nil
+}
+
+// Run implements backend.Shell. It clears the screen first, so that the commands of the last step cannot be mistaken
+// for this one's.
+func (s *stepShell) Run() error {
+	s.print(ansi.CursorHomePosition + ansi.EraseEntireScreen + s.step.Banner + "\n")
+	return checkShellExit(s.run(io.Discard, func(ctx context.Context) {
+		s.step.Watch(ctx, func(alert string) { s.print("\a\n\n" + alert + "\n") })
+	}))
+}
+
+// print writes lines to the terminal, which may be in raw mode.
+func (s *stepShell) print(lines string) {
+	_, _ = fmt.Fprint(s.stdout, strings.ReplaceAll(lines+"\n", "\n", "\r\n"))
+}
+
+// taskShell is the shell in which a trainee solves a task. It is not recorded, because it may show secrets.
+type taskShell struct {
+	terminalCommand
+	greeting string
+}
+
+// PrepareTaskShell prepares the shell of the open drill's task for the wizard's terminal.
+func (d *desk) PrepareTaskShell(ctx context.Context, lang string) (backend.Shell, error) {
+	if _, seated := d.term.env.seat(); seated {
+		return nil, msg.Error{Msg: msg.M("host.no-shell")}
+	}
+	cmd, err := drilltask.PrepareShell(ctx, d.Training.State.Lab, d.term.env, lang, d.term.noColor)
+	if err != nil {
+		return nil, err
+	}
+	tools := msg.M("task." + string(d.Training.Scenario.Task) + ".tools")
+	return &taskShell{d.term.attach(cmd), output.WrapSentence(msg.New(lang).T("task.shell", "tools", tools), "")}, nil
+}
+
+// Run implements backend.Shell. A shell's exit status is that of its last command, and so no error.
+func (s *taskShell) Run() error {
+	_, _ = fmt.Fprintf(s.stdout, "\n%s\n\n", s.greeting)
+	var exit *exec.ExitError
+	if err := s.run(io.Discard); !errors.As(err, &exit) {
+		return err
+	}
+	return nil
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/novatui/novatui/etcdops/history"
 )
 
-func newSnapshotDiff(p *program) *cobra.Command {
+func newSnapshotDiff(o *snapshotOptions) *cobra.Command {
 	return offerUntil(offerEncryptionConfig(&cobra.Command{
 		Use: "diff SOURCE SOURCE",
 		Example: `  novatui snapshot diff live backup.db
@@ -20,16 +20,16 @@ func newSnapshotDiff(p *program) *cobra.Command {
   novatui snapshot diff live live --until 90m
   novatui snapshot diff live master-1:/tmp/etcd.db -o json | jq -r '.removed[] | .kind'`,
 		Args:    exactly(copyArg(), copyArg()),
-		PreRunE: p.offerFormats("table", "json", "wide"),
+		PreRunE: o.term.offerFormats("table", "json", "wide"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return p.withKeys(cmd, args, func(keys *keyring.Keyring, read sources) error {
-				return p.diffObjects(cmd.Context(), keys, args, read)
+			return o.withKeys(cmd, args, func(keys *keyring.Keyring, read sources) error {
+				return o.diffObjects(cmd.Context(), keys, args, read)
 			})
 		},
 	}))
 }
 
-func (p *program) diffObjects(ctx context.Context, keys *keyring.Keyring, names []string, read sources) error {
+func (o *snapshotOptions) diffObjects(ctx context.Context, keys *keyring.Keyring, names []string, read sources) error {
 	x, err := backup.ReadIndexes(ctx, read.labels, read.from)
 	if err != nil {
 		return err
@@ -38,13 +38,13 @@ func (p *program) diffObjects(ctx context.Context, keys *keyring.Keyring, names 
 	if err != nil {
 		return err
 	}
-	if p.wantsJSON() {
-		return output.WriteJSON(p.stdout, output.Diff{Schema: "novatui/diff/v1", From: names[0], To: names[1], Difference: d})
+	if o.term.wantsJSON() {
+		return output.WriteJSON(o.term.stdout, output.Diff{Schema: "novatui/diff/v1", From: names[0], To: names[1], Difference: d})
 	}
 	d = d.Lasting()
 	older := history.Precedes(x[1], x[0])
-	p.say("%s", output.WrapSentence(p.t("copies.diff.from", "from", read.labels[0], "since", msg.Stamp(x[0].Kubernetes.AsOf), "to", read.labels[1], "time", msg.Stamp(x[1].Kubernetes.AsOf),
-		"known", !x[0].Kubernetes.AsOf.IsZero() && !x[1].Kubernetes.AsOf.IsZero()), ""))
-	p.say("%s", output.WrapSentence(p.msgs().S(d.Count().Message(older)), ""))
-	return p.console().WriteChanges(d)
+	o.term.printWrapped("copies.diff.from", "from", read.labels[0], "since", msg.Stamp(x[0].Kubernetes.AsOf), "to", read.labels[1], "time", msg.Stamp(x[1].Kubernetes.AsOf),
+		"known", !x[0].Kubernetes.AsOf.IsZero() && !x[1].Kubernetes.AsOf.IsZero())
+	o.term.printMsg(d.Count().Message(older))
+	return o.term.console().WriteChanges(d)
 }

@@ -11,21 +11,23 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/backup"
 	"github.com/novatui/novatui/etcdops/kopia"
 	"github.com/novatui/novatui/internal/text/nodepath"
 )
 
-// fetchFlags say where a repository lies, and which of its snapshots are meant.
-type fetchFlags struct {
+// fetchOptions say where a repository lies, and which of its snapshots are meant.
+type fetchOptions struct {
+	term     *terminal
+	sessions *connector
+
 	kopia.Place
 	name, before string
 	full         bool
 }
 
-func newSnapshotFetch(p *program) *cobra.Command {
-	var f fetchFlags
+func newSnapshotFetch(term *terminal, sessions *connector) *cobra.Command {
+	o := &fetchOptions{term: term, sessions: sessions}
 	cmd := &cobra.Command{
 		Use: "fetch REPOSITORY [TO]",
 		Example: `  novatui snapshot fetch s3://velero --endpoint s3.example.com
@@ -39,45 +41,45 @@ func newSnapshotFetch(p *program) *cobra.Command {
 			return atMost(2)(cmd, args)
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if f.Repository = args[0]; f.InS3() && f.Endpoint == "" {
+			if o.Repository = args[0]; o.InS3() && o.Endpoint == "" {
 				return wrongUsage(msg.M("fetch.no-endpoint"), helpHint(cmd))
 			}
-			if f.full && (len(args) == 1 || !isDirArgument(args[1])) {
+			if o.full && (len(args) == 1 || !isDirArgument(args[1])) {
 				return wrongUsage(msg.M("vaultbackup.fetch.needs-dir"), helpHint(cmd))
 			}
 			if len(args) == 1 {
-				return p.listRepository(cmd.Context(), f)
+				return o.listRepository(cmd.Context())
 			}
-			return p.fetchSnapshot(cmd.Context(), f, args[1])
+			return o.fetchSnapshot(cmd.Context(), args[1])
 		},
 	}
-	cmd.Flags().StringVar(&f.Endpoint, "endpoint", "", "help.flag.endpoint")
-	cmd.Flags().StringVar(&f.Region, "region", "", "help.flag.region")
-	cmd.Flags().StringVar(&f.Authority, "cacert", "", "help.flag.cacert")
-	cmd.Flags().StringVar(&f.before, "before", "", "help.flag.before")
-	cmd.Flags().StringVar(&f.name, "name", "", "help.flag.snapshot-name")
-	cmd.Flags().BoolVar(&f.full, "full", false, "help.flag.fetch-full")
+	cmd.Flags().StringVar(&o.Endpoint, "endpoint", "", "help.flag.endpoint")
+	cmd.Flags().StringVar(&o.Region, "region", "", "help.flag.region")
+	cmd.Flags().StringVar(&o.Authority, "cacert", "", "help.flag.cacert")
+	cmd.Flags().StringVar(&o.before, "before", "", "help.flag.before")
+	cmd.Flags().StringVar(&o.name, "name", "", "help.flag.snapshot-name")
+	cmd.Flags().BoolVar(&o.full, "full", false, "help.flag.fetch-full")
 	return cmd
 }
 
 // moment reads --before by this machine's clock, as the list shows times; without the flag it is zero.
-func (f fetchFlags) moment() (time.Time, error) {
-	if f.before == "" {
+func (o *fetchOptions) moment() (time.Time, error) {
+	if o.before == "" {
 		return time.Time{}, nil
 	}
 	for _, layout := range []string{time.DateTime, time.DateTime + " MST", "2006-01-02 15:04", "2006-01-02 15:04 MST", time.DateOnly, time.RFC3339} {
-		t, err := time.ParseInLocation(layout, f.before, time.Local)
+		t, err := time.ParseInLocation(layout, o.before, time.Local)
 		// Go takes the name of any zone but ours for UTC.
 		if err == nil && (layout == time.RFC3339 || t.Location() == time.Local || t.Location() == time.UTC) {
 			return t, nil
 		}
 	}
-	return time.Time{}, wrongUsage(msg.M("fetch.no-time", "given", f.before), msg.M("fetch.hint.time"))
+	return time.Time{}, wrongUsage(msg.M("fetch.no-time", "given", o.before), msg.M("fetch.hint.time"))
 }
 
 // inRepository opens the repository for the time of use.
-func (p *program) inRepository(ctx context.Context, f fetchFlags, use func(*backup.Scan) error) error {
-	before, err := f.moment()
+func (o *fetchOptions) inRepository(ctx context.Context, use func(*backup.Scan) error) error {
+	before, err := o.moment()
 	if err != nil {
 		return err
 	}
@@ -85,33 +87,33 @@ func (p *program) inRepository(ctx context.Context, f fetchFlags, use func(*back
 	if err != nil {
 		return msg.WithHint(msg.Error{Msg: msg.M("fetch.no-kopia")}, msg.M("fetch.hint.kopia"))
 	}
-	env, err := p.withSecrets(ctx, f.Secrets())
+	env, err := o.withSecrets(ctx, o.Secrets())
 	if err != nil {
 		return err
 	}
-	p.say("%s", output.WrapSentence(p.t("fetch.looking", "repository", f.Repository), ""))
-	r, err := kopia.Open(ctx, program, env, f.Place)
+	o.term.printWrapped("fetch.looking", "repository", o.Repository)
+	r, err := kopia.Open(ctx, program, env, o.Place)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = r.Close() }() // a temporary folder of ours
-	return use(&backup.Scan{Repository: r, Client: p.backups(), Name: f.name, Before: before, Full: f.full, State: p.stateDir()})
+	return use(&backup.Scan{Repository: r, Client: o.term.backups(), Name: o.name, Before: before, Full: o.full, State: o.term.env.stateDir()})
 }
 
 // withSecrets is the environment with the variables that it lacks, which are asked for.
-func (p *program) withSecrets(ctx context.Context, names []string) ([]string, error) {
-	env := slices.Clone(p.env)
-	if names = slices.DeleteFunc(names, func(name string) bool { return p.getenv(name) != "" }); len(names) == 0 {
+func (o *fetchOptions) withSecrets(ctx context.Context, names []string) ([]string, error) {
+	env := slices.Clone(o.term.env)
+	if names = slices.DeleteFunc(names, func(name string) bool { return o.term.env.get(name) != "" }); len(names) == 0 {
 		return env, nil
 	}
-	tty, err := p.terminal()
+	tty, err := o.term.openPrompt()
 	if err != nil {
 		return nil, wrongUsage(msg.M("fetch.no-secrets", "names", names), msg.M("fetch.hint.secrets"))
 	}
 	defer tty.Close()
 	for _, name := range names {
 		if name == kopia.Password {
-			p.say("%s", output.WrapSentence(p.t("fetch.password-is"), ""))
+			o.term.printWrapped("fetch.password-is")
 		}
 		value, err := tty.secret(ctx, name+":")
 		if err != nil {
@@ -128,32 +130,32 @@ func (p *program) withSecrets(ctx context.Context, names []string) ([]string, er
 	return env, nil
 }
 
-func (p *program) listRepository(ctx context.Context, f fetchFlags) error {
-	format, err := p.outputFormat("table", "json")
+func (o *fetchOptions) listRepository(ctx context.Context) error {
+	format, err := o.term.outputFormat("table", "json")
 	if err != nil {
 		return err
 	}
-	return p.inRepository(ctx, f, func(scan *backup.Scan) error {
+	return o.inRepository(ctx, func(scan *backup.Scan) error {
 		found, err := scan.List(ctx)
 		if err != nil && (len(found) == 0 || ctx.Err() != nil) {
 			return err
 		}
 		if err != nil { // A failure further back must not hide the newer snapshots.
-			p.printError(ctx, err)
+			o.term.printError(ctx, err)
 		}
 		return scan.Print(found, format == "json")
 	})
 }
 
-func (p *program) fetchSnapshot(ctx context.Context, f fetchFlags, to string) error {
-	if _, err := p.outputFormat("path"); err != nil {
+func (o *fetchOptions) fetchSnapshot(ctx context.Context, to string) error {
+	if _, err := o.term.outputFormat("path"); err != nil {
 		return err
 	}
 	if isDirArgument(to) {
-		return p.fetchHere(ctx, f, to)
+		return o.fetchHere(ctx, to)
 	}
 	node, _ := nodepath.Split(to)
-	s, err := p.openSession(ctx)
+	s, err := o.sessions.open(ctx)
 	if err != nil {
 		return err
 	}
@@ -161,7 +163,7 @@ func (p *program) fetchSnapshot(ctx context.Context, f fetchFlags, to string) er
 	if _, err := s.Host(ctx, node); err != nil { // before a download that may be long
 		return err
 	}
-	return p.inRepository(ctx, f, func(scan *backup.Scan) error { return scan.FetchToNode(ctx, s, to) })
+	return o.inRepository(ctx, func(scan *backup.Scan) error { return scan.FetchToNode(ctx, s, to) })
 }
 
 // isDirArgument tells a directory of this machine from NODE[:PATH].
@@ -170,9 +172,9 @@ func isDirArgument(to string) bool {
 	return strings.Contains(node, "/") || node == "."
 }
 
-func (p *program) fetchHere(ctx context.Context, f fetchFlags, dir string) error {
+func (o *fetchOptions) fetchHere(ctx context.Context, dir string) error {
 	if err := requireDir(dir, msg.Msg{}); err != nil {
 		return err
 	}
-	return p.inRepository(ctx, f, func(scan *backup.Scan) error { return scan.FetchToDir(ctx, dir) })
+	return o.inRepository(ctx, func(scan *backup.Scan) error { return scan.FetchToDir(ctx, dir) })
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/novatui/novatui/session"
 )
 
-func newSnapshotGet(p *program) *cobra.Command {
+func newSnapshotGet(o *snapshotOptions) *cobra.Command {
 	return offerUntil(offerEncryptionConfig(&cobra.Command{
 		Use: "get SOURCE KIND [NAMESPACE/]NAME",
 		Example: `  novatui snapshot get live deployment shop/web | kubectl create -f -
@@ -21,7 +21,7 @@ func newSnapshotGet(p *program) *cobra.Command {
   (umask 077; novatui snapshot get backup.db namespace shop > shop.yaml)
   novatui snapshot get master-1:/tmp/etcd.db widgets.example.com shop/first`,
 		Args:    exactly(copyArg(), msg.M("usage.arg.kind"), msg.M("usage.arg.object")),
-		PreRunE: p.offerFormats("yaml"),
+		PreRunE: o.term.offerFormats("yaml"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			r := undelete.Request{Source: args[0], Live: args[0] == session.Live, Kind: args[1]}
 			for _, name := range []string{"cluster", "nodes", "unit", encryptionConfigFlag} {
@@ -33,7 +33,7 @@ func newSnapshotGet(p *program) *cobra.Command {
 			if r.Name == "" {
 				r.Namespace, r.Name = "", args[2]
 			}
-			return p.withKeys(cmd, args[:1], func(keys *keyring.Keyring, read sources) error {
+			return o.withKeys(cmd, args[:1], func(keys *keyring.Keyring, read sources) error {
 				if state := read.replayed; state != nil {
 					r.Source, r.Until, r.Live = state.BaseName, state.Revision, false
 				}
@@ -41,12 +41,12 @@ func newSnapshotGet(p *program) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				if plan.HasSecret && onTerminal(p.stdout) {
+				if plan.HasSecret && onTerminal(o.term.stdout) {
 					return wrongUsage(msg.M("copies.secret"), msg.M("copies.hint.secret"))
 				}
-				err = undelete.Print(p.console(), plan)
+				err = undelete.Print(o.term.console(), plan)
 				if plan.HasSecret {
-					p.recordSecretAccess(keys.Session, runevents.SecretRead, err == nil)
+					recordSecretAccess(o.term, keys.Session, runevents.SecretRead, err == nil)
 				}
 				return err
 			})

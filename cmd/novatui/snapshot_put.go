@@ -11,37 +11,37 @@ import (
 	"github.com/novatui/novatui/internal/text/nodepath"
 )
 
-func newSnapshotPut(p *program) *cobra.Command {
+func newSnapshotPut(o *snapshotOptions) *cobra.Command {
 	return &cobra.Command{
 		Use: "put FILE NODE[:PATH]",
 		Example: `  novatui snapshot put backup.db master-1
   aws s3 cp s3://backups/etcd.db.tar.gz - | novatui snapshot put - master-1`,
 		Args:    exactly(msg.M("usage.arg.file"), msg.M("usage.arg.node-path")),
-		PreRunE: p.offerFormats("path"),
+		PreRunE: o.term.offerFormats("path"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return p.putSnapshot(cmd.Context(), args[0], args[1])
+			return o.putSnapshot(cmd.Context(), args[0], args[1])
 		},
 	}
 }
 
-func (p *program) putSnapshot(ctx context.Context, file, to string) error {
+func (o *snapshotOptions) putSnapshot(ctx context.Context, file, to string) error {
 	name := "etcd_snapshot_" + time.Now().UTC().Format("2006-01-02_150405")
 	if _, path := nodepath.Split(to); path != "" {
 		name = filepath.Base(path)
 	}
-	local, remove, err := p.backups().OpenLocal(file, name)
+	local, remove, err := o.term.backups().OpenLocal(file, name)
 	if err != nil {
 		return err
 	}
 	defer remove()
-	x, err := p.backups().VerifyLocal(ctx, local)
+	x, err := o.term.backups().VerifyLocal(ctx, local)
 	if err != nil {
 		return err
 	}
-	s, err := p.openSession(ctx)
+	s, err := o.sessions.open(ctx)
 	if err != nil {
 		return err
 	}
 	defer s.Close()
-	return p.backups().Put(ctx, s, x, to)
+	return o.term.backups().Put(ctx, s, x, to)
 }

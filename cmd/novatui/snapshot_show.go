@@ -11,7 +11,7 @@ import (
 	"github.com/novatui/novatui/session"
 )
 
-func newSnapshotShow(p *program) *cobra.Command {
+func newSnapshotShow(o *snapshotOptions) *cobra.Command {
 	var namespace string
 	cmd := &cobra.Command{
 		Use: "show SOURCE",
@@ -20,10 +20,10 @@ func newSnapshotShow(p *program) *cobra.Command {
   novatui snapshot show backup.db --until 184220
   novatui snapshot show live -o json`,
 		Args:    exactly(copyArg()),
-		PreRunE: p.offerFormats("table", "json", "wide"),
+		PreRunE: o.term.offerFormats("table", "json", "wide"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return p.withSources(cmd, args, func(_ *session.Session, read sources) error {
-				return p.showObjects(cmd.Context(), read.labels[0], read.from[0], namespace)
+			return o.withSources(cmd, args, func(_ *session.Session, read sources) error {
+				return o.showObjects(cmd.Context(), read.labels[0], read.from[0], namespace)
 			})
 		},
 	}
@@ -32,7 +32,7 @@ func newSnapshotShow(p *program) *cobra.Command {
 }
 
 // showObjects never holds all objects in memory: a snapshot may have a million.
-func (p *program) showObjects(ctx context.Context, name string, from session.Source, namespace string) error {
+func (o *snapshotOptions) showObjects(ctx context.Context, name string, from session.Source, namespace string) error {
 	// By default the heap grows to twice the key list. The list has few pointers, so collecting often is cheap.
 	const gcPercent = 25
 	defer debug.SetGCPercent(debug.SetGCPercent(gcPercent))
@@ -41,8 +41,8 @@ func (p *program) showObjects(ctx context.Context, name string, from session.Sou
 		return err
 	}
 	all := objects.All(keys, namespace)
-	if p.wantsJSON() {
-		return output.WriteObjectsJSON(p.stdout, keys, all)
+	if o.term.wantsJSON() {
+		return output.WriteObjectsJSON(o.term.stdout, keys, all)
 	}
-	return p.console().WriteObjects(name, namespace, keys, all)
+	return o.term.console().WriteObjects(name, namespace, keys, all)
 }

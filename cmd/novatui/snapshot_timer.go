@@ -20,14 +20,18 @@ import (
 // keepDays is how long Nova's own backup job keeps its files, unless it is told otherwise.
 const keepDays = 7
 
-type timerFlags struct {
+type timerOptions struct {
+	term   *terminal
+	finder *clusterFinder
+	login  *etcdLogin
+
 	backup.Timer
 	confirm string
 	print   bool
 }
 
-func newSnapshotTimer(p *program) *cobra.Command {
-	var f timerFlags
+func newSnapshotTimer(term *terminal, finder *clusterFinder, login *etcdLogin) *cobra.Command {
+	o := &timerOptions{term: term, finder: finder, login: login}
 	cmd := &cobra.Command{
 		Use: "install-timer",
 		Example: `  novatui snapshot install-timer --into /backup --full --cluster prod.yaml
@@ -35,81 +39,94 @@ func newSnapshotTimer(p *program) *cobra.Command {
   novatui snapshot install-timer --into /backup --full --follow
   novatui snapshot install-timer --into /backup --print`,
 		Args:    exactly(),
-		PreRunE: p.offerFormats("path"),
+		PreRunE: term.offerFormats("path"),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := f.checkTimer(); err != nil {
+			if err := o.checkTimer(); err != nil {
 				return err
 			}
-			if err := p.checkTimerToken(cmd.Context(), &f.SaveOptions); err != nil {
+			if err := o.checkTimerToken(cmd.Context()); err != nil {
 				return err
 			}
-			return p.installTimer(cmd.Context(), f)
+			return o.installTimer(cmd.Context())
 		},
 	}
-	cmd.Flags().StringVar(&f.Dir, "into", "", "help.flag.into")
-	cmd.Flags().DurationVar(&f.Every, "every", 24*time.Hour, "help.flag.every")
+	cmd.Flags().StringVar(&o.Dir, "into", "", "help.flag.into")
+	cmd.Flags().DurationVar(&o.Every, "every", 24*time.Hour, "help.flag.every")
 	cmd.Flag("every").DefValue = "24h"
-	registerSaveFlags(cmd, &f.SaveOptions, keepDays)
-	cmd.Flags().BoolVar(&f.Follow, "follow", false, "help.flag.follow-timer")
-	cmd.Flags().BoolVar(&f.print, "print", false, "help.flag.print")
-	cmd.Flags().StringVar(&f.confirm, "confirm", "", "help.flag.confirm-timer")
+	registerSaveFlags(cmd, &o.SaveOptions, keepDays)
+	cmd.Flags().BoolVar(&o.Follow, "follow", false, "help.flag.follow-timer")
+	cmd.Flags().BoolVar(&o.print, "print", false, "help.flag.print")
+	cmd.Flags().StringVar(&o.confirm, "confirm", "", "help.flag.confirm-timer")
 	_ = cmd.MarkFlagDirname("into")
 	return cmd
 }
 
 // checkTimer refuses what no timer could work with, and makes the folder's path complete: systemd starts the
 // program elsewhere.
-func (f *timerFlags) checkTimer() error {
-	if f.Dir == "" {
+func (o *timerOptions) checkTimer() error {
+	if o.Dir == "" {
 		return wrongUsage(msg.M("timer.no-folder"), msg.M("timer.hint.no-folder"))
 	}
-	if f.KeepDays < 1 {
-		return wrongUsage(msg.M("usage.bad-value", "flag", "--keep", "given", f.KeepDays), msg.M("full.hint.keep"))
+	if o.KeepDays < 1 {
+		return wrongUsage(msg.M("usage.bad-value", "flag", "--keep", "given", o.KeepDays), msg.M("full.hint.keep"))
 	}
-	if backup.FormatCalendar(f.Every) == "" {
-		return wrongUsage(msg.M("usage.bad-value", "flag", "--every", "given", f.Every), msg.M("timer.hint.every"))
+	if backup.FormatCalendar(o.Every) == "" {
+		return wrongUsage(msg.M("usage.bad-value", "flag", "--every", "given", o.Every), msg.M("timer.hint.every"))
 	}
-	err := requireDir(f.Dir, msg.M("usage.hint.out-no-folder"))
+	err := requireDir(o.Dir, msg.M("usage.hint.out-no-folder"))
 	if err != nil {
 		return err
 	}
-	f.Dir, err = filepath.Abs(f.Dir)
-	f.Mount = backup.FindMount(f.Dir)
+	o.Dir, err = filepath.Abs(o.Dir)
+	o.Mount = backup.FindMount(o.Dir)
 	return badFile(err, msg.M("usage.hint.out-no-folder"))
 }
 
+// checkTimerToken makes sure that the service will find a token, and makes the path of its file absolute.
+func (o *timerOptions) checkTimerToken(ctx context.Context) error {
+	if err := loadToken(ctx, o.term, &o.SaveOptions); err != nil || o.TokenFile == "" {
+		return err
+	}
+	if info, err := os.Stat(o.TokenFile); err != nil || !info.Mode().IsRegular() {
+		return wrongUsage(msg.M("vaultbackup.timer-token"), msg.Msg{})
+	}
+	var err error
+	o.TokenFile, err = filepath.Abs(o.TokenFile)
+	return err
+}
+
 // installTimer writes a service that saves, and the timer that starts it.
-func (p *program) installTimer(ctx context.Context, f timerFlags) error {
-	c, err := p.inventory(ctx)
+func (o *timerOptions) installTimer(ctx context.Context) error {
+	c, err := o.finder.inventory(ctx)
 	if err != nil {
 		return err
 	}
-	if f.confirm != "" && f.confirm != c.Name {
-		p.say("%s", p.t("cmd.confirm.wrong", "given", f.confirm, "cluster", c.Name))
+	if o.confirm != "" && o.confirm != c.Name {
+		o.term.printLine("cmd.confirm.wrong", "given", o.confirm, "cluster", c.Name)
 		return fmt.Errorf("install-timer: %w", engine.ErrNotConfirmed)
 	}
-	if f.Full && c.Path == "" && len(c.Nodes) == 1 { // without a terminal nobody adds the others
-		return wrongUsage(msg.M("timer.one-node", "node", c.Nodes[0].Name), msg.M("timer.hint.one-node", "nodes", remote.Quote(p.flags.nodes)))
+	if o.Full && c.Path == "" && len(c.Nodes) == 1 { // without a terminal nobody adds the others
+		return wrongUsage(msg.M("timer.one-node", "node", c.Nodes[0].Name), msg.M("timer.hint.one-node", "nodes", remote.Quote(o.finder.origin.Nodes)))
 	}
 	root := os.Geteuid() == 0
 	dir := "/etc/systemd/system"
 	if !root {
-		dir = filepath.Join(p.getenv("HOME"), ".config/systemd/user")
+		dir = filepath.Join(o.term.env.get("HOME"), ".config/systemd/user")
 	}
-	units, err := p.timerUnits(c, f, dir, root)
+	units, err := o.timerUnits(c, dir, root)
 	if err != nil {
 		return err
 	}
-	p.backups().WarnAboutMount(f.Timer)
-	if f.print {
-		return p.backups().PrintUnits(units)
+	o.term.backups().WarnAboutMount(o.Timer)
+	if o.print {
+		return o.term.backups().PrintUnits(units)
 	}
 	left, err := backup.FindPending(units)
 	if err != nil {
 		return err
 	}
-	if len(left) > 0 && f.confirm == "" {
-		if err := p.agreedToUnits(ctx, left, c.Name); err != nil {
+	if len(left) > 0 && o.confirm == "" {
+		if err := o.agreedToUnits(ctx, left, c.Name); err != nil {
 			return err
 		}
 	}
@@ -117,28 +134,28 @@ func (p *program) installTimer(ctx context.Context, f timerFlags) error {
 		return err
 	}
 	for _, u := range units {
-		if err := output.WriteText(p.stdout, "the answer", u.Path+"\n"); err != nil {
+		if err := output.WriteText(o.term.stdout, "the answer", u.Path+"\n"); err != nil {
 			return err
 		}
 	}
-	p.backups().PrintEnableSteps(units, root)
+	o.term.backups().PrintEnableSteps(units, root)
 	return nil
 }
 
 // agreedToUnits shows what would be written, and asks.
-func (p *program) agreedToUnits(ctx context.Context, units []backup.Unit, cluster string) error {
+func (o *timerOptions) agreedToUnits(ctx context.Context, units []backup.Unit, cluster string) error {
 	instead := msg.M("timer.hint.unasked", "cluster", cluster)
-	if !p.interactive() {
-		return wrongUsage(msg.M("timer.unasked", "batch", p.flags.batch), instead)
+	if !o.term.interactive() {
+		return wrongUsage(msg.M("timer.unasked", "batch", o.term.batch), instead)
 	}
 	for _, u := range units {
-		p.say("# %s\n%s", u.Path, u.Text)
+		o.term.printf("# %s\n%s", u.Path, u.Text)
 	}
-	return p.agreed(ctx, msg.M("timer.ask", "n", len(units)), instead)
+	return o.term.agreed(ctx, msg.M("timer.ask", "n", len(units)), instead)
 }
 
 // timerUnits are the service and its timer, last.
-func (p *program) timerUnits(c inventory.Cluster, f timerFlags, dir string, root bool) ([]backup.Unit, error) {
+func (o *timerOptions) timerUnits(c inventory.Cluster, dir string, root bool) ([]backup.Unit, error) {
 	program, err := os.Executable()
 	if err != nil {
 		return nil, fmt.Errorf("locating the novatui binary: %w", err)
@@ -151,17 +168,17 @@ func (p *program) timerUnits(c inventory.Cluster, f timerFlags, dir string, root
 		}
 		words = append(words, "--cluster", file)
 	} else {
-		words = append(words, "--nodes", p.flags.nodes)
+		words = append(words, "--nodes", o.finder.origin.Nodes)
 	}
-	if p.flags.unit != "" {
-		words = append(words, "--unit", p.flags.unit)
+	if o.finder.origin.Unit != "" {
+		words = append(words, "--unit", o.finder.origin.Unit)
 	}
-	if p.flags.etcdPasswordFile != "" {
-		file, err := filepath.Abs(p.flags.etcdPasswordFile)
+	if o.login.passwordFile != "" {
+		file, err := filepath.Abs(o.login.passwordFile)
 		if err != nil {
 			return nil, fmt.Errorf("finding the password file: %w", err)
 		}
-		words = append(words, "--etcd-user", p.etcdUser.User, "--etcd-password-file", file)
+		words = append(words, "--etcd-user", o.login.given.User, "--etcd-password-file", file)
 	}
-	return f.Units(program, words, c.Name, dir, root)
+	return o.Units(program, words, c.Name, dir, root)
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"slices"
 	"strings"
@@ -20,7 +19,7 @@ import (
 // maxSecretFile bounds a file with a token or shares, in bytes.
 const maxSecretFile = 64 << 10
 
-func newStarVault(p *program) *cobra.Command {
+func newStarVault(term *terminal, sessions *connector) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "starvault",
 		GroupID: groupRepair,
@@ -29,7 +28,7 @@ func newStarVault(p *program) *cobra.Command {
 		Args: cobra.ArbitraryArgs,
 		RunE: needsSubcommand,
 	}
-	cmd.AddCommand(newStarVaultUnseal(p), newStarVaultLogin(p))
+	cmd.AddCommand(newStarVaultUnseal(term, sessions), newStarVaultLogin(term, sessions))
 	return cmd
 }
 
@@ -59,11 +58,11 @@ func addSharesFlag(cmd *cobra.Command, path *string) {
 }
 
 // readToken returns the token in the file of --token-file. Without a file it prompts.
-func (p *program) readToken(ctx context.Context, path string) (starvault.Secret, error) {
+func readToken(ctx context.Context, term *terminal, path string) (starvault.Secret, error) {
 	hint := msg.M("starvault.token.hint")
 	var data []byte
 	if path == "" {
-		answer, err := p.promptSecret(ctx, p.t("starvault.token.prompt"), hint)
+		answer, err := term.promptSecret(ctx, term.text("starvault.token.prompt"), hint)
 		if err != nil {
 			return "", err
 		}
@@ -80,7 +79,7 @@ func (p *program) readToken(ctx context.Context, path string) (starvault.Secret,
 
 // readShares returns the distinct shares in the file of --shares-file. Without a file it prompts until it has as many
 // as needed, or until an empty answer.
-func (p *program) readShares(ctx context.Context, path string, needed int) ([]starvault.Secret, error) {
+func readShares(ctx context.Context, term *terminal, path string, needed int) ([]starvault.Secret, error) {
 	hint := msg.M("starvault.shares.hint")
 	if path != "" {
 		data, err := readSecretFile(path)
@@ -92,7 +91,7 @@ func (p *program) readShares(ctx context.Context, path string, needed int) ([]st
 	}
 	var shares []starvault.Secret
 	for len(shares) < needed {
-		answer, err := p.promptSecret(ctx, p.t("starvault.shares.prompt", "number", len(shares)+1, "needed", needed), hint)
+		answer, err := term.promptSecret(ctx, term.text("starvault.shares.prompt", "number", len(shares)+1, "needed", needed), hint)
 		if err != nil {
 			return nil, err
 		}
@@ -101,9 +100,9 @@ func (p *program) readShares(ctx context.Context, path string, needed int) ([]st
 		}
 		switch share, ok := starvault.ParseShare(answer); {
 		case !ok:
-			p.say("%s", p.t("starvault.shares.not-a-share"))
+			term.printLine("starvault.shares.not-a-share")
 		case slices.Contains(shares, share):
-			p.say("%s", p.t("starvault.shares.repeated"))
+			term.printLine("starvault.shares.repeated")
 		default:
 			shares = append(shares, share)
 		}
@@ -114,25 +113,10 @@ func (p *program) readShares(ctx context.Context, path string, needed int) ([]st
 	return shares, nil
 }
 
-// promptSecret reads an answer without echo. Without a terminal it returns a usage error with the hint.
-func (p *program) promptSecret(ctx context.Context, question string, hint msg.Msg) (string, error) {
-	tty, err := p.terminal()
-	if err != nil {
-		return "", wrongUsage(msg.M("starvault.no-terminal"), hint)
-	}
-	defer tty.Close()
-	return tty.secret(ctx, question)
-}
-
 // readSecretFile reads a small file, which may be a pipe, as with <(pass show starvault). Its errors omit the path:
 // the secret itself may have been typed in its place.
 func readSecretFile(path string) ([]byte, error) {
-	file, err := os.Open(path)
-	var data []byte
-	if err == nil {
-		defer file.Close()
-		data, err = io.ReadAll(io.LimitReader(file, maxSecretFile+1))
-	}
+	data, err := readAtMost(path, maxSecretFile+1)
 	var withPath *os.PathError
 	switch {
 	case errors.As(err, &withPath):

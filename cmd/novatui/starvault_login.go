@@ -5,8 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
-	"os"
 	"strings"
 	"time"
 	"unicode"
@@ -29,13 +27,16 @@ const (
 	listenTime      = 5 * time.Minute
 )
 
-type ldapLoginFlags struct {
+type ldapLoginOptions struct {
+	term     *terminal
+	sessions *connector
+
 	tokenFile, configFile, mount, client, bindDN, passwordFile string
 	listen                                                     bool
 }
 
-func newStarVaultLogin(p *program) *cobra.Command {
-	var flags ldapLoginFlags
+func newStarVaultLogin(term *terminal, sessions *connector) *cobra.Command {
+	o := &ldapLoginOptions{term: term, sessions: sessions}
 	cmd := &cobra.Command{
 		Use: "login USER",
 		Example: `  novatui starvault login alice
@@ -45,72 +46,72 @@ func newStarVaultLogin(p *program) *cobra.Command {
   novatui starvault login alice --listen`,
 		Args:              exactly(msg.M("ldap.usage.user")),
 		ValidArgsFunction: cobra.NoFileCompletions,
-		PreRunE:           p.offerFormats("text", "json"),
-		RunE:              func(cmd *cobra.Command, args []string) error { return p.checkLDAPLogin(cmd.Context(), args[0], flags) },
+		PreRunE:           term.offerFormats("text", "json"),
+		RunE:              func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), args[0]) },
 	}
-	addTokenFlag(cmd, &flags.tokenFile)
-	cmd.Flags().StringVar(&flags.configFile, "ldap-config", "", "help.flag.ldap-config")
-	cmd.Flags().StringVar(&flags.mount, "mount", "", "help.flag.ldap-mount")
-	cmd.Flags().StringVar(&flags.client, "oidc-client", "", "help.flag.oidc-client")
-	cmd.Flags().StringVar(&flags.bindDN, "bind-dn", "", "help.flag.bind-dn")
-	cmd.Flags().StringVar(&flags.passwordFile, "bind-password-file", "", "help.flag.bind-password-file")
-	cmd.Flags().BoolVar(&flags.listen, "listen", false, "help.flag.ldap-listen")
+	addTokenFlag(cmd, &o.tokenFile)
+	cmd.Flags().StringVar(&o.configFile, "ldap-config", "", "help.flag.ldap-config")
+	cmd.Flags().StringVar(&o.mount, "mount", "", "help.flag.ldap-mount")
+	cmd.Flags().StringVar(&o.client, "oidc-client", "", "help.flag.oidc-client")
+	cmd.Flags().StringVar(&o.bindDN, "bind-dn", "", "help.flag.bind-dn")
+	cmd.Flags().StringVar(&o.passwordFile, "bind-password-file", "", "help.flag.bind-password-file")
+	cmd.Flags().BoolVar(&o.listen, "listen", false, "help.flag.ldap-listen")
 	return cmd
 }
 
-func (f ldapLoginFlags) usesToken() bool { return f.configFile == "" || f.tokenFile != "" }
+func (o *ldapLoginOptions) usesToken() bool { return o.configFile == "" || o.tokenFile != "" }
 
-func checkLDAPLoginUsage(user string, flags ldapLoginFlags) error {
+func (o *ldapLoginOptions) checkUsage(user string) error {
 	if user == "" || len(user) > maxLDAPUserName || !utf8.ValidString(user) || strings.ContainsFunc(user, unicode.IsControl) {
 		return wrongUsage(msg.M("ldap.usage.bad-user"), msg.M("ldap.usage.user-hint"))
 	}
-	if !flags.usesToken() && (flags.mount != "" || flags.client != "") {
+	if !o.usesToken() && (o.mount != "" || o.client != "") {
 		return wrongUsage(msg.M("ldap.usage.needs-token"), msg.M("starvault.token.hint"))
 	}
-	if flags.listen && cmp.Or(flags.configFile, flags.client, flags.bindDN, flags.passwordFile) != "" {
+	if o.listen && cmp.Or(o.configFile, o.client, o.bindDN, o.passwordFile) != "" {
 		return wrongUsage(msg.M("ldap.usage.listen"), msg.M("ldap.usage.listen-hint"))
 	}
 	return nil
 }
 
-func (p *program) checkLDAPLogin(ctx context.Context, user string, flags ldapLoginFlags) error {
-	err := checkLDAPLoginUsage(user, flags)
+func (o *ldapLoginOptions) run(ctx context.Context, user string) error {
+	err := o.checkUsage(user)
 	if err != nil {
 		return err
 	}
-	request := ldaplogin.Request{User: user, Client: flags.client}
-	if flags.configFile != "" {
-		if request.Config, err = readLDAPConfig(flags.configFile); err != nil {
+	request := ldaplogin.Request{User: user, Client: o.client}
+	if o.configFile != "" {
+		if request.Config, err = readLDAPConfig(o.configFile); err != nil {
 			return badFile(err, msg.M("ldap.config.hint"))
 		}
 	}
-	s, err := p.openSession(ctx)
+	s, err := o.sessions.open(ctx)
 	if err != nil {
 		return err
 	}
 	defer s.Close()
-	conn, token, err := p.prepareLDAPLogin(ctx, s, flags, &request)
+	conn, token, err := o.prepareLDAPLogin(ctx, s, &request)
 	if err != nil {
 		return err
 	}
 	request.Node, request.Dial, request.Nodes, request.Conns = conn.Node().Name, conn.Dial, listNodeNames(s), s
-	if flags.listen {
-		return p.listenForLogin(ctx, s, token, request)
+	if o.listen {
+		return o.listenForLogin(ctx, s, token, request)
 	}
-	if request.Account, err = p.readDirectoryAccount(ctx, flags, request.Config); err != nil {
+	if request.Account, err = o.readDirectoryAccount(ctx, request.Config); err != nil {
 		return err
 	}
 	report, err := ldaplogin.Check(ctx, request)
 	if err != nil {
 		return err
 	}
-	return p.printLDAPReport(report)
+	return o.printLDAPReport(report)
 }
 
-func (p *program) listenForLogin(ctx context.Context, s *session.Session, token starvault.Secret, request ldaplogin.Request) error {
+func (o *ldapLoginOptions) listenForLogin(ctx context.Context, s *session.Session, token starvault.Secret, request ldaplogin.Request) error {
 	report, err := ldaplogin.Listen(ctx, request, ldaplogin.ListenOptions{
 		Wait:   listenTime,
-		Notify: func(m msg.Msg) { p.say("%s", output.WrapSentence(p.msgs().S(m), "")) },
+		Notify: o.term.printMsg,
 		Reconnect: func(ctx context.Context) (*starvault.Client, error) {
 			conn, err := s.Conn(ctx, request.Node)
 			if err != nil {
@@ -126,14 +127,14 @@ func (p *program) listenForLogin(ctx context.Context, s *session.Session, token 
 	if len(report.Steps) == 0 {
 		return err
 	}
-	return cmp.Or(err, p.printLDAPReport(report))
+	return cmp.Or(err, o.printLDAPReport(report))
 }
 
-func (p *program) printLDAPReport(report ldaplogin.Report) (err error) {
-	if p.wantsJSON() {
-		err = output.WriteJSON(p.stdout, ldaplogin.NewDocument(report, p.msgs()))
+func (o *ldapLoginOptions) printLDAPReport(report ldaplogin.Report) (err error) {
+	if o.term.wantsJSON() {
+		err = output.WriteJSON(o.term.stdout, ldaplogin.NewDocument(report, o.term.msgs()))
 	} else {
-		err = ldaplogin.WriteText(p.stdout, report, p.advicePrinter())
+		err = ldaplogin.WriteText(o.term.stdout, report, o.term.advicePrinter())
 	}
 	if err == nil && !report.FoundNoFault() {
 		return errSilent
@@ -143,32 +144,32 @@ func (p *program) printLDAPReport(report ldaplogin.Report) (err error) {
 
 // prepareLDAPLogin adds to a request what StarVault knows, and returns the node from which to reach the directory,
 // and the token if one is used.
-func (p *program) prepareLDAPLogin(ctx context.Context, s *session.Session, flags ldapLoginFlags, request *ldaplogin.Request) (remote.Conn, starvault.Secret, error) {
+func (o *ldapLoginOptions) prepareLDAPLogin(ctx context.Context, s *session.Session, request *ldaplogin.Request) (remote.Conn, starvault.Secret, error) {
 	cluster := findStarVault(ctx, s)
 	leader, err := cluster.Leader()
 	switch {
-	case err != nil && flags.usesToken():
+	case err != nil && o.usesToken():
 		return nil, "", err
 	case err != nil:
-		p.say("%s", output.WrapSentence(p.t("ldap.no-leader"), ""))
+		o.term.printWrapped("ldap.no-leader")
 		conn, err := connectWithoutLeader(ctx, s, cluster)
 		return conn, "", err
-	case !flags.usesToken():
+	case !o.usesToken():
 		return leader.Conn(), "", nil
 	}
-	token, err := p.readToken(ctx, flags.tokenFile)
+	token, err := readToken(ctx, o.term, o.tokenFile)
 	if err != nil {
 		return nil, "", err
 	}
-	if flags.tokenFile == "" { // During the prompt, another process may have taken the server's port.
+	if o.tokenFile == "" { // During the prompt, another process may have taken the server's port.
 		if leader, err = findStarVault(ctx, s).Leader(); err != nil {
 			return nil, "", err
 		}
 	}
-	if request.Mount, err = ldaplogin.FindMount(ctx, leader.WithToken(token), flags.mount); err != nil {
+	if request.Mount, err = ldaplogin.FindMount(ctx, leader.WithToken(token), o.mount); err != nil {
 		return nil, "", err
 	}
-	if flags.configFile == "" {
+	if o.configFile == "" {
 		request.Config, err = request.Mount.ReadConfig(ctx)
 	}
 	return leader.Conn(), token, err
@@ -193,12 +194,7 @@ func connectWithoutLeader(ctx context.Context, s *session.Session, cluster starv
 }
 
 func readLDAPConfig(path string) (ldaplogin.Config, error) {
-	file, err := os.Open(path)
-	if err != nil {
-		return ldaplogin.Config{}, fmt.Errorf("--ldap-config: %w", err)
-	}
-	defer file.Close()
-	data, err := io.ReadAll(io.LimitReader(file, maxLDAPConfig+1))
+	data, err := readAtMost(path, maxLDAPConfig+1)
 	if err != nil {
 		return ldaplogin.Config{}, fmt.Errorf("--ldap-config: %w", err)
 	}
@@ -209,13 +205,13 @@ func readLDAPConfig(path string) (ldaplogin.Config, error) {
 }
 
 // readDirectoryAccount returns the account that searches. Without a password it is the anonymous one.
-func (p *program) readDirectoryAccount(ctx context.Context, flags ldapLoginFlags, config ldaplogin.Config) (ldaplogin.Account, error) {
-	dn, hint := cmp.Or(flags.bindDN, config.BindDN), msg.M("ldap.password.hint")
+func (o *ldapLoginOptions) readDirectoryAccount(ctx context.Context, config ldaplogin.Config) (ldaplogin.Account, error) {
+	dn, hint := cmp.Or(o.bindDN, config.BindDN), msg.M("ldap.password.hint")
 	switch {
-	case flags.passwordFile != "" && dn == "":
+	case o.passwordFile != "" && dn == "":
 		return ldaplogin.Account{}, wrongUsage(msg.M("ldap.usage.no-account"), hint)
-	case flags.passwordFile != "":
-		data, err := readSecretFile(flags.passwordFile)
+	case o.passwordFile != "":
+		data, err := readSecretFile(o.passwordFile)
 		if err != nil {
 			return ldaplogin.Account{}, badFile(err, hint)
 		}
@@ -225,13 +221,13 @@ func (p *program) readDirectoryAccount(ctx context.Context, flags ldapLoginFlags
 			return ldaplogin.Account{}, wrongUsage(msg.M("ldap.password.bad-file"), hint)
 		}
 		return ldaplogin.NewAccount(dn, password), nil
-	case dn == "" || flags.bindDN == "" && !p.attended():
+	case dn == "" || o.bindDN == "" && !o.term.attended():
 		return ldaplogin.Account{}, nil
 	}
-	p.say("%s", output.WrapSentence(p.t("ldap.password.about", "dn", remote.OneLine(dn), "url", remote.OneLine(config.URL)), ""))
+	o.term.printWrapped("ldap.password.about", "dn", remote.OneLine(dn), "url", remote.OneLine(config.URL))
 	if config.ExposesPasswords() {
-		p.say("%s", output.WrapSentence(p.t("ldap.password.exposed"), ""))
+		o.term.printWrapped("ldap.password.exposed")
 	}
-	password, err := p.promptSecret(ctx, p.t("ldap.password.prompt"), hint)
+	password, err := o.term.promptSecret(ctx, o.term.text("ldap.password.prompt"), hint)
 	return ldaplogin.NewAccount(dn, password), err
 }

@@ -14,8 +14,15 @@ import (
 	"github.com/novatui/novatui/workflows/engine"
 )
 
-func newStarVaultUnseal(p *program) *cobra.Command {
-	var sharesFile string
+type unsealOptions struct {
+	term     *terminal
+	sessions *connector
+
+	sharesFile string
+}
+
+func newStarVaultUnseal(term *terminal, sessions *connector) *cobra.Command {
+	o := &unsealOptions{term: term, sessions: sessions}
 	cmd := &cobra.Command{
 		Use: "unseal",
 		Example: `  novatui starvault unseal
@@ -26,15 +33,15 @@ func newStarVaultUnseal(p *program) *cobra.Command {
 			}
 			return nil
 		},
-		PreRunE: p.offerFormats("table", "json"),
-		RunE:    func(cmd *cobra.Command, _ []string) error { return p.unseal(cmd.Context(), sharesFile) },
+		PreRunE: term.offerFormats("table", "json"),
+		RunE:    func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context()) },
 	}
-	addSharesFlag(cmd, &sharesFile)
+	addSharesFlag(cmd, &o.sharesFile)
 	return cmd
 }
 
-func (p *program) unseal(ctx context.Context, sharesFile string) error {
-	s, err := p.openSession(ctx)
+func (o *unsealOptions) run(ctx context.Context) error {
+	s, err := o.sessions.open(ctx)
 	if err != nil {
 		return err
 	}
@@ -45,31 +52,31 @@ func (p *program) unseal(ctx context.Context, sharesFile string) error {
 	}
 	needed, threshold, attempt := cluster.CountSharesNeeded(ctx)
 	if needed > 0 {
-		if sharesFile == "" && needed < threshold {
-			p.say("%s", output.WrapSentence(p.t("starvault.unseal.progress", "accepted", threshold-needed, "threshold", threshold), ""))
+		if o.sharesFile == "" && needed < threshold {
+			o.term.printWrapped("starvault.unseal.progress", "accepted", threshold-needed, "threshold", threshold)
 		}
-		shares, err := p.readShares(ctx, sharesFile, needed)
+		shares, err := readShares(ctx, o.term, o.sharesFile, needed)
 		if err != nil {
 			return err
 		}
-		if sharesFile == "" { // A prompt can take long, and another process may have the port by now.
+		if o.sharesFile == "" { // A prompt can take long, and another process may have the port by now.
 			if cluster = surveyStarVault(ctx, s, 0); len(cluster.Servers) == 0 {
 				return explainNoStarVault(ctx, s)
 			}
 		}
 		attempt = cluster.Unseal(ctx, shares)
-		if attempt.Accepted && onTerminal(p.stderr) {
-			p.say("%s", p.t("starvault.unseal.waiting"))
+		if attempt.Accepted && onTerminal(o.term.stderr) {
+			o.term.printLine("starvault.unseal.waiting")
 		}
 		cluster.Refresh(ctx, starvault.ElectionTime)
-		p.recordSecretAccess(s, runevents.Unseal, isReady(cluster))
+		recordSecretAccess(o.term, s, runevents.Unseal, isReady(cluster))
 	} else if len(cluster.NodesIn(starvault.Sealed)) == 0 {
-		p.say("%s", p.t("starvault.unseal.none-sealed"))
+		o.term.printLine("starvault.unseal.none-sealed")
 	}
 	if err := ctx.Err(); err != nil {
 		return fmt.Errorf("unsealing StarVault: %w", err)
 	}
-	return p.reportUnseal(cluster, attempt)
+	return o.reportUnseal(cluster, attempt)
 }
 
 // explainNoStarVault tells a cluster without StarVault from one whose nodes are all unreachable.
@@ -92,14 +99,14 @@ type unsealJSON struct {
 	starvault.Cluster
 }
 
-func (p *program) reportUnseal(cluster starvault.Cluster, attempt starvault.Attempt) (err error) {
+func (o *unsealOptions) reportUnseal(cluster starvault.Cluster, attempt starvault.Attempt) (err error) {
 	for _, failure := range attempt.Errors {
-		p.say("%s", output.WrapSentence("novatui: "+p.console().FormatError(failure), ""))
+		o.term.printParagraph("novatui: " + o.term.console().FormatError(failure))
 	}
-	if p.wantsJSON() {
-		err = output.WriteJSON(p.stdout, unsealJSON{"novatui/unseal/v1", cluster})
+	if o.term.wantsJSON() {
+		err = output.WriteJSON(o.term.stdout, unsealJSON{"novatui/unseal/v1", cluster})
 	} else {
-		err = p.console().WriteUnsealed(cluster)
+		err = o.term.console().WriteUnsealed(cluster)
 	}
 	switch {
 	case err != nil:

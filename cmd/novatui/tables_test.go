@@ -40,7 +40,7 @@ func printOnTerminal(t *testing.T, width int, env []string, args ...string) stri
 	t.Helper()
 	return captureTerminal(t, width, func(tty io.Writer) {
 		var said strings.Builder
-		if status := (&program{stdout: tty, stderr: &said, env: env}).run(args); status != exitDone {
+		if status := (&program{term: terminal{stdout: tty, stderr: &said, env: env}}).run(args); status != exitDone {
 			t.Errorf("%v: status %d: %s", args, status, &said)
 		}
 	})
@@ -86,8 +86,8 @@ func TestListsFitTheTerminal(t *testing.T) {
 				}
 			}
 			shown := captureTerminal(t, width, func(tty io.Writer) {
-				c, p := output.Console{Stdout: tty, Stderr: tty, Printer: msg.New(lang)}, &program{stderr: tty, printer: msg.New(lang)}
-				for _, err := range []error{drill.WriteLabStatus(c, status), drill.WriteList(c, scenarios, results, false), p.showFound(others)} {
+				c, p := output.Console{Stdout: tty, Stderr: tty, Printer: msg.New(lang)}, &program{term: terminal{stderr: tty, printer: msg.New(lang)}}
+				for _, err := range []error{drill.WriteLabStatus(c, status), drill.WriteList(c, scenarios, results, false), showFound(&p.term, others)} {
 					if err != nil {
 						t.Error(err)
 					}

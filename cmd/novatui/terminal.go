@@ -1,153 +1,159 @@
 package main
 
 import (
-	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
-	"os/signal"
+	"slices"
 	"strings"
-	"syscall"
 
-	"golang.org/x/sys/unix"
-	"golang.org/x/term"
+	"github.com/spf13/cobra"
 
-	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/cmd/novatui/internal/output"
+	"github.com/novatui/novatui/cmd/novatui/internal/runner"
+	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/backup"
+	"github.com/novatui/novatui/ui"
+	"github.com/novatui/novatui/workflows/engine"
 )
 
-// terminal is where the operator sits. It is not always what the program reads and writes:
-// whoever pipes the output into a file still has one.
+// terminal is what every command has: its streams and environment, the language and the format of its output, and the
+// way to ask the operator. It knows no nodes.
 type terminal struct {
-	in  *os.File
-	out io.Writer
-	own *os.File // opened for this question
+	stdin  *os.File
+	stdout io.Writer
+	stderr io.Writer
+	env    environment
+
+	// These are --lang, --output, --no-color and --batch.
+	lang, output   string
+	noColor, batch bool
+	// origin is --cluster, --nodes and --unit, as clusterFinder keeps them up to date. Commands that are shown to be
+	// pasted get these flags; they are empty where the cluster was found without any.
+	origin engine.Origin
+
+	// formats are the values of -o that the command has declared with offerFormats, and format is the chosen one.
+	formats []string
+	format  string
+	// fileLanguage is that of the cluster file; empty until one was read.
+	fileLanguage string
+	// printer is chosen when first needed: reading the catalogue costs
+	// milliseconds that `novatui version` does not have.
+	printer *msg.Printer
 }
 
-var errNoTerminal = errors.New("there is no terminal for a prompt")
-
-// terminal finds the terminal for a question: the standard streams, and else /dev/tty, as
-// ssh and sudo do.
-func (p *program) terminal() (*terminal, error) {
-	if p.flags.batch {
-		return nil, errNoTerminal
+// msgs is the printer of the chosen language: --lang before the cluster file
+// before the environment.
+func (t *terminal) msgs() *msg.Printer {
+	if t.printer == nil {
+		t.printer = msg.New(t.language())
 	}
-	if p.attended() {
-		return &terminal{in: p.stdin, out: p.stderr}, nil
-	}
-	tty, err := os.OpenFile("/dev/tty", os.O_RDWR, 0)
-	if err != nil {
-		return nil, errNoTerminal
-	}
-	return &terminal{in: tty, out: tty, own: tty}, nil
+	return t.printer
 }
 
-// attended reports whether somebody sits at the standard streams themselves, who can answer a question that no
-// script expects.
-func (p *program) attended() bool {
-	return !p.flags.batch && onTerminal(p.stderr) && p.stdin != nil && term.IsTerminal(int(p.stdin.Fd()))
-}
-
-// onTerminal reports whether somebody sees what is written there at once.
-func onTerminal(w io.Writer) bool {
-	file, ok := w.(*os.File)
-	return ok && term.IsTerminal(int(file.Fd()))
-}
-
-// Close lets go of a terminal that was opened for a question.
-func (t *terminal) Close() {
-	if t.own != nil {
-		_ = t.own.Close() // Everything was said.
-	}
-}
-
-func (t *terminal) prompt(text string) {
-	_, _ = fmt.Fprint(t.out, text+" ") // A terminal that is gone gives no answer either.
-}
-
-// line reads an answer that is shown while it is typed.
-func (t *terminal) line(ctx context.Context) (string, error) {
-	answer, err := readLine(contextReader{ctx: ctx, file: t.in})
-	return strings.TrimSpace(answer), err
-}
-
-// secret asks a question and reads the answer without showing it. Ctrl-C ends it at once:
-// the terminal keeps understanding signals, and the reading heeds ctx. After Ctrl-Z the
-// shell has the terminal show what is typed, so it is hidden and asked for anew when the
-// program goes on.
-func (t *terminal) secret(ctx context.Context, question string) (string, error) {
-	fd := int(t.in.Fd())
-	before, err := unix.IoctlGetTermios(fd, getTermios)
-	if err != nil {
-		return "", fmt.Errorf("disabling terminal echo: %w", err)
-	}
-	hidden := *before
-	hidden.Lflag &^= unix.ECHO
-	hidden.Lflag |= unix.ICANON | unix.ISIG
-	hidden.Iflag |= unix.ICRNL
-	if err := unix.IoctlSetTermios(fd, setTermios, &hidden); err != nil {
-		return "", fmt.Errorf("disabling terminal echo: %w", err)
-	}
-	defer func() {
-		_ = unix.IoctlSetTermios(fd, setTermios, before) // as it was
-		_, _ = fmt.Fprintln(t.out)
-	}()
-	back := make(chan os.Signal, 1)
-	signal.Notify(back, syscall.SIGCONT)
-	t.prompt(question) // not before: somebody may type at once
-	var answer string
-	remote.Each([]func(){
-		func() {
-			answer, err = readLine(contextReader{ctx: ctx, file: t.in})
-			signal.Stop(back)
-			close(back)
-		},
-		func() {
-			for range back {
-				_ = unix.IoctlSetTermios(fd, setTermios, &hidden) // as it went before
-				t.prompt(question)
-			}
-		},
-	}, func(_ int, do func()) error { do(); return nil })
-	return answer, err
-}
-
-// prompt asks a question on the terminal, and returns the line that is typed.
-func (p *program) prompt(ctx context.Context, question string) (string, error) {
-	tty, err := p.terminal()
-	if err != nil {
-		return "", err
-	}
-	defer tty.Close()
-	tty.prompt(question)
-	return tty.line(ctx)
-}
-
-// contextReader reads a terminal until ctx ends, so that an interrupt does not wait for an answer.
-type contextReader struct {
-	ctx  context.Context
-	file *os.File
-	// drain first reads what is left. The terminal's end is not awaited: an ssh that stays in the background for later
-	// connections keeps it open.
-	drain bool
-}
-
-// Read implements io.Reader.
-func (r contextReader) Read(b []byte) (int, error) {
-	ready := []unix.PollFd{{Fd: int32(r.file.Fd()), Events: unix.POLLIN}} //nolint:gosec // a descriptor
-	for {
-		ended := r.ctx.Err()
-		if ended != nil && !r.drain {
-			return 0, ended
-		}
-		n, err := unix.Poll(ready, 100) // ms
-		switch {
-		case err != nil && !errors.Is(err, unix.EINTR):
-			return 0, fmt.Errorf("waiting for the answer: %w", err)
-		case n > 0:
-			return r.file.Read(b)
-		case ended != nil:
-			return 0, io.EOF
+func (t *terminal) language() string {
+	for _, lang := range []string{t.lang, t.fileLanguage} {
+		if slices.Contains(msg.Languages, lang) {
+			return lang
 		}
 	}
+	return msg.FromEnvironment(t.env)
+}
+
+func (t *terminal) setFileLanguage(lang string) { t.fileLanguage, t.printer = lang, nil }
+
+// text returns a message in the chosen language.
+func (t *terminal) text(id string, pairs ...any) string { return t.msgs().T(id, pairs...) }
+
+// printf writes a line for people. It goes to stderr, so that stdout stays data.
+func (t *terminal) printf(format string, args ...any) {
+	// A terminal that is gone must not stop a recovery.
+	_, _ = fmt.Fprintf(t.stderr, format+"\n", args...)
+}
+
+// printLine prints a message without breaking its lines.
+func (t *terminal) printLine(id string, pairs ...any) { t.printf("%s", t.text(id, pairs...)) }
+
+// printParagraph prints a text broken between words.
+func (t *terminal) printParagraph(text string) { t.printf("%s", output.WrapSentence(text, "")) }
+
+// printWrapped prints a message as a paragraph.
+func (t *terminal) printWrapped(id string, pairs ...any) { t.printParagraph(t.text(id, pairs...)) }
+
+// printMsg is printWrapped for a message that was made elsewhere.
+func (t *terminal) printMsg(m msg.Msg) { t.printParagraph(t.msgs().S(m)) }
+
+// advise is printWrapped for a message that may contain commands.
+func (t *terminal) advise(id string, pairs ...any) {
+	t.printParagraph(t.advicePrinter().T(id, pairs...))
+}
+
+// warn says on the terminal what the transport has to say of a node.
+func (t *terminal) warn(node string, text msg.Msg) { t.printf("%s: %s", node, t.msgs().S(text)) }
+
+// outputFormat checks -o against what the command offers; the first of the
+// offered ones is the default.
+func (t *terminal) outputFormat(offered ...string) (string, error) {
+	if t.output == "" {
+		return offered[0], nil
+	}
+	if !slices.Contains(offered, t.output) {
+		return "", wrongUsage(msg.M("usage.unknown-format", "given", t.output), msg.M("usage.hint.formats", "formats", strings.Join(offered, ", -o ")))
+	}
+	return t.output, nil
+}
+
+// offerFormats returns the PreRunE of a command that has these values of -o. It sets t.format and t.formats.
+func (t *terminal) offerFormats(offered ...string) func(*cobra.Command, []string) error {
+	return func(*cobra.Command, []string) (err error) {
+		t.formats = offered
+		t.format, err = t.outputFormat(offered...)
+		return err
+	}
+}
+
+func (t *terminal) wantsJSON() bool { return t.format == "json" }
+
+// console is where to print now. A cluster file may change the language, so ask for it after that was read.
+func (t *terminal) console() output.Console {
+	return output.Console{Stdout: t.stdout, Stderr: t.stderr, Printer: t.msgs(), Origin: t.origin, Wide: t.format == "wide"}
+}
+
+// runner has the console of this moment, too.
+func (t *terminal) runner() runner.Runner {
+	r := runner.Runner{Console: t.console(), Dir: t.env.stateDir(), Stdin: t.stdin}
+	if t.attended() {
+		r.Prompt = t.prompt
+	}
+	return r
+}
+
+// backups has the console of this moment: ask for it after the cluster file was read.
+func (t *terminal) backups() backup.Client {
+	return backup.Client{Console: t.console(), Stdin: t.stdin, ScratchDir: string(t.env.stateDir())}
+}
+
+func (t *terminal) advicePrinter() *msg.Printer { return t.console().AdvicePrinter() }
+
+// colourless reports whether colour must not be used: --no-color, or NO_COLOR
+// with any value at all (https://no-color.org), or CLICOLOR=0, or a dumb terminal.
+func (t *terminal) colourless() bool {
+	return t.noColor || t.env.get("NO_COLOR") != "" || t.env.get("CLICOLOR") == "0" || t.env.get("TERM") == "dumb"
+}
+
+// screen is how this terminal wants to be written to.
+func (t *terminal) screen() ui.Options {
+	return ui.Options{Lang: t.language(), NoColor: t.colourless(), Env: t.env, Input: t.stdin, Output: t.stdout}
+}
+
+// needsTerminal refuses to start the wizard where it could not be seen or
+// answered, and says what to use instead.
+func (t *terminal) needsTerminal() error {
+	if !onTerminal(t.stdout) || !onTerminal(t.stdin) {
+		return wrongUsage(msg.M("usage.needs-terminal"), msg.M("usage.hint.no-terminal"))
+	}
+	if t.env.get("TERM") == "dumb" {
+		return wrongUsage(msg.M("usage.dumb-terminal"), msg.M("usage.hint.no-terminal"))
+	}
+	return nil
 }

@@ -57,14 +57,14 @@ func door(t *testing.T) (node string) {
 // the file, and could not connect to anything.
 func refusal(t *testing.T, file string) string {
 	t.Helper()
-	p := &program{stdout: io.Discard, stderr: io.Discard, env: []string{"LC_ALL=C.UTF-8"}}
-	p.flags.cluster, p.flags.batch = file, true
-	c, err := p.inventory(t.Context())
+	p := &program{term: terminal{stdout: io.Discard, stderr: io.Discard, env: []string{"LC_ALL=C.UTF-8"}}}
+	p.term.origin.ClusterFile, p.term.batch = file, true
+	c, err := p.newConnector().finder.inventory(t.Context())
 	if exitStatus(t.Context(), err) != exitUsage || len(c.Nodes) > 0 {
 		t.Errorf("%s is taken: %+v, %v", file, c, err)
 		return ""
 	}
-	return msg.Unmarked(p.console().FormatError(err))
+	return msg.Unmarked(p.term.console().FormatError(err))
 }
 
 // invoke runs the program in this process, in a folder.
@@ -72,7 +72,7 @@ func invoke(t *testing.T, dir, state string, args ...string) (stdout, said strin
 	t.Helper()
 	t.Chdir(dir)
 	out, err := &shared{}, &shared{}
-	p := &program{stdout: out, stderr: err, env: []string{"XDG_STATE_HOME=" + state, "XDG_CONFIG_HOME=" + state, "LC_ALL=C.UTF-8", "NOVATUI_SSH=none"}}
+	p := &program{term: terminal{stdout: out, stderr: err, env: []string{"XDG_STATE_HOME=" + state, "XDG_CONFIG_HOME=" + state, "LC_ALL=C.UTF-8", "NOVATUI_SSH=none"}}}
 	status = p.run(args)
 	return out.String(), strings.Join(strings.Fields(err.String()), " "), status
 }
@@ -156,9 +156,9 @@ func TestWhetherAStrangersNodeIsHere(t *testing.T) {
 		if _, err := io.WriteString(master, answer); err != nil {
 			t.Fatal(err)
 		}
-		p := &program{stdin: tty, stdout: io.Discard, stderr: tty, env: []string{"LC_ALL=C.UTF-8"}}
-		p.flags.cluster = file
-		c, err := p.inventory(t.Context())
+		p := &program{term: terminal{stdin: tty, stdout: io.Discard, stderr: tty, env: []string{"LC_ALL=C.UTF-8"}}}
+		p.term.origin.ClusterFile = file
+		c, err := p.newConnector().finder.inventory(t.Context())
 		if local != (err == nil && len(c.Nodes) == 1 && c.Nodes[0].Local) || !local && exitStatus(t.Context(), err) != exitUsage {
 			t.Errorf("%q: %+v, %v", answer, c, err)
 		}
@@ -168,9 +168,9 @@ func TestWhetherAStrangersNodeIsHere(t *testing.T) {
 	if err := os.Chmod(file, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	p := &program{stderr: io.Discard}
-	p.flags.cluster, p.flags.batch = file, true
-	if c, err := p.inventory(t.Context()); err != nil || !c.Nodes[0].Local {
+	p := &program{term: terminal{stderr: io.Discard}}
+	p.term.origin.ClusterFile, p.term.batch = file, true
+	if c, err := p.newConnector().finder.inventory(t.Context()); err != nil || !c.Nodes[0].Local {
 		t.Errorf("a file of one's own: %+v, %v", c, err)
 	}
 }
@@ -180,10 +180,10 @@ func TestWhetherAStrangersNodeIsHere(t *testing.T) {
 func TestListLeavesStrangersAlone(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "c.yaml")
 	leave(t, file, door(t))
-	p := &program{env: []string{"NOVATUI_SSH=none"}}
-	p.msgs()
-	if g := p.newClusterList([]string{file}).Look(t.Context(), 0); g.Said.ID != "trust.not-looked" || g.Login {
-		t.Errorf("%+v: %s", g, p.msgs().S(g.Said))
+	p := &program{term: terminal{env: []string{"NOVATUI_SSH=none"}}}
+	p.term.msgs()
+	if g := newClusterList(&p.term, p.newConnector(), []string{file}).Look(t.Context(), 0); g.Said.ID != "trust.not-looked" || g.Login {
+		t.Errorf("%+v: %s", g, p.term.msgs().S(g.Said))
 	}
 }
 

@@ -12,34 +12,41 @@ import (
 	"github.com/novatui/novatui/workflows/engine"
 )
 
-func newUnlock(p *program) *cobra.Command {
-	var confirm string
-	var force bool
+type unlockOptions struct {
+	term     *terminal
+	sessions *connector
+
+	confirm string
+	force   bool
+}
+
+func newUnlock(term *terminal, sessions *connector) *cobra.Command {
+	o := &unlockOptions{term: term, sessions: sessions}
 	cmd := &cobra.Command{
 		Use:     "unlock",
 		GroupID: groupRuns,
 		Example: `  novatui unlock
   novatui unlock --confirm prod`,
 		Args:    exactly(),
-		PreRunE: p.offerFormats("text", "json"),
-		RunE:    func(cmd *cobra.Command, _ []string) error { return p.unlock(cmd.Context(), confirm, force) },
+		PreRunE: term.offerFormats("text", "json"),
+		RunE:    func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context()) },
 	}
-	cmd.Flags().StringVar(&confirm, "confirm", "", "help.flag.confirm-unlock")
-	cmd.Flags().BoolVar(&force, "force", false, "help.flag.force")
+	cmd.Flags().StringVar(&o.confirm, "confirm", "", "help.flag.confirm-unlock")
+	cmd.Flags().BoolVar(&o.force, "force", false, "help.flag.force")
 	return cmd
 }
 
-func (p *program) unlock(ctx context.Context, confirm string, force bool) error {
-	if force && confirm == "" {
+func (o *unlockOptions) run(ctx context.Context) error {
+	if o.force && o.confirm == "" {
 		return wrongUsage(msg.M("usage.force-alone"), msg.M("usage.hint.force-alone"))
 	}
-	s, err := p.openSession(ctx)
+	s, err := o.sessions.open(ctx)
 	if err != nil {
 		return err
 	}
 	defer s.Close()
-	if confirm != "" && confirm != s.Inventory().Name {
-		p.say("%s", p.t("cmd.confirm.wrong", "given", confirm, "cluster", s.Inventory().Name))
+	if o.confirm != "" && o.confirm != s.Inventory().Name {
+		o.term.printLine("cmd.confirm.wrong", "given", o.confirm, "cluster", s.Inventory().Name)
 		return fmt.Errorf("unlock: %w", engine.ErrNotConfirmed)
 	}
 	lease := s.Lease(false)
@@ -49,23 +56,23 @@ func (p *program) unlock(ctx context.Context, confirm string, force bool) error 
 		return fmt.Errorf("unlock: %w", session.ErrNoNode)
 	}
 	switch {
-	case held == nil || confirm == "":
-	case !held.Stale && !force:
+	case held == nil || o.confirm == "":
+	case !held.Stale && !o.force:
 		err = held
 	default:
 		if err = lease.Break(ctx, held); err == nil {
 			out.Held, out.Removed = false, true
 		}
 	}
-	if p.wantsJSON() {
-		if errJSON := output.WriteJSON(p.stdout, out); errJSON != nil {
+	if o.term.wantsJSON() {
+		if errJSON := output.WriteJSON(o.term.stdout, out); errJSON != nil {
 			return errJSON
 		}
 	} else {
-		p.console().PrintLease(out)
+		o.term.console().PrintLease(out)
 	}
 	if err != nil {
-		return p.runner().ExplainStartError(fmt.Errorf("unlock: %w", err))
+		return o.term.runner().ExplainStartError(fmt.Errorf("unlock: %w", err))
 	}
 	return nil
 }

@@ -26,24 +26,24 @@ type versionInfo struct {
 	Etcd string `json:"etcd"`
 }
 
-func newVersion(p *program) *cobra.Command {
+func newVersion(term *terminal) *cobra.Command {
 	return &cobra.Command{
 		Use:     "version",
 		GroupID: groupProgram,
 		Example: `  novatui version
   novatui version -o json`,
 		Args:    exactly(),
-		PreRunE: p.offerFormats("table", "json"),
+		PreRunE: term.offerFormats("table", "json"),
 		RunE: func(*cobra.Command, []string) error {
 			v := currentVersion()
-			if p.wantsJSON() {
-				return output.WriteJSON(p.stdout, v)
+			if term.wantsJSON() {
+				return output.WriteJSON(term.stdout, v)
 			}
 			text := "novatui " + v.Version
 			if v.Revision != "" {
 				text += " (" + v.Revision + ")"
 			}
-			return output.WriteText(p.stdout, "the version", fmt.Sprintf("%s\netcd %s\n%s %s\n", text, v.Etcd, v.Go, v.Platform))
+			return output.WriteText(term.stdout, "the version", fmt.Sprintf("%s\netcd %s\n%s %s\n", text, v.Etcd, v.Go, v.Platform))
 		},
 	}
 }

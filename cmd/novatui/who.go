@@ -16,7 +16,7 @@ import (
 	"github.com/novatui/novatui/remote"
 )
 
-func newWho(p *program) *cobra.Command {
+func newWho(term *terminal, sessions *connector) *cobra.Command {
 	var since string
 	cmd := &cobra.Command{
 		Use:     "who [KIND [NAMESPACE/]NAME]",
@@ -35,16 +35,16 @@ func newWho(p *program) *cobra.Command {
 			}
 			return exactly(msg.M("usage.arg.kind"), msg.M("usage.arg.object"))(cmd, args)
 		},
-		PreRunE: p.offerFormats("table", "json", "wide"),
+		PreRunE: term.offerFormats("table", "json", "wide"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			r, err := parseWhoRequest(cmd, args, since)
 			if err != nil {
 				return err
 			}
 			if since != "" {
-				p.reportTime("--since", r.Since)
+				reportTime(term, "--since", r.Since)
 			}
-			return p.runWho(cmd.Context(), r)
+			return runWho(cmd.Context(), term, sessions, r)
 		},
 	}
 	cmd.Flags().StringVar(&since, "since", "", "help.flag.who.since")
@@ -83,9 +83,8 @@ func parseWhoRequest(cmd *cobra.Command, args []string, since string) (auditlog.
 	return r, nil
 }
 
-func (p *program) runWho(ctx context.Context, r auditlog.Request) error {
-	p.looks = true
-	s, err := p.openSession(ctx)
+func runWho(ctx context.Context, term *terminal, sessions *connector, r auditlog.Request) error {
+	s, err := sessions.openReadOnly(ctx)
 	if err != nil {
 		return err
 	}
@@ -94,10 +93,10 @@ func (p *program) runWho(ctx context.Context, r auditlog.Request) error {
 	if err != nil {
 		return err
 	}
-	if p.wantsJSON() {
-		err = output.WriteJSON(p.stdout, report)
+	if term.wantsJSON() {
+		err = output.WriteJSON(term.stdout, report)
 	} else {
-		err = auditlog.Print(p.console(), report)
+		err = auditlog.Print(term.console(), report)
 	}
 	if err != nil || !report.IsUnreachable() {
 		return err

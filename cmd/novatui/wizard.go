@@ -1,80 +1,97 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"sync"
-
-	"golang.org/x/term"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/cmd/novatui/internal/runner"
 	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/snapshotbrowser"
 	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
 	"github.com/novatui/novatui/inventory"
+	"github.com/novatui/novatui/remote/ssh"
 	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/ui"
 	"github.com/novatui/novatui/ui/backend"
 )
 
-// wizard opens the wizard on the cluster of the command line.
-func (p *program) wizard(ctx context.Context) error {
-	if err := p.needsTerminal(); err != nil {
+// wizard shows clusters in the terminal UI.
+type wizard struct {
+	term     *terminal
+	finder   *clusterFinder
+	sessions *connector
+	// commands are the names of the commands that the help lists.
+	commands []string
+}
+
+// run opens the wizard on the cluster of the command line.
+func (w *wizard) run(ctx context.Context) error {
+	if err := w.term.needsTerminal(); err != nil {
 		return err
 	}
-	cluster, err := p.inventory(ctx)
+	cluster, err := w.finder.inventory(ctx)
 	var found *inventory.FindError
 	switch {
 	case errors.Is(err, inventory.ErrSeveral) && errors.As(err, &found):
-		return p.fromList(ctx, found.Files)
+		return w.fromList(ctx, found.Files)
 	case err != nil:
 		return err
 	}
-	return p.openWizard(ctx, cluster, "", false)
+	return w.openWizard(ctx, cluster, nil, false)
 }
 
-// screen is how this terminal wants to be written to.
-func (p *program) screen() ui.Options {
-	return ui.Options{Lang: p.language(), NoColor: p.colourless(), Env: p.env, Input: p.stdin, Output: p.stdout}
-}
-
-// needsTerminal refuses to start the wizard where it could not be seen or
-// answered, and says what to use instead.
-func (p *program) needsTerminal() error {
-	out, ok := p.stdout.(*os.File)
-	if !ok || p.stdin == nil || !term.IsTerminal(int(out.Fd())) || !term.IsTerminal(int(p.stdin.Fd())) {
-		return wrongUsage(msg.M("usage.needs-terminal"), msg.M("usage.hint.no-terminal"))
+// openWizard shows the wizard on a cluster until the operator leaves it, and on each further etcd of the
+// same machines that he chooses there. training is nil outside a drill.
+func (w *wizard) openWizard(ctx context.Context, cluster inventory.Cluster, training *drill.Training, listed bool) error {
+	began, home := w.finder.origin.Unit, ""
+	for {
+		err := w.wizardOn(ctx, ofUnit(cluster, w.finder.origin.Unit), training, listed)
+		if errors.Is(err, ui.ErrReread) {
+			w.finder.origin.ClusterFile = cluster.Path
+			if cluster, err = w.finder.inventory(ctx); err != nil {
+				return err
+			}
+			continue
+		}
+		var other *ui.OtherError
+		if !errors.As(err, &other) {
+			return err
+		}
+		w.finder.origin.Unit, home = other.Unit, cmp.Or(home, other.Left)
+		if other.Unit == home { // under the name that it had, by which its runs are found
+			w.finder.origin.Unit = began
+		}
 	}
-	if p.getenv("TERM") == "dumb" {
-		return wrongUsage(msg.M("usage.dumb-terminal"), msg.M("usage.hint.no-terminal"))
-	}
-	return nil
 }
 
 // wizardOn shows the wizard on a cluster until the operator leaves it. A run
 // that is still going then is stopped at the next boundary and waited for. listed: there is a
 // list of clusters, and ui.ErrBack says that the operator wants it again. ui.ErrReread says that the cluster file was
 // changed.
-func (p *program) wizardOn(ctx context.Context, cluster inventory.Cluster, scenario string, listed bool) error {
+func (w *wizard) wizardOn(ctx context.Context, cluster inventory.Cluster, training *drill.Training, listed bool) error {
 	questions := session.NewQuestions()
 	var warnings quietly
-	s := p.newSession(cluster, questions, warnings.add)
+	s := w.sessions.sessionWith(cluster, training, ssh.Options{Asker: questions, Warn: warnings.add})
 	defer s.Close()
-	s.Led.Drill = scenario
-	d := &desk{Backend: &drill.Backend{Desk: session.NewDesk(s, questions), Training: p.training}, p: p, sum: inventory.Sum(cluster.Path)}
+	if training != nil {
+		s.Led.Drill = training.Scenario.Name
+	}
+	d := &desk{term: w.term, login: w.sessions.login, commands: w.commands, sum: inventory.Sum(cluster.Path)}
+	d.Backend = &drill.Backend{Desk: session.NewDesk(s, questions), Training: training}
 	d.Browser = snapshotbrowser.New(d.Desk)
-	screen := p.screen()
+	screen := w.term.screen()
 	screen.List = listed
 	var shown backend.Backend = d
-	if place, sits := p.seat(); sits {
+	if place, sits := w.term.env.seat(); sits {
 		shown = &seatedDesk{desk: d, seat: place}
 	}
 	err := ui.Run(ctx, shown, screen)
 	d.WaitForCleanup()
-	for _, w := range warnings.all() {
-		p.warn(w.node, w.text)
+	for _, kept := range warnings.all() {
+		w.term.warn(kept.node, kept.text)
 	}
 	if err != nil && runner.InterruptedBy(ctx) == "" {
 		err = fmt.Errorf("running the wizard: %w", err)

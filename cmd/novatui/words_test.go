@@ -19,8 +19,9 @@ import (
 // TestASavedPlanRunsWhenPasted: the command that is told for it leads to the same cluster and
 // has what was overridden, as a shell takes it.
 func TestASavedPlanRunsWhenPasted(t *testing.T) {
-	p := &program{flags: globalFlags{cluster: "lab/novatui.yaml"}}
-	got := p.applyCommand(planFlags{out: "my plan.json", overrides: []string{"gone:m3=m3 is gone"}}, "prod")
+	o := planOptions{out: "my plan.json", overrides: []string{"gone:m3=m3 is gone"}}
+	o.finder = &clusterFinder{origin: &engine.Origin{ClusterFile: "lab/novatui.yaml"}}
+	got := o.applyCommand("prod")
 	if want := "novatui apply 'my plan.json' --cluster lab/novatui.yaml --override 'gone:m3=m3 is gone' --confirm=prod"; got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
@@ -55,14 +56,14 @@ func TestRunsFitAndLeaveDrillsOut(t *testing.T) {
 	}
 	for _, lang := range msg.Languages {
 		var out, said bytes.Buffer
-		p := &program{stdout: &out, stderr: &said, env: []string{"XDG_STATE_HOME=" + state, "HOME=" + state}}
+		p := &program{term: terminal{stdout: &out, stderr: &said, env: []string{"XDG_STATE_HOME=" + state, "HOME=" + state}}}
 		if status := p.run([]string{"runs", "--local", "--lang", lang}); status != 0 {
 			t.Fatalf("status %d: %s", status, said.String())
 		}
 		if !strings.Contains(out.String(), "name-of-its-own") {
 			t.Errorf("%s: a name is cut in a pipe:\n%s", lang, &out)
 		}
-		requireFit(t, printOnTerminal(t, 80, p.env, "runs", "--local", "--lang", lang), 80)
+		requireFit(t, printOnTerminal(t, 80, p.term.env, "runs", "--local", "--lang", lang), 80)
 		if !strings.Contains(out.String(), "salvage-00aa") || strings.Contains(out.String(), "drill-") || !strings.Contains(said.String(), "runs --drills") {
 			t.Errorf("%s:\n%s%s", lang, out.String(), said.String())
 		}
@@ -79,7 +80,7 @@ func TestSentencesBreakBetweenWords(t *testing.T) {
 	}
 	for _, lang := range msg.Languages {
 		var out bytes.Buffer
-		p := &program{stdout: &out, stderr: &out}
+		p := &program{term: terminal{stdout: &out, stderr: &out}}
 		if status := p.run([]string{"apply", "--help", "--lang", lang}); status != 0 {
 			t.Fatal(out.String())
 		}

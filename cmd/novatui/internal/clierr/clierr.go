@@ -4,6 +4,8 @@ package clierr
 import (
 	"errors"
 
+	"github.com/spf13/cobra"
+
 	"github.com/novatui/novatui/assets/msg"
 )
 
@@ -36,3 +38,15 @@ func BadFile(err error, hint msg.Msg) error {
 
 // ErrReported marks an error that has been explained already.
 var ErrReported = errors.New("explained already")
+
+// Near names the words that somebody may have meant who mistyped one; without any the hint stays.
+func Near(given string, words []string, hint msg.Msg) msg.Msg {
+	all := &cobra.Command{SuggestionsMinimumDistance: 2}
+	for _, word := range words {
+		all.AddCommand(&cobra.Command{Use: word, Run: func(*cobra.Command, []string) {}})
+	}
+	if meant := all.SuggestionsFor(given); len(meant) > 0 {
+		return msg.M("usage.hint.near", "commands", meant)
+	}
+	return hint
+}

@@ -34,9 +34,24 @@ type StagingOptions struct {
 	Limit   time.Duration // after which the drill is rolled back by itself
 }
 
-// BreakStaging prepares a cluster and injects the faults. It calls ready with the terms of the rollback before
+// StartOnStaging breaks a cluster for a training, and records that as the open drill. env is for the process that rolls
+// it back at its limit.
+func (d Driver) StartOnStaging(ctx context.Context, own *session.Session, t *Training, o StagingOptions, env []string) error {
+	_, err := d.breakStaging(ctx, own, t.Scenario, o, func(m Machines) error {
+		t.State.Machines = &m
+		d.PrintWrapped(d.AdvicePrinter().T("practice.breaking", "time", m.Until.Local().Format("15:04")))
+		return errors.Join(d.store().Save(t.State), d.store().scheduleRollback(m, env))
+	})
+	if err != nil {
+		return err
+	}
+	t.State.Attempt.At = time.Now().UTC()
+	return d.store().Save(t.State)
+}
+
+// breakStaging prepares a cluster and injects the faults. It calls ready with the terms of the rollback before
 // anything is broken, and rolls back if anything fails.
-func (d Driver) BreakStaging(ctx context.Context, own *session.Session, s drills.Scenario, o StagingOptions, ready func(Machines) error) (Machines, error) {
+func (d Driver) breakStaging(ctx context.Context, own *session.Session, s drills.Scenario, o StagingOptions, ready func(Machines) error) (Machines, error) {
 	m, err := d.prepareStaging(ctx, own, s, o)
 	if err != nil {
 		return m, err
@@ -111,6 +126,28 @@ func checkRollback(ctx context.Context, own *session.Session, run string) error 
 		return msg.WithHint(fmt.Errorf("verifying the rollback: %w", err), msg.M("practice.hint.no-way-back", "run", run))
 	}
 	return nil
+}
+
+// Undo rolls back the drill that a run prepared, or without one the last drill on the nodes. open is the drill that this
+// computer has open, if run may mean it; it is forgotten once it is rolled back.
+func (d Driver) Undo(ctx context.Context, own *session.Session, run string, open *Machines, terms RollbackTerms) error {
+	if open != nil && own.Inventory().Path == open.Cluster {
+		run = open.Run
+	}
+	run, err := findRun(ctx, own, run)
+	if err != nil {
+		return err
+	}
+	if open == nil || run != open.Run {
+		return d.RollBack(ctx, own, run, terms)
+	}
+	if open.Until.After(terms.Until) {
+		terms.Until = open.Until
+	}
+	if err := d.RollBack(ctx, own, run, terms); err != nil {
+		return err
+	}
+	return d.store().Forget()
 }
 
 // RollBack restores what a cluster had before the drill that the run id prepared, and verifies it.

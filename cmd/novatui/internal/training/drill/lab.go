@@ -17,8 +17,37 @@ import (
 	"github.com/novatui/novatui/session"
 )
 
-// BreakLab starts the lab of a scenario and injects its faults.
-func (d Driver) BreakLab(ctx context.Context, s drills.Scenario, o lab.Options) (*lab.Lab, error) {
+// labIdle is how long the lab of a drill stays when nobody is in it.
+const labIdle = time.Hour
+
+// StartInLab breaks a new lab for a training, and records that as the open drill.
+func (d Driver) StartInLab(ctx context.Context, t *Training, platform string) error {
+	d.PrintWrapped(d.Printer.S(describeStart(t.Scenario)))
+	l, err := d.breakLab(ctx, t.Scenario, lab.Options{Idle: labIdle, Platform: platform})
+	if err != nil {
+		return err
+	}
+	t.State.Lab, t.State.Attempt.At = l.Dir(), time.Now().UTC()
+	if err := d.store().Save(t.State); err != nil {
+		return errors.Join(err, StopLab(ctx, l))
+	}
+	return nil
+}
+
+// EndInLab takes the lab of the open drill down, and forgets the drill.
+func (s Store) EndInLab(ctx context.Context, open State) error {
+	l, err := lab.Open(open.Lab)
+	if err == nil {
+		err = StopLab(ctx, l)
+	}
+	if err != nil {
+		return fmt.Errorf("ending the drill: %w", err)
+	}
+	return s.Forget()
+}
+
+// breakLab starts the lab of a scenario and injects its faults.
+func (d Driver) breakLab(ctx context.Context, s drills.Scenario, o lab.Options) (*lab.Lab, error) {
 	o.Cluster = NewClusterName()
 	if s.Task != "" {
 		return startTask(ctx, s, o)

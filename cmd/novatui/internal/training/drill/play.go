@@ -26,7 +26,7 @@ const maxRepairs = 4
 
 // PlayInLab plays a scenario in a new lab without a person, and returns a summary.
 func (d Driver) PlayInLab(ctx context.Context, s drills.Scenario, platform string) (summary string, err error) {
-	l, err := d.BreakLab(ctx, s, lab.Options{OwnedByCaller: true, Platform: platform})
+	l, err := d.breakLab(ctx, s, lab.Options{OwnedByCaller: true, Platform: platform})
 	if err != nil {
 		return "", err
 	}
@@ -47,7 +47,7 @@ func (d Driver) PlayInLab(ctx context.Context, s drills.Scenario, platform strin
 
 // PlayOnStaging is PlayInLab on the cluster of a session, which is rolled back afterwards.
 func (d Driver) PlayOnStaging(ctx context.Context, own *session.Session, s drills.Scenario, o StagingOptions) (string, error) {
-	m, err := d.BreakStaging(ctx, own, s, o, func(Machines) error { return nil })
+	m, err := d.breakStaging(ctx, own, s, o, func(Machines) error { return nil })
 	if err != nil {
 		return "", err
 	}

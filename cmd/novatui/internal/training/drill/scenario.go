@@ -38,6 +38,16 @@ func LoadScenarios(folder string) ([]drills.Scenario, error) {
 	return all, nil
 }
 
+// List returns the scenarios of a folder, and the results of all drills.
+func (s Store) List(folder string) ([]drills.Scenario, []drills.Result, error) {
+	all, err := LoadScenarios(folder)
+	if err != nil {
+		return nil, nil, err
+	}
+	done, err := drills.History(s.HistoryFile())
+	return all, done, err
+}
+
 // List is the JSON of `novatui drill list -o json`.
 type List struct {
 	Drills []drillJSON `json:"drills"`
@@ -102,8 +112,28 @@ func formatGrade(c output.Console, g drills.Grade) string {
 	return ""
 }
 
-// FormatReport returns a result as Markdown, with what to practise next.
-func FormatReport(c output.Console, r drills.Result, all []drills.Scenario, done []drills.Result) string {
+// WriteReport prints the result of the last drill.
+func (s Store) WriteReport(c output.Console, folder string, asJSON bool) error {
+	done, err := drills.History(s.HistoryFile())
+	if err != nil {
+		return err
+	}
+	if len(done) == 0 {
+		return msg.WithHint(msg.Error{Msg: msg.M("cmd.drill.no-result")}, msg.M("cmd.drill.hint.no-result"))
+	}
+	last := done[len(done)-1]
+	if asJSON {
+		return output.WriteJSON(c.Stdout, last)
+	}
+	all, err := LoadScenarios(folder)
+	if err != nil {
+		return err
+	}
+	return output.WriteText(c.Stdout, "the report", formatReport(c, last, all, done))
+}
+
+// formatReport returns a result as Markdown, with what to practise next.
+func formatReport(c output.Console, r drills.Result, all []drills.Scenario, done []drills.Result) string {
 	var b strings.Builder
 	lang := c.Printer.Lang()
 	var words drills.Text

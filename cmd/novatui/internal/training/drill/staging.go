@@ -198,8 +198,8 @@ func (s Store) verifyRollback(ctx context.Context, c output.Console, own *sessio
 	return nil
 }
 
-// FindRun returns run, or without one the drill that the nodes know of.
-func FindRun(ctx context.Context, own *session.Session, run string) (string, error) {
+// findRun returns run, or without one the drill that the nodes know of.
+func findRun(ctx context.Context, own *session.Session, run string) (string, error) {
 	if run != "" {
 		return run, nil
 	}
@@ -213,8 +213,8 @@ func FindRun(ctx context.Context, own *session.Session, run string) (string, err
 	return run, nil
 }
 
-// ScheduleRollback has a process of its own take a drill back at its end: whoever plays it may be gone by then.
-func (s Store) ScheduleRollback(m Machines, env []string) error {
+// scheduleRollback has a process of its own take a drill back at its end: whoever plays it may be gone by then.
+func (s Store) scheduleRollback(m Machines, env []string) error {
 	exe, err := os.Executable()
 	if err != nil {
 		return fmt.Errorf("scheduling the drill's rollback: %w", err)

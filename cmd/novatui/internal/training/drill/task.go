@@ -22,8 +22,8 @@ func RequirePrograms(s drills.Scenario) error {
 	return msg.WithHint(refuse("task.missing", "name", s.Name, "programs", s.Missing), msg.M("task."+string(needsSame)+".install"))
 }
 
-// DescribeStart returns what is shown while the lab of a scenario starts.
-func DescribeStart(s drills.Scenario) msg.Msg {
+// describeStart returns what is shown while the lab of a scenario starts.
+func describeStart(s drills.Scenario) msg.Msg {
 	if HasControlPlane(s) {
 		return msg.M("drill.plane.starting")
 	}
