@@ -157,6 +157,7 @@ func (pl planner) discardIntermediate(path string) {
 }
 
 // withoutFileCommands returns a blocked plan without the command that reads its snapshot, which is about to be deleted.
+// No other statement of a loss names a file.
 func withoutFileCommands(plan engine.Plan) engine.Plan {
 	plan.Lost = slices.Clone(plan.Lost)
 	for i, m := range plan.Lost {

@@ -40,18 +40,18 @@ func (s *Set) MatchSnapshot(ctx context.Context, base history.Copy) (*History, e
 			refusal, furthest = err, h.Log.End.Index
 		}
 	}
-	return nil, cmp.Or(refusal, error(msg.Error{Msg: msg.M("replay.no-wal")}))
+	return nil, cmp.Or(refusal, error(Refusal{Reason: NoWAL, Msg: msg.M("replay.no-wal")}))
 }
 
 func verifySnapshot(ctx context.Context, base history.Copy, log raftlog.Log) error {
 	term, found := log.FindTerm(base.Applied)
 	switch {
 	case !found && base.Applied > log.End.Index:
-		return msg.Error{Msg: msg.M("replay.behind", "index", base.Applied, "end", log.End.Index)}
+		return Refusal{Reason: Behind, Msg: msg.M("replay.behind", "index", base.Applied, "end", log.End.Index)}
 	case !found:
-		return msg.Error{Msg: msg.M("replay.too-old", "index", base.Applied)}
+		return Refusal{Reason: TooOld, Msg: msg.M("replay.too-old", "index", base.Applied)}
 	case base.Term != 0 && base.Term != term:
-		return msg.Error{Msg: msg.M("replay.other-term", "index", base.Applied, "term", base.Term, "other", term)}
+		return Refusal{Reason: OtherHistory, Msg: msg.M("replay.other-term", "index", base.Applied, "term", base.Term, "other", term)}
 	}
 	first, _ := log.FindSpan(base.Applied)
 	w := window{byKey: map[string][]loggedPut{}}
@@ -62,14 +62,14 @@ func verifySnapshot(ctx context.Context, base history.Copy, log raftlog.Log) err
 		w.addEntry(e)
 	}
 	if len(w.puts) == 0 {
-		return msg.Error{Msg: msg.M("replay.no-writes", "index", base.Applied)}
+		return Refusal{Reason: NoWrites, Msg: msg.M("replay.no-writes", "index", base.Applied)}
 	}
 	stored, err := readStored(base.Path, w.byKey)
 	if err != nil {
 		return fmt.Errorf("reading the snapshot's last writes: %w", err)
 	}
 	if !w.leadsTo(stored) {
-		return msg.Error{Msg: msg.M("replay.other-writes", "index", base.Applied)}
+		return Refusal{Reason: OtherHistory, Msg: msg.M("replay.other-writes", "index", base.Applied)}
 	}
 	return nil
 }

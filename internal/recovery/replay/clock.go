@@ -13,6 +13,7 @@ import (
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/format/raftlog"
 	"github.com/novatui/novatui/internal/kube/leaseclock"
+	"github.com/novatui/novatui/internal/recovery/lineage"
 )
 
 // maxShortfall is how long before the target's time the data may end without a warning.
@@ -33,7 +34,7 @@ func (p *pass) findTime(ctx context.Context) (index uint64, err error) {
 	case s.first.IsZero():
 		return 0, msg.Error{Msg: msg.M("replay.no-times")}
 	case s.index == 0:
-		return 0, msg.Error{Msg: msg.M("replay.time-before", "time", msg.Stamp(s.target), "first", msg.Stamp(s.first))}
+		return 0, lineage.Refusal{Reason: lineage.TimeBefore, Msg: msg.M("replay.time-before", "time", msg.Stamp(s.target), "first", msg.Stamp(s.first))}
 	case s.passed.IsZero() && p.last < p.log.End.Index: // The writes after the gap may precede the target too.
 		return 0, msg.Error{Msg: msg.M("cmd.until.time-after-gap", "time", msg.Stamp(s.reached), "index", p.last+1)}
 	}

@@ -103,7 +103,7 @@ func (p pass) run(ctx context.Context, visit func(*store, raftlog.Entry) (stop b
 				return err
 			}
 			if divergence.Observe(e.Request, s.kv.Rev()) {
-				return msg.Error{Msg: msg.M("replay.diverged", "index", e.Index, "revision", s.kv.Rev())}
+				return lineage.Refusal{Reason: lineage.Diverged, Msg: msg.M("replay.diverged", "index", e.Index, "revision", s.kv.Rev())}
 			}
 			if e.Request != nil && visit(s, e) {
 				break

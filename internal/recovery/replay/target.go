@@ -15,6 +15,7 @@ import (
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/format/raftlog"
 	"github.com/novatui/novatui/internal/kube/kubeobject"
+	"github.com/novatui/novatui/internal/recovery/lineage"
 )
 
 // Target is the point in time at which a replay stops. At most one field is set.
@@ -52,7 +53,7 @@ func (p *pass) resolveTarget(ctx context.Context) (err error) {
 	case p.Until.Deleted.Name != "":
 		p.Until.Revision, err = p.findDeletion(ctx)
 	case p.Until.Revision > 0 && p.Until.Revision < p.Base.Revision:
-		err = msg.Error{Msg: msg.M("replay.revision-before", "revision", p.Until.Revision, "first", p.Base.Revision)}
+		err = lineage.Refusal{Reason: lineage.RevisionBefore, Msg: msg.M("replay.revision-before", "revision", p.Until.Revision, "first", p.Base.Revision)}
 	}
 	return err
 }
@@ -77,7 +78,7 @@ func (p *pass) findDeletion(ctx context.Context) (revision int64, err error) {
 	case p.last < p.log.End.Index:
 		err = msg.Error{Msg: msg.M("cmd.until.deletion-after-gap", "object", p.Until.Deleted.String(), "index", p.last+1)}
 	default:
-		err = msg.Error{Msg: msg.M("replay.not-deleted", "object", p.Until.Deleted.String())}
+		err = lineage.Refusal{Reason: lineage.NotDeleted, Msg: msg.M("replay.not-deleted", "object", p.Until.Deleted.String())}
 	}
 	return revision, err
 }

@@ -83,7 +83,7 @@ func parseTwice(first, second string, now time.Time) (time.Time, error) {
 	if err == nil && ownErr == nil && !own.Equal(at) {
 		return at, refuse("time.differ", "one", Describe(own), "other", Describe(at))
 	}
-	if refusal, ok := errors.AsType[msg.Error](ownErr); ownErr != nil && (!ok || refusal.Msg.ID != "time.zone") {
+	if ownErr != nil && !errors.As(ownErr, new(unknownZoneError)) {
 		return at, ownErr
 	}
 	return at, err

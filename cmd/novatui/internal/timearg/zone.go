@@ -13,6 +13,12 @@ var abbreviations = map[string]int{
 	"EDT": -4, "EST": -5, "MDT": -6, "MST": -7, "PDT": -7,
 }
 
+// unknownZoneError is the name of a zone that this machine does not know, or that has several meanings.
+type unknownZoneError string
+
+func (e unknownZoneError) Error() string { return e.Unwrap().Error() }
+func (e unknownZoneError) Unwrap() error { return refuse("time.zone", "zone", string(e)) }
+
 // zone is where a wall time was read.
 type zone struct {
 	// location is the local one for an unknown abbreviation.
@@ -40,7 +46,7 @@ func findZone(text string, now time.Time) (zone, error) {
 	case strings.Contains(text, "/"):
 		location, err := time.LoadLocation(text)
 		if err != nil {
-			return zone{}, refuse("time.zone", "zone", text)
+			return zone{}, unknownZoneError(text)
 		}
 		return zone{location: location}, nil
 	}
@@ -63,7 +69,7 @@ func (z zone) resolve(wall time.Time, local *time.Location) (time.Time, error) {
 			return own[0], nil
 		}
 		if _, ok := abbreviations[z.abbreviation]; !ok || len(own) > 1 {
-			return time.Time{}, refuse("time.zone", "zone", z.abbreviation)
+			return time.Time{}, unknownZoneError(z.abbreviation)
 		}
 	}
 	const withOffset = time.DateTime + " -07:00"

@@ -13,6 +13,7 @@ import (
 	"github.com/novatui/novatui/cmd/novatui/internal/clierr"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/recovery/lineage"
 	"github.com/novatui/novatui/internal/recovery/replay"
 	"github.com/novatui/novatui/internal/recovery/walarchive"
 	"github.com/novatui/novatui/internal/text/nodepath"
@@ -93,19 +94,19 @@ func (r Request) replayBest(ctx context.Context, facts etcdops.Facts, candidates
 	for attempt := 0; attempt < maxAttempts && len(candidates) > 0; attempt++ {
 		state, err := r.narrowTo(candidates[0]).replay(ctx, facts)
 		first, candidates = cmp.Or(first, err), candidates[1:]
-		switch findRefusal(err).ID {
-		case "replay.not-deleted":
+		switch findRefusal(err).Reason {
+		case lineage.NotDeleted:
 			if oldestFirst {
 				return nil, err
 			}
 			// The deletion may precede any snapshot. The oldest one settles it, and gives the same data as a newer one.
 			oldestFirst = true
 			slices.Reverse(candidates)
-		case "replay.too-old":
+		case lineage.TooOld:
 			if !oldestFirst {
 				return nil, first
 			}
-		case "replay.time-before", "replay.behind", "replay.other-term", "replay.other-writes", "replay.no-writes", "replay.diverged":
+		case lineage.TimeBefore, lineage.Behind, lineage.OtherHistory, lineage.NoWrites, lineage.Diverged:
 		default:
 			return state, err
 		}
@@ -118,7 +119,7 @@ var errNoSnapshot = clierr.Usage(msg.M("cmd.until.no-snapshot"), msg.M("cmd.unti
 // mayPrecedeSnapshots reports whether an error of replayBest leaves it open that the WALs alone lead to the point.
 func mayPrecedeSnapshots(err error) bool {
 	return errors.Is(err, errNoSnapshot) ||
-		slices.Contains([]string{"replay.not-deleted", "replay.time-before", "replay.behind", "replay.other-term", "replay.other-writes"}, findRefusal(err).ID)
+		slices.Contains([]lineage.Reason{lineage.NotDeleted, lineage.TimeBefore, lineage.Behind, lineage.OtherHistory}, findRefusal(err).Reason)
 }
 
 func hasFirstEntry(facts etcdops.Facts) bool {

@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/cmd/novatui/internal/clierr"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/recovery/lineage"
 	"github.com/novatui/novatui/internal/recovery/replay"
 	"github.com/novatui/novatui/internal/recovery/rollforward"
 	"github.com/novatui/novatui/internal/text/nodepath"
@@ -71,10 +72,11 @@ func Open(ctx context.Context, r Request) (state *State, err error) {
 func (r Request) replayFromStart(ctx context.Context, facts etcdops.Facts, otherwise error) (*State, error) {
 	r.report(msg.M("cmd.until.from-start"))
 	state, err := r.replayFrom(ctx, facts, nil, etcdops.Snapshot{})
-	switch id := findRefusal(err).ID; {
-	case errors.Is(err, replay.ErrNeedsSnapshot) || id == "replay.revision-before" || id == "replay.time-before":
+	reason := findRefusal(err).Reason
+	switch {
+	case errors.Is(err, replay.ErrNeedsSnapshot) || reason == lineage.RevisionBefore || reason == lineage.TimeBefore:
 		return nil, otherwise
-	case id == "replay.not-deleted": // No older snapshot would help.
+	case reason == lineage.NotDeleted: // No older snapshot would help.
 		return nil, msg.Error{Msg: msg.M("cmd.until.never-deleted", "object", r.Until.Deleted.String())}
 	}
 	return state, err
@@ -140,28 +142,28 @@ func (r Request) inspect(ctx context.Context) (base session.Source, snapshot etc
 }
 
 // readingTexts replace those refusals of a replay that advise a restore.
-var readingTexts = map[string]string{
-	"replay.no-wal": "cmd.until.no-wal", "replay.behind": "cmd.until.behind", "replay.too-old": "cmd.until.too-old",
-	"replay.other-term": "cmd.until.other-history", "replay.other-writes": "cmd.until.other-history", "replay.diverged": "cmd.until.other-history",
+var readingTexts = map[lineage.Reason]string{
+	lineage.NoWAL: "cmd.until.no-wal", lineage.Behind: "cmd.until.behind", lineage.TooOld: "cmd.until.too-old",
+	lineage.OtherHistory: "cmd.until.other-history", lineage.Diverged: "cmd.until.other-history",
 }
 
 // findRefusal returns why a replay was refused; zero for any other error.
-func findRefusal(err error) msg.Msg {
-	var refusal msg.Error
-	if errors.As(err, new(*clierr.UsageError)) || !errors.As(err, &refusal) {
-		return msg.Msg{}
+func findRefusal(err error) (refusal lineage.Refusal) {
+	var worded msg.Error
+	if !errors.As(err, new(*clierr.UsageError)) && !errors.As(err, &refusal) && errors.As(err, &worded) {
+		refusal.Msg = worded.Msg
 	}
-	return refusal.Msg
+	return refusal
 }
 
 func (r Request) explainRefusal(err error) error {
 	refusal := findRefusal(err)
 	switch {
-	case refusal.Zero():
+	case refusal.Msg.Zero():
 		return err
-	case refusal.ID == "replay.no-wal" && r.Session == nil:
+	case refusal.Reason == lineage.NoWAL && r.Session == nil:
 		return clierr.Usage(msg.M("cmd.until.no-cluster"), msg.M("cmd.until.hint.no-cluster"))
 	}
-	refusal.ID = cmp.Or(readingTexts[refusal.ID], refusal.ID)
-	return clierr.Usage(refusal, msg.Msg{})
+	refusal.Msg.ID = cmp.Or(readingTexts[refusal.Reason], refusal.Msg.ID)
+	return clierr.Usage(refusal.Msg, msg.Msg{})
 }
