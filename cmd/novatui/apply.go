@@ -67,7 +67,7 @@ func (o *runOptions) apply(ctx context.Context, path string) error {
 			return err
 		}
 	}
-	s, err := o.sessions.open(ctx)
+	s, err := o.sessions.open(ctx, toChange)
 	if err != nil {
 		return err
 	}

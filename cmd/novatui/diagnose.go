@@ -28,7 +28,7 @@ func newDiagnose(term *terminal, sessions *connector) *cobra.Command {
 }
 
 func diagnose(ctx context.Context, term *terminal, sessions *connector) error {
-	s, err := sessions.openReadOnly(ctx)
+	s, err := sessions.open(ctx, toRead)
 	if err != nil {
 		return err
 	}

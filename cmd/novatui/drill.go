@@ -140,7 +140,7 @@ func (o *drillOptions) start(ctx context.Context, args []string) error {
 		}
 		return o.train(ctx, t)
 	}
-	own, err := o.sessions.open(ctx)
+	own, err := o.sessions.open(ctx, toChange)
 	if err != nil {
 		return err
 	}
@@ -206,7 +206,7 @@ func (o *drillOptions) check(ctx context.Context, names []string) error {
 		if !o.isOnStaging() {
 			return o.sessions.drills().PlayInLab(ctx, s, o.platform)
 		}
-		own, err := o.sessions.open(ctx)
+		own, err := o.sessions.open(ctx, toChange)
 		if err != nil {
 			return "", err
 		}

@@ -103,7 +103,7 @@ func (o *drillOptions) undo(ctx context.Context, run string, terms drill.Rollbac
 	if !o.isOnStaging() {
 		return wrongUsage(msg.M("practice.none-here"), msg.M("practice.hint.none-here"))
 	}
-	own, err := o.sessions.open(ctx)
+	own, err := o.sessions.open(ctx, toChange)
 	if err != nil {
 		return err
 	}

@@ -108,7 +108,7 @@ func (o *planOptions) run(cmd *cobra.Command, procedure string) error {
 		}
 	}
 	ctx := cmd.Context()
-	s, err := o.sessions.open(ctx)
+	s, err := o.sessions.open(ctx, toChange)
 	if err != nil {
 		return err
 	}

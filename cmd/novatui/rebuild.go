@@ -51,7 +51,7 @@ func (o *rebuildOptions) run(ctx context.Context, backup string) error {
 	if err != nil {
 		return err
 	}
-	s, err := o.sessions.openWith(ctx, openOptions{replaceHostKeys: true})
+	s, err := o.sessions.open(ctx, toRebuild)
 	if errors.Is(err, remote.ErrDeclined) {
 		return fmt.Errorf("%w: %w", engine.ErrRefused, err)
 	}

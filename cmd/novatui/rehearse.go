@@ -60,7 +60,7 @@ func (o *rehearseOptions) run(ctx context.Context, file string) error {
 
 // saveInto takes a snapshot of the cluster.
 func (o *rehearseOptions) saveInto(ctx context.Context, dir string) (path string, err error) {
-	s, err := o.sessions.openReadOnly(ctx)
+	s, err := o.sessions.open(ctx, toRead)
 	if err != nil {
 		return "", err
 	}

@@ -65,11 +65,11 @@ func (o *runOptions) openUndoable(ctx context.Context, id string, approval engin
 	}
 	switch _, _, err := o.term.env.stateDir().Undoable(id); {
 	case err == nil:
-		return o.sessions.open(ctx)
+		return o.sessions.open(ctx, toChange)
 	case !errors.Is(err, fs.ErrNotExist):
 		return nil, o.term.runner().ExplainRollbackError(err)
 	}
-	s, err := o.sessions.open(ctx)
+	s, err := o.sessions.open(ctx, toChange)
 	switch {
 	case err != nil && !o.sessions.finder.isNamed(): // Without a cluster, the mistake is most likely the name.
 		return nil, newNoRunError(id)

@@ -98,6 +98,11 @@ func exactly(names ...msg.Msg) cobra.PositionalArgs {
 	}
 }
 
+// oneOrMore requires an argument, called name in the message, and leaves the others to rest.
+func oneOrMore(name msg.Msg, rest cobra.PositionalArgs) cobra.PositionalArgs {
+	return cobra.MatchAll(func(cmd *cobra.Command, args []string) error { return exactly(name)(cmd, args[:min(len(args), 1)]) }, rest)
+}
+
 // atMost takes up to n arguments.
 func atMost(n int) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {

@@ -21,27 +21,20 @@ type connector struct {
 	debug  *debugLog
 }
 
-// openOptions say how a command wants its cluster opened.
-type openOptions struct {
-	// readOnly is set if the command changes nothing on any node.
-	readOnly bool
-	// replaceHostKeys offers to replace changed host keys before the first probe.
-	replaceHostKeys bool
-}
+// purpose is what a command opens its cluster for.
+type purpose int
 
-// open is openWith for a command that may change nodes.
-func (c *connector) open(ctx context.Context) (*session.Session, error) {
-	return c.openWith(ctx, openOptions{})
-}
+const (
+	toChange purpose = iota
+	// toRead changes nothing on any node.
+	toRead
+	// toRebuild offers to replace changed host keys before the first probe.
+	toRebuild
+)
 
-// openReadOnly is openWith for a command that changes no node.
-func (c *connector) openReadOnly(ctx context.Context) (*session.Session, error) {
-	return c.openWith(ctx, openOptions{readOnly: true})
-}
-
-// openWith reads the inventory and makes a session that asks its questions on the terminal. Connections are made when
+// open reads the inventory and makes a session that asks its questions on the terminal. Connections are made when
 // they are first needed: at once only where nodes may be missing that nobody named.
-func (c *connector) openWith(ctx context.Context, o openOptions) (*session.Session, error) {
+func (c *connector) open(ctx context.Context, why purpose) (*session.Session, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, fmt.Errorf("opening the session: %w", err)
 	}
@@ -51,13 +44,13 @@ func (c *connector) openWith(ctx context.Context, o openOptions) (*session.Sessi
 	}
 	s := c.newSession(cluster, nil)
 	if onTerminal(c.term.stderr) {
-		s.Waits = func(why msg.Msg) { c.term.printf("%s", c.term.msgs().S(why)) }
+		s.Waits = func(reason msg.Msg) { c.term.printf("%s", c.term.msgs().S(reason)) }
 	}
-	if o.replaceHostKeys {
+	if why == toRebuild {
 		err = s.ReplaceHostKeys(ctx)
 	}
 	if err == nil {
-		err = completeCluster(ctx, c.term, s, o.readOnly)
+		err = completeCluster(ctx, c.term, s, why == toRead)
 	}
 	if err != nil {
 		s.Close()
@@ -68,7 +61,7 @@ func (c *connector) openWith(ctx context.Context, o openOptions) (*session.Sessi
 
 // openIfAny opens the cluster for a command on local files, which works without one too.
 func (c *connector) openIfAny(ctx context.Context) (*session.Session, error) {
-	s, err := c.openReadOnly(ctx)
+	s, err := c.open(ctx, toRead)
 	if errors.Is(err, inventory.ErrNotFound) && c.finder.origin.ClusterFile == "" {
 		return nil, nil
 	}
@@ -83,7 +76,7 @@ func (c *connector) openFor(ctx context.Context, args []string) (s *session.Sess
 			return nil, named, err
 		}
 	}
-	s, err = c.open(ctx)
+	s, err = c.open(ctx, toChange)
 	return s, named, err
 }
 

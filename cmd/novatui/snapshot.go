@@ -59,7 +59,7 @@ func newSnapshotList(o *snapshotOptions) *cobra.Command {
 }
 
 func (o *snapshotOptions) listCopies(ctx context.Context) error {
-	s, err := o.sessions.openReadOnly(ctx)
+	s, err := o.sessions.open(ctx, toRead)
 	if err != nil {
 		return err
 	}

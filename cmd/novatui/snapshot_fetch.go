@@ -34,12 +34,7 @@ func newSnapshotFetch(term *terminal, sessions *connector) *cobra.Command {
   novatui snapshot fetch s3://velero --endpoint s3.example.com --region ru-1 master-1
   novatui snapshot fetch /mnt/kopia --before '2026-06-11 14:00' ./
   novatui snapshot fetch s3://velero --endpoint s3.example.com --full ./`,
-		Args: func(cmd *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				return exactly(msg.M("fetch.arg.repository"))(cmd, args)
-			}
-			return atMost(2)(cmd, args)
-		},
+		Args: oneOrMore(msg.M("fetch.arg.repository"), atMost(2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if o.Repository = args[0]; o.InS3() && o.Endpoint == "" {
 				return wrongUsage(msg.M("fetch.no-endpoint"), helpHint(cmd))
@@ -155,7 +150,7 @@ func (o *fetchOptions) fetchSnapshot(ctx context.Context, to string) error {
 		return o.fetchHere(ctx, to)
 	}
 	node, _ := nodepath.Split(to)
-	s, err := o.sessions.open(ctx)
+	s, err := o.sessions.open(ctx, toChange)
 	if err != nil {
 		return err
 	}

@@ -38,7 +38,7 @@ func (o *snapshotOptions) putSnapshot(ctx context.Context, file, to string) erro
 	if err != nil {
 		return err
 	}
-	s, err := o.sessions.open(ctx)
+	s, err := o.sessions.open(ctx, toChange)
 	if err != nil {
 		return err
 	}

@@ -68,7 +68,7 @@ func (o *saveOptions) run(ctx context.Context, path string) error {
 	if err := loadToken(ctx, o.term, &o.SaveOptions); err != nil {
 		return err
 	}
-	s, err := o.sessions.openReadOnly(ctx)
+	s, err := o.sessions.open(ctx, toRead)
 	if err != nil {
 		return err
 	}

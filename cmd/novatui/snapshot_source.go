@@ -78,7 +78,7 @@ func (o *snapshotOptions) withCopies(ctx context.Context, names []string, use fu
 		}
 		if s == nil {
 			var err error
-			if s, err = o.sessions.openReadOnly(ctx); err != nil {
+			if s, err = o.sessions.open(ctx, toRead); err != nil {
 				return err
 			}
 			defer s.Close()
@@ -151,7 +151,7 @@ func (o *snapshotOptions) connectForWALs(ctx context.Context, name string) (*ses
 	if !session.OnNode(name) {
 		return o.sessions.openIfAny(ctx)
 	}
-	return o.sessions.openReadOnly(ctx)
+	return o.sessions.open(ctx, toRead)
 }
 
 // replayUntil is pointintime.Open with its progress and notes on stderr.

@@ -31,12 +31,7 @@ func newSnapshotVerify(o *snapshotOptions) *cobra.Command {
   novatui snapshot verify starvault_snapshot.db --ask-shares --restore-steps
   age --decrypt -i key.txt etcd.db.age | novatui snapshot verify -
   novatui snapshot verify etcd_snapshot.db.tar.gz -o json | jq .files[0].kubernetes`,
-		Args: func(cmd *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				return exactly(msg.M("usage.arg.file"))(cmd, args)
-			}
-			return nil
-		},
+		Args:    oneOrMore(msg.M("usage.arg.file"), cobra.ArbitraryArgs),
 		PreRunE: o.term.offerFormats("text", "json"),
 		RunE:    func(cmd *cobra.Command, args []string) error { return o.verify(cmd.Context(), args, f) },
 	}

@@ -85,7 +85,7 @@ func (o *ldapLoginOptions) run(ctx context.Context, user string) error {
 			return badFile(err, msg.M("ldap.config.hint"))
 		}
 	}
-	s, err := o.sessions.open(ctx)
+	s, err := o.sessions.open(ctx, toChange)
 	if err != nil {
 		return err
 	}

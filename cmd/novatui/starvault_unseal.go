@@ -41,7 +41,7 @@ func newStarVaultUnseal(term *terminal, sessions *connector) *cobra.Command {
 }
 
 func (o *unsealOptions) run(ctx context.Context) error {
-	s, err := o.sessions.open(ctx)
+	s, err := o.sessions.open(ctx, toChange)
 	if err != nil {
 		return err
 	}

@@ -40,7 +40,7 @@ func (o *unlockOptions) run(ctx context.Context) error {
 	if o.force && o.confirm == "" {
 		return wrongUsage(msg.M("usage.force-alone"), msg.M("usage.hint.force-alone"))
 	}
-	s, err := o.sessions.open(ctx)
+	s, err := o.sessions.open(ctx, toChange)
 	if err != nil {
 		return err
 	}

@@ -84,7 +84,7 @@ func parseWhoRequest(cmd *cobra.Command, args []string, since string) (auditlog.
 }
 
 func runWho(ctx context.Context, term *terminal, sessions *connector, r auditlog.Request) error {
-	s, err := sessions.openReadOnly(ctx)
+	s, err := sessions.open(ctx, toRead)
 	if err != nil {
 		return err
 	}

@@ -134,9 +134,14 @@ func (d Driver) Undo(ctx context.Context, own *session.Session, run string, open
 	if open != nil && own.Inventory().Path == open.Cluster {
 		run = open.Run
 	}
-	run, err := findRun(ctx, own, run)
-	if err != nil {
-		return err
+	if run == "" {
+		var err error
+		if run, err = own.Practised(ctx); err != nil {
+			return fmt.Errorf("looking for a drill on the nodes: %w", err)
+		}
+	}
+	if run == "" {
+		return refuse("practice.none", "cluster", own.Inventory().Name)
 	}
 	if open == nil || run != open.Run {
 		return d.RollBack(ctx, own, run, terms)

@@ -198,21 +198,6 @@ func (s Store) verifyRollback(ctx context.Context, c output.Console, own *sessio
 	return nil
 }
 
-// findRun returns run, or without one the drill that the nodes know of.
-func findRun(ctx context.Context, own *session.Session, run string) (string, error) {
-	if run != "" {
-		return run, nil
-	}
-	run, err := own.Practised(ctx)
-	if err != nil {
-		return "", fmt.Errorf("looking for a drill on the nodes: %w", err)
-	}
-	if run == "" {
-		return "", refuse("practice.none", "cluster", own.Inventory().Name)
-	}
-	return run, nil
-}
-
 // scheduleRollback has a process of its own take a drill back at its end: whoever plays it may be gone by then.
 func (s Store) scheduleRollback(m Machines, env []string) error {
 	exe, err := os.Executable()
