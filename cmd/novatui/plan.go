@@ -231,7 +231,7 @@ func (o *planOptions) planRequest(cmd *cobra.Command, procedure string) (workflo
 		return r, wrongUsage(msg.M("usage.one-node", "procedure", procedure), msg.M("usage.hint.one-node"))
 	case scope != workflows.AllNodes && len(o.snapshots) > 0:
 		return r, wrongUsage(msg.M("usage.no-snapshot", "procedure", procedure), helpHint(cmd))
-	case restores && len(o.snapshots) == 0 && !o.rescue:
+	case restores && o.lacksSource():
 		return r, wrongUsage(msg.M("usage.needs-snapshot"), msg.M("usage.hint.snapshot"))
 	case scope == workflows.AllNodes && !restores && len(o.snapshots) > 0:
 		return r, wrongUsage(msg.M("usage.every-node", "procedure", procedure), msg.M("usage.hint.leave-out", "flags", "--node, --snapshot"))
@@ -245,6 +245,8 @@ func (o *planOptions) planRequest(cmd *cobra.Command, procedure string) (workflo
 }
 
 func (o *planOptions) wantsReplay() bool { return o.replay || o.until != "" }
+
+func (o *planOptions) lacksSource() bool { return len(o.snapshots) == 0 && !o.rescue }
 
 // parseUntil checks --replay and --until.
 func (o *planOptions) parseUntil(procedure etcdops.Procedure) (replay.Target, error) {
