@@ -21,11 +21,11 @@ import (
 func (s *Session) card(r member, w, logs int) []string {
 	n, ok := s.Facts.NodeByName(r.node)
 	if !ok {
-		return s.para(theme.Plain, msg.M("ui.card.nonode", "member", r.name), w, 2)
+		return s.paint().Paragraph(theme.Plain, msg.M("ui.card.nonode", "member", r.name), w, 2)
 	}
 	if !n.Reachable {
-		out := s.para(theme.Strong, msg.M("ui.connect.err."+errKind(n)+".title", "node", n.Node, "address", n.Address), w, 2)
-		return append(out, s.para(theme.Dim, errText(errString(n.Error)), w, 2)...)
+		out := s.paint().Paragraph(theme.Strong, msg.M("ui.connect.err."+errKind(n)+".title", "node", n.Node, "address", n.Address), w, 2)
+		return append(out, s.paint().Paragraph(theme.Dim, errText(errString(n.Error)), w, 2)...)
 	}
 	if s.Facts.IsBlank() {
 		return []string{s.T.S(theme.Dim, text.Cut(n.Node+": "+s.hostLine(n), w))}
@@ -33,16 +33,16 @@ func (s *Session) card(r member, w, logs int) []string {
 	if p := s.Facts.Platform(); !s.Facts.Diagnosed() {
 		// The state of a unit that does not run etcd would say something untrue.
 		if len(p.Traits().Look) == 0 {
-			return s.para(theme.Plain, msg.M("platform.check"), w, 2)
+			return s.paint().Paragraph(theme.Plain, msg.M("platform.check"), w, 2)
 		}
-		out := s.para(theme.Strong, msg.M("ui.card.look"), w, 2)
+		out := s.paint().Paragraph(theme.Strong, msg.M("ui.card.look"), w, 2)
 		for _, command := range s.Facts.ListLookCommands() {
 			out = append(out, "  "+s.T.S(theme.Command, text.Cut(command, w-2)))
 		}
 		if p.Diagnosed() { // It has no etcd, so the vendor's restore does not apply.
 			return out
 		}
-		return append(out, s.para(theme.Plain, msg.M("ui.card.vendor"), w, 2)...)
+		return append(out, s.paint().Paragraph(theme.Plain, msg.M("ui.card.vendor"), w, 2)...)
 	}
 	out := []string{s.T.S(theme.Strong, text.Cut(n.Node+": ", w)) + text.Cut(s.serviceLine(n.Service), w-text.Width(n.Node)-2)}
 	out = append(out, s.logTail(n, w, logs)...)
@@ -206,7 +206,7 @@ func (s *Session) renderEvidence(e etcdops.Evidence, w int) []string {
 		where += ":" + strconv.Itoa(e.Line)
 	}
 	where = text.Clean(where) + "  "
-	return widget.Hang(s.T.S(theme.Dim, where), s.para(theme.Command, msg.Raw(text.Compact(e.Text)), w-text.Width(where), 2))
+	return widget.Hang(s.T.S(theme.Dim, where), s.paint().Paragraph(theme.Command, msg.Raw(text.Compact(e.Text)), w-text.Width(where), 2))
 }
 
 // guardLines lists findings: what blocks first, then warnings, then the rest.
@@ -249,14 +249,12 @@ func (s *Session) guardLine(f engine.Finding, facts bool, w int) []string {
 	if f.Result != engine.Pass {
 		body = theme.Plain
 	}
-	out = append(out, indent(s.para(body, f.Reason, w-13, 4), 13)...)
+	out = append(out, widget.Indent(s.paint().Paragraph(body, f.Reason, w-13, 4), 13)...)
 	if f.Fact != "" && (facts || f.Result != engine.Pass) {
-		for _, t := range text.WrapMax(text.Clean(f.Fact), min(w, readable)-13, 3) {
-			out = append(out, text.Spaces(13)+s.T.S(theme.Dim, t))
-		}
+		out = append(out, widget.Indent(s.paint().Style(theme.Dim, text.WrapMax(text.Clean(f.Fact), min(w, widget.Readable)-13, 3)), 13)...)
 	}
 	if f.Result == engine.Block && f.Override != "" && !f.Overridden {
-		out = append(out, indent(s.para(theme.Warn, msg.M(prompt, "phrase", f.Override), w-13, 3), 13)...)
+		out = append(out, widget.Indent(s.paint().Paragraph(theme.Warn, msg.M(prompt, "phrase", f.Override), w-13, 3), 13)...)
 	}
 	return out
 }

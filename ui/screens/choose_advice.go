@@ -17,11 +17,11 @@ func (s *Session) renderUnfinished(w int) []string {
 	run, _ := s.halfDone()
 	switch {
 	case run.Active: // The top of the screen describes it.
-		return s.para(theme.Strong, msg.M("runs.coach"), w, wholeText)
+		return s.paint().Paragraph(theme.Strong, msg.M("runs.coach"), w, wholeText)
 	case run.Undoable:
-		return s.para(theme.Strong, msg.M("ui.diagnose.unfinished", "what", run.Title), w, wholeText)
+		return s.paint().Paragraph(theme.Strong, msg.M("ui.diagnose.unfinished", "what", run.Title), w, wholeText)
 	}
-	return s.para(theme.Strong, msg.M("ui.diagnose.unfinished-past", "what", run.Title), w, wholeText)
+	return s.paint().Paragraph(theme.Strong, msg.M("ui.diagnose.unfinished-past", "what", run.Title), w, wholeText)
 }
 
 // renderRemarks returns what else bears on the choice: earlier runs, lost nodes, what fills the database, threats.
@@ -41,11 +41,11 @@ func (s *Session) renderRemarks(w int) []string {
 	}
 	var lines []string
 	for _, m := range slices.Concat(remarks, []msg.Msg{s.describeIfGone()}, s.Facts.Usage.Lines()) {
-		lines = append(lines, s.para(theme.Plain, m, w, wholeText)...)
+		lines = append(lines, s.paint().Paragraph(theme.Plain, m, w, wholeText)...)
 	}
 	if s.Verdict.State == etcdops.ClusterHealthy { // A broken cluster has more urgent things to read.
 		for _, m := range s.Verdict.Threats {
-			lines = append(lines, s.para(theme.Warn, m, w, wholeText)...)
+			lines = append(lines, s.paint().Paragraph(theme.Warn, m, w, wholeText)...)
 		}
 	}
 	return lines

@@ -124,7 +124,7 @@ func (c *Choose) renderCheck(a fixlist.Fix, w int) (lines []string) {
 	if check := c.findCheck(a); check != nil {
 		for _, m := range []msg.Msg{check.loss.Summary, check.loss.Reason} {
 			if !m.Zero() {
-				lines = append(lines, c.s.para(theme.Strong, m, w, wholeText)...)
+				lines = append(lines, c.s.paint().Paragraph(theme.Strong, m, w, wholeText)...)
 			}
 		}
 	}

@@ -132,13 +132,13 @@ func folderOf(f etcdops.Snapshot) string { return strings.TrimSuffix(f.Path, "/m
 func (c *Choose) snapshotLines(w, h int) []string {
 	switch {
 	case c.snapErr != nil:
-		return c.s.para(theme.Bad, errText(c.snapErr), w, 2)
+		return c.s.paint().Paragraph(theme.Bad, errText(c.snapErr), w, 2)
 	case !c.snapDone:
 		return []string{c.s.T.Status(theme.Busy, theme.Accent, text.Cut(c.s.P.T("ui.choose.snapshots-looking"), w-3))}
 	case len(c.snapshots) == 0 && c.s.offersFiles():
-		return c.s.para(theme.Warn, msg.M("ui.picker.none", "key", c.s.Key(keys.File)), w, 2)
+		return c.s.paint().Paragraph(theme.Warn, msg.M("ui.picker.none", "key", c.s.Key(keys.File)), w, 2)
 	case len(c.snapshots) == 0:
-		return c.s.para(theme.Warn, msg.M("ui.choose.nosnapshot"), w, 2)
+		return c.s.paint().Paragraph(theme.Warn, msg.M("ui.choose.nosnapshot"), w, 2)
 	}
 	cols := []column{
 		{title: c.s.P.T("ui.col.age"), right: true},
@@ -185,10 +185,10 @@ func (c *Choose) snapshotLines(w, h int) []string {
 	if c.pane == 2 {
 		chosen = c.snapAt
 	}
-	lines := c.s.renderList(zone.Option, cols, rows, chosen, w)
+	lines := renderTable(c.s.T, zone.Option, cols, rows, chosen, w)
 	var why []string
 	if f := c.snapshots[c.snapAt]; !f.Trusted() {
-		why = c.s.para(theme.Warn, msg.M("ui.choose.doubt", "why", f.Doubt.Message()), w, 3)
+		why = c.s.paint().Paragraph(theme.Warn, msg.M("ui.choose.doubt", "why", f.Doubt.Message()), w, 3)
 	}
-	return slices.Concat(lines[:1], c.s.window(lines[1:], c.snapAt, max(1, h-1-len(why))), why)
+	return slices.Concat(lines[:1], c.s.paint().Window(lines[1:], c.snapAt, max(1, h-1-len(why))), why)
 }

@@ -59,19 +59,19 @@ func (c *Choose) Lines(w, h int) []string { return c.buildPanel(w, h, true).Rend
 // buildPanel returns the Fix panel for w by h cells: the procedures side by side, and the selected one in detail.
 func (c *Choose) buildPanel(w, h int, focused bool) widget.Panel {
 	s := c.s
-	panel := widget.Panel{Title: s.P.T("ui.incident.fix"), Note: s.formatKey(keys.Guards, "ui.key.guards"), Focused: focused}
+	panel := widget.Panel{Title: s.P.T("ui.incident.fix"), Note: s.paint().FormatKey(keys.Guards, "ui.key.guards"), Focused: focused}
 	w, h = w-widget.PanelFrame, h-2
 	a, ok := c.current()
 	if s.Manual != nil {
-		panel.Note = s.formatKey(keys.Enter, "ui.manual.key.resume")
-		panel.Lines = s.pack(h, block{lines: s.para(theme.Strong, msg.M("ui.manual.in-progress", "runbook", s.Manual.Describe()), w, wholeText)},
-			block{lines: s.para(theme.Plain, msg.M("ui.manual.in-progress.why"), w, wholeText), rank: 1, width: w})
+		panel.Note = s.paint().FormatKey(keys.Enter, "ui.manual.key.resume")
+		panel.Lines = pack(s.paint(), h, block{lines: s.paint().Paragraph(theme.Strong, msg.M("ui.manual.in-progress", "runbook", s.Manual.Describe()), w, wholeText)},
+			block{lines: s.paint().Paragraph(theme.Plain, msg.M("ui.manual.in-progress.why"), w, wholeText), rank: 1, width: w})
 		return panel
 	} else if _, half := s.halfDone(); half && c.owner != Screen(c) {
-		panel.Lines = s.pack(h, block{lines: s.renderUnfinished(w), rank: 1, min: 1, width: w})
+		panel.Lines = pack(s.paint(), h, block{lines: s.renderUnfinished(w), rank: 1, min: 1, width: w})
 		return panel
 	} else if !ok {
-		panel.Lines = s.para(theme.Strong, msg.M("ui.choose.none"), w, 3)
+		panel.Lines = s.paint().Paragraph(theme.Strong, msg.M("ui.choose.none"), w, 3)
 		return panel
 	}
 	if c.planning != 0 || c.enterWhenListed {
@@ -87,9 +87,9 @@ func (c *Choose) fillPanel(panel widget.Panel, a fixlist.Fix, w, h int) widget.P
 		panel.Title += "  " + s.T.S(theme.Dim, a.FormatArguments())
 	}
 	list, cut := c.renderProcedures(w, max(2, h-3))
-	reason := block{lines: s.para(theme.Plain, s.explainFix(a), w, wholeText), rank: 1, min: 1, width: w}
+	reason := block{lines: s.paint().Paragraph(theme.Plain, s.explainFix(a), w, wholeText), rank: 1, min: 1, width: w}
 	reason.lines = append(c.renderCheck(a, w), reason.lines...)
-	remarks := block{lines: append(s.renderRemarks(w), s.para(theme.Dim, a.ExplainNoReplay(c.ranked()), w, wholeText)...), rank: 2, min: 1, width: w}
+	remarks := block{lines: append(s.renderRemarks(w), s.paint().Paragraph(theme.Dim, a.ExplainNoReplay(c.ranked()), w, wholeText)...), rank: 2, min: 1, width: w}
 	if c.pane != 0 { // The open list needs the space.
 		list, cut = c.renderProcedures(w, 2)
 		reason.min, remarks.min = 0, 0
@@ -107,7 +107,7 @@ func (c *Choose) fillPanel(panel widget.Panel, a fixlist.Fix, w, h int) widget.P
 	}
 	if commands := s.listFixCommands(); byHand(a.Procedure) && len(commands) > 0 {
 		panel.Open = true
-		panel.Lines = s.pack(h, block{lines: list}, reason, s.fitCommands(w, h-len(list)-len(reason.lines)), remarks)
+		panel.Lines = pack(s.paint(), h, block{lines: list}, reason, s.fitCommands(w, h-len(list)-len(reason.lines)), remarks)
 		return panel
 	}
 	var steps []string
@@ -116,9 +116,9 @@ func (c *Choose) fillPanel(panel widget.Panel, a fixlist.Fix, w, h int) widget.P
 	}
 	target := block{lines: c.renderTarget(a, w, h-len(list)-reason.min)}
 	if len(list)+len(reason.lines)+len(target.lines)+len(remarks.lines) > h && c.planning == 0 {
-		panel.Note = s.formatKey(keys.Runbook, "ui.key.runbook")
+		panel.Note = s.paint().FormatKey(keys.Runbook, "ui.key.runbook")
 	}
-	panel.Lines = s.pack(h, block{lines: list}, reason, target, remarks, block{lines: steps, rank: 3, whole: true})
+	panel.Lines = pack(s.paint(), h, block{lines: list}, reason, target, remarks, block{lines: steps, rank: 3, whole: true})
 	return panel
 }
 
@@ -152,7 +152,7 @@ func (c *Choose) renderProcedures(w, h int) (lines []string, cut bool) {
 			rows[i][2].text = "~" + s.P.Duration(takes)
 		}
 	}
-	lines = s.renderList(zone.Row, cols, rows, c.at(list), w)
+	lines = renderTable(s.T, zone.Row, cols, rows, c.at(list), w)
 	first := 1 + max(0, c.at(list)-(h-2))
 	return slices.Concat(lines[:1], lines[first:min(len(lines), first+h-1)]), len(lines) > h
 }
@@ -161,13 +161,13 @@ func (c *Choose) renderProcedures(w, h int) (lines []string, cut bool) {
 func (c *Choose) renderTarget(a fixlist.Fix, w, h int) []string {
 	s := c.s
 	summarize := func(label, value string) []string {
-		label, change := s.T.S(theme.Dim, s.P.T(label))+"  ", s.formatKey(keys.NextPane, "ui.incident.key.change")
+		label, change := s.T.S(theme.Dim, s.P.T(label))+"  ", s.paint().FormatKey(keys.NextPane, "ui.incident.key.change")
 		return []string{widget.Spread(label+text.End(text.Clean(value), w-text.Width(label+change)-2), change, w)}
 	}
 	snapshot, found := c.findSnapshot()
 	switch {
 	case (byHand(a.Procedure) || a.Recommended) && s.Verdict.Recommended.LacksSnapshot && s.offersFiles():
-		return []string{text.Cut(s.formatKey(keys.File, "ui.picker.offer"), w)}
+		return []string{text.Cut(s.paint().FormatKey(keys.File, "ui.picker.offer"), w)}
 	case byHand(a.Procedure) || a.Verdict == backend.Blocked:
 	case a.NeedsSnapshot() && c.pane == 0 && found && len(c.snapshots) > 0 && snapshot.Trusted():
 		return summarize("ui.plan.source", nodepath.Join(snapshot.Node, folderOf(snapshot)))
@@ -194,7 +194,7 @@ func (c *Choose) renderNodes(a fixlist.Fix, w, h int) []string {
 		}
 		rows = append(rows, widget.ListRow(c.s.T, zone.Target{Kind: zone.Option, Index: i}, i == c.nodeAt, line, w))
 	}
-	return append([]string{c.s.T.S(theme.Dim, c.s.P.T("ui.choose.nodes"))}, c.s.window(rows, c.nodeAt, max(1, h-1))...)
+	return append([]string{c.s.T.S(theme.Dim, c.s.P.T("ui.choose.nodes"))}, c.s.paint().Window(rows, c.nodeAt, max(1, h-1))...)
 }
 
 // guards opens one procedure with all its guards.
@@ -212,10 +212,10 @@ func (c *Choose) describe(a fixlist.Fix) overlay.Overlay {
 	return overlay.NewViewer(c.s.Kit, msg.M("ui.runbook.title", "procedure", procedureName(a.Procedure)), func(w int) []string {
 		var reason []string
 		if m := c.s.explainFix(a); m.ID != c.s.runbookID(a.Procedure) {
-			reason = c.s.para(theme.Plain, m, w, wholeText)
+			reason = c.s.paint().Paragraph(theme.Plain, m, w, wholeText)
 		}
-		return c.s.pack(math.MaxInt, block{lines: c.renderCheck(a, w)}, block{lines: reason}, block{lines: c.s.renderRemarks(w)},
-			block{lines: c.s.para(theme.Plain, c.s.describeImpact(), w, wholeText)}, block{lines: c.renderRunbook(a, w)})
+		return pack(c.s.paint(), math.MaxInt, block{lines: c.renderCheck(a, w)}, block{lines: reason}, block{lines: c.s.renderRemarks(w)},
+			block{lines: c.s.paint().Paragraph(theme.Plain, c.s.describeImpact(), w, wholeText)}, block{lines: c.renderRunbook(a, w)})
 	})
 }
 
@@ -223,7 +223,7 @@ func (c *Choose) renderRunbook(a fixlist.Fix, w int) []string {
 	if a.Recovery == "" {
 		return c.s.runbookLines(a.Procedure, w)
 	}
-	return slices.Concat(c.s.para(theme.Strong, a.DescribeRecovery(), w, wholeText), []string{""}, c.s.runbookSteps(a.Procedure, w))
+	return slices.Concat(c.s.paint().Paragraph(theme.Strong, a.DescribeRecovery(), w, wholeText), []string{""}, c.s.runbookSteps(a.Procedure, w))
 }
 
 // handiwork opens what a person has to do, with the causes that say it more exactly.
@@ -246,7 +246,7 @@ func (c *Choose) causes() overlay.Overlay {
 	return overlay.NewViewer(c.s.Kit, msg.M("ui.causes.title"), func(w int) []string {
 		out := c.s.groundsOf(nil, w)
 		if len(out) == 0 {
-			return c.s.para(theme.Plain, msg.M("ui.causes.none"), w, 3)
+			return c.s.paint().Paragraph(theme.Plain, msg.M("ui.causes.none"), w, 3)
 		}
 		return out
 	})

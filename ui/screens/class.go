@@ -12,6 +12,7 @@ import (
 	"github.com/novatui/novatui/drills"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/widget"
+	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/text"
@@ -196,7 +197,9 @@ func (c *Class) do(i int, doing, did msg.Msg, work func(context.Context, int) er
 
 // ask asks before trainees are sent home.
 func (c *Class) ask(title msg.Msg, who []int) {
-	body := func(w int) []string { return c.s.para(theme.Plain, msg.M("host.end.text", "n", len(who)), w, 4) }
+	body := func(w int) []string {
+		return c.s.paint().Paragraph(theme.Plain, msg.M("host.end.text", "n", len(who)), w, 4)
+	}
 	c.s.Open(overlay.NewConfirm(c.s.Kit, title, body, nil, func([]string) tea.Cmd {
 		var cmds []tea.Cmd
 		for _, i := range who {
@@ -212,21 +215,19 @@ func (c *Class) ask(title msg.Msg, who []int) {
 func (c *Class) invite() {
 	list := append(slices.Clone(c.info.Trainees[c.at:]), c.info.Trainees[:c.at]...)
 	c.s.Open(overlay.NewViewer(c.s.Kit, msg.M("host.invite.title"), func(w int) []string {
-		out := c.s.para(theme.Plain, msg.M("host.invite.text"), w, 4)
+		out := c.s.paint().Paragraph(theme.Plain, msg.M("host.invite.text"), w, 4)
 		for _, t := range list {
 			out = append(out, "", c.s.T.S(theme.Strong, text.Clean(t.Name))+"  "+c.s.T.S(theme.Dim, text.Cut(text.Clean(t.Key), w-text.Width(t.Name)-2)))
-			for _, l := range text.Wrap(text.Glued(text.Clean(t.Command)), w-2) {
-				out = append(out, "  "+c.s.T.S(theme.Command, l))
-			}
+			out = append(out, widget.Indent(c.s.paint().WrapText(theme.Command, text.Glued(text.Clean(t.Command)), w-2), 2)...)
 		}
-		return append(append(out, ""), c.s.para(theme.Dim, msg.M("host.invite.fingerprint", "key", c.info.Fingerprint), w, 3)...)
+		return append(append(out, ""), c.s.paint().Paragraph(theme.Dim, msg.M("host.invite.fingerprint", "key", c.info.Fingerprint), w, 3)...)
 	}))
 }
 
 // Lines implements Screen.
 func (c *Class) Lines(w, h int) []string {
 	s := c.s
-	head := s.para(theme.Strong, msg.M("host.head", "n", c.count(isConnected), "of", len(c.rows), "done", c.count(hasResult)), w, 2)
+	head := s.paint().Paragraph(theme.Strong, msg.M("host.head", "n", c.count(isConnected), "of", len(c.rows), "done", c.count(hasResult)), w, 2)
 	cols := []column{
 		{title: s.P.T("host.col.who")}, {title: s.P.T("host.col.where"), min: 18}, {title: s.P.T("host.col.cause"), mid: true, drop: 3},
 		{title: s.P.T("host.col.way"), mid: true, drop: 3}, {title: s.P.T("host.col.time"), right: true, min: 5, drop: 2},
@@ -237,9 +238,9 @@ func (c *Class) Lines(w, h int) []string {
 		cells[i] = c.cells(i, max(12, min(48, w-66)))
 	}
 	about := c.about(c.at, w)
-	table := s.table(cols, cells, c.at, w)
-	table = append(table[:1:1], s.window(table[1:], c.at, max(4, h-len(head)-len(about)-3))...)
-	return s.pack(h, block{lines: head}, block{lines: table}, block{lines: about, rank: 1, min: 1})
+	table := renderTable(s.T, zone.Row, cols, cells, c.at, w)
+	table = append(table[:1:1], s.paint().Window(table[1:], c.at, max(4, h-len(head)-len(about)-3))...)
+	return pack(s.paint(), h, block{lines: head}, block{lines: table}, block{lines: about, rank: 1, min: 1})
 }
 
 func hasResult(t backend.Trainee) bool { return t.Finished }
@@ -320,18 +321,18 @@ func (c *Class) about(i, w int) []string {
 	t, name := c.rows[i], c.info.Trainees[i].Name
 	switch {
 	case !t.Problem.Zero():
-		return c.s.para(theme.Warn, t.Problem, w, 3)
+		return c.s.paint().Paragraph(theme.Warn, t.Problem, w, 3)
 	case !t.Came:
-		return c.s.para(theme.Dim, msg.M("host.one.never", "who", name), w, 2)
+		return c.s.paint().Paragraph(theme.Dim, msg.M("host.one.never", "who", name), w, 2)
 	}
 	lead := c.s.P.T("host.one.keys") + " "
-	return append(c.answers(t, name, w), c.s.T.S(theme.Dim, lead+widget.FormatKeys(t.Keys, min(w, readable)-text.Width(lead))))
+	return append(c.answers(t, name, w), c.s.T.S(theme.Dim, lead+widget.FormatKeys(t.Keys, min(w, widget.Readable)-text.Width(lead))))
 }
 
 // answers are those of a trainee in words, beside the right ones.
 func (c *Class) answers(t backend.Trainee, name string, w int) []string {
 	if t.Attempt.DecidedMS == 0 {
-		return c.s.para(theme.Plain, msg.M("host.one.open", "who", name, "cause", causeTitle(c.info.Causes[0]), "procedure", procedure(c.info.Repairs[0])), w, 3)
+		return c.s.paint().Paragraph(theme.Plain, msg.M("host.one.open", "who", name, "cause", causeTitle(c.info.Causes[0]), "procedure", procedure(c.info.Repairs[0])), w, 3)
 	}
 	cause, way := msg.M("drill.unsure"), msg.M("drill.unsure")
 	if msg.Known("diagnosis." + t.Attempt.Cause + ".title") {
@@ -340,5 +341,5 @@ func (c *Class) answers(t backend.Trainee, name string, w int) []string {
 	if t.Attempt.Procedure != "" {
 		way = procedure(t.Attempt.Procedure)
 	}
-	return c.s.para(theme.Plain, msg.M("host.one.said", "who", name, "cause", cause, "procedure", way, "right", causeTitle(c.info.Causes[0]), "best", procedure(c.info.Repairs[0])), w, 4)
+	return c.s.paint().Paragraph(theme.Plain, msg.M("host.one.said", "who", name, "cause", cause, "procedure", way, "right", causeTitle(c.info.Causes[0]), "best", procedure(c.info.Repairs[0])), w, 4)
 }

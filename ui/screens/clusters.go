@@ -12,6 +12,8 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/ui/internal/widget"
+	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/text"
@@ -219,7 +221,7 @@ func (c *Clusters) Paste(s string) {
 // Lines implements Screen.
 func (c *Clusters) Lines(w, h int) []string {
 	rows := c.shown()
-	head := c.s.para(theme.Strong, msg.M("clusters.head", "n", len(c.rows)), w, 2)
+	head := c.s.paint().Paragraph(theme.Strong, msg.M("clusters.head", "n", len(c.rows)), w, 2)
 	switch {
 	case c.typing != nil:
 		head = append(head, c.s.T.S(theme.Accent, "/")+c.typing.View(c.s.T.Glyph(theme.Caret), w-1))
@@ -227,7 +229,7 @@ func (c *Clusters) Lines(w, h int) []string {
 		head = append(head, c.s.T.S(theme.Accent, text.Cut("/"+text.Clean(c.filter), w)))
 	}
 	if len(rows) == 0 {
-		return append(append(head, ""), c.s.para(theme.Warn, msg.M("clusters.none"), w, 2)...)
+		return append(append(head, ""), c.s.paint().Paragraph(theme.Warn, msg.M("clusters.none"), w, 2)...)
 	}
 	about := c.about(rows[c.at], w)
 	cells := make([][]cell, len(rows))
@@ -240,10 +242,10 @@ func (c *Clusters) Lines(w, h int) []string {
 		{title: c.s.P.T("clusters.col.looked"), right: true, min: 9, drop: 2},
 	}
 	cutState(cols, cells, w)
-	table := c.s.table(cols, cells, c.at, w)
+	table := renderTable(c.s.T, zone.Row, cols, cells, c.at, w)
 	room := max(4, h-len(head)-len(about)-3) // with two blanks, and the head of the table
-	table = append(table[:1:1], c.s.window(table[1:], c.at, room)...)
-	return c.s.pack(h, block{lines: head}, block{lines: table}, block{lines: about, rank: 1, min: 1})
+	table = append(table[:1:1], c.s.paint().Window(table[1:], c.at, room)...)
+	return pack(c.s.paint(), h, block{lines: head}, block{lines: table}, block{lines: about, rank: 1, min: 1})
 }
 
 // cutState shortens the sentences about the state, which stand in full below the table, so
@@ -289,7 +291,7 @@ func (c *Clusters) cells(r *glanced) []cell {
 func (r *glanced) problems(w int) []string {
 	var out []string
 	for problem := range strings.SplitSeq(r.Problem, "\n") {
-		out = append(out, text.Wrap(text.Clean(problem), min(w, readable))...)
+		out = append(out, text.Wrap(text.Clean(problem), min(w, widget.Readable))...)
 	}
 	return out
 }
@@ -324,10 +326,10 @@ func (c *Clusters) about(r *glanced, w int) []string {
 		out = r.problems(w)
 		out = out[:min(len(out), 4)]
 	case r.seen.Login:
-		out = c.s.para(theme.Warn, msg.M("clusters.login.why"), w, 3)
+		out = c.s.paint().Paragraph(theme.Warn, msg.M("clusters.login.why"), w, 3)
 	case !r.at.IsZero():
 		_, token, said := c.state(r)
-		out = c.s.para(token, said, w, 3)
+		out = c.s.paint().Paragraph(token, said, w, 3)
 	}
 	names := make([]string, len(r.Nodes))
 	for i, n := range r.Nodes {

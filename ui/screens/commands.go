@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/text/wordwrap"
 	"github.com/novatui/novatui/ui/internal/planview"
+	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
@@ -72,9 +73,7 @@ func (x *scripts) lines(s *Session, w int) []string {
 	for n, t := range x.texts {
 		out = append(out, "", s.T.S(theme.Accent, text.Cut(s.P.T("ui.review.script", "name", scriptName(n)), w)))
 		for _, l := range strings.Split(strings.TrimRight(t, "\n"), "\n") {
-			for _, part := range wordwrap.Split(text.Clean(l), max(20, w-4)) {
-				out = append(out, "    "+s.T.S(theme.Command, part))
-			}
+			out = append(out, widget.Indent(s.paint().Style(theme.Command, wordwrap.Split(text.Clean(l), max(20, w-4))), 4)...)
 		}
 	}
 	return out
@@ -106,9 +105,9 @@ func (s *Session) stepLines(step engine.Step, x *scripts, why bool, w int) []str
 	}
 	out := []string{text.Cut("  "+s.T.S(theme.Strong, s.P.S(step.Title))+"  "+s.T.S(token, effect)+s.T.S(theme.Dim, "  "+step.Node), w)}
 	if why {
-		out = append(out, indent(s.para(theme.Plain, step.Why, w-4, 20), 4)...)
+		out = append(out, widget.Indent(s.paint().Paragraph(theme.Plain, step.Why, w-4, 20), 4)...)
 		if !step.IfItFails.Zero() {
-			out = append(out, indent(s.para(theme.Warn, msg.M("ui.review.ifitfails", "text", step.IfItFails), w-4, 20), 4)...)
+			out = append(out, widget.Indent(s.paint().Paragraph(theme.Warn, msg.M("ui.review.ifitfails", "text", step.IfItFails), w-4, 20), 4)...)
 		}
 	}
 	for _, c := range step.Commands {
@@ -136,7 +135,7 @@ func (s *Session) stepLines(step engine.Step, x *scripts, why bool, w int) []str
 	}
 	if why {
 		for _, c := range step.Checks {
-			out = append(out, indent(s.para(theme.Dim, msg.Raw(c.Command.ShortIn(s.P.S)), w-6, 20), 6)...)
+			out = append(out, widget.Indent(s.paint().Paragraph(theme.Dim, msg.Raw(c.Command.ShortIn(s.P.S)), w-6, 20), 6)...)
 		}
 	}
 	return out

@@ -166,6 +166,6 @@ func (c *Commit) Lines(w, h int) []string {
 		}
 	}
 	h -= len(above)
-	panel.Lines = s.window(panel.Lines, c.at, h-2)
+	panel.Lines = s.paint().Window(panel.Lines, c.at, h-2)
 	return append(above, panel.Render(s.T, w, h)...)
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/theme"
 )
@@ -127,11 +128,11 @@ func (c *Connect) foundLines(w int) []string {
 		}
 		rows[i] = []cell{{text: f.Name}, address, {c.s.P.S(f.From), theme.Dim}}
 	}
-	out := c.s.table([]column{
+	out := renderTable(c.s.T, zone.Row, []column{
 		{title: c.s.P.T("others.col.member")}, {title: c.s.P.T("others.col.address")}, {title: c.s.P.T("others.col.from")},
 	}, rows, -1, w)
 	for _, note := range c.others.Notes {
-		out = append(out, c.s.para(theme.Warn, note, w, 4)...)
+		out = append(out, c.s.paint().Paragraph(theme.Warn, note, w, 4)...)
 	}
 	return out
 }
@@ -149,7 +150,7 @@ func (c *Connect) join() tea.Cmd {
 func (c *Connect) joined(m othersJoined) tea.Cmd {
 	if m.err != nil {
 		c.s.Open(overlay.NewViewer(c.s.Kit, msg.M("others.title"), func(w int) []string {
-			return c.s.para(theme.Bad, errText(m.err), w, 10)
+			return c.s.paint().Paragraph(theme.Bad, errText(m.err), w, 10)
 		}))
 		return nil // enter asks again
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/drills"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/planview"
+	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
@@ -35,11 +36,11 @@ type runResumed struct {
 func (a *runActions) askToResume(run engine.RunInfo) {
 	s := a.s
 	s.Open(overlay.NewConfirm(s.Kit, msg.M("ui.connect.resume-title"), func(w int) []string {
-		out := text.Wrap(s.P.T("ui.connect.resume-text", "what", run.Title), min(w, readable))
+		out := text.Wrap(s.P.T("ui.connect.resume-text", "what", run.Title), min(w, widget.Readable))
 		for _, m := range planview.ListLossSentences(run.Loss) {
-			out = append(out, s.para(planview.ColourLoss(run.Loss), m, w, 4)...)
+			out = append(out, s.paint().Paragraph(planview.ColourLoss(run.Loss), m, w, 4)...)
 		}
-		return append(out, s.para(theme.Dim, msg.M("ui.history.run", "run", run.ID), w, 1)...)
+		return append(out, s.paint().Paragraph(theme.Dim, msg.M("ui.history.run", "run", run.ID), w, 1)...)
 	}, nil, func([]string) tea.Cmd {
 		s.ran(drills.Resume)
 		return a.resume(run.ID)

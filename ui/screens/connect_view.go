@@ -8,6 +8,8 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/ui/internal/widget"
+	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/text"
@@ -33,11 +35,11 @@ func (c *Connect) Lines(w, h int) []string {
 		at = -1 // one cursor a screen: it is on what can be done with the run
 	}
 	blocks := []block{
-		{lines: c.s.para(token, head, w, 3)},
-		{lines: c.s.table(c.columns(), c.rows(), at, w)},
+		{lines: c.s.paint().Paragraph(token, head, w, 3)},
+		{lines: renderTable(c.s.T, zone.Row, c.columns(), c.rows(), at, w)},
 	}
 	if !c.s.goal().Zero() {
-		blocks = append(blocks[:1:1], block{lines: c.s.para(theme.Plain, c.s.goal(), w, 3), rank: 2}, blocks[1])
+		blocks = append(blocks[:1:1], block{lines: c.s.paint().Paragraph(theme.Plain, c.s.goal(), w, 3), rank: 2}, blocks[1])
 	}
 	if c.finding == finds && c.others.Nothing() {
 		blocks = append(blocks, block{lines: []string{c.s.T.Status(theme.Busy, theme.Accent, c.s.P.T("others.seeking"))}})
@@ -46,12 +48,12 @@ func (c *Connect) Lines(w, h int) []string {
 		blocks = append(blocks, block{lines: c.trouble(l, w, 3), rank: 3, min: 3})
 	}
 	if !c.s.Info.Login.Zero() {
-		blocks = append(blocks, block{lines: c.s.para(theme.Dim, c.s.Info.Login, w, 2), rank: 4})
+		blocks = append(blocks, block{lines: c.s.paint().Paragraph(theme.Dim, c.s.Info.Login, w, 2), rank: 4})
 	}
 	if len(c.s.Unfinished) > 0 {
 		blocks = slices.Insert(blocks, 0, block{lines: c.unfinishedLines(w)})
 	}
-	return c.s.pack(h, blocks...)
+	return pack(c.s.paint(), h, blocks...)
 }
 
 func (c *Connect) columns() []column {
@@ -104,15 +106,12 @@ func kind(err error) string {
 // trouble says what is wrong with a node, what to do, and the raw error.
 func (c *Connect) trouble(l *link, w, raw int) []string {
 	k := kind(l.err)
-	out := c.s.para(theme.Strong, msg.M("ui.connect.err."+k+".title", "node", l.node, "address", c.s.node(l.node).Address), w, 3)
-	out = append(out, c.s.para(theme.Plain, msg.M("ui.connect.err."+k+".do", "ssh", c.s.node(l.node).SSH), w, 4)...)
+	out := c.s.paint().Paragraph(theme.Strong, msg.M("ui.connect.err."+k+".title", "node", l.node, "address", c.s.node(l.node).Address), w, 3)
+	out = append(out, c.s.paint().Paragraph(theme.Plain, msg.M("ui.connect.err."+k+".do", "ssh", c.s.node(l.node).SSH), w, 4)...)
 	if hasChangedKey(l) && c.canReplaceKeys() {
-		out = append(out, c.s.para(theme.Plain, msg.M("ui.connect.reinstalled", "key", c.s.Key(keys.Restore)), w, 2)...)
+		out = append(out, c.s.paint().Paragraph(theme.Plain, msg.M("ui.connect.reinstalled", "key", c.s.Key(keys.Restore)), w, 2)...)
 	}
-	for _, t := range text.WrapMax(text.Clean(l.err.Error()), w-2, raw) {
-		out = append(out, "  "+c.s.T.S(theme.Dim, t))
-	}
-	return out
+	return append(out, widget.Indent(c.s.paint().Style(theme.Dim, text.WrapMax(text.Clean(l.err.Error()), w-2, raw)), 2)...)
 }
 
 // unfinishedWords say what a run is doing, or where it stopped.
@@ -125,10 +124,10 @@ func (c *Connect) unfinishedWords(w int) []string {
 	if last.IsZero() { // it died
 		last = run.Started
 	}
-	out := c.s.para(theme.Warn, msg.M("ui.connect.unfinished", "what", run.Title, "stage", run.Stage,
+	out := c.s.paint().Paragraph(theme.Warn, msg.M("ui.connect.unfinished", "what", run.Title, "stage", run.Stage,
 		"age", c.s.P.Ago(c.s.Now().Sub(last)), "run", run.ID), w, 3)
 	if len(run.Nodes) > 0 {
-		out = append(out, c.s.para(theme.Plain, msg.M("ui.connect.unfinished-elsewhere", "nodes", run.Nodes,
+		out = append(out, c.s.paint().Paragraph(theme.Plain, msg.M("ui.connect.unfinished-elsewhere", "nodes", run.Nodes,
 			"done", run.Done, "left", run.Left, "unknown", len(run.Unknown)), w, 2)...)
 	}
 	return out
@@ -141,7 +140,7 @@ func (c *Connect) unfinishedLines(w int) []string {
 		if i == c.choice {
 			token = theme.Accent
 		}
-		out = append(out, c.s.cursor(i == c.choice)+c.s.T.S(token, text.Cut(c.s.P.T("ui.connect.choice."+name), w-2)))
+		out = append(out, c.s.paint().Cursor(i == c.choice)+c.s.T.S(token, text.Cut(c.s.P.T("ui.connect.choice."+name), w-2)))
 	}
 	if c.actions.planning != "" {
 		out = append(out, c.s.T.Status(theme.Busy, theme.Accent, c.s.P.T("ui.report.planning")))
@@ -156,10 +155,10 @@ func (c *Connect) unfinishedLines(w int) []string {
 // when the engine says so.
 func refusal(s *Session, title msg.Msg, err error) overlay.Overlay {
 	return overlay.NewViewer(s.Kit, title, func(w int) []string {
-		out := s.para(theme.Strong, engine.Explain(err), w, 10)
+		out := s.paint().Paragraph(theme.Strong, engine.Explain(err), w, 10)
 		said := strings.Contains(s.P.S(engine.Explain(err)), s.P.T("ui.refused.unchanged"))
 		if o := engine.OutcomeOf(err); !said && (o == engine.OutcomeRefused || o == engine.OutcomeLocked) {
-			out = append(out, s.para(theme.Good, msg.M("ui.refused.unchanged"), w, 2)...)
+			out = append(out, s.paint().Paragraph(theme.Good, msg.M("ui.refused.unchanged"), w, 2)...)
 		}
 		out = append(out, "")
 		var refused *engine.RefusedError
@@ -167,9 +166,6 @@ func refusal(s *Session, title msg.Msg, err error) overlay.Overlay {
 			out = append(out, s.guardLines(refused.Findings, true, w)...)
 			out = append(out, "")
 		}
-		for _, l := range text.Wrap(text.Clean(err.Error()), min(w, readable)) {
-			out = append(out, s.T.S(theme.Dim, l))
-		}
-		return out
+		return append(out, s.paint().WrapText(theme.Dim, text.Clean(err.Error()), min(w, widget.Readable))...)
 	})
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
@@ -317,16 +318,16 @@ const longLook = 2 * time.Second
 
 func (d *Diagnose) waiting(w, h int) []string {
 	if d.s.CollectErr != nil {
-		return d.s.pack(h,
-			block{lines: d.s.para(theme.Bad, msg.M("ui.diagnose.failed"), w, 2)},
-			block{lines: d.s.para(theme.Dim, errText(d.s.CollectErr), w, 6)},
-			block{lines: d.s.para(theme.Plain, msg.M("ui.diagnose.failed-do"), w, 2)})
+		return pack(d.s.paint(), h,
+			block{lines: d.s.paint().Paragraph(theme.Bad, msg.M("ui.diagnose.failed"), w, 2)},
+			block{lines: d.s.paint().Paragraph(theme.Dim, errText(d.s.CollectErr), w, 6)},
+			block{lines: d.s.paint().Paragraph(theme.Plain, msg.M("ui.diagnose.failed-do"), w, 2)})
 	}
-	lines := d.s.para(theme.Strong, msg.M("ui.diagnose.looking", "n", len(d.s.Info.Nodes)), w, 2)
+	lines := d.s.paint().Paragraph(theme.Strong, msg.M("ui.diagnose.looking", "n", len(d.s.Info.Nodes)), w, 2)
 	if waited := d.s.Now().Sub(d.s.lookingAt); d.s.collecting && waited >= longLook {
 		lines = append(lines, "", d.s.T.Status(theme.Busy, theme.Accent, text.Cut(d.s.P.T("ui.diagnose.waiting", "d", d.s.P.Short(waited)), w-3)))
 	}
-	return d.s.pack(h, block{lines: lines})
+	return pack(d.s.paint(), h, block{lines: lines})
 }
 
 // tone of the headline.
@@ -416,8 +417,8 @@ func (s *Session) assessment(a backend.Assessed, w int) []string {
 	l := s.verdictLook(a)
 	out := []string{text.Cut(s.T.S(theme.Strong, s.P.S(procedureName(a.Procedure)))+"  "+
 		s.T.Status(l.mark, l.token, s.verdictWord(a)), w)}
-	out = append(out, indent(s.para(theme.Plain, a.Why, w-2, 5), 2)...)
-	return append(out, indent(s.guardLines(a.Guards, true, w-2), 2)...)
+	out = append(out, widget.Indent(s.paint().Paragraph(theme.Plain, a.Why, w-2, 5), 2)...)
+	return append(out, widget.Indent(s.guardLines(a.Guards, true, w-2), 2)...)
 }
 
 // verdictLook: what may be done looks good only where nothing speaks against it.

@@ -19,25 +19,27 @@ func (s *Session) renderCauses(selected member, w, h int) []string {
 	var blocks []block
 	var seen []string
 	for _, c := range s.Verdict.Causes {
-		same := func(o etcdops.Cause) bool { return s.causeTitle(o, readable) == s.causeTitle(c, readable) }
-		if title := s.causeTitle(c, readable); !slices.Contains(seen, title) {
+		same := func(o etcdops.Cause) bool {
+			return s.causeTitle(o, widget.Readable) == s.causeTitle(c, widget.Readable)
+		}
+		if title := s.causeTitle(c, widget.Readable); !slices.Contains(seen, title) {
 			seen = append(seen, title)
 			group := slices.DeleteFunc(slices.Clone(s.Verdict.Causes), func(o etcdops.Cause) bool { return !same(o) })
 			blocks = append(blocks, block{lines: s.renderCause(group, w), rank: 2 + len(blocks), min: 1, width: w})
 		}
 	}
 	if len(blocks) == 0 {
-		blocks = append(blocks, block{lines: s.para(theme.Plain, s.Verdict.Second, w, wholeText)})
+		blocks = append(blocks, block{lines: s.paint().Paragraph(theme.Plain, s.Verdict.Second, w, wholeText)})
 	}
 	blocks = append(blocks, block{lines: s.renderWarnings(w), rank: 1, min: 1, width: w})
 	if k := s.Verdict.Kubernetes.State; k == etcdops.KubernetesDown || k == etcdops.KubernetesDegraded || w >= detailFrom {
-		blocks = append(blocks, block{lines: s.para(theme.Plain, s.describeImpact(), w, wholeText), rank: len(blocks) + 2, whole: true})
+		blocks = append(blocks, block{lines: s.paint().Paragraph(theme.Plain, s.describeImpact(), w, wholeText), rank: len(blocks) + 2, whole: true})
 	}
 	// The card is all there is where no cause was found, or the node cannot be reached.
 	if n, _ := s.Facts.NodeByName(selected.node); len(s.Verdict.CausesOn(selected.node)) == 0 || !n.Reachable || w >= detailFrom {
 		blocks = append(blocks, block{lines: s.card(selected, w, max(0, min(logtail.MaxLines, h-minPanelHeight))), rank: len(blocks) + 2, whole: len(s.Verdict.Causes) > 0, width: w})
 	}
-	return s.pack(h, blocks...)
+	return pack(s.paint(), h, blocks...)
 }
 
 // renderWarnings returns what not to do, each once. Those about the cluster come first, so that they are cut last:
@@ -49,7 +51,7 @@ func (s *Session) renderWarnings(w int) []string {
 		for _, c := range s.Verdict.Causes {
 			for _, m := range c.DoNot {
 				if warning := s.P.S(m); (c.Node == "") == ofCluster && !slices.Contains(seen, warning) {
-					seen, lines = append(seen, warning), append(lines, widget.Hang(caution, s.para(theme.Warn, m, w-text.Width(caution), wholeText))...)
+					seen, lines = append(seen, warning), append(lines, widget.Hang(caution, s.paint().Paragraph(theme.Warn, m, w-text.Width(caution), wholeText))...)
 				}
 			}
 		}
@@ -82,7 +84,7 @@ func (s *Session) renderCause(group []etcdops.Cause, w int) []string {
 		lines = append(lines, s.renderEvidence(e, w)...)
 	}
 	if w >= detailFrom {
-		lines = append(lines, s.para(theme.Plain, c.Why, w, wholeText)...)
+		lines = append(lines, s.paint().Paragraph(theme.Plain, c.Why, w, wholeText)...)
 	}
 	return lines
 }

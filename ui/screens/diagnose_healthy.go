@@ -41,7 +41,7 @@ func (d *Diagnose) buildDashboard() dashboard.View {
 	s, p := d.s, d.s.polls()
 	_, canPoll := s.Back.(monitor.Source)
 	v := dashboard.View{
-		Renderer: dashboard.Renderer{T: s.T, P: s.P, Now: s.Now()},
+		Renderer: dashboard.Renderer{Painter: s.paint(), Now: s.Now()},
 		Facts:    p.UpdateFacts(s.Facts), Verdict: s.Verdict, Monitor: &p.Monitor, Selected: d.at, LogEvents: p.logEvents,
 		Usage: p.usage, UsageAt: p.usageAt, CanMeasure: canPoll, Measuring: p.inFlight[pollKey{kind: pollUsage}],
 		Warnings: slices.Concat(s.Verdict.StarVault.Warnings(), []msg.Msg{s.Verdict.Second, s.Verdict.Uninspected.Note}, s.Verdict.Threats),

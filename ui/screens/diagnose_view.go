@@ -48,15 +48,15 @@ func (d *Diagnose) Lines(w, h int) []string {
 // renderOverview returns the notices, the members, and as space allows the control plane and the timeline.
 func (d *Diagnose) renderOverview(w, h int) []string {
 	s := d.s
-	lines := slices.Concat(d.renderHeadline(w), s.para(theme.Warn, s.Verdict.Uninspected.Note, w, 3), s.otherLines(w),
-		s.para(theme.Warn, s.asOf(s.FactsAt, s.CollectErr), w, 1))
+	lines := slices.Concat(d.renderHeadline(w), s.paint().Paragraph(theme.Warn, s.Verdict.Uninspected.Note, w, 3), s.otherLines(w),
+		s.paint().Paragraph(theme.Warn, s.asOf(s.FactsAt, s.CollectErr), w, 1))
 	if warnings := s.Verdict.StarVault.Warnings(); len(warnings) > 0 && !s.blind() {
 		// etcd comes first, so only a tall screen has the advice too. The report of the repair repeats it.
 		if h < boxedFrom {
 			warnings = []msg.Msg{s.Verdict.StarVault.States}
 		}
 		for _, warning := range warnings[:min(len(warnings), 2)] {
-			lines = append(lines, s.para(theme.Warn, warning, w, 2)...)
+			lines = append(lines, s.paint().Paragraph(theme.Warn, warning, w, 2)...)
 		}
 	}
 	if s.underway() {
@@ -90,7 +90,7 @@ func (d *Diagnose) renderOverview(w, h int) []string {
 // renderCauseAndFix returns the two panels in h lines. Commands to paste need the full width, and no borders.
 func (d *Diagnose) renderCauseAndFix(w, h int) []string {
 	s, selected := d.s, d.findSelected()
-	cause := widget.Panel{Title: s.P.T("ui.incident.cause"), Note: s.formatKey(keys.Evidence, "ui.key.evidence")}
+	cause := widget.Panel{Title: s.P.T("ui.incident.cause"), Note: s.paint().FormatKey(keys.Evidence, "ui.key.evidence")}
 	if w >= panelsFrom && len(s.listFixCommands()) == 0 {
 		left := w * 9 / 20
 		cause.Lines = s.renderCauses(selected, left-widget.PanelFrame, h-2)
@@ -117,15 +117,10 @@ func (d *Diagnose) renderUndiagnosed(w, h int) []string {
 	lines := d.renderOverview(w, h)
 	selected, rest := d.findSelected(), h-len(lines)
 	panel := widget.Panel{
-		Title: text.Clean(selected.node), Note: d.s.formatKey(keys.Evidence, "ui.key.evidence"),
+		Title: text.Clean(selected.node), Note: d.s.paint().FormatKey(keys.Evidence, "ui.key.evidence"),
 		Lines: d.s.card(selected, w-widget.PanelFrame, max(1, min(logtail.MaxLines, rest-4))),
 	}
 	return append(lines, panel.Render(d.s.T, w, rest)...)
-}
-
-// formatKey returns a key with what it does, as the footer has them.
-func (s *Session) formatKey(action keys.Action, help string) string {
-	return s.T.S(theme.Accent, s.Key(action)) + " " + s.T.S(theme.Dim, s.P.T(help))
 }
 
 // plainHeadlines say no more than the status band.
@@ -136,11 +131,11 @@ func (d *Diagnose) renderHeadline(w int) []string {
 	s := d.s
 	switch {
 	case !s.blind() && s.evaluateStatus().Outdated:
-		return s.para(theme.Warn, msg.M("ui.dash.changed"), w, 2)
+		return s.paint().Paragraph(theme.Warn, msg.M("ui.dash.changed"), w, 2)
 	case slices.Contains(plainHeadlines, s.Verdict.Headline.ID):
 		return nil
 	}
-	return s.para(d.tone(), s.Verdict.Headline, w, 3)
+	return s.paint().Paragraph(d.tone(), s.Verdict.Headline, w, 3)
 }
 
 // renderMembers returns the members with what is known of their data: the first question is which one has it intact.
@@ -172,7 +167,7 @@ func (d *Diagnose) renderMembers(w int) []string {
 	if !slices.ContainsFunc(cells, func(row []cell) bool { return row[4].text != "" }) {
 		cols = cols[:4]
 	}
-	return s.renderList(zone.Member, cols, cells, d.at, w)
+	return renderTable(s.T, zone.Member, cols, cells, d.at, w)
 }
 
 // findLastError returns the last error in the log of a member that is not healthy, unless the Cause panel cites its log.

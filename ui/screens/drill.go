@@ -121,7 +121,7 @@ func (s *Session) hintBy(open func(overlay.Overlay)) tea.Cmd {
 	open(overlay.NewViewer(s.Kit, msg.M("drill.hint.title", "n", d.Attempt.Hints, "of", drills.MostHints), func(w int) []string {
 		var out []string
 		for degree := 1; degree <= d.Attempt.Hints; degree++ {
-			out = append(append(out, s.para(theme.Plain, d.hints(degree), w, 6)...), "")
+			out = append(append(out, s.paint().Paragraph(theme.Plain, d.hints(degree), w, 6)...), "")
 		}
 		return out
 	}))
@@ -165,7 +165,7 @@ func (s *Session) compare(w int) []string {
 		case said.ID == "drill.unsure":
 			l, id = look{theme.Unknown, theme.Warn}, "drill.compare.unsure"
 		}
-		out := s.para(l.token, msg.M(id, "said", said, "best", best), w-3, 3)
+		out := s.paint().Paragraph(l.token, msg.M(id, "said", said, "best", best), w-3, 3)
 		out[0] = s.T.S(l.token, s.T.Glyph(l.mark)) + " " + out[0]
 		return out
 	}
@@ -181,10 +181,10 @@ func (s *Session) compare(w int) []string {
 	out = append(out, line(good, procedure, msg.Raw(s.nameFix(etcdops.Procedure(d.Repairs[0]))))...)
 	for _, a := range d.assessed {
 		if !good && string(a.Procedure) == d.Attempt.Procedure && !a.Why.Zero() {
-			out = append(out, s.para(theme.Plain, msg.M("drill.compare.why", "procedure", procedure, "why", a.Why), w, 4)...)
+			out = append(out, s.paint().Paragraph(theme.Plain, msg.M("drill.compare.why", "procedure", procedure, "why", a.Why), w, 4)...)
 		}
 	}
-	return append(append(out, ""), s.para(theme.Plain, d.verdict.Recommended.Why, w, 4)...)
+	return append(append(out, ""), s.paint().Paragraph(theme.Plain, d.verdict.Recommended.Why, w, 4)...)
 }
 
 // ran notes a procedure that the trainee has started.

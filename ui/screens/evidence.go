@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/internal/logtail"
+	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
@@ -56,18 +57,18 @@ func (s *Session) evidence(r member, w int) []string {
 func (s *Session) stateEvidence(r member, w int) []string {
 	out := []string{text.Cut("  "+s.status(r.state, r.node), w)}
 	if v, ok := s.Verdict.MemberOn(r.node); ok {
-		out = append(out, indent(s.para(theme.Plain, v.Why, w-2, 6), 2)...)
+		out = append(out, widget.Indent(s.paint().Paragraph(theme.Plain, v.Why, w-2, 6), 2)...)
 		newer := slices.ContainsFunc(s.Verdict.Causes, func(c etcdops.Cause) bool { return c.Node == r.node && c.ID == "data-parted" })
 		if v.SoundKnown && (v.Sound || !newer) {
 			id := "ui.evidence.unsound"
 			if v.Sound {
 				id = "ui.evidence.sound"
 			}
-			out = append(out, indent(s.para(theme.Plain, msg.M(id), w-2, 2), 2)...)
+			out = append(out, widget.Indent(s.paint().Paragraph(theme.Plain, msg.M(id), w-2, 2), 2)...)
 		}
 	}
 	if n, ok := s.Facts.NodeByName(r.node); ok && n.Error != "" {
-		out = append(out, indent(s.para(theme.Dim, errText(errString(n.Error)), w-2, 6), 2)...)
+		out = append(out, widget.Indent(s.paint().Paragraph(theme.Dim, errText(errString(n.Error)), w-2, 6), 2)...)
 	}
 	return out
 }
@@ -79,11 +80,11 @@ func (s *Session) causeEvidence(node string, w int) []string {
 			continue
 		}
 		out = append(out, "  "+s.causeTitle(c, w-2))
-		out = append(out, indent(s.para(theme.Plain, c.Why, w-4, 6), 4)...)
+		out = append(out, widget.Indent(s.paint().Paragraph(theme.Plain, c.Why, w-4, 6), 4)...)
 		out = append(out, s.restsOn(c, w)...)
 		out = append(out, s.advices("ui.evidence.do", theme.Good, c.Do, w)...)
 		out = append(out, s.advices("ui.evidence.donot", theme.Bad, c.DoNot, w)...)
-		out = append(out, indent(s.fixCommands(c.Commands, w-4), 4)...)
+		out = append(out, widget.Indent(s.paint().RenderCommands(c.Commands, w-4), 4)...)
 	}
 	return out
 }
@@ -138,7 +139,7 @@ func (s *Session) excerpt(n etcdops.NodeFacts, c etcdops.Cause, w int) []string 
 			out = append(out, "      "+s.T.S(theme.Dim, "…"))
 		}
 		last = at
-		out = append(out, indent(s.numbered(n.Journal[at], cited[at], true, w-4), 4)...)
+		out = append(out, widget.Indent(s.numbered(n.Journal[at], cited[at], true, w-4), 4)...)
 	}
 	return out
 }
@@ -190,10 +191,7 @@ func (s *Session) longEvidence(e etcdops.Evidence, w int) []string {
 		where = e.Node + " " + where
 	}
 	out := []string{"    " + s.T.S(theme.Dim, text.Cut(text.Clean(where), w-4))}
-	for _, l := range text.Wrap(text.Clean(e.Text), w-6) {
-		out = append(out, "      "+s.T.S(theme.Command, l))
-	}
-	return out
+	return append(out, widget.Indent(s.paint().WrapText(theme.Command, text.Clean(e.Text), w-6), 6)...)
 }
 
 // groundsOf is what stands below guards and a recommendation: the causes on
@@ -228,12 +226,7 @@ func (s *Session) advices(id string, token theme.Token, list []msg.Msg, w int) [
 	var out []string
 	for _, m := range list {
 		lead := s.P.T(id) + " "
-		for i, l := range text.Wrap(s.P.Whole(m), min(w, readable)-4-text.Width(lead)) {
-			if i > 0 {
-				lead = text.Spaces(text.Width(lead))
-			}
-			out = append(out, "    "+s.T.S(token, lead)+l)
-		}
+		out = append(out, widget.Hang("    "+s.T.S(token, lead), text.Wrap(s.P.Whole(m), min(w, widget.Readable)-4-text.Width(lead)))...)
 	}
 	return out
 }
@@ -367,7 +360,7 @@ func (s *Session) journal(n etcdops.NodeFacts, w int) []string {
 	}
 	out := make([]string, 0, len(n.Journal))
 	for at, l := range n.Journal {
-		out = append(out, indent(s.numbered(l, cited[at], false, w-2), 2)...)
+		out = append(out, widget.Indent(s.numbered(l, cited[at], false, w-2), 2)...)
 	}
 	return out
 }
@@ -399,9 +392,9 @@ func (s *Session) runbookID(p etcdops.Procedure) string {
 func (s *Session) runbookLines(p etcdops.Procedure, w int) []string {
 	id := s.runbookID(p)
 	if !s.P.Has(id) {
-		return s.para(theme.Plain, msg.M("ui.runbook.missing"), w, 4)
+		return s.paint().Paragraph(theme.Plain, msg.M("ui.runbook.missing"), w, 4)
 	}
-	out := append(s.para(theme.Strong, msg.M(id), w, 8), "")
+	out := append(s.paint().Paragraph(theme.Strong, msg.M(id), w, 8), "")
 	return append(out, s.runbookSteps(p, w)...)
 }
 
@@ -434,7 +427,7 @@ func (s *Session) runbookSteps(p etcdops.Procedure, w int) []string {
 	}
 	var out []string
 	for i, step := range steps {
-		for j, l := range text.Wrap(step, min(w, readable)-4) {
+		for j, l := range text.Wrap(step, min(w, widget.Readable)-4) {
 			lead := "    "
 			if j == 0 {
 				lead = text.Right(strconv.Itoa(i+1), 2) + "  "

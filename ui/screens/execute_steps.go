@@ -1,6 +1,7 @@
 package screens
 
 import (
+	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows/engine"
@@ -20,7 +21,7 @@ func (e *Execute) stepDetails(w int) []string {
 		}
 	}
 	for _, warning := range summary.Warnings {
-		out = append(out, s.para(theme.Warn, warning, w, 3)...)
+		out = append(out, s.paint().Paragraph(theme.Warn, warning, w, 3)...)
 	}
 	return append(out, scripts.lines(s, w)...)
 }
@@ -47,9 +48,7 @@ func (e *Execute) stepDetail(step engine.StepSummary, x *scripts, w int) []strin
 		out = append(out, text.Cut("        "+s.T.S(theme.Dim, exit), w))
 	}
 	if step.Error != "" {
-		for _, l := range text.Wrap(text.Clean(s.P.S(step.Why)), max(20, w-8)) {
-			out = append(out, "      "+s.T.S(theme.Bad, l))
-		}
+		out = append(out, widget.Indent(s.paint().WrapText(theme.Bad, s.P.S(step.Why), max(20, w-8)), 6)...)
 	}
 	return out
 }

@@ -76,9 +76,9 @@ func (e *Execute) table(w int) []string {
 	age := e.s.Now().Sub(e.liveAt)
 	switch {
 	case e.liveErr != nil:
-		out = append(out, e.s.para(theme.Warn, msg.M("ui.table.failed", "age", e.s.P.Ago(age), "error", e.liveErr.Error()), w, 1)...)
+		out = append(out, e.s.paint().Paragraph(theme.Warn, msg.M("ui.table.failed", "age", e.s.P.Ago(age), "error", e.liveErr.Error()), w, 1)...)
 	case age > 3*statusEvery:
-		out = append(out, e.s.para(theme.Warn, msg.M("ui.table.old", "age", e.s.P.Ago(age)), w, 1)...)
+		out = append(out, e.s.paint().Paragraph(theme.Warn, msg.M("ui.table.old", "age", e.s.P.Ago(age)), w, 1)...)
 	}
 	return out
 }
@@ -88,30 +88,30 @@ func (e *Execute) head(w int) []string {
 	s := e.s
 	switch {
 	case e.undoing:
-		return s.para(theme.Accent, msg.M("ui.report.planning"), w, 2)
+		return s.paint().Paragraph(theme.Accent, msg.M("ui.report.planning"), w, 2)
 	case e.resuming:
-		return s.para(theme.Accent, msg.M("ui.connect.resuming"), w, 2)
+		return s.paint().Paragraph(theme.Accent, msg.M("ui.connect.resuming"), w, 2)
 	case e.reporting:
-		return s.para(theme.Accent, msg.M("ui.execute.proving"), w, 2)
+		return s.paint().Paragraph(theme.Accent, msg.M("ui.execute.proving"), w, 2)
 	case e.stopped():
 		return e.failure(w)
 	case e.summary != nil:
 		view := s.buildReportView(*e.summary)
 		return append(view.RenderResult(w), view.RenderPending(w)...)
 	case e.ended:
-		return s.para(theme.Good, msg.M("ui.execute.done"), w, 2)
+		return s.paint().Paragraph(theme.Good, msg.M("ui.execute.done"), w, 2)
 	case e.paused:
-		return s.para(theme.Warn, msg.M("ui.execute.paused", "next", e.next()), w, 2)
+		return s.paint().Paragraph(theme.Warn, msg.M("ui.execute.paused", "next", e.next()), w, 2)
 	}
-	out := s.para(theme.Bad, e.silence(), w, 2)
-	out = append(out, s.para(theme.Strong, e.doing(), w, 3)...)
-	out = append(out, s.para(theme.Plain, e.lacking(), w, 1)...)
-	out = append(out, s.para(theme.Dim, e.away(), w, 1)...)
+	out := s.paint().Paragraph(theme.Bad, e.silence(), w, 2)
+	out = append(out, s.paint().Paragraph(theme.Strong, e.doing(), w, 3)...)
+	out = append(out, s.paint().Paragraph(theme.Plain, e.lacking(), w, 1)...)
+	out = append(out, s.paint().Paragraph(theme.Dim, e.away(), w, 1)...)
 	if e.s.Stopping {
-		return append(out, s.para(theme.Warn, e.stopping(), w, 2)...)
+		return append(out, s.paint().Paragraph(theme.Warn, e.stopping(), w, 2)...)
 	}
 	if e.pausing() {
-		out = append(out, s.para(theme.Warn, msg.M("ui.execute.pausing"), w, 1)...)
+		out = append(out, s.paint().Paragraph(theme.Warn, msg.M("ui.execute.pausing"), w, 1)...)
 	}
 	return out
 }
@@ -199,13 +199,13 @@ func (e *Execute) failure(w int) []string {
 	case e.result.Outcome == engine.OutcomeUnknown:
 		id = "ui.stopped.unknown"
 	}
-	out := s.para(theme.Bad, msg.M(id, args...), w, 3)
-	out = append(out, s.para(theme.Plain, e.known(), w, 2)...)
+	out := s.paint().Paragraph(theme.Bad, msg.M(id, args...), w, 3)
+	out = append(out, s.paint().Paragraph(theme.Plain, e.known(), w, 2)...)
 	if e.result.Err != nil && e.result.Outcome != engine.OutcomeInterrupted {
-		out = append(out, s.para(theme.Dim, engine.Explain(e.result.Err), w, 2)...)
+		out = append(out, s.paint().Paragraph(theme.Dim, engine.Explain(e.result.Err), w, 2)...)
 	}
 	if !step.IfItFails.Zero() {
-		out = append(out, s.para(theme.Plain, step.IfItFails, w, 2)...)
+		out = append(out, s.paint().Paragraph(theme.Plain, step.IfItFails, w, 2)...)
 	}
 	return out
 }
@@ -255,7 +255,7 @@ func (e *Execute) choiceLines(w int) []string {
 		if i == e.choice {
 			token = theme.Accent
 		}
-		line := e.s.cursor(i == e.choice) + e.s.T.S(token, text.Left(e.s.P.S(c.label), wide)) + "  " + e.s.T.S(theme.Dim, e.s.P.S(c.note))
+		line := e.s.paint().Cursor(i == e.choice) + e.s.T.S(token, text.Left(e.s.P.S(c.label), wide)) + "  " + e.s.T.S(theme.Dim, e.s.P.S(c.note))
 		out = append(out, text.Cut(line, w))
 	}
 	return out

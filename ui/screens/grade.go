@@ -94,26 +94,26 @@ func (g *Grade) Lines(w, h int) []string {
 	}
 	head := []string{text.Cut(widget.Badge(s.T, token, s.P.T(id, "points", grade.Points)), w)}
 	if g.err != nil {
-		head = append(head, s.para(theme.Warn, errText(g.err), w, 2)...)
+		head = append(head, s.paint().Paragraph(theme.Warn, errText(g.err), w, 2)...)
 	}
 	if !g.done {
 		left := max(0, d.Attempt.StableAt().Sub(s.Now()))
-		head = append(head, s.para(theme.Accent, msg.M("ui.drills.provisional", "left", text.Clock(left)), w, 2)...)
+		head = append(head, s.paint().Paragraph(theme.Accent, msg.M("ui.drills.provisional", "left", text.Clock(left)), w, 2)...)
 	}
-	head = append(head, s.para(theme.Dim, msg.M("drill.grade.times", "decided", s.P.Duration(time.Duration(d.Attempt.DecidedMS)*time.Millisecond),
+	head = append(head, s.paint().Paragraph(theme.Dim, msg.M("drill.grade.times", "decided", s.P.Duration(time.Duration(d.Attempt.DecidedMS)*time.Millisecond),
 		"recovered", s.P.Duration(time.Duration(d.Attempt.RecoveredMS)*time.Millisecond)), w, 1)...)
 	inner := w - widget.PanelFrame
 	score := widget.Panel{Title: s.P.T("ui.drills.score"), Focused: true}
 	score.Lines = append(g.parts("drill.grade.diagnosis", grade.Diagnosis, inner), g.parts("drill.grade.repair", grade.Repair, inner)...)
-	debrief := widget.Panel{Title: s.P.T("ui.drills.debrief"), Lines: s.para(theme.Plain, msg.Raw(d.In(s.P.Lang()).Debrief), inner, wholeText)}
+	debrief := widget.Panel{Title: s.P.T("ui.drills.debrief"), Lines: s.paint().Paragraph(theme.Plain, msg.Raw(d.In(s.P.Lang()).Debrief), inner, wholeText)}
 	if d.Incident != "" {
 		debrief.Lines = append(debrief.Lines, s.T.S(theme.Dim, s.P.T("drill.grade.incident")+" ")+s.T.S(theme.Command, text.Clean(d.Incident)))
 	}
 	lines := append(head, score.Render(s.T, w, len(score.Lines)+2)...)
 	if h-len(lines) < minCauseHeight { // No space for borders.
-		return append(lines, s.shorten(debrief.Lines, h-len(lines))...)
+		return append(lines, s.paint().Shorten(debrief.Lines, h-len(lines))...)
 	}
-	debrief.Lines = s.shorten(debrief.Lines, h-len(lines)-2)
+	debrief.Lines = s.paint().Shorten(debrief.Lines, h-len(lines)-2)
 	return append(lines, debrief.Render(s.T, w, h-len(lines))...)
 }
 
@@ -126,7 +126,7 @@ func (g *Grade) parts(title string, parts []drills.Part, w int) []string {
 			token = theme.Warn
 		}
 		points := text.Right(s.P.T("drill.grade.points", "n", p.Points, "of", p.Of), 9)
-		for i, l := range text.WrapMax(s.P.S(p.What)+": "+s.P.S(p.Why), min(w, readable)-13, 3) {
+		for i, l := range text.WrapMax(s.P.S(p.What)+": "+s.P.S(p.Why), min(w, widget.Readable)-13, 3) {
 			if i > 0 {
 				points = text.Spaces(9)
 			}

@@ -186,7 +186,7 @@ func (h *historyTab) perform(action runhistory.Action, run runhistory.Run) tea.C
 func (h *historyTab) buildView() historyview.View {
 	v := historyview.View{
 		T: h.s.T, P: h.s.P, Now: h.s.Now(), History: h.list, ListedAt: h.listedAt, Loading: h.loading,
-		Selected: h.findSelected(), TellRun: TellRun, RenderCommands: h.s.fixCommands,
+		Selected: h.findSelected(), TellRun: TellRun, RenderCommands: h.s.paint().RenderCommands,
 	}
 	switch {
 	case h.actions.resuming != "":
@@ -221,7 +221,7 @@ func (*storedReport) Place() msg.Msg { return msg.M("ui.tab.history") }
 
 // Lines puts the run and its date first, because the report speaks of that time in the present tense.
 func (r *storedReport) Lines(w, h int) []string {
-	title := r.s.para(theme.Dim, msg.M("ui.history.report", "run", r.run, "time", msg.Stamp(r.started)), w, 2)
+	title := r.s.paint().Paragraph(theme.Dim, msg.M("ui.history.report", "run", r.run, "time", msg.Stamp(r.started)), w, 2)
 	return append(title, r.Report.Lines(w, max(0, h-len(title)))...)
 }
 

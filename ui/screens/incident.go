@@ -8,6 +8,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/dataloss"
+	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/workflows"
@@ -64,7 +65,7 @@ func (s *Session) tell(i workflows.Incident) tea.Cmd {
 	v := overlay.NewViewer(s.Kit, msg.M("ui.chat.title"), func(w int) []string {
 		var out []string
 		for _, l := range said {
-			out = append(out, text.Wrap(l, min(w, readable))...)
+			out = append(out, text.Wrap(l, min(w, widget.Readable))...)
 		}
 		return out
 	})

@@ -2,6 +2,7 @@ package screens
 
 import (
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/theme"
 )
 
@@ -33,5 +34,5 @@ func (s *Session) layerTable(w int) []string {
 		}
 		rows = append(rows, row)
 	}
-	return s.table(cols, rows, -1, w)
+	return renderTable(s.T, zone.Row, cols, rows, -1, w)
 }

@@ -165,7 +165,7 @@ func (s *Session) memberTable(rows []member, chosen, w int) []string {
 			cells[i] = cells[i][:len(cols)]
 		}
 	}
-	return s.renderList(zone.Member, cols, cells, chosen, w)
+	return renderTable(s.T, zone.Member, cols, cells, chosen, w)
 }
 
 func (s *Session) memberCells(r member) []cell {

@@ -99,9 +99,9 @@ func (s *Session) showTables(node string) tea.Cmd {
 	v := overlay.NewViewer(s.Kit, msg.M("ui.tables.title", "node", node), func(w int) []string {
 		switch {
 		case t.err != nil:
-			return s.para(theme.Bad, errText(t.err), w, 10)
+			return s.paint().Paragraph(theme.Bad, errText(t.err), w, 10)
 		case t.text == "":
-			return s.para(theme.Dim, msg.M("ui.tables.asking"), w, 1)
+			return s.paint().Paragraph(theme.Dim, msg.M("ui.tables.asking"), w, 1)
 		}
 		return strings.Split(t.text, "\n")
 	})

@@ -25,7 +25,7 @@ func (s *Session) otherLines(w int) []string {
 	if len(units) == 0 {
 		return nil
 	}
-	return s.para(theme.Dim, msg.M("ui.other.there", "units", units, "key", keys.Label(keys.Other)), w, 2)
+	return s.paint().Paragraph(theme.Dim, msg.M("ui.other.there", "units", units, "key", keys.Label(keys.Other)), w, 2)
 }
 
 // goOther leaves for it; of several the operator chooses one.

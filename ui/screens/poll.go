@@ -166,5 +166,5 @@ func (s *Session) RenderStatusBand(w int) string {
 	if _, canPoll := s.Back.(monitor.Source); canPoll && slices.ContainsFunc(s.Facts.Nodes, monitor.CanPoll) {
 		staleAfter = dashboard.StaleAfter
 	}
-	return dashboard.Renderer{T: s.T, P: s.P, Now: s.Now()}.RenderBand(s.evaluateStatus(), staleAfter, w)
+	return dashboard.Renderer{Painter: s.paint(), Now: s.Now()}.RenderBand(s.evaluateStatus(), staleAfter, w)
 }

@@ -202,7 +202,7 @@ func (r *Report) Lines(w, h int) []string {
 
 func (s *Session) buildReportView(r backend.Report) reportview.View {
 	return reportview.View{
-		T: s.T, P: s.P, Report: r, Selected: -1, CanStart: canStart, RenderCommands: s.fixCommands, RenderCommand: s.commandToCopy,
+		T: s.T, P: s.P, Report: r, Selected: -1, CanStart: canStart, RenderCommands: s.paint().RenderCommands, RenderCommand: s.paint().RenderCommand,
 	}
 }
 

@@ -145,7 +145,7 @@ func (s *Session) struck() tea.Cmd {
 	s.Forget()
 	s.Overlays.Close(s.seat.notice)
 	s.seat.notice = overlay.NewViewer(s.Kit, msg.M("host.struck.title"), func(w int) []string {
-		return s.para(theme.Plain, msg.M("host.struck.text"), w, 4)
+		return s.paint().Paragraph(theme.Plain, msg.M("host.struck.text"), w, 4)
 	})
 	s.appear(s.seat.notice)
 	return tea.Batch(s.keep(), s.Collect())
@@ -161,7 +161,7 @@ func (halt) Title() msg.Msg { return msg.M("host.halt.title") }
 
 // Lines implements overlay.Overlay.
 func (h halt) Lines(w, _ int) []string {
-	return append(h.s.para(theme.Strong, msg.M("host.halt.text"), w, 3),
+	return append(h.s.paint().Paragraph(theme.Strong, msg.M("host.halt.text"), w, 3),
 		h.s.T.S(theme.Dim, text.Clock(h.s.Now().Sub(h.s.seat.halted))))
 }
 

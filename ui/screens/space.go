@@ -114,7 +114,7 @@ func (p *space) Press(press keys.Press) tea.Cmd {
 func (p *space) Lines(w, h int) []string {
 	polls := p.s.polls()
 	v := dashboard.Space{
-		Renderer: dashboard.Renderer{T: p.s.T, P: p.s.P, Now: p.s.Now()},
+		Renderer: dashboard.Renderer{Painter: p.s.paint(), Now: p.s.Now()},
 		Usage:    polls.usage, UsageAt: polls.usageAt, Measuring: polls.inFlight[pollKey{kind: pollUsage}], Planning: p.planning,
 	}
 	if n, ok := p.findLargest(); ok {

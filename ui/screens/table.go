@@ -1,6 +1,8 @@
 package screens
 
 import (
+	"strings"
+
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/text"
@@ -24,14 +26,9 @@ type cell struct {
 	token theme.Token
 }
 
-// table renders rows under a header line, with a cursor before the chosen row
-// (none when chosen is negative). No row is ever wrapped.
-func (s *Session) table(cols []column, rows [][]cell, chosen, w int) []string {
-	return s.renderList(zone.Row, cols, rows, chosen, w)
-}
-
-// renderList is table for rows that are zones of a kind. A table without a cursor has no zones.
-func (s *Session) renderList(kind zone.Kind, cols []column, rows [][]cell, chosen, w int) []string {
+// renderTable renders rows under a header line, with a cursor before the chosen row. No row is ever wrapped. The rows
+// are zones of a kind, unless chosen is negative: then there is no cursor.
+func renderTable(t *theme.Theme, kind zone.Kind, cols []column, rows [][]cell, chosen, w int) []string {
 	widths := make([]int, len(cols))
 	for i, c := range cols {
 		widths[i] = max(c.min, text.Width(c.title))
@@ -41,34 +38,27 @@ func (s *Session) renderList(kind zone.Kind, cols []column, rows [][]cell, chose
 	}
 	shown := fit(cols, widths, w-2)
 	out := make([]string, 0, len(rows)+1)
-	head := "  "
+	cells := make([]string, len(shown))
 	for n, i := range shown {
-		head += gap(n) + align(cols[i].title, widths[i], cols[i])
+		cells[n] = align(cols[i].title, widths[i], cols[i])
 	}
-	out = append(out, s.T.S(theme.Dim, text.Cut(head, w)))
+	out = append(out, t.S(theme.Dim, text.Cut("  "+strings.Join(cells, "  "), w)))
 	for at, r := range rows {
-		line := ""
 		for n, i := range shown {
 			token := r[i].token
 			if at == chosen && token == theme.Plain {
 				token = theme.Strong
 			}
-			line += gap(n) + s.T.S(token, align(r[i].text, widths[i], cols[i]))
+			cells[n] = t.S(token, align(r[i].text, widths[i], cols[i]))
 		}
+		line := strings.Join(cells, "  ")
 		if chosen < 0 {
 			out = append(out, text.Cut("  "+line, w))
 		} else {
-			out = append(out, widget.ListRow(s.T, zone.Target{Kind: kind, Index: at}, at == chosen, line, w))
+			out = append(out, widget.ListRow(t, zone.Target{Kind: kind, Index: at}, at == chosen, line, w))
 		}
 	}
 	return out
-}
-
-func gap(n int) string {
-	if n == 0 {
-		return ""
-	}
-	return "  "
 }
 
 func align(t string, w int, c column) string {

@@ -23,7 +23,7 @@ func refused(s *Session, title msg.Msg, err error, again func() tea.Cmd) overlay
 	}
 	field := overlay.Field{Label: msg.M("ui.confirm.name", "cluster", s.Info.Name), Want: s.Info.Name}
 	return overlay.NewConfirm(s.Kit, msg.M("ui.takeover.title"), func(w int) []string {
-		return append(s.para(theme.Warn, engine.Explain(held), w, 8), s.para(theme.Plain, msg.M("ui.takeover.text"), w, 4)...)
+		return append(s.paint().Paragraph(theme.Warn, engine.Explain(held), w, 8), s.paint().Paragraph(theme.Plain, msg.M("ui.takeover.text"), w, 4)...)
 	}, []overlay.Field{field}, func([]string) tea.Cmd {
 		taker.TakeOver(held)
 		return again()

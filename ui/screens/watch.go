@@ -81,7 +81,7 @@ func (s *Session) underwayLines(w, most int) []string {
 		if i == 0 {
 			token = theme.Warn
 		}
-		out = append(out, s.para(token, msg.Raw(said), w, 3)...)
+		out = append(out, s.paint().Paragraph(token, msg.Raw(said), w, 3)...)
 	}
 	return out[:min(len(out), most)]
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/novatui/novatui/internal/view/monitor"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/keys"
-	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 )
 
@@ -22,7 +21,7 @@ func (v View) buildAttention(w, h int) widget.Panel {
 	panel := widget.Panel{Title: v.P.T("ui.dash.attention"), Lines: v.ListAttention(w - widget.PanelFrame)}
 	if rows := h - 2; len(panel.Lines) > rows && rows > 0 {
 		more := v.T.S(theme.Dim, v.P.T("ui.more", "n", len(panel.Lines)-rows+1))
-		panel.Lines[rows-1] = more + "  " + v.formatKey(keys.Label(keys.More), "ui.dash.key.show-all")
+		panel.Lines[rows-1] = more + "  " + v.FormatKey(keys.More, "ui.dash.key.show-all")
 	}
 	return panel
 }
@@ -45,19 +44,19 @@ func (v View) ListAttention(w int) []string {
 	}
 	var lines []string
 	for _, m := range warnings {
-		lines = append(lines, v.wrapMarked(theme.Caution, theme.Warn, m, w)...)
+		lines = append(lines, v.WrapMarked(theme.Caution, theme.Warn, theme.Plain, m, w)...)
 	}
 	if len(lines) > 0 && len(passed) > 0 {
 		lines = append(lines, "")
 	}
 	for _, m := range passed {
-		lines = append(lines, v.wrapMarked(theme.Done, theme.Good, m, w)...)
+		lines = append(lines, v.WrapMarked(theme.Done, theme.Good, theme.Plain, m, w)...)
 	}
 	lines = append(lines, v.wrapPotentialLoss(w)...)
 	if v.Verdict.Kubernetes.Deploys == etcdops.ClaimWorking {
-		return append(lines, v.wrapMarked(theme.Done, theme.Good, v.Impact, w)...)
+		return append(lines, v.WrapMarked(theme.Done, theme.Good, theme.Plain, v.Impact, w)...)
 	}
-	return append(lines, v.wrapMarked(theme.Unknown, theme.Dim, v.Impact, w)...)
+	return append(lines, v.WrapMarked(theme.Unknown, theme.Dim, theme.Plain, v.Impact, w)...)
 }
 
 // wrapPotentialLoss returns what a disaster would lose. That counts as a passed check only with a WAL archive that runs.
@@ -67,22 +66,9 @@ func (v View) wrapPotentialLoss(w int) []string {
 	case !v.Confirmed:
 		return nil
 	case loss.DisksLost.Source == etcdops.LossSourceArchive && len(loss.Warnings) == 0:
-		return v.wrapMarked(theme.Done, theme.Good, loss.Describe(v.P.Age), w)
+		return v.WrapMarked(theme.Done, theme.Good, theme.Plain, loss.Describe(v.P.Age), w)
 	}
-	return v.wrapMarked(theme.Unknown, theme.Dim, loss.Describe(v.P.Age), w)
-}
-
-// wrapMarked returns a message behind a mark, with its commands on lines of their own.
-func (v Renderer) wrapMarked(mark theme.Mark, token theme.Token, m msg.Msg, w int) []string {
-	if m.Zero() {
-		return nil
-	}
-	lead := v.T.S(token, v.T.Glyph(mark)) + " "
-	lines := text.Wrap(v.P.Whole(m), w-text.Width(lead))
-	for i := range lines {
-		lines[i], lead = lead+lines[i], text.Spaces(text.Width(lead))
-	}
-	return lines
+	return v.WrapMarked(theme.Unknown, theme.Dim, theme.Plain, loss.Describe(v.P.Age), w)
 }
 
 // FindNewestSnapshot returns the time of the newest usable snapshot that was seen, or zero. A data directory is none.

@@ -8,6 +8,8 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/ui/internal/widget"
+	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 )
@@ -26,7 +28,7 @@ func TestLocalSnapshotIsNotCountedAsOneOnTheNodes(t *testing.T) {
 }
 
 func TestAttentionShowsThePotentialLoss(t *testing.T) {
-	v := View{Renderer: Renderer{T: theme.New(false, false), P: text.New("en")}, Confirmed: true}
+	v := View{Renderer: Renderer{Painter: widget.Painter{Kit: overlay.Kit{T: theme.New(false, false), P: text.New("en")}}}, Confirmed: true}
 	v.Verdict.PotentialLoss = etcdops.PotentialLoss{
 		DatabasesLost: etcdops.LossEstimate{Source: etcdops.LossSourceUnknown},
 		DisksLost:     etcdops.LossEstimate{Source: etcdops.LossSourceArchive, Seconds: new(int64(600))},

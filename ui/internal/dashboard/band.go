@@ -19,8 +19,7 @@ const StaleAfter = 5 * time.Second
 
 // Renderer has what every part is drawn with.
 type Renderer struct {
-	T   *theme.Theme
-	P   *text.Printer
+	widget.Painter
 	Now time.Time
 }
 

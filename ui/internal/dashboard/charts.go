@@ -76,12 +76,12 @@ func (v View) buildUsage(w, h int) widget.Panel {
 	case v.Measuring:
 		footer = append(footer, v.T.Status(theme.Busy, theme.Accent, v.P.T("ui.dash.usage.measuring")))
 	case u.Error != "":
-		footer = append(footer, v.wrapMarked(theme.Caution, theme.Warn, msg.M("ui.dash.usage.failed", "error", u.Error), w)...)
+		footer = append(footer, v.WrapMarked(theme.Caution, theme.Warn, theme.Plain, msg.M("ui.dash.usage.failed", "error", u.Error), w)...)
 	case u.Measured():
 		size, quota, bars = u.SizeBytes, u.QuotaBytes, v.listKinds(u, h-3)
 		footer = []string{v.T.S(theme.Dim, v.P.T("ui.dash.usage.measured", "node", u.Node, "age", v.P.Age(v.Now.Sub(v.UsageAt))))}
 	case v.CanMeasure:
-		footer = append(footer, v.formatKey(keys.Label(keys.Usage), "ui.dash.key.usage"))
+		footer = append(footer, v.FormatKey(keys.Usage, "ui.dash.key.usage"))
 	}
 	if size == 0 {
 		return panel

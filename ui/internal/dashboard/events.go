@@ -79,7 +79,7 @@ func (v View) buildEvents(w int) widget.Panel {
 		rows = append(rows, r)
 	}
 	slices.SortStableFunc(rows, func(a, b row) int { return b.at.Compare(a.at) })
-	panel := widget.Panel{Title: v.P.T("ui.dash.events"), Note: v.formatKey(keys.Label(keys.Log), "ui.dash.key.log")}
+	panel := widget.Panel{Title: v.P.T("ui.dash.events"), Note: v.FormatKey(keys.Log, "ui.dash.key.log")}
 	const ageWidth = 7
 	for _, r := range rows {
 		age := v.T.S(theme.Dim, text.Right(v.P.Age(v.Now.Sub(r.at)), ageWidth))

@@ -63,7 +63,7 @@ func (s Space) buildTotals(w int) widget.Panel {
 	panel := widget.Panel{Title: s.P.T("ui.space.title"), Focused: true}
 	n, u := s.Largest, s.Usage
 	if n.Node == "" {
-		panel.Lines = s.wrapMarked(theme.Unknown, theme.Warn, msg.M("ui.space.no-member"), w)
+		panel.Lines = s.WrapMarked(theme.Unknown, theme.Warn, theme.Plain, msg.M("ui.space.no-member"), w)
 		return panel
 	}
 	size, quota := n.Endpoint.DBSize, n.Quota()
@@ -83,7 +83,7 @@ func (s Space) buildTotals(w int) widget.Panel {
 	case s.Measuring:
 		panel.Lines = append(panel.Lines, s.T.Status(theme.Busy, theme.Accent, s.P.T("ui.dash.usage.measuring")))
 	case u.Error != "":
-		panel.Lines = append(panel.Lines, s.wrapMarked(theme.Caution, theme.Warn, msg.M("ui.dash.usage.failed", "error", u.Error), w)...)
+		panel.Lines = append(panel.Lines, s.WrapMarked(theme.Caution, theme.Warn, theme.Plain, msg.M("ui.dash.usage.failed", "error", u.Error), w)...)
 	}
 	return panel
 }

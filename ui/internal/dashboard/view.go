@@ -82,17 +82,9 @@ func (v View) renderMembers(w, h int) []string {
 	return panel.Render(v.T, w, min(h, len(panel.Lines)+2))
 }
 
-// formatKey returns a key with what it does, as the footer has them.
-func (v View) formatKey(key, help string) string {
-	return v.T.S(theme.Accent, key) + " " + v.T.S(theme.Dim, v.P.T(help))
-}
-
 // alignLabels returns the texts of message ids, dimmed and padded to one width, and that width.
 func (v View) alignLabels(ids ...string) ([]string, int) {
-	width := 0
-	for _, id := range ids {
-		width = max(width, text.Width(v.P.T(id))+2)
-	}
+	width := v.MeasureLabels(ids...)
 	labels := make([]string, len(ids))
 	for i, id := range ids {
 		labels[i] = v.T.S(theme.Dim, text.Left(v.P.T(id), width))

@@ -177,9 +177,7 @@ func (p *screen) buildDetail(w int) widget.Panel {
 		lines = append(lines, renderText(p.s, theme.Warn, msg.M("task.unavailable", "name", s.Name, "programs", s.Missing), w)...)
 	}
 	lines = append(lines, "", t.S(theme.Dim, "$ ")+t.S(theme.Command, p.formatCommand()))
-	for _, line := range text.Wrap(p.s.P.T("ui.drills.in-lab", "cluster", p.s.Info.Name), w) {
-		lines = append(lines, t.S(theme.Dim, line))
-	}
+	lines = append(lines, widget.Painter{Kit: p.s.Kit}.WrapText(theme.Dim, p.s.P.T("ui.drills.in-lab", "cluster", p.s.Info.Name), w)...)
 	lines = append(lines, "")
 	for line := range strings.Lines(words.Story) {
 		lines = append(lines, t.S(theme.Command, text.Clean(strings.TrimSpace(line))))

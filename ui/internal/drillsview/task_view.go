@@ -106,9 +106,7 @@ func renderText(s *screens.Session, token theme.Token, m msg.Msg, w int) (lines 
 		if block.Command {
 			style = theme.Command
 		}
-		for _, line := range text.Wrap(block.Text, min(w, maxTextWidth)) {
-			lines = append(lines, s.T.S(style, line))
-		}
+		lines = append(lines, widget.Painter{Kit: s.Kit}.WrapText(style, block.Text, min(w, maxTextWidth))...)
 	}
 	return lines
 }

@@ -24,7 +24,7 @@ type detail struct {
 	tooWide bool
 }
 
-func (d detail) join() []string { return joinBlocks(d.before, d.commands, d.after) }
+func (d detail) join() []string { return widget.JoinBlocks(d.before, d.commands, d.after) }
 
 func indent(lines []string) []string { return widget.Hang(text.Spaces(indentWidth), lines) }
 
@@ -125,7 +125,7 @@ func renderWarning(k overlay.Kit, warning runbook.Warning, w int) []string {
 func (r *screen) renderWarnings(w int) []string {
 	var lines []string
 	for _, warning := range r.seen.Warnings {
-		lines = joinBlocks(lines, renderWarning(r.s.Kit, warning, w))
+		lines = widget.JoinBlocks(lines, renderWarning(r.s.Kit, warning, w))
 	}
 	return lines
 }

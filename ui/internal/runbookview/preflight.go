@@ -233,7 +233,7 @@ func (p *preflight) buildChecks(v planview.View, w, h int) widget.Panel {
 	if p.isRefused() {
 		lead = wrap(k, theme.Strong, msg.M("ui.manual.refused"), w)
 	}
-	lines := joinBlocks(lead, v.RenderFindings(w), v.RenderManualTerms(w), v.RenderPassed(w))
+	lines := widget.JoinBlocks(lead, v.RenderFindings(w), v.RenderManualTerms(w), v.RenderPassed(w))
 	p.page = max(1, h-borderRows)
 	p.top = max(0, min(p.top, len(lines)-p.page))
 	panel := widget.Panel{Title: k.P.T("ui.plan.preflight"), Note: v.RenderCheckCounts(), Lines: lines[p.top:], Focused: true}

@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/distro/runbook"
 	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
@@ -81,10 +82,10 @@ func (r *screen) formatBanner() string {
 	k := r.s.Kit
 	hint := wrap(k, theme.Dim, msg.M("ui.manual.shell.hint"), plainWidth)
 	if r.onWarning {
-		return formatLines(k, joinBlocks(hint, r.renderWarnings(plainWidth)))
+		return formatLines(k, widget.JoinBlocks(hint, r.renderWarnings(plainWidth)))
 	}
 	selected := r.listRows()[r.at]
-	return formatLines(k, joinBlocks(hint, r.renderWarnings(plainWidth), slices.Concat(
+	return formatLines(k, widget.JoinBlocks(hint, r.renderWarnings(plainWidth), slices.Concat(
 		[]string{k.T.S(theme.Accent, k.P.S(selected.name()))}, r.renderPreface(selected, plainWidth), renderVerify(k, selected.Step, plainWidth),
 	), listCommandLines(selected.Commands)))
 }
@@ -118,7 +119,7 @@ func formatRunbook(p *text.Printer, plan workflows.Opened) string {
 		if !step.Verify.Zero() {
 			head = append(head, text.Wrap(p.Whole(describeExpected(step.Step)), plainWidth)...)
 		}
-		lines = joinBlocks(lines, head, listCommandLines(step.Commands))
+		lines = widget.JoinBlocks(lines, head, listCommandLines(step.Commands))
 	}
 	return strings.Join(lines, "\n") + "\n"
 }

@@ -49,7 +49,7 @@ func (r *screen) RenderBand(w int) string {
 		return ""
 	}
 	status := new(monitor.Monitor).Evaluate(seen.Facts, seen.Verdict, seen.Facts.CollectedAt)
-	return dashboard.Renderer{T: k.T, P: k.P, Now: r.s.Now()}.RenderBand(status, staleAfter, w)
+	return dashboard.Renderer{Painter: widget.Painter{Kit: k}, Now: r.s.Now()}.RenderBand(status, staleAfter, w)
 }
 
 func (r *screen) Lines(w, h int) []string {
@@ -166,36 +166,19 @@ func (r *screen) renderDetail(d detail, w, h int) []string {
 	return slices.Concat(rules[:1], lines, make([]string, rows-len(lines)), rules[1:])
 }
 
+// maxTextWidth is the widest that a sentence of a runbook gets.
+const maxTextWidth = 110
+
 // wrap returns a message in lines of at most w cells.
 func wrap(k overlay.Kit, token theme.Token, m msg.Msg, w int) []string {
-	const readable = 110
-	if m.Zero() {
-		return nil
-	}
-	lines := text.Wrap(k.P.Whole(m), min(w, readable))
-	for i, line := range lines {
-		lines[i] = k.T.S(token, line)
-	}
-	return lines
+	return widget.Painter{Kit: k}.Wrap(token, m, min(w, maxTextWidth))
 }
 
-// wrapMarked is wrap behind a mark.
+// wrapMarked is wrap behind a mark. Only a warning is coloured throughout.
 func wrapMarked(k overlay.Kit, mark theme.Mark, token theme.Token, m msg.Msg, w int) []string {
-	lead := k.T.S(token, k.T.Glyph(mark)) + " "
-	if token != theme.Warn {
-		token = theme.Plain
+	p, body := widget.Painter{Kit: k}, theme.Plain
+	if token == theme.Warn {
+		body = token
 	}
-	return widget.Hang(lead, wrap(k, token, m, w-text.Width(lead)))
-}
-
-// joinBlocks returns the blocks that are not empty, with an empty line between them.
-func joinBlocks(blocks ...[]string) []string {
-	var lines []string
-	for _, block := range blocks {
-		if len(lines) > 0 && len(block) > 0 {
-			lines = append(lines, "")
-		}
-		lines = append(lines, block...)
-	}
-	return lines
+	return p.WrapMarked(mark, token, body, m, min(w, maxTextWidth+text.Width(p.FormatMark(mark, token))))
 }

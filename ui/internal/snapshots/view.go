@@ -119,9 +119,7 @@ func (p *screen) renderTree(w, h int) []string {
 		}
 	}
 	for _, note := range p.describeMarks() {
-		for _, line := range text.Wrap(p.s.P.S(note), inner) {
-			panel.Lines = append(panel.Lines, t.S(theme.Warn, line))
-		}
+		panel.Lines = append(panel.Lines, widget.Painter{Kit: p.s.Kit}.WrapText(theme.Warn, p.s.P.S(note), inner)...)
 	}
 	if tree.Omitted > 0 {
 		panel.Lines = append(panel.Lines, t.Status(theme.Caution, theme.Warn, p.s.P.T("ui.snapshots.omitted", "n", tree.Omitted)))

@@ -22,15 +22,7 @@ func storyLine(line string, w int) []string {
 		at = i + 2
 	}
 	if column := text.Width(line[:at]); column > 0 && column < w/2 {
-		var out []string
-		for i, l := range text.Wrap(line[at:], w-column) {
-			if lead := line[:at]; i == 0 {
-				out = append(out, lead+l)
-			} else {
-				out = append(out, text.Spaces(column)+l)
-			}
-		}
-		return out
+		return Hang(line[:at], text.Wrap(line[at:], w-column))
 	}
 	return text.Wrap(line, w)
 }

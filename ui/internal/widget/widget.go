@@ -1,8 +1,9 @@
-// Package widget draws the panels, gauges and charts of the wizard. Every function returns lines of exactly the width
+// Package widget draws the text, panels, gauges and charts of the wizard. All but text has exactly the width
 // that it is given. Theme.Fold replaces the glyphs on terminals without UTF-8.
 package widget
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/charmbracelet/x/ansi"
@@ -101,6 +102,21 @@ func Hang(lead string, lines []string) []string {
 	for i, line := range lines {
 		lines[i] = lead + line
 		lead = text.Spaces(text.Width(lead))
+	}
+	return lines
+}
+
+// Indent returns lines with n spaces before each.
+func Indent(lines []string, n int) []string { return Hang(text.Spaces(n), slices.Clone(lines)) }
+
+// JoinBlocks returns the blocks that are not empty, with an empty line between them.
+func JoinBlocks(blocks ...[]string) []string {
+	var lines []string
+	for _, block := range blocks {
+		if len(lines) > 0 && len(block) > 0 {
+			lines = append(lines, "")
+		}
+		lines = append(lines, block...)
 	}
 	return lines
 }
