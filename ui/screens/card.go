@@ -9,7 +9,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/internal/logtail"
-	"github.com/novatui/novatui/ui/internal/planview"
+	"github.com/novatui/novatui/ui/internal/planterms"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
@@ -225,7 +225,7 @@ func (s *Session) guardLines(findings []engine.Finding, facts bool, w int) []str
 
 func guardLook(f engine.Finding) look {
 	switch {
-	case f.Result == engine.Block && f.Overridden, f.Result == engine.Warn, planview.NeedsConsent(f):
+	case f.Result == engine.Block && f.Overridden, f.Result == engine.Warn, planterms.NeedsConsent(f):
 		return look{theme.Caution, theme.Warn}
 	case f.Result == engine.Block:
 		return look{theme.Fail, theme.Bad}
@@ -240,7 +240,7 @@ func (s *Session) guardLine(f engine.Finding, facts bool, w int) []string {
 		title = text.Clean(f.ID)
 	}
 	word, prompt := s.P.Or("ui.guard."+string(f.Result), string(f.Result)), "ui.guard.override"
-	if planview.NeedsConsent(f) {
+	if planterms.NeedsConsent(f) {
 		word, prompt = s.P.T("ui.guard.warn"), "recovery.guard.accept"
 	}
 	lead := s.T.Status(l.mark, l.token, word)

@@ -9,7 +9,6 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/backend"
-	"github.com/novatui/novatui/ui/internal/fixlist"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/workflows"
@@ -20,9 +19,9 @@ import (
 // healthy one.
 type Choose struct {
 	s     *Session
-	owner Screen     // the screen that shows it
-	on    fixlist.ID // under the cursor; empty for the recommended one
-	pane  int        // 0 procedures, 1 nodes, 2 snapshots
+	owner Screen // the screen that shows it
+	on    fixID  // under the cursor; empty for the recommended one
+	pane  int    // 0 procedures, 1 nodes, 2 snapshots
 
 	picked map[etcdops.Procedure]map[string]bool // nodes chosen by the operator
 	// pickedFor are the recommended nodes for which that choice holds.
@@ -43,7 +42,7 @@ type Choose struct {
 	planning int // number of the request under way, 0 for none
 	asked    int
 	cancel   context.CancelFunc
-	progress *fixlist.Progress // of a recovery in that request
+	progress *recoveryProgress // of a recovery in that request
 }
 
 type (
@@ -66,7 +65,7 @@ func NewChoose(s *Session) *Choose {
 	c := newFixPanel(s, nil)
 	c.owner = c
 	if first, ok := c.current(); ok {
-		c.on = first.ID()
+		c.on = first.id()
 	}
 	return c
 }
@@ -142,7 +141,7 @@ func (c *Choose) click(t zone.Target) {
 // options are the assessed procedures: the recommended one first, then what
 // may be done, and the rest only when it was asked for. A recommendation that is no procedure of ours
 // (fix the cause) is put in front.
-func (c *Choose) options() []fixlist.Fix {
+func (c *Choose) options() []fix {
 	list := c.ranked()
 	if c.all {
 		return list
@@ -151,22 +150,22 @@ func (c *Choose) options() []fixlist.Fix {
 }
 
 // impossible reports whether a procedure is hidden as long as nobody asks for it.
-func (c *Choose) impossible(a fixlist.Fix) bool {
-	return a.Verdict == backend.Blocked && a.Procedure != c.s.Verdict.Recommended.Procedure && a.ID() != c.on && !a.OnlyIfGone()
+func (c *Choose) impossible(a fix) bool {
+	return a.Verdict == backend.Blocked && a.Procedure != c.s.Verdict.Recommended.Procedure && a.id() != c.on && !a.OnlyIfGone()
 }
 
-func (c *Choose) ranked() []fixlist.Fix { return fixlist.List(c.s.Facts, c.s.Verdict, c.s.Assessed) }
+func (c *Choose) ranked() []fix { return listFixes(c.s.Facts, c.s.Verdict, c.s.Assessed) }
 
 // at is the place of the cursor: it stays on its procedure when fresh facts
 // change the order, so that enter plans what was read.
-func (c *Choose) at(list []fixlist.Fix) int {
-	return max(0, slices.IndexFunc(list, func(a fixlist.Fix) bool { return a.ID() == c.on }))
+func (c *Choose) at(list []fix) int {
+	return max(0, slices.IndexFunc(list, func(a fix) bool { return a.id() == c.on }))
 }
 
-func (c *Choose) current() (fixlist.Fix, bool) {
+func (c *Choose) current() (fix, bool) {
 	list := c.options()
 	if len(list) == 0 {
-		return fixlist.Fix{}, false
+		return fix{}, false
 	}
 	return list[c.at(list)], true
 }
@@ -182,7 +181,7 @@ func choosesNodes(p etcdops.Procedure) bool {
 }
 
 // nodes are the nodes that the procedure would act on.
-func (c *Choose) nodes(a fixlist.Fix) []string {
+func (c *Choose) nodes(a fix) []string {
 	picked, ok := c.picked[a.Procedure]
 	if !ok {
 		return a.Nodes
@@ -197,7 +196,7 @@ func (c *Choose) nodes(a fixlist.Fix) []string {
 }
 
 // toggle takes a node in or out, or chooses another one where a procedure is for one node.
-func (c *Choose) toggle(a fixlist.Fix, node string) {
+func (c *Choose) toggle(a fix, node string) {
 	on := slices.Contains(c.nodes(a), node)
 	picked := map[string]bool{}
 	if workflows.ScopeOf(a.Procedure) == workflows.SomeNodes {
@@ -210,11 +209,11 @@ func (c *Choose) toggle(a fixlist.Fix, node string) {
 }
 
 // panes are what can be moved between for a procedure.
-func (c *Choose) panes(a fixlist.Fix) []int {
+func (c *Choose) panes(a fix) []int {
 	switch {
 	case byHand(a.Procedure):
 		return []int{0}
-	case a.NeedsSnapshot() && len(c.snapshots) > 0:
+	case a.needsSnapshot() && len(c.snapshots) > 0:
 		return []int{0, 2}
 	case choosesNodes(a.Procedure):
 		return []int{0, 1}
@@ -244,7 +243,7 @@ func (c *Choose) Keys() keys.Map {
 		back.Foot = false
 	}
 	if c.s.offersFiles() {
-		needed := a.NeedsSnapshot() || c.s.Facts.IsBlank() || c.s.Verdict.Recommended.LacksSnapshot
+		needed := a.needsSnapshot() || c.s.Facts.IsBlank() || c.s.Verdict.Recommended.LacksSnapshot
 		m = append(m, keys.Binding{Action: keys.File, Help: "ui.key.file", Foot: needed})
 	}
 	if c.pane == 1 {
@@ -291,10 +290,10 @@ func (c *Choose) Press(p keys.Press) tea.Cmd {
 	case keys.More:
 		c.all = !c.all
 	case keys.Guards:
-		c.on = a.ID() // What is being read stays selected.
+		c.on = a.id() // What is being read stays selected.
 		c.s.Open(c.guards(a))
 	case keys.Runbook:
-		c.on = a.ID()
+		c.on = a.id()
 		c.s.Open(c.describe(a))
 	case keys.Evidence:
 		c.s.Open(c.causes())
@@ -320,10 +319,10 @@ func (c *Choose) back() tea.Cmd {
 	return nil
 }
 
-func (c *Choose) nextPane(a fixlist.Fix) {
+func (c *Choose) nextPane(a fix) {
 	panes := c.panes(a)
 	if len(panes) > 1 {
-		c.on = a.ID()
+		c.on = a.id()
 	}
 	c.nodeAt = max(0, slices.IndexFunc(c.s.NodeNames(), func(n string) bool { return slices.Contains(c.nodes(a), n) }))
 	c.pane = panes[(slices.Index(panes, c.pane)+1)%len(panes)]
@@ -338,7 +337,7 @@ func (c *Choose) move(down bool) {
 	switch c.pane {
 	case 0:
 		list := c.options()
-		c.on, c.enterWhenListed = list[bounded(c.at(list), len(list))].ID(), false
+		c.on, c.enterWhenListed = list[bounded(c.at(list), len(list))].id(), false
 	case 1:
 		c.nodeAt = bounded(c.nodeAt, len(c.s.Info.Nodes))
 	case 2:
@@ -346,10 +345,10 @@ func (c *Choose) move(down bool) {
 	}
 }
 
-func (c *Choose) pick(a fixlist.Fix, i int) {
+func (c *Choose) pick(a fix, i int) {
 	switch {
 	case c.pane == 0 && i < len(c.options()):
-		c.on = c.options()[i].ID()
+		c.on = c.options()[i].id()
 	case c.pane == 1 && i < len(c.s.Info.Nodes):
 		c.nodeAt = i
 		c.toggle(a, c.s.NodeNames()[i])
@@ -358,7 +357,7 @@ func (c *Choose) pick(a fixlist.Fix, i int) {
 	}
 }
 
-func (c *Choose) enter(a fixlist.Fix) (cmd tea.Cmd) {
+func (c *Choose) enter(a fix) (cmd tea.Cmd) {
 	switch {
 	case c.planning != 0:
 		return nil
@@ -368,23 +367,23 @@ func (c *Choose) enter(a fixlist.Fix) (cmd tea.Cmd) {
 	case a.Verdict == backend.Blocked:
 		c.s.Open(c.guards(a))
 		return nil
-	case a.NeedsSnapshot() && (!c.snapDone || c.snapErr != nil || len(c.snapshots) == 0):
+	case a.needsSnapshot() && (!c.snapDone || c.snapErr != nil || len(c.snapshots) == 0):
 		return c.seekSnapshot(a)
 	case a.Procedure == etcdops.ProcedureRebuild && c.s.Facts.FullBackup == "" && c.s.offersFiles():
 		return c.s.pickFile(true)
 	case c.towardsSnapshots(a):
-		c.on, c.pane = a.ID(), 2
+		c.on, c.pane = a.id(), 2
 		return nil
 	}
 	req := c.buildRequest(a)
 	if choosesNodes(a.Procedure) && len(req.Nodes) == 0 {
-		c.on, c.pane = a.ID(), 1
+		c.on, c.pane = a.id(), 1
 		c.s.Flash(msg.M("ui.choose.nonode"))
 		return nil
 	}
 	if c.progress = nil; a.Recovery != "" {
 		c.progress = &c.s.recovery
-		req.Progress = c.progress.Update
+		req.Progress = c.progress.update
 	}
 	c.yieldCheck(a)
 	c.asked++

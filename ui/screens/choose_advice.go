@@ -7,7 +7,6 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/backend"
-	"github.com/novatui/novatui/ui/internal/fixlist"
 	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows"
 )
@@ -68,12 +67,12 @@ func (s *Session) describeIfGone() msg.Msg {
 }
 
 // explainFix returns why a procedure is recommended, or what counts against it, or else what it does.
-func (s *Session) explainFix(a fixlist.Fix) msg.Msg {
+func (s *Session) explainFix(a fix) msg.Msg {
 	switch r := s.Verdict.Recommended; {
 	case a.Recommended && !r.Why.Zero():
 		return r.Why
-	case !a.Explain().Zero() && a.Verdict != backend.Blocked:
-		return a.Explain()
+	case !a.explain().Zero() && a.Verdict != backend.Blocked:
+		return a.explain()
 	case !a.Why.Zero():
 		return msg.M("ui.choose.why", "why", strings.TrimRight(s.P.S(a.Why), ".")) // Some are sentences, others clauses.
 	}

@@ -3,6 +3,7 @@ package screens
 import (
 	"context"
 	"slices"
+	"sync/atomic"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -10,7 +11,8 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/ui/backend"
-	"github.com/novatui/novatui/ui/internal/fixlist"
+	"github.com/novatui/novatui/ui/internal/widget"
+	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
@@ -31,9 +33,9 @@ type lossChecked struct {
 }
 
 // buildRequest returns the request for a fix with the operator's choices.
-func (c *Choose) buildRequest(a fixlist.Fix) backend.PlanRequest {
+func (c *Choose) buildRequest(a fix) backend.PlanRequest {
 	req := backend.PlanRequest{Procedure: a.Procedure, Nodes: c.nodes(a), Gone: a.Gone, Recovery: a.Recovery}
-	if a.NeedsSnapshot() {
+	if a.needsSnapshot() {
 		snapshot, _ := c.findSnapshot()
 		req.Snapshot, req.SnapshotNode = snapshot.Path, snapshot.Node
 	} else if a.Procedure == etcdops.ProcedureRebuild {
@@ -52,7 +54,7 @@ func (c *Choose) checkLoss() (cmd tea.Cmd) {
 	var req backend.PlanRequest
 	situation := ""
 	_, unfinished := s.halfDone()
-	if at := slices.IndexFunc(list, func(a fixlist.Fix) bool { return a.Recovery != "" && a.Verdict != backend.Blocked }); at >= 0 && !unfinished && s.Manual == nil {
+	if at := slices.IndexFunc(list, func(a fix) bool { return a.Recovery != "" && a.Verdict != backend.Blocked }); at >= 0 && !unfinished && s.Manual == nil {
 		if req = c.buildRequest(list[at]); req.Snapshot != "" || req.Recovery == etcdops.RecoveryRescue {
 			situation = req.IdentifySituation(s.Facts)
 		}
@@ -64,7 +66,7 @@ func (c *Choose) checkLoss() (cmd tea.Cmd) {
 		return nil
 	}
 	check := &lossCheck{situation: situation}
-	req.Progress = s.recovery.Restart()
+	req.Progress = s.recovery.restart()
 	cmd, check.cancel = s.DoCancellable(func(ctx context.Context) tea.Msg {
 		loss, err := checker.CheckLoss(ctx, req)
 		if err != nil {
@@ -84,18 +86,18 @@ func (s *Session) dropLossCheck() {
 }
 
 // yieldCheck ends a running check that the plan of a fix cannot use, and would wait for.
-func (c *Choose) yieldCheck(a fixlist.Fix) {
+func (c *Choose) yieldCheck(a fix) {
 	if c.findCheck(a) != nil {
 		return
 	}
-	c.s.recovery.Restart()
+	c.s.recovery.restart()
 	if check := c.s.check; check != nil && check.loss.Kind == "" {
 		c.s.dropLossCheck()
 	}
 }
 
 // findCheck returns the check of a fix as it would be planned now, or nil.
-func (c *Choose) findCheck(a fixlist.Fix) *lossCheck {
+func (c *Choose) findCheck(a fix) *lossCheck {
 	if check := c.s.check; check != nil && a.Recovery != "" && check.situation == c.buildRequest(a).IdentifySituation(c.s.Facts) {
 		return check
 	}
@@ -103,7 +105,7 @@ func (c *Choose) findCheck(a fixlist.Fix) *lossCheck {
 }
 
 // renderLoss returns what a fix would lose with the operator's choices.
-func (c *Choose) renderLoss(a fixlist.Fix) cell {
+func (c *Choose) renderLoss(a fix) cell {
 	s, loss := c.s, a.Loss
 	_, otherNodes := c.picked[a.Procedure]
 	switch check := c.findCheck(a); {
@@ -115,12 +117,11 @@ func (c *Choose) renderLoss(a fixlist.Fix) cell {
 		snapshot, _ := c.findSnapshot()
 		loss = workflows.AssessLoss(s.Facts, s.Verdict, workflows.Request{Procedure: a.Procedure, Nodes: c.nodes(a), Gone: a.Gone}, snapshot, a.Recovery)
 	}
-	label, token := a.FormatLoss(s.P, loss, s.Now())
-	return cell{label, token}
+	return a.formatLoss(s.P, loss, s.Now())
 }
 
 // renderCheck returns the result of a fix's check in sentences; nothing before it has ended.
-func (c *Choose) renderCheck(a fixlist.Fix, w int) (lines []string) {
+func (c *Choose) renderCheck(a fix, w int) (lines []string) {
 	if check := c.findCheck(a); check != nil {
 		for _, m := range []msg.Msg{check.loss.Summary, check.loss.Reason} {
 			if !m.Zero() {
@@ -129,4 +130,36 @@ func (c *Choose) renderCheck(a fixlist.Fix, w int) (lines []string) {
 		}
 	}
 	return lines
+}
+
+// recoveryProgress is how far a recovery is. The backend updates it while the screen is drawn.
+type recoveryProgress struct{ done, total atomic.Uint64 }
+
+// update implements backend.PlanRequest.Progress.
+func (p *recoveryProgress) update(done, total uint64) {
+	p.total.Store(total)
+	p.done.Store(done)
+}
+
+// restart returns update for a recovery that begins.
+func (p *recoveryProgress) restart() func(done, total uint64) {
+	p.update(0, 0)
+	return p.update
+}
+
+// render returns the note of a panel that waits for a plan. p is nil for a plan without a recovery.
+func (p *recoveryProgress) render(t *theme.Theme, printer *text.Printer) string {
+	const barWidth = 12
+	if p == nil {
+		return t.Status(theme.Busy, theme.Accent, printer.T("ui.incident.planning"))
+	}
+	done, total := p.done.Load(), p.total.Load()
+	switch {
+	case total == 0:
+		return t.Status(theme.Busy, theme.Accent, printer.T("recovery.downloading"))
+	case done >= total:
+		return t.Status(theme.Busy, theme.Accent, printer.T("ui.incident.planning"))
+	}
+	percent := int64(float64(done) / float64(total) * 100)
+	return widget.Gauge(t, theme.Accent, percent, 100, barWidth) + " " + t.S(theme.Accent, printer.T("recovery.percent", "percent", percent))
 }

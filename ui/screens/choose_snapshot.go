@@ -14,7 +14,6 @@ import (
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/internal/view/snapshotview"
 	"github.com/novatui/novatui/ui/backend"
-	"github.com/novatui/novatui/ui/internal/fixlist"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/text"
@@ -44,7 +43,7 @@ func (s *Session) offersFiles() bool {
 
 // listSnapshots searches for snapshots once a restore is selected: the search reads files on every node.
 func (c *Choose) listSnapshots() tea.Cmd {
-	if a, ok := c.current(); !ok || !a.NeedsSnapshot() || a.Verdict == backend.Blocked || c.snapAsked {
+	if a, ok := c.current(); !ok || !a.needsSnapshot() || a.Verdict == backend.Blocked || c.snapAsked {
 		return nil
 	}
 	c.snapAsked = true
@@ -54,10 +53,10 @@ func (c *Choose) listSnapshots() tea.Cmd {
 	})
 }
 
-func (c *Choose) seekSnapshot(a fixlist.Fix) tea.Cmd {
+func (c *Choose) seekSnapshot(a fix) tea.Cmd {
 	switch {
 	case !c.snapDone:
-		c.on, c.enterWhenListed = a.ID(), true
+		c.on, c.enterWhenListed = a.id(), true
 		return c.listSnapshots()
 	case len(c.snapshots) == 0 && c.s.offersFiles():
 		return c.s.PickFile()
@@ -78,7 +77,7 @@ func (c *Choose) takeSnapshots(m snapshotsListed) tea.Cmd {
 	c.snapAt = max(0, slices.IndexFunc(c.snapshots, c.s.isRecommendedSnapshot))
 	waiting := c.enterWhenListed
 	c.enterWhenListed = false
-	if a, ok := c.current(); ok && waiting && a.NeedsSnapshot() {
+	if a, ok := c.current(); ok && waiting && a.needsSnapshot() {
 		return c.enter(a)
 	}
 	return nil
@@ -108,8 +107,8 @@ func (c *Choose) findSnapshot() (etcdops.Snapshot, bool) {
 
 // towardsSnapshots reports whether enter opens the list of snapshots. Only the recommended one, or one that the
 // operator has selected, is planned without it.
-func (c *Choose) towardsSnapshots(a fixlist.Fix) bool {
-	return a.NeedsSnapshot() && c.pane == 0 && len(c.snapshots) > 0 && !c.snapMoved &&
+func (c *Choose) towardsSnapshots(a fix) bool {
+	return a.needsSnapshot() && c.pane == 0 && len(c.snapshots) > 0 && !c.snapMoved &&
 		!c.s.isRecommendedSnapshot(c.snapshots[c.snapAt])
 }
 

@@ -10,7 +10,6 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/ui/backend"
-	"github.com/novatui/novatui/ui/internal/fixlist"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
@@ -41,9 +40,9 @@ func (c *Choose) Coach() msg.Msg {
 		return c.s.coachByHand()
 	}
 	switch {
-	case best.ID() != a.ID() && c.pane != 0:
+	case best.id() != a.id() && c.pane != 0:
 		return msg.M("ui.coach.choose-other-list", "procedure", c.s.nameRow(best))
-	case best.ID() != a.ID():
+	case best.id() != a.id():
 		return msg.M("ui.coach.choose-other", "procedure", c.s.nameRow(best))
 	case c.towardsSnapshots(a):
 		return msg.M("ui.coach.snapshot")
@@ -75,21 +74,21 @@ func (c *Choose) buildPanel(w, h int, focused bool) widget.Panel {
 		return panel
 	}
 	if c.planning != 0 || c.enterWhenListed {
-		panel.Note = c.progress.Render(s.T, s.P)
+		panel.Note = c.progress.render(s.T, s.P)
 	}
 	return c.fillPanel(panel, a, w, h)
 }
 
 // fillPanel adds the procedures, and the details of the selected one, in w by h cells of content.
-func (c *Choose) fillPanel(panel widget.Panel, a fixlist.Fix, w, h int) widget.Panel {
+func (c *Choose) fillPanel(panel widget.Panel, a fix, w, h int) widget.Panel {
 	s := c.s
 	if !byHand(a.Procedure) { // It is the argument of `novatui plan`.
-		panel.Title += "  " + s.T.S(theme.Dim, a.FormatArguments())
+		panel.Title += "  " + s.T.S(theme.Dim, a.formatArguments())
 	}
 	list, cut := c.renderProcedures(w, max(2, h-3))
 	reason := block{lines: s.paint().Paragraph(theme.Plain, s.explainFix(a), w, wholeText), rank: 1, min: 1, width: w}
 	reason.lines = append(c.renderCheck(a, w), reason.lines...)
-	remarks := block{lines: append(s.renderRemarks(w), s.paint().Paragraph(theme.Dim, a.ExplainNoReplay(c.ranked()), w, wholeText)...), rank: 2, min: 1, width: w}
+	remarks := block{lines: append(s.renderRemarks(w), s.paint().Paragraph(theme.Dim, a.explainNoReplay(c.ranked()), w, wholeText)...), rank: 2, min: 1, width: w}
 	if c.pane != 0 { // The open list needs the space.
 		list, cut = c.renderProcedures(w, 2)
 		reason.min, remarks.min = 0, 0
@@ -124,10 +123,10 @@ func (c *Choose) fillPanel(panel widget.Panel, a fixlist.Fix, w, h int) widget.P
 
 // nameFix returns what the Fix panel calls a procedure.
 func (s *Session) nameFix(p etcdops.Procedure) string {
-	return s.nameRow(fixlist.Fix{Assessed: backend.Assessed{Procedure: p}})
+	return s.nameRow(fix{Assessed: backend.Assessed{Procedure: p}})
 }
 
-func (s *Session) nameRow(f fixlist.Fix) string { return f.FormatName(s.P, s.Verdict.State) }
+func (s *Session) nameRow(f fix) string { return f.formatName(s.P, s.Verdict.State) }
 
 // renderProcedures returns a row for each procedure with its cost, in at most h lines around the selected one, and
 // reports whether rows are left out.
@@ -146,7 +145,7 @@ func (c *Choose) renderProcedures(w, h int) (lines []string, cut bool) {
 		}
 		cols[1], cols[2] = column{title: s.P.T("ui.incident.col.loss")}, column{title: s.P.T("ui.incident.col.takes"), right: true, drop: 1}
 		rows[i][1] = c.renderLoss(a)
-		if a.IsManual() {
+		if a.isManual() {
 			cols[2], rows[i][2].text = column{title: s.P.T("ui.manual.col.how")}, s.P.T("ui.verdict.byhand")
 		} else if takes := workflows.Takes(a.Procedure, s.Facts, len(c.nodes(a))); takes > 0 {
 			rows[i][2].text = "~" + s.P.Duration(takes)
@@ -158,7 +157,7 @@ func (c *Choose) renderProcedures(w, h int) (lines []string, cut bool) {
 }
 
 // renderTarget returns the nodes or the snapshot that a procedure would use: one line, or the list to choose from.
-func (c *Choose) renderTarget(a fixlist.Fix, w, h int) []string {
+func (c *Choose) renderTarget(a fix, w, h int) []string {
 	s := c.s
 	summarize := func(label, value string) []string {
 		label, change := s.T.S(theme.Dim, s.P.T(label))+"  ", s.paint().FormatKey(keys.NextPane, "ui.incident.key.change")
@@ -169,9 +168,9 @@ func (c *Choose) renderTarget(a fixlist.Fix, w, h int) []string {
 	case (byHand(a.Procedure) || a.Recommended) && s.Verdict.Recommended.LacksSnapshot && s.offersFiles():
 		return []string{text.Cut(s.paint().FormatKey(keys.File, "ui.picker.offer"), w)}
 	case byHand(a.Procedure) || a.Verdict == backend.Blocked:
-	case a.NeedsSnapshot() && c.pane == 0 && found && len(c.snapshots) > 0 && snapshot.Trusted():
+	case a.needsSnapshot() && c.pane == 0 && found && len(c.snapshots) > 0 && snapshot.Trusted():
 		return summarize("ui.plan.source", nodepath.Join(snapshot.Node, folderOf(snapshot)))
-	case a.NeedsSnapshot():
+	case a.needsSnapshot():
 		return c.snapshotLines(w, max(2, h))
 	case c.pane == 1:
 		return c.renderNodes(a, w, h)
@@ -181,7 +180,7 @@ func (c *Choose) renderTarget(a fixlist.Fix, w, h int) []string {
 	return nil
 }
 
-func (c *Choose) renderNodes(a fixlist.Fix, w, h int) []string {
+func (c *Choose) renderNodes(a fix, w, h int) []string {
 	var rows []string
 	for i, n := range c.s.Info.Nodes {
 		line := "[ ] "
@@ -198,7 +197,7 @@ func (c *Choose) renderNodes(a fixlist.Fix, w, h int) []string {
 }
 
 // guards opens one procedure with all its guards.
-func (c *Choose) guards(a fixlist.Fix) overlay.Overlay {
+func (c *Choose) guards(a fix) overlay.Overlay {
 	if byHand(a.Procedure) {
 		return c.s.allGuards()
 	}
@@ -208,7 +207,7 @@ func (c *Choose) guards(a fixlist.Fix) overlay.Overlay {
 }
 
 // describe opens all that the panel says of a procedure, uncut, and its steps.
-func (c *Choose) describe(a fixlist.Fix) overlay.Overlay {
+func (c *Choose) describe(a fix) overlay.Overlay {
 	return overlay.NewViewer(c.s.Kit, msg.M("ui.runbook.title", "procedure", procedureName(a.Procedure)), func(w int) []string {
 		var reason []string
 		if m := c.s.explainFix(a); m.ID != c.s.runbookID(a.Procedure) {
@@ -219,11 +218,11 @@ func (c *Choose) describe(a fixlist.Fix) overlay.Overlay {
 	})
 }
 
-func (c *Choose) renderRunbook(a fixlist.Fix, w int) []string {
+func (c *Choose) renderRunbook(a fix, w int) []string {
 	if a.Recovery == "" {
 		return c.s.runbookLines(a.Procedure, w)
 	}
-	return slices.Concat(c.s.paint().Paragraph(theme.Strong, a.DescribeRecovery(), w, wholeText), []string{""}, c.s.runbookSteps(a.Procedure, w))
+	return slices.Concat(c.s.paint().Paragraph(theme.Strong, a.describeRecovery(), w, wholeText), []string{""}, c.s.runbookSteps(a.Procedure, w))
 }
 
 // handiwork opens what a person has to do, with the causes that say it more exactly.

@@ -7,7 +7,6 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/text/wordwrap"
-	"github.com/novatui/novatui/ui/internal/planview"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/text"
@@ -117,7 +116,7 @@ func (s *Session) stepLines(step engine.Step, x *scripts, why bool, w int) []str
 		for j, l := range text.Wrap(text.Clean(x.line(c)), max(20, w-6)) {
 			lead := "      "
 			switch {
-			case j == 0 && planview.CanPaste(c):
+			case j == 0 && canPaste(c):
 				lead = "    $ "
 			case j == 0:
 				lead = "    • "

@@ -8,8 +8,9 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/drills"
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/backend"
-	"github.com/novatui/novatui/ui/internal/planview"
+	"github.com/novatui/novatui/ui/internal/planterms"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/text"
@@ -37,8 +38,8 @@ func (a *runActions) askToResume(run engine.RunInfo) {
 	s := a.s
 	s.Open(overlay.NewConfirm(s.Kit, msg.M("ui.connect.resume-title"), func(w int) []string {
 		out := text.Wrap(s.P.T("ui.connect.resume-text", "what", run.Title), min(w, widget.Readable))
-		for _, m := range planview.ListLossSentences(run.Loss) {
-			out = append(out, s.paint().Paragraph(planview.ColourLoss(run.Loss), m, w, 4)...)
+		for _, m := range planterms.ListLossSentences(run.Loss) {
+			out = append(out, s.paint().Paragraph(planterms.ColourLoss(run.Loss), m, w, 4)...)
 		}
 		return append(out, s.paint().Paragraph(theme.Dim, msg.M("ui.history.run", "run", run.ID), w, 1)...)
 	}, nil, func([]string) tea.Cmd {
@@ -136,4 +137,19 @@ func (a *runActions) show(screen Screen) (cmd tea.Cmd, opened bool) {
 func (a *runActions) showAboveDiagnosis(screen Screen) tea.Cmd {
 	a.s.BackTo(StepConnect)
 	return tea.Batch(a.s.Push(NewDiagnose(a.s)), a.s.Push(screen))
+}
+
+// rollbackPlanned is the plan to take a run back, or why there is none.
+type rollbackPlanned struct {
+	run  string
+	plan planned
+}
+
+// planRollback asks for the plan to take a run back. It changes nothing.
+func (s *Session) planRollback(run string) tea.Cmd {
+	req := backend.PlanRequest{Procedure: etcdops.ProcedureRollback, Run: run}
+	return s.Do(func(ctx context.Context) tea.Msg {
+		plan, err := s.Back.Plan(ctx, req)
+		return rollbackPlanned{run: run, plan: planned{plan: plan, err: err, req: req}}
+	})
 }

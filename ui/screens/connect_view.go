@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
@@ -168,4 +169,34 @@ func refusal(s *Session, title msg.Msg, err error) overlay.Overlay {
 		}
 		return append(out, s.paint().WrapText(theme.Dim, text.Clean(err.Error()), min(w, widget.Readable))...)
 	})
+}
+
+// choices are what can be done about an unfinished run, by the names of their
+// texts.
+func (c *Connect) choices() []string {
+	if c.s.underway() {
+		return []string{"watch", "diagnose"}
+	}
+	choices := []string{"resume", "diagnose"}
+	if len(c.s.Unfinished) == 0 {
+		return choices
+	}
+	run := c.s.Unfinished[0]
+	if run.Procedure == string(etcdops.ProcedureRestart) && run.Outcome == engine.OutcomeStopped && run.Error != "" {
+		choices = []string{"diagnose", "resume"} // The member may need more than a restart.
+	}
+	if run.Undoable {
+		choices = append(choices, "rollback")
+	}
+	return choices
+}
+
+func (c *Connect) chosen() string { return c.choices()[min(c.choice, len(c.choices())-1)] }
+
+func (c *Connect) nextChoice(down bool) {
+	n, step := len(c.choices()), 1
+	if !down {
+		step = n - 1
+	}
+	c.choice = (c.choice + step) % n
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/backend"
-	"github.com/novatui/novatui/ui/internal/runview"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/logpane"
 	"github.com/novatui/novatui/ui/overlay"
@@ -21,32 +20,24 @@ import (
 // Execute shows a run: a pane for each node, the stages, the state of etcd. It
 // only looks; the run goes on whether it is looked at or not.
 type Execute struct {
-	s    *Session
-	plan engine.Plan
-	run  backend.Run
+	s        *Session
+	run      backend.Run
+	progress runProgress
+	cursor   uint64 // in the run's events
 
 	// What was judged when the run began.
 	facts   etcdops.Facts
 	verdict etcdops.Verdict
 
-	events []engine.Event
-	state  engine.State
-	cursor uint64
-	active map[string]activity // by node: the step under way
-	notes  map[string]msg.Msg  // by node: the last word of progress
-
 	nodes []string
-	panes map[string]*pane
+	panes []*pane // of those nodes
 	at    int
 
-	paused bool
 	zoom   bool
 	raw    bool // the panes include etcd's info lines
 	search *overlay.Editor
 	idle   time.Duration // since how long the feed has been silent
 
-	ended     bool
-	result    engine.Result
 	reporting bool
 	summary   *backend.Report // of a run that has ended well
 	resuming  bool
@@ -57,27 +48,8 @@ type Execute struct {
 	liveAt   time.Time
 	liveErr  error
 	liveBusy bool
-	liveOld  bool // a step has ended since the table was made
-
-	startedAt time.Time // of this attempt, without the staging before the approval
-
-	left    time.Duration // the run still took at leftAt, see forecast
-	leftAt  time.Time
-	reached map[string]time.Time // when each host answered last
-	touched map[string]bool      // nodes on which something was changed
-}
-
-// pane is a node's output with its place in the feed.
-type pane struct {
-	*runview.Log
-	cursor uint64
-	last   time.Time
-}
-
-// activity is the step that a node is at.
-type activity struct {
-	step  string
-	since time.Time
+	liveOld  bool                 // a step has ended since the table was made
+	reached  map[string]time.Time // when each host answered last
 }
 
 type (
@@ -114,9 +86,8 @@ const (
 // NewExecute makes the screen of a run.
 func NewExecute(s *Session, plan engine.Plan, run backend.Run) *Execute {
 	e := &Execute{
-		s: s, plan: plan, run: run, state: engine.Replay(nil),
-		active: map[string]activity{}, notes: map[string]msg.Msg{}, panes: map[string]*pane{},
-		facts: s.Facts, verdict: s.Verdict, live: s.Facts, liveAt: s.FactsAt, reached: map[string]time.Time{}, touched: map[string]bool{},
+		s: s, run: run, facts: s.Facts, verdict: s.Verdict, live: s.Facts, liveAt: s.FactsAt, reached: map[string]time.Time{},
+		progress: runProgress{plan: plan, state: engine.Replay(nil), active: map[string]activity{}, notes: map[string]msg.Msg{}, touched: map[string]bool{}},
 	}
 	e.reach(s.Facts)
 	e.nodes = slices.Clone(plan.Nodes)
@@ -124,7 +95,7 @@ func NewExecute(s *Session, plan engine.Plan, run backend.Run) *Execute {
 		e.nodes = s.NodeNames()
 	}
 	for _, n := range e.nodes {
-		e.panes[n] = &pane{Log: runview.NewLog(s.P.S)}
+		e.panes = append(e.panes, newPane(n, s.P.S))
 	}
 	return e
 }
@@ -149,8 +120,8 @@ func (e *Execute) pull() tea.Cmd {
 	wait := min(max(e.s.PullEvery, e.idle), pullIdle)
 	run, cursor, nodes := e.run, e.cursor, e.nodes
 	cursors := make(map[string]uint64, len(nodes))
-	for n, p := range e.panes {
-		cursors[n] = p.cursor
+	for _, p := range e.panes {
+		cursors[p.node] = p.cursor
 	}
 	return e.s.After(wait, func(time.Time) tea.Msg { return readFeed(run, cursor, nodes, cursors) })
 }
@@ -182,7 +153,7 @@ func readFeed(run backend.Run, cursor uint64, nodes []string, cursors map[string
 func (e *Execute) Update(m tea.Msg) tea.Cmd {
 	switch m := m.(type) {
 	case fed:
-		if m.run == e.run.ID() && !e.ended {
+		if m.run == e.run.ID() && !e.progress.ended {
 			return e.take(m)
 		}
 	case Tick:
@@ -201,8 +172,14 @@ func (e *Execute) Update(m tea.Msg) tea.Cmd {
 		if m.Kind == zone.Member {
 			e.at = m.Index
 		}
-	case rollbackPlanned, Started:
-		return e.after(m)
+	case rollbackPlanned:
+		if e.undoing && m.run == e.run.ID() {
+			return e.reviewRollback(m)
+		}
+	case Started:
+		if e.resuming {
+			return e.goOn(m)
+		}
 	}
 	return nil
 }
@@ -236,19 +213,28 @@ func (e *Execute) status() tea.Cmd {
 func (e *Execute) take(m fed) tea.Cmd {
 	fresh := len(m.events) > 0
 	for _, ev := range m.events {
-		e.note(ev)
+		if e.progress.record(ev) {
+			e.turnTo(ev.Node)
+		}
+		switch ev.Type {
+		case engine.StepDone, engine.StepSkipped, engine.StepFailed:
+			e.liveOld = true // the table must not tell of before the step
+		case engine.Warning:
+			e.s.Flash(ev.Text)
+		default:
+		}
 	}
-	e.s.Paused = e.paused
-	e.events = append(e.events, m.events...)
+	e.s.Paused = e.progress.paused
+	e.progress.events = append(e.progress.events, m.events...)
 	e.cursor = m.cursor
 	if fresh {
-		e.state = engine.Replay(e.events)
-		e.forecast()
+		e.progress.state = engine.Replay(e.progress.events)
+		e.progress.forecast()
 	}
-	for n, p := range e.panes {
-		p.Append(m.lines[n])
-		p.cursor, p.last = m.cursors[n], m.last[n]
-		fresh = fresh || len(m.lines[n]) > 0
+	for _, p := range e.panes {
+		p.add(m.lines[p.node])
+		p.cursor, p.lastOutput = m.cursors[p.node], m.last[p.node]
+		fresh = fresh || len(m.lines[p.node]) > 0
 	}
 	if m.ended {
 		return e.end(m.result)
@@ -261,58 +247,23 @@ func (e *Execute) take(m fed) tea.Cmd {
 	return e.pull()
 }
 
-// note keeps what the screen says beside the state that Replay adds up.
-func (e *Execute) note(ev engine.Event) {
-	switch ev.Type {
-	case engine.StepProbed, engine.StepIntent:
-		e.touches(ev)
-		if e.active[ev.Node].step != ev.Step {
-			e.active[ev.Node] = activity{step: ev.Step, since: ev.Time}
-			e.turnTo(ev.Node)
-		}
-	case engine.StepDone, engine.StepSkipped, engine.StepFailed:
-		e.liveOld = true // the table must not tell of before the step
-		delete(e.active, ev.Node)
-		delete(e.notes, ev.Node)
-	case engine.Note:
-		e.notes[ev.Node] = ev.Text
-	case engine.Paused:
-		e.paused = true
-	case engine.RunResumed:
-		// What was under way when the run was cut off is not under way now.
-		e.paused, e.startedAt = false, ev.Time
-		e.active = map[string]activity{}
-		e.notes = map[string]msg.Msg{}
-	case engine.Continued, engine.StageStarted:
-		e.paused = false
-	case engine.Warning:
-		e.s.Flash(ev.Text)
-	case engine.RunStopped, engine.RunDone, engine.RunOvertaken:
-		e.paused = false
-		e.active = map[string]activity{}
-	case engine.RunStarted, engine.RunApproved:
-		e.startedAt = ev.Time
-	case engine.StageDone, engine.GuardChecked, engine.CommandStart, engine.CommandEnd, engine.ValueSet, engine.WouldRun:
-	}
-}
-
 // turnTo shows the pane of a node that begins to work, unless the operator
 // reads in the one that is shown.
 func (e *Execute) turnTo(node string) {
 	i := slices.Index(e.nodes, node)
-	if i >= 0 && !e.zoom && e.focusedPane().Following() && e.active[e.nodes[e.at]].step == "" {
+	if i >= 0 && !e.zoom && e.focusedPane().Following() && e.progress.active[e.nodes[e.at]].step == "" {
 		e.at = i
 	}
 }
 
 func (e *Execute) end(r engine.Result) tea.Cmd {
-	e.ended, e.result = true, r
+	e.progress.ended, e.progress.result = true, r
 	e.s.Running, e.s.Paused, e.s.Stopping, e.s.Run = false, false, false, nil
 	e.s.closeRunSheets()
 	e.s.Flash(msg.Msg{}) // it told of a run that goes on
 	e.s.Forget()
 	if r.Outcome == engine.OutcomeDone {
-		e.s.mended = mended{title: e.plan.Title, at: e.s.Now(), loss: e.plan.Loss}
+		e.s.mended = mended{title: e.progress.plan.Title, at: e.s.Now(), loss: e.progress.plan.Loss}
 		return tea.Batch(e.s.askUnfinished(), e.report())
 	}
 	return tea.Batch(e.s.askUnfinished(), e.status())
@@ -337,7 +288,7 @@ func (e *Execute) showReport(m reported) tea.Cmd {
 	}
 	e.s.mended.todo = len(m.report.Todo)
 	e.s.recovered(m.report)
-	if !e.stopped() { // The result stays on this screen, above the panes.
+	if !e.progress.stopped() { // The result stays on this screen, above the panes.
 		e.summary = &m.report
 		return e.status()
 	}
@@ -358,6 +309,7 @@ func (e *Execute) resume() tea.Cmd {
 }
 
 func (e *Execute) goOn(m Started) tea.Cmd {
+	e.resuming = false
 	if m.Err != nil {
 		e.s.Open(refusal(e.s, msg.M("ui.connect.resume-failed"), m.Err))
 		return nil
@@ -366,33 +318,36 @@ func (e *Execute) goOn(m Started) tea.Cmd {
 	return e.s.Push(NewExecute(e.s, m.Plan, m.Run))
 }
 
-// stage is the number of the stage that was begun last, -1 before the first.
-func (e *Execute) stage() int {
-	return slices.IndexFunc(e.plan.Stages, func(st engine.Stage) bool { return st.ID == e.state.Stage })
-}
-
-// stepByID finds a step of the plan.
-func (e *Execute) stepByID(id string) (engine.Step, bool) {
-	for _, st := range e.plan.Stages {
-		for _, step := range st.Steps {
-			if step.ID == id {
-				return step, true
-			}
-		}
-	}
-	return engine.Step{}, false
-}
-
 // pausing reports that a pause was asked for and has not begun.
-func (e *Execute) pausing() bool { return !e.ended && !e.paused && e.run.Pausing() }
+func (e *Execute) pausing() bool { return !e.progress.ended && !e.progress.paused && e.run.Pausing() }
 
 // focusedPane returns the scrollback that the keys act on.
-func (e *Execute) focusedPane() *logpane.Pane { return e.panes[e.nodes[e.at]].Pane(e.raw) }
+func (e *Execute) focusedPane() *logpane.Pane { return e.panes[e.at].scrollback(e.raw) }
 
 // savePane writes the raw log of the focused node to a file.
 func (e *Execute) savePane() tea.Cmd {
 	node := e.nodes[e.at]
-	content := []byte(e.panes[node].Pane(true).Text())
+	content := []byte(e.panes[e.at].scrollback(true).Text())
 	name := fmt.Sprintf("pane-%s-%s.txt", e.run.ID(), node)
 	return e.s.Save(name, func() ([]byte, error) { return content, nil })
+}
+
+// rollBack asks for the plan to take the run back.
+func (e *Execute) rollBack() tea.Cmd {
+	if e.undoing {
+		return nil
+	}
+	e.undoing = true
+	return e.s.planRollback(e.run.ID())
+}
+
+// reviewRollback shows it, above a fresh diagnosis.
+func (e *Execute) reviewRollback(m rollbackPlanned) tea.Cmd {
+	e.undoing = false
+	if m.plan.err != nil {
+		e.s.Open(refusal(e.s, msg.M("rollback.no-plan"), m.plan.err))
+		return nil
+	}
+	e.s.BackTo(StepDiagnose)
+	return e.s.Push(NewReview(e.s, m.plan.plan, m.plan.req))
 }

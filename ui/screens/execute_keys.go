@@ -12,16 +12,16 @@ import (
 // Keys implements Screen.
 func (e *Execute) Keys() keys.Map {
 	var m keys.Map
-	if e.ended {
+	if e.progress.ended {
 		enter := "ui.key.choose"
-		if e.result.Outcome == engine.OutcomeDone {
+		if e.progress.result.Outcome == engine.OutcomeDone {
 			enter = "ui.key.toreport"
 		}
 		m = keys.Map{{Action: keys.Enter, Help: enter, Foot: true}, {Action: keys.Again, Help: "ui.key.todiagnose", Foot: true},
 			{Action: keys.Evidence, Help: "ui.key.steps", Foot: true}}
 	} else {
 		pause := "ui.key.pause"
-		if e.paused || e.pausing() {
+		if e.progress.paused || e.pausing() {
 			pause = "ui.key.continue"
 		}
 		m = keys.Map{{Action: keys.Pause, Help: pause, Foot: true}}
@@ -31,7 +31,7 @@ func (e *Execute) Keys() keys.Map {
 		zoom = "ui.key.unzoom"
 	}
 	m = append(m, keys.Binding{Action: keys.Zoom, Help: zoom, Foot: true}, keys.Binding{Action: keys.NextPane, Help: "ui.key.pane", Foot: true})
-	if !e.ended {
+	if !e.progress.ended {
 		m = append(m, keys.Binding{Action: keys.Evidence, Help: "ui.key.steps", Foot: true},
 			keys.Binding{Action: keys.Stop, Help: "ui.key.stop", Foot: true}, keys.Binding{Action: keys.Abort, Help: "ui.key.abort"})
 	}
@@ -98,7 +98,7 @@ func (e *Execute) upDown(down bool) {
 	if down {
 		step = 1
 	}
-	if e.stopped() && !e.zoom {
+	if e.progress.stopped() && !e.zoom {
 		n := len(e.choices())
 		e.choice = (e.choice + step + n) % n
 		return
@@ -132,7 +132,7 @@ func (e *Execute) pressMore(a keys.Action) tea.Cmd {
 	case keys.SavePane:
 		return e.savePane()
 	case keys.Copy:
-		return overlay.Copied(e.panes[e.nodes[e.at]].Pane(true).Text())
+		return overlay.Copied(e.panes[e.at].scrollback(true).Text())
 	case keys.Log, keys.Shell, keys.Tables:
 		return e.s.lookAt(a, e.nodes[e.at])
 	case keys.Chat:
@@ -140,8 +140,8 @@ func (e *Execute) pressMore(a keys.Action) tea.Cmd {
 	case keys.Evidence:
 		e.s.Open(overlay.NewViewer(e.s.Kit, msg.M("ui.execute.steps"), e.stepDetails))
 	case keys.Runbook:
-		if i := max(0, e.stage()); i < len(e.plan.Stages) {
-			e.s.Open(e.s.stageText(e.plan.Stages[i]))
+		if i := max(0, e.progress.stage()); i < len(e.progress.plan.Stages) {
+			e.s.Open(e.s.stageText(e.progress.plan.Stages[i]))
 		}
 	case keys.Again:
 		return e.lookAgain()
@@ -159,9 +159,9 @@ func (e *Execute) back() tea.Cmd {
 		e.zoom = false
 	case e.focusedPane().Query() != "":
 		e.focusedPane().Search("")
-	case e.paused:
+	case e.progress.paused:
 		e.s.Flash(msg.M("ui.execute.stays-paused"))
-	case !e.ended:
+	case !e.progress.ended:
 		e.s.Flash(msg.M("ui.execute.stays"))
 	default:
 		return e.lookAgain()
@@ -180,23 +180,23 @@ func (e *Execute) lookAgain() tea.Cmd {
 }
 
 func (e *Execute) enter() tea.Cmd {
-	if !e.ended {
+	if !e.progress.ended {
 		return nil
 	}
 	if e.summary != nil {
 		return e.s.Push(NewReport(e.s, *e.summary, e.run.ID()))
 	}
-	if e.result.Outcome == engine.OutcomeDone {
+	if e.progress.result.Outcome == engine.OutcomeDone {
 		return e.report()
 	}
 	return e.choices()[e.choice].do()
 }
 
 func (e *Execute) pause() {
-	if e.ended {
+	if e.progress.ended {
 		return
 	}
-	if e.paused || e.run.Pausing() {
+	if e.progress.paused || e.run.Pausing() {
 		e.run.Continue()
 		return
 	}
@@ -205,7 +205,7 @@ func (e *Execute) pause() {
 
 func (e *Execute) askStop() overlay.Overlay {
 	stay := msg.M("ui.stop.no")
-	if e.paused {
+	if e.progress.paused {
 		stay = msg.M("ui.stop.no-paused")
 	}
 	goOn := e.s.Hold()
@@ -265,7 +265,7 @@ func (e *Execute) searchPane(query string) {
 	if e.focusedPane().Search(query) {
 		return
 	}
-	if !e.raw && e.panes[e.nodes[e.at]].Pane(true).Search(query) {
+	if !e.raw && e.panes[e.at].scrollback(true).Search(query) {
 		e.focusedPane().Search("")
 		e.raw = true
 		return
@@ -280,9 +280,6 @@ func (e *Execute) Paste(s string) {
 	}
 }
 
-// stopped reports that the run ended otherwise than well.
-func (e *Execute) stopped() bool { return e.ended && e.result.Outcome != engine.OutcomeDone }
-
 // choice is something that can be done after a run stopped.
 type choice struct {
 	label, note msg.Msg
@@ -296,17 +293,17 @@ func (e *Execute) choices() []choice {
 		return nil
 	}
 	list := []choice{{msg.M("ui.stopped.look"), msg.M("ui.stopped.look-note"), e.lookAgain}}
-	if e.result.Outcome != engine.OutcomeRefused && e.result.Outcome != engine.OutcomeLocked {
+	if !e.progress.wasRefused() {
 		list = append(list, choice{msg.M("ui.stopped.retry"), msg.M("ui.stopped.retry-note"), e.resume})
 	}
-	if e.canRollBack() {
+	if e.progress.canRollBack() {
 		list = append(list, choice{msg.M("rollback.choice"), msg.M("rollback.choice-note"), e.rollBack})
 	}
 	list = append(list,
 		choice{msg.M("ui.stopped.details"), msg.M("ui.stopped.details-note"), func() tea.Cmd { return e.pressMore(keys.Evidence) }},
 		choice{msg.M("ui.stopped.report"), msg.M("ui.stopped.report-note"), e.report},
 	)
-	if e.result.Outcome != engine.OutcomeRefused && e.result.Outcome != engine.OutcomeLocked && e.s.Info.Drill == "" {
+	if !e.progress.wasRefused() && e.s.Info.Drill == "" {
 		list = append(list, choice{msg.M("ui.stopped.later", "run", e.run.ID()), msg.M("ui.stopped.later-note", "run", e.run.ID()), later})
 	}
 	return list

@@ -10,11 +10,11 @@ import (
 // stepDetails lists every step with what became of it and what it ran.
 func (e *Execute) stepDetails(w int) []string {
 	s := e.s
-	summary := engine.Summarize(e.plan, e.events)
-	scripts, view := scriptsOf(e.plan), e.buildView()
+	summary := engine.Summarize(e.progress.plan, e.progress.events)
+	scripts := scriptsOf(e.progress.plan)
 	var out []string
 	for i, st := range summary.Stages {
-		mark, token := view.StageStyle(i)
+		mark, token := e.progress.styleStage(i)
 		out = append(out, text.Cut(s.T.S(token, s.T.Glyph(mark)+" "+s.P.S(st.Title)), w))
 		for _, step := range st.Steps {
 			out = append(out, e.stepDetail(step, scripts, w)...)

@@ -10,7 +10,6 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/view/runhistory"
 	"github.com/novatui/novatui/report"
-	"github.com/novatui/novatui/ui/internal/historyview"
 	"github.com/novatui/novatui/ui/internal/launch"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
@@ -120,7 +119,7 @@ func (h *historyTab) Keys() keys.Map {
 	var m keys.Map
 	if len(h.list.Runs) > 0 {
 		for _, action := range h.list.ListActions(h.list.Runs[h.findSelected()]) {
-			m = append(m, historyview.Bind(action))
+			m = append(m, bindAction(action))
 		}
 		m = append(m, keys.Binding{Action: keys.Evidence, Help: "ui.key.details", Foot: true},
 			keys.Binding{Action: keys.Down, Help: "ui.history.key.select", Foot: len(h.list.Runs) > 1})
@@ -152,12 +151,12 @@ func (h *historyTab) pressOnList(key keys.Action) tea.Cmd {
 	run := h.list.Runs[max(0, min(n-1, at+moves[key]))]
 	h.selectedID = run.ID
 	if key == keys.Evidence {
-		h.s.Open(overlay.NewViewer(h.s.Kit, msg.M("ui.history.run", "run", run.ID), h.buildView().RenderDetails))
+		h.s.Open(overlay.NewViewer(h.s.Kit, msg.M("ui.history.run", "run", run.ID), h.buildDetails().renderAll))
 		return nil
 	}
 	// The palette may be older than the list, so the key is checked against the run again.
 	for _, action := range h.list.ListActions(run) {
-		if historyview.Bind(action).Action == key && !h.actions.isBusy() {
+		if bindAction(action).Action == key && !h.actions.isBusy() {
 			return h.perform(action, run)
 		}
 	}
@@ -183,23 +182,18 @@ func (h *historyTab) perform(action runhistory.Action, run runhistory.Run) tea.C
 	return nil
 }
 
-func (h *historyTab) buildView() historyview.View {
-	v := historyview.View{
-		T: h.s.T, P: h.s.P, Now: h.s.Now(), History: h.list, ListedAt: h.listedAt, Loading: h.loading,
-		Selected: h.findSelected(), TellRun: TellRun, RenderCommands: h.s.paint().RenderCommands,
-	}
+// describePending names the action that the backend is working on.
+func (h *historyTab) describePending() msg.Msg {
 	switch {
 	case h.actions.resuming != "":
-		v.Pending = msg.M("ui.history.resuming")
+		return msg.M("ui.history.resuming")
 	case h.actions.planning != "":
-		v.Pending = msg.M("ui.history.planning")
+		return msg.M("ui.history.planning")
 	case h.actions.attaching != "":
-		v.Pending = msg.M("ui.history.attaching")
+		return msg.M("ui.history.attaching")
 	}
-	return v
+	return msg.Msg{}
 }
-
-func (h *historyTab) Lines(width, height int) []string { return h.buildView().Render(width, height) }
 
 // storedReport is the report of an earlier run. It starts none of its to-dos, because they may be long done.
 type storedReport struct {
@@ -243,4 +237,20 @@ func (r *storedReport) Press(p keys.Press) tea.Cmd {
 		return nil
 	}
 	return r.Report.Press(p)
+}
+
+// bindAction returns the key of an action.
+func bindAction(a runhistory.Action) keys.Binding {
+	switch a {
+	case runhistory.ShowReport:
+		return keys.Binding{Action: keys.Enter, Help: "ui.history.key.report", Foot: true}
+	case runhistory.Watch:
+		return keys.Binding{Action: keys.Watch, Help: "ui.history.key.watch", Foot: true}
+	case runhistory.Resume:
+		return keys.Binding{Action: keys.Resume, Help: "ui.history.key.resume", Foot: true}
+	case runhistory.Rollback:
+		return keys.Binding{Action: keys.Rollback, Help: "ui.history.key.rollback", Foot: true}
+	case runhistory.Replay:
+	}
+	return keys.Binding{Action: keys.Watch, Help: "ui.history.key.replay"} // A run is either active or can be replayed.
 }

@@ -39,20 +39,6 @@ func (s *Session) incident() workflows.Incident {
 	return i
 }
 
-// incident is the same while a run goes on: what was broken when it began, and how
-// long it still takes. Once it has ended nothing is known before the next look.
-func (e *Execute) incident() workflows.Incident {
-	i := workflows.Incident{Facts: e.facts, Verdict: e.verdict, Doing: e.plan.Title, Loss: e.plan.Loss}
-	i.Facts.Config.Cluster = e.s.Info.Name // a run may be gone on with before any look
-	if left := e.left - e.s.Now().Sub(e.leftAt); left > 0 {
-		i.Left = left
-	}
-	if e.stopped() {
-		i.Doing, i.Stopped = msg.Msg{}, e.plan.Title
-	}
-	return i
-}
-
 // tell copies the message for the incident chat, and shows it too: not every
 // terminal lets a program copy.
 func (s *Session) tell(i workflows.Incident) tea.Cmd {

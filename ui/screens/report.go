@@ -11,7 +11,6 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/ui/backend"
-	"github.com/novatui/novatui/ui/internal/reportview"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/text"
@@ -126,7 +125,7 @@ func (r *Report) Press(p keys.Press) tea.Cmd {
 		}
 		return r.start()
 	case keys.Evidence:
-		r.s.Open(overlay.NewViewer(r.s.Kit, msg.M("ui.report.proofs"), r.s.buildReportView(r.report).RenderEvidence))
+		r.s.Open(overlay.NewViewer(r.s.Kit, msg.M("ui.report.proofs"), reportView{Painter: r.s.paint(), report: r.report}.renderEvidence))
 	case keys.Runbook:
 		r.s.Open(overlay.NewViewer(r.s.Kit, msg.M("ui.report.file"), r.markdown))
 	case keys.Copy:
@@ -145,7 +144,7 @@ func (r *Report) start() tea.Cmd {
 	}
 	t := list[min(r.todo, len(list)-1)]
 	if len(t.StaleNodes) > 0 {
-		r.s.Open(reportview.NewNodePicker(r.s.Kit, t.StaleNodes, func(names []string) tea.Cmd { return r.plan(t, names) }))
+		r.s.Open(newNodePicker(r.s.Kit, t.StaleNodes, func(names []string) tea.Cmd { return r.plan(t, names) }))
 		return nil
 	}
 	return r.plan(t, nil)
@@ -176,9 +175,8 @@ func (r *Report) Coach() msg.Msg {
 
 // Lines implements Screen.
 func (r *Report) Lines(w, h int) []string {
-	s, view := r.s, r.s.buildReportView(r.report)
-	view.Selected = r.todo
-	head, body := view.RenderResult(w), view.RenderSections(w)
+	s, view := r.s, reportView{Painter: r.s.paint(), report: r.report, selected: r.todo}
+	head, body := view.renderResult(w), view.renderSections(w)
 	if r.planning {
 		head = append(head, s.T.Status(theme.Busy, theme.Accent, text.Cut(s.P.T("ui.report.planning"), w-3)))
 	}
@@ -198,12 +196,6 @@ func (r *Report) Lines(w, h int) []string {
 		id, hidden = "ui.above", r.top
 	}
 	return slices.Concat(head, body[r.top:r.top+rows], []string{s.T.S(theme.Dim, "  "+s.P.T(id, "n", hidden))})
-}
-
-func (s *Session) buildReportView(r backend.Report) reportview.View {
-	return reportview.View{
-		T: s.T, P: s.P, Report: r, Selected: -1, CanStart: canStart, RenderCommands: s.paint().RenderCommands, RenderCommand: s.paint().RenderCommand,
-	}
 }
 
 func canStart(t backend.Todo) bool { return t.Procedure != "" && !byHand(t.Procedure) }

@@ -9,7 +9,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/backend"
-	"github.com/novatui/novatui/ui/internal/planview"
+	"github.com/novatui/novatui/ui/internal/planterms"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
@@ -240,7 +240,7 @@ func (r *Review) confirm() tea.Cmd {
 		return r.pressMore(keys.Guards)
 	}
 	var fields []overlay.Field
-	for i, label := range planview.LabelOverrides(soft) {
+	for i, label := range planterms.LabelOverrides(soft) {
 		fields = append(fields, overlay.Field{Label: label, Want: soft[i].Override})
 	}
 	if r.destroys() {

@@ -4,8 +4,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/backend"
-	"github.com/novatui/novatui/ui/internal/planview"
-	"github.com/novatui/novatui/ui/internal/runview"
+	"github.com/novatui/novatui/ui/internal/planterms"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -20,7 +19,7 @@ func (r *Review) Coach() msg.Msg {
 		return msg.M("ui.coach.starting")
 	case workflows.OnlyIfGone(r.plan.Guards):
 		return msg.M("ui.coach.review-gone")
-	case len(soft) > 0 && !planview.NeedsOnlyConfirmation(soft):
+	case len(soft) > 0 && !planterms.NeedsOnlyConfirmation(soft):
 		return msg.M("ui.coach.review-advised-against")
 	case r.destroys():
 		return msg.M("ui.coach.review-typed", "cluster", r.plan.Cluster)
@@ -32,40 +31,32 @@ func (r *Review) Coach() msg.Msg {
 // with all the terms.
 func (r *Review) Lines(w, h int) []string {
 	if top, open := r.s.Overlays.Top(); !open || top != r.confirmation {
-		return r.buildView().Render(w, h)
+		return r.buildView().render(w, h)
 	}
 	r.planShown = true
 	var lines []string
-	lines, r.planShown = r.buildView().RenderUncut(w, h-len(r.confirmation.Lines(w, h))-1)
+	lines, r.planShown = r.buildView().renderUncut(w, h-len(r.confirmation.Lines(w, h))-1)
 	return lines
 }
 
 func (r *Review) renderConfirmation(w int) []string {
 	if r.planShown {
-		return r.buildView().RenderBriefConfirmation(w)
+		return r.buildView().renderBriefConfirmation(w)
 	}
-	return r.buildView().RenderConfirmation(w)
+	return r.buildView().renderConfirmation(w)
 }
 
-func (r *Review) buildView() planview.View {
-	v := planview.View{
-		P: r.s.P, T: r.s.T, Plan: r.plan, Source: r.source, Selected: r.at, Open: r.open, StagingErr: r.ahead.err, Now: r.s.Now(),
-	}
+func (r *Review) buildView() planView {
+	v := planView{View: planterms.View{Painter: r.s.paint(), Plan: r.plan, Source: r.source}, selected: r.at, open: r.open, ahead: r.ahead, now: r.s.Now()}
 	switch {
 	case r.starting:
-		v.Busy = msg.M("ui.plan.starting")
+		v.busy = msg.M("ui.plan.starting")
 	case r.again:
-		v.Busy = msg.M("ui.review.replanning")
+		v.busy = msg.M("ui.review.replanning")
 	case r.searching:
-		v.Busy = msg.M("ui.snapshots.busy.who")
+		v.busy = msg.M("ui.snapshots.busy.who")
 	case r.ahead.under:
-		v.Busy = runview.DescribeUpload(r.s.T, r.s.Back)
-	}
-	switch {
-	case r.ahead.under:
-		v.Staging = planview.StagingNow
-	case r.ahead.ready:
-		v.Staging = planview.Staged
+		v.busy = describeUpload(r.s.T, r.s.Back)
 	}
 	return v
 }

@@ -2,6 +2,7 @@ package screens
 
 import (
 	"context"
+	"slices"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/novatui/novatui/internal/view/snapshotview"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
+	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows"
 )
 
@@ -53,5 +55,20 @@ func (r *Review) showChanges(m changesFound) {
 		r.s.Open(refusal(r.s, msg.M("ui.snapshots.failed.who"), m.err))
 		return
 	}
-	r.s.Open(overlay.NewViewer(r.s.Kit, msg.M("ui.plan.who.title"), func(w int) []string { return r.buildView().RenderLostChanges(m.found, w) }))
+	r.s.Open(overlay.NewViewer(r.s.Kit, msg.M("ui.plan.who.title"), func(w int) []string { return r.buildView().renderLostChanges(m.found, w) }))
+}
+
+// renderLostChanges returns whose changes a restore discards, and what was searched to find out.
+func (v planView) renderLostChanges(a snapshotview.Attribution, w int) []string {
+	var lines []string
+	for _, part := range [][]msg.Msg{a.Summary, a.Uncertain} {
+		if len(part) > 0 {
+			lines = slices.Concat(lines, v.Wrap(theme.Strong, part[0], w), v.RenderNotes(theme.Bullet, theme.Dim, part[1:], w), []string{""})
+		}
+	}
+	return slices.Concat(
+		lines,
+		v.Wrap(theme.Dim, msg.M("ui.snapshots.who.searched"), w), v.RenderNotes(theme.Bullet, theme.Dim, a.Searched, w), []string{""},
+		v.Wrap(theme.Plain, a.Next, w),
+	)
 }

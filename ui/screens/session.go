@@ -16,7 +16,6 @@ import (
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/dashboard"
-	"github.com/novatui/novatui/ui/internal/fixlist"
 	"github.com/novatui/novatui/ui/internal/logtail"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
@@ -121,7 +120,7 @@ type Session struct {
 	mended  mended
 	// check is nil while the Fix panel lists no recovery, and recovery is how far the latest one is.
 	check      *lossCheck
-	recovery   fixlist.Progress
+	recovery   recoveryProgress
 	FactsAt    time.Time
 	CollectErr error
 	collecting bool
@@ -272,7 +271,7 @@ func (s *Session) Apply(m FactsCollected) {
 		return
 	}
 	m = s.blindfold(m)
-	s.Facts, s.Verdict, s.Assessed = m.Facts, m.Verdict, fixlist.ApplyRunbookVerdicts(m.Assessed)
+	s.Facts, s.Verdict, s.Assessed = m.Facts, m.Verdict, applyRunbookVerdicts(m.Assessed)
 	s.HaveFacts, s.FactsAt = true, s.Now()
 	s.telling = make(map[string]logtail.Tail, len(m.Facts.Nodes))
 	for _, n := range m.Facts.Nodes {

@@ -42,7 +42,7 @@ func (w *Watch) Init() tea.Cmd {
 
 // Update implements Screen.
 func (w *Watch) Update(m tea.Msg) tea.Cmd {
-	if _, tick := m.(Tick); tick && !w.ended && w.s.Top() == Screen(w) && w.s.Now().Sub(w.liveAt) >= statusEvery {
+	if _, tick := m.(Tick); tick && !w.progress.ended && w.s.Top() == Screen(w) && w.s.Now().Sub(w.liveAt) >= statusEvery {
 		return w.status()
 	}
 	return w.Execute.Update(m)
@@ -50,7 +50,7 @@ func (w *Watch) Update(m tea.Msg) tea.Cmd {
 
 // foreign reports what only the process that runs it can do.
 func (w *Watch) foreign(a keys.Action) bool {
-	return !w.ended && (a == keys.Pause || a == keys.Abort || a == keys.Stop && !w.here)
+	return !w.progress.ended && (a == keys.Pause || a == keys.Abort || a == keys.Stop && !w.here)
 }
 
 // Keys implements Screen.
@@ -63,7 +63,7 @@ func (w *Watch) Press(p keys.Press) tea.Cmd {
 	switch {
 	case w.foreign(p.Action):
 		return nil
-	case p.Action == keys.Back && !w.ended && !w.zoom && w.focusedPane().Query() == "":
+	case p.Action == keys.Back && !w.progress.ended && !w.zoom && w.focusedPane().Query() == "":
 		w.s.Pop()
 		return nil
 	}

@@ -1,4 +1,4 @@
-# The plan screen and its confirmation (ui/internal/planview).
+# The plan screen and its confirmation (ui/screens/review*.go).
 ui.plan.source: "Snapshot"
 ui.plan.source.revision: "rev {{.revision}}"
 ui.plan.source.verified: "verified"

@@ -1,4 +1,4 @@
-# Экран плана и его подтверждение (ui/internal/planview).
+# Экран плана и его подтверждение (ui/screens/review*.go).
 ui.plan.source: "Снапшот"
 ui.plan.source.revision: "рев. {{.revision}}"
 ui.plan.source.verified: "проверен"

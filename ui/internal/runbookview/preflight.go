@@ -9,7 +9,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/ui/backend"
-	"github.com/novatui/novatui/ui/internal/planview"
+	"github.com/novatui/novatui/ui/internal/planterms"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
@@ -119,16 +119,12 @@ func isSamePlan(read, fresh workflows.Opened) bool {
 	return slices.Equal(listIDs(read), listIDs(fresh))
 }
 
-func (p *preflight) isRefused() bool {
-	return slices.ContainsFunc(p.plan.Blocked(), func(f engine.Finding) bool { return f.Override == "" })
-}
-
 func (p *preflight) Keys() keys.Map {
 	if p.cancel != nil {
 		return keys.Map{{Action: keys.Back, Help: "ui.snapshots.key.cancel", Foot: true}}
 	}
 	enter := "ui.manual.key.start"
-	if p.isRefused() {
+	if p.buildView().IsRefused() {
 		enter = "ui.key.whyblocked"
 	} else if len(p.plan.Blocked()) > 0 {
 		enter = "ui.key.confirm"
@@ -163,7 +159,7 @@ func (p *preflight) Press(press keys.Press) tea.Cmd {
 func (p *preflight) confirm() tea.Cmd {
 	blocks := p.plan.Blocked()
 	switch {
-	case p.isRefused():
+	case p.buildView().IsRefused():
 		p.s.OpenChecks(p.plan.Plan)
 		return nil
 	case len(blocks) == 0 && p.s.Now().Sub(p.plannedAt) <= checksLast:
@@ -172,10 +168,10 @@ func (p *preflight) confirm() tea.Cmd {
 		return p.replan(true)
 	}
 	var fields []overlay.Field
-	for i, label := range planview.LabelOverrides(blocks) {
+	for i, label := range planterms.LabelOverrides(blocks) {
 		fields = append(fields, overlay.Field{Label: label, Want: blocks[i].Override})
 	}
-	body := func(w int) []string { return p.buildView().RenderManualTerms(w) }
+	body := func(w int) []string { return renderTerms(p.buildView(), w) }
 	p.s.Open(overlay.NewConfirm(p.s.Kit, msg.M("ui.plan.confirm.title"), body, fields, func(typed []string) tea.Cmd {
 		for i, f := range blocks {
 			p.overrides[f.ID] = typed[i]
@@ -203,8 +199,8 @@ func (p *preflight) start() tea.Cmd {
 	return begin(p.s, p.guide, p.plan)
 }
 
-func (p *preflight) buildView() planview.View {
-	v := planview.View{P: p.s.P, T: p.s.T, Plan: p.plan.Plan, Now: p.s.Now()}
+func (p *preflight) buildView() planterms.View {
+	v := planterms.View{Painter: widget.Painter{Kit: p.s.Kit}, Plan: p.plan.Plan}
 	if snapshots := p.plan.Before.Snapshots; len(snapshots) > 0 {
 		v.Source = snapshots[0]
 	}
@@ -226,17 +222,17 @@ func (p *preflight) Lines(w, h int) []string {
 }
 
 // buildChecks returns the panel of the checks for w by h cells: what they object to, the losses, and what has passed.
-func (p *preflight) buildChecks(v planview.View, w, h int) widget.Panel {
+func (p *preflight) buildChecks(v planterms.View, w, h int) widget.Panel {
 	k := p.s.Kit
 	w -= widget.PanelFrame
 	lead := wrap(k, theme.Plain, msg.M("ui.manual.lead"), w)
-	if p.isRefused() {
+	if p.buildView().IsRefused() {
 		lead = wrap(k, theme.Strong, msg.M("ui.manual.refused"), w)
 	}
-	lines := widget.JoinBlocks(lead, v.RenderFindings(w), v.RenderManualTerms(w), v.RenderPassed(w))
+	lines := widget.JoinBlocks(lead, slices.Concat(v.RenderFindings(w)), renderTerms(v, w), renderPassed(v, w))
 	p.page = max(1, h-borderRows)
 	p.top = max(0, min(p.top, len(lines)-p.page))
-	panel := widget.Panel{Title: k.P.T("ui.plan.preflight"), Note: v.RenderCheckCounts(), Lines: lines[p.top:], Focused: true}
+	panel := widget.Panel{Title: k.P.T("ui.plan.preflight"), Note: v.FormatCheckCounts(), Lines: lines[p.top:], Focused: true}
 	if len(panel.Lines) > p.page {
 		panel.Lines[p.page-1] = k.T.S(theme.Accent, k.P.T("ui.below", "n", len(panel.Lines)-p.page+1))
 	}
@@ -253,4 +249,30 @@ func (p *preflight) buildOutline(w, h int) widget.Panel {
 		panel.Lines[visible-1] = text.Cut(p.s.T.S(theme.Dim, p.s.P.T("ui.more", "n", len(rows)-visible+1)), w)
 	}
 	return panel
+}
+
+// renderPassed returns the titles of the checks that have passed, each once.
+func renderPassed(v planterms.View, w int) []string {
+	var titles, lines []string
+	for _, f := range v.Plan.Guards {
+		title := v.P.S(f.Title)
+		objects := func(other engine.Finding) bool { return other.Result != engine.Pass && v.P.S(other.Title) == title }
+		if !slices.Contains(titles, title) && !slices.ContainsFunc(v.Plan.Guards, objects) {
+			titles, lines = append(titles, title), append(lines, v.RenderNote(theme.Done, theme.Good, f.Title, w)...)
+		}
+	}
+	return lines
+}
+
+// renderTerms returns what the plan loses and keeps. A refused plan does neither.
+func renderTerms(v planterms.View, w int) []string {
+	if v.IsRefused() {
+		return nil
+	}
+	width := v.MeasureLabels("ui.plan.loss", "ui.plan.rollback", "ui.plan.kept")
+	w = min(w, planterms.MaxTextWidth) - width
+	return slices.Concat(
+		v.Label("ui.plan.loss", width, v.RenderLoss(w)),
+		v.Label("ui.plan.kept", width, v.Wrap(theme.Plain, v.DescribeKept(), w)),
+		v.Label("ui.plan.rollback", width, v.Wrap(theme.Plain, v.Plan.WayBack, w)))
 }

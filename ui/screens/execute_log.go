@@ -1,35 +1,38 @@
-package runview
+package screens
 
 import (
 	"regexp"
+	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/ui/logpane"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
-// Log is a node's output in two forms: raw, and filtered of the info lines of etcd and its tools. Each has a scrollback
+// pane is a node's output in two forms: raw, and filtered of the info lines of etcd and its tools. Each has a scrollback
 // of its own, so that a flood of info lines cannot push the commands out of the filtered one.
-type Log struct {
+type pane struct {
+	node          string
 	raw, filtered *logpane.Pane
-	hidden        int
+	// hidden is how many lines the filtered scrollback lacks.
+	hidden int
+	// cursor is the pane's place in the feed. lastOutput is zero until the node has sent a byte.
+	cursor     uint64
+	lastOutput time.Time
 }
 
-// NewLog returns an empty Log that prints messages with translate.
-func NewLog(translate func(msg.Msg) string) *Log {
-	return &Log{raw: logpane.New(translate), filtered: logpane.New(translate)}
+// newPane returns an empty pane that prints messages with translate.
+func newPane(node string, translate func(msg.Msg) string) *pane {
+	return &pane{node: node, raw: logpane.New(translate), filtered: logpane.New(translate)}
 }
 
-// Pane returns the raw or the filtered scrollback.
-func (l *Log) Pane(raw bool) *logpane.Pane {
+// scrollback returns the raw or the filtered scrollback.
+func (p *pane) scrollback(raw bool) *logpane.Pane {
 	if raw {
-		return l.raw
+		return p.raw
 	}
-	return l.filtered
+	return p.filtered
 }
-
-// Hidden returns how many lines the filtered scrollback lacks.
-func (l *Log) Hidden() int { return l.hidden }
 
 // infoLine matches a log line of level info or debug: zap's JSON and console formats, and capnslog and raft of etcd 3.4.
 // The prefix of journalctl or of a container runtime may stand before it.
@@ -48,21 +51,21 @@ var milestones = []struct {
 	{regexp.MustCompile(`ready to serve client requests()`), "ui.run.milestone.serving"},
 }
 
-// Append adds lines at the end.
-func (l *Log) Append(lines []engine.OutputLine) {
-	l.raw.Append(lines)
+// add puts lines at the end.
+func (p *pane) add(lines []engine.OutputLine) {
+	p.raw.Append(lines)
 	var kept []engine.OutputLine
 	for _, line := range lines {
 		if (line.Kind == engine.LineOut || line.Kind == engine.LineErr) && infoLine.MatchString(line.Text) {
 			line.Kind, line.Msg = engine.LineOut, findMilestone(line.Text)
 			if line.Msg.Zero() {
-				l.hidden++
+				p.hidden++
 				continue
 			}
 		}
 		kept = append(kept, line)
 	}
-	l.filtered.Append(kept)
+	p.filtered.Append(kept)
 }
 
 // findMilestone returns the label of an info line, or a zero Msg if it is no milestone.

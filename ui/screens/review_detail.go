@@ -1,10 +1,11 @@
-package planview
+package screens
 
 import (
 	"slices"
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/ui/internal/planterms"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
@@ -16,19 +17,19 @@ const explainFrom = 90
 
 // renderDetail returns a panel with the commands of the selected step, its checks, its undo and what a failure means.
 // The nodes of a step mostly do the same, so it shows the first unless allNodes is set.
-func (v View) renderDetail(w, h int, allNodes bool) []string {
-	stage, inner := v.Plan.Stages[v.Selected], w-widget.PanelFrame
+func (v planView) renderDetail(w, h int, allNodes bool) []string {
+	stage, inner := v.Plan.Stages[v.selected], w-widget.PanelFrame
 	var nodes, lines []string
 	for _, step := range stage.Steps {
-		nodes = appendNew(nodes, step.Node)
+		nodes = planterms.AppendNew(nodes, step.Node)
 	}
 	shown, note := nodes, ""
 	if !allNodes && len(nodes) > 1 {
-		shown, note = nodes[:1], v.say(theme.Dim, "ui.plan.all-nodes", "n", len(nodes))
+		shown, note = nodes[:1], v.Say(theme.Dim, "ui.plan.all-nodes", "n", len(nodes))
 	}
 	steps := slices.DeleteFunc(slices.Clone(stage.Steps), func(s engine.Step) bool { return !slices.Contains(shown, s.Node) })
 	for _, step := range steps {
-		lines = append(lines, v.wrap(theme.Strong, step.Title, inner)...)
+		lines = append(lines, v.Wrap(theme.Strong, step.Title, inner)...)
 		for _, c := range step.Commands {
 			lines = append(lines, v.renderCommand(c, step.Node, inner)...)
 		}
@@ -38,15 +39,15 @@ func (v View) renderDetail(w, h int, allNodes bool) []string {
 		lines = append(lines, "")
 	}
 	return widget.Panel{
-		Title: v.P.T("ui.plan.step", "at", v.Selected+1, "nodes", shown),
+		Title: v.P.T("ui.plan.step", "at", v.selected+1, "nodes", shown),
 		Note:  note,
 		Lines: v.shorten(append(lines, facts...), h-borderRows, inner, "ui.plan.more-step"),
 	}.Render(v.T, w, h)
 }
 
-// CanPaste reports whether a command's line does the same when it is pasted into a shell on its node. It does not if
+// canPaste reports whether a command's line does the same when it is pasted into a shell on its node. It does not if
 // it holds a script, a secret or a value that the run fills in, or if it reads input.
-func CanPaste(c engine.NodeCommand) bool {
+func canPaste(c engine.NodeCommand) bool {
 	line := c.Command.Line()
 	bare := c.Command
 	bare.Secrets = nil
@@ -54,20 +55,20 @@ func CanPaste(c engine.NodeCommand) bool {
 }
 
 // renderCommand returns a command behind a prompt if it can be pasted as shown, or else its summary behind a bullet.
-func (v View) renderCommand(c engine.NodeCommand, node string, w int) []string {
+func (v planView) renderCommand(c engine.NodeCommand, node string, w int) []string {
 	where := ""
 	if c.Node != node {
 		where = v.T.S(theme.Dim, text.Clean(c.Node)+" ")
 	}
 	w -= text.Width(where) + 2
 	line := text.Clean(c.Command.ShortIn(v.P.S))
-	if c.Command.Summary == "" && CanPaste(c) {
+	if c.Command.Summary == "" && canPaste(c) {
 		// Wrap shortens a word that is longer than a line.
 		if lines := text.Wrap(text.Glued(line), w); !strings.Contains(strings.Join(lines, ""), text.Ellipsis) {
-			return widget.Hang(where+v.T.S(theme.Dim, "$ "), v.style(theme.Command, lines))
+			return widget.Hang(where+v.T.S(theme.Dim, "$ "), v.Style(theme.Command, lines))
 		}
 	}
-	return widget.Hang(where+v.T.S(theme.Dim, "• "), v.style(theme.Command, wrapSummary(line, w)))
+	return widget.Hang(where+v.T.S(theme.Dim, "• "), v.Style(theme.Command, wrapSummary(line, w)))
 }
 
 // wrapSummary returns a summary as lines. If it needs more than one, its paths lose their directories first.
@@ -79,8 +80,8 @@ func wrapSummary(summary string, w int) []string {
 }
 
 // renderStepFacts returns the labelled rows below the commands. What several steps share is said once.
-func (v View) renderStepFacts(steps []engine.Step, w int, explain bool) []string {
-	width := v.measureLabels("ui.plan.why", "ui.plan.checks", "ui.plan.undo", "ui.plan.on-failure")
+func (v planView) renderStepFacts(steps []engine.Step, w int, explain bool) []string {
+	width := v.MeasureLabels("ui.plan.why", "ui.plan.checks", "ui.plan.undo", "ui.plan.on-failure")
 	w -= width
 	var checks, checkLines []string
 	var reasons, failures []msg.Msg
@@ -88,7 +89,7 @@ func (v View) renderStepFacts(steps []engine.Step, w int, explain bool) []string
 		for _, c := range step.Checks {
 			// A check that is named like a command of its step would only repeat that line.
 			if !slices.ContainsFunc(step.Commands, func(run engine.NodeCommand) bool { return run.Command.Short() == c.Command.Short() }) {
-				checks = appendNew(checks, text.Clean(c.Command.ShortIn(v.P.S)))
+				checks = planterms.AppendNew(checks, text.Clean(c.Command.ShortIn(v.P.S)))
 			}
 		}
 		reasons, failures = append(reasons, step.Why), append(failures, step.IfItFails)
@@ -98,43 +99,43 @@ func (v View) renderStepFacts(steps []engine.Step, w int, explain bool) []string
 	}
 	var lines []string
 	if explain {
-		lines = v.label("ui.plan.why", width, v.wrapMerged(theme.Plain, reasons, w))
+		lines = v.Label("ui.plan.why", width, v.wrapMerged(theme.Plain, reasons, w))
 	}
-	if !explain && !v.Open { // They only read, and space opens them.
+	if !explain && !v.open { // They only read, and space opens them.
 		checkLines = nil
 	}
 	return slices.Concat(lines,
-		v.label("ui.plan.undo", width, v.renderUndo(steps, w)),
-		v.label("ui.plan.on-failure", width, v.wrapMerged(theme.Plain, failures, w)),
-		v.label("ui.plan.checks", width, checkLines))
+		v.Label("ui.plan.undo", width, v.renderUndo(steps, w)),
+		v.Label("ui.plan.on-failure", width, v.wrapMerged(theme.Plain, failures, w)),
+		v.Label("ui.plan.checks", width, checkLines))
 }
 
 // wrapMerged returns messages in full, merged across nodes.
-func (v View) wrapMerged(token theme.Token, messages []msg.Msg, w int) []string {
+func (v planView) wrapMerged(token theme.Token, messages []msg.Msg, w int) []string {
 	var lines []string
-	merged, _ := mergeAcrossNodes(messages)
+	merged, _ := planterms.MergeAcrossNodes(messages)
 	for _, m := range merged {
-		lines = append(lines, v.wrap(token, m, w)...)
+		lines = append(lines, v.Wrap(token, m, w)...)
 	}
 	return lines
 }
 
 // renderUndo returns how the run is rolled back once the selected step is done.
-func (v View) renderUndo(steps []engine.Step, w int) []string {
+func (v planView) renderUndo(steps []engine.Step, w int) []string {
 	at := v.Plan.NoReturnAt()
-	switch past := at > 0 && v.Selected+1 >= at; {
+	switch past := at > 0 && v.selected+1 >= at; {
 	case past && v.Plan.NoReturnCosts:
-		return v.wrap(theme.Warn, msg.M("ui.plan.undo.costs", "why", v.Plan.NoReturn), w)
+		return v.Wrap(theme.Warn, msg.M("ui.plan.undo.costs", "why", v.Plan.NoReturn), w)
 	case past:
-		return v.wrap(theme.Warn, msg.M("ui.plan.undo.none", "why", v.Plan.NoReturn), w)
+		return v.Wrap(theme.Warn, msg.M("ui.plan.undo.none", "why", v.Plan.NoReturn), w)
 	case !slices.ContainsFunc(steps, changesNode):
-		return v.wrap(theme.Plain, msg.M("ui.effect.read"), w)
+		return v.Wrap(theme.Plain, msg.M("ui.effect.read"), w)
 	case at > 0:
-		return v.wrap(theme.Command, msg.M("ui.plan.undo.rollback"), w)
+		return v.Wrap(theme.Command, msg.M("ui.plan.undo.rollback"), w)
 	case v.Plan.WayBack.Zero():
-		return v.wrap(theme.Warn, msg.M("ui.plan.unknown"), w)
+		return v.Wrap(theme.Warn, msg.M("ui.plan.unknown"), w)
 	}
-	return v.wrap(theme.Plain, msg.M("ui.plan.see-below"), w)
+	return v.Wrap(theme.Plain, msg.M("ui.plan.see-below"), w)
 }
 
 func changesNode(step engine.Step) bool { return step.Effect != "read" }

@@ -1,5 +1,4 @@
-// Package reportview draws the result of a run: its outcome, what is left to do, and the sections of its report.
-package reportview
+package screens
 
 import (
 	"maps"
@@ -7,41 +6,35 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/report"
-	"github.com/novatui/novatui/ui/internal/planview"
+	"github.com/novatui/novatui/ui/internal/planterms"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows"
 )
 
-// View is a report and the state of the screen that shows it.
-type View struct {
-	T      *theme.Theme
-	P      *text.Printer
-	Report report.Summary
-	// Selected counts the to-dos that CanStart accepts.
-	Selected int
-	CanStart func(report.Todo) bool
-	// RenderCommands and RenderCommand return lines that can be pasted.
-	RenderCommands func(commands []etcdops.FixCommand, w int) []string
-	RenderCommand  func(line string, w int) []string
+// reportView draws the result of a run: its outcome, what is left to do, and the sections of its report.
+type reportView struct {
+	widget.Painter
+	report report.Summary
+	// selected counts the to-dos that canStart accepts.
+	selected int
 }
 
 const (
-	// sideBySide is the width from which the checks stand beside the changes.
-	sideBySide = 140
-	nodeWidth  = 11
+	// checksBesideFrom is the width from which the checks stand beside the changes.
+	checksBesideFrom = 140
+	nodeWidth        = 11
 	// maxPending is how many to-dos the Run screen names.
 	maxPending = 3
 )
 
-// RenderResult returns the outcome, what Kubernetes does now, and the data loss.
-func (v View) RenderResult(w int) []string {
-	r := v.Report
+// renderResult returns the outcome, what Kubernetes does now, and the data loss.
+func (v reportView) renderResult(w int) []string {
+	r := v.report
 	colour, label := theme.Good, "ui.outcome.verified"
 	switch {
 	case !r.Proved:
@@ -50,26 +43,24 @@ func (v View) RenderResult(w int) []string {
 		colour, label = theme.Warn, "ui.outcome.incomplete"
 	}
 	lines := v.renderBeside(colour, label, r.Headline, w)
-	lines = append(lines, v.wrap(theme.Plain, r.Kubernetes, w)...)
-	if !r.StarVault.Zero() {
-		lines = append(lines, v.wrap(theme.Plain, r.StarVault, w)...)
-	}
+	lines = append(lines, v.Wrap(theme.Plain, r.Kubernetes, w)...)
+	lines = append(lines, v.Wrap(theme.Plain, r.StarVault, w)...)
 	if r.Loss.Kind == dataloss.None {
 		if !r.Proved {
 			return lines
 		}
-		lines = append(lines, v.wrap(theme.Good, msg.M("loss.result.none", "reason", r.Loss.Reason), w)...)
+		lines = append(lines, v.Wrap(theme.Good, msg.M("loss.result.none", "reason", r.Loss.Reason), w)...)
 		r.Loss.Reason = msg.Msg{}
 	}
-	for _, m := range planview.ListLossSentences(r.Loss) {
-		lines = append(lines, v.wrap(planview.ColourLoss(r.Loss), m, w)...)
+	for _, m := range planterms.ListLossSentences(r.Loss) {
+		lines = append(lines, v.Wrap(planterms.ColourLoss(r.Loss), m, w)...)
 	}
 	return lines
 }
 
-// RenderPending returns the beginning of each to-do. Their commands are in the report.
-func (v View) RenderPending(w int) []string {
-	todo := v.Report.Todo
+// renderPending returns the beginning of each to-do. Their commands are in the report.
+func (v reportView) renderPending(w int) []string {
+	todo := v.report.Todo
 	if len(todo) == 0 {
 		return nil
 	}
@@ -82,14 +73,14 @@ func (v View) RenderPending(w int) []string {
 }
 
 // renderBeside returns a message beside a badge.
-func (v View) renderBeside(token theme.Token, label string, m msg.Msg, w int) []string {
+func (v reportView) renderBeside(token theme.Token, label string, m msg.Msg, w int) []string {
 	badge := widget.Badge(v.T, token, v.P.T(label)) + "  "
-	return widget.Hang(badge, v.wrap(token, m, w-text.Width(badge)))
+	return widget.Hang(badge, v.Wrap(token, m, w-text.Width(badge)))
 }
 
-// RenderSections returns the rest of the report, the most urgent first. Sections with paths and commands have no side
+// renderSections returns the rest of the report, the most urgent first. Sections with paths and commands have no side
 // borders, so that they can be copied.
-func (v View) RenderSections(w int) []string {
+func (v reportView) renderSections(w int) []string {
 	inner := w - widget.PanelFrame
 	render := func(id string, open bool, lines []string) []string {
 		if len(lines) == 0 {
@@ -98,11 +89,11 @@ func (v View) RenderSections(w int) []string {
 		return widget.Panel{Title: v.P.T(id), Lines: lines, Open: open}.Render(v.T, w, len(lines)+2)
 	}
 	var story []string
-	for _, m := range v.Report.Happened {
-		story = append(story, v.wrap(theme.Plain, m, inner)...)
+	for _, m := range v.report.Happened {
+		story = append(story, v.Wrap(theme.Plain, m, inner)...)
 	}
 	middle := slices.Concat(render("ui.report.section.proofs", false, v.listChecks(inner)), render("ui.report.section.changes", false, v.listChanges(inner)))
-	if w >= sideBySide && len(v.Report.Proofs) > 0 && len(v.Report.Changes) > 0 {
+	if w >= checksBesideFrom && len(v.report.Proofs) > 0 && len(v.report.Changes) > 0 {
 		half := w/2 - widget.PanelFrame
 		checks, changes := v.listChecks(half), v.listChanges(half)
 		middle = widget.Row(v.T, w, max(len(checks), len(changes))+2,
@@ -124,9 +115,9 @@ func styleResult(result workflows.ProofResult) (theme.Mark, theme.Token) {
 	return theme.Unknown, theme.Warn
 }
 
-func (v View) listChecks(w int) []string {
+func (v reportView) listChecks(w int) []string {
 	var lines []string
-	for _, p := range v.Report.Proofs {
+	for _, p := range v.report.Proofs {
 		mark, token := styleResult(p.Result)
 		line := v.T.S(token, v.T.Glyph(mark)) + " " + v.P.S(p.Title)
 		if p.Result != workflows.Proved {
@@ -137,23 +128,23 @@ func (v View) listChecks(w int) []string {
 	return lines
 }
 
-// RenderEvidence returns every check in full, with its evidence.
-func (v View) RenderEvidence(w int) []string {
+// renderEvidence returns every check in full, with its evidence.
+func (v reportView) renderEvidence(w int) []string {
 	var lines []string
-	for _, p := range v.Report.Proofs {
+	for _, p := range v.report.Proofs {
 		mark, token := styleResult(p.Result)
 		lines = append(lines, text.Cut(v.T.Status(mark, token, v.P.T("ui.proof."+string(p.Result)))+"  "+v.T.S(theme.Strong, v.P.S(p.Title)), w))
-		lines = append(lines, widget.Hang(text.Spaces(4), v.wrap(theme.Plain, p.Detail, w-4))...)
+		lines = append(lines, widget.Indent(v.Wrap(theme.Plain, p.Detail, w-4), 4)...)
 		for _, e := range p.Evidence {
-			lines = append(lines, widget.Hang(text.Spaces(6), v.wrap(theme.Command, e, max(20, w-6)))...)
+			lines = append(lines, widget.Indent(v.Wrap(theme.Command, e, max(20, w-6)), 6)...)
 		}
 	}
 	return lines
 }
 
-func (v View) listChanges(w int) []string {
+func (v reportView) listChanges(w int) []string {
 	byNode := map[string][]string{}
-	for _, c := range v.Report.Changes {
+	for _, c := range v.report.Changes {
 		byNode[c.Node] = append(byNode[c.Node], text.Wrap(v.P.S(c.Text), max(10, w-nodeWidth-1))...)
 	}
 	var lines []string
@@ -163,58 +154,47 @@ func (v View) listChanges(w int) []string {
 	return lines
 }
 
-func (v View) formatNode(node string) string {
+func (v reportView) formatNode(node string) string {
 	return v.T.S(theme.Accent, text.Left(text.Clean(node), nodeWidth)) + " "
 }
 
-func (v View) listTodo(w int) []string {
+func (v reportView) listTodo(w int) []string {
 	var lines []string
 	startable := 0
-	for _, t := range v.Report.Todo {
+	for _, t := range v.report.Todo {
 		lead, token := "  [ ] ", theme.Plain
-		if v.CanStart(t) {
-			if startable == v.Selected {
+		if canStart(t) {
+			if startable == v.selected {
 				lead, token = v.T.S(theme.Accent, v.T.Glyph(theme.Cursor))+" [ ] ", theme.Accent
 			}
 			startable++
 		}
-		lines = append(lines, widget.Hang(lead, v.wrap(token, t.Text, max(10, w-6)))...)
-		lines = append(lines, widget.Hang(text.Spaces(6), v.RenderCommands(t.Commands, w-6))...)
+		lines = append(lines, widget.Hang(lead, v.Wrap(token, t.Text, max(10, w-6)))...)
+		lines = append(lines, widget.Indent(v.RenderCommands(t.Commands, w-6), 6)...)
 	}
 	return lines
 }
 
-func (v View) listFiles(w int) []string {
+func (v reportView) listFiles(w int) []string {
 	var lines []string
-	for i, f := range v.Report.Files {
-		if title := v.P.S(f.Title); i == 0 || title != v.P.S(v.Report.Files[i-1].Title) {
+	for i, f := range v.report.Files {
+		if title := v.P.S(f.Title); i == 0 || title != v.P.S(v.report.Files[i-1].Title) {
 			lines = append(lines, title)
 		}
 		path := nodepath.Join(f.Node, f.Path)
-		lines = append(lines, widget.Hang("  ", v.wrap(theme.Command, msg.Raw(path), max(10, w-2)))...)
+		lines = append(lines, widget.Hang("  ", v.Wrap(theme.Command, msg.Raw(path), max(10, w-2)))...)
 	}
 	return lines
 }
 
 // listCleanup returns each node's name with its commands below it.
-func (v View) listCleanup(w int) []string {
+func (v reportView) listCleanup(w int) []string {
 	var lines []string
-	for i, c := range v.Report.Cleanup {
-		if i == 0 || c.Node != v.Report.Cleanup[i-1].Node {
+	for i, c := range v.report.Cleanup {
+		if i == 0 || c.Node != v.report.Cleanup[i-1].Node {
 			lines = append(lines, v.T.S(theme.Accent, text.Clean(c.Node)))
 		}
 		lines = append(lines, v.RenderCommand(text.Clean(c.Line), w)...)
-	}
-	return lines
-}
-
-func (v View) wrap(token theme.Token, m msg.Msg, w int) []string {
-	if m.Zero() {
-		return nil
-	}
-	lines := text.Wrap(v.P.Whole(m), w)
-	for i, line := range lines {
-		lines[i] = v.T.S(token, line)
 	}
 	return lines
 }

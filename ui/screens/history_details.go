@@ -1,9 +1,10 @@
-package historyview
+package screens
 
 import (
 	"errors"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/charmbracelet/x/ansi"
 
@@ -12,7 +13,7 @@ import (
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/internal/view/runhistory"
 	"github.com/novatui/novatui/report"
-	"github.com/novatui/novatui/ui/internal/planview"
+	"github.com/novatui/novatui/ui/internal/planterms"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/text"
@@ -29,34 +30,49 @@ type fact struct {
 	token        theme.Token
 }
 
-// RenderDetails returns everything that is known of the selected run, in lines of at most w cells.
-func (v View) RenderDetails(w int) []string {
-	r := v.History.Runs[v.Selected]
-	sections := slices.Concat([][]string{v.wrap(theme.Strong, v.P.S(r.Title), w)}, v.renderSections(r, w))
-	return joinSections(append(sections, slices.Concat(v.renderActions(r, w)...)), true)
+// runDetails draws what is known of one run of a list.
+type runDetails struct {
+	widget.Painter
+	now  time.Time
+	list runhistory.History
+	run  runhistory.Run
 }
 
-// buildDetails returns the details in h lines of w cells. The commands stay at the bottom, and what is cut is counted.
-func (v View) buildDetails(w, h int) widget.Panel {
-	r := v.History.Runs[v.Selected]
+func (h *historyTab) buildDetails() runDetails {
+	return runDetails{Painter: h.s.paint(), now: h.s.Now(), list: h.list, run: h.list.Runs[h.findSelected()]}
+}
+
+// renderAll returns everything, in lines of at most w cells.
+func (v runDetails) renderAll(w int) []string {
+	var title []string
+	if !v.run.Title.Zero() {
+		title = v.WrapText(theme.Strong, v.P.S(v.run.Title), w)
+	}
+	return widget.JoinBlocks(title, widget.JoinBlocks(v.renderSections(w)...), slices.Concat(v.renderActions(w)...))
+}
+
+// buildPanel returns the details in h lines of w cells. The commands stay at the bottom, and what is cut is counted.
+func (v runDetails) buildPanel(pending msg.Msg, w, h int) widget.Panel {
+	r := v.run
 	panel := widget.Panel{Title: v.P.S(r.Title), Note: v.T.S(theme.Dim, text.Clean(r.ID))}
 	if r.Unreadable != nil {
 		panel.Title, panel.Note = text.Clean(r.ID), ""
 	}
-	sections, actions := v.renderSections(r, w), v.renderActions(r, w)
-	if !v.Pending.Zero() {
-		sections[0] = append(v.wrapMarked(theme.Busy, theme.Accent, v.P.S(v.Pending), w), sections[0]...)
+	sections, actions := v.renderSections(w), v.renderActions(w)
+	sections[0] = append(v.WrapMarked(theme.Busy, theme.Accent, theme.Accent, pending, w), sections[0]...)
+	all := append(slices.Clip(sections), slices.Concat(actions...))
+	panel.Lines = widget.JoinBlocks(all...)
+	if len(panel.Lines) > h {
+		panel.Lines = slices.Concat(all...)
 	}
-	for _, spaced := range []bool{true, false} {
-		if panel.Lines = joinSections(append(slices.Clip(sections), slices.Concat(actions...)), spaced); len(panel.Lines) <= h {
-			return panel
-		}
+	if len(panel.Lines) <= h {
+		return panel
 	}
 	total := len(panel.Lines)
 	for len(actions) > 0 && len(slices.Concat(actions...)) > h-minSummaryHeight {
 		actions = actions[:len(actions)-1]
 	}
-	summary, commands := joinSections(sections, false), slices.Concat(actions...)
+	summary, commands := slices.Concat(sections...), slices.Concat(actions...)
 	summary = summary[:max(0, min(len(summary), h-len(commands)-1))]
 	for len(summary) > 0 && strings.HasSuffix(ansi.Strip(summary[len(summary)-1]), `\`) { // Half a command does something else.
 		summary = summary[:len(summary)-1]
@@ -66,61 +82,53 @@ func (v View) buildDetails(w, h int) widget.Panel {
 	return panel
 }
 
-func joinSections(sections [][]string, spaced bool) []string {
-	var lines []string
-	for _, section := range sections {
-		if spaced && len(lines) > 0 && len(section) > 0 {
-			lines = append(lines, "")
-		}
-		lines = append(lines, section...)
-	}
-	return lines
-}
-
 // renderSections returns the details, the most important first.
-func (v View) renderSections(r runhistory.Run, w int) [][]string {
-	headline, impact := v.renderHeadline(r, w), v.renderFacts(v.listImpact(r), w)
+func (v runDetails) renderSections(w int) [][]string {
+	r := v.run
+	headline, impact := v.renderHeadline(w), renderFacts(v.Painter, v.listImpact(), w)
 	switch {
 	case r.Report == nil || r.UndoneBy != "" || r.Overtaken:
 	case r.Report.Summary.KubernetesFails():
-		headline = append(headline, v.wrapMarked(theme.Caution, theme.Warn, v.P.Whole(r.Report.Summary.Kubernetes), w)...)
+		headline = append(headline, v.WrapMarked(theme.Caution, theme.Warn, theme.Warn, r.Report.Summary.Kubernetes, w)...)
 	default:
-		impact = append(impact, v.wrap(theme.Plain, v.P.Whole(r.Report.Summary.Kubernetes), w)...)
+		impact = append(impact, v.Wrap(theme.Plain, r.Report.Summary.Kubernetes, w)...)
 	}
-	return [][]string{append(headline, v.renderWarnings(r, w)...), impact, v.renderTodo(r, w), v.renderFacts(v.listRecords(r), w)}
+	return [][]string{append(headline, v.renderWarnings(w)...), impact, v.renderTodo(w), renderFacts(v.Painter, v.listRecords(), w)}
 }
 
-func (v View) renderHeadline(r runhistory.Run, w int) []string {
+func (v runDetails) renderHeadline(w int) []string {
+	r := v.run
 	switch {
 	case r.Unreadable != nil:
 		id := "ui.history.unreadable"
 		if r.Dir == "" {
 			id = "ui.history.unreadable.on-nodes"
 		}
-		return append(v.wrap(theme.Bad, v.P.T(id), w), v.wrap(theme.Plain, text.Clean(r.Unreadable.Error()), w)...)
+		return append(v.WrapText(theme.Bad, v.P.T(id), w), v.WrapText(theme.Plain, text.Clean(r.Unreadable.Error()), w)...)
 	case r.RolledBack:
-		return v.wrap(theme.Strong, v.P.T("ui.history.rolled-back", "run", r.UndoneBy), w)
+		return v.WrapText(theme.Strong, v.P.T("ui.history.rolled-back", "run", r.UndoneBy), w)
 	case r.UndoneBy != "":
-		return v.wrap(theme.Warn, v.P.T("ui.history.rolling-back", "run", r.UndoneBy), w)
+		return v.WrapText(theme.Warn, v.P.T("ui.history.rolling-back", "run", r.UndoneBy), w)
 	case r.Overtaken:
-		return v.wrap(theme.Strong, v.P.T("ui.history.overtaken"), w)
+		return v.WrapText(theme.Strong, v.P.T("ui.history.overtaken"), w)
 	case r.Report != nil:
-		return append(v.wrap(theme.Strong, v.P.Whole(r.Report.Summary.Headline), w), v.wrap(theme.Plain, v.P.Whole(r.Report.Why), w)...)
+		return append(v.Wrap(theme.Strong, r.Report.Summary.Headline, w), v.Wrap(theme.Plain, r.Report.Why, w)...)
 	case r.Active || r.Resumable:
-		sentences := v.TellRun(v.P, r.RunInfo, v.Now)
-		return append(v.wrap(theme.Warn, sentences[0], w), v.wrap(theme.Plain, strings.Join(sentences[1:], " "), w)...)
+		sentences := TellRun(v.P, r.RunInfo, v.now)
+		return append(v.WrapText(theme.Warn, sentences[0], w), v.WrapText(theme.Plain, strings.Join(sentences[1:], " "), w)...)
 	}
 	return nil
 }
 
 // renderWarnings returns what limits the actions on a run, and which of its files cannot be read.
-func (v View) renderWarnings(r runhistory.Run, w int) []string {
+func (v runDetails) renderWarnings(w int) []string {
+	r := v.run
 	var warnings []msg.Msg
 	switch {
 	case r.Active:
 	case r.Mismatch != nil:
 		warnings = append(warnings, msg.M("ui.history.mismatch", "why", explainMismatch(r.Mismatch)))
-	case v.History.HasActive() && (r.Resumable || r.Undoable && r.UndoneBy == ""):
+	case v.list.HasActive() && (r.Resumable || r.Undoable && r.UndoneBy == ""):
 		warnings = append(warnings, msg.M("ui.history.locked"))
 	case len(r.Nodes) > 0:
 		warnings = append(warnings, msg.M("ui.history.on-nodes"))
@@ -133,7 +141,7 @@ func (v View) renderWarnings(r runhistory.Run, w int) []string {
 	}
 	var lines []string
 	for _, warning := range warnings {
-		lines = append(lines, v.wrapMarked(theme.Caution, theme.Warn, v.P.Whole(warning), w)...)
+		lines = append(lines, v.WrapMarked(theme.Caution, theme.Warn, theme.Warn, warning, w)...)
 	}
 	return lines
 }
@@ -147,19 +155,20 @@ func explainMismatch(err error) msg.Msg {
 }
 
 // listImpact returns what a run meant for the cluster's users.
-func (v View) listImpact(r runhistory.Run) []fact {
+func (v runDetails) listImpact() []fact {
+	r := v.run
 	if r.Unreadable != nil {
 		return nil
 	}
 	facts := []fact{{"ui.history.fact.outage", v.formatOutage(r.Report), theme.Plain}}
 	if r.Report != nil && !r.RolledBack {
 		loss := r.Report.Loss
-		sentences := planview.ListLossSentences(loss)
+		sentences := planterms.ListLossSentences(loss)
 		if loss.Kind == dataloss.None {
 			sentences = []msg.Msg{loss.Label()}
 		}
 		for _, m := range sentences {
-			facts = append(facts, fact{"ui.history.fact.lost", v.P.Whole(m), planview.ColourLoss(loss)})
+			facts = append(facts, fact{"ui.history.fact.lost", v.P.Whole(m), planterms.ColourLoss(loss)})
 		}
 	}
 	return facts
@@ -167,7 +176,7 @@ func (v View) listImpact(r runhistory.Run) []fact {
 
 // formatOutage returns for how long writes failed. It says "none" only where the report has checked the cluster and says so:
 // early reports did not measure it.
-func (v View) formatOutage(r *report.Report) string {
+func (v runDetails) formatOutage(r *report.Report) string {
 	switch {
 	case r == nil:
 	case r.NoWrites == nil:
@@ -185,7 +194,8 @@ func (v View) formatOutage(r *report.Report) string {
 }
 
 // renderTodo returns what the report left to do, unless a rollback or another repair has made that obsolete.
-func (v View) renderTodo(r runhistory.Run, w int) []string {
+func (v runDetails) renderTodo(w int) []string {
+	r := v.run
 	if r.Report == nil || r.UndoneBy != "" || r.Overtaken {
 		return nil
 	}
@@ -195,19 +205,20 @@ func (v View) renderTodo(r runhistory.Run, w int) []string {
 	if len(todos) == 0 {
 		return nil
 	}
-	lines := v.wrap(theme.Dim, v.P.T("ui.history.todo"), w)
+	lines := v.WrapText(theme.Dim, v.P.T("ui.history.todo"), w)
 	for _, todo := range todos {
-		lines = append(lines, v.wrapMarked(theme.Bullet, theme.Plain, v.P.Whole(todo.Text), w)...)
-		lines = append(lines, hang("  ", v.RenderCommands(todo.Commands, w-2))...)
+		lines = append(lines, v.WrapMarked(theme.Bullet, theme.Plain, theme.Plain, todo.Text, w)...)
+		lines = append(lines, widget.Hang("  ", v.RenderCommands(todo.Commands, w-2))...)
 	}
 	return lines
 }
 
 // listRecords returns when and by whom a run was made, and where its files are.
-func (v View) listRecords(r runhistory.Run) []fact {
+func (v runDetails) listRecords() []fact {
+	r := v.run
 	var facts []fact
 	if r.Unreadable == nil {
-		started := v.P.T("ui.history.started", "time", r.Started.In(v.Now.Location()).Format("2006-01-02 15:04:05 MST"), "user", v.formatUser(r))
+		started := v.P.T("ui.history.started", "time", r.Started.In(v.now.Location()).Format("2006-01-02 15:04:05 MST"), "user", formatUser(v.P, r))
 		steps := formatSteps(r)
 		if !r.Active && len(r.Unknown) > 0 {
 			steps = v.P.T("ui.history.steps.unknown", "steps", steps, "n", len(r.Unknown))
@@ -234,33 +245,31 @@ func (v View) listRecords(r runhistory.Run) []fact {
 }
 
 // renderFacts returns facts in two columns. A label that repeats is shown once.
-func (v View) renderFacts(facts []fact, w int) []string {
-	width := 0
-	for _, id := range []string{"ui.history.fact.outage", "ui.history.fact.lost", "ui.history.fact.started", "ui.history.fact.steps", "ui.history.fact.files"} {
-		width = max(width, text.Width(v.P.T(id))+2)
-	}
+func renderFacts(p widget.Painter, facts []fact, w int) []string {
+	width := p.MeasureLabels("ui.history.fact.outage", "ui.history.fact.lost", "ui.history.fact.started", "ui.history.fact.steps", "ui.history.fact.files")
 	var lines []string
-	previous := ""
-	for _, f := range facts {
-		label := v.P.T(f.label)
-		if f.label == previous {
+	for i, f := range facts {
+		label := p.P.T(f.label)
+		if i > 0 && f.label == facts[i-1].label {
 			label = ""
 		}
-		previous = f.label
-		lines = append(lines, hang(v.T.S(theme.Dim, text.Left(label, width)), v.wrap(f.token, f.value, w-width))...)
+		if f.value != "" {
+			lines = append(lines, widget.Hang(p.T.S(theme.Dim, text.Left(label, width)), p.WrapText(f.token, f.value, w-width))...)
+		}
 	}
 	return lines
 }
 
 // renderActions returns the lines of each action's command, with its key on the right where that fits.
-func (v View) renderActions(r runhistory.Run, w int) [][]string {
-	actions := v.History.ListActions(r)
+func (v runDetails) renderActions(w int) [][]string {
+	r := v.run
+	actions := v.list.ListActions(r)
 	commands, hints := make([][]string, len(actions)), make([]string, len(actions))
 	commandWidth, hintWidth := 0, 0
 	for i, action := range actions {
-		command, binding := text.Clean(r.FormatCommand(action)), Bind(action)
-		commands[i] = hang(v.T.S(theme.Dim, "$ "), v.wrap(theme.Command, text.Glued(command), w-2))
-		hints[i] = v.T.S(theme.Accent, keys.Label(binding.Action)) + " " + v.T.S(theme.Dim, v.P.T(binding.Help))
+		command, binding := text.Clean(r.FormatCommand(action)), bindAction(action)
+		commands[i] = widget.Hang(v.T.S(theme.Dim, "$ "), v.WrapText(theme.Command, text.Glued(command), w-2))
+		hints[i] = v.FormatKey(binding.Action, binding.Help)
 		commandWidth, hintWidth = max(commandWidth, text.Width(command)+2), max(hintWidth, text.Width(hints[i]))
 	}
 	if commandWidth+3+hintWidth <= w {

@@ -1,4 +1,4 @@
-package planview
+package screens
 
 import (
 	"fmt"
@@ -6,6 +6,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/novatui/novatui/ui/internal/planterms"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/text"
@@ -24,23 +25,23 @@ const (
 )
 
 // renderSteps returns the list of steps and the selected one beside it. A narrow screen has one of the two.
-func (v View) renderSteps(w, h int) []string {
+func (v planView) renderSteps(w, h int) []string {
 	switch {
-	case w < wideFrom && v.Open:
+	case w < wideFrom && v.open:
 		return v.renderDetail(w, h, false)
 	case w < wideFrom:
 		return v.renderGrid(w, h)
 	}
 	left := min(w*45/100, 80)
 	lines := v.renderGrid(left, h)
-	for i, line := range v.renderDetail(w-left, h, v.Open) {
+	for i, line := range v.renderDetail(w-left, h, v.open) {
 		lines[i] += line
 	}
 	return lines
 }
 
 // renderGrid returns a panel with a row for each step and a column for each node. The top border names the nodes.
-func (v View) renderGrid(w, h int) []string {
+func (v planView) renderGrid(w, h int) []string {
 	inner := w - widget.PanelFrame
 	columns := nameColumns(v.Plan.Nodes, inner-numberWidth-minTitleWidth)
 	rows, selected := v.renderRows(columns, inner, true)
@@ -57,13 +58,13 @@ func (v View) renderGrid(w, h int) []string {
 
 // renderRows returns the rows of the grid and the index of the selected step's first row. Long titles are wrapped or
 // cut.
-func (v View) renderRows(columns []string, w int, wrap bool) (rows []string, selected int) {
+func (v planView) renderRows(columns []string, w int, wrap bool) (rows []string, selected int) {
 	for i, stage := range v.Plan.Stages {
 		if i+1 == v.Plan.NoReturnAt() {
 			rows = append(rows, v.renderNoReturn(w))
 		}
 		token := theme.Plain
-		if i == v.Selected {
+		if i == v.selected {
 			token, selected = theme.Accent, len(rows)
 		}
 		cells := v.renderCells(i, columns)
@@ -72,18 +73,18 @@ func (v View) renderRows(columns []string, w int, wrap bool) (rows []string, sel
 		if wrap && title[0] != "" {
 			title = text.Wrap(v.P.S(stage.Title), titleWidth)
 		}
-		for y, line := range widget.Hang(v.T.S(theme.Dim, fmt.Sprintf("%2d ", i+1)), v.style(token, title)) {
+		for y, line := range widget.Hang(v.T.S(theme.Dim, fmt.Sprintf("%2d ", i+1)), v.Style(token, title)) {
 			if y == 0 {
 				line = text.Left(line, numberWidth-2+titleWidth) + cells
 			}
-			rows = append(rows, widget.ListRow(v.T, zone.Target{Kind: zone.Row, Index: i}, i == v.Selected && y == 0, line, w))
+			rows = append(rows, widget.ListRow(v.T, zone.Target{Kind: zone.Row, Index: i}, i == v.selected && y == 0, line, w))
 		}
 	}
 	return rows, selected
 }
 
 // renderNoReturn returns the line that stands above the first step that cannot be undone without loss.
-func (v View) renderNoReturn(w int) string {
+func (v planView) renderNoReturn(w int) string {
 	label := v.P.T("ui.plan.no-return")
 	if v.Plan.NoReturnCosts {
 		label = v.P.T("ui.plan.no-return-costs")
@@ -94,16 +95,15 @@ func (v View) renderNoReturn(w int) string {
 
 // renderCells returns a mark under each node that the i-th step is about, which is not always where it runs: a member
 // is removed through another one.
-func (v View) renderCells(i int, columns []string) string {
+func (v planView) renderCells(i int, columns []string) string {
 	mark := v.T.S(theme.Dim, "○")
 	ahead := workflows.Ahead(v.Plan)
 	if i <= slices.IndexFunc(v.Plan.Stages, func(s engine.Stage) bool { return s.ID == ahead }) {
-		switch v.Staging {
-		case StagingNow:
+		switch {
+		case v.ahead.under:
 			mark = v.T.S(theme.Accent, "◌")
-		case Staged:
+		case v.ahead.ready:
 			mark = v.T.S(theme.Good, "✓")
-		case NotStaged:
 		}
 	}
 	var nodes []string
@@ -146,7 +146,7 @@ func nameColumns(nodes []string, w int) []string {
 	for i, name := range names {
 		rest, _, _ := strings.Cut(string([]rune(name)[common:]), ".")
 		if name := string(first[:min(1, common)]) + rest; rest != "" && text.Width(name) <= maxShortName && unicode.IsLetter([]rune(name)[0]) {
-			short = appendNew(short, name)
+			short = planterms.AppendNew(short, name)
 		}
 		numbers = append(numbers, fmt.Sprintf("#%d", i+1))
 	}
@@ -157,17 +157,17 @@ func nameColumns(nodes []string, w int) []string {
 }
 
 // scroll returns the h rows around the selected one. The first and the last say how many rows are hidden beyond them.
-func (v View) scroll(rows []string, selected, h int) []string {
+func (v planView) scroll(rows []string, selected, h int) []string {
 	if len(rows) <= h || h <= 0 {
 		return rows
 	}
 	from := max(0, min(selected-h/2, len(rows)-h))
 	shown := rows[from : from+h]
 	if from > 0 && selected > from {
-		shown[0] = "  " + v.say(theme.Dim, "ui.above", "n", from+1)
+		shown[0] = "  " + v.Say(theme.Dim, "ui.above", "n", from+1)
 	}
 	if below := len(rows) - from - h; below > 0 && selected < from+h-1 {
-		shown[h-1] = "  " + v.say(theme.Dim, "ui.below", "n", below+1)
+		shown[h-1] = "  " + v.Say(theme.Dim, "ui.below", "n", below+1)
 	}
 	return shown
 }

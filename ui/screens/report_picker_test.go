@@ -1,4 +1,4 @@
-package reportview
+package screens
 
 import (
 	"slices"
@@ -11,7 +11,7 @@ import (
 
 func TestNodePickerConfirmsOnlyWhatWasSelected(t *testing.T) {
 	var confirmed []string
-	picker := NewNodePicker(overlay.Kit{}, []string{"a", "b", "c"}, func(names []string) tea.Cmd {
+	picker := newNodePicker(overlay.Kit{}, []string{"a", "b", "c"}, func(names []string) tea.Cmd {
 		confirmed = names
 		return nil
 	})

@@ -1,4 +1,4 @@
-package reportview
+package screens
 
 import (
 	"slices"
@@ -12,8 +12,8 @@ import (
 	"github.com/novatui/novatui/ui/theme"
 )
 
-// NodePicker is the overlay in which the operator selects the Node objects to delete. None is selected at first.
-type NodePicker struct {
+// nodePicker is the overlay in which the operator selects the Node objects to delete. None is selected at first.
+type nodePicker struct {
 	overlay.Kit
 	names    []string
 	selected map[string]bool
@@ -21,20 +21,20 @@ type NodePicker struct {
 	confirm  func(names []string) tea.Cmd
 }
 
-// NewNodePicker returns a picker among names, which must not be empty. confirm gets at least one of them.
-func NewNodePicker(k overlay.Kit, names []string, confirm func(names []string) tea.Cmd) *NodePicker {
-	return &NodePicker{Kit: k, names: names, selected: map[string]bool{}, confirm: confirm}
+// newNodePicker returns a picker among names, which must not be empty. confirm gets at least one of them.
+func newNodePicker(k overlay.Kit, names []string, confirm func(names []string) tea.Cmd) *nodePicker {
+	return &nodePicker{Kit: k, names: names, selected: map[string]bool{}, confirm: confirm}
 }
 
-func (p *NodePicker) listSelected() []string {
+func (p *nodePicker) listSelected() []string {
 	return slices.DeleteFunc(slices.Clone(p.names), func(name string) bool { return !p.selected[name] })
 }
 
 // Title implements overlay.Overlay.
-func (p *NodePicker) Title() msg.Msg { return msg.M("postrestore.picker.title") }
+func (p *nodePicker) Title() msg.Msg { return msg.M("postrestore.picker.title") }
 
 // Keys implements overlay.Overlay.
-func (p *NodePicker) Keys() keys.Map {
+func (p *nodePicker) Keys() keys.Map {
 	bindings := keys.Map{{Action: keys.Toggle, Help: "ui.key.toggle", Foot: true}}
 	if len(p.listSelected()) > 0 {
 		bindings = append(bindings, keys.Binding{Action: keys.Enter, Help: "ui.key.toreview", Foot: true})
@@ -45,7 +45,7 @@ func (p *NodePicker) Keys() keys.Map {
 }
 
 // Press implements overlay.Overlay.
-func (p *NodePicker) Press(k tea.KeyPressMsg) (bool, tea.Cmd) {
+func (p *nodePicker) Press(k tea.KeyPressMsg) (bool, tea.Cmd) {
 	press, _ := p.Keys().Find(k)
 	switch press.Action {
 	case keys.Up:
@@ -63,10 +63,10 @@ func (p *NodePicker) Press(k tea.KeyPressMsg) (bool, tea.Cmd) {
 }
 
 // Paste implements overlay.Overlay.
-func (p *NodePicker) Paste(string) {}
+func (p *nodePicker) Paste(string) {}
 
 // Lines implements overlay.Overlay. A long list scrolls with the cursor.
-func (p *NodePicker) Lines(w, h int) []string {
+func (p *nodePicker) Lines(w, h int) []string {
 	lines := append(text.Wrap(p.P.T("postrestore.picker.text", "selected", len(p.listSelected()), "all", len(p.names)), w), "")
 	lines = lines[:min(len(lines), max(h-1, 0))]
 	rows := min(h-len(lines), len(p.names))

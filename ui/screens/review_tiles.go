@@ -1,13 +1,14 @@
-package planview
+package screens
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/charmbracelet/x/ansi"
 
+	"github.com/novatui/novatui/internal/dataloss"
+	"github.com/novatui/novatui/ui/internal/planterms"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
@@ -22,7 +23,7 @@ type tile struct {
 }
 
 // renderTiles returns the four tiles as boxes side by side, or as a line each.
-func (v View) renderTiles(w int, boxed bool) []string {
+func (v planView) renderTiles(w int, boxed bool) []string {
 	tiles := []tile{v.buildLossTile(), v.buildDowntimeTile(), v.buildRollbackTile(), v.buildPreflightTile()}
 	if !boxed {
 		return v.renderTileLines(w, tiles...)
@@ -38,12 +39,12 @@ func (v View) renderTiles(w int, boxed bool) []string {
 }
 
 // renderTileLines returns a line for each tile, and more where its text is too long.
-func (v View) renderTileLines(w int, tiles ...tile) []string {
+func (v planView) renderTileLines(w int, tiles ...tile) []string {
 	var titles, lines []string
 	for _, t := range tiles {
 		titles = append(titles, t.title)
 	}
-	width := v.measureLabels(titles...)
+	width := v.MeasureLabels(titles...)
 	for _, t := range tiles {
 		parts := slices.DeleteFunc([]string{t.value, t.detail}, func(s string) bool { return s == "" })
 		var rows []string
@@ -54,7 +55,7 @@ func (v View) renderTileLines(w int, tiles ...tile) []string {
 				rows = append(rows, wrapStyled(part, w-width)...)
 			}
 		}
-		lines = append(lines, v.label(t.title, width, rows)...)
+		lines = append(lines, v.Label(t.title, width, rows)...)
 	}
 	return lines
 }
@@ -81,14 +82,9 @@ func wrapStyled(s string, w int) []string {
 	return append(lines, text.Cut(s, w))
 }
 
-// say returns the styled text of a message.
-func (v View) say(token theme.Token, id string, pairs ...any) string {
-	return v.T.S(token, v.P.T(id, pairs...))
-}
-
 // buildDowntimeTile states where the plan stops etcd, or else an API server. A plan estimates only the whole run, not
 // the outage.
-func (v View) buildDowntimeTile() tile {
+func (v planView) buildDowntimeTile() tile {
 	var nodes, servers []string
 	rolling := true
 	for _, stage := range v.Plan.Stages {
@@ -96,94 +92,83 @@ func (v View) buildDowntimeTile() tile {
 		for _, step := range stage.Steps {
 			switch kind, node := workflows.About(step.ID); kind {
 			case workflows.StepStop, workflows.StepRestart:
-				nodes, inStage = appendNew(nodes, node), inStage+1
+				nodes, inStage = planterms.AppendNew(nodes, node), inStage+1
 				rolling = rolling && kind == workflows.StepRestart && inStage == 1
 			case workflows.StepReloadAPI: // Each has a stage of its own.
-				servers = appendNew(servers, node)
+				servers = planterms.AppendNew(servers, node)
 			default:
 			}
 		}
 	}
 	t := tile{title: "ui.plan.downtime"}
 	switch {
-	case v.Plan.Kept.ID == keptByRestore:
-		t.value = v.say(theme.Warn, "ui.plan.downtime.cluster")
+	case v.StopsCluster():
+		t.value = v.Say(theme.Warn, "ui.plan.downtime.cluster")
 	case len(nodes)+len(servers) == 0:
-		t.value = v.say(theme.Warn, "ui.plan.unknown")
+		t.value = v.Say(theme.Warn, "ui.plan.unknown")
 	case len(nodes) == 0 && len(servers) == 1:
-		t.value = v.say(theme.Strong, "ui.plan.downtime.api", "node", servers[0])
+		t.value = v.Say(theme.Strong, "ui.plan.downtime.api", "node", servers[0])
 	case len(nodes) == 1 && len(servers) <= 1:
-		t.value = v.say(theme.Strong, "ui.plan.downtime.node", "node", nodes[0])
+		t.value = v.Say(theme.Strong, "ui.plan.downtime.node", "node", nodes[0])
 	case rolling:
-		t.value = v.say(theme.Strong, "ui.plan.downtime.rolling")
+		t.value = v.Say(theme.Strong, "ui.plan.downtime.rolling")
 	default:
-		t.value = v.say(theme.Warn, "ui.plan.downtime.nodes", "n", len(nodes))
+		t.value = v.Say(theme.Warn, "ui.plan.downtime.nodes", "n", len(nodes))
 	}
 	if v.Plan.Estimate > 0 {
-		t.detail = v.say(theme.Dim, "ui.plan.downtime.run", "d", v.P.Duration(time.Duration(v.Plan.Estimate)*time.Second))
+		t.detail = v.Say(theme.Dim, "ui.plan.downtime.run", "d", v.P.Duration(time.Duration(v.Plan.Estimate)*time.Second))
 	}
 	return t
 }
 
 // buildRollbackTile states up to which step the run can be rolled back.
-func (v View) buildRollbackTile() tile {
+func (v planView) buildRollbackTile() tile {
 	t := tile{title: "ui.plan.rollback"}
 	switch at := v.Plan.NoReturnAt(); {
 	case at > 0 && v.Plan.NoReturnCosts:
-		t.value = v.say(theme.Good, "ui.plan.rollback.lossless", "at", at)
+		t.value = v.Say(theme.Good, "ui.plan.rollback.lossless", "at", at)
 	case at > 1:
-		t.value = v.say(theme.Strong, "ui.plan.rollback.before", "at", at)
+		t.value = v.Say(theme.Strong, "ui.plan.rollback.before", "at", at)
 	case at == 1 || v.Plan.Undoes != "":
-		t.value = v.say(theme.Warn, "ui.plan.rollback.none")
+		t.value = v.Say(theme.Warn, "ui.plan.rollback.none")
 	case v.Plan.WayBack.Zero():
-		t.value = v.say(theme.Warn, "ui.plan.unknown")
+		t.value = v.Say(theme.Warn, "ui.plan.unknown")
 	default:
-		t.value = v.say(theme.Plain, "ui.plan.see-below")
+		t.value = v.Say(theme.Plain, "ui.plan.see-below")
 	}
-	if v.keepsOldData() {
-		t.detail = v.say(theme.Dim, "ui.plan.rollback.kept")
+	if v.KeepsOldData() {
+		t.detail = v.Say(theme.Dim, "ui.plan.rollback.kept")
 	}
 	return t
 }
 
 // buildPreflightTile counts the checks by result, and says what a block means for the run.
-func (v View) buildPreflightTile() tile {
-	t := tile{title: "ui.plan.preflight"}
-	if len(v.Plan.Guards) == 0 {
-		t.value = v.say(theme.Warn, "ui.plan.unknown")
-		return t
-	}
-	var passed, warned, blocked, hard int
-	for _, f := range v.Plan.Guards {
-		switch {
-		case f.Stops() && f.Override == "":
-			blocked, hard = blocked+1, hard+1
-		case f.Stops() && !NeedsConsent(f):
-			blocked++
-		case f.Result == engine.Pass:
-			passed++
-		default:
-			warned++
-		}
-	}
-	t.value = v.count(theme.Done, theme.Good, passed) + "  " + v.count(theme.Caution, theme.Warn, warned) + "  " + v.count(theme.Fail, theme.Bad, blocked)
+func (v planView) buildPreflightTile() tile {
+	t := tile{title: "ui.plan.preflight", value: v.FormatCheckCounts()}
 	switch {
-	case hard > 0:
-		t.detail = v.say(theme.Bad, "ui.plan.preflight.blocked")
-	case slices.ContainsFunc(v.Plan.Guards, engine.Finding.Stops) && NeedsOnlyConfirmation(v.Plan.Guards):
-		t.detail = v.say(theme.Warn, "ui.plan.preflight.confirm")
-	case blocked > 0:
-		t.detail = v.say(theme.Warn, "ui.plan.preflight.override")
+	case len(v.Plan.Guards) == 0:
+	case v.IsRefused():
+		t.detail = v.Say(theme.Bad, "ui.plan.preflight.blocked")
+	case !slices.ContainsFunc(v.Plan.Guards, engine.Finding.Stops):
+		t.detail = v.Say(theme.Dim, "ui.plan.preflight.details")
+	case planterms.NeedsOnlyConfirmation(v.Plan.Guards):
+		t.detail = v.Say(theme.Warn, "ui.plan.preflight.confirm")
 	default:
-		t.detail = v.say(theme.Dim, "ui.plan.preflight.details")
+		t.detail = v.Say(theme.Warn, "ui.plan.preflight.override")
 	}
 	return t
 }
 
-// count returns a mark and a number, dimmed if that is zero.
-func (v View) count(mark theme.Mark, token theme.Token, n int) string {
-	if n == 0 {
-		token = theme.Dim
+// buildLossTile abbreviates the loss. The warnings have its sentences.
+func (v planView) buildLossTile() tile {
+	loss := v.Plan.Loss
+	t := tile{title: "ui.plan.loss", value: v.T.S(planterms.ColourLoss(loss), v.P.S(loss.Label()))}
+	switch {
+	case loss.Kind == dataloss.None:
+	case loss.Kind == dataloss.AtMost:
+		t.detail = v.Say(theme.Dim, "loss.tile.at-most")
+	default:
+		t.detail = v.Say(theme.Dim, "ui.plan.see-below")
 	}
-	return v.T.Status(mark, token, fmt.Sprint(n))
+	return t
 }

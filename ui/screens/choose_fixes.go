@@ -1,5 +1,4 @@
-// Package fixlist makes the rows of the Fix panel: which fixes there are, their order, names and losses.
-package fixlist
+package screens
 
 import (
 	"cmp"
@@ -10,13 +9,13 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/ui/backend"
-	"github.com/novatui/novatui/ui/internal/planview"
+	"github.com/novatui/novatui/ui/internal/planterms"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 )
 
-// Fix is a row. A restore or a rebuild may have two: with a recovery, and from the snapshot alone.
-type Fix struct {
+// fix is a row of the Fix panel. A restore or a rebuild may have two: with a recovery, and from the snapshot alone.
+type fix struct {
 	backend.Assessed
 	Recovery    etcdops.Recovery
 	Recommended bool
@@ -24,26 +23,26 @@ type Fix struct {
 	besideReplay bool
 }
 
-// ID identifies a row while fresh facts change the order.
-type ID struct {
+// fixID identifies a row while fresh facts change the order.
+type fixID struct {
 	Procedure etcdops.Procedure
 	Recovery  etcdops.Recovery
 }
 
-// ID returns the row's ID.
-func (f Fix) ID() ID { return ID{f.Procedure, f.Recovery} }
+// id returns the row's ID.
+func (f fix) id() fixID { return fixID{f.Procedure, f.Recovery} }
 
-// NeedsSnapshot reports whether the fix starts from a snapshot that the operator can choose.
-func (f Fix) NeedsSnapshot() bool {
+// needsSnapshot reports whether the fix starts from a snapshot that the operator can choose.
+func (f fix) needsSnapshot() bool {
 	return f.Procedure == etcdops.ProcedureRestore && f.Recovery != etcdops.RecoveryRescue
 }
 
-// IsManual reports whether the operator performs the fix by hand, following a runbook.
-func (f Fix) IsManual() bool { return f.Runbook != "" }
+// isManual reports whether the operator performs the fix by hand, following a runbook.
+func (f fix) isManual() bool { return f.Runbook != "" }
 
-// ApplyRunbookVerdicts returns the procedures with the verdict of each runbook as their own. That one is always blocked,
+// applyRunbookVerdicts returns the procedures with the verdict of each runbook as their own. That one is always blocked,
 // for the scripts that read it as "apply will run".
-func ApplyRunbookVerdicts(assessed []backend.Assessed) []backend.Assessed {
+func applyRunbookVerdicts(assessed []backend.Assessed) []backend.Assessed {
 	assessed = slices.Clone(assessed)
 	for i, a := range assessed {
 		assessed[i].Verdict = cmp.Or(a.Runbook, a.Verdict)
@@ -51,28 +50,28 @@ func ApplyRunbookVerdicts(assessed []backend.Assessed) []backend.Assessed {
 	return assessed
 }
 
-// List returns the recommended fix, then those that are allowed, need a confirmation, and are blocked. A recommendation
+// listFixes returns the recommended fix, then those that are allowed, need a confirmation, and are blocked. A recommendation
 // that novatui does not run (fix the cause) is a row too.
-func List(f etcdops.Facts, v etcdops.Verdict, assessed []backend.Assessed) []Fix {
+func listFixes(f etcdops.Facts, v etcdops.Verdict, assessed []backend.Assessed) []fix {
 	r := v.Recommended
 	if r.Procedure != "" && !slices.ContainsFunc(assessed, func(a backend.Assessed) bool { return a.Procedure == r.Procedure }) {
 		assessed = append([]backend.Assessed{{Procedure: r.Procedure, Nodes: r.Nodes, Verdict: backend.Allowed, Why: r.Why}}, assessed...)
 	}
-	var list []Fix
+	var list []fix
 	for _, a := range assessed {
-		plain := Fix{Assessed: a}
+		plain := fix{Assessed: a}
 		if recovery := chooseRecovery(f, r, a); recovery != "" {
-			list, plain.besideReplay = append(list, Fix{Assessed: a, Recovery: recovery}), recovery == etcdops.RecoveryReplay
+			list, plain.besideReplay = append(list, fix{Assessed: a, Recovery: recovery}), recovery == etcdops.RecoveryReplay
 		}
 		list = append(list, plain)
 		if plain.besideReplay && r.Procedure == etcdops.ProcedureRestore && f.CanRescue() { // The pages may go further than the WALs.
-			list = append(list, Fix{Assessed: a, Recovery: etcdops.RecoveryRescue})
+			list = append(list, fix{Assessed: a, Recovery: etcdops.RecoveryRescue})
 		}
 	}
 	for i := range list {
-		list[i].Recommended = list[i].ID() == ID{r.Procedure, r.Recovery}
+		list[i].Recommended = list[i].id() == fixID{r.Procedure, r.Recovery}
 	}
-	slices.SortStableFunc(list, func(a, b Fix) int { return cmp.Compare(a.rank(), b.rank()) })
+	slices.SortStableFunc(list, func(a, b fix) int { return cmp.Compare(a.rank(), b.rank()) })
 	return list
 }
 
@@ -93,7 +92,7 @@ func chooseRecovery(f etcdops.Facts, r etcdops.Recommendation, a backend.Assesse
 	return ""
 }
 
-func (f Fix) rank() int {
+func (f fix) rank() int {
 	switch {
 	case f.Recommended:
 		return 0
@@ -107,14 +106,14 @@ func (f Fix) rank() int {
 	return 4
 }
 
-// FormatName returns what the panel calls the fix, in a cluster of some state.
-func (f Fix) FormatName(p *text.Printer, state etcdops.ClusterState) string {
+// formatName returns what the panel calls the fix, in a cluster of some state.
+func (f fix) formatName(p *text.Printer, state etcdops.ClusterState) string {
 	switch {
 	case f.Recovery != "" && f.Procedure == etcdops.ProcedureRebuild:
 		return p.T("recovery.fix.rebuild")
 	case f.Recovery != "":
 		return p.T("recovery.fix." + string(f.Recovery))
-	case f.besideReplay && f.NeedsSnapshot():
+	case f.besideReplay && f.needsSnapshot():
 		return p.T("recovery.fix.snapshot-only")
 	case f.besideReplay:
 		return p.T("recovery.fix.backup-only")
@@ -124,16 +123,16 @@ func (f Fix) FormatName(p *text.Printer, state etcdops.ClusterState) string {
 	return p.Or("ui.purpose."+string(f.Procedure), p.T("ui.procedure."+string(f.Procedure)))
 }
 
-// FormatArguments returns the fix as `novatui plan` takes it.
-func (f Fix) FormatArguments() string {
+// formatArguments returns the fix as `novatui plan` takes it.
+func (f fix) formatArguments() string {
 	if f.Recovery == "" {
 		return string(f.Procedure)
 	}
 	return string(f.Procedure) + " --" + string(f.Recovery)
 }
 
-// Explain returns what sets a row apart from the other restore; zero if there is none.
-func (f Fix) Explain() msg.Msg {
+// explain returns what sets a row apart from the other restore; zero if there is none.
+func (f fix) explain() msg.Msg {
 	switch {
 	case f.Recovery == etcdops.RecoveryRescue:
 		return msg.M("recovery.why.rescue")
@@ -145,30 +144,30 @@ func (f Fix) Explain() msg.Msg {
 	return msg.Msg{}
 }
 
-// DescribeRecovery returns what a fix with a recovery does.
-func (f Fix) DescribeRecovery() msg.Msg {
+// describeRecovery returns what a fix with a recovery does.
+func (f fix) describeRecovery() msg.Msg {
 	if f.Procedure == etcdops.ProcedureRebuild {
 		return msg.M("recovery.runbook.rebuild")
 	}
 	return msg.M("recovery.runbook." + string(f.Recovery))
 }
 
-// FormatLoss returns the cell for what the fix loses. Only the recommended fix is green, so that one which loses nothing
+// formatLoss returns the cell for what the fix loses. Only the recommended fix is green, so that one which loses nothing
 // because it mends nothing does not look better.
-func (f Fix) FormatLoss(p *text.Printer, loss dataloss.Statement, now time.Time) (string, theme.Token) {
+func (f fix) formatLoss(p *text.Printer, loss dataloss.Statement, now time.Time) cell {
 	switch {
 	case loss.Kind == dataloss.None && !f.Recommended && f.Recovery == "":
-		return p.S(loss.Label()), theme.Dim
+		return cell{p.S(loss.Label()), theme.Dim}
 	case loss.Kind == dataloss.AtMost && !loss.After.IsZero():
-		return p.T("ui.incident.loss.since", "d", p.Age(now.Sub(loss.After))), planview.ColourLoss(loss)
+		return cell{p.T("ui.incident.loss.since", "d", p.Age(now.Sub(loss.After))), planterms.ColourLoss(loss)}
 	}
-	return p.S(loss.Label()), planview.ColourLoss(loss)
+	return cell{p.S(loss.Label()), planterms.ColourLoss(loss)}
 }
 
-// ExplainNoReplay says why no replay is listed beside a recommended salvage; zero if one is, or for any other fix.
-func (f Fix) ExplainNoReplay(list []Fix) msg.Msg {
-	if !f.Recommended || f.Procedure != etcdops.ProcedureSalvage || f.IsManual() ||
-		slices.ContainsFunc(list, func(other Fix) bool { return other.Recovery == etcdops.RecoveryReplay }) {
+// explainNoReplay says why no replay is listed beside a recommended salvage; zero if one is, or for any other fix.
+func (f fix) explainNoReplay(list []fix) msg.Msg {
+	if !f.Recommended || f.Procedure != etcdops.ProcedureSalvage || f.isManual() ||
+		slices.ContainsFunc(list, func(other fix) bool { return other.Recovery == etcdops.RecoveryReplay }) {
 		return msg.Msg{}
 	}
 	return msg.M("loss.no-replay")

@@ -1,8 +1,7 @@
-package planview
+package screens
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
@@ -11,17 +10,24 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/ui/internal/planterms"
+	"github.com/novatui/novatui/ui/internal/widget"
+	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
-// newView returns a plan of one step that says nothing about itself.
-func newView() View {
+// newPlanView returns a plan of one step that says nothing about itself.
+func newPlanView() planView {
 	step := engine.Step{ID: "env/a", Node: "a", Effect: remote.Change}
-	return View{P: text.New("en"), T: theme.New(true, false), Plan: engine.Plan{
+	return planView{View: planterms.View{Painter: newPainter(), Plan: engine.Plan{
 		Title: msg.Raw("Title"), Nodes: []string{"a"}, Stages: []engine.Stage{{ID: "env", Title: msg.Raw("Step"), Steps: []engine.Step{step}}},
-	}}
+	}}}
+}
+
+func newPainter() widget.Painter {
+	return widget.Painter{Kit: overlay.Kit{P: text.New("en"), T: theme.New(true, false)}}
 }
 
 func flatten(lines []string) string {
@@ -29,7 +35,7 @@ func flatten(lines []string) string {
 }
 
 func TestTilesSayUnknown(t *testing.T) {
-	v := newView()
+	v := newPlanView()
 	v.Plan.Loss.Kind = dataloss.Unknown
 	want := "Data loss unknown see below Downtime unknown Rollback unknown Preflight unknown"
 	if got := flatten(v.renderTiles(80, false)); got != want {
@@ -38,7 +44,7 @@ func TestTilesSayUnknown(t *testing.T) {
 }
 
 func TestDowntimeCountsAPIServers(t *testing.T) {
-	v := newView()
+	v := newPlanView()
 	for _, c := range []struct{ node, want string }{{"a", "Downtime API on a"}, {"b", "Downtime one node at a time"}} {
 		v.Plan.Stages = append(v.Plan.Stages, engine.Stage{Steps: []engine.Step{{ID: "reload-kube-apiserver/" + c.node}}})
 		if got := flatten(v.renderTiles(80, false)); !strings.Contains(got, c.want) {
@@ -47,28 +53,14 @@ func TestDowntimeCountsAPIServers(t *testing.T) {
 	}
 }
 
-func TestMergeKeepsWhatDiffers(t *testing.T) {
-	absent := func(node string, n int) msg.Msg {
-		return msg.M("lost.absent", "node", node, "aside", "/old", "n", n, "objects", []string{"pods/x"})
-	}
-	messages := []msg.Msg{absent("a", 2), absent("b", 3), absent("c", 2)}
-	merged, into := mergeAcrossNodes(messages)
-	if !slices.Equal(into, []int{0, 1, 0}) || merged[0].Args["node"] != "a, c" || merged[0].Args["aside"] != "/old" {
-		t.Errorf("merged %v into %v", merged, into)
-	}
-	if messages[0].Args["node"] != "a" {
-		t.Error("the plan's own message was changed")
-	}
-}
-
 func TestWarningsAreCutOnlyOnFullScreens(t *testing.T) {
-	v := newView()
+	v := newPlanView()
 	for i := range 12 {
 		v.Plan.Guards = append(v.Plan.Guards, engine.Finding{Result: engine.Warn, Reason: msg.Raw(fmt.Sprintf("warning %d.", i))})
 	}
 	for _, w := range []int{58, 118} {
 		for h := 12; h < 50; h++ {
-			lines := v.Render(w, h)
+			lines := v.render(w, h)
 			all, marked := strings.Contains(flatten(lines), "warning 11."), strings.Contains(flatten(lines), "g the checks")
 			if len(lines) != h || all == marked || h >= 21 && w == 58 && !all {
 				t.Errorf("at %dx%d:\n%s", w, h, strings.Join(lines, "\n"))
@@ -78,16 +70,16 @@ func TestWarningsAreCutOnlyOnFullScreens(t *testing.T) {
 }
 
 func TestRenderFitsAnySize(t *testing.T) {
-	v := newView()
+	v := newPlanView()
 	v.Source.Path, v.Plan.Loss.Summary, v.Plan.NoReturnStage = "/backup/世界.db", msg.M("restore.lost", "time", "世 界", "revision", 1), "env"
 	for w := 1; w < 130; w += 3 {
 		for h := range 30 {
-			v.Open = h%2 == 0
-			if lines := v.Render(w, h); len(lines) > h {
+			v.open = h%2 == 0
+			if lines := v.render(w, h); len(lines) > h {
 				t.Fatalf("%d lines at %dx%d", len(lines), w, h)
 			}
 		}
-		v.RenderConfirmation(w)
+		v.renderConfirmation(w)
 	}
 }
 
@@ -113,27 +105,39 @@ func TestCanPaste(t *testing.T) {
 		"secret": {Argv: []string{"etcdctl", "--password=hunter2"}, Secrets: []string{"hunter2"}},
 		"input":  {Argv: []string{"cat"}, Stdin: "x"},
 	} {
-		if got := CanPaste(engine.NodeCommand{Command: c}); got != (name == "") {
+		if got := canPaste(engine.NodeCommand{Command: c}); got != (name == "") {
 			t.Errorf("%q: got %v", name, got)
 		}
 	}
 }
 
 func TestInexactRescueAsksForConsent(t *testing.T) {
-	rescue := engine.Finding{ID: checkRescueExact, Result: engine.Block, Reason: msg.Raw("not exact"), Override: "accept rescue-exact"}
+	rescue := engine.Finding{ID: "rescue-exact", Result: engine.Block, Reason: msg.Raw("not exact"), Override: "accept rescue-exact"}
 	other := engine.Finding{ID: "restore-while-quorum", Result: engine.Block, Reason: msg.Raw("quorum holds"), Override: "restore anyway"}
-	v := newView()
+	v := newPlanView()
 	for want, findings := range map[string][]engine.Finding{
 		"▲ 1 ✗ 0 needs confirmation": {rescue},
 		"▲ 1 ✗ 1 not recommended":    {rescue, other},
 	} {
 		v.Plan.Guards = findings
-		if got := flatten(v.Render(80, 24)); !strings.Contains(got, want) || !strings.Contains(got, "▲ not exact") {
+		if got := flatten(v.render(80, 24)); !strings.Contains(got, want) || !strings.Contains(got, "▲ not exact") {
 			t.Errorf("got %q, want %q and a warning in it", got, want)
 		}
 	}
-	labels := LabelOverrides([]engine.Finding{rescue, other})
+	labels := planterms.LabelOverrides([]engine.Finding{rescue, other})
 	if strings.Contains(v.P.S(labels[0]), "Blocked") || !strings.Contains(v.P.S(labels[1]), "Blocked") {
 		t.Errorf("the prompts are %q and %q, want only the second as a block", v.P.S(labels[0]), v.P.S(labels[1]))
+	}
+}
+
+func TestUploadIsAsFarAsTheSlowestNode(t *testing.T) {
+	note := func(node string, percent int64) engine.Event {
+		return engine.Event{Stage: "upload", Node: node, Text: msg.M("engine.uploading", "percent", percent)}
+	}
+	events := []engine.Event{note("a", 10), note("b", 30), note("a", 70), {}, {Stage: "prepare"}}
+	for n, want := range []int64{0, 10, 10, 30, 30, 0} {
+		if got, uploading := measureUpload(events[:n]); uploading != (want > 0) || uploading && got != want {
+			t.Errorf("after %d events: %d%%, %v; want %d%%", n, got, uploading, want)
+		}
 	}
 }

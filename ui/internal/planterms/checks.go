@@ -1,0 +1,104 @@
+package planterms
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/ui/theme"
+	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/engine"
+)
+
+// checkRescueExact is the ID of the preflight check that a rescue fails unless every object is exact.
+const checkRescueExact = "rescue-exact"
+
+// NeedsConsent reports whether a finding asks to accept the expected result of a fix. Its phrase overrides nothing that
+// counts against the fix, so it is not shown as a block.
+func NeedsConsent(f engine.Finding) bool {
+	return f.Stops() && f.Override != "" && f.ID == checkRescueExact
+}
+
+// NeedsOnlyConfirmation reports whether nothing but consent, or a permanently lost node, has to be confirmed.
+func NeedsOnlyConfirmation(findings []engine.Finding) bool {
+	rest := slices.DeleteFunc(slices.Clone(findings), NeedsConsent)
+	return !slices.ContainsFunc(rest, engine.Finding.Stops) || workflows.OnlyIfGone(rest)
+}
+
+// RenderFindings returns the blocks, those without an override first, and the warnings, each merged across nodes.
+func (v View) RenderFindings(w int) (blocks, warnings []string) {
+	var hard, soft, asked, warned []msg.Msg
+	for _, f := range v.Plan.Guards {
+		switch {
+		case f.Stops() && f.Override == "":
+			hard = append(hard, f.Reason)
+		case NeedsConsent(f):
+			asked = append(asked, f.Reason)
+		case f.Stops():
+			soft = append(soft, f.Reason)
+		case f.Result != engine.Pass && !v.repeatsLoss(f):
+			warned = append(warned, f.Reason)
+		}
+	}
+	render := func(mark theme.Mark, token theme.Token, messages []msg.Msg) []string {
+		merged, _ := MergeAcrossNodes(messages)
+		return v.RenderNotes(mark, token, merged, w)
+	}
+	blocks = render(theme.Fail, theme.Bad, append(hard, soft...))
+	return append(blocks, render(theme.Caution, theme.Warn, asked)...), render(theme.Caution, theme.Warn, warned)
+}
+
+// IsRefused reports whether a check blocks the plan, and no phrase overrides it.
+func (v View) IsRefused() bool {
+	return slices.ContainsFunc(v.Plan.Guards, func(f engine.Finding) bool { return f.Stops() && f.Override == "" })
+}
+
+// FormatCheckCounts returns the number of checks by result.
+func (v View) FormatCheckCounts() string {
+	if len(v.Plan.Guards) == 0 {
+		return v.Say(theme.Warn, "ui.plan.unknown")
+	}
+	var passed, warned, blocked int
+	for _, f := range v.Plan.Guards {
+		switch {
+		case f.Stops() && !NeedsConsent(f):
+			blocked++
+		case f.Result == engine.Pass:
+			passed++
+		default:
+			warned++
+		}
+	}
+	return v.count(theme.Done, theme.Good, passed) + "  " + v.count(theme.Caution, theme.Warn, warned) + "  " + v.count(theme.Fail, theme.Bad, blocked)
+}
+
+// count returns a mark and a number, dimmed if that is zero.
+func (v View) count(mark theme.Mark, token theme.Token, n int) string {
+	if n == 0 {
+		token = theme.Dim
+	}
+	return v.T.Status(mark, token, fmt.Sprint(n))
+}
+
+// LabelOverrides returns the prompt for the phrase of each block. A reason that several nodes share stands once, in the
+// first of their prompts.
+func LabelOverrides(blocks []engine.Finding) []msg.Msg {
+	var reasons, labels []msg.Msg
+	for _, f := range blocks {
+		reasons = append(reasons, f.Reason)
+	}
+	merged, into := MergeAcrossNodes(reasons)
+	for i, f := range blocks {
+		id := "ui.confirm.override"
+		switch {
+		case slices.Index(into, into[i]) < i:
+			id = "ui.plan.confirm.also"
+		case NeedsConsent(f):
+			id = "recovery.confirm.accept"
+		case workflows.OnlyIfGone(blocks[i : i+1]):
+			id = "ui.confirm.gone"
+		}
+		labels = append(labels, msg.M(id, "reason", merged[into[i]], "phrase", f.Override))
+	}
+	return labels
+}
