@@ -2,61 +2,36 @@ package screens
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/ui/internal/widget"
+	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows"
 )
 
-// renderUnfinished returns the advice on a run that has to be resumed or rolled back before anything else.
-func (s *Session) renderUnfinished(w int) []string {
-	run, _ := s.halfDone()
-	switch {
-	case run.Active: // The top of the screen describes it.
-		return s.paint().Paragraph(theme.Strong, msg.M("runs.coach"), w, wholeText)
-	case run.Undoable:
-		return s.paint().Paragraph(theme.Strong, msg.M("ui.diagnose.unfinished", "what", run.Title), w, wholeText)
-	}
-	return s.paint().Paragraph(theme.Strong, msg.M("ui.diagnose.unfinished-past", "what", run.Title), w, wholeText)
+// adviceView words the procedures as the diagnosis has assessed them.
+type adviceView struct {
+	widget.Painter
+	verdict  etcdops.Verdict
+	assessed []backend.Assessed
 }
 
-// renderRemarks returns what else bears on the choice: earlier runs, lost nodes, what fills the database, threats.
-func (s *Session) renderRemarks(w int) []string {
-	var remarks []msg.Msg
-	switch run, half := s.halfDone(); {
-	case len(s.Unfinished) == 0 || half:
-	case s.healed():
-		remarks = append(remarks, msg.M("ui.diagnose.needless", "what", run.Title, "run", run.ID))
-	case workflows.StartFirst(s.Facts, s.Verdict):
-		remarks = append(remarks, msg.M("ui.diagnose.then", "what", run.Title))
-	default:
-		remarks = append(remarks, msg.M("ui.diagnose.no-help", "what", run.Title))
-	}
-	if s.Verdict.Recommended.Procedure == etcdops.ProcedureNone && s.mended.todo > 0 {
-		remarks = append(remarks, msg.M("ui.diagnose.remains", "n", s.mended.todo))
-	}
-	var lines []string
-	for _, m := range slices.Concat(remarks, []msg.Msg{s.describeIfGone()}, s.Facts.Usage.Lines()) {
-		lines = append(lines, s.paint().Paragraph(theme.Plain, m, w, wholeText)...)
-	}
-	if s.Verdict.State == etcdops.ClusterHealthy { // A broken cluster has more urgent things to read.
-		for _, m := range s.Verdict.Threats {
-			lines = append(lines, s.paint().Paragraph(theme.Warn, m, w, wholeText)...)
-		}
-	}
-	return lines
+func (s *Session) buildAdvice() adviceView {
+	return adviceView{Painter: s.paint(), verdict: s.Verdict, assessed: s.Assessed}
 }
 
 // describeIfGone names the procedures for a node that is permanently lost. Only the operator can know that, so they
 // are never recommended.
-func (s *Session) describeIfGone() msg.Msg {
+func (v adviceView) describeIfGone() msg.Msg {
 	var gone []string
 	var procedures []msg.Msg
-	for _, a := range s.Assessed {
-		if a.OnlyIfGone() && a.Procedure != s.Verdict.Recommended.Procedure {
+	for _, a := range v.assessed {
+		if a.OnlyIfGone() && a.Procedure != v.verdict.Recommended.Procedure {
 			gone, procedures = a.Gone, append(procedures, procedureName(a.Procedure))
 		}
 	}
@@ -67,22 +42,143 @@ func (s *Session) describeIfGone() msg.Msg {
 }
 
 // explainFix returns why a procedure is recommended, or what counts against it, or else what it does.
-func (s *Session) explainFix(a fix) msg.Msg {
-	switch r := s.Verdict.Recommended; {
+func (v adviceView) explainFix(a fix) msg.Msg {
+	switch r := v.verdict.Recommended; {
 	case a.Recommended && !r.Why.Zero():
 		return r.Why
 	case !a.explain().Zero() && a.Verdict != backend.Blocked:
 		return a.explain()
 	case !a.Why.Zero():
-		return msg.M("ui.choose.why", "why", strings.TrimRight(s.P.S(a.Why), ".")) // Some are sentences, others clauses.
+		return msg.M("ui.choose.why", "why", strings.TrimRight(v.P.S(a.Why), ".")) // Some are sentences, others clauses.
 	}
-	return msg.M(s.runbookID(a.Procedure))
+	return msg.M(v.runbookID(a.Procedure))
 }
 
 // verdictWord is the verdict on a procedure in a word or two.
-func (s *Session) verdictWord(a backend.Assessed) string {
+func (v adviceView) verdictWord(a backend.Assessed) string {
 	if a.OnlyIfGone() {
-		return s.P.T("ui.verdict.gone")
+		return v.P.T("ui.verdict.gone")
 	}
-	return s.P.Or("ui.verdict."+a.Verdict, a.Verdict)
+	return v.P.Or("ui.verdict."+a.Verdict, a.Verdict)
 }
+
+// runbookID is where the catalogue has the text of a procedure. A cause that lies with hosts
+// that do not answer has one of its own: nobody has seen their data, and nobody gets in there.
+func (v adviceView) runbookID(p etcdops.Procedure) string {
+	nodes := v.verdict.Recommended.Nodes
+	if p == etcdops.ProcedureFixCause && len(nodes) > 0 && !slices.ContainsFunc(nodes, func(node string) bool {
+		m, _ := v.verdict.MemberOn(node)
+		return m.State != etcdops.StateUnreachable
+	}) {
+		return "ui.runbook.fix-host"
+	}
+	if p == etcdops.ProcedureNone && v.verdict.Recommended.Unsafe {
+		return "ui.manual.unsafe"
+	}
+	return "ui.runbook." + string(p)
+}
+
+// runbookLines is the text of a procedure: what it is, then what it does.
+func (v adviceView) runbookLines(p etcdops.Procedure, w int) []string {
+	id := v.runbookID(p)
+	if !v.P.Has(id) {
+		return v.Paragraph(theme.Plain, msg.M("ui.runbook.missing"), w, 4)
+	}
+	out := append(v.Paragraph(theme.Strong, msg.M(id), w, 8), "")
+	return append(out, v.runbookSteps(p, w)...)
+}
+
+// stageLine is a stage with what it means for the way back.
+func stageLine(stage workflows.StageTitle) msg.Msg {
+	switch {
+	case stage.Costs:
+		return msg.M("ui.runbook.costs", "stage", stage.Title)
+	case stage.NoReturn:
+		return msg.M("ui.runbook.no-return", "stage", stage.Title)
+	}
+	return stage.Title
+}
+
+// runbookSteps is the numbered part of a procedure's text: the stages of its plan, or
+// else, of what novatui does not do itself, the catalogue'v.
+func (v adviceView) runbookSteps(p etcdops.Procedure, w int) []string {
+	var steps []string
+	for _, a := range v.assessed {
+		if a.Procedure == p {
+			for _, stage := range a.Stages {
+				steps = append(steps, v.P.S(stageLine(stage)))
+			}
+		}
+	}
+	if id := v.runbookID(p) + "."; len(steps) == 0 {
+		for i := 1; v.P.Has(id + strconv.Itoa(i)); i++ {
+			steps = append(steps, v.P.T(id+strconv.Itoa(i)))
+		}
+	}
+	var out []string
+	for i, step := range steps {
+		for j, l := range text.Wrap(step, min(w, widget.Readable)-4) {
+			lead := "    "
+			if j == 0 {
+				lead = text.Right(strconv.Itoa(i+1), 2) + "  "
+			}
+			out = append(out, v.T.S(theme.Accent, lead)+l)
+		}
+	}
+	return out
+}
+
+// wayIfGone is the way to act when a machine does not answer. A diagnosis cannot tell whether it
+// will come back, and recommends to look. That of a drill never does.
+func (v adviceView) wayIfGone() (etcdops.Procedure, bool) {
+	i := slices.IndexFunc(v.assessed, backend.Assessed.OnlyIfGone)
+	if i < 0 || v.verdict.Recommended.Procedure != etcdops.ProcedureFixCause {
+		return "", false
+	}
+	return v.assessed[i].Procedure, true
+}
+
+// coachByHand is what to press when what is recommended is no procedure that
+// could be started, zero when it is one.
+func (v adviceView) coachByHand() msg.Msg {
+	r := v.verdict.Recommended
+	switch {
+	case r.Procedure == etcdops.ProcedureNone && !r.Unsafe:
+		return msg.M("ui.coach.healthy")
+	case r.Procedure == etcdops.ProcedureNone:
+		return msg.M("ui.coach.unsafe")
+	case r.Procedure == etcdops.ProcedureFixCause:
+		return msg.M("ui.coach.fixcause")
+	}
+	return msg.Msg{}
+}
+
+// assessment is one procedure with its verdict, its reason and its guards.
+func (v adviceView) assessment(a backend.Assessed, w int) []string {
+	l := v.verdictLook(a)
+	out := []string{text.Cut(v.T.S(theme.Strong, v.P.S(procedureName(a.Procedure)))+"  "+
+		v.T.Status(l.mark, l.token, v.verdictWord(a)), w)}
+	out = append(out, widget.Indent(v.Paragraph(theme.Plain, a.Why, w-2, 5), 2)...)
+	return append(out, widget.Indent(guardLines(v.Painter, a.Guards, true, w-2), 2)...)
+}
+
+// verdictLook: what may be done looks good only where nothing speaks against it.
+func (v adviceView) verdictLook(a backend.Assessed) look {
+	switch a.Verdict {
+	case backend.Allowed:
+		if a.Why.Zero() || a.Procedure == v.verdict.Recommended.Procedure {
+			return look{theme.OK, theme.Good}
+		}
+		return look{theme.Caution, theme.Warn}
+	case backend.Confirm:
+		return look{theme.Caution, theme.Warn}
+	}
+	return look{theme.Fail, theme.Bad}
+}
+
+// nameFix returns what the Fix panel calls a procedure.
+func (v adviceView) nameFix(p etcdops.Procedure) string {
+	return v.nameRow(fix{Assessed: backend.Assessed{Procedure: p}})
+}
+
+func (v adviceView) nameRow(f fix) string { return f.formatName(v.P, v.verdict.State) }

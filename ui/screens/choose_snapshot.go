@@ -74,7 +74,7 @@ func (c *Choose) takeSnapshots(m snapshotsListed) tea.Cmd {
 	}
 	c.snapDone, c.snapErr, c.snapshots = true, m.err, m.files
 	etcdops.SortSnapshots(c.snapshots)
-	c.snapAt = max(0, slices.IndexFunc(c.snapshots, c.s.isRecommendedSnapshot))
+	c.snapAt = max(0, slices.IndexFunc(c.snapshots, c.isRecommendedSnapshot))
 	waiting := c.enterWhenListed
 	c.enterWhenListed = false
 	if a, ok := c.current(); ok && waiting && a.needsSnapshot() {
@@ -83,18 +83,18 @@ func (c *Choose) takeSnapshots(m snapshotsListed) tea.Cmd {
 	return nil
 }
 
-func (s *Session) isRecommendedSnapshot(f etcdops.Snapshot) bool {
-	return nodepath.Join(f.Node, f.Path) == s.Verdict.Recommended.Snapshot
+func (c *Choose) isRecommendedSnapshot(f etcdops.Snapshot) bool {
+	return nodepath.Join(f.Node, f.Path) == c.s.Verdict.Recommended.Snapshot
 }
 
 // findDefaultSnapshot returns the recommended snapshot, or else the first usable one that the diagnosis has seen.
-func (s *Session) findDefaultSnapshot() (etcdops.Snapshot, bool) {
-	usable := slices.DeleteFunc(s.Facts.Snapshots(), func(f etcdops.Snapshot) bool { return !f.Usable() })
+func (c *Choose) findDefaultSnapshot() (etcdops.Snapshot, bool) {
+	usable := slices.DeleteFunc(c.s.Facts.Snapshots(), func(f etcdops.Snapshot) bool { return !f.Usable() })
 	if len(usable) == 0 {
 		return etcdops.Snapshot{}, false
 	}
 	etcdops.SortSnapshots(usable)
-	return usable[max(0, slices.IndexFunc(usable, s.isRecommendedSnapshot))], true
+	return usable[max(0, slices.IndexFunc(usable, c.isRecommendedSnapshot))], true
 }
 
 // findSnapshot returns the snapshot that a restore would use.
@@ -102,14 +102,14 @@ func (c *Choose) findSnapshot() (etcdops.Snapshot, bool) {
 	if len(c.snapshots) > 0 {
 		return c.snapshots[c.snapAt], true
 	}
-	return c.s.findDefaultSnapshot()
+	return c.findDefaultSnapshot()
 }
 
 // towardsSnapshots reports whether enter opens the list of snapshots. Only the recommended one, or one that the
 // operator has selected, is planned without it.
 func (c *Choose) towardsSnapshots(a fix) bool {
 	return a.needsSnapshot() && c.pane == 0 && len(c.snapshots) > 0 && !c.snapMoved &&
-		!c.s.isRecommendedSnapshot(c.snapshots[c.snapAt])
+		!c.isRecommendedSnapshot(c.snapshots[c.snapAt])
 }
 
 // lacks is how many changes of the newest data a copy does not have; nothing where nobody knows.

@@ -30,26 +30,27 @@ func (c *Choose) Coach() msg.Msg {
 	case a.Verdict == backend.Blocked && c.s.Verdict.Recommended.Procedure != etcdops.ProcedureNone:
 		return msg.M("ui.coach.blocked")
 	}
-	if way, ok := c.s.wayIfGone(); ok && a.Procedure == way {
+	advice := c.s.buildAdvice()
+	if way, ok := advice.wayIfGone(); ok && a.Procedure == way {
 		return msg.M("ui.coach.gone-chosen")
 	} else if ok {
-		return msg.M("ui.coach.choose-gone", "procedure", c.s.nameFix(way))
+		return msg.M("ui.coach.choose-gone", "procedure", advice.nameFix(way))
 	}
 	best := c.options()[0]
 	if byHand(a.Procedure) || best.Procedure == etcdops.ProcedureNone {
-		return c.s.coachByHand()
+		return advice.coachByHand()
 	}
 	switch {
 	case best.id() != a.id() && c.pane != 0:
-		return msg.M("ui.coach.choose-other-list", "procedure", c.s.nameRow(best))
+		return msg.M("ui.coach.choose-other-list", "procedure", advice.nameRow(best))
 	case best.id() != a.id():
-		return msg.M("ui.coach.choose-other", "procedure", c.s.nameRow(best))
+		return msg.M("ui.coach.choose-other", "procedure", advice.nameRow(best))
 	case c.towardsSnapshots(a):
 		return msg.M("ui.coach.snapshot")
 	case c.pane == 2:
 		return msg.M("ui.coach.snapshot-chosen")
 	}
-	return msg.M("ui.coach.choose", "procedure", c.s.nameRow(a))
+	return msg.M("ui.coach.choose", "procedure", advice.nameRow(a))
 }
 
 // Lines implements Screen.
@@ -67,7 +68,7 @@ func (c *Choose) buildPanel(w, h int, focused bool) widget.Panel {
 			block{lines: s.paint().Paragraph(theme.Plain, msg.M("ui.manual.in-progress.why"), w, wholeText), rank: 1, width: w})
 		return panel
 	} else if _, half := s.halfDone(); half && c.owner != Screen(c) {
-		panel.Lines = pack(s.paint(), h, block{lines: s.renderUnfinished(w), rank: 1, min: 1, width: w})
+		panel.Lines = pack(s.paint(), h, block{lines: c.renderUnfinished(w), rank: 1, min: 1, width: w})
 		return panel
 	} else if !ok {
 		panel.Lines = s.paint().Paragraph(theme.Strong, msg.M("ui.choose.none"), w, 3)
@@ -86,9 +87,9 @@ func (c *Choose) fillPanel(panel widget.Panel, a fix, w, h int) widget.Panel {
 		panel.Title += "  " + s.T.S(theme.Dim, a.formatArguments())
 	}
 	list, cut := c.renderProcedures(w, max(2, h-3))
-	reason := block{lines: s.paint().Paragraph(theme.Plain, s.explainFix(a), w, wholeText), rank: 1, min: 1, width: w}
+	reason := block{lines: s.paint().Paragraph(theme.Plain, s.buildAdvice().explainFix(a), w, wholeText), rank: 1, min: 1, width: w}
 	reason.lines = append(c.renderCheck(a, w), reason.lines...)
-	remarks := block{lines: append(s.renderRemarks(w), s.paint().Paragraph(theme.Dim, a.explainNoReplay(c.ranked()), w, wholeText)...), rank: 2, min: 1, width: w}
+	remarks := block{lines: append(c.renderRemarks(w), s.paint().Paragraph(theme.Dim, a.explainNoReplay(c.ranked()), w, wholeText)...), rank: 2, min: 1, width: w}
 	if c.pane != 0 { // The open list needs the space.
 		list, cut = c.renderProcedures(w, 2)
 		reason.min, remarks.min = 0, 0
@@ -104,14 +105,14 @@ func (c *Choose) fillPanel(panel widget.Panel, a fix, w, h int) widget.Panel {
 			list = append(list, count)
 		}
 	}
-	if commands := s.listFixCommands(); byHand(a.Procedure) && len(commands) > 0 {
+	if commands := c.listFixCommands(); byHand(a.Procedure) && len(commands) > 0 {
 		panel.Open = true
-		panel.Lines = pack(s.paint(), h, block{lines: list}, reason, s.fitCommands(w, h-len(list)-len(reason.lines)), remarks)
+		panel.Lines = pack(s.paint(), h, block{lines: list}, reason, c.fitCommands(w, h-len(list)-len(reason.lines)), remarks)
 		return panel
 	}
 	var steps []string
 	if w >= detailFrom && h >= minPanelHeight && a.Verdict != backend.Blocked {
-		steps = s.runbookSteps(a.Procedure, w)
+		steps = s.buildAdvice().runbookSteps(a.Procedure, w)
 	}
 	target := block{lines: c.renderTarget(a, w, h-len(list)-reason.min)}
 	if len(list)+len(reason.lines)+len(target.lines)+len(remarks.lines) > h && c.planning == 0 {
@@ -121,25 +122,18 @@ func (c *Choose) fillPanel(panel widget.Panel, a fix, w, h int) widget.Panel {
 	return panel
 }
 
-// nameFix returns what the Fix panel calls a procedure.
-func (s *Session) nameFix(p etcdops.Procedure) string {
-	return s.nameRow(fix{Assessed: backend.Assessed{Procedure: p}})
-}
-
-func (s *Session) nameRow(f fix) string { return f.formatName(s.P, s.Verdict.State) }
-
 // renderProcedures returns a row for each procedure with its cost, in at most h lines around the selected one, and
 // reports whether rows are left out.
 func (c *Choose) renderProcedures(w, h int) (lines []string, cut bool) {
-	s, list := c.s, c.options()
+	s, list, advice := c.s, c.options(), c.s.buildAdvice()
 	cols := make([]column, 4)
 	rows := make([][]cell, len(list))
 	for i, a := range list {
-		l, word := s.verdictLook(a.Assessed), s.verdictWord(a.Assessed)
+		l, word := advice.verdictLook(a.Assessed), advice.verdictWord(a.Assessed)
 		if a.Recommended && a.Verdict != backend.Blocked {
 			l, word = look{theme.Leader, theme.Accent}, s.P.T("ui.verdict.recommended")
 		}
-		rows[i] = []cell{{text: s.nameRow(a)}, {}, {}, {s.T.Glyph(l.mark) + " " + word, l.token}}
+		rows[i] = []cell{{text: advice.nameRow(a)}, {}, {}, {s.T.Glyph(l.mark) + " " + word, l.token}}
 		if byHand(a.Procedure) || a.Verdict == backend.Blocked {
 			continue
 		}
@@ -189,7 +183,7 @@ func (c *Choose) renderNodes(a fix, w, h int) []string {
 		}
 		line += text.Left(n.Name, 14) + "  "
 		if v, ok := c.s.Verdict.MemberOn(n.Name); ok {
-			line += c.s.status(v.State, n.Name)
+			line += formatMemberState(c.s.paint(), c.s.Facts, v.State, n.Name)
 		}
 		rows = append(rows, widget.ListRow(c.s.T, zone.Target{Kind: zone.Option, Index: i}, i == c.nodeAt, line, w))
 	}
@@ -199,10 +193,10 @@ func (c *Choose) renderNodes(a fix, w, h int) []string {
 // guards opens one procedure with all its guards.
 func (c *Choose) guards(a fix) overlay.Overlay {
 	if byHand(a.Procedure) {
-		return c.s.allGuards()
+		return c.allGuards()
 	}
 	return overlay.NewViewer(c.s.Kit, msg.M("ui.guards.of", "procedure", procedureName(a.Procedure)), func(w int) []string {
-		return c.s.withGrounds(c.s.assessment(a.Assessed, w), a.Nodes, w)
+		return c.s.buildEvidence().withGrounds(c.s.buildAdvice().assessment(a.Assessed, w), a.Nodes, w)
 	})
 }
 
@@ -210,19 +204,19 @@ func (c *Choose) guards(a fix) overlay.Overlay {
 func (c *Choose) describe(a fix) overlay.Overlay {
 	return overlay.NewViewer(c.s.Kit, msg.M("ui.runbook.title", "procedure", procedureName(a.Procedure)), func(w int) []string {
 		var reason []string
-		if m := c.s.explainFix(a); m.ID != c.s.runbookID(a.Procedure) {
+		if m := c.s.buildAdvice().explainFix(a); m.ID != c.s.buildAdvice().runbookID(a.Procedure) {
 			reason = c.s.paint().Paragraph(theme.Plain, m, w, wholeText)
 		}
-		return pack(c.s.paint(), math.MaxInt, block{lines: c.renderCheck(a, w)}, block{lines: reason}, block{lines: c.s.renderRemarks(w)},
+		return pack(c.s.paint(), math.MaxInt, block{lines: c.renderCheck(a, w)}, block{lines: reason}, block{lines: c.renderRemarks(w)},
 			block{lines: c.s.paint().Paragraph(theme.Plain, c.s.describeImpact(), w, wholeText)}, block{lines: c.renderRunbook(a, w)})
 	})
 }
 
 func (c *Choose) renderRunbook(a fix, w int) []string {
 	if a.Recovery == "" {
-		return c.s.runbookLines(a.Procedure, w)
+		return c.s.buildAdvice().runbookLines(a.Procedure, w)
 	}
-	return slices.Concat(c.s.paint().Paragraph(theme.Strong, a.describeRecovery(), w, wholeText), []string{""}, c.s.runbookSteps(a.Procedure, w))
+	return slices.Concat(c.s.paint().Paragraph(theme.Strong, a.describeRecovery(), w, wholeText), []string{""}, c.s.buildAdvice().runbookSteps(a.Procedure, w))
 }
 
 // handiwork opens what a person has to do, with the causes that say it more exactly.
@@ -232,8 +226,8 @@ func (c *Choose) handiwork(p etcdops.Procedure) overlay.Overlay {
 		title = msg.M("ui.incident.wait")
 	}
 	return overlay.NewViewer(c.s.Kit, title, func(w int) []string {
-		out := c.s.runbookLines(p, w)
-		if causes := c.s.groundsOf(nil, w); len(causes) > 0 {
+		out := c.s.buildAdvice().runbookLines(p, w)
+		if causes := c.s.buildEvidence().groundsOf(nil, w); len(causes) > 0 {
 			out = append(append(out, ""), causes...)
 		}
 		return out
@@ -243,7 +237,7 @@ func (c *Choose) handiwork(p etcdops.Procedure) overlay.Overlay {
 // causes opens everything that is wrong, with what to do about it.
 func (c *Choose) causes() overlay.Overlay {
 	return overlay.NewViewer(c.s.Kit, msg.M("ui.causes.title"), func(w int) []string {
-		out := c.s.groundsOf(nil, w)
+		out := c.s.buildEvidence().groundsOf(nil, w)
 		if len(out) == 0 {
 			return c.s.paint().Paragraph(theme.Plain, msg.M("ui.causes.none"), w, 3)
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/drills"
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
@@ -342,4 +343,12 @@ func (c *Class) answers(t backend.Trainee, name string, w int) []string {
 		way = procedure(t.Attempt.Procedure)
 	}
 	return c.s.paint().Paragraph(theme.Plain, msg.M("host.one.said", "who", name, "cause", cause, "procedure", way, "right", causeTitle(c.info.Causes[0]), "best", procedure(c.info.Repairs[0])), w, 4)
+}
+
+// procedure is one in words, or as it came.
+func procedure(name string) msg.Msg {
+	if !msg.Known("ui.procedure." + name) {
+		return msg.Raw(name)
+	}
+	return procedureName(etcdops.Procedure(name))
 }

@@ -67,51 +67,51 @@ func scriptsOf(p engine.Plan) *scripts {
 func scriptName(n int) string { return fmt.Sprintf("script:%d", n+1) }
 
 // lines is the scripts in full, below everything that names them.
-func (x *scripts) lines(s *Session, w int) []string {
+func (x *scripts) lines(p widget.Painter, w int) []string {
 	var out []string
 	for n, t := range x.texts {
-		out = append(out, "", s.T.S(theme.Accent, text.Cut(s.P.T("ui.review.script", "name", scriptName(n)), w)))
+		out = append(out, "", p.T.S(theme.Accent, text.Cut(p.P.T("ui.review.script", "name", scriptName(n)), w)))
 		for _, l := range strings.Split(strings.TrimRight(t, "\n"), "\n") {
-			out = append(out, widget.Indent(s.paint().Style(theme.Command, wordwrap.Split(text.Clean(l), max(20, w-4))), 4)...)
+			out = append(out, widget.Indent(p.Style(theme.Command, wordwrap.Split(text.Clean(l), max(20, w-4))), 4)...)
 		}
 	}
 	return out
 }
 
-// exact is every command of a plan in full.
-func (s *Session) exact(p engine.Plan, w int) []string {
+// renderExactCommands is every command of a plan in full.
+func renderExactCommands(p widget.Painter, plan engine.Plan, w int) []string {
 	var out []string
 	x := &scripts{}
-	for i, st := range p.Stages {
+	for i, st := range plan.Stages {
 		if i > 0 {
 			out = append(out, "")
 		}
-		out = append(out, s.T.S(theme.Accent, text.Cut(fmt.Sprintf("%d  %s", i+1, s.P.S(st.Title)), w)))
+		out = append(out, p.T.S(theme.Accent, text.Cut(fmt.Sprintf("%d  %s", i+1, p.P.S(st.Title)), w)))
 		for _, step := range st.Steps {
-			out = append(out, s.stepLines(step, x, false, w)...)
+			out = append(out, stepLines(p, step, x, false, w)...)
 		}
 	}
-	return append(out, x.lines(s, w)...)
+	return append(out, x.lines(p, w)...)
 }
 
 // stepLines is a step with what it runs and what it looks at, in full.
 // why puts in front why it is done and what a failure means.
-func (s *Session) stepLines(step engine.Step, x *scripts, why bool, w int) []string {
-	effect := s.P.Or("ui.effect."+string(step.Effect), string(step.Effect))
+func stepLines(p widget.Painter, step engine.Step, x *scripts, why bool, w int) []string {
+	effect := p.P.Or("ui.effect."+string(step.Effect), string(step.Effect))
 	token := theme.Dim
 	if step.Effect == "destroy" {
 		token = theme.Bad
 	}
-	out := []string{text.Cut("  "+s.T.S(theme.Strong, s.P.S(step.Title))+"  "+s.T.S(token, effect)+s.T.S(theme.Dim, "  "+step.Node), w)}
+	out := []string{text.Cut("  "+p.T.S(theme.Strong, p.P.S(step.Title))+"  "+p.T.S(token, effect)+p.T.S(theme.Dim, "  "+step.Node), w)}
 	if why {
-		out = append(out, widget.Indent(s.paint().Paragraph(theme.Plain, step.Why, w-4, 20), 4)...)
+		out = append(out, widget.Indent(p.Paragraph(theme.Plain, step.Why, w-4, 20), 4)...)
 		if !step.IfItFails.Zero() {
-			out = append(out, widget.Indent(s.paint().Paragraph(theme.Warn, msg.M("ui.review.ifitfails", "text", step.IfItFails), w-4, 20), 4)...)
+			out = append(out, widget.Indent(p.Paragraph(theme.Warn, msg.M("ui.review.ifitfails", "text", step.IfItFails), w-4, 20), 4)...)
 		}
 	}
 	for _, c := range step.Commands {
 		if c.Command.Summary != "" {
-			out = append(out, text.Cut("    "+text.Clean(c.Command.ShortIn(s.P.S)), w))
+			out = append(out, text.Cut("    "+text.Clean(c.Command.ShortIn(p.P.S)), w))
 		}
 		for j, l := range text.Wrap(text.Clean(x.line(c)), max(20, w-6)) {
 			lead := "      "
@@ -121,20 +121,20 @@ func (s *Session) stepLines(step engine.Step, x *scripts, why bool, w int) []str
 			case j == 0:
 				lead = "    • "
 			}
-			out = append(out, s.T.S(theme.Dim, lead)+s.T.S(theme.Command, l))
+			out = append(out, p.T.S(theme.Dim, lead)+p.T.S(theme.Command, l))
 		}
 		if c.Command.Stdin != "" {
 			for _, l := range strings.Split(strings.TrimRight(c.Command.Redact(c.Command.Stdin), "\n"), "\n") {
-				out = append(out, text.Cut("      "+s.T.S(theme.Dim, "< "+text.Clean(l)), w))
+				out = append(out, text.Cut("      "+p.T.S(theme.Dim, "< "+text.Clean(l)), w))
 			}
 		}
 	}
 	if n := len(step.Checks); n > 0 {
-		out = append(out, text.Cut("    "+s.T.S(theme.Dim, s.P.T("ui.review.checks", "n", n)), w))
+		out = append(out, text.Cut("    "+p.T.S(theme.Dim, p.P.T("ui.review.checks", "n", n)), w))
 	}
 	if why {
 		for _, c := range step.Checks {
-			out = append(out, widget.Indent(s.paint().Paragraph(theme.Dim, msg.Raw(c.Command.ShortIn(s.P.S)), w-6, 20), 6)...)
+			out = append(out, widget.Indent(p.Paragraph(theme.Dim, msg.Raw(c.Command.ShortIn(p.P.S)), w-6, 20), 6)...)
 		}
 	}
 	return out
@@ -154,21 +154,14 @@ func script(p engine.Plan) string {
 	return b.String()
 }
 
-// stageText opens why each step of a stage is done and what a failure means.
-func (s *Session) stageText(st engine.Stage) overlay.Overlay {
-	return overlay.NewViewer(s.Kit, msg.M("ui.runbook.title", "procedure", st.Title), func(w int) []string {
-		return s.stageDetail(st, w)
-	})
-}
-
-func (s *Session) stageDetail(st engine.Stage, w int) []string {
-	var out []string
-	x := &scripts{}
-	for i, step := range st.Steps {
-		if i > 0 {
-			out = append(out, "")
+// explainStage returns the sheet that says why each step of a stage is done and what a failure means.
+func explainStage(p widget.Painter, st engine.Stage) overlay.Overlay {
+	return overlay.NewViewer(p.Kit, msg.M("ui.runbook.title", "procedure", st.Title), func(w int) []string {
+		var out []string
+		x := &scripts{}
+		for _, step := range st.Steps {
+			out = widget.JoinBlocks(out, stepLines(p, step, x, true, w))
 		}
-		out = append(out, s.stepLines(step, x, true, w)...)
-	}
-	return append(out, x.lines(s, w)...)
+		return append(out, x.lines(p, w)...)
+	})
 }

@@ -1,6 +1,7 @@
 package screens
 
 import (
+	"slices"
 	"strings"
 
 	tea "charm.land/bubbletea/v2"
@@ -112,7 +113,7 @@ func (c *Commit) Press(p keys.Press) tea.Cmd {
 	case keys.Pick:
 		c.at = min(len(ids), p.Digit) - 1
 	case keys.Hint:
-		return c.s.hint()
+		return c.s.hint(c.s.Open)
 	case keys.Back:
 		if c.asks == asksProcedure {
 			c.asks, c.at = asksCause, 0
@@ -145,7 +146,7 @@ func (c *Commit) Lines(w, h int) []string {
 	inner := w - widget.PanelFrame
 	switch c.asks {
 	case compares:
-		panel.Title, panel.Lines = strings.TrimRight(s.P.T("drill.compare.head"), ":"), s.compare(inner)
+		panel.Title, panel.Lines = strings.TrimRight(s.P.T("drill.compare.head"), ":"), c.compare(inner)
 	case asksProcedure:
 		panel.Title = s.P.T("drill.commit.procedure")
 		fallthrough
@@ -168,4 +169,37 @@ func (c *Commit) Lines(w, h int) []string {
 	h -= len(above)
 	panel.Lines = s.paint().Window(panel.Lines, c.at, h-2)
 	return append(above, panel.Render(s.T, w, h)...)
+}
+
+// compare says whether what the trainee has chosen is as good as what the program would do, and why not.
+func (c *Commit) compare(w int) []string {
+	s, d := c.s, c.s.drill
+	line := func(right bool, said, best msg.Msg) []string {
+		l, id := look{theme.Fail, theme.Bad}, "drill.compare.wrong"
+		switch {
+		case right:
+			l, id = look{theme.Done, theme.Good}, "drill.compare.right"
+		case said.ID == "drill.unsure":
+			l, id = look{theme.Unknown, theme.Warn}, "drill.compare.unsure"
+		}
+		out := s.paint().Paragraph(l.token, msg.M(id, "said", said, "best", best), w-3, 3)
+		out[0] = s.T.S(l.token, s.T.Glyph(l.mark)) + " " + out[0]
+		return out
+	}
+	cause, procedure := msg.M("drill.unsure"), msg.M("drill.unsure")
+	if d.Attempt.Cause != "" {
+		cause = causeTitle(d.Attempt.Cause)
+	}
+	if d.Attempt.Procedure != "" {
+		procedure = msg.Raw(s.buildAdvice().nameFix(etcdops.Procedure(d.Attempt.Procedure)))
+	}
+	good := slices.Contains(d.Repairs, d.Attempt.Procedure)
+	out := line(slices.Contains(d.Causes, d.Attempt.Cause), cause, causeTitle(d.Causes[0]))
+	out = append(out, line(good, procedure, msg.Raw(s.buildAdvice().nameFix(etcdops.Procedure(d.Repairs[0]))))...)
+	for _, a := range d.assessed {
+		if !good && string(a.Procedure) == d.Attempt.Procedure && !a.Why.Zero() {
+			out = append(out, s.paint().Paragraph(theme.Plain, msg.M("drill.compare.why", "procedure", procedure, "why", a.Why), w, 4)...)
+		}
+	}
+	return append(append(out, ""), s.paint().Paragraph(theme.Plain, d.verdict.Recommended.Why, w, 4)...)
 }

@@ -96,14 +96,6 @@ func (c *Connect) Init() tea.Cmd {
 	return tea.Batch(cmds...)
 }
 
-// askUnfinished asks for the runs that did not end; Connect takes the answer.
-func (s *Session) askUnfinished() tea.Cmd {
-	return s.Do(func(ctx context.Context) tea.Msg {
-		runs, err := s.Back.Unfinished(ctx)
-		return unfinishedRuns{runs: runs, err: err}
-	})
-}
-
 func (c *Connect) open(l *link) tea.Cmd {
 	l.try++
 	l.phase, l.err, l.done, l.started = "", nil, false, c.s.Now()
@@ -167,7 +159,7 @@ func (c *Connect) connected(m connected) tea.Cmd {
 func (c *Connect) unfinished(m unfinishedRuns) tea.Cmd {
 	c.asked, c.askedAt = true, c.s.Now()
 	c.s.Unfinished = m.runs
-	if c.s.blind() { // it would say what is wrong
+	if c.s.drill.isBlind() { // it would say what is wrong
 		c.s.drill.left, c.s.Unfinished = m.runs, nil
 	}
 	if m.err != nil {

@@ -39,8 +39,8 @@ func (c *Connect) Lines(w, h int) []string {
 		{lines: c.s.paint().Paragraph(token, head, w, 3)},
 		{lines: renderTable(c.s.T, zone.Row, c.columns(), c.rows(), at, w)},
 	}
-	if !c.s.goal().Zero() {
-		blocks = append(blocks[:1:1], block{lines: c.s.paint().Paragraph(theme.Plain, c.s.goal(), w, 3), rank: 2}, blocks[1])
+	if !c.s.drill.describeGoal(c.s.P).Zero() {
+		blocks = append(blocks[:1:1], block{lines: c.s.paint().Paragraph(theme.Plain, c.s.drill.describeGoal(c.s.P), w, 3), rank: 2}, blocks[1])
 	}
 	if c.finding == finds && c.others.Nothing() {
 		blocks = append(blocks, block{lines: []string{c.s.T.Status(theme.Busy, theme.Accent, c.s.P.T("others.seeking"))}})
@@ -83,7 +83,7 @@ func (c *Connect) rows() [][]cell {
 			word = c.s.P.T("ui.phase.start")
 		}
 		rows[i] = []cell{
-			{text: l.node}, {text: c.s.node(l.node).Address, token: theme.Dim},
+			{text: l.node}, {text: c.node(l.node).Address, token: theme.Dim},
 			{c.s.T.Glyph(mark) + " " + word, token}, {c.s.P.Short(took), theme.Dim},
 		}
 	}
@@ -107,8 +107,8 @@ func kind(err error) string {
 // trouble says what is wrong with a node, what to do, and the raw error.
 func (c *Connect) trouble(l *link, w, raw int) []string {
 	k := kind(l.err)
-	out := c.s.paint().Paragraph(theme.Strong, msg.M("ui.connect.err."+k+".title", "node", l.node, "address", c.s.node(l.node).Address), w, 3)
-	out = append(out, c.s.paint().Paragraph(theme.Plain, msg.M("ui.connect.err."+k+".do", "ssh", c.s.node(l.node).SSH), w, 4)...)
+	out := c.s.paint().Paragraph(theme.Strong, msg.M("ui.connect.err."+k+".title", "node", l.node, "address", c.node(l.node).Address), w, 3)
+	out = append(out, c.s.paint().Paragraph(theme.Plain, msg.M("ui.connect.err."+k+".do", "ssh", c.node(l.node).SSH), w, 4)...)
 	if hasChangedKey(l) && c.canReplaceKeys() {
 		out = append(out, c.s.paint().Paragraph(theme.Plain, msg.M("ui.connect.reinstalled", "key", c.s.Key(keys.Restore)), w, 2)...)
 	}
@@ -164,7 +164,7 @@ func refusal(s *Session, title msg.Msg, err error) overlay.Overlay {
 		out = append(out, "")
 		var refused *engine.RefusedError
 		if errors.As(err, &refused) {
-			out = append(out, s.guardLines(refused.Findings, true, w)...)
+			out = append(out, guardLines(s.paint(), refused.Findings, true, w)...)
 			out = append(out, "")
 		}
 		return append(out, s.paint().WrapText(theme.Dim, text.Clean(err.Error()), min(w, widget.Readable))...)
@@ -199,4 +199,14 @@ func (c *Connect) nextChoice(down bool) {
 		step = n - 1
 	}
 	c.choice = (c.choice + step) % n
+}
+
+// node is how a node is reached, by its name.
+func (c *Connect) node(name string) backend.NodeInfo {
+	for _, n := range c.s.Info.Nodes {
+		if n.Name == name {
+			return n
+		}
+	}
+	return backend.NodeInfo{}
 }

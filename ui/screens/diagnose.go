@@ -1,6 +1,7 @@
 package screens
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -8,15 +9,12 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/ui/backend"
-	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows"
-	"github.com/novatui/novatui/workflows/engine"
 )
 
 // Diagnose is the Cluster tab: the dashboard of a healthy cluster, or the members, the cause and the fixes of a broken one.
@@ -76,7 +74,7 @@ func (d *Diagnose) Update(m tea.Msg) tea.Cmd {
 // offersFixes reports whether the Fix panel lists procedures.
 func (d *Diagnose) offersFixes() bool {
 	_, half := d.s.halfDone()
-	return d.s.HaveFacts && !half && d.s.Manual == nil && !d.s.blind() && !d.showsDashboard() && !d.s.mendedDrill()
+	return d.s.HaveFacts && !half && d.s.Manual == nil && !d.s.drill.isBlind() && !d.showsDashboard() && !d.s.drill.isMended(d.s.Verdict)
 }
 
 func (d *Diagnose) findSelected() member {
@@ -111,7 +109,7 @@ func (d *Diagnose) aim() {
 }
 
 func (d *Diagnose) rows() []member {
-	return d.s.aged(judged(d.s.Facts, d.s.Verdict))
+	return d.s.seen.fillAged(judged(d.s.Facts, d.s.Verdict), d.s.Now())
 }
 
 // Keys implements Screen.
@@ -119,7 +117,7 @@ func (d *Diagnose) Keys() keys.Map {
 	if !d.s.HaveFacts {
 		return keys.Map{{Action: keys.Again, Help: "ui.key.lookagain", Foot: true}, {Action: keys.Back, Help: "ui.key.back", Foot: true}}
 	}
-	if d.s.blind() {
+	if d.s.drill.isBlind() {
 		return append(keys.Map{
 			{Action: keys.Enter, Help: "drill.key.commit", Foot: true}, {Action: keys.Evidence, Help: "ui.key.evidence", Foot: true},
 			{Action: keys.Log, Help: "drill.key.log", Foot: true}, {Action: keys.Hint, Help: "drill.key.hint", Foot: true}, {Action: keys.NextPane, Help: "ui.key.node", Foot: true},
@@ -139,7 +137,7 @@ func (d *Diagnose) Keys() keys.Map {
 	}
 	nodeKeys := d.s.nodeKeys()
 	nodeKeys[0].Foot = true
-	return slices.Concat(first, d.s.otherKeys(), d.dashboardKeys(), nodeKeys, keys.Map{
+	return slices.Concat(first, d.otherKeys(), d.dashboardKeys(), nodeKeys, keys.Map{
 		{Action: keys.Evidence, Help: "ui.key.evidence", Foot: d.showsDashboard()}, {Action: keys.Left, Help: "ui.key.node"}, {Action: keys.Right, Quiet: true},
 		{Action: keys.Zoom, Help: "ui.dash.key.table"}, {Action: keys.Copy, Help: "ui.key.chat"},
 		{Action: keys.Again, Help: "ui.key.lookagain"}, {Action: keys.Back, Help: "ui.key.back"},
@@ -173,7 +171,7 @@ func (d *Diagnose) Press(p keys.Press) tea.Cmd {
 			d.at, d.chosen = p.Digit-1, true
 		}
 	case keys.Enter:
-		if d.s.blind() {
+		if d.s.drill.isBlind() {
 			return d.s.Push(NewCommit(d.s))
 		}
 		return d.onward()
@@ -219,21 +217,24 @@ func (d *Diagnose) open(action keys.Action) tea.Cmd {
 	case keys.Usage:
 		return d.s.measureUsage(d.rows()[d.at].node)
 	case keys.Hint:
-		return d.s.hint()
+		return d.s.hint(d.s.Open)
 	case keys.Log, keys.Shell, keys.Tables:
-		d.s.looked()
+		d.s.drill.recordLook(d.s.Now())
 		return d.s.lookAt(action, d.rows()[d.at].node)
 	case keys.Other:
-		return d.s.goOther()
+		return d.goOther()
 	case keys.Copy:
-		return d.s.tell(d.s.incident())
+		return d.s.tell(d.incident())
 	case keys.Evidence:
-		d.s.looked()
-		d.s.Open(d.s.memberEvidence(d.rows()[d.at]))
+		d.s.drill.recordLook(d.s.Now())
+		r := d.rows()[d.at]
+		d.s.Open(overlay.NewViewer(d.s.Kit, msg.M("ui.evidence.title", "member", cmp.Or(r.name, r.node), "node", r.node), func(w int) []string {
+			return d.s.buildEvidence().renderMember(r, w)
+		}))
 	case keys.Runbook:
 		d.about()
 	case keys.Guards:
-		d.s.Open(d.s.allGuards())
+		d.s.Open(d.fix.allGuards())
 	}
 	return nil
 }
@@ -247,7 +248,7 @@ func (d *Diagnose) Coach() msg.Msg {
 	case !d.s.HaveFacts:
 		return msg.M("ui.coach.collecting")
 	}
-	if d.s.blind() {
+	if d.s.drill.isBlind() {
 		return msg.M("drill.coach.look")
 	}
 	if run, half := d.s.halfDone(); half && run.Active {
@@ -255,47 +256,25 @@ func (d *Diagnose) Coach() msg.Msg {
 	} else if half {
 		return msg.M("ui.coach.unfinished")
 	}
-	if d.s.mendedDrill() {
+	if d.s.drill.isMended(d.s.Verdict) {
 		return msg.M("drill.coach.grade")
 	}
 	if advice := d.fix.Coach(); advice.ID != "ui.coach.choose" {
 		return advice
 	}
-	return msg.M("ui.coach.diagnose", "goal", d.s.goal(), "procedure", d.s.nameFix(r.Procedure))
-}
-
-// wayIfGone is the way to act when a machine does not answer. A diagnosis cannot tell whether it
-// will come back, and recommends to look. That of a drill never does.
-func (s *Session) wayIfGone() (etcdops.Procedure, bool) {
-	i := slices.IndexFunc(s.Assessed, backend.Assessed.OnlyIfGone)
-	if i < 0 || s.Verdict.Recommended.Procedure != etcdops.ProcedureFixCause {
-		return "", false
-	}
-	return s.Assessed[i].Procedure, true
-}
-
-// coachByHand is what to press when what is recommended is no procedure that
-// could be started, zero when it is one.
-func (s *Session) coachByHand() msg.Msg {
-	r := s.Verdict.Recommended
-	switch {
-	case r.Procedure == etcdops.ProcedureNone && !r.Unsafe:
-		return msg.M("ui.coach.healthy")
-	case r.Procedure == etcdops.ProcedureNone:
-		return msg.M("ui.coach.unsafe")
-	case r.Procedure == etcdops.ProcedureFixCause:
-		return msg.M("ui.coach.fixcause")
-	}
-	return msg.Msg{}
+	return msg.M("ui.coach.diagnose", "goal", d.s.drill.describeGoal(d.s.P), "procedure", d.s.buildAdvice().nameFix(r.Procedure))
 }
 
 // about opens the runbook; a trainee gets the story of his drill instead.
 func (d *Diagnose) about() {
-	if d.s.blind() {
+	if d.s.drill.isBlind() {
 		d.s.brief()
 		return
 	}
-	d.s.Open(d.s.runbook(d.s.Verdict.Recommended.Procedure))
+	p := d.s.Verdict.Recommended.Procedure
+	d.s.Open(overlay.NewViewer(d.s.Kit, msg.M("ui.runbook.title", "procedure", procedureName(p)), func(w int) []string {
+		return d.s.buildAdvice().runbookLines(p, w)
+	}))
 }
 
 // onward leads to what can be done.
@@ -307,7 +286,7 @@ func (d *Diagnose) onward() tea.Cmd {
 		d.s.Open(d.goOn())
 		return nil
 	}
-	if d.s.mendedDrill() {
+	if d.s.drill.isMended(d.s.Verdict) {
 		return d.s.Push(NewGrade(d.s))
 	}
 	return d.s.Push(NewChoose(d.s))
@@ -349,32 +328,6 @@ func (d *Diagnose) tone() theme.Token {
 	return theme.Strong
 }
 
-// halfDone is the unfinished run that has to be decided on before another procedure can
-// be thought of. A restart that has failed leaves nothing half done: where the diagnosis
-// recommends another procedure by now, that comes first. In a healthy cluster there is
-// nothing to go on with.
-func (s *Session) halfDone() (run engine.RunInfo, half bool) {
-	if len(s.Unfinished) == 0 {
-		return run, false
-	}
-	run = s.Unfinished[0]
-	if s.healed() {
-		return run, false
-	}
-	restarts := run.Procedure == string(etcdops.ProcedureRestart) || run.Procedure == string(etcdops.ProcedureRelieve)
-	if !run.Active && !restarts && workflows.StartFirst(s.Facts, s.Verdict) {
-		return run, false
-	}
-	return run, !workflows.Superseded(run, s.Verdict.Recommended.Procedure)
-}
-
-// healed reports whether the cluster is healthy although a run has not come to its end, and shows
-// nothing that the run has left half done.
-func (s *Session) healed() bool {
-	return len(s.Unfinished) > 0 && !s.Unfinished[0].Active && s.HaveFacts &&
-		!workflows.HalfDone(etcdops.Procedure(s.Unfinished[0].Procedure), s.Facts, s.Verdict)
-}
-
 // goOn offers to go on with a run that did not end, or to take it back. What the
 // cluster looks like half way is no ground for another procedure, unless the
 // operator wants one.
@@ -398,39 +351,19 @@ func (d *Diagnose) goOn() overlay.Overlay {
 // procedureName is a procedure in words.
 func procedureName(p etcdops.Procedure) msg.Msg { return msg.M("ui.procedure." + string(p)) }
 
-// allGuards shows every procedure with its guards.
-func (s *Session) allGuards() overlay.Overlay {
-	return overlay.NewViewer(s.Kit, msg.M("ui.guards.title"), func(w int) []string {
-		var out []string
-		for i, a := range s.Assessed {
-			if i > 0 {
-				out = append(out, "")
-			}
-			out = append(out, s.assessment(a, w)...)
+// incident is what there is to tell others about the cluster now.
+func (d *Diagnose) incident() workflows.Incident {
+	i := workflows.Incident{Facts: d.s.Facts, Verdict: d.s.Verdict, Repaired: d.s.mended.title, At: d.s.mended.at, Loss: d.s.mended.loss}
+	if len(d.s.Unfinished) > 0 {
+		run := d.s.Unfinished[0]
+		i.Held = run.Holder
+		switch {
+		case run.Holder != nil:
+		case run.Active:
+			i.Doing, i.Loss = run.Title, run.Loss
+		default:
+			i.Stopped = run.Title
 		}
-		return s.withGrounds(out, nil, w)
-	})
-}
-
-// assessment is one procedure with its verdict, its reason and its guards.
-func (s *Session) assessment(a backend.Assessed, w int) []string {
-	l := s.verdictLook(a)
-	out := []string{text.Cut(s.T.S(theme.Strong, s.P.S(procedureName(a.Procedure)))+"  "+
-		s.T.Status(l.mark, l.token, s.verdictWord(a)), w)}
-	out = append(out, widget.Indent(s.paint().Paragraph(theme.Plain, a.Why, w-2, 5), 2)...)
-	return append(out, widget.Indent(s.guardLines(a.Guards, true, w-2), 2)...)
-}
-
-// verdictLook: what may be done looks good only where nothing speaks against it.
-func (s *Session) verdictLook(a backend.Assessed) look {
-	switch a.Verdict {
-	case backend.Allowed:
-		if a.Why.Zero() || a.Procedure == s.Verdict.Recommended.Procedure {
-			return look{theme.OK, theme.Good}
-		}
-		return look{theme.Caution, theme.Warn}
-	case backend.Confirm:
-		return look{theme.Caution, theme.Warn}
 	}
-	return look{theme.Fail, theme.Bad}
+	return i
 }

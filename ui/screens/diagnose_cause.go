@@ -4,7 +4,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/ui/internal/logtail"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/text"
@@ -14,44 +16,58 @@ import (
 // detailFrom is the width of a panel's content from which it has space for more than the decision needs.
 const detailFrom = 80
 
+// causeView draws what is wrong with the cluster, and what is known of each node.
+type causeView struct {
+	widget.Painter
+	facts   etcdops.Facts
+	verdict etcdops.Verdict
+	// logs are the lines of each node's log that mean something.
+	logs   map[string]logtail.Tail
+	impact msg.Msg
+}
+
+func (d *Diagnose) buildCauses() causeView {
+	return causeView{Painter: d.s.paint(), facts: d.s.Facts, verdict: d.s.Verdict, logs: d.s.telling, impact: d.s.describeImpact()}
+}
+
 // renderCauses returns each cause once, with the nodes that have it, then what not to do, and what Kubernetes suffers.
-func (s *Session) renderCauses(selected member, w, h int) []string {
+func (v causeView) renderCauses(selected member, w, h int) []string {
 	var blocks []block
 	var seen []string
-	for _, c := range s.Verdict.Causes {
+	for _, c := range v.verdict.Causes {
 		same := func(o etcdops.Cause) bool {
-			return s.causeTitle(o, widget.Readable) == s.causeTitle(c, widget.Readable)
+			return formatCauseTitle(v.Painter, o, widget.Readable) == formatCauseTitle(v.Painter, c, widget.Readable)
 		}
-		if title := s.causeTitle(c, widget.Readable); !slices.Contains(seen, title) {
+		if title := formatCauseTitle(v.Painter, c, widget.Readable); !slices.Contains(seen, title) {
 			seen = append(seen, title)
-			group := slices.DeleteFunc(slices.Clone(s.Verdict.Causes), func(o etcdops.Cause) bool { return !same(o) })
-			blocks = append(blocks, block{lines: s.renderCause(group, w), rank: 2 + len(blocks), min: 1, width: w})
+			group := slices.DeleteFunc(slices.Clone(v.verdict.Causes), func(o etcdops.Cause) bool { return !same(o) })
+			blocks = append(blocks, block{lines: v.renderCause(group, w), rank: 2 + len(blocks), min: 1, width: w})
 		}
 	}
 	if len(blocks) == 0 {
-		blocks = append(blocks, block{lines: s.paint().Paragraph(theme.Plain, s.Verdict.Second, w, wholeText)})
+		blocks = append(blocks, block{lines: v.Paragraph(theme.Plain, v.verdict.Second, w, wholeText)})
 	}
-	blocks = append(blocks, block{lines: s.renderWarnings(w), rank: 1, min: 1, width: w})
-	if k := s.Verdict.Kubernetes.State; k == etcdops.KubernetesDown || k == etcdops.KubernetesDegraded || w >= detailFrom {
-		blocks = append(blocks, block{lines: s.paint().Paragraph(theme.Plain, s.describeImpact(), w, wholeText), rank: len(blocks) + 2, whole: true})
+	blocks = append(blocks, block{lines: v.renderWarnings(w), rank: 1, min: 1, width: w})
+	if k := v.verdict.Kubernetes.State; k == etcdops.KubernetesDown || k == etcdops.KubernetesDegraded || w >= detailFrom {
+		blocks = append(blocks, block{lines: v.Paragraph(theme.Plain, v.impact, w, wholeText), rank: len(blocks) + 2, whole: true})
 	}
 	// The card is all there is where no cause was found, or the node cannot be reached.
-	if n, _ := s.Facts.NodeByName(selected.node); len(s.Verdict.CausesOn(selected.node)) == 0 || !n.Reachable || w >= detailFrom {
-		blocks = append(blocks, block{lines: s.card(selected, w, max(0, min(logtail.MaxLines, h-minPanelHeight))), rank: len(blocks) + 2, whole: len(s.Verdict.Causes) > 0, width: w})
+	if n, _ := v.facts.NodeByName(selected.node); len(v.verdict.CausesOn(selected.node)) == 0 || !n.Reachable || w >= detailFrom {
+		blocks = append(blocks, block{lines: v.card(selected, w, max(0, min(logtail.MaxLines, h-minPanelHeight))), rank: len(blocks) + 2, whole: len(v.verdict.Causes) > 0, width: w})
 	}
-	return pack(s.paint(), h, blocks...)
+	return pack(v.Painter, h, blocks...)
 }
 
 // renderWarnings returns what not to do, each once. Those about the cluster come first, so that they are cut last:
 // restarting the last responding member can lose the data.
-func (s *Session) renderWarnings(w int) []string {
-	caution := s.T.S(theme.Warn, s.T.Glyph(theme.Caution)) + " "
+func (v causeView) renderWarnings(w int) []string {
+	caution := v.T.S(theme.Warn, v.T.Glyph(theme.Caution)) + " "
 	var seen, lines []string
 	for _, ofCluster := range []bool{true, false} {
-		for _, c := range s.Verdict.Causes {
+		for _, c := range v.verdict.Causes {
 			for _, m := range c.DoNot {
-				if warning := s.P.S(m); (c.Node == "") == ofCluster && !slices.Contains(seen, warning) {
-					seen, lines = append(seen, warning), append(lines, widget.Hang(caution, s.paint().Paragraph(theme.Warn, m, w-text.Width(caution), wholeText))...)
+				if warning := v.P.S(m); (c.Node == "") == ofCluster && !slices.Contains(seen, warning) {
+					seen, lines = append(seen, warning), append(lines, widget.Hang(caution, v.Paragraph(theme.Warn, m, w-text.Width(caution), wholeText))...)
 				}
 			}
 		}
@@ -60,7 +76,7 @@ func (s *Session) renderWarnings(w int) []string {
 }
 
 // renderCause returns one cause that several nodes may have, with the evidence of the first.
-func (s *Session) renderCause(group []etcdops.Cause, w int) []string {
+func (v causeView) renderCause(group []etcdops.Cause, w int) []string {
 	maxEvidence := 1
 	if w >= detailFrom {
 		maxEvidence = 2
@@ -72,7 +88,7 @@ func (s *Session) renderCause(group []etcdops.Cause, w int) []string {
 		}
 	}
 	c := group[0]
-	lines := []string{s.causeTitle(c, w)}
+	lines := []string{formatCauseTitle(v.Painter, c, w)}
 	switch where := strings.Join(nodes, ", "); {
 	case len(nodes) == 0:
 	case text.Width(lines[0]+where)+2 <= w:
@@ -81,10 +97,44 @@ func (s *Session) renderCause(group []etcdops.Cause, w int) []string {
 		lines = append(lines, text.Wrap(where, w)...)
 	}
 	for _, e := range c.Evidence[:min(len(c.Evidence), maxEvidence)] {
-		lines = append(lines, s.renderEvidence(e, w)...)
+		lines = append(lines, v.renderEvidence(e, w)...)
 	}
 	if w >= detailFrom {
-		lines = append(lines, s.paint().Paragraph(theme.Plain, c.Why, w, wholeText)...)
+		lines = append(lines, v.Paragraph(theme.Plain, c.Why, w, wholeText)...)
 	}
 	return lines
+}
+
+// findLastError returns the last error in the log of a member that is not healthy, unless the Cause panel cites its log.
+func (v causeView) findLastError(r member) string {
+	log := v.logs[r.node]
+	if r.state == etcdops.StateHealthy || len(log.Lines) == 0 || log.Trouble < 0 || len(v.verdict.CausesOn(r.node)) > 0 {
+		return ""
+	}
+	return log.Lines[log.Trouble].Text
+}
+
+// describeData calls data intact only if it was read or serves with the quorum.
+func (v causeView) describeData(node string) cell {
+	mark := func(m theme.Mark, token theme.Token, label string) cell {
+		return cell{v.T.Glyph(m) + " " + label, token}
+	}
+	for _, c := range v.verdict.CausesOn(node) {
+		if c.Data && c.Confidence == etcdops.Possible {
+			return mark(theme.Unknown, theme.Warn, v.P.S(c.Title))
+		} else if c.Data {
+			return mark(theme.Fail, theme.Bad, v.P.S(c.Title))
+		}
+	}
+	m, _ := v.verdict.MemberOn(node)
+	own, found := v.facts.Copies.Of(node)
+	switch {
+	case !m.SoundKnown || !m.Sound:
+		return mark(theme.Unknown, theme.Warn, v.P.T("ui.state.unknown"))
+	case m.Healthy:
+		return mark(theme.Done, theme.Good, v.P.T("ui.incident.data.serving"))
+	case found && own.Kind == history.Data && own.Condition == history.Whole:
+		return mark(theme.Done, theme.Good, v.P.T("ui.incident.data.intact"))
+	}
+	return mark(theme.Idle, theme.Plain, v.P.T("ui.incident.data.no-fault"))
 }

@@ -16,7 +16,7 @@ import (
 func (d *Diagnose) showsDashboard() bool {
 	s, v := d.s, d.s.Verdict
 	k := v.Kubernetes.State
-	return s.HaveFacts && !s.blind() && len(s.Unfinished) == 0 && s.Manual == nil && v.State == etcdops.ClusterHealthy && len(v.Causes) == 0 &&
+	return s.HaveFacts && !s.drill.isBlind() && len(s.Unfinished) == 0 && s.Manual == nil && v.State == etcdops.ClusterHealthy && len(v.Causes) == 0 &&
 		v.Recommended.Procedure == etcdops.ProcedureNone && !v.Recommended.Unsafe &&
 		k != etcdops.KubernetesDown && k != etcdops.KubernetesDegraded &&
 		!slices.ContainsFunc(d.rows(), func(m member) bool { return m.state != etcdops.StateHealthy })
@@ -50,7 +50,7 @@ func (d *Diagnose) buildDashboard() dashboard.View {
 		v.Usage, v.UsageAt = s.Facts.Usage, s.FactsAt
 	}
 	if s.CollectErr != nil {
-		v.Warnings = append(v.Warnings, s.asOf(s.FactsAt, s.CollectErr))
+		v.Warnings = append(v.Warnings, d.asOf(s.FactsAt, s.CollectErr))
 	}
 	if s.mended.todo > 0 {
 		v.Warnings = append(v.Warnings, msg.M("ui.diagnose.remains", "n", s.mended.todo))
@@ -68,7 +68,7 @@ func (d *Diagnose) buildDashboard() dashboard.View {
 func (d *Diagnose) renderDashboard(w, h int) []string {
 	v := d.buildDashboard()
 	if d.asTable || len(v.Facts.Nodes) > dashboard.MaxCards {
-		v.Table = func(w int) []string { return d.s.memberTable(live(v.Facts), d.at, w) }
+		v.Table = func(w int) []string { return renderMemberTable(d.s.paint(), live(v.Facts), d.at, w) }
 	}
 	return v.Render(w, h)
 }

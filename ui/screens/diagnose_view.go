@@ -1,12 +1,12 @@
 package screens
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/ui/internal/dashboard"
 	"github.com/novatui/novatui/ui/internal/logtail"
 	"github.com/novatui/novatui/ui/internal/timeline"
@@ -38,7 +38,7 @@ func (d *Diagnose) Lines(w, h int) []string {
 		return d.waiting(w, h)
 	case d.showsDashboard():
 		return d.renderDashboard(w, h)
-	case d.s.blind():
+	case d.s.drill.isBlind():
 		return d.renderUndiagnosed(w, h)
 	}
 	lines := d.renderOverview(w, h)
@@ -48,9 +48,9 @@ func (d *Diagnose) Lines(w, h int) []string {
 // renderOverview returns the notices, the members, and as space allows the control plane and the timeline.
 func (d *Diagnose) renderOverview(w, h int) []string {
 	s := d.s
-	lines := slices.Concat(d.renderHeadline(w), s.paint().Paragraph(theme.Warn, s.Verdict.Uninspected.Note, w, 3), s.otherLines(w),
-		s.paint().Paragraph(theme.Warn, s.asOf(s.FactsAt, s.CollectErr), w, 1))
-	if warnings := s.Verdict.StarVault.Warnings(); len(warnings) > 0 && !s.blind() {
+	lines := slices.Concat(d.renderHeadline(w), s.paint().Paragraph(theme.Warn, s.Verdict.Uninspected.Note, w, 3), d.otherLines(w),
+		s.paint().Paragraph(theme.Warn, d.asOf(s.FactsAt, s.CollectErr), w, 1))
+	if warnings := s.Verdict.StarVault.Warnings(); len(warnings) > 0 && !s.drill.isBlind() {
 		// etcd comes first, so only a tall screen has the advice too. The report of the repair repeats it.
 		if h < boxedFrom {
 			warnings = []msg.Msg{s.Verdict.StarVault.States}
@@ -72,16 +72,16 @@ func (d *Diagnose) renderOverview(w, h int) []string {
 		}
 		return panel.Render(s.T, w, len(panel.Lines)+2)
 	}
-	lines = append(lines, frame("ui.dash.members.title", d.onMembers || s.blind(), d.renderMembers)...)
+	lines = append(lines, frame("ui.dash.members.title", d.onMembers || s.drill.isBlind(), d.renderMembers)...)
 	// A broken layer beside etcd is the cause, so its table needs less to spare.
 	spare := minPanelHeight
 	if slices.ContainsFunc(etcdops.Layers(), func(l etcdops.Layer) bool { return l != etcdops.LayerEtcd && s.Verdict.Kubernetes.Fails(l) }) {
 		spare = minCauseHeight + minFixHeight
 	}
-	if layers := frame("ui.incident.control-plane", false, s.layerTable); h-len(lines)-len(layers) >= spare {
+	if layers := frame("ui.incident.control-plane", false, s.buildEvidence().layerTable); h-len(lines)-len(layers) >= spare {
 		lines = append(lines, layers...)
 	}
-	if past := frame("ui.incident.timeline", false, s.buildTimeline().Render); h-len(lines)-len(past) >= minPanelHeight && len(s.listFixCommands()) == 0 {
+	if past := frame("ui.incident.timeline", false, d.buildTimeline().Render); h-len(lines)-len(past) >= minPanelHeight && len(d.fix.listFixCommands()) == 0 {
 		lines = append(lines, past...)
 	}
 	return lines
@@ -89,11 +89,11 @@ func (d *Diagnose) renderOverview(w, h int) []string {
 
 // renderCauseAndFix returns the two panels in h lines. Commands to paste need the full width, and no borders.
 func (d *Diagnose) renderCauseAndFix(w, h int) []string {
-	s, selected := d.s, d.findSelected()
+	s, selected, causes := d.s, d.findSelected(), d.buildCauses()
 	cause := widget.Panel{Title: s.P.T("ui.incident.cause"), Note: s.paint().FormatKey(keys.Evidence, "ui.key.evidence")}
-	if w >= panelsFrom && len(s.listFixCommands()) == 0 {
+	if w >= panelsFrom && len(d.fix.listFixCommands()) == 0 {
 		left := w * 9 / 20
-		cause.Lines = s.renderCauses(selected, left-widget.PanelFrame, h-2)
+		cause.Lines = causes.renderCauses(selected, left-widget.PanelFrame, h-2)
 		fix := d.fix.buildPanel(w-left, h, !d.onMembers)
 		return columns(cause.Render(s.T, left, h), fix.Render(s.T, w-left, h), left, 0)
 	}
@@ -101,11 +101,11 @@ func (d *Diagnose) renderCauseAndFix(w, h int) []string {
 	switch {
 	case d.fix.pane != 0 && h < minPanelHeight: // An open list needs the space.
 		top = 0
-	case len(s.listFixCommands()) == 0 && h >= minPanelHeight:
-		top = min(h*2/5, len(s.renderCauses(selected, w-widget.PanelFrame, h))+2)
+	case len(d.fix.listFixCommands()) == 0 && h >= minPanelHeight:
+		top = min(h*2/5, len(causes.renderCauses(selected, w-widget.PanelFrame, h))+2)
 	}
 	fix := d.fix.buildPanel(w, h-top, !d.onMembers)
-	cause.Lines = s.renderCauses(selected, w-widget.PanelFrame, h-len(fix.Lines)-4)
+	cause.Lines = causes.renderCauses(selected, w-widget.PanelFrame, h-len(fix.Lines)-4)
 	if top = min(len(cause.Lines)+2, h-len(fix.Lines)-2); top < 3 {
 		top = 0
 	}
@@ -118,7 +118,7 @@ func (d *Diagnose) renderUndiagnosed(w, h int) []string {
 	selected, rest := d.findSelected(), h-len(lines)
 	panel := widget.Panel{
 		Title: text.Clean(selected.node), Note: d.s.paint().FormatKey(keys.Evidence, "ui.key.evidence"),
-		Lines: d.s.card(selected, w-widget.PanelFrame, max(1, min(logtail.MaxLines, rest-4))),
+		Lines: d.buildCauses().card(selected, w-widget.PanelFrame, max(1, min(logtail.MaxLines, rest-4))),
 	}
 	return append(lines, panel.Render(d.s.T, w, rest)...)
 }
@@ -130,7 +130,7 @@ var plainHeadlines = []string{"diagnosis.head.down", "diagnosis.head.quorum-lost
 func (d *Diagnose) renderHeadline(w int) []string {
 	s := d.s
 	switch {
-	case !s.blind() && s.evaluateStatus().Outdated:
+	case !s.drill.isBlind() && s.evaluateStatus().Outdated:
 		return s.paint().Paragraph(theme.Warn, msg.M("ui.dash.changed"), w, 2)
 	case slices.Contains(plainHeadlines, s.Verdict.Headline.ID):
 		return nil
@@ -141,28 +141,26 @@ func (d *Diagnose) renderHeadline(w int) []string {
 // renderMembers returns the members with what is known of their data: the first question is which one has it intact.
 func (d *Diagnose) renderMembers(w int) []string {
 	s, rows := d.s, d.rows()
-	if s.blind() || d.asTable {
-		return s.memberTable(rows, d.at, w)
+	if s.drill.isBlind() || d.asTable {
+		return renderMemberTable(s.paint(), rows, d.at, w)
 	}
 	title := func(id string) string { return s.P.T("ui.col." + id) }
 	cols := []column{
 		{title: title("node")}, {title: title("state")},
 		{title: title("revision"), right: true, drop: 1}, {title: s.P.T("ui.incident.col.data")}, {title: s.P.T("ui.incident.col.error"), drop: 2},
 	}
-	cells := make([][]cell, len(rows))
+	cells, causes := make([][]cell, len(rows)), d.buildCauses()
 	for i, r := range rows {
-		status := s.memberCells(r)
+		state := formatStateCell(s.paint(), r)
 		revision := cell{"–", theme.Dim}
 		if r.endpoint.Answers && r.age == 0 {
 			revision = cell{text: text.Int(r.endpoint.Revision)}
 		}
 		if r.leader {
-			status[2].text += " " + s.T.Glyph(theme.Leader)
+			state.text += " " + s.T.Glyph(theme.Leader)
 		}
-		if r.node == "" { // a member of no known node
-			status[0] = status[1]
-		}
-		cells[i] = []cell{status[0], status[2], revision, s.describeData(r.node), {text.Cut(s.findLastError(r), w*3/10), theme.Command}}
+		name := cmp.Or(r.node, text.Clean(r.name)) // A member may be of no known node.
+		cells[i] = []cell{{text: name}, state, revision, causes.describeData(r.node), {text.Cut(causes.findLastError(r), w*3/10), theme.Command}}
 	}
 	if !slices.ContainsFunc(cells, func(row []cell) bool { return row[4].text != "" }) {
 		cols = cols[:4]
@@ -170,52 +168,18 @@ func (d *Diagnose) renderMembers(w int) []string {
 	return renderTable(s.T, zone.Member, cols, cells, d.at, w)
 }
 
-// findLastError returns the last error in the log of a member that is not healthy, unless the Cause panel cites its log.
-func (s *Session) findLastError(r member) string {
-	log := s.telling[r.node]
-	if r.state == etcdops.StateHealthy || len(log.Lines) == 0 || log.Trouble < 0 || len(s.Verdict.CausesOn(r.node)) > 0 {
-		return ""
-	}
-	return log.Lines[log.Trouble].Text
-}
-
-// describeData calls data intact only if it was read or serves with the quorum.
-func (s *Session) describeData(node string) cell {
-	mark := func(m theme.Mark, token theme.Token, label string) cell {
-		return cell{s.T.Glyph(m) + " " + label, token}
-	}
-	for _, c := range s.Verdict.CausesOn(node) {
-		if c.Data && c.Confidence == etcdops.Possible {
-			return mark(theme.Unknown, theme.Warn, s.P.S(c.Title))
-		} else if c.Data {
-			return mark(theme.Fail, theme.Bad, s.P.S(c.Title))
-		}
-	}
-	m, _ := s.Verdict.MemberOn(node)
-	own, found := s.Facts.Copies.Of(node)
-	switch {
-	case !m.SoundKnown || !m.Sound:
-		return mark(theme.Unknown, theme.Warn, s.P.T("ui.state.unknown"))
-	case m.Healthy:
-		return mark(theme.Done, theme.Good, s.P.T("ui.incident.data.serving"))
-	case found && own.Kind == history.Data && own.Condition == history.Whole:
-		return mark(theme.Done, theme.Good, s.P.T("ui.incident.data.intact"))
-	}
-	return mark(theme.Idle, theme.Plain, s.P.T("ui.incident.data.no-fault"))
-}
-
 // buildTimeline returns what the services and logs of the last diagnosis say about the past.
-func (s *Session) buildTimeline() timeline.View {
-	v := timeline.View{T: s.T, P: s.P, At: s.Facts.CollectedAt.In(s.Now().Location()), WritesStopped: s.Verdict.NoWritesSince}
-	v.Snapshot = dashboard.FindNewestSnapshot(s.Facts)
-	for _, n := range s.Facts.Nodes {
-		verdict, _ := s.Verdict.MemberOn(n.Node)
+func (d *Diagnose) buildTimeline() timeline.View {
+	v := timeline.View{T: d.s.T, P: d.s.P, At: d.s.Facts.CollectedAt.In(d.s.Now().Location()), WritesStopped: d.s.Verdict.NoWritesSince}
+	v.Snapshot = dashboard.FindNewestSnapshot(d.s.Facts)
+	for _, n := range d.s.Facts.Nodes {
+		verdict, _ := d.s.Verdict.MemberOn(n.Node)
 		m := timeline.Member{Node: text.Clean(n.Node), Healthy: verdict.Healthy}
 		if service := n.Service; service.Seen() && service.SinceSeconds >= 0 {
 			m.Running, m.Down = service.Running(), service.Down()
 			m.Since = v.At.Add(-time.Duration(service.SinceSeconds) * time.Second)
 		}
-		m.Processes, m.Errors = s.telling[n.Node].Processes, s.telling[n.Node].Errors
+		m.Processes, m.Errors = d.s.telling[n.Node].Processes, d.s.telling[n.Node].Errors
 		v.Members = append(v.Members, m)
 	}
 	return v
@@ -227,4 +191,16 @@ func (s *Session) describeImpact() msg.Msg {
 		return msg.Msg{}
 	}
 	return workflows.Impact(s.Facts, s.Verdict)
+}
+
+// asOf says how old a table is, when it is.
+func (d *Diagnose) asOf(at time.Time, err error) msg.Msg {
+	age := d.s.Now().Sub(at)
+	switch {
+	case err != nil:
+		return msg.M("ui.table.failed", "age", d.s.P.Ago(age), "error", err.Error())
+	case age > 2*refreshEvery:
+		return msg.M("ui.table.old", "age", d.s.P.Ago(age))
+	}
+	return msg.Msg{}
 }

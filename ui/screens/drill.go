@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/drills"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/dataloss"
+	"github.com/novatui/novatui/internal/majority"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/overlay"
@@ -20,7 +21,8 @@ import (
 )
 
 // drilling is the drill that goes on. As long as the trainee has not said what he thinks, the screens show him what
-// any tool would, and the program keeps its own judgement to itself.
+// any tool would, and the program keeps its own judgement to itself. Outside a drill it is nil, which the methods
+// that every screen calls allow.
 type drilling struct {
 	backend.Drill
 	trainer  backend.Trainer
@@ -34,25 +36,25 @@ type drilling struct {
 // Train makes the session one of a drill.
 func (s *Session) Train(t backend.Trainer) {
 	s.drill = &drilling{Drill: t.Drill(), trainer: t}
-	if a := s.drill.Attempt; s.blind() && a.SeenMS == 0 && a.Hints == 0 { // who comes back has read it
+	if a := s.drill.Attempt; s.drill.isBlind() && a.SeenMS == 0 && a.Hints == 0 { // who comes back has read it
 		s.brief()
 	}
 }
 
-// blind reports whether the trainee still has to say what he thinks.
-func (s *Session) blind() bool {
-	return s.drill != nil && !s.drill.Guided && s.drill.Attempt.DecidedMS == 0
+// isBlind reports whether the trainee still has to say what he thinks.
+func (d *drilling) isBlind() bool {
+	return d != nil && !d.Guided && d.Attempt.DecidedMS == 0
 }
 
 // Graded reports whether the drill is over, and its lab goes with the wizard.
 func (s *Session) Graded() bool { return s.drill != nil && s.drill.graded }
 
-// goal is what the drill wants, in the reader's language.
-func (s *Session) goal() msg.Msg {
-	if s.drill == nil {
+// describeGoal is what the drill wants, in the reader's language.
+func (d *drilling) describeGoal(p *text.Printer) msg.Msg {
+	if d == nil {
 		return msg.Msg{}
 	}
-	return msg.Raw(s.drill.In(s.P.Lang()).Goal)
+	return msg.Raw(d.In(p.Lang()).Goal)
 }
 
 // keep notes the progress of the drill.
@@ -74,20 +76,20 @@ func (d *drilling) sinceBegin(now time.Time) int64 {
 	return max(1, now.Sub(d.Attempt.At).Milliseconds())
 }
 
-// looked notes when the trainee first opened any evidence.
-func (s *Session) looked() {
-	if s.blind() && s.drill.Attempt.SeenMS == 0 {
-		s.drill.Attempt.SeenMS = s.drill.sinceBegin(s.Now())
+// recordLook notes when the trainee first opened any evidence.
+func (d *drilling) recordLook(now time.Time) {
+	if d.isBlind() && d.Attempt.SeenMS == 0 {
+		d.Attempt.SeenMS = d.sinceBegin(now)
 	}
 }
 
 // blindfold keeps the program's judgement for later, and leaves what the members say outright.
-func (s *Session) blindfold(m FactsCollected) FactsCollected {
-	if s.drill == nil {
+func (d *drilling) blindfold(m FactsCollected) FactsCollected {
+	if d == nil {
 		return m
 	}
-	s.drill.verdict, s.drill.assessed = m.Verdict, m.Assessed
-	if !s.blind() {
+	d.verdict, d.assessed = m.Verdict, m.Assessed
+	if !d.isBlind() {
 		return m
 	}
 	v := etcdops.Verdict{State: etcdops.ClusterUnknown, Recommended: etcdops.Recommendation{Procedure: etcdops.ProcedureNone, Why: msg.M("drill.ask")}}
@@ -103,21 +105,18 @@ func (s *Session) blindfold(m FactsCollected) FactsCollected {
 		}
 		v.Members = append(v.Members, plain)
 	}
-	v.Quorum.Needed = v.Quorum.Voters/2 + 1
+	v.Quorum.Needed = majority.Of(v.Quorum.Voters)
 	v.Quorum.Holds = v.Quorum.Healthy >= v.Quorum.Needed
 	v.Headline = msg.M("drill.headline", "n", v.Quorum.Healthy, "of", v.Quorum.Voters)
 	m.Verdict, m.Assessed = v, nil
 	return m
 }
 
-// hint gives the trainee a hint that he has asked for.
-func (s *Session) hint() tea.Cmd { return s.hintBy(s.Open) }
-
-// hintBy says a little more each time, by how the cluster is now.
-func (s *Session) hintBy(open func(overlay.Overlay)) tea.Cmd {
+// hint says a little more each time, by how the cluster is now. open shows it.
+func (s *Session) hint(open func(overlay.Overlay)) tea.Cmd {
 	d := s.drill
 	d.Attempt.Hints = min(d.Attempt.Hints+1, drills.MostHints)
-	s.looked()
+	s.drill.recordLook(s.Now())
 	open(overlay.NewViewer(s.Kit, msg.M("drill.hint.title", "n", d.Attempt.Hints, "of", drills.MostHints), func(w int) []string {
 		var out []string
 		for degree := 1; degree <= d.Attempt.Hints; degree++ {
@@ -154,77 +153,44 @@ func (d *drilling) hints(degree int) msg.Msg {
 
 func causeTitle(id string) msg.Msg { return msg.M("diagnosis." + id + ".title") }
 
-// compare says whether what the trainee has chosen is as good as what the program would do, and why not.
-func (s *Session) compare(w int) []string {
-	d := s.drill
-	line := func(right bool, said, best msg.Msg) []string {
-		l, id := look{theme.Fail, theme.Bad}, "drill.compare.wrong"
-		switch {
-		case right:
-			l, id = look{theme.Done, theme.Good}, "drill.compare.right"
-		case said.ID == "drill.unsure":
-			l, id = look{theme.Unknown, theme.Warn}, "drill.compare.unsure"
-		}
-		out := s.paint().Paragraph(l.token, msg.M(id, "said", said, "best", best), w-3, 3)
-		out[0] = s.T.S(l.token, s.T.Glyph(l.mark)) + " " + out[0]
-		return out
-	}
-	cause, procedure := msg.M("drill.unsure"), msg.M("drill.unsure")
-	if d.Attempt.Cause != "" {
-		cause = causeTitle(d.Attempt.Cause)
-	}
-	if d.Attempt.Procedure != "" {
-		procedure = msg.Raw(s.nameFix(etcdops.Procedure(d.Attempt.Procedure)))
-	}
-	good := slices.Contains(d.Repairs, d.Attempt.Procedure)
-	out := line(slices.Contains(d.Causes, d.Attempt.Cause), cause, causeTitle(d.Causes[0]))
-	out = append(out, line(good, procedure, msg.Raw(s.nameFix(etcdops.Procedure(d.Repairs[0]))))...)
-	for _, a := range d.assessed {
-		if !good && string(a.Procedure) == d.Attempt.Procedure && !a.Why.Zero() {
-			out = append(out, s.paint().Paragraph(theme.Plain, msg.M("drill.compare.why", "procedure", procedure, "why", a.Why), w, 4)...)
-		}
-	}
-	return append(append(out, ""), s.paint().Paragraph(theme.Plain, d.verdict.Recommended.Why, w, 4)...)
-}
-
-// ran notes a procedure that the trainee has started.
-func (s *Session) ran(procedure string) {
-	if s.drill == nil {
+// recordRun notes a procedure that the trainee has started.
+func (d *drilling) recordRun(procedure string) {
+	if d == nil {
 		return
 	}
-	a := &s.drill.Attempt
+	a := &d.Attempt
 	a.Runs = append(a.Runs, procedure)
-	if procedure != string(s.drill.verdict.Recommended.Procedure) {
+	if procedure != string(d.verdict.Recommended.Procedure) {
 		a.Against = append(a.Against, procedure)
 	}
 }
 
-// recovered notes what a report says of the cluster.
-func (s *Session) recovered(r backend.Report) {
-	if s.drill == nil || s.drill.graded {
+// recordReport notes what a report says of the cluster.
+func (d *drilling) recordReport(now time.Time, r backend.Report) {
+	if d == nil || d.graded {
 		return
 	}
-	a := &s.drill.Attempt
+	a := &d.Attempt
 	if r.Loss.Kind != dataloss.None {
 		a.Lost++
 	}
 	if a.Proved = r.Proved && len(r.StillDown) == 0; a.Proved {
-		a.RecoveredMS = s.drill.sinceBegin(s.Now())
+		a.RecoveredMS = d.sinceBegin(now)
 	}
 }
 
-// gradable reports whether the drill is over, and its result can be asked for.
-func (s *Session) gradable() bool { return s.drill != nil && !s.drill.Guided && s.drill.Attempt.Proved }
+// isGradable reports whether the drill is over, and its result can be asked for.
+func (d *drilling) isGradable() bool { return d != nil && !d.Guided && d.Attempt.Proved }
 
-// mendedDrill reports whether nothing is left to do but to ask for the result.
-func (s *Session) mendedDrill() bool {
-	return s.gradable() && !s.drill.graded && s.Verdict.State == etcdops.ClusterHealthy
+// isMended reports whether nothing is left to do but to ask for the result.
+func (d *drilling) isMended(v etcdops.Verdict) bool {
+	return d.isGradable() && !d.graded && v.State == etcdops.ClusterHealthy
 }
 
 // brief shows the story before anything else.
 func (s *Session) brief() {
 	t := func() string { return s.drill.In(s.P.Lang()).Story }
-	s.drill.story = overlay.NewMenu(s.Kit, msg.M("drill.story.title"), s.goal(), []overlay.Item{{Label: msg.M("drill.story.begin")}}).Show(func(w int) []string {
+	s.drill.story = overlay.NewMenu(s.Kit, msg.M("drill.story.title"), s.drill.describeGoal(s.P), []overlay.Item{{Label: msg.M("drill.story.begin")}}).Show(func(w int) []string {
 		return slices.Concat([]string{""}, widget.Story(t(), w), []string{""})
 	})
 	s.Open(s.drill.story)

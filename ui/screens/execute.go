@@ -188,7 +188,7 @@ func (e *Execute) recordStatus(m statusSeen) tea.Cmd {
 	e.liveBusy, e.liveErr = false, m.err
 	if m.err == nil {
 		e.live, e.liveAt = m.facts, e.s.Now()
-		e.s.see(m.facts)
+		e.s.seen.record(m.facts, e.s.Now())
 		e.reach(m.facts)
 	}
 	if e.liveOld && e.s.Top() == Screen(e) {
@@ -287,7 +287,7 @@ func (e *Execute) showReport(m reported) tea.Cmd {
 		return nil
 	}
 	e.s.mended.todo = len(m.report.Todo)
-	e.s.recovered(m.report)
+	e.s.drill.recordReport(e.s.Now(), m.report)
 	if !e.progress.stopped() { // The result stays on this screen, above the panes.
 		e.summary = &m.report
 		return e.status()

@@ -141,7 +141,7 @@ func (e *Execute) pressMore(a keys.Action) tea.Cmd {
 		e.s.Open(overlay.NewViewer(e.s.Kit, msg.M("ui.execute.steps"), e.stepDetails))
 	case keys.Runbook:
 		if i := max(0, e.progress.stage()); i < len(e.progress.plan.Stages) {
-			e.s.Open(e.s.stageText(e.progress.plan.Stages[i]))
+			e.s.Open(explainStage(e.s.paint(), e.progress.plan.Stages[i]))
 		}
 	case keys.Again:
 		return e.lookAgain()

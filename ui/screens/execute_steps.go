@@ -23,7 +23,7 @@ func (e *Execute) stepDetails(w int) []string {
 	for _, warning := range summary.Warnings {
 		out = append(out, s.paint().Paragraph(theme.Warn, warning, w, 3)...)
 	}
-	return append(out, scripts.lines(s, w)...)
+	return append(out, scripts.lines(s.paint(), w)...)
 }
 
 func (e *Execute) stepDetail(step engine.StepSummary, x *scripts, w int) []string {

@@ -24,7 +24,7 @@ func (e *Execute) silence() msg.Msg {
 		if !ok {
 			continue
 		}
-		name, last := e.s.memberName(node), e.s.seen[node].at
+		name, last := nameMember(e.s.Facts, node), e.s.seen[node].at
 		if !n.Reachable {
 			name, last = node, e.reached[node]
 		} else if n.Endpoint.Answers || e.progress.touched[node] {
@@ -73,7 +73,7 @@ func (e *Execute) lacking() msg.Msg {
 	for _, m := range live(e.live) {
 		before, _ := e.verdict.MemberOn(m.node)
 		if m.state != etcdops.StateHealthy && (before.Healthy || e.progress.touched[m.node]) {
-			names = append(names, e.s.memberName(m.node))
+			names = append(names, nameMember(e.s.Facts, m.node))
 		}
 	}
 	if len(names) == 0 {

@@ -43,8 +43,8 @@ func (e *Execute) table(w int) []string {
 	if e.liveAt.IsZero() {
 		return nil
 	}
-	rows := e.s.aged(live(e.live))
-	out := e.s.memberTable(rows, -1, w)
+	rows := e.s.seen.fillAged(live(e.live), e.s.Now())
+	out := renderMemberTable(e.s.paint(), rows, -1, w)
 	age := e.s.Now().Sub(e.liveAt)
 	switch {
 	case e.liveErr != nil:

@@ -22,23 +22,6 @@ type mended struct {
 	todo  int // things that its report says remain to be done
 }
 
-// incident is what there is to tell others about the cluster now.
-func (s *Session) incident() workflows.Incident {
-	i := workflows.Incident{Facts: s.Facts, Verdict: s.Verdict, Repaired: s.mended.title, At: s.mended.at, Loss: s.mended.loss}
-	if len(s.Unfinished) > 0 {
-		run := s.Unfinished[0]
-		i.Held = run.Holder
-		switch {
-		case run.Holder != nil:
-		case run.Active:
-			i.Doing, i.Loss = run.Title, run.Loss
-		default:
-			i.Stopped = run.Title
-		}
-	}
-	return i
-}
-
 // tell copies the message for the incident chat, and shows it too: not every
 // terminal lets a program copy.
 func (s *Session) tell(i workflows.Incident) tea.Cmd {

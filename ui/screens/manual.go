@@ -39,13 +39,13 @@ func (s *Session) ShowPlan(plan engine.Plan, req backend.PlanRequest) tea.Cmd {
 // OpenChecks shows all preflight checks of a plan, with their evidence.
 func (s *Session) OpenChecks(plan engine.Plan) {
 	s.Open(overlay.NewViewer(s.Kit, msg.M("ui.guards.of", "procedure", plan.Title), func(w int) []string {
-		return s.withGrounds(s.guardLines(plan.Guards, true, w), plan.Nodes, w)
+		return s.buildEvidence().withGrounds(guardLines(s.paint(), plan.Guards, true, w), plan.Nodes, w)
 	}))
 }
 
 // RenderMembers returns the endpoint status table of a probe, without a cursor.
 func (s *Session) RenderMembers(p monitor.Probe, w int) []string {
-	return s.memberTable(judged(p.Facts, p.Verdict), -1, w)
+	return renderMemberTable(s.paint(), judged(p.Facts, p.Verdict), -1, w)
 }
 
 // CanChange reports whether novatui itself may change the cluster.

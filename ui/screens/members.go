@@ -1,10 +1,12 @@
 package screens
 
 import (
+	"cmp"
+	"slices"
 	"time"
 
-	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
@@ -48,22 +50,22 @@ var looks = map[etcdops.MemberState]look{
 
 // stateLook is a member state as look and word. A member that is started again after
 // each end is failing: nobody should wait for it.
-func (s *Session) stateLook(st etcdops.MemberState, u etcdops.ServiceFacts) (look, string) {
+func stateLook(p widget.Painter, st etcdops.MemberState, u etcdops.ServiceFacts) (look, string) {
 	if (st == etcdops.StateStarting || st == etcdops.StateFailed) && u.FailsAgainAndAgain() {
-		return looks[etcdops.StateFailed], s.P.T("ui.state.failing", "restarts", u.Restarts)
+		return looks[etcdops.StateFailed], p.P.T("ui.state.failing", "restarts", u.Restarts)
 	}
 	l, ok := looks[st]
 	if !ok {
 		l = looks[etcdops.StateUnknown]
 	}
-	return l, s.P.Or("ui.state."+string(st), string(st))
+	return l, p.P.Or("ui.state."+string(st), string(st))
 }
 
-// status is the state of the member on a node as mark and word.
-func (s *Session) status(st etcdops.MemberState, node string) string {
-	n, _ := s.Facts.NodeByName(node)
-	l, word := s.stateLook(st, n.Service)
-	return s.T.Status(l.mark, l.token, word)
+// formatMemberState is the state of the member on a node as mark and word.
+func formatMemberState(p widget.Painter, f etcdops.Facts, st etcdops.MemberState, node string) string {
+	n, _ := f.NodeByName(node)
+	l, word := stateLook(p, st, n.Service)
+	return p.T.Status(l.mark, l.token, word)
 }
 
 // judged are the rows of a verdict: the nodes in their order, then members
@@ -134,110 +136,137 @@ func liveState(f etcdops.Facts, n etcdops.NodeFacts) etcdops.MemberState {
 	return st
 }
 
-// memberTable renders the status table. Wide terminals get more columns.
-func (s *Session) memberTable(rows []member, chosen, w int) []string {
-	title := func(id string) string { return s.P.T("ui.col." + id) }
-	cols := []column{
-		{title: title("node")},
-		{title: title("member"), drop: 4},
-		{title: title("state"), min: 15},
-		{title: title("leader"), mid: true},
-		{title: title("term"), right: true, min: 4, drop: 6},
-		{title: title("applied"), right: true, min: 9, drop: 7},
-		{title: title("revision"), right: true, min: 9, drop: 5},
-		{title: title("db"), right: true, min: 6, drop: 3},
-		{title: title("inuse"), right: true, min: 6, drop: 10},
-		{title: title("lag"), right: true, min: 4, drop: 2},
-		{title: title("version"), right: true, drop: 8},
-		{title: title("hash"), right: true, min: 8, drop: 9},
-		{title: title("answer"), right: true, min: 6, drop: 11},
-		{title: title("last-seen"), right: true, min: 4, drop: 1},
-	}
-	old := false
-	cells := make([][]cell, len(rows))
-	for i, r := range rows {
-		cells[i] = s.memberCells(r)
-		old = old || r.age > 0
-	}
-	if !old { // no column for what is nowhere
-		cols = cols[:len(cols)-1]
-		for i := range cells {
-			cells[i] = cells[i][:len(cols)]
-		}
-	}
-	return renderTable(s.T, zone.Member, cols, cells, chosen, w)
+// memberColumn is a column of the status table, whose title is a message ID.
+type memberColumn struct {
+	column
+	// ofAged shows the column only while the values of some member are old.
+	ofAged bool
+	format func(p widget.Painter, r member) cell
 }
 
-func (s *Session) memberCells(r member) []cell {
-	l, word := s.stateLook(r.state, r.service)
-	if r.state == etcdops.StateHealthy && len(r.endpoint.Alarms) > 0 { // it answers, and refuses writes
-		l, word = look{theme.Caution, theme.Warn}, s.P.T("ui.state.alarm", "alarm", r.endpoint.Alarms[0])
-	}
-	node := r.node
-	if node == "" {
-		node = "–"
-	}
-	star := ""
-	if r.leader {
-		star = s.T.Glyph(theme.Leader)
-	}
-	e := r.endpoint
-	value := theme.Plain
-	if r.age > 0 {
-		value = theme.Dim
-	}
-	number := func(known bool, t string) cell {
-		if !known {
+var memberColumns = []memberColumn{
+	{column: column{title: "ui.col.node"}, format: func(_ widget.Painter, r member) cell { return cell{text: cmp.Or(r.node, "–")} }},
+	{column: column{title: "ui.col.member", drop: 4}, format: func(_ widget.Painter, r member) cell { return cell{text: text.Clean(r.name)} }},
+	{column: column{title: "ui.col.state", min: 15}, format: formatStateCell},
+	{column: column{title: "ui.col.leader", mid: true}, format: func(p widget.Painter, r member) cell {
+		if !r.leader {
+			return cell{token: theme.Accent}
+		}
+		return cell{p.T.Glyph(theme.Leader), theme.Accent}
+	}},
+	newValueColumn("ui.col.term", 4, 6, func(_ *text.Printer, r member) (string, bool) {
+		return text.Int(int64(r.endpoint.RaftTerm)), r.endpoint.Answers
+	}),
+	newValueColumn("ui.col.applied", 9, 7, func(_ *text.Printer, r member) (string, bool) {
+		return text.Int(int64(r.endpoint.Applied)), r.endpoint.Answers
+	}),
+	newValueColumn("ui.col.revision", 9, 5, func(_ *text.Printer, r member) (string, bool) {
+		return text.Int(r.endpoint.Revision), r.endpoint.Answers
+	}),
+	newValueColumn("ui.col.db", 6, 3, func(p *text.Printer, r member) (string, bool) { return p.Bytes(r.endpoint.DBSize), r.endpoint.Answers }),
+	newValueColumn("ui.col.inuse", 6, 10, func(p *text.Printer, r member) (string, bool) {
+		return p.Bytes(r.endpoint.DBSizeInUse), r.endpoint.Answers
+	}),
+	newValueColumn("ui.col.lag", 4, 2, func(_ *text.Printer, r member) (string, bool) { return text.Int(r.lag), r.lag >= 0 }),
+	newValueColumn("ui.col.version", 0, 8, func(_ *text.Printer, r member) (string, bool) {
+		return text.Clean(r.endpoint.Version), r.endpoint.Version != ""
+	}),
+	newValueColumn("ui.col.hash", 8, 9, func(_ *text.Printer, r member) (string, bool) {
+		return text.Clean(r.endpoint.Hash), r.endpoint.Hash != ""
+	}),
+	newValueColumn("ui.col.answer", 6, 11, func(p *text.Printer, r member) (string, bool) {
+		return p.T("ui.unit.ms", "v", r.endpoint.TookMillis), r.endpoint.Answers
+	}),
+	{column: column{title: "ui.col.last-seen", right: true, min: 4, drop: 1}, ofAged: true, format: func(p widget.Painter, r member) cell {
+		if r.age == 0 {
+			return cell{token: theme.Dim}
+		}
+		return cell{p.P.Duration(r.age), theme.Dim}
+	}},
+}
+
+// newValueColumn returns a column of what the endpoints report. A value that is old is dimmed, and an unknown one is a dash.
+func newValueColumn(title string, minWidth, drop int, read func(*text.Printer, member) (value string, known bool)) memberColumn {
+	return memberColumn{column: column{title: title, right: true, min: minWidth, drop: drop}, format: func(p widget.Painter, r member) cell {
+		switch value, known := read(p.P, r); {
+		case !known:
 			return cell{"–", theme.Dim}
+		case r.age > 0:
+			return cell{value, theme.Dim}
+		default:
+			return cell{text: value}
 		}
-		return cell{t, value}
-	}
-	age := ""
-	if r.age > 0 {
-		age = s.P.Duration(r.age)
-	}
-	return []cell{
-		{text: node},
-		{text: text.Clean(r.name)},
-		{s.T.Glyph(l.mark) + " " + word, l.token},
-		{star, theme.Accent},
-		number(e.Answers, text.Int(int64(e.RaftTerm))),
-		number(e.Answers, text.Int(int64(e.Applied))),
-		number(e.Answers, text.Int(e.Revision)),
-		number(e.Answers, s.P.Bytes(e.DBSize)),
-		number(e.Answers, s.P.Bytes(e.DBSizeInUse)),
-		number(r.lag >= 0, text.Int(r.lag)),
-		number(e.Version != "", text.Clean(e.Version)),
-		number(e.Hash != "", text.Clean(e.Hash)),
-		number(e.Answers, s.P.T("ui.unit.ms", "v", e.TookMillis)),
-		{age, theme.Dim},
-	}
+	}}
 }
 
-// aged shows the last known values, with their age, of members whose etcd has
+func formatStateCell(p widget.Painter, r member) cell {
+	l, word := stateLook(p, r.state, r.service)
+	if r.state == etcdops.StateHealthy && len(r.endpoint.Alarms) > 0 { // it answers, and refuses writes
+		l, word = look{theme.Caution, theme.Warn}, p.P.T("ui.state.alarm", "alarm", r.endpoint.Alarms[0])
+	}
+	return cell{p.T.Glyph(l.mark) + " " + word, l.token}
+}
+
+// renderMemberTable renders the status table. Wide terminals get more columns.
+func renderMemberTable(p widget.Painter, rows []member, chosen, w int) []string {
+	var cols []column
+	cells := make([][]cell, len(rows))
+	for _, c := range memberColumns {
+		if c.ofAged && !slices.ContainsFunc(rows, func(r member) bool { return r.age > 0 }) {
+			continue
+		}
+		c.title = p.P.T(c.title)
+		cols = append(cols, c.column)
+		for i, r := range rows {
+			cells[i] = append(cells[i], c.format(p, r))
+		}
+	}
+	return renderTable(p.T, zone.Member, cols, cells, chosen, w)
+}
+
+// fillAged shows the last known values, with their age, of members whose etcd has
 // answered before and does not now.
-func (s *Session) aged(rows []member) []member {
+func (s sightings) fillAged(rows []member, now time.Time) []member {
 	for i, r := range rows {
-		last, ok := s.seen[r.node]
+		last, ok := s[r.node]
 		if r.endpoint.Answers || !ok {
 			continue
 		}
 		rows[i].endpoint = last.endpoint
 		rows[i].endpoint.Answers = true
-		rows[i].age = max(time.Second, s.Now().Sub(last.at))
+		rows[i].age = max(time.Second, now.Sub(last.at))
 		rows[i].lag = -1
 	}
 	return rows
 }
 
-// asOf says how old a table is, when it is.
-func (s *Session) asOf(at time.Time, err error) msg.Msg {
-	age := s.Now().Sub(at)
-	switch {
-	case err != nil:
-		return msg.M("ui.table.failed", "age", s.P.Ago(age), "error", err.Error())
-	case age > 2*refreshEvery:
-		return msg.M("ui.table.old", "age", s.P.Ago(age))
+// sightings are when each node's etcd last answered, and what.
+type sightings map[string]sighting
+
+type sighting struct {
+	at       time.Time
+	endpoint etcdops.EndpointFacts
+}
+
+// record remembers when each endpoint last answered.
+func (s *sightings) record(f etcdops.Facts, now time.Time) {
+	if *s == nil {
+		*s = sightings{}
 	}
-	return msg.Msg{}
+	for _, n := range f.Nodes {
+		if n.Endpoint.Answers {
+			(*s)[n.Node] = sighting{at: now, endpoint: n.Endpoint}
+		}
+	}
+}
+
+// nameMember is how a node's member is called, or else the node itself.
+func nameMember(f etcdops.Facts, node string) string {
+	if m, ok := f.MemberOf(node); ok && m.Name != "" {
+		return m.Name
+	}
+	if n, ok := f.NodeByName(node); ok && n.Env.Name() != "" {
+		return n.Env.Name()
+	}
+	return node
 }

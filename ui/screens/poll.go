@@ -159,7 +159,7 @@ func (s *Session) RenderStatusBand(w int) string {
 			return band
 		}
 	}
-	if !s.HaveFacts || s.Running || s.blind() || s.Graded() || s.Top().Step() == StepExecute {
+	if !s.HaveFacts || s.Running || s.drill.isBlind() || s.Graded() || s.Top().Step() == StepExecute {
 		return ""
 	}
 	staleAfter := 3 * refreshEvery

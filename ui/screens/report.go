@@ -81,7 +81,7 @@ func (r *Report) startable() []backend.Todo {
 // Keys implements Screen.
 func (r *Report) Keys() keys.Map {
 	var m keys.Map
-	if r.s.gradable() {
+	if r.s.drill.isGradable() {
 		m = keys.Map{{Action: keys.Enter, Help: "drill.key.grade", Foot: true}}
 	} else if len(r.startable()) > 0 {
 		m = keys.Map{{Action: keys.Enter, Help: "ui.key.starttodo", Foot: true}, {Action: keys.NextPane, Help: "ui.key.nexttodo", Foot: len(r.startable()) > 1}}
@@ -120,7 +120,7 @@ func (r *Report) Press(p keys.Press) tea.Cmd {
 			r.todo = (r.todo + 1) % n
 		}
 	case keys.Enter:
-		if r.s.gradable() {
+		if r.s.drill.isGradable() {
 			return r.s.Push(NewGrade(r.s))
 		}
 		return r.start()
@@ -163,7 +163,7 @@ func (r *Report) plan(t backend.Todo, deleteNodes []string) tea.Cmd {
 // Coach implements Screen.
 func (r *Report) Coach() msg.Msg {
 	switch {
-	case r.s.gradable():
+	case r.s.drill.isGradable():
 		return msg.M("drill.coach.grade")
 	case r.report.Proved && len(r.report.StillDown) > 0:
 		return msg.M("ui.coach.stilldown")

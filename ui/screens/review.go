@@ -68,7 +68,7 @@ func (r *Review) Update(m tea.Msg) tea.Cmd {
 			return nil
 		}
 		r.s.Preparing = false
-		r.s.ran(r.plan.Procedure)
+		r.s.drill.recordRun(r.plan.Procedure)
 		r.s.BackTo(StepDiagnose)
 		return r.s.Push(NewExecute(r.s, r.plan, m.Run))
 	case replanned:
@@ -99,16 +99,6 @@ func (r *Review) Update(m tea.Msg) tea.Cmd {
 type replanned struct {
 	plan engine.Plan
 	err  error
-}
-
-// destroys reports whether anything in the plan cannot be taken back.
-func (r *Review) destroys() bool {
-	for _, st := range r.plan.Stages {
-		if st.Destroys() {
-			return true
-		}
-	}
-	return false
 }
 
 // blocks sorts the findings that stop the plan: those that nothing overrides,
@@ -194,14 +184,14 @@ func (r *Review) Press(p keys.Press) tea.Cmd {
 func (r *Review) pressMore(a keys.Action) tea.Cmd {
 	switch a {
 	case keys.Evidence:
-		v := overlay.NewViewer(r.s.Kit, msg.M("ui.review.commands"), func(w int) []string { return r.s.exact(r.plan, w) })
+		v := overlay.NewViewer(r.s.Kit, msg.M("ui.review.commands"), func(w int) []string { return renderExactCommands(r.s.paint(), r.plan, w) })
 		v.Plain = func() string { return script(r.plan) }
 		r.s.Open(v)
 	case keys.Guards:
 		r.s.OpenChecks(r.plan)
 	case keys.Runbook:
 		if r.at < len(r.plan.Stages) {
-			r.s.Open(r.s.stageText(r.plan.Stages[r.at]))
+			r.s.Open(explainStage(r.s.paint(), r.plan.Stages[r.at]))
 		}
 	case keys.SavePlan:
 		plan := r.plan
@@ -243,10 +233,10 @@ func (r *Review) confirm() tea.Cmd {
 	for i, label := range planterms.LabelOverrides(soft) {
 		fields = append(fields, overlay.Field{Label: label, Want: soft[i].Override})
 	}
-	if r.destroys() {
+	if r.plan.Destroys() {
 		fields = append(fields, overlay.Field{Label: msg.M("ui.confirm.name", "cluster", r.plan.Cluster), Want: r.plan.Cluster})
 	}
-	destroys := r.destroys()
+	destroys := r.plan.Destroys()
 	r.confirmation = overlay.NewConfirm(r.s.Kit, msg.M("ui.plan.confirm.title"), r.renderConfirmation, fields, func(typed []string) tea.Cmd {
 		a := engine.Approval{Overrides: map[string]string{}}
 		for i, f := range soft {

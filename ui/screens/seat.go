@@ -86,9 +86,9 @@ func (s *Session) whereabouts() string {
 		return drills.PlaceMended
 	case open && top == s.drill.story:
 		return drills.PlaceStory
-	case answers && s.blind():
+	case answers && s.drill.isBlind():
 		return drills.PlaceAnswers
-	case s.blind():
+	case s.drill.isBlind():
 		return drills.PlaceLooks
 	}
 	return drills.PlaceChooses
@@ -107,7 +107,7 @@ func (s *Session) hear(m toldTrainer) tea.Cmd {
 	cmds := []tea.Cmd{s.halt(m.word.Paused)}
 	if m.word.Hints > t.heard.Hints && s.HaveFacts { // a hint is made of them
 		t.heard.Hints = m.word.Hints
-		cmds = append(cmds, s.hintBy(s.appear))
+		cmds = append(cmds, s.hint(s.appear))
 	}
 	if m.word.Strikes > t.heard.Strikes && !s.Running { // a run is left to its end
 		t.heard.Strikes = m.word.Strikes

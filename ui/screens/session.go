@@ -126,19 +126,13 @@ type Session struct {
 	collecting bool
 	lookingAt  time.Time // since when
 	triedAt    time.Time // the end of the last look, also of a failed one
-	// seen is when each node's etcd last answered, and what.
-	seen map[string]sighting
+	seen       sightings
 	// polling is nil until it is first used.
 	polling *polling
 
 	flash   msg.Msg
 	flashAt time.Time
 	stack   []Screen
-}
-
-type sighting struct {
-	at       time.Time
-	endpoint etcdops.EndpointFacts
 }
 
 // refreshEvery is how old facts get on a screen that shows them before they
@@ -270,14 +264,14 @@ func (s *Session) Apply(m FactsCollected) {
 	if m.Err != nil {
 		return
 	}
-	m = s.blindfold(m)
+	m = s.drill.blindfold(m)
 	s.Facts, s.Verdict, s.Assessed = m.Facts, m.Verdict, applyRunbookVerdicts(m.Assessed)
 	s.HaveFacts, s.FactsAt = true, s.Now()
 	s.telling = make(map[string]logtail.Tail, len(m.Facts.Nodes))
 	for _, n := range m.Facts.Nodes {
 		s.telling[n.Node] = logtail.Extract(n.Journal, time.Duration(n.Host.SkewMillis)*time.Millisecond)
 	}
-	s.see(m.Facts)
+	s.seen.record(m.Facts, s.Now())
 	s.polls().logEvents = dashboard.FindLogEvents(m.Facts)
 }
 
@@ -287,18 +281,6 @@ func (s *Session) Forget() {
 	s.dropLossCheck()
 	s.HaveFacts, s.polling = false, nil
 	s.Verdict, s.Assessed = etcdops.Verdict{}, nil
-}
-
-// see remembers when each endpoint last answered.
-func (s *Session) see(f etcdops.Facts) {
-	if s.seen == nil {
-		s.seen = map[string]sighting{}
-	}
-	for _, n := range f.Nodes {
-		if n.Endpoint.Answers {
-			s.seen[n.Node] = sighting{at: s.Now(), endpoint: n.Endpoint}
-		}
-	}
 }
 
 // Save writes a file through the Backend and flashes its path.
@@ -367,27 +349,6 @@ func (s *Session) NodeNames() []string {
 		names[i] = n.Name
 	}
 	return names
-}
-
-// node is how a node is reached, by its name.
-func (s *Session) node(name string) backend.NodeInfo {
-	for _, n := range s.Info.Nodes {
-		if n.Name == name {
-			return n
-		}
-	}
-	return backend.NodeInfo{}
-}
-
-// memberName is how a node's member is called, or else the node itself.
-func (s *Session) memberName(node string) string {
-	if m, ok := s.Facts.MemberOf(node); ok && m.Name != "" {
-		return m.Name
-	}
-	if n, ok := s.Facts.NodeByName(node); ok && n.Env.Name() != "" {
-		return n.Env.Name()
-	}
-	return node
 }
 
 // errText is an error for the screen: its developer's text, which stays as it

@@ -5,10 +5,8 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/keys"
-	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -68,20 +66,4 @@ func (w *Watch) Press(p keys.Press) tea.Cmd {
 		return nil
 	}
 	return w.Execute.Press(p)
-}
-
-// underway reports whether another process works on the cluster now.
-func (s *Session) underway() bool { return len(s.Unfinished) > 0 && s.Unfinished[0].Active }
-
-// underwayLines say what it is doing, the first sentence louder than the rest.
-func (s *Session) underwayLines(w, most int) []string {
-	var out []string
-	for i, said := range TellRun(s.P, s.Unfinished[0], s.Now()) {
-		token := theme.Plain
-		if i == 0 {
-			token = theme.Warn
-		}
-		out = append(out, s.paint().Paragraph(token, msg.Raw(said), w, 3)...)
-	}
-	return out[:min(len(out), most)]
 }

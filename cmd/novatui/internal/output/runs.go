@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/view/runhistory"
 	"github.com/novatui/novatui/session"
-	"github.com/novatui/novatui/ui/screens"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -116,7 +116,7 @@ func FormatHolder(h *Holder, cluster string, pr *msg.Printer) string {
 func FormatRun(r engine.RunInfo, names RunNames, pr *msg.Printer) string {
 	words := text.New(pr.Lang())
 	var b strings.Builder
-	for _, said := range screens.TellRun(words, r, time.Now()) {
+	for _, said := range runhistory.Describe(words, r, time.Now()) {
 		b.WriteString(Wrap(said, "", Width) + "\n")
 	}
 	return b.String() + formatRunCommands(r, names, pr)

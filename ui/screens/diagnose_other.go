@@ -12,26 +12,26 @@ import (
 )
 
 // otherKeys leads to a further etcd of the same machines, where there is one.
-func (s *Session) otherKeys() keys.Map {
-	if len(s.Facts.OtherEtcd()) == 0 || s.Running {
+func (d *Diagnose) otherKeys() keys.Map {
+	if len(d.s.Facts.OtherEtcd()) == 0 || d.s.Running {
 		return nil
 	}
 	return keys.Map{{Action: keys.Other, Help: "ui.key.other", Foot: true}}
 }
 
 // otherLines says that there is one: whoever looks for it does not find it in the table.
-func (s *Session) otherLines(w int) []string {
-	units := s.Facts.OtherEtcd()
+func (d *Diagnose) otherLines(w int) []string {
+	units := d.s.Facts.OtherEtcd()
 	if len(units) == 0 {
 		return nil
 	}
-	return s.paint().Paragraph(theme.Dim, msg.M("ui.other.there", "units", units, "key", keys.Label(keys.Other)), w, 2)
+	return d.s.paint().Paragraph(theme.Dim, msg.M("ui.other.there", "units", units, "key", keys.Label(keys.Other)), w, 2)
 }
 
 // goOther leaves for it; of several the operator chooses one.
-func (s *Session) goOther() tea.Cmd {
+func (d *Diagnose) goOther() tea.Cmd {
 	to := func(unit string) tea.Cmd { return func() tea.Msg { return Leave{Other: unit} } }
-	units := s.Facts.OtherEtcd()
+	units := d.s.Facts.OtherEtcd()
 	if len(units) == 1 {
 		return to(units[0])
 	}
@@ -39,6 +39,6 @@ func (s *Session) goOther() tea.Cmd {
 	for _, unit := range slices.Clone(units) {
 		items = append(items, overlay.Item{Label: msg.Raw(unit), Do: func() tea.Cmd { return to(unit) }})
 	}
-	s.Open(overlay.NewMenu(s.Kit, msg.M("ui.other.which"), msg.Msg{}, items))
+	d.s.Open(overlay.NewMenu(d.s.Kit, msg.M("ui.other.which"), msg.Msg{}, items))
 	return nil
 }

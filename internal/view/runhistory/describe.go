@@ -1,16 +1,22 @@
-package screens
+package runhistory
 
 import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
-// TellRun says in a few sentences what a run is doing, since when and where, or how far
+// Printer translates messages and durations. The wizard and the commands share one.
+type Printer interface {
+	T(id string, pairs ...any) string
+	Ago(d time.Duration) string
+	Short(d time.Duration) string
+}
+
+// Describe says in a few sentences what a run is doing, since when and where, or how far
 // it came and when it stopped. The first one is the one that matters.
-func TellRun(p *text.Printer, r engine.RunInfo, now time.Time) []string {
+func Describe(p Printer, r engine.RunInfo, now time.Time) []string {
 	by := r.Process
 	if r.Holder != nil {
 		by = r.Holder.Holder

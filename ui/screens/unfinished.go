@@ -1,0 +1,72 @@
+package screens
+
+import (
+	"context"
+	"time"
+
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/view/runhistory"
+	"github.com/novatui/novatui/ui/text"
+	"github.com/novatui/novatui/ui/theme"
+	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/engine"
+)
+
+// askUnfinished asks for the runs that did not end; Connect takes the answer.
+func (s *Session) askUnfinished() tea.Cmd {
+	return s.Do(func(ctx context.Context) tea.Msg {
+		runs, err := s.Back.Unfinished(ctx)
+		return unfinishedRuns{runs: runs, err: err}
+	})
+}
+
+// halfDone is the unfinished run that has to be decided on before another procedure can
+// be thought of. A restart that has failed leaves nothing half done: where the diagnosis
+// recommends another procedure by now, that comes first. In a healthy cluster there is
+// nothing to go on with.
+func (s *Session) halfDone() (run engine.RunInfo, half bool) {
+	if len(s.Unfinished) == 0 {
+		return run, false
+	}
+	run = s.Unfinished[0]
+	if s.healed() {
+		return run, false
+	}
+	restarts := run.Procedure == string(etcdops.ProcedureRestart) || run.Procedure == string(etcdops.ProcedureRelieve)
+	if !run.Active && !restarts && workflows.StartFirst(s.Facts, s.Verdict) {
+		return run, false
+	}
+	return run, !workflows.Superseded(run, s.Verdict.Recommended.Procedure)
+}
+
+// healed reports whether the cluster is healthy although a run has not come to its end, and shows
+// nothing that the run has left half done.
+func (s *Session) healed() bool {
+	return len(s.Unfinished) > 0 && !s.Unfinished[0].Active && s.HaveFacts &&
+		!workflows.HalfDone(etcdops.Procedure(s.Unfinished[0].Procedure), s.Facts, s.Verdict)
+}
+
+// underway reports whether another process works on the cluster now.
+func (s *Session) underway() bool { return len(s.Unfinished) > 0 && s.Unfinished[0].Active }
+
+// underwayLines say what it is doing, the first sentence louder than the rest.
+func (s *Session) underwayLines(w, most int) []string {
+	var out []string
+	for i, said := range TellRun(s.P, s.Unfinished[0], s.Now()) {
+		token := theme.Plain
+		if i == 0 {
+			token = theme.Warn
+		}
+		out = append(out, s.paint().Paragraph(token, msg.Raw(said), w, 3)...)
+	}
+	return out[:min(len(out), most)]
+}
+
+// TellRun says in a few sentences what a run is doing, since when and where, or how far
+// it came and when it stopped. The first one is the one that matters.
+func TellRun(p *text.Printer, r engine.RunInfo, now time.Time) []string {
+	return runhistory.Describe(p, r, now)
+}
