@@ -6,6 +6,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/view/feature"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/launch"
 	"github.com/novatui/novatui/ui/overlay"
@@ -23,10 +24,9 @@ func (m *model) openPalette() {
 }
 
 // findLauncher returns the backend if it may run commands now: never in a drill, whose trainee has no shell, nor beside a run.
-func (m *model) findLauncher() (launch.Source, bool) {
-	source, can := m.s.Back.(launch.Source)
+func (m *model) findLauncher() (feature.Launcher, bool) {
 	_, onTab := m.findActiveTab()
-	return source, can && onTab && !m.s.Running && !m.s.Starting()
+	return m.features.Launcher, m.features.Launcher != nil && onTab && !m.s.Running && !m.s.Starting()
 }
 
 // handleLaunch hands the terminal to a command, and refreshes the diagnosis afterwards.

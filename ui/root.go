@@ -8,6 +8,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/view/feature"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/runbookview"
 	"github.com/novatui/novatui/ui/internal/snapshots"
@@ -30,6 +31,7 @@ type world struct {
 // model is the root: it owns the session, routes keys and draws the frame.
 type model struct {
 	s             *screens.Session
+	features      feature.Set // of its backend
 	w, h          int
 	askBackground bool
 	leaving       bool // the operator said so; only then may the program quit
@@ -62,10 +64,11 @@ type (
 func newModel(b backend.Backend, l look, w world) *model {
 	m := newRoot(l, w)
 	m.s.Back, m.s.Info, m.s.Listed = b, b.Cluster(), l.list
-	if t, ok := b.(backend.Trainer); ok && m.s.Info.Drill != "" {
-		m.s.Train(t)
-		if t, ok := b.(backend.Seated); ok {
-			m.s.Sit(t)
+	m.features = feature.Resolve(b)
+	if m.features.Trainer != nil && m.s.Info.Drill != "" {
+		m.s.Train(m.features.Trainer)
+		if m.features.Seated != nil {
+			m.s.Sit(m.features.Seated)
 		}
 	}
 	m.first = screens.NewConnect(m.s)

@@ -7,12 +7,8 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/view/monitor"
-	"github.com/novatui/novatui/internal/view/runhistory"
-	"github.com/novatui/novatui/internal/view/snapshotview"
-	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/internal/view/feature"
 	"github.com/novatui/novatui/ui/internal/drillsview"
-	"github.com/novatui/novatui/ui/internal/launch"
 	"github.com/novatui/novatui/ui/internal/snapshots"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/keys"
@@ -26,22 +22,17 @@ type tab struct {
 	action keys.Action
 	label  string
 	// offered reports whether the backend can do what the screen needs.
-	offered func(backend.Backend) bool
+	offered func(feature.Set) bool
 	// open is nil for the diagnosis itself.
 	open func(*screens.Session) screens.Screen
 }
 
-func implements[T any](b backend.Backend) bool {
-	_, ok := b.(T)
-	return ok
-}
-
 var tabs = []tab{
-	{keys.ClusterTab, "ui.tab.cluster", implements[backend.Backend], nil},
-	{keys.SnapshotsTab, "ui.tab.snapshots", implements[snapshotview.Source], snapshots.New},
-	{keys.SpaceTab, "ui.tab.space", implements[monitor.Source], screens.NewSpace},
-	{keys.HistoryTab, "ui.tab.history", implements[runhistory.Source], screens.NewHistory},
-	{keys.DrillsTab, "ui.tab.drills", implements[launch.Source], drillsview.New},
+	{keys.ClusterTab, "ui.tab.cluster", func(feature.Set) bool { return true }, nil},
+	{keys.SnapshotsTab, "ui.tab.snapshots", func(f feature.Set) bool { return f.Snapshots != nil }, snapshots.New},
+	{keys.SpaceTab, "ui.tab.space", func(f feature.Set) bool { return f.Monitor != nil }, screens.NewSpace},
+	{keys.HistoryTab, "ui.tab.history", func(f feature.Set) bool { return f.History != nil }, screens.NewHistory},
+	{keys.DrillsTab, "ui.tab.drills", func(f feature.Set) bool { return f.Launcher != nil }, drillsview.New},
 }
 
 // shortcuts are actions of a tab that every other tab offers too.
@@ -90,7 +81,7 @@ func (m *model) listTabKeys() keys.Map {
 	}
 	var bindings keys.Map
 	for _, t := range tabs {
-		if t.offered(m.s.Back) {
+		if t.offered(m.features) {
 			bindings = append(bindings, keys.Binding{Action: t.action, Help: t.label})
 		}
 	}

@@ -7,9 +7,8 @@ import (
 
 	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/snapshotbrowser"
 	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
-	"github.com/novatui/novatui/internal/view/snapshotview"
+	"github.com/novatui/novatui/internal/view/feature"
 	"github.com/novatui/novatui/inventory"
-	"github.com/novatui/novatui/ui/backend"
 )
 
 // desk is the session as the wizard works with it, with a shell on the terminal that shows the wizard.
@@ -23,14 +22,7 @@ type desk struct {
 	sum      string // of the cluster file when it was read
 }
 
-var (
-	_ backend.Backend  = (*desk)(nil)
-	_ backend.Rereader = (*desk)(nil)
-	_ backend.Trainer  = (*desk)(nil)
-
-	_ snapshotview.Source  = (*desk)(nil)
-	_ snapshotview.Auditor = (*desk)(nil)
-)
+var _ feature.Complete = (*desk)(nil)
 
 // Changed implements backend.Rereader.
 func (d *desk) Changed() (bool, error) {

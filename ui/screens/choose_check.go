@@ -47,8 +47,8 @@ func (c *Choose) buildRequest(a fix) backend.PlanRequest {
 // checkLoss starts the recovery that the list offers, once for each situation, and ends that of an earlier one.
 func (c *Choose) checkLoss() (cmd tea.Cmd) {
 	s, list := c.s, c.options()
-	checker, can := s.Back.(backend.LossChecker)
-	if !can || s.Top() != c.owner || c.planning != 0 || c.pane != 0 || s.CollectErr != nil {
+	checker := s.features().LossChecker
+	if checker == nil || s.Top() != c.owner || c.planning != 0 || c.pane != 0 || s.CollectErr != nil {
 		return nil
 	}
 	var req backend.PlanRequest

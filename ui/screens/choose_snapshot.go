@@ -12,7 +12,6 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/text/nodepath"
-	"github.com/novatui/novatui/internal/view/snapshotview"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
@@ -37,8 +36,7 @@ func (s *Session) pickFile(rebuild bool) tea.Cmd {
 
 // offersFiles reports whether there is a file picker. A drill has none: it may run on a trainer's machine.
 func (s *Session) offersFiles() bool {
-	_, can := s.Back.(snapshotview.Files)
-	return can && s.Info.Drill == "" && s.HasEtcdAccess()
+	return s.features().Files != nil && s.Info.Drill == "" && s.HasEtcdAccess()
 }
 
 // listSnapshots searches for snapshots once a restore is selected: the search reads files on every node.

@@ -7,23 +7,19 @@ import (
 	tea "charm.land/bubbletea/v2"
 )
 
-// hostKeyReplacer is a backend that can accept the new host keys of reinstalled nodes.
-type hostKeyReplacer interface{ ReplaceHostKeys(context.Context) error }
-
 // hostKeysReplaced says that the question about changed host keys is over.
 type hostKeysReplaced struct{ err error }
 
 func hasChangedKey(l *link) bool { return l.err != nil && kind(l.err) == "host-key-changed" }
 
 func (c *Connect) canReplaceKeys() bool {
-	_, can := c.s.Back.(hostKeyReplacer)
-	return can && !c.replacing && slices.ContainsFunc(c.links, hasChangedKey)
+	return c.s.features().HostKeys != nil && !c.replacing && slices.ContainsFunc(c.links, hasChangedKey)
 }
 
 func (c *Connect) replaceKeys() tea.Cmd {
 	c.replacing = true
 	return c.s.Do(func(ctx context.Context) tea.Msg {
-		return hostKeysReplaced{c.s.Back.(hostKeyReplacer).ReplaceHostKeys(ctx)}
+		return hostKeysReplaced{c.s.features().HostKeys.ReplaceHostKeys(ctx)}
 	})
 }
 

@@ -65,8 +65,8 @@ func (c *Connect) askNodes() tea.Cmd {
 // find asks the connected nodes for the rest of their cluster; nil where that is done, or
 // cannot be done. Nothing else is asked of the backend until it is decided.
 func (c *Connect) find() tea.Cmd {
-	finder, ok := c.s.Back.(backend.Finder)
-	if !ok || c.finding != unsought || c.finds >= maxFinds {
+	finder := c.s.features().Finder
+	if finder == nil || c.finding != unsought || c.finds >= maxFinds {
 		return nil
 	}
 	c.finding, c.others = finds, backend.Others{}
@@ -139,7 +139,7 @@ func (c *Connect) foundLines(w int) []string {
 
 // join takes the nodes that were found into the cluster.
 func (c *Connect) join() tea.Cmd {
-	finder, o := c.s.Back.(backend.Finder), c.others
+	finder, o := c.s.features().Finder, c.others
 	return c.s.Do(func(context.Context) tea.Msg {
 		info, err := finder.Join(o)
 		return othersJoined{info, err}

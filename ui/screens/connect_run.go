@@ -64,8 +64,8 @@ func (a *runActions) planRollback(id string) tea.Cmd {
 
 // watch follows a run of another process.
 func (a *runActions) watch(r engine.RunInfo) tea.Cmd {
-	watcher, can := a.s.Back.(backend.Watcher)
-	if !can || a.attaching != "" {
+	watcher := a.s.features().Watcher
+	if watcher == nil || a.attaching != "" {
 		return nil
 	}
 	a.attaching = r.ID

@@ -30,7 +30,7 @@ func (d *Diagnose) dashboardKeys() keys.Map {
 	bindings := keys.Map{
 		{Action: keys.More, Help: "ui.dash.key.attention"},
 	}
-	if _, canPoll := d.s.Back.(monitor.Source); canPoll {
+	if d.s.features().Monitor != nil {
 		bindings = append(bindings, keys.Binding{Action: keys.Usage, Help: "ui.dash.key.usage"})
 	}
 	return bindings
@@ -39,11 +39,10 @@ func (d *Diagnose) dashboardKeys() keys.Map {
 // buildDashboard returns the dashboard with the newest polls.
 func (d *Diagnose) buildDashboard() dashboard.View {
 	s, p := d.s, d.s.polls()
-	_, canPoll := s.Back.(monitor.Source)
 	v := dashboard.View{
 		Renderer: dashboard.Renderer{Painter: s.paint(), Now: s.Now()},
 		Facts:    p.UpdateFacts(s.Facts), Verdict: s.Verdict, Monitor: &p.Monitor, Selected: d.at, LogEvents: p.logEvents,
-		Usage: p.usage, UsageAt: p.usageAt, CanMeasure: canPoll, Measuring: p.inFlight[pollKey{kind: pollUsage}],
+		Usage: p.usage, UsageAt: p.usageAt, CanMeasure: s.features().Monitor != nil, Measuring: p.inFlight[pollKey{kind: pollUsage}],
 		Warnings: slices.Concat(s.Verdict.StarVault.Warnings(), []msg.Msg{s.Verdict.Second, s.Verdict.Uninspected.Note}, s.Verdict.Threats),
 	}
 	if v.Usage.Node == "" {

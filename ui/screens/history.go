@@ -47,7 +47,7 @@ type runsListed struct {
 
 // NewHistory returns the History screen. The session's backend must be a runhistory.Source.
 func NewHistory(s *Session) Screen {
-	h := &historyTab{s: s, source: s.Back.(runhistory.Source)}
+	h := &historyTab{s: s, source: s.features().History}
 	h.actions = runActions{s: s, owner: h}
 	return h
 }
@@ -174,7 +174,7 @@ func (h *historyTab) perform(action runhistory.Action, run runhistory.Run) tea.C
 	case runhistory.Rollback:
 		return h.actions.planRollback(run.ID)
 	case runhistory.Replay: // It prints to a terminal of its own.
-		if _, can := h.s.Back.(launch.Source); can {
+		if h.s.features().Launcher != nil {
 			return launch.Run(run.FormatCommand(action))
 		}
 		return overlay.Copied(run.FormatCommand(action))

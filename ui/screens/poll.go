@@ -87,8 +87,8 @@ func (s *Session) handlePolls(m tea.Msg) tea.Cmd {
 		m.urgent = m.record()
 		return nil
 	}
-	source, canPoll := s.Back.(monitor.Source)
-	if _, tick := m.(Tick); !tick || !canPoll || !s.HaveFacts || s.Running || s.Graded() {
+	source := s.features().Monitor
+	if _, tick := m.(Tick); !tick || source == nil || !s.HaveFacts || s.Running || s.Graded() {
 		return nil
 	}
 	p, at := s.polls(), s.Now()
@@ -121,9 +121,9 @@ func (s *Session) handlePolls(m tea.Msg) tea.Cmd {
 
 // measureUsage has the agent on a node find out what fills its database.
 func (s *Session) measureUsage(node string) tea.Cmd {
-	source, canPoll := s.Back.(monitor.Source)
+	source := s.features().Monitor
 	n, found := s.polls().UpdateFacts(s.Facts).NodeByName(node)
-	if !canPoll || !found {
+	if source == nil || !found {
 		return nil
 	}
 	p, at := s.polls(), s.Now()
@@ -139,7 +139,7 @@ func (s *Session) evaluateStatus() monitor.Status {
 
 // chooseRefreshInterval returns how old a diagnosis may get.
 func (s *Session) chooseRefreshInterval() time.Duration {
-	if _, canPoll := s.Back.(monitor.Source); !canPoll || !s.HaveFacts || s.CollectErr != nil {
+	if s.features().Monitor == nil || !s.HaveFacts || s.CollectErr != nil {
 		return refreshEvery
 	}
 	switch status := s.evaluateStatus(); {
@@ -163,7 +163,7 @@ func (s *Session) RenderStatusBand(w int) string {
 		return ""
 	}
 	staleAfter := 3 * refreshEvery
-	if _, canPoll := s.Back.(monitor.Source); canPoll && slices.ContainsFunc(s.Facts.Nodes, monitor.CanPoll) {
+	if s.features().Monitor != nil && slices.ContainsFunc(s.Facts.Nodes, monitor.CanPoll) {
 		staleAfter = dashboard.StaleAfter
 	}
 	return dashboard.Renderer{Painter: s.paint(), Now: s.Now()}.RenderBand(s.evaluateStatus(), staleAfter, w)

@@ -7,7 +7,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/internal/view/feature"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows/engine"
@@ -36,8 +36,8 @@ func (r *Review) prepared(m prepared) {
 // prepare lets the nodes begin with what costs nothing, where the plan has something like that.
 func (r *Review) prepare() tea.Cmd {
 	r.ahead, r.s.Preparing = ahead{}, false
-	back, can := r.s.Back.(backend.Preparer)
-	if !can || !back.Prepares(r.plan) {
+	back := r.s.features().Preparer
+	if back == nil || !back.Prepares(r.plan) {
 		return nil
 	}
 	r.ahead.under, r.s.Preparing = true, true
@@ -48,18 +48,14 @@ func (r *Review) prepare() tea.Cmd {
 // withdraw takes it away again.
 func (r *Review) withdraw() {
 	r.ahead, r.s.Preparing = ahead{}, false
-	if back, can := r.s.Back.(backend.Preparer); can {
+	if back := r.s.features().Preparer; back != nil {
 		back.Withdraw()
 	}
 }
 
-// stager is a backend that shows what its nodes do while a plan is read.
-type stager interface{ ListStagingEvents() []engine.Event }
-
 // describeUpload returns the progress bar of an upload that runs while its plan is read, or nothing if there is none.
-func describeUpload(t *theme.Theme, back backend.Backend) msg.Msg {
-	source, ok := back.(stager)
-	if !ok {
+func describeUpload(t *theme.Theme, source feature.Stager) msg.Msg {
+	if source == nil {
 		return msg.Msg{}
 	}
 	percent, uploading := measureUpload(source.ListStagingEvents())

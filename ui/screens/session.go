@@ -14,6 +14,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/dataloss"
+	"github.com/novatui/novatui/internal/view/feature"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/dashboard"
 	"github.com/novatui/novatui/ui/internal/logtail"
@@ -227,8 +228,8 @@ func (s *Session) LookAgain() tea.Cmd {
 		s.dropLossCheck()
 	}
 	look := s.Collect()
-	file, ok := s.Back.(backend.Rereader)
-	if !ok || s.Running {
+	file := s.features().Rereader
+	if file == nil || s.Running {
 		return look
 	}
 	return tea.Batch(look, s.Do(func(context.Context) tea.Msg {
@@ -359,3 +360,6 @@ func errText(err error) msg.Msg {
 	}
 	return msg.M("ui.error.plain", "error", err.Error())
 }
+
+// features returns what the backend can do. It is not stored, because Back may be assigned at any time.
+func (s *Session) features() feature.Set { return feature.Resolve(s.Back) }

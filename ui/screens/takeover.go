@@ -6,7 +6,6 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows/engine"
@@ -17,8 +16,8 @@ import (
 // its name was typed; again is then what was refused.
 func refused(s *Session, title msg.Msg, err error, again func() tea.Cmd) overlay.Overlay {
 	var held *engine.LockedError
-	taker, can := s.Back.(backend.Taker)
-	if !errors.As(err, &held) || !held.Stale || !can {
+	taker := s.features().Taker
+	if !errors.As(err, &held) || !held.Stale || taker == nil {
 		return refusal(s, title, err)
 	}
 	field := overlay.Field{Label: msg.M("ui.confirm.name", "cluster", s.Info.Name), Want: s.Info.Name}

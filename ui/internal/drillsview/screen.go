@@ -10,6 +10,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/drills"
+	"github.com/novatui/novatui/internal/view/feature"
 	"github.com/novatui/novatui/ui/internal/launch"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
@@ -28,7 +29,7 @@ const (
 
 type screen struct {
 	s      *screens.Session
-	source launch.Source
+	source feature.Launcher
 	listed
 	at int
 }
@@ -39,8 +40,10 @@ type listed struct {
 	err       error
 }
 
-// New returns the Drills screen. The session's backend must be a launch.Source.
-func New(s *screens.Session) screens.Screen { return &screen{s: s, source: s.Back.(launch.Source)} }
+// New returns the Drills screen. The session's backend must be a feature.Launcher.
+func New(s *screens.Session) screens.Screen {
+	return &screen{s: s, source: feature.Resolve(s.Back).Launcher}
+}
 
 func (*screen) Step() screens.Step { return screens.StepChoose }
 func (*screen) About() msg.Msg     { return msg.M("ui.drills.about") }

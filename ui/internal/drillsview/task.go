@@ -7,21 +7,13 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/drills"
+	"github.com/novatui/novatui/internal/view/feature"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/screens"
 )
-
-// TaskBackend is the backend of a drill that may have a drills.Task.
-type TaskBackend interface {
-	backend.Trainer
-	// PrepareTaskShell prepares the shell in which the trainee works.
-	PrepareTaskShell(ctx context.Context, lang string) (backend.Shell, error)
-	// ObserveTask checks the lab, and returns the attempt with what was found and that in words.
-	ObserveTask(ctx context.Context, a drills.Attempt) (drills.Attempt, msg.Msg, error)
-}
 
 // phase is how far the trainee is.
 type phase int
@@ -36,7 +28,7 @@ const (
 // taskScreen is the whole drill of a task up to its score: the story, the shell, the quiz and the state of the lab.
 type taskScreen struct {
 	s    *screens.Session
-	back TaskBackend
+	back feature.TaskTrainer
 	backend.Drill
 	phase phase
 	at    int // the selected answer
@@ -63,7 +55,7 @@ type (
 )
 
 // NewTask returns the first screen of a drill that has a task.
-func NewTask(s *screens.Session, back TaskBackend) screens.Screen {
+func NewTask(s *screens.Session, back feature.TaskTrainer) screens.Screen {
 	p := &taskScreen{s: s, back: back, Drill: back.Drill()}
 	if p.Guided || p.Attempt.DecidedMS > 0 {
 		p.phase = fixing

@@ -1,24 +1,7 @@
 // Package launch lets the wizard hand its terminal to another novatui command, for what has no screen of its own.
 package launch
 
-import (
-	"context"
-
-	tea "charm.land/bubbletea/v2"
-
-	"github.com/novatui/novatui/drills"
-	"github.com/novatui/novatui/ui/backend"
-)
-
-// Source is a backend that can run novatui's commands.
-type Source interface {
-	// ListCommands returns the names of the commands. It does not block.
-	ListCommands() []string
-	// PrepareCommand prepares a shell-quoted line that begins with "novatui", for this cluster and in a language.
-	PrepareCommand(ctx context.Context, line, lang string) (backend.Shell, error)
-	// ListDrills returns the scenarios, the easiest first, and the results, the oldest first.
-	ListDrills() ([]drills.Scenario, []drills.Result, error)
-}
+import tea "charm.land/bubbletea/v2"
 
 // Request is the message that asks the root model to run a command line.
 type Request string

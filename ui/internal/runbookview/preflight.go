@@ -8,6 +8,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/view/feature"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/planterms"
 	"github.com/novatui/novatui/ui/internal/widget"
@@ -45,9 +46,9 @@ type replanned struct {
 
 // Open shows the preflight checks of a manual plan.
 func Open(s *screens.Session, plan engine.Plan) tea.Cmd {
-	guide, ok := s.Back.(backend.Guide)
+	guide := feature.Resolve(s.Back).Guide
 	opened, err := workflows.Open(plan)
-	if err == nil && !ok {
+	if err == nil && guide == nil {
 		err = engine.ErrManual
 	}
 	if err != nil {

@@ -45,11 +45,11 @@ func (p *screen) listSnapshotKeys() keys.Map {
 		bindings = slices.Concat(keys.Map{{Action: keys.Enter, Help: "ui.snapshots.key.changes", Foot: true}}, p.offerHistory(), bindings, keys.Map{
 			{Action: keys.Restore, Help: "ui.snapshots.key.restore", Foot: true}, {Action: keys.Verify, Help: "ui.snapshots.key.verify", Foot: true},
 		})
-		if _, can := p.s.Back.(launch.Source); can {
+		if p.canRehearse {
 			bindings = append(bindings, keys.Binding{Action: keys.Rehearse, Help: "ui.snapshots.key.rehearse", Foot: true})
 		}
 	}
-	if _, can := p.s.Back.(snapshotview.Files); can {
+	if p.canPickFile {
 		bindings = append(bindings, keys.Binding{Action: keys.File, Help: "ui.picker.offer", Foot: !selected})
 	}
 	if !p.s.HasEtcdAccess() {

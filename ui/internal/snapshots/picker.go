@@ -11,6 +11,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/view/feature"
 	"github.com/novatui/novatui/internal/view/snapshotview"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/zone"
@@ -42,7 +43,7 @@ type picker struct {
 
 // NewPicker returns the screen. The session's backend must be a snapshotview.Files.
 func NewPicker(s *screens.Session, rebuild bool) screens.Screen {
-	p := &picker{s: s, files: s.Back.(snapshotview.Files), request: backend.PlanRequest{Procedure: etcdops.ProcedureRestore}}
+	p := &picker{s: s, files: feature.Resolve(s.Back).Files, request: backend.PlanRequest{Procedure: etcdops.ProcedureRestore}}
 	if rebuild {
 		p.request.Procedure = etcdops.ProcedureRebuild
 	}

@@ -9,6 +9,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/view/feature"
 	"github.com/novatui/novatui/internal/view/snapshotview"
 	"github.com/novatui/novatui/ui/internal/launch"
 	"github.com/novatui/novatui/ui/internal/zone"
@@ -36,7 +37,8 @@ type screen struct {
 	s      *screens.Session
 	source snapshotview.Source
 	// historian is nil if the backend cannot replay WALs.
-	historian snapshotview.Historian
+	historian                snapshotview.Historian
+	canRehearse, canPickFile bool
 
 	focus pane
 	page  int // rows of the focused pane in the last view
@@ -57,8 +59,11 @@ type screen struct {
 
 // New returns the Snapshots screen. The session's backend must be a snapshotview.Source.
 func New(s *screens.Session) screens.Screen {
-	historian, _ := s.Back.(snapshotview.Historian)
-	return &screen{s: s, source: s.Back.(snapshotview.Source), historian: historian, verified: map[snapshotview.File]snapshotview.Verification{}}
+	features := feature.Resolve(s.Back)
+	return &screen{
+		s: s, source: features.Snapshots, historian: features.Historian, canRehearse: features.Launcher != nil, canPickFile: features.Files != nil,
+		verified: map[snapshotview.File]snapshotview.Verification{},
+	}
 }
 
 func (*screen) Step() screens.Step { return screens.StepChoose }
