@@ -41,7 +41,7 @@ func (v adviceView) describeIfGone() msg.Msg {
 	return msg.M("ui.diagnose.if-gone", "n", len(gone), "nodes", gone, "ways", procedures)
 }
 
-// explainFix returns why a procedure is recommended, or what counts against it, or else what it does.
+// explainFix returns why a procedure is recommended, or what counts against it, or else a zero Msg.
 func (v adviceView) explainFix(a fix) msg.Msg {
 	switch r := v.verdict.Recommended; {
 	case a.Recommended && !r.Why.Zero():
@@ -51,7 +51,7 @@ func (v adviceView) explainFix(a fix) msg.Msg {
 	case !a.Why.Zero():
 		return msg.M("ui.choose.why", "why", strings.TrimRight(v.P.S(a.Why), ".")) // Some are sentences, others clauses.
 	}
-	return msg.M(v.runbookID(a.Procedure))
+	return msg.Msg{}
 }
 
 // verdictWord is the verdict on a procedure in a word or two.

@@ -21,36 +21,45 @@ import (
 
 // Coach implements Screen.
 func (c *Choose) Coach() msg.Msg {
+	if advice, found := c.coachOnObstacle(); found {
+		return advice
+	}
+	a, _ := c.current()
+	return msg.M("ui.coach.choose", "procedure", c.s.buildAdvice().nameRow(a))
+}
+
+// coachOnObstacle returns what to do before enter plans the best fix, and whether there is any such thing.
+func (c *Choose) coachOnObstacle() (msg.Msg, bool) {
 	a, ok := c.current()
 	switch {
 	case !ok:
-		return msg.M("ui.coach.collecting")
+		return msg.M("ui.coach.collecting"), true
 	case c.planning != 0:
-		return msg.M("ui.coach.planning")
+		return msg.M("ui.coach.planning"), true
 	case a.Verdict == backend.Blocked && c.s.Verdict.Recommended.Procedure != etcdops.ProcedureNone:
-		return msg.M("ui.coach.blocked")
+		return msg.M("ui.coach.blocked"), true
 	}
 	advice := c.s.buildAdvice()
 	if way, ok := advice.wayIfGone(); ok && a.Procedure == way {
-		return msg.M("ui.coach.gone-chosen")
+		return msg.M("ui.coach.gone-chosen"), true
 	} else if ok {
-		return msg.M("ui.coach.choose-gone", "procedure", advice.nameFix(way))
+		return msg.M("ui.coach.choose-gone", "procedure", advice.nameFix(way)), true
 	}
 	best := c.options()[0]
 	if byHand(a.Procedure) || best.Procedure == etcdops.ProcedureNone {
-		return advice.coachByHand()
+		return advice.coachByHand(), true
 	}
 	switch {
 	case best.id() != a.id() && c.pane != 0:
-		return msg.M("ui.coach.choose-other-list", "procedure", advice.nameRow(best))
+		return msg.M("ui.coach.choose-other-list", "procedure", advice.nameRow(best)), true
 	case best.id() != a.id():
-		return msg.M("ui.coach.choose-other", "procedure", advice.nameRow(best))
+		return msg.M("ui.coach.choose-other", "procedure", advice.nameRow(best)), true
 	case c.towardsSnapshots(a):
-		return msg.M("ui.coach.snapshot")
+		return msg.M("ui.coach.snapshot"), true
 	case c.pane == 2:
-		return msg.M("ui.coach.snapshot-chosen")
+		return msg.M("ui.coach.snapshot-chosen"), true
 	}
-	return msg.M("ui.coach.choose", "procedure", advice.nameRow(a))
+	return msg.Msg{}, false
 }
 
 // Lines implements Screen.
@@ -87,7 +96,11 @@ func (c *Choose) fillPanel(panel widget.Panel, a fix, w, h int) widget.Panel {
 		panel.Title += "  " + s.T.S(theme.Dim, a.formatArguments())
 	}
 	list, cut := c.renderProcedures(w, max(2, h-3))
-	reason := block{lines: s.paint().Paragraph(theme.Plain, s.buildAdvice().explainFix(a), w, wholeText), rank: 1, min: 1, width: w}
+	why := s.buildAdvice().explainFix(a)
+	if why.Zero() {
+		why = msg.M(s.buildAdvice().runbookID(a.Procedure))
+	}
+	reason := block{lines: s.paint().Paragraph(theme.Plain, why, w, wholeText), rank: 1, min: 1, width: w}
 	reason.lines = append(c.renderCheck(a, w), reason.lines...)
 	remarks := block{lines: append(c.renderRemarks(w), s.paint().Paragraph(theme.Dim, a.explainNoReplay(c.ranked()), w, wholeText)...), rank: 2, min: 1, width: w}
 	if c.pane != 0 { // The open list needs the space.
@@ -203,10 +216,7 @@ func (c *Choose) guards(a fix) overlay.Overlay {
 // describe opens all that the panel says of a procedure, uncut, and its steps.
 func (c *Choose) describe(a fix) overlay.Overlay {
 	return overlay.NewViewer(c.s.Kit, msg.M("ui.runbook.title", "procedure", procedureName(a.Procedure)), func(w int) []string {
-		var reason []string
-		if m := c.s.buildAdvice().explainFix(a); m.ID != c.s.buildAdvice().runbookID(a.Procedure) {
-			reason = c.s.paint().Paragraph(theme.Plain, m, w, wholeText)
-		}
+		reason := c.s.paint().Paragraph(theme.Plain, c.s.buildAdvice().explainFix(a), w, wholeText)
 		return pack(c.s.paint(), math.MaxInt, block{lines: c.renderCheck(a, w)}, block{lines: reason}, block{lines: c.renderRemarks(w)},
 			block{lines: c.s.paint().Paragraph(theme.Plain, c.s.describeImpact(), w, wholeText)}, block{lines: c.renderRunbook(a, w)})
 	})

@@ -174,12 +174,12 @@ func (c *Commit) Lines(w, h int) []string {
 // compare says whether what the trainee has chosen is as good as what the program would do, and why not.
 func (c *Commit) compare(w int) []string {
 	s, d := c.s, c.s.drill
-	line := func(right bool, said, best msg.Msg) []string {
+	line := func(right bool, answer string, said, best msg.Msg) []string {
 		l, id := look{theme.Fail, theme.Bad}, "drill.compare.wrong"
 		switch {
 		case right:
 			l, id = look{theme.Done, theme.Good}, "drill.compare.right"
-		case said.ID == "drill.unsure":
+		case answer == "":
 			l, id = look{theme.Unknown, theme.Warn}, "drill.compare.unsure"
 		}
 		out := s.paint().Paragraph(l.token, msg.M(id, "said", said, "best", best), w-3, 3)
@@ -194,8 +194,8 @@ func (c *Commit) compare(w int) []string {
 		procedure = msg.Raw(s.buildAdvice().nameFix(etcdops.Procedure(d.Attempt.Procedure)))
 	}
 	good := slices.Contains(d.Repairs, d.Attempt.Procedure)
-	out := line(slices.Contains(d.Causes, d.Attempt.Cause), cause, causeTitle(d.Causes[0]))
-	out = append(out, line(good, procedure, msg.Raw(s.buildAdvice().nameFix(etcdops.Procedure(d.Repairs[0]))))...)
+	out := line(slices.Contains(d.Causes, d.Attempt.Cause), d.Attempt.Cause, cause, causeTitle(d.Causes[0]))
+	out = append(out, line(good, d.Attempt.Procedure, procedure, msg.Raw(s.buildAdvice().nameFix(etcdops.Procedure(d.Repairs[0]))))...)
 	for _, a := range d.assessed {
 		if !good && string(a.Procedure) == d.Attempt.Procedure && !a.Why.Zero() {
 			out = append(out, s.paint().Paragraph(theme.Plain, msg.M("drill.compare.why", "procedure", procedure, "why", a.Why), w, 4)...)

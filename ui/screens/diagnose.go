@@ -259,7 +259,7 @@ func (d *Diagnose) Coach() msg.Msg {
 	if d.s.drill.isMended(d.s.Verdict) {
 		return msg.M("drill.coach.grade")
 	}
-	if advice := d.fix.Coach(); advice.ID != "ui.coach.choose" {
+	if advice, found := d.fix.coachOnObstacle(); found {
 		return advice
 	}
 	return msg.M("ui.coach.diagnose", "goal", d.s.drill.describeGoal(d.s.P), "procedure", d.s.buildAdvice().nameFix(r.Procedure))

@@ -131,9 +131,8 @@ type Session struct {
 	// polling is nil until it is first used.
 	polling *polling
 
-	flash   msg.Msg
-	flashAt time.Time
-	stack   []Screen
+	flash flash
+	stack []Screen
 }
 
 // refreshEvery is how old facts get on a screen that shows them before they
@@ -198,14 +197,21 @@ func (s *Session) BackTo(step Step) {
 }
 
 // Flash shows a sentence in the footer for a while.
-func (s *Session) Flash(m msg.Msg) { s.flash, s.flashAt = m, s.Now() }
+func (s *Session) Flash(m msg.Msg) { s.flash = flash{text: m, at: s.Now()} }
+
+type flash struct {
+	text msg.Msg
+	at   time.Time
+	// untilCollected ends it early, when the next diagnosis arrives.
+	untilCollected bool
+}
 
 // flashFor is how long a flash stays.
 const flashFor = 8 * time.Second
 
 // Flashing is the sentence to show in the footer now.
 func (s *Session) Flashing() (msg.Msg, bool) {
-	return s.flash, !s.flash.Zero() && s.Now().Sub(s.flashAt) < flashFor
+	return s.flash.text, !s.flash.text.Zero() && s.Now().Sub(s.flash.at) < flashFor
 }
 
 // Collect looks at the cluster again, unless that is being done already.
@@ -223,7 +229,7 @@ func (s *Session) Collect() tea.Cmd {
 // LookAgain is Collect for an operator who wants it: the screen says at once that it looks, and what he has changed in
 // the cluster file counts.
 func (s *Session) LookAgain() tea.Cmd {
-	s.Flash(msg.M("ui.looking-again"))
+	s.flash = flash{text: msg.M("ui.looking-again"), at: s.Now(), untilCollected: true}
 	if s.check != nil && s.check.loss.Kind == dataloss.Unknown { // It may have failed.
 		s.dropLossCheck()
 	}
@@ -257,8 +263,8 @@ func (s *Session) Refresh() tea.Cmd {
 // Apply takes new facts. A failed look keeps the old ones, with their age.
 func (s *Session) Apply(m FactsCollected) {
 	s.collecting = false
-	if s.flash.ID == "ui.looking-again" {
-		s.flash = msg.Msg{}
+	if s.flash.untilCollected {
+		s.flash = flash{}
 	}
 	s.CollectErr = m.Err
 	s.triedAt = s.Now()

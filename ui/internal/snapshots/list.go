@@ -97,7 +97,7 @@ func (p *screen) pressOnList(a keys.Action) tea.Cmd {
 
 // loadList searches for snapshots, and selects the given one if it is found.
 func (p *screen) loadList(selected snapshotview.File) tea.Cmd {
-	return p.startJob(msg.M(busyListing), func(ctx context.Context) apply {
+	cmd := p.startJob(msg.M("ui.snapshots.busy.list"), func(ctx context.Context) apply {
 		listing, err := p.source.ListSnapshots(ctx)
 		return func() tea.Cmd {
 			if err != nil {
@@ -109,6 +109,8 @@ func (p *screen) loadList(selected snapshotview.File) tea.Cmd {
 			return nil
 		}
 	})
+	p.job.lists = true
+	return cmd
 }
 
 func (p *screen) saveSnapshot() tea.Cmd {

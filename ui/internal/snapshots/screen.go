@@ -31,8 +31,6 @@ const (
 // listLasts is how old a list may be when the tab is opened again.
 const listLasts = time.Minute
 
-const busyListing = "ui.snapshots.busy.list"
-
 type screen struct {
 	s      *screens.Session
 	source snapshotview.Source
@@ -90,6 +88,7 @@ type job struct {
 	label   msg.Msg
 	started time.Time
 	cancel  context.CancelFunc
+	lists   bool // the snapshots
 	// progress is nil unless the job replays WALs.
 	progress *replayProgress
 }
@@ -204,7 +203,7 @@ func (p *screen) Press(press keys.Press) tea.Cmd {
 		return p.move(press.Action)
 	}
 	switch {
-	case press.Action == keys.Backup && (p.job == nil || p.job.label.ID == busyListing): // A backup lists again afterwards.
+	case press.Action == keys.Backup && (p.job == nil || p.job.lists): // A backup lists again afterwards.
 		p.job.stop()
 		p.closeChanges()
 		return p.saveSnapshot()
