@@ -12,7 +12,6 @@ import (
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/workflows"
-	"github.com/novatui/novatui/workflows/engine"
 )
 
 // Choose offers the procedures, the best first. It is the Fix panel of a broken cluster, and a screen of its own for a
@@ -46,12 +45,10 @@ type Choose struct {
 }
 
 type (
-	planned struct {
-		by   *Choose
-		n    int
-		plan engine.Plan
-		err  error
-		req  backend.PlanRequest
+	fixPlanned struct {
+		by *Choose
+		n  int
+		planned
 	}
 	snapshotsListed struct {
 		by    *Choose
@@ -110,9 +107,9 @@ func (c *Choose) Update(m tea.Msg) tea.Cmd {
 	case zone.Target:
 		c.click(m)
 		return c.listSnapshots()
-	case planned:
+	case fixPlanned:
 		if m.by == c && m.n == c.planning {
-			return c.showPlan(m)
+			return c.showPlan(m.planned)
 		}
 	}
 	return nil
@@ -122,7 +119,7 @@ func (c *Choose) showPlan(m planned) tea.Cmd {
 	switch c.planning = 0; {
 	case c.s.Top() != c.owner: // The operator has opened something else.
 	case m.err != nil:
-		c.s.Open(refusal(c.s, msg.M("ui.choose.plan-failed", "procedure", procedureName(m.req.Procedure)), m.err))
+		c.s.Open(m.explainFailure(c.s))
 	default:
 		return c.s.ShowPlan(m.plan, m.req)
 	}
@@ -390,8 +387,7 @@ func (c *Choose) enter(a fix) (cmd tea.Cmd) {
 	c.planning = c.asked
 	n := c.asked
 	cmd, c.cancel = c.s.DoCancellable(func(ctx context.Context) tea.Msg {
-		plan, err := c.s.Back.Plan(ctx, req)
-		return planned{by: c, n: n, plan: plan, err: err, req: req}
+		return fixPlanned{c, n, requestPlan(ctx, c.s.Back, req)}
 	})
 	return cmd
 }

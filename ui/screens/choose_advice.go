@@ -117,13 +117,8 @@ func (v adviceView) runbookSteps(p etcdops.Procedure, w int) []string {
 	}
 	var out []string
 	for i, step := range steps {
-		for j, l := range text.Wrap(step, min(w, widget.Readable)-4) {
-			lead := "    "
-			if j == 0 {
-				lead = text.Right(strconv.Itoa(i+1), 2) + "  "
-			}
-			out = append(out, v.T.S(theme.Accent, lead)+l)
-		}
+		number := v.T.S(theme.Accent, text.Right(strconv.Itoa(i+1), 2)+"  ")
+		out = append(out, widget.Hang(number, text.Wrap(step, min(w, widget.Readable)-4))...)
 	}
 	return out
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows"
@@ -77,11 +78,8 @@ func (c *Choose) fitCommands(w, h int) block {
 func (c *Choose) allGuards() overlay.Overlay {
 	return overlay.NewViewer(c.s.Kit, msg.M("ui.guards.title"), func(w int) []string {
 		var out []string
-		for i, a := range c.s.Assessed {
-			if i > 0 {
-				out = append(out, "")
-			}
-			out = append(out, c.s.buildAdvice().assessment(a, w)...)
+		for _, a := range c.s.Assessed {
+			out = widget.JoinBlocks(out, c.s.buildAdvice().assessment(a, w))
 		}
 		return c.s.buildEvidence().withGrounds(out, nil, w)
 	})

@@ -236,11 +236,7 @@ func (c *Choose) handiwork(p etcdops.Procedure) overlay.Overlay {
 		title = msg.M("ui.incident.wait")
 	}
 	return overlay.NewViewer(c.s.Kit, title, func(w int) []string {
-		out := c.s.buildAdvice().runbookLines(p, w)
-		if causes := c.s.buildEvidence().groundsOf(nil, w); len(causes) > 0 {
-			out = append(append(out, ""), causes...)
-		}
-		return out
+		return widget.JoinBlocks(c.s.buildAdvice().runbookLines(p, w), c.s.buildEvidence().groundsOf(nil, w))
 	})
 }
 

@@ -113,16 +113,11 @@ func stepLines(p widget.Painter, step engine.Step, x *scripts, why bool, w int) 
 		if c.Command.Summary != "" {
 			out = append(out, text.Cut("    "+text.Clean(c.Command.ShortIn(p.P.S)), w))
 		}
-		for j, l := range text.Wrap(text.Clean(x.line(c)), max(20, w-6)) {
-			lead := "      "
-			switch {
-			case j == 0 && canPaste(c):
-				lead = "    $ "
-			case j == 0:
-				lead = "    • "
-			}
-			out = append(out, p.T.S(theme.Dim, lead)+p.T.S(theme.Command, l))
+		lead := "    • "
+		if canPaste(c) {
+			lead = "    $ "
 		}
+		out = append(out, widget.Hang(p.T.S(theme.Dim, lead), p.WrapText(theme.Command, text.Clean(x.line(c)), max(20, w-6)))...)
 		if c.Command.Stdin != "" {
 			for _, l := range strings.Split(strings.TrimRight(c.Command.Redact(c.Command.Stdin), "\n"), "\n") {
 				out = append(out, text.Cut("      "+p.T.S(theme.Dim, "< "+text.Clean(l)), w))

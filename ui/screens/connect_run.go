@@ -148,8 +148,5 @@ type rollbackPlanned struct {
 // planRollback asks for the plan to take a run back. It changes nothing.
 func (s *Session) planRollback(run string) tea.Cmd {
 	req := backend.PlanRequest{Procedure: etcdops.ProcedureRollback, Run: run}
-	return s.Do(func(ctx context.Context) tea.Msg {
-		plan, err := s.Back.Plan(ctx, req)
-		return rollbackPlanned{run: run, plan: planned{plan: plan, err: err, req: req}}
-	})
+	return s.Do(func(ctx context.Context) tea.Msg { return rollbackPlanned{run, requestPlan(ctx, s.Back, req)} })
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
@@ -12,7 +11,6 @@ import (
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
-	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows/engine"
@@ -150,25 +148,6 @@ func (c *Connect) unfinishedLines(w int) []string {
 		out = append(out, c.s.T.Status(theme.Busy, theme.Accent, c.s.P.T("ui.connect.resuming")))
 	}
 	return out
-}
-
-// refusal shows why something was not begun, and that nothing was changed
-// when the engine says so.
-func refusal(s *Session, title msg.Msg, err error) overlay.Overlay {
-	return overlay.NewViewer(s.Kit, title, func(w int) []string {
-		out := s.paint().Paragraph(theme.Strong, engine.Explain(err), w, 10)
-		said := strings.Contains(s.P.S(engine.Explain(err)), s.P.T("ui.refused.unchanged"))
-		if o := engine.OutcomeOf(err); !said && (o == engine.OutcomeRefused || o == engine.OutcomeLocked) {
-			out = append(out, s.paint().Paragraph(theme.Good, msg.M("ui.refused.unchanged"), w, 2)...)
-		}
-		out = append(out, "")
-		var refused *engine.RefusedError
-		if errors.As(err, &refused) {
-			out = append(out, guardLines(s.paint(), refused.Findings, true, w)...)
-			out = append(out, "")
-		}
-		return append(out, s.paint().WrapText(theme.Dim, text.Clean(err.Error()), min(w, widget.Readable))...)
-	})
 }
 
 // choices are what can be done about an unfinished run, by the names of their

@@ -1,6 +1,7 @@
 package screens
 
 import (
+	"errors"
 	"slices"
 	"strconv"
 	"strings"
@@ -22,8 +23,8 @@ func (v causeView) card(r member, w, logs int) []string {
 		return v.Paragraph(theme.Plain, msg.M("ui.card.nonode", "member", r.name), w, 2)
 	}
 	if !n.Reachable {
-		out := v.Paragraph(theme.Strong, msg.M("ui.connect.err."+errKind(n)+".title", "node", n.Node, "address", n.Address), w, 2)
-		return append(out, v.Paragraph(theme.Dim, errText(errString(n.Error)), w, 2)...)
+		out := v.Paragraph(theme.Strong, msg.M("ui.connect.err."+errWords(string(n.ErrorKind))+".title", "node", n.Node, "address", n.Address), w, 2)
+		return append(out, v.Paragraph(theme.Dim, errText(errors.New(n.Error)), w, 2)...)
 	}
 	if v.facts.IsBlank() {
 		return []string{v.T.S(theme.Dim, text.Cut(n.Node+": "+v.hostLine(n), w))}
@@ -45,16 +46,6 @@ func (v causeView) card(r member, w, logs int) []string {
 	out := []string{v.T.S(theme.Strong, text.Cut(n.Node+": ", w)) + text.Cut(serviceLine(v.Painter, n.Service), w-text.Width(n.Node)-2)}
 	out = append(out, v.logTail(n, w, logs)...)
 	return append(out, v.T.S(theme.Dim, text.Cut("  "+v.hostLine(n), w)))
-}
-
-// errString lets the text of an error from the facts be shown as an error.
-type errString string
-
-// Error is the text.
-func (e errString) Error() string { return string(e) }
-
-func errKind(n etcdops.NodeFacts) string {
-	return errWords(string(n.ErrorKind))
 }
 
 // errWords is the kind of a connection's failure if it has words and advice.

@@ -95,7 +95,7 @@ func (d *Diagnose) renderCauseAndFix(w, h int) []string {
 		left := w * 9 / 20
 		cause.Lines = causes.renderCauses(selected, left-widget.PanelFrame, h-2)
 		fix := d.fix.buildPanel(w-left, h, !d.onMembers)
-		return columns(cause.Render(s.T, left, h), fix.Render(s.T, w-left, h), left, 0)
+		return widget.Beside(cause.Render(s.T, left, h), fix.Render(s.T, w-left, h))
 	}
 	top := min(minCauseHeight, max(0, h-minFixHeight))
 	switch {

@@ -1,6 +1,7 @@
 package screens
 
 import (
+	"errors"
 	"maps"
 	"slices"
 	"strconv"
@@ -33,14 +34,9 @@ func (s *Session) buildEvidence() evidenceView {
 func (v evidenceView) renderMember(r member, w int) []string {
 	var out []string
 	section := func(id string, lines []string) {
-		if len(lines) == 0 {
-			return
+		if len(lines) > 0 {
+			out = widget.JoinBlocks(out, append([]string{v.Say(theme.Accent, id)}, lines...))
 		}
-		if len(out) > 0 {
-			out = append(out, "")
-		}
-		out = append(out, v.T.S(theme.Accent, v.P.T(id)))
-		out = append(out, lines...)
 	}
 	n, _ := v.facts.NodeByName(r.node)
 	section("ui.evidence.state", v.stateEvidence(r, w))
@@ -68,7 +64,7 @@ func (v evidenceView) stateEvidence(r member, w int) []string {
 		}
 	}
 	if n, ok := v.facts.NodeByName(r.node); ok && n.Error != "" {
-		out = append(out, widget.Indent(v.Paragraph(theme.Dim, errText(errString(n.Error)), w-2, 6), 2)...)
+		out = append(out, widget.Indent(v.Paragraph(theme.Dim, errText(errors.New(n.Error)), w-2, 6), 2)...)
 	}
 	return out
 }
@@ -171,14 +167,7 @@ func (v evidenceView) numbered(l etcdops.LogLine, cited, compact bool, w int) []
 	if compact && !cited {
 		lines = []string{text.Cut(words, room)}
 	}
-	out := make([]string, 0, len(lines))
-	for i, t := range lines {
-		if i > 0 {
-			lead = text.Spaces(text.Width(lead))
-		}
-		out = append(out, v.T.S(theme.Dim, lead)+v.T.S(token, t))
-	}
-	return out
+	return widget.Hang(v.T.S(theme.Dim, lead), v.Style(token, lines))
 }
 
 // longEvidence shows a line in full, wrapped.
@@ -242,12 +231,7 @@ func (v evidenceView) pairs(w int, list ...string) []string {
 		if v.P.Has("ui.fact." + label) {
 			label = v.P.T("ui.fact." + label)
 		}
-		for j, l := range text.Wrap(text.Clean(list[i+1]), max(10, w-26)) {
-			if j > 0 {
-				label = ""
-			}
-			out = append(out, "  "+v.T.S(theme.Dim, text.Left(label, 22))+"  "+l)
-		}
+		out = append(out, widget.Hang("  "+v.T.S(theme.Dim, text.Left(label, 22))+"  ", text.Wrap(text.Clean(list[i+1]), max(10, w-26)))...)
 	}
 	return out
 }

@@ -130,11 +130,7 @@ func (v runView) renderWork(w, h int) []string {
 	switch {
 	case panes == 1 && w >= splitWidth && gridHeight < full && h >= minGridHeight:
 		gridWidth := min(w/2, v.measureTitles()+2*len(v.panes)+1+widget.PanelFrame)
-		lines := v.renderGrid(gridWidth, h)
-		for y, line := range v.renderPanes(1, w-gridWidth, h) {
-			lines[y] += line
-		}
-		return append(tabs, lines...)
+		return append(tabs, widget.Beside(v.renderGrid(gridWidth, h), v.renderPanes(1, w-gridWidth, h))...)
 	case h-gridHeight >= minPaneHeight+2:
 		return slices.Concat(v.renderGrid(w, gridHeight), tabs, v.renderPanes(panes, w, h-gridHeight))
 	}

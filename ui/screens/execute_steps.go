@@ -38,13 +38,7 @@ func (e *Execute) stepDetail(step engine.StepSummary, x *scripts, w int) []strin
 		if c.Exit != nil {
 			exit = s.P.T("ui.execute.exit", "code", *c.Exit)
 		}
-		for j, l := range text.Wrap(text.Clean(x.named(c.Line)), max(20, w-10)) {
-			lead := "        "
-			if j == 0 {
-				lead = "      $ "
-			}
-			out = append(out, s.T.S(theme.Dim, lead)+s.T.S(theme.Command, l))
-		}
+		out = append(out, widget.Hang(s.T.S(theme.Dim, "      $ "), s.paint().WrapText(theme.Command, text.Clean(x.named(c.Line)), max(20, w-10)))...)
 		out = append(out, text.Cut("        "+s.T.S(theme.Dim, exit), w))
 	}
 	if step.Error != "" {

@@ -126,12 +126,7 @@ func (g *Grade) parts(title string, parts []drills.Part, w int) []string {
 			token = theme.Warn
 		}
 		points := text.Right(s.P.T("drill.grade.points", "n", p.Points, "of", p.Of), 9)
-		for i, l := range text.WrapMax(s.P.S(p.What)+": "+s.P.S(p.Why), min(w, widget.Readable)-13, 3) {
-			if i > 0 {
-				points = text.Spaces(9)
-			}
-			out = append(out, "  "+s.T.S(token, points)+"  "+l)
-		}
+		out = append(out, widget.Hang("  "+s.T.S(token, points)+"  ", text.WrapMax(s.P.S(p.What)+": "+s.P.S(p.Why), min(w, widget.Readable)-13, 3))...)
 	}
 	return out
 }

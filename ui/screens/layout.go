@@ -86,22 +86,5 @@ func dropOptional(h int, blocks []block) []block {
 	return blocks
 }
 
-// columns puts two blocks of lines side by side, the left one lw wide.
-func columns(left, right []string, lw, gap int) []string {
-	n := max(len(left), len(right))
-	out := make([]string, n)
-	for i := range out {
-		l, r := "", ""
-		if i < len(left) {
-			l = left[i]
-		}
-		if i < len(right) {
-			r = right[i]
-		}
-		out[i] = text.Left(l, lw) + text.Spaces(gap) + r
-	}
-	return out
-}
-
 // paint returns what renders text in the session's language and theme.
 func (s *Session) paint() widget.Painter { return widget.Painter{Kit: s.Kit} }

@@ -61,7 +61,7 @@ func (r *Report) Update(m tea.Msg) tea.Cmd {
 	}
 	r.planning = false
 	if t.plan.err != nil {
-		r.s.Open(refusal(r.s, msg.M("ui.choose.plan-failed", "procedure", procedureName(t.plan.req.Procedure)), t.plan.err))
+		r.s.Open(t.plan.explainFailure(r.s))
 		return nil
 	}
 	return r.s.Push(NewReview(r.s, t.plan.plan, t.plan.req))
@@ -69,13 +69,7 @@ func (r *Report) Update(m tea.Msg) tea.Cmd {
 
 // startable are the things to do that a procedure can begin.
 func (r *Report) startable() []backend.Todo {
-	var out []backend.Todo
-	for _, t := range r.report.Todo {
-		if canStart(t) {
-			out = append(out, t)
-		}
-	}
-	return out
+	return slices.DeleteFunc(slices.Clone(r.report.Todo), func(t backend.Todo) bool { return !canStart(t) })
 }
 
 // Keys implements Screen.
@@ -155,8 +149,7 @@ func (r *Report) plan(t backend.Todo, deleteNodes []string) tea.Cmd {
 	req := backend.PlanRequest{Procedure: t.Procedure, Nodes: t.Nodes, Run: t.Run, DeleteNodes: deleteNodes}
 	run := r.run
 	return r.s.Do(func(ctx context.Context) tea.Msg {
-		plan, err := r.s.Back.Plan(ctx, req)
-		return todoPlanned{run: run, plan: planned{plan: plan, err: err, req: req}}
+		return todoPlanned{run, requestPlan(ctx, r.s.Back, req)}
 	})
 }
 

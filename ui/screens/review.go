@@ -77,7 +77,7 @@ func (r *Review) Update(m tea.Msg) tea.Cmd {
 		}
 		r.again = false
 		if m.err != nil {
-			r.s.Open(refusal(r.s, msg.M("ui.choose.plan-failed", "procedure", procedureName(r.req.Procedure)), m.err))
+			r.s.Open(m.explainFailure(r.s))
 			return nil
 		}
 		r.plan, r.source = m.plan, findSource(m.plan, r.req)
@@ -96,10 +96,7 @@ func (r *Review) Update(m tea.Msg) tea.Cmd {
 }
 
 // replanned is the answer to planning again.
-type replanned struct {
-	plan engine.Plan
-	err  error
-}
+type replanned struct{ planned }
 
 // blocks sorts the findings that stop the plan: those that nothing overrides,
 // and those that a typed phrase does.
@@ -213,10 +210,7 @@ func (r *Review) replan() tea.Cmd {
 	}
 	r.again = true
 	req := r.req
-	return r.s.Do(func(ctx context.Context) tea.Msg {
-		plan, err := r.s.Back.Plan(ctx, req)
-		return replanned{plan: plan, err: err}
-	})
+	return r.s.Do(func(ctx context.Context) tea.Msg { return replanned{requestPlan(ctx, r.s.Back, req)} })
 }
 
 // confirm asks for what the plan needs: each override's phrase, the cluster's

@@ -33,11 +33,7 @@ func (v planView) renderSteps(w, h int) []string {
 		return v.renderGrid(w, h)
 	}
 	left := min(w*45/100, 80)
-	lines := v.renderGrid(left, h)
-	for i, line := range v.renderDetail(w-left, h, v.open) {
-		lines[i] += line
-	}
-	return lines
+	return widget.Beside(v.renderGrid(left, h), v.renderDetail(w-left, h, v.open))
 }
 
 // renderGrid returns a panel with a row for each step and a column for each node. The top border names the nodes.

@@ -72,7 +72,7 @@ func (p *space) Update(m tea.Msg) tea.Cmd {
 			return nil
 		}
 		if m.err != nil {
-			p.s.Open(refusal(p.s, msg.M("ui.choose.plan-failed", "procedure", procedureName(m.req.Procedure)), m.err))
+			p.s.Open(m.explainFailure(p.s))
 			return nil
 		}
 		return p.s.ShowPlan(m.plan, m.req)
@@ -103,10 +103,7 @@ func (p *space) Press(press keys.Press) tea.Cmd {
 		}
 		p.planning = true
 		request := backend.PlanRequest{Procedure: etcdops.ProcedureDefrag}
-		return p.s.Do(func(ctx context.Context) tea.Msg {
-			plan, err := p.s.Back.Plan(ctx, request)
-			return defragPlanned{planned{req: request, plan: plan, err: err}}
-		})
+		return p.s.Do(func(ctx context.Context) tea.Msg { return defragPlanned{requestPlan(ctx, p.s.Back, request)} })
 	}
 	return nil
 }

@@ -88,7 +88,7 @@ func (p *taskScreen) renderComparison(given string, right []string, w int) []str
 }
 
 func (p *taskScreen) renderStatus(mark theme.Mark, token theme.Token, m msg.Msg, w int) []string {
-	lead := p.s.T.S(token, p.s.T.Glyph(mark)) + " "
+	lead := widget.Painter{Kit: p.s.Kit}.FormatMark(mark, token)
 	return widget.Hang(lead, renderText(p.s, token, m, w-text.Width(lead)))
 }
 

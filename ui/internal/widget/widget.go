@@ -120,3 +120,11 @@ func JoinBlocks(blocks ...[]string) []string {
 	}
 	return lines
 }
+
+// Beside returns the lines of two panels of one height side by side.
+func Beside(left, right []string) []string {
+	for y := range min(len(left), len(right)) {
+		left[y] += right[y]
+	}
+	return left
+}
