@@ -173,9 +173,7 @@ func (e *Execute) Update(m tea.Msg) tea.Cmd {
 			e.at = m.Index
 		}
 	case rollbackPlanned:
-		if e.undoing && m.run == e.run.ID() {
-			return e.reviewRollback(m)
-		}
+		return e.reviewRollback(m)
 	case Started:
 		if e.resuming {
 			return e.goOn(m)
@@ -343,6 +341,9 @@ func (e *Execute) rollBack() tea.Cmd {
 
 // reviewRollback shows it, above a fresh diagnosis.
 func (e *Execute) reviewRollback(m rollbackPlanned) tea.Cmd {
+	if !e.undoing || m.run != e.run.ID() {
+		return nil
+	}
 	e.undoing = false
 	if m.plan.err != nil {
 		e.s.Open(refusal(e.s, msg.M("rollback.no-plan"), m.plan.err))
