@@ -248,11 +248,13 @@ func (v runDetails) listRecords() []fact {
 func renderFacts(p widget.Painter, facts []fact, w int) []string {
 	width := p.MeasureLabels("ui.history.fact.outage", "ui.history.fact.lost", "ui.history.fact.started", "ui.history.fact.steps", "ui.history.fact.files")
 	var lines []string
-	for i, f := range facts {
+	previous := ""
+	for _, f := range facts {
 		label := p.P.T(f.label)
-		if i > 0 && f.label == facts[i-1].label {
+		if f.label == previous {
 			label = ""
 		}
+		previous = f.label
 		if f.value != "" {
 			lines = append(lines, widget.Hang(p.T.S(theme.Dim, text.Left(label, width)), p.WrapText(f.token, f.value, w-width))...)
 		}
