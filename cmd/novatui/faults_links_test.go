@@ -39,7 +39,7 @@ func TestFaultAnotherMachine(t *testing.T) {
 	if status == 0 || !strings.HasPrefix(begun[len(begun)-1], "stop/") && !strings.HasPrefix(begun[len(begun)-1], "remove/") {
 		t.Fatalf("exit status %d, begun %v\n%s", status, begun, stderr)
 	}
-	if !strings.Contains(stderr, "master-2") || !strings.Contains(stderr, "machine") {
+	if !strings.Contains(stderr, "master-2") || !strings.Contains(stderr, "not the same node") {
 		t.Errorf("the words do not say that it is another machine:\n%s", stderr)
 	}
 	aside, _ := filepath.Glob(filepath.Join(filepath.Dir(filepath.Dir(id)), "var", "lib", "etcd.*"))
