@@ -5,7 +5,6 @@ import (
 	"crypto/sha256"
 	"crypto/tls"
 	"crypto/x509"
-	"encoding/binary"
 	"encoding/hex"
 	"fmt"
 	"slices"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops/internal/etcdconf"
 	"github.com/novatui/novatui/etcdops/internal/nodeops"
+	"github.com/novatui/novatui/internal/format/boltformat"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 )
@@ -386,14 +386,14 @@ func parseDir(text []byte) DirFacts {
 }
 
 // usedBytes reads the meta page of a database, given in hexadecimal: its size up to
-// the last page in use (bbolt, internal/common/meta.go: magic, version, page size,
-// flags, root bucket, free list, high water mark).
+// the last page in use.
 func usedBytes(page string) int64 {
 	b, err := hex.DecodeString(page)
-	if err != nil || len(b) < 48 || binary.LittleEndian.Uint32(b) != 0xED0CDAED {
+	meta := boltformat.Meta(b)
+	if err != nil || !meta.HasMagic() {
 		return 0
 	}
-	pages, size := binary.LittleEndian.Uint64(b[40:]), binary.LittleEndian.Uint32(b[8:])
+	pages, size := meta.HighWater(), meta.PageSize()
 	if pages > 1<<40 || size > 1<<20 {
 		return 0
 	}

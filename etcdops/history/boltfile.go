@@ -1,14 +1,13 @@
 package history
 
 import (
-	"encoding/binary"
 	"errors"
 	"fmt"
-	"hash/fnv"
 	"os"
 	"syscall"
 
 	"github.com/novatui/novatui/internal/format/backupfile"
+	"github.com/novatui/novatui/internal/format/boltformat"
 )
 
 // A database file of etcd is one of bbolt. The library that etcd has for it is made for whoever
@@ -19,26 +18,6 @@ import (
 // Reading without the lock is safe as long as etcd has not written since: a page that can be
 // reached from the newest meta page is not written to before the next one is in place. Whoever
 // reads asks unchanged afterwards.
-
-// The format of bbolt's pages (internal/common: page.go, meta.go, bucket.go).
-const (
-	boltMagic   = backupfile.BoltMagic
-	boltVersion = 2
-
-	pageHeader    = 16
-	elementSize   = 16
-	metaSize      = 64 // up to the checksum at its end
-	branchPage    = 0x01
-	leafPage      = 0x02
-	metaPage      = 0x04
-	freelistPage  = 0x10
-	noFreelist    = 1<<64 - 1
-	bucketElement = 0x01
-	bucketHeader  = 16
-	deepest       = 40
-	smallestPage  = backupfile.MinPageSize
-	largestPage   = backupfile.MaxPageSize
-)
 
 // Errors that say why a file is no copy of etcd's data.
 var (
@@ -80,14 +59,15 @@ func (b *boltFile) mapIt() error {
 	if !info.Mode().IsRegular() {
 		return errNoDatabase
 	}
-	if info.Size() < 2*smallestPage {
+	if info.Size() < 2*boltformat.MinPageSize {
 		return errTorn
 	}
 	b.data, err = syscall.Mmap(int(b.file.Fd()), 0, int(info.Size()), syscall.PROT_READ, syscall.MAP_SHARED) //nolint:gosec // a descriptor
 	if err != nil {
 		return fmt.Errorf("mapping a database into memory: %w", err)
 	}
-	if b.boltMeta, err = newestMeta(b.data); err == nil && b.high > uint64(len(b.data))/b.page {
+	b.boltMeta, err = newestMeta(b.data)
+	if err == nil && b.high > uint64(len(b.data))/b.page {
 		err = errTorn
 	}
 	if err != nil {
@@ -110,10 +90,11 @@ func (b *boltFile) unchanged() bool {
 // newestMeta reads the two meta pages and takes the one that was written last.
 func newestMeta(data []byte) (boltMeta, error) {
 	var best boltMeta
-	for size := uint64(smallestPage); size <= largestPage; size *= 2 {
-		for _, at := range []uint64{0, size} {
-			if m, ok := metaAt(data, at); ok && m.page == size && (best.page == 0 || m.tx > best.tx) {
-				best = m
+	for size := boltformat.MinPageSize; size <= boltformat.MaxPageSize; size *= 2 {
+		for _, offset := range []int{0, size} {
+			m := boltformat.FindMeta(data, offset)
+			if m.IsValid() && int(m.PageSize()) == size && (best.page == 0 || m.Transaction() > best.tx) {
+				best = boltMeta{page: uint64(size), root: m.Root(), freelist: m.Freelist(), high: m.HighWater(), tx: m.Transaction()}
 			}
 		}
 	}
@@ -121,26 +102,4 @@ func newestMeta(data []byte) (boltMeta, error) {
 		return best, fmt.Errorf("%w: no valid meta page", errDamaged)
 	}
 	return best, nil
-}
-
-func metaAt(data []byte, at uint64) (boltMeta, bool) {
-	le := binary.LittleEndian
-	if at+pageHeader+metaSize > uint64(len(data)) {
-		return boltMeta{}, false
-	}
-	m := data[at+pageHeader:][:metaSize]
-	sum := fnv.New64a()
-	_, _ = sum.Write(m[:metaSize-8])
-	if le.Uint32(m) != boltMagic || le.Uint32(m[4:]) != boltVersion || le.Uint64(m[metaSize-8:]) != sum.Sum64() {
-		return boltMeta{}, false
-	}
-	return boltMeta{page: uint64(le.Uint32(m[8:])), root: le.Uint64(m[16:]), freelist: le.Uint64(m[32:]), high: le.Uint64(m[40:]), tx: le.Uint64(m[48:])}, true
-}
-
-// part is data[at:at+n], checked.
-func part(data []byte, at, n uint64) ([]byte, error) {
-	if at > uint64(len(data)) || n > uint64(len(data))-at {
-		return nil, errDamaged
-	}
-	return data[at : at+n], nil
 }

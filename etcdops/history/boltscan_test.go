@@ -16,6 +16,8 @@ import (
 	"testing"
 
 	"go.etcd.io/bbolt"
+
+	"github.com/novatui/novatui/internal/format/boltformat"
 )
 
 // checkerEnv makes the test binary the oracle: bbolt's own check, in a process of its own because it crashes on some files.
@@ -127,23 +129,27 @@ var pageFaults = []struct {
 		at := 512 * (1 + random.IntN(7))
 		copy(page[at:], other[at:])
 	}},
-	{"bit in the header", func(random *rand.Rand, page, _ []byte) { page[random.IntN(pageHeader)] ^= 1 << random.IntN(8) }},
+	{"bit in the header", func(random *rand.Rand, page, _ []byte) {
+		page[random.IntN(boltformat.HeaderSize)] ^= 1 << random.IntN(8)
+	}},
 	{"bit in an element", func(random *rand.Rand, page, _ []byte) {
-		page[pageHeader+random.IntN(elementSize*int(max(1, min(pageCount(page), 200))))] ^= 1 << random.IntN(8)
+		page[boltformat.HeaderSize+random.IntN(boltformat.ElementSize*max(1, min(boltformat.Page(page).Count(), 200)))] ^= 1 << random.IntN(8)
 	}},
 	{"fewer elements", func(_ *rand.Rand, page, _ []byte) {
-		binary.LittleEndian.PutUint16(page[10:], uint16(pageCount(page)/2))
+		binary.LittleEndian.PutUint16(page[10:], uint16(boltformat.Page(page).Count()/2))
 	}},
-	{"child referenced twice", func(_ *rand.Rand, page, _ []byte) { copy(page[pageHeader+elementSize+8:][:8], page[pageHeader+8:]) }},
-	{"child is another page", func(_ *rand.Rand, page, other []byte) { copy(page[pageHeader+8:][:8], other) }},
+	{"child referenced twice", func(_ *rand.Rand, page, _ []byte) {
+		copy(page[boltformat.HeaderSize+boltformat.ElementSize+8:][:8], page[boltformat.HeaderSize+8:])
+	}},
+	{"child is another page", func(_ *rand.Rand, page, other []byte) { copy(page[boltformat.HeaderSize+8:][:8], other) }},
 }
 
 // pagesByType returns the ids of the pages that have a header, stale ones too.
 func pagesByType(db []byte, size int) (groups [][]int) {
-	for _, kind := range []uint16{leafPage, branchPage, metaPage, freelistPage} {
+	for _, kind := range []uint16{boltformat.LeafPage, boltformat.BranchPage, boltformat.MetaPage, boltformat.FreelistPage} {
 		var ids []int
 		for id := range len(db) / size {
-			if page := db[id*size:]; binary.LittleEndian.Uint64(page) == uint64(id) && pageType(page) == kind {
+			if page := db[id*size:]; binary.LittleEndian.Uint64(page) == uint64(id) && boltformat.Page(page).Type() == kind {
 				ids = append(ids, id)
 			}
 		}
@@ -202,7 +208,7 @@ func TestVerifyRejectsWhatBoltCheckRejects(t *testing.T) {
 func TestCorruptMemberDatabaseIsNotListedAsIntact(t *testing.T) {
 	intact, size := sample(t), os.Getpagesize()
 	branch := pagesByType(intact, size)[1][0] * size
-	child := func(i int) int { return branch + pageHeader + i*elementSize + 8 }
+	child := func(i int) int { return branch + boltformat.HeaderSize + i*boltformat.ElementSize + 8 }
 	leaf := func(i int) int { return int(binary.LittleEndian.Uint64(intact[child(i):])) * size }
 	for want, inject := range map[string]func(db []byte){
 		"is referenced twice":   func(db []byte) { copy(db[child(2):][:8], intact[child(1):]) },

@@ -3,12 +3,13 @@ package history
 import (
 	"bytes"
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"runtime/debug"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/novatui/novatui/internal/format/boltformat"
 )
 
 // Revision is one revision of a key. Key and Value must not be kept.
@@ -29,18 +30,21 @@ type childPage struct {
 func ScanLive(ctx context.Context, path string, visit func(Revision)) (err error) {
 	for range attempts {
 		var b *boltFile
-		if b, err = openBolt(path); err != nil {
+		b, err = openBolt(path)
+		if err != nil {
 			break
 		}
 		listed := false
 		err = guardFault(func() error {
 			leaves, err := b.listKeyLeaves()
-			if listed = err == nil; !listed {
+			if err != nil {
 				return err
 			}
+			listed = true
 			return b.visitLeaves(ctx, leaves, visit)
 		})
-		if err = errors.Join(err, b.close()); listed {
+		err = errors.Join(err, b.close())
+		if listed {
 			break
 		}
 	}
@@ -65,13 +69,16 @@ func guardFault(read func() error) (err error) {
 }
 
 // pageAt returns a page with its overflow pages, if it has that id and type.
-func (b *boltFile) pageAt(id uint64, kind uint16) ([]byte, bool) {
+func (b *boltFile) pageAt(id uint64, kind uint16) (boltformat.Page, bool) {
 	if id >= b.high {
 		return nil, false
 	}
-	le, head := binary.LittleEndian, b.data[id*b.page:]
-	page, err := part(b.data, id*b.page, (uint64(le.Uint32(head[12:]))+1)*b.page)
-	return page, err == nil && le.Uint64(page) == id && pageType(page) == kind
+	page := b.locatePage(id)
+	size := (uint64(page.Overflow()) + 1) * b.page
+	if size > uint64(len(page)) {
+		return nil, false
+	}
+	return page[:size], page.ID() == id && page.Type() == kind
 }
 
 // listKeyLeaves returns the leaves of the bucket key. A bucket that is so small that it is stored inline has none.
@@ -82,13 +89,13 @@ func (b *boltFile) listKeyLeaves() ([]childPage, error) {
 	}
 	root, found := uint64(0), false
 	for _, top := range tops {
-		page, ok := b.pageAt(top.id, leafPage)
+		page, ok := b.pageAt(top.id, boltformat.LeafPage)
 		if !ok {
 			return nil, corruptPage(top.id, "is not a leaf")
 		}
-		err := scanLeaf(top.id, page, keyRange{}, func(isBucket bool, key, value []byte) error {
-			if isBucket && string(key) == bucketKey && len(value) >= bucketHeader {
-				root, found = binary.LittleEndian.Uint64(value), true
+		err := scanLeaf(top.id, page, boltformat.Range{}, func(isBucket bool, key, value []byte) error {
+			if isBucket && string(key) == bucketKey && len(value) >= boltformat.BucketHeaderSize {
+				root, found = boltformat.Bucket(value).Root(), true
 			}
 			return nil
 		})
@@ -108,17 +115,17 @@ func (b *boltFile) listKeyLeaves() ([]childPage, error) {
 // listLeaves walks a tree level by level. All leaves are at the same depth, so it reads only the first of them.
 func (b *boltFile) listLeaves(root uint64) ([]childPage, error) {
 	level := []childPage{{id: root}}
-	for range deepest {
-		if _, isLeaf := b.pageAt(level[0].id, leafPage); isLeaf {
+	for range boltformat.MaxDepth {
+		if _, isLeaf := b.pageAt(level[0].id, boltformat.LeafPage); isLeaf {
 			return level, nil
 		}
 		var below []childPage
 		for _, branch := range level {
-			page, ok := b.pageAt(branch.id, branchPage)
-			if !ok || uint64(len(below))+pageCount(page) > b.high {
+			page, ok := b.pageAt(branch.id, boltformat.BranchPage)
+			if !ok || uint64(len(below)+page.Count()) > b.high { //nolint:gosec // Both are counts.
 				return nil, corruptPage(branch.id, "is not a branch")
 			}
-			for i := range pageCount(page) {
+			for i := range page.Count() {
 				key, child, err := readBranchElement(branch.id, page, i)
 				if err != nil {
 					return nil, err
@@ -126,7 +133,8 @@ func (b *boltFile) listLeaves(root uint64) ([]childPage, error) {
 				below = append(below, childPage{child, bytes.Clone(key[:min(len(key), 64)])})
 			}
 		}
-		if level = below; len(level) == 0 {
+		level = below
+		if len(level) == 0 {
 			break
 		}
 	}
@@ -140,11 +148,11 @@ func (b *boltFile) visitLeaves(ctx context.Context, leaves []childPage, visit fu
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		keys := keyRange{min: leaf.first}
+		keys := boltformat.Range{Min: leaf.first}
 		if i+1 < len(leaves) {
-			keys.max = leaves[i+1].first
+			keys.Max = leaves[i+1].first
 		}
-		page, ok := b.pageAt(leaf.id, leafPage)
+		page, ok := b.pageAt(leaf.id, boltformat.LeafPage)
 		ok = ok && scanLeaf(leaf.id, page, keys, func(_ bool, key, value []byte) error {
 			r, err := parseRecord(key, value)
 			if err == nil && r.key != nil {
@@ -153,13 +161,16 @@ func (b *boltFile) visitLeaves(ctx context.Context, leaves []childPage, visit fu
 			return err
 		}) == nil
 		if !ok {
-			if tolerated--; b.unchanged() {
+			if b.unchanged() {
 				return corruptPage(leaf.id, "is not a valid leaf")
-			} else if tolerated < 0 {
+			}
+			tolerated--
+			if tolerated < 0 {
 				return errChanging
 			}
 		}
-		if mapped += uint64(len(page)) / b.page; mapped > releaseAfter {
+		mapped += uint64(len(page)) / b.page
+		if mapped > releaseAfter {
 			mapped = 0
 			_ = unix.Madvise(b.data, unix.MADV_DONTNEED) // only advice; the pages stay in the page cache
 		}

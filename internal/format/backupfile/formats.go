@@ -4,7 +4,6 @@ import (
 	"archive/tar"
 	"bytes"
 	"compress/bzip2"
-	"encoding/binary"
 	"errors"
 	"io"
 
@@ -14,19 +13,14 @@ import (
 	"github.com/pierrec/lz4/v4"
 	"github.com/ulikunitz/xz"
 	"github.com/ulikunitz/xz/lzma"
+
+	"github.com/novatui/novatui/internal/format/boltformat"
 )
 
-// The beginning of a bbolt file: two meta pages, each with its id, and the magic number and page size behind the page header.
 const (
-	BoltMagic   = 0xED0CDAED
-	MinPageSize = 1 << 10
-	MaxPageSize = 1 << 16
-
-	magicOffset    = 16
-	pageSizeOffset = 24
-	metaBytes      = 80
+	metaBytes = boltformat.HeaderSize + boltformat.MetaSize
 	// headBytes reaches the second meta page of any database.
-	headBytes = MaxPageSize + metaBytes
+	headBytes = boltformat.MaxPageSize + metaBytes
 )
 
 // maxWindow bounds the memory of a decoder. zstd and xz need no more at their highest presets.
@@ -117,15 +111,12 @@ func isTar(head []byte) bool {
 
 // isDatabase reports whether either of the first two pages is a meta page of bbolt.
 func isDatabase(head []byte) bool {
-	le := binary.LittleEndian
-	hasMagic := func(at int) bool {
-		return len(head) >= at+pageSizeOffset+4 && le.Uint32(head[at+magicOffset:]) == BoltMagic
-	}
-	if hasMagic(0) {
+	if boltformat.FindMeta(head, 0).HasMagic() {
 		return true
 	}
-	for page := MinPageSize; page <= MaxPageSize; page *= 2 {
-		if hasMagic(page) && le.Uint64(head[page:]) == 1 && int(le.Uint32(head[page+pageSizeOffset:])) == page {
+	for size := boltformat.MinPageSize; size <= boltformat.MaxPageSize; size *= 2 {
+		second := boltformat.FindMeta(head, size)
+		if second.HasMagic() && boltformat.Page(head[size:]).ID() == 1 && int(second.PageSize()) == size {
 			return true
 		}
 	}

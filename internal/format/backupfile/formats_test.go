@@ -11,6 +11,7 @@ import (
 
 	bolt "go.etcd.io/bbolt"
 
+	"github.com/novatui/novatui/internal/format/boltformat"
 	"github.com/novatui/novatui/internal/testkit"
 )
 
@@ -37,7 +38,7 @@ func TestDatabaseIsNotTakenForTar(t *testing.T) {
 	for txid := uint64(2); txid < 40_000; txid += 2 { // The first meta page has the even transactions.
 		binary.LittleEndian.PutUint64(file[txidOffset:], txid)
 		sum := fnv.New64a()
-		sum.Write(file[magicOffset:checksumOffset])
+		sum.Write(file[boltformat.HeaderSize:checksumOffset])
 		binary.LittleEndian.PutUint64(file[checksumOffset:], sum.Sum64())
 		if _, err := tar.NewReader(bytes.NewReader(file)).Next(); err != nil {
 			continue

@@ -7,6 +7,8 @@ import (
 	"io"
 	"slices"
 	"unicode/utf8"
+
+	"github.com/novatui/novatui/internal/format/boltformat"
 )
 
 // signatures are the first bytes of files that are not read.
@@ -91,7 +93,7 @@ func isErrorPage(head []byte) bool {
 }
 
 func isBase64Backup(head []byte) bool {
-	decoded := make([]byte, pageSizeOffset+4)
+	decoded := make([]byte, boltformat.HeaderSize+boltformat.MetaPrefixSize)
 	_, err := io.ReadFull(base64.NewDecoder(base64.StdEncoding, bytes.NewReader(head)), decoded)
 	return err == nil && beginsBackup(decoded)
 }

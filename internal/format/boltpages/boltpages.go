@@ -3,29 +3,14 @@
 package boltpages
 
 import (
-	"encoding/binary"
 	"fmt"
-	"hash/fnv"
 	"os"
 	"syscall"
 
-	"github.com/novatui/novatui/internal/format/backupfile"
+	"github.com/novatui/novatui/internal/format/boltformat"
 )
 
-// The format of bbolt's pages (internal/common: page.go, meta.go, bucket.go).
-const (
-	headerBytes       = 16
-	elementBytes      = 16
-	bucketHeaderBytes = 16
-	metaBytes         = 64
-	branchPage        = 0x01
-	leafPage          = 0x02
-	metaPage          = 0x04
-	bucketElement     = 0x01
-	usualPageSize     = 4096
-)
-
-var little = binary.LittleEndian
+const usualPageSize = 4096
 
 // File is the content of a bbolt file.
 type File struct {
@@ -71,7 +56,7 @@ func Map(path string) (data []byte, unmap func(), err error) {
 // New takes the page size with which most pages have their own number, so that it needs no meta page.
 func New(data []byte) File {
 	best, most := File{data, usualPageSize}, 0
-	for size := backupfile.MinPageSize; size <= backupfile.MaxPageSize; size *= 2 {
+	for size := boltformat.MinPageSize; size <= boltformat.MaxPageSize; size *= 2 {
 		f, headers := File{data, size}, 0
 		for id := 1; id < f.CountPages(); id++ {
 			if f.HasHeader(id) {
@@ -86,16 +71,18 @@ func New(data []byte) File {
 }
 
 // CountPages returns the number of pages whose header is within the file.
-func (f File) CountPages() int { return (len(f.Data) + f.PageSize - headerBytes) / f.PageSize }
+func (f File) CountPages() int {
+	return (len(f.Data) + f.PageSize - boltformat.HeaderSize) / f.PageSize
+}
 
 // HasHeader reports whether a page begins with its own number and a type. An overflow page does not.
 func (f File) HasHeader(id int) bool {
 	if id < 0 || id >= f.CountPages() {
 		return false
 	}
-	header := f.Data[id*f.PageSize:]
-	kind := little.Uint16(header[8:])
-	return little.Uint64(header) == uint64(id) && (kind == leafPage || kind == branchPage || kind == metaPage)
+	header := boltformat.Page(f.Data[id*f.PageSize:])
+	kind := header.Type()
+	return header.ID() == uint64(id) && (kind == boltformat.LeafPage || kind == boltformat.BranchPage || kind == boltformat.MetaPage)
 }
 
 // ReadPage returns a leaf or a branch.
@@ -104,28 +91,30 @@ func (f File) ReadPage(id int) (Page, bool) {
 		return Page{}, false
 	}
 	offset := id * f.PageSize
-	return f.parsePage(offset, offset+(int(little.Uint32(f.Data[offset+12:]))+1)*f.PageSize)
+	return f.parsePage(offset, offset+(int(boltformat.Page(f.Data[offset:]).Overflow())+1)*f.PageSize)
 }
 
 // parsePage relies on bbolt leaving no byte between the elements: a corrupt table hardly ever adds up.
 func (f File) parsePage(offset, limit int) (Page, bool) {
-	kind, count := little.Uint16(f.Data[offset+8:]), int(little.Uint16(f.Data[offset+10:]))
-	p := Page{IsLeaf: kind == leafPage, Offset: offset, End: offset + headerBytes + count*elementBytes}
-	if p.End > min(limit, len(f.Data)) || !p.IsLeaf && (kind != branchPage || count == 0) {
+	page := boltformat.Page(f.Data[offset:])
+	kind, count := page.Type(), page.Count()
+	p := Page{IsLeaf: kind == boltformat.LeafPage, Offset: offset, End: offset + boltformat.HeaderSize + count*boltformat.ElementSize}
+	if p.End > min(limit, len(f.Data)) || !p.IsLeaf && (kind != boltformat.BranchPage || count == 0) {
 		return Page{}, false
 	}
 	for i := range count {
-		at := offset + headerBytes + i*elementBytes
-		field := func(n int) int { return int(little.Uint32(f.Data[at+4*n:])) }
-		e, keyBytes, valueBytes := Element{Offset: at + field(0), child: little.Uint64(f.Data[at+8:])}, field(1), 0
+		at, child, _ := page.ReadBranchElement(i) // The table is within the file.
 		if p.IsLeaf {
-			e, keyBytes, valueBytes = Element{Offset: at + field(1), IsBucket: field(0) == bucketElement}, field(2), field(3)
+			at, _ = page.ReadLeafElement(i)
+			child = 0
 		}
-		if e.Offset != p.End || keyBytes == 0 || keyBytes+valueBytes > limit-p.End {
+		e := Element{Offset: offset + at.Start, IsBucket: at.Flags == boltformat.BucketFlag, child: child}
+		if e.Offset != p.End || at.KeyEnd == at.Start || offset+at.End > limit {
 			return Page{}, false
 		}
-		if p.End += keyBytes + valueBytes; p.End <= len(f.Data) {
-			e.Key, e.Value = f.Data[e.Offset:][:keyBytes:keyBytes], f.Data[e.Offset+keyBytes:p.End:p.End]
+		p.End = offset + at.End
+		if at.End <= len(page) {
+			e.Key, e.Value = page[at.Start:at.KeyEnd:at.KeyEnd], page[at.KeyEnd:at.End:at.End]
 		}
 		p.Elements = append(p.Elements, e)
 	}
@@ -136,14 +125,9 @@ func (f File) parsePage(offset, limit int) (Page, bool) {
 func (f File) FindRoot() (root int) {
 	var newest uint64
 	for id := range 2 {
-		at := id*f.PageSize + headerBytes
-		if at+metaBytes > len(f.Data) {
-			break
-		}
-		meta, sum := f.Data[at:at+metaBytes], fnv.New64a()
-		_, _ = sum.Write(meta[:metaBytes-8])
-		if transaction := little.Uint64(meta[48:]); little.Uint64(meta[metaBytes-8:]) == sum.Sum64() && transaction >= newest {
-			root, newest = f.toPageID(little.Uint64(meta[16:])), transaction
+		meta := boltformat.FindMeta(f.Data, id*f.PageSize)
+		if meta.IsIntact() && meta.Transaction() >= newest {
+			root, newest = f.toPageID(meta.Root()), meta.Transaction()
 		}
 	}
 	return root

@@ -1,26 +1,19 @@
 package boltpages
 
-import "bytes"
+import (
+	"bytes"
 
-// maxDepth is far above that of any tree that bbolt builds.
-const maxDepth = 40
-
-// Range is the keys from Min on and below Max. nil is no limit.
-type Range struct{ Min, Max []byte }
-
-// Contains reports whether a key is within the range.
-func (r Range) Contains(key []byte) bool {
-	return bytes.Compare(key, r.Min) >= 0 && (r.Max == nil || bytes.Compare(key, r.Max) < 0)
-}
+	"github.com/novatui/novatui/internal/format/boltformat"
+)
 
 // Visitor gets the parts of a tree in the order of their keys.
 type Visitor struct {
 	// IsKey reports whether a branch may have this key.
 	IsKey func([]byte) bool
 	// Leaf gets a leaf and the keys that it may have.
-	Leaf func(Page, Range)
+	Leaf func(Page, boltformat.Range)
 	// Hole gets the keys of a subtree that cannot be read.
-	Hole func(Range)
+	Hole func(boltformat.Range)
 }
 
 type walker struct {
@@ -30,40 +23,43 @@ type walker struct {
 }
 
 // WalkPage visits the tree below a page.
-func (f File) WalkPage(id int, v Visitor) { walker{f, v, map[int]bool{}}.walk(id, Range{}, 0) }
+func (f File) WalkPage(id int, v Visitor) {
+	walker{f, v, map[int]bool{}}.walk(id, boltformat.Range{}, 0)
+}
 
 // WalkBucket visits the tree of a bucket.
 func (f File) WalkBucket(bucket Element, v Visitor) {
-	if !bucket.IsBucket || len(bucket.Value) < bucketHeaderBytes {
-		v.Hole(Range{})
+	if !bucket.IsBucket || len(bucket.Value) < boltformat.BucketHeaderSize {
+		v.Hole(boltformat.Range{})
 		return
 	}
-	if root := little.Uint64(bucket.Value); root != 0 {
+	if root := boltformat.Bucket(bucket.Value).Root(); root != 0 {
 		f.WalkPage(f.toPageID(root), v)
 		return
 	}
 	start := bucket.Offset + len(bucket.Key)
-	if end := start + len(bucket.Value); len(bucket.Value) >= bucketHeaderBytes+headerBytes {
-		if inline, ok := f.parsePage(start+bucketHeaderBytes, end); ok && inline.IsLeaf && inline.End == end {
-			v.Leaf(inline, Range{})
+	if end := start + len(bucket.Value); len(bucket.Value) >= boltformat.BucketHeaderSize+boltformat.HeaderSize {
+		if inline, ok := f.parsePage(start+boltformat.BucketHeaderSize, end); ok && inline.IsLeaf && inline.End == end {
+			v.Leaf(inline, boltformat.Range{})
 			return
 		}
 	}
-	v.Hole(Range{})
+	v.Hole(boltformat.Range{})
 }
 
-func (w walker) walk(id int, keys Range, depth int) {
+func (w walker) walk(id int, keys boltformat.Range, depth int) {
 	page, ok := w.ReadPage(id)
-	if !ok || w.visited[id] || depth > maxDepth || !w.fits(page, keys) {
+	if !ok || w.visited[id] || depth > boltformat.MaxDepth || !w.fits(page, keys) {
 		w.Hole(keys)
 		return
 	}
-	if w.visited[id] = true; page.IsLeaf {
+	w.visited[id] = true
+	if page.IsLeaf {
 		w.Leaf(page, keys)
 		return
 	}
 	for i, e := range page.Elements {
-		below := Range{e.Key, keys.Max}
+		below := boltformat.Range{Min: e.Key, Max: keys.Max}
 		if i+1 < len(page.Elements) {
 			below.Max = page.Elements[i+1].Key
 		}
@@ -73,7 +69,7 @@ func (w walker) walk(id int, keys Range, depth int) {
 
 // fits reports whether a page is the one that its parent means. A parent repeats the first key of each child, which
 // gives away most pages whose last write was lost.
-func (w walker) fits(page Page, keys Range) bool {
+func (w walker) fits(page Page, keys boltformat.Range) bool {
 	if keys.Min != nil && (len(page.Elements) == 0 || !bytes.Equal(page.Elements[0].Key, keys.Min)) {
 		return false
 	}

@@ -6,6 +6,7 @@ import (
 
 	"go.etcd.io/etcd/server/v3/storage/schema"
 
+	"github.com/novatui/novatui/internal/format/boltformat"
 	"github.com/novatui/novatui/internal/format/boltpages"
 )
 
@@ -81,7 +82,7 @@ func compareRecords(a, b *record) int {
 func (db *database) readLeaves() (leaves [][]*record) {
 	for id := 0; id < db.CountPages() && !db.isSnapshot; id++ {
 		if page, ok := db.ReadPage(id); ok && page.IsLeaf {
-			if records := slices.DeleteFunc(db.readLeaf(page, boltpages.Range{}, false), isNil); len(records) > 0 {
+			if records := slices.DeleteFunc(db.readLeaf(page, boltformat.Range{}, false), isNil); len(records) > 0 {
 				leaves = append(leaves, records)
 			}
 		}
@@ -148,7 +149,7 @@ func (t *tree) closePrevious(next int64) {
 	t.previous = nil
 }
 
-func (t *tree) addHole(keys boltpages.Range) {
+func (t *tree) addHole(keys boltformat.Range) {
 	first, _, _ := parseRevision(keys.Min)
 	t.closePrevious(first)
 	t.holes, t.last = append(t.holes, Span{first, findLastBefore(keys.Max)}), max(t.last, first)
@@ -166,7 +167,7 @@ func findLastBefore(limit []byte) int64 {
 	return revision - 1
 }
 
-func (t *tree) addLeaf(leaf boltpages.Page, keys boltpages.Range) {
+func (t *tree) addLeaf(leaf boltpages.Page, keys boltformat.Range) {
 	from, _, _ := parseRevision(keys.Min)
 	t.last = max(t.last, from)
 	records, inHole := t.db.readLeaf(leaf, keys, true), false

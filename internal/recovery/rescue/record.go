@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
+	"github.com/novatui/novatui/internal/format/boltformat"
 	"github.com/novatui/novatui/internal/format/boltpages"
 )
 
@@ -128,7 +129,7 @@ func (db *database) parseRecord(e boltpages.Element) *record {
 func (r *record) isWithinSector() bool { return r.offset/sectorBytes == (r.end-1)/sectorBytes }
 
 // readLeaf returns a record for each element of a leaf, or nil where it is corrupt.
-func (db *database) readLeaf(leaf boltpages.Page, keys boltpages.Range, inTree bool) []*record {
+func (db *database) readLeaf(leaf boltpages.Page, keys boltformat.Range, inTree bool) []*record {
 	records := make([]*record, len(leaf.Elements))
 	var previous []byte
 	for i, e := range leaf.Elements {

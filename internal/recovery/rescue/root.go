@@ -8,6 +8,7 @@ import (
 	"go.etcd.io/etcd/server/v3/storage/backend"
 	"go.etcd.io/etcd/server/v3/storage/schema"
 
+	"github.com/novatui/novatui/internal/format/boltformat"
 	"github.com/novatui/novatui/internal/format/boltpages"
 )
 
@@ -53,8 +54,8 @@ func collect(elements *[]boltpages.Element, intact *bool) boltpages.Visitor {
 	*intact = true
 	return boltpages.Visitor{
 		IsKey: func([]byte) bool { return true },
-		Hole:  func(boltpages.Range) { *intact = false },
-		Leaf: func(leaf boltpages.Page, keys boltpages.Range) {
+		Hole:  func(boltformat.Range) { *intact = false },
+		Leaf: func(leaf boltpages.Page, keys boltformat.Range) {
 			for _, e := range leaf.Elements {
 				if e.Key != nil && keys.Contains(e.Key) {
 					*elements = append(*elements, e)
