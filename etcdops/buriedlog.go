@@ -2,21 +2,19 @@ package etcdops
 
 import (
 	"cmp"
-	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"hash/crc32"
 	"strconv"
 	"strings"
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/server/v3/storage/wal"
 	"go.etcd.io/etcd/server/v3/storage/wal/walpb"
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/novatui/novatui/etcdops/internal/nodeops"
-	"github.com/novatui/novatui/remote/script"
+	"github.com/novatui/novatui/internal/format/raftlog"
 )
 
 // A member that was removed hears so from every member of its cluster, and stops itself (etcd
@@ -34,29 +32,19 @@ type RestoredLog struct {
 
 // ParseRestoredLog reads what StagedLog printed.
 func ParseRestoredLog(out []byte) (RestoredLog, error) {
-	end, err := ParseLogEnd(out)
+	end, tail, err := parseLogTail(out)
 	if err != nil {
 		return RestoredLog{}, err
 	}
-	o := probeOutput{parts: splitProbe(out, nodeops.LogMark)}
-	v := script.Answer(o.find("file"))
-	if v["from"] != "0" {
+	if tail.Offset != 0 {
 		return RestoredLog{}, errors.New("the restored WAL is implausibly long")
 	}
-	b, err := unpacked(o.find("tail"), v["gzip"] == "1")
-	if err != nil {
-		return RestoredLog{}, err
-	}
 	l := RestoredLog{File: end.File, ClusterID: end.ClusterID}
-	r := logReader{b: b, size: int64(len(b))}
-	for at := 0; int64(at) < end.Offset; {
-		rec, next, err := r.record(at)
-		if err != nil {
-			return l, fmt.Errorf("reading the restored log: %w", err)
-		}
-		l.records, at = append(l.records, rec), next
-	}
-	return l, nil
+	_, _, err = tail.ReadToEnd(0, 0, func(record *walpb.Record) error {
+		l.records = append(l.records, record)
+		return nil
+	})
+	return l, err
 }
 
 // Parts of a log, as WriteStagedLog takes them: a slot holds 8 KiB.
@@ -79,16 +67,16 @@ func (l RestoredLog) Bury(clusterID string, old []Member) ([LogParts]string, err
 	for _, rec := range l.records {
 		data := rec.GetData()
 		switch rec.GetType() {
-		case recordMetadata:
+		case wal.MetadataType:
 			var m etcdserverpb.Metadata
 			err = proto.Unmarshal(data, &m)
 			m.ClusterID = &id
 			data = w.marshal(&m)
-		case recordEntry:
+		case wal.EntryType:
 			var e raftpb.Entry
 			err = proto.Unmarshal(data, &e)
 			term, index = e.GetTerm(), e.GetIndex()
-		case recordState:
+		case wal.StateType:
 			var s raftpb.HardState
 			err = proto.Unmarshal(data, &s)
 			for _, m := range old {
@@ -129,9 +117,9 @@ func (w *logWriter) marshal(m proto.Message) []byte {
 }
 
 func (w *logWriter) record(kind int64, data []byte) {
-	w.crc = crc32.Update(w.crc, castagnoli, data)
+	w.crc = raftlog.UpdateCRC(w.crc, data)
 	crc := w.crc
-	w.out = append(w.out, framed(w.marshal(&walpb.Record{Type: &kind, Crc: &crc, Data: data}))...)
+	w.out = raftlog.AppendFramed(w.out, w.marshal(&walpb.Record{Type: &kind, Crc: &crc, Data: data}))
 }
 
 // removal writes the two entries of a member that joined and was removed. Its address does not
@@ -147,18 +135,8 @@ func (w *logWriter) removal(m Member, term uint64, index *uint64) {
 	} {
 		*index++
 		at := *index
-		w.record(recordEntry, w.marshal(&raftpb.Entry{Type: raftpb.EntryConfChange.Enum(), Term: &term, Index: &at, Data: w.marshal(change)}))
+		w.record(wal.EntryType, w.marshal(&raftpb.Entry{Type: raftpb.EntryConfChange.Enum(), Term: &term, Index: &at, Data: w.marshal(change)}))
 	}
-}
-
-// framed puts the length before a record, and fills it up to a multiple of 8.
-func framed(rec []byte) []byte {
-	field := uint64(len(rec))
-	if pad := (8 - len(rec)%8) % 8; pad > 0 {
-		field |= uint64(0x80|pad) << 56
-		rec = append(rec, make([]byte, pad)...)
-	}
-	return append(binary.LittleEndian.AppendUint64(nil, field), rec...)
 }
 
 // octal writes bytes as printf of every shell reads them.

@@ -6,9 +6,11 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"io"
 	"io/fs"
 	"os"
+	"slices"
 
 	"go.etcd.io/etcd/server/v3/storage/wal"
 	"go.etcd.io/etcd/server/v3/storage/wal/walpb"
@@ -65,10 +67,14 @@ type recordReader struct {
 	start   position
 }
 
-func (s segment) readRecords(from position) recordReader {
-	r := recordReader{wal.NewDecoder(section{bufio.NewReaderSize(s.readFrom(from.offset), readBuffer), s.info}), from}
+func newRecordReader(data section, from position) recordReader {
+	r := recordReader{wal.NewDecoder(data), from}
 	r.decoder.UpdateCRC(from.crc)
 	return r
+}
+
+func (s segment) readRecords(from position) recordReader {
+	return newRecordReader(section{bufio.NewReaderSize(s.readFrom(from.offset), readBuffer), s.info}, from)
 }
 
 // locateNext returns the position after the last record that was read.
@@ -130,13 +136,45 @@ func (s segment) isTorn(offset int64, cause error) bool {
 
 // tryRecords returns the position of the second record at an offset, if its checksum continues that of the first.
 func (s segment) tryRecords(offset int64) (second position, ok bool) {
-	var record walpb.Record
-	decoder := wal.NewDecoderAdvanced(true, section{s.readFrom(offset), s.info})
-	_ = decoder.Decode(&record) // Its checksum continues an unknown one. The decoder then keeps the record, and moves on.
-	if decoder.LastOffset() == 0 {
+	record, size := peekRecord(section{s.readFrom(offset), s.info})
+	if record == nil {
 		return position{}, false
 	}
-	second = position{s.Name(), offset + decoder.LastOffset(), record.GetCrc()}
-	decoder.UpdateCRC(second.crc)
-	return second, decoder.Decode(&record) == nil && record.GetType() != wal.CrcType && len(record.GetData()) > 0
+	second = position{s.Name(), offset + size, record.GetCrc()}
+	err := newRecordReader(section{s.readFrom(second.offset), s.info}, second).read(record)
+	return second, err == nil && record.GetType() != wal.CrcType && len(record.GetData()) > 0
+}
+
+// peekRecord returns the record with which data begins, or nil, and its size.
+func peekRecord(data section) (*walpb.Record, int64) {
+	var record walpb.Record
+	decoder := wal.NewDecoderAdvanced(true, data)
+	_ = decoder.Decode(&record) // Its checksum continues an unknown one. The decoder then keeps the record, and moves on.
+	if decoder.LastOffset() == 0 {
+		return nil, 0
+	}
+	return &record, decoder.LastOffset()
+}
+
+// parseFrame returns the size of a record with its frame and its padding.
+func parseFrame(word uint64) int64 {
+	size := frameBytes + word&(1<<56-1)
+	if word>>63 == 1 {
+		size += word >> 56 & 7
+	}
+	return int64(size) //nolint:gosec // It has 57 bits.
+}
+
+// AppendFramed appends an encoded record with its frame and its padding.
+func AppendFramed(segment, record []byte) []byte {
+	word, padding := uint64(len(record)), (frameBytes-len(record)%frameBytes)%frameBytes
+	if padding > 0 {
+		word |= uint64(0x80|padding) << 56
+	}
+	return slices.Concat(binary.LittleEndian.AppendUint64(segment, word), record, make([]byte, padding))
+}
+
+// UpdateCRC returns the checksum of a record with this data, after one with the checksum crc.
+func UpdateCRC(crc uint32, data []byte) uint32 {
+	return crc32.Update(crc, crc32.MakeTable(crc32.Castagnoli), data)
 }

@@ -93,9 +93,12 @@ type WAL struct {
 
 var segmentName = regexp.MustCompile(`^[0-9a-f]{16}-([0-9a-f]{16})\.wal$`)
 
+// IsSegment reports whether a name is that of a WAL's file.
+func IsSegment(name string) bool { return segmentName.MatchString(name) }
+
 // SelectSegments returns the names of a WAL's files, in their order, without those that end before an index.
 func SelectSegments(names []string, index uint64) []string {
-	names = slices.DeleteFunc(slices.Sorted(slices.Values(names)), func(name string) bool { return !segmentName.MatchString(name) })
+	names = slices.DeleteFunc(slices.Sorted(slices.Values(names)), func(name string) bool { return !IsSegment(name) })
 	for len(names) > 1 && ParseFirstIndex(names[1]) <= index {
 		names = names[1:]
 	}
