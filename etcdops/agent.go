@@ -65,12 +65,7 @@ func (p *NodePrograms) InspectSnapshot(ctx context.Context, conn remote.Conn, h 
 	if err != nil || x.Problem == history.ProblemAbsent {
 		return s, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, owner.Timeout)
-	defer cancel()
-	res, err := conn.Run(ctx, owner, remote.Streams{})
-	if err == nil {
-		err = res.Check(s.Node, owner)
-	}
+	res, err := runChecked(ctx, conn, s.Node, owner)
 	if err != nil {
 		return s, fmt.Errorf("inspecting %s: %w", file, err)
 	}

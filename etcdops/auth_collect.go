@@ -14,19 +14,6 @@ import (
 // UseLogin gives the collector the credentials for an etcd with authentication. Call it before Collect.
 func (c *Collector) UseLogin(l *Login) { c.login = l }
 
-// promptForLogin asks for a password where one is needed, and reports whether to collect again with it.
-func (c *Collector) promptForLogin(ctx context.Context, a AuthFacts) bool {
-	if !c.login.prompt(ctx, a) {
-		return false
-	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for _, e := range c.clients {
-		e.setGrant(grant{})
-	}
-	return true
-}
-
 // askedNode is a node whose etcd responded, if only with a refusal.
 type askedNode struct {
 	NodeFacts
@@ -34,14 +21,14 @@ type askedNode struct {
 	state  nodeState
 }
 
-func (c *Collector) listAsked(f *Facts) []askedNode {
+func (p *clientPool) listAsked(f *Facts) []askedNode {
 	var all []askedNode
 	for _, n := range f.Nodes {
 		if e := n.Endpoint; !e.Answers && !e.Denied || e.Learner || e.Via != "" {
 			continue
 		}
-		state, _ := c.state(n.Node)
-		if client, err := c.endpointOf(n); err == nil {
+		state, _ := p.state(n.Node)
+		if client, err := p.endpointOf(n); err == nil {
 			all = append(all, askedNode{n, client, state})
 		}
 	}
@@ -49,10 +36,10 @@ func (c *Collector) listAsked(f *Facts) []askedNode {
 }
 
 // fillAuth finds out whether etcd checks users, and what each user may do.
-func (c *Collector) fillAuth(ctx context.Context, f *Facts) {
-	user, _ := c.login.credentials()
+func (p *clientPool) fillAuth(ctx context.Context, f *Facts, login *Login) {
+	user, _ := login.credentials()
 	f.Auth = AuthFacts{Login: AuthUser{Name: remote.Clean(user)}}
-	asked := c.listAsked(f)
+	asked := p.listAsked(f)
 	if f.Auth.Enabled = detectAuth(ctx, f, asked); !f.Auth.Enabled {
 		return
 	}
@@ -68,14 +55,14 @@ func (c *Collector) fillAuth(ctx context.Context, f *Facts) {
 	if n := asked[weakest]; user != "" && f.Auth.NeedsLogin() {
 		f.Auth.Login.Node, f.Auth.Login.Access = n.Node, n.checkLogin(ctx)
 	}
-	c.login.setNeeded(f.Auth.NeedsLogin())
+	login.setNeeded(f.Auth.NeedsLogin())
 	for _, n := range asked {
 		cert, found := nodeops.FindCert(Host{Facts: n.NodeFacts}, "api")
 		api := nodeops.ParseCertUser(n.Node, cert)
 		if !found || cert.Key == "" || slices.ContainsFunc(f.Auth.API, func(u AuthUser) bool { return u.Name == api.Name }) {
 			continue
 		}
-		if api.Access = c.checkAPI(ctx, n, cert); api.Access != "" {
+		if api.Access = p.checkAPI(ctx, n, cert); api.Access != "" {
 			f.Auth.API = append(f.Auth.API, api)
 		}
 	}
@@ -115,8 +102,8 @@ func (n askedNode) checkLogin(ctx context.Context) Access {
 }
 
 // checkAPI asks etcd with the API server's certificate, whose private key is read for this alone.
-func (c *Collector) checkAPI(ctx context.Context, n askedNode, cert CertFacts) Access {
-	conn, err := c.conns.Conn(ctx, n.Node)
+func (p *clientPool) checkAPI(ctx context.Context, n askedNode, cert CertFacts) Access {
+	conn, err := p.conns.Conn(ctx, n.Node)
 	if err != nil {
 		return ""
 	}
@@ -125,7 +112,7 @@ func (c *Collector) checkAPI(ctx context.Context, n askedNode, cert CertFacts) A
 		return ""
 	}
 	m := n.state.material
-	e, err := newEndpoint(n.client.url, c.dialFrom(n.Node), identity{ca: m.client.ca, cert: m.certs["api"], key: key}, m.now)
+	e, err := newEndpoint(n.client.url, p.dialFrom(n.Node), identity{ca: m.client.ca, cert: m.certs["api"], key: key}, m.now)
 	if err != nil {
 		return ""
 	}

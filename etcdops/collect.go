@@ -1,13 +1,9 @@
 package etcdops
 
 import (
-	"bytes"
 	"context"
 	"errors"
-	"net"
 	"slices"
-	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/novatui/novatui/etcdops/internal/etcdconf"
@@ -26,38 +22,20 @@ type Conns interface {
 // between calls; Close ends them. Its methods may be called from several
 // goroutines at once.
 type Collector struct {
-	cfg   Config
 	nodes []remote.Node
-	conns Conns
-	// programs runs novatui itself on the nodes; nil where nobody said how.
-	programs *NodePrograms
-	// compareFiles: see CompareFiles.
-	compareFiles atomic.Bool
-	// passes is the tag of a run: see PassOver.
-	passes string
-	// failures: see UseFailures.
-	failures func() []FailedSource
-	// local: see UseLocalBackups.
-	local localFiles
+	// passed: see PassOver.
+	passed passedTag
 	// login: see UseLogin.
 	login *Login
 	// vault: see UseStarVault.
 	vault starvault.Settings
 
-	mu      sync.Mutex
-	copies  CopiesFacts // as they were found last
-	known   map[string]nodeState
-	clients map[string]*endpoint
-	closer  map[string]closer
-	usage   keptUsage
-}
-
-// nodeState is what the collector keeps of a node between calls. It holds
-// private keys and never leaves the collector. It is replaced as a whole: a call
-// that goes on at the same time keeps what it began with.
-type nodeState struct {
-	material material
-	limit    time.Duration
+	access  *nodeAccess
+	clients *clientPool
+	reader  copyReader
+	search  copySearch
+	closer  closerCache
+	usage   usageMeter
 }
 
 // askTimeout is how long an endpoint may take to answer on a fast network.
@@ -68,21 +46,21 @@ const hashTimeout = 10 * time.Second
 
 // NewCollector makes a Collector; nothing is asked before Collect.
 func NewCollector(cfg Config, nodes []remote.Node, conns Conns) *Collector {
+	access := &nodeAccess{cfg: cfg, conns: conns}
+	clients := &clientPool{cfg: cfg, conns: conns, known: map[string]nodeState{}, open: map[string]*endpoint{}}
+	reader := copyReader{access: access, clients: clients, local: &localFiles{}}
 	return &Collector{
-		cfg: cfg, nodes: slices.Clone(nodes), conns: conns,
-		known: map[string]nodeState{}, clients: map[string]*endpoint{}, closer: map[string]closer{},
+		nodes: slices.Clone(nodes), access: access, clients: clients, reader: reader,
+		search: copySearch{reader: reader},
+		closer: closerCache{access: access, byNode: map[string]closer{}},
+		usage:  usageMeter{access: access},
 	}
 }
 
 // Close ends the connections to etcd. The nodes' own connections belong to
 // whoever gave Conns.
 func (c *Collector) Close() error {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for _, e := range c.clients {
-		e.close()
-	}
-	c.known, c.clients = map[string]nodeState{}, map[string]*endpoint{}
+	c.clients.close()
 	return nil
 }
 
@@ -95,10 +73,11 @@ func (c *Collector) Collect(ctx context.Context) (Facts, error) {
 	if err != nil {
 		return f, err
 	}
-	if c.promptForLogin(ctx, f.Auth) { // here and not in a run, whose steps have deadlines
+	if c.login.prompt(ctx, f.Auth) { // here and not in a run, whose steps have deadlines
+		c.clients.forgetGrants()
 		return c.Collect(ctx)
 	}
-	c.fillUsage(ctx, &f)
+	c.usage.fill(ctx, &f)
 	return f, ctx.Err()
 }
 
@@ -109,7 +88,7 @@ func (c *Collector) collect(ctx context.Context, probes planeProbes) (Facts, err
 	if len(c.nodes) == 0 {
 		return Facts{}, errors.New("collecting facts: no nodes")
 	}
-	f := Facts{Config: c.cfg, CollectedAt: time.Now(), Nodes: make([]NodeFacts, len(c.nodes))}
+	f := Facts{Config: c.access.cfg, CollectedAt: time.Now(), Nodes: make([]NodeFacts, len(c.nodes))}
 	answers := make([]answer, len(c.nodes))
 	errs := remote.Each(c.nodes, func(i int, n remote.Node) error {
 		f.Nodes[i], answers[i] = c.collectNode(ctx, n, probes.starter(ctx, i))
@@ -121,8 +100,12 @@ func (c *Collector) collect(ctx context.Context, probes planeProbes) (Facts, err
 		var plane controlplane.Facts
 		var vault starvault.Cluster
 		remote.Each([]func(){
-			func() { c.fillAuth(ctx, &f); c.fillKubernetes(ctx, &f); c.lookCloser(ctx, &f, true) },
-			func() { plane = c.finishPlane(ctx, nodes, probes) },
+			func() {
+				c.clients.fillAuth(ctx, &f, c.login)
+				c.clients.fillKubernetes(ctx, &f)
+				c.closer.fill(ctx, &f, true)
+			},
+			func() { plane = c.clients.finishPlane(ctx, nodes, probes) },
 			func() {
 				if probes != nil {
 					vault = c.surveyStarVault(ctx, nodes, members)
@@ -150,7 +133,8 @@ func (c *Collector) CollectNodes(ctx context.Context, prev Facts, names []string
 	f.Nodes = slices.Clone(prev.Nodes)
 	answers := make([]answer, len(c.nodes))
 	errs := remote.Each(c.nodes, func(i int, n remote.Node) error {
-		if slices.Contains(names, n.Name) || f.Nodes[i].Node != n.Name || c.toolsOf(n.Name) == nil {
+		known, _ := c.clients.state(n.Name)
+		if slices.Contains(names, n.Name) || f.Nodes[i].Node != n.Name || known.material.tools == nil {
 			f.Nodes[i], answers[i] = c.collectNode(ctx, n, func(remote.Conn) {})
 		} else {
 			f.Nodes[i], answers[i] = c.statusNode(ctx, f.Nodes[i], began.Sub(prev.CollectedAt))
@@ -158,18 +142,18 @@ func (c *Collector) CollectNodes(ctx context.Context, prev Facts, names []string
 		return nil
 	})
 	f, err := c.complete(ctx, f, answers, errs)
-	c.lookCloser(ctx, &f, false)
+	c.closer.fill(ctx, &f, false)
 	return f, err
 }
 
 // complete finishes a look that began at f.CollectedAt.
 func (c *Collector) complete(ctx context.Context, f Facts, answers []answer, errs []error) (Facts, error) {
 	c.finish(ctx, &f, answers, errs)
-	c.askStrangers(ctx, &f)
+	c.clients.askStrangers(ctx, &f)
 	c.awaitLeader(ctx, &f, answers, errs)
-	c.fillHashes(ctx, &f)
-	c.fillLogs(ctx, &f)
-	f.Copies = c.knownCopies(&f)
+	c.clients.fillHashes(ctx, &f)
+	c.access.fillLogs(ctx, &f)
+	f.Copies = c.search.recall(&f)
 	f.Took = Millis(time.Since(f.CollectedAt).Milliseconds())
 	return f, ctx.Err()
 }
@@ -185,7 +169,7 @@ func (c *Collector) finish(ctx context.Context, f *Facts, answers []answer, errs
 		byNode[f.Nodes[i].Node] = answers[i]
 	}
 	mergeMembers(f, byNode)
-	if c.askUnreachable(ctx, f, byNode) {
+	if c.clients.askUnreachable(ctx, f, byNode) {
 		mergeMembers(f, byNode)
 	}
 	dropForeignAnswers(f)
@@ -202,7 +186,7 @@ func (c *Collector) nodeName(i int, n NodeFacts) (name, address string) {
 // collectNode connects to a node, and runs beside on that connection while it collects the facts about etcd.
 func (c *Collector) collectNode(ctx context.Context, node remote.Node, beside func(remote.Conn)) (n NodeFacts, a answer) {
 	n = NodeFacts{Node: node.Name, Address: node.Address, Root: node.Root}
-	conn, err := c.conns.Conn(ctx, node.Name)
+	conn, err := c.access.conns.Conn(ctx, node.Name)
 	if err != nil {
 		n.ErrorKind, n.Error = remote.FailureOf(err), remote.Clean(err.Error())
 		return n, answer{}
@@ -226,15 +210,15 @@ func (c *Collector) probeNode(ctx context.Context, conn remote.Conn, n NodeFacts
 	if !n.Reachable {
 		return n, answer{}
 	}
-	c.passOver(&n)
+	c.passed.filter(&n)
 	m.client, n.ClientUse = askAs(ctx, conn, n, m)
 	m.client.login = c.login
-	s := c.remember(n.Node, m, out.first.Sub(out.sent))
+	s := c.clients.remember(n.Node, m, out.first.Sub(out.sent))
 	var a answer
 	var ready ReadyzFacts
 	taken, probed := false, n
 	remote.Each([]func(){
-		func() { a = c.askNode(ctx, &n, s) },
+		func() { a = c.clients.askNode(ctx, &n, s) },
 		func() { taken = oldAddressTaken(ctx, conn, probed) },
 		func() {
 			if m.readyz != "" {
@@ -244,7 +228,7 @@ func (c *Collector) probeNode(ctx context.Context, conn remote.Conn, n NodeFacts
 	}, func(_ int, fn func()) error { fn(); return nil })
 	n.Readyz, n.OldAddressTaken = ready, taken
 	if !a.facts.Answers || a.facts.LeaderID == "" {
-		c.askPeerPort(ctx, conn, &n, s)
+		askPeerPort(ctx, conn, &n, s)
 	}
 	return n, a
 }
@@ -252,7 +236,7 @@ func (c *Collector) probeNode(ctx context.Context, conn remote.Conn, n NodeFacts
 // look runs the probe on a node. Where etcd's settings do not all stand in its env file, the probe has to
 // be told where the data and the certificates are: it runs again, once in a session.
 func (c *Collector) look(ctx context.Context, conn remote.Conn, n *NodeFacts) (out probeOutput, m material, err error) {
-	known, _ := c.state(n.Node)
+	known, _ := c.clients.state(n.Node)
 	empty, given := *n, known.material.given
 	const most = 3 // a configuration file is named by one, read by the next, and gone by in the last
 	final := ""
@@ -260,13 +244,13 @@ func (c *Collector) look(ctx context.Context, conn remote.Conn, n *NodeFacts) (o
 		if i == most-1 {
 			final = lastGiven
 		}
-		out, err = probe(ctx, conn, c.cfg, known.material.tools, final+given)
+		out, err = probe(ctx, conn, c.access.cfg, known.material.tools, final+given)
 		if !out.whole("env") { // without its settings nothing can be said of a node, and much would be said to be missing
 			return out, m, err
 		}
 		*n = empty
 		n.Reachable = true
-		m = out.fill(n, c.cfg)
+		m = out.fill(n, c.access.cfg)
 		m.given = etcdconf.FormatProbeHints(n.Env)
 		again := out.find("again") != nil
 		if err != nil || m.given == given && !again {
@@ -278,75 +262,4 @@ func (c *Collector) look(ctx context.Context, conn remote.Conn, n *NodeFacts) (o
 		given = m.given
 	}
 	return out, m, err
-}
-
-// state is what is kept of a node; false before its first Collect.
-func (c *Collector) state(node string) (nodeState, bool) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	s, ok := c.known[node]
-	return s, ok
-}
-
-// toolsOf is what the node's tools said before.
-func (c *Collector) toolsOf(node string) toolsKnown {
-	s, _ := c.state(node)
-	return s.material.tools
-}
-
-// remember keeps what the tunnel's client needs. A client made with another
-// identity, or to a server that had another one, is closed.
-func (c *Collector) remember(node string, m material, trip time.Duration) nodeState {
-	// A slow link slows the questions as well: opening the tunnel, TLS and the
-	// question are about four round trips.
-	s := nodeState{material: m, limit: askTimeout + min(4*trip, 4*askTimeout)}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	// A connection that was opened before etcd's certificate was replaced says nothing of the new one.
-	if old := c.known[node].material; !m.client.same(old.client) || !bytes.Equal(m.certs["server"], old.certs["server"]) {
-		c.drop(node)
-	}
-	c.known[node] = s
-	return s
-}
-
-// drop closes the client of a node; c.mu is held.
-func (c *Collector) drop(node string) {
-	if e := c.clients[node]; e != nil {
-		e.close()
-		delete(c.clients, node)
-	}
-}
-
-// client gives the open connection to a node's endpoint, or a fresh one when
-// there is none, when dialling failed before, or when the URL is another one.
-func (c *Collector) client(node, url string) (*endpoint, error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if e := c.clients[node]; e != nil {
-		if !e.broken() && e.url == url {
-			return e, nil
-		}
-		c.drop(node)
-	}
-	m := c.known[node].material
-	e, err := newEndpoint(url, c.dialFrom(node), m.client, m.now)
-	if err != nil {
-		return nil, err
-	}
-	c.clients[node] = e
-	return e, nil
-}
-
-func (m material) now() time.Time { return time.Now().Add(m.skew) }
-
-// dialFrom opens connections as seen from a node.
-func (c *Collector) dialFrom(node string) dialFunc {
-	return func(ctx context.Context, network, addr string) (net.Conn, error) {
-		conn, err := c.conns.Conn(ctx, node)
-		if err != nil {
-			return nil, err
-		}
-		return conn.Dial(ctx, network, addr)
-	}
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/novatui/novatui/remote/script"
 )
 
-// The Collector's questions to etcd itself: on its client port, on its peer port, and through the tunnel
+// The questions to etcd itself: on its client port, on its peer port, and through the tunnel
 // of another node.
 
 // askAs is the identity with which etcd is asked: that of etcdctl or, where it has expired or is for
@@ -43,8 +43,8 @@ func isUsableAt(c CertFacts, at time.Time) bool {
 }
 
 // askNode asks the etcd of a node at the first client URL that it advertises.
-func (c *Collector) askNode(ctx context.Context, n *NodeFacts, s nodeState) answer {
-	urls := Host{Config: c.cfg, Facts: *n}.ClientURLs()
+func (p *clientPool) askNode(ctx context.Context, n *NodeFacts, s nodeState) answer {
+	urls := Host{Config: p.cfg, Facts: *n}.ClientURLs()
 	if len(urls) == 0 {
 		n.Endpoint = EndpointFacts{Error: "no client URL is configured"}
 		return answer{}
@@ -53,7 +53,7 @@ func (c *Collector) askNode(ctx context.Context, n *NodeFacts, s nodeState) answ
 		n.Endpoint = EndpointFacts{ClientURL: urls[0], Error: "the node does not have the address " + m.Old}
 		return answer{}
 	}
-	e, err := c.client(n.Node, reachableURL(urls[0]))
+	e, err := p.client(n.Node, reachableURL(urls[0]))
 	if err != nil {
 		n.Endpoint = EndpointFacts{ClientURL: urls[0], Error: err.Error()}
 		return answer{}
@@ -77,7 +77,7 @@ func reachableURL(s string) string {
 
 // askPeerPort fills in what the peer port of a silent or leaderless member
 // knows. Its private key is read for this alone, and forgotten at once.
-func (c *Collector) askPeerPort(ctx context.Context, conn remote.Conn, n *NodeFacts, s nodeState) {
+func askPeerPort(ctx context.Context, conn remote.Conn, n *NodeFacts, s nodeState) {
 	urls := n.Env.PeerURLs()
 	closed := slices.ContainsFunc(n.Ports, func(p PortFact) bool { return p.Use == "peer" && !p.Listening })
 	if _, moved := n.Moved(); moved || len(urls) == 0 || closed || len(n.Endpoint.OwnMembers) > 0 {
@@ -91,10 +91,7 @@ func (c *Collector) askPeerPort(ctx context.Context, conn remote.Conn, n *NodeFa
 		}
 		id.key = key
 	}
-	dial := func(ctx context.Context, network, addr string) (net.Conn, error) {
-		return conn.Dial(ctx, network, addr)
-	}
-	v, err := askPeer(ctx, reachableURL(urls[0]), dial, id, s.material.now, s.limit)
+	v, err := askPeer(ctx, reachableURL(urls[0]), conn.Dial, id, s.material.now, s.limit)
 	if err != nil {
 		return
 	}
@@ -112,19 +109,19 @@ func (c *Collector) askPeerPort(ctx context.Context, conn remote.Conn, n *NodeFa
 
 // teller is a node through whose tunnel others are asked, with what is known of it: one whose etcd
 // answers.
-func (c *Collector) teller(f *Facts) (node string, known nodeState, ok bool) {
+func (p *clientPool) teller(f *Facts) (node string, known nodeState, ok bool) {
 	i := slices.IndexFunc(f.Nodes, func(n NodeFacts) bool { return n.Reachable && n.Endpoint.Answers })
 	if i < 0 {
 		return "", known, false
 	}
-	known, ok = c.state(f.Nodes[i].Node)
+	known, ok = p.state(f.Nodes[i].Node)
 	return f.Nodes[i].Node, known, ok
 }
 
 // askStrangers asks the members that are on none of our nodes whether they are there: nobody may
 // take the machine of one that serves for gone.
-func (c *Collector) askStrangers(ctx context.Context, f *Facts) {
-	via, helper, ok := c.teller(f)
+func (p *clientPool) askStrangers(ctx context.Context, f *Facts) {
+	via, helper, ok := p.teller(f)
 	if !ok {
 		return
 	}
@@ -132,7 +129,7 @@ func (c *Collector) askStrangers(ctx context.Context, f *Facts) {
 		if d := f.Platform().Traits().Distro; m.Node != "" || len(m.ClientURLs) == 0 || d != nil && d.LoopbackOnly {
 			return nil
 		}
-		e, err := newEndpoint(reachableURL(m.ClientURLs[0]), c.dialFrom(via), helper.material.client, helper.material.now)
+		e, err := newEndpoint(reachableURL(m.ClientURLs[0]), p.dialFrom(via), helper.material.client, helper.material.now)
 		if err != nil {
 			return err
 		}
@@ -145,8 +142,8 @@ func (c *Collector) askStrangers(ctx context.Context, f *Facts) {
 // askUnreachable asks the members of nodes that cannot be reached over SSH, or whose settings name no
 // address, through the tunnel of another node: their etcd may be well. It reports
 // whether anything was learnt.
-func (c *Collector) askUnreachable(ctx context.Context, f *Facts, answers map[string]answer) bool {
-	via, helper, ok := c.teller(f)
+func (p *clientPool) askUnreachable(ctx context.Context, f *Facts, answers map[string]answer) bool {
+	via, helper, ok := p.teller(f)
 	if !ok {
 		return false
 	}
@@ -156,7 +153,7 @@ func (c *Collector) askUnreachable(ctx context.Context, f *Facts, answers map[st
 		if n.Reachable && !n.Unasked() || !ok || len(m.ClientURLs) == 0 {
 			return nil
 		}
-		e, err := newEndpoint(reachableURL(m.ClientURLs[0]), c.dialFrom(via),
+		e, err := newEndpoint(reachableURL(m.ClientURLs[0]), p.dialFrom(via),
 			helper.material.client, helper.material.now)
 		if err != nil {
 			return err
@@ -187,12 +184,7 @@ func readSecret(ctx context.Context, conn remote.Conn, file string) (secret, err
 		Argv: []string{"cat", "--", file}, Effect: remote.Read, Timeout: nodeops.QuickTimeout, Quiet: true,
 		MaxOutput: 64 << 10,
 	}
-	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
-	defer cancel()
-	res, err := conn.Run(ctx, c, remote.Streams{})
-	if err == nil {
-		err = res.Check(conn.Node().Name, c)
-	}
+	res, err := runChecked(ctx, conn, conn.Node().Name, c)
 	if err != nil {
 		return nil, fmt.Errorf("reading a private key: %w", err)
 	}

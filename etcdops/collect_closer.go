@@ -2,8 +2,8 @@ package etcdops
 
 import (
 	"context"
-	"fmt"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/novatui/novatui/remote"
@@ -27,17 +27,27 @@ type closer struct {
 	free           int64
 }
 
-// lookCloser looks once more at nodes whose disk is full or slow, or whose clock is wrong:
+// closerCache keeps the last closer look at each node.
+type closerCache struct {
+	access *nodeAccess
+
+	mu     sync.Mutex
+	byNode map[string]closer
+}
+
+// fill looks once more at nodes whose disk is full or slow, or whose clock is wrong:
 // who it is, and what can be done about it. What was found is kept for a while, because a run
 // collects facts again and again. With ask false nothing new is asked for. What slows a node of a
 // lab is whatever else its machine does: nobody asks for that.
-func (c *Collector) lookCloser(ctx context.Context, f *Facts, ask bool) {
+func (c *closerCache) fill(ctx context.Context, f *Facts, ask bool) {
 	remote.Each(f.Nodes, func(i int, n NodeFacts) error {
 		if !n.Reachable {
 			return nil
 		}
 		at := &f.Nodes[i]
-		known := c.closerOf(n.Node)
+		c.mu.Lock()
+		known := c.byNode[n.Node]
+		c.mu.Unlock()
 		dir, full := n.FullDir()
 		_, wrong := f.ClockOff(n.Node)
 		slow := n.Root == "" && n.Data.Path != "" && reportsSlowDisk(n, f.CollectedAt)
@@ -45,17 +55,17 @@ func (c *Collector) lookCloser(ctx context.Context, f *Facts, ask bool) {
 		remote.Each([]func(){
 			func() {
 				if full && ask && !fresh {
-					known.room, known.roomAt, known.free = c.askRoom(ctx, n, dir), time.Now(), dir.FreeBytes
+					known.room, known.roomAt, known.free = c.access.askRoom(ctx, n, dir), time.Now(), dir.FreeBytes
 				}
 			},
 			func() {
 				if slow && ask && time.Since(known.loadAt) >= closerLasts {
-					known.load, known.loadAt = c.askLoad(ctx, n), time.Now()
+					known.load, known.loadAt = c.access.askLoad(ctx, n), time.Now()
 				}
 			},
 			func() {
 				if wrong {
-					at.Time = c.askTime(ctx, n)
+					at.Time = c.access.askTime(ctx, n)
 				}
 			},
 		}, func(_ int, fn func()) error { fn(); return nil })
@@ -65,21 +75,11 @@ func (c *Collector) lookCloser(ctx context.Context, f *Facts, ask bool) {
 		if slow {
 			at.Load = known.load
 		}
-		c.keepCloser(n.Node, known)
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.byNode[n.Node] = known
 		return nil
 	})
-}
-
-func (c *Collector) closerOf(node string) closer {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.closer[node]
-}
-
-func (c *Collector) keepCloser(node string, found closer) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.closer[node] = found
 }
 
 // reportsSlowDisk reports whether etcd has complained lately that the disk is slow, in the words that
@@ -94,48 +94,30 @@ func reportsSlowDisk(n NodeFacts, now time.Time) bool {
 	return false
 }
 
-// askMore runs a read-only command of a closer look.
-func (c *Collector) askMore(ctx context.Context, node string, cmd remote.Command, err error) ([]byte, error) {
-	if err != nil {
-		return nil, err
-	}
-	conn, err := c.conns.Conn(ctx, node)
-	if err != nil {
-		return nil, fmt.Errorf("connecting: %w", err)
-	}
-	ctx, cancel := context.WithTimeout(ctx, cmd.Timeout)
-	defer cancel()
-	res, err := conn.Run(ctx, cmd, remote.Streams{})
-	if err == nil {
-		err = res.Check(node, cmd)
-	}
-	return res.Stdout, err
-}
-
-func (c *Collector) askRoom(ctx context.Context, n NodeFacts, dir DirFacts) RoomFacts {
-	cmd, err := Host{Config: c.cfg, Facts: n}.SpaceUsed(dir.Actual(), roomSeconds)
-	out, err := c.askMore(ctx, n.Node, cmd, err)
+func (a *nodeAccess) askRoom(ctx context.Context, n NodeFacts, dir DirFacts) RoomFacts {
+	cmd, err := a.host(n).SpaceUsed(dir.Actual(), roomSeconds)
+	out, err := a.run(ctx, n.Node, cmd, err)
 	if err != nil {
 		return RoomFacts{Error: remote.Clean(err.Error())}
 	}
 	return ParseRoom(out, n.Root, n.Data.Actual()+"/member", n.WAL.Actual())
 }
 
-func (c *Collector) askLoad(ctx context.Context, n NodeFacts) LoadFacts {
+func (a *nodeAccess) askLoad(ctx context.Context, n NodeFacts) LoadFacts {
 	dir := n.WAL
 	if dir.Path == "" {
 		dir = n.Data
 	}
-	cmd, err := Host{Config: c.cfg, Facts: n}.DiskLoad(dir.Actual())
-	out, err := c.askMore(ctx, n.Node, cmd, err)
+	cmd, err := a.host(n).DiskLoad(dir.Actual())
+	out, err := a.run(ctx, n.Node, cmd, err)
 	if err != nil {
 		return LoadFacts{Error: remote.Clean(err.Error())}
 	}
 	return ParseLoad(out)
 }
 
-func (c *Collector) askTime(ctx context.Context, n NodeFacts) TimeFacts {
-	out, err := c.askMore(ctx, n.Node, Host{Config: c.cfg, Facts: n}.TimeService(), nil)
+func (a *nodeAccess) askTime(ctx context.Context, n NodeFacts) TimeFacts {
+	out, err := a.run(ctx, n.Node, a.host(n).TimeService(), nil)
 	if err != nil {
 		return TimeFacts{} // then nothing is known, and nothing is offered
 	}

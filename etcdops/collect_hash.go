@@ -7,7 +7,7 @@ import (
 	"github.com/novatui/novatui/remote"
 )
 
-func (c *Collector) fillHashes(ctx context.Context, f *Facts) {
+func (p *clientPool) fillHashes(ctx context.Context, f *Facts) {
 	// The revisions of another cluster say nothing: the data of these may not go back so far.
 	main := mainCluster(f, nil)
 	f.HashRevision = commonRevision(slices.DeleteFunc(slices.Clone(f.Nodes), func(n NodeFacts) bool { return n.Endpoint.ClusterID != main }))
@@ -16,7 +16,7 @@ func (c *Collector) fillHashes(ctx context.Context, f *Facts) {
 	}
 	if f.HashRevision > 0 {
 		remote.Each(f.Nodes, func(i int, _ NodeFacts) error {
-			c.fillHash(ctx, &f.Nodes[i], f.HashRevision)
+			p.fillHash(ctx, &f.Nodes[i], f.HashRevision)
 			return nil
 		})
 	}
@@ -44,13 +44,13 @@ func commonRevision(nodes []NodeFacts) int64 {
 
 // fillHash takes the hash of a member at a revision. A member that has already
 // compacted that revision, or is a learner, has none.
-func (c *Collector) fillHash(ctx context.Context, n *NodeFacts, revision int64) {
+func (p *clientPool) fillHash(ctx context.Context, n *NodeFacts, revision int64) {
 	if !n.Endpoint.Answers || n.Endpoint.Learner || n.Endpoint.Via != "" {
 		return
 	}
-	c.mu.Lock()
-	e := c.clients[n.Node]
-	c.mu.Unlock()
+	p.mu.Lock()
+	e := p.open[n.Node]
+	p.mu.Unlock()
 	if e == nil {
 		return
 	}

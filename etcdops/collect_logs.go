@@ -13,7 +13,7 @@ import (
 // fillLogs reads the ends of the raft logs where they may have to tell whose data are
 // the newest: no member is healthy, or several are silent. They are read anew each
 // time, because a choice rests on them.
-func (c *Collector) fillLogs(ctx context.Context, f *Facts) {
+func (a *nodeAccess) fillLogs(ctx context.Context, f *Facts) {
 	healthy, silent := 0, 0
 	for _, n := range f.Nodes {
 		if n.Endpoint.Healthy {
@@ -26,22 +26,22 @@ func (c *Collector) fillLogs(ctx context.Context, f *Facts) {
 	remote.Each(f.Nodes, func(i int, n NodeFacts) error {
 		f.Nodes[i].Log = LogFacts{}
 		if n.Reachable && n.WAL.HasWAL && (healthy == 0 || silent > 1) {
-			f.Nodes[i].Log = c.readLog(ctx, n)
+			f.Nodes[i].Log = a.readLog(ctx, n)
 		}
 		return nil
 	})
 }
 
 // readLog reads the end of the log of a node's member.
-func (c *Collector) readLog(ctx context.Context, n NodeFacts) LogFacts {
-	conn, err := c.conns.Conn(ctx, n.Node)
+func (a *nodeAccess) readLog(ctx context.Context, n NodeFacts) LogFacts {
+	conn, err := a.conns.Conn(ctx, n.Node)
 	if err != nil {
 		return LogFacts{Error: remote.Clean(err.Error())}
 	}
 	ctx, cancel := context.WithTimeout(ctx, nodeops.ProbeTimeout)
 	defer cancel()
 	end, err := ReadLogEnd(func(whole bool) (remote.Result, error) {
-		cmd, err := Host{Config: c.cfg, Facts: n}.LogEnd("", whole)
+		cmd, err := a.host(n).LogEnd("", whole)
 		if err != nil {
 			return remote.Result{}, err
 		}

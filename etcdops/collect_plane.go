@@ -34,14 +34,14 @@ func (p planeProbes) starter(ctx context.Context, i int) func(remote.Conn) {
 }
 
 // finishPlane reads the control plane's leases from etcd, and completes the probes with the evidence for broken layers.
-func (c *Collector) finishPlane(ctx context.Context, nodes []NodeFacts, probes planeProbes) controlplane.Facts {
+func (p *clientPool) finishPlane(ctx context.Context, nodes []NodeFacts, probes planeProbes) controlplane.Facts {
 	var plane controlplane.Facts
 	if probes == nil {
 		return plane
 	}
 	serving := slices.IndexFunc(nodes, func(n NodeFacts) bool { return n.Reachable && n.Endpoint.Healthy })
 	if serving >= 0 {
-		if e, err := c.endpointOf(nodes[serving]); err == nil {
+		if e, err := p.endpointOf(nodes[serving]); err == nil {
 			plane = e.readPlaneState(ctx, nodes[serving].Platform.Traits().Registry)
 		}
 	}
@@ -51,16 +51,16 @@ func (c *Collector) finishPlane(ctx context.Context, nodes []NodeFacts, probes p
 			idle = append(idle, l.Name)
 		}
 	}
-	probes = slices.DeleteFunc(probes, func(p *controlplane.Probe) bool { return p == nil })
-	remote.Each(probes, func(_ int, p *controlplane.Probe) error {
-		if n, _ := (Facts{Nodes: nodes}).NodeByName(p.Node.Name); n.Distro.HasAPIServer() {
-			p.AskDistro(ctx, n.Distro.Path(n.Platform.Traits().Distro.Kubeconfig))
+	probes = slices.DeleteFunc(probes, func(probe *controlplane.Probe) bool { return probe == nil })
+	remote.Each(probes, func(_ int, probe *controlplane.Probe) error {
+		if n, _ := (Facts{Nodes: nodes}).NodeByName(probe.Node.Name); n.Distro.HasAPIServer() {
+			probe.AskDistro(ctx, n.Distro.Path(n.Platform.Traits().Distro.Kubeconfig))
 		}
-		p.Finish(ctx, serving >= 0, idle)
+		probe.Finish(ctx, serving >= 0, idle)
 		return nil
 	})
-	for _, p := range probes {
-		plane.Nodes = append(plane.Nodes, p.Node)
+	for _, probe := range probes {
+		plane.Nodes = append(plane.Nodes, probe.Node)
 	}
 	return plane
 }

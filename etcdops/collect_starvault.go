@@ -26,7 +26,7 @@ func (o probeOutput) suggestsStarVault() bool {
 // surveyStarVault returns the state of StarVault, if any node has a sign of it.
 func (c *Collector) surveyStarVault(ctx context.Context, nodes []NodeFacts, members []Member) starvault.Cluster {
 	suggested := slices.ContainsFunc(nodes, func(n NodeFacts) bool {
-		state, _ := c.state(n.Node)
+		state, _ := c.clients.state(n.Node)
 		return n.Reachable && state.material.mayRunVault
 	})
 	if !suggested && c.vault.Address == "" {
@@ -52,7 +52,7 @@ func (c *Collector) surveyStarVault(ctx context.Context, nodes []NodeFacts, memb
 		ctx, cancel = context.WithTimeout(ctx, time.Until(deadline)*2/3)
 		defer cancel()
 	}
-	cluster := starvault.Survey(ctx, probedConns{c.conns, nodes}, names, c.vault, patience)
+	cluster := starvault.Survey(ctx, probedConns{c.access.conns, nodes}, names, c.vault, patience)
 	for i := range cluster.Servers {
 		cluster.Servers[i].Client = nil // Facts are plain data.
 	}

@@ -2,21 +2,15 @@ package etcdops
 
 import (
 	"cmp"
-	"context"
-	"errors"
 	"fmt"
 	"net/url"
 	"path"
 	"slices"
 	"time"
 
-	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/etcdops/internal/nodeops"
 	"github.com/novatui/novatui/etcdops/objects"
-	"github.com/novatui/novatui/internal/agent/protocol"
-	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/remote/script"
 )
 
 // CopiesFacts is what is known of all copies of the data: what members serve, and what lies on the
@@ -124,88 +118,11 @@ const (
 // slow reports whether comparing a copy takes long.
 func (c Copy) slow() bool { return c.Packing != history.Plain && c.ContentBytes > smallPacked }
 
-// UsePrograms lets the collector run novatui's own program on the nodes. Without it no copies are
-// found.
-func (c *Collector) UsePrograms(p *NodePrograms) { c.programs = p }
-
-// CompareFiles has copies that lie in files compared where a quorum serves too, which takes its time.
-func (c *Collector) CompareFiles() { c.compareFiles.Store(true) }
-
-// ForgetCopies makes the next FindCopies search again, for an operator who has just put a file on a node.
-func (c *Collector) ForgetCopies() {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.copies = CopiesFacts{}
-}
-
-// FindCopies searches the nodes and the operator's backups for copies of the data, and compares them. Of what cannot
-// be searched or read, the facts say so; there is no error but the end of the context. What was
-// found lately counts as long as the members and the known files are the same.
-func (c *Collector) FindCopies(ctx context.Context, f *Facts) error {
-	if c.programs == nil {
-		return nil
-	}
-	failed, local := c.listFailures(), c.local.listBackups()
-	files, known := describeFiles(f, local), c.knownCopies(f)
-	if time.Since(known.LookedAt) < known.lasts() && slices.Equal(known.marks(), marksOf(f)) && known.failures == len(failed) && known.files == files {
-		f.Copies = known
-		return nil
-	}
-	f.Copies = CopiesFacts{LookedAt: time.Now(), Unseen: map[string]string{}, Unsearched: map[string][]string{}, failures: len(failed), files: files}
-	before := *f
-	var here localFindings
-	remote.Each([]func(){
-		func() { c.searchNodes(ctx, f) },
-		func() { here = c.local.findCopies(ctx, before, local); local.markArchived(here.copies) },
-	}, func(_ int, search func()) error { search(); return nil })
-	f.Copies.List, f.Copies.LocalDirs = append(f.Copies.List, here.copies...), here.dirs
-	if len(here.unsearched) > 0 {
-		f.Copies.Unsearched[LocalNode] = here.unsearched
-	}
-	c.markFailedSources(ctx, f, failed)
-	SortCopies(f.Copies.List)
-	f.markEmptyCopies()
-	c.compareCopies(ctx, f)
-	if errors.Is(ctx.Err(), context.Canceled) { // if it were kept, the nodes would count as unsearchable for minutes
-		return ctx.Err()
-	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.copies = f.Copies
-	return ctx.Err()
-}
-
-// searchNodes adds the copies on all nodes to f.Copies.
-func (c *Collector) searchNodes(ctx context.Context, f *Facts) {
-	found := make([][]Copy, len(f.Nodes))
-	unsearched := make([][]string, len(f.Nodes))
-	errs := remote.Each(f.Nodes, func(i int, n NodeFacts) (err error) {
-		found[i], unsearched[i], err = c.copiesOn(ctx, n)
-		return err
-	})
-	for i, n := range f.Nodes {
-		if errs[i] != nil {
-			f.Copies.Unseen[n.Node] = remote.Clean(errs[i].Error())
-		}
-		if len(unsearched[i]) > 0 {
-			f.Copies.Unsearched[n.Node] = unsearched[i]
-		}
-		f.Copies.List = append(f.Copies.List, copiesWith(n, ofThisEtcd(*f, n, found[i]))...)
-	}
-}
-
 func (c CopiesFacts) lasts() time.Duration {
 	if len(c.Unseen) > 0 {
 		return unseenLasts
 	}
 	return copiesLast
-}
-
-// knownCopies is what was found before, as far as it is still so.
-func (c *Collector) knownCopies(f *Facts) CopiesFacts {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.copies.still(f)
 }
 
 func (c CopiesFacts) marks() []string {
@@ -309,67 +226,4 @@ func SortCopies(list []Copy) {
 		}
 		return cmp.Or(newestFirst(recency(a), recency(b)), cmp.Compare(a.Node, b.Node), cmp.Compare(a.Path, b.Path))
 	})
-}
-
-// copiesOn are the files on one node, and the directories there that were not searched to the end.
-func (c *Collector) copiesOn(ctx context.Context, n NodeFacts) (found []Copy, unsearched []string, err error) {
-	if !n.Reachable {
-		return nil, nil, errors.New(n.Error)
-	}
-	h := Host{Config: c.cfg, Facts: n}
-	// Building the agent may take longer than a search. The request below reports a failure.
-	_, _, _ = h.ChooseAgent(ctx, c.programs.own)
-	ctx, cancel := context.WithTimeout(ctx, searchLimit)
-	defer cancel()
-	conn, err := c.conns.Conn(ctx, n.Node)
-	if err != nil {
-		return nil, nil, fmt.Errorf("connecting: %w", err)
-	}
-	request := &protocol.Search{Copies: protocol.Copies{Places: history.Places{Root: n.Root}}}
-	if dir := n.Data.Actual(); dir != "" {
-		request.Data = []string{dir}
-	}
-	if user := n.Service.User; user != "" {
-		request.Users = []string{user}
-	}
-	if dir := n.Distro.SnapshotDir; dir != "" {
-		request.Dirs = []string{dir}
-	}
-	for _, dir := range c.cfg.SnapshotDirs {
-		request.Dirs = append(request.Dirs, h.Path(dir))
-	}
-	findings, err := callAgent(ctx, c.programs, conn, h, request, callLimits{timeout: copiesLimit, work: readFor, maxOutput: copiesOutput})
-	if err != nil {
-		return nil, nil, err
-	}
-	for _, dir := range findings.Unsearched {
-		unsearched = append(unsearched, remote.OneLine(dir))
-	}
-	return c.sanitizeCopies(n, findings.Copies), unsearched, nil
-}
-
-// sanitizeCopies returns the files that a node's agent reported, made safe to print and to use in commands.
-func (c *Collector) sanitizeCopies(n NodeFacts, copies []history.Copy) []Copy {
-	var found []Copy
-	for _, copied := range copies {
-		if script.CheckPath(copied.Path) != nil || c.passed(copied.Path) {
-			continue // no command could name it, or nobody is to see it
-		}
-		copied.Node, copied.Error, copied.Owner = n.Node, remote.Clean(copied.Error), remote.Clean(copied.Owner)
-		if d := &copied.Doubt; d.Reason != "" {
-			if !msg.Known(SnapshotDoubt(*d).Message().ID) {
-				d.Reason = "unknown"
-			}
-			d.Who, d.Path = remote.Clean(d.Who), remote.Clean(d.Path)
-		}
-		if u := copied.Unreadable; u != nil && !msg.Known("backup.cause."+string(u.Cause)) {
-			copied.Unreadable = nil
-		}
-		for i := range copied.PeerURLs {
-			copied.PeerURLs[i] = remote.Clean(copied.PeerURLs[i])
-		}
-		copied.Distro = copied.Distro.Clean()
-		found = append(found, Copy{Copy: copied})
-	}
-	return found
 }

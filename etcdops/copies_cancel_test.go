@@ -8,14 +8,15 @@ import (
 
 // TestCancelledSearchIsNotReused: the nodes that it did not reach would count as unsearchable for minutes.
 func TestCancelledSearchIsNotReused(t *testing.T) {
-	c := &Collector{programs: &NodePrograms{}}
+	c := NewCollector(Config{}, nil, nil)
+	c.UsePrograms(&NodePrograms{})
 	f := Facts{Nodes: []NodeFacts{{Node: "master-1"}}}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	if err := c.FindCopies(ctx, &f); !errors.Is(err, context.Canceled) {
 		t.Fatal(err)
 	}
-	if known := c.knownCopies(&f); !known.LookedAt.IsZero() {
+	if known := c.search.recall(&f); !known.LookedAt.IsZero() {
 		t.Errorf("the search was kept: %+v", known)
 	}
 }

@@ -2,31 +2,33 @@ package etcdops
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/etcdops/objects"
-	"github.com/novatui/novatui/internal/agent/protocol"
 	"github.com/novatui/novatui/remote"
 )
 
 // compareCopies compares the copies that matter with the reference.
-func (c *Collector) compareCopies(ctx context.Context, f *Facts) {
+func (s *copySearch) compareCopies(ctx context.Context, f *Facts) {
 	list := f.Copies.List
 	at := referenceAt(f, list)
 	if at < 0 {
 		return
 	}
 	list[at].Reference = true
-	if chosen := c.toCompare(f, list, at); len(chosen) > 1 { // reading the reference takes its time
-		c.compareChosen(ctx, f, chosen)
+	if chosen := toCompare(f, list, at, s.compareFiles.Load()); len(chosen) > 1 { // reading the reference takes its time
+		s.reader.compareChosen(ctx, f, chosen)
 	}
 }
 
 // CompareCopy compares one more copy with the reference. A search compares the newest ones only, and somebody may
 // choose an older one.
 func (c *Collector) CompareCopy(ctx context.Context, f Facts, node, path string) Facts {
+	return c.search.compareOne(ctx, f, node, path)
+}
+
+func (s *copySearch) compareOne(ctx context.Context, f Facts, node, path string) Facts {
 	list := slices.Clone(f.Copies.List)
 	reference := slices.IndexFunc(list, func(one Copy) bool { return one.Reference })
 	at := slices.IndexFunc(list, func(one Copy) bool {
@@ -36,24 +38,24 @@ func (c *Collector) CompareCopy(ctx context.Context, f Facts, node, path string)
 		return f
 	}
 	f.Copies.List = list
-	c.compareChosen(ctx, &f, []int{reference, at})
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.copies.LookedAt.Equal(f.Copies.LookedAt) {
-		c.copies = f.Copies
+	s.reader.compareChosen(ctx, &f, []int{reference, at})
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.last.LookedAt.Equal(f.Copies.LookedAt) {
+		s.last = f.Copies
 	}
 	return f
 }
 
 // compareChosen compares some copies, by their places in the list, with the first of them.
-func (c *Collector) compareChosen(ctx context.Context, f *Facts, chosen []int) {
+func (r copyReader) compareChosen(ctx context.Context, f *Facts, chosen []int) {
 	list := f.Copies.List
 	indexes := make([]history.Index, len(chosen))
 	remote.Each(chosen, func(i, which int) (err error) {
-		indexes[i], err = c.indexOf(ctx, f, list[which])
+		indexes[i], err = r.indexOf(ctx, f, list[which])
 		return err
 	})
-	past := pastStates{collector: c, facts: f, listed: map[pastState]history.Index{}}
+	past := pastStates{clients: r.clients, facts: f, listed: map[pastState]history.Index{}}
 	for i, which := range chosen[1:] {
 		to := history.Compare(indexes[i+1], indexes[0])
 		if a, b := list[which], list[chosen[0]]; a.Empty != b.Empty && a.Kubernetes.Known() != b.Kubernetes.Known() && min(a.Revision, b.Revision) > 1 {
@@ -79,9 +81,9 @@ func (c *Collector) compareChosen(ctx context.Context, f *Facts, chosen []int) {
 // pastStates lists the keys of running members at earlier revisions. The current keys alone do not tell a key
 // that was deleted from one that the member never had.
 type pastStates struct {
-	collector *Collector
-	facts     *Facts
-	listed    map[pastState]history.Index
+	clients *clientPool
+	facts   *Facts
+	listed  map[pastState]history.Index
 }
 
 type pastState struct {
@@ -98,7 +100,7 @@ func (p pastStates) list(ctx context.Context, of Copy, current history.Index, re
 	}
 	if _, ok := p.listed[at]; !ok {
 		n, _ := p.facts.NodeByName(of.Node)
-		e, err := p.collector.endpointOf(n)
+		e, err := p.clients.endpointOf(n)
 		if err != nil {
 			return []history.Index{current}
 		}
@@ -117,9 +119,9 @@ func (p pastStates) list(ctx context.Context, of Copy, current history.Index, re
 
 // toCompare chooses the reference, the members and the newest of the others. Members that have said
 // that they hold what the reference holds are not read for it.
-func (c *Collector) toCompare(f *Facts, list []Copy, reference int) []int {
+func toCompare(f *Facts, list []Copy, reference int, compareFiles bool) []int {
 	chosen, others := []int{reference}, 0
-	if n, _ := f.NodeByName(list[reference].Node); !c.compareFiles.Load() && list[reference].Kind == history.Member && n.Endpoint.Healthy {
+	if n, _ := f.NodeByName(list[reference].Node); !compareFiles && list[reference].Kind == history.Member && n.Endpoint.Healthy {
 		others = mostCompared / 2 // a quorum serves: nobody restores from a file
 	}
 	for i, one := range list {
@@ -197,29 +199,4 @@ func referenceAt(f *Facts, list []Copy) int {
 		return i
 	}
 	return slices.IndexFunc(list, func(c Copy) bool { return c.Condition == history.Whole })
-}
-
-// indexOf is the index of one copy.
-func (c *Collector) indexOf(ctx context.Context, f *Facts, of Copy) (history.Index, error) {
-	if of.Node == LocalNode {
-		return history.ReadPackedIndex(ctx, c.local.listBackups().Scratch, of.Path)
-	}
-	n, _ := f.NodeByName(of.Node)
-	if of.Kind == history.Member {
-		e, err := c.endpointOf(n)
-		if err != nil {
-			return history.Index{}, err
-		}
-		return e.index(ctx, indexLimit, of.Kubernetes)
-	}
-	conn, err := c.conns.Conn(ctx, of.Node)
-	if err != nil {
-		return history.Index{}, fmt.Errorf("connecting: %w", err)
-	}
-	limit := indexLimit
-	if of.Packing != history.Plain {
-		limit = packedLimit
-	}
-	request := &protocol.Index{Target: protocol.Target{File: of.Path, Root: n.Root}}
-	return callAgent(ctx, c.programs, conn, Host{Config: c.cfg, Facts: n}, request, callLimits{timeout: limit, maxOutput: indexOutput})
 }

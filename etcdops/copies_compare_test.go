@@ -54,7 +54,7 @@ func TestIncompleteSearchReachesTheFacts(t *testing.T) {
 	if err := os.Symlink("loop", unreadable); err != nil {
 		t.Fatal(err)
 	}
-	c.cfg.SnapshotDirs = append(c.cfg.SnapshotDirs, "/loop")
+	c.access.cfg.SnapshotDirs = append(c.access.cfg.SnapshotDirs, "/loop")
 	err = c.FindCopies(t.Context(), &f)
 	if got := f.Copies.ListUnsearched(); err != nil || !slices.Contains(got, f.Nodes[0].Node+":"+unreadable) {
 		t.Errorf("unsearched: %v, %v", got, err)

@@ -72,7 +72,7 @@ type localInspection struct {
 }
 
 // UseLocalBackups lets FindCopies find the backups on the operator's machine too. list must not access those.
-func (c *Collector) UseLocalBackups(list func() LocalBackups) { c.local.list = list }
+func (c *Collector) UseLocalBackups(list func() LocalBackups) { c.reader.local.list = list }
 
 func (l *localFiles) listBackups() LocalBackups {
 	if l.list == nil {
@@ -93,7 +93,7 @@ func (f Facts) FilterSaved(all []SavedSnapshot) []SavedSnapshot {
 // NeedsLocalSearch reports whether the verdict depends on the operator's backups even if the cluster looks healthy:
 // one is chosen, or one was saved that has the objects which a member lacks.
 func (c *Collector) NeedsLocalSearch(f Facts) bool {
-	local := c.local.listBackups()
+	local := c.reader.local.listBackups()
 	f.Copies = CopiesFacts{}
 	for _, s := range f.FilterSaved(local.Saved) {
 		f.Copies.List = append(f.Copies.List, Copy{Copy: s.Snapshot})
@@ -192,7 +192,7 @@ func (x localInspection) isCurrent() bool {
 // read is reported in Snapshot.Error; the error is that of the context.
 func (c *Collector) InspectLocalSnapshot(ctx context.Context, path string) (Snapshot, error) {
 	s := nodeops.NewSnapshot(LocalNode, path)
-	x, err := c.local.inspect(ctx, path)
+	x, err := c.reader.local.inspect(ctx, path)
 	if err != nil {
 		s.Error = remote.Clean(err.Error())
 		return s, ctx.Err()
@@ -212,7 +212,7 @@ const treeLimit = 20 * time.Second
 func (c *Collector) ChooseLocalSnapshot(ctx context.Context, f Facts, dir string) (string, error) {
 	search, cancel := context.WithTimeout(ctx, treeLimit)
 	defer cancel()
-	findings := history.SearchLocal(search, c.local.listBackups().Scratch, []string{dir}, nil)
+	findings := history.SearchLocal(search, c.reader.local.listBackups().Scratch, []string{dir}, nil)
 	if err := ctx.Err(); err != nil {
 		return "", fmt.Errorf("searching %s: %w", dir, err)
 	}

@@ -49,11 +49,11 @@ func (c *Collector) awaitLeader(ctx context.Context, f *Facts, answers []answer,
 		case <-tick.C:
 		}
 		remote.Each(f.Nodes, func(i int, n NodeFacts) error {
-			s, ok := c.state(n.Node)
+			s, ok := c.clients.state(n.Node)
 			if !ok || !n.Endpoint.Answers || n.Endpoint.Via != "" {
 				return nil
 			}
-			answers[i] = c.askNode(ctx, &f.Nodes[i], s)
+			answers[i] = c.clients.askNode(ctx, &f.Nodes[i], s)
 			return nil
 		})
 		c.finish(ctx, f, answers, errs)

@@ -22,13 +22,13 @@ type FailedSource struct {
 }
 
 // UseFailures tells the collector how to list the sources of failed runs, so that none is offered again.
-func (c *Collector) UseFailures(list func() []FailedSource) { c.failures = list }
+func (c *Collector) UseFailures(list func() []FailedSource) { c.search.failures = list }
 
-func (c *Collector) listFailures() []FailedSource {
-	if c.failures == nil {
+func (s *copySearch) listFailures() []FailedSource {
+	if s.failures == nil {
 		return nil
 	}
-	return c.failures()
+	return s.failures()
 }
 
 // FindFailure returns the failed restore whose source had the content of this file.
@@ -53,7 +53,7 @@ func (c CopiesFacts) FindCorrupt(node string) (Copy, bool) {
 }
 
 // markFailedSources finds the content of each failed source on the nodes, under whatever name, and marks it corrupt.
-func (c *Collector) markFailedSources(ctx context.Context, f *Facts, failed []FailedSource) {
+func (r copyReader) markFailedSources(ctx context.Context, f *Facts, failed []FailedSource) {
 	for _, source := range failed {
 		add := func(node, path string) {
 			if _, known := f.Copies.FindFailure(node, path); !known {
@@ -67,14 +67,14 @@ func (c *Collector) markFailedSources(ctx context.Context, f *Facts, failed []Fa
 			continue
 		}
 		for i, one := range f.Copies.List {
-			if one.Kind != history.Member && one.toSnapshot().Usable() && c.hasSameContent(ctx, *f, one.Copy, source) {
+			if one.Kind != history.Member && one.toSnapshot().Usable() && r.hasSameContent(ctx, *f, one.Copy, source) {
 				add(one.Node, one.Path)
 				f.Copies.List[i].Condition, f.Copies.List[i].Error = history.Damaged, "etcd found it corrupt in run "+source.Run
 			}
 		}
 		for _, n := range f.Nodes {
 			for _, s := range f.Copies.listMissed(n) {
-				if c.hasSameContent(ctx, *f, history.Copy{Node: s.Node, Path: s.Path, SizeBytes: s.SizeBytes}, source) {
+				if r.hasSameContent(ctx, *f, history.Copy{Node: s.Node, Path: s.Path, SizeBytes: s.SizeBytes}, source) {
 					add(s.Node, s.Path)
 				}
 			}
@@ -98,7 +98,7 @@ func (s FailedSource) isSameMember(f Facts) bool {
 
 // hasSameContent reports whether a file holds the database of a failed source. Only a file that agrees in all
 // that is already known is read for its checksum.
-func (c *Collector) hasSameContent(ctx context.Context, f Facts, file history.Copy, source FailedSource) bool {
+func (r copyReader) hasSameContent(ctx context.Context, f Facts, file history.Copy, source FailedSource) bool {
 	was, read := source.File, file.Condition == history.Whole
 	switch {
 	case read && file.Revision == source.RestoredRevision && file.Kind != history.Snapshot:
@@ -110,27 +110,27 @@ func (c *Collector) hasSameContent(ctx context.Context, f Facts, file history.Co
 	case !read && file.SizeBytes != was.SizeBytes:
 		return false
 	}
-	return c.hasSameChecksum(ctx, f, file, was)
+	return r.hasSameChecksum(ctx, f, file, was)
 }
 
 // hasSameChecksum compares a file with a snapshot: by the database in it if it was read, or else as it is.
-func (c *Collector) hasSameChecksum(ctx context.Context, f Facts, file history.Copy, was Snapshot) bool {
+func (r copyReader) hasSameChecksum(ctx context.Context, f Facts, file history.Copy, was Snapshot) bool {
 	samePlace := file.Node == was.Node && file.Path == was.Path // decides where the file cannot be read
 	if file.Node == LocalNode {
-		now, err := c.local.inspect(ctx, file.Path)
+		now, err := r.local.inspect(ctx, file.Path)
 		return err != nil && samePlace || err == nil && now.ContentSHA256 == was.ContentSHA256
 	}
 	n, _ := f.NodeByName(file.Node)
-	conn, err := c.conns.Conn(ctx, file.Node)
+	conn, err := r.access.conns.Conn(ctx, file.Node)
 	if err != nil {
 		return samePlace
 	}
-	h := Host{Config: c.cfg, Facts: n}
+	h := r.access.host(n)
 	if file.Condition != history.Whole {
 		sum, err := h.SumFile(ctx, conn, file.Path)
 		return err != nil && samePlace || err == nil && sum.SHA256 == was.SHA256
 	}
-	now, err := c.programs.InspectSnapshot(ctx, conn, h, file.Path, f.CollectedAt.UTC().Format("20060102-150405"))
+	now, err := r.access.programs.InspectSnapshot(ctx, conn, h, file.Path, f.CollectedAt.UTC().Format("20060102-150405"))
 	if err != nil || now.ContentSHA256 == "" {
 		return samePlace
 	}

@@ -143,7 +143,11 @@ func (k KubernetesFacts) NotWriting(revision int64, nodes []NodeFacts) []string 
 // revision (0: now). Nothing is asked of the other members, so that it works without
 // quorum. It needs a Collect before it. ErrCompacted when the revision is.
 func (c *Collector) Kubernetes(ctx context.Context, n NodeFacts, revision int64) (KubernetesFacts, error) {
-	e, err := c.endpointOf(n)
+	return c.clients.readKubernetes(ctx, n, revision)
+}
+
+func (p *clientPool) readKubernetes(ctx context.Context, n NodeFacts, revision int64) (KubernetesFacts, error) {
+	e, err := p.endpointOf(n)
 	if err != nil {
 		return KubernetesFacts{}, fmt.Errorf("reading Kubernetes heartbeats: %w", err)
 	}
@@ -159,7 +163,7 @@ func (c *Collector) Kubernetes(ctx context.Context, n NodeFacts, revision int64)
 }
 
 // fillKubernetes asks the member that has the most. What cannot be read is left out.
-func (c *Collector) fillKubernetes(ctx context.Context, f *Facts) {
+func (p *clientPool) fillKubernetes(ctx context.Context, f *Facts) {
 	f.Kubernetes = KubernetesFacts{}
 	var best NodeFacts
 	for _, n := range f.Nodes {
@@ -170,7 +174,7 @@ func (c *Collector) fillKubernetes(ctx context.Context, f *Facts) {
 	if best.Node == "" {
 		return
 	}
-	if k, err := c.Kubernetes(ctx, best, 0); err == nil {
+	if k, err := p.readKubernetes(ctx, best, 0); err == nil {
 		f.Kubernetes = k
 	}
 }

@@ -14,7 +14,7 @@ func (c *Collector) IndexAt(ctx context.Context, f Facts, revision int64) (histo
 		return history.Index{}, msg.Error{Msg: msg.M("copies.silent")}
 	}
 	n, _ := f.NodeByName(served.Node)
-	e, err := c.endpointOf(n)
+	e, err := c.clients.endpointOf(n)
 	if err != nil {
 		return history.Index{}, err
 	}

@@ -19,11 +19,11 @@ const maxMetrics = 4 << 20
 // PollEndpoint returns a member's status and whether a linearizable read through it succeeds. It runs nothing on the
 // node, reads no object and writes nothing, so it can be called every second. It needs a Collect before it.
 func (c *Collector) PollEndpoint(ctx context.Context, n NodeFacts) EndpointFacts {
-	e, err := c.endpointOf(n)
+	e, err := c.clients.endpointOf(n)
 	if err != nil {
 		return EndpointFacts{Error: remote.Clean(err.Error())}
 	}
-	s, _ := c.state(n.Node)
+	s, _ := c.clients.state(n.Node)
 	f := EndpointFacts{ClientURL: e.url, Asked: true}
 	err = e.call(ctx, s.limit, func(ctx context.Context) error {
 		status, err := e.maintenance.Status(ctx, e.url)
@@ -47,11 +47,11 @@ func (c *Collector) PollEndpoint(ctx context.Context, n NodeFacts) EndpointFacts
 
 // ReadMetrics returns a member's /metrics in Prometheus' text format. It needs a Collect before it.
 func (c *Collector) ReadMetrics(ctx context.Context, n NodeFacts) ([]byte, error) {
-	e, err := c.endpointOf(n)
+	e, err := c.clients.endpointOf(n)
 	if err != nil {
 		return nil, err
 	}
-	s, _ := c.state(n.Node)
+	s, _ := c.clients.state(n.Node)
 	ctx, cancel := context.WithTimeout(ctx, s.limit)
 	defer cancel()
 	base := e.url
@@ -88,5 +88,5 @@ func (e *endpoint) readMetrics(ctx context.Context, base string) ([]byte, error)
 
 // MeasureUsage returns what fills a member's database. The agent reads the whole file for that.
 func (c *Collector) MeasureUsage(ctx context.Context, n NodeFacts) UsageFacts {
-	return c.measure(ctx, n)
+	return c.access.measureUsage(ctx, n)
 }

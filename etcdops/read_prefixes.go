@@ -12,7 +12,7 @@ func (c *Collector) ReadPrefixes(ctx context.Context, f Facts, of Copy, prefixes
 		return c.Values(ctx, f, of, prefixes)
 	}
 	n, _ := f.NodeByName(of.Node)
-	e, err := c.endpointOf(n)
+	e, err := c.clients.endpointOf(n)
 	if err != nil {
 		return nil, err
 	}

@@ -18,11 +18,11 @@ const maxReadyz = 16 << 10
 
 // Readyz asks a node's API server alone, where the last look has found one.
 func (c *Collector) Readyz(ctx context.Context, node string) ReadyzFacts {
-	s, _ := c.state(node)
+	s, _ := c.clients.state(node)
 	if s.material.readyz == "" {
 		return ReadyzFacts{}
 	}
-	conn, err := c.conns.Conn(ctx, node)
+	conn, err := c.access.conns.Conn(ctx, node)
 	if err != nil {
 		return ReadyzFacts{Answer: remote.Clean(err.Error())}
 	}

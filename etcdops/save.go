@@ -41,7 +41,7 @@ func (c *Collector) Save(ctx context.Context, f Facts, to io.Writer) (node strin
 	if !ok {
 		return "", errors.New("no member is healthy")
 	}
-	e, err := c.endpointOf(n)
+	e, err := c.clients.endpointOf(n)
 	if err != nil {
 		return n.Node, err
 	}

@@ -34,23 +34,47 @@ func (f Facts) Served() (Copy, bool) {
 	return copiesWith(best, nil)[0], true
 }
 
+// copyReader reads a copy wherever it is: in a running member, on a node or on the operator's machine.
+type copyReader struct {
+	access  *nodeAccess
+	clients *clientPool
+	local   *localFiles
+}
+
+// indexOf is the index of one copy.
+func (r copyReader) indexOf(ctx context.Context, f *Facts, of Copy) (history.Index, error) {
+	if of.Node == LocalNode {
+		return history.ReadPackedIndex(ctx, r.local.listBackups().Scratch, of.Path)
+	}
+	n, _ := f.NodeByName(of.Node)
+	if of.Kind == history.Member {
+		e, err := r.clients.endpointOf(n)
+		if err != nil {
+			return history.Index{}, err
+		}
+		return e.index(ctx, indexLimit, of.Kubernetes)
+	}
+	limit := indexLimit
+	if of.Packing != history.Plain {
+		limit = packedLimit
+	}
+	request := &protocol.Index{Target: protocol.Target{File: of.Path, Root: n.Root}}
+	return queryAgent(ctx, r.access, n, request, callLimits{timeout: limit, maxOutput: indexOutput})
+}
+
 // Index lists the changes in a copy. The living cluster tells the last one of each key alone.
 func (c *Collector) Index(ctx context.Context, f Facts, of Copy) (history.Index, error) {
-	return c.indexOf(ctx, &f, of)
+	return c.reader.indexOf(ctx, &f, of)
 }
 
 // Inspect looks into a file on a node.
 func (c *Collector) Inspect(ctx context.Context, f Facts, of Copy) (x history.Inspection, err error) {
 	if of.Node == LocalNode {
-		return c.local.inspect(ctx, of.Path)
+		return c.reader.local.inspect(ctx, of.Path)
 	}
 	n, _ := f.NodeByName(of.Node)
-	conn, err := c.conns.Conn(ctx, of.Node)
-	if err != nil {
-		return x, fmt.Errorf("connecting: %w", err)
-	}
 	request := &protocol.Inspect{Target: protocol.Target{File: of.Path, Root: n.Root}}
-	return callAgent(ctx, c.programs, conn, Host{Config: c.cfg, Facts: n}, request, callLimits{timeout: nodeops.BulkTimeout})
+	return queryAgent(ctx, c.access, n, request, callLimits{timeout: nodeops.BulkTimeout})
 }
 
 // valuesOutput bounds the values that a node sends: they travel in base64.
@@ -65,22 +89,18 @@ func (c *Collector) Values(ctx context.Context, f Facts, of Copy, prefixes []str
 // Select reads the selected keys of a file on a node, or of a live member.
 func (c *Collector) Select(ctx context.Context, f Facts, of Copy, sel history.Selection) (found history.Selected, err error) {
 	if of.Node == LocalNode {
-		return history.Select(ctx, c.local.listBackups().Scratch, of.Path, sel)
+		return history.Select(ctx, c.reader.local.listBackups().Scratch, of.Path, sel)
 	}
 	n, _ := f.NodeByName(of.Node)
 	if of.Kind == history.Member {
-		e, err := c.endpointOf(n)
+		e, err := c.clients.endpointOf(n)
 		if err != nil {
 			return found, err
 		}
 		return e.selectKeys(ctx, sel)
 	}
-	conn, err := c.conns.Conn(ctx, of.Node)
-	if err != nil {
-		return found, fmt.Errorf("connecting: %w", err)
-	}
 	request := &protocol.Select{Target: protocol.Target{File: of.Path, Root: n.Root}, Selection: sel}
-	return callAgent(ctx, c.programs, conn, Host{Config: c.cfg, Facts: n}, request, callLimits{timeout: nodeops.BulkTimeout, maxOutput: valuesOutput})
+	return queryAgent(ctx, c.access, n, request, callLimits{timeout: nodeops.BulkTimeout, maxOutput: valuesOutput})
 }
 
 // selectKeys lists the member's keys, and then reads the directories that have a selected one.
@@ -127,7 +147,7 @@ func (c *Collector) Deleted(ctx context.Context, f Facts, prefix string) (map[st
 		return nil, errors.New("no member responds")
 	}
 	n, _ := f.NodeByName(of.Node)
-	e, err := c.endpointOf(n)
+	e, err := c.clients.endpointOf(n)
 	if err != nil {
 		return nil, err
 	}

@@ -32,7 +32,7 @@ func (c *Collector) Status(ctx context.Context, prev Facts) (Facts, error) {
 
 // statusNode refreshes the service and the endpoint of a node.
 func (c *Collector) statusNode(ctx context.Context, n NodeFacts, elapsed time.Duration) (NodeFacts, answer) {
-	s, ok := c.state(n.Node)
+	s, ok := c.clients.state(n.Node)
 	if !ok {
 		// Never probed: whoever wants to know more must Collect.
 		n.Endpoint = EndpointFacts{Error: n.Error}
@@ -41,8 +41,8 @@ func (c *Collector) statusNode(ctx context.Context, n NodeFacts, elapsed time.Du
 	var a answer
 	before, service, err := n, ServiceFacts{}, error(nil)
 	remote.Each([]func(){
-		func() { service, err = c.showService(ctx, before, s.limit) },
-		func() { a = c.askNode(ctx, &n, s) },
+		func() { service, err = c.access.showService(ctx, before, s.limit) },
+		func() { a = c.clients.askNode(ctx, &n, s) },
 	}, func(_ int, fn func()) error { fn(); return nil })
 	n.Service = service
 	n.Service.SinceSeconds = sinceThen(before.Service, service, elapsed)
@@ -71,14 +71,14 @@ func sinceThen(before, now ServiceFacts, elapsed time.Duration) int64 {
 	return before.SinceSeconds + int64(elapsed/time.Second)
 }
 
-func (c *Collector) showService(ctx context.Context, n NodeFacts, limit time.Duration) (ServiceFacts, error) {
+func (a *nodeAccess) showService(ctx context.Context, n NodeFacts, limit time.Duration) (ServiceFacts, error) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	conn, err := c.conns.Conn(ctx, n.Node)
+	conn, err := a.conns.Conn(ctx, n.Node)
 	if err != nil {
 		return ServiceFacts{}, err
 	}
-	h := Host{Config: c.cfg, Facts: n}
+	h := a.host(n)
 	cmd := h.Service().Show()
 	cmd.Quiet = true
 	res, err := conn.Run(ctx, cmd, remote.Streams{})
@@ -103,7 +103,7 @@ var ErrCompacted = errors.New("the revision is compacted")
 // quorum, as they were at a revision (0: now); no key and no value travels. It
 // needs a Collect before it. ErrCompacted when the revision is.
 func (c *Collector) CountKeys(ctx context.Context, n NodeFacts, revision int64) (int64, error) {
-	e, err := c.endpointOf(n)
+	e, err := c.clients.endpointOf(n)
 	if err != nil {
 		return 0, fmt.Errorf("counting keys: %w", err)
 	}
@@ -112,17 +112,4 @@ func (c *Collector) CountKeys(ctx context.Context, n NodeFacts, revision int64) 
 		return 0, fmt.Errorf("counting keys on %s: %w", n.Node, err)
 	}
 	return count, nil
-}
-
-// endpointOf is the connection to the etcd of a node. It needs a Collect before it.
-func (c *Collector) endpointOf(n NodeFacts) (*endpoint, error) {
-	urls := Host{Config: c.cfg, Facts: n}.ClientURLs()
-	if _, ok := c.state(n.Node); !ok || len(urls) == 0 {
-		return nil, fmt.Errorf("no information about etcd on %s", n.Node)
-	}
-	e, err := c.client(n.Node, reachableURL(urls[0]))
-	if err != nil {
-		return nil, fmt.Errorf("connecting to etcd on %s: %w", n.Node, err)
-	}
-	return e, nil
 }

@@ -108,7 +108,7 @@ func (n *nodeProgram) lastReadError() error {
 
 // ReadNamespaces lists the namespaces that the member on a node serves, by name. It uses the etcd client alone.
 func (c *Collector) ReadNamespaces(ctx context.Context, n NodeFacts) ([]Namespace, error) {
-	e, err := c.endpointOf(n)
+	e, err := c.clients.endpointOf(n)
 	if err != nil {
 		return nil, err
 	}

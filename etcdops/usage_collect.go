@@ -2,10 +2,10 @@ package etcdops
 
 import (
 	"context"
-	"fmt"
 	"math"
 	"path"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/novatui/novatui/etcdops/internal/nodeops"
@@ -24,8 +24,16 @@ type keptUsage struct {
 	revision int64
 }
 
-// fillUsage measures the fullest database if the quota is reached or near.
-func (c *Collector) fillUsage(ctx context.Context, f *Facts) {
+// usageMeter measures what fills a database, and keeps the result while the database stays as it is.
+type usageMeter struct {
+	access *nodeAccess
+
+	mu   sync.Mutex
+	last keptUsage
+}
+
+// fill measures the fullest database if the quota is reached or near.
+func (m *usageMeter) fill(ctx context.Context, f *Facts) {
 	var n NodeFacts
 	alarm := len(f.OutOfSpace()) > 0
 	for _, other := range f.Nodes {
@@ -33,27 +41,28 @@ func (c *Collector) fillUsage(ctx context.Context, f *Facts) {
 			n = other
 		}
 	}
-	if n.Node == "" || c.programs == nil || !alarm && !n.NearQuota() && n.TightQuota().Zero() {
+	if n.Node == "" || m.access.programs == nil || !alarm && !n.NearQuota() && n.TightQuota().Zero() {
 		return
 	}
-	c.mu.Lock()
-	kept := c.usage
-	c.mu.Unlock()
+	m.mu.Lock()
+	kept := m.last
+	m.mu.Unlock()
 	// Under the alarm only a deletion moves the revision, and that is what the operator wants to see.
 	sameData := kept.revision == n.Endpoint.Revision || !alarm && time.Since(kept.at) < closerLasts
 	if !sameData || kept.usage.QuotaBytes != n.Quota() || (kept.usage.SizeBytes-n.Endpoint.DBSize)/(n.Quota()/20+1) != 0 {
-		kept = keptUsage{c.measure(ctx, n), time.Now(), n.Endpoint.Revision}
-		c.mu.Lock()
-		c.usage = kept
-		c.mu.Unlock()
+		kept = keptUsage{m.access.measureUsage(ctx, n), time.Now(), n.Endpoint.Revision}
+		m.mu.Lock()
+		m.last = kept
+		m.mu.Unlock()
 	}
 	f.Usage = kept.usage
 }
 
-func (c *Collector) measure(ctx context.Context, n NodeFacts) UsageFacts {
+func (a *nodeAccess) measureUsage(ctx context.Context, n NodeFacts) UsageFacts {
 	e := n.Endpoint
 	u := UsageFacts{Node: n.Node, QuotaBytes: n.Quota(), SizeBytes: e.DBSize, FreeBytes: e.FreeInside()}
-	m, err := c.readUsage(ctx, n)
+	request := &protocol.Usage{File: path.Join(n.Data.Actual(), "member/snap/db"), Registry: n.Platform.Traits().Registry}
+	m, err := queryAgent(ctx, a, n, request, callLimits{timeout: usageLimit})
 	if err != nil {
 		u.Error = nodeops.TruncateLine(remote.OneLine(err.Error()))
 		return u
@@ -67,15 +76,6 @@ func (c *Collector) measure(ctx context.Context, n NodeFacts) UsageFacts {
 	u.FreeBytes = max(0, u.SizeBytes-u.LiveBytes-u.HistoryBytes)
 	u.Usage = cleanUsage(m.Usage)
 	return u
-}
-
-func (c *Collector) readUsage(ctx context.Context, n NodeFacts) (m objects.Measured, err error) {
-	conn, err := c.conns.Conn(ctx, n.Node)
-	if err != nil {
-		return m, fmt.Errorf("connecting: %w", err)
-	}
-	request := &protocol.Usage{File: path.Join(n.Data.Actual(), "member/snap/db"), Registry: n.Platform.Traits().Registry}
-	return callAgent(ctx, c.programs, conn, Host{Config: c.cfg, Facts: n}, request, callLimits{timeout: usageLimit})
 }
 
 // cleanUsage makes the names safe to show: any user of the cluster may have chosen them.

@@ -1,0 +1,52 @@
+package etcdops
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/novatui/novatui/internal/agent/protocol"
+	"github.com/novatui/novatui/remote"
+)
+
+// nodeAccess runs read-only commands and the agent on the nodes. It keeps no results.
+type nodeAccess struct {
+	cfg   Config
+	conns Conns
+	// programs is nil until UsePrograms.
+	programs *NodePrograms
+}
+
+func (a *nodeAccess) host(n NodeFacts) Host { return Host{Config: a.cfg, Facts: n} }
+
+// run returns the output of a command, or err if the command could not be built.
+func (a *nodeAccess) run(ctx context.Context, node string, cmd remote.Command, err error) ([]byte, error) {
+	if err != nil {
+		return nil, err
+	}
+	conn, err := a.conns.Conn(ctx, node)
+	if err != nil {
+		return nil, fmt.Errorf("connecting: %w", err)
+	}
+	res, err := runChecked(ctx, conn, node, cmd)
+	return res.Stdout, err
+}
+
+// runChecked runs a command within its timeout. A status other than zero is an error.
+func runChecked(ctx context.Context, conn remote.Conn, node string, cmd remote.Command) (remote.Result, error) {
+	ctx, cancel := context.WithTimeout(ctx, cmd.Timeout)
+	defer cancel()
+	res, err := conn.Run(ctx, cmd, remote.Streams{})
+	if err == nil {
+		err = res.Check(node, cmd)
+	}
+	return res, err
+}
+
+// queryAgent connects to a node, and sends a request to its agent.
+func queryAgent[R any](ctx context.Context, a *nodeAccess, n NodeFacts, q protocol.Query[R], l callLimits) (response R, err error) {
+	conn, err := a.conns.Conn(ctx, n.Node)
+	if err != nil {
+		return response, fmt.Errorf("connecting: %w", err)
+	}
+	return callAgent(ctx, a.programs, conn, a.host(n), q, l)
+}
