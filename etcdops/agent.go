@@ -65,7 +65,7 @@ func (p *NodePrograms) InspectSnapshot(ctx context.Context, conn remote.Conn, h 
 	if err != nil || x.Problem == history.ProblemAbsent {
 		return s, err
 	}
-	res, err := runChecked(ctx, conn, s.Node, owner)
+	res, err := nodeops.RunChecked(ctx, conn, s.Node, owner)
 	if err != nil {
 		return s, fmt.Errorf("inspecting %s: %w", file, err)
 	}

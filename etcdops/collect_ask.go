@@ -184,7 +184,7 @@ func readSecret(ctx context.Context, conn remote.Conn, file string) (secret, err
 		Argv: []string{"cat", "--", file}, Effect: remote.Read, Timeout: nodeops.QuickTimeout, Quiet: true,
 		MaxOutput: 64 << 10,
 	}
-	res, err := runChecked(ctx, conn, conn.Node().Name, c)
+	res, err := nodeops.RunChecked(ctx, conn, conn.Node().Name, c)
 	if err != nil {
 		return nil, fmt.Errorf("reading a private key: %w", err)
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/novatui/novatui/etcdops/internal/nodeops"
 	"github.com/novatui/novatui/internal/agent/protocol"
 	"github.com/novatui/novatui/remote"
 )
@@ -27,19 +28,8 @@ func (a *nodeAccess) run(ctx context.Context, node string, cmd remote.Command, e
 	if err != nil {
 		return nil, fmt.Errorf("connecting: %w", err)
 	}
-	res, err := runChecked(ctx, conn, node, cmd)
+	res, err := nodeops.RunChecked(ctx, conn, node, cmd)
 	return res.Stdout, err
-}
-
-// runChecked runs a command within its timeout. A status other than zero is an error.
-func runChecked(ctx context.Context, conn remote.Conn, node string, cmd remote.Command) (remote.Result, error) {
-	ctx, cancel := context.WithTimeout(ctx, cmd.Timeout)
-	defer cancel()
-	res, err := conn.Run(ctx, cmd, remote.Streams{})
-	if err == nil {
-		err = res.Check(node, cmd)
-	}
-	return res, err
 }
 
 // queryAgent connects to a node, and sends a request to its agent.

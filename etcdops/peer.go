@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -47,12 +46,7 @@ func askPeer(
 		return v, err
 	}
 	secure.NextProtos = nil
-	transport := &http.Transport{
-		DialContext: func(ctx context.Context, network, addr string) (net.Conn, error) {
-			return dial(ctx, network, addr)
-		},
-		TLSClientConfig: secure, TLSHandshakeTimeout: limit,
-	}
+	transport := &http.Transport{DialContext: dial, TLSClientConfig: secure, TLSHandshakeTimeout: limit}
 	defer transport.CloseIdleConnections()
 	client := &http.Client{
 		Transport: transport,

@@ -163,10 +163,7 @@ func findSeenRevision(e *raftpb.Entry) int64 {
 	if e.GetType() != raftpb.EntryNormal || proto.Unmarshal(e.GetData(), &r) != nil {
 		return 0
 	}
-	if compares := r.GetTxn().GetCompare(); len(compares) > 0 && compares[0].Result == etcdserverpb.Compare_EQUAL {
-		return compares[0].GetModRevision()
-	}
-	return 0
+	return raftlog.FindComparedRevision(r.GetTxn())
 }
 
 // Committed is the record that marks every entry of the log as committed, in octal as

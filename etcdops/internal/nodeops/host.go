@@ -1,6 +1,7 @@
 package nodeops
 
 import (
+	"context"
 	"path"
 	"strings"
 	"time"
@@ -120,4 +121,15 @@ const ProbeTimeout = time.Minute
 // IsStamp reports whether s is a file stamp as probe.sh prints it: digits and colons.
 func IsStamp(s string) bool {
 	return s != "" && len(s) < 100 && strings.Trim(s, "0123456789:") == ""
+}
+
+// RunChecked runs a command within its timeout. A status other than zero is an error.
+func RunChecked(ctx context.Context, conn remote.Conn, node string, cmd remote.Command) (remote.Result, error) {
+	ctx, cancel := context.WithTimeout(ctx, cmd.Timeout)
+	defer cancel()
+	res, err := conn.Run(ctx, cmd, remote.Streams{})
+	if err == nil {
+		err = res.Check(node, cmd)
+	}
+	return res, err
 }

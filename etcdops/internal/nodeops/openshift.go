@@ -1,7 +1,6 @@
 package nodeops
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"regexp"
@@ -131,10 +130,8 @@ func (h Host) FindPair(ctx context.Context, conn remote.Conn, file string) (snap
 	if err != nil {
 		return file, Pair{}, fmt.Errorf("looking beside %s: %w", file, err)
 	}
-	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
-	defer cancel()
-	res, err := conn.Run(ctx, c, remote.Streams{})
-	if err = cmp.Or(err, res.Check(h.Facts.Node, c)); err != nil {
+	res, err := RunChecked(ctx, conn, h.Facts.Node, c)
+	if err != nil {
 		return file, Pair{}, fmt.Errorf("looking beside %s: %w", file, err)
 	}
 	if p = ParsePair(res.Stdout); len(p.Snapshots) > 0 {

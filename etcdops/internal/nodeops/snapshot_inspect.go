@@ -92,10 +92,8 @@ func (h Host) SumFile(ctx context.Context, conn remote.Conn, file string) (Sum, 
 	if err != nil {
 		return Sum{}, fmt.Errorf("the checksum of %s: %w", file, err)
 	}
-	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
-	defer cancel()
-	res, err := conn.Run(ctx, c, remote.Streams{})
-	if err = cmp.Or(err, res.Check(h.Facts.Node, c)); err != nil {
+	res, err := RunChecked(ctx, conn, h.Facts.Node, c)
+	if err != nil {
 		return Sum{}, fmt.Errorf("the checksum of %s: %w", file, err)
 	}
 	sums, err := ParseSums(res.Stdout)

@@ -94,3 +94,11 @@ func ListPuts(r *pb.InternalRaftRequest) (puts []*pb.PutRequest) {
 	}
 	return puts
 }
+
+// FindComparedRevision returns the mod revision that a transaction expects a key to have, or 0.
+func FindComparedRevision(txn *pb.TxnRequest) int64 {
+	if compares := txn.GetCompare(); len(compares) > 0 && compares[0].Result == pb.Compare_EQUAL {
+		return compares[0].GetModRevision()
+	}
+	return 0
+}

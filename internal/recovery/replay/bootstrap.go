@@ -47,7 +47,7 @@ func RunFromBootstrap(ctx context.Context, h *lineage.History, progress func(don
 				return err
 			}
 			// Who copies a database into a new data directory gets a WAL that does not show it, but its clients do.
-			if seen := findComparedRevision(request.GetTxn()); !checked && seen > 0 {
+			if seen := raftlog.FindComparedRevision(request.GetTxn()); !checked && seen > 0 {
 				if checked = true; seen > s.kv.Rev() {
 					return ErrNeedsSnapshot
 				}
@@ -68,14 +68,6 @@ func RunFromBootstrap(ctx context.Context, h *lineage.History, progress func(don
 		return Result{}, fmt.Errorf("replaying from the first entry: %w", err)
 	}
 	return result, appendHash(path)
-}
-
-// findComparedRevision returns the mod revision that a transaction expects a key to have, or 0.
-func findComparedRevision(txn *pb.TxnRequest) int64 {
-	if compares := txn.GetCompare(); len(compares) > 0 && compares[0].Result == pb.Compare_EQUAL {
-		return compares[0].GetModRevision()
-	}
-	return 0
 }
 
 // changeMembers keeps the members as an entry leaves them, in the form of their bucket.
