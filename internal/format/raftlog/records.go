@@ -169,7 +169,7 @@ func parseFrame(word uint64) int64 {
 func AppendFramed(segment, record []byte) []byte {
 	word, padding := uint64(len(record)), (frameBytes-len(record)%frameBytes)%frameBytes
 	if padding > 0 {
-		word |= uint64(0x80|padding) << 56
+		word |= uint64(0x80|padding) << 56 //nolint:gosec // It is below 8.
 	}
 	return slices.Concat(binary.LittleEndian.AppendUint64(segment, word), record, make([]byte, padding))
 }
