@@ -182,7 +182,7 @@ golden: ## write the golden files again; look at the diff before committing it
 	go test ./ui ./workflows ./inventory ./assets/msg ./cmd/novatui -run 'Golden|Colours' -golden-update
 
 .PHONY: bench
-bench: bin/novatui ## how long things take in the lab (docs/testing.md)
+bench: bin/novatui ## how long things take in the lab (docs/dev/benchmarks.md)
 	go test -run '^$$' -bench . -benchtime 3x -timeout 30m ./...
 
 .PHONY: bench-e2e

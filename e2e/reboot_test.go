@@ -156,7 +156,7 @@ func applyAnd(t *testing.T, h *hosts.Hosts, file, stage string, then func(novatu
 	return c.ProcessState.ExitCode(), came
 }
 
-// Exit statuses of the contract (docs/architecture.md).
+// Exit statuses of the contract (docs/reference/scripting.md).
 const (
 	done    = 0
 	failed  = 1 // nothing known to have changed

@@ -11,7 +11,7 @@ import (
 )
 
 // Under OpenShift operators own manifests, certificates and membership, and undo what others do to them. So a run
-// stops etcd and moves data as everywhere, and asks the operators for the rest (docs/procedures.md, "OpenShift").
+// stops etcd and moves data as everywhere, and asks the operators for the rest (docs/incident/openshift.md).
 
 // replaceMember lists the stages of a rejoin behind the stop. The data go aside before the member is removed: from
 // then on the operator may bring the manifest back at any moment.

@@ -75,7 +75,7 @@ func tagAfter(at time.Time, tag string) string {
 // rollback leads back to the facts that a run began with, in the reverse order
 // of what it did. What the run restored is set aside like everything else,
 // never deleted. Nothing old starts before everything new is proved stopped
-// (docs/procedures.md, "Never two clusters").
+// (docs/reference/promises.md, promise C).
 //
 // How far it goes: a restart and everything before `member remove` of a rejoin
 // can be taken back as if it had not been. After the removal there is no way

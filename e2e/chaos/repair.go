@@ -13,7 +13,7 @@ import (
 	"github.com/novatui/novatui/e2e/suite"
 )
 
-// Exit statuses of the contract (docs/architecture.md), and -1: by a signal.
+// Exit statuses of the contract (docs/reference/scripting.md), and -1: by a signal.
 const (
 	exitDone        = 0
 	exitFailed      = 1 // nothing known to have changed

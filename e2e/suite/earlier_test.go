@@ -13,7 +13,7 @@ import (
 )
 
 // earlier are the versions whose runs must be finished by this one: the first whose formats are promised
-// (docs/architecture.md, "Promises"), and the release before it.
+// (docs/reference/promises.md, "Compatibility"), and the release before it.
 var earlier = []string{"38e4429", "cd9cfaa"}
 
 // upgraded is a lab whose operator plans and begins a repair with an earlier version, and does everything

@@ -83,7 +83,7 @@ type Case struct {
 	Restored bool
 }
 
-// Cases are the lab's faults with the procedure that docs/procedures.md names for each.
+// Cases are the lab's faults with the procedure that docs/reference/procedures.md names for each.
 var Cases = []Case{
 	{Name: "stop", Fault: "stop", Nodes: []int{1}, Procedure: "restart", On: []int{1}, Cause: "stopped-by-supervisor"},
 	{Name: "kill-loop", Fault: "kill-loop", Nodes: []int{2}, Procedure: "restart", On: []int{2}},

@@ -234,7 +234,7 @@ func prospectByService(causes causeList, s *seat, c *nodeCase) prospect {
 		return restartable
 	case u.State == etcdops.ServiceFailed && u.Result == etcdops.ResultTimeout:
 		// A start that was given up on: without quorum etcd cannot become ready
-		// (docs/etcd.md). It says nothing against the member.
+		// (docs/reference/etcd.md). It says nothing against the member.
 		return restartable
 	case wasFull(causes, c):
 		return restartable

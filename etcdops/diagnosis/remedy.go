@@ -29,7 +29,7 @@ func recommend(view clusterView, causes causeList, seats seatList) (etcdops.Reco
 	return r, causes
 }
 
-// chooseRemedy chooses by the table of docs/procedures.md: from the causes, from
+// chooseRemedy chooses by the table of docs/reference/procedures.md: from the causes, from
 // quorum, and from what is known of each member's data. Among several things
 // that could be done it takes first what destroys nothing.
 func chooseRemedy(view clusterView, causes causeList, seats seatList, sources *sourceChooser) etcdops.Recommendation {

@@ -22,7 +22,7 @@ const (
 	split    = etcdops.ClusterSplit
 )
 
-// TestRemedyTable goes through the table of docs/procedures.md row by row.
+// TestRemedyTable goes through the table of docs/reference/procedures.md row by row.
 func TestRemedyTable(t *testing.T) {
 	for _, c := range []verdictCase{
 		// all healthy, hashes equal

@@ -17,7 +17,7 @@ import (
 
 // BenchmarkConnect connects to three nodes at once, as every command does first, and
 // BenchmarkCopy sends 256 MB to one: over the program ssh, and without it. The figures
-// stand in docs/testing.md.
+// stand in docs/dev/benchmarks.md.
 func BenchmarkConnect(b *testing.B) {
 	for name, o := range map[string]Options{"ssh": overSSH(), "without": patient()} {
 		b.Run(name, func(b *testing.B) {

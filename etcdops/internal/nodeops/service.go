@@ -132,7 +132,7 @@ func (s ServiceFacts) Words() string {
 }
 
 // driver builds the commands that query, mask, unmask and restart etcd's service on a platform, and locates its config.
-// Facts.Platform selects a node's driver. docs/architecture.md explains how to add one.
+// Facts.Platform selects a node's driver. docs/dev/architecture.md explains how to add one.
 type driver interface {
 	// showState queries the state of the service and is cheap enough to poll. ParseState parses its output.
 	showState(h Host) remote.Command

@@ -13,7 +13,7 @@ import (
 // diagnoseSchema is the version of the JSON of `novatui diagnose -o json`.
 const diagnoseSchema = "novatui/diagnose/v1"
 
-// Diagnosis is the JSON of `novatui diagnose`: the contract in docs/architecture.md. Texts are
+// Diagnosis is the JSON of `novatui diagnose`: the contract in docs/reference/scripting.md. Texts are
 // in the chosen language; everything that a program decides by is not.
 type Diagnosis struct {
 	Schema      string `json:"schema"`

@@ -16,7 +16,7 @@ import (
 // explainSchema is the version of the JSON of `novatui explain -o json`.
 const explainSchema = "novatui/explain/v1"
 
-// Explanation is the JSON of `novatui explain`: the contract in docs/architecture.md.
+// Explanation is the JSON of `novatui explain`: the contract in docs/reference/scripting.md.
 type Explanation struct {
 	Schema  string             `json:"schema"`
 	Remedy  string             `json:"remedy"`
