@@ -1,6 +1,10 @@
 package suite_test
 
 import (
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/novatui/novatui/e2e/suite"
@@ -45,6 +49,24 @@ func TestSalvageOfAStoppedMember(t *testing.T) {
 		t.Fatalf("recommended %+v", d.Recommended)
 	}
 	suite.Apply(t, w, nil, suite.Plan(t, w, d))
+	c.Proved(t, w, before)
+}
+
+// TestRestoreOntoEmptyDataDirs: nothing is renamed, so no step probes the nodes between etcd's stop and the swap. The
+// swap must not be refused on the facts from before the stop.
+func TestRestoreOntoEmptyDataDirs(t *testing.T) {
+	labtest.OnlyMore(t)
+	t.Parallel()
+	w := newLab(t)
+	c := suite.Cases[slices.IndexFunc(suite.Cases, func(c suite.Case) bool { return c.Name == "lose-all" })]
+	before := c.Break(t, w)
+	for _, node := range w.Nodes() {
+		data := filepath.Join(w.dir, node, "var/lib/etcd")
+		if err := errors.Join(w.Break(t.Context(), "stop", node), os.RemoveAll(data), os.Mkdir(data, 0o700)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	suite.Apply(t, w, nil, suite.Plan(t, w, suite.Diagnose(t, w)))
 	c.Proved(t, w, before)
 }
 
