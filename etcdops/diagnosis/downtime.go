@@ -7,6 +7,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/etcdlog"
+	"github.com/novatui/novatui/internal/majority"
 )
 
 // noWritesSince is since when there has been no quorum: when the last of the members
@@ -36,7 +37,7 @@ func noWritesSince(f etcdops.Facts, quorum etcdops.Quorum, seats seatList) time.
 		}
 	}
 	slices.SortFunc(ends, time.Time.Compare)
-	spare := quorum.Voters - quorum.Needed // so many may be down
+	spare := majority.CountSpare(quorum.Voters)
 	if since.IsZero() && whole && spare < len(ends) {
 		since = ends[spare]
 	}

@@ -223,3 +223,15 @@ func firstCause(t *testing.T, v etcdops.Verdict, node string) etcdops.Cause {
 	}
 	return v.Causes[at]
 }
+
+// TestMembershipWithoutVoters: no etcd has such a membership, but a node's answer is untrusted.
+func TestMembershipWithoutVoters(t *testing.T) {
+	f := cluster(3)
+	for i := range f.Members {
+		f.Members[i].Learner = true
+		stopped(&f, i+1)
+	}
+	if v := Diagnose(f); v.Quorum.Holds || !v.NoWritesSince.IsZero() {
+		t.Errorf("got quorum %+v and no writes since %v, want no quorum and no time", v.Quorum, v.NoWritesSince)
+	}
+}
