@@ -62,6 +62,11 @@ func Run[S any](t *testing.T, rows []Row[S], newState func() *S, evaluate func(*
 			return evaluate(s, rule)
 		}
 		t.Run(row.Func, func(t *testing.T) {
+			// No source file spells out the title's ID, so the tests of the locales do not notice if it is missing.
+			// stepkit.GuardTitle cannot be asked, because the tests of stepkit import this package.
+			if kind, _, _ := strings.Cut(row.ID, ":"); !msg.Known("guard." + kind + ".title") {
+				t.Errorf("assets/locales has no text guard.%s.title", kind)
+			}
 			if got := evaluateAfter(t, func(*S) {}); got.Status != engine.Pass || got.Overridable {
 				t.Fatalf("before any change: %+v", got)
 			}
