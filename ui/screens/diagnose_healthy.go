@@ -5,7 +5,6 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/kube/planecheck"
 	"github.com/novatui/novatui/internal/view/monitor"
 	"github.com/novatui/novatui/ui/internal/dashboard"
 	"github.com/novatui/novatui/ui/keys"
@@ -46,7 +45,6 @@ func (d *Diagnose) buildDashboard() dashboard.View {
 		Usage: p.usage, UsageAt: p.usageAt, CanMeasure: s.features().Monitor != nil, Measuring: p.inFlight[pollKey{kind: pollUsage}],
 		Warnings: slices.Concat(s.Verdict.StarVault.Warnings(), []msg.Msg{s.Verdict.Second, s.Verdict.Uninspected.Note}, s.Verdict.Threats),
 	}
-	v.KubernetesCertsDue = planecheck.HasExpiringCerts(s.Facts, s.Verdict)
 	if v.Usage.Node == "" {
 		v.Usage, v.UsageAt = s.Facts.Usage, s.FactsAt
 	}

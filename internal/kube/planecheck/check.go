@@ -44,11 +44,6 @@ func Check(f etcdops.Facts, v etcdops.Verdict) Result {
 	return r
 }
 
-// HasExpiringCerts reports whether Check warns of certificates that expire soon.
-func HasExpiringCerts(f etcdops.Facts, v etcdops.Verdict) bool {
-	return len(newCluster(f, v).warnOfExpiry()) > 0
-}
-
 func rank(l etcdops.Layer) int { return slices.Index(etcdops.Layers(), l) }
 
 type cluster struct {

@@ -111,7 +111,9 @@ func (v View) listPassedChecks() []msg.Msg {
 	}) {
 		passed = append(passed, msg.M("ui.dash.check.hashes", "age", v.P.Age(v.Now.Sub(v.Facts.CollectedAt))))
 	}
-	if !v.KubernetesCertsDue && onAll(func(n etcdops.NodeFacts) bool { return findExpiry(n).Sub(v.Now) >= etcdops.CertSoon }) {
+	// A verdict has a threat only as its message, and the wizard must not evaluate the certificates a second time.
+	kubernetesDue := slices.ContainsFunc(v.Verdict.Threats, func(m msg.Msg) bool { return m.ID == "threat.kube-certs" })
+	if !kubernetesDue && onAll(func(n etcdops.NodeFacts) bool { return findExpiry(n).Sub(v.Now) >= etcdops.CertSoon }) {
 		first := slices.MinFunc(nodes, func(a, b etcdops.NodeFacts) int { return findExpiry(a).Compare(findExpiry(b)) })
 		passed = append(passed, msg.M("ui.dash.check.certs", "d", v.P.Age(findExpiry(first).Sub(v.Now))))
 	}

@@ -36,8 +36,6 @@ type View struct {
 	Table func(w int) []string
 	// Warnings are those of the diagnosis; zero messages are skipped.
 	Warnings []msg.Msg
-	// KubernetesCertsDue means that they include one about the certificates of Kubernetes.
-	KubernetesCertsDue bool
 	// Confirmed means that the polls agree with the diagnosis. Only then are its passed checks and Impact shown.
 	Confirmed bool
 	Impact    msg.Msg
