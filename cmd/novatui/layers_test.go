@@ -27,27 +27,37 @@ var layers = []struct {
 // forbidden lists what the layers would allow, and a package must still not depend on, directly or through others.
 var forbidden = []struct {
 	from, to []string
-	reason   string
+	// direct forbids only an import, where the dependency through other packages is needed.
+	direct bool
+	reason string
 }{
 	{
 		from: []string{"ui"}, to: []string{"session", "remote/ssh"},
 		reason: "the wizard reaches a cluster only through ui/backend, so its screens can be tested without one",
 	},
 	{
+		from: []string{"ui"}, to: []string{"etcdops/diagnosis", "etcdops/logrules", "internal/kube"}, direct: true,
+		reason: "the wizard shows a verdict and never makes one, so it cannot disagree with novatui diagnose",
+	},
+	{
 		from: []string{"workflows", "etcdops", "drills", "inventory", "report", "internal"}, to: []string{"remote/ssh"},
 		reason: "session opens the connections; everything below it gets a remote.Conn",
 	},
 	{
-		from: []string{"ui", "session", "workflows", "drills", "report", "internal"}, to: []string{"lab"},
-		reason: "the lab injects faults, so nothing that repairs a real cluster may contain it",
+		from: []string{
+			"ui", "session", "workflows", "drills", "report", "internal",
+			"cmd/novatui/internal/runner", "cmd/novatui/internal/output", "cmd/novatui/internal/snapshot/backup",
+		},
+		to:     []string{"lab"},
+		reason: "the lab injects faults, so the code that repairs or backs up a real cluster must not reach it",
 	},
 	{
 		from: []string{"workflows/engine", "workflows/onnodes"}, to: []string{"etcdops"},
 		reason: "the engine runs any plan, and knows nothing about etcd",
 	},
 	{
-		from: []string{"lab"}, to: []string{"etcdops/diagnosis", "workflows"},
-		reason: "tests judge the diagnosis and the procedures against the lab, so it must not share their mistakes",
+		from: []string{"lab"}, to: []string{"etcdops", "workflows", "remote"},
+		reason: "tests judge the probes, the diagnosis and the procedures against the lab, so it must not share their mistakes",
 	},
 	{
 		from:   []string{"cmd/novatui-agent"},
@@ -86,11 +96,23 @@ func TestForbiddenDependencies(t *testing.T) {
 			}
 		}
 		for _, pkg := range packages {
-			for _, dep := range pkg.deps {
+			deps := pkg.deps
+			if rule.direct {
+				deps = pkg.imports
+			}
+			for _, dep := range deps {
 				if isIn(pkg.name, rule.from...) && isIn(dep, rule.to...) {
 					t.Errorf("%s depends on %s: %s", pkg.name, dep, rule.reason)
 				}
 			}
+		}
+	}
+}
+
+func TestOnlyTestsImportTestHelpers(t *testing.T) {
+	for _, pkg := range listPackages(t) {
+		if i := slices.IndexFunc(pkg.imports, isTestHelper); i >= 0 && !isIn(pkg.name, "e2e") {
+			t.Errorf("%s imports %s, which is for tests", pkg.name, pkg.imports[i])
 		}
 	}
 }
@@ -111,6 +133,10 @@ func isIn(name string, dirs ...string) bool {
 	return slices.ContainsFunc(dirs, func(dir string) bool { return strings.HasPrefix(name+"/", dir+"/") })
 }
 
+func isTestHelper(name string) bool {
+	return strings.HasSuffix(name, "test") || isIn(name, "internal/testkit")
+}
+
 // findLayer returns the index of a package's layer, or -1.
 func findLayer(name string) int {
 	found, longest := -1, 0
@@ -124,7 +150,7 @@ func findLayer(name string) int {
 	return found
 }
 
-// listPackages returns the module's packages, without the helpers of tests, whose names end in "test".
+// listPackages returns the module's packages, without the helpers of tests.
 func listPackages(t *testing.T) []goPackage {
 	t.Helper()
 	var stderr strings.Builder
@@ -137,7 +163,7 @@ func listPackages(t *testing.T) []goPackage {
 	var packages []goPackage
 	for line := range strings.Lines(string(out)) {
 		columns := strings.Split(line, "|")
-		if name := keepOurs(columns[0])[0]; !strings.HasSuffix(name, "test") {
+		if name := keepOurs(columns[0])[0]; !isTestHelper(name) {
 			packages = append(packages, goPackage{name: name, imports: keepOurs(columns[1]), deps: keepOurs(columns[2])})
 		}
 	}
