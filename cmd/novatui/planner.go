@@ -157,11 +157,11 @@ func (pl planner) discardIntermediate(path string) {
 }
 
 // withoutFileCommands returns a blocked plan without the command that reads its snapshot, which is about to be deleted.
-// No other statement of a loss names a file.
+// A plan has its losses only as messages.
 func withoutFileCommands(plan engine.Plan) engine.Plan {
 	plan.Lost = slices.Clone(plan.Lost)
 	for i, m := range plan.Lost {
-		if m.Args["file"] != nil {
+		if m.ID == "moments.lost.more" {
 			plan.Lost[i] = msg.M("archive.intermediate.lost.more")
 		}
 	}
