@@ -52,8 +52,8 @@ func TestSalvageOfAStoppedMember(t *testing.T) {
 	c.Proved(t, w, before)
 }
 
-// TestRestoreOntoEmptyDataDirs: nothing is renamed, so no step probes the nodes between etcd's stop and the swap. The
-// swap must not be refused on the facts from before the stop.
+// TestRestoreOntoEmptyDataDirs: nothing is renamed, so no destructive step probes the nodes between etcd's stop and the
+// swap. The swap must not be refused on the facts from before the stop.
 func TestRestoreOntoEmptyDataDirs(t *testing.T) {
 	labtest.OnlyMore(t)
 	t.Parallel()
