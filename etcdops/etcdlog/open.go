@@ -36,8 +36,9 @@ var refused = []struct {
 	{257, "ustar", "explain.file.tar"},
 }
 
-// Open reads a log as UTF-8 text. It unpacks what logrotate and people pack logs with, and
-// reads the encodings of Windows. A msg.Error names a file that holds no text, and how its log is had.
+// Open reads a log as UTF-8 text. It unpacks what logrotate and people pack logs with, reads
+// the encodings of Windows, and removes colour codes. A msg.Error names a file that holds no text,
+// and how its log is had.
 func Open(r io.Reader) (io.Reader, error) {
 	br := bufio.NewReaderSize(&lasting{from: r}, 64<<10)
 	head, _ := br.Peek(headBytes) // what is wrong with the file, its reader is told
@@ -68,9 +69,9 @@ func Open(r io.Reader) (io.Reader, error) {
 	}
 	br = bufio.NewReaderSize(DecodeUTF16(br), lookBytes)
 	if head, _ = br.Peek(lookBytes); bytes.IndexByte(head, '\n') < 0 && bytes.IndexByte(head, '\r') >= 0 {
-		return &oldLines{br}, nil
+		return &colourless{from: &oldLines{br}}, nil
 	}
-	return br, nil
+	return &colourless{from: br}, nil
 }
 
 // lasting does not ask again behind the end: a terminal would go on, and wait for a second Ctrl-D.

@@ -152,30 +152,3 @@ func (p *prefix) setTime(s string) {
 		}
 	}
 }
-
-// stripEscapes removes the colours of a terminal, which loggers and compose
-// leave in what is copied from one.
-func stripEscapes(s string) string {
-	at := strings.IndexByte(s, '\x1b')
-	if at < 0 {
-		return s
-	}
-	var b strings.Builder
-	for at >= 0 {
-		b.WriteString(s[:at])
-		end := at + 1
-		if end < len(s) && s[end] == '[' {
-			end++
-			for end < len(s) && (s[end] == ';' || s[end] >= '0' && s[end] <= '9') {
-				end++
-			}
-			if end < len(s) {
-				end++
-			}
-		}
-		s = s[end:]
-		at = strings.IndexByte(s, '\x1b')
-	}
-	b.WriteString(s)
-	return b.String()
-}

@@ -95,6 +95,7 @@ type said struct {
 	name     string
 	runs     []*run
 	spoke    bool            // there was more in it than blank lines
+	cut      bool            // a pager has cut its lines
 	words    [keepLast]word  // the newest lines, in a ring
 	next     int             // where the next one goes
 	text     strings.Builder // of a tool's output, bounded

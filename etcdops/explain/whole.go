@@ -42,6 +42,7 @@ func (r *textReader) readWhole(from io.Reader) (rest io.Reader, whole bool, err 
 		records = linesOf(string(text))
 	}
 	if short {
+		records, r.s.cut = removePager(records)
 		records = mend(records)
 	}
 	if !exported {

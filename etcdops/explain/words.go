@@ -29,6 +29,9 @@ func (x *explainer) answer() Answer {
 		out.Causes = append(out.Causes, x.describeFinding(f))
 	}
 	x.addPlatformNotes(&out.Causes[0])
+	if slices.ContainsFunc(x.said, func(s *said) bool { return s.cut }) {
+		out.Causes[0].Do = slices.Insert(out.Causes[0].Do, 0, msg.M("explain.do.uncut"))
+	}
 	out.Lines, out.Platform = x.lines, string(x.platform)
 	out.Speakers = slices.DeleteFunc(x.speakers, func(s Speaker) bool { return s.Name == string(speaker.Shell) })
 	return out
