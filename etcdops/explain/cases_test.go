@@ -182,3 +182,19 @@ func TestMutatedCases(t *testing.T) {
 		t.Errorf("only %d mutations", tried)
 	}
 }
+
+// TestEveryVariantHasItsWords covers the texts whose IDs are put together from the rules.
+func TestEveryVariantHasItsWords(t *testing.T) {
+	t.Parallel()
+	x := &explainer{rules: logrules.Known()}
+	check := func(cause, variant string) {
+		c := x.words(weighed{id: cause, variant: variant})
+		hasWords(t, Answer{Verdict: c.Title, Why: c.Why, Causes: []Cause{c}})
+	}
+	for _, rule := range x.rules.List {
+		check(rule.Cause, rule.Variant)
+		if len(rule.Past) > 0 {
+			check(rule.Cause, "past")
+		}
+	}
+}
