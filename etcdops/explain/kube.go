@@ -173,8 +173,6 @@ func (x *explainer) answerFinding(f kuberules.Finding) Answer {
 	case f.Symptom:
 		out.Verdict, out.Why = msg.M("explain.verdict.symptom", "cause", title), msg.M("explain.why.symptom")
 		return out
-	case f.Remedy == logrules.Restore:
-		remedy, out.Why = msg.M("explain.remedy.restore-own"), msg.M("explain.why.own-database")
 	case f.Remedy == logrules.UnsafeToAct:
 		remedy, out.Why = msg.M("explain.remedy.unsafe-to-act"), msg.M("explain.why.check")
 	}

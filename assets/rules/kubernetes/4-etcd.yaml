@@ -31,47 +31,28 @@
       - "{etcdctl} member list -w table"
       - for id in {ids}; do {etcdctl} member remove "$id"; done
   from: k3s issue 13485, etcd issue 20967
-- id: wal-behind-db
-  confidence: likely
-  remedy: restore
-  alone: true
-  match: &never-publishes ["@etcd & failed to publish local member | publish error: & request timed out"]
-  with: ["@etcd & as single-node", "@etcd & became leader at term", "@etcd & restarting local member", "@etcd & kvstore restored"]
-  values: ['"commit-index":(?P<index>\d+)', '"current-rev":(?P<revision>\d+)']
-  unless: &not-the-wal
-    - '@etcd & slow fdatasync | sync duration of | no space left on device | "remote-peer-id" | lost leader | stepped down to follower | database space exceeded'
-  over: &published ["@etcd & published local member | ready to serve client requests"]
-  explains: &follows-wal [quorum-lost, slow-disk, etcd-down, etcd-timeout, apiserver-down, pod-crash-loop]
-  from: >-
-    etcd issue 18534. Entries at or below the database's consistent index are skipped as applied, and so is the member's
-    own request to publish itself
-- id: wal-behind-db
-  confidence: likely
-  remedy: restore
-  alone: true
-  match: *never-publishes
-  with: ["@etcd & as single-node", "@etcd & became leader at term"]
-  unless: *not-the-wal
-  over: *published
-  explains: *follows-wal
-  from: etcd issue 18534
 - id: wal-behind-db/unproved
   confidence: likely
   remedy: unsafe-to-act
   alone: true
-  match: *never-publishes
+  match: ["@etcd & failed to publish local member | publish error: & request timed out"]
   with: ["@etcd & became leader at term"]
-  unless: *not-the-wal
-  over: *published
-  explains: *follows-wal
-  from: etcd issue 18534
+  unless:
+    - '@etcd & slow fdatasync | sync duration of | no space left on device | "remote-peer-id" | lost leader | stepped down to follower | database space exceeded'
+  over: ["@etcd & published local member | ready to serve client requests"]
+  explains: [quorum-lost, slow-disk, etcd-down, etcd-timeout, apiserver-down, pod-crash-loop]
+  from: >-
+    etcd issue 18534. Entries at or below the database's consistent index are skipped as applied, and so is the member's
+    own request to publish itself. A hung disk leaves the same lines, so only the files can tell
 - id: data-dir-not-mounted
   confidence: likely
   match:
     - '@etcd & "member-initialized":false'
     - "@etcd & starting local member & !restarting"
   with: ["@shell | etcdctl | etcd | unknown & restored snapshot | snapshot restore & !/rancher/"]
-  unless: ["@etcdctl | unknown & Error: "]
+  unless:
+    - "@etcdctl | unknown & Error: "
+    - '@etcd & "initial-cluster-state":"existing"' # A member that joins creates no cluster.
   over: ["@etcd & restarting local member"]
   values: ['restored snapshot.*"data-dir": ?"(?P<dir>/[^"]+)"', 'snapshot restore.* --data-dir[= ]"?(?P<dir>/[^\s"]+)']
   explains: [data-empty, unauthorized]

@@ -185,6 +185,8 @@ func (r *Rule) prepare() error {
 		return fmt.Errorf("unknown confidence %q", r.Confidence)
 	case !slices.Contains(logrules.Remedies, r.Remedy) || r.Remedy == logrules.ByQuorum:
 		return fmt.Errorf("unknown remedy %q", r.Remedy)
+	case r.Remedy == logrules.Rejoin || r.Remedy == logrules.Restore:
+		return fmt.Errorf("the remedy %q replaces data, which only etcd's own errors about its files can justify", r.Remedy)
 	case !slices.Contains([]Place{AffectedNode, ControlPlane, HealthyNode, EachNode, Client}, r.On):
 		return fmt.Errorf("unknown place %q", r.On)
 	}
