@@ -49,10 +49,11 @@
   match:
     - '@etcd & "member-initialized":false'
     - "@etcd & starting local member & !restarting"
-  with: ["@shell | etcdctl | etcd | unknown & restored snapshot | snapshot restore & !/rancher/"]
-  unless:
-    - "@etcdctl | unknown & Error: "
-    - '@etcd & "initial-cluster-state":"existing"' # A member that joins creates no cluster.
+  with:
+    - "@shell | etcdctl | etcd | unknown & restored snapshot | snapshot restore & !/rancher/"
+    # A member that joins starts without data too, and creates no cluster.
+    - '@etcd & "initial-cluster-state":"new" | --initial-cluster-state=new | as single-node'
+  unless: ["@etcdctl | unknown & Error: "]
   over: ["@etcd & restarting local member"]
   values: ['restored snapshot.*"data-dir": ?"(?P<dir>/[^"]+)"', 'snapshot restore.* --data-dir[= ]"?(?P<dir>/[^\s"]+)']
   explains: [data-empty, unauthorized]
