@@ -26,9 +26,9 @@ func (s *escapeState) strip(b []byte) int {
 		switch {
 		case c == '\x1b':
 			*s = afterEscape
-		case *s == afterEscape && c == '[':
+		case *s == afterEscape && (c == '[' || c == '('): // With "(", tput sgr0 selects the default character set.
 			*s = inParameters
-		case *s == inParameters && (c == ';' || c >= '0' && c <= '9'):
+		case *s == inParameters && c >= '0' && c <= '?':
 		case *s == inParameters && c != '\n': // The letter that ends the sequence.
 			*s = inText
 		default:

@@ -57,14 +57,18 @@ func TestLinesCutByAPagerAreNamed(t *testing.T) {
 		text  string
 		isCut bool
 	}{
-		"with the pager's prompt":        {cut + "lines 1-20/20 (END)\n", true},
-		"the middle of a log":            {cut + "lines 21-40\n", true},
-		"without the prompt":             {cut + cut, true},
-		"from Windows":                   {strings.ReplaceAll(cut+cut, "\n", "\r\n"), true},
-		"systemctl status":               {deniedLine[:70] + "...denied\"}\nHint: Some lines were ellipsized, use -l to show in full.\n", true},
-		"whole lines in a pager":         {"Feb 12 08:00:01 oak-1 etcd[71]: hello\nlines 1-1/1 (END)\n", false},
-		"Go's nil at the end":            {strings.Repeat("Feb 12 08:00:01 oak-1 etcd[71]: the request has ended with the error <nil>\n", 3), false},
-		"a longer line that was not cut": {cut + cut + "Feb 12 08:00:01 oak-1 etcd[71]: " + strings.Repeat("x", 100) + "\n", false},
+		"with the pager's prompt":      {cut + "lines 1-20/20 (END)\n", true},
+		"the middle of a log":          {cut + "lines 21-40\n", true},
+		"without the prompt":           {cut + cut, true},
+		"from Windows":                 {strings.ReplaceAll(cut+cut, "\n", "\r\n"), true},
+		"systemctl status":             {deniedLine[:70] + "...denied\"}\nHint: Some lines were ellipsized, use -l to show in full.\n", true},
+		"whole lines in a pager":       {"Feb 12 08:00:01 oak-1 etcd[71]: hello\nlines 1-1/1 (END)\n", false},
+		"Go's nil at the end":          {strings.Repeat("Feb 12 08:00:01 oak-1 etcd[71]: the request has ended with the error <nil>\n", 3), false},
+		"below a colleague's question": {strings.Repeat("What is this? ", 10) + "\n" + cut + cut, true},
+		"a file in less":               {cut + "etcd.log lines 1-20/20 (END)\n", true},
+		"kubectl's table":              {strings.Repeat("etcd-oak-1   0/1   Pending   0   3d   10.5.0.11   oak-1   <none>   <none>\n", 2), false},
+		"a shell's prompts":            {"PS C:\\>\nPS C:\\>\n", false},
+		"the cause is certain anyway":  {cut + cut + deniedLine, false},
 	} {
 		a := explainPaste(t, c.text)
 		if got := slices.ContainsFunc(a.Causes[0].Do, func(m msg.Msg) bool { return m.ID == "explain.do.uncut" }); got != c.isCut {

@@ -29,7 +29,8 @@ func (x *explainer) answer() Answer {
 		out.Causes = append(out.Causes, x.describeFinding(f))
 	}
 	x.addPlatformNotes(&out.Causes[0])
-	if slices.ContainsFunc(x.said, func(s *said) bool { return s.cut }) {
+	isSettled := out.Causes[0].Confidence == etcdops.Certain && !out.Causes[0].Symptom
+	if !isSettled && slices.ContainsFunc(x.said, func(s *said) bool { return s.cut }) {
 		out.Causes[0].Do = slices.Insert(out.Causes[0].Do, 0, msg.M("explain.do.uncut"))
 	}
 	out.Lines, out.Platform = x.lines, string(x.platform)

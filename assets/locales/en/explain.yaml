@@ -47,7 +47,7 @@ explain.why.restart-together: "The member's data is intact; it was terminated wh
 explain.of-this-node: "this node"
 explain.do.restore: "Restore from the newest snapshot with a verified hash; keep the old data directory."
 explain.do.restore-own: "Copy the database out of the data directory: `cd /var/lib/etcd/member/snap && flock db cp db /root/own.db`. Check that it is readable (`etcdutl snapshot status /root/own.db`); with several members, use the copy with the highest revision. Restore from it with novatui plan restore, setting --snapshot to the node name, a colon and /root/own.db, or manually with --skip-hash-check. Use a snapshot only if no such file is readable."
-explain.do.uncut: "A pager has cut off the ends of these lines, where etcd names its errors. Get the entire lines, with the name of your unit: `journalctl -u etcd -n 200 --no-pager | novatui explain`"
+explain.do.uncut: "These lines are cut off, and the error is usually at the end. Repeat your journalctl or systemctl command with --no-pager --full."
 explain.do.find-out: "Investigate first: the other members' logs, etcdctl member list, endpoint status and endpoint health."
 explain.why.all-up: "The log reports unusable data, but no member is reported down, so the problem may be over. If a member is down now, specify that (--down)."
 explain.why.restart-down: "The down members refuse connections: their nodes are up, but etcd is not running. Start etcd on all of them; no data is lost. First snapshot the running member, and do not restart it."
