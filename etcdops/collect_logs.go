@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/novatui/novatui/etcdops/internal/nodeops"
 	"github.com/novatui/novatui/remote"
@@ -30,6 +31,18 @@ func (a *nodeAccess) fillLogs(ctx context.Context, f *Facts) {
 		}
 		return nil
 	})
+}
+
+// refreshLogs reads the WALs again if a database, which was read later, is ahead of its own. A member in a crash loop
+// applies entries between the two reads, although it is down at both.
+func (a *nodeAccess) refreshLogs(ctx context.Context, f *Facts) {
+	if slices.ContainsFunc(f.Nodes, func(n NodeFacts) bool {
+		own, _ := f.Copies.Of(n.Node)
+		return n.Log.Known() && n.Log.Index < own.Applied
+	}) {
+		f.Nodes = slices.Clone(f.Nodes)
+		a.fillLogs(ctx, f)
+	}
 }
 
 // readLog reads the end of the log of a node's member.

@@ -42,7 +42,13 @@ func (c *Collector) ForgetCopies() { c.search.keep(CopiesFacts{}) }
 // FindCopies searches the nodes and the operator's backups for copies of the data, and compares them. Of what cannot
 // be searched or read, the facts say so; there is no error but the end of the context. What was
 // found lately counts as long as the members and the known files are the same.
-func (c *Collector) FindCopies(ctx context.Context, f *Facts) error { return c.search.find(ctx, f) }
+func (c *Collector) FindCopies(ctx context.Context, f *Facts) error {
+	if err := c.search.find(ctx, f); err != nil {
+		return err
+	}
+	c.access.refreshLogs(ctx, f)
+	return nil
+}
 
 func (s *copySearch) find(ctx context.Context, f *Facts) error {
 	if s.reader.access.programs == nil {

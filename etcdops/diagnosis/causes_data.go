@@ -284,7 +284,7 @@ func WALBehindDatabase(f etcdops.Facts, node string) bool {
 		all(f.Nodes, func(o etcdops.NodeFacts) bool { return o.LacksLog() || o.Log.Known() && o.Log.Index < own.Applied })
 }
 
-// failsToPublish tells a running member that is stuck from one that went on after its WAL was read. Only the
+// failsToPublish tells a running member that is stuck from one whose files changed while they were read. Only the
 // end of a pod's log is read, so the lines of a stuck etcd may follow those of its predecessor without a start between.
 func failsToPublish(c *nodeCase) bool {
 	r := c.newest()

@@ -39,8 +39,8 @@ func RequireQuorumLost(replaceable, practice bool) Rule {
 	}}
 }
 
-// mayBeWriting reports whether a member runs and is not known to be stuck. Its WAL is read before its database, so
-// the database may just have moved on.
+// mayBeWriting reports whether a member runs and is not known to be stuck. Its files may change while they are
+// read.
 func mayBeWriting(f etcdops.Facts, v etcdops.Verdict, node string) bool {
 	n, _ := f.NodeByName(node)
 	return len(n.Running) > 0 && !slices.ContainsFunc(v.CausesOn(node), func(c etcdops.Cause) bool { return c.ID == "wal-behind-db" })
