@@ -44,7 +44,8 @@ func splitLine(line string) []Block {
 			text = strings.Replace(text, ")", "", 1)
 		}
 		if len(blocks) > 0 {
-			text = strings.TrimLeft(text, " .,;:")
+			// A nested message that ends in a command leaves the closing mark of its template.
+			text = strings.TrimLeft(text, " .,;:"+commandEnds)
 		}
 		if strings.TrimSpace(Unmarked(text)) != "" {
 			blocks = append(blocks, Block{Text: strings.TrimSpace(text)})

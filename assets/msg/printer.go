@@ -94,6 +94,7 @@ func (p *Printer) S(m Msg) string {
 	if err != nil {
 		return fmt.Sprintf("%s %v", m.ID, data)
 	}
+	text = dropSecondStops(text, data)
 	if p.complete != nil {
 		text = editCommands(text, *p.complete)
 	}
@@ -101,6 +102,19 @@ func (p *Printer) S(m Msg) string {
 		text = withoutMarks.Replace(text)
 	}
 	return strings.TrimSpace(text)
+}
+
+// dropSecondStops removes a template's full stop after an argument that has its own. A template cannot know whether it
+// gets a phrase or a sentence.
+func dropSecondStops(text string, args map[string]any) string {
+	for _, arg := range args {
+		sentence, _ := arg.(string)
+		if !strings.HasSuffix(sentence, ".") || !strings.Contains(sentence, " ") { // A single word may be a path.
+			continue
+		}
+		text = strings.ReplaceAll(text, sentence+".", sentence)
+	}
+	return text
 }
 
 // Known reports whether the catalogue has a text for an id.
