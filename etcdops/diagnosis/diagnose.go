@@ -72,6 +72,7 @@ func writeVerdict(view clusterView, causes causeList, seats seatList, r etcdops.
 	linkCauses(view, seats, v.Causes)
 	guardAdvice(view, seats, &v)
 	leaveQuorumToRoot(&v)
+	dropSurvivorWarning(f, &v)
 	// The control plane puts its causes first where it has named one.
 	if v.Second.Zero() || len(v.Causes) > 0 && !v.Causes[0].IsRoot() {
 		v.Second = describeRoot(view.nodes, v.Causes)

@@ -48,6 +48,21 @@ func guardAdvice(view clusterView, seats seatList, v *etcdops.Verdict) {
 	}
 }
 
+// dropSurvivorWarning removes the warning about members that still respond, where every member was seen to be down.
+func dropSurvivorWarning(f etcdops.Facts, v *etcdops.Verdict) {
+	isDown := func(m etcdops.MemberVerdict) bool {
+		n, _ := f.NodeByName(m.Node)
+		// A process that does not respond to novatui may still serve others, unless it is still starting.
+		return n.Reachable && !n.Endpoint.Answers && (len(n.Running) == 0 || m.State == etcdops.StateStarting)
+	}
+	if !all(v.Members, isDown) {
+		return
+	}
+	for i, c := range v.Causes {
+		v.Causes[i].DoNot = without(slices.Clone(c.DoNot), []string{"restart-survivor"})
+	}
+}
+
 // guardFindings does the same for the control plane's advice. Nothing there starts etcd by name: the kubelet does, as
 // soon as the pod's manifest or files are right.
 func guardFindings(f etcdops.Facts, quorum etcdops.Quorum, seats seatList, findings []planecheck.Finding) {
