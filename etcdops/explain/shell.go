@@ -43,16 +43,30 @@ var deletions = []struct {
 	command *regexp.Regexp
 }{
 	{"deleted-keys", regexp.MustCompile(`etcdctl\b.* del +(?:` + allKeys + ` [^|;&]*--(?:prefix|from-key)|--(?:prefix|from-key) +` + allKeys + `(?:\s|$))`)},
-	{"deleted-data", regexp.MustCompile(`\brm +(?:-\S+ +)+["']?(?:\S*/member(?:/wal|/snap|/snap/db)?|/var/lib/etcd|\S*/db/etcd)/?\*?(?:["'\s;]|$)`)},
+	{"deleted-data", regexp.MustCompile(`(?:^|[^\w-])rm +(?:-\S+ +)+["']?(\S*/member(?:/wal|/snap|/snap/db)?|/var/lib/etcd|\S*/db/etcd)/?\*?(?:["'\s;]|$)`)},
 }
 
 const allKeys = `(?:""|''|["']?/(?:registry/?)?["']?)`
+
+// deletes reports whether a line has the command, and the path in its group is not that of a backup.
+func (l recentLine) deletes(command *regexp.Regexp) bool {
+	if !containsAny(l.text, "rm ", " del ") {
+		return false
+	}
+	m := l.match(command)
+	return m != nil && !slices.ContainsFunc(m[1:], isBackupPath)
+}
+
+// isBackupPath goes by the name. The directory of a restore is often named after its source, and is in use.
+func isBackupPath(path string) bool {
+	return containsAny(path, "backup", "bak", "snapshot", "archive", "-old", ".old") && !containsAny(path, "from-", "restore")
+}
 
 // addDeletion names a pasted command that destroys data. The input does not show that it ran, so no remedy rests on it.
 func (x *explainer) addDeletion(a *Answer) {
 	c := &a.Causes[0]
 	for _, d := range deletions {
-		at := slices.IndexFunc(x.recent, func(l recentLine) bool { return containsAny(l.text, "rm ", " del ") && l.match(d.command) != nil })
+		at := slices.IndexFunc(x.recent, func(l recentLine) bool { return l.deletes(d.command) })
 		if at < 0 {
 			continue
 		}

@@ -169,7 +169,7 @@ func findFullMount(inodes bool) func([]recentLine) (recentLine, string) {
 			if countsInodes != inodes || !strings.Contains(l.text, "% ") {
 				continue
 			}
-			if m := l.match(fullRow); m != nil && !containsAny(m[1], "backup", "bak", "snapshot", "archive", "-old") {
+			if m := l.match(fullRow); m != nil && !isBackupPath(m[1]) {
 				found, dir = l, etcdlog.Sanitize(m[1])
 			}
 		}

@@ -283,7 +283,7 @@ explain.clue.inodes.do: "The number of files matters here, not their size. Find 
 explain.clue.deleted-keys.title: "the command on line {{.line}} deletes keys in bulk"
 explain.clue.deleted-keys.do: "If that was a mistake, take a snapshot at once, and keep the older backups. etcdctl get --rev can read the deleted keys only until the next compaction, which Kubernetes runs every 5 minutes by default."
 explain.clue.deleted-data.title: "the command on line {{.line}} deletes a member's data"
-explain.clue.deleted-data.do: "If the deletion ran, that member cannot return under its old ID. Snapshot a member that still runs before you stop any, check for quorum, and delete nothing on the other nodes."
+explain.clue.deleted-data.do: "If the deletion ran and no restore followed, that member must not return under its old ID. Snapshot a member that still runs before you stop any, check for quorum, and delete nothing on the other nodes."
 explain.clue.gateway.title: "the endpoint does not seem to serve etcd's HTTP gateway at {{.value}}"
 explain.clue.gateway.do: "With curl, get /version and POST {} to /v3/cluster/member/list on that endpoint. If only the second gives 404, set enable-grpc-gateway to true; with a config file it may be off by default. etcd before 3.4 has /v3beta or /v3alpha instead."
 explain.clue.exit-missing.title: "a process exits with status {{.value}}, which usually means that a program or library was not found"
