@@ -111,3 +111,14 @@ func TestRestartedAPIServersAreNotLeftToRestart(t *testing.T) {
 		t.Errorf("master-2 runs no API server, yet: %+v", left)
 	}
 }
+
+func TestWarningLeavesSomethingToDo(t *testing.T) {
+	f, v := factsOf(3)
+	v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureNone, Why: msg.M("diagnosis.rec.healthy-spare", "node", "oak")}
+	for want, threats := range map[string][]msg.Msg{"Nothing to do": nil, "check the warnings. oak": {msg.Raw("disk")}} {
+		v.Threats = threats
+		if got, _ := Advise(f, v, nil); !strings.Contains(msg.New("en").S(got.Recommended.Why), want) {
+			t.Errorf("got %v, want %q", got.Recommended.Why, want)
+		}
+	}
+}

@@ -510,7 +510,7 @@ diagnosis.rec.fix-only: "Fix the cause on {{.nodes}} ({{.cause}}), then diagnose
 diagnosis.rec.promote: "{{.member}} on {{.nodes}} has the data but stays a learner until promoted. Promote it{{with .via}}, as root on {{.}}{{end}}: `{{or .etcdctl \"etcdctl\"}} member promote {{.id}}`"
 diagnosis.rec.learner-stuck: "{{.member}} on {{.nodes}} has been a learner for {{.minutes}}m and is still far behind. Check its log and its network path to the leader. If it does not catch up, remove it{{with .via}}, as root on {{.}}{{end}}: `{{or .etcdctl \"etcdctl\"}} member remove {{.id}}`. Then add it back (rejoin)."
 diagnosis.rec.wait: "Wait: etcd is starting or catching up on {{.waiting}}."
-diagnosis.rec.healthy: "Nothing to do: all members are healthy."
+diagnosis.rec.healthy: "{{if .warned}}All members are healthy, but check the warnings.{{else}}Nothing to do: all members are healthy.{{end}}"
 diagnosis.rec.younger: "All members are up, but the cluster is new and much smaller than the snapshot {{.path}} on {{.node}}. If Kubernetes objects are missing, data was lost: restore from that snapshot. If the cluster was recreated on purpose, nothing is wrong."
 diagnosis.rec.restart-majority: "Restart {{.nodes}} together to regain quorum ({{.needed}} members). Their data looks intact; nothing is lost."
 diagnosis.rec.restart-last: "Restart {{.nodes}} to regain quorum ({{.needed}} members). Its data looks intact; nothing is lost."
