@@ -213,7 +213,7 @@ func rollbackHealthy(in *planning.Input) guard.Rule {
 func rollbackServing(in *planning.Input) guard.Rule {
 	return guard.Rule{ID: "rollback-serving", Evaluate: func(_ etcdops.Facts, v etcdops.Verdict) guard.Result {
 		if in.Undone.MayServe() && v.Quorum.Holds && !in.Undone.Verdict.Quorum.Holds {
-			return guard.BlockOverridable(msg.M("guard.rollback-serving.block", "how", in.Undone.Verdict.Headline))
+			return guard.BlockOverridable(msg.M("guard.rollback-serving.block"))
 		}
 		return guard.Pass(msg.M("guard.rollback-serving.pass"))
 	}}

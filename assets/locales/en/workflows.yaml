@@ -67,7 +67,7 @@ rollback.kept: "Nothing is deleted: the old data is moved back, the restored dat
 rollback.kept.back: "Nothing is deleted: the old data is moved back."
 rollback.kept.untouched: "No data is changed: the run moved none."
 rollback.lost.writes: "Writes to the restored cluster will no longer be served. They stay on disk as *{{.aside}}."
-rollback.ends: "A rollback repairs nothing. It returns to the state before the run: {{.how}}"
+rollback.ends: "A rollback repairs nothing: it returns to the state before the run. The diagnosis then was: “{{.how}}”"
 rollback.way-back: "A rollback cannot be rolled back. If interrupted, resume it: `novatui resume`"
 rollback.of-rollback: "Run {{.run}} is a rollback (of {{.undoes}}) and cannot be rolled back. If it is unfinished, resume it: `novatui resume {{.run}}`. Otherwise diagnose and make a new plan."
 rollback.rolled: "Run {{.run}} was rolled back by {{.by}}, so there is nothing to resume. Diagnose and make a new plan."
