@@ -4,8 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
@@ -82,7 +84,26 @@ func checkOurs(c inventory.Cluster, plan engine.Plan) error {
 			return foreign("usage.same-name", "cluster", c.Name, "node", n.Node)
 		}
 	}
+	if nodes := opened.Before.Facts.Nodes; c.Environment == "lab" && isLabReplaced(nodes) {
+		return foreign("usage.same-name", "cluster", c.Name, "node", nodes[0].Node)
+	}
 	return nil
+}
+
+// isLabReplaced reports whether another lab has been created in the directories of these nodes. Machine IDs decide,
+// because a restore changes the cluster ID. A fault can reinstall a node, so one that is still the same is enough.
+func isLabReplaced(nodes []etcdops.NodeFacts) (replaced bool) {
+	for _, n := range nodes {
+		if n.Root == "" || n.Host.MachineID == "" {
+			continue
+		}
+		id, err := os.ReadFile(filepath.Join(n.Root, "etc", "machine-id"))
+		if err != nil || strings.TrimSpace(string(id)) == n.Host.MachineID {
+			return false
+		}
+		replaced = true
+	}
+	return replaced
 }
 
 func (d StateDir) loadRun(id string) (engine.Plan, engine.State, error) {
