@@ -191,6 +191,7 @@ func describeNotes(title msg.Msg, token theme.Token, notes []snapshotview.Note) 
 		return nil
 	}
 	blocks := []block{{}, {token: token, text: title}}
+	notes = snapshotview.MergeNotes(notes)
 	for i, n := range notes {
 		b := block{text: n.Text, item: true, command: n.Command}
 		if i > 0 && n.Command != "" && len(n.Text.Args) == 0 && n.Text.ID == notes[i-1].Text.ID {

@@ -14,6 +14,7 @@ import (
 	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/keyring"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/etcdops/objects"
+	"github.com/novatui/novatui/internal/view/snapshotview"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/session"
 )
@@ -178,9 +179,13 @@ func printNotes(c output.Console, title msg.Msg, notes []Note) {
 		return
 	}
 	c.Printf("\n%s", output.WrapSentence(c.Printer.S(title), ""))
+	var shown []snapshotview.Note
 	for _, note := range notes {
+		shown = append(shown, snapshotview.Note{Text: note.Message(), Command: note.Command})
+	}
+	for _, note := range snapshotview.MergeNotes(shown) {
 		// A line break in a name must not start a line that looks like a command.
-		c.Printf("%s", output.WrapItem(strings.ReplaceAll(c.Printer.S(note.Message()), "\n", " "), "  - ", output.Width))
+		c.Printf("%s", output.WrapItem(strings.ReplaceAll(c.Printer.S(note.Text), "\n", " "), "  - ", output.Width))
 		if note.Command != "" {
 			c.Printf("      %s", remote.Clean(note.Command))
 		}
