@@ -51,7 +51,7 @@ func Build(dir string, plan workflows.Opened, state engine.State, after Look, fi
 	r.judge(plan, state, after)
 	r.Summary.Proved = state.Outcome == engine.OutcomeDone && allProved(r.Summary.Proofs)
 	r.Summary.Headline = r.headline()
-	r.describeKubernetes(after)
+	r.describeKubernetes(plan.Before.Verdict.Kubernetes.State, after)
 	r.Summary.Todo = r.todo(dir, plan, state, after, file)
 	r.describeStarVault(after)
 	r.files(dir, plan, after)

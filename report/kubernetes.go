@@ -9,7 +9,7 @@ import (
 )
 
 // describeKubernetes records what the last diagnosis saw of the control plane, which a healthy etcd does not imply.
-func (r *Report) describeKubernetes(after Look) {
+func (r *Report) describeKubernetes(before etcdops.KubernetesState, after Look) {
 	if !r.Summary.Proved || r.Procedure == string(etcdops.ProcedureBackup) {
 		return
 	}
@@ -28,7 +28,8 @@ func (r *Report) describeKubernetes(after Look) {
 		r.Summary.Kubernetes = msg.M("advice.kubernetes."+string(k.State), "nodes", failing)
 	case k.State == etcdops.KubernetesWorking:
 		r.Summary.Kubernetes = msg.M("advice.kubernetes.working", "deploys", k.Deploys == etcdops.ClaimWorking)
-	case k.State == etcdops.KubernetesAbsent:
+	// The last probe may have left the control plane out. What was absent before the run is not starting.
+	case k.State == etcdops.KubernetesAbsent, before == etcdops.KubernetesAbsent && len(after.Facts.ControlPlane.Nodes) == 0:
 		r.Summary.Kubernetes = msg.M("advice.kubernetes.absent")
 	default:
 		r.Summary.Kubernetes = msg.M("advice.kubernetes.unknown")

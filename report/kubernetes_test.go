@@ -17,7 +17,7 @@ func TestHealthyEtcdIsNotAWorkingKubernetes(t *testing.T) {
 		"The control plane works: its API servers respond.": {State: etcdops.KubernetesWorking, Deploys: etcdops.ClaimUnknown},
 	} {
 		r := Report{Summary: Summary{Proved: true}}
-		r.describeKubernetes(Look{Known: true, Verdict: etcdops.Verdict{Kubernetes: k}})
+		r.describeKubernetes(etcdops.KubernetesDown, Look{Known: true, Verdict: etcdops.Verdict{Kubernetes: k}})
 		if got := r.Markdown(msg.New("en")); !strings.Contains(got, want) {
 			t.Errorf("no %q in:\n%s", want, got)
 		}
@@ -34,5 +34,13 @@ func TestOpenCausesAreLeftAsCommandsPerNode(t *testing.T) {
 	got := r.Markdown(msg.New("en"))
 	if len(r.Summary.Todo) != 1 || !strings.Contains(got, "On m2, as root:\n  ```\n  kubeadm certs renew all\n  ```\n") {
 		t.Errorf("got\n%s", got)
+	}
+}
+
+func TestAbsentControlPlaneIsNotStarting(t *testing.T) {
+	r := Report{Summary: Summary{Proved: true}}
+	r.describeKubernetes(etcdops.KubernetesAbsent, Look{Known: true})
+	if got := r.Summary.Kubernetes.ID; got != "advice.kubernetes.absent" {
+		t.Errorf("got %s", got)
 	}
 }
