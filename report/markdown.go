@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/internal/text/nodepath"
+	"github.com/novatui/novatui/internal/text/pernode"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
@@ -48,6 +49,13 @@ func (r Report) Markdown(pr *msg.Printer) string {
 	}
 
 	section := func(id string) { fmt.Fprintf(&b, "\n## %s\n\n", pr.T("report.section."+id)) }
+	section("todo")
+	if len(r.Summary.Todo) == 0 {
+		fmt.Fprintf(&b, "%s\n", pr.T("report.none.todo"))
+	}
+	for _, t := range r.Summary.Todo {
+		writeTodo(&b, t, pr)
+	}
 	section("proofs")
 	if len(r.Summary.Proofs) == 0 {
 		fmt.Fprintf(&b, "%s\n", pr.T("report.none.proofs"))
@@ -59,12 +67,8 @@ func (r Report) Markdown(pr *msg.Printer) string {
 	if len(r.Summary.Changes) == 0 {
 		fmt.Fprintf(&b, "%s\n", pr.T("report.none.changes"))
 	}
-	for _, c := range r.Summary.Changes {
-		who := ""
-		if c.Node != "" { // otherwise it was on this machine
-			who = md(c.Node) + ": "
-		}
-		fmt.Fprintf(&b, "- %s%s\n", who, md(pr.S(c.Text)))
+	for _, change := range r.Summary.ListChanges(pr.S) {
+		fmt.Fprintf(&b, "- %s\n", md(change))
 	}
 	section("lost")
 	loss := r.Loss
@@ -72,15 +76,9 @@ func (r Report) Markdown(pr *msg.Printer) string {
 		fmt.Fprintf(&b, "%s\n", strings.TrimSpace(pr.T("report.none.lost")+" "+md(pr.S(loss.Reason))))
 		loss.Reason = msg.Msg{}
 	}
-	for _, m := range loss.ListSentences() {
+	sentences, _ := pernode.Merge(loss.ListSentences())
+	for _, m := range sentences {
 		fmt.Fprintf(&b, "- %s\n", md(pr.S(m)))
-	}
-	section("todo")
-	if len(r.Summary.Todo) == 0 {
-		fmt.Fprintf(&b, "%s\n", pr.T("report.none.todo"))
-	}
-	for _, t := range r.Summary.Todo {
-		writeTodo(&b, t, pr)
 	}
 	section("files")
 	for _, f := range r.Summary.Files {

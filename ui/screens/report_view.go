@@ -1,7 +1,6 @@
 package screens
 
 import (
-	"maps"
 	"slices"
 	"strings"
 
@@ -27,7 +26,6 @@ type reportView struct {
 const (
 	// checksBesideFrom is the width from which the checks stand beside the changes.
 	checksBesideFrom = 140
-	nodeWidth        = 11
 	// maxPending is how many to-dos the Run screen names.
 	maxPending = 3
 )
@@ -52,8 +50,20 @@ func (v reportView) renderResult(w int) []string {
 		lines = append(lines, v.Wrap(theme.Good, msg.M("loss.result.none", "reason", r.Loss.Reason), w)...)
 		r.Loss.Reason = msg.Msg{}
 	}
-	for _, m := range planterms.ListLossSentences(r.Loss) {
-		lines = append(lines, v.Wrap(planterms.ColourLoss(r.Loss), m, w)...)
+	if v.defersLossDetails() {
+		return append(lines, v.Wrap(planterms.ColourLoss(r.Loss), r.Loss.Summary, w)...)
+	}
+	return append(lines, v.renderLoss(r.Loss, w)...)
+}
+
+// defersLossDetails reports whether all but the first sentence of the loss stands below the to-dos, which are more urgent.
+func (v reportView) defersLossDetails() bool {
+	return len(v.report.Todo) > 0 && v.report.Loss.Kind != dataloss.None && !v.report.Loss.Summary.Zero()
+}
+
+func (v reportView) renderLoss(loss dataloss.Statement, w int) (lines []string) {
+	for _, m := range planterms.ListLossSentences(loss) {
+		lines = append(lines, v.Wrap(planterms.ColourLoss(loss), m, w)...)
 	}
 	return lines
 }
@@ -88,7 +98,11 @@ func (v reportView) renderSections(w int) []string {
 		}
 		return widget.Panel{Title: v.P.T(id), Lines: lines, Open: open}.Render(v.T, w, len(lines)+2)
 	}
-	var story []string
+	var story, lost []string
+	if details := v.report.Loss; v.defersLossDetails() {
+		details.Summary = msg.Msg{}
+		lost = v.renderLoss(details, inner)
+	}
 	for _, m := range v.report.Happened {
 		story = append(story, v.Wrap(theme.Plain, m, inner)...)
 	}
@@ -100,7 +114,8 @@ func (v reportView) renderSections(w int) []string {
 			widget.Panel{Title: v.P.T("ui.report.section.proofs"), Lines: checks}, widget.Panel{Title: v.P.T("ui.report.section.changes"), Lines: changes})
 	}
 	return slices.Concat(
-		render("ui.report.section.todo", true, v.listTodo(inner)), render("ui.report.section.incident", false, story), middle,
+		render("ui.report.section.todo", true, v.listTodo(inner)), render("ui.plan.loss", true, lost),
+		render("ui.report.section.incident", false, story), middle,
 		render("ui.report.section.files", true, v.listFiles(inner)), render("ui.report.section.cleanup", true, v.listCleanup(inner)))
 }
 
@@ -143,19 +158,11 @@ func (v reportView) renderEvidence(w int) []string {
 }
 
 func (v reportView) listChanges(w int) []string {
-	byNode := map[string][]string{}
-	for _, c := range v.report.Changes {
-		byNode[c.Node] = append(byNode[c.Node], text.Wrap(v.P.S(c.Text), max(10, w-nodeWidth-1))...)
-	}
 	var lines []string
-	for _, node := range slices.Sorted(maps.Keys(byNode)) {
-		lines = append(lines, widget.Hang(v.formatNode(node), byNode[node])...)
+	for _, change := range v.report.ListChanges(v.P.S) {
+		lines = append(lines, widget.Hang(v.FormatMark(theme.Bullet, theme.Dim), text.Wrap(change, max(10, w-2)))...)
 	}
 	return lines
-}
-
-func (v reportView) formatNode(node string) string {
-	return v.T.S(theme.Accent, text.Left(text.Clean(node), nodeWidth)) + " "
 }
 
 func (v reportView) listTodo(w int) []string {

@@ -71,7 +71,7 @@ lost.newer.done:
   one: "The latest changes to {{.n}} object from {{.member}}{{if ne .member .node}} on {{.node}}{{end}} were lost. Its data is kept at {{.aside}}. Object: {{.all}}."
   other: "The latest changes to {{.n}} objects from {{.member}}{{if ne .member .node}} on {{.node}}{{end}} were lost. Its data is kept at {{.aside}}. Objects: {{.all}}."
 lost.newer.same: "The same changes will be lost from {{.member}}{{if ne .member .node}} on {{.node}}{{end}}. The old data will be kept at {{.aside}}."
-lost.newer.same.done: "{{.member}}{{if ne .member .node}} on {{.node}}{{end}} had the same objects. Its data is kept at {{.aside}}."
+lost.newer.same.done: "{{.member}}{{if ne .member .node}} on {{.node}}{{end}} had the same objects. The old data is kept at {{.aside}}."
 lost.foreign: "Objects created in the other Kubernetes, served by {{.node}}, will be lost. Its data will be kept at {{.aside}}."
 lost.foreign.done: "Objects created in the other Kubernetes, served by {{.node}}, were lost. Its data is kept at {{.aside}}."
 lost.unread: "The data of {{.member}}{{if ne .member .node}} on {{.node}}{{end}} could not be compared, so it may be newer. It will be kept at {{.aside}}."

@@ -67,7 +67,7 @@ copy.lacks:
 lost.newer: "Пропадут последние изменения объектов у {{.member}}{{if ne .member .node}} на {{.node}}{{end}}: {{.n}} ({{.objects}}). Его данные останутся в {{.aside}}."
 lost.newer.done: "Потеряны последние изменения объектов у {{.member}}{{if ne .member .node}} на {{.node}}{{end}}: {{.n}}. Его данные сохранены в {{.aside}}. Объекты: {{.all}}."
 lost.newer.same: "Те же изменения пропадут у {{.member}}{{if ne .member .node}} на {{.node}}{{end}}. Старые данные останутся в {{.aside}}."
-lost.newer.same.done: "Те же объекты были у {{.member}}{{if ne .member .node}} на {{.node}}{{end}}. Его данные сохранены в {{.aside}}."
+lost.newer.same.done: "Те же объекты были у {{.member}}{{if ne .member .node}} на {{.node}}{{end}}. Старые данные сохранены в {{.aside}}."
 lost.foreign: "Объекты другого Kubernetes, работавшего на {{.node}}, пропадут. Его данные останутся в {{.aside}}."
 lost.foreign.done: "Объекты другого Kubernetes, работавшего на {{.node}}, потеряны. Его данные сохранены в {{.aside}}."
 lost.unread: "Данные {{.member}}{{if ne .member .node}} на {{.node}}{{end}} не удалось сравнить, они могут быть новее. Они останутся в {{.aside}}."
