@@ -86,6 +86,10 @@ func (d *draft) finish() (engine.Plan, error) {
 		return engine.Plan{}, err
 	}
 	plan.Guards = refused.Guards
+	if !d.pl.In.Operated() { // An operator restarts members that no step names.
+		_, now := d.pl.Live.Latest()
+		plan.Downtime = describeDowntime(plan.Stages, now)
+	}
 	return plan, nil
 }
 

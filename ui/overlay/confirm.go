@@ -110,8 +110,21 @@ func (c *Confirm) pressYesNo(k tea.KeyPressMsg) (bool, tea.Cmd) {
 		c.hint = msg.M("ui.confirm.unsure")
 		return false, nil
 	}
-	c.hint = msg.M("ui.confirm.press-y")
+	c.hint = c.describeKeys()
 	return false, nil
+}
+
+// describeKeys returns the prompt for a letter, which names what a yes does.
+func (c *Confirm) describeKeys() msg.Msg {
+	switch c.title.ID {
+	case "ui.plan.confirm.title":
+		return msg.M("ui.confirm.keys.plan")
+	case "ui.connect.resume-title":
+		return msg.M("ui.confirm.keys.resume")
+	case "host.end.one", "host.end.all":
+		return msg.M("ui.confirm.keys.dismiss")
+	}
+	return msg.M("ui.confirm.press-y")
 }
 
 // accept goes on to the next field that is not right, and says yes when all
@@ -192,7 +205,7 @@ func (c *Confirm) question(w int, alone bool) []string {
 			tail = append(tail, c.T.S(theme.Warn, l))
 		}
 	} else if len(c.fields) == 0 {
-		for _, l := range text.Wrap(c.P.T("ui.confirm.press-y"), w) {
+		for _, l := range text.Wrap(c.P.S(c.describeKeys()), w) {
 			tail = append(tail, c.T.S(theme.Strong, l))
 		}
 	}

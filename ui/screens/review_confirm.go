@@ -34,13 +34,15 @@ func (v planView) renderConfirmation(w int) []string {
 		v.Label("ui.plan.next", width, v.Wrap(theme.Plain, v.Plan.Afterwards, w)))
 }
 
-// renderBriefConfirmation returns what stands below renderUncut, which has the loss: why a rollback is limited.
+// renderBriefConfirmation returns what stands below renderUncut, which has the loss: what starts, and why a rollback
+// is limited.
 func (v planView) renderBriefConfirmation(w int) []string {
-	at := v.Plan.NoReturnAt()
-	if at == 0 {
-		return nil
+	lines := v.Wrap(theme.Strong, msg.M("ui.plan.confirm.action", "title", v.Plan.Title), w)
+	if at := v.Plan.NoReturnAt(); at > 0 {
+		limit := msg.M("ui.plan.confirm.from-step", "at", at, "costs", v.Plan.NoReturnCosts, "why", v.Plan.NoReturn)
+		lines = append(lines, v.Wrap(theme.Warn, limit, w)...)
 	}
-	return v.Wrap(theme.Warn, msg.M("ui.plan.confirm.from-step", "at", at, "why", v.Plan.NoReturn), w)
+	return lines
 }
 
 // renderRollbackTerms returns from which step a rollback is impossible or loses data, and why.

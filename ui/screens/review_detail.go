@@ -132,10 +132,9 @@ func (v planView) renderUndo(steps []engine.Step, w int) []string {
 		return v.Wrap(theme.Plain, msg.M("ui.effect.read"), w)
 	case at > 0:
 		return v.Wrap(theme.Command, msg.M("ui.plan.undo.rollback"), w)
-	case v.Plan.WayBack.Zero():
-		return v.Wrap(theme.Warn, msg.M("ui.plan.unknown"), w)
 	}
-	return v.Wrap(theme.Plain, msg.M("ui.plan.see-below"), w)
+	token, label := v.LabelWayBack()
+	return v.Wrap(token, label, w)
 }
 
 func changesNode(step engine.Step) bool { return step.Effect != "read" }

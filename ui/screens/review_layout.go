@@ -133,6 +133,7 @@ func (v planView) renderLossNotes(w int) (lines []string) {
 	loss := v.Plan.Loss
 	for i, m := range planterms.ListLossSentences(loss) {
 		switch {
+		case v.OmitIfChecked(m).Zero():
 		case i > 0 || loss.Kind == dataloss.None && loss.Reason.Zero():
 			lines = append(lines, v.RenderNote(theme.Caution, theme.Warn, m, w)...)
 		case loss.Kind != dataloss.None:
@@ -148,10 +149,10 @@ func (v planView) renderLossNotes(w int) (lines []string) {
 func (v planView) renderRemarks(w int) []string {
 	lines := v.RenderNote(theme.Advice, theme.Accent, v.Plan.Afterwards, w)
 	if v.Plan.NoReturnAt() == 0 {
-		lines = slices.Concat(lines, v.RenderNote(theme.Caution, theme.Warn, v.Plan.NoReturn, w), v.RenderNote(theme.Bullet, theme.Dim, v.Plan.WayBack, w))
+		lines = slices.Concat(lines, v.RenderNote(theme.Caution, theme.Warn, v.OmitIfChecked(v.Plan.NoReturn), w), v.RenderNote(theme.Bullet, theme.Dim, v.Plan.WayBack, w))
 	}
 	if !v.KeepsOldData() {
-		lines = append(lines, v.RenderNote(theme.Bullet, theme.Dim, v.Plan.Kept, w)...)
+		lines = append(lines, v.RenderNote(theme.Bullet, theme.Dim, v.DescribeKept(), w)...)
 	}
 	return lines
 }

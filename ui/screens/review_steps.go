@@ -89,8 +89,7 @@ func (v planView) renderNoReturn(w int) string {
 	return v.T.S(theme.Warn, rule+rule+" "+label+" "+strings.Repeat(rule, max(0, w-4-text.Width(label))))
 }
 
-// renderCells returns a mark under each node that the i-th step is about, which is not always where it runs: a member
-// is removed through another one.
+// renderCells returns a mark under each node on which the i-th step runs, as the Run screen has it.
 func (v planView) renderCells(i int, columns []string) string {
 	mark := v.T.S(theme.Dim, "○")
 	ahead := workflows.Ahead(v.Plan)
@@ -104,11 +103,7 @@ func (v planView) renderCells(i int, columns []string) string {
 	}
 	var nodes []string
 	for _, step := range v.Plan.Stages[i].Steps {
-		_, node := workflows.About(step.ID)
-		if !slices.Contains(v.Plan.Nodes, node) {
-			node = step.Node
-		}
-		nodes = append(nodes, node)
+		nodes = append(nodes, step.Node)
 	}
 	cells := ""
 	for x, name := range columns {

@@ -82,11 +82,9 @@ func wrapStyled(s string, w int) []string {
 	return append(lines, text.Cut(s, w))
 }
 
-// buildDowntimeTile states where the plan stops etcd, or else an API server. A plan estimates only the whole run, not
-// the outage.
-func (v planView) buildDowntimeTile() tile {
-	var nodes, servers []string
-	rolling := true
+// listStops returns where the plan stops etcd and API servers, and whether it restarts one member at a time.
+func (v planView) listStops() (nodes, servers []string, rolling bool) {
+	rolling = true
 	for _, stage := range v.Plan.Stages {
 		inStage := 0
 		for _, step := range stage.Steps {
@@ -100,10 +98,19 @@ func (v planView) buildDowntimeTile() tile {
 			}
 		}
 	}
+	return nodes, servers, rolling
+}
+
+// buildDowntimeTile states whether the cluster keeps serving, or else what is stopped. A plan estimates only the whole
+// run, not the outage.
+func (v planView) buildDowntimeTile() tile {
+	nodes, servers, rolling := v.listStops()
 	t := tile{title: "ui.plan.downtime"}
 	switch {
 	case v.StopsCluster():
 		t.value = v.Say(theme.Warn, "ui.plan.downtime.cluster")
+	case !v.Plan.Downtime.Zero():
+		t.value = v.T.S(theme.Strong, v.P.S(v.Plan.Downtime))
 	case len(nodes)+len(servers) == 0:
 		t.value = v.Say(theme.Warn, "ui.plan.unknown")
 	case len(nodes) == 0 && len(servers) == 1:
@@ -129,12 +136,11 @@ func (v planView) buildRollbackTile() tile {
 		t.value = v.Say(theme.Good, "ui.plan.rollback.lossless", "at", at)
 	case at > 1:
 		t.value = v.Say(theme.Strong, "ui.plan.rollback.before", "at", at)
-	case at == 1 || v.Plan.Undoes != "":
+	case at == 1:
 		t.value = v.Say(theme.Warn, "ui.plan.rollback.none")
-	case v.Plan.WayBack.Zero():
-		t.value = v.Say(theme.Warn, "ui.plan.unknown")
 	default:
-		t.value = v.Say(theme.Plain, "ui.plan.see-below")
+		token, label := v.LabelWayBack()
+		t.value = v.T.S(token, v.P.S(label))
 	}
 	if v.KeepsOldData() {
 		t.detail = v.Say(theme.Dim, "ui.plan.rollback.kept")

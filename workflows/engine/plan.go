@@ -68,6 +68,8 @@ type Plan struct {
 	WayBack msg.Msg `json:"way_back,omitzero"`
 	// Afterwards is what a person has to do as soon as the run has ended well.
 	Afterwards msg.Msg `json:"afterwards,omitzero"`
+	// Downtime is what the run means for the cluster's clients, if that is known. Only the review of a new plan shows it.
+	Downtime msg.Msg `json:"-"`
 
 	Nodes  []string  `json:"nodes"`  // every node that takes part, for the panes
 	Guards []Finding `json:"guards"` // as they stood when the plan was made
