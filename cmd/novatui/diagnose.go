@@ -15,7 +15,7 @@ import (
 func newDiagnose(term *terminal, sessions *connector) *cobra.Command {
 	return &cobra.Command{
 		Use:     "diagnose",
-		GroupID: groupRepair,
+		GroupID: groupInspect,
 		Example: `  novatui diagnose
   novatui diagnose --nodes ops@m1 --lang ru
   novatui diagnose -o wide

@@ -33,7 +33,7 @@ func newDrill(term *terminal, finder *clusterFinder, sessions *connector, w *wiz
 	o := &drillOptions{term: term, finder: finder, sessions: sessions, wizard: w}
 	cmd := &cobra.Command{
 		Use:     "drill [NAME]",
-		GroupID: groupLearn,
+		GroupID: groupCommon,
 		Example: `  novatui drill
   novatui drill lose-quorum --lang ru
   novatui drill stop --guided

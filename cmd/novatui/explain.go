@@ -31,7 +31,7 @@ func newExplain(term *terminal) *cobra.Command {
 	o := &explainOptions{term: term}
 	c := &cobra.Command{
 		Use:     "explain [FILE|-]...",
-		GroupID: groupRepair,
+		GroupID: groupInspect,
 		Example: `  journalctl -u etcd -n 5000 | novatui explain
   kubectl logs -n kube-system etcd-m2 --previous | novatui explain --members 3 --down 1
   novatui explain m2.log --peers-log m1.log --etcdctl status.txt --etcdctl members.txt

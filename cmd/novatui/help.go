@@ -12,6 +12,9 @@ import (
 	"github.com/novatui/novatui/cmd/novatui/internal/output"
 )
 
+// sharedHelp is the annotation that names the long help which a command has in common with others.
+const sharedHelp = "shared-help"
+
 // speakHelp puts the help of every command into the chosen language. The texts
 // are in the catalogue (help.*): those of a command by its path, those of
 // groups and flags under the ids that stand in the code in their place. It is done
@@ -27,9 +30,18 @@ func speakHelp(pr *msg.Printer, root *cobra.Command) {
 		`Use "{{.CommandPath}} [command] --help" for more information about a command.`, pr.T("help.head.more", "command", "{{.CommandPath}}"),
 		"Available Commands:", pr.T("help.head.commands"), "Examples:", pr.T("help.head.examples"),
 		"Global Flags:", pr.T("help.head.global-flags"), "Flags:", pr.T("help.head.flags"),
-		"Usage:", pr.T("help.head.usage"),
+		"Usage:", pr.T("help.head.usage"), "Aliases:", pr.T("help.head.aliases"),
 	).Replace(root.UsageTemplate()))
 	speakCommand(pr, root)
+}
+
+// cutIntroduction removes the examples and all but the first paragraph from the root's help and returns them, so that
+// the common commands are among its first lines.
+func cutIntroduction(pr *msg.Printer, root *cobra.Command) string {
+	first, rest, _ := strings.Cut(root.Long, "\n\n")
+	rest = "\n" + rest + "\n\n" + pr.T("help.head.examples") + "\n" + root.Example + "\n"
+	root.Long, root.Example = first, ""
+	return rest
 }
 
 // flagLine is a line of pflag's help: the flag with its value, and what it does.
@@ -52,7 +64,11 @@ func speakCommand(pr *msg.Printer, c *cobra.Command) {
 	if c.HasParent() {
 		c.Short = pr.T("help." + id + ".short")
 	}
-	c.Long = pr.T("help." + id + ".long")
+	if shared := c.Annotations[sharedHelp]; shared != "" {
+		c.Long = c.Short + ".\n\n" + pr.T("help."+shared+".long")
+	} else {
+		c.Long = pr.T("help." + id + ".long")
+	}
 	c.InitDefaultHelpFlag()
 	c.Flags().Lookup("help").Usage = "help.flag.help"
 	speak := func(f *pflag.Flag) {

@@ -69,31 +69,45 @@ func newPlan(term *terminal, finder *clusterFinder, sessions *connector) *cobra.
 			return o.run(cmd, args[0])
 		},
 	}
-	cmd.Flags().StringSliceVar(&o.nodes, "node", nil, "help.flag.node")
-	cmd.Flags().StringSliceVar(&o.gone, "gone", nil, "help.flag.gone")
-	cmd.Flags().StringArrayVar(&o.snapshots, "snapshot", nil, "help.flag.snapshot")
-	cmd.Flags().BoolVar(&o.replay, "replay", false, "help.flag.replay")
-	cmd.Flags().BoolVar(&o.rescue, "rescue", false, "help.flag.rescue")
-	cmd.Flags().StringVar(&o.until, "until", "", "help.flag.until")
+	o.addNodesFlag(cmd, &o.nodes, "node")
+	o.addNodesFlag(cmd, &o.gone, "gone")
+	o.addSourceFlags(cmd)
 	cmd.Flags().StringArrayVar(&o.overrides, "override", nil, "help.flag.override")
 	cmd.Flags().StringSliceVar(&o.deleted, "delete-node", nil, "help.flag.delete-node")
 	cmd.Flags().StringVar(&o.cipher, "cipher", "", "help.flag.cipher")
 	cmd.Flags().StringVar(&o.out, "out", "", "help.flag.out")
 	_ = cmd.MarkFlagFilename("out", "json")
-	for _, flag := range []string{"node", "gone"} {
-		_ = cmd.RegisterFlagCompletionFunc(flag, func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-			cluster, _ := finder.named() // without one there is nothing to offer
-			var names []string
-			for _, n := range cluster.Nodes {
-				names = append(names, n.Name)
-			}
-			return names, cobra.ShellCompDirectiveNoFileComp
-		})
-	}
 	return cmd
 }
 
+func (o *planOptions) addNodesFlag(cmd *cobra.Command, nodes *[]string, flag string) {
+	cmd.Flags().StringSliceVar(nodes, flag, nil, "help.flag."+flag)
+	_ = cmd.RegisterFlagCompletionFunc(flag, func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
+		cluster, _ := o.finder.named() // without one there is nothing to offer
+		var names []string
+		for _, n := range cluster.Nodes {
+			names = append(names, n.Name)
+		}
+		return names, cobra.ShellCompDirectiveNoFileComp
+	})
+}
+
+func (o *planOptions) addSourceFlags(cmd *cobra.Command) {
+	cmd.Flags().StringArrayVar(&o.snapshots, "snapshot", nil, "help.flag.snapshot")
+	cmd.Flags().BoolVar(&o.replay, "replay", false, "help.flag.replay")
+	cmd.Flags().BoolVar(&o.rescue, "rescue", false, "help.flag.rescue")
+	cmd.Flags().StringVar(&o.until, "until", "", "help.flag.until")
+}
+
 func (o *planOptions) run(cmd *cobra.Command, procedure string) error {
+	return o.withPlan(cmd, procedure, func(pl planner, plan engine.Plan, facts etcdops.Facts, overrides map[string]string) error {
+		defer o.offerReplay(plan) // After the plan, where it is seen.
+		return o.printPlan(pl, plan, facts, overrides)
+	})
+}
+
+// withPlan builds the plan that the flags ask for, and calls use while its session is open.
+func (o *planOptions) withPlan(cmd *cobra.Command, procedure string, use func(planner, engine.Plan, etcdops.Facts, map[string]string) error) error {
 	request, err := o.planRequest(cmd, procedure)
 	if err = cmp.Or(err, o.checkRescue(request.Procedure)); err != nil {
 		return err
@@ -131,10 +145,13 @@ func (o *planOptions) run(cmd *cobra.Command, procedure string) error {
 	if err != nil {
 		return err
 	}
-	if request.Procedure == etcdops.ProcedureRestore && !o.wantsReplay() && !o.rescue && mayReplay(plan) {
-		defer o.term.advise("replay.offer") // After the plan, where it is seen.
+	return use(pl, plan, facts, request.Overrides)
+}
+
+func (o *planOptions) offerReplay(plan engine.Plan) {
+	if plan.Procedure == string(etcdops.ProcedureRestore) && !o.wantsReplay() && !o.rescue && mayReplay(plan) {
+		o.term.advise("replay.offer")
 	}
-	return o.printPlan(pl, plan, facts, request.Overrides)
 }
 
 // buildAsFlagged builds the plan. With --rescue, --replay or --until it makes the plan's snapshot first.
@@ -222,7 +239,7 @@ func (o *planOptions) planRequest(cmd *cobra.Command, procedure string) (workflo
 	scope, restores := workflows.ScopeOf(r.Procedure), r.Procedure == etcdops.ProcedureRestore || r.Procedure == etcdops.ProcedureRebuild
 	switch {
 	case !slices.Contains(planned, string(r.Procedure)):
-		return r, wrongUsage(msg.M("usage.unknown-procedure", "given", procedure), near(procedure, planned, oneOf(planned)))
+		return r, wrongUsage(msg.M("usage.unknown-procedure", "given", procedure), suggestProcedure(cmd.Root(), procedure))
 	case len(o.deleted) > 0 && r.Procedure != etcdops.ProcedurePostRestore:
 		return r, wrongUsage(msg.M("usage.delete-node"), msg.M("usage.hint.leave-out", "flags", "--delete-node"))
 	case scope != workflows.AllNodes && len(o.nodes) == 0:

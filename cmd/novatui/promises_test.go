@@ -28,25 +28,26 @@ import (
 	"github.com/novatui/novatui/workflows/engine"
 )
 
-func listCommands(c *cobra.Command) []string {
-	lines := []string{c.CommandPath()}
-	for _, alias := range c.Aliases {
-		lines = append(lines, c.CommandPath()+" alias "+alias)
-	}
-	c.LocalFlags().VisitAll(func(f *pflag.Flag) {
-		lines = append(lines, fmt.Sprintf("%s --%s %s", c.CommandPath(), f.Name, f.Value.Type()))
-		if f.Shorthand != "" {
-			lines = append(lines, fmt.Sprintf("%s -%s is --%s", c.CommandPath(), f.Shorthand, f.Name))
+// listCommands returns a command with its flags and subcommands, under each of its names.
+func listCommands(parent string, c *cobra.Command) (lines []string) {
+	for _, name := range append([]string{c.Name()}, c.Aliases...) {
+		path := parent + name
+		lines = append(lines, path)
+		c.LocalFlags().VisitAll(func(f *pflag.Flag) {
+			lines = append(lines, fmt.Sprintf("%s --%s %s", path, f.Name, f.Value.Type()))
+			if f.Shorthand != "" {
+				lines = append(lines, fmt.Sprintf("%s -%s is --%s", path, f.Shorthand, f.Name))
+			}
+		})
+		for _, sub := range c.Commands() {
+			lines = append(lines, listCommands(path+" ", sub)...)
 		}
-	})
-	for _, sub := range c.Commands() {
-		lines = append(lines, listCommands(sub)...)
 	}
 	return lines
 }
 
 func TestGoldenCommands(t *testing.T) {
-	pinned.Check(t, "testdata/promised/commands.txt", listCommands(newRoot(&program{})))
+	pinned.Check(t, "testdata/promised/commands.txt", listCommands("", newRoot(&program{})))
 }
 
 func TestGoldenExitStatuses(t *testing.T) {

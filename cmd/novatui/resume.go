@@ -21,7 +21,7 @@ func newResume(term *terminal, sessions *connector, runs runStore) *cobra.Comman
 	o := &runOptions{term: term, sessions: sessions}
 	cmd := &cobra.Command{
 		Use:     "resume [RUN]",
-		GroupID: groupRuns,
+		GroupID: groupCommon,
 		Example: `  novatui resume
   novatui resume RUN --cluster prod.yaml -o json`,
 		Args:              atMost(1),

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -9,6 +10,8 @@ import (
 )
 
 const (
+	groupCommon  = "common"
+	groupInspect = "inspect"
 	groupRepair  = "repair"
 	groupRuns    = "runs"
 	groupLearn   = "learn"
@@ -33,26 +36,33 @@ func newRoot(p *program) *cobra.Command {
 	}
 	root.CompletionOptions.DisableDefaultCmd = true
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
+		if args := cmd.Flags().Args(); cmd == root && len(args) > 0 { // The flag may be right for the command that was meant.
+			return rootArgs(cmd, args)
+		}
 		return badFile(flagWords(err), helpHint(cmd))
 	})
 	p.globalFlags(root)
 	root.AddGroup(
+		&cobra.Group{ID: groupCommon, Title: "help.group.common"},
+		&cobra.Group{ID: groupInspect, Title: "help.group.inspect"},
 		&cobra.Group{ID: groupRepair, Title: "help.group.repair"},
 		&cobra.Group{ID: groupRuns, Title: "help.group.runs"},
 		&cobra.Group{ID: groupLearn, Title: "help.group.learn"},
 		&cobra.Group{ID: groupProgram, Title: "help.group.program"},
 	)
+	root.AddCommand(newRepairs(term, finder, sessions)...)
 	root.AddCommand(
+		newStatus(term, sessions), newBackup(term, sessions), newUndelete(term, sessions),
 		newDiagnose(term, sessions), newExplain(term), newPlan(term, finder, sessions), newApply(term, sessions), newRebuild(term, sessions),
 		newSnapshot(term, finder, sessions), newWho(term, sessions), newStarVault(term, sessions),
-		newRuns(term, finder, sessions, runs), newWatch(term, sessions, runs), newResume(term, sessions, runs), newRollback(term, sessions, runs),
-		newReport(term, runs), newReplay(term, runs), newEvents(term, finder, runs), newUnlock(term, sessions),
+		newHistory(term, finder, sessions, runs), newWatch(term, sessions, runs), newResume(term, sessions, runs), newRollback(term, sessions, runs),
+		newReport(term, runs), newPlayback(term, runs), newEvents(term, finder, runs), newUnlock(term, sessions),
 		newDrill(term, finder, sessions, w), newLab(term), newRehearse(term, sessions),
 		newInit(term, finder, sessions), newInfo(term), newVersion(term), newCompletion(term), newMan(term),
 	)
 	for _, cmd := range root.Commands() {
 		if !cmd.Hidden {
-			w.commands = append(w.commands, cmd.Name())
+			w.commands = append(append(w.commands, cmd.Name()), cmd.Aliases...)
 		}
 	}
 	root.SetHelpCommand(newHelp())
@@ -60,6 +70,9 @@ func newRoot(p *program) *cobra.Command {
 	help := root.HelpFunc()
 	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {
 		speakHelp(term.msgs(), root)
+		if cmd == root {
+			defer fmt.Fprint(cmd.OutOrStdout(), cutIntroduction(term.msgs(), root))
+		}
 		help(cmd, args)
 	})
 	return root
@@ -71,7 +84,7 @@ func rootArgs(cmd *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return nil
 	}
-	return wrongUsage(msg.M("usage.unknown-command", "given", args[0]), near(args[0], subcommands(cmd), helpHint(cmd)))
+	return wrongUsage(msg.M("usage.unknown-command", "given", args[0]), suggestCommand(cmd, args[0], helpHint(cmd)))
 }
 
 // subcommands are the names of what a command has.
@@ -121,7 +134,7 @@ func tooMany(cmd *cobra.Command, arg string) error {
 func needsSubcommand(cmd *cobra.Command, args []string) error {
 	names := subcommands(cmd)
 	if len(args) > 0 {
-		return wrongUsage(msg.M("usage.no-subcommand", "command", cmd.CommandPath(), "given", args[0]), near(args[0], names, oneOf(names)))
+		return wrongUsage(msg.M("usage.no-subcommand", "command", cmd.CommandPath(), "given", args[0]), suggestCommand(cmd, args[0], oneOf(names)))
 	}
 	return wrongUsage(msg.M("usage.needs-subcommand", "command", cmd.CommandPath(), "commands", names), helpHint(cmd))
 }
@@ -143,7 +156,11 @@ func newHelp() *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error {
 			found, rest, err := cmd.Root().Find(args)
 			if err != nil || len(rest) > 0 {
-				return wrongUsage(msg.M("usage.no-help", "given", strings.Join(args, " ")), helpHint(cmd.Root()))
+				hint := helpHint(cmd.Root())
+				if err == nil {
+					hint = suggestCommand(found, rest[0], hint)
+				}
+				return wrongUsage(msg.M("usage.no-help", "given", strings.Join(args, " ")), hint)
 			}
 			return found.Help()
 		},

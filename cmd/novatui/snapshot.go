@@ -24,7 +24,7 @@ type snapshotOptions struct {
 func newSnapshot(term *terminal, finder *clusterFinder, sessions *connector) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "snapshot",
-		GroupID: groupRepair,
+		GroupID: groupInspect,
 		Example: `  novatui snapshot list
   novatui snapshot verify backup.db.tar.gz
   novatui snapshot diff live backup.db

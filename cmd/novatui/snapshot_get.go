@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -23,21 +24,8 @@ func newSnapshotGet(o *snapshotOptions) *cobra.Command {
 		Args:    exactly(copyArg(), msg.M("usage.arg.kind"), msg.M("usage.arg.object")),
 		PreRunE: o.term.offerFormats("yaml"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			r := undelete.Request{Source: args[0], Live: args[0] == session.Live, Kind: args[1]}
-			for _, name := range []string{"cluster", "nodes", "unit", encryptionConfigFlag} {
-				if flag := cmd.Flag(name); flag != nil && flag.Changed {
-					r.Flags = append(r.Flags, "--"+name, flag.Value.String())
-				}
-			}
-			r.Namespace, r.Name, _ = strings.Cut(args[2], "/")
-			if r.Name == "" {
-				r.Namespace, r.Name = "", args[2]
-			}
 			return o.withKeys(cmd, args[:1], func(keys *keyring.Keyring, read sources) error {
-				if state := read.replayed; state != nil {
-					r.Source, r.Until, r.Live = state.BaseName, state.Revision, false
-				}
-				plan, err := undelete.Load(cmd.Context(), keys, read.from[0], r)
+				plan, err := loadObjects(cmd.Context(), keys, read, parseObject(cmd, args[1], args[2]))
 				if err != nil {
 					return err
 				}
@@ -52,4 +40,29 @@ func newSnapshotGet(o *snapshotOptions) *cobra.Command {
 			})
 		},
 	}))
+}
+
+// parseObject returns the request for KIND [NAMESPACE/]NAME, without a source.
+func parseObject(cmd *cobra.Command, kind, path string) undelete.Request {
+	r := undelete.Request{Kind: kind}
+	for _, name := range []string{"cluster", "nodes", "unit", encryptionConfigFlag} {
+		if flag := cmd.Flag(name); flag != nil && flag.Changed {
+			r.Flags = append(r.Flags, "--"+name, flag.Value.String())
+		}
+	}
+	r.Namespace, r.Name, _ = strings.Cut(path, "/")
+	if r.Name == "" {
+		r.Namespace, r.Name = "", path
+	}
+	return r
+}
+
+// loadObjects answers a request from the only source in read.
+func loadObjects(ctx context.Context, keys *keyring.Keyring, read sources, r undelete.Request) (undelete.Plan, error) {
+	if state := read.replayed; state != nil {
+		r.Source, r.Until = state.BaseName, state.Revision
+	} else {
+		r.Source, r.Live = read.labels[0], read.labels[0] == session.Live
+	}
+	return undelete.Load(ctx, keys, read.from[0], r)
 }

@@ -22,7 +22,7 @@ const maxSecretFile = 64 << 10
 func newStarVault(term *terminal, sessions *connector) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "starvault",
-		GroupID: groupRepair,
+		GroupID: groupInspect,
 		Example: `  novatui starvault unseal
   novatui starvault login alice`,
 		Args: cobra.ArbitraryArgs,

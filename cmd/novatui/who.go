@@ -20,7 +20,7 @@ func newWho(term *terminal, sessions *connector) *cobra.Command {
 	var since string
 	cmd := &cobra.Command{
 		Use:     "who [KIND [NAMESPACE/]NAME]",
-		GroupID: groupRepair,
+		GroupID: groupInspect,
 		Example: `  novatui who configmap shop/prices
   novatui who namespace shop
   novatui who --since 3h`,

@@ -23,7 +23,7 @@ type wizard struct {
 	term     *terminal
 	finder   *clusterFinder
 	sessions *connector
-	// commands are the names of the commands that the help lists.
+	// commands are the names of the commands that the help lists, and their aliases.
 	commands []string
 }
 

@@ -64,7 +64,7 @@ func TestRunsFitAndLeaveDrillsOut(t *testing.T) {
 			t.Errorf("%s: a name is cut in a pipe:\n%s", lang, &out)
 		}
 		requireFit(t, printOnTerminal(t, 80, p.term.env, "runs", "--local", "--lang", lang), 80)
-		if !strings.Contains(out.String(), "salvage-00aa") || strings.Contains(out.String(), "drill-") || !strings.Contains(said.String(), "runs --drills") {
+		if !strings.Contains(out.String(), "salvage-00aa") || strings.Contains(out.String(), "drill-") || !strings.Contains(said.String(), "history --drills") {
 			t.Errorf("%s:\n%s%s", lang, out.String(), said.String())
 		}
 	}

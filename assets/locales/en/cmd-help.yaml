@@ -18,9 +18,9 @@ help.novatui.examples: |-
   novatui                        open the wizard with the default cluster files
   novatui --cluster prod.yaml    open the wizard with this cluster file
   novatui drill                  practice on a lab with a broken member
-  novatui diagnose -o json       print the diagnosis as JSON
-  novatui plan rejoin --node m2 --out p.json
-  novatui apply p.json --confirm=prod
+  novatui status -o json         print the diagnosis as JSON
+  novatui restore ./backups --replay
+  novatui undelete namespace shop
 help.novatui.long: |-
   novatui repairs a broken etcd under Kubernetes.
 
@@ -203,12 +203,12 @@ help.plan.long: |-
                the databases contain a lot of free space
     relieve    free a full disk by safe cleanup, or sync a wrong clock; needs --node
     readdress  update peer URLs after node addresses changed; needs --node
-    rejoin     replace a member: remove it, rename its data directory, add it
-               again; needs --node
+    rejoin     remove a member, rename its data directory and add it again;
+               needs --node
     join       add a node without etcd as a member; needs --node, and --gone if it
                replaces a lost node
     remove     remove the members of permanently lost nodes; needs --node
-    salvage    after quorum loss, rebuild from the surviving member with the newest
+    salvage    after quorum loss, recover from the surviving member with the newest
                data, even if it was restarted and no longer responds
     restore    restore the entire cluster from a snapshot; needs --snapshot
     rebuild    set up reinstalled nodes from a full backup; needs --snapshot
@@ -246,9 +246,9 @@ help.flag.snapshot: "snapshot to restore: `[NODE:]PATH` on a node or this machin
 
 help.flag.speed: "playback speed"
 replay.hint.speed: "use a number above 0 and at most 1000"
-help.replay.short: "Replay a run"
-help.replay.long: |-
-  Replay the steps, actions and output of a run with their original timing. Long pauses
+help.playback.short: "Play back a run"
+help.playback.long: |-
+  Play back the steps, actions and output of a run at their original pace. Long pauses
   are cut to 2s. RUN defaults to the latest run. No connection is made.
 
   Output (-o): text, asciicast (an asciinema recording with one marker per step).
@@ -304,7 +304,7 @@ help.rollback.long: |-
   A rollback that replaces a data directory needs --confirm with the cluster name;
   without it the plan is shown and refused. Any other rollback starts without
   asking: use --dry-run to see it first. A rollback is a separate run: it can be
-  stopped, killed and resumed, and "novatui runs" lists it. A run that was rolled back
+  stopped, killed and resumed, and "novatui history" lists it. A run that was rolled back
   cannot be resumed, and a rollback cannot be rolled back.
 
   Output (-o): text (the plan with --dry-run, progress otherwise), json (the plan,
@@ -312,8 +312,8 @@ help.rollback.long: |-
   novatui/event/v1). Signals and exit statuses are the same as for apply.
 help.flag.dry-rollback: "print the plan, as novatui plan does; change nothing"
 
-help.runs.short: "List runs, including those started on another machine"
-help.runs.long: |-
+help.history.short: "List runs, including those started on another machine"
+help.history.long: |-
   List the runs started on this machine, newest first: outcome, progress, whether each
   can be resumed, and which run rolled it back. The nodes are also queried for
   unfinished runs started on another machine. With --local, or without a cluster file,

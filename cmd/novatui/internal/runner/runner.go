@@ -111,6 +111,11 @@ func (r Runner) BeginAsking(ctx context.Context, s *session.Session, plan engine
 		}
 		return s.Begin(ctx, plan, approval, false)
 	}
+	return r.BeginStaged(ctx, s, plan, approval)
+}
+
+// BeginStaged asks for the cluster's name while the nodes run the steps up to workflows.Ahead.
+func (r Runner) BeginStaged(ctx context.Context, s *session.Session, plan engine.Plan, approval engine.Approval) (*engine.Run, error) {
 	run, err := s.BeginAhead(ctx, plan, approval)
 	if err != nil {
 		return nil, err

@@ -14,7 +14,7 @@ import (
 	"github.com/novatui/novatui/workflows/engine"
 )
 
-type runsOptions struct {
+type historyOptions struct {
 	term     *terminal
 	finder   *clusterFinder
 	sessions *connector
@@ -23,15 +23,16 @@ type runsOptions struct {
 	local, drills bool
 }
 
-func newRuns(term *terminal, finder *clusterFinder, sessions *connector, runs runStore) *cobra.Command {
-	o := &runsOptions{term: term, finder: finder, sessions: sessions, runs: runs}
+func newHistory(term *terminal, finder *clusterFinder, sessions *connector, runs runStore) *cobra.Command {
+	o := &historyOptions{term: term, finder: finder, sessions: sessions, runs: runs}
 	cmd := &cobra.Command{
-		Use:     "runs",
-		GroupID: groupRuns,
-		Example: `  novatui runs
-  novatui runs --cluster prod.yaml
-  novatui runs --drills
-  novatui runs -o json`,
+		Use:     "history",
+		Aliases: []string{"runs"},
+		GroupID: groupCommon,
+		Example: `  novatui history
+  novatui history --cluster prod.yaml
+  novatui history --drills
+  novatui history -o json`,
 		Args:    exactly(),
 		PreRunE: term.offerFormats("table", "json", "wide"),
 		RunE:    func(cmd *cobra.Command, _ []string) error { return o.listRuns(cmd.Context()) },
@@ -43,7 +44,7 @@ func newRuns(term *terminal, finder *clusterFinder, sessions *connector, runs ru
 
 // listRuns prints the runs. The table leaves those of drills out unless they are
 // asked for, so that the real ones are found; JSON has all.
-func (o *runsOptions) listRuns(ctx context.Context) error {
+func (o *historyOptions) listRuns(ctx context.Context) error {
 	runs, err := o.allRuns(ctx, o.local)
 	if err != nil {
 		return err
@@ -78,7 +79,7 @@ func (o *runsOptions) listRuns(ctx context.Context) error {
 
 // allRuns lists this machine's runs, of the chosen cluster where one is chosen,
 // and what the nodes know beyond them. Nodes that cannot be asked are named.
-func (o *runsOptions) allRuns(ctx context.Context, local bool) ([]engine.RunInfo, error) {
+func (o *historyOptions) allRuns(ctx context.Context, local bool) ([]engine.RunInfo, error) {
 	cluster, name := inventory.Cluster{}, ""
 	var err error
 	switch {

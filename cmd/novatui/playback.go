@@ -12,20 +12,21 @@ import (
 	"github.com/novatui/novatui/workflows/engine"
 )
 
-type replayOptions struct {
+type playbackOptions struct {
 	term  *terminal
 	runs  runStore
 	speed float64
 }
 
-func newReplay(term *terminal, runs runStore) *cobra.Command {
-	o := &replayOptions{term: term, runs: runs}
+func newPlayback(term *terminal, runs runStore) *cobra.Command {
+	o := &playbackOptions{term: term, runs: runs}
 	cmd := &cobra.Command{
-		Use:     "replay [RUN]",
+		Use:     "playback [RUN]",
+		Aliases: []string{"replay"},
 		GroupID: groupRuns,
-		Example: `  novatui replay
-  novatui replay RUN --speed 4
-  novatui replay RUN -o asciicast >repair.cast`,
+		Example: `  novatui playback
+  novatui playback RUN --speed 4
+  novatui playback RUN -o asciicast >repair.cast`,
 		Args:              atMost(1),
 		ValidArgsFunction: runs.complete,
 		PreRunE:           term.offerFormats("text", "asciicast"),
@@ -36,7 +37,7 @@ func newReplay(term *terminal, runs runStore) *cobra.Command {
 }
 
 // run shows a run of this machine again as it went, or writes a recording of it.
-func (o *replayOptions) run(ctx context.Context, args []string) error {
+func (o *playbackOptions) run(ctx context.Context, args []string) error {
 	if o.speed <= 0 || o.speed > 1000 {
 		return wrongUsage(msg.M("usage.bad-value", "flag", "--speed", "given", o.speed), msg.M("replay.hint.speed"))
 	}

@@ -1,0 +1,97 @@
+package main
+
+import (
+	"errors"
+	"io"
+	"os"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/cmd/novatui/internal/audit/runevents"
+	"github.com/novatui/novatui/cmd/novatui/internal/output"
+	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/keyring"
+	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/undelete"
+	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/session"
+)
+
+type undeleteOptions struct {
+	snapshotOptions
+	from string
+}
+
+func newUndelete(term *terminal, sessions *connector) *cobra.Command {
+	o := &undeleteOptions{snapshotOptions: snapshotOptions{term: term, sessions: sessions}}
+	cmd := offerUntil(offerEncryptionConfig(&cobra.Command{
+		Use:     "undelete KIND [NAMESPACE/]NAME",
+		GroupID: groupCommon,
+		Example: `  novatui undelete namespace shop
+  novatui undelete deployment shop/web | kubectl create -f -
+  novatui undelete configmap shop/app --from ./backups`,
+		Args:              exactly(msg.M("usage.arg.kind"), msg.M("usage.arg.object")),
+		ValidArgsFunction: cobra.NoFileCompletions,
+		PreRunE:           term.offerFormats("yaml"),
+		RunE:              o.run,
+	}))
+	cmd.Flags().StringVar(&o.from, "from", session.Live, "help.flag.undelete-from")
+	return cmd
+}
+
+func (o *undeleteOptions) run(cmd *cobra.Command, args []string) error {
+	r, until := parseObject(cmd, args[0], args[1]), cmd.Flag(untilFlag)
+	if info, err := os.Stat(o.from); err == nil && info.IsDir() && o.from != session.Live && !until.Changed {
+		// Only a point in time can choose among a directory's snapshots.
+		if err := cmd.Flags().Set(untilFlag, formatDeletion(r)); err != nil {
+			return badFile(err, helpHint(cmd))
+		}
+	}
+	return o.withKeys(cmd, []string{o.from}, func(keys *keyring.Keyring, read sources) (err error) {
+		var plan undelete.Plan
+		if cmd.Flag("from").Changed || until.Changed {
+			plan, err = loadObjects(cmd.Context(), keys, read, r)
+		} else {
+			plan, err = deletedSearch{o.term, keys, r}.findLastVersion(cmd.Context(), read)
+		}
+		if err != nil {
+			return err
+		}
+		if onTerminal(o.term.stdout) {
+			err = o.savePlan(plan)
+		} else {
+			err = undelete.Print(o.term.console(), plan)
+			o.term.printWrapped("cmd.undelete.not-done")
+		}
+		if plan.HasSecret {
+			recordSecretAccess(o.term, keys.Session, runevents.SecretRead, err == nil)
+		}
+		return err
+	})
+}
+
+// savePlan writes the YAML to a private file, which keeps Secrets off the screen, and ends with the commands for that file.
+func (o *undeleteOptions) savePlan(plan undelete.Plan) error {
+	dir := o.term.env.stateDir().Saved()
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return err
+	}
+	file, err := os.CreateTemp(dir, time.Now().UTC().Format("undelete-20060102-150405-*.yaml"))
+	if err != nil {
+		return err
+	}
+	_, err = file.WriteString(plan.YAML)
+	if err = errors.Join(err, file.Close()); err != nil {
+		return errors.Join(err, os.Remove(file.Name()))
+	}
+	console, steps := o.term.console(), plan.ListSteps(file.Name())
+	console.Stdout, plan.Steps = io.Discard, nil
+	incomplete := undelete.Print(console, plan)
+	o.term.printf("")
+	o.term.printWrapped("cmd.undelete.saved", "count", len(plan.Objects), "path", file.Name(), "secret", plan.HasSecret)
+	o.term.printWrapped("cmd.undelete.not-done")
+	for _, step := range steps {
+		o.term.printf("%s\n      %s", output.WrapItem(remote.OneLine(o.term.msgs().S(step.Message())), "  - ", output.Width), remote.Clean(step.Command))
+	}
+	return incomplete
+}
