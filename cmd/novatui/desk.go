@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync"
 
 	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/snapshotbrowser"
 	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
@@ -42,7 +43,7 @@ func (d *desk) settle(ctx context.Context) error {
 	told, inDrill := []string{}, d.Led.Drill != "" // there, novatui drill leads back to what did not end
 	for _, run := range d.Leave() {
 		told = append(told, run.ID())
-		d.term.runner().StopAndFollow(ctx, run.Run, run.Plan)
+		d.term.runner().StopAndFollow(ctx, d.Session, run.Run, run.Plan)
 		tell := d.term.runner().ReportResult
 		if inDrill {
 			tell = d.term.runner().ExplainResult
@@ -50,16 +51,18 @@ func (d *desk) settle(ctx context.Context) error {
 		errs = append(errs, tell(run.Wait(), false))
 	}
 	if begun := d.Begun(); len(begun) > 0 && !inDrill {
-		d.remind(slices.DeleteFunc(begun, func(id string) bool { return slices.Contains(told, id) }))
+		d.remind(ctx, slices.DeleteFunc(begun, func(id string) bool { return slices.Contains(told, id) }))
 	}
 	return errors.Join(errs...)
 }
 
 // remind says how to go on with those of some runs that stopped part-way:
 // with the wizard's screen what it said about them is gone.
-func (d *desk) remind(runs []string) {
+func (d *desk) remind(ctx context.Context, runs []string) {
+	printState := sync.OnceFunc(func() { d.term.runner().ProbeState(ctx, d.Session) })
 	for _, r := range d.Resumable() {
 		if slices.Contains(runs, r.ID) && !r.Active {
+			printState()
 			d.term.printLine("cmd.run.outcome." + string(r.Outcome))
 			d.term.advise("cmd.run.how-to-resume", "run", r.ID)
 		}

@@ -24,7 +24,10 @@ type Follower struct {
 	JSON bool
 	// Outline: only the stages are said, and what goes wrong. The transcripts have the rest.
 	Outline bool
+	// HoldsStop keeps the line that ends a stopped run for PrintStop, so that the state of the cluster can precede it.
+	HoldsStop bool
 
+	stop    string
 	cursor  uint64
 	lines   map[string]uint64
 	working map[string]bool // steps that were begun and have not ended
@@ -94,6 +97,8 @@ func (f *Follower) Print() {
 			if e.Type == engine.StageStarted || e.Type == engine.StepFailed {
 				f.console.Printf("%s", strings.TrimSpace(f.eventText(e)))
 			}
+		case f.HoldsStop && e.Type == engine.RunStopped:
+			f.stop = f.markReplayed(e, f.eventText(e))
 		default:
 			if words := f.markReplayed(e, f.eventText(e)); words != "" {
 				all = append(all, timedLine{e.Time, words})
@@ -113,6 +118,13 @@ func (f *Follower) Print() {
 	slices.SortStableFunc(all, func(a, b timedLine) int { return a.at.Compare(b.at) })
 	for _, l := range all {
 		f.write(l.text + "\n")
+	}
+}
+
+// PrintStop writes the line that HoldsStop has kept, if any.
+func (f *Follower) PrintStop() {
+	if f.stop != "" {
+		f.write(f.stop + "\n")
 	}
 }
 

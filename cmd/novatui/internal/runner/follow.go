@@ -13,6 +13,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/cmd/novatui/internal/clierr"
 	"github.com/novatui/novatui/cmd/novatui/internal/output"
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/report"
 	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows/engine"
@@ -51,8 +52,12 @@ func (r Runner) isHungUp(ctx context.Context) bool {
 }
 
 // Follow prints a run until it has ended. The first signal stops it at the next boundary, the second aborts it.
-func (r Runner) Follow(ctx context.Context, run *engine.Run, plan engine.Plan, asJSON bool) {
-	r.followSignals(ctx, output.NewFollower(r.Console, run, plan, asJSON), run, false)
+// The line that says that it has stopped is left to printStop.
+func (r Runner) Follow(ctx context.Context, run *engine.Run, plan engine.Plan, asJSON bool) (printStop func()) {
+	f := output.NewFollower(r.Console, run, plan, asJSON)
+	f.HoldsStop = true
+	r.followSignals(ctx, f, run, false)
+	return f.PrintStop
 }
 
 // FollowOutline is Follow with the stages only, for a run that prepares or ends something else.
@@ -64,8 +69,9 @@ func (r Runner) FollowOutline(ctx context.Context, run *engine.Run, plan engine.
 
 // StopAndFollow stops a run whose screen is gone at the next boundary, prints what
 // still happens, and waits for its end.
-func (r Runner) StopAndFollow(ctx context.Context, run *engine.Run, plan engine.Plan) {
+func (r Runner) StopAndFollow(ctx context.Context, s *session.Session, run *engine.Run, plan engine.Plan) {
 	f := output.NewFollower(r.Console, run, plan, false)
+	f.HoldsStop = true
 	f.Skip()
 	r.Printf("%s", r.T("cmd.run.left", "run", run.ID()))
 	if r.isHungUp(ctx) {
@@ -74,6 +80,10 @@ func (r Runner) StopAndFollow(ctx context.Context, run *engine.Run, plan engine.
 		run.Stop()
 	}
 	r.followSignals(context.Background(), f, run, true)
+	if isPartWay(run.Wait()) && !r.isHungUp(ctx) {
+		r.ProbeState(ctx, s)
+	}
+	f.PrintStop()
 }
 
 // followSignals prints until the run has ended. stopping says that it has been asked
@@ -132,33 +142,46 @@ func stopRun(f *output.Follower, run *engine.Run, s os.Signal) {
 
 // Finish is Follow, then Conclude.
 func (r Runner) Finish(ctx context.Context, s *session.Session, run *engine.Run, plan engine.Plan, asJSON bool) error {
-	r.Follow(ctx, run, plan, asJSON)
-	return r.Conclude(ctx, s, run, asJSON)
+	printStop := r.Follow(ctx, run, plan, asJSON)
+	return r.concludeRun(ctx, s, run, asJSON, printStop)
 }
 
 // Conclude probes the cluster after a run, writes and summarizes the report, and returns the error that sets the
 // exit status.
 func (r Runner) Conclude(ctx context.Context, s *session.Session, run *engine.Run, asJSON bool) error {
+	return r.concludeRun(ctx, s, run, asJSON, func() {})
+}
+
+func (r Runner) concludeRun(ctx context.Context, s *session.Session, run *engine.Run, asJSON bool, printStop func()) error {
 	result := run.Wait()
-	if run.Dir() != "" {
-		// The signals that ended the run must not keep the report from probing the cluster.
-		probe, stop := WithSignals(context.WithoutCancel(ctx))
-		defer stop()
-		written, err := s.WriteReport(probe, run.ID())
-		switch {
-		case err != nil:
-			r.Printf("novatui: the report could not be written: %v", err)
-		default:
-			r.Printf("%s", r.Printer.S(written.Summary.Headline))
-			for _, m := range []msg.Msg{written.Summary.Kubernetes, written.Summary.StarVault} {
-				if !m.Zero() {
-					r.PrintWrapped(r.Printer.S(m))
-				}
-			}
-			r.printTodo(written.Summary.Todo)
-			r.Printf("%s", r.T("cmd.run.report", "path", written.Summary.Path))
+	if run.Dir() == "" {
+		printStop()
+		return r.ReportResult(result, asJSON)
+	}
+	// The signals that ended the run must not keep the report from probing the cluster.
+	probe, stop := WithSignals(context.WithoutCancel(ctx))
+	defer stop()
+	written, err := s.WriteReport(probe, run.ID())
+	if isPartWay(result) {
+		var facts etcdops.Facts
+		if !written.LookedAt.IsZero() { // Otherwise the newest facts are from before the stop.
+			facts, _ = s.LastFacts(probe) // Without facts the state is unknown.
+		}
+		r.printState(facts)
+	}
+	printStop()
+	if err != nil {
+		r.Printf("novatui: the report could not be written: %v", err)
+		return r.ReportResult(result, asJSON)
+	}
+	r.Printf("%s", r.Printer.S(written.Summary.Headline))
+	for _, m := range []msg.Msg{written.Summary.Kubernetes, written.Summary.StarVault} {
+		if !m.Zero() {
+			r.PrintWrapped(r.Printer.S(m))
 		}
 	}
+	r.printTodo(written.Summary.Todo)
+	r.Printf("%s", r.T("cmd.run.report", "path", written.Summary.Path))
 	return r.ReportResult(result, asJSON)
 }
 

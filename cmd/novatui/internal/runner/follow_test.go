@@ -145,7 +145,7 @@ func TestResumeHeadsWhatWasBefore(t *testing.T) {
 		t.Fatal(err)
 	}
 	said := &shared{}
-	newRunner(said, said).Follow(t.Context(), again, plan, false)
+	newRunner(said, said).Follow(t.Context(), again, plan, false)()
 	text := said.String()
 	_, behind, found := strings.Cut(text, "resumed: a test")
 	if !found || !strings.HasPrefix(text, "Earlier in this run:") || strings.Contains(text, "you can resume") || !strings.Contains(behind, "> next") {

@@ -60,7 +60,8 @@ func (r Runner) Watch(ctx context.Context, s *session.Session, o WatchOptions) e
 	if !f.JSON {
 		f.SkipTo(info.Events + 1) // output.FormatRun has printed what was before
 	}
-	return r.followOther(ctx, f, run, leave)
+	f.HoldsStop = true
+	return r.followOther(ctx, s, f, run, leave)
 }
 
 // findActive returns a run that is under way. It connects to the nodes only if there is none on this machine.
@@ -84,7 +85,7 @@ func (r Runner) findActive(ctx context.Context, s *session.Session, named string
 
 // followOther prints a run of another process as it goes. The first signal leaves it
 // alone and ends the watching.
-func (r Runner) followOther(ctx context.Context, f *output.Follower, run *engine.Watched, leave func()) error {
+func (r Runner) followOther(ctx context.Context, s *session.Session, f *output.Follower, run *engine.Watched, leave func()) error {
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, stopSignals...)
 	defer signal.Stop(signals)
@@ -103,6 +104,10 @@ func (r Runner) followOther(ctx context.Context, f *output.Follower, run *engine
 				r.PrintWrapped(r.AdvicePrinter().T("runs.left", "run", r.RunNames().Format(run.ID())))
 				return nil
 			}
+			if isPartWay(result) {
+				r.ProbeState(ctx, s)
+			}
+			f.PrintStop()
 			return r.ReportResult(result, f.JSON)
 		case <-changed:
 		}

@@ -1,0 +1,79 @@
+package main
+
+import (
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/creack/pty"
+
+	"github.com/novatui/novatui/lab/labtest"
+)
+
+// runOnTerminal is run on a terminal. The dialogue alternates a text to wait for and the keys to type then.
+func (a *archiveLab) runOnTerminal(status int, args []string, dialogue ...string) string {
+	a.t.Helper()
+	cmd := a.buildCommand(args...)
+	cmd.Args = slices.DeleteFunc(cmd.Args, func(arg string) bool { return arg == "--batch" })
+	tty, err := pty.StartWithSize(cmd, &pty.Winsize{Rows: 24, Cols: 80})
+	a.check(err)
+	defer tty.Close()
+	var shown strings.Builder
+	for buf := make([]byte, 4096); err == nil; { // Reading fails when the program ends.
+		var n int
+		n, err = tty.Read(buf)
+		if shown.Write(buf[:n]); len(dialogue) > 0 && strings.Contains(shown.String(), dialogue[0]) {
+			_, err = io.WriteString(tty, dialogue[1])
+			dialogue = dialogue[2:]
+		}
+	}
+	a.t.Logf("%v\n%s", args, &shown)
+	if err := cmd.Wait(); cmd.ProcessState.ExitCode() != status || len(dialogue) > 0 {
+		a.t.Fatalf("%v: %v, want exit status %d; not reached: %q", args, err, status, dialogue)
+	}
+	return strings.Join(strings.Fields(shown.String()), " ")
+}
+
+func TestCommonTasksOnATerminal(t *testing.T) {
+	labtest.OnlyMore(t)
+	t.Parallel()
+	a := newArchiveLab(t, 1)
+	const key = "/registry/namespaces/mail"
+	undelete, defrag := []string{"undelete", "ns", "mail"}, []string{"defrag"}
+	restore := []string{"restore", "before.db", "--override", "restore-while-quorum=restore-while-quorum nova-lab", "--override", "newer-data-exists=newer-data-exists nova-lab"}
+	a.run(0, "backup", "before.db")
+	_, err := a.etcd.Put(t.Context(), key, `{"apiVersion":"v1","kind":"Namespace","metadata":{"name":"mail"}}`)
+	a.check(err)
+	a.requireText(a.run(2, undelete...), "exists in the cluster")
+	a.run(0, "backup", "with-mail.db")
+	_, err = a.etcd.Delete(t.Context(), key)
+	a.check(err)
+	a.put("later", "")
+
+	said := a.runOnTerminal(0, undelete)
+	saved, _ := filepath.Glob(filepath.Join(a.home, "novatui/saved/undelete-*.yaml"))
+	a.requireText(said, "Source: etcd's recent", "has not changed the cluster", "kubectl create -f "+saved[0])
+	a.requireText(read(t, saved[0]), "name: mail")
+	if info, _ := os.Stat(saved[0]); info.Mode().Perm() != 0o600 {
+		t.Errorf("the YAML has mode %v", info.Mode())
+	}
+
+	a.requireText(a.run(3, defrag...), "--confirm=nova-lab")
+	a.runOnTerminal(3, defrag, "Type yes", "\n")
+	a.requireText(a.run(3, "restore", "before.db", "--confirm=nova-lab"), "BLOCKED restore-while-quorum")
+	a.runOnTerminal(3, restore, "Type the cluster name", "yes\n")
+	a.requireText(a.run(0, "history", "-o", "json"), `"runs": []`)
+
+	a.requireText(a.runOnTerminal(0, defrag, "Type yes", "yes\n"), "etcd is healthy")
+	a.requireText(a.run(0, undelete...), "Source: the WALs", "name: mail")
+
+	said = a.runOnTerminal(130, restore, "Type the cluster name", "nova-lab\n", "$ systemctl stop", "\x03")
+	before, _, _ := strings.Cut(said, "Interrupted.")
+	a.requireText(before, "etcd is stopped on master-1.")
+	a.run(0, "resume")
+	a.requireKeys(0)
+	a.requireText(a.run(0, undelete...), "Source: snapshot", "name: mail")
+}
