@@ -30,6 +30,7 @@ func listNamingIDs(name string) []string {
 }
 
 func TestEachProcedureHasOneName(t *testing.T) {
+	english, russian := msg.New("en"), msg.New("ru")
 	forms := strings.NewReplacer("back up", "backup", "backed up", "backup", "rebuilt", "rebuild")
 	for _, name := range workflows.Plannable() {
 		if russianTerms[name] == "" {
@@ -37,7 +38,7 @@ func TestEachProcedureHasOneName(t *testing.T) {
 		}
 		for _, id := range listNamingIDs(name) {
 			m := msg.M(id, "n", 3, "member", "etcd1", "members", "etcd1", "node", "m1", "nodes", "m1")
-			en, ru := strings.ToLower(msg.New("en").S(m)), strings.ToLower(msg.New("ru").S(m))
+			en, ru := strings.ToLower(english.S(m)), strings.ToLower(russian.S(m))
 			if !strings.HasPrefix(forms.Replace(en), name) {
 				t.Errorf("%s: %q does not begin with %s", id, en, name)
 			}

@@ -304,7 +304,7 @@ help.rollback.long: |-
   A rollback that replaces a data directory needs --confirm with the cluster name;
   without it the plan is shown and refused. Any other rollback starts without
   asking: use --dry-run to see it first. A rollback is a separate run: it can be
-  stopped, killed and resumed, and "novatui history" lists it. A run that was rolled back
+  stopped, killed and resumed, and "novatui history" lists it. A rolled-back run
   cannot be resumed, and a rollback cannot be rolled back.
 
   Output (-o): text (the plan with --dry-run, progress otherwise), json (the plan,
