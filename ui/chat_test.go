@@ -32,7 +32,7 @@ func copied(t *testing.T, d *driver, k string) string {
 // notice also stands in the Cause panel, where that is wide.
 func TestChatMessageIsCopiedAndShown(t *testing.T) {
 	for lang, want := range map[string][]string{
-		"en": {"Deploys work. One more failure can stop all writes.", "Next step: Replace the member on master-2"},
+		"en": {"Deploys work. One more failure can stop all writes.", "Next step: Rejoin the member on master-2"},
 		"ru": {"Деплои проходят. Ещё 1 отказ может остановить запись.", "Следующий шаг: Замените участника на master-2"},
 	} {
 		d := drive(t, lang, "one-down", 200, 50, nil)
@@ -51,14 +51,14 @@ func TestChatMessageIsCopiedAndShown(t *testing.T) {
 func TestChatTellsOfTheRepair(t *testing.T) {
 	d := drive(t, "en", "one-down", 80, 24, nil)
 	d.toExecute().pass(time.Second)
-	if text := copied(t, d, "c"); !strings.Contains(text, "Repair in progress: Replace etcd2 on master-2. About") {
+	if text := copied(t, d, "c"); !strings.Contains(text, "Repair in progress: Rejoin etcd2 on master-2. About") {
 		t.Errorf("copied during the run:\n%s", text)
 	}
 	d.press("esc")
 	d.pass(15 * time.Second)
 	d.press("a")
 	d.pass(2 * time.Second)
-	if text := copied(t, d, "y"); !strings.Contains(text, "Repaired at") || !strings.Contains(text, "Replace etcd2 on master-2") {
+	if text := copied(t, d, "y"); !strings.Contains(text, "Repaired at") || !strings.Contains(text, "Rejoin etcd2 on master-2") {
 		t.Errorf("copied:\n%s", text)
 	}
 }

@@ -144,7 +144,7 @@ func TestBrokenClusterShowsWhoHasTheData(t *testing.T) {
 	d := drive(t, "en", "one-down", 120, 36, nil)
 	d.toDiagnose().shows("301117 ✓ serving", "log:3 panic: failed to open", "Do not delete")
 	d.showsRow("master-2", "✗ corrupt database")
-	d.showsRow("Replace member", "★ recommended")
+	d.showsRow("Rejoin member", "★ recommended")
 	d = drive(t, "en", "quorum-lost", 120, 36, nil)
 	d.toDiagnose().shows("· no fault seen", "? unknown")
 	d.hides("intact", "serving")
@@ -202,5 +202,5 @@ func TestSealedStarVaultIsShownBesideABrokenEtcd(t *testing.T) {
 	d := drive(t, "en", "one-down", 120, 36, seal).toDiagnose()
 	d.shows("Logins through StarVault fail", "novatui starvault unseal", "★ recommended")
 	d = drive(t, "en", "one-down", 80, 24, seal).toDiagnose()
-	d.shows("StarVault: master-1 sealed", "Replace member")
+	d.shows("StarVault: master-1 sealed", "Rejoin member")
 }

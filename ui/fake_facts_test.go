@@ -139,10 +139,10 @@ func (f *fake) oneDown(v *etcdops.Verdict, state string) {
 		Title:    f.say("corrupt database", "база повреждена"),
 		Why:      f.say("etcd reads its database when it starts, and this one cannot be read.", "При запуске etcd читает базу, а эту прочитать нельзя."),
 		Evidence: []etcdops.Evidence{{Source: "log", Node: "master-2", Line: 3, Text: "panic: failed to open database: invalid database"}, {Source: "unit", Node: "master-2", Text: "activating (auto-restart), NRestarts=14"}},
-		Do:       []msg.Msg{f.say("replace the member", "замените участника")},
+		Do:       []msg.Msg{f.say("rejoin the member", "замените участника")},
 		DoNot:    []msg.Msg{f.say("Do not delete the data directory.", "Не удаляйте каталог данных.")},
 	}}
-	v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureRejoin, Nodes: []string{"master-2"}, Why: f.say("Replace the member on master-2: its data is unusable (corrupt database), and the others have quorum.", "Замените участника на master-2: его данные непригодны (база повреждена), у остальных есть кворум.")}
+	v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureRejoin, Nodes: []string{"master-2"}, Why: f.say("Rejoin the member on master-2: its data is unusable (corrupt database), and the others have quorum.", "Замените участника на master-2: его данные непригодны (база повреждена), у остальных есть кворум.")}
 	if state == "outside" {
 		v.Causes[0].ID, v.Causes[0].Data, v.Causes[0].Outside = "cert-expired", false, true
 		v.Causes[0].Title = f.say("expired certificate", "истёк сертификат")

@@ -59,7 +59,7 @@ func (f *fake) plan(r backend.PlanRequest) engine.Plan {
 	if r.Procedure == etcdops.ProcedureRollback {
 		return f.rollbackPlan(p, r)
 	}
-	p.Title = f.say("Replace etcd2 on "+node, "Заменить etcd2 на "+node)
+	p.Title = f.say("Rejoin etcd2 on "+node, "Заменить etcd2 на "+node)
 	p.Kept = f.say("Nothing is deleted: old data stays in /var/lib/etcd.novatui-1103.", "Ничего не удаляется: старые данные останутся в /var/lib/etcd.novatui-1103.")
 	p.NoReturn = f.say("etcd2's old data can't be reused", "старые данные etcd2 больше нельзя использовать")
 	p.NoReturnStage = "remove"
@@ -77,7 +77,7 @@ func (f *fake) plan(r backend.PlanRequest) engine.Plan {
 	p.Stages = []engine.Stage{
 		f.stage("way-back", "Take a safety snapshot", "Сделать страховочный снапшот", "master-3", remote.Read, "etcdctl snapshot save /var/lib/novatui/way-back.db", "etcdutl snapshot status /var/lib/novatui/way-back.db"),
 		f.stage("stop", "Stop etcd2", "Остановить etcd2", node, remote.Change, "systemctl stop etcd.service", "systemctl mask --runtime etcd.service"),
-		f.stage("remove", "Replace the member", "Заменить участника", "master-1", remote.Destroy, "etcdctl member remove e42bdaa6ace5c691", "etcdctl member add etcd2 --learner --peer-urls=https://172.31.100.105:2380"),
+		f.stage("remove", "Rejoin the member", "Заменить участника", "master-1", remote.Destroy, "etcdctl member remove e42bdaa6ace5c691", "etcdctl member add etcd2 --learner --peer-urls=https://172.31.100.105:2380"),
 		f.stage("aside", "Rename the old data dir", "Переименовать каталог данных", node, remote.Change, "mv -T /var/lib/etcd /var/lib/etcd.novatui-1103"),
 		f.stage("env", "Update the etcd config", "Обновить конфиг etcd", node, remote.Change, "novatui put-file /etc/etcd.env"),
 		f.stage("start", "Start etcd", "Запустить etcd", node, remote.Change, "systemctl unmask etcd.service", "systemctl start --no-block etcd.service"),

@@ -11,8 +11,8 @@ import (
 
 func TestFixesShowTheirCost(t *testing.T) {
 	d := openIncident(t, "en", "rejoin", 120, 36)
-	d.shows("Timeline", "› Replace member none ~20s ★ recommended", "Restart members none ~10s", "Restore snapshot last ")
-	d.press("m", "down", "down", "down").shows("› Rebuild from survivor ✗ blocked")
+	d.shows("Timeline", "› Rejoin member none ~20s ★ recommended", "Restart members none ~10s", "Restore snapshot last ")
+	d.press("m", "down", "down", "down").shows("› Salvage survivor ✗ blocked")
 }
 
 // TestCommandsOfAManualFixCanBePasted: they stand without borders, in full or not at all.

@@ -90,7 +90,7 @@ func TestOneWALPromisesNothing(t *testing.T) {
 
 func TestRescueNeedsNoSnapshot(t *testing.T) {
 	d := openRecovery(t, etcdops.RecoveryRescue, 1)
-	d.shows("› Rescue corrupt data unknown")
+	d.shows("› Restore + rescue data unknown")
 	if d.press("enter"); len(d.f.planned) != 1 || d.f.planned[0].Recovery != etcdops.RecoveryRescue || d.f.planned[0].Snapshot != "" {
 		t.Errorf("planned %+v, want a rescue", d.f.planned)
 	}

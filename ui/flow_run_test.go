@@ -108,14 +108,14 @@ func TestQuitAsks(t *testing.T) {
 func TestFailedStep(t *testing.T) {
 	d := drive(t, "en", "one-down", 80, 24, func(f *fake) { f.ending = "failed" })
 	d.toExecute().pass(15 * time.Second)
-	d.shows("step 3 of 7", "Replace the member failed on master-1", "Nothing more will run", "2 of 7 actions", "Diagnose again", "Resume the run", "unhealthy cluster", "read-only")
+	d.shows("step 3 of 7", "Rejoin the member failed on master-1", "Nothing more will run", "2 of 7 actions", "Diagnose again", "Resume the run", "unhealthy cluster", "read-only")
 	d.press("down", "enter")
 	d.pass(15 * time.Second)
 	d.shows("etcd is healthy")
 
 	d = drive(t, "en", "one-down", 80, 24, func(f *fake) { f.ending = "unknown" })
 	d.toExecute().pass(15 * time.Second)
-	d.shows("the outcome of Replace the member on master-1 is unknown", "Unknown: Replace the member (master-1)")
+	d.shows("the outcome of Rejoin the member on master-1 is unknown", "Unknown: Rejoin the member (master-1)")
 	d.press("enter")
 	d.shows("1 Cluster")
 }
@@ -149,9 +149,9 @@ func TestRestartThatDidNotHelp(t *testing.T) {
 	d.pass(2 * time.Second)
 	d.press("down", "enter")
 	d.pass(time.Second)
-	d.shows("1 Cluster", "Restart etcd2: already tried, did not help", "› Replace member", "★ recommended")
+	d.shows("1 Cluster", "Restart etcd2: already tried, did not help", "› Rejoin member", "★ recommended")
 	d.press("enter")
-	d.shows("PLAN", "Replace etcd2 on master-2")
+	d.shows("PLAN", "Rejoin etcd2 on master-2")
 }
 
 // TestHealthyWithAnUnfinishedRun: nobody is sent back into a run that is not needed.
@@ -254,7 +254,7 @@ func TestStaleJudgementIsForgotten(t *testing.T) {
 	d.f.hold = "screens.FactsCollected"
 	d.press("a")
 	d.shows("1 Cluster", "Checking 3 nodes")
-	d.hides("is down", "Replace member", "corrupt database")
+	d.hides("is down", "Rejoin member", "corrupt database")
 }
 
 // TestUnreachableNode can be retried, and gone on without.

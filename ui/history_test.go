@@ -74,7 +74,7 @@ func newPastRun(procedure string, title msg.Msg, age time.Duration, outcome engi
 }
 
 func addPastRuns(f *historyFake) {
-	rejoin := f.say("Replace member etcd2 on master-2", "Заменить участника etcd2 на master-2")
+	rejoin := f.say("Rejoin member etcd2 on master-2", "Заменить участника etcd2 на master-2")
 	restored := newPastRun("restore", f.say("Restore nova-prod from a snapshot", "Восстановить nova-prod из снапшота"), time.Hour, engine.OutcomeDone)
 	restored.Report.NoWrites = &workflows.Outage{From: restored.Started.Add(-4 * time.Minute), To: restored.Started.Add(35 * time.Second)}
 	restored.Report.Loss = loseAtMost(f.say("7 min of writes", "7 мин записей"))
@@ -108,7 +108,7 @@ func addPastRuns(f *historyFake) {
 }
 
 func addActiveRun(f *historyFake) {
-	active := newPastRun("defrag", f.say("Compact and defragment", "Compaction и дефрагментация"), time.Minute, "")
+	active := newPastRun("defrag", f.say("Defrag (compact and defragment)", "Compaction и дефрагментация"), time.Minute, "")
 	active.Active, active.Report, active.User, active.Host, active.Done, active.Left = true, nil, "ann", "laptop", 2, 4
 	active.Holder = &engine.LockedError{Holder: engine.Holder{Owner: "ann", Host: "laptop"}}
 	f.stored = append([]runhistory.Run{active}, f.stored...)
@@ -178,11 +178,11 @@ func TestHistoryFitsEverySize(t *testing.T) {
 
 func TestHistoryOffersOnlyWhatApplies(t *testing.T) {
 	for row, want := range map[int]string{
-		rowRestored: "report replay", rowStopped: "report resume rollback replay", rowOnNodes: "resume",
-		rowUnreadable: "", rowRolledBack: "report replay", rowMismatch: "report replay",
+		rowRestored: "report playback", rowStopped: "report resume rollback playback", rowOnNodes: "resume",
+		rowUnreadable: "", rowRolledBack: "report playback", rowMismatch: "report playback",
 	} {
 		d, f := openHistory(t, "en", row, addPastRuns)
-		for command, key := range map[string]string{"report": "enter", "resume": "C", "rollback": "U", "watch": "", "replay": ""} {
+		for command, key := range map[string]string{"report": "enter", "resume": "C", "rollback": "U", "watch": "", "playback": ""} {
 			if line := "$ novatui " + command + " " + f.stored[row].Args; strings.Contains(want, command) {
 				d.shows(line)
 			} else if d.hides(line); key != "" {
@@ -303,7 +303,7 @@ func TestHistoryOpensWhatIsCut(t *testing.T) {
 	d.update(tea.WindowSizeMsg{Width: 60, Height: 20})
 	d.shows("more (e)", "$ novatui report")
 	d.hides("etcd.novatui-1103")
-	d.press("e", "end").shows("master-1:/var/lib/etcd.novatui-1103", "$ novatui replay")
+	d.press("e", "end").shows("master-1:/var/lib/etcd.novatui-1103", "$ novatui playback")
 }
 
 func TestHistoryRefreshKeepsTheSelection(t *testing.T) {

@@ -31,7 +31,7 @@ func TestMouseSelectsAndScrolls(t *testing.T) {
 	d.click("master-3").shows("› master-3")
 	d.click("Restart members").shows("› Restart members")
 	d.update(tea.MouseWheelMsg{Button: tea.MouseWheelUp})
-	d.shows("› Replace member")
+	d.shows("› Rejoin member")
 	d.click("3 Space").shows("Largest objects")
 	d.click("1 Cluster").click("enter plan").shows("Preflight")
 	d.click(" 4 ").shows("Step 4 on")

@@ -20,7 +20,7 @@ func TestCoachLeadsBack(t *testing.T) {
 	d := drive(t, "en", "one-down", 80, 24, drill)
 	d.toDiagnose().press("down", "down")
 	d.showsRow("› Restore snapshot", "▲ not recommended")
-	d.shows("Drill: the recommended fix is Replace member, not this one. Press ↑ to select it.")
+	d.shows("Drill: the recommended fix is Rejoin member, not this one. Press ↑ to select it.")
 	d.f.scenario = "healthy"
 	d.press("a", "home")
 	d.shows("HEALTHY 3/3 healthy", "Drill: the cluster is healthy again")
@@ -31,12 +31,12 @@ func TestCoachLeadsBack(t *testing.T) {
 func TestCursorStaysOnItsProcedure(t *testing.T) {
 	d := drive(t, "en", "one-down", 120, 36, nil)
 	d.toDiagnose()
-	d.showsRow("› Replace member", "★ recommended")
+	d.showsRow("› Rejoin member", "★ recommended")
 	d.press("down", "up")
 	d.f.scenario = "quorum-lost"
 	d.press("a")
 	d.showsRow("Restore snapshot", "★ recommended")
-	d.showsRow("› Replace member", "✗ blocked")
+	d.showsRow("› Rejoin member", "✗ blocked")
 }
 
 // TestCursorFollowsTheRecommendation until the operator moves it.
@@ -157,7 +157,7 @@ func TestStoppedRunIsGoneOnWith(t *testing.T) {
 	d.shows("Stopped on request", "Press enter to diagnose again")
 	d.press("enter")
 	d.shows("Recommended: resume or roll back the unfinished run", "Press enter to resume it.")
-	d.hides("Replace member", "★ recommended")
+	d.hides("Rejoin member", "★ recommended")
 	d.press("enter", "enter", "y")
 	d.shows("RUNNING")
 	d.f.unfinished = nil
@@ -202,7 +202,7 @@ func TestTermsGiveWayToStages(t *testing.T) {
 	plan := d.f.plan(backend.PlanRequest{Procedure: etcdops.ProcedureRestore})
 	plan.Kept = msg.Raw(strings.Repeat("Everything is kept. ", 8))
 	d.m.s.Push(screens.NewReview(d.m.s, plan, backend.PlanRequest{}))
-	d.shows("All writes after", "enter shows losses and terms", "1 Take a safety snapshot", "3 Replace the member")
+	d.shows("All writes after", "enter shows losses and terms", "1 Take a safety snapshot", "3 Rejoin the member")
 	d.press("end")
 	d.shows("from here, rollback loses new writes")
 	d.press("enter")

@@ -23,7 +23,7 @@ func (f *fake) Watch(context.Context, string) (backend.Run, engine.Plan, error) 
 
 func repairedByAnn(f *fake) {
 	f.unfinished = []engine.RunInfo{{
-		ID: "20261103-135500-rejoin-1", Title: msg.Raw("Replace etcd1 on master-1"), Started: epoch.Add(-8 * time.Minute),
+		ID: "20261103-135500-rejoin-1", Title: msg.Raw("Rejoin etcd1 on master-1"), Started: epoch.Add(-8 * time.Minute),
 		Active: true, Changed: true, StageAt: 3, Stages: 9, Stage: msg.Raw("Stop etcd1"),
 		Step: msg.Raw("Stop etcd on master-1"), StepSince: epoch.Add(-time.Minute),
 		Process: engine.Holder{Owner: "ann", PID: 4711, Since: epoch.Add(-8 * time.Minute)},
@@ -35,12 +35,12 @@ func repairedByAnn(f *fake) {
 // leave it. No other repair is recommended.
 func TestRepairUnderWayIsShownFirst(t *testing.T) {
 	d := drive(t, "en", "one-down", 80, 24, repairedByAnn)
-	d.shows("Repair in progress: Replace etcd1", "step 3 of 9", "Stop etcd on master-1", "ann", "Watch the run")
+	d.shows("Repair in progress: Rejoin etcd1", "step 3 of 9", "Stop etcd on master-1", "ann", "Watch the run")
 	d.pass(2 * time.Second)
 	d.press("down", "enter")
 	d.pass(time.Second)
-	d.shows("1 Cluster", "Repair in progress: Replace etcd1", "step 3 of 9")
-	d.hides("Recommended", "recommended", "Replace member")
+	d.shows("1 Cluster", "Repair in progress: Rejoin etcd1", "step 3 of 9")
+	d.hides("Recommended", "recommended", "Rejoin member")
 	d.press("enter", "enter")
 	d.pass(time.Second)
 	d.shows("step 1/7", "Take a safety snapshot", "read-only")

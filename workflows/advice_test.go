@@ -31,7 +31,7 @@ func TestReasonsAdviseOnlyWhatCanRun(t *testing.T) {
 			}
 			v = diagnosis.Diagnose(f)
 			pr := msg.New("en")
-			if said := pr.S(guard.RequireWAL([]string{"master-2"}).Evaluate(f, v).Reason); strings.Contains(said, "replace the member") != c.rejoin {
+			if said := pr.S(guard.RequireWAL([]string{"master-2"}).Evaluate(f, v).Reason); strings.Contains(said, "rejoin the member") != c.rejoin {
 				t.Errorf("against a restart: %q", said)
 			}
 			if said := pr.S(guard.RequireDataCause("master-2").Evaluate(f, v).Reason); strings.Contains(said, "restart it first") != c.restart {

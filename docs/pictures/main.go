@@ -66,7 +66,7 @@ func run(program, out string, all bool) (err error) {
 func (t *terminal) openBroken(fault string) {
 	t.lab("break", fault)
 	t.open("--cluster", filepath.Join(t.dir, "lab", "novatui.yaml"))
-	t.waitFor(`› (Replace member|Restore snapshot).*★`)
+	t.waitFor(`› (Rejoin member|Restore snapshot).*★`)
 }
 
 // recordRepair makes the README's recording, in real time.

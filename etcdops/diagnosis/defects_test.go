@@ -51,7 +51,7 @@ func TestExplainDefects(t *testing.T) {
 		says, not           string
 	}{
 		{"torn log of the only member", tornLog, "", 1, 1, "known-bug", logrules.FixCause, "Since 3.5.7", "snapshot"},
-		{"torn log of one of three", tornLog, "3.5.6", 3, 1, "known-bug", logrules.FixCause, "Since 3.5.7", "replace this member"},
+		{"torn log of one of three", tornLog, "3.5.6", 3, 1, "known-bug", logrules.FixCause, "Since 3.5.7", "rejoin this member"},
 		{"what a later release could not repair", tornLater, "3.5.9", 3, 1, "wal-corrupt", logrules.Rejoin, "", "known bug"},
 		{"record of 10 MB", largeRecord, "3.4.30", 1, 1, "wal-corrupt", logrules.UnsafeToAct, "etcd 3.5.7 or later on the copy", "restore"},
 		{"promotions that 3.5 did not keep", tooManyLearn, "3.6.4", 3, 1, "known-bug", logrules.FixCause, "3.5.26 or a later 3.5 on all members", "Install a fixed release"},

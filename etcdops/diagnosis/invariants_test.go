@@ -23,7 +23,7 @@ var (
 	// The advice is read as an operator reads it, so that a new text cannot get past under another name.
 	tellsToRestart = regexp.MustCompile(`(^|[Tt]hen |\. )[Rr]estart (etcd|master|k3s|rke2|k0s)|systemctl (re)?start (etcd|k3s|rke2|k0s)`)
 	tellsToRemove  = regexp.MustCompile(`member remove|remove the member|removed, re-added`)
-	tellsToReplace = regexp.MustCompile(`removed, re-added|Replace the member`)
+	tellsToReplace = regexp.MustCompile(`removed, re-added|Rejoin the member`)
 	tellsKubeadm   = regexp.MustCompile(`kubeadm (init|join|token|certs|reset)`)
 )
 

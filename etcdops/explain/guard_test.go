@@ -57,7 +57,7 @@ func checkAdvice(t *testing.T, name string, in Input, a Answer) {
 		"a guess clears the data":            (head.Symptom || head.Confidence == etcdops.Possible) && strings.Contains(render(a, "en"), "data is not the cause"),
 		"a symptom has no command":           head.Symptom && len(head.Commands) == 0,
 		"the first cause is no root":         head.ExplainedBy.ID != "",
-		"data is replaced without evidence":  !isDataBad && (destroys(a.Remedy) || strings.Contains(advice, "replace this member")),
+		"data is replaced without evidence":  !isDataBad && (destroys(a.Remedy) || strings.Contains(advice, "rejoin this member")),
 		"a reset without evidence":           !isDataBad && saysReset.MatchString(advice),
 		"a member is removed without quorum": isQuorumGone && (a.Remedy == logrules.Rejoin || saysRemove.MatchString(advice)),
 		"a forbidden restart":                (hasLostLog || head.Symptom) && saysRestart.MatchString(advice),

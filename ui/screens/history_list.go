@@ -174,7 +174,7 @@ func formatSteps(r runhistory.Run) string {
 	return fmt.Sprintf("%d/%d", r.Done, r.Done+r.Left+len(r.Unknown))
 }
 
-// formatOutcome returns the outcome of a run in the words of `novatui runs`. Only a verified success has a check mark.
+// formatOutcome returns the outcome of a run in the words of `novatui history`. Only a verified success has a check mark.
 func formatOutcome(p widget.Painter, r runhistory.Run, _ time.Time) string {
 	mark, style, id := theme.Caution, theme.Warn, "cmd.outcome."+string(r.Outcome)
 	switch {

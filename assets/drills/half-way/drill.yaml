@@ -9,7 +9,7 @@ text:
     title: "A colleague's shift ended in the middle of a repair"
     goal: "Take over and get the cluster back to three healthy members."
     story: |
-      05:40  oncall  The database on master-2 was corrupt. I've started replacing the member.
+      05:40  oncall  The database on master-2 was corrupt. I've started rejoining the member.
       05:52  oncall  Phone's ringing, back in a minute.
       06:00  rota    The night shift has ended. You are now on call.
       06:02  pager   etcdMembersDown: 1 of 3

@@ -15,7 +15,7 @@ text:
       01:35  oncall   Should I restart it?
     debrief: >-
       A lone member has no quorum, but it still has everything up to the last write. After a restart it
-      would stop responding. Snapshot it first, then rebuild the cluster from its data, which is newer than
+      would stop responding. Snapshot it first, then salvage the cluster from its data, which is newer than
       any backup.
   ru:
     title: "За ночь заменили два диска из трёх"

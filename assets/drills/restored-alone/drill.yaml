@@ -14,7 +14,7 @@ text:
       20:30  pager  KubeAPIErrorsHigh: one API server responds differently from the others
     debrief: >-
       A member restored alone forms a separate cluster, and its API server writes to that cluster. No other
-      member has those writes: list them before you replace the member.
+      member has those writes: list them before you rejoin the member.
   ru:
     title: "Два кластера под одним именем"
     goal: "Оставьте один кластер и сообщите, что при этом пропадёт."

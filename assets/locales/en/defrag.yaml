@@ -1,6 +1,6 @@
 # Compaction and defragmentation (workflows/defrag.go).
-defrag.title: "Compact and defragment"
-defrag.done: "Compacted and defragmented"
+defrag.title: "Defrag (compact and defragment)"
+defrag.done: "Defragmented after compaction"
 defrag.kept: "All keys keep their values: only old revisions and free pages are removed."
 defrag.way-back: "Until then, the run only saves backups. It can be stopped at any time."
 defrag.no-return: "old revisions are deleted; current values are kept"
@@ -69,4 +69,4 @@ guard.quota.title: "quota must be large enough"
 guard.quota.warn: "this may not free enough space. If the report confirms it: {{.what}}"
 guard.quota.pass: "the data in use is well within the quota"
 
-diagnosis.rec.defrag: "Compact and defragment: the quota is exceeded, so etcd rejects all writes. No data is lost."
+diagnosis.rec.defrag: "Defrag (compact and defragment): the quota is exceeded, so etcd rejects all writes. No data is lost."

@@ -3,14 +3,14 @@ help.flag.delete-node: "for postrestore: save and delete the Node object `NAME`,
 usage.delete-node: "only postrestore deletes Node objects"
 request.delete-node: "“{{.name}}” is not a valid Node name"
 
-ui.procedure.postrestore: "post-restore"
-ui.purpose.postrestore: "Restart kubelets, test"
+ui.procedure.postrestore: "postrestore"
+ui.purpose.postrestore: "Postrestore steps"
 ui.runbook.postrestore: "For use after a restore: restarts the kubelets and control-plane components that still cache the old data, then creates a Deployment, reads the Secrets and waits for a ReplicaSet."
 postrestore.picker.title: "Delete stale Nodes"
 postrestore.picker.text: "Select only nodes that are permanently lost: Kubernetes deletes a Node's Pods and starts them elsewhere. Selected: {{.selected}} of {{.all}}."
 
-postrestore.title: "Finish the restore and test Kubernetes"
-postrestore.done: "Finished the restore and tested Kubernetes"
+postrestore.title: "Postrestore: finish the restore and test Kubernetes"
+postrestore.done: "Postrestore: finished the restore and tested Kubernetes"
 postrestore.happened: "This run was the follow-up to a restore."
 postrestore.headline: "Verified at {{.time}}: kubectl creates objects and reads Secrets, and controllers react."
 postrestore.kept: "All data is kept, and etcd keeps running. A restarted kubelet stops only the Pods that the restored data does not have."

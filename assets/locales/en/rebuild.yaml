@@ -17,8 +17,8 @@ rebuild.title:
 rebuild.done:
   one: "Rebuilt {{.n}} node from a full backup"
   other: "Rebuilt {{.n}} nodes from a full backup"
-rebuild-member.title: "Rebuild {{.node}} from a full backup and replace its member"
-rebuild-member.done: "Rebuilt {{.node}} from a full backup and replaced its member"
+rebuild-member.title: "Rebuild {{.node}} from a full backup and rejoin its member"
+rebuild-member.done: "Rebuilt {{.node}} from a full backup and rejoined its member"
 rebuild-member.afterwards: "{{.node}} gets the config of the backup. Repeat on it any later change, such as an upgrade or a new encryption key."
 rebuild.kept: "Nothing is deleted: a file that differs from the backup's is kept as *{{.aside}}."
 rebuild.way-back: "`novatui rollback` leaves the nodes blank again."

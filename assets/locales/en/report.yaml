@@ -128,8 +128,8 @@ restore.done:
   one: "Restored the cluster ({{.n}} node) from a snapshot"
   other: "Restored the cluster ({{.n}} nodes) from a snapshot"
 restart.done: "Restarted {{.members}}"
-rejoin.done: "Replaced {{.member}}{{if ne .member .node}} on {{.node}}{{end}}"
-salvage.done: "Rebuilt the cluster from {{.member}}{{if ne .member .node}} on {{.node}}{{end}}"
+rejoin.done: "Rejoined {{.member}}{{if ne .member .node}} on {{.node}}{{end}}"
+salvage.done: "Salvaged the cluster from {{.member}}{{if ne .member .node}} on {{.node}}{{end}}"
 rollback.done: "Rolled back run {{.run}} ({{.what}})"
 restore.lost.done: "All writes after the snapshot of {{.time}} (revision {{.revision}}) were lost."
 restore.lost.counted.done:

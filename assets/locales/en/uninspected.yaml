@@ -13,7 +13,7 @@ uninspected.served: "The Kubernetes in etcd was created at {{.since}} (kube-syst
 uninspected.served.none: "etcd has no kube-system namespace."
 diagnosis.head.uninspected: "Unknown: etcd has quorum ({{.healthy}} of {{.voters}} healthy), but may be serving an empty Kubernetes instead of yours."
 diagnosis.rec.uninspected: "Check that this is your cluster before you change anything. {{.served}} {{.path}} on {{.node}} may contain an earlier cluster. Copy it to this machine and pass it to `novatui snapshot show` here. If your objects are only there, restore from it."
-diagnosis.rec.disputed: "The data on {{.node}} differs from the running members', and it is unknown which is newer. Before you replace that member, copy its member/snap/db to this machine as ./db and compare: `novatui snapshot diff ./db live`"
+diagnosis.rec.disputed: "The data on {{.node}} differs from the running members', and it is unknown which is newer. Before you rejoin that member, copy its member/snap/db to this machine as ./db and compare: `novatui snapshot diff ./db live`"
 diagnosis.rec.replaced-unsearched: "The Kubernetes in etcd was created at {{.since}}. If objects are missing, your data was lost: keep the API servers off, find a backup, and restore from it. The backups on the nodes were not inspected. If the cluster was recreated on purpose, nothing is wrong."
 guard.uninspected.block: "{{.reason}}. {{.note}}"
 guard.uninspected.disputed: "{{.note}} Its data directory is renamed and kept, but the cluster loses any changes that exist only there"

@@ -100,6 +100,6 @@ ui.space.growth.unknown: "Рост: станет известен через 5 �
 ui.space.growth.none: "Рост: не замечен"
 ui.space.growth: "Рост: {{.size}}/ч"
 ui.space.growth.until: "Рост: {{.size}}/ч; при таком темпе квоты хватит на {{.d}}"
-ui.space.key.defrag: "compaction и дефрагментация"
+ui.space.key.defrag: "дефрагментация"
 ui.space.key.measure: "измерить снова"
 ui.space.none: "нет данных"

@@ -14,8 +14,8 @@ openshift.theirs.join: "В OpenShift новый узел control plane доба�
 openshift.theirs.readdress: "В OpenShift адрес узла control plane не меняют: оператор записал его в манифесты и сертификаты. Верните прежний адрес. Или выключите узел, удалите его участника (`novatui plan remove --node NODE`) и установите новый узел."
 openshift.theirs.practice: "На OpenShift тренировки не проводятся: действия его операторов нельзя было бы откатить. Тренируйтесь на стенде: `novatui drill`"
 
-ui.procedure.encrypt: "шифрование"
-ui.procedure.decrypt: "расшифровка"
+ui.procedure.encrypt: "включение шифрования"
+ui.procedure.decrypt: "выключение шифрования"
 ui.purpose.backup: "Сделать бэкап"
 ui.purpose.encrypt: "Включить шифрование"
 ui.purpose.decrypt: "Выключить шифрование"

@@ -3,8 +3,8 @@ help.flag.delete-node: "для postrestore: сохранить и удалить
 usage.delete-node: "объекты Node удаляет только postrestore"
 request.delete-node: "«{{.name}}» — недопустимое имя Node"
 
-ui.procedure.postrestore: "после восстановления"
-ui.purpose.postrestore: "Перезапуск kubelet, тест"
+ui.procedure.postrestore: "завершение восстановления"
+ui.purpose.postrestore: "Завершить восстановление"
 ui.runbook.postrestore: "Нужна после восстановления: перезапускает kubelet и компоненты control plane со старыми данными в кеше, затем создаёт Deployment, читает секреты и ждёт ReplicaSet."
 postrestore.picker.title: "Удаление устаревших Node"
 postrestore.picker.text: "Отметьте только узлы, потерянные навсегда: Kubernetes удалит их поды и запустит на других узлах. Отмечено: {{.selected}} из {{.all}}."

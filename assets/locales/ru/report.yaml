@@ -132,7 +132,7 @@ restore.done:
   other: "Кластер ({{.n}} узла) восстановлен из снапшота"
 restart.done: "Выполнен перезапуск: {{.members}}"
 rejoin.done: "Заменён участник {{.member}}{{if ne .member .node}} на {{.node}}{{end}}"
-salvage.done: "Кластер восстановлен из данных {{.member}}{{if ne .member .node}} на {{.node}}{{end}}"
+salvage.done: "Кластер восстановлен с уцелевшего {{.member}}{{if ne .member .node}} на {{.node}}{{end}}"
 rollback.done: "Выполнен откат операции {{.run}} ({{.what}})"
 restore.lost.done: "Все записи после снапшота от {{.time}} (ревизия {{.revision}}) потеряны."
 restore.lost.counted.done:

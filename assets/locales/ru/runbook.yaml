@@ -9,7 +9,7 @@ runbook.heading.rollback: "Откат, только если вы отказыв
 runbook.expect: "Ожидается: {{.state}}"
 runbook.outline: "{{.title}}{{if .node}} ({{.node}}){{end}}"
 runbook.title.restore: "Восстановление кластера из снапшота, начиная с {{.node}}"
-runbook.title.salvage: "Сброс кластера к данным {{.node}}"
+runbook.title.salvage: "Восстановление с уцелевшего узла: сброс к данным {{.node}}"
 runbook.lost.salvage: "Будут потеряны записи, которых {{.node}} не получил или не считает подтверждёнными."
 
 runbook.snapshot: "Сделать страховочный снапшот"

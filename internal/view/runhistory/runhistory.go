@@ -1,4 +1,4 @@
-// Package runhistory reads the stored runs of a cluster, for `novatui runs`, `novatui report` and the wizard's History tab.
+// Package runhistory reads the stored runs of a cluster, for `novatui history`, `novatui report` and the wizard's History tab.
 package runhistory
 
 import (
@@ -58,7 +58,7 @@ const (
 	Watch      Action = "watch"
 	Resume     Action = "resume"
 	Rollback   Action = "rollback"
-	Replay     Action = "replay"
+	Replay     Action = "playback"
 )
 
 // FormatCommand returns the command line of an action.
