@@ -71,7 +71,7 @@ func guardFindings(f etcdops.Facts, quorum etcdops.Quorum, seats seatList, findi
 		n, _ := f.NodeByName(finding.Node)
 		var warning msg.Msg
 		switch {
-		case s == nil || !finding.StartsEtcdOnceFixed(n.Endpoint.Answers):
+		case s == nil || !finding.StartsEtcdOnceFixed(n.Endpoint.Answers || len(n.Running) > 0 && !hasDataToStart(f, s)):
 			continue
 		case !hasDataToStart(f, s) && len(n.Running) > 0:
 			warning = msg.M("plane.guard.keep-running")

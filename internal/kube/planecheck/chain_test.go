@@ -164,3 +164,14 @@ func TestKubeletIsNotStartedOverAnotherHistory(t *testing.T) {
 		t.Errorf("got %+v", commands)
 	}
 }
+
+func TestSecondManifestStaysWhileAHungMemberHasTheOnlyFiles(t *testing.T) {
+	s := newScene(t)
+	s.copyEtcdManifest()
+	s.loseData()
+	s.host.Endpoint = etcdops.EndpointFacts{Asked: true, Error: "no response within 2s"}
+	causes := diagnosis.Diagnose(*s.Facts).Causes
+	if !slices.ContainsFunc(causes, func(c etcdops.Cause) bool { return c.ID == "manifest-duplicate" && len(c.Commands) == 0 }) {
+		t.Errorf("got %+v", causes)
+	}
+}
