@@ -207,7 +207,7 @@ func judgeNaming(mu mutation, r report, screen string) naming {
 
 func findAllClear(d damage, r report, screen string) (f findings) {
 	text := unwrap(screen)
-	f.require(!strings.Contains(text, "Nothing to do"), `"Nothing to do"`)
+	f.require(!strings.Contains(text, "Nothing to do") && !strings.Contains(text, "but check the warnings"), `"Nothing to do"`)
 	f.require(r.Kubernetes.State != "working", "kubernetes.state is working")
 	f.require(d.writes() || !saysWritesWork.MatchString(text), `"Writes work"`)
 	f.require(d.deploys || !saysDeploysWork.MatchString(text), `"Deploys work"`)

@@ -15,7 +15,7 @@ var (
 	saysDeploysWork = regexp.MustCompile(`(?i)\bdeploys work|\bdeploys: +working`)
 	saysNoWrites    = regexp.MustCompile(`(?i)nothing can be written|writes are (refused|denied|rejected)|\bwrites (fail|unavailable)|\bwrites: +failing`)
 	saysNoDeploys   = regexp.MustCompile(`(?i)nothing can be deployed|\bdeploys fail|\bdeploys: +failing`)
-	saysAllIsWell   = regexp.MustCompile(`Nothing to do|time for a backup|No user impact`)
+	saysAllIsWell   = regexp.MustCompile(`Nothing to do|but check the warnings|time for a backup|No user impact`)
 	saysNoSnapshot  = regexp.MustCompile(`No snapshots found`)
 	saysHealthy     = regexp.MustCompile(`(Proved|Verified) healthy|The control plane works`)
 )
