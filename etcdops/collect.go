@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/novatui/novatui/etcdops/internal/etcdconf"
@@ -36,6 +37,8 @@ type Collector struct {
 	search  copySearch
 	closer  closerCache
 	usage   usageMeter
+
+	progress atomic.Pointer[collectProgress]
 }
 
 // askTimeout is how long an endpoint may take to answer on a fast network.
@@ -90,8 +93,11 @@ func (c *Collector) collect(ctx context.Context, probes planeProbes) (Facts, err
 	}
 	f := Facts{Config: c.access.cfg, CollectedAt: time.Now(), Nodes: make([]NodeFacts, len(c.nodes))}
 	answers := make([]answer, len(c.nodes))
+	progress := &collectProgress{began: f.CollectedAt}
+	c.progress.Store(progress)
 	errs := remote.Each(c.nodes, func(i int, n remote.Node) error {
 		f.Nodes[i], answers[i] = c.collectNode(ctx, n, probes.starter(ctx, i))
+		progress.addNode(f.Nodes[i])
 		return nil
 	})
 	f, err := c.complete(ctx, f, answers, errs)

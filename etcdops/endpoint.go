@@ -31,6 +31,7 @@ import (
 // this member and no other.
 type endpoint struct {
 	url         string
+	address     string // host:port of url
 	conn        *grpc.ClientConn
 	kv          clientv3.KV
 	cluster     clientv3.Cluster
@@ -69,7 +70,7 @@ func newEndpoint(rawURL string, dial dialFunc, id identity, now func() time.Time
 			return nil, err
 		}
 	}
-	e := &endpoint{url: rawURL, waiters: map[int]context.CancelCauseFunc{}, login: id.login, loginTurn: make(chan struct{}, 1)}
+	e := &endpoint{url: rawURL, address: addr, waiters: map[int]context.CancelCauseFunc{}, login: id.login, loginTurn: make(chan struct{}, 1)}
 	e.conn, err = grpc.NewClient("passthrough:///"+addr,
 		grpc.WithTransportCredentials(insecure.NewCredentials()),
 		grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) {

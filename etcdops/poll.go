@@ -2,11 +2,13 @@ package etcdops
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"net/url"
 	"strings"
+	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
@@ -25,24 +27,45 @@ func (c *Collector) PollEndpoint(ctx context.Context, n NodeFacts) EndpointFacts
 	}
 	s, _ := c.clients.state(n.Node)
 	f := EndpointFacts{ClientURL: e.url, Asked: true}
-	err = e.call(ctx, s.limit, func(ctx context.Context) error {
+	askStatus := func(ctx context.Context) error {
 		status, err := e.maintenance.Status(ctx, e.url)
-		if err != nil {
-			return err
+		if err == nil {
+			fillStatus(&f, status)
 		}
-		fillStatus(&f, status)
-		_, err = e.kv.Get(clientv3.WithRequireLeader(ctx), "health", clientv3.WithCountOnly())
+		return err
+	}
+	// The status does not need the peers. Waiting less for it shows a frozen member within three seconds.
+	err = e.call(ctx, s.limit-askTimeout*3/8, askStatus)
+	if errors.Is(err, context.DeadlineExceeded) && e.acceptsConnections(ctx, s.limit/4) {
+		// The network may have stalled until a moment ago.
+		again := e.call(ctx, s.limit/8, askStatus)
+		if f.Frozen = errors.Is(again, context.DeadlineExceeded); !f.Frozen {
+			err = again
+		}
+	}
+	if err != nil {
+		f.Error = remote.Clean(err.Error())
+		return f
+	}
+	err = e.call(ctx, s.limit, func(ctx context.Context) error {
+		_, err := e.kv.Get(clientv3.WithRequireLeader(ctx), "health", clientv3.WithCountOnly())
 		return err
 	})
-	switch {
-	case err == nil, f.Answers && IsDenied(err): // A refused read has passed through raft too.
-		f.Healthy = true
-	case f.Answers:
+	if f.Healthy = err == nil || IsDenied(err); !f.Healthy { // A refused read has passed through raft too.
 		f.HealthError = remote.Clean(err.Error())
-	default:
-		f.Error = remote.Clean(err.Error())
 	}
 	return f
+}
+
+// acceptsConnections reports whether the client port takes a connection, as the kernel does for a frozen process too.
+func (e *endpoint) acceptsConnections(ctx context.Context, limit time.Duration) bool {
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	conn, err := e.http.DialContext(ctx, "tcp", e.address)
+	if err == nil {
+		_ = conn.Close()
+	}
+	return err == nil
 }
 
 // ReadMetrics returns a member's /metrics in Prometheus' text format. It needs a Collect before it.
@@ -89,4 +112,23 @@ func (e *endpoint) readMetrics(ctx context.Context, base string) ([]byte, error)
 // MeasureUsage returns what fills a member's database. The agent reads the whole file for that.
 func (c *Collector) MeasureUsage(ctx context.Context, n NodeFacts) UsageFacts {
 	return c.access.measureUsage(ctx, n)
+}
+
+// ReadKey returns the value that a member serves for a key, or nil if it has none. Unlike Select it lists no other keys.
+func (c *Collector) ReadKey(ctx context.Context, n NodeFacts, key string) (value []byte, err error) {
+	e, err := c.clients.endpointOf(n)
+	if err != nil {
+		return nil, err
+	}
+	err = e.call(ctx, hashTimeout, func(ctx context.Context) error {
+		response, err := e.kv.Get(ctx, key, clientv3.WithSerializable())
+		if err == nil && len(response.Kvs) > 0 {
+			value = response.Kvs[0].Value
+		}
+		return err
+	})
+	if err != nil {
+		return nil, fmt.Errorf("reading a key on %s: %w", n.Node, err)
+	}
+	return value, nil
 }

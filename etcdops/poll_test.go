@@ -2,7 +2,13 @@ package etcdops
 
 import (
 	"strings"
+	"syscall"
 	"testing"
+	"time"
+
+	"github.com/novatui/novatui/internal/testkit"
+	"github.com/novatui/novatui/lab"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 func TestPollRealMembers(t *testing.T) {
@@ -34,5 +40,27 @@ func TestPollRealMembers(t *testing.T) {
 	col.PollEndpoint(t.Context(), f.Nodes[1])
 	if e := col.PollEndpoint(t.Context(), f.Nodes[1]); e.Answers || !strings.Contains(strings.ToLower(e.Error), "connection refused") {
 		t.Errorf("a killed member: %+v", e)
+	}
+}
+
+func TestPollTellsAFrozenMemberFromALostNode(t *testing.T) {
+	labtest.OnlyMore(t)
+	t.Parallel()
+	c, conns, _ := labCluster(t, lab.Options{Nodes: 1})
+	f, err := c.Collect(t.Context())
+	testkit.Must(t, err)
+	n := f.Nodes[0]
+	if probed := c.ListProbedNodes(f.CollectedAt); len(probed) != 1 || n.Service.MainPID <= 1 {
+		t.Fatalf("probed %d nodes, and found the service %+v", len(probed), n.Service)
+	}
+	testkit.Must(t, syscall.Kill(n.Service.MainPID, syscall.SIGSTOP))
+	defer syscall.Kill(n.Service.MainPID, syscall.SIGCONT)
+	testkit.WaitFor(t, time.Minute, "a frozen member", func() error {
+		e := c.PollEndpoint(t.Context(), n)
+		return testkit.Expect(e.Frozen, "got %+v", e)
+	})
+	_ = conns.conns[n.Node].Close()
+	if e := c.PollEndpoint(t.Context(), n); e.Frozen || e.Answers {
+		t.Errorf("without a connection to the node: %+v", e)
 	}
 }

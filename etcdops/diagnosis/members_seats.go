@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/majority"
 )
 
 // prospect says what can become of a member: what the choice of a procedure
@@ -99,7 +100,7 @@ func (seats seatList) listWith(p prospect) []string {
 // quorum with the healthy ones: that quorum is lost is not proved then.
 func (seats seatList) countUnseen(quorum etcdops.Quorum) int {
 	n := len(seats.voters().with(unseen, elsewhere))
-	if quorum.Healthy+n < quorum.Needed {
+	if (majority.Tally{Voters: quorum.Voters, Healthy: quorum.Healthy, Unseen: n}).IsLost() {
 		return 0
 	}
 	return n

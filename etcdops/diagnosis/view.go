@@ -126,7 +126,7 @@ func countQuorum(f etcdops.Facts, nodes nodeList) etcdops.Quorum {
 	healthy := voters.filter(func(s *seat) bool { return s.node != nil && s.node.healthy })
 	proved := slices.ContainsFunc(nodes, func(c *nodeCase) bool { return c.healthy && c.facts.Endpoint.Healthy })
 	q := etcdops.Quorum{Voters: len(voters), Healthy: len(healthy), Needed: majority.Of(len(voters))}
-	q.Holds = q.Voters > 0 && (q.Healthy >= q.Needed || proved)
+	q.Holds = majority.Tally{Voters: q.Voters, Healthy: q.Healthy, Read: proved}.Holds()
 	return q
 }
 

@@ -216,6 +216,8 @@ type EndpointFacts struct {
 	Asked   bool   `json:"asked"`
 	Answers bool   `json:"answers"`
 	Error   string `json:"error,omitempty"`
+	// Frozen is set by a poll that timed out although the port accepts connections, so that the network is not at fault.
+	Frozen bool `json:"-"`
 	// Healthy is set if a linearizable read succeeded, as in etcdctl endpoint health. By that test a learner never is.
 	Healthy     bool   `json:"healthy"`
 	HealthError string `json:"health_error,omitempty"`

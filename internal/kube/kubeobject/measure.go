@@ -26,8 +26,9 @@ const (
 	namedBytes = 32 << 10
 	// maxJSON is how much JSON is parsed for its managedFields. Protobuf costs next to nothing.
 	maxJSON = 1 << 30
-	// topShares and topNames bound the result.
-	topShares = 10
+	// topShares, topGroups and topNames bound the result.
+	topShares = 50
+	topGroups = 10
 	topNames  = 200
 )
 
@@ -174,7 +175,7 @@ func (m *meter) sum() Measured {
 		total.LiveBytes, total.HistoryBytes = total.LiveBytes+b.Bytes, total.HistoryBytes+b.historyBytes
 		slices.SortFunc(b.named, heavierFirst)
 		total.Largest = append(total.Largest, b.named[:min(len(b.named), topShares)]...)
-		if i < topShares && b.Objects > 0 {
+		if i < topGroups && b.Objects > 0 {
 			total.Groups = append(total.Groups, b.describe(perPlace[binKey{kind: b.Kind, namespace: b.Namespace}]))
 		}
 	}

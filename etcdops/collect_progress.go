@@ -1,0 +1,33 @@
+package etcdops
+
+import (
+	"slices"
+	"sync"
+	"time"
+)
+
+// collectProgress holds the nodes that the latest collection has finished.
+type collectProgress struct {
+	began time.Time
+
+	mu    sync.Mutex
+	nodes []NodeFacts
+}
+
+func (p *collectProgress) addNode(n NodeFacts) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.nodes = append(p.nodes, n)
+}
+
+// ListProbedNodes returns the nodes that the latest Collect has probed so far, unless it began before since. It
+// does not block.
+func (c *Collector) ListProbedNodes(since time.Time) []NodeFacts {
+	p := c.progress.Load()
+	if p == nil || p.began.Before(since) {
+		return nil
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return slices.Clone(p.nodes)
+}
