@@ -2,8 +2,11 @@ package session
 
 import (
 	"context"
+	"time"
 
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/objects"
 	"github.com/novatui/novatui/internal/view/monitor"
 )
 
@@ -27,4 +30,28 @@ func (d *Desk) ReadMetrics(ctx context.Context, n etcdops.NodeFacts) ([]byte, er
 // MeasureUsage implements monitor.Source.
 func (d *Desk) MeasureUsage(ctx context.Context, n etcdops.NodeFacts) etcdops.UsageFacts {
 	return d.collector.MeasureUsage(ctx, n)
+}
+
+// WatchDeletions implements feature.DeletionWatcher.
+func (d *Desk) WatchDeletions(ctx context.Context, n etcdops.NodeFacts, report func([]objects.Object)) error {
+	return d.collector.WatchDeletions(ctx, n, report)
+}
+
+// ListProbedNodes implements feature.ProbeLister.
+func (d *Desk) ListProbedNodes(since time.Time) []etcdops.NodeFacts {
+	return d.collector.ListProbedNodes(since)
+}
+
+// ReadLiveKey returns the value that the cluster serves for a key, or nil if it has none.
+func (d *Desk) ReadLiveKey(ctx context.Context, key string) ([]byte, error) {
+	f, err := d.LastFacts(ctx)
+	if err != nil {
+		return nil, err
+	}
+	served, ok := f.Served()
+	if !ok {
+		return nil, msg.Error{Msg: msg.M("ui.snapshots.diff.no-member")}
+	}
+	n, _ := f.NodeByName(served.Node)
+	return d.collector.ReadKey(ctx, n, key)
 }

@@ -51,12 +51,12 @@ func TestChatMessageIsCopiedAndShown(t *testing.T) {
 func TestChatTellsOfTheRepair(t *testing.T) {
 	d := drive(t, "en", "one-down", 80, 24, nil)
 	d.toExecute().pass(time.Second)
-	if text := copied(t, d, "c"); !strings.Contains(text, "Repair in progress: Rejoin etcd2 on master-2. About") {
+	if text := copied(t, d, "Y"); !strings.Contains(text, "Repair in progress: Rejoin etcd2 on master-2. About") {
 		t.Errorf("copied during the run:\n%s", text)
 	}
 	d.press("esc")
 	d.pass(15 * time.Second)
-	d.press("a")
+	d.press("esc")
 	d.pass(2 * time.Second)
 	if text := copied(t, d, "y"); !strings.Contains(text, "Repaired at") || !strings.Contains(text, "Rejoin etcd2 on master-2") {
 		t.Errorf("copied:\n%s", text)

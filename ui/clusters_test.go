@@ -55,8 +55,8 @@ func driveList(t testing.TB, lang string, c backend.Clusters, hold string) *driv
 	return d.begin(newList(c, -1, look{lang: lang, colour: true}, d.world()), 80, 24)
 }
 
-// TestClusterList: the list in both languages and all sizes.
-func TestClusterList(t *testing.T) {
+// TestGoldenClusterList: the list in both languages and all sizes.
+func TestGoldenClusterList(t *testing.T) {
 	for _, lang := range []string{"en", "ru"} {
 		var b strings.Builder
 		for _, s := range sizes {

@@ -16,7 +16,7 @@ type commandReady struct{ backend.Shell }
 
 // openPalette opens the list of actions. On the tabs it also takes a command line.
 func (m *model) openPalette() {
-	palette := overlay.NewPalette(m.s.Kit, append(m.s.Top().Keys(), m.everywhere()...), m.run)
+	palette := overlay.NewPalette(m.s.Kit, append(m.s.Top().Keys(), m.everywhere()...).ListShown(), m.run)
 	if source, ok := m.findLauncher(); ok {
 		palette.Commands, palette.RunCommand = source.ListCommands(), launch.Run
 	}
@@ -46,6 +46,7 @@ func (m *model) handleLaunch(message tea.Msg) tea.Cmd {
 			return commandReady{command}
 		})
 	case commandReady:
+		m.s.CloseWatch() // The command may stop etcd.
 		return tea.Exec(message.Shell, func(err error) tea.Msg { return launch.Ended{Err: err} })
 	case launch.Ended:
 		if message.Err != nil {

@@ -29,7 +29,7 @@ func TestBandShowsLostQuorumBeforeTheDiagnosis(t *testing.T) {
 	d.m.View()
 	d.f.scenario, d.f.hold = "quorum-lost", "screens.FactsCollected"
 	d.pass(time.Second)
-	d.requireBand("QUORUM LOST 0/3 healthy writes failing")
+	d.requireBand("QUORUM LOST 2/3 not responding writes failing")
 	if d.m.View().Content != d.m.render() {
 		t.Error("the terminal still has the frame from before the poll")
 	}
@@ -67,7 +67,7 @@ func TestAlarmIsNotHealthy(t *testing.T) {
 	d.toDiagnose()
 	d.f.alarms, d.f.hold = []string{"NOSPACE"}, "screens.FactsCollected"
 	d.pass(time.Second)
-	d.requireBand("WRITES BLOCKED alarm NOSPACE 3/3 healthy writes failing")
+	d.requireBand("WRITES BLOCKED alarm NOSPACE 3/3 readable writes failing")
 }
 
 func TestBandSaysThatItIsStale(t *testing.T) {
@@ -98,7 +98,7 @@ func TestWhatIsCutCanBeOpened(t *testing.T) {
 func TestDashboardFitsEverySize(t *testing.T) {
 	for _, lang := range []string{"en", "ru"} {
 		d := drive(t, lang, "healthy", 80, 24, busy)
-		d.toDiagnose().press("u").pass(20 * time.Second)
+		d.toDiagnose().press("3", "1").pass(20 * time.Second)
 		for d.m.w = 1; d.m.w < 220; d.m.w += 7 {
 			for d.m.h = 1; d.m.h < 60; d.m.h += 3 {
 				checkFits(t, d.m.render(), d.m.w, d.m.h)
@@ -142,7 +142,7 @@ func TestDrillHasNoTabs(t *testing.T) {
 
 func TestBrokenClusterShowsWhoHasTheData(t *testing.T) {
 	d := drive(t, "en", "one-down", 120, 36, nil)
-	d.toDiagnose().shows("301117 ✓ serving", "log:3 panic: failed to open", "Do not delete")
+	d.toDiagnose().shows("301119 ✓ serving", "log:3 panic: failed to open", "Do not delete")
 	d.showsRow("master-2", "✗ corrupt database")
 	d.showsRow("Rejoin member", "★ recommended")
 	d = drive(t, "en", "quorum-lost", 120, 36, nil)
@@ -151,7 +151,7 @@ func TestBrokenClusterShowsWhoHasTheData(t *testing.T) {
 }
 
 func TestSameCauseOnTwoNodesIsShownOnce(t *testing.T) {
-	d := drive(t, "en", "one-down", 120, 36, nil)
+	d := drive(t, "en", "one-down", 130, 36, nil)
 	d.toDiagnose()
 	facts, verdict, assessed, err := d.f.Collect(t.Context())
 	if err != nil {
@@ -203,4 +203,33 @@ func TestSealedStarVaultIsShownBesideABrokenEtcd(t *testing.T) {
 	d.shows("Logins through StarVault fail", "novatui starvault unseal", "★ recommended")
 	d = drive(t, "en", "one-down", 80, 24, seal).toDiagnose()
 	d.shows("StarVault: master-1 sealed", "Rejoin member")
+}
+
+func TestScreenAgreesWithTheBand(t *testing.T) {
+	d := drive(t, "en", "one-down", 120, 36, nil).toDiagnose()
+	d.f.scenario, d.f.hold = "quorum-lost", "screens.FactsCollected"
+	d.pass(time.Second)
+	d.requireBand("QUORUM LOST")
+	d.showsRow("master-1", "no quorum")
+	d.hides("healthy", "serving", "recommended", "the others have quorum")
+}
+
+func TestFullQuotaIsDrawn(t *testing.T) {
+	d := drive(t, "en", "one-down", 120, 36, nil).toDiagnose()
+	facts, verdict, assessed, err := d.f.Collect(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	facts.Usage = d.f.MeasureUsage(t.Context(), facts.Nodes[0])
+	d.update(screens.FactsCollected{Facts: facts, Verdict: verdict, Assessed: assessed})
+	d.showsRow("Secret", "■")
+	d.hides("largest:")
+}
+
+func TestStoppingSaysWhereEtcdServes(t *testing.T) {
+	d := drive(t, "en", "one-down", 120, 36, nil).toExecute()
+	d.press("q").showsInOrder("Not serving: master-2", "Quitting stops")
+	d.f.scenario = "quorum-lost"
+	d.press("esc", "s", "down", "enter").pass(5 * time.Second)
+	d.showsInOrder("etcd is down", "Stopped on request")
 }

@@ -121,6 +121,7 @@ func (d *driver) press(names ...string) *driver {
 	for _, n := range names {
 		d.update(key(n))
 		d.pass(50 * time.Millisecond)
+		d.checkKeys()
 	}
 	return d
 }

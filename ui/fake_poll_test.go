@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"time"
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/objects"
@@ -46,9 +47,23 @@ func (f *fake) MeasureUsage(_ context.Context, n etcdops.NodeFacts) etcdops.Usag
 	return etcdops.UsageFacts{
 		Node: n.Node, QuotaBytes: n.Quota(), SizeBytes: 151e6, LiveBytes: 80e6, HistoryBytes: 18e6, FreeBytes: 53e6,
 		Usage: objects.Usage{
-			Kinds:      []objects.Share{{Name: "Event", Bytes: 41e6}, {Name: "Secret", Bytes: 19e6}, {Name: "Pod", Bytes: 9e6}},
+			Kinds:      []objects.Share{{Name: "Event", Bytes: 41e6}, {Name: "Secret", Objects: 80, Bytes: 19e6}, {Name: "Pod", Bytes: 9e6}},
 			Namespaces: []objects.Share{{Name: "shop", Bytes: 60e6}, {Name: "kube-system", Bytes: 11e6}},
 			Writers:    []objects.Share{{Name: "kubelet", Bytes: 40e6}, {Name: "helm", Bytes: 19e6}},
+			Largest:    []objects.Weight{{Object: objects.Object{Kind: "Secret", Namespace: "shop", Name: "chart"}, Bytes: 1e6, Writer: "helm"}},
 		},
 	}
+}
+
+// WatchDeletions returns at once, because the driver runs one command at a time. Without an error the watch counts as open.
+func (f *fake) WatchDeletions(_ context.Context, _ etcdops.NodeFacts, report func([]objects.Object)) error {
+	report(f.deleted)
+	f.deleted = nil
+	return nil
+}
+
+func (f *fake) ListProbedNodes(time.Time) []etcdops.NodeFacts { return f.facts().Nodes[:1] }
+
+func deletions(f *fake) {
+	f.deleted = []objects.Object{{Kind: "Deployment", Namespace: "shop", Name: "web"}, {Kind: "Pod", Namespace: "shop", Name: "web-1"}, {Kind: "Namespace", Name: "shop"}}
 }

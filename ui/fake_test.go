@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/drills"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/objects"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
@@ -26,6 +27,8 @@ const mib = 1 << 20
 var epoch = time.Date(2026, 11, 3, 14, 3, 0, 0, time.UTC)
 
 type fake struct {
+	// deleted is what the next watch reports.
+	deleted  []objects.Object
 	lang     string
 	scenario string // healthy, one-down, quorum-lost, unreachable, outside
 	ending   string // of a run: done, failed, unknown

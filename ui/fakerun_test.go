@@ -71,6 +71,9 @@ func newFakeRun(f *fake, p engine.Plan, ending string) *fakeRun {
 				say(c.Node, engine.LineCommand, c.Command.Line())
 				at += 400 * time.Millisecond
 				say(c.Node, engine.LineOut, "Member e42bdaa6ace5c691 removed from cluster dae05cd826ec589")
+				if i == 0 {
+					say(c.Node, engine.LineOut, `{"hash":746568208,"revision":301117,"totalKey":3004}`)
+				}
 				add(engine.Event{Type: engine.Note, Node: c.Node, Text: f.say("Quorum stays 2 of 2.", "Кворум остаётся: 2 из 2.")})
 			}
 			at += 300 * time.Millisecond

@@ -27,7 +27,7 @@ func TestAnswerNeverBecomesCommands(t *testing.T) {
 	d.m.s.Push(screens.NewReview(d.m.s, plan, backend.PlanRequest{}))
 	d.press("enter", "y", "e", "s", "x")
 	d.pass(overlay.Grace)
-	d.shows("RUNNING", "space pause")
+	d.shows("RUNNING", "p pause")
 	d.hides("Stop the run?", "Abort the run?")
 	d.press("s")
 	d.shows("Stop the run?")
@@ -38,13 +38,13 @@ func TestPauseStopAbort(t *testing.T) {
 	d := drive(t, "en", "one-down", 80, 24, nil)
 	d.toExecute()
 	d.shows("RUNNING", "1/7")
-	d.press("space")
+	d.press("p")
 	d.shows("Pausing after this step")
 	d.pass(5 * time.Second)
 	d.shows("Paused before: Stop etcd2")
 	d.pass(time.Minute)
 	d.shows("Paused before")
-	d.press("space")
+	d.press("p")
 	d.pass(time.Second)
 	d.hides("Paused")
 	d.press("s", "enter") // the safe choice is to let it go on
@@ -54,7 +54,8 @@ func TestPauseStopAbort(t *testing.T) {
 	}
 	d.press("s", "down", "enter")
 	d.pass(5 * time.Second)
-	d.shows("on request", "Nothing more will run", "read-only", "novatui resume")
+	d.shows("on request", "Nothing more will run", "novatui resume")
+	d.hides("RUNNING", "STOPPING", "read-only")
 
 	d = drive(t, "en", "one-down", 80, 24, nil)
 	d.toExecute().press("x", "enter")
@@ -108,7 +109,8 @@ func TestQuitAsks(t *testing.T) {
 func TestFailedStep(t *testing.T) {
 	d := drive(t, "en", "one-down", 80, 24, func(f *fake) { f.ending = "failed" })
 	d.toExecute().pass(15 * time.Second)
-	d.shows("step 3 of 7", "Rejoin the member failed on master-1", "Nothing more will run", "2 of 7 actions", "Diagnose again", "Resume the run", "unhealthy cluster", "read-only")
+	d.shows("step 3 of 7", "Rejoin the member failed on master-1", "Nothing more will run", "2 of 7 actions", "Diagnose again", "Resume the run", "unhealthy cluster")
+	d.hides("RUNNING", "STOPPING", "read-only")
 	d.press("down", "enter")
 	d.pass(15 * time.Second)
 	d.shows("etcd is healthy")
@@ -252,7 +254,7 @@ func TestStaleJudgementIsForgotten(t *testing.T) {
 	d := drive(t, "en", "one-down", 80, 24, nil)
 	d.toExecute().pass(15 * time.Second)
 	d.f.hold = "screens.FactsCollected"
-	d.press("a")
+	d.press("esc")
 	d.shows("1 Cluster", "Checking 3 nodes")
 	d.hides("is down", "Rejoin member", "corrupt database")
 }

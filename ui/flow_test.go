@@ -348,7 +348,7 @@ func TestLanguageSwitchesLive(t *testing.T) {
 // TestSaving shows the path, also when it fails.
 func TestSaving(t *testing.T) {
 	d := drive(t, "en", "one-down", 80, 24, nil)
-	d.toReview().press("s")
+	d.toReview().press("w")
 	d.shows("Saved: /home/ops/.local/state/novatui/plan-rejoin-20261103-140314.json")
 	if len(d.f.saved) != 1 || !strings.Contains(d.f.saved[0], `"novatui/plan/v1"`) {
 		t.Errorf("saved %q", d.f.saved)

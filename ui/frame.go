@@ -161,7 +161,7 @@ func (m *model) header(w int) string {
 	cluster := t.S(theme.Accent, text.Clean(m.s.Info.Name))
 	environment := m.environment()
 	mode := t.S(theme.Good, p.T("ui.readonly"))
-	if top, _ := m.s.Overlays.Top(); isConfirmation(top) { // The next key may change the cluster.
+	if top, _ := m.s.Overlays.Top(); isConfirmation(top) || m.showsOwnRun() { // A change is at hand, or was just made.
 		mode = ""
 	}
 	if m.s.Preparing {
@@ -177,7 +177,10 @@ func (m *model) header(w int) string {
 		}
 		mode = t.S(theme.Alarm, " "+p.T(word)+" ")
 	}
-	clock := t.S(theme.Dim, text.Clock(m.s.Now().Sub(m.s.Opened)))
+	clock := ""
+	if m.s.Info.Drill != "" || m.class != nil { // There the time is scored.
+		clock = "  " + t.S(theme.Dim, p.T("ui.elapsed", "time", text.Clock(m.s.Now().Sub(m.s.Opened))))
+	}
 	left := strings.Join([]string{name, cluster, environment, mode}, "  ")
 	if m.s.Back == nil { // no cluster was chosen yet
 		left = name + "  " + mode
@@ -185,20 +188,25 @@ func (m *model) header(w int) string {
 	if m.class != nil {
 		left = name + "  " + t.S(theme.Accent, p.S(m.class.Title()))
 	}
-	room := w - text.Width(left) - text.Width(clock) - 4
+	room := w - text.Width(left) - text.Width(clock) - 2
 	if room < 12 { // narrow: the program's own name goes first
 		left = strings.Join([]string{cluster, environment, mode}, " ")
 		if m.class != nil {
 			left = t.S(theme.Accent, p.S(m.class.Title()))
 		}
-		room = w - text.Width(left) - text.Width(clock) - 4
+		room = w - text.Width(left) - text.Width(clock) - 2
 	}
-	place := m.place(room)
-	right := place + "  " + clock
-	if place == "" {
-		right = clock
-	}
+	right := m.place(room) + clock
 	return text.Cut(left+text.Spaces(max(1, w-text.Width(left)-text.Width(right)))+right, w)
+}
+
+// showsOwnRun reports whether a run of this wizard, or its report, is on the screen.
+func (m *model) showsOwnRun() bool {
+	switch m.s.Top().(type) {
+	case *screens.Execute, *screens.Report:
+		return true
+	}
+	return false
 }
 
 func (m *model) environment() string {
@@ -265,14 +273,15 @@ func (m *model) footer(w int) string {
 	} else if own, ok := m.s.Top().(interface{ TypingKeys() keys.Map }); ok {
 		bindings = own.TypingKeys()
 	} else if typist, ok := m.s.Top().(screens.Typist); ok && typist.Typing() {
-		bindings = keys.Map{{Action: keys.Enter, Help: "ui.key.search", Foot: true}, {Action: keys.Back, Help: "ui.key.close", Foot: true}}
+		bindings = keys.Map{{Action: keys.Enter, Help: "ui.key.accept", Foot: true}, {Action: keys.Back, Help: "ui.key.close", Foot: true}}
 	} else {
-		bindings = append(bindings, m.everywhere()...)
-		if _, onTab := m.findActiveTab(); onTab {
-			bindings = append(bindings, keys.Binding{Action: keys.Quit, Help: "ui.key.quit", Foot: true})
+		_, onTab := m.findActiveTab()
+		for _, b := range m.everywhere() {
+			b.Foot = b.Foot || onTab && (b.Action == keys.Quit || b.Action == keys.Palette)
+			bindings = append(bindings, b)
 		}
 	}
-	return said + m.footKeys(bindings, max(0, w))
+	return said + m.footKeys(bindings.ListShown(), max(0, w))
 }
 
 // footKeys shows as many of the chosen keys as fit, and the help in any case.
@@ -285,13 +294,12 @@ func (m *model) footKeys(bindings keys.Map, w int) string {
 	for _, b := range bindings {
 		switch {
 		case !b.Foot:
-		case b.Action == keys.Help:
-			tail = label(b)
+		case b.Action == keys.Help, b.Action == keys.Palette && w >= 78:
+			tail = strings.TrimSpace(label(b) + "   " + tail)
 		default:
 			shown = append(shown, label(b))
 		}
 	}
-	shown = shown[:min(len(shown), 5)]
 	for {
 		line := strings.Join(shown, "   ")
 		if tail != "" && line != "" {

@@ -33,8 +33,15 @@ var views = []struct {
 	{"others", "one-down", oneNamed, func(d *driver) { d.pass(time.Second) }},
 	{"others-alone", "one-down", func(f *fake) { f.nodes, f.others = 1, alone }, func(d *driver) { d.pass(time.Second) }},
 	{"diagnose-healthy", "healthy", busy, func(d *driver) { d.toDiagnose().pass(100 * time.Second) }},
-	{"diagnose-healthy-usage", "healthy", busy, func(d *driver) { d.toDiagnose().press("right", "u", "z") }},
+	{"diagnose-healthy-usage", "healthy", busy, func(d *driver) { d.toDiagnose().press("right", "3", "1", "z") }},
 	{"space", "healthy", nil, func(d *driver) { d.toDiagnose().press("3") }},
+	{"space-row", "healthy", nil, func(d *driver) { d.toDiagnose().press("3", "down", "enter") }},
+	{"events", "healthy", deletions, func(d *driver) { d.toDiagnose().press("6") }},
+	{"diagnose-superseded", "one-down", nil, func(d *driver) {
+		d.toDiagnose()
+		d.f.scenario, d.f.hold = "quorum-lost", "screens.FactsCollected"
+		d.pass(time.Second)
+	}},
 	{"diagnose-one-down", "one-down", nil, func(d *driver) { d.toDiagnose() }},
 	{"diagnose-one-down-drill", "one-down", drill, func(d *driver) { d.toDiagnose() }},
 	{"diagnose-quorum-lost", "quorum-lost", nil, func(d *driver) { d.toDiagnose() }},
@@ -45,7 +52,7 @@ var views = []struct {
 	{"evidence", "one-down", nil, func(d *driver) { d.toDiagnose().press("e") }},
 	{"help", "one-down", nil, func(d *driver) { d.toDiagnose().press("?") }},
 	{"palette", "one-down", nil, func(d *driver) { d.toDiagnose().press(":") }},
-	{"choose", "healthy", nil, func(d *driver) { d.toDiagnose().press("enter") }},
+	{"choose", "healthy", nil, func(d *driver) { d.toDiagnose().press("f") }},
 	{"choose-nodes", "one-down", nil, func(d *driver) { d.toDiagnose().press("tab") }},
 	{"choose-restore", "quorum-lost", nil, func(d *driver) { d.toDiagnose().press("enter") }},
 	{"guards", "one-down", nil, func(d *driver) { d.toDiagnose().press("g") }},
@@ -57,7 +64,7 @@ var views = []struct {
 		d.press("down", "down", "enter")
 		d.pass(time.Second)
 	}},
-	{"commands", "one-down", nil, func(d *driver) { d.toReview().press("e") }},
+	{"commands", "one-down", nil, func(d *driver) { d.toReview().press("c") }},
 	{"confirm", "one-down", nil, func(d *driver) { d.toReview().press("enter"); d.write("nova-pr") }},
 	{"confirm-override", "one-down", nil, func(d *driver) {
 		d.toDiagnose().press("down", "down", "enter", "enter", "enter")
@@ -70,7 +77,7 @@ var views = []struct {
 	{"drill-grade", "one-down", blind, func(d *driver) { d.toGrade() }},
 	{"running-drill", "one-down", drill, func(d *driver) { d.toExecute().pass(3200 * time.Millisecond) }},
 	{"running-zoom", "one-down", nil, func(d *driver) { d.toExecute().pass(3200 * time.Millisecond); d.press("z") }},
-	{"paused", "one-down", nil, func(d *driver) { d.toExecute().press("space"); d.pass(6 * time.Second) }},
+	{"paused", "one-down", nil, func(d *driver) { d.toExecute().press("p"); d.pass(6 * time.Second) }},
 	{"abort", "one-down", nil, func(d *driver) { d.toExecute().pass(3200 * time.Millisecond); d.press("x") }},
 	{"failed-step", "one-down", func(f *fake) { f.ending = "failed" }, func(d *driver) { d.toExecute().pass(15 * time.Second) }},
 	{"unknown-step", "one-down", func(f *fake) { f.ending = "unknown" }, func(d *driver) { d.toExecute().pass(15 * time.Second) }},
@@ -116,7 +123,7 @@ func chained(f *fake) {
 }
 
 // sizes of the golden views.
-var sizes = []struct{ w, h int }{{60, 20}, {80, 24}, {120, 40}, {200, 50}}
+var sizes = []struct{ w, h int }{{60, 20}, {80, 24}, {120, 36}, {200, 50}}
 
 // TestGoldenViews compares every screen in every state with what was looked at
 // and found good. go test ./ui -run Golden -golden-update writes them anew: look at
@@ -128,6 +135,7 @@ func TestGoldenViews(t *testing.T) {
 				var b strings.Builder
 				d := drive(t, lang, v.scenario, 80, 24, v.set)
 				v.go_(d)
+				d.checkKeys()
 				for _, s := range sizes {
 					d.update(tea.WindowSizeMsg{Width: s.w, Height: s.h})
 					view := d.m.render()

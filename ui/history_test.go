@@ -185,7 +185,10 @@ func TestHistoryOffersOnlyWhatApplies(t *testing.T) {
 		for command, key := range map[string]string{"report": "enter", "resume": "C", "rollback": "U", "watch": "", "playback": ""} {
 			if line := "$ novatui " + command + " " + f.stored[row].Args; strings.Contains(want, command) {
 				d.shows(line)
-			} else if d.hides(line); key != "" {
+			} else if d.hides(line); key == "enter" { // Without a report it opens the details.
+				d.press(key).shows(f.stored[row].ID, "esc close")
+				d.press("esc")
+			} else if key != "" {
 				d.press(key).shows("Runs, ", "? help")
 			}
 		}
@@ -291,7 +294,7 @@ func TestHistoryWatchesAndStartsNothingBesideARun(t *testing.T) {
 func TestHistoryReportIsDatedAndStartsNothing(t *testing.T) {
 	d, f := openHistory(t, "en", rowRestored, addPastRuns)
 	d.press("enter").shows("Stored report of run "+f.stored[0].ID, "etcd is healthy", "Take a snapshot.")
-	d.press("enter", "r").shows("Report file", "etcd is healthy")
+	d.press("enter", "e").shows("Report file", "etcd is healthy")
 	d.press("esc", "esc").shows("Runs, 1 of 6")
 	if len(f.planned) > 0 {
 		t.Errorf("planned %v", f.planned)

@@ -77,8 +77,8 @@ func driveClass(t testing.TB, f *fakeClass) *driver {
 	return d.begin(newClass(f, look{lang: f.lang, colour: true}, d.world()), 80, 24)
 }
 
-// TestTrainersTable: the table and the invitations in both languages and all sizes.
-func TestTrainersTable(t *testing.T) {
+// TestGoldenTrainersTable: the table and the invitations in both languages and all sizes.
+func TestGoldenTrainersTable(t *testing.T) {
 	for _, lang := range []string{"en", "ru"} {
 		var b strings.Builder
 		d := driveClass(t, someClass(lang))
@@ -102,7 +102,7 @@ func TestTrainersTable(t *testing.T) {
 func TestTrainersKeys(t *testing.T) {
 	f := someClass("en")
 	d := driveClass(t, f)
-	d.press("esc", "i", "down", "и", "space", "x", "n")
+	d.press("esc", "i", "down", "И", "p", "x", "n")
 	d.pass(time.Second) // what is typed at once still belongs to the answer
 	d.press("ч")
 	d.shows("Dismiss trainee-2?")

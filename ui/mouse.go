@@ -44,6 +44,9 @@ func (m *model) click(mouse tea.Mouse) tea.Cmd {
 	if _, covered := m.s.Overlays.Top(); !found || covered || m.s.Halted() || mouse.Button != tea.MouseLeft {
 		return nil
 	}
+	if typist, ok := m.s.Top().(screens.Typist); ok && typist.Typing() && target.Kind == zone.Key {
+		return nil
+	}
 	if target.Kind != zone.Key {
 		return m.s.Top().Update(target)
 	}

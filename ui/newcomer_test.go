@@ -131,7 +131,7 @@ func TestLookAgain(t *testing.T) {
 // next key takes it away, and so does the end of the run that it is about.
 func TestFlashMakesWay(t *testing.T) {
 	d := drive(t, "en", "one-down", 80, 24, nil)
-	d.toReview().press("s")
+	d.toReview().press("w")
 	d.shows("Saved: ")
 	d.press("down")
 	d.hides("Saved: ")

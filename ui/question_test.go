@@ -64,7 +64,7 @@ func startsOnYes(t *testing.T, lang string, press tea.KeyPressMsg, want keys.Act
 	d := drive(t, lang, "one-down", 80, 24, unfinished)
 	d.pass(2 * time.Second)
 	d.press("enter")
-	d.shows(map[string]string{"en": "y: start. n or esc: no.", "ru": "д: начать. н или esc: нет."}[lang])
+	d.shows(map[string]string{"en": "y: resume the run. n or esc: cancel.", "ru": "д: продолжить операцию. н или esc: отмена."}[lang])
 	d.shows(map[string]string{"en": "y yes n no", "ru": "д да н нет"}[lang])
 	d.update(press)
 	if started := d.f.runs > 0; started != (want == keys.Yes) {

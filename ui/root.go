@@ -49,6 +49,7 @@ type model struct {
 	mouseOff bool
 	// openTabs are the screens of the tabs that were visited, by their keys.
 	openTabs map[keys.Action]screens.Screen
+	deferred typeAhead
 }
 
 // questionAsked carries a transport's question into Update.
@@ -168,7 +169,7 @@ func (m *model) Update(t tea.Msg) (tea.Model, tea.Cmd) {
 	case quit:
 		return m, m.askQuit()
 	}
-	return m, tea.Batch(m.handle(t), m.handleLaunch(t), m.broadcast(t), m.leave())
+	return m, tea.Batch(m.handle(t), m.handleLaunch(t), m.broadcast(t), m.pressDeferred(), m.leave())
 }
 
 // handle takes the messages that are the root's before the screens see them.
@@ -307,9 +308,17 @@ func (m *model) key(k tea.KeyPressMsg) tea.Cmd {
 	if _, ok := m.s.Overlays.Top(); ok {
 		return m.s.Overlays.Press(k, m.s.Now())
 	}
+	return m.routeKey(k)
+}
+
+// routeKey gives a key to the screen on top, or else to the root.
+func (m *model) routeKey(k tea.KeyPressMsg) tea.Cmd {
 	top := m.s.Top()
 	if typist, ok := top.(screens.Typist); ok && typist.Typing() {
 		return typist.Type(k)
+	}
+	if m.deferKey(k) {
+		return nil
 	}
 	if p, ok := top.Keys().Find(k); ok && p.Action != keys.Quit {
 		return top.Press(p)
@@ -368,45 +377,4 @@ func (m *model) paste(content string) {
 	if typist, ok := m.s.Top().(screens.Typist); ok && typist.Typing() {
 		typist.Paste(content)
 	}
-}
-
-// askQuit quits at once, unless that ends a drill or a class. An active run is only left between two steps.
-func (m *model) askQuit() tea.Cmd {
-	now := func() tea.Cmd {
-		m.leaving = true
-		return tea.Quit
-	}
-	about, later, running := msg.Msg{}, msg.M("ui.quit.stop-note"), msg.M("ui.quit.running-text")
-	switch {
-	case m.class != nil:
-		about = m.class.Leaving()
-	case m.s.Manual != nil:
-		about = m.s.Manual.WarnOfLeaving()
-	case m.s.Graded():
-	case m.s.Seated():
-		about = msg.M("host.quit.seat")
-		later, running = about, msg.M("host.quit.running")
-	case m.s.Info.Drill != "":
-		about = msg.M("ui.quit.drill")
-		later, running = about, msg.M("ui.quit.running-drill")
-	}
-	switch {
-	case !m.s.Running && about.Zero() && !m.s.Starting():
-		return now()
-	case !m.s.Running:
-		m.s.Open(overlay.NewMenu(m.s.Kit, msg.M("ui.quit.title"), about, []overlay.Item{
-			{Label: msg.M("ui.quit.yes"), Do: now}, {Label: msg.M("ui.quit.no")},
-		}).Again(now))
-		return nil
-	}
-	goOn := m.s.Hold()
-	m.s.OpenForRun(overlay.NewMenu(m.s.Kit, msg.M("ui.quit.running"), running, []overlay.Item{
-		{Label: msg.M("ui.quit.stay"), Do: goOn},
-		{Label: msg.M("ui.quit.stop"), Note: later, Do: func() tea.Cmd {
-			m.leaveAtEnd = true
-			m.s.StopRun()
-			return m.leave()
-		}},
-	}).Else(goOn))
-	return nil
 }

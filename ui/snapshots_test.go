@@ -25,6 +25,7 @@ type snapshotFake struct {
 	*fake
 	snapshots []snapshotview.Snapshot
 	saveErr   error
+	liveErr   error
 	corruptOn string // the node whose copy fails a verification
 	reads     []string
 	written   []objects.Object
@@ -93,6 +94,10 @@ func (f *snapshotFake) ReadObject(_ context.Context, _ snapshotview.File, id obj
 	return m, nil
 }
 
+func (f *snapshotFake) ReadLiveObject(_ context.Context, id objects.Object, _ string, _ bool) (snapshotview.Manifest, error) {
+	return snapshotview.Manifest{YAML: fmt.Sprintf("kind: %s\nmetadata:\n  name: %s\nspec:\n  replicas: 0\n", id.Kind, id.Name)}, f.liveErr
+}
+
 func (f *snapshotFake) WriteObjects(_ context.Context, _ snapshotview.File, ids []objects.Object) ([]snapshotview.Export, error) {
 	f.written = ids
 	var exports []snapshotview.Export
@@ -146,6 +151,7 @@ func TestGoldenSnapshotViews(t *testing.T) {
 		"list":     nil,
 		"changes":  {"enter", "down", "down", "space"},
 		"yaml":     {"enter", "/", "s", "e", "c", "enter", "end", "enter"},
+		"diff":     {"enter", "/", "c", "a", "r", "t", "enter", "end", "enter"},
 		"undelete": {"enter", "space", "w"},
 		"versions": {"H", "end", "enter"},
 	} {
@@ -258,7 +264,7 @@ func TestSnapshotWorkCanBeCancelledOrLeft(t *testing.T) {
 	d, f := openSnapshots(t, "en", "healthy")
 	_, compare := d.m.Update(key("enter"))
 	d.shows("Comparing with the live data", "esc cancel")
-	d.press("b", "esc").run(compare)
+	d.press("b", "esc", "esc").run(compare)
 	if !errors.Is(f.ctxErr, context.Canceled) || len(f.snapshots) != 4 {
 		t.Errorf("the comparison's context: %v; %d snapshots", f.ctxErr, len(f.snapshots))
 	}

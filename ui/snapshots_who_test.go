@@ -48,7 +48,7 @@ func TestRestorePlanShowsWhoseChangesAreLost(t *testing.T) {
 	d, _ := openSnapshots(t, "en", "healthy")
 	plan := buildLabPlan(t, "restore")
 	d.m.s.Push(screens.NewReview(d.m.s, plan, backend.PlanRequest{}))
-	d.shows("u whose changes")
+	d.shows("u who changed it")
 	d.pressAndWait("u")
 	stated, _ := plan.Lost[0].Args["time"].(string)
 	d.shows("Whose changes will be lost", "since "+strings.TrimSuffix(stated, " UTC"), "alice: 5 changes", "master-3: not searched", "controllers")

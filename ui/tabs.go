@@ -33,6 +33,7 @@ var tabs = []tab{
 	{keys.SpaceTab, "ui.tab.space", func(f feature.Set) bool { return f.Monitor != nil }, screens.NewSpace},
 	{keys.HistoryTab, "ui.tab.history", func(f feature.Set) bool { return f.History != nil }, screens.NewHistory},
 	{keys.DrillsTab, "ui.tab.drills", func(f feature.Set) bool { return f.Launcher != nil }, drillsview.New},
+	{keys.EventsTab, "ui.dash.events", func(f feature.Set) bool { return f.Monitor != nil }, screens.NewEvents},
 }
 
 // shortcuts are actions of a tab that every other tab offers too.

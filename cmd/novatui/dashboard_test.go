@@ -10,7 +10,7 @@ func TestDashboardFollowsALab(t *testing.T) {
 	f := newFaultLab(t)
 	s, _, _ := wizardOn(t, f)
 	s.sees(0, time.Minute, "HEALTHY", "Data hashes match")
-	s.types("u", "revisions")
+	s.types("3", "revisions")
 	mark := s.mark()
 	f.mustBreak("lose-quorum")
 	s.sees(mark, 30*time.Second, "QUORUM")

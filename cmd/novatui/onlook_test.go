@@ -15,12 +15,12 @@ func TestNodeFromTheWizard(t *testing.T) {
 	s, _, wait := wizardOn(t, f)
 	s.sees(0, time.Minute, "HEALTHY", "3/3 healthy")
 	s.types("l", "lines · ") // the foot of the log
-	s.types("\x7f", "e evidence")
+	s.types("\x7f", "details")
 	s.types("t", "PEER ADDRS", "STATUS")
-	s.types("\x7f", "e evidence")
+	s.types("\x7f", "details")
 	s.types(":runs -o json\r", "Press any key")
 	s.sees(0, time.Second, `"novatui/runs/v1"`)
-	s.types(" ", "e evidence")
+	s.types(" ", "details")
 	mark := s.mark()
 	s.keys("q")
 	if err := wait(); err != nil {

@@ -36,7 +36,7 @@ etcdctl del --prefix /registry/deployments/orders/`
 		t.Fatalf("%v\n%s", err, out)
 	}
 	time.Sleep(2 * overlay.Grace) // a sheet that opened by itself drops keys until then
-	s.types("\x7f", "back up now")
+	s.types("\x7f", "b backup")
 	s.types("\r", "Changed since")
 	s.types("/orders secret -\rjj", "(hidden)")
 	s.types("kk ", "marked") // the namespace, which the filter limits to its Secrets

@@ -102,7 +102,7 @@ func rebuildOnTerminal(c *cluster) error {
 
 func rebuildInWizard(c *cluster) error {
 	return c.converse("novatui",
-		exchange{`(host key CHANGED.*){3}press R`, "R"},
+		exchange{`(host key CHANGED.*){3}press K`, "K"},
 		exchange{`master-1, master-2, master-3 have changed`, "y"},
 		exchange{`look newly installed`, "Enter"},
 		exchange{`Install PKI and config`, "Enter"},

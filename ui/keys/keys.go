@@ -4,6 +4,7 @@
 package keys
 
 import (
+	"slices"
 	"strings"
 
 	tea "charm.land/bubbletea/v2"
@@ -39,20 +40,18 @@ const (
 	Runbook  Action = "runbook"
 	Guards   Action = "guards"
 	SavePane Action = "save-pane"
-	SavePlan Action = "save-plan"
 	Copy     Action = "copy"
 	Chat     Action = "chat" // the message for the incident chat
 	Log      Action = "log"
 	Shell    Action = "shell"
 	Tables   Action = "tables"
 	Toggle   Action = "toggle" // space
-	Pause    Action = "pause"  // space, while a run goes
+	Pause    Action = "pause"
 	Stop     Action = "stop"
 	Abort    Action = "abort"
 	Again    Action = "again"
 	More     Action = "more"
 	Hint     Action = "hint"
-	Usage    Action = "usage" // what fills the database
 	Backup   Action = "backup"
 	Verify   Action = "verify"
 	Restore  Action = "restore"
@@ -74,20 +73,36 @@ const (
 	Mouse    Action = "mouse"
 	File     Action = "file"     // to restore from
 	Versions Action = "versions" // of objects, from the WALs
+	Fix      Action = "fix"
+	Commands Action = "commands" // of a plan
+	HostKeys Action = "host-keys"
+	Sort     Action = "sort"
+	Reverse  Action = "reverse" // the order
+	Undelete Action = "undelete"
 
 	ClusterTab   Action = "cluster-tab"
 	SnapshotsTab Action = "snapshots-tab"
 	SpaceTab     Action = "space-tab"
 	HistoryTab   Action = "history-tab"
 	DrillsTab    Action = "drills-tab"
+	EventsTab    Action = "events-tab"
 )
 
-// strokes are the keys of each action, the one that is shown first.
+// Actions that no screen offers, and that have no key.
+const (
+	// Deprecated: SavePane saves a plan too.
+	SavePlan Action = "save-plan"
+	// Deprecated: SpaceTab measures the database.
+	Usage Action = "usage"
+)
+
+// strokes are the keys of each action, the one that is shown first. No two actions share a key, but for the digits,
+// which select whatever the screen has numbered.
 var strokes = map[Action][]string{
 	Up:       {"up", "k"},
 	Down:     {"down", "j"},
-	Left:     {"left", "h"},
-	Right:    {"right", "l"},
+	Left:     {"left"},
+	Right:    {"right"},
 	PageUp:   {"pgup", "ctrl+b"},
 	PageDown: {"pgdown", "ctrl+f"},
 	Home:     {"home"},
@@ -103,33 +118,31 @@ var strokes = map[Action][]string{
 	PrevHit:  {"N"},
 	Palette:  {":"},
 	Zoom:     {"z"},
-	Follow:   {"f"},
-	RawLog:   {"v"},
+	Follow:   {"G"},
+	RawLog:   {"V"},
 	Evidence: {"e", "d"},
 	Runbook:  {"r"},
 	Guards:   {"g"},
 	SavePane: {"w"},
-	SavePlan: {"s"},
 	Copy:     {"y"},
-	Chat:     {"c"},
+	Chat:     {"Y"},
 	Log:      {"l"},
-	Shell:    {"!", "s"},
+	Shell:    {"!"},
 	Tables:   {"t"},
 	Toggle:   {"space"},
-	Pause:    {"space"},
+	Pause:    {"p"},
 	Stop:     {"s"},
 	Abort:    {"x"},
 	Again:    {"a", "ctrl+r"},
 	More:     {"m"},
 	Hint:     {"i"},
-	Usage:    {"u"},
 	Backup:   {"b"},
 	Verify:   {"v"},
 	Restore:  {"R"},
 	Reveal:   {"S"},
 	Who:      {"u"},
 	Other:    {"o"},
-	Strike:   {"b"},
+	Strike:   {"B"},
 	PauseAll: {"P"},
 	EndAll:   {"X"},
 	Language: {"L"},
@@ -144,12 +157,19 @@ var strokes = map[Action][]string{
 	Mouse:    {"M"},
 	File:     {"F"},
 	Versions: {"H"},
+	Fix:      {"f"},
+	Commands: {"c"},
+	HostKeys: {"K"},
+	Sort:     {"O"},
+	Reverse:  {"I"},
+	Undelete: {"Z"},
 
 	ClusterTab:   {"1"},
 	SnapshotsTab: {"2"},
 	SpaceTab:     {"3"},
 	HistoryTab:   {"4"},
 	DrillsTab:    {"5"},
+	EventsTab:    {"6"},
 }
 
 // Binding is an action that is possible now.
@@ -171,11 +191,12 @@ func Label(a Action) string {
 	switch a {
 	case Pick:
 		return "1-9"
-	case Up:
-		return "↑"
-	case Down:
-		return "↓"
-	case Yes, No: // the letter depends on the language, see overlay.Kit
+	case Up, Down:
+		return "↑↓"
+	case Left, Right:
+		return "←→"
+	}
+	if len(strokes[a]) == 0 { // The letters of Yes and No depend on the language, see overlay.Kit.
 		return string(a)
 	}
 	return strokes[a][0]
@@ -183,10 +204,36 @@ func Label(a Action) string {
 
 // All lists every key of an action, for the help.
 func All(a Action) string {
-	if a == Pick {
-		return "1-9"
+	switch a {
+	case Pick, Left, Right:
+		return Label(a)
+	case Up, Down:
+		return Label(a) + ", " + strokes[Up][1] + ", " + strokes[Down][1]
 	}
 	return strings.Join(strokes[a], ", ")
+}
+
+// Movement are the keys that move through a list.
+var Movement = Map{
+	{Action: Up, Quiet: true}, {Action: Down, Quiet: true}, {Action: PageUp, Quiet: true},
+	{Action: PageDown, Quiet: true}, {Action: Home, Quiet: true}, {Action: End, Quiet: true},
+}
+
+// MoveCursor returns the position among n rows after an action, and whether that is one of Movement.
+func MoveCursor(a Action, at, n, page int) (int, bool) {
+	step, moves := map[Action]int{Up: -1, Down: 1, PageUp: -max(1, page), PageDown: max(1, page), Home: -n, End: n}[a]
+	return max(0, min(at+step, n-1)), moves
+}
+
+// ListShown returns the bindings that the footer, the help and the palette choose from: the first of each action.
+func (m Map) ListShown() Map {
+	var shown Map
+	for _, b := range m {
+		if !b.Quiet && !slices.ContainsFunc(shown, func(earlier Binding) bool { return earlier.Action == b.Action }) {
+			shown = append(shown, b)
+		}
+	}
+	return shown
 }
 
 // Press is a key press, brought to the names used here.

@@ -61,3 +61,18 @@ func TestSameTyped(t *testing.T) {
 		}
 	}
 }
+
+func TestNoTwoActionsShareAKey(t *testing.T) {
+	owners := map[string]Action{}
+	for action, list := range strokes {
+		if action == Pick { // The tabs are what their screens have numbered.
+			continue
+		}
+		for _, stroke := range list {
+			if other, taken := owners[stroke]; taken {
+				t.Errorf("%s is both %s and %s", stroke, action, other)
+			}
+			owners[stroke] = action
+		}
+	}
+}

@@ -40,10 +40,7 @@ func NewHelp(k Kit, about msg.Msg, here, everywhere keys.Map) *Viewer {
 
 func keyLines(k Kit, m keys.Map, w int) []string {
 	var out []string
-	for _, b := range m {
-		if b.Quiet {
-			continue
-		}
+	for _, b := range m.ListShown() {
 		out = append(out, text.Cut("  "+k.T.S(theme.Accent, text.Left(k.AllKeys(b.Action), 16))+" "+k.P.T(b.Help), w))
 	}
 	return out

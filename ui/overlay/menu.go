@@ -23,6 +23,7 @@ type Menu struct {
 	title msg.Msg
 	text  msg.Msg
 	lines func(w int) []string // below the text; may be nil
+	lead  func(w int) []string // above it; may be nil
 	items []Item
 	at    int
 	// again is what q and Ctrl-C choose, where they have opened the menu; without it they
@@ -40,6 +41,12 @@ func NewMenu(k Kit, title, body msg.Msg, items []Item) *Menu {
 // Show puts lines below the text.
 func (m *Menu) Show(lines func(w int) []string) *Menu {
 	m.lines = lines
+	return m
+}
+
+// Lead puts lines above the text.
+func (m *Menu) Lead(lines func(w int) []string) *Menu {
+	m.lead = lines
 	return m
 }
 
@@ -120,8 +127,11 @@ func (m *Menu) Paste(string) {}
 // Lines implements Overlay.
 func (m *Menu) Lines(w, h int) []string {
 	var body, tail []string
+	if m.lead != nil {
+		body = m.lead(w)
+	}
 	if !m.text.Zero() {
-		body = text.Wrap(m.P.S(m.text), w)
+		body = append(body, text.Wrap(m.P.S(m.text), w)...)
 	}
 	if m.lines != nil {
 		body = append(body, m.lines(w)...)

@@ -255,7 +255,7 @@ func (c *Choose) Keys() keys.Map {
 		return m
 	}
 	return append(m, keys.Map{
-		back, {Action: keys.Evidence, Help: "ui.key.evidence"}, {Action: keys.Again, Help: "ui.key.lookagain"},
+		back, {Action: keys.Evidence, Help: "ui.key.details"}, {Action: keys.Again, Help: "ui.key.lookagain"},
 		{Action: keys.Pick, Help: "ui.key.pickitem"}, {Action: keys.Right, Quiet: true}, {Action: keys.Left, Quiet: true},
 	}...)
 }
@@ -298,6 +298,10 @@ func (c *Choose) Press(p keys.Press) tea.Cmd {
 		c.pane, c.snapMoved = 0, false
 		return c.s.LookAgain()
 	case keys.Enter, keys.Right:
+		if c.s.evaluateStatus().Superseded {
+			c.s.Flash(msg.M("ui.diagnose.not-yet"))
+			return nil
+		}
 		return c.enter(a)
 	}
 	return c.listSnapshots()

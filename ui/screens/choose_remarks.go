@@ -38,8 +38,12 @@ func (c *Choose) renderRemarks(w int) []string {
 	if c.s.Verdict.Recommended.Procedure == etcdops.ProcedureNone && c.s.mended.todo > 0 {
 		remarks = append(remarks, msg.M("ui.diagnose.remains", "n", c.s.mended.todo))
 	}
+	remarks = append(remarks, c.s.buildAdvice().describeIfGone())
+	if usage := c.s.Facts.Usage; !usage.Measured() { // A measurement is drawn in the Cause panel.
+		remarks = append(remarks, usage.Lines()...)
+	}
 	var lines []string
-	for _, m := range slices.Concat(remarks, []msg.Msg{c.s.buildAdvice().describeIfGone()}, c.s.Facts.Usage.Lines()) {
+	for _, m := range remarks {
 		lines = append(lines, c.s.paint().Paragraph(theme.Plain, m, w, wholeText)...)
 	}
 	if c.s.Verdict.State == etcdops.ClusterHealthy { // A broken cluster has more urgent things to read.

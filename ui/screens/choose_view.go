@@ -86,13 +86,17 @@ func (c *Choose) buildPanel(w, h int, focused bool) widget.Panel {
 	if c.planning != 0 || c.enterWhenListed {
 		panel.Note = c.progress.render(s.T, s.P)
 	}
+	if s.evaluateStatus().Superseded {
+		panel.Lines, _ = c.renderProcedures(w, max(2, h))
+		return panel
+	}
 	return c.fillPanel(panel, a, w, h)
 }
 
 // fillPanel adds the procedures, and the details of the selected one, in w by h cells of content.
 func (c *Choose) fillPanel(panel widget.Panel, a fix, w, h int) widget.Panel {
 	s := c.s
-	if !byHand(a.Procedure) { // It is the argument of `novatui plan`.
+	if named := strings.HasPrefix(strings.ToLower(s.buildAdvice().nameRow(a)), a.formatArguments()); !byHand(a.Procedure) && !named { // It is the command.
 		panel.Title += "  " + s.T.S(theme.Dim, a.formatArguments())
 	}
 	list, cut := c.renderProcedures(w, max(2, h-3))
@@ -139,15 +143,17 @@ func (c *Choose) fillPanel(panel widget.Panel, a fix, w, h int) widget.Panel {
 // reports whether rows are left out.
 func (c *Choose) renderProcedures(w, h int) (lines []string, cut bool) {
 	s, list, advice := c.s, c.options(), c.s.buildAdvice()
-	cols := make([]column, 4)
+	cols, superseded := make([]column, 4), s.evaluateStatus().Superseded
 	rows := make([][]cell, len(list))
 	for i, a := range list {
 		l, word := advice.verdictLook(a.Assessed), advice.verdictWord(a.Assessed)
-		if a.Recommended && a.Verdict != backend.Blocked {
+		if superseded {
+			l, word = look{theme.Busy, theme.Accent}, s.P.T("ui.checking")
+		} else if a.Recommended && a.Verdict != backend.Blocked {
 			l, word = look{theme.Leader, theme.Accent}, s.P.T("ui.verdict.recommended")
 		}
 		rows[i] = []cell{{text: advice.nameRow(a)}, {}, {}, {s.T.Glyph(l.mark) + " " + word, l.token}}
-		if byHand(a.Procedure) || a.Verdict == backend.Blocked {
+		if superseded || byHand(a.Procedure) || a.Verdict == backend.Blocked {
 			continue
 		}
 		cols[1], cols[2] = column{title: s.P.T("ui.incident.col.loss")}, column{title: s.P.T("ui.incident.col.takes"), right: true, drop: 1}

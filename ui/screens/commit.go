@@ -66,7 +66,7 @@ func (c *Commit) Update(m tea.Msg) tea.Cmd {
 // Keys implements Screen.
 func (c *Commit) Keys() keys.Map {
 	if c.asks == compares {
-		return keys.Map{{Action: keys.Enter, Help: "ui.key.continue", Foot: true}, {Action: keys.Evidence, Help: "ui.key.evidence", Foot: true}}
+		return keys.Map{{Action: keys.Enter, Help: "ui.key.continue", Foot: true}, {Action: keys.Evidence, Help: "ui.key.details", Foot: true}}
 	}
 	return keys.Map{
 		{Action: keys.Enter, Help: "ui.key.choose", Foot: true}, {Action: keys.Hint, Help: "drill.key.hint", Foot: true},

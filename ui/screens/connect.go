@@ -233,10 +233,10 @@ func (c *Connect) Keys() keys.Map {
 		m = append(m, keys.Binding{Action: keys.Enter, Help: "ui.key.goon", Foot: true})
 	}
 	if c.canReplaceKeys() {
-		m = append(m, keys.Binding{Action: keys.Restore, Help: "ui.key.reinstalled", Foot: true})
+		m = append(m, keys.Binding{Action: keys.HostKeys, Help: "ui.key.reinstalled", Foot: true})
 	}
 	if failed > 0 {
-		m = append(m, keys.Binding{Action: keys.Again, Help: "ui.key.retry", Foot: true},
+		m = append(m, keys.Binding{Action: keys.Again, Help: "ui.key.lookagain", Foot: true},
 			keys.Binding{Action: keys.Evidence, Help: "ui.key.details", Foot: true})
 	}
 	if c.s.Listed && !c.s.Running {
@@ -273,7 +273,7 @@ func (c *Connect) Press(p keys.Press) tea.Cmd {
 		if l := c.links[c.at]; l.err != nil {
 			return c.open(l)
 		}
-	case keys.Restore:
+	case keys.HostKeys:
 		return c.replaceKeys()
 	case keys.Evidence:
 		c.details()

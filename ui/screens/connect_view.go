@@ -108,7 +108,7 @@ func (c *Connect) trouble(l *link, w, raw int) []string {
 	out := c.s.paint().Paragraph(theme.Strong, msg.M("ui.connect.err."+k+".title", "node", l.node, "address", c.node(l.node).Address), w, 3)
 	out = append(out, c.s.paint().Paragraph(theme.Plain, msg.M("ui.connect.err."+k+".do", "ssh", c.node(l.node).SSH), w, 4)...)
 	if hasChangedKey(l) && c.canReplaceKeys() {
-		out = append(out, c.s.paint().Paragraph(theme.Plain, msg.M("ui.connect.reinstalled", "key", c.s.Key(keys.Restore)), w, 2)...)
+		out = append(out, c.s.paint().Paragraph(theme.Plain, msg.M("ui.connect.reinstalled", "key", c.s.Key(keys.HostKeys)), w, 2)...)
 	}
 	return append(out, widget.Indent(c.s.paint().Style(theme.Dim, text.WrapMax(text.Clean(l.err.Error()), w-2, raw)), 2)...)
 }

@@ -9,6 +9,8 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/ui/internal/rowquery"
+	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
@@ -19,19 +21,21 @@ import (
 
 // Diagnose is the Cluster tab: the dashboard of a healthy cluster, or the members, the cause and the fixes of a broken one.
 type Diagnose struct {
-	s      *Session
-	at     int  // chosen row
-	chosen bool // by the operator; else the first that is not healthy
+	s *Session
+	// selected keeps the cursor on its member when a poll changes the order of the rows.
+	selected member
+	chosen   bool // by the operator; else the first that is not healthy
 	// asTable shows the members as the endpoint status table.
 	asTable bool
 	fix     *Choose
 	// onMembers gives the focus to the members instead of the Fix panel.
 	onMembers bool
+	query     *rowquery.Query[member]
 }
 
 // NewDiagnose makes the screen.
 func NewDiagnose(s *Session) *Diagnose {
-	d := &Diagnose{s: s}
+	d := &Diagnose{s: s, query: newMemberQuery(s)}
 	d.fix = newFixPanel(s, d)
 	return d
 }
@@ -65,7 +69,7 @@ func (d *Diagnose) Update(m tea.Msg) tea.Cmd {
 		}
 	case zone.Target:
 		if d.onMembers = m.Kind == zone.Member; d.onMembers {
-			d.at, d.chosen = m.Index, true
+			d.selectRow(m.Index)
 		}
 	}
 	return d.fix.Update(m)
@@ -82,7 +86,7 @@ func (d *Diagnose) findSelected() member {
 	if len(rows) == 0 {
 		return member{}
 	}
-	return rows[max(0, min(d.at, len(rows)-1))]
+	return rows[d.findCursor(rows)]
 }
 
 // aim points at the first member that needs a look, until the operator has
@@ -90,38 +94,35 @@ func (d *Diagnose) findSelected() member {
 // clock, say, whose evidence the next key shows.
 func (d *Diagnose) aim() {
 	rows := d.rows()
-	d.at = max(0, min(d.at, len(rows)-1))
+	d.selected = d.findSelected()
 	if d.chosen {
 		return
 	}
-	for i, r := range rows {
+	for _, r := range rows {
 		if r.state != etcdops.StateHealthy {
-			d.at = i
+			d.selected = r
 			return
 		}
 	}
 	for _, c := range d.s.Verdict.Causes {
 		if i := slices.IndexFunc(rows, func(r member) bool { return r.node == c.Node }); i >= 0 {
-			d.at = i
+			d.selected = rows[i]
 			return
 		}
 	}
 }
 
-func (d *Diagnose) rows() []member {
-	return d.s.seen.fillAged(judged(d.s.Facts, d.s.Verdict), d.s.Now())
-}
-
 // Keys implements Screen.
 func (d *Diagnose) Keys() keys.Map {
 	if !d.s.HaveFacts {
-		return keys.Map{{Action: keys.Again, Help: "ui.key.lookagain", Foot: true}, {Action: keys.Back, Help: "ui.key.back", Foot: true}}
+		return keys.Map{{Action: keys.Again, Help: "ui.key.lookagain", Foot: true}, {Action: keys.Back, Help: "ui.key.back", Foot: true},
+			{Action: keys.Enter, Quiet: true}} // It is not kept for later: it would plan a fix that nobody has read.
 	}
 	if d.s.drill.isBlind() {
 		return append(keys.Map{
-			{Action: keys.Enter, Help: "drill.key.commit", Foot: true}, {Action: keys.Evidence, Help: "ui.key.evidence", Foot: true},
+			{Action: keys.Enter, Help: "drill.key.commit", Foot: true}, {Action: keys.Evidence, Help: "ui.key.details", Foot: true},
 			{Action: keys.Log, Help: "drill.key.log", Foot: true}, {Action: keys.Hint, Help: "drill.key.hint", Foot: true}, {Action: keys.NextPane, Help: "ui.key.node", Foot: true},
-			{Action: keys.Runbook, Help: "drill.story.title"},
+			{Action: keys.Runbook, Help: "ui.key.story"},
 			{Action: keys.Again, Help: "ui.key.lookagain"}, {Action: keys.Pick, Help: "ui.key.picknode"},
 			{Action: keys.Up, Quiet: true}, {Action: keys.Down, Quiet: true}, {Action: keys.PrevPane, Quiet: true},
 		}, d.s.nodeKeys()...)
@@ -135,47 +136,49 @@ func (d *Diagnose) Keys() keys.Map {
 	} else if d.s.Manual != nil {
 		first[0].Help = "ui.manual.key.resume"
 	}
+	if d.selectsMember() {
+		first = slices.Concat(keys.Map{{Action: keys.Enter, Help: "ui.key.details", Foot: true}, {Action: keys.Fix, Help: "ui.key.tochoose", Foot: true}}, first)
+	}
 	nodeKeys := d.s.nodeKeys()
 	nodeKeys[0].Foot = true
 	return slices.Concat(first, d.otherKeys(), d.dashboardKeys(), nodeKeys, keys.Map{
-		{Action: keys.Evidence, Help: "ui.key.evidence", Foot: d.showsDashboard()}, {Action: keys.Left, Help: "ui.key.node"}, {Action: keys.Right, Quiet: true},
-		{Action: keys.Zoom, Help: "ui.dash.key.table"}, {Action: keys.Copy, Help: "ui.key.chat"},
+		{Action: keys.Evidence, Help: "ui.key.details"}, {Action: keys.Left, Help: "ui.key.node", Foot: d.showsDashboard()}, {Action: keys.Right, Quiet: true},
+		{Action: keys.Zoom, Help: "ui.dash.key.table"}, {Action: keys.Chat, Help: "ui.key.chat"}, {Action: keys.Copy, Quiet: true},
+		{Action: keys.Search, Help: "ui.key.filter"}, {Action: keys.Sort, Help: "ui.key.sort"}, {Action: keys.Reverse, Help: "ui.key.reverse"},
 		{Action: keys.Again, Help: "ui.key.lookagain"}, {Action: keys.Back, Help: "ui.key.back"},
 	})
 }
 
 // Press implements Screen.
 func (d *Diagnose) Press(p keys.Press) tea.Cmd {
-	if d.offersFixes() {
+	switch d.selected = d.findSelected(); {
+	case p.Action == keys.Enter && !d.s.HaveFacts:
+		d.s.Flash(msg.M("ui.diagnose.not-yet"))
+		return nil
+	case d.query.HandleAction(p.Action):
+		return nil
+	case p.Action == keys.Enter && d.selectsMember():
+		p.Action = keys.Evidence
+	case d.offersFixes():
 		if cmd, handled := d.pressOnFixes(p); handled {
 			return cmd
 		}
 	}
-	n := len(d.rows())
 	switch p.Action {
 	case keys.Again:
 		return d.s.LookAgain()
 	case keys.Back:
 		d.s.Pop()
-	}
-	if n == 0 {
-		return nil
-	}
-	switch p.Action {
-	case keys.Down, keys.NextPane, keys.Right:
-		d.at, d.chosen = (d.at+1)%n, true
-	case keys.Up, keys.PrevPane, keys.Left:
-		d.at, d.chosen = (d.at+n-1)%n, true
-	case keys.Pick:
-		if p.Digit <= n {
-			d.at, d.chosen = p.Digit-1, true
-		}
-	case keys.Enter:
+	case keys.Enter, keys.Fix:
 		if d.s.drill.isBlind() {
 			return d.s.Push(NewCommit(d.s))
 		}
 		return d.onward()
 	}
+	if len(d.rows()) == 0 {
+		return nil
+	}
+	d.moveCursor(p)
 	return d.open(p.Action)
 }
 
@@ -199,7 +202,7 @@ func (d *Diagnose) pressOnFixes(p keys.Press) (cmd tea.Cmd, handled bool) {
 			d.onMembers = false
 			return nil, true
 		}
-	case keys.Enter, keys.Toggle, keys.More, keys.Guards, keys.Runbook, keys.Again, keys.File:
+	case keys.Enter, keys.Toggle, keys.More, keys.Guards, keys.Runbook, keys.Again, keys.File, keys.Fix:
 		d.onMembers = false
 	default:
 		return nil, false
@@ -214,20 +217,18 @@ func (d *Diagnose) open(action keys.Action) tea.Cmd {
 		d.asTable = !d.asTable
 	case keys.More:
 		d.openAttention()
-	case keys.Usage:
-		return d.s.measureUsage(d.rows()[d.at].node)
 	case keys.Hint:
 		return d.s.hint(d.s.Open)
 	case keys.Log, keys.Shell, keys.Tables:
 		d.s.drill.recordLook(d.s.Now())
-		return d.s.lookAt(action, d.rows()[d.at].node)
+		return d.s.lookAt(action, d.findSelected().node)
 	case keys.Other:
 		return d.goOther()
-	case keys.Copy:
+	case keys.Chat, keys.Copy:
 		return d.s.tell(d.incident())
 	case keys.Evidence:
 		d.s.drill.recordLook(d.s.Now())
-		r := d.rows()[d.at]
+		r := d.findSelected()
 		d.s.Open(overlay.NewViewer(d.s.Kit, msg.M("ui.evidence.title", "member", cmp.Or(r.name, r.node), "node", r.node), func(w int) []string {
 			return d.s.buildEvidence().renderMember(r, w)
 		}))
@@ -303,6 +304,7 @@ func (d *Diagnose) waiting(w, h int) []string {
 			block{lines: d.s.paint().Paragraph(theme.Plain, msg.M("ui.diagnose.failed-do"), w, 2)})
 	}
 	lines := d.s.paint().Paragraph(theme.Strong, msg.M("ui.diagnose.looking", "n", len(d.s.Info.Nodes)), w, 2)
+	lines = widget.JoinBlocks(lines, d.renderProbed(w))
 	if waited := d.s.Now().Sub(d.s.lookingAt); d.s.collecting && waited >= longLook {
 		lines = append(lines, "", d.s.T.Status(theme.Busy, theme.Accent, text.Cut(d.s.P.T("ui.diagnose.waiting", "d", d.s.P.Short(waited)), w-3)))
 	}

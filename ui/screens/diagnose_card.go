@@ -15,8 +15,13 @@ import (
 	"github.com/novatui/novatui/ui/theme"
 )
 
+// fitCard returns the card in w cells, and in h lines if wrapping less achieves that.
+func (v causeView) fitCard(r member, w, h, logs int) []string {
+	return wrapToFit(v.card(r, w, logs), w, h)
+}
+
 // card is what is known about the chosen member: why it is in its state, its
-// unit, its last words, and its host in one line.
+// unit, its last words, and its host in one line. Only its paragraphs keep within w cells.
 func (v causeView) card(r member, w, logs int) []string {
 	n, ok := v.facts.NodeByName(r.node)
 	if !ok {
@@ -27,7 +32,7 @@ func (v causeView) card(r member, w, logs int) []string {
 		return append(out, v.Paragraph(theme.Dim, errText(errors.New(n.Error)), w, 2)...)
 	}
 	if v.facts.IsBlank() {
-		return []string{v.T.S(theme.Dim, text.Cut(n.Node+": "+v.hostLine(n), w))}
+		return []string{v.T.S(theme.Dim, n.Node+": "+v.hostLine(n))}
 	}
 	if p := v.facts.Platform(); !v.facts.Diagnosed() {
 		// The state of a unit that does not run etcd would say something untrue.
@@ -43,9 +48,9 @@ func (v causeView) card(r member, w, logs int) []string {
 		}
 		return append(out, v.Paragraph(theme.Plain, msg.M("ui.card.vendor"), w, 2)...)
 	}
-	out := []string{v.T.S(theme.Strong, text.Cut(n.Node+": ", w)) + text.Cut(serviceLine(v.Painter, n.Service), w-text.Width(n.Node)-2)}
-	out = slices.Concat(out, v.logTail(n, w, logs), v.renderChanges(n.Node, w))
-	return append(out, v.T.S(theme.Dim, text.Cut("  "+v.hostLine(n), w)))
+	out := []string{v.T.S(theme.Strong, n.Node+": ") + serviceLine(v.Painter, n.Service)}
+	out = slices.Concat(out, v.logTail(n, logs), v.renderChanges(n.Node, w))
+	return append(out, v.T.S(theme.Dim, "  "+v.hostLine(n)))
 }
 
 // renderChanges returns a node's last change and where it differs from its peers, while something is broken.
@@ -101,7 +106,7 @@ func serviceLine(p widget.Painter, u etcdops.ServiceFacts) string {
 }
 
 // logTail is the last lines of a node's log that mean something.
-func (v causeView) logTail(n etcdops.NodeFacts, w, most int) []string {
+func (v causeView) logTail(n etcdops.NodeFacts, most int) []string {
 	t := v.logs[n.Node]
 	from := max(0, len(t.Lines)-most)
 	out := make([]string, 0, most)
@@ -109,17 +114,17 @@ func (v causeView) logTail(n etcdops.NodeFacts, w, most int) []string {
 		if i == 0 && t.Trouble >= 0 && t.Trouble < from {
 			l = t.Lines[t.Trouble]
 		}
-		out = append(out, v.logLine(l, w))
+		out = append(out, v.logLine(l))
 	}
 	return out
 }
 
-func (v causeView) logLine(l logtail.Line, w int) string {
+func (v causeView) logLine(l logtail.Line) string {
 	token := theme.Command
 	if l.Bad {
 		token = theme.Bad
 	}
-	return text.Cut("  "+v.T.S(theme.Dim, l.Stamp)+"  "+v.T.S(token, l.Text), w)
+	return "  " + v.T.S(theme.Dim, l.Stamp) + "  " + v.T.S(token, l.Text)
 }
 
 // hostLine is disk, certificates, clock and API of a node in one line.
@@ -204,12 +209,15 @@ func formatCauseTitle(p widget.Painter, c etcdops.Cause, w int) string {
 	return text.Cut(p.T.S(theme.Strong, title)+p.T.S(theme.Dim, "  "+dots+" "+p.P.Or("ui.confidence."+string(c.Confidence), string(c.Confidence))), w)
 }
 
-// renderEvidence returns a line of evidence behind its source, in at most two rows.
+// renderEvidence returns a line of evidence behind its source.
 func (v causeView) renderEvidence(e etcdops.Evidence, w int) []string {
-	where := e.Source
+	where, rows := e.Source, wholeText
+	if v.tight {
+		rows = 2
+	}
 	if e.Line > 0 {
 		where += ":" + strconv.Itoa(e.Line)
 	}
 	where = text.Clean(where) + "  "
-	return widget.Hang(v.T.S(theme.Dim, where), v.Paragraph(theme.Command, msg.Raw(text.Compact(e.Text)), w-text.Width(where), 2))
+	return widget.Hang(v.T.S(theme.Dim, where), v.Paragraph(theme.Command, msg.Raw(text.Compact(e.Text)), w-text.Width(where), rows))
 }

@@ -1,6 +1,7 @@
 package screens
 
 import (
+	"math"
 	"slices"
 	"strings"
 
@@ -8,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/view/causechain"
+	"github.com/novatui/novatui/ui/internal/dashboard"
 	"github.com/novatui/novatui/ui/internal/logtail"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/text"
@@ -25,10 +27,18 @@ type causeView struct {
 	// logs are the lines of each node's log that mean something.
 	logs   map[string]logtail.Tail
 	impact msg.Msg
+	// tight shortens the evidence, for a panel that cannot hold all of it.
+	tight bool
+	// superseded leaves out the causes, but not what they warn of.
+	superseded bool
 }
 
 func (d *Diagnose) buildCauses() causeView {
-	return causeView{Painter: d.s.paint(), facts: d.s.Facts, verdict: d.s.Verdict, logs: d.s.telling, impact: d.s.describeImpact()}
+	status, verdict := d.s.evaluateStatus(), d.s.Verdict
+	if verdict.Members = status.Members; status.Superseded && !d.s.drill.isBlind() {
+		verdict.Second = msg.M("ui.checking")
+	}
+	return causeView{Painter: d.s.paint(), facts: status.Facts, verdict: verdict, superseded: status.Superseded, logs: d.s.telling, impact: d.s.describeImpact()}
 }
 
 // renderCauses returns each root once, with the nodes that have it and its consequences, then what not to do, and what Kubernetes suffers.
@@ -41,18 +51,28 @@ func (v causeView) renderCauses(selected member, w, h int) []string {
 		blocks = append(blocks, block{lines: v.Paragraph(theme.Plain, v.verdict.Second, w, wholeText)})
 	}
 	blocks = append(blocks, block{lines: v.renderWarnings(w), rank: 1, min: 1, width: w})
+	if v.facts.Usage.Measured() {
+		blocks = append(blocks, block{lines: dashboard.Renderer{Painter: v.Painter}.RenderQuota(v.facts.Usage, w), rank: len(blocks) + 2})
+	}
+	if !v.tight && measureBlocks(blocks) > h {
+		v.tight = true
+		return v.renderCauses(selected, w, h)
+	}
 	if k := v.verdict.Kubernetes.State; k == etcdops.KubernetesDown || k == etcdops.KubernetesDegraded || w >= detailFrom {
 		blocks = append(blocks, block{lines: v.Paragraph(theme.Plain, v.impact, w, wholeText), rank: len(blocks) + 2, whole: true})
 	}
 	// The card is all there is where no cause was found, or the node cannot be reached.
 	if n, _ := v.facts.NodeByName(selected.node); len(v.verdict.CausesOn(selected.node)) == 0 || !n.Reachable || w >= detailFrom {
-		blocks = append(blocks, block{lines: v.card(selected, w, max(0, min(logtail.MaxLines, h-minPanelHeight))), rank: len(blocks) + 2, whole: len(v.verdict.Causes) > 0, width: w})
+		blocks = append(blocks, block{lines: v.fitCard(selected, w, h-measureBlocks(blocks)-1, max(0, min(logtail.MaxLines, h-minPanelHeight))), rank: len(blocks) + 2, whole: len(v.verdict.Causes) > 0, width: w})
 	}
 	return pack(v.Painter, h, blocks...)
 }
 
 // groupChains returns the chains, with those together whose roots read alike.
 func (v causeView) groupChains() [][]causechain.Chain {
+	if v.superseded {
+		return nil
+	}
 	var titles []string
 	var groups [][]causechain.Chain
 	for _, chain := range causechain.List(v.verdict.Causes) {
@@ -85,7 +105,7 @@ func (v causeView) renderConsequences(group []causechain.Chain, w int) []string 
 		if nodes := link.ListNodes(v.verdict.Causes); len(nodes) > 0 {
 			line += "  " + text.Clean(strings.Join(nodes, ", "))
 		}
-		lines = append(lines, text.Cut(line, w))
+		lines = append(lines, wrapHanging(line, w)...)
 	}
 	return lines
 }
@@ -120,13 +140,16 @@ func (v causeView) renderCause(group []causechain.Chain, w int) []string {
 		}
 	}
 	c := v.verdict.Causes[group[0].Root]
-	lines := []string{formatCauseTitle(v.Painter, c, w)}
+	lines := wrapHanging(formatCauseTitle(v.Painter, c, math.MaxInt), w)
 	switch where := strings.Join(nodes, ", "); {
 	case len(nodes) == 0:
-	case text.Width(lines[0]+where)+2 <= w:
-		lines[0] += "  " + where
+	case text.Width(lines[len(lines)-1]+where)+2 <= w:
+		lines[len(lines)-1] += "  " + where
 	default:
 		lines = append(lines, text.Wrap(where, w)...)
+	}
+	if c.ID == "nospace-alarm" && v.facts.Usage.Measured() { // The bars have its figures.
+		maxEvidence = 0
 	}
 	for _, e := range c.Evidence[:min(len(c.Evidence), maxEvidence)] {
 		lines = append(lines, v.renderEvidence(e, w)...)
@@ -138,10 +161,10 @@ func (v causeView) renderCause(group []causechain.Chain, w int) []string {
 	return lines
 }
 
-// findLastError returns the last error in the log of a member that is not healthy, unless the Cause panel cites its log.
+// findLastError returns the last error in the log of a member that is not healthy.
 func (v causeView) findLastError(r member) string {
 	log := v.logs[r.node]
-	if r.state == etcdops.StateHealthy || len(log.Lines) == 0 || log.Trouble < 0 || len(v.verdict.CausesOn(r.node)) > 0 {
+	if r.state == etcdops.StateHealthy || len(log.Lines) == 0 || log.Trouble < 0 {
 		return ""
 	}
 	return log.Lines[log.Trouble].Text
@@ -162,6 +185,8 @@ func (v causeView) describeData(node string) cell {
 	m, _ := v.verdict.MemberOn(node)
 	own, found := v.facts.Copies.Of(node)
 	switch {
+	case !m.SoundKnown && found && own.Kind == history.Data && own.Condition == history.Whole:
+		return mark(theme.Idle, theme.Plain, v.P.T("ui.dash.database-intact"))
 	case !m.SoundKnown || !m.Sound:
 		return mark(theme.Unknown, theme.Warn, v.P.T("ui.state.unknown"))
 	case m.Healthy:

@@ -19,7 +19,7 @@ func (d *Diagnose) showsDashboard() bool {
 	return s.HaveFacts && !s.drill.isBlind() && len(s.Unfinished) == 0 && s.Manual == nil && v.State == etcdops.ClusterHealthy && len(v.Causes) == 0 &&
 		v.Recommended.Procedure == etcdops.ProcedureNone && !v.Recommended.Unsafe &&
 		k != etcdops.KubernetesDown && k != etcdops.KubernetesDegraded &&
-		!slices.ContainsFunc(d.rows(), func(m member) bool { return m.state != etcdops.StateHealthy })
+		!slices.ContainsFunc(judged(s.Facts, v), func(m member) bool { return m.state != etcdops.StateHealthy })
 }
 
 // dashboardKeys are the keys that only the dashboard has.
@@ -27,22 +27,17 @@ func (d *Diagnose) dashboardKeys() keys.Map {
 	if !d.showsDashboard() {
 		return nil
 	}
-	bindings := keys.Map{
-		{Action: keys.More, Help: "ui.dash.key.attention"},
-	}
-	if d.s.features().Monitor != nil {
-		bindings = append(bindings, keys.Binding{Action: keys.Usage, Help: "ui.dash.key.usage"})
-	}
-	return bindings
+	return keys.Map{{Action: keys.More, Help: "ui.dash.key.attention"}}
 }
 
 // buildDashboard returns the dashboard with the newest polls.
 func (d *Diagnose) buildDashboard() dashboard.View {
-	s, p := d.s, d.s.polls()
+	s, p, status, selected := d.s, d.s.polls(), d.s.evaluateStatus(), d.findSelected()
 	v := dashboard.View{
 		Renderer: dashboard.Renderer{Painter: s.paint(), Now: s.Now()},
-		Facts:    p.UpdateFacts(s.Facts), Verdict: s.Verdict, Monitor: &p.Monitor, Selected: d.at, LogEvents: p.logEvents,
-		Usage: p.usage, UsageAt: p.usageAt, CanMeasure: s.features().Monitor != nil, Measuring: p.inFlight[pollKey{kind: pollUsage}],
+		Facts:    status.Facts, Verdict: s.Verdict, Monitor: &p.Monitor, Events: s.listEvents(),
+		Selected: max(0, slices.IndexFunc(status.Facts.Nodes, func(n etcdops.NodeFacts) bool { return n.Node == selected.node })),
+		Usage:    p.usage, UsageAt: p.usageAt, HasTabs: s.features().Monitor != nil && s.Info.Drill == "", Measuring: p.inFlight[pollKey{kind: pollUsage}],
 		Warnings: slices.Concat(s.Verdict.StarVault.Warnings(), []msg.Msg{s.Verdict.Second, s.Verdict.Uninspected.Note}, s.Verdict.Threats),
 	}
 	if v.Usage.Node == "" {
@@ -58,7 +53,7 @@ func (d *Diagnose) buildDashboard() dashboard.View {
 		v.Warnings = append(v.Warnings, msg.M("ui.other.there", "units", units, "key", keys.Label(keys.Other)))
 	}
 	// A poll that contradicts the diagnosis withdraws all that it has called fine.
-	if status := s.evaluateStatus(); status.State == monitor.Healthy && !status.Outdated {
+	if status.State == monitor.Healthy && !status.Outdated {
 		v.Confirmed, v.Impact = true, workflows.Impact(s.Facts, s.Verdict)
 	}
 	return v
@@ -66,9 +61,9 @@ func (d *Diagnose) buildDashboard() dashboard.View {
 
 func (d *Diagnose) renderDashboard(w, h int) []string {
 	v := d.buildDashboard()
-	if d.asTable || len(v.Facts.Nodes) > dashboard.MaxCards {
-		v.Table = func(w int) []string { return renderMemberTable(d.s.paint(), live(v.Facts), d.at, w) }
-	}
+	rows := d.rows()
+	v.AsTable, v.Query = d.asTable || d.query.IsActive() || len(v.Facts.Nodes) > dashboard.MaxCards, d.query.FormatQuery(d.s.Kit)
+	v.Table = func(w int) []string { return renderMemberTable(d.s.paint(), rows, d.findCursor(rows), w) }
 	return v.Render(w, h)
 }
 

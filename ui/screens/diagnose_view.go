@@ -27,6 +27,8 @@ const (
 	// minCauseHeight is the least that the Fix panel leaves to the Cause panel above it.
 	minCauseHeight = 4
 	minFixHeight   = 5
+	// minFixWidth holds the longest name of a fix beside its columns.
+	minFixWidth = 69
 	// wholeText is more lines than any message has.
 	wholeText = 20
 )
@@ -72,6 +74,9 @@ func (d *Diagnose) renderOverview(w, h int) []string {
 		}
 		return panel.Render(s.T, w, len(panel.Lines)+2)
 	}
+	if d.query.IsActive() {
+		lines = append(lines, s.P.T("ui.dash.members.title")+d.query.FormatQuery(s.Kit))
+	}
 	lines = append(lines, frame("ui.dash.members.title", d.onMembers || s.drill.isBlind(), d.renderMembers)...)
 	// A broken layer beside etcd is the cause, so its table needs less to spare.
 	spare := minPanelHeight
@@ -90,9 +95,9 @@ func (d *Diagnose) renderOverview(w, h int) []string {
 // renderCauseAndFix returns the two panels in h lines. Commands to paste need the full width, and no borders.
 func (d *Diagnose) renderCauseAndFix(w, h int) []string {
 	s, selected, causes := d.s, d.findSelected(), d.buildCauses()
-	cause := widget.Panel{Title: s.P.T("ui.incident.cause"), Note: s.paint().FormatKey(keys.Evidence, "ui.key.evidence")}
+	cause := widget.Panel{Title: s.P.T("ui.incident.cause"), Note: s.paint().FormatKey(keys.Evidence, "ui.key.details")}
 	if w >= panelsFrom && len(d.fix.listFixCommands()) == 0 {
-		left := w * 9 / 20
+		left := min(w*9/20, w-minFixWidth)
 		cause.Lines = causes.renderCauses(selected, left-widget.PanelFrame, h-2)
 		fix := d.fix.buildPanel(w-left, h, !d.onMembers)
 		return widget.Beside(cause.Render(s.T, left, h), fix.Render(s.T, w-left, h))
@@ -116,15 +121,13 @@ func (d *Diagnose) renderCauseAndFix(w, h int) []string {
 func (d *Diagnose) renderUndiagnosed(w, h int) []string {
 	lines := d.renderOverview(w, h)
 	selected, rest := d.findSelected(), h-len(lines)
-	panel := widget.Panel{
-		Title: text.Clean(selected.node), Note: d.s.paint().FormatKey(keys.Evidence, "ui.key.evidence"),
-		Lines: d.buildCauses().card(selected, w-widget.PanelFrame, max(1, min(logtail.MaxLines, rest-4))),
-	}
+	panel := widget.Panel{Title: text.Clean(selected.node), Note: d.s.paint().FormatKey(keys.Evidence, "ui.key.details")}
+	panel.Lines = d.buildCauses().fitCard(selected, w-widget.PanelFrame, rest-2, max(1, min(logtail.MaxLines, rest-4)))
 	return append(lines, panel.Render(d.s.T, w, rest)...)
 }
 
 // plainHeadlines say no more than the status band.
-var plainHeadlines = []string{"diagnosis.head.down", "diagnosis.head.quorum-lost"}
+var plainHeadlines = []string{"diagnosis.head.down", "diagnosis.head.quorum-lost", "diagnosis.head.alarm"}
 
 // renderHeadline returns the headline, or in its place that a poll has outdated it: it may say that writes work.
 func (d *Diagnose) renderHeadline(w int) []string {
@@ -142,12 +145,12 @@ func (d *Diagnose) renderHeadline(w int) []string {
 func (d *Diagnose) renderMembers(w int) []string {
 	s, rows := d.s, d.rows()
 	if s.drill.isBlind() || d.asTable {
-		return renderMemberTable(s.paint(), rows, d.at, w)
+		return renderMemberTable(s.paint(), rows, d.findCursor(rows), w)
 	}
 	title := func(id string) string { return s.P.T("ui.col." + id) }
 	cols := []column{
 		{title: title("node")}, {title: title("state")},
-		{title: title("revision"), right: true, drop: 1}, {title: s.P.T("ui.incident.col.data")}, {title: s.P.T("ui.incident.col.error"), drop: 2},
+		{title: title("revision"), right: true, drop: 1}, {title: s.P.T("ui.incident.col.data")}, {title: s.P.T("ui.incident.col.error"), fills: true},
 	}
 	cells, causes := make([][]cell, len(rows)), d.buildCauses()
 	for i, r := range rows {
@@ -160,12 +163,12 @@ func (d *Diagnose) renderMembers(w int) []string {
 			state.text += " " + s.T.Glyph(theme.Leader)
 		}
 		name := cmp.Or(r.node, text.Clean(r.name)) // A member may be of no known node.
-		cells[i] = []cell{{text: name}, state, revision, causes.describeData(r.node), {text.Cut(causes.findLastError(r), w*3/10), theme.Command}}
+		cells[i] = []cell{{text: name}, state, revision, causes.describeData(r.node), {causes.findLastError(r), theme.Command}}
 	}
 	if !slices.ContainsFunc(cells, func(row []cell) bool { return row[4].text != "" }) {
 		cols = cols[:4]
 	}
-	return renderTable(s.T, zone.Member, cols, cells, d.at, w)
+	return renderTable(s.T, zone.Member, cols, cells, d.findCursor(rows), w)
 }
 
 // buildTimeline returns what the services and logs of the last diagnosis say about the past.
@@ -200,7 +203,7 @@ func (d *Diagnose) asOf(at time.Time, err error) msg.Msg {
 	case err != nil:
 		return msg.M("ui.table.failed", "age", d.s.P.Ago(age), "error", err.Error())
 	case age > 2*refreshEvery:
-		return msg.M("ui.table.old", "age", d.s.P.Ago(age))
+		return msg.M("ui.dash.diagnosed", "age", d.s.P.Ago(age))
 	}
 	return msg.Msg{}
 }

@@ -48,8 +48,9 @@ type Execute struct {
 	liveAt   time.Time
 	liveErr  error
 	liveBusy bool
-	liveOld  bool                 // a step has ended since the table was made
-	reached  map[string]time.Time // when each host answered last
+	// endedSteps counts the ends of steps and of the run, and liveSteps is that count when live was asked for.
+	endedSteps, liveSteps int
+	reached               map[string]time.Time // when each host answered last
 }
 
 type (
@@ -64,6 +65,7 @@ type (
 		result  engine.Result
 	}
 	statusSeen struct {
+		steps int
 		facts etcdops.Facts
 		err   error
 	}
@@ -157,8 +159,7 @@ func (e *Execute) Update(m tea.Msg) tea.Cmd {
 			return e.take(m)
 		}
 	case Tick:
-		if e.s.Top() == Screen(e) && (e.liveOld || e.s.Now().Sub(e.liveAt) >= statusEvery) {
-			e.liveOld = e.liveBusy
+		if e.s.Top() == Screen(e) && (e.liveSteps != e.endedSteps || e.s.Now().Sub(e.liveAt) >= statusEvery) {
 			return e.status()
 		}
 	case statusSeen:
@@ -183,14 +184,13 @@ func (e *Execute) Update(m tea.Msg) tea.Cmd {
 }
 
 func (e *Execute) recordStatus(m statusSeen) tea.Cmd {
-	e.liveBusy, e.liveErr = false, m.err
+	e.liveBusy, e.liveErr, e.liveSteps = false, m.err, m.steps
 	if m.err == nil {
 		e.live, e.liveAt = m.facts, e.s.Now()
 		e.s.seen.record(m.facts, e.s.Now())
 		e.reach(m.facts)
 	}
-	if e.liveOld && e.s.Top() == Screen(e) {
-		e.liveOld = false
+	if e.liveSteps != e.endedSteps && e.s.Top() == Screen(e) {
 		return e.status()
 	}
 	return nil
@@ -201,9 +201,10 @@ func (e *Execute) status() tea.Cmd {
 		return nil
 	}
 	e.liveBusy = true
+	steps := e.endedSteps
 	return e.s.Do(func(ctx context.Context) tea.Msg {
 		f, err := e.s.Back.Status(ctx)
-		return statusSeen{facts: f, err: err}
+		return statusSeen{steps: steps, facts: f, err: err}
 	})
 }
 
@@ -216,7 +217,7 @@ func (e *Execute) take(m fed) tea.Cmd {
 		}
 		switch ev.Type {
 		case engine.StepDone, engine.StepSkipped, engine.StepFailed:
-			e.liveOld = true // the table must not tell of before the step
+			e.endedSteps++ // the table must not tell of before the step
 		case engine.Warning:
 			e.s.Flash(ev.Text)
 		default:
@@ -256,6 +257,7 @@ func (e *Execute) turnTo(node string) {
 
 func (e *Execute) end(r engine.Result) tea.Cmd {
 	e.progress.ended, e.progress.result = true, r
+	e.endedSteps++
 	e.s.Running, e.s.Paused, e.s.Stopping, e.s.Run = false, false, false, nil
 	e.s.closeRunSheets()
 	e.s.Flash(msg.Msg{}) // it told of a run that goes on

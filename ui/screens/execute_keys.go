@@ -17,8 +17,8 @@ func (e *Execute) Keys() keys.Map {
 		if e.progress.result.Outcome == engine.OutcomeDone {
 			enter = "ui.key.toreport"
 		}
-		m = keys.Map{{Action: keys.Enter, Help: enter, Foot: true}, {Action: keys.Again, Help: "ui.key.todiagnose", Foot: true},
-			{Action: keys.Evidence, Help: "ui.key.steps", Foot: true}}
+		m = keys.Map{{Action: keys.Enter, Help: enter, Foot: true}, {Action: keys.Back, Help: "ui.key.todiagnose", Foot: true},
+			{Action: keys.Evidence, Help: "ui.key.details", Foot: true}}
 	} else {
 		pause := "ui.key.pause"
 		if e.progress.paused || e.pausing() {
@@ -32,7 +32,7 @@ func (e *Execute) Keys() keys.Map {
 	}
 	m = append(m, keys.Binding{Action: keys.Zoom, Help: zoom, Foot: true}, keys.Binding{Action: keys.NextPane, Help: "ui.key.pane", Foot: true})
 	if !e.progress.ended {
-		m = append(m, keys.Binding{Action: keys.Evidence, Help: "ui.key.steps", Foot: true},
+		m = append(m, keys.Binding{Action: keys.Evidence, Help: "ui.key.details", Foot: true},
 			keys.Binding{Action: keys.Stop, Help: "ui.key.stop", Foot: true}, keys.Binding{Action: keys.Abort, Help: "ui.key.abort"})
 	}
 	raw := "ui.run.key.raw"
@@ -143,8 +143,6 @@ func (e *Execute) pressMore(a keys.Action) tea.Cmd {
 		if i := max(0, e.progress.stage()); i < len(e.progress.plan.Stages) {
 			e.s.Open(explainStage(e.s.paint(), e.progress.plan.Stages[i]))
 		}
-	case keys.Again:
-		return e.lookAgain()
 	case keys.Back:
 		return e.back()
 	case keys.Enter:
@@ -215,7 +213,7 @@ func (e *Execute) askStop() overlay.Overlay {
 			e.s.StopRun()
 			return nil
 		}},
-	}).Else(goOn)
+	}).Else(goOn).Lead(e.renderState)
 }
 
 // askAbort asks twice: an abort leaves outcomes unknown.
@@ -228,7 +226,7 @@ func (e *Execute) askAbort() overlay.Overlay {
 			e.s.Flash(msg.M("ui.abort.aborting"))
 			return nil
 		}},
-	}).Else(goOn)
+	}).Else(goOn).Lead(e.renderState)
 	return overlay.NewMenu(e.s.Kit, msg.M("ui.abort.title"), msg.M("ui.abort.text"), []overlay.Item{
 		{Label: msg.M("ui.abort.no"), Do: goOn},
 		{Label: msg.M("ui.abort.stop"), Note: msg.M("ui.stop.note"), Do: func() tea.Cmd {
@@ -239,7 +237,7 @@ func (e *Execute) askAbort() overlay.Overlay {
 			e.s.OpenForRun(again)
 			return nil
 		}},
-	}).Else(goOn)
+	}).Else(goOn).Lead(e.renderState)
 }
 
 // Typing implements Typist: the search in a pane.

@@ -6,10 +6,11 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/ui/logpane"
+	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
-// pane is a node's output in two forms: raw, and filtered of the info lines of etcd and its tools. Each has a scrollback
+// pane is a node's output in two forms: raw, and filtered of info lines and with JSON summarized. Each has a scrollback
 // of its own, so that a flood of info lines cannot push the commands out of the filtered one.
 type pane struct {
 	node          string
@@ -62,6 +63,9 @@ func (p *pane) add(lines []engine.OutputLine) {
 				p.hidden++
 				continue
 			}
+		} else if summary, found := text.SummarizeJSON(line.Text); found && line.Kind != engine.LineCommand {
+			line.Text = summary
+			p.hidden++
 		}
 		kept = append(kept, line)
 	}

@@ -148,7 +148,7 @@ func TestLogHidesOnlyInfoLines(t *testing.T) {
 	}
 	for line, want := range kept {
 		v.panes[0].add([]engine.OutputLine{{Kind: engine.LineOut, Text: line}})
-		checkShown(t, v.render(118, 46), true, want, "5 info lines hidden")
+		checkShown(t, v.render(118, 46), true, want, "5 lines hidden")
 	}
 	checkShown(t, v.render(118, 46), false, "noise")
 	v.raw = true

@@ -66,7 +66,7 @@ func (e *Execute) head(w int) []string {
 	case e.reporting:
 		return s.paint().Paragraph(theme.Accent, msg.M("ui.execute.proving"), w, 2)
 	case e.progress.stopped():
-		return e.progress.renderFailure(s.paint(), w)
+		return append(e.renderState(w), e.progress.renderFailure(s.paint(), w)...)
 	case e.summary != nil:
 		view := reportView{Painter: s.paint(), report: *e.summary}
 		return append(view.renderResult(w), view.renderPending(w)...)

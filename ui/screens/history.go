@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/internal/view/runhistory"
 	"github.com/novatui/novatui/report"
 	"github.com/novatui/novatui/ui/internal/launch"
+	"github.com/novatui/novatui/ui/internal/rowquery"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
@@ -28,6 +29,7 @@ const historyPage = 10
 
 // historyTab lists the runs of the cluster, and leads to their reports, resumes and rollbacks.
 type historyTab struct {
+	*rowquery.Query[runhistory.Run]
 	s       *Session
 	source  runhistory.Source
 	actions runActions
@@ -47,7 +49,7 @@ type runsListed struct {
 
 // NewHistory returns the History screen. The session's backend must be a runhistory.Source.
 func NewHistory(s *Session) Screen {
-	h := &historyTab{s: s, source: s.features().History}
+	h := &historyTab{Query: newRunQuery(s), s: s, source: s.features().History}
 	h.actions = runActions{s: s, owner: h}
 	return h
 }
@@ -82,8 +84,8 @@ func (h *historyTab) Update(m tea.Msg) tea.Cmd {
 			return h.load(true)
 		}
 	case zone.Target:
-		if m.Index < len(h.list.Runs) {
-			h.selectedID = h.list.Runs[m.Index].ID
+		if m.Index < len(h.listShown()) {
+			h.selectedID = h.listShown()[m.Index].ID
 		}
 	case runResumed, watching:
 		if !opened && h.s.Top() == Screen(h) { // A refusal shows that the list is out of date.
@@ -108,8 +110,10 @@ func (h *historyTab) refresh() tea.Cmd {
 	return h.load(true)
 }
 
+func (h *historyTab) listShown() []runhistory.Run { return h.SelectRows(h.list.Runs) }
+
 func (h *historyTab) findSelected() int {
-	return max(0, slices.IndexFunc(h.list.Runs, func(r runhistory.Run) bool { return r.ID == h.selectedID }))
+	return max(0, slices.IndexFunc(h.listShown(), func(r runhistory.Run) bool { return r.ID == h.selectedID }))
 }
 
 func (h *historyTab) Keys() keys.Map {
@@ -117,17 +121,18 @@ func (h *historyTab) Keys() keys.Map {
 		return keys.Map{{Action: keys.Back, Quiet: true}, {Action: keys.Pick, Quiet: true}}
 	}
 	var m keys.Map
-	if len(h.list.Runs) > 0 {
-		for _, action := range h.list.ListActions(h.list.Runs[h.findSelected()]) {
+	if len(h.listShown()) > 0 {
+		for _, action := range h.list.ListActions(h.listShown()[h.findSelected()]) {
 			m = append(m, bindAction(action))
 		}
 		m = append(m, keys.Binding{Action: keys.Evidence, Help: "ui.key.details", Foot: true},
-			keys.Binding{Action: keys.Down, Help: "ui.history.key.select", Foot: len(h.list.Runs) > 1})
-		for _, action := range []keys.Action{keys.Up, keys.PageUp, keys.PageDown, keys.Home, keys.End} {
-			m = append(m, keys.Binding{Action: action, Quiet: true})
-		}
+			keys.Binding{Action: keys.Down, Help: "ui.history.key.select", Foot: len(h.listShown()) > 1})
+		m = slices.Concat(m, keys.Movement, keys.Map{{Action: keys.Enter, Help: "ui.key.details"}})
 	}
-	return append(m, keys.Binding{Action: keys.Again, Help: "ui.history.key.refresh", Foot: true},
+	if len(h.list.Runs) > 0 {
+		m = append(m, rowquery.Bindings...)
+	}
+	return append(m, keys.Binding{Action: keys.Again, Help: "ui.key.lookagain", Foot: true},
 		keys.Binding{Action: keys.Back, Help: "ui.key.back", Foot: true})
 }
 
@@ -135,22 +140,23 @@ func (h *historyTab) Press(p keys.Press) tea.Cmd {
 	switch {
 	case h.actions.resuming != "":
 		h.s.Flash(msg.M("ui.history.resuming"))
+	case h.HandleAction(p.Action):
 	case p.Action == keys.Back:
 		h.s.Pop()
 	case p.Action == keys.Again && !h.loading:
 		return h.load(true)
-	case len(h.list.Runs) > 0:
+	case len(h.listShown()) > 0:
 		return h.pressOnList(p.Action)
 	}
 	return nil
 }
 
 func (h *historyTab) pressOnList(key keys.Action) tea.Cmd {
-	n, at := len(h.list.Runs), h.findSelected()
-	moves := map[keys.Action]int{keys.Up: -1, keys.Down: 1, keys.PageUp: -historyPage, keys.PageDown: historyPage, keys.Home: -n, keys.End: n}
-	run := h.list.Runs[max(0, min(n-1, at+moves[key]))]
+	runs := h.listShown()
+	at, _ := keys.MoveCursor(key, h.findSelected(), len(runs), historyPage)
+	run := runs[at]
 	h.selectedID = run.ID
-	if key == keys.Evidence {
+	if key == keys.Evidence || key == keys.Enter && !slices.Contains(h.list.ListActions(run), runhistory.ShowReport) {
 		h.s.Open(overlay.NewViewer(h.s.Kit, msg.M("ui.history.run", "run", run.ID), h.buildDetails().renderAll))
 		return nil
 	}
@@ -227,7 +233,7 @@ func (r *storedReport) Update(m tea.Msg) tea.Cmd {
 }
 
 func (r *storedReport) Keys() keys.Map {
-	inherited := slices.DeleteFunc(r.Report.Keys(), func(b keys.Binding) bool { return b.Action == keys.Again || b.Action == keys.Back })
+	inherited := slices.DeleteFunc(r.Report.Keys(), func(b keys.Binding) bool { return b.Action == keys.Back })
 	return append(keys.Map{{Action: keys.Back, Help: "ui.key.back", Foot: true}}, inherited...)
 }
 

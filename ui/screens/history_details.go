@@ -39,7 +39,7 @@ type runDetails struct {
 }
 
 func (h *historyTab) buildDetails() runDetails {
-	return runDetails{Painter: h.s.paint(), now: h.s.Now(), list: h.list, run: h.list.Runs[h.findSelected()]}
+	return runDetails{Painter: h.s.paint(), now: h.s.Now(), list: h.list, run: h.listShown()[h.findSelected()]}
 }
 
 // renderAll returns everything, in lines of at most w cells.

@@ -6,8 +6,11 @@ import (
 	"strings"
 	"time"
 
+	"github.com/charmbracelet/x/ansi"
+
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/view/runhistory"
+	"github.com/novatui/novatui/ui/internal/rowquery"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/text"
@@ -27,7 +30,7 @@ const (
 
 func (h *historyTab) Lines(w, height int) []string {
 	t, inner := h.s.T, w-widget.PanelFrame
-	if len(h.list.Runs) == 0 {
+	if len(h.listShown()) == 0 {
 		return h.buildEmpty(inner).Render(t, w, height)
 	}
 	details := h.buildDetails()
@@ -37,14 +40,16 @@ func (h *historyTab) Lines(w, height int) []string {
 	}
 	warnings := len(h.renderUnasked(inner))
 	// The height does not depend on the selected run, so that the panels stay in place.
-	top := min(height, len(h.list.Runs)+3+warnings, max(minListHeight+warnings, height*2/5))
+	top := min(height, len(h.listShown())+3+warnings, max(minListHeight+warnings, height*2/5))
 	return append(h.buildList(inner, top-2).Render(t, w, top), details.buildPanel(h.describePending(), inner, height-top-2).Render(t, w, height-top)...)
 }
 
 func (h *historyTab) buildEmpty(w int) widget.Panel {
 	p := h.s.paint()
-	panel := widget.Panel{Title: p.P.T("ui.history.title"), Note: h.formatState(), Focused: true}
-	if h.list.NodesAsked {
+	panel := widget.Panel{Title: p.P.T("ui.history.title") + h.FormatQuery(p.Kit), Note: h.formatState(), Focused: true}
+	if len(h.list.Runs) > 0 {
+		panel.Lines = []string{p.P.T("ui.snapshots.no-match")}
+	} else if h.list.NodesAsked {
 		panel.Lines = slices.Concat(p.WrapText(theme.Strong, p.P.T("ui.history.empty"), w), h.renderUnasked(w),
 			p.WrapText(theme.Dim, p.P.T("ui.history.empty.scope"), w), []string{""},
 			renderFacts(p, []fact{{"ui.history.fact.files", text.Clean(h.list.Dir), theme.Command}}, w))
@@ -104,9 +109,25 @@ var historyColumns = []historyColumn{
 	{title: "cmd.runs.col.outcome", ofUnreadable: true, format: formatOutcome},
 }
 
+// newRunQuery returns the filter and the orders of the list, which begins with the newest run.
+func newRunQuery(s *Session) *rowquery.Query[runhistory.Run] {
+	outcome := func(r runhistory.Run) string { return ansi.Strip(formatOutcome(s.paint(), r, s.Now())) }
+	return rowquery.New(
+		func(r runhistory.Run) string {
+			cells := []string{r.ID}
+			for _, c := range historyColumns {
+				cells = append(cells, c.format(s.paint(), r, s.Now()))
+			}
+			return strings.Join(cells, " ")
+		},
+		rowquery.By("cmd.runs.col.title", func(r runhistory.Run) string { return s.P.S(r.Title) }),
+		rowquery.By("ui.history.col.user", func(r runhistory.Run) string { return formatUser(s.P, r) }),
+		rowquery.By("cmd.runs.col.outcome", outcome))
+}
+
 // buildList returns the table in height lines of w cells, scrolled to the selected run.
 func (h *historyTab) buildList(w, height int) widget.Panel {
-	p, runs, selected := h.s.paint(), h.list.Runs, h.findSelected()
+	p, runs, selected := h.s.paint(), h.listShown(), h.findSelected()
 	rows := make([][]string, 1+len(runs))
 	for _, column := range historyColumns {
 		rows[0] = append(rows[0], p.P.T(column.title))
@@ -126,7 +147,7 @@ func (h *historyTab) buildList(w, height int) widget.Panel {
 		lines = append(lines, widget.ListRow(p.T, zone.Target{Kind: zone.Row, Index: i}, i == selected, joinHistoryCells(rows[i+1], widths), w))
 	}
 	title := p.P.T("ui.history.title.position", "at", selected+1, "of", len(runs))
-	return widget.Panel{Title: title, Note: h.formatState(), Lines: lines, Focused: true}
+	return widget.Panel{Title: title + h.FormatQuery(p.Kit), Note: h.formatState(), Lines: lines, Focused: true}
 }
 
 // fitHistoryColumns returns the widths of the columns within w cells. A dropped column has none; the details have its value.

@@ -75,15 +75,43 @@ func cutBlock(p widget.Painter, b block, h int) []string {
 // dropOptional removes, from the last on, the blocks that stand whole or not at all, until the rest fits h lines.
 func dropOptional(h int, blocks []block) []block {
 	for i := len(blocks) - 1; i >= 0; i-- {
-		total := -1
-		for _, b := range blocks {
-			total += len(b.lines) + min(1, len(b.lines))
-		}
-		if blocks[i].whole && total > h {
+		if blocks[i].whole && measureBlocks(blocks) > h {
 			blocks = slices.Delete(blocks, i, i+1)
 		}
 	}
 	return blocks
+}
+
+// measureBlocks returns the height of blocks with the blank lines between them.
+func measureBlocks(blocks []block) int {
+	total := -1
+	for _, b := range blocks {
+		total += len(b.lines) + min(1, len(b.lines))
+	}
+	return total
+}
+
+// wrapHanging is wrapStyled with an indent before what goes on.
+func wrapHanging(line string, w int) []string {
+	const indent = 4
+	if text.Width(line) <= w || w <= 2*indent {
+		return []string{text.Cut(line, w)}
+	}
+	lines := wrapStyled(line, w-indent)
+	return append(lines[:1:1], widget.Indent(lines[1:], indent)...)
+}
+
+// wrapToFit returns lines within w cells. It wraps the long ones while that keeps within h lines, and cuts the rest.
+func wrapToFit(lines []string, w, h int) []string {
+	var out []string
+	for i, line := range lines {
+		wrapped := wrapHanging(line, w)
+		if rows := max(1, h-len(out)-(len(lines)-i-1)); len(wrapped) > rows {
+			wrapped = append(wrapped[:rows-1], text.More(wrapped[rows-1], w))
+		}
+		out = append(out, wrapped...)
+	}
+	return out
 }
 
 // paint returns what renders text in the session's language and theme.

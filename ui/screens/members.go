@@ -148,7 +148,7 @@ var memberColumns = []memberColumn{
 	{column: column{title: "ui.col.node"}, format: func(_ widget.Painter, r member) cell { return cell{text: cmp.Or(r.node, "–")} }},
 	{column: column{title: "ui.col.member", drop: 4}, format: func(_ widget.Painter, r member) cell { return cell{text: text.Clean(r.name)} }},
 	{column: column{title: "ui.col.state", min: 15}, format: formatStateCell},
-	{column: column{title: "ui.col.leader", mid: true}, format: func(p widget.Painter, r member) cell {
+	{column: column{title: "ui.col.leader", mid: true, drop: 1}, format: func(p widget.Painter, r member) cell {
 		if !r.leader {
 			return cell{token: theme.Accent}
 		}

@@ -116,7 +116,7 @@ func (s *Session) showTables(node string) tea.Cmd {
 // Handle takes the messages of what was opened on a node.
 func (s *Session) Handle(m tea.Msg) tea.Cmd {
 	switch m := m.(type) {
-	case Tick, *polled:
+	case Tick, *polled, objectsDeleted, watchEnded:
 		return s.handlePolls(m)
 	case Started, runResumed:
 		s.starting = false

@@ -79,16 +79,27 @@ func (s *Session) polls() *polling {
 	return s.polling
 }
 
-// handlePolls polls on every tick, and records the responses. Each member is polled by itself, so that one that hangs
-// delays no other. A run polls for itself.
+// handlePolls polls on every tick, and records the responses.
 func (s *Session) handlePolls(m tea.Msg) tea.Cmd {
-	if m, ok := m.(*polled); ok {
+	switch m := m.(type) {
+	case Tick:
+		return tea.Batch(s.pollMembers(), s.watchDeletions())
+	case *polled:
 		delete(m.from.inFlight, m.key)
 		m.urgent = m.record()
-		return nil
+	case objectsDeleted:
+		m.watch.confirmed = true
+		s.polls().RecordDeletions(s.Now(), m.ids)
+	case watchEnded:
+		m.watch.err, m.watch.endedAt = m.err, s.Now()
 	}
+	return nil
+}
+
+// pollMembers polls each member by itself, so that one that hangs delays no other. A run polls for itself.
+func (s *Session) pollMembers() tea.Cmd {
 	source := s.features().Monitor
-	if _, tick := m.(Tick); !tick || source == nil || !s.HaveFacts || s.Running || s.Graded() {
+	if source == nil || !s.HaveFacts || s.Running || s.Graded() {
 		return nil
 	}
 	p, at := s.polls(), s.Now()

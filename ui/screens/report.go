@@ -81,13 +81,12 @@ func (r *Report) Keys() keys.Map {
 		m = keys.Map{{Action: keys.Enter, Help: "ui.key.starttodo", Foot: true}, {Action: keys.NextPane, Help: "ui.key.nexttodo", Foot: len(r.startable()) > 1}}
 	}
 	return append(m,
-		keys.Binding{Action: keys.Evidence, Help: "ui.key.proofs", Foot: true},
+		keys.Binding{Action: keys.Guards, Help: "ui.key.guards", Foot: true},
 		keys.Binding{Action: keys.Down, Help: "ui.key.scroll", Foot: true},
-		keys.Binding{Action: keys.Again, Help: "ui.key.todiagnose", Foot: true},
+		keys.Binding{Action: keys.Back, Help: "ui.key.todiagnose", Foot: true},
 		keys.Binding{Action: keys.Quit, Help: "ui.key.quit", Foot: true},
-		keys.Binding{Action: keys.Runbook, Help: "ui.key.markdown"},
+		keys.Binding{Action: keys.Evidence, Help: "ui.key.details"},
 		keys.Binding{Action: keys.Copy, Help: "ui.key.copyreport"},
-		keys.Binding{Action: keys.Back, Help: "ui.key.todiagnose"},
 		keys.Binding{Action: keys.Up, Quiet: true}, keys.Binding{Action: keys.PageUp, Quiet: true},
 		keys.Binding{Action: keys.PageDown, Quiet: true}, keys.Binding{Action: keys.Home, Quiet: true},
 		keys.Binding{Action: keys.End, Quiet: true},
@@ -118,13 +117,13 @@ func (r *Report) Press(p keys.Press) tea.Cmd {
 			return r.s.Push(NewGrade(r.s))
 		}
 		return r.start()
-	case keys.Evidence:
+	case keys.Guards:
 		r.s.Open(overlay.NewViewer(r.s.Kit, msg.M("ui.report.proofs"), reportView{Painter: r.s.paint(), report: r.report}.renderEvidence))
-	case keys.Runbook:
+	case keys.Evidence:
 		r.s.Open(overlay.NewViewer(r.s.Kit, msg.M("ui.report.file"), r.markdown))
 	case keys.Copy:
 		return overlay.Copied(r.report.Markdown)
-	case keys.Again, keys.Back:
+	case keys.Back:
 		r.s.BackTo(StepDiagnose)
 		return r.s.Collect()
 	}

@@ -126,12 +126,12 @@ func (r *Review) Keys() keys.Map {
 	return append(keys.Map{
 		{Action: keys.Enter, Help: enter, Foot: true},
 		{Action: keys.Toggle, Help: "ui.key.expand", Foot: true},
-		{Action: keys.Evidence, Help: "ui.key.commands", Foot: true},
+		{Action: keys.Commands, Help: "ui.key.commands", Foot: true},
 		{Action: keys.Guards, Help: "ui.key.guards"},
-		{Action: keys.SavePlan, Help: "ui.key.saveplan"},
+		{Action: keys.SavePane, Help: "ui.key.saveplan"},
 		{Action: keys.Back, Help: "ui.key.back", Foot: true},
-		{Action: keys.Runbook, Help: "ui.key.runbook-stage"},
-		{Action: keys.Again, Help: "ui.key.replan"},
+		{Action: keys.Evidence, Help: "ui.key.details"}, {Action: keys.Runbook, Help: "ui.key.runbook-stage"},
+		{Action: keys.Again, Help: "ui.key.lookagain"},
 		{Action: keys.Pick, Help: "ui.key.pickstage"},
 		{Action: keys.Copy, Help: "ui.key.copycommands"},
 		{Action: keys.Up, Quiet: true}, {Action: keys.Down, Quiet: true}, {Action: keys.NextPane, Quiet: true},
@@ -180,17 +180,17 @@ func (r *Review) Press(p keys.Press) tea.Cmd {
 
 func (r *Review) pressMore(a keys.Action) tea.Cmd {
 	switch a {
-	case keys.Evidence:
+	case keys.Commands:
 		v := overlay.NewViewer(r.s.Kit, msg.M("ui.review.commands"), func(w int) []string { return renderExactCommands(r.s.paint(), r.plan, w) })
 		v.Plain = func() string { return script(r.plan) }
 		r.s.Open(v)
 	case keys.Guards:
 		r.s.OpenChecks(r.plan)
-	case keys.Runbook:
+	case keys.Runbook, keys.Evidence:
 		if r.at < len(r.plan.Stages) {
 			r.s.Open(explainStage(r.s.paint(), r.plan.Stages[r.at]))
 		}
-	case keys.SavePlan:
+	case keys.SavePane:
 		plan := r.plan
 		name := fmt.Sprintf("plan-%s-%s.json", plan.Procedure, plan.Tag)
 		return r.s.Save(name, func() ([]byte, error) { return engine.EncodePlan(plan) })

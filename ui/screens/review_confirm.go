@@ -37,7 +37,10 @@ func (v planView) renderConfirmation(w int) []string {
 // renderBriefConfirmation returns what stands below renderUncut, which has the loss: what starts, and why a rollback
 // is limited.
 func (v planView) renderBriefConfirmation(w int) []string {
-	lines := v.Wrap(theme.Strong, msg.M("ui.plan.confirm.action", "title", v.Plan.Title), w)
+	var lines []string
+	if !v.Plan.Destroys() { // One key starts it.
+		lines = v.Wrap(theme.Strong, v.Plan.Title, w)
+	}
 	if at := v.Plan.NoReturnAt(); at > 0 {
 		limit := msg.M("ui.plan.confirm.from-step", "at", at, "costs", v.Plan.NoReturnCosts, "why", v.Plan.NoReturn)
 		lines = append(lines, v.Wrap(theme.Warn, limit, w)...)

@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/ui/internal/planterms"
 	"github.com/novatui/novatui/ui/internal/widget"
+	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows"
@@ -156,7 +157,7 @@ func (v planView) buildPreflightTile() tile {
 	case v.IsRefused():
 		t.detail = v.Say(theme.Bad, "ui.plan.preflight.blocked")
 	case !slices.ContainsFunc(v.Plan.Guards, engine.Finding.Stops):
-		t.detail = v.Say(theme.Dim, "ui.plan.preflight.details")
+		t.detail = v.FormatKey(keys.Guards, "ui.key.guards")
 	case planterms.NeedsOnlyConfirmation(v.Plan.Guards):
 		t.detail = v.Say(theme.Warn, "ui.plan.preflight.confirm")
 	default:

@@ -26,7 +26,7 @@ func (r *Review) listAuditKeys() keys.Map {
 	if _, restores := workflows.LostSince(r.plan); !restores || r.s.features().Auditor == nil {
 		return nil
 	}
-	return keys.Map{{Action: keys.Who, Help: "ui.plan.key.who", Foot: true}}
+	return keys.Map{{Action: keys.Who, Help: "ui.snapshots.key.who", Foot: true}}
 }
 
 // searchAuditLogs runs only on a key, because it can read gigabytes on the nodes.

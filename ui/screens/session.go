@@ -73,6 +73,9 @@ type Typist interface {
 	Paste(s string)
 }
 
+// Waiter is a screen that sometimes waits for its content. The keys that it does not offer then are kept for it.
+type Waiter interface{ IsWaiting() bool }
+
 // Session is what all screens share. It belongs to the program's Update.
 type Session struct {
 	overlay.Kit
@@ -130,6 +133,8 @@ type Session struct {
 	seen       sightings
 	// polling is nil until it is first used.
 	polling *polling
+	// deletions is nil while no member is watched.
+	deletions *deletionWatch
 
 	flash flash
 	stack []Screen

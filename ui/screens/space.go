@@ -11,20 +11,55 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/dashboard"
+	"github.com/novatui/novatui/ui/internal/rowquery"
+	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
+	"github.com/novatui/novatui/ui/overlay"
 )
 
 // space shows what fills the database, and leads to a defragmentation.
 type space struct {
+	*rowquery.Query[dashboard.RankedRow]
 	s        *Session
 	planning bool
+	// focus is a ranking, and at a row of it.
+	focus, at int
 }
 
 // defragPlanned is the plan that the Space screen has asked for.
 type defragPlanned struct{ planned }
 
 // NewSpace returns the Space screen.
-func NewSpace(s *Session) Screen { return &space{s: s} }
+func NewSpace(s *Session) Screen {
+	name := func(r dashboard.RankedRow) string { return r.Name }
+	return &space{s: s, Query: rowquery.New(name,
+		rowquery.By("ui.col.name", name), rowquery.By("ui.col.objects", func(r dashboard.RankedRow) int64 { return -r.Objects }))}
+}
+
+// listRankings returns the rows that are shown, and the position of the cursor in the focused ranking.
+func (p *space) listRankings() ([]dashboard.Ranking, int) {
+	rankings := dashboard.ListRankings(p.s.polls().usage)
+	for i := range rankings {
+		rankings[i].Rows = p.SelectRows(rankings[i].Rows)
+	}
+	return rankings, max(0, min(p.at, len(rankings[p.focus].Rows)-1))
+}
+
+func (p *space) pressOnRankings(a keys.Action) {
+	const page = 10
+	rankings, at := p.listRankings()
+	rows := rankings[p.focus].Rows
+	switch p.at, _ = keys.MoveCursor(a, at, len(rows), page); {
+	case a == keys.NextPane, a == keys.Right:
+		p.focus, p.at = (p.focus+1)%len(rankings), 0
+	case a == keys.PrevPane, a == keys.Left:
+		p.focus, p.at = (p.focus+len(rankings)-1)%len(rankings), 0
+	case (a == keys.Enter || a == keys.Evidence) && len(rows) > 0:
+		p.s.Open(overlay.NewViewer(p.s.Kit, msg.Raw(rows[at].Name), func(w int) []string {
+			return dashboard.Renderer{Painter: p.s.paint()}.RenderRankedRow(rows[at], w)
+		}))
+	}
+}
 
 func (*space) Step() Step     { return StepChoose }
 func (*space) About() msg.Msg { return msg.M("ui.space.about") }
@@ -67,6 +102,9 @@ func (p *space) Update(m tea.Msg) tea.Cmd {
 		if onTop {
 			return p.Init()
 		}
+	case zone.Target:
+		rankings, _ := p.listRankings()
+		p.focus, p.at = max(0, slices.IndexFunc(rankings, func(r dashboard.Ranking) bool { return r.Title == m.Name })), m.Index
 	case defragPlanned:
 		if p.planning = false; !onTop {
 			return nil
@@ -81,10 +119,13 @@ func (p *space) Update(m tea.Msg) tea.Cmd {
 }
 
 func (p *space) Keys() keys.Map {
-	bindings := keys.Map{
-		{Action: keys.Defrag, Help: "ui.space.key.defrag", Foot: true}, {Action: keys.Again, Help: "ui.space.key.measure", Foot: true},
-		{Action: keys.Back, Help: "ui.key.back", Foot: true}, {Action: keys.Usage, Quiet: true},
-	}
+	bindings := slices.Concat(keys.Map{
+		{Action: keys.Defrag, Help: "ui.space.key.defrag", Foot: true}, {Action: keys.Enter, Help: "ui.key.details", Foot: true},
+		{Action: keys.NextPane, Help: "ui.key.pane", Foot: true},
+	}, rowquery.Bindings, keys.Movement, keys.Map{
+		{Action: keys.Again, Help: "ui.key.lookagain", Foot: true}, {Action: keys.Back, Help: "ui.key.back", Foot: true},
+		{Action: keys.PrevPane, Quiet: true}, {Action: keys.Left, Quiet: true}, {Action: keys.Right, Quiet: true}, {Action: keys.Evidence, Quiet: true},
+	})
 	if !p.s.CanChange() {
 		return bindings[1:]
 	}
@@ -92,10 +133,13 @@ func (p *space) Keys() keys.Map {
 }
 
 func (p *space) Press(press keys.Press) tea.Cmd {
+	if p.HandleAction(press.Action) {
+		return nil
+	}
 	switch press.Action {
 	case keys.Back:
 		p.s.Pop()
-	case keys.Again, keys.Usage:
+	case keys.Again:
 		return p.measure()
 	case keys.Defrag:
 		if p.planning {
@@ -104,6 +148,8 @@ func (p *space) Press(press keys.Press) tea.Cmd {
 		p.planning = true
 		request := backend.PlanRequest{Procedure: etcdops.ProcedureDefrag}
 		return p.s.Do(func(ctx context.Context) tea.Msg { return defragPlanned{requestPlan(ctx, p.s.Back, request)} })
+	default:
+		p.pressOnRankings(press.Action)
 	}
 	return nil
 }
@@ -113,7 +159,9 @@ func (p *space) Lines(w, h int) []string {
 	v := dashboard.Space{
 		Renderer: dashboard.Renderer{Painter: p.s.paint(), Now: p.s.Now()},
 		Usage:    polls.usage, UsageAt: polls.usageAt, Measuring: polls.inFlight[pollKey{kind: pollUsage}], Planning: p.planning,
+		Query: p.FormatQuery(p.s.Kit), Focus: p.focus,
 	}
+	v.Rankings, v.Selected = p.listRankings()
 	if n, ok := p.findLargest(); ok {
 		v.Largest = n
 		v.GrowthPerHour, v.GrowthKnown = polls.GrowthPerHour(n.Node)

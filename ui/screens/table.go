@@ -16,6 +16,7 @@ type column struct {
 	right bool
 	mid   bool
 	path  bool // it is shortened from the front
+	fills bool // it is the last, and gets the width that the others leave
 	min   int  // the narrowest that it starts with, so that nothing jumps
 	drop  int
 }
@@ -36,6 +37,7 @@ func renderTable(t *theme.Theme, kind zone.Kind, cols []column, rows [][]cell, c
 			widths[i] = max(widths[i], text.Width(r[i].text))
 		}
 	}
+	cols = sizeFiller(cols, widths, w-2)
 	shown := fit(cols, widths, w-2)
 	out := make([]string, 0, len(rows)+1)
 	cells := make([]string, len(shown))
@@ -59,6 +61,21 @@ func renderTable(t *theme.Theme, kind zone.Kind, cols []column, rows [][]cell, c
 		}
 	}
 	return out
+}
+
+// sizeFiller gives a column that fills its width, and returns the columns without it if not even its title fits.
+func sizeFiller(cols []column, widths []int, w int) []column {
+	last := len(cols) - 1
+	if last < 0 || !cols[last].fills {
+		return cols
+	}
+	for _, width := range widths[:last] {
+		w -= width + 2
+	}
+	if widths[last] = w; w < text.Width(cols[last].title) {
+		return cols[:last]
+	}
+	return cols
 }
 
 func align(t string, w int, c column) string {

@@ -275,3 +275,4 @@ cmd.handover.unasked: "Cannot query these nodes for runs started elsewhere: {{.n
 cmd.handover.local-only: "No node could be queried: showing only runs from this machine."
 cmd.handover.bad: "Run {{.run}} on the nodes is unusable: {{.error}}"
 cmd.handover.differ: "Run {{.run}}: ignoring the copies on {{.nodes}}, which are corrupt or have diverged."
+cmd.postrestore.when: "only needed after a restore or salvage"

@@ -15,7 +15,6 @@ ui.manual.replan-failed: "The checks could not be repeated"
 ui.manual.changed: "The checks or the steps have changed. Read them again."
 ui.manual.no-steps: "This plan has no steps."
 ui.manual.key.start: "show the commands"
-ui.manual.key.recheck: "check again"
 
 ui.manual.place: "MANUAL REPAIR"
 ui.manual.about: "Run each step on its node, in order. A step is ticked when novatui observes its effect, also while a shell or another screen is open."

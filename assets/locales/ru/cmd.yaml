@@ -287,3 +287,4 @@ cmd.handover.unasked: "Не удалось запросить операции �
 cmd.handover.local-only: "Ни один узел не ответил: показаны только операции этой машины."
 cmd.handover.bad: "Операцию {{.run}} с узлов использовать нельзя: {{.error}}"
 cmd.handover.differ: "Операция {{.run}}: копии на {{.nodes}} повреждены или разошлись и не используются."
+cmd.postrestore.when: "нужна только после restore или salvage"

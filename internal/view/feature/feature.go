@@ -4,9 +4,12 @@ package feature
 
 import (
 	"context"
+	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/drills"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/objects"
 	"github.com/novatui/novatui/internal/view/monitor"
 	"github.com/novatui/novatui/internal/view/runhistory"
 	"github.com/novatui/novatui/internal/view/snapshotview"
@@ -23,6 +26,8 @@ type Set struct {
 	HostKeys    HostKeyReplacer
 	Rereader    backend.Rereader
 	Monitor     monitor.Source
+	Deletions   DeletionWatcher
+	Probes      ProbeLister
 	LossChecker backend.LossChecker
 	Preparer    backend.Preparer
 	Stager      Stager
@@ -47,6 +52,8 @@ func Resolve(b backend.Backend) Set {
 	s.HostKeys, _ = b.(HostKeyReplacer)
 	s.Rereader, _ = b.(backend.Rereader)
 	s.Monitor, _ = b.(monitor.Source)
+	s.Deletions, _ = b.(DeletionWatcher)
+	s.Probes, _ = b.(ProbeLister)
 	s.LossChecker, _ = b.(backend.LossChecker)
 	s.Preparer, _ = b.(backend.Preparer)
 	s.Stager, _ = b.(Stager)
@@ -71,6 +78,8 @@ type Complete interface {
 	HostKeyReplacer
 	backend.Rereader
 	monitor.Source
+	DeletionWatcher
+	ProbeLister
 	backend.LossChecker
 	backend.Preparer
 	Stager
@@ -109,3 +118,13 @@ type HostKeyReplacer interface{ ReplaceHostKeys(context.Context) error }
 
 // Stager is a backend that shows what its nodes do while a plan is read.
 type Stager interface{ ListStagingEvents() []engine.Event }
+
+// DeletionWatcher is a backend that reports the objects which are deleted after the revision in n. It returns only with an error.
+type DeletionWatcher interface {
+	WatchDeletions(ctx context.Context, n etcdops.NodeFacts, report func([]objects.Object)) error
+}
+
+// ProbeLister is a backend that tells, without blocking, which nodes a diagnosis that began after since has probed.
+type ProbeLister interface {
+	ListProbedNodes(since time.Time) []etcdops.NodeFacts
+}

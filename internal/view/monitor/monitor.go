@@ -24,17 +24,9 @@ type Source interface {
 const (
 	// Step is the time between two values of a series.
 	Step = 2 * time.Second
-	// maxValues and maxEvents keep memory flat: five minutes of a series.
+	// maxValues keeps memory flat: five minutes of a series.
 	maxValues = 150
-	maxEvents = 50
 )
-
-// Event is a change that was observed.
-type Event struct {
-	At   time.Time
-	Text msg.Msg
-	Bad  bool
-}
 
 // member is what was last polled on one node.
 type member struct {
@@ -53,7 +45,8 @@ type member struct {
 type Monitor struct {
 	members map[string]*member
 	leader  string
-	events  []Event
+	// deletions are apart from the other events, so that a deleted namespace does not push those out.
+	events, deletions []Event
 	// writes are revisions per second. revision is the one at which the last value ended.
 	writes                []float64
 	revision              int64
@@ -95,7 +88,7 @@ func (m *Monitor) RecordEndpoint(node string, at time.Time, e etcdops.EndpointFa
 	}
 	if e.IsLeader() && node != m.leader {
 		if m.leader != "" {
-			m.addEvent(Event{At: at, Text: msg.M("ui.dash.event.leader", "from", m.leader, "to", node)})
+			m.addEvent(Event{At: at, Type: EventLeader, Text: msg.M("ui.dash.event.leader", "from", m.leader, "to", node)})
 		}
 		m.leader = node
 	}
@@ -105,24 +98,6 @@ func (m *Monitor) RecordEndpoint(node string, at time.Time, e etcdops.EndpointFa
 
 func isSameState(a, b etcdops.EndpointFacts) bool {
 	return a.Answers == b.Answers && a.Healthy == b.Healthy && slices.Equal(a.Alarms, b.Alarms)
-}
-
-func (m *Monitor) addEvent(e Event) { m.events = appendBounded(m.events, maxEvents, e) }
-
-func (m *Monitor) recordChanges(node string, at time.Time, before, now etcdops.EndpointFacts) {
-	switch {
-	case now.Healthy && !before.Healthy:
-		m.addEvent(Event{At: at, Text: msg.M("ui.dash.event.healthy", "node", node)})
-	case !now.Answers && before.Answers:
-		m.addEvent(Event{At: at, Text: msg.M("ui.dash.event.no-response", "node", node), Bad: true})
-	case !now.Healthy && before.Healthy:
-		m.addEvent(Event{At: at, Text: msg.M("ui.dash.event.unhealthy", "node", node), Bad: true})
-	}
-	for _, alarm := range now.Alarms {
-		if before.Answers && !slices.Contains(before.Alarms, alarm) {
-			m.addEvent(Event{At: at, Text: msg.M("ui.dash.event.alarm", "node", node, "alarm", alarm), Bad: true})
-		}
-	}
 }
 
 // recordRevision adds a value to the write rate once a step has passed. A time without responses, and the jump of a
@@ -161,6 +136,7 @@ func (m *Monitor) RecordFsyncs(node string, f Fsyncs, ok bool) {
 		switch before := n.fsyncs[last]; {
 		case f.Count < before.Count || f.Seconds < before.Seconds: // etcd has restarted.
 			n.fsyncs = nil
+			m.addEvent(Event{At: n.polledAt, Type: EventMember, Text: msg.M("ui.dash.event.restart", "node", node)})
 		case f.Count > before.Count:
 			mean = (f.Seconds - before.Seconds) / (f.Count - before.Count)
 		}
@@ -193,9 +169,6 @@ func (m *Monitor) SlowFsyncPercent(node string) (int, bool) {
 
 // WriteRate returns the revisions per second for each step, oldest first. NaN is a step without a healthy member.
 func (m *Monitor) WriteRate() []float64 { return m.writes }
-
-// Events returns the observed changes, oldest first.
-func (m *Monitor) Events() []Event { return m.events }
 
 // UpdateFacts returns the facts with the newest poll of each endpoint and API server. The hashes stay, which only a
 // diagnosis takes. A state that the polls already had before the diagnosis does not overrule it: the diagnosis knows

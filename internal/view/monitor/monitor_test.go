@@ -17,6 +17,8 @@ var (
 	noLeader = etcdops.EndpointFacts{Asked: true, Answers: true, HealthError: "etcdserver: no leader"}
 	refused  = etcdops.EndpointFacts{Asked: true, Error: "connect failed: Connection refused"}
 	timedOut = etcdops.EndpointFacts{Asked: true, Error: "no answer within 2s"}
+	frozen   = etcdops.EndpointFacts{Asked: true, Frozen: true}
+	slowRead = etcdops.EndpointFacts{Asked: true, Answers: true, LeaderID: "1"}
 	noSpace  = etcdops.EndpointFacts{Asked: true, Answers: true, Healthy: true, Alarms: []string{etcdops.AlarmNoSpace}}
 )
 
@@ -47,6 +49,8 @@ func TestEvaluate(t *testing.T) {
 		"one is down":                      {[]poll{{"b", 1, refused}}, Degraded, etcdops.ClaimWorking},
 		"two are down, the third hangs":    {[]poll{{"a", 1, healthy}, {"b", 2, refused}, {"c", 2, refused}}, QuorumLost, etcdops.ClaimFailing},
 		"two ports closed, a read passes":  {[]poll{{"b", 1, refused}, {"c", 1, refused}, {"a", 2, healthy}}, Degraded, etcdops.ClaimWorking},
+		"two are frozen":                   {[]poll{{"a", 1, healthy}, {"b", 2, frozen}, {"c", 2, frozen}}, QuorumLost, etcdops.ClaimFailing},
+		"the leader freezes":               {[]poll{{"a", 1, frozen}, {"b", 1, slowRead}, {"c", 1, slowRead}}, Unknown, etcdops.ClaimUnknown},
 		"no leader anywhere":               {[]poll{{"a", 1, noLeader}, {"b", 1, noLeader}, {"c", 1, timedOut}}, QuorumLost, etcdops.ClaimFailing},
 		"two unseen could have quorum":     {[]poll{{"a", 1, noLeader}, {"b", 1, timedOut}, {"c", 1, timedOut}}, Unknown, etcdops.ClaimUnknown},
 		"the operator's network has gone":  {[]poll{{"a", 1, timedOut}, {"b", 1, timedOut}, {"c", 1, timedOut}}, Unknown, etcdops.ClaimUnknown},
@@ -129,6 +133,9 @@ func TestFsyncs(t *testing.T) {
 	m.RecordFsyncs("a", Fsyncs{Count: 3, Fast: 3, Seconds: 0.01}, true)
 	if _, slow := m.SlowFsyncPercent("a"); slow || !math.IsNaN(m.FsyncLatency("a")[2]) {
 		t.Errorf("a restart counts as latency: %v", m.FsyncLatency("a"))
+	}
+	if events := m.Events(); len(events) != 1 || events[0].Text.ID != "ui.dash.event.restart" {
+		t.Errorf("the events are %+v", events)
 	}
 }
 

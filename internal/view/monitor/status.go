@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/majority"
 )
 
 // State is the one word for a cluster.
@@ -24,6 +25,7 @@ const (
 )
 
 // Status is the state of a cluster now: that of its last diagnosis, unless a poll has since seen a member fail.
+// All parts of a screen are drawn from it, so that they cannot disagree.
 type Status struct {
 	State  State
 	Quorum etcdops.Quorum
@@ -39,6 +41,13 @@ type Status struct {
 	At time.Time
 	// Outdated means that a poll contradicts the diagnosis, which should be repeated.
 	Outdated bool
+	// Superseded means that quorum has gone or returned since the diagnosis, whose causes and advice no longer hold.
+	Superseded bool
+	// Facts and Members are those of the diagnosis, as the polls have changed them.
+	Facts   etcdops.Facts
+	Members []etcdops.MemberVerdict
+	// Unresponsive counts the voters that were asked for their status and did not return it.
+	Unresponsive int
 }
 
 // writeSilence is how long a working Kubernetes writes nothing at most: its components renew their leases every ten
@@ -74,8 +83,42 @@ func (m *Monitor) Evaluate(f etcdops.Facts, v etcdops.Verdict, diagnosedAt time.
 		s.State = WritesBlocked
 	}
 	s.KubernetesDegraded = s.State == Degraded && v.State == etcdops.ClusterHealthy && s.Quorum == v.Quorum
+	s.Superseded = (s.State == QuorumLost) != (convertVerdict(v) == QuorumLost)
 	m.evaluateWrites(&s, diagnosedAt)
+	s.Facts = now
+	s.updateMembers(f, v)
 	return s
+}
+
+// updateMembers lowers the state of the members that have failed since the diagnosis.
+func (s *Status) updateMembers(diagnosed etcdops.Facts, v etcdops.Verdict) {
+	s.Members = slices.Clone(v.Members)
+	for i := range s.Members {
+		member := &s.Members[i]
+		at := slices.IndexFunc(s.Facts.Nodes, func(n etcdops.NodeFacts) bool { return n.Node == member.Node })
+		if at < 0 {
+			continue
+		}
+		before, e := diagnosed.Nodes[at].Endpoint, &s.Facts.Nodes[at].Endpoint
+		if s.State == QuorumLost && s.Superseded { // A survivor's last read is older than that, and its next one hangs.
+			e.Healthy, e.LeaderID = false, ""
+		}
+		switch {
+		case before.Answers && !e.Answers, before.Healthy && !e.Healthy:
+			member.State, member.Healthy, member.Leader = s.Facts.Nodes[at].PlainState(), false, false
+		case !before.Healthy && e.Healthy: // Only a diagnosis can tell whether it serves the right data.
+			member.State = etcdops.StateUnknown
+		case member.Healthy && e.RaftIndex != before.RaftIndex: // Members are polled at different moments, so each is compared with itself.
+			member.Leader, member.Lag = e.IsLeader(), int64(e.RaftIndex-min(e.Applied, e.RaftIndex))
+		}
+		if isVoter(*member) && e.Asked && !e.Answers && !e.Denied {
+			s.Unresponsive++
+		}
+	}
+}
+
+func isVoter(m etcdops.MemberVerdict) bool {
+	return !m.Member.Learner && m.State != etcdops.StateNoEtcd && m.State != etcdops.StateRemoved
 }
 
 func listAlarms(f etcdops.Facts) (alarms []string, known bool) {
@@ -122,7 +165,7 @@ func convertVerdict(v etcdops.Verdict) State {
 
 // tally is what the polls say of the voters.
 type tally struct {
-	// failed are those that were seen not to serve. One that times out is neither healthy nor failed.
+	// failed are those that were seen not to serve. One whose node cannot be reached is neither healthy nor failed.
 	healthy, failed int
 	// lastRead is when the last successful linearizable read was sent, and lastFailure when the last voter stopped serving.
 	lastRead, lastFailure time.Time
@@ -132,7 +175,7 @@ func (m *Monitor) countVoters(now etcdops.Facts, v etcdops.Verdict) tally {
 	var t tally
 	for _, voter := range v.Members {
 		n, found := now.NodeByName(voter.Node)
-		if !found || voter.Member.Learner || voter.State == etcdops.StateNoEtcd || voter.State == etcdops.StateRemoved {
+		if !found || !isVoter(voter) {
 			continue
 		}
 		e, polled := n.Endpoint, m.findMember(n.Node)
@@ -141,7 +184,9 @@ func (m *Monitor) countVoters(now etcdops.Facts, v etcdops.Verdict) tally {
 			continue
 		}
 		t.lastFailure = latest(t.lastFailure, polled.changedAt)
-		if e.Answers && !e.Healthy || strings.Contains(strings.ToLower(e.Error), "connection refused") {
+		// One failed read through a member that had a leader is what every election looks like.
+		electing := e.LeaderID != "" && polled.polledAt.Equal(polled.changedAt)
+		if e.Answers && !e.Healthy && !electing || e.Frozen || strings.Contains(strings.ToLower(e.Error), "connection refused") {
 			t.failed++
 		}
 	}
@@ -150,18 +195,18 @@ func (m *Monitor) countVoters(now etcdops.Facts, v etcdops.Verdict) tally {
 
 func latest(times ...time.Time) time.Time { return slices.MaxFunc(times, time.Time.Compare) }
 
-// recountQuorum lowers the state after a member has failed. As in a diagnosis, quorum is lost only if the voters that
-// cannot be seen could not make it up, and a linearizable read shows that it holds.
+// recountQuorum lowers the state after a member has failed.
 func (s *Status) recountQuorum(t tally) {
 	q := &s.Quorum
-	q.Healthy, q.Holds = t.healthy, t.healthy >= q.Needed || t.lastRead.After(t.lastFailure)
+	voters := majority.Tally{Voters: q.Voters, Healthy: t.healthy, Unseen: q.Voters - t.healthy - t.failed, Read: t.lastRead.After(t.lastFailure)}
+	q.Healthy, q.Holds = t.healthy, voters.Holds()
 	switch {
 	case s.State == Split || s.State == Replaced:
 	case q.Holds && s.State == Healthy:
 		s.State = Degraded
 	case q.Holds:
-	case q.Voters-t.failed < q.Needed:
-		s.State, s.NoWritesSince = QuorumLost, t.lastFailure
+	case voters.IsLost():
+		s.State, s.NoWritesSince, q.Healthy = QuorumLost, t.lastFailure, 0
 	default:
 		s.State = Unknown
 	}

@@ -24,6 +24,8 @@ type Source interface {
 	CompareSnapshot(ctx context.Context, f File) (Changes, error)
 	// ReadObject returns an object as a snapshot has it. The values of a Secret are masked unless reveal is set.
 	ReadObject(ctx context.Context, f File, id objects.Object, reveal bool) (Manifest, error)
+	// ReadLiveObject is ReadObject for the live data, by Manifest.Key. The YAML is empty if the object is gone.
+	ReadLiveObject(ctx context.Context, id objects.Object, key string, reveal bool) (Manifest, error)
 	// WriteObjects saves these objects and no others, in one YAML file for each namespace and cluster-scoped object.
 	// With their Namespace, those that controllers recreate and finished Jobs are left out.
 	WriteObjects(ctx context.Context, f File, ids []objects.Object) ([]Export, error)
@@ -135,6 +137,8 @@ type Changes struct {
 type Manifest struct {
 	YAML   string
 	Secret bool
+	// Key is the one in etcd. Only ReadObject sets it.
+	Key string
 }
 
 // Note is a line of advice, and the command that it leads up to, if any.

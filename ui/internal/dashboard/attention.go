@@ -26,7 +26,7 @@ func (v View) buildAttention(w, h int) widget.Panel {
 	return panel
 }
 
-// ListAttention returns all warnings, then the checks that have passed, in lines of at most w cells.
+// ListAttention returns all warnings, what is unknown, and then the checks that have passed, in lines of at most w cells.
 func (v View) ListAttention(w int) []string {
 	warnings, passed := slices.Concat(v.Warnings, v.Verdict.PotentialLoss.Warnings), v.listPassedChecks()
 	if !v.Confirmed {
@@ -46,29 +46,22 @@ func (v View) ListAttention(w int) []string {
 	for _, m := range warnings {
 		lines = append(lines, v.WrapMarked(theme.Caution, theme.Warn, theme.Plain, m, w)...)
 	}
-	if len(lines) > 0 && len(passed) > 0 {
-		lines = append(lines, "")
+	// What a disaster would lose counts as a passed check only with a WAL archive that runs.
+	if loss := v.Verdict.PotentialLoss; v.Confirmed && loss.DisksLost.Source == etcdops.LossSourceArchive && len(loss.Warnings) == 0 {
+		passed = append(passed, loss.Describe(v.P.Age))
+	} else if v.Confirmed {
+		lines = append(lines, v.WrapMarked(theme.Unknown, theme.Dim, theme.Plain, loss.Describe(v.P.Age), w)...)
 	}
-	for _, m := range passed {
-		lines = append(lines, v.WrapMarked(theme.Done, theme.Good, theme.Plain, m, w)...)
-	}
-	lines = append(lines, v.wrapPotentialLoss(w)...)
 	if v.Verdict.Kubernetes.Deploys == etcdops.ClaimWorking {
-		return append(lines, v.WrapMarked(theme.Done, theme.Good, theme.Plain, v.Impact, w)...)
+		passed = append(passed, v.Impact)
+	} else {
+		lines = append(lines, v.WrapMarked(theme.Unknown, theme.Dim, theme.Plain, v.Impact, w)...)
 	}
-	return append(lines, v.WrapMarked(theme.Unknown, theme.Dim, theme.Plain, v.Impact, w)...)
-}
-
-// wrapPotentialLoss returns what a disaster would lose. That counts as a passed check only with a WAL archive that runs.
-func (v View) wrapPotentialLoss(w int) []string {
-	loss := v.Verdict.PotentialLoss
-	switch {
-	case !v.Confirmed:
-		return nil
-	case loss.DisksLost.Source == etcdops.LossSourceArchive && len(loss.Warnings) == 0:
-		return v.WrapMarked(theme.Done, theme.Good, theme.Plain, loss.Describe(v.P.Age), w)
+	var ticks []string
+	for _, m := range passed {
+		ticks = append(ticks, v.WrapMarked(theme.Done, theme.Good, theme.Plain, m, w)...)
 	}
-	return v.WrapMarked(theme.Unknown, theme.Dim, theme.Plain, loss.Describe(v.P.Age), w)
+	return widget.JoinBlocks(lines, ticks)
 }
 
 // FindNewestSnapshot returns the time of the newest usable snapshot that was seen, or zero. A data directory is none.

@@ -74,18 +74,9 @@ func (r Renderer) listDetails(s monitor.Status) []styled {
 	}
 	q := s.Quorum
 	if q.Voters > 0 {
-		details = append(details, styled{theme.Plain, r.P.T("ui.dash.members", "healthy", q.Healthy, "voters", q.Voters)})
+		details = append(details, styled{theme.Plain, r.formatMembers(s)})
 	}
-	switch {
-	case s.Writes == etcdops.ClaimWorking:
-		details = append(details, styled{theme.Good, r.P.T("ui.dash.writes.working")})
-	case s.Writes != etcdops.ClaimFailing:
-		details = append(details, styled{theme.Dim, r.P.T("ui.dash.writes.unknown")})
-	case s.NoWritesSince.IsZero():
-		details = append(details, styled{theme.Bad, r.P.T("ui.dash.writes.failing")})
-	default:
-		details = append(details, styled{theme.Bad, r.P.T("ui.dash.writes.failing-for", "d", r.P.Age(r.Now.Sub(s.NoWritesSince)))})
-	}
+	details = append(details, r.formatWrites(s))
 	switch {
 	case q.Voters == 0, q.Holds && q.Healthy < q.Needed: // Members that were not seen make up the quorum.
 	case !q.Holds:
@@ -99,4 +90,30 @@ func (r Renderer) listDetails(s monitor.Status) []styled {
 		details = append(details, styled{theme.Dim, r.P.T("ui.dash.no-alarms")})
 	}
 	return details
+}
+
+// formatMembers counts the healthy members, or says more where that would not explain the state.
+func (r Renderer) formatMembers(s monitor.Status) string {
+	switch q := s.Quorum; {
+	case s.State == monitor.QuorumLost && s.Unresponsive > 0:
+		return r.P.T("ui.dash.unresponsive", "count", s.Unresponsive, "voters", q.Voters)
+	case len(s.Alarms) > 0:
+		return r.P.T("ui.dash.readable", "count", q.Healthy, "voters", q.Voters)
+	default:
+		return r.P.T("ui.dash.members", "healthy", q.Healthy, "voters", q.Voters)
+	}
+}
+
+func (r Renderer) formatWrites(s monitor.Status) styled {
+	switch {
+	case s.Writes == etcdops.ClaimWorking:
+		return styled{theme.Good, r.P.T("ui.dash.writes.working")}
+	case s.Writes != etcdops.ClaimFailing && s.State == monitor.Healthy:
+		return styled{theme.Dim, r.P.T("ui.dash.writes.idle")}
+	case s.Writes != etcdops.ClaimFailing:
+		return styled{theme.Dim, r.P.T("ui.dash.writes.unknown")}
+	case s.NoWritesSince.IsZero():
+		return styled{theme.Bad, r.P.T("ui.dash.writes.failing")}
+	}
+	return styled{theme.Bad, r.P.T("ui.dash.writes.failing-for", "d", r.P.Age(r.Now.Sub(s.NoWritesSince)))}
 }

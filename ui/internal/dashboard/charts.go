@@ -2,6 +2,7 @@ package dashboard
 
 import (
 	"math"
+	"slices"
 	"strconv"
 	"time"
 
@@ -16,32 +17,46 @@ import (
 
 // buildWrites returns the chart of revisions per second for a panel of w by h cells.
 func (v View) buildWrites(w, h int) widget.Panel {
-	const axisWidth = 6
-	w -= widget.PanelFrame
-	values, columns := v.Monitor.WriteRate(), w-axisWidth
-	top := roundUp(findPeak(values, columns))
-	panel := widget.Panel{Title: v.P.T("ui.dash.writes.title"), Note: unknown}
+	values, now := v.Monitor.WriteRate(), v.P.T("ui.dash.now")
+	if served, ok := v.Facts.Served(); ok {
+		now = v.P.T("ui.dash.revision", "revision", strconv.FormatInt(served.Revision, 10))
+	}
+	panel := widget.Panel{Title: v.P.T("ui.dash.writes.title"), Note: unknown, Lines: v.renderChart(theme.Accent, values, now, w, h)}
 	if len(values) > 0 && !math.IsNaN(values[len(values)-1]) {
 		panel.Note = v.P.T("ui.dash.per-second", "v", int(math.Ceil(values[len(values)-1])))
 	}
-	chart := widget.Chart(v.T, theme.Accent, values, top, columns, h-3)
-	for y, line := range chart {
+	return panel
+}
+
+// buildFsyncs returns the chart of the selected member's fsync durations.
+func (v View) buildFsyncs(w, h int) widget.Panel {
+	node := v.Facts.Nodes[v.Selected].Node
+	millis := slices.Clone(v.Monitor.FsyncLatency(node))
+	for i := range millis {
+		millis[i] *= 1000
+	}
+	_, slow := v.Monitor.SlowFsyncPercent(node)
+	return widget.Panel{Title: v.P.T("ui.dash.fsync.title", "node", node), Lines: v.renderChart(warnIf(slow), millis, v.P.T("ui.dash.now"), w, h)}
+}
+
+// renderChart returns a series with its axes, for a panel of w by h cells.
+func (v View) renderChart(token theme.Token, values []float64, now string, w, h int) []string {
+	const axisWidth = 6
+	columns := w - widget.PanelFrame - axisWidth
+	top := roundUp(findPeak(values, columns))
+	lines := widget.Chart(v.T, token, values, top, columns, h-3)
+	for y, line := range lines {
 		tick := ""
 		switch y {
 		case 0:
 			tick = strconv.Itoa(int(top))
-		case len(chart) - 1:
+		case len(lines) - 1:
 			tick = "0"
 		}
-		panel.Lines = append(panel.Lines, v.T.S(theme.Dim, text.Right(tick, axisWidth-1))+" "+line)
+		lines[y] = v.T.S(theme.Dim, text.Right(tick, axisWidth-1)) + " " + line
 	}
 	span := "-" + v.P.Age(time.Duration(columns)*monitor.Step)
-	now := v.P.T("ui.dash.now")
-	if served, ok := v.Facts.Served(); ok {
-		now = v.P.T("ui.dash.revision", "revision", strconv.FormatInt(served.Revision, 10))
-	}
-	panel.Lines = append(panel.Lines, text.Spaces(axisWidth)+v.T.S(theme.Dim, widget.Spread(span, now, columns)))
-	return panel
+	return append(lines, text.Spaces(axisWidth)+v.T.S(theme.Dim, widget.Spread(span, now, columns)))
 }
 
 // roundUp returns the next of 10, 20, 50, 100 and so on.
@@ -71,7 +86,7 @@ func (v View) buildUsage(w, h int) widget.Panel {
 	n := v.Facts.Nodes[v.Selected]
 	size, quota := n.Endpoint.DBSize, n.Quota()
 	bars := []bar{{v.P.T("ui.dash.usage.in-use"), size - n.Endpoint.FreeInside(), theme.Accent}, {v.P.T("ui.dash.usage.free"), n.Endpoint.FreeInside(), theme.Warn}}
-	footer := []string{""}
+	var footer []string
 	switch u := v.Usage; {
 	case v.Measuring:
 		footer = append(footer, v.T.Status(theme.Busy, theme.Accent, v.P.T("ui.dash.usage.measuring")))
@@ -80,8 +95,8 @@ func (v View) buildUsage(w, h int) widget.Panel {
 	case u.Measured():
 		size, quota, bars = u.SizeBytes, u.QuotaBytes, v.listKinds(u, h-3)
 		footer = []string{v.T.S(theme.Dim, v.P.T("ui.dash.usage.measured", "node", u.Node, "age", v.P.Age(v.Now.Sub(v.UsageAt))))}
-	case v.CanMeasure:
-		footer = append(footer, v.FormatKey(keys.Usage, "ui.dash.key.usage"))
+	case v.HasTabs:
+		footer = append(footer, v.FormatKey(keys.SpaceTab, "ui.dash.key.usage"))
 	}
 	if size == 0 {
 		return panel
@@ -89,7 +104,7 @@ func (v View) buildUsage(w, h int) widget.Panel {
 	if panel.Note = v.P.Bytes(size); quota > 0 {
 		panel.Note = v.P.T("ui.dash.usage.of", "size", panel.Note, "quota", v.P.Bytes(quota))
 	}
-	panel.Lines = append(v.renderBars(bars, size, w), footer...)
+	panel.Lines = append(v.renderBars(bars, max(quota, size), w), footer...)
 	return panel
 }
 
@@ -101,15 +116,15 @@ func (v Renderer) renderBars(bars []bar, limit int64, w int) []string {
 	}
 	lines := make([]string, len(bars))
 	for i, b := range bars {
-		lines[i] = text.Left(text.End(b.label, labelWidth), labelWidth) + "  " +
+		lines[i] = text.Left(b.label, labelWidth) + "  " +
 			v.withValue(w-labelWidth-2, theme.Plain, v.P.Bytes(b.bytes), func(w int) string { return widget.Gauge(v.T, b.token, b.bytes, limit, w) })
 	}
 	return lines
 }
 
 // listKinds returns at most n bars that add up to the size of the database.
-func (v View) listKinds(u etcdops.UsageFacts, n int) []bar {
-	bars := convertShares(u.Kinds)[:max(0, min(len(u.Kinds), n-3))]
+func (v Renderer) listKinds(u etcdops.UsageFacts, n int) []bar {
+	bars := convertRows(ListRankings(u)[0].Rows)[:max(0, min(len(u.Kinds), n-3))]
 	other := u.LiveBytes
 	for _, kind := range bars {
 		other -= kind.bytes

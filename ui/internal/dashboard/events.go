@@ -2,11 +2,14 @@ package dashboard
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/view/monitor"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/text"
@@ -21,6 +24,10 @@ type LogEvent struct {
 	Count   int
 }
 
+// routineWarning matches what etcd says about its config at every start, and about a client that only tested the port.
+var routineWarning = regexp.MustCompile(`(?i)^(simple token is not|running http and grpc server on single port|check file permission|` +
+	`it isn't recommended to use default name|unrecognized environment variable|rejected connection[^:]*: EOF)|deprecated`)
+
 // FindLogEvents returns the warnings and errors in the nodes' logs. Lines with the same message are one event.
 func FindLogEvents(f etcdops.Facts) []LogEvent {
 	var events []LogEvent
@@ -31,7 +38,7 @@ func FindLogEvents(f etcdops.Facts) []LogEvent {
 				continue
 			}
 			level, message, _ := strings.Cut(text.Compact(line.Text), ": ")
-			if !slices.Contains([]string{"warn", "error", "panic", "fatal"}, level) {
+			if !slices.Contains([]string{"warn", "error", "panic", "fatal"}, level) || level == "warn" && routineWarning.MatchString(message) {
 				continue
 			}
 			// The error and the fields behind the message differ from line to line.
@@ -53,39 +60,46 @@ func FindLogEvents(f etcdops.Facts) []LogEvent {
 	return events
 }
 
-// buildEvents returns what the polls have seen and the members have logged, newest first.
-func (v View) buildEvents(w int) widget.Panel {
-	type row struct {
-		at          time.Time
-		text, count string
-	}
-	var rows []row
-	for _, e := range slices.Backward(v.Monitor.Events()) {
-		token := theme.Plain
-		if e.Bad {
-			token = theme.Bad
-		}
-		rows = append(rows, row{at: e.At, text: v.T.S(token, v.P.S(e.Text))})
-	}
-	for _, e := range v.LogEvents {
-		where := text.Clean(e.Nodes[0])
+// ListEvents returns what the polls have seen, and below it what the members have logged, each newest first.
+func ListEvents(m *monitor.Monitor, logged []LogEvent) []monitor.Event {
+	events := m.Events()
+	for _, e := range slices.SortedStableFunc(slices.Values(logged), func(a, b LogEvent) int { return b.At.Compare(a.At) }) {
+		where, line := msg.Raw(e.Nodes[0]), e.Message
 		if len(e.Nodes) > 1 {
-			where = v.P.T("ui.dash.nodes", "n", len(e.Nodes))
+			where = msg.M("ui.dash.nodes", "n", len(e.Nodes))
 		}
-		r := row{at: e.At, text: where + ": " + v.T.S(theme.Command, e.Message)}
 		if e.Count > len(e.Nodes) {
-			r.count = v.T.S(theme.Dim, fmt.Sprintf("×%d", e.Count))
+			line += fmt.Sprintf(" ×%d", e.Count)
 		}
-		rows = append(rows, r)
+		events = append(events, monitor.Event{At: e.At, Type: monitor.EventLog, Text: msg.M("ui.dash.event.log", "where", where, "line", line)})
 	}
-	slices.SortStableFunc(rows, func(a, b row) int { return b.at.Compare(a.at) })
-	panel := widget.Panel{Title: v.P.T("ui.dash.events"), Note: v.FormatKey(keys.Log, "ui.dash.key.log")}
+	return events
+}
+
+// RenderEvent returns an event behind its age, in lines of at most w cells.
+func (r Renderer) RenderEvent(e monitor.Event, w int) []string {
 	const ageWidth = 7
-	for _, r := range rows {
-		age := v.T.S(theme.Dim, text.Right(v.P.Age(v.Now.Sub(r.at)), ageWidth))
-		panel.Lines = append(panel.Lines, widget.Spread(age+"  "+r.text, r.count, w-widget.PanelFrame))
+	token := theme.Plain
+	switch {
+	case e.Bad:
+		token = theme.Bad
+	case e.Type == monitor.EventDeletion:
+		token = theme.Warn
+	case e.Type == monitor.EventLog:
+		token = theme.Command
 	}
-	if len(rows) == 0 {
+	return widget.Hang(r.T.S(theme.Dim, text.Right(r.P.Age(r.Now.Sub(e.At)), ageWidth))+"  ", r.WrapText(token, r.P.S(e.Text), w-ageWidth-2))
+}
+
+func (v View) buildEvents(w, h int) widget.Panel {
+	panel := widget.Panel{Title: v.P.T("ui.dash.events")}
+	if v.HasTabs {
+		panel.Note = v.FormatKey(keys.EventsTab, "ui.dash.key.show-all")
+	}
+	for _, e := range v.Events[:max(0, min(len(v.Events), h))] {
+		panel.Lines = append(panel.Lines, v.RenderEvent(e, w-widget.PanelFrame)...)
+	}
+	if len(v.Events) == 0 {
 		panel.Lines = []string{v.T.S(theme.Dim, v.P.T("ui.dash.events.none"))}
 	}
 	return panel

@@ -7,9 +7,8 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/objects"
 	"github.com/novatui/novatui/ui/internal/widget"
-	"github.com/novatui/novatui/ui/text"
+	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/theme"
 )
 
@@ -24,6 +23,11 @@ type Space struct {
 	Usage               etcdops.UsageFacts
 	UsageAt             time.Time
 	Measuring, Planning bool
+
+	// Rankings have the rows that Query lets through. Focus is one of them, and Selected a row of that one.
+	Rankings        []Ranking
+	Query           string
+	Focus, Selected int
 }
 
 // Render returns at most h lines of w cells: the totals, and below them four rankings.
@@ -34,33 +38,44 @@ func (s Space) Render(w, h int) []string {
 	if !u.Measured() {
 		return lines
 	}
-	largest := make([]bar, len(u.Largest))
-	for i, object := range u.Largest {
-		largest[i] = bar{text.Clean(object.String()), object.Bytes, theme.Accent}
+	row := func(first, h int) []string {
+		return widget.Row(s.T, w, h, s.buildRanking(first, widget.ShareWidth(w, 2, 0), h), s.buildRanking(first+1, widget.ShareWidth(w, 2, 1), h))
 	}
-	rank := func(title string, bars []bar, column int) widget.Panel {
-		if len(bars) == 0 {
-			return widget.Panel{Title: s.P.T(title), Lines: []string{s.T.S(theme.Dim, s.P.T("ui.space.none"))}}
-		}
-		return widget.Panel{Title: s.P.T(title), Lines: s.renderBars(bars, u.LiveBytes, widget.ShareWidth(w, 2, column)-widget.PanelFrame)}
-	}
-	upper := rest - rest/2
-	lines = append(lines, widget.Row(s.T, w, upper, rank("ui.space.kinds", convertShares(u.Kinds), 0), rank("ui.space.namespaces", convertShares(u.Namespaces), 1))...)
-	return append(lines, widget.Row(s.T, w, rest-upper, rank("ui.space.writers", convertShares(u.Writers), 0), rank("ui.space.largest", largest, 1))...)
+	need := func(first int) int { return max(1, len(s.Rankings[first].Rows), len(s.Rankings[first+1].Rows)) + 2 }
+	upper := min(need(0), max(rest-need(2), rest-rest/2))
+	return slices.Concat(lines, row(0, upper), row(2, rest-upper))
 }
 
-// convertShares returns a bar for the live data of each share, the largest first.
-func convertShares(shares []objects.Share) []bar {
-	bars := make([]bar, len(shares))
-	for i, share := range shares {
-		bars[i] = bar{text.Clean(share.Name), share.Bytes, theme.Accent}
+// buildRanking returns the i-th ranking for a panel of w by h cells. Its largest row has a full bar.
+func (s Space) buildRanking(i, w, h int) widget.Panel {
+	rows, inner, cursor := s.Rankings[i].Rows, w-widget.PanelFrame, 0
+	panel := widget.Panel{Title: s.P.T(s.Rankings[i].Title) + s.Query, Focused: i == s.Focus}
+	if len(rows) == 0 {
+		panel.Lines = []string{s.T.S(theme.Dim, s.P.T("ui.space.none"))}
+		return panel
 	}
-	slices.SortStableFunc(bars, func(a, b bar) int { return cmp.Compare(b.bytes, a.bytes) })
-	return bars
+	if panel.Focused {
+		cursor = s.Selected
+	}
+	largest := slices.MaxFunc(rows, func(a, b RankedRow) int { return cmp.Compare(a.Bytes, b.Bytes) }).Bytes
+	for y, line := range s.renderBars(convertRows(rows), largest, inner-2) {
+		target := zone.Target{Kind: zone.Row, Name: s.Rankings[i].Title, Index: y}
+		panel.Lines = append(panel.Lines, widget.ListRow(s.T, target, panel.Focused && y == cursor, line, inner))
+	}
+	panel.Lines = s.Window(panel.Lines, cursor, h-2)
+	return panel
+}
+
+// RenderQuota returns a measured database in bars that are full at its quota: the whole, then its largest parts.
+func (r Renderer) RenderQuota(u etcdops.UsageFacts, w int) []string {
+	const maxParts = 6
+	bars := append([]bar{{r.P.T("ui.space.size"), u.SizeBytes, theme.Bad}}, r.listKinds(u, maxParts)...)
+	title := r.Wrap(theme.Strong, msg.M("ui.space.title-quota", "quota", r.P.Bytes(u.QuotaBytes)), w)
+	return append(title, r.renderBars(bars, u.QuotaBytes, w)...)
 }
 
 func (s Space) buildTotals(w int) widget.Panel {
-	panel := widget.Panel{Title: s.P.T("ui.space.title"), Focused: true}
+	panel := widget.Panel{Title: s.P.T("ui.space.title")}
 	n, u := s.Largest, s.Usage
 	if n.Node == "" {
 		panel.Lines = s.WrapMarked(theme.Unknown, theme.Warn, theme.Plain, msg.M("ui.space.no-member"), w)

@@ -32,18 +32,22 @@ type View struct {
 	Verdict  etcdops.Verdict
 	Monitor  *monitor.Monitor
 	Selected int
-	// Table, if set, renders the members in place of their cards.
-	Table func(w int) []string
+	// Table renders the endpoint status, which with AsTable takes the place of the cards. Query is its filter and order.
+	Table   func(w int) []string
+	AsTable bool
+	Query   string
 	// Warnings are those of the diagnosis; zero messages are skipped.
 	Warnings []msg.Msg
 	// Confirmed means that the polls agree with the diagnosis. Only then are its passed checks and Impact shown.
 	Confirmed bool
 	Impact    msg.Msg
-	LogEvents []LogEvent
+	Events    []monitor.Event
 
-	Usage                 etcdops.UsageFacts
-	UsageAt               time.Time
-	CanMeasure, Measuring bool
+	Usage     etcdops.UsageFacts
+	UsageAt   time.Time
+	Measuring bool
+	// HasTabs means that the Space and Events tabs can be opened.
+	HasTabs bool
 }
 
 // Render returns h lines of w cells. The members come first, then what needs attention; charts and events get the rest.
@@ -57,17 +61,37 @@ func (v View) Render(w, h int) []string {
 		return append(lines, v.buildAttention(w, h-len(lines)).Render(v.T, w, h-len(lines))...)
 	}
 	left, right := widget.ShareWidth(w, 2, 0), widget.ShareWidth(w, 2, 1)
+	lists := max(listsHeight, rest/3, len(v.ListAttention(left-widget.PanelFrame))+2)
+	if table := v.buildTable("ui.dash.endpoints", v.Table, w); !v.AsTable && rest-len(table.Lines)-2 >= lists+2*chartsHeight {
+		lines = append(lines, table.Render(v.T, w, len(table.Lines)+2)...)
+		rest = h - len(lines)
+	}
 	if rest >= chartsHeight+listsHeight {
-		height := max(chartsHeight, rest*2/5)
-		lines = append(lines, widget.Row(v.T, w, height, v.buildWrites(left, height), v.buildUsage(right, height))...)
+		height := max(chartsHeight, rest-lists)
+		lines = append(lines, widget.Beside(v.buildWrites(left, height).Render(v.T, left, height), v.renderStorage(right, height))...)
 		rest -= height
 	}
-	return append(lines, widget.Row(v.T, w, rest, v.buildAttention(left, rest), v.buildEvents(right))...)
+	return append(lines, widget.Row(v.T, w, rest, v.buildAttention(left, rest), v.buildEvents(right, rest))...)
+}
+
+// renderStorage returns what fills the database, and in the lines that this leaves the chart of fsyncs.
+func (v View) renderStorage(w, h int) []string {
+	const minChartHeight = 6
+	usage := v.buildUsage(w, h)
+	rest := h - len(usage.Lines) - 2
+	if rest < minChartHeight || v.Selected >= len(v.Facts.Nodes) {
+		return usage.Render(v.T, w, h)
+	}
+	return append(usage.Render(v.T, w, h-rest), v.buildFsyncs(w, rest).Render(v.T, w, rest)...)
+}
+
+func (v View) buildTable(title string, render func(w int) []string, w int) widget.Panel {
+	return widget.Panel{Title: v.P.T(title) + v.Query, Lines: render(w - widget.PanelFrame), Focused: true}
 }
 
 func (v View) renderMembers(w, h int) []string {
 	nodes := v.Facts.Nodes
-	if v.Table == nil && w >= minCardWidth*len(nodes) && h >= cardHeight+listsHeight {
+	if !v.AsTable && w >= minCardWidth*len(nodes) && h >= cardHeight+listsHeight {
 		cards := make([]widget.Panel, len(nodes))
 		for i := range nodes {
 			cards[i] = v.buildCard(i, widget.ShareWidth(w, len(nodes), i)-widget.PanelFrame)
@@ -75,10 +99,10 @@ func (v View) renderMembers(w, h int) []string {
 		return widget.Row(v.T, w, cardHeight, cards...)
 	}
 	table := v.Table
-	if table == nil {
+	if !v.AsTable {
 		table = v.listMembers
 	}
-	panel := widget.Panel{Title: v.P.T("ui.dash.members.title"), Lines: table(w - widget.PanelFrame), Focused: true}
+	panel := v.buildTable("ui.dash.members.title", table, w)
 	return panel.Render(v.T, w, min(h, len(panel.Lines)+2))
 }
 

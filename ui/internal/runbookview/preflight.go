@@ -131,7 +131,7 @@ func (p *preflight) Keys() keys.Map {
 		enter = "ui.key.confirm"
 	}
 	return keys.Map{
-		{Action: keys.Enter, Help: enter, Foot: true}, {Action: keys.Again, Help: "ui.manual.key.recheck", Foot: true},
+		{Action: keys.Enter, Help: enter, Foot: true}, {Action: keys.Again, Help: "ui.key.lookagain", Foot: true},
 		{Action: keys.Back, Help: "ui.key.back", Foot: true}, {Action: keys.Guards, Help: "ui.key.guards", Foot: true},
 		{Action: keys.Up, Quiet: true}, {Action: keys.Down, Quiet: true}, {Action: keys.PageUp, Quiet: true}, {Action: keys.PageDown, Quiet: true},
 	}

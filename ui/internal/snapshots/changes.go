@@ -2,6 +2,7 @@ package snapshots
 
 import (
 	"context"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -24,6 +25,9 @@ type preview struct {
 	manifest snapshotview.Manifest
 	err      error
 	revealed bool
+	// diff is how the object has changed. whole shows the manifest in its place.
+	diff  objectDiff
+	whole bool
 	// lines is the manifest wrapped to width.
 	lines      []string
 	width, top int
@@ -45,9 +49,12 @@ func (p *screen) loadChanges(f snapshotview.File, taken time.Time) tea.Cmd {
 				p.showError(msg.M("ui.snapshots.failed.compare"), err, p.formatDiffCommand(f))
 				return nil
 			}
-			if at := p.findRow(f); at >= 0 {
-				p.at, p.listing.Snapshots[at].Since = at, &changes.Counts
+			for i, snap := range p.listing.Snapshots {
+				if slices.Contains(snap.Files, f) {
+					p.listing.Snapshots[i].Since = &changes.Counts
+				}
 			}
+			p.at = max(0, p.findRow(f))
 			p.closeChanges()
 			p.changes, p.focus = newChangeTree(changes), changesPane
 			p.changes.file, p.changes.taken, p.changes.comparedAt = f, taken, p.s.Now()
@@ -104,10 +111,15 @@ func (p *screen) readPreview(reveal bool) (cmd tea.Cmd) {
 		}
 		return p.source.ReadObject(ctx, f, id, reveal)
 	}
+	compare := p.prepareDiff(reveal)
 	p.readJob, cmd = newJob(p.s, msg.Msg{}, func(ctx context.Context) apply {
 		manifest, err := read(ctx)
+		var diff objectDiff
+		if err == nil && compare != nil {
+			diff = compare(ctx, manifest)
+		}
 		return func() tea.Cmd {
-			p.preview = preview{serial: p.preview.serial, id: id, manifest: manifest, err: err, revealed: reveal}
+			p.preview = preview{serial: p.preview.serial, id: id, manifest: manifest, err: err, revealed: reveal, diff: diff}
 			return nil
 		}
 	})
@@ -129,6 +141,11 @@ func (p *screen) listChangeKeys() keys.Map {
 	case p.preview.manifest.Secret:
 		bindings = append(bindings, keys.Binding{Action: keys.Reveal, Help: "ui.snapshots.key.reveal", Foot: true})
 	}
+	if p.preview.whole {
+		bindings = append(bindings, keys.Binding{Action: keys.RawLog, Help: "ui.run.key.filtered", Foot: true})
+	} else if p.preview.diff.hunks != "" {
+		bindings = append(bindings, keys.Binding{Action: keys.RawLog, Help: "ui.snapshots.key.raw", Foot: true})
+	}
 	if p.focus == changesPane {
 		bindings = append(bindings, keys.Binding{Action: keys.Search, Help: "ui.key.filter", Foot: true}, keys.Binding{Action: keys.Enter, Help: "ui.key.expand", Foot: true})
 	}
@@ -141,7 +158,7 @@ func (p *screen) listChangeKeys() keys.Map {
 	}
 	return append(bindings, keys.Map{
 		{Action: keys.NextPane, Help: "ui.key.pane"}, {Action: keys.Evidence, Help: "ui.key.details"},
-		{Action: keys.Again, Help: "ui.snapshots.key.refresh"}, {Action: keys.Copy, Help: "ui.snapshots.key.copy"},
+		{Action: keys.Again, Help: "ui.key.lookagain"}, {Action: keys.Copy, Help: "ui.snapshots.key.copy"},
 	}...)
 }
 
@@ -158,6 +175,8 @@ func (p *screen) pressOnChanges(a keys.Action) tea.Cmd {
 		tree.typing = true
 	case keys.Toggle:
 		p.markRow()
+	case keys.RawLog:
+		p.preview.whole, p.preview.width, p.preview.top = !p.preview.whole, 0, 0
 	case keys.Reveal:
 		return p.readPreview(!p.preview.revealed)
 	case keys.SavePane:
@@ -265,10 +284,14 @@ func (p *screen) formatGetCommand(f snapshotview.File, id objects.Object, until 
 }
 
 // Typing implements screens.Typist.
-func (p *screen) Typing() bool { return p.changes != nil && p.changes.typing }
+func (p *screen) Typing() bool { return p.query.Typing() || p.changes != nil && p.changes.typing }
 
 // Type implements screens.Typist.
 func (p *screen) Type(k tea.KeyPressMsg) tea.Cmd {
+	if p.query.Typing() {
+		defer p.keepSelection()()
+		return p.query.Type(k)
+	}
 	tree := p.changes
 	switch k.Keystroke() {
 	case "enter":
@@ -286,6 +309,11 @@ func (p *screen) Type(k tea.KeyPressMsg) tea.Cmd {
 
 // Paste implements screens.Typist.
 func (p *screen) Paste(s string) {
+	if p.query.Typing() {
+		defer p.keepSelection()()
+		p.query.Paste(s)
+		return
+	}
 	p.changes.filter.Insert(s)
 	p.changes.applyFilter()
 	p.resetPreview(objects.Object{})

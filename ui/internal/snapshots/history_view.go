@@ -25,9 +25,10 @@ const versionZone zone.Kind = "version"
 // renderTimeline returns the panel with the intact snapshots and the WALs' reach, or nothing without such a snapshot.
 func (p *screen) renderTimeline(w int) []string {
 	reach := timeline.Reach{T: p.s.T, P: p.s.P, Now: p.s.Now()}
-	for i, snap := range p.listing.Snapshots {
+	selected, _ := p.findSelected()
+	for _, snap := range p.listing.Snapshots {
 		if taken := snap.Copy.Moment(); snap.Copy.Condition == history.Whole && !snap.Foreign && !taken.IsZero() {
-			reach.Snapshots = append(reach.Snapshots, timeline.Snapshot{Taken: taken, Continued: snap.Continued, Selected: i == p.at})
+			reach.Snapshots = append(reach.Snapshots, timeline.Snapshot{Taken: taken, Continued: snap.Continued, Selected: slices.Equal(snap.Files, selected.Files)})
 		}
 	}
 	panel := widget.Panel{Title: p.s.P.T("ui.snapshots.title.timeline"), Lines: reach.Render(w - widget.PanelFrame)}

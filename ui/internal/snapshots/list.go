@@ -3,6 +3,7 @@ package snapshots
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 
 	tea "charm.land/bubbletea/v2"
@@ -14,20 +15,44 @@ import (
 	"github.com/novatui/novatui/internal/view/snapshotview"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/launch"
+	"github.com/novatui/novatui/ui/internal/rowquery"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/theme"
 )
 
+func (p *screen) newQuery() *rowquery.Query[snapshotview.Snapshot] {
+	return rowquery.New(
+		func(s snapshotview.Snapshot) string {
+			// A cell that changes by itself would move another snapshot under the cursor.
+			return fmt.Sprintln(p.formatTime(s.Copy.Moment()), s.Copy.Revision, p.formatWhere(s), s.Copy.Path)
+		},
+		rowquery.By("ui.snapshots.col.revision", func(s snapshotview.Snapshot) int64 { return -s.Copy.Revision }),
+		rowquery.By("ui.snapshots.col.size", func(s snapshotview.Snapshot) int64 { return -s.Copy.SizeBytes }),
+		rowquery.By("ui.snapshots.col.where", p.formatWhere))
+}
+
+func (p *screen) listShown() []snapshotview.Snapshot { return p.query.SelectRows(p.listing.Snapshots) }
+
+// keepSelection returns a function that moves the cursor back to the snapshot which is selected now, if that is still shown.
+func (p *screen) keepSelection() func() {
+	snap, selected := p.findSelected()
+	return func() {
+		if p.at = 0; selected {
+			p.at = max(0, p.findRow(snap.Files[0]))
+		}
+	}
+}
+
 func (p *screen) findSelected() (snapshotview.Snapshot, bool) {
-	if p.at >= len(p.listing.Snapshots) {
+	if p.at >= len(p.listShown()) {
 		return snapshotview.Snapshot{}, false
 	}
-	return p.listing.Snapshots[p.at], true
+	return p.listShown()[p.at], true
 }
 
 // findRow returns the position of a file in the list, or -1.
 func (p *screen) findRow(f snapshotview.File) int {
-	return slices.IndexFunc(p.listing.Snapshots, func(s snapshotview.Snapshot) bool { return slices.Contains(s.Files, f) })
+	return slices.IndexFunc(p.listShown(), func(s snapshotview.Snapshot) bool { return slices.Contains(s.Files, f) })
 }
 
 // chooseFile returns the copy of a snapshot to read: the first that has not failed a verification.
@@ -57,15 +82,17 @@ func (p *screen) listSnapshotKeys() keys.Map {
 			return b.Action == keys.Backup || b.Action == keys.Restore || b.Action == keys.File
 		})
 	}
-	return append(bindings, keys.Map{
-		{Action: keys.Evidence, Help: "ui.key.details", Foot: selected}, {Action: keys.Again, Help: "ui.snapshots.key.refresh", Foot: true},
+	return slices.Concat(bindings, rowquery.Bindings, keys.Map{
+		{Action: keys.Evidence, Help: "ui.key.details", Foot: selected}, {Action: keys.Again, Help: "ui.key.lookagain", Foot: true},
 		{Action: keys.Copy, Help: "ui.snapshots.key.copy"}, {Action: keys.Back, Help: "ui.key.back", Foot: true},
-	}...)
+	})
 }
 
 func (p *screen) pressOnList(a keys.Action) tea.Cmd {
 	snap, selected := p.findSelected()
-	switch {
+	switch reselect := p.keepSelection(); {
+	case p.query.HandleAction(a):
+		reselect()
 	case a == keys.Back:
 		p.s.Pop()
 	case a == keys.Evidence:

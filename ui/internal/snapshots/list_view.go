@@ -38,12 +38,12 @@ const noValue = "–"
 // countListLines returns the height that the list's panel needs.
 func (p *screen) countListLines() int {
 	const borders, headerAndLive = 2, 2
-	return borders + headerAndLive + max(1, len(p.listing.Snapshots)) + min(1, len(p.listing.Warnings))
+	return borders + headerAndLive + max(1, len(p.listShown())) + min(1, len(p.listing.Warnings))
 }
 
 func (p *screen) renderList(w, h int) []string {
 	t := p.s.T
-	panel := widget.Panel{Title: p.s.P.T("ui.tab.snapshots"), Focused: p.focus == listPane}
+	panel := widget.Panel{Title: p.s.P.T("ui.tab.snapshots") + p.query.FormatQuery(p.s.Kit), Focused: p.focus == listPane}
 	if p.listedAt.IsZero() {
 		panel.Lines = []string{t.Status(theme.Unknown, theme.Dim, p.s.P.T("ui.snapshots.not-listed"))}
 		return panel.Render(t, w, h)
@@ -52,17 +52,19 @@ func (p *screen) renderList(w, h int) []string {
 	for i, id := range [columns]string{"ui.snapshots.col.taken", "ui.snapshots.col.age", "ui.snapshots.col.revision", "ui.snapshots.col.size", "ui.snapshots.col.status", "ui.snapshots.col.versus", "ui.snapshots.col.where"} {
 		rows[0][i] = t.S(theme.Dim, p.s.P.T(id))
 	}
-	for _, snap := range p.listing.Snapshots {
+	for _, snap := range p.listShown() {
 		rows = append(rows, p.formatSnapshotRow(snap))
 	}
 	lines := alignRows(rows, w-widget.PanelFrame-2)
 	panel.Lines = []string{"  " + lines[0], "  " + lines[1]}
-	n, visible := len(p.listing.Snapshots), max(1, h-4-min(1, len(p.listing.Warnings)))
+	n, visible := len(p.listShown()), max(1, h-4-min(1, len(p.listing.Warnings)))
 	top := findTop(p.at, n, visible)
 	for i := top; i < min(n, top+visible); i++ {
 		panel.Lines = append(panel.Lines, widget.ListRow(t, zone.Target{Kind: zone.Row, Index: i}, i == p.at, lines[i+2], w-widget.PanelFrame))
 	}
-	if n == 0 {
+	if n == 0 && len(p.listing.Snapshots) > 0 {
+		panel.Lines = append(panel.Lines, "  "+p.s.P.T("ui.snapshots.no-match"))
+	} else if n == 0 {
 		panel.Lines = append(panel.Lines, "  "+t.Status(theme.Caution, theme.Warn, p.s.P.T("ui.snapshots.none")))
 	}
 	if len(p.listing.Warnings) > 0 {

@@ -92,7 +92,7 @@ func (p *picker) Keys() keys.Map {
 	return append(keys.Map{
 		{Action: keys.Enter, Help: enter, Foot: true}, {Action: keys.Down, Help: "ui.incident.key.select", Foot: true},
 		{Action: keys.NextPane, Help: "ui.picker.key.complete", Foot: true}, {Action: keys.Back, Help: "ui.key.back", Foot: true},
-	}, movement...)
+	}, keys.Movement...)
 }
 
 func (p *picker) Update(m tea.Msg) tea.Cmd {
@@ -163,7 +163,7 @@ func (p *picker) Press(press keys.Press) tea.Cmd {
 	case a == keys.Enter && !p.path.Blank(): // such as ARCHIVE#MEMBER
 		return p.planRestore(p.path.Value())
 	default:
-		p.at, _ = moveCursor(a, p.at, len(p.listRows()), p.page)
+		p.at, _ = keys.MoveCursor(a, p.at, len(p.listRows()), p.page)
 	}
 	return nil
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/novatui/novatui/internal/view/feature"
 	"github.com/novatui/novatui/internal/view/snapshotview"
 	"github.com/novatui/novatui/ui/internal/launch"
+	"github.com/novatui/novatui/ui/internal/rowquery"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
@@ -43,7 +44,8 @@ type screen struct {
 
 	listing  snapshotview.Listing
 	listedAt time.Time // zero without a listing
-	at       int       // in listing.Snapshots
+	at       int       // in listShown
+	query    *rowquery.Query[snapshotview.Snapshot]
 	verified map[snapshotview.File]snapshotview.Verification
 
 	changes *changeTree // nil on the list
@@ -58,10 +60,12 @@ type screen struct {
 // New returns the Snapshots screen. The session's backend must be a snapshotview.Source.
 func New(s *screens.Session) screens.Screen {
 	features := feature.Resolve(s.Back)
-	return &screen{
+	p := &screen{
 		s: s, source: features.Snapshots, historian: features.Historian, canRehearse: features.Launcher != nil, canPickFile: features.Files != nil,
 		verified: map[snapshotview.File]snapshotview.Verification{},
 	}
+	p.query = p.newQuery()
+	return p
 }
 
 func (*screen) Step() screens.Step { return screens.StepChoose }
@@ -160,7 +164,7 @@ func (p *screen) Update(m tea.Msg) tea.Cmd {
 func (p *screen) click(t zone.Target) tea.Cmd {
 	switch {
 	case p.job != nil:
-	case t.Kind == zone.Row && t.Index < len(p.listing.Snapshots):
+	case t.Kind == zone.Row && t.Index < len(p.listShown()):
 		p.closeChanges()
 		p.at = t.Index
 	case t.Kind == zone.Option && p.changes != nil && t.Index < len(p.changes.rows):
@@ -183,23 +187,21 @@ func (p *screen) showResult(o overlay.Overlay) {
 	p.s.Flash(msg.M("ui.snapshots.result-waits", "title", o.Title()))
 }
 
-var movement = keys.Map{
-	{Action: keys.Up, Quiet: true}, {Action: keys.Down, Quiet: true}, {Action: keys.PageUp, Quiet: true},
-	{Action: keys.PageDown, Quiet: true}, {Action: keys.Home, Quiet: true}, {Action: keys.End, Quiet: true},
-}
+// IsWaiting implements screens.Waiter.
+func (p *screen) IsWaiting() bool { return p.job != nil }
 
 func (p *screen) Keys() keys.Map {
 	switch {
 	case p.job != nil:
-		return append(keys.Map{{Action: keys.Back, Help: "ui.snapshots.key.cancel", Foot: true}}, movement...)
+		return keys.Map{{Action: keys.Back, Help: "ui.snapshots.key.cancel", Foot: true}}
 	case p.focus == listPane:
-		return append(p.listSnapshotKeys(), movement...)
+		return append(p.listSnapshotKeys(), keys.Movement...)
 	}
-	return append(p.listChangeKeys(), movement...)
+	return append(p.listChangeKeys(), keys.Movement...)
 }
 
 func (p *screen) Press(press keys.Press) tea.Cmd {
-	if _, moves := moveCursor(press.Action, 0, 1, p.page); moves {
+	if _, moves := keys.MoveCursor(press.Action, 0, 1, p.page); moves {
 		return p.move(press.Action)
 	}
 	switch {
@@ -225,25 +227,17 @@ func (p *screen) Press(press keys.Press) tea.Cmd {
 func (p *screen) move(a keys.Action) tea.Cmd {
 	switch p.focus {
 	case listPane:
-		p.at, _ = moveCursor(a, p.at, len(p.listing.Snapshots), p.page)
+		p.at, _ = keys.MoveCursor(a, p.at, len(p.listShown()), p.page)
 	case changesPane:
-		p.changes.at, _ = moveCursor(a, p.changes.at, len(p.changes.rows), p.page)
+		p.changes.at, _ = keys.MoveCursor(a, p.changes.at, len(p.changes.rows), p.page)
 		return p.schedulePreview()
 	case versionsPane:
-		at, _ := moveCursor(a, p.changes.versionAt, len(p.listVersions()), p.page)
+		at, _ := keys.MoveCursor(a, p.changes.versionAt, len(p.listVersions()), p.page)
 		return p.selectVersion(at)
 	case yamlPane:
-		p.preview.top, _ = moveCursor(a, p.preview.top, len(p.preview.lines), p.page)
+		p.preview.top, _ = keys.MoveCursor(a, p.preview.top, len(p.preview.lines), p.page)
 	}
 	return nil
-}
-
-// moveCursor returns the position among n rows after an action, and whether that is a movement.
-func moveCursor(a keys.Action, at, n, page int) (int, bool) {
-	step, moves := map[keys.Action]int{
-		keys.Up: -1, keys.Down: 1, keys.PageUp: -max(1, page), keys.PageDown: max(1, page), keys.Home: -n, keys.End: n,
-	}[a]
-	return max(0, min(at+step, n-1)), moves
 }
 
 // formatCommand returns the command that does what the focused pane shows.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops/objects"
+	"github.com/novatui/novatui/internal/view/monitor"
 	"github.com/novatui/novatui/internal/view/snapshotview"
 	"github.com/novatui/novatui/ui/overlay"
 )
@@ -115,12 +116,15 @@ func (t *changeTree) buildRows() {
 	t.rows = nil
 	for _, inNamespace := range splitBy(shown, findNamespace) {
 		g := group{namespace: findNamespace(inNamespace[0].Object)}
-		if t.rows = append(t.rows, treeRow{namespaceRow, g, inNamespace, t.toggled[g]}); t.toggled[g] {
+		// What was only added is not what anybody looks for after a deletion.
+		folded := t.toggled[g] != (len(words) == 0 && t.Counts.Removed > 0 && countChanges(inNamespace).Added == len(inNamespace))
+		if t.rows = append(t.rows, treeRow{namespaceRow, g, inNamespace, folded}); folded {
 			continue
 		}
 		for _, ofKind := range splitBy(inNamespace, func(id objects.Object) string { return id.Kind }) {
 			g.kind = ofKind[0].Object.Kind
-			folded := t.toggled[g] != (len(ofKind) > foldAbove && len(words) == 0)
+			missed := ofKind[0].Type == snapshotview.Deleted && !monitor.IsRoutine(ofKind[0].Object)
+			folded := t.toggled[g] != (len(ofKind) > foldAbove && !missed && len(words) == 0)
 			t.rows = append(t.rows, treeRow{kindRow, g, ofKind, folded})
 			for i := 0; !folded && i < len(ofKind); i++ {
 				t.rows = append(t.rows, treeRow{objectRow, g, ofKind[i : i+1], false})
@@ -137,20 +141,22 @@ func (t *changeTree) applyFilter() {
 	t.buildRows()
 }
 
-// selectObject moves the cursor to an object, and unfolds its kind. It reports whether the tree has the object.
+// selectObject moves the cursor to an object, and unfolds its groups. It reports whether the tree has the object.
 func (t *changeTree) selectObject(id objects.Object) bool {
 	find := func(want rowType) int {
 		return slices.IndexFunc(t.rows, func(r treeRow) bool {
 			return r.rowType == want && slices.ContainsFunc(r.changes, func(c snapshotview.Change) bool { return c.Object == id })
 		})
 	}
-	kind := find(kindRow)
-	if kind < 0 {
-		return false
-	}
-	if row := t.rows[kind]; row.folded {
-		t.toggled[row.group] = !t.toggled[row.group]
-		t.buildRows()
+	for _, level := range []rowType{namespaceRow, kindRow} {
+		at := find(level)
+		if at < 0 {
+			return false
+		}
+		if row := t.rows[at]; row.folded {
+			t.toggled[row.group] = !t.toggled[row.group]
+			t.buildRows()
+		}
 	}
 	t.at = find(objectRow)
 	return true

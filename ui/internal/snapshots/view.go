@@ -5,8 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/charmbracelet/x/ansi"
-
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/objects"
 	"github.com/novatui/novatui/internal/view/snapshotview"
@@ -221,33 +219,23 @@ func (p *screen) renderYAML(w, h int) []string {
 		panel.Lines = []string{t.Status(theme.Busy, theme.Accent, p.s.P.T("ui.snapshots.busy.read"))}
 	default:
 		if v.width != inner {
-			v.width, v.lines = inner, wrapYAML(v.manifest.YAML, inner)
+			v.width, v.lines = inner, v.renderLines(t, inner)
 		}
-		v.top = max(0, min(v.top, len(v.lines)-(h-2)))
-		end := min(len(v.lines), v.top+h-2)
-		for _, line := range v.lines[v.top:end] {
-			if key, value, ok := strings.Cut(line+" ", ": "); ok {
-				line = t.S(theme.Dim, key+":") + strings.TrimRight(" "+value, " ")
-			}
-			panel.Lines = append(panel.Lines, line)
-		}
+		panel.Lines = widget.Painter{Kit: p.s.Kit}.Wrap(theme.Warn, v.diff.note, inner)
+		rows := max(1, h-2-len(panel.Lines))
+		v.top = max(0, min(v.top, len(v.lines)-rows))
+		end := min(len(v.lines), v.top+rows)
+		panel.Lines = append(panel.Lines, v.lines[v.top:end]...)
 		asOf := p.s.P.T("ui.snapshots.as-of", "time", p.formatTime(p.changes.taken))
-		if version.Revision > 0 {
+		if v.showsDiff() {
+			asOf = p.s.P.S(v.diff.sides)
+		} else if version.Revision > 0 {
 			asOf = p.s.P.T("ui.snapshots.at-revision", "revision", version.Revision)
 		}
-		panel.Note = t.S(theme.Dim, formatPosition(end-1, len(v.lines), h-2)+asOf)
+		panel.Note = t.S(theme.Dim, formatPosition(end-1, len(v.lines), rows)+asOf)
 	}
 	if panel.Focused {
 		p.page = h - 2
 	}
 	return panel.Render(t, w, h)
-}
-
-// wrapYAML returns the lines of a manifest, with long ones continued on the next.
-func wrapYAML(yaml string, w int) []string {
-	var lines []string
-	for line := range strings.SplitSeq(strings.TrimSuffix(yaml, "\n"), "\n") {
-		lines = append(lines, strings.Split(ansi.Hardwrap(text.Clean(line), w, true), "\n")...)
-	}
-	return lines
 }

@@ -56,6 +56,9 @@ func writeAlternatives(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
 			continue
 		}
 		r := result{p.Verdict, p.Why}
+		if r.why == "" && p.Name == string(etcdops.ProcedurePostRestore) {
+			r.why = pr.T("cmd.postrestore.when")
+		}
 		if names[r] == nil {
 			order = append(order, r)
 		}

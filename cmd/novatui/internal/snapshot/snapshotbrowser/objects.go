@@ -38,10 +38,25 @@ func (b *Browser) ReadObject(ctx context.Context, f snapshotview.File, id object
 			if err := b.openKeyring().Decrypt(ctx, values, from); err != nil {
 				return snapshotview.Manifest{}, err
 			}
-			return formatObject(id, values[key], reveal)
+			manifest, err := formatObject(id, values[key], reveal)
+			manifest.Key = key
+			return manifest, err
 		}
 	}
 	return snapshotview.Manifest{}, msg.Error{Msg: msg.M("copies.no-object", "kind", id.Kind, "name", suffix[1:], "copy", f.Name())}
+}
+
+// ReadLiveObject implements snapshotview.Source.
+func (b *Browser) ReadLiveObject(ctx context.Context, id objects.Object, key string, reveal bool) (snapshotview.Manifest, error) {
+	value, err := b.desk.ReadLiveKey(ctx, key)
+	if err != nil || value == nil {
+		return snapshotview.Manifest{}, err
+	}
+	values := map[string][]byte{key: value}
+	if err := b.openKeyring().Decrypt(ctx, values); err != nil {
+		return snapshotview.Manifest{}, err
+	}
+	return formatObject(id, values[key], reveal)
 }
 
 const mask = "(hidden)"

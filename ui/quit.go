@@ -1,0 +1,49 @@
+package ui
+
+import (
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/ui/overlay"
+)
+
+// askQuit quits at once, unless that ends a drill or a class. An active run is only left between two steps.
+func (m *model) askQuit() tea.Cmd {
+	now := func() tea.Cmd {
+		m.leaving = true
+		return tea.Quit
+	}
+	about, later, running := msg.Msg{}, msg.M("ui.quit.stop-note"), msg.M("ui.quit.running-text")
+	switch {
+	case m.class != nil:
+		about = m.class.Leaving()
+	case m.s.Manual != nil:
+		about = m.s.Manual.WarnOfLeaving()
+	case m.s.Graded():
+	case m.s.Seated():
+		about = msg.M("host.quit.seat")
+		later, running = about, msg.M("host.quit.running")
+	case m.s.Info.Drill != "":
+		about = msg.M("ui.quit.drill")
+		later, running = about, msg.M("ui.quit.running-drill")
+	}
+	switch {
+	case !m.s.Running && about.Zero() && !m.s.Starting():
+		return now()
+	case !m.s.Running:
+		m.s.Open(overlay.NewMenu(m.s.Kit, msg.M("ui.quit.title"), about, []overlay.Item{
+			{Label: msg.M("ui.quit.yes"), Do: now}, {Label: msg.M("ui.quit.no")},
+		}).Again(now))
+		return nil
+	}
+	goOn := m.s.Hold()
+	m.s.OpenForRun(overlay.NewMenu(m.s.Kit, msg.M("ui.quit.running"), running, []overlay.Item{
+		{Label: msg.M("ui.quit.stay"), Do: goOn},
+		{Label: msg.M("ui.quit.stop"), Note: later, Do: func() tea.Cmd {
+			m.leaveAtEnd = true
+			m.s.StopRun()
+			return m.leave()
+		}},
+	}).Else(goOn).Lead(m.s.RenderRunState))
+	return nil
+}

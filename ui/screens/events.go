@@ -1,0 +1,153 @@
+package screens
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/view/monitor"
+	"github.com/novatui/novatui/ui/internal/dashboard"
+	"github.com/novatui/novatui/ui/internal/launch"
+	"github.com/novatui/novatui/ui/internal/rowquery"
+	"github.com/novatui/novatui/ui/internal/widget"
+	"github.com/novatui/novatui/ui/internal/zone"
+	"github.com/novatui/novatui/ui/keys"
+	"github.com/novatui/novatui/ui/overlay"
+	"github.com/novatui/novatui/ui/text"
+	"github.com/novatui/novatui/ui/theme"
+)
+
+// eventsTab lists what has happened since the wizard was opened, and leads from a deletion to undelete.
+type eventsTab struct {
+	*rowquery.Query[monitor.Event]
+	s *Session
+	// selected keeps the cursor on its event when newer ones arrive, so that a key acts on what was read.
+	selected monitor.Event
+	page     int
+}
+
+// NewEvents returns the Events screen.
+func NewEvents(s *Session) Screen {
+	describe := func(e monitor.Event) string { return s.P.S(e.Text) }
+	return &eventsTab{s: s, Query: rowquery.New(describe,
+		rowquery.By("ui.col.age", func(e monitor.Event) int64 { return -e.At.UnixNano() }), rowquery.By("ui.snapshots.col.event", describe))}
+}
+
+func (*eventsTab) Step() Step     { return StepChoose }
+func (*eventsTab) About() msg.Msg { return msg.M("ui.events.about") }
+func (*eventsTab) Coach() msg.Msg { return msg.Msg{} }
+func (*eventsTab) Place() msg.Msg { return msg.Msg{} }
+
+func (t *eventsTab) Init() tea.Cmd {
+	t.selectRow(0)
+	return nil
+}
+
+// listShown returns the rows, and the position of the cursor among them.
+func (t *eventsTab) listShown() ([]monitor.Event, int) {
+	events := t.SelectRows(t.s.listEvents())
+	return events, max(0, slices.IndexFunc(events, func(e monitor.Event) bool {
+		return e.At.Equal(t.selected.At) && e.Deleted == t.selected.Deleted && t.s.P.S(e.Text) == t.s.P.S(t.selected.Text)
+	}))
+}
+
+func (t *eventsTab) selectRow(at int) {
+	t.selected = monitor.Event{}
+	if events, _ := t.listShown(); at < len(events) {
+		t.selected = events[at]
+	}
+}
+
+func (t *eventsTab) Update(m tea.Msg) tea.Cmd {
+	switch m := m.(type) {
+	case Tick:
+		if t.s.Top() == Screen(t) {
+			_, at := t.listShown()
+			t.selectRow(at)
+			return t.s.Refresh()
+		}
+	case zone.Target:
+		t.selectRow(m.Index)
+	}
+	return nil
+}
+
+func (t *eventsTab) Keys() keys.Map {
+	var bindings keys.Map
+	if events, at := t.listShown(); len(events) > 0 {
+		bindings = keys.Map{{Action: keys.Enter, Help: "ui.key.details", Foot: true}, {Action: keys.Evidence, Quiet: true}}
+		if t.formatUndelete(events[at]) != "" {
+			bindings = append(bindings, keys.Binding{Action: keys.Undelete, Help: "ui.events.key.undelete", Foot: true})
+		}
+	}
+	return slices.Concat(bindings, rowquery.Bindings, keys.Movement, keys.Map{{Action: keys.Back, Help: "ui.key.back", Foot: true}})
+}
+
+// Type implements Typist. The cursor follows the filter.
+func (t *eventsTab) Type(k tea.KeyPressMsg) tea.Cmd {
+	defer t.selectRow(0)
+	return t.Query.Type(k)
+}
+
+func (t *eventsTab) Press(p keys.Press) tea.Cmd {
+	if command := t.formatUndelete(t.selected); p.Action == keys.Undelete && command != "" { // Newer events may have pushed it out.
+		return launch.Run(command)
+	}
+	events, at := t.listShown()
+	at, _ = keys.MoveCursor(p.Action, at, len(events), t.page)
+	switch t.selectRow(at); {
+	case t.HandleAction(p.Action):
+	case p.Action == keys.Back:
+		t.s.Pop()
+	case p.Action == keys.Enter, p.Action == keys.Evidence:
+		t.openEvent(t.selected)
+	}
+	return nil
+}
+
+// formatUndelete returns the command that recovers the object of a deletion; nothing for other events.
+func (t *eventsTab) formatUndelete(e monitor.Event) string {
+	source := t.s.features().Snapshots
+	kind, name := strings.ToLower(e.Deleted.Kind), strings.TrimPrefix(e.Deleted.Namespace+"/"+e.Deleted.Name, "/")
+	// Any user of the cluster can choose a name, and it must not become a flag.
+	if e.Type != monitor.EventDeletion || source == nil || strings.HasPrefix(kind, "-") || strings.HasPrefix(name, "-") {
+		return ""
+	}
+	return source.FormatCommand("undelete", kind, name)
+}
+
+func (t *eventsTab) openEvent(e monitor.Event) {
+	t.s.Open(overlay.NewViewer(t.s.Kit, msg.Raw(e.At.In(t.s.Now().Location()).Format(time.DateTime+" MST")), func(w int) []string {
+		lines := t.s.paint().WrapText(theme.Strong, t.s.P.S(e.Text), w)
+		if command := t.formatUndelete(e); command != "" {
+			return widget.JoinBlocks(lines, t.s.paint().RenderCommand(text.Clean(command), w))
+		}
+		return lines
+	}))
+}
+
+func (t *eventsTab) Lines(w, h int) []string {
+	p, inner := dashboard.Renderer{Painter: t.s.paint(), Now: t.s.Now()}, w-widget.PanelFrame
+	events, at := t.listShown()
+	var rows []string
+	cursor := 0
+	for i, e := range events {
+		if i == at {
+			cursor = len(rows)
+		}
+		for y, line := range p.RenderEvent(e, inner-2) {
+			rows = append(rows, widget.ListRow(p.T, zone.Target{Kind: zone.Row, Index: i}, i == at && y == 0, line, inner))
+		}
+	}
+	if len(rows) == 0 {
+		rows = []string{p.P.T("ui.dash.events.none")}
+	}
+	token, watch := t.s.describeWatch()
+	scope := p.Wrap(token, watch, inner)
+	t.page = h - len(scope) - 3
+	panel := widget.Panel{Title: p.P.T("ui.dash.events") + t.FormatQuery(p.Kit), Lines: widget.JoinBlocks(p.Window(rows, cursor, t.page), scope), Focused: true}
+	return panel.Render(p.T, w, h)
+}

@@ -1,0 +1,66 @@
+package screens
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/ui/theme"
+)
+
+// RenderRunState returns what stopping the run on the screen would leave.
+func (s *Session) RenderRunState(w int) []string {
+	if e, ok := s.Top().(*Execute); ok {
+		return e.renderState(w)
+	}
+	return nil
+}
+
+// renderState returns where etcd serves, and the step that may still change that.
+func (e *Execute) renderState(w int) []string {
+	token, state := e.describeState()
+	lines := e.s.paint().Wrap(token, state, w)
+	if at := slices.IndexFunc(e.live.Nodes, func(n etcdops.NodeFacts) bool { return len(n.Endpoint.Alarms) > 0 }); at >= 0 && e.isStatusCurrent() {
+		lines = append(lines, e.s.paint().Wrap(theme.Bad, msg.M("ui.run.state.alarm", "alarms", e.live.Nodes[at].Endpoint.Alarms), w)...)
+	}
+	if at := e.progress.stage(); at >= 0 && !e.progress.ended && len(e.progress.active) > 0 {
+		lines = append(lines, e.s.paint().Wrap(theme.Plain, msg.M("ui.run.state.step", "step", e.progress.plan.Stages[at].Title), w)...)
+	}
+	return lines
+}
+
+// isStatusCurrent reports whether the status is recent, and was asked for after the last step had ended.
+func (e *Execute) isStatusCurrent() bool {
+	return e.liveErr == nil && e.liveSteps == e.endedSteps && e.s.Now().Sub(e.liveAt) <= silentFor
+}
+
+func (e *Execute) describeState() (theme.Token, msg.Msg) {
+	var serving, down, unknown []string
+	for _, row := range live(e.live) {
+		switch row.state {
+		case etcdops.StateNoEtcd:
+		case etcdops.StateHealthy:
+			serving = append(serving, row.node)
+		case etcdops.StateUnreachable, etcdops.StateNoAccess, etcdops.StateUnknown:
+			unknown = append(unknown, row.node)
+		default:
+			down = append(down, row.node)
+		}
+	}
+	for _, m := range e.verdict.Members {
+		if m.Node == "" && m.Member.Name != "" {
+			unknown = append(unknown, m.Member.Name)
+		}
+	}
+	switch {
+	case !e.isStatusCurrent() || len(serving)+len(down) == 0:
+		return theme.Warn, msg.M("ui.run.state.unknown")
+	case len(serving)+len(unknown) == 0:
+		return theme.Bad, msg.M("ui.run.state.down")
+	case len(down)+len(unknown) == 0:
+		return theme.Strong, msg.M("ui.run.state.up")
+	}
+	join := func(nodes []string) string { return strings.Join(nodes, ", ") }
+	return theme.Warn, msg.M("ui.run.state.mixed", "serving", join(serving), "down", join(down), "unknown", join(unknown))
+}
