@@ -97,6 +97,11 @@ func (o *repairOptions) beginRun(ctx context.Context, pl planner, shown engine.P
 		}
 	}()
 	r, plan := o.term.runner(), shown
+	if o.mayAsk() {
+		if err := r.AskOverrides(ctx, shown, &approval); err != nil {
+			return nil, plan, err
+		}
+	}
 	if err := o.showPlan(shown, approval); err != nil {
 		return nil, plan, err
 	}
@@ -118,7 +123,7 @@ func (o *repairOptions) beginRun(ctx context.Context, pl planner, shown engine.P
 	return run, plan, nil
 }
 
-func (o *repairOptions) mayAsk() bool {
+func (o *runOptions) mayAsk() bool {
 	return o.confirm == "" && !o.term.wantsJSON() && o.term.attended()
 }
 

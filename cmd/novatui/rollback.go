@@ -20,7 +20,8 @@ func newRollback(term *terminal, sessions *connector, runs runStore) *cobra.Comm
 	cmd := &cobra.Command{
 		Use:     "rollback RUN",
 		GroupID: groupRuns,
-		Example: `  novatui rollback RUN --dry-run
+		Example: `  novatui rollback RUN
+  novatui rollback RUN --dry-run
   novatui rollback RUN --confirm=prod
   novatui rollback RUN --confirm=prod --override 'rollback-writes=rollback-writes prod' -o json`,
 		Args:              exactly(msg.M("usage.arg.run")),
@@ -48,7 +49,12 @@ func (o *runOptions) rollback(ctx context.Context, id string) error {
 	if err != nil {
 		return o.term.runner().ExplainRollbackError(err)
 	}
-	if err := o.showRollback(plan, approval); err != nil || o.dry {
+	if o.mayAsk() && !o.dry {
+		err = o.askRollback(ctx, plan, &approval)
+	} else {
+		err = o.showRollback(plan, approval)
+	}
+	if err != nil || o.dry {
 		return err
 	}
 	run, err := s.Begin(ctx, plan, approval, false)
@@ -87,6 +93,17 @@ func (o *runOptions) openUndoable(ctx context.Context, id string, approval engin
 		return nil, err
 	}
 	return s, nil
+}
+
+// askRollback shows the plan on a terminal, and asks for what a script gives as flags.
+func (o *runOptions) askRollback(ctx context.Context, plan engine.Plan, approval *engine.Approval) error {
+	if err := output.WritePlanSummary(o.term.stderr, plan, o.term.advicePrinter()); err != nil {
+		return err
+	}
+	if err := o.term.runner().AskOverrides(ctx, plan, approval); err != nil || !plan.Destroys() {
+		return err
+	}
+	return o.term.runner().AskName(ctx, plan, approval)
 }
 
 // showRollback prints the plan where it is asked for or cannot run yet, and

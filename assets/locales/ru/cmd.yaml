@@ -288,3 +288,4 @@ cmd.handover.local-only: "Ни один узел не ответил: показ
 cmd.handover.bad: "Операцию {{.run}} с узлов использовать нельзя: {{.error}}"
 cmd.handover.differ: "Операция {{.run}}: копии на {{.nodes}} повреждены или разошлись и не используются."
 cmd.postrestore.when: "нужна только после restore или salvage"
+cmd.guard.ask: "Нажмите enter для отмены. Чтобы всё же продолжить, введите «{{.phrase}}»:"

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
@@ -145,6 +146,34 @@ func (r Runner) AskName(ctx context.Context, plan engine.Plan, approval *engine.
 		return engine.ErrNotConfirmed
 	}
 	return nil
+}
+
+// AskOverrides asks for the phrase of each guard that blocks a plan, and refuses the plan without one. It asks nothing
+// if a guard cannot be overridden.
+func (r Runner) AskOverrides(ctx context.Context, plan engine.Plan, approval *engine.Approval) error {
+	blocked := FindBlocking(plan, approval.Overrides)
+	if r.Prompt == nil || slices.ContainsFunc(blocked, func(g engine.Finding) bool { return g.Override == "" }) {
+		return r.CheckGuards(plan, approval.Overrides)
+	}
+	for _, g := range blocked {
+		if approval.Overrides[g.ID] == g.Override { // One guard may block on several nodes.
+			continue
+		}
+		r.PrintWrapped(r.T("cmd.guard.block") + " " + g.ID + ": " + r.AdvicePrinter().S(g.Reason))
+		typed, err := r.Prompt(ctx, r.T("cmd.guard.ask", "phrase", g.Override))
+		if ctx.Err() != nil {
+			return engine.ErrInterrupted
+		}
+		if err != nil || typed != g.Override {
+			r.Printf("%s", r.T("cmd.confirm.declined"))
+			return fmt.Errorf("%s: %w: %w", plan.Procedure, engine.ErrRefused, clierr.ErrReported)
+		}
+		if approval.Overrides == nil {
+			approval.Overrides = map[string]string{}
+		}
+		approval.Overrides[g.ID] = typed
+	}
+	return r.CheckGuards(plan, approval.Overrides)
 }
 
 // Replan builds a saved plan again from fresh facts, and refuses one that may not run.
