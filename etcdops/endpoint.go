@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -39,6 +40,7 @@ type endpoint struct {
 	http        *http.Transport // for /metrics
 	login       *Login
 	loginTurn   chan struct{} // held by the request that logs in
+	statusTook  atomic.Int64  // the duration of the last poll that got a status
 
 	mu    sync.Mutex
 	grant grant

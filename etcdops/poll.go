@@ -21,29 +21,24 @@ const maxMetrics = 4 << 20
 // PollEndpoint returns a member's status and whether a linearizable read through it succeeds. It runs nothing on the
 // node, reads no object and writes nothing, so it can be called every second. It needs a Collect before it.
 func (c *Collector) PollEndpoint(ctx context.Context, n NodeFacts) EndpointFacts {
+	return c.pollMember(ctx, n, (*endpoint).askStatus)
+}
+
+// PollForScreen is PollEndpoint that gives up sooner on a member whose status used to be quick, and tells whether it is frozen.
+func (c *Collector) PollForScreen(ctx context.Context, n NodeFacts) EndpointFacts {
+	return c.pollMember(ctx, n, (*endpoint).askStatusBriefly)
+}
+
+type statusRequest func(e *endpoint, ctx context.Context, limit time.Duration, f *EndpointFacts) error
+
+func (c *Collector) pollMember(ctx context.Context, n NodeFacts, askStatus statusRequest) EndpointFacts {
 	e, err := c.clients.endpointOf(n)
 	if err != nil {
 		return EndpointFacts{Error: remote.Clean(err.Error())}
 	}
 	s, _ := c.clients.state(n.Node)
 	f := EndpointFacts{ClientURL: e.url, Asked: true}
-	askStatus := func(ctx context.Context) error {
-		status, err := e.maintenance.Status(ctx, e.url)
-		if err == nil {
-			fillStatus(&f, status)
-		}
-		return err
-	}
-	// The status does not need the peers. Waiting less for it shows a frozen member within three seconds.
-	err = e.call(ctx, s.limit-askTimeout*3/8, askStatus)
-	if errors.Is(err, context.DeadlineExceeded) && e.acceptsConnections(ctx, s.limit/4) {
-		// The network may have stalled until a moment ago.
-		again := e.call(ctx, s.limit/8, askStatus)
-		if f.Frozen = errors.Is(again, context.DeadlineExceeded); !f.Frozen {
-			err = again
-		}
-	}
-	if err != nil {
+	if err := askStatus(e, ctx, s.limit, &f); err != nil {
 		f.Error = remote.Clean(err.Error())
 		return f
 	}
@@ -55,6 +50,43 @@ func (c *Collector) PollEndpoint(ctx context.Context, n NodeFacts) EndpointFacts
 		f.HealthError = remote.Clean(err.Error())
 	}
 	return f
+}
+
+func (e *endpoint) askStatus(ctx context.Context, limit time.Duration, f *EndpointFacts) error {
+	return e.call(ctx, limit, func(ctx context.Context) error {
+		began := time.Now()
+		status, err := e.maintenance.Status(ctx, e.url)
+		if err == nil {
+			fillStatus(f, status)
+			e.statusTook.Store(int64(time.Since(began)))
+		}
+		return err
+	})
+}
+
+// askStatusBriefly goes by the time that the last status took. With a poll every second, that shows a frozen member
+// within three.
+func (e *endpoint) askStatusBriefly(ctx context.Context, limit time.Duration, f *EndpointFacts) error {
+	const firstWait, secondWait = 1250 * time.Millisecond, 250 * time.Millisecond
+	wait := limit
+	if took := time.Duration(e.statusTook.Load()); took > 0 {
+		wait = min(limit, firstWait+4*took)
+	}
+	err := e.askStatus(ctx, wait, f)
+	if !errors.Is(err, context.DeadlineExceeded) {
+		return err
+	}
+	began := time.Now()
+	if !e.acceptsConnections(ctx, limit/4) {
+		e.statusTook.Store(0) // The link may have become slower.
+		return err
+	}
+	// The network may have stalled until a moment ago.
+	again := e.askStatus(ctx, secondWait+2*time.Since(began), f)
+	if f.Frozen = errors.Is(again, context.DeadlineExceeded); f.Frozen {
+		return err
+	}
+	return again
 }
 
 // acceptsConnections reports whether the client port takes a connection, as the kernel does for a frozen process too.

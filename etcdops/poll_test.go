@@ -56,11 +56,11 @@ func TestPollTellsAFrozenMemberFromALostNode(t *testing.T) {
 	testkit.Must(t, syscall.Kill(n.Service.MainPID, syscall.SIGSTOP))
 	defer syscall.Kill(n.Service.MainPID, syscall.SIGCONT)
 	testkit.WaitFor(t, time.Minute, "a frozen member", func() error {
-		e := c.PollEndpoint(t.Context(), n)
+		e := c.PollForScreen(t.Context(), n)
 		return testkit.Expect(e.Frozen, "got %+v", e)
 	})
 	_ = conns.conns[n.Node].Close()
-	if e := c.PollEndpoint(t.Context(), n); e.Frozen || e.Answers {
+	if e := c.PollForScreen(t.Context(), n); e.Frozen || e.Answers {
 		t.Errorf("without a connection to the node: %+v", e)
 	}
 }

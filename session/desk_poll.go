@@ -14,7 +14,7 @@ var _ monitor.Source = (*Desk)(nil)
 
 // PollEndpoint implements monitor.Source.
 func (d *Desk) PollEndpoint(ctx context.Context, n etcdops.NodeFacts) etcdops.EndpointFacts {
-	return d.collector.PollEndpoint(ctx, n)
+	return d.collector.PollForScreen(ctx, n)
 }
 
 // PollReadyz implements monitor.Source.
