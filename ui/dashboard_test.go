@@ -233,3 +233,18 @@ func TestStoppingSaysWhereEtcdServes(t *testing.T) {
 	d.press("esc", "s", "down", "enter").pass(5 * time.Second)
 	d.showsInOrder("etcd is down", "Stopped on request")
 }
+
+func TestAllClearIsWithdrawnWhenAMemberFails(t *testing.T) {
+	d := drive(t, "en", "healthy", 120, 36, nil).toDiagnose()
+	d.press("f").shows("★ recommended")
+	d.f.scenario, d.f.hold = "one-down", "screens.FactsCollected"
+	d.pass(time.Second)
+	d.hides("recommended", "Nothing to do", "No repair needed")
+	d.press("enter").shows("not ready yet")
+}
+
+func TestTabKeyLeavesAViewer(t *testing.T) {
+	d := drive(t, "en", "healthy", 120, 36, nil).toDiagnose()
+	d.press("enter", "/", "3", "esc").hides("By kind")
+	d.press("3").shows("By kind")
+}

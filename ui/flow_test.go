@@ -257,7 +257,7 @@ func TestRefusedStart(t *testing.T) {
 			t.Errorf("%v: the header says that a run goes on", err)
 		}
 		d.press("esc")
-		d.shows("PLAN", "read-only")
+		d.shows("PLAN", "preview")
 	}
 }
 

@@ -161,6 +161,9 @@ func (m *model) header(w int) string {
 	cluster := t.S(theme.Accent, text.Clean(m.s.Info.Name))
 	environment := m.environment()
 	mode := t.S(theme.Good, p.T("ui.readonly"))
+	if m.s.Top().Step() == screens.StepReview {
+		mode = t.S(theme.Good, p.T("ui.preview"))
+	}
 	if top, _ := m.s.Overlays.Top(); isConfirmation(top) || m.showsOwnRun() { // A change is at hand, or was just made.
 		mode = ""
 	}

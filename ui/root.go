@@ -305,6 +305,9 @@ func (m *model) key(k tea.KeyPressMsg) tea.Cmd {
 	if m.s.Overlays.Absorbs(k, m.s.Now()) {
 		return nil
 	}
+	if cmd, left := m.leaveViewer(k); left {
+		return cmd
+	}
 	if _, ok := m.s.Overlays.Top(); ok {
 		return m.s.Overlays.Press(k, m.s.Now())
 	}

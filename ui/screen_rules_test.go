@@ -129,7 +129,7 @@ var keyMeanings = map[string]string{
 	"a": "refresh", "b": "backup", "c": "commands", "e": "details", "f": "fix", "g": "checks", "i": "hint", "l": "log",
 	"m": "show", "n": "next match", "o": "other etcd", "p": "pause|continue|resume", "q": "quit", "r": "about", "s": "stop",
 	"t": "etcdctl tables", "u": "who", "v": "verify", "w": "write", "x": "abort|abandon|dismiss", "y": "copy", "z": "zoom",
-	"B": "break", "C": "resume", "D": "defrag", "F": "choose a", "G": "follow", "H": "history", "I": "invert", "K": "reinstalled",
+	"B": "break", "C": "resume", "D": "defrag", "F": "choose a", "G": "follow", "H": "versions", "I": "invert", "K": "reinstalled",
 	"L": "язык", "M": "mouse", "N": "previous match", "O": "sort", "P": "pause all|resume all", "R": "restore",
 	"S": "show values|hide values", "T": "test-restore", "U": "roll back|rollback|repair steps", "V": "raw", "W": "watch",
 	"X": "dismiss all", "Y": "copy a status", "Z": "undelete", "!": "shell", "/": "filter|search", ":": "actions", "?": "help",

@@ -6,12 +6,12 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/view/feature"
 	"github.com/novatui/novatui/ui/internal/drillsview"
 	"github.com/novatui/novatui/ui/internal/snapshots"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/keys"
+	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/screens"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
@@ -43,6 +43,7 @@ var shortcuts = []struct {
 }{
 	{keys.Binding{Action: keys.Backup, Help: "ui.snapshots.key.backup"}, keys.SnapshotsTab},
 	{keys.Binding{Action: keys.Defrag, Help: "ui.space.key.defrag"}, keys.SpaceTab},
+	{keys.Binding{Action: keys.Undelete, Help: "ui.events.key.undelete"}, keys.EventsTab},
 }
 
 // listShortcuts returns the shortcuts to the other tabs that can be opened now.
@@ -54,7 +55,7 @@ func (m *model) listShortcuts() keys.Map {
 			continue
 		}
 		if s.tab != active && slices.ContainsFunc(m.listTabKeys(), func(b keys.Binding) bool { return b.Action == s.tab }) {
-			s.Foot = active == keys.ClusterTab && m.s.Verdict.State == etcdops.ClusterHealthy
+			s.Foot = active == keys.ClusterTab && m.s.IsHealthy()
 			bindings = append(bindings, s.Binding)
 		}
 	}
@@ -115,6 +116,20 @@ func (m *model) switchTab(action keys.Action) tea.Cmd {
 		m.openTabs[action] = tabs[at].open(m.s)
 	}
 	return m.s.Push(m.openTabs[action])
+}
+
+// leaveViewer closes a text that is being read if the key is that of a tab, and reports whether it was.
+func (m *model) leaveViewer(k tea.KeyPressMsg) (tea.Cmd, bool) {
+	top, _ := m.s.Overlays.Top()
+	press, isTab := m.listTabKeys().Find(k)
+	if viewer, ok := top.(*overlay.Viewer); !ok || !isTab || viewer.IsSearching() {
+		return nil, false
+	}
+	closed := m.s.Overlays.Press(tea.KeyPressMsg{Code: tea.KeyEscape}, m.s.Now()) // One that has only just opened ignores it.
+	if _, covered := m.s.Overlays.Top(); covered {
+		return closed, true
+	}
+	return m.switchTab(press.Action), true
 }
 
 // renderTabs returns the tabs in at most w cells. Where that is too little, only the active one has its label.

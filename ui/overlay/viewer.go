@@ -104,6 +104,9 @@ func (v *Viewer) Press(k tea.KeyPressMsg) (bool, tea.Cmd) {
 	return false, nil
 }
 
+// IsSearching reports whether keys go into the search field.
+func (v *Viewer) IsSearching() bool { return v.search != nil }
+
 // Paste implements Overlay.
 func (v *Viewer) Paste(s string) {
 	if v.search != nil {

@@ -158,6 +158,8 @@ func (f fix) formatLoss(p *text.Printer, loss dataloss.Statement, now time.Time)
 	switch {
 	case loss.Kind == dataloss.None && !f.Recommended && f.Recovery == "":
 		return cell{p.S(loss.Label()), theme.Dim}
+	case loss.Kind == dataloss.AtMost && now.Sub(loss.After) < 10*time.Minute: // A count of seconds would seem to grow while it is read.
+		return cell{p.T("ui.incident.loss.after", "time", loss.After.In(now.Location()).Format("15:04")), planterms.ColourLoss(loss)}
 	case loss.Kind == dataloss.AtMost && !loss.After.IsZero():
 		return cell{p.T("ui.incident.loss.since", "d", p.Age(now.Sub(loss.After))), planterms.ColourLoss(loss)}
 	}

@@ -87,7 +87,7 @@ func (c *Choose) buildPanel(w, h int, focused bool) widget.Panel {
 		panel.Note = c.progress.render(s.T, s.P)
 	}
 	if s.evaluateStatus().Superseded {
-		panel.Lines, _ = c.renderProcedures(w, max(2, h))
+		panel.Note, panel.Lines = "", s.paint().WrapMarked(theme.Busy, theme.Accent, theme.Plain, msg.M("ui.diagnose.not-yet"), w)
 		return panel
 	}
 	return c.fillPanel(panel, a, w, h)
@@ -143,17 +143,15 @@ func (c *Choose) fillPanel(panel widget.Panel, a fix, w, h int) widget.Panel {
 // reports whether rows are left out.
 func (c *Choose) renderProcedures(w, h int) (lines []string, cut bool) {
 	s, list, advice := c.s, c.options(), c.s.buildAdvice()
-	cols, superseded := make([]column, 4), s.evaluateStatus().Superseded
+	cols := make([]column, 4)
 	rows := make([][]cell, len(list))
 	for i, a := range list {
 		l, word := advice.verdictLook(a.Assessed), advice.verdictWord(a.Assessed)
-		if superseded {
-			l, word = look{theme.Busy, theme.Accent}, s.P.T("ui.checking")
-		} else if a.Recommended && a.Verdict != backend.Blocked {
+		if a.Recommended && a.Verdict != backend.Blocked {
 			l, word = look{theme.Leader, theme.Accent}, s.P.T("ui.verdict.recommended")
 		}
 		rows[i] = []cell{{text: advice.nameRow(a)}, {}, {}, {s.T.Glyph(l.mark) + " " + word, l.token}}
-		if superseded || byHand(a.Procedure) || a.Verdict == backend.Blocked {
+		if byHand(a.Procedure) || a.Verdict == backend.Blocked {
 			continue
 		}
 		cols[1], cols[2] = column{title: s.P.T("ui.incident.col.loss")}, column{title: s.P.T("ui.incident.col.takes"), right: true, drop: 1}

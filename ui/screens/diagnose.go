@@ -116,7 +116,7 @@ func (d *Diagnose) aim() {
 func (d *Diagnose) Keys() keys.Map {
 	if !d.s.HaveFacts {
 		return keys.Map{{Action: keys.Again, Help: "ui.key.lookagain", Foot: true}, {Action: keys.Back, Help: "ui.key.back", Foot: true},
-			{Action: keys.Enter, Quiet: true}} // It is not kept for later: it would plan a fix that nobody has read.
+			{Action: keys.Enter, Quiet: true}, {Action: keys.Fix, Quiet: true}} // Kept for later, they would plan a fix that nobody has read.
 	}
 	if d.s.drill.isBlind() {
 		return append(keys.Map{
@@ -132,7 +132,7 @@ func (d *Diagnose) Keys() keys.Map {
 		{Action: keys.Up, Quiet: true}, {Action: keys.Down, Quiet: true}, {Action: keys.NextPane, Quiet: true}, {Action: keys.PrevPane, Quiet: true},
 	}
 	if d.offersFixes() {
-		first = d.fix.Keys()
+		first = append(d.fix.Keys(), keys.Binding{Action: keys.Fix, Quiet: true})
 	} else if d.s.Manual != nil {
 		first[0].Help = "ui.manual.key.resume"
 	}
@@ -152,7 +152,7 @@ func (d *Diagnose) Keys() keys.Map {
 // Press implements Screen.
 func (d *Diagnose) Press(p keys.Press) tea.Cmd {
 	switch d.selected = d.findSelected(); {
-	case p.Action == keys.Enter && !d.s.HaveFacts:
+	case (p.Action == keys.Enter || p.Action == keys.Fix) && !d.s.HaveFacts:
 		d.s.Flash(msg.M("ui.diagnose.not-yet"))
 		return nil
 	case d.query.HandleAction(p.Action):
@@ -202,7 +202,9 @@ func (d *Diagnose) pressOnFixes(p keys.Press) (cmd tea.Cmd, handled bool) {
 			d.onMembers = false
 			return nil, true
 		}
-	case keys.Enter, keys.Toggle, keys.More, keys.Guards, keys.Runbook, keys.Again, keys.File, keys.Fix:
+	case keys.Fix:
+		d.onMembers, p.Action = false, keys.Enter
+	case keys.Enter, keys.Toggle, keys.More, keys.Guards, keys.Runbook, keys.Again, keys.File:
 		d.onMembers = false
 	default:
 		return nil, false

@@ -78,6 +78,9 @@ func (d *Diagnose) renderOverview(w, h int) []string {
 		lines = append(lines, s.P.T("ui.dash.members.title")+d.query.FormatQuery(s.Kit))
 	}
 	lines = append(lines, frame("ui.dash.members.title", d.onMembers || s.drill.isBlind(), d.renderMembers)...)
+	if s.evaluateStatus().Superseded { // The rest would still call healthy what has failed.
+		return lines
+	}
 	// A broken layer beside etcd is the cause, so its table needs less to spare.
 	spare := minPanelHeight
 	if slices.ContainsFunc(etcdops.Layers(), func(l etcdops.Layer) bool { return l != etcdops.LayerEtcd && s.Verdict.Kubernetes.Fails(l) }) {

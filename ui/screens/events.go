@@ -41,8 +41,10 @@ func (*eventsTab) About() msg.Msg { return msg.M("ui.events.about") }
 func (*eventsTab) Coach() msg.Msg { return msg.Msg{} }
 func (*eventsTab) Place() msg.Msg { return msg.Msg{} }
 
+// Init selects the newest deletion, which the key for undelete on another tab means.
 func (t *eventsTab) Init() tea.Cmd {
-	t.selectRow(0)
+	events, _ := t.listShown()
+	t.selectRow(max(0, slices.IndexFunc(events, monitor.Event.IsDeletion)))
 	return nil
 }
 
@@ -100,6 +102,8 @@ func (t *eventsTab) Press(p keys.Press) tea.Cmd {
 	at, _ = keys.MoveCursor(p.Action, at, len(events), t.page)
 	switch t.selectRow(at); {
 	case t.HandleAction(p.Action):
+	case p.Action == keys.Undelete:
+		t.s.Flash(msg.M("ui.events.no-deletion"))
 	case p.Action == keys.Back:
 		t.s.Pop()
 	case p.Action == keys.Enter, p.Action == keys.Evidence:
@@ -113,7 +117,7 @@ func (t *eventsTab) formatUndelete(e monitor.Event) string {
 	source := t.s.features().Snapshots
 	kind, name := strings.ToLower(e.Deleted.Kind), strings.TrimPrefix(e.Deleted.Namespace+"/"+e.Deleted.Name, "/")
 	// Any user of the cluster can choose a name, and it must not become a flag.
-	if e.Type != monitor.EventDeletion || source == nil || strings.HasPrefix(kind, "-") || strings.HasPrefix(name, "-") {
+	if !e.IsDeletion() || source == nil || strings.HasPrefix(kind, "-") || strings.HasPrefix(name, "-") {
 		return ""
 	}
 	return source.FormatCommand("undelete", kind, name)

@@ -148,6 +148,9 @@ func (s *Session) evaluateStatus() monitor.Status {
 	return s.polls().Evaluate(s.Facts, s.Verdict, s.FactsAt)
 }
 
+// IsHealthy reports whether the status band says so.
+func (s *Session) IsHealthy() bool { return s.evaluateStatus().State == monitor.Healthy }
+
 // chooseRefreshInterval returns how old a diagnosis may get.
 func (s *Session) chooseRefreshInterval() time.Duration {
 	if s.features().Monitor == nil || !s.HaveFacts || s.CollectErr != nil {

@@ -29,7 +29,7 @@ moments.lost.more.done: "The WALs of the renamed data directories have all write
 moments.lost.none: "Apart from Events and Leases, no object differs from the end of the WALs (revision {{.revision}})."
 moments.lost.unknown: "The WALs continue to revision {{.revision}}. Which objects differ is unknown: there are too many keys to compare."
 
-ui.snapshots.key.history: "history"
+ui.snapshots.key.history: "versions"
 ui.snapshots.title.timeline: "Timeline"
 ui.snapshots.title.history: "History since {{.time}}"
 ui.snapshots.title.versions: "Versions"

@@ -118,3 +118,5 @@ ui.events.watch-failed: "Удаления не отслеживаются: {{.er
 ui.events.key.undelete: "вернуть объект"
 ui.space.object: "{{.object}}{{if .writer}}, пишет {{.writer}}{{end}}"
 ui.dash.database-intact: "база цела"
+ui.events.no-deletion: "Удалений не замечено. Для более раннего введите :undelete KIND NAME"
+ui.dash.deleted: "{{.age}} назад удалён объект {{.object}} ({{.key}} — вернуть)"

@@ -29,7 +29,7 @@ moments.lost.more.done: "Все записи до ревизии {{.revision}} �
 moments.lost.none: "Кроме Event и Lease, объекты не отличаются от состояния на конец WAL (ревизия {{.revision}})."
 moments.lost.unknown: "WAL продолжаются до ревизии {{.revision}}. Какие объекты отличаются, неизвестно: ключей слишком много для сравнения."
 
-ui.snapshots.key.history: "история"
+ui.snapshots.key.history: "версии"
 ui.snapshots.title.timeline: "Хронология"
 ui.snapshots.title.history: "История с {{.time}}"
 ui.snapshots.title.versions: "Версии"

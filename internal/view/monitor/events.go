@@ -34,6 +34,9 @@ type Event struct {
 	Deleted objects.Object
 }
 
+// IsDeletion reports whether the event has a deleted object.
+func (e Event) IsDeletion() bool { return e.Type == EventDeletion }
+
 // Events returns the observed changes, newest first.
 func (m *Monitor) Events() []Event {
 	all := slices.Concat(m.events, m.deletions)

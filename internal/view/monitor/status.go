@@ -41,7 +41,7 @@ type Status struct {
 	At time.Time
 	// Outdated means that a poll contradicts the diagnosis, which should be repeated.
 	Outdated bool
-	// Superseded means that quorum has gone or returned since the diagnosis, whose causes and advice no longer hold.
+	// Superseded means that the causes and the advice no longer hold: a healthy cluster has failed, or quorum has gone or returned.
 	Superseded bool
 	// Facts and Members are those of the diagnosis, as the polls have changed them.
 	Facts   etcdops.Facts
@@ -83,11 +83,15 @@ func (m *Monitor) Evaluate(f etcdops.Facts, v etcdops.Verdict, diagnosedAt time.
 		s.State = WritesBlocked
 	}
 	s.KubernetesDegraded = s.State == Degraded && v.State == etcdops.ClusterHealthy && s.Quorum == v.Quorum
-	s.Superseded = (s.State == QuorumLost) != (convertVerdict(v) == QuorumLost)
+	s.Superseded = supersedes(s.State, convertVerdict(v)) && s.Outdated
 	m.evaluateWrites(&s, diagnosedAt)
 	s.Facts = now
 	s.updateMembers(f, v)
 	return s
+}
+
+func supersedes(now, diagnosed State) bool {
+	return now != diagnosed && (diagnosed == Healthy || diagnosed == QuorumLost || now == QuorumLost)
 }
 
 // updateMembers lowers the state of the members that have failed since the diagnosis.
@@ -109,7 +113,7 @@ func (s *Status) updateMembers(diagnosed etcdops.Facts, v etcdops.Verdict) {
 		case !before.Healthy && e.Healthy: // Only a diagnosis can tell whether it serves the right data.
 			member.State = etcdops.StateUnknown
 		case member.Healthy && e.RaftIndex != before.RaftIndex: // Members are polled at different moments, so each is compared with itself.
-			member.Leader, member.Lag = e.IsLeader(), int64(e.RaftIndex-min(e.Applied, e.RaftIndex))
+			member.Leader, member.Lag = e.IsLeader(), int64(e.RaftIndex-min(e.Applied, e.RaftIndex)) //nolint:gosec // A negative lag is shown as unknown.
 		}
 		if isVoter(*member) && e.Asked && !e.Answers && !e.Denied {
 			s.Unresponsive++

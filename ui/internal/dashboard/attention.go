@@ -16,6 +16,9 @@ import (
 // maxSnapshotAge is the age above which the newest snapshot needs attention.
 const maxSnapshotAge = 24 * time.Hour
 
+// recentDeletion is how long the last deletion stays among the warnings.
+const recentDeletion = 5 * time.Minute
+
 // buildAttention returns the warnings and the passed checks for a panel of w by h cells.
 func (v View) buildAttention(w, h int) widget.Panel {
 	panel := widget.Panel{Title: v.P.T("ui.dash.attention"), Lines: v.ListAttention(w - widget.PanelFrame)}
@@ -36,6 +39,10 @@ func (v View) ListAttention(w int) []string {
 		if percent, slow := v.Monitor.SlowFsyncPercent(n.Node); slow {
 			warnings = append(warnings, msg.M("ui.dash.slow-fsync", "node", n.Node, "percent", percent, "ms", monitor.SlowFsync.Milliseconds()))
 		}
+	}
+	if at := slices.IndexFunc(v.Events, monitor.Event.IsDeletion); at >= 0 && v.Now.Sub(v.Events[at].At) < recentDeletion {
+		e := v.Events[at]
+		warnings = append(warnings, msg.M("ui.dash.deleted", "object", e.Deleted.String(), "age", v.P.Age(v.Now.Sub(e.At)), "key", keys.Label(keys.Undelete)))
 	}
 	if m, recent := v.describeNewestSnapshot(); recent {
 		passed = append(passed, m)

@@ -83,7 +83,7 @@ func (r Renderer) RenderEvent(e monitor.Event, w int) []string {
 	switch {
 	case e.Bad:
 		token = theme.Bad
-	case e.Type == monitor.EventDeletion:
+	case e.IsDeletion():
 		token = theme.Warn
 	case e.Type == monitor.EventLog:
 		token = theme.Command

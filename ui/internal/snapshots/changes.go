@@ -157,7 +157,7 @@ func (p *screen) listChangeKeys() keys.Map {
 		bindings = append(bindings, keys.Binding{Action: keys.Who, Help: "ui.snapshots.key.who", Foot: true})
 	}
 	return append(bindings, keys.Map{
-		{Action: keys.NextPane, Help: "ui.key.pane"}, {Action: keys.Evidence, Help: "ui.key.details"},
+		{Action: keys.Undelete, Help: "ui.events.key.undelete", Foot: true}, {Action: keys.NextPane, Help: "ui.key.pane"}, {Action: keys.Evidence, Help: "ui.key.details"},
 		{Action: keys.Again, Help: "ui.key.lookagain"}, {Action: keys.Copy, Help: "ui.snapshots.key.copy"},
 	}...)
 }
@@ -179,7 +179,7 @@ func (p *screen) pressOnChanges(a keys.Action) tea.Cmd {
 		p.preview.whole, p.preview.width, p.preview.top = !p.preview.whole, 0, 0
 	case keys.Reveal:
 		return p.readPreview(!p.preview.revealed)
-	case keys.SavePane:
+	case keys.SavePane, keys.Undelete:
 		return p.writeObjects()
 	case keys.Who:
 		return p.searchAuditLogs()
