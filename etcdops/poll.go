@@ -42,10 +42,12 @@ func (c *Collector) pollMember(ctx context.Context, n NodeFacts, askStatus statu
 		f.Error = remote.Clean(err.Error())
 		return f
 	}
+	began := time.Now()
 	err = e.call(ctx, s.limit, func(ctx context.Context) error {
 		_, err := e.kv.Get(clientv3.WithRequireLeader(ctx), "health", clientv3.WithCountOnly())
 		return err
 	})
+	f.TookMillis = time.Since(began).Milliseconds()
 	if f.Healthy = err == nil || IsDenied(err); !f.Healthy { // A refused read has passed through raft too.
 		f.HealthError = remote.Clean(err.Error())
 	}

@@ -86,3 +86,7 @@ func TestDeletionLeadsToUndelete(t *testing.T) {
 		t.Errorf("the key runs %v", cmd())
 	}
 }
+
+func TestUndeleteWithoutADeletionNamesTheCommand(t *testing.T) {
+	drive(t, "en", "healthy", 120, 36, nil).toDiagnose().press("Z").shows("Needs attention", ":undelete KIND NAME")
+}

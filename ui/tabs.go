@@ -97,8 +97,13 @@ func (m *model) switchTab(action keys.Action) tea.Cmd {
 	}
 	for _, s := range shortcuts {
 		if s.Action == action {
+			origin, _ := m.findActiveTab()
 			opened := m.switchTab(s.tab)
-			return tea.Batch(opened, m.s.Top().Press(keys.Press{Action: action}))
+			pressed := m.s.Top().Press(keys.Press{Action: action})
+			if action == keys.Undelete { // Its result is not shown on a tab.
+				return tea.Batch(pressed, m.switchTab(origin))
+			}
+			return tea.Batch(opened, pressed)
 		}
 	}
 	active, ok := m.findActiveTab()

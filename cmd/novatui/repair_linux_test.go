@@ -65,7 +65,7 @@ func TestCommonTasksOnATerminal(t *testing.T) {
 	a.requireText(a.run(3, defrag...), "--confirm=nova-lab")
 	a.runOnTerminal(3, defrag, "Type yes", "\n")
 	a.requireText(a.run(3, "restore", "before.db", "--confirm=nova-lab"), "BLOCKED restore-while-quorum")
-	a.runOnTerminal(3, restore[:2], "to go on anyway", "yes\n")
+	a.runOnTerminal(3, restore[:2:2], "to continue anyway", "yes\n")
 	a.runOnTerminal(3, restore, "Type the cluster name", "yes\n")
 	a.requireText(a.run(0, "history", "-o", "json"), `"runs": []`)
 
@@ -80,7 +80,7 @@ func TestCommonTasksOnATerminal(t *testing.T) {
 	a.requireText(a.run(0, undelete...), "Source: snapshot", "name: mail")
 
 	rollback := []string{"rollback", regexp.MustCompile(`novatui resume (\S+)`).FindStringSubmatch(said)[1]}
-	a.runOnTerminal(3, rollback, "to go on anyway", "\n")
-	a.runOnTerminal(0, rollback, "to go on anyway", "rollback-writes nova-lab\n", "Type the cluster name", "nova-lab\n")
+	a.runOnTerminal(3, rollback, "to continue anyway", "\n")
+	a.runOnTerminal(0, rollback, "to continue anyway", "rollback-writes nova-lab\n", "Type the cluster name", "nova-lab\n")
 	a.requireKeys(1)
 }

@@ -31,14 +31,16 @@ func TestSnapshotsTabUndeletesANamespace(t *testing.T) {
 
 	const script = `set -ea; . "$1/etc/etcd.env"; set +a; PATH=$1/opt/etcd:$PATH
 etcdctl del --prefix /registry/secrets/orders/
-etcdctl del --prefix /registry/deployments/orders/`
+etcdctl del --prefix /registry/deployments/orders/
+etcdctl put /registry/namespaces/default '{"apiVersion":"v1","kind":"Namespace","metadata":{"name":"default","labels":{"QQQ":"ZZZ"}}}'`
 	if out, err := exec.CommandContext(t.Context(), "sh", "-c", script, "sh", f.NodeRoot(f.NodeNames()[0])).CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	time.Sleep(2 * overlay.Grace) // a sheet that opened by itself drops keys until then
 	s.types("\x7f", "b backup")
 	s.types("\r", "Changed since")
-	s.types("/orders secret -\rjj", "(hidden)")
+	s.types("/namespace ~\rjj", "ZZZ") // the live side of the diff
+	s.types("\x7f/orders secret -\rjj", "(hidden)")
 	s.types("kk ", "marked") // the namespace, which the filter limits to its Secrets
 	s.types("w", "kubectl create -f", "Undelete")
 

@@ -65,7 +65,7 @@ func (r *Review) Update(m tea.Msg) tea.Cmd {
 		r.starting = false
 		if m.Err != nil {
 			r.s.Open(refused(r.s, msg.M("ui.review.not-started"), m.Err, func() tea.Cmd { return r.start(r.given) }))
-			return nil
+			return r.s.Collect() // The refusal has seen something that the recommendation did not know.
 		}
 		r.s.Preparing = false
 		r.s.drill.recordRun(r.plan.Procedure)

@@ -42,6 +42,14 @@ type summarizer struct {
 
 // readValue adds the scalars of the next value, each under the name of its field.
 func (s *summarizer) readValue(name string) error {
+	if name == "members" { // After "member remove", the first of them would read as the one that was removed.
+		var members []json.RawMessage
+		if err := s.decoder.Decode(&members); err != nil {
+			return err
+		}
+		s.addField(name, len(members))
+		return nil
+	}
 	token, err := s.decoder.Token()
 	if err != nil {
 		return err

@@ -276,4 +276,4 @@ cmd.handover.local-only: "No node could be queried: showing only runs from this 
 cmd.handover.bad: "Run {{.run}} on the nodes is unusable: {{.error}}"
 cmd.handover.differ: "Run {{.run}}: ignoring the copies on {{.nodes}}, which are corrupt or have diverged."
 cmd.postrestore.when: "only needed after a restore or salvage"
-cmd.guard.ask: "Press enter to cancel, or to go on anyway type \"{{.phrase}}\":"
+cmd.guard.ask: "Press enter to cancel, or to continue anyway type \"{{.phrase}}\":"

@@ -111,7 +111,7 @@ ui.events.about: "Leader changes, alarms, restarts and deleted objects that this
 ui.events.watched: "Watching for deletions under {{.prefix}}, except Pods, Jobs and the like. For earlier ones, open a snapshot in tab 2."
 ui.events.unwatched: "Deletions are not being watched: that needs a healthy member."
 ui.events.watch-failed: "Deletions are not being watched: {{.error}}"
-ui.events.key.undelete: "undelete"
+ui.events.key.undelete: "undelete…"
 ui.space.object: "{{.object}}{{if .writer}}, written by {{.writer}}{{end}}"
 ui.dash.database-intact: "database intact"
 ui.events.no-deletion: "No deletion seen. For an earlier one, type :undelete KIND NAME"

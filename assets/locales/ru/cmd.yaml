@@ -287,5 +287,5 @@ cmd.handover.unasked: "Не удалось запросить операции �
 cmd.handover.local-only: "Ни один узел не ответил: показаны только операции этой машины."
 cmd.handover.bad: "Операцию {{.run}} с узлов использовать нельзя: {{.error}}"
 cmd.handover.differ: "Операция {{.run}}: копии на {{.nodes}} повреждены или разошлись и не используются."
-cmd.postrestore.when: "нужна только после restore или salvage"
+cmd.postrestore.when: "требуется только после restore или salvage"
 cmd.guard.ask: "Нажмите enter для отмены. Чтобы всё же продолжить, введите «{{.phrase}}»:"

@@ -115,7 +115,7 @@ ui.events.about: "Смены лидера, alarm, перезапуски и уд
 ui.events.watched: "Удаления в {{.prefix}} отслеживаются, кроме Pod, Job и им подобных. Более ранние покажет снапшот на вкладке 2."
 ui.events.unwatched: "Удаления не отслеживаются: нужен исправный участник."
 ui.events.watch-failed: "Удаления не отслеживаются: {{.error}}"
-ui.events.key.undelete: "вернуть объект"
+ui.events.key.undelete: "вернуть объект…"
 ui.space.object: "{{.object}}{{if .writer}}, пишет {{.writer}}{{end}}"
 ui.dash.database-intact: "база цела"
 ui.events.no-deletion: "Удалений не замечено. Для более раннего введите :undelete KIND NAME"

@@ -93,7 +93,7 @@ func (v View) buildUsage(w, h int) widget.Panel {
 	case u.Error != "":
 		footer = append(footer, v.WrapMarked(theme.Caution, theme.Warn, theme.Plain, msg.M("ui.dash.usage.failed", "error", u.Error), w)...)
 	case u.Measured():
-		size, quota, bars = u.SizeBytes, u.QuotaBytes, v.listKinds(u, h-3)
+		size, quota, bars = u.SizeBytes, 0, v.listKinds(u, h-3) // Beside the quota, all kinds would look alike.
 		footer = []string{v.T.S(theme.Dim, v.P.T("ui.dash.usage.measured", "node", u.Node, "age", v.P.Age(v.Now.Sub(v.UsageAt))))}
 	case v.HasTabs:
 		footer = append(footer, v.FormatKey(keys.SpaceTab, "ui.dash.key.usage"))

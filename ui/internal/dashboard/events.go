@@ -96,8 +96,12 @@ func (v View) buildEvents(w, h int) widget.Panel {
 	if v.HasTabs {
 		panel.Note = v.FormatKey(keys.EventsTab, "ui.dash.key.show-all")
 	}
-	for _, e := range v.Events[:max(0, min(len(v.Events), h))] {
-		panel.Lines = append(panel.Lines, v.RenderEvent(e, w-widget.PanelFrame)...)
+	for _, e := range v.Events {
+		lines := v.RenderEvent(e, w-widget.PanelFrame)
+		if len(panel.Lines) > 0 && len(panel.Lines)+len(lines) > h-2 {
+			break
+		}
+		panel.Lines = append(panel.Lines, lines...)
 	}
 	if len(v.Events) == 0 {
 		panel.Lines = []string{v.T.S(theme.Dim, v.P.T("ui.dash.events.none"))}

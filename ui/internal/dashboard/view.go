@@ -55,7 +55,7 @@ func (v View) Render(w, h int) []string {
 	lines := v.renderMembers(w, h)
 	rest := h - len(lines)
 	if w < sideBySide {
-		if rest >= chartsHeight+listsHeight+2 || (v.Measuring || v.Usage.Node != "") && rest >= chartsHeight+4 {
+		if rest >= chartsHeight+listsHeight+2 {
 			lines = append(lines, v.buildUsage(w, chartsHeight).Render(v.T, w, chartsHeight)...)
 		}
 		return append(lines, v.buildAttention(w, h-len(lines)).Render(v.T, w, h-len(lines))...)

@@ -127,7 +127,7 @@ func (p *screen) readPreview(reveal bool) (cmd tea.Cmd) {
 }
 
 func (p *screen) listChangeKeys() keys.Map {
-	bindings := keys.Map{{Action: keys.Toggle, Help: "ui.snapshots.key.mark", Foot: true}, {Action: keys.SavePane, Help: "ui.snapshots.key.write", Foot: true}}
+	bindings := keys.Map{{Action: keys.Toggle, Help: "ui.snapshots.key.mark", Foot: true}, {Action: keys.Undelete, Help: "ui.events.key.undelete", Foot: true}}
 	if p.changes.history != nil { // Each version is at another revision, so they are written one by one.
 		if bindings = bindings[1:]; p.preview.id.Kind == namespaceKind {
 			bindings[0].Help = "ui.snapshots.key.write.namespace"
@@ -157,7 +157,7 @@ func (p *screen) listChangeKeys() keys.Map {
 		bindings = append(bindings, keys.Binding{Action: keys.Who, Help: "ui.snapshots.key.who", Foot: true})
 	}
 	return append(bindings, keys.Map{
-		{Action: keys.Undelete, Help: "ui.events.key.undelete", Foot: true}, {Action: keys.NextPane, Help: "ui.key.pane"}, {Action: keys.Evidence, Help: "ui.key.details"},
+		{Action: keys.SavePane, Help: "ui.snapshots.key.write"}, {Action: keys.NextPane, Help: "ui.key.pane"}, {Action: keys.Evidence, Help: "ui.key.details"},
 		{Action: keys.Again, Help: "ui.key.lookagain"}, {Action: keys.Copy, Help: "ui.snapshots.key.copy"},
 	}...)
 }

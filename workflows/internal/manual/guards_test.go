@@ -228,7 +228,7 @@ func TestOtherProceduresNameAnAlternative(t *testing.T) {
 		{k0sPlatform, salvage, "novatui plan restore --rescue"},
 		{k0sPlatform, etcdops.ProcedureRemove, "k0s etcd leave"},
 		{rke2, etcdops.ProcedureJoin, "Install RKE2"},
-		{rke2, etcdops.ProcedureReaddress, "(rejoin)"},
+		{rke2, etcdops.ProcedureReaddress, "rejoin its member"},
 		{rke2, etcdops.ProcedureRebuild, "novatui diagnose"},
 	} {
 		why := newCluster(test.platform, test.procedure).planner().Refuse()

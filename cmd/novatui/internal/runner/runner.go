@@ -159,7 +159,7 @@ func (r Runner) AskOverrides(ctx context.Context, plan engine.Plan, approval *en
 		if approval.Overrides[g.ID] == g.Override { // One guard may block on several nodes.
 			continue
 		}
-		r.PrintWrapped(r.T("cmd.guard.block") + " " + g.ID + ": " + r.AdvicePrinter().S(g.Reason))
+		r.PrintWrapped(g.ID + " (" + r.T("cmd.verdict.confirm") + "): " + r.AdvicePrinter().S(g.Reason))
 		typed, err := r.Prompt(ctx, r.T("cmd.guard.ask", "phrase", g.Override))
 		if ctx.Err() != nil {
 			return engine.ErrInterrupted
