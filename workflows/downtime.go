@@ -2,6 +2,7 @@ package workflows
 
 import (
 	"maps"
+	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
@@ -34,9 +35,10 @@ func describeDowntime(stages []engine.Stage, v etcdops.Verdict) msg.Msg {
 	case !stopsEtcd:
 	case v.State == etcdops.ClusterQuorumLost:
 		return msg.M("ui.plan.downtime.already")
-	case !v.Quorum.Holds:
+	case !v.Quorum.Holds, v.Quorum.Healthy < v.Quorum.Needed:
 	case mostDown > v.Quorum.Spare():
 		return msg.M("ui.plan.downtime.cluster")
+	case v.Kubernetes.Writes == etcdops.ClaimFailing, slices.ContainsFunc(v.Members, hasDiverged): // An alarm blocks clients in spite of the quorum.
 	case mostDown > 0 || stopsAPI:
 		return msg.M("ui.plan.downtime.partial")
 	default:
@@ -53,3 +55,5 @@ func countHealthyVoters(v etcdops.Verdict, nodes map[string]bool) (count int) {
 	}
 	return count
 }
+
+func hasDiverged(m etcdops.MemberVerdict) bool { return m.State == etcdops.StateInconsistent }

@@ -21,6 +21,8 @@ func TestDowntimeFollowsTheQuorum(t *testing.T) {
 		{healthy, "restart", "ui.plan.downtime.partial"},
 		{healthy, "stop", "ui.plan.downtime.cluster"},
 		{healthy, "env", ""},
+		{etcdops.Verdict{Quorum: healthy.Quorum, Members: []etcdops.MemberVerdict{{State: etcdops.StateInconsistent}}}, "restart", ""},
+		{etcdops.Verdict{Quorum: etcdops.Quorum{Voters: 3, Healthy: 1, Needed: 2, Holds: true}}, "restart", ""},
 		{degraded, "restart", "ui.plan.downtime.cluster"},
 		{etcdops.Verdict{State: etcdops.ClusterQuorumLost}, "restart", "ui.plan.downtime.already"},
 		{etcdops.Verdict{State: etcdops.ClusterUnknown}, "restart", ""},

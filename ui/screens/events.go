@@ -30,19 +30,18 @@ type eventsTab struct {
 }
 
 // NewEvents returns the Events screen.
-func NewEvents(s *Session) Screen {
-	describe := func(e monitor.Event) string { return s.P.S(e.Text) }
-	return &eventsTab{s: s, Query: rowquery.New(describe,
-		rowquery.By("ui.col.age", func(e monitor.Event) int64 { return -e.At.UnixNano() }), rowquery.By("ui.snapshots.col.event", describe))}
-}
+func NewEvents(s *Session) Screen { return &eventsTab{s: s} }
 
 func (*eventsTab) Step() Step     { return StepChoose }
 func (*eventsTab) About() msg.Msg { return msg.M("ui.events.about") }
 func (*eventsTab) Coach() msg.Msg { return msg.Msg{} }
 func (*eventsTab) Place() msg.Msg { return msg.Msg{} }
 
-// Init selects the newest deletion, which the key for undelete on another tab means.
+// Init drops the last filter and order, and selects the newest deletion, which the key for undelete on another tab means.
 func (t *eventsTab) Init() tea.Cmd {
+	describe := func(e monitor.Event) string { return t.s.P.S(e.Text) }
+	t.Query = rowquery.New(describe,
+		rowquery.By("ui.col.age", func(e monitor.Event) int64 { return -e.At.UnixNano() }), rowquery.By("ui.snapshots.col.event", describe))
 	events, _ := t.listShown()
 	t.selectRow(max(0, slices.IndexFunc(events, monitor.Event.IsDeletion)))
 	return nil

@@ -156,10 +156,12 @@ func (r Runner) AskOverrides(ctx context.Context, plan engine.Plan, approval *en
 		return r.CheckGuards(plan, approval.Overrides)
 	}
 	for _, g := range blocked {
+		r.PrintWrapped(g.ID + " (" + r.T("cmd.verdict.confirm") + "): " + r.AdvicePrinter().S(g.Reason))
+	}
+	for _, g := range blocked {
 		if approval.Overrides[g.ID] == g.Override { // One guard may block on several nodes.
 			continue
 		}
-		r.PrintWrapped(g.ID + " (" + r.T("cmd.verdict.confirm") + "): " + r.AdvicePrinter().S(g.Reason))
 		typed, err := r.Prompt(ctx, r.T("cmd.guard.ask", "phrase", g.Override))
 		if ctx.Err() != nil {
 			return engine.ErrInterrupted
