@@ -23,7 +23,7 @@ import (
 type Diagnose struct {
 	s *Session
 	// selected keeps the cursor on its member when a poll changes the order of the rows.
-	selected member
+	selected memberKey
 	chosen   bool // by the operator; else the first that is not healthy
 	// asTable shows the members as the endpoint status table.
 	asTable bool
@@ -94,19 +94,19 @@ func (d *Diagnose) findSelected() member {
 // clock, say, whose evidence the next key shows.
 func (d *Diagnose) aim() {
 	rows := d.rows()
-	d.selected = d.findSelected()
+	d.selected = d.findSelected().makeKey()
 	if d.chosen {
 		return
 	}
 	for _, r := range rows {
 		if r.state != etcdops.StateHealthy {
-			d.selected = r
+			d.selected = r.makeKey()
 			return
 		}
 	}
 	for _, c := range d.s.Verdict.Causes {
 		if i := slices.IndexFunc(rows, func(r member) bool { return r.node == c.Node }); i >= 0 {
-			d.selected = rows[i]
+			d.selected = rows[i].makeKey()
 			return
 		}
 	}
@@ -151,7 +151,7 @@ func (d *Diagnose) Keys() keys.Map {
 
 // Press implements Screen.
 func (d *Diagnose) Press(p keys.Press) tea.Cmd {
-	switch d.selected = d.findSelected(); {
+	switch d.selected = d.findSelected().makeKey(); {
 	case (p.Action == keys.Enter || p.Action == keys.Fix) && !d.s.HaveFacts:
 		d.s.Flash(msg.M("ui.diagnose.not-yet"))
 		return nil

@@ -32,14 +32,24 @@ func (d *Diagnose) selectsMember() bool {
 	return d.showsDashboard() && !d.s.drill.isMended(d.s.Verdict) || d.onMembers && d.offersFixes()
 }
 
+// memberKey identifies a row by its node, or by the member's name if it is on no known node.
+type memberKey struct{ node, name string }
+
+func (r member) makeKey() memberKey {
+	if r.node == "" {
+		return memberKey{name: r.name}
+	}
+	return memberKey{node: r.node}
+}
+
 // findCursor returns the position of the selected member, or the first if the filter hides that.
 func (d *Diagnose) findCursor(rows []member) int {
-	return max(0, slices.IndexFunc(rows, func(r member) bool { return r.node == d.selected.node && (r.node != "" || r.name == d.selected.name) }))
+	return max(0, slices.IndexFunc(rows, func(r member) bool { return r.makeKey() == d.selected }))
 }
 
 func (d *Diagnose) selectRow(at int) {
 	if rows := d.rows(); at < len(rows) {
-		d.selected, d.chosen = rows[at], true
+		d.selected, d.chosen = rows[at].makeKey(), true
 	}
 }
 
