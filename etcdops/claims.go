@@ -107,6 +107,8 @@ type KubernetesNode struct {
 	API Claim `json:"api"`
 	// BrokenLayer is the lowest layer that was seen to be broken.
 	BrokenLayer Layer `json:"broken_layer,omitempty"`
+	// LacksQuorum means that its etcd runs in a cluster without quorum, which does not show that it is broken.
+	LacksQuorum bool `json:"-"`
 	// Layers holds the layers that the node has.
 	Layers map[Layer]Claim `json:"layers,omitempty"`
 	// LastChange is that of the files that configure the node's control plane.
@@ -153,6 +155,8 @@ func (n KubernetesNode) LayerLabel(l Layer) msg.Msg {
 	switch {
 	case n.Layers[l] == "":
 		return msg.Raw("-")
+	case l == LayerEtcd && n.LacksQuorum:
+		return msg.M("state." + string(StateNoQuorum))
 	case l == n.BrokenLayer:
 		return msg.M("plane.claim.lowest")
 	}

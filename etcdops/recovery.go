@@ -61,6 +61,22 @@ type PotentialLoss struct {
 	DatabasesLost LossEstimate `json:"databases_lost"`
 	DisksLost     LossEstimate `json:"disks_lost"`
 	Warnings      []msg.Msg    `json:"warnings,omitempty"`
+	// Saved are the snapshots on the operator's machine that the estimates count. They were verified when they were saved.
+	Saved []history.Copy `json:"-"`
+}
+
+// ListSnapshots is Facts.Snapshots with those in Saved. A healthy cluster's diagnosis does not search for them.
+func (p PotentialLoss) ListSnapshots(f Facts) []Snapshot {
+	all := f.Snapshots()
+	for _, saved := range p.Saved {
+		if !f.Copies.Has(LocalNode, saved.Path) {
+			s := toLocalCopy(saved).toSnapshot()
+			s.Condition = history.Unread
+			all = append(all, s)
+		}
+	}
+	SortSnapshots(all)
+	return all
 }
 
 // LossEstimate is the last seconds of writes, which are not in Source.

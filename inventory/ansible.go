@@ -5,7 +5,6 @@ import (
 	"maps"
 	"net"
 	"os"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,9 +13,9 @@ import (
 	"github.com/novatui/novatui/remote"
 )
 
-// etcdGroups are kubespray's names for the machines that run etcd, the surest first: where
-// there is no group of its own, etcd runs on the masters.
-var etcdGroups = []string{"etcd", "kube_control_plane", "kube-master"}
+// etcdGroups are the groups that may run etcd, the surest first: those of kubespray, of rke2-ansible, and of k3s-ansible
+// and its forks.
+var etcdGroups = []string{"etcd", "kube_control_plane", "kube-master", "rke2_servers", "k3s_server", "server", "master", "masters"}
 
 // What an inventory may hold: a range of a few letters can name millions of hosts. No etcd
 // has as many members as maxMembers.
@@ -36,9 +35,10 @@ type ansible struct {
 	hosts  map[string]vars
 	lines  map[string]int // where each host is first named
 	// parents and depth are of groups: how many groups lie around one at most.
-	parents map[string][]string
-	depth   map[string]int
-	work    int // see maxWork
+	parents  map[string][]string
+	depth    map[string]int
+	work     int // see maxWork
+	mappings mappings
 }
 
 // group is a group of an inventory.
@@ -47,6 +47,7 @@ type group struct {
 	has      map[string]bool
 	children []string
 	vars     vars
+	priority int
 	line     int
 }
 
@@ -73,13 +74,30 @@ var (
 
 func newAnsible(p *parser) *ansible {
 	return &ansible{p: p, groups: map[string]*group{}, hosts: map[string]vars{}, lines: map[string]int{},
-		parents: map[string][]string{}, depth: map[string]int{}}
+		parents: map[string][]string{}, depth: map[string]int{}, mappings: newMappings(p)}
+}
+
+func (a *ansible) readFile(kind source, data []byte) {
+	switch kind {
+	case ansibleINI:
+		a.readINI(data)
+	case ansibleDynamic:
+		a.p.fail(1, msg.M("source.dynamic", "path", remote.Quote(a.p.file)))
+	default:
+		switch root := a.p.document(data); {
+		case root == nil:
+		case kind == ansibleList:
+			a.readList(root)
+		default:
+			a.readYAML(root)
+		}
+	}
 }
 
 func (a *ansible) group(name string, line int) *group {
 	g := a.groups[name]
 	if g == nil {
-		g = &group{has: map[string]bool{}, vars: vars{}, line: line}
+		g = &group{has: map[string]bool{}, vars: vars{}, priority: 1, line: line}
 		a.groups[name] = g
 	}
 	return g
@@ -91,9 +109,6 @@ func (a *ansible) add(g *group, pattern string, line int, own vars) {
 		return // cluster says so
 	}
 	pattern, port := cutPort(pattern)
-	if _, given := own[portVars[0]]; port != "" && !given {
-		a.set(own, portVars[0], port, line)
-	}
 	names, err := expand(pattern, maxHosts)
 	if !err.Zero() {
 		a.p.fail(line, err)
@@ -103,6 +118,9 @@ func (a *ansible) add(g *group, pattern string, line int, own vars) {
 	for _, name := range names {
 		if a.hosts[name] == nil {
 			a.hosts[name], a.lines[name] = vars{}, line
+			if port != "" { // Ansible takes it only where a host is first named.
+				a.set(a.hosts[name], portVars[0], port, line)
+			}
 		}
 		maps.Copy(a.hosts[name], own)
 		if !g.has[name] {
@@ -121,64 +139,21 @@ func (a *ansible) set(v vars, name, text string, line int) {
 	}
 }
 
-// span is a range in a host's name: m[1:3], m[01:20], rack-[a:c], m[1:9:2].
-var span = regexp.MustCompile(`\[([0-9]*|[A-Za-z]):([0-9]+|[A-Za-z])(?::([0-9]+))?\]`)
-
-// expand names the hosts that a pattern stands for, at most so many.
-func expand(pattern string, most int) ([]string, msg.Msg) {
-	at := span.FindStringSubmatchIndex(pattern)
-	if at == nil {
-		if strings.ContainsAny(pattern, "[]") {
-			return nil, msg.M("source.range", "value", shown(pattern))
-		}
-		return []string{pattern}, msg.Msg{}
+// setOnGroup is set for a group, which may also have a priority.
+func (a *ansible) setOnGroup(g *group, name, text string, line int) {
+	if name != "ansible_group_priority" {
+		a.set(g.vars, name, text, line)
+		return
 	}
-	m := span.FindStringSubmatch(pattern)
-	from, to, digits := bounds(m[1], m[2])
-	step, err := strconv.Atoi(cmp.Or(m[3], "1"))
-	if err != nil || step < 1 || to < from || (to-from)/step >= most {
-		return nil, msg.M("source.range", "value", shown(pattern))
+	var err error
+	if g.priority, err = strconv.Atoi(text); err != nil {
+		a.p.fail(line, msg.M("source.line", "value", shown(name+"="+text)))
 	}
-	var names []string
-	for i := from; i <= to; i += step {
-		part := string(rune(i))
-		if digits {
-			part = strconv.Itoa(i)
-			part = strings.Repeat("0", max(0, zeros(m[1])-len(part))) + part
-		}
-		more, err := expand(pattern[:at[0]]+part+pattern[at[1]:], most-len(names))
-		if !err.Zero() {
-			return nil, err
-		}
-		names = append(names, more...)
-	}
-	return names, msg.Msg{}
-}
-
-// bounds are the ends of a range; an impossible one ends before it begins.
-func bounds(a, b string) (from, to int, digits bool) {
-	from, errA := strconv.Atoi(cmp.Or(a, "0"))
-	to, errB := strconv.Atoi(b)
-	switch {
-	case errA == nil && errB == nil:
-		return from, to, true
-	case errA != nil && errB != nil && len(a) == 1 && len(b) == 1:
-		return int(a[0]), int(b[0]), false
-	}
-	return 1, 0, false
-}
-
-// zeros is the width of numbers that begin with a zero.
-func zeros(from string) int {
-	if strings.HasPrefix(from, "0") {
-		return len(from)
-	}
-	return 0
 }
 
 // cluster makes a cluster of the machines that run etcd.
 func (a *ansible) cluster(c *Cluster) {
-	if a.work > maxWork || len(a.groups) > maxGroups {
+	if a.work > maxWork || a.mappings.work > maxPairs || len(a.groups) > maxGroups {
 		a.p.fail(1, msg.M("source.too-large"))
 	}
 	if len(a.p.errors) == 0 {
@@ -274,9 +249,9 @@ func (a *ansible) members(name string) []string {
 	return names
 }
 
-// varsOf are the variables of a host: what stands nearest to it counts most. The group all
-// is the farthest; of two groups that are as near the later one in the alphabet counts.
-func (a *ansible) varsOf(host string) vars {
+// listGroups returns the groups of a host in the order in which Ansible applies their variables: all, and then by depth,
+// priority and name.
+func (a *ansible) listGroups(host string) []string {
 	around := map[string]bool{}
 	var climb func(name string)
 	climb = func(name string) {
@@ -293,14 +268,19 @@ func (a *ansible) varsOf(host string) vars {
 		}
 	}
 	delete(around, "all")
+	delete(around, "ungrouped") // A host leaves it when it joins another group.
+	return append([]string{"all"}, slices.SortedFunc(maps.Keys(around), func(x, y string) int {
+		return cmp.Or(cmp.Compare(a.depth[x], a.depth[y]), cmp.Compare(a.groups[x].priority, a.groups[y].priority), cmp.Compare(x, y))
+	})...)
+}
+
+// varsOf returns the variables of a host, whose own override those of its groups.
+func (a *ansible) varsOf(host string) vars {
 	all := vars{}
-	if g := a.groups["all"]; g != nil {
-		maps.Copy(all, g.vars)
-	}
-	near := slices.Sorted(maps.Keys(around))
-	slices.SortStableFunc(near, func(x, y string) int { return a.depth[x] - a.depth[y] })
-	for _, g := range near {
-		maps.Copy(all, a.groups[g].vars)
+	for _, name := range a.listGroups(host) {
+		if g := a.groups[name]; g != nil {
+			maps.Copy(all, g.vars)
+		}
 	}
 	maps.Copy(all, a.hosts[host])
 	return all

@@ -1,6 +1,9 @@
 package inventory
 
 import (
+	"encoding/json"
+	"regexp"
+
 	"github.com/novatui/novatui/internal/text/textfile"
 )
 
@@ -8,4 +11,14 @@ import (
 // comment it does no harm, and a value that has one is refused with its line.
 func decoded(data []byte) []byte {
 	return textfile.CleanPasted([]byte(string([]rune(string(textfile.Decode(data))))))
+}
+
+var surrogateEscape = regexp.MustCompile(`\\u[dD][89a-fA-F][0-9a-fA-F]{2}`)
+
+// replaceSurrogates lets the YAML parser read JSON in which Python has escaped an emoji. It becomes U+FFFD, as in decoded.
+func replaceSurrogates(data []byte) []byte {
+	if !json.Valid(data) {
+		return data
+	}
+	return surrogateEscape.ReplaceAllLiteral(data, []byte(`\ufffd`))
 }

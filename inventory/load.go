@@ -66,7 +66,7 @@ func load(path string, known func(sum string) bool) (Cluster, []Problem, error) 
 
 // parseAny reads the text of a cluster file, or of another file that describes a cluster.
 func parseAny(data []byte, shown, dir, abs, home string) (Cluster, []Problem, error) {
-	data = decoded(data)
+	data = replaceSurrogates(decoded(data))
 	kind := recognise(data)
 	if kind == clusterFile {
 		return parse(data, shown, dir, abs, home)
@@ -83,12 +83,11 @@ func parseAny(data []byte, shown, dir, abs, home string) (Cluster, []Problem, er
 		return c, p.warnings, err
 	}
 	a := newAnsible(p)
-	if kind == ansibleINI {
-		a.readINI(data)
-	} else if root := p.document(data); root != nil {
-		a.readYAML(root)
-	}
+	a.readFile(kind, data)
 	a.cluster(&c)
+	if kind != ansibleList { // Ansible has applied them to that.
+		a.warnOfVarsFiles(c.Nodes)
+	}
 	c.Path, c.Name = abs, nameOf(abs, c)
 	return p.done(c)
 }

@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"bytes"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -17,6 +18,8 @@ const (
 	clusterFile source = iota
 	ansibleINI
 	ansibleYAML
+	ansibleList    // the output of ansible-inventory --list
+	ansibleDynamic // a script, or the config of an inventory plugin
 	kubeconfig
 )
 
@@ -32,36 +35,40 @@ func recognise(data []byte) source {
 		if section.Match(data) {
 			return ansibleINI
 		}
+		if bytes.HasPrefix(data, []byte("#!")) {
+			return ansibleDynamic
+		}
 		return clusterFile
 	}
-	keys := map[string]*yaml.Node{}
-	top := doc.Content[0].Content
-	for i := 0; i+1 < len(top); i += 2 {
-		keys[top[i].Value] = follow(top[i+1])
+	return recogniseMapping(doc.Content[0])
+}
+
+func recogniseMapping(top *yaml.Node) source {
+	m := newMappings(&parser{}) // Problems are reported when the file is read.
+	keys, groups := map[string]bool{}, map[string]bool{}
+	for _, x := range m.listPairs(top) {
+		keys[x.key.Value] = true
+		if slices.ContainsFunc(m.listPairs(x.value), isPartOfGroup) {
+			groups[x.key.Value] = true
+		}
 	}
 	switch {
-	case keys["nodes"] != nil || keys["cluster"] != nil:
+	case keys[listMeta]:
+		return ansibleList
+	case keys["nodes"] && !groups["nodes"], keys["cluster"] && !groups["cluster"]: // A group may have either name.
 		return clusterFile
-	case keys["clusters"] != nil && keys["contexts"] != nil:
+	case keys["clusters"] && keys["contexts"]:
 		return kubeconfig
-	case keys["all"] != nil || slices.ContainsFunc(etcdGroups, func(g string) bool { return isGroup(keys[g]) }):
+	case keys["plugin"] && !groups["plugin"]:
+		return ansibleDynamic
+	case keys["all"] || len(groups) > 0:
 		return ansibleYAML
 	}
 	return clusterFile
 }
 
-// isGroup reports whether a value looks like a group of a YAML inventory: a cluster file has
-// a key etcd too.
-func isGroup(n *yaml.Node) bool {
-	if n == nil || n.Kind != yaml.MappingNode {
-		return false
-	}
-	for i := 0; i+1 < len(n.Content); i += 2 {
-		if slices.Contains([]string{"hosts", "children"}, n.Content[i].Value) {
-			return true
-		}
-	}
-	return false
+func isPartOfGroup(x pair) bool {
+	return slices.Contains([]string{"hosts", "children", "vars"}, x.key.Value)
 }
 
 // nameOf is what a cluster is called whose description has no name for it: as the file, or

@@ -77,6 +77,10 @@ func TestInventoryRules(t *testing.T) {
 		"etcd: { hosts: { 'm[1:2]:23': , '[fd00::1]:24': } }": "m1=m1:23 m2=m2:23 node-3=[fd00::1]:24",
 		"etcd: { hosts: m }":                                  "m=m",
 		"all: { children: { kube_control_plane: { hosts: m }, etcd: { children: kube_control_plane } } }": "m=m",
+		// Ansible marks what comes from a plugin as unsafe, which only means that it is no template.
+		`{"_meta": {"hostvars": {"m": {"ansible_user": {"__ansible_unsafe": "u"}}}}, "etcd": {"hosts": ["m"]}}`: "m=u@m",
+		"etcd: { hosts: { m: { ansible_user: !unsafe u } } }":                                                   "m=u@m",
+		`{"_meta": {"hostvars": {"m": {"motd": "\ud83d\ude00"}}}, "etcd": ["m"]}`:                               "m=m",
 		// The ways to a host: the first one counts, as for ssh.
 		"[etcd]\nm ansible_ssh_extra_args='-J b'":                                                         "m=m via b",
 		"[etcd]\nm ansible_ssh_extra_args='-J b' ansible_ssh_common_args='-o ProxyJump=a'":                "m=m via a",
@@ -150,7 +154,13 @@ func TestSourcesAreStrict(t *testing.T) {
 		"[etcd]\n" + strings.Repeat("m", 70):                                                 "hosts:2: .*not a valid name",
 		"[etcd]\nm[1:60]":                                                                    "hosts:1: .*too many for an etcd cluster",
 		"etcd: { hosts: { m: { ansible_host: !vault x } } }":                                 "hosts:1: .*Only Ansible",
-		"all:\n  hosts: { m: }\n  what: x\n":                                                 "hosts:3: .*Cannot parse",
+		"etcd: { hosts: { m: { <<: x } } }":                                                  "hosts:1: .*Cannot parse",
+		"etcd: &a { hosts: m, <<: *a }":                                                      "hosts:1: .*Cannot parse",
+		"[etcd]\nm\n[etcd:vars]\nansible_group_priority=high":                                "hosts:4: .*Cannot parse",
+		"etcd: { hosts: { m: { ansible_user: { __ansible_vault: secret } } } }":              "hosts:1: .*Only Ansible",
+		"web: { hosts: m }":                                                                  "hosts:1: .*no hosts in the groups",
+		"plugin: amazon.aws.aws_ec2":                                                         "ansible-inventory -i hosts --list",
+		"#!/bin/sh\necho {}":                                                                 "ansible-inventory -i hosts --list",
 		"clusters: []\ncontexts: []\ncurrent-context: \"\"\n":                                "hosts:1: .*no cluster for its current context",
 		"clusters: x\ncontexts: []\nusers: [ secret ]":                                       "hosts:1: .*looks like a kubeconfig",
 		"contexts: []\nclusters:\n- cluster: { server: \"https://127.0.0.1\" }":              "hosts:3: .*a loopback address",
@@ -246,6 +256,8 @@ func FuzzSources(f *testing.F) {
 		f.Add(string(b))
 	}
 	f.Add("[bastion]\n[fd00::1]:22\n[etcd]\n[10.0.0.1]:23 ansible_ssh_extra_args='-o ProxyCommand=\"ssh -i k -W %h:%p u@b\"'\n[etcd:vars]\nansible_port='22' # x")
+	f.Add("x: &a { <<: [ *a, { hosts: m } ] }\netcd: { <<: *a }")
+	f.Add(`{"_meta": {"hostvars": {"m": {"ansible_port": 23}}}, "etcd": {"hosts": ["m"], "children": ["a"]}, "a": ["n"]}`)
 	f.Add("all: &a { children: { etcd: { hosts: { 'm[1:3]': }, children: *a } } }")
 	f.Fuzz(func(t *testing.T, text string) {
 		c, warnings, err := parseAny([]byte(text), "hosts", "/dir", "/dir/hosts", "/home/me")

@@ -222,6 +222,7 @@ func (r *Report) todo(dir string, plan workflows.Opened, state engine.State, aft
 	}
 	rec := after.Verdict.Recommended
 	switch {
+	case r.Outcome != engine.OutcomeDone && rec.Why.ID == "diagnosis.rec.resume" && rec.Why.Args["run"] == r.Run: // To resume it, which is listed.
 	case rec.Procedure != etcdops.ProcedureNone && rec.Procedure != "":
 		todo = append(todo, Todo{
 			Text:      msg.M("report.todo.procedure", "why", rec.Why),

@@ -118,6 +118,10 @@ func (d *Desk) Plan(ctx context.Context, r backend.PlanRequest) (engine.Plan, er
 	d.withdrawn()
 	defer context.AfterFunc(ctx, d.yieldCheck(r))()
 	if r.Procedure == etcdops.ProcedureRollback {
+		// Another machine may have resumed the run since, or rolled it back.
+		if err := d.Adopt(ctx, d.LookElsewhere(ctx, d.conns.connected(), r.Run), r.Run, false); err != nil {
+			return engine.Plan{}, err
+		}
 		return d.PlanRollback(ctx, r.Run)
 	}
 	d.planning.Lock()
@@ -255,7 +259,7 @@ func (d *Desk) Report(ctx context.Context, run backend.Run) (backend.Report, err
 	if _, known := engine.JournalSize(d.Dirs.Runs(), run.ID()); !known || watched { // whoever runs it writes its report
 		return d.reportOf(ctx, filepath.Join(d.Dirs.Runs(), run.ID()), run, plan)
 	}
-	r, err := d.WriteReport(ctx, run.ID())
+	r, err := d.writeReport(ctx, run.ID(), true)
 	if err == nil {
 		d.mu.Lock()
 		defer d.mu.Unlock()

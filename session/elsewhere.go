@@ -5,11 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
 	"time"
 
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/download"
 	"github.com/novatui/novatui/inventory"
@@ -63,7 +65,39 @@ func (r replicas) findRuns(ctx context.Context, nodes []remote.Node, only string
 		}
 		h.Found[id] = found
 	}
+	r.addRollbacks(ctx, h, byRun, only)
 	return h
+}
+
+// addRollbacks adds the other machines' rollbacks of the named run, or of the unfinished ones. A run's own journal does
+// not say that it was rolled back, so it would be offered for a resume.
+func (r replicas) addRollbacks(ctx context.Context, h Elsewhere, byRun map[string][]copyAt, only string) {
+	ids := slices.DeleteFunc(slices.Sorted(maps.Keys(byRun)), func(id string) bool {
+		_, fetched := h.Found[id]
+		return fetched || !isOf(id, etcdops.ProcedureRollback) || !r.wanted(id, byRun[id], true)
+	})
+	if len(ids) == 0 {
+		return
+	}
+	local, _ := engine.Runs(r.dir) // What cannot be read cannot be resumed.
+	open := map[string]bool{}
+	for _, run := range h.Merge(local) {
+		if run.ID == only || only == "" && run.Resumable && run.Cluster == r.cluster.Name {
+			open[run.ID] = true
+		}
+	}
+	for _, id := range slices.Backward(ids[max(0, len(ids)-maxFetched):]) {
+		if len(open) == 0 {
+			return
+		}
+		found, err := r.fetch(ctx, id, byRun[id])
+		if err != nil && found.Info.Undoes == "" {
+			h.Bad[id] = err
+		} else if open[found.Info.Undoes] && found.Info.Begun {
+			h.Found[id] = found
+			delete(open, found.Info.Undoes)
+		}
+	}
 }
 
 // wanted: a run that is unknown here and not done (or asked for by its name), or
@@ -102,8 +136,15 @@ func (h Elsewhere) Merge(runs []engine.RunInfo) []engine.RunInfo {
 }
 
 // Adopt puts a run that the nodes know better than this machine among those of
-// this machine. Somebody else who is at it is named before anything is written.
+// this machine, unless it was rolled back. Somebody else who is at it is named before anything is written.
 func (s *Session) Adopt(ctx context.Context, h Elsewhere, id string, takeOver bool) error {
+	if err := h.checkNotUndone(id, takeOver); err != nil {
+		return err
+	}
+	return s.adoptRun(ctx, h, id, takeOver)
+}
+
+func (s *Session) adoptRun(ctx context.Context, h Elsewhere, id string, takeOver bool) error {
 	f, ok := h.Found[id]
 	if !ok {
 		return nil
@@ -113,6 +154,21 @@ func (s *Session) Adopt(ctx context.Context, h Elsewhere, id string, takeOver bo
 	}
 	if err := engine.Adopt(ctx, s.Dirs.Runs(), f); err != nil {
 		return fmt.Errorf("taking run %s from the nodes: %w", id, err)
+	}
+	return nil
+}
+
+// checkNotUndone refuses a run that another machine has rolled back or, unless it is taken over, may have.
+func (h Elsewhere) checkNotUndone(id string, takeOver bool) error {
+	for by, f := range h.Found {
+		if id != "" && f.Info.Undoes == id && f.Info.Begun {
+			return &engine.RolledBackError{Run: id, By: by, Done: f.Info.Outcome == engine.OutcomeDone}
+		}
+	}
+	for by := range h.Bad {
+		if isOf(by, etcdops.ProcedureRollback) && by > id && !takeOver {
+			return fmt.Errorf("%w: %w", engine.ErrRefused, msg.Error{Msg: msg.M("rollback.unread", "run", id, "by", by)})
+		}
 	}
 	return nil
 }
@@ -247,3 +303,6 @@ func (r replicas) fetchFile(ctx context.Context, c copyAt, file string) ([]byte,
 	}
 	return out.Bytes(), nil
 }
+
+// isOf reports whether the ID of a run names a procedure.
+func isOf(id string, p etcdops.Procedure) bool { return strings.Contains(id, "-"+string(p)+"-") }

@@ -37,7 +37,6 @@ func (s *Session) Practised(ctx context.Context) (string, error) {
 		return "", errors.Join(errs...)
 	}
 	ids := slices.Sorted(maps.Keys(groupByRun(s.cluster.Nodes, found))) // they begin with a time
-	isOf := func(id string, p etcdops.Procedure) bool { return strings.Contains(id, "-"+string(p)+"-") }
 	last := -1
 	for i, id := range ids {
 		if isOf(id, etcdops.ProcedurePractice) {
@@ -51,7 +50,7 @@ func (s *Session) Practised(ctx context.Context) (string, error) {
 		if i > 0 && !isOf(id, etcdops.ProcedureRollback) {
 			continue
 		}
-		if err := s.Adopt(ctx, s.LookElsewhere(ctx, s.cluster.Nodes, id), id, true); err != nil {
+		if err := s.adoptRun(ctx, s.LookElsewhere(ctx, s.cluster.Nodes, id), id, true); err != nil {
 			return "", err
 		}
 	}

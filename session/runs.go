@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/recovery/rollforward"
 	"github.com/novatui/novatui/inventory"
@@ -135,9 +136,11 @@ const lookAfter = 20 * time.Second
 // Of a run that ended well the last look is its proof, taken after everything
 // it changed: that one is judged, and not a second one a moment later.
 func (s *Session) WriteReport(ctx context.Context, id string) (report.Report, error) {
+	return s.writeReport(ctx, id, s.Waits != nil)
+}
+
+func (s *Session) writeReport(ctx context.Context, id string, attended bool) (report.Report, error) {
 	defer s.cleanIntermediates()
-	ctx, cancel := context.WithTimeout(ctx, lookAfter)
-	defer cancel()
 	plan, state, err := s.Load(id)
 	if err != nil {
 		return report.Report{}, err
@@ -156,17 +159,53 @@ func (s *Session) WriteReport(ctx context.Context, id string) (report.Report, er
 	if state.Outcome == engine.OutcomeDone && !slices.ContainsFunc(before.Nodes, runsControlPlane) && len(before.StarVault.Servers) == 0 {
 		look = s.prober.lastFacts
 	}
-	after := report.Look{}
-	facts, verdict, err := look(ctx)
-	if err == nil && ctx.Err() == nil {
-		verdict, _ = s.Advise(facts, verdict)
-		after = report.Look{Known: true, Facts: s.replicas().addRunDirs(ctx, facts, plan), Verdict: verdict}
+	after := s.lookAfterRun(ctx, plan, look)
+	if state.Outcome == engine.OutcomeDone && (plan.Undoes != "" || plan.Destroys() && attended) {
+		after = s.awaitControlPlane(ctx, plan, after, state.Ended, attended)
 	}
 	file := report.GoneFileOf(dir, opened, after)
 	if state.Outcome == engine.OutcomeDone {
 		file = file.TakeOut(after)
 	}
 	return report.Build(dir, opened, state, after, file).Write(dir, s.Words()) //nolint:wrapcheck // it names the file
+}
+
+// lookAfterRun returns the state of the cluster for a report; unknown if look fails or takes too long.
+func (s *Session) lookAfterRun(ctx context.Context, plan engine.Plan, look func(context.Context) (etcdops.Facts, etcdops.Verdict, error)) report.Look {
+	ctx, cancel := context.WithTimeout(ctx, lookAfter)
+	defer cancel()
+	facts, verdict, err := look(ctx)
+	if err != nil || ctx.Err() != nil {
+		return report.Look{}
+	}
+	verdict, _ = s.Advise(facts, verdict)
+	return report.Look{Known: true, Facts: s.replicas().addRunDirs(ctx, facts, plan), Verdict: verdict}
+}
+
+// awaitControlPlane gives the components that a run has started some time to serve, so that its report does not blame
+// them. A rollback cannot wait for that itself, because it may go back to a broken cluster. Only an operator at a
+// terminal also waits for the leader elections. It returns the last complete look.
+func (s *Session) awaitControlPlane(ctx context.Context, plan engine.Plan, last report.Look, since time.Time, attended bool) report.Look {
+	const limit, interval = 45 * time.Second, 2 * time.Second
+	for time.Since(since) < limit && last.Verdict.State == etcdops.ClusterHealthy {
+		k := last.Verdict.Kubernetes
+		electing := attended && k.State == etcdops.KubernetesUnknown && slices.Contains(k.ShownLayers(), etcdops.LayerScheduler)
+		if !k.IsBroken() && !electing {
+			break
+		}
+		if s.Waits != nil {
+			s.Waits(msg.M("rollback.wait.plane"))
+		}
+		select {
+		case <-ctx.Done():
+			return last
+		case <-time.After(interval):
+		}
+		if next := s.lookAfterRun(ctx, plan, s.Diagnose); next.Known {
+			last = next
+		}
+	}
+	return last
 }
 
 func runsControlPlane(n etcdops.NodeFacts) bool {

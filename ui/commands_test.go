@@ -81,3 +81,22 @@ func TestDefragmentFromTheDashboard(t *testing.T) {
 		t.Errorf("planned %+v", d.f.planned)
 	}
 }
+
+func TestDrillsAreFilteredAndSorted(t *testing.T) {
+	d, l := driveLauncher(t, func(*fake) {})
+	d.press("5", "O").showsInOrder("✗ 40", "✓ 90")
+	d.filter("nothing").press("enter", "right").shows("Drills: 0 of 3")
+	d.press("esc").filter("space").press("enter")
+	if want := []string{"en: novatui drill nospace"}; !slices.Equal(l.lines, want) {
+		t.Errorf("ran %q, want %q", l.lines, want)
+	}
+}
+
+func TestPaletteCompletesACommandWithoutRunningIt(t *testing.T) {
+	d, l := driveLauncher(t, func(*fake) {})
+	d.press(":").write("novatui sna")
+	d.press("enter").write("list")
+	if d.press("enter"); !slices.Equal(l.lines, []string{"en: novatui snapshot list"}) {
+		t.Errorf("ran %q", l.lines)
+	}
+}

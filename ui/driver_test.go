@@ -17,6 +17,7 @@ import (
 // driver is Bubble Tea for tests: commands run one after the other, and time
 // goes on only when a test says so.
 type driver struct {
+	held   tea.Msg
 	t      testing.TB
 	m      *model
 	f      *fake
@@ -87,7 +88,8 @@ func (d *driver) run(cmd tea.Cmd) {
 		}
 	default:
 		if d.f.hold != "" && fmt.Sprintf("%T", m) == d.f.hold {
-			return // this answer never comes
+			d.held = m
+			return // this answer comes only if the test delivers it
 		}
 		d.update(m)
 	}

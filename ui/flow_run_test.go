@@ -162,7 +162,7 @@ func TestHealthyWithAnUnfinishedRun(t *testing.T) {
 	d.pass(2 * time.Second)
 	d.press("down", "enter")
 	d.pass(time.Second)
-	d.shows("1 Cluster", "no longer needed", "novatui resume 20261103-135500-rejoin-1")
+	d.shows("1 Cluster", "but the cluster is", "novatui resume 20261103-135500-rejoin-1")
 	d.hides("the unfinished run")
 }
 
@@ -178,7 +178,7 @@ func TestHealthyWithAHalfDoneRun(t *testing.T) {
 		d.press("down", "enter")
 		d.pass(time.Second)
 		d.shows("1 Cluster", "Recommended: resume", "the unfinished run")
-		d.hides("no longer needed")
+		d.hides("but the cluster is")
 		if undoable {
 			d.shows("or roll back")
 		} else {
@@ -272,4 +272,14 @@ func TestUnreachableNode(t *testing.T) {
 	d.press("enter")
 	d.pass(time.Second)
 	d.shows("1 Cluster", "? unreachable")
+}
+
+func TestEnterWhileTheReportIsWrittenOpensIt(t *testing.T) {
+	d := drive(t, "en", "one-down", 80, 24, func(f *fake) { f.hold = "screens.reported" })
+	d.toExecute().pass(5 * time.Minute)
+	d.press("enter").shows("Writing the report")
+	d.update(d.held)
+	if _, opened := d.m.s.Top().(*screens.Report); !opened {
+		t.Errorf("the key was lost:\n%s", d.screen())
+	}
 }

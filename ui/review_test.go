@@ -127,8 +127,8 @@ func TestLineOfNoReturnIsAboveItsStep(t *testing.T) {
 
 func TestPromptOnlyBeforePastableCommands(t *testing.T) {
 	d := openReview(t, "en", buildLabPlan(t, "rejoin"), 80, 24)
-	d.hides("on failure")
-	d.press("3").shows("systemctl stop etcd.service", "• block etcd.service from starting", "undo novatui rollback", "on failure")
+	d.hides("if it fails")
+	d.press("3").shows("systemctl stop etcd.service", "• block etcd.service from starting", "undo novatui rollback", "if it fails")
 	if n := strings.Count(d.screen(), "$ "); n != 1 {
 		t.Errorf("%d prompts, want the one before systemctl:\n%s", n, d.screen())
 	}

@@ -80,7 +80,7 @@ func TestDeletionLeadsToUndelete(t *testing.T) {
 	d.f = newFake("en", "healthy", func() time.Time { return d.now })
 	deletions(d.f)
 	d.begin(newModel(&snapshotFake{fake: d.f}, look{lang: "en"}, d.world()), 120, 36).toDiagnose()
-	d.shows("deleted: Namespace shop", "(Z undelete)")
+	d.shows("deleted: Namespace shop", "If it is still")
 	d.press("6", "down").hides("web-1")
 	if _, cmd := d.m.Update(key("Z")); cmd() != launch.Request("novatui undelete deployment shop/web") {
 		t.Errorf("the key runs %v", cmd())

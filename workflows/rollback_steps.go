@@ -209,7 +209,7 @@ func (sb rollbackSteps) serviceAsBefore(node string) []engine.Step {
 		return stepkit.DoneIf(asBefore(now), err)
 	}
 	s.Verify = func(ctx context.Context, x *engine.Exec) error {
-		return live.Poll(ctx, x, stepkit.UnitLimit, live.PollInterval, s.Title, func(ctx context.Context) (bool, error) {
+		return live.Poll(ctx, x, stepkit.UnitLimit, live.PollInterval, msg.M("wait.verified"), func(ctx context.Context) (bool, error) {
 			now, err := stepkit.Service(sb).ReadState(ctx, x, node, show)
 			// What did not work before may end as soon as it is started.
 			again := up && now.State == etcdops.ServiceFailed && now.Held == stays
@@ -236,7 +236,7 @@ func (sb rollbackSteps) proveAsBefore() engine.Step {
 		Do: func(ctx context.Context, x *engine.Exec) error {
 			var held []msg.Msg
 			var missing msg.Msg
-			err := sb.Live.PollFacts(ctx, x, verify.Timeout, msg.M("step.prove-before.title"), func(f etcdops.Facts, v etcdops.Verdict) bool {
+			err := sb.Live.PollFacts(ctx, x, verify.Timeout, msg.M("wait.verified"), func(f etcdops.Facts, v etcdops.Verdict) bool {
 				held, missing = verifyAsBefore(sb.In, f, v)
 				return missing.Zero()
 			})

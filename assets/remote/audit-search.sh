@@ -1,11 +1,11 @@
-# audit-search.sh LOG SINCE FIRST SECOND IGNORED: prints the write requests in an audit log and its rotated files, and
+# audit-search.sh LOG SINCE FIRST SECOND IGNORED TOPIC ROOT: prints requests in an audit log and its rotated files, and
 # changes nothing. A line must contain one of the strings in FIRST and one of those in SECOND (one per line). Files
 # last written before SINCE (Unix time) are skipped. Requests are dropped if the user's name begins with one of IGNORED
-# (joined by "|").
+# (joined by "|"). Without a TOPIC, reads are dropped too.
 # A line from a file has a "|" before it. Anything on stderr means that the search is incomplete.
 #include lib.sh
 #include rotated.sh
-log=$1 since=$2 first=$3 second=$4 ignored=$5
+log=$1 since=$2 first=$3 second=$4 ignored=$5 topic=$6 root=$7
 
 # Nearly all requests are the components', and PCRE drops them several times faster than awk. It only saves time:
 # busybox's grep has none. The pattern matches both "user" and "impersonatedUser".
@@ -18,11 +18,11 @@ else
 fi
 
 # Only the first verb and user of a line count: a request body, which comes later, can contain the same strings.
-keep_writes() {
-	ignored=$ignored awk '
+keep_requests() {
+	ignored=$ignored topic=$topic awk '
 		function after(key, at) { at = index($0, key); return at ? substr($0, at + length(key), 40) : "" }
 		index($0, "\"code\":401") { print "|" $0; next }
-		after("\"verb\":\"") ~ /^(get|list|watch)"/ { next }
+		ENVIRON["topic"] == "" && after("\"verb\":\"") ~ /^(get|list|watch)"/ { next }
 		ENVIRON["ignored"] != "" && !index($0, "\"impersonatedUser\"") &&
 			after("\"user\":{\"username\":\"") ~ ("^(" ENVIRON["ignored"] ")") { next }
 		{ print "|" $0 }' || echo 'awk failed' >&2
@@ -30,7 +30,21 @@ keep_writes() {
 
 stamp() { printf '@time %s\n' "$(grep -a -o '"stageTimestamp":"[^"]*"' | tail -n 1 | cut -d '"' -f 4)"; }
 
-select_lines() { match_first | match "$second" | keep_writes; }
+# Bodies can have the values of Secrets. Only those of writes are needed, for dry runs, and of a Secret's only the options
+# of its deletion. A line that is cut has no timestamp after its body.
+drop_bodies() {
+	keep='' next=',"requestReceivedTimestamp":'
+	if [ -z "$topic" ]; then keep='/"objectRef":[{]"resource":"secrets"/!b'; fi
+	sed -E "$keep"'
+		/^[^{]*[{][^{]*"verb":"delete(collection)?"/!{
+			s/,"requestObject":[[{].*'"$next/$next"'/
+			s/,"requestObject":[[{].*//
+		}
+		s/,"responseObject":[[{].*'"$next/$next"'/
+		s/,"responseObject":[[{].*//' || echo 'sed failed' >&2
+}
+
+select_lines() { match_first | match "$second" | keep_requests | drop_bodies; }
 
 # The current file comes first: if it is rotated meanwhile, it is read twice and not missed.
 search "$log"

@@ -5,7 +5,7 @@
 controller_options() {
 	aliases='c=config d=debug v=verbose l=logging' variables="${env_prefix}TOKEN=token"
 	switches='^(enable-.*|single|no-taints|debug|verbose|ignore-pre-flight-checks|init-only)$' positional=token
-	wanted='^spec[.](storage[.]|api[.](address|port|k0sApiPort|externalAddress|extraArgs[.]encryption-provider-config)$)' version_arg=version
+	wanted='^spec[.](storage[.]|api[.](address|port|k0sApiPort|externalAddress|extraArgs[.](encryption-provider-config|audit-[a-z-]*))$)' version_arg=version
 	find_files=true say_tokens=controller_tokens
 }
 

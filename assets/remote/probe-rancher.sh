@@ -8,7 +8,7 @@ rancher_options() {
 	for pair in CONFIG_FILE=config URL=server DATA_DIR=data-dir TOKEN=token TOKEN_FILE=token-file AGENT_TOKEN=agent-token \
 		AGENT_TOKEN_FILE=agent-token-file CLUSTER_INIT=cluster-init CLUSTER_RESET=cluster-reset NODE_NAME=node-name \
 		DATASTORE_ENDPOINT=datastore-endpoint SUPERVISOR_PORT=supervisor-port APISERVER_PORT=apiserver-port SELINUX=selinux \
-		SYSTEM_DEFAULT_REGISTRY=system-default-registry CIS_PROFILE=profile; do
+		SYSTEM_DEFAULT_REGISTRY=system-default-registry CIS_PROFILE=profile AUDIT_POLICY_FILE=audit-policy-file; do
 		variables="$variables $env_prefix$pair"
 	done
 	switches='^$' positional='' wanted='^[^.]+$' version_arg=--version
@@ -27,10 +27,16 @@ rancher_files() {
 
 # rancher_tokens: the hashes of the token in the data directory, and of the configured one.
 rancher_tokens() {
-	say token_hash "$(token_hash "$(trimmed_file "$distro_dir/$token_file")")"
+	say_token token "$(trimmed_file "$distro_dir/$token_file")"
 	f=$(setting_in "$settings" token-file)
 	if [ -n "$f" ]; then token=$(trimmed_file "$f"); else token=$(setting_in "$settings" token); fi
-	say configured_token_hash "$(token_hash "$token")"
+	say_token configured_token "$token"
+}
+
+# say_token NAME TOKEN: the hash of its password, and the hash of the CA that it contains, which is public.
+say_token() {
+	say "$1_hash" "$(token_hash "$2")"
+	say "$1_ca" "$(printf '%s\n' "$2" | sed -n '1s/^K10\([0-9a-f]\{64\}\)::.*/\1/p')"
 }
 
 # trimmed_file FILE: its text without the white space around it.

@@ -40,7 +40,8 @@ func newEvents(term *terminal, finder *clusterFinder, runs runStore) *cobra.Comm
   novatui events | jq 'select(.novatui.overridden)'
   novatui events RUN --send https://opensearch.example.com:9200 \
     --cacert ca.pem --user novatui --password-file password.txt
-  novatui events --template`,
+  novatui events --template
+  novatui events search https://opensearch.example.com:9200 --since 3h`,
 		Args:              atMost(1),
 		ValidArgsFunction: runs.complete,
 		PreRunE:           term.offerFormats("json"),
@@ -58,13 +59,19 @@ func newEvents(term *terminal, finder *clusterFinder, runs runStore) *cobra.Comm
 	flags.SortFlags = false
 	flags.BoolVar(&o.template, "template", false, "help.flag.events-template")
 	flags.StringVar(&o.target.URL, "send", "", "help.flag.events-send")
-	flags.StringVar(&o.target.User, "user", "", "help.flag.events-user")
-	flags.StringVar(&o.target.PasswordFile, "password-file", "", "help.flag.events-password-file")
-	flags.StringVar(&o.target.TokenFile, "token-file", "", "help.flag.events-token-file")
-	flags.StringVar(&o.target.CAFile, "cacert", "", "help.flag.events-cacert")
-	flags.StringVar(&o.target.CertFile, "cert", "", "help.flag.events-cert")
-	flags.StringVar(&o.target.KeyFile, "key", "", "help.flag.events-key")
+	addTargetFlags(cmd, &o.target)
+	cmd.AddCommand(newEventSearch(term))
 	return cmd
+}
+
+func addTargetFlags(cmd *cobra.Command, target *runevents.Target) {
+	flags := cmd.Flags()
+	flags.StringVar(&target.User, "user", "", "help.flag.events-user")
+	flags.StringVar(&target.PasswordFile, "password-file", "", "help.flag.events-password-file")
+	flags.StringVar(&target.TokenFile, "token-file", "", "help.flag.events-token-file")
+	flags.StringVar(&target.CAFile, "cacert", "", "help.flag.events-cacert")
+	flags.StringVar(&target.CertFile, "cert", "", "help.flag.events-cert")
+	flags.StringVar(&target.KeyFile, "key", "", "help.flag.events-key")
 }
 
 func (o *eventsOptions) checkFlags(cmd *cobra.Command, args []string) error {

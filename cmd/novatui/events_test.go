@@ -82,7 +82,15 @@ func TestEventsUsage(t *testing.T) {
 		"--user u":                           "--user requires --send",
 		"--template --send http://127.0.0.1": "--template conflicts with --send",
 		"--send http://127.0.0.1 --user u":   "https://",
-		"no-such-run":                        `no run "no-such-run"`,
+		"search":                             "URL",
+		"search URL":                         "needs a URL",
+		"search URL --source etcd":           "kubelet",
+		"search URL --source kubelet --kind login": "api-error",
+		"search URL --since 1h --until 2h":         "before --until",
+		"search URL --limit 0":                     "--limit",
+		"search URL --index a/_doc":                "--index",
+		"search URL --catalog events.go":           "invalid catalog",
+		"no-such-run":                              `no run "no-such-run"`,
 	} {
 		if out, said, status := runEventsCommand(t.TempDir(), strings.Fields(args)...); status != exitUsage || out != "" || !strings.Contains(said, want) {
 			t.Errorf("%s: status %d: %s", args, status, said)

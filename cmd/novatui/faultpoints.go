@@ -5,6 +5,7 @@ package main
 import (
 	"fmt"
 	"os"
+	"os/signal"
 	"slices"
 	"strings"
 	"syscall"
@@ -25,6 +26,10 @@ var onEvent = func(e engine.Event) {
 		select {} // the signal is on its way; nothing more may happen
 	}
 	if at := os.Getenv("NOVATUI_STOP_AT"); at != "" && at == here {
+		woken := make(chan os.Signal, 1)
+		signal.Notify(woken, syscall.SIGCONT)
+		defer signal.Stop(woken)
 		_ = syscall.Kill(os.Getpid(), syscall.SIGSTOP)
+		<-woken // Another thread may take the signal, and this one could begin the step meanwhile.
 	}
 }

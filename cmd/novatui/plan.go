@@ -32,6 +32,7 @@ import (
 var planned = workflows.Plannable()
 
 type planOptions struct {
+	asks     bool // see planner
 	term     *terminal
 	finder   *clusterFinder
 	sessions *connector
@@ -127,7 +128,10 @@ func (o *planOptions) withPlan(cmd *cobra.Command, procedure string, use func(pl
 		return err
 	}
 	defer s.Close()
-	pl := planner{term: o.term, s: s}
+	pl := planner{term: o.term, s: s, asks: o.asks}
+	if o.asks && request.Overrides == nil {
+		request.Overrides = map[string]string{}
+	}
 	if err := pl.chooseBeforePoint(ctx, request.Snapshots, until); err != nil {
 		return err
 	}

@@ -24,6 +24,8 @@ import (
 type planner struct {
 	term *terminal
 	s    *session.Session
+	// asks means that a phrase which a replay needs is asked for, and added to the overrides.
+	asks bool
 }
 
 func (pl planner) buildPlan(ctx context.Context, request workflows.Request) (plan engine.Plan, err error) {
@@ -74,7 +76,13 @@ func (pl planner) chooseBeforePoint(ctx context.Context, refs []workflows.Snapsh
 // planReplay turns the plan of a restore or a rebuild into one from the replayed snapshot.
 func (pl planner) planReplay(ctx context.Context, plain engine.Plan, until replay.Target, overrides map[string]string) (engine.Plan, error) {
 	if blocked := rollforward.SelectSourceChecks(plain, runner.FindBlocking(plain, overrides)); len(blocked) > 0 {
-		return plain, pl.term.runner().Refuse(plain.Procedure, blocked)
+		if !pl.asks {
+			return plain, pl.term.runner().Refuse(plain.Procedure, blocked)
+		}
+		source := engine.Plan{Procedure: plain.Procedure, Title: plain.Title, Guards: blocked}
+		if err := pl.term.runner().AskOverrides(ctx, source, &engine.Approval{Overrides: overrides}); err != nil {
+			return plain, err
+		}
 	}
 	opened, err := workflows.Open(plain)
 	if err != nil {

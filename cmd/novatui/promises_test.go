@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"path/filepath"
 	"reflect"
 	"regexp"
 	"slices"
@@ -21,10 +22,15 @@ import (
 	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
 	"github.com/novatui/novatui/cmd/novatui/internal/vault/ldaplogin"
 	"github.com/novatui/novatui/drills"
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/logrules"
+	"github.com/novatui/novatui/internal/kube/kuberules"
 	"github.com/novatui/novatui/internal/testkit/pinned"
 	"github.com/novatui/novatui/lab"
+	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/report"
+	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -61,19 +67,21 @@ func TestGoldenExitStatuses(t *testing.T) {
 	pinned.Check(t, "testdata/promised/exit-statuses.txt", lines)
 }
 
+var schemaTypes = map[string]reflect.Type{
+	"diagnose": reflect.TypeFor[output.Diagnosis](), "explain": reflect.TypeFor[output.Explanation](), "runs": reflect.TypeFor[output.RunList](),
+	"info": reflect.TypeFor[infoJSON](), "version": reflect.TypeFor[versionInfo](), "lease": reflect.TypeFor[output.Lease](),
+	"plan": reflect.TypeFor[engine.Plan](), "event": reflect.TypeFor[engine.Event](), "origin": reflect.TypeFor[engine.Origin](),
+	"report": reflect.TypeFor[report.Report](), "snapshots": reflect.TypeFor[output.SnapshotList](), "verify": reflect.TypeFor[backup.SaveResult](),
+	"diff": reflect.TypeFor[output.Diff](), "rehearsal": reflect.TypeFor[rehearsal.Result](), "repository": reflect.TypeFor[backup.RepositoryList](),
+	"lab": reflect.TypeFor[lab.Status](), "drill-result": reflect.TypeFor[drills.Result](), "drill-host": reflect.TypeFor[classroom.Results](),
+	"objects": reflect.TypeFor[output.ObjectList](), "drills": reflect.TypeFor[drill.List](), "faults": reflect.TypeFor[drill.FaultList](),
+	"who": reflect.TypeFor[auditlog.Report](), "audit": reflect.TypeFor[runevents.Document](), "unseal": reflect.TypeFor[unsealJSON](),
+	"login": reflect.TypeFor[ldaplogin.Document](), "secret-access": reflect.TypeFor[runevents.Record](), "event-search": reflect.TypeFor[runevents.Timeline](),
+}
+
 func TestGoldenJSON(t *testing.T) {
 	var lines []string
-	for schema, typ := range map[string]reflect.Type{
-		"diagnose": reflect.TypeFor[output.Diagnosis](), "explain": reflect.TypeFor[output.Explanation](), "runs": reflect.TypeFor[output.RunList](),
-		"info": reflect.TypeFor[infoJSON](), "version": reflect.TypeFor[versionInfo](), "lease": reflect.TypeFor[output.Lease](),
-		"plan": reflect.TypeFor[engine.Plan](), "event": reflect.TypeFor[engine.Event](), "origin": reflect.TypeFor[engine.Origin](),
-		"report": reflect.TypeFor[report.Report](), "snapshots": reflect.TypeFor[output.SnapshotList](), "verify": reflect.TypeFor[backup.SaveResult](),
-		"diff": reflect.TypeFor[output.Diff](), "rehearsal": reflect.TypeFor[rehearsal.Result](), "repository": reflect.TypeFor[backup.RepositoryList](),
-		"lab": reflect.TypeFor[lab.Status](), "drill-result": reflect.TypeFor[drills.Result](), "drill-host": reflect.TypeFor[classroom.Results](),
-		"objects": reflect.TypeFor[output.ObjectList](), "drills": reflect.TypeFor[drill.List](), "faults": reflect.TypeFor[drill.FaultList](),
-		"who": reflect.TypeFor[auditlog.Report](), "audit": reflect.TypeFor[runevents.Document](), "unseal": reflect.TypeFor[unsealJSON](),
-		"login": reflect.TypeFor[ldaplogin.Document](), "secret-access": reflect.TypeFor[runevents.Record](),
-	} {
+	for schema, typ := range schemaTypes {
 		lines = append(lines, pinned.ListJSONFields(schema+" ", typ)...)
 	}
 	// `snapshot verify` prints the part of its schema that does not concern saving.
@@ -88,6 +96,69 @@ func TestGoldenJSON(t *testing.T) {
 	pinned.Check(t, "testdata/promised/json.txt", lines)
 }
 
+// TestGoldenJSONValues pins the words that scripts compare a field with.
+func TestGoldenJSONValues(t *testing.T) {
+	var lines []string
+	source := pinned.OpenSource(t, "../..")
+	for schema, typ := range schemaTypes {
+		lines = append(lines, source.ListJSONValues(schema+" ", typ)...)
+	}
+	for path, typ := range convertedFields {
+		lines = append(lines, source.ListJSONValues(path, typ)...)
+	}
+	add := func(path string, values ...string) {
+		for _, value := range values {
+			lines = append(lines, fmt.Sprintf("%s %q", path, value))
+		}
+	}
+	add("diagnose .procedures[].verdict", workflows.Allowed, workflows.Confirm, workflows.Blocked)
+	add("diagnose,plan .guards[].id", listGuardIDs(t)...)
+	add("plan .procedure", workflows.Plannable()...)
+	for _, remedy := range logrules.Remedies {
+		if remedy != logrules.ByQuorum {
+			add("explain .remedy", string(remedy))
+		}
+	}
+	for id := range logrules.Known().Causes {
+		add("diagnose,explain .causes[].id", id)
+	}
+	for _, rule := range kuberules.Known().List {
+		id, _, _ := strings.Cut(rule.ID, "/")
+		add("diagnose,explain .causes[].id", id)
+	}
+	pinned.Check(t, "testdata/promised/json-values.txt", lines)
+}
+
+// listGuardIDs finds the guards by their titles, which the guards' own tests require.
+func listGuardIDs(t *testing.T) (ids []string) {
+	title := regexp.MustCompile(`(?m)^guard\.([^.:]+)\.title:`)
+	files, _ := filepath.Glob("../../assets/locales/en/*.yaml") // Without files, the pinned IDs are reported as gone.
+	for _, file := range files {
+		if filepath.Base(file) == "retired.yaml" {
+			continue
+		}
+		for _, match := range title.FindAllStringSubmatch(read(t, file), -1) {
+			ids = append(ids, match[1])
+		}
+	}
+	return ids
+}
+
+// convertedFields are plain strings in their structs, and get their values from these types.
+var convertedFields = map[string]reflect.Type{
+	"diagnose .state":                        reflect.TypeFor[etcdops.ClusterState](),
+	"diagnose .platform":                     reflect.TypeFor[etcdops.Platform](),
+	"diagnose .members[].state":              reflect.TypeFor[etcdops.MemberState](),
+	"diagnose .nodes[].error_kind":           reflect.TypeFor[remote.Failure](),
+	"diagnose .recommended.procedure":        reflect.TypeFor[etcdops.Procedure](),
+	"diagnose .procedures[].guards[].result": reflect.TypeFor[engine.GuardResult](),
+	"diagnose .snapshots[].condition":        reflect.TypeFor[history.Condition](),
+	"diagnose .snapshots[].kind":             reflect.TypeFor[history.Kind](),
+	"diagnose,explain .causes[].confidence":  reflect.TypeFor[etcdops.Confidence](),
+	"diagnose,runs .runs[].outcome":          reflect.TypeFor[engine.Outcome](),
+	"explain .platform":                      reflect.TypeFor[kuberules.Platform](),
+}
+
 func TestEveryDocumentedSchemaIsPinned(t *testing.T) {
 	fields := "\n" + read(t, "testdata/promised/json.txt")
 	schemas := regexp.MustCompile(`novatui/([a-z-]+)/v1`).FindAllStringSubmatch(read(t, "../../docs/reference/scripting.md"), -1)
@@ -96,7 +167,7 @@ func TestEveryDocumentedSchemaIsPinned(t *testing.T) {
 	}
 	for _, schema := range schemas {
 		if !strings.Contains(fields, "\n"+schema[1]+" ") {
-			t.Errorf("%s is not in TestGoldenJSON", schema[0])
+			t.Errorf("%s is not in schemaTypes", schema[0])
 		}
 	}
 }

@@ -73,6 +73,7 @@ func (o *repairOptions) run(cmd *cobra.Command, args []string) error {
 	if o.dry {
 		return o.plan.run(cmd, cmd.Name())
 	}
+	o.plan.asks = o.mayAsk()
 	return o.plan.withPlan(cmd, cmd.Name(), func(pl planner, plan engine.Plan, facts etcdops.Facts, overrides map[string]string) error {
 		if plan.Manual { // Exit status 0 would say that it was done.
 			defer o.plan.offerReplay(plan)
@@ -137,7 +138,7 @@ func (o *repairOptions) showPlan(plan engine.Plan, approval engine.Approval) err
 }
 
 // confirmPlan requires a confirmation even where apply needs none: this plan was not reviewed before the command.
-func (o *repairOptions) confirmPlan(ctx context.Context, plan engine.Plan, approval *engine.Approval) error {
+func (o *runOptions) confirmPlan(ctx context.Context, plan engine.Plan, approval *engine.Approval) error {
 	switch {
 	case o.confirm != "":
 		return o.term.runner().CheckConfirmed(plan, *approval, false)

@@ -65,7 +65,7 @@ func TestCommonTasksOnATerminal(t *testing.T) {
 	a.requireText(a.run(3, defrag...), "--confirm=nova-lab")
 	a.runOnTerminal(3, defrag, "Type yes", "\n")
 	a.requireText(a.run(3, "restore", "before.db", "--confirm=nova-lab"), "BLOCKED restore-while-quorum")
-	a.runOnTerminal(3, restore[:2:2], "to continue anyway", "yes\n")
+	a.runOnTerminal(3, restore[:2:2], "To override", "yes\n")
 	a.runOnTerminal(3, restore, "Type the cluster name", "yes\n")
 	a.requireText(a.run(0, "history", "-o", "json"), `"runs": []`)
 
@@ -75,12 +75,26 @@ func TestCommonTasksOnATerminal(t *testing.T) {
 	said = a.runOnTerminal(130, restore, "Type the cluster name", "nova-lab\n", "$ systemctl stop", "\x03")
 	before, _, _ := strings.Cut(said, "Interrupted.")
 	a.requireText(before, "etcd is stopped on master-1.")
+	if strings.Count(said, "novatui resume") != 1 || strings.Count(said, "Interrupted") != 1 {
+		t.Errorf("the end of a stopped run repeats itself: %s", said)
+	}
 	a.run(0, "resume")
 	a.requireKeys(0)
 	a.requireText(a.run(0, undelete...), "Source: snapshot", "name: mail")
 
 	rollback := []string{"rollback", regexp.MustCompile(`novatui resume (\S+)`).FindStringSubmatch(said)[1]}
-	a.runOnTerminal(3, rollback, "to continue anyway", "\n")
-	a.runOnTerminal(0, rollback, "to continue anyway", "rollback-writes nova-lab\n", "Type the cluster name", "nova-lab\n")
+	a.requireText(a.run(2, "rollback"), "needs a run")
+	a.runOnTerminal(3, rollback, "To override", "\n")
+	a.runOnTerminal(0, rollback[:1:1], "To override", "rollback-writes nova-lab\n", "Type the cluster name", "nova-lab\n")
 	a.requireKeys(1)
+
+	// A colleague's machine knows of a run and its rollback only from the nodes.
+	said = a.runOnTerminal(130, restore, "Type the cluster name", "nova-lab\n", "$ systemctl stop", "\x03")
+	stopped := regexp.MustCompile(`novatui resume (\S+)`).FindStringSubmatch(said)[1]
+	a.run(0, "rollback", stopped, "--confirm=nova-lab")
+	a.check(os.Rename(filepath.Join(a.home, "novatui/runs"), filepath.Join(a.home, "other-machine")))
+	if said = a.run(0, "status"); strings.Contains(said, stopped) {
+		t.Errorf("a run that was rolled back is still open: %s", said)
+	}
+	a.requireText(a.run(3, "resume", stopped), "rolled back")
 }

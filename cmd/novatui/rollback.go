@@ -18,23 +18,50 @@ import (
 func newRollback(term *terminal, sessions *connector, runs runStore) *cobra.Command {
 	o := &runOptions{term: term, sessions: sessions}
 	cmd := &cobra.Command{
-		Use:     "rollback RUN",
+		Use:     "rollback [RUN]",
 		GroupID: groupRuns,
-		Example: `  novatui rollback RUN
+		Example: `  novatui rollback
+  novatui rollback RUN
   novatui rollback RUN --dry-run
   novatui rollback RUN --confirm=prod
   novatui rollback RUN --confirm=prod --override 'rollback-writes=rollback-writes prod' -o json`,
-		Args:              exactly(msg.M("usage.arg.run")),
+		Args:              atMost(1),
 		ValidArgsFunction: runs.complete,
 		PreRunE:           term.offerFormats("text", "json"),
-		RunE:              func(cmd *cobra.Command, args []string) error { return o.rollback(cmd.Context(), args[0]) },
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if len(args) > 0 {
+				return o.rollback(cmd.Context(), args[0], true)
+			}
+			if !o.mayAsk() {
+				return exactly(msg.M("usage.arg.run"))(cmd, args)
+			}
+			id, err := o.findLastRun(cmd.Context(), runs)
+			if err != nil {
+				return err
+			}
+			return o.rollback(cmd.Context(), id, false)
+		},
 	}
 	o.registerStored(cmd)
 	cmd.Flags().BoolVar(&o.dry, "dry-run", false, "help.flag.dry-rollback")
 	return cmd
 }
 
-func (o *runOptions) rollback(ctx context.Context, id string) error {
+// findLastRun returns the last run of the cluster that was started on this machine.
+func (o *runOptions) findLastRun(ctx context.Context, runs runStore) (string, error) {
+	s, err := o.sessions.open(ctx, toRead)
+	if err != nil {
+		return "", err
+	}
+	defer s.Close()
+	if list := runs.list(s.Inventory().Name); len(list) > 0 {
+		return list[0].ID, nil
+	}
+	return "", wrongUsage(msg.M("rollback.no-last", "cluster", s.Inventory().Name), msg.M("usage.hint.runs"))
+}
+
+// rollback rolls a run back. One that the operator has not named is always confirmed.
+func (o *runOptions) rollback(ctx context.Context, id string, named bool) error {
 	approval, err := o.approval()
 	if err != nil {
 		return err
@@ -45,12 +72,16 @@ func (o *runOptions) rollback(ctx context.Context, id string) error {
 	}
 	defer s.Close()
 	s.FullBackups = cmp.Or(o.backup, s.FullBackups)
+	// Another machine may have resumed the run since, or rolled it back.
+	if err := s.Adopt(ctx, s.LookElsewhere(ctx, s.Inventory().Nodes, id), id, approval.TakeOver); err != nil {
+		return o.term.runner().ExplainStartError(err)
+	}
 	plan, err := s.PlanRollback(ctx, id)
 	if err != nil {
 		return o.term.runner().ExplainRollbackError(err)
 	}
 	if o.mayAsk() && !o.dry {
-		err = o.askRollback(ctx, plan, &approval)
+		err = o.askRollback(ctx, plan, &approval, named)
 	} else {
 		err = o.showRollback(plan, approval)
 	}
@@ -96,14 +127,14 @@ func (o *runOptions) openUndoable(ctx context.Context, id string, approval engin
 }
 
 // askRollback shows the plan on a terminal, and asks for what a script gives as flags.
-func (o *runOptions) askRollback(ctx context.Context, plan engine.Plan, approval *engine.Approval) error {
-	if err := output.WritePlanSummary(o.term.stderr, plan, o.term.advicePrinter()); err != nil {
+func (o *runOptions) askRollback(ctx context.Context, plan engine.Plan, approval *engine.Approval, named bool) error {
+	if err := o.term.runner().AskOverrides(ctx, plan, approval); err != nil {
 		return err
 	}
-	if err := o.term.runner().AskOverrides(ctx, plan, approval); err != nil || !plan.Destroys() {
+	if err := output.WritePlanSummary(o.term.stderr, plan, o.term.advicePrinter()); err != nil || named && !plan.Destroys() {
 		return err
 	}
-	return o.term.runner().AskName(ctx, plan, approval)
+	return o.confirmPlan(ctx, plan, approval)
 }
 
 // showRollback prints the plan where it is asked for or cannot run yet, and

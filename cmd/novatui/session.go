@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
@@ -44,7 +45,12 @@ func (c *connector) open(ctx context.Context, why purpose) (*session.Session, er
 	}
 	s := c.newSession(cluster, nil)
 	if onTerminal(c.term.stderr) {
-		s.Waits = func(reason msg.Msg) { c.term.printf("%s", c.term.msgs().S(reason)) }
+		var printed sync.Map // A repair diagnoses several times.
+		s.Waits = func(reason msg.Msg) {
+			if _, again := printed.LoadOrStore(reason.ID, true); !again {
+				c.term.printf("%s", c.term.msgs().S(reason))
+			}
+		}
 	}
 	if why == toRebuild {
 		err = s.ReplaceHostKeys(ctx)

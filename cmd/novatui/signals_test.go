@@ -140,7 +140,7 @@ func TestStopAtBoundaryAndResume(t *testing.T) {
 	if status != exitInterrupted {
 		t.Fatalf("exit status %d, want %d\n%s", status, exitInterrupted, stderr)
 	}
-	if !strings.Contains(stderr, inStep) || !strings.Contains(stderr, "novatui resume ") {
+	if !strings.Contains(stderr, "current step: Stop etcd on master-2") || !strings.Contains(stderr, "novatui resume ") {
 		t.Errorf("the words do not name step %s and how to resume:\n%s", inStep, stderr)
 	}
 	if last := begun[len(begun)-1]; last != inStep {

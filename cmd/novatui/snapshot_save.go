@@ -14,7 +14,9 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/cmd/novatui/internal/audit/runevents"
 	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/backup"
+	"github.com/novatui/novatui/internal/recovery/backupjob"
 	"github.com/novatui/novatui/internal/recovery/walarchive"
+	"github.com/novatui/novatui/session"
 )
 
 type saveOptions struct {
@@ -24,6 +26,7 @@ type saveOptions struct {
 	backup.SaveOptions
 	follow   bool
 	interval time.Duration
+	every    time.Duration
 }
 
 func newSnapshotSave(term *terminal, sessions *connector) *cobra.Command {
@@ -35,11 +38,11 @@ func newSnapshotSave(term *terminal, sessions *connector) *cobra.Command {
   novatui snapshot save --full /backup
   novatui snapshot save --follow --keep 7 /backup
   novatui snapshot save --full --token-file /etc/novatui/token /backup
-  17 */6 * * * novatui --batch --cluster /etc/novatui/prod.yaml snapshot save /backup    # in a crontab`,
+  17 */6 * * * novatui --batch --cluster /etc/novatui/prod.yaml snapshot save --every 6h /backup    # in a crontab`,
 		Args: atMost(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := cmd.Flags().Arg(0)
-			if err := cmp.Or(o.checkFollow(cmd, path), checkSaveFlags(cmd, o.SaveOptions, path)); err != nil {
+			if err := cmp.Or(o.checkFollow(cmd, path), o.checkFlags(cmd)); err != nil {
 				return err
 			}
 			return o.run(cmd.Context(), path)
@@ -48,6 +51,7 @@ func newSnapshotSave(term *terminal, sessions *connector) *cobra.Command {
 	registerSaveFlags(cmd, &o.SaveOptions, 0)
 	cmd.Flags().BoolVar(&o.follow, "follow", false, "help.flag.follow-wal")
 	cmd.Flags().DurationVar(&o.interval, "interval", 20*time.Second, "help.flag.follow-interval")
+	cmd.Flags().DurationVar(&o.every, "every", 0, "help.flag.save-every")
 	return cmd
 }
 
@@ -65,14 +69,13 @@ func (o *saveOptions) run(ctx context.Context, path string) error {
 			return badFile(err, msg.M("archive.hint.dir"))
 		}
 	}
-	if err := loadToken(ctx, o.term, &o.SaveOptions); err != nil {
-		return err
-	}
-	s, err := o.sessions.open(ctx, toRead)
+	s, err := o.openSession(ctx, path)
 	if err != nil {
+		o.recordEarlyFailure(path, err)
 		return err
 	}
 	defer s.Close()
+	o.setSchedule(s.Inventory().Name, path)
 	o.JSON, o.FindVault = format == "json", findStarVault
 	recordAccess := func(err error) {
 		if o.Full {
@@ -85,6 +88,46 @@ func (o *saveOptions) run(ctx context.Context, path string) error {
 	err = o.term.backups().Save(ctx, s, path, o.SaveOptions)
 	recordAccess(err)
 	return err
+}
+
+// openSession checks the directory and reads the token before it connects.
+func (o *saveOptions) openSession(ctx context.Context, path string) (*session.Session, error) {
+	var err error
+	if o.Full || o.KeepDays > 0 {
+		err = requireDir(cmp.Or(path, "."), msg.M("full.hint.no-folder"))
+	} else if o.isScheduled() {
+		err = requireDir(cmp.Or(path, "."), msg.M("backupjob.hint.dir"))
+	}
+	if err == nil {
+		err = loadToken(ctx, o.term, &o.SaveOptions)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return o.sessions.open(ctx, toRead)
+}
+
+// isScheduled reports whether this is a run of a recurring job. The timer of every version passes --batch and --keep.
+func (o *saveOptions) isScheduled() bool {
+	return o.every > 0 || o.MetricsFile != "" || o.term.batch && o.KeepDays > 0
+}
+
+func (o *saveOptions) setSchedule(cluster, path string) {
+	if dir, err := filepath.Abs(path); err == nil && o.isScheduled() {
+		id := backupjob.ID{Cluster: cluster, Dir: dir, Full: o.Full}
+		o.Schedule = backup.Schedule{Store: backupjob.Store(o.term.env.stateDir()), ID: id, Interval: o.every}
+	}
+}
+
+// recordEarlyFailure records a run that got no session. Without its cluster file, the job can only become overdue.
+func (o *saveOptions) recordEarlyFailure(path string, failure error) {
+	if !o.isScheduled() || o.follow {
+		return
+	}
+	if cluster, err := o.sessions.finder.named(); err == nil {
+		o.setSchedule(cluster.Name, path)
+		o.term.backups().RecordRun(o.SaveOptions, backup.SaveResult{}, failure)
+	}
 }
 
 func (o *saveOptions) checkFollow(cmd *cobra.Command, dir string) error {
@@ -117,18 +160,26 @@ func registerSaveFlags(cmd *cobra.Command, f *backup.SaveOptions, days int) {
 	cmd.Flags().BoolVar(&f.Full, "full", false, "help.flag.full")
 	cmd.Flags().IntVar(&f.KeepDays, "keep", days, "help.flag.keep")
 	cmd.Flags().BoolVar(&f.AllowEmpty, "allow-empty", false, "help.flag.allow-empty")
+	cmd.Flags().StringVar(&f.MetricsFile, "metrics-file", "", "help.flag.metrics-file")
 	addTokenFlag(cmd, &f.TokenFile)
 }
 
-// checkSaveFlags refuses, before anything is connected to, what has no folder to work in.
-func checkSaveFlags(cmd *cobra.Command, f backup.SaveOptions, path string) error {
-	if cmd.Flag("keep").Changed && f.KeepDays < 1 {
-		return wrongUsage(msg.M("usage.bad-value", "flag", "--keep", "given", f.KeepDays), msg.M("full.hint.keep"))
+func (o *saveOptions) checkFlags(cmd *cobra.Command) error {
+	if cmd.Flag("keep").Changed && o.KeepDays < 1 {
+		return wrongUsage(msg.M("usage.bad-value", "flag", "--keep", "given", o.KeepDays), msg.M("full.hint.keep"))
 	}
-	if !f.Full && f.KeepDays == 0 {
-		return nil
+	if cmd.Flag("every").Changed && o.every <= 0 {
+		return wrongUsage(msg.M("usage.bad-value", "flag", "--every", "given", o.every), helpHint(cmd))
 	}
-	return requireDir(cmp.Or(path, "."), msg.M("full.hint.no-folder"))
+	return checkMetricsName(cmd)
+}
+
+// checkMetricsName refuses a name that node_exporter would ignore. That also keeps a slip from replacing another file.
+func checkMetricsName(cmd *cobra.Command) error {
+	if flag := cmd.Flag("metrics-file"); flag.Changed && filepath.Ext(flag.Value.String()) != ".prom" {
+		return wrongUsage(msg.M("usage.bad-value", "flag", "--metrics-file", "given", flag.Value.String()), msg.M("backupjob.hint.metrics"))
+	}
+	return nil
 }
 
 // requireDir returns a usage error unless path is a directory. hint is for a path that is something else.

@@ -1,9 +1,11 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
+	"os/user"
 	"path/filepath"
 	"time"
 
@@ -12,6 +14,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/backup"
+	"github.com/novatui/novatui/internal/recovery/backupjob"
 	"github.com/novatui/novatui/inventory"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
@@ -41,7 +44,7 @@ func newSnapshotTimer(term *terminal, finder *clusterFinder, login *etcdLogin) *
 		Args:    exactly(),
 		PreRunE: term.offerFormats("path"),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := o.checkTimer(); err != nil {
+			if err := cmp.Or(o.checkTimer(), checkMetricsName(cmd), o.resolveMetricsFile()); err != nil {
 				return err
 			}
 			if err := o.checkTimerToken(cmd.Context()); err != nil {
@@ -82,6 +85,17 @@ func (o *timerOptions) checkTimer() error {
 	return badFile(err, msg.M("usage.hint.out-no-folder"))
 }
 
+// resolveMetricsFile makes the path of the metrics absolute, and checks their directory. A run would only warn.
+func (o *timerOptions) resolveMetricsFile() (err error) {
+	if o.MetricsFile == "" {
+		return nil
+	}
+	if o.MetricsFile, err = filepath.Abs(o.MetricsFile); err != nil {
+		return badFile(err, msg.M("backupjob.hint.metrics"))
+	}
+	return requireDir(filepath.Dir(o.MetricsFile), msg.M("backupjob.hint.metrics"))
+}
+
 // checkTimerToken makes sure that the service will find a token, and makes the path of its file absolute.
 func (o *timerOptions) checkTimerToken(ctx context.Context) error {
 	if err := loadToken(ctx, o.term, &o.SaveOptions); err != nil || o.TokenFile == "" {
@@ -113,11 +127,13 @@ func (o *timerOptions) installTimer(ctx context.Context) error {
 	if !root {
 		dir = filepath.Join(o.term.env.get("HOME"), ".config/systemd/user")
 	}
+	env := predictServiceEnv(o.term.env, root)
+	o.StateHome = env.get("XDG_STATE_HOME")
 	units, err := o.timerUnits(c, dir, root)
 	if err != nil {
 		return err
 	}
-	o.term.backups().WarnAboutMount(o.Timer)
+	o.term.backups().PrintTimerWarnings(o.Timer)
 	if o.print {
 		return o.term.backups().PrintUnits(units)
 	}
@@ -133,6 +149,8 @@ func (o *timerOptions) installTimer(ctx context.Context) error {
 	if err := backup.WriteUnits(left); err != nil {
 		return err
 	}
+	jobs, id := backupjob.Store(env.stateDir()), backupjob.ID{Cluster: c.Name, Dir: o.Dir, Full: o.Full}
+	o.term.backups().WarnUnrecorded(jobs.RegisterTimer(id, units[len(units)-1].Path, o.Every))
 	for _, u := range units {
 		if err := output.WriteText(o.term.stdout, "the answer", u.Path+"\n"); err != nil {
 			return err
@@ -140,6 +158,19 @@ func (o *timerOptions) installTimer(ctx context.Context) error {
 	}
 	o.term.backups().PrintEnableSteps(units, root)
 	return nil
+}
+
+// predictServiceEnv returns the variables that locate the services' state directory. A job that is registered in another
+// one would be overdue for ever.
+func predictServiceEnv(shell environment, root bool) environment {
+	env := environment{"HOME=" + shell.get("HOME")}
+	if env.stateDir() != shell.stateDir() {
+		env = append(env, "XDG_STATE_HOME="+shell.get("XDG_STATE_HOME"))
+	}
+	if account, err := user.Lookup("root"); root && err == nil { // sudo may have kept its caller's HOME.
+		env = append(env, "HOME="+account.HomeDir)
+	}
+	return env
 }
 
 // agreedToUnits shows what would be written, and asks.

@@ -20,3 +20,12 @@ func TestTimerLeadsToItsCluster(t *testing.T) {
 		t.Errorf("%v, %v", units, err)
 	}
 }
+
+func TestTimerOfRootIgnoresTheHomeThatSudoKept(t *testing.T) {
+	shell := environment{"HOME=/home/ops", "XDG_STATE_HOME=/home/ops/.local/state"}
+	for _, root := range []bool{false, true} {
+		if env := predictServiceEnv(shell, root); (env.stateDir() != shell.stateDir()) != root || env.get("XDG_STATE_HOME") != "" {
+			t.Errorf("root %t: %v", root, env)
+		}
+	}
+}

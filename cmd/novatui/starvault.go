@@ -1,10 +1,12 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -12,7 +14,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/cmd/novatui/internal/vault/sharefile"
+	"github.com/novatui/novatui/internal/format/backupfile"
 	"github.com/novatui/novatui/internal/starvault"
+	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/session"
 )
 
@@ -28,7 +33,7 @@ func newStarVault(term *terminal, sessions *connector) *cobra.Command {
 		Args: cobra.ArbitraryArgs,
 		RunE: needsSubcommand,
 	}
-	cmd.AddCommand(newStarVaultUnseal(term, sessions), newStarVaultLogin(term, sessions))
+	cmd.AddCommand(newStarVaultUnseal(term, sessions), newStarVaultLogin(term, sessions), newStarVaultUsers(term, sessions))
 	return cmd
 }
 
@@ -82,11 +87,7 @@ func readToken(ctx context.Context, term *terminal, path string) (starvault.Secr
 func readShares(ctx context.Context, term *terminal, path string, needed int) ([]starvault.Secret, error) {
 	hint := msg.M("starvault.shares.hint")
 	if path != "" {
-		data, err := readSecretFile(path)
-		if err != nil {
-			return nil, badFile(err, hint)
-		}
-		shares, err := starvault.ParseShares(data)
+		shares, err := readSharesAt(ctx, term, path)
 		return shares, badFile(err, hint)
 	}
 	var shares []starvault.Secret
@@ -113,17 +114,63 @@ func readShares(ctx context.Context, term *terminal, path string, needed int) ([
 	return shares, nil
 }
 
-// readSecretFile reads a small file, which may be a pipe, as with <(pass show starvault). Its errors omit the path:
+// readSharesAt reads a file, or the node archives in a directory. The others may be enough without one of these.
+func readSharesAt(ctx context.Context, term *terminal, path string) ([]starvault.Secret, error) {
+	if info, err := os.Stat(path); err != nil || !info.IsDir() {
+		return readSharesFile(ctx, term, path)
+	}
+	archives, err := sharefile.ListArchives(path)
+	if err != nil {
+		return nil, err
+	}
+	var all sharefile.Found
+	for _, archive := range archives {
+		shares, err := readSharesFile(ctx, term, archive)
+		if err != nil {
+			term.printWrapped("starvault.shares.skipped", "archive", remote.OneLine(filepath.Base(archive)), "reason", term.console().FormatError(err))
+		}
+		all.Add(shares)
+	}
+	if len(all.Shares) == 0 {
+		return nil, msg.Error{Msg: msg.M("starvault.shares.none")}
+	}
+	return all.Shares, nil
+}
+
+func readSharesFile(ctx context.Context, term *terminal, path string) ([]starvault.Secret, error) {
+	data, err := readSecretUpTo(path, sharefile.MaxArchive)
+	if err != nil {
+		return nil, err
+	}
+	// Text is tried first, because a share can begin as bzip2 does.
+	shares, err := []starvault.Secret(nil), error(msg.Error{Msg: msg.M("starvault.file.too-large")})
+	if len(data) <= maxSecretFile {
+		shares, err = starvault.ParseShares(data)
+	}
+	isText := err == nil && !bytes.Contains(data, make([]byte, 4)) // a plain tar can have lines that parse
+	if isText || !backupfile.IsPacked(bytes.NewReader(data)) {
+		return shares, err
+	}
+	found, err := sharefile.Search(ctx, data)
+	if err == nil {
+		term.printWrapped("starvault.shares.found", "count", len(found.Shares), "archive", remote.OneLine(filepath.Base(path)), "files", strings.Join(found.Members, ", "))
+	}
+	return found.Shares, err
+}
+
+func readSecretFile(path string) ([]byte, error) { return readSecretUpTo(path, maxSecretFile) }
+
+// readSecretUpTo reads a file, which may be a pipe, as with <(pass show starvault). Its errors omit the path:
 // the secret itself may have been typed in its place.
-func readSecretFile(path string) ([]byte, error) {
-	data, err := readAtMost(path, maxSecretFile+1)
+func readSecretUpTo(path string, limit int64) ([]byte, error) {
+	data, err := readAtMost(path, limit+1)
 	var withPath *os.PathError
 	switch {
 	case errors.As(err, &withPath):
 		return nil, msg.Error{Msg: msg.M("starvault.file.unreadable", "reason", withPath.Err.Error())}
 	case err != nil:
 		return nil, fmt.Errorf("reading the file: %w", err)
-	case len(data) > maxSecretFile:
+	case int64(len(data)) > limit:
 		return nil, msg.Error{Msg: msg.M("starvault.file.too-large")}
 	}
 	return data, nil

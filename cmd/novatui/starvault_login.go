@@ -31,8 +31,8 @@ type ldapLoginOptions struct {
 	term     *terminal
 	sessions *connector
 
-	tokenFile, configFile, mount, client, bindDN, passwordFile string
-	listen                                                     bool
+	tokenFile, configFile, mount, client, provider, bindDN, passwordFile string
+	listen                                                               bool
 }
 
 func newStarVaultLogin(term *terminal, sessions *connector) *cobra.Command {
@@ -47,39 +47,63 @@ func newStarVaultLogin(term *terminal, sessions *connector) *cobra.Command {
 		Args:              exactly(msg.M("ldap.usage.user")),
 		ValidArgsFunction: cobra.NoFileCompletions,
 		PreRunE:           term.offerFormats("text", "json"),
-		RunE:              func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), args[0]) },
+		RunE:              func(cmd *cobra.Command, args []string) error { return o.checkLogin(cmd.Context(), args[0]) },
 	}
-	addTokenFlag(cmd, &o.tokenFile)
-	cmd.Flags().StringVar(&o.configFile, "ldap-config", "", "help.flag.ldap-config")
-	cmd.Flags().StringVar(&o.mount, "mount", "", "help.flag.ldap-mount")
+	o.addDirectoryFlags(cmd)
 	cmd.Flags().StringVar(&o.client, "oidc-client", "", "help.flag.oidc-client")
-	cmd.Flags().StringVar(&o.bindDN, "bind-dn", "", "help.flag.bind-dn")
-	cmd.Flags().StringVar(&o.passwordFile, "bind-password-file", "", "help.flag.bind-password-file")
+	cmd.Flags().StringVar(&o.provider, "oidc-provider", "", "help.flag.oidc-provider")
 	cmd.Flags().BoolVar(&o.listen, "listen", false, "help.flag.ldap-listen")
 	return cmd
 }
 
+func newStarVaultUsers(term *terminal, sessions *connector) *cobra.Command {
+	o := &ldapLoginOptions{term: term, sessions: sessions}
+	cmd := &cobra.Command{
+		Use: "users",
+		Example: `  novatui starvault users
+  novatui starvault users --token-file token --bind-password-file pw`,
+		Args:              exactly(),
+		ValidArgsFunction: cobra.NoFileCompletions,
+		PreRunE:           term.offerFormats("table", "json"),
+		RunE:              func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), "", ldaplogin.ListUsers) },
+	}
+	o.addDirectoryFlags(cmd)
+	return cmd
+}
+
+func (o *ldapLoginOptions) addDirectoryFlags(cmd *cobra.Command) {
+	addTokenFlag(cmd, &o.tokenFile)
+	cmd.Flags().StringVar(&o.configFile, "ldap-config", "", "help.flag.ldap-config")
+	cmd.Flags().StringVar(&o.mount, "mount", "", "help.flag.ldap-mount")
+	cmd.Flags().StringVar(&o.bindDN, "bind-dn", "", "help.flag.bind-dn")
+	cmd.Flags().StringVar(&o.passwordFile, "bind-password-file", "", "help.flag.bind-password-file")
+}
+
 func (o *ldapLoginOptions) usesToken() bool { return o.configFile == "" || o.tokenFile != "" }
 
-func (o *ldapLoginOptions) checkUsage(user string) error {
+func (o *ldapLoginOptions) checkLogin(ctx context.Context, user string) error {
 	if user == "" || len(user) > maxLDAPUserName || !utf8.ValidString(user) || strings.ContainsFunc(user, unicode.IsControl) {
 		return wrongUsage(msg.M("ldap.usage.bad-user"), msg.M("ldap.usage.user-hint"))
 	}
-	if !o.usesToken() && (o.mount != "" || o.client != "") {
+	return o.run(ctx, user, ldaplogin.Check)
+}
+
+func (o *ldapLoginOptions) checkUsage() error {
+	if !o.usesToken() && cmp.Or(o.mount, o.client, o.provider) != "" {
 		return wrongUsage(msg.M("ldap.usage.needs-token"), msg.M("starvault.token.hint"))
 	}
-	if o.listen && cmp.Or(o.configFile, o.client, o.bindDN, o.passwordFile) != "" {
+	if o.listen && cmp.Or(o.configFile, o.client, o.provider, o.bindDN, o.passwordFile) != "" {
 		return wrongUsage(msg.M("ldap.usage.listen"), msg.M("ldap.usage.listen-hint"))
 	}
 	return nil
 }
 
-func (o *ldapLoginOptions) run(ctx context.Context, user string) error {
-	err := o.checkUsage(user)
+func (o *ldapLoginOptions) run(ctx context.Context, user string, check func(context.Context, ldaplogin.Request) (ldaplogin.Report, error)) error {
+	err := o.checkUsage()
 	if err != nil {
 		return err
 	}
-	request := ldaplogin.Request{User: user, Client: o.client}
+	request := ldaplogin.Request{User: user, Client: o.client, Provider: o.provider}
 	if o.configFile != "" {
 		if request.Config, err = readLDAPConfig(o.configFile); err != nil {
 			return badFile(err, msg.M("ldap.config.hint"))
@@ -101,7 +125,7 @@ func (o *ldapLoginOptions) run(ctx context.Context, user string) error {
 	if request.Account, err = o.readDirectoryAccount(ctx, request.Config); err != nil {
 		return err
 	}
-	report, err := ldaplogin.Check(ctx, request)
+	report, err := check(ctx, request)
 	if err != nil {
 		return err
 	}
@@ -131,9 +155,14 @@ func (o *ldapLoginOptions) listenForLogin(ctx context.Context, s *session.Sessio
 }
 
 func (o *ldapLoginOptions) printLDAPReport(report ldaplogin.Report) (err error) {
-	if o.term.wantsJSON() {
+	switch {
+	case o.term.wantsJSON():
 		err = output.WriteJSON(o.term.stdout, ldaplogin.NewDocument(report, o.term.msgs()))
-	} else {
+	case report.User == "": // stdout has only the list
+		err = ldaplogin.WriteUsers(o.term.console(), report.Users)
+		o.term.printf("")
+		err = cmp.Or(err, ldaplogin.WriteText(o.term.stderr, report, o.term.advicePrinter()))
+	default:
 		err = ldaplogin.WriteText(o.term.stdout, report, o.term.advicePrinter())
 	}
 	if err == nil && !report.FoundNoFault() {

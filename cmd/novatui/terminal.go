@@ -116,7 +116,7 @@ func (t *terminal) wantsJSON() bool { return t.format == "json" }
 
 // console is where to print now. A cluster file may change the language, so ask for it after that was read.
 func (t *terminal) console() output.Console {
-	return output.Console{Stdout: t.stdout, Stderr: t.stderr, Printer: t.msgs(), Origin: t.origin, Wide: t.format == "wide"}
+	return output.Console{Stdout: t.stdout, Stderr: t.stderr, Printer: t.msgs(), Origin: t.origin, Wide: t.format == "wide", Attended: t.attended() && onTerminal(t.stdout) && !t.wantsJSON()}
 }
 
 // runner has the console of this moment, too.

@@ -18,12 +18,15 @@ import (
 
 func newWho(term *terminal, sessions *connector) *cobra.Command {
 	var since string
+	var reads, refused bool
 	cmd := &cobra.Command{
 		Use:     "who [KIND [NAMESPACE/]NAME]",
 		GroupID: groupInspect,
 		Example: `  novatui who configmap shop/prices
   novatui who namespace shop
-  novatui who --since 3h`,
+  novatui who --since 3h
+  novatui who secret shop/db --reads
+  novatui who --refused`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
 				return nil
@@ -41,6 +44,14 @@ func newWho(term *terminal, sessions *connector) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			switch {
+			case reads && refused:
+				return wrongUsage(msg.M("who.usage.topic"), helpHint(cmd))
+			case reads:
+				r.Topic = auditlog.Reads
+			case refused:
+				r.Topic = auditlog.Refusals
+			}
 			if since != "" {
 				reportTime(term, "--since", r.Since)
 			}
@@ -48,6 +59,8 @@ func newWho(term *terminal, sessions *connector) *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&since, "since", "", "help.flag.who.since")
+	cmd.Flags().BoolVar(&reads, "reads", false, "help.flag.who.reads")
+	cmd.Flags().BoolVar(&refused, "refused", false, "help.flag.who.refused")
 	return cmd
 }
 

@@ -17,6 +17,7 @@ func TestWhoRejectsWrongUsage(t *testing.T) {
 	for args, want := range map[string]string{
 		"cm shop/": "is not KIND", "cm a/b/c": "is not KIND", "--since soon": "2 hours ago", "--since 2999-01-01": "not in the past",
 		"shop/prices": "needs a kind", "prices": "novatui who deployment prices", "cm": "needs an object name", "node/m1": "novatui who node m1",
+		"--reads --refused": "cannot be combined",
 	} {
 		out, errs, status := run(t, t.TempDir(), append([]string{"who"}, strings.Fields(args)...)...)
 		if status != 2 || out != "" || !strings.Contains(errs, want) {

@@ -20,6 +20,8 @@ type scenario struct {
 	run  func(*cluster)
 	// fresh means that the first server must still have no server to join, as after the installation.
 	fresh bool
+	// hardened means that it needs hosts.Options.Hardened.
+	hardened bool
 	// only limits the scenario to some distributions.
 	only []hosts.Distro
 }
@@ -40,6 +42,8 @@ var scenarios = []scenario{
 	{name: "second-cluster", run: rejoinSecondCluster, fresh: true},
 	{name: "removed-first", run: rejoinRemovedFirstServer, fresh: true},
 	{name: "emptied-first", run: rejoinEmptiedFirstServer, fresh: true},
+	{name: "rotated-keys", run: restoreAfterKeyRotation, hardened: true, only: []hosts.Distro{hosts.K3s}},
+	{name: "flannel-iface", run: repairWithFlannelInterface, only: []hosts.Distro{hosts.K3s}},
 }
 
 // The checks whose phrase an operator who restores an older snapshot has to type.
@@ -81,7 +85,8 @@ func runScenarios(t *testing.T, o hosts.Options, scenarios []scenario) {
 			if labtest.Full() {
 				labtest.MarkStandalone(t)
 			}
-			if c == nil || c.spoiled || s.fresh && c.firstJoins() {
+			if c == nil || c.spoiled || s.fresh && c.firstJoins() || s.hardened && !o.Hardened {
+				o.Hardened = s.hardened
 				c = startCluster(t, o)
 				c.requireHealthy()
 			}
@@ -272,4 +277,64 @@ func refuseWrongToken(c *cluster) {
 	c.requireRefusal("novatui plan restore --snapshot "+node1+":"+path, wanted)
 	replace(other, hosts.ServerToken)
 	c.requireHealthy()
+}
+
+// restoreAfterKeyRotation leaves every server with keys and a CA that are newer than the snapshot's, and with a token
+// that names that CA. The rollback needs them back.
+func restoreAfterKeyRotation(c *cluster) {
+	c.requireAudited()
+	path, saved := c.saveSnapshot(node2, ""), slices.Clone(c.secrets)
+	c.run(node1, "k3s secrets-encrypt rotate-keys --data-dir "+c.DataDir)
+	// Any other CA will do as the new server CA.
+	c.run(node1, fmt.Sprintf("mkdir -p /root/ca/tls; cp %[1]s/server/tls/etcd/server-ca.* /root/ca/tls\n"+
+		"k3s certificate rotate-ca --force --path /root/ca --data-dir %[1]s", c.DataDir))
+	tokenFiles := c.ConfigFile + " /etc/systemd/system/k3s.service.env"
+	for _, node := range c.Nodes() {
+		c.run(node, "systemctl restart "+c.Unit+"\ngrep -q aescbckey- "+c.DataDir+"/server/cred/encryption-config.json")
+		c.run(node, fmt.Sprintf(`sed -i "s/%s/$(cat %s/server/token)/" %s`, hosts.ServerToken, c.DataDir, tokenFiles))
+	}
+	rotated := c.run(node3, "cat "+tokenFiles)
+	c.requireHealthy()
+	screen, replaced := c.plan("restore --snapshot "+node2+":"+path, consentToLoss...), c.secrets
+	c.secrets = saved
+	c.repair(screen)
+	restored := c.run(node3, "cat "+tokenFiles)
+	c.follow(screen, rollbackSteps)
+	if back := c.run(node3, "cat "+tokenFiles); restored == rotated || back != rotated {
+		c.t.Errorf("the config was %q, after the restore %q, and after the rollback %q", rotated, restored, back)
+	}
+	c.secrets = replaced
+	c.requireHealthy()
+}
+
+// requireAudited requires that who finds a write, a read and a refusal, each in the log of another server.
+func (c *cluster) requireAudited() {
+	name := c.secrets[0]
+	c.run(node1, c.Kubectl+" get secret "+name)
+	c.run(node3, "! "+c.Kubectl+" --as=nobody get secret "+name)
+	for args, want := range map[string]string{
+		"secret " + name:                   "Last write: create by system:admin",
+		"--reads":                          "system:admin get Secret default/" + name + " ok",
+		"--lang ru --reads secret " + name: "system:admin: выполнено",
+		"--refused":                        "(as nobody) get Secret default/" + name + " refused (403)",
+	} {
+		out, _ := c.operate("novatui who -o wide " + args)
+		if c.t.Log(out); !strings.Contains(strings.Join(strings.Fields(out), " "), want) {
+			c.t.Errorf("who %s does not say %q", args, want)
+		}
+	}
+}
+
+// repairWithFlannelInterface moves the default route to an interface that leads nowhere, and on which etcd does not listen.
+func repairWithFlannelInterface(c *cluster) {
+	for i, node := range c.Nodes() {
+		c.run(node, fmt.Sprintf("ip link add wan0 type veth peer name wan1; ip address add 192.0.2.%d/24 dev wan0\n"+
+			"ip link set wan1 up; ip link set wan0 up; ip route replace default via 192.0.2.254", i+1))
+	}
+	c.requireRefusal("novatui plan restart --node "+node2, "node-ip")
+	for _, node := range c.Nodes() {
+		c.run(node, fmt.Sprintf("mkdir -p %[1]s.d; echo 'flannel-iface: eth0' >%[1]s.d/20-flannel.yaml", c.ConfigFile))
+	}
+	c.restoreOlder(node2, "")
+	rejoinStaleMember(c)
 }

@@ -133,6 +133,11 @@ func (h *Hosts) layK3s(l *layer, n *node, paths DistroPaths) {
 	case !h.options.SQLite:
 		config += "cluster-init: true\n"
 	}
+	if h.options.Hardened {
+		const policy = "/etc/rancher/k3s/audit.yaml"
+		l.write(policy, "apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: Metadata, resources: [{resources: [secrets]}]}]\n", 0o600)
+		config += "secrets-encryption: true\nkube-apiserver-arg:\n- audit-policy-file=" + policy + "\n- audit-log-path=" + paths.DataDir + "/server/logs/audit.log\n"
+	}
 	command := "/usr/local/bin/k3s \\\n    server \\\n"
 	for _, flag := range flags {
 		command += "\t'" + flag + "' \\\n"

@@ -64,11 +64,13 @@ type Options struct {
 	// Kubernetes is the version of kubelet and API server; empty: the newest that is tested.
 	Kubernetes string
 	// Distro is the distribution of StartServers. Only Nodes, Sudo, SecurePath, NoisyShell, SmallTmp and the next
-	// four options go with it.
+	// five options go with it.
 	Distro Distro
 	// Customized moves the distribution's data directory, and spreads its settings over drop-ins, the unit's flags and
 	// its environment file.
 	Customized bool
+	// Hardened makes K3s encrypt Secrets and audit the requests for them.
+	Hardened bool
 	// SQLite makes one server that does not use etcd.
 	SQLite bool
 	// VendorBinary is installed in place of the stand-in. VendorImages is a directory with the image archives that it needs.

@@ -33,6 +33,7 @@ const (
 	userPassword       = "Planted-user-7Qx"
 	servicePassword    = "Planted-service-4Zk"
 	passwordWithSpaces = "  Planted spaces-2Wm "
+	clientPath         = "identity/oidc/client/oidc-kubernetes-client"
 	redirectURI        = "http://127.0.0.1/callback" // never requested
 )
 
@@ -139,10 +140,9 @@ func (f *fixture) addGroup(name, alias string) string {
 }
 
 func (f *fixture) addClient(groupIDs ...string) {
-	const path = "identity/oidc/client/oidc-kubernetes-client"
 	f.write("identity/oidc/assignment/kubernetes", object{"group_ids": groupIDs})
-	f.write(path, object{"redirect_uris": redirectURI, "assignments": "kubernetes"})
-	client := f.read(path)
+	f.write(clientPath, object{"redirect_uris": redirectURI, "assignments": "kubernetes"})
+	client := f.read(clientPath)
 	f.clientID = client["client_id"].(string)
 	f.secrets = append(f.secrets, client["client_secret"].(string))
 }
@@ -205,10 +205,17 @@ func (f *fixture) logIn(user, password string) outcome {
 		}
 	}
 	must(f.t, json.Unmarshal(body, &response))
-	o := outcome{status: status, isAdmin: slices.Contains(response.Auth.Policies, "admin"), isAllowed: len(response.Auth.Policies) > 1}
+	o := outcome{status: status, isAdmin: slices.Contains(response.Auth.Policies, "admin")}
+	o.isAllowed = slices.ContainsFunc(response.Auth.Policies, func(name string) bool { return name != "default" })
 	if f.clientID != "" {
 		status, body = node.Call(response.Auth.Token, http.MethodGet, "identity/oidc/provider/default/authorize?scope=openid&response_type=code&state=s&nonce=n&client_id="+
 			f.clientID+"&redirect_uri="+redirectURI, "")
+		if status == http.StatusOK {
+			request := object{"grant_type": "authorization_code", "redirect_uri": redirectURI, "client_id": f.clientID, "client_secret": f.read(clientPath)["client_secret"]}
+			must(f.t, json.Unmarshal(body, &request)) // adds the code
+			body, _ = json.Marshal(request)
+			status, body = node.Call("", http.MethodPost, "identity/oidc/provider/default/token", string(body))
+		}
 		o.isAllowed, o.text = status == http.StatusOK, string(body)
 	}
 	return o
@@ -288,6 +295,12 @@ func (f *fixture) diagnose(t *testing.T, r row) (d document, password string) {
 	return d, password
 }
 
+// denials has what Vault responds for the causes that are not about assignments.
+var denials = map[string]string{
+	"oidc-provider": "to use the provider", "oidc-key": "to use the key", "oidc-redirect": "redirect_uri is not allowed",
+	"no-default-policy": "permission denied", "authorize-denied": "permission denied", "name-spelling": "denied",
+}
+
 func (f *fixture) compareWithLogin(t *testing.T, r row, d document) {
 	got := f.logIn(r.user, userPassword)
 	if got.status != http.StatusOK {
@@ -301,7 +314,7 @@ func (f *fixture) compareWithLogin(t *testing.T, r row, d document) {
 		case "refused-by-some-versions": // 1.19 lets the user in, without groups if their search failed
 			agrees = got.status == http.StatusOK && got.isAdmin == (d.Cause.Step != "groups")
 		case "oidc-denied":
-			agrees = got.status == http.StatusOK && strings.Contains(got.text, "not authorized by client assignment")
+			agrees = got.status == http.StatusOK && !got.isAllowed && strings.Contains(got.text, cmp.Or(denials[d.Cause.ID], "not authorized by client assignment"))
 		case "no-groups", "no-policy":
 			agrees = got.status == http.StatusOK && !got.isAllowed
 		}

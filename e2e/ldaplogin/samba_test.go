@@ -58,6 +58,7 @@ func TestVerdictsAgreeWithLoginsOnSamba(t *testing.T) {
 		{name: "no encryption", config: object{"url": sambaPlain}, cause: "encryption-required", vaultSays: bindFailed},
 		{name: "no such user", user: "typo", cause: "user-missing", vaultSays: bindFailed},
 		{name: "locked", user: "locked", cause: "account-locked", vaultSays: bindFailed},
+		{name: "no password", user: "nopassword", cause: "no-password", vaultSays: bindFailed},
 		{name: "disabled", user: "disabled", cause: "account-disabled", vaultSays: bindFailed},
 		{name: "account expired", user: "former", cause: "account-expired", vaultSays: bindFailed},
 		{name: "password must change", user: "newcomer", cause: "password-must-change", vaultSays: bindFailed},
@@ -140,6 +141,7 @@ func (f *fixture) fillDomain(conn *ldap.Conn) {
 	set(users["disabled"], "userAccountControl", "514")
 	set(users["former"], "accountExpires", "130000000000000000")
 	set(users["newcomer"], "pwdLastSet", "0")
+	add("cn=nopassword,"+people, "user", "sAMAccountName", "nopassword", "userAccountControl", "66080") // not required, never expires
 	team := add("cn=team,"+groups, "group")
 	set(team, "member", users["alice"], users["ivanov"])
 	add("cn=admins,"+groups, "group", "member", team)

@@ -22,6 +22,8 @@ const (
 	people  = "ou=people," + suffix
 	groups  = "ou=groups," + suffix
 	service = "cn=vault," + suffix
+	// auditor may find out whether an entry has a password.
+	auditor = "cn=auditor," + suffix
 )
 
 // newCertificate returns a self-signed certificate for 127.0.0.1 and its key.
@@ -56,6 +58,7 @@ const slapdConfig = `include /etc/ldap/schema/core.schema
 include /etc/ldap/schema/cosine.schema
 include /etc/ldap/schema/inetorgperson.schema
 include /etc/ldap/schema/nis.schema
+attributetype ( 1.2.840.113556.1.4.656 NAME 'userPrincipalName' SUP name )
 modulepath /usr/lib/ldap
 moduleload back_mdb
 moduleload ppolicy
@@ -67,7 +70,8 @@ dbnosync
 suffix "SUFFIX"
 rootdn "cn=manager,SUFFIX"
 limits dn.exact="cn=vault,SUFFIX" size=4 size.prtotal=unlimited
-access to attrs=userPassword by anonymous auth
+limits dn.exact="cn=limited,SUFFIX" size=4
+access to attrs=userPassword by dn.exact="cn=auditor,SUFFIX" search by anonymous auth
 access to dn.subtree="ou=private,SUFFIX" by * none
 access to * by users read by anonymous auth
 overlay ppolicy
@@ -92,19 +96,27 @@ func buildEntries(url string) string {
 	}
 	add("ou=former,"+people, "objectClass: organizationalUnit", "ou: former")
 	add("ou=remote,"+suffix, "objectClass: referral", "objectClass: extensibleObject", "ou: remote", "ref: "+url+"/"+people)
-	for _, name := range []string{"vault", "stale"} {
+	for _, name := range []string{"vault", "stale", "auditor", "limited"} {
 		add("cn="+name+","+suffix, "objectClass: person", "cn: "+name, "sn: "+name, "userPassword: "+servicePassword)
 	}
 	add("cn=spaces,"+suffix, "objectClass: person", "cn: spaces", "sn: spaces", "userPassword:: "+base64.StdEncoding.EncodeToString([]byte(passwordWithSpaces)))
 	add("cn=passwords,"+suffix, "objectClass: device", "objectClass: pwdPolicy", "cn: passwords", "pwdAttribute: userPassword",
 		"pwdLockout: TRUE", "pwdMaxFailure: 3", "pwdLockoutDuration: 3600", "pwdMaxAge: 86400")
+	alice := addUser("alice", people, "objectClass: extensibleObject", "userPrincipalName: a.smith@Example.test")
 	busy := addUser("busy", people)
-	addGroup("admins", groups, busy, addUser("alice", people), addUser("o'neil, (ops)*", people), addUser("иван", people),
+	addGroup("admins", groups, busy, alice, addUser("o'neil, (ops)*", people), addUser("иван", people),
 		addUser("twonames", people, "uid: second"), addUser("released", people, "pwdAccountLockedTime: 20200101000000Z"))
 	for i := range 5 {
 		addGroup(fmt.Sprint("project", i), groups, busy)
 	}
-	addGroup("testers", groups, addUser("bob", people))
+	addGroup("testers", groups, addUser("bob", people), addUser("mixed", people))
+	addGroup("Devs", groups, addUser("member", people, "seeAlso: cn=Devs,"+groups), "objectClass: extensibleObject",
+		"unique"+addUser("unique", people), "memberUid: posix", "memberUid: mixed", "memberUid: capital")
+	addUser("posix", people)
+	addUser("Capital", people)
+	add("uid=nopassword,"+people, "objectClass: account", "uid: nopassword")
+	add("uid=robot,"+people, "objectClass: applicationProcess", "objectClass: uidObject", "objectClass: simpleSecurityObject",
+		"cn: robot", "uid: robot", "userPassword: "+userPassword)
 	addUser("loner", people)
 	addUser("twin", people)
 	addUser("twin", "ou=former,"+people)

@@ -150,6 +150,21 @@ func TestEventsReachOpenSearch(t *testing.T) {
 		}
 	})
 
+	t.Run("search finds what was sent", func(t *testing.T) {
+		o.send(t, s, restore, 0)
+		total := fmt.Sprintf(`"total": %d,`, s.count(t, "novatui.run="+restore))
+		if out := o.run(t, 0, "events", "search", string(s), "-o", "json"); !strings.Contains(out, total) || !strings.Contains(out, `"override"`) {
+			t.Error(out)
+		}
+	})
+	r := responder{o, s}
+	t.Run("search with several pages", r.testPages)
+	t.Run("search without results", r.testNothing)
+	t.Run("search that fails", r.testFailures)
+	t.Run("search in the audit log of Kubernetes", r.testKubernetes)
+	t.Run("search in the audit log of Vault", r.testStarVault)
+	t.Run("search for the other kinds", r.testSamples)
+
 	t.Run("partial failure", func(t *testing.T) {
 		o.storeRun(t, "partial", 5, math.MaxUint64) // too large for the type long
 		o.send(t, s, "partial", 1, "4 new, 0 already stored, 1 rejected.", "mapper_parsing_exception")

@@ -37,7 +37,7 @@ func (ch repairChooser) withQuorum() etcdops.Recommendation {
 		return act(etcdops.ProcedureRejoin, ch.cluster.superseded[:1], "given-up", "all", ch.cluster.superseded)
 	}
 	if nodes := ch.seats.listWith(restartable); len(nodes) > 0 {
-		return act(etcdops.ProcedureRestart, nodes[:1], more(nodes, "restart-minority", "restart-minority-first"))
+		return act(etcdops.ProcedureRestart, nodes[:1], "restart-beside-quorum", "several", len(nodes) > 1, "verified", ch.isVerified(nodes[0]))
 	}
 	if nodes := ch.listMoved(); len(nodes) > 0 {
 		return act(etcdops.ProcedureReaddress, nodes, "readdress")
@@ -216,11 +216,13 @@ func (ch repairChooser) upButNoLeader() etcdops.Recommendation {
 // restartForQuorum recommends the restart that brings quorum back, and says whether the databases were verified.
 func (ch repairChooser) restartForQuorum() etcdops.Recommendation {
 	nodes := ch.seats.listWith(restartable)
-	verified := all(nodes, func(node string) bool {
-		own, _ := ch.facts.Copies.Of(node)
-		return own.Condition == history.Whole
-	})
-	return act(etcdops.ProcedureRestart, nodes, "restart-quorum", "needed", ch.quorum.Needed, "several", len(nodes) > 1, "verified", verified)
+	return act(etcdops.ProcedureRestart, nodes, "restart-quorum", "needed", ch.quorum.Needed, "several", len(nodes) > 1, "verified", all(nodes, ch.isVerified))
+}
+
+// isVerified reports whether the database of a node's member was read and is intact.
+func (ch repairChooser) isVerified(node string) bool {
+	own, _ := ch.facts.Copies.Of(node)
+	return own.Kind == history.Data && own.Condition == history.Whole
 }
 
 // rebuiltMoved recommends what helps where so many masters have new addresses that no

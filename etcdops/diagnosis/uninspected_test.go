@@ -62,7 +62,7 @@ func TestUninspectedData(t *testing.T) {
 		"unread, and not needed":      {changes{unread}, etcdops.ClusterHealthy, etcdops.ProcedureNone, false, "", ""},
 		"recreated on purpose":        {changes{noexec, young, authority(when.Add(-11 * time.Minute))}, etcdops.ClusterHealthy, etcdops.ProcedureNone, false, "", "Not checked"},
 		"younger than its CA":         {changes{noexec, young, authority(when.AddDate(-1, 0, 0))}, etcdops.ClusterReplaced, etcdops.ProcedureNone, true, etcdops.QuestionNewestCopy, "noexec"},
-		"a stopped member":            {changes{noexec, func(f *etcdops.Facts) { stopped(f, 3) }}, etcdops.ClusterDegraded, etcdops.ProcedureRestart, false, "", "Not checked"},
+		"a stopped member":            {changes{noexec, func(f *etcdops.Facts) { stopped(f, 3).Data.DBUsedBytes = 1 << 20 }}, etcdops.ClusterDegraded, etcdops.ProcedureRestart, false, "", "Not checked"},
 		"a corrupt member":            {changes{noexec, corrupt}, etcdops.ClusterDegraded, etcdops.ProcedureRejoin, false, etcdops.QuestionNewerMember, "whether master-3 has newer data"},
 		"a member that differs":       {changes{noexec, differs}, etcdops.ClusterDegraded, etcdops.ProcedureNone, true, etcdops.QuestionNewerMember, "whether master-3 has newer data"},
 	} {
@@ -103,5 +103,18 @@ func TestIncompleteSearchRulesOutNoSnapshot(t *testing.T) {
 	want := "Unknown whether the nodes have more backups: the search is incomplete in /srv/backup (master-1)."
 	if u := v.Uninspected; u.Question != etcdops.QuestionNewestCopy || en.S(u.Note) != want {
 		t.Errorf("question %q, note %q", u.Question, en.S(u.Note))
+	}
+}
+
+func TestRestartClaimsOnlyWhatWasRead(t *testing.T) {
+	f := cluster(3)
+	serves(&f, theirs)
+	n := stopped(&f, 3)
+	n.Data.DBUsedBytes = 1 << 20
+	if v := Diagnose(f); DataInDoubt(f, v) || !strings.Contains(msg.New("en").S(v.Recommended.Why), "was not verified") {
+		t.Errorf("with a meta page: %+v", v.Recommended)
+	}
+	if n.Data.DBUsedBytes = 0; !DataInDoubt(f, Diagnose(f)) {
+		t.Error("a database without a meta page is not read before a restart is recommended")
 	}
 }

@@ -53,7 +53,7 @@ func listThreats(view clusterView, causes causeList, seats seatList, absent []st
 // describeSilentKubelets names the nodes that have stopped reporting to Kubernetes. The kubelet of a control-plane node may
 // report through that node's own API server, and a node that was just probed is not lost.
 func describeSilentKubelets(view clusterView) []msg.Msg {
-	var explained, others []string
+	var explained, restarted, others []string
 	mayBeLost := ""
 	for _, name := range view.facts.Kubernetes.SilentNodes() {
 		at := slices.IndexFunc(view.nodes, func(c *nodeCase) bool {
@@ -64,6 +64,8 @@ func describeSilentKubelets(view clusterView) []msg.Msg {
 			others, mayBeLost = append(others, name), cmp.Or(mayBeLost, remote.Quote(name))
 		case view.nodes[at].isControlPlaneDown():
 			explained = append(explained, name)
+		case hasJustStarted(view.nodes[at].facts):
+			restarted = append(restarted, name)
 		default:
 			others = append(others, name)
 		}
@@ -72,10 +74,19 @@ func describeSilentKubelets(view clusterView) []msg.Msg {
 	if len(explained) > 0 {
 		list = append(list, msg.M("threat.node-silent-symptom", "nodes", explained))
 	}
+	if len(restarted) > 0 {
+		list = append(list, msg.M("threat.node-silent-restarted", "nodes", restarted, "client", view.facts.Platform().Traits().Client))
+	}
 	if len(others) > 0 {
 		list = append(list, msg.M("threat.node-silent", "nodes", shortened(others), "first", mayBeLost, "client", view.facts.Platform().Traits().Client))
 	}
 	return list
+}
+
+// hasJustStarted reports whether a node's etcd started so recently that its kubelet may still be backing off.
+func hasJustStarted(n etcdops.NodeFacts) bool {
+	const reconnectSeconds = 120
+	return n.Service.Up() && n.Service.SinceSeconds > 0 && n.Service.SinceSeconds < reconnectSeconds
 }
 
 // isControlPlaneDown reports whether a node's etcd member or its API server was seen not to serve.

@@ -198,11 +198,17 @@ func DataInDoubt(f etcdops.Facts, v etcdops.Verdict) bool {
 	case !v.Quorum.Holds && slices.ContainsFunc(f.Nodes, runsWithoutServing):
 		return true // only its files tell waiting for peers from being stuck
 	case r.Procedure == etcdops.ProcedureRestart:
-		return !v.Quorum.Holds // the cluster will depend on these databases
+		// Without quorum the cluster will depend on these databases.
+		return !v.Quorum.Holds || slices.ContainsFunc(f.Nodes, lacksMetaPage)
 	case slices.Contains([]etcdops.Procedure{etcdops.ProcedureFixCause, etcdops.ProcedureRenew, etcdops.ProcedureRelieve, etcdops.ProcedureDefrag}, r.Procedure):
 		return false
 	}
 	return slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool { return n.Reachable })
+}
+
+// lacksMetaPage reports whether a database does not begin as one. The log says so only after etcd's next start.
+func lacksMetaPage(n etcdops.NodeFacts) bool {
+	return !n.Endpoint.Answers && n.Data.HasDB && n.Data.DBUsedBytes == 0
 }
 
 // runsWithoutServing reports whether a member has loaded its data and does not answer clients.

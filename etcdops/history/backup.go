@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -27,7 +28,10 @@ type backup struct {
 	visit   func(*record) // as for read
 	revisit func(*record) // for a second pass over an intact database
 
-	sawDatabase bool // set by inspectAll
+	// Set by inspectAll.
+	sawDatabase bool
+	// copies counts the databases in an archive by their SHA-256. Only the first of identical ones is read.
+	copies map[string]int
 }
 
 // openBackup opens FILE or ARCHIVE#MEMBER.
@@ -91,6 +95,37 @@ func (b *backup) describeFile() Inspection {
 // inspectAll returns an inspection for each database of etcd in the file, or a single one that says why there is none or
 // why the file as a whole cannot be trusted. The error is for a failure that says nothing about the file.
 func (b *backup) inspectAll(ctx context.Context) ([]Inspection, error) {
+	all, err := b.inspectContent(ctx)
+	if err != nil || len(all) != 1 || b.kind != Snapshot || all[0].Condition != Torn && all[0].Condition != Damaged {
+		return all, err
+	}
+	if split := backupfile.DetectSplit(b.file.Name(), func(first string) bool { return b.isTruncated(ctx, first) }); split != nil {
+		all[0].fail(split)
+	}
+	return all, nil
+}
+
+// isTruncated reports whether a file beside this one is the beginning of a backup.
+func (b *backup) isTruncated(ctx context.Context, path string) bool {
+	other, err := openBackup(b.scratch.root, path)
+	if err != nil {
+		return false
+	}
+	defer other.close()
+	all, err := other.inspectContent(ctx)
+	return err == nil && all[0].Problem == ProblemTorn
+}
+
+// nameOnly names the only database by its file. One of identical copies keeps its member, or tar would unpack them all.
+func (b *backup) nameOnly(x *Inspection) {
+	if x.Path = b.path; b.member != "" || b.copies[x.ContentSHA256] < 2 {
+		x.Member = b.member
+	}
+}
+
+// inspectContent is inspectAll without regard to other files.
+func (b *backup) inspectContent(ctx context.Context) ([]Inspection, error) {
+	b.copies = map[string]int{}
 	limits, err := backupfile.LimitsFromEnv()
 	if err != nil {
 		return nil, err
@@ -103,9 +138,15 @@ func (b *backup) inspectAll(ctx context.Context) ([]Inspection, error) {
 	var k0s k0sSigns
 	failed := b.describeFile()
 	options := backupfile.Options{Limits: limits, Member: b.member, TempFile: b.scratch.createFile, Claim: k0s.claim}
+	if backupfile.IsPacked(b.file) {
+		options.Packing = (*string)(&failed.Packing)
+	}
 	err = backupfile.Walk(ctx, b.file, b.info.Size(), options, func(db backupfile.Database) error {
 		failed.Packing = Packing(db.Packing)
 		x, err := b.inspectDatabase(db, fileSums)
+		if errors.Is(err, errDuplicate) {
+			return nil
+		}
 		if x.Problem == ProblemNone {
 			foreign = append(foreign, x)
 			return err
@@ -138,7 +179,10 @@ func (b *backup) inspectAll(ctx context.Context) ([]Inspection, error) {
 // explainFailure looks for a more useful cause than "corrupt" where the walk of the file failed.
 func (b *backup) explainFailure(err error) error {
 	if errors.Is(err, errNoDatabase) && b.member == "" && !backupfile.IsPacked(b.file) {
-		return fmt.Errorf("%w: no bbolt meta page, and no known format", errDamaged)
+		return errUnrecognized
+	}
+	if unreadable, ok := errors.AsType[*backupfile.UnreadableError](err); ok && unreadable.Cause == backupfile.CauseDataAfter {
+		return cmp.Or(backupfile.DetectTrailingText(b.file, b.info.Size(), false), unreadable)
 	}
 	if !errors.Is(err, errDamaged) && !errors.Is(err, errTorn) {
 		return err
@@ -215,7 +259,11 @@ func (b *backup) inspectDatabase(db backupfile.Database, fileSums func() checksu
 		if err := extract(temp, io.TeeReader(db, s)); err != nil {
 			return x, err
 		}
-		plain, size, contentSums = temp, s.size, func() checksums { return s.result(nil) }
+		unpacked := s.result(nil)
+		if b.copies[unpacked.sha256]++; b.copies[unpacked.sha256] > 1 {
+			return x, errDuplicate
+		}
+		plain, size, contentSums = temp, s.size, func() checksums { return unpacked }
 	}
 	c, readErr := read(plain.Name(), b.visit)
 	if readErr == nil && b.revisit != nil {

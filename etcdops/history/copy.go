@@ -57,7 +57,7 @@ type Copy struct {
 	// Path is the file: the database itself, also of a data directory. Empty for a member that
 	// answers, which is asked.
 	Path string `json:"path,omitempty"`
-	// Member is set where Path is ARCHIVE#MEMBER.
+	// Member is set where Path is ARCHIVE#MEMBER, or an archive with identical copies of one database.
 	Member    string    `json:"member,omitempty"`
 	Packing   Packing   `json:"packing,omitempty"`
 	SizeBytes int64     `json:"size_bytes,omitempty"` // of the file as it lies there

@@ -14,10 +14,8 @@ import (
 // BenchmarkDiff is `novatui snapshot diff` of two files of 1 GiB (at most 4 s and 200 MB). It starts the program
 // that `make bench` has built, because the memory of this process is mostly that of the store.
 func BenchmarkDiff(b *testing.B) {
-	const program, each = "../../bin/novatui", 1000
-	if _, err := os.Stat(program); err != nil {
-		b.Skip("make build first: ", err)
-	}
+	const each = 1000
+	program := findProgram(b)
 	s := large(b)
 	before := snapshotFile(b, s)
 	for i := range each {
@@ -38,6 +36,37 @@ func BenchmarkDiff(b *testing.B) {
 		}
 	}
 	b.ReportMetric(most, "own-MB")
+}
+
+// BenchmarkDiffOfFewKeys is the peak resident memory, mapped pages included, of `novatui snapshot diff` on two files of
+// about 280 MB with 100 keys (at most 150 MB).
+func BenchmarkDiffOfFewKeys(b *testing.B) {
+	const keys, fileBytes = 100, 280 << 20
+	program := findProgram(b)
+	for _, valueBytes := range []int{300, 8000, 1 << 20} {
+		b.Run(fmt.Sprint("values-of-", valueBytes), func(b *testing.B) {
+			s, value := openStore(b, b.TempDir()+"/db"), strings.Repeat("x", valueBytes)
+			s.kubernetes("8c1e")
+			for i := range fileBytes / (valueBytes + 150) {
+				s.put(recordKey(i%keys), value)
+			}
+			before := snapshotFile(b, s)
+			s.put(recordKey(0), "changed")
+			after, most := snapshotFile(b, s), 0.0
+			for b.Loop() {
+				most = max(most, watchMemory(b, exec.CommandContext(b.Context(), program, "snapshot", "diff", before, after), "VmHWM:"))
+			}
+			b.ReportMetric(most, "peak-MB")
+		})
+	}
+}
+
+func findProgram(b *testing.B) string {
+	const program = "../../bin/novatui"
+	if _, err := os.Stat(program); err != nil {
+		b.Skip("make build first: ", err)
+	}
+	return program
 }
 
 // watchMemory runs a command, and returns the highest value of a field of its /proc/PID/status, in MB.

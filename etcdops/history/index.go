@@ -52,17 +52,18 @@ const digested = 4 << 10
 
 // ReadIndex reads the index of a database file. Like Read it takes no lock and writes nothing.
 func ReadIndex(path string) (Index, error) {
-	return buildIndex(path, func(visit func(*record)) (Copy, error) { return read(path, visit) })
+	return buildIndex(path, nil, func(visit func(*record)) (Copy, error) { return read(path, visit) })
 }
 
 // ReadPackedIndex is ReadIndex for any backup file. root and path are as for Inspect.
 func ReadPackedIndex(ctx context.Context, root, path string) (Index, error) {
-	return buildIndex(path, func(visit func(*record)) (Copy, error) { return readRecords(ctx, root, path, visit) })
+	return buildIndex(path, nil, func(visit func(*record)) (Copy, error) { return readRecords(ctx, root, path, visit) })
 }
 
-func buildIndex(path string, readAll func(visit func(*record)) (Copy, error)) (Index, error) {
+// buildIndex collects the changes that readAll visits. prune, unless it is nil, is applied whenever they have doubled.
+func buildIndex(path string, prune func([]Change) []Change, readAll func(visit func(*record)) (Copy, error)) (Index, error) {
 	var x Index
-	tooLarge := false
+	tooLarge, pruneAt := false, minPruned
 	c, err := readAll(func(r *record) {
 		if r == nil {
 			x.Changes = x.Changes[:0]
@@ -81,6 +82,10 @@ func buildIndex(path string, readAll func(visit func(*record)) (Copy, error)) (I
 			}
 		}
 		x.Changes = append(x.Changes, change)
+		if prune != nil && len(x.Changes) == pruneAt {
+			x.Changes = prune(x.Changes)
+			pruneAt = max(minPruned, 2*len(x.Changes))
+		}
 	})
 	if err == nil && tooLarge {
 		err = fmt.Errorf("reading %s: %w", path, ErrTooLarge)

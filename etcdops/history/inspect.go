@@ -116,8 +116,14 @@ func (b *backup) inspectOne(ctx context.Context) (Inspection, error) {
 			return x, fmt.Errorf("reading %s: %w", b.path, err)
 		}
 		x = b.describeChoice(all, errNoMember)
+	case x.ContentBytes == 0 && x.Packing == Plain && !backupfile.IsPacked(b.file):
+		x.ContentBytes, x.ContentSHA256 = x.SizeBytes, x.SHA256
+		// Text in place of a snapshot is a failed backup, and scripts know it by this problem.
+		if x.Problem == ProblemNone && x.Unreadable != nil && x.Unreadable.Cause.IsText() {
+			x.Problem = ProblemDamaged
+		}
 	}
-	x.Path, x.Member = b.path, b.member
+	b.nameOnly(&x)
 	return x, nil
 }
 
@@ -161,7 +167,7 @@ func (b *backup) list(ctx context.Context, inBackupDir bool) ([]Copy, error) {
 		return nil, err
 	}
 	if len(all) == 1 {
-		all[0].Path, all[0].Member = b.path, ""
+		b.nameOnly(&all[0])
 	}
 	all = slices.DeleteFunc(all, func(x Inspection) bool { return b.kind == Snapshot && !b.isWorthListing(x, inBackupDir) })
 	// Reading took its time, so this is a second look at whether the file grows.

@@ -74,7 +74,7 @@ func TestInspectOfWhatIsNotWhole(t *testing.T) {
 		"cut off in its hash":   {whole[:len(whole)-5], Whole, HashMissing, ProblemTorn},
 		"cut off":               {whole[:len(whole)/2], Torn, HashMissing, ProblemTorn},
 		"packed and cut off":    {gzipped(t, whole)[:2000], Torn, HashMissing, ProblemTorn},
-		"text":                  {[]byte(strings.Repeat("text ", 9000)), Damaged, HashMissing, ProblemNone},
+		"text":                  {[]byte(strings.Repeat("text ", 9000)), Damaged, HashMissing, ProblemDamaged},
 		"zeros":                 {make([]byte, len(db)), Damaged, HashMissing, ProblemDamaged},
 		"packed text":           {gzipped(t, []byte(strings.Repeat("text ", 9000))), Damaged, HashMissing, ProblemNone},
 		"../ before it":         {tarred(t, entry{"../../etc/passwd", whole}), Damaged, HashMissing, ProblemName},

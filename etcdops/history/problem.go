@@ -1,7 +1,9 @@
 package history
 
 import (
+	"cmp"
 	"errors"
+	"fmt"
 	"io"
 	"slices"
 	"strconv"
@@ -43,9 +45,11 @@ const (
 const blockSize = 512
 
 var (
-	errNoRoom   = errors.New("there is no space to unpack it")
-	errSeveral  = errors.New("the archive has several databases")
-	errNoMember = errors.New("the archive has no database of this name")
+	errUnrecognized = fmt.Errorf("%w: no bbolt meta page, and no known format", errDamaged)
+	errDuplicate    = errors.New("the archive has this database already")
+	errNoRoom       = errors.New("there is no space to unpack it")
+	errSeveral      = errors.New("the archive has several databases")
+	errNoMember     = errors.New("the archive has no database of this name")
 )
 
 // ProblemError is the error of reading the keys of a file that has a problem.
@@ -129,7 +133,8 @@ func (x *Inspection) evaluate(plain io.ReaderAt, readErr error) {
 	if problem := ProblemOf(readErr); problem == ProblemDamaged || problem == ProblemTorn {
 		mangled = backupfile.DetectCRLF(plain)
 	} else if readErr == nil && oddSize {
-		mangled = backupfile.DetectTrailingText(plain, x.ContentBytes, true)
+		mangled = cmp.Or(backupfile.DetectTrailingText(plain, x.ContentBytes, true), backupfile.DetectTrailingZeros(plain, x.ContentBytes),
+			backupfile.DetectAppended(plain, x.ContentBytes))
 	}
 	switch {
 	case mangled != nil:
@@ -139,6 +144,8 @@ func (x *Inspection) evaluate(plain io.ReaderAt, readErr error) {
 		x.fail(readErr)
 	case x.Hash == HashBad:
 		x.Problem = ProblemHash
+	case x.Hash == HashMissing && x.Kind == Snapshot && backupfile.HidesWrongChecksum(plain, x.ContentBytes):
+		x.Hash, x.Problem = HashBad, ProblemHash
 	case oddSize:
 		x.Problem = ProblemTorn
 	case x.Revision <= 1 && x.Keys == 0:
@@ -162,6 +169,8 @@ func (x Inspection) Explain() msg.Msg {
 		return msg.M("backup.limit.entries", "path", x.Path, "limit", x.MaxEntries, "setting", backupfile.EnvMaxEntries+"="+strconv.Itoa(10*x.MaxEntries))
 	case x.Problem == ProblemLarge:
 		return msg.M("backup.limit.size", "path", x.Path, "limit", humanize.IBytes(uint64(x.MaxBytes)), "setting", backupfile.EnvMaxSize+"="+strconv.FormatInt(x.MaxBytes>>29+1, 10)+"GiB") //nolint:gosec // a limit is positive
+	case x.Problem == ProblemDamaged && x.Error == errUnrecognized.Error(): // the error may have come from a node
+		return msg.M("backup.unrecognized", "path", x.Path)
 	case len(x.Databases) > 0:
 		return x.explainChoice()
 	}
@@ -194,6 +203,8 @@ func (x Inspection) explainCause() msg.Msg {
 	}
 	command := x.Unreadable.Command(file)
 	switch {
+	case command != "" && x.Unreadable.Cause == backupfile.CauseSplit:
+		return msg.M("backup.next.split", "why", why, "command", command)
 	case command != "":
 		return msg.M("backup.next."+string(x.Problem), "why", why, "node", x.Node, "command", command)
 	case x.Unreadable.Nested && x.Problem != ProblemNone:

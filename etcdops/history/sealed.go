@@ -3,6 +3,7 @@ package history
 import (
 	"bytes"
 	"cmp"
+	"crypto/aes"
 	"slices"
 	"strings"
 	"unicode"
@@ -23,17 +24,33 @@ const mostKeys = 20
 const encryptedPrefix = "k8s:enc:"
 
 // SealedBy reads which key an object needs, as it is stored: k8s:enc:PROVIDER:VERSION:KEY:DATA.
+//
+// A key's name may have colons, and so may the data. Only aescbc shows where the name ends, because its data is whole
+// blocks. For the other providers key is the name up to its first colon.
 func SealedBy(value []byte) (provider, key string, sealed bool) {
 	rest, sealed := bytes.CutPrefix(value, []byte(encryptedPrefix))
 	if !sealed {
 		return "", "", false
 	}
-	parts := strings.SplitN(string(rest[:min(len(rest), 300)]), ":", 4)
-	odd := func(r rune) bool { return r == utf8.RuneError || !unicode.IsPrint(r) }
-	if len(parts) < 4 || strings.ContainsFunc(parts[0]+parts[2], odd) {
+	header := rest[:min(len(rest), 300)]
+	if end := bytes.IndexFunc(header, func(r rune) bool { return r == utf8.RuneError || !unicode.IsPrint(r) }); end >= 0 {
+		header = header[:end]
+	}
+	parts := strings.SplitN(string(header), ":", 3)
+	if len(parts) < 3 {
 		return "", "", true
 	}
-	return parts[0], parts[2], true
+	name := parts[2]
+	for i := 1; i < len(name); i++ { // A name is never empty.
+		if name[i] != ':' {
+			continue
+		}
+		if dataBytes := len(rest) - len(header) + len(name) - i - 1; parts[0] != "aescbc" || dataBytes%aes.BlockSize == 0 {
+			return parts[0], name[:i], true
+		}
+		provider, key = parts[0], cmp.Or(key, name[:i])
+	}
+	return provider, key, true
 }
 
 // seals counts the encrypted objects that exist, by their keys.

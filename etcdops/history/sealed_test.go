@@ -35,7 +35,7 @@ func FuzzSealedBy(f *testing.F) {
 		if sealed != strings.HasPrefix(string(value), "k8s:enc:") || !sealed && provider+key != "" {
 			t.Errorf("%q: %q %q %t", value, provider, key, sealed)
 		}
-		if strings.ContainsAny(provider+key, "\x1b\n:") {
+		if strings.ContainsAny(provider+key, "\x1b\n") {
 			t.Errorf("%q gives %q and %q", value, provider, key)
 		}
 	})

@@ -71,6 +71,9 @@ type Facts struct {
 	// are computed on the node, in the form of a snapshot's /bootstrap key, and are empty if unknown.
 	TokenHash           string `json:"token_hash,omitempty"`
 	ConfiguredTokenHash string `json:"configured_token_hash,omitempty"`
+	// TokenCA and ConfiguredTokenCA are the hashes of the cluster's CA in those tokens. A short token has none.
+	TokenCA           string `json:"token_ca,omitempty"`
+	ConfiguredTokenCA string `json:"configured_token_ca,omitempty"`
 	// HasJoinToken means that a k0s controller is started with a join token that is not empty.
 	HasJoinToken bool `json:"has_join_token,omitempty"`
 	// SnapshotDir is where the server saves its snapshots.

@@ -43,6 +43,8 @@ type Layout struct {
 	JoinOption string
 	// AddressOption is the option that sets the address at which other members reach etcd.
 	AddressOption string
+	// InterfaceOption names the interface whose address is taken if AddressOption is not set.
+	InterfaceOption string
 	// SupervisorPort is the port on which a server admits other servers.
 	SupervisorPort int
 
@@ -81,7 +83,7 @@ var (
 	// K3s is from k3s-io/k3s: pkg/etcd/etcd.go, pkg/daemons/control/deps/deps.go and pkg/datadir/datadir.go.
 	K3s = newRancherLayout(Layout{
 		Title: "K3s", Program: "k3s", Unit: "k3s.service", EnvPrefix: "K3S_", SupervisorPort: 6443,
-		Hosting: HostingEmbedded, SQLiteFile: "server/db/state.db", kubectl: "kubectl",
+		Hosting: HostingEmbedded, SQLiteFile: "server/db/state.db", kubectl: "kubectl", InterfaceOption: "flannel-iface",
 	})
 	// RKE2 is from the same files, and from rancher/rke2: pkg/cli/defaults/defaults.go and pkg/podtemplate.
 	RKE2 = newRancherLayout(Layout{

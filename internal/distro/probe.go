@@ -38,6 +38,7 @@ type Host struct {
 
 var (
 	tokenHash = regexp.MustCompile(`^[0-9a-f]{12}$`)
+	caHash    = regexp.MustCompile(`^[0-9a-f]{64}$`)
 	release   = regexp.MustCompile(`\bv\d+\.\d+\.\d+[\w.+-]{0,40}`)
 )
 
@@ -48,6 +49,7 @@ func (l *Layout) ParseProbe(report, version []byte, host Host) Facts {
 		Program: cmp.Or(checkPath(v["program"]), l.Program), Version: string(release.Find(version)), Agent: v["role"] == "agent",
 		DataDir: checkPath(v["data_dir"]), ConfigFile: checkPath(v["config_file"]), SnapshotDir: checkPath(v["snapshot_dir"]),
 		TokenHash: tokenHash.FindString(v["token_hash"]), ConfiguredTokenHash: tokenHash.FindString(v["configured_token_hash"]),
+		TokenCA: caHash.FindString(v["token_ca"]), ConfiguredTokenCA: caHash.FindString(v["configured_token_ca"]),
 		HasJoinToken: v["join_token"] != "", CommandFile: checkPath(v["command_file"]),
 	}
 	exists := map[string]bool{}
@@ -74,7 +76,7 @@ func (l *Layout) ParseProbe(report, version []byte, host Host) Facts {
 		f.Tombstone = f.Path(l.Tombstone)
 	}
 	f.NodeName = strings.ToLower(cmp.Or(f.Value("node-name"), host.Name))
-	f.NodeIP = cmp.Or(l.ConfiguredIP(f), l.chooseAddress(host.Addresses, v["route"]))
+	f.NodeIP = cmp.Or(l.ConfiguredIP(f), l.chooseAddress(host.Addresses, cmp.Or(f.Value(l.InterfaceOption), v["route"])))
 	if !f.Agent {
 		f.EtcdDisabled = f.IsEnabled("disable-etcd") && l.Joins(f)
 		f.Datastore = l.findDatastore(f, exists[l.walDir()], exists[l.SQLiteFile])
@@ -149,14 +151,14 @@ func (l *Layout) ConfiguredIP(f Facts) string {
 // podInterface matches the interfaces that FirstPublicAddress in k0sproject/k0s internal/pkg/iface/iface.go skips.
 var podInterface = regexp.MustCompile(`^(lo|vxlan\.calico|kube-bridge|dummyvip0|veth.*|cali.*)$`)
 
-// chooseAddress returns the address that a server picks by default, IPv4 if it has one. K3s and RKE2 take the interface
-// of the default route, and k0s the first interface.
-func (l *Layout) chooseAddress(addresses []Address, routed string) string {
+// chooseAddress returns the address that a server picks by default, IPv4 if it has one. K3s and RKE2 take it from
+// device, and k0s from the first interface.
+func (l *Layout) chooseAddress(addresses []Address, device string) string {
 	chosen := ""
 	for _, a := range addresses {
 		ip, err := netip.ParseAddr(a.IP)
 		switch {
-		case err != nil, l.Family == FamilyK0s && podInterface.MatchString(a.Device), l.Family == FamilyRancher && a.Device != routed:
+		case err != nil, l.Family == FamilyK0s && podInterface.MatchString(a.Device), l.Family == FamilyRancher && (a.Device != device || !ip.IsGlobalUnicast()):
 		case ip.Is4():
 			return a.IP
 		default:

@@ -2,7 +2,6 @@ package fullbackup
 
 import (
 	"archive/tar"
-	"compress/gzip"
 	"errors"
 	"fmt"
 	"io"
@@ -12,6 +11,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/novatui/novatui/internal/format/backupfile"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 )
@@ -55,7 +55,7 @@ func openArchive(file string) (a archive, shared bool, err error) {
 }
 
 func parseArchive(from io.Reader) (archive, error) {
-	plain, err := gzip.NewReader(from)
+	plain, err := backupfile.NewGzipReader(from)
 	if err != nil {
 		return nil, fmt.Errorf("decompressing: %w", err)
 	}

@@ -252,3 +252,9 @@ func TestDistroArchivesAreNotRebuilt(t *testing.T) {
 		}
 	}
 }
+
+func TestZeroPaddingIsIgnored(t *testing.T) {
+	if _, err := parseArchive(bytes.NewReader(append(kubeadmFiles().pack(), make([]byte, 6000)...))); err != nil {
+		t.Error(err)
+	}
+}

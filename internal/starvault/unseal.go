@@ -7,10 +7,14 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/remote"
 )
+
+// joinTime is how long to wait for a server that has just joined to get the leader's data.
+const joinTime = 45 * time.Second
 
 // Attempt is the result of unsealing a cluster.
 type Attempt struct {
@@ -37,17 +41,20 @@ func (c Cluster) CountSharesNeeded(ctx context.Context) (needed, threshold int, 
 
 // Unseal sends the shares to all sealed servers at once. Refresh shows the result.
 func (c Cluster) Unseal(ctx context.Context, shares []Secret) (attempt Attempt) {
-	for _, err := range remote.Each(c.listSealed(), func(_ int, server Server) error {
-		if err := server.Client.checkUnsealable(ctx); err != nil {
-			return err
+	sealed := c.listSealed()
+	seals := make([]Seal, len(sealed))
+	for i, err := range remote.Each(sealed, func(i int, server Server) (err error) {
+		if err = server.Client.checkUnsealable(ctx); err == nil {
+			seals[i], err = server.Client.Unseal(ctx, shares)
 		}
-		_, err := server.Client.Unseal(ctx, shares)
 		return err
 	}) {
+		attempt.Accepted = attempt.Accepted || err == nil
+		if err == nil && seals[i].isJoining() {
+			err = msg.Error{Msg: msg.M("starvault.unseal.joining", "node", sealed[i].Node)}
+		}
 		if err != nil {
 			attempt.Errors = append(attempt.Errors, err)
-		} else {
-			attempt.Accepted = true
 		}
 	}
 	return attempt
@@ -99,11 +106,34 @@ func (c *Client) sendShares(ctx context.Context, shares []Secret) (Seal, error) 
 		if err := c.Put(ctx, "sys/unseal", request, &seal); err != nil {
 			return seal, redactShares(err, shares)
 		}
+		if seal.isJoining() {
+			return c.awaitUnsealed(ctx, seal), nil
+		}
 		if !seal.Sealed {
 			break
 		}
 	}
 	return seal, nil
+}
+
+// isJoining reports whether the response to a share says that the server has combined its shares and is still sealed.
+// It unseals once the leader has sent it the keyring, and would keep any further share for the next time.
+func (s Seal) isJoining() bool { return s.Sealed && s.Progress == 0 }
+
+// awaitUnsealed returns the status of the unsealed server, or after joinTime the given one.
+func (c *Client) awaitUnsealed(ctx context.Context, joining Seal) Seal {
+	ctx, cancel := context.WithTimeout(ctx, joinTime)
+	defer cancel()
+	for {
+		select {
+		case <-ctx.Done():
+			return joining
+		case <-time.After(pollInterval):
+		}
+		if seal, err := c.ReadSeal(ctx); err == nil && !seal.Sealed {
+			return seal
+		}
+	}
 }
 
 // isRejection reports whether the server combined the shares and got a wrong key, or could not combine them.

@@ -25,16 +25,24 @@ type Palette struct {
 	RunCommand func(line string) tea.Cmd
 }
 
-// runLine is the action of the entry that runs what was typed as a command.
-const runLine keys.Action = "run-line"
+// The actions of the entries that run what was typed as a command, and that complete a command's name.
+const (
+	runLine      keys.Action = "run-line"
+	completeLine keys.Action = "complete-line"
+)
 
-// findCommand returns what was typed as a command line, or nothing if its first word is no command.
-func (p *Palette) findCommand() string {
+// listCommands returns an entry for each command that what was typed is, or begins. Its Help is the command line.
+func (p *Palette) listCommands() (entries keys.Map) {
 	line := strings.TrimPrefix(strings.TrimSpace(p.editor.Value()), "novatui ")
 	if name, _, _ := strings.Cut(line, " "); slices.Contains(p.Commands, name) {
-		return "novatui " + line
+		return keys.Map{{Action: runLine, Help: "novatui " + line}}
 	}
-	return ""
+	for _, name := range p.Commands {
+		if strings.HasPrefix(name, line) {
+			entries = append(entries, keys.Binding{Action: completeLine, Help: "novatui " + name})
+		}
+	}
+	return entries
 }
 
 // NewPalette makes a palette over the actions of a screen.
@@ -79,10 +87,7 @@ func (p *Palette) matching() keys.Map {
 			byKey = append(byKey, b)
 		}
 	}
-	if p.findCommand() != "" {
-		byKey = append(byKey, keys.Binding{Action: runLine})
-	}
-	return append(byLabel, byKey...)
+	return slices.Concat(byLabel, byKey, p.listCommands())
 }
 
 // Press implements Overlay.
@@ -92,12 +97,16 @@ func (p *Palette) Press(k tea.KeyPressMsg) (bool, tea.Cmd) {
 	case "esc", "ctrl+c":
 		return true, nil
 	case "enter":
-		if p.at < len(found) && found[p.at].Action == runLine {
-			return true, p.RunCommand(p.findCommand())
-		} else if p.at < len(found) {
+		switch {
+		case p.at >= len(found):
+		case found[p.at].Action == runLine:
+			return true, p.RunCommand(found[p.at].Help)
+		case found[p.at].Action == completeLine:
+			p.editor.Set(found[p.at].Help + " ")
+			p.at = 0
+		default:
 			return true, p.run(found[p.at].Action)
 		}
-		return false, nil
 	case "up", "shift+tab":
 		p.at = max(0, p.at-1)
 	case "down", "tab":
@@ -130,8 +139,8 @@ func (p *Palette) Lines(w, h int) []string {
 		if i == p.at {
 			lead, token = p.T.Glyph(theme.Cursor)+" ", theme.Accent
 		}
-		line := lead + "$ " + p.findCommand()
-		if found[i].Action != runLine {
+		line := lead + "$ " + found[i].Help
+		if found[i].Action != runLine && found[i].Action != completeLine {
 			line = lead + text.Left(p.Key(found[i].Action), 10) + " " + p.P.T(found[i].Help)
 		}
 		out = append(out, p.T.S(token, text.Cut(line, w)))

@@ -12,6 +12,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/ui/internal/rowquery"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
@@ -31,12 +32,11 @@ const (
 
 // Clusters lists the clusters that there are files of, each as it was last seen.
 type Clusters struct {
-	s      *Session
-	back   backend.Clusters
-	rows   []*glanced
-	at     int // among those that are shown
-	filter string
-	typing *overlay.Editor
+	s     *Session
+	back  backend.Clusters
+	rows  []*glanced
+	at    int // among those that are shown
+	query *rowquery.Query[*glanced]
 }
 
 type glanced struct {
@@ -60,6 +60,10 @@ type (
 // first one whose file can be used.
 func NewClusters(s *Session, back backend.Clusters, at int) *Clusters {
 	c := &Clusters{s: s, back: back}
+	c.query = rowquery.New(func(r *glanced) string { return r.Name + " " + r.Environment + " " + base(r.File) },
+		rowquery.By("clusters.col.cluster", func(r *glanced) string { return r.Name }),
+		rowquery.By("clusters.col.environment", func(r *glanced) string { return r.Environment }),
+		rowquery.By("ui.col.state", func(r *glanced) etcdops.ClusterState { return r.seen.State }))
 	for i, e := range back.Entries() {
 		c.rows = append(c.rows, &glanced{Entry: e, index: i})
 	}
@@ -105,8 +109,11 @@ func (c *Clusters) look(r *glanced) tea.Cmd {
 func (c *Clusters) Update(m tea.Msg) tea.Cmd {
 	switch m := m.(type) {
 	case glance:
-		r := c.rows[m.index]
+		r, before := c.rows[m.index], c.shown()
 		r.looking, r.seen, r.at = false, m.seen, c.s.Now()
+		if c.at < len(before) { // The cursor stays on its cluster when a new state changes the order.
+			c.at = slices.Index(c.shown(), before[c.at])
+		}
 	case Tick:
 		var cmds []tea.Cmd
 		for _, r := range c.rows {
@@ -120,19 +127,7 @@ func (c *Clusters) Update(m tea.Msg) tea.Cmd {
 }
 
 // shown are the clusters that the filter leaves.
-func (c *Clusters) shown() []*glanced {
-	wanted := c.filter
-	if c.typing != nil {
-		wanted = c.typing.Value()
-	}
-	var rows []*glanced
-	for _, r := range c.rows {
-		if strings.Contains(strings.ToLower(r.Name+" "+r.Environment+" "+base(r.File)), strings.ToLower(wanted)) {
-			rows = append(rows, r)
-		}
-	}
-	return rows
-}
+func (c *Clusters) shown() []*glanced { return c.query.SelectRows(c.rows) }
 
 // base is the name of a file without its folders.
 func base(file string) string { return file[strings.LastIndexByte(file, '/')+1:] }
@@ -143,10 +138,11 @@ func (c *Clusters) Keys() keys.Map {
 		{Action: keys.Enter, Help: "clusters.key.open", Foot: true}, {Action: keys.Down, Help: "ui.key.next", Foot: true},
 		{Action: keys.Again, Help: "ui.key.lookagain", Foot: true},
 		{Action: keys.Search, Help: "ui.key.filter", Foot: len(c.rows) >= filterFrom},
+		{Action: keys.Sort, Help: "ui.key.sort"}, {Action: keys.Reverse, Help: "ui.key.reverse"},
 		{Action: keys.Up, Quiet: true}, {Action: keys.NextPane, Quiet: true}, {Action: keys.PrevPane, Quiet: true},
 		{Action: keys.PageUp, Quiet: true}, {Action: keys.PageDown, Quiet: true},
 	}
-	if c.filter != "" {
+	if c.query.HasFilter() {
 		m = append(m, keys.Binding{Action: keys.Back, Help: "clusters.key.all", Foot: true})
 	}
 	return m
@@ -164,11 +160,9 @@ func (c *Clusters) Press(p keys.Press) tea.Cmd {
 		c.at = min(c.at+10, len(rows)-1)
 	case keys.PageUp:
 		c.at = max(c.at-10, 0)
-	case keys.Search:
-		c.typing = &overlay.Editor{}
-		c.typing.Set(c.filter)
-	case keys.Back:
-		c.filter, c.at = "", 0
+	case keys.Search, keys.Sort, keys.Reverse, keys.Back:
+		c.query.HandleAction(p.Action)
+		c.at = 0
 	case keys.Again:
 		if len(rows) > 0 {
 			return c.look(rows[c.at])
@@ -195,38 +189,26 @@ func (c *Clusters) open(rows []*glanced) tea.Cmd {
 }
 
 // Typing implements Typist: the filter.
-func (c *Clusters) Typing() bool { return c.typing != nil }
+func (c *Clusters) Typing() bool { return c.query.Typing() }
 
 // Type implements Typist.
 func (c *Clusters) Type(k tea.KeyPressMsg) tea.Cmd {
 	c.at = 0
-	switch k.Keystroke() {
-	case "esc", "ctrl+c":
-		c.typing = nil
-	case "enter":
-		c.filter, c.typing = c.typing.Value(), nil
-	default:
-		c.typing.Press(k)
-	}
-	return nil
+	return c.query.Type(k)
 }
 
 // Paste implements Typist.
 func (c *Clusters) Paste(s string) {
-	if c.typing != nil {
-		c.typing.Insert(s)
-	}
+	c.at = 0
+	c.query.Paste(s)
 }
 
 // Lines implements Screen.
 func (c *Clusters) Lines(w, h int) []string {
 	rows := c.shown()
 	head := c.s.paint().Paragraph(theme.Strong, msg.M("clusters.head", "n", len(c.rows)), w, 2)
-	switch {
-	case c.typing != nil:
-		head = append(head, c.s.T.S(theme.Accent, "/")+c.typing.View(c.s.T.Glyph(theme.Caret), w-1))
-	case c.filter != "":
-		head = append(head, c.s.T.S(theme.Accent, text.Cut("/"+text.Clean(c.filter), w)))
+	if c.query.IsActive() {
+		head = append(head, text.Cut(c.query.FormatQuery(c.s.Kit), w))
 	}
 	if len(rows) == 0 {
 		return append(append(head, ""), c.s.paint().Paragraph(theme.Warn, msg.M("clusters.none"), w, 2)...)

@@ -72,6 +72,9 @@ func (d *Diagnose) renderOverview(w, h int) []string {
 		if len(panel.Lines) == 0 {
 			return nil
 		}
+		if legend := s.P.Or(title+".legend", ""); legend != "" {
+			panel.Note = s.T.S(theme.Dim, legend)
+		}
 		return panel.Render(s.T, w, len(panel.Lines)+2)
 	}
 	if d.query.IsActive() {

@@ -39,10 +39,12 @@ type Execute struct {
 	idle   time.Duration // since how long the feed has been silent
 
 	reporting bool
-	summary   *backend.Report // of a run that has ended well
-	resuming  bool
-	undoing   bool // the plan of a rollback is being made
-	choice    int
+	// wantsReport keeps an enter that came while the report was written.
+	wantsReport bool
+	summary     *backend.Report // of a run that has ended well
+	resuming    bool
+	undoing     bool // the plan of a rollback is being made
+	choice      int
 
 	live     etcdops.Facts
 	liveAt   time.Time
@@ -289,7 +291,9 @@ func (e *Execute) showReport(m reported) tea.Cmd {
 	e.s.mended.todo = len(m.report.Todo)
 	e.s.drill.recordReport(e.s.Now(), m.report)
 	if !e.progress.stopped() { // The result stays on this screen, above the panes.
-		e.summary = &m.report
+		if e.summary = &m.report; e.wantsReport {
+			return tea.Batch(e.status(), e.enter())
+		}
 		return e.status()
 	}
 	return e.s.Push(NewReport(e.s, m.report, e.run.ID()))

@@ -185,6 +185,7 @@ func (e *Execute) enter() tea.Cmd {
 		return e.s.Push(NewReport(e.s, *e.summary, e.run.ID()))
 	}
 	if e.progress.result.Outcome == engine.OutcomeDone {
+		e.wantsReport = true
 		return e.report()
 	}
 	return e.choices()[e.choice].do()

@@ -129,7 +129,7 @@ func (h *historyTab) Keys() keys.Map {
 			keys.Binding{Action: keys.Down, Help: "ui.history.key.select", Foot: len(h.listShown()) > 1})
 		m = slices.Concat(m, keys.Movement, keys.Map{{Action: keys.Enter, Help: "ui.key.details"}})
 	}
-	if len(h.list.Runs) > 0 {
+	if len(h.list.Runs) > 0 || h.listedAt.IsZero() {
 		m = append(m, rowquery.Bindings...)
 	}
 	return append(m, keys.Binding{Action: keys.Again, Help: "ui.key.lookagain", Foot: true},

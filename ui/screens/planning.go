@@ -3,6 +3,7 @@ package screens
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 
 	tea "charm.land/bubbletea/v2"
@@ -37,17 +38,19 @@ func (p planned) explainFailure(s *Session) overlay.Overlay {
 // when the engine says so.
 func refusal(s *Session, title msg.Msg, err error) overlay.Overlay {
 	return overlay.NewViewer(s.Kit, title, func(w int) []string {
+		if refused := new(engine.RefusedError); errors.As(err, &refused) && len(refused.Findings) > 0 {
+			findings := slices.Clone(refused.Findings)
+			for i := range findings {
+				findings[i].Override = "" // It cannot be typed here.
+			}
+			return widget.JoinBlocks(guardLines(s.paint(), findings, true, w), s.paint().Wrap(theme.Good, msg.M("ui.refused.unchanged"), w))
+		}
 		out := s.paint().Paragraph(theme.Strong, engine.Explain(err), w, 10)
 		said := strings.Contains(s.P.S(engine.Explain(err)), s.P.T("ui.refused.unchanged"))
 		if o := engine.OutcomeOf(err); !said && (o == engine.OutcomeRefused || o == engine.OutcomeLocked) {
 			out = append(out, s.paint().Paragraph(theme.Good, msg.M("ui.refused.unchanged"), w, 2)...)
 		}
 		out = append(out, "")
-		var refused *engine.RefusedError
-		if errors.As(err, &refused) {
-			out = append(out, guardLines(s.paint(), refused.Findings, true, w)...)
-			out = append(out, "")
-		}
 		return append(out, s.paint().WrapText(theme.Dim, text.Clean(err.Error()), min(w, widget.Readable))...)
 	})
 }

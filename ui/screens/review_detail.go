@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/text/pernode"
 	"github.com/novatui/novatui/ui/internal/planterms"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/text"
@@ -113,7 +114,7 @@ func (v planView) renderStepFacts(steps []engine.Step, w int, explain bool) []st
 // wrapMerged returns messages in full, merged across nodes.
 func (v planView) wrapMerged(token theme.Token, messages []msg.Msg, w int) []string {
 	var lines []string
-	merged, _ := planterms.MergeAcrossNodes(messages)
+	merged, _ := pernode.MergeSentences(messages)
 	for _, m := range merged {
 		lines = append(lines, v.Wrap(token, m, w)...)
 	}

@@ -292,7 +292,8 @@ help.rollback.long: |-
   Plan and run a rollback from the run's journal and the current cluster state. Restored
   data directories are renamed; the old data, env files and units are put back; and the
   result is verified against the state before the run. Nothing is deleted or repaired:
-  a cluster that was broken before is broken again.
+  a cluster that was broken before is broken again. On a terminal, RUN defaults to the
+  cluster's last run on this machine.
 
     restart   units return to their previous state; a member that is now healthy is
               not stopped

@@ -165,7 +165,7 @@ cmd.outcome.interrupted: "interrupted"
 cmd.outcome.running: "not finished"
 cmd.outcome.rolled-back: "rolled back"
 
-cmd.confirm.preparing: "Meanwhile the nodes stage the snapshot next to their data. Nothing is stopped; if you do not confirm, the staged files are removed."
+cmd.confirm.preparing: "Meanwhile the nodes stage the snapshot next to their data. Nothing is stopped yet; if you do not confirm, the staged files are removed."
 cmd.confirm.needed: "This plan removes a member or replaces a data directory. Confirm with the cluster name: --confirm={{.cluster}}"
 cmd.confirm.wrong: "--confirm={{.given}} does not match the cluster name ({{.cluster}})"
 
@@ -276,4 +276,7 @@ cmd.handover.local-only: "No node could be queried: showing only runs from this 
 cmd.handover.bad: "Run {{.run}} on the nodes is unusable: {{.error}}"
 cmd.handover.differ: "Run {{.run}}: ignoring the copies on {{.nodes}}, which are corrupt or have diverged."
 cmd.postrestore.when: "only needed after a restore or salvage"
-cmd.guard.ask: "Press enter to cancel, or to continue anyway type \"{{.phrase}}\":"
+cmd.guard.ask: "To override, type \"{{.phrase}}\" (enter alone cancels):"
+cmd.diagnose.next-run: "To repair (shows the plan, and asks before it runs):"
+cmd.diagnose.alternatives: "Fixes that were checked:"
+cmd.guard.asks: "Blocked, unless you override. You will then see the plan, and confirm it."

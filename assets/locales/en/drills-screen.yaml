@@ -10,3 +10,6 @@ ui.drills.provisional: "Provisional: the cluster must stay healthy for another {
 ui.drills.score: "Score"
 ui.drills.debrief: "Debrief"
 ui.drills.staging-open: "A drill on staging nodes is open. Continue or end it outside the wizard."
+ui.drills.col.name: "NAME"
+ui.drills.col.score: "SCORE"
+ui.drills.shown: "Drills: {{.shown}} of {{.of}}"

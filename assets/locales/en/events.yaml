@@ -1,5 +1,5 @@
 # novatui events: audit events of runs, and sending them to OpenSearch.
-help.events.short: "Print audit events of runs, or send them to OpenSearch"
+help.events.short: "Print audit events of runs, send them to OpenSearch, or search it"
 help.events.long: |-
   Print the audit events of runs as JSON lines in the Elastic Common Schema (ECS): who
   ran which repair, what it changed, and which preflight checks were overridden.
@@ -57,7 +57,7 @@ events.unreadable:
   one: "the events are incomplete: {{.n}} run is unreadable"
   other: "the events are incomplete: {{.n}} runs are unreadable"
 
-events.usage.url: "--send takes a URL such as https://opensearch.example.com:9200, without a query"
+events.usage.url: "OpenSearch needs a URL such as https://opensearch.example.com:9200, without a query"
 events.usage.secret-in-flag: "pass credentials as --user NAME --password-file FILE: every user of this machine can read a password on a command line"
 events.usage.plain-http: "credentials and certificates require an https:// URL; nothing was sent"
 events.usage.requires: "{{.flag}} requires {{.other}}"
@@ -69,7 +69,7 @@ events.usage.key-pair: "cannot load the client certificate {{.path}} ({{.error}}
 events.usage.large-file: "{{.flag}}: {{.path}} is too large for this kind of file"
 
 events.send.no-response: "the request to {{.host}} failed: {{.error}}"
-events.send.bad-response: "{{.host}} did not return a valid response of OpenSearch's bulk API"
+events.send.bad-response: "{{.host}} did not return a valid response of OpenSearch's API"
 events.send.redirect: "{{.host}} responded with a redirect, which novatui does not follow ({{.reason}})"
 events.send.unauthorized: "authentication to {{.host}} failed ({{.reason}})"
 events.send.forbidden: "{{.host}} denied access ({{.reason}})"
@@ -82,7 +82,7 @@ events.send.rejected:
   other: "{{.n}} events were rejected"
 
 events.hint.again: "Run the same command again later; it creates no duplicates."
-events.hint.connection: "Check the URL and the connection, then run the command again; it creates no duplicates."
+events.hint.connection: "Check the URL and the connection, then run the command again; repeating it is safe."
 events.hint.ca: "Pass the CA that signed the server's certificate with --cacert, and use a hostname that the certificate lists."
 events.hint.url: "Check the URL: it must be the root of the OpenSearch API (usually port 9200), not Dashboards or an index."
 events.hint.credentials: "Check --user and --password-file, --token-file, or --cert."

@@ -57,6 +57,10 @@ help.snapshot.install-timer.long: |-
   A run times out after 2 hours (1 hour with --every 1h). If DIR is on a separate
   disk or share that is not mounted, the run fails and writes nothing.
 
+  The dashboard and "diagnose" warn this user on this machine if a backup has failed
+  or is overdue, and 14 days before its StarVault token expires. Each backup renews
+  that token, which should be periodic. For alerts, add --metrics-file.
+
   Output (-o): path.
 help.flag.into: "`DIR` on this machine for the snapshots"
 help.flag.every: "`TIME` between snapshots: 1h, 2h, 3h, 4h, 6h, 8h, 12h, 24h"

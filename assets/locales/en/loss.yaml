@@ -65,3 +65,4 @@ diagnosis.cert-expired.why.only: "An etcd certificate has expired, so clients re
 diagnosis.wal-corrupt.record-size.why.only: "This release rejects WAL records of 10 MB or more. Either a power cut or disk failure corrupted the length field, or the record is that large and a newer release can read it."
 guard.quorum-holds-remove.only: "it is the only member, so there is no peer to sync from"
 guard.salvage.only: "the only member has no known-good data"
+diagnosis.rec.restart-beside-quorum: "Restart {{.nodes}}{{if .several}} first, then the others one at a time{{else}}: the others have quorum{{end}}. {{if .verified}}Its database was verified and is intact.{{else}}Its database was not verified; a restart discards nothing.{{end}}"

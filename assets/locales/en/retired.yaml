@@ -25,3 +25,5 @@ archive.stranger: "{{.node}}: the WAL is not used, because it does not continue 
 cmd.until.conflict: "the WALs of {{.one}} and {{.other}} differ at entry {{.index}}, so one is from before a restore. To find the stale member:\n`novatui diagnose`"
 plane.fault.data-unmounted.title: "--data-dir is outside the pod's volumes"
 plane.fault.data-unmounted.why: "{{.subject}} is {{.value}}, which no volume mounts. etcd starts there without the member's data, and what it writes is lost with the container."
+diagnosis.rec.restart-minority: "Restart {{.nodes}}: its data looks intact, and the others have quorum."
+diagnosis.rec.restart-minority-first: "Restart {{.nodes}} first, then the others one at a time: their data looks intact."

@@ -17,6 +17,7 @@ help.starvault.login.long: |-
   list on identity/*, and update on identity/lookup/*. With --ldap-config and no
   --token-file, only the directory is checked. With read and sudo on sys/audit,
   the last 24 hours of logins in the nodes' audit files are summarized too.
+  With read on sys/policies/acl/*, the rules of the user's policies are checked.
 
   --listen reads StarVault's own log while the user logs in once, which is the
   only check of the stored bindpass. It waits up to 5 minutes. Meanwhile the auth
@@ -34,7 +35,7 @@ help.flag.bind-password-file: "`FILE` with that account's password"
 ldap.usage.user: "a user name"
 ldap.usage.bad-user: "the user name must be 1 to 256 bytes of UTF-8 without control characters"
 ldap.usage.user-hint: "Pass the name exactly as the user types it at login."
-ldap.usage.needs-token: "--mount and --oidc-client need a token"
+ldap.usage.needs-token: "--mount, --oidc-client and --oidc-provider need a token"
 ldap.usage.no-account: "the config has no binddn, so --bind-password-file needs --bind-dn"
 ldap.password.hint: "Pass --bind-password-file with a file that contains only the password of binddn, or of the account in --bind-dn."
 ldap.password.bad-file: "the password file must contain one non-empty line of UTF-8 or UTF-16; nothing was sent to the directory"
@@ -50,7 +51,7 @@ ldap.mount.none: "{{if .path}}StarVault has no auth method at {{.path}}{{else}}e
 ldap.mount.hint: "Choose one with --mount. Enabled methods: {{.names}}."
 ldap.token.hint: "The token is invalid, expired, or lacks a permission listed in --help. Without a token, pass --ldap-config."
 ldap.no-leader: "No active StarVault node was found. The directory is checked from the node named below, whose DNS and firewall may differ."
-ldap.title: "LDAP login of {{.user}}, checked from {{.node}}"
+ldap.title: "{{if .user}}LDAP login of {{.user}}{{else}}LDAP users{{end}}, checked from {{.node}}"
 ldap.result.pass: "ok"
 ldap.result.warn: "warn"
 ldap.result.fail: "FAIL"
@@ -87,7 +88,7 @@ ldap.unknown.refused: "the directory refused {{.dn}}. novatui did not retry; che
 ldap.unknown.vault: "cannot read this from StarVault"
 ldap.unknown.too-many: "more than {{.limit}} entries to check"
 ldap.unknown.client: "there is no OIDC client {{.name}}; check --oidc-client"
-ldap.note.no-token: "Not checked without a token: policies, aliases, OIDC assignments and StarVault's own lockout."
+ldap.note.no-token: "Not checked without a token: local groups, policies, token limits, aliases, OIDC assignments and StarVault's own lockout."
 ldap.note.ca-file: "For these commands, save the config's certificate as {{.file}}."
 ldap.note.system-ca: "The server's certificate was verified with the CAs of this machine. StarVault uses the node's, which were not checked."
 ldap.note.other-account: "The searches ran as {{.dn}}. StarVault may see different entries, or have a lower size limit."
@@ -101,7 +102,7 @@ ldap.effect.refused: "The login is refused."
 ldap.effect.refused-by-some-versions: "Vault 1.14 refuses such a login; 1.19 does not."
 ldap.effect.no-groups: "The login gets no LDAP groups."
 ldap.effect.no-policy: "The login gets no policy from its groups."
-ldap.effect.oidc-denied: "The login succeeds, but the OIDC client denies access."
+ldap.effect.oidc-denied: "The login to StarVault succeeds, but the OIDC login is denied."
 ldap.state.account-locked: "is locked"
 ldap.state.account-disabled: "is disabled"
 ldap.state.account-expired: "has expired"
@@ -187,13 +188,13 @@ ldap.cause.no-alias: "none of the user's groups ({{.groups}}) has a group alias"
 ldap.fix.no-alias: "add the user to a group that has access. Or create an external identity group with an alias named after the LDAP group on accessor {{.accessor}}, and add it to an assignment of {{.client}}."
 ldap.cause.no-assignment: "no assignment of the OIDC client {{.client}} includes the user or their identity groups"
 ldap.fix.no-assignment: "add one of the identity groups listed above to an assignment of {{.client}}, keeping its current group_ids.{{if .unaliased}} These LDAP groups have no alias: {{.unaliased}}.{{end}}"
-ldap.cause.vault-lockout: "StarVault has locked out {{.name}} after failed logins"
+ldap.cause.vault-lockout: "StarVault has locked out {{.name}} after failed logins, unless the lock has expired and is still listed"
 ldap.fix.vault-lockout: "wait for StarVault's lockout to expire (15 minutes by default), or lift it. With Vault's CLI: `vault write -f {{.path}}`"
 ldap.password.exposed: "Warning: with this config the connection is not encrypted, or the server is not verified."
 
 # --listen: StarVault's own log of one login.
 help.flag.ldap-listen: "read StarVault's log while the user logs in once"
-ldap.usage.listen: "--listen conflicts with --ldap-config, --oidc-client, --bind-dn and --bind-password-file"
+ldap.usage.listen: "--listen conflicts with --ldap-config, --oidc-client, --oidc-provider, --bind-dn and --bind-password-file"
 ldap.usage.listen-hint: "--listen needs only a token."
 ldap.note.listen: "To check the stored bindpass, read StarVault's log while the user logs in once: `novatui starvault login {{.args}} --listen`"
 ldap.label.listen: "live login"
@@ -230,3 +231,60 @@ ldap.audit.none: "no LDAP login found"
 ldap.audit.all-fail: "no successful login since {{.since}} (failures: {{.failures}}, user names: {{.users}}): suspect the service account or the directory"
 ldap.audit.user-fails: "this user's logins have failed since {{.since}} (failures: {{.failures}}); {{if or .good .bad}}other users since then: {{.good}} succeeded, {{.bad}} failed{{else}}no other user has tried since{{end}}"
 ldap.audit.no-failure: "{{if .last}}this user's last login succeeded at {{.last}}{{else}}no login of this user found{{end}}; all users: {{.good}} succeeded, {{.bad}} failed"
+
+# Spelling, passwords, token limits and OIDC providers.
+help.flag.oidc-provider: "`NAME` of the OIDC provider (default: any)"
+ldap.label.token: "token"
+ldap.label.address: "client IP"
+ldap.step.token.limits: "{{.limits}}: the token may expire before a login in a browser is complete"
+ldap.step.address: "token_bound_cidrs allows only {{.cidrs}}; from any other address the user gets \"permission denied\""
+ldap.step.assignment.providers: "{{.admitted}}, but not through {{.providers}}; name the application's provider with --oidc-provider"
+ldap.note.spelling: "As {{.name}}, which is the directory's spelling, the user would also get: {{.gained}}."
+ldap.note.password-hidden: "The searching account cannot see whether the user has a password. Without one, the login fails with \"failed to bind as user\"."
+ldap.note.policy-unread: "The policy {{.name}} could not be read, so novatui assumed that the default policy allows OIDC logins and no other does. To check that, the token needs read on sys/policies/acl/*."
+ldap.note.empty-groupfilter: "groupfilter is empty. Vault 1.14 then finds no groups; 1.19 uses the default filter, as this check did."
+ldap.cause.name-spelling: "the directory accepts the name {{.typed}}, but the user's groups or policies are found only for {{.name}}"
+ldap.fix.name-spelling: "log in as {{.name}}, in exactly this spelling."
+ldap.cause.member-case: "the groups list the name with different capitalization, and memberUid is case-sensitive"
+ldap.fix.member-case: "correct memberUid in the groups listed above, or add this alternative to groupfilter: {{.filter}}"
+ldap.cause.group-case: "case_sensitive_names is set and StarVault expects the group {{.name}}, but a login yields: {{.groups}}"
+ldap.fix.group-case: "write the group's mapping again with the directory's spelling."
+ldap.cause.no-password: "the user has no password in the directory"
+ldap.fix.no-password: "ask the directory's administrator to set one."
+ldap.cause.reserved-policy: "the user would get the policy {{.name}}, which StarVault never gives to a login"
+ldap.fix.reserved-policy: "remove {{.name}} from token_policies and from the policies of the user and their groups."
+ldap.cause.token-bound-cidrs: "token_bound_cidrs allows logins only from {{.cidrs}}, and the user's address may be outside that list"
+ldap.fix.token-bound-cidrs: "if the user gets \"permission denied\", add their address to token_bound_cidrs. Behind a proxy, StarVault may see the proxy's address."
+ldap.cause.no-default-policy: "token_no_default_policy is set, and the user's other policies do not allow read on {{.path}}"
+ldap.fix.no-default-policy: "set token_no_default_policy=false, or allow read and update on that path in one of the user's policies."
+ldap.cause.authorize-denied: "the user's policies do not allow read on {{.path}}"
+ldap.fix.authorize-denied: "allow read and update on exactly that path in one of the user's policies, and remove any deny on it."
+ldap.cause.oidc-provider: "allowed_client_ids of the OIDC provider ({{.providers}}) lacks the client {{.client}}"
+ldap.fix.oidc-provider: "add {{.id}} to the provider's allowed_client_ids, keeping the current IDs."
+ldap.cause.oidc-key: "allowed_client_ids of the signing key {{.key}} lacks the client {{.client}}"
+ldap.fix.oidc-key: "add {{.id}} to allowed_client_ids of identity/oidc/key/{{.key}}, keeping the current IDs."
+ldap.cause.oidc-redirect: "the OIDC client {{.client}} has no redirect_uris"
+ldap.fix.oidc-redirect: "add the application's callback URL to the client's redirect_uris."
+
+# novatui starvault users.
+help.starvault.users.long: |-
+  List the users under the User DN (userdn) of StarVault's LDAP method, as seen
+  from the active node. For each user it shows the login name, the DN, and whether
+  userfilter matches the entry. It changes nothing.
+
+  The directory account is chosen as for "novatui starvault login". The token
+  needs read on sys/auth and auth/MOUNT/config.
+
+  Output (-o): table, json (schema novatui/login/v1, with the field users).
+
+  Exit status: 0 users listed; 1 none found, or the list is incomplete; 2 usage
+  error or invalid file.
+help.starvault.users.short: "List the LDAP users under the User DN"
+ldap.users.col.name: "NAME"
+ldap.users.filter.matched: "matched"
+ldap.users.filter.excluded: "excluded"
+ldap.users.filter.unknown: "unknown"
+ldap.users.count: "users under {{.base}}: {{.count}}"
+ldap.users.partial: "the list is incomplete; users received: {{.count}}"
+ldap.cause.no-users: "userdn \"{{.base}}\" has no users"
+ldap.fix.no-users: "correct userdn, or let the searching account read the entries under it."

@@ -2,7 +2,7 @@
 advice.on-node: "На {{.node}}, от root:"
 advice.on-this-machine: "На этой машине:"
 advice.run: "Выполните:"
-advice.kubernetes.working: "Control plane работает: API-серверы отвечают{{if .deploys}} и пишут, controller manager и scheduler продлевают свои lease{{end}}. Готовность узлов не проверялась: исправленному узлу может понадобиться пара минут."
+advice.kubernetes.working: "Control plane работает: API-серверы отвечают{{if .deploys}} и пишут, controller manager и scheduler продлевают свои lease{{end}}. Готовность узлов не проверялась: им может понадобиться пара минут."
 advice.kubernetes.degraded: "Kubernetes работает не полностью{{if .nodes}}: kubectl не работает на {{.nodes}}{{end}}. Перезапущенным компонентам может понадобиться минута: сначала проверьте ещё раз."
 advice.kubernetes.down: "Kubernetes всё ещё НЕ работает{{if .nodes}}: kubectl не работает на {{.nodes}}{{end}}."
 advice.kubernetes.empty: "Kubernetes ПУСТ: объектов кластера в etcd нет."

@@ -35,7 +35,7 @@ cmd.confidence.certain: "точно"
 cmd.confidence.likely: "вероятно"
 cmd.confidence.possible: "возможно"
 
-cmd.procedure.none: "ничего"
+cmd.procedure.none: "ничего не менять"
 
 cmd.verdict.allowed: "можно"
 cmd.verdict.confirm: "запрет, можно обойти"
@@ -46,7 +46,7 @@ cmd.effect.destroy: "критично"
 
 cmd.guard.warn: "предупреждение"
 cmd.guard.block: "НЕЛЬЗЯ"
-cmd.guard.overridden: "обойдена"
+cmd.guard.overridden: "обойдено"
 cmd.guard.override: "Чтобы обойти: --override {{.flag}}"
 
 cmd.diagnose.held: "Пока идёт операция, ничего не меняйте вручную: найденные проблемы могут быть вызваны ею."
@@ -74,10 +74,10 @@ cmd.diagnose.save-newer: "Возраст последнего снапшота �
 cmd.diagnose.other: "На этих узлах работает ещё один etcd, он здесь не показан. Проверить его:"
 cmd.diagnose.threats: "Также требует внимания:"
 cmd.diagnose.more-snapshots:
-  one: "… и ещё {{.n}} старее (все — в -o wide)"
-  few: "… и ещё {{.n}} старее (все — в -o wide)"
-  many: "… и ещё {{.n}} старее (все — в -o wide)"
-  other: "… и ещё {{.n}} старее (все — в -o wide)"
+  one: "… более старых: {{.n}} (все — в -o wide)"
+  few: "… более старых: {{.n}} (все — в -o wide)"
+  many: "… более старых: {{.n}} (все — в -o wide)"
+  other: "… более старых: {{.n}} (все — в -o wide)"
 
 cmd.plan.head: "{{.title}}. Кластер {{.cluster}} ({{.environment}})."
 cmd.plan.size: "{{.stages}}, около {{.seconds}} с."
@@ -288,4 +288,7 @@ cmd.handover.local-only: "Ни один узел не ответил: показ
 cmd.handover.bad: "Операцию {{.run}} с узлов использовать нельзя: {{.error}}"
 cmd.handover.differ: "Операция {{.run}}: копии на {{.nodes}} повреждены или разошлись и не используются."
 cmd.postrestore.when: "требуется только после restore или salvage"
-cmd.guard.ask: "Нажмите enter для отмены. Чтобы всё же продолжить, введите «{{.phrase}}»:"
+cmd.guard.ask: "Чтобы обойти, введите \"{{.phrase}}\" (пустой ввод — отмена):"
+cmd.diagnose.next-run: "Как починить (покажет план и спросит перед запуском):"
+cmd.diagnose.alternatives: "Проверенные варианты:"
+cmd.guard.asks: "Запуск заблокирован, но проверки можно обойти. Затем вы увидите план и подтвердите его."

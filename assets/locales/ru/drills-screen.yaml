@@ -10,3 +10,6 @@ ui.drills.provisional: "Предварительно: кластер долже�
 ui.drills.score: "Оценка"
 ui.drills.debrief: "Разбор"
 ui.drills.staging-open: "Открыта тренировка на узлах staging. Продолжите или завершите её вне интерфейса."
+ui.drills.col.name: "ИМЯ"
+ui.drills.col.score: "БАЛЛЫ"
+ui.drills.shown: "Тренировки: {{.shown}} из {{.of}}"

@@ -44,8 +44,12 @@ command.encryption-config.install: "заменить {{.path}}, сохранив
 help.flag.encryption-config: "расшифровывать и ключами из `FILE`: это EncryptionConfiguration или архив с ним"
 encryption.file.unreadable: "не удалось прочитать ключи из {{.path}}: {{.why}}"
 encryption.file.hint: "укажите файл из флага --encryption-provider-config у kube-apiserver или архив узла из `novatui snapshot save --full`"
+encryption.file.no-key: "В {{.path}} нет ключа {{.key}}.{{if .keys}} Там есть: {{.keys}}.{{end}}"
+encryption.file.wrong-name: "У ключа {{.other}} в {{.path}} верный secret, но в данных он называется {{.key}}. Переименуйте его в копии файла."
+encryption.file.wrong-secret: "Ключ {{.key}} в {{.path}} не подходит: имя совпадает, но его secret не расшифровывает данные."
 encryption.unsearched: "Поиск ключей шифрования не завершён: {{.why}}"
-encryption.hint.no-key: "ключ не найден ни рядом со снапшотом, ни на узлах. Укажите конфиг шифрования того времени в --encryption-config или кластер в --cluster или --nodes"
+encryption.hint.no-key: "ни рядом со снапшотом, ни на узлах нет подходящего ключа: он отсутствует или у него другое значение secret. Укажите конфиг шифрования того времени в --encryption-config или кластер в --cluster или --nodes"
+encryption.hint.wrong-file: "файл {{.path}} прочитан, но не расшифровывает объект. Нужен конфиг, который был у API-серверов в момент записи объекта"
 encryption.diff.unread: "Среди изменённых могут быть объекты, которые только перешифрованы: {{.why}}"
 encryption.diff.unknown:
   one: "{{.n}} изменённый объект не удалось расшифровать: возможно, он только перешифрован. Ключи добавляет --encryption-config."

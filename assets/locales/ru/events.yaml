@@ -1,5 +1,5 @@
 # novatui events: события аудита операций и их отправка в OpenSearch.
-help.events.short: "Вывести события аудита операций или отправить их в OpenSearch"
+help.events.short: "Вывести события аудита, отправить их в OpenSearch или найти там"
 help.events.long: |-
   Вывести события аудита строками JSON в формате Elastic Common Schema (ECS): кто
   какую операцию выполнил, что она изменила и какие проверки были обойдены. Команд,
@@ -60,7 +60,7 @@ events.unreadable:
   many: "события выгружены не полностью: не удалось прочитать {{.n}} операций"
   other: "события выгружены не полностью: не удалось прочитать {{.n}} операции"
 
-events.usage.url: "--send принимает URL вида https://opensearch.example.com:9200, без параметров запроса"
+events.usage.url: "для OpenSearch нужен URL вида https://opensearch.example.com:9200, без параметров запроса"
 events.usage.secret-in-flag: "передайте учётные данные через --user NAME --password-file FILE: пароль в командной строке виден всем пользователям этой машины"
 events.usage.plain-http: "для учётных данных и сертификатов нужен URL с https://; ничего не отправлено"
 events.usage.requires: "для {{.flag}} нужен {{.other}}"
@@ -72,7 +72,7 @@ events.usage.key-pair: "не удалось загрузить клиентск�
 events.usage.large-file: "{{.flag}}: {{.path}} слишком велик для такого файла"
 
 events.send.no-response: "запрос к {{.host}} не удался: {{.error}}"
-events.send.bad-response: "ответ {{.host}} не похож на ответ bulk API OpenSearch"
+events.send.bad-response: "ответ {{.host}} не похож на ответ API OpenSearch"
 events.send.redirect: "{{.host}} ответил перенаправлением, а novatui по ним не переходит ({{.reason}})"
 events.send.unauthorized: "аутентификация на {{.host}} не прошла ({{.reason}})"
 events.send.forbidden: "{{.host}} отказал в доступе ({{.reason}})"
@@ -87,7 +87,7 @@ events.send.rejected:
   other: "отклонено {{.n}} события"
 
 events.hint.again: "Повторите ту же команду позже: дубликатов не будет."
-events.hint.connection: "Проверьте URL и соединение и повторите команду: дубликатов не будет."
+events.hint.connection: "Проверьте URL и соединение, затем повторите команду: это безопасно."
 events.hint.ca: "Укажите в --cacert CA, которым подписан сертификат сервера, и используйте имя хоста из этого сертификата."
 events.hint.url: "Проверьте URL: нужен корень API OpenSearch (обычно порт 9200), а не Dashboards и не индекс."
 events.hint.credentials: "Проверьте --user и --password-file, --token-file или --cert."

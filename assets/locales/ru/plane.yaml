@@ -18,8 +18,8 @@ plane.impact.no-deploys: "Выкатить и перенести ничего н
 plane.impact.no-deploys.done: "Выкатить и перенести ничего было нельзя: не было действующего controller manager или scheduler."
 plane.impact.no-endpoint: "Через адрес кластера API может быть недоступен. Запущенные поды это не останавливает."
 plane.impact.no-endpoint.done: "Через адрес кластера API мог быть недоступен."
-plane.impact.writes: "Kubernetes пишет в etcd; выкладки не проверены."
-plane.impact.writes.done: "Kubernetes писал в etcd; выкладки не проверялись."
+plane.impact.writes: "Kubernetes пишет в etcd; деплои не проверены."
+plane.impact.writes.done: "Kubernetes писал в etcd; деплои не проверялись."
 plane.impact.absent: "Kubernetes не проверен: на этих узлах нет API-сервера."
 plane.impact.absent.done: "Kubernetes не проверялся: на этих узлах не было API-сервера."
 

@@ -27,3 +27,5 @@ archive.stranger: "{{.node}}: WAL не используется, потому ч
 cmd.until.conflict: "WAL на {{.one}} и {{.other}} расходятся в записи {{.index}}: один из них остался от кластера до восстановления. Найти устаревшего участника:\n`novatui diagnose`"
 plane.fault.data-unmounted.title: "--data-dir вне томов пода"
 plane.fault.data-unmounted.why: "{{.subject}} указывает на {{.value}}, но ни один том не монтирует этот путь. etcd запускается там без данных участника, а записанное пропадает вместе с контейнером."
+diagnosis.rec.restart-minority: "Перезапустите {{.nodes}}: данные выглядят целыми, у остальных есть кворум."
+diagnosis.rec.restart-minority-first: "Перезапустите сначала {{.nodes}}, затем остальных по одному: данные выглядят целыми."

@@ -17,6 +17,7 @@ help.starvault.login.long: |-
   list на identity/*, update на identity/lookup/*. С --ldap-config без
   --token-file проверяется только каталог LDAP. С правами read и sudo на
   sys/audit выводится и сводка входов за 24 часа по файлам аудита на узлах.
+  С правом read на sys/policies/acl/* проверяются правила политик пользователя.
 
   С --listen novatui читает лог самого StarVault, пока пользователь один раз
   пробует войти: только так можно проверить сохранённый bindpass. Ожидание длится
@@ -35,7 +36,7 @@ help.flag.bind-password-file: "`FILE` с паролем этой учётной 
 ldap.usage.user: "имя пользователя"
 ldap.usage.bad-user: "имя пользователя должно занимать от 1 до 256 байт UTF-8 без управляющих символов"
 ldap.usage.user-hint: "Укажите имя точно так, как пользователь вводит его при входе."
-ldap.usage.needs-token: "для --mount и --oidc-client нужен токен"
+ldap.usage.needs-token: "для --mount, --oidc-client и --oidc-provider нужен токен"
 ldap.usage.no-account: "в конфигурации нет binddn, поэтому для --bind-password-file нужен --bind-dn"
 ldap.password.hint: "Укажите в --bind-password-file файл, содержащий только пароль binddn или учётной записи из --bind-dn."
 ldap.password.bad-file: "файл с паролем должен содержать одну непустую строку в UTF-8 или UTF-16; в каталог ничего не отправлено"
@@ -51,7 +52,7 @@ ldap.mount.none: "{{if .path}}в StarVault нет метода аутентиф�
 ldap.mount.hint: "Выберите метод в --mount. Включены: {{.names}}."
 ldap.token.hint: "Токен недействителен, истёк или не имеет прав, перечисленных в --help. Без токена укажите --ldap-config."
 ldap.no-leader: "Активный узел StarVault не найден. Каталог проверяется с узла, указанного ниже; его DNS и межсетевой экран могут отличаться."
-ldap.title: "Вход {{.user}} через LDAP, проверка с узла {{.node}}"
+ldap.title: "{{if .user}}Вход {{.user}} через LDAP{{else}}Пользователи LDAP{{end}}, проверка с узла {{.node}}"
 ldap.result.pass: "ок"
 ldap.result.warn: "внимание"
 ldap.result.fail: "ОШИБКА"
@@ -88,7 +89,7 @@ ldap.unknown.refused: "каталог отклонил {{.dn}}. novatui не п�
 ldap.unknown.vault: "не удалось прочитать эти данные из StarVault"
 ldap.unknown.too-many: "записей для проверки больше {{.limit}}"
 ldap.unknown.client: "клиента OIDC {{.name}} нет; проверьте --oidc-client"
-ldap.note.no-token: "Без токена не проверены: политики, алиасы, назначения OIDC и блокировка в самом StarVault."
+ldap.note.no-token: "Без токена не проверены: локальные группы, политики, ограничения токена, алиасы, назначения OIDC и блокировка в самом StarVault."
 ldap.note.ca-file: "Для этих команд сохраните certificate из конфигурации в {{.file}}."
 ldap.note.system-ca: "Сертификат сервера проверен по CA этой машины. StarVault использует CA узла, они не проверялись."
 ldap.note.other-account: "Поиск выполнялся от имени {{.dn}}. StarVault может видеть другие записи или иметь меньший лимит на их число."
@@ -102,7 +103,7 @@ ldap.effect.refused: "Вход отклоняется."
 ldap.effect.refused-by-some-versions: "Vault 1.14 отклоняет такой вход, 1.19 не отклоняет."
 ldap.effect.no-groups: "Вход выполняется без групп LDAP."
 ldap.effect.no-policy: "Вход выполняется без политик от групп."
-ldap.effect.oidc-denied: "Вход выполняется, но клиент OIDC отказывает в доступе."
+ldap.effect.oidc-denied: "Вход в StarVault выполняется, но вход через OIDC отклоняется."
 ldap.state.account-locked: "заблокирована"
 ldap.state.account-disabled: "отключена"
 ldap.state.account-expired: "просрочена"
@@ -188,13 +189,13 @@ ldap.cause.no-alias: "ни у одной из групп пользовател�
 ldap.fix.no-alias: "добавьте пользователя в группу, у которой есть доступ. Или создайте внешнюю identity-группу с алиасом по имени группы LDAP для accessor {{.accessor}} и добавьте её в назначение клиента {{.client}}."
 ldap.cause.no-assignment: "ни одно назначение клиента OIDC {{.client}} не включает пользователя или его identity-группы"
 ldap.fix.no-assignment: "добавьте одну из перечисленных выше identity-групп в назначение клиента {{.client}}, сохранив его текущие group_ids.{{if .unaliased}} У этих групп LDAP нет алиаса: {{.unaliased}}.{{end}}"
-ldap.cause.vault-lockout: "StarVault заблокировал {{.name}} после неудачных попыток входа"
+ldap.cause.vault-lockout: "StarVault заблокировал {{.name}} после неудачных попыток входа (истёкшая блокировка тоже какое-то время остаётся в списке)"
 ldap.fix.vault-lockout: "дождитесь окончания блокировки в StarVault (по умолчанию 15 минут) или снимите её. В CLI Vault: `vault write -f {{.path}}`"
 ldap.password.exposed: "Внимание: при этой конфигурации соединение не шифруется или сервер не проверяется."
 
 # --listen: StarVault's own log of one login.
 help.flag.ldap-listen: "читать лог StarVault, пока пользователь один раз пробует войти"
-ldap.usage.listen: "--listen несовместим с --ldap-config, --oidc-client, --bind-dn и --bind-password-file"
+ldap.usage.listen: "--listen несовместим с --ldap-config, --oidc-client, --oidc-provider, --bind-dn и --bind-password-file"
 ldap.usage.listen-hint: "Для --listen нужен только токен."
 ldap.note.listen: "Чтобы проверить сохранённый bindpass, прочитайте лог StarVault во время одной попытки входа: `novatui starvault login {{.args}} --listen`"
 ldap.label.listen: "вход"
@@ -231,3 +232,60 @@ ldap.audit.none: "входов через LDAP не найдено"
 ldap.audit.all-fail: "с {{.since}} нет ни одного успешного входа (ошибок: {{.failures}}, разных имён: {{.users}}): проверьте сервисную учётную запись и каталог"
 ldap.audit.user-fails: "этот пользователь не может войти с {{.since}} (ошибок: {{.failures}}); {{if or .good .bad}}у остальных с тех пор успешных входов: {{.good}}, ошибок: {{.bad}}{{else}}остальные с тех пор не пробовали{{end}}"
 ldap.audit.no-failure: "{{if .last}}последний вход этого пользователя успешен: {{.last}}{{else}}входов этого пользователя не найдено{{end}}; всего успешных входов: {{.good}}, ошибок: {{.bad}}"
+
+# Spelling, passwords, token limits and OIDC providers.
+help.flag.oidc-provider: "`NAME` провайдера OIDC (по умолчанию любой)"
+ldap.label.token: "токен"
+ldap.label.address: "IP клиента"
+ldap.step.token.limits: "{{.limits}}: токен может истечь раньше, чем завершится вход в браузере"
+ldap.step.address: "token_bound_cidrs разрешает только {{.cidrs}}; с других адресов пользователь получит \"permission denied\""
+ldap.step.assignment.providers: "{{.admitted}}, но не через {{.providers}}; укажите провайдера приложения в --oidc-provider"
+ldap.note.spelling: "Под именем {{.name}}, как оно записано в каталоге, пользователь получил бы ещё: {{.gained}}."
+ldap.note.password-hidden: "Учётной записи для поиска не видно, задан ли у пользователя пароль. Без пароля вход завершается ошибкой \"failed to bind as user\"."
+ldap.note.policy-unread: "Политику {{.name}} не удалось прочитать, поэтому novatui считает, что вход через OIDC разрешает только политика default. Для проверки токену нужно право read на sys/policies/acl/*."
+ldap.note.empty-groupfilter: "groupfilter пуст. Vault 1.14 в этом случае не находит групп, а 1.19 использует фильтр по умолчанию, как и эта проверка."
+ldap.cause.name-spelling: "каталог принимает имя {{.typed}}, но группы или политики пользователя находятся только по имени {{.name}}"
+ldap.fix.name-spelling: "войдите под именем {{.name}}, именно в таком написании."
+ldap.cause.member-case: "в группах имя записано в другом регистре, а memberUid учитывает регистр"
+ldap.fix.member-case: "исправьте memberUid в перечисленных выше группах или добавьте в groupfilter альтернативу {{.filter}}"
+ldap.cause.group-case: "включён case_sensitive_names, и StarVault ожидает группу {{.name}}, а при входе получает: {{.groups}}"
+ldap.fix.group-case: "создайте сопоставление группы заново, с тем же написанием, что в каталоге."
+ldap.cause.no-password: "у пользователя не задан пароль в каталоге"
+ldap.fix.no-password: "попросите администратора каталога задать пароль."
+ldap.cause.reserved-policy: "пользователю назначена политика {{.name}}, которую StarVault не выдаёт при входе"
+ldap.fix.reserved-policy: "уберите {{.name}} из token_policies и из политик пользователя и его групп."
+ldap.cause.token-bound-cidrs: "token_bound_cidrs разрешает вход только с {{.cidrs}}, а адрес пользователя может не входить в этот список"
+ldap.fix.token-bound-cidrs: "если пользователь получает \"permission denied\", добавьте его адрес в token_bound_cidrs. За прокси StarVault может видеть адрес прокси."
+ldap.cause.no-default-policy: "включён token_no_default_policy, а остальные политики пользователя не дают права read на {{.path}}"
+ldap.fix.no-default-policy: "задайте token_no_default_policy=false или разрешите read и update на этот путь в одной из политик пользователя."
+ldap.cause.authorize-denied: "политики пользователя не дают права read на {{.path}}"
+ldap.fix.authorize-denied: "разрешите read и update именно на этот путь в одной из политик пользователя и уберите deny для него, если он есть."
+ldap.cause.oidc-provider: "в allowed_client_ids провайдера OIDC ({{.providers}}) нет клиента {{.client}}"
+ldap.fix.oidc-provider: "добавьте {{.id}} в allowed_client_ids провайдера, сохранив текущие значения."
+ldap.cause.oidc-key: "в allowed_client_ids ключа подписи {{.key}} нет клиента {{.client}}"
+ldap.fix.oidc-key: "добавьте {{.id}} в allowed_client_ids у identity/oidc/key/{{.key}}, сохранив текущие значения."
+ldap.cause.oidc-redirect: "у клиента OIDC {{.client}} не заданы redirect_uris"
+ldap.fix.oidc-redirect: "добавьте callback-URL приложения в redirect_uris клиента."
+
+# novatui starvault users.
+help.starvault.users.long: |-
+  Выводит пользователей из User DN (userdn) метода LDAP в StarVault; поиск идёт с
+  активного узла. Для каждого показывает имя для входа, DN и то, подходит ли
+  запись под userfilter. Ничего не меняет.
+
+  Учётная запись для поиска выбирается так же, как в "novatui starvault login".
+  Токену нужно право read на sys/auth и auth/MOUNT/config.
+
+  Вывод (-o): table, json (схема novatui/login/v1 с полем users).
+
+  Код выхода: 0 список выведен; 1 пользователей нет или список неполный; 2 ошибка
+  в аргументах или файле.
+help.starvault.users.short: "Вывести пользователей LDAP из User DN"
+ldap.users.col.name: "ИМЯ"
+ldap.users.filter.matched: "подходит"
+ldap.users.filter.excluded: "исключён"
+ldap.users.filter.unknown: "неизвестно"
+ldap.users.count: "пользователей в {{.base}}: {{.count}}"
+ldap.users.partial: "список неполный; получено пользователей: {{.count}}"
+ldap.cause.no-users: "в userdn \"{{.base}}\" нет пользователей"
+ldap.fix.no-users: "исправьте userdn или разрешите учётной записи для поиска читать записи в нём."

@@ -9,3 +9,4 @@ threat.two: "Участников всего два: отказ любого о�
 threat.node-silent: "Эти узлы, в отличие от других, перестали сообщать статус в Kubernetes: {{.nodes}}. Проверьте на них kubelet: `systemctl status kubelet`.{{if .first}} Удаляйте узел, только если он потерян навсегда, например: `{{or .client \"kubectl\"}} delete node {{.first}}`{{end}}"
 threat.requests: "Одобрения ждут и другие запросы на сертификаты ({{.n}}): `{{or .client \"kubectl\"}} get csr`"
 threat.request: "{{.by}} ждёт одобрения запроса на сертификат. Если узел вам известен: `{{or .client \"kubectl\"}} certificate approve {{.name}}`"
+threat.node-silent-restarted: "Нет связи с Kubernetes: {{.nodes}}. Возможно, потому, что etcd там только что запущен. Если через две минуты узел всё ещё не Ready, проверьте kubelet: `{{or .client \"kubectl\"}} get nodes`"

@@ -12,7 +12,7 @@
 - id: cert-expired/etcd-client
   confidence: certain
   match:
-    - "@kube-apiserver | kubeadm | k3s | rke2 & certificate has expired | expired certificate & :2379 | apiserver-etcd-client & !is before"
+    - "@kube-apiserver | kubeadm | k3s | rke2 & certificate has expired | expired certificate & :2379 | etcd-client | etcd-endpoints:// | addrConn.createTransport & !is before"
   overrules: [kube-cert-expired, cert-bad, apiserver-etcd-endpoint]
   on: each
   commands: &renew
@@ -31,7 +31,7 @@
 - id: kube-cert-expired
   confidence: certain
   match:
-    - "@kubectl | kubelet | kube-apiserver | kubernetes | kube-controller-manager | kube-scheduler | kubeadm | k3s | rke2 & certificate has expired | tls: expired certificate & !is before | webhook | pull | :2379 | apiserver-etcd-client | currently active client | metrics.k8s.io | oidc | Error from server: Get"
+    - "@kubectl | kubelet | kube-apiserver | kubernetes | kube-controller-manager | kube-scheduler | kubeadm | k3s | rke2 & certificate has expired | tls: expired certificate & !is before | webhook | pull | :2379 | etcd-client | etcd-endpoints:// | currently active client | metrics.k8s.io | oidc | Error from server: Get"
     - "certificate has expired & :6443 | Unable to authenticate the request & !is before | Error from server: Get"
     - "@kubeadm & <invalid> & .conf | apiserver"
   overrules: *misread-expiry

@@ -55,15 +55,25 @@ func runRancher(ctx context.Context, program string, args []string) error {
 	case command == "kubectl" && !r.usesPods():
 		return execKubectl(r.kubeconfig(), rest(1))
 	case command == "server":
-		switches := serverSwitches
+		flags, switches := serverFlags, serverSwitches
 		if !r.usesPods() {
-			switches += " cluster-init=CLUSTER_INIT"
+			flags, switches = flags+" flannel-iface", switches+" cluster-init=CLUSTER_INIT"
 		}
-		if err := r.parse(serverFlags, switches, rest(1)); err != nil {
+		if err := r.parse(flags, switches, rest(1)); err != nil {
 			return err
 		}
 		r.hideArguments(rest(0))
 		return newServer(r).run(ctx)
+	case command == "secrets-encrypt" && args[1] == "rotate-keys":
+		if err := r.parse("config=CONFIG_FILE data-dir=DATA_DIR", "debug", rest(2)); err != nil {
+			return err
+		}
+		return newServer(r).rotateKeys(ctx)
+	case command == "certificate" && args[1] == "rotate-ca":
+		if err := r.parse("config=CONFIG_FILE data-dir=DATA_DIR path", "debug force", rest(2)); err != nil {
+			return err
+		}
+		return newServer(r).rotateCA(ctx)
 	case command == "etcd-snapshot":
 		if err := r.parse(snapshotFlags, "debug etcd-snapshot-compress etcd-s3", rest(2)); err != nil {
 			return err

@@ -277,9 +277,35 @@ func (s *server) saveBootstrap(ctx context.Context) error {
 	case stored.Count > 0:
 		return errOtherToken
 	}
+	return s.putBootstrap(ctx, s.readBootstrapFiles())
+}
+
+// rotateKeys puts a new encryption key first, on disk and in the datastore. Each server uses it after a restart.
+// The vendors also rewrite all Secrets, and then drop the old key.
+func (s *server) rotateKeys(ctx context.Context) error {
+	file := s.path("server", encryptionConfig)
+	keys := fmt.Appendf(nil, `"keys":[{"name":"aescbckey-%s","secret":%q},`, time.Now().Format(time.RFC3339), base64.StdEncoding.EncodeToString([]byte(randomHex(32))))
+	writeFile(file, bytes.Replace(must(os.ReadFile(file)), []byte(`"keys":[`), keys, 1), 0o600)
+	s.etcd = must(clientv3.New(etcdClientConfig(s.etcdTLS(), localEtcd)))
+	return s.putBootstrap(ctx, s.readBootstrapFiles())
+}
+
+// rotateCA puts the files below --path into the datastore. Each server takes them at its next start.
+func (s *server) rotateCA(ctx context.Context) error {
+	files := s.readBootstrapFiles()
+	for key, path := range bootstrapPaths {
+		if content, err := os.ReadFile(s.get("path") + "/" + path); err == nil {
+			files[key] = bootstrapFile{time.Now(), content}
+		}
+	}
+	s.etcd = must(clientv3.New(etcdClientConfig(s.etcdTLS(), localEtcd)))
+	return s.putBootstrap(ctx, files)
+}
+
+func (s *server) putBootstrap(ctx context.Context, files bootstrapFiles) error {
 	infof("Saving cluster bootstrap data to datastore")
 	salt := randomHex(16)
-	sealed := s.newCipher(salt).Seal(nil, nil, must(json.Marshal(s.readBootstrapFiles())), nil)
-	_, err = s.etcd.Put(ctx, s.bootstrapKey(), salt+":"+base64.StdEncoding.EncodeToString(sealed))
+	sealed := s.newCipher(salt).Seal(nil, nil, must(json.Marshal(files)), nil)
+	_, err := s.etcd.Put(ctx, s.bootstrapKey(), salt+":"+base64.StdEncoding.EncodeToString(sealed))
 	return err
 }

@@ -38,7 +38,7 @@ func newServer(r *rancher) *server {
 	s := &server{rancher: r, token: r.get("token"), notifySocket: os.Getenv("NOTIFY_SOCKET")}
 	check(os.Unsetenv("NOTIFY_SOCKET"))
 	s.node = strings.ToLower(cmp.Or(r.get("node-name"), must(os.Hostname())))
-	s.address, _, _ = strings.Cut(cmp.Or(r.get("node-ip"), detectAddress()), ",")
+	s.address, _, _ = strings.Cut(cmp.Or(r.get("node-ip"), findInterfaceAddress(cmp.Or(r.get("flannel-iface"), findDefaultInterface()))), ",")
 	if file := r.get("token-file"); file != "" {
 		s.token = strings.TrimSpace(string(must(os.ReadFile(file))))
 	}
@@ -164,6 +164,9 @@ func (s *server) startAPIServer(ctx context.Context) {
 	}.flags(s.address)
 	if config := s.path("server", encryptionConfig); exists(config) {
 		flags = append(flags, "--encryption-provider-config="+config)
+	}
+	for _, arg := range s.values["kube-apiserver-arg"] {
+		flags = append(flags, "--"+strings.TrimLeft(arg, "-"))
 	}
 	if s.usesPods() {
 		s.writeAPIServerPod(append(flags, "--secure-port=6443"))

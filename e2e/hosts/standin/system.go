@@ -59,8 +59,28 @@ func hashHex(content []byte) string {
 func randomHex(digits int) string { return hashHex([]byte(rand.Text()))[:digits] }
 
 // detectAddress returns the first address that is not the loopback.
-func detectAddress() string {
-	for _, address := range must(net.InterfaceAddrs()) {
+func detectAddress() string { return pickAddress(must(net.InterfaceAddrs())) }
+
+// findDefaultInterface returns the interface of the default route, or "".
+func findDefaultInterface() string {
+	for line := range strings.Lines(readText("/proc/net/route")) {
+		if fields := strings.Fields(line); fields[1] == "00000000" {
+			return fields[0]
+		}
+	}
+	return ""
+}
+
+// findInterfaceAddress returns the first address of an interface or, without a name, of any.
+func findInterfaceAddress(name string) string {
+	if name == "" {
+		return detectAddress()
+	}
+	return pickAddress(must(must(net.InterfaceByName(name)).Addrs()))
+}
+
+func pickAddress(addresses []net.Addr) string {
+	for _, address := range addresses {
 		if ip, ok := address.(*net.IPNet); ok && ip.IP.To4() != nil && !ip.IP.IsLoopback() {
 			return ip.IP.String()
 		}

@@ -224,11 +224,20 @@ func (h Host) ReadProgram(p ProgramFacts, c remote.Command, res remote.Result) (
 			cmp.Or(res.Check(h.Facts.Node, c), errors.New("the script printed no result")))
 	}
 	a := ProgramAnswer{There: true, Stamp: said["stamp"], Lab: said["lab"] != "", Output: output}
+	if a.Lab && isRequestRejected(res) { // A lab keeps the binary that started it.
+		return ProgramAnswer{}, noProgram("lab")
+	}
 	err := res.Check(h.Facts.Node, c)
 	if err == nil && res.Truncated {
 		err = fmt.Errorf("running novatui on %s: its output is longer than %d bytes", h.Facts.Node, c.MaxOutput)
 	}
 	return a, err
+}
+
+// isRequestRejected reports whether the agent did not understand its command line. A crash of Go has the same status.
+func isRequestRejected(res remote.Result) bool {
+	const exitUsage = 2
+	return res.Exit == exitUsage && !bytes.Contains(res.Stderr, []byte("goroutine "))
 }
 
 // explainFailure returns the error for a failure reason that node-program.sh reported.

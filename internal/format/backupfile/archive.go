@@ -21,6 +21,7 @@ import (
 const (
 	// zipDirectoryBytes is how much of a zip's central directory is read per allowed entry: archive/zip holds all of it in memory.
 	zipDirectoryBytes = 512
+	zipEndBytes       = 22  // of the last record, which may end in zeros
 	zipEncrypted      = 0x1 // general purpose flag
 	zipMethodBzip2    = 12
 	maxNameBytes      = 1000
@@ -113,7 +114,7 @@ func (w *walker) spool(r io.Reader) (*os.File, int64, error) {
 
 func (w *walker) openZip(file *io.SectionReader) (*zip.Reader, error) {
 	directory := &limitedReaderAt{r: file, left: 1<<17 + int64(w.Limits.Entries)*zipDirectoryBytes, err: &LimitError{Entries: w.Limits.Entries}}
-	archive, err := zip.NewReader(directory, file.Size())
+	archive, err := zip.NewReader(directory, min(file.Size(), measureWithoutZeros(file, file.Size())+zipEndBytes))
 	if errors.Is(err, zip.ErrFormat) { // it begins like a zip archive and has no directory
 		return nil, ErrTruncated
 	}
@@ -199,7 +200,7 @@ func (w *walker) walkEntry(name string, open func() (io.ReadCloser, error), at p
 // noteSkipped keeps why an entry gave no database, in case no other entry does.
 func (a *archiveResult) noteSkipped(name string, why error) {
 	var unreadable *UnreadableError
-	isText := errors.As(why, &unreadable) && unreadable.Cause.isText() // any archive may have a README
+	isText := errors.As(why, &unreadable) && unreadable.Cause.IsText() // any archive may have a README
 	switch {
 	case path.Base(name) == "state.bin":
 		a.hint = &UnreadableError{Cause: CauseStarVault}

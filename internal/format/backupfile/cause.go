@@ -24,10 +24,20 @@ const (
 	CauseWindow    Cause = "window"
 	CauseNesting   Cause = "nesting"
 	CauseBase64    Cause = "base64"
+	CauseCompress  Cause = "compress"
+	CauseLzip      Cause = "lzip"
+	CauseLZMA      Cause = "lzma"
+	CauseLzop      Cause = "lzop"
+	CauseCpio      Cause = "cpio"
+	CauseSplit     Cause = "split"
+	CauseSplitZip  Cause = "split-zip"
 
 	CauseCRLF       Cause = "crlf"
 	CauseTextBefore Cause = "text-before"
 	CauseTextAfter  Cause = "text-after"
+	CauseZerosAfter Cause = "zeros-after"
+	CauseAppended   Cause = "appended"
+	CauseDataAfter  Cause = "data-after"
 	CauseUTF16      Cause = "utf-16"
 
 	CauseErrorPage Cause = "error-page"
@@ -49,7 +59,7 @@ const (
 )
 
 // causes has the class of each cause, and the command that gives a readable file. IN and OUT stand for file names, and
-// OFFSET for UnreadableError.Offset.
+// OFFSET and PARTS for those fields of UnreadableError.
 var causes = map[Cause]struct {
 	class   Class
 	command string
@@ -65,6 +75,16 @@ var causes = map[Cause]struct {
 	CauseWindow:       {Unsupported, ""},
 	CauseNesting:      {Unsupported, ""},
 	CauseBase64:       {Unsupported, `tr -d '\r' < IN | base64 -d > OUT`},
+	CauseCompress:     {Unsupported, "gzip -dc < IN > OUT"},
+	CauseLzip:         {Unsupported, "lzip -dc < IN > OUT"},
+	CauseLZMA:         {Unsupported, "xz --format=lzma -dc < IN > OUT"},
+	CauseLzop:         {Unsupported, "lzop -dc < IN > OUT"},
+	CauseCpio:         {Unsupported, "7z x -oOUT IN"},
+	CauseSplit:        {Unsupported, "cat -- PARTS > OUT"},
+	CauseSplitZip:     {Unsupported, ""},
+	CauseZerosAfter:   {Mangled, "head -c OFFSET IN > OUT"},
+	CauseAppended:     {Mangled, "head -c OFFSET IN > OUT"},
+	CauseDataAfter:    {Mangled, ""},
 	CauseCRLF:         {Mangled, `perl -pe 's/\r\n/\n/' < IN > OUT`},
 	CauseTextBefore:   {Mangled, "tail -c +OFFSET IN > OUT"},
 	CauseTextAfter:    {Mangled, "head -c OFFSET IN > OUT"},
@@ -74,7 +94,8 @@ var causes = map[Cause]struct {
 // Class returns the class of a cause.
 func (c Cause) Class() Class { return causes[c].class }
 
-func (c Cause) isText() bool { return c == CauseText || c == CauseErrorPage || c == CauseUTF16 }
+// IsText reports whether the file is text.
+func (c Cause) IsText() bool { return c == CauseText || c == CauseErrorPage || c == CauseUTF16 }
 
 // UnreadableError says why a file is not read. It is also part of the JSON of an inspected file.
 type UnreadableError struct {
@@ -83,6 +104,8 @@ type UnreadableError struct {
 	Nested bool `json:"nested,omitempty"`
 	// Offset is the position, from 1, of the first byte behind leading text or the last one before trailing text. Zero is unknown.
 	Offset int64 `json:"offset,omitempty"`
+	// parts is a shell pattern for the parts of a split file. It is known only on the machine that has them.
+	parts string
 }
 
 // Error implements error.
@@ -91,12 +114,12 @@ func (e *UnreadableError) Error() string { return "the file cannot be read: " + 
 // Command returns the shell command that makes a readable file of the one at path, or "" where none is known.
 func (e *UnreadableError) Command(path string) string {
 	command := causes[e.Cause].command
-	if command == "" || e.Nested || path == "-" || e.Offset == 0 && strings.Contains(command, "OFFSET") {
+	if command == "" || e.Nested || path == "-" || e.Offset == 0 && strings.Contains(command, "OFFSET") || e.Cause == CauseSplit && e.parts == "" {
 		return ""
 	}
 	if strings.HasPrefix(path, "-") {
 		path = "./" + path
 	}
 	command = "(umask 077; " + command + ")" // the result holds the cluster's Secrets
-	return strings.NewReplacer("IN", untrusted.Quote(path), "OUT", untrusted.Quote(path+".out"), "OFFSET", strconv.FormatInt(e.Offset, 10)).Replace(command)
+	return strings.NewReplacer("PARTS", e.parts, "IN", untrusted.Quote(path), "OUT", untrusted.Quote(path+".out"), "OFFSET", strconv.FormatInt(e.Offset, 10)).Replace(command)
 }

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"io"
 
-	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/zlib"
 	"github.com/klauspost/compress/zstd"
 	"github.com/pierrec/lz4/v4"
@@ -34,16 +33,18 @@ type codec struct {
 	magics    []string
 	// weakMagic is set where other files begin with the same bytes by chance.
 	weakMagic bool
-	open      func(io.Reader) (io.ReadCloser, error)
+	open      openFunc
 }
 
 var codecs = []codec{
-	{extension: "gz", magics: []string{"\x1f\x8b\x08"}, open: func(r io.Reader) (io.ReadCloser, error) { return gzip.NewReader(r) }},
+	{extension: "gz", magics: []string{"\x1f\x8b\x08"}, open: openGzip},
 	// pzstd begins with a skippable frame.
-	{extension: "zst", magics: []string{"\x28\xb5\x2f\xfd", "\x50\x2a\x4d\x18"}, open: openZstd},
-	{extension: "xz", magics: []string{"\xfd7zXZ\x00"}, open: openXZ},
-	{extension: "bz2", magics: []string{"BZh"}, open: func(r io.Reader) (io.ReadCloser, error) { return io.NopCloser(bzip2.NewReader(r)), nil }},
-	{extension: "lz4", magics: []string{"\x04\x22\x4d\x18", "\x02\x21\x4c\x18"}, open: func(r io.Reader) (io.ReadCloser, error) { return io.NopCloser(lz4.NewReader(r)), nil }},
+	{extension: "zst", magics: []string{"\x28\xb5\x2f\xfd", "\x50\x2a\x4d\x18"}, open: allowPadding(4, openZstd)},
+	{extension: "xz", magics: []string{"\xfd7zXZ\x00"}, open: openPaddedXZ},
+	{extension: "bz2", magics: []string{"BZh"}, open: allowPadding(2, openBzip2)},
+	{extension: "lz4", magics: []string{"\x04\x22\x4d\x18"}, open: allowPadding(4, openLZ4)},
+	// The legacy format has no end mark.
+	{extension: "lz4", magics: []string{"\x02\x21\x4c\x18"}, open: openLZ4},
 	{extension: "zlib", magics: []string{"\x78\x01", "\x78\x5e", "\x78\x9c", "\x78\xda"}, weakMagic: true, open: zlib.NewReader},
 }
 
@@ -64,6 +65,10 @@ func hasAnyPrefix(head []byte, prefixes ...string) bool {
 	}
 	return false
 }
+
+func openBzip2(r io.Reader) (io.ReadCloser, error) { return io.NopCloser(bzip2.NewReader(r)), nil }
+
+func openLZ4(r io.Reader) (io.ReadCloser, error) { return io.NopCloser(lz4.NewReader(r)), nil }
 
 func openZstd(r io.Reader) (io.ReadCloser, error) {
 	decoder, err := zstd.NewReader(r, zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true), zstd.WithDecoderMaxWindow(maxWindow))
@@ -125,8 +130,13 @@ func isDatabase(head []byte) bool {
 
 // IsPacked reports whether a file begins as an archive or as compressed data does.
 func IsPacked(file io.ReaderAt) bool {
+	head := readHead(file)
+	c, compressed := codecOf(head)
+	return compressed && !c.weakMagic || isZip(head) || isTar(head)
+}
+
+func readHead(file io.ReaderAt) []byte {
 	head := make([]byte, headBytes)
 	n, _ := file.ReadAt(head, 0) // what was read counts
-	c, compressed := codecOf(head[:n])
-	return compressed && !c.weakMagic || isZip(head[:n]) || isTar(head[:n])
+	return head[:n]
 }

@@ -22,6 +22,11 @@ var signatures = []struct {
 	{CauseAnsibleVault, []string{"$ANSIBLE_VAULT;"}},
 	{Cause7z, []string{"7z\xbc\xaf\x27\x1c"}},
 	{CauseRAR, []string{"Rar!\x1a\x07"}},
+	{CauseCompress, []string{"\x1f\x9d\x90"}},
+	{CauseLzip, []string{"LZIP\x01"}},
+	{CauseLzop, []string{"\x89LZO\x00"}},
+	{CauseCpio, []string{"070701", "070702", "070707"}},
+	{CauseSplitZip, []string{splitZipMagic}},
 	{CauseSQLite, []string{"SQLite format 3\x00"}},
 	// Windows PowerShell's > writes a byte order mark, and then the zeros of the page id or gzip's first byte as UTF-16.
 	{CauseUTF16, []string{"\xff\xfe\x00\x00", "\xff\xfe\x1f\x00"}},
@@ -37,6 +42,8 @@ func identify(head []byte) *UnreadableError {
 	switch textBytes := measureLeadingText(head); {
 	case isOpenPGP(head):
 		return &UnreadableError{Cause: CauseGPG}
+	case isLZMA(head):
+		return &UnreadableError{Cause: CauseLZMA}
 	case textBytes > 0:
 		return &UnreadableError{Cause: CauseTextBefore, Offset: int64(textBytes) + 1}
 	case isErrorPage(head):
@@ -47,6 +54,12 @@ func identify(head []byte) *UnreadableError {
 		return &UnreadableError{Cause: CauseText}
 	}
 	return nil
+}
+
+// isLZMA recognises the header that xz writes, with default properties and an unknown size. The format has no magic.
+func isLZMA(head []byte) bool {
+	const sizeAt = 5
+	return len(head) > sizeAt && hasAnyPrefix(head, "\x5d\x00\x00") && bytes.HasPrefix(head[sizeAt:], bytes.Repeat([]byte{0xff}, 8))
 }
 
 // isOpenPGP reports whether head begins with an encrypted session key packet (RFC 9580, sections 4.2, 5.1 and 5.3).

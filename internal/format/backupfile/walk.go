@@ -51,6 +51,8 @@ type Options struct {
 	Match func(head []byte) bool
 	// Claim, if set, is offered each file of the outermost tar archive. Walk does not look into a file that it claims.
 	Claim func(Entry) bool
+	// Packing, if set, receives the layers of the file up to its outermost archive, even if it has no database.
+	Packing *string
 }
 
 // Entry is a file in a tar archive. Packing is as in Database.
@@ -96,8 +98,12 @@ type position struct {
 	layers []string // the innermost first
 }
 
-func (p position) enter(layer string) position {
-	return position{p.member, p.name, slices.Concat([]string{layer}, p.layers)}
+func (w *walker) enter(at position, layer string) position {
+	at.layers = slices.Concat([]string{layer}, at.layers)
+	if w.Packing != nil && at.member == "" {
+		*w.Packing = strings.Join(at.layers, ".")
+	}
+	return at
 }
 
 // walk handles one stream according to its first bytes.
@@ -114,11 +120,11 @@ func (w *walker) walk(r io.Reader, at position) error {
 	head, err := in.Peek(headBytes)
 	switch c, compressed := codecOf(head); {
 	case isTar(head):
-		return w.walkTar(in, at.enter("tar"))
+		return w.walkTar(in, w.enter(at, "tar"))
 	case isZip(head):
-		return w.walkZip(r, in, at.enter("zip"))
+		return w.walkZip(r, in, w.enter(at, "zip"))
 	case compressed:
-		return w.walkCompressed(c, in, at.enter(c.extension))
+		return w.walkCompressed(c, in, w.enter(at, c.extension))
 	case w.Match(head):
 		return w.visitDatabase(in, at)
 	case err != nil && !errors.Is(err, io.EOF):
@@ -139,13 +145,13 @@ func (w *walker) visitDatabase(r io.Reader, at position) error {
 	return w.visit(Database{Reader: classifying{r}, Member: at.member, Name: at.name, Packing: strings.Join(at.layers, ".")})
 }
 
-func (w *walker) walkCompressed(c codec, r io.Reader, at position) error {
+func (w *walker) walkCompressed(c codec, r *bufio.Reader, at position) error {
 	decoder, err := c.open(r)
 	if err != nil {
 		return classify(err)
 	}
 	defer func() { _ = decoder.Close() }() // it only frees memory
-	content, before := w.limit(decoder, at), w.databases
+	content, before := w.limit(padded{decoder, w.limit(r, at)}, at), w.databases
 	err = w.walk(content, at)
 	if err == nil {
 		_, err = io.Copy(io.Discard, classifying{content}) // the checksum is at the end

@@ -1,7 +1,6 @@
 package controlplane
 
 import (
-	"bytes"
 	"strings"
 
 	coordination "k8s.io/api/coordination/v1"
@@ -31,10 +30,6 @@ func ParseLease(value []byte) (Lease, bool) {
 
 // ParseKeyName returns the name of the key with which a stored object is encrypted.
 func ParseKeyName(value []byte) (string, bool) {
-	// The value begins with "k8s:enc:PROVIDER:VERSION:NAME:".
-	parts := bytes.SplitN(value, []byte(":"), 6)
-	if len(parts) < 6 || string(parts[0]) != "k8s" || string(parts[1]) != "enc" {
-		return "", false
-	}
-	return clip(string(parts[4])), true
+	_, name, _ := history.SealedBy(value)
+	return clip(name), name != ""
 }

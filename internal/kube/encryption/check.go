@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io/fs"
+	"maps"
 	"slices"
 )
 
@@ -124,7 +125,11 @@ func (c Config) trySample(s Sample) (cause Cause) {
 	case len(s.Values) == 0:
 		return NotChecked
 	}
-	for etcdKey, stored := range s.Values {
+	for _, etcdKey := range slices.Sorted(maps.Keys(s.Values)) {
+		stored := s.Values[etcdKey]
+		if !slices.ContainsFunc(keys, func(k key) bool { _, named := k.cutPrefix(stored); return named }) {
+			return KeyMissing
+		}
 		at := slices.IndexFunc(keys, func(k key) bool {
 			_, ok := k.decrypt(etcdKey, stored)
 			return ok
@@ -132,7 +137,8 @@ func (c Config) trySample(s Sample) (cause Cause) {
 		if at < 0 {
 			return KeyDiffers
 		}
-		if at > 0 && s.Key.Provider == AESCBC && s.Resource != "" { // without a resource the keys have no order
+		preceded := slices.ContainsFunc(keys[:at], func(k key) bool { return k.KeyID == keys[at].KeyID })
+		if preceded && s.Key.Provider == AESCBC && s.Resource != "" { // without a resource the keys have no order
 			cause = KeyShadowed
 		}
 	}

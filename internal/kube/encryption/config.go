@@ -10,6 +10,7 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -174,11 +175,17 @@ func newTransformer(provider Provider, encoded string) (value.Transformer, error
 func (c Config) findKeys(resource string, id KeyID) []key {
 	keys := c.chooseRule(resource)
 	if resource == "" {
-		for _, more := range c.keys {
-			keys = slices.Concat(keys, more)
-		}
+		keys = slices.Concat(keys, c.listKeys())
 	}
-	return slices.DeleteFunc(slices.Clone(keys), func(k key) bool { return k.KeyID != id })
+	return slices.DeleteFunc(slices.Clone(keys), func(k key) bool { return k.Provider != id.Provider || !isNamedBy(k.Name, id.Name) })
+}
+
+// listKeys returns the keys of every resource.
+func (c Config) listKeys() (all []key) {
+	for _, resource := range slices.Sorted(maps.Keys(c.keys)) {
+		all = append(all, c.keys[resource]...)
+	}
+	return all
 }
 
 // chooseRule follows transformerFromOverrides in k8s.io/apiserver: the resource, or else its group, or else everything.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"slices"
 
 	"github.com/novatui/novatui/etcdops/history"
 )
@@ -21,15 +22,15 @@ func identifyKey(stored []byte) KeyID {
 }
 
 // isLocal reports whether the key itself is in a configuration, so that novatui can decrypt with it.
-func (id KeyID) isLocal() bool {
-	return id.Provider == AESCBC || id.Provider == AESGCM || id.Provider == Secretbox
-}
+func (id KeyID) isLocal() bool { return slices.Contains(localProviders, id.Provider) }
+
+var localProviders = []Provider{AESCBC, AESGCM, Secretbox}
 
 // SelectEncrypted returns the values that a key in a configuration could decrypt.
 func SelectEncrypted(values Values) Values {
 	encrypted := Values{}
 	for etcdKey, stored := range values {
-		if identifyKey(stored).isLocal() {
+		if slices.ContainsFunc(localProviders, func(p Provider) bool { return bytes.HasPrefix(stored, []byte(p.formatPrefix())) }) {
 			encrypted[etcdKey] = stored
 		}
 	}
@@ -38,7 +39,7 @@ func SelectEncrypted(values Values) Values {
 
 // decrypt returns the object in a stored value; ok is false if this is not its key.
 func (k key) decrypt(etcdKey string, stored []byte) (plaintext []byte, ok bool) {
-	ciphertext, ok := bytes.CutPrefix(stored, []byte("k8s:enc:"+string(k.Provider)+":v1:"+k.Name+":"))
+	ciphertext, ok := k.cutPrefix(stored)
 	if !ok || k.open == nil {
 		return nil, false
 	}
@@ -64,13 +65,9 @@ func isObject(plaintext []byte) bool {
 
 // Decrypt returns the plaintext of those values that a key of the configuration decrypts, whichever resources it is for.
 func (c Config) Decrypt(values Values) Values {
-	decrypted, keysByID := Values{}, map[KeyID][]key{}
+	decrypted, keys := Values{}, c.listKeys()
 	for etcdKey, stored := range values {
-		id := identifyKey(stored)
-		if _, known := keysByID[id]; !known {
-			keysByID[id] = c.findKeys("", id)
-		}
-		for _, k := range keysByID[id] {
+		for _, k := range keys {
 			if plaintext, ok := k.decrypt(etcdKey, stored); ok {
 				decrypted[etcdKey] = plaintext
 				break

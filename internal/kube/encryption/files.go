@@ -230,6 +230,9 @@ func Load(ctx context.Context, path string) ([]Config, error) {
 		return nil, fmt.Errorf("it is larger than %d MiB", maxArchiveBytes>>20)
 	case !backupfile.IsPacked(bytes.NewReader(content)):
 		config, err := parseStream(bytes.NewReader(content))
+		if err != nil { // It may have been copied from a chat. An API server's own file gets no such second try.
+			config, err = parseStream(bytes.NewReader(textfile.CleanPasted(textfile.Decode(content))))
+		}
 		return []Config{config}, err
 	}
 	found, err := readArchive(ctx, path, bytes.NewReader(content), int64(len(content)))

@@ -29,6 +29,8 @@ type Sample struct {
 const (
 	// valuesPerSample are spread from the oldest write to the newest, because a key may have been replaced under its name.
 	valuesPerSample = 4
+	// prefixesPerSample bounds the values that are added to those.
+	prefixesPerSample = 32
 	// maxSampleBytes bounds what is sent to each node. A group without values counts as not checked.
 	maxSampleBytes = 16 << 20
 )
@@ -63,6 +65,8 @@ type sampler struct {
 type directory struct {
 	path string
 	key  KeyID
+	// prefix tells keys apart whose names differ only after a colon.
+	prefix string
 }
 
 // write is the last write to a key.
@@ -84,7 +88,10 @@ func (s *sampler) noteRevision(r *history.Revision) {
 		delete(s.existing, hash)
 		return
 	}
-	dir := directory{string(r.Key[:bytes.LastIndexByte(r.Key, '/')+1]), identifyKey(r.Value)}
+	dir := directory{path: string(r.Key[:bytes.LastIndexByte(r.Key, '/')+1]), key: identifyKey(r.Value)}
+	if dir.key.isLocal() {
+		dir.prefix = string(findLongestPrefix(r.Value))
+	}
 	if _, known := s.directories[dir]; !known {
 		s.directories[dir] = len(s.directories)
 	}
@@ -117,7 +124,10 @@ func (s *sampler) chooseValues() {
 		return
 	}
 	s.chosen = map[uint64]int{}
-	byGroup := s.groupWrites()
+	byGroup, prefixes := s.groupWrites(), make([]string, len(s.directories))
+	for dir, i := range s.directories {
+		prefixes[i] = dir.prefix
+	}
 	for i, g := range slices.SortedFunc(maps.Keys(byGroup), compareGroups) {
 		writes := byGroup[g]
 		g.Objects = len(writes)
@@ -130,7 +140,27 @@ func (s *sampler) chooseValues() {
 		for n := range valuesPerSample {
 			s.chosen[writes[n*(len(writes)-1)/(valuesPerSample-1)].hash] = i
 		}
+		for _, w := range chooseByPrefix(writes, prefixes) {
+			s.chosen[w.hash] = i
+		}
 	}
+}
+
+// chooseByPrefix returns the oldest write with each prefix. A prefix that is partly ciphertext is rare and short, so
+// those are the first to be left out.
+func chooseByPrefix(writes []write, prefixOfDirectory []string) (chosen []write) {
+	counts := map[string]int{}
+	for _, w := range writes {
+		prefix := prefixOfDirectory[w.directory]
+		if counts[prefix]++; counts[prefix] == 1 {
+			chosen = append(chosen, w)
+		}
+	}
+	slices.SortStableFunc(chosen, func(a, b write) int {
+		x, y := prefixOfDirectory[a.directory], prefixOfDirectory[b.directory]
+		return cmp.Or(counts[y]-counts[x], len(y)-len(x))
+	})
+	return chosen[:min(len(chosen), prefixesPerSample)]
 }
 
 func compareGroups(a, b Group) int {

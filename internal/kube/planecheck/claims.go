@@ -26,9 +26,11 @@ func (c *cluster) claim() etcdops.KubernetesVerdict {
 	k := Unknown(c.facts)
 	k.Data = cmp.Or(c.verdict.Kubernetes.Data, k.Data)
 	for i, n := range c.nodes {
+		member, _ := c.verdict.MemberOn(n.host.Node)
 		k.Nodes[i] = etcdops.KubernetesNode{
 			Node: n.host.Node, API: n.claimAPI(), BrokenLayer: n.findBrokenLayer(), Layers: n.layers,
 			LastChange: n.findLastChange(), Differences: c.invariants.Differences[n.host.Node],
+			LacksQuorum: member.State == etcdops.StateNoQuorum && !c.verdict.Quorum.Holds,
 		}
 	}
 	if run, refused := c.findRefusal(); refused {

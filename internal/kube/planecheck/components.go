@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/kube/controlplane"
+	"github.com/novatui/novatui/internal/kube/encryption"
 	"github.com/novatui/novatui/internal/kube/invariant"
 	"github.com/novatui/novatui/internal/kube/speaker"
 	"github.com/novatui/novatui/remote"
@@ -136,7 +137,7 @@ func (n *node) checkEncryption() bool {
 	}
 	var missing []string
 	if _, configured := m.Flag("encryption-provider-config"); !configured || len(n.host.KeyNames) > 0 {
-		missing = slices.DeleteFunc(slices.Clone(n.cluster.facts.ControlPlane.Keys), func(key string) bool { return slices.Contains(n.host.KeyNames, key) })
+		missing = slices.DeleteFunc(slices.Clone(n.cluster.facts.ControlPlane.Keys), func(key string) bool { return encryption.MayHaveKey(n.host.KeyNames, key) })
 	}
 	attempt, _ := n.Attempt(controlplane.APIServer)
 	logged := recognize(attempt.Log, speaker.APIServer, "encryption-key-missing")
@@ -152,7 +153,7 @@ func (n *node) checkEncryption() bool {
 	}
 	f.citeLog(controlplane.APIServer, logged)
 	for _, other := range n.cluster.nodes {
-		if len(missing) > 0 && !slices.ContainsFunc(missing, func(key string) bool { return !slices.Contains(other.host.KeyNames, key) }) {
+		if len(missing) > 0 && !slices.ContainsFunc(missing, func(key string) bool { return !encryption.MayHaveKey(other.host.KeyNames, key) }) {
 			f.Do = append(f.Do, msg.M("plane.encryption.other", "node", other.host.Node, "path", other.host.KeyFile))
 			break
 		}

@@ -72,6 +72,7 @@ func EstimateLoss(f etcdops.Facts, m Machine) etcdops.PotentialLoss {
 		DatabasesLost: estimateByAge(f, backups),
 		DisksLost:     estimateByAge(f, slices.DeleteFunc(slices.Clone(backups), func(b backup) bool { return !b.offNode })),
 	}
+	loss.Saved = slices.DeleteFunc(slices.Clone(local.snapshots), func(s history.Copy) bool { return s.Kubernetes.UID != member.Kubernetes.UID })
 	isReached := func(b backup) bool {
 		// An archive that runs may be ahead of what the member reported.
 		isRunning := b.source == etcdops.LossSourceArchive && f.CollectedAt.Sub(b.at) <= stoppedAfter

@@ -49,30 +49,41 @@ func subtract(from, lines []string) []string {
 }
 
 // ListJSONFields returns a line "PATH KIND" for each value in the JSON of a type. A type that marshals itself is one value.
-func ListJSONFields(path string, typ reflect.Type) []string { return listFields(path, typ, nil) }
+func ListJSONFields(path string, typ reflect.Type) (lines []string) {
+	for _, f := range listFields(path, typ, nil) {
+		lines = append(lines, f.path+" "+f.kind)
+	}
+	return lines
+}
 
-func listFields(path string, typ reflect.Type, parents []reflect.Type) (lines []string) {
+// jsonField is a value in JSON that has no fields or elements.
+type jsonField struct {
+	path, kind string
+	typ        reflect.Type
+}
+
+func listFields(path string, typ reflect.Type, parents []reflect.Type) (fields []jsonField) {
 	switch kind := typ.Kind(); {
 	case kind == reflect.Pointer:
 		return listFields(path, typ.Elem(), parents)
 	case typ.Implements(reflect.TypeFor[json.Marshaler]()), typ.Implements(reflect.TypeFor[encoding.TextMarshaler]()), slices.Contains(parents, typ):
-		return []string{path + " value"}
+		return []jsonField{{path, "value", typ}}
 	case kind == reflect.Slice, kind == reflect.Array:
 		return listFields(path+"[]", typ.Elem(), parents)
 	case kind == reflect.Map:
 		return listFields(path+".*", typ.Elem(), parents)
 	case kind >= reflect.Int && kind <= reflect.Float64:
-		return []string{path + " number"}
+		return []jsonField{{path, "number", typ}}
 	case kind != reflect.Struct:
-		return []string{path + " " + kind.String()}
+		return []jsonField{{path, kind.String(), typ}}
 	}
 	for field := range typ.Fields() {
 		switch name, _, _ := strings.Cut(field.Tag.Get("json"), ","); {
 		case field.Anonymous && name == "":
-			lines = append(lines, listFields(path, field.Type, append(parents, typ))...)
+			fields = append(fields, listFields(path, field.Type, append(parents, typ))...)
 		case field.IsExported() && name != "-":
-			lines = append(lines, listFields(path+"."+cmp.Or(name, field.Name), field.Type, append(parents, typ))...)
+			fields = append(fields, listFields(path+"."+cmp.Or(name, field.Name), field.Type, append(parents, typ))...)
 		}
 	}
-	return lines
+	return fields
 }

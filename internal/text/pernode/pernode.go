@@ -65,3 +65,18 @@ func omitNodeArgs(m msg.Msg) msg.Args {
 	}
 	return args
 }
+
+// aboutOneNode are messages whose subject is the node, so that a list cannot take its place.
+var aboutOneNode = []string{"guard.gone.holds", "guard.gone.lost", "guard.gone.told"}
+
+// MergeSentences is Merge, with the nodes put before a sentence that can speak of only one.
+func MergeSentences(messages []msg.Msg) (merged []msg.Msg, into []int) {
+	merged, into = Merge(messages)
+	for i, m := range merged {
+		if nodes := ListValues(m.Args["node"]); len(nodes) > 1 && slices.Contains(aboutOneNode, m.ID) {
+			m.Args["node"] = msg.M("ui.plan.the-node")
+			merged[i] = msg.M("ui.plan.for-nodes", "nodes", nodes, "text", m)
+		}
+	}
+	return merged, into
+}

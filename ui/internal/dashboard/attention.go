@@ -73,12 +73,12 @@ func (v View) ListAttention(w int) []string {
 
 // FindNewestSnapshot returns the time of the newest usable snapshot that was seen, or zero. A data directory is none.
 func FindNewestSnapshot(f etcdops.Facts) time.Time {
-	taken, _ := locateNewestSnapshot(f)
+	taken, _ := locateNewestSnapshot(f.Snapshots())
 	return taken
 }
 
-func locateNewestSnapshot(f etcdops.Facts) (taken time.Time, local bool) {
-	for _, s := range f.Snapshots() {
+func locateNewestSnapshot(snapshots []etcdops.Snapshot) (taken time.Time, local bool) {
+	for _, s := range snapshots {
 		if s.Usable() && s.Trusted() && (s.Kind == "" || s.Kind == history.Snapshot) && s.Time().After(taken) {
 			taken, local = s.Time(), s.Node == etcdops.LocalNode
 		}
@@ -88,7 +88,7 @@ func locateNewestSnapshot(f etcdops.Facts) (taken time.Time, local bool) {
 
 // describeNewestSnapshot says where the snapshot is, because backups elsewhere are not seen.
 func (v View) describeNewestSnapshot() (m msg.Msg, recent bool) {
-	newest, local := locateNewestSnapshot(v.Facts)
+	newest, local := locateNewestSnapshot(v.Verdict.PotentialLoss.ListSnapshots(v.Facts))
 	age := v.Now.Sub(newest)
 	switch {
 	case newest.IsZero():

@@ -21,7 +21,7 @@ func TestLocalSnapshotIsNotCountedAsOneOnTheNodes(t *testing.T) {
 	}
 	for age, wantLocal := range map[time.Duration]bool{time.Minute: true, 2 * time.Hour: false} {
 		f := etcdops.Facts{Copies: etcdops.CopiesFacts{List: []etcdops.Copy{save("master-1", time.Hour), save(etcdops.LocalNode, age)}}}
-		if taken, local := locateNewestSnapshot(f); local != wantLocal || !taken.Equal(now.Add(-min(age, time.Hour))) {
+		if taken, local := locateNewestSnapshot(f.Snapshots()); local != wantLocal || !taken.Equal(now.Add(-min(age, time.Hour))) {
 			t.Errorf("with a local snapshot %v old, the newest is of %v, local: %t", age, taken, local)
 		}
 	}
@@ -34,8 +34,8 @@ func TestAttentionShowsThePotentialLoss(t *testing.T) {
 		DisksLost:     etcdops.LossEstimate{Source: etcdops.LossSourceArchive, Seconds: new(int64(600))},
 		Warnings:      []msg.Msg{msg.M("archive.stopped", "time", "03:00", "dir", "/backup")},
 	}
-	got := strings.Join(v.ListAttention(120), "\n")
-	for _, want := range []string{"databases fail: unknown; if all disks fail: 10m (WAL archive)", "novatui snapshot save --follow /backup"} {
+	got := strings.Join(v.ListAttention(200), "\n")
+	for _, want := range []string{"corrupt: unknown", "disks are lost: 10m (WAL archive)", "novatui snapshot save --follow /backup"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("no %q in\n%s", want, got)
 		}

@@ -2,6 +2,7 @@
 package drillsview
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	"github.com/novatui/novatui/drills"
 	"github.com/novatui/novatui/internal/view/feature"
 	"github.com/novatui/novatui/ui/internal/launch"
+	"github.com/novatui/novatui/ui/internal/rowquery"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
@@ -31,18 +33,41 @@ type screen struct {
 	s      *screens.Session
 	source feature.Launcher
 	listed
-	at int
+	*rowquery.Query[drills.Scenario]
+	// scenarios are those that the query selects, by level.
+	scenarios []drills.Scenario
+	at        int
 }
 
 type listed struct {
-	scenarios []drills.Scenario
-	results   []drills.Result
-	err       error
+	all     []drills.Scenario
+	results []drills.Result
+	err     error
 }
 
 // New returns the Drills screen. The session's backend must be a feature.Launcher.
 func New(s *screens.Session) screens.Screen {
-	return &screen{s: s, source: feature.Resolve(s.Back).Launcher}
+	p := &screen{s: s, source: feature.Resolve(s.Back).Launcher}
+	p.Query = rowquery.New(func(d drills.Scenario) string { return d.Name + " " + d.In(s.P.Lang()).Title },
+		rowquery.By("ui.drills.col.name", func(d drills.Scenario) string { return d.Name }),
+		rowquery.By("ui.drills.col.score", func(d drills.Scenario) int { return drills.FindBest(p.results)[d.Name].Points }))
+	return p
+}
+
+func (p *screen) applyQuery() {
+	p.scenarios = p.SelectRows(p.all)
+	slices.SortStableFunc(p.scenarios, func(a, b drills.Scenario) int { return cmp.Compare(a.Level, b.Level) })
+	p.move(0)
+}
+
+func (p *screen) Type(k tea.KeyPressMsg) tea.Cmd {
+	defer p.applyQuery()
+	return p.Query.Type(k)
+}
+
+func (p *screen) Paste(s string) {
+	p.Query.Paste(s)
+	p.applyQuery()
 }
 
 func (*screen) Step() screens.Step { return screens.StepChoose }
@@ -60,11 +85,11 @@ func (p *screen) Init() tea.Cmd {
 func (p *screen) Update(m tea.Msg) tea.Cmd {
 	switch m := m.(type) {
 	case listed:
-		if next, found := drills.Next(m.scenarios, m.results); found && len(p.scenarios) == 0 {
-			p.at = slices.IndexFunc(m.scenarios, func(s drills.Scenario) bool { return s.Name == next.Name })
+		if next, found := drills.Next(m.all, m.results); found && len(p.all) == 0 {
+			p.at = slices.IndexFunc(m.all, func(s drills.Scenario) bool { return s.Name == next.Name })
 		}
 		p.listed = m
-		p.move(0)
+		p.applyQuery()
 	case launch.Ended:
 		return p.Init()
 	case zone.Target:
@@ -78,16 +103,18 @@ func (p *screen) Update(m tea.Msg) tea.Cmd {
 }
 
 func (p *screen) Keys() keys.Map {
-	return keys.Map{
+	return append(keys.Map{
 		{Action: keys.Enter, Help: "ui.drills.key.start", Foot: true}, {Action: keys.Hint, Help: "ui.drills.key.guided", Foot: true},
 		{Action: keys.Copy, Help: "ui.snapshots.key.copy"}, {Action: keys.Back, Help: "ui.key.back", Foot: true},
 		{Action: keys.Up, Quiet: true}, {Action: keys.Down, Quiet: true}, {Action: keys.Left, Quiet: true}, {Action: keys.Right, Quiet: true},
 		{Action: keys.NextPane, Quiet: true}, {Action: keys.PrevPane, Quiet: true},
-	}
+	}, rowquery.Bindings...)
 }
 
 func (p *screen) Press(press keys.Press) tea.Cmd {
-	if press.Action == keys.Back {
+	if p.HandleAction(press.Action) {
+		p.applyQuery()
+	} else if press.Action == keys.Back {
 		p.s.Pop()
 	}
 	if len(p.scenarios) == 0 {
@@ -140,6 +167,14 @@ func (p *screen) Lines(w, h int) []string {
 	if p.err != nil {
 		return text.WrapMax(p.s.P.T("ui.error.plain", "error", p.err.Error()), w, h)
 	}
+	if p.IsActive() {
+		count := p.s.P.T("ui.drills.shown", "shown", len(p.scenarios), "of", len(p.all))
+		return append([]string{text.Cut(count+p.FormatQuery(p.s.Kit), w)}, p.renderLevels(w, h-1)...)
+	}
+	return p.renderLevels(w, h)
+}
+
+func (p *screen) renderLevels(w, h int) []string {
 	if len(p.scenarios) == 0 {
 		return nil
 	}

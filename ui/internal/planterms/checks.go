@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/text/pernode"
 	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
@@ -41,7 +42,7 @@ func (v View) RenderFindings(w int) (blocks, warnings []string) {
 		}
 	}
 	render := func(mark theme.Mark, token theme.Token, messages []msg.Msg) []string {
-		merged, _ := MergeAcrossNodes(messages)
+		merged, _ := pernode.MergeSentences(messages)
 		return v.RenderNotes(mark, token, merged, w)
 	}
 	blocks = render(theme.Fail, theme.Bad, append(hard, soft...))
@@ -87,7 +88,7 @@ func LabelOverrides(blocks []engine.Finding) []msg.Msg {
 	for _, f := range blocks {
 		reasons = append(reasons, f.Reason)
 	}
-	merged, into := MergeAcrossNodes(reasons)
+	merged, into := pernode.MergeSentences(reasons)
 	for i, f := range blocks {
 		id := "ui.confirm.override"
 		switch {

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/text/pernode"
 )
 
 func TestMergeKeepsWhatDiffers(t *testing.T) {
@@ -12,7 +13,7 @@ func TestMergeKeepsWhatDiffers(t *testing.T) {
 		return msg.M("lost.absent", "node", node, "aside", "/old", "n", n, "objects", []string{"pods/x"})
 	}
 	messages := []msg.Msg{absent("a", 2), absent("b", 3), absent("c", 2)}
-	merged, into := MergeAcrossNodes(messages)
+	merged, into := pernode.MergeSentences(messages)
 	if !slices.Equal(into, []int{0, 1, 0}) || merged[0].Args["node"] != "a, c" || merged[0].Args["aside"] != "/old" {
 		t.Errorf("merged %v into %v", merged, into)
 	}

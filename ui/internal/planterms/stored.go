@@ -107,6 +107,6 @@ func ListLossSentences(s dataloss.Statement) []msg.Msg {
 			sentences[i] = msg.M("ui.plan.uncompared", "node", m.Args["node"])
 		}
 	}
-	merged, _ := MergeAcrossNodes(sentences)
+	merged, _ := pernode.MergeSentences(sentences)
 	return merged
 }

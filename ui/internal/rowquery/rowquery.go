@@ -88,6 +88,9 @@ func (q *Query[T]) Type(k tea.KeyPressMsg) tea.Cmd {
 // Paste inserts text into the filter.
 func (q *Query[T]) Paste(s string) { q.filter.Insert(s) }
 
+// HasFilter reports whether Back would clear a filter.
+func (q *Query[T]) HasFilter() bool { return !q.filter.Blank() }
+
 // IsActive reports whether rows may be hidden or moved.
 func (q *Query[T]) IsActive() bool { return q.typing || !q.filter.Blank() || q.order > 0 || q.reversed }
 

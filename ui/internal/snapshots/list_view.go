@@ -45,7 +45,9 @@ func (p *screen) renderList(w, h int) []string {
 	t := p.s.T
 	panel := widget.Panel{Title: p.s.P.T("ui.tab.snapshots") + p.query.FormatQuery(p.s.Kit), Focused: p.focus == listPane}
 	if p.listedAt.IsZero() {
-		panel.Lines = []string{t.Status(theme.Unknown, theme.Dim, p.s.P.T("ui.snapshots.not-listed"))}
+		if p.job == nil {
+			panel.Lines = []string{t.Status(theme.Unknown, theme.Dim, p.s.P.T("ui.snapshots.not-listed"))}
+		}
 		return panel.Render(t, w, h)
 	}
 	rows := []listRow{{}, p.formatLiveRow()}

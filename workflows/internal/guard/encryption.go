@@ -51,7 +51,7 @@ func findMissingName(servers []etcdops.NodeFacts, sealed []history.Sealed) (resu
 		for _, k := range sealed {
 			args := []any{"key", k.Key, "n", k.Objects, "node", n.Node, "path", n.KeyFile}
 			switch {
-			case slices.Contains(n.KeyNames, k.Key):
+			case encryption.MayHaveKey(n.KeyNames, k.Key):
 			case len(n.KeyNames) > 0:
 				return BlockOverridable(msg.M("guard.encryption-keys.missing", args...)).WithFact("%s: %v", n.KeyFile, n.KeyNames), true
 			case n.KeyFile == "" && len(n.APIEtcd) > 0: // its other arguments were read

@@ -28,7 +28,7 @@ func NewDistroFacts(platform etcdops.Platform) (etcdops.Facts, etcdops.Verdict) 
 		n.Env.Values["ETCD_DATA_DIR"] = n.Data.Path
 		switch {
 		case l.Family == distro.FamilyRancher:
-			n.Distro.TokenHash = TokenHash
+			n.Distro.TokenHash, n.Distro.TokenCA = TokenHash, fmt.Sprintf("%064x", 0xca)
 			if i > 0 {
 				n.Distro.ConfiguredTokenHash = TokenHash
 				n.Distro.Settings = []distro.Setting{

@@ -38,7 +38,7 @@ func (p Planner) ListGuards() []guard.Rule {
 	name := p.in.Request.Procedure
 	if name == etcdops.ProcedureRestart {
 		all := p.newServers(p.in.Request.Nodes)
-		return []guard.Rule{requireKnownConfig(all), requireNoResetOption(all), requireOwnData(all), p.requireQuorumDuringRestart()}
+		return []guard.Rule{requireKnownConfig(all), p.requireMemberAddress(all), requireNoResetOption(all), requireOwnData(all), p.requireQuorumDuringRestart()}
 	}
 	joiners, seed := p.listJoiners(), p.newServer(p.ChooseSeed())
 	if !seed.Reachable { // The checks of every platform block then, and say why.
@@ -48,7 +48,8 @@ func (p Planner) ListGuards() []guard.Rule {
 	if p.in.Replaces() {
 		changed = append([]server{seed}, joiners...)
 	}
-	rules := []guard.Rule{requireKnownConfig(append([]server{seed}, joiners...)), requireRenamable(changed), p.requireJoinable(joiners, seed)}
+	all := append([]server{seed}, joiners...)
+	rules := []guard.Rule{requireKnownConfig(all), p.requireMemberAddress(all), requireRenamable(changed), p.requireJoinable(joiners, seed)}
 	if p.layout.Hosting == distro.HostingPod {
 		rules = append(rules, warnOfKillall(p.layout))
 	}
@@ -81,6 +82,38 @@ func requireKnownConfig(all []server) guard.Rule {
 			}
 		}
 		return guard.Pass(msg.M("guard.distro-config.pass"))
+	})
+}
+
+// requireMemberAddress blocks where the steps would use another address than etcd does, which would show only once a
+// server is stopped. An inferred address may differ from the member's only if the node no longer has that one.
+func (p Planner) requireMemberAddress(all []server) guard.Rule {
+	return newRule("member-address", "", func() guard.Result {
+		result := guard.Pass(msg.M("guard.member-address.pass"))
+		for _, s := range all {
+			address, observed := s.Distro.NodeIP, s.listObservedAddresses()
+			// A server that only admits another is not restarted, so a changed config does not move it.
+			staysUp := !p.in.Replaces() && !slices.Contains(p.in.Request.Nodes, s.Node)
+			if !s.Reachable || address == "" || p.layout.ConfiguredIP(s.Distro) != "" && !staysUp {
+				continue
+			}
+			if several := s.listInterfaceAddresses(); len(several) > 1 && !staysUp {
+				return guard.Block(msg.M("guard.member-address.several", "node", s.Node, "addresses", several, "config", s.Distro.ConfigFile))
+			}
+			for _, own := range observed {
+				if own == address { // The member list outranks a start with a wrong address.
+					break
+				}
+				if s.HasAddress(own) {
+					return guard.Block(msg.M("guard.member-address.block", "node", s.Node, "address", address, "member", own,
+						"option", p.layout.AddressOption, "config", s.Distro.ConfigFile))
+				}
+			}
+			if !slices.Contains(observed, address) {
+				result = guard.Warn(msg.M("guard.member-address.unknown", "node", s.Node, "address", address, "option", p.layout.AddressOption))
+			}
+		}
+		return result
 	})
 }
 

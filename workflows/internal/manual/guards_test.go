@@ -48,6 +48,12 @@ func (c *cluster) set(number int, s distro.Setting) {
 	c.node(number).Distro.Settings = append(c.node(number).Distro.Settings, s)
 }
 
+// addAddress gives a node a second address, and makes it the one that novatui expects etcd to take.
+func (c *cluster) addAddress(number int) {
+	n := c.node(number)
+	n.Distro.NodeIP, n.Host.Addresses = "192.0.2.9", []etcdops.AddressFacts{{IP: "192.0.2.9"}, {IP: n.Address}}
+}
+
 func (c *cluster) planner() Planner {
 	return NewPlanner(planning.NewInput(c.Stored, c.request), runbook.Access{})
 }
@@ -150,6 +156,45 @@ var table = []guardtest.Row[cluster]{
 		blocks("agent", "distro-config.no-etcd", func(c *cluster) { c.node(2).Distro.Agent = true }),
 		blocks("no binary", "distro-config.unknown", func(c *cluster) { c.node(2).Distro.Program = "k3s" }),
 		blocks("bad YAML", "distro-config.unreadable", func(c *cluster) { c.node(2).Distro.Unreadable = []string{"config.yaml"} })),
+	newRow("member-address", k3s, rejoin,
+		blocks("the joiner's", "member-address.block", func(c *cluster) { c.addAddress(2) }),
+		lets("configured", "member-address.pass", func(c *cluster) {
+			c.addAddress(2)
+			c.set(2, distro.Setting{Name: "node-ip", Value: "192.0.2.9"})
+		}),
+		blocks("configured on a seed that was not restarted", "member-address.block", func(c *cluster) {
+			for _, number := range []int{1, 3} {
+				c.addAddress(number)
+				c.set(number, distro.Setting{Name: "node-ip", Value: "192.0.2.9"})
+			}
+		}),
+		lets("last started with a virtual IP", "member-address.pass", func(c *cluster) {
+			n := c.node(2)
+			n.Host.Addresses = []etcdops.AddressFacts{{IP: n.Address}, {IP: "10.0.0.100"}}
+			n.Env.Values["ETCD_INITIAL_ADVERTISE_PEER_URLS"] = "https://10.0.0.100:2380"
+		}),
+		lets("dual stack, with IPv6 in another spelling", "member-address.pass", func(c *cluster) {
+			for i, last := range []string{"1", "2", "3"} {
+				n := c.node(i + 1)
+				n.Distro.NodeIP, n.Host.Addresses = "fd00::"+last, []etcdops.AddressFacts{{IP: "fd00::" + last}, {IP: n.Address}}
+				c.set(i+1, distro.Setting{Name: "node-ip", Value: "FD00:0::" + last + "," + n.Address})
+				c.Facts.Members[i].PeerURLs = []string{"https://[FD00:0::" + last + "]:2380"}
+				n.Endpoint.OwnMembers, n.Env.Exists = c.Facts.Members, false
+			}
+		}),
+		blocks("a virtual IP on flannel's interface", "member-address.several", func(c *cluster) {
+			c.node(2).Host.Addresses = []etcdops.AddressFacts{{IP: "10.0.0.2", Device: "eth1"}, {IP: "10.0.0.100", Device: "eth1"}}
+			c.set(2, distro.Setting{Name: "flannel-iface", Value: "eth1"})
+		}),
+		lets("dual stack on flannel's interface", "member-address.pass", func(c *cluster) {
+			c.node(2).Host.Addresses = []etcdops.AddressFacts{{IP: "10.0.0.2", Device: "eth1"}, {IP: "fd00::2", Device: "eth1"}, {IP: "192.0.2.9", Device: "eth0"}}
+			c.set(2, distro.Setting{Name: "flannel-iface", Value: "eth1"})
+		}),
+		warns("moved", "member-address.unknown", func(c *cluster) { c.node(2).Distro.NodeIP = "192.0.2.9" })),
+	newRow("member-address", rke2, restore,
+		blocks("no member list", "member-address.block", func(c *cluster) { c.addAddress(3); c.Facts.Members = nil }),
+		warns("nothing to compare", "member-address.unknown", func(c *cluster) { c.Facts.Members, c.node(3).Env.Exists = nil, false })),
+	newRow("member-address", k0sPlatform, restart, blocks("another first interface", "member-address.block", func(c *cluster) { c.addAddress(2) })),
 	newRow("reset-options", k3s, restart,
 		blocks("set", "reset-options.block", func(c *cluster) { c.set(2, distro.Setting{Name: "cluster-reset", Value: "true"}) }),
 		lets("false", "reset-options.pass", func(c *cluster) { c.set(2, distro.Setting{Name: "cluster-reset", Value: "false"}) })),

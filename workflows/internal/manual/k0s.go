@@ -37,6 +37,13 @@ func (k0s) backUp(s server) chain {
 	return chain{copyIfExists(s.Distro.Path("manifests"), s.suffix), renameIfExists(certs, certs+s.suffix)}
 }
 
+func (k k0s) clearCredentials(s server, newCluster bool) chain {
+	if !newCluster {
+		return nil
+	}
+	return k.backUp(s)
+}
+
 func (k0s) removeMember(helper, s server) string {
 	return run(formatK0s(helper, "etcd", "leave", "--peer-address="+parseHost(s.member.PeerURLs...))...)
 }

@@ -21,9 +21,11 @@ import (
 type vendor interface {
 	// waitHealthy waits until the server's member is a healthy voter.
 	waitHealthy(s server) chain
-	// listReplaced returns the directories beside etcd's that a new cluster overwrites, and backUp keeps them.
+	// listReplaced returns the directories beside etcd's that a new cluster overwrites, and backUp keeps the seed's.
 	listReplaced(s server) []string
 	backUp(s server) chain
+	// clearCredentials renames what would keep a server from taking the keys and CAs of the cluster that it joins.
+	clearCredentials(s server, newCluster bool) chain
 	// removeMember removes the member of s, on helper.
 	removeMember(helper, s server) string
 	// reset creates a cluster of one member from a snapshot or, without one, from the server's data.

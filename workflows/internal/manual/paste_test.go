@@ -43,6 +43,8 @@ systemctl() {
 		if [ ! -d "$db/etcd/member/wal" ]; then
 			grep -qrs '^server:' "$home/config.yaml" "$home/config.yaml.d" || : >"$ROOT/second-cluster"
 			[ -e "$ROOT/resets" ] && [ -e "$ROOT/master-2/active" ] || return 1
+			if [ -e "$home/server/tls/ca" ] || [ -e "$home/server/cred/passwd" ]; then echo 'newer than datastore'; return 1; fi
+			grep -qsFf "$ROOT/master-2/server/token" "$home/server/token" "$home/config.yaml" || { echo 'token CA hash does not match'; return 1; }
 			mkdir -p "$db/etcd/member/wal" && echo joined >"$db/etcd/member/db"
 		fi
 		rm -f "$db/reset-flag"; : >"$home/active" ;;
@@ -82,7 +84,16 @@ func newSite(t *testing.T, procedure etcdops.Procedure) *site {
 		for file, text := range map[string]string{"active": "", "server/db/etcd/member/wal/0": "", "server/db/etcd/member/db": "old", "server/tls/ca": "old"} {
 			s.write(n.Node+"/"+file, text)
 		}
+		s.write(n.Node+"/server/token", formatToken(n.Distro.TokenCA))
+		for _, file := range []string{"/server/cred/passwd", "/server/tls/oidc/ca.crt", "/server/tls/client-kube-apiserver.crt"} {
+			s.write(n.Node+file, "old")
+			c.set(i+1, distro.Setting{Name: "kube-apiserver-arg", Value: "some-file=" + home + file, Origin: distro.OriginConfig})
+		}
 	}
+	third := &c.node(3).Distro
+	third.ConfiguredTokenCA = third.TokenCA
+	c.set(3, distro.Setting{Name: "token", Secret: true, Origin: distro.OriginConfig, File: third.ConfigFile})
+	s.write("master-3/config.yaml", "token: "+formatToken(third.TokenCA))
 	s.write("master-2/server/db/reset-flag", "")
 	s.write("env", "K3S_AGENT_TOKEN='agent secret'\n")
 	c.node(2).Distro.EnvFiles = []string{filepath.Join(s.root, "env")}
@@ -99,9 +110,11 @@ func newSite(t *testing.T, procedure etcdops.Procedure) *site {
 		source.Path, source.Packing, source.ContentSHA256 = filepath.Join(s.root, "on-demand.zip"), history.Zip, fmt.Sprintf("%x", sha256.Sum256([]byte("restored")))
 	}
 	s.book = c.planner().Write()
-	s.book.Steps = slices.DeleteFunc(s.book.Steps, func(step runbook.Step) bool { return step.Node == "" })
+	s.book.Steps = slices.DeleteFunc(s.book.Steps, func(step runbook.Step) bool { return step.ID == "verify" })
 	return s
 }
+
+func formatToken(caHash string) string { return "K10" + caHash + "::server:hidden" }
 
 func (s *site) write(name, text string) {
 	s.t.Helper()
@@ -164,11 +177,35 @@ func TestRestoreTwiceAndRollBack(t *testing.T) {
 	if resets := s.read("resets"); !strings.HasPrefix(resets, want) || strings.Contains(resets, "\n") {
 		t.Errorf("the resets were:\n%s", resets)
 	}
+	if s.read("master-3/server/tls/oidc/ca.crt") != "old" {
+		t.Error("a file that the config names, and that no join brings back, is gone")
+	}
+	if s.read("master-3/server/tls/client-kube-apiserver.crt") != "" {
+		t.Error("a client certificate is back, so that K3s would not write its kubeconfig")
+	}
 	s.write("master-2/server/tls/ca", "new")
 	s.follow(s.book.Rollback)
 	s.expect("old", "old", "old")
-	if got := s.read("master-2/server/tls/ca"); got != "old" {
-		t.Errorf("the CA is %q", got)
+	for _, file := range []string{"master-2/server/tls/ca", "master-3/server/tls/ca", "master-3/server/cred/passwd"} {
+		if got := s.read(file); got != "old" {
+			t.Errorf("%s is %q", file, got)
+		}
+	}
+}
+
+func TestRestoreBringsBackAnotherCA(t *testing.T) {
+	s := newSite(t, restore)
+	readTokens := func() string { return s.read("master-1/server/token") + s.read("master-3/config.yaml") }
+	before, hash := readTokens(), strings.Repeat("b", 64)
+	s.write("master-2/server/token", formatToken(hash))
+	s.follow(s.book.Steps)
+	s.follow(s.book.Steps)
+	s.expect("joined", "restored", "joined")
+	if sent := s.read("master-3/ca-hash.novatui-" + tag); sent != "K10"+hash {
+		t.Errorf("%q was sent", sent)
+	}
+	if s.follow(s.book.Rollback); readTokens() != before {
+		t.Errorf("the rollback leaves %s", readTokens())
 	}
 }
 
@@ -209,7 +246,7 @@ func TestAnyOrderOnAnyNode(t *testing.T) {
 		s := newSite(t, procedure)
 		for range 50 {
 			step, node := s.book.Steps[random.IntN(len(s.book.Steps))], fmt.Sprintf("master-%d", 1+random.IntN(3))
-			if random.IntN(4) > 0 {
+			if random.IntN(4) > 0 || step.Node == "" {
 				node = step.Node
 			}
 			if out, ok := s.paste(step, node); node != step.Node && (ok || !strings.HasPrefix(out, "wrong node\n")) {

@@ -108,11 +108,11 @@ func (p Planner) writeRejoin() runbook.Runbook {
 // serves the new cluster.
 func (p Planner) writeReplacement() runbook.Runbook {
 	seed, others := p.newServer(p.ChooseSeed()), p.listJoiners()
-	book := runbook.Runbook{Goal: p.describeGoal(seed), FollowUp: p.followUpSteps(seed), Rollback: p.rollbackSteps(append([]server{seed}, others...))}
+	book := runbook.Runbook{Goal: p.describeGoal(seed), FollowUp: p.followUpSteps(seed), Rollback: p.rollbackSteps(seed, others)}
 	backUp, staged := p.copyStep(seed), ""
 	if source, ok := p.findSnapshot(); ok {
 		book.Steps, staged = p.stageSteps(seed, source)
-		backUp = p.renameStep(seed, chain{require(test("-s", staged), notStaged)})
+		backUp = p.renameStep(seed, append(chain{require(test("-s", staged), notStaged)}, p.vendor.backUp(seed)...))
 	}
 	// The seed is stopped last, so that no other member takes writes after it.
 	for _, s := range append(slices.Clone(others), seed) {

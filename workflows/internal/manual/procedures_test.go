@@ -119,3 +119,38 @@ func TestSnapshotIsSentToTheSeed(t *testing.T) {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
+
+func TestEveryServerThatJoinsGivesUpItsCredentials(t *testing.T) {
+	if got := findCommands(t, newCluster(rke2, rejoin), "rename/master-2"); !strings.Contains(got, "server/cred") {
+		t.Errorf("a server that missed a restore keeps them:\n%s", got)
+	}
+	c := newCluster(k3s, restore)
+	c.node(3).Distro.EtcdDisabled = true
+	if got := c.planner().Write().FollowUp[0]; got.Node != "master-3" || !strings.Contains(got.Commands[0], "server/cred") {
+		t.Errorf("a server without etcd keeps them:\n%s", got.Commands)
+	}
+	if back := c.planner().Write().Rollback; back[len(back)-1].Node != "master-3" {
+		t.Error("the rollback leaves a server without etcd on the snapshot's keys")
+	}
+}
+
+func TestJoinersUseTheAddressThatTheSeedBinds(t *testing.T) {
+	for bind, want := range map[string]string{"10.1.0.2": "10.1.0.2", "fd00::2": "[fd00::2]", "0.0.0.0": "10.0.0.2", "::": "10.0.0.2"} {
+		c := newCluster(k3s, restore)
+		c.set(2, distro.Setting{Name: "bind-address", Value: bind, Origin: distro.OriginConfig})
+		if got := findCommands(t, c, "point/master-1"); !strings.Contains(got, "https://"+want+":6443") {
+			t.Errorf("bind-address %s:\n%s", bind, got)
+		}
+	}
+}
+
+func TestRejoinUpdatesOnlyATokenOfAnotherCA(t *testing.T) {
+	c := newCluster(k3s, rejoin)
+	c.set(2, distro.Setting{Name: "token", Secret: true, Origin: distro.OriginFlag, File: "/k3s.service"})
+	for hash, want := range map[string]bool{"": false, c.node(1).Distro.TokenCA: false, strings.Repeat("b", 64): true} {
+		c.node(2).Distro.ConfiguredTokenCA = hash
+		if got := findCommands(t, c, "pin/master-2"); strings.Contains(got, "daemon-reload") != want {
+			t.Errorf("with the hash %q:\n%s", hash, got)
+		}
+	}
+}

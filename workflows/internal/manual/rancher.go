@@ -31,7 +31,7 @@ func (rancher) waitHealthy(s server) chain {
 	return chain{waitUntil(command(curl+" -f -m 5 -o /dev/null", cmp.Or(listen, "http://127.0.0.1:2381")+"/health?exclude=NOSPACE"))}
 }
 
-// listReplaced returns the directories that a reset or a join overwrites from the datastore (pkg/cluster/bootstrap.go).
+// listReplaced returns the directories that a server fills from the datastore (pkg/cluster/bootstrap.go).
 func (rancher) listReplaced(s server) []string {
 	return []string{s.Distro.Path(s.layout.CertDir), s.Distro.Path("server/cred")}
 }
@@ -42,6 +42,36 @@ func (r rancher) backUp(s server) chain {
 		c = append(c, copyIfExists(dir, s.suffix))
 	}
 	return append(c, renameResetFlag(s))
+}
+
+func (r rancher) clearCredentials(s server, _ bool) chain {
+	return append(r.renameCredentials(s), renameResetFlag(s))
+}
+
+// vendorFile matches what a server gets from the datastore (pkg/daemons/config/types.go: ControlRuntimeBootstrap), and
+// the client certificates whose kubeconfig it writes only when it issues them (pkg/daemons/control/deps/deps.go).
+var vendorFile = regexp.MustCompile(`^(etcd|(etcd/)?(server|client|peer|request-header)-ca\.(crt|key)|service\.key|passwd|ipsec\.psk|` +
+	`encryption-state\.json|client-(admin|supervisor|controller|scheduler|kube-apiserver|\w+-cloud-controller)\.(crt|key))$`)
+
+// renameCredentials makes a server fetch the cluster's keys and CAs. Only a reset overwrites newer ones: any other start
+// exits on seeing them (pkg/cluster/bootstrap.go: ReconcileBootstrapData).
+func (r rancher) renameCredentials(s server) chain {
+	dirs := r.listReplaced(s)
+	c := chain{command("for d in", dirs...) + "; do\n" +
+		`  [ ! -e "$d" ] || [ -e "$d` + s.suffix + `" ] ||` + "\n" +
+		`    mv -T "$d" "$d` + s.suffix + `" || exit 1; done`}
+	managesKeys := s.layout.Hosting == distro.HostingPod || s.Distro.IsEnabled("secrets-encryption")
+	for _, option := range s.Distro.Settings { // Nothing else would bring back the administrator's own files.
+		file := path.Clean(option.Value[strings.IndexByte(option.Value, '=')+1:])
+		for _, dir := range dirs {
+			name, inside := strings.CutPrefix(file, dir+"/")
+			if inside && !vendorFile.MatchString(name) && (!managesKeys || file != s.Distro.Path(s.layout.EncryptionConfig)) {
+				old := path.Join(dir+s.suffix, name)
+				c = append(c, command("mkdir -p -m 700", dir, path.Dir(file)), either(test("! -e", old), command("cp -aT", old, file)))
+			}
+		}
+	}
+	return c
 }
 
 // renameResetFlag clears the flag of an earlier or interrupted reset, which blocks one without a snapshot
@@ -108,7 +138,11 @@ func formatJoinURL(s server) string {
 	if s.layout.Hosting == distro.HostingEmbedded { // K3s serves both on one port by default.
 		port = cmp.Or(s.Distro.Value("supervisor-port"), s.Distro.Value("https-listen-port"), port)
 	}
-	return "https://" + net.JoinHostPort(s.Distro.NodeIP, port)
+	host := s.Distro.NodeIP
+	if bound := net.ParseIP(s.Distro.Value("bind-address")); bound.IsGlobalUnicast() { // It then listens at no other.
+		host = bound.String()
+	}
+	return "https://" + net.JoinHostPort(host, port)
 }
 
 func locateDropIn(s server) string { return path.Join(s.Distro.ConfigFile+".d", dropInName) }

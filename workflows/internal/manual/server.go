@@ -3,6 +3,7 @@ package manual
 import (
 	"cmp"
 	"net"
+	"net/netip"
 	"net/url"
 	"path"
 	"regexp"
@@ -49,6 +50,32 @@ func (s server) resetMarker() string { return "reset-done" + s.suffix }
 
 // peerAddress returns the host and port at which the node's etcd would listen for peers if started now.
 func (s server) peerAddress() string { return formatPeer(s.Distro.NodeIP) }
+
+// listObservedAddresses returns the server's address in the member list, and the one that etcd was last started with.
+func (s server) listObservedAddresses() []string {
+	hosts := []string{parseHost(s.member.PeerURLs...)}
+	if s.Env.Exists { // Without etcd's generated config, Env may only repeat NodeIP.
+		hosts = append(hosts, parseHost(s.Env.PeerURLs()...))
+	}
+	for i, host := range hosts { // K3s passes node-ip on as it is spelled.
+		if ip, err := netip.ParseAddr(host); err == nil {
+			hosts[i] = ip.String()
+		}
+	}
+	return slices.DeleteFunc(hosts, func(host string) bool { return host == "" })
+}
+
+// listInterfaceAddresses returns the IPv4 addresses of the interface that the config names. With several, K3s exits at
+// its start (k3s-io/k3s, pkg/util/net.go: GetIPFromInterface).
+func (s server) listInterfaceAddresses() (addresses []string) {
+	device := s.Distro.Value(s.layout.InterfaceOption)
+	for _, a := range s.Host.Addresses {
+		if ip, _ := netip.ParseAddr(a.IP); device != "" && a.Device == device && ip.Is4() && ip.IsGlobalUnicast() {
+			addresses = append(addresses, a.IP)
+		}
+	}
+	return addresses
+}
 
 func formatPeer(host string) string { return net.JoinHostPort(host, peerPort) }
 

@@ -80,7 +80,8 @@ func formatExtraction(s etcdops.Snapshot, file string) (string, bool) {
 	case s.Packing == history.Zip, s.Packing == history.Gzip: // gzip reads a zip of one file, and few nodes have unzip.
 		return command("gzip -dc <", file), true
 	case s.Packing == history.Tar && s.Member != "":
-		return command("tar -xzOf", file, "--", s.Member), true
+		// Member is a cleaned path, and tar matches the name as it is stored.
+		return either(command("tar -xzOf", file, "--", s.Member)+" 2>/dev/null", command("tar -xzOf", file, "--", "./"+s.Member)), true
 	case s.Packing == history.Tar:
 		return command("tar -xzOf", file), true
 	}

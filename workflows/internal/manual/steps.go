@@ -29,24 +29,21 @@ func (p Planner) stopStep(s server) runbook.Step {
 
 // renameStep renames a server's data. The backup appears last, and so marks the whole step as done.
 func (p Planner) renameStep(s server, before chain) runbook.Step {
-	c := slices.Concat(p.beginBackup(s, before), chain{command("mkdir -p", s.data()), command("mv -T", s.data(), s.backup())})
+	c := slices.Concat(beginBackup(s, before), chain{command("mkdir -p", s.data()), command("mv -T", s.data(), s.backup())})
 	return describeBackup(s, s.newStep("rename", msg.M("runbook.rename"), c...))
 }
 
 // copyStep copies the data of the server that is reset in place.
 func (p Planner) copyStep(s server) runbook.Step {
 	partial := "partial" + s.suffix
-	c := append(p.beginBackup(s, nil), command("cp -a", s.data()+"/.", partial), command("mv -T", partial, s.backup()))
+	c := append(beginBackup(s, p.vendor.backUp(s)), command("cp -a", s.data()+"/.", partial), command("mv -T", partial, s.backup()))
 	return describeBackup(s, s.newStep("copy", msg.M("runbook.copy"), c...))
 }
 
-func (p Planner) beginBackup(s server, before chain) chain {
+func beginBackup(s server, before chain) chain {
 	c := append(chain{s.enter(), skipIfExists(s.backup()), s.requireStopped()}, before...)
 	if !s.Data.Exists {
 		c = slices.Insert(c, 0, command("mkdir -p", path.Dir(s.etcdDir())))
-	}
-	if p.in.Replaces() {
-		c = append(c, p.vendor.backUp(s)...)
 	}
 	return c
 }
@@ -108,7 +105,12 @@ func (p Planner) joinSteps(s, seed server) []runbook.Step {
 	join := s.newStep("join", msg.M("runbook.join", "seed", seed.Node), c...)
 	join.Verify = msg.M("runbook.join.verify", "node", s.Node)
 	join.Effect = runbook.Effect{Kind: runbook.Joined, Node: s.Node, MemberID: s.member.ID}
-	return append(steps, p.renameStep(s, prepared), join)
+	rename := p.renameStep(s, append(prepared, p.vendor.clearCredentials(s, p.in.Replaces())...))
+	if p.isRancher() {
+		rename.Note = msg.M("runbook.credentials.note")
+	}
+	// The token comes first: revertJoin puts back the unit as prepareJoin found it.
+	return slices.Concat(p.pinSteps(s, seed), steps, []runbook.Step{rename, join})
 }
 
 // removeStep removes a member only while its ID is listed. The vendors' commands name the node, and run again later
@@ -159,13 +161,23 @@ func (p Planner) verifyStep(nodes []string) runbook.Step {
 }
 
 // rollbackSteps put the old data back on all servers. A server that had none stays stopped.
-func (p Planner) rollbackSteps(all []server) []runbook.Step {
+func (p Planner) rollbackSteps(seed server, joiners []server) []runbook.Step {
 	var stop, swap, start []runbook.Step
-	for _, s := range all {
+	for _, s := range append([]server{seed}, joiners...) {
 		stop = append(stop, s.newStep("rollback-stop", msg.M("runbook.stop", "unit", s.unit()), s.stop()...))
 		swap = append(swap, p.swapBackStep(s))
 		if s.HasLog() {
 			start = append(start, p.startOldStep(s))
+		}
+	}
+	for _, s := range joiners {
+		swap = append(swap, p.unpinSteps(s, seed)...)
+	}
+	for _, n := range p.in.Facts.Nodes {
+		if s := p.newServer(n.Node); p.takesRestoredKeys(s) {
+			c := append(chain{command("systemctl stop", s.unit()), swapBack(s, p.vendor.listReplaced(s))}, s.control(restartAndWait)...)
+			start = append(start, p.unpinSteps(s, seed)...)
+			start = append(start, s.newStep("rollback-keys", msg.M("runbook.rollback.keys", "unit", s.unit()), c...))
 		}
 	}
 	return slices.Concat(stop, swap, start)
@@ -179,7 +191,6 @@ func (p Planner) startOldStep(s server) runbook.Step {
 }
 
 func (p Planner) swapBackStep(s server) runbook.Step {
-	undone := ".undone" + s.suffix
 	wasChanged := test("-e", s.backup()) + " ||\n" + test("-e", s.Distro.Path(p.layout.CertDir)+s.suffix)
 	c := slices.Concat(chain{s.enter(), either(wasChanged, "exit 0"), s.requireStopped()}, requirePeersStopped(p.listPeers(s)))
 	markers := []string{s.resetMarker()}
@@ -189,11 +200,32 @@ func (p Planner) swapBackStep(s server) runbook.Step {
 	for _, marker := range markers {
 		c = append(c, renameIfExists(marker, marker+".undone"))
 	}
-	c = append(c, command("for d in", append(p.vendor.listReplaced(s), s.data())...)+"; do\n"+
-		`  [ -e "$d`+s.suffix+`" ] || continue`+"\n"+
-		`  [ ! -e "$d" ] || mv -T --backup=numbered "$d" \`+"\n"+`    "$d`+undone+`" || exit 1`+"\n"+
-		`  mv -T "$d`+s.suffix+`" "$d" || exit 1; done`)
+	c = append(c, swapBack(s, append(p.vendor.listReplaced(s), s.data())))
 	return s.newStep("rollback-data", msg.M("runbook.rollback.data"), c...)
+}
+
+// swapBack returns the command that puts back each directory that has a backup.
+func swapBack(s server, dirs []string) string {
+	return command("for d in", dirs...) + "; do\n" +
+		`  [ -e "$d` + s.suffix + `" ] || continue` + "\n" +
+		`  [ ! -e "$d" ] || mv -T --backup=numbered "$d" \` + "\n" + `    "$d.undone` + s.suffix + `" || exit 1` + "\n" +
+		`  mv -T "$d` + s.suffix + `" "$d" || exit 1; done`
+}
+
+// takesRestoredKeys reports whether s is a server without etcd whose keys and CAs the follow-up replaces.
+func (p Planner) takesRestoredKeys(s server) bool {
+	return s.Reachable && s.Distro.EtcdDisabled && p.in.Request.Procedure == etcdops.ProcedureRestore
+}
+
+// reconnectStep restarts a node that runs no member. A server among those has the cluster's keys and CAs too.
+func (p Planner) reconnectStep(s server) runbook.Step {
+	c, note := s.control(restartAndWait), msg.Msg{}
+	if p.takesRestoredKeys(s) {
+		c, note = slices.Concat(chain{command("systemctl stop", s.unit())}, rancher{}.renameCredentials(s), c), msg.M("runbook.credentials.note")
+	}
+	step := s.newStep("restart", msg.M("runbook.restart", "unit", s.unit()), c...)
+	step.Note = note
+	return step
 }
 
 // followUpSteps restart what still watches the old cluster. No vendor raises the revision in a restore.
@@ -201,7 +233,10 @@ func (p Planner) followUpSteps(seed server) []runbook.Step {
 	var steps []runbook.Step
 	for _, n := range p.in.Facts.Nodes {
 		if s := p.newServer(n.Node); n.Reachable && n.Distro.NeedsNoMember() {
-			steps = append(steps, s.newStep("restart", msg.M("runbook.restart", "unit", s.unit()), s.control(restartAndWait)...))
+			if p.takesRestoredKeys(s) {
+				steps = append(steps, p.pinSteps(s, seed)...)
+			}
+			steps = append(steps, p.reconnectStep(s))
 		}
 	}
 	nodes := seed.newStep("nodes", msg.M("runbook.nodes"), run(append(p.layout.Kubectl(seed.Distro), "get", "nodes")...))

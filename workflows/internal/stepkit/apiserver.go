@@ -67,7 +67,7 @@ func (sb API) changePods(id planning.StepKind, node string, change remote.Comman
 		return DoneIf(all(ctx, x))
 	}
 	s.Verify = func(ctx context.Context, x *engine.Exec) error {
-		return live.Poll(ctx, x, UnitLimit, live.PollInterval, title, func(ctx context.Context) (bool, error) { return all(ctx, x) })
+		return live.Poll(ctx, x, UnitLimit, live.PollInterval, msg.M("wait.kubelet", "node", node), func(ctx context.Context) (bool, error) { return all(ctx, x) })
 	}
 	return s
 }

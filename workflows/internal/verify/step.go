@@ -52,7 +52,7 @@ func (vr Verifier) FinalStep(repaired []string, p Options) []engine.Step {
 		Title: msg.M("step.prove.title"), Why: msg.M("step.prove.why"), IfItFails: msg.M("step.prove.fail"),
 		Do: func(ctx context.Context, x *engine.Exec) error {
 			e := progress{expected: expected, Options: p, began: time.Now()}
-			err := live.Poll(ctx, x, Timeout, live.PollInterval, msg.M("step.prove.title"), func(ctx context.Context) (bool, error) { return vr.poll(ctx, x, &e) })
+			err := live.Poll(ctx, x, Timeout, live.PollInterval, msg.M("wait.verified"), func(ctx context.Context) (bool, error) { return vr.poll(ctx, x, &e) })
 			missing := Missing(e.seen)
 			for _, m := range missing {
 				x.Note(m.Detail)

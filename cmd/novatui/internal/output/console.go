@@ -19,6 +19,7 @@ import (
 	"github.com/novatui/novatui/internal/text/wordwrap"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/ui/text"
+	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -30,6 +31,8 @@ type Console struct {
 	Origin engine.Origin
 	// Wide is -o wide: tables have all their columns and rows, uncut.
 	Wide bool
+	// Attended means that an operator reads and answers at a terminal.
+	Attended bool
 	// Columns is the width that tables must fit. With 0 it is that of Stdout, if that is a terminal.
 	Columns int
 }
@@ -48,7 +51,7 @@ func (c Console) PrintWrapped(text string) { c.Printf("%s", WrapSentence(text, "
 // AdvicePrinter returns the printer for texts that go through Wrap: it marks and completes their commands.
 func (c Console) AdvicePrinter() *msg.Printer {
 	flags := c.Origin.Flags()
-	return c.Printer.Marked().Completing(func(command string) string { return completeCommand(command, flags) })
+	return c.Printer.Marked().Completing(func(command string) string { return c.completeCommand(command, flags) })
 }
 
 // FormatLine returns a message as one unbroken line of a run's output, followed by its commands on their own lines.
@@ -148,28 +151,35 @@ func FormatCommands(commands []etcdops.FixCommand, pr *msg.Printer) string {
 
 var (
 	// needsCluster matches our commands that find their cluster by flags; the others find it by their run.
-	needsCluster = regexp.MustCompile(`^novatui (diagnose|plan [a-z]+|unlock|starvault (unseal|login)|snapshot (list|save))( |$)`)
+	needsCluster = regexp.MustCompile(`^novatui (status|backup|diagnose|plan [a-z]+|unlock|starvault (unseal|login)|snapshot (list|save))( |$)`)
 	namesCluster = regexp.MustCompile(` --(cluster|nodes)[ =]`)
 )
 
 // completeCommand adds to one of our own command lines what it needs to be followed: the flags that lead to this
-// cluster, and the file without which a plan cannot be applied.
-func completeCommand(command, flags string) string {
+// cluster, and the file without which a plan cannot be applied. At a terminal a repair is one command, which asks.
+func (c Console) completeCommand(command, flags string) string {
 	if flags != "" && needsCluster.MatchString(command) && !namesCluster.MatchString(command) && !strings.Contains(command, flags) {
 		command += " " + flags
 	}
 	if words := strings.Fields(command); len(words) > 2 && strings.HasPrefix(command, "novatui plan ") && !slices.Contains(words, "--out") {
+		if c.runsInOneStep(words[2]) && !slices.Contains(words, "-o") {
+			return strings.Replace(command, " plan ", " ", 1)
+		}
 		command += " --out " + words[2] + "-plan.json"
 	}
 	return command
 }
 
+func (c Console) runsInOneStep(procedure string) bool {
+	return c.Attended && (slices.Contains(workflows.Repairs(), procedure) || procedure == string(etcdops.ProcedurePostRestore))
+}
+
 // CompleteFixes returns commands with flags added to those of them that are our own.
-func CompleteFixes(commands []etcdops.FixCommand, flags string) []etcdops.FixCommand {
+func (c Console) CompleteFixes(commands []etcdops.FixCommand, flags string) []etcdops.FixCommand {
 	commands = slices.Clone(commands)
-	for i, c := range commands {
-		if c.Node == "" {
-			commands[i].Line = completeCommand(c.Line, flags)
+	for i, command := range commands {
+		if command.Node == "" {
+			commands[i].Line = c.completeCommand(command.Line, flags)
 		}
 	}
 	return commands

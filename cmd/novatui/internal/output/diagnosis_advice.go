@@ -17,26 +17,46 @@ import (
 )
 
 func (c Console) writeAdvice(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
-	name := procedureText(pr, d.Recommended.Procedure)
-	b.WriteString("\n")
-	line := pr.T("cmd.diagnose.recommended", "procedure", name)
-	if len(d.Recommended.Nodes) > 0 {
-		line = pr.T("cmd.diagnose.recommended-on", "procedure", name, "nodes", d.Recommended.Nodes)
+	r := d.Recommended
+	if r.Procedure == string(etcdops.ProcedureNone) && d.State == string(etcdops.ClusterHealthy) && !r.Unsafe && !c.Wide {
+		c.writeSnapshots(b, d, pr)
+		b.WriteString("\n" + Wrap(r.Why, "", Width) + "\n")
+		return
 	}
-	b.WriteString(line + "\n")
-	if d.Recommended.Why != "" {
-		b.WriteString(Wrap(d.Recommended.Why, "  ", Width) + "\n")
+	name := procedureText(pr, r.Procedure)
+	line := pr.T("cmd.diagnose.recommended", "procedure", name)
+	if len(r.Nodes) > 0 {
+		line = pr.T("cmd.diagnose.recommended-on", "procedure", name, "nodes", r.Nodes)
+	}
+	b.WriteString("\n" + line + "\n")
+	if r.Why != "" {
+		b.WriteString(Wrap(r.Why, "  ", Width) + "\n")
 	}
 	writeAlternatives(b, d, pr)
-	writeIfGone(b, d, pr)
+	c.writeIfGone(b, d, pr)
 	c.writeSnapshots(b, d, pr)
-	if r := d.Recommended; isPlannable(etcdops.Procedure(r.Procedure)) {
-		if planCommand(r, d) == "" {
-			b.WriteString("\n" + Wrap(pr.T("advice.next.find-snapshot", "flags", d.Origin.Flags()), "", Width) + "\n")
-			return
-		}
-		fmt.Fprintf(b, "\n%s\n  %s\n", pr.T("cmd.diagnose.next"), completeCommand(planCommand(r, d), ""))
-		if slices.ContainsFunc(d.Procedures, func(p procedureJSON) bool { return p.Name == r.Procedure && p.Verdict == workflows.Confirm }) {
+	if isPlannable(etcdops.Procedure(r.Procedure)) {
+		c.writeNextCommand(b, d, pr)
+	}
+}
+
+// writeNextCommand writes the command for the recommended fix.
+func (c Console) writeNextCommand(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
+	r := d.Recommended
+	var assessed procedureJSON
+	if i := slices.IndexFunc(d.Procedures, func(p procedureJSON) bool { return p.Name == r.Procedure }); i >= 0 {
+		assessed = d.Procedures[i]
+	}
+	c.Attended = c.Attended && assessed.Runbook == "" // A runbook is only printed.
+	command := c.completeCommand(planCommand(r, d), "")
+	switch {
+	case command == "":
+		b.WriteString("\n" + Wrap(pr.T("advice.next.find-snapshot", "flags", d.Origin.Flags()), "", Width) + "\n")
+	case c.runsInOneStep(r.Procedure):
+		fmt.Fprintf(b, "\n%s\n  %s\n", pr.T("cmd.diagnose.next-run"), command)
+	default:
+		fmt.Fprintf(b, "\n%s\n  %s\n", pr.T("cmd.diagnose.next"), command)
+		if assessed.Verdict == workflows.Confirm {
 			b.WriteString(Wrap(pr.T("cmd.diagnose.next-confirm"), "", Width) + "\n")
 		} else if r.Recovery == etcdops.RecoveryRescue {
 			b.WriteString(Wrap(pr.T("recovery.next.confirm"), "", Width) + "\n")
@@ -64,18 +84,21 @@ func writeAlternatives(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
 		}
 		names[r] = append(names[r], procedureText(pr, p.Name))
 	}
+	if len(order) > 0 {
+		b.WriteString("\n" + pr.T("cmd.diagnose.alternatives") + "\n")
+	}
 	for _, r := range order {
 		line := strings.Join(names[r], ", ") + " (" + pr.T("cmd.verdict."+r.verdict) + ")"
 		if r.why != "" {
 			line += ": " + r.why
 		}
-		b.WriteString(Wrap(line, "  ", Width) + "\n")
+		b.WriteString(WrapItem(line, "  * ", Width) + "\n")
 	}
 }
 
 // writeIfGone names the commands for those who know that a machine that does not answer is
 // gone for good. Nobody else can tell.
-func writeIfGone(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
+func (c Console) writeIfGone(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
 	said := ""
 	for _, p := range withSuccessor(d.Procedures) {
 		if len(p.Gone) == 0 || p.Verdict == workflows.Blocked {
@@ -92,7 +115,7 @@ func writeIfGone(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
 		if p.Name != string(etcdops.ProcedureRemove) {
 			command += " --gone " + strings.Join(p.Gone, " --gone ")
 		}
-		b.WriteString("  " + completeCommand(command, "") + "\n")
+		b.WriteString("  " + c.completeCommand(command, "") + "\n")
 	}
 }
 
@@ -115,6 +138,9 @@ const maxSnapshots = 5
 // plan restore --snapshot` takes it: all with -o wide or where a restore is recommended, else the
 // newest ones. Those that somebody else could have written come last, with the reason.
 func (c Console) writeSnapshots(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
+	if len(d.backups) > len(d.Snapshots) {
+		d.Snapshots = d.backups
+	}
 	list := d.Snapshots
 	if d.Recommended.Procedure != string(etcdops.ProcedureRestore) && !c.Wide {
 		list = list[:min(len(list), maxSnapshots)]
@@ -178,7 +204,7 @@ const maxSnapshotAge = 24 * time.Hour
 // writeSaveNow says how a snapshot is taken, where a quorum serves data that is worth it, and no outage comes first.
 func writeSaveNow(b *strings.Builder, d Diagnosis, pr *msg.Printer, id string, about ...any) {
 	if k := d.Kubernetes; d.Quorum.Holds && k.Data != etcdops.DataEmpty && k.State != etcdops.KubernetesDown {
-		b.WriteString(WrapSentence(pr.T(id, append(about, "command", strings.TrimSpace("novatui snapshot save "+d.Origin.Flags()))...), "  ") + "\n")
+		b.WriteString(WrapSentence(pr.T(id, append(about, "command", strings.TrimSpace("novatui backup "+d.Origin.Flags()))...), "  ") + "\n")
 	}
 }
 

@@ -19,10 +19,14 @@ import (
 const maxEvidence = 3
 
 // writeCauses writes each root in full, with a line for each consequence. The warnings of the consequences join the root's.
-func writeCauses(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
+func (c Console) writeCauses(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
 	causes := make([]etcdops.Cause, len(d.Causes))
-	for i, c := range d.Causes {
-		causes[i] = etcdops.Cause{ID: c.ID, Node: c.Node, Title: msg.Raw(c.Title), ExplainedBy: c.ExplainedBy}
+	for i, cause := range d.Causes {
+		causes[i] = etcdops.Cause{ID: cause.ID, Node: cause.Node, Title: msg.Raw(cause.Title), ExplainedBy: cause.ExplainedBy}
+	}
+	saidBelow := ""
+	if mustFinishRunFirst(d) { // The text ends with the commands for that very run.
+		saidBelow = c.AdvicePrinter().T("diagnosis.do.resume-run")
 	}
 	for _, chain := range causechain.List(causes) {
 		root := d.Causes[chain.Root]
@@ -39,9 +43,10 @@ func writeCauses(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
 			}
 		}
 		// The snapshot that a lost quorum asks for comes before any fix.
-		writeItems(b, append(do, root.Do...), "  + ")
+		do = slices.DeleteFunc(append(do, root.Do...), func(item string) bool { return item == saidBelow })
+		writeItems(b, do, "  + ")
 		writeItems(b, doNot, "  - ")
-		b.WriteString(FormatCommands(CompleteFixes(root.Commands, d.Origin.Flags()), pr))
+		b.WriteString(FormatCommands(c.CompleteFixes(root.Commands, d.Origin.Flags()), pr))
 	}
 }
 

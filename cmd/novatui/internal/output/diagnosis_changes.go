@@ -5,6 +5,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/text/pernode"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -12,10 +13,13 @@ import (
 // The lines are not wrapped, so that their paths can be copied.
 func formatChanges(k etcdops.KubernetesVerdict, pr *msg.Printer) string {
 	var b strings.Builder
+	var changes []msg.Msg
 	for _, n := range k.Nodes {
-		for _, line := range n.ListChanges() {
-			b.WriteString(remote.OneLine(pr.S(line)) + "\n")
-		}
+		changes = append(changes, n.ListChanges()...)
+	}
+	changes, _ = pernode.Merge(changes)
+	for _, line := range changes {
+		b.WriteString(remote.OneLine(pr.S(line)) + "\n")
 	}
 	if b.Len() == 0 || !k.IsBroken() {
 		return ""

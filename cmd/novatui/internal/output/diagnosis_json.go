@@ -68,6 +68,8 @@ type Diagnosis struct {
 	Runs []Run `json:"runs,omitempty"`
 	// Unfinished are the same runs, for the text.
 	Unfinished []engine.RunInfo `json:"-"`
+	// backups are Snapshots and what this machine remembers having saved, for the text.
+	backups []snapshotOnNode
 	// noSnapshot says why Snapshots is empty.
 	noSnapshot msg.Msg
 	// RunNames name them in the commands of the table.
@@ -93,7 +95,8 @@ func NewDiagnosis(f etcdops.Facts, v etcdops.Verdict, assessed []workflows.Asses
 			Why: pr.S(v.Recommended.Why), Unsafe: v.Recommended.Unsafe, Snapshot: v.Recommended.Snapshot, Recovery: v.Recommended.Recovery,
 		},
 		Procedures: []procedureJSON{}, noSnapshot: f.ExplainNoSnapshot(),
-		Snapshots: encodeSnapshots(f, pr), PotentialLoss: encodePotentialLoss(v.PotentialLoss, pr),
+		Snapshots: encodeSnapshots(f.Snapshots(), pr), backups: encodeSnapshots(v.PotentialLoss.ListSnapshots(f), pr),
+		PotentialLoss: encodePotentialLoss(v.PotentialLoss, pr),
 	}
 	d.undiagnosed, d.lookCommands = !f.Diagnosed(), f.ListLookCommands()
 	for _, n := range f.Nodes {
@@ -320,9 +323,9 @@ func encodeGuards(findings []engine.Finding, pr *msg.Printer) []guardJSON {
 }
 
 // encodeSnapshots lists the snapshots of all nodes in the order in which they are offered.
-func encodeSnapshots(f etcdops.Facts, pr *msg.Printer) []snapshotOnNode {
+func encodeSnapshots(snapshots []etcdops.Snapshot, pr *msg.Printer) []snapshotOnNode {
 	out := []snapshotOnNode{}
-	for _, s := range f.Snapshots() {
+	for _, s := range snapshots {
 		out = append(out, snapshotOnNode{Node: s.Node, Path: s.Path, SizeBytes: s.SizeBytes, Taken: s.Time(), Doubt: pr.S(s.Doubt.Message()),
 			Kind: string(s.Kind), Condition: string(s.Condition), Revision: s.Revision, Lacks: s.Lacks.Changes})
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -63,7 +64,7 @@ func TestDiagnosisNamesNoPlantedSnapshot(t *testing.T) {
 		} {
 			d := Diagnosis{
 				Headline: "x", Recommended: recommendedJSON{Procedure: "restore"},
-				Snapshots: encodeSnapshots(etcdops.Facts{Nodes: []etcdops.NodeFacts{{Node: "master-1", Snapshots: files}}}, pr),
+				Snapshots: encodeSnapshots(etcdops.Facts{Nodes: []etcdops.NodeFacts{{Node: "master-1", Snapshots: files}}}.Snapshots(), pr),
 			}
 			var b strings.Builder
 			if err := (Console{Stdout: &b, Printer: pr}).WriteDiagnosis(d); err != nil {
@@ -94,7 +95,7 @@ func TestDiagnosisTellsUsersAndSnapshots(t *testing.T) {
 	}
 	for lang, words := range map[string][]string{
 		"en": {"Nothing can be deployed", "since " + msg.Stamp(since)[:10], "m1 is 97% full", "m1:/backup/g.db", "and 2 older"},
-		"ru": {"Деплои и перенос подов невозможны", "Запись невозможна", "заполнен на 97%", "m1:/backup/g.db", "ещё 2"},
+		"ru": {"Деплои и перенос подов невозможны", "Запись невозможна", "заполнен на 97%", "m1:/backup/g.db", "более старых: 2"},
 	} {
 		pr := msg.New(lang)
 		var b strings.Builder
@@ -112,5 +113,28 @@ func TestDiagnosisTellsUsersAndSnapshots(t *testing.T) {
 				t.Errorf("%s: %q is missing in:\n%s", lang, want, b.String())
 			}
 		}
+	}
+}
+
+func TestRepairIsOneCommandAtATerminal(t *testing.T) {
+	for given, want := range map[string]string{
+		"novatui plan rejoin --node m2":      "novatui rejoin --node m2 --nodes m1",
+		"novatui plan defrag --out p.json":   "novatui plan defrag --out p.json --nodes m1",
+		"novatui plan rebuild --snapshot ab": "novatui plan rebuild --snapshot ab --nodes m1 --out rebuild-plan.json",
+	} {
+		if got := (Console{Attended: true}).completeCommand(given, "--nodes m1"); got != want {
+			t.Errorf("%s, want %s", got, want)
+		}
+	}
+}
+
+func TestHealthyDiagnosisListsSavedBackupsAndNoFixes(t *testing.T) {
+	f, pr := etcdops.Facts{CollectedAt: time.Now(), Nodes: []etcdops.NodeFacts{{Node: "m1", Reachable: true}}}, msg.New("en")
+	v := etcdops.Verdict{State: etcdops.ClusterHealthy, Quorum: etcdops.Quorum{Holds: true}, Recommended: etcdops.Recommendation{Procedure: etcdops.ProcedureNone}}
+	v.PotentialLoss.Saved = []history.Copy{{Kind: history.Snapshot, Path: "/home/ops/a.db", Modified: f.CollectedAt}}
+	var b strings.Builder
+	err := Console{Stdout: &b, Printer: pr}.WriteDiagnosis(NewDiagnosis(f, v, workflows.Assess(f, v), pr))
+	if text := b.String(); err != nil || !strings.Contains(text, "@local:/home/ops/a.db") || strings.Contains(text, "salvage") || strings.Contains(text, "novatui backup") {
+		t.Errorf("%v\n%s", err, text)
 	}
 }

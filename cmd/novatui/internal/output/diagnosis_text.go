@@ -21,7 +21,7 @@ func (c Console) WriteDiagnosis(d Diagnosis) error {
 	var b strings.Builder
 	w, pr := c.Stdout, c.Printer.Marked()
 	if d.Recommended.Procedure == string(etcdops.ProcedureRebuild) {
-		return writeBlank(w, d, pr)
+		return c.writeBlank(w, d, pr)
 	}
 	if d.undiagnosed {
 		return writeUnsupported(w, d, pr)
@@ -37,7 +37,7 @@ func (c Console) WriteDiagnosis(d Diagnosis) error {
 	writeStarVault(&b, d.StarVault)
 	writePotentialLoss(&b, d)
 	writeUsage(&b, d.Usage, pr)
-	writeCauses(&b, d, pr)
+	c.writeCauses(&b, d, pr)
 	if len(d.Threats) > 0 {
 		b.WriteString("\n" + pr.T("cmd.diagnose.threats") + "\n")
 	}
@@ -62,10 +62,19 @@ func writeProblems(b *strings.Builder, d Diagnosis) {
 			lines = append(lines, Wrap(n.Name+": "+n.Error, "", Width))
 		}
 	}
+	var reasons []string
+	members := map[string][]string{}
 	for _, m := range d.Members {
-		if !m.Healthy && m.Why != "" {
-			lines = append(lines, Wrap(memberLabel(m)+": "+m.Why, "", Width))
+		if m.Healthy || m.Why == "" {
+			continue
 		}
+		if members[m.Why] == nil {
+			reasons = append(reasons, m.Why)
+		}
+		members[m.Why] = append(members[m.Why], memberLabel(m))
+	}
+	for _, why := range reasons {
+		lines = append(lines, Wrap(strings.Join(members[why], ", ")+": "+why, "", Width))
 	}
 	if len(lines) > 0 {
 		b.WriteString("\n" + strings.Join(lines, "\n") + "\n")
@@ -110,7 +119,7 @@ func writeSummary(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
 }
 
 // writeBlank says how nodes without any etcd are rebuilt. A table of members would only be empty.
-func writeBlank(w io.Writer, d Diagnosis, pr *msg.Printer) error {
+func (c Console) writeBlank(w io.Writer, d Diagnosis, pr *msg.Printer) error {
 	var b strings.Builder
 	writeRuns(&b, d, pr)
 	b.WriteString(Wrap(d.Headline, "", Width) + "\n")
@@ -120,12 +129,13 @@ func writeBlank(w io.Writer, d Diagnosis, pr *msg.Printer) error {
 		}
 	}
 	if mustFinishRunFirst(d) {
+		b.WriteString("\n" + pr.T("runs.first") + "\n" + formatRunCommands(d.Unfinished[0], d.RunNames, pr))
 		return WriteText(w, "the diagnosis", msg.Unmarked(b.String()))
 	}
 	b.WriteString(Wrap(d.Recommended.Why, "", Width) + "\n")
 	command := strings.TrimSpace("novatui rebuild DIR " + d.Origin.Flags())
 	if d.Recommended.Snapshot != "" {
-		command = completeCommand(planCommand(d.Recommended, d), "")
+		command = c.completeCommand(planCommand(d.Recommended, d), "")
 	}
 	fmt.Fprintf(&b, "\n%s\n  %s\n", pr.T("cmd.diagnose.next"), command)
 	return WriteText(w, "the diagnosis", msg.Unmarked(b.String()))
@@ -187,7 +197,10 @@ func writeRuns(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
 	if len(d.Unfinished) == 0 {
 		return
 	}
-	b.WriteString(FormatRun(d.Unfinished[0], d.RunNames, pr))
+	b.WriteString(describeRun(d.Unfinished[0], pr))
+	if !mustFinishRunFirst(d) { // Otherwise they end the text.
+		b.WriteString(formatRunCommands(d.Unfinished[0], d.RunNames, pr))
+	}
 	if more := len(d.Unfinished) - 1; more > 0 {
 		b.WriteString(Wrap(pr.T("runs.more", "n", more), "", Width) + "\n")
 	}
@@ -196,7 +209,7 @@ func writeRuns(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
 
 func memberLabel(m memberJSON) string {
 	switch {
-	case m.Name != "" && m.Node != "":
+	case m.Name != "" && m.Node != "" && m.Name != m.Node:
 		return m.Name + " (" + m.Node + ")"
 	case m.Name != "":
 		return m.Name

@@ -63,7 +63,7 @@ func (f *Follower) AnnounceSignal(id string, s os.Signal) {
 	}
 	var steps []string
 	for step := range f.working {
-		steps = append(steps, step)
+		steps = append(steps, remote.OneLine(f.console.Printer.S(f.stepTitle(step))))
 	}
 	slices.Sort(steps)
 	f.console.Printf("%s", f.console.T(id, "signal", name, "steps", steps))
@@ -252,6 +252,9 @@ func (f *Follower) lineText(l engine.OutputLine) string {
 	case engine.LineGap:
 		return prefix + f.console.T("cmd.run.gap", "n", int(l.Missing)) //nolint:gosec // far below the limit
 	case engine.LineOut, engine.LineErr:
+		if summary, ok := text.SummarizeJSON(l.Text); ok && f.console.Attended { // The transcript has it in full.
+			return prefix + "  " + remote.Clean(summary)
+		}
 	}
 	return prefix + "  " + remote.Clean(text.Compact(l.Text))
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/dataloss"
+	"github.com/novatui/novatui/internal/text/pernode"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
@@ -51,9 +52,17 @@ func writeAuditHint(b *strings.Builder, plan engine.Plan, pr *msg.Printer) {
 func WriteTerms(b *strings.Builder, plan engine.Plan, pr *msg.Printer) {
 	b.WriteString(Wrap(pr.T("cmd.plan.size", "stages", pr.T("cmd.plan.stages", "n", len(plan.Stages)),
 		"seconds", int(plan.Estimate)), "", Width) + "\n")
-	for _, m := range append([]msg.Msg{plan.Kept, describeNoReturn(plan), plan.WayBack, plan.Afterwards}, describeLoss(plan)...) {
+	for _, m := range []msg.Msg{plan.Kept, describeNoReturn(plan), plan.WayBack, plan.Afterwards} {
 		if !m.Zero() {
 			b.WriteString(Wrap(pr.Marked().S(m), "", Width) + "\n")
+		}
+	}
+	b.WriteString("\n")
+	mark := ""
+	for _, m := range describeLoss(plan) {
+		if !m.Zero() {
+			b.WriteString(WrapItem(pr.Marked().S(m), mark, Width) + "\n")
+			mark = "  - "
 		}
 	}
 }
@@ -63,7 +72,8 @@ func describeLoss(plan engine.Plan) []msg.Msg {
 	if loss := plan.Loss; loss.Kind == dataloss.None {
 		return append([]msg.Msg{loss.DescribeBriefly(), loss.Reason}, plan.Lost...)
 	}
-	return plan.Loss.Describe()
+	merged, _ := pernode.MergeSentences(plan.Loss.Describe())
+	return merged
 }
 
 // writeStages prints the terms of a plan, and what it does.

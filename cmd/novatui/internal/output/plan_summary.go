@@ -3,6 +3,7 @@ package output
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
@@ -20,6 +21,23 @@ func WritePlanSummary(w io.Writer, plan engine.Plan, pr *msg.Printer) error {
 	}
 	b.WriteString("\n")
 	WriteTerms(&b, plan, pr)
-	writeGuards(&b, plan, pr)
+	writeGuardSummary(&b, plan, pr)
 	return WriteText(w, "the plan", msg.Unmarked(b.String()))
+}
+
+// writeGuardSummary only names an overridden guard: the operator has accepted its reason.
+func writeGuardSummary(b *strings.Builder, plan engine.Plan, pr *msg.Printer) {
+	var overridden []string
+	rest := engine.Plan{}
+	for _, g := range plan.Guards {
+		if g.Fact = ""; g.Overridden {
+			overridden = append(overridden, g.ID)
+		} else {
+			rest.Guards = append(rest.Guards, g)
+		}
+	}
+	writeGuards(b, rest, pr)
+	if len(overridden) > 0 {
+		b.WriteString(Wrap(pr.T("cmd.guard.overridden")+": "+strings.Join(slices.Compact(overridden), ", "), "  ", Width) + "\n")
+	}
 }

@@ -114,12 +114,16 @@ func FormatHolder(h *Holder, cluster string, pr *msg.Printer) string {
 
 // FormatRun returns what a run is doing or where it stopped, and the commands that lead to it.
 func FormatRun(r engine.RunInfo, names RunNames, pr *msg.Printer) string {
+	return describeRun(r, pr) + formatRunCommands(r, names, pr)
+}
+
+func describeRun(r engine.RunInfo, pr *msg.Printer) string {
 	words := text.New(pr.Lang())
 	var b strings.Builder
 	for _, said := range runhistory.Describe(words, r, time.Now()) {
 		b.WriteString(Wrap(said, "", Width) + "\n")
 	}
-	return b.String() + formatRunCommands(r, names, pr)
+	return b.String()
 }
 
 // formatRunCommands returns the commands that lead to a run, each below its label.
@@ -213,7 +217,7 @@ func (c Console) formatRunNote(r Run, names RunNames) string {
 		return r.ID + ": " + c.T("rollback.runs.rolling-back", "run", r.UndoneBy)
 	case r.DrillOver:
 		return r.ID + ": " + c.T("runs.drill-over") + " " + c.AdvicePrinter().T("runs.drill-again", "drill", r.Drill)
-	case len(r.Nodes) > 0:
+	case len(r.Nodes) > 0 && r.Resumable:
 		return c.AdvicePrinter().T("cmd.runs.on-nodes", "run", r.ID, "name", names.Format(r.ID), "nodes", strings.Join(r.Nodes, ", "))
 	case r.Resumable && r.Stage != "":
 		return c.AdvicePrinter().T("cmd.runs.unfinished", "run", r.ID, "stage", r.Stage, "unknown", len(r.Unknown))

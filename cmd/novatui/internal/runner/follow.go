@@ -174,7 +174,10 @@ func (r Runner) concludeRun(ctx context.Context, s *session.Session, run *engine
 		r.Printf("novatui: the report could not be written: %v", err)
 		return r.ReportResult(result, asJSON)
 	}
-	r.Printf("%s", r.Printer.S(written.Summary.Headline))
+	if !isPartWay(result) { // The line that ends such a run says the same.
+		r.PrintWrapped(r.Printer.S(written.Summary.Headline))
+	}
+	err = r.ExplainResult(result, asJSON)
 	for _, m := range []msg.Msg{written.Summary.Kubernetes, written.Summary.StarVault} {
 		if !m.Zero() {
 			r.PrintWrapped(r.Printer.S(m))
@@ -182,7 +185,7 @@ func (r Runner) concludeRun(ctx context.Context, s *session.Session, run *engine
 	}
 	r.printTodo(written.Summary.Todo)
 	r.Printf("%s", r.T("cmd.run.report", "path", written.Summary.Path))
-	return r.ReportResult(result, asJSON)
+	return err
 }
 
 // printTodo lists what is left to do: whoever reads that the cluster is healthy may not open the report.
@@ -194,7 +197,7 @@ func (r Runner) printTodo(todo []report.Todo) {
 	for _, t := range todo {
 		r.Printf("%s", output.WrapItem(r.AdvicePrinter().S(t.Text), "- ", output.Width))
 		if len(t.Commands) > 0 {
-			r.Printf("%s", output.FormatCommands(output.CompleteFixes(t.Commands, r.Origin.Flags()), r.Printer))
+			r.Printf("%s", output.FormatCommands(r.CompleteFixes(t.Commands, r.Origin.Flags()), r.Printer))
 		}
 	}
 }
@@ -217,7 +220,7 @@ func (r Runner) ExplainResult(result engine.Result, asJSON bool) error {
 	if asJSON {
 		r.Printf("%s", r.T("cmd.run.outcome."+string(result.Outcome)))
 	}
-	if result.Err != nil {
+	if result.Err != nil && engine.Explain(result.Err).ID != "engine.interrupted" { // That only repeats the outcome.
 		r.Printf("%s", output.WrapSentence(r.AdvicePrinter().S(engine.Explain(result.Err)), "  "))
 	}
 	for _, step := range result.Unknown {

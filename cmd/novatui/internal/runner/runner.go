@@ -155,8 +155,12 @@ func (r Runner) AskOverrides(ctx context.Context, plan engine.Plan, approval *en
 	if r.Prompt == nil || slices.ContainsFunc(blocked, func(g engine.Finding) bool { return g.Override == "" }) {
 		return r.CheckGuards(plan, approval.Overrides)
 	}
+	if len(blocked) > 0 {
+		r.Printf("\n%s", output.Wrap(r.Printer.S(plan.Title), "", output.Width))
+		r.PrintWrapped(r.T("cmd.guard.asks"))
+	}
 	for _, g := range blocked {
-		r.PrintWrapped(g.ID + " (" + r.T("cmd.verdict.confirm") + "): " + r.AdvicePrinter().S(g.Reason))
+		r.Printf("%s", output.WrapItem(g.ID+": "+r.AdvicePrinter().S(g.Reason), "  - ", output.Width))
 	}
 	for _, g := range blocked {
 		if approval.Overrides[g.ID] == g.Override { // One guard may block on several nodes.

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/text/textfile"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
@@ -43,17 +44,51 @@ type config struct {
 
 const configTimeout = 30 * time.Second
 
-func readConfig(ctx context.Context, conn remote.Conn) (config, error) {
-	command := script.Command("audit-config.sh", remote.Read, configTimeout, msg.M("who.command.config"), conn.Node().Root)
+// readConfig calls probe, which is slow, only if no running API server shows where the files are.
+func readConfig(ctx context.Context, conn remote.Conn, probe func() etcdops.NodeFacts) (config, error) {
+	answer, err := readFlagSources(ctx, conn, "")
+	if err != nil {
+		return config{}, err
+	}
+	c, err := parseConfig(answer, conn.Node())
+	if answer["origin"] == "" || c.state == NoAPIServer {
+		if n := probe(); n.Distro.HasAPIServer() {
+			return readDistroConfig(ctx, conn, n)
+		}
+	}
+	return c, err
+}
+
+func readFlagSources(ctx context.Context, conn remote.Conn, manifest string) (map[string]string, error) {
+	command := script.Command("audit-config.sh", remote.Read, configTimeout, msg.M("who.command.config"), conn.Node().Root, manifest)
 	result, err := conn.Run(ctx, command, remote.Streams{})
 	if err != nil {
-		return config{}, fmt.Errorf("reading the API server's flags: %w", err)
+		return nil, fmt.Errorf("reading the API server's flags: %w", err)
 	}
 	answer := script.Answer(result.Stdout)
 	if answer["end"] == "" {
-		return config{}, fmt.Errorf("reading the API server's flags: exit status %d: %s", result.Exit, cleanText(string(result.Stderr)))
+		return nil, fmt.Errorf("reading the API server's flags: exit status %d: %s", result.Exit, cleanText(string(result.Stderr)))
 	}
-	return parseConfig(answer, conn.Node())
+	return answer, nil
+}
+
+// readDistroConfig reads RKE2's manifest, which its killall script removes, or else the settings of K3s, RKE2 or k0s.
+func readDistroConfig(ctx context.Context, conn remote.Conn, n etcdops.NodeFacts) (config, error) {
+	layout := n.Platform.Traits().Distro
+	if dir := n.Distro.Path(layout.ManifestDir); dir != "" {
+		answer, err := readFlagSources(ctx, conn, path.Join(dir, "kube-apiserver.yaml"))
+		if err != nil {
+			return config{}, err
+		}
+		if answer["manifest"] != "" {
+			return parseConfig(answer, conn.Node())
+		}
+	}
+	c, err := locateFiles(parseFlags(layout.ListAuditFlags(n.Distro)), func(p string) string { return layout.LocateAPIServerFile(n.Distro, p) })
+	if c.state != Searched && len(n.Distro.Unreadable) > 0 {
+		return config{}, fmt.Errorf("%s could not be read or parsed", n.Distro.Unreadable[0])
+	}
+	return c, err
 }
 
 // parseConfig prefers the flags of the running process to those of a manifest or unit.

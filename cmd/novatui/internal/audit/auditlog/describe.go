@@ -25,11 +25,14 @@ func (e Event) formatOrigin() msg.Msg {
 func (e Event) formatVerb() string { return strings.TrimSpace(e.Verb + " " + e.Subresource) }
 
 func (e Event) formatObject() string {
+	if e.Path != "" {
+		return e.Path
+	}
 	id := e.Object
 	if id.Name == "" {
 		id.Name = "*"
 	}
-	if selector := strings.Trim(e.labelSelector+","+e.fieldSelector, ","); e.isCollection() && selector != "" {
+	if selector := strings.Trim(e.labelSelector+","+e.fieldSelector, ","); e.Object.Name == "" && selector != "" {
 		return id.String() + " (" + cleanText(selector) + ")"
 	}
 	return id.String()
@@ -46,7 +49,7 @@ func (r Report) wasSearched() bool {
 // Summarize returns the answer in a few sentences.
 func (r Report) Summarize() []msg.Msg {
 	var lines []msg.Msg
-	if r.Object.Name != "" {
+	if r.Object.Name != "" && r.Topic == Changes {
 		lines = append(lines, msg.M("who.presence", "object", cleanText(r.Object.String()), "presence", string(r.Presence)))
 	}
 	switch {
@@ -54,6 +57,8 @@ func (r Report) Summarize() []msg.Msg {
 		return append(lines, msg.M("who.off"))
 	case !r.wasSearched():
 		return append(lines, msg.M("who.not-searched"))
+	case r.Topic != Changes:
+		return r.summarizeAccess()
 	case r.Object.Name == "" && len(r.Events) == 0:
 		return []msg.Msg{msg.M("who.recent.none", "since", msg.Stamp(r.Since))}
 	case r.Object.Name == "":
@@ -112,7 +117,11 @@ func (r Report) describeWithoutDeletion() []msg.Msg {
 func (r Report) DescribeSearch() []msg.Msg {
 	var lines []msg.Msg
 	for _, n := range r.Nodes {
-		for _, text := range r.describeNode(n) {
+		texts := r.describeNode(n)
+		if n.SkippedFiles > 0 {
+			texts = append(texts, msg.M("who.skipped-files", "paths", n.SkippedPaths, "more", n.SkippedFiles-len(n.SkippedPaths)))
+		}
+		for _, text := range texts {
 			lines = append(lines, msg.M("who.node", "node", n.Node, "text", text))
 		}
 	}
@@ -173,7 +182,7 @@ const maxRows = 30
 func Print(c output.Console, r Report) error {
 	var head, tail strings.Builder
 	for i, line := range r.Summarize() {
-		if i > 0 && r.Object.Name == "" { // a list of people
+		if i > 0 && (r.Object.Name == "" || r.Topic != Changes) { // a list of people
 			head.WriteString(output.WrapItem(c.Printer.S(line), "- ", output.Width) + "\n")
 		} else {
 			head.WriteString(output.Wrap(c.Printer.S(line), "", output.Width) + "\n")

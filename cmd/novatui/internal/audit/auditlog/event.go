@@ -1,4 +1,4 @@
-// Package auditlog finds out who deleted or changed an object, from the API servers' audit logs on the nodes. It is
+// Package auditlog finds out who deleted, changed or read an object, from the API servers' audit logs on the nodes. It is
 // the logic of `novatui who`. No request or response body leaves this package.
 package auditlog
 
@@ -29,7 +29,7 @@ const (
 	NoResponse Outcome = "unknown"
 )
 
-// Event is a write request. Its texts are safe to print.
+// Event is a request. Its texts are safe to print.
 type Event struct {
 	ID   string    `json:"audit_id"`
 	Time time.Time `json:"time"`
@@ -43,6 +43,8 @@ type Event struct {
 	Subresource string            `json:"subresource,omitempty"`
 	Outcome     Outcome           `json:"outcome"`
 	Code        int               `json:"code,omitempty"`
+	// Path is that of a request which is for no object, such as /metrics.
+	Path string `json:"path,omitempty"`
 	// SourceIPs ends with the peer's address. Those before it come from headers, which the client can set.
 	SourceIPs []string `json:"source_ips,omitempty"`
 	UserAgent string   `json:"user_agent,omitempty"`
@@ -114,7 +116,10 @@ func decodeEvent(line []byte) (e Event, ok bool) {
 	for _, ip := range l.SourceIPs[max(0, len(l.SourceIPs)-maxSourceIPs):] {
 		e.SourceIPs = append(e.SourceIPs, cleanText(ip))
 	}
-	_, rawQuery, _ := strings.Cut(l.RequestURI, "?")
+	path, rawQuery, _ := strings.Cut(l.RequestURI, "?")
+	if ref.Resource == "" {
+		e.Path = cleanText(path)
+	}
 	query, _ := url.ParseQuery(rawQuery) // like the API server, use the pairs that are valid
 	e.labelSelector, e.fieldSelector = boundSelector(query.Get("labelSelector")), boundSelector(query.Get("fieldSelector"))
 	e.Outcome = findOutcome(e.Code, l.RequestObject.dryRun || query.Has("dryRun"))
@@ -148,10 +153,6 @@ const (
 	namespaceKind  = "Namespace"
 	definitionKind = "CustomResourceDefinition"
 )
-
-func (e Event) isWrite() bool {
-	return e.Object.Kind != "" && slices.Contains([]string{"create", "update", "patch", "delete", "deletecollection"}, e.Verb)
-}
 
 func (e Event) isEviction() bool { return e.Verb == "create" && e.Subresource == "eviction" }
 
@@ -187,16 +188,21 @@ func (e Event) isByFlux() bool {
 
 // componentPrefixes begin the user names of Kubernetes' components; OpenShift's system:admin is a person.
 // audit-search.sh uses them in regular expressions.
-var componentPrefixes = []string{"system:node:", "system:serviceaccount:", "system:kube-", "system:apiserver"}
+var componentPrefixes = []string{
+	"system:node:", "system:serviceaccount:", "system:kube-", "system:apiserver",
+	"system:k3s-", "system:rke2-", "k3s-cloud-controller-manager", "rke2-cloud-controller-manager",
+}
 
 func isComponent(user string) bool {
 	return slices.ContainsFunc(componentPrefixes, func(prefix string) bool { return strings.HasPrefix(user, prefix) })
 }
 
+func (e Event) isByPerson() bool { return !isComponent(e.User) || e.As != "" && !isComponent(e.As) }
+
 // isChangeByPerson leaves out components, and the reviews that are created but never stored.
 func (e Event) isChangeByPerson() bool {
 	isReview := strings.HasSuffix(e.Object.Kind, "reviews.authorization.k8s.io") || strings.HasSuffix(e.Object.Kind, "reviews.authentication.k8s.io")
-	return (!isComponent(e.User) || e.As != "" && !isComponent(e.As)) && !isReview && (e.isDeletion() || !e.Object.Fleeting())
+	return e.isByPerson() && !isReview && (e.isDeletion() || !e.Object.Fleeting())
 }
 
 func compareEvents(a, b Event) int { return cmp.Or(a.Time.Compare(b.Time), cmp.Compare(a.ID, b.ID)) }

@@ -14,21 +14,21 @@ const (
 	maxExamples = 3
 )
 
-// person sums up the successful requests of one user.
+// person sums up the requests of one user.
 type person struct {
-	last               Event
-	changes, deletions int
-	// objects has the most recently changed first.
+	last                Event
+	requests, deletions int
+	// objects has the most recent first.
 	objects []string
 }
 
-// groupByPerson returns the users who changed something, the most active first. events has the oldest first.
-func groupByPerson(events []Event) []person {
+// groupByPerson returns the users whose requests had an outcome, the most active first. events has the oldest first.
+func groupByPerson(events []Event, outcome Outcome) []person {
 	type identity struct{ user, as string }
 	var people []person
 	index := map[identity]int{}
 	for _, e := range slices.Backward(events) {
-		if e.Outcome != Succeeded {
+		if e.Outcome != outcome {
 			continue
 		}
 		at, known := index[identity{e.User, e.As}]
@@ -37,7 +37,7 @@ func groupByPerson(events []Event) []person {
 			index[identity{e.User, e.As}] = at
 		}
 		p := &people[at]
-		p.changes++
+		p.requests++
 		if e.isDeletion() {
 			p.deletions++
 		}
@@ -46,17 +46,26 @@ func groupByPerson(events []Event) []person {
 			p.objects = append(p.objects, object)
 		}
 	}
-	slices.SortStableFunc(people, func(a, b person) int { return cmp.Compare(b.changes, a.changes) })
+	slices.SortStableFunc(people, func(a, b person) int { return cmp.Compare(b.requests, a.requests) })
 	return people
 }
 
-// describePeople returns a line for each user who changed something.
+// describePeople returns a line for each user who changed, read or was refused something.
 func (r Report) describePeople() []msg.Msg {
-	people := groupByPerson(r.Events)
+	outcome := Succeeded
+	if r.Topic == Refusals {
+		outcome = Refused
+	}
+	people := groupByPerson(r.Events, outcome)
 	var lines []msg.Msg
 	for _, p := range people[:min(len(people), maxPeople)] {
-		lines = append(lines, msg.M("who.person", "user", p.last.formatUser(), "n", p.changes, "deletions", p.deletions,
-			"last", msg.Stamp(p.last.Time), "objects", p.objects[:min(len(p.objects), maxExamples)], "more", len(p.objects) > maxExamples))
+		user, last := p.last.formatUser(), msg.Stamp(p.last.Time)
+		objects, more := p.objects[:min(len(p.objects), maxExamples)], len(p.objects) > maxExamples
+		line := msg.M("who.person", "user", user, "n", p.requests, "deletions", p.deletions, "last", last, "objects", objects, "more", more)
+		if r.Topic != Changes {
+			line = msg.M("who.access.user", "user", user, "reads", r.Topic == Reads, "count", p.requests, "last", last, "objects", objects, "more", more)
+		}
+		lines = append(lines, line)
 	}
 	if len(people) > maxPeople {
 		lines = append(lines, msg.M("who.more-people", "count", len(people)-maxPeople))

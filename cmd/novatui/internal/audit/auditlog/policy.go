@@ -57,7 +57,7 @@ func matchIf(condition bool) match {
 	return no
 }
 
-func readCoverage(ctx context.Context, conn remote.Conn, file string, target kubeobject.Object) Coverage {
+func readCoverage(ctx context.Context, conn remote.Conn, file string, f filter) Coverage {
 	if script.CheckPath(file) != nil {
 		return PolicyUnknown
 	}
@@ -66,17 +66,17 @@ func readCoverage(ctx context.Context, conn remote.Conn, file string, target kub
 	if err != nil || result.Exit != 0 || result.Truncated {
 		return PolicyUnknown
 	}
-	return evaluatePolicy(result.Stdout, target)
+	return evaluatePolicy(result.Stdout, f.target, f.topic)
 }
 
-// evaluatePolicy returns the coverage of the writes to target, or to any object if target is zero.
-func evaluatePolicy(content []byte, target kubeobject.Object) Coverage {
+// evaluatePolicy returns the coverage of a topic's requests for target, or for any object if target is zero.
+func evaluatePolicy(content []byte, target kubeobject.Object, topic Topic) Coverage {
 	var p policy
 	if yaml.Unmarshal(textfile.Decode(content), &p) != nil || p.Kind != "Policy" {
 		return PolicyUnknown
 	}
 	var logs, omits bool
-	for _, verb := range []string{"create", "update", "patch", "delete", "deletecollection"} {
+	for _, verb := range topic.listVerbs() {
 		settled := false
 		for _, r := range p.Rules { // the first rule that matches decides
 			m := r.matchRequest(verb, target)
@@ -126,6 +126,10 @@ func (r rule) matchRequest(verb string, target kubeobject.Object) match {
 func (r ruleResources) matchObject(target kubeobject.Object) match {
 	if target.Kind == "" {
 		return maybe
+	}
+	if len(r.ResourceNames) > 0 && target.Name == "" {
+		r.ResourceNames = nil
+		return min(maybe, r.matchObject(target))
 	}
 	if len(r.ResourceNames) > 0 && !slices.Contains(r.ResourceNames, target.Name) {
 		return no

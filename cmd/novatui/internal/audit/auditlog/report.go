@@ -18,8 +18,9 @@ const Schema = "novatui/who/v1"
 
 // Request is a question to the audit logs.
 type Request struct {
-	// Object has its kind as it is typed for kubectl. If it is zero, the question is what people changed.
+	// Object has its kind as it is typed for kubectl. It is zero in a question about any object.
 	Object kubeobject.Object
+	Topic  Topic
 	// Since is zero for all that the files have.
 	Since time.Time
 	// Snapshot, if set, is read instead of the snapshots on the nodes.
@@ -29,6 +30,7 @@ type Request struct {
 // Report is the answer to a Request.
 type Report struct {
 	Schema   string            `json:"schema"`
+	Topic    Topic             `json:"topic,omitempty"`
 	Object   kubeobject.Object `json:"object,omitzero"`
 	Since    time.Time         `json:"since,omitzero"`
 	Presence Presence          `json:"presence,omitempty"`
@@ -56,10 +58,17 @@ type Restore struct {
 
 // Investigate searches the audit logs of all nodes. What cannot be read, etcd included, is reported and is no error.
 func Investigate(ctx context.Context, s *session.Session, r Request) (Report, error) {
-	report := Report{Schema: Schema, Since: r.Since, flags: s.Led.Flags()}
-	if r.Object.Name == "" {
-		report.Nodes, report.Events = searchNodes(ctx, s, s.Inventory().Nodes, newPeopleFilter(r.Since))
-	} else {
+	report := Report{Schema: Schema, Topic: r.Topic, Since: r.Since, flags: s.Led.Flags()}
+	switch {
+	case r.Topic != Changes:
+		f := newAccessFilter(r)
+		if r.Object.Name != "" {
+			report.Object = f.target
+		}
+		report.Nodes, report.Events = searchNodes(ctx, s, f)
+	case r.Object.Name == "":
+		report.Nodes, report.Events = searchNodes(ctx, s, newPeopleFilter(r.Since))
+	default:
 		report.investigateObject(ctx, s, r)
 	}
 	if report.Events == nil {
@@ -87,7 +96,7 @@ func (r *Report) investigateObject(ctx context.Context, s *session.Session, requ
 	target := objects.describeRecord(lookup, want, found, &budget)
 
 	r.Object, r.Presence = target.Object, presence
-	r.Nodes, r.Events = searchNodes(ctx, s, s.Inventory().Nodes, newObjectFilter(target, request.Since))
+	r.Nodes, r.Events = searchNodes(ctx, s, newObjectFilter(target, request.Since))
 	r.findCause(target)
 	r.unreadSnapshots = objects.partial
 	if r.isGone() {

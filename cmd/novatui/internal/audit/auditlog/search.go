@@ -9,12 +9,15 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/kube/kubeobject"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
+	"github.com/novatui/novatui/session"
 )
 
 // NodeSearch is what was searched on one node.
@@ -32,6 +35,9 @@ type NodeSearch struct {
 	Unauthenticated int `json:"unauthenticated,omitempty"`
 	// SkippedLines matched the filter, and were cut or too long.
 	SkippedLines int `json:"skipped_lines,omitempty"`
+	// SkippedFiles counts the files that resemble the log and were not searched. SkippedPaths has the first few.
+	SkippedFiles int      `json:"skipped_files,omitempty"`
+	SkippedPaths []string `json:"skipped_paths,omitempty"`
 	// Truncated means that older matches were dropped to bound memory.
 	Truncated bool   `json:"truncated,omitempty"`
 	Error     string `json:"error,omitempty"`
@@ -39,7 +45,8 @@ type NodeSearch struct {
 
 // filter selects events in two steps: by strings on the node, then exactly.
 type filter struct {
-	// target is zero in a search for all changes by people.
+	topic Topic
+	// target has no name in a search for any object.
 	target        kubeobject.Object
 	since         time.Time
 	first, second []string
@@ -73,28 +80,31 @@ func newObjectFilter(s subject, since time.Time) filter {
 	return f
 }
 
-// Nodes gives the connections to a cluster's nodes.
-type Nodes interface {
-	Conn(ctx context.Context, name string) (remote.Conn, error)
-}
-
 // searchNodes reads all nodes at once, because an API server logs only its own requests. The events are oldest first.
-func searchNodes(ctx context.Context, conns Nodes, nodes []remote.Node, f filter) ([]NodeSearch, []Event) {
+func searchNodes(ctx context.Context, s *session.Session, f filter) ([]NodeSearch, []Event) {
+	nodes := s.Inventory().Nodes
+	probe := sync.OnceValue(func() etcdops.Facts {
+		facts, _ := s.LastFacts(ctx) // Without them, only the usual places count.
+		return facts
+	})
 	searches, found := make([]NodeSearch, len(nodes)), make([][]Event, len(nodes))
 	errs := remote.Each(nodes, func(i int, node remote.Node) error {
 		searches[i] = NodeSearch{Node: node.Name, State: Unreachable}
-		conn, err := conns.Conn(ctx, node.Name)
+		conn, err := s.Conn(ctx, node.Name)
 		if err != nil {
 			return err
 		}
 		searches[i].State = Unreadable
-		c, err := readConfig(ctx, conn)
+		c, err := readConfig(ctx, conn, func() etcdops.NodeFacts {
+			n, _ := probe().NodeByName(node.Name)
+			return n
+		})
 		if err != nil {
 			return err
 		}
 		if searches[i].State = c.state; c.state == Searched {
 			searches[i], found[i] = searchLog(ctx, conn, c.log, f)
-			searches[i].Policy = readCoverage(ctx, conn, c.policy, f.target)
+			searches[i].Policy = readCoverage(ctx, conn, c.policy, f)
 		}
 		return nil
 	})
@@ -113,7 +123,7 @@ const searchTimeout = 10 * time.Minute
 func searchLog(ctx context.Context, conn remote.Conn, log string, f filter) (NodeSearch, []Event) {
 	command := script.Command("audit-search.sh", remote.Read, searchTimeout, msg.M("who.command.search"),
 		log, strconv.FormatInt(max(0, f.since.Unix()), 10), strings.Join(f.first, "\n"), strings.Join(f.second, "\n"),
-		strings.Join(f.ignoredUsers, "|"))
+		strings.Join(f.ignoredUsers, "|"), string(f.topic), conn.Node().Root)
 	c := newCollector(conn.Node().Name, f)
 	result, err := conn.Run(ctx, command, remote.Streams{Stdout: c})
 	search := c.search
@@ -122,7 +132,7 @@ func searchLog(ctx context.Context, conn remote.Conn, log string, f filter) (Nod
 	case err != nil:
 		search.Error = cleanText(err.Error())
 	case len(result.Stderr) > 0:
-		search.Error = cleanText(string(result.Stderr))
+		search.Error = cleanText(strings.ReplaceAll(strings.TrimSpace(string(result.Stderr)), "\n", "; "))
 	case !c.ended:
 		search.Error = "exit status " + strconv.Itoa(result.Exit)
 	case search.Files == 0 && search.From.IsZero():
@@ -136,8 +146,9 @@ func searchLog(ctx context.Context, conn remote.Conn, log string, f filter) (Nod
 const (
 	// maxLine fits a request and a response of the largest size that the API server accepts.
 	maxLine = 8 << 20
-	// maxEvents is how many deletions, and how many other writes, are kept of a node at least.
-	maxEvents = 2000
+	// maxEvents is how many deletions, and how many other requests, are kept of a node at least.
+	maxEvents       = 2000
+	maxSkippedPaths = 10
 )
 
 // requestKey joins the stages of a request. The ID alone is not enough: a client can choose it.
@@ -191,6 +202,10 @@ func (c *collector) readLine(line []byte) {
 	switch word, value, _ := strings.Cut(string(line), " "); word {
 	case "@file":
 		c.search.Files++
+	case "@skipped":
+		if c.search.SkippedFiles++; len(c.search.SkippedPaths) < maxSkippedPaths {
+			c.search.SkippedPaths = append(c.search.SkippedPaths, cleanText(value))
+		}
 	case "@end":
 		c.ended = true
 	case "@time":
@@ -212,12 +227,12 @@ func (c *collector) addEvent(line []byte) {
 		return
 	case e.Time.Before(c.since):
 		return
-	case e.Code == http.StatusUnauthorized:
+	case e.Code == http.StatusUnauthorized && c.topic == Changes:
 		if c.target.Name == "" || c.keep(e) {
 			c.search.Unauthenticated++
 		}
 		return
-	case !e.isWrite() || !c.keep(e):
+	case !c.topic.includes(e) || !c.keep(e):
 		return
 	}
 	e.Node = c.search.Node

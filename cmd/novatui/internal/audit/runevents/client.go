@@ -24,7 +24,7 @@ const (
 	maxReason = 300
 )
 
-// Client sends events to one OpenSearch cluster.
+// Client sends events to one OpenSearch cluster, and searches it.
 type Client struct {
 	base        *url.URL
 	http        *http.Client
@@ -88,7 +88,10 @@ func (r response) parseCause() cause {
 }
 
 func (c *Client) request(ctx context.Context, method, path, contentType string, body []byte) (response, error) {
-	req, err := http.NewRequestWithContext(ctx, method, c.base.JoinPath(path).String(), bytes.NewReader(body))
+	path, query, _ := strings.Cut(path, "?")
+	address := c.base.JoinPath(path)
+	address.RawQuery = query
+	req, err := http.NewRequestWithContext(ctx, method, address.String(), bytes.NewReader(body))
 	if err != nil {
 		return response{}, fmt.Errorf("building the request for %s: %w", path, err)
 	}

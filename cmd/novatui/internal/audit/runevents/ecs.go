@@ -1,4 +1,5 @@
 // Package runevents turns stored runs into audit events in the Elastic Common Schema (ECS), and sends them to OpenSearch.
+// It also searches OpenSearch for them, and for the platform's own security events.
 //
 // Events are computed from a run's plan and journal. There is no queue, so any run can be sent at any time, and a repair
 // never waits for OpenSearch. Commands that handle secrets have no journal, and leave a Record instead.

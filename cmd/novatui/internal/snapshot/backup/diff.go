@@ -16,7 +16,7 @@ import (
 func ReadIndexes(ctx context.Context, names []string, from []session.Source) ([]history.Index, error) {
 	x := make([]history.Index, len(from))
 	for _, err := range remote.Each(from, func(i int, s session.Source) (err error) {
-		x[i], err = s.Index(ctx)
+		x[i], err = session.ReadLatestIndex(ctx, s)
 		return err
 	}) {
 		if err != nil {

@@ -2,7 +2,6 @@ package backup
 
 import (
 	"archive/tar"
-	"compress/gzip"
 	"context"
 	"errors"
 	"fmt"
@@ -94,7 +93,7 @@ func verifyArchive(ctx context.Context, path string) error {
 		return err
 	}
 	defer func() { _ = f.Close() }()
-	unzipped, err := gzip.NewReader(f)
+	unzipped, err := backupfile.NewGzipReader(f)
 	if err != nil {
 		return fmt.Errorf("reading the archive: %w", err)
 	}

@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"cmp"
 	"context"
 	"strings"
 	"sync"
@@ -35,22 +36,37 @@ func (c Client) Follow(ctx context.Context, s *session.Session, dir string, o Fo
 		why := strings.ReplaceAll(msg.Unmarked(c.Console.FormatError(err)), "\n", "; ")
 		report(msg.M("archive.failed", "why", remote.OneLine(why)))
 	}
-	err := s.FollowWAL(ctx, walarchive.Options{
+	archive := walarchive.Options{
 		Dir: dir, Interval: o.Interval, KeepDays: o.KeepDays, Report: report, Warn: warn,
 		Save: func(ctx context.Context) (history.Copy, error) {
 			from, x, err := takeFreshSnapshot(ctx, s, dir, o.SaveOptions)
+			var out SaveResult
+			defer func() {
+				if ctx.Err() == nil { // Stopping the follower is no failure.
+					c.RecordRun(o.SaveOptions, out, err)
+				}
+			}()
 			if err != nil {
 				return history.Copy{}, err
 			}
 			report(msg.M("archive.saved", "node", from, "revision", x.Revision))
 			_ = output.WriteText(c.Console.Stdout, "the answer", x.Path+"\n") // A reader that is gone must not stop the archive.
-			err = c.saveExtras(ctx, s, x, o.SaveOptions)
+			err = c.saveExtras(ctx, s, x, o.SaveOptions, &out)
 			if o.Saved(err); err != nil && ctx.Err() == nil {
 				report(msg.M("archive.incomplete", "why", remote.OneLine(msg.Unmarked(c.Console.FormatError(err)))))
 			}
 			return x.Copy, nil
 		},
-	})
+	}
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	err := cmp.Or(remote.Each([]func() error{
+		func() error { return s.FollowWAL(ctx, archive) },
+		func() error { refreshMetrics(ctx, o, report); return nil },
+	}, func(_ int, task func() error) error {
+		defer stop()
+		return task()
+	})...)
 	if err == nil {
 		report(msg.M("archive.ended"))
 	}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 
 	"github.com/novatui/novatui/cmd/novatui/internal/clierr"
@@ -14,6 +15,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/starvault"
+	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/session"
 )
 
@@ -38,25 +40,34 @@ type SaveOptions struct {
 	// FindVault is needed with Full.
 	FindVault func(context.Context, *session.Session) starvault.Cluster
 	JSON      bool
+	Schedule  Schedule
+	// MetricsFile is where a scheduled backup writes its Prometheus metrics, if anywhere.
+	MetricsFile string
 }
 
 // Save saves a snapshot of the cluster to a file, or into a directory, and prints its path.
-func (c Client) Save(ctx context.Context, s *session.Session, path string, o SaveOptions) error {
+func (c Client) Save(ctx context.Context, s *session.Session, path string, o SaveOptions) (err error) {
+	o.Schedule.registerJob()
+	var out SaveResult
+	defer func() { c.RecordRun(o, out, err) }()
 	from, x, err := takeSnapshot(ctx, s, path, o)
 	if err != nil {
 		if o.Full && ctx.Err() == nil { // the files are there, and needed most, when etcd is not
-			masters, _ := c.saveMasters(ctx, s, path, o.JSON)        // what came of it is said
-			_ = c.saveVault(ctx, s, path, masters, o, &SaveResult{}) // likewise
+			masters, _ := c.saveMasters(ctx, s, path, o.JSON) // what came of it is said
+			_ = c.saveVault(ctx, s, path, masters, o, &out)   // likewise
 		}
 		return err //nolint:wrapcheck // it says what was done
 	}
 	if !o.JSON {
 		c.Console.PrintWrapped(c.Console.T("copies.saved", "node", from) + " " + c.Describe(x))
+		if dir, err := filepath.Abs(filepath.Dir(x.Path)); err == nil && !filepath.IsAbs(x.Path) {
+			c.Console.PrintWrapped(c.Console.T("backupjob.saved-in", "dir", remote.OneLine(dir)))
+		}
 		if err := output.WriteText(c.Console.Stdout, "the answer", x.Path+"\n"); err != nil {
 			return err
 		}
 	}
-	return c.saveExtras(ctx, s, x, o)
+	return c.saveExtras(ctx, s, x, o, &out)
 }
 
 func takeSnapshot(ctx context.Context, s *session.Session, path string, o SaveOptions) (from string, x history.Inspection, err error) {
@@ -80,6 +91,8 @@ type SaveResult struct {
 	// StarVaultMissing means that a full backup lacks StarVault's snapshot: for StarVaultError, or without a token.
 	StarVaultMissing bool   `json:"starvault_missing,omitempty"`
 	StarVaultError   string `json:"starvault_error,omitempty"`
+	// StarVaultToken is the lifetime of the token after its renewal.
+	StarVaultToken starvault.TokenLifetime `json:"starvault_token,omitzero"`
 }
 
 type masterJSON struct {
@@ -93,19 +106,19 @@ type masterJSON struct {
 }
 
 // saveExtras does what the options ask for once the snapshot is there, and prints the result.
-func (c Client) saveExtras(ctx context.Context, s *session.Session, x history.Inspection, o SaveOptions) error {
+func (c Client) saveExtras(ctx context.Context, s *session.Session, x history.Inspection, o SaveOptions, out *SaveResult) error {
 	cluster, err := ReadCluster(ctx, s)
 	if err != nil {
 		return err
 	}
-	out := SaveResult{Schema: "novatui/verify/v1", Files: []VerifiedFile{{x, cluster.checkToken(x.Copy)}}}
+	*out = SaveResult{Schema: "novatui/verify/v1", Files: []VerifiedFile{{x, cluster.checkToken(x.Copy)}}}
 	var masters []session.MasterFiles
 	var failed error
 	if o.Full {
 		if masters, failed = c.saveMasters(ctx, s, x.Path, o.JSON); failed != nil && !errors.Is(failed, errPartial) {
 			return failed
 		}
-		failed = cmp.Or(c.saveVault(ctx, s, x.Path, masters, o, &out), failed, ctx.Err())
+		failed = cmp.Or(c.saveVault(ctx, s, x.Path, masters, o, out), failed, ctx.Err())
 	}
 	for _, note := range cluster.DescribeSaved(x, slices.ContainsFunc(masters, cluster.isComplete)) {
 		c.Console.PrintWrapped(c.Console.Printer.Marked().S(note))

@@ -9,9 +9,11 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/cmd/novatui/internal/output"
+	"github.com/novatui/novatui/internal/recovery/backupjob"
 	"github.com/novatui/novatui/internal/starvault"
 	"github.com/novatui/novatui/session"
 )
@@ -31,6 +33,7 @@ func (c Client) saveVault(ctx context.Context, s *session.Session, beside string
 		return nil
 	}
 	f, node, err := saveVaultFile(ctx, cluster, o.Token, s.StarVaultPath(beside))
+	defer c.renewToken(ctx, cluster, o, out) // It comes last, because a token may have a single use left.
 	if err != nil {
 		out.StarVaultMissing, out.StarVaultError = true, msg.Unmarked(c.Console.FormatError(err))
 		c.Console.PrintWrapped(c.Console.T("vaultbackup.failed") + " " + c.Console.FormatError(err))
@@ -42,6 +45,29 @@ func (c Client) saveVault(ctx context.Context, s *session.Session, beside string
 		return nil
 	}
 	return output.WriteText(c.Console.Stdout, "the result", f.Path+"\n")
+}
+
+// renewToken renews the token, also after a failed download, and prints how long it lasts.
+func (c Client) renewToken(ctx context.Context, cluster starvault.Cluster, o SaveOptions, out *SaveResult) {
+	leader, err := cluster.Leader()
+	if err != nil {
+		return
+	}
+	life := leader.WithToken(o.Token).RenewToken(ctx, o.Schedule.Store != "")
+	if life.Unknown && out.StarVaultMissing { // The download's error has said why.
+		return
+	}
+	out.StarVaultToken = life
+	job, _ := o.Schedule.loadJob()
+	if warning := backupjob.CheckToken(life, job.Every, time.Now()); !warning.Zero() {
+		c.Console.PrintWrapped(c.Console.T("backupjob.warning", "text", warning))
+	} else if !life.Limit.IsZero() {
+		c.Console.PrintWrapped(c.Console.T("backupjob.token.limit", "time", msg.Stamp(life.Limit)))
+	} else if life.RenewedSeconds > 0 {
+		c.Console.PrintWrapped(c.Console.T("backupjob.token.renewed", "time", msg.Stamp(life.Expires)))
+	} else if !life.Expires.IsZero() {
+		c.Console.PrintWrapped(c.Console.T("backupjob.token.valid", "time", msg.Stamp(life.Expires)))
+	}
 }
 
 // listVaultNodes returns the nodes where the search for servers or the archive's script has seen StarVault.

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -27,6 +28,8 @@ type Timer struct {
 	Mount Mount  // of Dir
 	// Follow adds a service that archives the WAL.
 	Follow bool
+	// StateHome is the services' XDG_STATE_HOME; empty for the default.
+	StateHome string
 }
 
 // FormatCalendar returns when systemd saves: once in so many hours, and always at four in the night, when few work. It is
@@ -63,10 +66,13 @@ func (t Timer) Units(program string, flags []string, cluster, dir string, root b
 	if t.TokenFile != "" {
 		words = append(words, "--token-file", t.TokenFile)
 	}
+	if t.MetricsFile != "" {
+		words = append(words, "--metrics-file", t.MetricsFile)
+	}
 	if t.AllowEmpty {
 		words = append(words, "--allow-empty")
 	}
-	for _, w := range append(slices.Clone(words), t.Dir, t.Mount.point) {
+	for _, w := range append(slices.Clone(words), t.Dir, t.Mount.point, t.StateHome) {
 		if strings.ContainsFunc(w, unicode.IsControl) {
 			return nil, clierr.Usage(msg.M("timer.odd", "given", w), msg.M("timer.hint.odd"))
 		}
@@ -82,6 +88,10 @@ func (t Timer) Units(program string, flags []string, cluster, dir string, root b
 		network, target = "Wants=network-online.target\nAfter=network-online.target\n", "multi-user.target"
 		user += "User=root\n" // This also sets HOME, where SSH's keys and novatui's own files are.
 	}
+	var state string
+	if t.StateHome != "" {
+		state = "Environment=" + strings.ReplaceAll(quoteUnitWord("XDG_STATE_HOME="+t.StateHome), "$$", "$") + "\n"
+	}
 	mounts := "RequiresMountsFor=" + strings.ReplaceAll(quoteUnitWord(t.Dir), "$$", "$") + "\n"
 	if len(t.Mount.point) > 1 {
 		// RequiresMountsFor= does nothing in a user unit, or for a share that was mounted by hand. A failed
@@ -92,14 +102,14 @@ func (t Timer) Units(program string, flags []string, cluster, dir string, root b
 	oneshot, limit := "\n[Service]\nType=oneshot\n"+user, fmt.Sprintf("TimeoutStartSec=%dh\n", min(t.Every, maxSaveTime)/time.Hour)
 	name := filepath.Join(dir, "novatui-snapshot-"+cluster)
 	units := []Unit{{
-		Path: name + ".service", Text: about + network + mounts + oneshot + limit + mounted + start + into,
+		Path: name + ".service", Text: about + network + mounts + oneshot + limit + state + mounted + start + into,
 		outdated: about + network + oneshot + start + into,
 	}}
 	if t.Follow {
 		units = append(units, Unit{
 			Path: filepath.Join(dir, followPrefix+cluster+".service"),
 			Text: "[Unit]\nDescription=WAL archive of etcd, cluster " + cluster + "\n" + network + mounts +
-				"\n[Service]\n" + user + "Restart=always\nRestartSec=20\n" + mounted + start + " --follow" + into +
+				"\n[Service]\n" + user + "Restart=always\nRestartSec=20\n" + state + mounted + start + " --follow" + into +
 				"\n[Install]\nWantedBy=" + target + "\n",
 		})
 	}
@@ -128,6 +138,9 @@ func (c Client) PrintUnits(units []Unit) error {
 	return nil
 }
 
+// stateLine matches the line for Timer.StateHome, which earlier versions did not write.
+var stateLine = regexp.MustCompile(`(?m)^Environment="?XDG_STATE_HOME=.*\n`)
+
 // FindPending returns the units that are not there yet, or outdated. One with another text is somebody's decision.
 func FindPending(units []Unit) ([]Unit, error) {
 	var left []Unit
@@ -137,10 +150,11 @@ func FindPending(units []Unit) ([]Unit, error) {
 			left = append(left, u)
 		case err != nil:
 			return nil, clierr.BadFile(err, msg.M("timer.hint.there"))
-		case u.outdated != "" && string(text) == u.outdated:
+		case string(text) == u.Text:
+		case u.outdated != "" && string(text) == u.outdated, string(text) == stateLine.ReplaceAllString(u.Text, ""):
 			u.replace = true
 			left = append(left, u)
-		case string(text) != u.Text:
+		default:
 			return nil, clierr.Usage(msg.M("timer.there", "path", u.Path), msg.M("timer.hint.there"))
 		}
 	}
@@ -238,8 +252,11 @@ func deepestMountPoint(dir, table string) string {
 	return deepest
 }
 
-// WarnAboutMount says where the snapshots would not go to a mounted disk of their own.
-func (c Client) WarnAboutMount(t Timer) {
+// PrintTimerWarnings says which token lasts, and where the snapshots would not go to a mounted disk of their own.
+func (c Client) PrintTimerWarnings(t Timer) {
+	if t.TokenFile != "" {
+		c.Console.PrintWrapped(c.Console.T("backupjob.token.advice"))
+	}
 	switch {
 	case t.Mount.missing:
 		c.Console.PrintWrapped(c.Console.T("timer.not-mounted", "mount", t.Mount.point))

@@ -82,7 +82,7 @@ func TestTimerNeedsItsMountAndEnds(t *testing.T) {
 	unmounted := t.TempDir()
 	for _, root := range []bool{true, false} {
 		for point, mounted := range map[string]bool{"/proc": true, unmounted: false} {
-			f := Timer{SaveOptions: SaveOptions{KeepDays: 7}, Every: 24 * time.Hour, Dir: point + `/50% "$x"`, Mount: Mount{point: point}}
+			f := Timer{SaveOptions: SaveOptions{KeepDays: 7}, Every: 24 * time.Hour, Dir: point + `/50% "$x"`, Mount: Mount{point: point}, StateHome: `/s/5% "$y"`}
 			units, err := f.Units(self, []string{"--batch", "--cluster", "/etc/prod.yaml"}, "prod", t.TempDir(), root)
 			if err != nil {
 				t.Fatal(err)
@@ -101,7 +101,7 @@ func TestTimerNeedsItsMountAndEnds(t *testing.T) {
 			verify := exec.CommandContext(t.Context(), "systemd-analyze", "verify", "--man=no", units[0].Path)
 			verify.Env = append(os.Environ(), "SYSTEMD_LOG_LEVEL=debug") // It then prints the unit as parsed.
 			out, err := verify.CombinedOutput()
-			for _, want := range []string{"RequiresMountsFor: " + f.Dir + " ", "TimeoutStartSec: 2h"} {
+			for _, want := range []string{"RequiresMountsFor: " + f.Dir + " ", "TimeoutStartSec: 2h", "XDG_STATE_HOME=" + f.StateHome + "\n"} {
 				if err != nil || !strings.Contains(string(out), want) {
 					t.Errorf("systemd does not report %q: %v\n%s", want, err, units[0].Text)
 				}
@@ -145,5 +145,18 @@ func TestFollowAddsAServiceAndChangesNoOtherUnit(t *testing.T) {
 		if !strings.Contains(units[1].Text, want) {
 			t.Errorf("no %q in\n%s", want, units[1].Text)
 		}
+	}
+}
+
+func TestTimerServicesGainTheStateDirectory(t *testing.T) {
+	timer, dir := Timer{Every: time.Hour, Dir: "/b", Follow: true}, t.TempDir()
+	units, _ := timer.Units("/bin/true", nil, "prod", dir, false)
+	if err := WriteUnits(units); err != nil {
+		t.Fatal(err)
+	}
+	timer.StateHome = "/my state"
+	units, _ = timer.Units("/bin/true", nil, "prod", dir, false)
+	if left, err := FindPending(units); err != nil || len(left) != 2 {
+		t.Error(left, err)
 	}
 }

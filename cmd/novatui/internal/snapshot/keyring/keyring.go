@@ -22,10 +22,13 @@ type Keyring struct {
 	Connect func(context.Context) (*session.Session, error)
 	// Backup, if set, is searched like a source. It is the snapshot that a source was replayed from.
 	Backup session.Source
-	// Warn gets why a place could not be searched for a key that is still missing. It may be nil.
+	// Warn gets why a place could not be searched for a key that is still missing, or why the file does not fit. It may be nil.
 	Warn func(msg.Msg)
 
-	named     []encryption.Config
+	file  string
+	named []encryption.Config
+	// explained has the keys of which Warn was told why the file does not provide them.
+	explained []encryption.KeyID
 	connect   sync.Once
 	connected *session.Session
 }
@@ -36,9 +39,12 @@ func (k *Keyring) AddFile(ctx context.Context, path string) error {
 	if err != nil {
 		return clierr.Usage(msg.M("encryption.file.unreadable", "path", path, "why", err.Error()), msg.M("encryption.file.hint"))
 	}
-	k.named = append(k.named, configs...)
+	k.file, k.named = path, append(k.named, configs...)
 	return nil
 }
+
+// File returns the path that AddFile has read, if any.
+func (k *Keyring) File() string { return k.file }
 
 // Close ends the connections that Connect has opened.
 func (k *Keyring) Close() {
@@ -75,7 +81,40 @@ func (k *Keyring) Decrypt(ctx context.Context, values encryption.Values, sources
 			k.Warn(msg.M("encryption.unsearched", "why", remote.OneLine(err.Error())))
 		}
 	}
+	if k.Warn != nil && k.file != "" {
+		k.explainFile(left)
+	}
 	return nil
+}
+
+// maxExplained bounds the warnings about keys, whose names come from the snapshot.
+const maxExplained = 10
+
+// explainFile warns once for each key why the named file does not decrypt its values.
+func (k *Keyring) explainFile(left encryption.Values) {
+	for _, etcdKey := range slices.Sorted(maps.Keys(left)) {
+		m := encryption.ExplainMismatch(k.named, etcdKey, left[etcdKey])
+		if m.Needed.Name == "" || len(k.explained) == maxExplained || slices.Contains(k.explained, m.Needed) {
+			continue
+		}
+		k.explained = append(k.explained, m.Needed)
+		k.Warn(describeMismatch(k.file, m))
+	}
+}
+
+func describeMismatch(path string, m encryption.Mismatch) msg.Msg {
+	format := func(id encryption.KeyID) string { return remote.OneLine(id.String()) }
+	switch {
+	case m.Renamed.Name != "":
+		return msg.M("encryption.file.wrong-name", "path", path, "key", format(m.Needed), "other", format(m.Renamed))
+	case m.WrongSecret:
+		return msg.M("encryption.file.wrong-secret", "path", path, "key", format(m.Needed))
+	}
+	var present []string
+	for _, id := range m.Present {
+		present = append(present, format(id))
+	}
+	return msg.M("encryption.file.no-key", "path", path, "key", format(m.Needed), "keys", present)
 }
 
 // listDecrypters returns the places of keys, the cheapest first.

@@ -64,7 +64,11 @@ func TestDecryptConnectsOnlyForAMissingKey(t *testing.T) {
 		var connects, warnings int
 		keys := Keyring{
 			Connect: func(context.Context) (*session.Session, error) { connects++; return nil, errors.New("no route") },
-			Warn:    func(msg.Msg) { warnings++ },
+			Warn: func(m msg.Msg) {
+				if m.ID == "encryption.unsearched" {
+					warnings++
+				}
+			},
 		}
 		values := et.Load(t).Values
 		if err := errors.Join(os.WriteFile(path, []byte(config), 0o600), keys.AddFile(t.Context(), path), keys.Decrypt(t.Context(), values), keys.Decrypt(t.Context(), values)); err != nil {
@@ -72,6 +76,24 @@ func TestDecryptConnectsOnlyForAMissingKey(t *testing.T) {
 		}
 		if !strings.Contains(string(values[et.SecretKey]), et.Content) || connects != want || warnings != want {
 			t.Errorf("%d connections and %d warnings, want %d; the Secret is %q", connects, warnings, want, values[et.SecretKey])
+		}
+	}
+}
+
+func TestWrongKeyIsReportedAsWrong(t *testing.T) {
+	path := t.TempDir() + "/enc.yaml"
+	for provider, want := range map[string]string{
+		et.Provider("aescbc", "key1", "other"): "key1 (aescbc) in " + path + " is wrong",
+		et.Provider("aescbc", "key2", "cbc"):   "key2 (aescbc) in " + path + " has the right secret",
+		et.Provider("aesgcm", "key1", "cbc"):   path + " has no key key1 (aescbc). It has: key1 (aesgcm).",
+	} {
+		var warnings []string
+		keys := Keyring{Warn: func(m msg.Msg) { warnings = append(warnings, msg.New("en").S(m)) }}
+		values := encryption.Values{et.SecretKey: et.Load(t).Values[et.SecretKey]}
+		err := errors.Join(os.WriteFile(path, []byte(et.Config(et.Rule("secrets", provider, et.Identity))), 0o600),
+			keys.AddFile(t.Context(), path), keys.Decrypt(t.Context(), values), keys.Decrypt(t.Context(), values))
+		if err != nil || len(warnings) != 1 || !strings.Contains(warnings[0], want) {
+			t.Errorf("got %q, %v; want %q", warnings, err, want)
 		}
 	}
 }

@@ -114,6 +114,9 @@ func (b *builder) unreadable(id objects.Object, err error) error {
 	hint := msg.M("undelete.hint.unreadable")
 	if provider, _, encrypted := history.SealedBy(b.store[id]); encrypted && provider != "kms" {
 		hint = msg.M("encryption.hint.no-key")
+		if b.keyFile != "" {
+			hint = msg.M("encryption.hint.wrong-file", "path", b.keyFile)
+		}
 	}
 	return &Error{What: msg.M("undelete.note", "object", id.String(), "text", translated.Msg), Hint: hint}
 }

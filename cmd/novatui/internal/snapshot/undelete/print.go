@@ -40,6 +40,7 @@ func Load(ctx context.Context, keys *keyring.Keyring, from session.Source, r Req
 	if r.kubectl, err = findKubectl(ctx, keys.Session); err != nil {
 		return Plan{}, err
 	}
+	r.keyFile = keys.File()
 	return buildOrRefuse(r, selected)
 }
 

@@ -32,6 +32,8 @@ type Request struct {
 	Only map[objects.Object]bool
 	// kubectl is set by Load and LoadEach.
 	kubectl kubectl
+	// keyFile is the encryption config that the user has named. Load sets it.
+	keyFile string
 }
 
 // Error is a request that cannot be answered as it was made.

@@ -3,28 +3,26 @@ package ldaplogin
 import (
 	"context"
 	"maps"
-	"net/http"
 	"net/url"
 	"slices"
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/starvault"
-)
-
-const (
-	// novaClient is the OIDC client through which Nova's kubectl and console log in.
-	novaClient = "oidc-kubernetes-client"
-	maxClients = 100
 )
 
 // access is what Vault gives the user after a login.
 type access struct {
-	policies []string
+	token    tokenSettings
+	policies []string // of the mount's users/ and groups/
 	entity   identity
 	// groups are the identity groups by ID, including the inherited ones.
 	groups    map[string]identity
 	unaliased []string
+	// assigned has the groups that the checked OIDC clients admit.
+	assigned assignment
+	// rules are those of all the policies.
+	rules        []rule
+	rulesUnknown bool
 }
 
 // mapping is an entry of the mount's users/ or groups/.
@@ -33,11 +31,23 @@ type mapping struct {
 	Groups   string   `json:"groups"` // separated by commas
 }
 
-// assignment lists who may use an OIDC client.
-type assignment struct {
-	Groups   []string `json:"group_ids"`
-	Entities []string `json:"entity_ids"`
+// listPolicies returns the names of the user's policies from all sources that were read.
+func (a access) listPolicies() []string {
+	names := slices.Concat(a.policies, a.token.Policies, a.entity.Policies)
+	for _, group := range a.groups {
+		names = append(names, group.Policies...)
+	}
+	if !a.token.NoDefaultPolicy {
+		names = append(names, defaultPolicy)
+	}
+	for i, name := range names {
+		names[i] = strings.ToLower(strings.TrimSpace(name))
+	}
+	slices.Sort(names)
+	return subtract(slices.Compact(names), []string{""})
 }
+
+func omitDefault(policies []string) []string { return subtract(policies, []string{defaultPolicy}) }
 
 func (c *checker) readMapping(ctx context.Context, kind, name string) (mapping, error) {
 	if name == "" {
@@ -53,9 +63,12 @@ func (c *checker) giveUpOnVault(err error) bool {
 	return c.giveUp(msg.M("ldap.unknown.vault"), err.Error())
 }
 
-// findPolicies reads the policies that the mount maps to the user and to each group.
+// findPolicies reads the policies that the mount gives to every login, to the user and to each group.
 func (c *checker) findPolicies(ctx context.Context) bool {
 	user, err := c.readMapping(ctx, "users", c.User)
+	if err == nil {
+		c.access.token, err = readData[tokenSettings](ctx, c.Mount, c.Mount.locate("config"))
+	}
 	if err != nil {
 		return c.giveUpOnVault(err)
 	}
@@ -71,12 +84,11 @@ func (c *checker) findPolicies(ctx context.Context) bool {
 		}
 		policies = append(policies, group.Policies...)
 	}
-	slices.Sort(policies)
-	c.access.policies = slices.DeleteFunc(slices.Compact(policies), func(name string) bool { return name == "default" })
-	if len(c.access.policies) == 0 {
+	c.access.policies = policies
+	if policies = omitDefault(c.access.listPolicies()); len(policies) == 0 {
 		c.record(Warn, msg.M("ldap.step.policies.none", "mount", c.Mount.Path))
 	} else {
-		c.record(Pass, msg.Raw(cleanLine(joinNames(c.access.policies))))
+		c.record(Pass, msg.Raw(cleanLine(joinNames(policies))))
 	}
 	return true
 }
@@ -137,8 +149,8 @@ func (c *checker) addGroup(ctx context.Context, groups map[string]identity, grou
 func (c *checker) addGroupsByID(ctx context.Context, groups map[string]identity, ids []string) error {
 	for _, id := range ids {
 		group, err := readData[identity](ctx, c.Mount, "identity/group/id/"+url.PathEscape(id))
-		// A login recomputes membership of this mount's groups, so what the last one left does not count.
-		if err == nil && group.Alias.Accessor != c.Mount.accessor {
+		// A login recomputes membership of external groups, except those of other mounts.
+		if err == nil && (group.Type != "external" || group.Alias.Accessor != "" && group.Alias.Accessor != c.Mount.accessor) {
 			err = c.addGroup(ctx, groups, group)
 		}
 		if err != nil {
@@ -148,78 +160,18 @@ func (c *checker) addGroupsByID(ctx context.Context, groups map[string]identity,
 	return nil
 }
 
-// listClients returns the OIDC clients to check.
-func (c *checker) listClients(ctx context.Context) ([]string, error) {
-	if c.Client != "" {
-		return []string{c.Client}, nil
-	}
-	var response struct{ Data struct{ Keys []string } }
-	if err := c.Mount.client.List(ctx, "identity/oidc/client", &response); err != nil && starvault.StatusOf(err) != http.StatusNotFound {
-		return nil, err
-	}
-	switch names := response.Data.Keys; {
-	case slices.Contains(names, novaClient):
-		return []string{novaClient}, nil
-	case len(names) > maxClients:
-		return nil, msg.Error{Msg: msg.M("ldap.unknown.too-many", "limit", maxClients)}
-	default:
-		return names, nil
-	}
-}
-
-// admits reports whether an assignment names the entity or one of the groups.
-func (a assignment) admits(entity string, groups map[string]identity) bool {
-	return slices.ContainsFunc(a.Entities, func(id string) bool { return id == "*" || id == entity && id != "" }) ||
-		slices.ContainsFunc(a.Groups, func(id string) bool { return id == "*" || groups[id].ID != "" })
-}
-
-// checkAssignment checks that an OIDC client admits the user.
-func (c *checker) checkAssignment(ctx context.Context) bool {
-	clients, err := c.listClients(ctx)
-	if err != nil {
-		return c.giveUpOnVault(err)
-	}
-	if len(clients) == 0 {
-		return c.checkAnyPolicy(ctx)
-	}
-	var all assignment
-	var admitted []string
-	for _, name := range clients {
-		// The response also has the client's secret, which is never decoded.
-		client, err := readData[*struct{ Assignments []string }](ctx, c.Mount, "identity/oidc/client/"+url.PathEscape(name))
-		if err != nil {
-			return c.giveUpOnVault(err)
-		}
-		if client == nil {
-			return c.giveUp(msg.M("ldap.unknown.client", "name", name))
-		}
-		for _, assigned := range client.Assignments {
-			a, err := readData[assignment](ctx, c.Mount, "identity/oidc/assignment/"+url.PathEscape(assigned))
-			if err != nil {
-				return c.giveUpOnVault(err)
-			}
-			if a.admits(c.access.entity.ID, c.access.groups) {
-				admitted = append(admitted, assigned+" → "+name)
-			}
-			all.Groups = append(all.Groups, a.Groups...)
-		}
-	}
-	if len(admitted) == 0 {
-		return c.explainDenied(ctx, joinNames(clients), all)
-	}
-	c.record(Pass, msg.Raw(cleanLine(joinNames(admitted))))
-	return true
-}
-
 // explainDenied names why no assignment admits the user.
-func (c *checker) explainDenied(ctx context.Context, clients string, all assignment) bool {
+func (c *checker) explainDenied(ctx context.Context, clients string) bool {
+	if c.lacksGroups() {
+		return c.blameStep(c.noGroups)
+	}
 	f, err := c.findNearMiss(ctx, func(name string) (bool, error) {
 		groups := map[string]identity{}
 		group, err := c.Mount.findByAlias(ctx, "group", name)
 		if err == nil {
 			err = c.addGroup(ctx, groups, group)
 		}
-		return all.admits("", groups), err
+		return c.access.assigned.admits("", groups), err
 	})
 	switch {
 	case err != nil:
@@ -233,26 +185,25 @@ func (c *checker) explainDenied(ctx context.Context, clients string, all assignm
 			f.evidence = append(f.evidence, c.access.groups[id].Name+": "+id)
 		}
 	}
-	f.effect, f.likely = OIDCDenied, c.viewDiffers
-	return c.fail(f)
+	f.likely = c.viewDiffers
+	return c.deny(f)
 }
 
 // checkAnyPolicy is the last step if Vault has no OIDC client: only policies give access then.
 func (c *checker) checkAnyPolicy(ctx context.Context) bool {
-	count := len(c.access.policies) + len(c.access.entity.Policies)
-	for _, group := range c.access.groups {
-		count += len(group.Policies)
-	}
-	if count > 0 {
+	if len(omitDefault(c.access.listPolicies())) > 0 {
 		c.record(Warn, msg.M("ldap.step.assignment.no-client"))
 		return true
 	}
+	if c.lacksGroups() {
+		return c.blameStep(c.noGroups)
+	}
 	f, err := c.findNearMiss(ctx, func(name string) (bool, error) {
-		if m, err := c.readMapping(ctx, "groups", name); err != nil || len(m.Policies) > 0 {
+		if m, err := c.readMapping(ctx, "groups", name); err != nil || len(omitDefault(m.Policies)) > 0 {
 			return true, err
 		}
 		group, err := c.Mount.findByAlias(ctx, "group", name)
-		return len(group.Policies) > 0, err
+		return len(omitDefault(group.Policies)) > 0, err
 	})
 	if err != nil {
 		return c.giveUpOnVault(err)

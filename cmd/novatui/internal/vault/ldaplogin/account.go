@@ -4,6 +4,7 @@ import (
 	"context"
 	"math"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -20,14 +21,16 @@ const (
 	accountExpired  CauseID = "account-expired"
 	passwordExpired CauseID = "password-expired"
 	passwordReset   CauseID = "password-must-change"
+	noPassword      CauseID = "no-password"
 )
 
 // Active Directory's account flags.
 const (
-	flagDisabled        = 0x2
-	flagLocked          = 0x10
-	flagPasswordExpired = 0x800000
-	computedFlags       = "msDS-User-Account-Control-Computed"
+	flagDisabled         = 0x2
+	flagLocked           = 0x10
+	flagPasswordOptional = 0x20
+	flagPasswordExpired  = 0x800000
+	computedFlags        = "msDS-User-Account-Control-Computed"
 	// A FILETIME counts 100ns since 1601.
 	filetimePerSecond = 10_000_000
 	filetimeToUnix    = 11_644_473_600
@@ -66,12 +69,39 @@ func (c *checker) checkAccount(ctx context.Context) bool {
 	switch {
 	case state.fault != "":
 		return c.fail(finding{id: state.fault, evidence: state.evidence, likely: state.likely})
+	case len(entries) == 1 && c.lacksPassword(ctx, entries[0]):
+		// Likely only: a directory can pass the bind on to another server.
+		return c.fail(finding{id: noPassword, evidence: state.evidence, likely: true})
 	case state.unknown:
 		c.record(Unknown, msg.M("ldap.step.account.unknown"), state.evidence...)
 	default:
 		c.record(Pass, msg.M("ldap.step.account"))
 	}
 	return true
+}
+
+// lacksPassword reports whether an account was seen to have no password. It never asks for a password's hash.
+func (c *checker) lacksPassword(ctx context.Context, e *ldap.Entry) bool {
+	if c.isActiveDirectory {
+		return readNumber(e, "userAccountControl")&flagPasswordOptional != 0 && e.GetEqualFoldAttributeValue("pwdLastSet") == "0"
+	}
+	q := query{base: e.DN, filter: "(userPassword=*)", baseOnly: true, attrs: []string{noAttribute}}
+	if found, _ := c.dir.search(ctx, q); len(found) > 0 {
+		return false
+	}
+	// Neither filter matches a hidden attribute on OpenLDAP. Another server may treat it as absent, so the account
+	// must also see that some entry other than its own has a password.
+	others := query{base: c.Config.UserDN, filter: q.filter, attrs: q.attrs, sizeLimit: 2}
+	q.filter = "(!" + q.filter + ")"
+	if found, _ := c.dir.search(ctx, q); len(found) > 0 {
+		found, _ = c.dir.search(ctx, others)
+		if slices.ContainsFunc(found, func(other *ldap.Entry) bool { return !isSameDN(other.DN, c.dir.boundAs) }) {
+			c.commands = append(c.commands, c.dir.formatSearch(q))
+			return true
+		}
+	}
+	c.note(msg.M("ldap.note.password-hidden"))
+	return false
 }
 
 func (c *checker) readAccountState(ctx context.Context, e *ldap.Entry) accountState {

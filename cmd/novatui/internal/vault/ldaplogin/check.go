@@ -34,7 +34,7 @@ func NewAccount(dn, password string) Account {
 	return Account{DN: dn, password: func() string { return password }}
 }
 
-// Request is the input of Check and Listen.
+// Request is the input of Check, Listen and ListUsers.
 type Request struct {
 	User    string
 	Config  Config
@@ -45,6 +45,8 @@ type Request struct {
 	Mount *Mount
 	// Client is the OIDC client to check. Empty means Nova's client for Kubernetes, or else any.
 	Client string
+	// Provider is the OIDC provider to check. Empty means any.
+	Provider string
 	// Nodes are searched for the audit log, through Conns.
 	Nodes []string
 	Conns starvault.Conns
@@ -66,10 +68,13 @@ type checker struct {
 	viewDiffers bool
 
 	entry      *ldap.Entry
+	ownName    string // see findOwnName
 	entityName string
 	groups     []string
 	nearMisses []nearMiss
 	access     access
+	// noGroups is why the directory gives no groups. It is the cause only if nothing else gives access.
+	noGroups *Cause
 	// fallback is the cause to report if no step fails.
 	fallback *Cause
 }
@@ -77,19 +82,17 @@ type checker struct {
 // Check walks the steps of a login until one fails. It returns an error only if ctx ends.
 func Check(ctx context.Context, r Request) (Report, error) {
 	c := &checker{Request: r, report: Report{User: r.User, Node: r.Node}, now: time.Now()}
-	defer func() {
-		if c.dir != nil {
-			c.dir.close()
-		}
-	}()
-	for _, s := range c.listSteps() {
-		c.step, c.commands = s.id, nil
-		if !s.run(ctx) {
-			break
-		}
+	defer c.close()
+	c.walk(ctx, c.listSteps())
+	c.retryOwnName(ctx)
+	if c.report.Cause == nil && c.lacksGroups() { // the login works, but Kubernetes may need the groups for RBAC
+		c.note(msg.M("ldap.effect.no-groups"))
+		c.note(msg.M("ldap.verdict.fix", "do", c.noGroups.Do[0]))
 	}
 	if c.Mount != nil {
-		c.step, c.commands = StepLockout, nil
+		c.step, c.commands = StepAddress, nil
+		c.checkAddress()
+		c.step = StepLockout
 		c.checkLockout(ctx) // also after a fault: the lock outlasts its fix
 	} else {
 		c.note(msg.M("ldap.note.no-token"))
@@ -104,6 +107,26 @@ func Check(ctx context.Context, r Request) (Report, error) {
 	return c.report, nil
 }
 
+func (c *checker) close() {
+	if c.dir != nil {
+		c.dir.close()
+	}
+}
+
+// walk runs steps until one fails.
+func (c *checker) walk(ctx context.Context, steps []plannedStep) {
+	for _, s := range steps {
+		c.step, c.commands = s.id, nil
+		if !s.run(ctx) {
+			break
+		}
+	}
+	if c.report.Cause == nil && c.lacksGroups() && (c.Mount == nil || c.report.Incomplete) {
+		c.noGroups.Certain = false // what Vault itself gives the user was not seen
+		c.blameStep(c.noGroups)
+	}
+}
+
 // plannedStep is a step to run. Its function reports whether the next one can run.
 type plannedStep struct {
 	id  StepID
@@ -115,11 +138,17 @@ func (c *checker) listSteps() []plannedStep {
 	if c.Config.DiscoverDN && c.Config.BindDN == "" { // Vault searches for the user anonymously
 		steps[1], steps[2] = steps[2], steps[1]
 	}
-	steps = append(steps, plannedStep{StepAccount, c.checkAccount}, plannedStep{StepGroups, c.findGroups}, plannedStep{StepEntity, c.checkEntityName})
+	return slices.Concat(steps, []plannedStep{{StepAccount, c.checkAccount}}, c.listAccessSteps())
+}
+
+// listAccessSteps returns the steps that follow the user's bind.
+func (c *checker) listAccessSteps() []plannedStep {
+	steps := []plannedStep{{StepGroups, c.findGroups}, {StepEntity, c.checkEntityName}}
 	if c.Mount == nil {
 		return steps
 	}
-	return append(steps, plannedStep{StepPolicies, c.findPolicies}, plannedStep{StepAlias, c.findAliases}, plannedStep{StepAssignment, c.checkAssignment})
+	return append(steps, plannedStep{StepPolicies, c.findPolicies}, plannedStep{StepAlias, c.findAliases},
+		plannedStep{StepToken, c.checkToken}, plannedStep{StepAssignment, c.checkOIDC})
 }
 
 // record adds the line of the current step.
@@ -158,6 +187,42 @@ func (c *checker) fail(f finding) bool {
 	c.report.Cause = c.newCause(f)
 	c.record(Fail, c.report.Cause.Why, f.evidence...)
 	return false
+}
+
+// blameStep makes a step that is already recorded the faulty one, and returns false to end the walk.
+func (c *checker) blameStep(cause *Cause) bool {
+	s := c.findStep(cause.Step)
+	c.report.Cause, s.Result, s.Detail = cause, Fail, cause.Why
+	return false
+}
+
+// findStep returns a step that is already recorded.
+func (c *checker) findStep(id StepID) *Step {
+	return &c.report.Steps[slices.IndexFunc(c.report.Steps, func(s Step) bool { return s.ID == id })]
+}
+
+// suspectRefusal records that Vault may refuse the login before it asks the directory. An earlier cause keeps its fix,
+// since neither fix helps alone.
+func (c *checker) suspectRefusal(f finding, takesPriority bool) {
+	f.likely = true
+	cause := c.newCause(f)
+	c.record(Fail, cause.Why)
+	switch first := c.report.Cause; {
+	case first == nil:
+		c.report.Cause = cause
+	case first.Effect == Refused || !takesPriority:
+		first.Do = append(first.Do, cause.Do...)
+		c.doubtSuccess()
+	default:
+		cause.Do, c.report.Cause = append(cause.Do, first.Do...), cause
+	}
+}
+
+// doubtSuccess makes the cause only likely, if it claims that the login itself succeeds.
+func (c *checker) doubtSuccess() {
+	if cause := c.report.Cause; cause != nil && cause.Effect != Refused {
+		cause.Certain = false
+	}
 }
 
 // giveUp records a step that could not be checked, and returns false to end the walk.

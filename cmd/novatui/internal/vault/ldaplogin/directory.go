@@ -52,6 +52,7 @@ type query struct {
 	attrs        []string
 	baseOnly     bool
 	pageSize     int32
+	sizeLimit    int
 }
 
 // limitedConn fails once too much was read from it.
@@ -182,7 +183,7 @@ func (d *directory) search(ctx context.Context, q query) ([]*ldap.Entry, error) 
 		scope = ldap.ScopeBaseObject
 	}
 	deref := map[string]int{"finding": ldap.DerefFindingBaseObj, "searching": ldap.DerefInSearching, "always": ldap.DerefAlways}[d.config.DereferenceAliases]
-	request := ldap.NewSearchRequest(q.base, scope, deref, 0, 0, false, q.filter, q.attrs, nil)
+	request := ldap.NewSearchRequest(q.base, scope, deref, q.sizeLimit, 0, false, q.filter, q.attrs, nil)
 	var result *ldap.SearchResult
 	err := d.limit(ctx, func() (err error) {
 		if q.pageSize > 0 {

@@ -1,10 +1,12 @@
 package ldaplogin
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/go-ldap/ldap/v3"
 
@@ -14,6 +16,8 @@ import (
 const (
 	// nestedGroupFilter uses Active Directory's LDAP_MATCHING_RULE_IN_CHAIN.
 	nestedGroupFilter = "(member:1.2.840.113556.1.4.1941:={{.UserDN}})"
+	// anyCaseGroupFilter overrides the matching rule of memberUid, which is case-sensitive (RFC 2307).
+	anyCaseGroupFilter = "(memberUid:caseIgnoreIA5Match:={{.Username}})"
 	// maxGroups is the most groups that fit an access token of Active Directory.
 	maxGroups = 1024
 	// diagnosticPageSize keeps the searches that Vault does not make below a server's size limit.
@@ -28,14 +32,15 @@ type nearMiss struct {
 
 // findGroups finds the names of the user's groups as Vault derives them.
 func (c *checker) findGroups(ctx context.Context) bool {
-	if c.Config.AnonymousGroupSearch {
+	c.viewDiffers = c.viewDiffers && !c.Config.AnonymousGroupSearch
+	if c.Config.AnonymousGroupSearch && c.dir.boundAs != "" {
 		// A new connection is anonymous without a bind.
 		dir, err := openDirectory(ctx, c.Dial, c.Config, c.dir.url)
 		if err != nil {
 			return c.giveUp(msg.M("ldap.unknown.request"), err.Error())
 		}
 		c.dir.close()
-		c.dir, c.viewDiffers = dir, false
+		c.dir = dir
 	}
 	var entries []*ldap.Entry
 	var err error
@@ -44,8 +49,8 @@ func (c *checker) findGroups(ctx context.Context) bool {
 		if entries, err = c.readTokenGroups(ctx); err != nil {
 			return c.giveUp(msg.M("ldap.unknown.request"), err.Error())
 		}
-	case c.Config.GroupDN != "" && c.Config.GroupFilter != "":
-		q, err := c.buildGroupQuery(c.Config.GroupDN, c.Config.GroupFilter)
+	case c.Config.GroupDN != "":
+		q, err := c.buildGroupQuery(c.Config.GroupDN, cmp.Or(c.Config.GroupFilter, defaultGroupFilter))
 		if err != nil {
 			return c.failTemplate("groupfilter", err)
 		}
@@ -57,13 +62,32 @@ func (c *checker) findGroups(ctx context.Context) bool {
 		}
 	}
 	if len(entries) == 0 {
-		f := c.explainNoGroups(ctx)
-		f.effect, f.absence = NoGroups, true
-		return c.fail(f)
+		return c.warnNoGroups(ctx)
+	}
+	if c.Config.GroupFilter == "" && !c.Config.UseTokenGroups {
+		c.fallback = c.newCause(finding{id: "groupfilter", effect: NoGroups, likely: true, args: []any{"filter", defaultGroupFilter}})
+		c.note(msg.M("ldap.note.empty-groupfilter"))
 	}
 	c.nameGroups(entries)
 	c.record(Pass, msg.Raw(cleanLine(joinNames(c.groups))))
 	return true
+}
+
+// warnNoGroups lets the walk continue, as a login does: Vault has other sources of groups and policies.
+func (c *checker) warnNoGroups(ctx context.Context) bool {
+	f := c.explainNoGroups(ctx)
+	if c.viewDiffers && c.dir.boundAs == "" {
+		return c.giveUp(msg.M("ldap.unknown.anonymous"), f.evidence...)
+	}
+	f.effect, f.likely = NoGroups, c.viewDiffers
+	c.noGroups = c.newCause(f)
+	c.record(Warn, c.noGroups.Why, f.evidence...)
+	return true
+}
+
+// lacksGroups reports whether the user has no group at all, or has some in the directory that Vault does not find.
+func (c *checker) lacksGroups() bool {
+	return c.noGroups != nil && (len(c.groups) == 0 || c.noGroups.ID != "no-membership")
 }
 
 func (c *checker) buildGroupQuery(base, template string) (query, error) {
@@ -79,7 +103,7 @@ func (c *checker) nameGroups(entries []*ldap.Entry) {
 		}
 		for _, value := range values {
 			c.groups = append(c.groups, c.Config.extractCN(value))
-			c.nearMisses = append(c.nearMisses, nearMiss{value, "alias-is-dn"})
+			c.nearMisses = append(c.nearMisses, nearMiss{value, "alias-is-dn"}, nearMiss{strings.ToLower(c.Config.extractCN(value)), "group-case"})
 		}
 		c.nearMisses = append(c.nearMisses, nearMiss{e.DN, "alias-is-dn"}, nearMiss{Config{}.extractCN(e.DN), "groupattr"})
 	}
@@ -97,6 +121,7 @@ func (c *checker) explainNoGroups(ctx context.Context) finding {
 		{c.Config.GroupDN, defaultGroupFilter, "groupfilter"},
 		{c.root, c.Config.GroupFilter, "groupdn"},
 		{c.root, defaultGroupFilter, "groupdn-and-filter"},
+		{c.root, anyCaseGroupFilter, "member-case"},
 	}
 	if c.Config.UseTokenGroups {
 		variants = []variant{{c.root, defaultGroupFilter, "token-groups"}}
@@ -109,7 +134,7 @@ func (c *checker) explainNoGroups(ctx context.Context) finding {
 		q.pageSize = 0 // one group is evidence enough, so a size limit does no harm
 		if entries, _ := c.dir.search(ctx, q); len(entries) > 0 {
 			c.commands = append(c.commands, c.dir.formatSearch(q))
-			return finding{id: v.cause, args: []any{"base", c.Config.GroupDN, "filter", defaultGroupFilter}, evidence: listDNs(entries)}
+			return finding{id: v.cause, args: []any{"base", c.Config.GroupDN, "filter", v.filter}, evidence: listDNs(entries)}
 		}
 	}
 	return finding{id: "no-membership", args: []any{"base", c.root}}

@@ -46,10 +46,9 @@ type ListenOptions struct {
 // with the report; with any other error the report has no steps.
 func Listen(ctx context.Context, r Request, o ListenOptions) (Report, error) {
 	c := &checker{Request: r, report: Report{User: r.User, Node: r.Node}, now: time.Now(), step: StepLockout}
-	c.checkLockout(ctx)
 	var err error
 	// The login of a name that Vault has locked never reaches the LDAP method.
-	if cause := c.report.Cause; cause == nil || !cause.Certain {
+	if !c.checkLockout(ctx) {
 		c.step, c.report.Cause, c.report.Incomplete = StepListen, nil, false
 		err = c.listen(ctx, o)
 	}

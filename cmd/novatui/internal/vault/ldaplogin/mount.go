@@ -91,6 +91,7 @@ func readData[T any](ctx context.Context, m *Mount, path string) (T, error) {
 type identity struct {
 	ID       string   `json:"id"`
 	Name     string   `json:"name"`
+	Type     string   `json:"type"`
 	Policies []string `json:"policies"`
 	Disabled bool     `json:"disabled"`
 	Groups   []string `json:"direct_group_ids"`
@@ -110,8 +111,9 @@ func (m *Mount) findByAlias(ctx context.Context, kind, name string) (identity, e
 	return response.Data, err
 }
 
-// checkLockout checks Vault's own lockout, which counts failed logins whatever their cause.
-func (c *checker) checkLockout(ctx context.Context) {
+// checkLockout checks Vault's own lockout, which counts failed logins whatever their cause. It reports whether
+// the name is listed as it was typed. That is no proof: the list keeps an expired lock until a periodic cleanup.
+func (c *checker) checkLockout(ctx context.Context) bool {
 	var response struct {
 		Data struct {
 			Namespaces []struct {
@@ -123,8 +125,7 @@ func (c *checker) checkLockout(ctx context.Context) {
 		}
 	}
 	if err := c.Mount.client.Get(ctx, "sys/locked-users", &response); err != nil {
-		c.giveUp(msg.M("ldap.unknown.vault"), err.Error())
-		return
+		return c.giveUpOnVault(err)
 	}
 	var locked []string
 	for _, namespace := range response.Data.Namespaces {
@@ -141,14 +142,9 @@ func (c *checker) checkLockout(ctx context.Context) {
 	}
 	if i < 0 {
 		c.record(Pass, msg.M("ldap.step.lockout"))
-		return
+		return false
 	}
 	path := remote.Quote("sys/locked-users/" + c.Mount.accessor + "/unlock/" + locked[i])
-	cause := c.newCause(finding{id: "vault-lockout", args: []any{"name", locked[i], "path", path}, likely: !isExact})
-	c.record(Fail, cause.Why)
-	if first := c.report.Cause; first != nil && (first.Effect == Refused || !isExact) {
-		first.Do = append(first.Do, cause.Do...) // unlocking alone would not help
-		return
-	}
-	c.report.Cause = cause
+	c.suspectRefusal(finding{id: "vault-lockout", args: []any{"name", locked[i], "path", path}}, isExact)
+	return isExact
 }

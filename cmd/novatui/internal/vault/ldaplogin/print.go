@@ -20,6 +20,7 @@ type Document struct {
 	Steps   []documentStep `json:"steps"`
 	Cause   *documentCause `json:"cause,omitempty"`
 	Notes   []string       `json:"notes,omitempty"`
+	Users   []User         `json:"users,omitempty"`
 }
 
 type documentStep struct {
@@ -44,7 +45,7 @@ func (r Report) FoundNoFault() bool { return r.Cause == nil && !r.Incomplete }
 
 // NewDocument translates a report.
 func NewDocument(r Report, pr *msg.Printer) Document {
-	d := Document{Schema: "novatui/login/v1", User: r.User, Node: r.Node, Verdict: "unknown"}
+	d := Document{Schema: "novatui/login/v1", User: r.User, Node: r.Node, Verdict: "unknown", Users: r.Users}
 	for _, s := range r.Steps {
 		d.Steps = append(d.Steps, documentStep{ID: s.ID, Result: s.Result, Reason: pr.S(s.Detail), Evidence: s.Evidence, Commands: s.Commands})
 	}
@@ -64,6 +65,18 @@ func NewDocument(r Report, pr *msg.Printer) Document {
 		}
 	}
 	return d
+}
+
+// WriteUsers prints the table of ListUsers, if it has rows.
+func WriteUsers(c output.Console, users []User) error {
+	if len(users) == 0 {
+		return nil
+	}
+	table := output.Table{Columns: []output.Column{{Title: c.T("ldap.users.col.name")}, {Title: "USERFILTER"}, {Title: "DN"}}}
+	for _, u := range users {
+		table.Add(u.Name, c.T("ldap.users.filter."+string(u.Filter)), u.DN)
+	}
+	return c.WriteTable(table)
 }
 
 // WriteText prints a line per step, the cause with its fix, and the searches as commands.
@@ -90,6 +103,7 @@ func WriteText(w io.Writer, r Report, pr *msg.Printer) error {
 		for _, do := range c.Do {
 			addParagraph(msg.M("ldap.verdict.fix", "do", do))
 		}
+	case r.User == "": // a list has no verdict
 	case r.Incomplete:
 		addParagraph(msg.M("ldap.verdict.unknown"))
 	case r.hasStep(StepListen):

@@ -22,7 +22,9 @@ const (
 	StepEntity     StepID = "entity"
 	StepPolicies   StepID = "policies"
 	StepAlias      StepID = "alias"
+	StepToken      StepID = "token"
 	StepAssignment StepID = "assignment"
+	StepAddress    StepID = "address"
 	StepLockout    StepID = "lockout"
 	StepListen     StepID = "listen"
 	StepAudit      StepID = "audit"
@@ -73,9 +75,10 @@ type Cause struct {
 	Do      []msg.Msg
 }
 
-// Report is the result of Check or Listen.
+// Report is the result of Check, Listen or ListUsers.
 type Report struct {
-	User  string
+	User  string // empty for ListUsers
+	Users []User
 	Node  string // from which the directory was reached
 	Steps []Step
 	Cause *Cause

@@ -46,6 +46,7 @@ func (c *checker) findUser(ctx context.Context) bool {
 		return c.failSearch("userdn", c.Config.UserDN, err)
 	case len(entries) == 1:
 		c.entry = entries[0]
+		c.ownName = c.findOwnName(ctx)
 		c.record(Pass, msg.Raw(cleanLine(c.entry.DN)))
 		return true
 	}
@@ -139,7 +140,12 @@ func (c *checker) checkEntityName(context.Context) bool {
 		c.record(Pass, msg.M("ldap.step.entity", "name", c.entityName))
 		return true
 	}
-	c.fallback = c.newCause(finding{id: "alias-attribute", effect: RefusedByVersion, likely: true, args: []any{"attr", c.Config.UserAttr, "count", len(values)}})
+	f := finding{id: "alias-attribute", likely: true, args: []any{"attr", c.Config.UserAttr, "count", len(values)}}
+	if len(values) == 0 {
+		return c.fail(f)
+	}
+	f.effect = RefusedByVersion
+	c.fallback = c.newCause(f)
 	c.record(Warn, c.fallback.Why, listValues(c.entry)...)
 	return true
 }

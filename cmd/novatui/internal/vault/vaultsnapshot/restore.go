@@ -41,6 +41,9 @@ const (
 	askToken     = `read -rsp 'Token: ' token` //nolint:gosec // a prompt, not a credential
 	showHealth   = `api GET sys/health`
 	unseal       = `unseal`
+	// The joining server verifies the leader itself, so it needs the CA that curl uses, as a JSON string.
+	readCA     = `ca=$(awk '/BEGIN CERT/,/END CERT/ { sub(/\r/, ""); printf "%s\\n", $0 }' <"${CURL_CA_BUNDLE:-/dev/null}")`
+	joinLeader = `printf '{"leader_api_addr":"%s","leader_ca_cert":"%s"}' "$leader" "$ca" | api POST sys/storage/raft/join -d @-`
 )
 
 // maxMembers bounds the members that get a peers.json: the list comes from the file.
@@ -56,7 +59,7 @@ func (s Snapshot) ListProcedures(path string) []Procedure {
 	}
 	upload := " --data-binary " + untrusted.Quote("@"+path)
 	force := "api POST sys/storage/raft/snapshot-force" + upload
-	join := step("join", askAddress, `api POST sys/storage/raft/join -d "{\"leader_api_addr\":\"$leader\"}"`, unseal)
+	join := step("join", askAddress, readCA, joinLeader, unseal)
 	return []Procedure{
 		procedure(Preparation,
 			step("check", "novatui snapshot verify "+untrusted.Quote(path)+" --ask-shares"),

@@ -7,7 +7,6 @@ import (
 	"bufio"
 	"bytes"
 	"compress/flate"
-	"compress/gzip"
 	"context"
 	"crypto/sha256"
 	"encoding/json"
@@ -15,6 +14,8 @@ import (
 	"fmt"
 	"io"
 	"slices"
+
+	"github.com/novatui/novatui/internal/format/backupfile"
 )
 
 // The files in a snapshot, in the order in which a server writes them.
@@ -128,7 +129,7 @@ func (s *sourceReader) Read(p []byte) (int, error) {
 }
 
 func readArchive(r io.Reader, limit int64) (Snapshot, error) {
-	unzipped, err := gzip.NewReader(r)
+	unzipped, err := backupfile.NewGzipReader(r)
 	if err != nil {
 		return Snapshot{}, ErrOtherFormat
 	}

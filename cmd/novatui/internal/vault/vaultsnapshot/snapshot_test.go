@@ -115,3 +115,13 @@ func FuzzState(f *testing.F) {
 		}
 	})
 }
+
+// Vault 1.19.0 restores such a file.
+func TestZeroPaddingIsIgnored(t *testing.T) {
+	file, _ := loadRecorded(t)
+	for _, zeros := range []int{1, 6000} {
+		if s := mustRead(t, append(bytes.Clone(file), make([]byte, zeros)...)); s.Problem != "" {
+			t.Errorf("%d zeros: %s: %s", zeros, s.Problem, s.Detail)
+		}
+	}
+}
