@@ -86,9 +86,9 @@ func (r replicas) addRollbacks(ctx context.Context, h Elsewhere, byRun map[strin
 			open[run.ID] = true
 		}
 	}
-	for _, id := range slices.Backward(ids[max(0, len(ids)-maxFetched):]) {
-		if len(open) == 0 {
-			return
+	for _, id := range slices.Backward(ids) {
+		if !slices.ContainsFunc(slices.Collect(maps.Keys(open)), func(run string) bool { return mayFollow(id, run) }) {
+			continue
 		}
 		found, err := r.fetch(ctx, id, byRun[id])
 		if err != nil && found.Info.Undoes == "" {
@@ -166,7 +166,7 @@ func (h Elsewhere) checkNotUndone(id string, takeOver bool) error {
 		}
 	}
 	for by := range h.Bad {
-		if isOf(by, etcdops.ProcedureRollback) && by > id && !takeOver {
+		if isOf(by, etcdops.ProcedureRollback) && mayFollow(by, id) && !takeOver {
 			return fmt.Errorf("%w: %w", engine.ErrRefused, msg.Error{Msg: msg.M("rollback.unread", "run", id, "by", by)})
 		}
 	}
@@ -306,3 +306,14 @@ func (r replicas) fetchFile(ctx context.Context, c copyAt, file string) ([]byte,
 
 // isOf reports whether the ID of a run names a procedure.
 func isOf(id string, p etcdops.Procedure) bool { return strings.Contains(id, "-"+string(p)+"-") }
+
+// mayFollow reports whether a run may have begun after another. Their IDs begin with the times of two machines, whose
+// clocks may differ by a time zone.
+func mayFollow(id, other string) bool {
+	parse := func(id string) (time.Time, error) {
+		return time.Parse(engine.TagLayout, id[:min(len(id), len(engine.TagLayout))])
+	}
+	began, err := parse(id)
+	otherBegan, otherErr := parse(other)
+	return id != other && (err != nil || otherErr != nil || otherBegan.Sub(began) < 24*time.Hour)
+}

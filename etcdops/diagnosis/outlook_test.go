@@ -235,3 +235,14 @@ func TestMembershipWithoutVoters(t *testing.T) {
 		t.Errorf("got quorum %+v and no writes since %v, want no quorum and no time", v.Quorum, v.NoWritesSince)
 	}
 }
+
+func TestSilentKubeletGetsTimeAfterARestart(t *testing.T) {
+	f := cluster(3)
+	f.Kubernetes.Nodes = []etcdops.Heartbeat{{Name: "w1", At: when}, {Name: f.Nodes[0].Node, At: when.Add(-time.Minute)}}
+	for seconds, want := range map[int64]string{20: "threat.node-silent-restarted", 600: "threat.node-silent"} {
+		f.Nodes[0].Service.SinceSeconds = seconds
+		if threats := Diagnose(f).Threats; !slices.ContainsFunc(threats, func(m msg.Msg) bool { return m.ID == want }) {
+			t.Errorf("%ds after the start: %v, want %s", seconds, threats, want)
+		}
+	}
+}
