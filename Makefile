@@ -186,6 +186,11 @@ fmt: ## format the Go code
 golden: ## write the golden files again; look at the diff before committing it
 	go test ./ui ./workflows ./inventory ./assets/msg ./cmd/novatui -run 'Golden|Colours' -golden-update
 
+.PHONY: regression
+regression: ## turn a reported bundle into a test: make regression BUNDLE=FILE NAME=what-it-shows
+	@test -n '$(BUNDLE)' -a -n '$(NAME)' || { echo 'usage: make regression BUNDLE=FILE NAME=what-it-shows' >&2; exit 2; }
+	go test ./internal/view/bundle -count 1 -v -run 'TestReportedBundles/^$(NAME)$$' -add "$$(realpath '$(BUNDLE)')" -name '$(NAME)'
+
 .PHONY: bench
 bench: bin/novatui ## how long things take in the lab (docs/dev/benchmarks.md)
 	go test -run '^$$' -bench . -benchtime 3x -timeout 30m ./...

@@ -217,6 +217,7 @@ func ParseSnapshotStatus(out []byte) (SnapshotInfo, error)    { return nodeops.P
 func ParseStat(out []byte) (map[string]PathStat, error)       { return nodeops.ParseStat(out) }
 func ParseSums(out []byte) (map[string]Sum, error)            { return nodeops.ParseSums(out) }
 func ParseTimeService(out []byte) TimeFacts                   { return nodeops.ParseTimeService(out) }
+func KeyID(public []byte) string                              { return nodeops.KeyID(public) }
 func ParseVersion(s string) (v Version, ok bool)              { return nodeops.ParseVersion(s) }
 func Quoted(path string) string                               { return nodeops.Quoted(path) }
 func ReadCertificate(file []byte) (string, error)             { return nodeops.ReadCertificate(file) }

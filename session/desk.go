@@ -104,6 +104,10 @@ func (d *Desk) Snapshots(ctx context.Context) ([]etcdops.Snapshot, error) {
 	if err != nil {
 		return nil, err
 	}
+	return listUsableSnapshots(f)
+}
+
+func listUsableSnapshots(f etcdops.Facts) ([]etcdops.Snapshot, error) {
 	usable := slices.DeleteFunc(f.Snapshots(), func(s etcdops.Snapshot) bool { return !s.Usable() })
 	if len(usable) == 0 && len(f.Copies.Unsearched) > 0 { // an empty list would claim that there is none
 		return nil, msg.Error{Msg: f.ExplainNoSnapshot()}

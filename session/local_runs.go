@@ -166,8 +166,5 @@ func (l localRuns) listFailedSources() (failed []etcdops.FailedSource) {
 // Advise is workflows.Advise with this machine's recent runs on the cluster. It adds the potential loss, and the
 // warnings of scheduled backups.
 func (s *Session) Advise(f etcdops.Facts, v etcdops.Verdict) (etcdops.Verdict, []workflows.Assessed) {
-	attempts := s.localRuns().listAttempts(func(r engine.RunInfo) bool { return !r.Active && f.CollectedAt.Sub(r.Ended) <= workflows.FailureCounts })
-	v.PotentialLoss = s.backups.estimateLoss(f, v)
-	v.Threats = append(s.backups.listJobWarnings(f), v.Threats...)
-	return workflows.Advise(f, v, attempts)
+	return s.readLocal(f, v).Advise(f, v)
 }

@@ -83,11 +83,10 @@ func (p *prober) keep(f etcdops.Facts, err error) (etcdops.Facts, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.facts, p.verdict = f, sync.OnceValue(func() etcdops.Verdict {
-		v := diagnosis.Diagnose(f)
 		if p.options.Log != nil { // The diagnosis is a pure function, so the facts reproduce a wrong one.
-			p.options.Log.Info("diagnosis", "facts", f, "verdict", v)
+			logDiagnosis(p.options.Log, f)
 		}
-		return v
+		return diagnosis.Diagnose(f)
 	})
 	return f, nil
 }

@@ -160,26 +160,7 @@ func (m *model) header(w int) string {
 	name := t.S(theme.Strong, "novatui")
 	cluster := t.S(theme.Accent, text.Clean(m.s.Info.Name))
 	environment := m.environment()
-	mode := t.S(theme.Good, p.T("ui.readonly"))
-	if m.s.Top().Step() == screens.StepReview {
-		mode = t.S(theme.Good, p.T("ui.preview"))
-	}
-	if top, _ := m.s.Overlays.Top(); isConfirmation(top) || m.showsOwnRun() { // A change is at hand, or was just made.
-		mode = ""
-	}
-	if m.s.Preparing {
-		mode = t.S(theme.Warn, p.T("ui.preparing"))
-	}
-	if m.s.Running {
-		word := "ui.running"
-		switch {
-		case m.s.Stopping:
-			word = "ui.stopping"
-		case m.s.Paused:
-			word = "ui.paused"
-		}
-		mode = t.S(theme.Alarm, " "+p.T(word)+" ")
-	}
+	mode := m.renderMode()
 	clock := ""
 	if m.s.Info.Drill != "" || m.class != nil { // There the time is scored.
 		clock = "  " + t.S(theme.Dim, p.T("ui.elapsed", "time", text.Clock(m.s.Now().Sub(m.s.Opened))))
@@ -201,6 +182,35 @@ func (m *model) header(w int) string {
 	}
 	right := m.place(room) + clock
 	return text.Cut(left+text.Spaces(max(1, w-text.Width(left)-text.Width(right)))+right, w)
+}
+
+// renderMode says whether the wizard is changing anything.
+func (m *model) renderMode() string {
+	t, p := m.s.T, m.s.P
+	if _, reading := m.first.(*pager); reading || m.s.IsOffline() {
+		return t.S(theme.Warn, p.T("ui.offline"))
+	}
+	mode := t.S(theme.Good, p.T("ui.readonly"))
+	if m.s.Top().Step() == screens.StepReview {
+		mode = t.S(theme.Good, p.T("ui.preview"))
+	}
+	if top, _ := m.s.Overlays.Top(); isConfirmation(top) || m.showsOwnRun() { // A change is at hand, or was just made.
+		mode = ""
+	}
+	if m.s.Preparing {
+		mode = t.S(theme.Warn, p.T("ui.preparing"))
+	}
+	if m.s.Running {
+		word := "ui.running"
+		switch {
+		case m.s.Stopping:
+			word = "ui.stopping"
+		case m.s.Paused:
+			word = "ui.paused"
+		}
+		mode = t.S(theme.Alarm, " "+p.T(word)+" ")
+	}
+	return mode
 }
 
 // showsOwnRun reports whether a run of this wizard, or its report, is on the screen.

@@ -73,6 +73,9 @@ func newModel(b backend.Backend, l look, w world) *model {
 		}
 	}
 	m.first = screens.NewConnect(m.s)
+	if saved := m.features.Offline; saved != nil {
+		m.first = m.s.ShowRecording(saved.Recording())
+	}
 	return m
 }
 

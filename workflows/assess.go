@@ -96,7 +96,7 @@ func Assess(f etcdops.Facts, v etcdops.Verdict) []Assessed {
 			}
 		}
 	}
-	source := findRecommendedSnapshot(f, v)
+	source := FindRecommendedSnapshot(f, v)
 	for i, a := range list {
 		var recovery etcdops.Recovery
 		if a.Procedure == v.Recommended.Procedure {

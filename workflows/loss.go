@@ -32,8 +32,8 @@ func AssessLoss(f etcdops.Facts, v etcdops.Verdict, r Request, source etcdops.Sn
 	return stateLoss(planning.NewInput(base, r))
 }
 
-// findRecommendedSnapshot returns the snapshot that a restore uses unless the operator chooses; zero if there is none.
-func findRecommendedSnapshot(f etcdops.Facts, v etcdops.Verdict) etcdops.Snapshot {
+// FindRecommendedSnapshot returns the snapshot that a restore uses unless the operator chooses; zero if there is none.
+func FindRecommendedSnapshot(f etcdops.Facts, v etcdops.Verdict) etcdops.Snapshot {
 	usable := slices.DeleteFunc(f.Snapshots(), func(s etcdops.Snapshot) bool { return !s.Usable() })
 	if len(usable) == 0 {
 		return etcdops.Snapshot{}

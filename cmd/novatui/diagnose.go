@@ -9,58 +9,113 @@ import (
 	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/cmd/novatui/internal/runner"
 	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
+// diagnoseOptions are those of `novatui diagnose`.
+type diagnoseOptions struct {
+	term     *terminal
+	sessions *connector
+
+	from      offlineSource
+	save      string
+	anonymize bool
+}
+
 func newDiagnose(term *terminal, sessions *connector) *cobra.Command {
-	return &cobra.Command{
+	o := &diagnoseOptions{term: term, sessions: sessions}
+	cmd := &cobra.Command{
 		Use:     "diagnose",
 		GroupID: groupInspect,
 		Example: `  novatui diagnose
   novatui diagnose --nodes ops@m1 --lang ru
   novatui diagnose -o wide
   novatui diagnose -o chat
-  novatui diagnose -o json | jq -r .recommended.procedure`,
+  novatui diagnose -o json | jq -r .recommended.procedure
+  novatui diagnose --save bundle.json --anonymize
+  novatui diagnose --from bundle.json
+  novatui diagnose --from must-gather.tar.gz`,
 		Args:    exactly(),
 		PreRunE: term.offerFormats("table", "json", "chat", "wide"),
-		RunE:    func(cmd *cobra.Command, _ []string) error { return diagnose(cmd.Context(), term, sessions) },
+		RunE:    func(cmd *cobra.Command, _ []string) error { return o.run(cmd) },
 	}
+	o.from.register(cmd)
+	cmd.Flags().StringVar(&o.save, "save", "", "help.flag.save-bundle")
+	cmd.Flags().BoolVar(&o.anonymize, "anonymize", false, "help.flag.anonymize")
+	return cmd
 }
 
-func diagnose(ctx context.Context, term *terminal, sessions *connector) error {
-	s, err := sessions.open(ctx, toRead)
+func (o *diagnoseOptions) run(cmd *cobra.Command) error {
+	if err := o.checkSave(cmd); err != nil {
+		return err
+	}
+	if len(o.from) > 0 {
+		return o.diagnoseOffline(cmd)
+	}
+	return o.diagnoseCluster(cmd.Context())
+}
+
+func (o *diagnoseOptions) diagnoseCluster(ctx context.Context) error {
+	s, err := o.sessions.open(ctx, toRead)
 	if err != nil {
 		return err
 	}
 	defer s.Close()
-	facts, verdict, err := s.Diagnose(ctx)
-	if err != nil {
+	var d diagnosed
+	if d.facts, d.verdict, err = s.Diagnose(ctx); err != nil {
 		return err
 	}
-	verdict, assessed := s.Advise(facts, verdict)
-	held, runs := s.Unfinished(ctx, facts)
+	d.verdict, d.assessed = s.Advise(d.facts, d.verdict)
+	d.held, d.runs = s.Unfinished(ctx, d.facts)
+	if err := d.print(o.term); err != nil {
+		return err
+	}
+	sayMissing(o.term, s.Inventory(), d.facts)
+	if o.save != "" {
+		b, err := s.Record(ctx, d.facts, d.held, d.runs)
+		if err != nil {
+			return err
+		}
+		if err := o.saveBundle(b); err != nil {
+			return err
+		}
+	}
+	return requireDiagnosis(d.facts)
+}
+
+// diagnosed is a diagnosis of a cluster, live or from a bundle.
+type diagnosed struct {
+	facts    etcdops.Facts
+	verdict  etcdops.Verdict
+	assessed []workflows.Assessed
+	held     *engine.LockedError
+	runs     []engine.RunInfo
+	bundle   *output.BundleInfo
+}
+
+func (d diagnosed) print(term *terminal) error {
 	if term.format == "chat" {
-		err = term.console().WriteChat(facts, verdict, held, runs)
-	} else {
-		pr := term.msgs()
-		if !term.wantsJSON() {
-			pr = term.advicePrinter()
-		}
-		d := output.NewDiagnosis(facts, verdict, assessed, pr)
-		d.Holder, d.Unfinished, d.RunNames, d.Origin = output.NewHolder(held), runs, term.runner().RunNames(), term.origin
-		for _, r := range runs {
-			d.Runs = append(d.Runs, output.NewRun(r, drill.IsOver(r), term.msgs()))
-		}
-		if term.wantsJSON() {
-			err = output.WriteJSON(term.stdout, d)
-		} else {
-			err = term.console().WriteDiagnosis(d)
-		}
+		return term.console().WriteChat(d.facts, d.verdict, d.held, d.runs)
 	}
-	if err != nil {
-		return err
+	pr := term.msgs()
+	if !term.wantsJSON() {
+		pr = term.advicePrinter()
 	}
-	sayMissing(term, s.Inventory(), facts)
+	out := output.NewDiagnosis(d.facts, d.verdict, d.assessed, pr)
+	out.Holder, out.Unfinished, out.RunNames, out.Origin = output.NewHolder(d.held), d.runs, term.runner().RunNames(), term.origin
+	out.Bundle = d.bundle
+	for _, r := range d.runs {
+		out.Runs = append(out.Runs, output.NewRun(r, d.bundle == nil && drill.IsOver(r), term.msgs()))
+	}
+	if term.wantsJSON() {
+		return output.WriteJSON(term.stdout, out)
+	}
+	return term.console().WriteDiagnosis(out)
+}
+
+func requireDiagnosis(facts etcdops.Facts) error {
 	if !facts.Diagnosed() {
 		return fmt.Errorf("%w: %w", engine.ErrRefused, errSilent) // the first sentence has said why
 	}

@@ -26,12 +26,17 @@ func newRoot(p *program) *cobra.Command {
 	runs := runStore{term: term}
 	w := &wizard{term: term, finder: finder, sessions: sessions}
 	root := &cobra.Command{
-		Use:               "novatui",
-		SilenceErrors:     true,
-		SilenceUsage:      true,
-		Args:              rootArgs,
-		PreRunE:           term.offerFormats(""),
-		RunE:              func(cmd *cobra.Command, _ []string) error { return w.run(cmd.Context()) },
+		Use:           "novatui",
+		SilenceErrors: true,
+		SilenceUsage:  true,
+		Args:          rootArgs,
+		PreRunE:       term.offerFormats(""),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if len(w.from) > 0 {
+				return w.runOffline(cmd)
+			}
+			return w.run(cmd.Context())
+		},
 		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error { return p.checkGlobals(cmd) },
 	}
 	root.CompletionOptions.DisableDefaultCmd = true
@@ -42,6 +47,7 @@ func newRoot(p *program) *cobra.Command {
 		return badFile(flagWords(err), helpHint(cmd))
 	})
 	p.globalFlags(root)
+	w.from.register(root)
 	root.AddGroup(
 		&cobra.Group{ID: groupCommon, Title: "help.group.common"},
 		&cobra.Group{ID: groupInspect, Title: "help.group.inspect"},

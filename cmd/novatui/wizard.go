@@ -25,6 +25,7 @@ type wizard struct {
 	sessions *connector
 	// commands are the names of the commands that the help lists, and their aliases.
 	commands []string
+	from     offlineSource
 }
 
 // run opens the wizard on the cluster of the command line.

@@ -254,10 +254,10 @@ func (c *Choose) Keys() keys.Map {
 	if c.owner != Screen(c) {
 		return m
 	}
-	return append(m, keys.Map{
+	return c.s.dropLiveKeys(append(m, keys.Map{
 		back, {Action: keys.Evidence, Help: "ui.key.details"}, {Action: keys.Again, Help: "ui.key.lookagain"},
 		{Action: keys.Pick, Help: "ui.key.pickitem"}, {Action: keys.Right, Quiet: true}, {Action: keys.Left, Quiet: true},
-	}...)
+	}...))
 }
 
 // Press implements Screen.

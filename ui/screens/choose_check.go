@@ -117,7 +117,7 @@ func (c *Choose) renderLoss(a fix) cell {
 		snapshot, _ := c.findSnapshot()
 		loss = workflows.AssessLoss(s.Facts, s.Verdict, workflows.Request{Procedure: a.Procedure, Nodes: c.nodes(a), Gone: a.Gone}, snapshot, a.Recovery)
 	}
-	return a.formatLoss(s.P, loss, s.Now())
+	return a.formatLoss(s.P, loss, s.readClusterClock())
 }
 
 // renderCheck returns the result of a fix's check in sentences; nothing before it has ended.

@@ -165,7 +165,7 @@ func (c *Choose) snapshotLines(w, h int) []string {
 		}
 		at := f.Time()
 		rows[i] = []cell{
-			{text: c.s.P.Age(c.s.Now().Sub(at))}, {text: f.Node}, {text: c.s.P.Bytes(f.SizeBytes)},
+			{text: c.s.P.Age(c.s.readClusterClock().Sub(at))}, {text: f.Node}, {text: c.s.P.Bytes(f.SizeBytes)},
 			dash(f.NovaVersion), dash(f.KubernetesVersion), {text: at.UTC().Format("2006-01-02 15:04 MST")},
 		}
 		if compared {

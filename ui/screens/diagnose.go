@@ -141,12 +141,12 @@ func (d *Diagnose) Keys() keys.Map {
 	}
 	nodeKeys := d.s.nodeKeys()
 	nodeKeys[0].Foot = true
-	return slices.Concat(first, d.otherKeys(), d.dashboardKeys(), nodeKeys, keys.Map{
+	return d.s.dropLiveKeys(slices.Concat(first, d.otherKeys(), d.dashboardKeys(), nodeKeys, keys.Map{
 		{Action: keys.Evidence, Help: "ui.key.details"}, {Action: keys.Left, Help: "ui.key.node", Foot: d.showsDashboard()}, {Action: keys.Right, Quiet: true},
 		{Action: keys.Zoom, Help: "ui.dash.key.table"}, {Action: keys.Chat, Help: "ui.key.chat"}, {Action: keys.Copy, Quiet: true},
 		{Action: keys.Search, Help: "ui.key.filter"}, {Action: keys.Sort, Help: "ui.key.sort"}, {Action: keys.Reverse, Help: "ui.key.reverse"},
 		{Action: keys.Again, Help: "ui.key.lookagain"}, {Action: keys.Back, Help: "ui.key.back"},
-	})
+	}))
 }
 
 // Press implements Screen.

@@ -34,7 +34,7 @@ func (d *Diagnose) dashboardKeys() keys.Map {
 func (d *Diagnose) buildDashboard() dashboard.View {
 	s, p, status, selected := d.s, d.s.polls(), d.s.evaluateStatus(), d.findSelected()
 	v := dashboard.View{
-		Renderer: dashboard.Renderer{Painter: s.paint(), Now: s.Now()},
+		Renderer: dashboard.Renderer{Painter: s.paint(), Now: s.readClusterClock()},
 		Facts:    status.Facts, Verdict: s.Verdict, Monitor: &p.Monitor, Events: s.listEvents(),
 		Selected: max(0, slices.IndexFunc(status.Facts.Nodes, func(n etcdops.NodeFacts) bool { return n.Node == selected.node })),
 		Usage:    p.usage, UsageAt: p.usageAt, HasTabs: s.features().Monitor != nil && s.Info.Drill == "", Measuring: p.inFlight[pollKey{kind: pollUsage}],

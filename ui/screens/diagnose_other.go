@@ -22,7 +22,7 @@ func (d *Diagnose) otherKeys() keys.Map {
 // otherLines says that there is one: whoever looks for it does not find it in the table.
 func (d *Diagnose) otherLines(w int) []string {
 	units := d.s.Facts.OtherEtcd()
-	if len(units) == 0 {
+	if len(units) == 0 || d.s.IsOffline() {
 		return nil
 	}
 	return d.s.paint().Paragraph(theme.Dim, msg.M("ui.other.there", "units", units, "key", keys.Label(keys.Other)), w, 2)

@@ -204,7 +204,7 @@ func (s *Session) describeImpact() msg.Msg {
 
 // asOf says how old a table is, when it is.
 func (d *Diagnose) asOf(at time.Time, err error) msg.Msg {
-	age := d.s.Now().Sub(at)
+	age := d.s.readClusterClock().Sub(at)
 	switch {
 	case err != nil:
 		return msg.M("ui.table.failed", "age", d.s.P.Ago(age), "error", err.Error())

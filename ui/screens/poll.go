@@ -180,5 +180,5 @@ func (s *Session) RenderStatusBand(w int) string {
 	if s.features().Monitor != nil && slices.ContainsFunc(s.Facts.Nodes, monitor.CanPoll) {
 		staleAfter = dashboard.StaleAfter
 	}
-	return dashboard.Renderer{Painter: s.paint(), Now: s.Now()}.RenderBand(s.evaluateStatus(), staleAfter, w)
+	return dashboard.Renderer{Painter: s.paint(), Now: s.readClusterClock(), Saved: s.IsOffline()}.RenderBand(s.evaluateStatus(), staleAfter, w)
 }

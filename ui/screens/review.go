@@ -123,8 +123,9 @@ func (r *Review) Keys() keys.Map {
 	if len(hard) > 0 {
 		enter = "ui.key.whyblocked"
 	}
-	return append(keys.Map{
-		{Action: keys.Enter, Help: enter, Foot: true},
+	inert := r.s.IsOffline() && len(hard) == 0
+	return r.s.dropLiveKeys(append(keys.Map{
+		{Action: keys.Enter, Help: enter, Foot: !inert, Quiet: inert},
 		{Action: keys.Toggle, Help: "ui.key.expand", Foot: true},
 		{Action: keys.Commands, Help: "ui.key.commands", Foot: true},
 		{Action: keys.Guards, Help: "ui.key.guards"},
@@ -137,7 +138,7 @@ func (r *Review) Keys() keys.Map {
 		{Action: keys.Up, Quiet: true}, {Action: keys.Down, Quiet: true}, {Action: keys.NextPane, Quiet: true},
 		{Action: keys.PrevPane, Quiet: true}, {Action: keys.Right, Quiet: true}, {Action: keys.Left, Quiet: true},
 		{Action: keys.Home, Quiet: true}, {Action: keys.End, Quiet: true},
-	}, r.listAuditKeys()...)
+	}, r.listAuditKeys()...))
 }
 
 // Press implements Screen.
@@ -222,6 +223,10 @@ func (r *Review) confirm() tea.Cmd {
 	hard, soft := r.blocks()
 	if len(hard) > 0 {
 		return r.pressMore(keys.Guards)
+	}
+	if r.s.IsOffline() {
+		r.s.Flash(msg.M("cmd.bundle.offline"))
+		return nil
 	}
 	var fields []overlay.Field
 	for i, label := range planterms.LabelOverrides(soft) {

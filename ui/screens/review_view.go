@@ -47,7 +47,7 @@ func (r *Review) renderConfirmation(w int) []string {
 }
 
 func (r *Review) buildView() planView {
-	v := planView{View: planterms.View{Painter: r.s.paint(), Plan: r.plan, Source: r.source}, selected: r.at, open: r.open, ahead: r.ahead, now: r.s.Now()}
+	v := planView{View: planterms.View{Painter: r.s.paint(), Plan: r.plan, Source: r.source}, selected: r.at, open: r.open, ahead: r.ahead, now: r.s.readClusterClock()}
 	switch {
 	case r.starting:
 		v.busy = msg.M("ui.plan.starting")

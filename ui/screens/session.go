@@ -126,6 +126,7 @@ type Session struct {
 	check      *lossCheck
 	recovery   recoveryProgress
 	FactsAt    time.Time
+	savedAt    time.Time // zero unless the diagnosis is a saved one
 	CollectErr error
 	collecting bool
 	lookingAt  time.Time // since when
@@ -259,7 +260,7 @@ type fileUnusable struct{ err error }
 
 // Refresh collects again when what is shown has become old.
 func (s *Session) Refresh() tea.Cmd {
-	if s.Running || s.Now().Sub(s.triedAt) < s.chooseRefreshInterval() {
+	if s.Running || s.IsOffline() || s.Now().Sub(s.triedAt) < s.chooseRefreshInterval() {
 		return nil
 	}
 	return s.Collect()
@@ -278,7 +279,7 @@ func (s *Session) Apply(m FactsCollected) {
 	}
 	m = s.drill.blindfold(m)
 	s.Facts, s.Verdict, s.Assessed = m.Facts, m.Verdict, applyRunbookVerdicts(m.Assessed)
-	s.HaveFacts, s.FactsAt = true, s.Now()
+	s.HaveFacts, s.FactsAt = true, s.readClusterClock()
 	s.telling = make(map[string]logtail.Tail, len(m.Facts.Nodes))
 	for _, n := range m.Facts.Nodes {
 		s.telling[n.Node] = logtail.Extract(n.Journal, time.Duration(n.Host.SkewMillis)*time.Millisecond)

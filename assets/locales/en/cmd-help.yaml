@@ -96,6 +96,9 @@ help.diagnose.long: |-
   refuse every login, or if novatui does not diagnose this kind of etcd deployment
   (containers, Talos, K3s on SQLite).
 
+  --save also writes a bundle without secrets. --from reads a bundle, copied data
+  directories or collected logs, and connects to nothing.
+
   Output (-o): table, wide, json (schema novatui/diagnose/v1), chat (two lines for the
   incident chat).
 

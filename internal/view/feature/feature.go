@@ -22,6 +22,7 @@ type Set struct {
 	Trainer     backend.Trainer
 	Task        TaskTrainer
 	Seated      backend.Seated
+	Offline     backend.Offline
 	Finder      backend.Finder
 	HostKeys    HostKeyReplacer
 	Rereader    backend.Rereader
@@ -48,6 +49,7 @@ func Resolve(b backend.Backend) Set {
 	s.Trainer, _ = b.(backend.Trainer)
 	s.Task, _ = b.(TaskTrainer)
 	s.Seated, _ = b.(backend.Seated)
+	s.Offline, _ = b.(backend.Offline)
 	s.Finder, _ = b.(backend.Finder)
 	s.HostKeys, _ = b.(HostKeyReplacer)
 	s.Rereader, _ = b.(backend.Rereader)
@@ -69,7 +71,7 @@ func Resolve(b backend.Backend) Set {
 	return s
 }
 
-// Complete is a backend with every feature but the seat of a hosted drill. The program asserts that its own is one, so
+// Complete is a live backend with every feature but the seat of a hosted drill. The program asserts that its own is one, so
 // that a missing method fails the build and does not hide a feature.
 type Complete interface {
 	backend.Backend

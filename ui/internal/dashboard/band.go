@@ -21,6 +21,8 @@ const StaleAfter = 5 * time.Second
 type Renderer struct {
 	widget.Painter
 	Now time.Time
+	// Saved means that Now is the time of a saved diagnosis.
+	Saved bool
 }
 
 var stateTokens = map[monitor.State]theme.Token{
@@ -36,7 +38,9 @@ func (r Renderer) RenderBand(s monitor.Status, staleAfter time.Duration, w int) 
 	style := r.T.S
 	freshness := r.T.Status(theme.OK, theme.Dim, r.P.T("ui.dash.age", "age", r.P.Age(age)))
 	badge := stateTokens[s.State]
-	if age > staleAfter {
+	if r.Saved {
+		freshness = r.T.S(theme.Warn, r.P.T("ui.offline.as-of", "time", r.Now.Format("2006-01-02 15:04 MST")))
+	} else if age > staleAfter {
 		style = func(_ theme.Token, t string) string { return r.T.S(theme.Dim, t) }
 		freshness, badge = r.T.Status(theme.Caution, theme.Warn, r.P.T("ui.dash.stale", "age", r.P.Age(age))), theme.Dim
 	}

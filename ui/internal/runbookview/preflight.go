@@ -3,6 +3,7 @@ package runbookview
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
@@ -48,6 +49,10 @@ type replanned struct {
 func Open(s *screens.Session, plan engine.Plan) tea.Cmd {
 	guide := feature.Resolve(s.Back).Guide
 	opened, err := workflows.Open(plan)
+	if err == nil && s.IsOffline() {
+		showText(s, opened)
+		return nil
+	}
 	if err == nil && guide == nil {
 		err = engine.ErrManual
 	}
@@ -276,4 +281,15 @@ func renderTerms(v planterms.View, w int) []string {
 		v.Label("ui.plan.loss", width, v.RenderLoss(w)),
 		v.Label("ui.plan.kept", width, v.Wrap(theme.Plain, v.DescribeKept(), w)),
 		v.Label("ui.plan.rollback", width, v.Wrap(theme.Plain, v.Plan.WayBack, w)))
+}
+
+// showText shows a runbook that cannot be observed, or the checks that block it.
+func showText(s *screens.Session, plan workflows.Opened) {
+	if slices.ContainsFunc(plan.Guards, engine.Finding.Stops) {
+		s.OpenChecks(plan.Plan)
+		return
+	}
+	viewer := overlay.NewViewer(s.Kit, plan.Title, func(int) []string { return strings.Split(formatRunbook(s.P, plan), "\n") })
+	viewer.Wide = true
+	s.Open(viewer)
 }

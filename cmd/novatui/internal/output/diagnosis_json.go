@@ -21,6 +21,10 @@ type Diagnosis struct {
 	Environment string `json:"environment"`
 	CollectedAt string `json:"collected_at"`
 	TookMillis  int64  `json:"took_ms"`
+	// Bundle is present if the facts were read from one.
+	Bundle *BundleInfo `json:"bundle,omitempty"`
+	// at is when the facts were complete.
+	at time.Time
 	// Platform is how etcd is run there; Look are the commands with which one looks at
 	// an etcd that novatui does not judge.
 	Platform string   `json:"platform"`
@@ -78,6 +82,14 @@ type Diagnosis struct {
 	Origin engine.Origin `json:"-"`
 }
 
+// BundleInfo describes the bundle that a diagnosis was made from.
+type BundleInfo struct {
+	// Version is that of the novatui that saved it. Differs means that it concluded otherwise.
+	Version    string `json:"version"`
+	Differs    bool   `json:"differs"`
+	Anonymized bool   `json:"anonymized"`
+}
+
 // NewDiagnosis puts facts, verdict and the assessment of the procedures together.
 func NewDiagnosis(f etcdops.Facts, v etcdops.Verdict, assessed []workflows.Assessed, pr *msg.Printer) Diagnosis {
 	d := Diagnosis{
@@ -98,6 +110,7 @@ func NewDiagnosis(f etcdops.Facts, v etcdops.Verdict, assessed []workflows.Asses
 		Snapshots: encodeSnapshots(f.Snapshots(), pr), backups: encodeSnapshots(v.PotentialLoss.ListSnapshots(f), pr),
 		PotentialLoss: encodePotentialLoss(v.PotentialLoss, pr),
 	}
+	d.at = f.CollectedAt.Add(time.Duration(f.Took) * time.Millisecond)
 	d.undiagnosed, d.lookCommands = !f.Diagnosed(), f.ListLookCommands()
 	for _, n := range f.Nodes {
 		if d.Datastore == "" || n.Distro.HasMember() {

@@ -197,7 +197,7 @@ func writeRuns(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
 	if len(d.Unfinished) == 0 {
 		return
 	}
-	b.WriteString(describeRun(d.Unfinished[0], pr))
+	b.WriteString(describeRun(d.Unfinished[0], d.at, pr))
 	if !mustFinishRunFirst(d) { // Otherwise they end the text.
 		b.WriteString(formatRunCommands(d.Unfinished[0], d.RunNames, pr))
 	}

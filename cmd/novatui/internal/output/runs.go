@@ -114,13 +114,13 @@ func FormatHolder(h *Holder, cluster string, pr *msg.Printer) string {
 
 // FormatRun returns what a run is doing or where it stopped, and the commands that lead to it.
 func FormatRun(r engine.RunInfo, names RunNames, pr *msg.Printer) string {
-	return describeRun(r, pr) + formatRunCommands(r, names, pr)
+	return describeRun(r, time.Now(), pr) + formatRunCommands(r, names, pr)
 }
 
-func describeRun(r engine.RunInfo, pr *msg.Printer) string {
+func describeRun(r engine.RunInfo, now time.Time, pr *msg.Printer) string {
 	words := text.New(pr.Lang())
 	var b strings.Builder
-	for _, said := range runhistory.Describe(words, r, time.Now()) {
+	for _, said := range runhistory.Describe(words, r, now) {
 		b.WriteString(Wrap(said, "", Width) + "\n")
 	}
 	return b.String()
