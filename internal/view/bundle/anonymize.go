@@ -5,6 +5,7 @@ package bundle
 func (b *Bundle) Anonymize() (nodes map[string]string, err error) {
 	names, addresses := collectNames(b), newAddressMap(b)
 	rewrite := func(text string) string { return addresses.rewrite(names.rewrite(text)) }
+	names.addVariables(b, rewrite)
 	nodes = map[string]string{}
 	var clusterIDs, machineIDs []string
 	for _, n := range b.Facts.Nodes {

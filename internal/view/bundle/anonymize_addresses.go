@@ -15,9 +15,11 @@ const escaped = `%[[:xdigit:]]{2}|\\u[[:xdigit:]]{4}|`
 
 // addressForms match IPv4 and IPv6, and versions and times that resemble them, which do not parse.
 var addressForms = []*regexp.Regexp{
-	regexp.MustCompile(escaped + `v?\d+(?:\.\d+){3,}`),
+	regexp.MustCompile(escaped + `v?\d+(?:\.\d+){3,}(?:\.in-addr\.arpa)?`),
 	regexp.MustCompile(escaped + `[[:xdigit:]]{4,}(?:::?[[:xdigit:]]{1,4}\b)*(?:::?[[:xdigit:]]{1,4}\b|::)`),
 }
+
+var reversedIPv6 = regexp.MustCompile(`(?:[[:xdigit:]]\.)+ip6\.arpa`)
 
 // addressMap replaces IP addresses so that two which share a prefix still share one of that length, as in Crypto-PAn.
 // The diagnosis asks whether an address is in a node's subnet.
@@ -47,8 +49,12 @@ func newAddressMap(b *Bundle) *addressMap {
 }
 
 func (m *addressMap) rewrite(text string) string {
+	text = reversedIPv6.ReplaceAllString(text, mask+".ip6.arpa")
 	for _, form := range addressForms {
 		text = form.ReplaceAllStringFunc(text, func(found string) string {
+			if octets, ok := strings.CutSuffix(found, ".in-addr.arpa"); ok {
+				return reverseOctets(m.rewrite(reverseOctets(octets))) + ".in-addr.arpa"
+			}
 			address, err := netip.ParseAddr(found)
 			if err != nil || !address.IsGlobalUnicast() && !address.IsLinkLocalUnicast() {
 				return found
@@ -57,6 +63,12 @@ func (m *addressMap) rewrite(text string) string {
 		})
 	}
 	return text
+}
+
+func reverseOctets(address string) string {
+	octets := strings.Split(address, ".")
+	slices.Reverse(octets)
+	return strings.Join(octets, ".")
 }
 
 func (m *addressMap) replace(address netip.Addr) netip.Addr {

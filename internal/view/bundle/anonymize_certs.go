@@ -67,8 +67,10 @@ func (r reissuer) reissue(old *x509.Certificate, serial *big.Int) (*x509.Certifi
 		template.IPAddresses = append(template.IPAddresses, net.ParseIP(r.rewrite(ip.String())))
 	}
 	signer := old.RawIssuer // stands for a key that is not in the bundle
+	// Go refuses SHA-1 in a chain, although CheckSignature accepts it.
+	weak := old.SignatureAlgorithm == x509.SHA1WithRSA || old.SignatureAlgorithm == x509.ECDSAWithSHA1
 	for _, ca := range r.certs {
-		if bytes.Equal(ca.RawSubject, old.RawIssuer) && ca.CheckSignature(old.SignatureAlgorithm, old.RawTBSCertificate, old.Signature) == nil {
+		if !weak && bytes.Equal(ca.RawSubject, old.RawIssuer) && ca.CheckSignature(old.SignatureAlgorithm, old.RawTBSCertificate, old.Signature) == nil {
 			signer = ca.RawSubjectPublicKeyInfo
 		}
 	}

@@ -15,9 +15,11 @@ import (
 )
 
 // commonWords name nobody, and rules and paths depend on them.
-const commonWords = `admin api apiserver auto backup client cluster control control-plane controller controlplane data db default etcd
-	etcd-cluster host k0s k3s k8s kube kubeadm kubelet kubernetes lab leader local localdomain localhost main master member node
-	nova novatui openshift peer production rke2 root server staging starvault svc system systemd unix vault worker`
+const commonWords = `admin api apiserver auto backup ca client cluster control control-plane controller controlplane data db default dev
+	etcd etcd-client etcd-cluster etcd-peer etcd-server home host k0s k3s k8s kube kube-apiserver
+	kube-controller-manager kube-scheduler kubeadm kubelet kubernetes lab leader local localdomain localhost main
+	master member new node nova novatui openshift peer prod production proxy rancher registry rke2 root server staging
+	starvault svc system systemd test token unix vault worker`
 
 // hostForms find the hosts that only a text names: in a URL, a member list or an error, or by their top-level domain.
 var hostForms = []string{
@@ -25,15 +27,27 @@ var hostForms = []string{
 	`(?:^|[ ,"=])([a-z0-9][a-z0-9.-]*)=https?://[^\s,"]*:2380`,
 	`(?:dial tcp:? lookup |system:node:|/registry/minions/|kube-node-lease/(?:leases/)?|\bnode(?:name)?[= ]\\?")([a-z0-9][a-z0-9.-]*)`,
 	`\b((?:[a-z0-9][a-z0-9-]*\.)+(?:com|net|org|io|ru|su|by|kz|de|uk|eu|fr|cn|dev|edu|gov|cloud|tech|corp|internal|intra|lan|local))(?:$|[^\w(.-]|\.(?:$|\s))`,
+	`(?:jump host|resolve hostname|connect to host) (?:[^\s@]*@)?([a-z0-9][a-z0-9.-]*)(?:[:,;]| port )`,
+	`(?:@|\blookup )([a-z0-9][a-z0-9.-]*)(?:: permission denied \(|: no such host| on \S+:53\b)`,
 	`\b(ip(?:-\d+){4})\b`,
 }
 
 // publicHosts are in API groups, images and stack traces, or the same in every cluster.
 const publicHosts = `(?:^|\.)(?:(?:k8s|x-k8s|kubernetes|etcd|openshift|cattle|k3s|k0sproject|docker|quay|ghcr|gcr|containerd)\.io|` +
-	`(?:golang|uber|freedesktop)\.org|(?:github|coreos)\.com|svc|svc\.cluster|cluster\.local|kube-system|kubernetes\.default|localhost\.localdomain)$`
+	`(?:golang|uber|freedesktop)\.org|(?:github|coreos)\.com|(?:in-addr|ip6)\.arpa|svc|svc\.cluster|cluster\.local|kube-system|kubernetes\.default|localhost\.localdomain)$`
 
 // mentionedHost is the replacement of a host that is neither a node nor a member.
 const mentionedHost = "host%d"
+
+// maxName is the limit of DNS.
+const maxName = 253
+
+var (
+	// memberSuffix is what K3s and RKE2 add to a node's name. A plan finds the member by the rest.
+	memberSuffix = regexp.MustCompile(`-[0-9a-f]{8}$`)
+	// innerAddress is left to addressMap, as in "etcd-10.1.2.3".
+	innerAddress = regexp.MustCompile(`[.-]?\b\d+(?:\.\d+){3}\b[.-]?`)
+)
 
 // nameMap replaces the names of hosts and domains. A host's first label and its domain are replaced separately, so that
 // a short name still matches the full one, and a wildcard its hosts.
@@ -81,8 +95,15 @@ func collectNames(b *Bundle) *nameMap {
 
 func (m *nameMap) addHosts(format string, names ...string) {
 	for _, name := range names {
-		name = strings.TrimRight(strings.ToLower(name), ".")
-		if _, err := netip.ParseAddr(name); err == nil || m.public.MatchString(name) {
+		name = strings.TrimSuffix(strings.TrimRight(strings.ToLower(name), "."), ".cluster.local")
+		if node := memberSuffix.ReplaceAllString(name, ""); node != name && m.rewrite(node) != node {
+			name = node
+		}
+		if _, err := netip.ParseAddr(name); err == nil || len(name) > maxName || m.public.MatchString(name) {
+			continue
+		}
+		if parts := innerAddress.Split(name, -1); len(parts) > 1 {
+			m.addHosts(format, parts...)
 			continue
 		}
 		label, domain, _ := strings.Cut(name, ".")
@@ -102,6 +123,20 @@ func (m *nameMap) addHosts(format string, names ...string) {
 	}
 }
 
+// addVariables adds OpenShift's NODE_<name>_IP and NODE_<name>_ETCD_*, which spell a node's name with underscores.
+func (m *nameMap) addVariables(b *Bundle, rewrite func(string) string) {
+	var names []string
+	visitAll(b, func(n *etcdops.NodeFacts) { names = append(names, n.Node, n.Host.Hostname, n.Env.Name()) })
+	visitAll(b, func(member *etcdops.Member) { names = append(names, member.Name) })
+	spell := strings.NewReplacer("-", "_", ".", "_").Replace
+	for _, name := range slices.DeleteFunc(names, func(name string) bool { return len(name) > maxName }) {
+		for _, format := range []string{"NODE_%s_IP", "NODE_%s_ETCD"} {
+			variable := strings.ToLower(fmt.Sprintf(format, spell(name)))
+			m.replacements[variable], m.longest = fmt.Sprintf(format, spell(rewrite(name))), max(m.longest, len(variable))
+		}
+	}
+}
+
 // addDomain returns the replacement of a domain. A top-level domain stays.
 func (m *nameMap) addDomain(domain string) string {
 	if _, parent, ok := strings.Cut(domain, "."); ok {
@@ -115,10 +150,18 @@ func isWord(label string) bool {
 	return !strings.ContainsFunc(label, func(r rune) bool { return !unicode.IsLetter(r) })
 }
 
+// isCommon is true of a number, unless it may be an address with dashes, and of a common word.
+func isCommon(name string) bool {
+	if !strings.ContainsFunc(name, unicode.IsLetter) {
+		return strings.Count(name, "-") < 3
+	}
+	return slices.Contains(strings.Fields(commonWords), name)
+}
+
 // add reports whether the name is new, and will be replaced.
 func (m *nameMap) add(format, name string) bool {
 	name = strings.ToLower(name)
-	if len(name) < 2 || m.replacements[name] != "" || !strings.ContainsFunc(name, unicode.IsLetter) || slices.Contains(strings.Fields(commonWords), name) {
+	if len(name) < 2 || len(name) > maxName || m.replacements[name] != "" || isCommon(name) {
 		return false
 	}
 	m.counts[format]++

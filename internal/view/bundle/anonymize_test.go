@@ -1,11 +1,16 @@
 package bundle
 
 import (
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	cryptorand "crypto/rand"
+	"crypto/x509"
 	"fmt"
 	"math/rand/v2"
 	"net/netip"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/novatui/novatui/etcdops"
@@ -42,6 +47,54 @@ func TestWhatNamesNobodyStays(t *testing.T) {
 	b.Facts.Config.Cluster = "etcd"
 	if got := anonymize(t, b).Facts.Nodes[0].Journal[0].Text; got != line {
 		t.Errorf("%s\nhas become\n%s", line, got)
+	}
+}
+
+func TestHostsAsProgramsPrintThem(t *testing.T) {
+	for _, c := range []struct{ node, member, line, want string }{
+		{"vega-1.acme.co.uk", "", "NODE_vega_1_acme_co_uk_IP NODE_vega_1_acme_co_uk_ETCD_NAME", "NODE_node1_domain2_example_IP NODE_node1_domain2_example_ETCD_NAME"},
+		{"vega.cluster.local", "", "vega.cluster.local", "node1.cluster.local"},
+		{"vega", "vega-0a1b2c3d", "vega-0a1b2c3d=https://vega:2380", "node1-0a1b2c3d=https://node1:2380"},
+		{"10.1.2.3", "etcd-10.1.2.3", "etcd-10.1.2.3 NODE_10_1_2_3_IP", "etcd-<a>.<b>.<c>.<d> NODE_<a>_<b>_<c>_<d>_IP"},
+		{"10-1-2-3", "", "10-1-2-3", "node1"},
+		{"m1", "", "lookup 3.2.1.10.in-addr.arpa. on 10.1.2.3:53", "lookup <d>.<c>.<b>.<a>.in-addr.arpa. on <a>.<b>.<c>.<d>:53"},
+		{"m1", "", strings.Repeat("a.1.", 16) + "ip6.arpa.", "***.ip6.arpa."},
+		{"m1", "", "jump host ops@vega:22: EOF", "jump host ops@host1:22: EOF"},
+		{"m1", "", "ssh: connect to host vega port 22", "ssh: connect to host host1 port 22"},
+		{"m1", "", "Could not resolve hostname vega: unknown", "Could not resolve hostname host1: unknown"},
+		{"m1", "", "ops@vega: Permission denied (publickey).", "ops@host1: Permission denied (publickey)."},
+		{"m1", "", "lookup vega on 127.0.0.53:53: no such host", "lookup host1 on 127.0.0.53:53: no such host"},
+		{"rancher", "dev", "/var/lib/rancher /dev/sda https://kube-apiserver", "/var/lib/rancher /dev/sda https://kube-apiserver"},
+	} {
+		b := newBundle(c.line)
+		b.Facts.Nodes[0].Node, b.Facts.Nodes[0].Address, b.Facts.Members = c.node, "10.1.2.3", []etcdops.Member{{Name: c.member}}
+		n := anonymize(t, b).Facts.Nodes[0]
+		ip := strings.Split(n.Address, ".")
+		if want := strings.NewReplacer("<a>", ip[0], "<b>", ip[1], "<c>", ip[2], "<d>", ip[3]).Replace(c.want); n.Journal[0].Text != want {
+			t.Errorf("%q has become %q, want %q", c.line, n.Journal[0].Text, want)
+		}
+	}
+}
+
+// The time of a rewrite grows with the square of the longest name.
+func TestOverlongNameIsNoHost(t *testing.T) {
+	if longest := collectNames(newBundle("https://" + strings.Repeat("a.", 1000))).longest; longest > 253 {
+		t.Errorf("a name has %d bytes", longest)
+	}
+}
+
+func TestSHA1SignatureStaysRefused(t *testing.T) {
+	key, err := ecdsa.GenerateKey(elliptic.P256(), cryptorand.Reader)
+	testkit.Must(t, err)
+	ca := &x509.Certificate{IsCA: true, BasicConstraintsValid: true, SignatureAlgorithm: x509.ECDSAWithSHA1}
+	der, err := x509.CreateCertificate(cryptorand.Reader, ca, ca, key.Public(), key)
+	testkit.Must(t, err)
+	b := newBundle()
+	b.Facts.Nodes[0].Certs = []etcdops.CertFacts{{DER: [][]byte{der}}}
+	for _, cert := range append(listCerts(b), listCerts(anonymize(t, b))...) {
+		if cert.CheckSignatureFrom(cert) == nil {
+			t.Errorf("the %s signature is accepted", cert.SignatureAlgorithm)
+		}
 	}
 }
 

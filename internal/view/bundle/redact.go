@@ -25,7 +25,10 @@ var listSecretForms = sync.OnceValue(func() []*regexp.Regexp {
 		regexp.MustCompile(`(?i)((?:[_-]pass|passwd|passphrase|[_-]pwd|credentials?|(?:api|access|private)[_-]?key(?:_id)?)=)(?:"[^"]*"|'[^']*'|[^/\s]\S*)()`),
 		regexp.MustCompile(`(\bhv[sbr]\.|discovery\.etcd\.io/)[\w-]{20,}()`),
 		// The contents of objects, as etcd, the kubelet and Go print them. Quoting varies, so the rest of the line goes.
-		regexp.MustCompile(`((?:[ <{]value: ?\\*"|EnvVar\{Name:[^,]*, ?Value:|Data: ?map\[|"(?:data|stringData|binaryData)\\*": ?\{)).+()`),
+		regexp.MustCompile(`([ <{]value:\\*"|" +value: \\*"|\{Name:[^, ]*[, ] ?Value:|Data: ?map\[|"(?:data|stringData|binaryData)\\*": ?\{).+()`),
+		regexp.MustCompile(`("name\\*": ?\\*"[^"]*", ?\\*"value\\*": ?).+()`),
+		// Kubernetes gives the reason behind an "Invalid value", and the diagnosis needs that.
+		regexp.MustCompile(`(?m)([ <{]value: \\*").*?(\\*": [a-z]|$)`),
 	}
 })
 

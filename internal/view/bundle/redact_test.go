@@ -2,6 +2,7 @@ package bundle
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -67,6 +68,7 @@ func TestNoFieldKeepsASecret(t *testing.T) {
 		"token hvs.hunter2hunter2hunter2", "https://discovery.etcd.io/hunter2hunter2hunter2",
 		`"request":"put:<key:\"/registry/secrets/a/b\" value:\"hunter2\" >"`, "Env:[]EnvVar{EnvVar{Name:DSN,Value:hunter2,ValueFrom:nil,}",
 		`{"kind":"Secret","stringData":{"dsn":"hunter2"}}`, `-----BEGIN EC PRIVATE KEY-----\nhunter2\n-----END EC PRIVATE KEY-----`,
+		`{"name":"DB_PASSWORD","value":"hunter2"}`, "Env:[{Name:DSN Value:hunter2 ValueFrom:nil}]", "HTTPHeader{Name:X-Key,Value:hunter2,}",
 	} {
 		b := fillTexts(text)
 		if left := strings.Count(encode(t, redact(t, b)), "hunter2"); left > 0 {
@@ -94,6 +96,13 @@ func TestSecretsThatSpanTexts(t *testing.T) {
 	}
 	if d := redacted.Facts.Nodes[0].Distro; d.TokenHash == "" || d.TokenHash != d.ConfiguredTokenHash {
 		t.Errorf("equal tokens have become %q and %q", d.TokenHash, d.ConfiguredTokenHash)
+	}
+}
+
+func TestValidationErrorKeepsItsReason(t *testing.T) {
+	const line = `invalid configuration: providers[0].kms.endpoint: Invalid value: "%s": unsupported scheme`
+	if got := redactText(fmt.Sprintf(line, "hunter2")); got != fmt.Sprintf(line, mask) {
+		t.Error(got)
 	}
 }
 
