@@ -40,6 +40,10 @@ func (o *diagnoseOptions) checkSave(cmd *cobra.Command) error {
 
 // saveBundle writes a redacted bundle, and says what is in it.
 func (o *diagnoseOptions) saveBundle(b *bundle.Bundle) (err error) {
+	if b.Summary.State == "" { // The log of --debug has none.
+		verdict, _ := b.Diagnose()
+		b.Summary = bundle.Summarize(verdict)
+	}
 	var renamed map[string]string
 	if o.anonymize {
 		if renamed, err = b.Anonymize(); err != nil {
