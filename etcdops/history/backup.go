@@ -256,7 +256,7 @@ func (b *backup) inspectDatabase(db backupfile.Database, fileSums func() checksu
 		}
 		defer b.scratch.removeFile(temp)
 		s := newSums()
-		if err := extract(temp, io.TeeReader(db, s)); err != nil {
+		if err := Extract(temp, io.TeeReader(db, s)); err != nil {
 			return x, err
 		}
 		unpacked := s.result(nil)
@@ -287,8 +287,8 @@ func (b *backup) inspectDatabase(db backupfile.Database, fileSums func() checksu
 // extractChunk is how much is written between two checks of the free space.
 const extractChunk = 16 << 20
 
-// extract copies a database to a file, and stops before the file system is full.
-func extract(to *os.File, from io.Reader) error {
+// Extract copies unpacked data to a file, and stops before the file system is full.
+func Extract(to *os.File, from io.Reader) error {
 	for {
 		free, err := room(to.Name())
 		if err != nil {

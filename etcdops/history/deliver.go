@@ -145,7 +145,7 @@ func (d Delivery) extractWanted(ctx context.Context, to *os.File, from io.Reader
 			return fmt.Errorf("unpacking: %w", err)
 		}
 		sum := newSums()
-		if err := extract(to, io.TeeReader(io.LimitReader(db, d.Max+1), sum)); err != nil {
+		if err := Extract(to, io.TeeReader(io.LimitReader(db, d.Max+1), sum)); err != nil {
 			return err
 		}
 		if other, _, _ = sum.end(); other != d.SHA256 {

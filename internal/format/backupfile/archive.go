@@ -65,6 +65,7 @@ func (w *walker) walkTar(r io.Reader, at position) error {
 			continue
 		}
 		open := func() (io.ReadCloser, error) { return io.NopCloser(archive), nil }
+		at.modified = h.ModTime
 		if err := w.walkEntry(h.Name, open, at, &result); err != nil {
 			return err
 		}
@@ -93,6 +94,7 @@ func (w *walker) walkZip(source, buffered io.Reader, at position) error {
 		if entry.Mode()&(fs.ModeDir|fs.ModeSymlink) != 0 { // zip stores standard input as a pipe
 			continue
 		}
+		at.modified = entry.Modified
 		if err := w.walkEntry(entry.Name, func() (io.ReadCloser, error) { return openZipEntry(entry) }, at, &result); err != nil {
 			return err
 		}
@@ -187,6 +189,9 @@ func (w *walker) walkEntry(name string, open func() (io.ReadCloser, error), at p
 		_ = r.Close() // it only frees memory
 	}
 	switch {
+	case err != nil && w.Skip != nil && !isFatal(err):
+		w.Skip(at.member, err)
+		result.found = result.found || w.databases > before
 	case w.databases > before:
 		result.found = true
 		return err

@@ -32,6 +32,15 @@ var signatures = []struct {
 	{CauseUTF16, []string{"\xff\xfe\x00\x00", "\xff\xfe\x1f\x00"}},
 }
 
+// Identify reports whether a file that is not packed is a bbolt database, and otherwise what it is recognised as, or nil.
+func Identify(file io.ReaderAt) (database bool, other *UnreadableError) {
+	head := readHead(file)
+	if isDatabase(head) {
+		return true, nil
+	}
+	return false, identify(head)
+}
+
 // identify returns why a stream with this beginning is not read, or nil if it is not recognised.
 func identify(head []byte) *UnreadableError {
 	for _, s := range signatures {

@@ -15,6 +15,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
 )
 
 // Errors of Walk, beside UnreadableError and LimitError.
@@ -37,6 +38,8 @@ type Database struct {
 	Name string
 	// Packing names the layers around it as file extensions do, "tar.gz". It is empty for a plain file.
 	Packing string
+	// Modified is zero where there is no archive.
+	Modified time.Time
 }
 
 // Options configure Walk.
@@ -53,6 +56,8 @@ type Options struct {
 	Claim func(Entry) bool
 	// Packing, if set, receives the layers of the file up to its outermost archive, even if it has no database.
 	Packing *string
+	// Skip, if set, is told of each file of an archive that cannot be read to its end, and the walk continues.
+	Skip func(member string, why error)
 }
 
 // Entry is a file in a tar archive. Packing is as in Database.
@@ -93,9 +98,10 @@ type walker struct {
 
 // position is where a stream is in the file.
 type position struct {
-	member string
-	name   string
-	layers []string // the innermost first
+	member   string
+	name     string
+	layers   []string // the innermost first
+	modified time.Time
 }
 
 func (w *walker) enter(at position, layer string) position {
@@ -142,7 +148,7 @@ func (w *walker) visitDatabase(r io.Reader, at position) error {
 		return ErrNoDatabase
 	}
 	w.databases++
-	return w.visit(Database{Reader: classifying{r}, Member: at.member, Name: at.name, Packing: strings.Join(at.layers, ".")})
+	return w.visit(Database{Reader: classifying{r}, Member: at.member, Name: at.name, Packing: strings.Join(at.layers, "."), Modified: at.modified})
 }
 
 func (w *walker) walkCompressed(c codec, r *bufio.Reader, at position) error {
