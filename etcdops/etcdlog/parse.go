@@ -183,9 +183,9 @@ func (l *Line) setField(key, value string, whole bool) {
 	case "caller":
 		l.Caller = value
 	case "ts":
-		if at, err := time.Parse(time.RFC3339Nano, value); err == nil && l.Time.IsZero() {
-			l.Time = at
-		}
+		stamp := prefix{at: l.Time}
+		stamp.setTime(value) // Outside UTC, etcd writes the zone without a colon.
+		l.Time = stamp.at
 	case "stacktrace", "":
 	default:
 		if whole {

@@ -50,6 +50,8 @@ func (d DataDir) WALDir() string {
 
 // Set is what was found.
 type Set struct {
+	// Paths are those that Open was given.
+	Paths    []string
 	DataDirs []DataDir
 	Others   []File
 	// Skipped says what could not be read, and why.
@@ -82,6 +84,7 @@ func Open(ctx context.Context, scratch string, paths []string) (Set, error) {
 		return Set{}, fmt.Errorf("listing the files: %w", err)
 	}
 	set, err := l.groupFiles()
+	set.Paths = paths
 	if set.Skipped = l.skipped; len(l.skipped) > maxSkipped {
 		set.Skipped = append(set.Skipped[:maxSkipped], msg.M("collected.more", "count", len(l.skipped)-maxSkipped))
 	}

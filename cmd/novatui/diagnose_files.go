@@ -1,0 +1,43 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/cmd/novatui/internal/output"
+	"github.com/novatui/novatui/internal/recovery/collected"
+	"github.com/novatui/novatui/internal/view/fromfiles"
+)
+
+// readFiles diagnoses a cluster from copied data directories and logs.
+func readFiles(ctx context.Context, term *terminal, paths []string) (d fromfiles.Diagnosis, err error) {
+	scratch, err := os.MkdirTemp("", "novatui-files-")
+	if err != nil {
+		return d, fmt.Errorf("creating a directory to unpack archives in: %w", err)
+	}
+	defer func() { _ = os.RemoveAll(scratch) }() // Only its owner can read what may be left.
+	if term.console().Attended {
+		term.printLine("files.reading")
+	}
+	set, err := collected.Open(ctx, scratch, paths)
+	if err == nil {
+		d, err = fromfiles.Diagnose(ctx, set)
+	}
+	if err != nil && ctx.Err() == nil {
+		return d, badFile(err, msg.M("files.hint"))
+	}
+	return d, err
+}
+
+func diagnoseFiles(ctx context.Context, term *terminal, paths []string) error {
+	d, err := readFiles(ctx, term, paths)
+	if err != nil {
+		return err
+	}
+	if term.wantsJSON() {
+		return output.WriteJSON(term.stdout, output.NewFileDiagnosis(d, term.msgs()))
+	}
+	return output.WriteFileDiagnosis(term.stdout, d, term.msgs(), output.Width)
+}

@@ -1,0 +1,232 @@
+package fromfiles
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/explain"
+	"github.com/novatui/novatui/etcdops/logrules"
+)
+
+// recent is how long an error of a running member counts. etcd repeats one that lasts every few seconds.
+const recent = 10 * time.Minute
+
+// nameSeries returns what the files of one log have in common.
+func (f *logFile) nameSeries() string {
+	for _, layout := range podLayouts {
+		if at := layout.FindStringIndex("/" + f.Name); at != nil {
+			return f.Name[:at[0]] + "/" + f.pod
+		}
+	}
+	return cmp.Or(f.pod, rotation.ReplaceAllString(f.Name, "$1"))
+}
+
+func (f *logFile) findEnd() time.Time {
+	end := f.end
+	advanceTime(&end, f.begin) // journalctl -r
+	return end
+}
+
+// assignLogs gives each series of files to the member that has written its end.
+func (r *reader) assignLogs(logs []*logFile) {
+	byEnd := func(a, b *logFile) int {
+		return cmp.Or(a.findEnd(), a.Modified).Compare(cmp.Or(b.findEnd(), b.Modified))
+	}
+	slices.SortStableFunc(logs, byEnd)
+	series := map[string][]*logFile{}
+	var newestFirst []string
+	for _, f := range slices.Backward(logs) {
+		name := f.nameSeries()
+		if series[name] = append(series[name], f); len(series[name]) == 1 {
+			newestFirst = append(newestFirst, name)
+		}
+	}
+	for _, name := range newestFirst {
+		var writer logFile
+		for _, f := range series[name] {
+			if !f.mixed {
+				writer.id, writer.name, writer.version = cmp.Or(writer.id, f.id), cmp.Or(writer.name, f.name), cmp.Or(writer.version, f.version)
+				writer.host, writer.pod = cmp.Or(writer.host, f.host), f.pod
+			}
+		}
+		m := r.findWriter(&writer)
+		m.ID, m.Name, m.Version = cmp.Or(m.ID, writer.id), cmp.Or(m.Name, writer.name, writer.pod, writer.host), cmp.Or(m.Version, writer.version)
+		m.logs = append(m.logs, series[name]...)
+	}
+	for _, m := range r.Members {
+		slices.Reverse(m.logs)
+		slices.SortStableFunc(m.logs, byEnd)
+		for _, f := range m.logs {
+			m.Logs = append(m.Logs, f.Name)
+			advanceTime(&m.LogEnd, f.findEnd())
+		}
+		advanceTime(&r.AsOf, m.LogEnd)
+	}
+}
+
+// findWriter goes by the name where a member has failed before it knew its ID.
+func (r *reader) findWriter(f *logFile) *Member {
+	return r.ensureMember(func(m *Member) bool {
+		// Unrelated members with the default config have the same name and ID.
+		if slices.ContainsFunc(m.logs, func(other *logFile) bool { return other.host != f.host && other.host != "" && f.host != "" }) {
+			return false
+		}
+		if f.id != "" && m.ID != "" {
+			return f.id == m.ID
+		}
+		return m.Name != "" && (slices.Contains([]string{f.name, f.pod, f.host}, m.Name) || f.pod == "etcd-"+m.Name)
+	})
+}
+
+// findPresent returns the line, counted through all files, from which on errors count: that of the member's last
+// recovery, or the first recent one. kept are the lines that tell its runs apart.
+func (m *Member) findPresent() (first int, kept map[int]bool) {
+	offset, running := 0, true // A rotated log begins within a run.
+	kept = map[int]bool{}
+	for _, f := range m.logs {
+		if f.mixed || f.begin.After(f.end) {
+			return 0, nil
+		}
+		wasOld := false
+		for _, l := range f.landmarks {
+			running = l.serves || running && !l.starts && !l.exits
+			isOld := !l.time.IsZero() && m.LogEnd.Sub(l.time) > recent
+			if running && (l.serves || l.reconnects || isOld || wasOld) {
+				first = offset + l.line
+			}
+			kept[offset+l.line], wasOld = l.starts || l.serves, isOld
+		}
+		offset += f.lines
+	}
+	return first, kept
+}
+
+func (r *reader) judgeLogs(ctx context.Context, m *Member) {
+	if len(m.logs) == 0 {
+		return
+	}
+	first, kept := m.findPresent()
+	disarmed := r.tools.noAlarm || !m.LogEnd.IsZero() && !r.noAlarmAt.Before(m.LogEnd)
+	present, found := r.explainLogs(ctx, m, func(n int, line []byte) bool {
+		return (n >= first || kept[n]) && (!disarmed || !containsAny(string(line), "NOSPACE", "database space exceeded", `etcdserver: no space"`))
+	})
+	if found {
+		r.Findings = addFinding(r.Findings, present)
+	}
+	if first == 0 && !disarmed || found && !present.IsSymptom() {
+		return
+	}
+	// Every start has a moment without a leader or a peer.
+	if f, found := r.explainLogs(ctx, m, func(int, []byte) bool { return true }); found && !f.IsSymptom() && f.Causes[0].Confidence != etcdops.Possible {
+		f.Causes, f.Remedy, f.Unexplained = f.Causes[:1], "", nil
+		dropAdvice(f.Causes)
+		r.Earlier = addFinding(r.Earlier, f)
+	}
+}
+
+// explainLogs gives explain a member's files as one text, so that it sees which start came last.
+func (r *reader) explainLogs(ctx context.Context, m *Member, counts func(n int, line []byte) bool) (Finding, bool) {
+	text, pipe := io.Pipe()
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		pipe.CloseWithError(m.writeLogs(ctx, pipe, counts))
+	}()
+	in := r.describeCluster(m)
+	in.Log = []explain.Text{{Name: m.Logs[len(m.Logs)-1], R: text}}
+	answer, err := explain.Texts(in)
+	_ = text.Close() // It ends the writer, and never fails.
+	<-done
+	r.noteFailure(in.Log[0].Name, err)
+	f, found := makeFinding(answer)
+	if f.Members = []string{m.Name}; found {
+		r.fitAdvice(&f, in.Down > 0)
+	}
+	m.locateEvidence(f.Unexplained)
+	for _, c := range f.Causes {
+		m.locateEvidence(c.Evidence)
+	}
+	return f, found
+}
+
+// fitAdvice makes a rejoin conditional unless etcdctl has seen a quorum. explain may infer one from a single log, while a
+// majority has the same fault.
+func (r *reader) fitAdvice(f *Finding, hasQuorum bool) {
+	c := &f.Causes[0]
+	if f.Remedy == logrules.Rejoin && !hasQuorum {
+		f.Remedy, c.Do, c.Commands = logrules.UnsafeToAct, r.adviseByQuorum(), nil
+	}
+	if i := slices.IndexFunc(c.Do, func(do msg.Msg) bool { return do.ID == "explain.next.quorum-not-known" }); i >= 0 {
+		c.Do = slices.Replace(c.Do, i, i+1, r.adviseByQuorum()...) // It names flags of explain.
+	}
+}
+
+func (r *reader) adviseByQuorum() []msg.Msg {
+	how := r.Recover
+	if how.Zero() {
+		how = msg.M("files.recover.copy")
+	}
+	return []msg.Msg{msg.M("files.do.rejoin"), msg.M("files.do.recover", "how", how)}
+}
+
+// writeLogs leaves a line that does not count blank, which keeps the numbers of the others.
+func (m *Member) writeLogs(ctx context.Context, to io.Writer, counts func(n int, line []byte) bool) error {
+	w, offset := bufio.NewWriterSize(to, lineBytes), 0
+	for _, f := range m.logs {
+		err := readLines(ctx, f.File, func(n int, line []byte) (err error) {
+			if counts(offset+n, line) {
+				_, err = w.Write(line)
+			} else if len(line) > 0 && line[len(line)-1] == '\n' {
+				err = w.WriteByte('\n')
+			}
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		offset += f.lines
+	}
+	return w.Flush()
+}
+
+// locateEvidence turns the line numbers of the joined text into those of its files.
+func (m *Member) locateEvidence(evidence []explain.Evidence) {
+	for i := range evidence {
+		e := &evidence[i]
+		for _, f := range m.logs {
+			if e.Line <= 0 {
+				break
+			}
+			if e.Line <= f.lines {
+				if e.File = f.Name; e.LastLine > f.lines || e.LastLine < 0 {
+					e.LastLine, e.Count = 0, 0
+				}
+				break
+			}
+			e.Line, e.LastLine = e.Line-f.lines, e.LastLine-f.lines
+		}
+	}
+}
+
+// makeFinding reports whether an answer shows a fault.
+func makeFinding(answer explain.Answer) (Finding, bool) {
+	if len(answer.Causes) == 0 {
+		return Finding{}, false
+	}
+	head := answer.Causes[0]
+	isSilent := head.ID == "unknown" && head.Confidence == etcdops.Possible && !head.Symptom && len(answer.Unexplained) == 0
+	dropAdvice(answer.Causes[1:]) // explain checks only the first cause's against the quorum.
+	return Finding{Causes: answer.Causes, Remedy: answer.Remedy, Unexplained: answer.Unexplained}, head.ID != "healthy" && !isSilent
+}
+
+func dropAdvice(causes []explain.Cause) {
+	for i := range causes {
+		causes[i].Do, causes[i].DoNot, causes[i].Commands = nil, nil, nil
+	}
+}
