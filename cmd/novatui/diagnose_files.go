@@ -22,11 +22,13 @@ func readFiles(ctx context.Context, term *terminal, paths []string) (d fromfiles
 		term.printLine("files.reading")
 	}
 	set, err := collected.Open(ctx, scratch, paths)
+	var hint msg.Msg
 	if err == nil {
+		hint = msg.M("files.hint")
 		d, err = fromfiles.Diagnose(ctx, set)
 	}
 	if err != nil && ctx.Err() == nil {
-		return d, badFile(err, msg.M("files.hint"))
+		return d, badFile(err, hint)
 	}
 	return d, err
 }

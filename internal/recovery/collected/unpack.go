@@ -43,7 +43,8 @@ func (l *lister) unpackFile(ctx context.Context, packed entry, content *io.Secti
 		return err
 	})
 	switch problem := history.ProblemOf(err); {
-	case ctx.Err() != nil: // Open reports it.
+	case ctx.Err() != nil:
+		return ctx.Err()
 	case err != nil && problem == "", problem == history.ProblemLarge, problem == history.ProblemName, problem == history.ProblemRoom:
 		_ = os.RemoveAll(dir) // The caller removes it too.
 		return msg.Error{Msg: ExplainFailure(packed.Name, err)}

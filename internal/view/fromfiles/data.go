@@ -1,7 +1,6 @@
 package fromfiles
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -216,13 +215,17 @@ func (r *reader) groupHistories() {
 
 func (r *reader) judgeData(set collected.Set) {
 	r.judgeHistories()
+	advice := msg.M("files.recover", "paths", quotePaths(set.Paths))
+	if len(r.Histories) > 1 { // The choice is the user's.
+		advice = msg.M("files.recover.chosen")
+	}
 	// An old backup beside the members' own files says nothing about them.
 	onlySnapshots := len(r.Etcdctl) == 0 && !slices.ContainsFunc(r.Members, func(m *Member) bool {
 		return len(m.Logs) > 0 || m.Data != nil && !m.Data.IsSnapshot
 	})
 	for _, m := range r.Members {
 		if m.Data != nil {
-			r.Recover = msg.M("files.recover", "paths", quotePaths(set.Paths))
+			r.Recover = advice
 			if onlySnapshots || !m.Data.IsSnapshot {
 				r.judgeFiles(m, set)
 			}
@@ -244,7 +247,7 @@ func quotePaths(paths []string) string {
 		}
 		words = append(words, untrusted.Quote(path))
 	}
-	return cmp.Or(strings.Join(words, " "), "PATH")
+	return strings.Join(words, " ")
 }
 
 // judgeFiles is never certain: copying the files of a running member can corrupt them.

@@ -23,7 +23,7 @@ type Diagnosis struct {
 	Headline   msg.Msg
 	// Members include those that the files only mention, and each database that is of no known member.
 	Members []*Member
-	// Histories begin with the one that has the cluster's data.
+	// Histories begin with the one that lineage takes for the current one.
 	Histories []History
 	// Findings begin with the most important one.
 	Findings []Finding

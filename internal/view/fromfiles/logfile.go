@@ -35,7 +35,7 @@ var (
 	rotation      = regexp.MustCompile(`(log|messages)([.-]\d[\d-]*)?(\.(gz|xz|zst|bz2))?$`)
 	landmarkWords = []string{"Running: ", "etcd Version", "starting an etcd server", "ready to serve", "published ", "ed leader", "became ", "established "}
 	// serverPackages tell etcd from other programs with the same logging library.
-	serverPackages = []string{"etcdserver", "etcdmain", "embed", "rafthttp", "mvcc", "v3rpc", "etcdhttp", "wal", "txn"}
+	serverPackages = []string{"etcdserver", "etcdmain", "embed", "rafthttp", "mvcc", "v3rpc", "etcdhttp", "wal", "txn", "pkg/flags"}
 )
 
 const (
@@ -48,9 +48,9 @@ const (
 
 // landmark is a line that shows the time, or how far etcd has come.
 type landmark struct {
-	line                              int
-	time                              time.Time
-	starts, serves, reconnects, exits bool
+	line                                      int
+	time                                      time.Time
+	starts, serves, elects, reconnects, exits bool
 }
 
 // logFile is what a first pass over a file has found.
@@ -113,7 +113,7 @@ func readLines(ctx context.Context, file collected.File, visit func(n int, line 
 	return file.Read(func(content *io.SectionReader) error {
 		text, err := etcdlog.Open(content)
 		if why, ok := errors.AsType[msg.Error](err); ok && why.Msg.ID == "explain.file.journal" {
-			return msg.Error{Msg: msg.M("files.journal", "path", file.Name)}
+			return msg.Error{Msg: msg.M("files.journal", "path", file.Name, "file", untrusted.Quote(file.Name))}
 		} else if err != nil {
 			return err
 		}
@@ -159,7 +159,8 @@ func isServerLine(line string) bool {
 		caller, _, _ = strings.Cut(rest, ":")
 	}
 	return slices.Contains(serverPackages, caller) ||
-		containsAny(line, `"local-member-id":"`, `"logger":"raft"`, " etcd[", ": etcd.service: ", " INFO: raft.node: ", "\tetcdserver/", "\tetcdmain/")
+		containsAny(line, `"local-member-id":"`, `"logger":"raft"`, `"environment-variable":"ETCD_`,
+			" etcd[", ": etcd.service: ", " INFO: raft.node: ", "\tetcdserver/", "\tetcdmain/")
 }
 
 func (f *logFile) addLine(n int, line string) {
@@ -201,6 +202,6 @@ func (f *logFile) addLandmark(n int, text string) {
 	}
 	f.landmarks = append(f.landmarks, landmark{
 		line: n, time: line.Time, starts: starts || line.IsBanner(), serves: line.HasServed(), exits: isExit(text),
-		reconnects: etcdlog.FindsLeader(line.Msg) || containsAny(line.Msg, "established TCP streaming", "established a TCP streaming"),
+		elects: etcdlog.FindsLeader(line.Msg), reconnects: containsAny(line.Msg, "established TCP streaming", "established a TCP streaming"),
 	})
 }

@@ -84,49 +84,65 @@ func (r *reader) findWriter(f *logFile) *Member {
 	})
 }
 
-// findPresent returns the line, counted through all files, from which on errors count: that of the member's last
-// recovery, or the first recent one. kept are the lines that tell its runs apart.
-func (m *Member) findPresent() (first int, kept map[int]bool) {
+// findPresent returns lines, counted through all files. What precedes settled is old, or a peer has connected since.
+// From first on the member has also had its last leader. kept are the lines that tell its runs apart.
+func (m *Member) findPresent() (settled, first int, kept map[int]bool) {
 	offset, running := 0, true // A rotated log begins within a run.
 	kept = map[int]bool{}
 	for _, f := range m.logs {
 		if f.mixed || f.begin.After(f.end) {
-			return 0, nil
+			return 0, 0, nil
 		}
 		wasOld := false
 		for _, l := range f.landmarks {
 			running = l.serves || running && !l.starts && !l.exits
 			isOld := !l.time.IsZero() && m.LogEnd.Sub(l.time) > recent
-			if running && (l.serves || l.reconnects || isOld || wasOld) {
+			switch {
+			case !running:
+			case l.reconnects, isOld, wasOld:
+				settled = offset + l.line
+			case l.serves, l.elects:
 				first = offset + l.line
 			}
 			kept[offset+l.line], wasOld = l.starts || l.serves, isOld
 		}
 		offset += f.lines
 	}
-	return first, kept
+	return settled, max(first, settled), kept
 }
 
 func (r *reader) judgeLogs(ctx context.Context, m *Member) {
 	if len(m.logs) == 0 {
 		return
 	}
-	first, kept := m.findPresent()
+	settled, first, kept := m.findPresent()
 	disarmed := r.tools.noAlarm || !m.LogEnd.IsZero() && !r.noAlarmAt.Before(m.LogEnd)
-	present, found := r.explainLogs(ctx, m, func(n int, line []byte) bool {
-		return (n >= first || kept[n]) && (!disarmed || !containsAny(string(line), "NOSPACE", "database space exceeded", `etcdserver: no space"`))
-	})
+	present, found := r.explainLogs(ctx, m, selectLines(first, kept, disarmed))
+	if !found && settled < first { // An election fixes neither a slow disk, nor a member that has bootstrapped alone.
+		present, found = r.explainLogs(ctx, m, selectLines(settled, kept, disarmed))
+		found = found && present.isNotable()
+	}
 	if found {
 		r.Findings = addFinding(r.Findings, present)
 	}
 	if first == 0 && !disarmed || found && !present.IsSymptom() {
 		return
 	}
-	// Every start has a moment without a leader or a peer.
-	if f, found := r.explainLogs(ctx, m, func(int, []byte) bool { return true }); found && !f.IsSymptom() && f.Causes[0].Confidence != etcdops.Possible {
+	if f, found := r.explainLogs(ctx, m, selectLines(0, nil, false)); found && f.isNotable() {
 		f.Causes, f.Remedy, f.Unexplained = f.Causes[:1], "", nil
 		dropAdvice(f.Causes)
 		r.Earlier = addFinding(r.Earlier, f)
+	}
+}
+
+// isNotable leaves out what any start logs: a moment without a leader or a peer.
+func (f Finding) isNotable() bool {
+	return !f.IsSymptom() && f.Causes[0].Confidence != etcdops.Possible && f.Remedy != logrules.None
+}
+
+func selectLines(first int, kept map[int]bool, disarmed bool) func(n int, line []byte) bool {
+	return func(n int, line []byte) bool {
+		return (n >= first || kept[n]) && (!disarmed || !containsAny(string(line), "NOSPACE", "database space exceeded", `etcdserver: no space"`))
 	}
 }
 
@@ -147,6 +163,10 @@ func (r *reader) explainLogs(ctx context.Context, m *Member, counts func(n int, 
 	f, found := makeFinding(answer)
 	if f.Members = []string{m.Name}; found {
 		r.fitAdvice(&f, in.Down > 0)
+		if containsAny(in.Log[0].Name, "openshift-etcd") { // explain's commands are for kubeadm.
+			f.Causes[0].Commands = nil
+			f.Causes[0].Do = slices.DeleteFunc(f.Causes[0].Do, func(do msg.Msg) bool { return do.ID == "explain.do.assumed-kubeadm" })
+		}
 	}
 	m.locateEvidence(f.Unexplained)
 	for _, c := range f.Causes {
@@ -185,14 +205,14 @@ func (m *Member) writeLogs(ctx context.Context, to io.Writer, counts func(n int,
 			} else if len(line) > 0 && line[len(line)-1] == '\n' {
 				err = w.WriteByte('\n')
 			}
-			return err
+			return err //nolint:wrapcheck // It only means that explain has stopped reading.
 		})
 		if err != nil {
 			return err
 		}
 		offset += f.lines
 	}
-	return w.Flush()
+	return w.Flush() //nolint:wrapcheck // As above.
 }
 
 // locateEvidence turns the line numbers of the joined text into those of its files.

@@ -14,7 +14,7 @@ import (
 
 // fileReport is the text of a diagnosis from files, while it is written.
 type fileReport struct {
-	strings.Builder
+	text  strings.Builder
 	pr    *msg.Printer
 	width int
 }
@@ -39,7 +39,7 @@ func WriteFileDiagnosis(w io.Writer, d fromfiles.Diagnosis, pr *msg.Printer, wid
 	}
 	for _, f := range d.Earlier {
 		r.writeParagraph(msg.M("files.earlier", "members", f.Members, "title", f.Causes[0].Title))
-		r.WriteString(formatQuotedLines(f.Causes[0].Evidence[:min(1, len(f.Causes[0].Evidence))], "  ", r.pr))
+		r.text.WriteString(formatQuotedLines(f.Causes[0].Evidence[:min(1, len(f.Causes[0].Evidence))], "  ", r.pr))
 	}
 	r.writeParagraph(msg.M("files.unknown.title"))
 	r.writeItems("  - ", d.Unknown...)
@@ -50,17 +50,17 @@ func WriteFileDiagnosis(w io.Writer, d fromfiles.Diagnosis, pr *msg.Printer, wid
 	if !d.Recover.Zero() && !advised {
 		r.writeParagraph(d.Recover)
 	}
-	return WriteText(w, "the diagnosis", msg.Unmarked(r.String()))
+	return WriteText(w, "the diagnosis", msg.Unmarked(r.text.String()))
 }
 
 func (r *fileReport) writeItems(mark string, items ...msg.Msg) {
 	for _, item := range items {
-		r.WriteString(WrapItem(r.pr.S(item), mark, r.width) + "\n")
+		r.text.WriteString(WrapItem(r.pr.S(item), mark, r.width) + "\n")
 	}
 }
 
 func (r *fileReport) writeParagraph(text msg.Msg) {
-	r.WriteString("\n")
+	r.text.WriteString("\n")
 	r.writeItems("", text)
 }
 
@@ -109,14 +109,14 @@ func (r *fileReport) writeFinding(f fromfiles.Finding, brief bool) {
 	}
 	r.writeParagraph(msg.M("files.cause", "members", f.Members, "cause", msg.M("explain.cause", "title", c.Title, "sure", sure, "id", c.ID)))
 	if brief {
-		r.WriteString(formatQuotedLines(slices.Concat(c.Evidence[:min(1, len(c.Evidence))], f.Unexplained), "  ", r.pr))
+		r.text.WriteString(formatQuotedLines(slices.Concat(c.Evidence[:min(1, len(c.Evidence))], f.Unexplained), "  ", r.pr))
 		return
 	}
 	r.writeItems("  ", c.Why)
-	r.WriteString(formatQuotedLines(slices.Concat(c.Evidence, f.Unexplained), "  ", r.pr))
+	r.text.WriteString(formatQuotedLines(slices.Concat(c.Evidence, f.Unexplained), "  ", r.pr))
 	for _, related := range f.Causes[1:] {
 		r.writeItems("  ", msg.M("files.related", "title", related.Title))
-		r.WriteString(formatQuotedLines(related.Evidence[:min(1, len(related.Evidence))], "  ", r.pr))
+		r.text.WriteString(formatQuotedLines(related.Evidence[:min(1, len(related.Evidence))], "  ", r.pr))
 	}
 	r.writeItems("  + ", c.Do...)
 	r.writeItems("  - ", c.DoNot...)
@@ -124,6 +124,6 @@ func (r *fileReport) writeFinding(f fromfiles.Finding, brief bool) {
 		r.writeItems("  ", c.CommandsOn)
 	}
 	for _, command := range c.Commands {
-		r.WriteString(commandIndent + remote.OneLine(command.Line) + "\n")
+		r.text.WriteString(commandIndent + remote.OneLine(command.Line) + "\n")
 	}
 }
