@@ -79,7 +79,7 @@ RACE := $(if $(filter ci full,$(NOVATUI_TEST_TIER))$(NOVATUI_TEST_MORE)$(NOVATUI
 # It finds nothing in these: most only read or draw, without goroutines. Those below e2e start programs that are built
 # without it, and logins (e2e/login) would run into the deadlines of real servers.
 UNRACED = $(filter-out $(MODULE)/etcdops/history $(MODULE)/ui/internal/snapshots,$(filter $(addprefix $(MODULE)/,assets/% etcdops/% e2e/% \
-	ui/% report inventory internal/distro% internal/text/% internal/kube/encryption internal/format/% \
+	ui/% report inventory internal/distro% internal/text/% internal/kube/encryption internal/format/% internal/view/fromfiles \
 	$(addprefix internal/recovery/,lineage rescue) %/novabackup %/timearg %/vaultsnapshot),$(PACKAGES)))
 RACED = $(filter-out $(UNRACED),$(PACKAGES))
 # Nor does it find anything in the comparisons with golden files.
