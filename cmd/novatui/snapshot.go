@@ -34,7 +34,7 @@ func newSnapshot(term *terminal, finder *clusterFinder, sessions *connector) *co
 	}
 	o := &snapshotOptions{term: term, sessions: sessions}
 	cmd.AddCommand(newSnapshotList(o), newSnapshotSave(term, sessions), newSnapshotTimer(term, finder, sessions.login), newSnapshotVerify(o), newSnapshotShow(o), newSnapshotDiff(o),
-		newSnapshotGet(o), newSnapshotPut(o), newSnapshotFetch(term, sessions))
+		newSnapshotGet(o), newSnapshotPut(o), newSnapshotFetch(term, sessions), newSnapshotRecover(term))
 	return cmd
 }
 

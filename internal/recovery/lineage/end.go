@@ -138,6 +138,16 @@ func (h *History) listVoters(stored map[uint64]bool) (voters []uint64, known boo
 	return slices.Collect(maps.Keys(votes)), known || len(stored) > 0
 }
 
+// CountVoters returns how many of the voters have one of some members' WALs, of whichever history, and how many voters
+// there are. Both are 0 if the voters are unknown. members is as in Reach.
+func (h *History) CountVoters(members map[uint64]bool, wals []*raftlog.WAL) (found, all int) {
+	voters, known := h.listVoters(members)
+	if !known {
+		return 0, 0
+	}
+	return countVoters(voters, slices.DeleteFunc(slices.Clone(wals), func(w *raftlog.WAL) bool { return w.Archived })), len(voters)
+}
+
 // countVoters returns how many voters have one of some WALs.
 func countVoters(voters []uint64, wals []*raftlog.WAL) (n int) {
 	for _, id := range voters {

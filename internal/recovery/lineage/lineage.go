@@ -67,6 +67,9 @@ func Group(wals []*raftlog.WAL) *Set {
 	return s
 }
 
+// List returns the histories, the newest first.
+func (s *Set) List() []*History { return slices.Clone(s.histories) }
+
 // relations remembers comparisons, each of which reads the digests of two WALs.
 type relations map[[2]*raftlog.WAL]raftlog.Relation
 

@@ -43,6 +43,11 @@ func (s *Set) MatchSnapshot(ctx context.Context, base history.Copy) (*History, e
 	return nil, cmp.Or(refusal, error(Refusal{Reason: NoWAL, Msg: msg.M("replay.no-wal")}))
 }
 
+// VerifySnapshot is MatchSnapshot for a history that was chosen.
+func (h *History) VerifySnapshot(ctx context.Context, base history.Copy) error {
+	return verifySnapshot(ctx, base, h.Log)
+}
+
 func verifySnapshot(ctx context.Context, base history.Copy, log raftlog.Log) error {
 	term, found := log.FindTerm(base.Applied)
 	switch {

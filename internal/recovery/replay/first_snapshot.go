@@ -29,6 +29,7 @@ func MakeFirstSnapshot(ctx context.Context, h *lineage.History, progress func(do
 				s.apply(e.Request, e.Size)
 			}
 			if s.kv.Rev() > 1 {
+				s.writeMembers(end.members)
 				s.finish(e.EntryID)
 				return nil
 			}

@@ -21,6 +21,8 @@ type Job struct {
 	// Base is an intact, uncompressed snapshot on this machine.
 	Base history.Copy
 	WALs []*raftlog.WAL
+	// History, if set, is the only one of the WALs that Base may belong to.
+	History *lineage.History
 	// Until is zero for the end of the log.
 	Until Target
 	// Progress, if set, is called with the number of entries that are done.
@@ -40,11 +42,13 @@ type Result struct {
 	History *lineage.History
 	// Warnings say why the replay may have stopped at another moment than its target.
 	Warnings []msg.Msg
+	// members are set by RunFromBootstrap, in the form of their bucket.
+	members map[uint64][]byte
 }
 
 // Run writes the new snapshot to a file, which it overwrites. A refusal is a msg.Error.
 func Run(ctx context.Context, job Job, path string) (Result, error) {
-	h, err := lineage.Group(job.WALs).MatchSnapshot(ctx, job.Base)
+	h, err := job.findHistory(ctx)
 	if err != nil {
 		return Result{}, err
 	}
@@ -77,6 +81,28 @@ func Run(ctx context.Context, job Job, path string) (Result, error) {
 		result.Missing = log.End.Index - min(log.End.Index, reachable)
 	}
 	return result, appendHash(path)
+}
+
+func (job Job) findHistory(ctx context.Context) (*lineage.History, error) {
+	if job.History != nil {
+		return job.History, job.History.VerifySnapshot(ctx, job.Base)
+	}
+	return lineage.Group(job.WALs).MatchSnapshot(ctx, job.Base)
+}
+
+// Copy is Run without any entry, for an intact database that no WAL continues.
+func Copy(base history.Copy, path string) error {
+	err := copyDatabase(base.Path, path)
+	if err == nil {
+		err = withStore(path, func(s *store) error {
+			s.finish(raftlog.EntryID{Term: base.Term, Index: base.Applied})
+			return nil
+		})
+	}
+	if err != nil {
+		return fmt.Errorf("copying the database: %w", err)
+	}
+	return appendHash(path)
 }
 
 // pass is one walk over the entries after the snapshot, with a fresh copy of it at path.

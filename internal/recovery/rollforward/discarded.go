@@ -3,6 +3,9 @@ package rollforward
 import (
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
+	"strings"
 
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/etcdops/objects"
@@ -12,8 +15,8 @@ import (
 // maxDiscarded bounds each list of objects in a plan.
 const maxDiscarded = 200
 
-// findDiscarded returns what a restore of the snapshot at path gives up.
-func findDiscarded(end newest, path string) (*workflows.Discarded, error) {
+// findDiscarded returns what a restore of the snapshot at path gives up. withKeys adds the keys that are not Kubernetes'.
+func findDiscarded(end newest, path string, withKeys bool) (*workflows.Discarded, error) {
 	from, fromErr := history.ReadIndex(end.path)
 	to, toErr := history.ReadIndex(path)
 	switch err := errors.Join(fromErr, toErr); {
@@ -23,9 +26,40 @@ func findDiscarded(end newest, path string) (*workflows.Discarded, error) {
 		return nil, fmt.Errorf("comparing with the end of the WALs: %w", err)
 	}
 	d := objects.Diff(from, to).Lasting()
+	if withKeys {
+		addPlainKeys(&d, listPlainKeys(from), listPlainKeys(to))
+	}
 	first := func(all []objects.Object) []objects.Object { return all[:min(len(all), maxDiscarded)] }
 	return &workflows.Discarded{
 		Revision: end.Revision, Counts: d.Count(),
 		Named: objects.Difference{Removed: first(d.Removed), Changed: first(d.Changed), Added: first(d.Added)},
 	}, nil
+}
+
+// listPlainKeys returns the mod revision of each existing key that is neither an object nor the API server's own.
+func listPlainKeys(x history.Index) map[string]int64 {
+	registry, keys := objects.Registry(x), map[string]int64{}
+	for _, c := range x.Changes {
+		_, isObject := objects.Of(registry, c.Key)
+		isInternal := x.Kubernetes.Known() && (strings.HasPrefix(c.Key, registry+"/") || c.Key == "compact_rev_key")
+		if delete(keys, c.Key); !c.Deleted && !isObject && !isInternal {
+			keys[c.Key] = c.Revision
+		}
+	}
+	return keys
+}
+
+func addPlainKeys(d *objects.Difference, from, to map[string]int64) {
+	all := maps.Clone(from)
+	maps.Copy(all, to)
+	for _, key := range slices.Sorted(maps.Keys(all)) {
+		switch o := (objects.Object{Kind: "key", Name: shortenKey(key)}); {
+		case to[key] == 0:
+			d.Removed = append(d.Removed, o)
+		case from[key] == 0:
+			d.Added = append(d.Added, o)
+		case from[key] != to[key]:
+			d.Changed = append(d.Changed, o)
+		}
+	}
 }

@@ -29,7 +29,7 @@ type newest struct {
 
 // listDoubts returns every reason why the cluster may have acknowledged writes that the snapshot lacks, the gravest
 // first. Only an empty list means that nothing is lost.
-func (n newest) listDoubts(f etcdops.Facts) (doubts []lineage.Doubt, err error) {
+func (n *newest) listDoubts(f etcdops.Facts) (doubts []lineage.Doubt, err error) {
 	members, err := lineage.ReadMembers(n.path)
 	if err != nil {
 		return nil, fmt.Errorf("reading the members of the new snapshot: %w", err)
@@ -55,7 +55,7 @@ func (n newest) listDoubts(f etcdops.Facts) (doubts []lineage.Doubt, err error) 
 
 // findLaterCopy looks for a later revision among the intact databases and snapshots, which the probe has read. A backup
 // from before the base may be of a history that a restore has discarded.
-func (n newest) findLaterCopy(f etcdops.Facts) lineage.Doubt {
+func (n *newest) findLaterCopy(f etcdops.Facts) lineage.Doubt {
 	kubernetes := history.Read(n.path).Kubernetes.UID
 	for _, c := range f.Copies.List {
 		switch {
@@ -69,16 +69,21 @@ func (n newest) findLaterCopy(f etcdops.Facts) lineage.Doubt {
 	return lineage.Doubt{}
 }
 
-// checkReplay is listDoubts after reading the databases that the probe could not. They show writes that were zeroed
+// fallsShort reports whether a source shows later writes.
+func (n *newest) fallsShort(doubts []lineage.Doubt) bool {
+	return n.Missing > 0 || n.hasLaterDatabase() || slices.ContainsFunc(doubts, func(d lineage.Doubt) bool { return d.Gravity == lineage.Evident })
+}
+
+func (n *newest) hasLaterDatabase() bool {
+	return slices.ContainsFunc(n.excess, func(e rescue.Excess) bool { return e.Revision > n.Revision })
+}
+
+// checkDatabases is listDoubts after reading the databases that the probe could not. They show writes that were zeroed
 // in a WAL, or that only a node without a WAL has, and it records those in n.
-func (s scratch) checkReplay(ctx context.Context, f etcdops.Facts, n *newest) (doubts []lineage.Doubt, notes []msg.Msg, err error) {
-	unread := slices.DeleteFunc(slices.Clone(f.Nodes), func(node etcdops.NodeFacts) bool {
-		own, _ := f.Copies.Of(node.Node)
-		return own.Condition == history.Whole || node.Endpoint.Answers || n.History.ExcludesDatabase(node.Node)
-	})
+func (n *newest) checkDatabases(ctx context.Context, from source, f etcdops.Facts) (doubts []lineage.Doubt, notes []msg.Msg, err error) {
 	var files rescue.Files
 	defer files.Close()
-	dbs := s.fetchDatabases(ctx, f, unread)
+	dbs := from.readUncompared(ctx, n)
 	if notes = addDatabases(&files, dbs, n.History); len(dbs) > 0 {
 		if _, n.excess, err = files.CheckReplayed(rescue.Source{Path: n.path}); err != nil {
 			return nil, notes, fmt.Errorf("comparing the replay with the databases: %w", err)

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -25,6 +24,7 @@ import (
 type rescueJob struct {
 	Request
 	work  scratch
+	from  source
 	files rescue.Files
 	wals  []*raftlog.WAL
 	// current is the history that is rescued.
@@ -48,11 +48,12 @@ func Rescue(ctx context.Context, r Request) (result Result, err error) {
 	}
 	defer j.work.remove()
 	defer j.files.Close()
+	j.from = r.openSource(j.work)
 	// The databases come first, so that those of running members are not ahead of their WALs.
-	dbs := j.work.fetchDatabases(ctx, r.Facts, r.Facts.Nodes)
+	dbs := j.from.readDatabases(ctx)
 	readAt := time.Now().UTC().Truncate(time.Second)
-	wals, notes := j.work.fetchWALs(ctx, r.Facts.Nodes, 0)
-	j.wals, j.current = wals, lineage.Group(wals).ChooseCurrent()
+	wals, notes := j.from.readWALs(ctx, 0)
+	j.wals, j.current = wals, r.chooseHistory(wals)
 	j.notes = append(addDatabases(&j.files, dbs, j.current), notes...)
 	made, err := j.makeSnapshot(ctx)
 	if err = cmp.Or(ctx.Err(), err); err == nil {
@@ -70,7 +71,7 @@ func (j *rescueJob) makeSnapshot(ctx context.Context) (rescued, error) {
 	}
 	if replayed.path != "" {
 		replayed.report, replayed.excess, err = j.files.CheckReplayed(rescue.Source{Name: "WAL", Path: replayed.path})
-		if err != nil || !slices.ContainsFunc(replayed.excess, func(e rescue.Excess) bool { return e.Revision > replayed.Revision }) {
+		if err != nil || !replayed.hasLaterDatabase() {
 			return replayed, err
 		}
 	}
@@ -115,7 +116,7 @@ func (j *rescueJob) keep(made rescued, readAt time.Time) (result Result, err err
 	if len(doubts) > 0 && doubts[0].Gravity >= lineage.Evident {
 		made.report.MarkOutdated()
 	}
-	result = Result{Path: name + ".db", Replay: workflows.Replay{BaseRevision: made.base.Revision}, Rescue: summarize(made.report, name+".tsv")}
+	result = Result{Path: name + ".db", Revision: made.Revision, Replay: workflows.Replay{BaseRevision: made.base.Revision}, Rescue: summarize(made.report, name+".tsv")}
 	result.recordEnd(made.Result, doubts)
 	result.Rescue.Complete = len(doubts) == 0
 	if result.Rescue.Complete && len(result.Rescue.ListDoubts()) == 0 {
@@ -149,11 +150,16 @@ func summarize(r rescue.Report, path string) *workflows.Rescue {
 			summary.FirstUnverified = min(cmp.Or(summary.FirstUnverified, o.Revision), o.Revision)
 		}
 	}
-	const maxKeyBytes = 400
 	for _, o := range r.Objects[:min(maxNamed, len(r.Objects)-summary.Exact)] {
-		summary.Keys = append(summary.Keys, remote.OneLine(strings.ToValidUTF8(o.Key[:min(len(o.Key), maxKeyBytes)], "?")))
+		summary.Keys = append(summary.Keys, shortenKey(o.Key))
 	}
 	return summary
+}
+
+// shortenKey returns a key as it can be printed.
+func shortenKey(key string) string {
+	const maxKeyBytes = 400
+	return remote.OneLine(strings.ToValidUTF8(key[:min(len(key), maxKeyBytes)], "?"))
 }
 
 func (j *rescueJob) describe(made rescued, result Result, doubts []lineage.Doubt) {

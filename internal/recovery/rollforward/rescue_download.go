@@ -80,7 +80,7 @@ func (j *rescueJob) fetchOlderSnapshots(ctx context.Context) iter.Seq[history.Co
 			}
 			tried[s.Revision] = true
 			name := nodepath.Join(s.Node, s.Path)
-			base, err := j.fetchOlderSnapshot(ctx, s)
+			base, err := j.from.readListed(ctx, s)
 			if err == nil && base.Applied == 0 { // An earlier rescue has made it, so it may not be exact.
 				continue
 			}
@@ -96,15 +96,15 @@ func (j *rescueJob) fetchOlderSnapshots(ctx context.Context) iter.Seq[history.Co
 	}
 }
 
-// fetchOlderSnapshot returns an uncompressed copy of a snapshot that was only listed, if its checksum is correct.
-func (j *rescueJob) fetchOlderSnapshot(ctx context.Context, s etcdops.Snapshot) (base history.Copy, err error) {
-	own := scratch{conns: j.Conns}
-	if own.dir, err = os.MkdirTemp(j.work.dir, "snapshot-"); err != nil {
+// readListed returns an uncompressed copy of a snapshot that was only listed, if its checksum is correct.
+func (n nodeSource) readListed(ctx context.Context, s etcdops.Snapshot) (base history.Copy, err error) {
+	own := scratch{conns: n.work.conns}
+	if own.dir, err = os.MkdirTemp(n.work.dir, "snapshot-"); err != nil {
 		return base, err
 	}
 	if s.Node != etcdops.LocalNode {
 		file := filepath.Join(own.dir, "downloaded")
-		if err := own.fetchFile(ctx, j.Facts, s.Node, s.File(), file, s.SizeBytes); err != nil {
+		if err := own.fetchFile(ctx, n.facts, s.Node, s.File(), file, s.SizeBytes); err != nil {
 			return base, err
 		}
 		s.Node, s.Path = etcdops.LocalNode, file+s.Path[len(s.File()):]
@@ -117,5 +117,5 @@ func (j *rescueJob) fetchOlderSnapshot(ctx context.Context, s etcdops.Snapshot) 
 		return base, errors.New("its checksum is missing or wrong")
 	}
 	s.ContentBytes, s.ContentSHA256 = inspected.ContentBytes, inspected.ContentSHA256
-	return own.fetchSnapshot(ctx, j.Facts, s)
+	return own.fetchSnapshot(ctx, n.facts, s)
 }

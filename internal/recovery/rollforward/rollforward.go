@@ -1,5 +1,6 @@
 // Package rollforward makes the snapshot for `plan restore --replay`. It downloads a snapshot and the nodes' WALs, and
-// replays them on this machine: the nodes are only read, and their agent needs no etcd server code.
+// replays them on this machine: the nodes are only read, and their agent needs no etcd server code. `snapshot
+// recover` does the same with files that were copied from the nodes.
 package rollforward
 
 import (
@@ -35,19 +36,24 @@ type Request struct {
 	OnVersion func(replay.Version)
 	// temporary means that the result will not be restored.
 	temporary bool
+	// copied, if set, are read instead of the nodes.
+	copied *Files
+	// history, if set, is the one to recover, also if a newer one has replaced it.
+	history *lineage.History
 }
 
 // Result is the new snapshot.
 type Result struct {
-	Path    string
-	Replay  workflows.Replay
-	Caveats workflows.Caveats
-	// Revision is set only by Run.
+	Path     string
+	Replay   workflows.Replay
+	Caveats  workflows.Caveats
 	Revision int64
 	// Rescue is set only by Rescue.
 	Rescue *workflows.Rescue
 	// Notes say what was read, what was reached, and what was not. They are also set beside an error.
 	Notes []msg.Msg
+	// fallsShort means that a source has later writes, which another method may reach.
+	fallsShort bool
 }
 
 // Run writes the new snapshot.
@@ -57,32 +63,32 @@ func Run(ctx context.Context, r Request) (result Result, err error) {
 		return result, err
 	}
 	defer work.remove()
+	from := r.openSource(work)
 	var base history.Copy
 	if r.Snapshot.Path != "" {
-		if base, err = work.fetchSnapshot(ctx, r.Facts, r.Snapshot); err != nil {
+		if base, err = from.readBase(ctx, r.Snapshot); err != nil {
 			return result, fmt.Errorf("reading %s: %w", r.Snapshot.Path, err)
 		}
 	}
 	readAt := time.Now().UTC().Truncate(time.Second)
-	wals, notes := work.fetchWALs(ctx, r.Facts.Nodes, lineage.FindFirstNeeded(base))
+	wals, notes := from.readWALs(ctx, lineage.FindFirstNeeded(base))
 	archive, wals, archiveNotes := addArchive(ctx, r.Snapshot, base, wals)
 	if result.Notes = append(notes, archiveNotes...); ctx.Err() != nil {
 		return result, ctx.Err()
 	}
 	if r.Snapshot.Path == "" {
-		if base, err = replay.MakeFirstSnapshot(ctx, lineage.Group(wals).ChooseCurrent(), r.Progress, filepath.Join(work.dir, "base.db")); err != nil {
+		if base, err = replay.MakeFirstSnapshot(ctx, r.chooseHistory(wals), r.Progress, filepath.Join(work.dir, "base.db")); err != nil {
 			return result, err
 		}
 	}
 	part := filepath.Join(work.dir, "replayed.db")
-	job := replay.Job{Base: base, WALs: wals, Until: r.Until, Progress: r.Progress, OnVersion: r.OnVersion}
+	job := replay.Job{Base: base, WALs: wals, History: r.history, Until: r.Until, Progress: r.Progress, OnVersion: r.OnVersion}
 	replayed, err := replay.Run(ctx, job, part)
 	if err != nil {
 		return result, err
 	}
-	// A point in time is a deliberate return, also to before a restore.
-	if nodes := replayed.History.FindSuccessor(); len(nodes) > 0 && r.Until.IsZero() && !r.temporary {
-		return result, msg.Error{Msg: msg.M("replay.superseded", "nodes", nodes, "revision", replayed.Revision)}
+	if err := r.refuseSuperseded(replayed); err != nil {
+		return result, err
 	}
 	notes, used := describeWALs(wals, replayed.History)
 	result.Notes = append(append(result.Notes, notes...), msg.M("replay.reached", "nodes", used, "from", base.Revision, "to", replayed.Revision))
@@ -97,6 +103,7 @@ func Run(ctx context.Context, r Request) (result Result, err error) {
 	archivedAt := dateByArchive(archive, replayed)
 	if r.Until.IsZero() {
 		result.describeEnd(doubts, end.excess, readAt, archivedAt)
+		result.fallsShort = end.fallsShort(doubts)
 	}
 	result.Path = filepath.Join(r.Dir, fmt.Sprintf("replayed_%s_%s_%d.db", r.Name, readAt.Format("2006-01-02_150405"), replayed.Revision))
 	result.Notes = append(result.Notes, replayed.Warnings...)
@@ -112,6 +119,15 @@ func Run(ctx context.Context, r Request) (result Result, err error) {
 		return result, fmt.Errorf("keeping the replayed snapshot: %w", err)
 	}
 	return result, nil
+}
+
+// refuseSuperseded refuses a history that a newer one has replaced. A point in time is a deliberate return, also to
+// before a restore.
+func (r Request) refuseSuperseded(replayed replay.Result) error {
+	if nodes := replayed.History.FindSuccessor(); len(nodes) > 0 && r.Until.IsZero() && !r.temporary && r.history == nil {
+		return msg.Error{Msg: msg.M("replay.superseded", "nodes", nodes, "revision", replayed.Revision)}
+	}
+	return nil
 }
 
 // RunTemporary is Run for a snapshot that is only read. remove deletes it, and must also be called after an error.
@@ -139,11 +155,11 @@ func (s scratch) checkEnd(ctx context.Context, r Request, job replay.Job, end *n
 		if end.Result, err = replay.Run(ctx, job, end.path); err != nil {
 			return nil, fmt.Errorf("replaying the writes after the point in time: %w", err)
 		}
-		if result.Replay.Discarded, err = findDiscarded(*end, reached); err != nil {
+		if result.Replay.Discarded, err = findDiscarded(*end, reached, r.copied != nil); err != nil {
 			return nil, err
 		}
 	}
-	doubts, notes, err := s.checkReplay(ctx, r.Facts, end)
+	doubts, notes, err := end.checkDatabases(ctx, r.openSource(s), r.Facts)
 	result.Notes = append(result.Notes, notes...)
 	return doubts, err
 }

@@ -55,6 +55,9 @@ func IsArchive(dir string) bool {
 	return err == nil
 }
 
+// IsStream reports whether a directory is named as one that has an archive's segments.
+func IsStream(dir string) bool { return streamName.MatchString(filepath.Base(dir)) }
+
 // position is a state of a cluster's data.
 type position struct {
 	// Kubernetes is the UID of kube-system.

@@ -1,0 +1,85 @@
+package recovered
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/recovery/rollforward"
+	"github.com/novatui/novatui/remote"
+)
+
+// Restore is the command that restores the new snapshot, with what to do before and after it.
+type Restore struct {
+	// Platform is empty unless the data shows one with a command of its own.
+	Platform etcdops.Platform `json:"platform,omitempty"`
+	Before   string           `json:"before"`
+	Command  string           `json:"command"`
+	After    string           `json:"after"`
+}
+
+// findPlatform goes by the Node objects: by their kubelets' version, their OS image, or the prefix of their keys.
+func findPlatform(ctx context.Context, made rollforward.Recovered) (found etcdops.Platform) {
+	for _, p := range []etcdops.Platform{etcdops.PlatformK3s, etcdops.PlatformRKE2} {
+		if strings.Contains(made.Content.Distro.Release, "+"+string(p)) {
+			return p
+		}
+	}
+	if k := made.Content.Kubernetes; !k.Known() || k.Kubeadm {
+		return ""
+	}
+	_ = history.ScanLive(ctx, made.Path, func(r history.Revision) { // After an error, etcdutl's command is still right.
+		switch {
+		case bytes.HasPrefix(r.Key, []byte("/kubernetes.io/minions/")):
+			found = etcdops.PlatformOpenShift
+		case bytes.HasPrefix(r.Key, []byte("/registry/minions/")) && bytes.Contains(r.Value, []byte("Talos (v")):
+			found = etcdops.PlatformTalos
+		}
+	})
+	return found
+}
+
+// findVersion returns etcd's cluster version, or "". A replay skips the entry that sets it, so a member's is newer.
+func findVersion(files *rollforward.Files, made rollforward.Recovered) string {
+	version := made.Content.ClusterVersion
+	for _, in := range files.Inputs {
+		if in.Kind == rollforward.InputMember && in.Database.ClusterVersion != "" && (version == "" || isEtcd34(version)) {
+			version = in.Database.ClusterVersion
+		}
+	}
+	return version
+}
+
+func isEtcd34(version string) bool { return strings.HasPrefix(version, "3.4.") }
+
+func buildRestore(pr *msg.Printer, platform etcdops.Platform, version string, made rollforward.Recovered) Restore {
+	r := Restore{Platform: platform, After: pr.T("recover.restore.vendor")}
+	switch platform { //nolint:exhaustive // The others have no command for a bare snapshot.
+	case etcdops.PlatformK3s, etcdops.PlatformRKE2:
+		r.Before = pr.T("recover.restore.rancher", "program", string(platform))
+		r.Command = string(platform) + ` server --cluster-reset --server= --etcd-s3=false --cluster-reset-restore-path="$PWD"/` + remote.Quote(filepath.Base(made.Path))
+	case etcdops.PlatformTalos:
+		r.Before, r.Command = pr.T("recover.restore.talos"), "talosctl -n NODE bootstrap --recover-from="+remote.Quote(made.Path)
+	case etcdops.PlatformOpenShift:
+		r.Before, r.Command = pr.T("recover.restore.openshift"), "sudo -E /usr/local/bin/cluster-restore.sh /home/core/BACKUP"
+	default:
+		tool, k := "etcdutl", made.Content.Kubernetes
+		if isEtcd34(version) {
+			tool = "etcdctl"
+		}
+		dataDir := strings.TrimSuffix(made.Path, ".db") + ".etcd"
+		r.Command = fmt.Sprintf("%s snapshot restore %s --data-dir %s", tool, remote.Quote(made.Path), remote.Quote(dataDir))
+		bump := k.Known() || k.Orphaned
+		if bump {
+			r.Command += fmt.Sprintf(" --bump-revision %d --mark-compacted", etcdops.BumpAfter(etcdops.Facts{CollectedAt: time.Now()}))
+		}
+		r.Before, r.After = pr.T("recover.restore.etcd", "unknown", version == ""), pr.T("recover.restore.etcd.after", "bump", bump)
+	}
+	return r
+}

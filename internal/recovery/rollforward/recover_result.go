@@ -1,0 +1,115 @@
+package rollforward
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/dataloss"
+	"github.com/novatui/novatui/internal/recovery/lineage"
+	"github.com/novatui/novatui/workflows"
+)
+
+// reportSuffix follows the name of a rescued snapshot in that of its report.
+const reportSuffix = ".tsv"
+
+// ListOutputs returns the files that Recover may write.
+func ListOutputs(out string) []string { return []string{out, out + reportSuffix, out + summarySuffix} }
+
+// keepRecovered states the loss of a snapshot in the work directory, and moves it to its place.
+func (f *Files) keepRecovered(made Recovered, o Options) (Recovered, error) {
+	if made.Content = history.Read(made.Path); made.Content.Condition != history.Whole {
+		return Recovered{}, fmt.Errorf("verifying the new snapshot: %s", made.Content.Error)
+	}
+	members, err := lineage.ReadMembers(made.Path)
+	if err != nil {
+		return Recovered{}, fmt.Errorf("reading the members of the new snapshot: %w", err)
+	}
+	moves := []move{{made.Path, o.Out}}
+	if made.Rescue != nil {
+		moves = append(moves, move{made.Rescue.Report, o.Out + reportSuffix})
+		made.Rescue.Report = o.Out + reportSuffix
+		if err := writeSummary(made.Path, *made.Rescue); err != nil {
+			return Recovered{}, fmt.Errorf("writing the summary of the rescue: %w", err)
+		}
+		if len(made.Rescue.ListDoubts()) > 0 {
+			moves = append(moves, move{made.Path + summarySuffix, o.Out + summarySuffix})
+		}
+	}
+	made.Path = o.Out
+	made.stateLoss(f.findOpenQuestion(made, members, o))
+	made.Notes = slices.DeleteFunc(made.Notes, isAboutPlan)
+	return made, moveFiles(moves)
+}
+
+// isAboutPlan reports whether a sentence names a work file, or a command that needs the cluster.
+func isAboutPlan(m msg.Msg) bool {
+	return slices.Contains([]string{"replay.kept", "rescue.report", "replay.offer-rescue", "moments.lost.more"}, m.ID)
+}
+
+// findOpenQuestion returns what a restore would ask the nodes and the files cannot tell, and what would settle it.
+func (f *Files) findOpenQuestion(made Recovered, members map[uint64]bool, o Options) (reason, settle msg.Msg) {
+	for _, in := range slices.Concat(f.listIntact(InputSnapshot, o.History), f.listIntact(InputMember, o.History)) {
+		if k := in.Database.Kubernetes; k.UID != "" && k.UID != made.Content.Kubernetes.UID {
+			return msg.M("recover.loss.foreign", "name", in.Name), msg.M("recover.settle.foreign")
+		}
+	}
+	switch found, all := o.History.CountVoters(members, f.wals); {
+	case made.Caveats.Unbounded, made.Method == MethodCopy && found == all && all > 0:
+		return made.Caveats.Doubt, msg.M("recover.settle.compare")
+	case all == 0:
+		return msg.M("replay.voters-unknown"), msg.M("recover.settle.members")
+	case found < all:
+		return msg.M("recover.loss.members", "found", found, "all", all), msg.M("recover.settle.members")
+	case !o.Stopped:
+		return msg.M("recover.loss.running"), msg.M("recover.settle.running")
+	}
+	return reason, settle
+}
+
+// stateLoss takes the statement of a restore over no nodes. With an open question it has no bound: a member that was
+// not seen may have been restored since, and have used the same revisions again.
+func (r *Recovered) stateLoss(question, settle msg.Msg) {
+	request, asOf := r.BuildRequest(nil, nil), r.Content.Kubernetes.AsOf
+	if !question.Zero() {
+		request.Caveats.Doubt = question
+		if r.Rescue != nil {
+			r.Rescue.Complete = false
+		}
+	}
+	made := etcdops.Snapshot{Node: etcdops.LocalNode, Path: r.Content.Path, Revision: r.Revision, Modified: asOf}
+	r.Loss = workflows.AssessLoss(etcdops.Facts{}, etcdops.Verdict{}, request, made, "")
+	r.Loss.Details = slices.DeleteFunc(r.Loss.Details, isAboutPlan)
+	if r.Loss.Kind == dataloss.Unknown && asOf.IsZero() { // That sentence needs a time.
+		r.Loss.Summary = msg.Msg{}
+	}
+	if !question.Zero() {
+		r.Loss.Bounds, r.Loss.Settle = dataloss.Bounds{Kind: dataloss.Unknown, Objects: r.Loss.Objects}, settle
+	}
+}
+
+type move struct{ from, to string }
+
+// moveFiles moves all files or none, the first one last, and replaces nothing. Not every file system has hard links,
+// so it claims each name with an empty file.
+func moveFiles(moves []move) (err error) {
+	var claimed []string
+	for _, m := range slices.Backward(moves) {
+		var file *os.File
+		if file, err = os.OpenFile(m.to, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600); err == nil {
+			claimed = append(claimed, m.to)
+			err = errors.Join(file.Close(), os.Rename(m.from, m.to))
+		}
+		if err != nil {
+			for _, path := range claimed {
+				err = errors.Join(err, os.Remove(path))
+			}
+			return fmt.Errorf("keeping the new snapshot: %w", err)
+		}
+	}
+	return nil
+}
