@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"os"
 	"path/filepath"
 	"slices"
 
@@ -79,9 +80,8 @@ func (f *Files) Recover(ctx context.Context, o Options) (Recovered, error) {
 			return Recovered{}, err
 		}
 	}
-	if r.best.Path == "" && o.Until.IsZero() && !o.Rescue {
-		slices.SortStableFunc(snapshots, func(a, b Input) int { return b.Database.Kubernetes.AsOf.Compare(a.Database.Kubernetes.AsOf) })
-		if err := r.tryBases(ctx, attempt{MethodCopy, snapshots}); err != nil {
+	if o.Until.IsZero() && !o.Rescue {
+		if err := r.tryBases(ctx, attempt{MethodCopy, r.selectLater(snapshots)}); err != nil {
 			return Recovered{}, err
 		}
 	}
@@ -89,6 +89,23 @@ func (f *Files) Recover(ctx context.Context, o Options) (Recovered, error) {
 		return Recovered{}, r.explainRefusal()
 	}
 	return f.keepRecovered(r.best, o)
+}
+
+// selectLater returns the snapshots that are newer than the best result, the newest first. Their Leases decide, because
+// a higher revision may be of a history that a restore has discarded.
+func (r *recovery) selectLater(snapshots []Input) []Input {
+	slices.SortStableFunc(snapshots, func(a, b Input) int { return b.Database.Kubernetes.AsOf.Compare(a.Database.Kubernetes.AsOf) })
+	switch {
+	case r.best.Path == "":
+		return snapshots
+	case len(snapshots) == 0 || r.history != r.copied.Current:
+		return nil
+	}
+	reached := history.Read(r.best.Path).Kubernetes
+	return slices.DeleteFunc(snapshots, func(in Input) bool {
+		k := in.Database.Kubernetes
+		return in.Database.Revision <= r.best.Revision || k.UID != reached.UID || !k.AsOf.After(reached.AsOf)
+	})
 }
 
 // attempt is a method with the inputs that it may start from, the best first.
@@ -171,5 +188,5 @@ func copyBase(ctx context.Context, r Request) (result Result, err error) {
 	result.recordEnd(end.Result, doubts)
 	walNotes, _ := describeWALs(r.copied.wals, r.history)
 	result.Notes = slices.Concat(walNotes, notes, listReasons(doubts))
-	return result, nil
+	return result, os.Chtimes(end.path, end.base.Modified, end.base.Modified)
 }

@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"runtime/debug"
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
@@ -34,6 +35,9 @@ func Run(ctx context.Context, c output.Console, r Request) error {
 	if err := r.checkPaths(); err != nil {
 		return err
 	}
+	// By default the heap grows to twice the index of all keys.
+	const gcPercent = 50
+	defer debug.SetGCPercent(debug.SetGCPercent(gcPercent))
 	// The work files are as large and as secret as the result, so they go where that does.
 	dir, err := os.MkdirTemp(filepath.Dir(r.Out), ".novatui-recover-")
 	if err != nil {
@@ -65,7 +69,7 @@ func Run(ctx context.Context, c output.Console, r Request) error {
 		return err
 	}
 	doc.addResult(c.Printer, files, made)
-	doc.Restore = buildRestore(c.Printer, findPlatform(ctx, made), findVersion(files, made), made)
+	doc.Restore = buildRestore(c.Printer, findPlatform(ctx, dir, made), findVersion(files, made), made)
 	if r.JSON {
 		return output.WriteJSON(c.Stdout, doc)
 	}

@@ -25,7 +25,7 @@ type Restore struct {
 }
 
 // findPlatform goes by the Node objects: by their kubelets' version, their OS image, or the prefix of their keys.
-func findPlatform(ctx context.Context, made rollforward.Recovered) (found etcdops.Platform) {
+func findPlatform(ctx context.Context, dir string, made rollforward.Recovered) etcdops.Platform {
 	for _, p := range []etcdops.Platform{etcdops.PlatformK3s, etcdops.PlatformRKE2} {
 		if strings.Contains(made.Content.Distro.Release, "+"+string(p)) {
 			return p
@@ -34,15 +34,17 @@ func findPlatform(ctx context.Context, made rollforward.Recovered) (found etcdop
 	if k := made.Content.Kubernetes; !k.Known() || k.Kubeadm {
 		return ""
 	}
-	_ = history.ScanLive(ctx, made.Path, func(r history.Revision) { // After an error, etcdutl's command is still right.
+	const openShiftNodes = "/kubernetes.io/minions/"
+	nodes, _ := history.Values(ctx, dir, made.Path, []string{"/registry/minions/", openShiftNodes}) // After an error, etcdutl's command is still right.
+	for key, node := range nodes {
 		switch {
-		case bytes.HasPrefix(r.Key, []byte("/kubernetes.io/minions/")):
-			found = etcdops.PlatformOpenShift
-		case bytes.HasPrefix(r.Key, []byte("/registry/minions/")) && bytes.Contains(r.Value, []byte("Talos (v")):
-			found = etcdops.PlatformTalos
+		case strings.HasPrefix(key, openShiftNodes):
+			return etcdops.PlatformOpenShift
+		case bytes.Contains(node, []byte("Talos (v")):
+			return etcdops.PlatformTalos
 		}
-	})
-	return found
+	}
+	return ""
 }
 
 // findVersion returns etcd's cluster version, or "". A replay skips the entry that sets it, so a member's is newer.
