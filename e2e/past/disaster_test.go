@@ -34,6 +34,7 @@ func (w *world) cutPower(ctx context.Context) error {
 	if w.backupsLost {
 		err = errors.Join(err, etcdnode.Empty(w.backupDir()))
 	}
+	err = errors.Join(err, w.recoverCopies(ctx))
 	for i, n := range w.nodes {
 		switch {
 		case slices.Contains(w.gone, i):

@@ -7,5 +7,8 @@
 // and nothing differs that a rescue reports as exact. The ledger knows only what etcd's client was told, and shares no
 // code with novatui.
 //
+// Before the repair, `snapshot recover` gets copies of the data directories and the backups. The same ledger judges it,
+// and it must lose nothing where the repair loses nothing.
+//
 // A seed fixes the events, the writes and the damage. It does not fix which member leads.
 package past

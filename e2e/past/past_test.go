@@ -156,7 +156,10 @@ func runSeed(t *testing.T, s scenario, repair func(*world, context.Context) erro
 		err = w.live(ctx)
 	}
 	if err == nil {
-		err = repair(w, ctx)
+		earlier := len(w.result.statements)
+		if err = repair(w, ctx); len(w.result.statements) > earlier {
+			w.result.compareWithCopies()
+		}
 	}
 	if err != nil {
 		w.result.outcome, w.result.failure = notBuilt, err

@@ -28,6 +28,8 @@ type result struct {
 	statements      []judged
 	falseStatements []string
 	refusals        []error
+	// copies is what `snapshot recover` has made of the files; zero if it has refused.
+	copies judged
 	// failure is why a scenario was not built, or why a run has stopped.
 	failure error
 }
@@ -43,6 +45,9 @@ func (r *result) addFalse(claim string, wrong []string) {
 func (r *result) String() string {
 	lines := []string{fmt.Sprintf("seed %d: %s: %s", r.scenario.seed, r.outcome, r.scenario)}
 	for _, j := range r.statements {
+		lines = append(lines, fmt.Sprintf("%s stated %s; nothing was lost: %t", j.repair, j.stated, j.lostNothing))
+	}
+	if j := r.copies; j.repair != "" {
 		lines = append(lines, fmt.Sprintf("%s stated %s; nothing was lost: %t", j.repair, j.stated, j.lostNothing))
 	}
 	for _, err := range r.refusals {
