@@ -36,7 +36,7 @@ func Run(ctx context.Context, c output.Console, r Request) error {
 		return err
 	}
 	// By default the heap grows to twice the index of all keys.
-	const gcPercent = 50
+	const gcPercent = 25
 	defer debug.SetGCPercent(debug.SetGCPercent(gcPercent))
 	// The work files are as large and as secret as the result, so they go where that does.
 	dir, err := os.MkdirTemp(filepath.Dir(r.Out), ".novatui-recover-")
