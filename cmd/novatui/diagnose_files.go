@@ -4,11 +4,13 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/internal/recovery/collected"
 	"github.com/novatui/novatui/internal/view/fromfiles"
+	"github.com/novatui/novatui/ui"
 )
 
 // readFiles diagnoses a cluster from copied data directories and logs.
@@ -42,4 +44,17 @@ func diagnoseFiles(ctx context.Context, term *terminal, paths []string) error {
 		return output.WriteJSON(term.stdout, output.NewFileDiagnosis(d, term.msgs()))
 	}
 	return output.WriteFileDiagnosis(term.stdout, d, term.msgs(), output.Width)
+}
+
+// pageFiles is the wizard's view of the same diagnosis.
+func pageFiles(ctx context.Context, term *terminal, paths []string) error {
+	d, err := readFiles(ctx, term, paths)
+	if err != nil {
+		return err
+	}
+	return ui.Page(ctx, func(lang string, width int) string {
+		var text strings.Builder
+		_ = output.WriteFileDiagnosis(&text, d, msg.New(lang), width) // A Builder never fails.
+		return text.String()
+	}, term.screen())
 }

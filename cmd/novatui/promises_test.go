@@ -17,6 +17,7 @@ import (
 	"github.com/novatui/novatui/cmd/novatui/internal/audit/runevents"
 	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/backup"
+	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/recovered"
 	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/rehearsal"
 	"github.com/novatui/novatui/cmd/novatui/internal/training/classroom"
 	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
@@ -68,7 +69,8 @@ func TestGoldenExitStatuses(t *testing.T) {
 }
 
 var schemaTypes = map[string]reflect.Type{
-	"diagnose": reflect.TypeFor[output.Diagnosis](), "explain": reflect.TypeFor[output.Explanation](), "runs": reflect.TypeFor[output.RunList](),
+	"diagnose-files": reflect.TypeFor[output.FileDiagnosis](),
+	"diagnose":       reflect.TypeFor[output.Diagnosis](), "explain": reflect.TypeFor[output.Explanation](), "runs": reflect.TypeFor[output.RunList](),
 	"info": reflect.TypeFor[infoJSON](), "version": reflect.TypeFor[versionInfo](), "lease": reflect.TypeFor[output.Lease](),
 	"plan": reflect.TypeFor[engine.Plan](), "event": reflect.TypeFor[engine.Event](), "origin": reflect.TypeFor[engine.Origin](),
 	"report": reflect.TypeFor[report.Report](), "snapshots": reflect.TypeFor[output.SnapshotList](), "verify": reflect.TypeFor[backup.SaveResult](),
@@ -77,6 +79,7 @@ var schemaTypes = map[string]reflect.Type{
 	"objects": reflect.TypeFor[output.ObjectList](), "drills": reflect.TypeFor[drill.List](), "faults": reflect.TypeFor[drill.FaultList](),
 	"who": reflect.TypeFor[auditlog.Report](), "audit": reflect.TypeFor[runevents.Document](), "unseal": reflect.TypeFor[unsealJSON](),
 	"login": reflect.TypeFor[ldaplogin.Document](), "secret-access": reflect.TypeFor[runevents.Record](), "event-search": reflect.TypeFor[runevents.Timeline](),
+	"recover": reflect.TypeFor[recovered.Document](),
 }
 
 func TestGoldenJSON(t *testing.T) {
