@@ -234,7 +234,7 @@ func (r *reader) judgeData(set collected.Set) {
 	if d := r.findFreshest(); d != nil && (onlySnapshots || !d.IsSnapshot) {
 		r.addAlarms(d.Alarms, sourceDisk, d.Database.Path)
 		if len(d.Alarms) == 0 {
-			r.noAlarmAt = d.Database.Moment()
+			r.unalarmed = d
 		}
 	}
 }

@@ -116,7 +116,11 @@ func (r *reader) explainTools(texts []toolText) (Finding, bool) {
 	}
 	answer, err := explain.Texts(in)
 	r.noteFailure("etcdctl", err)
-	return makeFinding(answer)
+	f, found := makeFinding(answer)
+	if found && len(texts) > 0 {
+		fitCommands(&f.Causes[0], texts[0].name)
+	}
+	return f, found
 }
 
 func (r *reader) judgeTools() {

@@ -51,6 +51,9 @@ type Member struct {
 	urls    []string
 }
 
+// IsUnmatched reports whether m is only data, which may be that of another listed member. The WAL alone has the member ID.
+func (m *Member) IsUnmatched() bool { return m.Data != nil && m.ID == "" }
+
 // Finding is a cause, followed by those that are related to it. Only the first has advice.
 type Finding struct {
 	// Members is empty for a cause of the entire cluster.
@@ -66,8 +69,8 @@ type reader struct {
 	Diagnosis
 	tools    toolOutputs
 	modified time.Time
-	// noAlarmAt is when a database without an alarm was last written.
-	noAlarmAt time.Time
+	// unalarmed is the freshest database, if it has no alarm.
+	unalarmed *Data
 }
 
 // maxMembers and maxSkipped bound the lists that untrusted files can fill.
@@ -219,11 +222,12 @@ func (r *reader) chooseHeadline() msg.Msg {
 
 func (r *reader) listUnknown() {
 	list := []msg.Msg{msg.M("files.unknown.now")}
+	hasLogs := slices.ContainsFunc(r.Members, func(m *Member) bool { return len(m.Logs) > 0 })
 	for _, gap := range []struct {
 		id      string
 		matches func(*Member) bool
 	}{
-		{"log", func(m *Member) bool { return len(m.Logs) == 0 }},
+		{"log", func(m *Member) bool { return len(m.Logs) == 0 && (!hasLogs || !m.IsUnmatched()) }},
 		{"data", func(m *Member) bool { return m.Data == nil }},
 		{"database", func(m *Member) bool { return m.Data != nil && m.Data.Database == nil }},
 		{"wal", func(m *Member) bool { return m.Data != nil && m.Data.WAL == nil }},

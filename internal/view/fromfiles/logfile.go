@@ -73,7 +73,7 @@ func (r *reader) sortOthers(ctx context.Context, files []collected.File) (logs [
 		if file.Size == 0 || notEtcdLog.MatchString("/"+file.Name) || pod != "" && !etcdContainer.MatchString(container) {
 			continue
 		}
-		log := &logFile{File: file, pod: pod, isEtcd: pod != ""}
+		log := &logFile{File: file, pod: pod, isEtcd: strings.HasPrefix(container, "etcd")} // Not wait-for-etcd.
 		var short bytes.Buffer
 		err := readLines(ctx, file, func(n int, line []byte) error {
 			if file.Size <= maxToolBytes && short.Len() <= maxToolBytes {
@@ -167,7 +167,7 @@ func (f *logFile) addLine(n int, line string) {
 	if f.lines = n; containsAny(line, `\"`, "etcd", " | ") {
 		line = etcdlog.Carried(line)
 	}
-	if !isServerLine(line) && (f.pod == "" || strings.TrimSpace(line) == "") {
+	if !isServerLine(line) && (f.pod == "" || !f.isEtcd || strings.TrimSpace(line) == "") {
 		return
 	}
 	f.isEtcd, f.last = true, line

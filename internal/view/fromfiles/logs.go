@@ -116,7 +116,7 @@ func (r *reader) judgeLogs(ctx context.Context, m *Member) {
 		return
 	}
 	settled, first, kept := m.findPresent()
-	disarmed := r.tools.noAlarm || !m.LogEnd.IsZero() && !r.noAlarmAt.Before(m.LogEnd)
+	disarmed := r.isDisarmed(m)
 	present, found := r.explainLogs(ctx, m, selectLines(first, kept, disarmed))
 	if !found && settled < first { // An election fixes neither a slow disk, nor a member that has bootstrapped alone.
 		present, found = r.explainLogs(ctx, m, selectLines(settled, kept, disarmed))
@@ -128,11 +128,23 @@ func (r *reader) judgeLogs(ctx context.Context, m *Member) {
 	if first == 0 && !disarmed || found && !present.IsSymptom() {
 		return
 	}
-	if f, found := r.explainLogs(ctx, m, selectLines(0, nil, false)); found && f.isNotable() {
+	if f, found := r.explainLogs(ctx, m, selectLines(0, nil, false)); found && (f.isNotable() || f.Causes[0].ID == "host-crash") {
 		f.Causes, f.Remedy, f.Unexplained = f.Causes[:1], "", nil
 		dropAdvice(f.Causes)
 		r.Earlier = addFinding(r.Earlier, f)
 	}
+}
+
+// isDisarmed reports whether a file from after the end of a member's log shows no alarm.
+func (r *reader) isDisarmed(m *Member) bool {
+	if r.tools.noAlarm || r.unalarmed == nil || m.LogEnd.IsZero() {
+		return r.tools.noAlarm
+	}
+	at := r.unalarmed.Database.Kubernetes.AsOf
+	if r.unalarmed == m.Data { // Copying renews a file's time, and another member may have stopped long before.
+		at = m.Data.Database.Moment()
+	}
+	return !at.Before(m.LogEnd)
 }
 
 // isNotable leaves out what any start logs: a moment without a leader or a peer.
@@ -163,16 +175,21 @@ func (r *reader) explainLogs(ctx context.Context, m *Member, counts func(n int, 
 	f, found := makeFinding(answer)
 	if f.Members = []string{m.Name}; found {
 		r.fitAdvice(&f, in.Down > 0)
-		if containsAny(in.Log[0].Name, "openshift-etcd") { // explain's commands are for kubeadm.
-			f.Causes[0].Commands = nil
-			f.Causes[0].Do = slices.DeleteFunc(f.Causes[0].Do, func(do msg.Msg) bool { return do.ID == "explain.do.assumed-kubeadm" })
-		}
+		fitCommands(&f.Causes[0], in.Log[0].Name)
 	}
 	m.locateEvidence(f.Unexplained)
 	for _, c := range f.Causes {
 		m.locateEvidence(c.Evidence)
 	}
 	return f, found
+}
+
+// fitCommands drops explain's commands, which are for kubeadm, if the file is from OpenShift.
+func fitCommands(c *explain.Cause, file string) {
+	if containsAny(file, "openshift-etcd", "etcd_info/") {
+		c.Commands = nil
+		c.Do = slices.DeleteFunc(c.Do, func(do msg.Msg) bool { return do.ID == "explain.do.assumed-kubeadm" })
+	}
 }
 
 // fitAdvice makes a rejoin conditional unless etcdctl has seen a quorum. explain may infer one from a single log, while a

@@ -1,6 +1,7 @@
 package fromfiles
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -99,6 +100,7 @@ func TestOtherProgramsAreNoMembers(t *testing.T) {
 	_, err := diagnosePaths(t, writeFiles(t, map[string]string{
 		"app.log": `{"level":"fatal","caller":"app/main.go:1","msg":"no space left on device"}`, "list.json": `[{"endpoint":"a"}]`,
 		"pods/etcd-a/etcd-metrics/etcd-metrics/logs/current.log": quoted, "pods/etcd-a/etcd-a.yaml": quoted, "system.journal": "LPKSHHRH",
+		"pods/kube-apiserver-1/wait-for-etcd/wait-for-etcd/logs/current.log": "lookup etcd-client: no such host",
 	}))
 	if !errors.As(err, new(msg.Error)) || !strings.Contains(err.Error(), "No etcd data") || !strings.Contains(err.Error(), "journalctl --file") {
 		t.Errorf("got %v", err)
@@ -118,4 +120,31 @@ func FuzzDiagnose(f *testing.F) {
 			t.Errorf("a restore is advised: %+v", d.Findings)
 		}
 	})
+}
+
+func TestPowerCutThatWasSurvivedIsAnEarlierError(t *testing.T) {
+	samples, err := os.ReadFile("../../../etcdops/diagnosis/testdata/samples/host-crash.jsonl")
+	testkit.Must(t, err)
+	for line := range strings.Lines(string(samples)) {
+		var sample struct {
+			ID  string
+			Log []string
+		}
+		testkit.Must(t, json.Unmarshal([]byte(line), &sample))
+		log := strings.Join(sample.Log, "\n")
+		if !strings.Contains(log, "repaired WAL") {
+			continue
+		}
+		d, err := diagnosePaths(t, writeFiles(t, map[string]string{"node.log": log}))
+		if err != nil || len(d.Findings) > 0 || len(d.Earlier) != 1 || d.Earlier[0].Causes[0].ID != "host-crash" {
+			t.Errorf("%s: got %v, %d earlier, %v", sample.ID, d.Headline, len(d.Earlier), err)
+		}
+	}
+}
+
+func TestAlarmInAMustGatherGetsNoCommandsForKubeadm(t *testing.T) {
+	d, err := diagnosePaths(t, writeFiles(t, map[string]string{"etcd_info/alarm_list.json": `{"header":{"cluster_id":1},"alarms":[{"memberID":7,"alarm":2}]}`}))
+	if err != nil || len(d.Findings) != 1 || d.Findings[0].Remedy != logrules.UnsafeToAct || len(d.Findings[0].Causes[0].Commands) > 0 {
+		t.Errorf("got %+v, %v", d.Findings, err)
+	}
 }

@@ -65,11 +65,15 @@ func (r *fileReport) writeParagraph(text msg.Msg) {
 }
 
 func (r *fileReport) writeMember(m *fromfiles.Member) {
-	r.writeParagraph(msg.M("files.member", "name", m.Name, "id", m.ID, "version", m.Version, "file", m.Data != nil && m.Data.IsSnapshot))
+	heading := msg.M("files.member", "name", m.Name, "id", m.ID, "version", m.Version, "file", m.Data != nil && m.Data.IsSnapshot)
 	var lines []msg.Msg
 	if m.Data != nil {
 		lines = describeData(m.Data)
 	}
+	if m.IsUnmatched() && !m.Data.IsSnapshot {
+		heading, lines = lines[0], lines[1:]
+	}
+	r.writeParagraph(heading)
 	if n := len(m.Logs); n > 0 {
 		lines = append(lines, msg.M("files.log", "path", m.Logs[n-1], "older", n-1, "time", msg.Stamp(m.LogEnd)))
 	}
