@@ -36,7 +36,7 @@ func MeasureRecover(b *testing.B, novatui, programs string, databaseMB, walMB in
 	w.check(os.Remove(seed))
 	w.start(m, "new", "--quota-backend-bytes=8000000000", "--unsafe-no-fsync")
 	w.reconnect()
-	w.check(w.writeObjects(writers, 300)) // They show that the WAL continues the database.
+	w.check(w.writeObjects(writers, 300))                                    // They show that the WAL continues the database.
 	_, err := w.root.Compact(b.Context(), 2, clientv3.WithCompactPhysical()) // It commits.
 	db := filepath.Join(m.dir, "member", "snap", "db")
 	w.check(errors.Join(err, exec.CommandContext(b.Context(), "cp", db, seed).Run())) //nolint:gosec // The test's own files.

@@ -104,7 +104,7 @@ func CompareRecover(t *testing.T, novatui, programs string) {
 	r := recoverer{t, novatui, programs}
 	first := startAlone(t, programs, rand.New(rand.NewPCG(0, 0)), "") //nolint:gosec // It picks the only member.
 	early, old := first.putKeys("/service/a", 30), first.putKeys("/service/b", 30)
-	first.saveSnapshot() // It commits etcd's version.
+	oldBackup := first.saveSnapshot().Path // It commits etcd's version.
 	first.members[0].kill()
 	oldDir := first.members[0].dir
 	r.checkFirstHistory(oldDir, early, old)
@@ -124,6 +124,9 @@ func CompareRecover(t *testing.T, novatui, programs string) {
 	second.saveSnapshot()
 	second.members[0].kill()
 	wal, db := filepath.Join(dir, "member", "wal"), filepath.Join(dir, "member", "snap", "db")
+	r.runShell(`touch "$1"`, oldBackup) // As if it was copied last.
+	r.requireResult("", "unknown", oldDir, oldBackup, backup, "--stopped")
+	r.checkOtherDatabase(db)
 	r.requireRefusal(3, "Add member/snap/db", wal)
 	r.requireRefusal(3, "needs a snapshot from before", dir, "--until", fmt.Sprint(want.revision-5))
 	r.requireRefusal(3, "needs a WAL", db, "--until", "5")
@@ -138,6 +141,15 @@ func CompareRecover(t *testing.T, novatui, programs string) {
 	rescued := r.requireResult("rescue", "unknown", dir)
 	r.runShell(`grep -q '^exact.*/service/d1$' "$1".tsv`, rescued.Path)
 	r.serve(rescued, want)
+}
+
+// checkOtherDatabase passes an intact member with a database of another history, which has a higher revision.
+func (r recoverer) checkOtherDatabase(db string) {
+	w := startAlone(r.t, r.programs, rand.New(rand.NewPCG(0, 0)), "") //nolint:gosec // It picks the only member.
+	want := w.putKeys("/service/e", 10)
+	w.saveSnapshot() // It commits.
+	w.members[0].kill()
+	compareKeys(r.t, "beside another database", readFile(r.t, r.requireResult("replay", "unknown", w.members[0].dir, db, "--stopped").Path), want.keys)
 }
 
 // checkFirstHistory takes a stopped member whose WAL begins with the cluster's first entry.

@@ -197,10 +197,11 @@ func (f *Files) readDatabases(context.Context) []database {
 	return f.selectDatabases(func(Input) bool { return true })
 }
 
-// readUncompared includes an intact database without a WAL, because nothing else tells its history.
+// readUncompared includes an intact database without a WAL, because nothing else tells its history. If no
+// WAL was applied, nothing tells that of the new snapshot either.
 func (f *Files) readUncompared(_ context.Context, made *newest) []database {
 	return f.selectDatabases(func(in Input) bool {
-		compared := in.Database.Condition == history.Whole && made.History.Includes(in.WAL)
+		compared := made.Last.Index > 0 && in.Database.Condition == history.Whole && made.History.Includes(in.WAL)
 		return !compared && in.Database.Path != made.base.Path && !made.History.ExcludesDatabase(in.Name)
 	})
 }

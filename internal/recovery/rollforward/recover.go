@@ -14,6 +14,7 @@ import (
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/internal/recovery/lineage"
 	"github.com/novatui/novatui/internal/recovery/replay"
+	"github.com/novatui/novatui/internal/recovery/rescue"
 	"github.com/novatui/novatui/workflows"
 )
 
@@ -132,7 +133,7 @@ func (r *recovery) tryBases(ctx context.Context, a attempt) error {
 			r.noteRefusal(err)
 		case err != nil:
 			return err
-		case result.Revision > r.best.Revision:
+		case result.Revision > r.best.Revision && !r.leavesHistory(base, result):
 			r.best = Recovered{Result: result, Method: a.method, Base: base.Name}
 			return nil
 		default:
@@ -141,6 +142,17 @@ func (r *recovery) tryBases(ctx context.Context, a attempt) error {
 		}
 	}
 	return nil
+}
+
+// leavesHistory reports whether a result would replace a replay with data that an intact member of the history
+// contradicts. Its higher revision then says nothing. A snapshot is chosen by its Leases instead.
+func (r *recovery) leavesHistory(base Input, result Result) bool {
+	if r.best.Method != MethodReplay || base.Kind == InputSnapshot || r.history.Includes(base.WAL) || result.Replay.End.Index > 0 {
+		return false
+	}
+	return slices.ContainsFunc(r.copied.listIntact(InputMember, r.history), func(in Input) bool {
+		return r.history.Includes(in.WAL) && slices.ContainsFunc(result.excess, func(e rescue.Excess) bool { return e.Differs && e.Name == in.Name })
+	})
 }
 
 // noteRefusal keeps the first refusal that is about the point in time, and not about a base that the WALs do not continue.
@@ -186,6 +198,7 @@ func copyBase(ctx context.Context, r Request) (result Result, err error) {
 	result = Result{Path: end.path, Revision: end.Revision, Replay: workflows.Replay{BaseRevision: end.Revision}, fallsShort: end.fallsShort(doubts)}
 	doubts[len(doubts)-1].Reason = msg.M("recover.not-continued", "name", r.Snapshot.Path) // The mildest says so of a rescue.
 	result.recordEnd(end.Result, doubts)
+	result.excess = end.excess
 	walNotes, _ := describeWALs(r.copied.wals, r.history)
 	result.Notes = slices.Concat(walNotes, notes, listReasons(doubts))
 	return result, os.Chtimes(end.path, end.base.Modified, end.base.Modified)

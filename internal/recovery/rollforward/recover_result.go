@@ -53,10 +53,13 @@ func isAboutPlan(m msg.Msg) bool {
 
 // findOpenQuestion returns what a restore would ask the nodes and the files cannot tell, and what would settle it.
 func (f *Files) findOpenQuestion(made Recovered, members map[uint64]bool, o Options) (reason, settle msg.Msg) {
-	for _, in := range slices.Concat(f.listIntact(InputSnapshot, o.History), f.listIntact(InputMember, o.History)) {
-		if k := in.Database.Kubernetes; k.UID != "" && k.UID != made.Content.Kubernetes.UID {
+	for _, in := range f.Inputs {
+		if k := in.Database.Kubernetes; in.Database.Condition == history.Whole && k.UID != "" && k.UID != made.Content.Kubernetes.UID {
 			return msg.M("recover.loss.foreign", "name", in.Name), msg.M("recover.settle.foreign")
 		}
+	}
+	if later := f.findLaterSnapshot(made, o); !later.Zero() && !made.Caveats.Unbounded {
+		return later, msg.M("recover.settle.compare")
 	}
 	switch found, all := o.History.CountVoters(members, f.wals); {
 	case made.Caveats.Unbounded, made.Method == MethodCopy && found == all && all > 0:
@@ -69,6 +72,24 @@ func (f *Files) findOpenQuestion(made Recovered, members map[uint64]bool, o Opti
 		return msg.M("recover.loss.running"), msg.M("recover.settle.running")
 	}
 	return reason, settle
+}
+
+// findLaterSnapshot names an unused snapshot that may be newer than the end of the data. Only Leases can rule that out:
+// a file's time is that of a copy, and a restore may have lowered the revision.
+func (f *Files) findLaterSnapshot(made Recovered, o Options) msg.Msg {
+	end := made.Revision
+	if made.Replay.Discarded != nil {
+		end = made.Replay.Discarded.Revision
+	}
+	for _, in := range f.listIntact(InputSnapshot, o.History) {
+		switch c := in.Database; {
+		case c.Revision > end && c.Kubernetes.AsOf.IsZero():
+			return msg.M("replay.later-snapshot", "node", etcdops.DescribeNode(etcdops.LocalNode), "path", in.Name, "revision", c.Revision, "reached", end)
+		case c.Revision <= made.Revision && in.Name != made.Base && made.Rescue == nil && c.Kubernetes.AsOf.After(made.Content.Kubernetes.AsOf):
+			return msg.M("replay.rival", "nodes", []string{in.Name})
+		}
+	}
+	return msg.Msg{}
 }
 
 // stateLoss takes the statement of a restore over no nodes. With an open question it has no bound: a member that was

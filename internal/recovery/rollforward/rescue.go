@@ -118,7 +118,7 @@ func (j *rescueJob) keep(made rescued, readAt time.Time) (result Result, err err
 	}
 	result = Result{Path: name + ".db", Revision: made.Revision, Replay: workflows.Replay{BaseRevision: made.base.Revision}, Rescue: summarize(made.report, name+".tsv")}
 	result.recordEnd(made.Result, doubts)
-	result.Rescue.Complete = len(doubts) == 0
+	result.Rescue.Complete, result.excess = len(doubts) == 0, made.excess
 	if result.Rescue.Complete && len(result.Rescue.ListDoubts()) == 0 {
 		result.Replay.CompleteAt = readAt
 	}

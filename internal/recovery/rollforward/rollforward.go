@@ -18,6 +18,7 @@ import (
 	"github.com/novatui/novatui/internal/format/raftlog"
 	"github.com/novatui/novatui/internal/recovery/lineage"
 	"github.com/novatui/novatui/internal/recovery/replay"
+	"github.com/novatui/novatui/internal/recovery/rescue"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
 )
@@ -54,6 +55,8 @@ type Result struct {
 	Notes []msg.Msg
 	// fallsShort means that a source has later writes, which another method may reach.
 	fallsShort bool
+	// excess is as in newest.
+	excess []rescue.Excess
 }
 
 // Run writes the new snapshot.

@@ -86,4 +86,9 @@ func TestOnlyALaterSnapshotOfTheSameClusterReplacesADatabase(t *testing.T) {
 			t.Errorf("want %s taken: %t, got %+v", backup, taken, doc)
 		}
 	}
+	restored := save("1", "11:00")
+	loss, err := json.Marshal(recoverFiles(t, database, restored).Loss)
+	if err != nil || !bytes.Contains(loss, []byte(restored)) {
+		t.Errorf("a later snapshot without a higher revision is not named: %s, %v", loss, err)
+	}
 }
