@@ -20,6 +20,7 @@ import (
 type recovery struct {
 	Method, Path string
 	Revision     int64
+	Notes        []string
 	Loss         struct{ Kind string }
 	Restore      struct{ Command string }
 }
@@ -46,6 +47,13 @@ func (r recoverer) requireResult(method, loss string, args ...string) (made reco
 		r.t.Fatalf("%q: want %q with the loss %q, got status %d: %s\n%s", args, method, loss, status, stderr, stdout)
 	}
 	return made
+}
+
+func (r recoverer) requireNote(text string, args ...string) {
+	r.t.Helper()
+	if made := r.requireResult("", "unknown", args...); !strings.Contains(strings.Join(made.Notes, "\n"), text) {
+		r.t.Errorf("%q: no note says %q: %+v", args, text, made)
+	}
 }
 
 func (r recoverer) requireRefusal(wantStatus int, text string, args ...string) {
@@ -127,6 +135,8 @@ func CompareRecover(t *testing.T, novatui, programs string) {
 	r.runShell(`touch "$1"`, oldBackup) // As if it was copied last.
 	r.requireResult("", "unknown", oldDir, oldBackup, backup, "--stopped")
 	r.checkOtherDatabase(db)
+	r.requireNote("could not be applied: ", wal, oldBackup)
+	r.requireNote("not used: "+oldBackup, oldBackup, backup)
 	r.requireRefusal(3, "Add member/snap/db", wal)
 	r.requireRefusal(3, "needs a snapshot from before", dir, "--until", fmt.Sprint(want.revision-5))
 	r.requireRefusal(3, "needs a WAL", db, "--until", "5")

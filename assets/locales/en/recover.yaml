@@ -59,3 +59,5 @@ recover.restore.rancher: "To restore it, stop {{.program}} on every server. Copy
 recover.restore.talos: "To restore it, reset the control-plane nodes until etcd shows Preparing on all of them. Then run this for one node only:"
 recover.restore.openshift: "To restore it, put the file as the only snapshot_*.db into a directory BACKUP, beside static_kuberesources_*.tar.gz from a backup. Then run this on one control-plane node:"
 recover.restore.vendor: "This is one step of the platform's restore procedure. Read all of it first."
+recover.unused.wals: "WALs that could not be applied: {{.names}}. Writes that only they have are not in the result. Pass each with its member/snap/db, even a corrupt one."
+recover.unused.snapshots: "Snapshots of unknown age that were not used: {{.names}}. If the cluster was ever restored, a lower revision can be newer."

@@ -72,7 +72,7 @@ func OpenFiles(ctx context.Context, dir string, paths []string, progress func(do
 		in := Input{Name: d.Name, Kind: InputMember}
 		// The database comes first, so that a running member's is not ahead of its WAL.
 		progress(done, total)
-		if err := f.addDatabase(ctx, &in, d); err != nil {
+		if err := f.addDatabase(ctx, &in, d, func(copied uint64) { progress(done+copied, total) }); err != nil {
 			return nil, fmt.Errorf("reading %s: %w", d.Database.Name, err)
 		}
 		done += sumSizes(d.Database)
@@ -98,7 +98,7 @@ func sumSizes(files ...collected.File) (sum uint64) {
 
 // addDatabase uses a snapshot where it is. It copies any other database, which etcd may have locked and be writing to,
 // or which may be on a bad disk.
-func (f *Files) addDatabase(ctx context.Context, in *Input, d collected.DataDir) error {
+func (f *Files) addDatabase(ctx context.Context, in *Input, d collected.DataDir, progress func(copied uint64)) error {
 	const sector = 512
 	if d.Database.Path == "" || ctx.Err() != nil {
 		return ctx.Err()
@@ -121,8 +121,7 @@ func (f *Files) addDatabase(ctx context.Context, in *Input, d collected.DataDir)
 	path := filepath.Join(f.dir, fmt.Sprintf("member-%d.db", len(f.Inputs)))
 	in.copyErr = writeFile(path, func(to io.Writer) error {
 		return d.Database.Read(func(content *io.SectionReader) error {
-			_, err := io.Copy(to, content)
-			return err
+			return copyInChunks(ctx, to, content, progress)
 		})
 	})
 	if failed, ok := errors.AsType[*fs.PathError](in.copyErr); ok && (failed.Path == path || failed.Op == "open") {
@@ -133,6 +132,19 @@ func (f *Files) addDatabase(ctx context.Context, in *Input, d collected.DataDir)
 	}
 	in.Database.Modified = in.Database.Kubernetes.AsOf // The file's time is that of a copy.
 	return nil
+}
+
+func copyInChunks(ctx context.Context, to io.Writer, from io.Reader, progress func(copied uint64)) error {
+	const chunk = 8 << 20
+	for copied := uint64(0); ctx.Err() == nil; copied += chunk {
+		progress(copied)
+		if _, err := io.CopyN(to, from, chunk); errors.Is(err, io.EOF) {
+			return nil
+		} else if err != nil {
+			return err
+		}
+	}
+	return ctx.Err()
 }
 
 func (f *Files) addWAL(ctx context.Context, in *Input, d collected.DataDir) {

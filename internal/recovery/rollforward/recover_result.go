@@ -42,8 +42,30 @@ func (f *Files) keepRecovered(made Recovered, o Options) (Recovered, error) {
 	}
 	made.Path = o.Out
 	made.stateLoss(f.findOpenQuestion(made, members, o))
-	made.Notes = slices.DeleteFunc(made.Notes, isAboutPlan)
+	made.Notes = append(slices.DeleteFunc(made.Notes, isAboutPlan), f.describeUnused(made, o.History)...)
 	return made, moveFiles(moves)
+}
+
+// describeUnused names the inputs that may have later writes than a database which was taken as it is.
+func (f *Files) describeUnused(made Recovered, h *lineage.History) (notes []msg.Msg) {
+	var wals, snapshots []string
+	for _, in := range f.Inputs {
+		switch {
+		case made.Method != MethodCopy, in.Name == made.Base && h.Includes(in.WAL):
+			return nil
+		case h.Includes(in.WAL) && in.WAL.HasRequests:
+			wals = append(wals, in.Name)
+		case in.Name != made.Base && in.Kind == InputSnapshot && in.Database.Kubernetes.AsOf.IsZero():
+			snapshots = append(snapshots, in.Name)
+		}
+	}
+	if len(wals) > 0 {
+		notes = append(notes, msg.M("recover.unused.wals", "names", wals))
+	}
+	if len(snapshots) > 0 {
+		notes = append(notes, msg.M("recover.unused.snapshots", "names", snapshots))
+	}
+	return notes
 }
 
 // isAboutPlan reports whether a sentence names a work file, or a command that needs the cluster.

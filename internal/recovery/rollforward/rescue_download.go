@@ -80,6 +80,9 @@ func (j *rescueJob) fetchOlderSnapshots(ctx context.Context) iter.Seq[history.Co
 			}
 			tried[s.Revision] = true
 			name := nodepath.Join(s.Node, s.Path)
+			if j.copied != nil { // There are no nodes to tell apart.
+				name = s.Path
+			}
 			base, err := j.from.readListed(ctx, s)
 			if err == nil && base.Applied == 0 { // An earlier rescue has made it, so it may not be exact.
 				continue
