@@ -16,7 +16,7 @@ import (
 
 // commonWords name nobody, and rules and paths depend on them.
 const commonWords = `admin api apiserver auto backup ca client cluster control control-plane controller controlplane data db default dev
-	etcd etcd-client etcd-cluster etcd-peer etcd-server home host k0s k3s k8s kube kube-apiserver
+	etcd etcd-ca etcd-client etcd-cluster etcd-peer etcd-server front-proxy-ca home host k0s k3s k8s kube kube-apiserver
 	kube-controller-manager kube-scheduler kubeadm kubelet kubernetes lab leader local localdomain localhost main
 	master member new node nova novatui openshift peer prod production proxy rancher registry rke2 root server staging
 	starvault svc system systemd test token unix vault worker`
