@@ -65,3 +65,8 @@ func TestPagerScrollsTranslatesAndQuits(t *testing.T) {
 		t.Error("q, and only q, must quit")
 	}
 }
+
+func TestSavedDiagnosisDoesNotSoundLive(t *testing.T) {
+	driveSaved(t, "one-down", backend.Recording{}).toDiagnose().press("?").hides("Refreshes")
+	driveSaved(t, "one-down", backend.Recording{}).toDiagnose().press("Y").shows("OFFLINE")
+}

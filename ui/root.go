@@ -339,7 +339,7 @@ func (m *model) routeKey(k tea.KeyPressMsg) tea.Cmd {
 func (m *model) act(a keys.Action) tea.Cmd {
 	switch a {
 	case keys.Help:
-		m.s.Open(overlay.NewHelp(m.s.Kit, m.s.Top().About(), m.s.Top().Keys(), m.everywhere()))
+		m.s.Open(overlay.NewHelp(m.s.Kit, m.s.DescribeTop(), m.s.Top().Keys(), m.everywhere()))
 	case keys.Palette:
 		m.openPalette()
 	case keys.Mouse:

@@ -37,7 +37,7 @@ func newDiagnose(term *terminal, sessions *connector) *cobra.Command {
   novatui diagnose --save bundle.json --anonymize
   novatui diagnose --from bundle.json
   novatui diagnose --from must-gather.tar.gz`,
-		Args:    exactly(),
+		Args:    refuseBarePath,
 		PreRunE: term.offerFormats("table", "json", "chat", "wide"),
 		RunE:    func(cmd *cobra.Command, _ []string) error { return o.run(cmd) },
 	}

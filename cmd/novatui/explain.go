@@ -13,6 +13,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/etcdops/explain"
+	"github.com/novatui/novatui/internal/view/bundle"
 )
 
 // explainOptions are those of `novatui explain`.
@@ -142,6 +143,9 @@ func (o *explainOptions) openText(ctx context.Context, name string) (explain.Tex
 			o.term.printLine("cmd.explain.waiting")
 		}
 		return explain.Text{Name: "-", R: contextReader{ctx: ctx, file: o.term.stdin}}, io.NopCloser(o.term.stdin), nil
+	}
+	if b, err := bundle.Read(ctx, name); err == nil && b.Summary.State != "" { // The log of --debug is a text like any other.
+		return explain.Text{}, nil, newNeedsFromError(name)
 	}
 	f, err := os.Open(name)
 	if err != nil {

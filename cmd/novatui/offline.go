@@ -3,11 +3,13 @@ package main
 import (
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/text/untrusted"
 	"github.com/novatui/novatui/internal/view/bundle"
 	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/ui"
@@ -34,6 +36,20 @@ func (s *offlineSource) register(cmd *cobra.Command) {
 		}
 		return nil
 	}
+}
+
+// refuseBarePath takes no argument, and answers one that is a path with the flag that it needs.
+func refuseBarePath(cmd *cobra.Command, args []string) error {
+	if len(args) > 0 {
+		if _, err := os.Stat(args[0]); err == nil {
+			return newNeedsFromError(args[0])
+		}
+	}
+	return exactly()(cmd, args)
+}
+
+func newNeedsFromError(path string) error {
+	return wrongUsage(msg.M("usage.needs-from", "path", path), msg.Raw("novatui diagnose --from "+untrusted.Quote(path)))
 }
 
 // readBundle returns bundle.ErrNotBundle if the paths are collected files.

@@ -23,6 +23,7 @@ func TestDiagnoseFrom(t *testing.T) {
 		{[]string{"--from", log}, 0, "wal-corrupt"},
 		{[]string{"--save", copied}, 2, "already exists"},
 		{[]string{"--save", "--anonymize"}, 2, "needs a file name"},
+		{[]string{saved}, 2, "novatui diagnose --from"},
 		{[]string{"--anonymize"}, 2, "needs --save"},
 		{[]string{"--from", ""}, 2, "--from"},
 		{[]string{"--from", saved, "--cluster", "prod.yaml"}, 2, "selects a live cluster"},

@@ -179,6 +179,7 @@ func (r recoverer) checkFirstHistory(dir string, early, last state) {
 	r.requireRefusal(2, "must stay unchanged", dir, "--out", filepath.Join(dir, "member", "new.db"))
 	r.requireRefusal(2, "no history 2", dir, "--history", "2")
 	r.requireRefusal(2, "no usable etcd database", r.t.TempDir())
+	r.requireRefusal(3, "earliest point is 2", dir, "--until", "1")
 	r.requireRefusal(3, "reach only revision", dir, "--until", "100000")
 	if after := r.runShell(list, dir); after != before {
 		r.t.Errorf("the input was\n%s\nand is\n%s", before, after)

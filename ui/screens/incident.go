@@ -1,6 +1,7 @@
 package screens
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -26,6 +27,9 @@ type mended struct {
 // terminal lets a program copy.
 func (s *Session) tell(i workflows.Incident) tea.Cmd {
 	lines := i.Chat()
+	if s.IsOffline() {
+		lines = slices.Insert(lines, 0, msg.M("cmd.bundle.head", "cluster", s.Info.Name, "time", msg.Stamp(s.savedAt), "anonymized", false))
+	}
 	said := make([]string, len(lines))
 	for n, l := range lines {
 		said[n] = s.P.S(l)

@@ -35,6 +35,14 @@ func (s *Session) ShowRecording(r backend.Recording) Screen {
 // IsOffline reports whether the diagnosis is a saved one.
 func (s *Session) IsOffline() bool { return !s.savedAt.IsZero() }
 
+// DescribeTop returns the first sentence of the help. A screen's own speaks of a live cluster.
+func (s *Session) DescribeTop() msg.Msg {
+	if s.IsOffline() {
+		return msg.M("cmd.bundle.offline")
+	}
+	return s.Top().About()
+}
+
 // readClusterClock returns the time from which the age of a snapshot or a certificate is counted.
 func (s *Session) readClusterClock() time.Time {
 	if s.IsOffline() {

@@ -50,6 +50,9 @@ func refusal(s *Session, title msg.Msg, err error) overlay.Overlay {
 		if o := engine.OutcomeOf(err); !said && (o == engine.OutcomeRefused || o == engine.OutcomeLocked) {
 			out = append(out, s.paint().Paragraph(theme.Good, msg.M("ui.refused.unchanged"), w, 2)...)
 		}
+		if s.IsOffline() && errors.As(err, new(msg.Error)) { // Its own text would only repeat that, in English.
+			return out
+		}
 		out = append(out, "")
 		return append(out, s.paint().WrapText(theme.Dim, text.Clean(err.Error()), min(w, widget.Readable))...)
 	})

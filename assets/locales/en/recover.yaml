@@ -61,3 +61,4 @@ recover.restore.openshift: "To restore it, put the file as the only snapshot_*.d
 recover.restore.vendor: "This is one step of the platform's restore procedure. Read all of it first."
 recover.unused.wals: "WALs that could not be applied: {{.names}}. Writes that only they have are not in the result. Pass each with its member/snap/db, even a corrupt one."
 recover.unused.snapshots: "Snapshots of unknown age that were not used: {{.names}}. If the cluster was ever restored, a lower revision can be newer."
+recover.until.too-early: "that point is before the cluster's data begins. The earliest point is {{.first}}"

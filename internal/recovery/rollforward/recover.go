@@ -158,6 +158,10 @@ func (r *recovery) leavesHistory(base Input, result Result) bool {
 // noteRefusal keeps the first refusal that is about the point in time, and not about a base that the WALs do not continue.
 func (r *recovery) noteRefusal(err error) {
 	refusal, _ := errors.AsType[lineage.Refusal](err)
+	if r.Snapshot.Path == "" && (refusal.Reason == lineage.TimeBefore || refusal.Reason == lineage.RevisionBefore) {
+		// No snapshot can be older than the cluster's first entry.
+		r.refusal = msg.Error{Msg: msg.M("recover.until.too-early", "first", refusal.Msg.Args["first"])}
+	}
 	if !r.Until.IsZero() && slices.Contains([]lineage.Reason{0, lineage.NotDeleted}, refusal.Reason) {
 		r.refusal = cmp.Or(r.refusal, err)
 	}
