@@ -28,6 +28,7 @@ import (
 	"github.com/novatui/novatui/etcdops/logrules"
 	"github.com/novatui/novatui/internal/kube/kuberules"
 	"github.com/novatui/novatui/internal/testkit/pinned"
+	"github.com/novatui/novatui/internal/view/bundle"
 	"github.com/novatui/novatui/lab"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/report"
@@ -79,7 +80,7 @@ var schemaTypes = map[string]reflect.Type{
 	"objects": reflect.TypeFor[output.ObjectList](), "drills": reflect.TypeFor[drill.List](), "faults": reflect.TypeFor[drill.FaultList](),
 	"who": reflect.TypeFor[auditlog.Report](), "audit": reflect.TypeFor[runevents.Document](), "unseal": reflect.TypeFor[unsealJSON](),
 	"login": reflect.TypeFor[ldaplogin.Document](), "secret-access": reflect.TypeFor[runevents.Record](), "event-search": reflect.TypeFor[runevents.Timeline](),
-	"recover": reflect.TypeFor[recovered.Document](),
+	"recover": reflect.TypeFor[recovered.Document](), "bundle": reflect.TypeFor[bundle.Bundle](),
 }
 
 func TestGoldenJSON(t *testing.T) {

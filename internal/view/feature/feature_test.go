@@ -8,10 +8,12 @@ import (
 )
 
 func TestCompleteBackendHasEveryFeature(t *testing.T) {
-	set := reflect.ValueOf(Resolve(struct {
+	type everything interface {
 		Complete
 		backend.Seated
-	}{}))
+		backend.Offline
+	}
+	set := reflect.ValueOf(Resolve(struct{ everything }{}))
 	for i := range set.NumField() {
 		if set.Field(i).IsNil() {
 			t.Errorf("Set.%s is nil, want it in both Resolve and Complete", set.Type().Field(i).Name)
