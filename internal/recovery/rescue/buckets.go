@@ -1,6 +1,7 @@
 package rescue
 
 import (
+	"cmp"
 	"encoding/binary"
 	"encoding/json"
 	"slices"
@@ -18,14 +19,14 @@ import (
 // leases is what the databases and the log tell about etcd's leases.
 type leases struct {
 	ttls    map[int64]int64
-	revoked map[int64]bool
+	revoked map[int64]uint64 // the index of the entry that did it
 	// keys has those that may ever have had a lease. If it is tracked, the log has its grant, and no other key had it.
 	keys    map[int64]map[string]bool
 	tracked map[int64]bool
 }
 
 func readLeases(l *ledger) *leases {
-	s := &leases{ttls: map[int64]int64{}, revoked: map[int64]bool{}, keys: map[int64]map[string]bool{}, tracked: map[int64]bool{}}
+	s := &leases{ttls: map[int64]int64{}, revoked: map[int64]uint64{}, keys: map[int64]map[string]bool{}, tracked: map[int64]bool{}}
 	for _, db := range l.dbs {
 		elements, intact := db.readBucket(schema.Lease)
 		for _, e := range elements {
@@ -58,6 +59,17 @@ func (s *leases) attach(key string, lease int64) {
 	s.keys[lease][key] = true
 }
 
+func (s *leases) isRevoked(id int64) bool { return s.revoked[id] > 0 }
+
+// listRevoked returns the leases that were revoked up to an entry.
+func (s *leases) listRevoked(upTo uint64) map[int64]bool {
+	ids := map[int64]bool{}
+	for id, index := range s.revoked {
+		ids[id] = index <= upTo
+	}
+	return ids
+}
+
 func (s *leases) noteGap() { clear(s.tracked) }
 
 func (s *leases) noteEntry(e raftlog.Entry) {
@@ -66,7 +78,7 @@ func (s *leases) noteEntry(e raftlog.Entry) {
 		delete(s.revoked, grant.ID)
 	}
 	if revoke := e.Request.LeaseRevoke; revoke != nil {
-		s.revoked[revoke.ID] = true
+		s.revoked[revoke.ID] = cmp.Or(s.revoked[revoke.ID], e.Index)
 		delete(s.keys, revoke.ID)
 		delete(s.tracked, revoke.ID)
 	}

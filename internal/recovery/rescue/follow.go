@@ -96,6 +96,8 @@ type follower struct {
 	// accepted has the last record of each key in the followed revisions.
 	accepted map[string]*record
 	followed []Span
+	// reached is the last entry that the ledger is known to include.
+	reached uint64
 	// outdated has, by key, the highest revision and version that it is known to have left behind.
 	outdated map[outdatedField]int64
 	// alarms and authentication let etcd refuse a write.
@@ -131,6 +133,7 @@ func (f *follower) followLog(ctx context.Context, log raftlog.Log, progress func
 		f.followEntry(e)
 		if revision, found := anchors[e.Index]; found {
 			f.reachAnchor(revision)
+			f.reached = e.Index
 		}
 		// The consistent index may confirm a segment, but not refute it: the last leaf may be stale.
 		if db := f.dbs[0]; e.Index == db.index && !f.failed && f.revision == db.treeLast && !db.holes.contains(endless) {
@@ -140,7 +143,9 @@ func (f *follower) followLog(ctx context.Context, log raftlog.Log, progress func
 			progress(e.Index-first, log.End.Index-first)
 		}
 	}
-	complete = f.acceptTail() && previous == log.End.Index
+	if complete = f.acceptTail() && previous == log.End.Index; complete {
+		f.reached = previous
+	}
 	f.addAccepted()
 	// The entries that could not be followed may have changed any key.
 	f.endLost = f.endLost || !complete && log.End.Index > f.dbs[0].index

@@ -102,7 +102,7 @@ func (f *follower) addPut(e *effect, put *pb.PutRequest) {
 		r.create, r.version = before.record.create, before.record.version+1
 	}
 	if put.Lease != 0 {
-		e.refused = e.refused || f.leases.revoked[put.Lease]
+		e.refused = e.refused || f.leases.isRevoked(put.Lease)
 		e.doubtful = e.doubtful || f.leases.ttls[put.Lease] == 0
 	}
 	e.writes, e.certain = append(e.writes, r), true
@@ -133,7 +133,7 @@ func (f *follower) addDeletion(e *effect, d *pb.DeleteRangeRequest) {
 }
 
 func (f *follower) addRevocation(e *effect, lease int64) {
-	if f.leases.revoked[lease] {
+	if f.leases.isRevoked(lease) {
 		return
 	}
 	for _, key := range slices.Sorted(maps.Keys(f.leases.keys[lease])) {
@@ -192,7 +192,7 @@ func (f *follower) noteOutdated(txn *pb.TxnRequest) {
 	}
 	c, op := txn.Compare[0], txn.Success[0]
 	field, put := outdatedField{string(c.Key), c.Target}, op.GetRequestPut()
-	written := string(put.GetKey()) == field.key && !f.leases.revoked[put.GetLease()]
+	written := string(put.GetKey()) == field.key && !f.leases.isRevoked(put.GetLease())
 	if written || c.Target == pb.Compare_MOD && string(op.GetRequestDeleteRange().GetKey()) == field.key {
 		f.outdated[field] = max(f.outdated[field], readOperand(c))
 	}

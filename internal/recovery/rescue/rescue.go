@@ -111,7 +111,7 @@ func (f *Files) find(ctx context.Context, log raftlog.Log, progress func(done, t
 		return Report{}, content{}, err
 	}
 	found := content{revision: l.last, lastDeleted: l.findLastDeleted(), leases: follower.leases, storageVersion: dbs[0].storageVersion}
-	report, records := l.classify(follower.leases.revoked)
+	report, records := l.classify(follower.leases.listRevoked(follower.reached))
 	if found.records = records; len(records) == 0 {
 		return report, found, msg.Error{Msg: msg.M("rescue.nothing")}
 	}

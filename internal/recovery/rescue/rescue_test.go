@@ -292,6 +292,17 @@ func TestRescue(t *testing.T) {
 		}
 	})
 
+	t.Run("a lease that is revoked after the gap takes no key along", func(t *testing.T) {
+		files := readMembers(noMeta)
+		files.members[0].markStale() // Every old key may then be a leftover.
+		report := new(tally).rescue(t, "stale", c, files, c.writeLog(t, 300, len(c.entries)-2))
+		if !slices.ContainsFunc(report.Objects, func(o Object) bool {
+			return o.Status == MayBeDeleted && c.states[report.Revision][o.Key].GetLease() != 0 && c.states[c.last][o.Key] == nil
+		}) {
+			t.Error("the report has no doubtful key that expired later")
+		}
+	})
+
 	t.Run("another history is not used", func(t *testing.T) {
 		other, files := makeCluster(t, 2, 240), readMembers(noMeta)
 		files.snapshots = []*database{readDatabase("foreign", other.file, true)}

@@ -89,7 +89,7 @@ func (c content) writeBuckets(w *writer) {
 	}
 	ttls := map[int64]int64{}
 	for id, ttl := range c.leases.ttls {
-		if !c.leases.revoked[id] {
+		if !c.leases.isRevoked(id) {
 			ttls[id] = ttl
 		}
 	}
