@@ -50,6 +50,15 @@ type Report struct {
 	Summary  Summary            `json:"report"`
 	Timeline []Step             `json:"timeline"`
 	Approval []string           `json:"overrides,omitempty"`
+	// Timing is missing from the stored reports of earlier versions.
+	Timing Timing `json:"timing,omitzero"`
+}
+
+// Timing says where the time of a run went.
+type Timing struct {
+	// Facts is how long the facts for the plan took to collect, with any logins. That was before the run.
+	Facts  etcdops.Millis       `json:"facts_ms"`
+	Stages []engine.StageTiming `json:"stages,omitempty"`
 }
 
 // Summary is what the wizard shows of a report.

@@ -77,7 +77,7 @@ type Event struct {
 	// Name and Value of a slot.
 	Name  string `json:"name,omitempty"`
 	Value string `json:"value,omitempty"`
-	// Effect is that of a command, or of a step (step-intent).
+	// Effect is that of a command, or of a step (step-intent, step-done, step-failed).
 	Effect remote.Effect `json:"effect,omitempty"`
 	// Ref is, in command-end, the Seq of the command event it belongs to.
 	Ref uint64 `json:"ref,omitempty"`

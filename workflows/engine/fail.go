@@ -26,7 +26,7 @@ func (r *Run) failureOutcome(ctx context.Context, err error) Outcome {
 // fail journals that a step failed.
 func (r *Run) fail(stage *stageRun, end stepEnd) stepEnd {
 	stage.failed.Store(true) // before anybody hears of it
-	e := Event{Type: StepFailed, Stage: stage.id, Step: end.step.ID, Node: end.step.Node,
+	e := Event{Type: StepFailed, Effect: end.step.Effect, Stage: stage.id, Step: end.step.ID, Node: end.step.Node,
 		Outcome: end.outcome, Error: r.safe(end.step, end.err), Changed: end.changed}
 	if words := Explain(end.err); words.ID != "raw" {
 		e.Text = Rewritten(words, func(s string) string { return safe(end.step, s) })

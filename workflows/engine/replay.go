@@ -70,6 +70,8 @@ type State struct {
 	Overtaken msg.Msg
 	Resumes   int
 	LastSeq   uint64
+	// Timing says where the time of each stage went.
+	Timing []StageTiming
 }
 
 // Step is the state of a step, pending when no event names it.
@@ -96,6 +98,7 @@ func (s State) Unknown() []string {
 // makes no sense changes nothing.
 func Replay(events []Event) State {
 	s := State{Steps: map[string]StepState{}, Values: map[string]string{}, JobsOver: map[string]bool{}}
+	s.Timing = measureStages(events)
 	intent := map[string]remote.Effect{}
 	for _, e := range events {
 		s.LastSeq = max(s.LastSeq, e.Seq)
