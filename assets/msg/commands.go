@@ -18,7 +18,7 @@ var withoutMarks = strings.NewReplacer(commandBegins, "", commandEnds, "")
 
 // Marked is a Printer whose texts go through Each before anybody reads them.
 func (p *Printer) Marked() *Printer {
-	return &Printer{lang: p.lang, localizer: p.localizer, marked: true, complete: p.complete}
+	return &Printer{lang: p.lang, catalog: p.catalog, marked: true, complete: p.complete}
 }
 
 // Each puts a text of a Marked printer together from its words and its commands, each as the

@@ -96,7 +96,7 @@ func standsAlone(before, marked, after string) bool {
 // Completing returns a Printer that passes every command that stands alone through complete. A command in a nested
 // message passes once for each level.
 func (p *Printer) Completing(complete func(command string) string) *Printer {
-	return &Printer{lang: p.lang, localizer: p.localizer, marked: p.marked, complete: &complete}
+	return &Printer{lang: p.lang, catalog: p.catalog, marked: p.marked, complete: &complete}
 }
 
 func editCommands(text string, edit func(string) string) string {

@@ -1,15 +1,10 @@
 package msg
 
 import (
-	"errors"
 	"fmt"
-	"io/fs"
 	"strings"
-	"sync"
 
 	"github.com/nicksnyder/go-i18n/v2/i18n"
-	yaml "go.yaml.in/yaml/v3"
-	"golang.org/x/text/language"
 
 	"github.com/novatui/novatui/assets"
 )
@@ -20,14 +15,14 @@ var Languages = []string{"en", "ru"}
 // Printer turns messages into the text of one language. It may be used from
 // several goroutines.
 type Printer struct {
-	lang      string
-	localizer *i18n.Localizer
-	marked    bool
-	complete  *func(command string) string // a pointer keeps Printer comparable
+	lang     string
+	catalog  *catalog
+	marked   bool
+	complete *func(command string) string // a pointer keeps Printer comparable
 }
 
 // New makes a Printer for a language of Languages; any other value gets the
-// first. A language's catalogue is read once, when first needed.
+// first. Each text is parsed when it is first printed.
 func New(lang string) *Printer {
 	chosen := Languages[0]
 	for _, l := range Languages {
@@ -35,13 +30,13 @@ func New(lang string) *Printer {
 			chosen = l
 		}
 	}
-	return &Printer{lang: chosen, localizer: i18n.NewLocalizer(catalogue(assets.Locales, chosen), chosen, Languages[0])}
+	return &Printer{lang: chosen, catalog: openCatalog(assets.Locales, chosen)}
 }
 
 // newEnglish is New without a reference to the other languages, so that the linker leaves them out of the agent.
 func newEnglish() *Printer {
 	lang := Languages[0]
-	return &Printer{lang: lang, localizer: i18n.NewLocalizer(catalogue(assets.EnglishLocale, lang), lang)}
+	return &Printer{lang: lang, catalog: openCatalog(assets.EnglishLocale, lang)}
 }
 
 // Lang is the language that the Printer prints.
@@ -85,11 +80,12 @@ func (p *Printer) S(m Msg) string {
 		data[name] = p.value(value)
 	}
 	config := i18n.LocalizeConfig{MessageID: m.ID, TemplateData: data, PluralCount: count(m.Args["n"])}
-	text, err := p.localizer.Localize(&config)
+	localizer := p.catalog.loadMessage(m.ID)
+	text, err := localizer.Localize(&config)
 	if err != nil && config.PluralCount != nil {
 		// A message of one form is the same for every number.
 		config.PluralCount = nil
-		text, err = p.localizer.Localize(&config)
+		text, err = localizer.Localize(&config)
 	}
 	if err != nil {
 		return fmt.Sprintf("%s %v", m.ID, data)
@@ -119,9 +115,8 @@ func dropSecondStops(text string, args map[string]any) string {
 
 // Known reports whether the catalogue has a text for an id.
 func Known(id string) bool {
-	_, err := newEnglish().localizer.Localize(&i18n.LocalizeConfig{MessageID: id})
-	var missing *i18n.MessageNotFoundErr
-	return !errors.As(err, &missing)
+	_, ok := newEnglish().catalog.sources[0][id]
+	return ok
 }
 
 // T is S for a message made on the spot.
@@ -160,54 +155,6 @@ func count(n any) any {
 		return fmt.Sprint(n)
 	case float64:
 		return fmt.Sprint(int64(n))
-	}
-	return nil
-}
-
-// bundles holds the catalogues that were read, by language.
-var bundles = struct {
-	sync.Mutex
-	read map[string]*i18n.Bundle
-}{read: map[string]*i18n.Bundle{}}
-
-// catalogue is a language's messages, with those of the first language to fall
-// back on. A file that does not parse is a defect of the build that the tests
-// of this package find, hence the panic.
-func catalogue(locales fs.FS, lang string) *i18n.Bundle {
-	bundles.Lock()
-	defer bundles.Unlock()
-	if b, ok := bundles.read[lang]; ok {
-		return b
-	}
-	b := i18n.NewBundle(language.English)
-	b.RegisterUnmarshalFunc("yaml", yaml.Unmarshal)
-	folders := []string{Languages[0]}
-	if lang != Languages[0] {
-		folders = append(folders, lang)
-	}
-	for _, folder := range folders {
-		if err := readFolder(b, locales, folder); err != nil {
-			panic("reading the catalogue: " + err.Error())
-		}
-	}
-	bundles.read[lang] = b
-	return b
-}
-
-func readFolder(b *i18n.Bundle, locales fs.FS, lang string) error {
-	files, err := fs.Glob(locales, "locales/"+lang+"/*.yaml")
-	if err != nil {
-		return fmt.Errorf("listing %s: %w", lang, err)
-	}
-	for _, file := range files {
-		text, err := fs.ReadFile(locales, file)
-		if err != nil {
-			return fmt.Errorf("reading %s: %w", file, err)
-		}
-		// go-i18n takes the language from the file's name.
-		if _, err := b.ParseMessageFileBytes([]byte(markCommands(string(text))), lang+".yaml"); err != nil {
-			return fmt.Errorf("%s: %w", file, err)
-		}
 	}
 	return nil
 }

@@ -43,8 +43,8 @@ func Diagnose(f etcdops.Facts) etcdops.Verdict {
 	return writeVerdict(view, causes, seats, recommended, absent)
 }
 
-// Preload parses the texts and the rules, which the first Diagnose would do otherwise. That takes a tenth of a second,
-// and is best spent while the logins wait for the network.
+// Preload reads the texts and parses the rules, which the first Diagnose would do otherwise. That time is best spent
+// while the logins wait for the network.
 func Preload() {
 	msg.New(msg.Languages[0])
 	index()
