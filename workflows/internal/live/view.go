@@ -16,6 +16,9 @@ import (
 // PollInterval is the pause between two polls of a step that waits. etcd elects a leader within a second or two.
 const PollInterval = 300 * time.Millisecond
 
+// WatchInterval is how often a step calls Watch, which decides when the nodes are asked.
+const WatchInterval = 50 * time.Millisecond
+
 // Source is the part of workflows.Site that a running plan uses. The methods are documented there.
 type Source interface {
 	Collect(ctx context.Context, prev etcdops.Facts, nodes []string) (etcdops.Facts, error)
@@ -84,10 +87,20 @@ type sharedStatus struct {
 	turn  chan struct{}
 	facts etcdops.Facts
 	at    time.Time
+	took  time.Duration
 }
 
-// Watch returns Status for steps that wait side by side. They share a response while it is younger than PollInterval
-// and than since, so that a cluster that is starting is not kept busy with their requests.
+// isFresh reports whether the status will do for a wait that began at since. Most waits are short, so the first polls
+// follow each other closely. They back off to PollInterval as the wait goes on, and where a poll is slow.
+func (s *sharedStatus) isFresh(since time.Time) bool {
+	const idleShare, waitShare = 4, 10
+	lifetime := max(idleShare*s.took, s.at.Sub(since)/waitShare, WatchInterval)
+	age := time.Since(s.at).Round(WatchInterval) // A call that is a moment early must not cost a whole interval.
+	return s.at.After(since) && age < min(lifetime, PollInterval)
+}
+
+// Watch returns Status for steps that wait side by side. They share a response while it is fresh, so that a cluster
+// that is starting is not kept busy with their requests.
 func (lv *View) Watch(ctx context.Context, since time.Time) (etcdops.Facts, error) {
 	last := &lv.watched
 	select {
@@ -96,13 +109,13 @@ func (lv *View) Watch(ctx context.Context, since time.Time) (etcdops.Facts, erro
 	case <-ctx.Done():
 		return etcdops.Facts{}, ctx.Err()
 	}
-	began := time.Now()
-	if last.at.After(since) && began.Sub(last.at) < PollInterval {
+	if last.isFresh(since) {
 		return last.facts, nil
 	}
+	began := time.Now()
 	f, err := lv.Status(ctx)
 	if err == nil {
-		last.facts, last.at = f, began
+		last.facts, last.at, last.took = f, began, time.Since(began)
 	}
 	return f, err
 }

@@ -51,3 +51,41 @@ func TestStepsThatWaitAskOnce(t *testing.T) {
 		}
 	})
 }
+
+// timedSite counts the requests for a status, each of which takes a given time.
+type timedSite struct {
+	Source
+	takes time.Duration
+	asked int
+}
+
+func (s *timedSite) Status(_ context.Context, prev etcdops.Facts) (etcdops.Facts, error) {
+	time.Sleep(s.takes)
+	s.asked++
+	return prev, nil
+}
+
+func TestWatchBacksOff(t *testing.T) {
+	for _, c := range []struct {
+		name          string
+		takes, waited time.Duration
+		least, most   int // requests in a second
+	}{
+		{"a short wait", 5 * time.Millisecond, time.Millisecond, 10, 20},
+		{"a long wait", 5 * time.Millisecond, time.Minute, 3, 4},
+		{"slow nodes", 100 * time.Millisecond, time.Millisecond, 3, 4},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			site := &timedSite{takes: c.takes}
+			lv, began := NewView(site, etcdops.Facts{}, etcdops.Verdict{}), time.Now()
+			for ; time.Since(began) < time.Second; time.Sleep(WatchInterval) {
+				if _, err := lv.Watch(t.Context(), began.Add(-c.waited)); err != nil {
+					t.Fatal(err)
+				}
+			}
+			if site.asked < c.least || site.asked > c.most {
+				t.Errorf("%s: %d requests in a second, want %d to %d", c.name, site.asked, c.least, c.most)
+			}
+		})
+	}
+}

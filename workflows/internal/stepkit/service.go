@@ -218,7 +218,7 @@ func (sb Service) waitStep(id planning.StepKind, node string, limit time.Duratio
 
 func (sb Service) pollMember(ctx context.Context, x *engine.Exec, node string, what msg.Msg, good func(etcdops.NodeFacts, etcdops.Facts) bool) error {
 	before, since := -1, time.Now()
-	return x.Poll(ctx, live.PollInterval, what, func(ctx context.Context) (bool, error) {
+	return x.Poll(ctx, live.WatchInterval, what, func(ctx context.Context) (bool, error) {
 		f, err := sb.Live.Watch(ctx, since)
 		if err != nil {
 			return false, err
