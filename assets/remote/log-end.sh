@@ -21,9 +21,10 @@ squeezed() { if [ -n "$gzip" ]; then gzip -1 -c; else cat; fi; }
 # piece FROM COUNT: blocks of the file.
 piece() { tail -c "+$(($1 * block + 1))" <"$last" | head -c "$(($2 * block))"; }
 
-# written BLOCK: whether anything but zeros is in it. od tells lines that repeat by a star.
+# written BLOCK: whether anything but zeros is in it. od tells lines that repeat by a star, so a
+# block that is not all zeros shows that within three lines. Printing all of it is slow.
 written() {
-	case $(od -An -tx1 -j "$(($1 * block))" -N "$block" "$last") in *[1-9a-f]*) return 0 ;; esac
+	case $(od -An -tx1 -j "$(($1 * block))" -N "$block" "$last" | head -n 3) in *[1-9a-f]*) return 0 ;; esac
 	return 1
 }
 
