@@ -191,9 +191,14 @@ regression: ## turn a reported bundle into a test: make regression BUNDLE=FILE N
 	@test -n '$(BUNDLE)' -a -n '$(NAME)' || { echo 'usage: make regression BUNDLE=FILE NAME=what-it-shows' >&2; exit 2; }
 	go test ./internal/view/bundle -count 1 -v -run 'TestReportedBundles/^$(NAME)$$' -add "$$(realpath '$(BUNDLE)')" -name '$(NAME)'
 
+LAB_BENCHMARKS = '^Benchmark(Version|FirstScreen|Diagnose|Procedure)$$'
 .PHONY: bench
-bench: bin/novatui ## how long things take in the lab (docs/dev/benchmarks.md)
-	go test -run '^$$' -bench . -benchtime 3x -timeout 30m ./...
+bench: bin/novatui ## start-up, diagnose, and repairs beside a script in the lab (docs/dev/benchmarks.md; 5 minutes)
+	go test -vet=off -run '^$$' -bench $(LAB_BENCHMARKS) -benchtime 5x ./cmd/novatui ./e2e/suite ./etcdops/diagnosis
+
+.PHONY: bench-large
+bench-large: bin/novatui ## the other benchmarks that need no hosts: copies, large snapshots, logs and screens
+	go test -vet=off -run '^$$' -bench . -skip $(LAB_BENCHMARKS) -benchtime 3x -timeout 30m ./...
 
 .PHONY: bench-e2e
 bench-e2e: ## a restore of 1 GiB beside Ansible's and beside the floor, and diagnose (as make e2e, and ansible-core; 3 rounds, 10 minutes)

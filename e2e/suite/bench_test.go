@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -11,13 +12,11 @@ import (
 	"github.com/novatui/novatui/e2e/suite"
 )
 
-// BenchmarkProcedure times novatui beside the same steps typed as one shell
-// script over ssh (testdata), by turns on one lab. ratio is the time of apply,
-// the proof and the report included, by the script's; best-ratio is that of the
-// fastest round of each; all-ratio counts diagnose and plan as well, which the
-// script has no like of. Rejoin needs best-ratio: a learner whose first proposal
-// arrives within the leader's snapshot waits for etcd's request timeout of 7 s
-// (server.publishV3), in some rounds of both and by no doing of either.
+// BenchmarkProcedure times novatui beside the same steps typed as one shell script over ssh (testdata), by turns on one
+// lab. ratio is the median time of apply, with its verification and report, by the script's. all-ratio also counts
+// diagnose and plan, which the script lacks. best-ratio compares the fastest rounds, and rejoin needs it: a learner whose
+// first proposal arrives within the leader's snapshot waits for etcd's request timeout of 7 s (server.publishV3), in
+// some rounds of both.
 func BenchmarkProcedure(b *testing.B) {
 	if _, err := exec.LookPath("ssh"); err != nil {
 		b.Skip("the scripts need ssh")
@@ -30,31 +29,36 @@ func BenchmarkProcedure(b *testing.B) {
 			if name != "lose-all" {
 				c.Nodes = []int{1}
 			}
-			var all, ours, theirs time.Duration
-			best, their := time.Hour, time.Hour // the fastest rounds
+			var all, ours, theirs []time.Duration
 			for b.Loop() {
 				c.Break(b, w)
 				first := time.Now()
 				file := suite.Plan(b, w, suite.Diagnose(b, w))
 				began := time.Now()
 				suite.Apply(b, w, nil, file)
-				took := time.Since(began)
-				ours, best = ours+took, min(best, took)
-				all += time.Since(first)
+				ours, all = append(ours, time.Since(began)), append(all, time.Since(first))
 				c.Break(b, w)
 				began = time.Now()
 				w.runbook(b, script)
-				took = time.Since(began)
-				theirs, their = theirs+took, min(their, took)
+				theirs = append(theirs, time.Since(began))
 			}
-			b.ReportMetric(ours.Seconds()/float64(b.N), "apply-s/op")
-			b.ReportMetric(all.Seconds()/theirs.Seconds(), "all-ratio")
-			b.ReportMetric(theirs.Seconds()/float64(b.N), "script-s/op")
-			b.ReportMetric(ours.Seconds()/theirs.Seconds(), "ratio")
-			b.ReportMetric(best.Seconds()/their.Seconds(), "best-ratio")
+			baseline := reportMedian(b, "script", theirs)
+			b.ReportMetric(reportMedian(b, "apply", ours)/baseline, "ratio")
+			b.ReportMetric(reportMedian(b, "all", all)/baseline, "all-ratio")
+			b.ReportMetric(slices.Min(ours).Seconds()/slices.Min(theirs).Seconds(), "best-ratio")
 			b.ReportMetric(0, "ns/op")
 		})
 	}
+}
+
+// reportMedian reports the median of the rounds with their range, and returns it in seconds.
+func reportMedian(b *testing.B, name string, rounds []time.Duration) float64 {
+	b.Helper()
+	sorted, last := slices.Sorted(slices.Values(rounds)), len(rounds)-1
+	median := (sorted[last/2] + sorted[(last+1)/2]).Seconds() / 2
+	b.ReportMetric(median, name+"-s/op")
+	b.Logf("%s: %.2fs (%.2f to %.2f)", name, median, sorted[0].Seconds(), sorted[last].Seconds())
+	return median
 }
 
 // runbook types a script of testdata.

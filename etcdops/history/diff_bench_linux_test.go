@@ -12,7 +12,7 @@ import (
 )
 
 // BenchmarkDiff is `novatui snapshot diff` of two files of 1 GiB (at most 4 s and 200 MB). It starts the program
-// that `make bench` has built, because the memory of this process is mostly that of the store.
+// that `make bench-large` has built, because the memory of this process is mostly that of the store.
 func BenchmarkDiff(b *testing.B) {
 	const each = 1000
 	program := findProgram(b)
