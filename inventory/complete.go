@@ -57,7 +57,7 @@ func With(nodes []remote.Node, peers []Peer) []remote.Node {
 		}
 		taken := func(o remote.Node) bool { return o.Name == n.Name }
 		for _, n.Name = range []string{p.Name, n.Address, "node-" + strconv.Itoa(len(all)+1)} {
-			if simpleWord.MatchString(n.Name) && !slices.ContainsFunc(all, taken) {
+			if simpleWord().MatchString(n.Name) && !slices.ContainsFunc(all, taken) {
 				break
 			}
 		}
@@ -84,7 +84,7 @@ func List(nodes []remote.Node) string {
 }
 
 // IsName reports whether a cluster or a node may be called so.
-func IsName(s string) bool { return simpleWord.MatchString(s) }
+func IsName(s string) bool { return simpleWord().MatchString(s) }
 
 // Rename gives nodes other names, where these are simple and no other node has them.
 func Rename(nodes []remote.Node, names map[string]string) []remote.Node {

@@ -333,7 +333,7 @@ func FuzzFromNodes(f *testing.F) {
 
 func checkSafe(t *testing.T, c Cluster) {
 	t.Helper()
-	if !simpleWord.MatchString(c.Name) || len(c.Nodes) == 0 {
+	if !simpleWord().MatchString(c.Name) || len(c.Nodes) == 0 {
 		t.Errorf("accepted cluster %q with %d nodes", c.Name, len(c.Nodes))
 	}
 	names := map[string]bool{}
@@ -347,7 +347,7 @@ func checkSafe(t *testing.T, c Cluster) {
 				t.Errorf("accepted %q", s)
 			}
 		}
-		if !simpleWord.MatchString(n.Name) || strings.HasPrefix(n.Address, "-") || n.Port < 0 || n.Port > 65535 || n.Root != "" && (n.Root[0] != '/' || n.Root == "/") {
+		if !simpleWord().MatchString(n.Name) || strings.HasPrefix(n.Address, "-") || n.Port < 0 || n.Port > 65535 || n.Root != "" && (n.Root[0] != '/' || n.Root == "/") {
 			t.Errorf("accepted node %+v", n)
 		}
 	}

@@ -188,7 +188,7 @@ func FromNodes(list string) (Cluster, error) {
 		}
 		n.Address = p.checkAddress(0, host)
 		n.Name = n.Address
-		if !simpleWord.MatchString(n.Name) { // An IPv6 address, most likely.
+		if !simpleWord().MatchString(n.Name) { // An IPv6 address, most likely.
 			n.Name = fmt.Sprintf("node-%d", len(c.Nodes)+1)
 		}
 		if seen[n.Name] && n.Port != 0 {

@@ -11,6 +11,7 @@ import (
 	yaml "go.yaml.in/yaml/v3"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/text/lazyregexp"
 )
 
 // The longest host, user and unit names. They are no part of the patterns: a
@@ -24,7 +25,7 @@ const (
 var (
 	// simpleWord is what a cluster and a node may be called: it is typed by
 	// hand to confirm, it names folders, and it starts no option.
-	simpleWord = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$`)
+	simpleWord = lazyregexp.MustParse(`^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$`)
 	// hostWord covers host names, aliases and IP addresses with a zone.
 	hostWord = regexp.MustCompile(`^[A-Za-z0-9:_][A-Za-z0-9._:%-]*$`)
 	// userWord has no leading dash and nothing that a shell would read;
@@ -38,7 +39,7 @@ var (
 
 func (p *parser) name(n *yaml.Node, key string) string {
 	value, ok := p.text(n, key)
-	if ok && !simpleWord.MatchString(value) {
+	if ok && !simpleWord().MatchString(value) {
 		p.fail(follow(n).Line, msg.M("inventory.bad-name", "key", key, "value", shown(value)))
 	}
 	return value

@@ -11,13 +11,13 @@ import (
 	"os/exec"
 	"os/user"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"syscall"
 	"time"
 	"unicode"
 
+	"github.com/novatui/novatui/internal/text/lazyregexp"
 	"github.com/novatui/novatui/lab/control"
 	"github.com/novatui/novatui/lab/internal/proc"
 )
@@ -96,7 +96,7 @@ type Lab struct {
 // building.
 const cancelTime = 20 * time.Second
 
-var clusterName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$`)
+var clusterName = lazyregexp.MustParse(`^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$`)
 
 // check fills defaults in and reports what makes no sense.
 func (o *Options) check() error {
@@ -123,7 +123,7 @@ func (o *Options) check() error {
 		return fmt.Errorf("%w: spare nodes need etcd as a systemd unit: the lab has no kubeadm to join them", ErrBadOptions)
 	case o.Keys < 10 || o.Keys > 200000:
 		return fmt.Errorf("%w: %d keys, must be 10 to 200000", ErrBadOptions, o.Keys)
-	case !clusterName.MatchString(o.Cluster):
+	case !clusterName().MatchString(o.Cluster):
 		return fmt.Errorf("%w: cluster name %q", ErrBadOptions, o.Cluster)
 	}
 	return nil

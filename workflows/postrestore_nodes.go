@@ -4,9 +4,9 @@ import (
 	"bytes"
 	"context"
 	"path"
-	"regexp"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/text/lazyregexp"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 	"github.com/novatui/novatui/workflows/engine"
@@ -23,10 +23,10 @@ const (
 )
 
 // kubeNodeName matches a DNS subdomain, short enough for a file name with the additions of locateSavedNode.
-var kubeNodeName = regexp.MustCompile(`^[a-z0-9]([a-z0-9.-]{0,230}[a-z0-9])?$`)
+var kubeNodeName = lazyregexp.MustParse(`^[a-z0-9]([a-z0-9.-]{0,230}[a-z0-9])?$`)
 
 // isKubeNodeName reports whether a name is safe as part of a URL and of a file name.
-func isKubeNodeName(name string) bool { return kubeNodeName.MatchString(name) }
+func isKubeNodeName(name string) bool { return kubeNodeName().MatchString(name) }
 
 // locateSavedNode returns where a node keeps the YAML of a deleted Node object.
 func locateSavedNode(in *planning.Input, node, name string) string {

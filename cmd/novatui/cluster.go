@@ -8,12 +8,12 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
 	"github.com/novatui/novatui/cmd/novatui/internal/trust"
+	"github.com/novatui/novatui/internal/text/lazyregexp"
 	"github.com/novatui/novatui/inventory"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/session"
@@ -209,11 +209,11 @@ func (f *clusterFinder) agreeToHere(ctx context.Context, c inventory.Cluster) er
 // Machines may run a second etcd: kubespray gives Kubernetes' events one of their own. It is a cluster
 // of its own, which --unit chooses by the name of its unit.
 
-var unitName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9:_.@-]{0,60}$`)
+var unitName = lazyregexp.MustParse(`^[A-Za-z0-9][A-Za-z0-9:_.@-]{0,60}$`)
 
 // checkUnit refuses what is no name of a unit.
 func checkUnit(unit string) error {
-	if unit != "" && !unitName.MatchString(unit) {
+	if unit != "" && !unitName().MatchString(unit) {
 		return wrongUsage(msg.M("usage.unit", "given", unit), msg.M("usage.hint.unit"))
 	}
 	return nil

@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops/etcdlog"
 	"github.com/novatui/novatui/etcdops/logrules"
 	"github.com/novatui/novatui/internal/kube/kuberules"
+	"github.com/novatui/novatui/internal/text/lazyregexp"
 )
 
 // What is copied out of a document, a chat or a terminal is damaged: quotes are
@@ -29,7 +30,7 @@ var (
 	// host etcd[12]:", in any language, or its time in one word.
 	journalHead = regexp.MustCompile(`(?:^|\s)(?:\pL{3,4}\.?\s+\d{1,2}\s+\d\d:\d\d:\d\d|\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d[+-]\d\d:?\d\d)\s+[\w.-]+\s+[\w@.-]+\[\d+\]:`)
 	// behindJSON is a record behind one that is complete, with whatever stands before it.
-	behindJSON = regexp.MustCompile(`\}[ \t]+(?:[^{}"\\]{0,80}\{"|panic: |fatal error: |unexpected fault )`)
+	behindJSON = lazyregexp.MustParse(`\}[ \t]+(?:[^{}"\\]{0,80}\{"|panic: |fatal error: |unexpected fault )`)
 	// dump begins the stacks that Go prints behind a panic.
 	dump = regexp.MustCompile(`[ \t]goroutine \d+ \[`)
 	// plainHead begins a record that is no JSON: etcd's own up to 3.4, a runtime's, logrus'.
@@ -147,7 +148,7 @@ func heads(text string) (all []int) {
 			cuts = append(cuts, m[0])
 		}
 	}
-	for _, m := range behindJSON.FindAllStringIndex(text, -1) {
+	for _, m := range behindJSON().FindAllStringIndex(text, -1) {
 		cuts = append(cuts, m[0]+1)
 	}
 	for _, m := range dump.FindAllStringIndex(text, -1) {

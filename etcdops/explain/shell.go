@@ -7,10 +7,11 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/kube/speaker"
+	"github.com/novatui/novatui/internal/text/lazyregexp"
 )
 
 var (
-	userLooks = regexp.MustCompile(`^[^$]{0,80}\$ +(ls|cat|cd|du|find|stat|tail|head|grep)\b`)
+	userLooks = lazyregexp.MustParse(`^[^$]{0,80}\$ +(ls|cat|cd|du|find|stat|tail|head|grep)\b`)
 	lookFails = regexp.MustCompile(`^\s*(?:-?bash: )?(ls|cat|cd|du|find|stat|tail|head|grep): .*Permission denied`)
 	fullPath  = regexp.MustCompile(`(/[\w./@:+-]+)\W{0,2}: [Nn]o space left`)
 	dataPath  = regexp.MustCompile(`/member\b|wal\b|/snap/|\.touch$|/\d\.tmp$|^/var/lib/etcd(?:/|$)|/db/etcd`)
@@ -18,7 +19,7 @@ var (
 
 // isUserDenied reports whether the operator, without root, is denied a look at a file. etcd's files are meant to be private.
 func (r *textReader) isUserDenied(text string) bool {
-	if strings.Contains(text, "$ ") && userLooks.MatchString(text) {
+	if strings.Contains(text, "$ ") && userLooks().MatchString(text) {
 		r.looks = true
 		return false
 	}

@@ -2,7 +2,6 @@ package explain
 
 import (
 	"bytes"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -11,6 +10,7 @@ import (
 	"github.com/novatui/novatui/etcdops/logrules"
 	"github.com/novatui/novatui/internal/kube/kuberules"
 	"github.com/novatui/novatui/internal/kube/speaker"
+	"github.com/novatui/novatui/internal/text/lazyregexp"
 )
 
 // Speaker is a program whose lines the texts contain.
@@ -250,13 +250,13 @@ type objectCount struct {
 	count    float64
 }
 
-var objectMetric = regexp.MustCompile(`^(?:apiserver_storage_objects|apiserver_resource_objects|etcd_object_counts)\{[^}]*resource="([\w.-]{1,200})"[^}]*\} (\S+)`)
+var objectMetric = lazyregexp.MustParse(`^(?:apiserver_storage_objects|apiserver_resource_objects|etcd_object_counts)\{[^}]*resource="([\w.-]{1,200})"[^}]*\} (\S+)`)
 
 func (o *objectCount) read(line string) {
 	if !strings.HasPrefix(line, "apiserver_") && !strings.HasPrefix(line, "etcd_object") {
 		return
 	}
-	if m := objectMetric.FindStringSubmatch(line); m != nil {
+	if m := objectMetric().FindStringSubmatch(line); m != nil {
 		if count, err := strconv.ParseFloat(m[2], 64); err == nil && count > o.count && count < 1e12 {
 			o.resource, o.count = m[1], count
 		}

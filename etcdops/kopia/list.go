@@ -6,12 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"regexp"
 	"slices"
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/text/lazyregexp"
 )
 
 // Snapshot is a file in a backup that is named like a snapshot of etcd. Nothing of its content was read.
@@ -29,8 +29,8 @@ const mostBarren = 60
 
 // Whoever can write to the storage chooses these. An id becomes an argument of kopia, and a name that of a file.
 var (
-	plainID   = regexp.MustCompile(`^[0-9A-Za-z]{16,200}$`)
-	plainName = regexp.MustCompile(`^[\w.+-]{1,200}$`)
+	plainID   = lazyregexp.MustParse(`^[0-9A-Za-z]{16,200}$`)
+	plainName = lazyregexp.MustParse(`^[\w.+-]{1,200}$`)
 )
 
 // Snapshots goes through the backups that were begun before a moment, the newest first, and gives each snapshot once.
@@ -123,7 +123,7 @@ func parseBackups(list []byte, before time.Time) ([]backup, error) {
 		return nil, fmt.Errorf("reading kopia's list of backups: %w", err)
 	}
 	all = slices.DeleteFunc(all, func(b backup) bool {
-		return b.RootEntry.Type != "d" || !plainID.MatchString(b.RootEntry.Obj) || !before.IsZero() && !b.StartTime.Before(before)
+		return b.RootEntry.Type != "d" || !plainID().MatchString(b.RootEntry.Obj) || !before.IsZero() && !b.StartTime.Before(before)
 	})
 	slices.SortStableFunc(all, func(a, b backup) int { return b.StartTime.Compare(a.StartTime) })
 	return all, nil
@@ -143,7 +143,7 @@ func parseFiles(text []byte) ([]Snapshot, error) {
 	}
 	var found []Snapshot
 	for _, e := range folder.Entries {
-		if e.Type == "f" && plainName.MatchString(e.Name) && plainID.MatchString(e.Obj) {
+		if e.Type == "f" && plainName().MatchString(e.Name) && plainID().MatchString(e.Obj) {
 			found = append(found, Snapshot{Name: e.Name, Saved: e.Mtime, SizeBytes: e.Size, object: e.Obj})
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/etcdlog"
+	"github.com/novatui/novatui/internal/text/lazyregexp"
 )
 
 // comparisons are what a rule can ask of the values in a run. Each returns the values that show the fault, or "".
@@ -58,8 +59,8 @@ var (
 	storedVersion = regexp.MustCompile(`(?:, cluster version: |determined cluster version: )(\d+\.\d+)|set the cluster version to (\d+\.\d+) from store`)
 	memberChange  = regexp.MustCompile(`(added|removed) member ([0-9a-f]{1,16}) (\S+)`)
 	voteRequest   = regexp.MustCompile(`([0-9a-f]{1,16}) \[logterm: .*vote request to ([0-9a-f]{1,16})`)
-	urlHost       = regexp.MustCompile(`https?://([\w.-]{1,253}):\d+`)
-	dialledName   = regexp.MustCompile(`certificate is valid for (.*?), not ([\w.:-]{0,252}\w)|validate certificate for ([\w.:-]{1,253}) because`)
+	urlHost       = lazyregexp.MustParse(`https?://([\w.-]{1,253}):\d+`)
+	dialledName   = lazyregexp.MustParse(`certificate is valid for (.*?), not ([\w.:-]{0,252}\w)|validate certificate for ([\w.:-]{1,253}) because`)
 	connectingIP  = regexp.MustCompile(`tls: \\*"([0-9a-f.:]{1,45})\\*" does not match any of dnsnames(?:.*ipaddresses \[([^\]]*)\])?`)
 )
 
@@ -92,18 +93,18 @@ func (v *runValues) readVersions(l *Line) {
 
 func (v *runValues) readMembers(l *Line) {
 	v.ownID = cmp.Or(v.ownID, strings.TrimPrefix(l.Field("local-member-id"), "0"))
-	v.ownHost = cmp.Or(findGroup(urlHost, l.Field("initial-advertise-peer-urls")), v.ownHost)
+	v.ownHost = cmp.Or(findGroup(urlHost(), l.Field("initial-advertise-peer-urls")), v.ownHost)
 	if strings.Contains(l.LowerMsg, "initial advertise peer urls") {
-		v.ownHost = findGroup(urlHost, l.LowerMsg)
+		v.ownHost = findGroup(urlHost(), l.LowerMsg)
 	}
 	for _, prefix := range []string{"added-peer-", "recovered-remote-peer-"} {
 		if id := l.Field(prefix + "id"); id != "" {
-			v.addMember(listedMember{id, findGroup(urlHost, l.Field(prefix+"peer-urls")+l.Field(prefix+"urls")), l.Field(prefix+"is-learner") == "true"})
+			v.addMember(listedMember{id, findGroup(urlHost(), l.Field(prefix+"peer-urls")+l.Field(prefix+"urls")), l.Field(prefix+"is-learner") == "true"})
 		}
 	}
 	v.removeMember(l.Field("removed-remote-peer-id"))
 	if m := memberChange.FindStringSubmatch(l.LowerMsg); m != nil && m[1] == "added" {
-		v.addMember(listedMember{id: m[2], host: findGroup(urlHost, m[3])})
+		v.addMember(listedMember{id: m[2], host: findGroup(urlHost(), m[3])})
 	} else if m != nil {
 		v.removeMember(m[2])
 	}
@@ -128,7 +129,7 @@ func (v *runValues) removeMember(id string) {
 func (v *runValues) readCertificate(l *Line) {
 	text := l.LowerMsg + " " + l.LowerErr
 	var owner, names string
-	if m := dialledName.FindStringSubmatch(text); m != nil {
+	if m := dialledName().FindStringSubmatch(text); m != nil {
 		owner, names = cmp.Or(m[2], m[3]), m[1]
 	} else if m := connectingIP.FindStringSubmatch(text); m != nil {
 		owner, names = m[1], cmp.Or(m[2], l.Field("ip-addresses"))

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/novatui/novatui/internal/text/lazyregexp"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 )
@@ -38,7 +39,7 @@ type Host struct {
 
 var (
 	tokenHash = regexp.MustCompile(`^[0-9a-f]{12}$`)
-	caHash    = regexp.MustCompile(`^[0-9a-f]{64}$`)
+	caHash    = lazyregexp.MustParse(`^[0-9a-f]{64}$`)
 	release   = regexp.MustCompile(`\bv\d+\.\d+\.\d+[\w.+-]{0,40}`)
 )
 
@@ -49,7 +50,7 @@ func (l *Layout) ParseProbe(report, version []byte, host Host) Facts {
 		Program: cmp.Or(checkPath(v["program"]), l.Program), Version: string(release.Find(version)), Agent: v["role"] == "agent",
 		DataDir: checkPath(v["data_dir"]), ConfigFile: checkPath(v["config_file"]), SnapshotDir: checkPath(v["snapshot_dir"]),
 		TokenHash: tokenHash.FindString(v["token_hash"]), ConfiguredTokenHash: tokenHash.FindString(v["configured_token_hash"]),
-		TokenCA: caHash.FindString(v["token_ca"]), ConfiguredTokenCA: caHash.FindString(v["configured_token_ca"]),
+		TokenCA: caHash().FindString(v["token_ca"]), ConfiguredTokenCA: caHash().FindString(v["configured_token_ca"]),
 		HasJoinToken: v["join_token"] != "", CommandFile: checkPath(v["command_file"]),
 	}
 	exists := map[string]bool{}

@@ -21,6 +21,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/distro"
+	"github.com/novatui/novatui/internal/text/lazyregexp"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -243,7 +244,7 @@ func (a archive) checkComplete(pods map[string]core.Pod, n Node) msg.Msg {
 }
 
 // plainWord matches what may become an argument of a script: an image, a host or a socket.
-var plainWord = regexp.MustCompile(`^[A-Za-z0-9/:][A-Za-z0-9_.:/@+-]{0,400}$`)
+var plainWord = lazyregexp.MustParse(`^[A-Za-z0-9/:][A-Za-z0-9_.:/@+-]{0,400}$`)
 
 // readComponents fills in what the manifests say.
 func (n *Node) readComponents(a archive, pods map[string]core.Pod) {
@@ -269,8 +270,8 @@ func (n *Node) readComponents(a archive, pods map[string]core.Pod) {
 	}
 	n.Hosts = listHosts(advertised)
 	env, words := n.Env(), slices.Concat(slices.Collect(maps.Values(n.Images)), n.Hosts, n.Listens)
-	odd := slices.ContainsFunc(words, func(word string) bool { return !plainWord.MatchString(word) })
-	if odd || !plainWord.MatchString(env.Name()) || len(env.PeerURLs()) == 0 || etcdops.ValidateDataDir(env.DataDir()) != nil {
+	odd := slices.ContainsFunc(words, func(word string) bool { return !plainWord().MatchString(word) })
+	if odd || !plainWord().MatchString(env.Name()) || len(env.PeerURLs()) == 0 || etcdops.ValidateDataDir(env.DataDir()) != nil {
 		n.Problem = msg.M("rebuild.archive.config", "path", n.Archive)
 	}
 }
@@ -310,7 +311,7 @@ func (n *Node) readKubelet(a archive) (used []string) {
 			flags[string(m[1])] = string(m[2])
 		}
 	}
-	if socket := cmp.Or(flags["container-runtime-endpoint"], config.ContainerRuntimeEndpoint); plainWord.MatchString(socket) {
+	if socket := cmp.Or(flags["container-runtime-endpoint"], config.ContainerRuntimeEndpoint); plainWord().MatchString(socket) {
 		n.Runtime = socket
 	}
 	n.AllowsSwap = flags["fail-swap-on"] == "false" || config.FailSwapOn != nil && !*config.FailSwapOn
@@ -321,7 +322,7 @@ func (n *Node) readKubelet(a archive) (used []string) {
 	for _, m := range loginFile.FindAllSubmatch(a.readFile(kubeletLogin), -1) {
 		used = append(used, string(m[1]))
 		if cert := a.readCertificate(string(m[1])); cert != nil && flags["hostname-override"] == "" {
-			if name, isNode := strings.CutPrefix(cert.Subject.CommonName, "system:node:"); isNode && plainWord.MatchString(name) {
+			if name, isNode := strings.CutPrefix(cert.Subject.CommonName, "system:node:"); isNode && plainWord().MatchString(name) {
 				n.Hostname = name
 			}
 		}

@@ -8,14 +8,15 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/text/lazyregexp"
 	"github.com/novatui/novatui/remote"
 )
 
 // slot is @{name}: a place in a declared command for a value that is learnt
 // during the run (a member's ID, the digest of a file).
 var (
-	slot     = regexp.MustCompile(`@\{([a-z][a-z0-9._-]{0,63})\}`)
-	slotName = regexp.MustCompile(`^[a-z][a-z0-9._-]{0,63}$`)
+	slot     = lazyregexp.MustParse(`@\{([a-z][a-z0-9._-]{0,63})\}`)
+	slotName = lazyregexp.MustParse(`^[a-z][a-z0-9._-]{0,63}$`)
 	dashC    = regexp.MustCompile(`^-[a-z]*c[a-z]*$`)
 )
 
@@ -32,7 +33,7 @@ var shells = []string{"sh", "bash", "dash", "ash", "ksh", "mksh", "zsh", "busybo
 func checkSlots(c remote.Command) error {
 	parts := slices.Concat(c.Argv, c.Env, []string{c.Stdin})
 	for _, s := range parts {
-		if strings.Contains(slot.ReplaceAllString(s, ""), "@{") {
+		if strings.Contains(slot().ReplaceAllString(s, ""), "@{") {
 			return fmt.Errorf("command %q: @{ does not start a valid slot", c.Argv[0])
 		}
 	}
@@ -62,8 +63,8 @@ func checkSlots(c remote.Command) error {
 func fill(c remote.Command, value func(name string) (string, bool)) (remote.Command, error) {
 	var missing []string
 	one := func(s string) string {
-		return slot.ReplaceAllStringFunc(s, func(m string) string {
-			name := slot.FindStringSubmatch(m)[1]
+		return slot().ReplaceAllStringFunc(s, func(m string) string {
+			name := slot().FindStringSubmatch(m)[1]
 			v, ok := value(name)
 			if !ok {
 				missing = append(missing, name)
@@ -112,7 +113,7 @@ func eachArg(m msg.Msg, change func(string) string) msg.Msg {
 // control and format characters (so no newline and no NUL), too much.
 func checkValue(name, value string) error {
 	switch {
-	case !slotName.MatchString(name):
+	case !slotName().MatchString(name):
 		return fmt.Errorf("%w: %q is not a valid slot name", ErrSlot, name)
 	case len(value) > maxValue:
 		return fmt.Errorf("%w: the value of %s has %d bytes, the limit is %d", ErrSlot, name, len(value), maxValue)

@@ -9,13 +9,14 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/novatui/novatui/internal/text/lazyregexp"
 	"github.com/novatui/novatui/remote"
 )
 
 // Names that become parts of file and folder names, here and on the nodes.
 var (
 	procedureName = regexp.MustCompile(`^[a-z][a-z0-9-]{0,39}$`)
-	tagName       = regexp.MustCompile(`^[0-9A-Za-z][0-9A-Za-z._-]{0,63}$`)
+	tagName       = lazyregexp.MustParse(`^[0-9A-Za-z][0-9A-Za-z._-]{0,63}$`)
 )
 
 // problems collects what is wrong, so that all of it is said at once.
@@ -42,7 +43,7 @@ func (p Plan) validate(refused bool) error {
 	var all problems
 	all.unless(p.Schema == PlanSchema, "schema %q is not %s", p.Schema, PlanSchema)
 	all.unless(procedureName.MatchString(p.Procedure), "procedure %q is not a valid name", p.Procedure)
-	all.unless(tagName.MatchString(p.Tag), "tag %q cannot be part of a file's name", p.Tag)
+	all.unless(tagName().MatchString(p.Tag), "tag %q cannot be part of a file's name", p.Tag)
 	all.unless(p.Cluster != "" && !hasControl(p.Cluster), "cluster %q is not a valid name", p.Cluster)
 	all.unless(refused || len(p.Stages) > 0, "no stage has a step")
 	for _, n := range p.Nodes {

@@ -5,12 +5,12 @@ import (
 	"context"
 	"fmt"
 	"path"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/novatui/novatui/internal/text/lazyregexp"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 )
@@ -27,7 +27,7 @@ const (
 )
 
 // jobKey is what a folder of jobs may be called.
-var jobKey = regexp.MustCompile(`^[0-9A-Za-z][0-9A-Za-z._-]{0,199}$`)
+var jobKey = lazyregexp.MustParse(`^[0-9A-Za-z][0-9A-Za-z._-]{0,199}$`)
 
 // Jobs runs commands with remote.Command.Detach in sessions of their own on the
 // nodes: each in a folder jobs/KEY of the node's run folder (Place.RunDir), which
@@ -52,7 +52,7 @@ func (j Jobs) Wrap(node string, c remote.Command, key string, outFrom, errFrom i
 	switch {
 	case i < 0:
 		return c, fmt.Errorf("no node %q to run a job on", node)
-	case !jobKey.MatchString(key):
+	case !jobKey().MatchString(key):
 		return c, fmt.Errorf("%q is not a valid job key", key)
 	case outFrom < 0 || errFrom < 0:
 		return c, fmt.Errorf("job %s: followed from bytes %d and %d", key, outFrom, errFrom)

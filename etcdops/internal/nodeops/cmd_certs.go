@@ -18,6 +18,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/format/pemcert"
+	"github.com/novatui/novatui/internal/text/lazyregexp"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 )
@@ -260,7 +261,7 @@ func ReadCertificate(file []byte) (string, error) {
 }
 
 // sanName matches a DNS name that is valid in a SAN.
-var sanName = regexp.MustCompile(`^(\*\.)?[A-Za-z0-9_]([A-Za-z0-9._-]{0,251}[A-Za-z0-9])?$`)
+var sanName = lazyregexp.MustParse(`^(\*\.)?[A-Za-z0-9_]([A-Za-z0-9._-]{0,251}[A-Za-z0-9])?$`)
 
 // formatExtensions returns the certificate's X.509 extensions as lines of OpenSSL config.
 func (s CertSpec) formatExtensions() ([]string, error) {
@@ -279,7 +280,7 @@ func (s CertSpec) formatExtensions() ([]string, error) {
 	for _, name := range s.SANs {
 		if a, err := netip.ParseAddr(name); err == nil && a.Zone() == "" {
 			names = append(names, "IP:"+a.String())
-		} else if sanName.MatchString(name) {
+		} else if sanName().MatchString(name) {
 			names = append(names, "DNS:"+name)
 		} else {
 			return nil, fmt.Errorf("%q cannot be a name in a certificate", name)

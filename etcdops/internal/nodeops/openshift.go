@@ -3,12 +3,12 @@ package nodeops
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/text/lazyregexp"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 )
@@ -154,11 +154,11 @@ const (
 	NoCipher = "identity"
 )
 
-var objectName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,252}$`)
+var objectName = lazyregexp.MustParse(`^[A-Za-z0-9][A-Za-z0-9._-]{0,252}$`)
 
 // CheckObjectName rejects a name that oc would parse as an option or as part of a query.
 func CheckObjectName(name string) error {
-	if !objectName.MatchString(name) {
+	if !objectName().MatchString(name) {
 		return fmt.Errorf("%q is not a valid Kubernetes object name", name)
 	}
 	return nil

@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/etcdops/etcdlog"
 	"github.com/novatui/novatui/internal/kube/kuberules"
 	"github.com/novatui/novatui/internal/kube/speaker"
+	"github.com/novatui/novatui/internal/text/lazyregexp"
 )
 
 // Level says how grave a line is.
@@ -48,14 +49,14 @@ const (
 )
 
 var (
-	header      = regexp.MustCompile(`^.{0,60}?(?:[IWEF]\d{4} [\d:.]+ +\d+ \S+\] |\.go:\d+\] |\b[DINWEC] \| (?:[\w/]+: )?|\[talos\] (?:[\d/]+ [\d:]+ )?|(?:FATA|ERRO|WARN)\[[^\]]*\] |(?:ERROR|WARN) +==> )`)
+	header      = lazyregexp.MustParse(`^.{0,60}?(?:[IWEF]\d{4} [\d:.]+ +\d+ \S+\] |\.go:\d+\] |\b[DINWEC] \| (?:[\w/]+: )?|\[talos\] (?:[\d/]+ [\d:]+ )?|(?:FATA|ERRO|WARN)\[[^\]]*\] |(?:ERROR|WARN) +==> )`)
 	talosFields = regexp.MustCompile(` \{"component": .*`)
 	msgKey      = regexp.MustCompile(`(?:"msg": ?|\bmsg=)"((?:[^"\\]|\\.)*)`)
 	errKey      = regexp.MustCompile(`(?:"err(?:or)?": ?|\berr(?:or)?=)"((?:[^"\\]|\\.)*)`)
-	isInfo      = regexp.MustCompile(`^.{0,60}?(?:I\d{4} \d\d:|\b[DIN] \| |level=(?:info|debug)|"level":"(?:info|debug)"|\b(?:INFO|DEBU|DEBUG)\b|\tinfo\t)`)
-	isWarn      = regexp.MustCompile(`^.{0,60}?(?:W\d{4} \d\d:|\bW \| |level=warn|"level":"warn|\bWARN|\twarn\t)|^[Ww]arning: `)
-	isError     = regexp.MustCompile(`^.{0,80}?(?:E\d{4} \d\d:|\bE \| |level=error|"level":"error"|\bERRO|\terror\t|\[talos\])|^Warning +[A-Z]`)
-	isFatal     = regexp.MustCompile(`^.{0,60}?(?:F\d{4} \d\d:|\bFATAL?\b|\t(?:fatal|panic)\t)|^\[ERROR[ \]]`)
+	isInfo      = lazyregexp.MustParse(`^.{0,60}?(?:I\d{4} \d\d:|\b[DIN] \| |level=(?:info|debug)|"level":"(?:info|debug)"|\b(?:INFO|DEBU|DEBUG)\b|\tinfo\t)`)
+	isWarn      = lazyregexp.MustParse(`^.{0,60}?(?:W\d{4} \d\d:|\bW \| |level=warn|"level":"warn|\bWARN|\twarn\t)|^[Ww]arning: `)
+	isError     = lazyregexp.MustParse(`^.{0,80}?(?:E\d{4} \d\d:|\bE \| |level=error|"level":"error"|\bERRO|\terror\t|\[talos\])|^Warning +[A-Z]`)
+	isFatal     = lazyregexp.MustParse(`^.{0,60}?(?:F\d{4} \d\d:|\bFATAL?\b|\t(?:fatal|panic)\t)|^\[ERROR[ \]]`)
 	// errorWords make a line an error although it is of no known kind.
 	errorWords = words(`\b(?:error|failed|failure|fatal|cannot|can't|could not|couldn't|unable to|invalid|not found|denied|` +
 		`illegal|unexpected|unsupported|not supported|conflicting|mismatch|insufficient|refusing|rejecting|did not|malformed|corrupt|corrupted)\b`)
@@ -156,16 +157,16 @@ func (f Failure) readUnit(l speaker.Line, said string) (Failure, bool) {
 // findLevel returns 0 for a line that only informs.
 func findLevel(message string) Level {
 	switch {
-	case speaker.IsFatal(message), isFatal.MatchString(message):
+	case speaker.IsFatal(message), isFatal().MatchString(message):
 		return Exit
-	case isInfo.MatchString(message):
+	case isInfo().MatchString(message):
 		if isRetry.MatchString(message) {
 			return Warning
 		}
 		return 0
-	case isError.MatchString(message):
+	case isError().MatchString(message):
 		return Error
-	case isWarn.MatchString(message):
+	case isWarn().MatchString(message):
 		return Warning
 	}
 	return Plain
@@ -205,7 +206,7 @@ func cutError(message string) string {
 			parts = append(parts, m[1])
 		}
 	}
-	said := cmp.Or(strings.Join(parts, ": "), talosFields.ReplaceAllString(header.ReplaceAllString(message, ""), ""))
+	said := cmp.Or(strings.Join(parts, ": "), talosFields.ReplaceAllString(header().ReplaceAllString(message, ""), ""))
 	return strings.Join(strings.Fields(unescape.Replace(said)), " ")
 }
 

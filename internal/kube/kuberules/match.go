@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops/etcdlog"
 	"github.com/novatui/novatui/etcdops/logrules"
 	"github.com/novatui/novatui/internal/kube/speaker"
+	"github.com/novatui/novatui/internal/text/lazyregexp"
 )
 
 // Bounds of what a Matcher keeps, however long the text is.
@@ -183,11 +184,11 @@ func (m *Matcher) apply(r *Rule) (Finding, bool) {
 }
 
 // plainWord matches what a shell takes literally and no program takes for a flag.
-var plainWord = regexp.MustCompile(`^[A-Za-z0-9/][A-Za-z0-9._:/@+-]{0,250}$`)
+var plainWord = lazyregexp.MustParse(`^[A-Za-z0-9/][A-Za-z0-9._:/@+-]{0,250}$`)
 
 // IsPlainWord reports whether a value from a paste may stand in a command.
 func IsPlainWord(s string) bool {
-	return plainWord.MatchString(s) && !strings.Contains(s, "..") && etcdlog.Redact(s) == s
+	return plainWord().MatchString(s) && !strings.Contains(s, "..") && etcdlog.Redact(s) == s
 }
 
 // extract returns the distinct values that the lines of hits carry, by name.

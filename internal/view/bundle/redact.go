@@ -13,6 +13,7 @@ import (
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/distro"
 	"github.com/novatui/novatui/internal/kube/controlplane"
+	"github.com/novatui/novatui/internal/text/lazyregexp"
 )
 
 const mask = "***"
@@ -33,7 +34,7 @@ var listSecretForms = sync.OnceValue(func() []*regexp.Regexp {
 })
 
 var (
-	base64Run  = regexp.MustCompile(`[A-Za-z0-9+/]{60,}=*|[A-Za-z0-9+/]{22,}==|[A-Za-z0-9+/]{43}=`)
+	base64Run  = lazyregexp.MustParse(`[A-Za-z0-9+/]{60,}=*|[A-Za-z0-9+/]{22,}==|[A-Za-z0-9+/]{43}=`)
 	base64Line = regexp.MustCompile(`^\s*(?:[A-Za-z0-9+/]{4})*[A-Za-z0-9+/]{2}[A-Za-z0-9+/=]{2}\s*$`)
 )
 
@@ -60,7 +61,7 @@ func redactText(text string) string {
 	for _, form := range listSecretForms() {
 		text = form.ReplaceAllString(text, "${1}"+mask+"${2}")
 	}
-	return base64Run.ReplaceAllStringFunc(etcdlog.Redact(text), func(run string) string {
+	return base64Run().ReplaceAllStringFunc(etcdlog.Redact(text), func(run string) string {
 		// Two fifths of base64 are capitals. Paths and hashes have few or none.
 		capitals := len(run) - len(strings.Join(strings.FieldsFunc(run, unicode.IsUpper), ""))
 		if capitals*6 < len(run) {
