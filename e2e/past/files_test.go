@@ -24,8 +24,7 @@ func (w *world) recoverCopies(ctx context.Context) error {
 	defer os.RemoveAll(dir)
 	for i, n := range w.nodes {
 		if !slices.Contains(w.gone, i) {
-			// cp keeps the unused part of a WAL sparse.
-			err = errors.Join(err, exec.CommandContext(ctx, "cp", "-R", n.dataDir(), filepath.Join(dir, n.name)).Run()) //nolint:gosec // The lab's own files.
+			err = errors.Join(err, n.copyFiles(ctx, filepath.Join(dir, n.name)))
 		}
 	}
 	if err != nil {
@@ -57,6 +56,18 @@ func (w *world) recoverCopies(ctx context.Context) error {
 	report, err := parseRescueReport(string(tsv), made.Revision)
 	w.result.addFalse("the report of snapshot recover", w.ledger.judgeRescue(report, read))
 	return errors.Join(readErr, err)
+}
+
+// copyFiles copies the data directory, and the safety snapshots of earlier runs, which a repair of the nodes finds too.
+func (n *node) copyFiles(ctx context.Context, to string) error {
+	copyPath := func(from, to string) error { // cp keeps the unused part of a WAL sparse.
+		return exec.CommandContext(ctx, "cp", "-R", from, to).Run() //nolint:gosec // The lab's own files.
+	}
+	snapshots, err := filepath.Glob(n.path("var/lib/novatui/*/snapshot.db"))
+	for i, snapshot := range snapshots {
+		err = errors.Join(err, copyPath(snapshot, fmt.Sprintf("%s-%d.db", to, i)))
+	}
+	return errors.Join(err, copyPath(n.dataDir(), to))
 }
 
 // readSnapshot returns all keys by etcd's own code, which spoils the file.
