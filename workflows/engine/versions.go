@@ -93,6 +93,9 @@ var moduleVersion = sync.OnceValue(func() string {
 	return ""
 })
 
+// IsOfThisVersion reports whether this version of novatui has made the plan.
+func (p Plan) IsOfThisVersion() bool { return p.MadeBy == moduleVersion() }
+
 // change is what a step does to the nodes, without what a version is free to choose: script texts, checks,
 // commands that only read, and time limits.
 type change struct {
