@@ -7,8 +7,8 @@ import (
 )
 
 // UsePlanned spares the next probes and searches what a saved plan has read from files that are unchanged: the
-// versions of etcd's tools, and the content of backups. Unpacking a large one again would use up all of the search's
-// time. The nodes are still searched for new files, and the members' own databases are read. Pass nil to end that.
+// versions of etcd's tools, and the content of intact backups. The nodes are still searched for new files, and the
+// members' own databases are read. Pass nil to end that.
 func (c *Collector) UsePlanned(planned *Facts) { c.access.planned.Store(planned) }
 
 // listPlannedTools returns the tools whose versions the plan has seen on a node.
@@ -30,8 +30,8 @@ func (a *nodeAccess) listPlannedTools(node string) toolsKnown {
 // knownFiles has the databases in each file of a node, by the file's stamp.
 type knownFiles map[string][]history.Copy
 
-// listPlannedFiles returns the files of a node that the plan found intact, or that its search had no time for. One that
-// had a problem is read again, because the cause may lie outside the file.
+// listPlannedFiles returns the files of a node that the plan found intact. Any other is read again: the cause of a problem
+// may lie outside the file, and guards know more of a file that this search has time for.
 func (a *nodeAccess) listPlannedFiles(node string) knownFiles {
 	planned := a.planned.Load()
 	if planned == nil {
@@ -44,21 +44,19 @@ func (a *nodeAccess) listPlannedFiles(node string) knownFiles {
 		}
 	}
 	for stamp, databases := range known {
-		if slices.ContainsFunc(databases, func(c history.Copy) bool { return c.Condition != history.Whole && !isOnlyListed(c) }) {
+		if slices.ContainsFunc(databases, func(c history.Copy) bool { return c.Condition != history.Whole }) {
 			delete(known, stamp)
 		}
 	}
 	return known
 }
 
-func isOnlyListed(c history.Copy) bool { return c.Condition == history.Unread && c.Error == "" }
-
 // fill puts the known databases in the place of the files that the agent has only listed. What can change while a
 // file's stamp stays the same is taken from the listing.
 func (k knownFiles) fill(listed []history.Copy) (filled []history.Copy) {
 	for _, file := range listed {
 		databases := k[file.Stamp()]
-		if len(databases) == 0 || file.Kind == history.Data || !isOnlyListed(file) {
+		if len(databases) == 0 || file.Kind == history.Data || file.Condition != history.Unread || file.Error != "" {
 			filled = append(filled, file)
 			continue
 		}

@@ -58,6 +58,15 @@ func TestOnlyUnchangedFilesAreTakenFromAPlan(t *testing.T) {
 		t.Errorf("the new file was not read: %+v", f.Copies.List)
 	}
 
+	unread := planned
+	unread.Copies.List = slices.Clone(planned.Copies.List)
+	for i := range unread.Copies.List {
+		unread.Copies.List[i].Condition = history.Unread
+	}
+	if _, got = look(&unread); got.Keys != archive.Keys || got.Condition != history.Whole {
+		t.Errorf("a file that the plan had no time for was not read: %+v", got)
+	}
+
 	target, err := os.Readlink(tools.EtcdutlPath)
 	testkit.Must(t, err, os.Symlink(target, tools.EtcdutlPath+".new"), os.Rename(tools.EtcdutlPath+".new", tools.EtcdutlPath))
 	testkit.Must(t, os.Chtimes(archive.Path, time.Time{}, archive.Modified.Add(-time.Millisecond)))

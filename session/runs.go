@@ -21,6 +21,7 @@ import (
 
 // Begin begins to execute a plan. The run outlives ctx: whoever follows it turns signals into a stop at a boundary.
 func (s *Session) Begin(ctx context.Context, plan engine.Plan, approval engine.Approval, dry bool) (*engine.Run, error) {
+	s.backups.choose(nil) // The plan has them now; the report must not recommend them.
 	o := s.options(plan, approval)
 	o.DryRun = dry
 	return engine.Start(context.WithoutCancel(ctx), o)
