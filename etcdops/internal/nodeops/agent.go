@@ -46,8 +46,6 @@ func (h Host) ChooseAgent(ctx context.Context, own OwnProgram) (OwnProgram, Prog
 		if own, err = source.FindAgent(ctx, h.Facts.Node, arch); err != nil {
 			return nil, ProgramFacts{}, AsProgramError(err)
 		}
-	} else if _, installed := own.(agentSource); installed && h.Facts.Root != "" {
-		return own, labProgram, nil // Hashing novatui would take a third of a second.
 	}
 	facts, err := h.Fitting(own)
 	return own, facts, err
@@ -104,16 +102,13 @@ func noProgram(reason string, pairs ...any) error {
 	return programError{msg.Error{Msg: msg.M("program."+reason, pairs...)}}
 }
 
-// labProgram stands for the agent of a lab node, which is never uploaded or compared.
-var labProgram = ProgramFacts{SHA256: strings.Repeat("0", 64)}
-
 // Fitting describes own and checks that the node can run it. A lab node has the agent preinstalled and gets no upload,
 // so a failure to describe own is ignored there.
 func (h Host) Fitting(own OwnProgram) (ProgramFacts, error) {
 	facts, err := own.Describe()
 	switch {
 	case err != nil && h.Facts.Root != "":
-		return labProgram, nil
+		return ProgramFacts{SHA256: strings.Repeat("0", 64)}, nil
 	case err != nil:
 		return facts, AsProgramError(err)
 	}
