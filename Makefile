@@ -200,11 +200,17 @@ bench: bin/novatui ## start-up, diagnose, and repairs beside a script in the lab
 bench-large: bin/novatui ## the other benchmarks that need no hosts: copies, large snapshots, logs and screens
 	go test -vet=off -run '^$$' -bench . -skip $(LAB_BENCHMARKS) -benchtime 3x -timeout 30m ./...
 
+ROUNDS ?= 5
 .PHONY: bench-e2e
-bench-e2e: ## a restore of 1 GiB beside Ansible's and beside the floor, and diagnose (as make e2e, and ansible-core; 3 rounds, 10 minutes)
+bench-e2e: ## a restore of 1 GiB beside Ansible's, repairs on kubeadm, and diagnose (as make e2e, and ansible-core; ROUNDS=5, over an hour)
 	@[ "$$(uname)" = Linux ] || { echo 'make bench-e2e: the end-to-end benchmarks need Linux (Debian) and root' >&2; exit 1; }
-	go test -tags e2e -run '^$$' -bench . -benchtime 3x -timeout 60m ./e2e
-	go test -tags e2e -run '^$$' -bench . -benchtime 15x -timeout 60m ./e2e/kubeadm
+	go test -tags e2e -vet=off -run '^$$' -bench '^Benchmark(Restore|Kubeadm|Diagnose)' -benchtime $(ROUNDS)x -timeout 3h ./e2e
+	go test -tags e2e -vet=off -run '^$$' -bench . -benchtime 15x -timeout 60m ./e2e/kubeadm
+
+.PHONY: bench-8gb
+bench-8gb: ## a restore of 8 GB beside one of 0.8 GB (as make e2e, and 60 GB of disk; ROUNDS=5, hours)
+	@[ "$$(uname)" = Linux ] || { echo 'make bench-8gb: the end-to-end benchmarks need Linux (Debian) and root' >&2; exit 1; }
+	go test -tags e2e -vet=off -run '^$$' -bench '^BenchmarkScaling$$' -benchtime $(ROUNDS)x -timeout 6h ./e2e
 
 .PHONY: pictures
 pictures: bin/novatui ## make the manual's pictures, or with ALL=DIR every screen, size and language there (needs tmux; 4 minutes)

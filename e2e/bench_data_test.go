@@ -29,19 +29,34 @@ import (
 	"github.com/novatui/novatui/lab/labtest"
 )
 
-// How large the benchmark's database is, and how it is filled. Everything that
-// decides what is in it stands in dataRecipe, so that a change makes it anew.
+// How the benchmarks' databases are filled. Everything that decides what is in one stands in dataContent or in its
+// dataRecipe, so that a change makes it anew.
 const (
-	dataBytes   = 1 << 30
 	dataTxn     = 64
 	dataWriters = 4
 	dataName    = "etcd_snapshot_nova-v6.0.1_k8s-v1.27.11_2026-11-20_020000.db"
-	dataRecipe  = "1 GiB, 64 a transaction, 4 writers, objects of 1 to 16 KiB, every fourth again, 1"
-	// makeTime bounds the making: half a minute when the machine is idle.
-	makeTime = 10 * time.Minute
+	dataContent = "64 a transaction, 4 writers, objects of 1 to 16 KiB, every fourth again, 1"
+	// makeTime bounds the making: half a minute for each GiB when the machine is idle.
+	makeTime = 20 * time.Minute
+	// etcd's default quota, and its suggested maximum.
+	defaultQuota, largestQuota = 2 << 30, 8 << 30
 )
 
-// bigData is the database of the benchmark: an archive as the vendor's backup
+type dataRecipe struct {
+	bytes    int64
+	archived bool
+}
+
+var archivedGiB = dataRecipe{bytes: 1 << 30, archived: true}
+
+func (r dataRecipe) fileName() string {
+	if r.archived {
+		return dataName + ".tar.gz"
+	}
+	return dataName
+}
+
+// bigData is the database of a benchmark: a snapshot, or an archive as the vendor's backup
 // leaves it, and what is in it, read by etcd's own client before.
 type bigData struct {
 	Archive      string // on this machine
@@ -52,7 +67,7 @@ type bigData struct {
 }
 
 // bigDatabase gives the database, which is made once and kept in the cache.
-func bigDatabase(ctx context.Context) (bigData, error) {
+func bigDatabase(ctx context.Context, recipe dataRecipe) (bigData, error) {
 	var d bigData
 	ctx, cancel := context.WithTimeout(ctx, makeTime)
 	defer cancel()
@@ -60,8 +75,8 @@ func bigDatabase(ctx context.Context) (bigData, error) {
 	if err != nil {
 		return d, err
 	}
-	dir, err := kit.Cached(ctx, "database", dataRecipe+hosts.Newest, func(ctx context.Context, dir string) error {
-		return makeDatabase(ctx, programs, dir)
+	dir, err := kit.Cached(ctx, fmt.Sprint("database-", recipe.bytes), fmt.Sprint(dataContent, recipe, hosts.Newest), func(ctx context.Context, dir string) error {
+		return makeDatabase(ctx, programs, dir, recipe)
 	})
 	if err != nil {
 		return d, err
@@ -70,13 +85,13 @@ func bigDatabase(ctx context.Context) (bigData, error) {
 	if err == nil {
 		err = json.Unmarshal(b, &d)
 	}
-	d.Archive = filepath.Join(dir, dataName+".tar.gz")
+	d.Archive = filepath.Join(dir, recipe.fileName())
 	return d, err
 }
 
 // makeDatabase fills an etcd of one member on loopback with objects as
 // Kubernetes keeps them, and packs its snapshot.
-func makeDatabase(ctx context.Context, programs, dir string) (err error) {
+func makeDatabase(ctx context.Context, programs, dir string, recipe dataRecipe) (err error) {
 	work := filepath.Join(dir, "work")
 	defer func() { err = errors.Join(err, os.RemoveAll(work)) }()
 	c, stop, err := loopbackEtcd(ctx, programs, work)
@@ -84,7 +99,7 @@ func makeDatabase(ctx context.Context, programs, dir string) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, stop()) }()
-	if err := fill(ctx, c); err != nil {
+	if err := fill(ctx, c, recipe.bytes); err != nil {
 		return fmt.Errorf("filling: %w", err)
 	}
 	var d bigData
@@ -95,8 +110,12 @@ func makeDatabase(ctx context.Context, programs, dir string) (err error) {
 	if d.DB, err = saveTo(ctx, c, db); err != nil {
 		return fmt.Errorf("saving a snapshot: %w", err)
 	}
-	archive := filepath.Join(dir, dataName+".tar.gz")
-	if out, err := exec.CommandContext(ctx, "tar", "-czf", archive, "-C", work, dataName).CombinedOutput(); err != nil {
+	archive := filepath.Join(dir, recipe.fileName())
+	pack := exec.CommandContext(ctx, "tar", "-czf", archive, "-C", work, dataName)
+	if !recipe.archived {
+		pack = exec.CommandContext(ctx, "mv", db, archive)
+	}
+	if out, err := pack.CombinedOutput(); err != nil {
 		return fmt.Errorf("packing: %w: %s", err, out)
 	}
 	info, err := os.Stat(archive)
@@ -131,7 +150,7 @@ func loopbackEtcd(ctx context.Context, programs, work string) (*clientv3.Client,
 	cmd := exec.CommandContext(ctx, filepath.Join(programs, "etcd"), "--data-dir="+filepath.Join(work, "data"),
 		"--listen-client-urls="+urls[0], "--advertise-client-urls="+urls[0], "--listen-peer-urls="+urls[1],
 		"--initial-advertise-peer-urls="+urls[1], "--initial-cluster=default="+urls[1],
-		"--quota-backend-bytes=8589934592", "--unsafe-no-fsync", "--log-level=error")
+		fmt.Sprint("--quota-backend-bytes=", largestQuota), "--unsafe-no-fsync", "--log-level=error")
 	var said bytes.Buffer
 	cmd.Stderr, cmd.WaitDelay = &said, 5*time.Second
 	if err := cmd.Start(); err != nil {
@@ -157,13 +176,13 @@ func loopbackEtcd(ctx context.Context, programs, work string) (*clientv3.Client,
 
 // fill writes until the database is large enough. Every fourth object is
 // written twice, as status updates are: a database holds history too.
-func fill(ctx context.Context, c *clientv3.Client) error {
+func fill(ctx context.Context, c *clientv3.Client, size int64) error {
 	for from := 0; ; {
 		st, err := c.Status(ctx, c.Endpoints()[0])
 		if err != nil {
 			return err
 		}
-		left := dataBytes - st.DbSize
+		left := size - st.DbSize
 		if left <= 0 {
 			return nil
 		}
@@ -289,11 +308,11 @@ func saveTo(ctx context.Context, c *clientv3.Client, file string) (n int64, err 
 // TestBigDatabase: what the benchmark restores is what it says.
 func TestBigDatabase(t *testing.T) {
 	labtest.OnlyFull(t)
-	d, err := bigDatabase(t.Context())
+	d, err := bigDatabase(t.Context(), archivedGiB)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if d.DB < dataBytes || d.Keys < 50_000 || d.ArchiveBytes > d.DB/2 || len(d.Digest) != 64 {
+	if d.DB < archivedGiB.bytes || d.Keys < 50_000 || d.ArchiveBytes > d.DB/2 || len(d.Digest) != 64 {
 		t.Errorf("%+v", d)
 	}
 }

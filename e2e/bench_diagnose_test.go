@@ -15,6 +15,7 @@ import (
 
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/internal/testkit"
 )
 
 // typedOnce are the runbook's first commands, typed on a healthy member, and
@@ -37,22 +38,17 @@ func BenchmarkDiagnose(b *testing.B) {
 	c := named(b, "corrupt-db")
 	c.Break(b, h)
 	suite.Diagnose(b, h) // reads the program into the page cache
-	var ours, theirs time.Duration
+	var ours, theirs testkit.Rounds
 	for b.Loop() {
 		began := time.Now()
 		d := suite.Diagnose(b, h)
-		ours += time.Since(began)
+		ours = append(ours, time.Since(began))
 		if d.Recommended.Procedure != c.Procedure || d.State != "degraded" {
 			b.Fatalf("it finds the cluster %s and recommends %s", d.State, d.Recommended.Procedure)
 		}
-		theirs += typed(b, h)
+		theirs = append(theirs, typed(b, h))
 	}
-	ratio := ours.Seconds() / theirs.Seconds()
-	b.ReportMetric(ours.Seconds()/float64(b.N), "diagnose-s/op")
-	b.ReportMetric(theirs.Seconds()/float64(b.N), "typed-s/op")
-	b.ReportMetric(ratio, "diagnose/typed")
-	b.ReportMetric(0, "ns/op")
-	b.Log(verdict("diagnose/typed", ratio, targetTyped))
+	testkit.ReportAgainst(b, "diagnose/typed", ours.Report(b, "diagnose")/theirs.Report(b, "typed"), targetTyped)
 }
 
 // typed runs the commands and gives the time of all. Those that ask a dead

@@ -15,61 +15,94 @@ import (
 
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/remote"
 )
 
 const (
-	targetScript  = 1.3
+	targetScript  = 1.0
 	benchSnapshot = "/root/snapshot.db"
 )
 
-//go:embed testdata/restore-kubeadm.sh
-var restoreKubeadm string
+//go:embed testdata/repair-kubeadm.sh
+var repairKubeadm string
 
-// BenchmarkRestoreKubeadm restores etcd in static pods, in turn by novatui's apply and by a shell script without any
-// guard or proof, each until all API servers are ready. Kubelets take very different times, so the rounds are added up.
-func BenchmarkRestoreKubeadm(b *testing.B) {
-	var ours, theirs time.Duration
-	for b.Loop() {
-		ours += restoredInPods(b, applyInPods)
-		theirs += restoredInPods(b, scriptInPods)
-	}
-	b.ReportMetric(ours.Seconds()/float64(b.N), "restore-s")
-	b.ReportMetric(theirs.Seconds()/float64(b.N), "script-s")
-	b.ReportMetric(0, "ns/op")
-	b.Log(verdict("restore/script", ours.Seconds()/theirs.Seconds(), targetScript))
+// contender repairs the hosts, and returns how long that took until all API servers were ready.
+type contender func(*testing.B, *hosts.Hosts) time.Duration
+
+// BenchmarkKubeadm repairs etcd in static pods, in turn by novatui's apply and by a shell script without any guard or
+// proof.
+func BenchmarkKubeadm(b *testing.B) {
+	b.Run("restore", func(b *testing.B) {
+		save := func(h *hosts.Hosts) error { return h.SaveSnapshot(b.Context(), "master-1", benchSnapshot) }
+		compareInPods(b, save, applyInPods("restore", "--snapshot", "master-1:"+benchSnapshot), restoreByScript)
+	})
+	b.Run("rejoin", func(b *testing.B) {
+		corrupt := func(h *hosts.Hosts) error { return h.Break(b.Context(), "corrupt-db", "master-2") }
+		compareInPods(b, corrupt, applyInPods("rejoin", "--node", "master-2"), rejoinByScript)
+	})
 }
 
-// restoredInPods takes the time of one restore on fresh hosts, and checks it.
-func restoredInPods(b *testing.B, restore func(*testing.B, *hosts.Hosts) spent) time.Duration {
+// compareInPods gives each contender fresh hosts in every round, and checks what it leaves.
+func compareInPods(b *testing.B, prepare func(*hosts.Hosts) error, novatui, script contender) {
 	b.Helper()
-	h := start(b, hosts.Options{Kubeadm: true, Versions: []string{etcd36}})
-	before, err := h.Keys(b.Context(), "master-1")
-	if err := errors.Join(err, h.SaveSnapshot(b.Context(), "master-1", benchSnapshot)); err != nil {
-		b.Fatal(err)
+	measure := func(repair contender) time.Duration {
+		h := start(b, hosts.Options{Kubeadm: true, Versions: []string{etcd36}})
+		before, err := h.Keys(b.Context(), "master-1")
+		testkit.Must(b, err, prepare(h))
+		took := repair(b, h)
+		suite.Case{}.Proved(b, h, before)
+		return took
 	}
-	took := restore(b, h).took
-	suite.Case{}.Proved(b, h, before)
-	return took
+	var ours, theirs testkit.Rounds
+	for b.Loop() {
+		ours = append(ours, measure(novatui))
+		theirs = append(theirs, measure(script))
+	}
+	testkit.ReportAgainst(b, "ratio", ours.Report(b, "apply")/theirs.Report(b, "script"), targetScript)
 }
 
-func applyInPods(b *testing.B, h *hosts.Hosts) spent {
-	run := func(args ...string) suite.Answer { return h.Novatui(b.Context(), nil, args...) }
-	plan := filepath.Join(b.TempDir(), "plan.json")
-	a, typed := suite.Typing([]string{"plan", "restore", "--snapshot", "master-1:" + benchSnapshot, "--out", plan}, run)
-	if a.Exit != done {
-		b.Fatalf("plan: exit %d\n%s", a.Exit, a.Stderr)
+func applyInPods(planArgs ...string) contender {
+	return func(b *testing.B, h *hosts.Hosts) time.Duration {
+		b.Helper()
+		run := func(args ...string) suite.Answer { return h.Novatui(b.Context(), nil, args...) }
+		plan := filepath.Join(b.TempDir(), "plan.json")
+		a, typed := suite.Typing(append([]string{"plan", "--out", plan}, planArgs...), run)
+		if a.Exit != done {
+			b.Fatalf("plan: exit %d\n%s", a.Exit, a.Stderr)
+		}
+		ended, began := clocked(b, h), time.Now()
+		a = run(append([]string{"apply", plan, "--confirm", h.Cluster(), "-o", "json"}, typed...)...)
+		if a.Exit != done {
+			b.Fatalf("apply: exit %d\n%s", a.Exit, a.Stderr)
+		}
+		detail("where the time of apply went: from, to and how long in seconds\n%s", timeline(b, began, a.Stdout))
+		testkit.Must(b, h.Healthy(b.Context()))
+		return ended().took
 	}
-	ended, began := clocked(b, h), time.Now()
-	a = run(append([]string{"apply", plan, "--confirm", h.Cluster(), "-o", "json"}, typed...)...)
-	if a.Exit != done {
-		b.Fatalf("apply: exit %d\n%s", a.Exit, a.Stderr)
-	}
-	detail("where the time of apply went: from, to and how long in seconds\n%s", timeline(b, began, a.Stdout))
-	return ended()
 }
 
-func scriptInPods(b *testing.B, h *hosts.Hosts) spent {
+func rejoinByScript(b *testing.B, h *hosts.Hosts) time.Duration {
+	b.Helper()
+	ctx, cancel := context.WithTimeout(b.Context(), suite.Limit)
+	defer cancel()
+	ended, peerURL := clocked(b, h), "https://"+h.Address("master-2")+":2380"
+	run := func(node string, words ...string) string {
+		out, err := overSSH(ctx, h, node, repairKubeadm+strings.Join(words, " "))
+		testkit.Must(b, err)
+		detail("script: %s after %.1f s", words[0], ended().took.Seconds())
+		return strings.TrimSpace(string(out))
+	}
+	run("master-2", "etcd_off")
+	id, initialCluster, _ := strings.Cut(run("master-1", "add_again", "master-2", peerURL), " ")
+	run("master-2", "join", initialCluster)
+	run("master-1", "promote", id)
+	testkit.Must(b, h.Healthy(ctx))
+	return ended().took
+}
+
+func restoreByScript(b *testing.B, h *hosts.Hosts) time.Duration {
+	b.Helper()
 	ctx, cancel := context.WithTimeout(b.Context(), suite.Limit)
 	defer cancel()
 	snapshot, err := os.ReadFile(h.Path("master-1", benchSnapshot))
@@ -84,7 +117,7 @@ func scriptInPods(b *testing.B, h *hosts.Hosts) spent {
 	stages := func(names ...string) {
 		for _, name := range names {
 			onAll(b, h, func(i int, node string) error {
-				_, err := overSSH(ctx, h, node, restoreKubeadm+strings.Join([]string{name, benchSnapshot, members[i], strings.Join(members, ",")}, " "))
+				_, err := overSSH(ctx, h, node, repairKubeadm+strings.Join([]string{name, benchSnapshot, members[i], strings.Join(members, ",")}, " "))
 				return err
 			})
 			detail("script: %s after %.1f s", name, ended().took.Seconds())
@@ -99,7 +132,7 @@ func scriptInPods(b *testing.B, h *hosts.Hosts) spent {
 	if err := h.Healthy(ctx); err != nil {
 		b.Fatal(err)
 	}
-	return ended()
+	return ended().took
 }
 
 // onAll does something on all nodes at once.

@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -19,17 +20,21 @@ import (
 
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/internal/testkit"
 )
 
-// The targets: of the playbook's time, of the floor, of the typed commands'
-// time, and of memory. They are printed beside the figures; missing one is no
-// failure, ending unproved is.
+// The targets: of the playbook's time, of the floor, of the typed commands' time, of the time for a tenth of the data,
+// and of memory.
 const (
-	targetPlaybook = 0.6
-	targetFloor    = 1.25
+	targetPlaybook = 0.5
+	targetFloor    = 1.1
 	targetTyped    = 0.15
+	targetScaling  = 11
 	targetMemory   = 150 // MB
 )
+
+// bigLimit bounds one command on the largest database.
+const bigLimit = 20 * time.Minute
 
 // BenchmarkRestoreGiB restores a database of 1 GiB, of which the archive lies
 // on one node and etcd is lost on all three: by novatui, by an Ansible playbook
@@ -39,72 +44,57 @@ const (
 // more so that the operator sees what is in it. The playbook has no like of
 // that, so with-plan/ansible is given besides.
 func BenchmarkRestoreGiB(b *testing.B) {
-	d, err := bigDatabase(b.Context())
+	d, err := bigDatabase(b.Context(), archivedGiB)
 	if err != nil {
 		b.Fatal(err)
 	}
-	var all restored
+	var ours restoreRounds
+	var playbook, floor testkit.Rounds
 	for b.Loop() {
-		ours := restoreByNovatui(b, d)
-		ansible := restoreByPlaybook(b, d)
-		files, election := restoreFloor(b, d)
-		all.add(ours, ansible, files, election)
+		ours.add(restoreByNovatui(b, d))
+		playbook = append(playbook, restoreByPlaybook(b, d))
+		floor = append(floor, restoreFloor(b, d))
 	}
-	floor := all.files.took + all.election.took
-	b.ReportMetric(all.apply.took.Seconds(), "restore-s")
-	b.ReportMetric(all.plan.Seconds(), "plan-s")
-	b.ReportMetric(all.ansible.took.Seconds(), "ansible-s")
-	b.ReportMetric(floor.Seconds(), "floor-s")
-	b.ReportMetric(all.apply.took.Seconds()/all.ansible.took.Seconds(), "restore/ansible")
-	b.ReportMetric((all.plan+all.apply.took).Seconds()/all.ansible.took.Seconds(), "with-plan/ansible")
-	b.ReportMetric(all.apply.took.Seconds()/floor.Seconds(), "restore/floor")
-	b.ReportMetric(all.memory, "peak-MB")
-	b.ReportMetric(all.cpu.Seconds(), "cpu-s")
-	nodes := (all.files.cpu + all.election.cpu).Seconds()
-	b.ReportMetric(all.apply.cpu.Seconds()/all.ansible.cpu.Seconds(), "nodes-cpu/ansible")
-	b.ReportMetric(all.apply.cpu.Seconds()/nodes, "nodes-cpu/floor")
-	b.ReportMetric(0, "ns/op")
-	b.Logf("%s; %s; %s; processor time of the nodes: novatui %.1f s, playbook %.1f s, floor %.1f s",
-		verdict("restore/ansible", all.apply.took.Seconds()/all.ansible.took.Seconds(), targetPlaybook),
-		verdict("restore/floor", all.apply.took.Seconds()/floor.Seconds(), targetFloor),
-		verdict("peak memory, MB", all.memory, targetMemory), all.apply.cpu.Seconds(), all.ansible.cpu.Seconds(), nodes)
+	plan, apply, ansible := ours.plan.Report(b, "plan"), ours.apply.Report(b, "restore"), playbook.Report(b, "ansible")
+	testkit.ReportAgainst(b, "restore/ansible", apply/ansible, targetPlaybook)
+	testkit.ReportAgainst(b, "restore/floor", apply/floor.Report(b, "floor"), targetFloor)
+	testkit.ReportAgainst(b, "peak-MB", ours.memory, targetMemory)
+	b.ReportMetric((plan+apply)/ansible, "with-plan/ansible")
 }
 
-func verdict(what string, got, most float64) string {
-	word := "met"
-	if got > most {
-		word = "MISSED"
+// BenchmarkScaling restores a plain snapshot of 8 GB, etcd's suggested maximum, and one of a tenth of that. It needs
+// 60 GB of disk.
+func BenchmarkScaling(b *testing.B) {
+	small, errSmall := bigDatabase(b.Context(), dataRecipe{bytes: 8e8})
+	large, errLarge := bigDatabase(b.Context(), dataRecipe{bytes: 8e9})
+	testkit.Must(b, errSmall, errLarge)
+	var tenth, whole restoreRounds
+	for b.Loop() {
+		tenth.add(restoreByNovatui(b, small))
+		whole.add(restoreByNovatui(b, large))
 	}
-	return fmt.Sprintf("%s %.3g, at most %.3g: %s", what, got, most, word)
+	testkit.ReportAgainst(b, "8GB/0.8GB", whole.apply.Report(b, "8GB")/tenth.apply.Report(b, "0.8GB"), targetScaling)
+	testkit.ReportAgainst(b, "peak-MB", max(tenth.memory, whole.memory), targetMemory)
+}
+
+// restored is one restore by novatui.
+type restored struct {
+	plan, apply time.Duration
+	memory      float64 // MB
+}
+
+// restoreRounds are several, with the most memory of all.
+type restoreRounds struct {
+	plan, apply testkit.Rounds
+	memory      float64
+}
+
+func (r *restoreRounds) add(one restored) {
+	r.plan, r.apply, r.memory = append(r.plan, one.plan), append(r.apply, one.apply), max(r.memory, one.memory)
 }
 
 // spent is what something took: time, and processor time of the nodes.
 type spent struct{ took, cpu time.Duration }
-
-// fastest keeps the faster of two rounds; the zero value is none.
-func (s *spent) fastest(o spent) {
-	if s.took == 0 || o.took < s.took {
-		*s = o
-	}
-}
-
-// restored is the fastest round of each, with the most memory of all rounds:
-// whatever else the machine does only ever makes a round slower.
-type restored struct {
-	apply, ansible, files, election spent
-	plan, cpu                       time.Duration
-	memory                          float64 // MB
-}
-
-func (r *restored) add(o restored, ansible, files, election spent) {
-	if r.apply.took == 0 || o.apply.took < r.apply.took {
-		r.apply, r.plan, r.cpu = o.apply, o.plan, o.cpu
-	}
-	r.memory = max(r.memory, o.memory)
-	r.ansible.fastest(ansible)
-	r.files.fastest(files)
-	r.election.fastest(election)
-}
 
 // clocked starts to measure; the function ends it.
 func clocked(b *testing.B, h *hosts.Hosts) func() spent {
@@ -154,6 +144,12 @@ func lostCluster(b *testing.B, d bigData, on ...string) (h *hosts.Hosts, archive
 	if err := h.AddPython(b.Context()); err != nil {
 		b.Fatal(err)
 	}
+	if d.DB > defaultQuota {
+		for _, node := range h.Nodes() {
+			_, err := h.Exec(b.Context(), node, "sh", "-c", fmt.Sprintf("echo ETCD_QUOTA_BACKEND_BYTES=%d >>/etc/etcd.env", largestQuota))
+			testkit.Must(b, err)
+		}
+	}
 	archive = "/opt/backup/" + filepath.Base(d.Archive)
 	for _, node := range on {
 		// Reading it once also brings it into the page cache, for everybody.
@@ -179,7 +175,7 @@ func restoreByNovatui(b *testing.B, d bigData) restored {
 	}
 	var r restored
 	began := time.Now()
-	ctx, cancel := context.WithTimeout(b.Context(), suite.Limit)
+	ctx, cancel := context.WithTimeout(b.Context(), bigLimit)
 	defer cancel()
 	plan, elsewhere := planBig(ctx, b, h, archive)
 	r.plan = time.Since(began)
@@ -191,13 +187,13 @@ func restoreByNovatui(b *testing.B, d bigData) restored {
 	ended := clocked(b, h)
 	began = time.Now()
 	memory, err := measured(c)
-	r.apply = ended()
+	nodes := ended()
 	if err != nil {
 		b.Fatalf("apply: %v\n%s", err, words.Bytes()[max(0, words.Len()-4000):])
 	}
-	r.memory = memory
-	r.cpu = c.ProcessState.UserTime() + c.ProcessState.SystemTime()
-	b.Logf("novatui: plan %.1f s, apply %.1f s, %.0f MB, %.1f s of CPU", r.plan.Seconds(), r.apply.took.Seconds(), r.memory, r.cpu.Seconds())
+	r.apply, r.memory = nodes.took, memory
+	detail("novatui: plan %.1f s, apply %.1f s, %.0f MB, %.1f s of CPU and %.1f s on the nodes", r.plan.Seconds(), r.apply.Seconds(), r.memory,
+		(c.ProcessState.UserTime() + c.ProcessState.SystemTime()).Seconds(), nodes.cpu.Seconds())
 	detail("where the time of apply went: from, to and how long in seconds\n%s", timeline(b, began, events.Bytes()))
 
 	if diagnosis := suite.Diagnose(b, h); diagnosis.State != "healthy" {
@@ -215,7 +211,7 @@ func restoreByNovatui(b *testing.B, d bigData) restored {
 	for node, now := range allFiles(b, h) {
 		left += "\n" + node + " " + added(files[node], now)
 	}
-	b.Log(left)
+	detail("%s", left)
 	return r
 }
 
@@ -275,7 +271,7 @@ func measured(c *exec.Cmd) (float64, error) {
 }
 
 // restoreByPlaybook runs testdata/restore.yml.
-func restoreByPlaybook(b *testing.B, d bigData) spent {
+func restoreByPlaybook(b *testing.B, d bigData) time.Duration {
 	b.Helper()
 	if _, err := exec.LookPath("ansible-playbook"); err != nil {
 		b.Fatal("the playbook needs Debian's ansible-core: apt-get install --no-install-recommends ansible-core")
@@ -304,10 +300,9 @@ func restoreByPlaybook(b *testing.B, d bigData) spent {
 	if err != nil {
 		b.Fatalf("the playbook: %v\n%s", err, out)
 	}
-	b.Logf("playbook: %.1f s", s.took.Seconds())
-	detail("%s", out)
+	detail("%s\nplaybook: %.1f s, %.1f s of CPU on the nodes", out, s.took.Seconds(), s.cpu.Seconds())
 	provedWhole(b, h, d)
-	return s
+	return s.took
 }
 
 // floorFiles unpacks and restores, and tells how long it took. The unit is
@@ -327,7 +322,7 @@ echo $(($(date +%s%N) - began))`
 // restoring, on all nodes at once with the archive already there, until the
 // slowest is ready, and then from the start of all members to the first answer
 // that needs a quorum.
-func restoreFloor(b *testing.B, d bigData) (files, election spent) {
+func restoreFloor(b *testing.B, d bigData) time.Duration {
 	b.Helper()
 	nodes := []string{"master-1", "master-2", "master-3"}
 	h, archive := lostCluster(b, d, nodes...)
@@ -347,8 +342,7 @@ func restoreFloor(b *testing.B, d bigData) (files, election spent) {
 		}
 		return err
 	})
-	files = ended()
-	files.took = max(took[0], took[1], took[2])
+	files := ended()
 	ended = clocked(b, h)
 	onAll(b, h, func(_ int, node string) error {
 		_, err := h.Exec(ctx, node, "systemctl", "start", "--no-block", "etcd")
@@ -357,13 +351,13 @@ func restoreFloor(b *testing.B, d bigData) (files, election spent) {
 	if err := h.Answers(ctx); err != nil {
 		b.Fatal(err)
 	}
-	election = ended()
-	b.Logf("floor: files %.1f %.1f %.1f s, election %.1f s", took[0].Seconds(), took[1].Seconds(), took[2].Seconds(), election.took.Seconds())
+	election := ended()
+	detail("floor: files %v, election %.1f s, %.1f s of CPU on the nodes", took, election.took.Seconds(), (files.cpu + election.cpu).Seconds())
 	if err := h.Healthy(ctx); err != nil {
 		b.Fatal(err)
 	}
 	provedWhole(b, h, d)
-	return files, election
+	return slices.Max(took) + election.took
 }
 
 // provedWhole proves from outside that the cluster has the archive's data: one
@@ -371,7 +365,7 @@ func restoreFloor(b *testing.B, d bigData) (files, election spent) {
 // its value.
 func provedWhole(b *testing.B, h *hosts.Hosts, d bigData) {
 	b.Helper()
-	ctx, cancel := context.WithTimeout(b.Context(), suite.Limit)
+	ctx, cancel := context.WithTimeout(b.Context(), bigLimit)
 	defer cancel()
 	var leaders, hashes []string
 	revision := int64(0)

@@ -17,6 +17,7 @@ import (
 
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/internal/testkit"
 )
 
 // targetYes is how long a cluster may be waited for after its name was typed.
@@ -26,21 +27,17 @@ const targetYes = 10 // seconds
 // nodes are ready: serving-s is the time from the typed name until every member is healthy, proved-s until the program
 // has ended.
 func BenchmarkRestoreAfterTheYes(b *testing.B) {
-	d, err := bigDatabase(b.Context())
+	d, err := bigDatabase(b.Context(), archivedGiB)
 	if err != nil {
 		b.Fatal(err)
 	}
-	var serving, proved time.Duration
+	var serving, proved testkit.Rounds
 	for b.Loop() {
 		s, p := restoreAtATerminal(b, d)
-		if serving == 0 || s < serving {
-			serving, proved = s, p
-		}
+		serving, proved = append(serving, s), append(proved, p)
 	}
-	b.ReportMetric(serving.Seconds(), "serving-s")
-	b.ReportMetric(proved.Seconds(), "proved-s")
-	b.ReportMetric(0, "ns/op")
-	b.Log(verdict("seconds from the typed name to a healthy cluster", serving.Seconds(), targetYes))
+	proved.Report(b, "proved")
+	testkit.ReportAgainst(b, "serving-s", serving.Report(b, "serving"), targetYes)
 }
 
 func restoreAtATerminal(b *testing.B, d bigData) (serving, proved time.Duration) {

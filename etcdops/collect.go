@@ -44,8 +44,15 @@ type Collector struct {
 // askTimeout is how long an endpoint may take to answer on a fast network.
 const askTimeout = 2 * time.Second
 
-// hashTimeout bounds the computation of a hash over all keys of a member.
+// hashTimeout bounds the computation of a hash over all keys of a small database.
 const hashTimeout = 10 * time.Second
+
+// allowForScan returns how long a member may take to read all of its database. From a cold disk, or on a busy node,
+// that may be as slow as 100 MB a second.
+func allowForScan(e EndpointFacts) time.Duration {
+	const bytesPerSecond, largest = 100e6, 30e9 // The size comes from the wire.
+	return max(hashTimeout, time.Duration(min(e.DBSize, largest)/bytesPerSecond)*time.Second)
+}
 
 // NewCollector makes a Collector; nothing is asked before Collect.
 func NewCollector(cfg Config, nodes []remote.Node, conns Conns) *Collector {
@@ -95,11 +102,16 @@ func (c *Collector) collect(ctx context.Context, probes planeProbes) (Facts, err
 	answers := make([]answer, len(c.nodes))
 	progress := &collectProgress{began: f.CollectedAt}
 	c.progress.Store(progress)
+	logins := make([]time.Duration, len(c.nodes))
 	errs := remote.Each(c.nodes, func(i int, n remote.Node) error {
-		f.Nodes[i], answers[i] = c.collectNode(ctx, n, probes.starter(ctx, i))
+		f.Nodes[i], answers[i] = c.collectNode(ctx, n, func(conn remote.Conn) {
+			logins[i] = time.Since(progress.began)
+			probes.start(ctx, i, conn)
+		})
 		progress.addNode(f.Nodes[i])
 		return nil
 	})
+	f.LoginTook = Millis(slices.Max(logins).Milliseconds())
 	f, err := c.complete(ctx, f, answers, errs)
 	if err == nil {
 		nodes, members := slices.Clone(f.Nodes), slices.Clone(f.Members)
@@ -135,7 +147,7 @@ func (c *Collector) CollectNodes(ctx context.Context, prev Facts, names []string
 		return c.CollectEtcd(ctx)
 	}
 	f := prev
-	f.CollectedAt, f.HashRevision, f.ControlPlane, f.StarVault = began, 0, controlplane.Facts{}, starvault.Cluster{}
+	f.CollectedAt, f.HashRevision, f.LoginTook, f.ControlPlane, f.StarVault = began, 0, 0, controlplane.Facts{}, starvault.Cluster{}
 	f.Nodes = slices.Clone(prev.Nodes)
 	answers := make([]answer, len(c.nodes))
 	errs := remote.Each(c.nodes, func(i int, n remote.Node) error {
@@ -243,14 +255,17 @@ func (c *Collector) probeNode(ctx context.Context, conn remote.Conn, n NodeFacts
 // be told where the data and the certificates are: it runs again, once in a session.
 func (c *Collector) look(ctx context.Context, conn remote.Conn, n *NodeFacts) (out probeOutput, m material, err error) {
 	known, _ := c.clients.state(n.Node)
-	empty, given := *n, known.material.given
+	empty, given, tools := *n, known.material.given, known.material.tools
+	if tools == nil {
+		tools = c.access.listPlannedTools(n.Node)
+	}
 	const most = 3 // a configuration file is named by one, read by the next, and gone by in the last
 	final := ""
 	for i := range most {
 		if i == most-1 {
 			final = lastGiven
 		}
-		out, err = probe(ctx, conn, c.access.cfg, known.material.tools, final+given)
+		out, err = probe(ctx, conn, c.access.cfg, tools, final+given)
 		if !out.whole("env") { // without its settings nothing can be said of a node, and much would be said to be missing
 			return out, m, err
 		}

@@ -54,7 +54,7 @@ func (p *clientPool) fillHash(ctx context.Context, n *NodeFacts, revision int64)
 	if e == nil {
 		return
 	}
-	hash, compact, err := e.hash(ctx, hashTimeout, revision)
+	hash, compact, err := e.hash(ctx, allowForScan(n.Endpoint), revision)
 	if err != nil {
 		n.Endpoint.HashError = remote.Clean(err.Error())
 		return

@@ -25,12 +25,26 @@ const (
 // planeProbes holds the probe of each node's control plane; nil where it is not wanted, or failed.
 type planeProbes []*controlplane.Probe
 
-func (p planeProbes) starter(ctx context.Context, i int) func(remote.Conn) {
-	return func(conn remote.Conn) {
-		if p != nil {
-			p[i], _ = controlplane.Start(ctx, conn) // A node without a probe has no facts, and nothing is claimed of it.
-		}
+func (p planeProbes) start(ctx context.Context, i int, conn remote.Conn) {
+	if p != nil {
+		p[i], _ = controlplane.Start(ctx, conn) // A node without a probe has no facts, and nothing is claimed of it.
 	}
+}
+
+// AddControlPlane adds to facts that CollectEtcd has just returned what Collect has beyond them.
+func (c *Collector) AddControlPlane(ctx context.Context, f Facts) Facts {
+	probes, conns := make(planeProbes, len(f.Nodes)), probedConns{c.access.conns, f.Nodes}
+	remote.Each(f.Nodes, func(i int, n NodeFacts) error {
+		conn, err := conns.Conn(ctx, n.Node)
+		if err == nil {
+			probes.start(ctx, i, conn)
+		}
+		return err
+	})
+	f.ControlPlane = c.clients.finishPlane(ctx, f.Nodes, probes)
+	f.StarVault = c.surveyStarVault(ctx, f.Nodes, f.Members)
+	c.usage.fill(ctx, &f)
+	return f
 }
 
 // finishPlane reads the control plane's leases from etcd, and completes the probes with the evidence for broken layers.

@@ -18,6 +18,8 @@ import (
 type CopiesFacts struct {
 	// LookedAt is when the nodes were searched; zero where they were not.
 	LookedAt time.Time `json:"looked_at,omitzero"`
+	// Took is how long that search took, with the comparisons.
+	Took Millis `json:"took_ms,omitempty"`
 	// List has the newest first. Of one node, the member that answers stands for its data directory.
 	List []Copy `json:"list,omitempty"`
 	// Unseen are the nodes that could not be searched, with the reason in the reader's words.

@@ -3,6 +3,7 @@ package etcdops
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -75,6 +76,7 @@ func (s *copySearch) find(ctx context.Context, f *Facts) error {
 	SortCopies(f.Copies.List)
 	f.markEmptyCopies()
 	s.compareCopies(ctx, f)
+	f.Copies.Took = Millis(time.Since(f.Copies.LookedAt).Milliseconds())
 	if errors.Is(ctx.Err(), context.Canceled) { // if it were kept, the nodes would count as unsearchable for minutes
 		return ctx.Err()
 	}
@@ -137,6 +139,8 @@ func (s *copySearch) copiesOn(ctx context.Context, n NodeFacts) (found []Copy, u
 	for _, dir := range h.Config.SnapshotDirs {
 		request.Dirs = append(request.Dirs, h.Path(dir))
 	}
+	known := s.reader.access.listPlannedFiles(n.Node)
+	request.Known = slices.Sorted(maps.Keys(known))
 	findings, err := queryAgent(ctx, s.reader.access, n, request, callLimits{timeout: copiesLimit, work: readFor, maxOutput: copiesOutput})
 	if err != nil {
 		return nil, nil, err
@@ -144,7 +148,7 @@ func (s *copySearch) copiesOn(ctx context.Context, n NodeFacts) (found []Copy, u
 	for _, dir := range findings.Unsearched {
 		unsearched = append(unsearched, remote.OneLine(dir))
 	}
-	return s.sanitizeCopies(n, findings.Copies), unsearched, nil
+	return s.sanitizeCopies(n, known.fill(findings.Copies)), unsearched, nil
 }
 
 // sanitizeCopies returns the files that a node's agent reported, made safe to print and to use in commands.

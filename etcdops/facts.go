@@ -21,10 +21,12 @@ import (
 // data without secrets: a plan stores the Facts it was made from. What could
 // not be learnt is absent and has an Error beside it, never a default.
 type Facts struct {
-	Config      Config      `json:"config"`
-	CollectedAt time.Time   `json:"collected_at"` // the operator's clock
-	Took        Millis      `json:"took_ms"`
-	Nodes       []NodeFacts `json:"nodes"` // in the order of the cluster file
+	Config      Config    `json:"config"`
+	CollectedAt time.Time `json:"collected_at"` // the operator's clock
+	Took        Millis    `json:"took_ms"`
+	// LoginTook is the part of Took until the last reachable node was connected.
+	LoginTook Millis      `json:"login_ms,omitempty"`
+	Nodes     []NodeFacts `json:"nodes"` // in the order of the cluster file
 	// Members is the membership: the union of what members and data say, in
 	// the order of the nodes, members without a node last.
 	Members []Member `json:"members"`

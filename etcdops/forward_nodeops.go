@@ -3,6 +3,7 @@ package etcdops
 import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/internal/nodeops"
+	"github.com/novatui/novatui/remote"
 )
 
 // The exported names of package nodeops, which documents them.
@@ -201,12 +202,18 @@ func ParseAlarmList(out []byte) (int, error)               { return nodeops.Pars
 func ParseAlarms(out []byte) ([]string, error)             { return nodeops.ParseAlarms(out) }
 func ParseArchived(out []byte) Archived                    { return nodeops.ParseArchived(out) }
 func ParseCheckSnapshot(out []byte) (SnapshotCheck, error) { return nodeops.ParseCheckSnapshot(out) }
-func ParseJournal(out []byte) []LogLine                    { return nodeops.ParseJournal(out) }
-func ParseJournalShort(out []byte) []LogLine               { return nodeops.ParseJournalShort(out) }
-func ParseLease(out []byte) (string, error)                { return nodeops.ParseLease(out) }
-func ParseLoad(out []byte) LoadFacts                       { return nodeops.ParseLoad(out) }
-func ParseMemberList(out []byte) ([]Member, error)         { return nodeops.ParseMemberList(out) }
-func ParsePair(out []byte) Pair                            { return nodeops.ParsePair(out) }
+
+// HashSnapshot is Host.CheckSnapshot without the peer URLs, for which the whole file has to be read once more.
+func HashSnapshot(file string) (remote.Command, error) { return nodeops.HashSnapshot(file) }
+
+// StatBriefly is Host.Stat without the SELinux label, the mount flag and anything about the file system.
+func StatBriefly(paths ...string) (remote.Command, error) { return nodeops.StatBriefly(paths...) }
+func ParseJournal(out []byte) []LogLine                   { return nodeops.ParseJournal(out) }
+func ParseJournalShort(out []byte) []LogLine              { return nodeops.ParseJournalShort(out) }
+func ParseLease(out []byte) (string, error)               { return nodeops.ParseLease(out) }
+func ParseLoad(out []byte) LoadFacts                      { return nodeops.ParseLoad(out) }
+func ParseMemberList(out []byte) ([]Member, error)        { return nodeops.ParseMemberList(out) }
+func ParsePair(out []byte) Pair                           { return nodeops.ParsePair(out) }
 
 func ParseRoom(out []byte, root string, own ...string) RoomFacts {
 	return nodeops.ParseRoom(out, root, own...)

@@ -3,6 +3,7 @@ package etcdops
 import (
 	"context"
 	"fmt"
+	"sync/atomic"
 
 	"github.com/novatui/novatui/etcdops/internal/nodeops"
 	"github.com/novatui/novatui/internal/agent/protocol"
@@ -15,6 +16,8 @@ type nodeAccess struct {
 	conns Conns
 	// programs is nil until UsePrograms.
 	programs *NodePrograms
+	// planned: see UsePlanned.
+	planned atomic.Pointer[Facts]
 }
 
 func (a *nodeAccess) host(n NodeFacts) Host { return Host{Config: a.cfg, Facts: n} }

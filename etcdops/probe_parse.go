@@ -271,44 +271,6 @@ func (m *material) take(use string, text []byte) {
 	}
 }
 
-// fillVersions reads the tools' versions: what a tool said now or, where its
-// file is the same, what it said before. What is known then is returned.
-func (o probeOutput) fillVersions(t *ToolVersions) toolsKnown {
-	known := toolsKnown{}
-	for _, tool := range []struct {
-		name, prefix  string
-		version, path *string
-	}{
-		{"etcd", "etcd Version:", &t.Etcd, &t.EtcdPath},
-		{"etcdctl", "etcdctl version:", &t.Etcdctl, &t.EtcdctlPath},
-		{"etcdutl", "etcdutl version:", &t.Etcdutl, &t.EtcdutlPath},
-	} {
-		text := o.find("version." + tool.name)
-		values := script.Answer(text)
-		*tool.path = values["path"]
-		if *tool.path == "" {
-			t.CutOff = t.CutOff || !o.whole("version."+tool.name)
-			t.Refused = append(t.Refused, parseToolDoubts(tool.name, text)...)
-			continue
-		}
-		for line := range strings.Lines(string(text)) {
-			if s, ok := strings.CutPrefix(line, tool.prefix); ok {
-				if v, ok := ParseVersion(s); ok {
-					*tool.version = v.String()
-				}
-			}
-		}
-		before := o.known[tool.name]
-		if *tool.version == "" && nodeops.IsStamp(values["stamp"]) && before.stamp == values["stamp"] {
-			*tool.version = before.version
-		}
-		if *tool.version != "" {
-			known[tool.name] = toolKnown{stamp: values["stamp"], version: *tool.version}
-		}
-	}
-	return known
-}
-
 func (o probeOutput) fillDirs(n *NodeFacts) {
 	n.Data = parseDir(o.find("data"))
 	n.WAL = parseDir(o.find("wal"))

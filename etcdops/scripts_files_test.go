@@ -62,5 +62,10 @@ func TestStat(t *testing.T) {
 		if none.Exists() || none.FreeBytes == 0 || none.Device != d.Device || s[dir+"/l"].Kind != "link" {
 			t.Errorf("%v: absent %+v, link %+v", shell, none, s[dir+"/l"])
 		}
+		out, _, _ = runScript(shell, "", "stat.sh", "brief", dir+"/d", dir+"/none/at/all")
+		d.FreeBytes, d.TotalBytes, d.SELinux = 0, 0, ""
+		if s, err = ParseStat([]byte(out)); err != nil || len(s) != 2 || s[dir+"/d"] != d || s[dir+"/none/at/all"].Exists() {
+			t.Errorf("%v: brief: got %+v, %v, want %+v", shell, s, err, d)
+		}
 	}
 }

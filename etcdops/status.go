@@ -18,7 +18,7 @@ import (
 func (c *Collector) Status(ctx context.Context, prev Facts) (Facts, error) {
 	began := time.Now()
 	f := prev
-	f.CollectedAt, f.HashRevision = began, 0
+	f.CollectedAt, f.HashRevision, f.LoginTook = began, 0, 0
 	f.Nodes = slices.Clone(prev.Nodes)
 	answers := make([]answer, len(f.Nodes))
 	errs := remote.Each(f.Nodes, func(i int, n NodeFacts) error {

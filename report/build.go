@@ -22,7 +22,7 @@ func Build(dir string, plan workflows.Opened, state engine.State, after Look, fi
 		Schema: Schema, Run: state.Run, Cluster: plan.Cluster, Environment: plan.Environment,
 		Procedure: plan.Procedure, Title: plan.Title,
 		Started: state.Started, Ended: state.Ended, Outcome: state.Outcome, Error: state.Error,
-		Timing: Timing{Facts: plan.Before.Facts.Took, Stages: state.Timing},
+		Timing: Timing{Facts: plan.Before.Facts.Took, Login: plan.Before.Facts.LoginTook, Search: plan.Before.Facts.Copies.Took, Stages: state.Timing},
 	}
 	if state.Error != "" {
 		r.Why = engine.Explain(state.Cause())

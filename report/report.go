@@ -57,7 +57,11 @@ type Report struct {
 // Timing says where the time of a run went.
 type Timing struct {
 	// Facts is how long the facts for the plan took to collect, with any logins. That was before the run.
-	Facts  etcdops.Millis       `json:"facts_ms"`
+	Facts etcdops.Millis `json:"facts_ms"`
+	// Login is the part of Facts until the last node was connected.
+	Login etcdops.Millis `json:"login_ms,omitempty"`
+	// Search is how long the search for snapshots and data directories took after that.
+	Search etcdops.Millis       `json:"search_ms,omitempty"`
 	Stages []engine.StageTiming `json:"stages,omitempty"`
 }
 

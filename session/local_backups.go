@@ -167,7 +167,7 @@ func (p *prober) isLocal(ctx context.Context, ref workflows.SnapshotRef) (bool, 
 	if info.IsDir() {
 		return true, nil
 	}
-	f, _, err := p.lastFacts(ctx)
+	f, err := p.lookAhead(ctx)
 	if err == nil {
 		p.collector.CompareFiles()
 		f, err = p.findCopies(ctx, f)
@@ -184,7 +184,7 @@ func (p *prober) chooseLocalFile(ctx context.Context, given string) (string, err
 	if !info.IsDir() {
 		return path, nil
 	}
-	f, _, err := p.lastFacts(ctx)
+	f, err := p.lookAhead(ctx)
 	if err != nil {
 		return "", err
 	}

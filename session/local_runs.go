@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
@@ -37,7 +38,7 @@ func (s *Session) Load(id string) (engine.Plan, engine.State, error) { return s.
 
 // Resumable lists the runs of this cluster that are under way on this machine or can be resumed, newest first.
 func (s *Session) Resumable() []engine.RunInfo {
-	return s.localRuns().list(func(r engine.RunInfo) bool { return r.Resumable || r.Active })
+	return s.localRuns().keepOurs(listUnfinished(s.Dirs.Runs()), func(r engine.RunInfo) bool { return r.Resumable || r.Active })
 }
 
 // Unreported reports whether a run of this machine ended well and has no report:
@@ -54,7 +55,8 @@ func (s *Session) Unreported(id string) bool {
 // LastUnreported is the newest run of this cluster, when it is one that nobody was told
 // the end of.
 func (s *Session) LastUnreported() []engine.RunInfo {
-	runs := s.localRuns().list(func(engine.RunInfo) bool { return true })
+	all, _ := engine.Runs(s.Dirs.Runs())
+	runs := s.localRuns().keepOurs(all, func(engine.RunInfo) bool { return true })
 	if len(runs) == 0 || runs[0].Active || !s.Unreported(runs[0].ID) {
 		return nil
 	}
@@ -130,10 +132,16 @@ func (d StateDir) Undoable(id string) (engine.Plan, engine.State, error) {
 	return stored, state, engine.CanUndo(stored, state) //nolint:wrapcheck // as above
 }
 
-// list returns the wanted runs, newest first. A folder that cannot be read as a
-// run is not among them; `novatui runs` names it.
-func (l localRuns) list(wanted func(engine.RunInfo) bool) []engine.RunInfo {
-	runs, _ := engine.Runs(l.dirs.Runs())
+// listUnfinished returns at least the runs that have not ended well, newest first, with their rollbacks noted. A folder
+// that cannot be read as a run is not among them; `novatui history` names it.
+func listUnfinished(dir string) []engine.RunInfo {
+	return engine.SelectRuns(dir, func(id string, last engine.Event) bool {
+		return last.Type != engine.RunDone || isOf(id, etcdops.ProcedureRollback)
+	})
+}
+
+// keepOurs returns the wanted runs that belong to this cluster.
+func (l localRuns) keepOurs(runs []engine.RunInfo, wanted func(engine.RunInfo) bool) []engine.RunInfo {
 	return slices.DeleteFunc(runs, func(r engine.RunInfo) bool {
 		if !wanted(r) {
 			return true
@@ -143,21 +151,36 @@ func (l localRuns) list(wanted func(engine.RunInfo) bool) []engine.RunInfo {
 	})
 }
 
-// listAttempts returns the wanted runs with their plans, newest first.
-func (l localRuns) listAttempts(wanted func(engine.RunInfo) bool) (attempts []workflows.Attempt) {
-	for _, run := range l.list(wanted) {
+// loadAttempts returns the wanted runs that belong to this cluster, with their plans.
+func (l localRuns) loadAttempts(runs []engine.RunInfo, wanted func(engine.RunInfo) bool) (attempts []workflows.Attempt) {
+	for _, run := range runs {
+		if !wanted(run) {
+			continue
+		}
 		plan, state, err := l.dirs.loadRun(run.ID)
 		opened, openErr := workflows.Open(plan)
-		if err == nil && openErr == nil {
+		if err == nil && openErr == nil && checkOurs(l.cluster, plan) == nil {
 			attempts = append(attempts, workflows.Attempt{Plan: opened, State: state})
 		}
 	}
 	return attempts
 }
 
+// listRecentAttempts returns the runs that have ended since a time, newest first. If all of them ended well, there is
+// no failure to learn from, and it returns none.
+func (l localRuns) listRecentAttempts(since time.Time) []workflows.Attempt {
+	isRecent := func(_ string, last engine.Event) bool { return !last.Time.Before(since) }
+	hasFailed := func(id string, last engine.Event) bool { return isRecent(id, last) && last.Type != engine.RunDone }
+	if len(engine.SelectRuns(l.dirs.Runs(), hasFailed)) == 0 {
+		return nil
+	}
+	return l.loadAttempts(engine.SelectRuns(l.dirs.Runs(), isRecent), func(r engine.RunInfo) bool { return !r.Active && !r.Ended.Before(since) })
+}
+
 // listFailedSources returns the sources that etcd found corrupt in the runs.
 func (l localRuns) listFailedSources() (failed []etcdops.FailedSource) {
-	for _, a := range l.listAttempts(func(r engine.RunInfo) bool { return r.Outcome != engine.OutcomeDone && !r.Active }) {
+	hasFailed := func(r engine.RunInfo) bool { return r.Outcome != engine.OutcomeDone && !r.Active }
+	for _, a := range l.loadAttempts(listUnfinished(l.dirs.Runs()), hasFailed) {
 		failed = append(failed, a.Plan.FailedSources(a.State)...)
 	}
 	return failed

@@ -25,7 +25,7 @@ type prober struct {
 	programs       *etcdops.NodePrograms
 	collector      *etcdops.Collector
 	findFullBackup func(etcdops.Facts) string
-	// ahead is of the look for nodes that nobody named. A diagnosis uses it once, and only while it is fresh.
+	// ahead is of the look for nodes that nobody named, or of lookAhead. A diagnosis uses it once, and only while it is fresh.
 	ahead atomic.Pointer[etcdops.Facts]
 
 	mu sync.Mutex
@@ -108,6 +108,15 @@ func (p *prober) diagnose(ctx context.Context) (f etcdops.Facts, v etcdops.Verdi
 	return p.withDataCopies(ctx, f)
 }
 
+// diagnoseSince is diagnose, but probes only the control plane if etcd has just been probed, after the given time.
+func (p *prober) diagnoseSince(ctx context.Context, since time.Time) (etcdops.Facts, etcdops.Verdict, error) {
+	if f, _ := p.peek(); !since.IsZero() && f.CollectedAt.After(since) && time.Since(f.CollectedAt) < lookAheadFor {
+		f = p.collector.AddControlPlane(ctx, f)
+		p.ahead.Store(&f)
+	}
+	return p.diagnose(ctx)
+}
+
 // withDataCopies judges again with all copies of the data, which are searched for on the nodes.
 func (p *prober) withDataCopies(ctx context.Context, f etcdops.Facts) (etcdops.Facts, etcdops.Verdict, error) {
 	if _, err := p.findCopies(ctx, f); err != nil {
@@ -150,6 +159,18 @@ func (p *prober) lastFacts(ctx context.Context) (etcdops.Facts, etcdops.Verdict,
 		return f, verdict(), nil
 	}
 	return p.diagnose(ctx)
+}
+
+// lookAhead is lastFacts for a question that comes just before a diagnosis, which then does not probe again.
+func (p *prober) lookAhead(ctx context.Context) (etcdops.Facts, error) {
+	if f, verdict := p.peek(); verdict != nil {
+		return f, nil
+	}
+	f, _, err := p.diagnose(ctx)
+	if err == nil {
+		p.ahead.Store(&f)
+	}
+	return f, err
 }
 
 // configOf is what the cluster file says about etcd.

@@ -21,6 +21,7 @@ import (
 
 // Begin begins to execute a plan. The run outlives ctx: whoever follows it turns signals into a stop at a boundary.
 func (s *Session) Begin(ctx context.Context, plan engine.Plan, approval engine.Approval, dry bool) (*engine.Run, error) {
+	s.backups.choose(nil) // The plan has them now; the report must not recommend them.
 	o := s.options(plan, approval)
 	o.DryRun = dry
 	return engine.Start(context.WithoutCancel(ctx), o)
@@ -42,6 +43,9 @@ func (s *Session) Build(ctx context.Context, f etcdops.Facts, v etcdops.Verdict,
 	return plan, err //nolint:wrapcheck // it speaks for itself
 }
 
+// plannedFilesLast is how long what a plan has read from a file counts, if the file looks unchanged.
+const plannedFilesLast = 15 * time.Minute
+
 // Reapply looks at the cluster and makes a stored plan again; see workflows.Reapply.
 func (s *Session) Reapply(ctx context.Context, stored engine.Plan, overrides map[string]string) (engine.Plan, error) {
 	opened, err := workflows.Open(stored)
@@ -53,6 +57,11 @@ func (s *Session) Reapply(ctx context.Context, stored engine.Plan, overrides map
 	}
 	s.backups.choose(opened.Request.Snapshots)
 	defer s.backups.choose(nil)
+	// Another version may have read the files differently.
+	if stored.IsOfThisVersion() && time.Since(opened.Before.Facts.CollectedAt).Abs() < plannedFilesLast {
+		s.collector.UsePlanned(&opened.Before.Facts)
+		defer s.collector.UsePlanned(nil)
+	}
 	facts, verdict, err := s.Diagnose(ctx)
 	if err != nil {
 		return engine.Plan{}, err
@@ -151,6 +160,11 @@ func (s *Session) writeReport(ctx context.Context, id string, attended bool) (re
 		return report.Report{}, err //nolint:wrapcheck // it names what cannot be read
 	}
 	look := s.Diagnose
+	if verified := state.Step(workflows.ProveStep); verified.Status == engine.StatusDone {
+		look = func(ctx context.Context) (etcdops.Facts, etcdops.Verdict, error) {
+			return s.prober.diagnoseSince(ctx, verified.Started)
+		}
+	}
 	// A run's own facts say nothing of the control plane or StarVault.
 	before := opened.Before.Facts
 	if rebuild := opened.Before.Rebuild; rebuild != nil { // Blank nodes had no control plane yet.

@@ -147,7 +147,8 @@ func (sb relieveSteps) vacuumJournal(node string) engine.Step {
 func (sb relieveSteps) freeSpace(node string, id StepKind, c engine.NodeCommand, left func(etcdops.RoomFacts) bool) engine.Step {
 	dir, _ := sb.In.Node(node).FullDir()
 	look, err := sb.Host(node).SpaceUsed(dir.Actual(), 0)
-	space := sb.Stat(node, dir.Actual())
+	stat, statErr := sb.Host(node).Stat(dir.Actual())
+	space := sb.On(node, stepkit.Quiet(stat), statErr)
 	free := func(ctx context.Context, x *engine.Exec) (int64, error) {
 		found, err := stepkit.RunStat(ctx, x, space)
 		return found[dir.Actual()].FreeBytes, err

@@ -156,7 +156,7 @@ func (sb restoreSteps) markOldMembersRemoved(node string) []engine.Step {
 // directory is set aside. Only from then on is it one and the same file for every node.
 func (sb restoreSteps) readAtRest(b etcdops.Snapshot) engine.Step {
 	h := sb.Host(b.Node)
-	check, checkErr := h.CheckSnapshot(b.Path)
+	check, checkErr := etcdops.HashSnapshot(b.Path)
 	status, statusErr := h.SnapshotStatus(b.Path)
 	return noteCorruptSource(engine.Step{
 		ID: planning.StepID("database", b.Node), Node: b.Node, Effect: remote.Read,

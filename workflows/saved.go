@@ -99,7 +99,11 @@ func listChanges(before, now Stored) []msg.Msg {
 }
 
 func listMemberChanges(before, now []etcdops.Member) []msg.Msg {
-	if len(before) == 0 || len(now) == 0 { // Nobody listed them then, which the members' health explains.
+	// Without IDs no member has listed them. The members' health explains that, and configuration files are compared apart.
+	isListed := func(members []etcdops.Member) bool {
+		return len(members) > 0 && !slices.ContainsFunc(members, func(m etcdops.Member) bool { return m.ID == "" })
+	}
+	if !isListed(before) || !isListed(now) {
 		return nil
 	}
 	var changes []msg.Msg

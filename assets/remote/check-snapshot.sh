@@ -1,4 +1,4 @@
-# check-snapshot.sh FILE: size and sha256 of the file, and whether the sha256
+# check-snapshot.sh FILE [no-peers]: size and sha256 of the file, and whether the sha256
 # that etcd appends to a snapshot is there and right. A snapshot is a database
 # of whole 512-byte blocks plus 32 bytes of hash, which is told when it is right.
 # Then the peer URLs of the members in it, one list a line: etcd keeps a member as
@@ -27,5 +27,6 @@ printf 'size=%s\nsha256=%s\n' "$n" "$whole"
 if [ -z "$want" ]; then echo 'hash=missing'
 elif [ "$got" = "$want" ]; then printf 'hash=ok\netcd=%s\n' "$got"
 else echo 'hash=bad'; fi
+[ "${2:-}" != no-peers ] || exit 0
 tr '\000' '\n' <"$f" | LC_ALL=C grep -a -o '"peerURLs":\[[^]]*\]' 2>/dev/null | cut -c 1-1000 | sort -u | head -n 30 | sed 's/^"peerURLs":/peers=/'
 exit 0

@@ -5,6 +5,8 @@ set -u
 export LC_ALL=C
 unset CDPATH
 umask 077
+# A script that has asked id -u keeps the answer here.
+own_uid=''
 
 refuse() { printf '%s\n' "refused: $*" >&2; exit 3; }
 fail() { printf '%s\n' "failed: $*" >&2; exit 1; }
@@ -38,7 +40,7 @@ is_empty() {
 
 # left_in DIR: what of a member's state is in it: everything except lost+found
 # of a file system and what was set aside inside a mount point.
-left_in() { ls -A -- "$1" | grep -v -x -e 'lost+found' | grep -v '^novatui-'; }
+left_in() { ls -A -- "$1" | grep -v -x -e 'lost+found' -e 'novatui-.*'; }
 
 # sane PATH: the last line of defence behind the Go side's own check.
 sane() {
@@ -259,7 +261,7 @@ holders() {
 				if (target == dir || index(target, dir "/") == 1) { told[owner] = 1; print owner }
 			}'
 		# Another user's etcd would have made files of its own in it.
-		if [ "$(id -u)" != 0 ] && [ -n "$(find "$1" ! -user "$(id -u)" 2>/dev/null | head -n 1)" ]; then
+		if [ "${own_uid:-$(id -u)}" != 0 ] && [ -n "$(find "$1" ! -user "$(id -u)" 2>/dev/null | head -n 1)" ]; then
 			for p in /proc/[0-9]*; do
 				ls "$p/fd" >/dev/null 2>&1 && continue
 				[ "$(cat "$p/comm" 2>/dev/null)" = etcd ] && printf '%s\n' "${p#/proc/}"

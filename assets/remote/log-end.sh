@@ -21,9 +21,17 @@ squeezed() { if [ -n "$gzip" ]; then gzip -1 -c; else cat; fi; }
 # piece FROM COUNT: blocks of the file.
 piece() { tail -c "+$(($1 * block + 1))" <"$last" | head -c "$(($2 * block))"; }
 
-# written BLOCK: whether anything but zeros is in it. od tells lines that repeat by a star, so a
-# block that is not all zeros shows that within three lines. Printing all of it is slow.
+# Not every node has a cmp that takes a length and an offset.
+if cmp -s -n 1 /dev/zero /dev/zero 1 2>/dev/null; then compares=1; else compares=''; fi
+
+# written BLOCK: whether anything but zeros is in it. od, which is ten times as slow as cmp, tells lines that
+# repeat by a star, so a block that is not all zeros shows that within three lines.
 written() {
+	if [ -n "$compares" ]; then
+		left=$((size - $1 * block))
+		! cmp -s -n "$((left < block ? left : block))" "$last" /dev/zero "$(($1 * block))"
+		return
+	fi
 	case $(od -An -tx1 -j "$(($1 * block))" -N "$block" "$last" | head -n 3) in *[1-9a-f]*) return 0 ;; esac
 	return 1
 }

@@ -3,6 +3,7 @@
 #include openshift.sh
 #include processes.sh
 wider_path
+kubelet_state=''
 
 # The kubelet runs every file of its folder whose name does not begin with a dot, whatever
 # its ending. So a manifest that is off lies in a folder of ours, outside, where it also
@@ -111,7 +112,8 @@ pod_plane() {
 # pod_show NAME: what the kubelet and the container runtime say of a component.
 pod_show() {
 	printf 'manifest=%s\naway=%s\ncopies=%s\nrival=%s\nnow=%s\n' "$manifest" "$away" "$copies" "$(pod_rival "$1")" "$(date +%s)"
-	printf 'kubelet=%s\n' "$(systemctl is-active kubelet 2>/dev/null)"
+	kubelet_state=${kubelet_state:-$(systemctl is-active kubelet 2>/dev/null)}
+	printf 'kubelet=%s\n' "$kubelet_state"
 	case $away in "$ours"/*) printf 'run=%s\n' "$(cat "$ours/held-by" 2>/dev/null)" ;; esac
 	pod_runtime # once, and not in each subshell
 	if ! have crictl || ! ids=$(pod_containers "$1" -a); then return 0; fi

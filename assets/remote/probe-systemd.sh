@@ -15,7 +15,8 @@ unit_show() {
 	esac
 	case $shown in *LoadState=masked*) shown=$shown$newline$(unit_hidden) ;; esac
 	printf '%s\n' "$shown"
-	sed -n 's/^# Held by run /HeldBy=/p' "$root/etc/systemd/system/$unit.d/90-novatui-hold.conf" 2>/dev/null
+	f=$root/etc/systemd/system/$unit.d/90-novatui-hold.conf
+	if [ -f "$f" ]; then sed -n 's/^# Held by run /HeldBy=/p' "$f" 2>/dev/null; fi
 	reads=$(env_files)
 }
 
@@ -126,7 +127,7 @@ unit_script() {
 			for f in "$root/snap/${words%%[!a-z0-9-]*}"/*/bin/snap-wrap.sh; do program=$f; done
 			;;
 	esac
-	if [ -f "$program" ] && [ "$(head -c 2 <"$program" | tr -d '\0')" = '#!' ]; then script=$program; fi
+	if [ -f "$program" ] && is_script "$program"; then script=$program; fi
 }
 
 # others_env: where etcd has no unit of its own, the manifest of a pod that the platform made for it, in $pod.

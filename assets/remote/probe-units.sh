@@ -4,6 +4,7 @@
 # of it; or also those that start other PROGRAMS.
 etcd_units() {
 	for f in "$root"/etc/systemd/system/*.wants/etcd*.service; do
+		exists "$f" || continue
 		text=$f
 		if [ -n "$root" ] && [ -L "$f" ]; then text=$root$(readlink -- "$f"); fi # as the node itself sees it
 		if grep -q "^ExecStart=.*/\\(etcd\\|etcd-events${1:-}\\)\\([ \"\\\\]\\|\$\\)" "$text" 2>/dev/null; then printf '%s\n' "${f##*/}"; fi

@@ -37,18 +37,28 @@ first() {
 	{ IFS= read -r line <"$1"; } 2>/dev/null
 }
 
-# coded FILE: its first 256 KiB in base64 or hexadecimal, said on the first line.
+# coded FILE: its first 256 KiB in hexadecimal or base64, said on the first line. od needs no second process.
 coded() {
-	if have base64; then echo b64; head -c 262144 <"$1" | base64
-	elif have openssl; then echo b64; head -c 262144 <"$1" | openssl base64
-	else echo hex; head -c 262144 <"$1" | od -An -v -tx1; fi
+	if have od; then echo hex; od -An -v -tx1 -N 262144 <"$1"
+	else echo b64; head -c 262144 <"$1" | base64; fi
+}
+
+# is_script FILE: whether it begins with #!.
+is_script() { case $(od -An -tx1 -N 2 <"$1") in *23*21*) ;; *) return 1 ;; esac; }
+
+# read_seconds: a clock for time limits, in $now.
+read_seconds() {
+	first /proc/uptime
+	now=${line%%.*}
+	now=${now:-$(date +%s)}
 }
 
 part clock
 date +%s.%N
 
 part host
-say uid "$(id -u)"
+own_uid=$(id -u)
+say uid "$own_uid"
 line=$(uname -srm)
 say kernel "${line% *}"
 say arch "${line##* }"
@@ -119,7 +129,7 @@ find_tool() {
 
 # starts_container FILE: whether it is a script that does.
 starts_container() {
-	[ "$(head -c 2 <"$1" | tr -d '\0')" = '#!' ] &&
+	is_script "$1" &&
 		head -c 65536 <"$1" | grep -Eq '^[^#]*(docker|podman|nerdctl|ctr)( .*)? run( |$)'
 }
 
@@ -145,7 +155,7 @@ slow() {
 		say path "$f"
 		say stamp "$stamp"
 		case $t in etcd) arg=--version ;; *) arg=version ;; esac
-		now=$(date +%s)
+		read_seconds
 		until=${until:-$((now + 15))}
 		left=$((until - now))
 		if [ "$left" -gt 0 ]; then lim "$left" "$f" "$arg" 2>/dev/null </dev/null | head -n 3; fi

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -90,6 +91,9 @@ func (o *repairOptions) run(cmd *cobra.Command, args []string) error {
 	})
 }
 
+// justPlanned is the age up to which the facts of a plan that nobody has waited for are not collected again.
+const justPlanned = 5 * time.Second
+
 // beginRun shows a plan, has it confirmed and begins it. It returns the plan that runs.
 func (o *repairOptions) beginRun(ctx context.Context, pl planner, shown engine.Plan, approval engine.Approval) (run *engine.Run, plan engine.Plan, err error) {
 	defer func() {
@@ -113,8 +117,10 @@ func (o *repairOptions) beginRun(ctx context.Context, pl planner, shown engine.P
 			return nil, plan, err
 		}
 		// The cluster may have changed while the plan was read.
-		if plan, err = r.Replan(ctx, pl.s, shown, approval); err != nil {
-			return nil, plan, err
+		if o.confirm == "" || time.Since(shown.FactsAt) > justPlanned {
+			if plan, err = r.Replan(ctx, pl.s, shown, approval); err != nil {
+				return nil, plan, err
+			}
 		}
 		run, err = pl.s.Begin(ctx, plan, approval, false)
 	}

@@ -4,17 +4,15 @@ package kubeadm_test
 
 import (
 	"os"
-	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/novatui/novatui/internal/testkit"
 )
 
-// The targets for the diagnosis of a healthy cluster of three nodes.
-const (
-	targetTime  = 2 * time.Second
-	targetRatio = 1.3
-)
+// targetRatio is for the diagnosis of a healthy cluster of three nodes, against commit 1f6ce7f5.
+const targetRatio = 0.5
 
 // BenchmarkDiagnose reports the median time of diagnose. With NOVATUI_BEFORE=PATH it alternates with that binary.
 func BenchmarkDiagnose(b *testing.B) {
@@ -35,29 +33,14 @@ func BenchmarkDiagnose(b *testing.B) {
 	for _, program := range programs {
 		b.Logf("first run of %s: %s", program, measure(program).Round(time.Millisecond))
 	}
-	times := make([][]time.Duration, len(programs))
+	times := make([]testkit.Rounds, len(programs))
 	for b.Loop() {
 		for i, program := range programs {
 			times[i] = append(times[i], measure(program))
 		}
 	}
-	now := median(times[0])
-	b.ReportMetric(0, "ns/op")
-	b.ReportMetric(now.Seconds(), "diagnose-s")
-	if now > targetTime {
-		b.Logf("missed: %s, the target is %s", now, targetTime)
-	}
+	now := times[0].Report(b, "diagnose")
 	if len(programs) > 1 {
-		before := median(times[1])
-		ratio := now.Seconds() / before.Seconds()
-		b.ReportMetric(before.Seconds(), "before-s")
-		b.ReportMetric(ratio, "now/before")
-		if ratio > targetRatio {
-			b.Logf("missed: %.2f times the time of before, the target is %.1f", ratio, targetRatio)
-		}
+		testkit.ReportAgainst(b, "now/before", now/times[1].Report(b, "before"), targetRatio)
 	}
-}
-
-func median(times []time.Duration) time.Duration {
-	return slices.Sorted(slices.Values(times))[len(times)/2]
 }

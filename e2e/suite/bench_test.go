@@ -1,22 +1,26 @@
 package suite_test
 
 import (
+	"bytes"
 	"context"
 	"os"
 	"os/exec"
-	"slices"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/internal/testkit"
 )
+
+// The targets: of apply, and of diagnose, plan and apply together, by the time of the script.
+const targetApply, targetAll = 0.9, 1.25
 
 // BenchmarkProcedure times novatui beside the same steps typed as one shell script over ssh (testdata), by turns on one
 // lab. ratio is the median time of apply, with its verification and report, by the script's. all-ratio also counts
-// diagnose and plan, which the script lacks. best-ratio compares the fastest rounds, and rejoin needs it: a learner whose
-// first proposal arrives within the leader's snapshot waits for etcd's request timeout of 7 s (server.publishV3), in
-// some rounds of both.
+// diagnose and plan, which the script lacks. etcd delays every other learner by 7 s, whoever adds it
+// (docs/reference/etcd.md), so undelayed-ratio compares the rounds in which it did not.
 func BenchmarkProcedure(b *testing.B) {
 	if _, err := exec.LookPath("ssh"); err != nil {
 		b.Skip("the scripts need ssh")
@@ -29,36 +33,44 @@ func BenchmarkProcedure(b *testing.B) {
 			if name != "lose-all" {
 				c.Nodes = []int{1}
 			}
-			var all, ours, theirs []time.Duration
+			var all testkit.Rounds
+			var ours, theirs contender
 			for b.Loop() {
 				c.Break(b, w)
 				first := time.Now()
 				file := suite.Plan(b, w, suite.Diagnose(b, w))
-				began := time.Now()
-				suite.Apply(b, w, nil, file)
-				ours, all = append(ours, time.Since(began)), append(all, time.Since(first))
+				planning := time.Since(first)
+				all = append(all, planning+ours.measure(b, w, func() { suite.Apply(b, w, nil, file) }))
 				c.Break(b, w)
-				began = time.Now()
-				w.runbook(b, script)
-				theirs = append(theirs, time.Since(began))
+				theirs.measure(b, w, func() { w.runbook(b, script) })
 			}
-			baseline := reportMedian(b, "script", theirs)
-			b.ReportMetric(reportMedian(b, "apply", ours)/baseline, "ratio")
-			b.ReportMetric(reportMedian(b, "all", all)/baseline, "all-ratio")
-			b.ReportMetric(slices.Min(ours).Seconds()/slices.Min(theirs).Seconds(), "best-ratio")
-			b.ReportMetric(0, "ns/op")
+			baseline := theirs.rounds.Report(b, "script")
+			testkit.ReportAgainst(b, "ratio", ours.rounds.Report(b, "apply")/baseline, targetApply)
+			testkit.ReportAgainst(b, "all-ratio", all.Report(b, "all")/baseline, targetAll)
+			if script == "rejoin" && len(ours.undelayed) > 0 && len(theirs.undelayed) > 0 {
+				b.ReportMetric(ours.undelayed.Report(b, "undelayed-apply")/theirs.undelayed.Report(b, "undelayed-script"), "undelayed-ratio")
+			}
 		})
 	}
 }
 
-// reportMedian reports the median of the rounds with their range, and returns it in seconds.
-func reportMedian(b *testing.B, name string, rounds []time.Duration) float64 {
+// contender has the rounds of novatui or of the script.
+type contender struct{ rounds, undelayed testkit.Rounds }
+
+func (c *contender) measure(b *testing.B, w *labWorld, repair func()) time.Duration {
 	b.Helper()
-	sorted, last := slices.Sorted(slices.Values(rounds)), len(rounds)-1
-	median := (sorted[last/2] + sorted[(last+1)/2]).Seconds() / 2
-	b.ReportMetric(median, name+"-s/op")
-	b.Logf("%s: %.2fs (%.2f to %.2f)", name, median, sorted[0].Seconds(), sorted[last].Seconds())
-	return median
+	began := time.Now()
+	repair()
+	took := time.Since(began)
+	c.rounds = append(c.rounds, took)
+	journalctl := filepath.Join(w.dir, w.nodes[1], "usr/bin/journalctl")
+	journal, err := exec.CommandContext(b.Context(), journalctl, "-u", "etcd", "-o", "cat", "-n", "1000").Output() //nolint:gosec // The lab's own.
+	testkit.Must(b, err)
+	lastStart := journal[max(0, bytes.LastIndex(journal, []byte("starting an etcd server"))):]
+	if !bytes.Contains(lastStart, []byte("failed to publish local member")) {
+		c.undelayed = append(c.undelayed, took)
+	}
+	return took
 }
 
 // runbook types a script of testdata.

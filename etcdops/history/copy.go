@@ -7,6 +7,9 @@
 package history
 
 import (
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
 	"strings"
 	"time"
 
@@ -106,6 +109,12 @@ type Copy struct {
 
 // File returns Path without the member of an archive.
 func (c Copy) File() string { return FileOf(c.Path, c.Member) }
+
+// Stamp identifies a file by its path, size and modification time.
+func (c Copy) Stamp() string {
+	sum := sha256.Sum256(fmt.Appendf(nil, "%d %d %s", c.SizeBytes, c.Modified.UnixNano(), c.File()))
+	return hex.EncodeToString(sum[:8])
+}
 
 // Moment returns the time of the data: by its content, or else by a name of K3s or RKE2, or else by its file.
 func (c Copy) Moment() time.Time {

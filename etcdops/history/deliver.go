@@ -22,6 +22,9 @@ type Delivery struct {
 	Max  int64  // bytes that may be unpacked
 	// SHA256 is what the database must have.
 	SHA256 string
+	// ComparedLater says that the caller verifies Dest before it is used. The only database of a file is then not hashed,
+	// which takes as long as unpacking it. SHA256 still chooses among several.
+	ComparedLater bool
 }
 
 // The results of Unpack, as the scripts for nodes say them.
@@ -123,7 +126,10 @@ func (d Delivery) unpack(ctx context.Context, from io.ReaderAt, size int64) (str
 	if err != nil {
 		return "", fmt.Errorf("creating a file to unpack into: %w", err)
 	}
-	if err = errors.Join(d.extractWanted(ctx, to, from, size), to.Close()); err != nil {
+	if !d.ComparedLater || d.extractOnly(ctx, to, from, size) != nil {
+		err = d.extractWanted(ctx, to, from, size)
+	}
+	if err = errors.Join(err, to.Close()); err != nil {
 		return "", err
 	}
 	if err := os.Rename(part, d.Dest); err != nil {
@@ -132,15 +138,33 @@ func (d Delivery) unpack(ctx context.Context, from io.ReaderAt, size int64) (str
 	return Unpacked, nil
 }
 
-// extractWanted writes the database that has the wanted sha256, so an archive may hold others. That sum verifies it, and
-// the file was inspected under the limits before: only Max and the context bound the work here.
-func (d Delivery) extractWanted(ctx context.Context, to *os.File, from io.ReaderAt, size int64) error {
-	var other string
-	options := backupfile.Options{
+// walk visits the databases in a file. It was inspected under the limits before: only Max and the context bound the work here.
+func (d Delivery) walk(ctx context.Context, from io.ReaderAt, size int64, visit func(backupfile.Database) error) error {
+	return backupfile.Walk(ctx, from, size, backupfile.Options{
 		Limits:   backupfile.Limits{Bytes: math.MaxInt64, Entries: math.MaxInt32},
 		TempFile: func() (*os.File, error) { return os.CreateTemp(filepath.Dir(d.Dest), scratchPrefix+"*") },
-	}
-	err := backupfile.Walk(ctx, from, size, options, func(db backupfile.Database) error {
+	}, visit)
+}
+
+// extractOnly writes the database of a file that has no other, and is intact to its end.
+func (d Delivery) extractOnly(ctx context.Context, to *os.File, from io.ReaderAt, size int64) error {
+	databases := 0
+	return d.walk(ctx, from, size, func(db backupfile.Database) error {
+		if databases++; databases > 1 {
+			return errSeveral
+		}
+		limited := &io.LimitedReader{R: db, N: d.Max + 1}
+		if err := Extract(to, limited); err != nil || limited.N > 0 {
+			return err
+		}
+		return errOther
+	})
+}
+
+// extractWanted writes the database that has the wanted sha256, so an archive may hold others.
+func (d Delivery) extractWanted(ctx context.Context, to *os.File, from io.ReaderAt, size int64) error {
+	var other string
+	err := d.walk(ctx, from, size, func(db backupfile.Database) error {
 		if _, err := to.Seek(0, io.SeekStart); err != nil {
 			return fmt.Errorf("unpacking: %w", err)
 		}

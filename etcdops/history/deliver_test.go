@@ -93,3 +93,32 @@ func TestDeliveryRefuses(t *testing.T) {
 		t.Error("a link is followed")
 	}
 }
+
+// TestDeliveryThatIsComparedLater: only the hash of a file's only database is left out.
+func TestDeliveryThatIsComparedLater(t *testing.T) {
+	t.Parallel()
+	db := sample(t)
+	other, wrongSum := append(bytes.Clone(db), make([]byte, 4096)...), strings.Repeat("0", 64)
+	flipped := gzipped(t, db)
+	flipped[len(flipped)-8] ^= 1 // its CRC
+	for name, c := range map[string]struct {
+		packed []byte
+		sum    string
+		max    int
+		want   []byte
+	}{
+		"the only one":       {tarred(t, entry{"a.db", db}, entry{"notes", []byte("x")}), wrongSum, len(db), db},
+		"the first of two":   {tarred(t, entry{"a.db", db}, entry{"b.db", other}), sumOf(db), len(other), db},
+		"the second of two":  {tarred(t, entry{"a.db", other}, entry{"b.db", db}), sumOf(db), len(other), db},
+		"after a larger one": {zipped(t, entry{"a.db", other}, entry{"b.db", db}), sumOf(db), len(db), db},
+		"neither of two":     {tarred(t, entry{"a.db", db}, entry{"b.db", other}), wrongSum, len(other), nil},
+		"too large":          {gzipped(t, other), sumOf(db), len(db), nil},
+		"corrupt":            {flipped, wrongSum, len(db), nil},
+	} {
+		d := Delivery{Dest: t.TempDir() + "/out.db", Max: int64(c.max), SHA256: c.sum, ComparedLater: true}
+		_, err := d.UnpackStream(t.Context(), bytes.NewReader(c.packed), int64(len(c.packed)))
+		if got, _ := os.ReadFile(d.Dest); (err == nil) != (c.want != nil) || !bytes.Equal(got, c.want) {
+			t.Errorf("%s: got %d bytes and %v, want %d bytes", name, len(got), err, len(c.want))
+		}
+	}
+}

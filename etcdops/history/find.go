@@ -96,7 +96,7 @@ func (l *look) run(ctx context.Context, s *search, named, usual []area) {
 		files := s.take(listing)
 		cancel()
 		markOpen(ctx, s.Root, files)
-		unread := l.announce(files)
+		unread := slices.DeleteFunc(l.announce(files), func(f *found) bool { return f.Kind != Data && slices.Contains(s.Known, f.Stamp()) })
 		l.setUnsearched(s.listUnsearched())
 		l.read(ctx, unread)
 		l.addBeside()

@@ -13,6 +13,8 @@ type Places struct {
 	Data  []string `json:"data,omitempty"`  // data directories that the node's settings name
 	Dirs  []string `json:"dirs,omitempty"`  // folders for snapshots that the cluster file names
 	Users []string `json:"users,omitempty"` // whom etcd runs as by its settings, beside who owns its data
+	// Known has the Copy.Stamp of files that are listed and not read. A member's own database is always read.
+	Known []string `json:"known,omitempty"`
 }
 
 // usualData are the data directories of kubeadm, kubespray and OpenShift, and of K3s, RKE2, k0s

@@ -120,6 +120,7 @@ func serve(ctx context.Context, request protocol.Request, in io.Reader, out io.W
 }
 
 func unpack(ctx context.Context, r *protocol.Unpack, in io.Reader) (string, error) {
+	r.ComparedLater = true // By restore.sh, as for a node's own gzip and tar.
 	if r.File == protocol.Stdin {
 		return r.UnpackStream(ctx, in, r.StdinBytes)
 	}

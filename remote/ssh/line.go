@@ -150,6 +150,7 @@ func plain(s string) bool {
 // octal writes s for printf %b within double quotes within single quotes.
 func octal(s string) string {
 	var b strings.Builder
+	b.Grow(2 * len(s))
 	for i := range len(s) {
 		switch c := s[i]; {
 		case c == '\n':
@@ -157,7 +158,7 @@ func octal(s string) string {
 		case c == '\t':
 			b.WriteString(`\t`)
 		case c < 0x20 || c > 0x7e || strings.IndexByte("\\!\"$`'", c) >= 0:
-			fmt.Fprintf(&b, `\0%03o`, c)
+			b.Write([]byte{'\\', '0', '0' + c>>6, '0' + c>>3&7, '0' + c&7})
 		default:
 			b.WriteByte(c)
 		}

@@ -9,6 +9,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/sync/singleflight"
+
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/remote"
 )
@@ -33,6 +35,8 @@ type nodeHeld struct {
 	cancel context.CancelFunc
 	ctx    context.Context //nolint:containedctx // that of the goroutines, which end with Release
 	wg     sync.WaitGroup
+	// confirming lets the steps of a stage share one round of questions.
+	confirming singleflight.Group
 
 	mu        sync.Mutex
 	record    leaseRecord
@@ -149,7 +153,12 @@ func (h *nodeHeld) Check(ctx context.Context) error {
 	case since < confirmedFor:
 		return nil
 	}
-	// A majority is enough: a node that hangs does not hold up the step.
+	_, err, _ := h.confirming.Do("", func() (any, error) { return struct{}{}, h.confirm(ctx, nodes) })
+	return err //nolint:wrapcheck // It is confirm's.
+}
+
+// confirm asks the nodes who has the lease. A majority is enough: a node that hangs does not hold up the step.
+func (h *nodeHeld) confirm(ctx context.Context, nodes []string) error {
 	asked, cancel := context.WithCancel(h.ctx)
 	defer cancel()
 	answered := make(chan answer, len(nodes))

@@ -196,14 +196,17 @@ func TestOtherVersionPastTheReturn(t *testing.T) {
 	}
 }
 
-// TestResumeOfAnOlderVersion: the texts of our scripts change with nearly every version, and nobody need
+// TestResumeOfAnOlderVersion: our checks and the texts of our scripts change with nearly every version, and nobody need
 // know. What a step does in another way is said.
 func TestResumeOfAnOlderVersion(t *testing.T) {
 	planWith := func(text, argument string) Plan {
 		step := evident("n1", "second", remote.Change, "second")
-		step.Checks = append(step.Checks, NodeCommand{Node: "n1", Command: remote.Command{
-			Argv: []string{"/bin/sh", "-c", text, "novatui", argument}, Effect: remote.Read, Timeout: time.Second,
-		}})
+		script := func(argument string) NodeCommand {
+			return NodeCommand{Node: "n1", Command: remote.Command{
+				Argv: []string{"/bin/sh", "-c", "# " + text, "novatui", argument}, Effect: remote.Read, Timeout: time.Minute,
+			}}
+		}
+		step.Commands, step.Checks = append(step.Commands, script(argument)), append(step.Checks, script(text))
 		return build(t, testBuilder("demo").Stage("a", msg.Raw("A"), evident("n1", "first", remote.Change, "first")).Stage("b", msg.Raw("B"), step))
 	}
 	l := newLocal(t)

@@ -91,7 +91,9 @@ func (p Problem) Error() string { return p.Path + ": " + p.Err.Error() }
 // Runs lists the runs in a folder, newest first. What cannot be read is
 // reported and does not hide the rest. A folder that does not exist holds no
 // runs.
-func Runs(dir string) ([]RunInfo, []Problem) {
+func Runs(dir string) ([]RunInfo, []Problem) { return listRuns(dir, func(string) bool { return true }) }
+
+func listRuns(dir string, wanted func(id string) bool) ([]RunInfo, []Problem) {
 	entries, err := os.ReadDir(dir)
 	if errors.Is(err, os.ErrNotExist) {
 		return nil, nil
@@ -102,7 +104,7 @@ func Runs(dir string) ([]RunInfo, []Problem) {
 	var runs []RunInfo
 	var problems []Problem
 	for _, entry := range entries {
-		if !entry.IsDir() || strings.HasPrefix(entry.Name(), ".") {
+		if !entry.IsDir() || strings.HasPrefix(entry.Name(), ".") || !wanted(entry.Name()) {
 			continue
 		}
 		info, err := Info(dir, entry.Name())

@@ -55,8 +55,8 @@ func (r *Run) noteVersion(began string, other []msg.Msg) {
 	}
 }
 
-// stepSums is what each step of a plan does, by its ID. The texts of our scripts are left out: they change
-// with nearly every version, and the newer text does the same thing better.
+// stepSums is what each step of a plan does, by its ID. Its checks and the texts of our scripts are left
+// out: they change with nearly every version, and the newer one does the same thing better.
 func stepSums(p Plan) (map[string]string, error) {
 	h, err := hashedOf(p)
 	if err != nil {
@@ -65,7 +65,8 @@ func stepSums(p Plan) (map[string]string, error) {
 	sums := map[string]string{}
 	for _, stage := range h.Stages {
 		for _, step := range stage.Steps {
-			dropScriptTexts(slices.Concat(step.Commands, step.Checks))
+			dropScriptTexts(step.Commands)
+			step.Checks = nil
 			b, err := json.Marshal(step)
 			if err != nil {
 				return nil, fmt.Errorf("comparing step %s: %w", step.ID, err)
@@ -92,6 +93,9 @@ var moduleVersion = sync.OnceValue(func() string {
 	}
 	return ""
 })
+
+// IsOfThisVersion reports whether this version of novatui has made the plan.
+func (p Plan) IsOfThisVersion() bool { return p.MadeBy == moduleVersion() }
 
 // change is what a step does to the nodes, without what a version is free to choose: script texts, checks,
 // commands that only read, and time limits.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/internal/testkit"
+	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -76,5 +77,20 @@ func TestLeaseCheckDoesNotWaitForANodeThatHangs(t *testing.T) {
 		}
 		f.set(f.hang, "n2", false)
 		f.set(f.hang, "n3", false)
+	})
+}
+
+func TestStepsOfAStageShareOneCheckOfTheLease(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFolders(t, 3)
+		_, held, err := f.acquireWithRealIntervals(t)
+		testkit.Must(t, err)
+		time.Sleep(engine.LeaseRenewed / 2)
+		f.lines = nil
+		testkit.Must(t, remote.Each(f.names(), func(int, string) error { return held.Check(t.Context()) })...)
+		synctest.Wait()
+		if len(f.lines) != len(f.nodes) {
+			t.Errorf("three checks at once have sent %q, want one command to each node", f.lines)
+		}
 	})
 }

@@ -97,10 +97,22 @@ func (h Host) CheckSnapshot(file string) (remote.Command, error) {
 	return c, script.CheckPath(file)
 }
 
+// HashSnapshot is Host.CheckSnapshot without SnapshotCheck.PeerURLs, for which the whole file has to be read once more.
+func HashSnapshot(file string) (remote.Command, error) {
+	c := script.Command("check-snapshot.sh", remote.Read, BulkTimeout, msg.M("command.check-snapshot", "path", file), file, "no-peers")
+	return c, script.CheckPath(file)
+}
+
 // Stat describes paths, for the Probe and Verify of a step. For a missing path it describes the file system in which
 // the path would be created. ParseStat parses the output.
 func (h Host) Stat(paths ...string) (remote.Command, error) {
 	c := script.Command("stat.sh", remote.Read, fileTimeout, msg.M("command.stat", "path", strings.Join(paths, " ")), paths...)
+	return c, validatePaths(paths)
+}
+
+// StatBriefly is Host.Stat without the SELinux label, the mount flag and anything about the file system.
+func StatBriefly(paths ...string) (remote.Command, error) {
+	c := script.Command("stat.sh", remote.Read, fileTimeout, msg.M("command.stat", "path", strings.Join(paths, " ")), append([]string{"brief"}, paths...)...)
 	return c, validatePaths(paths)
 }
 

@@ -66,7 +66,7 @@ func IsArchive(p string) bool {
 // renamed to ….failed-N.
 //
 // Unpack uses the agent if the node can run it (ToolVersions.Own). Otherwise it uses gzip and tar, and for other
-// formats returns an error with the manual command. gzip and tar do not verify the result, so set Restore.Sum.
+// formats returns an error with the manual command. Neither way verifies the result, so set Restore.Sum.
 func (h Host) Unpack(p Packed, dest string) (remote.Command, error) {
 	err := cmp.Or(script.CheckPath(dest), p.validate())
 	own, from := h.Facts.Versions.Own, p.Path

@@ -15,6 +15,10 @@ type ToolVersions struct {
 	EtcdPath    string `json:"etcd_path,omitempty"`
 	EtcdctlPath string `json:"etcdctl_path,omitempty"`
 	EtcdutlPath string `json:"etcdutl_path,omitempty"`
+	// The stamps identify the files: device, inode, size and times.
+	EtcdStamp    string `json:"etcd_stamp,omitempty"`
+	EtcdctlStamp string `json:"etcdctl_stamp,omitempty"`
+	EtcdutlStamp string `json:"etcdutl_stamp,omitempty"`
 	// CutOff is set if the probe ended before it had queried all the binaries.
 	CutOff bool `json:"cut_off,omitempty"`
 	// Refused lists the binaries that exist but were not run, with the reasons.

@@ -273,6 +273,10 @@ func TestCheckSnapshot(t *testing.T) {
 			if status != 0 || err != nil || c.Hash != want || (c.EtcdSum == hex.EncodeToString(raw[:])) != (want == HashOK) || c.SizeBytes != int64(len(text)) || c.SHA256 != hex.EncodeToString(all[:]) {
 				t.Errorf("%v: %s: status %d, %+v, %v %s", shell, want, status, c, err, errOut)
 			}
+			sums, _, _ := strings.Cut(out, "peers=")
+			if out, _, status = runScript(shell, "", "check-snapshot.sh", file, "no-peers"); out != sums || status != 0 {
+				t.Errorf("%v: %s: without peers it printed %q with status %d, want %q", shell, want, out, status, sums)
+			}
 		}
 	}
 }

@@ -24,7 +24,7 @@ func FuzzRequestsSurviveEncoding(f *testing.F) {
 		target, list := Target{File: file, Root: text}, []string{text, "", file}
 		places := encryption.Places{Files: list, Snapshot: text, Dirs: list}
 		for _, want := range []Request{
-			&Ready{}, &Search{Copies{history.Places{Root: text, Data: list, Dirs: list, Users: list}}}, &Index{target}, &Inspect{Target: target},
+			&Ready{}, &Search{Copies{history.Places{Root: text, Data: list, Dirs: list, Users: list, Known: list}}}, &Index{target}, &Inspect{Target: target},
 			&Select{Target: target, Selection: history.Selection{Prefixes: list, Suffixes: list, Contains: list}},
 			&Sample{Target: target}, &CheckKeys{File: file}, &FindKeys{Places: places}, &Decrypt{Places: places},
 			&Usage{File: file, Registry: text}, &Unpack{Stdin, history.Delivery{Dest: file, Max: number, SHA256: text}, number},

@@ -63,6 +63,7 @@ func (r *Copies) declare(flags *pflag.FlagSet) (string, []*string) {
 	flags.StringArrayVar(&r.Data, "data", r.Data, "")
 	flags.StringArrayVar(&r.Users, "user", r.Users, "")
 	flags.StringArrayVar(&r.Dirs, "dir", r.Dirs, "")
+	flags.StringArrayVar(&r.Known, "known", r.Known, "")
 	return "copies", nil
 }
 

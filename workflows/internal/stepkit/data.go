@@ -87,9 +87,9 @@ func sameOwner(d etcdops.PathStat, o etcdops.Owner) bool {
 // PathStats has what is at each of the paths that a node was asked about.
 type PathStats = map[string]etcdops.PathStat
 
-// Stat returns the command that reports what is at some paths of a node.
+// Stat returns the command that reports what is at some paths of a node, without their file system.
 func (sb *Builder) Stat(node string, paths ...string) engine.NodeCommand {
-	stat, err := sb.Host(node).Stat(paths...)
+	stat, err := etcdops.StatBriefly(paths...)
 	return sb.On(node, Quiet(stat), err)
 }
 

@@ -53,7 +53,7 @@ func (sb Snapshot) SaveWith(node string, commands ...engine.NodeCommand) engine.
 	mkdir, mkErr := h.MakeRunDir(sb.In.Request.Tag)
 	commands = append([]engine.NodeCommand{sb.On(node, mkdir, mkErr)}, commands...)
 	stat := sb.Stat(node, file)
-	check, checkErr := h.CheckSnapshot(file)
+	check, checkErr := etcdops.HashSnapshot(file)
 	status, statusErr := h.SnapshotStatus(file)
 	saved := func(ctx context.Context, x *engine.Exec) (engine.Probed, error) {
 		found, err := RunStat(ctx, x, stat)
@@ -170,15 +170,19 @@ func (sb Snapshot) probeUnpacked(b etcdops.Snapshot, stat engine.NodeCommand, su
 func (sb Snapshot) verifyUnpacked(b etcdops.Snapshot, stat engine.NodeCommand) func(context.Context, *engine.Exec) error {
 	file := sb.DatabasePath(b, stat.Node)
 	return func(ctx context.Context, x *engine.Exec) error {
-		found, err := RunStat(ctx, x, stat)
-		if err != nil {
+		if err := checkSize(ctx, x, stat, file, b.ContentBytes); err != nil {
 			return err
-		}
-		if f := found[file]; f.Kind != "file" || f.SizeBytes != b.ContentBytes {
-			return msg.Error{Msg: msg.M("snapshot.not-whole", "node", stat.Node, "got", f.SizeBytes, "want", b.ContentBytes)}
 		}
 		return recordSnapshot(x, b)
 	}
+}
+
+func checkSize(ctx context.Context, x *engine.Exec, stat engine.NodeCommand, file string, want int64) error {
+	found, err := RunStat(ctx, x, stat)
+	if f := found[file]; err == nil && (f.Kind != "file" || f.SizeBytes != want) {
+		err = msg.Error{Msg: msg.M("snapshot.not-whole", "node", stat.Node, "got", f.SizeBytes, "want", want)}
+	}
+	return err
 }
 
 // DatabasePath returns where the plain database of a snapshot lies, or will lie, on a node.
@@ -220,6 +224,10 @@ func (sb Snapshot) Fetch(b etcdops.Snapshot, node string) engine.Step {
 				return engine.NotDone, err
 			}
 			return engine.Done, checkSum(ctx, x, node, dest, b, sum) // Another file there is an error: it is never overwritten.
+		}
+		// The file has got its name from put-file.sh, which has read it back and compared its sha256.
+		s.Verify = func(ctx context.Context, x *engine.Exec) error {
+			return checkSize(ctx, x, stat, dest, resolveSize(x, b))
 		}
 	}
 	s.Do = func(ctx context.Context, x *engine.Exec) error {

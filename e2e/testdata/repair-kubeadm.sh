@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# The stages of the fastest restore by hand that is known for kubeadm, for BenchmarkRestoreKubeadm.
-# Each is called on all nodes at once, with the snapshot, the node's NAME=URL and those of all members.
+# The stages of the fastest restore and rejoin by hand that are known for kubeadm, for BenchmarkKubeadm. Those of a
+# restore are called on all nodes at once, with the snapshot, the node's NAME=URL and those of all members.
 set -eu
 manifests=/etc/kubernetes/manifests
 
@@ -49,3 +49,29 @@ restore() {
 
 etcd_on() { start etcd; }
 api_on() { start kube-apiserver; }
+
+# use_etcdctl: ctl runs the etcdctl of this node's member.
+use_etcdctl() { image=/proc/$(crictl inspect -o go-template --template '{{.info.pid}}' "$(running etcd)")/root; }
+ctl() {
+	pki=/etc/kubernetes/pki/etcd
+	"$image/usr/local/bin/etcdctl" --endpoints https://127.0.0.1:2379 --cacert $pki/ca.crt --cert $pki/server.crt --key $pki/server.key "$@"
+}
+
+# add_again NAME URL: prints the new member's ID and its initial cluster.
+add_again() {
+	use_etcdctl
+	ctl member remove "$(ctl member list | awk -F ', ' -v url="$2" '$4 == url { print $1 }')" >/dev/null
+	until added=$(ctl member add "$1" --learner --peer-urls "$2" 2>/dev/null); do sleep 0.5; done
+	printf '%s\n' "$added" | sed -n 's/^Member *\([0-9a-f]*\) added.*/\1/p; s/^ETCD_INITIAL_CLUSTER="\(.*\)"/\1/p' | tr '\n' ' '
+}
+
+join() {
+	sed -i -e '/--initial-cluster-state=/d' \
+		-e "s|^\( *- \)--initial-cluster=.*|\1--initial-cluster=$1\n\1--initial-cluster-state=existing|" /root/etcd.yaml
+	start etcd
+}
+
+promote() {
+	use_etcdctl
+	until ctl member promote "$1" >/dev/null 2>&1; do sleep 0.2; done
+}

@@ -1,0 +1,69 @@
+package etcdops
+
+import (
+	"slices"
+
+	"github.com/novatui/novatui/etcdops/history"
+)
+
+// UsePlanned spares the next probes and searches what a saved plan has read from files that are unchanged: the
+// versions of etcd's tools, and the content of intact backups. The nodes are still searched for new files, and the
+// members' own databases are read. Pass nil to end that.
+func (c *Collector) UsePlanned(planned *Facts) { c.access.planned.Store(planned) }
+
+// listPlannedTools returns the tools whose versions the plan has seen on a node.
+func (a *nodeAccess) listPlannedTools(node string) toolsKnown {
+	planned := a.planned.Load()
+	if planned == nil {
+		return nil
+	}
+	n, _ := planned.NodeByName(node)
+	known := toolsKnown{}
+	for _, tool := range listToolFields(&n.Versions) {
+		if v, ok := ParseVersion(*tool.version); ok {
+			known[tool.name] = toolKnown{stamp: *tool.stamp, version: v.String()}
+		}
+	}
+	return known
+}
+
+// knownFiles has the databases in each file of a node, by the file's stamp.
+type knownFiles map[string][]history.Copy
+
+// listPlannedFiles returns the files of a node that the plan found intact. Any other is read again: the cause of a problem
+// may lie outside the file, and guards know more of a file that this search has time for.
+func (a *nodeAccess) listPlannedFiles(node string) knownFiles {
+	planned := a.planned.Load()
+	if planned == nil {
+		return nil
+	}
+	known := knownFiles{}
+	for _, c := range planned.Copies.List {
+		if c.Node == node && !c.own() {
+			known[c.Stamp()] = append(known[c.Stamp()], c.Copy)
+		}
+	}
+	for stamp, databases := range known {
+		if slices.ContainsFunc(databases, func(c history.Copy) bool { return c.Condition != history.Whole }) {
+			delete(known, stamp)
+		}
+	}
+	return known
+}
+
+// fill puts the known databases in the place of the files that the agent has only listed. What can change while a
+// file's stamp stays the same is taken from the listing.
+func (k knownFiles) fill(listed []history.Copy) (filled []history.Copy) {
+	for _, file := range listed {
+		databases := k[file.Stamp()]
+		if len(databases) == 0 || file.Kind == history.Data || file.Condition != history.Unread || file.Error != "" {
+			filled = append(filled, file)
+			continue
+		}
+		for _, db := range databases {
+			db.Kind, db.Owner, db.Mode, db.Doubt, db.Beside = file.Kind, file.Owner, file.Mode, file.Doubt, file.Beside
+			filled = append(filled, db)
+		}
+	}
+	return filled
+}

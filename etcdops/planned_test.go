@@ -1,0 +1,76 @@
+package etcdops
+
+import (
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/testkit"
+	"github.com/novatui/novatui/lab"
+	"github.com/novatui/novatui/lab/labtest"
+)
+
+// TestOnlyUnchangedFilesAreTakenFromAPlan forges what a plan has read, so that the result shows what was read again.
+func TestOnlyUnchangedFilesAreTakenFromAPlan(t *testing.T) {
+	t.Parallel()
+	labtest.OnlyMore(t)
+	const forgedKeys, forgedVersion = 123456, "3.4.1"
+	first, conns, l := labCluster(t, lab.Options{Nodes: 1})
+	testkit.Must(t, l.Break(t.Context(), "stop"))
+	own := newFake(t, answering)
+	own.facts.System, own.facts.Processor = runtime.GOOS, runtime.GOARCH
+	look := func(planned *Facts) (Facts, Copy) {
+		t.Helper()
+		c := NewCollector(first.access.cfg, first.nodes, conns)
+		defer c.Close()
+		c.UsePrograms(NewNodePrograms(own))
+		c.UsePlanned(planned)
+		f, err := c.Collect(t.Context())
+		testkit.Must(t, err, c.FindCopies(t.Context(), &f))
+		at := slices.IndexFunc(f.Copies.List, func(one Copy) bool { return filepath.Ext(one.Path) == ".gz" })
+		if database, _ := f.Copies.Of(f.Nodes[0].Node); at < 0 || database.Kind != history.Data || database.Keys == forgedKeys {
+			t.Fatalf("want the archive, and the member's database read anew: %+v", f.Copies)
+		}
+		return f, f.Copies.List[at]
+	}
+	planned, archive := look(nil)
+	tools := planned.Nodes[0].Versions
+	planned.Nodes[0].Versions.Etcdutl = forgedVersion
+	for i := range planned.Copies.List {
+		planned.Copies.List[i].Keys = forgedKeys
+	}
+
+	added := filepath.Join(filepath.Dir(archive.Path), "etcd-added.db.tgz")
+	content, err := os.ReadFile(archive.Path)
+	testkit.Must(t, err, os.WriteFile(added, content, 0o600), os.Chmod(archive.Path, 0o666)) //nolint:gosec // To raise a doubt.
+	f, got := look(&planned)
+	if got.Keys != forgedKeys || got.Condition != history.Whole || f.Nodes[0].Versions.Etcdutl != forgedVersion {
+		t.Errorf("unchanged files were read again: %+v, %+v", got, f.Nodes[0].Versions)
+	}
+	if got.Mode != "0666" || got.Doubt.Reason == "" {
+		t.Errorf("the archive has the mode %s and the doubt %+v, although anyone may write it now", got.Mode, got.Doubt)
+	}
+	if !slices.ContainsFunc(f.Copies.List, func(one Copy) bool { return one.Path == added && one.Keys == archive.Keys }) {
+		t.Errorf("the new file was not read: %+v", f.Copies.List)
+	}
+
+	unread := planned
+	unread.Copies.List = slices.Clone(planned.Copies.List)
+	for i := range unread.Copies.List {
+		unread.Copies.List[i].Condition = history.Unread
+	}
+	if _, got = look(&unread); got.Keys != archive.Keys || got.Condition != history.Whole {
+		t.Errorf("a file that the plan had no time for was not read: %+v", got)
+	}
+
+	target, err := os.Readlink(tools.EtcdutlPath)
+	testkit.Must(t, err, os.Symlink(target, tools.EtcdutlPath+".new"), os.Rename(tools.EtcdutlPath+".new", tools.EtcdutlPath))
+	testkit.Must(t, os.Chtimes(archive.Path, time.Time{}, archive.Modified.Add(-time.Millisecond)))
+	if f, got = look(&planned); got.Keys != archive.Keys || f.Nodes[0].Versions.Etcdutl != tools.Etcdutl {
+		t.Errorf("changed files were not read again: %+v, %+v", got, f.Nodes[0].Versions)
+	}
+}
