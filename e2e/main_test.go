@@ -137,10 +137,13 @@ func start(t testing.TB, o hosts.Options) *hosts.Hosts {
 	if reflect.DeepEqual(o.Versions, []string{hosts.Newest}) {
 		o.Versions = nil // the same hosts
 	}
-	test, _, _ := strings.Cut(t.Name(), "/")
-	found, ok := taken.Load(test)
+	owner, _, _ := strings.Cut(t.Name(), "/")
+	if _, isBenchmark := t.(*testing.B); isBenchmark {
+		owner = t.Name() // A sub-benchmark takes its own set, and uses it for every round.
+	}
+	found, ok := taken.Load(owner)
 	s, _ := found.(*set)
-	if !ok { // a benchmark
+	if !ok { // a benchmark's first start
 		s = take(t)
 		t.Cleanup(func() { // hosts that go on running would slow the next one down
 			if s.now != nil {
