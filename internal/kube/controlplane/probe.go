@@ -106,6 +106,7 @@ type Situation struct {
 func (p *Probe) Finish(ctx context.Context, s Situation) {
 	switch {
 	case !s.EtcdServes:
+	case s.MemberDown && p.hangsWithoutEtcd(ctx): // Asking again would delay every repair of one member by retryTimeout.
 	case slices.Contains([]Failure{p.Node.Ready.Failure, p.Node.Read.Failure, p.Node.Write.Reply.Failure, p.Node.Deploy.Reply.Failure}, FailureTimeout):
 		p.ask(ctx, retryTimeout, webhookTimeout)
 	case p.Node.Balancer.Failure == FailureTimeout: // The node's own API server was quick, so load is no excuse.
@@ -139,6 +140,17 @@ func (p *Probe) Finish(ctx context.Context, s Situation) {
 		},
 	)
 	p.Node.Details.EtcdDials = dials
+}
+
+// hangsWithoutEtcd reports whether only the API server's reads timed out, and all its etcd servers refuse connections.
+// Load is then not the cause.
+func (p *Probe) hangsWithoutEtcd(ctx context.Context) bool {
+	n, urls := p.Node, p.Node.EtcdServers()
+	if n.Ready.Failure != FailureTimeout && n.Read.Failure != FailureTimeout || n.Balancer.Failure == FailureTimeout || len(urls) == 0 {
+		return false
+	}
+	refused := slices.DeleteFunc(p.listFailedDials(ctx, urls), func(r Reply) bool { return r.Failure != FailureRefused })
+	return len(refused) == len(urls)
 }
 
 // listSuspects returns the components whose newest container may hold evidence.

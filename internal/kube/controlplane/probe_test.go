@@ -7,12 +7,16 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"encoding/pem"
+	"errors"
 	"fmt"
 	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
+	"sync/atomic"
+	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/novatui/novatui/remote"
@@ -85,5 +89,51 @@ func TestAdminKeyIsUsedAndNotKept(t *testing.T) {
 		if strings.Contains(string(stored)+err.Error(), secret) {
 			t.Errorf("the key is in the facts or in the error:\n%s\n%v", stored, err)
 		}
+	}
+}
+
+// stalledNode has an API server that never responds, and counts the connections to it.
+type stalledNode struct {
+	sampleNode
+	etcdError error
+	requests  *atomic.Int32
+}
+
+func (n stalledNode) Dial(ctx context.Context, _, address string) (net.Conn, error) {
+	if address == "127.0.0.1:6443" {
+		n.requests.Add(1)
+		<-ctx.Done()
+		return nil, ctx.Err()
+	}
+	if strings.HasSuffix(address, ":2379") && n.etcdError != nil {
+		return nil, n.etcdError
+	}
+	conn, peer := net.Pipe()
+	return conn, peer.Close()
+}
+
+func TestStalledAPIServerIsAskedAgainUnlessItsEtcdRefuses(t *testing.T) {
+	sample, _ := newSampleNode(t)
+	for name, c := range map[string]struct {
+		etcdError error
+		want      int32
+	}{
+		"etcd refuses":     {syscall.ECONNREFUSED, 1},
+		"etcd accepts":     {nil, 2},
+		"the tunnel fails": {errors.New("administratively prohibited"), 2},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				node := stalledNode{sample, c.etcdError, new(atomic.Int32)}
+				p, err := Start(t.Context(), node)
+				if err != nil {
+					t.Fatal(err)
+				}
+				p.Finish(t.Context(), Situation{EtcdServes: true, MemberDown: true})
+				if got := node.requests.Load(); got != c.want || p.Node.Ready.Failure != FailureTimeout {
+					t.Errorf("got %d requests and the reply %+v, want %d and a timeout", got, p.Node.Ready, c.want)
+				}
+			})
+		})
 	}
 }
