@@ -178,7 +178,7 @@ step.distribute.why: "Restoring from different snapshots would silently corrupt 
 step.distribute.fail: "The cluster is unchanged. Check the connection and free space."
 step.prepare.title: "Restore the snapshot into {{.path}}"
 step.prepare.why: "A failure here stops nothing and changes nothing."
-step.prepare.fail: "The cluster is unchanged; the partly restored directory is never used. If the snapshot is corrupt or was replaced, roll back and plan again."
+step.prepare.fail: "The members' data is unchanged; the partly restored directory is never used. If the snapshot is corrupt or was replaced, roll back and plan again."
 step.place.title: "Swap in the restored data on {{.node}}"
 step.place.why: "A rename is atomic."
 step.place.fail: "Both old and restored data still exist. Resume to retry."

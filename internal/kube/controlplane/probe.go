@@ -142,8 +142,8 @@ func (p *Probe) Finish(ctx context.Context, s Situation) {
 	p.Node.Details.EtcdDials = dials
 }
 
-// hangsWithoutEtcd reports whether only the API server's reads timed out, and all its etcd servers refuse connections.
-// Load is then not the cause.
+// hangsWithoutEtcd reports whether only the API server's reads timed out, and all etcd servers in its manifest refuse
+// connections, which explains the stall.
 func (p *Probe) hangsWithoutEtcd(ctx context.Context) bool {
 	n, urls := p.Node, p.Node.EtcdServers()
 	if n.Ready.Failure != FailureTimeout && n.Read.Failure != FailureTimeout || n.Balancer.Failure == FailureTimeout || len(urls) == 0 {
