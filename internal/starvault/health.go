@@ -171,23 +171,28 @@ var errUnsearched = errors.New("node not searched")
 // Refresh reads the health again, as Survey does.
 func (c *Cluster) Refresh(ctx context.Context, patience time.Duration) {
 	began := time.Now()
+	elected := began
 	c.readHealth(ctx)
-	for checks := 1; c.isUnsettled(checks, time.Since(began), patience); checks++ {
+	for checks := 1; c.isUnsettled(checks, began, elected, patience); checks++ {
 		select {
 		case <-ctx.Done():
 			return
 		case <-time.After(pollInterval):
+		}
+		if c.lacksLeader() { // The others cannot hear of a leader before there is one.
+			elected = time.Now()
 		}
 		c.readHealth(ctx)
 	}
 }
 
 // isUnsettled reports whether "no leader" may pass by itself, so that it is worth another check.
-func (c Cluster) isUnsettled(checks int, waited, patience time.Duration) bool {
+func (c Cluster) isUnsettled(checks int, began, elected time.Time, patience time.Duration) bool {
+	isPatient := time.Since(began) < patience
 	if c.lacksLeader() {
-		return checks < 2 || c.CanElect() && waited < patience
+		return checks < 2 || c.CanElect() && isPatient
 	}
-	return len(c.NodesIn(NoLeader)) > 0 && (checks < 2 || waited < min(patience, followTime))
+	return len(c.NodesIn(NoLeader)) > 0 && (checks < 2 || isPatient && time.Since(elected) < followTime)
 }
 
 // lacksLeader reports whether unsealed servers were seen without a leader that serves.

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/remote"
@@ -30,6 +31,16 @@ func (c replayCluster) Conn(_ context.Context, node string) (remote.Conn, error)
 // replayState serves the fields that Vault 1.19.0 returns in a state. "electing" has no leader at first, and
 // "orphan" is a standby of a dead leader.
 func replayState(t *testing.T, state string) string {
+	t.Helper()
+	if state == "electing" {
+		return replayAfterElection(t, "active", 1)
+	}
+	return replayAfterElection(t, state, 0)
+}
+
+// replayAfterElection is replayState for a server that has no leader in its first checks.
+func replayAfterElection(t *testing.T, state string, leaderlessChecks int32) string {
+	t.Helper()
 	var checks atomic.Int32
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch {
@@ -41,7 +52,7 @@ func replayState(t *testing.T, state string) string {
 			w.WriteHeader(http.StatusTemporaryRedirect)
 		case r.URL.Path != "/v1/sys/leader":
 			io.WriteString(w, "{}")
-		case state == "no-leader" || state == "electing" && checks.Add(1) == 1:
+		case state == "no-leader" || checks.Add(1) <= leaderlessChecks:
 			io.WriteString(w, `{"ha_enabled":true,"is_self":false,"leader_address":""}`)
 		default:
 			fmt.Fprintf(w, `{"ha_enabled":true,"is_self":%t,"leader_address":"https://leader.test:8200"}`, state != "standby" && state != "orphan")
@@ -93,4 +104,15 @@ func TestSurveyStatesOnlyWhatItSaw(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestSurveyWaitsForFollowersAfterASlowElection(t *testing.T) {
+	const election = int32(2 * followTime / pollInterval)
+	nodes := replayCluster{"m1": replayAfterElection(t, "active", election), "m2": replayAfterElection(t, "standby", election+2)}
+	synctest.Test(t, func(t *testing.T) {
+		cluster := Survey(t.Context(), nodes, []string{"m1", "m2"}, Settings{}, ElectionTime)
+		if len(cluster.NodesIn(Active, Standby)) != len(nodes) {
+			t.Errorf("got %+v, want a leader and a standby", cluster.Servers)
+		}
+	})
 }
