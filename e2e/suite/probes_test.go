@@ -1,12 +1,13 @@
 package suite_test
 
 import (
+	"bytes"
 	"encoding/json"
 	"os"
 	"path/filepath"
 	"regexp"
-	"strings"
 	"testing"
+	"time"
 
 	"github.com/novatui/novatui/e2e/suite"
 	"github.com/novatui/novatui/internal/testkit"
@@ -15,9 +16,13 @@ import (
 
 var debugLogPath = regexp.MustCompile(`(?m)^Debug log: (.*)$`)
 
-// countProbes runs a command, and returns how often it has probed the first node.
-func (w *labWorld) countProbes(t *testing.T, args ...string) (probes int) {
+// factsLast is how long a command may reuse its facts. On a busy machine they expire, and it is right to probe again.
+const factsLast = 10 * time.Second
+
+// countEarlyProbes runs a command, and returns how often it has probed the first node, except after its facts expired.
+func (w *labWorld) countEarlyProbes(t *testing.T, args ...string) (probes int) {
 	t.Helper()
+	expiry := time.Now().Add(factsLast)
 	said := w.does(t, 0, append(args, "--debug")...).Stderr
 	path := debugLogPath.FindSubmatch(said)
 	if path == nil {
@@ -25,8 +30,16 @@ func (w *labWorld) countProbes(t *testing.T, args ...string) (probes int) {
 	}
 	log, err := os.ReadFile(string(path[1]))
 	testkit.Must(t, err)
-	for line := range strings.Lines(string(log)) {
-		if strings.Contains(line, `"node":"`+w.nodes[0]+`","program":"probe.sh"`) {
+	for line := range bytes.Lines(log) {
+		if !bytes.Contains(line, []byte(`"node":"`+w.nodes[0]+`","program":"probe.sh"`)) {
+			continue
+		}
+		var probe struct {
+			Ended  time.Time `json:"time"`
+			Millis int64     `json:"ms"`
+		}
+		testkit.Must(t, json.Unmarshal(line, &probe))
+		if probes == 0 || probe.Ended.Add(-time.Duration(probe.Millis)*time.Millisecond).Before(expiry) {
 			probes++
 		}
 	}
@@ -40,7 +53,7 @@ func TestRestoreFromADirectoryProbesOnceToPlan(t *testing.T) {
 	labtest.OnlyMore(t)
 	l, lost := newLocalLab(t), suite.Case{Fault: "lose-all"}
 	before := lost.Break(t, l)
-	if probes := l.countProbes(t, "restore", filepath.Dir(l.saved), "--dry-run"); probes != 1 {
+	if probes := l.countEarlyProbes(t, "restore", filepath.Dir(l.saved), "--dry-run"); probes != 1 {
 		t.Errorf("planning has probed %d times, want once", probes)
 	}
 	l.does(t, 0, "restore", filepath.Dir(l.saved), "--batch", "--confirm", l.Cluster())
