@@ -238,6 +238,9 @@ func newerThanSnapshot(in *planning.Input) guard.Rule {
 	return guard.Rule{ID: "newer-data-exists", Evaluate: func(f etcdops.Facts, v etcdops.Verdict) guard.Result {
 		if c, ok := in.ChosenCopy(f); ok && (c.Reference || c.To.Line != history.Unknown) {
 			said := newerDataExists(in, in.ChosenCopy, query.Without(query.NodeNames(f), in.Gone())).Evaluate(f, v)
+			if rest := newerByRevision(in, f, selectUncompared(in, f, v)); said.Status == engine.Warn && rest.Status != engine.Pass {
+				return rest
+			}
 			newer, known := newerFile(f, c)
 			file := msg.M("guard.newer-data-exists.file", "node", etcdops.DescribeNode(newer.Node), "path", newer.Path, "n", c.To.Second.Changes)
 			switch {
@@ -250,6 +253,19 @@ func newerThanSnapshot(in *planning.Input) guard.Rule {
 		}
 		return newerByRevision(in, f, v)
 	}}
+}
+
+// selectUncompared limits a verdict to the members whose data was neither compared with the chosen snapshot nor found
+// corrupt, such as a database that is too large for the search.
+func selectUncompared(in *planning.Input, f etcdops.Facts, v etcdops.Verdict) etcdops.Verdict {
+	isSettled := func(node string) bool {
+		how, _, _ := fateOf(in, f, in.ChosenCopy, node)
+		_, corrupt := f.Copies.FindCorrupt(node)
+		return how != goesUnread || corrupt
+	}
+	v.Members = slices.DeleteFunc(slices.Clone(v.Members), func(m etcdops.MemberVerdict) bool { return isSettled(m.Node) })
+	v.Causes = slices.DeleteFunc(slices.Clone(v.Causes), func(c etcdops.Cause) bool { return isSettled(c.Node) })
+	return v
 }
 
 // newerFile is the newest copy, where that is a file with changes that the chosen one lacks. It stays

@@ -310,6 +310,12 @@ var newerRows = []guardRow{
 			asks("the snapshot was not compared", "newer-data-exists.stopped", func(c *guardState) { c.Copies.List[0].Reference = false }),
 			asks("a newer file, and newer data", "newer-data-exists.lost", func(c *guardState) { chooseOlderFile(c); c.Copies.List[2].To.Second = someKeys }),
 			warns("a newer file", "newer-data-exists.file", chooseOlderFile),
+			asks("the database was too large to read", "newer-data-exists.stopped", func(c *guardState) {
+				*c.relation(), c.Copies.List[1].Condition = history.Relation{}, history.Unread
+			}),
+			warns("the database is corrupt", "newer-data-exists.unread", func(c *guardState) {
+				*c.relation(), c.Copies.List[1].Condition = history.Relation{}, history.Damaged
+			}),
 		},
 	},
 	{
