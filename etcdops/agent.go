@@ -61,6 +61,7 @@ func (p *NodePrograms) InspectSnapshot(ctx context.Context, conn remote.Conn, h 
 		return s, fmt.Errorf("inspecting %s: %w", file, err)
 	}
 	nodeops.ApplyInspection(&s, x)
+	p.on(s.Node).keepInspected(x)
 	owner, err := h.SnapshotOwner(s.File())
 	if err != nil || x.Problem == history.ProblemAbsent {
 		return s, err
@@ -94,6 +95,8 @@ type nodeProgram struct {
 	stamp string
 	// readErr is why database files could not be read there, the last time that was tried.
 	readErr error
+	// inspected has what InspectSnapshot has read from intact files.
+	inspected knownFiles
 }
 
 func (n *nodeProgram) known() string {

@@ -17,15 +17,15 @@ func (s *copySearch) compareCopies(ctx context.Context, f *Facts) {
 		return
 	}
 	list[at].Reference = true
-	if chosen := toCompare(f, list, at, s.compareFiles.Load()); len(chosen) > 1 { // reading the reference takes its time
+	if chosen := toCompare(f, list, at, s.compareFiles.Load()); len(chosen) > 1 {
 		s.reader.compareChosen(ctx, f, chosen)
 	}
 }
 
 // CompareCopy compares one more copy with the reference. A search compares the newest ones only, and somebody may
-// choose an older one.
+// choose an older one, or one that was too large for the search and has been inspected since.
 func (c *Collector) CompareCopy(ctx context.Context, f Facts, node, path string) Facts {
-	return c.search.compareOne(ctx, f, node, path)
+	return c.search.compareOne(ctx, c.search.addInspected(ctx, f, node, path), node, path)
 }
 
 func (s *copySearch) compareOne(ctx context.Context, f Facts, node, path string) Facts {
@@ -39,17 +39,17 @@ func (s *copySearch) compareOne(ctx context.Context, f Facts, node, path string)
 	}
 	f.Copies.List = list
 	s.reader.compareChosen(ctx, &f, []int{reference, at})
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.last.LookedAt.Equal(f.Copies.LookedAt) {
-		s.last = f.Copies
-	}
+	s.update(f.Copies)
 	return f
 }
 
 // compareChosen compares some copies, by their places in the list, with the first of them.
 func (r copyReader) compareChosen(ctx context.Context, f *Facts, chosen []int) {
 	list := f.Copies.List
+	defer compareTwins(list)
+	if chosen = r.access.reuseComparisons(list, chosen); len(chosen) == 1 { // reading the reference takes its time
+		return
+	}
 	indexes := make([]history.Index, len(chosen))
 	remote.Each(chosen, func(i, which int) (err error) {
 		indexes[i], err = r.indexOf(ctx, f, list[which])
@@ -75,7 +75,6 @@ func (r copyReader) compareChosen(ctx context.Context, f *Facts, chosen []int) {
 			list[which].Instead = objects.Diff(indexes[0], indexes[i+1]).Count()
 		}
 	}
-	compareTwins(list)
 }
 
 // pastStates lists the keys of running members at earlier revisions. The current keys alone do not tell a key

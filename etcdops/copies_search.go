@@ -72,16 +72,30 @@ func (s *copySearch) find(ctx context.Context, f *Facts) error {
 	if len(here.unsearched) > 0 {
 		f.Copies.Unsearched[LocalNode] = here.unsearched
 	}
-	s.reader.markFailedSources(ctx, f, failed)
-	SortCopies(f.Copies.List)
-	f.markEmptyCopies()
-	s.compareCopies(ctx, f)
+	s.evaluate(ctx, f, failed)
 	f.Copies.Took = Millis(time.Since(f.Copies.LookedAt).Milliseconds())
 	if errors.Is(ctx.Err(), context.Canceled) { // if it were kept, the nodes would count as unsearchable for minutes
 		return ctx.Err()
 	}
 	s.keep(f.Copies)
 	return ctx.Err()
+}
+
+// evaluate marks, sorts and compares the copies that were read.
+func (s *copySearch) evaluate(ctx context.Context, f *Facts, failed []FailedSource) {
+	s.reader.markFailedSources(ctx, f, failed)
+	SortCopies(f.Copies.List)
+	f.markEmptyCopies()
+	s.compareCopies(ctx, f)
+}
+
+// update keeps more details of the last search, and ignores those of an earlier one.
+func (s *copySearch) update(found CopiesFacts) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.last.LookedAt.Equal(found.LookedAt) {
+		s.last = found
+	}
 }
 
 func (s *copySearch) keep(found CopiesFacts) {

@@ -7,8 +7,8 @@ import (
 )
 
 // UsePlanned spares the next probes and searches what a saved plan has read from files that are unchanged: the
-// versions of etcd's tools, and the content of intact backups. The nodes are still searched for new files, and the
-// members' own databases are read. Pass nil to end that.
+// versions of etcd's tools, and the content of intact backups and how they differ. The nodes are still searched for new
+// files, and the members' own databases are read. Pass nil to end that.
 func (c *Collector) UsePlanned(planned *Facts) { c.access.planned.Store(planned) }
 
 // listPlannedTools returns the tools whose versions the plan has seen on a node.
@@ -66,4 +66,31 @@ func (k knownFiles) fill(listed []history.Copy) (filled []history.Copy) {
 		}
 	}
 	return filled
+}
+
+// reuseComparisons fills in how backups compare with the reference, which is chosen first, where the plan has compared
+// the same two files. It returns the reference and the copies that remain to be compared.
+func (a *nodeAccess) reuseComparisons(list []Copy, chosen []int) []int {
+	planned := a.planned.Load()
+	if planned == nil {
+		return chosen
+	}
+	if reference, _ := planned.Copies.Reference(); !list[chosen[0]].isSameBackup(reference) {
+		return chosen
+	}
+	remaining, before := []int{chosen[0]}, planned.Copies.List
+	for _, i := range chosen[1:] {
+		if at := slices.IndexFunc(before, list[i].isSameBackup); at >= 0 && before[at].To.Line != history.Unknown {
+			list[i].To, list[i].Instead = before[at].To, before[at].Instead
+		} else {
+			remaining = append(remaining, i)
+		}
+	}
+	return remaining
+}
+
+// isSameBackup reports whether two searches have found the same in one unchanged file, which no member uses.
+func (c Copy) isSameBackup(d Copy) bool {
+	return !c.own() && !d.own() && c.Node == d.Node && c.Path == d.Path && c.Stamp() == d.Stamp() &&
+		c.Revision == d.Revision && c.Empty == d.Empty
 }

@@ -74,3 +74,36 @@ func TestOnlyUnchangedFilesAreTakenFromAPlan(t *testing.T) {
 		t.Errorf("changed files were not read again: %+v, %+v", got, f.Nodes[0].Versions)
 	}
 }
+
+func TestOnlyComparisonsOfUnchangedBackupsAreReused(t *testing.T) {
+	t.Parallel()
+	changes := map[string]func(*Copy){
+		"nothing":  nil,
+		"node":     func(c *Copy) { c.Node = "other" },
+		"size":     func(c *Copy) { c.SizeBytes++ },
+		"time":     func(c *Copy) { c.Modified = c.Modified.Add(1) },
+		"revision": func(c *Copy) { c.Revision++ },
+		"in use":   func(c *Copy) { c.Kind = history.Data },
+		"empty":    func(c *Copy) { c.Empty = true },
+	}
+	for name, change := range changes {
+		for changed := range 2 {
+			list := []Copy{
+				{Copy: history.Copy{Kind: history.Snapshot, Path: "/new.db"}, Reference: true},
+				{Copy: history.Copy{Kind: history.Snapshot, Path: "/old.db"}},
+			}
+			planned := Facts{Copies: CopiesFacts{List: slices.Clone(list)}}
+			planned.Copies.List[1].To.Line = history.Older
+			wantLine, wantRemaining := history.Older, []int{0}
+			if change != nil {
+				change(&list[changed])
+				wantLine, wantRemaining = history.Unknown, []int{0, 1}
+			}
+			var access nodeAccess
+			access.planned.Store(&planned)
+			if remaining := access.reuseComparisons(list, []int{0, 1}); list[1].To.Line != wantLine || !slices.Equal(remaining, wantRemaining) {
+				t.Errorf("%s of %s changed: the relation is %q, and %v remain", name, list[changed].Path, list[1].To.Line, remaining)
+			}
+		}
+	}
+}

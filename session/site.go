@@ -83,6 +83,10 @@ func (s site) Inspect(ctx context.Context, f etcdops.Facts, node, path string, k
 	if err != nil {
 		return etcdops.Snapshot{Node: node, Path: path}, err
 	}
+	// An earlier result has the checksums, but not all of the content that guards need.
+	if f.Copies.IsUnread(node, path) && len(known) > 0 && known[0].Node == node {
+		known = nil
+	}
 	seen, found := seenBefore(ctx, h, conn, path, known)
 	if found {
 		seen.Node, seen.Path = node, path

@@ -1,0 +1,68 @@
+package etcdops
+
+import (
+	"context"
+	"slices"
+
+	"github.com/novatui/novatui/etcdops/history"
+)
+
+// A search reads for seconds only, but the guards of a restore go by its result. So a large backup gets its content
+// from the inspection, which has no such limit.
+
+// keepInspected keeps the content of a file whose only database is intact.
+func (n *nodeProgram) keepInspected(x history.Inspection) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if x.Problem != "" || x.Path != x.File() {
+		delete(n.inspected, x.Stamp())
+		return
+	}
+	if n.inspected == nil {
+		n.inspected = knownFiles{}
+	}
+	if x.Packing == history.Plain {
+		x.ContentBytes = 0 // as in a search
+	}
+	n.inspected[x.Stamp()] = []history.Copy{x.Copy}
+}
+
+// fillInspected returns a listed file with its content, if that was inspected.
+func (n *nodeProgram) fillInspected(file history.Copy) []history.Copy {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.inspected.fill([]history.Copy{file})
+}
+
+// IsUnread reports whether the search has listed a backup, but had no time to read it.
+func (c CopiesFacts) IsUnread(node, path string) bool { return c.findUnread(node, path) >= 0 }
+
+func (c CopiesFacts) findUnread(node, path string) int {
+	return slices.IndexFunc(c.List, func(one Copy) bool {
+		return one.Node == node && one.Path == path && !one.own() && one.Condition == history.Unread && one.Error == ""
+	})
+}
+
+// addInspected returns the facts as if the search had had the time for a backup that has been inspected since.
+func (s *copySearch) addInspected(ctx context.Context, f Facts, node, path string) Facts {
+	at, programs := f.Copies.findUnread(node, path), s.reader.access.programs
+	if at < 0 || programs == nil {
+		return f
+	}
+	n, _ := f.NodeByName(node)
+	read := s.sanitizeCopies(n, programs.on(node).fillInspected(f.Copies.List[at].Copy))
+	if len(read) == 0 || read[0].Condition != history.Whole {
+		return f
+	}
+	list := make([]Copy, len(f.Copies.List))
+	for i, c := range f.Copies.List { // without their comparisons, because the reference may change
+		list[i] = Copy{Copy: c.Copy, Mark: c.Mark, ArchivedUntil: c.ArchivedUntil}
+	}
+	list[at] = read[0]
+	f.Copies.List, f.Copies.Failed = list, slices.Clone(f.Copies.Failed)
+	s.evaluate(ctx, &f, s.listFailures())
+	if ctx.Err() == nil {
+		s.update(f.Copies)
+	}
+	return f
+}
