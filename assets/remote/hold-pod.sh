@@ -31,9 +31,9 @@ nap() { sleep 0.2 2>/dev/null || sleep 1; }
 until_gone() {
 	turns=$(($1 * 5))
 	while :; do
-		if ids=$(pod_containers "$name") &&
-			pods=$(pods_of "$name" ready); then
-			[ -n "$ids$pods" ] || return 0
+		if ids=$(pod_containers "$name") && [ -z "$ids" ] &&
+			pods=$(pods_of "$name" ready) && [ -z "$pods" ]; then
+			return 0
 		fi
 		[ "$turns" -gt 0 ] || return 1
 		turns=$((turns - 1))
@@ -96,6 +96,8 @@ move_away() {
 # less grace, what runs is stopped as often as the kubelet starts it. Status 5: the pod is
 # still there.
 end_pod() {
+	# An API server uses up its grace, so that begins at once.
+	if [ "$name" = kube-apiserver ] && [ "$grace" -lt 10 ]; then stop_containers; fi
 	if until_gone 1; then return 0; fi
 	if knows_no_api; then return 5; fi
 	if until_gone "$((grace < 10 ? 0 : 10))"; then return 0; fi
@@ -173,6 +175,7 @@ side_by_side() {
 	return "$worst"
 }
 
+pod_runtime # once, and not in each subshell
 case $what in
 	hold)
 		# A refusal must have changed nothing, so all are asked about before one is moved.

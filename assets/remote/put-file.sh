@@ -20,10 +20,12 @@ if [ -n "$free" ] && [ "$((want_size / 1024))" -ge "$free" ]; then
 	refuse "no room in ${file%/*}: $((want_size / 1024)) KiB needed, $free KiB free"
 fi
 cat >"$file.part" || fail "writing $file.part"
-settle "$file.part"
 got=$(size "$file.part")
 [ "$got" = "$want_size" ] || fail "$file.part has $got bytes instead of $want_size"
+# One waits for the disk, and the other for a processor.
+settle "$file.part" &
 got=$(sum "$file.part")
+wait
 [ "$got" = "$want_sum" ] || fail "$file.part has sha256 $got instead of $want_sum"
 mv -- "$file.part" "$file" || fail "mv $file.part"
 settle "${file%/*}"
