@@ -262,9 +262,10 @@ func object(i, generation int) string {
 
 // contents counts the keys and digests them with their values, page by page.
 func contents(ctx context.Context, c *clientv3.Client) (int, string, error) {
+	const page = 25_000 // etcd counts all remaining keys for each page, so small ones take quadratic time.
 	sum, n, from, revision := sha256.New(), 0, "\x00", int64(0)
 	for {
-		r, err := c.Get(ctx, from, clientv3.WithFromKey(), clientv3.WithLimit(1000), clientv3.WithRev(revision))
+		r, err := c.Get(ctx, from, clientv3.WithFromKey(), clientv3.WithLimit(page), clientv3.WithRev(revision))
 		if err != nil {
 			return 0, "", err
 		}
