@@ -96,8 +96,8 @@ move_away() {
 # less grace, what runs is stopped as often as the kubelet starts it. Status 5: the pod is
 # still there.
 end_pod() {
-	# An API server uses up its grace, so that begins at once.
-	if [ "$name" = kube-apiserver ] && [ "$grace" -lt 10 ]; then stop_containers; fi
+	# An API server uses up its grace, so that begins at once. If the runtime is too busy, it is asked again below.
+	if [ "$name" = kube-apiserver ] && [ "$grace" -lt 10 ]; then (stop_containers) 2>/dev/null; fi
 	if until_gone 1; then return 0; fi
 	if knows_no_api; then return 5; fi
 	if until_gone "$((grace < 10 ? 0 : 10))"; then return 0; fi
