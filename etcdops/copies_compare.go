@@ -23,7 +23,8 @@ func (s *copySearch) compareCopies(ctx context.Context, f *Facts) {
 }
 
 // CompareCopy compares one more copy with the reference. A search compares the newest ones only, and somebody may
-// choose an older one, or one that was too large for the search and has been inspected since.
+// choose an older one, or one that was too large for the search and has been inspected since. A large packed one
+// gets its content, but is not unpacked again to be compared.
 func (c *Collector) CompareCopy(ctx context.Context, f Facts, node, path string) Facts {
 	return c.search.compareOne(ctx, c.search.addInspected(ctx, f, node, path), node, path)
 }

@@ -50,7 +50,7 @@ func (s *copySearch) addInspected(ctx context.Context, f Facts, node, path strin
 		return f
 	}
 	n, _ := f.NodeByName(node)
-	read := s.sanitizeCopies(n, programs.on(node).fillInspected(f.Copies.List[at].Copy))
+	read := ofThisEtcd(f, n, s.sanitizeCopies(n, programs.on(node).fillInspected(f.Copies.List[at].Copy)))
 	if len(read) == 0 || read[0].Condition != history.Whole {
 		return f
 	}

@@ -238,15 +238,16 @@ func newerThanSnapshot(in *planning.Input) guard.Rule {
 	return guard.Rule{ID: "newer-data-exists", Evaluate: func(f etcdops.Facts, v etcdops.Verdict) guard.Result {
 		if c, ok := in.ChosenCopy(f); ok && (c.Reference || c.To.Line != history.Unknown) {
 			said := newerDataExists(in, in.ChosenCopy, query.Without(query.NodeNames(f), in.Gone())).Evaluate(f, v)
-			if rest := newerByRevision(in, f, selectUncompared(in, f, v)); said.Status == engine.Warn && rest.Status != engine.Pass {
-				return rest
+			unsure := said.Status == engine.Warn
+			if rest := newerByRevision(in, f, selectUncompared(in, f, v)); unsure && rest.Status != engine.Pass {
+				said = rest
 			}
 			newer, known := newerFile(f, c)
 			file := msg.M("guard.newer-data-exists.file", "node", etcdops.DescribeNode(newer.Node), "path", newer.Path, "n", c.To.Second.Changes)
 			switch {
 			case known && said.Status == engine.Pass:
 				return guard.Warn(file)
-			case known && said.Status == engine.Warn:
+			case known && unsure:
 				said.Reason = msg.M("guard.newer-data-exists.both", "file", file, "members", said.Reason)
 			}
 			return said

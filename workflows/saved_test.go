@@ -1,9 +1,14 @@
 package workflows
 
 import (
+	"context"
 	"testing"
+	"time"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/workflows/internal/guardtest"
 )
 
 // TestMembersWithoutIDsAreNotCompared uses the members of a stopped cluster, which only its configuration files name.
@@ -23,5 +28,42 @@ func TestMembersWithoutIDsAreNotCompared(t *testing.T) {
 		if got := listMemberChanges(c.before, c.now); len(got) != c.changes {
 			t.Errorf("%s: got %v, want %d changes", name, got, c.changes)
 		}
+	}
+}
+
+// slowSearchSite knows the content of the backup only after the inspection.
+type slowSearchSite struct {
+	planningSite
+	inspected etcdops.Facts
+}
+
+func (s slowSearchSite) CompareCopy(context.Context, etcdops.Facts, string, string) etcdops.Facts {
+	return s.inspected
+}
+
+// TestPlanAndApplyAgreeOnALargeBackup uses a backup that is the only sign of a replaced cluster. The diagnosis of plan
+// lacks its content, and that of apply has it from the plan.
+func TestPlanAndApplyAgreeOnALargeBackup(t *testing.T) {
+	t.Parallel()
+	unread, _ := guardtest.NewFacts(3)
+	besideAPI(&unread)
+	now := unread.CollectedAt
+	for i := range unread.Nodes {
+		unread.Nodes[i].Endpoint.Kubernetes = history.Kubernetes{UID: "new", Created: now.Add(-time.Minute), Kubeadm: true}
+	}
+	backup := history.Copy{Node: "master-1", Kind: history.Snapshot, Path: archive}
+	unread.Copies = etcdops.CopiesFacts{LookedAt: now, List: []etcdops.Copy{{Copy: backup}}}
+	backup.Condition, backup.PeerURLs = history.Whole, unread.Members[0].PeerURLs
+	backup.Kubernetes = history.Kubernetes{UID: "old", Created: now.AddDate(-1, 0, 0), AsOf: now.Add(-time.Hour)}
+	read := unread
+	read.Copies.List = []etcdops.Copy{{Copy: backup}}
+	atPlan, atApply := diagnosis.Diagnose(unread), diagnosis.Diagnose(read)
+	if atPlan.State == etcdops.ClusterReplaced || atApply.State != etcdops.ClusterReplaced {
+		t.Fatalf("the cluster is %s without the backup's content, and %s with it", atPlan.State, atApply.State)
+	}
+	site := slowSearchSite{planningSite{saved: Stored{Snapshots: []etcdops.Snapshot{goodSnapshot("master-1")}}}, read}
+	plan := mustBuild(t, site, unread, atPlan, restoreFrom("master-1"))
+	if _, err := Reapply(t.Context(), site, read, atApply, plan, nil); err != nil {
+		t.Error(err)
 	}
 }

@@ -20,6 +20,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/planning"
@@ -98,6 +99,7 @@ func buildKnowing(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Ver
 		}
 		return build(newPlanner(site, stored, r))
 	}
+	diagnosed := f.Copies
 	if setsAside(r.Procedure) && f.Copies.LookedAt.IsZero() {
 		var err error
 		if f, err = site.FindCopies(ctx, f, r.Procedure == etcdops.ProcedureRestore); err != nil {
@@ -111,6 +113,10 @@ func buildKnowing(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Ver
 			return engine.Plan{}, err
 		}
 		stored.Snapshots, stored.Facts = infos, site.CompareCopy(ctx, f, infos[0].Node, infos[0].Path)
+		if s := infos[0]; diagnosed.IsUnread(s.Node, s.Path) && !stored.Facts.Copies.IsUnread(s.Node, s.Path) {
+			// The backup may show that the cluster was replaced, which changes the plan. apply diagnoses with it too.
+			stored.Verdict = diagnosis.Diagnose(stored.Facts)
+		}
 		if slices.ContainsFunc(infos, func(s etcdops.Snapshot) bool { return s.Packing != history.Plain }) {
 			stored.Facts = site.Equip(ctx, stored.Facts) // it unpacks them
 		}
