@@ -51,6 +51,8 @@ type Copy struct {
 	Empty bool `json:"empty,omitempty"`
 	// ArchivedUntil is the time of the last copy to the WAL archive that continues a snapshot on the operator's machine.
 	ArchivedUntil time.Time `json:"archived_until,omitzero"`
+	// ReadLate means that the search had no time for it, and a plan has read it. A comparison would time out too.
+	ReadLate bool `json:"read_late,omitempty"`
 }
 
 // Saved is what the name of a snapshot says, where it is of the vendor's form.
@@ -118,7 +120,9 @@ const (
 )
 
 // slow reports whether comparing a copy takes long.
-func (c Copy) slow() bool { return c.Packing != history.Plain && c.ContentBytes > smallPacked }
+func (c Copy) slow() bool {
+	return c.ReadLate || c.Packing != history.Plain && c.ContentBytes > smallPacked
+}
 
 func (c CopiesFacts) lasts() time.Duration {
 	if len(c.Unseen) > 0 {

@@ -23,8 +23,7 @@ func (s *copySearch) compareCopies(ctx context.Context, f *Facts) {
 }
 
 // CompareCopy compares one more copy with the reference. A search compares the newest ones only, and somebody may
-// choose an older one, or one that was too large for the search and has been inspected since. A large packed one
-// gets its content, but is not unpacked again to be compared.
+// choose an older one. One that the search had no time for only gets the content that its inspection has found.
 func (c *Collector) CompareCopy(ctx context.Context, f Facts, node, path string) Facts {
 	return c.search.compareOne(ctx, c.search.addInspected(ctx, f, node, path), node, path)
 }
@@ -48,7 +47,7 @@ func (s *copySearch) compareOne(ctx context.Context, f Facts, node, path string)
 func (r copyReader) compareChosen(ctx context.Context, f *Facts, chosen []int) {
 	list := f.Copies.List
 	defer compareTwins(list)
-	if chosen = r.access.reuseComparisons(list, chosen); len(chosen) == 1 { // reading the reference takes its time
+	if chosen = r.access.reuseComparisons(list, chosen); len(chosen) == 1 || list[chosen[0]].ReadLate { // reading the reference takes its time
 		return
 	}
 	indexes := make([]history.Index, len(chosen))
@@ -129,7 +128,7 @@ func toCompare(f *Facts, list []Copy, reference int, compareFiles bool) []int {
 		case i == reference:
 		case sameHash(f, one, list[reference]):
 			list[i].To.Line = history.Same
-		case one.Condition != history.Whole, one.slow() && !list[reference].slow(), !one.own() && others == mostCompared/2:
+		case one.Condition != history.Whole, one.ReadLate, one.slow() && !list[reference].slow(), !one.own() && others == mostCompared/2:
 		default:
 			if !one.own() {
 				others++

@@ -43,7 +43,7 @@ func (c CopiesFacts) findUnread(node, path string) int {
 	})
 }
 
-// addInspected returns the facts as if the search had had the time for a backup that has been inspected since.
+// addInspected returns the facts with the content of an unread backup that has been inspected since.
 func (s *copySearch) addInspected(ctx context.Context, f Facts, node, path string) Facts {
 	at, programs := f.Copies.findUnread(node, path), s.reader.access.programs
 	if at < 0 || programs == nil {
@@ -56,9 +56,9 @@ func (s *copySearch) addInspected(ctx context.Context, f Facts, node, path strin
 	}
 	list := make([]Copy, len(f.Copies.List))
 	for i, c := range f.Copies.List { // without their comparisons, because the reference may change
-		list[i] = Copy{Copy: c.Copy, Mark: c.Mark, ArchivedUntil: c.ArchivedUntil}
+		list[i] = Copy{Copy: c.Copy, Mark: c.Mark, ArchivedUntil: c.ArchivedUntil, ReadLate: c.ReadLate}
 	}
-	list[at] = read[0]
+	list[at] = Copy{Copy: read[0].Copy, ReadLate: true}
 	f.Copies.List, f.Copies.Failed = list, slices.Clone(f.Copies.Failed)
 	s.evaluate(ctx, &f, s.listFailures())
 	if ctx.Err() == nil {

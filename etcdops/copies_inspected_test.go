@@ -48,8 +48,15 @@ func TestInspectionCompletesASearch(t *testing.T) {
 	if got := inspect(archive.Modified.Add(-time.Second)); !got.IsUnread(archive.Node, archive.Path) {
 		t.Errorf("the listed file got the content of the one that replaced it: %+v", got.List)
 	}
-	if got := inspect(archive.Modified); !reflect.DeepEqual(got.List, want) {
-		t.Errorf("got  %+v\nwant %+v", got.List, want)
+	planned, applied := f, f
+	planned.Copies = inspect(archive.Modified)
+	c.UsePlanned(&planned)
+	c.ForgetCopies()
+	testkit.Must(t, c.FindCopies(t.Context(), &applied))
+	for command, list := range map[string][]Copy{"plan": planned.Copies.List, "apply": applied.Copies.List} {
+		if got := list[at]; !reflect.DeepEqual(got.Copy, archive.Copy) || !got.ReadLate || got.Reference {
+			t.Errorf("%s:\ngot  %+v\nwant %+v, read late", command, got, archive.Copy)
+		}
 	}
 	testkit.Must(t, os.WriteFile(archive.Path, make([]byte, archive.SizeBytes), 0o600))
 	if got := inspect(archive.Modified); !got.IsUnread(archive.Node, archive.Path) {

@@ -86,6 +86,7 @@ func (s *copySearch) evaluate(ctx context.Context, f *Facts, failed []FailedSour
 	s.reader.markFailedSources(ctx, f, failed)
 	SortCopies(f.Copies.List)
 	f.markEmptyCopies()
+	s.reader.access.markReadLate(f.Copies.List)
 	s.compareCopies(ctx, f)
 }
 

@@ -68,6 +68,22 @@ func (k knownFiles) fill(listed []history.Copy) (filled []history.Copy) {
 	return filled
 }
 
+// markReadLate keeps Copy.ReadLate for the files that were taken from the plan.
+func (a *nodeAccess) markReadLate(list []Copy) {
+	planned := a.planned.Load()
+	if planned == nil {
+		return
+	}
+	for _, before := range planned.Copies.List {
+		if !before.ReadLate {
+			continue
+		}
+		if at := slices.IndexFunc(list, before.isSameBackup); at >= 0 {
+			list[at].ReadLate = true
+		}
+	}
+}
+
 // reuseComparisons fills in how backups compare with the reference, which is chosen first, where the plan has compared
 // the same two files. It returns the reference and the copies that remain to be compared.
 func (a *nodeAccess) reuseComparisons(list []Copy, chosen []int) []int {
