@@ -34,7 +34,7 @@ const (
 )
 
 // bigLimit bounds one command on the largest database.
-const bigLimit = 20 * time.Minute
+const bigLimit = 30 * time.Minute
 
 // BenchmarkRestoreGiB restores a database of 1 GiB, of which the archive lies
 // on one node and etcd is lost on all three: by novatui, by an Ansible playbook
@@ -196,10 +196,10 @@ func restoreByNovatui(b *testing.B, d bigData) restored {
 		(c.ProcessState.UserTime() + c.ProcessState.SystemTime()).Seconds(), nodes.cpu.Seconds())
 	detail("where the time of apply went: from, to and how long in seconds\n%s", timeline(b, began, events.Bytes()))
 
+	provedWhole(b, h, d)
 	if diagnosis := suite.Diagnose(b, h); diagnosis.State != "healthy" {
 		b.Fatalf("novatui finds the cluster %s afterwards", diagnosis.State)
 	}
-	provedWhole(b, h, d)
 	nothingLeft(b, h, files)
 	for node, sum := range old {
 		oldDataThere(b, h, node, sum)
@@ -374,6 +374,9 @@ func provedWhole(b *testing.B, h *hosts.Hosts, d bigData) {
 		if err != nil {
 			b.Fatal(err)
 		}
+		// Three large databases do not fit into the page cache, and etcd reads a page at a time.
+		_, err = h.Exec(ctx, node, "sh", "-c", "cat /var/lib/etcd/member/snap/db >/dev/null")
+		testkit.Must(b, err)
 		leader, hash, err := seen(ctx, c, &revision)
 		if i == 0 && err == nil {
 			var n int

@@ -47,13 +47,6 @@ const askTimeout = 2 * time.Second
 // hashTimeout bounds the computation of a hash over all keys of a small database.
 const hashTimeout = 10 * time.Second
 
-// allowForScan returns how long a member may take to read all of its database. From a cold disk, or on a busy node,
-// that may be as slow as 100 MB a second.
-func allowForScan(e EndpointFacts) time.Duration {
-	const bytesPerSecond, largest = 100e6, 30e9 // The size comes from the wire.
-	return max(hashTimeout, time.Duration(min(e.DBSize, largest)/bytesPerSecond)*time.Second)
-}
-
 // NewCollector makes a Collector; nothing is asked before Collect.
 func NewCollector(cfg Config, nodes []remote.Node, conns Conns) *Collector {
 	access := &nodeAccess{cfg: cfg, conns: conns}

@@ -3,6 +3,7 @@ package etcdops
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/novatui/novatui/remote"
 )
@@ -54,10 +55,29 @@ func (p *clientPool) fillHash(ctx context.Context, n *NodeFacts, revision int64)
 	if e == nil {
 		return
 	}
-	hash, compact, err := e.hash(ctx, allowForScan(n.Endpoint), revision)
+	hash, compact, err := e.hash(ctx, allowForHash(ctx, n.Endpoint.DBSize), revision)
 	if err != nil {
 		n.Endpoint.HashError = remote.Clean(err.Error())
 		return
 	}
 	n.Endpoint.Hash, n.Endpoint.CompactRevision = hash, compact
+}
+
+// AllowForColdRead returns how long etcd may take to read a database that is not in the page cache. bbolt turns
+// read-ahead off (MADV_RANDOM), so the disk delivers one page at a time.
+func AllowForColdRead(sizeBytes int64) time.Duration {
+	const bytesPerSecond, largest = 10e6, 30e9 // The size comes from the wire.
+	return time.Duration(min(max(sizeBytes, 0), largest)/bytesPerSecond) * time.Second
+}
+
+// allowForHash returns how long to wait for a member's hash. A diagnosis can do without it. A caller that waits until
+// a deadline gives it most of that time: etcd does not stop hashing for a client that has left, so a retry is slower.
+func allowForHash(ctx context.Context, sizeBytes int64) time.Duration {
+	const cachedSpeedup = 10
+	cold := AllowForColdRead(sizeBytes)
+	limit := max(hashTimeout, cold/cachedSpeedup)
+	if deadline, ok := ctx.Deadline(); ok {
+		return max(limit, min(cold, time.Until(deadline)*3/4))
+	}
+	return limit
 }

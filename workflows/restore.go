@@ -282,9 +282,7 @@ func restoreNeeds(in *planning.Input, f etcdops.Facts, n etcdops.NodeFacts) int6
 	if source, runs := in.SalvageSource(); in.Request.Procedure == etcdops.ProcedureSalvage && !runs {
 		size = max(size, source.Data.DBBytes)
 	}
-	for _, s := range in.Snapshots {
-		size = max(size, s.ContentBytes)
-	}
+	size = max(size, in.SnapshotBytes())
 	return 3*size + 128<<20 // etcd preallocates a WAL segment of 64 MB, and one more
 }
 

@@ -236,7 +236,7 @@ func (sb rollbackSteps) proveAsBefore() engine.Step {
 		Do: func(ctx context.Context, x *engine.Exec) error {
 			var held []msg.Msg
 			var missing msg.Msg
-			err := sb.Live.PollFacts(ctx, x, verify.Timeout, msg.M("wait.verified"), func(f etcdops.Facts, v etcdops.Verdict) bool {
+			err := sb.Live.PollFacts(ctx, x, verify.AllowForCluster(sb.In), msg.M("wait.verified"), func(f etcdops.Facts, v etcdops.Verdict) bool {
 				held, missing = verifyAsBefore(sb.In, f, v)
 				return missing.Zero()
 			})

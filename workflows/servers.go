@@ -279,7 +279,7 @@ func (sb endpointSteps) waitForMembers(repaired []string) engine.Step {
 		ID: "members", Node: expected[0], Effect: remote.Read,
 		Title: msg.M("step.members.title"), Why: msg.M("step.members.why"), IfItFails: msg.M("step.members.fail"),
 		Do: func(ctx context.Context, x *engine.Exec) error {
-			return sb.Live.PollFacts(ctx, x, verify.Timeout, msg.M("servers.wait.members"), func(f etcdops.Facts, v etcdops.Verdict) bool {
+			return sb.Live.PollFacts(ctx, x, verify.AllowForCluster(sb.In), msg.M("servers.wait.members"), func(f etcdops.Facts, v etcdops.Verdict) bool {
 				proofs := slices.DeleteFunc(verify.Cluster(sb.In, f, v, expected), func(p Proof) bool { return p.Title.ID == "proof.api" })
 				return len(verify.Missing(proofs)) == 0
 			})

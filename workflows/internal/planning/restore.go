@@ -51,6 +51,14 @@ func (in *Input) FindSurvivor() (etcdops.NodeFacts, bool) {
 	return best, best.Node != ""
 }
 
+// SnapshotBytes returns the size of the database in the chosen snapshot, or 0 if there is none.
+func (in *Input) SnapshotBytes() (size int64) {
+	for _, s := range in.Snapshots {
+		size = max(size, s.ContentBytes)
+	}
+	return size
+}
+
 // ChosenCopy returns the copy that is restored from. As long as nobody has chosen one, it is what the diagnosis recommends.
 func (in *Input) ChosenCopy(f etcdops.Facts) (etcdops.Copy, bool) {
 	node, path := nodepath.Split(in.Verdict.Recommended.Snapshot)

@@ -164,7 +164,9 @@ func (sb Service) ReadState(ctx context.Context, x *engine.Exec, node string, sh
 // WaitHealthy waits until the member answers, has a leader and has caught up,
 // and shows its log meanwhile.
 func (sb Service) WaitHealthy(node string) engine.Step {
-	return sb.waitForNewConfig(sb.waitStep(planning.StepWait, node, HealthyLimit, func(n etcdops.NodeFacts, f etcdops.Facts) bool {
+	// The limit is part of the plan's hash, so it cannot depend on a database that may grow.
+	limit := max(HealthyLimit, etcdops.AllowForColdRead(sb.In.SnapshotBytes()))
+	return sb.waitForNewConfig(sb.waitStep(planning.StepWait, node, limit, func(n etcdops.NodeFacts, f etcdops.Facts) bool {
 		return n.Endpoint.Healthy && query.Lag(f, n) <= query.MaxLag
 	}))
 }

@@ -20,6 +20,15 @@ import (
 // Timeout is how long a run waits for its result to be verified.
 const Timeout = 2 * time.Minute
 
+// AllowForCluster returns Timeout plus the time in which the members may hash the largest database that a plan knows.
+func AllowForCluster(in *planning.Input) time.Duration {
+	size := in.SnapshotBytes()
+	for _, n := range in.Facts.Nodes {
+		size = max(size, n.Endpoint.DBSize, n.Data.DBBytes)
+	}
+	return Timeout + etcdops.AllowForColdRead(size)
+}
+
 // Verifier builds the last step of a procedure. It cannot build a command, so it changes nothing on the nodes.
 type Verifier struct {
 	In   *planning.Input
@@ -52,7 +61,7 @@ func (vr Verifier) FinalStep(repaired []string, p Options) []engine.Step {
 		Title: msg.M("step.prove.title"), Why: msg.M("step.prove.why"), IfItFails: msg.M("step.prove.fail"),
 		Do: func(ctx context.Context, x *engine.Exec) error {
 			e := progress{expected: expected, Options: p, began: time.Now()}
-			err := live.Poll(ctx, x, Timeout, live.PollInterval, msg.M("wait.verified"), func(ctx context.Context) (bool, error) { return vr.poll(ctx, x, &e) })
+			err := live.Poll(ctx, x, AllowForCluster(vr.In), live.PollInterval, msg.M("wait.verified"), func(ctx context.Context) (bool, error) { return vr.poll(ctx, x, &e) })
 			missing := Missing(e.seen)
 			for _, m := range missing {
 				x.Note(m.Detail)
