@@ -121,14 +121,14 @@ func (p pastStates) list(ctx context.Context, of Copy, current history.Index, re
 func toCompare(f *Facts, list []Copy, reference int, compareFiles bool) []int {
 	chosen, others := []int{reference}, 0
 	if n, _ := f.NodeByName(list[reference].Node); !compareFiles && list[reference].Kind == history.Member && n.Endpoint.Healthy {
-		others = mostCompared / 2 // a quorum serves: nobody restores from a file
+		others = mostCompared // a quorum serves: nobody restores from a file
 	}
 	for i, one := range list {
 		switch {
 		case i == reference:
 		case sameHash(f, one, list[reference]):
 			list[i].To.Line = history.Same
-		case one.Condition != history.Whole, one.ReadLate, one.slow() && !list[reference].slow(), !one.own() && others == mostCompared/2:
+		case one.Condition != history.Whole, one.ReadLate, one.slow() && !list[reference].slow(), !one.own() && others == mostCompared:
 		default:
 			if !one.own() {
 				others++
@@ -136,7 +136,7 @@ func toCompare(f *Facts, list []Copy, reference int, compareFiles bool) []int {
 			chosen = append(chosen, i)
 		}
 	}
-	return chosen[:min(len(chosen), mostCompared)]
+	return chosen
 }
 
 // compareTwins says of copies that were not compared what is known of others with the same in them:
