@@ -63,8 +63,8 @@ func (p *clientPool) fillHash(ctx context.Context, n *NodeFacts, revision int64)
 	n.Endpoint.Hash, n.Endpoint.CompactRevision = hash, compact
 }
 
-// AllowForColdRead returns how long etcd may take to read a database that is not in the page cache. bbolt turns
-// read-ahead off (MADV_RANDOM), so the disk delivers one page at a time.
+// AllowForColdRead returns how long etcd may take to read a database that does not stay in the page cache. etcd
+// reads ahead only when it maps the file. Evicted pages come back one at a time (bbolt's MADV_RANDOM).
 func AllowForColdRead(sizeBytes int64) time.Duration {
 	const bytesPerSecond, largest = 10e6, 30e9 // The size comes from the wire.
 	return time.Duration(min(max(sizeBytes, 0), largest)/bytesPerSecond) * time.Second
@@ -75,9 +75,8 @@ func AllowForColdRead(sizeBytes int64) time.Duration {
 func allowForHash(ctx context.Context, sizeBytes int64) time.Duration {
 	const cachedSpeedup = 10
 	cold := AllowForColdRead(sizeBytes)
-	limit := max(hashTimeout, cold/cachedSpeedup)
 	if deadline, ok := ctx.Deadline(); ok {
-		return max(limit, min(cold, time.Until(deadline)*3/4))
+		return max(hashTimeout, min(cold, time.Until(deadline)*3/4))
 	}
-	return limit
+	return max(hashTimeout, cold/cachedSpeedup)
 }
