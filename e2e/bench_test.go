@@ -5,6 +5,7 @@ package e2e_test
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -197,9 +198,7 @@ func restoreByNovatui(b *testing.B, d bigData) restored {
 	detail("where the time of apply went: from, to and how long in seconds\n%s", timeline(b, began, events.Bytes()))
 
 	provedWhole(b, h, d)
-	if diagnosis := suite.Diagnose(b, h); diagnosis.State != "healthy" {
-		b.Fatalf("novatui finds the cluster %s afterwards", diagnosis.State)
-	}
+	requireHealthyDiagnosis(b, h)
 	nothingLeft(b, h, files)
 	for node, sum := range old {
 		oldDataThere(b, h, node, sum)
@@ -213,6 +212,20 @@ func restoreByNovatui(b *testing.B, d bigData) restored {
 	}
 	detail("%s", left)
 	return r
+}
+
+// requireHealthyDiagnosis waits longer than suite.Diagnose: databases that do not fit into memory take minutes to hash.
+func requireHealthyDiagnosis(b *testing.B, h *hosts.Hosts) {
+	b.Helper()
+	ctx, cancel := context.WithTimeout(b.Context(), bigLimit)
+	defer cancel()
+	began := time.Now()
+	a := h.Novatui(ctx, nil, "diagnose", "-o", "json")
+	detail("diagnose afterwards: %.1f s", time.Since(began).Seconds())
+	var diagnosis suite.Diagnosis
+	if err := json.Unmarshal(a.Stdout, &diagnosis); err != nil || a.Exit != done || diagnosis.State != "healthy" {
+		b.Fatalf("novatui finds the cluster %q afterwards: exit %d, %v\n%s", diagnosis.State, a.Exit, err, a.Stderr)
+	}
 }
 
 // planBig plans to restore the big database, and gives the override that it takes: it was written by an etcd of its own.
