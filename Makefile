@@ -208,7 +208,7 @@ bench-e2e: ## a restore of 1 GiB beside Ansible's, repairs on kubeadm, and diagn
 	go test -tags e2e -vet=off -run '^$$' -bench . -benchtime 15x -timeout 60m ./e2e/kubeadm
 
 .PHONY: bench-8gb
-bench-8gb: ## a restore of 8 GB beside one of 0.8 GB (as make e2e, and 60 GB of disk; ROUNDS=5, hours)
+bench-8gb: ## a restore of 8 GB beside one of 0.8 GB (as make e2e, and 60 GB of disk; ROUNDS=5, over an hour)
 	@[ "$$(uname)" = Linux ] || { echo 'make bench-8gb: the end-to-end benchmarks need Linux (Debian) and root' >&2; exit 1; }
 	go test -tags e2e -vet=off -run '^$$' -bench '^BenchmarkScaling$$' -benchtime $(ROUNDS)x -timeout 6h ./e2e
 
