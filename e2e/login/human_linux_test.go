@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/remote/script"
 )
 
 // human is the operator at the keyboard. He knows a few secrets, and gives each to
@@ -228,7 +229,18 @@ func (h *human) novatuiGetsIn(s *server) remote.Conn {
 		h.t.Fatalf("ssh gets in, novatui does not: %v\nseen:\n%s", err, h.seen())
 	}
 	isRoot(h.t, c)
+	requireProbeArrives(h.t, c)
 	return c
+}
+
+// requireProbeArrives sends the longest of our scripts as an argument. Without it, a login is of no use.
+func requireProbeArrives(t testing.TB, c remote.Conn) {
+	t.Helper()
+	probe := script.Text("probe.sh")
+	r, err := c.Run(t.Context(), remote.Command{Argv: []string{"printf", "%s", probe}, Effect: remote.Read, Timeout: patience}, remote.Streams{})
+	if err != nil || string(r.Stdout) != probe {
+		t.Errorf("%s: the probe of %d bytes came back different, with %d: %v %s", c.Node().Name, len(probe), len(r.Stdout), err, r.Stderr)
+	}
 }
 
 // isRoot shows that commands run, and as root.

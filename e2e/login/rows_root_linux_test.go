@@ -68,6 +68,7 @@ func otherRoots(t *testing.T) {
 				h = knows(t, "root", passwordOf(c.user))
 			} else {
 				becomesRoot(t, s, c.command)
+				reaches(t, nil, s)
 			}
 			conn := h.novatuiGetsIn(s)
 			// Commands bring settings of their own, and those arrive too.

@@ -96,7 +96,7 @@ func (c *Conn) kill(pid int) {
 	if way.program == "" {
 		script = c.mark.before(script)
 	} else {
-		script = way.script(c.mark, script, "")
+		script = way.script(c.mark, script)
 	}
 	line, err := shellLine(script)
 	if err != nil {

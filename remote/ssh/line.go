@@ -92,14 +92,19 @@ func commandScript(m marker, c remote.Command, way rootWay, held bool) (string, 
 	if held {
 		export = "read -r l||exit;" + export
 	}
-	var args strings.Builder
-	for _, a := range c.Argv {
-		args.WriteString(" " + remote.Quote(a))
-	}
 	if way.program == "" {
-		return m.before(export) + ";exec" + args.String(), nil
+		return m.before(export) + ";exec" + quoteArgs(c.Argv), nil
 	}
-	return way.script(m, export+`;exec "$@"`, args.String()), nil
+	return way.script(m, export+`;exec "$@"`, c.Argv...), nil
+}
+
+// quoteArgs quotes each argument, and puts a space before it.
+func quoteArgs(args []string) string {
+	var words strings.Builder
+	for _, arg := range args {
+		words.WriteString(" " + remote.Quote(arg))
+	}
+	return words.String()
 }
 
 // unsetFamilies takes away what the login has set of the variables that a command is given, by their names

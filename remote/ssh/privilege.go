@@ -98,7 +98,7 @@ func (c *Conn) findRoot(ctx context.Context, began time.Time, said string) error
 func (c *Conn) becomesRoot(ctx context.Context, w rootWay) error {
 	who := newMarker()
 	print := "echo " + who.first + `""` + who.second + "=`id -u`"
-	script := "command -v " + w.program + " >/dev/null||exit 1;" + w.script(c.mark, print, "")
+	script := "command -v " + w.program + " >/dev/null||exit 1;" + w.script(c.mark, print)
 	r, err := c.runAs(ctx, w, script, c.opts.Timeouts.Privilege, probeOutput, remote.Streams{})
 	switch {
 	case errors.Is(err, errWrongPassword), errors.Is(err, errWantsPassword):

@@ -2,6 +2,7 @@ package ssh
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/novatui/novatui/remote"
 )
@@ -49,22 +50,23 @@ func (w rootWay) words(ask string) string {
 	return "sudo -n --"
 }
 
-// script is a shell script that becomes root's shell, which runs inner with the quoted
-// words args. inner prints the marker first, with the process id in its $0: that of what
+// script is a shell script that becomes root's shell, which runs inner with the
+// arguments. inner prints the marker first, with the process id in its $0: that of what
 // the script itself becomes.
-func (w rootWay) script(m marker, inner, args string) string {
+func (w rootWay) script(m marker, inner string, args ...string) string {
 	ask := m.asks()
 	at := fmt.Sprintf(`echo %s""-at-sudo;`, m.first)
 	if !w.tty {
-		return at + "exec " + w.words(ask) + " /bin/sh -c " + remote.Quote(m.scriptOfRoot(1)+inner) + " $$" + args
+		return at + "exec " + w.words(ask) + " /bin/sh -c " + remote.Quote(m.scriptOfRoot(1)+inner) + " $$" + quoteArgs(args)
 	}
 	marked := m.scriptOfRoot(4)
 	if w.byTerminal() {
 		marked = "stty -echo </dev/tty;" + marked + "read -r l </dev/tty;"
 	}
+	export, take := passArgs(args)
 	// What runs on the terminal takes its three streams from 3, 4 and 5.
-	on := "exec <&3 >&4 2>&5 3<&- 4>&- 5>&-;exec " + w.words(ask) + " /bin/sh -c " + remote.Quote(marked+inner) + ` "$NOVATUI_PID"` + args
-	begin := at + "exec 3<&0 4>&1 5>&2;NOVATUI_PID=$$;SHELL=/bin/sh;export NOVATUI_PID SHELL;"
+	on := take + "exec <&3 >&4 2>&5 3<&- 4>&- 5>&-;exec " + w.words(ask) + " /bin/sh -c " + remote.Quote(marked+inner) + ` "$NOVATUI_PID" "$@"`
+	begin := at + export + "exec 3<&0 4>&1 5>&2;NOVATUI_PID=$$;SHELL=/bin/sh;export NOVATUI_PID SHELL;"
 	terminal := "script -qec " + remote.Quote(on) + " /dev/null"
 	if !w.byTerminal() {
 		return begin + "exec " + terminal + " </dev/null >&5 2>&5"
@@ -72,4 +74,22 @@ func (w rootWay) script(m marker, inner, args string) string {
 	// Lines go to the terminal until the word that ends them. All that follows is the
 	// command's own input, and root's shell waits with the command until that is clear.
 	return begin + fmt.Sprintf(`{ while IFS= read -r l&&[ "$l" != %s ];do printf "%%s\n" "$l";done<&3;echo;}|`, ask) + terminal + " >&5 2>&5"
+}
+
+// passArgs returns the commands that export arguments, and those that make them "$@" in the shell that script(1) starts.
+// That shell's own text is quoted once more, which would triple the length of each single quote, and our longest
+// script would not fit into maxLine.
+func passArgs(args []string) (export, take string) {
+	var exports, words, unsets strings.Builder
+	for i, arg := range args {
+		if !strings.Contains(arg, "'") {
+			words.WriteString(" " + remote.Quote(arg))
+			continue
+		}
+		name := fmt.Sprint("NOVATUI_ARG", i)
+		exports.WriteString("export " + name + "=" + remote.Quote(arg) + ";")
+		words.WriteString(` "$` + name + `"`)
+		unsets.WriteString("unset " + name + ";")
+	}
+	return exports.String(), "set --" + words.String() + ";" + unsets.String()
 }
