@@ -225,6 +225,16 @@ label() {
 	case $l in '' | '?') ;; *) printf '%s' "$l" ;; esac
 }
 
+# mounted PATH: the options of the file system that it lies on, with a comma around each.
+mounted() {
+	at=$(readlink -f -- "$1" 2>/dev/null) awk '
+		{ p = $5; gsub(/\\040/, " ", p); gsub(/\\011/, "\t", p); gsub(/\\134/, "\\", p) }
+		p == "/" || ENVIRON["at"] == p || index(ENVIRON["at"], p "/") == 1 {
+			if (length(p) >= longest) { longest = length(p); found = $6 "," $NF }
+		}
+		END { print "," found "," }' /proc/self/mountinfo 2>/dev/null
+}
+
 # is_mount DIR: a mount point, bind mounts on the same device included.
 is_mount() {
 	if [ -r /proc/self/mountinfo ]; then

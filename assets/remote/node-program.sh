@@ -19,16 +19,6 @@ no() {
 	refuse "no program of novatui's on this node ($1${2:+: $2})"
 }
 
-# mounted PATH: the options of the file system that it lies on, with a comma around each.
-mounted() {
-	at=$(cd -P -- "$1" 2>/dev/null && pwd -P) awk '
-		{ p = $5; gsub(/\\040/, " ", p); gsub(/\\011/, "\t", p); gsub(/\\134/, "\\", p) }
-		p == "/" || ENVIRON["at"] == p || index(ENVIRON["at"], p "/") == 1 {
-			if (length(p) >= longest) { longest = length(p); found = $6 "," $NF }
-		}
-		END { print "," found "," }' /proc/self/mountinfo 2>/dev/null
-}
-
 # roots PATH: refuses what is not root's alone.
 roots() {
 	if only_roots "$1"; then return 0; fi

@@ -1,12 +1,21 @@
 # What a run would need on a node later, when going back is hard; included by probe.sh.
 
+# can_write PATH: BusyBox's test does not ask the kernel, and tells root that it can write anything. A file
+# that the kernel lets nobody write gives such a shell away.
+can_write() {
+	[ -w "$1" ] || return 1
+	[ -w /proc/sys/kernel/ostype ] || return 0
+	case $(lim 5 lsattr -d "$(readlink -f -- "$1")" 2>/dev/null | cut -d ' ' -f 1) in *i*) return 1 ;; esac
+	case $(mounted "$1") in *,ro,*) return 1 ;; esac
+}
+
 # locked PATH…: the first of them, or the nearest folder above it, that cannot be written. Root too
 # cannot write on a file system that is read-only, nor to what chattr +i has locked.
 locked() {
 	for place; do
 		case $place in /*) ;; *) continue ;; esac
 		place=$(present "$place")
-		if [ ! -w "$place" ]; then
+		if ! can_write "$place"; then
 			printf '%s' "$place"
 			return 0
 		fi
