@@ -76,7 +76,7 @@ func allowForHash(ctx context.Context, sizeBytes int64) time.Duration {
 	const cachedSpeedup = 10
 	cold := AllowForColdRead(sizeBytes)
 	if deadline, ok := ctx.Deadline(); ok {
-		return max(hashTimeout, min(cold, time.Until(deadline)*3/4))
+		return min(max(hashTimeout, cold), time.Until(deadline)*3/4)
 	}
 	return max(hashTimeout, cold/cachedSpeedup)
 }

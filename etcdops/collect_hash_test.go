@@ -20,6 +20,7 @@ func TestHashLimitGrowsWithTheDatabaseAndTheDeadline(t *testing.T) {
 			"large, with little time": {8e9, 4 * time.Minute, 3 * time.Minute},
 			"large, for a report":     {8e9, 20 * time.Second, 15 * time.Second},
 			"large, with enough time": {8e9, time.Hour, 800 * time.Second},
+			"almost no time":          {8e9, 8 * time.Second, 6 * time.Second},
 			"absurd":                  {math.MaxInt64, 0, 5 * time.Minute},
 			"negative":                {math.MinInt64, time.Hour, hashTimeout},
 		} {

@@ -111,7 +111,7 @@ const (
 	// did not get everywhere is not repeated so soon.
 	copiesLast  = time.Minute
 	unseenLasts = 5 * time.Minute
-	// mostCompared bounds how many backups are compared, the newest first. The members' data always is.
+	// mostCompared bounds how many backups are compared, the newest first. The members' data does not count.
 	mostCompared = 3
 	// smallPacked is how large a database in a packed copy may be that is compared beside others: it
 	// has to be unpacked for it.
