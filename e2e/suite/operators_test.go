@@ -95,7 +95,7 @@ func TestTwoApplyAtOnce(t *testing.T) {
 				switch said := string(a.Stderr); {
 				case a.Exit == 0:
 					done++
-				case c.Name == "relieve" && a.Exit == 3 && strings.Contains(said, "The cluster changed since") && len(runFolders(t, both[i])) == 0:
+				case c.Name == "relieve" && a.Exit == 3 && strings.Contains(said, "The plan is out of date") && len(runFolders(t, both[i])) == 0:
 					t.Logf("operator %d came after the other had repaired it", i+1) // A relief takes only a moment.
 				case a.Exit != 5 || !strings.Contains(said, "holds the lock") || len(runFolders(t, both[i])) > 0:
 					t.Errorf("operator %d: want a refusal and no run, got exit %d, runs %v\n%s\n%s", i+1, a.Exit, runFolders(t, both[i]), a.Stdout, a.Stderr)

@@ -26,7 +26,7 @@ engine.lease-too-few: "Cannot lock the cluster: lease acquired on {{.n}} of {{.o
 engine.lease-unsure: "Cannot tell whether this run still holds the lock: {{.n}} of {{.of}} nodes confirmed it, {{.need}} needed."
 engine.lease-missing: "Could not acquire the lease on {{.nodes}}. Anyone who can reach only those nodes will not see this run."
 engine.lease-taken-over: "Took over the lock from {{.owner}} on {{.host}}, run {{.run}}: no heartbeat for {{.seconds}}s. That run was at “{{.doing}}”."
-engine.plan-stale: "The cluster changed since this plan was made. Nothing was changed: make a new plan."
+engine.plan-stale: "The plan is out of date. Nothing was changed: make a new plan."
 engine.other-version: "This run was started by another version of novatui ({{.began}}; this is {{.now}}) and ran a step unknown to this one. Nothing was changed. Resume with the original version, or roll back: `novatui rollback {{.run}}`"
 engine.other-version-past: "This run was started by another version of novatui ({{.began}}; this is {{.now}}) and ran a step unknown to this one. Nothing was changed. Resume with the original version."
 engine.other-version-back: "This rollback was started by another version of novatui ({{.began}}; this is {{.now}}) and ran a step unknown to this one. Nothing was changed. Resume with the original version."
