@@ -33,6 +33,7 @@ import (
 type archiveLab struct {
 	*lab.Lab
 	t         testing.TB
+	program   string
 	home, dir string
 	etcd      *clientv3.Client
 	// follower is the last `snapshot save --follow`, and said its output.
@@ -42,7 +43,7 @@ type archiveLab struct {
 
 func newArchiveLab(t testing.TB, nodes int) *archiveLab {
 	l, err := lab.Up(t.Context(), lab.Options{OwnedByCaller: true, Program: binary, Nodes: nodes, UnitInEtc: true})
-	a := &archiveLab{Lab: l, t: t, home: t.TempDir(), dir: t.TempDir()}
+	a := &archiveLab{Lab: l, t: t, program: binary, home: t.TempDir(), dir: t.TempDir()}
 	a.check(err)
 	t.Cleanup(func() { a.check(l.Down(context.Background())) })
 	status, err := l.Status(t.Context())
@@ -69,7 +70,7 @@ func (a *archiveLab) check(err error) {
 }
 
 func (a *archiveLab) buildCommand(args ...string) *exec.Cmd {
-	cmd := exec.CommandContext(a.t.Context(), binary, append(args, "--batch", "--cluster", a.ClusterFile())...)
+	cmd := exec.CommandContext(a.t.Context(), a.program, append(args, "--batch", "--cluster", a.ClusterFile())...)
 	cmd.Dir, cmd.Env = a.home, append(os.Environ(), "HOME="+a.home, "XDG_STATE_HOME="+a.home, "XDG_CONFIG_HOME="+a.home, "LC_ALL=C.UTF-8", "SSH_AUTH_SOCK=")
 	return cmd
 }
@@ -232,6 +233,24 @@ func TestArchiveRebuildsBlankNodes(t *testing.T) {
 	a.requireText(a.run(3, "rebuild", a.dir), "with --replay")
 	a.requireText(a.run(0, "rebuild", a.dir, "--replay", "--confirm=nova-lab"), "The WAL archive has every write")
 	a.requireKeys(1)
+}
+
+// TestArchiveOfAnEarlierVersion: the full backup and the WAL archive are written by the version that fixed their format.
+func TestArchiveOfAnEarlierVersion(t *testing.T) {
+	labtest.OnlyFull(t)
+	earlier := testkit.BuildCommit(t, "1f6ce7f5")
+	a := newArchiveLab(t, 3)
+	a.put("in-the-backup", "")
+	a.program = earlier
+	a.follow("--interval", "1s", "--full")
+	a.put("only-in-the-archive", "")
+	a.awaitCopy()
+	a.check(errors.Join(a.follower.Process.Signal(syscall.SIGTERM), a.follower.Wait()))
+
+	a.program = binary
+	a.check(a.Break(t.Context(), "blank-machine", a.NodeNames()...))
+	a.run(0, "rebuild", a.dir, "--replay", "--confirm=nova-lab")
+	a.requireKeys(2)
 }
 
 // BenchmarkArchive measures by how much a follower lowers the write rate of a saturated member (at most 3%; -benchtime

@@ -2,19 +2,21 @@ package suite_test
 
 import (
 	"context"
-	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"testing"
 
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
-// earlier are the versions whose runs must be finished by this one: the first whose formats are promised
-// (docs/reference/promises.md, "Compatibility"), and the release before it.
-var earlier = []string{"38e4429", "cd9cfaa"}
+// promised are the first version with a promise of compatibility (docs/reference/promises.md), and the one that
+// extended it to replays and rescues.
+var promised = []string{"cd9cfaa", "1f6ce7f5"}
+
+// earlier are the versions whose runs must be finished by this one: those, and the release before them.
+var earlier = append([]string{"38e4429"}, promised...)
 
 // upgraded is a lab whose operator plans and begins a repair with an earlier version, and does everything
 // else with this one.
@@ -36,7 +38,7 @@ func TestEarlierVersionsAreFinished(t *testing.T) {
 	labtest.OnlyFull(t)
 	const moments = 5
 	for _, commit := range earlier {
-		before := programOf(t, commit)
+		before := testkit.BuildCommit(t, commit)
 		for _, name := range []string{"stop", "corrupt-db", "lose-all", "lose-quorum"} {
 			t.Run(commit+" "+name, func(t *testing.T) {
 				t.Parallel()
@@ -56,16 +58,30 @@ func TestEarlierVersionsAreFinished(t *testing.T) {
 	}
 }
 
-// programOf builds the program of a commit.
-func programOf(t *testing.T, commit string) string {
-	t.Helper()
-	dir := t.TempDir()
-	build := exec.Command("sh", "-ec", `
-		git -C "$(git rev-parse --show-toplevel)" archive "$1" | tar -x -C "$2"
-		cd "$2" && go build -tags faultpoints -o "$2/novatui" ./cmd/novatui`, "sh", commit, dir)
-	build.Env = append(os.Environ(), "CGO_ENABLED=0")
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("building %s: %v\n%s", commit, err, out)
+// TestEarlierVersionsAreRolledBack: this version undoes a repair in which an earlier one was killed, and then repairs
+// the cluster itself.
+func TestEarlierVersionsAreRolledBack(t *testing.T) {
+	labtest.OnlyFull(t)
+	for _, commit := range promised {
+		program := testkit.BuildCommit(t, commit)
+		for fault, points := range map[string][]string{
+			"corrupt-db":  {"step-done:stop/master-2"},
+			"lose-all":    {"step-done:aside/master-2", "step-done:env/master-2"},
+			"lose-quorum": {"step-done:place/master-2"},
+		} {
+			t.Run(commit+" "+fault, func(t *testing.T) {
+				t.Parallel()
+				w, c := quick(t), named(t, fault)
+				keys := c.Break(t, w)
+				for _, point := range points {
+					w.operator = program
+					run, before := w.begin(t, point)
+					w.operator = programs.lab
+					w.undo(t, run, before)
+				}
+				suite.Apply(t, w, nil, suite.Plan(t, w, suite.Diagnose(t, w)))
+				c.Proved(t, w, keys)
+			})
+		}
 	}
-	return filepath.Join(dir, "novatui")
 }
