@@ -278,8 +278,8 @@ func newerFile(f etcdops.Facts, chosen etcdops.Copy) (etcdops.Copy, bool) {
 }
 
 func newerByRevision(in *planning.Input, f etcdops.Facts, v etcdops.Verdict) guard.Result {
-	chosen, revision := len(in.Snapshots) > 0, int64(0)
-	if chosen {
+	var revision int64 // It stays 0 without a snapshot, and for one that could not be read.
+	if len(in.Snapshots) > 0 {
 		revision = in.Snapshots[0].Revision
 	}
 	for _, m := range v.Members {
@@ -287,7 +287,7 @@ func newerByRevision(in *planning.Input, f etcdops.Facts, v etcdops.Verdict) gua
 		if m.State == etcdops.StateWrongCluster && m.SoundKnown && !m.Sound {
 			continue // what it serves is worth nothing here
 		}
-		if n.Endpoint.Answers && !chosen {
+		if n.Endpoint.Answers && revision == 0 {
 			return guard.BlockOverridable(msg.M("guard.newer-data-exists.any", "member", m.Member.Name, "node", m.Node))
 		}
 		if n.Endpoint.Answers && n.Endpoint.Revision > revision {
