@@ -2,8 +2,10 @@ package suite_test
 
 import (
 	"context"
+	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/novatui/novatui/e2e/suite"
@@ -22,14 +24,27 @@ var earlier = append([]string{"38e4429"}, promised...)
 // else with this one.
 type upgraded struct {
 	*labWorld
+	t      *testing.T
 	before string // the earlier program
 }
 
 func (u upgraded) Novatui(ctx context.Context, env []string, args ...string) suite.Answer {
-	if args[0] != "plan" && args[0] != "apply" {
-		return u.labWorld.Novatui(ctx, env, args...)
+	if args[0] == "plan" || args[0] == "apply" {
+		u.switchVersion(u.t, u.before)
+		defer u.switchVersion(u.t, programs.lab)
 	}
-	return u.exec(ctx, u.before, env, append([]string{"--cluster", filepath.Join(u.dir, "novatui.yaml")}, args...)...)
+	return u.labWorld.Novatui(ctx, env, args...)
+}
+
+// switchVersion makes a program the operator's, and the nodes' agent. Each version uploads its own agent to a real
+// node, but not to a lab's.
+func (w *labWorld) switchVersion(t *testing.T, program string) {
+	t.Helper()
+	w.operator = program
+	for _, node := range w.nodes {
+		agent := filepath.Join(w.dir, node, "usr/lib/novatui/novatui")
+		testkit.Must(t, os.Symlink(program, agent+".new"), os.Rename(agent+".new", agent))
+	}
 }
 
 // TestEarlierVersionsAreFinished: people upgrade in the middle of trouble. A repair that an earlier version
@@ -42,11 +57,14 @@ func TestEarlierVersionsAreFinished(t *testing.T) {
 		for _, name := range []string{"stop", "corrupt-db", "lose-all", "lose-quorum"} {
 			t.Run(commit+" "+name, func(t *testing.T) {
 				t.Parallel()
-				w, c := upgraded{quick(t), before}, named(t, name)
+				w, c := upgraded{quick(t), t, before}, named(t, name)
 				for i := range moments {
 					keys := c.Break(t, w)
 					file := suite.Plan(t, w, suite.Diagnose(t, w))
-					points := slices.DeleteFunc(suite.Boundaries(t, file), func(p string) bool { return p == "step-done:prove" })
+					points := slices.DeleteFunc(suite.Boundaries(t, file), func(p string) bool {
+						// A lab's nodes have the agent, so its upload never begins.
+						return p == "step-done:prove" || strings.HasPrefix(p, "step-intent:program/")
+					})
 					point := points[i*(len(points)-1)/(moments-1)]
 					if !suite.KillAndResume(t, w, file, point) {
 						t.Errorf("it never came by %s", point)
@@ -74,9 +92,9 @@ func TestEarlierVersionsAreRolledBack(t *testing.T) {
 				w, c := quick(t), named(t, fault)
 				keys := c.Break(t, w)
 				for _, point := range points {
-					w.operator = program
+					w.switchVersion(t, program)
 					run, before := w.begin(t, point)
-					w.operator = programs.lab
+					w.switchVersion(t, programs.lab)
 					w.undo(t, run, before)
 				}
 				suite.Apply(t, w, nil, suite.Plan(t, w, suite.Diagnose(t, w)))
