@@ -42,8 +42,10 @@ func (w *labWorld) switchVersion(t *testing.T, program string) {
 	t.Helper()
 	w.operator = program
 	for _, node := range w.nodes {
-		agent := filepath.Join(w.dir, node, "usr/lib/novatui/novatui")
-		testkit.Must(t, os.Symlink(program, agent+".new"), os.Rename(agent+".new", agent))
+		for _, name := range []string{"novatui", "etcdutl"} {
+			link := filepath.Join(w.dir, node, "usr/lib/novatui", name)
+			testkit.Must(t, os.Symlink(program, link+".new"), os.Rename(link+".new", link))
+		}
 	}
 }
 
