@@ -64,8 +64,8 @@ func TestEarlierVersionsAreFinished(t *testing.T) {
 					keys := c.Break(t, w)
 					file := suite.Plan(t, w, suite.Diagnose(t, w))
 					points := slices.DeleteFunc(suite.Boundaries(t, file), func(p string) bool {
-						// A lab's nodes have the agent, so its upload never begins.
-						return p == "step-done:prove" || strings.HasPrefix(p, "step-intent:program/")
+						// A lab's nodes have the agent, so its upload is skipped.
+						return p == "step-done:prove" || strings.Contains(p, ":program/")
 					})
 					point := points[i*(len(points)-1)/(moments-1)]
 					if !suite.KillAndResume(t, w, file, point) {
