@@ -194,7 +194,10 @@ func referenceAt(f *Facts, list []Copy) int {
 	if best >= 0 {
 		return best
 	}
-	if i := slices.IndexFunc(list, func(c Copy) bool { return c.Condition == history.Whole && !c.Empty && !c.slow() }); i >= 0 {
+	canServe := func(c Copy) bool {
+		return c.Condition == history.Whole && !c.Empty && !c.slow() && !f.isOfOtherCluster(c)
+	}
+	if i := slices.IndexFunc(list, canServe); i >= 0 {
 		return i
 	}
 	return slices.IndexFunc(list, func(c Copy) bool { return c.Condition == history.Whole })

@@ -21,6 +21,8 @@ const (
 	caLead = 8 * 24 * time.Hour
 	// clockSlack is how far the clocks of the nodes may differ.
 	clockSlack = time.Minute
+	// defaultPeerURL is what etcd and etcdutl record when they are given none.
+	defaultPeerURL = "http://localhost:2380"
 )
 
 // LossEvidence names what shows that an etcd lacks the cluster's objects.
@@ -102,7 +104,7 @@ func (c Copy) precedes(k history.Kubernetes) bool {
 
 // IsRestoredAlone reports whether the copy is a data directory that etcdutl restored without any cluster flags.
 func (c Copy) IsRestoredAlone() bool {
-	return c.Kind == history.Aside && slices.Equal(c.PeerURLs, []string{"http://localhost:2380"})
+	return c.Kind == history.Aside && slices.Equal(c.PeerURLs, []string{defaultPeerURL})
 }
 
 // servesOwnAPI reports whether the node's API server keeps its objects in this etcd, and not only its events.
@@ -122,9 +124,19 @@ func (f *Facts) markEmptyCopies() {
 		if n, _ := f.NodeByName(c.Node); c.Kind == history.Member {
 			list[i].Empty = f.FindLoss(n.Endpoint).Evidence != ""
 		} else if c.Condition == history.Whole {
-			list[i].Empty = c.Keys == 0 || f.findLoss(c.Kubernetes, lastUsed[c.Kubernetes.UID]).Evidence != ""
+			list[i].Empty = c.Keys == 0 || f.findLoss(c.Kubernetes, lastUsed[c.Kubernetes.UID]).Evidence != "" && !f.isOfOtherCluster(c)
 		}
 	}
+}
+
+// isOfOtherCluster reports whether a copy has another Kubernetes than the backups of these nodes, on other addresses.
+// It may be younger than this one without having replaced it. Addresses alone do not tell, because a cluster may move.
+func (f Facts) isOfOtherCluster(c Copy) bool {
+	if !c.Kubernetes.Known() || len(c.PeerURLs) == 0 || f.knowsPeer(c.PeerURLs) || slices.Contains(c.PeerURLs, defaultPeerURL) {
+		return false
+	}
+	return slices.ContainsFunc(f.Copies.List, f.holdsObjects) &&
+		!slices.ContainsFunc(f.Copies.List, func(own Copy) bool { return own.Kubernetes.UID == c.Kubernetes.UID && f.knowsPeer(own.PeerURLs) })
 }
 
 // LacksObjects reports whether an intact database file lacks the objects of this cluster.

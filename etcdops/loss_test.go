@@ -40,6 +40,25 @@ func TestEmptyCopiesAreNoBackups(t *testing.T) {
 	}
 }
 
+func TestYoungerClusterElsewhereIsNeitherEmptyNorPreferred(t *testing.T) {
+	now := time.Date(2026, 11, 3, 14, 0, 0, 0, time.UTC)
+	const own = "https://10.0.0.1:2380"
+	snapshot := func(peer, uid string, created time.Time) Copy {
+		k := history.Kubernetes{UID: uid, Created: created, AsOf: created.Add(time.Hour)}
+		return Copy{Copy: history.Copy{Kind: history.Snapshot, Path: uid, Condition: history.Whole, Keys: 300, PeerURLs: []string{peer}, Kubernetes: k}}
+	}
+	for peer, want := range map[string]bool{own: true, defaultPeerURL: true, "https://10.9.0.1:2380": false} {
+		f := Facts{CollectedAt: now, Members: []Member{{PeerURLs: []string{own}}}}
+		f.Copies.List = []Copy{snapshot(peer, "younger", now.Add(-2*time.Hour)), snapshot(own, "ours", now.Add(-9*time.Hour))}
+		if f.markEmptyCopies(); f.Copies.List[0].Empty != want {
+			t.Errorf("with the peer %s: empty is %t", peer, !want)
+		}
+		if first, reference := f.Snapshots()[0].Path, f.Copies.List[referenceAt(&f, f.Copies.List)].Path; first != "ours" || reference != "ours" {
+			t.Errorf("with the peer %s: got %s first and %s as the reference, want ours", peer, first, reference)
+		}
+	}
+}
+
 func TestNoSnapshotIsClaimedOnlyAfterASearch(t *testing.T) {
 	empty := Copy{Empty: true, Copy: history.Copy{Kind: history.Snapshot, Condition: history.Whole}}
 	for want, copies := range map[string]CopiesFacts{

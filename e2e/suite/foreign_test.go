@@ -1,11 +1,13 @@
 package suite_test
 
 import (
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
@@ -35,6 +37,11 @@ func TestFaultForeignSnapshot(t *testing.T) {
 	}
 	if err := w.Break(t.Context(), "lose-all"); err != nil {
 		t.Fatal(err)
+	}
+	var d struct{ Recommended struct{ Snapshot string } }
+	testkit.Must(t, json.Unmarshal(w.Novatui(t.Context(), nil, "diagnose", "-o", "json").Stdout, &d))
+	if got := d.Recommended.Snapshot; got == "" || strings.HasSuffix(got, path) {
+		t.Errorf("got the recommendation %q, want the cluster's own snapshot", got)
 	}
 	plan := []string{"plan", "restore", "--snapshot", "master-1:" + path}
 	a := refuses(t, w, plan...)
