@@ -180,8 +180,12 @@ func sameHash(f *Facts, a, b Copy) bool {
 func referenceAt(f *Facts, list []Copy) int {
 	alike := map[string]int{}
 	for _, n := range f.Nodes {
-		if n.Endpoint.Healthy {
-			alike[n.Endpoint.ClusterID+n.Endpoint.Hash]++
+		switch key := n.Endpoint.ClusterID + n.Endpoint.Hash; {
+		case !n.Endpoint.Healthy:
+		case f.IsLeftBehind(n.Node):
+			alike[key]++
+		default: // One member of the restored cluster outweighs all that it has left behind.
+			alike[key] += len(f.Nodes)
 		}
 	}
 	best, most := -1, 0

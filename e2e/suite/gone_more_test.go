@@ -34,7 +34,19 @@ func TestRestoreWithTwoGone(t *testing.T) {
 		r := suite.Diagnose(t, w).Recommended
 		return testkit.Expect(r.Procedure == "rejoin" && r.Nodes[0] != w.nodes[0], "got %+v", r)
 	})
-	w.rejoins(t, 2)
+	for _, node := range dead { // Each has the writes after the snapshot.
+		if r := suite.Diagnose(t, w).Recommended; r.Procedure != "rejoin" || r.Nodes[0] != node {
+			t.Fatalf("got %+v, want a rejoin of %s\n%s", r, node, w.does(t, 0, "diagnose").Stdout)
+		}
+		rejoin := []string{"rejoin", "--node", node, "--confirm", w.Cluster()}
+		if said := string(w.does(t, 3, rejoin...).Stderr); !strings.Contains(said, "newer-data-exists") {
+			t.Fatalf("the refusal does not name the newer data: %s", said)
+		}
+		a := w.does(t, 0, append(rejoin, "--override", "newer-data-exists=newer-data-exists "+w.Cluster())...)
+		if said := string(a.Stderr); !strings.Contains(said, "Data loss: at most") {
+			t.Errorf("the rejoin of %s states no loss: %s", node, said)
+		}
+	}
 	suite.Case{Restored: true}.Proved(t, w, nil)
 }
 

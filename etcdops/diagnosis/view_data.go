@@ -139,7 +139,8 @@ func servingNode(f etcdops.Facts) (etcdops.NodeFacts, bool) {
 }
 
 // Ahead is the member whose data have changes that what serves lacks, where there is one: what
-// serves is back on old disks, or both went on alone.
+// serves is back on old disks, or both went on alone. One that still runs a cluster which was given up does not count: it
+// has to be stopped before anything else.
 func Ahead(f etcdops.Facts) (etcdops.Copy, bool) {
 	serves, _ := f.Copies.Reference()
 	if n, _ := f.NodeByName(serves.Node); serves.Kind != history.Member || !n.Endpoint.Healthy {
@@ -147,7 +148,7 @@ func Ahead(f etcdops.Facts) (etcdops.Copy, bool) {
 	}
 	for _, c := range f.Copies.List {
 		own := c.Kind == history.Member || c.Kind == history.Data
-		if own && !c.Reference && (c.To.Line == history.Newer || c.To.Line == history.Parted) && c.To.First.Count() > 0 {
+		if own && !c.Reference && (c.To.Line == history.Newer || c.To.Line == history.Parted) && c.To.First.Count() > 0 && !f.IsLeftBehind(c.Node) {
 			return c, true
 		}
 	}

@@ -184,38 +184,23 @@ func findOriginalCluster(f etcdops.Facts) string {
 	return original.ClusterID
 }
 
-// Machines that were given up when a cluster was restored without them may come back, with the
-// cluster of before. As a rule they are told to stop (etcdops.RestoredLog). Where nobody had
-// known their ids they serve again, and may be more than those that are left: neither their
-// number nor their data make them right. What tells is the token, to which each restore of
-// novatui adds its time.
-
-// restoredLater is the id of the cluster that was restored in the place of the others that
-// serve; empty where that is not so.
-func restoredLater(f etcdops.Facts) string {
-	last, id, alike := "", "", true
-	tokens := map[string]string{} // cluster id → when it was restored
-	base := ""
+// restoredLater is the id of the cluster that was restored in the place of the others that serve; empty where that is
+// not so. As a rule the old members are told to stop (etcdops.RestoredLog), but not where nobody had known their ids.
+func restoredLater(f etcdops.Facts) (id string) {
+	replaced := false
 	for _, n := range f.Nodes {
-		e := n.Endpoint
-		if !e.Answers && !e.PeerAnswers || e.ClusterID == "" || n.Env.Token() == "" {
-			continue
-		}
-		own, tag := n.Env.Founded()
-		alike = alike && (base == "" || own == base)
-		base = own
-		if tag > last {
-			last, id = tag, e.ClusterID
-		}
-		tokens[e.ClusterID] = max(tokens[e.ClusterID], tag)
-	}
-	if last == "" || !alike || len(tokens) < 2 {
-		return ""
-	}
-	for other, tag := range tokens {
-		if other != id && tag == last {
+		switch e := n.Endpoint; {
+		case !e.Answers && !e.PeerAnswers || e.ClusterID == "" || n.Env.Token() == "":
+		case f.IsLeftBehind(n.Node):
+			replaced = true
+		case id != "" && id != e.ClusterID:
 			return ""
+		default:
+			id = e.ClusterID
 		}
+	}
+	if !replaced {
+		return ""
 	}
 	return id
 }
