@@ -9,6 +9,7 @@ import (
 
 	"github.com/creack/pty"
 
+	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
@@ -16,13 +17,24 @@ import (
 func TestDrillsCanBePlayed(t *testing.T) {
 	labtest.OnlyMore(t)
 	t.Parallel()
-	args := []string{"drill", "check"}
-	if !labtest.Full() {
-		args = append(args, "stop", "two-at-once")
+	all, err := drill.LoadScenarios("")
+	if err != nil {
+		t.Fatal(err)
 	}
-	said, errs, status := run(t, t.TempDir(), args...)
-	if status != 0 || strings.Count(said, "100 points") != strings.Count(said, "\n") {
-		t.Errorf("exit status %d\n%s%s", status, said, errs)
+	// Each is a command of its own: together they outlast the limit that tells a hanging command from a working one.
+	for _, s := range all {
+		t.Run(s.Name, func(t *testing.T) {
+			if s.Name != "stop" && s.Name != "two-at-once" {
+				labtest.OnlyFull(t)
+			}
+			if len(s.Missing) > 0 {
+				t.Skipf("needs %v", s.Missing)
+			}
+			said, errs, status := run(t, t.TempDir(), "drill", "check", s.Name)
+			if status != 0 || !strings.Contains(said, "100 points") {
+				t.Errorf("exit status %d\n%s%s", status, said, errs)
+			}
+		})
 	}
 }
 

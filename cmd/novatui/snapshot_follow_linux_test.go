@@ -189,10 +189,8 @@ func TestArchiveRestoresAClusterWithoutDisks(t *testing.T) {
 	a.check(a.Break(t.Context(), "empty-cluster"))
 	a.awaitLine("A new snapshot is needed", 1)
 	planned := a.run(0, "plan", "restore", "--snapshot", a.dir, "--replay", "--out", "plan.json")
-	a.requireText(planned, "The WAL archive has every write that was acknowledged by", "does not continue the archive's history")
-	if strings.Contains(planned, "No write that was acknowledged") {
-		t.Error("the plan claims that nothing is lost")
-	}
+	// That cluster has acknowledged writes too, which no revision of the archive bounds.
+	a.requireText(planned, "Data loss: unknown", "has writes of its own")
 	a.run(0, "apply", "plan.json", "--confirm=nova-lab")
 	a.requireKeys(5)
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/tls"
 	"encoding/json"
+	"fmt"
 	"io"
 	"io/fs"
 	"os"
@@ -297,7 +298,7 @@ func TestAuthenticationInEveryOtherProcedure(t *testing.T) {
 		{Fault: "nospace", Procedure: "defrag"},
 		suite.NewMachine, suite.NewAddress,
 	} {
-		t.Run(c.Procedure, func(t *testing.T) {
+		t.Run(fmt.Sprintf("%s of %d", c.Procedure, len(c.Nodes)), func(t *testing.T) {
 			t.Parallel()
 			w := withAuth(t, quick(t))
 			keepsQuorum := len(c.Nodes) < 2 // the lab's own faults cannot log in

@@ -106,7 +106,7 @@ func TestFaultsAreRefused(t *testing.T) {
 	if a = w.Novatui(ctx, nil, "resume"); a.Exit == 0 {
 		t.Error("the restore went on although the quorum is back")
 	}
-	named(a, "quorum holds")
+	named(a, "restore-while-quorum")
 	for _, node := range w.nodes {
 		if old := w.asides(node); len(old) > 0 {
 			t.Errorf("%s: data were set aside: %v", node, old)
