@@ -176,7 +176,7 @@ func sameHash(f *Facts, a, b Copy) bool {
 }
 
 // referenceAt is the copy with which the others are compared: what most of the healthy members
-// serve, or else the newest.
+// serve, unless a restore has left them behind, or else the newest of this cluster.
 func referenceAt(f *Facts, list []Copy) int {
 	alike := map[string]int{}
 	for _, n := range f.Nodes {

@@ -135,13 +135,15 @@ func (f Facts) isOfOtherCluster(c Copy) bool {
 	if !c.Kubernetes.Known() || len(c.PeerURLs) == 0 || f.knowsPeer(c.PeerURLs) || slices.Contains(c.PeerURLs, defaultPeerURL) {
 		return false
 	}
-	return slices.ContainsFunc(f.Copies.List, f.holdsObjects) &&
-		!slices.ContainsFunc(f.Copies.List, func(own Copy) bool { return own.Kubernetes.UID == c.Kubernetes.UID && f.knowsPeer(own.PeerURLs) })
+	ranHere := slices.ContainsFunc(f.Copies.List, func(other Copy) bool {
+		return other.Kubernetes.UID == c.Kubernetes.UID && (other.own() || f.knowsPeer(other.PeerURLs))
+	})
+	return !ranHere && slices.ContainsFunc(f.Copies.List, f.holdsObjects)
 }
 
 // LacksObjects reports whether an intact database file lacks the objects of this cluster.
 func (f Facts) LacksObjects(c history.Copy) bool {
-	return f.findLoss(c.Kubernetes, Copy{Copy: c}.Moment()).Evidence != ""
+	return f.findLoss(c.Kubernetes, Copy{Copy: c}.Moment()).Evidence != "" && !f.isOfOtherCluster(Copy{Copy: c})
 }
 
 // MarkEmptyFiles sets Copy.Empty where no node can be asked, so that only the files are evidence. A Kubernetes that

@@ -12,27 +12,20 @@ import (
 
 // Snapshots is what a restore could start from, on all nodes, in the order of SortSnapshots. Where
 // the copies of the data were looked for these are all of them: also data that somebody set
-// aside, and the databases of members that are down. Those of other clusters come last.
+// aside, and the databases of members that are down.
 func (f Facts) Snapshots() []Snapshot {
-	var all, foreign []Snapshot
+	var all []Snapshot
 	for _, n := range f.Nodes {
 		all = append(all, f.Copies.listMissed(n)...)
 	}
 	for _, c := range f.Copies.List {
 		empty := c.Empty || c.Condition == history.Whole && c.Keys == 0 // a member that was started without its data leaves one
-		switch {
-		case c.Kind == history.Member || empty:
-		case f.isOfOtherCluster(c):
-			foreign = append(foreign, c.toSnapshot())
-		default:
-			all = append(all, c.toSnapshot())
+		if c.Kind != history.Member && !empty {
+			s := c.toSnapshot()
+			s.Foreign = f.isOfOtherCluster(c)
+			all = append(all, s)
 		}
 	}
-	return append(f.rankSnapshots(all), f.rankSnapshots(foreign)...)
-}
-
-// rankSnapshots sorts the list, and counts those as corrupt from which a run has failed.
-func (f Facts) rankSnapshots(all []Snapshot) []Snapshot {
 	for i, s := range all {
 		if _, failed := f.Copies.FindFailure(s.Node, s.Path); failed {
 			all[i].Condition = history.Damaged

@@ -93,13 +93,18 @@ func fateOf(in *planning.Input, f etcdops.Facts, stays func(etcdops.Facts) (etcd
 		}
 		return nothingGoes, own, history.Relation{}
 	}
+	// A rejoin's reference may be in another cluster than the one that stays. Agreeing with it then proves nothing.
+	holder, _ := in.Verdict.MemberOn(keep.Node)
+	unproved := in.Request.Procedure == etcdops.ProcedureRejoin && keep.Kind == history.Member && holder.State == etcdops.StateWrongCluster
 	switch r := relation(own, keep); {
-	case isSameCopy(own, keep):
+	case isSameCopy(own, keep) && !unproved:
 		return nothingGoes, own, r
 	case r.Loses() && r.First.Count() > 0:
 		return goesAlone, own, r
 	case anotherKubernetes(own, r):
 		return goesForeign, own, r
+	case unproved:
+		return goesUnread, own, r
 	case r.Line == history.Unknown && isReplayed(in, n):
 		return goesCovered, own, r
 	case isInconclusive(r) && isHeldByMajority(in, n, own):

@@ -297,6 +297,10 @@ var newerRows = []guardRow{
 				c.Copies.List[0].Path, *c.relation() = "/db", history.Relation{Line: history.Newer, First: someKeys}
 			}),
 			passes("it is what stays", "newer-data-exists.none", func(c *guardState) { c.Copies.List[0].Reference, c.Copies.List[1].Reference = false, true }),
+			warns("compared with another cluster's member", "newer-data-exists.unread", func(c *guardState) {
+				c.request.Procedure, c.Copies.List[0].Kind = etcdops.ProcedureRejoin, history.Member
+				c.base.Verdict.Members = []etcdops.MemberVerdict{{Node: "master-1", State: etcdops.StateWrongCluster}}
+			}),
 			warns("nothing is known to stay", "newer-data-exists.unread", func(c *guardState) { c.Copies.List[0].Reference = false }),
 			warns("not listed, but serving", "newer-data-exists.unread", func(c *guardState) { c.Copies.List, c.node().Data.HasDB, c.node().Endpoint.Answers = nil, false, true }),
 		},

@@ -88,12 +88,6 @@ func stateRejoinLoss(in *planning.Input) dataloss.Statement {
 		s = stateUnknown(msg.M("loss.reason.not-recovered"), msg.M("loss.settle.recommended"))
 	}
 	s.Details = lostWith(in, served, in.Request.Nodes)
-	reference, _ := served(in.Facts)
-	if slices.ContainsFunc(in.Verdict.Members, func(m etcdops.MemberVerdict) bool {
-		return m.Node == reference.Node && m.State == etcdops.StateWrongCluster
-	}) { // Nothing was compared with the cluster that stays.
-		return withoutBound(s, msg.M("loss.settle.compare"))
-	}
 	for _, node := range in.Request.Nodes {
 		switch how, own, r := fateOf(in, in.Facts, served, node); {
 		case how == goesForeign, how == goesUnread, how == goesPerhaps:

@@ -191,6 +191,9 @@ func TestArchiveRestoresAClusterWithoutDisks(t *testing.T) {
 	planned := a.run(0, "plan", "restore", "--snapshot", a.dir, "--replay", "--out", "plan.json")
 	// That cluster has acknowledged writes too, which no revision of the archive bounds.
 	a.requireText(planned, "Data loss: unknown", "has writes of its own")
+	if strings.Contains(planned, "No write that was acknowledged") {
+		t.Error("the plan claims that nothing is lost")
+	}
 	a.run(0, "apply", "plan.json", "--confirm=nova-lab")
 	a.requireKeys(5)
 

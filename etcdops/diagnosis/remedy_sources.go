@@ -65,7 +65,7 @@ func (sc *sourceChooser) withoutSoundMember(stale []string, files []OwnDatabase)
 // may be the database of a member that does not start.
 func (sc *sourceChooser) fromNewestCopy() (etcdops.Recommendation, bool) {
 	list := sc.facts.Snapshots()
-	if len(list) == 0 || list[0].Condition != history.Whole || !list[0].Trusted() {
+	if len(list) == 0 || list[0].Condition != history.Whole || !list[0].Trusted() || list[0].Foreign {
 		return etcdops.Recommendation{}, false
 	}
 	s, why := list[0], "restore-copy"
@@ -239,7 +239,7 @@ func findReplacedState(f etcdops.Facts, chosen string) (etcdops.Snapshot, bool) 
 		return etcdops.Snapshot{}, false
 	}
 	for _, s := range list[at+1:] {
-		if s.Condition == history.Whole && s.AsOf.After(list[at].AsOf) {
+		if s.Condition == history.Whole && !s.Foreign && s.AsOf.After(list[at].AsOf) {
 			return s, true
 		}
 	}

@@ -54,6 +54,8 @@ type Snapshot struct {
 	Distro history.Distro `json:"distro,omitzero"`
 	// PeerURLs are those of the members in it, which identify its cluster.
 	PeerURLs []string `json:"peer_urls,omitempty"`
+	// Foreign means that it is of another Kubernetes than this cluster's backups, on other addresses.
+	Foreign bool `json:"-"`
 	// Lacks is the changes that the newest data has and the snapshot does not.
 	Lacks history.Only `json:"lacks,omitzero"`
 	// WrittenAt dates data that was restored and has had no lease renewed since.
@@ -121,11 +123,13 @@ func (s Snapshot) Usable() bool {
 	return s.Condition == history.Whole || s.Condition == history.Unread
 }
 
-// SortSnapshots sorts snapshots as they are offered: intact, unread, untrusted, unusable, and newest first within each.
+// SortSnapshots sorts snapshots as they are offered: intact, unread, untrusted, foreign, unusable, and newest first within each.
 func SortSnapshots(files []Snapshot) {
 	rank := func(s Snapshot) int {
 		switch {
 		case !s.Usable():
+			return 4
+		case s.Foreign:
 			return 3
 		case !s.Trusted():
 			return 2

@@ -79,7 +79,7 @@ func FindNewestSnapshot(f etcdops.Facts) time.Time {
 
 func locateNewestSnapshot(snapshots []etcdops.Snapshot) (taken time.Time, local bool) {
 	for _, s := range snapshots {
-		if s.Usable() && s.Trusted() && (s.Kind == "" || s.Kind == history.Snapshot) && s.Time().After(taken) {
+		if s.Usable() && s.Trusted() && !s.Foreign && (s.Kind == "" || s.Kind == history.Snapshot) && s.Time().After(taken) {
 			taken, local = s.Time(), s.Node == etcdops.LocalNode
 		}
 	}
