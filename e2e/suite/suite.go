@@ -164,7 +164,7 @@ func (c Case) toRepair(t *testing.T, w World) (before map[string]string, plan st
 	return before, Plan(t, w, d)
 }
 
-// Break injects the case's fault and gives the keys of before.
+// Break injects the case's fault and returns the keys that a repair must keep.
 func (c Case) Break(t testing.TB, w World) map[string]string {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), Limit)
@@ -175,6 +175,12 @@ func (c Case) Break(t testing.TB, w World) map[string]string {
 	}
 	if err := w.Break(ctx, c.Fault, c.names(w)...); err != nil {
 		t.Fatalf("breaking: %v", err)
+	}
+	if c.Fault == "stale-data" { // It renews leases, and these are the writes that the stale member lacks.
+		intact := slices.DeleteFunc(slices.Clone(w.Nodes()), func(node string) bool { return slices.Contains(c.names(w), node) })
+		if keys, err = w.Keys(ctx, intact[0]); err != nil {
+			t.Fatalf("reading the keys after the fault's writes: %v", err)
+		}
 	}
 	return keys
 }
