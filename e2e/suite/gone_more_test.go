@@ -43,7 +43,7 @@ func TestRestoreWithTwoGone(t *testing.T) {
 			t.Fatalf("the refusal does not name the newer data: %s", said)
 		}
 		a := w.does(t, 0, append(rejoin, "--override", "newer-data-exists=newer-data-exists "+w.Cluster())...)
-		if said := string(a.Stderr); !strings.Contains(said, "Data loss: at most") {
+		if said := string(a.Stderr); !strings.Contains(said, "Data loss, at most") {
 			t.Errorf("the rejoin of %s states no loss: %s", node, said)
 		}
 	}

@@ -84,7 +84,9 @@ func TestRebuildFromAnotherMachine(t *testing.T) {
 		t.Fatalf("the rollback was not killed: exit %d\n%s", a.Exit, a.Stderr)
 	}
 	first.age(t)
-	second.does(t, 0, "resume", "--take-over", "--confirm", first.Cluster(), "--backup", copied)
+	resume = []string{"resume", "--take-over", "--confirm", first.Cluster(), "--backup", copied}
+	expectSaid(t, second.does(t, refused, resume...), "rollback-writes") // An override holds only where it was typed.
+	second.does(t, 0, append(resume, accepted...)...)
 	expectSaid(t, second.does(t, 0, "diagnose"), "newly installed")
 }
 
