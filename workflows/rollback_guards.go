@@ -232,8 +232,11 @@ func rollbackWrites(in *planning.Input) guard.Rule {
 		if in.Undone.PreparedDrill() {
 			return judgeDrillWrites(f, in.AsideSuffix())
 		}
-		newest := query.LastRevision(f)
-		return guard.BlockOverridable(msg.M("guard.rollback-writes.block", "aside", in.AsideSuffix())).WithFact("revision %d now", newest)
+		said := guard.BlockOverridable(msg.M("guard.rollback-writes.block", "aside", in.AsideSuffix()))
+		if newest := query.LastRevision(f); newest > 0 {
+			return said.WithFact("revision %d now", newest)
+		}
+		return said
 	}}
 }
 
