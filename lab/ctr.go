@@ -6,8 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/spf13/pflag"
 	"go.etcd.io/etcd/api/v3/version"
@@ -20,15 +22,21 @@ func chainID() string {
 	return fmt.Sprintf("sha256:%x", sha256.Sum256([]byte(etcdnode.EtcdImage(version.Version))))
 }
 
+// hasImage reports whether a name is that of etcd's image, or of a control-plane program that the node can run.
+func (n *node) hasImage(name string) bool {
+	program := filepath.Base(name)
+	_, err := os.Stat(n.path(filepath.Join(imagePath, program)))
+	return name == etcdnode.EtcdImage(version.Version) || strings.HasPrefix(program, "kube-") && err == nil
+}
+
 // inspectImage tells of an image what containerd does.
 func (c *crictl) inspectImage(_ context.Context, name string) error {
-	image := etcdnode.EtcdImage(version.Version)
-	if name != image {
+	if !c.node.hasImage(name) {
 		return fmt.Errorf("no such image %q present", name)
 	}
 	id := fmt.Sprintf("sha256:%x", sha256.Sum256([]byte(chainID())))
 	return c.show(map[string]any{
-		"status": map[string]any{"id": id, "repoTags": []string{image}}, "info": map[string]any{"chainID": chainID()},
+		"status": map[string]any{"id": id, "repoTags": []string{name}}, "info": map[string]any{"chainID": chainID()},
 	})
 }
 
