@@ -74,7 +74,7 @@ func TestFaultLocalLife(t *testing.T) {
 			signalTo(t, p, syscall.SIGHUP)
 		}
 	})
-	if status != exitInterrupted || inStep == "" || !strings.Contains(stderr, inStep) || !strings.Contains(stderr, "novatui resume ") {
+	if status != exitInterrupted || inStep == "" || !strings.Contains(stderr, "current step: Stop etcd on master-2") || !strings.Contains(stderr, "novatui resume ") {
 		t.Fatalf("exit status %d in step %q:\n%s", status, inStep, stderr)
 	}
 

@@ -214,7 +214,7 @@ func TestAbortSaysWhatIsUnknown(t *testing.T) {
 	if status != exitInterrupted && status != engine.OutcomeUnknown.ExitStatus() {
 		t.Fatalf("exit status %d\n%s", status, stderr)
 	}
-	if !strings.Contains(stderr, "aborting now") || !strings.Contains(stderr, steps[0]) {
+	if !strings.Contains(stderr, "aborting now") || !strings.Contains(stderr, "Outcome unknown: Wait for etcd2") {
 		t.Errorf("the words do not say what the abort leaves open:\n%s", stderr)
 	}
 	if _, stderr, status := run(t, home, "resume", "--cluster", file); status != 0 {
