@@ -82,8 +82,20 @@ const (
 	goesAlone               // it has what nothing else has
 )
 
-// fateOf compares a node's data with those that stay.
+// fateOf compares a node's data with those that stay. A rejoin's reference may be a member of another cluster, and
+// agreeing with that proves nothing.
 func fateOf(in *planning.Input, f etcdops.Facts, stays func(etcdops.Facts) (etcdops.Copy, bool), node string) (fate, etcdops.Copy, history.Relation) {
+	how, own, r := compareWithKept(in, f, stays, node)
+	keep, _ := stays(f)
+	holder, _ := in.Verdict.MemberOn(keep.Node)
+	agrees := how == goesCovered || how == goesHeld || isSameCopy(own, keep)
+	if agrees && in.Request.Procedure == etcdops.ProcedureRejoin && keep.Kind == history.Member && holder.State == etcdops.StateWrongCluster {
+		return goesUnread, own, r
+	}
+	return how, own, r
+}
+
+func compareWithKept(in *planning.Input, f etcdops.Facts, stays func(etcdops.Facts) (etcdops.Copy, bool), node string) (fate, etcdops.Copy, history.Relation) {
 	n, _ := f.NodeByName(node)
 	keep, known := stays(f)
 	own, found := f.Copies.Of(node)
@@ -93,18 +105,13 @@ func fateOf(in *planning.Input, f etcdops.Facts, stays func(etcdops.Facts) (etcd
 		}
 		return nothingGoes, own, history.Relation{}
 	}
-	// A rejoin's reference may be in another cluster than the one that stays. Agreeing with it then proves nothing.
-	holder, _ := in.Verdict.MemberOn(keep.Node)
-	unproved := in.Request.Procedure == etcdops.ProcedureRejoin && keep.Kind == history.Member && holder.State == etcdops.StateWrongCluster
 	switch r := relation(own, keep); {
-	case isSameCopy(own, keep) && !unproved:
+	case isSameCopy(own, keep):
 		return nothingGoes, own, r
 	case r.Loses() && r.First.Count() > 0:
 		return goesAlone, own, r
 	case anotherKubernetes(own, r):
 		return goesForeign, own, r
-	case unproved:
-		return goesUnread, own, r
 	case r.Line == history.Unknown && isReplayed(in, n):
 		return goesCovered, own, r
 	case isInconclusive(r) && isHeldByMajority(in, n, own):
