@@ -113,9 +113,10 @@ kubeadm join --config /run/kubeadm.yaml --skip-phases=preflight
 `
 
 // The steps that end a cluster so that it starts fast: with the leases released, the next
-// controller manager and scheduler need not wait until they expire.
+// controller manager and scheduler need not wait until they expire. kubeadm may be done before both leases exist.
 const (
 	stopControllers = `mkdir -p /root/.kube; cp /etc/kubernetes/admin.conf /root/.kube/config
+until kubectl --kubeconfig /root/.kube/config -n kube-system get lease kube-controller-manager kube-scheduler >/dev/null; do sleep 0.2; done
 systemctl stop kubelet
 for id in $(crictl ps -q --name 'kube-controller-manager|kube-scheduler'); do crictl stop -t 0 "$id"; done`
 	releaseLeases = `for lease in kube-controller-manager kube-scheduler; do
