@@ -138,6 +138,10 @@ sed -i -e "s#client-certificate: .*#client-certificate-data: $(sed -n '/BEGIN CE
 
 const sumCredentials = `sha256sum $(find /etc/kubernetes -name '*.crt' -o -name '*.key' -o -name '*.conf') /root/.kube/config`
 
+// storedSecret matches a private key, as PEM or in base64, and etcd's password. Plans and journals hold the text of
+// credentials.sh, which has the bare words of secretInLog in its own patterns.
+const storedSecret = `PRIVATE KEY-----($|[^/])|(UFJJVkFURSBLRVk|BSSVZBVEUgS0VZ|QUklWQVRFIEtFW)[A-Za-z0-9+/]{20}|` + etcdPassword
+
 // expectOutput runs a script as the operator, and fails the test unless its output matches.
 func (c *cluster) expectOutput(script, pattern string) {
 	out, _ := c.operate(script)
@@ -183,7 +187,7 @@ func renewKilledAt(steps ...string) step {
 			command = "novatui resume"
 		}
 		c.expectOutput("novatui resume --debug; echo status $?", `Your own kubeconfig is stale.* status 0$`)
-		search := "grep -rlE '" + secretInLog.String() + "' "
+		search := "grep -rlE '" + storedSecret + "' "
 		c.expectOutput(search+"state renew.json events.json; echo status $?", "^status 1$")
 		return c.onNodes(nil, "if "+search+"--exclude-dir bin /var/lib/novatui; then exit 1; fi")
 	}
