@@ -122,6 +122,8 @@ var certificateSituations = []situation{
 	},
 	{
 		name: "external-ca-1", nodes: 1,
+		// kubeadm leaves these flags empty for an external CA. With them, the controller manager would not start again.
+		atBoot:  []step{on(`sed -i -E 's/(--cluster-signing-(cert|key)-file=).*/\1/' /etc/kubernetes/manifests/kube-controller-manager.yaml`)},
 		live:    []step{expire(adminKubeconfigs), on("mv " + pkiDir + "ca.key /root"), refusesRenewal("The CA is external")},
 		symptom: noAPI,
 		causes:  []cause{at("kube-cert-expired")}, layers: map[string]string{node1: "certificates"},
