@@ -40,7 +40,7 @@ func Program() (path string, remove func() error, err error) {
 // $NOVATUI names a binary to copy instead, such as a release, which has no such points.
 func Build(path string, race bool) error {
 	if given := os.Getenv("NOVATUI"); given != "" {
-		if out, err := exec.CommandContext(context.Background(), "cp", "--", given, path).CombinedOutput(); err != nil {
+		if out, err := exec.CommandContext(context.Background(), "cp", "--", given, path).CombinedOutput(); err != nil { //nolint:gosec // the tester's own file
 			return fmt.Errorf("copying $NOVATUI: %w\n%s", err, out)
 		}
 		return BuildSystemctl(path)
