@@ -34,17 +34,17 @@ func TestSudoLogsOutput(t *testing.T) {
 	}
 }
 
-// slowLink takes 8 MB a second, so that output is waiting in sudo when a command ends.
+// slowLink takes 1 MB a second, so that output is waiting in sudo when a command ends.
 type slowLink struct{ got bytes.Buffer }
 
 func (l *slowLink) Write(p []byte) (int, error) {
-	time.Sleep(time.Duration(len(p)) * time.Second / 8e6)
+	time.Sleep(time.Duration(len(p)) * time.Second / 1e6)
 	return l.got.Write(p)
 }
 
 func requireWholeOutput(t *testing.T, conn remote.Conn, bulk bool) {
 	t.Helper()
-	sent := make([]byte, 6<<20) // more than SSH's window
+	sent := make([]byte, 4<<20) // more than SSH's window
 	_, _ = rand.Read(sent)
 	var link slowLink
 	cmd := remote.Command{Argv: []string{"sh", "-c", "cat; echo done >&2; exit 7"}, Effect: remote.Read, Timeout: patience}
