@@ -94,13 +94,10 @@ func does(t *testing.T, h *hosts.Hosts, args ...string) {
 // alone healthy.
 func bothRemoved(t *testing.T, h *hosts.Hosts, dead []string) bool {
 	t.Helper()
-	removed := 0
 	for _, m := range suite.Diagnose(t, h).Members {
-		if slices.Contains(dead, m.Node) && m.State == "removed" {
-			removed++
-		} else if !m.Healthy {
+		if slices.Contains(dead, m.Node) && m.State != "removed" || !slices.Contains(dead, m.Node) && !m.Healthy {
 			return false
 		}
 	}
-	return removed == len(dead)
+	return true
 }
