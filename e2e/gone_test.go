@@ -94,10 +94,13 @@ func does(t *testing.T, h *hosts.Hosts, args ...string) {
 // alone healthy.
 func bothRemoved(t *testing.T, h *hosts.Hosts, dead []string) bool {
 	t.Helper()
+	removed := 0
 	for _, m := range suite.Diagnose(t, h).Members {
-		if slices.Contains(dead, m.Node) && m.State != "removed" || !slices.Contains(dead, m.Node) && !m.Healthy {
+		if slices.Contains(dead, m.Node) && m.State == "removed" {
+			removed++
+		} else if !m.Healthy {
 			return false
 		}
 	}
-	return true
+	return removed == len(dead)
 }

@@ -51,6 +51,9 @@ func TestGoneInPods(t *testing.T) {
 		t.Errorf("afterwards the cluster is %s with %d members", d.State, len(d.Members))
 	}
 	maps.Copy(before, written)
+	if err := h.ListAgain(); err != nil {
+		t.Fatal(err)
+	}
 	if err := h.CableIn(t.Context(), dead); err != nil {
 		t.Fatal(err)
 	}

@@ -1,6 +1,7 @@
 package etcdops
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -56,6 +57,20 @@ func TestYoungerClusterElsewhereIsNeitherEmptyNorPreferred(t *testing.T) {
 		if first, reference := f.Snapshots()[0].Path, f.Copies.List[referenceAt(&f, f.Copies.List)].Path; first != "ours" || reference != "ours" {
 			t.Errorf("with the peer %s: got %s first and %s as the reference, want ours", peer, first, reference)
 		}
+	}
+}
+
+func TestNodesLeftOutOfARestoreAreNoReference(t *testing.T) {
+	var f Facts
+	for i, token := range []string{"prod", "prod", "prod-novatui-20261103-140000"} {
+		n := NodeFacts{Node: fmt.Sprint("m", i+1)}
+		n.Env.Values = map[string]string{"ETCD_INITIAL_CLUSTER_TOKEN": token}
+		n.Endpoint.Answers, n.Endpoint.Healthy, n.Endpoint.ClusterID = true, true, token
+		f.Nodes = append(f.Nodes, n)
+		f.Copies.List = append(f.Copies.List, Copy{Copy: history.Copy{Node: n.Node, Kind: history.Member, Condition: history.Whole, Revision: int64(100 - i)}})
+	}
+	if got := f.Copies.List[referenceAt(&f, f.Copies.List)].Node; got != "m3" {
+		t.Errorf("the reference is %s, want the restored m3", got)
 	}
 }
 

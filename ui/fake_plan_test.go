@@ -24,7 +24,8 @@ func (f *fake) Snapshots(context.Context) ([]etcdops.Snapshot, error) {
 	}
 	if f.planted {
 		out = append(out, etcdops.Snapshot{Node: "master-1", Path: "/tmp/evil.db", SizeBytes: mib, Modified: f.now(),
-			Doubt: etcdops.SnapshotDoubt{Reason: "owner", Who: "nobody"}})
+			Doubt: etcdops.SnapshotDoubt{Reason: "owner", Who: "nobody"}},
+			etcdops.Snapshot{Node: "master-1", Path: "/tmp/staging.db", SizeBytes: mib, Modified: f.now(), Foreign: true})
 	}
 	return out, nil
 }

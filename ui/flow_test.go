@@ -209,7 +209,7 @@ func TestOverrideCannotBeSkippedWithTab(t *testing.T) {
 func TestPlantedSnapshotStandsLast(t *testing.T) {
 	d := drive(t, "en", "one-down", 120, 40, func(f *fake) { f.planted = true })
 	d.toDiagnose().press("down", "down", "enter")
-	d.shows("evil.db", "untrusted")
+	d.shows("evil.db", "untrusted", "staging.db", "other cluster")
 	d.press("down", "down", "down")
 	d.shows("Another user could have written", "nobody, not by root")
 	d.press("up", "up", "up", "enter")

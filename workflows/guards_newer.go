@@ -87,12 +87,16 @@ const (
 func fateOf(in *planning.Input, f etcdops.Facts, stays func(etcdops.Facts) (etcdops.Copy, bool), node string) (fate, etcdops.Copy, history.Relation) {
 	how, own, r := compareWithKept(in, f, stays, node)
 	keep, _ := stays(f)
-	holder, _ := in.Verdict.MemberOn(keep.Node)
 	agrees := how == goesCovered || how == goesHeld || isSameCopy(own, keep)
-	if agrees && in.Request.Procedure == etcdops.ProcedureRejoin && keep.Kind == history.Member && holder.State == etcdops.StateWrongCluster {
+	if agrees && in.Request.Procedure == etcdops.ProcedureRejoin && isInWrongCluster(in.Verdict, keep) {
 		return goesUnread, own, r
 	}
 	return how, own, r
+}
+
+func isInWrongCluster(v etcdops.Verdict, c etcdops.Copy) bool {
+	holder, _ := v.MemberOn(c.Node)
+	return c.Kind == history.Member && holder.State == etcdops.StateWrongCluster
 }
 
 func compareWithKept(in *planning.Input, f etcdops.Facts, stays func(etcdops.Facts) (etcdops.Copy, bool), node string) (fate, etcdops.Copy, history.Relation) {

@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -149,6 +150,22 @@ func TestFateOf(t *testing.T) {
 		if got, _, _ := fateOf(newPlanner(nil, Stored{Facts: f}, Request{}).In, f, reference, "master-2"); got != c.want {
 			t.Errorf("%s: fate %d, want %d", name, got, c.want)
 		}
+	}
+}
+
+func TestMemberOfAnotherClusterBoundsNoLoss(t *testing.T) {
+	f, _ := factsOf(3)
+	f.Copies.List = []etcdops.Copy{
+		{Copy: history.Copy{Node: "master-1", Kind: history.Member, Condition: history.Whole}, Reference: true},
+		{Copy: history.Copy{Node: "master-2", Kind: history.Member, Condition: history.Whole}, To: history.Relation{Line: history.Newer, First: someKeys}},
+	}
+	in := newPlanner(nil, Stored{Facts: f}, Request{Procedure: etcdops.ProcedureRejoin, Nodes: []string{"master-2"}}).In
+	if got := stateRejoinLoss(in).Kind; got == dataloss.Unknown {
+		t.Fatalf("beside its own cluster, the loss is %s", got)
+	}
+	in.Verdict.Members = []etcdops.MemberVerdict{{Node: "master-1", State: etcdops.StateWrongCluster}}
+	if got := stateRejoinLoss(in).Kind; got != dataloss.Unknown {
+		t.Errorf("beside another cluster, the loss is %s", got)
 	}
 }
 

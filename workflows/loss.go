@@ -88,9 +88,10 @@ func stateRejoinLoss(in *planning.Input) dataloss.Statement {
 		s = stateUnknown(msg.M("loss.reason.not-recovered"), msg.M("loss.settle.recommended"))
 	}
 	s.Details = lostWith(in, served, in.Request.Nodes)
+	reference, _ := served(in.Facts)
 	for _, node := range in.Request.Nodes {
 		switch how, own, r := fateOf(in, in.Facts, served, node); {
-		case how == goesForeign, how == goesUnread, how == goesPerhaps:
+		case how == goesForeign, how == goesUnread, how == goesPerhaps, how == goesAlone && isInWrongCluster(in.Verdict, reference):
 			return withoutBound(s, msg.M("loss.settle.compare"))
 		case r.Loses() && r.First.Changes > 0:
 			s.Bounds = dataloss.Bounds{Kind: dataloss.AtMost, AfterRevision: r.Common, UntilRevision: own.Revision, After: r.Since, Objects: r.First.Count()}

@@ -122,6 +122,8 @@ var certificateSituations = []situation{
 	},
 	{
 		name: "external-ca-1", nodes: 1,
+		// kubeadm leaves these flags empty for an external CA. With them, the controller manager would not start again.
+		atBoot:  []step{on(`sed -i -E 's/(--cluster-signing-(cert|key)-file=).*/\1/' /etc/kubernetes/manifests/kube-controller-manager.yaml`)},
 		live:    []step{expire(adminKubeconfigs), on("mv " + pkiDir + "ca.key /root"), refusesRenewal("The CA is external")},
 		symptom: noAPI,
 		causes:  []cause{at("kube-cert-expired")}, layers: map[string]string{node1: "certificates"},
@@ -137,6 +139,10 @@ sed -i -e "s#client-certificate: .*#client-certificate-data: $(sed -n '/BEGIN CE
 	-e "s#client-key: .*#client-key-data: $(sed -n '/BEGIN.*KEY/,/END.*KEY/p' $pem | base64 -w0)#" ` + kubeletLogin
 
 const sumCredentials = `sha256sum $(find /etc/kubernetes -name '*.crt' -o -name '*.key' -o -name '*.conf') /root/.kube/config`
+
+// storedSecret matches a private key, as PEM or in base64, and etcd's password. Plans and journals hold the text of
+// credentials.sh, which has the bare words of secretInLog in its own patterns.
+const storedSecret = `PRIVATE KEY-----($|[^/])|(UFJJVkFURSBLRVk|BSSVZBVEUgS0VZ|QUklWQVRFIEtFW)[A-Za-z0-9+/]{20}|` + etcdPassword
 
 // expectOutput runs a script as the operator, and fails the test unless its output matches.
 func (c *cluster) expectOutput(script, pattern string) {
@@ -183,7 +189,7 @@ func renewKilledAt(steps ...string) step {
 			command = "novatui resume"
 		}
 		c.expectOutput("novatui resume --debug; echo status $?", `Your own kubeconfig is stale.* status 0$`)
-		search := "grep -rlE '" + secretInLog.String() + "' "
+		search := "grep -rlE '" + storedSecret + "' "
 		c.expectOutput(search+"state renew.json events.json; echo status $?", "^status 1$")
 		return c.onNodes(nil, "if "+search+"--exclude-dir bin /var/lib/novatui; then exit 1; fi")
 	}

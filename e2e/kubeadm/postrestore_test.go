@@ -30,6 +30,9 @@ kubectl -n shop create secret generic planted --from-literal=password=` + plante
 	// plantedBase64 is how the API serves plantedSecret.
 	plantedBase64 = "cGxhbnRlZC1mb3ItcG9zdHJlc3RvcmU"
 
+	// workerReported must hold before the backup: a restore waits only for the nodes that were alive in its snapshot.
+	workerReported = `kubectl -n kube-node-lease get lease worker-live -o jsonpath='{.spec.renewTime}' | grep -v ^2020-`
+
 	kubeletPID    = `systemctl show kubelet -p MainPID`
 	noTestObjects = `[ -z "$(kubectl -n default get deployments,replicasets -l app.kubernetes.io/name=novatui-smoke-test -o name)" ]`
 	brokenSecret  = "/registry/secrets/shop/broken"
@@ -39,7 +42,7 @@ var postRestoreSituations = []situation{{
 	// The snapshot has two workers that are down, and lacks the third control-plane node.
 	name: "postrestore-3", nodes: 3,
 	live: []step{
-		on(addWorkers+"\nkubectl delete node "+node3, node1), backup,
+		on(addWorkers+"\nkubectl delete node "+node3, node1), until(workerReported), backup,
 		restoreBackup, finishRestore, deleteLostWorker, failOnUnreadableSecret,
 	},
 	symptom: works,

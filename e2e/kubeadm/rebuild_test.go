@@ -64,7 +64,7 @@ func operate(line string) step {
 }
 
 // findNoPrivateKey searches all that novatui has stored on the operator's machine.
-var findNoPrivateKey = operate(`! grep -rlE '` + secretInLog.String() + `' state`)
+var findNoPrivateKey = operate(`! grep -rlE '` + storedSecret + `' state`)
 
 // exchange is what the operator waits for on the terminal, and the keys that they press then.
 type exchange struct{ sees, presses string }

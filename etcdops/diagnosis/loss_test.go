@@ -58,6 +58,17 @@ func TestEtcdWithoutTheObjects(t *testing.T) {
 	}
 }
 
+func TestForeignSnapshotDoesNotReplaceAFailedOne(t *testing.T) {
+	f, own, foreign := cluster(1), snapshotOf(theirs), snapshotOf(newcomer)
+	own.PeerURLs = f.Members[0].PeerURLs
+	foreign.Path, foreign.PeerURLs = "/tmp/staging.db", []string{"https://192.0.2.99:2380"}
+	f.Copies = etcdops.CopiesFacts{LookedAt: when, List: []etcdops.Copy{own, foreign}, Failed: []etcdops.FailedSource{{Node: own.Node, Path: own.Path}}}
+	chooser := sourceChooser{facts: f}
+	if r := chooser.withoutSoundMember(nil, nil); !r.LacksSnapshot {
+		t.Errorf("recommended %+v", r)
+	}
+}
+
 func TestOldCAAloneStopsNoBackup(t *testing.T) {
 	for kubeadm, want := range map[bool]etcdops.DataState{true: etcdops.DataPresent, false: etcdops.DataUnknown} {
 		f, k := cluster(1), newcomer

@@ -92,8 +92,9 @@ func (sc *sourceChooser) insteadOfReplacement() etcdops.Recommendation {
 // withoutVerifiedCopy advises where only a restore helps, and no copy is both verified and trusted.
 func (sc *sourceChooser) withoutVerifiedCopy() etcdops.Recommendation {
 	list := sc.facts.Snapshots()
+	mayServe := func(s etcdops.Snapshot) bool { return s.Usable() && !s.Foreign }
 	switch {
-	case len(list) > 0 && list[0].Usable() && !sc.replaced.is:
+	case slices.ContainsFunc(list, mayServe) && !sc.replaced.is:
 		return act(etcdops.ProcedureRestore, listNodeNames(sc.facts), "restore-unverified")
 	case sc.facts.Copies.LookedAt.IsZero() && !sc.replaced.is:
 		return act(etcdops.ProcedureRestore, listNodeNames(sc.facts), "restore-unsearched")

@@ -4,6 +4,7 @@
 package labtest
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -36,7 +37,14 @@ func Program() (path string, remove func() error, err error) {
 // Build writes novatui to a file, with the points at which a test can kill it.
 // Beside it lies the small program that plays systemctl and journalctl of its labs.
 // Without the race detector it is static, as make build has it, and runs on any machine.
+// $NOVATUI names a binary to copy instead, such as a release, which has no such points.
 func Build(path string, race bool) error {
+	if given := os.Getenv("NOVATUI"); given != "" {
+		if out, err := exec.CommandContext(context.Background(), "cp", "--", given, path).CombinedOutput(); err != nil { //nolint:gosec // the tester's own file
+			return fmt.Errorf("copying $NOVATUI: %w\n%s", err, out)
+		}
+		return BuildSystemctl(path)
+	}
 	args := []string{"-tags", "faultpoints"}
 	if race {
 		args = append(args, "-race")

@@ -30,6 +30,7 @@ type execution struct {
 	last   bool // is a kill itself, and is not killed
 	bulk   bool // an ssh of its own carries it
 	way    rootWay
+	filter *trailerFilter // stands before stdout if a trailer is due
 	// refusal is why the way did not let the command in, where that is known.
 	refusal error
 
@@ -40,12 +41,6 @@ type execution struct {
 	broken   chan error    // a reader or writer of the caller failed
 	exit     exitStatus    // written before exited is closed
 	heard    atomic.Int64  // when output came last, in nanoseconds since 1970
-}
-
-// exitStatus is how a command ended.
-type exitStatus struct {
-	status int
-	signal string
 }
 
 func newExecution(c *Conn, ch xssh.Channel, limit int, s remote.Streams) *execution {
@@ -229,9 +224,11 @@ func (x *execution) requests(reqs <-chan *xssh.Request) {
 func (x *execution) outputs() {
 	defer close(x.drained)
 	errs := remote.Each([]io.Reader{x.ch, x.ch.Stderr()}, func(i int, from io.Reader) error {
-		to := x.stdout
+		var to io.Writer = x.stdout
 		if i == 1 {
 			to = x.stderr
+		} else if x.filter != nil {
+			to = x.filter
 		}
 		buf := make([]byte, 32<<10)
 		for {
@@ -342,6 +339,8 @@ func (x *execution) verdict(r remote.Result) error {
 	switch {
 	case x.stdout.begun() && x.refusal != nil && x.s.Stdin != nil:
 		return x.unknown(errors.New("it started late, without its input"))
+	case x.stdout.begun() && x.filter != nil && !x.filter.arrived.Load():
+		return x.unknown(errors.New("the end of its output did not arrive through sudo"))
 	case x.stdout.begun():
 		return nil
 	case x.refusal != nil && x.way.program == "sudo": // It has asked once more.
@@ -368,35 +367,4 @@ type shellError struct {
 
 func (e *shellError) Error() string {
 	return fmt.Sprintf("nothing was run, status %d: %s", e.exit, oneLine(e.said))
-}
-
-// signals are the numbers of the signals that RFC 4254 names.
-var signals = map[string]int{
-	"HUP": 1, "INT": 2, "QUIT": 3, "ILL": 4, "ABRT": 6, "FPE": 8, "KILL": 9,
-	"SEGV": 11, "PIPE": 13, "ALRM": 14, "TERM": 15,
-}
-
-// parseExit reads exit-status and exit-signal (RFC 4254, 6.10).
-func parseExit(r *xssh.Request) (exitStatus, bool) {
-	switch r.Type {
-	case "exit-status":
-		var m struct{ Status uint32 }
-		if xssh.Unmarshal(r.Payload, &m) != nil {
-			return exitStatus{}, false
-		}
-		return exitStatus{status: int(m.Status)}, true
-	case "exit-signal":
-		var m struct {
-			Signal     string
-			CoreDumped bool
-			Error      string
-			Language   string
-		}
-		if xssh.Unmarshal(r.Payload, &m) != nil {
-			return exitStatus{}, false
-		}
-		name := oneLine(m.Signal)
-		return exitStatus{status: 128 + signals[name], signal: name}, true
-	}
-	return exitStatus{}, false
 }

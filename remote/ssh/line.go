@@ -95,6 +95,9 @@ func commandScript(m marker, c remote.Command, way rootWay, held bool) (string, 
 	if way.program == "" {
 		return m.before(export) + ";exec" + quoteArgs(c.Argv), nil
 	}
+	if way.relayed {
+		return way.script(m, export+";"+m.runWithTrailer(), c.Argv...), nil
+	}
 	return way.script(m, export+`;exec "$@"`, c.Argv...), nil
 }
 

@@ -3,6 +3,7 @@ package ssh
 import (
 	"context"
 	"errors"
+	"fmt"
 	"regexp"
 	"strconv"
 	"strings"
@@ -23,10 +24,9 @@ const probeOutput = 64 << 10
 func (c *Conn) findPrivilege(ctx context.Context, began time.Time) error {
 	trySudo := c.node.Sudo != "never" && (c.node.Sudo != "" || c.node.Root == "")
 	who := newMarker()
-	print := "echo " + who.first + `""` + who.second + "=`id -u`"
-	script := print
+	script := who.printIdentity(1)
 	if trySudo {
-		script += "; [ `id -u` -eq 0 ] || sudo -n -- /bin/sh -c " + remote.Quote(print)
+		script += "; [ `id -u` -eq 0 ] || sudo -n -- /bin/sh -c " + remote.Quote(script) + " $$"
 	}
 	r, err := c.runScript(ctx, c.mark.before(script), c.opts.Timeouts.Privilege, probeOutput, remote.Streams{})
 	if err != nil {
@@ -43,21 +43,42 @@ func (c *Conn) findPrivilege(ctx context.Context, began time.Time) error {
 		}
 		return c.probeFailed(err)
 	}
-	found := regexp.MustCompile(`(?m)^`+who.first+who.second+`=(\d+)$`).FindAllStringSubmatch(string(r.Stdout), -1)
+	found := who.parseIdentities(r.Stdout)
 	if len(found) == 0 {
 		return c.probeFailed(errors.New("no user ID in the output"))
 	}
-	if c.uid, err = strconv.Atoi(found[0][1]); err != nil {
-		return c.probeFailed(err)
-	}
+	c.uid = found[0].uid
 	if c.uid == 0 || !trySudo {
 		return nil
 	}
-	if len(found) > 1 && found[1][1] == "0" {
-		c.setWay(silentWays[0])
+	if len(found) > 1 && found[1].uid == 0 {
+		c.setWay(rootWay{program: "sudo", relayed: found[1].relayed})
 		return nil
 	}
 	return c.findRoot(ctx, began, oneLine(strings.TrimSpace(string(r.Stderr))))
+}
+
+// shellIdentity is what a shell on a node says about itself.
+type shellIdentity struct {
+	uid int
+	// relayed: it was not seen to write straight into the session's output.
+	relayed bool
+}
+
+// printIdentity is a script that prints a shellIdentity. The process in its $0 has the session's
+// output under the given descriptor.
+func (m marker) printIdentity(output int) string {
+	return fmt.Sprintf(`echo %s""%s=$(id -u)$([ /proc/$$/fd/1 -ef /proc/$0/fd/%d ]||echo +)`, m.first, m.second, output)
+}
+
+func (m marker) parseIdentities(out []byte) []shellIdentity {
+	var found []shellIdentity
+	for _, match := range regexp.MustCompile(`(?m)`+m.first+m.second+`=(\d+)(\+?)$`).FindAllStringSubmatch(string(out), -1) {
+		if uid, err := strconv.Atoi(match[1]); err == nil {
+			found = append(found, shellIdentity{uid: uid, relayed: match[2] != ""})
+		}
+	}
+	return found
 }
 
 func (c *Conn) probeFailed(err error) error {
@@ -75,11 +96,7 @@ var (
 // first for one that nobody must be asked for.
 func (c *Conn) findRoot(ctx context.Context, began time.Time, said string) error {
 	for _, w := range silentWays[1:] {
-		switch err := c.becomesRoot(ctx, w); {
-		case err == nil:
-			c.setWay(w)
-			return nil
-		case !errors.Is(err, errNoWay):
+		if err := c.adoptWay(ctx, w); !errors.Is(err, errNoWay) {
 			return err
 		}
 	}
@@ -94,18 +111,19 @@ func (c *Conn) findRoot(ctx context.Context, began time.Time, said string) error
 	return c.noPrivilege(msg.M("ssh.no-root", "user", c.host.user, "said", said), errNoWay)
 }
 
-// becomesRoot tries a way. errNoWay says that it leads nowhere.
-func (c *Conn) becomesRoot(ctx context.Context, w rootWay) error {
+// adoptWay tries a way, and keeps it if it leads to root. errNoWay says that it leads nowhere.
+func (c *Conn) adoptWay(ctx context.Context, w rootWay) error {
 	who := newMarker()
-	print := "echo " + who.first + `""` + who.second + "=`id -u`"
-	script := "command -v " + w.program + " >/dev/null||exit 1;" + w.script(c.mark, print)
+	script := "command -v " + w.program + " >/dev/null||exit 1;" + w.script(c.mark, who.printIdentity(w.findOutput()))
 	r, err := c.runAs(ctx, w, script, c.opts.Timeouts.Privilege, probeOutput, remote.Streams{})
-	switch {
+	switch found := who.parseIdentities(r.Stdout); {
 	case errors.Is(err, errWrongPassword), errors.Is(err, errWantsPassword):
 		return err
 	case err != nil && (c.Err() != nil || ctx.Err() != nil):
 		return c.probeFailed(err)
-	case err == nil && strings.Contains(string(r.Stdout), who.first+who.second+"=0\n"):
+	case err == nil && len(found) > 0 && found[0].uid == 0:
+		w.relayed = w.program == "sudo" && found[0].relayed
+		c.setWay(w)
 		return nil
 	}
 	return errNoWay
@@ -127,11 +145,10 @@ func (c *Conn) askForRoot(ctx context.Context, w rootWay, began time.Time) error
 	}
 	w.password = c.t.keptPassword(key)
 	for try := 0; try <= maxPrompts; try++ {
-		err := c.becomesRoot(ctx, w)
+		err := c.adoptWay(ctx, w)
 		if err == nil {
 			c.t.keepPassword(key, w.password)
 			c.t.noteDeclined(key, time.Time{}) // He has thought better of it.
-			c.setWay(w)
 		}
 		if !errors.Is(err, errWrongPassword) && !errors.Is(err, errWantsPassword) {
 			return err

@@ -19,6 +19,8 @@ type rootWay struct {
 	// tty: it wants a terminal (requiretty in sudoers; doas hears a password nowhere
 	// else). script(1) gives it one, and the command keeps its own streams.
 	tty bool
+	// relayed: the output passes through sudo, which may drop its end; see trailer.go.
+	relayed bool
 }
 
 // The ways to root that need nobody's answer, and those that do, in the order in which
@@ -33,6 +35,14 @@ var (
 
 // byTerminal: the password goes to the terminal, not to standard input.
 func (w rootWay) byTerminal() bool { return w.asks && w.program == "doas" }
+
+// findOutput returns the descriptor under which the process of script has the session's output.
+func (w rootWay) findOutput() int {
+	if w.tty {
+		return 4
+	}
+	return 1
+}
 
 // words begin the command line. sudo prints ask where it wants a password.
 func (w rootWay) words(ask string) string {
@@ -56,10 +66,10 @@ func (w rootWay) words(ask string) string {
 func (w rootWay) script(m marker, inner string, args ...string) string {
 	ask := m.asks()
 	at := fmt.Sprintf(`echo %s""-at-sudo;`, m.first)
+	marked := m.scriptOfRoot(w.findOutput())
 	if !w.tty {
-		return at + "exec " + w.words(ask) + " /bin/sh -c " + remote.Quote(m.scriptOfRoot(1)+inner) + " $$" + quoteArgs(args)
+		return at + "exec " + w.words(ask) + " /bin/sh -c " + remote.Quote(marked+inner) + " $$" + quoteArgs(args)
 	}
-	marked := m.scriptOfRoot(4)
 	if w.byTerminal() {
 		marked = "stty -echo </dev/tty;" + marked + "read -r l </dev/tty;"
 	}

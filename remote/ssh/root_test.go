@@ -24,7 +24,7 @@ func TestEveryScriptFitsEveryWayToRoot(t *testing.T) {
 	arguments := strings.Repeat("x", 10<<10)
 	for _, file := range files {
 		command := remote.Command{Argv: []string{"/bin/sh", "-c", script.Text(path.Base(file)), arguments}}
-		for _, way := range slices.Concat([]rootWay{{}}, silentWays, askingWays) {
+		for _, way := range slices.Concat([]rootWay{{}, {program: "sudo", asks: true, tty: true, relayed: true}}, silentWays, askingWays) {
 			text, err := commandScript(newMarker(), command, way, true)
 			testkit.Must(t, err)
 			if _, err := shellLine(text); err != nil {

@@ -82,6 +82,9 @@ func (c *Conn) runAs(ctx context.Context, way rootWay, script string, timeout ti
 	x := newExecution(c, ch, limit, s)
 	x.bulk = s.Bulk
 	x.way = way
+	if way.relayed {
+		x.filter = &trailerFilter{to: x.stdout, trailer: []byte(c.mark.trailer())}
+	}
 	if way.asks && way.program == "sudo" {
 		x.stderr.watchFor(c.mark.asks())
 	}

@@ -151,7 +151,7 @@ func (c *Choose) snapshotLines(w, h int) []string {
 		cols = append(cols, column{title: c.s.P.T("ui.col.lacks"), right: true})
 	}
 	cols = append(cols, column{title: c.s.P.T("ui.col.path"), path: true})
-	doubts := slices.ContainsFunc(c.snapshots, func(f etcdops.Snapshot) bool { return !f.Trusted() })
+	doubts := slices.ContainsFunc(c.snapshots, func(f etcdops.Snapshot) bool { return !f.Trusted() || f.Foreign })
 	if doubts {
 		cols = append(cols, column{title: c.s.P.T("ui.col.doubt")})
 	}
@@ -172,10 +172,13 @@ func (c *Choose) snapshotLines(w, h int) []string {
 			rows[i] = append(rows[i], lacks(f))
 		}
 		rows[i] = append(rows[i], cell{text.Clean(folderOf(f)), theme.Dim})
-		if doubts && f.Trusted() {
-			rows[i] = append(rows[i], cell{})
-		} else if doubts {
+		switch {
+		case f.Foreign:
+			rows[i] = append(rows[i], cell{c.s.P.T("copies.differs.foreign"), theme.Warn})
+		case !f.Trusted():
 			rows[i] = append(rows[i], cell{c.s.P.T("ui.choose.doubtful"), theme.Warn})
+		case doubts:
+			rows[i] = append(rows[i], cell{})
 		}
 	}
 	chosen := -1

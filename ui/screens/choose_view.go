@@ -179,7 +179,7 @@ func (c *Choose) renderTarget(a fix, w, h int) []string {
 	case (byHand(a.Procedure) || a.Recommended) && s.Verdict.Recommended.LacksSnapshot && s.offersFiles():
 		return []string{text.Cut(s.paint().FormatKey(keys.File, "ui.picker.offer"), w)}
 	case byHand(a.Procedure) || a.Verdict == backend.Blocked:
-	case a.needsSnapshot() && c.pane == 0 && found && len(c.snapshots) > 0 && snapshot.Trusted():
+	case a.needsSnapshot() && c.pane == 0 && found && len(c.snapshots) > 0 && snapshot.Trusted() && !snapshot.Foreign:
 		return summarize("ui.plan.source", nodepath.Join(snapshot.Node, folderOf(snapshot)))
 	case a.needsSnapshot():
 		return c.snapshotLines(w, max(2, h))

@@ -53,7 +53,7 @@ command.write-log: "mark old members removed in {{.path}}"
 diagnosis.cluster-id-mismatch.given-up.title: "an abandoned cluster"
 diagnosis.cluster-id-mismatch.given-up.said: "it came back with the abandoned cluster"
 diagnosis.cluster-id-mismatch.given-up.why: "The cluster was restored without this node. It came back with its old data and belongs to the old cluster ({{.detail}}): its clients get stale data."
-diagnosis.rec.given-up: "Rejoin the member on {{.nodes}}. The cluster was restored without {{.all}}, which came back with the old cluster and serve stale data. Stop etcd on all of them now. Then diagnose again, because they may have writes that the restored cluster lacks."
+diagnosis.rec.given-up: "Stop etcd on {{.all}} now. The cluster from before the restore is running there again, and serves stale data. It may have writes that the restored cluster lacks, so diagnose again before you rejoin the member on {{.nodes}}."
 report.todo.replace:
   one: "One member is left, with no failure tolerance. Replace the lost nodes one at a time: add each new node to the cluster file, then run: `{{.line}}`"
   other: "{{.n}} members are left, failure tolerance {{.spare}}. Replace a lost node: add the new one to the cluster file, then run: `{{.line}}`"
