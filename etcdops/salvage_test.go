@@ -97,6 +97,27 @@ func TestSalvageWithTheBuilders(t *testing.T) {
 	}
 }
 
+func TestSalvageQuotesWhyEtcdCrashed(t *testing.T) {
+	labtest.OnlyMore(t)
+	t.Parallel()
+	const tag = "20261103-140315"
+	c := newCluster(t, 1)
+	h := hosts(t, c.collect())["master-1"]
+	c.kill("master-1")
+	write(t, filepath.Join(h.Facts.Data.Path, "member/snap/db"), strings.Repeat("x", 1<<16))
+	cmd, err := h.MakeRunDir(tag)
+	c.run("master-1", cmd, err)
+	cmd, err = h.CopyData(tag)
+	c.run("master-1", cmd, err)
+	cmd, err = h.SalvageSnapshot(tag, filepath.Join(h.RunDir(tag), "salvaged.db"), time.Minute)
+	testkit.Must(t, err)
+	res, err := c.conns["master-1"].Run(t.Context(), cmd, remote.Streams{})
+	testkit.Must(t, err)
+	if said := string(res.Stderr); res.Exit != 1 || !strings.Contains(said, "invalid database") {
+		t.Errorf("status %d: %s", res.Exit, said)
+	}
+}
+
 // nobody is an ordinary user of every system.
 const nobody = 65534
 

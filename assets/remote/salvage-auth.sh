@@ -7,8 +7,7 @@
 until said=$( (inside "$etcdctl" get health --command-timeout=2s) 2>&1); do
 	case $said in *'user name is empty'*) break ;; esac
 	if ! kill -0 "$pid" 2>/dev/null || [ "$(date +%s)" -ge "$end" ]; then
-		tail -n 5 "$copy/etcd.log" >&2
-		fail "etcd did not come up on the copy; its log is $copy/etcd.log"
+		fail_start
 	fi
 	sleep 1
 done

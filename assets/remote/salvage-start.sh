@@ -42,6 +42,17 @@ stop() {
 	kill -9 "$pid" 2>/dev/null
 	wait "$pid" 2>/dev/null
 }
+fail_start() {
+	# --force-new-cluster promotes nobody. Quoting that panic would have the data taken for corrupt.
+	if grep -q '^panic: removed all voters' "$copy/etcd.log"; then
+		fail "the copy has no voting member, as on a learner; roll back, then run: novatui plan restore --rescue"
+	fi
+	# After a crash, the log ends with a stack trace that does not name the cause. Only
+	# the JSON line has the error that tells a full disk from corrupt data.
+	grep -E '"level":"(panic|fatal)"|^(panic: |fatal error: |unexpected fault address)' "$copy/etcd.log" >&2 ||
+		tail -n 5 "$copy/etcd.log" >&2
+	fail "etcd did not come up on the copy; its log is $copy/etcd.log"
+}
 trap stop EXIT
 trap 'exit 1' HUP INT TERM
 export ETCDCTL_ENDPOINTS="$client"

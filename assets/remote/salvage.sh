@@ -12,10 +12,7 @@ while [ "$(date +%s)" -lt "$end" ]; do
 	fi
 	sleep 1
 done
-if [ -z "$ok" ]; then
-	tail -n 5 "$copy/etcd.log" >&2
-	fail "etcd did not come up on the copy; its log is $copy/etcd.log"
-fi
+[ -n "$ok" ] || fail_start
 (inside "$etcdctl" snapshot save "$file") >&2 || fail "snapshot save"
 stop
 trap - EXIT

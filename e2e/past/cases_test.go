@@ -3,8 +3,14 @@ package past
 import (
 	"context"
 	"errors"
+	"fmt"
+	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
+
+	"github.com/novatui/novatui/internal/testkit"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // knownCase is a past that has once led to a false promise, with the repair that made it.
@@ -59,5 +65,24 @@ func runCases(t *testing.T) {
 				t.Errorf("want %q, got %s\nfalse statements: %q\n%s", c.want, r, r.falseStatements, log)
 			}
 		})
+	}
+}
+
+func TestSalvageOfLearnerNamesRepairThatWorks(t *testing.T) {
+	labtest.OnlyFull(t)
+	testkit.Must(t, buildPrograms(t.TempDir()))
+	s := scenario{members: 3, gone: []int{1}, events: []event{{kind: learner, nodes: []int{2}}, {kind: lagging, nodes: []int{2}}, {kind: wiped, nodes: []int{0}}}}
+	r, log := runSeed(t, s, func(w *world, ctx context.Context) error {
+		if err := w.repair(ctx, "salvage"); !strings.Contains(fmt.Sprint(err), "roll back, then run: novatui plan restore --rescue") {
+			return errors.Join(errors.New("the salvage gives no advice"), err)
+		}
+		run := filepath.Base(filepath.Dir(w.listReports()[0]))
+		if a := w.novatui(ctx, "rollback", run, "--confirm", clusterName); a.exit != 0 {
+			return a.asError()
+		}
+		return w.repair(ctx, "restore", "--rescue")
+	})
+	if r.failure != nil || len(r.falseStatements) > 0 {
+		t.Errorf("got %s\nfalse statements: %q\n%s", r, r.falseStatements, log)
 	}
 }
