@@ -190,6 +190,8 @@ plane.fault.untrusted.title: "неверный сертификат в {{.name}}
 plane.fault.untrusted.why: "Сертификат проверяется по {{.other}}, но подписан другим CA. Кто использует: {{.readers}}."
 plane.fault.untrusted-verifier.title: "неверный CA в {{.name}}"
 plane.fault.untrusted-verifier.why: "По этому CA проверяется {{.other}}, но тот подписан другим. Кто использует: {{.readers}}."
+plane.fault.not-ca.title: "в {{.name}} нет CA"
+plane.fault.not-ca.why: "В файле лежит клиентский сертификат вместо его CA. Другие сертификаты, в том числе обновлённый, приняты не будут."
 plane.fault.usage.title: "неверный сертификат в {{.name}}"
 plane.fault.usage.why: "У сертификата нет назначения {{.value}}, поэтому его отклоняют. Кто использует: {{.readers}}."
 plane.fault.name.title: "в {{.name}} нет имени {{.value}}"

@@ -45,6 +45,8 @@ const (
 	WrongUsage  Kind = "usage"
 	WrongName   Kind = "name"
 	WrongUser   Kind = "user"
+	// NotCA is a CA file that holds only the certificate which it is to verify.
+	NotCA Kind = "not-ca"
 )
 
 // Suspect is a file on a node, or one setting in it.

@@ -39,8 +39,6 @@ func listFileMutations(own files) []mutation {
 		for _, sibling := range paths {
 			// The administrator may do whatever a component does, and the kubelet's kubeconfig names a file that a pod lacks.
 			harmless := sibling == kube+"admin.conf" || sibling == kube+"kubelet.conf"
-			// crypto/x509 accepts a certificate that is among the roots itself, and this CA has no other to verify.
-			harmless = harmless || path.Base(file) == "front-proxy-ca.crt" && path.Base(sibling) == "front-proxy-client.crt"
 			if sibling != file && path.Dir(sibling) == path.Dir(file) && path.Ext(sibling) == path.Ext(file) && !harmless {
 				all = append(all, mutation{"swap " + file + " for " + path.Base(sibling), file, func(f files) { f[file] = f[sibling] }})
 			}

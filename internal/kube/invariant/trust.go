@@ -16,8 +16,10 @@ import (
 func (n *node) checkTrust() []violation {
 	const api, etcd = controlplane.APIServer, controlplane.Etcd
 	serving, proxy := n.readLast(api, "--tls-cert-file"), n.readLast(api, "--proxy-client-cert-file")
+	proxyCA := n.readLast(api, "--requestheader-client-ca-file")
 	violations := slices.Concat(
-		verify(proxy, n.readLast(api, "--requestheader-client-ca-file"), x509.ExtKeyUsageClientAuth),
+		verify(proxy, proxyCA, x509.ExtKeyUsageClientAuth),
+		checkIssuer(proxy, proxyCA),
 		verify(n.readLast(api, "--kubelet-client-certificate"), n.readLast(controlplane.Kubelet, "clientCAFile"), x509.ExtKeyUsageClientAuth),
 		n.checkProxyName(proxy),
 	)
@@ -94,6 +96,21 @@ func verify(cert, ca credential, usages ...x509.ExtKeyUsage) []violation {
 		}
 	}
 	return nil
+}
+
+// checkIssuer finds a certificate in the place of its own CA. crypto/x509 accepts that, but kubeadm cannot renew it.
+func checkIssuer(cert, ca credential) []violation {
+	if len(cert.certs) == 0 || len(ca.certs) != 1 {
+		return nil
+	}
+	leaf := cert.certs[0]
+	if !leaf.Equal(ca.certs[0]) || leaf.IsCA || slices.Equal(leaf.RawIssuer, leaf.RawSubject) {
+		return nil
+	}
+	return []violation{{
+		kind: NotCA, suspects: listSuspects(ca), value: ca.Path,
+		evidence: fmt.Sprintf("%s holds %s, not its issuer %s", ca.Path, leaf.Subject, leaf.Issuer),
+	}}
 }
 
 // verifyName checks that a server's certificate has the name that a setting dials.

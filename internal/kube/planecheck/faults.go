@@ -24,6 +24,7 @@ var faultIDs = map[invariant.Kind]string{
 	invariant.ProbeDenied: "probe-denied",
 	invariant.KeyMismatch: "credential-wrong", invariant.Untrusted: "credential-wrong", invariant.WrongUsage: "credential-wrong",
 	invariant.WrongName: "credential-wrong", invariant.WrongUser: "credential-wrong", invariant.WrongFile: "credential-wrong",
+	invariant.NotCA: "credential-wrong",
 }
 
 // listFaults returns the faults on the node.
