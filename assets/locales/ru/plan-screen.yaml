@@ -61,7 +61,7 @@ ui.plan.more-notes: "… +{{.n}}: enter покажет потери и усло�
 ui.plan.more-checks: "… +{{.n}}: g покажет все проверки"
 ui.plan.more-step: "… +{{.n}}: r покажет шаг целиком"
 ui.plan.nodes: "Узлы"
-ui.plan.kept: "Останется"
+ui.plan.kept: "Останутся"
 ui.plan.next: "Вручную"
 ui.plan.confirm.no-return: "Невозможен с шага {{.at}}: {{.why}}."
 ui.plan.confirm.no-return-costs: "С шага {{.at}} теряет данные: {{.why}}."
