@@ -9,6 +9,8 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,6 +20,8 @@ import (
 
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/internal/testkit"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // etcd in static pods is repaired beside this Kubernetes too.
@@ -38,6 +42,27 @@ func TestKubeadm(t *testing.T) {
 				besideClients(t, hosts.Options{Kubeadm: true, Kubernetes: olderKubernetes}, named(t, name))
 			})
 		}
+	}
+}
+
+// Without its data, kubeadm's first node founds a cluster of its own. Its API server acknowledges writes, which a rejoin discards.
+func TestRejoinOfServingMemberStatesLoss(t *testing.T) {
+	labtest.OnlyFull(t)
+	h := start(t, hosts.Options{Kubeadm: true, Versions: []string{etcd36}})
+	api := h.API()
+	defer api.Close()
+	named(t, "wipe-data").Break(t, h)
+	file := suite.Plan(t, h, suite.Diagnose(t, h))
+	testkit.WaitFor(t, time.Minute, "a write through the first API server", func() error { return createConfigMap(t.Context(), api, 0, "stray") })
+	if _, err := list(t.Context(), api, 1, configMaps+"/stray"); !strings.Contains(fmt.Sprint(err), "404") {
+		t.Fatalf("the majority should lack the write: %v", err)
+	}
+	text, err := os.ReadFile(filepath.Clean(file))
+	testkit.Must(t, err)
+	var plan struct{ Loss struct{ Kind string } }
+	testkit.Must(t, json.Unmarshal(text, &plan))
+	if plan.Loss.Kind != "unknown" {
+		t.Errorf("the loss is stated as %q", plan.Loss.Kind)
 	}
 }
 
@@ -95,7 +120,11 @@ func besideClients(t *testing.T, o hosts.Options, c suite.Case) {
 	}
 	switch c.Procedure {
 	case "rejoin":
-		besideWriter(t, api, func() { suite.Run(t, world, c) })
+		servers := []int{0, 1, 2}
+		if c.Fault == "wipe-data" { // See TestRejoinOfServingMemberStatesLoss.
+			servers = servers[1:]
+		}
+		besideWriter(t, api, servers, func() { suite.Run(t, world, c) })
 	case "restore":
 		w := &watcher{api: api, again: make(chan struct{})}
 		ctx, cancel := context.WithCancel(t.Context())
@@ -116,29 +145,37 @@ func besideClients(t *testing.T, o hosts.Options, c suite.Case) {
 	}
 }
 
-// besideWriter has somebody make objects through the API servers while something is done: a server
+const configMaps = "/api/v1/namespaces/default/configmaps"
+
+// createConfigMap also succeeds if an earlier try has created it.
+func createConfigMap(ctx context.Context, api *hosts.API, server int, name string) error {
+	body := `{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"` + name + `"}}`
+	answer, err := api.Ask(ctx, server, http.MethodPost, configMaps, strings.NewReader(body))
+	if err != nil {
+		return err
+	}
+	defer func() { _ = answer.Body.Close() }()
+	_, _ = io.Copy(io.Discard, answer.Body)
+	if answer.StatusCode != http.StatusCreated && answer.StatusCode != http.StatusConflict {
+		return fmt.Errorf("creating %s: %s", name, answer.Status)
+	}
+	return nil
+}
+
+// besideWriter has somebody make objects through some API servers while something is done: a server
 // that does not answer is left for the next. Nothing that was acknowledged may be lost.
-func besideWriter(t *testing.T, api *hosts.API, do func()) {
+func besideWriter(t *testing.T, api *hosts.API, servers []int, do func()) {
 	t.Helper()
-	const path = "/api/v1/namespaces/default/configmaps"
 	name := func(n int) string { return fmt.Sprintf("written-%d", n) }
-	server := 0
+	failures := 0
 	written := suite.Writer{Write: func(ctx context.Context, n int) bool {
-		body := `{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"` + name(n) + `"}}`
-		answer, err := api.Ask(ctx, server, http.MethodPost, path, strings.NewReader(body))
+		err := createConfigMap(ctx, api, servers[failures%len(servers)], name(n))
 		if err != nil {
-			server++
-			return false
+			failures++
 		}
-		defer func() { _ = answer.Body.Close() }()
-		_, _ = io.Copy(io.Discard, answer.Body)
-		there := answer.StatusCode == http.StatusCreated || answer.StatusCode == http.StatusConflict
-		if !there {
-			server++
-		}
-		return there
+		return err == nil
 	}}.Beside(t, do)
-	objects, err := list(t.Context(), api, 1, path)
+	objects, err := list(t.Context(), api, 1, configMaps)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -32,7 +32,7 @@ func TestAPIServersLearn(t *testing.T) {
 	testkit.WaitUntil(t, 2*time.Minute, "all but "+dead+" are healthy", func() bool { return healthyBut(suite.Diagnose(t, h), dead) })
 	api := h.API()
 	defer api.Close()
-	besideWriter(t, api, func() { removedAndResumed(t, h, dead) })
+	besideWriter(t, api, []int{0, 1, 2}, func() { removedAndResumed(t, h, dead) })
 
 	const dir = "/etc/kubernetes/manifests"
 	want := "--etcd-servers=https://" + hostOf(t, h, left[0]) + ":2379,https://" + hostOf(t, h, left[1]) + ":2379\n"
