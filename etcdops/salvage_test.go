@@ -113,7 +113,7 @@ func TestSalvageQuotesWhyEtcdCrashed(t *testing.T) {
 	testkit.Must(t, err)
 	res, err := c.conns["master-1"].Run(t.Context(), cmd, remote.Streams{})
 	testkit.Must(t, err)
-	if said := string(res.Stderr); res.Exit != 1 || !strings.Contains(said, "invalid database") {
+	if said := string(res.Stderr); res.Exit != 1 || !strings.Contains(said, "invalid database") || strings.Contains(said, "panic") {
 		t.Errorf("status %d: %s", res.Exit, said)
 	}
 }

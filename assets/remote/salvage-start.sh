@@ -43,14 +43,15 @@ stop() {
 	wait "$pid" 2>/dev/null
 }
 fail_start() {
-	# --force-new-cluster promotes nobody. Quoting that panic would have the data taken for corrupt.
+	# --force-new-cluster promotes nobody.
 	if grep -q '^panic: removed all voters' "$copy/etcd.log"; then
 		fail "the copy has no voting member, as on a learner; roll back, then run: novatui plan restore --rescue"
 	fi
-	# After a crash, the log ends with a stack trace that does not name the cause. Only
-	# the JSON line has the error that tells a full disk from corrupt data.
-	grep -E '"level":"(panic|fatal)"|^(panic: |fatal error: |unexpected fault address)' "$copy/etcd.log" >&2 ||
-		tail -n 5 "$copy/etcd.log" >&2
+	# After a crash, the log ends with a stack trace. Only the cause is quoted: the word "panic" would
+	# have sound data taken for corrupt, and bbolt prints stored bytes in hex.
+	cause=$(sed -n -E -e 's/[0-9a-f]{20,}/.../g' -e 's/,"stacktrace":.*//' \
+		-e 's/^(panic: |fatal error: |[{]"level":"(panic|fatal)".*"msg":)//p' -e '/^unexpected fault address/p' "$copy/etcd.log")
+	if [ -n "$cause" ]; then printf '%s\n' "$cause"; else tail -n 5 "$copy/etcd.log"; fi >&2
 	fail "etcd did not come up on the copy; its log is $copy/etcd.log"
 }
 trap stop EXIT

@@ -106,7 +106,7 @@ step.prove-before.fail: "The state differs from before the run; see the error. D
 
 step.copy-snapshot.title: "Snapshot a copy of {{.member}}'s data with a standalone etcd"
 step.copy-snapshot.why: "A member restarted without quorum cannot serve snapshots. Trailing WAL entries are marked committed in the copy, or etcd would drop them. The original is only read."
-step.copy-snapshot.fail: "All members are stopped; their data was not moved. See etcd.log next to the copy. Resume with `novatui resume`, or roll back."
+step.copy-snapshot.fail: "All members are stopped; their data was not moved. See etcd.log next to the copy. Fix the cause and run `novatui resume`, or roll back."
 rejoin.stage.disarm: "Disarm {{.member}}'s old alarm"
 step.disarm.title: "Disarm the alarm"
 step.disarm.why: "A replaced member's alarm persists and makes etcd refuse requests."
