@@ -169,6 +169,22 @@ func TestMemberOfAnotherClusterBoundsNoLoss(t *testing.T) {
 	}
 }
 
+func TestEmptyMemberThatAcceptsWritesBoundsNoLoss(t *testing.T) {
+	for serves, want := range map[bool]dataloss.Kind{false: dataloss.None, true: dataloss.Unknown} {
+		f, _ := factsOf(3)
+		f.Nodes[1].Endpoint.Healthy = serves
+		f.Copies.List = []etcdops.Copy{
+			{Copy: history.Copy{Node: "master-1", Kind: history.Member, Condition: history.Whole}, Reference: true},
+			{Copy: history.Copy{Node: "master-2", Kind: history.Member, Condition: history.Whole, Revision: 1}, To: history.Relation{Line: history.Foreign}},
+		}
+		in := newPlanner(nil, Stored{Facts: f}, Request{Procedure: etcdops.ProcedureRejoin, Nodes: []string{"master-2"}}).In
+		in.Verdict.Members = []etcdops.MemberVerdict{{Node: "master-2", State: etcdops.StateWrongCluster}}
+		if got := stateRejoinLoss(in).Kind; got != want {
+			t.Errorf("serving %t: the loss is %s, want %s", serves, got, want)
+		}
+	}
+}
+
 func TestLostObjectsAreNamedByKind(t *testing.T) {
 	for key, want := range map[string]string{
 		"/registry/minions/m1":                  "Node m1",

@@ -93,6 +93,11 @@ func stateRejoinLoss(in *planning.Input) dataloss.Statement {
 		switch how, own, r := fateOf(in, in.Facts, served, node); {
 		case how == goesForeign, how == goesUnread, how == goesPerhaps, how == goesAlone && isInWrongCluster(in.Verdict, reference):
 			return withoutBound(s, msg.M("loss.settle.compare"))
+		case isInWrongCluster(in.Verdict, own) && in.Node(node).Endpoint.Healthy: // It accepts writes until it is stopped.
+			if r.Loses() {
+				s.After, s.Objects = r.Since, r.First.Count()
+			}
+			return withoutBound(s, msg.M("loss.settle.compare"))
 		case r.Loses() && r.First.Changes > 0:
 			s.Bounds = dataloss.Bounds{Kind: dataloss.AtMost, AfterRevision: r.Common, UntilRevision: own.Revision, After: r.Since, Objects: r.First.Count()}
 			if s.Reason = (msg.Msg{}); how != goesAlone { // Only leases and events differ, which no detail names.
