@@ -46,10 +46,28 @@ func (ch repairChooser) listMoved() []string {
 
 // listSoundest returns Newest of the voters, without those whose data is corrupt or failed a salvage.
 func listSoundest(f etcdops.Facts, seats seatList) []string {
-	return slices.DeleteFunc(Newest(f, seats.voters().verdicts()), func(node string) bool {
+	nodes := slices.DeleteFunc(Newest(f, seats.voters().verdicts()), func(node string) bool {
 		own, corrupt := f.Copies.FindCorrupt(node)
 		return corrupt || own.Empty && own.Keys > 0 || isBootstrappedAnew(f, node) || f.Copies.FailedSalvage(node)
 	})
+	// Newest itself keeps its order, because stored runs are rebuilt with it.
+	for i := range nodes {
+		if hasAppliedMore(f, nodes[i], nodes[0]) {
+			nodes[0], nodes[i] = nodes[i], nodes[0]
+		}
+	}
+	return nodes
+}
+
+// hasAppliedMore reports whether two stopped members have the same WAL, and the first has more of it in its database. A
+// salvage from the other would be blocked, because the guard compares databases.
+func hasAppliedMore(f etcdops.Facts, node, other string) bool {
+	a, _ := f.NodeByName(node)
+	b, _ := f.NodeByName(other)
+	own, _ := f.Copies.Of(node)
+	theirs, _ := f.Copies.Of(other)
+	sameWAL := a.Log.Known() && a.Log.ClusterID == b.Log.ClusterID && a.Log.Term == b.Log.Term && a.Log.Index == b.Log.Index
+	return sameWAL && !a.Endpoint.Answers && !b.Endpoint.Answers && own.Revision > theirs.Revision && own.Applied <= a.Log.Index
 }
 
 // listHeldByRuns lists the nodes that an unfinished run of novatui keeps down.

@@ -36,6 +36,24 @@ func TestNoSalvageFromAPrefix(t *testing.T) {
 	}
 }
 
+func TestSalvagePrefersTheNewerDatabaseAmongEqualWALs(t *testing.T) {
+	for firstEnd, want := range map[uint64]string{70: "master-2", 71: "master-1"} {
+		f := cluster(5)
+		for i, end := range []uint64{firstEnd, 70} {
+			stopped(&f, i+1)
+			f.Nodes[i].Log = etcdops.LogFacts{ClusterID: "c", Term: 3, Index: end}
+			own := history.Copy{Node: f.Nodes[i].Node, Kind: history.Data, Path: memberDB, Condition: history.Whole, Revision: int64(50 + i)}
+			f.Copies.List = append(f.Copies.List, etcdops.Copy{Copy: own})
+		}
+		for node := 3; node <= 5; node++ {
+			badDB(&f, node)
+		}
+		if r := Diagnose(f).Recommended; r.Procedure != etcdops.ProcedureSalvage || r.Nodes[0] != want {
+			t.Errorf("want a salvage from %s, got %+v", want, r)
+		}
+	}
+}
+
 func TestFailedSalvageIsNotRecommendedAgain(t *testing.T) {
 	f := loneSurvivor(history.Relation{Line: history.Same})
 	f.Copies.Failed = []etcdops.FailedSource{{Run: "the-run", Node: "master-1"}}
