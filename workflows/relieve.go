@@ -232,15 +232,14 @@ func (sb relieveSteps) startUnlessUp(node string) engine.Step {
 		if f, _ := sb.Live.Latest(); query.CheckDiskSpace(f, node) != nil {
 			return engine.Unknown, query.CheckDiskSpace(f, node)
 		}
-		found, err := engine.Unknown, error(nil)
-		waited := live.Poll(ctx, x, byItselfLimit, live.PollInterval, msg.M("relieve.by-itself", "member", sb.In.Label(node)), func(ctx context.Context) (bool, error) {
-			found, err = healthy(ctx, x)
-			return found == engine.Done, nil
+		err := live.Poll(ctx, x, byItselfLimit, live.PollInterval, msg.M("relieve.by-itself", "member", sb.In.Label(node)), func(ctx context.Context) (bool, error) {
+			found, err := healthy(ctx, x)
+			return err == nil && found == engine.Done, nil
 		})
-		if waited != nil && ctx.Err() != nil {
-			return engine.Unknown, waited
+		if hasTimedOut(ctx, err) { // The limit may have cut the last query short.
+			return healthy(ctx, x)
 		}
-		return found, err
+		return stepkit.DoneIf(true, err)
 	}
 	s.Do = func(ctx context.Context, x *engine.Exec) error {
 		if found, err := healthy(ctx, x); err == nil && found == engine.Done {

@@ -1,12 +1,17 @@
 package workflows
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/testkit"
+	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/query"
 )
 
@@ -136,4 +141,33 @@ func TestAFullDiskIsNamed(t *testing.T) {
 		}
 		f.Nodes[1].Data.FreeBytes, f.Nodes[1].Data.FreeInodes = 5<<30, 0
 	}
+}
+
+// slowStatusSite has a member that is down, whose status takes so long that a wait ends within a query.
+type slowStatusSite struct{ Site }
+
+func (slowStatusSite) Status(ctx context.Context, f etcdops.Facts) (etcdops.Facts, error) {
+	select {
+	case <-ctx.Done():
+	case <-time.After(byItselfLimit * 2 / 3):
+	}
+	return f, ctx.Err()
+}
+
+func TestReliefRestartsWhenItsWaitEndsWithinAQuery(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f, v := factsOf(3)
+		down(&f, &v, 1, etcdops.Cause{})
+		pl := newPlanner(slowStatusSite{}, Stored{Facts: f, Verdict: v}, relieveOf("master-2"))
+		s, restarted := relieveSteps{pl.Builder}.startUnlessUp("master-2"), false
+		s.Guards, s.Verify = nil, func(context.Context, *engine.Exec) error { return nil }
+		s.Do = func(context.Context, *engine.Exec) error { restarted = true; return nil }
+		plan, err := engine.NewPlan("relieve", "nova-test", "lab", "", time.Now()).Title(msg.Raw("t")).Stage("s", msg.Raw("s"), s).Build()
+		testkit.Must(t, err)
+		run, err := engine.Start(t.Context(), engine.Options{Plan: plan, Dir: t.TempDir()})
+		testkit.Must(t, err)
+		if r := run.Wait(); r.Err != nil || !restarted {
+			t.Errorf("restarted: %t: %v", restarted, r.Err)
+		}
+	})
 }
