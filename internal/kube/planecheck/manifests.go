@@ -44,12 +44,15 @@ func (n *node) backupOfManifest(m controlplane.Manifest) string {
 	return n.backupOf(n.path("/etc/kubernetes/" + path.Base(m.Path)))
 }
 
+// maxIndent bounds the spaces in a printed command: a bundle can hold any number.
+const maxIndent = 64
+
 func (n *node) checkValid(name string, m controlplane.Manifest) {
 	const layer, id = etcdops.LayerManifest, "manifest-invalid"
 	process, _ := n.Component(name)
 	rejected := recognize(grep(n.Details.KubeletLog, `"`+m.Path+`"`), speaker.Kubelet, id)
 	switch {
-	case m.Indent > 0:
+	case m.Indent > 0 && m.Indent <= maxIndent:
 		n.report(layer, id, "misindented", "path", m.Path, "line", m.Line, "name", name).cite("manifest", m.Path+": "+m.Error).
 			fix(n.editManifest(m, fmt.Sprintf("%ds/^[[:space:]]*/%s/", m.Line, strings.Repeat(" ", m.Indent)))...)
 	case m.Error != "":

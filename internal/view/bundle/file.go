@@ -12,6 +12,7 @@ import (
 	"os"
 	"reflect"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
@@ -139,6 +140,9 @@ func Decode(content []byte) (b *Bundle, err error) {
 		}
 		return true
 	})
+	if slices.ContainsFunc(b.Facts.Nodes, func(n etcdops.NodeFacts) bool { return n.Node == "" }) {
+		return nil, msg.Error{Msg: msg.M("cmd.bundle.nameless")}
+	}
 	return b, nil
 }
 

@@ -98,6 +98,8 @@ func FuzzEditedBundle(f *testing.F) {
 	for seed := range uint64(20) {
 		f.Add(seed)
 	}
+	f.Add(uint64(109)) // a manifest with a huge indent
+	f.Add(uint64(206)) // a node without a name
 	f.Fuzz(func(t *testing.T, seed uint64) {
 		random := rand.New(rand.NewPCG(seed, 0)) //nolint:gosec // seeded, so that a failure repeats
 		b, rarity := &Bundle{}, 5+random.IntN(60)
