@@ -21,7 +21,8 @@ const slotCorruptSource = "source-corrupt"
 var (
 	// corruptData matches how etcd, etcdutl and bbolt end on data that they cannot read.
 	corruptData = regexp.MustCompile(`(?i)panic|unexpected fault address|invalid database|integrity check failed|checksum error|crc mismatch|` +
-		`cannot unmarshal|failed to unmarshal|wire-format|failed to recover v3 backend|slice bounds out of range`)
+		`cannot unmarshal|failed to unmarshal|wire-format|failed to recover v3 backend|slice bounds out of range|` +
+		`failed to get all reachable pages|page expected to be|unexpected type/flags|invalid (page type|freelist page)|lease ID must be`)
 	// lastWords matches the log line with which etcd dies.
 	lastWords = regexp.MustCompile(`"level":"(panic|fatal)"|^panic: |^unexpected fault address`)
 	// nodeFault matches causes on the node, which end them in the same ways.

@@ -15,6 +15,7 @@ import (
 func TestOnlyCorruptDataBlamesTheSource(t *testing.T) {
 	for stderr, want := range map[string]bool{
 		"panic: freepages: failed to get all reachable pages (page 7: multiple references)":         true,
+		"freepages: failed to get all reachable pages (page 7: multiple references)":                true,
 		`{"level":"fatal","msg":"discovery failed","error":"walpb: crc mismatch"}`:                  true,
 		"Error: snapshot file integrity check failed. 2 errors found":                               true,
 		"Error: write /var/lib/etcd/member/snap/db: no space left on device":                        false,
