@@ -382,6 +382,7 @@ func FuzzJournal(f *testing.F) {
 
 func FuzzReplay(f *testing.F) {
 	f.Add([]byte{1, 2, 3, 4, 5, 6, 7})
+	f.Add([]byte{10, 5})
 	types := []EventType{RunStarted, RunResumed, StageStarted, StageDone, StepProbed, StepSkipped, GuardChecked, StepIntent,
 		CommandStart, CommandEnd, StepDone, StepFailed, ValueSet, RunStopped, RunDone}
 	f.Fuzz(func(t *testing.T, in []byte) {
@@ -392,8 +393,12 @@ func FuzzReplay(f *testing.F) {
 				Effect: remote.Change, Outcome: OutcomeFailed, Probed: NotDone}
 			events = append(events, e)
 			switch e.Type {
-			case StepIntent, StepDone, StepSkipped, StepFailed:
+			case StepIntent, StepDone, StepFailed:
 				last[e.Step] = e.Type
+			case StepSkipped:
+				if last[e.Step] != StepDone { // A resume checks a finished step again.
+					last[e.Step] = e.Type
+				}
 			default:
 			}
 		}
