@@ -156,7 +156,8 @@ func (u unit) listArguments(flags ...string) []string {
 		args = append(args, "-run", quoteTests(u.test))
 	}
 	if u.fuzz {
-		args = append(args, "-fuzz", quoteTests(u.test), "-fuzztime", "1m")
+		// By default, Go may spend a minute on shrinking each input that reaches new code.
+		args = append(args, "-fuzz", quoteTests(u.test), "-fuzztime", "1m", "-fuzzminimizetime", "10x")
 	}
 	return append(args, "./"+u.dir)
 }
