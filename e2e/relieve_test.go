@@ -19,7 +19,7 @@ func TestRelieve(t *testing.T) {
 	besideOthers(t)
 	for name, options := range map[string]hosts.Options{
 		"disk-full": {VarMount: true}, "clock": {},
-		"disk-full/in-pods": {Kubeadm: true, VarMount: true, Versions: []string{etcd36}}, "clock/in-pods": inPods,
+		"disk-full-in-pods": {Kubeadm: true, VarMount: true, Versions: []string{etcd36}}, "clock-in-pods": inPods,
 	} {
 		t.Run(name, func(t *testing.T) {
 			labtest.OnlyFull(t)

@@ -79,6 +79,11 @@ func (h *Hosts) seed(ctx context.Context) error {
 		return err
 	}
 	defer func() { _ = c.Close() }()
+	if !h.options.Kubeadm {
+		if err := writeKubeSystem(ctx, c); err != nil {
+			return err
+		}
+	}
 	if err := write(ctx, c, h.Prefix(), 0, seedKeys); err != nil {
 		return err
 	}
@@ -89,6 +94,17 @@ func (h *Hosts) seed(ctx context.Context) error {
 		return err
 	}
 	return h.keep(ctx)
+}
+
+// writeKubeSystem creates the namespace that identifies a Kubernetes. An etcd without it may have lost its data, so
+// novatui recommends nothing while it cannot read a backup.
+func writeKubeSystem(ctx context.Context, c *clientv3.Client) error {
+	namespace := fmt.Sprintf(`{"apiVersion":"v1","kind":"Namespace","metadata":{"name":"kube-system","uid":%q,"creationTimestamp":%q}}`,
+		rand.Text(), time.Now().UTC().Format(time.RFC3339))
+	if _, err := c.Put(ctx, "/registry/namespaces/kube-system", namespace); err != nil {
+		return fmt.Errorf("writing kube-system: %w", err)
+	}
+	return nil
 }
 
 // write puts n keys of the kinds that Kubernetes has, beginning with number
