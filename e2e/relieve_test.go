@@ -30,14 +30,6 @@ func TestRelieve(t *testing.T) {
 			}
 			before := c.Break(t, h)
 			d := suite.Diagnose(t, h)
-			for range 3 {
-				// Beside other tests a login may take too long. Then the host comes first, and
-				// whoever looks again gets in.
-				if d.Recommended.Procedure == "fix-cause" {
-					t.Logf("looked again: %+v", d.Recommended)
-					d = suite.Diagnose(t, h)
-				}
-			}
 			if d.Recommended.Procedure != "relieve" || len(d.Recommended.Nodes) != 1 || d.Recommended.Nodes[0] != h.Nodes()[1] {
 				t.Fatalf("recommended %+v:\n%s", d.Recommended, h.Novatui(t.Context(), nil, "diagnose").Stdout)
 			}
@@ -69,6 +61,11 @@ func follow(t *testing.T, h *hosts.Hosts, d suite.Diagnosis) []string {
 		ctx, cancel := context.WithTimeout(t.Context(), suite.Limit)
 		a := h.Novatui(ctx, nil, "apply", suite.Plan(t, h, d), "--confirm", h.Cluster())
 		cancel()
+		if a.Exit == 0 { // A run does not wait for an API server that was not ready before it.
+			if err := h.Healthy(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+		}
 		d = suite.Diagnose(t, h)
 		if a.Exit != 0 && d.Recommended.Procedure != "rejoin" {
 			t.Errorf("%s: exit %d, and then %+v is recommended\n%s%s", done[len(done)-1], a.Exit, d.Recommended, a.Stdout, a.Stderr)

@@ -206,11 +206,11 @@ touch -d '20 days ago' /var/log/journal/*/*@*`)
 	if err := h.grow(ctx, h.nodes[(n.index+1)%len(h.nodes)]); err != nil {
 		return err
 	}
-	if h.options.Kubeadm { // its last words have no room either
+	if h.options.Kubeadm { // Neither its last words nor containerd's record of its exit may find room.
 		ctx, cancel := context.WithTimeout(ctx, commandTime)
 		defer cancel()
 		return until(ctx, func() error {
-			_, err := n.run(ctx, n.runs.died)
+			_, err := n.sh(ctx, `! grep -qsx etcd /proc/[0-9]*/comm`)
 			return err
 		})
 	}

@@ -64,6 +64,8 @@ type Diagnosis struct {
 		Procedure string   `json:"procedure"`
 		Nodes     []string `json:"nodes"`
 	} `json:"recommended"`
+	// printed is for a failure's message: a second diagnosis may already see something else.
+	printed string
 }
 
 // Case is one fault and what must come of it.
@@ -127,6 +129,7 @@ func Diagnose(t testing.TB, w World) Diagnosis {
 	if err := json.Unmarshal(a.Stdout, &d); err != nil {
 		t.Fatalf("diagnose: %v\n%s", err, a.Stdout)
 	}
+	d.printed = string(a.Stdout)
 	return d
 }
 
@@ -222,7 +225,7 @@ func Plan(t testing.TB, w World, d Diagnosis) string {
 	t.Helper()
 	file, a := TryPlan(t, w, d)
 	if a.Exit != 0 {
-		t.Fatalf("plan %s: exit %d\n%s\n%s", d.Recommended.Procedure, a.Exit, a.Stdout, a.Stderr)
+		t.Fatalf("plan %s: exit %d\n%s\n%s\n%s", d.Recommended.Procedure, a.Exit, a.Stdout, a.Stderr, d.printed)
 	}
 	return file
 }
