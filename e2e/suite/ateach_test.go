@@ -105,12 +105,7 @@ func (r *relay) Novatui(ctx context.Context, env []string, args ...string) suite
 		r.labWorld = r.elsewhere(r.t)
 		args = append(append(args, "--take-over"), r.flags...)
 	}
-	a := r.labWorld.Novatui(ctx, env, args...)
-	// What the copies do not have yet may have been the last of it.
-	if strings.Contains(string(a.Stderr), "The cluster was repaired without this run") {
-		a.Exit = 0
-	}
-	return a
+	return r.labWorld.Novatui(ctx, env, args...)
 }
 
 // TestHandedOverAtEach: wherever a run was killed, it can be gone on with on another machine, which

@@ -10,6 +10,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 
@@ -19,17 +20,16 @@ import (
 
 const (
 	// mirrorBatch is how long events are gathered before they are sent: each sending
-	// starts ten programs on every node, which may be short of everything. A step that
-	// destroys does not wait for it (elsewhere). mirrorPiece is how many bytes are sent at
-	// once.
+	// starts ten programs on every node, which may be short of everything. The intent of
+	// a change is sent at once (flush). mirrorPiece is how many bytes are sent at a time.
 	mirrorBatch = time.Second
 	mirrorPiece = 256 << 10
 	// mirrorPatience bounds one exchange with a node, connecting included.
 	mirrorPatience = 10 * time.Second
 	// A node that failed is tried again after pauses that grow up to this.
 	mirrorPause = 30 * time.Second
-	// mirrorBefore is how long a step that destroys waits for a copy of the
-	// journal on another node, mirrorFlush the end of the run for all.
+	// mirrorBefore is how long a step that changes something waits for a copy of the
+	// journal, mirrorFlush the end of the run for all.
 	mirrorBefore = 2 * time.Second
 	mirrorFlush  = 3 * time.Second
 )
@@ -303,12 +303,22 @@ func (m *mirror) exchange(ctx context.Context, node string, c remote.Command, in
 	return size, sum, errAnswer
 }
 
-// elsewhere waits until a node other than the given one has everything so far,
-// for at most mirrorBefore. It is true where there is no other.
-func (m *mirror) elsewhere(ctx context.Context, node string) bool {
-	if m == nil {
+// replicateIntent waits until a node has the journal up to a step's intent: if this machine is lost, resume and rollback
+// take a change without an intent for somebody else's. It is false if the step needs a copy on another node and has none.
+func (m *mirror) replicateIntent(ctx context.Context, step *Step) bool {
+	if m == nil || step.Effect == remote.Read && !step.NeedsCopy {
 		return true
 	}
+	isOther := func(n *copyOn) bool { return n.node != step.Node }
+	if (step.Effect == remote.Destroy || step.NeedsCopy) && slices.ContainsFunc(m.nodes, isOther) {
+		return m.flush(ctx, isOther)
+	}
+	m.flush(ctx, func(n *copyOn) bool { return !n.failing }) // Full disks must not delay every step.
+	return true
+}
+
+// flush sends the journal at once, and reports whether an eligible node has it within mirrorBefore.
+func (m *mirror) flush(ctx context.Context, isEligible func(*copyOn) bool) bool {
 	ctx, cancel := context.WithTimeout(ctx, mirrorBefore)
 	defer cancel()
 	m.mu.Lock()
@@ -318,17 +328,11 @@ func (m *mirror) elsewhere(ctx context.Context, node string) bool {
 	m.mu.Unlock()
 	for {
 		m.mu.Lock()
-		others, there := 0, false
-		for _, n := range m.nodes {
-			if n.node != node {
-				others++
-				there = there || n.plan && n.known && n.at >= want
-			}
-		}
-		changed := m.changed
+		there := slices.ContainsFunc(m.nodes, func(n *copyOn) bool { return isEligible(n) && n.plan && n.known && n.at >= want })
+		hopeless, changed := !slices.ContainsFunc(m.nodes, isEligible), m.changed
 		m.mu.Unlock()
-		if there || others == 0 {
-			return true
+		if there || hopeless {
+			return there
 		}
 		select {
 		case <-ctx.Done():

@@ -142,9 +142,7 @@ type Step struct {
 	IfItFails msg.Msg `json:"if_it_fails,omitzero"`
 
 	// NeedsCopy: before the step is done, another node must have the journal up to here, as
-	// before one that destroys. That is for a step of which reality does not tell who did
-	// it: if this machine is lost right after, whoever goes on would take it for somebody
-	// else's work.
+	// before one that destroys. Other changes wait for any node, which may be their own.
 	NeedsCopy bool `json:"-"`
 
 	// Guards are evaluated on fresh facts right before Do.

@@ -113,6 +113,42 @@ func TestMirrorHasWhatTheRunHas(t *testing.T) {
 	}
 }
 
+// Resume and rollback on another machine take a change without an intent for somebody else's.
+func TestReplicaHasIntentBeforeEachChange(t *testing.T) {
+	t.Parallel()
+	for _, nodes := range []int{1, 3} {
+		f := newFolders(t, nodes)
+		p := stepsOn(t, f, 4)
+		previous := time.Now()
+		for i := range p.Stages {
+			step := &p.Stages[i].Steps[0]
+			do := step.Do
+			step.Do = func(ctx context.Context, x *engine.Exec) error {
+				mayHaveTimedOut := time.Since(previous) >= 2*time.Second
+				if got := f.countReplicatedIntents(); got != i+1 && !mayHaveTimedOut {
+					t.Errorf("%d nodes: before %s, the best replica has %d intents, want %d", nodes, step.ID, got, i+1)
+				}
+				previous = time.Now()
+				return do(ctx, x)
+			}
+		}
+		if _, res := f.run(t, p, t.TempDir()); res.Err != nil {
+			t.Fatal(res.Err)
+		}
+	}
+}
+
+func (f *folders) countReplicatedIntents() (most int) {
+	for i := range f.nodes {
+		paths, _ := filepath.Glob(f.copy(i, "*", "journal.jsonl"))
+		for _, path := range paths {
+			journal, _ := os.ReadFile(filepath.Clean(path))
+			most = max(most, bytes.Count(journal, []byte(`"type":"step-intent"`)))
+		}
+	}
+	return most
+}
+
 // TestMirrorDoesNotStallTheRun: one node is a black hole, the next cannot be
 // reached at first.
 func TestMirrorDoesNotStallTheRun(t *testing.T) {
