@@ -322,7 +322,7 @@ func (r *Run) act(ctx context.Context, stage *stageRun, step *Step, last bool) s
 		end.outcome, end.err = OutcomeStopped, err
 		return r.fail(stage, end)
 	}
-	if !r.mirror.replicateIntent(ctx, step) {
+	if !r.replicateIntent(ctx, step) {
 		_, _ = r.emit(Event{Type: Warning, Stage: stage.id, Step: step.ID, Node: step.Node, Text: msg.M("engine.mirror-behind")})
 	}
 	x := &Exec{run: r, stage: stage.id, step: step, phase: inDo}

@@ -70,6 +70,7 @@ type copyOn struct {
 	plan    bool  // the plan is there
 	known   bool  // at is what the node has
 	at      int64 // of the journal
+	tried   int64 // mirror.urgent when the last finished attempt began
 	failing bool
 	warned  bool
 }
@@ -111,9 +112,12 @@ func (m *mirror) grew(size int64) {
 func (m *mirror) keep(ctx context.Context, n *copyOn) {
 	var pause time.Duration
 	for m.wait(ctx, n, pause) {
+		m.mu.Lock()
+		urgent := m.urgent
+		m.mu.Unlock()
 		_, err := protect("copying to "+n.node, func() (struct{}, error) { return struct{}{}, m.send(ctx, n) })
 		m.mu.Lock()
-		n.failing = err != nil
+		n.failing, n.tried = err != nil, urgent
 		closing, warned := m.closing, n.warned
 		m.tell()
 		m.mu.Unlock()
@@ -134,8 +138,8 @@ func (m *mirror) keep(ctx context.Context, n *copyOn) {
 	}
 }
 
-// wait waits until there is something to send, for at least pause after a
-// failure; false when nothing will come any more.
+// wait waits until there is something to send, after a failure for pause or
+// until the next flush; false when nothing will come any more.
 func (m *mirror) wait(ctx context.Context, n *copyOn, pause time.Duration) bool {
 	gather := pause
 	if gather == 0 {
@@ -147,7 +151,7 @@ func (m *mirror) wait(ctx context.Context, n *copyOn, pause time.Duration) bool 
 	for {
 		m.mu.Lock()
 		behind := !n.plan || n.at < m.size
-		now := m.closing || pause == 0 && (!n.plan || n.at < m.urgent) // the plan goes at once
+		now := m.closing || max(n.at, n.tried) < m.urgent || pause == 0 && !n.plan // the plan goes at once
 		changed, closing := m.changed, m.closing
 		m.mu.Unlock()
 		switch {
@@ -305,7 +309,10 @@ func (m *mirror) exchange(ctx context.Context, node string, c remote.Command, in
 
 // replicateIntent waits until a node has the journal up to a step's intent: if this machine is lost, resume and rollback
 // take a change without an intent for somebody else's. It is false if the step needs a copy on another node and has none.
-func (m *mirror) replicateIntent(ctx context.Context, step *Step) bool {
+func (r *Run) replicateIntent(ctx context.Context, step *Step) bool {
+	r.emitting.Lock() // Approve may start the mirror during a step.
+	m := r.mirror
+	r.emitting.Unlock()
 	if m == nil || step.Effect == remote.Read && !step.NeedsCopy {
 		return true
 	}
@@ -313,7 +320,7 @@ func (m *mirror) replicateIntent(ctx context.Context, step *Step) bool {
 	if (step.Effect == remote.Destroy || step.NeedsCopy) && slices.ContainsFunc(m.nodes, isOther) {
 		return m.flush(ctx, isOther)
 	}
-	m.flush(ctx, func(n *copyOn) bool { return !n.failing }) // Full disks must not delay every step.
+	m.flush(ctx, func(n *copyOn) bool { return !n.failing || n.tried < m.urgent }) // Full disks cost one attempt.
 	return true
 }
 

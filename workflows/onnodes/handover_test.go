@@ -138,6 +138,32 @@ func TestReplicaHasIntentBeforeEachChange(t *testing.T) {
 	}
 }
 
+func TestChangeRetriesReplicaThatHasFailed(t *testing.T) {
+	t.Parallel()
+	f := newFolders(t, 1)
+	p := stepsOn(t, f, 2)
+	obstacle := f.path(0, mirrorTag) // A file in place of the run's directory.
+	if err := errors.Join(os.MkdirAll(filepath.Dir(obstacle), 0o700), os.WriteFile(obstacle, nil, 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	var cleared time.Time
+	p.Stages[0].Steps[0].Verify = func(context.Context, *engine.Exec) error {
+		cleared = time.Now()
+		return os.Remove(obstacle)
+	}
+	last := &p.Stages[1].Steps[0]
+	do := last.Do
+	last.Do = func(ctx context.Context, x *engine.Exec) error {
+		if got := f.countReplicatedIntents(); got != 2 && time.Since(cleared) < 2*time.Second {
+			t.Errorf("the replica has %d intents, want 2", got)
+		}
+		return do(ctx, x)
+	}
+	if _, res := f.run(t, p, t.TempDir()); res.Err != nil {
+		t.Fatal(res.Err)
+	}
+}
+
 func (f *folders) countReplicatedIntents() (most int) {
 	for i := range f.nodes {
 		paths, _ := filepath.Glob(f.copy(i, "*", "journal.jsonl"))
