@@ -14,7 +14,6 @@ import (
 
 	"github.com/novatui/novatui/e2e/chaos"
 	"github.com/novatui/novatui/e2e/hosts"
-	"github.com/novatui/novatui/e2e/suite"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
@@ -93,16 +92,6 @@ type hostsWorld struct {
 func (w *hostsWorld) Command(ctx context.Context, state string, env []string, args ...string) *exec.Cmd {
 	env = append([]string{"XDG_STATE_HOME=" + state, "XDG_CONFIG_HOME=" + state, "XDG_CACHE_HOME=" + state}, env...)
 	return w.Hosts.Command(ctx, env, args...)
-}
-
-// Keys reads every key. Hosts.Keys returns only the seeded prefix, which the writer's keys are not in.
-func (w *hostsWorld) Keys(ctx context.Context, node string) (map[string]string, error) {
-	c, err := w.Client(node)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = c.Close() }()
-	return suite.ReadKeys(ctx, c)
 }
 
 // Clean has nothing to do: every run has fresh machines.

@@ -13,6 +13,8 @@ import (
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/novatui/novatui/e2e/suite"
 )
 
 // Limits of a run.
@@ -130,7 +132,7 @@ func (x *run) prepare(ctx context.Context) error {
 	if _, err := x.clients[nodes[0]].Delete(ctx, keyPrefix, clientv3.WithPrefix()); err != nil {
 		return err
 	}
-	before, err := x.World.Keys(ctx, nodes[0])
+	before, err := suite.ReadKeys(ctx, x.clients[nodes[0]])
 	if err != nil {
 		return err
 	}
@@ -239,7 +241,7 @@ func (x *run) judge(ctx context.Context, proved time.Time) {
 		if err != nil {
 			break // they cannot be read
 		}
-		keys, err := x.World.Keys(ctx, node)
+		keys, err := suite.ReadKeys(ctx, x.clients[node]) // On hosts, World.Keys hides the writer's keys.
 		if err != nil {
 			x.breaks("keys: %s: %v", node, err)
 			continue
