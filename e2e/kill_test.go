@@ -18,6 +18,7 @@ func TestPodsKilledAgainAndAgain(t *testing.T) {
 	labtest.OnlyFull(t)
 	for _, fault := range []string{"stop", "corrupt-db", "nospace", "lose-quorum", "lose-all"} {
 		t.Run(fault, func(t *testing.T) {
+			labtest.MarkStandalone(t)
 			c, h := named(t, fault), start(t, hosts.Options{Kubeadm: true})
 			before := c.Break(t, h)
 			killed := suite.KillAgainAndAgain(t, h, suite.Plan(t, h, suite.Diagnose(t, h)))
@@ -35,6 +36,7 @@ func TestKilledAtEveryBoundary(t *testing.T) {
 	labtest.OnlyFull(t)
 	for _, fault := range []string{"corrupt-db", "lose-all"} {
 		t.Run(fault, func(t *testing.T) {
+			labtest.MarkStandalone(t)
 			c := named(t, fault)
 			h := start(t, hosts.Options{})
 			c.Break(t, h)

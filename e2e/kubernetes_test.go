@@ -33,12 +33,16 @@ func TestKubeadm(t *testing.T) {
 	besideOthers(t)
 	for _, c := range suite.Cases {
 		if full || c.Name == "lose-all" {
-			t.Run(c.Name, func(t *testing.T) { besideClients(t, hosts.Options{Kubeadm: true, Versions: []string{etcd36}}, c) })
+			t.Run(c.Name, func(t *testing.T) {
+				labtest.MarkStandalone(t)
+				besideClients(t, hosts.Options{Kubeadm: true, Versions: []string{etcd36}}, c)
+			})
 		}
 	}
 	if full {
 		for _, name := range []string{"corrupt-db", "lose-all"} {
 			t.Run(olderKubernetes+"/"+name, func(t *testing.T) {
+				labtest.MarkStandalone(t)
 				besideClients(t, hosts.Options{Kubeadm: true, Kubernetes: olderKubernetes}, named(t, name))
 			})
 		}

@@ -21,6 +21,7 @@ func TestKilledInTheMiddle(t *testing.T) {
 	labtest.OnlyFull(t)
 	for _, fault := range []string{"corrupt-db", "lose-all"} {
 		t.Run(fault, func(t *testing.T) {
+			labtest.MarkStandalone(t)
 			c := named(t, fault)
 			h := start(t, hosts.Options{})
 			before := c.Break(t, h)

@@ -31,6 +31,7 @@ func standInCases(t *testing.T, version string, cases map[string]func(standIn)) 
 	cases["replace"], cases["traps"] = standIn.replace, standIn.traps
 	for name, follow := range cases {
 		t.Run(name, func(t *testing.T) {
+			labtest.MarkStandalone(t)
 			h := start(t, hosts.Options{OpenShift: version})
 			defer func() { t.Logf("the operators:\n%s", h.OperatorLog()) }()
 			follow(standIn{t, h, version == "4.16"})

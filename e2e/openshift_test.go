@@ -45,6 +45,7 @@ func shiftCases(t *testing.T, version string) {
 			continue
 		}
 		t.Run(c.name, func(t *testing.T) {
+			labtest.MarkStandalone(t)
 			h := start(t, hosts.Options{OpenShift: version})
 			defer func() {
 				if t.Failed() {

@@ -50,7 +50,10 @@ func TestReboot(t *testing.T) {
 				moments = everyMoment(t, procedure.options, procedure.fault)
 			}
 			for i, at := range moments {
-				t.Run(at, func(t *testing.T) { rebootAt(t, procedure.options, procedure.fault, at, i%2 == 0) })
+				t.Run(at, func(t *testing.T) {
+					labtest.MarkStandalone(t)
+					rebootAt(t, procedure.options, procedure.fault, at, i%2 == 0)
+				})
 			}
 		})
 	}

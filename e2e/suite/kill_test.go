@@ -21,6 +21,7 @@ func killEverywhere(t *testing.T, platform string) {
 	labtest.OnlyFull(t)
 	for _, name := range []string{"stop", "corrupt-db", "nospace", "cert-expired", "cert-expired-all", "lose-quorum", "lose-all"} {
 		t.Run(name, func(t *testing.T) {
+			labtest.MarkStandalone(t)
 			t.Parallel()
 			w, c := quickOf(t, platform), named(t, name)
 			before := c.Break(t, w)

@@ -20,6 +20,7 @@ func TestKilledInTheMiddle(t *testing.T) {
 	labtest.OnlyFull(t)
 	for _, name := range []string{"stop", "stop two", "corrupt-db", "lose-quorum", "lose-all"} {
 		t.Run(name, func(t *testing.T) {
+			labtest.MarkStandalone(t)
 			t.Parallel()
 			w := quick(t)
 			c, inside := named(t, name), 0
