@@ -36,28 +36,17 @@ func TestKilledAtEveryBoundary(t *testing.T) {
 	labtest.OnlyFull(t)
 	for _, fault := range []string{"corrupt-db", "lose-all"} {
 		t.Run(fault, func(t *testing.T) {
-			labtest.MarkStandalone(t)
 			c := named(t, fault)
 			h := start(t, hosts.Options{})
 			c.Break(t, h)
-			missed := 0
 			for _, point := range suite.Boundaries(t, suite.Plan(t, h, suite.Diagnose(t, h))) {
 				t.Run(point, func(t *testing.T) {
+					labtest.MarkStandalone(t)
 					h := start(t, hosts.Options{})
 					before := c.Break(t, h)
-					plan := suite.Plan(t, h, suite.Diagnose(t, h))
-					at := suite.SamePoint(suite.Boundaries(t, plan), point)
-					if suite.KillAndResume(t, h, plan, at) {
-						t.Logf("survived a kill at %s", at)
-					} else {
-						missed++
-						t.Logf("did not come by %s", at)
-					}
+					suite.KillAtBoundary(t, h, suite.Plan(t, h, suite.Diagnose(t, h)), point)
 					c.Proved(t, h, before)
 				})
-			}
-			if missed > 2 {
-				t.Errorf("%d points were never reached", missed)
 			}
 		})
 	}

@@ -125,6 +125,17 @@ func KillAtEachStage(t testing.TB, w World, file string, flags ...string) (kille
 	return killAt(t, w, file, splitPoints(points), flags)
 }
 
+// KillAtBoundary applies a plan, kills the program once and resumes. like is a boundary of this plan or a similar one.
+// If its step is found done already, the kill follows the skip.
+func KillAtBoundary(t testing.TB, w World, file, like string) {
+	t.Helper()
+	point := SamePoint(Boundaries(t, file), like)
+	_, step, _ := strings.Cut(point, ":")
+	if len(killAt(t, w, file, [][]string{{point, "step-skipped:" + step}}, nil)) == 0 {
+		t.Errorf("the run never reached %s", point)
+	}
+}
+
 // splitPoints makes each point a boundary of its own.
 func splitPoints(points []string) [][]string { return slices.Collect(slices.Chunk(points, 1)) }
 

@@ -27,7 +27,7 @@ func killEverywhere(t *testing.T, platform string) {
 			before := c.Break(t, w)
 			d := suite.Diagnose(t, w) // the same in every round
 			file := suite.Plan(t, w, d)
-			broken, missed := true, 0
+			broken := true
 			for _, point := range suite.Boundaries(t, file) {
 				t.Run(point, func(t *testing.T) {
 					if !broken {
@@ -38,19 +38,12 @@ func killEverywhere(t *testing.T, platform string) {
 						file = suite.Plan(t, w, d)
 					}
 					broken = false
-					killed := suite.KillAndResume(t, w, file, suite.SamePoint(suite.Boundaries(t, file), point))
+					suite.KillAtBoundary(t, w, file, point)
 					c.Proved(t, w, before)
-					if !killed {
-						missed++
-						t.Log("the run did not come by")
-					}
 				})
 				if t.Failed() {
 					return // the cluster is what the failure has left
 				}
-			}
-			if missed > 2 {
-				t.Errorf("%d points were never reached", missed)
 			}
 		})
 	}
