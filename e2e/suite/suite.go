@@ -179,7 +179,7 @@ func (c Case) Break(t testing.TB, w World) map[string]string {
 	if err := w.Break(ctx, c.Fault, c.names(w)...); err != nil {
 		t.Fatalf("breaking: %v", err)
 	}
-	if c.Fault == "stale-data" { // It renews leases, and these are the writes that the stale member lacks.
+	if c.Fault == "stale-data" || c.Fault == "nospace" { // These faults write, and a repair must keep that too.
 		intact := slices.DeleteFunc(slices.Clone(w.Nodes()), func(node string) bool { return slices.Contains(c.names(w), node) })
 		if keys, err = w.Keys(ctx, intact[0]); err != nil {
 			t.Fatalf("reading the keys after the fault's writes: %v", err)
