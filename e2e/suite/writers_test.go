@@ -1,9 +1,11 @@
 package suite_test
 
 import (
+	"errors"
 	"testing"
 
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
@@ -16,9 +18,19 @@ func TestRestoreBesideWriters(t *testing.T) {
 	w := quick(t)
 	named(t, "lose-all").Break(t, w)
 	plan := suite.Plan(t, w, suite.Diagnose(t, w))
-	// Without quorum nobody can write, however long that takes.
+	// The restore is held before its proof, or it might end before anything is written.
+	wake := w.frozen(t, "step-done:wait/"+w.nodes[0], plan)
 	written := suite.Keys{Prefix: "/registry/", Through: w.nodes[:1], Dial: w.client, Limit: suite.Limit}.Beside(t, func() {
-		suite.Apply(t, w, nil, plan)
+		testkit.WaitFor(t, suite.Limit, "20 acknowledged writes", func() error {
+			keys, err := w.Keys(t.Context(), w.nodes[0])
+			if err == nil && keys["/registry/beside/000020"] == "" {
+				return errors.New("the 21st key is missing")
+			}
+			return err
+		})
+		if a := wake(); a.Exit != 0 {
+			t.Fatalf("apply: exit %d\n%s\n%s", a.Exit, a.Stdout, a.Stderr)
+		}
 	})
 	suite.Kept(t, w, w.nodes, written)
 }
