@@ -3,7 +3,6 @@
 package e2e_test
 
 import (
-	"context"
 	"strings"
 	"testing"
 
@@ -85,9 +84,7 @@ func TestFiveNodes(t *testing.T) {
 	})
 }
 
-// TestDebianEtcd: Debian's own etcd is 3.4. It is diagnosed and restarted; the
-// procedures that change members or data either work or are refused with
-// nothing changed.
+// TestDebianEtcd: Debian's own etcd is 3.4. No repair may be refused on it.
 func TestDebianEtcd(t *testing.T) {
 	labtest.OnlyFull(t)
 	besideOthers(t)
@@ -101,34 +98,13 @@ func TestDebianEtcd(t *testing.T) {
 			h := start(t, o)
 			before := c.Break(t, h)
 			d := suite.Diagnose(t, h)
-			files := allFiles(t, h) // with novatui itself, which a diagnosis brings to the nodes
 			if d.Recommended.Procedure != c.Procedure {
 				t.Fatalf("recommended %s, want %s; causes %+v", d.Recommended.Procedure, c.Procedure, d.Causes)
 			}
-			switch a := repair(t, h, d); a.Exit {
-			case done:
-				c.Proved(t, h, before)
-			case refused:
-				t.Logf("refused: %s", a.Stderr)
-				unchanged(t, files, allFiles(t, h))
-			default:
-				t.Errorf("exit %d\n%s", a.Exit, a.Stderr)
-			}
+			suite.Apply(t, h, nil, suite.Plan(t, h, d))
+			c.Proved(t, h, before)
 		})
 	}
-}
-
-// repair plans and applies what is recommended and gives the first answer that
-// is not good, or the last.
-func repair(t *testing.T, h *hosts.Hosts, d suite.Diagnosis) suite.Answer {
-	t.Helper()
-	file, a := suite.TryPlan(t, h, d)
-	if a.Exit != done {
-		return a
-	}
-	ctx, cancel := context.WithTimeout(t.Context(), suite.Limit)
-	defer cancel()
-	return h.Novatui(ctx, nil, "apply", file, "--confirm", h.Cluster())
 }
 
 // unchanged: no file came or went on any node.
