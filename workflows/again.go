@@ -16,8 +16,8 @@ import (
 // again judges a run that is to be gone on with. Hours or days may lie between, and a
 // colleague may have repaired the cluster meanwhile, or founded another one of the same
 // name. What decides is what the cluster itself shows: who its machines and members are,
-// and what of the run's work is still there. No clock is compared, and nobody's journal
-// is believed.
+// and what of the run's work is still there. No clock is compared, and the journal only
+// tells which changes are this run's.
 //
 // Right after a crash nothing of that is so, and the run goes on: no rule here judges
 // what the run itself has made.
