@@ -3,6 +3,8 @@
 package e2e_test
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/novatui/novatui/e2e/hosts"
@@ -39,8 +41,9 @@ func TestKilledAtEveryBoundary(t *testing.T) {
 			c := named(t, fault)
 			h := start(t, hosts.Options{})
 			c.Break(t, h)
-			for _, point := range suite.Boundaries(t, suite.Plan(t, h, suite.Diagnose(t, h))) {
-				t.Run(point, func(t *testing.T) {
+			points := suite.Boundaries(t, suite.Plan(t, h, suite.Diagnose(t, h)))
+			for _, point := range points {
+				t.Run(nameBoundary(points, point), func(t *testing.T) {
 					labtest.MarkStandalone(t)
 					h := start(t, hosts.Options{})
 					before := c.Break(t, h)
@@ -50,4 +53,14 @@ func TestKilledAtEveryBoundary(t *testing.T) {
 			}
 		})
 	}
+}
+
+// nameBoundary leaves out the node of a step that runs on only one. A standalone subtest needs the same name in every
+// run, and the node that gives the snapshot depends on the leader.
+func nameBoundary(points []string, point string) string {
+	kind, _, _ := strings.Cut(point, "/")
+	if slices.ContainsFunc(points, func(other string) bool { return other != point && strings.HasPrefix(other, kind+"/") }) {
+		return point
+	}
+	return kind
 }
