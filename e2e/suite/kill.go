@@ -154,6 +154,9 @@ func killAt(t testing.TB, w World, file string, left [][]string, flags []string)
 		if i < 0 {
 			t.Fatalf("killed at %v; then exit %d\n%s\n%s", killed, a.Exit, tail(a.Stdout), tail(a.Stderr))
 		}
+		if at != left[i][0] {
+			t.Logf("killed at %s instead of %s", at, left[i][0])
+		}
 		killed = append(killed, left[i][0])
 		left = slices.Delete(left, i, i+1)
 		args = []string{"resume", "-o", "json"}
@@ -170,8 +173,9 @@ func KillAndResume(t testing.TB, w World, file, point string) (killed bool) {
 	if a.Exit == 0 {
 		return false
 	}
-	if strings.Contains(string(a.Stderr), "panic:") {
-		t.Fatalf("killed at %s: %s", point, tail(a.Stderr))
+	const exitBySignal = -1 // The oldest versions do not print where they were killed.
+	if a.Exit != exitBySignal {
+		t.Fatalf("apply: exit %d, want a kill at %s\n%s\n%s", a.Exit, point, tail(a.Stdout), tail(a.Stderr))
 	}
 	a = call(t, w, nil, "resume", "-o", "json")
 	if a.Exit != 0 {

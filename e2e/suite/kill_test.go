@@ -7,11 +7,9 @@ import (
 	"github.com/novatui/novatui/lab/labtest"
 )
 
-// TestKilledAtEveryBoundary: the program is killed with signal 9 between any two steps of
-// each procedure, right after the intent of the next one is journalled, and resume ends
-// proved healthy. Only in the full tier (make test-full): there are more than a
-// hundred such moments, each of which takes about a minute. A part of them is chosen as of
-// any tests: -run 'TestKilledAtEveryBoundary/lose-all/:place/master-2'.
+// TestKilledAtEveryBoundary kills novatui with signal 9 at each boundary of seven repairs, one kill in a run, and resumes.
+// A step that is done already is killed after its skip. To choose boundaries:
+// -run 'TestKilledAtEveryBoundary/lose-all/:place/master-2'.
 func TestKilledAtEveryBoundary(t *testing.T) { killEverywhere(t, "systemd") }
 
 // TestPodsKilledAtEveryBoundary is the same where etcd runs in static pods.
