@@ -84,26 +84,16 @@ func TestFiveNodes(t *testing.T) {
 	})
 }
 
-// TestDebianEtcd: Debian's own etcd is 3.4. No repair may be refused on it.
+// TestDebianEtcd repairs nine faults on Debian's own etcd, which is 3.4.
 func TestDebianEtcd(t *testing.T) {
 	labtest.OnlyFull(t)
 	besideOthers(t)
 	o := hosts.Options{Versions: []string{hosts.DebianVersion}}
-	t.Run("stop", func(t *testing.T) { suite.Run(t, start(t, o), named(t, "stop")) })
 	for _, c := range []suite.Case{
-		named(t, "lose-all"), named(t, "corrupt-db"), named(t, "lose-quorum"), named(t, "nospace"), named(t, "cert-expired"),
-		named(t, "cert-expired-all"), suite.Clock, moved,
+		named(t, "stop"), named(t, "lose-all"), named(t, "corrupt-db"), named(t, "lose-quorum"), named(t, "nospace"),
+		named(t, "cert-expired"), named(t, "cert-expired-all"), suite.Clock, moved,
 	} {
-		t.Run(c.Name, func(t *testing.T) {
-			h := start(t, o)
-			before := c.Break(t, h)
-			d := suite.Diagnose(t, h)
-			if d.Recommended.Procedure != c.Procedure {
-				t.Fatalf("recommended %s, want %s; causes %+v", d.Recommended.Procedure, c.Procedure, d.Causes)
-			}
-			suite.Apply(t, h, nil, suite.Plan(t, h, d))
-			c.Proved(t, h, before)
-		})
+		t.Run(c.Name, func(t *testing.T) { suite.Run(t, start(t, o), c) })
 	}
 }
 
