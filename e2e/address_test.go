@@ -12,15 +12,12 @@ import (
 	"github.com/novatui/novatui/lab/labtest"
 )
 
-// moved is a master whose machine has another address.
-var moved = suite.Case{Name: "new-address", Fault: "new-address", Nodes: []int{1}, Procedure: "readdress"}
-
 // TestNewAddress: the machine of one master got another address. Its member comes back with
 // its data, and who writes beside loses nothing and waits 5 s at most.
 func TestNewAddress(t *testing.T) {
 	labtest.OnlyFull(t)
 	besideOthers(t)
-	h, c := start(t, hosts.Options{}), moved
+	h, c := start(t, hosts.Options{}), suite.NewAddress
 	before := c.Break(t, h)
 	plan := suite.Plan(t, h, recommended(t, h, c.Procedure))
 	written := beside(t, h, []string{h.Nodes()[0], h.Nodes()[2]}, func() { suite.Apply(t, h, nil, plan) })
@@ -46,7 +43,7 @@ func TestAllAddressesNew(t *testing.T) {
 func TestNewAddressKilledAgainAndAgain(t *testing.T) {
 	besideOthers(t)
 	labtest.OnlyFull(t)
-	h, c := start(t, hosts.Options{}), moved
+	h, c := start(t, hosts.Options{}), suite.NewAddress
 	before := c.Break(t, h)
 	killed := suite.KillAgainAndAgain(t, h, suite.Plan(t, h, recommended(t, h, c.Procedure)))
 	t.Logf("killed %d times: %v", len(killed), killed)
@@ -58,7 +55,7 @@ func TestNewAddressKilledAgainAndAgain(t *testing.T) {
 func TestNewAddressTakenBack(t *testing.T) {
 	besideOthers(t)
 	labtest.OnlyFull(t)
-	h, c := start(t, hosts.Options{}), moved
+	h, c := start(t, hosts.Options{}), suite.NewAddress
 	before := c.Break(t, h)
 	node := h.Nodes()[c.Nodes[0]]
 	env, err := os.ReadFile(h.Path(node, "/etc/etcd.env"))
@@ -69,7 +66,7 @@ func TestNewAddressTakenBack(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 2*suite.Limit)
 	defer cancel()
 	at := "NOVATUI_KILL_AT=step-done:cert-server/" + node
-	if a := h.Novatui(ctx, []string{at}, "apply", plan, "--confirm", h.Cluster()); a.Exit == 0 || a.Exit == 3 {
+	if a := h.Novatui(ctx, []string{at}, "apply", plan, "--confirm", h.Cluster()); !a.WasKilled() {
 		t.Fatalf("apply was not killed: exit %d\n%s", a.Exit, a.Stderr)
 	}
 	if a := h.Novatui(ctx, nil, "rollback", lastRun(t, h), "--confirm", h.Cluster()); a.Exit != 0 {

@@ -50,7 +50,7 @@ func TestGone(t *testing.T) {
 			file := filepath.Join(t.TempDir(), "plan.json")
 			does(t, h, slices.Concat([]string{"plan", "salvage", "--out", file}, gone, said)...)
 			apply := append([]string{"apply", file, "--confirm", h.Cluster()}, said...)
-			if a := h.Novatui(t.Context(), []string{"NOVATUI_KILL_AT=step-done:wait/master-1"}, apply...); a.Exit == 0 {
+			if a := h.Novatui(t.Context(), []string{"NOVATUI_KILL_AT=step-done:wait/master-1"}, apply...); !a.WasKilled() {
 				t.Fatal("the run was not killed")
 			}
 			does(t, h, "resume")

@@ -54,6 +54,9 @@ func killedInside(t *testing.T, c suite.Case, m chaos.Moment) {
 		t.Fatal(err)
 	}
 	t.Logf("%v: came by %v, inside %v, exit %d", m, came, inside, a.Exit)
+	if !came || a.Exit > done {
+		t.Fatalf("apply missed the step, or failed without a kill\n%s", a.Stderr)
+	}
 	if a.Exit != done {
 		if r := h.Novatui(ctx, nil, "resume", "-o", "json"); r.Exit != done {
 			t.Fatalf("resume: exit %d\n%s\n%s", r.Exit, r.Stdout, r.Stderr)

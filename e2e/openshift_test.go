@@ -107,7 +107,7 @@ func (s shift) until(point string, args ...string) string {
 	file, typed := s.plan(args...)
 	a := s.novatui([]string{"NOVATUI_KILL_AT=" + point}, append([]string{"apply", file, "--confirm", s.h.Cluster(), "-o", "json"}, typed...)...)
 	var first struct{ Run string }
-	if err := json.NewDecoder(strings.NewReader(string(a.Stdout))).Decode(&first); err != nil || a.Exit == 0 {
+	if err := json.NewDecoder(strings.NewReader(string(a.Stdout))).Decode(&first); err != nil || !a.WasKilled() {
 		s.t.Fatalf("%s: exit %d, %v\n%s", point, a.Exit, err, a.Stderr)
 	}
 	return first.Run

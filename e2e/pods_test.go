@@ -283,7 +283,7 @@ func TestNewAddressInPods(t *testing.T) {
 	besideOthers(t)
 	labtest.OnlyFull(t)
 	t.Run("one", func(t *testing.T) {
-		h, c := start(t, inPods), moved
+		h, c := start(t, inPods), suite.NewAddress
 		before := c.Break(t, h)
 		written := beside(t, h, []string{h.Nodes()[0], h.Nodes()[2]}, func() {
 			staysReady(t, h, []int{0, 2}, func() { applied(t, h, planned(t, h, recommended(t, h, c.Procedure))) })

@@ -40,13 +40,13 @@ func TestRollback(t *testing.T) {
 				file := suite.Plan(t, h, d)
 				before := asItIs(t, h)
 				a := h.Novatui(t.Context(), []string{"NOVATUI_KILL_AT=" + point}, "apply", file, "--confirm", h.Cluster())
-				if a.Exit >= 0 {
+				if !a.WasKilled() {
 					t.Fatalf("apply was not killed at %s: exit %d\n%s", point, a.Exit, a.Stderr)
 				}
 				a = h.Novatui(t.Context(), []string{"NOVATUI_KILL_AT=step-intent:back/master-2"}, "rollback", lastRun(t, h), "--confirm", h.Cluster(),
 					"--override", "rollback-writes=rollback-writes "+h.Cluster(),
 					"--override", "rollback-serving=rollback-serving "+h.Cluster())
-				if a.Exit >= 0 {
+				if !a.WasKilled() {
 					t.Fatalf("the rollback after %s was not killed: exit %d\n%s\n%s", point, a.Exit, a.Stdout, a.Stderr)
 				}
 				if a = h.Novatui(t.Context(), nil, "resume"); a.Exit != done {

@@ -58,7 +58,7 @@ func removedAndResumed(t *testing.T, h *hosts.Hosts, dead string) {
 	file, said := filepath.Join(t.TempDir(), "plan.json"), []string{"--override", "gone:" + dead + "=" + dead + " is gone"}
 	does(t, h, append([]string{"plan", "remove", "--node", dead, "--out", file}, said...)...)
 	at := []string{"NOVATUI_KILL_AT=step-done:api-etcd/" + h.Nodes()[0]}
-	if a := h.Novatui(t.Context(), at, append([]string{"apply", file, "--confirm", h.Cluster()}, said...)...); a.Exit == 0 || a.Exit == 3 {
+	if a := h.Novatui(t.Context(), at, append([]string{"apply", file, "--confirm", h.Cluster()}, said...)...); !a.WasKilled() {
 		t.Fatalf("apply was not killed: exit %d\n%s", a.Exit, a.Stderr)
 	}
 	began := time.Now()

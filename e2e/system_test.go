@@ -50,7 +50,7 @@ func heldDown(t *testing.T, o hosts.Options) {
 	ctx, cancel := context.WithTimeout(t.Context(), suite.Limit)
 	defer cancel()
 	a := h.Novatui(ctx, []string{"NOVATUI_KILL_AT=step-done:stop/" + node}, "apply", file, "--confirm", h.Cluster())
-	if a.Exit == 0 || a.Exit == 3 {
+	if !a.WasKilled() {
 		t.Fatalf("apply was not killed: exit %d\n%s", a.Exit, a.Stderr)
 	}
 	if err := h.Reboot(ctx, node); err != nil {

@@ -91,7 +91,7 @@ func TestDebianEtcd(t *testing.T) {
 	o := hosts.Options{Versions: []string{hosts.DebianVersion}}
 	for _, c := range []suite.Case{
 		named(t, "stop"), named(t, "lose-all"), named(t, "corrupt-db"), named(t, "lose-quorum"), named(t, "nospace"),
-		named(t, "cert-expired"), named(t, "cert-expired-all"), suite.Clock, moved,
+		named(t, "cert-expired"), named(t, "cert-expired-all"), suite.Clock, suite.NewAddress,
 	} {
 		t.Run(c.Name, func(t *testing.T) { suite.Run(t, start(t, o), c) })
 	}

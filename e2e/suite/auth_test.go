@@ -234,7 +234,7 @@ func TestAuthenticationRejoinAndResume(t *testing.T) {
 	file := suite.Plan(t, w, suite.Diagnose(t, w))
 	points := suite.Boundaries(t, file)
 	added := points[slices.IndexFunc(points, func(p string) bool { return strings.Contains(p, "add/") })]
-	if a := w.Novatui(t.Context(), []string{"NOVATUI_KILL_AT=" + added}, "apply", file, "--confirm", w.Cluster()); a.Exit == 0 {
+	if a := w.Novatui(t.Context(), []string{"NOVATUI_KILL_AT=" + added}, "apply", file, "--confirm", w.Cluster()); !a.WasKilled() {
 		t.Fatalf("not killed at %s", added)
 	}
 	w.wantRefusal(nil, "etcd has no user", "resume")

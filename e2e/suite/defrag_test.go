@@ -66,7 +66,7 @@ func TestDefragOfANewLeader(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), suite.Limit)
 	defer cancel()
 	point := "step-done:wait/" + order[0]
-	if a := w.Novatui(ctx, []string{"NOVATUI_KILL_AT=" + point}, "apply", plan, "--confirm", w.Cluster()); a.Exit == 0 {
+	if a := w.Novatui(ctx, []string{"NOVATUI_KILL_AT=" + point}, "apply", plan, "--confirm", w.Cluster()); !a.WasKilled() {
 		t.Fatalf("it was not killed at %s", point)
 	}
 	w.makeLead(ctx, t, order[1])

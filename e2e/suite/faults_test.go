@@ -94,7 +94,7 @@ func TestFaultsAreRefused(t *testing.T) {
 	override := []string{"--override", "newer-data-exists=newer-data-exists nova-lab"}
 	w.mustRun(t, append([]string{"plan", "restore", "--snapshot", archive, "--out", file}, override...)...)
 	a := w.Novatui(ctx, []string{"NOVATUI_KILL_AT=step-done:prepare/master-3"}, append([]string{"apply", file, "--confirm", "nova-lab"}, override...)...)
-	if a.Exit >= 0 {
+	if !a.WasKilled() {
 		t.Fatalf("apply was not killed: exit %d\n%s", a.Exit, a.Stderr)
 	}
 	w.ssh(t, "master-3", "systemctl start etcd")

@@ -27,7 +27,7 @@ func TestBackWhileItIsRemoved(t *testing.T) {
 			at := slices.DeleteFunc(suite.Boundaries(t, file), func(p string) bool { return !strings.HasPrefix(p, "step-done:"+stage+"/") })
 			ctx, cancel := context.WithTimeout(t.Context(), suite.Limit)
 			defer cancel()
-			if a := w.Novatui(ctx, []string{"NOVATUI_KILL_AT=" + at[len(at)-1]}, append([]string{"apply", file, "--confirm", w.Cluster()}, sayGone([]string{dead})...)...); a.Exit == 0 {
+			if a := w.Novatui(ctx, []string{"NOVATUI_KILL_AT=" + at[len(at)-1]}, append([]string{"apply", file, "--confirm", w.Cluster()}, sayGone([]string{dead})...)...); !a.WasKilled() {
 				t.Fatal("the run was not killed")
 			}
 			if stage == "snapshot" || stage == "copy" {
@@ -81,7 +81,7 @@ func TestTakenBackWithoutTheGone(t *testing.T) {
 		t.Helper()
 		file := planWithout(t, w, gone, args...)
 		a := w.call(t, []string{"NOVATUI_KILL_AT=" + at}, append([]string{"apply", file, "--confirm", w.Cluster()}, sayGone(gone)...)...)
-		if a.Exit == 0 {
+		if !a.WasKilled() {
 			t.Fatalf("the run was not killed at %s", at)
 		}
 		return w.last(t, args[0]).ID
@@ -118,7 +118,7 @@ func TestBackBesideAResume(t *testing.T) {
 			w.dies(t, dead...)
 			file := planWithout(t, w, dead, "salvage", "--gone", strings.Join(dead, ","))
 			kill := []string{"NOVATUI_KILL_AT=step-done:" + at + "/" + w.nodes[0]}
-			if a := w.call(t, kill, append([]string{"apply", file, "--confirm", w.Cluster()}, sayGone(dead)...)...); a.Exit == 0 {
+			if a := w.call(t, kill, append([]string{"apply", file, "--confirm", w.Cluster()}, sayGone(dead)...)...); !a.WasKilled() {
 				t.Fatal("the run was not killed")
 			}
 			if ends == "done" {

@@ -46,7 +46,7 @@ func TestHandOver(t *testing.T) {
 			file := suite.Plan(t, first, suite.Diagnose(t, first))
 			points := suite.Boundaries(t, file)
 			at := points[len(points)/2]
-			if a := first.Novatui(t.Context(), []string{"NOVATUI_KILL_AT=" + at}, "apply", file, "--confirm", "nova-lab"); a.Exit == 0 {
+			if a := first.Novatui(t.Context(), []string{"NOVATUI_KILL_AT=" + at}, "apply", file, "--confirm", "nova-lab"); !a.WasKilled() {
 				t.Fatalf("it did not come by %s", at)
 			}
 			run := onlyRun(t, first)
@@ -147,7 +147,7 @@ func TestHandOverOfBadCopies(t *testing.T) {
 	before := c.Break(t, w)
 	file := suite.Plan(t, w, suite.Diagnose(t, w))
 	points := suite.Boundaries(t, file)
-	if a := w.Novatui(t.Context(), []string{"NOVATUI_KILL_AT=" + points[len(points)/2]}, "apply", file, "--confirm", "nova-lab"); a.Exit == 0 {
+	if a := w.Novatui(t.Context(), []string{"NOVATUI_KILL_AT=" + points[len(points)/2]}, "apply", file, "--confirm", "nova-lab"); !a.WasKilled() {
 		t.Fatal("it was not killed")
 	}
 	run := onlyRun(t, w)

@@ -55,7 +55,7 @@ func TestNewMachineDies(t *testing.T) {
 		t.Fatal(err)
 	}
 	spare := w.nodes[3]
-	if a := w.call(t, []string{"NOVATUI_KILL_AT=step-done:add/" + spare}, "apply", planWithout(t, w, nil, "join", "--node", spare), "--confirm", w.Cluster()); a.Exit == 0 {
+	if a := w.call(t, []string{"NOVATUI_KILL_AT=step-done:add/" + spare}, "apply", planWithout(t, w, nil, "join", "--node", spare), "--confirm", w.Cluster()); !a.WasKilled() {
 		t.Fatal("the run was not killed")
 	}
 	run := w.last(t, "join").ID
@@ -79,7 +79,7 @@ func TestJoinFinishedByHand(t *testing.T) {
 	w := quick(t)
 	before := suite.NewMachine.Break(t, w)
 	file := suite.Plan(t, w, suite.Diagnose(t, w))
-	if a := w.call(t, []string{"NOVATUI_KILL_AT=step-done:ready/" + w.nodes[1]}, "apply", file, "--confirm", w.Cluster()); a.Exit == 0 {
+	if a := w.call(t, []string{"NOVATUI_KILL_AT=step-done:ready/" + w.nodes[1]}, "apply", file, "--confirm", w.Cluster()); !a.WasKilled() {
 		t.Fatal("the run was not killed")
 	}
 	c, err := w.client(w.nodes[0])

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 )
 
 // Boundaries lists the points between the steps of a plan at which a kill is
@@ -122,7 +123,13 @@ func KillAtEachStage(t testing.TB, w World, file string, flags ...string) (kille
 		id := stage.Steps[0].ID
 		points = append(points, []string{"step-intent:", "step-done:"}[i%2]+id, "step-skipped:"+id)
 	}
-	return killAt(t, w, file, splitPoints(points), flags)
+	killed = killAt(t, w, file, splitPoints(points), flags)
+	for either := range slices.Chunk(points, 2) {
+		if !slices.Contains(killed, either[0]) && !slices.Contains(killed, either[1]) {
+			t.Errorf("the run reached none of %v", either)
+		}
+	}
+	return killed
 }
 
 // KillAtBoundary applies a plan, kills the program once and resumes. like is a boundary of this plan or a similar one.
@@ -131,25 +138,36 @@ func KillAtBoundary(t testing.TB, w World, file, like string) {
 	t.Helper()
 	point := SamePoint(Boundaries(t, file), like)
 	_, step, _ := strings.Cut(point, ":")
-	if len(killAt(t, w, file, [][]string{{point, "step-skipped:" + step}}, nil)) == 0 {
-		t.Errorf("the run never reached %s", point)
-	}
+	killAt(t, w, file, [][]string{{point, "step-skipped:" + step}}, nil)
+}
+
+// WasKilled reports whether the program died at a point of NOVATUI_KILL_AT. The exit status cannot tell that from a
+// timeout.
+func (a Answer) WasKilled() bool { return a.findKillPoint() != "" }
+
+func (a Answer) findKillPoint() string {
+	_, rest, _ := strings.Cut(string(a.Stderr), "killed at ")
+	point, _, _ := strings.Cut(rest, "\n")
+	return point
 }
 
 // splitPoints makes each point a boundary of its own.
 func splitPoints(points []string) [][]string { return slices.Collect(slices.Chunk(points, 1)) }
 
 // killAt kills once at each boundary, at whichever of its points comes first. It names a boundary by its first point.
+// A run that is never killed fails the test.
 func killAt(t testing.TB, w World, file string, left [][]string, flags []string) (killed []string) {
 	t.Helper()
 	args := append([]string{"apply", file, "--confirm", w.Cluster()}, flags...)
 	for {
 		a := call(t, w, []string{"NOVATUI_KILL_AT=" + strings.Join(slices.Concat(left...), ",")}, args...)
 		if a.Exit == 0 {
+			if len(killed) == 0 {
+				t.Errorf("the run reached none of %v", left)
+			}
 			return killed
 		}
-		_, at, _ := strings.Cut(string(a.Stderr), "killed at ")
-		at, _, _ = strings.Cut(at, "\n")
+		at := a.findKillPoint()
 		i := slices.IndexFunc(left, func(points []string) bool { return slices.Contains(points, at) })
 		if i < 0 {
 			t.Fatalf("killed at %v; then exit %d\n%s\n%s", killed, a.Exit, tail(a.Stdout), tail(a.Stderr))
@@ -169,13 +187,15 @@ func killAt(t testing.TB, w World, file string, left [][]string, flags []string)
 // that an earlier round of the test had written).
 func KillAndResume(t testing.TB, w World, file, point string) (killed bool) {
 	t.Helper()
+	began := time.Now()
 	a := call(t, w, []string{"NOVATUI_KILL_AT=" + point}, "apply", file, "--confirm", w.Cluster())
 	if a.Exit == 0 {
 		return false
 	}
-	const exitBySignal = -1 // The oldest versions do not print where they were killed.
-	if a.Exit != exitBySignal {
-		t.Fatalf("apply: exit %d, want a kill at %s\n%s\n%s", a.Exit, point, tail(a.Stdout), tail(a.Stderr))
+	// Commit 38e4429 does not print where it was killed. A call that hangs also ends by a signal.
+	const exitBySignal = -1
+	if took := time.Since(began); a.Exit != exitBySignal || took >= Limit {
+		t.Fatalf("apply: exit %d after %s, want a kill at %s\n%s\n%s", a.Exit, took, point, tail(a.Stdout), tail(a.Stderr))
 	}
 	a = call(t, w, nil, "resume", "-o", "json")
 	if a.Exit != 0 {

@@ -50,7 +50,7 @@ func (l localLab) says(exit int, want string, args ...string) {
 
 func (l localLab) applyUntil(point string) {
 	l.t.Helper()
-	if a := l.call(l.t, []string{"NOVATUI_KILL_AT=" + point}, "apply", l.plan, "--confirm", l.Cluster()); !strings.Contains(string(a.Stderr), "killed at") {
+	if a := l.call(l.t, []string{"NOVATUI_KILL_AT=" + point}, "apply", l.plan, "--confirm", l.Cluster()); !a.WasKilled() {
 		l.t.Fatalf("not killed at %s: exit %d\n%s\n%s", point, a.Exit, a.Stdout, a.Stderr)
 	}
 }

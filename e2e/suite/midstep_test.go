@@ -63,6 +63,9 @@ func killInside(t *testing.T, w *labWorld, c suite.Case, d suite.Diagnosis, m ch
 		t.Fatal(err)
 	}
 	t.Logf("%v: came by %v, inside %v, exit %d", m, came, inside, a.Exit)
+	if a.Exit > 0 {
+		t.Fatalf("apply failed without a kill\n%s", a.Stderr)
+	}
 	if a.Exit != 0 {
 		ctx, cancel := context.WithTimeout(t.Context(), suite.Limit)
 		defer cancel()

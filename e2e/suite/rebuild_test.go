@@ -52,7 +52,7 @@ func TestRebuildFromAnotherMachine(t *testing.T) {
 	first := quick(t)
 	second, third := first.elsewhere(t), first.elsewhere(t)
 	dir, checkKeys := first.loseMachines(t)
-	if a := first.call(t, []string{"NOVATUI_KILL_AT=step-done:upload/master-2"}, "rebuild", dir, "--confirm", first.Cluster()); a.Exit != -1 {
+	if a := first.call(t, []string{"NOVATUI_KILL_AT=step-done:upload/master-2"}, "rebuild", dir, "--confirm", first.Cluster()); !a.WasKilled() {
 		t.Fatalf("it was not killed: exit %d\n%s", a.Exit, a.Stderr)
 	}
 	run := onlyRun(t, first)
@@ -80,7 +80,7 @@ func TestRebuildFromAnotherMachine(t *testing.T) {
 
 	rollback := slices.Concat([]string{"rollback", run, "--confirm", first.Cluster()}, accepted)
 	expectSaid(t, third.does(t, refused, rollback...), "expected in", "--backup")
-	if a := third.call(t, []string{"NOVATUI_KILL_AT=step-done:files-back/master-2"}, append(rollback, "--backup", copied)...); a.Exit != -1 {
+	if a := third.call(t, []string{"NOVATUI_KILL_AT=step-done:files-back/master-2"}, append(rollback, "--backup", copied)...); !a.WasKilled() {
 		t.Fatalf("the rollback was not killed: exit %d\n%s", a.Exit, a.Stderr)
 	}
 	first.age(t)

@@ -174,7 +174,7 @@ func (w *labWorld) begin(t *testing.T, point string) (run string, before map[str
 	file := suite.Plan(t, w, d)
 	before = w.look(t)
 	a := w.call(t, []string{"NOVATUI_KILL_AT=" + point}, "apply", file, "--confirm", w.Cluster())
-	if killed := a.Exit != 0; killed != (point != "") || strings.Contains(string(a.Stderr), "panic:") {
+	if point == "" && a.Exit != 0 || point != "" && !a.WasKilled() {
 		t.Fatalf("apply until %q: exit %d\n%s\n%s", point, a.Exit, a.Stdout, a.Stderr)
 	}
 	return w.last(t, d.Recommended.Procedure).ID, before
@@ -281,7 +281,7 @@ func TestRollbackOfARestore(t *testing.T) {
 			kept[node] = w.inodes(t, node)
 		}
 		args := append([]string{"rollback", run, "--confirm", w.Cluster()}, accepted...)
-		if a := w.call(t, []string{"NOVATUI_KILL_AT=step-intent:back/master-2"}, args...); a.Exit != -1 && a.Exit != 137 {
+		if a := w.call(t, []string{"NOVATUI_KILL_AT=step-intent:back/master-2"}, args...); !a.WasKilled() {
 			t.Fatalf("the rollback was not killed: exit %d\n%s\n%s", a.Exit, a.Stdout, a.Stderr)
 		}
 		if a := w.refuses(t, "resume", run); !strings.Contains(unwrapped(a.Stderr), "has an unfinished rollback") {
@@ -322,7 +322,7 @@ func TestRollbackOfWhatWasFilledMeanwhile(t *testing.T) {
 	if err := os.Mkdir(filepath.Join(data, "member"), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if a := w.call(t, []string{"NOVATUI_KILL_AT=step-done:place/master-2"}, "resume"); a.Exit != -1 && a.Exit != 137 {
+	if a := w.call(t, []string{"NOVATUI_KILL_AT=step-done:place/master-2"}, "resume"); !a.WasKilled() {
 		t.Fatalf("the run was not killed: exit %d\n%s", a.Exit, a.Stderr)
 	}
 	if a := w.call(t, nil, "rollback", run, "--confirm", w.Cluster()); a.Exit != 0 {

@@ -256,8 +256,8 @@ func Apply(t testing.TB, w World, env []string, file string) {
 	}
 }
 
-// Proved judges the end from outside: healthy, one hash, and the data of
-// before (or the snapshot's) on every node.
+// Proved requires a healthy diagnosis with one hash. It then reads every node's keys without novatui, and requires
+// those of before, or the snapshot's.
 func (c Case) Proved(t testing.TB, w World, before map[string]string) {
 	t.Helper()
 	d := Diagnose(t, w)

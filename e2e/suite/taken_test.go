@@ -25,7 +25,7 @@ func TestForgedRunIsRefused(t *testing.T) {
 	named(t, "corrupt-db").Break(t, first)
 	file := suite.Plan(t, first, suite.Diagnose(t, first))
 	points := suite.Boundaries(t, file)
-	if a := first.Novatui(t.Context(), []string{"NOVATUI_KILL_AT=" + points[len(points)/3]}, "apply", file, "--confirm", "nova-lab"); a.Exit == 0 {
+	if a := first.Novatui(t.Context(), []string{"NOVATUI_KILL_AT=" + points[len(points)/3]}, "apply", file, "--confirm", "nova-lab"); !a.WasKilled() {
 		t.Fatal("it was not killed")
 	}
 	run := onlyRun(t, first)
