@@ -120,8 +120,11 @@ func KillAtEachStage(t testing.TB, w World, file string, flags ...string) (kille
 	t.Helper()
 	var points []string
 	for i, stage := range readPlan(t, file).Stages {
-		id := stage.Steps[0].ID
-		points = append(points, []string{"step-intent:", "step-done:"}[i%2]+id, "step-skipped:"+id)
+		step, event := stage.Steps[0], "step-done:"
+		if i%2 == 0 && step.Effect != "read" { // A step that only reads may have no intent.
+			event = "step-intent:"
+		}
+		points = append(points, event+step.ID, "step-skipped:"+step.ID)
 	}
 	killed = killAt(t, w, file, splitPoints(points), flags)
 	for either := range slices.Chunk(points, 2) {

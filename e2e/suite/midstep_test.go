@@ -63,7 +63,7 @@ func killInside(t *testing.T, w *labWorld, c suite.Case, d suite.Diagnosis, m ch
 		t.Fatal(err)
 	}
 	t.Logf("%v: came by %v, inside %v, exit %d", m, came, inside, a.Exit)
-	if a.Exit > 0 {
+	if a.Exit > 0 || a.Exit < 0 && !came {
 		t.Fatalf("apply failed without a kill\n%s", a.Stderr)
 	}
 	if a.Exit != 0 {
