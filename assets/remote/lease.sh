@@ -1,14 +1,15 @@
 # lease.sh take|renew|release|look DIR TOKEN [RECORD [OVER]]: the lease of a run
 # on this node. DIR/lease is a link to DIR/lease.TOKEN, the holder's own file
 # with its record: making a link that is there already fails, so that only one
-# can take it; and whoever renews or releases touches no file but its own, so
-# that one who lost the lease meanwhile does no harm. It removes nothing but
-# links DIR/lease* and files DIR/lease.TOKEN that a lease made.
+# can take it; and whoever renews or releases touches no file but its own. It
+# removes nothing but links DIR/lease* and files DIR/lease.TOKEN that a lease made.
+# Another run may take or release the lease between any two commands.
 #include lib.sh
 what=$1 dir=$2 token=$3
 sane "$dir"
 lease=$dir/lease mine=$dir/lease.$token
 holder() {
+	exists "$lease" || return 0
 	at=$(readlink "$lease" 2>/dev/null)
 	at=${at#lease.}
 	case $at in
@@ -20,18 +21,25 @@ holder() {
 # own clock.
 describe() {
 	h=$(holder)
+	if [ -n "$h" ] && ! m=$(meta "$dir/lease.$h" || meta "$lease"); then
+		if exists "$lease"; then fail "stat $lease"; fi
+		h=''
+	fi
 	printf 'held=%s\n' "$h"
 	[ -n "$h" ] || return 0
-	m=$(meta "$dir/lease.$h") || m=$(meta "$lease")
 	printf 'age=%s\n' "$(($(date +%s) - ${m##* }))"
 	[ -f "$dir/lease.$h" ] && printf 'record=%s\n' "$(head -c 8192 "$dir/lease.$h" | head -n 1)"
 	return 0
 }
 # take_away TOKEN: the link, if it is still TOKEN's. What was taken is looked at
-# once more, and put back when somebody else was quicker.
+# once more, and put back when somebody else was quicker. If a third run has
+# taken the lease by then, the second has lost it, and fence.sh stops its changes.
 take_away() {
 	[ "$(holder)" = "$1" ] || return 1
-	mv -- "$lease" "$lease-of-$token" || fail "mv $lease"
+	if ! mv -- "$lease" "$lease-of-$token"; then
+		[ "$(holder)" = "$1" ] || return 1
+		fail "mv $lease"
+	fi
 	at=$(readlink "$lease-of-$token")
 	if [ "$at" != "lease.$1" ]; then
 		ln -s "$at" "$lease" 2>/dev/null
@@ -42,26 +50,34 @@ take_away() {
 }
 # record RECORD: into the own file, in one step.
 record() { printf '%s\n' "$1" >"$mine.new" && mv -- "$mine.new" "$mine"; }
+# claim RECORD OVER: tries to take the lease, and describes it. It fails if the
+# lease is free afterwards.
+claim() {
+	mkdir -p -- "$dir" && record "$1" || return 1
+	settle "$mine"
+	if [ -n "$2" ]; then take_away "$2"; fi
+	if ! exists "$lease"; then ln -s "lease.$token" "$lease"; fi
+	if [ "$(holder)" = "$token" ]; then settle "$dir"; else rm -f -- "$mine"; fi
+	seen=$(describe) && [ "$seen" != held= ] && printf '%s\n' "$seen"
+}
 
 case $token in *[!0-9a-f]* | '') [ "$what" = look ] || refuse "$token is no token" ;; esac
 case $what in
 	look) describe ;;
 	take)
 		if [ -L "$dir" ]; then refuse "$dir is a link"; fi
-		mkdir -p -- "$dir" || fail "mkdir $dir"
-		record "$4" || {
-			free=$(space "$dir")
-			free=${free##* }
-			rm -f -- "$mine.new"
-			# The words are those that novatui looks for (LeaseNoRoom).
-			if [ "${free:-64}" -lt 64 ] || [ "$(inodes "$dir")" = 0 ]; then fail "no room for a lease in $dir"; fi
-			fail "writing $mine"
-		}
-		settle "$mine"
-		if [ -n "$5" ]; then take_away "$5"; fi
-		if ! exists "$lease"; then ln -s "lease.$token" "$lease" 2>/dev/null; fi
-		if [ "$(holder)" = "$token" ]; then settle "$dir"; else rm -f -- "$mine"; fi
-		describe
+		# A release at the same time fails a try: it removes the link, and then DIR.
+		for _ in 1 2; do (claim "$4" "$5") 2>/dev/null && exit 0; done
+		claim "$4" "$5" && exit 0
+		[ -d "$dir" ] || fail "mkdir $dir"
+		free=$(space "$dir")
+		free=${free##* }
+		rm -f -- "$mine.new"
+		free_inodes=$(inodes "$dir")
+		# The record and the link need an inode each. The words are those that
+		# novatui looks for (LeaseNoRoom).
+		if [ "${free:-64}" -lt 64 ] || [ "${free_inodes:-2}" -lt 2 ]; then fail "no room for a lease in $dir"; fi
+		fail "taking $lease"
 		;;
 	renew)
 		if [ "$(holder)" = "$token" ]; then

@@ -31,9 +31,12 @@ const (
 	// leasePatience bounds one command of the lease, connecting included: a node
 	// that hangs counts as not reached.
 	leasePatience = 6 * time.Second
-	// Two who want the cluster in the same moment try so often, some time apart.
+	// Two who want the cluster in the same moment try at least so often, some time apart.
 	leaseTries = 4
 	leaseApart = time.Second
+	// leaseContest is how long the one who gives up may take to ask the nodes and
+	// release them. The other keeps trying for that long.
+	leaseContest = leasePatience + giveBackPatience
 	// leaseSchema is the version of a lease's record.
 	leaseSchema = "novatui/lease/v1"
 )
@@ -108,7 +111,9 @@ func (l NodeLease) Acquire(ctx context.Context, h Holder) (Held, error) {
 	if err != nil {
 		return nil, err
 	}
+	began := time.Now()
 	for try := 1; ; try++ {
+		last := try >= leaseTries && time.Since(began) > leaseContest
 		held := &nodeHeld{lease: l, local: local, taken: map[string]bool{}, nodes: map[string]bool{}}
 		err := held.prepare(h)
 		if err == nil {
@@ -119,7 +124,7 @@ func (l NodeLease) Acquire(ctx context.Context, h Holder) (Held, error) {
 			return held, nil
 		}
 		err = errors.Join(err, held.giveBack())
-		if try == leaseTries || !held.undecided(err) || !waited(ctx, leaseApart/4+mathrand.N(leaseApart)) {
+		if last || !held.undecided(err) || !waited(ctx, leaseApart/4+mathrand.N(leaseApart)) { //nolint:gosec // The jitter is no secret.
 			return nil, errors.Join(err, local.Release())
 		}
 	}
@@ -202,8 +207,7 @@ func askOne(ctx context.Context, node string, fn func(ctx context.Context, node 
 }
 
 func (h *nodeHeld) acquire(ctx context.Context) error {
-	answers := h.take(ctx, h.lease.Nodes, nil)
-	conflicts := h.conflicts(answers)
+	conflicts := h.conflicts(h.take(ctx, h.lease.Nodes, nil))
 	if len(conflicts) > 0 {
 		over, locked := h.overrule(conflicts)
 		if locked != nil {
@@ -219,11 +223,6 @@ func (h *nodeHeld) acquire(ctx context.Context) error {
 				locked = h.lease.locked(again)
 			}
 			return locked
-		}
-	}
-	for _, a := range answers {
-		if a.err != nil {
-			h.problem = errors.Join(h.problem, fmt.Errorf("%s: %w", a.node, a.err))
 		}
 	}
 	for _, node := range h.lease.Nodes {
@@ -246,10 +245,16 @@ func (h *nodeHeld) acquire(ctx context.Context) error {
 func (h *nodeHeld) take(ctx context.Context, nodes []string, over map[string]string) []answer {
 	record := h.encoded()
 	answers := ask(ctx, nodes, func(ctx context.Context, node string) (LeaseSeen, error) {
-		return h.lease.Keeper.Take(ctx, node, h.record.Token, record, over[node])
+		seen, err := h.lease.Keeper.Take(ctx, node, h.record.Token, record, over[node])
+		if err == nil && seen.Token == "" { // Without a holder there is no conflict: the node has failed.
+			err = errors.New("the lease is free, but could not be acquired")
+		}
+		return seen, err
 	})
 	for _, a := range answers {
-		if a.err == nil && a.seen.Token == h.record.Token {
+		if a.err != nil {
+			h.problem = errors.Join(h.problem, fmt.Errorf("%s: %w", a.node, a.err))
+		} else if a.seen.Token == h.record.Token {
 			h.taken[a.node], h.nodes[a.node] = true, true
 		}
 	}

@@ -1,6 +1,7 @@
 package onnodes_test
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -15,9 +16,17 @@ import (
 // TestFullDisksTakeNoLease: where most disks have not even room for a lease, the refusal says so and
 // what comes first, and leaves nothing behind. Only who may mount can have such disks.
 func TestFullDisksTakeNoLease(t *testing.T) {
+	// The root, three folders and the filler take five inodes, and a lease needs two: its record and its link.
+	for _, options := range []string{"size=64k", "nr_inodes=5", "nr_inodes=6"} {
+		t.Run(options, func(t *testing.T) { checkFullDisks(t, options) })
+	}
+}
+
+func checkFullDisks(t *testing.T, mountOptions string) {
+	t.Helper()
 	f := newFolders(t, 3)
 	for _, n := range f.nodes[:2] {
-		if err := unix.Mount("tmpfs", n.Root, "tmpfs", 0, "size=64k"); err != nil {
+		if err := unix.Mount("tmpfs", n.Root, "tmpfs", 0, mountOptions); err != nil {
 			t.Skipf("no small file system can be mounted here: %v", err)
 		}
 		t.Cleanup(func() {
@@ -29,8 +38,8 @@ func TestFullDisksTakeNoLease(t *testing.T) {
 		if err := os.MkdirAll(filepath.Join(n.Root, "var/lib/novatui"), 0o700); err != nil {
 			t.Fatal(err)
 		}
-		if err := os.WriteFile(filepath.Join(n.Root, "filler"), make([]byte, 1<<20), 0o600); err == nil {
-			t.Fatal("the disk is not full")
+		if err := os.WriteFile(filepath.Join(n.Root, "filler"), make([]byte, 1<<20), 0o600); err != nil && !errors.Is(err, unix.ENOSPC) {
+			t.Fatal(err)
 		}
 	}
 	_, err := f.lease(t.TempDir()).Acquire(t.Context(), holder("one"))

@@ -202,6 +202,21 @@ func TestLeaseNeedsAMajority(t *testing.T) {
 	f.free(t)
 }
 
+// freeKeeper answers that the lease is free instead of taking it. No node does that, but a LeaseKeeper may.
+type freeKeeper struct{ engine.LeaseKeeper }
+
+func (freeKeeper) Take(context.Context, string, string, []byte, string) (engine.LeaseSeen, error) {
+	return engine.LeaseSeen{}, nil
+}
+
+func TestFreeLeaseIsNoConflict(t *testing.T) {
+	l := newFolders(t, 3).lease(t.TempDir())
+	l.Keeper = freeKeeper{l.Keeper}
+	if _, err := l.Acquire(t.Context(), holder("one")); engine.Explain(err).ID != "engine.lease-too-few" {
+		t.Errorf("got %v", err)
+	}
+}
+
 // TestLeaseOfTheDeadIsTakenOver: that of this folder of runs at once, that of
 // somebody else when it is stale and he says so; who lost it is told by whom.
 func TestLeaseOfTheDeadIsTakenOver(t *testing.T) {

@@ -43,6 +43,26 @@ func TestLeaseNeedsMoreThanHalfOfAnyCluster(t *testing.T) {
 	}
 }
 
+// A rival that got one node of three gives up, and may take until its deadlines to release that node.
+func TestLeaseWaitsForARivalToGiveUp(t *testing.T) {
+	for delay, want := range map[time.Duration]error{8 * time.Second: nil, 12 * time.Second: engine.ErrLocked} {
+		synctest.Test(t, func(t *testing.T) {
+			f := newFolders(t, 3)
+			rival := f.lease(t.TempDir()).Keeper
+			_, err := rival.Take(t.Context(), "n3", "bb", []byte("{}"), "")
+			testkit.Must(t, err)
+			defer time.AfterFunc(delay, func() {
+				if _, err := rival.Release(t.Context(), "n3", "bb"); err != nil {
+					t.Error(err)
+				}
+			}).Stop()
+			if _, _, err := f.acquireWithRealIntervals(t); !errors.Is(err, want) {
+				t.Errorf("released after %v: got %v, want %v", delay, err, want)
+			}
+		})
+	}
+}
+
 func TestNodeThatComesBackGetsTheLeaseAtTheNextRenewal(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFolders(t, 3)
