@@ -361,17 +361,20 @@ settle_all() { find "$@" -exec sync {} + 2>/dev/null || sync; }
 # unit_prop UNIT PROPERTY: what systemd says, or nothing.
 unit_prop() { systemctl show "$1" --no-pager --property="$2" 2>/dev/null | sed -n "s/^$2=//p" | head -n 1; }
 
-# space DIR: KiB that can be used and that are free, as df counts its percentage, free inodes (or -1) of its file system. Device
+# space DIR: KiB that can be used and that are free, as df counts its percentage, of its file system. Device
 # names may hold spaces, so columns are found by their shape.
 space() {
 	df -Pk -- "$1" 2>/dev/null | awk 'NR > 1 {
 		for (i = 2; i + 3 <= NF; i++) if ($i ~ /^[0-9]+$/ && $(i + 3) ~ /%$/) { printf "%.0f %s\n", $(i + 1) + $(i + 2), $(i + 2); exit }
 	}'
 }
+
+# inodes DIR: the free inodes of its file system, or nothing where it has no limit: btrfs
+# reports 0 of 0. BusyBox calls the column Available instead of IFree.
 inodes() {
 	df -Pi -- "$1" 2>/dev/null | awk '
-		NR == 1 { for (i = 1; i <= NF; i++) if (tolower($i) == "ifree") col = i }
-		NR == 2 { if (col && $col ~ /^[0-9]+$/) print $col }'
+		NR == 1 { if ($2 == "Inodes") col = 4; for (i = 1; i <= NF; i++) if (tolower($i) == "ifree") col = i }
+		NR == 2 && col && $col ~ /^[0-9]+$/ && $(col - 1) + $col > 0 { print $col }'
 }
 
 # device PATH: the number of its file system.

@@ -35,7 +35,10 @@ func checkDisk(causes *causeBuilder, c *nodeCase) {
 		if d.TotalBytes <= 0 || d.Error != "" {
 			continue
 		}
-		text := fmt.Sprintf("%s: %d of %d bytes free, %d inodes free", d.Path, d.FreeBytes, d.TotalBytes, d.FreeInodes)
+		text := fmt.Sprintf("%s: %d of %d bytes free", d.Path, d.FreeBytes, d.TotalBytes)
+		if d.FreeInodes >= 0 {
+			text += fmt.Sprintf(", %d inodes free", d.FreeInodes)
+		}
 		switch {
 		case d.FreeInodes == 0:
 			causes.addFact(c, "disk-full", "inodes", etcdops.Certain, "disk", d.Path, text)
