@@ -67,16 +67,15 @@ case $what in
 	take)
 		if [ -L "$dir" ]; then refuse "$dir is a link"; fi
 		# A release at the same time fails a try: it removes the link, and then DIR.
-		for _ in 1 2; do (claim "$4" "$5") 2>/dev/null && exit 0; done
-		claim "$4" "$5" && exit 0
-		[ -d "$dir" ] || fail "mkdir $dir"
+		for _ in 1 2 3; do { errors=$(claim "$4" "$5" 2>&1 >&3); } 3>&1 && exit 0; done
+		printf '%s\n' "$errors" >&2
 		free=$(space "$dir")
 		free=${free##* }
 		rm -f -- "$mine.new"
-		free_inodes=$(inodes "$dir")
-		# The record and the link need an inode each. The words are those that
-		# novatui looks for (LeaseNoRoom).
-		if [ "${free:-64}" -lt 64 ] || [ "${free_inodes:-2}" -lt 2 ]; then fail "no room for a lease in $dir"; fi
+		# The words are those that novatui looks for (LeaseNoRoom). dash does not say
+		# why a write has failed.
+		case $errors in *'No space left on device'*) free=0 ;; esac
+		if [ "${free:-64}" -lt 64 ]; then fail "no room for a lease in $dir"; fi
 		fail "taking $lease"
 		;;
 	renew)

@@ -34,8 +34,8 @@ const (
 	// Two who want the cluster in the same moment try at least so often, some time apart.
 	leaseTries = 4
 	leaseApart = time.Second
-	// leaseContest is how long the one who gives up may take to ask the nodes and
-	// release them. The other keeps trying for that long.
+	// leaseContest is how long the one who gives up may take to ask the nodes once
+	// and release them. The other keeps trying for that long.
 	leaseContest = leasePatience + giveBackPatience
 	// leaseSchema is the version of a lease's record.
 	leaseSchema = "novatui/lease/v1"

@@ -16,8 +16,8 @@ import (
 // TestFullDisksTakeNoLease: where most disks have not even room for a lease, the refusal says so and
 // what comes first, and leaves nothing behind. Only who may mount can have such disks.
 func TestFullDisksTakeNoLease(t *testing.T) {
-	// The root, three folders and the filler take five inodes, and a lease needs two: its record and its link.
-	for _, options := range []string{"size=64k", "nr_inodes=5", "nr_inodes=6"} {
+	// The root, two folders and the filler take four inodes. A lease needs three: its folder, its record and its link.
+	for _, options := range []string{"size=64k", "nr_inodes=4", "nr_inodes=5", "nr_inodes=6"} {
 		t.Run(options, func(t *testing.T) { checkFullDisks(t, options) })
 	}
 }
@@ -34,8 +34,7 @@ func checkFullDisks(t *testing.T, mountOptions string) {
 				t.Error(err)
 			}
 		})
-		// The folder is there from earlier runs.
-		if err := os.MkdirAll(filepath.Join(n.Root, "var/lib/novatui"), 0o700); err != nil {
+		if err := os.MkdirAll(filepath.Join(n.Root, "var/lib"), 0o700); err != nil {
 			t.Fatal(err)
 		}
 		if err := os.WriteFile(filepath.Join(n.Root, "filler"), make([]byte, 1<<20), 0o600); err != nil && !errors.Is(err, unix.ENOSPC) {
