@@ -31,3 +31,27 @@ done`)
 		}
 	}
 }
+
+// Stopping etcd can restart the kubelet, a moment before its kubeconfig gets the new address.
+func TestFreshKubeletIsRestartedForANewAddress(t *testing.T) {
+	labtest.OnlyFull(t)
+	besideOthers(t)
+	h := start(t, hosts.Options{Kubeadm: true, Versions: []string{etcd36}})
+	said, err := h.Exec(t.Context(), h.Nodes()[0], "sh", "-c", `
+script=$1 config=/etc/kubernetes/kubelet.conf
+run() {
+	before=$(systemctl show --property=MainPID --value kubelet)
+	sh -c "$script" novatui "$1" '' tag 192.0.2.1=192.0.2.2 >/dev/null
+	printf '%s=%s ' "$1" "$?"
+	[ "$before" = "$(systemctl show --property=MainPID --value kubelet)" ] || printf 'restarted '
+}
+echo '# 192.0.2.1' >>$config
+systemctl restart kubelet
+run set; run check; run set
+# A run that was killed after it had changed the file.
+touch $config
+run check; run set; run check`, "sh", script.Text("kube-address.sh"))
+	if want := "set=0 restarted check=0 set=0 check=4 set=0 restarted check=0"; err != nil || strings.TrimSpace(said) != want {
+		t.Errorf("got %q, %v; want %q", said, err, want)
+	}
+}

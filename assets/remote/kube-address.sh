@@ -43,13 +43,6 @@ renamed() {
 		}'
 }
 
-# started_since FILE: whether the kubelet was started after the last change of FILE. How long a
-# process runs is told in whole seconds.
-started_since() {
-	age=$(ps -o etimes= -p "$(systemctl show --property=MainPID --value kubelet)" 2>/dev/null)
-	[ -n "$age" ] && [ $(($(date +%s) - age + 2)) -ge "$(stat -c %Y -- "$1")" ]
-}
-
 changed=''
 for file in "$root"/etc/kubernetes/*.conf "$(pod_api)"; do
 	[ -f "$file" ] || continue
@@ -69,8 +62,9 @@ for file in "$root"/etc/kubernetes/*.conf "$(pod_api)"; do
 	settle "${file%/*}"
 	changed=1
 done
-if [ -f "$own" ] && ! started_since "$own"; then
+if [ -f "$own" ] && note_changes "$own" && ! started_after_changes "$(main_pid kubelet.service)"; then
 	[ "$what" = set ] || { echo 'result=differs'; exit 4; }
+	wait_after_changes
 	systemctl restart kubelet || fail 'systemctl restart kubelet'
 fi
 echo "result=${changed:-already}"

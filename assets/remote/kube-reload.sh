@@ -6,14 +6,7 @@
 #include pod.sh
 what=$1 root=$2 name=$3
 shift 3
-
-# A file that was restored keeps its old modification time, so the time of its inode counts. Times and ages are whole
-# seconds: a process counts as later only with two of them between.
-after=0
-for f in "$@"; do
-	changed=$(stat -L -c %Z -- "$f") || fail "stat $f"
-	if [ "$((changed + 2))" -gt "$after" ]; then after=$((changed + 2)); fi
-done
+note_changes "$@"
 
 is_unit() { [ "$name" = kubelet ] || [ "$(main_pid "$name.service")" != 0 ]; }
 
@@ -28,9 +21,7 @@ list_exited() {
 }
 
 find_state() {
-	pid=$(find_pid) now=$(date +%s) age=''
-	if [ "${pid:-0}" != 0 ]; then age=$(ps -o etimes= -p "$pid" 2>/dev/null); fi
-	if [ -n "$age" ] && [ "$((now - age))" -ge "$after" ]; then state=current
+	if started_after_changes "$(find_pid)"; then state=current
 	elif [ -n "$age" ]; then state=stale
 	elif [ "$name" = kubelet ] || [ -n "$(list_exited)" ]; then state=exited
 	else state=absent; fi
@@ -42,9 +33,7 @@ if [ "$what" = check ]; then
 	exit 0
 fi
 
-for _ in 1 2 3 4; do
-	if [ "$(date +%s)" -le "$after" ]; then sleep 1; fi
-done
+wait_after_changes
 if is_unit; then
 	systemctl restart "$name" || fail "systemctl restart $name"
 	echo 'result=restarted'

@@ -225,15 +225,18 @@ label() {
 	case $l in '' | '?') ;; *) printf '%s' "$l" ;; esac
 }
 
-# mounted PATH: the options of the file system that it lies on, with a comma around each.
-mounted() {
+# find_mount PATH: the line of mountinfo for the file system that it lies on.
+find_mount() {
 	at=$(readlink -f -- "$1" 2>/dev/null) awk '
 		{ p = $5; gsub(/\\040/, " ", p); gsub(/\\011/, "\t", p); gsub(/\\134/, "\\", p) }
 		p == "/" || ENVIRON["at"] == p || index(ENVIRON["at"], p "/") == 1 {
-			if (length(p) >= longest) { longest = length(p); found = $6 "," $NF }
+			if (length(p) >= longest) { longest = length(p); found = $0 }
 		}
-		END { print "," found "," }' /proc/self/mountinfo 2>/dev/null
+		END { print found }' /proc/self/mountinfo 2>/dev/null
 }
+
+# mounted PATH: the options of that file system, with a comma around each.
+mounted() { find_mount "$1" | awk '{ print "," $6 "," $NF "," }'; }
 
 # is_mount DIR: a mount point, bind mounts on the same device included.
 is_mount() {
@@ -380,6 +383,13 @@ inodes() {
 # device PATH: the number of its file system.
 device() { stat -c %d -- "$1" 2>/dev/null || stat -f %d "$1" 2>/dev/null; }
 
+# share_space PATH PATH: whether both are on one file system. Each subvolume of btrfs has its
+# own device number, except in mountinfo.
+share_space() {
+	[ "$(device "$1")" != "$(device "$2")" ] || return 0
+	{ find_mount "$1"; find_mount "$2"; } | awk '/ - btrfs / && seen[$3]++ { shared = 1 } END { exit !shared }'
+}
+
 # closed_journals DIR DAYS: of the closed files of the journal in DIR, how many bytes can go
 # so that every line of the last DAYS days stays, and how many bytes are left then.
 # journalctl takes whole files away, those first whose first line is the oldest (their names
@@ -432,6 +442,31 @@ wider_path() {
 			:*:"$more":* | [!:]*) ;;
 			*) if [ -d "$more" ] && only_roots "$more"; then PATH=$PATH:$more; fi ;;
 		esac
+	done
+}
+
+# note_changes FILE…: in $after, the earliest start of a process that has read the files as they are.
+# A file that was restored keeps its old modification time, so the time of its inode counts. Times and ages are whole
+# seconds: a process counts as later only with two of them between.
+note_changes() {
+	after=0
+	for f in "$@"; do
+		changed_at=$(stat -L -c %Z -- "$f") || fail "stat $f"
+		if [ "$((changed_at + 2))" -gt "$after" ]; then after=$((changed_at + 2)); fi
+	done
+}
+
+# started_after_changes PID: whether it did. $age is empty if there is no such process.
+started_after_changes() {
+	now=$(date +%s) age=''
+	if [ "${1:-0}" != 0 ]; then age=$(ps -o etimes= -p "$1" 2>/dev/null); fi
+	[ -n "$age" ] && [ "$((now - age))" -ge "$after" ]
+}
+
+# wait_after_changes: until a process that starts now counts as later.
+wait_after_changes() {
+	for _ in 1 2 3 4; do
+		if [ "$(date +%s)" -le "$after" ]; then sleep 1; fi
 	done
 }
 
