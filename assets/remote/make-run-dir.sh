@@ -5,10 +5,8 @@
 #include lib.sh
 sane "$1"
 if [ -L "$1" ]; then refuse "$1 is a link"; fi
-# device PATH: the file system that PATH is on, or will be.
-device() { meta "$(present "$1")" | awk '{ print $4 }'; }
 db=${2:-}/member/snap/db
-if [ -f "$db" ] && [ "$(device "$1")" = "$(device "$db")" ]; then
+if [ -f "$db" ] && share_space "$(present "$1")" "$db"; then
 	free=$(space "$(present "$1")")
 	free=${free#* }
 	need=$(($(size "$db") / 1024))

@@ -23,7 +23,7 @@ cache() {
 	shift
 	have "$manager" || return 1
 	for d in "$@"; do
-		if [ -d "$d" ] && [ "$(device "$d")" = "$on" ]; then
+		if [ -d "$d" ] && share_space "$d" "$at"; then
 			used=$(lim 5 du -xsk -- "$d" 2>/dev/null)
 			used=${used%%[!0-9]*}
 			kept=$((kept + ${used:-0}))
@@ -38,7 +38,7 @@ cache apt-get "$root/var/cache/apt/archives" || cache dnf "$root"/var/cache/dnf/
 id=''
 { read -r id <"$root/etc/machine-id"; } 2>/dev/null
 journal=$root/var/log/journal/$id
-if [ -n "$id" ] && [ -d "$journal" ] && [ "$(device "$journal")" = "$on" ]; then
+if [ -n "$id" ] && [ -d "$journal" ] && share_space "$journal" "$at"; then
 	found=$(closed_journals "$journal" "$days")
 	say journal "$journal"
 	say journal_old "${found% *}"
