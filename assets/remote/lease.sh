@@ -48,8 +48,9 @@ take_away() {
 	fi
 	rm -f -- "$lease-of-$token" "$dir/lease.$1"
 }
-# record RECORD: into the own file, in one step.
-record() { printf '%s\n' "$1" >"$mine.new" && mv -- "$mine.new" "$mine"; }
+# record RECORD: into the own file, in one step. cat says why a write has
+# failed, and dash's printf does not.
+record() { printf '%s\n' "$1" | cat >"$mine.new" && mv -- "$mine.new" "$mine"; }
 # claim RECORD OVER: tries to take the lease, and describes it. It fails if the
 # lease is free afterwards.
 claim() {
@@ -69,13 +70,9 @@ case $what in
 		# A release at the same time fails a try: it removes the link, and then DIR.
 		for _ in 1 2 3; do { errors=$(claim "$4" "$5" 2>&1 >&3); } 3>&1 && exit 0; done
 		printf '%s\n' "$errors" >&2
-		free=$(space "$dir")
-		free=${free##* }
 		rm -f -- "$mine.new"
-		# The words are those that novatui looks for (LeaseNoRoom). dash does not say
-		# why a write has failed.
-		case $errors in *'No space left on device'*) free=0 ;; esac
-		if [ "${free:-64}" -lt 64 ]; then fail "no room for a lease in $dir"; fi
+		# The words are those that novatui looks for (LeaseNoRoom).
+		case $errors in *'No space left on device'* | *[Qq]'uota exceeded'*) fail "no room for a lease in $dir" ;; esac
 		fail "taking $lease"
 		;;
 	renew)
