@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/e2e/suite"
 	"github.com/novatui/novatui/lab/labtest"
+	"github.com/novatui/novatui/remote/script/scripttest"
 )
 
 // TestNewAddress: the machine of one master got another address. Its member comes back with
@@ -77,6 +78,29 @@ func TestNewAddressTakenBack(t *testing.T) {
 	}
 	suite.Apply(t, h, nil, suite.Plan(t, h, recommended(t, h, c.Procedure)))
 	c.Proved(t, h, before)
+}
+
+func TestSwappedAddressesAreRolledBack(t *testing.T) {
+	besideOthers(t)
+	labtest.OnlyFull(t)
+	h := start(t, inPods)
+	before := swappedAddresses.Break(t, h)
+	node := h.Nodes()[1]
+	readConfig := func() string { return scripttest.Read(t, h.Path(node, "/etc/kubernetes/kubelet.conf")) }
+	original := readConfig()
+	plan := planned(t, h, recommended(t, h, swappedAddresses.Procedure))
+	ctx, cancel := context.WithTimeout(t.Context(), 5*suite.Limit)
+	defer cancel()
+	a := h.Novatui(ctx, []string{"NOVATUI_KILL_AT=step-done:kube/" + node}, "apply", plan, "--confirm", h.Cluster())
+	if !a.WasKilled() || readConfig() == original {
+		t.Fatalf("apply was not killed after the change: exit %d\n%s", a.Exit, a.Stderr)
+	}
+	if a := h.Novatui(ctx, nil, "rollback", lastRun(t, h), "--confirm", h.Cluster()); a.Exit != 0 || readConfig() != original {
+		t.Fatalf("the rollback did not restore the kubeconfig: exit %d\n%s\n%s", a.Exit, a.Stdout, a.Stderr)
+	}
+	applied(t, h, planned(t, h, recommended(t, h, swappedAddresses.Procedure)))
+	swappedAddresses.Proved(t, h, before)
+	servesKubernetes(t, h)
 }
 
 // recommended looks until a procedure is recommended: on a busy machine a look can be cut off,

@@ -277,8 +277,10 @@ func same(t *testing.T, a, b string) bool {
 	return string(one) == string(other)
 }
 
+var swappedAddresses = suite.Case{Name: "swapped", Fault: "swap-address", Nodes: []int{1, 2}, Procedure: "salvage"}
+
 // TestNewAddressInPods: a master comes back with another address, after which neither its etcd nor
-// its kubelet finds anything. Then all of them do.
+// its kubelet finds anything. Then all of them do, and then two come back with each other's.
 func TestNewAddressInPods(t *testing.T) {
 	besideOthers(t)
 	labtest.OnlyFull(t)
@@ -292,14 +294,18 @@ func TestNewAddressInPods(t *testing.T) {
 		c.Proved(t, h, before)
 		servesKubernetes(t, h)
 	})
-	t.Run("all", func(t *testing.T) {
-		h := start(t, inPods)
-		c := suite.Case{Name: "new-address of all", Fault: "new-address", Nodes: []int{0, 1, 2}, Procedure: "salvage"}
-		before := c.Break(t, h)
-		applied(t, h, planned(t, h, recommended(t, h, c.Procedure)))
-		c.Proved(t, h, before)
-		servesKubernetes(t, h)
-	})
+	for _, c := range []suite.Case{
+		{Name: "all", Fault: "new-address", Nodes: []int{0, 1, 2}, Procedure: "salvage"},
+		swappedAddresses,
+	} {
+		t.Run(c.Name, func(t *testing.T) {
+			h := start(t, inPods)
+			before := c.Break(t, h)
+			applied(t, h, planned(t, h, recommended(t, h, c.Procedure)))
+			c.Proved(t, h, before)
+			servesKubernetes(t, h)
+		})
+	}
 }
 
 // servesKubernetes: every API server is ready at its address, with a certificate that holds for it,

@@ -53,7 +53,8 @@ func (sb rollbackSteps) revertKubeAddresses(node string) engine.Step {
 			back = append(back, etcdops.Move{Node: m.Node, Old: m.New, New: m.Old})
 		}
 	}
-	return stepkit.Config(sb).WriteKubeAddress("kube-back", node, back)
+	set, check, err := sb.Host(node).Plane().RevertAddresses(back, sb.In.Undone.Request.Tag, sb.In.Request.Tag)
+	return stepkit.Config(sb).WriteKubeAddress("kube-back", sb.On(node, set, err), sb.On(node, check, nil))
 }
 
 // revertAddressCerts puts the certificates back that a run has replaced because of new addresses.

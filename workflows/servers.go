@@ -167,6 +167,9 @@ func (o Opened) APIServersLeft(f etcdops.Facts) []msg.Msg {
 	}
 	var left []msg.Msg
 	for _, n := range f.Nodes {
+		if slices.Equal(n.APIEtcd, api.apiEtcd(in.Node(n.Node).APIEtcd)) {
+			continue // It is up to date, even if it has an address that was another node's.
+		}
 		if now := api.apiEtcd(n.APIEtcd); !slices.Equal(now, n.APIEtcd) && !slices.Contains(in.Gone(), n.Node) {
 			left = append(left, msg.M("servers.todo.list", "node", n.Node, "setting", etcdops.APIEtcdSetting(now)))
 		}

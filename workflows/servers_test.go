@@ -82,6 +82,25 @@ func TestAPIEtcdOfAJoin(t *testing.T) {
 	}
 }
 
+// master-2 has the address that master-3 had, so an up-to-date list still has an old address.
+func TestUpdatedListIsNotReaddressedAgain(t *testing.T) {
+	f, v := factsOf(5)
+	listMembers(&f)
+	move(&f, &v, 1, 2)
+	f.Nodes[1].Address = "10.0.0.3"
+	f.Nodes[1].Host.Addresses = []etcdops.AddressFacts{{IP: "10.0.0.3", Bits: 24, Device: "eth0"}}
+	plan := opened(t, mustBuild(t, noSite{}, f, v, readdressOf("master-2", "master-3")))
+	after := f
+	after.Nodes = slices.Clone(f.Nodes)
+	for i := range after.Nodes[:4] {
+		after.Nodes[i].APIEtcd = etcdops.Readdress(f.Nodes[i].APIEtcd, f.Moves())
+	}
+	left := slices.DeleteFunc(plan.APIServersLeft(after), func(m msg.Msg) bool { return m.ID != "servers.todo.list" })
+	if len(left) != 1 || !strings.Contains(msg.New("en").S(left[0]), "master-5") {
+		t.Errorf("only master-5 has its old list, but the report says %v", left)
+	}
+}
+
 // TestAPIServersLeft: the run changes what it can, and the report has the exact setting of all
 // others, until they have it.
 func TestAPIServersLeft(t *testing.T) {

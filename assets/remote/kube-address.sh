@@ -1,12 +1,14 @@
-# kube-address.sh set|check ROOT TAG OLD=NEW…: puts new addresses in the place of old ones in what
+# kube-address.sh set|check ROOT TAG [UNDONE] OLD=NEW…: puts new addresses in the place of old ones in what
 # the parts of Kubernetes on this node read: their kubeconfigs, and the manifest of the API server,
 # whose probes ask it at its address. Or it says whether that is done (status 0 or 4). What was
 # there stays as ….novatui-TAG. The kubelet reads its own file only when it starts, so it is
-# restarted; etcd and the API server have to be off meanwhile (hold-pod.sh).
+# restarted; etcd and the API server have to be off meanwhile (hold-pod.sh). A rollback passes the
+# tag of its run as UNDONE, and only the files that the run has changed are touched.
 #include lib.sh
 #include pod.sh
 what=$1 root=$2 tag=$3
 shift 3
+case ${1:-=} in *=*) undone='' ;; *) undone=$1 && shift ;; esac
 pod_dirs
 own="$root/etc/kubernetes/kubelet.conf"
 
@@ -29,7 +31,7 @@ renamed() {
 				first = 0
 				for (i = 1; i <= n; i++) {
 					at = index(left, old[i])
-					if (at && (!first || at < first)) { first = at; which = i }
+					if (at && (!first || at < first || at == first && length(old[i]) > length(old[which]))) { first = at; which = i }
 				}
 				if (!first) break
 				long = length(old[which])
@@ -47,12 +49,20 @@ changed=''
 for file in "$root"/etc/kubernetes/*.conf "$(pod_api)"; do
 	[ -f "$file" ] || continue
 	text=$(renamed "$file" "$@") || fail "reading $file"
-	[ "$text" != "$(cat -- "$file")" ] || continue
-	[ "$what" = set ] || { echo 'result=differs'; exit 4; }
+	current=$(cat -- "$file")
+	[ "$text" != "$current" ] || continue
 	# The kubelet would run a second file in its folder.
 	beside=$file
-	case $file in "$manifests"/*) mkdir -p -- "$ours" && beside="$ours/${file##*/}" ;; esac
+	case $file in "$manifests"/*) beside="$ours/${file##*/}" ;; esac
 	new="$beside.novatui-new" kept="$beside.novatui-$tag"
+	if [ -n "$undone" ]; then
+		original=$beside.novatui-$undone
+		[ -f "$original" ] && [ "$(cat -- "$original")" != "$current" ] || continue
+	fi
+	# Where one node has another's old address, only the kept file tells whether this one is done.
+	if [ -f "$kept" ] && [ "$(renamed "$kept" "$@")" = "$current" ]; then continue; fi
+	[ "$what" = set ] || { echo 'result=differs'; exit 4; }
+	mkdir -p -- "${beside%/*}" || fail "mkdir ${beside%/*}"
 	no_links "$new" "$kept" "$kept.part"
 	cp -p -- "$file" "$new" || fail "cp $file"
 	printf '%s\n' "$text" >"$new" || fail "writing $new"

@@ -18,7 +18,7 @@ import (
 // any more, for all that it has of it is that address.
 func newAddress(ctx context.Context, h *Hosts, nodes []*node) error {
 	if h.options.Kubeadm {
-		return h.moveMachines(ctx, nodes)
+		return h.moveMachines(ctx, nodes, spareAddress)
 	}
 	for _, n := range nodes {
 		if err := n.stop(ctx); err != nil {
@@ -26,15 +26,26 @@ func newAddress(ctx context.Context, h *Hosts, nodes []*node) error {
 		}
 	}
 	for _, n := range nodes {
-		if err := h.readdress(ctx, n, network+strconv.Itoa(111+n.index)); err != nil {
+		if err := h.readdress(ctx, n, spareAddress(n)); err != nil {
 			return err
 		}
 	}
 	return startAndDie(ctx, nodes, "cannot assign requested address")
 }
 
+func spareAddress(n *node) string { return network + strconv.Itoa(111+n.index) }
+
+// swapAddresses gives each machine the address of the next, as DHCP can after a power cut.
+func swapAddresses(ctx context.Context, h *Hosts, nodes []*node) error {
+	next := map[*node]string{}
+	for i, n := range nodes {
+		next[n] = nodes[(i+1)%len(nodes)].address
+	}
+	return h.moveMachines(ctx, nodes, func(n *node) string { return next[n] })
+}
+
 // moveMachines switches machines off and on again with other addresses.
-func (h *Hosts) moveMachines(ctx context.Context, nodes []*node) error {
+func (h *Hosts) moveMachines(ctx context.Context, nodes []*node, addressOf func(*node) string) error {
 	marks := make([]string, len(nodes))
 	for i, n := range nodes {
 		mark, err := n.mark(ctx)
@@ -43,8 +54,11 @@ func (h *Hosts) moveMachines(ctx context.Context, nodes []*node) error {
 		}
 		marks[i] = mark
 	}
+	if err := h.assignAddresses(ctx, nodes, addressOf); err != nil {
+		return err
+	}
 	for _, n := range nodes {
-		if err := errors.Join(h.readdress(ctx, n, network+strconv.Itoa(111+n.index)), n.boot()); err != nil {
+		if err := n.boot(); err != nil {
 			return err
 		}
 	}
@@ -67,6 +81,11 @@ func (h *Hosts) readdress(ctx context.Context, n *node, address string) error {
 	if err == nil {
 		err = run(ctx, "ip", "-n", n.space(), "addr", "add", address+"/24", "dev", "eth0")
 	}
+	// The ARP caches may still have the machine that had the address before.
+	err = errors.Join(err, run(ctx, "ip", "neigh", "flush", "to", address))
+	for _, other := range h.nodes {
+		err = errors.Join(err, run(ctx, "ip", "-n", other.space(), "neigh", "flush", "to", address))
+	}
 	if err != nil {
 		return fmt.Errorf("giving %s the address %s: %w", n.name, address, err)
 	}
@@ -75,12 +94,22 @@ func (h *Hosts) readdress(ctx context.Context, n *node, address string) error {
 	return h.layCluster()
 }
 
-// formerAddresses gives every machine its first address back.
-func (h *Hosts) formerAddresses(ctx context.Context) error {
-	for _, n := range h.nodes {
-		if err := h.readdress(ctx, n, newNode(n.place, n.index).address); err != nil {
-			return err
+// assignAddresses goes by way of the spare addresses, so that no two machines have the same one meanwhile.
+func (h *Hosts) assignAddresses(ctx context.Context, nodes []*node, addressOf func(*node) string) error {
+	for _, next := range []func(*node) string{spareAddress, addressOf} {
+		for _, n := range nodes {
+			if n.address == addressOf(n) {
+				continue
+			}
+			if err := h.readdress(ctx, n, next(n)); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
+}
+
+// formerAddresses gives every machine its first address back.
+func (h *Hosts) formerAddresses(ctx context.Context) error {
+	return h.assignAddresses(ctx, h.nodes, func(n *node) string { return newNode(n.place, n.index).address })
 }

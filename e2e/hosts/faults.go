@@ -34,6 +34,7 @@ var faults = map[string]func(context.Context, *Hosts, []*node) error{
 	"disk-full":     each(func(ctx context.Context, h *Hosts, n *node) error { return h.DiskFull(ctx, n.name) }),
 	"clock":         each(wrongClock),
 	"new-address":   newAddress,
+	"swap-address":  swapAddresses,
 	"cert-expired":  certExpired,
 	"dead-node":     each(deadNode),
 	"empty-cluster": emptyCluster,

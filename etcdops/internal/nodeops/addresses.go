@@ -135,13 +135,24 @@ func (h Plane) SetAddresses(moves []etcdconf.Move, tag string) (remote.Command, 
 	return h.buildAddressCommand("set", remote.Change, moves, tag)
 }
 
-// CheckAddresses exits with script.Differs if SetAddresses has anything left to change.
-func (h Plane) CheckAddresses(moves []etcdconf.Move) (remote.Command, error) {
-	return h.buildAddressCommand("check", remote.Read, moves, "look")
+// CheckAddressesSet exits with script.Differs if SetAddresses with this tag has anything left to change.
+func (h Plane) CheckAddressesSet(moves []etcdconf.Move, tag string) (remote.Command, error) {
+	return h.buildAddressCommand("check", remote.Read, moves, tag)
 }
 
-func (h Plane) buildAddressCommand(what string, effect remote.Effect, moves []etcdconf.Move, tag string) (remote.Command, error) {
-	args, err := []string{what, h.Facts.Root, tag}, script.CheckTag(tag)
+// RevertAddresses returns SetAddresses and its check for only those files that the run with the tag undone has changed.
+func (h Plane) RevertAddresses(back []etcdconf.Move, undone, tag string) (set, check remote.Command, err error) {
+	set, err = h.buildAddressCommand("set", remote.Change, back, tag, undone)
+	check, checkErr := h.buildAddressCommand("check", remote.Read, back, tag, undone)
+	return set, check, cmp.Or(err, checkErr)
+}
+
+func (h Plane) buildAddressCommand(what string, effect remote.Effect, moves []etcdconf.Move, tags ...string) (remote.Command, error) {
+	args := append([]string{what, h.Facts.Root}, tags...)
+	var err error
+	for _, tag := range tags {
+		err = cmp.Or(err, script.CheckTag(tag))
+	}
 	for _, m := range moves {
 		for _, ip := range []string{m.Old, m.New} {
 			_, bad := netip.ParseAddr(ip)

@@ -111,6 +111,8 @@ func TestKubernetesWithANewAddress(t *testing.T) {
 		}
 		run("check", 4)
 		run("set", 0)
+		run("check", 0)
+		run("set", 0) // A resumed run must not swap them back.
 		for _, file := range files {
 			if got, err := os.ReadFile(file); err != nil || string(got) != with("10.0.0.3", "10.0.0.2") {
 				t.Errorf("%s: %s: %v\n%s", shell, file, err, got)
@@ -118,6 +120,35 @@ func TestKubernetesWithANewAddress(t *testing.T) {
 		}
 		if left, err := os.ReadDir(manifests); err != nil || len(left) != 1 {
 			t.Errorf("%s: in the kubelet's folder: %v, %v", shell, left, err)
+		}
+	}
+}
+
+// One address begins with the other, and the run ends before it has changed all files.
+func TestRollbackOfASwapRevertsOnlyChangedFiles(t *testing.T) {
+	const before, after = "server: https://10.0.0.12:6443\n", "server: https://10.0.0.1:6443\n"
+	for _, shell := range shells(t) {
+		root := tree(t, map[string]string{"etc/kubernetes/changed.conf": before})
+		dir := root + "/etc/kubernetes/"
+		swap := func(args ...string) {
+			t.Helper()
+			if _, said, status := runScript(shell, "", "kube-address.sh", append(args, "10.0.0.1=10.0.0.12", "10.0.0.12=10.0.0.1")...); status != 0 {
+				t.Fatalf("%s: %q: status %d: %s", shell, args, status, said)
+			}
+		}
+		swap("set", root, "run")
+		if got := read(t, dir+"changed.conf"); got != after {
+			t.Errorf("%s: after the run: %q", shell, got)
+		}
+		for _, name := range []string{"untouched.conf", "copied.conf", "copied.conf.novatui-run"} {
+			write(t, dir+name, before)
+		}
+		swap("set", root, "rollback", "run")
+		swap("check", root, "rollback", "run")
+		for _, name := range []string{"changed.conf", "untouched.conf", "copied.conf"} {
+			if got := read(t, dir+name); got != before {
+				t.Errorf("%s: %s after the rollback: %q", shell, name, got)
+			}
 		}
 	}
 }

@@ -37,9 +37,16 @@ func (h Host) APIManifest() string { return h.Plane().APIManifest() }
 // Deprecated: use Plane.CheckEtcd.
 func (h Host) CheckAPIEtcd(urls []string) (remote.Command, error) { return h.Plane().CheckEtcd(urls) }
 
-// Deprecated: use Plane.CheckAddresses.
+// Deprecated: use Plane.CheckAddressesSet.
 func (h Host) CheckKubeAddress(moves []etcdconf.Move) (remote.Command, error) {
 	return h.Plane().CheckAddresses(moves)
+}
+
+// CheckAddresses exits with script.Differs while a file has an old address, even if that is another node's new one.
+//
+// Deprecated: use CheckAddressesSet.
+func (h Plane) CheckAddresses(moves []etcdconf.Move) (remote.Command, error) {
+	return h.CheckAddressesSet(moves, "look")
 }
 
 // Deprecated: use Plane.HoldOff.

@@ -2,7 +2,6 @@ package stepkit
 
 import (
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/planning"
@@ -68,20 +67,23 @@ func (sb Config) WriteAddresses(node, id string) engine.Step {
 // WriteKubeAddresses puts the new addresses into the files of Kubernetes on some nodes, where its API
 // server is a static pod that the run has taken off.
 func (sb Config) WriteKubeAddresses(nodes ...string) []engine.Step {
-	return Each(sb.In.FilterAPINodes(nodes), func(node string) engine.Step { return sb.WriteKubeAddress(planning.StepKube, node, sb.In.Moves()) })
+	return Each(sb.In.FilterAPINodes(nodes), func(node string) engine.Step {
+		plane := sb.Host(node).Plane()
+		set, err := plane.SetAddresses(sb.In.Moves(), sb.In.Request.Tag)
+		check, checkErr := plane.CheckAddressesSet(sb.In.Moves(), sb.In.Request.Tag)
+		return sb.WriteKubeAddress(planning.StepKube, sb.On(node, set, err), sb.On(node, check, checkErr))
+	})
 }
 
 // WriteKubeAddress replaces addresses in the files of Kubernetes on a node.
-func (sb Config) WriteKubeAddress(id planning.StepKind, node string, moves []etcdops.Move) engine.Step {
-	h := sb.Host(node)
-	set, err := h.Plane().SetAddresses(moves, sb.In.Request.Tag)
-	check, checkErr := h.Plane().CheckAddresses(moves)
+func (sb Config) WriteKubeAddress(id planning.StepKind, set, check engine.NodeCommand) engine.Step {
+	node := set.Node
 	return engine.Step{
 		ID: planning.StepID(id, node), Node: node, Effect: remote.Change,
 		Title: msg.M("step."+string(id)+".title", "node", node), Why: msg.M("step." + string(id) + ".why"), IfItFails: msg.M("step.kube.fail"),
-		Commands: []engine.NodeCommand{sb.On(node, set, err)},
-		Checks:   []engine.NodeCommand{sb.On(node, check, checkErr)},
+		Commands: []engine.NodeCommand{set},
+		Checks:   []engine.NodeCommand{check},
 		Guards:   sb.GuardIdentity(node),
-		Probe:    ProbeSettings(node, check),
+		Probe:    ProbeSettings(node, check.Command),
 	}
 }
