@@ -2,8 +2,8 @@
 # the parts of Kubernetes on this node read: their kubeconfigs, and the manifest of the API server,
 # whose probes ask it at its address. Or it says whether that is done (status 0 or 4). What was
 # there stays as ….novatui-TAG. The kubelet reads its own file only when it starts, so it is
-# restarted; etcd and the API server have to be off meanwhile (hold-pod.sh). A rollback passes the
-# tag of its run as UNDONE, and only the files that the run has changed are touched.
+# restarted; etcd and the API server have to be off meanwhile (hold-pod.sh). With UNDONE, the tag of
+# a run that is rolled back, only the files that this run has changed are touched.
 #include lib.sh
 #include pod.sh
 what=$1 root=$2 tag=$3

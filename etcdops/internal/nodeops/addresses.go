@@ -140,10 +140,17 @@ func (h Plane) CheckAddressesSet(moves []etcdconf.Move, tag string) (remote.Comm
 	return h.buildAddressCommand("check", remote.Read, moves, tag)
 }
 
-// RevertAddresses returns SetAddresses and its check for only those files that the run with the tag undone has changed.
+// RevertAddresses returns SetAddresses and its check for the rollback of the run with the tag undone. Where an address
+// is both old and new, only the copies that the run has kept tell which files it has changed. Other rollbacks need none.
 func (h Plane) RevertAddresses(back []etcdconf.Move, undone, tag string) (set, check remote.Command, err error) {
-	set, err = h.buildAddressCommand("set", remote.Change, back, tag, undone)
-	check, checkErr := h.buildAddressCommand("check", remote.Read, back, tag, undone)
+	tags := []string{tag}
+	for _, m := range back {
+		if slices.ContainsFunc(back, func(other etcdconf.Move) bool { return other.New == m.Old }) {
+			tags = []string{tag, undone}
+		}
+	}
+	set, err = h.buildAddressCommand("set", remote.Change, back, tags...)
+	check, checkErr := h.buildAddressCommand("check", remote.Read, back, tags...)
 	return set, check, cmp.Or(err, checkErr)
 }
 

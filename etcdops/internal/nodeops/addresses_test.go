@@ -3,6 +3,7 @@ package nodeops
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -120,6 +121,16 @@ func TestKubernetesWithANewAddress(t *testing.T) {
 		}
 		if left, err := os.ReadDir(manifests); err != nil || len(left) != 1 {
 			t.Errorf("%s: in the kubelet's folder: %v, %v", shell, left, err)
+		}
+	}
+}
+
+func TestOnlyOverlappingMovesNeedTheKeptFiles(t *testing.T) {
+	for address, want := range map[string]bool{"10.0.0.1": true, "10.0.0.4": false} {
+		back := []etcdconf.Move{{Old: "10.0.0.1", New: "10.0.0.2"}, {Old: "10.0.0.3", New: address}}
+		set, check, err := Plane{}.RevertAddresses(back, "run", "rollback")
+		if err != nil || slices.Contains(set.Argv, "run") != want || slices.Contains(check.Argv, "run") != want {
+			t.Errorf("%v: got %q and %q, %v", back, set.Argv[4:], check.Argv[4:], err)
 		}
 	}
 }
