@@ -5,6 +5,7 @@ package e2e_test
 import (
 	"context"
 	"os"
+	"strings"
 	"testing"
 
 	"github.com/novatui/novatui/e2e/hosts"
@@ -101,6 +102,34 @@ func TestSwappedAddressesAreRolledBack(t *testing.T) {
 	applied(t, h, planned(t, h, recommended(t, h, swappedAddresses.Procedure)))
 	swappedAddresses.Proved(t, h, before)
 	servesKubernetes(t, h)
+}
+
+// Two of five members swap addresses. The repair is refused until one has an unused address, and the other then needs
+// its old one. The run is killed when both peer URLs have changed, but only one config.
+func TestSwappedAddressesWithQuorum(t *testing.T) {
+	besideOthers(t)
+	labtest.OnlyFull(t)
+	h := start(t, hosts.Options{Nodes: 5})
+	before := swappedAddresses.Break(t, h)
+	first, second := h.Nodes()[1], h.Nodes()[2]
+	ctx, cancel := context.WithTimeout(t.Context(), 5*suite.Limit)
+	defer cancel()
+	recommended(t, h, "fix-cause")
+	a := h.Novatui(ctx, nil, "plan", "readdress", "--node", first+","+second)
+	if screen := string(a.Stdout) + string(a.Stderr); a.Exit != refused || !strings.Contains(screen, "peer-url-free") {
+		t.Fatalf("the swap was not refused: exit %d\n%s", a.Exit, screen)
+	}
+	if err := h.AssignSpareAddress(ctx, first); err != nil {
+		t.Fatal(err)
+	}
+	plan := planned(t, h, recommended(t, h, "readdress"))
+	if a := h.Novatui(ctx, []string{"NOVATUI_KILL_AT=step-done:address/" + second}, "apply", plan, "--confirm", h.Cluster()); !a.WasKilled() {
+		t.Fatalf("apply was not killed after the second update: exit %d\n%s\n%s", a.Exit, a.Stdout, a.Stderr)
+	}
+	if a := h.Novatui(ctx, nil, "resume"); a.Exit != done {
+		t.Fatalf("resume: exit %d\n%s\n%s", a.Exit, a.Stdout, a.Stderr)
+	}
+	swappedAddresses.Proved(t, h, before)
 }
 
 // recommended looks until a procedure is recommended: on a busy machine a look can be cut off,

@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/internal/guard"
 )
 
 // Attempt is an earlier run on the cluster.
@@ -28,12 +29,16 @@ func Advise(f etcdops.Facts, v etcdops.Verdict, attempts []Attempt) (etcdops.Ver
 	all := Assess(f, v)
 	r := v.Recommended
 	a, runnable := findAssessed(all, r.Procedure)
+	conflict := slices.IndexFunc(a.Guards, func(g engine.Finding) bool { return g.ID == guard.PeerURLsFreeID && g.Stops() })
 	switch {
 	case runnable && a.isBlocked() && !lacksOnlyPassword(a):
 		v.Recommended = unblock(r, a, all)
 		if why := advisePackaged(f, r, all); !why.Zero() {
 			v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureFixCause, Nodes: r.Nodes, Why: why}
 		}
+	case conflict >= 0: // An override does not help, because etcd refuses too.
+		a.Why = a.Guards[conflict].Reason
+		v.Recommended = unblock(r, a, all)
 	case runnable:
 		v.Recommended = avoidRepeat(f, v, attempts)
 	case r.Procedure == etcdops.ProcedureNone && strings.HasPrefix(r.Why.ID, "diagnosis.rec.healthy"):

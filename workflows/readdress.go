@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/guard"
 	"github.com/novatui/novatui/workflows/internal/planning"
+	"github.com/novatui/novatui/workflows/internal/query"
 	"github.com/novatui/novatui/workflows/internal/stepkit"
 	"github.com/novatui/novatui/workflows/internal/verify"
 )
@@ -39,7 +40,7 @@ func readdress(pl *planner, r Request) (engine.Plan, error) {
 	p.Stage("way-back", msg.M("stage.way-back"), pl.snapshot.Save(helper.Node)...)
 	p.Stage("copy", msg.M("rejoin.stage.copy"), pl.snapshot.CopyToSecondNode(helper.Node, r.Nodes[0])...)
 	var told []string
-	for _, node := range inTurn(pl.In, r.Nodes) {
+	for _, node := range query.OrderMovedNodes(query.ListMoves(pl.In.Facts, r.Nodes)) {
 		label := pl.In.Label(node)
 		api := slices.DeleteFunc(pl.In.APIsToStop(), func(other string) bool { return other != node })
 		p.Stage("api-off-"+node, msg.M("stage.api-off"), pl.api.Stop(api)...)
@@ -68,6 +69,7 @@ func readdressGuards(in *planning.Input, nodes []string) []guard.Rule {
 		guard.RequireNewAddress(nodes),
 		guard.RequireOldAddressFree(nodes),
 		guard.RequireListed(nodes),
+		guard.RequirePeerURLsFree(nodes),
 		guard.RequireLearnerKept(nodes),
 		in.RequireIdentity(nodes),
 		guard.RequireAddressEffective(nodes),
@@ -104,23 +106,6 @@ func movesSaid(in *planning.Input) []string {
 		}
 	}
 	return said
-}
-
-// inTurn orders nodes so that no member gets an address that another one still has in the
-// membership: etcd refuses that.
-func inTurn(in *planning.Input, nodes []string) []string {
-	left, turn := slices.Clone(nodes), []string{}
-	for len(left) > 0 {
-		next := max(0, slices.IndexFunc(left, func(node string) bool {
-			now, _ := in.Node(node).Moved()
-			return !slices.ContainsFunc(left, func(other string) bool {
-				m, _ := in.Node(other).Moved()
-				return other != node && m.Old == now.New
-			})
-		}))
-		turn, left = append(turn, left[next]), slices.Delete(left, next, next+1)
-	}
-	return turn
 }
 
 // othersToTell lists the other nodes that have an old address in their settings and can be

@@ -99,6 +99,19 @@ func TestReaddressInTurn(t *testing.T) {
 	}
 }
 
+func TestSwapIsNotRecommendedForReaddress(t *testing.T) {
+	for address, want := range map[string]etcdops.Procedure{"10.0.0.3": etcdops.ProcedureFixCause, "10.0.0.12": etcdops.ProcedureReaddress} {
+		f, v := factsOf(5)
+		move(&f, &v, 1, 2)
+		f.Nodes[1].Address, f.Nodes[1].Host.Addresses[0].IP = address, address
+		f.Nodes[2].Address, f.Nodes[2].Host.Addresses[0].IP = "10.0.0.2", "10.0.0.2"
+		v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureReaddress, Nodes: []string{"master-2", "master-3"}}
+		if v, _ = Advise(f, v, nil); v.Recommended.Procedure != want {
+			t.Errorf("master-2 at %s: got %+v, want %s", address, v.Recommended, want)
+		}
+	}
+}
+
 // TestReaddressGoesOnWhileHealthy: the member works again, and the other nodes still have
 // the old address in their settings: the run is not over.
 func TestReaddressGoesOnWhileHealthy(t *testing.T) {

@@ -33,6 +33,15 @@ func newAddress(ctx context.Context, h *Hosts, nodes []*node) error {
 	return startAndDie(ctx, nodes, "cannot assign requested address")
 }
 
+// AssignSpareAddress gives a node an unused address. Unlike the fault, it does not wait for the other members.
+func (h *Hosts) AssignSpareAddress(ctx context.Context, name string) error {
+	n, err := h.node(name)
+	if err != nil {
+		return err
+	}
+	return h.readdress(ctx, n, spareAddress(n))
+}
+
 func spareAddress(n *node) string { return network + strconv.Itoa(111+n.index) }
 
 // swapAddresses gives each machine the address of the next, as DHCP can after a power cut.

@@ -266,6 +266,33 @@ func RequireOldAddressFree(nodes []string) Rule {
 	}}
 }
 
+// PeerURLsFreeID is the ID of RequirePeerURLsFree.
+const PeerURLsFreeID = "peer-url-free"
+
+// RequirePeerURLsFree blocks a new peer URL that another member will still have, which etcd refuses with "Peer URLs
+// already exists". Overridable, because no data is at stake, and a final block would leave an earlier version's run
+// without steps. That run can be resumed once the other member is removed.
+func RequirePeerURLsFree(nodes []string) Rule {
+	return Rule{ID: PeerURLsFreeID, Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) Result {
+		moves, members := query.ListMoves(f, nodes), slices.Clone(f.Members)
+		for _, node := range query.OrderMovedNodes(moves) {
+			at := slices.IndexFunc(members, func(m etcdops.Member) bool { return m.Node == node })
+			if at < 0 {
+				continue // RequireListed blocks.
+			}
+			members[at].PeerURLs = etcdops.Readdress(members[at].PeerURLs, moves)
+			for i, other := range members {
+				for _, url := range other.PeerURLs {
+					if i != at && slices.Contains(members[at].PeerURLs, url) {
+						return BlockOverridable(msg.M("guard.peer-url-free.block", "node", node, "url", url, "member", query.MemberLabel(other)))
+					}
+				}
+			}
+		}
+		return Pass(msg.M("guard.peer-url-free.pass"))
+	}}
+}
+
 // RequireLearnerKept blocks a new address for a learner on affected releases. Some releases take a learner for a
 // voter once the cluster was told its new address. It gets no vote by that, and can never be promoted any more.
 func RequireLearnerKept(nodes []string) Rule {

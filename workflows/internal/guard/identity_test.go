@@ -161,6 +161,22 @@ var addressRows = []testRow{
 		},
 	},
 	{
+		Func: "RequirePeerURLsFree", ID: "peer-url-free",
+		Setup: readdress,
+		Rule: func(c *cluster) guard.Rule {
+			return guard.RequirePeerURLsFree([]string{c.node().Node, c.Nodes[2].Node})
+		},
+		Cases: []testCase{
+			asks("of a member that stays", "peer-url-free.block", func(c *cluster) { c.node().Host.Addresses = addresses("10.0.0.1") }),
+			asks("swapped", "peer-url-free.block", func(c *cluster) {
+				c.node().Host.Addresses, c.Nodes[2].Host.Addresses = addresses("10.0.0.3"), addresses("10.0.0.2")
+			}),
+			passes("of a member that moves first", "peer-url-free.pass", func(c *cluster) {
+				c.node().Host.Addresses, c.Nodes[2].Host.Addresses = addresses("10.0.0.3"), addresses("10.0.0.13")
+			}),
+		},
+	},
+	{
 		Func: "RequireLearnerKept", ID: "learner-stays",
 		Setup: func(c *cluster) { c.Members[1].Learner = true },
 		Rule:  func(*cluster) guard.Rule { return guard.RequireLearnerKept(targets) },
