@@ -63,7 +63,10 @@ func allFiles(t testing.TB, h *hosts.Hosts) map[string]map[string]bool {
 	return all
 }
 
-// nothingLeft: nothing is new on the nodes but what the report of the last run
+// keptPodLog stays on purpose: it is the only log of the failure, once the kubelet has removed the pod's.
+const keptPodLog = "/var/lib/novatui/etcd.log"
+
+// nothingLeft: nothing is new on the nodes but keptPodLog and what the report of the last run
 // names.
 func nothingLeft(t testing.TB, h *hosts.Hosts, before map[string]map[string]bool) {
 	t.Helper()
@@ -81,7 +84,7 @@ func nothingLeft(t testing.TB, h *hosts.Hosts, before map[string]map[string]bool
 	for node, files := range allFiles(t, h) {
 		var left []string
 		for path := range files {
-			named := before[node][path]
+			named := before[node][path] || path == keptPodLog
 			for _, f := range report.Report.Files {
 				// The folder of a file that is named is named with it.
 				named = named || f.Node == node && (path == f.Path || strings.HasPrefix(path, f.Path+"/") || strings.HasPrefix(f.Path, path+"/"))

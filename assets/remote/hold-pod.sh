@@ -153,6 +153,10 @@ move_back() {
 	fi
 	mv -- "$half" "$manifests/$name$yaml" || fail "mv $half"
 	settle "$manifests"
+	if [ "$name" = etcd ] && [ -f "$ours/held-by" ]; then
+		rm -f -- "$ours/held-by"
+		settle "$ours"
+	fi
 }
 
 # side_by_side FUNCTION: calls it for each part at once, because most of it is waiting for
