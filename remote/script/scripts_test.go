@@ -67,6 +67,10 @@ func TestScriptsDeleteNothing(t *testing.T) {
 		}
 		// What crictl removes is a container that has ended; etcd's data are not in it.
 		text := strings.ReplaceAll(script.Text(name), "pod_crictl rm ", "")
+		if name == "hold-pod.sh" {
+			// The marker is novatui's own, and holds only the name of a run.
+			text = strings.Replace(text, `rm -f -- "$ours/held-by"`+"\n", "", 1)
+		}
 		if name == "inject-fault.sh" {
 			// A drill corrupts a copy of the data (TestNothingIsInjectedWithoutTheOriginalData, in drills/staging).
 			text = strings.Replace(text, "dd if=/dev/urandom ", "", 1)
