@@ -29,15 +29,15 @@ func Advise(f etcdops.Facts, v etcdops.Verdict, attempts []Attempt) (etcdops.Ver
 	all := Assess(f, v)
 	r := v.Recommended
 	a, runnable := findAssessed(all, r.Procedure)
-	conflict := slices.IndexFunc(a.Guards, func(g engine.Finding) bool { return g.ID == guard.PeerURLsFreeID && g.Stops() })
+	conflict := guard.RequirePeerURLsFree(r.Nodes).Evaluate(f, v) // The assessment may be of more nodes.
 	switch {
 	case runnable && a.isBlocked() && !lacksOnlyPassword(a):
 		v.Recommended = unblock(r, a, all)
 		if why := advisePackaged(f, r, all); !why.Zero() {
 			v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureFixCause, Nodes: r.Nodes, Why: why}
 		}
-	case conflict >= 0: // An override does not help, because etcd refuses too.
-		a.Why = a.Guards[conflict].Reason
+	case runnable && r.Procedure == etcdops.ProcedureReaddress && conflict.Status == engine.Block:
+		a.Why = conflict.Reason // An override does not help, because etcd refuses too.
 		v.Recommended = unblock(r, a, all)
 	case runnable:
 		v.Recommended = avoidRepeat(f, v, attempts)

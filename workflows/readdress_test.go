@@ -109,6 +109,10 @@ func TestSwapIsNotRecommendedForReaddress(t *testing.T) {
 		if v, _ = Advise(f, v, nil); v.Recommended.Procedure != want {
 			t.Errorf("master-2 at %s: got %+v, want %s", address, v.Recommended, want)
 		}
+		v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureReaddress, Nodes: []string{"master-3"}}
+		if v, _ = Advise(f, v, nil); v.Recommended.Procedure != etcdops.ProcedureFixCause {
+			t.Errorf("master-3 alone cannot take the peer URL of master-2, but got %+v", v.Recommended)
+		}
 	}
 }
 

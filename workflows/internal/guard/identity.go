@@ -266,14 +266,11 @@ func RequireOldAddressFree(nodes []string) Rule {
 	}}
 }
 
-// PeerURLsFreeID is the ID of RequirePeerURLsFree.
-const PeerURLsFreeID = "peer-url-free"
-
 // RequirePeerURLsFree blocks a new peer URL that another member will still have, which etcd refuses with "Peer URLs
 // already exists". Overridable, because no data is at stake, and a final block would leave an earlier version's run
 // without steps. That run can be resumed once the other member is removed.
 func RequirePeerURLsFree(nodes []string) Rule {
-	return Rule{ID: PeerURLsFreeID, Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) Result {
+	return Rule{ID: "peer-url-free", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) Result {
 		moves, members := query.ListMoves(f, nodes), slices.Clone(f.Members)
 		for _, node := range query.OrderMovedNodes(moves) {
 			at := slices.IndexFunc(members, func(m etcdops.Member) bool { return m.Node == node })
