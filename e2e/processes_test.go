@@ -55,3 +55,34 @@ run check; run set; run check`, "sh", script.Text("kube-address.sh"))
 		t.Errorf("got %q, %v; want %q", said, err, want)
 	}
 }
+
+// Just after a boot, the kubelet has read etcd's manifest, but the runtime has no pod yet. A volume that cannot be mounted
+// makes that moment last. Without an API server the kubelet never drops that pod, so its successor would never start.
+func TestUnstartedPodIsReplaced(t *testing.T) {
+	labtest.OnlyFull(t)
+	besideOthers(t)
+	h := start(t, hosts.Options{Kubeadm: true, Versions: []string{etcd36}})
+	said, err := h.Exec(t.Context(), h.Nodes()[0], "sh", "-ec", `
+script=$1 held=/etc/kubernetes/novatui/etcd.yaml
+run() { sh -c "$script" novatui "$1" '' 2 "$2"; }
+await() {
+	for _ in $(seq 40); do if "$1"; then return; else sleep 1; fi; done
+	echo "timed out waiting for $1" >&2
+	exit 1
+}
+mount_fails() { journalctl -o cat "_PID=$(systemctl show --property=MainPID --value kubelet)" | grep -q 'is not a socket'; }
+etcd_runs() { crictl ps -q --name '^etcd$' | grep -q .; }
+run hold kube-apiserver
+run hold etcd
+sed -i 's/type: DirectoryOrCreate/type: Socket/' $held
+run release etcd
+systemctl restart kubelet
+await mount_fails
+run hold etcd
+sed -i 's/type: Socket/type: DirectoryOrCreate/' $held
+run release etcd
+await etcd_runs`, "sh", script.Text("hold-pod.sh"))
+	if err != nil {
+		t.Errorf("%v\n%s", err, said)
+	}
+}

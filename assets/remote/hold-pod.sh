@@ -98,9 +98,9 @@ move_away() {
 end_pod() {
 	# An API server uses up its grace, so that begins at once. If the runtime is too busy, it is asked again below.
 	if [ "$name" = kube-apiserver ] && [ "$grace" -lt 10 ]; then (stop_containers) 2>/dev/null; fi
-	if until_gone 1; then return 0; fi
+	# Such a kubelet keeps the pod even if the runtime has nothing of it, as just after a boot.
 	if knows_no_api; then return 5; fi
-	if until_gone "$((grace < 10 ? 0 : 10))"; then return 0; fi
+	if until_gone "$((grace < 10 ? 1 : 11))"; then return 0; fi
 	for _ in 1 2; do
 		stop_containers
 		if until_gone 3; then return 0; fi

@@ -139,7 +139,8 @@ func (sb Service) WaitStarted(ctx context.Context, x *engine.Exec, node string, 
 		return IsStarted(now), nil
 	})
 	if err != nil && last.Seen() && !errors.Is(err, ErrCrashed) {
-		said := msg.M("wait.service", "unit", last.Name, "node", node, "state", last.Words(), "why", engine.Explain(err))
+		state := cmp.Or(last.Words(), string(last.State)) // The runtime has no word for a pod without a container.
+		said := msg.M("wait.service", "unit", last.Name, "node", node, "state", state, "why", engine.Explain(err))
 		return fmt.Errorf("%w: %w", msg.Error{Msg: said}, err)
 	}
 	return err
