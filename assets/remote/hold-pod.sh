@@ -109,9 +109,10 @@ end_pod() {
 }
 
 # knows_no_api: whether the kubelet has not reached the API server since its start, by its log.
-# Where that does not go back so far, it is not known.
+# Where that does not go back so far, it is not known. A kubelet of an earlier boot may have had the same PID.
 knows_no_api() {
-	said=$(lim 5 journalctl --no-pager -o cat "_PID=$(systemctl show --property=MainPID --value kubelet)" 2>/dev/null)
+	said=$(lim 5 journalctl --boot --no-pager -o cat "_PID=$(systemctl show --property=MainPID --value kubelet)" 2>/dev/null)
+	case $said in *'Standalone mode, no API client'*) return 1 ;; esac # It waits for none.
 	case $said in *'Successfully registered node'* | *'Node was previously registered'*) return 1 ;; *'Kubelet version'*) return 0 ;; esac
 	return 1
 }
