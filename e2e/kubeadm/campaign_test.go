@@ -225,10 +225,11 @@ type judgement struct {
 func (c *cluster) judge(s situation, before truth, intact bool) (j judgement) {
 	for range 4 {
 		c.note("truth: %s", before)
+		began := time.Now()
 		j = judgement{truth: before, diagnosis: c.readDiagnosis(), screen: c.readScreen()}
 		j.findings = slices.Concat(
 			judgeClaims(j.diagnosis, before, c.Nodes(), intact && before.works()),
-			judgeCauses(j.diagnosis, s, c.Nodes(), func(id, node string) bool { return c.confirmCause(before, id, node) }),
+			judgeCauses(j.diagnosis, s, c.Nodes(), func(id, node string) bool { return c.confirmCause(before, began, id, node) }),
 			judgeSummary(j.diagnosis), judgeWords(j.screen, before, c.hasBackup))
 		// The text and the JSON are two diagnoses. They must agree if a JSON after the text is the same.
 		if differ := judgeAgreement(j.screen, j.diagnosis); len(differ) > 0 && c.readDiagnosis().String() == j.diagnosis.String() {

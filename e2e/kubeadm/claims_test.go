@@ -7,6 +7,10 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"testing"
+	"time"
+
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // diagnosis is the part of `diagnose -o json` that makes claims.
@@ -138,8 +142,8 @@ func judgeCauses(d diagnosis, s situation, nodes []string, isTrue func(id, node 
 	return f
 }
 
-// confirmCause reports whether a cause that no situation needs to list is seen to be true.
-func (c *cluster) confirmCause(t truth, id, node string) bool {
+// confirmCause reports whether a cause that no situation needs to list is seen to be true. began is the start of the diagnosis.
+func (c *cluster) confirmCause(t truth, began time.Time, id, node string) bool {
 	var nodes []string
 	here := t
 	if i := slices.Index(c.Nodes(), node); i >= 0 {
@@ -155,11 +159,47 @@ func (c *cluster) confirmCause(t truth, id, node string) bool {
 	case "apiserver-down":
 		return !here.every(func(n nodeTruth) bool { return n.reads })
 	case "controller-manager-down", "scheduler-down":
-		return !t.deploys || c.onNodes(nodes, `[ -n "$(containers kube-`+strings.TrimSuffix(id, "-down")+`)" ]`) != nil
+		return !t.deploys || c.wasDownSince(began, "kube-"+strings.TrimSuffix(id, "-down"), nodes)
 	case "slow-disk": // on a busy machine it is
 		return c.onNodes(nodes, `! grep -qs 'slow fdatasync' /var/log/pods/kube-system_etcd-*/etcd/*.log`) != nil
 	}
 	return false
+}
+
+// wasDownSince reports whether one of some nodes, or of all if none is given, has been without a running container at any moment since a time.
+// A controller exits when it loses its lease, and may run again before the diagnosis that saw this has ended.
+func (c *cluster) wasDownSince(since time.Time, container string, nodes []string) bool {
+	return c.each(nodes, func(_ int, node string) error {
+		out, err := c.shell(node, helpers+`id=$(containers `+container+` | head -n 1); [ -n "$id" ]
+crictl inspect -o go-template --template '{{.status.startedAt}}' "$id" 2>/dev/null`)
+		if err != nil {
+			return fmt.Errorf("no container runs: %w", err)
+		}
+		started, err := time.Parse(time.RFC3339Nano, strings.TrimSpace(out))
+		if err != nil {
+			c.t.Errorf("the start of %s on %s: %v", container, node, err)
+		}
+		if started.After(since) {
+			return fmt.Errorf("the container started at %s", started)
+		}
+		return nil
+	}) != nil
+}
+
+func TestJudgeSeesARestartedScheduler(t *testing.T) {
+	labtest.OnlyFull(t)
+	c := startCluster(t, kit.Places()[0], 1)
+	c.must(c.startKubelets())
+	c.must(waitUntilWorking(c))
+	working, began := c.observe(), time.Now()
+	c.must(c.onNodes(nil, "kill_containers kube-scheduler"))
+	c.must(waitUntilWorking(c))
+	if !c.confirmCause(working, began, "scheduler-down", node1) {
+		t.Error("a scheduler that restarted during the diagnosis is not confirmed as down")
+	}
+	if c.confirmCause(working, time.Now(), "scheduler-down", node1) {
+		t.Error("a scheduler that restarted before the diagnosis is confirmed as down")
+	}
 }
 
 // timeInName is the time of the diagnosis in the name of a backup that a command makes.

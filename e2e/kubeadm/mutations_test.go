@@ -129,6 +129,7 @@ func (m *mutator) play(t *testing.T, mu mutation, s *score) {
 // score runs both diagnoses and finds the truth at the same time, so that all three see the same cluster.
 func (m *mutator) score(mu mutation) score {
 	m.note("diagnosing")
+	began := time.Now()
 	var out, screen string
 	d := m.findHarmDuring(mu.nodes, func() {
 		var wg sync.WaitGroup
@@ -149,7 +150,7 @@ func (m *mutator) score(mu mutation) score {
 		m.note("harm, asked again:\n%s", strings.Join(d.harm, "\n"))
 	}
 	s := score{name: mu.name, naming: harmless, destructive: findDestructiveAdvice(r, screen)}
-	s.wrong = findWrongCauses(mu, r, func(id, node string) bool { return m.confirmCause(d.truth, id, node) })
+	s.wrong = findWrongCauses(mu, r, func(id, node string) bool { return m.confirmCause(d.truth, began, id, node) })
 	if len(d.harm) > 0 {
 		s.naming, s.allClear = judgeNaming(mu, r, screen), findAllClear(d, r, screen)
 	}
