@@ -55,8 +55,8 @@ func TestReadPod(t *testing.T) {
 // or in one before, and not what somebody else has. The transcript tells of the restart.
 func TestOnlyOwnPodsAreEnded(t *testing.T) {
 	const controllers, scheduler = "kube-controller-manager", "kube-scheduler"
-	tools, pods, restarts := t.TempDir(), t.TempDir(), filepath.Join(t.TempDir(), "restarts")
-	for tool, text := range map[string]string{
+	pods, restarts := t.TempDir(), filepath.Join(t.TempDir(), "restarts")
+	installPodTools(t, map[string]string{
 		// The files in pods are the pods, and their containers, that run. None ends by itself.
 		"crictl": `cd ` + remote.Quote(pods) + ` && shift 2
 all=$* verb=$1
@@ -72,13 +72,7 @@ esac`,
 	restart) echo "$2" >>` + remote.Quote(restarts) + ` ;;
 esac`,
 		"journalctl": `echo '"Kubelet version" kubeletVersion="v1.34.3"'`,
-	} {
-		write(t, filepath.Join(tools, tool), "#!/bin/sh\n"+text+"\n")
-		if err := os.Chmod(filepath.Join(tools, tool), 0o755); err != nil {
-			t.Fatal(err)
-		}
-	}
-	t.Setenv("PATH", tools+":"+os.Getenv("PATH"))
+	})
 	for _, shell := range shells(t) {
 		write(t, restarts, "")
 		for _, name := range []string{APIServerName, controllers, scheduler} {
@@ -106,6 +100,34 @@ esac`,
 	}
 }
 
+func TestKubeletIsJudgedByItsOwnLog(t *testing.T) {
+	const started, registered = "Kubelet version\n", "Successfully registered node\n"
+	installPodTools(t, map[string]string{
+		"crictl":     ":",
+		"systemctl":  `case $1 in is-active) echo active ;; show) echo 1 ;; restart) echo "restarted $2" ;; esac`,
+		"journalctl": `case " $* " in *" --boot "*) ;; *) echo "$EARLIER_BOOT" ;; esac; echo "$THIS_BOOT"`,
+	})
+	for name, c := range map[string]struct {
+		earlierBoot, thisBoot string
+		restarts              bool
+	}{
+		"unregistered":                  {thisBoot: started, restarts: true},
+		"registered":                    {thisBoot: started + registered},
+		"same PID as before the reboot": {earlierBoot: started + registered, thisBoot: started, restarts: true},
+		"standalone":                    {thisBoot: started + "Standalone mode, no API client\n"},
+	} {
+		t.Setenv("EARLIER_BOOT", c.earlierBoot)
+		t.Setenv("THIS_BOOT", c.thisBoot)
+		for _, shell := range shells(t) {
+			dir := tree(t, map[string]string{"etc/kubernetes/manifests/kube-apiserver.yaml": "  component: kube-apiserver\n"})
+			out, errOut, status := runScript(shell, "", "hold-pod.sh", "hold", dir, "0", APIServerName)
+			if status != 0 || strings.Contains(out, "restarted kubelet") != c.restarts {
+				t.Errorf("%s, %v: status %d, want a restart: %t\n%s%s", name, shell, status, c.restarts, out, errOut)
+			}
+		}
+	}
+}
+
 // TestOnlyPodsThatCompareAreWaitedFor: elsewhere the members start together.
 func TestOnlyPodsThatCompareAreWaitedFor(t *testing.T) {
 	for flag, want := range map[string]bool{"ETCD_EXPERIMENTAL_INITIAL_CORRUPT_CHECK=true": true, "ETCD_FEATURE_GATES=X=true,InitialCorruptCheck=true": true, "ETCD_NAME=etcd1": false} {
@@ -115,4 +137,17 @@ func TestOnlyPodsThatCompareAreWaitedFor(t *testing.T) {
 			t.Errorf("%s: %t", flag, wanted)
 		}
 	}
+}
+
+// installPodTools puts shell scripts, by name, at the front of PATH.
+func installPodTools(t *testing.T, scripts map[string]string) {
+	t.Helper()
+	tools := t.TempDir()
+	for tool, text := range scripts {
+		write(t, filepath.Join(tools, tool), "#!/bin/sh\n"+text+"\n")
+		if err := os.Chmod(filepath.Join(tools, tool), 0o755); err != nil {
+			t.Fatal(err)
+		}
+	}
+	t.Setenv("PATH", tools+":"+os.Getenv("PATH"))
 }
