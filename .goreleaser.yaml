@@ -19,6 +19,7 @@ archives:
   - formats: [tar.gz]
     files:
       - README.md
+      - docs/**.{md,svg,json}
       - src: bin/novatui-agent-linux-*
         strip_parent: true
       - src: bin/packaged/man/*
