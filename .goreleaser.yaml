@@ -19,6 +19,8 @@ archives:
   - formats: [tar.gz]
     files:
       - README.md
+      - CONTRIBUTING.md
+      - SECURITY.md
       - docs/**.{md,svg,json}
       - src: bin/novatui-agent-linux-*
         strip_parent: true
