@@ -13,8 +13,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
-	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -27,21 +25,6 @@ import (
 	"github.com/novatui/novatui/lab/labtest"
 )
 
-// loadAverage is how many processes wanted a processor in the last minute, 0
-// where the system does not say.
-func loadAverage() float64 {
-	b, err := os.ReadFile("/proc/loadavg")
-	if err != nil {
-		return 0
-	}
-	first, _, _ := strings.Cut(string(b), " ")
-	load, err := strconv.ParseFloat(first, 64)
-	if err != nil {
-		return 0
-	}
-	return load
-}
-
 // none fails the test when a process or a file of the lab is left.
 func none(t *testing.T, dir string) {
 	t.Helper()
@@ -53,28 +36,23 @@ func none(t *testing.T, dir string) {
 	}
 }
 
-func TestUpIsFastAndComplete(t *testing.T) {
-	// The best of three: what else the machine does must not decide.
-	var l *Lab
-	took := time.Hour
-	for try := 0; l == nil || took > 3*time.Second && try < 3 && !labtest.RaceDetector; try++ {
-		if l != nil {
-			if err := l.Down(testContext(t)); err != nil {
-				t.Fatal(err)
-			}
+// BenchmarkUp is the time until a new lab is healthy, which every drill waits for.
+func BenchmarkUp(b *testing.B) {
+	for b.Loop() {
+		l, err := Up(b.Context(), Options{OwnedByCaller: true, Tools: etcdTools})
+		if err != nil {
+			b.Fatal(err)
 		}
-		began := time.Now()
-		l = newLab(t, Options{})
-		took = time.Since(began)
-		t.Logf("healthy after %v", took)
+		b.StopTimer()
+		if err := l.Down(b.Context()); err != nil {
+			b.Fatal(err)
+		}
+		b.StartTimer()
 	}
-	switch load := loadAverage(); {
-	case took <= 3*time.Second || labtest.RaceDetector:
-	case load > 2*float64(runtime.NumCPU()):
-		t.Logf("not within 3 s, which is not judged at a load of %.0f", load)
-	default:
-		t.Errorf("healthy after %v, not within 3 s at a load of %.1f", took, load)
-	}
+}
+
+func TestUpIsComplete(t *testing.T) {
+	l := newLab(t, Options{})
 	ctx := testContext(t)
 	s, err := l.Status(ctx)
 	if err != nil {

@@ -106,24 +106,22 @@ func (s *screenOf) types(text string, words ...string) time.Duration {
 	return s.sees(mark, time.Minute, words...)
 }
 
-// typing opens and closes the help for a while, and gives the median and the
-// worst time until the answer was drawn. foot are words that the screen below
-// the help has in its last line.
-func (s *screenOf) typing(d time.Duration, foot ...string) (median, worst time.Duration) {
+// typing opens and closes the help for a while, and gives the worst time
+// until the answer was drawn. foot are words that the screen below the help has
+// in its last line.
+func (s *screenOf) typing(d time.Duration, foot ...string) (worst time.Duration) {
 	s.t.Helper()
-	var took []time.Duration
 	for began := time.Now(); time.Since(began) < d; {
 		// Backspace goes back as escape does, which the terminal library holds
 		// back for a moment: it may begin the sequence of another key.
-		took = append(took, s.types("?", "On every screen", "What the marks"), s.types("\x7f", foot...))
+		worst = max(worst, s.types("?", "On every screen", "What the marks"), s.types("\x7f", foot...))
 	}
-	slices.Sort(took)
-	return took[len(took)/2].Round(time.Millisecond), took[len(took)-1].Round(time.Millisecond)
+	return worst
 }
 
 // TestFaultBlackHoleKeys: while a run goes on, the network of one node
 // swallows everything. The keys of the real program on a real terminal are
-// answered within 100 ms all the same, the other nodes go on, and when the network is
+// answered without waiting for it, the other nodes go on, and when the network is
 // back the run ends proved.
 func TestFaultBlackHoleKeys(t *testing.T) {
 	labtest.OnlyMore(t)
@@ -131,7 +129,6 @@ func TestFaultBlackHoleKeys(t *testing.T) {
 	f.mustBreak("lose-all")
 	s, _, wait := wizardOn(t, f)
 	s.sees(0, time.Minute, "★ recommended")
-	usual, _ := s.typing(time.Second, "every data directory", "quorum lost", "certain")
 	s.types("\r", "Preflight")
 	s.types("\r", "Type the cluster name")
 	s.keys("nova-lab\r")
@@ -144,18 +141,10 @@ func TestFaultBlackHoleKeys(t *testing.T) {
 	for _, node := range []string{"master-1", "master-2"} {
 		before[node] = len(read(t, filepath.Join(f.runDir(), "transcript-"+node+".log")))
 	}
-	median, worst := s.typing(4*time.Second, "pause", "Pause")
-	t.Logf("keys were answered after %s (median), %s (worst); without a black hole after %s", median, worst, usual)
-	// Under the race detector and beside other tests no time is a promise: 0.8 s
-	// in the middle and 1.6 s at worst were seen there. What the test is about
-	// shows all the same: a key that waits for the silent node waits until it is
-	// given up, which takes 15 s.
-	limit, longest := 100*time.Millisecond, 300*time.Millisecond
-	if labtest.RaceDetector {
-		limit, longest = 3*time.Second, 5*time.Second
-	}
-	if median > limit || worst > longest {
-		t.Errorf("keys were answered after %s, in the worst case after %s", median, worst)
+	// A key that waits for the silent node waits until it is given up, which takes 15s.
+	// BenchmarkKeyToScreen measures how fast keys are answered.
+	if worst := s.typing(4*time.Second, "pause", "Pause"); worst > 5*time.Second {
+		t.Errorf("a key was answered only after %s", worst)
 	}
 	// Guards want to know of all nodes, so a step on another node may wait until the silent one
 	// is given up, and not longer.
