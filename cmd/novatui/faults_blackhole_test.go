@@ -141,9 +141,13 @@ func TestFaultBlackHoleKeys(t *testing.T) {
 	for _, node := range []string{"master-1", "master-2"} {
 		before[node] = len(read(t, filepath.Join(f.runDir(), "transcript-"+node+".log")))
 	}
-	// A key that waits for the silent node waits until it is given up, which takes 15s.
-	// BenchmarkKeyToScreen measures how fast keys are answered.
-	if worst := s.typing(4*time.Second, "pause", "Pause"); worst > 5*time.Second {
+	// The shortest wait for a silent node is the 2s of a status query, so a quicker key has not waited.
+	// The race detector alone can delay a key that long. With it, only the 15s until the node is given up show.
+	limit := 1500 * time.Millisecond
+	if labtest.RaceDetector {
+		limit = 5 * time.Second
+	}
+	if worst := s.typing(4*time.Second, "pause", "Pause"); worst > limit {
 		t.Errorf("a key was answered only after %s", worst)
 	}
 	// Guards want to know of all nodes, so a step on another node may wait until the silent one
