@@ -149,7 +149,7 @@ func (n *node) adviseOnFault(f *Finding, fault invariant.Fault) {
 	}
 	if d, differs := n.findDifference(setting); differs {
 		f.cite("peers", d.String())
-		f.Do = append(f.Do, msg.M("plane.fault.do.like-peers", "setting", d.Setting, "path", d.Path, "peer", d.Peer, "value", d.PeerValue))
+		f.Do = append(f.Do, msg.M("plane.fault.do.like-peers", "setting", d.Setting, "path", d.Path, "peer", d.Peer, "value", d.PeerValue, "own", n.namesPeer(d)))
 		if !f.HidesData {
 			n.fixLikePeer(f, d)
 		}
@@ -190,13 +190,17 @@ func (n *node) adviseOnFile(f *Finding, fault invariant.Fault) {
 // plainValue matches a value that is safe to put into a sed script.
 var plainValue = regexp.MustCompile(`^[\w./:,@=-]+$`)
 
+// namesPeer reports whether the peer's value has the peer's own name or address, and so must not be copied.
+func (n *node) namesPeer(d etcdops.Difference) bool {
+	peer, _ := n.cluster.facts.NodeByName(d.Peer)
+	return strings.Contains(d.PeerValue, peer.Host.Hostname) ||
+		slices.ContainsFunc(peer.Host.Addresses, func(a etcdops.AddressFacts) bool { return strings.Contains(d.PeerValue, a.IP) })
+}
+
 // fixLikePeer adds the commands that give a flag or the image its value on the peers, unless that is a peer's own.
 func (n *node) fixLikePeer(f *Finding, d etcdops.Difference) {
-	peer, _ := n.cluster.facts.NodeByName(d.Peer)
-	isOwn := strings.Contains(d.PeerValue, peer.Host.Hostname) ||
-		slices.ContainsFunc(peer.Host.Addresses, func(a etcdops.AddressFacts) bool { return strings.Contains(d.PeerValue, a.IP) })
 	at := slices.IndexFunc(n.Manifests, func(m controlplane.Manifest) bool { return m.Path == d.Path })
-	if at < 0 || isOwn || n.etcdMustStayDown() || !plainValue.MatchString(d.Setting+d.Value+d.PeerValue) {
+	if at < 0 || n.namesPeer(d) || n.etcdMustStayDown() || !plainValue.MatchString(d.Setting+d.Value+d.PeerValue) {
 		return
 	}
 	key := d.Setting + "="
