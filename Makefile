@@ -142,7 +142,7 @@ e2e-mutations: ## judge the diagnosis of faults that are generated from a kubead
 	COUNT=$${COUNT:-100} go test -tags e2e -count=1 -vet=off -v -timeout 3h -run '^TestMutations$$' ./e2e/kubeadm
 
 .PHONY: e2e-distro
-e2e-distro: ## name every fault and follow every runbook on stand-ins for K3s, RKE2 and k0s (as make e2e; ONLY=TestScenarios/k0s for a part)
+e2e-distro: ## diagnose faults and follow the runbooks on stand-ins for K3s, RKE2 and k0s (as make e2e; ONLY=TestScenarios/k0s for a part)
 	@[ "$$(uname)" = Linux ] || { echo 'make e2e-distro: the end-to-end tests need Linux (Debian) and root' >&2; exit 1; }
 	NOVATUI_TEST_TIER=full go test -tags e2e -count=1 -vet=off -v -timeout 3h -run '$(ONLY)' ./e2e/distro
 
