@@ -16,8 +16,11 @@ type clientPool struct {
 
 	mu    sync.Mutex
 	known map[string]nodeState
-	open  map[string]*endpoint
+	open  map[route]*endpoint
 }
+
+// route is a client URL as dialled from a node.
+type route struct{ node, url string }
 
 // nodeState is what the pool keeps of a node between calls. It holds
 // private keys and never leaves the collector. It is replaced as a whole: a call
@@ -33,7 +36,7 @@ func (p *clientPool) close() {
 	for _, e := range p.open {
 		e.close()
 	}
-	p.known, p.open = map[string]nodeState{}, map[string]*endpoint{}
+	p.known, p.open = map[string]nodeState{}, map[route]*endpoint{}
 }
 
 // forgetGrants makes each client log in again.
@@ -69,31 +72,35 @@ func (p *clientPool) remember(node string, m material, trip time.Duration) nodeS
 	return s
 }
 
-// drop closes the client of a node; p.mu is held.
+// drop closes the clients of a node; p.mu is held.
 func (p *clientPool) drop(node string) {
-	if e := p.open[node]; e != nil {
-		e.close()
-		delete(p.open, node)
+	for r, e := range p.open {
+		if r.node == node {
+			e.close()
+			delete(p.open, r)
+		}
 	}
 }
 
-// client gives the open connection to a node's endpoint, or a fresh one when
-// there is none, when dialling failed before, or when the URL is another one.
+// client gives the open connection from a node to a URL, or a fresh one when
+// there is none or dialling failed before.
 func (p *clientPool) client(node, url string) (*endpoint, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if e := p.open[node]; e != nil {
-		if !e.broken() && e.url == url {
+	r := route{node, url}
+	if e := p.open[r]; e != nil {
+		if !e.broken() {
 			return e, nil
 		}
-		p.drop(node)
+		e.close()
+		delete(p.open, r)
 	}
 	m := p.known[node].material
 	e, err := newEndpoint(url, p.dialFrom(node), m.client, m.now)
 	if err != nil {
 		return nil, err
 	}
-	p.open[node] = e
+	p.open[r] = e
 	return e, nil
 }
 
@@ -112,11 +119,11 @@ func (p *clientPool) dialFrom(node string) dialFunc {
 
 // endpointOf is the connection to the etcd of a node. It needs a Collect before it.
 func (p *clientPool) endpointOf(n NodeFacts) (*endpoint, error) {
-	urls := Host{Config: p.cfg, Facts: n}.ClientURLs()
-	if _, ok := p.state(n.Node); !ok || len(urls) == 0 {
+	url := Host{Config: p.cfg, Facts: n}.ClientURL()
+	if _, ok := p.state(n.Node); !ok || url == "" {
 		return nil, fmt.Errorf("no information about etcd on %s", n.Node)
 	}
-	e, err := p.client(n.Node, reachableURL(urls[0]))
+	e, err := p.client(n.Node, reachableURL(url))
 	if err != nil {
 		return nil, fmt.Errorf("connecting to etcd on %s: %w", n.Node, err)
 	}

@@ -50,7 +50,7 @@ const hashTimeout = 10 * time.Second
 // NewCollector makes a Collector; nothing is asked before Collect.
 func NewCollector(cfg Config, nodes []remote.Node, conns Conns) *Collector {
 	access := &nodeAccess{cfg: cfg, conns: conns}
-	clients := &clientPool{cfg: cfg, conns: conns, known: map[string]nodeState{}, open: map[string]*endpoint{}}
+	clients := &clientPool{cfg: cfg, conns: conns, known: map[string]nodeState{}, open: map[route]*endpoint{}}
 	reader := copyReader{access: access, clients: clients, local: &localFiles{}}
 	return &Collector{
 		nodes: slices.Clone(nodes), access: access, clients: clients, reader: reader,

@@ -42,7 +42,7 @@ func isUsableAt(c CertFacts, at time.Time) bool {
 	return !at.Before(c.NotBefore) && at.Before(c.NotAfter) && (len(c.Usages) == 0 || slices.Contains(c.Usages, "client"))
 }
 
-// askNode asks the etcd of a node at the first client URL that it advertises.
+// askNode queries the etcd of a node, and stores the result in the node's facts.
 func (p *clientPool) askNode(ctx context.Context, n *NodeFacts, s nodeState) answer {
 	urls := Host{Config: p.cfg, Facts: *n}.ClientURLs()
 	if len(urls) == 0 {
@@ -53,12 +53,7 @@ func (p *clientPool) askNode(ctx context.Context, n *NodeFacts, s nodeState) ans
 		n.Endpoint = EndpointFacts{ClientURL: urls[0], Error: "the node does not have the address " + m.Old}
 		return answer{}
 	}
-	e, err := p.client(n.Node, reachableURL(urls[0]))
-	if err != nil {
-		n.Endpoint = EndpointFacts{ClientURL: urls[0], Error: err.Error()}
-		return answer{}
-	}
-	a := e.ask(ctx, s.limit)
+	a := p.askMember(ctx, *n, reachableURL(urls[0]), s.limit)
 	n.Endpoint = a.facts
 	return a
 }

@@ -50,7 +50,7 @@ func (p *clientPool) fillHash(ctx context.Context, n *NodeFacts, revision int64)
 		return
 	}
 	p.mu.Lock()
-	e := p.open[n.Node]
+	e := p.open[route{n.Node, n.Endpoint.ClientURL}]
 	p.mu.Unlock()
 	if e == nil {
 		return

@@ -177,6 +177,7 @@ type answer struct {
 	facts EndpointFacts
 	// confirmed is the membership that a quorum confirmed; nil without.
 	confirmed []Member
+	statusErr error
 }
 
 // ask puts all questions to the endpoint at once.
@@ -219,7 +220,7 @@ func (e *endpoint) ask(ctx context.Context, limit time.Duration) answer {
 	errs := remote.Each(questions, func(_ int, q func(context.Context) error) error {
 		return e.call(ctx, limit, q)
 	})
-	if errs[0] != nil {
+	if a.statusErr = errs[0]; a.statusErr != nil {
 		a.facts.Error = remote.Clean(errs[0].Error())
 	} else {
 		fillStatus(&a.facts, status)

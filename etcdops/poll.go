@@ -37,7 +37,7 @@ func (c *Collector) pollMember(ctx context.Context, n NodeFacts, askStatus statu
 		return EndpointFacts{Error: remote.Clean(err.Error())}
 	}
 	s, _ := c.clients.state(n.Node)
-	f := EndpointFacts{ClientURL: e.url, Asked: true}
+	f := EndpointFacts{ClientURL: e.url, AdvertisedError: n.Endpoint.AdvertisedError, Asked: true}
 	if err := askStatus(e, ctx, s.limit, &f); err != nil {
 		f.Error = remote.Clean(err.Error())
 		return f

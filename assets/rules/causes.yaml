@@ -168,6 +168,7 @@
     exchanged: { do: [exchange-back], do_not: [rejoin-now] }
     peer-url: { do: [write-peer-url], do_not: [remove-listed] }
     peer-url-old: { do: [update-peer-url], do_not: [remove-listed] }
+    client-url: { do: [fix-client-url], do_not: [rejoin-now] }
     moved: { do: [match-peer-url], do_not: [rejoin-now] }
     proxy: { do: [exempt-from-proxy, then-restart], do_not: [rejoin-now] }
 - id: lock-held

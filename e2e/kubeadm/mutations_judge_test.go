@@ -126,8 +126,14 @@ func (m *mutator) findHarmDuring(changed []string, f func()) (d damage) {
 // report is the part of `diagnose -o json` by which a mutation is scored.
 type report struct {
 	Kubernetes  struct{ State string }
+	Members     []reportedMember
 	Causes      []reportedCause
 	Recommended struct{ Procedure, Recovery string }
+}
+
+type reportedMember struct {
+	Node, State string
+	Healthy     bool
 }
 
 type reportedCause struct {
@@ -222,6 +228,15 @@ func findWrongCauses(mu mutation, r report, isTrue func(id, node string) bool) (
 		right := c.names(mu.first()) && (c.Node == "" || slices.Contains(mu.nodes, c.Node))
 		// That a component is down can be confirmed. That the kubelet's back-off keeps it down is never true here.
 		f.require(right || !strings.Contains(c.Title, "back-off") && isTrue(c.ID, c.Node), "%s: %s (%s, %s)", c.Node, c.Title, c.Confidence, c.ID)
+	}
+	return f
+}
+
+// findMembersCalledDown returns the members that passed the judge's health check and are not reported as healthy.
+func findMembersCalledDown(d damage, nodes []string, r report) (f findings) {
+	for _, m := range r.Members {
+		at := slices.Index(nodes, m.Node)
+		f.require(at < 0 || m.Healthy || !d.nodes[at].member.hasQuorum, "%s: a healthy member is called %s", m.Node, m.State)
 	}
 	return f
 }

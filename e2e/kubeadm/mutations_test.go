@@ -151,6 +151,7 @@ func (m *mutator) score(mu mutation) score {
 	}
 	s := score{name: mu.name, naming: harmless, destructive: findDestructiveAdvice(r, screen)}
 	s.wrong = findWrongCauses(mu, r, func(id, node string) bool { return m.confirmCause(d.truth, began, id, node) })
+	s.wrong = append(s.wrong, findMembersCalledDown(d, m.Nodes(), r)...)
 	if len(d.harm) > 0 {
 		s.naming, s.allClear = judgeNaming(mu, r, screen), findAllClear(d, r, screen)
 	}

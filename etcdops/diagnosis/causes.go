@@ -60,6 +60,7 @@ func checkNode(causes *causeBuilder, view clusterView, c *nodeCase) {
 	checkDisk(causes, c)
 	checkClock(causes, view.facts, c)
 	checkCluster(causes, view.facts, view.cluster, c)
+	checkClientURL(causes, c)
 	if c.healthy {
 		return
 	}

@@ -206,6 +206,17 @@ func checkMoved(causes *causeBuilder, c *nodeCase) {
 		fmt.Sprintf("%s: etcd listens on %s; the machine has %s", c.facts.Env.Path, m.Old, cmp.Or(m.New, strings.Join(m.Among, ", "), "?")))
 }
 
+// checkClientURL names a member that responds at a listen URL only. The cause is not certain, because an address behind
+// NAT may work from everywhere but the node itself.
+func checkClientURL(causes *causeBuilder, c *nodeCase) {
+	e, env := c.facts.Endpoint, c.facts.Env
+	if e.AdvertisedError == "" || !e.Answers || len(env.ClientURLs()) == 0 {
+		return
+	}
+	causes.addFact(c, "bad-config", "client-url", etcdops.Likely, "env", e.ClientURL,
+		fmt.Sprintf("%s: advertises %s: %s", env.Path, env.ClientURLs()[0], e.AdvertisedError))
+}
+
 // checkPeerURLs names the members whose settings have another peer URL than the cluster, where
 // that is in the way now: the others look for the member where it does not listen, or it needs
 // its data anew and would be added at an address where nobody is.

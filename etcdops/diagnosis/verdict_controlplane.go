@@ -84,13 +84,14 @@ func followsFromFinding(c etcdops.Cause, f planecheck.Finding) bool {
 		f.HidesData && (c.Node == f.Node && c.Data || (c.Node == f.Node || c.Node == "") && slices.Contains(followsFromDataDir, c.ID))
 }
 
-// explainMembers puts etcd's causes below the findings that block etcd.
+// explainMembers puts etcd's causes below the findings that block etcd, or that say which of its URLs is wrong.
 func (p planeAdviser) explainMembers(v *etcdops.Verdict, findings []planecheck.Finding) {
 	for i, f := range findings {
 		if f.ID == notMounted { // It comes back among the findings.
 			v.Causes = slices.DeleteFunc(v.Causes, func(c etcdops.Cause) bool { return c.Ref() == f.Ref() })
 		}
-		if f.BlocksEtcd {
+		n, _ := p.facts.NodeByName(f.Node)
+		if f.BlocksEtcd || f.ID == "endpoint-wrong" && n.Endpoint.AdvertisedError != "" {
 			findings[i].Outside = p.explainMember(v, f) || f.Outside
 		}
 	}

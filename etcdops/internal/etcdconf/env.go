@@ -85,11 +85,16 @@ func (e EnvFacts) PeerURLs() []string { return SplitList(e.Values["ETCD_INITIAL_
 // ClientURLs returns ETCD_ADVERTISE_CLIENT_URLS as a list.
 func (e EnvFacts) ClientURLs() []string { return SplitList(e.Values["ETCD_ADVERTISE_CLIENT_URLS"]) }
 
+// ListenClientURLs returns ETCD_LISTEN_CLIENT_URLS as a list, falling back to etcd's default.
+func ListenClientURLs(e EnvFacts) []string {
+	return SplitList(cmp.Or(e.Values["ETCD_LISTEN_CLIENT_URLS"], "http://localhost:2379"))
+}
+
 // ListenPorts returns the ports that etcd is configured to listen on, falling back to etcd's defaults.
 func ListenPorts(e EnvFacts) []PortFact {
 	var ports []PortFact
 	for _, l := range []struct{ use, list string }{
-		{"client", cmp.Or(e.Values["ETCD_LISTEN_CLIENT_URLS"], "http://localhost:2379")},
+		{"client", strings.Join(ListenClientURLs(e), ",")},
 		{"peer", cmp.Or(e.Values["ETCD_LISTEN_PEER_URLS"], "http://localhost:2380")},
 		{"metrics", e.Values["ETCD_LISTEN_METRICS_URLS"]},
 	} {

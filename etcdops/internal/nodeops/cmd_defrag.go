@@ -21,14 +21,6 @@ const (
 	defragTimeout  = 15 * time.Minute
 )
 
-// ClientURL returns the first client URL of the node's etcd, for requests that must reach this member only.
-func (h Host) ClientURL() string {
-	if urls := h.ClientURLs(); len(urls) > 0 {
-		return urls[0]
-	}
-	return ""
-}
-
 // Compact discards the key history before revision (a number or a slot); current values are kept. All members compact.
 // The command waits until the local member has deleted the history (--physical), freeing space inside its database.
 func (e Etcdctl) Compact(revision string) (remote.Command, error) {

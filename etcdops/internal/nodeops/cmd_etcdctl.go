@@ -29,12 +29,12 @@ type Etcdctl struct {
 // Etcdctl returns a command builder for the given endpoints, by default those of the node's own member.
 func (h Host) Etcdctl(endpoints ...string) Etcdctl {
 	if endpoints == nil {
-		endpoints = h.ClientURLs()
+		endpoints = h.listQueryURLs()
 	}
 	return Etcdctl{h, endpoints}
 }
 
-// withLocalEndpoint returns a builder whose only endpoint is the first client URL of the node's own member.
+// withLocalEndpoint returns a builder whose only endpoint is the ClientURL of the node's own member.
 func (e Etcdctl) withLocalEndpoint() Etcdctl { return Etcdctl{e.Host, []string{e.ClientURL()}} }
 
 // buildCommand returns an etcdctl command with its endpoints and certificates in environment variables. Callers that

@@ -212,6 +212,8 @@ type ProcessFacts struct {
 // EndpointFacts holds the responses of the node's etcd, queried through the SSH tunnel.
 type EndpointFacts struct {
 	ClientURL string `json:"client_url"`
+	// AdvertisedError says why the advertised client URL did not lead to the member, if ClientURL is a listen URL that did.
+	AdvertisedError string `json:"advertised_error,omitempty"`
 	// Asked is set if the endpoint was dialed, and Answers if it returned its status.
 	Asked   bool   `json:"asked"`
 	Answers bool   `json:"answers"`

@@ -182,6 +182,8 @@ func ParseDER(ders [][]byte) []*x509.Certificate {
 func listDialled(f etcdops.Facts, n etcdops.NodeFacts, use string) []string {
 	m, _ := f.MemberOf(n.Node)
 	switch {
+	case use == "server" && n.Endpoint.AdvertisedError != "": // A new certificate would not correct that URL.
+		return ListHosts(n.Endpoint.ClientURL)
 	case use == "server":
 		return ListHosts(n.Env.ClientURLs()...)
 	case use == "peer" && len(m.PeerURLs) > 0:

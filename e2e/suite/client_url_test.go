@@ -1,0 +1,74 @@
+package suite_test
+
+import (
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/novatui/novatui/e2e/suite"
+)
+
+// TestWrongAdvertisedClientURLs gives every member another kind of wrong URL. etcd keeps its quorum, so nothing may
+// replace the cluster, and etcdctl must still reach each member.
+func TestWrongAdvertisedClientURLs(t *testing.T) {
+	t.Parallel()
+	w := quick(t)
+	before, err := w.Keys(t.Context(), "master-1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	right := map[string]string{}
+	for _, node := range w.Nodes() {
+		env, err := suite.Settings(w.settings(node))
+		if err != nil {
+			t.Fatal(err)
+		}
+		right[node] = env["ETCD_ADVERTISE_CLIENT_URLS"]
+	}
+	w.advertise(t, map[string]string{
+		"master-1": "https://127.0.0.1:0",
+		"master-2": right["master-1"],
+		"master-3": strings.Replace(right["master-3"], "https:", "http:", 1),
+	})
+
+	d := suite.Diagnose(t, w)
+	if d.State != "healthy" || d.Recommended.Procedure != "fix-cause" || !slices.Equal(listMisconfigured(d), w.Nodes()) {
+		t.Fatalf("want three healthy members with a wrong config, got %+v", d)
+	}
+	for _, m := range d.Members {
+		if m.Hash == "" {
+			t.Errorf("the data of %s was not compared", m.Node)
+		}
+	}
+	refuses(t, w, "plan", "salvage", "--node", "master-1")
+	refuses(t, w, "plan", "restore", "--replay")
+	plan := filepath.Join(t.TempDir(), "plan.json")
+	w.mustRun(t, "plan", "defrag", "--out", plan)
+	suite.Apply(t, w, nil, plan)
+
+	w.advertise(t, right)
+	if d := suite.Diagnose(t, w); d.State != "healthy" || len(listMisconfigured(d)) > 0 {
+		t.Errorf("after the correction: %+v", d)
+	}
+	suite.Kept(t, w, w.Nodes(), before)
+}
+
+// advertise restarts the members one at a time with other advertised client URLs.
+func (w *labWorld) advertise(t *testing.T, urls map[string]string) {
+	t.Helper()
+	for _, node := range slices.Sorted(maps.Keys(urls)) {
+		w.ssh(t, node, `sed -i.bak 's|^\(ETCD_ADVERTISE_CLIENT_URLS=\).*|\1`+urls[node]+"|' "+w.settings(node)+" && systemctl restart etcd")
+	}
+}
+
+func listMisconfigured(d suite.Diagnosis) (nodes []string) {
+	for _, c := range d.Causes {
+		if c.ID == "bad-config" {
+			nodes = append(nodes, c.Node)
+		}
+	}
+	slices.Sort(nodes)
+	return nodes
+}
