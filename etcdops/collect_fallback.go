@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/x509"
 	"errors"
+	"net"
 	"slices"
 	"time"
 
@@ -15,8 +16,7 @@ import (
 // it. etcd never checks what it advertises, so a member with a wrong URL still votes and serves.
 func (p *clientPool) askMember(ctx context.Context, n NodeFacts, advertised string, limit time.Duration) answer {
 	first := p.askURL(ctx, n.Node, advertised, limit)
-	// A certificate that lacks the advertised name is a cause of its own, which renew repairs.
-	if first.isFrom(n) || errors.As(first.statusErr, new(x509.HostnameError)) {
+	if first.isFrom(n) || lacksDNSName(first.dialErr) {
 		return first
 	}
 	urls := nodeops.ListFallbackURLs(n, advertised)
@@ -25,7 +25,11 @@ func (p *clientPool) askMember(ctx context.Context, n NodeFacts, advertised stri
 		answers[i] = p.askURL(ctx, n.Node, url, limit)
 		return nil
 	})
-	at := slices.IndexFunc(answers, func(a answer) bool { return a.isFrom(n) })
+	at := slices.IndexFunc(answers, func(a answer) bool {
+		// Another etcd may hold the port of a member that is down, so without a sign of its identity the service must run.
+		m, _ := a.findResponder()
+		return a.isFrom(n) && (hasPeerURL(n, m) || a.facts.Learner || n.Service.Running())
+	})
 	if at < 0 {
 		return first
 	}
@@ -37,7 +41,8 @@ func (p *clientPool) askMember(ctx context.Context, n NodeFacts, advertised stri
 	}
 	found := answers[at]
 	if found.facts.AdvertisedError = first.facts.Error; first.facts.Answers {
-		found.facts.AdvertisedError = "another member responds: " + first.facts.MemberID
+		other, _ := first.findResponder()
+		found.facts.AdvertisedError = "another member responds: " + other.Name
 	}
 	return found
 }
@@ -50,17 +55,40 @@ func (p *clientPool) askURL(ctx context.Context, node, url string, limit time.Du
 	return e.ask(ctx, limit)
 }
 
+// lacksDNSName reports whether a server's certificate lacks the name that was dialled, which is a cause of its own.
+func lacksDNSName(err error) bool {
+	var mismatch x509.HostnameError
+	return errors.As(err, &mismatch) && net.ParseIP(mismatch.Host) == nil
+}
+
 // isFrom reports whether etcd responded, and its member list does not show it to be another member than the node's.
-// A learner returns no list, nor does a member that denies access.
 func (a answer) isFrom(n NodeFacts) bool {
-	members := a.facts.OwnMembers
-	at := slices.IndexFunc(members, func(m Member) bool { return m.ID == a.facts.MemberID })
-	if at < 0 {
+	responder, listed := a.findResponder()
+	switch {
+	case !listed:
 		return a.facts.Answers || a.facts.Denied
+	case slices.ContainsFunc(a.facts.OwnMembers, func(m Member) bool { return hasPeerURL(n, m) }):
+		return hasPeerURL(n, responder)
 	}
-	hasPeerURL := func(m Member) bool { return nodeOf([]NodeFacts{n}, m) != "" }
-	if slices.ContainsFunc(members, hasPeerURL) {
-		return hasPeerURL(members[at])
+	return responder.Name == n.Env.Name()
+}
+
+// findResponder returns a member's entry in its own list. A learner returns no list, nor does a member that denies access.
+func (a answer) findResponder() (Member, bool) {
+	for _, m := range a.facts.OwnMembers {
+		if m.ID == a.facts.MemberID {
+			return m, true
+		}
 	}
-	return members[at].Name == n.Env.Name()
+	return Member{}, false
+}
+
+func hasPeerURL(n NodeFacts, m Member) bool { return nodeOf([]NodeFacts{n}, m) != "" }
+
+// isPeerOnly reports whether a member's client port rejects connections both before and after its peer port responded.
+// That is no sign of lost quorum: etcd binds its client ports before it serves peers (embed.StartEtcd), so a member that
+// waits for quorum lets the connection time out.
+func (p *clientPool) isPeerOnly(ctx context.Context, n NodeFacts, before answer, limit time.Duration) bool {
+	isRejected := func(a answer) bool { return a.dialErr != nil && !errors.Is(a.dialErr, context.DeadlineExceeded) }
+	return n.Endpoint.PeerAnswers && isRejected(before) && isRejected(p.askURL(ctx, n.Node, n.Endpoint.ClientURL, limit))
 }

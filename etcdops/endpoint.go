@@ -177,7 +177,8 @@ type answer struct {
 	facts EndpointFacts
 	// confirmed is the membership that a quorum confirmed; nil without.
 	confirmed []Member
-	statusErr error
+	// dialErr is set if the connection or its TLS handshake failed.
+	dialErr error
 }
 
 // ask puts all questions to the endpoint at once.
@@ -220,8 +221,11 @@ func (e *endpoint) ask(ctx context.Context, limit time.Duration) answer {
 	errs := remote.Each(questions, func(_ int, q func(context.Context) error) error {
 		return e.call(ctx, limit, q)
 	})
-	if a.statusErr = errs[0]; a.statusErr != nil {
+	if errs[0] != nil {
 		a.facts.Error = remote.Clean(errs[0].Error())
+		if e.broken() {
+			a.dialErr = errs[0]
+		}
 	} else {
 		fillStatus(&a.facts, status)
 	}

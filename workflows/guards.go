@@ -12,7 +12,7 @@ import (
 
 // requireQuorumLost binds guard.RequireQuorumLost to the plan.
 func requireQuorumLost(in *planning.Input) guard.Rule {
-	return guard.RequireQuorumLost(notTheirs(in), in.Request.Procedure == etcdops.ProcedurePractice)
+	return guard.RequireQuorumLost(in.Facts, notTheirs(in), in.Request.Procedure == etcdops.ProcedurePractice)
 }
 
 // reconciler: something else than the service may start what we stop on these nodes. A second

@@ -8,11 +8,13 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // TestWrongAdvertisedClientURLs gives every member another kind of wrong URL. etcd keeps its quorum, so nothing may
-// replace the cluster, and etcdctl must still reach each member.
+// replace the cluster, and repairs must still reach each member.
 func TestWrongAdvertisedClientURLs(t *testing.T) {
+	labtest.OnlyMore(t)
 	t.Parallel()
 	w := quick(t)
 	before, err := w.Keys(t.Context(), "master-1")
@@ -42,17 +44,42 @@ func TestWrongAdvertisedClientURLs(t *testing.T) {
 			t.Errorf("the data of %s was not compared", m.Node)
 		}
 	}
-	refuses(t, w, "plan", "salvage", "--node", "master-1")
-	refuses(t, w, "plan", "restore", "--replay")
+	refuses(t, w, "plan", "salvage")
 	plan := filepath.Join(t.TempDir(), "plan.json")
 	w.mustRun(t, "plan", "defrag", "--out", plan)
 	suite.Apply(t, w, nil, plan)
+
+	// The wrong URLs neither block the recommended rejoin and salvage, nor hide the members that these start.
+	for _, fault := range []string{"wipe-data", "lose-quorum"} {
+		if err := w.Break(t.Context(), fault); err != nil {
+			t.Fatal(err)
+		}
+		suite.Apply(t, w, nil, suite.Plan(t, w, suite.Diagnose(t, w)))
+	}
 
 	w.advertise(t, right)
 	if d := suite.Diagnose(t, w); d.State != "healthy" || len(listMisconfigured(d)) > 0 {
 		t.Errorf("after the correction: %+v", d)
 	}
 	suite.Kept(t, w, w.Nodes(), before)
+}
+
+// TestUnqueriedClusterIsNotReplaced edits the client URLs of a running cluster, so that no config tells where it listens.
+func TestUnqueriedClusterIsNotReplaced(t *testing.T) {
+	t.Parallel()
+	w := quick(t)
+	archive, _, err := w.Snapshot(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, node := range w.Nodes() {
+		w.ssh(t, node, `sed -i.bak '/_CLIENT_URLS=/s|=.*|=https://127.0.0.1:0|' `+w.settings(node))
+	}
+	for _, args := range [][]string{{"plan", "salvage"}, {"plan", "restore", "--snapshot", archive}} {
+		if a := refuses(t, w, args...); !strings.Contains(string(a.Stderr), "the cluster may have quorum") {
+			t.Errorf("%q is refused for another reason: %s", args, a.Stderr)
+		}
+	}
 }
 
 // advertise restarts the members one at a time with other advertised client URLs.

@@ -40,6 +40,7 @@ func findCauses(view clusterView) *causeBuilder {
 	}
 	checkExchanged(causes, nodes)
 	checkPeerURLs(causes, f, data.hashes, nodes)
+	checkClientURLs(causes, data.hashes, nodes)
 	checkDistro(causes, view)
 	blameNobody(causes, nodes)
 	for _, c := range nodes {
@@ -60,7 +61,6 @@ func checkNode(causes *causeBuilder, view clusterView, c *nodeCase) {
 	checkDisk(causes, c)
 	checkClock(causes, view.facts, c)
 	checkCluster(causes, view.facts, view.cluster, c)
-	checkClientURL(causes, c)
 	if c.healthy {
 		return
 	}

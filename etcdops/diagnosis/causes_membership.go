@@ -206,15 +206,23 @@ func checkMoved(causes *causeBuilder, c *nodeCase) {
 		fmt.Sprintf("%s: etcd listens on %s; the machine has %s", c.facts.Env.Path, m.Old, cmp.Or(m.New, strings.Join(m.Among, ", "), "?")))
 }
 
-// checkClientURL names a member that responds at a listen URL only. The cause is not certain, because an address behind
-// NAT may work from everywhere but the node itself.
-func checkClientURL(causes *causeBuilder, c *nodeCase) {
-	e, env := c.facts.Endpoint, c.facts.Env
-	if e.AdvertisedError == "" || !e.Answers || len(env.ClientURLs()) == 0 {
+// checkClientURLs names the members that serve at a listen URL only. That is not certain to be a fault: an address
+// behind NAT may work from everywhere but the node itself.
+func checkClientURLs(causes *causeBuilder, hashes hashComparison, nodes nodeList) {
+	// Beside a broken member the cause would block the repair, and the restart that it advises could cost quorum.
+	if slices.ContainsFunc(nodes, func(c *nodeCase) bool {
+		return c.listed && (!c.healthy || causes.list.provesBadData(c.facts.Node, hashes))
+	}) {
 		return
 	}
-	causes.addFact(c, "bad-config", "client-url", etcdops.Likely, "env", e.ClientURL,
-		fmt.Sprintf("%s: advertises %s: %s", env.Path, env.ClientURLs()[0], e.AdvertisedError))
+	for _, c := range nodes {
+		e, env := c.facts.Endpoint, c.facts.Env
+		if e.AdvertisedError == "" || len(env.ClientURLs()) == 0 || !c.healthy || causes.list.has(c.facts.Node, "bad-config") {
+			continue
+		}
+		causes.addFact(c, "bad-config", "client-url", etcdops.Likely, "env", e.ClientURL,
+			fmt.Sprintf("%s advertises %s (%s)", env.Path, env.ClientURLs()[0], e.AdvertisedError))
+	}
 }
 
 // checkPeerURLs names the members whose settings have another peer URL than the cluster, where

@@ -12,9 +12,12 @@ import (
 const maxFallbackURLs = 8
 
 // ListFallbackURLs returns where else to query a member that does not respond at its advertised client URL: at its
-// listen URLs, with loopback last because other nodes cannot use it. The list is empty if etcd is configured to listen
-// at the advertised URL, so that a frozen member is waited for only once.
+// listen URLs, with loopback last because other nodes cannot use it. The list is empty if the config shows that etcd
+// listens at the advertised URL, which saves a second wait for a frozen member. DNS names are not resolved for that.
 func ListFallbackURLs(n NodeFacts, advertised string) []string {
+	if n.Platform.Traits().Distro != nil { // A distribution generates both settings.
+		return nil
+	}
 	// The server certificate may be valid for only one of these.
 	hosts := []string{"127.0.0.1"}
 	for _, u := range parseHTTPURLs(append(n.Env.PeerURLs(), advertised)) {

@@ -254,6 +254,8 @@ type EndpointFacts struct {
 	Denied bool `json:"denied,omitempty"`
 	// PeerAnswers is set if the peer port was queried and responded.
 	PeerAnswers bool `json:"peer_answers,omitempty"`
+	// PeerOnly is set if the peer port responds while the client URL rejects connections. The member may be voting.
+	PeerOnly bool `json:"peer_only,omitempty"`
 	// Via is the node through whose tunnel the endpoint was queried, if its own node was unreachable.
 	Via string `json:"via,omitempty"`
 }

@@ -15,8 +15,9 @@ import (
 
 // RequireQuorumLost blocks the replacement of a cluster that serves, unless its data is known to be replaceable or
 // the run prepares a drill. While quorum holds, or the Kubernetes API answers, a full restore throws away what the
-// cluster still has. The vendor's runbooks forbid it too.
-func RequireQuorumLost(replaceable, practice bool) Rule {
+// cluster still has. The vendor's runbooks forbid it too. planned are the facts before the run, because a member
+// that the run is stopping closes its client port first.
+func RequireQuorumLost(planned etcdops.Facts, replaceable, practice bool) Rule {
 	return Rule{ID: "restore-while-quorum", Evaluate: func(f etcdops.Facts, v etcdops.Verdict) Result {
 		if replaceable {
 			return Pass(msg.M("guard.restore-while-quorum.not-theirs"))
@@ -35,8 +36,21 @@ func RequireQuorumLost(replaceable, practice bool) Rule {
 				return BlockOverridable(msg.M("guard.restore-while-quorum.api", "node", n.Node)).WithFact("%s", n.Readyz.Answer)
 			}
 		}
+		if nodes := listPeerOnlyVoters(planned); len(nodes) > 0 && len(nodes) >= v.Quorum.Needed {
+			return BlockOverridable(msg.M("guard.restore-while-quorum.peer-only", "nodes", nodes))
+		}
 		return Pass(msg.M("guard.restore-while-quorum.pass"))
 	}}
+}
+
+// listPeerOnlyVoters returns the nodes whose members talk to peers but cannot be queried, and so may form a quorum.
+func listPeerOnlyVoters(f etcdops.Facts) (nodes []string) {
+	for _, n := range f.Nodes {
+		if m, listed := f.MemberOf(n.Node); listed && !m.Learner && n.Endpoint.PeerOnly {
+			nodes = append(nodes, n.Node)
+		}
+	}
+	return nodes
 }
 
 // mayBeWriting reports whether a member runs and is not known to be stuck. Its files may change while they are

@@ -179,18 +179,22 @@ var restoreRows = []testRow{
 	{
 		Func: "RequireQuorumLost", ID: "restore-while-quorum",
 		Setup: loseQuorum,
-		Rule:  func(c *cluster) guard.Rule { return guard.RequireQuorumLost(c.option, false) },
+		Rule:  func(c *cluster) guard.Rule { return guard.RequireQuorumLost(c.Facts, c.option, false) },
 		Cases: []testCase{
 			asks("quorum holds", "restore-while-quorum.holds", func(c *cluster) { c.verdict.Quorum.Holds, c.verdict.Quorum.Healthy = true, 2 }),
 			asks("held by unseen members", "plane.guard.holds-unseen", func(c *cluster) { c.verdict.Quorum.Holds = true }),
 			asks("an API server is ready", "restore-while-quorum.api", func(c *cluster) { c.node().Readyz.OK = true }),
+			asks("a majority cannot be queried", "restore-while-quorum.peer-only", func(c *cluster) {
+				c.Nodes[0].Endpoint.PeerOnly, c.Nodes[1].Endpoint.PeerOnly = true, true
+			}),
+			passes("a minority cannot be queried", "restore-while-quorum.pass", func(c *cluster) { c.node().Endpoint.PeerOnly = true }),
 			passes("replaceable", "restore-while-quorum.not-theirs", func(c *cluster) { c.verdict.Quorum.Holds, c.option = true, true }),
 		},
 	},
 	{
 		Func: "RequireQuorumLost", ID: "restore-while-quorum",
 		Setup: setOption,
-		Rule:  func(c *cluster) guard.Rule { return guard.RequireQuorumLost(false, c.option) },
+		Rule:  func(c *cluster) guard.Rule { return guard.RequireQuorumLost(c.Facts, false, c.option) },
 		Cases: []testCase{
 			asks("no drill", "restore-while-quorum.holds", func(c *cluster) { c.option = false }),
 		},
