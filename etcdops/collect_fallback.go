@@ -87,7 +87,7 @@ func hasPeerURL(n NodeFacts, m Member) bool { return nodeOf([]NodeFacts{n}, m) !
 
 // isPeerOnly reports whether a member's client port rejects connections both before and after its peer port responded.
 // That is no sign of lost quorum: etcd binds its client ports before it serves peers (embed.StartEtcd), so a member that
-// waits for quorum lets the connection time out.
+// waits for quorum lets a connection to its listen URL time out.
 func (p *clientPool) isPeerOnly(ctx context.Context, n NodeFacts, before answer, limit time.Duration) bool {
 	isRejected := func(a answer) bool { return a.dialErr != nil && !errors.Is(a.dialErr, context.DeadlineExceeded) }
 	return n.Endpoint.PeerAnswers && isRejected(before) && isRejected(p.askURL(ctx, n.Node, n.Endpoint.ClientURL, limit))

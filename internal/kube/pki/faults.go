@@ -182,7 +182,7 @@ func ParseDER(ders [][]byte) []*x509.Certificate {
 func listDialled(f etcdops.Facts, n etcdops.NodeFacts, use string) []string {
 	m, _ := f.MemberOf(n.Node)
 	switch {
-	case use == "server" && n.Endpoint.AdvertisedError != "": // A new certificate would not correct that URL.
+	case use == "server" && n.Endpoint.AdvertisedError != "": // The advertised URL is more suspect than the certificate.
 		return ListHosts(n.Endpoint.ClientURL)
 	case use == "server":
 		return ListHosts(n.Env.ClientURLs()...)

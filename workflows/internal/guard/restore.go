@@ -36,17 +36,18 @@ func RequireQuorumLost(planned etcdops.Facts, replaceable, practice bool) Rule {
 				return BlockOverridable(msg.M("guard.restore-while-quorum.api", "node", n.Node)).WithFact("%s", n.Readyz.Answer)
 			}
 		}
-		if nodes := listPeerOnlyVoters(planned); len(nodes) > 0 && len(nodes) >= v.Quorum.Needed {
+		if nodes := listPeerOnlyVoters(planned, f); len(nodes) > 0 && len(nodes) >= v.Quorum.Needed {
 			return BlockOverridable(msg.M("guard.restore-while-quorum.peer-only", "nodes", nodes))
 		}
 		return Pass(msg.M("guard.restore-while-quorum.pass"))
 	}}
 }
 
-// listPeerOnlyVoters returns the nodes whose members talk to peers but cannot be queried, and so may form a quorum.
-func listPeerOnlyVoters(f etcdops.Facts) (nodes []string) {
-	for _, n := range f.Nodes {
-		if m, listed := f.MemberOf(n.Node); listed && !m.Learner && n.Endpoint.PeerOnly {
+// listPeerOnlyVoters returns the nodes whose members could not be queried for the plan, and may still form a quorum.
+func listPeerOnlyVoters(planned, live etcdops.Facts) (nodes []string) {
+	for _, n := range planned.Nodes {
+		now, _ := live.NodeByName(n.Node)
+		if m, listed := planned.MemberOf(n.Node); listed && !m.Learner && n.Endpoint.PeerOnly && !now.Service.Down() {
 			nodes = append(nodes, n.Node)
 		}
 	}

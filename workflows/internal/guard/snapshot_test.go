@@ -186,8 +186,15 @@ var restoreRows = []testRow{
 			asks("an API server is ready", "restore-while-quorum.api", func(c *cluster) { c.node().Readyz.OK = true }),
 			asks("a majority cannot be queried", "restore-while-quorum.peer-only", func(c *cluster) {
 				c.Nodes[0].Endpoint.PeerOnly, c.Nodes[1].Endpoint.PeerOnly = true, true
+				c.Nodes[0].Service.State, c.Nodes[1].Service.State = etcdops.ServiceRunning, etcdops.ServiceRunning
 			}),
-			passes("a minority cannot be queried", "restore-while-quorum.pass", func(c *cluster) { c.node().Endpoint.PeerOnly = true }),
+			passes("that majority has been stopped", "restore-while-quorum.pass", func(c *cluster) {
+				c.Nodes[0].Endpoint.PeerOnly, c.Nodes[1].Endpoint.PeerOnly = true, true
+				c.Nodes[0].Service.State, c.Nodes[1].Service.State = etcdops.ServiceStopped, etcdops.ServiceStopped
+			}),
+			passes("a minority cannot be queried", "restore-while-quorum.pass", func(c *cluster) {
+				c.node().Endpoint.PeerOnly, c.node().Service.State = true, etcdops.ServiceRunning
+			}),
 			passes("replaceable", "restore-while-quorum.not-theirs", func(c *cluster) { c.verdict.Quorum.Holds, c.option = true, true }),
 		},
 	},
