@@ -17,7 +17,7 @@ func (e effect) isOfText(id string) bool { return slices.Contains(e.texts, id) }
 var (
 	restartsMember = effect{
 		command: regexp.MustCompile(`systemctl restart (etcd|k3s|rke2-server|k0scontroller)\b`),
-		texts:   []string{"diagnosis.do.restart", "diagnosis.do.then-restart"},
+		texts:   []string{"diagnosis.do.restart", "diagnosis.do.fix-client-url", "diagnosis.do.then-restart"},
 	}
 	// restartsUnit restarts the platform's unit, which runs etcd only on K3s, RKE2 and k0s.
 	restartsUnit = effect{
