@@ -57,3 +57,30 @@ func TestNewAddresses(t *testing.T) {
 		})
 	}
 }
+
+// Correcting a client URL restarts the member, so it must wait for every other one, also outside the cluster file.
+func TestWrongClientURLWaitsForAllMembers(t *testing.T) {
+	for name, c := range map[string]struct {
+		breakIt  func(f *etcdops.Facts)
+		reported bool
+	}{
+		"all are healthy":    {func(*etcdops.Facts) {}, true},
+		"one is stopped":     {func(f *etcdops.Facts) { stopped(f, 3) }, false},
+		"one is unreachable": {func(f *etcdops.Facts) { unreachable(f, 3) }, false},
+		"one is not in the cluster file": {func(f *etcdops.Facts) {
+			f.Nodes, f.Members[2].Node = f.Nodes[:2], ""
+		}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := cluster(3)
+			f.Nodes[0].Env.Values["ETCD_ADVERTISE_CLIENT_URLS"] = "https://10.0.0.1:2397"
+			f.Nodes[0].Endpoint.AdvertisedError = "connection refused"
+			c.breakIt(&f)
+			v := Diagnose(f)
+			reported := slices.ContainsFunc(v.Causes, func(c etcdops.Cause) bool { return c.ID == "bad-config" })
+			if reported != c.reported {
+				t.Errorf("bad-config reported: %v, want %v\n%s", reported, c.reported, describe(v))
+			}
+		})
+	}
+}
