@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 )
 
@@ -223,6 +224,11 @@ func checkClientURLs(causes *causeBuilder, view clusterView) {
 		}
 		causes.addFact(c, "bad-config", "client-url", etcdops.Likely, "env", e.ClientURL,
 			fmt.Sprintf("%s advertises %s (%s)", env.Path, env.ClientURLs()[0], e.AdvertisedError))
+		// In a static pod the edit itself restarts etcd, so guardAdvice cannot withhold the restart.
+		if view.quorum.Spare() == 0 {
+			cause := causes.find(c.facts.Node, "bad-config")
+			cause.DoNot = append(cause.DoNot, msg.M("diagnosis.dont.interrupt-quorum"))
+		}
 	}
 }
 
