@@ -39,7 +39,7 @@ func (c *Collector) Save(ctx context.Context, f Facts, to io.Writer) (node strin
 	}
 	n, ok := f.saver()
 	if !ok {
-		return "", errors.New("no member is healthy")
+		return "", msg.WithHint(msg.Error{Msg: msg.M("archive.no-member")}, msg.M("copies.save-unhealthy.hint"))
 	}
 	e, err := c.clients.endpointOf(n)
 	if err != nil {

@@ -38,6 +38,9 @@ type situation struct {
 	causes, effects []cause
 	// layers are regular expressions for the lowest broken layer, by node.
 	layers map[string]string
+	// locate replaces causes and layers where the cluster, and not the scenario, decides which nodes have the fault.
+	// A situation without causes counts as intact, so it still needs them.
+	locate func(t truth, nodes []string) ([]cause, map[string]string)
 	// left marks a situation that needs a human. It is a regular expression for what the screen must say.
 	left string
 	// etcdPassword is that of etcd's user root. The operator has it in ETCDCTL_USER, and types it at prompts.
@@ -225,6 +228,9 @@ type judgement struct {
 func (c *cluster) judge(s situation, before truth, intact bool) (j judgement) {
 	for range 4 {
 		c.note("truth: %s", before)
+		if s.locate != nil {
+			s.causes, s.layers = s.locate(before, c.Nodes())
+		}
 		began := time.Now()
 		j = judgement{truth: before, diagnosis: c.readDiagnosis(), screen: c.readScreen()}
 		j.findings = slices.Concat(

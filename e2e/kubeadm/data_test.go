@@ -57,6 +57,18 @@ func overQuota(t truth) bool {
 	return !t.writes() && t.every(func(n nodeTruth) bool { return n.member.alarm })
 }
 
+// locateAlarms expects the cause on the members that raised an alarm. Their files differ in size, so the first to exceed
+// its quota need not be the one that a client writes to.
+func locateAlarms(t truth, nodes []string) ([]cause, map[string]string) {
+	alarm, layers := at("nospace-alarm"), map[string]string{}
+	for i, node := range nodes {
+		if t.nodes[i].member.raisedAlarm {
+			alarm.nodes, layers[node] = append(alarm.nodes, node), "etcd"
+		}
+	}
+	return []cause{alarm}, layers
+}
+
 var dataSituations = []situation{
 	{
 		name: "data-gone-on-all-3", nodes: 3,
@@ -105,7 +117,7 @@ var dataSituations = []situation{
 		name: "quota-old-revisions-3", nodes: 3,
 		atBoot: []step{on(smallQuota)}, live: []step{on(churn, node1)},
 		symptom: overQuota,
-		causes:  []cause{at("nospace-alarm", node1)}, effects: []cause{at("nospace-alarm")}, layers: map[string]string{node1: "etcd"},
+		causes:  []cause{at("nospace-alarm")}, locate: locateAlarms,
 	},
 	{
 		name: "authentication-on-1", nodes: 1, quick: true, etcdPassword: etcdPassword,

@@ -49,6 +49,8 @@ type nodeTruth struct {
 
 type memberTruth struct {
 	responds, hasQuorum, hasSeed, alarm bool
+	// raisedAlarm: an alarm has this member's ID. Every member reports the alarms of all.
+	raisedAlarm bool
 }
 
 func (t truth) count(is func(nodeTruth) bool) int {
@@ -233,6 +235,7 @@ func (c *cluster) observeMember(node string) (m memberTruth) {
 		m.hasQuorum = true
 		status, err := client.Status(ctx, client.Endpoints()[0])
 		m.alarm = err == nil && len(status.Errors) > 0
+		m.raisedAlarm = m.alarm && strings.Contains(strings.Join(status.Errors, " "), fmt.Sprint(status.Header.GetMemberId()))
 		return err
 	})
 	return m

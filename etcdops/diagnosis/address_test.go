@@ -57,3 +57,46 @@ func TestNewAddresses(t *testing.T) {
 		})
 	}
 }
+
+func advertiseWrongPort(n *etcdops.NodeFacts) {
+	n.Env.Values["ETCD_ADVERTISE_CLIENT_URLS"] = "https://" + n.Address + ":2397"
+	n.Endpoint.AdvertisedError = "connection refused"
+}
+
+func TestWrongClientURLWarnsOfLosingQuorum(t *testing.T) {
+	for members, warns := range map[int]bool{1: true, 2: true, 3: false} {
+		f := cluster(members)
+		advertiseWrongPort(&f.Nodes[0])
+		v := Diagnose(f)
+		if c := v.Causes[0]; c.ID != "bad-config" || says(c.DoNot, []string{"interrupt-quorum"}) != warns {
+			t.Errorf("%d members: the cautions are %v, want one about quorum: %v\n%s", members, c.DoNot, warns, describe(v))
+		}
+		checkWords(t, v)
+	}
+}
+
+// Correcting a client URL restarts the member, so it must wait for every other one, also outside the cluster file.
+func TestWrongClientURLWaitsForAllMembers(t *testing.T) {
+	for name, c := range map[string]struct {
+		breakIt  func(f *etcdops.Facts)
+		reported bool
+	}{
+		"all are healthy":    {func(*etcdops.Facts) {}, true},
+		"one is stopped":     {func(f *etcdops.Facts) { stopped(f, 3) }, false},
+		"one is unreachable": {func(f *etcdops.Facts) { unreachable(f, 3) }, false},
+		"one is not in the cluster file": {func(f *etcdops.Facts) {
+			f.Nodes, f.Members[2].Node = f.Nodes[:2], ""
+		}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := cluster(3)
+			advertiseWrongPort(&f.Nodes[0])
+			c.breakIt(&f)
+			v := Diagnose(f)
+			reported := slices.ContainsFunc(v.Causes, func(c etcdops.Cause) bool { return c.ID == "bad-config" })
+			if reported != c.reported {
+				t.Errorf("bad-config reported: %v, want %v\n%s", reported, c.reported, describe(v))
+			}
+		})
+	}
+}

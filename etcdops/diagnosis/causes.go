@@ -40,7 +40,7 @@ func findCauses(view clusterView) *causeBuilder {
 	}
 	checkExchanged(causes, nodes)
 	checkPeerURLs(causes, f, data.hashes, nodes)
-	checkClientURLs(causes, data.hashes, nodes)
+	checkClientURLs(causes, view)
 	checkDistro(causes, view)
 	blameNobody(causes, nodes)
 	for _, c := range nodes {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 )
 
@@ -208,20 +209,26 @@ func checkMoved(causes *causeBuilder, c *nodeCase) {
 
 // checkClientURLs names the members that serve at a listen URL only. That is not certain to be a fault: an address
 // behind NAT may work from everywhere but the node itself.
-func checkClientURLs(causes *causeBuilder, hashes hashComparison, nodes nodeList) {
+func checkClientURLs(causes *causeBuilder, view clusterView) {
 	// Beside a broken member the cause would block the repair, and the restart that it advises could cost quorum.
-	if slices.ContainsFunc(nodes, func(c *nodeCase) bool {
-		return c.listed && (!c.healthy || causes.list.provesBadData(c.facts.Node, hashes))
+	// Only the quorum counts the voters whose nodes are not in the cluster file.
+	if view.quorum.Healthy < view.quorum.Voters || slices.ContainsFunc(view.nodes, func(c *nodeCase) bool {
+		return c.listed && (!c.healthy || causes.list.provesBadData(c.facts.Node, view.data.hashes))
 	}) {
 		return
 	}
-	for _, c := range nodes {
+	for _, c := range view.nodes {
 		e, env := c.facts.Endpoint, c.facts.Env
 		if e.AdvertisedError == "" || len(env.ClientURLs()) == 0 || !c.healthy || causes.list.has(c.facts.Node, "bad-config") {
 			continue
 		}
 		causes.addFact(c, "bad-config", "client-url", etcdops.Likely, "env", e.ClientURL,
 			fmt.Sprintf("%s advertises %s (%s)", env.Path, env.ClientURLs()[0], e.AdvertisedError))
+		// In a static pod the edit itself restarts etcd, so guardAdvice cannot withhold the restart.
+		if view.quorum.Spare() == 0 {
+			cause := causes.find(c.facts.Node, "bad-config")
+			cause.DoNot = append(cause.DoNot, msg.M("diagnosis.dont.interrupt-quorum"))
+		}
 	}
 }
 

@@ -454,7 +454,7 @@ diagnosis.do.data-of-others-first: "First recover the cluster from the remaining
 diagnosis.do.print-join: "On a healthy control-plane node, print the join command: `kubeadm token create --print-join-command --certificate-key $(kubeadm init phase upload-certs --upload-certs | tail -n 1)`"
 diagnosis.do.join-kubeadm: "Run that command on the new node."
 diagnosis.do.find-killer: "Find what kills etcd, or it will recur after a restart. Check journalctl without -u around that time, `systemctl list-timers`, crontabs and, if kills are audited, `ausearch -sc kill`"
-diagnosis.do.snapshot-survivors: "Take a snapshot of every running member before restarting anything."
+diagnosis.do.snapshot-survivors: "Before restarting anything by hand, take a snapshot with etcdctl from every member that still responds."
 diagnosis.do.bring-back-majority: "Bring back enough of the old members to regain quorum."
 diagnosis.dont.delete-in-data-dir: "Do not delete anything inside the data directory."
 diagnosis.dont.remove-listed: "Do not remove {{.member}}: it belongs in the cluster."
@@ -480,6 +480,7 @@ diagnosis.dont.add-another: "Do not add another member meanwhile."
 diagnosis.dont.force: "Do not force a new cluster while old members could still come back."
 diagnosis.dont.skip-hash-check: "Do not skip the hash check of a saved snapshot."
 diagnosis.dont.destroy-on-suspicion: "Do not wipe anything on suspicion."
+diagnosis.dont.interrupt-quorum: "Do not make this change without a snapshot: it needs a restart, and without this member there is no quorum and writes fail."
 diagnosis.dont.restart-survivor: "Do not restart a member that still responds: without quorum it would stop responding."
 
 # -- risks

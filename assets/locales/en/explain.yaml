@@ -36,7 +36,7 @@ explain.why.others-down: "Quorum is lost ({{.down}} of {{.members}} down), and t
 explain.why.quorum-not-known: "etcd cannot use this member's data, and it is unknown whether the others have quorum. Specify the cluster size and how many members are down (--members, --down)."
 explain.why.which-cluster: "Two clusters are talking to each other, and it is unclear which is the right one. Compare the cluster IDs on all nodes."
 explain.why.quorum-not-seen: "Quorum appears to be lost, but the number of members down is unknown (--members, --down)."
-explain.why.bring-back: "Quorum is lost: {{.down}} of {{.members}} down. The cause is unknown, and there is no sign of data loss. First snapshot every running member, then bring the others back."
+explain.why.bring-back: "Quorum is lost: {{.down}} of {{.members}} down. The cause is unknown, and there is no sign of data loss. First snapshot every member that still responds, then bring the others back."
 explain.cause: "{{.title}} ({{.sure}}, {{.id}})"
 explain.behind: "Underlying or related:"
 explain.again:

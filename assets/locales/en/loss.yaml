@@ -34,6 +34,7 @@ guard.data-dir-sane.unmounted: "the etcd pod on {{.node}} does not mount {{.dir}
 backup.problem.no-objects: "{{.path}}: not a usable backup. The file is intact, but was taken after etcd had lost the cluster's objects."
 copies.differs.full: "has the lost objects"
 copies.state.empty: "empty cluster"
+copies.save-unhealthy.hint: "If quorum is lost, etcdctl can take a snapshot from a member that still responds. To find the cause and a repair, run `novatui diagnose`"
 copies.save-empty: "no snapshot was saved, because etcd has lost the cluster's objects. Existing snapshots were kept"
 copies.save-empty.hint: "If the cluster is new on purpose, add --allow-empty. Otherwise run `novatui diagnose`"
 copies.unsearched: "No snapshots in the snapshot directories{{if .dirs}} ({{.dirs}}){{end}}. To search elsewhere on the nodes and on this machine, run `novatui snapshot list`"

@@ -34,6 +34,7 @@ guard.data-dir-sane.unmounted: "под etcd на {{.node}} не монтируе
 backup.problem.no-objects: "{{.path}}: как бэкап непригоден. Файл цел, но сделан после того, как etcd потерял объекты кластера."
 copies.differs.full: "есть потерянные объекты"
 copies.state.empty: "пустой кластер"
+copies.save-unhealthy.hint: "Если кворум потерян, снапшот участника, который ещё отвечает, можно сделать через etcdctl. Найти причину и способ восстановления: `novatui diagnose`"
 copies.save-empty: "снапшот не сохранён: etcd потерял объекты кластера. Прежние снапшоты не тронуты"
 copies.save-empty.hint: "Если кластер создан заново намеренно, добавьте --allow-empty. Иначе выполните `novatui diagnose`"
 copies.unsearched: "В каталогах для снапшотов{{if .dirs}} ({{.dirs}}){{end}} снапшотов нет. Для поиска в остальных местах выполните `novatui snapshot list`"
