@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 )
 
 // Plan is what is read of a plan's file.
@@ -157,6 +158,12 @@ func (j journal) begun() map[string]bool {
 		}
 	}
 	return all
+}
+
+// cutAt returns the journal without the events after a time.
+func (j journal) cutAt(t time.Time) journal {
+	j.events = slices.DeleteFunc(slices.Clone(j.events), func(e Event) bool { return e.Time.After(t) })
+	return j
 }
 
 // saysDone reports whether the run ended well, as its journal has it.

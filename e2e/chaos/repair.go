@@ -272,11 +272,24 @@ func (x *run) journalHolds(ctx context.Context, a Answer, torn bool) {
 	for _, b := range claimsHold(ctx, x.World, j, x.clients, torn, x.begunByOthers(j)) {
 		x.breaks("%s", b)
 	}
-	// Killed after its last word, it is done all the same, and there is nothing
-	// to resume.
-	says, may := j.saysDone(), slices.Contains([]int{exitDone, exitKilled, exitUsage}, a.Exit)
-	if !torn && (a.Exit == exitDone && !says || says && !may) {
-		x.breaks("D: exit %d, and that the journal says done is %v", a.Exit, says)
+	if !torn && !exitMatchesJournal(a, j, x.strikes.nodeHurtSince(j.events[0].Time)) {
+		x.breaks("D: exit %d, and that the journal says done is %v", a.Exit, j.cutAt(a.Ended).saysDone())
+	}
+}
+
+// exitMatchesJournal compares a try's exit status with the journal as it was when the try ended: a second operator may
+// have finished the run since. nodeHurt means that a fault has struck a node since the run began.
+func exitMatchesJournal(a Answer, j journal, nodeHurt bool) bool {
+	isDone := j.cutAt(a.Ended).saysDone()
+	switch a.Exit {
+	case exitDone:
+		return isDone
+	case exitKilled, exitUsage: // Killed after its last event, it is done all the same, and there is nothing to resume.
+		return true
+	case exitFailed: // A resume that only writes the missing report fails if the cluster has broken again.
+		return !isDone || nodeHurt && j.cutAt(a.Began).saysDone()
+	default:
+		return !isDone
 	}
 }
 
