@@ -20,6 +20,13 @@ type aheadRun struct {
 func (s *Session) BeginAhead(ctx context.Context, plan engine.Plan, approval engine.Approval) (*engine.Run, error) {
 	o := s.options(plan, approval)
 	o.Ahead = workflows.Ahead(plan)
+	o.Replan = func() (engine.Plan, error) {
+		fresh, err := s.replanIfContended(ctx, plan, approval.Overrides)
+		if err == nil && workflows.Ahead(fresh) != o.Ahead { // Another run of this plan has staged its files.
+			err = engine.ErrPlanStale
+		}
+		return fresh, err
+	}
 	return engine.Start(context.WithoutCancel(ctx), o)
 }
 

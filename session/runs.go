@@ -24,6 +24,9 @@ func (s *Session) Begin(ctx context.Context, plan engine.Plan, approval engine.A
 	s.backups.choose(nil) // The plan has them now; the report must not recommend them.
 	o := s.options(plan, approval)
 	o.DryRun = dry
+	if plan.Undoes == "" { // A rollback is made from a journal, not from a request.
+		o.Replan = func() (engine.Plan, error) { return s.replanIfContended(ctx, plan, approval.Overrides) }
+	}
 	return engine.Start(context.WithoutCancel(ctx), o)
 }
 
@@ -252,10 +255,6 @@ func Here(r engine.RunInfo) bool { return r.Active && r.Holder == nil }
 // to a colleague the middle of a repair looks like a fault, with a unit that only wants
 // to be started. Nodes that were not reached are not waited for again.
 func (s *Session) Unfinished(ctx context.Context, f etcdops.Facts) (*engine.LockedError, []engine.RunInfo) {
-	nodes := slices.DeleteFunc(slices.Clone(s.cluster.Nodes), func(n remote.Node) bool {
-		seen, _ := f.NodeByName(n.Name)
-		return !seen.Reachable
-	})
-	h := s.LookElsewhere(ctx, nodes, "")
+	h := s.LookElsewhere(ctx, s.replicas().listReachable(f), "")
 	return h.Holder, Underway(h.Merge(s.Resumable()))
 }

@@ -54,7 +54,8 @@ func listSnapshotGuards(in *planning.Input, ignoreName bool) []guard.Rule {
 // Ahead is the stage up to which a run of the plan may go while the plan is still being read, empty where it may not
 // begin: in it, the nodes restore the snapshot beside their data, which takes longer than all that follows.
 func Ahead(p engine.Plan) string {
-	if p.Procedure != string(etcdops.ProcedureRestore) {
+	// A run that is not confirmed removes the staged files, which an earlier run of the same plan still needs.
+	if p.Procedure != string(etcdops.ProcedureRestore) || p.HasRunDir {
 		return ""
 	}
 	for _, stage := range p.Stages {

@@ -144,6 +144,9 @@ func Reapply(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Verdict,
 	if err != nil {
 		return engine.Plan{}, err
 	}
+	if err := checkUnused(o, f); err != nil {
+		return engine.Plan{}, err
+	}
 	r := o.Request
 	for id, phrase := range overrides {
 		if r.Overrides == nil {
@@ -160,7 +163,7 @@ func Reapply(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Verdict,
 			return fresh, err
 		}
 	}
-	fresh.CreatedAt = p.CreatedAt
+	fresh.CreatedAt, fresh.HasRunDir = p.CreatedAt, hasRunDir(f, p.Tag)
 	return fresh, nil
 }
 

@@ -81,6 +81,8 @@ type Plan struct {
 
 	// FactsAt is when the facts behind it were collected; zero counts as never.
 	FactsAt time.Time `json:"-"`
+	// HasRunDir means that a run of this plan already had files on the nodes then.
+	HasRunDir bool `json:"-"`
 	// Refresh collects fresh facts for the guards (nil: nothing to refresh).
 	// The run loop calls it before a step that changes anything when the last
 	// call is older than FreshFor, and before each that destroys. nodes are

@@ -42,6 +42,9 @@ type Options struct {
 	Now func() time.Time
 	// Lease keeps others off the cluster; nil is LocalLease in Dir.
 	Lease Lease
+	// Replan is called by Start once it holds the lease, because another run may have changed the cluster until then.
+	// It returns Plan, or Plan made again from newer facts. nil keeps Plan.
+	Replan func() (Plan, error)
 	// Mirror copies plan and journal to the nodes; nil does not.
 	Mirror Mirror
 	// Jobs runs commands with Detach in sessions of their own on the nodes; nil
@@ -116,6 +119,9 @@ func Start(ctx context.Context, o Options) (*Run, error) {
 	if err := r.acquire(ctx, o); err != nil {
 		return nil, err
 	}
+	if err := r.replan(o); err != nil {
+		return nil, errors.Join(err, r.release())
+	}
 	if !r.plan.FactsAt.After(r.now()) { // otherwise a clock was set
 		r.facts.whole, r.facts.collected = r.plan.FactsAt, r.plan.FactsAt
 	}
@@ -136,6 +142,22 @@ func Start(ctx context.Context, o Options) (*Run, error) {
 	r.emitFindings("", nil, findings)
 	r.launch(ctx, o.Mirror)
 	return r, nil
+}
+
+// replan takes the plan of Options.Replan, so that the guards judge its facts.
+func (r *Run) replan(o Options) error {
+	if o.Replan == nil || r.dry {
+		return nil
+	}
+	plan, err := o.Replan()
+	if err != nil {
+		return fmt.Errorf("checking the plan under the lock: %w", err)
+	}
+	if plan.Hash != r.plan.Hash {
+		return ErrPlanStale
+	}
+	r.plan = plan
+	return nil
 }
 
 // Resume continues a run that stopped, was stopped, or died. Options.Plan was

@@ -2,6 +2,7 @@
 saved-plan.compatible: "This plan was saved by another version of novatui. This version makes the same changes on the same nodes, with its own scripts and checks."
 saved-plan.other-version: "This plan was saved by another version of novatui, and this version would run it differently: {{.steps}}. Nothing was changed."
 saved-plan.other-facts: "Either the cluster changed since this plan was made, or the other version of novatui that saved the plan saw the cluster differently. These steps would differ: {{.steps}}. Nothing was changed."
+saved-plan.used: "The plan is out of date: another run has already used it on {{.nodes}}. This command changed nothing. If that run was interrupted, resume it. If it finished or was rolled back, make a new plan. To find out: `novatui diagnose`"
 saved-plan.options: "the options of the plan"
 saved-plan.hint.replan: "Apply it with the version that saved it, or review a new plan: `{{.command}}`"
 saved-plan.confirm.required: "Running this plan requires the cluster name: `--confirm={{.cluster}}`"

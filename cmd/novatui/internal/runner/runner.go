@@ -206,6 +206,9 @@ func (r Runner) explainStale(now engine.Plan, a engine.Approval, err error) erro
 	if !errors.Is(err, engine.ErrPlanStale) {
 		return WrapRequestError(err)
 	}
+	if errors.Is(err, workflows.ErrPlanUsed) {
+		return err // Its run may need a resume, not a new plan.
+	}
 	_ = r.CheckGuards(now, a.Overrides)
 	var other *workflows.OtherVersionError
 	if opened, openErr := workflows.Open(now); openErr == nil && errors.As(err, &other) {

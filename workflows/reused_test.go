@@ -1,0 +1,42 @@
+package workflows
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/workflows/internal/guardtest"
+)
+
+func TestReapplyAfterAnEarlierRun(t *testing.T) {
+	t.Parallel()
+	facts, _ := guardtest.NewFacts(3)
+	for i := range facts.Nodes {
+		facts.Nodes[i].Endpoint = etcdops.NodeFacts{}.Endpoint
+	}
+	verdict := diagnosis.Diagnose(facts)
+	site := planningSite{saved: Stored{Snapshots: []etcdops.Snapshot{goodSnapshot("master-1")}}}
+	plan := mustBuild(t, site, facts, verdict, restoreFrom("master-1"))
+	node := &facts.Nodes[1]
+	aside, staging := etcdops.AsidePath(node.Data, plan.Tag), etcdops.StagingPath(node.Data, plan.Tag)
+	runDir, mark := []string{"/var/lib/novatui/" + plan.Tag}, []string{staging + ".ok"}
+	for name, c := range map[string]struct {
+		asides, kept, runs []string
+		want               error
+		stagesAhead        bool
+	}{
+		"none":            {stagesAhead: true},
+		"of another plan": {asides: []string{etcdops.AsidePath(node.Data, "20200101-000000")}, runs: []string{"/var/lib/novatui/20200101-000000"}, stagesAhead: true},
+		"staged":          {asides: []string{staging}, kept: mark, runs: runDir},
+		"renamed":         {asides: []string{aside, staging}, kept: mark, runs: runDir, want: ErrPlanUsed},
+		"partly renamed":  {asides: []string{aside + ".part", staging}, kept: mark, runs: runDir, want: ErrPlanUsed},
+		"rolled back":     {kept: mark, runs: runDir, want: ErrPlanUsed},
+	} {
+		node.Asides, node.Kept, node.Runs = c.asides, c.kept, c.runs
+		fresh, err := Reapply(t.Context(), site, facts, verdict, plan, nil)
+		if !errors.Is(err, c.want) || (Ahead(fresh) != "") != c.stagesAhead {
+			t.Errorf("%s: got %v, and stages up to %q before the confirmation", name, err, Ahead(fresh))
+		}
+	}
+}
