@@ -25,6 +25,16 @@ func TestUninspectedData(t *testing.T) {
 			f.Nodes[i].Endpoint.DBSizeInUse = 20 << 10
 		}
 	}
+	// The backup was copied to the node after the loss, and the empty cluster has been backed up since.
+	copied := func(f *etcdops.Facts) {
+		for i := range f.Nodes {
+			e := &f.Nodes[i].Endpoint
+			e.DBSize, e.Revision, e.RaftIndex = 100<<10, 90, 100
+		}
+		n := &f.Nodes[0]
+		n.Snapshots[0].Modified = when.Add(-time.Second)
+		n.Snapshots = append(n.Snapshots, etcdops.Snapshot{Node: n.Node, Path: "/backup/new.db", SizeBytes: 100 << 10, Modified: when})
+	}
 	authority := func(at time.Time) func(*etcdops.Facts) {
 		return func(f *etcdops.Facts) {
 			for i := range f.Nodes {
@@ -55,6 +65,7 @@ func TestUninspectedData(t *testing.T) {
 		"inspected":                   {nil, etcdops.ClusterHealthy, etcdops.ProcedureNone, false, "", ""},
 		"an old cluster":              {changes{noexec}, etcdops.ClusterHealthy, etcdops.ProcedureNone, false, "", "noexec (master-1, master-2, master-3)"},
 		"younger than a backup":       {changes{noexec, young}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, "Unknown: the data was not inspected, because"},
+		"smaller than a backup":       {changes{noexec, young, copied}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, "noexec"},
 		"no Kubernetes, and a backup": {changes{noexec, empty}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, "noexec"},
 		"the backup was not read":     {changes{unread, young}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, backup + " was not read in time"},
 		"the backup was not reached":  {changes{incomplete, young}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, "the search is incomplete in /backup"},

@@ -2,6 +2,7 @@ package diagnosis
 
 import (
 	"slices"
+	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
@@ -140,8 +141,7 @@ func olderFile(f etcdops.Facts, n etcdops.NodeFacts) string {
 	}
 	var newest etcdops.Snapshot
 	for _, s := range n.Snapshots {
-		older := born.IsZero() && s.SizeBytes > livedBytes || s.Modified.Before(born)
-		if older && !f.CAsCreatedAfter(s.Modified) && !s.Modified.Before(newest.Modified) {
+		if mayPredate(f, s, born) && !f.CAsCreatedAfter(s.Modified) && !s.Modified.Before(newest.Modified) {
 			newest = s
 		}
 	}
@@ -229,7 +229,13 @@ func mayReplace(f etcdops.Facts, n etcdops.NodeFacts) bool {
 	}
 	return slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool {
 		return len(n.Asides) > 0 && born.IsZero() || slices.ContainsFunc(n.Snapshots, func(s etcdops.Snapshot) bool {
-			return born.IsZero() && s.SizeBytes > livedBytes || s.Modified.Before(born)
+			return mayPredate(f, s, born)
 		})
 	})
+}
+
+// mayPredate reports whether an unread snapshot may be older than the served Kubernetes. Copying a file renews its
+// modification time, so its size counts too.
+func mayPredate(f etcdops.Facts, s etcdops.Snapshot, born time.Time) bool {
+	return born.IsZero() && s.SizeBytes > livedBytes || s.Modified.Before(born) || dwarfsNewCluster(f, s)
 }
