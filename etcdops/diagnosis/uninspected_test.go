@@ -35,6 +35,10 @@ func TestUninspectedData(t *testing.T) {
 		n.Snapshots[0].Modified = when.Add(-time.Second)
 		n.Snapshots = append(n.Snapshots, etcdops.Snapshot{Node: n.Node, Path: "/backup/new.db", SizeBytes: 100 << 10, Modified: when})
 	}
+	dated := func(f *etcdops.Facts) {
+		files := f.Nodes[0].Snapshots
+		files[0].Modified, files[1].SizeBytes = when.Add(-time.Hour), 1<<20
+	}
 	authority := func(at time.Time) func(*etcdops.Facts) {
 		return func(f *etcdops.Facts) {
 			for i := range f.Nodes {
@@ -66,6 +70,7 @@ func TestUninspectedData(t *testing.T) {
 		"an old cluster":              {changes{noexec}, etcdops.ClusterHealthy, etcdops.ProcedureNone, false, "", "noexec (master-1, master-2, master-3)"},
 		"younger than a backup":       {changes{noexec, young}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, "Unknown: the data was not inspected, because"},
 		"smaller than a backup":       {changes{noexec, young, copied}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, "noexec"},
+		"unread beside a large file":  {changes{unread, young, copied, dated}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, backup + " was not read in time"},
 		"no Kubernetes, and a backup": {changes{noexec, empty}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, "noexec"},
 		"the backup was not read":     {changes{unread, young}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, backup + " was not read in time"},
 		"the backup was not reached":  {changes{incomplete, young}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, "the search is incomplete in /backup"},

@@ -139,8 +139,14 @@ func olderFile(f etcdops.Facts, n etcdops.NodeFacts) string {
 	if born.IsZero() && !e.LacksKubernetes() {
 		return "" // It is in use, though not by a Kubernetes that could be identified.
 	}
+	// A file that is older by its date comes before one that is only large.
+	isDated := func(s etcdops.Snapshot) bool { return s.Modified.Before(born) && !f.CAsCreatedAfter(s.Modified) }
+	hasDated := slices.ContainsFunc(n.Snapshots, isDated)
 	var newest etcdops.Snapshot
 	for _, s := range n.Snapshots {
+		if hasDated && !isDated(s) {
+			continue
+		}
 		if mayPredate(f, s, born) && !f.CAsCreatedAfter(s.Modified) && !s.Modified.Before(newest.Modified) {
 			newest = s
 		}
