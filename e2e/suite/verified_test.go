@@ -1,6 +1,7 @@
 package suite_test
 
 import (
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -35,5 +36,24 @@ func TestResumeOfVerifiedRunSeesNewFault(t *testing.T) {
 	a := w.Novatui(t.Context(), nil, "resume")
 	if a.Exit != 4 || strings.Contains(string(a.Stderr), "etcd is healthy") {
 		t.Fatalf("want a run that stops unverified, got exit %d\n%s\n%s", a.Exit, a.Stdout, a.Stderr)
+	}
+}
+
+// TestRollbackToAnEmptyCluster: all members respond after it, and none has the cluster's objects.
+func TestRollbackToAnEmptyCluster(t *testing.T) {
+	labtest.OnlyMore(t)
+	t.Parallel()
+	w := quickOf(t, "systemd")
+	w.mustBreak(t, "empty-cluster")
+	suite.Follow(t, w)
+	rollback := []string{"rollback", filepath.Base(runFolders(t, w)[0]), "--confirm", w.Cluster()}
+	for _, guard := range []string{"rollback-serving", "rollback-writes"} {
+		rollback = append(rollback, "--override", guard+"="+guard+" "+w.Cluster())
+	}
+	w.killAt(t, "step-done:prove", rollback...)
+	w.killAt(t, "step-done:prove", "resume")
+	a := w.Novatui(t.Context(), nil, "resume")
+	if said := strings.Join(strings.Fields(string(a.Stderr)), " "); a.Exit != 0 || !strings.Contains(said, "has replaced yours") {
+		t.Fatalf("want a report of the replaced cluster, got exit %d\n%s", a.Exit, a.Stderr)
 	}
 }

@@ -92,6 +92,9 @@ func TestResumeRechecksTheLastStage(t *testing.T) {
 	if res := again.Wait(); res.Outcome == OutcomeDone {
 		t.Errorf("got %+v", res)
 	}
+	if st := Replay(events(again)).Step("fine"); st.FirstDone.IsZero() || st.FirstDone.After(st.Started) {
+		t.Errorf("the first success is forgotten: %+v", st)
+	}
 }
 
 // needs is a step that ends well when a file is there.
