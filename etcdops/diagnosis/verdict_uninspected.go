@@ -139,17 +139,24 @@ func olderFile(f etcdops.Facts, n etcdops.NodeFacts) string {
 	if born.IsZero() && !e.LacksKubernetes() {
 		return "" // It is in use, though not by a Kubernetes that could be identified.
 	}
-	// A file that is older by its date comes before one that is only large.
-	isDated := func(s etcdops.Snapshot) bool { return s.Modified.Before(born) && !f.CAsCreatedAfter(s.Modified) }
-	hasDated := slices.ContainsFunc(n.Snapshots, isDated)
-	var newest etcdops.Snapshot
+	var newest, dated etcdops.Snapshot
 	for _, s := range n.Snapshots {
-		if hasDated && !isDated(s) {
+		if !mayPredate(f, s, born) || f.CAsCreatedAfter(s.Modified) {
 			continue
 		}
-		if mayPredate(f, s, born) && !f.CAsCreatedAfter(s.Modified) && !s.Modified.Before(newest.Modified) {
+		if !s.Modified.Before(newest.Modified) {
 			newest = s
 		}
+		if s.Modified.Before(born) && !s.Modified.Before(dated.Modified) {
+			dated = s
+		}
+	}
+	// Until it is read, a file that is older by its date comes before one that is only large.
+	isRead := func(c etcdops.Copy) bool {
+		return c.Node == n.Node && c.Path == dated.Path && c.Condition != history.Unread
+	}
+	if dated.Path != "" && !slices.ContainsFunc(f.Copies.List, isRead) {
+		return dated.Path
 	}
 	if newest.Path == "" && born.IsZero() && len(n.Asides) > 0 {
 		return n.Asides[0]
