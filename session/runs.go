@@ -173,10 +173,11 @@ func (s *Session) writeReport(ctx context.Context, id string, attended bool) (re
 	if rebuild := opened.Before.Rebuild; rebuild != nil { // Blank nodes had no control plane yet.
 		before = rebuild.Assume(before)
 	}
-	// A rollback may return to a cluster that looks healthy until it is compared with the backups.
-	isRepaired := state.Outcome == engine.OutcomeDone && plan.Undoes == ""
-	if isRepaired && !slices.ContainsFunc(before.Nodes, runsControlPlane) && len(before.StarVault.Servers) == 0 {
-		look = s.prober.lastFacts
+	if state.Outcome == engine.OutcomeDone && !slices.ContainsFunc(before.Nodes, runsControlPlane) && len(before.StarVault.Servers) == 0 {
+		// A rollback may return to a cluster that looks healthy until it is compared with the backups.
+		if _, verdict := s.prober.peek(); plan.Undoes == "" || verdict != nil && !verdict().Quorum.Holds {
+			look = s.prober.lastFacts
+		}
 	}
 	after := s.lookAfterRun(ctx, plan, look)
 	if state.Outcome == engine.OutcomeDone && (plan.Undoes != "" || plan.Destroys() && attended) {
