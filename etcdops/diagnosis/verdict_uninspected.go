@@ -139,6 +139,15 @@ func olderFile(f etcdops.Facts, n etcdops.NodeFacts) string {
 	if born.IsZero() && !e.LacksKubernetes() {
 		return "" // It is in use, though not by a Kubernetes that could be identified.
 	}
+	path := pickOlderSnapshot(f, n, born)
+	if path == "" && born.IsZero() && len(n.Asides) > 0 {
+		return n.Asides[0]
+	}
+	return path
+}
+
+// pickOlderSnapshot returns the snapshot on a node that is likeliest to predate the served Kubernetes, or "".
+func pickOlderSnapshot(f etcdops.Facts, n etcdops.NodeFacts, born time.Time) string {
 	var newest, dated etcdops.Snapshot
 	for _, s := range n.Snapshots {
 		if !mayPredate(f, s, born) || f.CAsCreatedAfter(s.Modified) {
@@ -157,9 +166,6 @@ func olderFile(f etcdops.Facts, n etcdops.NodeFacts) string {
 	}
 	if dated.Path != "" && !slices.ContainsFunc(f.Copies.List, isRead) {
 		return dated.Path
-	}
-	if newest.Path == "" && born.IsZero() && len(n.Asides) > 0 {
-		return n.Asides[0]
 	}
 	return newest.Path
 }
