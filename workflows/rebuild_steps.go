@@ -17,7 +17,6 @@ import (
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/planning"
 	"github.com/novatui/novatui/workflows/internal/stepkit"
-	"github.com/novatui/novatui/workflows/internal/verify"
 )
 
 // The kinds of steps that a rollback asks for.
@@ -205,6 +204,6 @@ func verifyOldClusterGone(sb *stepkit.Builder) engine.Step {
 		}
 		return err
 	}
-	s.Recheck = verify.Repeat
+	s.Recheck = func(context.Context, *engine.Exec) (engine.Probed, error) { return engine.NotDone, nil }
 	return s
 }
