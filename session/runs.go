@@ -145,7 +145,7 @@ func (s *Session) PlanRollback(ctx context.Context, id string) (engine.Plan, err
 const lookAfter = 20 * time.Second
 
 // WriteReport looks at the cluster and writes the report of a run that has ended.
-// Of a run that ended well the last look is its proof, taken after everything
+// Of a repair that ended well the last look is its proof, taken after everything
 // it changed: that one is judged, and not a second one a moment later.
 func (s *Session) WriteReport(ctx context.Context, id string) (report.Report, error) {
 	return s.writeReport(ctx, id, s.Waits != nil)
@@ -174,7 +174,10 @@ func (s *Session) writeReport(ctx context.Context, id string, attended bool) (re
 		before = rebuild.Assume(before)
 	}
 	if state.Outcome == engine.OutcomeDone && !slices.ContainsFunc(before.Nodes, runsControlPlane) && len(before.StarVault.Servers) == 0 {
-		look = s.prober.lastFacts
+		// A rollback may return to a cluster that looks healthy until it is compared with the backups.
+		if _, verdict := s.prober.peek(); plan.Undoes == "" || verdict != nil && !verdict().Quorum.Holds {
+			look = s.prober.lastFacts
+		}
 	}
 	after := s.lookAfterRun(ctx, plan, look)
 	if state.Outcome == engine.OutcomeDone && (plan.Undoes != "" || plan.Destroys() && attended) {

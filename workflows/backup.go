@@ -69,7 +69,7 @@ func backupGuards(in *planning.Input, _ []string) []guard.Rule {
 // provePair reads both files to their ends. The script's own check does not look at etcd's checksum.
 func (pl *planner) provePair(node, dir string) engine.Step {
 	s := stepkit.New("prove-pair", node, remote.Read)
-	s.ID = ProveStep
+	s.ID, s.Recheck = ProveStep, verify.Repeat
 	s.Do = func(ctx context.Context, x *engine.Exec) error {
 		f, _ := pl.Live.Latest()
 		found, err := pl.Live.Source.Inspect(ctx, f, node, dir, nil)

@@ -78,6 +78,7 @@ func verifyBlank(sb *stepkit.Builder) engine.Step {
 	return engine.Step{
 		ID: verify.StepID, Node: nodes[0], Effect: remote.Read,
 		Title: msg.M("step.prove-before.title"), Why: msg.M("step.prove-before.why"), IfItFails: msg.M("step.prove-before.fail"),
+		Recheck: verify.Repeat,
 		Do: func(ctx context.Context, x *engine.Exec) error {
 			if err := x.Refresh(ctx); err != nil {
 				return err

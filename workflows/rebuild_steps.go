@@ -17,6 +17,7 @@ import (
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/planning"
 	"github.com/novatui/novatui/workflows/internal/stepkit"
+	"github.com/novatui/novatui/workflows/internal/verify"
 )
 
 // The kinds of steps that a rollback asks for.
@@ -204,6 +205,6 @@ func verifyOldClusterGone(sb *stepkit.Builder) engine.Step {
 		}
 		return err
 	}
-	s.Recheck = func(context.Context, *engine.Exec) (engine.Probed, error) { return engine.NotDone, nil }
+	s.Recheck = verify.Repeat
 	return s
 }

@@ -233,6 +233,7 @@ func (sb rollbackSteps) proveAsBefore() engine.Step {
 	return engine.Step{
 		ID: ProveStep, Node: sb.In.Undone.Hosts()[0], Effect: remote.Read,
 		Title: msg.M("step.prove-before.title"), Why: msg.M("step.prove-before.why"), IfItFails: msg.M("step.prove-before.fail"),
+		Recheck: verify.Repeat,
 		Do: func(ctx context.Context, x *engine.Exec) error {
 			var held []msg.Msg
 			var missing msg.Msg

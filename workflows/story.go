@@ -282,6 +282,9 @@ func (o Opened) writesBack(state engine.State, out *Outage) time.Time {
 	for _, stage := range o.Stages {
 		for _, step := range stage.Steps {
 			st := state.Step(step.ID)
+			if step.ID == ProveStep && !st.FirstDone.IsZero() {
+				st.Ended = st.FirstDone // The wait for a resume is no outage.
+			}
 			kind, _ := About(step.ID)
 			if (kind != StepWait || alarm) && kind != StepTestWrite && step.ID != ProveStep || !st.Status.Finished() || !st.Ended.After(out.From) {
 				continue

@@ -2,9 +2,12 @@ package suite_test
 
 import (
 	"maps"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/novatui/novatui/e2e/suite"
 	"github.com/novatui/novatui/lab"
@@ -71,6 +74,26 @@ func TestWhoseData(t *testing.T) {
 				t.Error(unsaid)
 			}
 		})
+	}
+}
+
+// TestBackupCopiedAfterTheLoss: scp gives a backup a modification time later than the start of the empty cluster.
+func TestBackupCopiedAfterTheLoss(t *testing.T) {
+	labtest.OnlyMore(t)
+	t.Parallel()
+	w := quickOf(t, "systemd")
+	w.mustBreak(t, "empty-cluster")
+	backups, err := filepath.Glob(filepath.Join(w.dir, "*/tmp/*.tar.gz"))
+	if err != nil || len(backups) == 0 {
+		t.Fatalf("the lab has the backups %v: %v", backups, err)
+	}
+	for _, file := range backups {
+		if err := os.Chtimes(file, time.Time{}, time.Now()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if d := suite.Diagnose(t, w); d.Recommended.Procedure != "restore" {
+		t.Errorf("the state is %s, and %s is recommended", d.State, d.Recommended.Procedure)
 	}
 }
 

@@ -25,6 +25,24 @@ func TestUninspectedData(t *testing.T) {
 			f.Nodes[i].Endpoint.DBSizeInUse = 20 << 10
 		}
 	}
+	// The backup was copied to the node after the loss, and the empty cluster has been backed up since.
+	copied := func(f *etcdops.Facts) {
+		for i := range f.Nodes {
+			e := &f.Nodes[i].Endpoint
+			e.DBSize, e.Revision, e.RaftIndex = 100<<10, 90, 100
+		}
+		n := &f.Nodes[0]
+		n.Snapshots[0].Modified = when.Add(-time.Second)
+		n.Snapshots = append(n.Snapshots, etcdops.Snapshot{Node: n.Node, Path: "/backup/new.db", SizeBytes: 100 << 10, Modified: when})
+	}
+	dated := func(f *etcdops.Facts) {
+		files := f.Nodes[0].Snapshots
+		files[0].Modified, files[1].SizeBytes = when.Add(-time.Hour), 1<<20
+	}
+	largeUnread := func(f *etcdops.Facts) {
+		f.Copies.List = append(f.Copies.List, f.Copies.List[0])
+		f.Copies.List[0].Condition, f.Copies.List[1].Path = history.Damaged, "/backup/new.db"
+	}
 	authority := func(at time.Time) func(*etcdops.Facts) {
 		return func(f *etcdops.Facts) {
 			for i := range f.Nodes {
@@ -55,6 +73,9 @@ func TestUninspectedData(t *testing.T) {
 		"inspected":                   {nil, etcdops.ClusterHealthy, etcdops.ProcedureNone, false, "", ""},
 		"an old cluster":              {changes{noexec}, etcdops.ClusterHealthy, etcdops.ProcedureNone, false, "", "noexec (master-1, master-2, master-3)"},
 		"younger than a backup":       {changes{noexec, young}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, "Unknown: the data was not inspected, because"},
+		"smaller than a backup":       {changes{noexec, young, copied}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, "noexec"},
+		"unread beside a large file":  {changes{unread, young, copied, dated}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, backup + " was not read in time"},
+		"unread beside a bad file":    {changes{unread, young, copied, dated, largeUnread}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, "new.db was not read in time"},
 		"no Kubernetes, and a backup": {changes{noexec, empty}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, "noexec"},
 		"the backup was not read":     {changes{unread, young}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, backup + " was not read in time"},
 		"the backup was not reached":  {changes{incomplete, young}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, "the search is incomplete in /backup"},

@@ -2,6 +2,7 @@ package diagnosis
 
 import (
 	"slices"
+	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
@@ -138,15 +139,33 @@ func olderFile(f etcdops.Facts, n etcdops.NodeFacts) string {
 	if born.IsZero() && !e.LacksKubernetes() {
 		return "" // It is in use, though not by a Kubernetes that could be identified.
 	}
-	var newest etcdops.Snapshot
+	path := pickOlderSnapshot(f, n, born)
+	if path == "" && born.IsZero() && len(n.Asides) > 0 {
+		return n.Asides[0]
+	}
+	return path
+}
+
+// pickOlderSnapshot returns the snapshot on a node that is likeliest to predate the served Kubernetes, or "".
+func pickOlderSnapshot(f etcdops.Facts, n etcdops.NodeFacts, born time.Time) string {
+	var newest, dated etcdops.Snapshot
 	for _, s := range n.Snapshots {
-		older := born.IsZero() && s.SizeBytes > livedBytes || s.Modified.Before(born)
-		if older && !f.CAsCreatedAfter(s.Modified) && !s.Modified.Before(newest.Modified) {
+		if !mayPredate(f, s, born) || f.CAsCreatedAfter(s.Modified) {
+			continue
+		}
+		if !s.Modified.Before(newest.Modified) {
 			newest = s
 		}
+		if s.Modified.Before(born) && !s.Modified.Before(dated.Modified) {
+			dated = s
+		}
 	}
-	if newest.Path == "" && born.IsZero() && len(n.Asides) > 0 {
-		return n.Asides[0]
+	// Until it is read, a file that is older by its date comes before one that is only large.
+	isRead := func(c etcdops.Copy) bool {
+		return c.Node == n.Node && c.Path == dated.Path && c.Condition != history.Unread
+	}
+	if dated.Path != "" && !slices.ContainsFunc(f.Copies.List, isRead) {
+		return dated.Path
 	}
 	return newest.Path
 }
@@ -229,7 +248,13 @@ func mayReplace(f etcdops.Facts, n etcdops.NodeFacts) bool {
 	}
 	return slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool {
 		return len(n.Asides) > 0 && born.IsZero() || slices.ContainsFunc(n.Snapshots, func(s etcdops.Snapshot) bool {
-			return born.IsZero() && s.SizeBytes > livedBytes || s.Modified.Before(born)
+			return mayPredate(f, s, born)
 		})
 	})
+}
+
+// mayPredate reports whether an unread snapshot may be older than the served Kubernetes. Copying a file renews its
+// modification time, so its size counts too.
+func mayPredate(f etcdops.Facts, s etcdops.Snapshot, born time.Time) bool {
+	return born.IsZero() && s.SizeBytes > livedBytes || s.Modified.Before(born) || dwarfsNewCluster(f, s)
 }

@@ -223,10 +223,6 @@ func servedBytes(f etcdops.Facts) (size int64, restored, ok bool) {
 // findYounger returns the newest snapshot on the nodes if the cluster is new and much smaller. Then it may have
 // lost everything, or be new on purpose.
 func findYounger(f etcdops.Facts) etcdops.Snapshot {
-	served, restored, ok := servedBytes(f)
-	if !ok || restored || slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool { return n.Endpoint.RaftIndex > youngIndex }) {
-		return etcdops.Snapshot{}
-	}
 	var newest etcdops.Snapshot
 	for _, n := range f.Nodes {
 		for _, s := range n.Snapshots {
@@ -235,10 +231,17 @@ func findYounger(f etcdops.Facts) etcdops.Snapshot {
 			}
 		}
 	}
-	if newest.SizeBytes < max(livedBytes, dwarfs*served) || f.CollectedAt.Sub(newest.Modified) > recentSnapshot {
+	if !dwarfsNewCluster(f, newest) || f.CollectedAt.Sub(newest.Modified) > recentSnapshot {
 		return etcdops.Snapshot{}
 	}
 	return newest
+}
+
+// dwarfsNewCluster reports whether the cluster began empty a short while ago, and is much smaller than a snapshot.
+func dwarfsNewCluster(f etcdops.Facts, s etcdops.Snapshot) bool {
+	served, restored, ok := servedBytes(f)
+	isOld := slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool { return n.Endpoint.RaftIndex > youngIndex })
+	return ok && !restored && !isOld && s.SizeBytes >= max(livedBytes, dwarfs*served)
 }
 
 // emptied lists the nodes whose members founded such an empty cluster that serves no

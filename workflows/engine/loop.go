@@ -86,7 +86,7 @@ func (r *Run) stages(ctx context.Context) ([]stepEnd, error) {
 // inDoubt reports whether a finished stage is asked again, because what it began
 // may have ended since, and nobody saw it go on.
 func (r *Run) inDoubt(i int) bool {
-	if r.dry || i+1 == len(r.plan.Stages) || r.stageFinished(&r.plan.Stages[i+1]) {
+	if r.dry || i+1 < len(r.plan.Stages) && r.stageFinished(&r.plan.Stages[i+1]) {
 		return false
 	}
 	return slices.ContainsFunc(r.plan.Stages[i].Steps, func(s Step) bool { return s.Recheck != nil })

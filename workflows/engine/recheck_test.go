@@ -1,7 +1,9 @@
 package engine
 
 import (
+	"bytes"
 	"context"
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -63,6 +65,35 @@ func TestResumeAsksWhetherAStartStillHolds(t *testing.T) {
 				t.Errorf("got %q, want %q", got, c.want)
 			}
 		})
+	}
+}
+
+// TestResumeRechecksTheLastStage: the journal lacks only the end of the run, and what the last step saw is gone.
+func TestResumeRechecksTheLastStage(t *testing.T) {
+	prove := needs("fine")
+	prove.Recheck = func(context.Context, *Exec) (Probed, error) { return NotDone, nil }
+	plan := build(t, testBuilder("demo").Stage("prove", msg.Raw("prove"), prove))
+	l := newLocal(t)
+	l.write(t, "n1", "fine", "")
+	r, res := run(t, options(l, plan))
+	file := filepath.Join(r.Dir(), journalFile)
+	journal, err := os.ReadFile(file)
+	if err != nil || res.Outcome != OutcomeDone {
+		t.Fatalf("got %+v: %v", res, err)
+	}
+	lastLine := bytes.LastIndexByte(bytes.TrimSpace(journal), '\n') + 1
+	if err := errors.Join(os.Truncate(file, int64(lastLine)), os.Remove(filepath.Join(l.dir, "n1", "fine"))); err != nil {
+		t.Fatal(err)
+	}
+	again, err := Resume(t.Context(), options(l, plan), r.ID())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if res := again.Wait(); res.Outcome == OutcomeDone {
+		t.Errorf("got %+v", res)
+	}
+	if st := Replay(events(again)).Step("fine"); st.FirstDone.IsZero() || st.FirstDone.After(st.Started) {
+		t.Errorf("the first success is forgotten: %+v", st)
 	}
 }
 

@@ -29,6 +29,8 @@ func (s Status) Finished() bool { return s == StatusDone || s == StatusSkipped }
 type StepState struct {
 	Status         Status
 	Started, Ended time.Time
+	// FirstDone is when the step first ended well. A resume may repeat it.
+	FirstDone time.Time
 	// Error is why it failed, Why the same in words for people.
 	Error string
 	Why   msg.Msg
@@ -207,7 +209,7 @@ func (s *State) step(e Event, intent map[string]remote.Effect) {
 	case StepIntent:
 		s.Begun = true
 		intent[e.Step] = e.Effect
-		st = StepState{Status: StatusUnknown, Started: e.Time, Runs: st.Runs + 1, Effect: e.Effect}
+		st = StepState{Status: StatusUnknown, Started: e.Time, FirstDone: st.FirstDone, Runs: st.Runs + 1, Effect: e.Effect}
 	case StepFailed:
 		st.Status, st.Ended, st.Error, st.Why = StatusFailed, e.Time, e.Error, e.Why()
 		s.Whys = append(s.Whys, st.Why)
@@ -224,6 +226,9 @@ func (s *State) step(e Event, intent map[string]remote.Effect) {
 
 func (st StepState) finished(e Event) StepState {
 	st.Status, st.Ended, st.Error, st.Why = StatusDone, e.Time, "", msg.Msg{}
+	if st.FirstDone.IsZero() {
+		st.FirstDone = e.Time
+	}
 	if e.Type == StepSkipped {
 		st.Status = StatusSkipped
 	} else if st.Started.IsZero() {

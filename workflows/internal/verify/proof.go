@@ -100,7 +100,16 @@ func Record(x *engine.Exec, proofs []Proof) error {
 			return err
 		}
 	}
-	return nil
+	// An earlier verification of this run may have had more proofs. Read skips an empty slot.
+	for i := len(proofs); ; i++ {
+		slot := fmt.Sprintf("%s%02d", proofSlot, i)
+		if _, ok := x.Value(slot); !ok {
+			return nil
+		}
+		if err := x.Set(slot, ""); err != nil {
+			return fmt.Errorf("withdrawing a proof: %w", err)
+		}
+	}
 }
 
 // RecordAs writes one proof under a name, which sets its place: names that begin with a letter follow those of Record.

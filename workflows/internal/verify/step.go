@@ -48,6 +48,9 @@ type Options struct {
 // cluster is as it should be.
 const StepID = "prove"
 
+// Repeat is the Recheck of a step that only observes. A resumed run must not rely on what it saw before the interruption.
+func Repeat(context.Context, *engine.Exec) (engine.Probed, error) { return engine.NotDone, nil }
+
 // FinalStep ends every procedure: it waits until everything that makes a cluster
 // healthy is seen to hold at one moment, and keeps each proof in the journal.
 // What cannot be proved is an error, never a warning.
@@ -59,6 +62,7 @@ func (vr Verifier) FinalStep(repaired []string, p Options) []engine.Step {
 	return []engine.Step{{
 		ID: StepID, Node: expected[0], Effect: remote.Read,
 		Title: msg.M("step.prove.title"), Why: msg.M("step.prove.why"), IfItFails: msg.M("step.prove.fail"),
+		Recheck: Repeat,
 		Do: func(ctx context.Context, x *engine.Exec) error {
 			e := progress{expected: expected, Options: p, began: time.Now()}
 			err := live.Poll(ctx, x, AllowForCluster(vr.In), live.PollInterval, msg.M("wait.verified"), func(ctx context.Context) (bool, error) { return vr.poll(ctx, x, &e) })
