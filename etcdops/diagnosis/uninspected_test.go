@@ -43,6 +43,12 @@ func TestUninspectedData(t *testing.T) {
 		f.Copies.List = append(f.Copies.List, f.Copies.List[0])
 		f.Copies.List[0].Condition, f.Copies.List[1].Path = history.Damaged, "/backup/new.db"
 	}
+	newerRead := func(f *etcdops.Facts) {
+		n := &f.Nodes[0]
+		n.Snapshots = append(n.Snapshots, etcdops.Snapshot{Node: n.Node, Path: "/backup/own.db", SizeBytes: 1 << 20, Modified: when.Add(-time.Millisecond)})
+		own := history.Copy{Node: n.Node, Kind: history.Snapshot, Path: "/backup/own.db", Condition: history.Whole, Keys: 90, Kubernetes: newcomer}
+		f.Copies.List = append(f.Copies.List, etcdops.Copy{Copy: own})
+	}
 	authority := func(at time.Time) func(*etcdops.Facts) {
 		return func(f *etcdops.Facts) {
 			for i := range f.Nodes {
@@ -76,6 +82,7 @@ func TestUninspectedData(t *testing.T) {
 		"smaller than a backup":       {changes{noexec, young, copied}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, "noexec"},
 		"unread beside a large file":  {changes{unread, young, copied, dated}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, backup + " was not read in time"},
 		"unread beside a bad file":    {changes{unread, young, copied, dated, largeUnread}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, "new.db was not read in time"},
+		"unread beside its own file":  {changes{unread, young, copied, newerRead}, etcdops.ClusterHealthy, etcdops.ProcedureNone, false, "", ""},
 		"no Kubernetes, and a backup": {changes{noexec, empty}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, "noexec"},
 		"the backup was not read":     {changes{unread, young}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, backup + " was not read in time"},
 		"the backup was not reached":  {changes{incomplete, young}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, "the search is incomplete in /backup"},
@@ -137,5 +144,42 @@ func TestRestartClaimsOnlyWhatWasRead(t *testing.T) {
 	}
 	if n.Data.DBUsedBytes = 0; !DataInDoubt(f, Diagnose(f)) {
 		t.Error("a database without a meta page is not read before a restart is recommended")
+	}
+}
+
+// TestUselessFileHidesNoUnreadBackup: a file that the search has rejected says nothing of the cluster, whatever its date.
+func TestUselessFileHidesNoUnreadBackup(t *testing.T) {
+	const node, backup, useless = "master-1", "/backup/etcd.db", "/backup/useless.db"
+	found := func(path string, condition history.Condition, doubt history.Doubt) []etcdops.Copy {
+		return []etcdops.Copy{{Copy: history.Copy{Node: node, Kind: history.Snapshot, Path: path, Condition: condition, Doubt: doubt}}}
+	}
+	for name, rejected := range map[string][]etcdops.Copy{
+		"no database": nil,
+		"empty":       found(useless, history.Whole, history.Doubt{}),
+		"truncated":   found(useless, history.Torn, history.Doubt{}),
+		"corrupt":     found(useless, history.Damaged, history.Doubt{}),
+		"growing":     found(useless, history.Growing, history.Doubt{}),
+		"encrypted":   found(useless, history.Unreadable, history.Doubt{}),
+		"untrusted":   found(useless, history.Unread, history.Doubt{Reason: "owner"}),
+	} {
+		for _, backupAge := range []time.Duration{time.Second, 2 * time.Hour} {
+			for _, uselessAge := range []time.Duration{0, time.Hour, 3 * time.Hour} {
+				f := cluster(3)
+				serves(&f, newcomer)
+				for i := range f.Nodes {
+					e := &f.Nodes[i].Endpoint
+					e.DBSize, e.Revision, e.RaftIndex = 100<<10, 90, 100
+				}
+				f.Nodes[0].Snapshots = []etcdops.Snapshot{
+					{Node: node, Path: backup, SizeBytes: 1 << 20, Modified: when.Add(-backupAge)},
+					{Node: node, Path: useless, SizeBytes: 1 << 20, Modified: when.Add(-uselessAge)},
+				}
+				f.Copies.LookedAt, f.Copies.List = when, slices.Concat(rejected, found(backup, history.Unread, history.Doubt{}))
+				v := Diagnose(f)
+				if note := msg.New("en").S(v.Uninspected.Note); v.State != etcdops.ClusterUnknown || !strings.Contains(note, backup) {
+					t.Errorf("%s, %s old, beside a backup %s old: state %s, note %q", name, uselessAge, backupAge, v.State, note)
+				}
+			}
+		}
 	}
 }

@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -99,9 +100,10 @@ func whyUnread(f etcdops.Facts, n etcdops.NodeFacts) msg.Msg {
 	if !n.Uninspected.Zero() {
 		return n.Uninspected
 	}
+	older := olderFile(f, n)
 	for _, c := range f.Copies.List {
 		// Old backups are often left unread for lack of time. They count only where they could change the verdict.
-		if c.Node == n.Node && c.Condition == history.Unread && c.Doubt.Reason == "" && (c.Kind == history.Data || c.Path == olderFile(f, n)) {
+		if c.Node == n.Node && c.Condition == history.Unread && c.Doubt.Reason == "" && (c.Kind == history.Data || c.Path == older) {
 			return msg.M("uninspected.why.unread", "path", etcdlog.Sanitize(c.Path), "error", c.Error)
 		}
 	}
@@ -128,7 +130,7 @@ func explainUninspected(f etcdops.Facts, nodes []string) msg.Msg {
 	return all
 }
 
-// olderFile returns the newest file on a node that may hold the Kubernetes that the served one replaced, or "".
+// olderFile returns a file on a node that may hold the Kubernetes that the served one replaced, or "".
 func olderFile(f etcdops.Facts, n etcdops.NodeFacts) string {
 	serving, ok := servingNode(f)
 	if !ok || !mayReplace(f, serving) {
@@ -139,20 +141,39 @@ func olderFile(f etcdops.Facts, n etcdops.NodeFacts) string {
 	if born.IsZero() && !e.LacksKubernetes() {
 		return "" // It is in use, though not by a Kubernetes that could be identified.
 	}
-	path := pickOlderSnapshot(f, n, born)
+	older := slices.DeleteFunc(slices.Clone(n.Snapshots), func(s etcdops.Snapshot) bool {
+		return !mayPredate(f, s, born) || f.CAsCreatedAfter(s.Modified)
+	})
+	path := cmp.Or(findUnreadSnapshot(f, n, older), pickOlderSnapshot(f, n, older, born))
 	if path == "" && born.IsZero() && len(n.Asides) > 0 {
 		return n.Asides[0]
 	}
 	return path
 }
 
-// pickOlderSnapshot returns the snapshot on a node that is likeliest to predate the served Kubernetes, or "".
-func pickOlderSnapshot(f etcdops.Facts, n etcdops.NodeFacts, born time.Time) string {
-	var newest, dated etcdops.Snapshot
-	for _, s := range n.Snapshots {
-		if !mayPredate(f, s, born) || f.CAsCreatedAfter(s.Modified) {
+// findUnreadSnapshot returns one of a node's older snapshots that the search left unread, or "" if it read a usable
+// one. A corrupt, empty or untrusted file does not show which Kubernetes the others hold.
+func findUnreadSnapshot(f etcdops.Facts, n etcdops.NodeFacts, older []etcdops.Snapshot) string {
+	var unread string
+	for _, c := range f.Copies.List {
+		isFile := func(s etcdops.Snapshot) bool { return s.Path == history.FileOf(c.Path, c.Member) }
+		if c.Node != n.Node || c.Doubt.Reason != "" || !slices.ContainsFunc(older, isFile) {
 			continue
 		}
+		if c.Condition == history.Whole && !c.Empty && c.Keys > 0 {
+			return ""
+		}
+		if c.Condition == history.Unread {
+			unread = cmp.Or(unread, c.Path)
+		}
+	}
+	return unread
+}
+
+// pickOlderSnapshot returns the snapshot on a node that is likeliest to predate the served Kubernetes, or "".
+func pickOlderSnapshot(f etcdops.Facts, n etcdops.NodeFacts, older []etcdops.Snapshot, born time.Time) string {
+	var newest, dated etcdops.Snapshot
+	for _, s := range older {
 		if !s.Modified.Before(newest.Modified) {
 			newest = s
 		}
