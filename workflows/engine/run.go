@@ -2,17 +2,11 @@ package engine
 
 import (
 	"context"
-	"crypto/rand"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"maps"
-	"os"
-	"path/filepath"
 	"sync"
 	"time"
-
-	"github.com/novatui/novatui/assets/msg"
 )
 
 // Options are what a run needs.
@@ -95,169 +89,6 @@ type Run struct {
 	result Result
 }
 
-// Start begins a run. What refuses it comes back here, with nothing changed
-// and nothing held: ErrInvalidPlan, ErrPlanStale (the hash is not the plan's),
-// ErrNotConfirmed, ErrStateDir, ErrLocked, ErrRefused (a *RefusedError), or
-// the error of collecting fresh facts. The end of ctx aborts the run.
-func Start(ctx context.Context, o Options) (*Run, error) {
-	r, err := newRun(o)
-	if err != nil {
-		return nil, err
-	}
-	if r.ahead, err = newAhead(o); err != nil {
-		return nil, err
-	}
-	if err := r.confirmed(); err != nil && r.ahead == nil {
-		return nil, err
-	}
-	if r.id, err = newRunID(o.Plan); err != nil {
-		return nil, err
-	}
-	if !r.dry {
-		r.dir = filepath.Join(o.Dir, r.id)
-	}
-	if err := r.acquire(ctx, o); err != nil {
-		return nil, err
-	}
-	if err := r.replan(o); err != nil {
-		return nil, errors.Join(err, r.release())
-	}
-	if !r.plan.FactsAt.After(r.now()) { // otherwise a clock was set
-		r.facts.whole, r.facts.collected = r.plan.FactsAt, r.plan.FactsAt
-	}
-	var findings []Finding
-	if err = r.checkUndone(o.Dir, false); err == nil {
-		findings, err = r.admitPlan(ctx)
-	}
-	if err == nil && !r.dry {
-		err = r.create(o)
-	}
-	if err == nil {
-		_, err = r.emit(r.opening(RunStarted))
-	}
-	if err != nil {
-		return nil, r.discard(err)
-	}
-	r.noteLease()
-	r.emitFindings("", nil, findings)
-	r.launch(ctx, o.Mirror)
-	return r, nil
-}
-
-// replan takes the plan of Options.Replan, so that the guards judge its facts.
-func (r *Run) replan(o Options) error {
-	if o.Replan == nil || r.dry {
-		return nil
-	}
-	plan, err := o.Replan()
-	if err != nil {
-		return fmt.Errorf("checking the plan under the lock: %w", err)
-	}
-	if plan.Hash != r.plan.Hash {
-		return ErrPlanStale
-	}
-	r.plan = plan
-	return nil
-}
-
-// Resume continues a run that stopped, was stopped, or died. Options.Plan was
-// built again from the stored plan's Input and Basis; where it lacks a step that the run has
-// begun, the error is ErrPlanStale. Steps that are done stay done, every
-// other is probed before anything else. Approvals given before still hold.
-// Other errors: those of Start, ErrJournal, ErrRunDone.
-func Resume(ctx context.Context, o Options, runID string) (*Run, error) {
-	r, err := newRun(o)
-	if err != nil {
-		return nil, err
-	}
-	if !isFileName(runID) {
-		return nil, fmt.Errorf("run %q: no such run: %w", runID, os.ErrNotExist)
-	}
-	r.id = runID
-	if _, err := os.Stat(filepath.Join(o.Dir, runID)); err != nil {
-		return nil, fmt.Errorf("run %s: %w", runID, err)
-	}
-	if !r.dry {
-		r.dir = filepath.Join(o.Dir, r.id)
-	}
-	if err := r.acquire(ctx, o); err != nil {
-		return nil, err
-	}
-	if err := r.restore(ctx, o); err != nil {
-		return nil, errors.Join(err, r.release())
-	}
-	r.launch(ctx, o.Mirror)
-	return r, nil
-}
-
-// restore brings a run back from its folder and opens its journal again. The
-// caller holds the lease, so nobody else writes there.
-func (r *Run) restore(ctx context.Context, o Options) error {
-	stored, journal, err := loadRun(o.Dir, r.id)
-	if err != nil {
-		return err
-	}
-	r.state = Replay(journal.events)
-	began := r.state.Version
-	other, err := r.goOnWith(stored)
-	if err != nil {
-		return err
-	}
-	if err := r.checkUndone(o.Dir, true); err != nil {
-		return err
-	}
-	r.seq = r.state.LastSeq
-	if r.state.Outcome == OutcomeDone {
-		return fmt.Errorf("%w: %s", ErrRunDone, r.id)
-	}
-	if why := r.state.Overtaken; !why.Zero() {
-		return &OvertakenError{Run: r.id, Why: why}
-	}
-	given := r.approval
-	r.state.approve(&given, false)
-	r.approval = r.state.Typed
-	if err := r.confirmed(); err != nil {
-		return err
-	}
-	r.values.all = maps.Clone(r.state.Values)
-	r.book.used = maps.Clone(r.state.JobsOver)
-	open := func() error {
-		if r.dry {
-			return nil
-		}
-		if err = o.Origin.write(r.dir); err == nil {
-			r.journal, err = openJournal(r.dir, journal.size, o.openJournal)
-		}
-		return err
-	}
-	findings, overtaken, err := r.admitAgain(ctx)
-	if err == nil && !overtaken.Zero() {
-		if err = open(); err == nil {
-			err = r.overtake(overtaken, o.Mirror)
-		}
-	}
-	if err == nil {
-		err = r.compareTaken(ctx)
-	}
-	if err == nil {
-		err = open()
-	}
-	if err != nil {
-		return err
-	}
-	r.feed.history(journal.events)
-	if _, err := r.emit(r.opening(RunResumed)); err != nil {
-		return errors.Join(err, r.closeFiles())
-	}
-	r.noteLease()
-	r.noteVersion(began, other)
-	if journal.torn {
-		_, _ = r.emit(Event{Type: Warning, Text: msg.M("engine.torn-line")})
-	}
-	r.emitFindings("", nil, findings)
-	return nil
-}
-
 func newRun(o Options) (*Run, error) {
 	p := o.Plan
 	if p.Manual {
@@ -287,15 +118,6 @@ func newRun(o Options) (*Run, error) {
 		r.now = time.Now
 	}
 	return r, nil
-}
-
-// newRunID is <tag>-<procedure>-<4 hex>.
-func newRunID(p Plan) (string, error) {
-	var b [2]byte
-	if _, err := rand.Read(b[:]); err != nil {
-		return "", fmt.Errorf("generating the run ID: %w", err)
-	}
-	return p.Tag + "-" + p.Procedure + "-" + hex.EncodeToString(b[:]), nil
 }
 
 // confirmed checks that the cluster's name was typed, if the plan destroys.
@@ -343,60 +165,6 @@ func (r *Run) release() error {
 	err := r.held.Release()
 	r.held = nil
 	return err
-}
-
-// admitPlan asks the plan's guards on fresh facts.
-func (r *Run) admitPlan(ctx context.Context) ([]Finding, error) {
-	if err := r.refresh(ctx, FreshFor, nil); err != nil {
-		return nil, fmt.Errorf("refreshing the cluster state: %w", err)
-	}
-	findings, err := r.ask(r.plan.Checks)
-	if err != nil {
-		return nil, err
-	}
-	return findings, refusal("", findings)
-}
-
-// create makes the folder of the run with the plan in it. The plan is there
-// before the journal, so a folder without a journal never ran.
-func (r *Run) create(o Options) error {
-	if err := os.Mkdir(r.dir, 0o700); err != nil {
-		return fmt.Errorf("%w: %w", ErrStateDir, err)
-	}
-	b, err := EncodePlan(r.plan)
-	if err != nil {
-		return err
-	}
-	if err := WriteFile(filepath.Join(r.dir, planFile), b); err != nil {
-		return fmt.Errorf("%w: %w", ErrStateDir, err)
-	}
-	if err := o.Origin.write(r.dir); err != nil {
-		return err
-	}
-	if err := syncDir(filepath.Dir(r.dir)); err != nil {
-		return fmt.Errorf("%w: %w", ErrStateDir, err)
-	}
-	if r.journal, err = openJournal(r.dir, 0, o.openJournal); err != nil {
-		return fmt.Errorf("%w: %w", ErrStateDir, err)
-	}
-	return nil
-}
-
-// discard takes back what Start had made before it was refused: the folder
-// that this very call created, and the lease.
-func (r *Run) discard(cause error) error {
-	errs := []error{cause, r.closeFiles()}
-	if !r.dry {
-		for _, name := range []string{journalFile, reserveFile, originFile, planFile} {
-			if err := os.Remove(filepath.Join(r.dir, name)); err != nil && !errors.Is(err, os.ErrNotExist) {
-				errs = append(errs, err)
-			}
-		}
-		if err := os.Remove(r.dir); err != nil && !errors.Is(err, os.ErrNotExist) {
-			errs = append(errs, err)
-		}
-	}
-	return errors.Join(append(errs, r.release())...)
 }
 
 func (r *Run) closeFiles() error {
