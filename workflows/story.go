@@ -281,18 +281,28 @@ func (o Opened) writesBack(state engine.State, out *Outage) time.Time {
 	alarm := o.Before.Verdict.Quorum.Holds && !out.ByRun
 	for _, stage := range o.Stages {
 		for _, step := range stage.Steps {
-			st := state.Step(step.ID)
-			if step.ID == ProveStep && !st.FirstDone.IsZero() {
-				st.Ended = st.FirstDone // The wait for a resume is no outage.
-			}
 			kind, _ := About(step.ID)
-			if (kind != StepWait || alarm) && kind != StepTestWrite && step.ID != ProveStep || !st.Status.Finished() || !st.Ended.After(out.From) {
-				continue
+			var at time.Time
+			switch st := state.Step(step.ID); {
+			case step.ID == ProveStep && o.verifiesWrites():
+				at = st.FirstDone // The wait for a resume is no outage.
+			case st.Status.Finished() && (kind == StepTestWrite || kind == StepWait && !alarm):
+				at = st.Ended
 			}
-			if back.IsZero() || st.Ended.Before(back) {
-				back = st.Ended
+			if at.After(out.From) && (back.IsZero() || at.Before(back)) {
+				back = at
 			}
 		}
 	}
 	return back
+}
+
+// verifiesWrites is false for a rollback to a cluster that did not take writes: its verification passes while etcd is down.
+func (o Opened) verifiesWrites() bool {
+	u := o.Before.Undone
+	if u == nil {
+		return true
+	}
+	works, _ := writable(u.Facts, u.Verdict)
+	return works
 }

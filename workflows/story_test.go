@@ -38,7 +38,8 @@ func ran(p engine.Plan) engine.State {
 	s := engine.State{Steps: map[string]engine.StepState{}, Started: noon, Outcome: engine.OutcomeDone}
 	for i, step := range p.Stages[0].Steps {
 		at := noon.Add(time.Duration(i) * time.Minute)
-		s.Steps[step.ID] = engine.StepState{Status: engine.StatusDone, Started: at, Ended: at.Add(time.Minute)}
+		end := at.Add(time.Minute)
+		s.Steps[step.ID] = engine.StepState{Status: engine.StatusDone, Started: at, Ended: end, FirstDone: end}
 	}
 	return s
 }
@@ -182,6 +183,35 @@ func TestHowLongWritesStopped(t *testing.T) {
 		got := opened(t, p).WritesStopped(ran(p), c.facts, c.now)
 		if (got == nil) != (c.want == nil) || got != nil && *got != *c.want {
 			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
+		}
+	}
+}
+
+// TestVerificationEndsAnOutage: only one that saw a working cluster does, and at the time when it first did.
+func TestVerificationEndsAnOutage(t *testing.T) {
+	works := etcdops.Verdict{State: etcdops.ClusterHealthy}
+	lost := etcdops.Verdict{State: etcdops.ClusterQuorumLost, NoWritesSince: noon.Add(-time.Hour)}
+	first := noon.Add(time.Minute)
+	passed := engine.Event{Type: engine.StepDone, Step: ProveStep, Time: first}
+	again := engine.Event{Type: engine.StepIntent, Step: ProveStep, Time: noon.Add(time.Hour)}
+	ended := func(how engine.EventType) engine.Event {
+		return engine.Event{Type: how, Step: ProveStep, Time: noon.Add(2 * time.Hour)}
+	}
+	for name, c := range map[string]struct {
+		undone  *Undone
+		journal []engine.Event
+		want    time.Time
+	}{
+		"failed":                     {nil, []engine.Event{again, ended(engine.StepFailed)}, time.Time{}},
+		"passed twice":               {nil, []engine.Event{passed, again, ended(engine.StepDone)}, first},
+		"passed, then failed":        {nil, []engine.Event{passed, again, ended(engine.StepFailed)}, first},
+		"rolled back to a quorum":    {&Undone{Verdict: works}, []engine.Event{passed}, first},
+		"rolled back to lost quorum": {&Undone{Verdict: lost}, []engine.Event{passed}, time.Time{}},
+	} {
+		o := opened(t, storyPlan(t, lost, ProveStep))
+		o.Before.Undone = c.undone
+		if got := o.WritesStopped(engine.Replay(c.journal), etcdops.Facts{}, etcdops.Verdict{}); !got.To.Equal(c.want) {
+			t.Errorf("%s: the outage ended at %v, want %v", name, got.To, c.want)
 		}
 	}
 }
