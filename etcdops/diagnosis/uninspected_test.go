@@ -183,3 +183,41 @@ func TestUselessFileHidesNoUnreadBackup(t *testing.T) {
 		}
 	}
 }
+
+// TestBackupIsOpenUntilOneLikeItIsRead: the probe lists a backup from before the cluster began, and a newer file.
+func TestBackupIsOpenUntilOneLikeItIsRead(t *testing.T) {
+	const node = "master-1"
+	backup := etcdops.Snapshot{Node: node, Path: "/nfs/etcd.db", SizeBytes: 1 << 20, Modified: when.Add(-2 * time.Hour)}
+	newer := etcdops.Snapshot{Node: node, Path: "/backup/newer.db", SizeBytes: 1 << 20, Modified: when.Add(-time.Hour)}
+	found := func(s etcdops.Snapshot, condition history.Condition, k history.Kubernetes) etcdops.Copy {
+		return etcdops.Copy{Copy: history.Copy{
+			Node: node, Kind: history.Snapshot, Path: s.Path, SizeBytes: s.SizeBytes, Modified: s.Modified.Add(time.Millisecond),
+			Condition: condition, Kubernetes: k, Keys: 90, PeerURLs: []string{"https://192.0.2.9:2380"},
+		}}
+	}
+	var none history.Kubernetes
+	resolved := backup
+	resolved.Path = "/mnt/share/etcd.db"
+	unread, torn := found(backup, history.Unread, none), found(newer, history.Torn, none)
+	for name, c := range map[string]struct {
+		copies     []etcdops.Copy
+		unsearched []string
+		want       etcdops.ClusterState
+	}{
+		"not reached, beside a truncated file": {[]etcdops.Copy{torn}, []string{"/nfs"}, etcdops.ClusterUnknown},
+		"no database, beside a truncated file": {[]etcdops.Copy{torn}, nil, etcdops.ClusterHealthy},
+		"unread behind a link":                 {[]etcdops.Copy{torn, found(resolved, history.Unread, none)}, nil, etcdops.ClusterUnknown},
+		"read behind a link":                   {[]etcdops.Copy{torn, found(resolved, history.Whole, newcomer)}, []string{"/home"}, etcdops.ClusterHealthy},
+		"unread beside another cluster's":      {[]etcdops.Copy{found(newer, history.Whole, theirs), unread}, nil, etcdops.ClusterUnknown},
+		"unread beside one without Kubernetes": {[]etcdops.Copy{found(newer, history.Whole, none), unread}, nil, etcdops.ClusterUnknown},
+		"unread beside this cluster's":         {[]etcdops.Copy{found(newer, history.Whole, newcomer), unread}, nil, etcdops.ClusterHealthy},
+	} {
+		f := cluster(3)
+		serves(&f, newcomer)
+		f.Nodes[0].Snapshots = []etcdops.Snapshot{backup, newer}
+		f.Copies.LookedAt, f.Copies.List, f.Copies.Unsearched = when, c.copies, map[string][]string{node: c.unsearched}
+		if v := Diagnose(f); v.State != c.want {
+			t.Errorf("%s: the state is %s, want %s", name, v.State, c.want)
+		}
+	}
+}

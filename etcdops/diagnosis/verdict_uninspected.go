@@ -2,6 +2,7 @@ package diagnosis
 
 import (
 	"cmp"
+	"path"
 	"slices"
 	"time"
 
@@ -130,7 +131,7 @@ func explainUninspected(f etcdops.Facts, nodes []string) msg.Msg {
 	return all
 }
 
-// olderFile returns a file on a node that may hold the Kubernetes that the served one replaced, or "".
+// olderFile returns an unread file on a node that may hold the Kubernetes that the served one replaced, or "".
 func olderFile(f etcdops.Facts, n etcdops.NodeFacts) string {
 	serving, ok := servingNode(f)
 	if !ok || !mayReplace(f, serving) {
@@ -144,51 +145,52 @@ func olderFile(f etcdops.Facts, n etcdops.NodeFacts) string {
 	older := slices.DeleteFunc(slices.Clone(n.Snapshots), func(s etcdops.Snapshot) bool {
 		return !mayPredate(f, s, born) || f.CAsCreatedAfter(s.Modified)
 	})
-	path := cmp.Or(findUnreadSnapshot(f, n, older), pickOlderSnapshot(f, n, older, born))
-	if path == "" && born.IsZero() && len(n.Asides) > 0 {
+	if len(older) == 0 && born.IsZero() && len(n.Asides) > 0 {
 		return n.Asides[0]
 	}
-	return path
+	slices.SortStableFunc(older, func(a, b etcdops.Snapshot) int { return b.Modified.Compare(a.Modified) })
+	// A file that is older by its date comes before one that is only large, and neither kind stands for the other.
+	dated := slices.IndexFunc(older, func(s etcdops.Snapshot) bool { return s.Modified.Before(born) })
+	if dated < 0 {
+		dated = len(older)
+	}
+	return cmp.Or(findUnreadSnapshot(f, n, e, older[dated:]), findUnreadSnapshot(f, n, e, older[:dated]))
 }
 
-// findUnreadSnapshot returns one of a node's older snapshots that the search left unread, or "" if it read a usable
-// one. A corrupt, empty or untrusted file does not show which Kubernetes the others hold.
-func findUnreadSnapshot(f etcdops.Facts, n etcdops.NodeFacts, older []etcdops.Snapshot) string {
-	var unread string
-	for _, c := range f.Copies.List {
-		isFile := func(s etcdops.Snapshot) bool { return s.Path == history.FileOf(c.Path, c.Member) }
-		if c.Node != n.Node || c.Doubt.Reason != "" || !slices.ContainsFunc(older, isFile) {
-			continue
-		}
-		if c.Condition == history.Whole && !c.Empty && c.Keys > 0 {
+// findUnreadSnapshot returns the first of a node's snapshots that was not read, or "" if one before it shows whose
+// backups these are. A file that is corrupt, empty, untrusted or of another cluster does not.
+func findUnreadSnapshot(f etcdops.Facts, n etcdops.NodeFacts, served etcdops.EndpointFacts, snapshots []etcdops.Snapshot) string {
+	incomplete := !n.Uninspected.Zero() || len(f.Copies.Unsearched[n.Node]) > 0
+	replaced := f.FindLoss(served).Evidence == etcdops.LossCopy
+	for _, s := range snapshots {
+		c, found := findCopy(f, n, s)
+		switch {
+		case !found && incomplete:
+			return s.Path
+		case !found, c.Doubt.Reason != "":
+		case c.Condition == history.Unread:
+			return c.Path
+		case c.Condition == history.Whole && !c.Empty && c.Keys > 0 && (replaced || c.Kubernetes.UID == served.Kubernetes.UID):
 			return ""
 		}
-		if c.Condition == history.Unread {
-			unread = cmp.Or(unread, c.Path)
-		}
 	}
-	return unread
+	return ""
 }
 
-// pickOlderSnapshot returns the snapshot on a node that is likeliest to predate the served Kubernetes, or "".
-func pickOlderSnapshot(f etcdops.Facts, n etcdops.NodeFacts, older []etcdops.Snapshot, born time.Time) string {
-	var newest, dated etcdops.Snapshot
-	for _, s := range older {
-		if !s.Modified.Before(newest.Modified) {
-			newest = s
+// findCopy returns what the search found of a file that the probe listed. Only the search resolves a linked directory,
+// so the two paths may differ.
+func findCopy(f etcdops.Facts, n etcdops.NodeFacts, s etcdops.Snapshot) (etcdops.Copy, bool) {
+	var linked etcdops.Copy
+	for _, c := range f.Copies.List {
+		switch {
+		case c.Node != n.Node:
+		case c.File() == s.Path:
+			return c, true
+		case c.SizeBytes == s.SizeBytes && c.Modified.Unix() == s.Modified.Unix() && path.Base(c.File()) == path.Base(s.Path):
+			linked = c
 		}
-		if s.Modified.Before(born) && !s.Modified.Before(dated.Modified) {
-			dated = s
-		}
 	}
-	// Until it is read, a file that is older by its date comes before one that is only large.
-	isRead := func(c etcdops.Copy) bool {
-		return c.Node == n.Node && c.Path == dated.Path && c.Condition != history.Unread
-	}
-	if dated.Path != "" && !slices.ContainsFunc(f.Copies.List, isRead) {
-		return dated.Path
-	}
-	return newest.Path
+	return linked, linked.Path != ""
 }
 
 // uncompared reports whether a member is down and has a database that was not compared with the quorum's.
