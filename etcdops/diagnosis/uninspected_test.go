@@ -199,12 +199,15 @@ func TestBackupIsOpenUntilOneLikeItIsRead(t *testing.T) {
 	resolved := backup
 	resolved.Path = "/mnt/share/etcd.db"
 	unread, torn := found(backup, history.Unread, none), found(newer, history.Torn, none)
+	untrusted := unread
+	untrusted.Path, untrusted.Doubt = "/tmp/etcd.db", history.Doubt{Reason: "owner"}
 	for name, c := range map[string]struct {
 		copies     []etcdops.Copy
 		unsearched []string
 		want       etcdops.ClusterState
 	}{
 		"not reached, beside a truncated file": {[]etcdops.Copy{torn}, []string{"/nfs"}, etcdops.ClusterUnknown},
+		"not reached, and copied by a user":    {[]etcdops.Copy{torn, untrusted}, []string{"/nfs"}, etcdops.ClusterUnknown},
 		"no database, beside a truncated file": {[]etcdops.Copy{torn}, nil, etcdops.ClusterHealthy},
 		"unread behind a link":                 {[]etcdops.Copy{torn, found(resolved, history.Unread, none)}, nil, etcdops.ClusterUnknown},
 		"read behind a link":                   {[]etcdops.Copy{torn, found(resolved, history.Whole, newcomer)}, []string{"/home"}, etcdops.ClusterHealthy},

@@ -186,6 +186,7 @@ func findCopy(f etcdops.Facts, n etcdops.NodeFacts, s etcdops.Snapshot) (etcdops
 		case c.Node != n.Node:
 		case c.File() == s.Path:
 			return c, true
+		case c.Doubt.Reason != "": // A user's cp -p keeps name, size and date, and its copy is not read.
 		case c.SizeBytes == s.SizeBytes && c.Modified.Unix() == s.Modified.Unix() && path.Base(c.File()) == path.Base(s.Path):
 			linked = c
 		}
