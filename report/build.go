@@ -192,14 +192,15 @@ func duration(d time.Duration) msg.Msg {
 // todo is what remains: to be done, to be found out, and what threatens. It is
 // empty only where the diagnosis after the run finds nothing wrong.
 func (r *Report) todo(dir string, plan workflows.Opened, state engine.State, after Look, file GoneFile) []Todo {
-	var todo []Todo
+	var todo, later []Todo
 	say := func(list ...msg.Msg) {
 		for _, m := range list {
 			todo = append(todo, Todo{Text: m})
 		}
 	}
 	if r.Outcome == engine.OutcomeDone {
-		todo = append(controlPlaneTodo(plan, after), followUpTodo(plan.FollowUp(after.Facts, after.Verdict), engine.OriginOf(dir).Flags())...)
+		todo, later = controlPlaneTodo(plan, after)
+		todo = append(todo, followUpTodo(plan.FollowUp(after.Facts, after.Verdict), engine.OriginOf(dir).Flags())...)
 		say(afterDone(dir, plan, after, file)...)
 	} else {
 		if held := heldBy(r.Run, after); len(held) > 0 {
@@ -219,7 +220,7 @@ func (r *Report) todo(dir string, plan workflows.Opened, state engine.State, aft
 		if r.Outcome == engine.OutcomeDone {
 			say(plan.StillToFindOut(after.Verdict)...)
 		}
-		return todo
+		return append(todo, later...)
 	}
 	rec := after.Verdict.Recommended
 	switch {
@@ -233,7 +234,7 @@ func (r *Report) todo(dir string, plan workflows.Opened, state engine.State, aft
 		say(rec.Why)
 	}
 	say(workflows.OpenCauses(after.Facts, after.Verdict)...)
-	todo = append(todo, fixTodo(after.Verdict)...)
+	todo = slices.Concat(todo, fixTodo(after.Verdict), later)
 	if r.Outcome == engine.OutcomeDone {
 		say(plan.StillToFindOut(after.Verdict)...)
 	}

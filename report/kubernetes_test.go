@@ -1,11 +1,13 @@
 package report
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/workflows/engine"
 )
 
 func TestHealthyEtcdIsNotAWorkingKubernetes(t *testing.T) {
@@ -42,5 +44,32 @@ func TestAbsentControlPlaneIsNotStarting(t *testing.T) {
 	r.describeKubernetes(etcdops.KubernetesAbsent, Look{Known: true})
 	if got := r.Summary.Kubernetes.ID; got != "advice.kubernetes.absent" {
 		t.Errorf("got %s", got)
+	}
+}
+
+func TestRollbackRestartsKubernetesOnlyOnAWorkingEtcd(t *testing.T) {
+	plan := engine.Plan{Procedure: "rollback", Undoes: "r1", Afterwards: msg.M("rollback.afterwards"), Input: []byte("{}"), Basis: []byte("{}")}
+	look := func(state etcdops.ClusterState, next etcdops.Procedure) Look {
+		after := Look{Known: true, Facts: etcdops.Facts{Nodes: []etcdops.NodeFacts{{Node: "m1", APIServer: etcdops.APIServerUnit}}}}
+		after.Verdict.State, after.Verdict.Recommended.Procedure = state, next
+		return after
+	}
+	for name, c := range map[string]struct {
+		after Look
+		want  []string
+	}{
+		"healthy":     {look(etcdops.ClusterHealthy, etcdops.ProcedureNone), []string{"advice.todo.restart"}},
+		"degraded":    {look(etcdops.ClusterDegraded, etcdops.ProcedureRejoin), []string{"advice.todo.restart", "report.todo.procedure"}},
+		"empty":       {look(etcdops.ClusterReplaced, etcdops.ProcedureRestore), []string{"report.todo.procedure", "rollback.todo.later"}},
+		"no quorum":   {look(etcdops.ClusterQuorumLost, etcdops.ProcedureSalvage), []string{"report.todo.procedure", "rollback.todo.later"}},
+		"not checked": {Look{}, []string{"report.todo.look", "rollback.todo.later", "restore.todo.watchers"}},
+	} {
+		var got []string
+		for _, todo := range Build(t.TempDir(), opened(t, plan), engine.State{Outcome: engine.OutcomeDone}, c.after, GoneFile{}).Summary.Todo {
+			got = append(got, todo.Text.ID)
+		}
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
 	}
 }

@@ -96,7 +96,7 @@ func rollback(pl *planner, r Request) (engine.Plan, error) {
 	p := pl.newRollback(r)
 	p.Guards(rollbackGuards(pl.In)...)
 	if u.MayServe() && len(u.BegunOn(StepAPIOff)) < len(u.Hosts()) { // elsewhere the rollback restarts them itself
-		p.Afterwards(msg.M("restore.afterwards"))
+		p.Afterwards(msg.M("rollback.afterwards"))
 	}
 	// An API server that the run has taken off for its own list alone goes back by itself.
 	off, alone := query.Without(u.BegunOn(StepAPIOff), query.Without(u.Hosts(), u.Targets())), query.Without(u.BegunOn(StepAPIOff), u.Targets())

@@ -53,7 +53,11 @@ func TestRollbackToAnEmptyCluster(t *testing.T) {
 	w.killAt(t, "step-done:prove", rollback...)
 	w.killAt(t, "step-done:prove", "resume")
 	a := w.Novatui(t.Context(), nil, "resume")
-	if said := strings.Join(strings.Fields(string(a.Stderr)), " "); a.Exit != 0 || !strings.Contains(said, "has replaced yours") {
+	said := strings.Join(strings.Fields(string(a.Stderr)), " ")
+	if a.Exit != 0 || !strings.Contains(said, "has replaced yours") {
 		t.Fatalf("want a report of the replaced cluster, got exit %d\n%s", a.Exit, a.Stderr)
+	}
+	if repair := strings.Index(said, "Recommended now:"); repair < 0 || strings.Index(said, "Restart the API servers") < repair {
+		t.Errorf("want the repair before the restart of Kubernetes, got\n%s", a.Stderr)
 	}
 }
