@@ -303,6 +303,6 @@ func (o Opened) verifiesWrites() bool {
 	if u == nil {
 		return true
 	}
-	works, known := writable(u.Facts, u.Verdict)
-	return u.Verdict.Quorum.Holds && (works || !known) // An empty cluster takes writes too.
+	works, _ := writable(u.Facts, u.Verdict)
+	return works
 }

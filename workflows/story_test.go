@@ -189,8 +189,7 @@ func TestHowLongWritesStopped(t *testing.T) {
 
 // TestVerificationEndsAnOutage: only one that saw a working cluster does, and at the time when it first did.
 func TestVerificationEndsAnOutage(t *testing.T) {
-	works := etcdops.Verdict{State: etcdops.ClusterHealthy, Quorum: etcdops.Quorum{Holds: true}}
-	empty := etcdops.Verdict{State: etcdops.ClusterReplaced, Quorum: works.Quorum}
+	works := etcdops.Verdict{State: etcdops.ClusterHealthy}
 	lost := etcdops.Verdict{State: etcdops.ClusterQuorumLost, NoWritesSince: noon.Add(-time.Hour)}
 	first := noon.Add(time.Minute)
 	passed := engine.Event{Type: engine.StepDone, Step: ProveStep, Time: first}
@@ -207,7 +206,6 @@ func TestVerificationEndsAnOutage(t *testing.T) {
 		"passed twice":               {nil, []engine.Event{passed, again, ended(engine.StepDone)}, first},
 		"passed, then failed":        {nil, []engine.Event{passed, again, ended(engine.StepFailed)}, first},
 		"rolled back to a quorum":    {&Undone{Verdict: works}, []engine.Event{passed}, first},
-		"rolled back to no data":     {&Undone{Verdict: empty}, []engine.Event{passed}, first},
 		"rolled back to lost quorum": {&Undone{Verdict: lost}, []engine.Event{passed}, time.Time{}},
 	} {
 		o := opened(t, storyPlan(t, lost, ProveStep))
