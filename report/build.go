@@ -230,7 +230,7 @@ func (r *Report) todo(dir string, plan workflows.Opened, state engine.State, aft
 			Text:      msg.M("report.todo.procedure", "why", rec.Why),
 			Procedure: rec.Procedure, Nodes: rec.Nodes,
 		})
-	case after.Verdict.State != etcdops.ClusterHealthy && !rec.Why.Zero():
+	case (after.Verdict.State != etcdops.ClusterHealthy || len(later) > 0) && !rec.Why.Zero():
 		say(rec.Why)
 	}
 	say(workflows.OpenCauses(after.Facts, after.Verdict)...)

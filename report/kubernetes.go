@@ -55,14 +55,15 @@ func (r *Report) describeStarVault(after Look) {
 // controlPlaneTodo returns what a finished run leaves to do on the control plane: at once, and after the next repair.
 func controlPlaneTodo(plan workflows.Opened, after Look) (now, later []Todo) {
 	now = listTodo(plan.RestartKubernetes(after.Facts), plan.RestartCommands(after.Facts))
-	// A rollback brings the fault back. Restarted on an empty cluster, Kubernetes would stop every workload.
-	works := after.Known && (after.Verdict.State == etcdops.ClusterHealthy || after.Verdict.State == etcdops.ClusterDegraded)
+	// A rollback brings the fault back. Restarted on an empty cluster, Kubernetes may stop every workload.
+	v := after.Verdict
+	works := after.Known && !v.Recommended.Unsafe && (v.State == etcdops.ClusterHealthy || v.State == etcdops.ClusterDegraded)
 	if plan.Undoes != "" && !works && len(now) > 0 {
 		now, later = nil, now
 		later[0].Text = msg.M("rollback.todo.later", "what", later[0].Text)
 	}
 	// Certificates that have expired already are a cause, which has its own commands.
-	if !slices.ContainsFunc(after.Verdict.Causes, func(c etcdops.Cause) bool { return c.ID == "kube-cert-expired" && len(c.Commands) > 0 }) {
+	if !slices.ContainsFunc(v.Causes, func(c etcdops.Cause) bool { return c.ID == "kube-cert-expired" && len(c.Commands) > 0 }) {
 		now = append(now, listTodo(plan.OtherCerts(), plan.OtherCertCommands())...)
 	}
 	return now, later

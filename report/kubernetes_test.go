@@ -54,6 +54,8 @@ func TestRollbackRestartsKubernetesOnlyOnAWorkingEtcd(t *testing.T) {
 		after.Verdict.State, after.Verdict.Recommended.Procedure = state, next
 		return after
 	}
+	young := look(etcdops.ClusterHealthy, etcdops.ProcedureNone)
+	young.Verdict.Recommended.Unsafe, young.Verdict.Recommended.Why = true, msg.M("diagnosis.rec.younger")
 	for name, c := range map[string]struct {
 		after Look
 		want  []string
@@ -61,6 +63,7 @@ func TestRollbackRestartsKubernetesOnlyOnAWorkingEtcd(t *testing.T) {
 		"healthy":     {look(etcdops.ClusterHealthy, etcdops.ProcedureNone), []string{"advice.todo.restart"}},
 		"degraded":    {look(etcdops.ClusterDegraded, etcdops.ProcedureRejoin), []string{"advice.todo.restart", "report.todo.procedure"}},
 		"empty":       {look(etcdops.ClusterReplaced, etcdops.ProcedureRestore), []string{"report.todo.procedure", "rollback.todo.later"}},
+		"maybe empty": {young, []string{"diagnosis.rec.younger", "rollback.todo.later"}},
 		"no quorum":   {look(etcdops.ClusterQuorumLost, etcdops.ProcedureSalvage), []string{"report.todo.procedure", "rollback.todo.later"}},
 		"not checked": {Look{}, []string{"report.todo.look", "rollback.todo.later", "restore.todo.watchers"}},
 	} {

@@ -209,11 +209,19 @@ func rollbackHealthy(in *planning.Input) guard.Rule {
 
 // rollbackServing: a cluster that works now and did not work before the run is
 // taken down. That is a decision about a service, not about data, which stay:
-// it must be typed.
+// it must be typed. An empty cluster does come back up, which can harm the workloads.
 func rollbackServing(in *planning.Input) guard.Rule {
 	return guard.Rule{ID: "rollback-serving", Evaluate: func(_ etcdops.Facts, v etcdops.Verdict) guard.Result {
-		if in.Undone.MayServe() && v.Quorum.Holds && !in.Undone.Verdict.Quorum.Holds {
+		was := in.Undone.Verdict
+		takesDown := v.Quorum.Holds && !was.Quorum.Holds
+		switch empty := was.State == etcdops.ClusterReplaced || was.Kubernetes.Data == etcdops.DataEmpty; {
+		case !in.Undone.MayServe():
+		case takesDown && empty:
+			return guard.BlockOverridable(msg.M("guard.rollback-serving.empty"))
+		case takesDown:
 			return guard.BlockOverridable(msg.M("guard.rollback-serving.block"))
+		case empty:
+			return guard.Warn(msg.M("guard.rollback-serving.empty"))
 		}
 		return guard.Pass(msg.M("guard.rollback-serving.pass"))
 	}}

@@ -127,6 +127,12 @@ var rollbackRows = []guardRow{
 			asks("the restored cluster serves", "rollback-serving.block", func(c *guardState) { c.begin(StepStart) }),
 			passes("it has no quorum", "rollback-serving.pass", func(c *guardState) { c.begin(StepStart); c.stop(0, 1) }),
 			passes("the old one served too", "rollback-serving.pass", func(c *guardState) { c.begin(StepStart); c.base.Verdict.Quorum.Holds = true }),
+			asks("the old one was empty", "rollback-serving.empty", func(c *guardState) { c.begin(StepStart); c.base.Verdict.State = etcdops.ClusterReplaced }),
+			warns("the old one was empty, and this one has no quorum", "rollback-serving.empty", func(c *guardState) {
+				c.begin(StepStart)
+				c.stop(0, 1)
+				c.base.Verdict.State = etcdops.ClusterReplaced
+			}),
 		},
 	},
 	{

@@ -50,6 +50,10 @@ func TestRollbackToAnEmptyCluster(t *testing.T) {
 	for _, guard := range []string{"rollback-serving", "rollback-writes"} {
 		rollback = append(rollback, "--override", guard+"="+guard+" "+w.Cluster())
 	}
+	plan := w.Novatui(t.Context(), nil, append(rollback, "--dry-run")...)
+	if said := strings.Join(strings.Fields(string(plan.Stdout)), " "); !strings.Contains(said, "brings back the empty cluster") {
+		t.Errorf("want a warning of the empty cluster, got\n%s%s", plan.Stdout, plan.Stderr)
+	}
 	w.killAt(t, "step-done:prove", rollback...)
 	w.killAt(t, "step-done:prove", "resume")
 	a := w.Novatui(t.Context(), nil, "resume")

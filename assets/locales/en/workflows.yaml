@@ -33,7 +33,7 @@ restore.title:
 restore.kept: "etcd stops on all nodes. Nothing is deleted: each node keeps its old data as *{{.aside}}."
 restore.way-back: "`novatui rollback` brings back the old data, unless deleted."
 restore.afterwards: "Afterwards, restart the API servers, controllers and kubelets."
-restore.todo.api: "Restart the API servers on every node that runs one: `{{.line}}`. Until then they serve cached data from the old cluster."
+restore.todo.api: "Restart the API servers on every node that runs one: `{{.line}}`. Without a restart, they serve stale data from their cache."
 restore.todo.watchers: "Then restart the controllers, whose watches are stale: `{{.line}}`. Then restart the kubelet on every Kubernetes node: `systemctl restart kubelet`. Restart CNI and CSI too. Check with: `kubectl get nodes`"
 restore.todo.forgotten: "These nodes joined after the snapshot, so Kubernetes no longer knows them: {{.nodes}}. Restart their kubelets to register them again: `systemctl restart kubelet`"
 restore.todo.either: "`{{.unit}}` (as static pods: `{{.pod}}`)"

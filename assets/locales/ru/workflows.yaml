@@ -34,7 +34,7 @@ restore.title:
 restore.kept: "etcd остановится на всех узлах. Ничего не удаляется: старые данные останутся на узлах в *{{.aside}}."
 restore.way-back: "`novatui rollback` вернёт старые данные, если они не удалены."
 restore.afterwards: "Затем перезапустите API-серверы, контроллеры и kubelet."
-restore.todo.api: "Перезапустите API-серверы на всех узлах, где они есть: `{{.line}}`. До этого они отдают из кеша данные старого кластера."
+restore.todo.api: "Перезапустите API-серверы на всех узлах, где они есть: `{{.line}}`. Без перезапуска они отдают из кеша устаревшие данные."
 restore.todo.watchers: "Затем перезапустите контроллеры, их watch устарели: `{{.line}}`. После этого перезапустите kubelet на всех узлах Kubernetes: `systemctl restart kubelet`. Перезапустите также CNI и CSI. Проверьте: `kubectl get nodes`"
 restore.todo.forgotten: "Эти узлы добавлены после снапшота, и Kubernetes о них больше не знает: {{.nodes}}. Перезапустите на них kubelet, чтобы они зарегистрировались снова: `systemctl restart kubelet`"
 restore.todo.either: "`{{.unit}}` (если это статические поды: `{{.pod}}`)"
