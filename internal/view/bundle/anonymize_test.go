@@ -29,12 +29,13 @@ func anonymize(t testing.TB, b *Bundle) *Bundle {
 
 func TestNoFieldKeepsAHost(t *testing.T) {
 	b := fillTexts(`etcd-Vega-1.pem\nvega-1 10.1.2.3:2380-\u003e10.1.2.4:1 %2F10.1.2.5 [2a02:6b8::f00d]:2380 ip-10-1-2-6 ` +
-		`https://altair:6443 node="deneb" sirius=https://[fd12::1]:2380 git.acme.com lb.dc7.acme.ru`)
-	b.Facts.Nodes = append(b.Facts.Nodes, etcdops.NodeFacts{Node: "vega-1.dc7.acme.ru"})
+		`https://altair:6443 node="deneb" sirius=https://[fd12::1]:2380 git.acme.com lb.msk7.acme.ru`)
+	b.Facts.Nodes = append(b.Facts.Nodes, etcdops.NodeFacts{Node: "vega-1.msk7.acme.ru"})
 	b.Facts.Nodes[0].Node = "m1"
-	left := regexp.MustCompile(`(?i)vega|10.1.2.\d|2a02:6b8|fd12::|altair|deneb|sirius|acme|dc7`)
+	// The replacements are random, so no alternative may match other digits, decimal or hexadecimal.
+	left := regexp.MustCompile(`(?i)vega|10[._-]1[._-]2[._-]\d|2a02:6b8|fd12::|altair|deneb|sirius|acme|msk7`)
 	text := b.Facts.Nodes[0].Error
-	for _, b := range []*Bundle{b, {Facts: etcdops.Facts{Nodes: []etcdops.NodeFacts{{Node: "vega-1.dc7.acme.ru", Error: text}}}}} {
+	for _, b := range []*Bundle{b, {Facts: etcdops.Facts{Nodes: []etcdops.NodeFacts{{Node: "vega-1.msk7.acme.ru", Error: text}}}}} {
 		if found := left.FindAllString(encode(t, anonymize(t, b)), 10); found != nil {
 			t.Errorf("left: %v", found)
 		}
