@@ -31,7 +31,7 @@ func nodeFiles(t testing.TB, h *hosts.Hosts, node string) map[string]bool {
 				return nil // removed while we walked
 			}
 			rel := "/" + strings.TrimPrefix(strings.TrimPrefix(path, root), "/")
-			for _, own := range []string{"/var/lib/etcd/member", "/var/lib/etcd-wal/", "/var/log", "/var/lib/systemd", "/tmp/systemd-private", "/var/tmp/systemd-private"} {
+			for _, own := range []string{"/var/lib/etcd/member", "/var/lib/etcd/.touch", "/var/lib/etcd-wal/", "/var/log", "/var/lib/systemd", "/tmp/systemd-private", "/var/tmp/systemd-private"} {
 				if strings.HasPrefix(rel, own) {
 					return skip(d)
 				}

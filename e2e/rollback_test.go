@@ -71,15 +71,15 @@ func TestRollback(t *testing.T) {
 }
 
 // asItIs is, for each node, every file of the member with its content, owner and
-// mode, the env file, and whether the unit may start.
+// mode, the env file, and whether the unit may start. A crash-looping etcd creates and removes .touch at every start.
 func asItIs(t *testing.T, h *hosts.Hosts) map[string]string {
 	t.Helper()
 	all := map[string]string{}
 	for _, node := range h.Nodes() {
 		out, err := h.Exec(t.Context(), node, "/bin/sh", "-c", `
 			for d in /var/lib/etcd/member /var/lib/etcd-wal /etc/etcd.env; do
-				[ ! -e "$d" ] || find "$d" -exec stat -c '%n %U:%G %a' {} + | sort
-				[ ! -e "$d" ] || find "$d" -type f -exec sha256sum {} + | sort
+				[ ! -e "$d" ] || find "$d" ! -name .touch -exec stat -c '%n %U:%G %a' {} + | sort
+				[ ! -e "$d" ] || find "$d" -type f ! -name .touch -exec sha256sum {} + | sort
 			done
 			systemctl show -p LoadState -p UnitFileState etcd
 			ls /etc/systemd/system/etcd.service.d 2>/dev/null | grep '\.conf$' || :`)

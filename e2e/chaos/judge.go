@@ -130,6 +130,8 @@ func fingerprint(w World) map[string]string {
 					switch {
 					case err != nil:
 						return nil //nolint:nilerr // it went while we looked
+					case d.Name() == ".touch": // etcd creates and removes it at every start.
+						return nil
 					case strings.HasPrefix(rel, node+runsDir) && d.IsDir():
 						if filepath.Base(path) == "run" { // the copies of plans and journals
 							return fs.SkipDir

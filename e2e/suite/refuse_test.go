@@ -53,7 +53,7 @@ func (w *labWorld) fingerprint(t *testing.T) string {
 				return filepath.SkipDir
 			case d.IsDir() && rel == "default.etcd": // A crash-looping etcd writes it if a test has removed its env file.
 				return filepath.SkipDir
-			case !d.Type().IsRegular() && !d.IsDir():
+			case !d.Type().IsRegular() && !d.IsDir(), d.Name() == ".touch": // etcd creates and removes it at every start.
 				return nil
 			}
 			sum := ""

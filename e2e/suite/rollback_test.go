@@ -83,6 +83,9 @@ func digestOf(t *testing.T, dir string) string {
 		if err != nil || !d.Type().IsRegular() {
 			return nil //nolint:nilerr // a folder that is not there has no files
 		}
+		if d.Name() == ".touch" { // etcd creates and removes it at every start.
+			return nil
+		}
 		content, err := os.ReadFile(path)
 		rel, _ := filepath.Rel(dir, path)
 		fmt.Fprintf(&b, "%s %x\n", rel, sha256.Sum256(content))
