@@ -88,7 +88,7 @@ func (e *endpoint) classifyKeys(ctx context.Context, invalid bool) (history.Kube
 // page is how many keys are asked for at once.
 const page = 10_000
 
-// index lists all keys of the member with their last change, without their values.
+// index lists all keys of the member with their last change. It reads the values of the leases only.
 func (e *endpoint) index(ctx context.Context, limit time.Duration, k history.Kubernetes) (history.Index, error) {
 	return e.indexAt(ctx, limit, k, 0)
 }
@@ -112,7 +112,7 @@ func (e *endpoint) indexAt(ctx context.Context, limit time.Duration, k history.K
 				})
 			}
 			if !r.More || len(r.Kvs) == 0 {
-				return nil
+				return e.digestLeases(ctx, x)
 			}
 			if len(x.Changes) > history.MaxChanges {
 				return history.ErrTooLarge
@@ -124,6 +124,24 @@ func (e *endpoint) indexAt(ctx context.Context, limit time.Duration, k history.K
 	x.Compacted = x.Revision
 	slices.SortFunc(x.Changes, func(a, b history.Change) int { return cmp.Compare(a.Revision, b.Revision) })
 	return x, err
+}
+
+// digestLeases adds the leases' digests to an index that is still in the order of its keys. Both sides of a split go on
+// renewing the same leases, sometimes at the same revision, and only the values tell that from a common change.
+func (e *endpoint) digestLeases(ctx context.Context, x history.Index) error {
+	for _, registry := range nodeops.ListRegistries() {
+		r, err := e.kv.Get(ctx, registry+"/leases/", clientv3.WithPrefix(), clientv3.WithSerializable(), clientv3.WithLimit(page), clientv3.WithRev(x.Revision))
+		if err != nil {
+			return fmt.Errorf("reading the leases: %w", err)
+		}
+		for _, kv := range r.Kvs {
+			i, found := slices.BinarySearchFunc(x.Changes, string(kv.GetKey()), func(c history.Change, key string) int { return cmp.Compare(c.Key, key) })
+			if found {
+				x.Changes[i] = x.Changes[i].WithValue(kv.GetValue())
+			}
+		}
+	}
+	return nil
 }
 
 // findReadable returns the lowest revision between two that is not compacted. The member's hash names its last compaction,

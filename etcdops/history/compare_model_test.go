@@ -152,7 +152,7 @@ func checkRelation(a, b timeline, got Relation, files bool) string {
 		return "a prefix is said to have changes of its own"
 	case got.Line == Parted && (!ownA || !ownB):
 		return "one history is said to have parted"
-	case !files:
+	case !files && (got.Line != Parted || writeAlike(a.log[shared:], b.log[shared:])):
 		return ""
 	case ownA && ownB && got.Line != Parted && max(a.compacted, b.compacted) <= a.log[shared-1].Revision:
 		return "a split is missed although nothing of it is compacted"
@@ -166,6 +166,63 @@ func checkRelation(a, b timeline, got Relation, files bool) string {
 		}
 	}
 	return ""
+}
+
+// writeAlike reports whether two branches changed the same object at the same revision. Only the values tell that from
+// a shared change.
+func writeAlike(a, b []Change) bool {
+	return slices.ContainsFunc(a, func(c Change) bool {
+		return c.Key != modelLease && slices.ContainsFunc(b, func(d Change) bool { return d.Key == c.Key && d.Revision == c.Revision })
+	})
+}
+
+// TestLeaseRenewedOnBothSidesHidesNoObject runs on etcd's own store: after the split, both sides renew a lease at the
+// same revision.
+func TestLeaseRenewedOnBothSidesHidesNoObject(t *testing.T) {
+	left := openStore(t, t.TempDir()+"/db")
+	left.kubernetes("8c1e")
+	left.renew("master-1", born)
+	snapshot := left.copy()
+	right := openStore(t, snapshot)
+	split := index(t, left.copy()).Revision
+	for name, s := range map[string]*store{"left": left, "right": right} {
+		s.put("/registry/pods/default/"+name, "x")
+		s.renew("master-1", born.Add(time.Duration(len(name))*time.Second))
+		s.put("/registry/secrets/default/"+name, "x")
+	}
+
+	r := Compare(asked(index(t, left.copy())), asked(index(t, right.copy())))
+	if r.Line != Parted || r.Common > split {
+		t.Errorf("the copies diverged after revision %d: %+v", split, r)
+	}
+	for name, own := range map[string]Only{"left": r.First, "right": r.Second} {
+		if want := []string{"/registry/secrets/default/" + name, "/registry/pods/default/" + name}; !slices.Equal(own.Objects, want) {
+			t.Errorf("only the %s side has %v, not %v", name, want, own.Objects)
+		}
+	}
+}
+
+// TestDeletionOnOneSideIsNoObjectOfTheOther runs on etcd's own store: a running member does not list what it has deleted.
+func TestDeletionOnOneSideIsNoObjectOfTheOther(t *testing.T) {
+	const pod, secret = "/registry/pods/default/job", "/registry/secrets/default/new"
+	idle := openStore(t, t.TempDir()+"/db")
+	idle.kubernetes("8c1e")
+	idle.renew("master-1", born)
+	idle.renew("master-2", born)
+	idle.put(pod, "x")
+	idle.renew("master-1", born.Add(time.Second))
+	used := openStore(t, idle.copy())
+	split := index(t, idle.copy()).Revision
+	for i := range 3 {
+		idle.renew("master-2", born.Add(time.Duration(i)*time.Second))
+	}
+	used.del(pod)
+	used.put(secret, "x")
+
+	r := Compare(asked(index(t, idle.copy())), asked(index(t, used.copy())))
+	if r.Line != Parted || r.Common != split || r.First.Count() != 0 || !slices.Equal(r.Second.Objects, []string{secret}) {
+		t.Errorf("only the second side wrote an object after revision %d: %+v", split, r)
+	}
 }
 
 // TestMemberThatFailsAfterARestoreIsOlder runs on etcd's own store: the last keys of the snapshot are

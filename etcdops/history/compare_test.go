@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -196,11 +197,14 @@ func TestCompareAnyHistory(t *testing.T) {
 }
 
 // asked is an index as a member gives it that is asked for its keys: the last change of each, and not
-// what was written.
+// what was written, except to leases.
 func asked(x Index) Index {
 	last := map[string]Change{}
 	for _, c := range x.Changes {
-		if c.Digest, c.At = 0, 0; c.Deleted {
+		if !strings.Contains(c.Key, "/leases/") {
+			c.Digest = 0
+		}
+		if c.At = 0; c.Deleted {
 			delete(last, c.Key)
 		} else {
 			last[c.Key] = c

@@ -39,6 +39,12 @@ type Change struct {
 	At int64
 }
 
+// WithValue returns the change with what an index keeps of its value.
+func (c Change) WithValue(value []byte) Change {
+	c.Digest, c.Encrypted = digestOf(value), bytes.HasPrefix(value, []byte(encryptedPrefix))
+	return c
+}
+
 // MaxChanges bounds an index. A database of 1 GiB has some 130,000, and 8 GiB is the most that
 // etcd's documentation recommends.
 const MaxChanges = 1_200_000
@@ -72,10 +78,7 @@ func buildIndex(path string, prune func([]Change) []Change, readAll func(visit f
 		if tooLarge = len(x.Changes) >= MaxChanges; tooLarge {
 			return
 		}
-		change := Change{
-			Revision: r.revision, Key: string(r.key), Deleted: r.deleted, Created: r.create, Version: r.version,
-			Digest: digestOf(r.value), Encrypted: bytes.HasPrefix(r.value, []byte(encryptedPrefix)),
-		}
+		change := Change{Revision: r.revision, Key: string(r.key), Deleted: r.deleted, Created: r.create, Version: r.version}.WithValue(r.value)
 		if bytes.Contains(r.key, ofLeases) {
 			if at := AsOf([][]byte{r.value}); !at.IsZero() {
 				change.At = at.Unix()

@@ -48,7 +48,7 @@ func listCandidates(changed []objects.Object, x []history.Index) map[string]obje
 	for _, index := range x {
 		registry := objects.Registry(index)
 		for _, c := range index.Changes {
-			// The index of a live member has no values. Whatever else is encrypted, Secrets are.
+			// The index of a live member has no values but the leases'. Whatever else is encrypted, Secrets are.
 			if !c.Encrypted && (c.Digest != 0 || !strings.HasPrefix(c.Key, registry+"/secrets/")) {
 				continue
 			}
