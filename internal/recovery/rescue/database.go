@@ -308,6 +308,24 @@ func (db *database) compareRevisions(other *database) (agree, differ bool) {
 	return agree, differ
 }
 
+// doubtEnd handles a file from before a restore, which may have discarded its writes after the last one that the
+// restored database has too. They may still fill that one's holes, but do not show that a key is gone.
+func (db *database) doubtEnd(restored *database) {
+	shared := int64(0)
+	for _, r := range db.records {
+		if _, found := slices.BinarySearchFunc(restored.records, r, compareRecords); found {
+			shared = r.revision
+		}
+	}
+	db.records = slices.DeleteFunc(db.records, func(r *record) bool {
+		return r.revision > shared && (r.deleted || restored.hasCompacted([]*record{r}))
+	})
+	db.holes = newSpans(append(db.holes, Span{shared + 1, db.last})...)
+	if db.compacting > shared { // Those writes decided what its compaction removed.
+		db.holes, db.removed = newSpans(Span{0, db.last}), nil
+	}
+}
+
 // hasCompacted reports whether the file shows that a compaction has removed a write, of which these are all copies.
 func (db *database) hasCompacted(copies []*record) bool {
 	revision := copies[0].revision

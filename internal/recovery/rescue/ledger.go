@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"sort"
+
+	"github.com/novatui/novatui/etcdops/history"
 )
 
 // ledger is all known writes of one history, and the revisions of which some may be unknown.
@@ -45,6 +47,11 @@ func selectHistory(members, snapshots []*database) (dbs []*database, unused []st
 		if !agree || differ || superseded && (db.isSnapshot || db.last <= first.compacted) {
 			unused = append(unused, db.name)
 			continue
+		}
+		for _, later := range dbs {
+			if later.last-db.last >= history.Bumped {
+				db.doubtEnd(later)
+			}
 		}
 		if dbs = append(dbs, db); superseded {
 			first.markStale()
