@@ -169,6 +169,21 @@ func TestMemberOfAnotherClusterBoundsNoLoss(t *testing.T) {
 	}
 }
 
+func TestSalvageOfADivergedMemberDoesNotNameItsRevision(t *testing.T) {
+	for line, bound := range map[history.Line]int64{history.Newer: 406, history.Parted: 385} {
+		f, v := factsOf(2)
+		f.Nodes[0].Endpoint.Revision, f.Nodes[1].Endpoint.Revision = 417, 406
+		f.Copies.List = []etcdops.Copy{
+			{Copy: history.Copy{Node: "master-1", Kind: history.Member, Condition: history.Whole}, Reference: true},
+			{Copy: history.Copy{Node: "master-2", Kind: history.Member, Condition: history.Whole}, To: history.Relation{Line: line, Common: 385, First: someKeys}},
+		}
+		s := AssessLoss(f, v, Request{Procedure: etcdops.ProcedureSalvage, Nodes: []string{"master-2"}}, etcdops.Snapshot{}, "")
+		if text := msg.New("en").S(s.Summary); s.AfterRevision != bound || strings.Contains(text, "406") != (bound == 406) {
+			t.Errorf("%s: the bound is %d, want %d: %s", line, s.AfterRevision, bound, text)
+		}
+	}
+}
+
 func TestEmptyMemberThatAcceptsWritesBoundsNoLoss(t *testing.T) {
 	for serves, want := range map[bool]dataloss.Kind{false: dataloss.None, true: dataloss.Unknown} {
 		f, _ := factsOf(3)

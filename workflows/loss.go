@@ -188,13 +188,13 @@ func stateSalvageLoss(in *planning.Input) dataloss.Statement {
 		return withoutBound(s, msg.M("loss.settle.compare"))
 	}
 	s = widenByReplaced(in, s, ofNode(source.Node), others)
-	if !compared || s.AfterRevision != revision || !mayHaveReusedRevisions(in, ofNode(source.Node), others) {
-		return s
+	if compared && s.AfterRevision == revision && mayHaveReusedRevisions(in, ofNode(source.Node), others) {
+		s = boundByTime(s, own.Kubernetes.AsOf)
 	}
-	if runs && !isManual(in.Facts) {
+	if s.AfterRevision != revision && runs && !isManual(in.Facts) { // The source's revision does not bound the loss.
 		s.Summary = msg.M("salvage.lost.stopped", "member", in.Label(source.Node))
 	}
-	return boundByTime(s, own.Kubernetes.AsOf)
+	return s
 }
 
 // mayHaveReusedRevisions reports whether only time can bound a loss. After a restore without a bump, the cluster uses
