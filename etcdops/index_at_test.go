@@ -1,41 +1,63 @@
 package etcdops
 
 import (
+	"net"
+	"net/url"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"time"
+
+	"go.etcd.io/etcd/server/v3/embed"
 
 	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/lab"
-	"github.com/novatui/novatui/lab/labtest"
 )
+
+// startMember runs a single etcd in this process.
+func startMember(t *testing.T) (*embed.Etcd, *endpoint) {
+	t.Helper()
+	config := embed.NewConfig()
+	config.Dir, config.LogLevel, config.UnsafeNoFsync = t.TempDir(), "fatal", true
+	config.ListenClientUrls = []url.URL{{Scheme: "http", Host: "127.0.0.1:0"}}
+	config.ListenPeerUrls = slices.Clone(config.ListenClientUrls)
+	member, err := embed.StartEtcd(config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(member.Close)
+	<-member.Server.ReadyNotify()
+	e, err := newEndpoint("http://"+member.Clients[0].Addr().String(), new(net.Dialer).DialContext, identity{}, time.Now)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(e.close)
+	return member, e
+}
 
 // TestLiveIndexDigestsLeasesAsTheFileDoes: without digests a lease that both sides of a split renew passes for a common
 // change, and with other digests than the file's every member would seem to have diverged from its snapshots.
 func TestLiveIndexDigestsLeasesAsTheFileDoes(t *testing.T) {
-	labtest.OnlyMore(t)
 	t.Parallel()
-	c, _, l := labCluster(t, lab.Options{Nodes: 1})
-	f, err := c.Collect(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	file, err := history.ReadIndex(filepath.Join(l.NodeRoot(l.NodeNames()[0]), "var/lib/etcd/member/snap/db"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	live, err := c.IndexAt(t.Context(), f, file.Revision)
-	if err != nil {
-		t.Fatal(err)
-	}
-	leases := slices.DeleteFunc(live.Changes, func(c history.Change) bool { return !strings.Contains(c.Key, "/leases/") })
-	if len(leases) == 0 {
-		t.Fatal("the member lists no lease")
-	}
-	for _, lease := range leases {
-		if !slices.ContainsFunc(file.Changes, func(stored history.Change) bool { stored.At = 0; return stored == lease }) {
-			t.Errorf("the file has no %+v", lease)
+	member, e := startMember(t)
+	// Together the leases exceed gRPC's default limit of 4 MiB, as those of 7,000 nodes do.
+	for _, key := range []string{"leases/a/4", "leases/a/3", "leases/a/2", "leases/a/1", "namespaces/kube-system"} {
+		if _, err := e.kv.Put(t.Context(), "/prefix/"+key, key+strings.Repeat("x", 1200<<10)); err != nil {
+			t.Fatal(err)
 		}
+	}
+	member.Server.Backend().ForceCommit()
+
+	file, err := history.ReadIndex(filepath.Join(member.Config().Dir, "member/snap/db"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	live, err := e.index(t.Context(), time.Minute, history.Kubernetes{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	file.Changes[4].Digest = 0 // The namespace is no lease.
+	if !slices.Equal(live.Changes, file.Changes) {
+		t.Errorf("the member lists\n%+v\nand its file has\n%+v", live.Changes, file.Changes)
 	}
 }

@@ -10,12 +10,15 @@ import (
 	"strings"
 	"time"
 
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
+	"google.golang.org/grpc"
 
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/etcdops/internal/nodeops"
+	"github.com/novatui/novatui/etcdops/objects"
 )
 
 // enoughLeases are more than the parts of a control plane hold.
@@ -120,25 +123,29 @@ func (e *endpoint) indexAt(ctx context.Context, limit time.Duration, k history.K
 			from = string(r.Kvs[len(r.Kvs)-1].GetKey()) + "\x00"
 		}
 	})
+	if err != nil {
+		return history.Index{}, err // A comparison would take the keys that were not listed for missing.
+	}
 	// Nothing but the last change of each key is known.
 	x.Compacted = x.Revision
 	slices.SortFunc(x.Changes, func(a, b history.Change) int { return cmp.Compare(a.Revision, b.Revision) })
-	return x, err
+	return x, nil
 }
 
 // digestLeases adds the leases' digests to an index that is still in the order of its keys. Both sides of a split go on
 // renewing the same leases, sometimes at the same revision, and only the values tell that from a common change.
 func (e *endpoint) digestLeases(ctx context.Context, x history.Index) error {
-	for _, registry := range nodeops.ListRegistries() {
-		r, err := e.kv.Get(ctx, registry+"/leases/", clientv3.WithPrefix(), clientv3.WithSerializable(), clientv3.WithLimit(page), clientv3.WithRev(x.Revision))
-		if err != nil {
-			return fmt.Errorf("reading the leases: %w", err)
-		}
-		for _, kv := range r.Kvs {
-			i, found := slices.BinarySearchFunc(x.Changes, string(kv.GetKey()), func(c history.Change, key string) int { return cmp.Compare(c.Key, key) })
-			if found {
-				x.Changes[i] = x.Changes[i].WithValue(kv.GetValue())
-			}
+	prefix := objects.Registry(x) + "/leases/"
+	r, err := pb.NewKVClient(e.conn).Range(ctx, &pb.RangeRequest{
+		Key: []byte(prefix), RangeEnd: []byte(clientv3.GetPrefixRangeEnd(prefix)), Revision: x.Revision, Limit: page, Serializable: true,
+	}, grpc.MaxCallRecvMsgSize(valuesOutput))
+	if err != nil {
+		return fmt.Errorf("reading the leases: %w", err)
+	}
+	for _, kv := range r.GetKvs() {
+		i, found := slices.BinarySearchFunc(x.Changes, string(kv.GetKey()), func(c history.Change, key string) int { return cmp.Compare(c.Key, key) })
+		if found {
+			x.Changes[i] = x.Changes[i].WithValue(kv.GetValue())
 		}
 	}
 	return nil
