@@ -48,16 +48,18 @@ func selectHistory(members, snapshots []*database) (dbs []*database, unused []st
 			unused = append(unused, db.name)
 			continue
 		}
-		for _, later := range dbs {
-			if later.last-db.last >= history.Bumped {
-				db.doubtEnd(later)
-			}
-		}
 		if dbs = append(dbs, db); superseded {
 			first.markStale()
 		}
 		if db.hasSuperseded(first) {
 			db.markStale()
+		}
+	}
+	for _, db := range dbs {
+		for _, restored := range dbs {
+			if restored.last-db.last >= history.Bumped {
+				db.doubtEnd(restored)
+			}
 		}
 	}
 	return dbs, unused

@@ -63,7 +63,7 @@ func TestSnapshotThatARestoreDiscarded(t *testing.T) {
 			return r.revision < c.stored && before.states[before.stored][r.key].GetModRevision() != r.revision
 		}
 		rescue := func(what string, files *Files, whole bool) {
-			files.snapshots = []*database{readDatabase("restored", before.snapshot, true), readDatabase("discarded", before.file, true)}
+			files.snapshots = slices.Insert(files.snapshots, 0, readDatabase("restored", before.snapshot, true), readDatabase("discarded", before.file, true))
 			what = fmt.Sprintf("seed %d, %s", seed, what)
 			report := new(tally).rescue(t, what, c, files, raftlog.Log{})
 			for key := range c.states[c.stored] {
@@ -81,11 +81,13 @@ func TestSnapshotThatARestoreDiscarded(t *testing.T) {
 			rescue(fmt.Sprintf("%d%% zeros", percent), files, percent == 0)
 		}
 
-		// The member that goes furthest has a hole where the discarded writes were, and the other has none.
-		two := readMembers(
-			eraseRecords(c.file, func(r *record) bool { return contradicts(r) || r.revision > restored-10 && r.revision < c.stored }),
-			eraseRecords(c.file, func(r *record) bool { return r.revision == c.stored }))
+		// The member that goes furthest has a hole where the discarded writes were, and another file has none.
+		holed := eraseRecords(c.file, func(r *record) bool { return contradicts(r) || r.revision > restored-10 && r.revision < c.stored })
+		two := readMembers(holed, eraseRecords(c.file, func(r *record) bool { return r.revision == c.stored }))
 		two.members[1].last--
 		rescue("two members", two, true)
+		one := readMembers(holed)
+		one.snapshots = []*database{readDatabase("since", c.file, true)}
+		rescue("a later snapshot", one, true)
 	}
 }
