@@ -184,6 +184,16 @@ func TestSalvageOfADivergedMemberDoesNotNameItsRevision(t *testing.T) {
 	}
 }
 
+func TestSalvageOfAnEmptiedMemberDoesNotNameItsRevision(t *testing.T) {
+	f, v := factsOf(2)
+	f.Nodes[0].Data.DBUsedBytes, f.Nodes[0].Endpoint = 1<<30, etcdops.EndpointFacts{}
+	f.Nodes[1].Data.DBUsedBytes, f.Nodes[1].Endpoint.Revision, f.Nodes[1].Endpoint.Healthy = 1<<14, 406, false
+	s := AssessLoss(f, v, Request{Procedure: etcdops.ProcedureSalvage, Nodes: []string{"master-2"}}, etcdops.Snapshot{}, "")
+	if text := msg.New("en").S(s.Summary); s.Kind != dataloss.Unknown || strings.Contains(text, "406") {
+		t.Errorf("the loss is %s: %s", s.Kind, text)
+	}
+}
+
 func TestEmptyMemberThatAcceptsWritesBoundsNoLoss(t *testing.T) {
 	for serves, want := range map[bool]dataloss.Kind{false: dataloss.None, true: dataloss.Unknown} {
 		f, _ := factsOf(3)

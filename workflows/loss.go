@@ -170,11 +170,12 @@ func stateSalvageLoss(in *planning.Input) dataloss.Statement {
 	own, compared := in.Facts.Copies.Of(source.Node)
 	revision := max(own.Revision, source.Endpoint.Revision)
 	s := stateAtMost(revision, time.Time{}, lostOfStopped(in.Label(source.Node), source.Log))
+	isLive := runs && !in.Facts.Auth.NeedsLogin() && !isManual(in.Facts)
 	switch {
 	case isManual(in.Facts):
 		s.Summary = msg.M("runbook.lost.salvage", "node", source.Node)
-	case runs && !in.Facts.Auth.NeedsLogin():
-		s.Summary = msg.M("salvage.lost", "member", in.Label(source.Node), "revision", source.Endpoint.Revision)
+	case isLive:
+		s.Summary = msg.M("salvage.lost.stopped", "member", in.Label(source.Node))
 	}
 	others := query.Without(listReplacedNodes(in), []string{source.Node})
 	if compared || isManual(in.Facts) {
@@ -191,8 +192,8 @@ func stateSalvageLoss(in *planning.Input) dataloss.Statement {
 	if compared && s.AfterRevision == revision && mayHaveReusedRevisions(in, ofNode(source.Node), others) {
 		s = boundByTime(s, own.Kubernetes.AsOf)
 	}
-	if s.AfterRevision != revision && runs && !isManual(in.Facts) { // The source's revision does not bound the loss.
-		s.Summary = msg.M("salvage.lost.stopped", "member", in.Label(source.Node))
+	if isLive && s.AfterRevision == revision { // Only then does the source's revision bound the loss.
+		s.Summary = msg.M("salvage.lost", "member", in.Label(source.Node), "revision", source.Endpoint.Revision)
 	}
 	return s
 }
