@@ -44,7 +44,9 @@ func selectHistory(members, snapshots []*database) (dbs []*database, unused []st
 		agree, differ := first.compareRevisions(db)
 		// Writes that an older file has, and the cluster has not, were discarded by a restore.
 		superseded := first.hasSuperseded(db) && !first.stale
-		if !agree || differ || superseded && (db.isSnapshot || db.last <= first.compacted) {
+		// A restore that no member shows may have been rolled back. Its compaction would pass for that of their later writes.
+		restoredSince := db.last-first.last >= history.Bumped
+		if !agree || differ || restoredSince || superseded && (db.isSnapshot || db.last <= first.compacted) {
 			unused = append(unused, db.name)
 			continue
 		}

@@ -91,3 +91,25 @@ func TestSnapshotThatARestoreDiscarded(t *testing.T) {
 		rescue("a later snapshot", one, true)
 	}
 }
+
+// TestSnapshotOfARestoreThatWasRolledBack: a restored cluster is backed up, and then gets its earlier data back.
+func TestSnapshotOfARestoreThatWasRolledBack(t *testing.T) {
+	for seed := range uint64(6) {
+		c := makeCluster(t, seed, 240)
+		abandoned := restoreCluster(t, c.snapshot)
+		// Only a write that a compaction has kept contradicts the snapshot.
+		atRestore := readDatabase("", c.snapshot, true)
+		contradicts := func(r *record) bool {
+			return r.revision <= atRestore.last && abandoned.states[abandoned.stored][r.key].GetModRevision() != r.revision
+		}
+		corrupt := cluster{file: eraseRecords(c.file, contradicts)}
+		for percent := 0; percent < 20; percent += 5 {
+			what := fmt.Sprintf("seed %d, %d%% zeros", seed, percent)
+			files := readMembers(zeroPages(corrupt, rand.New(rand.NewPCG(seed, 3)), percent))
+			files.snapshots = []*database{readDatabase("abandoned", abandoned.file, true)}
+			if report := new(tally).rescue(t, what, c, files, raftlog.Log{}); !slices.Equal(report.Unused, []string{"abandoned"}) {
+				t.Errorf("%s: the report names %q as unused", what, report.Unused)
+			}
+		}
+	}
+}
