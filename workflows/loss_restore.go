@@ -41,12 +41,32 @@ func stateRestoreLoss(in *planning.Input) dataloss.Statement {
 		return stateRecoveryLoss(in, s, oneHistory, goes)
 	case source.Revision == 0: // It has not been read, so only its time is known.
 		s.Summary, s.Settle = msg.Msg{}, msg.M("loss.settle.plan")
+	case mayBeRolledBack(in, source, goes):
+		s.Reason = msg.M("loss.reason.rolled-back")
+		return withoutBound(s, msg.M("loss.settle.compare"))
 	case oneHistory && (compared || !taken.IsZero()) && mayHaveReusedRevisions(in, stays, goes):
 		return boundByTime(s, taken)
 	case oneHistory:
 		return narrowByMembers(in, s, goes)
 	}
 	return s
+}
+
+// mayBeRolledBack reports whether a snapshot is from after a restore that no member shows, while a member that could not
+// be compared is from before it. A rollback gives the members the writes back that the restore has discarded. Those are
+// older than the snapshot, so neither its time nor its revision bounds the loss.
+func mayBeRolledBack(in *planning.Input, source etcdops.Snapshot, goes []string) bool {
+	var isUncompared bool
+	for _, node := range goes {
+		how, own, _ := fateOf(in, in.Facts, fromFile(source.Node, source.Path), node)
+		n := in.Node(node)
+		reached := max(own.Revision, n.Endpoint.Revision, n.Log.SeenRevision)
+		if source.Revision-reached < history.Bumped {
+			return false
+		}
+		isUncompared = isUncompared || how == goesUnread && reached > 0
+	}
+	return isUncompared && in.Verdict.State != etcdops.ClusterReplaced
 }
 
 // listRestoreDetails returns the sentences that name what a restore loses.

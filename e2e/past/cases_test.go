@@ -86,3 +86,38 @@ func TestSalvageOfLearnerNamesRepairThatWorks(t *testing.T) {
 		t.Errorf("got %s\nfalse statements: %q\n%s", r, r.falseStatements, log)
 	}
 }
+
+// A rollback brings back the corrupt members, whose WALs have the writes that the restore has discarded. The restored
+// data is then the newest that can be read, but lacks those writes, which are older than its leases.
+func TestRestoreOfRolledBackDataStatesNoBound(t *testing.T) {
+	labtest.OnlyFull(t)
+	testkit.Must(t, buildPrograms(t.TempDir()))
+	s := scenario{members: 3, events: []event{{kind: corruptDB, way: metaPages, nodes: []int{0, 1, 2}}}}
+	r, log := runSeed(t, s, func(w *world, ctx context.Context) error {
+		owed := w.ledger.history
+		if err := errors.Join(w.repair(ctx, "restore", "--snapshot", w.backupDir()), w.work(ctx)); err != nil {
+			return err
+		}
+		for range 20 { // Data is dated by the median of its last renewals.
+			if err := w.api.renewLease(ctx); err != nil {
+				return err
+			}
+		}
+		args := []string{"rollback", filepath.Base(filepath.Dir(w.listReports()[0])), "--confirm", clusterName}
+		for _, guard := range []string{"rollback-serving", "rollback-writes"} {
+			args = append(args, "--override", formatOverride(guard))
+		}
+		if a := w.novatui(ctx, args...); a.exit != 0 {
+			return a.asError()
+		}
+		w.ledger.history, w.ledger.discarded = owed, []history{w.ledger.history}
+		renamed, _ := filepath.Glob(w.nodes[0].dataDir() + ".novatui-*/member/snap/db") // The pattern is valid.
+		if len(renamed) != 1 {
+			return fmt.Errorf("the rollback has left these databases: %q", renamed)
+		}
+		return w.repair(ctx, "restore", "--snapshot", w.nodes[0].name+":"+renamed[0])
+	})
+	if r.failure != nil || len(r.falseStatements) > 0 {
+		t.Errorf("got %s\nfalse statements: %q\n%s", r, r.falseStatements, log)
+	}
+}

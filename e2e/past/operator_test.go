@@ -108,12 +108,14 @@ var (
 	errFailed  = errors.New("failed")
 )
 
+func formatOverride(guard string) string { return fmt.Sprintf("%s=%[1]s %s", guard, clusterName) }
+
 // makePlan plans a procedure, and types the phrases that it asks for.
 func (w *world) makePlan(ctx context.Context, args []string) (p plan, file string, overrides []string, err error) {
 	args = append([]string{"plan", "-o", "json"}, args...)
 	// Typing these in advance saves planning twice.
 	for _, guard := range []string{"restore-while-quorum", "newer-data-exists", "rescue-exact"} {
-		args = append(args, "--override", fmt.Sprintf("%s=%[1]s %s", guard, clusterName))
+		args = append(args, "--override", formatOverride(guard))
 	}
 	for _, n := range w.nodes {
 		if n.off && slices.Contains([]string{"restore", "salvage"}, args[3]) {
