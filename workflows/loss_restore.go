@@ -42,7 +42,7 @@ func stateRestoreLoss(in *planning.Input) dataloss.Statement {
 	case source.Revision == 0: // It has not been read, so only its time is known.
 		s.Summary, s.Settle = msg.Msg{}, msg.M("loss.settle.plan")
 	case mayBeRolledBack(in, source, goes):
-		s.Reason = msg.M("loss.reason.rolled-back")
+		s.Reason, s.After = msg.M("loss.reason.rolled-back"), time.Time{}
 		return withoutBound(s, msg.M("loss.settle.compare"))
 	case oneHistory && (compared || !taken.IsZero()) && mayHaveReusedRevisions(in, stays, goes):
 		return boundByTime(s, taken)
@@ -64,7 +64,8 @@ func mayBeRolledBack(in *planning.Input, source etcdops.Snapshot, goes []string)
 		if source.Revision-reached < history.Bumped {
 			return false
 		}
-		isUncompared = isUncompared || how == goesUnread && reached > 0
+		hasOnlyWAL := !n.Data.HasDB && own.Revision == 0 && n.Log.SeenRevision > 0
+		isUncompared = isUncompared || hasOnlyWAL || how == goesUnread && reached > 0
 	}
 	return isUncompared && in.Verdict.State != etcdops.ClusterReplaced
 }

@@ -145,24 +145,30 @@ func TestLossOfARestore(t *testing.T) {
 func TestLossOfASnapshotFromAfterARestore(t *testing.T) {
 	const restored = 413 + history.Bumped
 	for name, c := range map[string]struct {
-		seen [3]int64
-		want dataloss.Kind
+		seen    [3]int64
+		want    dataloss.Kind
+		deleted bool
 	}{
-		"every WAL is from before the restore": {[3]int64{413, 413, 412}, dataloss.Unknown},
-		"the only readable WAL is":             {[3]int64{0, 413, 0}, dataloss.Unknown},
-		"one node is stale":                    {[3]int64{413, restored, restored}, dataloss.AtMost},
-		"no WAL shows a revision":              {[3]int64{}, dataloss.AtMost},
+		"every WAL is from before the restore": {seen: [3]int64{413, 413, 412}, want: dataloss.Unknown},
+		"the only readable WAL is":             {seen: [3]int64{0, 413, 0}, want: dataloss.Unknown},
+		"the databases are deleted":            {seen: [3]int64{413, 413, 412}, want: dataloss.Unknown, deleted: true},
+		"one node is stale":                    {seen: [3]int64{413, restored, restored}, want: dataloss.AtMost},
+		"no WAL shows a revision":              {want: dataloss.AtMost},
 	} {
 		stored, _ := replayedCluster()
 		source := &stored.Facts.Copies.List[0]
 		stored.Snapshots[0].Revision, source.Revision, source.Kubernetes.AsOf = restored, restored, time.Unix(1e9, 0)
 		for i, revision := range c.seen {
-			stored.Facts.Nodes[i].Log.SeenRevision = revision
+			stored.Facts.Nodes[i].Log.SeenRevision, stored.Facts.Nodes[i].Data.HasDB = revision, !c.deleted
+		}
+		if c.deleted {
+			stored.Facts.Copies.List = stored.Facts.Copies.List[:1]
 		}
 		got := stateLoss(planning.NewInput(stored, Request{Procedure: etcdops.ProcedureRestore}))
 		said := msg.New("en").S(sentences(got.ListSentences()...))
-		if got.Kind != c.want || strings.Contains(said, "rolled back") != (c.want == dataloss.Unknown) {
-			t.Errorf("%s: the loss is %s, want %s: %s", name, got.Kind, c.want, said)
+		unbounded := c.want == dataloss.Unknown
+		if got.Kind != c.want || got.After.IsZero() != unbounded || strings.Contains(said, "rolled back") != unbounded {
+			t.Errorf("%s: the loss is %+v, want %s: %s", name, got.Bounds, c.want, said)
 		}
 	}
 }
