@@ -49,6 +49,14 @@ type situation struct {
 	gap string
 }
 
+// listTraits gives a sample one situation for each cause, and for each way in which it ends.
+func (s situation) listTraits() (traits []string) {
+	for _, c := range s.causes {
+		traits = append(traits, fmt.Sprint(c.id, ", needs a human: ", s.left != ""))
+	}
+	return traits
+}
+
 func allSituations() []situation {
 	return slices.Concat(memberSituations, blankSituations, dataSituations, encryptionSituations, localBackupSituations, certificateSituations, controlPlaneSituations, postRestoreSituations, replaySituations)
 }
@@ -88,6 +96,7 @@ func TestCampaign(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	situations = labtest.ChooseCases(t, situations, situation.listTraits)
 	places := make(chan int, len(kit.Places()))
 	for _, place := range kit.Places() {
 		places <- place

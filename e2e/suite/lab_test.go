@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -44,11 +43,6 @@ func run(m *testing.M) int {
 		programs.operator = programs.lab
 	}
 	if err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		return 1
-	}
-	flag.Parse()
-	if err := flag.Set("test.parallel", "3"); err != nil { // most of a repair is waiting, and this package takes longest
 		fmt.Fprintln(os.Stderr, err)
 		return 1
 	}
@@ -122,12 +116,17 @@ func (w *labWorld) must(t testing.TB, args ...string) []byte {
 	return a.Stdout
 }
 
-func (w *labWorld) exec(ctx context.Context, program string, env []string, args ...string) suite.Answer {
+func (w *labWorld) prepare(ctx context.Context, program string, env []string, args ...string) *exec.Cmd {
 	c := exec.CommandContext(ctx, program, args...)
 	// State, config and language of their own, so that tests do not meet.
 	c.Env = append(os.Environ(), append([]string{
 		"XDG_STATE_HOME=" + w.state, "XDG_CONFIG_HOME=" + w.state, "LC_ALL=C.UTF-8", "SSH_AUTH_SOCK=",
 	}, env...)...)
+	return c
+}
+
+func (w *labWorld) exec(ctx context.Context, program string, env []string, args ...string) suite.Answer {
+	c := w.prepare(ctx, program, env, args...)
 	var stdout, stderr bytes.Buffer
 	c.Stdout, c.Stderr = &stdout, &stderr
 	err := c.Run()
