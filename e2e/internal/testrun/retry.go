@@ -1,43 +1,53 @@
 package main
 
 import (
-	"bytes"
+	"context"
 	"errors"
-	"fmt"
-	"maps"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 )
 
-// requireRetriesProve checks the events of gotestsum, which repeats only the tests that have failed. If TestMain has
-// failed or the test binary was killed, the others have not run, and the retry passes without them.
-func requireRetriesProve(paths []string) (problems error) {
-	for _, path := range paths {
-		events, err := readEvents(path)
-		if err != nil {
-			return err
-		}
-		attempts := map[string]map[string]status{} // By package, the top-level tests of its running binary.
-		for _, e := range events {
-			switch {
-			case e.Action == "start":
-				attempts[e.Package] = map[string]status{}
-			case attempts[e.Package] == nil, strings.Contains(e.Test, "/"):
-			case e.Action == "run":
-				attempts[e.Package][e.Test] = ""
-			case e.Test != "" && e.isEnd():
-				attempts[e.Package][e.Test] = status(e.Action)
-			case status(e.Action) == failed:
-				if ends := slices.Collect(maps.Values(attempts[e.Package])); slices.Contains(ends, "") || !slices.Contains(ends, failed) {
-					problems = errors.Join(problems, fmt.Errorf("%s has failed outside its tests, or was killed", e.Package))
-				}
-			}
-		}
+// maxRetried is how many tests of a package may fail by chance.
+const maxRetried = 5
+
+// requirePass judges the attempt of one package. In CI it runs the failed tests once more, with nothing beside them, and
+// names those that pass then in the file flaky.
+func (t tree) requirePass(ctx context.Context, a attempt) error {
+	failure := a.findFailure()
+	if failure == nil || t.ciResults == "" || !a.outcomes.mayBeFlaky() {
+		return failure
 	}
-	return problems
+	c := a.narrowToFailures()
+	c.name, c.mustRun = strings.Join([]string{"retry of", a.name, c.dirs[0]}, " "), true
+	if len(a.tests) > 0 {
+		c.name = "retry of " + a.name
+	}
+	again, err := t.runAttempt(ctx, c)
+	if err != nil {
+		return err
+	}
+	if again.findFailure() != nil {
+		return failure
+	}
+	return appendLine(filepath.Join(t.ciResults, "flaky"), c.dirs[0]+" "+strings.Join(a.outcomes.listFailedTests(), " "))
 }
 
-// mayBeFlaky reports whether a failure with this output may be retried.
-func mayBeFlaky(output []byte) bool {
-	return !bytes.Contains(output, []byte("DATA RACE")) && !bytes.Contains(output, []byte("panic:"))
+// mayBeFlaky reports whether a retry of the failed tests proves a package. If TestMain has failed or the binary was
+// killed, the other tests have not run. A data race and a panic are bugs however rare they are.
+func (all outcomes) mayBeFlaky() bool {
+	count := len(all.listFailedTests())
+	return count > 0 && count <= maxRetried && !slices.ContainsFunc(all, func(o *outcome) bool {
+		return o.status == "" || o.status == failed && o.hasCrashed
+	})
+}
+
+func appendLine(path, line string) error {
+	file, err := os.OpenFile(path, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600) //nolint:gosec // The developer names the directory.
+	if err != nil {
+		return err
+	}
+	_, err = file.WriteString(line + "\n")
+	return errors.Join(err, file.Close())
 }
