@@ -39,13 +39,19 @@ func (k MidStepKills) Run(t *testing.T) {
 	if len(moments) == 0 {
 		t.Fatal("the undisturbed repair has no step")
 	}
+	tried, hits := 0, 0
 	for _, m := range labtest.ChooseCases(t, moments, func(m Moment) []string { return []string{k.FindTrait(m.Step)} }) {
 		t.Run(m.Step, func(t *testing.T) {
 			// A timer misses a short step. Its events do not, but they cannot interrupt a command.
-			if !k.killByTimer(t, m) && !k.killAtEvent(t, m, "command-end") && !k.killAtEvent(t, m, "step-intent") {
+			if tried++; k.killByTimer(t, m) {
+				hits++
+			} else if !k.killAtEvent(t, m, "command-end") && !k.killAtEvent(t, m, "step-intent") {
 				t.Error("no kill has hit the step")
 			}
 		})
+	}
+	if t.Logf("the timer has hit %d of %d steps", hits, tried); hits < tried/3 {
+		t.Error("want it to hit a third, or hardly any command is interrupted")
 	}
 }
 

@@ -88,7 +88,7 @@ func TestScenarios(t *testing.T) {
 	}
 }
 
-// TestSlice is what CI runs.
+// TestSlice is what runs below the full tier.
 func TestSlice(t *testing.T) {
 	runScenarios(t, hosts.Options{Distro: hosts.K3s}, []scenario{{name: "second-cluster", run: rejoinSecondCluster}})
 }

@@ -49,12 +49,15 @@ type situation struct {
 	gap string
 }
 
-// listTraits gives a sample one situation for each cause, and for each way in which it ends.
-func (s situation) listTraits() (traits []string) {
+// listTraits takes situations for alike if their names begin with the same word, they have the same causes, and they end
+// in the same way.
+func (s situation) listTraits() []string {
+	var causes []string
 	for _, c := range s.causes {
-		traits = append(traits, fmt.Sprint(c.id, ", needs a human: ", s.left != ""))
+		causes = append(causes, c.id)
 	}
-	return traits
+	subject, _, _ := strings.Cut(s.name, "-")
+	return []string{fmt.Sprint(subject, slices.Compact(causes), s.left != "")}
 }
 
 func allSituations() []situation {

@@ -100,7 +100,7 @@ func (t tree) checkRelease(ctx context.Context, chosen filter) error {
 	}
 	// Its results must not stand in for those of the campaigns.
 	t.results = filepath.Join(t.results, "release-check")
-	s := scope{sample: sample, freshSeed: 1_000_000 + rand.Uint64N(1_000_000_000)} //nolint:gosec // Any seed will do.
+	s := scope{purpose: forRelease, sample: sample, freshSeed: 1_000_000 + rand.Uint64N(1_000_000_000)} //nolint:gosec // Any seed will do.
 	fmt.Fprintf(t.out, "sample %s; the searches begin at seed %d\n", s.sample, s.freshSeed)
 	return t.runCampaigns(ctx, chosen, s)
 }

@@ -4,16 +4,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/novatui/novatui/lab/labtest"
 )
 
-// checkTimeout ends a test binary that hangs, early enough for CI to say which one it was.
-const checkTimeout = "-timeout=20m"
+// packageTimeout ends a test binary that hangs, early enough for CI to say which one it was.
+const packageTimeout = "-timeout=20m"
 
 // runTests is make test. Most packages mostly wait, so that more of them than cores run at a time.
 func (t tree) runTests(ctx context.Context) error {
@@ -21,11 +21,11 @@ func (t tree) runTests(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	slices.SortStableFunc(packages, func(a, b testPackage) int { return rankSlowest(a.dir) - rankSlowest(b.dir) })
-	flags := []string{"-timeout=60m", "-parallel=2", "-p=3"}
+	slices.SortStableFunc(packages, func(a, b testPackage) int { return rankByLength(a.dir) - rankByLength(b.dir) })
+	flags := []string{packageTimeout, "-parallel=2", "-p=3"}
 	cached, uncached := call{name: "cached", flags: flags, lanes: 1}, call{name: "uncached", flags: append(flags, "-count=1"), lanes: 1}
 	for _, p := range packages {
-		if p.callsGo {
+		if p.readsTree {
 			uncached.dirs = append(uncached.dirs, p.dir)
 		} else {
 			cached.dirs = append(cached.dirs, p.dir)
@@ -36,61 +36,70 @@ func (t tree) runTests(ctx context.Context) error {
 	return err
 }
 
-func rankSlowest(dir string) int {
-	if i := slices.Index(slowest, dir); i >= 0 {
+func rankByLength(dir string) int {
+	if i := slices.Index(longest, dir); i >= 0 {
 		return i
 	}
-	return len(slowest)
+	return len(longest)
 }
 
 // runRace leaves out the comparisons with golden files, in which the detector finds nothing.
 func (t tree) runRace(ctx context.Context) error {
-	flags := []string{checkTimeout, "-count=1", "-parallel=2", "-p=2", "-skip=Golden|Colours"}
-	_, err := t.runChecks(ctx, []call{{name: "race", dirs: concurrent, flags: flags, race: true, lanes: 1}}, time.Time{})
+	flags := []string{packageTimeout, "-count=1", "-parallel=2", "-p=2", "-skip=Golden|Colours"}
+	_, err := t.runChecks(ctx, []call{{name: "race", dirs: coreRace, flags: flags, race: true, lanes: 1}}, time.Time{})
 	return err
 }
 
 func (t tree) runCore(ctx context.Context, units []unit) error {
 	var calls []call
 	for _, u := range units {
-		c := u.prepareCall(scope{})
-		c.env = []string{labtest.TierVariable + "=" + labtest.TierCI.String(), "CLUSTERS=1"}
-		c.flags, c.mustRun = append(c.flags, checkTimeout, "-parallel=2"), true
-		calls = append(calls, c)
+		calls = append(calls, u.prepareCall(scope{purpose: forCore}))
 	}
 	_, err := t.runChecks(ctx, calls, time.Time{})
 	return err
 }
 
-// runChecks runs calls that have to pass, and prints what has failed. It starts none after the deadline.
-func (t tree) runChecks(ctx context.Context, calls []call, deadline time.Time) (started int, err error) {
+// runChecks runs calls that have to pass, and returns how many have ended. If there is a deadline, it starts none after
+// that, and interrupts those that outlast its grace.
+func (t tree) runChecks(ctx context.Context, calls []call, deadline time.Time) (ended int, err error) {
 	module, err := t.readOutput(ctx, "go", "list", "-m")
 	if err != nil {
 		return 0, err
 	}
+	running, cancel := ctx, func() {}
+	if !deadline.IsZero() {
+		running, cancel = context.WithDeadline(ctx, deadline.Add(t.grace))
+	}
+	defer cancel()
 	ran := make([]attempt, len(calls))
-	started, err = t.runSideBySide(ctx, calls, deadline, func(i int) (err error) {
-		ran[i], err = t.runAttempt(ctx, calls[i])
+	started, err := t.runSideBySide(running, calls, deadline, func(i int) (err error) {
+		ran[i], err = t.runAttempt(running, calls[i])
 		return err
 	})
-	if err != nil {
-		return started, err
+	if err = errors.Join(err, ctx.Err()); err != nil {
+		return 0, err
 	}
+	var failures []attempt
 	for _, a := range ran[:started] {
+		if a.wasCutOff && !a.outcomes.contains(failed) {
+			fmt.Fprintf(t.out, "cut off\t%s\n", a.name)
+			continue
+		}
+		ended++
 		for _, dir := range a.dirs {
-			if ctx.Err() != nil {
-				return started, errors.New("interrupted")
+			if one := a.selectPackage(module, dir); one.findFailure() != nil {
+				failures = append(failures, one)
 			}
-			err = errors.Join(err, t.requirePass(ctx, a.selectPackage(module, dir)))
 		}
 	}
-	return started, err
+	return ended, t.retryFailures(ctx, failures)
 }
 
 // attempt is a call that has ended.
 type attempt struct {
 	call
-	outcomes outcomes
+	outcomes  outcomes
+	wasCutOff bool
 }
 
 func (t tree) runAttempt(ctx context.Context, c call) (attempt, error) {
@@ -99,6 +108,9 @@ func (t tree) runAttempt(ctx context.Context, c call) (attempt, error) {
 		dir, c.flags = t.ciResults, append(slices.Clone(c.flags), "-count=1") // CI trusts no earlier result.
 	}
 	path := filepath.Join(dir, strings.NewReplacer("/", "-", " ", "-").Replace(c.name)+".json")
+	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return attempt{}, err
+	}
 	p := &printer{out: t.out}
 	if len(c.tests) > 0 {
 		p.title = c.name
@@ -107,7 +119,10 @@ func (t tree) runAttempt(ctx context.Context, c call) (attempt, error) {
 		return attempt{}, err
 	}
 	all, err := readOutcomes(path)
-	return attempt{c, all}, err
+	if all.contains(failed) {
+		p.printHeld()
+	}
+	return attempt{call: c, outcomes: all, wasCutOff: ctx.Err() != nil && all.findPackage().status == ""}, err
 }
 
 func (a attempt) selectPackage(module, dir string) attempt {
@@ -120,7 +135,10 @@ func (a attempt) selectPackage(module, dir string) attempt {
 func (a attempt) findFailure() error {
 	name := strings.Join(append(slices.Clone(a.dirs), a.outcomes.listFailedTests()...), " ")
 	if end := a.outcomes.findPackage().status; end == "" || end == failed {
-		return fmt.Errorf("FAILED %s; to repeat it:\n  %s", name, a.narrowToFailures().formatCommand())
+		if len(a.tests) == 0 {
+			a.tests = a.outcomes.listFailedTests()
+		}
+		return fmt.Errorf("FAILED %s; to repeat it:\n  %s", name, a.formatCommand())
 	}
 	for _, test := range a.tests { // go test also succeeds if a test is skipped or has been renamed.
 		if a.mustRun && !slices.ContainsFunc(a.outcomes, func(o *outcome) bool { return o.name == test && o.status == passed }) {
@@ -128,12 +146,4 @@ func (a attempt) findFailure() error {
 		}
 	}
 	return nil
-}
-
-// narrowToFailures returns the call for the top-level tests that have failed, unless it names its tests already.
-func (a attempt) narrowToFailures() call {
-	if len(a.tests) == 0 {
-		a.tests = a.outcomes.listFailedTests()
-	}
-	return a.call
 }

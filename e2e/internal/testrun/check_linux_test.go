@@ -36,18 +36,36 @@ func TestMakeTestPrintsFailuresAndCachesWhatItMay(t *testing.T) {
 }
 
 func TestCIRetriesOnlyWhatMayBeFlaky(t *testing.T) {
-	s := newSample(t, map[string]string{
-		"flaky":  failOnce + `func TestFlaky(t *testing.T) { failOnce(t, "too late") }; func TestGreen(t *testing.T) { note(t) }`,
+	const flaky = `func TestFlaky(t *testing.T) { failOnce(t, "too late") }; `
+	for name, tests := range map[string]string{
+		"flaky":  flaky,
 		"red":    `func TestRed(t *testing.T) { t.Fail() }`,
-		"races":  failOnce + `func TestRaces(t *testing.T) { failOnce(t, "WARNING: DATA RACE") }`,
+		"races":  `func TestRaces(t *testing.T) { failOnce(t, "WARNING: DATA RACE") }`,
 		"setup":  `func TestMain(*testing.M) { os.Exit(1) }; func TestGreen(t *testing.T) {}`,
-		"killed": failOnce + `func TestLate(t *testing.T) { failOnce(t, "") }; func TestDies(*testing.T) { syscall.Kill(os.Getpid(), 9); select {} }`,
-	})
-	s.ciResults = t.TempDir()
-	s.expect(t.Context(), "test", false, "FAILED red TestRed", "FAILED races TestRaces", "FAILED setup", "FAILED killed")
-	s.requireRun("TestGreen")
-	if got, err := os.ReadFile(filepath.Join(s.ciResults, "flaky")); string(got) != "flaky TestFlaky\n" {
-		t.Errorf("got %q as flaky (%v), want only TestFlaky", got, err)
+		"killed": flaky + `func TestDies(*testing.T) { if os.Mkdir(os.Getenv("SAMPLE_LOG"), 0o700) == nil { syscall.Kill(os.Getpid(), 9); select {} } }`,
+		"leaks": flaky + `var leaked bool; func TestLeaks(*testing.T) { leaked = true }
+			func TestMain(m *testing.M) { if m.Run() != 0 || leaked { os.Exit(1) } }`,
+	} {
+		s, want := newSample(t, map[string]string{name: failOnce + tests}), ""
+		if s.ciResults = t.TempDir(); name == "flaky" {
+			s.expect(t.Context(), "test", true, "too late")
+			want = "flaky TestFlaky\n"
+		} else {
+			s.expect(t.Context(), "test", false, "FAILED "+name)
+		}
+		if got, _ := os.ReadFile(filepath.Join(s.ciResults, "flaky")); string(got) != want {
+			t.Errorf("%s: got %q as flaky, want %q", name, got, want)
+		}
+	}
+}
+
+func TestRotationCutsOffWhatOutlastsItsGrace(t *testing.T) {
+	s := newSample(t, map[string]string{"e2e": `func TestEndless(t *testing.T) { exec.Command("tail", "-f", "/dev/null").Run() }`})
+	s.grace, s.scratch = time.Second, t.TempDir()
+	calls := []call{unit{dir: "e2e", test: "TestEndless"}.prepareCall(scope{purpose: forRotation})}
+	ended, err := s.runChecks(t.Context(), calls, time.Now().Add(3*time.Second))
+	if ended != 0 || err != nil {
+		t.Errorf("got %d ended (%v), want none and no failure\n%s", ended, err, s.said)
 	}
 }
 
@@ -69,7 +87,7 @@ func TestRotationKeepsItsTimeAndItsOrder(t *testing.T) {
 		func TestIdle(t *testing.T) { t.Skip("needs a moon") }`})
 	s.expect(t.Context(), "rotate -time 0s", true, "rotation: 0 of 3 units")
 	s.requireRun()
-	s.expect(t.Context(), "rotate", true, "rotation: 3 of 3 units; at this rate a whole turn takes 1 commits", `skip\s+e2e TestIdle.*needs a moon`)
+	s.expect(t.Context(), "rotate", true, "rotation: 3 of 3 units; at this rate a unit is drawn once in 1.0 commits", `skip\s+e2e TestIdle.*needs a moon`)
 	commit := regexp.MustCompile(`COMMIT=\w+`).FindString(s.said.String())
 	s.write("README.md", "figures")
 	s.commit()

@@ -42,7 +42,9 @@ type tree struct {
 	// scratch is a directory that lasts for one command.
 	scratch string
 	lanes   int
-	out     io.Writer
+	// grace is for how long after the rotation's time the units that have begun may go on.
+	grace time.Duration
+	out   io.Writer
 }
 
 func main() {
@@ -51,7 +53,7 @@ func main() {
 	state := cmp.Or(os.Getenv("XDG_STATE_HOME"), filepath.Join(home, ".local", "state"))
 	t := tree{
 		dir: ".", results: cmp.Or(os.Getenv("NOVATUI_CAMPAIGNS"), filepath.Join(state, "novatui-campaigns")),
-		ciResults: os.Getenv("RESULTS"), lanes: countLanes(), out: os.Stdout,
+		ciResults: os.Getenv("RESULTS"), lanes: countLanes(), grace: 10 * time.Minute, out: os.Stdout,
 	}
 	err := t.runCommand(ctx, os.Args[1:])
 	stop()
@@ -80,12 +82,7 @@ func (t tree) runCommand(ctx context.Context, args []string) (err error) {
 	if t.scratch, err = os.MkdirTemp("", "novatui-testrun-"); err != nil {
 		return err
 	}
-	defer func() {
-		if ctx.Err() != nil {
-			stopLeftovers()
-		}
-		err = errors.Join(err, os.RemoveAll(t.scratch))
-	}()
+	defer func() { err = errors.Join(err, os.RemoveAll(t.scratch)) }()
 	t.out = &lockedWriter{to: t.out}
 	switch args[0] {
 	case "test":
@@ -99,7 +96,7 @@ func (t tree) runCommand(ctx context.Context, args []string) (err error) {
 	case "release-check":
 		return t.checkRelease(ctx, chosen)
 	case "campaigns":
-		return t.runCampaigns(ctx, chosen, scope{})
+		return t.runCampaigns(ctx, chosen, scope{purpose: forCampaign})
 	case "report":
 		return t.reportNewest(ctx, chosen)
 	case "slowest":

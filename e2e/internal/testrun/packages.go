@@ -20,10 +20,11 @@ type testPackage struct {
 	dir   string
 	files []string
 	// tests include the fuzz tests and examples.
-	tests    []test
-	hasTiers bool
-	// callsGo means that its tests build or list other packages, which go test's cache does not notice.
-	callsGo bool
+	tests []test
+	// readsTree means that its tests run go or git, whose inputs go test's cache does not notice.
+	readsTree bool
+	// isConcurrent means that its code starts goroutines, or guards against those of its callers.
+	isConcurrent bool
 }
 
 type test struct {
@@ -32,9 +33,9 @@ type test struct {
 }
 
 var (
-	testName = regexp.MustCompile(`^(Test|Fuzz|Example)($|\P{Ll})`)
-	usesTier = regexp.MustCompile(`labtest\.(Only|Full|More|ReadTier)`)
-	usesGo   = regexp.MustCompile(`labtest\.(Build|Program)|testkit\.BuildCommit|Command\w*\(.*"(go|git)"`)
+	testName    = regexp.MustCompile(`^(Test|Fuzz|Example)($|\P{Ll})`)
+	treeReader  = regexp.MustCompile(`labtest\.(Build|Program)|testkit\.BuildCommit|Command\w*\(.*"(go|git)"`)
+	concurrency = regexp.MustCompile(`\tgo \w|\.Go\(|remote\.Each\(|sync\.(RW)?Mutex`)
 )
 
 // listPackages reads the sources, because go test -list would link every package and run its TestMain.
@@ -71,8 +72,9 @@ func (p *testPackage) addFile(path string) error {
 	if err != nil {
 		return err
 	}
-	p.hasTiers, p.callsGo = p.hasTiers || usesTier.Match(source), p.callsGo || usesGo.Match(source)
+	p.readsTree = p.readsTree || treeReader.Match(source)
 	if !strings.HasSuffix(path, "_test.go") {
+		p.isConcurrent = p.isConcurrent || concurrency.Match(source)
 		return nil
 	}
 	file, err := parser.ParseFile(token.NewFileSet(), path, source, parser.SkipObjectResolution)

@@ -54,6 +54,11 @@ func (p *printer) printPackage(end event) {
 	}
 }
 
+// printHeld prints what a call has left that did not reach its end.
+func (p *printer) printHeld() {
+	fmt.Fprint(p.out, strings.Join(p.takeOutput(func(event) bool { return true }), ""))
+}
+
 func (p *printer) takeOutput(isWanted func(event) bool) (lines []string) {
 	p.held = slices.DeleteFunc(p.held, func(e event) bool {
 		if isWanted(e) {

@@ -3,42 +3,44 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 )
 
-// maxRetried is how many tests of a package may fail by chance.
-const maxRetried = 5
+// maxFlaky is how many packages or units may fail by chance in one stage of CI. It also limits the time of the retries.
+const maxFlaky = 3
 
-// requirePass judges the attempt of one package. In CI it runs the failed tests once more, with nothing beside them, and
-// names those that pass then in the file flaky.
-func (t tree) requirePass(ctx context.Context, a attempt) error {
-	failure := a.findFailure()
-	if failure == nil || t.ciResults == "" || !a.outcomes.mayBeFlaky() {
-		return failure
+// retryFailures returns an error for the failed attempts, each of one package. In CI it first runs them once more, with
+// nothing beside them, and names those that pass then in the file flaky.
+func (t tree) retryFailures(ctx context.Context, failures []attempt) (err error) {
+	mayPass := t.ciResults != "" && len(failures) <= maxFlaky && !slices.ContainsFunc(failures, func(a attempt) bool { return !a.outcomes.mayBeFlaky() })
+	for i, a := range failures {
+		if mayPass {
+			// All of it runs again, because TestMain looks for leaks only once the tests have passed.
+			c := a.call
+			c.name, c.mustRun = fmt.Sprint("retry ", i+1, " of ", a.name), true
+			again, errRun := t.runAttempt(ctx, c)
+			if mayPass = errRun == nil && again.findFailure() == nil; mayPass {
+				err = errors.Join(err, appendLine(filepath.Join(t.ciResults, "flaky"), a.dirs[0]+" "+strings.Join(a.outcomes.listFailedTests(), " ")))
+				continue
+			}
+			err = errors.Join(err, errRun)
+		}
+		err = errors.Join(err, a.findFailure())
 	}
-	c := a.narrowToFailures()
-	c.name, c.mustRun = strings.Join([]string{"retry of", a.name, c.dirs[0]}, " "), true
-	if len(a.tests) > 0 {
-		c.name = "retry of " + a.name
+	if ctx.Err() != nil {
+		stopLeftovers()
 	}
-	again, err := t.runAttempt(ctx, c)
-	if err != nil {
-		return err
-	}
-	if again.findFailure() != nil {
-		return failure
-	}
-	return appendLine(filepath.Join(t.ciResults, "flaky"), c.dirs[0]+" "+strings.Join(a.outcomes.listFailedTests(), " "))
+	return err
 }
 
-// mayBeFlaky reports whether a retry of the failed tests proves a package. If TestMain has failed or the binary was
-// killed, the other tests have not run. A data race and a panic are bugs however rare they are.
+// mayBeFlaky is false for a failure outside the tests, a binary that was killed, a data race and a panic. These are bugs
+// however rare they are.
 func (all outcomes) mayBeFlaky() bool {
-	count := len(all.listFailedTests())
-	return count > 0 && count <= maxRetried && !slices.ContainsFunc(all, func(o *outcome) bool {
+	return len(all.listFailedTests()) > 0 && !slices.ContainsFunc(all, func(o *outcome) bool {
 		return o.status == "" || o.status == failed && o.hasCrashed
 	})
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
-	"math"
 	"slices"
 	"time"
 )
@@ -27,15 +26,13 @@ func (t tree) runRotation(ctx context.Context, commit string, chosen filter, lim
 	}
 	var calls []call
 	for _, u := range shuffleUnits(slices.DeleteFunc(units, func(u unit) bool { return !u.rotates() }), commit) {
-		c := u.prepareCall(scope{sample: sample})
-		c.flags = append(c.flags, checkTimeout)
-		calls = append(calls, c)
+		calls = append(calls, u.prepareCall(scope{purpose: forRotation, sample: sample}))
 	}
 	fmt.Fprintf(t.out, "rotation for %s; to repeat it: make rotation COMMIT=%.12s TIME=%[1]s\n", max(limit, 0), commit)
-	started, err := t.runChecks(ctx, calls, began.Add(limit))
-	fmt.Fprintf(t.out, "rotation: %d of %d units", started, len(calls))
-	if started > 0 {
-		fmt.Fprintf(t.out, "; at this rate a whole turn takes %.0f commits", math.Ceil(float64(len(calls))/float64(started)))
+	ended, err := t.runChecks(ctx, calls, began.Add(limit))
+	fmt.Fprintf(t.out, "rotation: %d of %d units", ended, len(calls))
+	if ended > 0 {
+		fmt.Fprintf(t.out, "; at this rate a unit is drawn once in %.1f commits", float64(len(calls))/float64(ended))
 	}
 	fmt.Fprintln(t.out)
 	return err
@@ -43,7 +40,7 @@ func (t tree) runRotation(ctx context.Context, commit string, chosen filter, lim
 
 // rotates leaves out what the core has run, and the fuzzers, whose findings need not come from the commit.
 func (u unit) rotates() bool {
-	return u.hasTiers && !u.fuzz && !slices.ContainsFunc(core, func(c unit) bool { return c.nameTest() == u.nameTest() })
+	return !u.fuzz && !slices.ContainsFunc(core, func(c unit) bool { return c.nameTest() == u.nameTest() })
 }
 
 func shuffleUnits(units []unit, commit string) []unit {

@@ -38,5 +38,8 @@ func (t tree) runSideBySide(ctx context.Context, calls []call, deadline time.Tim
 		})
 	}
 	running.Wait()
+	if ctx.Err() != nil {
+		stopLeftovers()
+	}
 	return started, errors.Join(errs...)
 }

@@ -17,13 +17,14 @@ var core = []unit{
 	{dir: "e2e/suite", test: "TestUnlock"}, // No quick test notices an unlock that needs no --force.
 }
 
-// concurrent are the packages that are tested under the race detector.
-var concurrent = []string{
+// coreRace are the packages that make race runs, whose job is concurrency. As units, all concurrent packages run under
+// the race detector.
+var coreRace = []string{
 	"remote/ssh", "workflows/engine", "workflows/onnodes", "etcdops", "etcdops/history", "session", "ui", "remote",
 }
 
-// slowest are the packages with which make test begins, so that nothing waits for one of them alone.
-var slowest = []string{"cmd/novatui", "e2e/suite", "etcdops", "remote/ssh", "workflows/engine", "workflows/onnodes", "lab", "e2e/chaos"}
+// longest are the packages with which make test begins, so that nothing waits for one of them alone.
+var longest = []string{"cmd/novatui", "e2e/suite", "etcdops", "remote/ssh", "workflows/engine", "workflows/onnodes", "lab", "e2e/chaos"}
 
 // parts splits the tests whose sample takes more than about five minutes. They choose with labtest.ChooseCases.
 var parts = map[string]int{
@@ -47,34 +48,32 @@ type search struct {
 	count, from string
 	// limit is for how long the release check draws.
 	limit time.Duration
+	// slice replaces count in the rotation, for a test that has no short list of seeds of its own. A fresh seed would
+	// fail a commit for a bug that is older.
+	slice []string
 }
 
 var searches = map[string]search{
-	"e2e/chaos TestChaos":         {"NOVATUI_CHAOS_RUNS=300", "NOVATUI_CHAOS_FROM", 8 * time.Minute},
-	"e2e/chaos TestChaosRebuild":  {"NOVATUI_CHAOS_RUNS=30", "NOVATUI_CHAOS_FROM", 2 * time.Minute},
-	"e2e/chaos TestChaosRecovery": {"NOVATUI_CHAOS_RUNS=40", "NOVATUI_CHAOS_FROM", 3 * time.Minute},
-	"e2e/chaos TestHosts":         {"NOVATUI_CHAOS_RUNS=40", "NOVATUI_CHAOS_FROM", 3 * time.Minute},
-	"e2e/kubeadm TestMutations":   {"COUNT=100", "SEED", 5 * time.Minute},
-	"e2e/past TestPast":           {"NOVATUI_PAST_RUNS=200", "NOVATUI_PAST_FROM", 8 * time.Minute},
+	"e2e/chaos TestChaos":         {count: "NOVATUI_CHAOS_RUNS=300", from: "NOVATUI_CHAOS_FROM", limit: 8 * time.Minute},
+	"e2e/chaos TestChaosRebuild":  {count: "NOVATUI_CHAOS_RUNS=30", from: "NOVATUI_CHAOS_FROM", limit: 2 * time.Minute},
+	"e2e/chaos TestChaosRecovery": {count: "NOVATUI_CHAOS_RUNS=40", from: "NOVATUI_CHAOS_FROM", limit: 3 * time.Minute},
+	"e2e/chaos TestHosts":         {count: "NOVATUI_CHAOS_RUNS=40", from: "NOVATUI_CHAOS_FROM", limit: 3 * time.Minute},
+	"e2e/kubeadm TestMutations":   {count: "COUNT=100", from: "SEED", limit: 5 * time.Minute, slice: []string{"COUNT=4"}},
+	"e2e/past TestPast":           {count: "NOVATUI_PAST_RUNS=200", from: "NOVATUI_PAST_FROM", limit: 8 * time.Minute},
 }
-
-// rotationSearchTime is for how long a search draws in the rotation. It begins with its first seed there, because a
-// fresh one would fail a commit for a bug that is older.
-const rotationSearchTime = 2 * time.Minute
 
 func (s search) listVariables(in scope) []string {
-	switch {
-	case in.freshSeed > 0:
+	switch in.purpose {
+	case forCampaign:
+		return []string{s.count}
+	case forRelease:
 		return []string{s.count, fmt.Sprint(s.from, "=", in.freshSeed), labtest.TimeVariable + "=" + s.limit.String()}
-	case in.sample != "":
-		return []string{s.count, labtest.TimeVariable + "=" + rotationSearchTime.String()}
+	default:
+		return s.slice
 	}
-	return []string{s.count}
 }
 
-func (s scope) chooseFuzzTime() time.Duration {
-	if s.freshSeed > 0 {
-		return 5 * time.Second
-	}
-	return time.Minute
-}
+var fuzzTimes = map[purpose]string{forCampaign: "1m", forRelease: "5s"}
+
+// timeouts end a test binary that hangs. The core's leaves room to build the hosts' images and Kubernetes.
+var timeouts = map[purpose]string{forCampaign: "8h", forRelease: "1h", forRotation: "30m", forCore: "45m"}

@@ -21,7 +21,7 @@ import (
 )
 
 // sampleHelpers begin each test file of a sample module. Its tests note in a file that they have run.
-var sampleHelpers = `package sample // It stands for one that asks labtest.Full.
+var sampleHelpers = `package sample
 import ("net"; "os"; "os/exec"; "syscall"; "testing")
 func standAlone(t *testing.T) { t.Attr("` + labtest.StandaloneAttribute + `", "true") }
 func note(t *testing.T) {
@@ -50,7 +50,7 @@ type sample struct {
 
 func newSample(t *testing.T, testsByDir map[string]string) sample {
 	s := sample{t: t, said: new(strings.Builder)}
-	s.tree = tree{dir: t.TempDir(), results: t.TempDir(), lanes: 1, out: s.said}
+	s.tree = tree{dir: t.TempDir(), results: t.TempDir(), lanes: 1, grace: time.Minute, out: s.said}
 	t.Setenv("SAMPLE_LOG", filepath.Join(t.TempDir(), "log"))
 	s.write("go.mod", "module sample\ngo 1.26\n")
 	for dir, tests := range testsByDir {
@@ -224,7 +224,7 @@ func TestEveryTestBelongsToACampaign(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	named := slices.Concat(concurrent, slowest, slices.Collect(maps.Keys(optional)), slices.Collect(maps.Keys(parts)), slices.Collect(maps.Keys(searches)))
+	named := slices.Concat(coreRace, longest, slices.Collect(maps.Keys(optional)), slices.Collect(maps.Keys(parts)), slices.Collect(maps.Keys(searches)))
 	for _, u := range core {
 		u.test, _, _ = strings.Cut(u.test, "/")
 		named = append(named, u.String())

@@ -23,8 +23,7 @@ type unit struct {
 	// fuzz makes up inputs for the test.
 	fuzz       bool
 	needsHosts bool
-	// hasTiers is false if make test leaves nothing of it to run.
-	hasTiers bool
+	race       bool
 }
 
 // nameTest returns the name without the part, which is the key of this package's tables.
@@ -83,16 +82,28 @@ func (t tree) listUnits(ctx context.Context, chosen filter) ([]unit, error) {
 
 func (u unit) rank() int {
 	_, isSearch := searches[u.nameTest()]
-	return slices.Index([]bool{isSearch, u.part > 0, u.needsHosts, u.test != "" && !u.fuzz, !u.fuzz, true}, true)
+	switch {
+	case isSearch:
+		return 0
+	case u.part > 0:
+		return 1
+	case u.needsHosts:
+		return 2
+	case u.fuzz:
+		return 4
+	}
+	return 3
 }
 
 func (p testPackage) listUnits() (units []unit) {
-	byTest := strings.HasPrefix(p.dir+"/", "e2e/") || p.dir == "cmd/novatui"
+	// The tests below e2e start programs that are built without the race detector.
+	isE2E := strings.HasPrefix(p.dir+"/", "e2e/")
+	byTest, race := isE2E || p.dir == "cmd/novatui", !isE2E && p.isConcurrent || slices.Contains(coreRace, p.dir)
 	if !byTest {
-		units = append(units, unit{dir: p.dir, hasTiers: p.hasTiers})
+		units = append(units, unit{dir: p.dir, race: race})
 	}
 	for _, test := range p.tests {
-		u := unit{dir: p.dir, test: test.name, needsHosts: test.needsHosts, hasTiers: p.hasTiers || test.needsHosts}
+		u := unit{dir: p.dir, test: test.name, needsHosts: test.needsHosts, race: race}
 		if strings.HasPrefix(test.name, "Fuzz") {
 			units = append(units, unit{dir: p.dir, test: test.name, fuzz: true})
 		}
@@ -105,23 +116,45 @@ func (p testPackage) listUnits() (units []unit) {
 	return units
 }
 
-// scope is how much of a unit runs. The zero value is everything.
+// purpose is what a unit is run for.
+type purpose int
+
+const (
+	forCampaign purpose = iota
+	forRelease
+	forRotation
+	forCore
+)
+
+// scope says how much of a unit runs.
 type scope struct {
-	// sample is the seed by which long tests choose among their cases.
+	purpose purpose
+	// sample is the seed by which long tests choose among their cases. Without one they run all.
 	sample string
-	// freshSeed is where the random searches begin, which then have a time limit.
+	// freshSeed is where the searches of a release check begin.
 	freshSeed uint64
 }
 
-// prepareCall returns go test at the full tier. Tests run one lab or cluster at a time, so that lanes limit the load.
+// prepareCall gives a test one lab or cluster at a time, so that the lanes limit the load.
 func (u unit) prepareCall(s scope) call {
-	c := call{name: u.String(), dirs: []string{u.dir}, lanes: 1, flags: []string{"-tags=e2e", "-count=1", "-timeout=8h", "-parallel=1"}}
-	c.env = []string{labtest.TierVariable + "=" + labtest.TierFull.String(), labtest.SampleVariable + "=" + s.sample, "CLUSTERS=1"}
+	c := call{name: u.String(), dirs: []string{u.dir}, race: u.race, lanes: 1}
 	if u.test != "" {
 		c.tests = []string{u.test}
 	}
-	if u.needsHosts {
-		c.lanes = hostLanes
+	tier, parallel := labtest.TierFull, 1
+	switch {
+	case u.needsHosts:
+		c.lanes, c.env = hostLanes, []string{"CLUSTERS=1"}
+	case u.test == "", s.purpose == forCore:
+		c.lanes, parallel = 2, 2
+	}
+	if s.purpose == forCore {
+		tier, c.mustRun = labtest.TierCI, true
+	}
+	c.flags = []string{"-tags=e2e", "-count=1", "-timeout=" + timeouts[s.purpose], fmt.Sprint("-parallel=", parallel)}
+	c.env = append(c.env, labtest.TierVariable+"="+tier.String())
+	if s.sample != "" {
+		c.env = append(c.env, labtest.SampleVariable+"="+s.sample)
 	}
 	if u.part > 0 {
 		c.env = append(c.env, labtest.PartVariable+"="+u.formatPart())
@@ -129,13 +162,9 @@ func (u unit) prepareCall(s scope) call {
 	if search, found := searches[u.nameTest()]; found {
 		c.defaults = search.listVariables(s)
 	}
-	switch {
-	case u.fuzz:
+	if u.fuzz {
 		// By default, Go may spend a minute on shrinking each input that reaches new code.
-		c.flags = append(c.flags, "-fuzz="+quoteTests(u.test), "-fuzztime="+s.chooseFuzzTime().String(), "-fuzzminimizetime=10x")
-	case u.test == "":
-		c.lanes, c.race = 2, slices.Contains(concurrent, u.dir)
-		c.flags = append(c.flags, "-parallel=2")
+		c.flags = append(c.flags, "-fuzz="+quoteTests(u.test), "-fuzztime="+fuzzTimes[s.purpose], "-fuzzminimizetime=10x")
 	}
 	return c
 }

@@ -167,7 +167,7 @@ func (r *reader) explainLogs(ctx context.Context, m *Member, counts func(n int, 
 	in.Log = []explain.Text{{Name: m.Logs[len(m.Logs)-1], R: text}}
 	var answer explain.Answer
 	write := func() error {
-		defer pipe.Close() // After a panic too, the reader must see an end.
+		defer pipe.CloseWithError(io.ErrUnexpectedEOF) // It counts only after a panic.
 		return pipe.CloseWithError(m.writeLogs(ctx, pipe, counts))
 	}
 	read := func() (err error) {
