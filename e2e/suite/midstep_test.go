@@ -36,10 +36,3 @@ func TestKilledInTheMiddle(t *testing.T) {
 func (w *labWorld) Command(ctx context.Context, env []string, args ...string) *exec.Cmd {
 	return w.prepare(ctx, w.operator, env, append([]string{"--cluster", filepath.Join(w.dir, "novatui.yaml")}, args...)...)
 }
-
-// command is novatui as Novatui runs it, to be started by others.
-func (w *labWorld) command(t *testing.T, args ...string) *exec.Cmd {
-	ctx, cancel := context.WithTimeout(t.Context(), suite.Limit)
-	t.Cleanup(cancel)
-	return w.Command(ctx, nil, args...)
-}

@@ -30,7 +30,7 @@ const usage = `usage: testrun COMMAND
                                 run every test whole at the full tier; like release-check, it resumes
   report [-only REGEX]          print each unit's newest result of a campaign, of whichever commit
   slowest FILE...               print the slowest packages and tests in the output of go test -json
-With RESULTS=DIR, as in CI, the first four keep their events there, use no cached result, and retry a failed test once.`
+With RESULTS=DIR, as in CI, the first four keep their events there, use no cached result, and retry what has failed once`
 
 // tree is a module whose tests are run.
 type tree struct {
