@@ -36,8 +36,8 @@ var parts = map[string]int{
 	"e2e TestReboot":                      3,
 	"e2e/distro TestScenarios":            5,
 	"e2e/kubeadm TestCampaign":            12,
-	"e2e/suite TestHandedOverAtEach":      3,
-	"e2e/suite TestKilledAtEach":          3,
+	"e2e/suite TestHandedOverAtEach":      9,
+	"e2e/suite TestKilledAtEach":          14,
 	"e2e/suite TestKilledAtEveryBoundary": 3,
 	"e2e/suite TestKilledInTheMiddle":     4,
 }
