@@ -80,8 +80,7 @@ func (c call) listEnvironment() []string {
 		name, _, _ := strings.Cut(variable, "=")
 		return slices.Contains(partialVariables, name)
 	})
-	// Hundreds of short processes, the linker among them, would spend much of their time on collecting garbage.
-	env := slices.Concat([]string{"GOGC=400"}, c.defaults, inherited, c.env, []string{formatOwnerMark()}) // The last value of a variable wins.
+	env := slices.Concat(c.defaults, inherited, c.env, []string{formatOwnerMark()}) // The last value of a variable wins.
 	if c.race {
 		// Without atexit_sleep_ms, every process under the detector ends a second late.
 		env = append(env, "CGO_ENABLED=1", "GORACE=atexit_sleep_ms=0 "+os.Getenv("GORACE"))
