@@ -1,4 +1,4 @@
-# make help lists the targets. Only Go (and git, for the version) is needed.
+# make help lists the targets. Only Go (and git, for the version) is needed, and for those marked root, Debian and root.
 
 GOLANGCI_LINT = github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
 GOVULNCHECK = golang.org/x/vuln/cmd/govulncheck@v1.11.0
@@ -65,20 +65,20 @@ race: ## the concurrent packages under the race detector (needs gcc)
 	$(TESTRUN) race
 
 .PHONY: core
-core: need-hosts ## the slow tests of every commit: kills at each step, a repair on hosts, one on kubeadm (as make e2e)
+core: need-hosts ## the slow tests of every commit: kills at each step, a repair on hosts, one on kubeadm (root)
 	$(TESTRUN) core
 
-TIME ?= 20m
+TIME = 20m
 .PHONY: rotation
-rotation: need-hosts ## other slow tests, in the order of this commit or of COMMIT=HASH, for TIME=20m (as make e2e)
+rotation: need-hosts ## other slow tests, in the order of this commit or of COMMIT=HASH, for TIME=20m (root; ONLY=REGEX for a part)
 	$(TESTRUN) rotate -commit '$(COMMIT)' -time '$(TIME)' -only '$(value ONLY)'
 
 .PHONY: release-check
-release-check: need-hosts ## every test on a sample of its cases, and searches from fresh seeds (as make campaigns)
+release-check: need-hosts ## every test on a sample of its cases, and chaos from fresh seeds; resumes (root; ONLY=REGEX for a part; hours)
 	$(TESTRUN) release-check -only '$(value ONLY)'
 
 .PHONY: campaigns
-campaigns: ## every test on all its cases; resumes, and ends with a table (as make e2e; ONLY=REGEX for a part; many hours)
+campaigns: ## every test on all its cases; resumes, and ends with a table (root; ONLY=REGEX for a part; many hours)
 	$(TESTRUN) campaigns -only '$(value ONLY)'
 
 .PHONY: test-full
@@ -98,19 +98,19 @@ e2e-full: need-hosts ## the same with every fault in every version, and a reboot
 	$(TESTRUN) campaigns -only '^e2e '
 
 .PHONY: e2e-kubeadm
-e2e-kubeadm: need-hosts ## check every claim and follow every screen on broken kubeadm clusters (as make e2e; ONLY=REGEX, or SLICE=N SEED=N, for a part)
+e2e-kubeadm: need-hosts ## check every claim and follow every screen on broken kubeadm clusters (root; ONLY=REGEX, or SLICE=N SEED=N, for a part)
 	go test -tags e2e -count=1 -vet=off -v -timeout 3h ./e2e/kubeadm
 
 .PHONY: e2e-mutations
-e2e-mutations: need-hosts ## judge the diagnosis of faults that are generated from a kubeadm cluster's own files (as make e2e; COUNT=100 SEED=1, ONLY=REGEX for a part)
+e2e-mutations: need-hosts ## judge the diagnosis of faults that are generated from a kubeadm cluster's own files (root; COUNT=100 SEED=1, ONLY=REGEX for a part)
 	COUNT=$${COUNT:-100} go test -tags e2e -count=1 -vet=off -v -timeout 3h -run '^TestMutations$$' ./e2e/kubeadm
 
 .PHONY: e2e-distro
-e2e-distro: need-hosts ## diagnose faults and follow the runbooks on stand-ins for K3s, RKE2 and k0s (as make e2e; ONLY=TestScenarios/k0s for a part)
+e2e-distro: need-hosts ## diagnose faults and follow the runbooks on stand-ins for K3s, RKE2 and k0s (root; ONLY=TestScenarios/k0s for a part)
 	NOVATUI_TEST_TIER=full go test -tags e2e -count=1 -vet=off -v -timeout 3h -run '$(ONLY)' ./e2e/distro
 
 .PHONY: samples
-samples: need-hosts ## break etcd 3.4 to 3.7 in every way and keep what it says for the diagnosis (as make e2e; ONLY=TestMakeSamples/wal-crc for a part)
+samples: need-hosts ## break etcd 3.4 to 3.7 in every way and keep what it says for the diagnosis (root; ONLY=TestMakeSamples/wal-crc for a part)
 	NOVATUI_MAKE_SAMPLES=$(CURDIR)/etcdops/diagnosis/testdata/samples go test -tags e2e -count=1 -v -timeout 90m -run '$(or $(ONLY),TestMakeSamples)' ./e2e/samples
 
 .PHONY: chaos
@@ -118,7 +118,7 @@ chaos: ## random faults at random moments of random procedures in the lab, 300 s
 	NOVATUI_CHAOS_RUNS=$${NOVATUI_CHAOS_RUNS:-300} go test -count=1 -v -timeout 6h -run TestChaos ./e2e/chaos
 
 .PHONY: chaos-e2e
-chaos-e2e: need-hosts ## the same on real machines, 40 seeds (as make e2e; half an hour)
+chaos-e2e: need-hosts ## the same on real machines, 40 seeds (root; half an hour)
 	NOVATUI_CHAOS_RUNS=$${NOVATUI_CHAOS_RUNS:-40} go test -tags e2e -count=1 -v -timeout 4h -run TestHosts ./e2e/chaos
 
 .PHONY: past
@@ -163,12 +163,12 @@ bench-large: bin/novatui ## the other benchmarks that need no hosts: copies, lar
 
 ROUNDS ?= 5
 .PHONY: bench-e2e
-bench-e2e: need-hosts ## a restore of 1 GiB beside Ansible's, repairs on kubeadm, and diagnose (as make e2e, and ansible-core; ROUNDS=5, over an hour)
+bench-e2e: need-hosts ## a restore of 1 GiB beside Ansible's, repairs on kubeadm, and diagnose (root, and ansible-core; ROUNDS=5, over an hour)
 	go test -tags e2e -vet=off -run '^$$' -bench '^Benchmark(Restore|Kubeadm|Diagnose)' -benchtime $(ROUNDS)x -timeout 3h ./e2e
 	go test -tags e2e -vet=off -run '^$$' -bench . -benchtime 15x -timeout 60m ./e2e/kubeadm
 
 .PHONY: bench-8gb
-bench-8gb: need-hosts ## a restore of 8 GB beside one of 0.8 GB (as make e2e, and 60 GB of disk; ROUNDS=5, over an hour)
+bench-8gb: need-hosts ## a restore of 8 GB beside one of 0.8 GB (root, and 60 GB of disk; ROUNDS=5, over an hour)
 	go test -tags e2e -vet=off -run '^$$' -bench '^BenchmarkScaling$$' -benchtime $(ROUNDS)x -timeout 6h ./e2e
 
 .PHONY: pictures

@@ -68,12 +68,19 @@ func (c call) listArguments() []string {
 func (c call) formatCommand() string {
 	words := slices.Concat(c.defaults, c.env, []string{"go", "test", "-v"}, c.listArguments())
 	for i, word := range words {
-		if strings.ContainsAny(word, `^$|\' `) {
-			words[i] = "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
-		}
+		words[i] = quoteWord(word)
 	}
 	return strings.Join(words, " ")
 }
+
+func quoteWord(word string) string {
+	if plainWord.MatchString(word) {
+		return word
+	}
+	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+}
+
+var plainWord = regexp.MustCompile(`^[\w./=-]+$`)
 
 func (c call) listEnvironment() []string {
 	inherited := slices.DeleteFunc(os.Environ(), func(variable string) bool {

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -100,8 +100,11 @@ func (t tree) checkRelease(ctx context.Context, chosen filter) error {
 	}
 	// Its results must not stand in for those of the campaigns.
 	t.results = filepath.Join(t.results, "release-check")
-	s := scope{purpose: forRelease, sample: sample, freshSeed: 1_000_000 + rand.Uint64N(1_000_000_000)} //nolint:gosec // Any seed will do.
-	fmt.Fprintf(t.out, "sample %s; the searches begin at seed %d\n", s.sample, s.freshSeed)
+	seed, err := strconv.ParseUint(commit[:8], 16, 32) // Each commit searches elsewhere, and a resume in the same place.
+	if err != nil {
+		return fmt.Errorf("reading the hash of the commit: %w", err)
+	}
+	s := scope{purpose: forRelease, sample: sample, freshSeed: seed + 1_000_000}
 	return t.runCampaigns(ctx, chosen, s)
 }
 
@@ -135,15 +138,17 @@ func (t tree) runCampaigns(ctx context.Context, chosen filter, s scope) error {
 			return err
 		}
 		fmt.Fprintf(t.out, "[%d/%d] %s: %s in %s\n", ended.Add(1), len(left), left[i].unit, left[i].describe(), time.Since(began).Round(time.Second))
-		if left[i].outcomes.contains(failed) {
-			fmt.Fprintf(t.out, "  to repeat it: %s\n", left[i].prepareCall(s).formatCommand())
-		}
 		return nil
 	})
 	if err != nil {
 		return err
 	}
 	err = printTable(t.out, results)
+	for _, r := range results {
+		if r.outcomes.contains(failed) {
+			fmt.Fprintf(t.out, "to repeat %s:\n  %s\n", r.unit, attempt{call: r.prepareCall(s), outcomes: r.outcomes}.formatRepeat())
+		}
+	}
 	fmt.Fprintf(t.out, "this run took %s\n", time.Since(began).Round(time.Second))
 	if ctx.Err() != nil {
 		return errors.New("interrupted; the same command resumes")
@@ -192,7 +197,7 @@ func (r result) prepareRest(s scope) call {
 
 // runUnit appends to a result, and reads it again.
 func (t tree) runUnit(ctx context.Context, c call, r *result) (err error) {
-	if err := t.runCall(ctx, c, r.path, func([]byte) {}); err != nil {
+	if err := t.runCall(ctx, c, r.path, (&printer{out: t.out, onlyFailures: true}).printLine); err != nil {
 		return err
 	}
 	if err := t.requireCommit(context.WithoutCancel(ctx), r.commit); err != nil {

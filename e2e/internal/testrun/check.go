@@ -31,6 +31,7 @@ func (t tree) runTests(ctx context.Context) error {
 			cached.dirs = append(cached.dirs, p.dir)
 		}
 	}
+	fmt.Fprintf(t.out, "testing %d packages; the longest come first, and take a minute or two\n", len(packages))
 	calls := slices.DeleteFunc([]call{uncached, cached}, func(c call) bool { return len(c.dirs) == 0 })
 	_, err = t.runChecks(ctx, calls, time.Time{})
 	return err
@@ -76,7 +77,9 @@ func (t tree) runChecks(ctx context.Context, calls []call, deadline time.Time) (
 		ran[i], err = t.runAttempt(running, calls[i])
 		return err
 	})
-	if err = errors.Join(err, ctx.Err()); err != nil {
+	if ctx.Err() != nil {
+		return 0, errors.New("interrupted")
+	} else if err != nil {
 		return 0, err
 	}
 	var failures []attempt
@@ -135,10 +138,7 @@ func (a attempt) selectPackage(module, dir string) attempt {
 func (a attempt) findFailure() error {
 	name := strings.Join(append(slices.Clone(a.dirs), a.outcomes.listFailedTests()...), " ")
 	if end := a.outcomes.findPackage().status; end == "" || end == failed {
-		if len(a.tests) == 0 {
-			a.tests = a.outcomes.listFailedTests()
-		}
-		return fmt.Errorf("FAILED %s; to repeat it:\n  %s", name, a.formatCommand())
+		return fmt.Errorf("FAILED %s; to repeat it:\n  %s", name, a.formatRepeat())
 	}
 	for _, test := range a.tests { // go test also succeeds if a test is skipped or has been renamed.
 		if a.mustRun && !slices.ContainsFunc(a.outcomes, func(o *outcome) bool { return o.name == test && o.status == passed }) {
@@ -146,4 +146,12 @@ func (a attempt) findFailure() error {
 		}
 	}
 	return nil
+}
+
+// formatRepeat returns the command for the tests that have failed.
+func (a attempt) formatRepeat() string {
+	if len(a.tests) == 0 {
+		a.tests = a.outcomes.listFailedTests()
+	}
+	return a.formatCommand()
 }

@@ -41,6 +41,7 @@ func TestCIRetriesOnlyWhatMayBeFlaky(t *testing.T) {
 		"flaky":  flaky,
 		"red":    `func TestRed(t *testing.T) { t.Fail() }`,
 		"races":  `func TestRaces(t *testing.T) { failOnce(t, "WARNING: DATA RACE") }`,
+		"panics": `func TestPanics(*testing.T) { if os.Mkdir(os.Getenv("SAMPLE_LOG"), 0o700) == nil { panic("once") } }`,
 		"setup":  `func TestMain(*testing.M) { os.Exit(1) }; func TestGreen(t *testing.T) {}`,
 		"killed": flaky + `func TestDies(*testing.T) { if os.Mkdir(os.Getenv("SAMPLE_LOG"), 0o700) == nil { syscall.Kill(os.Getpid(), 9); select {} } }`,
 		"leaks": flaky + `var leaked bool; func TestLeaks(*testing.T) { leaked = true }

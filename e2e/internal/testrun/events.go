@@ -106,7 +106,8 @@ func (o *outcome) addEvent(e event) {
 		o.standsAlone = o.standsAlone || e.Key == labtest.StandaloneAttribute
 	case "output":
 		line := strings.TrimSpace(e.Output)
-		o.hasCrashed = o.hasCrashed || strings.Contains(line, "DATA RACE") || strings.Contains(line, "panic:")
+		// A test's log is indented, and often quotes an etcd that it has made panic.
+		o.hasCrashed = o.hasCrashed || strings.Contains(line, "DATA RACE") || strings.HasPrefix(e.Output, "panic:")
 		isLogged := strings.Contains(line, ".go:") && strings.Contains(line, ": ") || strings.HasPrefix(line, "panic:")
 		if isLogged || o.name == "" && o.why == "" {
 			o.why = line

@@ -23,11 +23,12 @@ const usage = `usage: testrun COMMAND
   test                          run every package, as make test does
   race                          run the concurrent packages under the race detector
   core                          run the slow tests that CI runs on every commit
-  rotate [-commit HASH] [-time DURATION] [-only REGEX]
+  rotate [-commit HASH] [-time 20m] [-only REGEX]
                                 run other slow tests, in the commit's order, and start none after that time
   release-check [-only REGEX]   run a sample of every test at the full tier, and search from fresh seeds
   campaigns [-only REGEX] [-no-hosts]
                                 run every test whole at the full tier; like release-check, it resumes
+  list [-only REGEX]            print the names of the units
   report [-only REGEX]          print each unit's newest result of a campaign, of whichever commit
   slowest FILE...               print the slowest packages and tests in the output of go test -json
 With RESULTS=DIR, as in CI, the first four keep their events there, use no cached result, and retry what has failed once`
@@ -72,8 +73,11 @@ func (t tree) runCommand(ctx context.Context, args []string) (err error) {
 	noHosts := flags.Bool("no-hosts", false, "leave out the units that need hosts")
 	commit := flags.String("commit", "", "the commit that decides the order (default HEAD)")
 	limit := flags.Duration("time", 20*time.Minute, "for how long units are started")
+	flags.SetOutput(io.Discard)
 	if err := flags.Parse(args[1:]); err != nil {
-		return fmt.Errorf("reading the flags: %w", err)
+		return fmt.Errorf("%w\n%s", err, usage)
+	} else if *limit < 0 {
+		return fmt.Errorf("-time %s is negative", *limit)
 	}
 	chosen := filter{noHosts: *noHosts}
 	if chosen.names, err = regexp.Compile(*only); err != nil {
@@ -97,6 +101,8 @@ func (t tree) runCommand(ctx context.Context, args []string) (err error) {
 		return t.checkRelease(ctx, chosen)
 	case "campaigns":
 		return t.runCampaigns(ctx, chosen, scope{purpose: forCampaign})
+	case "list":
+		return t.printUnits(ctx, chosen)
 	case "report":
 		return t.reportNewest(ctx, chosen)
 	case "slowest":

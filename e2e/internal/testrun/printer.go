@@ -15,6 +15,8 @@ type printer struct {
 	out io.Writer
 	// title replaces the name of the package in its line.
 	title string
+	// onlyFailures leaves that line out.
+	onlyFailures bool
 	// held is the output of the tests that are still running or have failed.
 	held []event
 	// lastSkip is the last line of a top-level test that was skipped.
@@ -45,6 +47,7 @@ func (p *printer) printPackage(end event) {
 	switch {
 	case status(end.Action) == failed:
 		fmt.Fprint(p.out, strings.Join(lines, ""))
+	case p.onlyFailures:
 	case p.title != "" && p.lastSkip != "":
 		fmt.Fprintf(p.out, "skip\t%s\t%s\n", p.title, p.lastSkip)
 	case p.title != "":

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -28,7 +29,11 @@ func (t tree) runRotation(ctx context.Context, commit string, chosen filter, lim
 	for _, u := range shuffleUnits(slices.DeleteFunc(units, func(u unit) bool { return !u.rotates() }), commit) {
 		calls = append(calls, u.prepareCall(scope{purpose: forRotation, sample: sample}))
 	}
-	fmt.Fprintf(t.out, "rotation for %s; to repeat it: make rotation COMMIT=%.12s TIME=%[1]s\n", max(limit, 0), commit)
+	repeat := fmt.Sprintf("make rotation COMMIT=%.12s TIME=%s", commit, limit)
+	if only := chosen.names.String(); only != "" {
+		repeat += " " + quoteWord("ONLY="+only)
+	}
+	fmt.Fprintf(t.out, "rotation for %s; to repeat it: %s\n", limit, repeat)
 	ended, err := t.runChecks(ctx, calls, began.Add(limit))
 	fmt.Fprintf(t.out, "rotation: %d of %d units", ended, len(calls))
 	if ended > 0 {
@@ -54,7 +59,11 @@ func shuffleUnits(units []unit, commit string) []unit {
 // findCodeCommit returns the last commit up to the given one that has changed more than Markdown files. So a run of CI
 // still stands after its figures are written down.
 func (t tree) findCodeCommit(ctx context.Context, commit string) (string, error) {
-	return t.readOutput(ctx, "git", "log", "-1", "--format=%H", "--end-of-options", commit, "--", ":(exclude)*.md")
+	found, err := t.readOutput(ctx, "git", "log", "-1", "--format=%H", "--end-of-options", commit, "--", ":(exclude)*.md")
+	if err != nil || found == "" {
+		return "", errors.Join(fmt.Errorf("this needs a git clone that has commit %s", commit), err)
+	}
+	return found, nil
 }
 
 // readSampleSeed returns the commit's week. With its hash, the fix for a failed case would be tested on other cases.

@@ -111,7 +111,8 @@ func TestCampaignsRunEachUnitOnceForACommit(t *testing.T) {
 	})
 	for range 2 {
 		s.expect(t.Context(), "campaigns", false, `packages +\w{8} +1 +1 +0 +0 `, `e2e +\w{8} +0 +1 +1 +0 `, "FAILED broken",
-			"FAILED e2e TestRed/a: .*got 1, want 2", "skipped e2e TestIdle/a: .*needs a moon", "NEVER RUN e2e TestIdle")
+			"FAILED e2e TestRed/a: .*got 1, want 2", "skipped e2e TestIdle/a: .*needs a moon", "NEVER RUN e2e TestIdle",
+			`to repeat e2e TestRed:\n.*-run=\^TestRed`)
 	}
 	s.requireRun("TestRed", "TestIdle", "TestTier", "TestIdle")
 	s.write("lib/more.go", "package sample")

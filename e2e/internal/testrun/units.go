@@ -74,10 +74,18 @@ func (t tree) listUnits(ctx context.Context, chosen filter) ([]unit, error) {
 	}
 	units = slices.DeleteFunc(units, func(u unit) bool { return !chosen.has(u) })
 	if len(units) == 0 {
-		return nil, fmt.Errorf("no unit's name matches %s", chosen.names)
+		return nil, fmt.Errorf("no unit's name matches %s; go run ./e2e/internal/testrun list prints them", chosen.names)
 	}
 	slices.SortStableFunc(units, func(a, b unit) int { return cmp.Compare(a.rank(), b.rank()) })
 	return units, nil
+}
+
+func (t tree) printUnits(ctx context.Context, chosen filter) error {
+	units, err := t.listUnits(ctx, chosen)
+	for _, u := range units {
+		fmt.Fprintln(t.out, u)
+	}
+	return err
 }
 
 func (u unit) rank() int {
