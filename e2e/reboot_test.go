@@ -33,7 +33,7 @@ import (
 // orderly reboot novatui itself is suspended, as a laptop would be: otherwise a repair is
 // over before systemd has shut down. A power cut strikes while it works.
 //
-// A sample has every stage of each procedure, every node, and a reboot and a power cut on each platform.
+// A sample has every stage of each procedure and every node under systemd, and a reboot and a power cut in static pods.
 func TestReboot(t *testing.T) {
 	besideOthers(t)
 	if !full {
@@ -52,11 +52,12 @@ func TestReboot(t *testing.T) {
 		for i, at := range everyMoment(t, procedure.options, procedure.fault) {
 			stage, node, _ := strings.Cut(at, "/")
 			powerCut := i%2 == 0
-			cases = append(cases, labtest.Case{
-				Name:   procedure.name + "/" + at,
-				Traits: []string{procedure.fault + " at " + stage, node, fmt.Sprint(procedure.name, " with a power cut: ", powerCut)},
-				Run:    func(t *testing.T) { rebootAt(t, procedure.options, procedure.fault, at, powerCut) },
-			})
+			traits := []string{fmt.Sprint(procedure.name, " with a power cut: ", powerCut)}
+			if !procedure.options.Kubeadm { // In static pods a case takes three times as long.
+				traits = append(traits, procedure.name+" at "+stage, node)
+			}
+			run := func(t *testing.T) { rebootAt(t, procedure.options, procedure.fault, at, powerCut) }
+			cases = append(cases, labtest.Case{Name: procedure.name + "/" + at, Traits: traits, Run: run})
 		}
 	}
 	labtest.RunCases(t, cases)
