@@ -55,6 +55,7 @@ type labWorld struct {
 	operator   string // the program that repairs
 	kubeadm    bool   // etcd runs in static pods
 	nodes      []string
+	takeDown   func() // before the end of the test
 
 	once     sync.Once
 	archived map[string]string
@@ -70,7 +71,8 @@ func newLabOf(t testing.TB, platform string, flags ...string) *labWorld {
 	w := &labWorld{
 		dir: filepath.Join(t.TempDir(), "lab"), state: t.TempDir(), operator: programs.operator, kubeadm: platform == "kubeadm",
 	}
-	t.Cleanup(func() { w.must(t, "lab", "down", "--dir", w.dir) })
+	w.takeDown = sync.OnceFunc(func() { w.must(t, "lab", "down", "--dir", w.dir) })
+	t.Cleanup(w.takeDown)
 	w.must(t, append([]string{"lab", "up", "--dir", w.dir, "--platform", platform}, flags...)...)
 	var status struct {
 		Nodes []struct {

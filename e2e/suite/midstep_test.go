@@ -21,8 +21,8 @@ func TestKilledInTheMiddle(t *testing.T) {
 			t.Parallel()
 			var w *labWorld
 			start := func(t *testing.T) chaos.Cluster {
-				if w != nil && exists(w.dir) { // A lab would run until the end of the test that has started it.
-					w.must(t, "lab", "down", "--dir", w.dir)
+				if w != nil { // It would run until the end of the test that has started it.
+					w.takeDown()
 				}
 				w = quick(t)
 				return w
