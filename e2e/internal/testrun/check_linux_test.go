@@ -22,7 +22,7 @@ const failOnce = `func failOnce(t *testing.T, text string) { if os.Mkdir(os.Gete
 
 func TestMakeTestPrintsFailuresAndCachesWhatItMay(t *testing.T) {
 	s := newSample(t, map[string]string{
-		"pure":   `func TestPure(t *testing.T) { t.Log("chatter") }`,
+		"pure":   `func TestPure(t *testing.T) { t.Log("chatter ` + t.TempDir() + `") }`, // No earlier run has cached this one.
 		"builds": `func TestBuilds(t *testing.T) { exec.Command("go", "version").Run() }`,
 	})
 	s.expect(t.Context(), "test", true, `ok\s+sample/pure\s+\d`)
