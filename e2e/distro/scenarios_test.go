@@ -109,6 +109,7 @@ func TestVendorBinary(t *testing.T) {
 
 func runScenarios(t *testing.T, o hosts.Options, scenarios []scenario) {
 	var c *cluster
+	isSample := os.Getenv(labtest.SampleVariable) != "" // A cluster fits the next scenario only in the order of the full list.
 	for _, s := range scenarios {
 		if !s.appliesTo(o.Distro) {
 			continue
@@ -117,7 +118,7 @@ func runScenarios(t *testing.T, o hosts.Options, scenarios []scenario) {
 			if labtest.Full() {
 				labtest.MarkStandalone(t)
 			}
-			if c == nil || c.spoiled || s.fresh && c.firstJoins() || s.hardened && !o.Hardened {
+			if c == nil || isSample || c.spoiled || s.fresh && c.firstJoins() || s.hardened && !o.Hardened {
 				o.Hardened = s.hardened
 				c = startCluster(t, o)
 				c.requireHealthy()

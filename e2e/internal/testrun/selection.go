@@ -34,7 +34,7 @@ var parts = map[string]int{
 	"e2e TestOpenShiftUntil417":           2,
 	"e2e TestPodsKilledAgainAndAgain":     5,
 	"e2e TestReboot":                      3,
-	"e2e/distro TestScenarios":            5,
+	"e2e/distro TestScenarios":            8,
 	"e2e/kubeadm TestCampaign":            24,
 	"e2e/suite TestHandedOverAtEach":      9,
 	"e2e/suite TestKilledAtEach":          14,
