@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -21,21 +20,19 @@ import (
 )
 
 // TestOpenShift and TestOpenShiftUntil417 run each procedure on the stand-in, in its two generations. Where everything is
-// asked for, each run is killed in each stage and resumed. Otherwise one restore goes through. A sample has every case
-// on 4.18. On 4.16 it has the restore, which differs most, and one other case.
+// asked for, each run is killed in each stage and resumed. Otherwise one restore goes through.
 func TestOpenShift(t *testing.T) {
 	aheadOfOthers(t)
-	shiftCases(t, "4.18", func(name string) string { return name })
+	shiftCases(t, "4.18")
 }
 
 func TestOpenShiftUntil417(t *testing.T) {
 	labtest.OnlyFull(t)
 	besideOthers(t)
-	shiftCases(t, "4.16", func(name string) string { return strconv.FormatBool(name == "restore") })
+	shiftCases(t, "4.16")
 }
 
-func shiftCases(t *testing.T, version string, findTrait func(name string) string) {
-	var cases []labtest.Case
+func shiftCases(t *testing.T, version string) {
 	for _, c := range []struct {
 		name string
 		run  func(shift)
@@ -47,7 +44,8 @@ func shiftCases(t *testing.T, version string, findTrait func(name string) string
 		if !full && c.name != "restore" {
 			continue
 		}
-		cases = append(cases, labtest.Case{Name: c.name, Traits: []string{findTrait(c.name)}, Run: func(t *testing.T) {
+		t.Run(c.name, func(t *testing.T) {
+			labtest.MarkStandalone(t)
 			h := start(t, hosts.Options{OpenShift: version})
 			defer func() {
 				if t.Failed() {
@@ -55,9 +53,8 @@ func shiftCases(t *testing.T, version string, findTrait func(name string) string
 				}
 			}()
 			c.run(shift{standIn{t, h, version == "4.16"}})
-		}})
+		})
 	}
-	labtest.RunCases(t, cases)
 }
 
 // shift is an administrator of the stand-in who has novatui.

@@ -72,12 +72,7 @@ func TestMutations(t *testing.T) {
 				if count > len(drawn) {
 					t.Fatalf("COUNT=%d, but there are only %d mutations", count, len(drawn))
 				}
-				budget := labtest.StartBudget(t)
-				for !budget.IsSpent() {
-					i := taken.Add(1) - 1
-					if i >= int64(count) {
-						break
-					}
+				for i := taken.Add(1) - 1; i < int64(count); i = taken.Add(1) - 1 {
 					if only.MatchString(drawn[i].name) {
 						m.play(t, drawn[i], &scores[i])
 					}
