@@ -18,21 +18,37 @@ import (
 func TestPodsKilledAgainAndAgain(t *testing.T) {
 	besideOthers(t)
 	labtest.OnlyFull(t)
-	for _, fault := range []string{"stop", "corrupt-db", "nospace", "lose-quorum", "lose-all"} {
+	faults := []string{"stop", "corrupt-db", "nospace", "lose-quorum", "lose-all"}
+	for _, fault := range labtest.ChooseCases(t, faults, func(string) []string { return nil }) {
 		t.Run(fault, func(t *testing.T) {
 			labtest.MarkStandalone(t)
-			c, h := named(t, fault), start(t, hosts.Options{Kubeadm: true})
-			before := c.Break(t, h)
-			killed := suite.KillAgainAndAgain(t, h, suite.Plan(t, h, suite.Diagnose(t, h)))
-			t.Logf("killed %d times: %v", len(killed), killed)
-			c.Proved(t, h, before)
+			killAgainAndAgain(t, start(t, hosts.Options{Kubeadm: true}), named(t, fault))
 		})
 	}
 }
 
+// TestKilledAgainAndAgain is the same under systemd.
+func TestKilledAgainAndAgain(t *testing.T) {
+	besideOthers(t)
+	labtest.OnlyFull(t)
+	for _, fault := range []string{"corrupt-db", "lose-quorum", "lose-all"} {
+		t.Run(fault, func(t *testing.T) {
+			labtest.MarkStandalone(t)
+			killAgainAndAgain(t, start(t, hosts.Options{}), named(t, fault))
+		})
+	}
+}
+
+func killAgainAndAgain(t *testing.T, h *hosts.Hosts, c suite.Case) {
+	before := c.Break(t, h)
+	killed := suite.KillAgainAndAgain(t, h, suite.Plan(t, h, suite.Diagnose(t, h)))
+	t.Logf("killed %d times: %v", len(killed), killed)
+	c.Proved(t, h, before)
+}
+
 // TestKilledAtEveryBoundary: on machines too, novatui dies with signal 9 between
 // any two steps of a rejoin and of a full restore, and resume ends proved healthy.
-// Only in the full tier.
+// Only in the full tier. A sample has one boundary of each.
 func TestKilledAtEveryBoundary(t *testing.T) {
 	besideOthers(t)
 	labtest.OnlyFull(t)
@@ -42,7 +58,7 @@ func TestKilledAtEveryBoundary(t *testing.T) {
 			h := start(t, hosts.Options{})
 			c.Break(t, h)
 			points := suite.Boundaries(t, suite.Plan(t, h, suite.Diagnose(t, h)))
-			for _, point := range points {
+			for _, point := range labtest.ChooseCases(t, points, func(string) []string { return []string{fault} }) {
 				t.Run(nameBoundary(points, point), func(t *testing.T) {
 					labtest.MarkStandalone(t)
 					h := start(t, hosts.Options{})

@@ -29,24 +29,24 @@ const olderKubernetes = "1.33.13"
 
 // TestKubeadm: the faults of etcd in static pods, beside real API servers, with the minor
 // version of etcd that comes with this Kubernetes. Unless everything is asked for, a restore.
+// A sample has every procedure, and one repair on the older Kubernetes.
 func TestKubeadm(t *testing.T) {
 	besideOthers(t)
+	var cases []labtest.Case
+	add := func(name, trait string, o hosts.Options, c suite.Case) {
+		cases = append(cases, labtest.Case{Name: name, Traits: []string{trait}, Run: func(t *testing.T) { besideClients(t, o, c) }})
+	}
 	for _, c := range suite.Cases {
 		if full || c.Name == "lose-all" {
-			t.Run(c.Name, func(t *testing.T) {
-				labtest.MarkStandalone(t)
-				besideClients(t, hosts.Options{Kubeadm: true, Versions: []string{etcd36}}, c)
-			})
+			add(c.Name, c.Procedure, hosts.Options{Kubeadm: true, Versions: []string{etcd36}}, c)
 		}
 	}
 	if full {
 		for _, name := range []string{"corrupt-db", "lose-all"} {
-			t.Run(olderKubernetes+"/"+name, func(t *testing.T) {
-				labtest.MarkStandalone(t)
-				besideClients(t, hosts.Options{Kubeadm: true, Kubernetes: olderKubernetes}, named(t, name))
-			})
+			add(olderKubernetes+"/"+name, olderKubernetes, hosts.Options{Kubeadm: true, Kubernetes: olderKubernetes}, named(t, name))
 		}
 	}
+	labtest.RunCases(t, cases)
 }
 
 // Without its data, kubeadm's first node founds a cluster of its own. Its API server acknowledges writes, which a rejoin discards.

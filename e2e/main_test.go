@@ -100,8 +100,8 @@ func run(m *testing.M) (code int) {
 		fmt.Fprintln(os.Stderr, "e2e:", err)
 		return 1
 	}
-	for i := range hosts.Places {
-		free <- &set{place: i}
+	for _, place := range kit.Places() {
+		free <- &set{place: place}
 	}
 	flag.Parse()
 	if err := flag.Set("test.parallel", "1000"); err != nil { // tests wait for hosts instead, so that one that has them runs
@@ -121,7 +121,7 @@ func run(m *testing.M) (code int) {
 	}
 }
 
-// full asks for everything and not a sample (make e2e-full).
+// full is the tier of the campaigns and the release check.
 var full = labtest.Full()
 
 // startTime bounds a start from cold caches: a Debian, an etcd and a kubelet are made.

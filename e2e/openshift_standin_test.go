@@ -4,6 +4,7 @@ package e2e_test
 
 import (
 	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -29,12 +30,13 @@ func standInCases(t *testing.T, version string, cases map[string]func(standIn)) 
 	labtest.OnlyFull(t)
 	besideOthers(t)
 	cases["replace"], cases["traps"] = standIn.replace, standIn.traps
-	for name, follow := range cases {
+	// They test the stand-in and not novatui, so a sample has one of them.
+	for _, name := range labtest.ChooseCases(t, slices.Sorted(maps.Keys(cases)), func(string) []string { return []string{version} }) {
 		t.Run(name, func(t *testing.T) {
 			labtest.MarkStandalone(t)
 			h := start(t, hosts.Options{OpenShift: version})
 			defer func() { t.Logf("the operators:\n%s", h.OperatorLog()) }()
-			follow(standIn{t, h, version == "4.16"})
+			cases[name](standIn{t, h, version == "4.16"})
 		})
 	}
 }

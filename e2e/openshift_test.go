@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -20,19 +21,21 @@ import (
 )
 
 // TestOpenShift and TestOpenShiftUntil417 run each procedure on the stand-in, in its two generations. Where everything is
-// asked for, each run is killed in each stage and resumed. Otherwise one restore goes through.
+// asked for, each run is killed in each stage and resumed. Otherwise one restore goes through. A sample has every case
+// on 4.18. On 4.16 it has the restore, which differs most, and one other case.
 func TestOpenShift(t *testing.T) {
 	aheadOfOthers(t)
-	shiftCases(t, "4.18")
+	shiftCases(t, "4.18", func(name string) string { return name })
 }
 
 func TestOpenShiftUntil417(t *testing.T) {
 	labtest.OnlyFull(t)
 	besideOthers(t)
-	shiftCases(t, "4.16")
+	shiftCases(t, "4.16", func(name string) string { return strconv.FormatBool(name == "restore") })
 }
 
-func shiftCases(t *testing.T, version string) {
+func shiftCases(t *testing.T, version string, findTrait func(name string) string) {
+	var cases []labtest.Case
 	for _, c := range []struct {
 		name string
 		run  func(shift)
@@ -44,8 +47,7 @@ func shiftCases(t *testing.T, version string) {
 		if !full && c.name != "restore" {
 			continue
 		}
-		t.Run(c.name, func(t *testing.T) {
-			labtest.MarkStandalone(t)
+		cases = append(cases, labtest.Case{Name: c.name, Traits: []string{findTrait(c.name)}, Run: func(t *testing.T) {
 			h := start(t, hosts.Options{OpenShift: version})
 			defer func() {
 				if t.Failed() {
@@ -53,8 +55,9 @@ func shiftCases(t *testing.T, version string) {
 				}
 			}()
 			c.run(shift{standIn{t, h, version == "4.16"}})
-		})
+		}})
 	}
+	labtest.RunCases(t, cases)
 }
 
 // shift is an administrator of the stand-in who has novatui.

@@ -8,9 +8,11 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"slices"
+	"strings"
 	"sync"
 	"syscall"
 	"testing"
@@ -30,33 +32,35 @@ import (
 // TestHeldDownAcrossReboot). During an
 // orderly reboot novatui itself is suspended, as a laptop would be: otherwise a repair is
 // over before systemd has shut down. A power cut strikes while it works.
+//
+// A sample has every stage of each procedure and every node under systemd, and a reboot and a power cut in static pods.
 func TestReboot(t *testing.T) {
 	besideOthers(t)
+	if !full {
+		t.Run("lose-all/place/master-1", func(t *testing.T) { rebootAt(t, hosts.Options{}, "lose-all", "place/master-1", true) })
+		return
+	}
+	var cases []labtest.Case
 	for _, procedure := range []struct {
 		name, fault string
-		sample      []string // stage/node
 		options     hosts.Options
 	}{
-		{"corrupt-db", "corrupt-db", nil, hosts.Options{}},
-		{"lose-all", "lose-all", []string{"place/master-1"}, hosts.Options{}},
-		{"pods", "lose-all", nil, hosts.Options{Kubeadm: true}},
+		{"corrupt-db", "corrupt-db", hosts.Options{}},
+		{"lose-all", "lose-all", hosts.Options{}},
+		{"pods", "lose-all", hosts.Options{Kubeadm: true}},
 	} {
-		t.Run(procedure.name, func(t *testing.T) {
-			moments := procedure.sample
-			if moments == nil {
-				labtest.OnlyFull(t)
+		for i, at := range everyMoment(t, procedure.options, procedure.fault) {
+			stage, node, _ := strings.Cut(at, "/")
+			powerCut := i%2 == 0
+			traits := []string{fmt.Sprint(procedure.name, " with a power cut: ", powerCut)}
+			if !procedure.options.Kubeadm { // In static pods a case takes three times as long.
+				traits = append(traits, procedure.name+" at "+stage, node)
 			}
-			if full {
-				moments = everyMoment(t, procedure.options, procedure.fault)
-			}
-			for i, at := range moments {
-				t.Run(at, func(t *testing.T) {
-					labtest.MarkStandalone(t)
-					rebootAt(t, procedure.options, procedure.fault, at, i%2 == 0)
-				})
-			}
-		})
+			run := func(t *testing.T) { rebootAt(t, procedure.options, procedure.fault, at, powerCut) }
+			cases = append(cases, labtest.Case{Name: procedure.name + "/" + at, Traits: traits, Run: run})
+		}
 	}
+	labtest.RunCases(t, cases)
 }
 
 // everyMoment lists every stage of a plan with every node.

@@ -89,12 +89,7 @@ func TestRenewBesideAWriter(t *testing.T) {
 func TestRelieveKilledAgainAndAgain(t *testing.T) {
 	besideOthers(t)
 	labtest.OnlyFull(t)
-	h := start(t, hosts.Options{VarMount: true})
-	c := suite.DiskFull
-	before := c.Break(t, h)
-	killed := suite.KillAgainAndAgain(t, h, suite.Plan(t, h, suite.Diagnose(t, h)))
-	t.Logf("killed %d times: %v", len(killed), killed)
-	c.Proved(t, h, before)
+	killAgainAndAgain(t, start(t, hosts.Options{VarMount: true}), suite.DiskFull)
 }
 
 // namesWhatFillsIt: the diagnosis of a full disk says what is large there. With static pods that

@@ -16,22 +16,30 @@ import (
 // TestReplay needs only etcd's programs. It takes a set of hosts so that no more tests than those run at a time.
 func TestReplay(t *testing.T) {
 	besideOthers(t)
-	versions, seeds := []string{hosts.DebianVersion}, uint64(1)
-	if full {
-		versions, seeds = []string{hosts.DebianVersion, etcd35, etcd36, version.Version}, 10
+	compareVersions(t, 10, replaytest.CompareHistory)
+}
+
+// compareVersions runs some seeds on each version of etcd, and below the full tier one on 3.4. A sample has each seed
+// and each version.
+func compareVersions(t *testing.T, seeds uint64, compare func(t *testing.T, programs string, seed uint64)) {
+	versions := []string{hosts.DebianVersion, etcd35, etcd36, version.Version}
+	if !full {
+		versions, seeds = versions[:1], 1
 	}
+	var cases []labtest.Case
 	for _, release := range versions {
-		programs, err := kit.Programs(t.Context(), release)
-		if err != nil {
-			t.Fatal(err)
-		}
 		for seed := range seeds {
-			t.Run(fmt.Sprint(release, "/seed-", seed), func(t *testing.T) {
-				labtest.MarkStandalone(t)
-				replaytest.CompareHistory(t, programs, seed)
-			})
+			name := fmt.Sprint("seed-", seed)
+			cases = append(cases, labtest.Case{Name: release + "/" + name, Traits: []string{release, name}, Run: func(t *testing.T) {
+				programs, err := kit.Programs(t.Context(), release)
+				if err != nil {
+					t.Fatal(err)
+				}
+				compare(t, programs, seed)
+			}})
 		}
 	}
+	labtest.RunCases(t, cases)
 }
 
 func BenchmarkReplay(b *testing.B) {

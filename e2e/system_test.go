@@ -74,42 +74,36 @@ func heldDown(t *testing.T, o hosts.Options) {
 
 // TestSystems: the procedures on machines that are set up in other ways than
 // the simplest. After each the set-up is as it was, the old data are there, and
-// nothing is left that the report does not name.
+// nothing is left that the report does not name. A sample has every procedure on every set-up.
 func TestSystems(t *testing.T) {
 	besideOthers(t)
+	labtest.OnlyFull(t) // Other tests of this package run on these set-ups.
+	var cases []labtest.Case
 	for _, system := range []struct {
 		name    string
 		options hosts.Options
-		faults  []string // the first one always, the others with everything
+		faults  []string
 		check   func(t *testing.T, h *hosts.Hosts)
-		// elsewhere: another test of this package runs on this set-up.
-		elsewhere bool
 	}{
-		{"plain", hosts.Options{}, []string{"lose-all", "corrupt-db"}, nil, true},
+		{"plain", hosts.Options{}, []string{"lose-all", "corrupt-db"}, nil},
 		{"etcd is run by a user, small tmp, sudo, a shell that prints", hosts.Options{EtcdUser: true, SmallTmp: true, Sudo: true, NoisyShell: true},
-			[]string{"lose-all", "corrupt-db", "wipe-data", "lose-quorum"}, ownedByEtcd, true},
-		{"data on a file system of their own", hosts.Options{DataMount: true}, []string{"corrupt-db", "lose-all", "lose-quorum"}, stillMounted, true},
+			[]string{"lose-all", "corrupt-db", "wipe-data", "lose-quorum"}, ownedByEtcd},
+		{"data on a file system of their own", hosts.Options{DataMount: true}, []string{"corrupt-db", "lose-all", "lose-quorum"}, stillMounted},
 		{"separate WAL, stop runs into its limit", hosts.Options{SeparateWAL: true, SlowStop: true},
-			[]string{"lose-quorum", "hang", "corrupt-wal", "lose-all", "corrupt-db"}, nil, true},
+			[]string{"lose-quorum", "hang", "corrupt-wal", "lose-all", "corrupt-db"}, nil},
 	} {
-		t.Run(system.name, func(t *testing.T) {
-			if system.elsewhere {
-				labtest.OnlyFull(t)
-			}
-			for i, fault := range system.faults {
-				if i > 0 && !full {
-					break
+		for _, fault := range system.faults {
+			c := named(t, fault)
+			cases = append(cases, labtest.Case{Name: system.name + "/" + fault, Traits: []string{c.Procedure + " on " + system.name}, Run: func(t *testing.T) {
+				h := start(t, system.options)
+				repaired(t, h, c)
+				if system.check != nil {
+					system.check(t, h)
 				}
-				t.Run(fault, func(t *testing.T) {
-					h := start(t, system.options)
-					repaired(t, h, named(t, fault))
-					if system.check != nil {
-						system.check(t, h)
-					}
-				})
-			}
-		})
+			}})
+		}
 	}
+	labtest.RunCases(t, cases)
 }
 
 // repaired is suite.Run, and looks at what is left behind.

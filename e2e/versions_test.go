@@ -3,7 +3,6 @@
 package e2e_test
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/novatui/novatui/e2e/hosts"
@@ -21,28 +20,22 @@ const (
 // TestFaults: the faults of the lab are diagnosed right and repaired on real
 // machines too, with each minor version of etcd. Unless everything is asked for, the
 // newest has the fault that no other test repairs, and the oldest has
-// a restore, as 3.6 has in TestKubeadm.
+// a restore, as 3.6 has in TestKubeadm. A sample has every fault, and every procedure with every version.
 func TestFaults(t *testing.T) {
 	besideOthers(t)
+	var cases []labtest.Case
 	for _, version := range []string{hosts.Newest, etcd36, etcd35} {
-		sample := "lose-all"
-		switch version {
-		case hosts.Newest:
-			sample = "kill-loop" // TestForms replaces members, and the lab has the others
-		case etcd36:
-			sample = ""
-		}
-		t.Run(version, func(t *testing.T) {
-			for _, c := range suite.Cases {
-				if full || strings.Contains(" "+sample+" ", " "+c.Name+" ") {
-					t.Run(c.Name, func(t *testing.T) {
-						labtest.MarkStandalone(t)
-						suite.Run(t, start(t, hosts.Options{Versions: []string{version}}), c)
-					})
-				}
+		for _, c := range suite.Cases {
+			// TestForms replaces members, and the lab has the others.
+			if full || version == hosts.Newest && c.Name == "kill-loop" || version == etcd35 && c.Name == "lose-all" {
+				cases = append(cases, labtest.Case{
+					Name: version + "/" + c.Name, Traits: []string{c.Name, c.Procedure + " with " + version},
+					Run: func(t *testing.T) { suite.Run(t, start(t, hosts.Options{Versions: []string{version}}), c) },
+				})
 			}
-		})
+		}
 	}
+	labtest.RunCases(t, cases)
 }
 
 // TestMixedPatchVersions: members of two patch versions of one minor, as in the
@@ -89,10 +82,11 @@ func TestDebianEtcd(t *testing.T) {
 	labtest.OnlyFull(t)
 	besideOthers(t)
 	o := hosts.Options{Versions: []string{hosts.DebianVersion}}
-	for _, c := range []suite.Case{
+	cases := []suite.Case{
 		named(t, "stop"), named(t, "lose-all"), named(t, "corrupt-db"), named(t, "lose-quorum"), named(t, "nospace"),
 		named(t, "cert-expired"), named(t, "cert-expired-all"), suite.Clock, suite.NewAddress,
-	} {
+	}
+	for _, c := range labtest.ChooseCases(t, cases, func(c suite.Case) []string { return []string{c.Procedure} }) {
 		t.Run(c.Name, func(t *testing.T) { suite.Run(t, start(t, o), c) })
 	}
 }

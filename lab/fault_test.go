@@ -165,7 +165,7 @@ func TestFaults(t *testing.T) {
 
 func TestBreakRefusesNonsense(t *testing.T) {
 	t.Parallel()
-	l := newLab(t, Options{Keys: 100})
+	l := useSharedLab(t)
 	ctx := testContext(t)
 	for _, tc := range []struct {
 		fault string

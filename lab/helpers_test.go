@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -43,6 +44,25 @@ func newLab(t *testing.T, o Options) *Lab {
 		}
 	})
 	return l
+}
+
+// shared is the lab of the tests that change nothing in it but files of their own. TestMain takes it down.
+var shared struct {
+	once sync.Once
+	lab  *Lab
+	err  error
+}
+
+// useSharedLab brings it up for the first test that asks.
+func useSharedLab(t *testing.T) *Lab {
+	t.Helper()
+	shared.once.Do(func() {
+		shared.lab, shared.err = Up(testContext(t), Options{Keys: 100, OwnedByCaller: true, Tools: etcdTools})
+	})
+	if shared.err != nil {
+		t.Fatal(shared.err)
+	}
+	return shared.lab
 }
 
 // dial logs in to a node with what the cluster file names, host key checked.

@@ -49,6 +49,12 @@ func runTests(m *testing.M) int {
 		return 1
 	}
 	code := m.Run()
+	if shared.lab != nil {
+		if err := shared.lab.Down(context.Background()); err != nil {
+			fmt.Println(err)
+			code = 1
+		}
+	}
 	reports, err := filepath.Glob(filepath.Join(dir, "race*"))
 	if err != nil {
 		fmt.Println(err)

@@ -26,7 +26,7 @@ import (
 
 func TestSSHCommands(t *testing.T) {
 	t.Parallel()
-	l := newLab(t, Options{Keys: 100})
+	l := useSharedLab(t)
 	c := dial(t, l, "master-3")
 	root := l.NodeRoot("master-3")
 
@@ -68,7 +68,7 @@ func TestSSHCommands(t *testing.T) {
 // TestEtcdTools runs the real tools by their names, with the env file's words.
 func TestEtcdTools(t *testing.T) {
 	t.Parallel()
-	l := newLab(t, Options{Keys: 100})
+	l := useSharedLab(t)
 	c := dial(t, l, "master-1")
 	root := l.NodeRoot("master-1")
 	env := "set -a; . '" + root + "/etc/etcd.env'; cd '" + root + "/opt/etcd'; "
@@ -84,7 +84,7 @@ func TestEtcdTools(t *testing.T) {
 
 func TestSSHTerminal(t *testing.T) {
 	t.Parallel()
-	l := newLab(t, Options{Keys: 100, Nodes: 1})
+	l := useSharedLab(t)
 	c := dial(t, l, "master-1")
 	s, err := c.NewSession()
 	if err != nil {
@@ -140,7 +140,7 @@ func TestSSHTerminal(t *testing.T) {
 // what has no terminal alone, as sshd does.
 func TestSSHHangup(t *testing.T) {
 	t.Parallel()
-	l := newLab(t, Options{Keys: 100, Nodes: 1})
+	l := useSharedLab(t)
 	marker := func(name string) func() bool {
 		return func() bool {
 			_, err := os.Stat(filepath.Join(l.NodeRoot("master-1"), "tmp", name))
@@ -222,7 +222,7 @@ func (w *watched) await(t *testing.T, text string) {
 
 func TestSSHRefusals(t *testing.T) {
 	t.Parallel()
-	l := newLab(t, Options{Keys: 100, Nodes: 1})
+	l := useSharedLab(t)
 	address := net.JoinHostPort("127.0.0.1", strconv.Itoa(nodeOf(t, l, "master-1").SSHPort))
 	_, other, err := ed25519.GenerateKey(rand.Reader)
 	if err != nil {
@@ -284,7 +284,7 @@ func TestSSHRefusals(t *testing.T) {
 // direct-tcpip.
 func TestEtcdThroughTheTunnel(t *testing.T) {
 	t.Parallel()
-	l := newLab(t, Options{Keys: 100})
+	l := useSharedLab(t)
 	for _, name := range l.NodeNames() {
 		c := dial(t, l, name)
 		n := nodeOf(t, l, name)

@@ -11,7 +11,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [lint, test, apidiff, vulncheck]
+        target: [lint, test, race, apidiff, vulncheck]
     name: make ${{ matrix.target }}
     runs-on: ubuntu-latest
     timeout-minutes: 30

@@ -119,8 +119,12 @@ func TestOnlyTestsImportTestHelpers(t *testing.T) {
 
 // TestGoroutinesHaveOwners checks that only the packages that docs/dev/architecture.md names start goroutines.
 func TestGoroutinesHaveOwners(t *testing.T) {
-	for _, file := range goFiles(t, "cmd", "ui", "etcdops", "session", "workflows", "inventory", "assets") {
-		if isIn(file, "workflows/engine", "etcdops/history") {
+	var dirs []string
+	for _, layer := range layers {
+		dirs = append(dirs, layer.dirs...)
+	}
+	for _, file := range goFiles(t, dirs...) {
+		if isIn(file, "remote", "workflows/engine", "etcdops/history", "lab", "e2e", "internal/testkit") {
 			continue
 		}
 		for _, line := range goStatements(t, file) {

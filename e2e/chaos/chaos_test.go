@@ -83,19 +83,17 @@ func build(t testing.TB) {
 // campaign is which seeds to run, from the environment.
 type campaign struct {
 	first, end uint64
-	until      time.Time // no run begins later; zero: no limit
-	worlds     uint64    // at once, each with every so-many-th seed
+	worlds     uint64 // at once, each with every so-many-th seed
 }
 
-// sliceTime is how long CI begins new runs.
-const sliceTime = 30 * time.Second
+// sliceSeeds is how many run above the quick tier, unless a campaign is asked for.
+const sliceSeeds = 3
 
 // quickSeed is the one run of make test: a restart, beside a second operator, and Ctrl-C.
 const quickSeed = 5
 
 // chosen reads NOVATUI_CHAOS_SEED (one run), or NOVATUI_CHAOS_RUNS and
-// NOVATUI_CHAOS_FROM (a campaign). Without them it is a slice: in CI from a fixed seed,
-// as many as there is time for.
+// NOVATUI_CHAOS_FROM (a campaign). Without them it is a slice.
 func chosen(t *testing.T) campaign {
 	t.Helper()
 	number := func(name string) (uint64, bool) {
@@ -126,7 +124,7 @@ func chosen(t *testing.T) campaign {
 	if !labtest.More() {
 		return campaign{first: quickSeed, end: quickSeed + 1, worlds: 1}
 	}
-	return campaign{first: from, end: from + 1000, until: time.Now().Add(sliceTime), worlds: worlds}
+	return campaign{first: from, end: from + sliceSeeds, worlds: worlds}
 }
 
 // TestChaos is the campaign in the lab, or in several labs at once
@@ -162,8 +160,8 @@ func TestChaos(t *testing.T) {
 // broken says that it cannot be used again; the test that is given to world
 // lasts as long as the campaign.
 func (c campaign) run(t *testing.T, decide func(seed uint64) chaos.Scenario, world func(*testing.T, chaos.Scenario) chaos.World, broken func()) {
-	runs := 0
-	for seed := c.first; seed < c.end && (c.until.IsZero() || time.Now().Before(c.until)); seed += c.worlds {
+	runs, budget := 0, labtest.StartBudget(t)
+	for seed := c.first; seed < c.end && !budget.IsSpent(); seed += c.worlds {
 		s := decide(seed)
 		w := world(t, s)
 		runs++

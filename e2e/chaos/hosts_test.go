@@ -46,7 +46,7 @@ func TestHosts(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), startTime)
 	defer cancel()
 	var err error
-	if kit, err = hosts.Prepare(ctx); err != nil {
+	if kit, err = hosts.PrepareExtra(ctx, 1); err != nil {
 		t.Fatal(err)
 	}
 	if release, err = kit.Guard(); err != nil {
@@ -64,7 +64,7 @@ func TestHosts(t *testing.T) {
 		} else {
 			var h *hosts.Hosts
 			mounted = ownDisk(s.Seed)
-			h, err = kit.Start(ctx, programs.operator, hosts.Options{DataMount: mounted})
+			h, err = kit.Start(ctx, programs.operator, hosts.Options{Place: kit.Places()[0], DataMount: mounted})
 			w = &hostsWorld{Hosts: h}
 		}
 		if err != nil {

@@ -16,8 +16,8 @@ import (
 
 // scenario breaks a healthy cluster and leaves a healthy one, which the next scenario uses.
 type scenario struct {
-	name string
-	run  func(*cluster)
+	name, procedure string
+	run             func(*cluster)
 	// fresh means that the first server must still have no server to join, as after the installation.
 	fresh bool
 	// hardened means that it needs hosts.Options.Hardened.
@@ -26,23 +26,27 @@ type scenario struct {
 	only []hosts.Distro
 }
 
+func (s scenario) appliesTo(distro hosts.Distro) bool {
+	return s.only == nil || slices.Contains(s.only, distro)
+}
+
 var rancher = []hosts.Distro{hosts.K3s, hosts.RKE2}
 
 var scenarios = []scenario{
-	{name: "restart", run: restartStoppedServer},
-	{name: "stale-member", run: rejoinStaleMember},
-	{name: "restore-rollback", run: restoreAndRollBack},
-	{name: "salvage", run: salvageLastServer, only: rancher},
-	{name: "restore-replay", run: restoreWithReplay},
-	{name: "restore-rescue", run: restoreWithRescue, only: []hosts.Distro{hosts.K0s}},
-	{name: "restore-zip", run: restoreZip, only: rancher},
+	{name: "restart", procedure: "restart", run: restartStoppedServer},
+	{name: "stale-member", procedure: "rejoin", run: rejoinStaleMember},
+	{name: "restore-rollback", procedure: "restore", run: restoreAndRollBack},
+	{name: "salvage", procedure: "salvage", run: salvageLastServer, only: rancher},
+	{name: "restore-replay", procedure: "restore", run: restoreWithReplay},
+	{name: "restore-rescue", procedure: "restore", run: restoreWithRescue, only: []hosts.Distro{hosts.K0s}},
+	{name: "restore-zip", procedure: "restore", run: restoreZip, only: rancher},
 	{name: "wrong-token", run: refuseWrongToken, only: rancher},
-	{name: "reset-flag", run: salvageAfterReset, only: rancher},
-	{name: "changed-address", run: rejoinMovedServer},
-	{name: "second-cluster", run: rejoinSecondCluster, fresh: true},
-	{name: "removed-first", run: rejoinRemovedFirstServer, fresh: true},
-	{name: "emptied-first", run: rejoinEmptiedFirstServer, fresh: true},
-	{name: "rotated-keys", run: restoreAfterKeyRotation, hardened: true, only: []hosts.Distro{hosts.K3s}},
+	{name: "reset-flag", procedure: "salvage", run: salvageAfterReset, only: rancher},
+	{name: "changed-address", procedure: "rejoin", run: rejoinMovedServer},
+	{name: "second-cluster", procedure: "rejoin", run: rejoinSecondCluster, fresh: true},
+	{name: "removed-first", procedure: "rejoin", run: rejoinRemovedFirstServer, fresh: true},
+	{name: "emptied-first", procedure: "rejoin", run: rejoinEmptiedFirstServer, fresh: true},
+	{name: "rotated-keys", procedure: "restore", run: restoreAfterKeyRotation, hardened: true, only: []hosts.Distro{hosts.K3s}},
 	{name: "flannel-iface", run: repairWithFlannelInterface, only: []hosts.Distro{hosts.K3s}},
 }
 
@@ -51,12 +55,40 @@ var consentToLoss = []string{"restore-while-quorum", "newer-data-exists"}
 
 func TestScenarios(t *testing.T) {
 	labtest.OnlyFull(t)
+	type pair struct {
+		layout hosts.Options
+		scenario
+	}
+	var pairs []pair
 	for _, o := range layouts() {
-		t.Run(nameLayout(o), func(t *testing.T) { runScenarios(t, o, scenarios) })
+		for _, s := range scenarios {
+			if s.appliesTo(o.Distro) {
+				pairs = append(pairs, pair{o, s})
+			}
+		}
+	}
+	// A sample has every scenario, every layout, and every procedure on every distribution.
+	pairs = labtest.ChooseCases(t, pairs, func(p pair) []string {
+		traits := []string{"scenario " + p.name, nameLayout(p.layout)}
+		if p.procedure != "" {
+			traits = append(traits, p.procedure+" on "+string(p.layout.Distro))
+		}
+		return traits
+	})
+	for _, o := range layouts() {
+		var chosen []scenario
+		for _, p := range pairs {
+			if nameLayout(p.layout) == nameLayout(o) {
+				chosen = append(chosen, p.scenario)
+			}
+		}
+		if len(chosen) > 0 {
+			t.Run(nameLayout(o), func(t *testing.T) { runScenarios(t, o, chosen) })
+		}
 	}
 }
 
-// TestSlice is what CI runs.
+// TestSlice is what runs below the full tier.
 func TestSlice(t *testing.T) {
 	runScenarios(t, hosts.Options{Distro: hosts.K3s}, []scenario{{name: "second-cluster", run: rejoinSecondCluster}})
 }
@@ -77,15 +109,16 @@ func TestVendorBinary(t *testing.T) {
 
 func runScenarios(t *testing.T, o hosts.Options, scenarios []scenario) {
 	var c *cluster
+	isSample := os.Getenv(labtest.SampleVariable) != "" // A cluster fits the next scenario only in the order of the full list.
 	for _, s := range scenarios {
-		if s.only != nil && !slices.Contains(s.only, o.Distro) {
+		if !s.appliesTo(o.Distro) {
 			continue
 		}
 		t.Run(s.name, func(t *testing.T) {
 			if labtest.Full() {
 				labtest.MarkStandalone(t)
 			}
-			if c == nil || c.spoiled || s.fresh && c.firstJoins() || s.hardened && !o.Hardened {
+			if c == nil || isSample || c.spoiled || s.fresh && c.firstJoins() || s.hardened && !o.Hardened {
 				o.Hardened = s.hardened
 				c = startCluster(t, o)
 				c.requireHealthy()

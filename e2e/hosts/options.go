@@ -11,7 +11,7 @@ import (
 // Options says what hosts to start. The zero value is three nodes with the
 // newest etcd, run by root, and root logs in.
 type Options struct {
-	// Place is which of the sets of hosts it is that run at the same time, from 0 to Places-1.
+	// Place is which of the sets of hosts it is that run at the same time: one of Kit.Places.
 	Place int
 	// Nodes is how many; 0 means 3.
 	Nodes int

@@ -10,11 +10,11 @@ import (
 	"strconv"
 )
 
-// Places is how many sets of hosts can run at the same time.
+// Places is how many sets of hosts Prepare gives to a process.
 const Places = 2
 
-// extraPlaces is how many more there are for PrepareExtra.
-const extraPlaces = 8
+// allPlaces is how many a machine has.
+const allPlaces = 10
 
 const (
 	stateDir    = "/var/lib/novatui-e2e" // everything of the hosts that run

@@ -21,7 +21,7 @@ import (
 // ErrImpossible says that this machine cannot run the hosts; the text says why.
 var ErrImpossible = errors.New("the end-to-end tests cannot run here")
 
-// lockFile keeps two processes with hosts apart: the names of their places are fixed.
+// lockFile, followed by the number of a place, keeps two processes with hosts apart.
 const lockFile = "/run/lock/novatui-e2e.lock"
 
 // packages by the program that is looked for.
@@ -40,44 +40,32 @@ type Kit struct {
 	making map[string]*sync.Mutex // by the folder that is made
 	warm   sync.WaitGroup
 
-	operators [Places + extraPlaces]atomic.Pointer[operators] // of the places that run OpenShift
+	operators [allPlaces]atomic.Pointer[operators] // of the places that run OpenShift
 }
 
-// Prepare checks that the machine can run hosts, installs the packages it
-// lacks, takes the machine's one place for hosts and cleans up what an earlier
-// run left behind. Close gives the place back. Errors that match ErrImpossible
-// are one line for the person who started the tests.
+// Prepare is PrepareExtra for exactly Places places.
 func Prepare(ctx context.Context) (*Kit, error) {
-	return prepare(ctx, func(k *Kit) error {
-		// The last owner may still be cleaning up.
-		ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
-		defer cancel()
-		lock, err := lockWhenFree(ctx, lockFile)
-		if err != nil {
-			return fmt.Errorf("%w: other hosts run on this machine (%s)", ErrImpossible, lockFile)
-		}
-		k.locks = append(k.locks, lock)
-		for p := range place(Places) {
-			k.places = append(k.places, p)
-		}
-		return nil
-	})
+	return prepare(ctx, func(k *Kit) error { return k.takePlaces(Places, Places) })
 }
 
-// PrepareExtra is Prepare for up to n places that are locked one by one, so that several
-// processes can have hosts at once. Kit.Places returns those that were free.
+// PrepareExtra checks that the machine can run hosts, installs the packages it lacks, takes up to n places and cleans
+// up what an earlier run left there. Kit.Places returns those that were free, and Close gives them back. Errors that
+// match ErrImpossible are one line for the person who started the tests.
 func PrepareExtra(ctx context.Context, n int) (*Kit, error) {
-	return prepare(ctx, func(k *Kit) error {
-		for p := place(Places); p < Places+extraPlaces && len(k.places) < n; p++ {
-			if lock, err := tryLock(lockFile + "." + p.String()); err == nil {
-				k.places, k.locks = append(k.places, p), append(k.locks, lock)
-			}
+	return prepare(ctx, func(k *Kit) error { return k.takePlaces(1, n) })
+}
+
+// takePlaces locks them one by one, so that several processes can have hosts at once.
+func (k *Kit) takePlaces(least, most int) error {
+	for p := place(0); p < allPlaces && len(k.places) < most; p++ {
+		if lock, err := tryLock(lockFile + "." + p.String()); err == nil {
+			k.places, k.locks = append(k.places, p), append(k.locks, lock)
 		}
-		if len(k.places) == 0 {
-			return fmt.Errorf("%w: other hosts run in all places (%s.*)", ErrImpossible, lockFile)
-		}
-		return nil
-	})
+	}
+	if len(k.places) < least {
+		return errors.Join(fmt.Errorf("%w: other hosts run in too many places (%s.*)", ErrImpossible, lockFile), k.Close())
+	}
+	return nil
 }
 
 func prepare(ctx context.Context, takePlaces func(*Kit) error) (*Kit, error) {

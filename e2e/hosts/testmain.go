@@ -19,7 +19,7 @@ import (
 	"github.com/novatui/novatui/remote"
 )
 
-// RunTests is the TestMain of a package that uses up to so many extra places. Before the tests it calls ready with
+// RunTests is the TestMain of a package that uses up to so many places. Before the tests it calls ready with
 // the kit and with a directory that has novatui: the binary that $NOVATUI names, or else a new build.
 func RunTests(m *testing.M, places int, ready func(kit *Kit, binDir string)) {
 	Companion()

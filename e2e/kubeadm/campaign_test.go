@@ -49,6 +49,17 @@ type situation struct {
 	gap string
 }
 
+// listTraits takes situations for alike if their names begin with the same word, they have the same causes, and they end
+// in the same way.
+func (s situation) listTraits() []string {
+	var causes []string
+	for _, c := range s.causes {
+		causes = append(causes, c.id)
+	}
+	subject, _, _ := strings.Cut(s.name, "-")
+	return []string{fmt.Sprint(subject, slices.Compact(causes), s.left != "")}
+}
+
 func allSituations() []situation {
 	return slices.Concat(memberSituations, blankSituations, dataSituations, encryptionSituations, localBackupSituations, certificateSituations, controlPlaneSituations, postRestoreSituations, replaySituations)
 }
@@ -88,6 +99,7 @@ func TestCampaign(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	situations = labtest.ChooseCases(t, situations, situation.listTraits)
 	places := make(chan int, len(kit.Places()))
 	for _, place := range kit.Places() {
 		places <- place

@@ -72,7 +72,12 @@ func TestMutations(t *testing.T) {
 				if count > len(drawn) {
 					t.Fatalf("COUNT=%d, but there are only %d mutations", count, len(drawn))
 				}
-				for i := taken.Add(1) - 1; i < int64(count); i = taken.Add(1) - 1 {
+				budget := labtest.StartBudget(t)
+				for !budget.IsSpent() {
+					i := taken.Add(1) - 1
+					if i >= int64(count) {
+						break
+					}
 					if only.MatchString(drawn[i].name) {
 						m.play(t, drawn[i], &scores[i])
 					}

@@ -58,7 +58,7 @@ var programs = []struct{ program, debian string }{
 // needs says in one sentence what is missing for a world, if anything is.
 func needs() string {
 	if !labtest.More() {
-		return "logging in to real servers is left to CI, which has root and the packages: NOVATUI_TEST_TIER=ci asks for it"
+		return "logging in to real servers needs root and some packages: NOVATUI_TEST_TIER=ci asks for it"
 	}
 	if os.Getuid() != 0 {
 		return "logging in to real servers needs root, because each test has users and sshd of its own"

@@ -1,6 +1,7 @@
 package past
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -126,5 +127,24 @@ func TestSeedsDrawEveryEvent(t *testing.T) {
 		if drawn[kind] < 10 {
 			t.Errorf("%s is drawn %d times", kind, drawn[kind])
 		}
+	}
+}
+
+func TestOnlyKnownSeedsMayStayBroken(t *testing.T) {
+	var refused, stopped []uint64
+	for seed := uint64(1); seed <= 200; seed++ {
+		s := drawScenario(seed)
+		if (&result{scenario: s, outcome: notBuilt}).endsAsItMay() || !(&result{scenario: s, outcome: repaired}).endsAsItMay() {
+			t.Errorf("seed %d: want a failure if it is not built, and none if it is repaired", seed)
+		}
+		if (&result{scenario: s, outcome: notRepaired}).endsAsItMay() {
+			refused = append(refused, seed)
+		}
+		if (&result{scenario: s, outcome: notRepaired, failure: fmt.Errorf("salvage: %w", errFailed)}).endsAsItMay() {
+			stopped = append(stopped, seed)
+		}
+	}
+	if got, want := fmt.Sprint(refused, stopped), "[62 153] [8 10 44 50 156 181]"; got != want {
+		t.Errorf("got %s as the seeds that may be refused and those whose salvage may stop, want %s", got, want)
 	}
 }

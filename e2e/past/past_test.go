@@ -62,7 +62,7 @@ func buildPrograms(dir string) error {
 	return err
 }
 
-// slice is what CI runs beside the cases: a stale node after a restore, expiry, and a backup of a discarded history.
+// slice is what the ci tier runs beside the cases: a stale node after a restore, expiry, and a backup of a discarded history.
 // Choose them again if drawScenario changes.
 var slice = []uint64{46, 32, 94}
 
@@ -110,9 +110,15 @@ func TestPast(t *testing.T) {
 	if os.Getenv("NOVATUI_PAST_SEED") == "" {
 		runCases(t)
 	}
+	budget := labtest.StartBudget(t)
 	for _, seed := range seeds {
+		if budget.IsSpent() {
+			break
+		}
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
-			t.Parallel()
+			if !budget.IsLimited() { // A parallel test begins only after this loop, so the budget could not stop it.
+				t.Parallel()
+			}
 			r, log := runSeed(t, drawScenario(seed), (*world).recoverCluster)
 			mu.Lock()
 			results = append(results, r)
@@ -121,8 +127,8 @@ func TestPast(t *testing.T) {
 			for _, wrong := range r.falseStatements {
 				t.Errorf("FALSE: %s", wrong)
 			}
-			if isSlice && r.outcome != repaired {
-				t.Errorf("a seed of the slice must be repaired")
+			if !r.endsAsItMay() || isSlice && r.outcome != repaired {
+				t.Errorf("the cluster was %s", r.outcome)
 			}
 			if t.Failed() || r.failure != nil || os.Getenv("NOVATUI_PAST_SEED") != "" {
 				t.Logf("%s\nTo repeat it: NOVATUI_PAST_SEED=%d make past", log, seed)

@@ -26,7 +26,7 @@ import (
 	"github.com/novatui/novatui/workflows/engine"
 )
 
-// TestBundleGivesTheLiveDiagnosis saves a bundle of each fault of the lab. CI runs three of them.
+// TestBundleGivesTheLiveDiagnosis saves a bundle of each fault of the lab. The ci tier has three of them.
 func TestBundleGivesTheLiveDiagnosis(t *testing.T) {
 	labtest.OnlyMore(t)
 	t.Setenv("PATH", strings.TrimPrefix(os.Getenv("NOVATUI_TEST_KUBERNETES")+":"+os.Getenv("PATH"), ":"))

@@ -50,24 +50,24 @@ func (w *labWorld) switchVersion(t *testing.T, program string) {
 }
 
 // TestEarlierVersionsAreFinished: people upgrade in the middle of trouble. A repair that an earlier version
-// began, and in which it was killed, is finished by this one, from five moments of each procedure.
+// began, and in which it was killed, is finished by this one, from five moments of each procedure. A sample has one.
 func TestEarlierVersionsAreFinished(t *testing.T) {
 	labtest.OnlyFull(t)
-	const moments = 5
+	moments := []int{0, 1, 2, 3, 4}
 	for _, commit := range earlier {
 		before := testkit.BuildCommit(t, commit)
 		for _, name := range []string{"stop", "corrupt-db", "lose-all", "lose-quorum"} {
 			t.Run(commit+" "+name, func(t *testing.T) {
 				t.Parallel()
 				w, c := upgraded{quick(t), t, before}, named(t, name)
-				for i := range moments {
+				for _, i := range labtest.ChooseCases(t, moments, func(int) []string { return []string{name} }) {
 					keys := c.Break(t, w)
 					file := suite.Plan(t, w, suite.Diagnose(t, w))
 					points := slices.DeleteFunc(suite.Boundaries(t, file), func(p string) bool {
 						// A lab's nodes have the agent, so its upload is skipped.
 						return p == "step-done:prove" || strings.Contains(p, ":program/")
 					})
-					point := points[i*(len(points)-1)/(moments-1)]
+					point := points[i*(len(points)-1)/(len(moments)-1)]
 					if !suite.KillAndResume(t, w, file, point) {
 						t.Errorf("it never came by %s", point)
 					}

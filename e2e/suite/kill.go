@@ -99,20 +99,13 @@ func onTurns(points []string) []string {
 // well. It tells where that was. flags are further ones of apply.
 func KillAgainAndAgain(t testing.TB, w World, file string, flags ...string) (killed []string) {
 	t.Helper()
-	return killAt(t, w, file, splitPoints(onTurns(Boundaries(t, file))), flags)
+	return killAt(t, w, file, onTurns(Boundaries(t, file)), flags)
 }
 
-// KillAtEach is KillAgainAndAgain at every boundary of every step, on every node. A step that ran beside a killed one
-// ends when a resume finds it done, so that counts as its step-done.
+// KillAtEach is KillAgainAndAgain at every boundary of every step, on every node.
 func KillAtEach(t testing.TB, w World, file string, flags ...string) (killed []string) {
 	t.Helper()
-	boundaries := splitPoints(Boundaries(t, file))
-	for i, b := range boundaries {
-		if step, isEnd := strings.CutPrefix(b[0], "step-done:"); isEnd {
-			boundaries[i] = append(b, "step-skipped:"+step)
-		}
-	}
-	return killAt(t, w, file, boundaries, flags)
+	return killAt(t, w, file, Boundaries(t, file), flags)
 }
 
 // KillAtEachStage is KillAgainAndAgain once in each stage: at its first step, in turn before and after it is done.
@@ -124,24 +117,21 @@ func KillAtEachStage(t testing.TB, w World, file string, flags ...string) (kille
 		if i%2 == 0 && step.Effect != "read" { // A step that only reads may have no intent.
 			event = "step-intent:"
 		}
-		points = append(points, event+step.ID, "step-skipped:"+step.ID)
+		points = append(points, event+step.ID)
 	}
-	killed = killAt(t, w, file, splitPoints(points), flags)
-	for either := range slices.Chunk(points, 2) {
-		if !slices.Contains(killed, either[0]) && !slices.Contains(killed, either[1]) {
-			t.Errorf("the run reached none of %v", either)
-		}
-	}
-	return killed
+	return killAt(t, w, file, points, flags)
 }
 
 // KillAtBoundary applies a plan, kills the program once and resumes. like is a boundary of this plan or a similar one.
-// If its step is found done already, the kill follows the skip.
 func KillAtBoundary(t testing.TB, w World, file, like string) {
 	t.Helper()
-	point := SamePoint(Boundaries(t, file), like)
-	_, step, _ := strings.Cut(point, ":")
-	killAt(t, w, file, [][]string{{point, "step-skipped:" + step}}, nil)
+	killAt(t, w, file, []string{SamePoint(Boundaries(t, file), like)}, nil)
+}
+
+// FindStepKind returns a point's or a step's name without the event and the node.
+func FindStepKind(point string) string {
+	kind, _, _ := strings.Cut(point[strings.Index(point, ":")+1:], "/")
+	return kind
 }
 
 // WasKilled reports whether the program died at a point of NOVATUI_KILL_AT. The exit status cannot tell that from a
@@ -154,33 +144,35 @@ func (a Answer) findKillPoint() string {
 	return point
 }
 
-// splitPoints makes each point a boundary of its own.
-func splitPoints(points []string) [][]string { return slices.Collect(slices.Chunk(points, 1)) }
+// findSkip returns the point that a run passes instead of a boundary if it finds the step done already.
+func findSkip(boundary string) string {
+	_, step, _ := strings.Cut(boundary, ":")
+	return "step-skipped:" + step
+}
 
-// killAt kills once at each boundary, at whichever of its points comes first. It names a boundary by its first point.
-// A run that is never killed fails the test.
-func killAt(t testing.TB, w World, file string, left [][]string, flags []string) (killed []string) {
+// killAt kills once at each boundary, and fails the test if the run gets past one alive. A step that is found done
+// already, such as one that ran beside a killed one, is killed at its skip. That counts as its end, but not as its intent.
+func killAt(t testing.TB, w World, file string, left, flags []string) (killed []string) {
 	t.Helper()
 	args := append([]string{"apply", file, "--confirm", w.Cluster()}, flags...)
-	for {
-		a := call(t, w, []string{"NOVATUI_KILL_AT=" + strings.Join(slices.Concat(left...), ",")}, args...)
+	for ; ; args = []string{"resume", "-o", "json"} {
+		points := slices.Clone(left)
+		for _, boundary := range left {
+			points = append(points, findSkip(boundary))
+		}
+		a := call(t, w, []string{"NOVATUI_KILL_AT=" + strings.Join(points, ",")}, args...)
 		if a.Exit == 0 {
-			if len(killed) == 0 {
-				t.Errorf("the run reached none of %v", left)
+			if len(left) > 0 {
+				t.Errorf("got no kill at %v, want one at every boundary; killed at %v", left, killed)
 			}
 			return killed
 		}
 		at := a.findKillPoint()
-		i := slices.IndexFunc(left, func(points []string) bool { return slices.Contains(points, at) })
-		if i < 0 {
+		if !slices.Contains(points, at) {
 			t.Fatalf("killed at %v; then exit %d\n%s\n%s", killed, a.Exit, tail(a.Stdout), tail(a.Stderr))
 		}
-		if at != left[i][0] {
-			t.Logf("killed at %s instead of %s", at, left[i][0])
-		}
-		killed = append(killed, left[i][0])
-		left = slices.Delete(left, i, i+1)
-		args = []string{"resume", "-o", "json"}
+		left = slices.DeleteFunc(left, func(boundary string) bool { return at == boundary || at == findSkip(boundary) })
+		killed = append(killed, strings.Replace(at, "step-skipped:", "step-done:", 1))
 	}
 }
 

@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -47,11 +46,6 @@ func run(m *testing.M) int {
 		fmt.Fprintln(os.Stderr, err)
 		return 1
 	}
-	flag.Parse()
-	if err := flag.Set("test.parallel", "3"); err != nil { // most of a repair is waiting, and this package takes longest
-		fmt.Fprintln(os.Stderr, err)
-		return 1
-	}
 	return m.Run()
 }
 
@@ -61,6 +55,7 @@ type labWorld struct {
 	operator   string // the program that repairs
 	kubeadm    bool   // etcd runs in static pods
 	nodes      []string
+	takeDown   func() // before the end of the test
 
 	once     sync.Once
 	archived map[string]string
@@ -76,7 +71,8 @@ func newLabOf(t testing.TB, platform string, flags ...string) *labWorld {
 	w := &labWorld{
 		dir: filepath.Join(t.TempDir(), "lab"), state: t.TempDir(), operator: programs.operator, kubeadm: platform == "kubeadm",
 	}
-	t.Cleanup(func() { w.must(t, "lab", "down", "--dir", w.dir) })
+	w.takeDown = sync.OnceFunc(func() { w.must(t, "lab", "down", "--dir", w.dir) })
+	t.Cleanup(w.takeDown)
 	w.must(t, append([]string{"lab", "up", "--dir", w.dir, "--platform", platform}, flags...)...)
 	var status struct {
 		Nodes []struct {
@@ -122,12 +118,17 @@ func (w *labWorld) must(t testing.TB, args ...string) []byte {
 	return a.Stdout
 }
 
-func (w *labWorld) exec(ctx context.Context, program string, env []string, args ...string) suite.Answer {
+func (w *labWorld) prepare(ctx context.Context, program string, env []string, args ...string) *exec.Cmd {
 	c := exec.CommandContext(ctx, program, args...)
 	// State, config and language of their own, so that tests do not meet.
 	c.Env = append(os.Environ(), append([]string{
 		"XDG_STATE_HOME=" + w.state, "XDG_CONFIG_HOME=" + w.state, "LC_ALL=C.UTF-8", "SSH_AUTH_SOCK=",
 	}, env...)...)
+	return c
+}
+
+func (w *labWorld) exec(ctx context.Context, program string, env []string, args ...string) suite.Answer {
+	c := w.prepare(ctx, program, env, args...)
 	var stdout, stderr bytes.Buffer
 	c.Stdout, c.Stderr = &stdout, &stderr
 	err := c.Run()

@@ -13,8 +13,7 @@ import (
 
 // TestFaults: each fault of the lab is diagnosed right, and what is recommended
 // repairs it. make test runs a rejoin and a salvage; TestKilledInTheMiddleOfARestore takes a
-// restore to its end, and the seed of the chaos campaign a restart. CI adds one for each procedure
-// that it does not run on hosts.
+// restore to its end, and the seed of the chaos campaign a restart. The ci tier adds a defrag and a renewal.
 func TestFaults(t *testing.T) {
 	t.Parallel()
 	for _, c := range suite.Cases {

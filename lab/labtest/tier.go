@@ -13,7 +13,7 @@ type Tier int
 const (
 	// TierQuick is what make test runs.
 	TierQuick Tier = iota
-	// TierCI adds what CI runs on every commit.
+	// TierCI adds the tests that take up to a few minutes. The core of CI runs some of them on every commit.
 	TierCI
 	// TierFull is everything.
 	TierFull
@@ -71,5 +71,5 @@ func OnlyFull(t testing.TB) {
 }
 
 // MarkStandalone says that a test or subtest does not depend on its siblings, nor they on it. A campaign that was
-// interrupted does not repeat it, and once it has passed it can enter CI's rotation.
+// interrupted does not repeat it.
 func MarkStandalone(t testing.TB) { t.Attr(StandaloneAttribute, "true") }

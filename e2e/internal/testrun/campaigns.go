@@ -4,13 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"regexp"
-	"slices"
+	"strconv"
+	"strings"
+	"sync/atomic"
 	"time"
 )
 
@@ -28,6 +27,8 @@ func (t tree) readResult(u unit, commit string) (r result, err error) {
 		name = "fuzz-" + name
 	} else if name == "" {
 		name = "package"
+	} else if u.part > 0 {
+		name += "-" + strings.ReplaceAll(u.formatPart(), "/", "-of-")
 	}
 	r = result{unit: u, commit: commit, path: filepath.Join(t.results, commit, u.dir, name+".json")}
 	if r.outcomes, err = readOutcomes(r.path); errors.Is(err, fs.ErrNotExist) {
@@ -65,7 +66,7 @@ func (t tree) findNewest(u unit) (newest result, err error) {
 	return newest, nil
 }
 
-func (t tree) listNewest(ctx context.Context, chosen *regexp.Regexp) ([]result, error) {
+func (t tree) listNewest(ctx context.Context, chosen filter) ([]result, error) {
 	units, err := t.listUnits(ctx, chosen)
 	if err != nil {
 		return nil, err
@@ -79,7 +80,7 @@ func (t tree) listNewest(ctx context.Context, chosen *regexp.Regexp) ([]result, 
 	return results, nil
 }
 
-func (t tree) reportNewest(ctx context.Context, chosen *regexp.Regexp) error {
+func (t tree) reportNewest(ctx context.Context, chosen filter) error {
 	results, err := t.listNewest(ctx, chosen)
 	if err != nil {
 		return err
@@ -87,8 +88,29 @@ func (t tree) reportNewest(ctx context.Context, chosen *regexp.Regexp) error {
 	return printTable(t.out, results)
 }
 
+// checkRelease is a campaign over a sample of each test's cases, with fresh seeds and time limits for the searches.
+func (t tree) checkRelease(ctx context.Context, chosen filter) error {
+	commit, err := t.findCodeCommit(ctx, "HEAD")
+	if err != nil {
+		return err
+	}
+	sample, err := t.readSampleSeed(ctx, commit)
+	if err != nil {
+		return err
+	}
+	// Its results must not stand in for those of the campaigns.
+	t.results = filepath.Join(t.results, "release-check")
+	seed, err := strconv.ParseUint(commit[:8], 16, 32) // Each commit searches elsewhere, and a resume in the same place.
+	if err != nil {
+		return fmt.Errorf("reading the hash of the commit: %w", err)
+	}
+	s := scope{purpose: forRelease, sample: sample, freshSeed: seed + 1_000_000}
+	return t.runCampaigns(ctx, chosen, s)
+}
+
 // runCampaigns runs each unit once for a commit. A failure is not tried again: a test that passes the second time has failed.
-func (t tree) runCampaigns(ctx context.Context, chosen *regexp.Regexp) error {
+func (t tree) runCampaigns(ctx context.Context, chosen filter, s scope) error {
+	began := time.Now()
 	commit, err := t.readCommit(ctx)
 	if err != nil {
 		return err
@@ -97,29 +119,38 @@ func (t tree) runCampaigns(ctx context.Context, chosen *regexp.Regexp) error {
 	if err = errors.Join(err, t.requireCommit(ctx, commit)); err != nil {
 		return err
 	}
-	fmt.Fprintf(t.out, "units: %d; results in %s\n", len(units), filepath.Join(t.results, commit))
 	results := make([]result, len(units))
+	var left []*result
+	var calls []call
 	for i, u := range units {
 		if results[i], err = t.readResult(u, commit); err != nil {
 			return err
 		}
-		if results[i].isFinal() || ctx.Err() != nil {
-			continue
+		if !results[i].isFinal() {
+			left, calls = append(left, &results[i]), append(calls, results[i].prepareRest(s))
 		}
-		began := time.Now()
-		fmt.Fprintf(t.out, "[%d/%d] %s: ", i+1, len(units), u)
-		if err := t.runUnit(ctx, results[i]); err != nil && ctx.Err() == nil {
-			return err
-		}
-		if err := t.requireCommit(context.WithoutCancel(ctx), commit); err != nil {
-			return errors.Join(err, os.Remove(results[i].path))
-		}
-		if results[i], err = t.readResult(u, commit); err != nil {
-			return err
-		}
-		fmt.Fprintf(t.out, "%s in %s\n", results[i].describe(), time.Since(began).Round(time.Second))
 	}
-	if err = printTable(t.out, results); ctx.Err() != nil {
+	fmt.Fprintf(t.out, "units: %d, left to run: %d; results in %s\n", len(units), len(left), filepath.Join(t.results, commit))
+	var ended atomic.Int64
+	_, err = t.runSideBySide(ctx, calls, time.Time{}, func(i int) error {
+		began := time.Now()
+		if err := t.runUnit(ctx, calls[i], left[i]); err != nil {
+			return err
+		}
+		fmt.Fprintf(t.out, "[%d/%d] %s: %s in %s\n", ended.Add(1), len(left), left[i].unit, left[i].describe(), time.Since(began).Round(time.Second))
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	err = printTable(t.out, results)
+	for _, r := range results {
+		if r.outcomes.contains(failed) {
+			fmt.Fprintf(t.out, "to repeat %s:\n  %s\n", r.unit, attempt{call: r.prepareCall(s), outcomes: r.outcomes}.formatRepeat())
+		}
+	}
+	fmt.Fprintf(t.out, "this run took %s\n", time.Since(began).Round(time.Second))
+	if ctx.Err() != nil {
 		return errors.New("interrupted; the same command resumes")
 	}
 	return err
@@ -144,50 +175,34 @@ func (t tree) requireCommit(ctx context.Context, commit string) error {
 		return err
 	}
 	// A fuzzer keeps the input of a failure in the tree.
-	changes, err := t.readOutput(ctx, "git", "status", "--porcelain", "--untracked-files=all", "--", ".", ":!*/testdata/fuzz/*")
+	changes, err := t.readOutput(ctx, "git", "--no-optional-locks", "status", "--porcelain", "--untracked-files=all", "--", ".", ":!*/testdata/fuzz/*")
 	if err == nil && (now != commit || changes != "") {
 		err = fmt.Errorf("the tree is not that of %.8s; commit your changes, or run the campaigns in a clone\n%s", commit, changes)
 	}
 	return err
 }
 
-// runUnit appends to a result. It leaves out the standalone tests that have ended before an interruption.
-func (t tree) runUnit(ctx context.Context, earlier result) error {
-	if err := os.MkdirAll(filepath.Dir(earlier.path), 0o700); err != nil {
-		return err
-	}
-	file, err := os.OpenFile(earlier.path, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
-	if err != nil {
-		return err
-	}
-	fmt.Fprintln(file) // It ends a torn line.
+// prepareRest leaves out the standalone tests that have ended before an interruption.
+func (r result) prepareRest(s scope) call {
 	var ended []string
-	for _, o := range earlier.outcomes {
-		if o.standsAlone && (o.status == passed || o.status == failed) && !earlier.isFinished() {
+	for _, o := range r.outcomes {
+		if o.standsAlone && (o.status == passed || o.status == failed) && !r.isFinished() {
 			ended = append(ended, o.name)
 		}
 	}
-	c := t.prepareTest(ctx, earlier.unit, "-json", "-skip", quoteTests(ended...))
-	if count, found := seeds[earlier.unit]; found {
-		c.Env = slices.Insert(c.Env, 0, count) // The last value of a variable wins.
-	}
-	c.Stdout = untilDone{ctx, file}
-	c.Stderr = c.Stdout
-	if err = c.Run(); errors.As(err, new(*exec.ExitError)) { // The events tell.
-		err = nil
-	}
-	return errors.Join(err, file.Close())
+	c := r.prepareCall(s)
+	c.flags = append(c.flags, "-skip="+quoteTests(ended...))
+	return c
 }
 
-// untilDone drops what is written after an interruption.
-type untilDone struct {
-	ctx context.Context
-	to  io.Writer
-}
-
-func (w untilDone) Write(p []byte) (int, error) {
-	if w.ctx.Err() != nil {
-		return len(p), nil //nolint:nilerr // The test must be able to clean up.
+// runUnit appends to a result, and reads it again.
+func (t tree) runUnit(ctx context.Context, c call, r *result) (err error) {
+	if err := t.runCall(ctx, c, r.path, (&printer{out: t.out, onlyFailures: true}).printLine); err != nil {
+		return err
 	}
-	return w.to.Write(p)
+	if err := t.requireCommit(context.WithoutCancel(ctx), r.commit); err != nil {
+		return errors.Join(err, os.Remove(r.path))
+	}
+	*r, err = t.readResult(r.unit, r.commit)
+	return err
 }

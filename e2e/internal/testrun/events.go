@@ -60,6 +60,8 @@ type outcome struct {
 	// standsAlone is set by labtest.MarkStandalone.
 	standsAlone bool
 	hasSubtests bool
+	// hasCrashed is set by a data race or a panic.
+	hasCrashed bool
 	// why is the last line that the test has logged, or the first that its TestMain has printed.
 	why   string
 	began time.Time
@@ -104,6 +106,8 @@ func (o *outcome) addEvent(e event) {
 		o.standsAlone = o.standsAlone || e.Key == labtest.StandaloneAttribute
 	case "output":
 		line := strings.TrimSpace(e.Output)
+		// A test's log is indented, and often quotes an etcd that it has made panic.
+		o.hasCrashed = o.hasCrashed || strings.Contains(line, "DATA RACE") || strings.HasPrefix(e.Output, "panic:")
 		isLogged := strings.Contains(line, ".go:") && strings.Contains(line, ": ") || strings.HasPrefix(line, "panic:")
 		if isLogged || o.name == "" && o.why == "" {
 			o.why = line
@@ -131,6 +135,16 @@ func (all outcomes) listBelow(parent *outcome) outcomes {
 
 func (all outcomes) contains(s status) bool {
 	return slices.ContainsFunc(all, func(o *outcome) bool { return o.status == s })
+}
+
+// listFailedTests returns the names of the top-level ones.
+func (all outcomes) listFailedTests() (names []string) {
+	for _, o := range all {
+		if o.status == failed && o.name != "" && !strings.Contains(o.name, "/") {
+			names = append(names, o.name)
+		}
+	}
+	return names
 }
 
 // printSlowest prints the ten slowest packages and tests in some files of events. A test's time is the sum of its own

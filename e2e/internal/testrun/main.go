@@ -1,5 +1,5 @@
-// Testrun runs the tests that are too slow for every commit, and says where the time goes. It is run from the root of the
-// module, by make campaigns, make rotation and .ci/run.
+// Testrun decides which tests run together, runs them side by side, and says where the time goes. It is run from the
+// root of the module, by the Makefile and by .ci/run. selection.go says what runs where.
 package main
 
 import (
@@ -16,29 +16,46 @@ import (
 	"regexp"
 	"strings"
 	"syscall"
+	"time"
 )
 
 const usage = `usage: testrun COMMAND
-  campaigns [-only REGEX]             run the units that this commit has no result of, at the full tier
-  report [-only REGEX]                print each unit's newest result, of whichever commit
-  admit                               add the tests that have passed there to the rotation
-  rotate [-commit HASH] [-flaky FILE] run a commit's share of the rotation
-  retries FILE...                     fail if a retry in the output of gotestsum has hidden tests that never ran
-  slowest FILE...                     print the slowest packages and tests in the output of go test -json`
+  test                          run every package, as make test does
+  race                          run the concurrent packages under the race detector
+  core                          run the slow tests that CI runs on every commit
+  rotate [-commit HASH] [-time 20m] [-only REGEX]
+                                run other slow tests, in the commit's order, and start none after that time
+  release-check [-only REGEX]   run a sample of every test at the full tier, and search from fresh seeds
+  campaigns [-only REGEX] [-no-hosts]
+                                run every test whole at the full tier; like release-check, it resumes
+  list [-only REGEX]            print the names of the units
+  report [-only REGEX]          print each unit's newest result of a campaign, of whichever commit
+  slowest FILE...               print the slowest packages and tests in the output of go test -json
+With RESULTS=DIR, as in CI, the first four keep their events there, use no cached result, and retry what has failed once`
 
 // tree is a module whose tests are run.
 type tree struct {
 	dir string
 	// results is the directory that keeps the results of campaigns.
 	results string
-	out     io.Writer
+	// ciResults is where CI collects events. It is empty outside CI.
+	ciResults string
+	// scratch is a directory that lasts for one command.
+	scratch string
+	lanes   int
+	// grace is for how long after the rotation's time the units that have begun may go on.
+	grace time.Duration
+	out   io.Writer
 }
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP)
 	home, _ := os.UserHomeDir() // Without one, creating the directory fails and says so.
 	state := cmp.Or(os.Getenv("XDG_STATE_HOME"), filepath.Join(home, ".local", "state"))
-	t := tree{dir: ".", results: cmp.Or(os.Getenv("NOVATUI_CAMPAIGNS"), filepath.Join(state, "novatui-campaigns")), out: os.Stdout}
+	t := tree{
+		dir: ".", results: cmp.Or(os.Getenv("NOVATUI_CAMPAIGNS"), filepath.Join(state, "novatui-campaigns")),
+		ciResults: os.Getenv("RESULTS"), lanes: countLanes(), grace: 10 * time.Minute, out: os.Stdout,
+	}
 	err := t.runCommand(ctx, os.Args[1:])
 	stop()
 	if err != nil {
@@ -47,37 +64,47 @@ func main() {
 	}
 }
 
-func (t tree) runCommand(ctx context.Context, args []string) error {
+func (t tree) runCommand(ctx context.Context, args []string) (err error) {
 	if len(args) == 0 {
 		return errors.New(usage)
 	}
-	defer func() {
-		if ctx.Err() != nil {
-			stopLeftovers()
-		}
-	}()
 	flags := flag.NewFlagSet(args[0], flag.ContinueOnError)
 	only := flags.String("only", "", "a regular expression for the names of the units")
-	commit := flags.String("commit", "", "the commit whose share is run (default HEAD)")
-	flaky := flags.String("flaky", "", "repeat a failed test once, and name it in this file if it passes then")
+	noHosts := flags.Bool("no-hosts", false, "leave out the units that need hosts")
+	commit := flags.String("commit", "", "the commit that decides the order (default HEAD)")
+	limit := flags.Duration("time", 20*time.Minute, "for how long units are started")
+	flags.SetOutput(io.Discard)
 	if err := flags.Parse(args[1:]); err != nil {
-		return fmt.Errorf("reading the flags: %w", err)
+		return fmt.Errorf("%w\n%s", err, usage)
+	} else if *limit < 0 {
+		return fmt.Errorf("-time %s is negative", *limit)
 	}
-	chosen, err := regexp.Compile(*only)
-	if err != nil {
+	chosen := filter{noHosts: *noHosts}
+	if chosen.names, err = regexp.Compile(*only); err != nil {
 		return fmt.Errorf("-only: %w", err)
 	}
+	if t.scratch, err = os.MkdirTemp("", "novatui-testrun-"); err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(t.scratch)) }()
+	t.out = &lockedWriter{to: t.out}
 	switch args[0] {
+	case "test":
+		return t.runTests(ctx)
+	case "race":
+		return t.runRace(ctx)
+	case "core":
+		return t.runCore(ctx, core)
+	case "rotate":
+		return t.runRotation(ctx, cmp.Or(*commit, "HEAD"), chosen, *limit)
+	case "release-check":
+		return t.checkRelease(ctx, chosen)
 	case "campaigns":
-		return t.runCampaigns(ctx, chosen)
+		return t.runCampaigns(ctx, chosen, scope{purpose: forCampaign})
+	case "list":
+		return t.printUnits(ctx, chosen)
 	case "report":
 		return t.reportNewest(ctx, chosen)
-	case "admit":
-		return t.admitPassed(ctx)
-	case "rotate":
-		return t.runRotation(ctx, *commit, *flaky)
-	case "retries":
-		return requireRetriesProve(flags.Args())
 	case "slowest":
 		return t.printSlowest(flags.Args())
 	}

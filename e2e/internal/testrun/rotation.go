@@ -2,146 +2,71 @@ package main
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"maps"
-	"os"
-	"path/filepath"
-	"regexp"
 	"slices"
-	"strings"
 	"time"
 )
 
-const (
-	rotationFile   = ".ci/rotation"
-	rotationHeader = "# The tests of which CI runs a share, each with the time in which it has passed. make admit adds to them.\n"
-	// shareTime is how long a commit's share takes, by the recorded times.
-	shareTime = 4 * time.Minute
-)
-
-// rotation has the time of each test in it.
-type rotation map[unit]time.Duration
-
-func (t tree) readRotation() (rotation, error) {
-	content, err := os.ReadFile(filepath.Join(t.dir, rotationFile))
-	if err != nil {
-		return nil, err
-	}
-	r := rotation{}
-	for line := range strings.Lines(string(content)) {
-		fields := strings.Fields(line)
-		if len(fields) == 0 || strings.HasPrefix(line, "#") {
-			continue
-		}
-		took, err := time.ParseDuration(fields[len(fields)-1])
-		if len(fields) != 3 || err != nil || took > shareTime {
-			return nil, fmt.Errorf("%s: got %q, want a directory, a test and a time of at most %s", rotationFile, line, shareTime)
-		}
-		r[unit{dir: fields[0], test: fields[1]}] = took
-	}
-	return r, nil
-}
-
-func compareUnits(a, b unit) int { return cmp.Compare(a.String(), b.String()) }
-
-// admitPassed adds the standalone tests that have passed in their newest campaign, and fit into a share. Of a test with
-// standalone subtests it adds those. It removes nothing: a test that fails is to be mended.
-func (t tree) admitPassed(ctx context.Context) error {
-	r, err := t.readRotation()
+// runRotation runs the tests that CI's core leaves, in an order that a commit decides, and starts none after the limit.
+func (t tree) runRotation(ctx context.Context, commit string, chosen filter, limit time.Duration) error {
+	began := time.Now()
+	commit, err := t.findCodeCommit(ctx, commit)
 	if err != nil {
 		return err
 	}
-	results, err := t.listNewest(ctx, regexp.MustCompile(""))
+	sample, err := t.readSampleSeed(ctx, commit)
 	if err != nil {
 		return err
 	}
-	before := len(r)
-	for _, result := range results {
-		for _, o := range result.outcomes {
-			if o.standsAlone && o.status == passed && o.took <= shareTime && result.outcomes.isSmallest(o) {
-				r[unit{dir: result.dir, test: o.name}] = max(o.took.Round(time.Second), time.Second)
-			}
-		}
+	units, err := t.listUnits(ctx, chosen)
+	if err != nil {
+		return err
 	}
-	text := rotationHeader
-	for _, u := range slices.SortedFunc(maps.Keys(r), compareUnits) {
-		text += fmt.Sprintf("%s %.0fs\n", u, r[u].Seconds())
+	var calls []call
+	for _, u := range shuffleUnits(slices.DeleteFunc(units, func(u unit) bool { return !u.rotates() }), commit) {
+		calls = append(calls, u.prepareCall(scope{purpose: forRotation, sample: sample}))
 	}
-	fmt.Fprintf(t.out, "%s: %d tests, %d of them new\n", rotationFile, len(r), len(r)-before)
-	return os.WriteFile(filepath.Join(t.dir, rotationFile), []byte(text), 0o644) //nolint:gosec // It is a source file.
+	repeat := fmt.Sprintf("make rotation COMMIT=%.12s TIME=%s", commit, limit)
+	if only := chosen.names.String(); only != "" {
+		repeat += " " + quoteWord("ONLY="+only)
+	}
+	fmt.Fprintf(t.out, "rotation for %s; to repeat it: %s\n", limit, repeat)
+	ended, err := t.runChecks(ctx, calls, began.Add(limit))
+	fmt.Fprintf(t.out, "rotation: %d of %d units", ended, len(calls))
+	if ended > 0 {
+		fmt.Fprintf(t.out, "; at this rate a unit is drawn once in %.1f commits", float64(len(calls))/float64(ended))
+	}
+	fmt.Fprintln(t.out)
+	return err
 }
 
-func (all outcomes) isSmallest(o *outcome) bool {
-	return !slices.ContainsFunc(all.listBelow(o), func(sub *outcome) bool { return sub.standsAlone })
+// rotates leaves out what the core has run, and the fuzzers, whose findings need not come from the commit.
+func (u unit) rotates() bool {
+	return !u.fuzz && !slices.ContainsFunc(core, func(c unit) bool { return c.nameTest() == u.nameTest() })
 }
 
-// chooseShare shuffles the tests by a commit, and takes each that still fits. Any of them can come first.
-func (r rotation) chooseShare(commit string) (share []unit) {
+func shuffleUnits(units []unit, commit string) []unit {
 	hash := func(u unit) []byte {
 		sum := sha256.Sum256([]byte(commit + " " + u.String()))
 		return sum[:]
 	}
-	left := shareTime
-	for _, u := range slices.SortedFunc(maps.Keys(r), func(a, b unit) int { return bytes.Compare(hash(a), hash(b)) }) {
-		if took := r[u] + startTime; took <= left || share == nil {
-			share, left = append(share, u), left-took
-		}
-	}
-	return share
+	return slices.SortedFunc(slices.Values(units), func(a, b unit) int { return bytes.Compare(hash(a), hash(b)) })
 }
 
-// startTime is about what go test needs to link a test, and its TestMain to build the programs.
-const startTime = 10 * time.Second
-
-func (t tree) runRotation(ctx context.Context, commit, flakyFile string) (err error) {
-	if commit == "" {
-		if commit, err = t.readCommit(ctx); err != nil {
-			return err
-		}
+// findCodeCommit returns the last commit up to the given one that has changed more than Markdown files. So a run of CI
+// still stands after its figures are written down.
+func (t tree) findCodeCommit(ctx context.Context, commit string) (string, error) {
+	found, err := t.readOutput(ctx, "git", "log", "-1", "--format=%H", "--end-of-options", commit, "--", ":(exclude)*.md")
+	if err != nil || found == "" {
+		return "", errors.Join(fmt.Errorf("this needs a git clone that has commit %s", commit), err)
 	}
-	r, err := t.readRotation()
-	if err != nil {
-		return err
-	}
-	share := r.chooseShare(commit)
-	fmt.Fprintf(t.out, "%d of %d tests; to repeat them: make rotation COMMIT=%s\n", len(share), len(r), commit)
-	for _, u := range share {
-		fmt.Fprintf(t.out, "NOVATUI_TEST_TIER=full go test -tags e2e -count=1 -run '%s' ./%s\n", strings.ReplaceAll(quoteTests(u.test), "'", `'\''`), u.dir)
-		output, failure := t.requirePass(ctx, u)
-		if failure != nil && flakyFile != "" && mayBeFlaky(output) {
-			if _, again := t.requirePass(ctx, u); again == nil {
-				failure = appendLine(flakyFile, u.String())
-			}
-		}
-		err = errors.Join(err, failure)
-	}
-	return err
+	return found, nil
 }
 
-// requirePass runs a test. go test also succeeds if that is skipped or has been renamed.
-func (t tree) requirePass(ctx context.Context, u unit) (output []byte, err error) {
-	began := time.Now()
-	out, err := t.prepareTest(ctx, u, "-v").CombinedOutput()
-	if err == nil && !bytes.Contains(out, []byte("--- PASS: "+u.test+" (")) {
-		err = errors.New("it has not run")
-	}
-	if err != nil {
-		fmt.Fprintf(t.out, "%s", out)
-		return out, fmt.Errorf("%s: %w", u, err)
-	}
-	fmt.Fprintf(t.out, "ok in %s\n", time.Since(began).Round(time.Second))
-	return out, nil
-}
-
-func appendLine(path, line string) error {
-	file, err := os.OpenFile(path, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600) //nolint:gosec // The developer names the file.
-	if err != nil {
-		return err
-	}
-	_, err = file.WriteString(line + "\n")
-	return errors.Join(err, file.Close())
+// readSampleSeed returns the commit's week. With its hash, the fix for a failed case would be tested on other cases.
+func (t tree) readSampleSeed(ctx context.Context, commit string) (string, error) {
+	return t.readOutput(ctx, "git", "log", "-1", "--format=%cd", "--date=format:%G-W%V", commit, "--")
 }

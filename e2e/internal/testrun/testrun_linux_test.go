@@ -50,10 +50,9 @@ type sample struct {
 
 func newSample(t *testing.T, testsByDir map[string]string) sample {
 	s := sample{t: t, said: new(strings.Builder)}
-	s.tree = tree{dir: t.TempDir(), results: t.TempDir(), out: s.said}
+	s.tree = tree{dir: t.TempDir(), results: t.TempDir(), lanes: 1, grace: time.Minute, out: s.said}
 	t.Setenv("SAMPLE_LOG", filepath.Join(t.TempDir(), "log"))
 	s.write("go.mod", "module sample\ngo 1.26\n")
-	s.write(rotationFile, "")
 	for dir, tests := range testsByDir {
 		s.write(dir+"/sample_test.go", sampleHelpers+tests)
 	}
@@ -112,14 +111,15 @@ func TestCampaignsRunEachUnitOnceForACommit(t *testing.T) {
 	})
 	for range 2 {
 		s.expect(t.Context(), "campaigns", false, `packages +\w{8} +1 +1 +0 +0 `, `e2e +\w{8} +0 +1 +1 +0 `, "FAILED broken",
-			"FAILED e2e TestRed/a: .*got 1, want 2", "skipped e2e TestIdle/a: .*needs a moon", "NEVER RUN e2e TestIdle")
+			"FAILED e2e TestRed/a: .*got 1, want 2", "skipped e2e TestIdle/a: .*needs a moon", "NEVER RUN e2e TestIdle",
+			`to repeat e2e TestRed:\n.*-run=\^TestRed`)
 	}
-	s.requireRun("TestTier", "TestRed", "TestIdle", "TestIdle")
+	s.requireRun("TestRed", "TestIdle", "TestTier", "TestIdle")
 	s.write("lib/more.go", "package sample")
 	s.expect(t.Context(), "campaigns -only lib", false, "commit your changes")
 	s.commit()
 	s.expect(t.Context(), "campaigns -only lib", true)
-	s.requireRun("TestTier", "TestRed", "TestIdle", "TestIdle", "TestTier")
+	s.requireRun("TestRed", "TestIdle", "TestTier", "TestIdle", "TestTier")
 	s.expect(t.Context(), "report", false, `packages +\w{8},\w{8} +1 +1 `)
 }
 
@@ -127,36 +127,6 @@ func TestResultOfATreeThatChangedIsDropped(t *testing.T) {
 	s := newSample(t, map[string]string{"lib": `func TestEdits(t *testing.T) { os.WriteFile("edited", nil, 0o600) }`})
 	s.expect(t.Context(), "campaigns", false, "commit your changes")
 	s.expect(t.Context(), "report", false, `packages +- +0 +0 +0 +1 `)
-}
-
-func TestRetryHidesNoTestThatNeverRan(t *testing.T) {
-	s := newSample(t, map[string]string{
-		"flaky":  `func TestRed(t *testing.T) { t.Fail() }; func TestGreen(t *testing.T) {}`,
-		"setup":  `func TestMain(*testing.M) { os.Exit(1) }; func TestGreen(t *testing.T) {}`,
-		"killed": `func TestRed(t *testing.T) { t.Fail() }; func TestDies(*testing.T) { syscall.Kill(os.Getpid(), 9); select {} }`,
-	})
-	for _, dir := range []string{"flaky", "setup", "killed"} {
-		events, _ := s.prepareTest(t.Context(), unit{dir: dir}, "-json").Output() // Each of them fails.
-		s.write("events", string(events))
-		if dir == "flaky" {
-			s.expect(t.Context(), "retries "+s.dir+"/events", true)
-		} else {
-			s.expect(t.Context(), "retries "+s.dir+"/events", false, "sample/"+dir+" has failed outside its tests")
-		}
-	}
-}
-
-func TestRotationRetriesNoDataRace(t *testing.T) {
-	s := newSample(t, map[string]string{"e2e": `func failOnce(t *testing.T, text string) {
-			if os.Mkdir(t.Name(), 0o700) == nil { t.Error(text) }
-		}
-		func TestFlaky(t *testing.T) { failOnce(t, "too late") }
-		func TestRaces(t *testing.T) { failOnce(t, "WARNING: DATA RACE") }`})
-	s.write(rotationFile, "e2e TestFlaky 1s\ne2e TestRaces 1s\n")
-	s.expect(t.Context(), "rotate -flaky "+s.dir+"/flaky", false, "e2e TestRaces: exit status 1")
-	if got, err := os.ReadFile(s.dir + "/flaky"); string(got) != "e2e TestFlaky\n" {
-		t.Errorf("got %q as flaky (%v), want only TestFlaky", got, err)
-	}
 }
 
 func TestInterruptedCampaignGoesOnWhereItWas(t *testing.T) {
@@ -224,45 +194,10 @@ func TestSlowestTestsLeaveOutTheWaitForATurn(t *testing.T) {
 	s.expect(t.Context(), "slowest "+s.dir+"/events", true, `packages:\s+35s  p\s+slowest tests:\s+30s  p TestWorks\s+5s  p TestWaits\s+<nil>`)
 }
 
-func TestRotationHasOnlyWhatHasPassed(t *testing.T) {
-	const tests = `func TestCore(t *testing.T) {}
-		func TestAll(t *testing.T) {
-			standAlone(t)
-			t.Run("green", func(t *testing.T) { standAlone(t); note(t) })
-			t.Run("red", func(t *testing.T) { standAlone(t); t.Fail() })
-		}`
-	s := newSample(t, map[string]string{"e2e": tests})
-	s.expect(t.Context(), "campaigns", false)
-	s.expect(t.Context(), "admit", true, "1 tests, 1 of them new")
-	s.expect(t.Context(), "rotate -commit abc", true, "make rotation COMMIT=abc", regexp.QuoteMeta("-run '^TestAll$/^green$' ./e2e"))
-	s.requireRun("TestAll/green", "TestAll/green")
-	s.write("e2e/sample_test.go", sampleHelpers+strings.Replace(tests, "green", "renamed", 1))
-	s.expect(t.Context(), "rotate", false, "TestAll/green: it has not run")
-}
-
-func TestSharesFitAndReachEveryTest(t *testing.T) {
-	r, drawn := rotation{}, map[unit]bool{}
-	for i := range 60 {
-		r[unit{dir: "e2e", test: fmt.Sprint("Test", i)}] = shareTime * time.Duration(i+1) / 60
-	}
-	for commit := range 500 {
-		share, total := r.chooseShare(fmt.Sprint(commit)), time.Duration(0)
-		for _, u := range share {
-			total, drawn[u] = total+r[u], true
-		}
-		if again := r.chooseShare(fmt.Sprint(commit)); total > shareTime || !slices.Equal(share, again) {
-			t.Fatalf("commit %d: got %v in %s, then %v; want the same twice, in at most %s", commit, share, total, again, shareTime)
-		}
-	}
-	if len(drawn) != len(r) {
-		t.Errorf("500 commits have drawn %d tests, want all %d", len(drawn), len(r))
-	}
-}
-
 // TestEveryTestBelongsToACampaign fails for a file that a build tag or its directory hides from go test.
 func TestEveryTestBelongsToACampaign(t *testing.T) {
 	root := tree{dir: "../../..", out: io.Discard}
-	packages, err := root.listPackages(t.Context())
+	packages, err := root.listPackages(t.Context(), "-tags=e2e")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -271,8 +206,9 @@ func TestEveryTestBelongsToACampaign(t *testing.T) {
 		for _, file := range p.files {
 			built[filepath.Join(root.dir, p.dir, file)] = true
 		}
+		tests[p.dir] = true
 		for _, test := range p.tests {
-			tests[unit{dir: p.dir, test: test}.String()] = true
+			tests[unit{dir: p.dir, test: test.name}.String()] = true
 		}
 	}
 	err = filepath.WalkDir(root.dir, func(path string, _ os.DirEntry, err error) error {
@@ -280,27 +216,23 @@ func TestEveryTestBelongsToACampaign(t *testing.T) {
 		if err != nil || !strings.HasSuffix(path, "_test.go") || strings.HasSuffix(path, "other_test.go") || built[path] {
 			return err
 		}
-		hidden, err := listTests(path)
-		if len(hidden) > 0 {
-			t.Errorf("%s has %q, but go test -tags e2e ./... does not build it", path, hidden)
+		var hidden testPackage
+		if err = hidden.addFile(path); len(hidden.tests) > 0 {
+			t.Errorf("%s has tests, but go test -tags e2e ./... does not build it", path)
 		}
 		return err
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	rotating, err := root.readRotation()
-	if err != nil {
-		t.Fatal(err)
-	}
-	named := slices.Collect(maps.Keys(optional))
-	for _, u := range slices.AppendSeq(slices.Collect(maps.Keys(rotating)), maps.Keys(seeds)) {
+	named := slices.Concat(coreRace, longest, slices.Collect(maps.Keys(optional)), slices.Collect(maps.Keys(parts)), slices.Collect(maps.Keys(searches)))
+	for _, u := range core {
 		u.test, _, _ = strings.Cut(u.test, "/")
 		named = append(named, u.String())
 	}
 	for _, name := range named {
 		if !tests[name] {
-			t.Errorf("%s is in the rotation or in a table of this package, but there is no such test", name)
+			t.Errorf("%s is in a table of this package, but there is no such test", name)
 		}
 	}
 }

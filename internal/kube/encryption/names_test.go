@@ -81,8 +81,10 @@ func TestPastedConfig(t *testing.T) {
 
 // TestNamesThatTheProbeLists runs the probe's own function: a key that is there must never be reported as missing.
 func TestNamesThatTheProbeLists(t *testing.T) {
+	script, err := os.ReadFile("../../../assets/remote/pod.sh") // go test's cache would not see the shell read it.
+	must(t, err)
 	for _, name := range []string{"key1", "key:2024", "my key", "a,b", "it's", "key: {1}"} {
-		probe := exec.CommandContext(t.Context(), "sh", "-c", ". ../../../assets/remote/pod.sh; api_keys -")
+		probe := exec.CommandContext(t.Context(), "sh", "-c", string(script)+"\napi_keys -")
 		probe.Stdin = strings.NewReader(et.Config(et.Rule("secrets", et.Provider("aescbc", strconv.Quote(name), name))))
 		out, err := probe.Output()
 		must(t, err)

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"cmp"
 	"context"
+	"errors"
 	"io"
 	"slices"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/explain"
 	"github.com/novatui/novatui/etcdops/logrules"
+	"github.com/novatui/novatui/remote"
 )
 
 // recent is how long an error of a running member counts. etcd repeats one that lasts every few seconds.
@@ -161,16 +163,19 @@ func selectLines(first int, kept map[int]bool, disarmed bool) func(n int, line [
 // explainLogs gives explain a member's files as one text, so that it sees which start came last.
 func (r *reader) explainLogs(ctx context.Context, m *Member, counts func(n int, line []byte) bool) (Finding, bool) {
 	text, pipe := io.Pipe()
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		pipe.CloseWithError(m.writeLogs(ctx, pipe, counts))
-	}()
 	in := r.describeCluster(m)
 	in.Log = []explain.Text{{Name: m.Logs[len(m.Logs)-1], R: text}}
-	answer, err := explain.Texts(in)
-	_ = text.Close() // It ends the writer, and never fails.
-	<-done
+	var answer explain.Answer
+	write := func() error {
+		defer pipe.CloseWithError(io.ErrUnexpectedEOF) // It counts only after a panic.
+		return pipe.CloseWithError(m.writeLogs(ctx, pipe, counts))
+	}
+	read := func() (err error) {
+		defer text.Close() // It ends the writer.
+		answer, err = explain.Texts(in)
+		return err
+	}
+	err := errors.Join(remote.Each([]func() error{write, read}, func(_ int, run func() error) error { return run() })...)
 	r.noteFailure(in.Log[0].Name, err)
 	f, found := makeFinding(answer)
 	if f.Members = []string{m.Name}; found {

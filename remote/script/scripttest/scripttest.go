@@ -71,7 +71,7 @@ func Shells(t testing.TB) [][]string {
 		}
 	}
 	if len(found) > 1 && !labtest.More() {
-		return found[:1] // CI takes them all
+		return found[:1] // The higher tiers take them all.
 	}
 	if len(found) == 0 {
 		return [][]string{{"sh"}} // every POSIX system has that
