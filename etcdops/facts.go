@@ -6,6 +6,7 @@ package etcdops
 
 import (
 	"fmt"
+	"math"
 	"path"
 	"slices"
 	"strings"
@@ -120,22 +121,28 @@ func (f Facts) MemberOf(node string) (Member, bool) {
 // (op-guide/recovery.md, "Restoring with revision bump").
 const DefaultBump = 1_000_000_000
 
-// BumpAfter is how far a restore moves revisions forward that is planned on some facts. The
-// snapshot may have been restored before: with the same number the cluster would begin
-// where it did then, and watchers would wait for ever for the revisions that it had reached
-// since. So the number grows with the time, faster than any etcd writes, and is above
-// every revision that a member still tells.
-func BumpAfter(f Facts) int64 {
+// BumpAfter is ChooseBump for a source whose revision is unknown.
+func BumpAfter(f Facts) int64 { return ChooseBump(f, 0) }
+
+// ChooseBump returns what a restore adds to the revision of its source. The source may have been restored before: with
+// the same number the cluster would begin where it did then, and watchers would wait for ever for the revisions that it
+// had reached since. So the number grows with the time, faster than any etcd writes. It also takes the source beyond
+// every revision that a member still reports.
+func ChooseBump(f Facts, source int64) int64 {
 	const aSecond = history.BumpUnit
 	since := time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC)
 	bump := max(DefaultBump, aSecond*int64(f.CollectedAt.Sub(since)/time.Second))
 	for _, n := range f.Nodes {
-		if n.Endpoint.Revision >= bump {
-			bump = (n.Endpoint.Revision/history.BumpUnit+1)*history.BumpUnit + DefaultBump
+		if lead := min(n.Endpoint.Revision, MaxRevision) - source; lead > 0 {
+			bump = max(bump, (lead/history.BumpUnit+1)*history.BumpUnit+DefaultBump)
 		}
 	}
 	return bump
 }
+
+// MaxRevision is the highest at which a restored cluster may begin, with ages of writes left. etcdutl adds a bump without
+// a check, and etcd crashes at every start on a revision that has overflowed.
+const MaxRevision = math.MaxInt64 - 1e15
 
 // WithEtcdctl adds two arguments to those of a message: "etcdctl" is the EtcdctlLine of a healthy voter, and "via" its
 // node. It prefers the leader, to which a promotion has to go. Without a healthy voter it adds nothing.

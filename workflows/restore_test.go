@@ -1,6 +1,8 @@
 package workflows
 
 import (
+	"errors"
+	"math"
 	"regexp"
 	"slices"
 	"strconv"
@@ -192,6 +194,37 @@ func TestSalvageStopsMembersWithoutALogFirst(t *testing.T) {
 	for _, empty := range []string{"stop/master-1", "stop/master-3"} {
 		if at[empty] >= at["stop/master-2"] || at[empty] == 0 {
 			t.Errorf("%s is in stage %d, the survivor's stop in stage %d", empty, at[empty], at["stop/master-2"])
+		}
+	}
+}
+
+func TestRevisionsGrowByAddition(t *testing.T) {
+	plan := func(procedure etcdops.Procedure, revision int64) (int64, error) {
+		f, v := factsOf(3)
+		for i := range f.Nodes {
+			f.Nodes[i].Endpoint.Revision = revision
+		}
+		snapshot, r := goodSnapshot("master-1"), Request{Procedure: procedure}
+		if snapshot.Revision = revision - 5; procedure == etcdops.ProcedureRestore {
+			r = restoreFrom("master-1")
+		}
+		p, err := Build(t.Context(), noSite{found: []etcdops.Snapshot{snapshot}}, f, v, r)
+		if err != nil {
+			return 0, err
+		}
+		o, err := Open(p)
+		return o.Request.Bump, err
+	}
+	for _, procedure := range []etcdops.Procedure{etcdops.ProcedureRestore, etcdops.ProcedureSalvage} {
+		revision := int64(400)
+		for range 30 {
+			bump, err := plan(procedure, revision)
+			if revision += bump; err != nil || bump < etcdops.DefaultBump || revision >= 1<<53 {
+				t.Fatalf("%s: a bump of %d has led to revision %d (%v)", procedure, bump, revision, err)
+			}
+		}
+		if _, err := plan(procedure, math.MaxInt64-etcdops.DefaultBump); !errors.Is(err, engine.ErrRefused) {
+			t.Errorf("%s: an overflow is not refused: %v", procedure, err)
 		}
 	}
 }

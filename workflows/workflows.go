@@ -85,32 +85,44 @@ func buildKnowing(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Ver
 	if err := checkPlatform(f, r, known); err != nil {
 		return engine.Plan{}, err
 	}
-	if r.Tag == "" {
+	isNew := r.Tag == ""
+	if isNew {
 		r = narrowRebuild(f, v, r)
 		r.Tag = f.CollectedAt.UTC().Format(engine.TagLayout)
-		if planning.Replaces(r.Procedure) {
-			r.Bump = etcdops.BumpAfter(f)
+	}
+	stored, err := collectBasis(ctx, site, f, v, r, known)
+	if err != nil {
+		return engine.Plan{}, err
+	}
+	if planning.Replaces(r.Procedure) {
+		source := planning.NewInput(stored, r).SourceRevision()
+		if isNew {
+			r.Bump = etcdops.ChooseBump(f, source)
+		}
+		if r.Bump > etcdops.MaxRevision-source {
+			return engine.Plan{}, fmt.Errorf("%w: %w", engine.ErrRefused, msg.Error{Msg: msg.M("request.bump-overflow", "revision", source, "bump", r.Bump)})
 		}
 	}
+	return build(newPlanner(site, stored, r))
+}
+
+// collectBasis adds to the facts what a request needs to know of the snapshots and data directories.
+func collectBasis(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Verdict, r Request, known Stored) (Stored, error) {
 	if usesFullBackup(r) && !isManual(f) {
-		stored, err := prepareRebuild(ctx, site, Stored{Facts: f, Verdict: v}, r, known.Snapshots)
-		if err != nil {
-			return engine.Plan{}, err
-		}
-		return build(newPlanner(site, stored, r))
+		return prepareRebuild(ctx, site, Stored{Facts: f, Verdict: v}, r, known.Snapshots)
 	}
 	diagnosed := f.Copies
 	if setsAside(r.Procedure) && f.Copies.LookedAt.IsZero() {
 		var err error
 		if f, err = site.FindCopies(ctx, f, r.Procedure == etcdops.ProcedureRestore); err != nil {
-			return engine.Plan{}, fmt.Errorf("searching for snapshots and data directories: %w", err)
+			return Stored{}, fmt.Errorf("searching for snapshots and data directories: %w", err)
 		}
 	}
 	stored := Stored{Facts: f, Verdict: v, Undone: known.Undone}
 	if r.Procedure == etcdops.ProcedureRestore {
 		infos, err := inspectAll(ctx, site, f, r, known.Snapshots)
 		if err != nil {
-			return engine.Plan{}, err
+			return Stored{}, err
 		}
 		stored.Snapshots, stored.Facts = infos, site.CompareCopy(ctx, f, infos[0].Node, infos[0].Path)
 		if s := infos[0]; diagnosed.IsUnread(s.Node, s.Path) && !stored.Facts.Copies.IsUnread(s.Node, s.Path) {
@@ -122,7 +134,7 @@ func buildKnowing(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Ver
 		}
 	}
 	stored.Facts.Encryption = checkEncryption(ctx, site, planning.NewInput(stored, r))
-	return build(newPlanner(site, stored, r))
+	return stored, nil
 }
 
 // Rebuild makes the functions of a stored plan again, from its own facts: how

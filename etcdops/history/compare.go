@@ -206,7 +206,7 @@ func (c Change) same(d Change) bool {
 // that whoever watches does not see it go back.
 const Bumped = 900_000_000
 
-// BumpUnit divides every revision bump of novatui, of OpenShift and of etcd's documentation.
+// BumpUnit divides every revision bump of novatui and of etcd's documentation.
 const BumpUnit = 10_000
 
 // shown is how many objects are listed by name.

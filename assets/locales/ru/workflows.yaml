@@ -36,6 +36,7 @@ restore.way-back: "`novatui rollback` вернёт старые данные, е
 restore.afterwards: "Затем перезапустите API-серверы, контроллеры и kubelet."
 restore.todo.api: "Перезапустите API-серверы на всех узлах, где они есть: `{{.line}}`. Без перезапуска они отдают из кеша устаревшие данные."
 restore.todo.watchers: "Затем перезапустите контроллеры, их watch устарели: `{{.line}}`. После этого перезапустите kubelet на всех узлах Kubernetes: `systemctl restart kubelet`. Перезапустите также CNI и CSI. Проверьте: `kubectl get nodes`"
+request.bump-overflow: "ревизию {{.revision}} нельзя сдвинуть на {{.bump}}: она переполнится, и etcd не запустится. Если это сохранённый план, постройте новый. Иначе остановите etcd на всех узлах и восстановите более старый снапшот"
 restore.todo.forgotten: "Эти узлы добавлены после снапшота, и Kubernetes о них больше не знает: {{.nodes}}. Перезапустите на них kubelet, чтобы они зарегистрировались снова: `systemctl restart kubelet`"
 restore.todo.either: "`{{.unit}}` (если это статические поды: `{{.pod}}`)"
 restore.no-return: "всё записанное после запуска пропадёт"

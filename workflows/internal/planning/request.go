@@ -32,7 +32,7 @@ type Request struct {
 	Run string `json:"run,omitempty"`
 	// Tag names what the plan leaves behind; see engine.Plan.Tag.
 	Tag string `json:"tag"`
-	// Bump is how far a restore moves the revisions on: etcdops.BumpAfter. Plans of before
+	// Bump is how far a restore moves the revisions on: etcdops.ChooseBump. Plans of before
 	// it was chosen have 0, which means etcdops.DefaultBump.
 	Bump int64 `json:"bump,omitempty"`
 	// Cipher is "aescbc" or "aesgcm", for an encryption; empty: the first.

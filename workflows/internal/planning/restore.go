@@ -117,6 +117,19 @@ func (in *Input) RenewsNodes() bool {
 	return in.Request.Procedure == etcdops.ProcedureRestore && (!in.UsesScript() || in.ReplacesPlane())
 }
 
+// SourceRevision returns the revision that the restored data has at least, or 0 if that is unknown.
+func (in *Input) SourceRevision() int64 {
+	if len(in.Snapshots) > 0 {
+		return max(0, in.Snapshots[0].Revision)
+	}
+	if in.Request.Procedure == etcdops.ProcedurePractice {
+		return query.LastRevision(in.Facts)
+	}
+	n, _ := in.SalvageSource()
+	own, _ := in.Facts.Copies.Of(n.Node)
+	return max(0, n.Endpoint.Revision, own.Revision)
+}
+
 // RevisionBump returns how far the restore moves revisions on, with the tools of a node.
 func (in *Input) RevisionBump(n etcdops.NodeFacts) int64 {
 	if _, node := in.SeedScript(); in.Node(node).OpenShift.Bumps {
