@@ -63,6 +63,7 @@ var withoutValues = map[string]string{
 	"explain.file.large":          "the text has no argument for it",
 	"explain.file.reversed-large": "the text has no argument for it",
 	"explain.do.restore-own":      "the text has no argument for it",
+	"recover.restore.talos":       "the files do not have the nodes' addresses",
 	"fetch.hint.kopia":            "the bucket is in no fact",
 	"openshift.theirs.renew":      "one text for all nodes",
 	"openshift.theirs.join":       "the names of Machine objects are not read",

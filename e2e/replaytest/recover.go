@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -116,6 +117,7 @@ func CompareRecover(t *testing.T, novatui, programs string) {
 	first.members[0].kill()
 	oldDir := first.members[0].dir
 	r.checkFirstHistory(oldDir, early, old)
+	r.checkNewIDs(oldDir)
 
 	second := r.serve(r.requireResult("replay", "none", oldDir, "--stopped"), old)
 	dir := second.members[0].dir
@@ -151,6 +153,20 @@ func CompareRecover(t *testing.T, novatui, programs string) {
 	rescued := r.requireResult("rescue", "unknown", dir)
 	r.runShell(`grep -q '^exact.*/service/d1$' "$1".tsv`, rescued.Path)
 	r.serve(rescued, want)
+}
+
+// checkNewIDs restores a member twice with the same name and address. With the same IDs, old and new members would mix.
+func (r recoverer) checkNewIDs(dir string) {
+	const restore = `"$1"/%s --name m --initial-cluster m=http://127.0.0.1:1 --initial-advertise-peer-urls http://127.0.0.1:1`
+	clusterID := regexp.MustCompile(`"cluster-id": ?"\w+"|to cluster \w+`)
+	var ids []string
+	for range 2 {
+		made := r.requireResult("replay", "none", dir, "--stopped")
+		ids = append(ids, clusterID.FindString(r.runShell(fmt.Sprintf(restore, made.Restore.Command), r.programs)))
+	}
+	if ids[0] == ids[1] {
+		r.t.Errorf("two restores have the IDs %q", ids)
+	}
 }
 
 // checkOtherDatabase passes an intact member with a database of another history, which has a higher revision.

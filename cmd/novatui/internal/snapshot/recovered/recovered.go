@@ -69,7 +69,11 @@ func Run(ctx context.Context, c output.Console, r Request) error {
 		return err
 	}
 	doc.addResult(c.Printer, files, made)
-	doc.Restore = buildRestore(c.Printer, findPlatform(ctx, dir, made), findVersion(files, made), made)
+	printer := c.Printer
+	if !r.JSON {
+		printer = printer.Marked() // A command must not be wrapped: the first half of Talos's reset erases the node.
+	}
+	doc.Restore = buildRestore(printer, findPlatform(ctx, dir, made), findVersion(files, made), made)
 	if r.JSON {
 		return output.WriteJSON(c.Stdout, doc)
 	}

@@ -72,6 +72,19 @@ func TestRestoreCommandFollowsThePlatform(t *testing.T) {
 	}
 }
 
+func TestResetOfTalosStaysOnOneLine(t *testing.T) {
+	const reset = "\n    talosctl -n NODE reset --graceful=false --reboot --system-labels-to-wipe=EPHEMERAL\n"
+	snapshot := saveSnapshot(t, listObjects(t, "/registry", "1", core.NodeSystemInfo{OSImage: "Talos (v1.10.0)"})...)
+	for _, lang := range msg.Languages {
+		var stdout bytes.Buffer
+		c := output.Console{Stdout: &stdout, Stderr: io.Discard, Printer: msg.New(lang)}
+		testkit.Must(t, Run(t.Context(), c, Request{Paths: []string{snapshot}, Out: filepath.Join(t.TempDir(), "new.db")}))
+		if t.Log(&stdout); !strings.Contains(stdout.String(), reset) {
+			t.Errorf("%s: the reset is not on a line of its own", lang)
+		}
+	}
+}
+
 func TestOnlyALaterSnapshotOfTheSameClusterReplacesADatabase(t *testing.T) {
 	save := func(uid, renewed string, more ...string) string {
 		return saveSnapshot(t, slices.Concat(listObjects(t, "/registry", uid, core.NodeSystemInfo{}), more,

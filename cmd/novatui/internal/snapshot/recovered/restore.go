@@ -64,24 +64,34 @@ func buildRestore(pr *msg.Printer, platform etcdops.Platform, version string, ma
 	r := Restore{Platform: platform, After: pr.T("recover.restore.vendor")}
 	switch platform { //nolint:exhaustive // The others have no command for a bare snapshot.
 	case etcdops.PlatformK3s, etcdops.PlatformRKE2:
-		r.Before = pr.T("recover.restore.rancher", "program", string(platform))
-		r.Command = string(platform) + ` server --cluster-reset --server= --etcd-s3=false --cluster-reset-restore-path="$PWD"/` + remote.Quote(filepath.Base(made.Path))
+		program := string(platform)
+		r.Before = pr.T("recover.restore.rancher", "program", program)
+		// The restore renames etcd's directory, and fails without one.
+		r.Command = "mkdir -p -m 700 /var/lib/rancher/" + program + "/server/db/etcd && " + program +
+			` server --cluster-reset --server= --etcd-s3=false --cluster-reset-restore-path="$PWD"/` + remote.Quote(filepath.Base(made.Path))
 	case etcdops.PlatformTalos:
 		r.Before, r.Command = pr.T("recover.restore.talos"), "talosctl -n NODE bootstrap --recover-from="+remote.Quote(made.Path)
 	case etcdops.PlatformOpenShift:
-		r.Before, r.Command = pr.T("recover.restore.openshift"), "sudo -E /usr/local/bin/cluster-restore.sh /home/core/BACKUP"
+		r.Before = pr.T("recover.restore.openshift")
+		r.Command = "sudo -E ETCD_ETCDCTL_RESTORE_ENABLE_BUMP=true /usr/local/bin/cluster-restore.sh /home/core/BACKUP"
 	default:
-		tool, k := "etcdutl", made.Content.Kubernetes
-		if isEtcd34(version) {
-			tool = "etcdctl"
-		}
-		dataDir := strings.TrimSuffix(made.Path, ".db") + ".etcd"
-		r.Command = fmt.Sprintf("%s snapshot restore %s --data-dir %s", tool, remote.Quote(made.Path), remote.Quote(dataDir))
-		bump := k.Known() || k.Orphaned
-		if bump {
-			r.Command += fmt.Sprintf(" --bump-revision %d --mark-compacted", etcdops.BumpAfter(etcdops.Facts{CollectedAt: time.Now()}))
-		}
-		r.Before, r.After = pr.T("recover.restore.etcd", "unknown", version == ""), pr.T("recover.restore.etcd.after", "bump", bump)
+		return buildEtcdRestore(pr, version, made)
 	}
 	return r
+}
+
+// buildEtcdRestore gives the cluster a new token. With its old one it could get its old IDs, and a member that was not
+// restored would join with other data, and pass for healthy.
+func buildEtcdRestore(pr *msg.Printer, version string, made rollforward.Recovered) Restore {
+	tool, k, now := "etcdutl", made.Content.Kubernetes, time.Now()
+	if isEtcd34(version) {
+		tool = "etcdctl"
+	}
+	dataDir := strings.TrimSuffix(made.Path, ".db") + ".etcd"
+	command := fmt.Sprintf("%s snapshot restore %s --data-dir %s --initial-cluster-token restored-%d", tool, remote.Quote(made.Path), remote.Quote(dataDir), now.UnixMilli())
+	bump := k.Known() || k.Orphaned
+	if bump {
+		command += fmt.Sprintf(" --bump-revision %d --mark-compacted", etcdops.BumpAfter(etcdops.Facts{CollectedAt: now}))
+	}
+	return Restore{Before: pr.T("recover.restore.etcd", "unknown", version == ""), Command: command, After: pr.T("recover.restore.etcd.after", "bump", bump)}
 }
