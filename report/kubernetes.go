@@ -54,7 +54,7 @@ func (r *Report) describeStarVault(after Look) {
 
 // controlPlaneTodo returns what a finished run leaves to do on the control plane: at once, and after the next repair.
 func controlPlaneTodo(plan workflows.Opened, after Look) (now, later []Todo) {
-	now = listTodo(plan.RestartKubernetes(after.Facts), plan.RestartCommands(after.Facts))
+	now = append(listTodo(plan.RestartKubernetes(after.Facts), plan.RestartCommands(after.Facts)), listTodo(plan.RestartWatchers(), nil)...)
 	// A rollback brings the fault back. Restarted on an empty cluster, Kubernetes may stop every workload.
 	v := after.Verdict
 	works := after.Known && !v.Recommended.Unsafe && (v.State == etcdops.ClusterHealthy || v.State == etcdops.ClusterDegraded)

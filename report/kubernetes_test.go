@@ -7,6 +7,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -44,6 +45,22 @@ func TestAbsentControlPlaneIsNotStarting(t *testing.T) {
 	r.describeKubernetes(etcdops.KubernetesAbsent, Look{Known: true})
 	if got := r.Summary.Kubernetes.ID; got != "advice.kubernetes.absent" {
 		t.Errorf("got %s", got)
+	}
+}
+
+func TestRollbackNamesTheWatchersIfKubernetesRanOnTheRestoredData(t *testing.T) {
+	for begun, want := range map[string]bool{
+		"place/m1":                               false,
+		"place/m1 start/m1":                      true,
+		"api-off/m1 place/m1 start/m1":           false,
+		"api-off/m1 place/m1 start/m1 api-on/m1": true,
+	} {
+		var plan workflows.Opened
+		plan.Before.Undone = &workflows.Undone{Facts: etcdops.Facts{Nodes: []etcdops.NodeFacts{{Node: "m1"}}}, Begun: strings.Fields(begun)}
+		now, _ := controlPlaneTodo(plan, Look{})
+		if got := slices.ContainsFunc(now, func(todo Todo) bool { return todo.Text.ID == "rollback.todo.watchers" }); got != want {
+			t.Errorf("after %s: got %+v", begun, now)
+		}
 	}
 }
 

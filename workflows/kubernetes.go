@@ -30,6 +30,17 @@ func (o Opened) RestartKubernetes(f etcdops.Facts) []msg.Msg {
 	}
 }
 
+// RestartWatchers says what else has to be restarted after a rollback. That takes the revision back without compacting, so a
+// watch from the restored cluster gets neither events nor an error, even from a restarted API server. The rollback of a
+// rebuild leaves no cluster to watch.
+func (o Opened) RestartWatchers() []msg.Msg {
+	u := (*planning.UndoneRun)(o.Before.Undone)
+	if u == nil || u.Rebuild != nil || !u.MayServe() || len(u.BegunOn(planning.StepAPIOff)) == len(u.Hosts()) && len(u.BegunOn("api-on")) == 0 {
+		return nil
+	}
+	return []msg.Msg{msg.M("rollback.todo.watchers")}
+}
+
 // RestartCommands returns the commands for RestartKubernetes, on the nodes where the control plane was seen.
 func (o Opened) RestartCommands(f etcdops.Facts) []etcdops.FixCommand {
 	var commands []etcdops.FixCommand
