@@ -96,7 +96,7 @@ func evaluateQuorumWithout(v etcdops.Verdict, goes func(etcdops.MemberVerdict) b
 func RequireNoPendingMember(node string) Rule {
 	return Rule{ID: "one-at-a-time", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) Result {
 		for _, m := range f.Members {
-			if m.Node != node && (m.Unstarted() || m.Learner) {
+			if isOwn := node != "" && m.Node == node; !isOwn && (m.Unstarted() || m.Learner) {
 				return Block(msg.M("guard.one-at-a-time.block", f.WithEtcdctl("member", query.MemberLabel(m), "id", m.ID)...)).
 					WithFact("member=%s started=%t learner=%t", m.ID, !m.Unstarted(), m.Learner)
 			}

@@ -72,6 +72,7 @@ var membershipRows = []testRow{
 		Rule: func(*cluster) guard.Rule { return guard.RequireNoOtherPendingMember(targets) },
 		Cases: []testCase{
 			refuses("learner", "one-at-a-time.block", func(c *cluster) { c.Members[0].Learner = true }),
+			refuses("learner outside the cluster file", "one-at-a-time.block", func(c *cluster) { c.Members[0].Learner, c.Members[0].Node = true, "" }),
 			passes("the removed one is unstarted", "one-at-a-time.pass", func(c *cluster) { c.Members[1].Name = "" }),
 		},
 	},
