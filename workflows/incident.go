@@ -133,14 +133,15 @@ func describeClaims(k etcdops.KubernetesVerdict) msg.Msg {
 	}
 	switch {
 	case k.Refusal != "" && (k.Writes == etcdops.ClaimFailing || !k.IsBroken()):
-		return msg.M("plane.impact.refused", "refusal", k.Refusal)
+		return msg.M("plane.impact.refused", "refusal", k.Refusal, "policy", !k.IsBroken())
 	case k.Writes == etcdops.ClaimFailing:
 		return msg.M("incident.impact.stopped")
 	case kubectl(etcdops.ClaimFailing) && !kubectl(etcdops.ClaimWorking):
 		return msg.M("plane.impact.no-kubectl")
 	case k.Deploys == etcdops.ClaimFailing:
 		return msg.M("plane.impact.no-deploys")
-	case k.Deploys == etcdops.ClaimWorking && k.Fails(etcdops.LayerLoadBalancer):
+	// With working deploys, only an endpoint that no node has reached leaves the state unknown.
+	case k.Deploys == etcdops.ClaimWorking && (k.Fails(etcdops.LayerLoadBalancer) || k.State == etcdops.KubernetesUnknown):
 		return msg.M("plane.impact.no-endpoint")
 	case k.Deploys == etcdops.ClaimWorking:
 		return msg.M("incident.impact.works")

@@ -47,7 +47,7 @@ var wayBack = regexp.MustCompile(`(?m)^\s*(kubectl --kubeconfig .*( delete | cre
 // putBack matches the command that creates the removed object again.
 var putBack = regexp.MustCompile(`kubectl --kubeconfig .* create -f .*`)
 
-// An object makes the API server refuse while etcd and all pods run. The screen quotes that, names the object, and has the way back.
+// An object makes the API server refuse while etcd and all pods run. The screen quotes that. If it is a fault, the screen also has the way back.
 func TestRefusedWrites(t *testing.T) {
 	c := startCluster(t, kit.Places()[0], 1)
 	c.build(situation{symptom: works})
@@ -62,10 +62,10 @@ func TestRefusedWrites(t *testing.T) {
 		{"webhook for pods", applyObjects(deadWebhook, "MutatingWebhookConfiguration", "pods"), createPod,
 			`mutatingwebhookconfiguration/gate blocks writes`, "", "working", "failing"},
 		{"policy", applyObjects(denyingPolicy, "", "configmaps"), createConfigMap,
-			`validatingadmissionpolicybinding/freeze-all refuses writes.*frozen`, "", "failing", "unknown"},
+			`policy may intend that.* ConfigMap: .*freeze-all.*frozen`, "kubectl delete validatingadmissionpolicybinding freeze-all", "unknown", "unknown"},
 		{"policy for pods", applyObjects(denyingPolicy, "", "pods"), createPod,
-			`refused a dry run. Pod: .*frozen`, "kubectl delete validatingadmissionpolicybinding freeze-all", "working", "unknown"},
-		{"quota", `kubectl create quota none --hard=configmaps=0`, createConfigMap, `resourcequota/none refuses writes.*passes in kube-system`, "", "unknown", "unknown"},
+			`policy may intend that.* Pod: .*frozen`, "kubectl delete validatingadmissionpolicybinding freeze-all", "working", "unknown"},
+		{"quota", `kubectl create quota none --hard=configmaps=0`, createConfigMap, `policy may intend that.* ConfigMap: .*quota: none`, "kubectl delete quota none", "unknown", "unknown"},
 		{"binding", `kubectl delete clusterrolebinding kubeadm:cluster-admins`, createConfigMap, `may not write`, "", "failing", "unknown"},
 	} {
 		c.must(errors.Join(on(r.fault)(c), until("if "+r.request+"; then exit 1; fi")(c)))
@@ -75,6 +75,9 @@ func TestRefusedWrites(t *testing.T) {
 			t.Errorf("%s: %s\n%s", r.name, d, screen)
 		}
 		undo := r.undo
+		if undo != "" && (d.Kubernetes.State == "degraded" || len(d.Causes) > 0) {
+			t.Errorf("%s is no fault: %s\n%s", r.name, d, screen)
+		}
 		if found := wayBack.FindStringSubmatch(screen); found != nil && undo == "" {
 			undo = found[1]
 		}

@@ -227,7 +227,7 @@ const writesUnverified = "plane.writes.unknown"
 // it did. blocking are the findings that keep etcd down.
 func (p planeAdviser) adviseRenewal(v *etcdops.Verdict, renewal planecheck.Renewal, findings, blocking []planecheck.Finding) bool {
 	expired := slices.DeleteFunc(slices.Clone(findings), isOtherThanCert)
-	if renewal.Count+len(expired) == 0 || !p.certsComeNext(*v, findings, blocking) {
+	if renewal.Count-renewal.Copies+len(expired) == 0 || !p.certsComeNext(*v, findings, blocking) {
 		return false
 	}
 	if !renewal.Refusal.Zero() {

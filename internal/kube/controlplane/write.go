@@ -35,9 +35,9 @@ type Object struct {
 type DryRun struct {
 	Kind  string `json:"kind"`
 	Reply Reply  `json:"reply"`
-	// Local says that a policy denies it in the namespace default, and not in kube-system.
+	// Local is only in the bundles and plans of earlier versions.
 	Local bool `json:"local,omitempty"`
-	// Refuser is the object that makes the API server refuse, if the refusal leads to one.
+	// Refuser is the configuration of a webhook that cannot be called, if it was found.
 	Refuser Object `json:"refuser,omitzero"`
 }
 
@@ -66,9 +66,6 @@ type apiClient struct {
 // tryWrites creates a ConfigMap, and then what a deploy does, up to the first object that does not pass.
 func (c apiClient) tryWrites(ctx context.Context) (write, deploy DryRun) {
 	write = c.tryCreate(ctx, "ConfigMap", "/api/v1/namespaces/default/configmaps", testConfigMap)
-	if write.Refused() && !write.WebhookFails() {
-		write.Local = c.tryCreate(ctx, "ConfigMap", "/api/v1/namespaces/kube-system/configmaps", testConfigMap).Passed()
-	}
 	if !write.Passed() {
 		return write, DryRun{}
 	}
@@ -80,26 +77,16 @@ func (c apiClient) tryWrites(ctx context.Context) (write, deploy DryRun) {
 
 func (c apiClient) tryCreate(ctx context.Context, kind, collection, object string) DryRun {
 	d := DryRun{Kind: kind, Reply: send(ctx, c.transport, http.MethodPost, c.server+collection+dryRun, object)}
-	if d.Refused() {
+	if d.WebhookFails() {
 		d.Refuser = c.findRefuser(ctx, d.Reply.Text)
 	}
 	return d
 }
 
-// How the admission plugins and the authorizer word a refusal (k8s.io/apiserver, pkg/admission/plugin).
-var (
-	webhookRefusal = regexp.MustCompile(`(?:failed calling|admission) webhook "([\w.-]+)"`)
-	policyRefusal  = regexp.MustCompile(`ValidatingAdmissionPolicy '[\w.:-]+' with binding '([\w.:-]+)' denied`)
-	quotaRefusal   = regexp.MustCompile(`(?:exceeded|failed|status unknown for) quota: ([\w.-]+)`)
-)
+// webhookRefusal is how the admission plugin names a webhook that fails (k8s.io/apiserver, pkg/admission/plugin).
+var webhookRefusal = regexp.MustCompile(`failed calling webhook "([\w.-]+)"`)
 
 func (c apiClient) findRefuser(ctx context.Context, refusal string) Object {
-	if found := policyRefusal.FindStringSubmatch(refusal); found != nil {
-		return Object{Resource: "validatingadmissionpolicybinding", Name: found[1]}
-	}
-	if found := quotaRefusal.FindStringSubmatch(refusal); found != nil {
-		return Object{Resource: "resourcequota", Namespace: "default", Name: found[1]}
-	}
 	found := webhookRefusal.FindStringSubmatch(refusal)
 	if found == nil {
 		return Object{}
@@ -154,4 +141,12 @@ func (d DryRun) WebhookFails() bool {
 // Forbidden reports whether the authorizer refused the user.
 func (d DryRun) Forbidden() bool {
 	return d.Reply.Status == http.StatusForbidden && strings.Contains(d.Reply.Text, "cannot create resource")
+}
+
+// policyDenial is how a webhook, an admission policy and a quota word their decision (k8s.io/apiserver, pkg/admission/plugin).
+var policyDenial = regexp.MustCompile(`denied (?:the )?request|(?:exceeded|failed|status unknown for) quota`)
+
+// DeniedByPolicy reports whether one of those has decided against the object. It may well admit the cluster's own objects.
+func (d DryRun) DeniedByPolicy() bool {
+	return d.Refused() && policyDenial.MatchString(d.Reply.Text) && !strings.Contains(d.Reply.Text, "denied request: failed to configure")
 }

@@ -109,6 +109,25 @@ func (n *node) homeCopiesAdmin() bool {
 	return home.Subject != "" && home.Subject == admin.Subject && home.Server == admin.Server
 }
 
+// refreshHomeCopy returns the command that replaces root's copy of admin.conf, and whether that copy has expired.
+func (n *node) refreshHomeCopy() (line string, stale bool) {
+	admin, _ := n.Cert(adminConfig)
+	home, expired := n.findExpired(homeConfig)
+	file := remote.Quote(home.Path)
+	return "cp -p " + file + " " + remote.Quote(n.backupOf(home.Path)) + " && cp " + remote.Quote(admin.Path) + " " + file, expired && n.homeCopiesAdmin()
+}
+
+// warnOfStaleCopies covers the copies of admin.conf that kubeadm has not renewed with it. Only kubectl reads them.
+func (c *cluster) warnOfStaleCopies() (warnings []msg.Msg) {
+	for _, n := range c.nodes {
+		_, adminExpired := n.findExpired(adminConfig)
+		if line, stale := n.refreshHomeCopy(); stale && !adminExpired && n.hasKubeadmCerts() {
+			warnings = append(warnings, msg.M("threat.stale-kubeconfig", "node", n.Name, "line", line))
+		}
+	}
+	return warnings
+}
+
 func (n *node) checkLeafCerts() {
 	var expired []controlplane.Cert
 	var names, readers, stopped []string
@@ -124,16 +143,7 @@ func (n *node) checkLeafCerts() {
 			}
 		}
 	}
-	admin, _ := n.Cert(adminConfig)
-	home, homeExpired := n.findExpired(homeConfig)
-	var copyAdmin []string
-	if homeExpired && n.homeCopiesAdmin() {
-		copyAdmin = []string{"cp -p " + remote.Quote(home.Path) + " " + remote.Quote(n.backupOf(home.Path)) + " && cp " + remote.Quote(admin.Path) + " " + remote.Quote(home.Path)}
-	}
 	if len(expired) == 0 {
-		if copyAdmin != nil {
-			n.report(etcdops.LayerCertificates, "kube-cert-expired", "home-expired", "path", home.Path).citeCert(home).fix(copyAdmin...)
-		}
 		return
 	}
 	f := n.report(etcdops.LayerCertificates, "kube-cert-expired", "certs-expired", "names", names)
@@ -148,7 +158,10 @@ func (n *node) checkLeafCerts() {
 	dir := n.path("/etc/kubernetes")
 	f.fix("cp -a " + remote.Quote(dir) + " " + remote.Quote(n.backupOf(dir)))
 	// Without a kubeconfig kubeadm does not wait for an API server that is down. It takes all names from the old certificate.
-	f.fix("for c in " + strings.Join(names, " ") + `; do kubeadm certs renew "$c" --kubeconfig /dev/null; done`).fix(copyAdmin...)
+	f.fix("for c in " + strings.Join(names, " ") + `; do kubeadm certs renew "$c" --kubeconfig /dev/null; done`)
+	if line, stale := n.refreshHomeCopy(); stale {
+		f.fix(line)
+	}
 	if len(readers) > 0 {
 		f.fix(restartContainers(readers...), restartKubelet)
 	}

@@ -44,7 +44,7 @@ type Result struct {
 	Findings   []Finding
 	// Consequences are the components that fail because of a finding.
 	Consequences []etcdops.Cause
-	// Threats are the warnings about certificates that expire soon.
+	// Threats are the warnings, such as those about certificates that expire soon.
 	Threats []msg.Msg
 	// Renewal is PlanRenewal for all nodes.
 	Renewal Renewal
@@ -62,7 +62,7 @@ func Check(f etcdops.Facts, v etcdops.Verdict, keepDown ...string) Result {
 	}
 	r.Findings = append(r.Findings, c.checkRefusal()...)
 	slices.SortStableFunc(r.Findings, func(a, b Finding) int { return rank(a) - rank(b) })
-	r.Kubernetes, r.Threats = c.claim(), c.warnOfExpiry()
+	r.Kubernetes, r.Threats = c.claim(), slices.Concat(c.warnOfExpiry(), c.warnOfStaleCopies(), c.warnOfTimeouts())
 	return r
 }
 

@@ -1,6 +1,7 @@
 package planecheck_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,6 +19,7 @@ import (
 	"github.com/novatui/novatui/etcdops/diagnosis"
 	cp "github.com/novatui/novatui/internal/kube/controlplane"
 	"github.com/novatui/novatui/internal/kube/planecheck"
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -285,10 +287,19 @@ var cases = []struct {
 	{"no dry run", func(s scene) { s.Write, s.Deploy = cp.DryRun{}, cp.DryRun{} }, "working writes:unknown deploys:unknown api:working", "", ""},
 	{"write refused", func(s scene) { s.Write.Reply, s.Deploy = cp.Reply{Status: 500, Text: "no"}, cp.DryRun{} },
 		"degraded writes:failing deploys:unknown api:working", " write-refused", ""},
-	{"default closed by a policy", func(s scene) {
-		s.Write.Reply, s.Write.Local, s.Deploy = cp.Reply{Status: 403, Text: "no"}, true, cp.DryRun{}
-	},
-		"unknown writes:unknown deploys:unknown api:working", " write-refused", ""},
+	{"write denied by a quota", func(s scene) {
+		s.Write.Reply, s.Deploy = cp.Reply{Status: 403, Text: "forbidden: exceeded quota: none"}, cp.DryRun{}
+	}, "working writes:unknown deploys:unknown api:working", "", ""},
+	{"admission is not ready", func(s scene) {
+		s.Write.Reply, s.Deploy = cp.Reply{Status: 403, Text: "forbidden: not yet ready to handle request"}, cp.DryRun{}
+	}, "degraded writes:failing deploys:unknown api:working", " write-refused", ""},
+	{"policy is broken", func(s scene) {
+		s.Write.Reply, s.Deploy = cp.Reply{Status: 422, Text: "with binding 'b' denied request: failed to configure binding"}, cp.DryRun{}
+	}, "degraded writes:failing deploys:unknown api:working", " write-refused", ""},
+	{"write denied by a webhook that calls it an error", func(s scene) {
+		s.Write.Reply, s.Deploy = cp.Reply{Status: 500, Text: `admission webhook "a" denied the request`}, cp.DryRun{}
+	}, "working writes:unknown deploys:unknown api:working", "", ""},
+	{"expired copy of admin.conf", func(s scene) { s.addHomeConfig("") }, "working writes:working deploys:working api:working", "", ""},
 	{"write hangs", func(s scene) { s.Write.Reply, s.Deploy = cp.Reply{Failure: cp.FailureTimeout}, cp.DryRun{} },
 		"unknown writes:unknown deploys:unknown api:working", " write-refused", ""},
 	{"pod denied by a policy", func(s scene) { s.Deploy.Reply = cp.Reply{Status: 403, Text: "no"} }, "working writes:working deploys:unknown api:working", "", ""},
@@ -297,6 +308,13 @@ var cases = []struct {
 		s.Ready.Status = 500
 		s.Details.Attempts = []cp.Attempt{{Component: cp.APIServer, Log: lines(`cacher (secrets): failed to list *core.Secret: unable to transform key "/registry/secrets/shop/db": invalid padding on input`)}}
 	}, stillWorks, "apiserver encryption-key-missing", ""},
+	{"own proxy hangs", func(s scene) {
+		s.Endpoint, s.Balancer = "https://127.0.0.1:8443", cp.Reply{URL: "https://api:6443", Failure: cp.FailureTimeout}
+	}, stillWorks, "load-balancer load-balancer-down", ""},
+	{"VIP is gone", func(s scene) {
+		s.Balancer = cp.Reply{URL: "https://api:6443", Failure: cp.FailureTimeout}
+		s.Details.Balancers = []cp.Unit{{Name: "keepalived.service", Active: "inactive", File: "enabled"}}
+	}, stillWorks, "load-balancer load-balancer-down", "systemctl start keepalived"},
 	{"load balancer", func(s scene) {
 		s.Balancer = cp.Reply{URL: "https://api:6443", Failure: cp.FailureRefused}
 		s.Details.Balancers = []cp.Unit{{Name: "haproxy.service", Active: "inactive", File: "enabled"}}
@@ -373,6 +391,52 @@ func TestLeaderWithoutItsAPIServerIsNoProofOfDeploys(t *testing.T) {
 	k := planecheck.Check(*s.Facts, etcdops.Verdict{State: etcdops.ClusterHealthy}).Kubernetes
 	if k.Writes != etcdops.ClaimWorking || k.Deploys != etcdops.ClaimUnknown || k.Nodes[0].Layers[etcdops.LayerScheduler] != etcdops.ClaimUnknown {
 		t.Errorf("got %+v", k)
+	}
+}
+
+func TestEndpointThatTimesOutMayLackHairpin(t *testing.T) {
+	ok, late := cp.Reply{URL: "https://api:6443", Status: 200}, cp.Reply{URL: "https://api:6443", Failure: cp.FailureTimeout}
+	for want, replies := range map[string][]cp.Reply{
+		"working, 0 causes, 0 warnings":  {ok, ok, ok},
+		"working, 0 causes, 1 warnings":  {ok, late, ok},
+		"degraded, 2 causes, 0 warnings": {late, late, ok},
+		"degraded, 3 causes, 0 warnings": {late, late, late},
+		"degraded, 1 causes, 0 warnings": {{URL: ok.URL, Failure: cp.FailureRefused}, ok, ok},
+		"unknown, 0 causes, 1 warnings":  {late},
+	} {
+		s := newScene(t)
+		s.Nodes, s.ControlPlane.Nodes = nil, nil
+		for i, reply := range replies {
+			plane, host := *s.Node, *s.host
+			name := fmt.Sprint("kube", i+1)
+			plane.Name, plane.Balancer, host.Node, host.Host.Hostname = name, reply, name, name
+			s.ControlPlane.Nodes, s.Nodes = append(s.ControlPlane.Nodes, plane), append(s.Nodes, host)
+		}
+		r := planecheck.Check(*s.Facts, etcdops.Verdict{State: etcdops.ClusterHealthy})
+		if got := fmt.Sprintf("%s, %d causes, %d warnings", r.Kubernetes.State, len(r.Findings), len(r.Threats)); got != want {
+			t.Errorf("got %s, want %s: %+v", got, want, r.Findings)
+		}
+	}
+}
+
+func TestExpiredCopyOfAdminConfIsReplaced(t *testing.T) {
+	s := newScene(t)
+	s.addHomeConfig("")
+	root := t.TempDir()
+	admin, home := root+"/kubernetes/admin.conf", root+"/.kube/config"
+	for i, c := range s.Certs {
+		s.Certs[i].Path = cmp.Or(map[string]string{"admin.conf": admin, "config": home}[filepath.Base(c.Path)], c.Path)
+	}
+	for _, file := range []string{admin, home} {
+		testkit.Must(t, os.Mkdir(filepath.Dir(file), 0o700), os.WriteFile(file, []byte(file), 0o600))
+	}
+	warnings := planecheck.Check(*s.Facts, etcdops.Verdict{State: etcdops.ClusterHealthy}).Threats
+	if len(warnings) != 1 {
+		t.Fatalf("got %v", warnings)
+	}
+	script := fmt.Sprint(warnings[0].Args["line"], " && cat ", home, " ", home, ".novatui-*")
+	if got, err := exec.CommandContext(t.Context(), "sh", "-c", script).CombinedOutput(); string(got) != admin+home { //nolint:gosec // It is under test.
+		t.Errorf("%s: %s, %v", script, got, err)
 	}
 }
 

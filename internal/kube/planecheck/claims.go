@@ -126,10 +126,12 @@ func (c *cluster) claimDeploys(writes etcdops.Claim) etcdops.Claim {
 	return etcdops.ClaimUnknown
 }
 
-// controlPlaneWorks reports whether the controllers work through an API server. Without a login for the administrator
-// that is all there is to see.
+// controlPlaneWorks reports whether the controllers work through an API server. Without a login for the administrator,
+// or where a policy denies the dry run, that is all there is to see.
 func (c *cluster) controlPlaneWorks(k etcdops.KubernetesVerdict) bool {
-	asked := c.anyNode(func(n *node) bool { return n.Write.Kind != "" || n.claimAPI() == etcdops.ClaimFailing })
+	asked := c.anyNode(func(n *node) bool {
+		return n.Write.Kind != "" && !n.Write.DeniedByPolicy() || n.claimAPI() == etcdops.ClaimFailing
+	})
 	return c.controllersLead() && (k.Writes == etcdops.ClaimWorking || k.RenewsLeases && !asked)
 }
 
@@ -210,7 +212,7 @@ func (c *cluster) claimState(k etcdops.KubernetesVerdict) etcdops.KubernetesStat
 		return etcdops.KubernetesDown
 	case k.Writes == etcdops.ClaimFailing, k.Deploys == etcdops.ClaimFailing, c.anyNode(func(n *node) bool { return n.findBrokenLayer() != "" || n.host.Silent() }):
 		return etcdops.KubernetesDegraded
-	case c.controlPlaneWorks(k):
+	case c.controlPlaneWorks(k) && !c.anyNode(func(n *node) bool { return n.mayLackHairpin() && !n.peerReachesEndpoint() }):
 		return etcdops.KubernetesWorking
 	}
 	return etcdops.KubernetesUnknown

@@ -11,9 +11,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/kube/controlplane"
 	"github.com/novatui/novatui/internal/kube/encryption"
-	"github.com/novatui/novatui/internal/kube/invariant"
 	"github.com/novatui/novatui/internal/kube/speaker"
-	"github.com/novatui/novatui/remote"
 )
 
 var layerOf = map[string]etcdops.Layer{
@@ -199,37 +197,4 @@ func (n *node) isCutOff(name string) bool {
 	usesOwn := config.Server == n.AdvertisedServer() || config.Server == n.LocalServer()
 	process, _ := n.Component(name)
 	return n.isStopped(name) && process.Younger(startupTime) || usesOwn && n.layers[etcdops.LayerAPIServer] == etcdops.ClaimFailing && !n.serves()
-}
-
-// mayFailClients reports whether a client that a load balancer sends to this node may fail for that reason.
-func (n *node) mayFailClients() bool {
-	_, installed := n.Manifest(controlplane.APIServer)
-	return !n.host.Reachable || (installed || n.hasAPIServer()) && !n.serves() ||
-		slices.ContainsFunc(n.listFaults(), func(f invariant.Fault) bool { return slices.Contains(f.Readers, controlplane.APIServer) })
-}
-
-// checkBalancer reports an endpoint that fails although the node's own API server serves.
-func (n *node) checkBalancer() {
-	const layer = etcdops.LayerLoadBalancer
-	if n.Balancer.URL == "" || !n.hasAPIServer() {
-		return
-	}
-	switch {
-	case n.Balancer.Status != 0 && !n.Balancer.Failed():
-		n.layers[layer] = etcdops.ClaimWorking
-		return
-	case !n.Balancer.Failed() || !n.serves() || n.isStopped(controlplane.Kubectl):
-		n.layers[layer] = etcdops.ClaimUnknown
-		return
-	}
-	f := n.report(layer, "load-balancer-down", "balancer", "endpoint", n.Endpoint,
-		"config", remote.Quote(n.path("/etc/kubernetes/admin.conf")), "server", remote.Quote(n.LocalServer())).cite("endpoint", describeReply(n.Balancer))
-	if n.cluster.anyNode((*node).mayFailClients) {
-		f.Confidence, f.Symptom = etcdops.Likely, true // It may only lead to the API server that is down.
-	}
-	for _, unit := range n.Details.Balancers {
-		if unit.Down() && unit.File == "enabled" {
-			f.cite("unit", describeUnit(unit)).fix(startUnit(unit)...)
-		}
-	}
 }

@@ -67,6 +67,8 @@ type Renewal struct {
 	Checked bool
 	// Count is the number of due certificates, an expired CA and the reissued ones included.
 	Count int
+	// Copies is how many of them are in root's copy of admin.conf. They are no reason for a renewal.
+	Copies int
 	// Refusal says why they cannot be renewed, and what to do. Nodes is empty then.
 	Refusal msg.Msg
 	Nodes   []NodeRenewal
@@ -97,6 +99,9 @@ func planRenewal(nodes []*node) Renewal {
 		replaced := pki.Repair{Certs: reissues}
 		due := slices.DeleteFunc(n.listDue(), func(c DueCert) bool { return replaced.Replaces(n.Name, c.Path) })
 		r.Count += len(due) + len(reissues)
+		if slices.ContainsFunc(due, func(c DueCert) bool { return c.Method == FromAdmin }) {
+			r.Copies++
+		}
 		if _, expired := n.findExpiredCA(); expired {
 			r.Count++
 		}

@@ -39,17 +39,16 @@ func (c *cluster) findRefusal() (controlplane.DryRun, bool) {
 	return controlplane.DryRun{}, false
 }
 
-// refusesWrites reports whether the administrator cannot even create a ConfigMap. Many clusters close the namespace
-// default on purpose, so a policy that holds only there does not count.
+// refusesWrites reports whether the administrator cannot even create a ConfigMap, and no policy intends that.
 func (c *cluster) refusesWrites() bool {
 	run, refused := c.findRefusal()
-	return refused && !c.passes((*node).write) && !run.Local
+	return refused && !c.passes((*node).write) && !run.DeniedByPolicy()
 }
 
 // findObstacle returns the dry run that needs the operator's attention.
 func (c *cluster) findObstacle() (controlplane.DryRun, bool) {
 	if run, refused := c.findRefusal(); refused {
-		return run, !c.passes((*node).write) || c.refusesDeploys()
+		return run, c.refusesWrites() || c.refusesDeploys()
 	}
 	runs := c.listDryRuns((*node).write)
 	if at := slices.IndexFunc(runs, controlplane.DryRun.TimedOut); at >= 0 && !c.passes((*node).write) && c.verdict.State == etcdops.ClusterHealthy {
@@ -73,27 +72,22 @@ func (c *cluster) checkRefusal() []Finding {
 	}
 	n := c.nodes[slices.IndexFunc(c.nodes, func(n *node) bool { return n.Write == run || n.Deploy == run })]
 	object := run.Refuser.Resource + "/" + run.Refuser.Name
-	words := "refused"
+	words := "webhook"
 	switch {
 	case run.TimedOut():
 		words = "no-answer"
 	case run.Forbidden():
 		words = "forbidden"
-	case run.Refuser.Name == "":
+	case run.Refuser.Name == "" || !run.WebhookFails():
 		words = "refused-unknown"
-	case run.WebhookFails():
-		words = "webhook"
 	}
 	kubectl := "kubectl --kubeconfig " + remote.Quote(n.path("/etc/kubernetes/admin.conf"))
 	if layout := n.host.Platform.Traits().Distro; layout != nil {
 		kubectl = "kubectl --kubeconfig " + remote.Quote(n.host.Distro.Path(layout.Kubeconfig))
 	}
-	if run.Refuser.Namespace != "" {
-		kubectl += " -n " + run.Refuser.Namespace
-	}
 	saved := remote.Quote(n.backupOf(n.path("/root/" + run.Refuser.Resource + ".yaml")))
 	remove := kubectl + " get " + remote.Quote(object) + " -o yaml > " + saved + " && " + kubectl + " delete " + remote.Quote(object)
-	args := []any{"kind", run.Kind, "object", object, "node", n.Name, "local", run.Local, "kubectl", kubectl, "remove", remove, "recreate", kubectl + " create -f " + saved}
+	args := []any{"kind", run.Kind, "object", object, "node", n.Name, "kubectl", kubectl, "remove", remove, "recreate", kubectl + " create -f " + saved}
 	f := Finding{Layer: etcdops.LayerAPIServer, Cause: etcdops.Cause{
 		ID: "write-refused", Confidence: etcdops.Certain, Symptom: run.Refuser.Name == "" && !run.Forbidden(),
 		Title: msg.M("plane."+words+".title", args...), Why: msg.M("plane."+words+".why", args...), Do: []msg.Msg{msg.M("plane."+words+".do", args...)},
