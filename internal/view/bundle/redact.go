@@ -28,6 +28,8 @@ var listSecretForms = sync.OnceValue(func() []*regexp.Regexp {
 		// The contents of objects, as etcd, the kubelet and Go print them. Quoting varies, so the rest of the line goes.
 		regexp.MustCompile(`([ <{]value:\\*"|" +value: \\*"|\{Name:[^, ]*[, ] ?Value:|Data: ?map\[|"(?:data|stringData|binaryData)\\*": ?\{).+()`),
 		regexp.MustCompile(`("name\\*": ?\\*"[^"]*", ?\\*"value\\*": ?).+()`),
+		// Any word in the command of a pod, a probe or a hook may be a password, as the kubelet logs them.
+		regexp.MustCompile(`(\b(?:cmd|execCommand)\\*"?[=:] ?\[|\b(?:Command|Args): ?\[|\b(?:ExecSync [0-9a-f]+|command) '|command timed out: ).+()`),
 		// Kubernetes gives the reason behind an "Invalid value", and the diagnosis needs that.
 		regexp.MustCompile(`(?m)([ <{]value: \\*").*?(\\*": [a-z]|$)`),
 	}
@@ -57,7 +59,14 @@ func (b *Bundle) Redact() (*Bundle, error) {
 	return redacted, nil
 }
 
+// loggedVariable matches a variable as etcd logs it at its start.
+var loggedVariable = regexp.MustCompile(`("variable-name": ?"(\w+)", ?"variable-value": ?")((?:[^"\\]|\\.)*)`)
+
 func redactText(text string) string {
+	text = loggedVariable.ReplaceAllStringFunc(text, func(found string) string {
+		parts := loggedVariable.FindStringSubmatch(found)
+		return parts[1] + redactValue(parts[2], parts[3])
+	})
 	for _, form := range listSecretForms() {
 		text = form.ReplaceAllString(text, "${1}"+mask+"${2}")
 	}

@@ -69,6 +69,12 @@ func TestNoFieldKeepsASecret(t *testing.T) {
 		`"request":"put:<key:\"/registry/secrets/a/b\" value:\"hunter2\" >"`, "Env:[]EnvVar{EnvVar{Name:DSN,Value:hunter2,ValueFrom:nil,}",
 		`{"kind":"Secret","stringData":{"dsn":"hunter2"}}`, `-----BEGIN EC PRIVATE KEY-----\nhunter2\n-----END EC PRIVATE KEY-----`,
 		`{"name":"DB_PASSWORD","value":"hunter2"}`, "Env:[{Name:DSN Value:hunter2 ValueFrom:nil}]", "HTTPHeader{Name:X-Key,Value:hunter2,}",
+		`"ExecSync cmd from runtime service failed" containerID="7d4d" cmd=["redis-cli","-a","hunter2","ping"]`,
+		`{"msg":"ExecSync cmd from runtime service failed","cmd":["mysqladmin","-phunter2"]}`, `ExecSync 7d4d 'redis-cli -a hunter2' from runtime service failed`,
+		`"PreStop hook failed" err="command 'redis-cli -a hunter2 shutdown' exited with 137: "`, `err="command timed out: \"redis-cli -a hunter2 ping\""`,
+		`"Exec lifecycle hook for Container in Pod failed" execCommand=["redis-cli","-a","hunter2"]`,
+		"container &Container{Name:cache,Image:redis:7,Command:[],Args:[--requirepass hunter2],WorkingDir:,",
+		`{"msg":"recognized and used environment variable","variable-name":"ETCD_DISCOVERY_PASSWORD","variable-value":"a \"hunter2"}`,
 	} {
 		b := fillTexts(text)
 		if left := strings.Count(encode(t, redact(t, b)), "hunter2"); left > 0 {
