@@ -53,17 +53,20 @@ type landmark struct {
 	starts, serves, elects, reconnects, exits bool
 }
 
-// logFile is what a first pass over a file has found.
+// logFile is what a first pass has found in a file, or in one pod's part of it.
 type logFile struct {
 	collected.File
 	pod, host, name, id, version string
+	// namespace is known only for a part.
+	namespace string
 	// mixed means that it has the lines of several members.
 	isEtcd, mixed bool
 	formerID      string
-	lines         int
-	landmarks     []landmark
-	begin, end    time.Time
-	minute, last  string
+	// skipped lines at the start of the file are of another log. lines is the number of the last one.
+	skipped, lines int
+	landmarks      []landmark
+	begin, end     time.Time
+	minute, last   string
 }
 
 // sortOthers reads etcdctl's outputs, and returns etcd's logs.
@@ -73,21 +76,21 @@ func (r *reader) sortOthers(ctx context.Context, files []collected.File) (logs [
 		if file.Size == 0 || notEtcdLog.MatchString("/"+file.Name) || pod != "" && !etcdContainer.MatchString(container) {
 			continue
 		}
-		log := &logFile{File: file, pod: pod, isEtcd: strings.HasPrefix(container, "etcd")} // Not wait-for-etcd.
+		parts := newLogParts(file, pod, container)
 		var short bytes.Buffer
 		err := readLines(ctx, file, func(n int, line []byte) error {
 			if file.Size <= maxToolBytes && short.Len() <= maxToolBytes {
 				short.Write(line)
 			}
-			log.addLine(n, string(line))
+			parts.addLine(n, string(line))
 			return nil
 		})
+		parts.endPart()
 		switch {
 		case err != nil:
 			r.noteFailure(file.Name, err)
-		case log.isEtcd:
-			log.addLandmark(log.lines, log.last)
-			logs = append(logs, log)
+		case len(parts.ended) > 0:
+			logs = append(logs, parts.ended...)
 			advanceTime(&r.modified, file.Modified)
 		case len(r.Etcdctl) < maxMembers && r.readTool(file.Name, short.Bytes()):
 			r.Etcdctl = append(r.Etcdctl, file.Name)
@@ -188,12 +191,14 @@ func (f *logFile) addLine(n int, line string) {
 func (f *logFile) addLandmark(n int, text string) {
 	line := etcdlog.Parse(etcdops.LogLine{Text: text})
 	starts := line.Msg == "starting an etcd server" // An embedded etcd has no banner.
+	host, _, _ := etcdlog.SplitPrefix(text)
+	host = etcdlog.Sanitize(host)
 	if starts {
-		f.name, f.version = etcdlog.Sanitize(line.Field("name")), etcdlog.Sanitize(line.Field("etcd-version"))
+		name := etcdlog.Sanitize(line.Field("name"))
+		f.mixed = f.mixed || f.name != "" && name != f.name && (host == "" || host != f.host) // K3s renames a member that rejoins.
+		f.name, f.version = name, etcdlog.Sanitize(line.Field("etcd-version"))
 	}
-	if host, _, _ := etcdlog.SplitPrefix(text); f.host == "" {
-		f.host = etcdlog.Sanitize(host)
-	}
+	f.host = cmp.Or(f.host, host)
 	if !line.Time.IsZero() {
 		f.begin, f.end = cmp.Or(f.begin, line.Time), line.Time
 	}

@@ -26,7 +26,7 @@ func (f *logFile) nameSeries() string {
 			return f.Name[:at[0]] + "/" + f.pod
 		}
 	}
-	return cmp.Or(f.pod, rotation.ReplaceAllString(f.Name, "$1"))
+	return f.namespace + "/" + cmp.Or(f.pod, rotation.ReplaceAllString(f.Name, "$1"))
 }
 
 func (f *logFile) findEnd() time.Time {
@@ -52,9 +52,9 @@ func (r *reader) assignLogs(logs []*logFile) {
 	for _, name := range newestFirst {
 		var writer logFile
 		for _, f := range series[name] {
-			if !f.mixed {
+			if writer.pod = f.pod; !f.mixed {
 				writer.id, writer.name, writer.version = cmp.Or(writer.id, f.id), cmp.Or(writer.name, f.name), cmp.Or(writer.version, f.version)
-				writer.host, writer.pod = cmp.Or(writer.host, f.host), f.pod
+				writer.host = cmp.Or(writer.host, f.host)
 			}
 		}
 		m := r.findWriter(&writer)
@@ -222,7 +222,10 @@ func (m *Member) writeLogs(ctx context.Context, to io.Writer, counts func(n int,
 	w, offset := bufio.NewWriterSize(to, lineBytes), 0
 	for _, f := range m.logs {
 		err := readLines(ctx, f.File, func(n int, line []byte) (err error) {
-			if counts(offset+n, line) {
+			if n > f.lines {
+				return nil
+			}
+			if n > f.skipped && counts(offset+n, line) {
 				_, err = w.Write(line)
 			} else if len(line) > 0 && line[len(line)-1] == '\n' {
 				err = w.WriteByte('\n')

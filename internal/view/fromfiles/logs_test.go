@@ -95,6 +95,34 @@ func TestErrorsCountUntilTheyAreOver(t *testing.T) {
 	}
 }
 
+func TestLogsOfADumpAreToldApart(t *testing.T) {
+	logOf := func(name, container, lines string) string {
+		const mark = "==== %s logs for container %s of pod kube-system/%[2]s-%s ====\n"
+		return fmt.Sprintf(mark, "START", container, name) +
+			`{"level":"info","ts":"2026-01-01T10:00:00.000Z","caller":"embed/etcd.go:1","msg":"starting an etcd server","name":"` + name + "\"}\n" +
+			lines + "\n" + fmt.Sprintf(mark, "END", container, name)
+	}
+	const serves = `{"level":"info","ts":"2026-01-01T10:00:02.000Z","caller":"embed/serve.go:1","msg":"ready to serve client requests","local-member-id":"%s"}`
+	const fails = `{"level":"panic","ts":"2026-01-01T10:00:01.000Z","caller":"backend/backend.go:1","msg":"failed to open database","error":"invalid database"}`
+	logs := []string{logOf("m1", "etcd", fmt.Sprintf(serves, "a1")), logOf("m2", "etcd", fmt.Sprintf(serves, "a2")), logOf("m3", "etcd", fails), logOf("m4", "app", fails)}
+	for range logs {
+		logs = append(logs[1:], logs[0])
+		dump := "{\n}\n" + strings.Join(logs, "")
+		d, err := diagnosePaths(t, writeFiles(t, map[string]string{"dump.txt": dump}))
+		var members []string
+		for _, m := range d.Members {
+			members = append(members, m.Name+"="+m.ID)
+		}
+		if slices.Sort(members); err != nil || fmt.Sprint(members) != "[m1=a1 m2=a2 m3=]" || len(d.Findings) != 1 {
+			t.Fatalf("got %s, %+v, %v of\n%s", members, d.Findings, err, dump)
+		}
+		f := d.Findings[0]
+		if cited := strings.Split(dump, "\n")[f.Causes[0].Evidence[0].Line-1]; f.Causes[0].ID != "db-corrupt" || f.Members[0] != "m3" || cited != fails {
+			t.Errorf("got %+v of\n%s", f, dump)
+		}
+	}
+}
+
 func TestOtherProgramsAreNoMembers(t *testing.T) {
 	const quoted = `{"level":"fatal","caller":"etcdmain/etcd.go:1","msg":"failed"}`
 	_, err := diagnosePaths(t, writeFiles(t, map[string]string{
