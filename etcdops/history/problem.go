@@ -153,6 +153,12 @@ func (x *Inspection) evaluate(plain io.ReaderAt, readErr error) {
 	}
 }
 
+// HasCorruptDatabase reports whether the file is a database or packs one, and is truncated, corrupt or modified.
+func (x Inspection) HasCorruptDatabase() bool {
+	isCorrupt := x.Problem == ProblemDamaged || x.Problem == ProblemTorn || x.Problem == ProblemHash
+	return isCorrupt && x.Unreadable == nil && x.Error != errUnrecognized.Error()
+}
+
 // maxListed bounds how many databases of an archive a message lists. The JSON has all.
 const maxListed = 20
 

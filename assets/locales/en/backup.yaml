@@ -24,6 +24,7 @@ backup.next.encrypted: "{{.why}} Decrypt it first{{if .node}} on {{.node}}{{end}
 backup.next.unsupported: "{{.why}} Unpack it first{{if .node}} on {{.node}}{{end}}:\n`{{.command}}`"
 backup.next.mangled: "{{.why}} Or repair it{{if .node}} on {{.node}}{{end}}, and verify the result:\n`{{.command}}`"
 backup.next.split: "{{.why}}\n`{{.command}}`"
+backup.next.rescue: "{{.why}} If you have no other, rescue what is still readable:\n`novatui snapshot recover {{.file}} --out rescued.db`"
 backup.nested: "{{.why}} This applies to a nested file: unpack it and verify it to get the next command."
 
 backup.cause.age: "{{.path}}: not verified. It is encrypted with age."
@@ -36,6 +37,7 @@ backup.cause.rar: "{{.path}}: not verified. It is a RAR archive, which novatui d
 backup.cause.cpio: "{{.path}}: not verified. It is a cpio archive, which novatui does not read."
 backup.cause.lzop: "{{.path}}: not verified. It is in the lzop format, which novatui does not read."
 backup.cause.lzma: "{{.path}}: not verified. It is in the lzma format, which novatui does not read."
+backup.cause.xz-filter: "{{.path}}: not verified. It is compressed with an xz filter, such as BCJ or delta, that novatui does not read."
 backup.cause.lzip: "{{.path}}: not verified. It is in the lzip format, which novatui does not read."
 backup.cause.compress: "{{.path}}: not verified. It is in the compress (.Z) format, which novatui does not read."
 backup.cause.zip-method: "{{.path}}: not verified. The zip archive uses a compression method that novatui does not read."

@@ -24,6 +24,7 @@ backup.next.encrypted: "{{.why}} Сначала расшифруйте его{{i
 backup.next.unsupported: "{{.why}} Сначала распакуйте его{{if .node}} на {{.node}}{{end}}:\n`{{.command}}`"
 backup.next.mangled: "{{.why}} Или исправьте файл{{if .node}} на {{.node}}{{end}} и проверьте результат:\n`{{.command}}`"
 backup.next.split: "{{.why}}\n`{{.command}}`"
+backup.next.rescue: "{{.why}} Если других нет, извлеките то, что ещё читается:\n`novatui snapshot recover {{.file}} --out rescued.db`"
 backup.nested: "{{.why}} Это относится к вложенному файлу: распакуйте его и проверьте отдельно, чтобы получить следующую команду."
 
 backup.cause.age: "{{.path}}: не проверен. Файл зашифрован age."
@@ -36,6 +37,7 @@ backup.cause.rar: "{{.path}}: не проверен. Это архив RAR, nova
 backup.cause.cpio: "{{.path}}: не проверен. Это архив cpio, который novatui не читает."
 backup.cause.lzop: "{{.path}}: не проверен. Файл сжат в формате lzop, который novatui не читает."
 backup.cause.lzma: "{{.path}}: не проверен. Файл сжат в формате lzma, который novatui не читает."
+backup.cause.xz-filter: "{{.path}}: не проверен. Файл сжат xz с фильтром, например BCJ или delta, который novatui не читает."
 backup.cause.lzip: "{{.path}}: не проверен. Файл сжат в формате lzip, который novatui не читает."
 backup.cause.compress: "{{.path}}: не проверен. Файл сжат в формате compress (.Z), который novatui не читает."
 backup.cause.zip-method: "{{.path}}: не проверен. Архив zip сжат методом, который novatui не читает."

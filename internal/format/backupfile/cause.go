@@ -28,6 +28,7 @@ const (
 	CauseLzip      Cause = "lzip"
 	CauseLZMA      Cause = "lzma"
 	CauseLzop      Cause = "lzop"
+	CauseXZFilter  Cause = "xz-filter"
 	CauseCpio      Cause = "cpio"
 	CauseSplit     Cause = "split"
 	CauseSplitZip  Cause = "split-zip"
@@ -79,6 +80,7 @@ var causes = map[Cause]struct {
 	CauseLzip:         {Unsupported, "lzip -dc < IN > OUT"},
 	CauseLZMA:         {Unsupported, "xz --format=lzma -dc < IN > OUT"},
 	CauseLzop:         {Unsupported, "lzop -dc < IN > OUT"},
+	CauseXZFilter:     {Unsupported, "xz -dc < IN > OUT"},
 	CauseCpio:         {Unsupported, "7z x -oOUT IN"},
 	CauseSplit:        {Unsupported, "cat -- PARTS > OUT"},
 	CauseSplitZip:     {Unsupported, ""},

@@ -165,6 +165,9 @@ func (w *walker) walkCompressed(c codec, r *bufio.Reader, at position) error {
 	if c.weakMagic && w.databases == before && errors.Is(err, ErrCorrupt) {
 		return ErrNoDatabase
 	}
+	if unreadable, ok := errors.AsType[*UnreadableError](err); ok && len(at.layers) > 1 {
+		unreadable.Nested = true // The decoder does not know where its stream lies.
+	}
 	return err
 }
 
@@ -215,6 +218,8 @@ func classify(err error) error {
 		return ErrTruncated
 	case needsLargeWindow(err):
 		return &UnreadableError{Cause: CauseWindow}
+	case err.Error() == "xz: unsupported filter count": // The library has verified the block's header by then.
+		return &UnreadableError{Cause: CauseXZFilter}
 	}
 	return fmt.Errorf("%w: %w", ErrCorrupt, err)
 }

@@ -1,10 +1,13 @@
 package backup
 
 import (
+	"os"
+
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/cmd/novatui/internal/clierr"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/fullbackup"
+	"github.com/novatui/novatui/internal/text/untrusted"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/session"
 )
@@ -20,8 +23,17 @@ func explainUnreadable(from session.Source, err error) error {
 	return clierr.BadFile(err, msg.Msg{})
 }
 
+// mayRescue reports whether a file on this machine has a corrupt database, of which snapshot recover may read a part.
+func mayRescue(x history.Inspection) bool {
+	info, err := os.Stat(x.Path)
+	return x.HasCorruptDatabase() && x.Node == "" && err == nil && info.Mode().IsRegular() && !fullbackup.IsArchive(x.Path)
+}
+
 // explainProblem returns why nobody should restore from a file. The archive of a node is not meant to have a database.
 func explainProblem(x history.Inspection) msg.Msg {
+	if mayRescue(x) {
+		return msg.M("backup.next.rescue", "why", x.Explain(), "file", untrusted.Quote(x.Path))
+	}
 	if x.Problem != history.ProblemNone || !fullbackup.IsArchive(x.Path) {
 		return x.Explain()
 	}
