@@ -201,6 +201,23 @@ func TestNothingQuotesAKey(t *testing.T) {
 	}
 }
 
+func TestLoadReadsOtherFormsOrNamesThem(t *testing.T) {
+	const secret = "apiVersion: v1\nkind: Secret\ndata:\n  %s: %s\n"
+	encoded, path := base64.StdEncoding.EncodeToString([]byte(et.Original)), t.TempDir()+"/config"
+	for text, want := range map[string]string{
+		"# \xea\xeb\xfe\xf7\xe8\n" + et.Original:          "",
+		fmt.Sprintf(secret, "encryption-config", encoded): "",
+		fmt.Sprintf(secret, "other", encoded):             "a Secret without",
+		"$ANSIBLE_VAULT;1.1;AES256\n3132\n":               "Ansible Vault",
+	} {
+		must(t, os.WriteFile(path, []byte(text), 0o600))
+		configs, err := Load(t.Context(), path)
+		if want != "" && !strings.Contains(fmt.Sprint(err), want) || want == "" && (err != nil || len(configs[0].Decrypt(et.Load(t).Values)) == 0) {
+			t.Errorf("%.30q: got %v, want %q", text, err, want)
+		}
+	}
+}
+
 func TestCheckFileTellsUnusableFromUnknown(t *testing.T) {
 	dir := t.TempDir()
 	must(t, os.WriteFile(dir+"/empty", nil, 0o600))

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"io"
@@ -15,6 +16,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"go.yaml.in/yaml/v3"
 
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/format/backupfile"
@@ -230,8 +233,8 @@ func Load(ctx context.Context, path string) ([]Config, error) {
 		return nil, fmt.Errorf("it is larger than %d MiB", maxArchiveBytes>>20)
 	case !backupfile.IsPacked(bytes.NewReader(content)):
 		config, err := parseStream(bytes.NewReader(content))
-		if err != nil { // It may have been copied from a chat. An API server's own file gets no such second try.
-			config, err = parseStream(bytes.NewReader(textfile.CleanPasted(textfile.Decode(content))))
+		if err != nil { // An API server's own file gets no such second try.
+			config, err = parseOtherForm(content)
 		}
 		return []Config{config}, err
 	}
@@ -244,4 +247,24 @@ func Load(ctx context.Context, path string) ([]Config, error) {
 		configs[i] = f.Config
 	}
 	return configs, nil
+}
+
+// parseOtherForm reads a configuration that was copied from a chat, has comments in a legacy encoding, or is still in
+// the Secret in which OpenShift keeps it.
+func parseOtherForm(content []byte) (Config, error) {
+	text := textfile.CleanPasted(bytes.ToValidUTF8(textfile.Decode(content), []byte("?")))
+	if bytes.HasPrefix(text, []byte("$ANSIBLE_VAULT;")) {
+		return Config{}, fmt.Errorf("%w: it is encrypted with Ansible Vault; pass the output of ansible-vault view", ErrInvalid)
+	}
+	var secret struct {
+		Kind string
+		Data map[string]string
+	}
+	if len(text) <= maxConfigBytes && yaml.Unmarshal(text, &secret) == nil && secret.Kind == "Secret" {
+		var err error
+		if text, err = base64.StdEncoding.DecodeString(secret.Data["encryption-config"]); err != nil || len(text) == 0 {
+			return Config{}, fmt.Errorf("%w: it is a Secret without the key encryption-config in base64", ErrInvalid)
+		}
+	}
+	return parseStream(bytes.NewReader(text))
 }
