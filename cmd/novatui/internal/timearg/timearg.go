@@ -59,9 +59,10 @@ func parseMoment(text string, now time.Time) (time.Time, error) {
 	if d, err := time.ParseDuration(text); err == nil {
 		return now.Add(-d), nil
 	}
-	if number, ok := strings.CutSuffix(text, "d"); ok {
-		if days, err := strconv.ParseUint(number, 10, 16); err == nil {
-			return now.AddDate(0, 0, -int(days)), nil
+	if number, rest, ok := strings.Cut(text, "d"); ok {
+		days, errDays := strconv.ParseUint(number, 10, 16)
+		if d, err := time.ParseDuration("0s" + rest); err == nil && errDays == nil {
+			return now.AddDate(0, 0, -int(days)).Add(-d), nil
 		}
 	}
 	if m := unixTime.FindStringSubmatch(text); m != nil {
