@@ -160,6 +160,9 @@ func (m *mutator) score(mu mutation) score {
 	if len(d.harm) > 0 {
 		s.naming, s.allClear = judgeNaming(mu, r, screen), findAllClear(d, r, screen)
 	}
+	if len(s.allClear) > 0 {
+		s.allClear = append(s.allClear, "the harm is: "+strings.Join(d.harm, "; "))
+	}
 	s.took = time.Since(m.began)
 	m.note("score: %s", s)
 	return s
