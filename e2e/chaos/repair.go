@@ -272,9 +272,20 @@ func (x *run) journalHolds(ctx context.Context, a Answer, torn bool) {
 	for _, b := range claimsHold(ctx, x.World, j, x.clients, torn, x.begunByOthers(j)) {
 		x.breaks("%s", b)
 	}
-	if !torn && !exitMatchesJournal(a, j, x.strikes.nodeHurtSince(j.events[0].Time)) {
+	if j = findTriedRun(a, runs); !torn && !exitMatchesJournal(a, j, x.strikes.nodeHurtSince(j.events[0].Time)) {
 		x.breaks("D: exit %d, and that the journal says done is %v", a.Exit, j.cutAt(a.Ended).saysDone())
 	}
+}
+
+// findTriedRun returns the newest run that was written to during a try, or else the newest. A second operator on the same
+// machine may have begun and finished a later one, and the try then only closes the first.
+func findTriedRun(a Answer, runs []journal) journal {
+	for _, j := range slices.Backward(runs) {
+		if len(j.cutAt(a.Ended).events) > len(j.cutAt(a.Began).events) {
+			return j
+		}
+	}
+	return runs[len(runs)-1]
 }
 
 // exitMatchesJournal compares a try's exit status with the journal as it was when the try ended: a second operator may

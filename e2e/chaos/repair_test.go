@@ -27,3 +27,16 @@ func TestExitMatchesJournal(t *testing.T) {
 		}
 	}
 }
+
+func TestExitIsComparedWithTheRunThatWasTried(t *testing.T) {
+	at := func(second int64, kind string) Event { return Event{Type: kind, Time: time.Unix(second, 0)} }
+	runs := []journal{
+		{dir: "first", events: []Event{at(1, "run-started"), at(6, "run-overtaken")}},
+		{dir: "second", events: []Event{at(2, "run-started"), at(4, "run-done")}},
+	}
+	for began, want := range map[int64]string{3: "second", 5: "first", 7: "second"} {
+		if got := findTriedRun(Answer{Began: time.Unix(began, 0), Ended: time.Unix(began+2, 0)}, runs); got.dir != want {
+			t.Errorf("from second %d on: got the %s run, want the %s", began, got.dir, want)
+		}
+	}
+}
