@@ -43,7 +43,10 @@ func TestRestoreWithTwoGone(t *testing.T) {
 			t.Fatalf("the refusal does not name the newer data: %s", said)
 		}
 		a := w.does(t, 0, append(rejoin, "--override", "newer-data-exists=newer-data-exists "+w.Cluster())...)
-		if said := string(a.Stderr); !strings.Contains(said, "Data loss, at most") {
+		// The two have a quorum of the old cluster until the first is stopped, so nothing bounds what that one accepts.
+		said := strings.Join(strings.Fields(string(a.Stderr)), " ")
+		isUnbounded := node == dead[0] && strings.Contains(said, "Data loss: unknown") && strings.Contains(said, "objects from etcd2 on "+node+" will be lost")
+		if !isUnbounded && !strings.Contains(said, "Data loss, at most") {
 			t.Errorf("the rejoin of %s states no loss: %s", node, said)
 		}
 	}
