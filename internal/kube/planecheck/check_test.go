@@ -161,12 +161,14 @@ const (
 	down       = "down writes:failing deploys:failing api:failing"
 )
 
-var cases = []struct {
+type verdictCase struct {
 	name  string
 	cause func(scene)
 	// claims and found ("LAYER CAUSE…") are the verdict. command is part of its commands; empty means that there are none.
 	claims, found, command string
-}{
+}
+
+var cases = []verdictCase{
 	{"healthy", func(scene) {}, allWorks, "", ""},
 	{"clock an hour ahead", func(s scene) {
 		s.host.Host.SkewMillis, s.ControlPlane.ReadAt = time.Hour.Milliseconds(), now.Add(-time.Hour)
@@ -308,17 +310,6 @@ var cases = []struct {
 		s.Ready.Status = 500
 		s.Details.Attempts = []cp.Attempt{{Component: cp.APIServer, Log: lines(`cacher (secrets): failed to list *core.Secret: unable to transform key "/registry/secrets/shop/db": invalid padding on input`)}}
 	}, stillWorks, "apiserver encryption-key-missing", ""},
-	{"own proxy hangs", func(s scene) {
-		s.Endpoint, s.Balancer = "https://127.0.0.1:8443", cp.Reply{URL: "https://api:6443", Failure: cp.FailureTimeout}
-	}, stillWorks, "load-balancer load-balancer-down", ""},
-	{"VIP is gone", func(s scene) {
-		s.Balancer = cp.Reply{URL: "https://api:6443", Failure: cp.FailureTimeout}
-		s.Details.Balancers = []cp.Unit{{Name: "keepalived.service", Active: "inactive", File: "enabled"}}
-	}, stillWorks, "load-balancer load-balancer-down", "systemctl start keepalived"},
-	{"load balancer", func(s scene) {
-		s.Balancer = cp.Reply{URL: "https://api:6443", Failure: cp.FailureRefused}
-		s.Details.Balancers = []cp.Unit{{Name: "haproxy.service", Active: "inactive", File: "enabled"}}
-	}, stillWorks, "load-balancer load-balancer-down", "systemctl start haproxy"},
 }
 
 func listCommands(v etcdops.Verdict) string {
@@ -331,7 +322,10 @@ func listCommands(v etcdops.Verdict) string {
 	return script
 }
 
-func TestLowestBrokenLayer(t *testing.T) {
+func TestLowestBrokenLayer(t *testing.T) { checkVerdicts(t, cases) }
+
+func checkVerdicts(t *testing.T, cases []verdictCase) {
+	t.Helper()
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			s := newScene(t)
@@ -391,31 +385,6 @@ func TestLeaderWithoutItsAPIServerIsNoProofOfDeploys(t *testing.T) {
 	k := planecheck.Check(*s.Facts, etcdops.Verdict{State: etcdops.ClusterHealthy}).Kubernetes
 	if k.Writes != etcdops.ClaimWorking || k.Deploys != etcdops.ClaimUnknown || k.Nodes[0].Layers[etcdops.LayerScheduler] != etcdops.ClaimUnknown {
 		t.Errorf("got %+v", k)
-	}
-}
-
-func TestEndpointThatTimesOutMayLackHairpin(t *testing.T) {
-	ok, late := cp.Reply{URL: "https://api:6443", Status: 200}, cp.Reply{URL: "https://api:6443", Failure: cp.FailureTimeout}
-	for want, replies := range map[string][]cp.Reply{
-		"working, 0 causes, 0 warnings":  {ok, ok, ok},
-		"working, 0 causes, 1 warnings":  {ok, late, ok},
-		"degraded, 2 causes, 0 warnings": {late, late, ok},
-		"degraded, 3 causes, 0 warnings": {late, late, late},
-		"degraded, 1 causes, 0 warnings": {{URL: ok.URL, Failure: cp.FailureRefused}, ok, ok},
-		"unknown, 0 causes, 1 warnings":  {late},
-	} {
-		s := newScene(t)
-		s.Nodes, s.ControlPlane.Nodes = nil, nil
-		for i, reply := range replies {
-			plane, host := *s.Node, *s.host
-			name := fmt.Sprint("kube", i+1)
-			plane.Name, plane.Balancer, host.Node, host.Host.Hostname = name, reply, name, name
-			s.ControlPlane.Nodes, s.Nodes = append(s.ControlPlane.Nodes, plane), append(s.Nodes, host)
-		}
-		r := planecheck.Check(*s.Facts, etcdops.Verdict{State: etcdops.ClusterHealthy})
-		if got := fmt.Sprintf("%s, %d causes, %d warnings", r.Kubernetes.State, len(r.Findings), len(r.Threats)); got != want {
-			t.Errorf("got %s, want %s: %+v", got, want, r.Findings)
-		}
 	}
 }
 
