@@ -61,6 +61,10 @@ func TestRefusedWrites(t *testing.T) {
 			`validatingwebhookconfiguration/gate blocks writes.*failed calling webhook`, "", "failing", "unknown"},
 		{"webhook for pods", applyObjects(deadWebhook, "MutatingWebhookConfiguration", "pods"), createPod,
 			`mutatingwebhookconfiguration/gate blocks writes`, "", "working", "failing"},
+		// The policy stays for the next case, which removes it.
+		{"webhook behind a policy", applyObjects(denyingPolicy, "", "configmaps") + "\n" +
+			applyObjects(deadWebhook, "MutatingWebhookConfiguration", "pods"), createConfigMap + " || " + createPod,
+			`mutatingwebhookconfiguration/gate blocks writes`, "", "unknown", "failing"},
 		{"policy", applyObjects(denyingPolicy, "", "configmaps"), createConfigMap,
 			`policy may intend that.* ConfigMap: .*freeze-all.*frozen`, "kubectl delete validatingadmissionpolicybinding freeze-all", "unknown", "unknown"},
 		{"policy for pods", applyObjects(denyingPolicy, "", "pods"), createPod,

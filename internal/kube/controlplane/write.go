@@ -63,16 +63,22 @@ type apiClient struct {
 	server    string
 }
 
-// tryWrites creates a ConfigMap, and then what a deploy does, up to the first object that does not pass.
+// tryWrites creates a ConfigMap, and then what a deploy does, up to the first object that fails. It goes on after a policy's
+// denial, which is no fault and could hide a dead webhook for the next kind.
 func (c apiClient) tryWrites(ctx context.Context) (write, deploy DryRun) {
 	write = c.tryCreate(ctx, "ConfigMap", "/api/v1/namespaces/default/configmaps", testConfigMap)
-	if !write.Passed() {
+	if !write.Passed() && !write.DeniedByPolicy() {
 		return write, DryRun{}
 	}
-	if deploy = c.tryCreate(ctx, "Deployment", "/apis/apps/v1/namespaces/default/deployments", testDeployment); !deploy.Passed() {
+	deploy = c.tryCreate(ctx, "Deployment", "/apis/apps/v1/namespaces/default/deployments", testDeployment)
+	if !deploy.Passed() && !deploy.DeniedByPolicy() {
 		return write, deploy
 	}
-	return write, c.tryCreate(ctx, "Pod", "/api/v1/namespaces/default/pods", testPod)
+	// A Pod that passes does not make up for a denied Deployment.
+	if pod := c.tryCreate(ctx, "Pod", "/api/v1/namespaces/default/pods", testPod); deploy.Passed() || pod.WebhookFails() {
+		return write, pod
+	}
+	return write, deploy
 }
 
 func (c apiClient) tryCreate(ctx context.Context, kind, collection, object string) DryRun {

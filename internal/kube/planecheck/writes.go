@@ -28,21 +28,27 @@ func (c *cluster) passes(of func(*node) controlplane.DryRun) bool {
 	return slices.ContainsFunc(c.listDryRuns(of), controlplane.DryRun.Passed)
 }
 
-// findRefusal returns the first dry run that every API server refused which decided on it.
-func (c *cluster) findRefusal() (controlplane.DryRun, bool) {
-	for _, of := range []func(*node) controlplane.DryRun{(*node).write, (*node).deploy} {
-		runs := c.listDryRuns(of)
-		if at := slices.IndexFunc(runs, controlplane.DryRun.Refused); at >= 0 && !c.passes(of) && c.etcdServes() && !c.etcdRejectsWrites() {
-			return runs[at], true
-		}
+// findRefusalOf returns a dry run that every API server refused which decided on it.
+func (c *cluster) findRefusalOf(of func(*node) controlplane.DryRun) (controlplane.DryRun, bool) {
+	runs := c.listDryRuns(of)
+	if at := slices.IndexFunc(runs, controlplane.DryRun.Refused); at >= 0 && !c.passes(of) && c.etcdServes() && !c.etcdRejectsWrites() {
+		return runs[at], true
 	}
 	return controlplane.DryRun{}, false
 }
 
+// findRefusal returns the first refused dry run, unless that is a policy's denial with a dead webhook behind it.
+func (c *cluster) findRefusal() (controlplane.DryRun, bool) {
+	if run, refused := c.findRefusalOf((*node).write); refused && !c.refusesDeploys() {
+		return run, true
+	}
+	return c.findRefusalOf((*node).deploy)
+}
+
 // refusesWrites reports whether the administrator cannot even create a ConfigMap, and no policy intends that.
 func (c *cluster) refusesWrites() bool {
-	run, refused := c.findRefusal()
-	return refused && !c.passes((*node).write) && !run.DeniedByPolicy()
+	run, refused := c.findRefusalOf((*node).write)
+	return refused && !run.DeniedByPolicy()
 }
 
 // findObstacle returns the dry run that needs the operator's attention.
@@ -60,8 +66,8 @@ func (c *cluster) findObstacle() (controlplane.DryRun, bool) {
 // refusesDeploys reports whether no Deployment or Pod can be created. A policy that denies ours may well admit the
 // cluster's own, so that shows nothing.
 func (c *cluster) refusesDeploys() bool {
-	run, refused := c.findRefusal()
-	return refused && run.WebhookFails() && c.passes((*node).write)
+	run, refused := c.findRefusalOf((*node).deploy)
+	return refused && run.WebhookFails() && !c.refusesWrites()
 }
 
 // checkRefusal reports a refusal of all API servers, which belongs to no node.
