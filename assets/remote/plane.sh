@@ -11,16 +11,17 @@ newline='
 '
 
 show_units() {
-	units=$(lim 5 systemctl show kubelet.service "$runtime_unit" --no-pager \
+	units=$(lim 5 systemctl show kubelet.service "$runtime_unit" ${other_unit:+"$other_unit"} --no-pager \
 		--property=Id,LoadState,ActiveState,SubState,UnitFileState,MainPID,NRestarts,InvocationID,Environment,ExecStart 2>/dev/null)
 }
 
 # A kubelet in a crash loop is active for a moment after each start, so a young one is watched until it is 3 s old.
 report_units() {
 	pod_runtime
+	other_unit=''
 	case $runtime in
 		*crio*) runtime_unit=crio.service ;;
-		*docker*) runtime_unit=cri-docker.service ;;
+		*docker*) runtime_unit=cri-docker.service other_unit=cri-dockerd.service ;; # The second is Kubespray's name.
 		*) runtime_unit=containerd.service ;;
 	esac
 	show_units

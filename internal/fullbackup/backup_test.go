@@ -258,3 +258,16 @@ func TestZeroPaddingIsIgnored(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestNameRuntime(t *testing.T) {
+	const docker = "--container-runtime-endpoint=unix:///var/run/cri-dockerd.sock"
+	for want, more := range map[string]files{
+		"cri-docker":  {kubeletFlags: docker},
+		"cri-dockerd": {kubeDir + "/kubelet.env": docker},
+		"containerd":  {kubeDir + "/kubelet.env": "--v=2"},
+	} {
+		if got := readBackup(t, kubeadmFiles().with(more).pack()).Nodes[0].NameRuntime(); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}

@@ -122,6 +122,9 @@ func (n Node) NameRuntime() string {
 	switch {
 	case strings.Contains(n.Runtime, "crio"):
 		return "crio"
+	// The backup lacks the runtime's unit. Kubespray has its own name for it, and is known by the kubelet's environment file.
+	case strings.Contains(n.Runtime, "docker") && slices.Contains(n.Files, "/etc/kubernetes/kubelet.env"):
+		return "cri-dockerd"
 	case strings.Contains(n.Runtime, "docker"):
 		return "cri-docker"
 	}

@@ -71,9 +71,11 @@ func parseProbe(out []byte) (n Node, admin []byte, err error) {
 		switch s.name {
 		case "units":
 			for _, u := range parseUnits(s.lines) {
-				if u.Name == "kubelet.service" {
+				// cri-dockerd's unit has two names, and a node may have a leftover of the one that it does not use.
+				switch {
+				case u.Name == "kubelet.service":
 					n.Kubelet = u
-				} else {
+				case n.Runtime.Name == "", u.Up(), n.Runtime.Down() && u.File == "enabled":
 					n.Runtime = u
 				}
 			}
