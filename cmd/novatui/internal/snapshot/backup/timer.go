@@ -106,11 +106,13 @@ func (t Timer) Units(program string, flags []string, cluster, dir string, root b
 		outdated: about + network + oneshot + start + into,
 	}}
 	if t.Follow {
+		// RequiresMountsFor= implies Requires=, and Restart= covers neither a failed dependency nor a stop by systemd. A
+		// failed ExecStartPre= it does cover, so the follower returns with its share.
+		head := "[Unit]\nDescription=WAL archive of etcd, cluster " + cluster + "\n" + network
+		rest := "\n[Service]\n" + user + "Restart=always\nRestartSec=20\n" + state + mounted + start + " --follow" + into +
+			"\n[Install]\nWantedBy=" + target + "\n"
 		units = append(units, Unit{
-			Path: filepath.Join(dir, followPrefix+cluster+".service"),
-			Text: "[Unit]\nDescription=WAL archive of etcd, cluster " + cluster + "\n" + network + mounts +
-				"\n[Service]\n" + user + "Restart=always\nRestartSec=20\n" + state + mounted + start + " --follow" + into +
-				"\n[Install]\nWantedBy=" + target + "\n",
+			Path: filepath.Join(dir, followPrefix+cluster+".service"), Text: head + t.Mount.formatOrdering() + rest, outdated: head + mounts + rest,
 		})
 	}
 	timer := about + "\n[Timer]\nOnCalendar=" + FormatCalendar(t.Every) + "\nPersistent=true\n\n[Install]\nWantedBy=timers.target\n"
@@ -141,6 +143,10 @@ func (c Client) PrintUnits(units []Unit) error {
 // stateLine matches the line for Timer.StateHome, which earlier versions did not write.
 var stateLine = regexp.MustCompile(`(?m)^Environment="?XDG_STATE_HOME=.*\n`)
 
+func (u Unit) isOutdatedText(text string) bool {
+	return text != "" && slices.Contains([]string{u.outdated, stateLine.ReplaceAllString(u.outdated, ""), stateLine.ReplaceAllString(u.Text, "")}, text)
+}
+
 // FindPending returns the units that are not there yet, or outdated. One with another text is somebody's decision.
 func FindPending(units []Unit) ([]Unit, error) {
 	var left []Unit
@@ -151,7 +157,7 @@ func FindPending(units []Unit) ([]Unit, error) {
 		case err != nil:
 			return nil, clierr.BadFile(err, msg.M("timer.hint.there"))
 		case string(text) == u.Text:
-		case u.outdated != "" && string(text) == u.outdated, string(text) == stateLine.ReplaceAllString(u.Text, ""):
+		case u.isOutdatedText(string(text)):
 			u.replace = true
 			left = append(left, u)
 		default:
@@ -214,6 +220,26 @@ type Mount struct {
 	point string
 	// missing says that /etc/fstab lists it and it is not mounted now.
 	missing bool
+}
+
+// formatOrdering returns the line that starts a service after the mount and stops it before, without depending on it.
+// The unit's name is that of systemd-escape --path.
+func (m Mount) formatOrdering() string {
+	if len(m.point) <= 1 {
+		return ""
+	}
+	var name strings.Builder
+	for i, b := range []byte(m.point[1:]) {
+		switch {
+		case b == '/':
+			name.WriteByte('-')
+		case 'a' <= b && b <= 'z', 'A' <= b && b <= 'Z', '0' <= b && b <= '9', b == ':', b == '_', b == '.' && i > 0:
+			name.WriteByte(b)
+		default:
+			fmt.Fprintf(&name, `\x%02x`, b)
+		}
+	}
+	return "After=" + name.String() + ".mount\n"
 }
 
 // FindMount returns the file system that holds a directory, or should according to /etc/fstab.

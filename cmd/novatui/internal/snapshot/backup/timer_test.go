@@ -160,3 +160,50 @@ func TestTimerServicesGainTheStateDirectory(t *testing.T) {
 		t.Error(left, err)
 	}
 }
+
+// TestFollowerIsOnlyOrderedAfterItsMount asks systemd for the mount's name, and for how it reads the service.
+func TestFollowerIsOnlyOrderedAfterItsMount(t *testing.T) {
+	if _, err := exec.LookPath("systemd-analyze"); err != nil {
+		t.Skip("skipped because systemd is not installed")
+	}
+	for _, point := range []string{"/mnt/nas", `/.my share/etcd-1_a:b.c/50% "я"`} {
+		timer := Timer{Every: time.Hour, Dir: point + "/b", Mount: Mount{point: point}, Follow: true}
+		units, err := timer.Units("/bin/true", nil, "prod", t.TempDir(), true)
+		if err == nil {
+			err = WriteUnits(units)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		mount, err := exec.CommandContext(t.Context(), "systemd-escape", "--path", "--suffix=mount", point).Output() //nolint:gosec // The paths are above.
+		if err != nil {
+			t.Fatal(err)
+		}
+		verify := exec.CommandContext(t.Context(), "systemd-analyze", "verify", "--man=no", units[1].Path) //nolint:gosec // It is under test.
+		verify.Env = append(os.Environ(), "SYSTEMD_LOG_LEVEL=debug")
+		out, err := verify.CombinedOutput()
+		name, parsed := strings.TrimSpace(string(mount)), string(out)
+		if err != nil || !strings.Contains(parsed, "After: "+name) || strings.Contains(parsed, "Requires: "+name) || strings.Contains(parsed, "RequiresMountsFor: "+point) {
+			t.Errorf("the service is not just ordered after %s: %v\n%s", name, err, units[1].Text)
+		}
+	}
+}
+
+func TestFollowerThatRequiresItsMountIsUpdated(t *testing.T) {
+	timer := Timer{Every: time.Hour, Dir: "/mnt/b", Mount: Mount{point: "/mnt"}, Follow: true, StateHome: "/s"}
+	for _, state := range []string{"", "Environment=XDG_STATE_HOME=/s\n"} {
+		units, _ := timer.Units("/bin/true", nil, "prod", t.TempDir(), false)
+		earlier := "[Unit]\nDescription=WAL archive of etcd, cluster prod\nRequiresMountsFor=/mnt/b\n\n[Service]\nUMask=0077\nRestart=always\nRestartSec=20\n" +
+			state + "ExecStartPre=/bin/mountpoint /mnt/\nExecStart=/bin/true snapshot save --keep 0 --follow /mnt/b\n\n[Install]\nWantedBy=default.target\n"
+		if err := os.WriteFile(units[1].Path, []byte(earlier), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		left, err := FindPending(units)
+		if err == nil {
+			err = WriteUnits(left)
+		}
+		if got, _ := os.ReadFile(units[1].Path); err != nil || strings.Contains(string(got), "RequiresMountsFor") {
+			t.Errorf("%v\n%s", err, got)
+		}
+	}
+}
