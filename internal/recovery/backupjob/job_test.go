@@ -64,3 +64,16 @@ func TestMetricsOfAJobThatNeverRan(t *testing.T) {
 		t.Errorf("%v: %s", err, got)
 	}
 }
+
+// The manual's alert for a follower that has never copied joins these two series with "unless", which needs equal labels.
+func TestLastCopyHasTheLabelsOfLastSuccess(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "backup.prom")
+	testkit.Must(t, Job{ID: ID{Cluster: "prod", Dir: "/b"}}.WriteMetrics(path, time.Unix(7, 0), time.Now()))
+	got, err := os.ReadFile(path)
+	const labels = `{directory="/b",etcd_cluster="prod",full="false"}`
+	for _, want := range []string{"novatui_backup_last_success_timestamp_seconds" + labels + " 0\n", "novatui_wal_archive_last_copy_timestamp_seconds" + labels + " 7\n"} {
+		if err != nil || !strings.Contains(string(got), want) {
+			t.Errorf("no %q (%v) in\n%s", want, err, got)
+		}
+	}
+}
