@@ -165,6 +165,7 @@ func (c *Collector) complete(ctx context.Context, f Facts, answers []answer, err
 	c.clients.fillHashes(ctx, &f)
 	c.access.fillLogs(ctx, &f)
 	f.Copies = c.search.recall(&f)
+	f.adoptStoredMembers()
 	f.Took = Millis(time.Since(f.CollectedAt).Milliseconds())
 	return f, ctx.Err()
 }

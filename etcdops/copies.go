@@ -20,7 +20,7 @@ type CopiesFacts struct {
 	LookedAt time.Time `json:"looked_at,omitzero"`
 	// Took is how long that search took, with the comparisons.
 	Took Millis `json:"took_ms,omitempty"`
-	// List has the newest first. Of one node, the member that answers stands for its data directory.
+	// List is in the order of SortCopies. Of one node, the member that answers stands for its data directory.
 	List []Copy `json:"list,omitempty"`
 	// Unseen are the nodes that could not be searched, with the reason in the reader's words.
 	Unseen map[string]string `json:"unseen,omitempty"`
@@ -30,6 +30,8 @@ type CopiesFacts struct {
 	Failed []FailedSource `json:"failed,omitempty"`
 	// LocalDirs are the directories of the operator's machine that were searched, because snapshots were saved there.
 	LocalDirs []string `json:"local_dirs,omitempty"`
+	// Stored has the member lists in the nodes' WALs. They are read only while no member is healthy.
+	Stored map[string]StoredMembers `json:"stored_members,omitempty"`
 	// failures is how many failed runs were known at the search, and files what describeFiles returned.
 	failures int
 	files    string
@@ -45,7 +47,13 @@ type Copy struct {
 	Instead objects.Counts `json:"instead,omitzero"`
 	// Mark is what the node's member was when this was its copy: another one has other data.
 	Mark string `json:"mark,omitempty"`
-	// WrittenAt dates a copy that was restored and has had no lease renewed since; see SortCopies.
+	// Edits are set for a member with changes that the serving cluster lacks, if the objects of both could be read.
+	Edits *Edits `json:"edits,omitempty"`
+	// Descent is how it relates to the history that the members have run last.
+	Descent history.Descent `json:"descent,omitempty"`
+	// WrittenAt is set only in the plans of earlier versions.
+	//
+	// Deprecated: use Descent.
 	WrittenAt time.Time `json:"written_at,omitzero"`
 	// Empty means that it is intact and lacks the cluster's objects; see Facts.FindLoss.
 	Empty bool `json:"empty,omitempty"`
@@ -207,21 +215,11 @@ func copiesWith(n NodeFacts, found []Copy) []Copy {
 	}})
 }
 
-// SortCopies puts the newest first (nodeops.NewestFirst). Copies that could not be read come last.
+// SortCopies puts the newest first (nodeops.CompareRecency). Copies that could not be read come last.
 func SortCopies(list []Copy) {
-	now := time.Now()
-	dateRestoredCopies(list, now)
 	recency := func(c Copy) nodeops.Recency {
-		return nodeops.Recency{AsOf: c.Moment(), WrittenAt: c.WrittenAt, Modified: c.Modified, Revision: c.Revision}
+		return nodeops.Recency{Descent: c.Descent, AsOf: c.Moment(), Revision: c.Revision}
 	}
-	all := make([]nodeops.Recency, len(list))
-	for i, c := range list {
-		all[i] = recency(c)
-		if c.Kind == history.Member { // it is written to now
-			all[i].Modified = now
-		}
-	}
-	newestFirst := nodeops.NewestFirst(all)
 	slices.SortStableFunc(list, func(a, b Copy) int {
 		if whole := a.Condition == history.Whole; whole != (b.Condition == history.Whole) {
 			if whole {
@@ -229,6 +227,6 @@ func SortCopies(list []Copy) {
 			}
 			return 1
 		}
-		return cmp.Or(newestFirst(recency(a), recency(b)), cmp.Compare(a.Node, b.Node), cmp.Compare(a.Path, b.Path))
+		return cmp.Or(nodeops.CompareRecency(recency(a), recency(b)), cmp.Compare(a.Node, b.Node), cmp.Compare(a.Path, b.Path))
 	})
 }

@@ -71,6 +71,7 @@ func (r copyReader) compareChosen(ctx context.Context, f *Facts, chosen []int) {
 			}
 		}
 		list[which].To = to
+		list[which].Edits = r.findEdits(ctx, f, list[which], list[chosen[0]], indexes[i+1], indexes[0])
 		if to.Line != history.Foreign && to.Line != history.Unknown {
 			list[which].Instead = objects.Diff(indexes[0], indexes[i+1]).Count()
 		}
@@ -178,21 +179,24 @@ func sameHash(f *Facts, a, b Copy) bool {
 // referenceAt is the copy with which the others are compared: what most of the healthy members
 // serve, unless a restore has left them behind, or else the newest of this cluster.
 func referenceAt(f *Facts, list []Copy) int {
-	alike := map[string]int{}
+	clusters, alike := map[string]int{}, map[string]int{}
 	for _, n := range f.Nodes {
-		switch key := n.Endpoint.ClusterID + n.Endpoint.Hash; {
-		case !n.Endpoint.Healthy:
-		case f.IsLeftBehind(n.Node):
-			alike[key]++
-		default: // One member of the restored cluster outweighs all that it has left behind.
-			alike[key] += len(f.Nodes)
+		weight := len(f.Nodes) // One member of the restored cluster outweighs all that it has left behind.
+		if f.IsLeftBehind(n.Node) {
+			weight = 1
+		}
+		if e := n.Endpoint; e.Healthy {
+			clusters[e.ClusterID] += weight
+			alike[e.ClusterID+e.Hash] += weight
 		}
 	}
-	best, most := -1, 0
+	best, most := -1, [2]int{}
 	for i, c := range list {
 		n, _ := f.NodeByName(c.Node)
-		if e := n.Endpoint; c.Kind == history.Member && e.Healthy && alike[e.ClusterID+e.Hash] > most {
-			best, most = i, alike[e.ClusterID+e.Hash]
+		e := n.Endpoint
+		// The cluster comes first, because a member may have failed to give its hash.
+		if weight := [2]int{clusters[e.ClusterID], alike[e.ClusterID+e.Hash]}; c.Kind == history.Member && e.Healthy && slices.Compare(weight[:], most[:]) > 0 {
+			best, most = i, weight
 		}
 	}
 	if best >= 0 {

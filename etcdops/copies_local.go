@@ -216,12 +216,13 @@ func (c *Collector) ChooseLocalSnapshot(ctx context.Context, f Facts, dir string
 	if err := ctx.Err(); err != nil {
 		return "", fmt.Errorf("searching %s: %w", dir, err)
 	}
-	f.Copies = CopiesFacts{}
+	// The members' own copies show which of them count for the current history.
+	f.Copies = CopiesFacts{Stored: f.Copies.Stored, List: slices.DeleteFunc(slices.Clone(f.Copies.List), func(c Copy) bool { return !c.own() })}
 	for _, one := range findings.Copies {
 		f.Copies.List = append(f.Copies.List, toLocalCopy(one))
 	}
-	SortCopies(f.Copies.List)
-	f.markEmptyCopies()
+	c.search.rankCopies(ctx, &f)
+	f.Copies.List = slices.DeleteFunc(f.Copies.List, Copy.own)
 	return f.chooseNewest(dir, findings.Unsearched)
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/internal/nodeops"
 	"github.com/novatui/novatui/internal/agent/protocol"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
@@ -21,6 +22,8 @@ type copySearch struct {
 	reader copyReader
 	// failures: see UseFailures.
 	failures func() []FailedSource
+	// restores: see UseRestores.
+	restores func(context.Context, Facts) []RestoreRecord
 	// passed: see PassOver.
 	passed passedTag
 	// compareFiles: see CompareFiles.
@@ -48,6 +51,7 @@ func (c *Collector) FindCopies(ctx context.Context, f *Facts) error {
 		return err
 	}
 	c.access.refreshLogs(ctx, f)
+	f.adoptStoredMembers()
 	return nil
 }
 
@@ -64,11 +68,13 @@ func (s *copySearch) find(ctx context.Context, f *Facts) error {
 	f.Copies = CopiesFacts{LookedAt: time.Now(), Unseen: map[string]string{}, Unsearched: map[string][]string{}, failures: len(failed), files: files}
 	before := *f
 	var here localFindings
+	var stored map[string]StoredMembers
 	remote.Each([]func(){
 		func() { s.searchNodes(ctx, f) },
+		func() { stored = s.reader.access.readStoredMembers(ctx, before) },
 		func() { here = s.reader.local.findCopies(ctx, before, local); local.markArchived(here.copies) },
 	}, func(_ int, search func()) error { search(); return nil })
-	f.Copies.List, f.Copies.LocalDirs = append(f.Copies.List, here.copies...), here.dirs
+	f.Copies.List, f.Copies.LocalDirs, f.Copies.Stored = append(f.Copies.List, here.copies...), here.dirs, stored
 	if len(here.unsearched) > 0 {
 		f.Copies.Unsearched[LocalNode] = here.unsearched
 	}
@@ -84,8 +90,7 @@ func (s *copySearch) find(ctx context.Context, f *Facts) error {
 // evaluate marks, sorts and compares the copies that were read.
 func (s *copySearch) evaluate(ctx context.Context, f *Facts, failed []FailedSource) {
 	s.reader.markFailedSources(ctx, f, failed)
-	SortCopies(f.Copies.List)
-	f.markEmptyCopies()
+	s.rankCopies(ctx, f)
 	s.reader.access.markReadLate(f.Copies.List)
 	s.compareCopies(ctx, f)
 }
@@ -186,7 +191,7 @@ func (s *copySearch) sanitizeCopies(n NodeFacts, copies []history.Copy) []Copy {
 		for i := range copied.PeerURLs {
 			copied.PeerURLs[i] = remote.Clean(copied.PeerURLs[i])
 		}
-		copied.Distro = copied.Distro.Clean()
+		copied.Distro, copied.Members = copied.Distro.Clean(), nodeops.CleanMembers(copied.Members)
 		found = append(found, Copy{Copy: copied})
 	}
 	return found

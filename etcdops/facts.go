@@ -33,7 +33,7 @@ type Facts struct {
 	Members []Member `json:"members"`
 	// MembersFrom says how Members was learnt: "linearizable" (quorum
 	// confirmed), "local" (one member's own view), "peer" (the peer port of a
-	// member without quorum), "env" (only the env files' initial cluster).
+	// member without quorum), "data" (a stopped member's files), "env" (only the env files' initial cluster).
 	MembersFrom string `json:"members_from"`
 	// HashRevision is the revision at which the nodes' Hash was taken; 0 when
 	// no common one could be asked for.

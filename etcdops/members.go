@@ -14,6 +14,7 @@ const (
 	FromLinearizable = "linearizable"
 	FromLocal        = "local"
 	FromPeer         = "peer"
+	FromData         = "data"
 	FromEnv          = "env"
 )
 
@@ -49,9 +50,17 @@ func mergeMembers(f *Facts, answers map[string]answer) {
 			f.MembersFrom = FromEnv
 		}
 	}
+	seatMembers(f)
+}
+
+// seatMembers gives the members their nodes, and puts them in the order of those.
+func seatMembers(f *Facts) {
 	seat(f)
 	seatExchanged(f)
 	seatNamed(f)
+	if f.MembersFrom == FromData {
+		seatByWAL(f)
+	}
 	spreadAlike(f)
 	matchLast(f)
 	order := func(m Member) int {

@@ -58,7 +58,7 @@ func parseLogTail(out []byte) (LogEnd, raftlog.Chunk, error) {
 		tail.Data, err = unpacked(o.find("tail"), v["gzip"] == "1")
 	}
 	if err == nil {
-		end.ClusterID, err = findClusterID(raftlog.Chunk{Data: head, SegmentSize: size})
+		end.ClusterID, end.MemberID, err = findIDs(raftlog.Chunk{Data: head, SegmentSize: size})
 	}
 	if err == nil {
 		err = end.readTail(tail)
@@ -89,17 +89,17 @@ func unpacked(text []byte, gzipped bool) ([]byte, error) {
 	return b, nil
 }
 
-// findClusterID reads the cluster's id in the beginning of a file of the log.
-func findClusterID(head raftlog.Chunk) (string, error) {
+// findIDs reads the IDs of the cluster and the member in the beginning of a file of the log.
+func findIDs(head raftlog.Chunk) (cluster, member string, err error) {
 	record, next := head.Peek(0)
 	for record != nil && record.GetType() != wal.MetadataType {
 		record, next = head.Peek(next)
 	}
 	var m etcdserverpb.Metadata
 	if err := proto.Unmarshal(record.GetData(), &m); err != nil || m.GetClusterID() == 0 {
-		return "", fmt.Errorf("%w: it has no member ID", raftlog.ErrCorrupt)
+		return "", "", fmt.Errorf("%w: it has no member ID", raftlog.ErrCorrupt)
 	}
-	return strconv.FormatUint(m.GetClusterID(), 16), nil
+	return nodeops.FormatID(m.GetClusterID()), nodeops.FormatID(m.GetNodeID()), nil
 }
 
 // readTail finds the end of the log in a chunk that may begin within a record.

@@ -8,11 +8,16 @@ import (
 
 // ReadPrefixes is Values for prefixes that few keys have: a live member is not asked for the list of all its keys first.
 func (c *Collector) ReadPrefixes(ctx context.Context, f Facts, of Copy, prefixes []string) (map[string][]byte, error) {
+	return c.reader.readPrefixes(ctx, &f, of, prefixes)
+}
+
+func (r copyReader) readPrefixes(ctx context.Context, f *Facts, of Copy, prefixes []string) (map[string][]byte, error) {
 	if of.Kind != history.Member {
-		return c.Values(ctx, f, of, prefixes)
+		found, err := r.selectKeys(ctx, f, of, history.Selection{Prefixes: prefixes})
+		return found.Values, err
 	}
 	n, _ := f.NodeByName(of.Node)
-	e, err := c.clients.endpointOf(n)
+	e, err := r.clients.endpointOf(n)
 	if err != nil {
 		return nil, err
 	}

@@ -29,7 +29,8 @@ func (f Facts) CanReplay(s Snapshot) bool {
 		return false
 	}
 	base := f.Copies.List[i]
-	return base.Kind == history.Snapshot && (!base.ArchivedUntil.IsZero() || f.WALSpans(base.Copy))
+	isOfOtherWALs := base.Descent == history.OfAncestor || base.Descent == history.OfOther
+	return base.Kind == history.Snapshot && (!base.ArchivedUntil.IsZero() && base.Descent != history.OfOther || !isOfOtherWALs && f.WALSpans(base.Copy))
 }
 
 // WALSpans reports whether a node's WAL spans the last entry of a snapshot.

@@ -16,7 +16,7 @@ func (f Facts) CanRescue() bool {
 }
 
 // WasRestoredSince reports whether a member's WAL shows that a restore has bumped the revision since it was at some
-// value. Data from before that lacks all later writes, and may have some that the restore has discarded.
+// value. That is the only trace of another tool's restore that has kept the member IDs; Copy.Descent shows the others.
 func (f Facts) WasRestoredSince(revision int64) bool {
 	return revision > 0 && slices.ContainsFunc(f.Nodes, func(n NodeFacts) bool { return n.Log.SeenRevision-revision >= history.Bumped })
 }

@@ -1,15 +1,18 @@
 package etcdops
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/etcdops/internal/nodeops"
 )
 
@@ -41,9 +44,41 @@ func (c *Collector) Save(ctx context.Context, f Facts, to io.Writer) (node strin
 	if !ok {
 		return "", msg.WithHint(msg.Error{Msg: msg.M("archive.no-member")}, msg.M("copies.save-unhealthy.hint"))
 	}
+	return n.Node, c.SaveMember(ctx, f, n, to)
+}
+
+// HasHealthyMember reports whether Save has a member to take a snapshot of.
+func (f Facts) HasHealthyMember() bool {
+	_, found := f.saver()
+	return found
+}
+
+// ListSurvivors returns the nodes whose data may be worth saving while there is no quorum, the newest first.
+func (f Facts) ListSurvivors() (nodes []NodeFacts) {
+	for _, n := range f.Nodes {
+		own, _ := f.Copies.Of(n.Node)
+		_, corrupt := f.Copies.FindCorrupt(n.Node)
+		if (n.Endpoint.Answers || n.Reachable && n.Data.HasDB) && !corrupt && !own.Empty && !slices.Contains(n.Endpoint.Alarms, "CORRUPT") {
+			nodes = append(nodes, n)
+		}
+	}
+	rank := func(n NodeFacts) int {
+		if i := slices.IndexFunc(f.Copies.List, func(c Copy) bool { return c.Node == n.Node && c.own() && c.Condition == history.Whole }); i >= 0 {
+			return i
+		}
+		return len(f.Copies.List) // It was not read, so only its WAL can tell.
+	}
+	slices.SortStableFunc(nodes, func(a, b NodeFacts) int {
+		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(b.Log.Term, a.Log.Term), cmp.Compare(b.Log.Index, a.Log.Index))
+	})
+	return nodes
+}
+
+// SaveMember writes a snapshot of a member that responds. etcd gives one without quorum too.
+func (c *Collector) SaveMember(ctx context.Context, f Facts, n NodeFacts, to io.Writer) error {
 	e, err := c.clients.endpointOf(n)
 	if err != nil {
-		return n.Node, err
+		return err
 	}
 	if f.Auth.NeedsLogin() {
 		e.checkRoot(ctx, hashTimeout) // renews the token, which a stream cannot do
@@ -73,7 +108,7 @@ func (c *Collector) Save(ctx context.Context, f Facts, to io.Writer) (node strin
 		err = msg.WithHint(err, msg.M("auth.how"))
 	}
 	if err != nil {
-		return n.Node, fmt.Errorf("taking a snapshot of %s: %w", n.Node, err)
+		return fmt.Errorf("taking a snapshot of %s: %w", n.Node, err)
 	}
-	return n.Node, nil
+	return nil
 }

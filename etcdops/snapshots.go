@@ -100,6 +100,6 @@ func (f Facts) ExplainNoSnapshot() msg.Msg {
 func (c Copy) toSnapshot() Snapshot {
 	s := nodeops.NewSnapshot(c.Node, c.Path)
 	nodeops.ApplyCopy(&s, c.Copy)
-	s.Doubt, s.Lacks, s.WrittenAt = SnapshotDoubt(c.Doubt), c.To.Second, c.WrittenAt
+	s.Doubt, s.Lacks, s.Descent = SnapshotDoubt(c.Doubt), c.To.Second, c.Descent
 	return s
 }

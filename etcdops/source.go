@@ -88,19 +88,23 @@ func (c *Collector) Values(ctx context.Context, f Facts, of Copy, prefixes []str
 
 // Select reads the selected keys of a file on a node, or of a live member.
 func (c *Collector) Select(ctx context.Context, f Facts, of Copy, sel history.Selection) (found history.Selected, err error) {
+	return c.reader.selectKeys(ctx, &f, of, sel)
+}
+
+func (r copyReader) selectKeys(ctx context.Context, f *Facts, of Copy, sel history.Selection) (found history.Selected, err error) {
 	if of.Node == LocalNode {
-		return history.Select(ctx, c.reader.local.listBackups().Scratch, of.Path, sel)
+		return history.Select(ctx, r.local.listBackups().Scratch, of.Path, sel)
 	}
 	n, _ := f.NodeByName(of.Node)
 	if of.Kind == history.Member {
-		e, err := c.clients.endpointOf(n)
+		e, err := r.clients.endpointOf(n)
 		if err != nil {
 			return found, err
 		}
 		return e.selectKeys(ctx, sel)
 	}
 	request := &protocol.Select{Target: protocol.Target{File: of.Path, Root: n.Root}, Selection: sel}
-	return queryAgent(ctx, c.access, n, request, callLimits{timeout: nodeops.BulkTimeout, maxOutput: valuesOutput})
+	return queryAgent(ctx, r.access, n, request, callLimits{timeout: nodeops.BulkTimeout, maxOutput: valuesOutput})
 }
 
 // selectKeys lists the member's keys, and then reads the directories that have a selected one.

@@ -102,10 +102,17 @@ func (p *prober) diagnose(ctx context.Context) (f etcdops.Facts, v etcdops.Verdi
 		return f, etcdops.Verdict{}, err
 	}
 	f, v, err = p.lastFacts(ctx)
-	if err != nil || f.IsBlank() || !diagnosis.DataInDoubt(f, v) && (!f.Diagnosed() || !p.collector.NeedsLocalSearch(f)) {
+	if err != nil || f.IsBlank() || !f.Diagnosed() || !p.needsSearch(f, v) {
 		return f, v, err
 	}
 	return p.withDataCopies(ctx, f)
+}
+
+// needsSearch reports whether a diagnosis has to know the copies of the data. Without quorum it always does: they have the
+// member list, and the operator's first question is which backups there are.
+func (p *prober) needsSearch(f etcdops.Facts, v etcdops.Verdict) bool {
+	isDown := !v.Quorum.Holds && slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool { return n.Reachable })
+	return isDown || diagnosis.DataInDoubt(f, v) || p.collector.NeedsLocalSearch(f)
 }
 
 // diagnoseSince is diagnose, but probes only the control plane if etcd has just been probed, after the given time.

@@ -151,6 +151,11 @@ func (s site) CountKeys(ctx context.Context, node string, revision int64) (int64
 	return s.collector.CountKeys(ctx, n, revision)
 }
 
+// ExportEdits returns the objects that people have changed only on a node's member.
+func (s site) ExportEdits(ctx context.Context, f etcdops.Facts, node string) (etcdops.ExportedEdits, error) {
+	return s.collector.ExportEdits(ctx, f, node)
+}
+
 func (s site) findNodeFacts(ctx context.Context, node, doing string) (etcdops.NodeFacts, error) {
 	f, err := s.LastFacts(ctx)
 	n, found := f.NodeByName(node)

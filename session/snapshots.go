@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -41,27 +42,32 @@ func (s *Session) save(ctx context.Context, path string, allowEmpty bool) (from 
 	if err != nil {
 		return "", x, err
 	}
-	from, x, err = saveSnapshot(ctx, s.collector, facts, nameSnapshot(s.cluster.Name, path), verdict.Kubernetes.Data == etcdops.DataEmpty, allowEmpty)
-	if err == nil {
-		s.backups.remember(x.Copy)
-	}
+	x, err = s.saveSnapshot(ctx, facts, verdict, path, allowEmpty, func(to io.Writer) (node string, err error) {
+		from, err = s.collector.Save(ctx, facts, to)
+		return from, err
+	})
 	return from, x, err
 }
 
-// saveSnapshot writes a snapshot to a new file. empty means that the diagnosis has found etcd without the cluster's objects.
-func saveSnapshot(ctx context.Context, collector *etcdops.Collector, facts etcdops.Facts, path string, empty, allowEmpty bool) (from string, x history.Inspection, err error) {
+// saveSnapshot has write fill a new file with the snapshot of a node, and verifies and remembers that.
+func (s *Session) saveSnapshot(ctx context.Context, facts etcdops.Facts, verdict etcdops.Verdict, path string, allowEmpty bool,
+	write func(io.Writer) (node string, err error),
+) (x history.Inspection, err error) {
+	path = nameSnapshot(s.cluster.Name, path)
+	empty := verdict.Kubernetes.Data == etcdops.DataEmpty
 	refusal := msg.WithHint(msg.Error{Msg: msg.M("copies.save-empty")}, msg.M("copies.save-empty.hint"))
 	if empty && !allowEmpty {
-		return "", x, refusal
+		return x, refusal
 	}
 	if _, err := os.Lstat(path); err == nil {
-		return "", x, msg.Error{Msg: msg.M("copies.there", "path", path)}
+		return x, msg.Error{Msg: msg.M("copies.there", "path", path)}
 	}
 	if _, err := os.Stat(filepath.Dir(path)); errors.Is(err, fs.ErrNotExist) {
-		return "", x, msg.Error{Msg: msg.M("copies.absent", "path", filepath.Dir(path))}
+		return x, msg.Error{Msg: msg.M("copies.absent", "path", filepath.Dir(path))}
 	}
+	var from string
 	err = saveFile(path, "a snapshot", func(part *os.File) (err error) {
-		from, err = collector.Save(ctx, facts, part)
+		from, err = write(part)
 		return err
 	}, func(part string) (err error) {
 		if x, err = history.Inspect(ctx, filepath.Dir(path), part); err != nil {
@@ -69,7 +75,7 @@ func saveSnapshot(ctx context.Context, collector *etcdops.Collector, facts etcdo
 		}
 		n, _ := facts.NodeByName(from)
 		x.Path = path
-		if x.Problem != "" || x.Hash != history.HashOK || x.Kubernetes.UID != n.Endpoint.Kubernetes.UID {
+		if x.Problem != "" || x.Hash != history.HashOK || n.Endpoint.Answers && x.Kubernetes.UID != n.Endpoint.Kubernetes.UID {
 			return msg.Error{Msg: msg.M("copies.unsound", "node", from)}
 		}
 		if empty || facts.LacksObjects(x.Copy) { // the one member that sent it may have lost its data
@@ -80,7 +86,10 @@ func saveSnapshot(ctx context.Context, collector *etcdops.Collector, facts etcdo
 		}
 		return nil
 	})
-	return from, x, err
+	if err == nil {
+		s.backups.remember(x.Copy)
+	}
+	return x, err
 }
 
 // savedAt is the layout of the time in the names of saved files.

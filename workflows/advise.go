@@ -110,6 +110,13 @@ func avoidRepeat(f etcdops.Facts, v etcdops.Verdict, attempts []Attempt) etcdops
 	return r
 }
 
+// IsRecommended reports whether a plan does what its own diagnosis recommends. A phrase that it asks for is then consent
+// to a loss, and no sign of a wrong choice.
+func IsRecommended(p engine.Plan) bool {
+	o, err := Open(p)
+	return err == nil && Attempt{Plan: o}.didTheSame(o.Before.Verdict.Recommended)
+}
+
 // didTheSame reports whether the run had the procedure, the nodes and the snapshot of a recommendation.
 func (a Attempt) didTheSame(r etcdops.Recommendation) bool {
 	q := a.Plan.Request

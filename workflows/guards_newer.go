@@ -167,11 +167,11 @@ func anotherKubernetes(c etcdops.Copy, r history.Relation) bool {
 func relation(a, b etcdops.Copy) history.Relation {
 	switch {
 	case b.Reference:
-		return a.To
+		return a.CompareEdits()
 	case a.Reference:
-		return b.To.Turned()
+		return b.CompareEdits().Turned()
 	case a.To.Line == history.Same || a.To.Line == history.Older: // the reference has all of it
-		return b.To.Turned()
+		return b.CompareEdits().Turned()
 	}
 	return history.Relation{}
 }

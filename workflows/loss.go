@@ -189,6 +189,9 @@ func stateSalvageLoss(in *planning.Input) dataloss.Statement {
 		return withoutBound(s, msg.M("loss.settle.compare"))
 	}
 	s = widenByReplaced(in, s, ofNode(source.Node), others)
+	if isOffLine(own) && mayHaveReusedRevisions(in, ofNode(source.Node), others) {
+		return stateOffLine(s)
+	}
 	if compared && s.AfterRevision == revision && mayHaveReusedRevisions(in, ofNode(source.Node), others) {
 		s = boundByTime(s, own.Kubernetes.AsOf)
 	}

@@ -30,7 +30,7 @@ func stateRestoreLoss(in *planning.Input) dataloss.Statement {
 	s := stateAtMost(source.Revision, cmp.Or(taken, source.Modified), msg.Msg{})
 	s.Summary = describeWritesAfter(in, s.After)
 	s.Details = listRestoreDetails(in, goes)
-	_, compared := stays(in.Facts)
+	chosen, compared := stays(in.Facts)
 	s = widenByReplaced(in, s, stays, goes)
 	if s.Kind == dataloss.AtMost && s.AfterRevision == 0 && source.Revision > 0 && taken.IsZero() {
 		s = boundByTime(s, taken) // Only the file's own time is left, and a copy has a later one than its data.
@@ -41,10 +41,12 @@ func stateRestoreLoss(in *planning.Input) dataloss.Statement {
 		return stateRecoveryLoss(in, s, oneHistory, goes)
 	case source.Revision == 0: // It has not been read, so only its time is known.
 		s.Summary, s.Settle = msg.Msg{}, msg.M("loss.settle.plan")
-	case mayBeRolledBack(in, source, goes):
-		s.Reason, s.After = msg.M("loss.reason.rolled-back"), time.Time{}
-		return withoutBound(s, msg.M("loss.settle.compare"))
-	case oneHistory && (compared || !taken.IsZero()) && mayHaveReusedRevisions(in, stays, goes):
+	case isOffLine(chosen) && mayHaveReusedRevisions(in, stays, goes):
+		return stateOffLine(s)
+	case oneHistory && (compared || !taken.IsZero() || source.Condition == history.Whole) && mayHaveReusedRevisions(in, stays, goes):
+		if chosen.Descent == "" {
+			s.Reason = msg.M("loss.reason.history-assumed")
+		}
 		return boundByTime(s, taken)
 	case oneHistory:
 		return narrowByMembers(in, s, goes)
@@ -52,22 +54,15 @@ func stateRestoreLoss(in *planning.Input) dataloss.Statement {
 	return s
 }
 
-// mayBeRolledBack reports whether a snapshot is from after a restore that no member shows, while a member that could not
-// be compared is from before it. A rollback gives the members the writes back that the restore has discarded. Those are
-// older than the snapshot, so neither its time nor its revision bounds the loss.
-func mayBeRolledBack(in *planning.Input, source etcdops.Snapshot, goes []string) bool {
-	var isUncompared bool
-	for _, node := range goes {
-		how, own, _ := fateOf(in, in.Facts, fromFile(source.Node, source.Path), node)
-		n := in.Node(node)
-		reached := max(own.Revision, n.Endpoint.Revision, n.Log.SeenRevision)
-		if source.Revision-reached < history.Bumped {
-			return false
-		}
-		hasOnlyWAL := !n.Data.HasDB && own.Revision == 0 && n.Log.SeenRevision > 0
-		isUncompared = isUncompared || hasOnlyWAL || how == goesUnread && reached > 0
-	}
-	return isUncompared && in.Verdict.State != etcdops.ClusterReplaced
+// isOffLine reports whether a source is not known to lead to the members' history. It may then lack writes that are older
+// than its own, so neither its time nor its revision bounds the loss.
+func isOffLine(c etcdops.Copy) bool {
+	return c.Descent == history.OfOther || c.Descent == history.Undecided
+}
+
+func stateOffLine(s dataloss.Statement) dataloss.Statement {
+	s.Reason, s.After = msg.M("loss.reason.unlinked"), time.Time{}
+	return withoutBound(s, msg.M("loss.settle.compare"))
 }
 
 // listRestoreDetails returns the sentences that name what a restore loses.
@@ -140,6 +135,8 @@ func narrowByReplay(in *planning.Input, s dataloss.Statement, oneHistory bool, g
 		s.Reason = msg.M("loss.reason.end-unproved")
 	case slices.ContainsFunc(goes, isUnread):
 		s.Reason = msg.M("loss.reason.uncompared")
+	case slices.ContainsFunc(in.Facts.Nodes, etcdops.NodeFacts.SkipsFsync):
+		s.Reason = msg.M("loss.reason.no-fsync")
 	case end > revision:
 		s.Kind, s.UntilRevision = dataloss.Known, end
 		s.Summary = msg.M("loss.summary.known", "sum", sum, "n", end-revision, "last", end)
@@ -201,7 +198,7 @@ func narrowByMembers(in *planning.Input, s dataloss.Statement, goes []string) da
 
 // mayHideWrites reports whether a node may have writes that its database does not show.
 func mayHideWrites(n etcdops.NodeFacts, how fate, r history.Relation, logApplied bool) bool {
-	return how == goesUnread || how == goesPerhaps || r.Line == history.Parted || !n.Reachable || n.WAL.HasWAL && !logApplied
+	return how == goesUnread || how == goesPerhaps || r.Line == history.Parted || !n.Reachable || n.WAL.HasWAL && !logApplied || n.SkipsFsync()
 }
 
 // findLastRevision returns the highest revision among the members on some nodes that may continue the snapshot.
@@ -217,15 +214,16 @@ func findLastRevision(in *planning.Input, nodes []string) (last int64) {
 }
 
 // dateSnapshot returns a time up to which a snapshot has the cluster's writes, or zero. The file's own time does not
-// count, because a copy has a later one.
+// count, because a copy has a later one. The time in its name stands in only for content that was not read: a member
+// without quorum gives snapshots of older data.
 func dateSnapshot(f etcdops.Facts, s etcdops.Snapshot) time.Time {
 	if c, ok := fromFile(s.Node, s.Path)(f); ok && !c.Kubernetes.AsOf.IsZero() {
 		return c.Kubernetes.AsOf
 	}
-	if named, ok := etcdops.ParseSnapshotName(path.Base(s.Path)); ok {
+	if named, ok := etcdops.ParseSnapshotName(path.Base(s.Path)); ok && s.Condition != history.Whole {
 		return named.TakenAt
 	}
-	return time.Time{}
+	return s.AsOf
 }
 
 // describeWritesAfter says what a restore of a snapshot loses, as it was saved.

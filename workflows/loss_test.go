@@ -142,34 +142,36 @@ func TestLossOfARestore(t *testing.T) {
 	}
 }
 
-func TestLossOfASnapshotFromAfterARestore(t *testing.T) {
-	const restored = 413 + history.Bumped
-	for name, c := range map[string]struct {
-		seen    [3]int64
-		want    dataloss.Kind
-		deleted bool
-	}{
-		"every WAL is from before the restore": {seen: [3]int64{413, 413, 412}, want: dataloss.Unknown},
-		"the only readable WAL is":             {seen: [3]int64{0, 413, 0}, want: dataloss.Unknown},
-		"the databases are deleted":            {seen: [3]int64{413, 413, 412}, want: dataloss.Unknown, deleted: true},
-		"one node is stale":                    {seen: [3]int64{413, restored, restored}, want: dataloss.AtMost},
-		"no WAL shows a revision":              {want: dataloss.AtMost},
+func TestLossFollowsTheDescentOfTheSnapshot(t *testing.T) {
+	for descent, says := range map[history.Descent]string{
+		history.OfCurrent: "All writes after", history.OfAncestor: "All writes after", "": "This assumes",
+		history.OfOther: "Nothing links", history.Undecided: "Nothing links",
 	} {
-		stored, _ := replayedCluster()
-		source := &stored.Facts.Copies.List[0]
-		stored.Snapshots[0].Revision, source.Revision, source.Kubernetes.AsOf = restored, restored, time.Unix(1e9, 0)
-		for i, revision := range c.seen {
-			stored.Facts.Nodes[i].Log.SeenRevision, stored.Facts.Nodes[i].Data.HasDB = revision, !c.deleted
+		for _, deleted := range []bool{false, true} {
+			stored, _ := replayedCluster()
+			source := &stored.Facts.Copies.List[0]
+			source.Descent, source.Kubernetes.AsOf = descent, time.Unix(1e9, 0)
+			for i := range stored.Facts.Nodes {
+				stored.Facts.Nodes[i].Data.HasDB = !deleted
+			}
+			if deleted {
+				stored.Facts.Copies.List = stored.Facts.Copies.List[:1]
+			}
+			got := stateLoss(planning.NewInput(stored, Request{Procedure: etcdops.ProcedureRestore}))
+			said := msg.New("en").S(sentences(got.ListSentences()...))
+			unbounded := descent == history.OfOther || descent == history.Undecided
+			if got.Kind == dataloss.Unknown != unbounded || got.After.IsZero() != unbounded || !strings.Contains(said, says) {
+				t.Errorf("%q, databases deleted %t: the loss is %+v: %s", descent, deleted, got.Bounds, said)
+			}
 		}
-		if c.deleted {
-			stored.Facts.Copies.List = stored.Facts.Copies.List[:1]
-		}
-		got := stateLoss(planning.NewInput(stored, Request{Procedure: etcdops.ProcedureRestore}))
-		said := msg.New("en").S(sentences(got.ListSentences()...))
-		unbounded := c.want == dataloss.Unknown
-		if got.Kind != c.want || got.After.IsZero() != unbounded || strings.Contains(said, "rolled back") != unbounded {
-			t.Errorf("%s: the loss is %+v, want %s: %s", name, got.Bounds, c.want, said)
-		}
+	}
+}
+
+func TestNoFsyncRulesOutALossOfNone(t *testing.T) {
+	stored, request := replayedCluster()
+	stored.Facts.Nodes[1].Service.Args = []string{"etcd", "--unsafe-no-fsync"}
+	if got := stateLoss(planning.NewInput(stored, request)); got.Kind != dataloss.AtMost || got.Reason.ID != "loss.reason.no-fsync" {
+		t.Errorf("got %+v for the reason %s", got.Bounds, got.Reason.ID)
 	}
 }
 

@@ -140,7 +140,7 @@ func TestOldAddressInAManifest(t *testing.T) {
 	if r := guard.RequireSameCluster().Evaluate(f, v); r.Status != engine.Pass {
 		t.Errorf("%s: %s", r.Status, msg.New("en").S(r.Reason))
 	}
-	f.Nodes[1].Endpoint.ClusterID = "other"
+	f.Nodes[1].Endpoint.ClusterID, f.Members[1].Node = "other", ""
 	if r := guard.RequireSameCluster().Evaluate(f, v); r.Status != engine.Block {
 		t.Errorf("nodes of two clusters: %s", r.Status)
 	}

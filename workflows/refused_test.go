@@ -136,10 +136,11 @@ func TestUnsafeRequestsAreBlocked(t *testing.T) {
 		}, restoreFrom("master-1"), "hosts-reachable", ""},
 		{"restore where the env files differ", 3, func(f *etcdops.Facts, v *etcdops.Verdict) {
 			loseAll(f, v)
-			f.Nodes[2].Env.Values["ETCD_INITIAL_CLUSTER_TOKEN"] = "other"
+			f.Members, f.Nodes[2].Env.Values["ETCD_INITIAL_CLUSTER_TOKEN"] = f.Members[:2], "other"
 		}, restoreFrom("master-1"), "same-cluster", ""},
 		{"restore where a node has once founded a cluster of its own", 3, func(f *etcdops.Facts, v *etcdops.Verdict) {
 			loseAll(f, v)
+			f.Members = f.Members[:2]
 			n := &f.Nodes[2]
 			n.Env.Values["ETCD_INITIAL_CLUSTER"] = n.Env.Name() + "=" + n.Env.PeerURLs()[0]
 			f.Nodes[0].Endpoint.PeerAnswers, f.Nodes[0].Endpoint.ClusterID = true, "c1"

@@ -49,6 +49,7 @@ func rejoin(pl *planner, r Request) (engine.Plan, error) {
 	p.Stage("way-back", msg.M("stage.way-back"), pl.snapshot.Save(helper.Node)...)
 	p.Stage("copy", msg.M("rejoin.stage.copy"), pl.snapshot.CopyToSecondNode(helper.Node, node)...)
 	p.Stage("api-off", msg.M("stage.api-off"), pl.api.Stop(pl.In.APIsToStop())...)
+	p.Stage("save-edits", msg.M("rejoin.stage.save-edits"), saveEdits(pl.Builder, node)...)
 	p.Stage("stop", msg.M("rejoin.stage.stop", "member", label), pl.service.MaskAndStop(node,
 		guard.RequireUnhealthy(node), guard.RequireQuorumAfterRemoval(node)))
 	if pl.In.Operated() {

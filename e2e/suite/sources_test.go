@@ -99,7 +99,7 @@ func TestAdviceAfterARestore(t *testing.T) {
 	if err := w.Break(t.Context(), "lose-all", w.nodes...); err != nil {
 		t.Fatal(err)
 	}
-	w.expectSource(t, last, "the state that the restore replaced")
+	w.expectSource(t, last, "has abandoned its history")
 
 	if a := w.restoreFrom(t, last); a.Exit != 0 {
 		t.Fatalf("apply: exit %d\n%s", a.Exit, a.Stderr)

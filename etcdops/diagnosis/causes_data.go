@@ -136,10 +136,11 @@ func checkAhead(causes *causeBuilder, ahead etcdops.Copy) {
 	}
 	// That it lost its data and serves emptiness is what it looked like.
 	causes.removeOn(ahead.Node, "cluster-id-mismatch")
+	ahead.To = ahead.CompareEdits()
 	e := finding{cause: "data-parted", node: ahead.Node, confidence: etcdops.Certain, variant: string(ahead.To.Line), detail: lastCommon(ahead.To)}
-	e.evidence = etcdops.Evidence{Source: "disk", Node: ahead.Node, Text: fmt.Sprintf(
+	e.evidence = etcdops.Evidence{Source: "disk", Node: ahead.Node, Text: strings.TrimSuffix(fmt.Sprintf(
 		"only there: %d changes after revision %d, %d objects: %s",
-		ahead.To.First.Changes, ahead.To.Common, ahead.To.First.Count(), strings.Join(ahead.To.First.Objects, ", "))}
+		ahead.To.First.Changes, ahead.To.Common, ahead.To.First.Count(), strings.Join(ahead.To.First.Objects, ", ")), ": ")}
 	causes.add(e)
 	if n := ahead.To.Second; n.Changes > 0 {
 		e.evidence = etcdops.Evidence{Source: "status", Node: ahead.Node, Text: fmt.Sprintf(

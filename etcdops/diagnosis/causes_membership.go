@@ -71,7 +71,7 @@ func checkEnv(causes *causeBuilder, f etcdops.Facts, c *nodeCase) {
 	case env.Error != "":
 		causes.addFact(c, "bad-config", "env-broken", etcdops.Likely, "env", env.Path, env.Path+": "+env.Error)
 		return
-	case !env.Exists || c.facts.HasLog() || !c.listed || f.MembersFrom == "env" || f.MembersFrom == "":
+	case !env.Exists || c.facts.HasLog() || !c.listed || f.MembersFrom == etcdops.FromEnv || f.MembersFrom == etcdops.FromData || f.MembersFrom == "":
 		return
 	}
 	if env.State() == "existing" {

@@ -7,6 +7,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/etcdlog"
+	"github.com/novatui/novatui/etcdops/history"
 )
 
 // memberAssessor weighs one member at a time with the causes that were found.
@@ -192,11 +193,15 @@ func (a memberAssessor) prospectOfOther(n etcdops.NodeFacts) prospect {
 }
 
 // isLesserCluster reports whether a node that serves another cluster plainly
-// holds nothing that the reference cluster lacks: it is alone in it, and its
-// revision is below the reference's.
+// holds nothing that the reference cluster lacks: it is alone in it, and a
+// comparison shows no object of its own, or else its revision is below the reference's.
 func (a memberAssessor) isLesserCluster(n etcdops.NodeFacts) bool {
 	if len(n.Endpoint.OwnMembers) > 1 || a.cluster.separate {
 		return false
+	}
+	own, _ := a.facts.Copies.Of(n.Node)
+	if to := own.To; to.Line != history.Unknown && to.Line != history.Foreign && to.First.Count() == 0 && !to.MayHaveParted {
+		return true
 	}
 	for _, other := range a.facts.Nodes {
 		e := other.Endpoint

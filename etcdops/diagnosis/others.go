@@ -22,7 +22,7 @@ const maxOthers = 32
 type Other struct {
 	Name  string   // as etcd calls it; empty where nothing tells
 	Hosts []string // of its peer URLs, as they were told: nobody has checked them
-	From  string   // etcdops.FromLinearizable, FromLocal, FromPeer, FromEnv, or FromLog
+	From  string   // etcdops.FromLinearizable, FromLocal, FromPeer, FromData, FromEnv, or FromLog
 	Node  string   // whose settings or log name it; empty where etcd answered
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/history"
 )
 
 // recommend chooses the remedy, and returns it with the causes, whose advice it changes in place to agree with it.
@@ -51,7 +52,7 @@ func chooseRemedy(view clusterView, causes causeList, seats seatList, sources *s
 	case len(exchanged) > 0:
 		return act(etcdops.ProcedureFixCause, exchanged, "exchanged")
 	case view.data.ahead.Kind != "":
-		return avoidFailedSalvage(view.facts, eitherOr(view.data.ahead))
+		return avoidFailedSalvage(view.facts, chooseSide(view))
 	case view.cluster.isUndecided(), len(seats.with(foreign)) > 0:
 		return unsafeTo("split", "nodes", append(seats.listWith(foreign), seats.listWith(serving)...))
 	case hasTwoLeaders(view.facts):
@@ -99,15 +100,28 @@ func besideStrangers(f etcdops.Facts, strangers strangerSet, seats seatList) etc
 	return unsafeTo("histories", "nodes", strangers.nodes)
 }
 
-// eitherOr: one of two histories has to go. The one is recommended with which fewer objects are
-// lost; whoever goes on has to type what that is (guard newer-data-exists).
-func eitherOr(c etcdops.Copy) etcdops.Recommendation {
-	mine, theirs := c.To.First, c.To.Second
-	args := []any{"node", c.Node, "mine", mine.Count(), "theirs", theirs.Count()}
-	if mine.Count() >= theirs.Count() {
-		return act(etcdops.ProcedureSalvage, []string{c.Node}, "newer-there", args...)
+// chooseSide decides a split by what people wrote: a member that is ahead is kept only if the quorum has none of that.
+// Without a quorum, the side with more is.
+func chooseSide(view clusterView) etcdops.Recommendation {
+	ahead, quorum := view.data.ahead, view.quorum
+	// On a member that has run as a cluster of its own, controllers write too, and old objects may be back from a snapshot.
+	n, _ := view.facts.NodeByName(ahead.Node)
+	ranAlone := ahead.To.Line == history.Parted && (ahead.Descent == history.OfOther || len(n.Endpoint.OwnMembers)+len(ahead.Members) == 1)
+	isCertain := !ranAlone || ahead.Edits != nil && ahead.Edits.OwnAreCertain
+	to, nodes := ahead.CompareEdits(), []string{ahead.Node}
+	own, served := to.First.Count(), to.Second.Count()
+	args := []any{"node", ahead.Node, "mine", own, "theirs", served}
+	switch {
+	case own > 0 && served == 0 && isCertain:
+		return act(etcdops.ProcedureSalvage, nodes, "keep-member", args...)
+	case own > 0 && own >= served && !quorum.Holds:
+		return act(etcdops.ProcedureSalvage, nodes, "newer-there", args...)
+	case own == 0:
+		return act(etcdops.ProcedureRejoin, nodes, "keep-quorum", args...)
+	case ahead.Edits == nil:
+		return act(etcdops.ProcedureRejoin, nodes, "fewer-there", args...)
 	}
-	return act(etcdops.ProcedureRejoin, []string{c.Node}, "fewer-there", args...)
+	return act(etcdops.ProcedureRejoin, nodes, "keep-quorum-and-save", args...)
 }
 
 // avoidFailedSalvage leaves the choice to the operator where the member that is ahead has failed a salvage.

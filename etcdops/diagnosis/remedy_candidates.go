@@ -44,11 +44,11 @@ func (ch repairChooser) listMoved() []string {
 	})
 }
 
-// listSoundest returns Newest of the voters, without those whose data is corrupt or failed a salvage.
+// listSoundest returns Newest of the voters, without those whose data is corrupt, is a learner's, or failed a salvage.
 func listSoundest(f etcdops.Facts, seats seatList) []string {
 	nodes := slices.DeleteFunc(Newest(f, seats.voters().verdicts()), func(node string) bool {
 		own, corrupt := f.Copies.FindCorrupt(node)
-		return corrupt || own.Empty && own.Keys > 0 || isBootstrappedAnew(f, node) || f.Copies.FailedSalvage(node)
+		return corrupt || own.Empty && own.Keys > 0 || isBootstrappedAnew(f, node) || f.Copies.FailedSalvage(node) || f.IsStoredLearner(node)
 	})
 	// Newest itself keeps its order, because stored runs are rebuilt with it.
 	for i := range nodes {

@@ -133,8 +133,9 @@ func (sc *sourceChooser) addRecovery(r etcdops.Recommendation) etcdops.Recommend
 	if i := slices.IndexFunc(snapshots, func(s etcdops.Snapshot) bool { return nodepath.Join(s.Node, s.Path) == r.Snapshot }); i >= 0 {
 		source = snapshots[i]
 	}
+	precedesRestore := source.Descent == history.OfAncestor || source.Descent == history.OfOther || sc.facts.WasRestoredSince(source.Revision)
 	switch {
-	case r.Procedure == etcdops.ProcedureRestore && !sc.replaced.is && sc.facts.CanRescue() && sc.facts.WasRestoredSince(source.Revision):
+	case r.Procedure == etcdops.ProcedureRestore && !sc.replaced.is && sc.facts.CanRescue() && precedesRestore:
 		r = act(etcdops.ProcedureRestore, listNodeNames(sc.facts), "rescue-restored", "source", r.Snapshot)
 		r.Recovery, sc.fromOwn = etcdops.RecoveryRescue, false
 	case sc.fromOwn:
@@ -205,7 +206,7 @@ func findNewerCopy(f etcdops.Facts, node string) (newer etcdops.Copy, objects in
 		usable := c.Kind != history.Aside && c.Doubt.Reason == "" && (c.Kind == history.Snapshot || !slices.Contains(LeftOut(f), c.Node))
 		// The database of a stopped member lags behind its log, which a salvage replays.
 		known := n.Endpoint.Answers || n.Log.Known() && n.Log.Index < c.Applied
-		abandoned := own.Revision-c.Revision >= history.Bumped
+		abandoned := c.Descent == history.OfOther && own.Descent != history.OfOther || own.Revision-c.Revision >= history.Bumped
 		if usable && known && !abandoned && to.Line == history.Older && !to.MayHaveParted && to.Second.Count() > 0 {
 			return c, to.Second.Count()
 		}
@@ -218,8 +219,8 @@ func explainSource(f etcdops.Facts, r etcdops.Recommendation) etcdops.Recommenda
 	if r.Procedure != etcdops.ProcedureRestore && r.Procedure != etcdops.ProcedureSalvage && !r.Unsafe {
 		return r
 	}
-	if replaced, ok := findReplacedState(f, r.Snapshot); ok {
-		r = addNote(r, msg.M("diagnosis.rec.restored-since", "source", nodepath.Join(replaced.Node, replaced.Path)))
+	if later, ok := findAbandonedSource(f, r.Snapshot); ok {
+		r = addNote(r, msg.M("diagnosis.rec.abandoned", "source", nodepath.Join(later.Node, later.Path)))
 	}
 	var sources []string
 	for i, s := range f.Copies.Failed {
@@ -232,15 +233,12 @@ func explainSource(f etcdops.Facts, r etcdops.Recommendation) etcdops.Recommenda
 	return r
 }
 
-// findReplacedState returns a copy that looks newer by its leases than the chosen one (NODE:PATH), which was restored since.
-func findReplacedState(f etcdops.Facts, chosen string) (etcdops.Snapshot, bool) {
+// findAbandonedSource returns a source that is later than the chosen one (NODE:PATH), and was passed over for its history.
+func findAbandonedSource(f etcdops.Facts, chosen string) (etcdops.Snapshot, bool) {
 	list := f.Snapshots()
-	at := slices.IndexFunc(list, func(s etcdops.Snapshot) bool { return nodepath.Join(s.Node, s.Path) == chosen && !s.WrittenAt.IsZero() })
-	if at < 0 {
-		return etcdops.Snapshot{}, false
-	}
+	at := slices.IndexFunc(list, func(s etcdops.Snapshot) bool { return nodepath.Join(s.Node, s.Path) == chosen })
 	for _, s := range list[at+1:] {
-		if s.Condition == history.Whole && !s.Foreign && s.AsOf.After(list[at].AsOf) {
+		if at >= 0 && s.Descent == history.OfOther && s.Trusted() && s.Time().After(list[at].Time()) {
 			return s, true
 		}
 	}

@@ -101,7 +101,7 @@ func TestAMemberThatIsAhead(t *testing.T) {
 	}{
 		"older":                         {history.Relation{Line: history.Older, Second: two}, etcdops.ClusterDegraded, etcdops.ProcedureRestart},
 		"newer":                         {history.Relation{Line: history.Newer, First: one}, etcdops.ClusterSplit, etcdops.ProcedureSalvage},
-		"parted, more there":            {history.Relation{Line: history.Parted, First: two, Second: one}, etcdops.ClusterSplit, etcdops.ProcedureSalvage},
+		"parted, more there":            {history.Relation{Line: history.Parted, First: two, Second: one}, etcdops.ClusterSplit, etcdops.ProcedureRejoin},
 		"parted, fewer there":           {history.Relation{Line: history.Parted, First: one, Second: two}, etcdops.ClusterSplit, etcdops.ProcedureRejoin},
 		"parted, but for signs of life": {history.Relation{Line: history.Parted, First: history.Only{Changes: 9}, Second: two}, etcdops.ClusterDegraded, etcdops.ProcedureRestart},
 		"not known":                     {history.Relation{}, etcdops.ClusterDegraded, etcdops.ProcedureRestart},
@@ -115,6 +115,25 @@ func TestAMemberThatIsAhead(t *testing.T) {
 		v := Diagnose(f)
 		if v.State != c.state || v.Recommended.Procedure != c.procedure {
 			t.Errorf("%s: %s, recommended %s", name, v.State, v.Recommended.Procedure)
+		}
+	}
+}
+
+// Kubernetes has written more objects on the member than on the quorum, which decides nothing.
+func TestSplitIsDecidedByEdits(t *testing.T) {
+	edit := history.Only{Objects: []string{"/registry/configmaps/default/a"}}
+	to := history.Relation{Line: history.Parted, First: history.Only{Changes: 90, More: 30}, Second: history.Only{Changes: 9, More: 3}}
+	for want, edits := range map[string]etcdops.Edits{
+		"keep-quorum": {}, "keep-member": {Own: edit}, "keep-quorum-and-save": {Own: history.Only{More: 9}, Served: edit},
+	} {
+		f := cluster(3)
+		stopped(&f, 3)
+		f.Copies.List = []etcdops.Copy{
+			{Copy: history.Copy{Node: "master-1", Kind: history.Member, Condition: history.Whole}, Reference: true},
+			{Copy: history.Copy{Node: "master-3", Kind: history.Data, Path: "/var/lib/etcd/member/snap/db", Condition: history.Whole}, To: to, Edits: &edits},
+		}
+		if v := Diagnose(f); v.State != etcdops.ClusterSplit || v.Recommended.Why.ID != "diagnosis.rec."+want {
+			t.Errorf("got %s and %s, want %s", v.State, v.Recommended.Why.ID, want)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/history"
 )
 
 // writeHeadline returns the one sentence for the top of the screen: what is down, what
@@ -31,7 +32,7 @@ func writeHeadline(view clusterView, seats seatList, state etcdops.ClusterState)
 			return msg.M("diagnosis.head.empty", "nodes", view.data.strangers.nodes)
 		}
 		if view.data.ahead.Kind != "" {
-			return msg.M("diagnosis.head."+string(view.data.ahead.To.Line), "node", view.data.ahead.Node, "n", view.data.ahead.To.First.Count())
+			return describeSplit(view.data.ahead)
 		}
 		return msg.M("diagnosis.head.split", args...)
 	case etcdops.ClusterNotFormed:
@@ -48,6 +49,15 @@ func writeHeadline(view clusterView, seats seatList, state etcdops.ClusterState)
 	default:
 		return describeDegraded(view.facts, view.nodes, seats, args)
 	}
+}
+
+// describeSplit counts what people have changed on each side.
+func describeSplit(ahead etcdops.Copy) msg.Msg {
+	to := ahead.CompareEdits()
+	if to.Line == history.Newer && to.First.Count() > 0 {
+		return msg.M("diagnosis.head.newer", "node", ahead.Node, "n", to.First.Count())
+	}
+	return msg.M("diagnosis.head.diverged", "node", ahead.Node, "mine", to.First.Count(), "theirs", to.Second.Count())
 }
 
 // headOfReplacement says first of all that what serves is not theirs.

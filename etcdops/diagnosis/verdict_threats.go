@@ -36,6 +36,9 @@ func listThreats(view clusterView, causes causeList, seats seatList, absent []st
 		list = append(list, msg.M("threat.two"))
 	}
 	platform := view.facts.Platform().Traits()
+	if f := view.facts; f.MembersFrom == etcdops.FromEnv && !f.Copies.LookedAt.IsZero() && view.formed && platform.Distro == nil && !platform.Operated {
+		list = append(list, msg.M("threat.members-configured"))
+	}
 	list = append(list, describeSilentKubelets(view)...)
 	requests := view.facts.Kubernetes.Requests
 	for _, r := range requests[:min(len(requests), enough)] {

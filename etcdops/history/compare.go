@@ -26,6 +26,8 @@ type Relation struct {
 	Line Line `json:"line,omitempty"`
 	// Common is the last revision up to which both are the same.
 	Common int64 `json:"common,omitempty"`
+	// Conflict is the lowest revision by which they are proved to differ, or 0. The split lies between the two.
+	Conflict int64 `json:"conflict,omitempty"`
 	// Since is when they were the same for the last time, by the signs of life in them; zero where
 	// there are none.
 	Since time.Time `json:"since,omitzero"`
@@ -88,7 +90,7 @@ func CompareStates(first, second []Index) Relation {
 	r := Relation{Common: min(a.Revision, b.Revision)}
 	ownFrom, shared := min(r.Common+1, conflict), sa.findLastShared(sb, conflict)
 	if conflict != never {
-		r.Common = shared // the changes that would prove an earlier conflict may be compacted
+		r.Common, r.Conflict = shared, conflict // the changes that would prove an earlier conflict may be compacted
 	}
 	// A restore only moves the number of the revision on: what counts is whether anything follows.
 	moreA, moreB := sa.hasOwnChanges(sb, ownFrom, conflict), sb.hasOwnChanges(sa, ownFrom, conflict)

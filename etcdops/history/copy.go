@@ -104,7 +104,9 @@ type Copy struct {
 	HasChecksum bool `json:"has_checksum,omitempty"`
 	// PeerURLs are those of the members that it knows.
 	PeerURLs []string `json:"peer_urls,omitempty"`
-	Distro   Distro   `json:"distro,omitzero"`
+	// Members is its member list, whose IDs identify its history.
+	Members []ListedMember `json:"members,omitempty"`
+	Distro  Distro         `json:"distro,omitzero"`
 }
 
 // File returns Path without the member of an archive.

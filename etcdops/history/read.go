@@ -3,7 +3,6 @@ package history
 import (
 	"bytes"
 	"encoding/binary"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"hash/maphash"
@@ -75,7 +74,7 @@ func readOnce(path string, c *Copy, visit func(*record)) error {
 	if err != nil {
 		return err
 	}
-	c.Kubernetes, c.PeerURLs, c.Version, c.ClusterVersion, c.Auth = Kubernetes{}, nil, "", "", Auth{}
+	c.Kubernetes, c.PeerURLs, c.Members, c.Version, c.ClusterVersion, c.Auth = Kubernetes{}, nil, nil, "", "", Auth{}
 	c.Revision, c.Compacted, c.Keys, c.Applied, c.Term = 0, 0, 0, 0, 0
 	var signs signs
 	distro := newDistroSigns()
@@ -227,19 +226,6 @@ func parseVersion(value []byte) string {
 		return string(value)
 	}
 	return ""
-}
-
-// enoughMembers bounds what is told of a file that anybody may have written.
-const enoughMembers = 30
-
-func (c *Copy) readMember(_, value []byte) error {
-	var m struct {
-		PeerURLs []string `json:"peerURLs"`
-	}
-	if len(c.PeerURLs) < enoughMembers && json.Unmarshal(value, &m) == nil {
-		c.PeerURLs = append(c.PeerURLs, m.PeerURLs...)
-	}
-	return nil
 }
 
 // signs are the objects by which Kubernetes' data say whose they are, and as of when.

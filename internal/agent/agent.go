@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"strconv"
 	"syscall"
 	"time"
 
@@ -18,6 +19,7 @@ import (
 	"github.com/novatui/novatui/internal/agent/etcdutlcmd"
 	"github.com/novatui/novatui/internal/agent/protocol"
 	"github.com/novatui/novatui/internal/format/backupfile"
+	"github.com/novatui/novatui/internal/format/raftlog"
 	"github.com/novatui/novatui/internal/kube/kubeobject"
 	"github.com/novatui/novatui/internal/text/untrusted"
 )
@@ -109,6 +111,8 @@ func serve(ctx context.Context, request protocol.Request, in io.Reader, out io.W
 			return fmt.Errorf("measuring %s: %w", r.File, err)
 		}
 		return r.WriteResponse(out, measured)
+	case *protocol.Members:
+		return serveMembers(ctx, r, out)
 	case *protocol.Unpack:
 		result, err := unpack(ctx, r, in)
 		if err != nil {
@@ -117,6 +121,18 @@ func serve(ctx context.Context, request protocol.Request, in io.Reader, out io.W
 		return r.WriteResponse(out, result)
 	}
 	return serveEncryption(ctx, request, in, out)
+}
+
+func serveMembers(ctx context.Context, r *protocol.Members, out io.Writer) error {
+	members, err := raftlog.ReadMembers(ctx, r.WAL, r.Snap)
+	if err != nil {
+		return fmt.Errorf("reading the members in %s: %w", r.WAL, err)
+	}
+	listed := make([]history.ListedMember, len(members))
+	for i, m := range members {
+		listed[i] = history.ListedMember{ID: strconv.FormatUint(m.ID, 16), Name: m.Name, PeerURLs: m.PeerURLs, ClientURLs: m.ClientURLs, Learner: m.Learner}
+	}
+	return r.WriteResponse(out, listed)
 }
 
 func unpack(ctx context.Context, r *protocol.Unpack, in io.Reader) (string, error) {

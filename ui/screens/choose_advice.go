@@ -59,6 +59,9 @@ func (v adviceView) verdictWord(a backend.Assessed) string {
 	if a.OnlyIfGone() {
 		return v.P.T("ui.verdict.gone")
 	}
+	if a.Verdict == workflows.Confirm && a.Procedure == v.verdict.Recommended.Procedure {
+		return v.P.T("ui.plan.preflight.confirm")
+	}
 	return v.P.Or("ui.verdict."+a.Verdict, a.Verdict)
 }
 

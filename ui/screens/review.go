@@ -13,6 +13,7 @@ import (
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
+	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -24,6 +25,8 @@ type Review struct {
 	req  backend.PlanRequest
 	// source is read from the plan once, because that parses all its facts.
 	source etcdops.Snapshot
+	// recommended is read with it: the diagnosis recommends this very plan.
+	recommended bool
 
 	at       int
 	open     bool
@@ -40,7 +43,7 @@ type Review struct {
 
 // NewReview makes the screen for a plan.
 func NewReview(s *Session, plan engine.Plan, req backend.PlanRequest) *Review {
-	return &Review{s: s, plan: plan, req: req, source: findSource(plan, req)}
+	return &Review{s: s, plan: plan, req: req, source: findSource(plan, req), recommended: workflows.IsRecommended(plan)}
 }
 
 // Step implements Screen.
@@ -80,7 +83,7 @@ func (r *Review) Update(m tea.Msg) tea.Cmd {
 			r.s.Open(m.explainFailure(r.s))
 			return nil
 		}
-		r.plan, r.source = m.plan, findSource(m.plan, r.req)
+		r.plan, r.source, r.recommended = m.plan, findSource(m.plan, r.req), workflows.IsRecommended(m.plan)
 		r.at = min(r.at, max(0, len(m.plan.Stages)-1))
 		return r.prepare()
 	case zone.Target:

@@ -16,6 +16,7 @@ import (
 // planView draws a plan for review and for confirmation. It holds no state: the same planView always gives the same lines.
 type planView struct {
 	planterms.View
+	recommended bool
 	// selected is an index into Plan.Stages, which the screen calls steps.
 	selected int
 	// open shows the selected step instead of the list on a narrow screen, and on all its nodes on a wide one.

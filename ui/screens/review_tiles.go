@@ -158,7 +158,7 @@ func (v planView) buildPreflightTile() tile {
 		t.detail = v.Say(theme.Bad, "ui.plan.preflight.blocked")
 	case !slices.ContainsFunc(v.Plan.Guards, engine.Finding.Stops):
 		t.detail = v.FormatKey(keys.Guards, "ui.key.guards")
-	case planterms.NeedsOnlyConfirmation(v.Plan.Guards):
+	case v.recommended, planterms.NeedsOnlyConfirmation(v.Plan.Guards):
 		t.detail = v.Say(theme.Warn, "ui.plan.preflight.confirm")
 	default:
 		t.detail = v.Say(theme.Warn, "ui.plan.preflight.override")

@@ -19,7 +19,7 @@ func (r *Review) Coach() msg.Msg {
 		return msg.M("ui.coach.starting")
 	case workflows.OnlyIfGone(r.plan.Guards):
 		return msg.M("ui.coach.review-gone")
-	case len(soft) > 0 && !planterms.NeedsOnlyConfirmation(soft):
+	case len(soft) > 0 && !r.recommended && !planterms.NeedsOnlyConfirmation(soft):
 		return msg.M("ui.coach.review-advised-against")
 	case r.plan.Destroys():
 		return msg.M("ui.coach.review-typed", "cluster", r.plan.Cluster)
@@ -47,7 +47,7 @@ func (r *Review) renderConfirmation(w int) []string {
 }
 
 func (r *Review) buildView() planView {
-	v := planView{View: planterms.View{Painter: r.s.paint(), Plan: r.plan, Source: r.source}, selected: r.at, open: r.open, ahead: r.ahead, now: r.s.readClusterClock()}
+	v := planView{View: planterms.View{Painter: r.s.paint(), Plan: r.plan, Source: r.source}, recommended: r.recommended, selected: r.at, open: r.open, ahead: r.ahead, now: r.s.readClusterClock()}
 	switch {
 	case r.starting:
 		v.busy = msg.M("ui.plan.starting")

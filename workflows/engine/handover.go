@@ -35,6 +35,12 @@ type Found struct {
 	Differ, Bad []string
 }
 
+// State returns what the journal adds up to.
+func (f Found) State() State {
+	d, _ := decodeJournal(bytes.NewReader(f.Journal)) // Newest has read it.
+	return Replay(d.events)
+}
+
 // Newest finds the copy of a run that goes furthest. What a node says is checked as a
 // run's folder is: schema, the plan's hash, the order of events; a torn end is left
 // out. When no copy can be used, the error is that of the last one.

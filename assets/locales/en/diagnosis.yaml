@@ -454,7 +454,7 @@ diagnosis.do.data-of-others-first: "First recover the cluster from the remaining
 diagnosis.do.print-join: "On a healthy control-plane node, print the join command: `kubeadm token create --print-join-command --certificate-key $(kubeadm init phase upload-certs --upload-certs | tail -n 1)`"
 diagnosis.do.join-kubeadm: "Run that command on the new node."
 diagnosis.do.find-killer: "Find what kills etcd, or it will recur after a restart. Check journalctl without -u around that time, `systemctl list-timers`, crontabs and, if kills are audited, `ausearch -sc kill`"
-diagnosis.do.snapshot-survivors: "Before restarting anything by hand, take a snapshot with etcdctl from every member that still responds."
+diagnosis.do.snapshot-survivors: "Before restarting anything by hand, save the newest data that is left: `novatui backup`"
 diagnosis.do.bring-back-majority: "Bring back enough of the old members to regain quorum."
 diagnosis.dont.delete-in-data-dir: "Do not delete anything inside the data directory."
 diagnosis.dont.remove-listed: "Do not remove {{.member}}: it belongs in the cluster."

@@ -32,3 +32,8 @@ plane.refused.why: "It denies the administrator a plain {{.kind}} in the namespa
 plane.refused.do: "If that is not intended, correct it, or save and delete it on {{.node}}: `{{.remove}}`\nTo put it back: `{{.recreate}}`"
 plane.home-expired.title: "expired root kubeconfig"
 plane.home-expired.why: "admin.conf is valid, but {{.path}} still has its old certificate, so kubectl gets Unauthorized."
+loss.reason.rolled-back: "The snapshot is from after a restore that no member shows. If that restore was rolled back, writes from before the snapshot may be lost too."
+loss.reason.rolled-back.done: "The snapshot was from after a restore that no member showed. If that restore had been rolled back, writes from before the snapshot may have been lost too."
+guard.same-cluster.self: "{{.node}} is not in its own ETCD_INITIAL_CLUSTER ({{.entry}})"
+diagnosis.head.parted: "The data has diverged: {{.node}} has {{.n}} objects that the running members lack. Change nothing until you decide which side to keep."
+diagnosis.rec.restored-since: "This source was written after a restore, before any lease was renewed. {{.source}} has later lease times, but contains the state that the restore replaced."

@@ -472,7 +472,7 @@ diagnosis.do.data-of-others-first: "Сначала восстановите кл
 diagnosis.do.print-join: "На исправном узле control plane получите команду join: `kubeadm token create --print-join-command --certificate-key $(kubeadm init phase upload-certs --upload-certs | tail -n 1)`"
 diagnosis.do.join-kubeadm: "Выполните эту команду на новом узле."
 diagnosis.do.find-killer: "Выясните, что убивает etcd, иначе после перезапуска всё повторится. Проверьте journalctl без -u за то же время, `systemctl list-timers`, задания cron и, если включён аудит kill, `ausearch -sc kill`"
-diagnosis.do.snapshot-survivors: "Прежде чем перезапускать что-либо вручную, сделайте через etcdctl снапшот каждого участника, который ещё отвечает."
+diagnosis.do.snapshot-survivors: "Прежде чем перезапускать что-либо вручную, сохраните самые новые из оставшихся данных: `novatui backup`"
 diagnosis.do.bring-back-majority: "Верните столько прежних участников, сколько нужно для кворума."
 diagnosis.dont.delete-in-data-dir: "Ничего не удаляйте в каталоге данных."
 diagnosis.dont.remove-listed: "Не удаляйте {{.member}}: он должен оставаться в кластере."

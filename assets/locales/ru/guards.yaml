@@ -128,7 +128,6 @@ guard.stopped-first.pass: "{{.node}}: остановлен, запуск заб�
 guard.same-cluster.title: "конфиги кластера должны совпадать"
 guard.same-cluster.members: "в конфигах {{.node}} и {{.other}} разные участники"
 guard.same-cluster.token: "у {{.node}} и {{.other}} разные токены кластера"
-guard.same-cluster.self: "{{.node}} нет в его собственном ETCD_INITIAL_CLUSTER ({{.entry}})"
 guard.same-cluster.none: "не удалось прочитать ни один конфиг"
 guard.same-cluster.pass: "состав и токен совпадают"
 guard.restore-while-quorum.title: "кластер не должен работать с вашими данными"

@@ -3,8 +3,10 @@ package nodeops
 import (
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 
+	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/etcdops/internal/etcdconf"
 )
 
@@ -90,4 +92,28 @@ func (n NodeFacts) TakenFor(will NodeFacts) (etcdconf.PortFact, bool) {
 		}
 	}
 	return etcdconf.PortFact{}, false
+}
+
+// ListMemberIDs returns the IDs in a stored member list.
+func ListMemberIDs(members []history.ListedMember) (ids []string) {
+	for _, m := range members {
+		ids = append(ids, m.ID)
+	}
+	return ids
+}
+
+// CleanMembers returns a member list from a node, bounded and safe to print.
+func CleanMembers(members []history.ListedMember) (cleaned []history.ListedMember) {
+	const most = 30
+	for _, m := range members[:min(len(members), most)] {
+		cleaned = append(cleaned, m.Clean())
+	}
+	return cleaned
+}
+
+// SkipsFsync reports whether etcd acknowledges writes before they are on disk.
+func (n NodeFacts) SkipsFsync() bool {
+	value, set := n.Flag("unsafe-no-fsync")
+	on, _ := strconv.ParseBool(n.Env.Values["ETCD_UNSAFE_NO_FSYNC"])
+	return on || set && value != "false"
 }

@@ -58,7 +58,12 @@ type Snapshot struct {
 	Foreign bool `json:"-"`
 	// Lacks is the changes that the newest data has and the snapshot does not.
 	Lacks history.Only `json:"lacks,omitzero"`
-	// WrittenAt dates data that was restored and has had no lease renewed since.
+	// MemberIDs identify its history, and Descent relates that to the members'.
+	MemberIDs []string        `json:"member_ids,omitempty"`
+	Descent   history.Descent `json:"descent,omitempty"`
+	// WrittenAt is set only in the plans of earlier versions.
+	//
+	// Deprecated: use Descent.
 	WrittenAt time.Time `json:"written_at,omitzero"`
 
 	// From the inspection.
@@ -98,7 +103,7 @@ func ApplyCopy(s *Snapshot, c history.Copy) {
 	s.ContentBytes, s.AsOf, s.Revision, s.TotalKeys = c.ContentBytes, c.Kubernetes.AsOf, c.Revision, c.Keys
 	s.Version, s.PeerURLs = remote.Clean(c.Version), addURLs(nil, c.PeerURLs)
 	s.ClusterVersion, s.HasChecksum, s.Distro = remote.Clean(c.ClusterVersion), c.HasChecksum, c.Distro.Clean()
-	s.ClusterUID = remote.Clean(c.Kubernetes.UID)
+	s.ClusterUID, s.MemberIDs = remote.Clean(c.Kubernetes.UID), ListMemberIDs(CleanMembers(c.Members))
 }
 
 // File returns Path without the member of an archive.
@@ -123,7 +128,8 @@ func (s Snapshot) Usable() bool {
 	return s.Condition == history.Whole || s.Condition == history.Unread
 }
 
-// SortSnapshots sorts snapshots as they are offered: intact, unread, untrusted, foreign, unusable, and newest first within each.
+// SortSnapshots sorts snapshots as they are offered: intact, unread, untrusted, foreign, unusable, and by CompareRecency
+// within each.
 func SortSnapshots(files []Snapshot) {
 	rank := func(s Snapshot) int {
 		switch {
@@ -138,15 +144,8 @@ func SortSnapshots(files []Snapshot) {
 		}
 		return 0
 	}
-	recency := func(s Snapshot) Recency {
-		return Recency{AsOf: s.Time(), WrittenAt: s.WrittenAt, Modified: s.Modified, Revision: s.Revision}
-	}
-	all := make([]Recency, len(files))
-	for i, s := range files {
-		all[i] = recency(s)
-	}
-	newestFirst := NewestFirst(all)
+	recency := func(s Snapshot) Recency { return Recency{Descent: s.Descent, AsOf: s.Time(), Revision: s.Revision} }
 	slices.SortStableFunc(files, func(a, b Snapshot) int {
-		return cmp.Or(cmp.Compare(rank(a), rank(b)), newestFirst(recency(a), recency(b)), cmp.Compare(a.Node, b.Node), cmp.Compare(a.Path, b.Path))
+		return cmp.Or(cmp.Compare(rank(a), rank(b)), CompareRecency(recency(a), recency(b)), cmp.Compare(a.Node, b.Node), cmp.Compare(a.Path, b.Path))
 	})
 }

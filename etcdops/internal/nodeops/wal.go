@@ -42,6 +42,8 @@ type LogFacts struct {
 	Commit uint64 `json:"commit"`
 	// ClusterID is the ID of the log's cluster, as etcdctl prints it.
 	ClusterID string `json:"cluster_id"`
+	// MemberID is that of the member whose log it is.
+	MemberID string `json:"member_id,omitempty"`
 	// SeenRevision is the highest mod revision that the last transactions compare with: the data had got that far.
 	SeenRevision int64  `json:"seen_revision,omitempty"`
 	Error        string `json:"error,omitempty"` // why it could not be read

@@ -13,7 +13,7 @@ import (
 )
 
 func listRequests() []Request {
-	return []Request{&Ready{}, &Search{}, &Index{}, &Inspect{}, &Select{}, &Usage{}, &Unpack{}, &Sample{}, &CheckKeys{}, &FindKeys{}, &Decrypt{}}
+	return []Request{&Ready{}, &Search{}, &Index{}, &Inspect{}, &Select{}, &Usage{}, &Unpack{}, &Sample{}, &CheckKeys{}, &FindKeys{}, &Decrypt{}, &Members{}}
 }
 
 // jsonResponse gives a request its response, an R in JSON.
@@ -152,6 +152,17 @@ type Usage struct {
 func (r *Usage) declare(flags *pflag.FlagSet) (string, []*string) {
 	flags.StringVar(&r.Registry, "registry", r.Registry, "")
 	return "usage", []*string{&r.File}
+}
+
+// Members reads the member list of a stopped member from its WAL and its raft snapshots.
+type Members struct {
+	// WAL and Snap are directories.
+	WAL, Snap string
+	jsonResponse[[]history.ListedMember]
+}
+
+func (r *Members) declare(*pflag.FlagSet) (string, []*string) {
+	return "members", []*string{&r.WAL, &r.Snap}
 }
 
 // Stdin as Unpack.File stands for the agent's standard input.

@@ -74,7 +74,7 @@ func (s scratch) fetchFile(ctx context.Context, f etcdops.Facts, node, from, to 
 func (j *rescueJob) fetchOlderSnapshots(ctx context.Context) iter.Seq[history.Copy] {
 	return func(yield func(history.Copy) bool) {
 		tried := map[int64]bool{}
-		for _, s := range j.Facts.Snapshots() {
+		for _, s := range dropOtherHistories(j.Facts.Snapshots()) {
 			if s.Kind != history.Snapshot || s.Condition != history.Whole || !s.Trusted() || tried[s.Revision] || len(tried) == maxOlderSnapshots {
 				continue
 			}
@@ -97,6 +97,17 @@ func (j *rescueJob) fetchOlderSnapshots(ctx context.Context) iter.Seq[history.Co
 			}
 		}
 	}
+}
+
+// dropOtherHistories leaves out the snapshots whose writes may have been discarded, if any is known to lead to the members'
+// history. Otherwise only their content can tell.
+func dropOtherHistories(all []etcdops.Snapshot) []etcdops.Snapshot {
+	if !slices.ContainsFunc(all, func(s etcdops.Snapshot) bool {
+		return s.Descent == history.OfCurrent || s.Descent == history.OfAncestor
+	}) {
+		return all
+	}
+	return slices.DeleteFunc(all, func(s etcdops.Snapshot) bool { return s.Descent == history.OfOther })
 }
 
 // readListed returns an uncompressed copy of a snapshot that was only listed, if its checksum is correct.

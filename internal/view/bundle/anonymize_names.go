@@ -10,6 +10,7 @@ import (
 	"unicode"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/kube/controlplane"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -69,6 +70,7 @@ func collectNames(b *Bundle) *nameMap {
 		m.add("id%d", token)
 	})
 	visitAll(b, func(member *etcdops.Member) { m.addHosts("member%d", member.Name) })
+	visitAll(b, func(member *history.ListedMember) { m.addHosts("member%d", member.Name) })
 	visitAll(b, func(h *etcdops.Heartbeat) { addHosts(h.Name) })
 	visitAll(b, func(l *controlplane.Lease) { addHosts(l.Host) })
 	visitAll(b, func(k *controlplane.Kubeconfig) { addHosts(k.ServerName) })

@@ -156,7 +156,7 @@ func RequireEnvEffective(nodes []string) Rule {
 }
 
 // RequireSameCluster compares the nodes' tokens and initial clusters. Every node's settings describe one and the
-// same cluster.
+// same cluster, unless its data shows that: a member with data ignores them, and a restore rewrites them.
 func RequireSameCluster() Rule {
 	return Rule{ID: "same-cluster", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) Result {
 		var first etcdops.NodeFacts
@@ -170,19 +170,14 @@ func RequireSameCluster() Rule {
 			// kubeadm drops the token when it writes a manifest again, one node at a time.
 			// A node that was away during a restore still has the token of before.
 			token, _ := n.Env.Founded()
-			if other, _ := first.Env.Founded(); !f.Platform().Traits().ListsMembersOfThen && token != other {
+			if other, _ := first.Env.Founded(); !f.Platform().Traits().ListsMembersOfThen && token != other && !belongTogether(f, n.Node, first.Node) {
 				return Block(msg.M("guard.same-cluster.token", "node", n.Node, "other", first.Node)).
 					WithFact("%q / %q", n.Env.Token(), first.Env.Token())
 			}
 			own := strings.Split(n.Env.InitialCluster(), ",")
-			if other := findDisagreeingNode(f, n, first, own); other != "" {
+			if other := findDisagreeingNode(f, n, first, own); other != "" && !belongTogether(f, n.Node, other) {
 				return Block(msg.M("guard.same-cluster.members", "node", n.Node, "other", other)).
 					WithFact("%q / %q", n.Env.InitialCluster(), first.Env.InitialCluster())
-			}
-			for _, url := range n.Env.PeerURLs() {
-				if !slices.Contains(own, n.Env.Name()+"="+url) {
-					return Block(msg.M("guard.same-cluster.self", "node", n.Node, "entry", n.Env.Name()+"="+url)).WithFact("%q", n.Env.InitialCluster())
-				}
 			}
 		}
 		if first.Node == "" {
@@ -190,6 +185,13 @@ func RequireSameCluster() Rule {
 		}
 		return Pass(msg.M("guard.same-cluster.pass"))
 	}}
+}
+
+// belongTogether reports whether etcd itself shows that two nodes are of one cluster: by its ID, or by its member list.
+func belongTogether(f etcdops.Facts, node, other string) bool {
+	a, _ := f.MemberOf(node)
+	b, _ := f.MemberOf(other)
+	return a.ID != "" && b.ID != "" || diagnosis.OneCluster(query.Node(f, node), query.Node(f, other))
 }
 
 // findDisagreeingNode names a node whose settings tell of another cluster than those of n, which list the members

@@ -96,15 +96,24 @@ var identityRows = []testRow{
 	},
 	{
 		Func: "RequireSameCluster", ID: "same-cluster",
-		Rule: func(*cluster) guard.Rule { return guard.RequireSameCluster() },
+		Setup: forgetMembership,
+		Rule:  func(*cluster) guard.Rule { return guard.RequireSameCluster() },
 		Cases: []testCase{
+			passes("a listed member with another token", "same-cluster.pass", func(c *cluster) {
+				c.set("INITIAL_CLUSTER_TOKEN", "other")
+				c.Members = []etcdops.Member{{ID: "1", Node: c.Nodes[0].Node}, {ID: "2", Node: c.node().Node}}
+			}),
+			passes("one cluster ID and other members", "same-cluster.pass", func(c *cluster) {
+				c.set("INITIAL_CLUSTER", "etcd9="+otherPeer)
+				c.node().Endpoint.ClusterID = c.Nodes[0].Endpoint.ClusterID
+			}),
 			refuses("another token", "same-cluster.token", func(c *cluster) { c.set("INITIAL_CLUSTER_TOKEN", "other") }),
 			refuses("other members", "same-cluster.members", func(c *cluster) { c.set("INITIAL_CLUSTER", "etcd2=https://10.0.0.2:2380,etcd9="+otherPeer) }),
 			passes("fewer members", "same-cluster.pass", listOnlyItself),
 			passes("more members", "same-cluster.pass", func(c *cluster) { c.set("INITIAL_CLUSTER", c.node().Env.InitialCluster()+",etcd9="+otherPeer) }),
 			refuses("fewer members and another cluster id", "same-cluster.members", func(c *cluster) { listOnlyItself(c); c.node().Endpoint.ClusterID = "c2" }),
 			passes("only another cluster id", "same-cluster.pass", func(c *cluster) { c.node().Endpoint.ClusterID = "c2" }),
-			refuses("not in its own list", "same-cluster.self", func(c *cluster) { c.set("INITIAL_ADVERTISE_PEER_URLS", otherPeer) }),
+			passes("not in its own list", "same-cluster.pass", func(c *cluster) { c.set("INITIAL_ADVERTISE_PEER_URLS", otherPeer) }),
 			refuses("no nodes", "same-cluster.none", func(c *cluster) { c.Nodes = nil }),
 			passes("unreachable", "same-cluster.pass", unplug),
 			passes("new machine", "same-cluster.pass", wipe),
@@ -113,7 +122,7 @@ var identityRows = []testRow{
 	{
 		Func: "RequireSameCluster", ID: "same-cluster",
 		Setup: func(c *cluster) {
-			c.Config.Platform = "kubeadm"
+			c.Config.Platform, c.Members = "kubeadm", nil
 			c.set("INITIAL_CLUSTER", "etcd2=https://10.0.0.2:2380,etcd1="+otherPeer)
 		},
 		Rule: func(*cluster) guard.Rule { return guard.RequireSameCluster() },
@@ -125,6 +134,9 @@ var identityRows = []testRow{
 		},
 	},
 }
+
+// forgetMembership leaves only the target's config to tell which cluster it is of.
+func forgetMembership(c *cluster) { c.Members, c.node().Endpoint.ClusterID = nil, "" }
 
 func listOnlyItself(c *cluster) { c.set("INITIAL_CLUSTER", "etcd2=https://10.0.0.2:2380") }
 

@@ -79,6 +79,8 @@ func RequireIntactSurvivor(f etcdops.Facts, v etcdops.Verdict, node string, runs
 		refusal = Block(msg.M("guard.salvage.wal-unsure", "node", node))
 	case diagnosis.WALBehindDatabase(f, node):
 		refusal = Block(msg.M("guard.salvage.wal-behind", "node", node, "source", remote.Quote(nodepath.Join(node, c.Path))))
+	case f.IsStoredLearner(node):
+		refusal = Block(msg.M("guard.salvage.learner", "node", node))
 	case alone:
 		refusal = Block(msg.M("guard.salvage.only"))
 	default:

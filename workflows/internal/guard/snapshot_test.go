@@ -240,6 +240,10 @@ var restoreRows = []testRow{
 					c.Nodes[i].Running = []etcdops.ProcessFacts{{PID: 7}}
 				}
 			}),
+			refuses("a learner's data", "salvage.learner", func(c *cluster) {
+				c.node().Log.MemberID = "2"
+				c.Copies.Stored = map[string]etcdops.StoredMembers{c.node().Node: {MemberID: "2", Members: []history.ListedMember{{ID: "2", Learner: true}}}}
+			}),
 			passes("only member", "survivor.stopped", keepOnlyTarget),
 			refuses("only member, and no source", "salvage.only", func(c *cluster) { loseSource(c); keepOnlyTarget(c) }),
 			refuses("only member, damaged", "salvage.corrupt", func(c *cluster) { loseSource(c); keepOnlyTarget(c); c.listData(history.Damaged) }),

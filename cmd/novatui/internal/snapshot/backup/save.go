@@ -50,13 +50,18 @@ func (c Client) Save(ctx context.Context, s *session.Session, path string, o Sav
 	o.Schedule.registerJob()
 	var out SaveResult
 	defer func() { c.RecordRun(o, out, err) }()
-	from, x, err := takeSnapshot(ctx, s, path, o)
+	saved, err := saveNewest(ctx, s, path, o)
+	from, x := saved.Node, saved.Inspection
 	if err != nil {
 		if o.Full && ctx.Err() == nil { // the files are there, and needed most, when etcd is not
 			masters, _ := c.saveMasters(ctx, s, path, o.JSON) // what came of it is said
 			_ = c.saveVault(ctx, s, path, masters, o, &out)   // likewise
 		}
 		return err //nolint:wrapcheck // it says what was done
+	}
+	if out.TakenFrom = saved.From; !saved.Caveat().Zero() {
+		c.Console.PrintWrapped(c.Console.Printer.S(saved.Caveat()))
+		o.KeepDays = 0 // An older backup may have more than this one.
 	}
 	if !o.JSON {
 		c.Console.PrintWrapped(c.Console.T("copies.saved", "node", from) + " " + c.Describe(x))
@@ -68,6 +73,16 @@ func (c Client) Save(ctx context.Context, s *session.Session, path string, o Sav
 		}
 	}
 	return c.saveExtras(ctx, s, x, o, &out)
+}
+
+// saveNewest does without quorum, except in a scheduled run: that has to fail, so that its alerts fire.
+func saveNewest(ctx context.Context, s *session.Session, path string, o SaveOptions) (saved session.SavedData, err error) {
+	if o.Schedule.Store == "" {
+		return s.SaveNewest(ctx, path, o.AllowEmpty)
+	}
+	saved.From = session.FromQuorum
+	saved.Node, saved.Inspection, err = takeSnapshot(ctx, s, path, o)
+	return saved, err
 }
 
 func takeSnapshot(ctx context.Context, s *session.Session, path string, o SaveOptions) (from string, x history.Inspection, err error) {
@@ -82,12 +97,13 @@ var errPartial = fmt.Errorf("%w: not every master's files were saved", clierr.Er
 
 // SaveResult is the JSON of `novatui snapshot save -o json`.
 type SaveResult struct {
-	Schema    string         `json:"schema"`
-	Files     []VerifiedFile `json:"files"`
-	Masters   []masterJSON   `json:"masters,omitempty"`
-	Deleted   []string       `json:"deleted,omitempty"`
-	Kept      []string       `json:"kept,omitempty"` // old ones that another cluster's data or damage kept
-	StarVault []VaultFile    `json:"starvault,omitempty"`
+	Schema    string             `json:"schema"`
+	Files     []VerifiedFile     `json:"files"`
+	TakenFrom session.DataOrigin `json:"taken_from,omitempty"`
+	Masters   []masterJSON       `json:"masters,omitempty"`
+	Deleted   []string           `json:"deleted,omitempty"`
+	Kept      []string           `json:"kept,omitempty"` // old ones that another cluster's data or damage kept
+	StarVault []VaultFile        `json:"starvault,omitempty"`
 	// StarVaultMissing means that a full backup lacks StarVault's snapshot: for StarVaultError, or without a token.
 	StarVaultMissing bool   `json:"starvault_missing,omitempty"`
 	StarVaultError   string `json:"starvault_error,omitempty"`
@@ -111,7 +127,7 @@ func (c Client) saveExtras(ctx context.Context, s *session.Session, x history.In
 	if err != nil {
 		return err
 	}
-	*out = SaveResult{Schema: "novatui/verify/v1", Files: []VerifiedFile{{x, cluster.checkToken(x.Copy)}}}
+	out.Schema, out.Files = "novatui/verify/v1", []VerifiedFile{{x, cluster.checkToken(x.Copy)}}
 	var masters []session.MasterFiles
 	var failed error
 	if o.Full {

@@ -99,12 +99,16 @@ func (b *Browser) SaveSnapshot(ctx context.Context) (snapshotview.Verification, 
 	if err != nil {
 		return snapshotview.Verification{}, err
 	}
-	node, x, err := b.desk.Session.Save(ctx, dir)
+	saved, err := b.desk.SaveNewest(ctx, dir, false)
 	if err != nil {
 		return snapshotview.Verification{}, err
 	}
+	x := saved.Inspection
 	file, err := statFile(x.Path)
-	notes := append(describeInspection(x), msg.M("copies.saved", "node", node))
+	notes := append(describeInspection(x), msg.M("copies.saved", "node", saved.Node))
+	if caveat := saved.Caveat(); !caveat.Zero() {
+		notes = append(notes, caveat)
+	}
 	notes = append(notes, backup.NewCluster(facts).DescribeSaved(x, false)...)
 	return snapshotview.Verification{File: file, Valid: true, Notes: notes}, err
 }

@@ -1,0 +1,138 @@
+// Package authored tells the changes that people have made to an object from those that Kubernetes makes by itself. After
+// a split, the kubelets and controllers of both sides keep writing, so only the former are a reason to keep a side.
+package authored
+
+import (
+	"bytes"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+
+	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/novatui/novatui/etcdops/objects"
+)
+
+// derivedKinds are written by Kubernetes from other objects, or from what runs on the nodes.
+var derivedKinds = []string{"IPAddress", "CSINode", "VolumeAttachment", "ResourceSlice", "CSIStorageCapacity"}
+
+// IsDerived reports whether its kind and name alone show that Kubernetes writes an object.
+func IsDerived(o objects.Object) bool { return o.Generated() || slices.Contains(derivedKinds, o.Kind) }
+
+// Side is an object on one side of a split.
+type Side struct {
+	// Value is nil where it does not exist.
+	Value []byte
+	// Written means that this side has written or deleted it since the two were last the same.
+	Written bool
+}
+
+// Attribute reports on which of two sides a person may have changed an object since a time, which is zero if it is
+// unknown. A value that cannot be decoded, such as an encrypted one, counts as changed wherever it was written.
+func Attribute(a, b Side, since time.Time) (onA, onB bool) {
+	if bytes.Equal(a.Value, b.Value) {
+		return false, false
+	}
+	first, firstErr := objects.Decode(a.Value)
+	second, secondErr := objects.Decode(b.Value)
+	switch {
+	case a.Value == nil && secondErr == nil:
+		return a.Written && !endsByItself(second), b.Written && !isAutomatic(second)
+	case b.Value == nil && firstErr == nil:
+		return a.Written && !isAutomatic(first), b.Written && !endsByItself(first)
+	case firstErr != nil, secondErr != nil:
+		return a.Written, b.Written
+	case isAutomatic(first) && isAutomatic(second), !differsByHand(first, second):
+		return false, false
+	}
+	// One side may have written only a status. The removal of a field changes no time, but the list of fields.
+	people, _ := splitManagers(first)
+	otherPeople, _ := splitManagers(second)
+	sameFields := slices.EqualFunc(people, otherPeople, func(x, y meta.ManagedFieldsEntry) bool { return reflect.DeepEqual(x.FieldsV1, y.FieldsV1) })
+	isUntouched := func(s, other objects.Stored) bool {
+		at := findLastEdit(s)
+		return sameFields && !at.IsZero() && at.Before(findLastEdit(other)) && !at.After(since)
+	}
+	return a.Written && !isUntouched(first, second), b.Written && !isUntouched(second, first)
+}
+
+// isAutomatic reports whether Kubernetes has made an object, and would make it again.
+func isAutomatic(s objects.Stored) bool {
+	people, components := splitManagers(s)
+	switch s.BuiltinKind() {
+	case "PersistentVolume", "PersistentVolumeClaim": // A new one would be empty.
+		return s.MadeAgain()
+	case "Endpoints", "EndpointSlice":
+		return s.MadeAgain() || !WasWrittenByCommand(s)
+	}
+	return s.MadeAgain() || len(people) == 0 && len(components) > 0
+}
+
+// WasWrittenByCommand reports whether the last writer of an object, apart from Kubernetes, was a tool that people run.
+// Any other may be a controller.
+func WasWrittenByCommand(s objects.Stored) bool {
+	people, _ := splitManagers(s)
+	last := findLastEdit(s)
+	return slices.ContainsFunc(people, func(entry meta.ManagedFieldsEntry) bool {
+		isCommand := strings.HasPrefix(entry.Manager, "kubectl") || slices.Contains([]string{"helm", "oc", "k9s", "Terraform"}, entry.Manager)
+		return isCommand && (entry.Time == nil || entry.Time.Time.Equal(last))
+	})
+}
+
+// endsByItself reports whether Kubernetes deletes such an object unasked: it evicts pods, and expires jobs and tokens.
+func endsByItself(s objects.Stored) bool {
+	return isAutomatic(s) || s.Finished() || s.Text("type") == "bootstrap.kubernetes.io/token" ||
+		slices.Contains([]string{"Pod", "CertificateSigningRequest"}, s.BuiltinKind())
+}
+
+// differsByHand reports whether two versions differ in more than their status and the fields that components set, such
+// as the taints of an unreachable node.
+func differsByHand(a, b objects.Stored) bool {
+	if reflect.DeepEqual(readContent(a), readContent(b)) {
+		return false
+	}
+	people, components := splitManagers(a)
+	otherPeople, otherComponents := splitManagers(b)
+	return !reflect.DeepEqual(people, otherPeople) || reflect.DeepEqual(components, otherComponents)
+}
+
+func readContent(s objects.Stored) map[string]any {
+	prepared, _ := s.Prepare()
+	unstructured.RemoveNestedField(prepared.Object, "metadata", "annotations", "control-plane.alpha.kubernetes.io/leader")
+	return prepared.Object
+}
+
+// splitManagers returns the writers of an object, apart from those of its status.
+func splitManagers(s objects.Stored) (people, components []meta.ManagedFieldsEntry) {
+	for _, entry := range s.GetManagedFields() {
+		switch {
+		case entry.Subresource == "status":
+		case isComponent(entry.Manager):
+			components = append(components, entry)
+		default:
+			people = append(people, entry)
+		}
+	}
+	return people, components
+}
+
+func isComponent(manager string) bool {
+	return slices.Contains([]string{"kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "clusterrole-aggregation-controller"}, manager) ||
+		strings.HasPrefix(manager, "api-priority-and-fairness-config-")
+}
+
+// findLastEdit returns when a person last changed an object, or zero if that is unknown: `kubectl scale` leaves no time.
+func findLastEdit(s objects.Stored) (last time.Time) {
+	people, _ := splitManagers(s)
+	for _, entry := range people {
+		if entry.Time == nil {
+			return time.Time{}
+		}
+		if entry.Time.After(last) {
+			last = entry.Time.Time
+		}
+	}
+	return last
+}

@@ -1,0 +1,158 @@
+package etcdops
+
+import (
+	"context"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/internal/nodeops"
+	"github.com/novatui/novatui/internal/agent/protocol"
+	"github.com/novatui/novatui/internal/majority"
+	"github.com/novatui/novatui/remote"
+)
+
+// etcd reads --initial-cluster only at a member's first start, so it is outdated wherever a node was ever replaced.
+// While no member responds, the member list comes from the data.
+
+// StoredMembers is the member list in the raft snapshot and the WAL of a stopped member.
+type StoredMembers struct {
+	Members []history.ListedMember `json:"members"`
+	// MemberID is that of the WAL. The list is outdated once the node has another.
+	MemberID string `json:"member_id"`
+}
+
+// lacksMemberList reports whether no member has told its list, on a platform whose config is not kept current.
+func (f Facts) lacksMemberList() bool {
+	traits := f.Platform().Traits()
+	return slices.Contains([]string{"", FromEnv, FromData}, f.MembersFrom) && traits.Distro == nil && !traits.Operated
+}
+
+// readStoredMembers asks the agents for the lists in the WALs. A node that cannot tell is left out.
+func (a *nodeAccess) readStoredMembers(ctx context.Context, f Facts) map[string]StoredMembers {
+	if f.HasHealthyMember() {
+		return nil
+	}
+	lists := make([][]history.ListedMember, len(f.Nodes))
+	remote.Each(f.Nodes, func(i int, n NodeFacts) (err error) {
+		if n.Log.Known() && !n.Endpoint.Answers {
+			request := &protocol.Members{WAL: n.WAL.Actual(), Snap: path.Join(n.Data.Actual(), "member/snap")}
+			lists[i], err = queryAgent(ctx, a, n, request, callLimits{timeout: copiesLimit, work: readFor, maxOutput: copiesOutput})
+		}
+		return err
+	})
+	stored := map[string]StoredMembers{}
+	for i, n := range f.Nodes {
+		if len(lists[i]) > 0 {
+			stored[n.Node] = StoredMembers{nodeops.CleanMembers(lists[i]), n.Log.MemberID}
+		}
+	}
+	return stored
+}
+
+// findStoredMembers returns the list in a node's WAL, or else in its database.
+func (f Facts) findStoredMembers(n NodeFacts) []history.ListedMember {
+	if stored := f.Copies.Stored[n.Node]; len(stored.Members) > 0 && stored.MemberID == n.Log.MemberID {
+		return stored.Members
+	}
+	// A database may lack a learner's promotion (etcd-io/etcd#19557), and may keep the members from before a restore.
+	own, _ := f.Copies.Of(n.Node)
+	isDoubtful := slices.ContainsFunc(own.Members, func(m history.ListedMember) bool { return m.Learner }) ||
+		len(slices.Compact(slices.Sorted(slices.Values(own.PeerURLs)))) < len(own.PeerURLs)
+	if own.Condition != history.Whole || isDoubtful {
+		return nil
+	}
+	return own.Members
+}
+
+// IsStoredLearner reports whether the WAL of a stopped member has it as a learner, whatever it has become since. etcd
+// cannot run alone on such data.
+func (f Facts) IsStoredLearner(node string) bool {
+	n, _ := f.NodeByName(node)
+	return slices.ContainsFunc(f.findStoredMembers(n), func(m history.ListedMember) bool { return m.Learner && m.ID == n.Log.MemberID })
+}
+
+// adoptStoredMembers replaces the list from the config by that of the most up-to-date stopped member.
+func (f *Facts) adoptStoredMembers() {
+	best, found := f.chooseListingNode()
+	if !found || !f.lacksMemberList() {
+		return
+	}
+	configured, adopted := envMembers(f.Nodes), *f
+	adopted.Members, adopted.MembersFrom = nil, FromData
+	for _, m := range f.findStoredMembers(best) {
+		// A restored member is stored without a name until it has published one.
+		if i := slices.IndexFunc(configured, func(c Member) bool { return slices.Equal(c.PeerURLs, m.PeerURLs) }); i >= 0 && m.Name == "" {
+			m.Name = configured[i].Name
+		}
+		adopted.Members = append(adopted.Members, Member{ID: m.ID, Name: m.Name, PeerURLs: m.PeerURLs, ClientURLs: m.ClientURLs, Learner: m.Learner})
+	}
+	seatMembers(&adopted)
+	// The list may be that of a member which was made a cluster of its own, while the others run where we cannot look.
+	dropsUnseen := slices.ContainsFunc(f.Nodes, func(n NodeFacts) bool {
+		_, wasListed := f.MemberOf(n.Node)
+		_, isListed := adopted.MemberOf(n.Node)
+		return !n.Reachable && wasListed && !isListed
+	})
+	if !dropsUnseen && !adopted.dropsQuorum() {
+		*f = adopted
+	}
+}
+
+// dropsQuorum reports whether nodes that are not in the member list would form a quorum of their own. --force-new-cluster
+// leaves that behind, and keeps the cluster ID.
+func (f Facts) dropsQuorum() bool {
+	agreeing := map[string]int{}
+	for _, n := range f.Nodes {
+		ids := nodeops.ListMemberIDs(f.findStoredMembers(n))
+		if _, listed := f.MemberOf(n.Node); !listed && slices.Contains(ids, n.Log.MemberID) {
+			list := strings.Join(ids, ",")
+			if agreeing[list]++; majority.IsReached(agreeing[list], len(ids)) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// chooseListingNode returns the node with the newest member list of the cluster that most nodes' data belongs to. There
+// is none where two clusters have as many.
+func (f Facts) chooseListingNode() (best NodeFacts, found bool) {
+	var nodes []NodeFacts
+	count := map[string]int{}
+	for _, n := range f.Nodes {
+		if own, _ := f.Copies.Of(n.Node); len(f.listRunningIDs(n)) > 0 && own.Descent != history.OfOther && own.Descent != history.OfAncestor {
+			nodes = append(nodes, n)
+			count[n.Log.ClusterID]++
+		}
+	}
+	delete(count, "")
+	for _, n := range nodes {
+		isOutvoted := false
+		for cluster, others := range count {
+			isOutvoted = isOutvoted || cluster != n.Log.ClusterID && others >= count[n.Log.ClusterID]
+		}
+		if !isOutvoted && len(f.findStoredMembers(n)) > 0 && (!found || f.hasLaterData(n, best)) {
+			best, found = n, true
+		}
+	}
+	return best, found
+}
+
+func (f Facts) hasLaterData(a, b NodeFacts) bool {
+	own, _ := f.Copies.Of(a.Node)
+	other, _ := f.Copies.Of(b.Node)
+	return max(a.Log.Commit, own.Applied) > max(b.Log.Commit, other.Applied)
+}
+
+// seatByWAL gives a member whose peer URL no node advertises to the node that has its WAL, as after a change of address.
+func seatByWAL(f *Facts) {
+	for i, m := range f.Members {
+		for _, n := range f.Nodes {
+			if _, taken := f.MemberOf(n.Node); !taken && f.Members[i].Node == "" && m.ID == n.Log.MemberID {
+				f.Members[i].Node = n.Node
+			}
+		}
+	}
+}

@@ -1,0 +1,130 @@
+package session
+
+import (
+	"context"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/inventory"
+	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/engine"
+)
+
+// mostRestoreRuns bounds the runs that are read for the cluster's histories, the newest first.
+const mostRestoreRuns = 20
+
+// restoreLog lists a cluster's restores. Their records are the runs themselves: on this machine, and as replicas on the nodes.
+type restoreLog struct {
+	session *Session
+
+	mu sync.Mutex
+	// read has the runs by their ID, because reading one takes tens of milliseconds, or a download.
+	read map[string]loggedRun
+}
+
+// loggedRun is what a run shows about the histories. It is zero for one of another cluster, or that cannot be read.
+type loggedRun struct {
+	journalBytes int64
+	record       etcdops.RestoreRecord
+	// undid is the run that it has rolled back.
+	undid string
+}
+
+// changesHistory reports whether the ID of a run names a procedure that begins or abandons a history.
+func changesHistory(id string) bool {
+	return slices.ContainsFunc([]etcdops.Procedure{
+		etcdops.ProcedureRestore, etcdops.ProcedureSalvage, etcdops.ProcedureRebuild, etcdops.ProcedurePractice, etcdops.ProcedureRollback,
+	}, func(p etcdops.Procedure) bool { return isOf(id, p) })
+}
+
+// list returns the records, the oldest first. A run that cannot be read is left out, like another tool's restore.
+func (l *restoreLog) list(ctx context.Context, f etcdops.Facts) (records []etcdops.RestoreRecord) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.read == nil {
+		l.read = map[string]loggedRun{}
+	}
+	local := engine.ListRunIDs(l.session.Dirs.Runs())
+	l.readLocal(local)
+	l.readReplicas(ctx, f, local)
+	undone := map[string]bool{}
+	for _, run := range l.read {
+		undone[run.undid] = true
+	}
+	for _, id := range slices.Sorted(maps.Keys(l.read)) { // They begin with a time.
+		if r := l.read[id].record; len(r.Founded) > 0 {
+			r.RolledBack = undone[id]
+			records = append(records, r)
+		}
+	}
+	return records
+}
+
+// selectNewest returns the IDs of the runs that matter.
+func selectNewest(ids []string) []string {
+	ids = slices.DeleteFunc(slices.Sorted(slices.Values(ids)), func(id string) bool { return !changesHistory(id) })
+	return ids[max(0, len(ids)-mostRestoreRuns):]
+}
+
+func (l *restoreLog) readLocal(ids []string) {
+	s := l.session
+	for _, id := range selectNewest(ids) {
+		if size, _ := engine.JournalSize(s.Dirs.Runs(), id); size > l.read[id].journalBytes {
+			l.read[id] = loggedRun{journalBytes: size}
+			if plan, state, err := s.Dirs.loadRun(id); err == nil {
+				l.read[id] = l.summarize(plan, state, size)
+			}
+		}
+	}
+}
+
+// readReplicas adds the runs of other machines. It asks only the nodes that have the directory of an unknown run.
+func (l *restoreLog) readReplicas(ctx context.Context, f etcdops.Facts, local []string) {
+	isUnknown := func(dir string) bool {
+		return !slices.ContainsFunc(local, func(id string) bool { return strings.HasPrefix(id, path.Base(dir)) })
+	}
+	r := l.session.replicas()
+	nodes := slices.DeleteFunc(slices.Clone(r.cluster.Nodes), func(node remote.Node) bool {
+		n, _ := f.NodeByName(node.Name)
+		return !n.Reachable || !slices.ContainsFunc(n.Runs, isUnknown)
+	})
+	ctx, cancel := context.WithTimeout(ctx, copiesPatience)
+	defer cancel()
+	listed, _ := r.list(ctx, nodes)
+	byRun := groupByRun(nodes, listed)
+	for _, id := range slices.Backward(selectNewest(slices.Collect(maps.Keys(byRun)))) {
+		longest := slices.MaxFunc(byRun[id], func(a, b copyAt) int { return int(a.JournalBytes - b.JournalBytes) })
+		if longest.JournalBytes <= l.read[id].journalBytes {
+			continue
+		}
+		// The error may only say that the cluster file has changed since the run.
+		if found, _ := r.fetch(ctx, id, []copyAt{longest}); len(found.Journal) > 0 {
+			l.read[id] = l.summarize(found.Plan, found.State(), longest.JournalBytes)
+		}
+	}
+}
+
+func (l *restoreLog) summarize(plan engine.Plan, state engine.State, journalBytes int64) loggedRun {
+	run := loggedRun{journalBytes: journalBytes}
+	opened, err := workflows.Open(plan)
+	if err != nil || !wasRunOn(l.session.cluster, opened) {
+		return run
+	}
+	if run.record = opened.RecordRestore(state); state.Outcome == engine.OutcomeDone {
+		run.undid = plan.Undoes
+	}
+	return run
+}
+
+// wasRunOn is less strict than checkOurs, because a record stays true when nodes are replaced.
+func wasRunOn(c inventory.Cluster, plan workflows.Opened) bool {
+	nodes := plan.Before.Facts.Nodes
+	return plan.Cluster == c.Name && (c.Environment != "lab" || !isLabReplaced(nodes)) && slices.ContainsFunc(nodes, func(n etcdops.NodeFacts) bool {
+		return slices.ContainsFunc(c.Nodes, func(m remote.Node) bool { return m.Name == n.Node && m.Root == n.Root })
+	})
+}

@@ -1,0 +1,60 @@
+package workflows
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/internal/planning"
+)
+
+// RecordRestore returns which history a run has begun, and from which data. It is zero unless the run bootstraps the cluster
+// with a token of its own. All of it follows from the plan and the journal, so the runs of every version have a record.
+func (o Opened) RecordRestore(state engine.State) (r etcdops.RestoreRecord) {
+	if !planning.Replaces(o.Request.Procedure) || isManual(o.Before.Facts) {
+		return r
+	}
+	in := o.input()
+	if in.UsesScript() {
+		return r
+	}
+	r.At, r.Served = o.Before.Facts.CollectedAt, state.Outcome == engine.OutcomeDone
+	for _, n := range in.Facts.Nodes {
+		if urls := in.ReaddressedEnv(n.Node).PeerURLs(); len(urls) > 0 {
+			r.Founded = append(r.Founded, etcdops.FounderID(urls, in.RestoredToken()))
+		}
+		r.Served = r.Served || state.Step(planning.StepID(StepWait, n.Node)).Status == engine.StatusDone
+	}
+	for _, m := range o.Before.Facts.Members {
+		r.Replaced = appendID(r.Replaced, m.ID)
+	}
+	r.Source = describeRestored(in, r.Replaced)
+	// A stopped member applies its WAL before it gives a snapshot.
+	saved, _ := strconv.ParseInt(state.Values[planning.SlotRevision], 10, 64) // 0 if the run did not get so far
+	r.Source.Revision = max(in.SourceRevision(), saved)
+	return r
+}
+
+// describeRestored returns the members and the time of a run's source.
+func describeRestored(in *planning.Input, replaced []string) etcdops.RestoredSource {
+	if len(in.Snapshots) > 0 {
+		return etcdops.RestoredSource{Members: in.Snapshots[0].MemberIDs, At: in.Snapshots[0].Time()}
+	}
+	if in.Request.Procedure == etcdops.ProcedurePractice {
+		return etcdops.RestoredSource{Members: replaced}
+	}
+	n, _ := in.SalvageSource()
+	own := appendID(appendID(nil, n.Endpoint.MemberID), n.Log.MemberID)
+	if m, _ := in.Facts.MemberOf(n.Node); len(own) == 0 || slices.Contains(own, m.ID) {
+		own = append(own, replaced...)
+	}
+	return etcdops.RestoredSource{Members: own}
+}
+
+func appendID(ids []string, id string) []string {
+	if id == "" {
+		return ids
+	}
+	return append(ids, id)
+}
