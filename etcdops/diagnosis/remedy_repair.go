@@ -250,7 +250,7 @@ func (ch repairChooser) letJoin(nodes []string) etcdops.Recommendation {
 // allWell: there is nothing to do.
 func allWell(nodes nodeList) etcdops.Recommendation {
 	for _, c := range nodes {
-		if c.notNeeded && !c.facts.Distro.NeedsNoMember() {
+		if c.notNeeded && !needsNoMember(c) {
 			return act(etcdops.ProcedureNone, nil, "healthy-spare", "node", c.facts.Node)
 		}
 	}

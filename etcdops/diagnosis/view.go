@@ -2,6 +2,7 @@ package diagnosis
 
 import (
 	"cmp"
+	"net/netip"
 	"slices"
 	"strings"
 
@@ -166,11 +167,24 @@ func isLogGone(f etcdops.Facts, c *nodeCase, formed bool) bool {
 // isNotNeeded reports whether a machine without etcd may stay as it is: it is the only one, and the
 // members are all well and odd in number. One more could fail, and every write would need it.
 func isNotNeeded(f etcdops.Facts, nodes nodeList, quorum etcdops.Quorum, c *nodeCase) bool {
-	if c.facts.Distro.NeedsNoMember() && !c.listed {
+	if needsNoMember(c) {
 		return true
 	}
 	neverHadMember := func(c *nodeCase) bool { return len(f.Members) > 0 && !c.listed && (c.facts.Bare() || f.Spare(c.facts)) }
 	return neverHadMember(c) && len(nodes.listNames(neverHadMember)) == 1 && quorum.Healthy == quorum.Voters && quorum.Voters%2 == 1
+}
+
+// needsNoMember reports whether a node is set up to do without etcd: by its distribution, or as a control-plane node whose
+// API server uses an external one.
+func needsNoMember(c *nodeCase) bool {
+	n := c.facts
+	isOwn := func(host string) bool {
+		address, err := netip.ParseAddr(host)
+		return host == "localhost" || err == nil && address.IsLoopback() || sameMachine(host, n.Address) || sameMachine(host, n.Host.Hostname) ||
+			slices.ContainsFunc(n.Host.Addresses, func(a etcdops.AddressFacts) bool { return a.IP == host })
+	}
+	usesExternal := n.Bare() && len(n.APIEtcd) > 0 && !slices.ContainsFunc(hostsOf(n.APIEtcd), isOwn)
+	return !c.listed && (n.Distro.NeedsNoMember() || usesExternal)
 }
 
 func furthestIndex(f etcdops.Facts, cluster identity) uint64 {
