@@ -133,7 +133,7 @@ func describeClaims(k etcdops.KubernetesVerdict) msg.Msg {
 	}
 	switch {
 	case k.Refusal != "" && (k.Writes == etcdops.ClaimFailing || !k.IsBroken()):
-		return msg.M("plane.impact.refused", "refusal", k.Refusal, "policy", !k.IsBroken())
+		return msg.M("plane.impact.refused", "refusal", k.Refusal, "policy", !k.IsBroken() && k.Deploys != etcdops.ClaimFailing)
 	case k.Writes == etcdops.ClaimFailing:
 		return msg.M("incident.impact.stopped")
 	case kubectl(etcdops.ClaimFailing) && !kubectl(etcdops.ClaimWorking):
