@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/novatui/novatui/internal/testkit"
@@ -68,17 +67,16 @@ func runCases(t *testing.T) {
 	}
 }
 
-func TestSalvageOfLearnerNamesRepairThatWorks(t *testing.T) {
+func TestSalvageOfLearnerIsRefusedWithRepairThatWorks(t *testing.T) {
 	labtest.OnlyFull(t)
 	testkit.Must(t, buildPrograms(t.TempDir()))
 	s := scenario{members: 3, gone: []int{1}, events: []event{{kind: learner, nodes: []int{2}}, {kind: lagging, nodes: []int{2}}, {kind: wiped, nodes: []int{0}}}}
 	r, log := runSeed(t, s, func(w *world, ctx context.Context) error {
-		if err := w.repair(ctx, "salvage"); !strings.Contains(fmt.Sprint(err), "roll back, then run: novatui plan restore --rescue") {
-			return errors.Join(errors.New("the salvage gives no advice"), err)
+		if d, err := w.diagnose(ctx); err != nil || d.Recommended.Procedure == "salvage" {
+			return errors.Join(errors.New("the salvage is recommended"), err)
 		}
-		run := filepath.Base(filepath.Dir(w.listReports()[0]))
-		if a := w.novatui(ctx, "rollback", run, "--confirm", clusterName); a.exit != 0 {
-			return a.asError()
+		if err := w.repair(ctx, "salvage"); !errors.Is(err, errRefused) {
+			return errors.Join(errors.New("the salvage is not refused"), err)
 		}
 		return w.repair(ctx, "restore", "--rescue")
 	})

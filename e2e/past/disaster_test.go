@@ -34,6 +34,9 @@ func (w *world) cutPower(ctx context.Context) error {
 	if w.backupsLost {
 		err = errors.Join(err, etcdnode.Empty(w.backupDir()))
 	}
+	if w.staleFlags {
+		err = errors.Join(err, w.outdateFlags())
+	}
 	err = errors.Join(err, w.recoverCopies(ctx))
 	for i, n := range w.nodes {
 		switch {

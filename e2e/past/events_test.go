@@ -162,7 +162,12 @@ func (w *world) keepStaleData(ctx context.Context, i int) (left *node, err error
 func (w *world) restore(ctx context.Context, how way, left *node) error {
 	backups := w.listBackups()
 	snapshot := backups[len(backups)-1]
-	if how == fromOldest {
+	switch how { //nolint:exhaustive // The others restore the newest backup.
+	case rolledBack:
+		return w.restoreAndRollBack(ctx)
+	case undone:
+		return w.restoreAndUndo(ctx)
+	case fromOldest:
 		snapshot = backups[0]
 	}
 	if left != nil {

@@ -113,7 +113,7 @@ func TestLedgerForgetsDiscardedWrites(t *testing.T) {
 }
 
 func TestSeedsDrawEveryEvent(t *testing.T) {
-	drawn := map[eventKind]int{}
+	drawn, ways, outdated := map[eventKind]int{}, map[way]int{}, 0
 	for seed := range uint64(200) {
 		s := drawScenario(seed + 1)
 		if n := len(s.events); n < 2 || n > 5 || !s.events[n-1].kind.isDisaster() || s.String() != drawScenario(seed+1).String() {
@@ -121,7 +121,14 @@ func TestSeedsDrawEveryEvent(t *testing.T) {
 		}
 		for _, e := range s.events {
 			drawn[e.kind]++
+			ways[e.way]++
 		}
+		if s.staleFlags {
+			outdated++
+		}
+	}
+	if min(ways[rolledBack], ways[undone], outdated) < 10 {
+		t.Errorf("rollbacks, restores that are undone and outdated flags are drawn %d, %d and %d times", ways[rolledBack], ways[undone], outdated)
 	}
 	for _, kind := range eventKinds {
 		if drawn[kind] < 10 {
@@ -144,7 +151,7 @@ func TestOnlyKnownSeedsMayStayBroken(t *testing.T) {
 			stopped = append(stopped, seed)
 		}
 	}
-	if got, want := fmt.Sprint(refused, stopped), "[62 153] [8 10 44 50 156 181]"; got != want {
+	if got, want := fmt.Sprint(refused, stopped), "[62 153] []"; got != want {
 		t.Errorf("got %s as the seeds that may be refused and those whose salvage may stop, want %s", got, want)
 	}
 }

@@ -328,6 +328,9 @@ func (w *world) diagnose(ctx context.Context) (d diagnosis, err error) {
 // recoverCluster follows the diagnosis until a repair has been judged, or nothing is left to try.
 func (w *world) recoverCluster(ctx context.Context) error {
 	d, err := w.diagnose(ctx)
+	if err == nil && d.Recommended.Procedure == "restore" {
+		err = w.judgeSource(ctx, d.Recommended.Snapshot)
+	}
 	if err != nil {
 		return err
 	}

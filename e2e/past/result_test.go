@@ -34,20 +34,16 @@ type result struct {
 	failure error
 }
 
-// endsAsItMay is false for a seed that was not built, and for a cluster that stays broken without one of two reasons.
-// They are told by the events, so that they also hold for fresh seeds.
+// endsAsItMay is false for a seed that was not built, and for a cluster that stays broken without a reason. That is told
+// by the events, so that it also holds for fresh seeds.
 func (r *result) endsAsItMay() bool {
 	if r.outcome != notRepaired {
 		return r.outcome != notBuilt
 	}
 	s := r.scenario
-	if r.failure != nil {
-		// Seeds 44 and 997018. This is a bug: a salvage from a learner is recommended, and etcd does not start on it.
-		return s.has(learner) && s.has(wiped) && len(s.gone) > 0 && strings.HasPrefix(r.failure.Error(), "salvage: ")
-	}
 	// Seeds 62 and 153 have no database and no backup left, and their WALs begin at a restore. Every repair is refused.
 	damage, _ := s.find(corruptDB)
-	return s.backupsLost && damage.way == entireFile && len(damage.nodes) == s.members && (s.has(restore) || s.has(salvage))
+	return r.failure == nil && s.backupsLost && damage.way == entireFile && len(damage.nodes) == s.members && (s.has(restore) || s.has(salvage))
 }
 
 // addFalse records a claim as false, if anything is wrong with it.

@@ -41,6 +41,8 @@ const (
 	byNovatui   way = "by novatui"
 	fromOldest  way = "by novatui, from the oldest backup"
 	byHand      way = "by hand"
+	rolledBack  way = "by mistake, then a backup and a rollback"
+	undone      way = "by mistake, then a backup and the right restore"
 	stopped     way = "the follower stops"
 	hole        way = "a block is zeroed"
 	leftOut     way = "it was left out"
@@ -105,6 +107,8 @@ type scenario struct {
 	gone []int
 	// backupsLost takes the snapshots and the archive with the power cut.
 	backupsLost bool
+	// staleFlags lists former members in --initial-cluster.
+	staleFlags bool
 	// tidy is an operator who deletes the data that a repair has set aside.
 	tidy bool
 	// prefersWALs is an operator who tries a replay or a rescue first where the diagnosis leaves a choice.
@@ -126,6 +130,9 @@ func (s scenario) String() string {
 	}
 	if s.undo > 0 {
 		parts = append(parts, fmt.Sprintf("%d writes are unwanted", s.undo))
+	}
+	if s.staleFlags {
+		parts = append(parts, "--initial-cluster is outdated")
 	}
 	if s.tidy {
 		parts = append(parts, "old data is deleted")
@@ -247,5 +254,6 @@ func drawScenario(seed uint64) scenario {
 	if d.chance(20) {
 		s.undo = 1 + d.Int64N(8)
 	}
+	drawHistories(&s)
 	return s
 }
