@@ -69,8 +69,8 @@ var healthyClusters = []struct {
 	}},
 	{"external-etcd", 3, []variant{
 		{name: "units", matures: true, steps: []step{moveEtcdToUnits}},
-		// A listed node without etcd is taken for a machine that is to join, so the cluster file has only etcd's.
-		{name: "own-machines", isSplit: true, steps: []step{moveEtcdToUnits, splitMachines, operatorRuns(`sed -i '/name: ` + node1 + `,/d' novatui.yaml`)}},
+		{name: "own-machines", steps: []step{moveEtcdToUnits, splitMachines}},
+		{name: "only-etcd-listed", isSplit: true, steps: []step{operatorRuns(`sed -i '/name: ` + node1 + `,/d' novatui.yaml`)}},
 	}},
 }
 
