@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/e2e/hosts"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
@@ -68,7 +69,7 @@ func TestRestoreByHandOnOneNodeKeepsTheMajority(t *testing.T) {
 	c.requireOutput("novatui plan rejoin --node "+node1, "Remove the member") // It needs no override.
 	c.perform(on(alone+"create configmap only-here --from-literal=a=b", node1))
 	c.requireOutput("novatui diagnose || true", "as YAML")
-	c.requireOutput("novatui rejoin --node "+node1+" --confirm "+c.Cluster()+` --override "newer-data-exists=newer-data-exists `+c.Cluster()+`"`, "diverged-objects.yaml")
+	c.requireOutput("novatui rejoin --node "+node1+" --confirm "+hosts.ClusterName+` --override "newer-data-exists=newer-data-exists `+hosts.ClusterName+`"`, "diverged-objects.yaml")
 	saved, err := c.operate("cat state/novatui/runs/*/diverged-objects.yaml")
 	if strings.Count(saved, "\nkind: ") != 1 {
 		t.Errorf("want only the ConfigMap: %v\n%s", err, saved)
@@ -92,6 +93,6 @@ func TestLastMemberIsRescuedWithoutOverride(t *testing.T) {
 	if a := c.readAdvice(); a.Procedure != "restore" || strings.Contains(c.readScreen(), "of 3") {
 		t.Fatalf("the diagnosis recommends %+v\n%s", a, c.readScreen())
 	}
-	c.requireOutput("novatui restore --rescue --confirm "+c.Cluster(), "Data loss: none")
+	c.requireOutput("novatui restore --rescue --confirm "+hosts.ClusterName, "Data loss: none")
 	c.perform(until(hasAllWritten, node3))
 }

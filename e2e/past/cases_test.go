@@ -27,7 +27,7 @@ func listCases() map[string]knownCase {
 	return map[string]knownCase{
 		"another history's WAL": {scenario: scenario{members: 1, events: []event{{kind: restore, way: byHand, overtake: true}, corrupt(0)}}},
 		"a stale node's longer WAL": {
-			scenario: scenario{members: 3, events: []event{{kind: restore, way: byHand}, {kind: stale, way: diskBack, nodes: []int{2}}, corrupt(0, 1, 2)}},
+			scenario: scenario{members: 3, settled: true, events: []event{{kind: restore, way: byHand}, {kind: stale, way: diskBack, nodes: []int{2}}, corrupt(0, 1, 2)}},
 			repair:   []string{"restore", "--rescue"}, want: []lossKind{lossNone}, lossless: true,
 		},
 		"a member that was bootstrapped anew": {

@@ -60,11 +60,11 @@ func (w *world) hasZeroedWAL(i int) bool {
 	return e.way != truncated && slices.Contains(e.nodes, i)
 }
 
-// leaveEvidence waits until the database beside such a WAL has the last write.
+// leaveEvidence waits until the database beside such a WAL has the last write, or every one if the scenario is settled.
 func (w *world) leaveEvidence(ctx context.Context) error {
 	var text string
 	for i, n := range w.nodes {
-		if e, _ := w.find(stale); !w.hasZeroedWAL(i) || n.stopped || e.way == leftOut && e.nodes[0] == i {
+		if e, _ := w.find(stale); !w.hasZeroedWAL(i) && !w.settled || n.stopped || e.way == leftOut && e.nodes[0] == i {
 			continue
 		}
 		var err error

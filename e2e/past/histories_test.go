@@ -80,21 +80,20 @@ func (w *world) outdateFlags() (err error) {
 	return err
 }
 
-// judgeSource records a recommended backup as false if another has more of the writes that are owed, and none that was
-// discarded.
-func (w *world) judgeSource(ctx context.Context, recommended string) error {
+// listBetterSources names the backups that have more of the owed writes than the recommended one, and none that was discarded.
+func (w *world) listBetterSources(ctx context.Context, recommended string) (better []string, err error) {
 	file := strings.TrimPrefix(recommended, "@local:")
 	if !slices.Contains(w.listBackups(), file) {
-		return nil
+		return nil, nil
 	}
 	lost, _, err := w.countLost(ctx, file)
 	for _, other := range w.listBackups() {
 		otherLost, discarded, otherErr := w.countLost(ctx, other)
 		if err = errors.Join(err, otherErr); err == nil && otherLost < lost && discarded == 0 {
-			w.result.addFalse("the diagnosis recommends "+filepath.Base(file), []string{fmt.Sprintf("it lacks %d writes, and %s only %d", lost, filepath.Base(other), otherLost)})
+			better = append(better, fmt.Sprintf("it lacks %d writes, and %s only %d", lost, filepath.Base(other), otherLost))
 		}
 	}
-	return err
+	return better, err
 }
 
 // countLost returns how many owed writes a backup lacks, and how many of its keys have a value that is not owed.

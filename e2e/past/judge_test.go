@@ -102,7 +102,10 @@ func (l *ledger) judgeKey(s statement, key string, read version) string {
 // discarded. That overwrites the writes which both histories share, and loses only the others.
 func (l *ledger) isOfDiscardedBackup(s statement, key string, read version) bool {
 	return s.Kind == lossAtMost && slices.ContainsFunc(l.discarded, func(h history) bool {
-		explains := s.After <= h.end && h.findAt(key, s.After).matches(read) || s.isByTime() && findLast(h.listVersions(key), read) >= 0
+		// After a split the bound is the last shared write, and the backup has later ones of its own.
+		versions := h.listVersions(key)
+		i := findLast(versions, read)
+		explains := i >= 0 && (s.isByTime() || s.After <= h.end && versions[i].revision >= h.findAt(key, s.After).revision)
 		return explains && !slices.ContainsFunc(l.keys[key], func(v version) bool {
 			return !v.unacknowledged && !s.covers(v) && !slices.Contains(h.keys[key], v)
 		})

@@ -328,9 +328,10 @@ func (w *world) diagnose(ctx context.Context) (d diagnosis, err error) {
 // recoverCluster follows the diagnosis until a repair has been judged, or nothing is left to try.
 func (w *world) recoverCluster(ctx context.Context) error {
 	d, err := w.diagnose(ctx)
-	if err == nil && d.Recommended.Procedure == "restore" {
-		err = w.judgeSource(ctx, d.Recommended.Snapshot)
+	if err != nil {
+		return err
 	}
+	better, err := w.listBetterSources(ctx, d.Recommended.Snapshot)
 	if err != nil {
 		return err
 	}
@@ -343,6 +344,10 @@ func (w *world) recoverCluster(ctx context.Context) error {
 	for _, args := range attempts {
 		switch err := w.repair(ctx, args...); {
 		case err == nil:
+			// A replay that has brought every write back could not have done better from another backup.
+			if last := w.result.statements[len(w.result.statements)-1]; !last.lostNothing || !slices.Contains(args, "--replay") {
+				w.result.addFalse("the diagnosis recommends "+filepath.Base(d.Recommended.Snapshot), better)
+			}
 			w.result.outcome = repaired
 			return nil
 		case errors.Is(err, errRefused):

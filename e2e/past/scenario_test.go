@@ -107,6 +107,8 @@ type scenario struct {
 	gone []int
 	// backupsLost takes the snapshots and the archive with the power cut.
 	backupsLost bool
+	// settled waits before the power cut until every database has the last write. etcd commits them 100ms later.
+	settled bool
 	// staleFlags lists former members in --initial-cluster.
 	staleFlags bool
 	// tidy is an operator who deletes the data that a repair has set aside.
