@@ -44,7 +44,7 @@ func stateRestoreLoss(in *planning.Input) dataloss.Statement {
 	case isOffLine(chosen) && mayHaveReusedRevisions(in, stays, goes):
 		return stateOffLine(s)
 	case oneHistory && (compared || !taken.IsZero() || source.Condition == history.Whole) && mayHaveReusedRevisions(in, stays, goes):
-		if chosen.Descent == "" {
+		if chosen.Descent == "" && len(chosen.Members) > 0 { // Neither a WAL nor a run shows the members' history.
 			s.Reason = msg.M("loss.reason.history-assumed")
 		}
 		return boundByTime(s, taken)

@@ -150,7 +150,7 @@ func TestLossFollowsTheDescentOfTheSnapshot(t *testing.T) {
 		for _, deleted := range []bool{false, true} {
 			stored, _ := replayedCluster()
 			source := &stored.Facts.Copies.List[0]
-			source.Descent, source.Kubernetes.AsOf = descent, time.Unix(1e9, 0)
+			source.Descent, source.Members, source.Kubernetes.AsOf = descent, []history.ListedMember{{ID: "1"}}, time.Unix(1e9, 0)
 			for i := range stored.Facts.Nodes {
 				stored.Facts.Nodes[i].Data.HasDB = !deleted
 			}

@@ -4,6 +4,7 @@ package authored
 
 import (
 	"bytes"
+	"encoding/json"
 	"reflect"
 	"slices"
 	"strings"
@@ -47,15 +48,44 @@ func Attribute(a, b Side, since time.Time) (onA, onB bool) {
 	case isAutomatic(first) && isAutomatic(second), !differsByHand(first, second):
 		return false, false
 	}
-	// One side may have written only a status. The removal of a field changes no time, but the list of fields.
-	people, _ := splitManagers(first)
-	otherPeople, _ := splitManagers(second)
-	sameFields := slices.EqualFunc(people, otherPeople, func(x, y meta.ManagedFieldsEntry) bool { return reflect.DeepEqual(x.FieldsV1, y.FieldsV1) })
-	isUntouched := func(s, other objects.Stored) bool {
-		at := findLastEdit(s)
-		return sameFields && !at.IsZero() && at.Before(findLastEdit(other)) && !at.After(since)
+	return a.Written && !isUntouched(first, second, since), b.Written && !isUntouched(second, first, since)
+}
+
+// isUntouched reports whether people have changed only the other version, so that this one has only a new status.
+func isUntouched(s, other objects.Stored, since time.Time) bool {
+	at := findLastEdit(s)
+	if at.IsZero() || at.After(since) || !at.Before(findLastEdit(other)) {
+		return false
 	}
-	return a.Written && !isUntouched(first, second), b.Written && !isUntouched(second, first)
+	// The removal of a field changes no time. It shows as a field that a manager has only on the other side.
+	people, _ := splitManagers(s)
+	otherPeople, _ := splitManagers(other)
+	return !slices.ContainsFunc(otherPeople, func(theirs meta.ManagedFieldsEntry) bool {
+		i := slices.IndexFunc(people, func(own meta.ManagedFieldsEntry) bool { return own.Manager == theirs.Manager })
+		if i < 0 {
+			return !theirs.Time.After(at)
+		}
+		return !decodeFields(people[i]).includes(decodeFields(theirs))
+	})
+}
+
+// fieldSet is the tree of the fields that a manager owns.
+type fieldSet map[string]fieldSet
+
+func decodeFields(entry meta.ManagedFieldsEntry) (fields fieldSet) {
+	if encoded, err := json.Marshal(entry.FieldsV1); err == nil {
+		_ = json.Unmarshal(encoded, &fields) // The API server has validated it.
+	}
+	return fields
+}
+
+func (s fieldSet) includes(other fieldSet) bool {
+	for name, below := range other {
+		if own, ok := s[name]; !ok || !own.includes(below) {
+			return false
+		}
+	}
+	return true
 }
 
 // isAutomatic reports whether Kubernetes has made an object, and would make it again.
