@@ -211,6 +211,7 @@ func (r *Report) todo(dir string, plan workflows.Opened, state engine.State, aft
 			todo = append(todo, Todo{Text: msg.M("rollback.todo", "run", r.Run), Procedure: etcdops.ProcedureRollback, Run: r.Run})
 		}
 	}
+	say(plan.DescribeSavedEdits(dir, state)...)
 	if !after.Known {
 		look := msg.M("report.todo.look")
 		if flags := engine.OriginOf(dir).Flags(); flags != "" {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/etcdops/history"
 )
 
@@ -28,14 +29,19 @@ type SavedData struct {
 	Node       string
 	From       DataOrigin
 	Inspection history.Inspection
+	// ahead is a node with changes that the quorum lacks.
+	ahead string
 }
 
-// Caveat says which writes the snapshot may lack. It is zero for one of a quorum.
+// Caveat says which writes the snapshot may lack. It is zero if none are known to be elsewhere.
 func (s SavedData) Caveat() msg.Msg {
-	if s.From == FromQuorum {
-		return msg.Msg{}
+	switch {
+	case s.From != FromQuorum:
+		return msg.M("copies.saved-from."+string(s.From), "node", s.Node)
+	case s.ahead != "":
+		return msg.M("copies.saved-one-side", "node", s.ahead)
 	}
-	return msg.M("copies.saved-from."+string(s.From), "node", s.Node)
+	return msg.Msg{}
 }
 
 // SaveNewest is Save, and without quorum saves the newest member's data that proves intact.
@@ -47,6 +53,11 @@ func (s *Session) SaveNewest(ctx context.Context, file string, allowEmpty bool) 
 	if facts.HasHealthyMember() || verdict.Quorum.Holds {
 		saved.From = FromQuorum
 		saved.Node, saved.Inspection, err = s.save(ctx, file, allowEmpty)
+		if ahead, _ := diagnosis.Ahead(facts); ahead.Node != saved.Node {
+			saved.ahead = ahead.Node
+		} else if served, found := facts.Copies.Reference(); found {
+			saved.ahead = served.Node
+		}
 		return saved, err
 	}
 	var first error
@@ -62,7 +73,7 @@ func (s *Session) SaveNewest(ctx context.Context, file string, allowEmpty bool) 
 				return n.Node, nodeFiles{s.conns, etcdops.Host{Config: facts.Config, Facts: n}}.copyDatabase(ctx, to)
 			})
 			if err == nil || ctx.Err() != nil {
-				return SavedData{n.Node, from, x}, err
+				return SavedData{Node: n.Node, From: from, Inspection: x}, err
 			}
 			first = cmp.Or(first, err)
 		}

@@ -189,11 +189,8 @@ func stateSalvageLoss(in *planning.Input) dataloss.Statement {
 		return withoutBound(s, msg.M("loss.settle.compare"))
 	}
 	s = widenByReplaced(in, s, ofNode(source.Node), others)
-	if isOffLine(own) && mayHaveReusedRevisions(in, ofNode(source.Node), others) {
-		return stateOffLine(s)
-	}
-	if compared && s.AfterRevision == revision && mayHaveReusedRevisions(in, ofNode(source.Node), others) {
-		s = boundByTime(s, own.Kubernetes.AsOf)
+	if compared && mayHaveReusedRevisions(in, ofNode(source.Node), others) {
+		s = boundUncompared(s, own, s.AfterRevision == revision, own.Kubernetes.AsOf)
 	}
 	if isLive && s.AfterRevision == revision { // Only then does the source's revision bound the loss.
 		s.Summary = msg.M("salvage.lost", "member", in.Label(source.Node), "revision", source.Endpoint.Revision)

@@ -41,28 +41,27 @@ func stateRestoreLoss(in *planning.Input) dataloss.Statement {
 		return stateRecoveryLoss(in, s, oneHistory, goes)
 	case source.Revision == 0: // It has not been read, so only its time is known.
 		s.Summary, s.Settle = msg.Msg{}, msg.M("loss.settle.plan")
-	case isOffLine(chosen) && mayHaveReusedRevisions(in, stays, goes):
-		return stateOffLine(s)
-	case oneHistory && (compared || !taken.IsZero() || source.Condition == history.Whole) && mayHaveReusedRevisions(in, stays, goes):
-		if chosen.Descent == "" && len(chosen.Members) > 0 { // Neither a WAL nor a run shows the members' history.
-			s.Reason = msg.M("loss.reason.history-assumed")
-		}
-		return boundByTime(s, taken)
+	case (compared || !taken.IsZero() || source.Condition == history.Whole) && mayHaveReusedRevisions(in, stays, goes):
+		return boundUncompared(s, chosen, oneHistory, taken)
 	case oneHistory:
 		return narrowByMembers(in, s, goes)
 	}
 	return s
 }
 
-// isOffLine reports whether a source is not known to lead to the members' history. It may then lack writes that are older
-// than its own, so neither its time nor its revision bounds the loss.
-func isOffLine(c etcdops.Copy) bool {
-	return c.Descent == history.OfOther || c.Descent == history.Undecided
-}
-
-func stateOffLine(s dataloss.Statement) dataloss.Statement {
-	s.Reason, s.After = msg.M("loss.reason.unlinked"), time.Time{}
-	return withoutBound(s, msg.M("loss.settle.compare"))
+// boundUncompared is for a source that could not be compared with all the data that it replaces. One that is not known to
+// lead to the members' history may lack writes that are older than its own, so not even its time bounds the loss.
+func boundUncompared(s dataloss.Statement, source etcdops.Copy, oneHistory bool, taken time.Time) dataloss.Statement {
+	switch {
+	case source.Descent == history.OfOther, source.Descent == history.Undecided:
+		s.Reason, s.After = msg.M("loss.reason.unlinked"), time.Time{}
+		return withoutBound(s, msg.M("loss.settle.compare"))
+	case !oneHistory:
+		return s
+	case source.Descent == "" && len(source.Members) > 0 && !taken.IsZero(): // Neither a WAL nor a run shows the members' history.
+		s.Reason = msg.M("loss.reason.history-assumed")
+	}
+	return boundByTime(s, taken)
 }
 
 // listRestoreDetails returns the sentences that name what a restore loses.
@@ -102,10 +101,7 @@ func stateRecoveryLoss(in *planning.Input, s dataloss.Statement, oneHistory bool
 // narrowByReplay adds what a replay or an exact rescue has proved.
 func narrowByReplay(in *planning.Input, s dataloss.Statement, oneHistory bool, goes []string) dataloss.Statement {
 	r, revision := in.Request.Replay, in.Snapshots[0].Revision
-	sum := msg.M("loss.sum.replay", "base", r.BaseRevision, "added", revision-r.BaseRevision, "revision", revision)
-	if in.Request.Rescue != nil {
-		sum = msg.M("loss.sum.rescue", "revision", revision)
-	}
+	sum := describeRecovered(in)
 	isUnread := func(node string) bool { // and of another cluster, so that the replay says nothing about it
 		how, _, _ := fateOf(in, in.Facts, in.ChosenCopy, node)
 		log := in.Node(node).Log
@@ -146,6 +142,15 @@ func narrowByReplay(in *planning.Input, s dataloss.Statement, oneHistory bool, g
 		return none
 	}
 	return s
+}
+
+// describeRecovered says how a replay or a rescue has reached its revision.
+func describeRecovered(in *planning.Input) msg.Msg {
+	base, revision := in.Request.Replay.BaseRevision, in.Snapshots[0].Revision
+	if in.Request.Rescue != nil {
+		return msg.M("loss.sum.rescue", "revision", revision)
+	}
+	return msg.M("loss.sum.replay", "base", base, "added", revision-base, "revision", revision)
 }
 
 // widenByUnverified takes the statement that an exact rescue would have, and moves its bound back to the first value

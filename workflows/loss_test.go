@@ -145,7 +145,7 @@ func TestLossOfARestore(t *testing.T) {
 func TestLossFollowsTheDescentOfTheSnapshot(t *testing.T) {
 	for descent, says := range map[history.Descent]string{
 		history.OfCurrent: "All writes after", history.OfAncestor: "All writes after", "": "This assumes",
-		history.OfOther: "Nothing links", history.Undecided: "Nothing links",
+		history.OfOther: "another history", history.Undecided: "another history",
 	} {
 		for _, deleted := range []bool{false, true} {
 			stored, _ := replayedCluster()

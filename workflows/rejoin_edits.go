@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"strconv"
+	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
@@ -20,8 +22,13 @@ type editExporter interface {
 	ExportEdits(ctx context.Context, f etcdops.Facts, node string) (etcdops.ExportedEdits, error)
 }
 
-// slotEditsSaved is journalled once the objects are saved. A resumed run may no longer be able to read them.
-const slotEditsSaved = "edits-saved"
+const (
+	editsFile = "diverged-objects.yaml"
+	// slotEditsSaved counts the saved objects. Once it is journalled they are not read again: a resumed run may be unable to.
+	slotEditsSaved = "edits-saved"
+	// slotEditsSkipped counts the others, and slotEditsNamed has the first of their keys.
+	slotEditsSkipped, slotEditsNamed = "edits-skipped", "edits-named"
+)
 
 // saveEdits returns the step that saves what people have changed only on a node's member. One that runs may get such
 // changes until then.
@@ -51,14 +58,27 @@ func writeEdits(ctx context.Context, x *engine.Exec, sb *stepkit.Builder, node s
 		return err
 	}
 	if exported.Saved > 0 {
-		path, err := x.SaveFile("diverged-objects.yaml", exported.YAML)
-		if err != nil {
+		if err := x.SaveFile(editsFile, exported.YAML); err != nil {
 			return err
 		}
-		x.Warn(msg.M("rejoin.edits.saved", "node", node, "n", exported.Saved, "path", path, "quoted", remote.Quote(path)))
 	}
 	if keys := exported.Skipped; len(keys) > 0 {
-		x.Warn(msg.M("rejoin.edits.skipped", "keys", keys[:min(len(keys), named)], "n", len(keys), "aside", sb.In.AsidePath(node)))
+		first := strings.Join(keys[:min(len(keys), named)], ", ")
+		if err := stepkit.SetAll(x, map[string]string{slotEditsSkipped: strconv.Itoa(len(keys)), slotEditsNamed: first}); err != nil {
+			return err
+		}
 	}
 	return x.Set(slotEditsSaved, strconv.Itoa(exported.Saved))
+}
+
+// DescribeSavedEdits says where the objects are that only the replaced member had. dir is the run's directory.
+func (o Opened) DescribeSavedEdits(dir string, state engine.State) (todo []msg.Msg) {
+	if n, _ := strconv.Atoi(state.Values[slotEditsSaved]); n > 0 {
+		file := filepath.Join(dir, editsFile)
+		todo = append(todo, msg.M("rejoin.edits.saved", "node", o.Request.Nodes, "n", n, "quoted", remote.Quote(file)))
+	}
+	if n, _ := strconv.Atoi(state.Values[slotEditsSkipped]); n > 0 {
+		todo = append(todo, msg.M("rejoin.edits.skipped", "keys", remote.OneLine(state.Values[slotEditsNamed]), "n", n))
+	}
+	return todo
 }

@@ -73,6 +73,9 @@ func TestWhoseData(t *testing.T) {
 			if unsaid := suite.Unsaid(gone, said); unsaid != "" {
 				t.Error(unsaid)
 			}
+			if len(gone) > 0 && !strings.Contains(said, "diverged-objects.yaml") {
+				t.Errorf("the run does not say where the objects of the other side are:\n%s", said)
+			}
 		})
 	}
 }

@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -238,7 +239,7 @@ func findAbandonedSource(f etcdops.Facts, chosen string) (etcdops.Snapshot, bool
 	list := f.Snapshots()
 	at := slices.IndexFunc(list, func(s etcdops.Snapshot) bool { return nodepath.Join(s.Node, s.Path) == chosen })
 	for _, s := range list[at+1:] {
-		if at >= 0 && s.Descent == history.OfOther && s.Trusted() && s.Time().After(list[at].Time()) {
+		if at >= 0 && s.Descent == history.OfOther && s.Trusted() && cmp.Or(s.Time().Compare(list[at].Time()), cmp.Compare(s.Revision, list[at].Revision)) > 0 {
 			return s, true
 		}
 	}

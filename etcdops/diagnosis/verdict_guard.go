@@ -48,7 +48,8 @@ func guardAdvice(view clusterView, seats seatList, v *etcdops.Verdict) {
 	}
 }
 
-// dropSurvivorWarning removes the warning about members that still respond, where every member was seen to be down.
+// dropSurvivorWarning removes the warning about members that still respond, where every member was seen to be down, and
+// then the advice to take a backup, if no database is intact.
 func dropSurvivorWarning(f etcdops.Facts, v *etcdops.Verdict) {
 	isDown := func(m etcdops.MemberVerdict) bool {
 		n, _ := f.NodeByName(m.Node)
@@ -60,6 +61,9 @@ func dropSurvivorWarning(f etcdops.Facts, v *etcdops.Verdict) {
 	}
 	for i, c := range v.Causes {
 		v.Causes[i].DoNot = without(slices.Clone(c.DoNot), []string{"restart-survivor"})
+		if len(f.ListSurvivors()) == 0 {
+			v.Causes[i].Do = without(slices.Clone(c.Do), []string{"snapshot-survivors"})
+		}
 	}
 }
 

@@ -36,9 +36,7 @@ func listThreats(view clusterView, causes causeList, seats seatList, absent []st
 		list = append(list, msg.M("threat.two"))
 	}
 	platform := view.facts.Platform().Traits()
-	if f := view.facts; f.MembersFrom == etcdops.FromEnv && !f.Copies.LookedAt.IsZero() && view.formed && platform.Distro == nil && !platform.Operated {
-		list = append(list, msg.M("threat.members-configured"))
-	}
+	list = append(list, warnOfConfiguredMembers(view)...)
 	list = append(list, describeSilentKubelets(view)...)
 	requests := view.facts.Kubernetes.Requests
 	for _, r := range requests[:min(len(requests), enough)] {
@@ -196,4 +194,13 @@ func shortened(names []string) []string {
 		return names
 	}
 	return append(slices.Clone(names[:enough]), "…")
+}
+
+// warnOfConfiguredMembers says so where the data was searched, and the member list is still that of the config.
+func warnOfConfiguredMembers(view clusterView) []msg.Msg {
+	f, platform := view.facts, view.facts.Platform().Traits()
+	if f.MembersFrom != etcdops.FromEnv || f.Copies.LookedAt.IsZero() || !view.formed || platform.Distro != nil || platform.Operated {
+		return nil
+	}
+	return []msg.Msg{msg.M("threat.members-configured")}
 }

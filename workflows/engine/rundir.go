@@ -6,16 +6,15 @@ import (
 	"path/filepath"
 )
 
-// SaveFile writes a file that only the operator can read into the run's directory, and returns its path.
-func (x *Exec) SaveFile(name string, content []byte) (string, error) {
+// SaveFile writes a file that only the operator can read into the run's directory.
+func (x *Exec) SaveFile(name string, content []byte) error {
 	if x.run == nil {
-		return "", errExecOver
+		return errExecOver
 	}
 	if !isFileName(name) {
-		return "", fmt.Errorf("saving %q: %w", name, os.ErrInvalid)
+		return fmt.Errorf("saving %q: %w", name, os.ErrInvalid)
 	}
-	path := filepath.Join(x.run.dir, name)
-	return path, WriteFile(path, content)
+	return WriteFile(filepath.Join(x.run.dir, name), content)
 }
 
 // ListRunIDs returns the names in a directory of runs, without reading any.

@@ -168,3 +168,4 @@ help.snapshot.diff.long: |-
   Output (-o): table, wide, json (schema novatui/diff/v1: removed, added and changed,
   with every object).
 help.flag.namespace: "list the objects in this `NAMESPACE`"
+cmd.snapshot.status.other-history: "other history"

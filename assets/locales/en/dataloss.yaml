@@ -71,7 +71,7 @@ recovered.rebuild.title:
 recovered.rebuild.done:
   one: "Rebuilt {{.n}} node from a full backup and the WAL"
   other: "Rebuilt {{.n}} nodes from a full backup and the WAL"
-loss.reason.unlinked: "Nothing links the source to the history that the members ran last. Writes from before the source may be lost too."
-loss.reason.unlinked.done: "Nothing linked the source to the history that the members ran last. Writes from before the source may have been lost too."
+loss.reason.unlinked: "The source may be of another history than the members' data. Then earlier writes are lost too."
+loss.reason.unlinked.done: "The source may have been of another history than the members' data. Then earlier writes were lost too."
 loss.reason.history-assumed: "This assumes that no restore or rollback has abandoned the snapshot's history."
 loss.reason.no-fsync: "With --unsafe-no-fsync, acknowledged writes may never have reached the disk."

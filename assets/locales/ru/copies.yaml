@@ -197,3 +197,4 @@ help.snapshot.diff.long: |-
   Вывод (-o): table, wide, json (схема novatui/diff/v1: removed, added и changed, все
   объекты).
 help.flag.namespace: "показать объекты этого `NAMESPACE`"
+cmd.snapshot.status.other-history: "другая история"

@@ -137,36 +137,43 @@ func (l memberList) apply(entry *raftpb.Entry) error {
 		}
 	}
 	asked.ID = change.GetNodeId()
-	l.change(change.GetType(), asked.Member, asked.IsPromote)
+	if asked.IsPromote {
+		l.promote(asked.ID)
+	} else {
+		l.change(change.GetType(), asked.Member)
+	}
 	return nil
 }
 
-// change ignores what etcd commits and then refuses (membership.RaftCluster.ValidateConfigurationChange).
-func (l memberList) change(kind raftpb.ConfChangeType, asked Member, isPromotion bool) {
-	m, listed := l.members[asked.ID]
-	if learner, ok := l.surplus[asked.ID]; ok && !listed && isPromotion {
-		m, listed = learner, true
+func (l memberList) promote(id uint64) {
+	m, known := l.members[id]
+	if !known {
+		m, known = l.surplus[id]
 	}
-	var isURLTaken, hasLearner bool
-	for _, other := range l.members {
-		hasLearner = hasLearner || other.Learner
-		isURLTaken = isURLTaken || other.ID != asked.ID && slices.ContainsFunc(other.PeerURLs, func(url string) bool { return slices.Contains(asked.PeerURLs, url) })
+	if m.Learner = false; known && !l.removed[id] {
+		l.members[id] = m
+	}
+}
+
+// change ignores what etcd commits and then refuses (membership.RaftCluster.ValidateConfigurationChange).
+func (l memberList) change(kind raftpb.ConfChangeType, asked Member) {
+	m, listed := l.members[asked.ID]
+	all := slices.Collect(maps.Values(l.members))
+	takesURL := func(other Member) bool {
+		return other.ID != asked.ID && slices.ContainsFunc(other.PeerURLs, func(url string) bool { return slices.Contains(asked.PeerURLs, url) })
 	}
 	switch {
-	case l.removed[asked.ID]:
-	case listed && kind == raftpb.ConfChangeRemoveNode:
-		delete(l.members, m.ID)
-		l.removed[m.ID] = true
-	case listed && isPromotion:
-		m.Learner = false
-		l.members[m.ID] = m
-	case isURLTaken, isPromotion:
-	case listed && kind == raftpb.ConfChangeUpdateNode:
+	case l.removed[asked.ID], slices.ContainsFunc(all, takesURL):
+	case kind == raftpb.ConfChangeRemoveNode:
+		delete(l.members, asked.ID)
+		l.removed[asked.ID] = listed
+	case listed != (kind == raftpb.ConfChangeUpdateNode):
+	case listed:
 		m.PeerURLs = asked.PeerURLs
 		l.members[m.ID] = m
-	case !listed && kind == raftpb.ConfChangeAddLearnerNode && hasLearner:
+	case asked.Learner && slices.ContainsFunc(all, func(other Member) bool { return other.Learner }):
 		l.surplus[asked.ID] = asked
-	case !listed && (kind == raftpb.ConfChangeAddNode || kind == raftpb.ConfChangeAddLearnerNode):
+	default:
 		l.members[asked.ID] = asked
 	}
 }

@@ -59,14 +59,20 @@ func (b *Bundle) Redact() (*Bundle, error) {
 	return redacted, nil
 }
 
-// loggedVariable matches a variable as etcd logs it at its start.
-var loggedVariable = regexp.MustCompile(`("variable-name": ?"(\w+)", ?"variable-value": ?")((?:[^"\\]|\\.)*)`)
+// loggedVariable matches a variable as etcd logs it at its start. quotedVariable is the same within another
+// program's message, where only the end of the line surely ends the value.
+var (
+	loggedVariable = regexp.MustCompile(`("variable-name": ?"(\w+)", ?"variable-value": ?")((?:[^"\\]|\\.)*)`)
+	quotedVariable = regexp.MustCompile(`(\\"variable-name\\": ?\\"(\w+)\\", ?\\"variable-value\\": ?\\")(.*)`)
+)
 
 func redactText(text string) string {
-	text = loggedVariable.ReplaceAllStringFunc(text, func(found string) string {
-		parts := loggedVariable.FindStringSubmatch(found)
-		return parts[1] + redactValue(parts[2], parts[3])
-	})
+	for _, form := range []*regexp.Regexp{loggedVariable, quotedVariable} {
+		text = form.ReplaceAllStringFunc(text, func(found string) string {
+			parts := form.FindStringSubmatch(found)
+			return parts[1] + redactValue(parts[2], parts[3])
+		})
+	}
 	for _, form := range listSecretForms() {
 		text = form.ReplaceAllString(text, "${1}"+mask+"${2}")
 	}

@@ -75,6 +75,7 @@ func TestNoFieldKeepsASecret(t *testing.T) {
 		`"Exec lifecycle hook for Container in Pod failed" execCommand=["redis-cli","-a","hunter2"]`,
 		"container &Container{Name:cache,Image:redis:7,Command:[],Args:[--requirepass hunter2],WorkingDir:,",
 		`{"msg":"recognized and used environment variable","variable-name":"ETCD_DISCOVERY_PASSWORD","variable-value":"a \"hunter2"}`,
+		`msg="{\"variable-name\":\"ETCD_DISCOVERY_PASSWORD\",\"variable-value\":\"hunter2\"}" component=etcd`,
 	} {
 		b := fillTexts(text)
 		if left := strings.Count(encode(t, redact(t, b)), "hunter2"); left > 0 {

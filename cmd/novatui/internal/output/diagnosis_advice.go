@@ -220,6 +220,9 @@ func describeSnapshot(s snapshotOnNode, pr *msg.Printer) []string {
 	case s.Kind == string(history.Aside):
 		lines = append(lines, pr.T("copy.aside", "revision", s.Revision))
 	}
+	if s.Descent == history.OfOther {
+		lines = append(lines, pr.T("copy.abandoned"))
+	}
 	if s.Lacks > 0 {
 		lines = append(lines, pr.T("copy.lacks", "n", s.Lacks))
 	}

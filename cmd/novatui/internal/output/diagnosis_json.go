@@ -5,6 +5,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
@@ -249,7 +250,8 @@ type snapshotOnNode struct {
 	Condition string `json:"condition,omitempty"`
 	Revision  int64  `json:"revision,omitempty"`
 	// Lacks is how many changes of the newest data are not in it, as far as they were compared.
-	Lacks int64 `json:"lacks,omitempty"`
+	Lacks   int64           `json:"lacks,omitempty"`
+	Descent history.Descent `json:"descent,omitempty"`
 }
 
 // encodeMembers joins verdict and facts, member by member.
@@ -340,7 +342,7 @@ func encodeSnapshots(snapshots []etcdops.Snapshot, pr *msg.Printer) []snapshotOn
 	out := []snapshotOnNode{}
 	for _, s := range snapshots {
 		out = append(out, snapshotOnNode{Node: s.Node, Path: s.Path, SizeBytes: s.SizeBytes, Taken: s.Time(), Doubt: pr.S(s.Doubt.Message()),
-			Kind: string(s.Kind), Condition: string(s.Condition), Revision: s.Revision, Lacks: s.Lacks.Changes})
+			Kind: string(s.Kind), Condition: string(s.Condition), Revision: s.Revision, Lacks: s.Lacks.Changes, Descent: s.Descent})
 	}
 	return out
 }

@@ -153,6 +153,9 @@ func (c Console) formatState(snap ListedSnapshot) string {
 	if snap.Condition == history.Whole && snap.Kind == history.Member {
 		return c.T("cmd.snapshot.status.serving")
 	}
+	if snap.Descent == history.OfOther {
+		return c.T("cmd.snapshot.status.other-history")
+	}
 	return c.T("cmd.snapshot.status." + string(snap.Condition))
 }
 
