@@ -26,6 +26,7 @@ func (c *Collector) Status(ctx context.Context, prev Facts) (Facts, error) {
 		return nil
 	})
 	c.finish(ctx, &f, answers, errs)
+	f.adoptStoredMembers()
 	f.Took = Millis(time.Since(began).Milliseconds())
 	return f, ctx.Err()
 }

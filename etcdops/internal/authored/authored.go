@@ -65,27 +65,36 @@ func isUntouched(s, other objects.Stored, since time.Time) bool {
 		if i < 0 {
 			return !theirs.Time.After(at)
 		}
-		return !decodeFields(people[i]).includes(decodeFields(theirs))
+		return len(listFields([]meta.ManagedFieldsEntry{theirs}, people[i])) > 0
 	})
 }
 
-// fieldSet is the tree of the fields that a manager owns.
-type fieldSet map[string]fieldSet
+// fieldTree has the fields that a manager owns.
+type fieldTree map[string]fieldTree
 
-func decodeFields(entry meta.ManagedFieldsEntry) (fields fieldSet) {
-	if encoded, err := json.Marshal(entry.FieldsV1); err == nil {
-		_ = json.Unmarshal(encoded, &fields) // The API server has validated it.
-	}
-	return fields
-}
-
-func (s fieldSet) includes(other fieldSet) bool {
-	for name, below := range other {
-		if own, ok := s[name]; !ok || !own.includes(below) {
-			return false
+// listFields returns the sorted paths of the fields that some entries own, and others do not.
+func listFields(entries []meta.ManagedFieldsEntry, except ...meta.ManagedFieldsEntry) (paths []string) {
+	var walk func(path string, tree fieldTree)
+	walk = func(path string, tree fieldTree) {
+		for name, below := range tree {
+			paths = append(paths, path+"/"+name)
+			walk(path+"/"+name, below)
 		}
 	}
-	return true
+	for _, entry := range entries {
+		var tree fieldTree
+		if encoded, err := json.Marshal(entry.FieldsV1); err == nil && json.Unmarshal(encoded, &tree) == nil {
+			walk("", tree)
+		}
+	}
+	if slices.Sort(paths); len(except) == 0 {
+		return paths
+	}
+	others := listFields(except)
+	return slices.DeleteFunc(paths, func(path string) bool {
+		_, found := slices.BinarySearch(others, path)
+		return found
+	})
 }
 
 // isAutomatic reports whether Kubernetes has made an object, and would make it again.
@@ -118,14 +127,18 @@ func endsByItself(s objects.Stored) bool {
 }
 
 // differsByHand reports whether two versions differ in more than their status and the fields that components set, such
-// as the taints of an unreachable node.
+// as the taints of an unreachable node or the replicas of an autoscaled Deployment.
 func differsByHand(a, b objects.Stored) bool {
 	if reflect.DeepEqual(readContent(a), readContent(b)) {
 		return false
 	}
 	people, components := splitManagers(a)
 	otherPeople, otherComponents := splitManagers(b)
-	return !reflect.DeepEqual(people, otherPeople) || reflect.DeepEqual(components, otherComponents)
+	// A component takes a field over by setting it, and a person's removal of one changes no time.
+	taken := slices.Concat(components, otherComponents)
+	sameEdits := slices.EqualFunc(people, otherPeople, func(x, y meta.ManagedFieldsEntry) bool { return x.Manager == y.Manager && x.Time.Equal(y.Time) }) &&
+		slices.Equal(listFields(people, taken...), listFields(otherPeople, taken...))
+	return !sameEdits || reflect.DeepEqual(components, otherComponents)
 }
 
 func readContent(s objects.Stored) map[string]any {

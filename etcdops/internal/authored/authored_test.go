@@ -1,20 +1,21 @@
 package authored
 
 import (
-	"bytes"
+	"cmp"
 	"fmt"
 	"strings"
 	"testing"
 	"time"
 )
 
-// encode returns an object. Each manager is NAME@MINUTE or NAME@MINUTE/status.
+// encode returns an object. Each manager is NAME@MINUTE, then /status if it has written that, or =FIELD if it owns one.
 func encode(kind, metadata, rest string, managers ...string) []byte {
 	var entries []string
 	for _, m := range managers {
+		m, field, _ := strings.Cut(m, "=")
 		m, subresource, _ := strings.Cut(m, "/")
 		name, minute, _ := strings.Cut(m, "@")
-		entries = append(entries, fmt.Sprintf(`{"manager":%q,"time":"2027-01-04T12:%s:00Z","subresource":%q}`, name, minute, subresource))
+		entries = append(entries, fmt.Sprintf(`{"manager":%q,"time":"2027-01-04T12:%s:00Z","subresource":%q,"fieldsV1":{"f:own":{},"f:%s":{}}}`, name, minute, subresource, cmp.Or(field, "own")))
 	}
 	return fmt.Appendf(nil, `{"apiVersion":"v1","kind":%q,"metadata":{"name":"a",%s"managedFields":[%s]},%s}`, kind, metadata, strings.Join(entries, ","), rest)
 }
@@ -46,12 +47,16 @@ func TestAttribute(t *testing.T) {
 		"a person's endpoints":     {a: written(encode("Endpoints", "", `"subsets":[]`, "kubectl-create@20")), onA: true},
 		"a removed field beside an edit": {
 			a:   written(encode("ConfigMap", "", `"data":{}`, "helm@05")),
-			b:   written(bytes.Replace(encode("ConfigMap", "", `"data":{"a":"2"}`, "helm@20"), []byte(`"manager"`), []byte(`"fieldsV1":{"f:data":{"f:a":{}}},"manager"`), 1)),
+			b:   written(encode("ConfigMap", "", `"data":{"a":"2"}`, "helm@20=a")),
 			onA: true, onB: true,
 		},
 		"a tainted node": {
-			a: written(encode("Node", "", `"spec":{"taints":[{"key":"unreachable"}]}`, "kubeadm@05", "kube-controller-manager@20")),
-			b: written(encode("Node", "", `"spec":{}`, "kubeadm@05", "kube-controller-manager@06")),
+			a: written(encode("Node", "", `"spec":{"taints":[{"key":"unreachable"}]}`, "kubeadm@05", "kube-controller-manager@20=taints")),
+			b: written(encode("Node", "", `"spec":{}`, "kubeadm@05=taints", "kube-controller-manager@06")),
+		},
+		"a removed label beside a taint": {
+			a: written(encode("Node", "", `"spec":{"taints":[{"key":"unreachable"}]}`, "kubeadm@05", "kube-controller-manager@20=taints")),
+			b: Side{Value: encode("Node", `"labels":{"a":"b"},`, `"spec":{}`, "kubeadm@05=a", "kube-controller-manager@06")}, onA: true,
 		},
 		"a cordoned node": {
 			a: written(encode("Node", "", `"spec":{"unschedulable":true}`, "kubeadm@05", "kubectl-cordon@20", "kube-controller-manager@20")),
