@@ -27,8 +27,8 @@ type variant struct {
 	undo    []step
 	// matures: the diagnosis is repeated until it claims deploys, since a control plane that has just started is excused some faults.
 	matures bool
-	// isSplit: the first node runs only the control plane, and the others only etcd. Only those are listed.
-	isSplit bool
+	// isSplit: the first node runs only the control plane, and the others only etcd. With listsOnlyEtcd, the cluster file lacks it.
+	isSplit, listsOnlyEtcd bool
 }
 
 func (v variant) works(t truth) bool {
@@ -69,8 +69,8 @@ var healthyClusters = []struct {
 	}},
 	{"external-etcd", 3, []variant{
 		{name: "units", matures: true, steps: []step{moveEtcdToUnits}},
-		{name: "own-machines", steps: []step{moveEtcdToUnits, splitMachines}},
-		{name: "only-etcd-listed", isSplit: true, steps: []step{operatorRuns(`sed -i '/name: ` + node1 + `,/d' novatui.yaml`)}},
+		{name: "own-machines", isSplit: true, steps: []step{moveEtcdToUnits, splitMachines}},
+		{name: "only-etcd-listed", isSplit: true, listsOnlyEtcd: true, steps: []step{operatorRuns(`sed -i '/name: ` + node1 + `,/d' novatui.yaml`)}},
 	}},
 }
 
@@ -156,7 +156,7 @@ func (c *cluster) judgeCalm(out []byte, v variant) (d diagnosis, summary string,
 	summary = fmt.Sprintf("%s | recommended: %s | refusal: %q | warnings: %q", d, advice.Recommended.Procedure, quoted, advice.Threats)
 	f.require(d.State == "healthy", "false alarm: etcd is %s", d.State)
 	listed, api, isCalm := len(c.Nodes()), "working", k.State == "working" || k.State == "unknown" && quoted != ""
-	if v.isSplit {
+	if v.listsOnlyEtcd {
 		listed, api, isCalm = listed-1, "unknown", k.State == "absent" && advice.Kubernetes.RenewsLeases
 	}
 	f.require(isCalm, "false alarm, or no reason: Kubernetes is %q", k.State)
@@ -165,6 +165,9 @@ func (c *cluster) judgeCalm(out []byte, v variant) (d diagnosis, summary string,
 	f.require(strings.Contains(quoted, v.refusal) && (quoted == "") == (v.refusal == ""), "the refusal is %q, want %q", quoted, v.refusal)
 	f.require(len(k.Nodes) == listed, "kubernetes.nodes has %d of %d nodes", len(k.Nodes), listed)
 	for _, n := range k.Nodes {
+		if v.isSplit && n.Node != node1 {
+			api = "unknown"
+		}
 		f.require(n.API == api && n.BrokenLayer == "", "false alarm: %+v", n)
 	}
 	for _, cause := range d.Causes {
