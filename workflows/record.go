@@ -20,6 +20,9 @@ func (o Opened) RecordRestore(state engine.State) (r etcdops.RestoreRecord) {
 		return r
 	}
 	r.At, r.Served = o.Before.Facts.CollectedAt, state.Outcome == engine.OutcomeDone
+	if state.Ended.After(r.At) {
+		r.At = state.Ended
+	}
 	for _, n := range in.Facts.Nodes {
 		if urls := in.ReaddressedEnv(n.Node).PeerURLs(); len(urls) > 0 {
 			r.Founded = append(r.Founded, etcdops.FounderID(urls, in.RestoredToken()))

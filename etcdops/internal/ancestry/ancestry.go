@@ -15,6 +15,7 @@ import (
 
 // Restore is the record of a run that has bootstrapped the cluster anew.
 type Restore struct {
+	// At is when the old members had stopped, at the latest.
 	At time.Time
 	// Founded are the IDs of the new members, and Replaced those of the old ones, if they were known.
 	Founded, Replaced []string
@@ -203,7 +204,7 @@ func (t tracer) chooseCurrent() (current historyID, decided bool) {
 	case most != unknown && !t.wasReplaced(most):
 		return most, true
 	case votes[restored] > 0: // The others were away during the restore.
-		return restored, !t.hasLaterRival(restored)
+		return restored, !t.hasLaterRival(restored, t.wasReplaced)
 	case most != unknown: // A rollback by hand shows in later writes. Otherwise these may be old disks.
 		return most, t.findLastUse(most).After(t.findLastUse(restored))
 	}
@@ -217,15 +218,16 @@ func (t tracer) chooseCurrent() (current historyID, decided bool) {
 		}
 		current = h
 	}
-	return current, current == unknown || !t.hasLaterRival(current)
+	return current, current == unknown || !t.hasLaterRival(current, t.wasRolledBack)
 }
 
-// hasLaterRival reports whether a source is of a history that may have followed one, by a restore without a record.
-func (t tracer) hasLaterRival(h historyID) bool {
+// hasLaterRival reports whether a source is of a history that may have followed one, by a restore or a rollback
+// without a record. That may have brought earlier IDs back. isExcused are the histories that may have run beside it.
+func (t tracer) hasLaterRival(h historyID, isExcused func(historyID) bool) bool {
 	lastUse := t.findLastUse(h)
 	return slices.ContainsFunc(t.Sources, func(s Source) bool {
 		own := t.identify(s.Members)
-		return own != unknown && own != h && !t.wasReplaced(own) && !t.wasRolledBack(own) && s.At.After(lastUse)
+		return own != unknown && own != h && !isExcused(own) && !t.wasRolledBack(own) && s.At.After(lastUse)
 	})
 }
 

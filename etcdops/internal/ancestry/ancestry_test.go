@@ -122,6 +122,9 @@ func TestEvidenceThatNoRecordExplains(t *testing.T) {
 		"nothing is left":              {Evidence{Sources: sources}, "[ ]"},
 		"two nodes missed the restore": {Evidence{Restores: record, Running: [][]string{{"a"}, {"b"}, {"z"}}, Sources: sources}, "[ancestor current]"},
 		"old disks":                    {Evidence{Restores: record, Running: [][]string{{"a"}, {"b"}}, Sources: sources}, "[undecided undecided]"},
+		"the old IDs came back, and all nodes are lost": {
+			Evidence{Restores: record, Sources: append(sources[:2:2], Source{before, 30, at(4)})}, "[undecided undecided undecided]",
+		},
 		"a rollback by hand": {
 			Evidence{Restores: record, Running: [][]string{{"a"}, {"b"}}, Sources: append(sources[:2:2], Source{before, 11, at(4)})}, "[current other current]",
 		},

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"hash/crc32"
 	"slices"
+	"time"
 
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/encoding/protowire"
@@ -64,6 +65,12 @@ type Stamp uint64
 
 // stampShift drops the 16 bits of the member above a stamp.
 const stampShift = 16
+
+// NewStamp returns the stamp of a member that starts at a time.
+func NewStamp(at time.Time) Stamp {
+	const counterBits = 8
+	return Stamp(at.UnixMilli()) << (stampShift + counterBits) //nolint:gosec // etcd keeps the low 40 bits too.
+}
 
 // IsAfter allows for the stamps' overflow, which happens every 34 years.
 func (s Stamp) IsAfter(other Stamp) bool {

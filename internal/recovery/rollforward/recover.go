@@ -105,7 +105,7 @@ func (r *recovery) selectLater(snapshots []Input) []Input {
 	reached := history.Read(r.best.Path).Kubernetes
 	return slices.DeleteFunc(snapshots, func(in Input) bool {
 		k := in.Database.Kubernetes
-		return in.Database.Revision <= r.best.Revision || k.UID != reached.UID || !k.AsOf.After(reached.AsOf)
+		return in.Database.Revision <= r.best.Revision || k.UID != reached.UID || !k.AsOf.After(reached.AsOf) || r.history.HasOutlived(in.Database)
 	})
 }
 
