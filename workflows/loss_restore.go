@@ -184,7 +184,8 @@ func narrowByMembers(in *planning.Input, s dataloss.Statement, goes []string) da
 		if mayHideWrites(n, how, r, applied) {
 			return s
 		}
-		if applied && !member.Learner && own.Revision >= source.Revision {
+		// A WAL that ends before its database was cut short, and may have had later entries too.
+		if applied && n.Log.Index == own.Applied && !member.Learner && own.Revision >= source.Revision {
 			clusters = append(clusters, n.Log.ClusterID)
 		}
 		if own.Revision > newest.Revision {
