@@ -217,9 +217,9 @@ func copiesWith(n NodeFacts, found []Copy) []Copy {
 
 // SortCopies puts the newest first (nodeops.CompareRecency). Copies that could not be read come last.
 func SortCopies(list []Copy) {
-	recency := func(c Copy) nodeops.Recency {
-		return nodeops.Recency{Descent: c.Descent, AsOf: c.Moment(), Revision: c.Revision}
-	}
+	byRecency := nodeops.CompareRecency(list, func(c Copy) nodeops.Recency {
+		return nodeops.Recency{Descent: c.Descent, AsOf: c.Moment(), Revision: c.Revision, Saved: c.Modified}
+	})
 	slices.SortStableFunc(list, func(a, b Copy) int {
 		if whole := a.Condition == history.Whole; whole != (b.Condition == history.Whole) {
 			if whole {
@@ -227,6 +227,6 @@ func SortCopies(list []Copy) {
 			}
 			return 1
 		}
-		return cmp.Or(nodeops.CompareRecency(recency(a), recency(b)), cmp.Compare(a.Node, b.Node), cmp.Compare(a.Path, b.Path))
+		return cmp.Or(byRecency(a, b), cmp.Compare(a.Node, b.Node), cmp.Compare(a.Path, b.Path))
 	})
 }

@@ -144,8 +144,10 @@ func SortSnapshots(files []Snapshot) {
 		}
 		return 0
 	}
-	recency := func(s Snapshot) Recency { return Recency{Descent: s.Descent, AsOf: s.Time(), Revision: s.Revision} }
+	byRecency := CompareRecency(files, func(s Snapshot) Recency {
+		return Recency{Descent: s.Descent, AsOf: s.Time(), Revision: s.Revision, Saved: s.Modified}
+	})
 	slices.SortStableFunc(files, func(a, b Snapshot) int {
-		return cmp.Or(cmp.Compare(rank(a), rank(b)), CompareRecency(recency(a), recency(b)), cmp.Compare(a.Node, b.Node), cmp.Compare(a.Path, b.Path))
+		return cmp.Or(cmp.Compare(rank(a), rank(b)), byRecency(a, b), cmp.Compare(a.Node, b.Node), cmp.Compare(a.Path, b.Path))
 	})
 }
