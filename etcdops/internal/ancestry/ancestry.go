@@ -203,8 +203,9 @@ func (t tracer) chooseCurrent() (current historyID, decided bool) {
 	switch {
 	case most != unknown && !t.wasReplaced(most):
 		return most, true
-	case votes[restored] > 0: // The others were away during the restore.
-		return restored, !t.hasLaterRival(restored, t.wasReplaced)
+	case votes[restored] > 0:
+		// The others were away during the restore. A majority with later writes may instead have been restored by hand with its old IDs.
+		return restored, !t.hasLaterRival(restored, func(h historyID) bool { return h != most && t.wasReplaced(h) })
 	case most != unknown: // A rollback by hand shows in later writes. Otherwise these may be old disks.
 		return most, t.findLastUse(most).After(t.findLastUse(restored))
 	}
