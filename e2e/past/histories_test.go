@@ -83,7 +83,7 @@ func (w *world) outdateFlags() (err error) {
 // listBetterSources names the backups that have more of the owed writes than the recommended one, and none that was discarded.
 func (w *world) listBetterSources(ctx context.Context, recommended string) (better []string, err error) {
 	file := strings.TrimPrefix(recommended, "@local:")
-	if !slices.Contains(w.listBackups(), file) {
+	if !slices.Contains(w.listBackups(), file) || w.hidesLastRestore() {
 		return nil, nil
 	}
 	lost, _, err := w.countLost(ctx, file)
@@ -119,4 +119,15 @@ func (w *world) countLost(ctx context.Context, backup string) (lost, discarded i
 		lost += len(slices.DeleteFunc(slices.Clone(versions), func(v version) bool { return v.revision <= reached || v.unacknowledged }))
 	}
 	return lost, discarded, err
+}
+
+// hidesLastRestore reports whether the last of several restores has left no trace at all: it was by hand, nothing was saved
+// after it, and the only member's data is gone. Nothing can tell then which backup it began with.
+func (s scenario) hidesLastRestore() bool {
+	n := len(s.events)
+	if s.members > 1 || n < 3 || s.events[n-1].kind != wiped {
+		return false
+	}
+	last := s.events[n-2]
+	return last.kind == restore && last.way == byHand && !last.backup && slices.ContainsFunc(s.events[:n-2], func(e event) bool { return e.kind == restore })
 }
