@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/kube/action"
 )
 
 // ClusterState is the state of the whole (the JSON contract's "state").
@@ -76,6 +77,8 @@ type Cause struct {
 	DoNot      []msg.Msg  `json:"do_not"`
 	// Commands fix the cause, in this order.
 	Commands []FixCommand `json:"commands,omitempty"`
+	// Actions are what the procedure fix-cause does about it. A cause with commands and without actions is fixed by hand.
+	Actions []action.Action `json:"actions,omitempty"`
 	// Title is the cause in two or three words ("broken database file").
 	Title msg.Msg `json:"title"`
 	// Data says that the cause is broken, lost or foreign data of this member:

@@ -122,6 +122,8 @@ func (r *Report) headline() msg.Msg {
 	switch {
 	case r.Summary.Proved && r.Procedure == string(etcdops.ProcedureBackup): // which says nothing of the cluster
 		return msg.M("report.headline.backup", "time", r.LookedAt.Local().Format(time.TimeOnly))
+	case r.Summary.Proved && r.Procedure == string(etcdops.ProcedureFixCause) && len(r.Summary.StillDown) == 0:
+		return msg.M("fix.headline", "time", r.LookedAt.Local().Format(time.TimeOnly), "took", duration(r.LookedAt.Sub(r.Started)))
 	case r.Summary.Proved && len(r.Summary.StillDown) > 0:
 		return msg.M("report.headline.partly", "time", r.LookedAt.Local().Format(time.TimeOnly),
 			"others", r.Summary.StillDown)

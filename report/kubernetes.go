@@ -95,7 +95,7 @@ func fixTodo(v etcdops.Verdict) []Todo {
 				nodes = append(nodes, o.Node)
 			}
 		}
-		todo = append(todo, Todo{Text: msg.M("advice.todo.cause", "nodes", nodes, "title", c.Title, "why", c.Why), Commands: commands})
+		todo = append(todo, Todo{Text: msg.M("advice.todo.cause", "nodes", nodes, "title", c.Title, "why", c.Why), Commands: commands, IsCause: true})
 	}
 	return todo
 }

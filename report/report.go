@@ -116,6 +116,8 @@ type Todo struct {
 	Commands []etcdops.FixCommand `json:"Commands,omitempty"`
 	// StaleNodes are the Node objects among which the operator chooses those that the Procedure deletes.
 	StaleNodes []string `json:"StaleNodes,omitempty"`
+	// IsCause marks the fix of a cause that the last diagnosis has found.
+	IsCause bool `json:"-"`
 }
 
 // File is where something lies. Node is empty for the operator's machine.

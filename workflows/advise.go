@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/internal/fixcause"
 	"github.com/novatui/novatui/workflows/internal/guard"
 )
 
@@ -41,6 +42,9 @@ func Advise(f etcdops.Facts, v etcdops.Verdict, attempts []Attempt) (etcdops.Ver
 		v.Recommended = unblock(r, a, all)
 	case runnable:
 		v.Recommended = avoidRepeat(f, v, attempts)
+		if r.Procedure == etcdops.ProcedureFixCause && v.Recommended.Why.ID != r.Why.ID { // It has failed, so it is left to a person.
+			all = slices.DeleteFunc(all, func(a Assessed) bool { return a.Procedure == r.Procedure })
+		}
 	case r.Procedure == etcdops.ProcedureNone && strings.HasPrefix(r.Why.ID, "diagnosis.rec.healthy"):
 		k := v.Kubernetes
 		if k.State == etcdops.KubernetesDown || k.State == etcdops.KubernetesDegraded {
@@ -89,7 +93,7 @@ func avoidRepeat(f etcdops.Facts, v etcdops.Verdict, attempts []Attempt) etcdops
 		return r
 	}
 	last := attempts[at]
-	if !last.didTheSame(r) || f.CollectedAt.Sub(last.State.Ended) > FailureCounts || !last.sawTheSame(f, v) {
+	if !last.didTheSame(r) || f.CollectedAt.Sub(last.State.Ended) > FailureCounts || !last.sawTheSame(f, v) && !last.didHarm(r) {
 		return r
 	}
 	if r.Snapshot != "" && len(last.Plan.FailedSources(last.State)) > 0 {
@@ -124,6 +128,13 @@ func (a Attempt) didTheSame(r etcdops.Recommendation) bool {
 	return q.Procedure == r.Procedure && sameSource && (ScopeOf(r.Procedure) == AllNodes || slices.Equal(q.Nodes, r.Nodes))
 }
 
+// didHarm reports whether the run was a fix of the same cause that had to be undone. The components that it has restarted
+// make the cluster look changed.
+func (a Attempt) didHarm(r etcdops.Recommendation) bool {
+	english := msg.New("en")
+	return fixcause.WasUndone(a.State) && english.S(a.Plan.Before.Verdict.Recommended.Why) == english.S(r.Why)
+}
+
 // sawTheSame reports whether the run was planned on the cluster as it is now, with the same causes.
 func (a Attempt) sawTheSame(f etcdops.Facts, v etcdops.Verdict) bool {
 	causes := func(v etcdops.Verdict) []string {
@@ -147,6 +158,9 @@ func Superseded(run engine.RunInfo, recommended etcdops.Procedure) bool {
 	was := etcdops.Procedure(run.Procedure)
 	if was == etcdops.ProcedurePostRestore {
 		return !run.Active
+	}
+	if was == etcdops.ProcedureFixCause && run.Outcome == engine.OutcomeStopped {
+		return !run.Active // The next fix starts from what the nodes show, however far this one got.
 	}
 	return !run.Active && (was == etcdops.ProcedureRestart || was == etcdops.ProcedureRelieve) &&
 		!slices.Contains([]etcdops.Procedure{"", etcdops.ProcedureNone, was}, recommended)

@@ -84,7 +84,7 @@ func Assess(f etcdops.Facts, v etcdops.Verdict) []Assessed {
 	var list []Assessed
 	for _, p := range procedures() {
 		switch {
-		case p.offered == nil, p.operated && !foreign.Traits().Operated:
+		case !p.isListed(f, v):
 		case f.IsBlank() && p.name != etcdops.ProcedureRebuild:
 			list = append(list, Assessed{Procedure: p.name, Nodes: query.NodeNames(f), Verdict: Blocked, Why: v.Headline})
 		case foreign.Foreign() && p.name == etcdops.ProcedureRebuild && !f.IsBlank():
@@ -105,6 +105,11 @@ func Assess(f etcdops.Facts, v etcdops.Verdict) []Assessed {
 		list[i].Loss = AssessLoss(f, v, Request{Procedure: a.Procedure, Nodes: a.Nodes, Gone: a.Gone}, source, recovery)
 	}
 	return list
+}
+
+// isListed reports whether a procedure is assessed at all. fix-cause is only where it has something to run.
+func (p procedure) isListed(f etcdops.Facts, v etcdops.Verdict) bool {
+	return p.offered != nil && (!p.operated || f.Platform().Traits().Operated) && (p.name != etcdops.ProcedureFixCause || len(p.offered(f, v)) > 0)
 }
 
 // assessProcedure evaluates a procedure's guards, and reports whether there is a node to offer it for.

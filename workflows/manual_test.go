@@ -100,7 +100,7 @@ func TestAdviceForRunbooks(t *testing.T) {
 			t.Errorf("%s: verdict %s, runbook %q, %d steps", a.Procedure, a.Verdict, a.Runbook, len(a.Stages))
 		}
 	}
-	if !slices.Equal(names, append(Repairs(), string(etcdops.ProcedurePostRestore))) {
+	if !slices.Equal(names, append(Repairs()[1:], string(etcdops.ProcedurePostRestore))) { // fix-cause is listed only with actions.
 		t.Errorf("scripts find only %v", names)
 	}
 }

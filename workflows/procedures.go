@@ -6,6 +6,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/internal/fixcause"
 	"github.com/novatui/novatui/workflows/internal/guard"
 	"github.com/novatui/novatui/workflows/internal/planning"
 	"github.com/novatui/novatui/workflows/internal/query"
@@ -60,6 +61,7 @@ func procedures() []procedure {
 	all := func(f etcdops.Facts, _ etcdops.Verdict) []string { return planning.RestoreHosts(f) }
 	replacing := again{needless: quorumIsBack, right: replaceRight}
 	return append([]procedure{
+		{name: etcdops.ProcedureFixCause, scope: SomeNodes, build: fixCause, takes: estimateFix, offered: listFixable, guards: fixcause.ListGuards},
 		{
 			name: etcdops.ProcedureRenew, scope: SomeNodes, build: renew, takes: renewTakes,
 			offered: renewable, guards: renewGuards,
@@ -76,10 +78,7 @@ func procedures() []procedure {
 			offered: defragOffered, guards: defragGuards,
 			again: again{needless: defragNeedless, right: sameData},
 		},
-		{
-			name: etcdops.ProcedureRelieve, scope: SomeNodes, build: relieve, takes: always(30 * time.Second),
-			offered: ailing, guards: relieveGuards,
-		},
+		{name: etcdops.ProcedureRelieve, scope: SomeNodes, build: relieve, takes: always(30 * time.Second), offered: ailing, guards: relieveGuards},
 		{
 			name: etcdops.ProcedureReaddress, scope: SomeNodes, build: readdress,
 			takes: readdressTakes, offered: movedNodes, guards: readdressGuards,

@@ -44,6 +44,9 @@ func (o Opened) Judge(f etcdops.Facts, v etcdops.Verdict) []Proof {
 // the cluster is not healthy without them, whatever the run proves.
 func (o Opened) StillDown(v etcdops.Verdict) []string {
 	in := o.input()
+	if o.Request.Procedure == etcdops.ProcedureFixCause { // It verifies no member, and its nodes may have further causes.
+		return verify.OthersDown(v, nil)
+	}
 	return verify.OthersDown(v, in.ExpectedHealthy(in.Targets()))
 }
 

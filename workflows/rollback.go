@@ -93,6 +93,9 @@ func rollback(pl *planner, r Request) (engine.Plan, error) {
 	if u.Rebuild != nil {
 		return rollbackRebuild(pl, r)
 	}
+	if u.Request.Procedure == etcdops.ProcedureFixCause {
+		return rollbackFix(pl, r)
+	}
 	p := pl.newRollback(r)
 	p.Guards(rollbackGuards(pl.In)...)
 	if u.MayServe() && len(u.BegunOn(StepAPIOff)) < len(u.Hosts()) { // elsewhere the rollback restarts them itself

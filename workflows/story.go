@@ -297,11 +297,12 @@ func (o Opened) writesBack(state engine.State, out *Outage) time.Time {
 	return back
 }
 
-// verifiesWrites is false for a rollback to a cluster that did not take writes: its verification passes while etcd is down.
+// verifiesWrites is false for a fix of one cause, and for a rollback to a cluster that did not take writes: their
+// verifications pass while etcd is down.
 func (o Opened) verifiesWrites() bool {
 	u := o.Before.Undone
 	if u == nil {
-		return true
+		return o.Request.Procedure != etcdops.ProcedureFixCause
 	}
 	works, _ := writable(u.Facts, u.Verdict)
 	return works

@@ -49,6 +49,10 @@ func (pc planComparison) unlike(f etcdops.Facts, unseen []string) msg.Msg {
 	if pc.in.Rebuild != nil && pc.resurvey == nil { // It was not made by PlanResume.
 		return msg.M("guard.run-known.rebuild")
 	}
+	// Its commands come from the stored causes, which the run has removed.
+	if u := pc.in.Undone; pc.in.Request.Procedure == etcdops.ProcedureFixCause || u != nil && u.Request.Procedure == etcdops.ProcedureFixCause {
+		return msg.M("fix.guard.taken")
+	}
 	would, err := stepsOf(pc.in.Stored, pc.in.Request)
 	if err != nil {
 		return msg.M("guard.run-known.other", "why", engine.Explain(err))

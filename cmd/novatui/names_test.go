@@ -12,7 +12,7 @@ import (
 
 // russianTerms match the one term of each procedure in all its forms.
 var russianTerms = map[string]string{
-	"restart": "перезапус", "rejoin": "замен", "join": "добав", "remove": "удал", "renew": `обнов\S+ сертификат`,
+	"fix-cause": `устран\S+ причин|причина.* устранена`, "restart": "перезапус", "rejoin": "замен", "join": "добав", "remove": "удал", "renew": `обнов\S+ сертификат`,
 	"readdress": `обнов\S+ адрес`, "relieve": "диск|часы", "defrag": "дефрагмент", "salvage": "восстанов.* с уцелевшего",
 	"restore": "восстанов.* снапшот", "rebuild": "разв[её]р", "postrestore": `заверш\S+ восстановлени|восстановление заверш`,
 	"backup": "бэкап", "encrypt": `включ\S+ шифрован|шифрование.* включ`, "decrypt": `выключ\S+ шифрован|шифрование.* выключ`,
@@ -31,7 +31,7 @@ func listNamingIDs(name string) []string {
 
 func TestEachProcedureHasOneName(t *testing.T) {
 	english, russian := msg.New("en"), msg.New("ru")
-	forms := strings.NewReplacer("back up", "backup", "backed up", "backup", "rebuilt", "rebuild")
+	forms := strings.NewReplacer("back up", "backup", "backed up", "backup", "rebuilt", "rebuild", "fix the cause", "fix-cause", "fixed the cause", "fix-cause")
 	for _, name := range workflows.Plannable() {
 		if russianTerms[name] == "" {
 			t.Errorf("%s has no Russian term", name)

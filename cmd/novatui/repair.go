@@ -33,7 +33,7 @@ func newRepair(o *repairOptions, name string) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:               name,
 		GroupID:           groupRepair,
-		Annotations:       map[string]string{sharedHelp: "repair"},
+		Annotations:       map[string]string{sharedHelp: "procedure"},
 		Args:              exactly(),
 		ValidArgsFunction: cobra.NoFileCompletions,
 		PreRunE:           o.term.offerFormats("text", "json"),

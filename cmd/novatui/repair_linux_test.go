@@ -98,3 +98,23 @@ func TestCommonTasksOnATerminal(t *testing.T) {
 	}
 	a.requireText(a.run(3, "resume", stopped), "rolled back")
 }
+
+func TestRepairFollowsTheRecommendations(t *testing.T) {
+	labtest.OnlyMore(t)
+	t.Parallel()
+	a := newArchiveLab(t, 3)
+	confirmed := []string{"repair", "--confirm=nova-lab"}
+	a.put("kept", "")
+	a.requireText(a.run(0, "repair"), "Nothing to repair")
+
+	a.check(a.Break(t.Context(), "corrupt-db", "master-2"))
+	a.check(a.Break(t.Context(), "stop", "master-3"))
+	a.requireText(a.run(3, "repair"), "--confirm=nova-lab")
+	a.requireText(a.run(3, "repair", "--confirm=prod"), "does not match")
+	a.requireText(a.run(0, "history", "-o", "json"), `"runs": []`)
+	a.requireText(a.run(0, confirmed...), "Restart etcd3", "Rejoin etcd2", "Repaired: etcd is healthy")
+	a.requireKeys(1)
+
+	a.check(a.Break(t.Context(), "lose-all"))
+	a.requireText(a.run(3, confirmed...), "needs your decision")
+}

@@ -58,7 +58,7 @@ func newRoot(p *program) *cobra.Command {
 	)
 	root.AddCommand(newRepairs(term, finder, sessions)...)
 	root.AddCommand(
-		newStatus(term, sessions), newBackup(term, sessions), newUndelete(term, sessions),
+		newStatus(term, sessions), newRepairLoop(term, finder, sessions), newBackup(term, sessions), newUndelete(term, sessions),
 		newDiagnose(term, sessions), newExplain(term), newPlan(term, finder, sessions), newApply(term, sessions), newRebuild(term, sessions),
 		newSnapshot(term, finder, sessions), newWho(term, sessions), newStarVault(term, sessions),
 		newHistory(term, finder, sessions, runs), newWatch(term, sessions, runs), newResume(term, sessions, runs), newRollback(term, sessions, runs),

@@ -12,7 +12,8 @@ import (
 // synonyms are the words that other tools use for our commands. They are suggested and never run: a guess must not
 // start a repair.
 var synonyms = []struct{ command, words string }{
-	{"status", "repair fix heal recover health check doctor members"},
+	{"repair", "fix heal recover"},
+	{"status", "health check doctor members"},
 	{"backup", "save dump create take"},
 	{"restore", "recover recovery rescue import"},
 	{"undelete", "recover recovery undo"},

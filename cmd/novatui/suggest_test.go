@@ -7,7 +7,7 @@ import (
 
 func TestWrongGuessesGetTheRightCommand(t *testing.T) {
 	for typed, want := range map[string]string{
-		"repair": "status", "fix --node m2": "status", "recover": "status, restore, undelete, salvage, snapshot recover", "compact": "defrag",
+		"heal": "repair", "recover": "repair, restore, undelete, salvage, snapshot recover", "compact": "defrag",
 		"undo": "undelete, rollback, drill undo", "test-restore": "rehearse", "undelte": "undelete", "verify": "snapshot verify",
 		"plan replace": "rejoin", "plan salvge": "salvage", "plan rollback": "novatui rollback", "help compact": "defrag",
 		"snapshot restore": "novatui restore", "snapshot ls": "list", "lab stop": "down", "backup list": "novatui snapshot list",

@@ -22,6 +22,7 @@ type planeAdviser struct {
 func (p planeAdviser) addControlPlane(v *etcdops.Verdict) {
 	result := planecheck.Check(p.facts, *v, Strangers(p.facts)...)
 	v.Kubernetes, v.Threats = result.Kubernetes, append(v.Threats, result.Threats...)
+	addManifestActions(v, result)
 	findings := result.Findings
 	guardFindings(p.facts, v.Quorum, p.seats, findings)
 	blocking := slices.DeleteFunc(slices.Clone(findings), func(f planecheck.Finding) bool { return !blocksRepair(*v, f) })
@@ -52,6 +53,15 @@ func (p planeAdviser) addControlPlane(v *etcdops.Verdict) {
 		v.Headline = msg.M("plane.head.data-hidden")
 	}
 	doubtLostQuorum(v, blocking)
+}
+
+// addManifestActions gives the cause for a missing manifest of etcd the actions that replace it.
+func addManifestActions(v *etcdops.Verdict, result planecheck.Result) {
+	for i, c := range v.Causes {
+		if actions := result.EtcdManifests[c.Node]; c.ID == "bad-config" && len(actions) > 0 {
+			v.Causes[i].Actions, v.Causes[i].Commands = actions, planecheck.FormatPlanCommand(c.Node)
+		}
+	}
 }
 
 // doubtLostQuorum withdraws a lost quorum where the members are only asked at a wrong address: an API server has just read
@@ -127,7 +137,7 @@ func listCauses(findings []planecheck.Finding) []etcdops.Cause {
 func deferToRenew(r etcdops.Recommendation, findings []planecheck.Finding) []planecheck.Finding {
 	for i, f := range findings {
 		if r.Procedure == etcdops.ProcedureRenew && f.ID == "kube-cert-expired" && len(f.Commands) > 0 {
-			findings[i].Commands, findings[i].Do = nil, []msg.Msg{msg.M("plane.after-renew")}
+			findings[i].ReplaceFix(msg.M("plane.after-renew"))
 		}
 	}
 	return findings
@@ -248,7 +258,7 @@ func (p planeAdviser) adviseRenewal(v *etcdops.Verdict, renewal planecheck.Renew
 	}
 	for i, f := range findings {
 		if !isOtherThanCert(f) {
-			findings[i].Commands, findings[i].Do = nil, []msg.Msg{msg.M("kubecerts.do.renew")}
+			findings[i].ReplaceFix(msg.M("kubecerts.do.renew"))
 		}
 	}
 	v.Causes = append(listCauses(findings), v.Causes...)

@@ -81,12 +81,12 @@ func guardFindings(f etcdops.Facts, quorum etcdops.Quorum, seats seatList, findi
 			warning = msg.M("plane.guard.keep-running")
 		case !hasDataToStart(f, s):
 			warning = msg.M("plane.guard.stay-down")
-		case finding.Layer == etcdops.LayerManifest && !mayRestart(f, quorum, s):
+		case finding.RestartsEtcd() && !mayRestart(f, quorum, s):
 			warning = msg.M("plane.guard.needed")
 		default:
 			continue
 		}
-		findings[i].Commands, findings[i].Do = nil, append([]msg.Msg{warning}, finding.Do...)
+		findings[i].ReplaceFix(append([]msg.Msg{warning}, finding.Do...)...)
 	}
 }
 

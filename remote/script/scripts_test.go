@@ -71,6 +71,10 @@ func TestScriptsDeleteNothing(t *testing.T) {
 			// The marker is novatui's own, and holds only the name of a run.
 			text = strings.Replace(text, `rm -f -- "$ours/held-by"`+"\n", "", 1)
 		}
+		if name == "fix-file.sh" {
+			// These are its own unfinished copies of the new file.
+			text = strings.Replace(text, `rm -f -- "$new" "$keep/received" "$keep/issued/${file##*/}";`, "", 1)
+		}
 		if name == "inject-fault.sh" {
 			// A drill corrupts a copy of the data (TestNothingIsInjectedWithoutTheOriginalData, in drills/staging).
 			text = strings.Replace(text, "dd if=/dev/urandom ", "", 1)

@@ -167,7 +167,7 @@ func (c *Choose) current() (fix, bool) {
 	return list[c.at(list)], true
 }
 
-// byHand reports whether a procedure is not executed by novatui.
+// byHand reports whether a recommendation may be one that novatui does not execute.
 func byHand(p etcdops.Procedure) bool {
 	return p == etcdops.ProcedureNone || p == etcdops.ProcedureFixCause
 }
@@ -208,7 +208,7 @@ func (c *Choose) toggle(a fix, node string) {
 // panes are what can be moved between for a procedure.
 func (c *Choose) panes(a fix) []int {
 	switch {
-	case byHand(a.Procedure):
+	case a.isAdvice():
 		return []int{0}
 	case a.needsSnapshot() && len(c.snapshots) > 0:
 		return []int{0, 2}
@@ -227,7 +227,7 @@ func (c *Choose) Keys() keys.Map {
 	}
 	enter := "ui.key.toreview"
 	switch {
-	case byHand(a.Procedure):
+	case a.isAdvice():
 		enter = "ui.key.what-to-do"
 	case a.Verdict == backend.Blocked:
 		enter = "ui.key.whyblocked"
@@ -362,7 +362,7 @@ func (c *Choose) enter(a fix) (cmd tea.Cmd) {
 	switch {
 	case c.planning != 0:
 		return nil
-	case byHand(a.Procedure):
+	case a.isAdvice():
 		c.s.Open(c.handiwork(a.Procedure))
 		return nil
 	case a.Verdict == backend.Blocked:

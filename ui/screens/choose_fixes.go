@@ -37,6 +37,9 @@ func (f fix) needsSnapshot() bool {
 	return f.Procedure == etcdops.ProcedureRestore && f.Recovery != etcdops.RecoveryRescue
 }
 
+// isAdvice reports whether the row has no plan: there is nothing to do, or its cause has no actions.
+func (f fix) isAdvice() bool { return byHand(f.Procedure) && len(f.Guards) == 0 }
+
 // isManual reports whether the operator performs the fix by hand, following a runbook.
 func (f fix) isManual() bool { return f.Runbook != "" }
 
@@ -117,6 +120,8 @@ func (f fix) formatName(p *text.Printer, state etcdops.ClusterState) string {
 		return p.T("recovery.fix.snapshot-only")
 	case f.besideReplay:
 		return p.T("recovery.fix.backup-only")
+	case f.Procedure == etcdops.ProcedureFixCause && f.isAdvice():
+		return p.T("fix.purpose.by-hand")
 	case f.Procedure == etcdops.ProcedureNone && state != etcdops.ClusterHealthy:
 		return p.T("ui.incident.wait")
 	}

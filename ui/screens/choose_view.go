@@ -46,7 +46,7 @@ func (c *Choose) coachOnObstacle() (msg.Msg, bool) {
 		return msg.M("ui.coach.choose-gone", "procedure", advice.nameFix(way)), true
 	}
 	best := c.options()[0]
-	if byHand(a.Procedure) || best.Procedure == etcdops.ProcedureNone {
+	if a.isAdvice() || best.Procedure == etcdops.ProcedureNone {
 		return advice.coachByHand(), true
 	}
 	switch {
@@ -96,7 +96,7 @@ func (c *Choose) buildPanel(w, h int, focused bool) widget.Panel {
 // fillPanel adds the procedures, and the details of the selected one, in w by h cells of content.
 func (c *Choose) fillPanel(panel widget.Panel, a fix, w, h int) widget.Panel {
 	s := c.s
-	if named := strings.HasPrefix(strings.ToLower(s.buildAdvice().nameRow(a)), a.formatArguments()); !byHand(a.Procedure) && !named { // It is the command.
+	if named := strings.HasPrefix(strings.ToLower(s.buildAdvice().nameRow(a)), a.formatArguments()); !a.isAdvice() && !named { // It is the command.
 		panel.Title += "  " + s.T.S(theme.Dim, a.formatArguments())
 	}
 	list, cut := c.renderProcedures(w, max(2, h-3))
@@ -122,7 +122,7 @@ func (c *Choose) fillPanel(panel widget.Panel, a fix, w, h int) widget.Panel {
 			list = append(list, count)
 		}
 	}
-	if commands := c.listFixCommands(); byHand(a.Procedure) && len(commands) > 0 {
+	if commands := c.listFixCommands(); a.isAdvice() && len(commands) > 0 {
 		panel.Open = true
 		panel.Lines = pack(s.paint(), h, block{lines: list}, reason, c.fitCommands(w, h-len(list)-len(reason.lines)), remarks)
 		return panel
@@ -151,7 +151,7 @@ func (c *Choose) renderProcedures(w, h int) (lines []string, cut bool) {
 			l, word = look{theme.Leader, theme.Accent}, s.P.T("ui.verdict.recommended")
 		}
 		rows[i] = []cell{{text: advice.nameRow(a)}, {}, {}, {s.T.Glyph(l.mark) + " " + word, l.token}}
-		if byHand(a.Procedure) || a.Verdict == backend.Blocked {
+		if a.isAdvice() || a.Verdict == backend.Blocked {
 			continue
 		}
 		cols[1], cols[2] = column{title: s.P.T("ui.incident.col.loss")}, column{title: s.P.T("ui.incident.col.takes"), right: true, drop: 1}
@@ -176,9 +176,9 @@ func (c *Choose) renderTarget(a fix, w, h int) []string {
 	}
 	snapshot, found := c.findSnapshot()
 	switch {
-	case (byHand(a.Procedure) || a.Recommended) && s.Verdict.Recommended.LacksSnapshot && s.offersFiles():
+	case (a.isAdvice() || a.Recommended) && s.Verdict.Recommended.LacksSnapshot && s.offersFiles():
 		return []string{text.Cut(s.paint().FormatKey(keys.File, "ui.picker.offer"), w)}
-	case byHand(a.Procedure) || a.Verdict == backend.Blocked:
+	case a.isAdvice() || a.Verdict == backend.Blocked:
 	case a.needsSnapshot() && c.pane == 0 && found && len(c.snapshots) > 0 && snapshot.Trusted() && !snapshot.Foreign:
 		return summarize("ui.plan.source", nodepath.Join(snapshot.Node, folderOf(snapshot)))
 	case a.needsSnapshot():
@@ -209,7 +209,7 @@ func (c *Choose) renderNodes(a fix, w, h int) []string {
 
 // guards opens one procedure with all its guards.
 func (c *Choose) guards(a fix) overlay.Overlay {
-	if byHand(a.Procedure) {
+	if a.isAdvice() {
 		return c.allGuards()
 	}
 	return overlay.NewViewer(c.s.Kit, msg.M("ui.guards.of", "procedure", procedureName(a.Procedure)), func(w int) []string {

@@ -79,7 +79,8 @@ func (c *Commit) Keys() keys.Map {
 func (c *Commit) answers() (ids []string, words []string) {
 	list, name := c.s.drill.Choices(), causeTitle
 	if c.asks == asksProcedure {
-		list = append(workflows.Repairs(), string(etcdops.ProcedureRebuild))
+		isNoAnswer := func(id string) bool { return id == string(etcdops.ProcedureFixCause) } // Drills ask for the repair of etcd.
+		list = append(slices.DeleteFunc(workflows.Repairs(), isNoAnswer), string(etcdops.ProcedureRebuild))
 		if c.s.drill.Begun.Procedure != "" {
 			list = append(list, drills.Resume, drills.Rollback)
 		}

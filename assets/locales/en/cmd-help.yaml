@@ -200,6 +200,7 @@ help.plan.long: |-
   Inspect the cluster and print the plan of a procedure: the steps, the exact commands
   on each node, and the preflight checks with their evidence. Nothing is changed.
 
+    fix-cause  correct a file, unit or image of the control plane; needs --node
     restart    start members that are down; needs --node
     renew      replace expiring, missing or wrong certificates; needs --node
     defrag     compact and defragment all members, when the quota is exceeded or

@@ -15,7 +15,7 @@ help.readdress.short: "Readdress members whose nodes have new addresses"
 help.renew.short: "Renew expiring, missing or wrong certificates"
 help.relieve.short: "Relieve a full disk or a wrong clock"
 help.postrestore.short: "Postrestore steps: restart the kubelets, test Kubernetes"
-help.repair.long: |-
+help.procedure.long: |-
   This is "novatui plan" and "novatui apply" in one command, with the same preflight
   checks and lock. It shows the steps and the data loss, asks, and runs the plan.
   --dry-run prints every command of the plan instead.

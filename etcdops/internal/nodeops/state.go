@@ -43,7 +43,7 @@ const (
 // Procedure is a recommended or possible repair.
 type Procedure string
 
-// The procedures. ProcedureNone and ProcedureFixCause are only results of a diagnosis; novatui does not run them.
+// The procedures. ProcedureNone is only a result of a diagnosis, and so is ProcedureFixCause for a cause without actions.
 const (
 	ProcedureNone     Procedure = "none"
 	ProcedureRestart  Procedure = "restart"

@@ -40,7 +40,7 @@ func (n *node) checkBalancer() {
 	}
 	for _, unit := range n.Details.Balancers {
 		if isEnabledAndDown(unit) {
-			f.cite("unit", describeUnit(unit)).fix(startUnit(unit)...)
+			f.cite("unit", describeUnit(unit)).act(startUnit(unit))
 		}
 	}
 }

@@ -156,20 +156,15 @@ func (n *node) checkLeafCerts() {
 		return
 	}
 	dir := n.path("/etc/kubernetes")
-	f.fix("cp -a " + remote.Quote(dir) + " " + remote.Quote(n.backupOf(dir)))
+	f.advise("cp -a " + remote.Quote(dir) + " " + remote.Quote(n.backupOf(dir)))
 	// Without a kubeconfig kubeadm does not wait for an API server that is down. It takes all names from the old certificate.
-	f.fix("for c in " + strings.Join(names, " ") + `; do kubeadm certs renew "$c" --kubeconfig /dev/null; done`)
+	f.advise("for c in " + strings.Join(names, " ") + `; do kubeadm certs renew "$c" --kubeconfig /dev/null; done`)
 	if line, stale := n.refreshHomeCopy(); stale {
-		f.fix(line)
+		f.advise(line)
 	}
 	if len(readers) > 0 {
-		f.fix(restartContainers(readers...), restartKubelet)
+		f.advise(restartPods(readers...).FormatLines("")...).advise(restartKubelet.FormatLines("")...)
 	}
-}
-
-// restartContainers returns the command that stops the containers of components, which the kubelet then starts again.
-func restartContainers(names ...string) string {
-	return "crictl ps -q --name '^(" + strings.Join(names, "|") + ")$' | xargs -r crictl stop -t 5"
 }
 
 // kubeletCertFile returns the file with the kubelet's client certificate: its kubeconfig if that embeds one, or else the
@@ -211,6 +206,7 @@ func (n *node) checkKubeletCert() {
 		return
 	}
 	// Without a configuration kubeadm asks the internet for the newest version of Kubernetes.
-	f.fix("(umask 077; kubeadm config print init-defaults | kubeadm kubeconfig user --config /dev/stdin --org system:nodes --client-name "+remote.Quote(c.Subject)+" --validity-period 24h | sed "+
-		remote.Quote("s#server: .*#server: "+config.Server+"#")+" > "+remote.Quote(n.path("/etc/kubernetes/bootstrap-kubelet.conf"))+")", restartKubelet)
+	f.advise("(umask 077; kubeadm config print init-defaults | kubeadm kubeconfig user --config /dev/stdin --org system:nodes --client-name " + remote.Quote(c.Subject) + " --validity-period 24h | sed " +
+		remote.Quote("s#server: .*#server: "+config.Server+"#") + " > " + remote.Quote(n.path("/etc/kubernetes/bootstrap-kubelet.conf")) + ")").
+		advise(restartKubelet.FormatLines("")...)
 }

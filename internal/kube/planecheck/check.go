@@ -9,11 +9,11 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/kube/action"
 	"github.com/novatui/novatui/internal/kube/controlplane"
 	"github.com/novatui/novatui/internal/kube/invariant"
 	"github.com/novatui/novatui/internal/kube/kuberules"
 	"github.com/novatui/novatui/internal/kube/speaker"
-	"github.com/novatui/novatui/remote"
 )
 
 // Finding is a cause in the control plane.
@@ -30,6 +30,8 @@ type Finding struct {
 	Renewable bool
 	// Reissued says that it does so by replacing a file that is missing or wrong, and not one that has expired.
 	Reissued bool
+
+	byHand []string
 }
 
 // StartsEtcdOnceFixed reports whether the fix lets the kubelet start or restart etcd on the data that was probed. A
@@ -48,6 +50,8 @@ type Result struct {
 	Threats []msg.Msg
 	// Renewal is PlanRenewal for all nodes.
 	Renewal Renewal
+	// EtcdManifests has, by node, the actions that replace a missing manifest of etcd. That cause is in the verdict on etcd.
+	EtcdManifests map[string][]action.Action
 }
 
 // Check evaluates the control plane, given the verdict on etcd.
@@ -55,9 +59,11 @@ type Result struct {
 func Check(f etcdops.Facts, v etcdops.Verdict, keepDown ...string) Result {
 	c := newCluster(f, v)
 	c.keepDown = keepDown
-	r := Result{Renewal: planRenewal(c.nodes)}
+	r := Result{Renewal: planRenewal(c.nodes), EtcdManifests: map[string][]action.Action{}}
 	for _, n := range c.nodes {
 		n.check()
+		n.renderCommands()
+		r.EtcdManifests[n.Name] = n.etcdManifest
 		r.Findings, r.Consequences = append(r.Findings, n.findings...), append(r.Consequences, n.listConsequences()...)
 	}
 	r.Findings = append(r.Findings, c.checkRefusal()...)
@@ -124,6 +130,8 @@ type node struct {
 	probed   bool
 	layers   map[etcdops.Layer]etcdops.Claim
 	findings []Finding
+	// etcdManifest is the node's entry in Result.EtcdManifests.
+	etcdManifest []action.Action
 }
 
 // findStopping returns the first finding that keeps a program from working.
@@ -230,13 +238,6 @@ func (f *Finding) citeLog(source string, log []controlplane.LogLine) *Finding {
 	return f
 }
 
-func (f *Finding) fix(lines ...string) *Finding {
-	for _, line := range lines {
-		f.Commands = append(f.Commands, etcdops.FixCommand{Node: f.Node, Line: line})
-	}
-	return f
-}
-
 // grep returns the lines of a log that contain any of the texts.
 func grep(log []controlplane.LogLine, texts ...string) []controlplane.LogLine {
 	return slices.DeleteFunc(slices.Clone(log), func(l controlplane.LogLine) bool {
@@ -251,22 +252,8 @@ func recognize(log []controlplane.LogLine, of speaker.Speaker, rule string) []co
 	})
 }
 
-// backupOf returns the name under which a command keeps the old version of a file or directory.
-func (n *node) backupOf(file string) string {
-	return file + ".novatui-" + n.cluster.facts.CollectedAt.UTC().Format("20060102-150405")
-}
-
-// editFile returns the command that applies a sed script to a file, and keeps the old version as backup. `sed -i` would
-// put a temporary file into the manifest directory, which the kubelet would run.
-func editFile(file, backup, script string) string {
-	file, backup = remote.Quote(file), remote.Quote(backup)
-	return "cp -p " + file + " " + backup + " && sed " + remote.Quote(script) + " " + backup + " > " + file
-}
-
 // path returns a path of the node, below its root in a lab.
 func (n *node) path(file string) string { return n.host.Root + file }
 
 // startupTime is how long a component may run without being ready before that is a fault.
 const startupTime = 45 * time.Second
-
-const restartKubelet = "systemctl restart kubelet"

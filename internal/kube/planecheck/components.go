@@ -82,6 +82,9 @@ func (n *node) waitsForEtcd() bool {
 	urls := n.EtcdServers()
 	return len(urls) > 0 && !slices.ContainsFunc(urls, func(url string) bool {
 		member := n.findMemberAt(url)
+		if member == nil && etcdops.OnlyLocal(url) && n.lacksEtcdManifest() {
+			member = n
+		}
 		return member == nil || member.layers[etcdops.LayerEtcd] == etcdops.ClaimWorking
 	})
 }
@@ -121,7 +124,8 @@ func (n *node) checkEtcdServers() bool {
 		f.cite("dial", describeReply(dial))
 	}
 	if len(right) > 0 && flag.Line > 0 && !slices.ContainsFunc(right, func(url string) bool { return !plainURL.MatchString(url) }) {
-		f.fix(n.editManifest(m, fmt.Sprintf(`%ds#--etcd-servers=[^ "]*#--etcd-servers=%s#`, flag.Line, strings.Join(right, ",")))...)
+		setting := "--etcd-servers=" + strings.Join(right, ",")
+		f.act(editFile(m.Path, fmt.Sprintf(`%ds#--etcd-servers=[^ "]*#%s#`, flag.Line, setting), "--etcd-servers="+flag.Value, setting), restartKubelet)
 	}
 	return true
 }

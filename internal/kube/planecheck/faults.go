@@ -157,9 +157,18 @@ func (n *node) adviseOnFault(f *Finding, fault invariant.Fault) {
 	}
 	if fault.Setting != "" || fault.Kind == invariant.NoListener {
 		f.Do = append(f.Do, msg.M("plane.fault.do.edit", "subject", n.describeSuspect(fault.Suspect)))
+		if fault.Setting == "" && !n.etcdMustStayDown() {
+			f.act(n.correctServer(fault)...)
+		}
 		return
 	}
 	n.adviseOnFile(f, fault)
+	if f.Renewable || n.etcdMustStayDown() {
+		return
+	}
+	if len(f.act(n.issueKubeconfig(fault)...).Actions) == 0 {
+		f.act(n.copyFile(fault)...)
+	}
 }
 
 // adviseOnFile says where the right content of a file comes from.
@@ -169,9 +178,9 @@ func (n *node) adviseOnFile(f *Finding, fault invariant.Fault) {
 	if file, _ := n.File(fault.Path); file.State == controlplane.FilePresent {
 		f.Do = append(f.Do, msg.M("plane.fault.do.keep", "command", "cp -p "+remote.Quote(fault.Path)+" "+remote.Quote(n.backupOf(fault.Path))))
 	}
-	switch source := n.findIntactCopy(fault.Path); {
-	case n.findIssuer(fault.Path) != "":
-		f.Do = append(f.Do, msg.M("plane.fault.do.regenerate", "path", fault.Path, "command", n.findIssuer(fault.Path)))
+	switch source, issue := n.findIntactCopy(fault.Path), n.issueKubeconfig(fault); {
+	case len(issue) > 0:
+		f.Do = append(f.Do, msg.M("plane.fault.do.regenerate", "path", fault.Path, "command", remote.Command{Argv: append([]string{"kubeadm"}, issue[0].Args...)}.Line()))
 	case fault.Kind == invariant.Missing && setting.Name != "" && source == "":
 		f.Do = append(f.Do, msg.M("plane.fault.do.restore-or-edit", "path", fault.Path, "setting", setting.Name, "file", setting.File))
 	case source != "" && (invariant.IsShared(fault.Reference) || fault.Reference.Holds == controlplane.ContentOther):
@@ -197,17 +206,23 @@ func (n *node) namesPeer(d etcdops.Difference) bool {
 		slices.ContainsFunc(peer.Host.Addresses, func(a etcdops.AddressFacts) bool { return strings.Contains(d.PeerValue, a.IP) })
 }
 
-// fixLikePeer adds the commands that give a flag or the image its value on the peers, unless that is a peer's own.
+// fixLikePeer adds the actions that give a flag or the image its value on the peers, with this node's name and address.
 func (n *node) fixLikePeer(f *Finding, d etcdops.Difference) {
-	at := slices.IndexFunc(n.Manifests, func(m controlplane.Manifest) bool { return m.Path == d.Path })
-	if at < 0 || n.namesPeer(d) || n.etcdMustStayDown() || !plainValue.MatchString(d.Setting+d.Value+d.PeerValue) {
+	if n.namesPeer(d) {
+		t, translates := n.translateFrom(n.cluster.nodes[slices.IndexFunc(n.cluster.nodes, func(peer *node) bool { return peer.Name == d.Peer })])
+		if d.PeerValue = t.apply(d.PeerValue); !translates || n.namesPeer(d) {
+			return
+		}
+	}
+	isManifest := slices.ContainsFunc(n.Manifests, func(m controlplane.Manifest) bool { return m.Path == d.Path })
+	if !isManifest || n.etcdMustStayDown() || !plainValue.MatchString(d.Setting+d.Value+d.PeerValue) {
 		return
 	}
 	key := d.Setting + "="
 	if d.Setting == "image" {
 		key = "image: "
 	}
-	f.fix(n.editManifest(n.Manifests[at], "s#"+key+strings.ReplaceAll(d.Value, ".", `\.`)+"#"+key+d.PeerValue+"#")...)
+	f.act(editFile(d.Path, "s#"+key+strings.ReplaceAll(d.Value, ".", `\.`)+"#"+key+d.PeerValue+"#", key+d.Value, key+d.PeerValue), restartKubelet)
 }
 
 func (n *node) findDifference(s controlplane.Setting) (etcdops.Difference, bool) {
@@ -229,26 +244,6 @@ func (n *node) findIntactCopy(file string) string {
 		}
 	}
 	return ""
-}
-
-// findIssuer returns the command with which kubeadm writes one of its kubeconfigs anew; empty if it cannot here.
-// Certificates are left to renew: without the cluster's config, kubeadm would give them other names.
-func (n *node) findIssuer(file string) string {
-	name := strings.TrimSuffix(strings.TrimPrefix(file, n.path("/etc/kubernetes/")), ".conf")
-	m, _ := n.Manifest(controlplane.APIServer)
-	address, port := m.Value("advertise-address"), m.Value("secure-port")
-	if !slices.Contains([]string{"admin", "controller-manager", "scheduler"}, name) || address == "" || port == "" ||
-		!n.host.Platform.Traits().MakesCerts || !n.explainNoSigner(name).Zero() {
-		return ""
-	}
-	command := "kubeadm init phase kubeconfig " + name + " --apiserver-advertise-address " + remote.Quote(address) + " --apiserver-bind-port " + remote.Quote(port)
-	for _, other := range n.cluster.nodes {
-		// The endpoint is the server of an intact admin.conf, where that is not the node's own API server.
-		if other.Endpoint != "" && other.Endpoint != other.AdvertisedServer() && !other.isBlamed(other.path("/etc/"+adminConfig)) {
-			return command + " --control-plane-endpoint " + remote.Quote(strings.TrimPrefix(other.Endpoint, "https://"))
-		}
-	}
-	return command
 }
 
 // findLastChange returns the newest change among the files that configure the node.

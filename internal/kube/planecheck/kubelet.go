@@ -10,10 +10,10 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/kube/action"
 	"github.com/novatui/novatui/internal/kube/controlplane"
 	"github.com/novatui/novatui/internal/kube/invariant"
 	"github.com/novatui/novatui/internal/kube/speaker"
-	"github.com/novatui/novatui/remote"
 )
 
 const (
@@ -34,18 +34,6 @@ func describeUnit(u controlplane.Unit) string {
 	return text
 }
 
-// startUnit returns the commands that start a unit, now and after a reboot.
-func startUnit(u controlplane.Unit) []string {
-	name := remote.Quote(strings.TrimSuffix(u.Name, ".service"))
-	switch {
-	case strings.HasPrefix(u.File, "masked"):
-		return []string{"systemctl unmask " + name, "systemctl enable --now " + name}
-	case u.File == "disabled":
-		return []string{"systemctl enable --now " + name}
-	}
-	return []string{"systemctl start " + name}
-}
-
 // reportSupervisor reports a fault that keeps every static pod of the node from being started.
 func (n *node) reportSupervisor(layer etcdops.Layer, id, words string, args ...any) *Finding {
 	f := n.report(layer, id, words, args...)
@@ -55,7 +43,7 @@ func (n *node) reportSupervisor(layer etcdops.Layer, id, words string, args ...a
 		manifest := n.path(n.host.Platform.Traits().Manifest(controlplane.Etcd))
 		f.Do = append(f.Do, msg.M("plane.keep-etcd-down"))
 		if len(n.findings) == 1 {
-			f.fix("mv -n " + remote.Quote(manifest) + " " + remote.Quote(n.path("/etc/kubernetes/"+path.Base(manifest))))
+			f.act(action.Action{Kind: action.Move, Path: manifest, Target: n.path("/etc/kubernetes/" + path.Base(manifest))})
 		}
 	}
 	return f
@@ -89,12 +77,12 @@ func (n *node) checkRuntime() {
 		}
 		f := n.reportSupervisor(etcdops.LayerRuntime, "runtime-down", words, "unit", name).cite("unit", describeUnit(n.Runtime))
 		if n.Runtime.Stopped() {
-			f.fix(startUnit(n.Runtime)...)
+			f.act(startUnit(n.Runtime))
 		}
 	case len(noCRI) > 0 && n.Details.CRIDisabled:
 		file := n.path(containerdConfig)
 		n.reportSupervisor(etcdops.LayerRuntime, "runtime-down", "cri-disabled", "path", file).citeLog("kubelet", noCRI).
-			fix(editFile(file, n.backupOf(file), `/^[[:space:]]*disabled_plugins/s/"[^"]*cri",\{0,1\}//`), "systemctl restart containerd", restartKubelet)
+			act(editFile(file, `/^[[:space:]]*disabled_plugins/s/"[^"]*cri",\{0,1\}//`, `disabled_plugins = ["cri"]`, ""), restartContainerd, restartKubelet)
 	default:
 		n.checkCgroups()
 	}
@@ -130,7 +118,8 @@ func (n *node) checkCgroups() {
 		f.Do = append(f.Do, msg.M("plane.cgroups.add", "path", file))
 		return
 	}
-	f.fix(editFile(file, n.backupOf(file), "s/SystemdCgroup *=.*/SystemdCgroup = "+wanted+"/"), "systemctl restart containerd", restartKubelet)
+	const key = "SystemdCgroup = "
+	f.act(editFile(file, "s/SystemdCgroup *=.*/"+key+wanted+"/", key+n.SystemdCgroup, key+wanted), restartContainerd, restartKubelet)
 }
 
 var unknownFlag = regexp.MustCompile(`(?:unknown flag: -|flag provided but not defined: )-([\w.-]+)`)
@@ -160,17 +149,17 @@ func (n *node) checkKubelet() {
 		n.checkStaticPodPath()
 		n.checkSandboxes()
 	case len(swap) > 0 && len(n.Details.Swap) > 0:
-		f := n.reportSupervisor(layer, "swap-on", "swap", "devices", n.Details.Swap).citeLog("kubelet", swap).fix("swapoff -a")
+		f := n.reportSupervisor(layer, "swap-on", "swap", "devices", n.Details.Swap).citeLog("kubelet", swap).act(action.Action{Kind: action.SwapOff})
 		if file := n.path("/etc/fstab"); n.Details.SwapInFstab {
-			f.fix(editFile(file, n.backupOf(file), `/^[^#].*[[:space:]]swap[[:space:]]/s/^/#/`))
+			f.act(editFile(file, `/^[^#].*[[:space:]]swap[[:space:]]/s/^/#/`, "… swap …", "#… swap …"))
 		}
-		f.fix(restartKubelet)
+		f.act(restartKubelet)
 	case n.Kubelet.Stopped(), n.kubeletFailedOnStop():
-		n.reportSupervisor(layer, "kubelet-down", "kubelet-stopped").cite("unit", describeUnit(n.Kubelet)).fix(startUnit(n.Kubelet)...)
+		n.reportSupervisor(layer, "kubelet-down", "kubelet-stopped").cite("unit", describeUnit(n.Kubelet)).act(startUnit(n.Kubelet))
 	case isRemoved(kubelet, flag) && slices.Contains(n.Details.KubeadmFlags, "--"+flag):
 		file := n.path("/var/lib/kubelet/kubeadm-flags.env")
 		n.reportSupervisor(layer, "unknown-flag", "flag-removed", "name", kubelet, "flag", flag, "path", file).cite("kubelet", flagLine).
-			fix(editFile(file, n.backupOf(file), "s/--"+flag+`=[^ "]* *//`), restartKubelet)
+			act(editFile(file, "s/--"+flag+`=[^ "]* *//`, "--"+flag, ""), restartKubelet)
 	case flag != "":
 		n.reportSupervisor(layer, "unknown-flag", "kubelet-flag", "flag", flag).cite("kubelet", flagLine)
 	case n.layers[etcdops.LayerRuntime] == etcdops.ClaimFailing, n.kubeletCertExpired(), n.hasKubeletFault():
@@ -214,5 +203,5 @@ func (n *node) checkStaticPodPath() {
 	file := n.path("/var/lib/kubelet/config.yaml")
 	n.reportSupervisor(etcdops.LayerKubelet, "kubelet-down", "static-pod-path", "path", dir).
 		cite("config", file+": staticPodPath: "+n.KubeletConfig.StaticPodPath).
-		fix(editFile(file, n.backupOf(file), "s#^staticPodPath:.*#staticPodPath: "+dir+"#"), restartKubelet)
+		act(editFile(file, "s#^staticPodPath:.*#staticPodPath: "+dir+"#", "staticPodPath: "+n.KubeletConfig.StaticPodPath, "staticPodPath: "+dir), restartKubelet)
 }

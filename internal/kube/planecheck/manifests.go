@@ -8,6 +8,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/kube/action"
 	"github.com/novatui/novatui/internal/kube/controlplane"
 	"github.com/novatui/novatui/internal/kube/speaker"
 	"github.com/novatui/novatui/remote"
@@ -19,6 +20,8 @@ func (n *node) checkManifests() {
 		m, ok := n.Manifest(name)
 		before := len(n.findings)
 		switch {
+		case !ok && name == controlplane.Etcd:
+			n.checkMissingEtcd()
 		case !ok:
 			n.checkMissing(name)
 		case name == controlplane.Etcd && !n.etcdIsPod():
@@ -34,16 +37,6 @@ func (n *node) checkManifests() {
 	}
 }
 
-// editManifest returns the commands that apply a sed script to a manifest. The backup goes outside the manifest directory.
-// A kubelet that has not reached an API server since its start keeps the old pod until it is restarted.
-func (n *node) editManifest(m controlplane.Manifest, script string) []string {
-	return []string{editFile(m.Path, n.backupOfManifest(m), script), restartKubelet}
-}
-
-func (n *node) backupOfManifest(m controlplane.Manifest) string {
-	return n.backupOf(n.path("/etc/kubernetes/" + path.Base(m.Path)))
-}
-
 // maxIndent bounds the spaces in a printed command: a bundle can hold any number.
 const maxIndent = 64
 
@@ -54,7 +47,7 @@ func (n *node) checkValid(name string, m controlplane.Manifest) {
 	switch {
 	case m.Indent > 0 && m.Indent <= maxIndent:
 		n.report(layer, id, "misindented", "path", m.Path, "line", m.Line, "name", name).cite("manifest", m.Path+": "+m.Error).
-			fix(n.editManifest(m, fmt.Sprintf("%ds/^[[:space:]]*/%s/", m.Line, strings.Repeat(" ", m.Indent)))...)
+			act(editFile(m.Path, fmt.Sprintf("%ds/^[[:space:]]*/%s/", m.Line, strings.Repeat(" ", m.Indent)), "", ""), restartKubelet)
 	case m.Error != "":
 		n.report(layer, id, "invalid", "path", m.Path, "line", m.Line, "name", name).cite("manifest", m.Path+": "+m.Error)
 	case len(rejected) > 0 && !process.Running && n.rejectionIsCurrent(name):
@@ -91,18 +84,19 @@ func (n *node) checkDuplicates(name string, m controlplane.Manifest) {
 		words = "duplicate-runs"
 	}
 	f := n.report(etcdops.LayerManifest, "manifest-duplicate", words, "name", name, "path", m.Path, "copies", paths)
+	mayMove := !copyRuns && m.Error == "" // Beside an invalid manifest, the copy is the only one that can run.
 	for _, other := range copies {
 		text := other.Path + " defines the pod " + other.Pod
 		if dir := other.Value("data-dir"); dir != m.Value("data-dir") {
 			text += ", with --data-dir=" + dir
 		}
 		f.cite("manifest", text)
-		if !copyRuns {
-			f.fix("mv -n " + remote.Quote(other.Path) + " " + remote.Quote(n.backupOfManifest(other)))
+		if mayMove {
+			f.act(action.Action{Kind: action.MoveAside, Path: other.Path})
 		}
 	}
-	if !copyRuns {
-		f.fix(restartKubelet) // It takes the removal of the copy for that of the pod, and keeps its back-off.
+	if mayMove {
+		f.act(restartKubelet) // It takes the removal of the copy for that of the pod, and keeps its back-off.
 	}
 }
 
@@ -118,10 +112,11 @@ func (n *node) checkFlags(name string, m controlplane.Manifest) {
 	const layer, id = etcdops.LayerManifest, "unknown-flag"
 	switch meant := n.guessFlag(name, m, rejected); {
 	case flag.Line > 0 && isRemoved(name, rejected):
-		n.report(layer, id, "flag-removed", args...).cite(name, line).fix(n.editManifest(m, fmt.Sprintf("%d{/--%s/d;}", flag.Line, rejected))...)
+		n.report(layer, id, "flag-removed", args...).cite(name, line).
+			act(editFile(m.Path, fmt.Sprintf("%d{/--%s/d;}", flag.Line, rejected), "--"+rejected, ""), restartKubelet)
 	case flag.Line > 0 && meant != "":
 		n.report(layer, id, "flag-typo", append(args, "meant", meant)...).cite(name, line).
-			fix(n.editManifest(m, fmt.Sprintf("%ds/--%s/--%s/", flag.Line, rejected, meant))...)
+			act(editFile(m.Path, fmt.Sprintf("%ds/--%s/--%s/", flag.Line, rejected, meant), "--"+rejected, "--"+meant), restartKubelet)
 	default:
 		n.report(layer, id, "flag", args...).cite(name, line)
 	}
@@ -140,11 +135,23 @@ func (n *node) expects(name string) bool {
 	return c.Away != "" || ran || n.cluster.anyNode(func(other *node) bool { _, ok := other.Manifest(name); return ok })
 }
 
+// checkMissingEtcd marks the layer of a member whose manifest is nowhere on its node.
+func (n *node) checkMissingEtcd() {
+	if n.lacksEtcdManifest() {
+		n.layers[etcdops.LayerManifest], n.etcdManifest = etcdops.ClaimFailing, n.copyEtcdManifest()
+	}
+}
+
+func (n *node) lacksEtcdManifest() bool {
+	_, listed := n.cluster.facts.MemberOf(n.host.Node)
+	return listed && n.host.Service.Missing && n.cluster.facts.Platform().Traits().Pods && !n.cluster.operated()
+}
+
 // checkMissing reports a component without a manifest. While etcd does not serve, that is how an API server is kept
 // from the wrong data, so it is no fault to fix.
 func (n *node) checkMissing(name string) {
 	const layer, id = etcdops.LayerManifest, "manifest-missing"
-	if name == controlplane.Etcd || !n.expects(name) || !n.cluster.etcdServes() {
+	if !n.expects(name) || !n.cluster.etcdServes() {
 		return
 	}
 	c, _ := n.Component(name)
@@ -156,14 +163,29 @@ func (n *node) checkMissing(name string) {
 	case c.Copies != "":
 		n.report(layer, id, "moved-several", args...).cite("manifest", c.Copies)
 	case c.Away != "":
-		n.report(layer, id, "moved", args...).cite("manifest", c.Away).fix("mv -n " + remote.Quote(c.Away) + " " + remote.Quote(file))
+		f := n.report(layer, id, "moved", args...).cite("manifest", c.Away)
+		if back := (action.Action{Kind: action.Move, Path: c.Away, Target: file, Version: n.findVersion()}); path.Base(c.Away) == path.Base(file) {
+			f.act(back)
+		} else { // It may be an old backup, which a person has to look at.
+			f.advise(back.FormatLines("")...)
+		}
 	case n.cluster.operated():
 	default:
-		f := n.report(layer, id, "missing", args...).cite("manifest", file+": not found").fix(n.regenerateManifest(name)...)
-		if len(f.Commands) == 0 {
+		f := n.report(layer, id, "missing", args...).cite("manifest", file+": not found").act(n.copyManifest(name)...)
+		if len(f.Actions) == 0 && len(f.advise(n.regenerateManifest(name)...).byHand) == 0 {
 			f.Do = append(f.Do, msg.M("plane.missing.by-hand"))
 		}
 	}
+}
+
+// findVersion returns the image tag of the node's other components; empty if it has none.
+func (n *node) findVersion() string {
+	for _, name := range allComponents {
+		if m, _ := n.Manifest(name); strings.Contains(path.Base(m.Image), ":") && !strings.Contains(m.Image, "@") {
+			return m.Image[strings.LastIndex(m.Image, ":")+1:]
+		}
+	}
+	return ""
 }
 
 // regenerateManifest returns the commands with which kubeadm writes a manifest from the cluster's own configuration,

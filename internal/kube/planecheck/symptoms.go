@@ -31,6 +31,9 @@ func (n *node) checkImage(name string, m controlplane.Manifest) {
 	case differs:
 		n.fixLikePeer(f, d)
 	}
+	if !differs && !n.etcdMustStayDown() {
+		f.act(n.copyImage(name, m.Image)...)
+	}
 }
 
 // dependencyErrors are those of a component that exits because etcd or the API server is away.
@@ -60,7 +63,7 @@ func (n *node) reportComponent(name string) *Finding {
 			citeLog(name+" (previous container)", attempt.Previous[max(0, len(attempt.Previous)-1):])
 		f.Confidence = etcdops.Possible
 	default:
-		f = n.report(layer, id, "stuck", args...).citeLog(name, attempt.Log).fix(restartContainers(name))
+		f = n.report(layer, id, "stuck", args...).citeLog(name, attempt.Log).act(restartPods(name))
 		f.Confidence = etcdops.Likely
 	}
 	f.Symptom = true
@@ -82,7 +85,7 @@ func (n *node) reportExit(m controlplane.Manifest, a controlplane.Attempt) *Find
 		f = n.report(layer, id, "killed", args...).cite("runtime", status).citeLog(name, last)
 		f.Symptom = true
 	case wasKilled, (len(last) == 0 || lackedDependency) && !n.failedByItself(a):
-		f = n.report(layer, id, "back-off", args...).cite("runtime", status).citeLog(name, last).fix(restartKubelet)
+		f = n.report(layer, id, "back-off", args...).cite("runtime", status).citeLog(name, last).act(restartKubelet)
 		f.Confidence = etcdops.Likely
 		return f
 	case named && !lackedDependency:

@@ -35,7 +35,12 @@ func (c Console) writeAdvice(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
 	writeAlternatives(b, d, pr)
 	c.writeIfGone(b, d, pr)
 	c.writeSnapshots(b, d, pr)
-	if isPlannable(etcdops.Procedure(r.Procedure)) {
+	switch {
+	case r.Procedure == string(etcdops.ProcedureFixCause):
+		if d.Bundle == nil && slices.ContainsFunc(d.Procedures, func(p procedureJSON) bool { return p.Name == r.Procedure && p.Verdict != workflows.Blocked }) {
+			fmt.Fprintf(b, "\n%s\n  %s\n", pr.T("cmd.diagnose.next-run"), strings.TrimSpace("novatui repair "+d.Origin.Flags()))
+		}
+	case isPlannable(etcdops.Procedure(r.Procedure)):
 		c.writeNextCommand(b, d, pr)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -183,7 +184,13 @@ func (r Runner) concludeRun(ctx context.Context, s *session.Session, run *engine
 			r.PrintWrapped(r.Printer.S(m))
 		}
 	}
-	r.printTodo(written.Summary.Todo)
+	todo := written.Summary.Todo
+	if r.Continues && err == nil {
+		todo = slices.DeleteFunc(todo, func(t report.Todo) bool {
+			return t.Procedure != "" && t.Procedure != etcdops.ProcedurePostRestore || t.IsCause
+		})
+	}
+	r.printTodo(todo)
 	r.Printf("%s", r.T("cmd.run.report", "path", written.Summary.Path))
 	return err
 }

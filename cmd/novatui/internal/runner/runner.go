@@ -30,6 +30,8 @@ type Runner struct {
 	Stdin *os.File
 	// Prompt returns the operator's answer to a question. It is nil where nobody is at the terminal.
 	Prompt func(ctx context.Context, question string) (string, error)
+	// Continues means that the caller goes on with the next fix, so a finished run does not ask the operator to.
+	Continues bool
 }
 
 // RunNames returns how runs are named in commands that are printed for pasting.

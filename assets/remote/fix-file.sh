@@ -1,0 +1,120 @@
+# fix-file.sh WHAT KEEP FILE ARGUMENT…: replaces or removes a file of the control plane, so that it can be put back.
+# KEEP is a directory for this one change. It gets the earlier file as "old", and in "before" and "after" the states of FILE.
+#   edit SCRIPT            applies a sed script
+#   receive SCRIPT DATA OWNER   stores what "send" has printed on a peer, with the script applied. DATA, if given, must have
+#                          a WAL with the metadata OWNER, in hexadecimal.
+#   issue KUBEADM WORD…    has kubeadm write a kubeconfig
+#   take SOURCE TAG        copies SOURCE here. Its image must have TAG, if that is given.
+#   remove
+#   back                   puts the earlier file back, and keeps the replaced one as "undone"
+#   check, check-back      change nothing; status 4 means "not yet"
+#   send                   prints the file behind a line with its sha256, owner and mode
+#include lib.sh
+what=$1 keep=$2 file=$3
+shift 3
+case $file in /*/*) ;; *) refuse "$file is not an absolute path of two levels or more" ;; esac
+case $file/ in */../* | */./* | *//* | /proc/* | /sys/* | /dev/*) refuse "$file is no place for a file of the control plane" ;; esac
+# The kubelet ignores a manifest whose name begins with a dot.
+new=${file%/*}/.${file##*/}.novatui-new
+
+describe() { if [ -f "$1" ]; then sum "$1"; elif exists "$1"; then echo other; else echo absent; fi; }
+is_as() { [ -f "$keep/$1" ] && [ "$(describe "$file")" = "$(cat -- "$keep/$1")" ]; }
+record() {
+	printf '%s\n' "$2" >"$keep/$1.part" || fail "writing $keep/$1.part"
+	settle "$keep/$1.part"
+	mv -- "$keep/$1.part" "$keep/$1" || fail "mv $keep/$1.part"
+	settle "$keep"
+}
+
+case $what in
+	send)
+		[ -f "$file" ] && [ -s "$file" ] || refuse "$file is missing or empty"
+		printf '%s %s\n' "$(sum "$file")" "$(stat -L -c '%U:%G %a' -- "$file")"
+		exec cat -- "$file"
+		;;
+	check) is_as after || exit 4; exit 0 ;;
+	check-back) [ ! -f "$keep/after" ] || is_as before || exit 4; exit 0 ;;
+esac
+
+no_links "$keep" "$new"
+[ ! -L "$file" ] || refuse "$file is a link: fix the file that it leads to by hand"
+[ "$(describe "$file")" != other ] || refuse "$file is not a plain file"
+
+# commit: replaces the file with $new, or moves it away if there is none. Both states are on the disk before that.
+commit() {
+	if [ -f "$new" ]; then
+		settle "$new"
+		mv -- "$new" "$file" || fail "mv $new"
+		if have restorecon; then restorecon "$file" >/dev/null 2>&1; fi
+	else mv -- "$file" "$keep/removed" || fail "mv $file"; fi
+	settle "${file%/*}"
+}
+
+# They are copies, and may hold a key.
+clear_temporary() { rm -f -- "$new" "$keep/received" "$keep/issued/${file##*/}"; }
+clear_temporary
+trap clear_temporary EXIT
+if [ "$what" = back ]; then
+	if [ ! -f "$keep/after" ] || is_as before; then
+		echo 'result=already'
+		exit 0
+	fi
+	is_as after || refuse "$file was changed since the run: what it was before is in $keep"
+	if [ -f "$file" ]; then keep_old "$file" "$keep/undone"; fi
+	if [ "$(cat -- "$keep/before")" != absent ]; then
+		cp -p -- "$keep/old" "$new" || fail "cp $keep/old"
+		[ "$(sum "$new")" = "$(cat -- "$keep/before")" ] || fail "$keep/old is not the file that was kept"
+	fi
+	commit
+	echo 'result=restored'
+	exit 0
+fi
+
+if is_as after; then
+	if [ "$what" = receive ]; then cat >/dev/null; fi
+	echo 'result=already'
+	exit 0
+fi
+if [ -f "$keep/before" ] && ! is_as before; then refuse "$file was changed since this run began: what it was before is in $keep"; fi
+mkdir -p -- "$keep" || fail "mkdir $keep"
+case $what in
+	edit)
+		[ -f "$file" ] || refuse "$file does not exist"
+		{ cp -p -- "$file" "$new" && sed -e "$1" "$file" >"$new"; } || fail "editing $file"
+		[ "$(sum "$new")" != "$(sum "$file")" ] || refuse "the edit changes nothing in $file"
+		;;
+	receive)
+		read -r want owner mode || fail 'the peer has sent nothing'
+		cat >"$keep/received" || fail "writing $keep/received"
+		[ "$(sum "$keep/received")" = "$want" ] || fail "the copy of $file has another sha256 than the original"
+		if [ -n "$2" ]; then
+			for wal in "$2"/member/wal/*.wal; do :; done
+			od -An -v -tx1 -N 128 "$wal" 2>/dev/null | tr -d ' \n' | grep -q "$3" || refuse "$2 has no WAL of this member, so etcd must not start on it"
+		fi
+		(umask 022 && mkdir -p -- "${file%/*}") || fail "mkdir ${file%/*}"
+		if [ -n "$1" ]; then sed -e "$1" "$keep/received"; else cat -- "$keep/received"; fi >"$new" || fail "writing $new"
+		{ chown -- "$owner" "$new" && chmod -- "$mode" "$new"; } || fail "giving $new to $owner"
+		;;
+	issue)
+		# Without a version kubeadm asks the internet for the newest one.
+		"$@" --kubeconfig-dir "$keep/issued" --kubernetes-version "$("$1" version -o short)" >&2 || fail "$*"
+		cp -p -- "$keep/issued/${file##*/}" "$new" || fail "cp $keep/issued/${file##*/}"
+		;;
+	take)
+		[ ! -f "$file" ] || refuse "$file exists"
+		no_links "$1"
+		[ -z "$2" ] || grep 'image:' "$1" | grep -qF ":$2" || refuse "$1 is not of version $2, which the node's other components have"
+		cp -p -- "$1" "$new" || fail "cp $1"
+		;;
+	remove) [ -f "$file" ] || refuse "$file does not exist" ;;
+	*) refuse "unknown operation $what" ;;
+esac
+before=$(describe "$file")
+if [ -f "$file" ]; then
+	keep_old "$file" "$keep/old"
+	[ "$(sum "$keep/old")" = "$before" ] || fail "$keep/old is not a copy of $file"
+fi
+record before "$before"
+record after "$(describe "$new")"
+commit
+echo 'result=changed'

@@ -1,0 +1,107 @@
+package planecheck
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/kube/action"
+	"github.com/novatui/novatui/internal/kube/controlplane"
+	"github.com/novatui/novatui/remote"
+)
+
+// act adds actions to a finding's fix.
+func (f *Finding) act(actions ...action.Action) *Finding {
+	f.Actions = append(f.Actions, actions...)
+	return f
+}
+
+// advise adds lines that only a person runs. The fix is then theirs as a whole, with the actions that it has so far.
+func (f *Finding) advise(lines ...string) *Finding {
+	f.byHand = append(f.byHand, lines...)
+	return f
+}
+
+// RestartsEtcd reports whether the fix changes the manifest of etcd, which makes the kubelet restart it.
+func (f *Finding) RestartsEtcd() bool {
+	return f.Layer == etcdops.LayerManifest || slices.ContainsFunc(f.Actions, func(a action.Action) bool { return a.ChangesManifest(controlplane.Etcd) })
+}
+
+// ReplaceFix withdraws the finding's commands and actions, and gives it other advice.
+func (f *Finding) ReplaceFix(do ...msg.Msg) { f.Commands, f.Actions, f.Do = nil, nil, do }
+
+// renderCommands gives each finding the commands that its actions stand for.
+func (n *node) renderCommands() {
+	for i := range n.findings {
+		f := &n.findings[i]
+		var lines []string
+		needsPlan := false
+		for _, a := range f.Actions {
+			own := a.FormatLines(n.backupOfFile(a.Path))
+			lines, needsPlan = append(lines, own...), needsPlan || own == nil
+		}
+		if needsPlan {
+			f.Commands = FormatPlanCommand(n.Name)
+			continue
+		}
+		for _, line := range append(lines, f.byHand...) {
+			f.Commands = append(f.Commands, etcdops.FixCommand{Node: n.Name, Line: line})
+		}
+		if len(f.byHand) > 0 {
+			f.Actions = nil
+		}
+	}
+}
+
+// FormatPlanCommand returns the command that plans the actions on a node.
+func FormatPlanCommand(node string) []etcdops.FixCommand {
+	return []etcdops.FixCommand{{Line: "novatui plan " + string(etcdops.ProcedureFixCause) + " --node " + remote.Quote(node)}}
+}
+
+// backupOf returns the name under which a command keeps the old version of a file or directory.
+func (n *node) backupOf(file string) string {
+	return file + ".novatui-" + n.cluster.facts.CollectedAt.UTC().Format("20060102-150405")
+}
+
+// backupOfFile is backupOf, but outside the manifest directory.
+func (n *node) backupOfFile(file string) string {
+	if slices.ContainsFunc(n.Manifests, func(m controlplane.Manifest) bool { return m.Path == file }) {
+		file = n.path("/etc/kubernetes/" + path.Base(file))
+	}
+	return n.backupOf(file)
+}
+
+func editFile(file, script, from, to string) action.Action {
+	return action.Action{Kind: action.Edit, Path: file, Script: script, Old: from, New: to}
+}
+
+func startUnit(u controlplane.Unit) action.Action {
+	return action.Action{Kind: action.StartUnit, Name: strings.TrimSuffix(u.Name, ".service"), UnitFile: u.File}
+}
+
+func restartPods(names ...string) action.Action {
+	return action.Action{Kind: action.RestartPod, Name: strings.Join(names, "|")}
+}
+
+var (
+	// restartKubelet follows the edit of a manifest too: a kubelet that has not reached an API server since its start keeps the old pod.
+	restartKubelet    = action.Action{Kind: action.RestartUnit, Name: kubelet}
+	restartContainerd = action.Action{Kind: action.RestartUnit, Name: "containerd"}
+)
+
+// reload returns the actions after which the readers of a file use its new content. etcd reads its credentials for each
+// connection, and kubectl at each call.
+func (n *node) reload(readers []string) []action.Action {
+	var actions []action.Action
+	for _, name := range allComponents {
+		if process, _ := n.Component(name); slices.Contains(readers, name) && process.Running {
+			actions = append(actions, restartPods(name))
+		}
+	}
+	if slices.ContainsFunc(readers, func(r string) bool { return r != controlplane.Kubectl }) {
+		actions = append(actions, restartKubelet)
+	}
+	return actions
+}

@@ -1,0 +1,43 @@
+package workflows
+
+import (
+	"time"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/internal/fixcause"
+	"github.com/novatui/novatui/workflows/internal/query"
+)
+
+// fixCause performs the actions of the causes on some nodes: it corrects, copies or moves files of the control plane, copies
+// images, and starts or restarts what reads them. It never touches etcd's data.
+func fixCause(pl *planner, r Request) (engine.Plan, error) {
+	if unfixable := query.Without(r.Nodes, fixcause.FilterFixable(pl.In.Verdict, r.Nodes)); len(unfixable) > 0 || len(r.Nodes) == 0 {
+		return engine.Plan{}, badRequest(msg.M("fix.request.nothing", "nodes", unfixable))
+	}
+	p := newPlan(pl, r, msg.M("fix-cause.title", "nodes", r.Nodes))
+	p.Estimate(Estimate(etcdops.ProcedureFixCause, len(r.Nodes)))
+	p.Kept(msg.M("fix.kept", "dir", fixcause.KeepDir(pl.In, r.Nodes[0], r.Tag)))
+	p.WayBack(msg.M("fix.way-back", "held", fixcause.KeepsEtcdDown(pl.In.Verdict, r.Nodes)))
+	p.Guards(fixcause.ListGuards(pl.In, r.Nodes)...)
+	p.stages = fixcause.Steps{Builder: pl.Builder}.BuildStages()
+	return p.finish()
+}
+
+func rollbackFix(pl *planner, r Request) (engine.Plan, error) {
+	p := pl.newRollback(r)
+	p.Guards(fixcause.ListRollbackGuards(pl.In)...)
+	p.stages = fixcause.Steps{Builder: pl.Builder}.BuildRollback()
+	return p.finish()
+}
+
+func estimateFix(nodes int) time.Duration { return time.Duration(nodes) * 30 * time.Second }
+
+// listFixable returns the nodes on which the recommended fix-cause has actions. Without any it stays advice.
+func listFixable(f etcdops.Facts, v etcdops.Verdict) []string {
+	if v.Recommended.Procedure != etcdops.ProcedureFixCause || f.Platform().Foreign() || f.Platform().Traits().Operated {
+		return nil
+	}
+	return fixcause.FilterFixable(v, v.Recommended.Nodes)
+}

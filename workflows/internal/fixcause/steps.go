@@ -1,0 +1,218 @@
+package fixcause
+
+import (
+	"context"
+	"fmt"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/kube/action"
+	"github.com/novatui/novatui/internal/kube/controlplane"
+	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/remote/script"
+	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/internal/planning"
+	"github.com/novatui/novatui/workflows/internal/stepkit"
+)
+
+const (
+	fileScript     = "fix-file.sh"
+	commandTimeout = 2 * time.Minute
+	imageTimeout   = 15 * time.Minute
+)
+
+// Steps builds the steps of a fix, and those that take it back.
+type Steps struct{ *stepkit.Builder }
+
+// change is an action of a plan. Its number on its node is part of its step's ID, and names the directory with its old file.
+type change struct {
+	action.Action
+	node   string
+	number int
+}
+
+func (c change) kind() planning.StepKind { return planning.StepKind("fix-" + strconv.Itoa(c.number)) }
+
+// keepsEtcdDown reports whether the change takes away the manifest of an etcd that must not start. That is never undone:
+// the kubelet runs by then, and would start it.
+func (c change) keepsEtcdDown() bool {
+	return c.Kind == action.Move && c.ChangesManifest(controlplane.Etcd)
+}
+
+// describe returns what the change does, without its node.
+func (c change) describe() msg.Msg {
+	return msg.M("fix.action."+string(c.Kind), "path", c.Path, "target", c.Target, "name", c.Name, "peer", c.Peer,
+		"old", c.Old, "new", c.New, "adapted", c.Script != "", "enables", c.UnitFile == "disabled" || strings.HasPrefix(c.UnitFile, "masked"))
+}
+
+// fileChange is one call of fix-file.sh.
+type fileChange struct {
+	keep, path, what string
+	args             []string
+}
+
+// KeepDir returns the directory in which a run keeps the files that it has replaced on a node.
+func KeepDir(in *planning.Input, node, tag string) string {
+	return path.Join(in.Host(node).RunDir(tag), "files")
+}
+
+// listFileChanges returns what a change of the run with the tag does to files, in its order.
+func (sb Steps) listFileChanges(c change, tag string) []fileChange {
+	keep := path.Join(KeepDir(sb.In, c.node, tag), strconv.Itoa(c.number)+"-"+path.Base(c.Path))
+	switch c.Kind {
+	case action.MoveAside:
+		return []fileChange{{keep, c.Path, "remove", nil}}
+	case action.Move:
+		return []fileChange{{keep + "-target", c.Target, "take", []string{c.Path, c.Version}}, {keep, c.Path, "remove", nil}}
+	case action.Edit:
+		return []fileChange{{keep, c.Path, "edit", []string{c.Script}}}
+	case action.Copy:
+		return []fileChange{{keep, c.Path, "receive", []string{c.Script, c.DataDir, c.Owner}}}
+	case action.Issue:
+		return []fileChange{{keep, c.Path, "issue", append([]string{sb.In.Node(c.node).Host.Kubeadm}, c.Args...)}}
+	default:
+		return nil
+	}
+}
+
+func (sb Steps) buildFileCommand(node string, f fileChange, what string, effect remote.Effect, args ...string) engine.NodeCommand {
+	brief := msg.M("command.fix-file."+what, "path", f.path)
+	c := script.Command(fileScript, effect, commandTimeout, brief, slices.Concat([]string{what, f.keep, f.path}, args)...)
+	c.Quiet = strings.HasPrefix(what, "check")
+	return sb.On(node, c, script.CheckTag(sb.In.Request.Tag))
+}
+
+func (sb Steps) newStep(c change) engine.Step {
+	s := stepkit.New("fix", c.node, remote.Change, "action", c.describe())
+	s.ID = planning.StepID(c.kind(), c.node)
+	return s
+}
+
+// perform returns the step of a change.
+func (sb Steps) perform(c change) engine.Step {
+	switch {
+	case c.Kind == action.CopyImage:
+		return sb.copyImage(c)
+	case !c.ChangesFile():
+		return sb.runLines(sb.newStep(c), c)
+	}
+	s := sb.newStep(c)
+	for _, f := range sb.listFileChanges(c, sb.In.Request.Tag) {
+		s.Commands = append(s.Commands, sb.buildFileCommand(c.node, f, f.what, remote.Change, f.args...))
+		s.Checks = append(s.Checks, sb.buildFileCommand(c.node, f, "check", remote.Read))
+	}
+	s.Probe = probeAll(s.Checks)
+	if c.Kind == action.Copy {
+		send, receive := sb.buildFileCommand(c.Peer, fileChange{keep: "-", path: c.Source}, "send", remote.Read), s.Commands[0]
+		s.Commands = []engine.NodeCommand{send, receive}
+		s.Do = func(ctx context.Context, x *engine.Exec) error {
+			return x.Copy(ctx, send.Node, send.Command, receive.Node, receive.Command, 0)
+		}
+	}
+	return s
+}
+
+// probeAll returns a probe that is done when no check answers no.
+func probeAll(checks []engine.NodeCommand) func(context.Context, *engine.Exec) (engine.Probed, error) {
+	return func(ctx context.Context, x *engine.Exec) (engine.Probed, error) {
+		for _, c := range checks {
+			if found, err := stepkit.ProbeSettings(c.Node, c.Command)(ctx, x); found != engine.Done {
+				return found, err
+			}
+		}
+		return engine.Done, nil
+	}
+}
+
+// buildLines returns the very lines that the diagnosis prints for a change without a file.
+func (sb Steps) buildLines(c change) []engine.NodeCommand {
+	var commands []engine.NodeCommand
+	for _, line := range c.FormatLines("") {
+		commands = append(commands, sb.On(c.node, remote.Command{
+			Argv: []string{"/bin/sh", "-c", line}, Summary: line, Effect: remote.Change, Timeout: commandTimeout,
+		}, nil))
+	}
+	return commands
+}
+
+// runLines makes a step run a change without a file. A restart leaves nothing on the node to probe, and does no harm
+// when it is repeated, so only the journal says that it is done. The verification observes its effect.
+func (sb Steps) runLines(s engine.Step, c change) engine.Step {
+	slot := fmt.Sprintf("ran-%d-%d", sb.findIndex(c.node), c.number)
+	s.Commands = sb.buildLines(c)
+	s.Probe = func(_ context.Context, x *engine.Exec) (engine.Probed, error) {
+		_, ran := x.Value(slot)
+		return stepkit.DoneIf(ran, nil)
+	}
+	s.Do = func(ctx context.Context, x *engine.Exec) error {
+		if err := x.RunAll(ctx, s.Commands); err != nil {
+			return err
+		}
+		return x.Set(slot, "yes")
+	}
+	return s
+}
+
+// copyImage returns the step that copies an image, and before it the sandbox image, without which no pod starts.
+func (sb Steps) copyImage(c change) engine.Step {
+	build := func(node, what, image string, effect remote.Effect) engine.NodeCommand {
+		brief := msg.M("command.fix-image."+what, "name", image)
+		command := script.Command("fix-image.sh", effect, imageTimeout, brief, what, sb.In.Node(node).Root, image)
+		command.Quiet = what == "check"
+		return sb.On(node, command, nil)
+	}
+	s := sb.newStep(c)
+	for _, image := range []string{"sandbox", c.Name} {
+		s.Commands = append(s.Commands, build(c.Peer, "send", image, remote.Read), build(c.node, "receive", image, remote.Change))
+		s.Checks = append(s.Checks, build(c.node, "check", image, remote.Read))
+	}
+	s.Probe = probeAll(s.Checks)
+	s.Do = func(ctx context.Context, x *engine.Exec) error {
+		for i := range s.Checks {
+			found, err := probeAll(s.Checks[i:i+1])(ctx, x)
+			if found == engine.NotDone {
+				err = x.Copy(ctx, c.Peer, s.Commands[2*i].Command, c.node, s.Commands[2*i+1].Command, 0)
+			}
+			if err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	return s
+}
+
+// putBack returns the step that takes back what a change of the run with the tag has done to files.
+func (sb Steps) putBack(c change, tag string) engine.Step {
+	s := stepkit.New("fix-back", c.node, remote.Change, "path", c.Path)
+	s.ID = planning.StepID(c.kind()+"-back", c.node)
+	for _, f := range slices.Backward(sb.listFileChanges(c, tag)) {
+		s.Commands = append(s.Commands, sb.buildFileCommand(c.node, f, "back", remote.Change))
+		s.Checks = append(s.Checks, sb.buildFileCommand(c.node, f, "check-back", remote.Read))
+	}
+	s.Probe = probeAll(s.Checks)
+	return s
+}
+
+// undo returns the steps that take changes of one node back: its files in reverse order, and then the restarts that make
+// their readers see them. Units that were started stay up, and images stay.
+func (sb Steps) undo(changes []change, tag string) []engine.Step {
+	var files, restarts []engine.Step
+	for _, c := range changes {
+		switch {
+		case c.keepsEtcdDown():
+		case c.ChangesFile():
+			files = slices.Insert(files, 0, sb.putBack(c, tag))
+		case c.Kind == action.RestartPod, c.Kind == action.RestartUnit:
+			restarts = append(restarts, sb.runLines(sb.newStep(c), c))
+		}
+	}
+	if len(files) == 0 {
+		return nil
+	}
+	return append(files, restarts...)
+}
