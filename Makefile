@@ -102,8 +102,8 @@ e2e-kubeadm: need-hosts ## check every claim and follow every screen on broken k
 	go test -tags e2e -count=1 -vet=off -v -timeout 3h ./e2e/kubeadm
 
 .PHONY: e2e-mutations
-e2e-mutations: need-hosts ## judge the diagnosis of faults that are generated from a kubeadm cluster's own files (root; COUNT=100 SEED=1, ONLY=REGEX for a part)
-	COUNT=$${COUNT:-100} go test -tags e2e -count=1 -vet=off -v -timeout 3h -run '^TestMutations$$' ./e2e/kubeadm
+e2e-mutations: need-hosts ## diagnose and repair faults that are generated from a kubeadm cluster's own files (root; COUNT=100 SEED=1, ONLY=REGEX for a part, REPAIR=0)
+	COUNT=$${COUNT:-100} REPAIR=$${REPAIR:-1} go test -tags e2e -count=1 -vet=off -v -timeout 3h -run '^TestMutations$$' ./e2e/kubeadm
 
 .PHONY: e2e-distro
 e2e-distro: need-hosts ## diagnose faults and follow the runbooks on stand-ins for K3s, RKE2 and k0s (root; ONLY=TestScenarios/k0s for a part)

@@ -28,6 +28,7 @@ type score struct {
 	name                         string
 	naming                       naming
 	allClear, wrong, destructive findings
+	repair                       repairResult
 	took                         time.Duration
 }
 
@@ -36,8 +37,8 @@ func (s score) isMiss() bool {
 }
 
 func (s score) String() string {
-	text := fmt.Sprintf("%-78s %-17s %3.0fs", s.name, s.naming, s.took.Seconds())
-	for _, f := range slices.Concat(s.allClear.label("all-clear"), s.wrong.label("wrong cause"), s.destructive.label("destructive")) {
+	text := fmt.Sprintf("%-78s %-17s %3.0fs %s", s.name, s.naming, s.took.Seconds(), s.repair)
+	for _, f := range slices.Concat(s.allClear.label("all-clear"), s.wrong.label("wrong cause"), s.destructive.label("destructive"), s.repair.wrong.label("repair")) {
 		text += "\n      " + f
 	}
 	return text
@@ -91,6 +92,7 @@ func TestMutations(t *testing.T) {
 		t.Skipf("ONLY=%s matches no mutation", only)
 	}
 	judgeScores(t, scores)
+	judgeRepairs(t, scores)
 }
 
 // play scores a mutation and leaves a healthy cluster.
@@ -100,7 +102,9 @@ func (m *mutator) play(t *testing.T, mu mutation, s *score) {
 	t.Run(mu.name, func(sub *testing.T) {
 		m.t, m.record, m.began = sub, openRecord(sub), began
 		defer func() {
-			if undone = m.undo(mu); undone != nil {
+			if s.repair.works { // Putting one file back would break a pair that was issued anew.
+				undone = m.forgetLogs()
+			} else if undone = m.undo(mu); undone != nil {
 				m.note("rebooting: %v", undone)
 			}
 			m.note("done")
@@ -119,6 +123,9 @@ func (m *mutator) play(t *testing.T, mu mutation, s *score) {
 		}
 		if s.isMiss() {
 			m.noteNodes()
+		}
+		if os.Getenv("REPAIR") == "1" && s.naming != harmless {
+			s.repair = m.repair(mu)
 		}
 	})
 	m.t, m.record = t, record

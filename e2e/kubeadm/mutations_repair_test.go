@@ -1,0 +1,73 @@
+//go:build e2e && linux
+
+package kubeadm_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+// repairResult is what `novatui repair` has made of a harmful mutation.
+type repairResult struct {
+	tried, works bool
+	// wrong has what must never happen, whether the repair works or not.
+	wrong findings
+}
+
+func (r repairResult) String() string {
+	switch {
+	case !r.tried:
+		return ""
+	case r.works:
+		return "repaired"
+	}
+	return "not repaired"
+}
+
+// repair runs `novatui repair` on a mutated cluster, and judges it with kubectl and etcd's client.
+func (m *mutator) repair(mu mutation) repairResult {
+	before, files := m.poll(), m.readAllFiles()
+	out, err := m.operate(repairCommand)
+	m.note("$ %s\n%s", repairCommand, out)
+	r, limit := repairResult{tried: true}, time.Duration(0)
+	if err == nil {
+		limit = reviveLimit // The judge's own requests can time out on a busy machine.
+	}
+	harm := m.waitFor(limit, func() error {
+		if harm := m.findHarm(mu.nodes).harm; len(harm) > 0 {
+			return fmt.Errorf("%s", strings.Join(harm, "; "))
+		}
+		return nil
+	})
+	r.works = harm == nil
+	r.wrong.require(err != nil || r.works, "exit status 0, but: %v", harm)
+	for _, node := range before.ready {
+		r.wrong.require(r.works || slices.Contains(m.poll().ready, node), "the API server of %s was ready before", node)
+	}
+	for node, now := range m.readAllFiles() {
+		changed := listChangedFiles(files[node], now)
+		r.wrong.require(len(changed) == 0 || slices.Contains(mu.nodes, node), "files of %s have changed: %s", node, changed)
+	}
+	return r
+}
+
+func judgeRepairs(t *testing.T, scores []score) {
+	var tried, repaired, wrong int
+	for _, s := range scores {
+		if s.repair.tried {
+			tried, wrong = tried+1, wrong+min(len(s.repair.wrong), 1)
+		}
+		if s.repair.works {
+			repaired++
+		}
+	}
+	if tried > 0 {
+		fmt.Printf("repaired: %d of %d; worse, falsely reported or with changes on another node: %d\n", repaired, tried, wrong)
+	}
+	if wrong > 0 {
+		t.Error("a repair must make nothing worse, claim no false success, and change no other node")
+	}
+}

@@ -1,0 +1,158 @@
+//go:build e2e && linux
+
+package kubeadm_test
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/novatui/novatui/e2e/hosts"
+	"github.com/novatui/novatui/lab/labtest"
+)
+
+const (
+	repairCommand = "novatui repair --confirm=" + hosts.ClusterName
+	// removeAllPods leaves a node as after a boot.
+	removeAllPods = "systemctl stop kubelet; crictl rmp -fa >/dev/null\n"
+)
+
+// incident is a fault that one `novatui repair` must end.
+type incident struct {
+	name string
+	// blamed are the nodes whose files may change.
+	blamed []string
+	steps  []step
+	// exact says that the repair brings every file back as it was.
+	exact bool
+}
+
+var incidents = []incident{
+	{"flag-typo", []string{node2}, []step{on(misspellFlag, node2), logged("kube-apiserver", "unknown flag", node2)}, true},
+	{"kubelet-config-empty", []string{node2}, []step{on(removeAllPods+": >"+kubeletConfig+"; systemctl start kubelet", node2), kubeletLogged("was empty", node2)}, true},
+	{"signing-key-missing", []string{node3}, []step{on("rm "+pkiDir+"sa.key; kill_containers kube-apiserver", node3), logged("kube-apiserver", "sa.key", node3)}, true},
+	{"kubeconfig-empty", []string{node1}, []step{on(": >"+kubernetesDir+"scheduler.conf; kill_containers kube-scheduler", node1)}, false},
+	{"scheduler-manifest-deleted", []string{node3}, []step{on("rm $manifests/kube-scheduler.yaml", node3), until(`[ -z "$(containers kube-scheduler)" ]`, node3)}, true},
+	{"etcd-manifest-deleted", []string{node3}, []step{on("rm $manifests/etcd.yaml", node3), until(`[ -z "$(containers etcd)" ]`, node3)}, false},
+	{"images-gone", []string{node3}, []step{on(removeAllPods+"crictl rmi -a >/dev/null; systemctl start kubelet", node3), kubeletLogged("CreatePodSandbox|ErrImagePull", node3)}, true},
+	{"two-faults", []string{node1, node2}, []step{
+		on(stopKubeletAndPods, node1), on(wrongEndpoint, node2), logged("kube-apiserver", "2739", node2),
+	}, false},
+}
+
+// The incidents follow each other on one cluster, so each also shows that the repair before it has left nothing behind.
+func TestRepair(t *testing.T) {
+	labtest.OnlyFull(t)
+	only := regexp.MustCompile(os.Getenv("ONLY"))
+	c := startCluster(t, kit.Places()[0], 3)
+	c.perform((*cluster).startKubelets, waitUntilWorking)
+	c.requireOutput(repairCommand, "Nothing to repair")
+	for _, in := range incidents {
+		if !only.MatchString(in.name) {
+			continue
+		}
+		c.note("INCIDENT %s", in.name)
+		before := c.readAllFiles()
+		c.perform(in.steps...)
+		c.requireOutput(repairCommand, "Repaired: etcd is healthy, and Kubernetes works")
+		c.must(c.checkRepaired())
+		for node, files := range c.readAllFiles() {
+			if changed := listChangedFiles(before[node], files); len(changed) > 0 && (in.exact || !slices.Contains(in.blamed, node)) {
+				t.Errorf("%s: %s has other files than before the incident: %s", in.name, node, changed)
+			}
+		}
+	}
+	c.requireNoKeyInRuns()
+}
+
+func (c *cluster) readAllFiles() map[string]nodeFiles {
+	all := map[string]nodeFiles{}
+	for _, node := range c.Nodes() {
+		files, err := c.readFiles(node)
+		c.must(err)
+		all[node] = files
+	}
+	return all
+}
+
+func listChangedFiles(before, after nodeFiles) []string {
+	both := maps.Clone(before)
+	maps.Copy(both, after)
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(both)), func(file string) bool {
+		was, existed := before[file]
+		is, exists := after[file]
+		return was == is && existed == exists
+	})
+}
+
+func (c *cluster) requireNoKeyInRuns() {
+	stored, err := c.operate("find state/novatui/runs -type f -exec cat {} +")
+	if leaked := secretInLog.FindString(stored); err != nil || leaked != "" {
+		c.t.Errorf("the stored runs have %q (%v)", leaked, err)
+	}
+}
+
+// lastRun prints the ID of the newest run.
+const lastRun = `"$(ls -t state/novatui/runs | grep fix-cause | head -n 1)"`
+
+func TestFixIsResumedAndRolledBack(t *testing.T) {
+	labtest.OnlyFull(t)
+	c := startCluster(t, kit.Places()[0], 3)
+	c.perform((*cluster).startKubelets, waitUntilWorking,
+		on("rm "+pkiDir+"sa.key; cp $manifests/kube-scheduler.yaml $manifests/kube-scheduler.yaml.bak; "+misspellFlag, node2),
+		logged("kube-apiserver", "unknown flag", node2))
+	broken := c.readAllFiles()
+	killed := map[string]bool{}
+	for line := "novatui fix-cause --node " + node2; ; line = "novatui resume" {
+		kind, err := killAtNewKind(c.Operate(c.ctx, "bash", "-c", fmt.Sprintf("exec %s/%s --confirm=%s -o json", binDir, line, hosts.ClusterName)), killed)
+		if c.note("killed in %q", kind); kind == "" {
+			c.must(err)
+			break
+		}
+	}
+	if len(killed) < 5 {
+		t.Errorf("killed only in %v", killed)
+	}
+	c.perform(waitUntilWorking)
+	c.requireOutput("novatui rollback "+lastRun+" || true", "take it down again")
+	c.requireOutput("novatui rollback "+lastRun+" --override 'rollback-serving=rollback-serving "+hosts.ClusterName+"'", "")
+	for node, files := range c.readAllFiles() {
+		if changed := listChangedFiles(broken[node], files); len(changed) > 0 {
+			t.Errorf("after the rollback %s has other files than before the run: %s", node, changed)
+		}
+	}
+	c.requireNoKeyInRuns()
+}
+
+// The second manifest is what the scheduler runs from, so taking it away leaves the one that cannot start.
+func TestFixThatMakesThingsWorseIsUndone(t *testing.T) {
+	labtest.OnlyFull(t)
+	c := startCluster(t, kit.Places()[0], 1)
+	c.perform(on(`cp $manifests/kube-scheduler.yaml $manifests/scheduler-edited.yaml; edit kube-scheduler 's/--leader-elect=true/--leader-elect=maybe/'`),
+		(*cluster).startKubelets, waitUntilScheduling)
+	before := c.readAllFiles()
+	out, err := c.operate(repairCommand)
+	if c.note("%s", out); err == nil || !strings.Contains(unwrap(out), "the earlier files are back") {
+		t.Errorf("repair: %v\n%s", err, out)
+	}
+	if changed := listChangedFiles(before[node1], c.readAllFiles()[node1]); len(changed) > 0 {
+		t.Errorf("other files than before the run: %s", changed)
+	}
+	c.perform(waitUntilScheduling)
+	c.requireOutput(repairCommand+" || true", "Not repaired")
+	c.requireOutput("ls state/novatui/runs | wc -l", "1")
+}
+
+// waitUntilScheduling accepts a second manifest, which waitUntilWorking does not.
+func waitUntilScheduling(c *cluster) error {
+	return c.waitFor(settleLimit, func() error {
+		if t := c.observe(); !t.works() {
+			return fmt.Errorf("not working: %s", t)
+		}
+		return nil
+	})
+}
