@@ -117,4 +117,4 @@ fi
 record before "$before"
 record after "$(describe "$new")"
 commit
-echo 'result=changed'
+echo 'result=installed'
