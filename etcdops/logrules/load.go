@@ -82,7 +82,7 @@ func read(fsys fs.FS) (*Rules, error) {
 	}
 	seen := map[string]bool{}
 	for _, file := range files {
-		if file == "rules/causes.yaml" {
+		if file == "rules/causes.yaml" || file == "rules/effects.yaml" {
 			continue
 		}
 		var rules []Rule
