@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logrules"
+	"github.com/novatui/novatui/internal/kube/effect"
 	"github.com/novatui/novatui/internal/kube/failure"
 	"github.com/novatui/novatui/internal/kube/kuberules"
 	"github.com/novatui/novatui/internal/kube/speaker"
@@ -204,14 +205,14 @@ func (x *explainer) sharpen(a *Answer, list []reading) {
 	if namesFault(r) {
 		// The kind knows neither whose certificate it is nor how etcd is started here.
 		kept := slices.DeleteFunc(c.Do, func(m msg.Msg) bool {
-			starts := restartsMember.isOfText(m.ID) || restartsUnit.isOfText(m.ID)
+			starts := effect.OfTexts(m).Has(effect.RestartsEtcd | effect.RestartsUnit)
 			return m.ID != "explain.do.their-certificate" && (!starts || c.ID != "permission" || r.by != speaker.Etcd)
 		})
 		c.Title, c.Do = own.Title, append(own.Do, kept...)
 		if r.Level == failure.Exit {
 			c.Why = own.Why
 		}
-		if len(c.Commands) == 0 || restartsMember.command.MatchString(c.Commands[0].Line) {
+		if len(c.Commands) == 0 || effect.OfCommand(c.Commands[0].Line).Has(effect.RestartsEtcd) {
 			c.Commands, c.CommandsOn = own.Commands, own.CommandsOn
 		}
 	} else {

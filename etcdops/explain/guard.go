@@ -6,14 +6,8 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logrules"
+	"github.com/novatui/novatui/internal/kube/effect"
 )
-
-// guard withholds one kind of advice.
-type guard struct {
-	blocks  bool
-	advice  effect
-	instead string // the ID of the text that says why, if any
-}
 
 // guardRemedy withholds a remedy that the evidence does not allow.
 func (x *explainer) guardRemedy(remedy logrules.Remedy, reason string) (logrules.Remedy, string) {
@@ -31,41 +25,50 @@ func (x *explainer) guardRemedy(remedy logrules.Remedy, reason string) (logrules
 	return remedy, reason
 }
 
-// guardAdvice removes from every cause of an answer what a plan's preflight checks would block.
-func (x *explainer) guardAdvice(a *Answer) {
-	head := a.Causes[0]
-	// A member without quorum that still responds would not respond after a restart.
-	isSurvivor := head.ID == "quorum-lost" && !x.waitsInVain()
+// describeSituation returns what the texts show of the member that an answer is about.
+func (x *explainer) describeSituation(a Answer) effect.Situation {
+	head, macros := a.Causes[0], x.platform.Macros()
 	keepsData := !x.isDataBad(head.ID) || a.Remedy == logrules.UnsafeToAct
-	staysAsItIs := head.Symptom || isSurvivor || x.mustStayDown()
-	guards := []guard{
-		{keepsData, replacesData, ""},
-		{x.lacksQuorum(), removesMember, "explain.do.quorum-first"},
-		{staysAsItIs, restartsMember, ""},
-		{staysAsItIs && x.platform.Macros()["unit"] != "kubelet", restartsUnit, ""},
-		{x.platform.Macros()["kubeconfig"] == "", copiesKubeconfig, "explain.do.own-kubeconfig"},
-		{x.platform.IsForeign(), needsKubeadm, "explain.do.own-tools"},
+	return effect.Situation{
+		NoQuorum: x.lacksQuorum(), BadData: x.mustStayDown(), Unexplained: head.Symptom, KeepsMember: keepsData, KeepsData: keepsData,
+		Needed:       head.ID == "quorum-lost" && !x.waitsInVain(),
+		UnitRunsEtcd: macros["unit"] != "kubelet", NoKubeconfig: macros["kubeconfig"] == "",
+		NoKubeadm: x.platform.IsForeign(), ForeignFiles: x.platform.IsForeign(),
 	}
-	for i := range a.Causes {
-		for _, g := range guards {
-			if g.blocks {
-				g.apply(&a.Causes[i])
+}
+
+// substitutes say what to do instead of withheld advice.
+var substitutes = map[effect.Reason]string{
+	effect.LacksQuorum: "explain.do.quorum-first", effect.LacksKubeconfig: "explain.do.own-kubeconfig", effect.LacksKubeadm: "explain.do.own-tools",
+}
+
+// guardAdvice removes from every cause what a plan's preflight checks would block.
+func guardAdvice(causes []Cause, now effect.Situation) {
+	for i := range causes {
+		c := &causes[i]
+		var ofCommands effect.Effect
+		for _, command := range c.Commands {
+			ofCommands |= effect.OfCommand(command.Line)
+		}
+		reasons := []effect.Reason{now.Check(ofCommands)}
+		if reasons[0] != effect.Allowed { // The rest of a sequence may do harm.
+			c.Commands, c.CommandsOn = nil, msg.Msg{}
+		}
+		for _, m := range c.Do {
+			reasons = append(reasons, now.Check(effect.OfTexts(m)))
+		}
+		c.Do = now.Filter(c.Do)
+		slices.Sort(reasons)
+		for _, reason := range reasons {
+			if id := substitutes[reason]; id != "" && !slices.ContainsFunc(c.Do, func(m msg.Msg) bool { return m.ID == id }) {
+				c.Do = append(c.Do, msg.M(id))
 			}
 		}
 	}
 }
 
-func (g guard) apply(c *Cause) {
-	before := len(c.Do) + len(c.Commands)
-	c.Do = slices.DeleteFunc(c.Do, func(m msg.Msg) bool { return g.advice.isOfText(m.ID) })
-	// The rest of a sequence may do harm.
-	if slices.ContainsFunc(c.Commands, func(command etcdops.FixCommand) bool { return g.advice.command.MatchString(command.Line) }) {
-		c.Commands, c.CommandsOn = nil, msg.Msg{}
-	}
-	if g.instead != "" && len(c.Do)+len(c.Commands) < before {
-		c.Do = append(c.Do, msg.M(g.instead))
-	}
-}
+// isAcquittal reports whether a text says that etcd or its data is not the cause.
+func isAcquittal(m msg.Msg) bool { return effect.OfTexts(m).Has(effect.ClearsData) }
 
 // isDataBad reports whether a cause is direct evidence against the member's data, with no cause upstream of it.
 func (x *explainer) isDataBad(id string) bool {
@@ -104,12 +107,12 @@ func withholdAcquittal(a *Answer) {
 	for i := range a.Causes {
 		c := &a.Causes[i]
 		for k, m := range c.DoNot {
-			if (c.Symptom || c.Confidence == etcdops.Possible) && slices.Contains(acquittals, m.ID) {
+			if (c.Symptom || c.Confidence == etcdops.Possible) && isAcquittal(m) {
 				c.DoNot[k] = msg.M("explain.kube.dont.unknown")
 			}
 		}
 	}
-	if head := a.Causes[0]; head.Confidence == etcdops.Possible && slices.Contains(acquittals, a.Why.ID) {
+	if head := a.Causes[0]; head.Confidence == etcdops.Possible && isAcquittal(a.Why) {
 		a.Verdict, a.Why = formatVerdict(head.Title, string(head.Confidence), msg.M("explain.remedy.check")), msg.M("explain.why.check")
 	}
 }
@@ -118,12 +121,12 @@ func withholdAcquittal(a *Answer) {
 func softenAcquittal(a *Answer) {
 	for _, c := range a.Causes {
 		for k, m := range c.DoNot {
-			if c.Confidence == etcdops.Likely && slices.Contains(acquittals, m.ID) {
+			if c.Confidence == etcdops.Likely && isAcquittal(m) {
 				c.DoNot[k] = msg.M("explain.dont.on-this-error")
 			}
 		}
 	}
-	if a.Causes[0].Confidence == etcdops.Likely && slices.Contains(acquittals, a.Why.ID) {
+	if a.Causes[0].Confidence == etcdops.Likely && isAcquittal(a.Why) {
 		a.Why = msg.M("explain.why.no-data-fault")
 	}
 }

@@ -80,8 +80,8 @@ func (x *explainer) addDeletion(a *Answer) {
 			a.Verdict = msg.M("explain.verdict.clue", "verdict", a.Verdict, "clue", title)
 		}
 		c.Do = slices.Insert(c.Do, 0, msg.M(id+".do"))
-		c.DoNot = slices.DeleteFunc(c.DoNot, func(m msg.Msg) bool { return slices.Contains(acquittals, m.ID) })
-		if slices.Contains(acquittals, a.Why.ID) {
+		c.DoNot = slices.DeleteFunc(c.DoNot, isAcquittal)
+		if isAcquittal(a.Why) {
 			a.Why = msg.M("explain.why.deleted")
 		}
 	}

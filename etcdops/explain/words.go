@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/etcdops/logrules"
+	"github.com/novatui/novatui/internal/kube/effect"
 	"github.com/novatui/novatui/internal/kube/kuberules"
 	"github.com/novatui/novatui/internal/kube/speaker"
 )
@@ -49,7 +50,8 @@ func (x *explainer) answer() Answer {
 	x.weighRivals(&out)
 	x.nameEndpoints(&out)
 	x.addLeftovers(&out)
-	x.guardAdvice(&out)
+	now := x.describeSituation(out)
+	guardAdvice(out.Causes, now) // The next passes go by the commands that are left.
 	x.addNextCommand(&out.Causes[0])
 	x.fitToUnits(&out.Causes[0])
 	x.addPlatformNotes(&out.Causes[0])
@@ -65,6 +67,7 @@ func (x *explainer) answer() Answer {
 	if !isSettled && slices.ContainsFunc(x.said, func(s *said) bool { return s.cut }) {
 		out.Causes[0].Do = slices.Insert(out.Causes[0].Do, 0, msg.M("explain.do.uncut"))
 	}
+	guardAdvice(out.Causes, now)
 	out.Lines, out.Platform = x.lines, x.platform.Family()
 	out.Speakers = slices.DeleteFunc(x.speakers, func(s Speaker) bool { return s.Name == string(speaker.Shell) })
 	return out
@@ -147,27 +150,32 @@ func formatVerdict(cause msg.Msg, confidence string, remedy msg.Msg) msg.Msg {
 	return msg.M(id, "cause", cause, "sure", msg.M("diagnosis.confidence."+confidence), "remedy", remedy)
 }
 
+// courses has what each remedy makes of the member. Under any other it starts on its own data.
+var courses = map[logrules.Remedy]effect.Course{
+	logrules.Rejoin: effect.Rejoined, logrules.Restore: effect.Rebuilt, logrules.UnsafeToAct: effect.Untouched, logrules.Wait: effect.Untouched,
+}
+
 // advice makes what a cause says is to be done fit the remedy: nobody is told
 // to rejoin where that was withheld.
 func (x *explainer) advice(remedy logrules.Remedy, reason string, do []msg.Msg) []msg.Msg {
+	do = effect.Situation{Course: cmp.Or(courses[remedy], effect.Started)}.Filter(do)
 	drop := func(ids ...string) {
 		do = slices.DeleteFunc(do, func(m msg.Msg) bool { return slices.Contains(ids, m.ID) })
 	}
 	switch remedy {
 	case logrules.Rejoin:
-		drop("diagnosis.do.own-database")
 		if !slices.ContainsFunc(do, func(m msg.Msg) bool { return m.ID == "diagnosis.do.rejoin" }) {
 			drop("diagnosis.do.wait-or-promote")
 			do = append(do, msg.M("diagnosis.do.rejoin", x.names("")...))
 		}
 	case logrules.Restore:
-		drop("diagnosis.do.rejoin", "diagnosis.do.bring-back-majority", "diagnosis.do.own-database")
+		drop("diagnosis.do.own-database")
 		if reason == "restore-own" {
 			return append(do, msg.M("explain.do.restore-own"))
 		}
 		do = append(do, msg.M("explain.do.restore"))
 	case logrules.UnsafeToAct:
-		drop("diagnosis.do.rejoin", "diagnosis.do.restart", "diagnosis.do.then-restart", "diagnosis.do.choose-history", "diagnosis.do.stop-foreign")
+		drop("diagnosis.do.choose-history", "diagnosis.do.stop-foreign")
 		if msg.Known("explain.next." + reason) {
 			return append(do, msg.M("explain.next."+reason))
 		}
@@ -178,10 +186,8 @@ func (x *explainer) advice(remedy logrules.Remedy, reason string, do []msg.Msg) 
 		if reason == "none" {
 			do = nil
 		}
-	case logrules.Wait:
-		drop("diagnosis.do.restart", "diagnosis.do.then-restart")
 	case logrules.Restart:
-		drop("diagnosis.do.rejoin", "diagnosis.do.look-at-log")
+		drop("diagnosis.do.look-at-log")
 		if reason == "restart-down" {
 			return append(do, msg.M("explain.do.start-others"))
 		}
@@ -189,7 +195,6 @@ func (x *explainer) advice(remedy logrules.Remedy, reason string, do []msg.Msg) 
 			do = append(do, msg.M("diagnosis.do.restart", x.names("")...))
 		}
 	default:
-		drop("diagnosis.do.rejoin")
 	}
 	return do
 }
