@@ -72,7 +72,7 @@ func TestOneRemedyForAMember(t *testing.T) {
 		t.Errorf("not the case that is meant\n%s", describe(v))
 	}
 	checkAdvice(t, v)
-	if !slices.ContainsFunc(v.CausesOn("master-2"), func(c etcdops.Cause) bool { return says(c.Do, doRejoin) }) {
+	if !slices.ContainsFunc(v.CausesOn("master-2"), func(c etcdops.Cause) bool { return says(c.Do, []string{"rejoin"}) }) {
 		t.Errorf("nothing says to rejoin it\n%s", describe(v))
 	}
 }

@@ -6,40 +6,8 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/kube/effect"
 )
-
-// course is what is to become of a member. It is decided here alone; what its causes
-// say to do, and not to do, follows it. Each cause knows only its own remedy: of a
-// member that was stopped and then lost its log one would say "restart, do not rejoin"
-// and the other "rejoin, do not restart".
-type course int
-
-const (
-	undecided course = iota // the evidence carries no choice
-	started                 // it is started, once nothing outside its data hinders it
-	rejoined                // it gets its data from the others
-	rebuilt                 // all members are built anew
-	keptDown                // it must not be started
-	renewed                 // it comes back by itself with new certificates
-)
-
-// The advice that belongs to one course and contradicts another: names of
-// rules/causes.yaml.
-var (
-	doStart  = []string{"restart", "then-restart", "finish-reset"}
-	doRejoin = []string{"rejoin"}
-	noStart  = []string{"restart-again", "start-it"}
-	noRejoin = []string{"rejoin-now", "rejoin-before-restart", "destroy-on-suspicion"}
-)
-
-// against lists what contradicts a course.
-var against = map[course]struct{ do, doNot []string }{
-	started:  {doRejoin, noStart},
-	rejoined: {slices.Concat(doStart, []string{"own-database"}), noRejoin},
-	rebuilt:  {slices.Concat(doStart, doRejoin, []string{"bring-back-majority"}), slices.Concat(noRejoin, []string{"force"})},
-	keptDown: {doStart, []string{"rejoin-now"}},
-	renewed:  {slices.Concat(doStart, doRejoin, []string{"fix-certs"}), noStart},
-}
 
 // remedy is a recommendation with what it implies for the members that it does not name.
 type remedy struct {
@@ -49,45 +17,41 @@ type remedy struct {
 }
 
 // courseOf decides on the member of a node; the empty node is the whole cluster.
-func courseOf(seats seatList, node string, r remedy) course {
+func courseOf(seats seatList, node string, r remedy) effect.Course {
 	named := slices.Contains(r.Nodes, node)
 	switch {
 	case slices.Contains(r.keepDown, node):
-		return keptDown
+		return effect.KeptDown
 	case r.Procedure == etcdops.ProcedureSalvage, r.Procedure == etcdops.ProcedureRestore, r.fromOwn:
-		return rebuilt
+		return effect.Rebuilt
 	case named && r.Procedure == etcdops.ProcedureRejoin:
-		return rejoined
+		return effect.Rejoined
 	case named && r.Procedure == etcdops.ProcedureRenew:
-		return renewed
+		return effect.Renewed
 	case named && (slices.Contains([]etcdops.Procedure{etcdops.ProcedureRestart, etcdops.ProcedureFixCause, etcdops.ProcedureRelieve}, r.Procedure)):
-		return started
+		return effect.Started
 	}
 	for _, s := range seats {
 		if s.Node == node && node != "" {
 			switch s.prospect {
 			case broken:
-				return rejoined
+				return effect.Rejoined
 			case restartable, fixable:
-				return started
+				return effect.Started
 			default:
 			}
 		}
 	}
-	return undecided
+	return effect.Undecided
 }
 
 // settleAdvice takes out of the causes what contradicts the course of their member.
 func settleAdvice(causes causeList, seats seatList, r remedy) {
 	for i := range causes {
 		c := &causes[i]
-		way := courseOf(seats, c.Node, r)
-		wrong := against[way]
-		if way == undecided {
-			wrong.do = causes.listDisputed(c.Node)
-		}
-		c.Do, c.DoNot = without(c.Do, wrong.do), without(c.DoNot, wrong.doNot)
-		if way == keptDown && !says(c.DoNot, []string{"start-there", "start-it"}) {
+		now := effect.Situation{Course: courseOf(seats, c.Node, r), Advised: causes.sumEffects(c.Node)}
+		c.Do, c.DoNot = now.Filter(c.Do), now.Filter(c.DoNot)
+		if now.Course == effect.KeptDown && !says(c.DoNot, []string{"start-there", "start-it"}) {
 			c.DoNot = append(c.DoNot, msg.M("diagnosis.dont.start-it", "node", c.Node))
 		}
 	}
@@ -105,24 +69,14 @@ func leaveQuorumToRoot(v *etcdops.Verdict) {
 	}
 }
 
-// listDisputed lists what one cause on a node advises and another advises against: where
-// nothing decides between them, the advice to wait is the one that stays.
-func (causes causeList) listDisputed(node string) []string {
-	var do, doNot []msg.Msg
+// sumEffects returns what the causes on a node advise and warn of together.
+func (causes causeList) sumEffects(node string) (e effect.Effect) {
 	for _, c := range causes {
 		if c.Node == node {
-			do, doNot = append(do, c.Do...), append(doNot, c.DoNot...)
+			e |= effect.OfTexts(c.Do...) | effect.OfTexts(c.DoNot...)
 		}
 	}
-	var wrong []string
-	both := says(do, doStart) && says(do, doRejoin)
-	if both || says(doNot, noStart) {
-		wrong = append(wrong, doStart...)
-	}
-	if both || says(doNot, noRejoin) {
-		wrong = append(wrong, doRejoin...)
-	}
-	return wrong
+	return e
 }
 
 // forgetAsides leaves out what only etcd's log says against data that an unfinished run
@@ -136,7 +90,7 @@ func forgetAsides(f etcdops.Facts, causes causeList) causeList {
 
 // AdvisesStart reports whether one of the things that are to be done is to start or restart
 // the member.
-func AdvisesStart(do []msg.Msg) bool { return says(do, doStart) }
+func AdvisesStart(do []msg.Msg) bool { return effect.OfTexts(do...).Has(effect.RestartsEtcd) }
 
 // adviceName is the name of an advice in rules/causes.yaml.
 func adviceName(m msg.Msg) string { return m.ID[strings.LastIndex(m.ID, ".")+1:] }

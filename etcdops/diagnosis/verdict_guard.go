@@ -5,14 +5,9 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/kube/controlplane"
+	"github.com/novatui/novatui/internal/kube/effect"
 	"github.com/novatui/novatui/internal/kube/planecheck"
-)
-
-// The advice that a guard may withhold, by its names in rules/causes.yaml. What starts a member is doStart.
-var (
-	doStartPod   = []string{"put-manifest-back", "start-kubelet"}
-	doRemove     = []string{"rejoin", "remove-old-member"}
-	doRunKubeadm = []string{"find-manifest", "print-join", "join-kubeadm", "go-on-joining"}
 )
 
 // guardAdvice takes out of the causes what the guards of a plan would refuse. It runs last, so that it sees etcd's
@@ -25,27 +20,27 @@ func guardAdvice(view clusterView, seats seatList, v *etcdops.Verdict) {
 		isRecommended := func(p etcdops.Procedure) bool {
 			return v.Recommended.Procedure == p && slices.Contains(v.Recommended.Nodes, c.Node)
 		}
-		var refused []string
-		if s != nil && !mayRestart(view.facts, view.quorum, s) && !isRecommended(etcdops.ProcedureRestart) {
-			refused = append(refused, doStart...)
-		}
-		if s != nil && !hasDataToStart(view.facts, s) {
-			refused = append(refused, doStartPod...)
-		}
-		if !view.quorum.Holds {
-			refused = append(refused, doRemove...)
-		}
-		if (s == nil || s.prospect != broken || causes.findRoot(c).Outside) && !isRecommended(etcdops.ProcedureRejoin) {
-			refused = append(refused, doRejoin...)
-		}
-		if c.Data && (!isCredible(c) || causes.findRoot(c).Outside) {
-			refused = append(refused, "own-database")
-		}
-		if view.facts.Platform() != etcdops.PlatformKubeadm {
-			refused = append(refused, doRunKubeadm...)
-		}
-		causes[i].Do = without(slices.Clone(c.Do), refused)
+		now := describeSituation(view.facts, view.quorum, s)
+		isOutside := causes.findRoot(c).Outside
+		now.RestartPlanned = isRecommended(etcdops.ProcedureRestart)
+		now.KeepsMember = (s == nil || s.prospect != broken || isOutside) && !isRecommended(etcdops.ProcedureRejoin)
+		now.KeepsData = c.Data && (!isCredible(c) || isOutside)
+		causes[i].Do = now.Filter(c.Do)
 	}
+}
+
+// describeSituation returns what the facts say about a member, or about the cluster alone if s is nil.
+func describeSituation(f etcdops.Facts, quorum etcdops.Quorum, s *seat) effect.Situation {
+	now := effect.Situation{
+		NoQuorum: !quorum.Holds, NoKubeadm: f.Platform() != etcdops.PlatformKubeadm, UnitRunsEtcd: f.Platform().Traits().Distro != nil,
+	}
+	if s != nil {
+		now.BadData = s.LogGone || s.State == etcdops.StateInconsistent || slices.Contains(Strangers(f), s.Node)
+		// One that responds without quorum would not respond again. A healthy one must not take the quorum with it, unless it
+		// is the only voter.
+		now.Needed = s.State == etcdops.StateNoQuorum || s.Healthy && quorum.Spare() == 0 && quorum.Voters > 1
+	}
+	return now
 }
 
 // dropSurvivorWarning removes the warning about members that still respond, where every member was seen to be down, and
@@ -71,17 +66,16 @@ func dropSurvivorWarning(f etcdops.Facts, v *etcdops.Verdict) {
 // soon as the pod's manifest or files are right.
 func guardFindings(f etcdops.Facts, quorum etcdops.Quorum, seats seatList, findings []planecheck.Finding) {
 	for i, finding := range findings {
-		s := seats.find(finding.Node)
+		now := describeSituation(f, quorum, seats.find(finding.Node))
 		n, _ := f.NodeByName(finding.Node)
+		runs := n.Endpoint.Answers || len(n.Running) > 0 && now.BadData
 		var warning msg.Msg
-		switch {
-		case s == nil || !finding.StartsEtcdOnceFixed(n.Endpoint.Answers || len(n.Running) > 0 && !hasDataToStart(f, s)):
-			continue
-		case !hasDataToStart(f, s) && len(n.Running) > 0:
+		switch reason := now.Check(findEffectsOfFix(finding, runs)); {
+		case reason == effect.HasBadData && len(n.Running) > 0:
 			warning = msg.M("plane.guard.keep-running")
-		case !hasDataToStart(f, s):
+		case reason == effect.HasBadData:
 			warning = msg.M("plane.guard.stay-down")
-		case finding.RestartsEtcd() && !mayRestart(f, quorum, s):
+		case reason != effect.Allowed:
 			warning = msg.M("plane.guard.needed")
 		default:
 			continue
@@ -90,14 +84,24 @@ func guardFindings(f etcdops.Facts, quorum etcdops.Quorum, seats seatList, findi
 	}
 }
 
-// mayRestart reports whether anything may tell the operator to restart a member. One that responds without quorum would
-// not respond again, and a healthy one must not take the quorum with it, unless it is the only voter.
-func mayRestart(f etcdops.Facts, quorum etcdops.Quorum, s *seat) bool {
-	isNeeded := s.State == etcdops.StateNoQuorum || s.Healthy && quorum.Spare() == 0 && quorum.Voters > 1
-	return !isNeeded && hasDataToStart(f, s)
+// findEffectsOfFix returns what the fix of a finding does to etcd that it does not do now.
+func findEffectsOfFix(finding planecheck.Finding, runs bool) (e effect.Effect) {
+	for _, a := range finding.Actions {
+		e |= a.Effects()
+	}
+	switch {
+	case finding.StartsEtcdOnceFixed(runs):
+		if finding.Layer == etcdops.LayerManifest { // An edit by hand has no action.
+			e |= effect.RestartsEtcd
+		}
+		return e | effect.LetsEtcdStart
+	case slices.Contains(finding.Stops, controlplane.Etcd), finding.HidesData, e.Has(effect.StopsEtcd):
+		return effect.None // etcd stays down, or gets other data than was probed.
+	}
+	return e & effect.RestartsEtcd // The fault is not what keeps etcd from starting.
 }
 
-// hasDataToStart reports whether nothing in a member's data forbids its start.
-func hasDataToStart(f etcdops.Facts, s *seat) bool {
-	return !s.LogGone && s.State != etcdops.StateInconsistent && !slices.Contains(Strangers(f), s.Node)
+// mayRestart reports whether anything may tell the operator to restart a member.
+func mayRestart(f etcdops.Facts, quorum etcdops.Quorum, s *seat) bool {
+	return describeSituation(f, quorum, s).Check(effect.RestartsEtcd) == effect.Allowed
 }

@@ -4,7 +4,10 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/kube/action"
+	"github.com/novatui/novatui/internal/kube/planecheck"
 )
 
 func TestSurvivorWarningNeedsAPossibleSurvivor(t *testing.T) {
@@ -21,6 +24,30 @@ func TestSurvivorWarningNeedsAPossibleSurvivor(t *testing.T) {
 		warns := slices.ContainsFunc(Diagnose(f).Causes, func(c etcdops.Cause) bool { return says(c.DoNot, []string{"restart-survivor"}) })
 		if warns != (name != "crashes") {
 			t.Errorf("the third member %s: warning is %v", name, warns)
+		}
+	}
+}
+
+// TestAdviceIsGuardedByItsEffects uses a text and an action whose causes do not say that they touch etcd.
+func TestAdviceIsGuardedByItsEffects(t *testing.T) {
+	for down, want := range []struct{ restarts, removes bool }{{true, true}, {false, true}, {false, false}} {
+		f := cluster(3)
+		for i := range down {
+			stopped(&f, 2+i)
+		}
+		if down == 2 {
+			noLeader(&f)
+		}
+		view := newClusterView(f)
+		seats := assessMembers(view, findCauses(view).list)
+		cause := etcdops.Cause{
+			Node: "master-1", Do: []msg.Msg{msg.M("diagnosis.do.mend-first")}, Actions: []action.Action{{Kind: action.RestartPod, Name: "etcd"}},
+		}
+		v, findings := etcdops.Verdict{Causes: []etcdops.Cause{cause}}, []planecheck.Finding{{Cause: cause}}
+		guardAdvice(view, seats, &v)
+		guardFindings(f, view.quorum, seats, findings)
+		if restarts, removes := len(findings[0].Actions) > 0, len(v.Causes[0].Do) > 0; restarts != want.restarts || removes != want.removes {
+			t.Errorf("%d members down: restarts %v, removes %v, want %+v", down, restarts, removes, want)
 		}
 	}
 }

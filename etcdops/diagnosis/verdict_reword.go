@@ -5,13 +5,8 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/kube/effect"
 )
-
-// needsPeers is the advice that makes sense only with other members, by its names in rules/causes.yaml.
-var needsPeers = []string{
-	"rejoin", "rejoin-now", "rejoin-before-restart", "rejoin-to-empty", "rejoin-new-machine", "copy-data-dir", "state-existing-only",
-	"own-database", "data-of-others-first", "join", "print-join", "join-kubeadm", "remove-old-member", "snapshot-majority",
-}
 
 // isOnlyMember reports whether the cluster has one member. A node that was named alone may be one of several.
 func isOnlyMember(f etcdops.Facts, seats seatList) bool {
@@ -28,9 +23,10 @@ func rewordForOnlyMember(v *etcdops.Verdict) {
 		}
 	}
 	v.Causes = slices.DeleteFunc(v.Causes, func(c etcdops.Cause) bool { return c.ID == "quorum-lost" || c.ID == "network-partition" })
+	alone := effect.Situation{OnlyMember: true}
 	for i := range v.Causes {
 		c := &v.Causes[i]
-		c.Do, c.DoNot = without(c.Do, needsPeers), without(c.DoNot, needsPeers)
+		c.Do, c.DoNot = alone.Filter(c.Do), alone.Filter(c.DoNot)
 		reword(&c.Why)
 		for k := range c.Do {
 			reword(&c.Do[k])

@@ -7,6 +7,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/internal/kube/controlplane"
+	"github.com/novatui/novatui/internal/kube/effect"
 	"github.com/novatui/novatui/workflows/internal/guard"
 	"github.com/novatui/novatui/workflows/internal/planning"
 	"github.com/novatui/novatui/workflows/internal/query"
@@ -44,9 +45,7 @@ func mayStartEtcd(in *planning.Input, node string) bool {
 	return inPlace && in.Node(node).Service.Pod() && !in.Node(node).Endpoint.Answers || slices.ContainsFunc(changes, change.restartsEtcd)
 }
 
-func (c change) restartsEtcd() bool {
-	return c.ChangesManifest(controlplane.Etcd) && !c.keepsEtcdDown()
-}
+func (c change) restartsEtcd() bool { return c.Effects().Has(effect.RestartsEtcd) }
 
 // requireOneCluster blocks the start of a member that would form a cluster beside the others. A stopped kubelet may be what
 // a person has fenced it with.
