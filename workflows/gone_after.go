@@ -33,11 +33,9 @@ func (o Opened) ReplaceGone(now etcdops.Verdict, flags string) []msg.Msg {
 	if how, theirs := o.Before.Facts.Platform().Traits().Theirs[etcdops.ProcedureJoin]; theirs {
 		return []msg.Msg{how}
 	}
-	id, line := "report.todo.replace", "novatui plan join --node NAME"
-	if theirs := o.Before.Facts.Platform().Traits().JoinedBy; theirs != "" {
-		id, line = "report.todo.replace-kubeadm", theirs
-	} else if flags != "" {
+	line := "novatui plan join --node NAME"
+	if flags != "" {
 		line += " " + flags
 	}
-	return []msg.Msg{msg.M(id, "n", q.Voters, "spare", q.Spare(), "line", line)}
+	return []msg.Msg{msg.M("report.todo.replace", "n", q.Voters, "spare", q.Spare(), "line", line)}
 }

@@ -27,6 +27,9 @@ func join(pl *planner, r Request) (engine.Plan, error) {
 	if len(r.Nodes) != 1 {
 		return engine.Plan{}, badRequest(msg.M("request.join"))
 	}
+	if pl.In.JoinsKubeadmNode() {
+		return joinKubeadm(pl, r)
+	}
 	node := r.Nodes[0]
 	p := newPlan(pl, r, msg.M("join.title", "node", node))
 	p.Estimate(Estimate(etcdops.ProcedureJoin, 1))
@@ -129,10 +132,13 @@ func (sb joinSteps) enable(node string) engine.Step {
 }
 
 func joinGuards(in *planning.Input, node string) []guard.Rule {
+	if in.Facts.Platform() == etcdops.PlatformKubeadm {
+		return listKubeadmJoinGuards(in, node)
+	}
 	nodes := []string{node}
 	helper, _ := in.ChooseJoinHelper(node)
 	return []guard.Rule{
-		guard.RequireJoinSupported(node),
+		guard.RequireJoinSource(node, helper.Node, msg.Msg{}),
 		guard.RequireReachable(nodes),
 		guard.RequireNoEtcd(node),
 		guard.RequireQuorumAfterRemoval(node),

@@ -55,7 +55,7 @@ func stateLoss(in *planning.Input) dataloss.Statement {
 		return stateSalvageLoss(in)
 	case r.Procedure == etcdops.ProcedurePractice:
 		return stateAtMost(query.LastRevision(in.Facts), time.Time{}, msg.M("practice.lost"))
-	case r.Procedure == etcdops.ProcedureRejoin && in.Verdict.Quorum.Holds:
+	case (r.Procedure == etcdops.ProcedureRejoin || replacesData(in)) && in.Verdict.Quorum.Holds:
 		return stateRejoinLoss(in)
 	case r.Procedure == etcdops.ProcedureRejoin:
 		return stateUnknown(msg.M("loss.reason.no-majority"), msg.M("loss.settle.recommended"))

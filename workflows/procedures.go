@@ -127,7 +127,7 @@ func procedures() []procedure {
 			name: etcdops.ProcedureJoin, scope: OneNode, gone: true, build: join, takes: always(time.Minute),
 			offered: joinable,
 			guards:  func(in *planning.Input, nodes []string) []guard.Rule { return joinGuards(in, nodes[0]) },
-			again:   again{needless: noneBegun(StepRemove, StepAdd), right: joinRight},
+			again:   again{needless: noneBegun(StepRemove, StepAdd, StepStart), right: joinRight},
 		},
 		{
 			name: etcdops.ProcedurePostRestore, build: postRestore, takes: always(30 * time.Second),
@@ -177,7 +177,7 @@ func joinable(f etcdops.Facts, v etcdops.Verdict) []string {
 		return r.Nodes[:1]
 	}
 	for _, n := range f.Nodes {
-		if n.Bare() || f.Spare(n) {
+		if plane, _ := f.ControlPlane.Node(n.Node); n.Bare() || f.Spare(n) || plane.LacksDirectory() && n.Platform == etcdops.PlatformNone {
 			return []string{n.Node}
 		}
 	}

@@ -96,6 +96,9 @@ func rollback(pl *planner, r Request) (engine.Plan, error) {
 	if u.Request.Procedure == etcdops.ProcedureFixCause {
 		return rollbackFix(pl, r)
 	}
+	if pl.In.JoinsKubeadmNode() {
+		return rollbackKubeadmJoin(pl, r)
+	}
 	p := pl.newRollback(r)
 	p.Guards(rollbackGuards(pl.In)...)
 	if u.MayServe() && len(u.BegunOn(StepAPIOff)) < len(u.Hosts()) { // elsewhere the rollback restarts them itself

@@ -53,6 +53,9 @@ func (pc planComparison) unlike(f etcdops.Facts, unseen []string) msg.Msg {
 	if u := pc.in.Undone; pc.in.Request.Procedure == etcdops.ProcedureFixCause || u != nil && u.Request.Procedure == etcdops.ProcedureFixCause {
 		return msg.M("fix.guard.taken")
 	}
+	if pc.in.JoinsKubeadmNode() { // The stored facts say which of the peer's files are sent.
+		return msg.M("kubejoin.taken")
+	}
 	would, err := stepsOf(pc.in.Stored, pc.in.Request)
 	if err != nil {
 		return msg.M("guard.run-known.other", "why", engine.Explain(err))

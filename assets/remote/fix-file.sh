@@ -10,6 +10,7 @@
 #   check, check-back      change nothing; status 4 means "not yet"
 #   send                   prints the file behind a line with its sha256, owner and mode
 #include lib.sh
+#include wal-owner.sh
 what=$1 keep=$2 file=$3
 shift 3
 case $file in /*/*) ;; *) refuse "$file is not an absolute path of two levels or more" ;; esac
@@ -87,10 +88,7 @@ case $what in
 		read -r want owner mode || fail 'the peer has sent nothing'
 		cat >"$keep/received" || fail "writing $keep/received"
 		[ "$(sum "$keep/received")" = "$want" ] || fail "the copy of $file has another sha256 than the original"
-		if [ -n "$2" ]; then
-			for wal in "$2"/member/wal/*.wal; do :; done
-			od -An -v -tx1 -N 128 "$wal" 2>/dev/null | tr -d ' \n' | grep -q "$3" || refuse "$2 has no WAL of this member, so etcd must not start on it"
-		fi
+		if [ -n "$2" ]; then require_wal_of "$2" "$3"; fi
 		(umask 022 && mkdir -p -- "${file%/*}") || fail "mkdir ${file%/*}"
 		if [ -n "$1" ]; then sed -e "$1" "$keep/received"; else cat -- "$keep/received"; fi >"$new" || fail "writing $new"
 		{ chown -- "$owner" "$new" && chmod -- "$mode" "$new"; } || fail "giving $new to $owner"

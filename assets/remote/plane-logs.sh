@@ -1,10 +1,11 @@
-# plane-logs.sh ROOT INVOCATION NAME=IMAGE…: reports why layers of the control plane fail, and changes nothing: the
-# kubelet's journal of that invocation alone, and the newest container of each named component with its log.
+# plane-logs.sh ROOT INVOCATION RUNTIME-INVOCATION RUNTIME-IS-UP NAME=IMAGE…: reports why layers of the control plane fail,
+# and changes nothing: the kubelet's journal of that invocation alone, that of a runtime which is down or has no CRI,
+# and the newest container of each named component with its log.
 # The sections are those of plane.sh.
 #include lib.sh
 #include pod.sh
-root=$1 invocation=$2
-shift 2
+root=$1 invocation=$2 runtime_invocation=$3 has_cri=$4
+shift 4
 
 quote_log() { tail -n 200 -- "$1" 2>/dev/null | cut -c 1-2000 | sed 's/^/|/'; }
 
@@ -23,6 +24,18 @@ lim 5 systemctl show haproxy.service keepalived.service nginx.service --no-pager
 if [ -n "$invocation" ]; then
 	echo '@kubelet'
 	lim 5 journalctl "_SYSTEMD_INVOCATION_ID=$invocation" -n 300 --no-pager -q -o short-unix 2>/dev/null | cut -c 1-2000 | sed 's/^/|/'
+fi
+
+# A runtime that is only slow, or has just started, gives other errors.
+pod_runtime
+if [ "$has_cri" = true ] && said=$(lim 5 crictl -r "$runtime" version 2>&1 | grep -m 1 'unknown service runtime\.v1\.'); then
+	printf '@cri\n|%s\n' "${said##*desc = }"
+	has_cri=false
+fi
+if [ "$has_cri" = false ] && [ -n "$runtime_invocation" ]; then
+	echo '@runtime'
+	lim 5 journalctl "_SYSTEMD_INVOCATION_ID=$runtime_invocation" -n 500 --no-pager -q -o short-unix 2>/dev/null |
+		grep -E 'level=(warning|error|fatal)|: (panic|containerd): ' | tail -n 30 | cut -c 1-2000 | sed 's/^/|/'
 fi
 
 # From Kubernetes 1.31 on, the kubelet takes the cgroup driver from a runtime that answers this.

@@ -42,6 +42,20 @@ report_units() {
 		{ for (i = 1; i <= NF; i++) if (match($i, /--(bootstrap-kubeconfig|kubeconfig|config)=\/[^"]*/)) print substr($i, RSTART, RLENGTH) }'
 }
 
+# report_kubelet_flags: what the kubelet that runs was told about its node. Of a repeated flag the last one counts.
+report_kubelet_flags() {
+	pid=${kubelet#*"${newline}MainPID="}
+	pid=${pid%%"$newline"*}
+	case $pid in '' | 0 | *[!0-9]*) return 0 ;; esac
+	if [ -n "$root" ] || [ ! -r "/proc/$pid/cmdline" ]; then return 0; fi
+	printf '@kubelet-flags\nhostname=%s\n' "$(uname -n)"
+	tr '\0' '\n' <"/proc/$pid/cmdline" | awk '
+		flag { print flag "=" $0; flag = "" }
+		/^--(hostname-override|node-ip|cloud-provider)$/ { flag = $0 }
+		/^--(hostname-override|node-ip|cloud-provider)=/'
+	grep -ls -e '^[^#]*--node-ip[= ]' /var/lib/kubelet/kubeadm-flags.env /etc/default/kubelet /etc/sysconfig/kubelet | sed 's/^/node_ip_file=/'
+}
+
 # report_component NAME FILE: the age of its process, and where its manifest was moved to. FILE shows
 # that the node was set up to run it.
 report_component() {
@@ -73,8 +87,9 @@ report_usual_files() {
 
 echo '@begin'
 pod_dirs
-if [ -d "$manifests" ]; then
+if [ -d "$manifests" ] || have kubeadm; then
 	report_units
+	report_kubelet_flags
 	count=0
 	for f in "$manifests"/*; do
 		count=$((count + 1))

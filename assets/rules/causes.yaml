@@ -165,6 +165,7 @@
   do_not: [rejoin-now]
   variants:
     no-manifest: { do: [find-manifest], do_not: [rejoin-now] }
+    no-directory: { do: [join-files], do_not: [rejoin-now] }
     exchanged: { do: [exchange-back], do_not: [rejoin-now] }
     peer-url: { do: [write-peer-url], do_not: [remove-listed] }
     peer-url-old: { do: [update-peer-url], do_not: [remove-listed] }
@@ -224,10 +225,10 @@
   remedy: data
   data: true
   explains: [unknown, quorum-lost, etcd-down]
-  do: [check-mount, remove-old-member, print-join, join-kubeadm]
+  do: [check-mount, join]
   do_not: [rejoin-new-machine]
   variants:
-    no-quorum: { do: [check-mount, data-of-others-first, print-join, join-kubeadm], do_not: [rejoin-new-machine] }
+    no-quorum: { do: [check-mount, data-of-others-first, join], do_not: [rejoin-new-machine] }
     unit: { do: [check-mount, join], do_not: [] }
     unit-no-quorum: { do: [check-mount, data-of-others-first, join], do_not: [] }
     spare: { do: [join], do_not: [] }

@@ -63,13 +63,13 @@ installs-certs:
 
 # Makes sense only with other members.
 needs-peers:
-  diagnosis.do.*: data-of-others-first join join-kubeadm own-database print-join rejoin remove-old-member snapshot-majority
+  diagnosis.do.*: data-of-others-first join join-files own-database print-join rejoin remove-old-member snapshot-majority
   diagnosis.dont.*: copy-data-dir rejoin-before-restart rejoin-new-machine rejoin-now rejoin-to-empty state-existing-only
 
 # Runs kubeadm, or applies only to an etcd that kubeadm has set up.
 needs-kubeadm:
   command: kubeadm
-  diagnosis.do.*: find-manifest go-on-joining join-kubeadm print-join
+  diagnosis.do.*: find-manifest go-on-joining join-files print-join
   explain.do.*: assumed-kubeadm kubeadm-address kubeadm-certs kubeadm-renew
   explain.no-error.*: kubeadm
   explain.kube.*.do: apiserver-down.credentials apiserver-etcd-endpoint.external bad-config.control-plane-join cert-bad.apiserver-name

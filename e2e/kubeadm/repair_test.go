@@ -19,6 +19,7 @@ const (
 	repairCommand = "novatui repair --confirm=" + hosts.ClusterName
 	// removeAllPods leaves a node as after a boot.
 	removeAllPods = "systemctl stop kubelet; crictl rmp -fa >/dev/null\n"
+	kubeletFlags  = "/var/lib/kubelet/kubeadm-flags.env"
 )
 
 // incident is a fault that one `novatui repair` must end.
@@ -39,9 +40,32 @@ var incidents = []incident{
 	{"scheduler-manifest-deleted", []string{node3}, []step{on("rm $manifests/kube-scheduler.yaml", node3), until(`[ -z "$(containers kube-scheduler)" ]`, node3)}, true},
 	{"etcd-manifest-deleted", []string{node3}, []step{on("rm $manifests/etcd.yaml", node3), until(`[ -z "$(containers etcd)" ]`, node3)}, false},
 	{"images-gone", []string{node3}, []step{on(removeAllPods+"crictl rmi -a >/dev/null; systemctl start kubelet", node3), kubeletLogged("CreatePodSandbox|ErrImagePull", node3)}, true},
+	{"kubeadm-reset", []string{node3}, []step{on("kubeadm reset -f >/dev/null", node3)}, false},
+	{"etc-kubernetes-deleted", []string{node2}, []step{on("rm -rf /etc/kubernetes", node2), until(`[ -z "$(containers etcd)" ]`, node2)}, false},
+	{"manifests-deleted", []string{node1}, []step{on("rm -r $manifests", node1), until(`[ -z "$(containers etcd)" ]`, node1)}, false},
+	{"two-databases-corrupt", []string{node2}, []step{corruptTwoDatabases}, false},
+	{"node-ip-stale", []string{node3}, []step{on(`sed -i 's/--node-ip=[0-9.]*/--node-ip=192.0.2.7/' `+kubeletFlags+"; systemctl restart kubelet", node3)}, true},
+	{"host-name-changed", []string{node2}, []step{
+		on("hostname cp-2.example.internal; sed -i 's/ *--hostname-override=[^ \"]*//' "+kubeletFlags+"; systemctl restart kubelet", node2), kubeletLogged("cp-2.*forbidden", node2),
+	}, false},
 	{"two-faults", []string{node1, node2}, []step{
 		on(stopKubeletAndPods, node1), on(wrongEndpoint, node2), logged("kube-apiserver", "2739", node2),
 	}, false},
+}
+
+// corruptTwoDatabases is one power cut that hits etcd's database on one node and containerd's on another, and so costs the quorum.
+func corruptTwoDatabases(c *cluster) error {
+	const zero = "dd if=/dev/zero bs=4096 count=2 conv=notrunc,fsync status=none of="
+	for _, s := range []step{
+		on(removeAllPods+"systemctl stop containerd", node2, node3),
+		on(zero+"/var/lib/etcd/member/snap/db", node2), on(zero+"/var/lib/containerd/io.containerd.metadata.v1.bolt/meta.db", node3),
+		on("systemctl start containerd kubelet || true", node2, node3), exited("etcd", node2),
+	} {
+		if err := s(c); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // The incidents follow each other on one cluster, so each also shows that the repair before it has left nothing behind.

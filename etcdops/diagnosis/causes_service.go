@@ -74,19 +74,26 @@ func checkPod(causes *causeBuilder, f etcdops.Facts, quorum etcdops.Quorum, c *n
 
 // checkMissing says what it means that a node has no service of etcd. One that has no data
 // either was set up again, as far as can be seen: a disk that is not mounted looks the same.
-// With quorum kubeadm can join it at once; without, the data of the others come first, and its
+// With quorum it can join at once; without, the data of the others come first, and its
 // old member goes with them.
 func checkMissing(causes *causeBuilder, f etcdops.Facts, quorum etcdops.Quorum, c *nodeCase) {
 	switch u := c.facts.Service; {
 	case f.SetUpAgain(c.facts), !c.listed && c.facts.Bare():
 		causes.addFact(c, "new-machine", newMachine(f, quorum, c), etcdops.Likely, "disk", c.member.ID,
 			"no manifest of etcd, no unit, no process; no data in "+c.facts.Data.Path)
+	case lacksKubernetesDir(f, c.facts.Node):
+		causes.addFact(c, "bad-config", "no-directory", etcdops.Certain, "files", "", "/etc/kubernetes: no manifests, certificates or kubeconfigs")
 	case f.Platform().Traits().Pods:
 		manifest := f.Platform().Traits().Manifest("etcd")
 		causes.addFact(c, "bad-config", "no-manifest", etcdops.Likely, "unit", manifest, manifest+": not found")
 	default:
 		causes.addFact(c, "bad-config", "no-unit", etcdops.Likely, "unit", u.Name, u.Name+": not found")
 	}
+}
+
+func lacksKubernetesDir(f etcdops.Facts, node string) bool {
+	plane, _ := f.ControlPlane.Node(node)
+	return f.Platform() == etcdops.PlatformKubeadm && plane.LacksDirectory()
 }
 
 // newMachine chooses the words about a machine without etcd: who lets it join, and what has to

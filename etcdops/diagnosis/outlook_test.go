@@ -168,16 +168,16 @@ func kubeadmCluster() etcdops.Facts {
 }
 
 // TestMachineSetUpAgain: a master without anything of etcd, in a cluster of kubeadm, is to be
-// joined by kubeadm, and is no case for a unit of systemd.
+// joined again, and is no case for a unit of systemd.
 func TestMachineSetUpAgain(t *testing.T) {
 	f := kubeadmCluster()
 	setUpAgain(&f, 2)
 	v := Diagnose(f)
-	if v.Recommended.Why.ID != "diagnosis.rec.join-kubeadm" || v.Recommended.Procedure != etcdops.ProcedureFixCause {
+	if v.Recommended.Procedure != etcdops.ProcedureJoin {
 		t.Errorf("recommended: %+v", v.Recommended)
 	}
 	c := firstCause(t, v, "master-2")
-	if c.ID != "new-machine" || len(c.Do) != 4 || c.Do[0].ID != "diagnosis.do.check-mount" || !strings.Contains(msg.New("en").S(c.Do[1]), "member remove a002") {
+	if c.ID != "new-machine" || len(c.Do) != 2 || c.Do[0].ID != "diagnosis.do.check-mount" || c.Do[1].ID != "diagnosis.do.join" {
 		t.Errorf("%s: do %v", c.ID, c.Do)
 	}
 	// Nobody has seen that the data are gone: their disk may only not be mounted.

@@ -46,6 +46,9 @@ func (ch repairChooser) withQuorum() etcdops.Recommendation {
 		if ch.causes.provesBadData(nodes[0], ch.hashes) {
 			return act(etcdops.ProcedureFixCause, nodes, "fix-first", "cause", ch.causes.nameOutside(nodes[0]))
 		}
+		if lacksKubernetesDir(ch.facts, nodes[0]) {
+			return act(etcdops.ProcedureJoin, nodes[:1], "join-files")
+		}
 		return ch.fixThenRestart(nodes, "fix-outside")
 	}
 	if len(ch.seats.listWith(unseen)) > 0 {
@@ -238,10 +241,7 @@ func (ch repairChooser) rebuiltMoved(moved []string) (r etcdops.Recommendation, 
 
 // letJoin: a machine without etcd becomes a member, again or for the first time.
 func (ch repairChooser) letJoin(nodes []string) etcdops.Recommendation {
-	switch c := ch.nodes.find(nodes[0]); {
-	case ch.facts.Platform().Traits().JoinedBy != "":
-		return act(etcdops.ProcedureFixCause, nodes, "join-kubeadm")
-	case c.listed:
+	if ch.nodes.find(nodes[0]).listed {
 		return act(etcdops.ProcedureJoin, nodes, "join-again")
 	}
 	return act(etcdops.ProcedureJoin, nodes, "join")

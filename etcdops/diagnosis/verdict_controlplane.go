@@ -58,7 +58,7 @@ func (p planeAdviser) addControlPlane(v *etcdops.Verdict) {
 // addManifestActions gives the cause for a missing manifest of etcd the actions that replace it.
 func addManifestActions(v *etcdops.Verdict, result planecheck.Result) {
 	for i, c := range v.Causes {
-		if actions := result.EtcdManifests[c.Node]; c.ID == "bad-config" && len(actions) > 0 {
+		if actions := result.EtcdManifests[c.Node]; c.Title.ID == "diagnosis.bad-config.no-manifest.title" && len(actions) > 0 {
 			v.Causes[i].Actions, v.Causes[i].Commands = actions, planecheck.FormatPlanCommand(c.Node)
 		}
 	}

@@ -92,7 +92,7 @@ func hasJustStarted(n etcdops.NodeFacts) bool {
 
 // isControlPlaneDown reports whether a node's etcd member or its API server was seen not to serve.
 func (c *nodeCase) isControlPlaneDown() bool {
-	return c.listed && !c.healthy || c.facts.Readyz.Asked && !c.facts.Readyz.OK
+	return c.listed && !c.healthy || c.facts.Bare() && !c.notNeeded || c.facts.Readyz.Asked && !c.facts.Readyz.OK
 }
 
 // diskSoon is what is to be said of a disk that is nearly full.

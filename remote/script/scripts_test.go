@@ -75,6 +75,10 @@ func TestScriptsDeleteNothing(t *testing.T) {
 			// These are its own unfinished copies of the new file.
 			text = strings.Replace(text, `rm -f -- "$new" "$keep/received" "$keep/issued/${file##*/}";`, "", 1)
 		}
+		if name == "join-files.sh" {
+			// That is its own working directory, with copies of a peer's files.
+			text = strings.Replace(text, `rm -rf -- "$work";`, "", 1)
+		}
 		if name == "inject-fault.sh" {
 			// A drill corrupts a copy of the data (TestNothingIsInjectedWithoutTheOriginalData, in drills/staging).
 			text = strings.Replace(text, "dd if=/dev/urandom ", "", 1)

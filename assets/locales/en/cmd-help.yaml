@@ -301,6 +301,7 @@ help.rollback.long: |-
 
     restart   units return to their previous state; a member that is now healthy is
               not stopped
+    fix-cause each replaced file is put back; started units and copied images stay
     rejoin    possible only until the member is removed from the cluster
     restore   possible while the renamed data directories exist; once the restored
     salvage   cluster has started, its new writes are no longer served after a

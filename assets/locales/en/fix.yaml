@@ -75,3 +75,6 @@ guard.fix-one-cluster.pass: "nothing shows that a member which this starts belon
 guard.fix-one-cluster.block: "the fix would start etcd on {{.node}}, which is not known to be a member of the current cluster. First move etcd's manifest there to /etc/kubernetes"
 guard.fix-one-cluster.forced: "the fix would start etcd on {{.node}} with --force-new-cluster, as a cluster of its own. First remove that flag from {{.path}}"
 fix.stale: "{{.name}} on {{.node}} has not restarted, so it still runs with the earlier files."
+fix.action.move-state: "Rename the state of {{.name}}, which ends the node's containers and hides its images"
+command.fix-runtime.move: "stop containerd, rename its state, and start it"
+command.fix-runtime.check: "check containerd's state"

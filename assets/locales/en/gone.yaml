@@ -57,9 +57,6 @@ diagnosis.rec.given-up: "Stop etcd on {{.all}} now. It runs with the data from b
 report.todo.replace:
   one: "One member is left, with no failure tolerance. Replace the lost nodes one at a time: add each new node to the cluster file, then run: `{{.line}}`"
   other: "{{.n}} members are left, failure tolerance {{.spare}}. Replace a lost node: add the new one to the cluster file, then run: `{{.line}}`"
-report.todo.replace-kubeadm:
-  one: "One member is left, with no failure tolerance. Replace the lost control-plane nodes. To print the join command, run on the healthy node: `{{.line}}`"
-  other: "{{.n}} members are left, failure tolerance {{.spare}}. Replace a lost control-plane node. To print the join command, run on a healthy node: `{{.line}}`"
 report.todo.gone-file: "Remove {{.nodes}} from the cluster file (the old file is kept next to it): `{{.line}}`"
 report.todo.gone-inventory: "Remove {{.nodes}} from the inventory, which novatui does not manage: `{{.line}}`"
 report.todo.gone-rolled-back: "The rolled-back run had removed {{.nodes}} from the cluster file. Restore the old file: `{{.line}}`"

@@ -47,10 +47,10 @@ join.address.unknown: "the etcd listen address for {{.node}} is unknown: {{.like
 join.address.listen: "{{.like}} listens on {{.url}}, and the matching address on {{.node}} is unknown. Make {{.like}} listen on its own address or 0.0.0.0, or set up {{.node}} manually"
 join.cert.missing: "{{.path}} is missing on {{.node}}, and the etcd CA key was not found on any node. Get the CSR {{.request}} signed, save the certificate as {{.path}}, then run `novatui resume`"
 
-guard.join-platform.title: "etcd must be a systemd unit"
+guard.join-platform.title: "a peer must be the pattern"
 guard.join-platform.pass: "etcd runs as a systemd unit"
-guard.join-platform.kubeadm: "in this cluster, kubeadm adds control-plane nodes with all their components. {{.print}} Run that command on {{.node}}"
-guard.join-platform.kubeadm-again: "in this cluster, kubeadm adds control-plane nodes with all their components. {{.remove}} {{.print}} Run that command on {{.node}}"
+guard.join-platform.kubeadm: "{{with .lack}}{{.}}. {{end}}Use kubeadm instead. {{.print}} Run that command on {{.node}}"
+guard.join-platform.kubeadm-again: "{{with .lack}}{{.}}. {{end}}Use kubeadm instead. {{.remove}} {{.print}} Run that command on {{.node}}"
 guard.no-etcd.title: "node must not have etcd yet"
 guard.no-etcd.pass: "no etcd process or data on {{.node}}"
 guard.no-etcd.runs: "etcd is running on {{.node}}: repair it with restart or rejoin"

@@ -37,3 +37,8 @@ loss.reason.rolled-back.done: "The snapshot was from after a restore that no mem
 guard.same-cluster.self: "{{.node}} is not in its own ETCD_INITIAL_CLUSTER ({{.entry}})"
 diagnosis.head.parted: "The data has diverged: {{.node}} has {{.n}} objects that the running members lack. Change nothing until you decide which side to keep."
 diagnosis.rec.restored-since: "This source was written after a restore, before any lease was renewed. {{.source}} has later lease times, but contains the state that the restore replaced."
+report.todo.replace-kubeadm:
+  one: "One member is left, with no failure tolerance. Replace the lost control-plane nodes. To print the join command, run on the healthy node: `{{.line}}`"
+  other: "{{.n}} members are left, failure tolerance {{.spare}}. Replace a lost control-plane node. To print the join command, run on a healthy node: `{{.line}}`"
+diagnosis.do.join-kubeadm: "Run that command on the new node."
+diagnosis.rec.join-kubeadm: "Join {{.nodes}} with kubeadm, using the commands shown for the cause. novatui has nothing to repair there."

@@ -76,3 +76,6 @@ guard.fix-one-cluster.pass: "нет признаков того, что запу
 guard.fix-one-cluster.block: "исправление запустит etcd на {{.node}}, а входит ли он в текущий кластер, неизвестно. Сначала переместите там манифест etcd в /etc/kubernetes"
 guard.fix-one-cluster.forced: "исправление запустит etcd на {{.node}} с --force-new-cluster, то есть как отдельный кластер. Сначала уберите этот флаг из {{.path}}"
 fix.stale: "{{.name}} на {{.node}} не перезапустился и по-прежнему работает со старыми файлами."
+fix.action.move-state: "Переименовать состояние {{.name}}: контейнеры узла завершатся, а его образы станут недоступны"
+command.fix-runtime.move: "остановить containerd, переименовать его состояние и запустить"
+command.fix-runtime.check: "проверить состояние containerd"

@@ -47,10 +47,10 @@ join.address.unknown: "неизвестно, какой адрес должен 
 join.address.listen: "{{.like}} слушает {{.url}}, а соответствующий адрес на {{.node}} неизвестен. Настройте {{.like}} на его собственный адрес или на 0.0.0.0 либо подготовьте {{.node}} вручную"
 join.cert.missing: "На {{.node}} нет {{.path}}, а ключ CA etcd не найден ни на одном узле. Подпишите CSR {{.request}}, сохраните сертификат в {{.path}} и выполните `novatui resume`"
 
-guard.join-platform.title: "etcd должен быть юнитом systemd"
+guard.join-platform.title: "другой узел должен быть образцом"
 guard.join-platform.pass: "etcd работает как юнит systemd"
-guard.join-platform.kubeadm: "в этот кластер узлы control plane со всеми компонентами добавляет kubeadm. {{.print}} Выполните эту команду на {{.node}}"
-guard.join-platform.kubeadm-again: "в этот кластер узлы control plane со всеми компонентами добавляет kubeadm. {{.remove}} {{.print}} Выполните эту команду на {{.node}}"
+guard.join-platform.kubeadm: "{{with .lack}}{{.}}. {{end}}Используйте kubeadm. {{.print}} Выполните эту команду на {{.node}}"
+guard.join-platform.kubeadm-again: "{{with .lack}}{{.}}. {{end}}Используйте kubeadm. {{.remove}} {{.print}} Выполните эту команду на {{.node}}"
 guard.no-etcd.title: "на узле ещё не должно быть etcd"
 guard.no-etcd.pass: "etcd на {{.node}} не работает, данных нет"
 guard.no-etcd.runs: "на {{.node}} работает etcd: нужен перезапуск или замена участника (rejoin)"

@@ -28,6 +28,8 @@ const (
 	SwapOff Kind = "swap-off"
 	// StartUnit starts the unit Name, and unmasks or enables it as UnitFile requires.
 	StartUnit Kind = "start-unit"
+	// MoveState restarts the container runtime Name without its state, which it keeps. That ends all containers of the node.
+	MoveState Kind = "move-state"
 	// CopyImage copies the image Name, and the pods' sandbox image if that is missing too, from Peer.
 	CopyImage Kind = "copy-image"
 	// RestartPod stops the container of the static pod Name, which the kubelet then starts again.
@@ -113,7 +115,7 @@ func (a Action) FormatLines(backup string) []string {
 	case StartUnit:
 		return formatStart(name, a.UnitFile)
 	case RestartPod:
-		return []string{"crictl ps -q --name " + remote.Quote("^("+a.Name+")$") + " | xargs -r crictl stop -t 5"}
+		return []string{"crictl ps -q --label io.kubernetes.pod.namespace=kube-system --name " + remote.Quote("^("+a.Name+")$") + " | xargs -r crictl stop -t 5"}
 	case RestartUnit:
 		return []string{"systemctl restart " + name}
 	default:

@@ -18,6 +18,7 @@ var effects = map[Kind]effect.Effect{
 	Issue:       effect.LetsEtcdStart,
 	SwapOff:     effect.LetsEtcdStart,
 	StartUnit:   effect.LetsEtcdStart,
+	MoveState:   effect.LetsEtcdStart | effect.RestartsEtcd | effect.StopsAPIServer,
 	CopyImage:   effect.LetsEtcdStart,
 	RestartPod:  effect.None,
 	RestartUnit: effect.LetsEtcdStart,

@@ -68,6 +68,8 @@ type Node struct {
 	HasFrontProxyKey bool `json:"has_front_proxy_key,omitempty"`
 	// KubeletConfig is nil if /var/lib/kubelet/config.yaml does not exist.
 	KubeletConfig *KubeletConfig `json:"kubelet_config,omitempty"`
+	// KubeletFlags is zero unless the kubelet runs.
+	KubeletFlags KubeletFlags `json:"kubelet_flags,omitzero"`
 	// SystemdCgroup is containerd's setting of that name: "true", "false", or empty if it is not set.
 	SystemdCgroup string `json:"systemd_cgroup,omitempty"`
 
@@ -95,6 +97,17 @@ type KubeletConfig struct {
 	StaticPodPath string `json:"static_pod_path,omitempty"`
 	// Files are the paths that it names, by their keys.
 	Files map[string]string `json:"files,omitempty"`
+}
+
+// KubeletFlags is what a running kubelet was told about its own node.
+type KubeletFlags struct {
+	// Name is its --hostname-override if OverridesName, and else the host's name in lower case.
+	Name          string `json:"name,omitempty"`
+	OverridesName bool   `json:"overrides_name,omitempty"`
+	// NodeIPFile is the file that sets NodeIP; empty if that is not one of the usual ones.
+	NodeIP     string `json:"node_ip,omitempty"`
+	NodeIPFile string `json:"node_ip_file,omitempty"`
+	HasCloud   bool   `json:"has_cloud,omitempty"`
 }
 
 // Unit is the state of a systemd unit. It is zero where systemd does not know the unit.
@@ -190,6 +203,9 @@ type Details struct {
 	// KubeletLog holds the errors of the kubelet's current or last invocation.
 	KubeletLog []LogLine `json:"kubelet_log,omitempty"`
 	Attempts   []Attempt `json:"attempts,omitempty"`
+	// CRIError is the error of a runtime that runs, and was asked for its version. RuntimeLog has its errors then, and while it is down.
+	CRIError   string    `json:"cri_error,omitempty"`
+	RuntimeLog []LogLine `json:"runtime_log,omitempty"`
 	// WithoutImage lists the components whose image the runtime does not have.
 	WithoutImage []string `json:"without_image,omitempty"`
 	// EtcdDials are the failed connections from the node to the API server's --etcd-servers.
@@ -239,6 +255,23 @@ func (n Node) Attempt(component string) (Attempt, bool) {
 // Cert returns the certificate whose path ends in file.
 func (n Node) Cert(file string) (Cert, bool) {
 	return find(n.Certs, func(c Cert) bool { return strings.HasSuffix(c.Path, "/"+file) })
+}
+
+// FindCertifiedName returns the Node that the kubelet's certificate is for, and whether the kubelet takes another name.
+func (n Node) FindCertifiedName() (name string, differs bool) {
+	c, _ := n.Cert("kubernetes/kubelet.conf")
+	if c.Subject == "" {
+		c, _ = n.Cert("kubelet-client-current.pem")
+	}
+	name, isNode := strings.CutPrefix(c.Subject, "system:node:")
+	return name, isNode && n.KubeletFlags.Name != "" && n.KubeletFlags.Name != name && !n.KubeletFlags.HasCloud
+}
+
+// LacksDirectory reports whether the node has a kubelet, and none of the manifests and credentials of /etc/kubernetes.
+func (n Node) LacksDirectory() bool {
+	return n.Kubelet.Name != "" && len(n.Manifests) == 0 && !slices.ContainsFunc(n.Files, func(f File) bool {
+		return f.State == FilePresent && strings.HasPrefix(f.Path, n.Root+"/etc/kubernetes/")
+	})
 }
 
 // Manifest returns the manifest of a component: the one with the usual file name, or else any that defines its pod.

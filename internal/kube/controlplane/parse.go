@@ -2,6 +2,7 @@ package controlplane
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/base64"
 	"errors"
 	"regexp"
@@ -79,6 +80,8 @@ func parseProbe(out []byte) (n Node, admin []byte, err error) {
 					n.Runtime = u
 				}
 			}
+		case "kubelet-flags":
+			n.KubeletFlags = parseKubeletFlags(parseValues(s.lines))
 		case "manifest":
 			if content, ok := s.decodeFile(); ok {
 				n.Manifests = append(n.Manifests, ParseManifest(s.arg, content))
@@ -98,6 +101,14 @@ func parseProbe(out []byte) (n Node, admin []byte, err error) {
 	}
 	n.Files, n.Certs = parseFiles(sections)
 	return n, admin, err
+}
+
+func parseKubeletFlags(values map[string]string) KubeletFlags {
+	override := values["--hostname-override"]
+	return KubeletFlags{
+		Name: strings.ToLower(cmp.Or(override, values["hostname"])), OverridesName: override != "",
+		NodeIP: values["--node-ip"], NodeIPFile: values["node_ip_file"], HasCloud: values["--cloud-provider"] != "",
+	}
 }
 
 func parseKubeletConfig(values map[string]string) *KubeletConfig {
@@ -161,6 +172,12 @@ func parseDetails(out []byte, kubelet Unit) (Details, error) {
 			d.CgroupNegotiated = true
 		case "kubelet":
 			d.KubeletLog = keepErrors(parseJournal(s.quoted), d.Now, kubelet.Up())
+		case "cri":
+			d.CRIError = clip(strings.Join(s.quoted, " "))
+		case "runtime":
+			for _, l := range parseJournal(s.quoted) {
+				d.RuntimeLog = append(d.RuntimeLog, LogLine{Time: l.Time, Text: clip(l.Text)})
+			}
 		case "attempt":
 			d.Attempts = append(d.Attempts, parseAttempt(s, d.Now))
 		case "previous":

@@ -114,13 +114,13 @@ func (p *Probe) Finish(ctx context.Context, s Situation) {
 	}
 	n := p.Node
 	suspects := n.listSuspects(s)
-	if len(suspects) == 0 && !n.Balancer.Failed() && (len(n.Manifests) == 0 || !n.Kubelet.Down()) {
+	if _, renamed := n.FindCertifiedName(); len(suspects) == 0 && !n.Balancer.Failed() && !renamed && (len(n.Manifests) == 0 || !n.Kubelet.Down()) {
 		return
 	}
 	if n.Runtime.Down() {
 		suspects = nil // crictl would only wait for it.
 	}
-	args := []string{n.Kubelet.Invocation}
+	args := []string{n.Kubelet.Invocation, n.Runtime.Invocation, strconv.FormatBool(n.Runtime.Up())}
 	for _, name := range suspects {
 		m, _ := n.Manifest(name)
 		args = append(args, name+"="+m.Image)

@@ -3,6 +3,7 @@ package effect
 import (
 	"io/fs"
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/novatui/novatui/assets"
@@ -27,6 +28,9 @@ func TestAdviceDeclaresItsEffects(t *testing.T) {
 	var advice [][]string
 	files, _ := fs.Glob(assets.Locales, "locales/en/*.yaml")
 	for _, file := range files {
+		if strings.HasSuffix(file, "/retired.yaml") {
+			continue
+		}
 		text, _ := assets.Locales.ReadFile(file)
 		advice = append(advice, adviceLine.FindAllStringSubmatch(string(text), -1)...)
 	}

@@ -24,11 +24,6 @@ func (f *Finding) advise(lines ...string) *Finding {
 	return f
 }
 
-// RestartsEtcd reports whether the fix changes the manifest of etcd, which makes the kubelet restart it.
-func (f *Finding) RestartsEtcd() bool {
-	return f.Layer == etcdops.LayerManifest || slices.ContainsFunc(f.Actions, func(a action.Action) bool { return a.ChangesManifest(controlplane.Etcd) })
-}
-
 // ReplaceFix withdraws the finding's commands and actions, and gives it other advice.
 func (f *Finding) ReplaceFix(do ...msg.Msg) { f.Commands, f.Actions, f.Do = nil, nil, do }
 

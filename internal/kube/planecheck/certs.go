@@ -62,7 +62,10 @@ func (n *node) findExpiredCA() (controlplane.Cert, bool) {
 	return n.findExpired(frontProxyCA)
 }
 
-func (n *node) checkCerts() {
+// certCheck evaluates the expiry of the certificates.
+type certCheck struct{ *node }
+
+func (n certCheck) checkCerts() {
 	if !n.hasKubeadmCerts() {
 		return
 	}
@@ -128,7 +131,7 @@ func (c *cluster) warnOfStaleCopies() (warnings []msg.Msg) {
 	return warnings
 }
 
-func (n *node) checkLeafCerts() {
+func (n certCheck) checkLeafCerts() {
 	var expired []controlplane.Cert
 	var names, readers, stopped []string
 	for _, r := range renewable {
@@ -185,7 +188,7 @@ func (n *node) kubeletCertExpired() bool {
 var plainURL = regexp.MustCompile(`^https?://[\w.:\[\]-]+$`)
 
 // checkKubeletCert gives the kubelet a bootstrap kubeconfig, with which it starts and requests a new certificate itself.
-func (n *node) checkKubeletCert() {
+func (n certCheck) checkKubeletCert() {
 	c, expired := n.findExpired(n.kubeletCertFile())
 	if !expired {
 		return

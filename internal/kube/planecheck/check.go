@@ -68,7 +68,7 @@ func Check(f etcdops.Facts, v etcdops.Verdict, keepDown ...string) Result {
 	}
 	r.Findings = append(r.Findings, c.checkRefusal()...)
 	slices.SortStableFunc(r.Findings, func(a, b Finding) int { return rank(a) - rank(b) })
-	r.Kubernetes, r.Threats = c.claim(), slices.Concat(c.warnOfExpiry(), c.warnOfStaleCopies(), c.warnOfTimeouts())
+	r.Kubernetes, r.Threats = c.claim(), slices.Concat(c.warnOfExpiry(), c.warnOfStaleCopies(), c.warnOfRenaming(), c.warnOfTimeouts())
 	return r
 }
 
@@ -122,7 +122,7 @@ func (c *cluster) etcdRejectsWrites() bool {
 // operated reports whether operators own the manifests and certificates, as on OpenShift.
 func (c *cluster) operated() bool { return c.facts.Platform().Traits().Operated }
 
-// node is the evaluation of one node.
+// node is the evaluation of one node. It answers what the layers ask of each other, and each layer has a type that embeds it.
 type node struct {
 	controlplane.Node
 	cluster  *cluster
@@ -168,16 +168,16 @@ func (n *node) check() {
 		return
 	}
 	if n.runsStaticPods() {
-		n.checkRuntime()
-		n.checkKubelet()
-		n.checkManifests()
-		n.adoptUnmountedData()
+		runtimeCheck{n}.checkRuntime()
+		kubeletCheck{n}.checkKubelet()
+		manifestCheck{n}.checkManifests()
+		manifestCheck{n}.adoptUnmountedData()
 	}
-	n.checkCerts()
-	n.checkFaults()
-	n.checkAPIServer()
-	n.checkController(controlplane.ControllerManager)
-	n.checkController(controlplane.Scheduler)
+	certCheck{n}.checkCerts()
+	faultCheck{n}.checkFaults()
+	componentCheck{n}.checkAPIServer()
+	componentCheck{n}.checkController(controlplane.ControllerManager)
+	componentCheck{n}.checkController(controlplane.Scheduler)
 	n.checkBalancer()
 }
 

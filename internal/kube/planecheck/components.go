@@ -20,6 +20,9 @@ var layerOf = map[string]etcdops.Layer{
 	controlplane.Scheduler:         etcdops.LayerScheduler,
 }
 
+// componentCheck evaluates the API server, the controller manager and the scheduler.
+type componentCheck struct{ *node }
+
 func describeReply(r controlplane.Reply) string { return r.URL + ": " + r.Text }
 
 // findAPIFailure returns the reply that shows the API server failing.
@@ -49,7 +52,7 @@ func (n *node) recordAPIServerState() (controlplane.Reply, bool) {
 	return failure, failed
 }
 
-func (n *node) checkAPIServer() {
+func (n componentCheck) checkAPIServer() {
 	const name, layer = controlplane.APIServer, etcdops.LayerAPIServer
 	_, inPlace := n.Manifest(name)
 	if !inPlace && !n.expects(name) {
@@ -104,7 +107,7 @@ func (n *node) findMemberAt(url string) *node {
 }
 
 // checkEtcdServers reports --etcd-servers at which no member is configured, and nobody accepts a connection.
-func (n *node) checkEtcdServers() bool {
+func (n componentCheck) checkEtcdServers() bool {
 	urls, dials := n.EtcdServers(), n.Details.EtcdDials
 	unreachable := len(urls) > 0 && len(dials) == len(urls) && !n.cluster.operated() && n.layers[etcdops.LayerEtcd] != etcdops.ClaimFailing &&
 		!slices.ContainsFunc(urls, func(url string) bool { return n.findMemberAt(url) != nil })
@@ -132,7 +135,7 @@ func (n *node) checkEtcdServers() bool {
 
 // checkEncryption reports Secrets that the API server cannot decrypt. One that has reloaded its keys stays ready and
 // lists Secrets from its cache, so the key names in etcd are compared too.
-func (n *node) checkEncryption() bool {
+func (n componentCheck) checkEncryption() bool {
 	m, inPlace := n.Manifest(controlplane.APIServer)
 	if !inPlace || m.Error != "" || n.cluster.operated() {
 		return false
@@ -170,7 +173,7 @@ func (n *node) etcdJustStarted() bool {
 
 // checkController evaluates the controller manager or the scheduler. Standbys show nothing but their process, so a
 // running one counts as working only while some instance renews the lease.
-func (n *node) checkController(name string) {
+func (n componentCheck) checkController(name string) {
 	layer := layerOf[name]
 	process, _ := n.Component(name)
 	if _, inPlace := n.Manifest(name); !inPlace && !n.expects(name) || n.cluster.operated() {

@@ -3,7 +3,6 @@ package planecheck
 import (
 	"fmt"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -32,8 +31,11 @@ func (n *node) listFaults() []invariant.Fault {
 	return slices.DeleteFunc(slices.Clone(n.cluster.invariants.Faults), func(f invariant.Fault) bool { return f.Node != n.Name })
 }
 
+// faultCheck turns the violated invariants into findings.
+type faultCheck struct{ *node }
+
 // checkFaults reports the files and settings that violate an invariant.
-func (n *node) checkFaults() {
+func (n faultCheck) checkFaults() {
 	for _, fault := range n.listFaults() {
 		// A misspelt flag leaves its setting at the default, which then disagrees with the others.
 		followsTypo := fault.Setting != "" && slices.ContainsFunc(n.findings, func(f Finding) bool {
@@ -49,7 +51,7 @@ func (n *node) checkFaults() {
 const NotMounted = "data-dir-not-mounted"
 
 // adoptUnmountedData makes that cause a finding of the manifest, so that the layers above it are explained by it.
-func (n *node) adoptUnmountedData() {
+func (n manifestCheck) adoptUnmountedData() {
 	for _, c := range n.cluster.verdict.CausesOn(n.Name) {
 		if c.ID == NotMounted {
 			f := Finding{Cause: c, Layer: etcdops.LayerManifest, Stops: []string{controlplane.Etcd}, HidesData: true, BlocksEtcd: true}
@@ -74,7 +76,7 @@ func findLayer(f invariant.Fault) etcdops.Layer {
 }
 
 // describeSuspect names a file or a setting, with its node if that is another one.
-func (n *node) describeSuspect(s invariant.Suspect) msg.Msg {
+func (n faultCheck) describeSuspect(s invariant.Suspect) msg.Msg {
 	elsewhere := ""
 	if s.Node != n.Name {
 		elsewhere = s.Node
@@ -82,7 +84,7 @@ func (n *node) describeSuspect(s invariant.Suspect) msg.Msg {
 	return msg.M("plane.fault.suspect", "setting", s.Setting, "path", s.Path, "node", elsewhere)
 }
 
-func (n *node) reportFault(fault invariant.Fault) {
+func (n faultCheck) reportFault(fault invariant.Fault) {
 	words := "fault." + string(fault.Kind)
 	if fault.Kind == invariant.Untrusted && fault.Value != fault.Path || fault.Kind == invariant.WrongName && fault.Reference.Holds != controlplane.ContentCertificate {
 		words += "-verifier"
@@ -103,7 +105,7 @@ func (n *node) reportFault(fault invariant.Fault) {
 	if !fault.NonFatal {
 		n.stop(f, fault.Readers...)
 	}
-	f.Reissued = n.isRenewable(fault)
+	f.Reissued = n.issuer().isRenewable(fault)
 	f.Renewable = f.Reissued
 	if fault.Kind == invariant.DataElsewhere {
 		f.HidesData, f.BlocksEtcd, f.DoNot = true, true, []msg.Msg{msg.M("plane.fault.data.dont")}
@@ -142,23 +144,23 @@ func describeSetting(s controlplane.Setting) string {
 }
 
 // adviseOnFault says how to put a file or a setting right.
-func (n *node) adviseOnFault(f *Finding, fault invariant.Fault) {
+func (n faultCheck) adviseOnFault(f *Finding, fault invariant.Fault) {
 	setting := fault.Reference.Setting
 	if fault.Setting != "" {
 		setting = controlplane.Setting{File: fault.Path, Name: fault.Setting}
 	}
 	if d, differs := n.findDifference(setting); differs {
 		f.cite("peers", d.String())
-		f.Do = append(f.Do, msg.M("plane.fault.do.like-peers", "setting", d.Setting, "path", d.Path, "peer", d.Peer, "value", d.PeerValue, "own", n.namesPeer(d)))
+		f.Do = append(f.Do, msg.M("plane.fault.do.like-peers", "setting", d.Setting, "path", d.Path, "peer", d.Peer, "value", d.PeerValue, "own", n.sources().namesPeer(d)))
 		if !f.HidesData {
-			n.fixLikePeer(f, d)
+			n.sources().fixLikePeer(f, d)
 		}
 		return
 	}
 	if fault.Setting != "" || fault.Kind == invariant.NoListener {
 		f.Do = append(f.Do, msg.M("plane.fault.do.edit", "subject", n.describeSuspect(fault.Suspect)))
 		if fault.Setting == "" && !n.etcdMustStayDown() {
-			f.act(n.correctServer(fault)...)
+			f.act(n.sources().correctServer(fault)...)
 		}
 		return
 	}
@@ -166,19 +168,19 @@ func (n *node) adviseOnFault(f *Finding, fault invariant.Fault) {
 	if f.Renewable || n.etcdMustStayDown() {
 		return
 	}
-	if len(f.act(n.issueKubeconfig(fault)...).Actions) == 0 {
-		f.act(n.copyFile(fault)...)
+	if len(f.act(n.sources().issueKubeconfig(fault)...).Actions) == 0 {
+		f.act(n.sources().copyFile(fault)...)
 	}
 }
 
 // adviseOnFile says where the right content of a file comes from.
-func (n *node) adviseOnFile(f *Finding, fault invariant.Fault) {
+func (n faultCheck) adviseOnFile(f *Finding, fault invariant.Fault) {
 	setting := fault.Reference.Setting
 	// The blame may be wrong, and the file the only copy of a key.
 	if file, _ := n.File(fault.Path); file.State == controlplane.FilePresent {
 		f.Do = append(f.Do, msg.M("plane.fault.do.keep", "command", "cp -p "+remote.Quote(fault.Path)+" "+remote.Quote(n.backupOf(fault.Path))))
 	}
-	switch source, issue := n.findIntactCopy(fault.Path), n.issueKubeconfig(fault); {
+	switch source, issue := n.findIntactCopy(fault.Path), n.sources().issueKubeconfig(fault); {
 	case len(issue) > 0:
 		f.Do = append(f.Do, msg.M("plane.fault.do.regenerate", "path", fault.Path, "command", remote.Command{Argv: append([]string{"kubeadm"}, issue[0].Args...)}.Line()))
 	case fault.Kind == invariant.Missing && setting.Name != "" && source == "":
@@ -196,35 +198,6 @@ func (n *node) adviseOnFile(f *Finding, fault invariant.Fault) {
 	}
 }
 
-// plainValue matches a value that is safe to put into a sed script.
-var plainValue = regexp.MustCompile(`^[\w./:,@=-]+$`)
-
-// namesPeer reports whether the peer's value has the peer's own name or address, and so must not be copied.
-func (n *node) namesPeer(d etcdops.Difference) bool {
-	peer, _ := n.cluster.facts.NodeByName(d.Peer)
-	return strings.Contains(d.PeerValue, peer.Host.Hostname) ||
-		slices.ContainsFunc(peer.Host.Addresses, func(a etcdops.AddressFacts) bool { return strings.Contains(d.PeerValue, a.IP) })
-}
-
-// fixLikePeer adds the actions that give a flag or the image its value on the peers, with this node's name and address.
-func (n *node) fixLikePeer(f *Finding, d etcdops.Difference) {
-	if n.namesPeer(d) {
-		t, translates := n.translateFrom(n.cluster.nodes[slices.IndexFunc(n.cluster.nodes, func(peer *node) bool { return peer.Name == d.Peer })])
-		if d.PeerValue = t.apply(d.PeerValue); !translates || n.namesPeer(d) {
-			return
-		}
-	}
-	isManifest := slices.ContainsFunc(n.Manifests, func(m controlplane.Manifest) bool { return m.Path == d.Path })
-	if !isManifest || n.etcdMustStayDown() || !plainValue.MatchString(d.Setting+d.Value+d.PeerValue) {
-		return
-	}
-	key := d.Setting + "="
-	if d.Setting == "image" {
-		key = "image: "
-	}
-	f.act(editFile(d.Path, "s#"+key+strings.ReplaceAll(d.Value, ".", `\.`)+"#"+key+d.PeerValue+"#", key+d.Value, key+d.PeerValue), restartKubelet)
-}
-
 func (n *node) findDifference(s controlplane.Setting) (etcdops.Difference, bool) {
 	differences := n.cluster.invariants.Differences[n.Name]
 	at := slices.IndexFunc(differences, func(d etcdops.Difference) bool { return d.Path == s.File && d.Setting == s.Name })
@@ -235,11 +208,11 @@ func (n *node) findDifference(s controlplane.Setting) (etcdops.Difference, bool)
 }
 
 // findIntactCopy returns another node that has the file, and no fault in it.
-func (n *node) findIntactCopy(file string) string {
+func (n faultCheck) findIntactCopy(file string) string {
 	file = strings.TrimPrefix(file, n.host.Root)
 	for _, other := range n.cluster.nodes {
 		there, _ := other.File(other.path(file))
-		if other != n && there.State == controlplane.FilePresent && !other.isBlamed(there.Path) {
+		if other != n.node && there.State == controlplane.FilePresent && !other.isBlamed(there.Path) {
 			return other.Name
 		}
 	}

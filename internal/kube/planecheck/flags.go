@@ -29,7 +29,7 @@ var plainFlag = regexp.MustCompile(`^[a-z0-9-]+$`)
 
 // guessFlag returns the one known flag that a rejected flag is a typo of, and that the manifest lacks. Deleting
 // just any rejected flag is not safe: without --authorization-mode, for one, an API server allows everything.
-func (n *node) guessFlag(name string, m controlplane.Manifest, rejected string) string {
+func (n manifestCheck) guessFlag(name string, m controlplane.Manifest, rejected string) string {
 	const mostEdits = 2
 	known := controlplane.CommonFlags(name)
 	for _, other := range n.cluster.nodes {

@@ -5,8 +5,6 @@ import (
 	"path"
 	"regexp"
 	"slices"
-	"strings"
-	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
@@ -16,10 +14,10 @@ import (
 	"github.com/novatui/novatui/internal/kube/speaker"
 )
 
-const (
-	containerdConfig = "/etc/containerd/config.toml"
-	manifestDir      = "/etc/kubernetes/manifests"
-)
+const manifestDir = "/etc/kubernetes/manifests"
+
+// kubeletCheck evaluates the kubelet.
+type kubeletCheck struct{ *node }
 
 var allComponents = []string{controlplane.APIServer, controlplane.ControllerManager, controlplane.Scheduler}
 
@@ -61,67 +59,6 @@ func (n *node) etcdMustStayDown() bool {
 	return member.LogGone || slices.Contains(n.cluster.keepDown, n.Name) || v.State == etcdops.ClusterSplit || v.State == etcdops.ClusterReplaced
 }
 
-func (n *node) checkRuntime() {
-	n.layers[etcdops.LayerRuntime] = etcdops.ClaimUnknown
-	// crictl may have reached a runtime that is not the unit's.
-	answered := n.host.API.Running() || n.host.Service.Pod() && n.host.Service.Running()
-	if answered || n.Runtime.Up() {
-		n.layers[etcdops.LayerRuntime] = etcdops.ClaimWorking
-	}
-	name := strings.TrimSuffix(n.Runtime.Name, ".service")
-	switch noCRI := recognize(n.Details.KubeletLog, speaker.Kubelet, "runtime-down/cri"); {
-	case n.Runtime.Down() && !answered:
-		words := "runtime-failed"
-		if n.Runtime.Stopped() {
-			words = "runtime-stopped"
-		}
-		f := n.reportSupervisor(etcdops.LayerRuntime, "runtime-down", words, "unit", name).cite("unit", describeUnit(n.Runtime))
-		if n.Runtime.Stopped() {
-			f.act(startUnit(n.Runtime))
-		}
-	case len(noCRI) > 0 && n.Details.CRIDisabled:
-		file := n.path(containerdConfig)
-		n.reportSupervisor(etcdops.LayerRuntime, "runtime-down", "cri-disabled", "path", file).citeLog("kubelet", noCRI).
-			act(editFile(file, `/^[[:space:]]*disabled_plugins/s/"[^"]*cri",\{0,1\}//`, `disabled_plugins = ["cri"]`, ""), restartContainerd, restartKubelet)
-	default:
-		n.checkCgroups()
-	}
-}
-
-// checkCgroups reports different cgroup drivers only together with their symptom: many nodes run well with them.
-func (n *node) checkCgroups() {
-	if !n.CgroupsDiffer() || n.Details.CgroupNegotiated {
-		return
-	}
-	rejected := recognize(n.Details.KubeletLog, speaker.Kubelet, "cgroup-driver-mismatch/refused")
-	looping := slices.IndexFunc(n.Details.Attempts, func(a controlplane.Attempt) bool {
-		process, _ := n.Component(a.Component)
-		killed := a.Exited && slices.Contains([]int{0, 2, 137, 143}, a.ExitCode)
-		return a.Sandboxes > 1 && a.Restarts > 2 && (killed || process.Younger(2*time.Minute))
-	})
-	if len(rejected) == 0 && looping < 0 {
-		return
-	}
-	ours, theirs, wanted := "cgroupfs", "systemd", "false"
-	if n.KubeletConfig.CgroupDriver == "systemd" {
-		ours, theirs, wanted = "systemd", "cgroupfs", "true"
-	}
-	file := n.path(containerdConfig)
-	f := n.reportSupervisor(etcdops.LayerRuntime, "cgroup-driver-mismatch", "cgroups", "kubelet", ours, "runtime", theirs).
-		cite("config", "cgroup driver of the kubelet: "+ours+", of containerd: "+theirs).citeLog("kubelet", rejected)
-	if len(rejected) == 0 {
-		a := n.Details.Attempts[looping]
-		f.cite("runtime", fmt.Sprintf("%s: %d restarts, %d pod sandboxes", a.Component, a.Restarts, a.Sandboxes))
-		f.Confidence = etcdops.Likely
-	}
-	if n.SystemdCgroup == "" {
-		f.Do = append(f.Do, msg.M("plane.cgroups.add", "path", file))
-		return
-	}
-	const key = "SystemdCgroup = "
-	f.act(editFile(file, "s/SystemdCgroup *=.*/"+key+wanted+"/", key+n.SystemdCgroup, key+wanted), restartContainerd, restartKubelet)
-}
-
 var unknownFlag = regexp.MustCompile(`(?:unknown flag: -|flag provided but not defined: )-([\w.-]+)`)
 
 // findUnknownFlag returns the flag that a program rejected, with the line that says so.
@@ -134,7 +71,7 @@ func findUnknownFlag(log []controlplane.LogLine) (flag, line string) {
 	return "", ""
 }
 
-func (n *node) checkKubelet() {
+func (n kubeletCheck) checkKubelet() {
 	const layer = etcdops.LayerKubelet
 	if n.Kubelet.Name == "" {
 		n.layers[layer] = etcdops.ClaimUnknown
@@ -148,6 +85,8 @@ func (n *node) checkKubelet() {
 	case n.Kubelet.Up():
 		n.checkStaticPodPath()
 		n.checkSandboxes()
+		n.checkNodeName()
+		n.checkNodeIP()
 	case len(swap) > 0 && len(n.Details.Swap) > 0:
 		f := n.reportSupervisor(layer, "swap-on", "swap", "devices", n.Details.Swap).citeLog("kubelet", swap).act(action.Action{Kind: action.SwapOff})
 		if file := n.path("/etc/fstab"); n.Details.SwapInFstab {
@@ -157,7 +96,7 @@ func (n *node) checkKubelet() {
 	case n.Kubelet.Stopped(), n.kubeletFailedOnStop():
 		n.reportSupervisor(layer, "kubelet-down", "kubelet-stopped").cite("unit", describeUnit(n.Kubelet)).act(startUnit(n.Kubelet))
 	case isRemoved(kubelet, flag) && slices.Contains(n.Details.KubeadmFlags, "--"+flag):
-		file := n.path("/var/lib/kubelet/kubeadm-flags.env")
+		file := n.path(kubeadmFlags)
 		n.reportSupervisor(layer, "unknown-flag", "flag-removed", "name", kubelet, "flag", flag, "path", file).cite("kubelet", flagLine).
 			act(editFile(file, "s/--"+flag+`=[^ "]* *//`, "--"+flag, ""), restartKubelet)
 	case flag != "":
@@ -169,7 +108,7 @@ func (n *node) checkKubelet() {
 	}
 }
 
-func (n *node) hasKubeletFault() bool {
+func (n kubeletCheck) hasKubeletFault() bool {
 	return slices.ContainsFunc(n.listFaults(), func(f invariant.Fault) bool {
 		// The kubelet runs on while it cannot reach its server, or is rejected there.
 		return slices.Contains(f.Readers, kubelet) && faultIDs[f.Kind] != "endpoint-wrong" && f.Kind != invariant.Untrusted && f.Kind != invariant.WrongName
@@ -178,12 +117,12 @@ func (n *node) hasKubeletFault() bool {
 
 // kubeletFailedOnStop reports whether the unit is failed only because the kubelet did not exit cleanly when it was
 // stopped. systemd restarts one that crashes, and the kubelet logs why it gives up.
-func (n *node) kubeletFailedOnStop() bool {
+func (n kubeletCheck) kubeletFailedOnStop() bool {
 	return n.Kubelet.Active == "failed" && n.Kubelet.Restarts == 0 && len(grep(n.Details.KubeletLog, "command failed", "panic: ")) == 0
 }
 
 // checkSandboxes reports a static pod that does not run because its sandbox cannot be created.
-func (n *node) checkSandboxes() {
+func (n kubeletCheck) checkSandboxes() {
 	for _, c := range n.Components {
 		failed := grep(grep(n.Details.KubeletLog, "CreatePodSandbox for pod failed"), `pod="kube-system/`+c.Name+"-")
 		if len(n.findings) == 0 && !c.Running && len(failed) > 0 {
@@ -193,7 +132,7 @@ func (n *node) checkSandboxes() {
 }
 
 // checkStaticPodPath reports a kubelet that runs no API server because it reads another directory.
-func (n *node) checkStaticPodPath() {
+func (n kubeletCheck) checkStaticPodPath() {
 	api, wanted := n.Component(controlplane.APIServer)
 	_, inPlace := n.Manifest(controlplane.APIServer)
 	dir := n.path(manifestDir)

@@ -11,10 +11,12 @@ import (
 	"github.com/novatui/novatui/internal/kube/action"
 	"github.com/novatui/novatui/internal/kube/controlplane"
 	"github.com/novatui/novatui/internal/kube/speaker"
-	"github.com/novatui/novatui/remote"
 )
 
-func (n *node) checkManifests() {
+// manifestCheck evaluates the manifests of the static pods.
+type manifestCheck struct{ *node }
+
+func (n manifestCheck) checkManifests() {
 	n.layers[etcdops.LayerManifest] = etcdops.ClaimWorking
 	for _, name := range controlplane.StaticPods() {
 		m, ok := n.Manifest(name)
@@ -40,7 +42,7 @@ func (n *node) checkManifests() {
 // maxIndent bounds the spaces in a printed command: a bundle can hold any number.
 const maxIndent = 64
 
-func (n *node) checkValid(name string, m controlplane.Manifest) {
+func (n manifestCheck) checkValid(name string, m controlplane.Manifest) {
 	const layer, id = etcdops.LayerManifest, "manifest-invalid"
 	process, _ := n.Component(name)
 	rejected := recognize(grep(n.Details.KubeletLog, `"`+m.Path+`"`), speaker.Kubelet, id)
@@ -56,7 +58,7 @@ func (n *node) checkValid(name string, m controlplane.Manifest) {
 }
 
 // rejectionIsCurrent reports whether the kubelet has not accepted the manifest since it logged that it is invalid.
-func (n *node) rejectionIsCurrent(name string) bool {
+func (n manifestCheck) rejectionIsCurrent(name string) bool {
 	if name == controlplane.Etcd {
 		return !n.host.Service.Running()
 	}
@@ -66,7 +68,7 @@ func (n *node) rejectionIsCurrent(name string) bool {
 
 // checkDuplicates reports other files that define the same pod: the kubelet runs every file whose name does not begin
 // with a dot, so either may be what runs next.
-func (n *node) checkDuplicates(name string, m controlplane.Manifest) {
+func (n manifestCheck) checkDuplicates(name string, m controlplane.Manifest) {
 	var copies []controlplane.Manifest
 	var paths []string
 	for _, other := range n.Manifests {
@@ -101,7 +103,7 @@ func (n *node) checkDuplicates(name string, m controlplane.Manifest) {
 }
 
 // checkFlags reports a flag that the newest container rejected and that is still in the manifest.
-func (n *node) checkFlags(name string, m controlplane.Manifest) {
+func (n manifestCheck) checkFlags(name string, m controlplane.Manifest) {
 	attempt, _ := n.Attempt(name)
 	rejected, line := findUnknownFlag(slices.Concat(attempt.Previous, attempt.Log))
 	flag, present := m.Flag(rejected)
@@ -136,9 +138,9 @@ func (n *node) expects(name string) bool {
 }
 
 // checkMissingEtcd marks the layer of a member whose manifest is nowhere on its node.
-func (n *node) checkMissingEtcd() {
+func (n manifestCheck) checkMissingEtcd() {
 	if n.lacksEtcdManifest() {
-		n.layers[etcdops.LayerManifest], n.etcdManifest = etcdops.ClaimFailing, n.copyEtcdManifest()
+		n.layers[etcdops.LayerManifest], n.etcdManifest = etcdops.ClaimFailing, n.sources().copyEtcdManifest()
 	}
 }
 
@@ -149,7 +151,7 @@ func (n *node) lacksEtcdManifest() bool {
 
 // checkMissing reports a component without a manifest. While etcd does not serve, that is how an API server is kept
 // from the wrong data, so it is no fault to fix.
-func (n *node) checkMissing(name string) {
+func (n manifestCheck) checkMissing(name string) {
 	const layer, id = etcdops.LayerManifest, "manifest-missing"
 	if !n.expects(name) || !n.cluster.etcdServes() {
 		return
@@ -171,42 +173,19 @@ func (n *node) checkMissing(name string) {
 		}
 	case n.cluster.operated():
 	default:
-		f := n.report(layer, id, "missing", args...).cite("manifest", file+": not found").act(n.copyManifest(name)...)
-		if len(f.Actions) == 0 && len(f.advise(n.regenerateManifest(name)...).byHand) == 0 {
+		f := n.report(layer, id, "missing", args...).cite("manifest", file+": not found").act(n.sources().copyManifest(name)...)
+		if len(f.Actions) == 0 && len(f.advise(n.sources().regenerateManifest(name)...).byHand) == 0 {
 			f.Do = append(f.Do, msg.M("plane.missing.by-hand"))
 		}
 	}
 }
 
 // findVersion returns the image tag of the node's other components; empty if it has none.
-func (n *node) findVersion() string {
+func (n manifestCheck) findVersion() string {
 	for _, name := range allComponents {
 		if m, _ := n.Manifest(name); strings.Contains(path.Base(m.Image), ":") && !strings.Contains(m.Image, "@") {
 			return m.Image[strings.LastIndex(m.Image, ":")+1:]
 		}
 	}
 	return ""
-}
-
-// regenerateManifest returns the commands with which kubeadm writes a manifest from the cluster's own configuration,
-// which needs a working API server. None are safe for an API server whose encryption settings may have been added by hand.
-func (n *node) regenerateManifest(name string) []string {
-	source := slices.IndexFunc(n.cluster.nodes, func(other *node) bool { return other.Read.OK() })
-	encrypts := len(n.cluster.facts.ControlPlane.Keys) > 0 || n.cluster.anyNode(func(other *node) bool { return other.host.KeyFile != "" })
-	if source < 0 || n.host.Host.Kubeadm == "" || name == controlplane.APIServer && encrypts {
-		return nil
-	}
-	server, address := n.cluster.nodes[source].AdvertisedServer(), etcdops.HostsOf(n.host.Env.PeerURLs())
-	if server == "" || len(address) == 0 {
-		return nil
-	}
-	m, _ := n.cluster.nodes[source].Manifest(controlplane.APIServer)
-	config := remote.Quote(n.backupOf(n.path("/etc/kubernetes/kubeadm.yaml")))
-	return []string{
-		"kubectl --kubeconfig " + remote.Quote(n.path("/etc/kubernetes/admin.conf")) + " --server " + remote.Quote(server) +
-			" -n kube-system get configmap kubeadm-config -o 'jsonpath={.data.ClusterConfiguration}' > " + config,
-		"printf -- " + remote.Quote(`---\n%s\nkind: InitConfiguration\nlocalAPIEndpoint: {advertiseAddress: "%s", bindPort: %s}\n`) +
-			` "$(grep '^apiVersion:' ` + config + `)" ` + remote.Quote(address[0]) + " " + remote.Quote(m.Value("secure-port")) + " >> " + config,
-		"kubeadm init phase control-plane " + strings.TrimPrefix(name, "kube-") + " --config " + config,
-	}
 }

@@ -33,6 +33,11 @@ var leaves = []leaf{
 	{"front-proxy-client", "front-proxy-ca", "--proxy-client-cert-file", "--proxy-client-key-file", "front-proxy-client"},
 }
 
+// issuer decides which certificates of a node can be issued anew, and with which names.
+type issuer struct{ *node }
+
+func (n *node) issuer() issuer { return issuer{n} }
+
 func (n *node) pkiPath(file string) string { return n.path(pkiDir + "/" + file) }
 
 // reissuesKubeadmCerts reports whether renew looks after Kubernetes' certificates on the node. Without NotBefore the
@@ -43,7 +48,7 @@ func (n *node) reissuesKubeadmCerts() bool {
 }
 
 // isRenewable reports whether renew replaces the file that a fault blames.
-func (n *node) isRenewable(fault invariant.Fault) bool {
+func (n issuer) isRenewable(fault invariant.Fault) bool {
 	if fault.Setting != "" || fault.Kind == invariant.Directory {
 		return false
 	}
@@ -54,7 +59,7 @@ func (n *node) isRenewable(fault invariant.Fault) bool {
 
 // listReissues returns the API server's certificates that are blamed and can be issued anew, unless they are repaired
 // with etcd's.
-func (n *node) listReissues() []pki.Reissue {
+func (n issuer) listReissues() []pki.Reissue {
 	if !n.reissuesKubeadmCerts() || n.cluster.hasTwoClusters() {
 		return nil
 	}
@@ -75,7 +80,7 @@ func (n *node) listReissues() []pki.Reissue {
 }
 
 // usesKubeadmPaths reports whether the flags of a certificate and its key name kubeadm's files, and nothing else does.
-func (n *node) usesKubeadmPaths(l leaf) bool {
+func (n issuer) usesKubeadmPaths(l leaf) bool {
 	flags := map[string]string{n.pkiPath(l.name + ".crt"): l.certFlag, n.pkiPath(l.name + ".key"): l.keyFlag}
 	named := map[string]bool{}
 	for _, r := range n.References() {
@@ -91,7 +96,7 @@ func (n *node) usesKubeadmPaths(l leaf) bool {
 
 // isCuredBy reports whether a new certificate ends a fault. It does not where a setting expects something else than
 // kubeadm's certificate, such as another CA.
-func (n *node) isCuredBy(f invariant.Fault, s etcdops.CertSpec) bool {
+func (n issuer) isCuredBy(f invariant.Fault, s etcdops.CertSpec) bool {
 	old := n.readCerts(s.Path)
 	switch f.Kind {
 	case invariant.Missing, invariant.Empty, invariant.WrongContent, invariant.KeyMismatch, invariant.WrongUsage:
@@ -127,8 +132,8 @@ func (n *node) readIntact(file string) []*x509.Certificate {
 }
 
 // findSigner returns a node, this one if possible, with the key of a valid CA that this node and all its peers trust.
-func (n *node) findSigner(l leaf) (pki.Reissue, bool) {
-	for _, signer := range append([]*node{n}, n.cluster.nodes...) {
+func (n issuer) findSigner(l leaf) (pki.Reissue, bool) {
+	for _, signer := range append([]*node{n.node}, n.cluster.nodes...) {
 		key, _ := signer.File(signer.pkiPath(l.ca + ".key"))
 		for at, ca := range signer.readIntact(l.ca + ".crt") {
 			id := controlplane.IdentifyKey(ca.PublicKey)
@@ -137,7 +142,7 @@ func (n *node) findSigner(l leaf) (pki.Reissue, bool) {
 			}
 			distrusted := n.cluster.anyNode(func(peer *node) bool {
 				theirs := peer.readIntact(l.ca + ".crt")
-				return (peer == n || len(theirs) > 0) && !slices.ContainsFunc(theirs, func(c *x509.Certificate) bool { return controlplane.IdentifyKey(c.PublicKey) == id })
+				return (peer == n.node || len(theirs) > 0) && !slices.ContainsFunc(theirs, func(c *x509.Certificate) bool { return controlplane.IdentifyKey(c.PublicKey) == id })
 			})
 			if !distrusted {
 				a := etcdops.AuthorityFacts{Key: signer.pkiPath(l.ca + ".key"), CA: signer.pkiPath(l.ca + ".crt"), N: at + 1, NotAfter: ca.NotAfter}
@@ -149,7 +154,7 @@ func (n *node) findSigner(l leaf) (pki.Reissue, bool) {
 }
 
 // describeLeaf returns the certificate to issue. Its subject is empty if it is unknown.
-func (n *node) describeLeaf(l leaf) etcdops.CertSpec {
+func (n issuer) describeLeaf(l leaf) etcdops.CertSpec {
 	s := etcdops.CertSpec{
 		Use: l.name, Path: n.pkiPath(l.name + ".crt"), Key: n.pkiPath(l.name + ".key"), CA: n.pkiPath(l.ca + ".crt"),
 		Usages: []string{"client"}, Valid: pki.DefaultValidity,
@@ -169,9 +174,9 @@ func (n *node) describeLeaf(l leaf) etcdops.CertSpec {
 
 // findGroups returns the groups of a certificate, which differ between the versions of kubeadm. Without a peer to
 // follow, the kubelets' client gets those of admin.conf.
-func (n *node) findGroups(l leaf) (groups []string, known bool) {
+func (n issuer) findGroups(l leaf) (groups []string, known bool) {
 	for _, peer := range n.cluster.nodes {
-		if certs := peer.readIntact(l.name + ".crt"); peer != n && len(certs) > 0 && certs[0].Subject.CommonName == l.user {
+		if certs := peer.readIntact(l.name + ".crt"); peer != n.node && len(certs) > 0 && certs[0].Subject.CommonName == l.user {
 			return certs[0].Subject.Organization, true
 		}
 	}
@@ -191,7 +196,7 @@ func (n *node) listOwnNames() []string {
 }
 
 // listServingNames returns the names that the API server's certificate needs.
-func (n *node) listServingNames() []string {
+func (n issuer) listServingNames() []string {
 	const service = "kubernetes.default.svc"
 	m, _ := n.Manifest(controlplane.APIServer)
 	names := append(n.listOwnNames(), "kubernetes", "kubernetes.default", service, service+".cluster.local")
@@ -207,7 +212,7 @@ func (n *node) listServingNames() []string {
 	var foreign []string
 	for _, peer := range n.cluster.nodes {
 		names = append(names, n.listDialledBy(peer)...)
-		if certs := peer.readIntact(servingLeaf + ".crt"); peer != n && len(certs) > 0 {
+		if certs := peer.readIntact(servingLeaf + ".crt"); peer != n.node && len(certs) > 0 {
 			lists, foreign = append(lists, listSANs(certs[0])), peer.listOwnNames()
 		}
 	}
@@ -216,7 +221,7 @@ func (n *node) listServingNames() []string {
 
 // listOldServingNames returns the names in the API server's present certificate, such as kubeadm's certSANs, if the
 // cluster's CA has signed it for this node.
-func (n *node) listOldServingNames() []string {
+func (n issuer) listOldServingNames() []string {
 	old := n.readCerts(n.pkiPath(servingLeaf + ".crt"))
 	if len(old) == 0 || !pemcert.VerifyChain(old, n.readCerts(n.pkiPath("ca.crt"))) {
 		return nil
@@ -228,8 +233,8 @@ func (n *node) listOldServingNames() []string {
 	return nil
 }
 
-func (n *node) isNameOfPeer(host string) bool {
-	return n.cluster.anyNode(func(peer *node) bool { return peer != n && slices.Contains(peer.listOwnNames(), host) })
+func (n issuer) isNameOfPeer(host string) bool {
+	return n.cluster.anyNode(func(peer *node) bool { return peer != n.node && slices.Contains(peer.listOwnNames(), host) })
 }
 
 func listSANs(c *x509.Certificate) []string {
@@ -241,7 +246,7 @@ func listSANs(c *x509.Certificate) []string {
 }
 
 // listDialledBy returns the servers in a node's kubeconfigs that may be this node's API server.
-func (n *node) listDialledBy(client *node) []string {
+func (n issuer) listDialledBy(client *node) []string {
 	var names []string
 	for _, r := range client.References() {
 		f, _ := client.File(r.Path)

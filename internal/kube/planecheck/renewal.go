@@ -95,7 +95,7 @@ func planRenewal(nodes []*node) Renewal {
 			r.Checked = false
 			continue
 		}
-		reissues := n.listReissues()
+		reissues := n.issuer().listReissues()
 		replaced := pki.Repair{Certs: reissues}
 		due := slices.DeleteFunc(n.listDue(), func(c DueCert) bool { return replaced.Replaces(n.Name, c.Path) })
 		r.Count += len(due) + len(reissues)

@@ -1,26 +1,23 @@
 package planecheck
 
 import (
-	"encoding/binary"
-	"encoding/hex"
-	"fmt"
 	"path"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/kube/action"
 	"github.com/novatui/novatui/internal/kube/controlplane"
 	"github.com/novatui/novatui/internal/kube/invariant"
+	"github.com/novatui/novatui/remote"
 )
 
-// This file finds the right content for a file or a setting: on a peer, or from the CA. It never takes kubeadm's defaults,
+// sources finds the right content for a file or a setting: on a peer, or from the CA. It never takes kubeadm's defaults,
 // which have another etcd version and lack the cluster's own flags.
+type sources struct{ *node }
 
-// plainHost matches a host name or an IPv4 address, which is safe to put into a sed script.
-var plainHost = regexp.MustCompile(`^[A-Za-z0-9][\w.-]*$`)
+func (n *node) sources() sources { return sources{n} }
 
 // findAddress returns the address under which the control plane knows the node; empty if etcd and the API server have
 // different ones. An address that the node does not have is a fault, and does not count.
@@ -34,73 +31,41 @@ func (n *node) findAddress() string {
 	return ""
 }
 
-// translation turns a peer's text into this node's, word by word.
-type translation struct{ from, to []string }
-
 // translateFrom returns the translation of a peer's address and host name; false if one of them is unknown.
-func (n *node) translateFrom(peer *node) (translation, bool) {
-	t := translation{
-		from: []string{peer.findAddress(), strings.ToLower(peer.host.Host.Hostname)},
-		to:   []string{n.findAddress(), strings.ToLower(n.host.Host.Hostname)},
+func (n sources) translateFrom(peer *node) (controlplane.Translation, bool) {
+	identify := func(n *node) controlplane.Identity {
+		return controlplane.Identity{Address: n.findAddress(), Name: strings.ToLower(n.host.Host.Hostname)}
 	}
-	plain := !slices.ContainsFunc(slices.Concat(t.from, t.to), func(word string) bool { return !plainHost.MatchString(word) })
-	return t, plain && t.from[1] != t.to[1] && !n.cluster.hasTwoClusters()
-}
-
-var hostWord = regexp.MustCompile(`[\w.-]+`)
-
-func (t translation) apply(value string) string {
-	return hostWord.ReplaceAllStringFunc(value, func(word string) string {
-		if at := slices.Index(t.from, word); at >= 0 {
-			return t.to[at]
-		}
-		return word
-	})
-}
-
-// ownLines matches the lines of a manifest or a kubelet config that differ between the nodes. In any other, such as an
-// image or a token's issuer, a node's name means that node for everybody.
-const ownLines = `advertise\|--listen-\|--bind-address=\|--name=\|--etcd-servers=[^,]*$\|^ *host:\|^address:\|^healthzBindAddress:`
-
-// formatScript returns apply as a sed script. It drops the peer's identity at its cloud provider.
-func (t translation) formatScript() string {
-	const boundary = `[^[:alnum:]_.-]`
-	script := []string{`/^providerID:/d`}
-	for i, from := range t.from {
-		from = strings.ReplaceAll(from, ".", `\.`)
-		script = append(script, fmt.Sprintf(`/%[4]s/s#\(%[1]s\)%[2]s\(%[1]s\)#\1%[3]s\2#g`, boundary, from, t.to[i], ownLines),
-			fmt.Sprintf(`/%[4]s/s#\(%[1]s\)%[2]s$#\1%[3]s#`, boundary, from, t.to[i], ownLines))
-	}
-	return strings.Join(script, "\n")
+	t := controlplane.Translation{From: identify(peer), To: identify(n.node)}
+	return t, t.IsValid() && !n.cluster.hasTwoClusters()
 }
 
 // listHealthyPeers returns the other nodes on which nothing is blamed and an API server serves.
-func (n *node) listHealthyPeers() []*node {
+func (n sources) listHealthyPeers() []*node {
 	return slices.DeleteFunc(slices.Clone(n.cluster.nodes), func(peer *node) bool {
-		return peer == n || !peer.probed || len(peer.listFaults()) > 0 || !peer.serves() || n.cluster.hasTwoClusters() || n.cluster.operated()
+		return peer == n.node || !peer.probed || len(peer.listFaults()) > 0 || !peer.serves() || n.cluster.hasTwoClusters() || n.cluster.operated()
 	})
 }
 
 // copyManifest returns the action that gives the node a healthy peer's manifest; none if there is no such peer.
-func (n *node) copyManifest(name string) []action.Action {
+func (n sources) copyManifest(name string) []action.Action {
 	for _, peer := range n.listHealthyPeers() {
 		m, ok := peer.Manifest(name)
 		process, _ := peer.Component(name)
 		t, translates := n.translateFrom(peer)
 		if ok && m.Error == "" && translates && (process.Running || name == controlplane.Etcd && peer.host.Endpoint.Healthy) {
 			file := n.path(n.host.Platform.Traits().Manifest(name))
-			return []action.Action{{Kind: action.Copy, Path: file, Peer: peer.Name, Source: m.Path, Script: t.formatScript()}, restartKubelet}
+			return []action.Action{{Kind: action.Copy, Path: file, Peer: peer.Name, Source: m.Path, Script: t.FormatScript()}, restartKubelet}
 		}
 	}
 	return nil
 }
 
-// copyEtcdManifest is copyManifest for a member that the cluster still lists. The copy is told to join the existing cluster,
-// so it cannot bootstrap another one even if its data is lost later.
-func (n *node) copyEtcdManifest() []action.Action {
+// copyEtcdManifest is copyManifest for a member that the cluster still lists.
+func (n sources) copyEtcdManifest() []action.Action {
 	actions := n.copyManifest(controlplane.Etcd)
 	own, listed := n.cluster.facts.MemberOf(n.host.Node)
-	if len(actions) == 0 || !listed || !plainHost.MatchString(own.Name) || !n.cluster.etcdServes() {
+	if len(actions) == 0 || !listed || !controlplane.IsPlainHost(own.Name) || !n.cluster.etcdServes() {
 		return nil
 	}
 	var members []string
@@ -117,29 +82,15 @@ func (n *node) copyEtcdManifest() []action.Action {
 		return nil
 	}
 	source, _ := n.cluster.facts.NodeByName(peer.Name)
-	if actions[0].DataDir, actions[0].Owner = dir, formatWALMetadata(own.ID, source.Endpoint.ClusterID); actions[0].Owner == "" {
+	if actions[0].DataDir, actions[0].Owner = dir, action.FormatOwner(own.ID, source.Endpoint.ClusterID); actions[0].Owner == "" {
 		return nil
 	}
-	actions[0].Script += "\n" + strings.Join([]string{
-		`/^ *- --initial-cluster-state=/d`, `/^ *- --force-new-cluster/d`, `s#^\( *- --name=\).*#\1` + own.Name + `#`,
-		`s#^\( *- --initial-cluster\)=.*#\1=` + list + `\` + "\n" + `\1-state=existing#`,
-	}, "\n")
+	actions[0].Script += "\n" + action.FormatJoinScript(own.Name, list)
 	return actions
 }
 
-// formatWALMetadata returns, in hexadecimal, the record near the start of each of a member's WAL files; empty for an invalid ID.
-func formatWALMetadata(memberID, clusterID string) string {
-	member, memberErr := strconv.ParseUint(memberID, 16, 64)
-	cluster, clusterErr := strconv.ParseUint(clusterID, 16, 64)
-	if memberErr != nil || clusterErr != nil {
-		return ""
-	}
-	const memberField, clusterField = 1 << 3, 2 << 3 // etcdserverpb.Metadata
-	return hex.EncodeToString(binary.AppendUvarint(append(binary.AppendUvarint([]byte{memberField}, member), clusterField), cluster))
-}
-
 // copyFile returns the actions that replace a blamed file with a peer's; none unless that is known to be right.
-func (n *node) copyFile(fault invariant.Fault) []action.Action {
+func (n sources) copyFile(fault invariant.Fault) []action.Action {
 	file := strings.TrimPrefix(fault.Path, n.host.Root)
 	peers := slices.DeleteFunc(n.listHealthyPeers(), func(peer *node) bool {
 		there, _ := peer.File(peer.path(file))
@@ -154,7 +105,7 @@ func (n *node) copyFile(fault invariant.Fault) []action.Action {
 	t, translates := n.translateFrom(peers[0])
 	switch {
 	case fault.Path == n.Kubelet.Config && translates:
-		copied.Script = t.formatScript()
+		copied.Script = t.FormatScript()
 	case invariant.IsShared(fault.Reference), isSharedConfig(fault.Reference):
 	default:
 		return nil
@@ -169,7 +120,7 @@ func isSharedConfig(r controlplane.Reference) bool {
 
 // issueKubeconfig returns the actions with which kubeadm writes one of its kubeconfigs anew; none if it cannot here.
 // Certificates are left to renew: without the cluster's config, kubeadm would give them other names.
-func (n *node) issueKubeconfig(fault invariant.Fault) []action.Action {
+func (n sources) issueKubeconfig(fault invariant.Fault) []action.Action {
 	name := strings.TrimSuffix(strings.TrimPrefix(fault.Path, n.path("/etc/kubernetes/")), ".conf")
 	m, _ := n.Manifest(controlplane.APIServer)
 	address, port := m.Value("advertise-address"), m.Value("secure-port")
@@ -189,12 +140,12 @@ func (n *node) issueKubeconfig(fault invariant.Fault) []action.Action {
 }
 
 // correctServer returns the actions that give a kubeconfig the server which it has on a healthy peer.
-func (n *node) correctServer(fault invariant.Fault) []action.Action {
+func (n sources) correctServer(fault invariant.Fault) []action.Action {
 	own, _ := n.Cert(strings.TrimPrefix(fault.Path, n.host.Root+"/etc/"))
 	for _, peer := range n.listHealthyPeers() {
 		theirs, _ := peer.Cert(strings.TrimPrefix(fault.Path, n.host.Root+"/etc/"))
 		t, translates := n.translateFrom(peer)
-		if server := t.apply(theirs.Server); translates && server != own.Server && plainURL.MatchString(server) && plainURL.MatchString(own.Server) {
+		if server := t.Apply(theirs.Server); translates && server != own.Server && plainURL.MatchString(server) && plainURL.MatchString(own.Server) {
 			edit := editFile(fault.Path, `s#^\( *server: \).*#\1`+server+"#", "server: "+own.Server, "server: "+server)
 			return append([]action.Action{edit}, n.reload(fault.Readers)...)
 		}
@@ -202,14 +153,69 @@ func (n *node) correctServer(fault invariant.Fault) []action.Action {
 	return nil
 }
 
-// copyImage returns the actions that fetch an image from a peer that runs it.
-func (n *node) copyImage(name, image string) []action.Action {
-	for _, peer := range n.listHealthyPeers() {
+// copyImage returns the actions that fetch an image from a peer that runs it. That peer need not serve: it may be waiting
+// for this node's vote.
+func (n sources) copyImage(name, image string) []action.Action {
+	peers := slices.DeleteFunc(slices.Clone(n.cluster.nodes), func(peer *node) bool {
 		m, _ := peer.Manifest(name)
-		if m.Image == image && !slices.Contains(peer.Details.WithoutImage, name) && plainValue.MatchString(image) &&
-			n.Runtime.Name == "containerd.service" && peer.Runtime.Name == n.Runtime.Name {
-			return []action.Action{{Kind: action.CopyImage, Name: image, Peer: peer.Name}, restartKubelet}
+		hasIt := m.Image == image && !slices.Contains(peer.Details.WithoutImage, name) && peer.Details.CRIError == ""
+		return peer == n.node || !hasIt || !peer.Runtime.Up() || peer.Runtime.Name != n.Runtime.Name
+	})
+	if len(peers) == 0 || n.Runtime.Name != containerdUnit || !plainValue.MatchString(image) || n.cluster.operated() {
+		return nil
+	}
+	peer := peers[max(0, slices.IndexFunc(peers, (*node).serves))]
+	return []action.Action{{Kind: action.CopyImage, Name: image, Peer: peer.Name}, restartKubelet}
+}
+
+// plainValue matches a value that is safe to put into a sed script.
+var plainValue = regexp.MustCompile(`^[\w./:,@=-]+$`)
+
+// namesPeer reports whether the peer's value has the peer's own name or address, and so must not be copied.
+func (n sources) namesPeer(d etcdops.Difference) bool {
+	peer, _ := n.cluster.facts.NodeByName(d.Peer)
+	return strings.Contains(d.PeerValue, peer.Host.Hostname) ||
+		slices.ContainsFunc(peer.Host.Addresses, func(a etcdops.AddressFacts) bool { return strings.Contains(d.PeerValue, a.IP) })
+}
+
+// fixLikePeer adds the actions that give a flag or the image its value on the peers, with this node's name and address.
+func (n sources) fixLikePeer(f *Finding, d etcdops.Difference) {
+	if n.namesPeer(d) {
+		t, translates := n.translateFrom(n.cluster.nodes[slices.IndexFunc(n.cluster.nodes, func(peer *node) bool { return peer.Name == d.Peer })])
+		if d.PeerValue = t.Apply(d.PeerValue); !translates || n.namesPeer(d) {
+			return
 		}
 	}
-	return nil
+	isManifest := slices.ContainsFunc(n.Manifests, func(m controlplane.Manifest) bool { return m.Path == d.Path })
+	if !isManifest || n.etcdMustStayDown() || !plainValue.MatchString(d.Setting+d.Value+d.PeerValue) {
+		return
+	}
+	key := d.Setting + "="
+	if d.Setting == "image" {
+		key = "image: "
+	}
+	f.act(editFile(d.Path, "s#"+key+strings.ReplaceAll(d.Value, ".", `\.`)+"#"+key+d.PeerValue+"#", key+d.Value, key+d.PeerValue), restartKubelet)
+}
+
+// regenerateManifest returns the commands with which kubeadm writes a manifest from the cluster's own configuration,
+// which needs a working API server. None are safe for an API server whose encryption settings may have been added by hand.
+func (n sources) regenerateManifest(name string) []string {
+	source := slices.IndexFunc(n.cluster.nodes, func(other *node) bool { return other.Read.OK() })
+	encrypts := len(n.cluster.facts.ControlPlane.Keys) > 0 || n.cluster.anyNode(func(other *node) bool { return other.host.KeyFile != "" })
+	if source < 0 || n.host.Host.Kubeadm == "" || name == controlplane.APIServer && encrypts {
+		return nil
+	}
+	server, address := n.cluster.nodes[source].AdvertisedServer(), etcdops.HostsOf(n.host.Env.PeerURLs())
+	if server == "" || len(address) == 0 {
+		return nil
+	}
+	m, _ := n.cluster.nodes[source].Manifest(controlplane.APIServer)
+	config := remote.Quote(n.backupOf(n.path("/etc/kubernetes/kubeadm.yaml")))
+	return []string{
+		"kubectl --kubeconfig " + remote.Quote(n.path("/etc/kubernetes/admin.conf")) + " --server " + remote.Quote(server) +
+			" -n kube-system get configmap kubeadm-config -o 'jsonpath={.data.ClusterConfiguration}' > " + config,
+		"printf -- " + remote.Quote(`---\n%s\nkind: InitConfiguration\nlocalAPIEndpoint: {advertiseAddress: "%s", bindPort: %s}\n`) +
+			` "$(grep '^apiVersion:' ` + config + `)" ` + remote.Quote(address[0]) + " " + remote.Quote(m.Value("secure-port")) + " >> " + config,
+		"kubeadm init phase control-plane " + strings.TrimPrefix(name, "kube-") + " --config " + config,
+	}
 }

@@ -14,7 +14,7 @@ import (
 )
 
 // checkImage reports a static pod that does not run, and whose image the runtime lacks.
-func (n *node) checkImage(name string, m controlplane.Manifest) {
+func (n manifestCheck) checkImage(name string, m controlplane.Manifest) {
 	process, _ := n.Component(name)
 	if process.Running || name == controlplane.Etcd && len(n.host.Running) > 0 || !slices.Contains(n.Details.WithoutImage, name) {
 		return
@@ -29,10 +29,10 @@ func (n *node) checkImage(name string, m controlplane.Manifest) {
 	case len(failed) == 0: // The pull may still succeed, as on the first node of an upgrade.
 		f.cite("runtime", m.Image+" is not among the node's images").Confidence = etcdops.Likely
 	case differs:
-		n.fixLikePeer(f, d)
+		n.sources().fixLikePeer(f, d)
 	}
 	if !differs && !n.etcdMustStayDown() {
-		f.act(n.copyImage(name, m.Image)...)
+		f.act(n.sources().copyImage(name, m.Image)...)
 	}
 }
 
@@ -44,7 +44,7 @@ var dependencyErrors = []string{
 
 // reportComponent reports a static pod that fails although the layers below it work. Unless its last error names a
 // setting, or it only waits for a retry, that is a symptom.
-func (n *node) reportComponent(name string) *Finding {
+func (n componentCheck) reportComponent(name string) *Finding {
 	layer := layerOf[name]
 	id := string(layer) + "-down"
 	m, _ := n.Manifest(name)
@@ -71,7 +71,7 @@ func (n *node) reportComponent(name string) *Finding {
 }
 
 // reportExit reports a static pod whose newest container has exited.
-func (n *node) reportExit(m controlplane.Manifest, a controlplane.Attempt) *Finding {
+func (n componentCheck) reportExit(m controlplane.Manifest, a controlplane.Attempt) *Finding {
 	name, layer := a.Component, layerOf[a.Component]
 	id, args := string(layer)+"-down", []any{"name", name, "path", m.Path}
 	status := fmt.Sprintf("container exited with code %d after %d restarts", a.ExitCode, a.Restarts)
@@ -106,7 +106,7 @@ const fatalExit = 255
 
 // failedByItself reports whether another try is known not to help: the newest container was created when what it
 // depends on had been running for a while, and exited all the same.
-func (n *node) failedByItself(a controlplane.Attempt) bool {
+func (n componentCheck) failedByItself(a controlplane.Attempt) bool {
 	if a.Outdated || a.Created.IsZero() || n.Details.Now.IsZero() {
 		return false
 	}
@@ -121,7 +121,7 @@ func (n *node) failedByItself(a controlplane.Attempt) bool {
 	})
 }
 
-func (n *node) citeDifferences(f *Finding, m controlplane.Manifest) *Finding {
+func (n componentCheck) citeDifferences(f *Finding, m controlplane.Manifest) *Finding {
 	for _, d := range n.cluster.invariants.Differences[n.Name] {
 		if d.Path == m.Path {
 			f.cite("peers", d.String())

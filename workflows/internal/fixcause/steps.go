@@ -96,7 +96,9 @@ func (sb Steps) newStep(c change) engine.Step {
 func (sb Steps) perform(c change) engine.Step {
 	switch {
 	case c.Kind == action.CopyImage:
-		return sb.copyImage(c)
+		return sb.copyImages(sb.newStep(c), c.Peer, c.Name)
+	case c.Kind == action.MoveState:
+		return sb.moveState(c)
 	case !c.ChangesFile():
 		return sb.runLines(sb.newStep(c), c)
 	}
@@ -157,25 +159,43 @@ func (sb Steps) runLines(s engine.Step, c change) engine.Step {
 	return s
 }
 
-// copyImage returns the step that copies an image, and before it the sandbox image, without which no pod starts.
-func (sb Steps) copyImage(c change) engine.Step {
+func (sb Steps) moveState(c change) engine.Step {
+	build := func(what string, effect remote.Effect) remote.Command {
+		return script.Command("fix-runtime.sh", effect, commandTimeout, msg.M("command.fix-runtime."+what), what, sb.In.Request.Tag)
+	}
+	s := sb.newStep(c)
+	s.Commands = []engine.NodeCommand{sb.On(c.node, build("move", remote.Change), script.CheckTag(sb.In.Request.Tag))}
+	s.Checks = []engine.NodeCommand{sb.On(c.node, stepkit.Quiet(build("check", remote.Read)), nil)}
+	s.Probe = probeAll(s.Checks)
+	return s
+}
+
+// CopyImages returns the step that copies from a peer those of the images that a node lacks; none without images.
+func (sb Steps) CopyImages(node, peer string, images []string) []engine.Step {
+	if len(images) == 0 {
+		return nil
+	}
+	return []engine.Step{sb.copyImages(stepkit.New("copy-images", node, remote.Change, "peer", peer), peer, images...)}
+}
+
+// copyImages makes a step copy images, and before them the sandbox image, without which no pod starts.
+func (sb Steps) copyImages(s engine.Step, peer string, images ...string) engine.Step {
 	build := func(node, what, image string, effect remote.Effect) engine.NodeCommand {
 		brief := msg.M("command.fix-image."+what, "name", image)
 		command := script.Command("fix-image.sh", effect, imageTimeout, brief, what, sb.In.Node(node).Root, image)
 		command.Quiet = what == "check"
 		return sb.On(node, command, nil)
 	}
-	s := sb.newStep(c)
-	for _, image := range []string{"sandbox", c.Name} {
-		s.Commands = append(s.Commands, build(c.Peer, "send", image, remote.Read), build(c.node, "receive", image, remote.Change))
-		s.Checks = append(s.Checks, build(c.node, "check", image, remote.Read))
+	for _, image := range append([]string{"sandbox"}, images...) {
+		s.Commands = append(s.Commands, build(peer, "send", image, remote.Read), build(s.Node, "receive", image, remote.Change))
+		s.Checks = append(s.Checks, build(s.Node, "check", image, remote.Read))
 	}
 	s.Probe = probeAll(s.Checks)
 	s.Do = func(ctx context.Context, x *engine.Exec) error {
 		for i := range s.Checks {
 			found, err := probeAll(s.Checks[i:i+1])(ctx, x)
 			if found == engine.NotDone {
-				err = x.Copy(ctx, c.Peer, s.Commands[2*i].Command, c.node, s.Commands[2*i+1].Command, 0)
+				err = x.Copy(ctx, peer, s.Commands[2*i].Command, s.Node, s.Commands[2*i+1].Command, 0)
 			}
 			if err != nil {
 				return err

@@ -78,6 +78,8 @@ func compareEnv(f etcdops.Facts, n etcdops.NodeFacts, newData bool) (Result, boo
 	switch {
 	case n.Env.Path == "": // the look was cut off before it came there
 		return Block(msg.M("guard.identity.unseen", "node", n.Node, "why", n.WhyNot())), true
+	case n.Platform == etcdops.PlatformNone && f.Platform().Traits().Pods:
+		return Block(msg.M("guard.identity.no-manifest", "node", n.Node)), true
 	case !n.Env.Exists && len(n.Env.From) == 0 || n.Env.Error != "":
 		return Block(msg.M("guard.identity.env", "node", n.Node, "path", n.Env.Path)).WithFact("%s", n.Env.Error), true
 	case n.Env.Skipped != "" && (n.Env.Name() == "" || len(n.Env.PeerURLs()) == 0):

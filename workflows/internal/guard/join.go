@@ -9,21 +9,23 @@ import (
 	"github.com/novatui/novatui/workflows/internal/query"
 )
 
-// RequireJoinSupported blocks on a platform that adds members itself. kubeadm brings a master into the cluster with
-// everything that belongs to it, of which etcd is one part. Done in halves it would not know its own machine.
-func RequireJoinSupported(node string) Rule {
+// RequireJoinSource blocks where no peer can be the pattern of a kubeadm node, for the reason lack, and gives kubeadm's own way.
+func RequireJoinSource(node, peer string, lack msg.Msg) Rule {
 	return Rule{ID: "join-platform", Evaluate: func(f etcdops.Facts, v etcdops.Verdict) Result {
-		if f.Platform().Traits().JoinedBy == "" {
+		switch {
+		case f.Platform().Traits().JoinedBy == "": // Any healthy member will do.
 			return Pass(msg.M("guard.join-platform.pass"))
+		case lack.Zero():
+			return Pass(msg.M("guard.join-platform.peer", "node", peer))
 		}
-		said := msg.M("guard.join-platform.kubeadm", "node", node, "print", msg.M("diagnosis.do.print-join"))
+		said := msg.M("guard.join-platform.kubeadm", "node", node, "lack", lack, "print", msg.M("diagnosis.do.print-join"))
 		if m, listed := f.MemberOf(node); listed {
 			n, _ := f.NodeByName(node)
 			remove := msg.M("diagnosis.do.remove-old-member", f.WithEtcdctl("detail", m.ID, "hostname", n.KubernetesName())...)
 			if !v.Quorum.Holds { // No member can be removed.
 				remove = msg.M("diagnosis.do.data-of-others-first")
 			}
-			said = msg.M("guard.join-platform.kubeadm-again", "node", node, "print", msg.M("diagnosis.do.print-join"), "remove", remove)
+			said = msg.M("guard.join-platform.kubeadm-again", "node", node, "lack", lack, "print", msg.M("diagnosis.do.print-join"), "remove", remove)
 		}
 		return Block(said)
 	}}

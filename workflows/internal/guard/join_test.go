@@ -1,6 +1,7 @@
 package guard_test
 
 import (
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/internal/guard"
@@ -14,8 +15,13 @@ func stopBesideOldRelease(c *cluster) {
 
 var joinRows = []testRow{
 	{
-		Func: "RequireJoinSupported", ID: "join-platform",
-		Rule: func(*cluster) guard.Rule { return guard.RequireJoinSupported(target) },
+		Func: "RequireJoinSource", ID: "join-platform",
+		Rule: func(c *cluster) guard.Rule {
+			if c.Config.Platform == "kubeadm" {
+				return guard.RequireJoinSource(target, "", msg.M("kubejoin.lack.peer"))
+			}
+			return guard.RequireJoinSource(target, "master-1", msg.Msg{})
+		},
 		Cases: []testCase{
 			refuses("kubeadm", "join-platform.kubeadm", func(c *cluster) { c.Config.Platform, c.Members = "kubeadm", c.Members[:1] }),
 			refuses("kubeadm, still listed", "join-platform.kubeadm-again", func(c *cluster) { c.Config.Platform = "kubeadm" }),

@@ -98,17 +98,31 @@ func (in *Input) ChooseJoinHelper(node string) (etcdops.NodeFacts, bool) {
 }
 
 // AssumeSetUp replaces a new machine's facts with those that it will have once it is set up like another node, because
-// the steps that add a member read their node's settings. It is the only method that changes the input, and leaves
-// Stored as it is. It reports whether those facts can be derived.
+// the steps that add a member read their node's settings. It reports whether those facts can be derived.
 func (in *Input) AssumeSetUp(node string, like etcdops.NodeFacts) bool {
 	will, lack := in.Facts.SetUpLike(in.Node(node), like)
 	if !lack.Zero() {
 		return false
 	}
-	in.Facts.Nodes = slices.Clone(in.Facts.Nodes)
-	at := slices.IndexFunc(in.Facts.Nodes, func(n etcdops.NodeFacts) bool { return n.Node == node })
-	in.Facts.Nodes[at] = will
+	in.Assume(will)
 	return true
+}
+
+// Assume replaces a node's facts with those that it will have. It is the only method that changes the input, and leaves
+// Stored as it is.
+func (in *Input) Assume(will etcdops.NodeFacts) {
+	in.Facts.Nodes = slices.Clone(in.Facts.Nodes)
+	at := slices.IndexFunc(in.Facts.Nodes, func(n etcdops.NodeFacts) bool { return n.Node == will.Node })
+	in.Facts.Nodes[at] = will
+}
+
+// JoinsKubeadmNode reports whether the plan is a join on kubeadm, or the rollback of one.
+func (in *Input) JoinsKubeadmNode() bool {
+	r := in.Request
+	if in.Undone != nil {
+		r = in.Undone.Request
+	}
+	return r.Procedure == etcdops.ProcedureJoin && in.Facts.Platform() == etcdops.PlatformKubeadm
 }
 
 // Gone returns the machines that the request declares gone: those that a removal is about, or those that a plan does
@@ -172,7 +186,7 @@ func (in *Input) ExpectedHealthy(repaired []string) []string {
 
 // RequireIdentity binds guard.RequireIdentity to the plan.
 func (in *Input) RequireIdentity(nodes []string) guard.Rule {
-	if in.Rebuild != nil {
+	if in.Rebuild != nil || in.JoinsKubeadmNode() {
 		return guard.RequireSameMachine(in.Facts, nodes)
 	}
 	return guard.RequireIdentity(in.Facts, nodes, in.getsNewData(), in.AddressSettings)

@@ -1,0 +1,69 @@
+package planecheck
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/kube/controlplane"
+)
+
+// This file compares the name and the address that the kubelet uses with those that its node has.
+
+const kubeadmFlags = "/var/lib/kubelet/kubeadm-flags.env"
+
+// checkNodeName reports a kubelet that the API server refuses, because it uses another name than its certificate has. One that
+// has run since before the host was renamed is not refused yet.
+func (n kubeletCheck) checkNodeName() {
+	certified, renamed := n.FindCertifiedName()
+	refused := grep(grep(n.Details.KubeletLog, "forbidden"), certified)
+	if !renamed || len(refused) == 0 {
+		return
+	}
+	file, flag := n.path(kubeadmFlags), "--hostname-override="+certified
+	f := n.report(etcdops.LayerKubelet, "node-name-changed", "node-name", "name", n.KubeletFlags.Name, "certified", certified).
+		cite("certs", "the kubelet's certificate is for system:node:"+certified).citeLog("kubelet", refused)
+	if controlplane.IsPlainHost(certified) && !n.KubeletFlags.OverridesName && n.hasKubeadmFlags() {
+		f.act(editFile(file, `s/^KUBELET_KUBEADM_ARGS="/&`+flag+` /`, `KUBELET_KUBEADM_ARGS="`, `KUBELET_KUBEADM_ARGS="`+flag), restartKubelet)
+		return
+	}
+	f.Do = append(f.Do, msg.M("plane.node-name.by-hand", "flag", flag))
+}
+
+func (n kubeletCheck) hasKubeadmFlags() bool {
+	file, _ := n.File(n.path(kubeadmFlags))
+	return file.State == controlplane.FilePresent
+}
+
+// warnOfRenaming covers the hosts that were renamed under a running kubelet.
+func (c *cluster) warnOfRenaming() (warnings []msg.Msg) {
+	for _, n := range c.nodes {
+		isReported := slices.ContainsFunc(n.findings, func(f Finding) bool { return f.ID == "node-name-changed" })
+		if certified, renamed := n.FindCertifiedName(); renamed && !isReported && n.runsStaticPods() {
+			warnings = append(warnings, msg.M("threat.node-name", "node", n.Name, "name", n.KubeletFlags.Name, "certified", certified))
+		}
+	}
+	return warnings
+}
+
+// checkNodeIP reports a --node-ip that the node does not have. A cloud provider may know addresses that no interface has.
+func (n kubeletCheck) checkNodeIP() {
+	flags := n.KubeletFlags
+	stale := slices.DeleteFunc(strings.Split(flags.NodeIP, ","), func(ip string) bool {
+		return slices.Contains([]string{"", "0.0.0.0", "::"}, ip) || n.host.HasAddress(ip)
+	})
+	if len(stale) == 0 || flags.HasCloud || len(n.host.Host.Addresses) == 0 {
+		return
+	}
+	f := n.report(etcdops.LayerKubelet, "node-ip-stale", "node-ip", "address", stale[0]).
+		cite("config", cmp.Or(flags.NodeIPFile, n.Kubelet.Name)+": --node-ip="+flags.NodeIP)
+	address := n.findAddress()
+	if flags.NodeIPFile == "" || stale[0] != flags.NodeIP || !controlplane.IsPlainHost(flags.NodeIP) || !controlplane.IsPlainHost(address) {
+		f.Do = append(f.Do, msg.M("plane.node-ip.by-hand"))
+		return
+	}
+	script := `s/\(--node-ip[= ]\)` + strings.ReplaceAll(flags.NodeIP, ".", `\.`) + `/\1` + address + "/"
+	f.act(editFile(flags.NodeIPFile, script, "--node-ip="+flags.NodeIP, "--node-ip="+address), restartKubelet)
+}

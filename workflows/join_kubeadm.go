@@ -1,0 +1,162 @@
+package workflows
+
+import (
+	"slices"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/internal/fixcause"
+	"github.com/novatui/novatui/workflows/internal/guard"
+	"github.com/novatui/novatui/workflows/internal/kubejoin"
+	"github.com/novatui/novatui/workflows/internal/planning"
+	"github.com/novatui/novatui/workflows/internal/query"
+	"github.com/novatui/novatui/workflows/internal/verify"
+)
+
+// joinKubeadm gives a control-plane node that was reset, reinstalled or has lost /etc/kubernetes all its files, and then its
+// member. As in join, the cluster changes only when everything is in place. A member that has its data keeps it.
+func joinKubeadm(pl *planner, r Request) (engine.Plan, error) {
+	in, node := pl.In, r.Nodes[0]
+	p := newPlan(pl, r, msg.M("kubejoin.title", "node", node))
+	p.Estimate(Estimate(etcdops.ProcedureJoin, 1))
+	p.Kept(msg.M("join.kept", "node", node, "aside", in.AsideSuffix()))
+	p.Guards(listKubeadmJoinGuards(in, node)...)
+	source, lack := kubejoin.Choose(in.Facts, in.Verdict, node)
+	helper, ok := in.ChooseJoinHelper(node)
+	if !ok || !lack.Zero() {
+		return p.finish() // quorum-holds-remove or join-platform says why
+	}
+	in.Assume(source.Joined)
+	steps := newKubeadmJoinSteps(pl.Builder, node, source)
+	p.WayBack(msg.M("kubejoin.way-back", "node", node, "keeps", source.KeepsMember()))
+	if others := source.ListOtherPods(); len(others) > 0 {
+		p.Afterwards(msg.M("kubejoin.afterwards", "node", node, "peer", source.Peer.Node, "files", others))
+	}
+
+	p.Stage("programs", msg.M("kubejoin.stage.check", "node", node), steps.checkPrograms())
+	if !source.KeepsMember() {
+		p.Stage("way-back", msg.M("stage.way-back"), pl.snapshot.Save(helper.Node)...)
+		p.Stage("copy", msg.M("rejoin.stage.copy"), pl.snapshot.CopyToSecondNode(helper.Node, node)...)
+	}
+	p.Stage("images", msg.M("kubejoin.stage.images", "peer", source.Peer.Node), fixcause.Steps{Builder: pl.Builder}.CopyImages(node, source.Peer.Node, source.ListImages())...)
+	p.Stage("set-up", msg.M("kubejoin.stage.files", "peer", source.Peer.Node), steps.installFiles()...)
+	if source.KeepsMember() {
+		p.NoReturn("start", msg.M("kubejoin.no-return"))
+		pl.startKubeadmMember(p, node)
+	} else {
+		pl.addKubeadmMember(p, helper, node)
+	}
+	p.Stage("static-pods", msg.M("kubejoin.stage.pods"), steps.startPods(), steps.awaitAPIServer())
+	p.Stage("node", msg.M("kubejoin.stage.node"), steps.markNode())
+	p.Stage("prove", msg.M("stage.prove"), pl.verifier.FinalStep([]string{node}, verify.Options{})...)
+	return p.finish()
+}
+
+func (pl *planner) addKubeadmMember(p *draft, helper etcdops.NodeFacts, node string) {
+	label := pl.In.Label(node)
+	if leaving := leavingMembers(pl.In, node); len(leaving) > 0 {
+		p.NoReturn("remove", msg.M("join.no-return", "members", query.MemberLabels(leaving)))
+		p.Stage("remove", msg.M("join.stage.remove"), joinSteps{pl.Builder}.letLeave(helper, node, leaving)...)
+	} else {
+		p.NoReturn("add", msg.M("rejoin.no-return-added", "member", label))
+	}
+	if hasOldData(pl.In, node) {
+		p.Stage("aside", msg.M("stage.aside"), pl.data.MoveAside(node))
+	}
+	p.Stage("add", msg.M("rejoin.stage.add", "member", label), pl.member.Add(helper, node))
+	p.Stage("env", msg.M("rejoin.stage.env"), pl.config.WriteRejoinEnv(node), pl.data.MakeDir(node))
+	pl.startKubeadmMember(p, node)
+	if helper.Versions.CanLearner() {
+		p.Stage("promote", msg.M("rejoin.stage.promote", "member", label), pl.member.Promote(helper, node))
+	}
+}
+
+func (pl *planner) startKubeadmMember(p *draft, node string) {
+	start := pl.service.UnmaskAndStart(node)
+	start.Look = []string{node} // The wait asks at the URLs and with the certificates of the last probe.
+	p.Stage("start", msg.M("rejoin.stage.start", "member", pl.In.Label(node)), start, pl.service.WaitCaughtUp(node))
+}
+
+// hasOldData reports whether the directory that the member will use has anything of an earlier one, or was not probed.
+func hasOldData(in *planning.Input, node string) bool {
+	found := query.Node(in.Stored.Facts, node).Data
+	return found.Path != in.Node(node).Data.Path || found.Exists && !found.Empty
+}
+
+// replacesData reports whether a plan gives a member that has data other data, by a join.
+func replacesData(in *planning.Input) bool {
+	if !in.JoinsKubeadmNode() || len(in.Request.Nodes) != 1 {
+		return false
+	}
+	node := in.Request.Nodes[0]
+	source, _ := kubejoin.Choose(in.Stored.Facts, in.Verdict, node)
+	return !source.KeepsMember() && query.Node(in.Stored.Facts, node).Data.HasMember
+}
+
+func listKubeadmJoinGuards(in *planning.Input, node string) []guard.Rule {
+	nodes := []string{node}
+	helper, _ := in.ChooseJoinHelper(node)
+	source, lack := kubejoin.Choose(in.Stored.Facts, in.Verdict, node)
+	rules := []guard.Rule{
+		guard.RequireReachable(nodes), requireNoControlPlane(in, node), guard.RequireQuorumAfterRemoval(node), guard.RequireUnhealthy(node),
+		guard.RequireJoinSource(node, source.Peer.Node, lack), requireKubeadmPrograms(in, node), guard.RequireSameMachine(in.Facts, nodes),
+		guard.RequireChangeable(nodes), guard.CheckClocks(),
+	}
+	if source.KeepsMember() {
+		return append(rules, guard.RequireWAL(nodes), guard.RequireSameHistory(nodes), guard.RequireConsistent(nodes))
+	}
+	if query.Node(in.Stored.Facts, node).Data.HasMember {
+		rules = append(rules, newerDataExists(in, served, nodes))
+	}
+	return append(rules, guard.RequireNoPendingMember(node), guard.RequireOthersUp(node, helper, in.Request.Gone),
+		guard.RequireSpace(nodes, leaderDB), guard.CheckClusterSize(node, in.Request.Gone))
+}
+
+// requireNoControlPlane blocks on a node that has a manifest or a process of etcd, which other procedures repair.
+func requireNoControlPlane(in *planning.Input, node string) guard.Rule {
+	return guard.Rule{ID: "no-etcd", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) guard.Result {
+		switch n := query.Node(f, node); {
+		case n.Endpoint.Answers || len(n.Running) > 0:
+			return guard.Block(msg.M("guard.no-etcd.runs", "node", node))
+		case n.Reachable && query.Node(in.Stored.Facts, node).Platform != etcdops.PlatformNone:
+			return guard.Block(msg.M("guard.no-etcd.manifest", "node", node))
+		}
+		return guard.Pass(msg.M("guard.no-etcd.idle", "node", node))
+	}}
+}
+
+// requireKubeadmPrograms lists what has to be installed. The run's first step compares the versions.
+func requireKubeadmPrograms(in *planning.Input, node string) guard.Rule {
+	return guard.Rule{ID: "join-programs", Evaluate: func(etcdops.Facts, etcdops.Verdict) guard.Result {
+		plane, _ := in.Stored.Facts.ControlPlane.Node(node)
+		switch n := query.Node(in.Stored.Facts, node); {
+		case !n.Reachable:
+		case n.Host.Kubeadm == "":
+			return guard.Block(msg.M("guard.join-programs.block", "node", node, "names", []string{"kubeadm", "kubelet", "kubectl", "crictl"}))
+		case plane.Kubelet.Name == "":
+			return guard.Block(msg.M("guard.join-programs.block", "node", node, "names", []string{"kubelet"}))
+		}
+		return guard.Pass(msg.M("guard.join-programs.pass"))
+	}}
+}
+
+// rollbackKubeadmJoin takes the files back, as long as the cluster has not changed. Copied images stay.
+func rollbackKubeadmJoin(pl *planner, r Request) (engine.Plan, error) {
+	in, u := pl.In, pl.In.Undone
+	node := u.Request.Nodes[0]
+	source, _ := kubejoin.Choose(u.Facts, u.Verdict, node)
+	p := pl.newRollback(r)
+	p.Kept(msg.M("kubejoin.rollback.kept", "dir", in.Host(node).RunDir(u.Request.Tag)))
+	notStarted := guard.Rule{ID: "rollback-serving", Evaluate: func(etcdops.Facts, etcdops.Verdict) guard.Result {
+		if slices.ContainsFunc([]StepKind{StepAside, StepStart}, func(kind StepKind) bool { return u.HasBegun(kind, node) }) {
+			return guard.Block(msg.M("kubejoin.rollback.started", "node", node, "done", u.Done, "run", u.Run))
+		}
+		return guard.Pass(msg.M("guard.rollback-serving.pass"))
+	}}
+	p.Guards(rollbackPossible(in), notStarted, guard.RequireReachable(u.Request.Nodes), in.RequireIdentity(u.Request.Nodes))
+	steps := newKubeadmJoinSteps(pl.Builder, node, source)
+	p.Stage("files-back", msg.M("kubejoin.stage.files-back", "node", node), steps.removeFiles()...)
+	p.Stage("prove", msg.M("rollback.stage.prove"), steps.verifyRemoved())
+	return p.finish()
+}
