@@ -1,0 +1,249 @@
+package firewall
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// nftObject has the fields that matter of a table, a chain, a set, a map or a rule; see libnftables-json(5).
+type nftObject struct {
+	Family, Name, Chain, Hook, Policy string
+	Type                              any
+	Handle                            int
+	Elem                              []any
+	Expr                              []map[string]any
+}
+
+// nftFields has the fields by nameExpression.
+var nftFields = map[string]field{
+	"ip saddr": sourceAddress, "ip6 saddr": sourceAddress, "ip daddr": destinationAddress, "ip6 daddr": destinationAddress,
+	"tcp sport": sourcePort, "th sport": sourcePort, "tcp dport": destinationPort, "th dport": destinationPort,
+	"meta iif": inputDevice, "meta iifname": inputDevice, "meta oif": outputDevice, "meta oifname": outputDevice,
+	"meta l4proto": protocol, "ip protocol": protocol, "ip6 nexthdr": protocol, "meta nfproto": ipVersion,
+	"ct state": connectionState, "ct status": connectionStatus,
+}
+
+var (
+	nftVerdicts = map[string]verdict{"accept": accept, "drop": drop, "reject": reject, "return": back, "jump": jump, "goto": goTo}
+	// nftPassive are the statements that every packet passes.
+	nftPassive = []string{"counter", "log", "mangle", "notrack", "continue"}
+	// otherProtocols have no header in a TCP packet, so that even a negated condition on them fails.
+	otherProtocols = []string{"udp", "udplite", "icmp", "icmpv6", "igmp", "sctp", "dccp", "esp", "ah"}
+)
+
+// nftSets has the elements of a table's named sets and maps.
+type nftSets map[string][]any
+
+// parseNft reads one table as JSON, and takes the rules' texts from its listing with handles. It returns nil for a table
+// that is invalid or switched off.
+func parseNft(encoded string, listing []string) *table {
+	var doc struct{ Nftables []map[string]nftObject }
+	if json.Unmarshal([]byte(encoded), &doc) != nil {
+		return nil
+	}
+	t, sets, texts := &table{tool: Nft}, nftSets{}, indexByHandle(listing)
+	var rules []nftObject
+	for _, entry := range doc.Nftables {
+		for kind, o := range entry {
+			switch kind {
+			case "table":
+				t.family, t.name = o.Family, o.Name
+			case "set", "map":
+				sets["@"+o.Name] = o.Elem
+			case "chain":
+				addNftChain(t, o)
+			case "rule":
+				rules = append(rules, o)
+			}
+		}
+	}
+	if !slices.Contains([]string{"inet", "ip", "ip6"}, t.family) || slices.ContainsFunc(listing, isDormant) {
+		return nil
+	}
+	if t.name == string(Firewalld) {
+		t.tool = Firewalld
+	}
+	for _, o := range rules {
+		c := t.chain(o.Chain)
+		text := fmt.Sprintf("chain %s: %s", o.Chain, cmp.Or(texts[o.Handle], "handle "+strconv.Itoa(o.Handle)))
+		c.rules = append(c.rules, sets.parseRule(o.Expr, text)...)
+	}
+	return t
+}
+
+// isDormant reads the listing, because nft 1.0 leaves a table's flags out of its JSON.
+func isDormant(line string) bool {
+	return strings.HasPrefix(line, "\tflags ") && strings.Contains(line, "dormant")
+}
+
+func indexByHandle(listing []string) map[int]string {
+	const mark = " # handle "
+	texts := map[int]string{}
+	for _, line := range listing {
+		// A table's own handle is from another sequence, and it comes first.
+		if at := strings.LastIndex(line, mark); at >= 0 {
+			if handle, err := strconv.Atoi(line[at+len(mark):]); err == nil {
+				texts[handle] = strings.TrimSpace(line)
+			}
+		}
+	}
+	return texts
+}
+
+func addNftChain(t *table, o nftObject) {
+	c := t.chain(o.Name)
+	if o.Type != "nat" {
+		c.hook = o.Hook
+	}
+	if o.Policy == "drop" {
+		c.policy = &rule{verdict: drop, text: "chain " + o.Name + ": policy drop"}
+	}
+}
+
+// parseRule returns one rule, or one for each entry of a verdict map.
+func (s nftSets) parseRule(statements []map[string]any, text string) []rule {
+	r := rule{text: text}
+	for _, statement := range statements {
+		kind, body := unwrap(statement)
+		switch {
+		case kind == "match":
+			operator, _ := get(body, "op").(string)
+			r.addMatch(s, operator, get(body, "left"), get(body, "right"))
+		case kind == "vmap":
+			return s.expandMap(r, body)
+		case nftVerdicts[kind] != proceed:
+			r.setVerdict(statement)
+		case !slices.Contains(nftPassive, kind):
+			r.conditions = append(r.conditions, always(unknown))
+		}
+	}
+	return []rule{r}
+}
+
+func (r *rule) setVerdict(statement any) {
+	kind, body := unwrap(statement)
+	r.verdict = nftVerdicts[kind]
+	r.target, _ = get(body, "target").(string)
+}
+
+func (r *rule) addMatch(s nftSets, operator string, left, right any) {
+	name := nameExpression(left)
+	header, _, _ := strings.Cut(name, " ")
+	c := s.parseComparison(operator, left, right)
+	switch {
+	case slices.Contains(otherProtocols, header):
+		c = always(no)
+	case header == "ip":
+		r.conditions = append(r.conditions, matchAny(ipVersion, []string{"ipv4"}))
+	case header == "ip6":
+		r.conditions = append(r.conditions, matchAny(ipVersion, []string{"ipv6"}))
+	}
+	r.conditions = append(r.conditions, c)
+	r.testsPort = r.testsPort || strings.HasSuffix(name, " dport") && operator != "!="
+}
+
+func (s nftSets) parseComparison(operator string, left, right any) condition {
+	c, name := always(unknown), nameExpression(left)
+	masked, _ := get(left, "&").([]any)
+	switch f := nftFields[name]; {
+	case !slices.Contains([]string{"==", "!=", "in"}, operator):
+	case f != nil:
+		c = matchAny(f, s.listValues(right))
+	case name == "tcp flags" && operator == "in":
+		c = matchAny(hasFlag, s.listValues(right))
+	case len(masked) == 2 && nameExpression(masked[0]) == "tcp flags":
+		if mask, want := s.listValues(masked[1]), s.listValues(right); !slices.Contains(slices.Concat(mask, want), "") && get(right, "set") == nil {
+			c = matchFlags(mask, want)
+		}
+	}
+	if operator == "!=" {
+		return negate(c)
+	}
+	return c
+}
+
+func (s nftSets) expandMap(before rule, vmap any) []rule {
+	var rules []rule
+	for _, element := range s.listElements(get(vmap, "data")) {
+		if pair, _ := element.([]any); len(pair) == 2 {
+			r := before
+			r.conditions = slices.Clone(before.conditions)
+			r.addMatch(s, "==", get(vmap, "key"), pair[0])
+			r.setVerdict(pair[1])
+			rules = append(rules, r)
+		}
+	}
+	return rules
+}
+
+// listElements returns the elements of a set, named or not, or of a list. Anything else is its own only element.
+func (s nftSets) listElements(v any) []any {
+	if name, ok := v.(string); ok {
+		if elements, known := s[name]; known {
+			return elements
+		}
+	}
+	if set := get(v, "set"); set != nil {
+		v = set
+	}
+	if list, ok := v.([]any); ok {
+		return list
+	}
+	return []any{v}
+}
+
+func (s nftSets) listValues(v any) []string {
+	var values []string
+	for _, element := range s.listElements(v) {
+		values = append(values, formatValue(element))
+	}
+	return values
+}
+
+// formatValue writes a value as a field takes it; empty for other forms.
+func formatValue(v any) string {
+	switch v := v.(type) {
+	case string:
+		return v
+	case float64:
+		return strconv.FormatFloat(v, 'f', -1, 64)
+	}
+	kind, body := unwrap(v)
+	switch ends, _ := body.([]any); {
+	case kind == "prefix":
+		return formatValue(get(body, "addr")) + "/" + formatValue(get(body, "len"))
+	case kind == "range" && len(ends) == 2:
+		return formatValue(ends[0]) + "-" + formatValue(ends[1])
+	case kind == "elem": // with a timeout or a comment
+		return formatValue(get(body, "val"))
+	}
+	return ""
+}
+
+// nameExpression returns the left side of a match as nft writes it: "tcp dport", "meta iifname".
+func nameExpression(v any) string {
+	kind, body := unwrap(v)
+	if kind == "payload" {
+		return formatValue(get(body, "protocol")) + " " + formatValue(get(body, "field"))
+	}
+	return kind + " " + formatValue(get(body, "key"))
+}
+
+// unwrap returns the key and the value of an object that has one of each.
+func unwrap(v any) (string, any) {
+	if object, _ := v.(map[string]any); len(object) == 1 {
+		for key, value := range object {
+			return key, value
+		}
+	}
+	return "", nil
+}
+
+func get(v any, key string) any {
+	object, _ := v.(map[string]any)
+	return object[key]
+}
