@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops/internal/etcdconf"
+	"github.com/novatui/novatui/etcdops/internal/netprobe"
 	"github.com/novatui/novatui/internal/kube/controlplane"
 	"github.com/novatui/novatui/internal/starvault"
 	"github.com/novatui/novatui/remote"
@@ -110,6 +111,11 @@ func (c *Collector) collect(ctx context.Context, probes planeProbes) (Facts, err
 		nodes, members := slices.Clone(f.Nodes), slices.Clone(f.Members)
 		var plane controlplane.Facts
 		var vault starvault.Cluster
+		var network NetworkFacts
+		var networkNodes []netprobe.Node
+		if probes != nil {
+			networkNodes = listNetworkNodes(f, probes.listNodes())
+		}
 		remote.Each([]func(){
 			func() {
 				c.clients.fillAuth(ctx, &f, c.login)
@@ -117,13 +123,14 @@ func (c *Collector) collect(ctx context.Context, probes planeProbes) (Facts, err
 				c.closer.fill(ctx, &f, true)
 			},
 			func() { plane = c.clients.finishPlane(ctx, nodes, probes) },
+			func() { network = c.access.measureNetwork(ctx, networkNodes) },
 			func() {
 				if probes != nil {
 					vault = c.surveyStarVault(ctx, nodes, members)
 				}
 			},
 		}, func(_ int, fn func()) error { fn(); return nil })
-		f.ControlPlane, f.StarVault = plane, vault
+		f.ControlPlane, f.StarVault, f.Network = plane, vault, network
 		f.Took = Millis(time.Since(f.CollectedAt).Milliseconds())
 	}
 	return f, err
@@ -141,7 +148,7 @@ func (c *Collector) CollectNodes(ctx context.Context, prev Facts, names []string
 	}
 	f := prev
 	f.CollectedAt, f.HashRevision, f.LoginTook, f.ControlPlane, f.StarVault = began, 0, 0, controlplane.Facts{}, starvault.Cluster{}
-	f.Nodes = slices.Clone(prev.Nodes)
+	f.Nodes, f.Network = slices.Clone(prev.Nodes), NetworkFacts{}
 	answers := make([]answer, len(c.nodes))
 	errs := remote.Each(c.nodes, func(i int, n remote.Node) error {
 		known, _ := c.clients.state(n.Name)

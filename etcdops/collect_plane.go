@@ -31,6 +31,17 @@ func (p planeProbes) start(ctx context.Context, i int, conn remote.Conn) {
 	}
 }
 
+// listNodes returns what the probes have found so far.
+func (p planeProbes) listNodes() []controlplane.Node {
+	var nodes []controlplane.Node
+	for _, probe := range p {
+		if probe != nil {
+			nodes = append(nodes, probe.Node)
+		}
+	}
+	return nodes
+}
+
 // AddControlPlane adds to facts that CollectEtcd has just returned what Collect has beyond them.
 func (c *Collector) AddControlPlane(ctx context.Context, f Facts) Facts {
 	probes, conns := make(planeProbes, len(f.Nodes)), probedConns{c.access.conns, f.Nodes}
@@ -42,6 +53,7 @@ func (c *Collector) AddControlPlane(ctx context.Context, f Facts) Facts {
 		return err
 	})
 	f.ControlPlane = c.clients.finishPlane(ctx, f.Nodes, probes)
+	f.Network = c.access.measureNetwork(ctx, listNetworkNodes(f, f.ControlPlane.Nodes))
 	f.StarVault = c.surveyStarVault(ctx, f.Nodes, f.Members)
 	c.usage.fill(ctx, &f)
 	return f
@@ -74,9 +86,7 @@ func (p *clientPool) finishPlane(ctx context.Context, nodes []NodeFacts, probes 
 		probe.Finish(ctx, controlplane.Situation{EtcdServes: serving >= 0, MemberDown: n.Service.Pod() && !n.Endpoint.Answers, Idle: idle})
 		return nil
 	})
-	for _, probe := range probes {
-		plane.Nodes = append(plane.Nodes, probe.Node)
-	}
+	plane.Nodes = probes.listNodes()
 	return plane
 }
 

@@ -54,6 +54,8 @@ type Facts struct {
 	ControlPlane controlplane.Facts `json:"control_plane,omitzero"`
 	// StarVault is the state of StarVault's servers; zero without them, and in the facts that a run collects.
 	StarVault starvault.Cluster `json:"starvault,omitzero"`
+	// Network is zero unless a member may be cut off, and in the facts that a run collects.
+	Network NetworkFacts `json:"network,omitzero"`
 	// Copies are all copies of the data, where they were looked for.
 	Copies CopiesFacts `json:"copies,omitzero"`
 	// Encryption is whether the API servers can read the data of a restore or a salvage. Only a plan's facts have it.

@@ -42,6 +42,7 @@ func findCauses(view clusterView) *causeBuilder {
 	checkPeerURLs(causes, f, data.hashes, nodes)
 	checkClientURLs(causes, view)
 	checkDistro(causes, view)
+	checkNetwork(causes, f)
 	blameNobody(causes, nodes)
 	for _, c := range nodes {
 		quoteFatalLine(causes, c, fatalLines[c.facts.Node])
