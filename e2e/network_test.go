@@ -5,6 +5,7 @@ package e2e_test
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -61,6 +62,11 @@ func TestUnreachable(t *testing.T) {
 			if slices.Contains([]string{"rejoin", "restore", "salvage"}, d.Recommended.Procedure) {
 				t.Errorf("recommended %s", d.Recommended.Procedure)
 			}
+			if !way.unreachable {
+				if causes := readPartitions(t, h); len(causes) != 1 || causes[0].Node != node || causes[0].Evidence[0].Source != "network" {
+					t.Errorf("partitions: %+v, want a measured one on %s", causes, node)
+				}
+			}
 			if reached := reachable(t, h); way.unreachable && slices.Contains(reached, node) || len(reached) < 2 {
 				t.Errorf("reachable: %v", reached)
 			}
@@ -72,6 +78,64 @@ func TestUnreachable(t *testing.T) {
 			}
 			suite.Case{Name: way.name}.Proved(t, h, before)
 		})
+	}
+}
+
+type partition struct {
+	ID, Node string
+	Evidence []struct{ Source, Text string }
+	Commands []struct{ Node, Command string }
+}
+
+func readPartitions(t *testing.T, h *hosts.Hosts) []partition {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), suite.Limit)
+	defer cancel()
+	var d struct{ Causes []partition }
+	if err := json.Unmarshal(h.Novatui(ctx, nil, "diagnose", "-o", "json").Stdout, &d); err != nil {
+		t.Fatal(err)
+	}
+	return slices.DeleteFunc(d.Causes, func(c partition) bool { return c.ID != "network-partition" })
+}
+
+// TestFirewall: a default policy that admits all but the other nodes is named on each node, and the printed commands end the outage.
+func TestFirewall(t *testing.T) {
+	labtest.OnlyFull(t)
+	besideOthers(t)
+	h := start(t, hosts.Options{})
+	ctx, cancel := context.WithTimeout(t.Context(), suite.Limit)
+	defer cancel()
+	run := func(ctx context.Context, node, script string) {
+		if out, err := h.Exec(ctx, node, "sh", "-c", script); err != nil {
+			t.Errorf("%s: %s: %v\n%s", node, script, err, out)
+		}
+	}
+	if err := errors.Join(h.EnableFirewalls(ctx), h.Healthy(ctx)); err != nil {
+		t.Fatal(err)
+	}
+	for _, node := range h.Nodes() {
+		run(ctx, node, "nft 'table inet filter { chain input { type filter hook input priority 0; policy drop; iif lo accept; "+
+			"ip saddr != "+h.Address(h.Nodes()[0])+"-"+h.Address(h.Nodes()[2])+" accept; }; }'")
+		defer run(t.Context(), node, "nft flush ruleset") // The next test gets these hosts.
+	}
+	var causes []partition
+	for len(causes) == 0 && ctx.Err() == nil { // The members need an election timeout to notice.
+		causes = readPartitions(t, h)
+	}
+	t.Logf("%+v", causes)
+	if len(causes) != len(h.Nodes()) {
+		t.Error("not every node is blamed")
+	}
+	for _, c := range causes {
+		if !strings.Contains(c.Evidence[0].Text, "policy drop") {
+			t.Errorf("%s: the policy is not named", c.Node)
+		}
+		for _, command := range c.Commands {
+			run(ctx, command.Node, command.Command)
+		}
+	}
+	if err := h.Healthy(ctx); err != nil {
+		t.Fatal(err)
 	}
 }
 

@@ -36,6 +36,7 @@ type node struct {
 	unit, data   string                   // etcd's unit and data directory
 	binds        map[string]string        // folders of the node that are not in its root, by their path there
 	images       string                   // a folder of containerd that has the images already
+	netAdmin     bool                     // root has CAP_NET_ADMIN, in the node's own network namespace
 	cmd          atomic.Pointer[exec.Cmd] // the operators of OpenShift read it at any time
 	ended        chan struct{}            // closed when the machine is off
 }
@@ -81,6 +82,9 @@ func (n *node) boot() error {
 	args = append(args, "--", "systemd-nspawn", "--quiet", "--boot", "--register=no", "--keep-unit",
 		"--console=read-only", "--directory="+n.path(""), "--machine="+n.space(), "--hostname="+n.name,
 		"--network-namespace-path=/run/netns/"+n.space(), "--link-journal=no", "--resolv-conf=off", "--timezone=off")
+	if n.netAdmin {
+		args = append(args, "--capability=CAP_NET_ADMIN")
+	}
 	for inside, outside := range n.binds {
 		args = append(args, "--bind="+outside+":"+inside)
 	}
