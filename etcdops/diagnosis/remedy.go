@@ -11,6 +11,7 @@ import (
 // recommend chooses the remedy, and returns it with the causes, whose advice it changes in place to agree with it.
 func recommend(view clusterView, causes causeList, seats seatList) (etcdops.Recommendation, causeList) {
 	f, keepDown := view.facts, Strangers(view.facts)
+	deferAlarm(view, causes, seats)
 	sources := &sourceChooser{facts: f, replaced: view.data.replaced}
 	r := chooseRemedy(view, causes, seats, sources)
 	r = explainSource(f, sources.addRecovery(r))

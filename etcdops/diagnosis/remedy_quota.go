@@ -9,6 +9,30 @@ import (
 	"github.com/novatui/novatui/remote"
 )
 
+// deferAlarm lets a member that is down be repaired before the NOSPACE alarm that it has raised, and updates the causes
+// and the seats in place. The alarm keeps no member down, and a defragmentation needs all of them: as a cause to fix
+// first, it would leave each repair waiting for the other.
+func deferAlarm(view clusterView, causes causeList, seats seatList) {
+	isDeferred := func(c etcdops.Cause) bool {
+		s := seats.find(c.Node)
+		return c.ID == "nospace-alarm" && s != nil && s.prospect == fixable && !s.node.facts.Endpoint.Answers
+	}
+	if !view.quorum.Holds || !slices.ContainsFunc(causes, isDeferred) {
+		return
+	}
+	var first, last causeList
+	for _, c := range causes {
+		if isDeferred(c) {
+			c.Outside = false
+			last = append(last, c)
+		} else {
+			first = append(first, c)
+		}
+	}
+	copy(causes, append(first, last...))
+	copy(seats, assessMembers(view, causes))
+}
+
 // adviseQuota replaces the recommendation to defragment where the live data alone fills the quota. Deleting what has
 // leaked comes first; where nothing stands out or no API server could delete it, the quota is raised.
 func adviseQuota(f etcdops.Facts, nodes nodeList, causes causeList, r etcdops.Recommendation) etcdops.Recommendation {
