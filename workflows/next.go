@@ -3,6 +3,7 @@ package workflows
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
@@ -15,10 +16,12 @@ type Next struct {
 	// Procedure is empty unless novatui can run the recommendation.
 	Procedure etcdops.Procedure
 	Nodes     []string
-	// Key is equal for the same fix of the same causes, which is not tried twice.
+	// Key is equal for the same fix, or none, of the same causes.
 	Key string
 	// MayPass means that no cause is known, as while components are starting.
 	MayPass bool
+	// NeedsPerson means that all that is left are certain causes for which there is no plan, so waiting changes nothing.
+	NeedsPerson bool
 }
 
 // IsRunnable reports whether there is a procedure to run.
@@ -35,7 +38,7 @@ func ChooseNext(v etcdops.Verdict, assessed []Assessed) Next {
 	causes := listRootCauses(v)
 	a, offered := findAssessed(assessed, r.Procedure)
 	if !offered || !canFollow(r, a) {
-		return Next{MayPass: len(causes) == 0 && !r.Unsafe && v.Quorum.Holds}
+		return Next{Key: fmt.Sprint(causes), MayPass: len(causes) == 0 && !r.Unsafe && v.Quorum.Holds, NeedsPerson: len(causes) > 0 && !isSettling(v)}
 	}
 	next := Next{Procedure: r.Procedure, Nodes: r.Nodes}
 	if r.Procedure == etcdops.ProcedureFixCause {
@@ -63,4 +66,122 @@ func listRootCauses(v etcdops.Verdict) []string {
 	}
 	slices.Sort(causes)
 	return causes
+}
+
+// isSettling reports whether anything in a diagnosis may end by itself, as it does while components start.
+func isSettling(v etcdops.Verdict) bool {
+	mayEnd := func(c etcdops.Cause) bool {
+		// A webhook that refuses writes may run in a pod that is starting.
+		return c.IsRoot() && (c.Symptom || c.Confidence == etcdops.Likely || c.ID == "write-refused")
+	}
+	// A crash loop counts as starting too, but has a cause.
+	isStarting := func(m etcdops.MemberVerdict) bool {
+		return (m.State == etcdops.StateStarting || m.State == etcdops.StateLearner) && !slices.ContainsFunc(v.Causes, func(c etcdops.Cause) bool {
+			return c.Node == m.Node && c.Confidence == etcdops.Certain && (c.Data || c.Outside)
+		})
+	}
+	return slices.ContainsFunc(v.Causes, mayEnd) || slices.ContainsFunc(v.Members, isStarting)
+}
+
+const (
+	// SettleLimit outlasts the start of a control plane and its leader elections.
+	SettleLimit = 90 * time.Second
+	// SettleInterval is the pause between two diagnoses while a Loop waits.
+	SettleInterval = 3 * time.Second
+	// maxFixes ends a loop in which each fix brings up another cause.
+	maxFixes = 12
+	// maxStalePlans ends a loop on a cluster that never stays as it was planned on.
+	maxStalePlans = 3
+)
+
+// Decision is what a Loop does after a diagnosis.
+type Decision int
+
+// The decisions. Those from StopByHand on leave the next step to the operator.
+const (
+	RunNext      Decision = iota // plan the recommended fix
+	Settle                       // diagnose again after SettleInterval
+	NothingToFix                 // the cluster works, and no fix has run
+	Repaired                     // the cluster works after a fix
+	StopByHand                   // novatui cannot run what is recommended
+	StopUnknown                  // no cause is known, but the cluster was not seen to work
+	StopTried                    // the recommended fix has run for these causes
+	StopLimit                    // too many fixes have run
+)
+
+// Loop makes the decisions of a repair that follows the recommendations, for `novatui repair` and for the wizard.
+// The zero Loop acts on its first diagnosis.
+type Loop struct {
+	// tried has the key of each recommended fix that has run.
+	tried []string
+	// stalePlans counts the plans that were out of date before they began.
+	stalePlans int
+	// waitUntil is zero while no wait is under way, and hasChanged tells a wait after a change from the first one.
+	waitUntil  time.Time
+	hasChanged bool
+	// lastKey is that of the previous diagnosis in this wait.
+	lastKey string
+}
+
+// StartLoop returns a Loop that first waits for a cluster in which no cause is known.
+func StartLoop(now time.Time) Loop { return Loop{waitUntil: now.Add(SettleLimit)} }
+
+// RecordRun notes that a run has completed. key is that of the Next which it has followed, or empty for any other run.
+func (l *Loop) RecordRun(key string, now time.Time) {
+	if key != "" {
+		l.tried = append(l.tried, key)
+	}
+	l.beginWait(now)
+}
+
+// RecordStalePlan notes that the cluster has changed between a plan and its start, as it does in the first seconds of
+// a fault, and reports whether to diagnose again.
+func (l *Loop) RecordStalePlan(now time.Time) bool {
+	l.stalePlans++
+	l.beginWait(now)
+	return l.stalePlans <= maxStalePlans
+}
+
+func (l *Loop) beginWait(now time.Time) {
+	l.waitUntil, l.hasChanged, l.lastKey = now.Add(SettleLimit), true, ""
+}
+
+// HasFixed reports whether a recommended fix has run since the cluster last worked.
+func (l *Loop) HasFixed() bool { return len(l.tried) > 0 }
+
+// Decide takes each diagnosis once. A cluster that works ends the incident, so the next one starts with no fix tried.
+func (l *Loop) Decide(next Next, now time.Time) Decision {
+	if next.Works {
+		hasFixed := l.HasFixed()
+		if *l = (Loop{}); hasFixed {
+			return Repaired
+		}
+		return NothingToFix
+	}
+	if now.Before(l.waitUntil) && l.shouldWait(next) {
+		l.lastKey = next.Key
+		return Settle
+	}
+	l.waitUntil = time.Time{}
+	switch {
+	case next.MayPass:
+		return StopUnknown
+	case !next.IsRunnable():
+		return StopByHand
+	case slices.Contains(l.tried, next.Key):
+		return StopTried
+	case len(l.tried) >= maxFixes:
+		return StopLimit
+	}
+	return RunNext
+}
+
+// shouldWait reports whether a diagnosis may be that of components which are still starting. After a run they can look
+// like a new fault, so the same has to be found twice in a row. A fix that has run may yet take effect.
+func (l *Loop) shouldWait(next Next) bool {
+	if !l.hasChanged {
+		return next.MayPass
+	}
+	isConclusive := next.NeedsPerson || next.IsRunnable() && !slices.Contains(l.tried, next.Key)
+	return !isConclusive || next.Key != l.lastKey
 }

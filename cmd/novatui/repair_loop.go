@@ -18,19 +18,18 @@ import (
 	"github.com/novatui/novatui/workflows/engine"
 )
 
-const (
-	// settleLimit outlasts the start of a control plane and its leader elections.
-	settleLimit    = 90 * time.Second
-	settleInterval = 3 * time.Second
-	// maxRepairs ends a loop in which each fix brings up another cause.
-	maxRepairs = 12
-)
+// stopReasons are the texts of the decisions that end the command.
+var stopReasons = map[workflows.Decision]string{
+	workflows.StopByHand:  "fix.loop.stop.by-hand",
+	workflows.StopUnknown: "fix.loop.stop.unknown",
+	workflows.StopTried:   "fix.loop.stop.tried",
+	workflows.StopLimit:   "loop.stop.limit",
+}
 
 // repairLoop is `novatui repair`, which runs what is recommended until the cluster works.
 type repairLoop struct {
 	repairOptions
-	// tried has the key of each fix that has run.
-	tried []string
+	loop workflows.Loop
 }
 
 func newRepairLoop(term *terminal, finder *clusterFinder, sessions *connector) *cobra.Command {
@@ -57,19 +56,26 @@ func (o *repairLoop) repair(ctx context.Context) error {
 	if err := o.term.runner().CheckConfirmed(engine.Plan{Procedure: "repair", Cluster: s.Inventory().Name}, engine.Approval{Confirm: o.confirm}, false); err != nil {
 		return err
 	}
+	o.loop = workflows.StartLoop(time.Now())
 	for {
-		d, next, err := o.awaitDiagnosis(ctx, s)
+		d, next, decision, err := o.awaitDecision(ctx, s)
 		switch {
 		case err != nil:
 			return err
-		case next.Works && !d.isInRun():
-			o.term.printWrapped("fix.loop.works", "repaired", len(o.tried) > 0, "kubernetes", d.verdict.Kubernetes.State == etcdops.KubernetesWorking)
+		case d.isInRun():
+			return o.stop(d, "fix.loop.stop.run")
+		case next.Works:
+			o.term.printWrapped("fix.loop.works", "repaired", decision == workflows.Repaired, "kubernetes", d.verdict.Kubernetes.State == etcdops.KubernetesWorking)
 			return nil
-		case d.isInRun(), !next.IsRunnable(), slices.Contains(o.tried, next.Key), len(o.tried) == maxRepairs:
-			return o.stop(d, next)
+		case decision != workflows.RunNext:
+			return o.stop(d, stopReasons[decision])
 		}
-		o.tried = append(o.tried, next.Key)
-		if err := o.runNext(ctx, s, d, next); err != nil {
+		switch err := o.runNext(ctx, s, d, next); {
+		case err == nil:
+			o.loop.RecordRun(next.Key, time.Now())
+		case errors.Is(err, engine.ErrPlanStale) && o.loop.RecordStalePlan(time.Now()):
+			o.term.printWrapped("loop.stale")
+		default:
 			return err
 		}
 	}
@@ -84,46 +90,33 @@ func (d diagnosed) isInRun() bool {
 	})
 }
 
-// awaitDiagnosis returns a diagnosis to act on. After a run, components that are still starting can look like a new fault,
-// so the next fix has to be recommended twice in a row, and only the limit makes it give up.
-func (o *repairLoop) awaitDiagnosis(ctx context.Context, s *session.Session) (d diagnosed, next workflows.Next, err error) {
-	deadline, last := time.Now().Add(settleLimit), ""
+// awaitDecision diagnoses until the loop no longer waits, or another run turns out to hold the cluster.
+func (o *repairLoop) awaitDecision(ctx context.Context, s *session.Session) (d diagnosed, next workflows.Next, decision workflows.Decision, err error) {
 	for isFirst := true; ; isFirst = false {
 		if d.facts, d.verdict, err = s.Diagnose(ctx); err != nil {
-			return d, next, err
+			return d, next, decision, err
 		}
 		d.verdict, d.assessed = s.Advise(d.facts, d.verdict)
 		d.held, d.runs = s.Unfinished(ctx, d.facts)
 		next = workflows.ChooseNext(d.verdict, d.assessed)
-		hasRun := len(o.tried) > 0
-		isNew := next.IsRunnable() && !slices.Contains(o.tried, next.Key) && (!hasRun || next.Key == last)
-		if next.Works || isNew || d.isInRun() || !hasRun && !next.MayPass || time.Now().After(deadline) {
-			return d, next, nil
+		if decision = o.loop.Decide(next, time.Now()); decision != workflows.Settle || d.isInRun() {
+			return d, next, decision, nil
 		}
-		if last = next.Key; isFirst {
+		if isFirst {
 			o.term.printWrapped("fix.loop.waiting")
 		}
 		select {
 		case <-ctx.Done():
-			return d, next, engine.ErrInterrupted
-		case <-time.After(settleInterval):
+			return d, next, decision, engine.ErrInterrupted
+		case <-time.After(workflows.SettleInterval):
 		}
 	}
 }
 
-// stop prints the diagnosis with which the operator has to go on.
-func (o *repairLoop) stop(d diagnosed, next workflows.Next) error {
+// stop prints the diagnosis with which the operator has to continue, and the text of the reason.
+func (o *repairLoop) stop(d diagnosed, why string) error {
 	if err := errors.Join(d.print(o.term), requireDiagnosis(d.facts)); err != nil {
 		return err
-	}
-	why := "fix.loop.stop.by-hand"
-	switch {
-	case d.isInRun():
-		why = "fix.loop.stop.run"
-	case next.IsRunnable():
-		why = "fix.loop.stop.tried"
-	case next.MayPass:
-		why = "fix.loop.stop.unknown"
 	}
 	o.term.printParagraph("\n" + o.term.text(why))
 	return fmt.Errorf("%w: %w", engine.ErrRefused, errSilent)

@@ -624,7 +624,7 @@ ui.coach.stopped: "the run stopped. Press enter to diagnose again, or pick anoth
 ui.coach.proving: "wait while the result is verified."
 ui.coach.toreport: "press enter for the report."
 ui.coach.proved: "done in {{.d}}. Press q to quit; more drills: novatui drill list."
-ui.coach.stilldown: "this part is done, but the cluster is not healthy yet. Press esc for the diagnosis."
+ui.coach.stilldown: "this part is done, but the cluster is not healthy yet. Press enter for the diagnosis."
 ui.coach.notproved: "not everything is verified. Press esc for the diagnosis."
 ui.takeover.title: "Another run holds the lock"
 ui.takeover.text: "Take over only if you are sure its operator has stopped working. If that run wakes up, the nodes reject its commands."

@@ -1,0 +1,10 @@
+# Following the recommendations, in the wizard and in `novatui repair`.
+loop.stop.limit: "Not repaired: each fix has been followed by another cause. Read the diagnosis before you run the next one."
+loop.stale: "The cluster changed before the plan began, so it was not run."
+ui.loop.key.replan: "plan again"
+ui.loop.key.continue: "continue"
+ui.loop.waiting: "Diagnosing again for up to 90s, because components may still be starting."
+ui.loop.by-hand: "Not repaired yet: novatui cannot run the next step itself."
+ui.loop.unknown: "No cause was found, but Kubernetes was not seen to work either."
+ui.loop.tried: "Not repaired: the recommended fix ({{.procedure}}) has already run for these causes, and has not helped."
+ui.loop.coach: "{{if .waiting}}wait while the wizard checks the cluster again.{{else}}read the details, then press f to choose a fix.{{end}}"
