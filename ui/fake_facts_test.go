@@ -95,7 +95,7 @@ func (f *fake) facts() etcdops.Facts {
 
 func (f *fake) verdict(facts etcdops.Facts) etcdops.Verdict {
 	v := etcdops.Verdict{State: etcdops.ClusterHealthy, Quorum: etcdops.Quorum{Voters: f.nodes, Healthy: f.nodes, Needed: f.nodes/2 + 1, Holds: true}}
-	v.Kubernetes = etcdops.KubernetesVerdict{Writes: etcdops.ClaimWorking, Deploys: etcdops.ClaimWorking}
+	v.Kubernetes = etcdops.KubernetesVerdict{Writes: etcdops.ClaimWorking, Deploys: etcdops.ClaimWorking, State: f.kubernetes}
 	for i, m := range facts.Members {
 		v.Members = append(v.Members, etcdops.MemberVerdict{Member: m, Node: m.Node, State: etcdops.StateHealthy, Healthy: true, Leader: i == 0, Sound: true, SoundKnown: true,
 			Why: f.say("a linearizable read through it succeeded", "линеаризуемое чтение через него удалось")})

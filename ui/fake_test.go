@@ -28,31 +28,34 @@ var epoch = time.Date(2026, 11, 3, 14, 3, 0, 0, time.UTC)
 
 type fake struct {
 	// deleted is what the next watch reports.
-	deleted  []objects.Object
-	lang     string
-	scenario string // healthy, one-down, quorum-lost, unreachable, outside
-	ending   string // of a run: done, failed, unknown
-	now      func() time.Time
-	paced    func(time.Duration) // waits in the demo; nil in tests
-	prod     bool
-	vault    etcdops.StarVaultVerdict
-	drill    bool
-	blind    bool // the drill is not guided
-	attempt  drills.Attempt
-	changed  bool  // the cluster file was
-	unusable error // as it is now
-	planted  bool  // somebody has put a newer snapshot beside the others
-	nodes    int
-	slow     time.Duration // what the first step of a run takes more
-	late     time.Duration // what its last step takes more
-	mute     string        // the node whose etcd stops answering
-	stopper  error         // what a run that is stopped names as the cause; nil: the operator
-	learning string        // the node whose member does not vote yet
-	beside   []string      // units of further etcd
-	busy     bool          // the cluster takes writes, and the disk of master-3 is slow
-	alarms   []string
-	causes   []etcdops.Cause // in place of those of the scenario
-	hold     string          // the type of a message that the driver loses, so that its sender seems to hang
+	deleted    []objects.Object
+	lang       string
+	scenario   string // healthy, one-down, quorum-lost, unreachable, outside
+	ending     string // of a run: done, failed, unknown
+	now        func() time.Time
+	paced      func(time.Duration) // waits in the demo; nil in tests
+	prod       bool
+	vault      etcdops.StarVaultVerdict
+	drill      bool
+	blind      bool // the drill is not guided
+	attempt    drills.Attempt
+	changed    bool  // the cluster file was
+	unusable   error // as it is now
+	planted    bool  // somebody has put a newer snapshot beside the others
+	nodes      int
+	slow       time.Duration // what the first step of a run takes more
+	late       time.Duration // what its last step takes more
+	mute       string        // the node whose etcd stops answering
+	stopper    error         // what a run that is stopped names as the cause; nil: the operator
+	learning   string        // the node whose member does not vote yet
+	beside     []string      // units of further etcd
+	busy       bool          // the cluster takes writes, and the disk of master-3 is slow
+	alarms     []string
+	causes     []etcdops.Cause // in place of those of the scenario
+	then       []string        // the scenarios that completed runs leave, before one cures the cluster
+	kubernetes etcdops.KubernetesState
+	todo       []backend.Todo // in place of the report's
+	hold       string         // the type of a message that the driver loses, so that its sender seems to hang
 
 	mu         sync.Mutex
 	cured      bool
@@ -220,6 +223,9 @@ func (f *fake) Report(_ context.Context, run backend.Run) (backend.Report, error
 		Files: []backend.File{{Title: f.say("this report", "этот отчёт"), Path: "/home/ops/.local/state/novatui/runs/" + run.ID() + "/report.md"},
 			{Title: f.say("old data", "старые данные"), Node: "master-2", Path: "/var/lib/etcd.novatui-1103"}},
 		Cleanup: []backend.Cleanup{{Node: "master-2", Line: "rm -r -- /var/lib/etcd.novatui-1103"}},
+	}
+	if f.todo != nil {
+		r.Todo = f.todo
 	}
 	if f.state() != "healthy" {
 		r.Proved = false

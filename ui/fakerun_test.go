@@ -160,7 +160,9 @@ func (r *fakeRun) finish(e engine.Event, res engine.Result) {
 	r.result = res
 	if res.Outcome == engine.OutcomeDone {
 		r.f.mu.Lock()
-		r.f.cured = true
+		if r.f.cured = len(r.f.then) == 0; !r.f.cured {
+			r.f.scenario, r.f.then = r.f.then[0], r.f.then[1:]
+		}
 		r.f.mu.Unlock()
 	}
 	close(r.done)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -88,6 +89,10 @@ var views = []struct {
 		d.toExecute().pass(15 * time.Second)
 		d.press("4", "down", "down", "down", "down", "enter")
 	}},
+	{"loop-waiting", "one-down", leave("one-down"), func(d *driver) { d.toNextDiagnosis() }},
+	{"loop-tried", "one-down", leave("one-down"), func(d *driver) { d.toNextDiagnosis().pass(workflows.SettleLimit) }},
+	{"loop-by-hand", "one-down", leave("outside"), func(d *driver) { d.toNextDiagnosis().pass(5 * time.Second) }},
+	{"loop-repaired", "one-down", leave(), func(d *driver) { d.toNextDiagnosis() }},
 	{"host-key", "one-down", hostKey, func(d *driver) { d.toDiagnose() }},
 	{"sudo", "one-down", sudoRefused, func(d *driver) { d.toDiagnose() }},
 	{"root", "one-down", asks(engine.Question{Kind: "root", Node: "master-1", Host: "ops@10.0.0.1:22", Subject: "sudo", Secret: true, Again: true}), func(d *driver) { d.toDiagnose() }},

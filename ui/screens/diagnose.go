@@ -78,7 +78,8 @@ func (d *Diagnose) Update(m tea.Msg) tea.Cmd {
 // offersFixes reports whether the Fix panel lists procedures.
 func (d *Diagnose) offersFixes() bool {
 	_, half := d.s.halfDone()
-	return d.s.HaveFacts && !half && d.s.Manual == nil && !d.s.drill.isBlind() && !d.showsDashboard() && !d.s.drill.isMended(d.s.Verdict)
+	return d.s.HaveFacts && !half && d.s.Manual == nil && !d.s.drill.isBlind() && !d.showsDashboard() && !d.s.drill.isMended(d.s.Verdict) &&
+		!d.withholdsFixes()
 }
 
 func (d *Diagnose) findSelected() member {
@@ -136,6 +137,9 @@ func (d *Diagnose) Keys() keys.Map {
 	} else if d.s.Manual != nil {
 		first[0].Help = "ui.manual.key.resume"
 	}
+	if d.withholdsFixes() && !d.selectsMember() {
+		first = slices.Concat(keys.Map{{Action: keys.Enter, Quiet: true}, {Action: keys.Fix, Help: "ui.key.tochoose", Foot: true}}, first[1:])
+	}
 	if d.selectsMember() {
 		first = slices.Concat(keys.Map{{Action: keys.Enter, Help: "ui.key.details", Foot: true}, {Action: keys.Fix, Help: "ui.key.tochoose", Foot: true}}, first)
 	}
@@ -159,6 +163,9 @@ func (d *Diagnose) Press(p keys.Press) tea.Cmd {
 		return nil
 	case p.Action == keys.Enter && d.selectsMember():
 		p.Action = keys.Evidence
+	case p.Action == keys.Enter && d.withholdsFixes():
+		d.s.Flash(msg.M("ui.diagnose.not-yet"))
+		return nil
 	case d.offersFixes():
 		if cmd, handled := d.pressOnFixes(p); handled {
 			return cmd
@@ -261,6 +268,9 @@ func (d *Diagnose) Coach() msg.Msg {
 	}
 	if d.s.drill.isMended(d.s.Verdict) {
 		return msg.M("drill.coach.grade")
+	}
+	if d.withholdsFixes() {
+		return msg.M("ui.loop.coach", "waiting", d.s.repair.decision == workflows.Settle)
 	}
 	if advice, found := d.fix.coachOnObstacle(); found {
 		return advice

@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
+	"github.com/novatui/novatui/workflows"
 )
 
 func newMemberQuery(s *Session) *rowquery.Query[member] {
@@ -29,7 +30,8 @@ func (d *Diagnose) rows() []member {
 
 // selectsMember reports whether the cursor is on a member, which enter then opens. In a drill, enter leads on.
 func (d *Diagnose) selectsMember() bool {
-	return d.showsDashboard() && !d.s.drill.isMended(d.s.Verdict) || d.onMembers && d.offersFixes()
+	return d.showsDashboard() && !d.s.drill.isMended(d.s.Verdict) || d.onMembers && d.offersFixes() ||
+		d.withholdsFixes() && d.s.repair.decision != workflows.Settle
 }
 
 // memberKey identifies a row by its node, or by the member's name if it is on no known node.

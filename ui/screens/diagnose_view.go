@@ -38,12 +38,14 @@ func (d *Diagnose) Lines(w, h int) []string {
 	switch {
 	case !d.s.HaveFacts:
 		return d.waiting(w, h)
-	case d.showsDashboard():
-		return d.renderDashboard(w, h)
 	case d.s.drill.isBlind():
 		return d.renderUndiagnosed(w, h)
 	}
-	lines := d.renderOverview(w, h)
+	lines := d.renderRepairOutcome(w)
+	if d.showsDashboard() {
+		return append(lines, d.renderDashboard(w, h-len(lines))...)
+	}
+	lines = append(lines, d.renderOverview(w, h-len(lines))...)
 	return append(lines, d.renderCauseAndFix(w, h-len(lines))...)
 }
 
@@ -105,7 +107,7 @@ func (d *Diagnose) renderCauseAndFix(w, h int) []string {
 	if w >= panelsFrom && len(d.fix.listFixCommands()) == 0 {
 		left := min(w*9/20, w-minFixWidth)
 		cause.Lines = causes.renderCauses(selected, left-widget.PanelFrame, h-2)
-		fix := d.fix.buildPanel(w-left, h, !d.onMembers)
+		fix := d.buildFixPanel(w-left, h)
 		return widget.Beside(cause.Render(s.T, left, h), fix.Render(s.T, w-left, h))
 	}
 	top := min(minCauseHeight, max(0, h-minFixHeight))
@@ -115,7 +117,7 @@ func (d *Diagnose) renderCauseAndFix(w, h int) []string {
 	case len(d.fix.listFixCommands()) == 0 && h >= minPanelHeight:
 		top = min(h*2/5, len(causes.renderCauses(selected, w-widget.PanelFrame, h))+2)
 	}
-	fix := d.fix.buildPanel(w, h-top, !d.onMembers)
+	fix := d.buildFixPanel(w, h-top)
 	cause.Lines = causes.renderCauses(selected, w-widget.PanelFrame, h-len(fix.Lines)-4)
 	if top = min(len(cause.Lines)+2, h-len(fix.Lines)-2); top < 3 {
 		top = 0

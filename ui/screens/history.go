@@ -214,7 +214,9 @@ func newStoredReport(s *Session, r report.Report) *storedReport {
 	for i := range summary.Todo {
 		summary.Todo[i].Procedure = ""
 	}
-	return &storedReport{NewReport(s, summary, r.Run), r.Started}
+	screen := NewReport(s, summary, r.Run)
+	screen.isStored = true
+	return &storedReport{screen, r.Started}
 }
 
 func (*storedReport) Place() msg.Msg { return msg.M("ui.tab.history") }

@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/view/monitor"
 	"github.com/novatui/novatui/ui/internal/dashboard"
+	"github.com/novatui/novatui/workflows"
 )
 
 const (
@@ -153,6 +154,9 @@ func (s *Session) IsHealthy() bool { return s.evaluateStatus().State == monitor.
 
 // chooseRefreshInterval returns how old a diagnosis may get.
 func (s *Session) chooseRefreshInterval() time.Duration {
+	if s.repair.decision == workflows.Settle && s.CollectErr == nil {
+		return workflows.SettleInterval
+	}
 	if s.features().Monitor == nil || !s.HaveFacts || s.CollectErr != nil {
 		return refreshEvery
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
@@ -23,8 +24,10 @@ type Report struct {
 	report backend.Report
 	run    string
 	after  time.Duration // since the wizard was opened
+	// isStored marks a report from the history, with which no repair continues.
+	isStored bool
 
-	todo     int // chosen among what can be started
+	todo     int // chosen among what can be started, or noTask
 	top      int
 	page     int
 	planning bool
@@ -38,7 +41,26 @@ type todoPlanned struct {
 
 // NewReport makes the screen.
 func NewReport(s *Session, r backend.Report, run string) *Report {
-	return &Report{s: s, report: r, run: run, after: s.Now().Sub(s.Opened)}
+	screen := &Report{s: s, report: r, run: run, after: s.Now().Sub(s.Opened)}
+	screen.todo = screen.chooseFirstTask()
+	return screen
+}
+
+// noTask means that enter continues with a fresh diagnosis.
+const noTask = -1
+
+// chooseFirstTask returns the task that enter starts unless the operator selects another. What is still broken comes
+// before any task, and only the operator can choose Node objects to delete.
+func (r *Report) chooseFirstTask() int {
+	tasks := r.startable()
+	if len(tasks) == 0 || len(tasks[0].StaleNodes) > 0 {
+		return noTask
+	}
+	isBroken := len(r.report.StillDown) > 0 || r.report.KubernetesFails() || slices.ContainsFunc(r.report.Todo, isRecommendation)
+	if isBroken && tasks[0].Procedure != etcdops.ProcedureRollback {
+		return noTask
+	}
+	return 0
 }
 
 // Step implements Screen.
@@ -75,15 +97,23 @@ func (r *Report) startable() []backend.Todo {
 // Keys implements Screen.
 func (r *Report) Keys() keys.Map {
 	var m keys.Map
-	if r.s.drill.isGradable() {
+	tasks, continues := len(r.startable()), false
+	nextTask := keys.Binding{Action: keys.NextPane, Help: "ui.key.nexttodo", Foot: tasks > 1 || r.todo == noTask}
+	switch {
+	case r.s.drill.isGradable():
 		m = keys.Map{{Action: keys.Enter, Help: "drill.key.grade", Foot: true}}
-	} else if len(r.startable()) > 0 {
-		m = keys.Map{{Action: keys.Enter, Help: "ui.key.starttodo", Foot: true}, {Action: keys.NextPane, Help: "ui.key.nexttodo", Foot: len(r.startable()) > 1}}
+	case r.todo != noTask:
+		m = keys.Map{{Action: keys.Enter, Help: "ui.key.starttodo", Foot: true}, nextTask}
+	case !r.isStored:
+		m, continues = keys.Map{{Action: keys.Enter, Help: "ui.loop.key.continue", Foot: true}}, true
+		if tasks > 0 {
+			m = append(m, nextTask)
+		}
 	}
 	return append(m,
 		keys.Binding{Action: keys.Guards, Help: "ui.key.guards", Foot: true},
 		keys.Binding{Action: keys.Down, Help: "ui.key.scroll", Foot: true},
-		keys.Binding{Action: keys.Back, Help: "ui.key.todiagnose", Foot: true},
+		keys.Binding{Action: keys.Back, Help: "ui.key.todiagnose", Foot: !continues},
 		keys.Binding{Action: keys.Quit, Help: "ui.key.quit", Foot: true},
 		keys.Binding{Action: keys.Evidence, Help: "ui.key.details"},
 		keys.Binding{Action: keys.Copy, Help: "ui.key.copyreport"},
@@ -109,12 +139,15 @@ func (r *Report) Press(p keys.Press) tea.Cmd {
 	case keys.End:
 		r.top = 1 << 30
 	case keys.NextPane:
-		if n := len(r.startable()); n > 0 {
-			r.todo = (r.todo + 1) % n
+		if r.todo++; r.todo == len(r.startable()) {
+			r.todo = noTask
 		}
 	case keys.Enter:
 		if r.s.drill.isGradable() {
 			return r.s.Push(NewGrade(r.s))
+		}
+		if r.todo == noTask {
+			return r.diagnoseAgain()
 		}
 		return r.start()
 	case keys.Guards:
@@ -124,18 +157,21 @@ func (r *Report) Press(p keys.Press) tea.Cmd {
 	case keys.Copy:
 		return overlay.Copied(r.report.Markdown)
 	case keys.Back:
-		r.s.BackTo(StepDiagnose)
-		return r.s.Collect()
+		return r.diagnoseAgain()
 	}
 	return nil
 }
 
+func (r *Report) diagnoseAgain() tea.Cmd {
+	r.s.BackTo(StepDiagnose)
+	return r.s.Collect()
+}
+
 func (r *Report) start() tea.Cmd {
-	list := r.startable()
-	if len(list) == 0 || r.planning {
+	if r.planning {
 		return nil
 	}
-	t := list[min(r.todo, len(list)-1)]
+	t := r.startable()[r.todo]
 	if len(t.StaleNodes) > 0 {
 		r.s.Open(newNodePicker(r.s.Kit, t.StaleNodes, func(names []string) tea.Cmd { return r.plan(t, names) }))
 		return nil
@@ -190,7 +226,12 @@ func (r *Report) Lines(w, h int) []string {
 	return slices.Concat(head, body[r.top:r.top+rows], []string{s.T.S(theme.Dim, "  "+s.P.T(id, "n", hidden))})
 }
 
-func canStart(t backend.Todo) bool { return t.Procedure != "" && !byHand(t.Procedure) }
+// canStart reports whether the report plans a to-do itself. The next fix is planned from a fresh diagnosis instead,
+// because the report's may have seen components that were still starting.
+func canStart(t backend.Todo) bool { return t.Procedure != "" && !isRecommendation(t) }
+
+// isRecommendation reports whether a to-do is the fix that the diagnosis after the run has recommended.
+func isRecommendation(t backend.Todo) bool { return t.Text.ID == "report.todo.procedure" }
 
 // markdown is the report file as it was written. Its commands stand between backquotes.
 func (r *Report) markdown(w int) []string {

@@ -2,6 +2,7 @@ package screens
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	tea "charm.land/bubbletea/v2"
@@ -34,6 +35,8 @@ type Review struct {
 	given    engine.Approval // what was typed
 	again    bool
 	ahead    ahead
+	// stale means that the start was refused because the cluster has changed, so enter makes the plan again.
+	stale bool
 	// searching is set while the audit logs are searched.
 	searching bool
 
@@ -67,11 +70,13 @@ func (r *Review) Update(m tea.Msg) tea.Cmd {
 		}
 		r.starting = false
 		if m.Err != nil {
+			r.stale = errors.Is(m.Err, engine.ErrPlanStale)
 			r.s.Open(refused(r.s, msg.M("ui.review.not-started"), m.Err, func() tea.Cmd { return r.start(r.given) }))
 			return r.s.Collect() // The refusal has seen something that the recommendation did not know.
 		}
 		r.s.Preparing = false
 		r.s.drill.recordRun(r.plan.Procedure)
+		r.s.repair.recordStart(m.Run.ID(), r.req)
 		r.s.BackTo(StepDiagnose)
 		return r.s.Push(NewExecute(r.s, r.plan, m.Run))
 	case replanned:
@@ -83,6 +88,7 @@ func (r *Review) Update(m tea.Msg) tea.Cmd {
 			r.s.Open(m.explainFailure(r.s))
 			return nil
 		}
+		r.stale = false
 		r.plan, r.source, r.recommended = m.plan, findSource(m.plan, r.req), workflows.IsRecommended(m.plan)
 		r.at = min(r.at, max(0, len(m.plan.Stages)-1))
 		return r.prepare()
@@ -123,7 +129,9 @@ func (r *Review) Keys() keys.Map {
 	}
 	hard, _ := r.blocks()
 	enter := "ui.key.confirm"
-	if len(hard) > 0 {
+	if r.stale {
+		enter = "ui.loop.key.replan"
+	} else if len(hard) > 0 {
 		enter = "ui.key.whyblocked"
 	}
 	inert := r.s.IsOffline() && len(hard) == 0
@@ -222,6 +230,9 @@ func (r *Review) replan() tea.Cmd {
 func (r *Review) confirm() tea.Cmd {
 	if r.starting || r.again {
 		return nil
+	}
+	if r.stale {
+		return r.replan()
 	}
 	hard, soft := r.blocks()
 	if len(hard) > 0 {

@@ -20,6 +20,7 @@ import (
 	"github.com/novatui/novatui/ui/internal/logtail"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
+	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -122,6 +123,7 @@ type Session struct {
 	// telling are the lines of each node's log that mean something.
 	telling map[string]logtail.Tail
 	mended  mended
+	repair  repairState
 	// check is nil while the Fix panel lists no recovery, and recovery is how far the latest one is.
 	check      *lossCheck
 	recovery   recoveryProgress
@@ -280,6 +282,7 @@ func (s *Session) Apply(m FactsCollected) {
 	m = s.drill.blindfold(m)
 	s.Facts, s.Verdict, s.Assessed = m.Facts, m.Verdict, applyRunbookVerdicts(m.Assessed)
 	s.HaveFacts, s.FactsAt = true, s.readClusterClock()
+	s.repair.decide(workflows.ChooseNext(m.Verdict, m.Assessed), s.Now())
 	s.telling = make(map[string]logtail.Tail, len(m.Facts.Nodes))
 	for _, n := range m.Facts.Nodes {
 		s.telling[n.Node] = logtail.Extract(n.Journal, time.Duration(n.Host.SkewMillis)*time.Millisecond)
@@ -293,7 +296,7 @@ func (s *Session) Apply(m FactsCollected) {
 func (s *Session) Forget() {
 	s.dropLossCheck()
 	s.HaveFacts, s.polling = false, nil
-	s.Verdict, s.Assessed = etcdops.Verdict{}, nil
+	s.Verdict, s.Assessed, s.repair.next = etcdops.Verdict{}, nil, workflows.Next{}
 }
 
 // Save writes a file through the Backend and flashes its path.
