@@ -57,11 +57,17 @@ func canFollow(r etcdops.Recommendation, a Assessed) bool {
 	return (a.Verdict != Blocked || lacksOnlyPassword(a)) && a.Runbook == "" && !lacksSource && slices.Contains(Repairs(), string(r.Procedure))
 }
 
+// listRootCauses returns the causes that no other explains, and the nodes that were not reached, which have none.
 func listRootCauses(v etcdops.Verdict) []string {
 	var causes []string
 	for _, c := range v.Causes {
 		if c.IsRoot() && c.Confidence != etcdops.Possible && c.ID != "healthy" {
 			causes = append(causes, c.Node+": "+msg.New("en").S(c.Title))
+		}
+	}
+	for _, m := range v.Members {
+		if m.State == etcdops.StateUnreachable || m.State == etcdops.StateNoAccess {
+			causes = append(causes, m.Node+": "+string(m.State))
 		}
 	}
 	slices.Sort(causes)

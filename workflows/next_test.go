@@ -82,3 +82,10 @@ func TestOnlyCertainCausesNeedAPerson(t *testing.T) {
 		}
 	}
 }
+
+func TestUnreachableNodeNeedsAPerson(t *testing.T) {
+	v := etcdops.Verdict{Quorum: etcdops.Quorum{Holds: true}, Members: []etcdops.MemberVerdict{{Node: "m3", State: etcdops.StateUnreachable}}}
+	if next := ChooseNext(v, nil); next.MayPass || !next.NeedsPerson {
+		t.Errorf("it is waited for: %+v", next)
+	}
+}
