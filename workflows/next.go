@@ -30,9 +30,9 @@ func (n Next) IsRunnable() bool { return n.Procedure != "" }
 // ChooseNext returns the next step of a repair, from the results of Advise.
 func ChooseNext(v etcdops.Verdict, assessed []Assessed) Next {
 	r, k := v.Recommended, v.Kubernetes.State
-	// The members that are left are healthy after a node has been reset.
-	isLeft := r.Unsafe || r.Procedure == etcdops.ProcedureFixCause || r.Procedure == etcdops.ProcedureJoin
-	if v.State == etcdops.ClusterHealthy && !isLeft && (k == etcdops.KubernetesWorking || k == etcdops.KubernetesAbsent) {
+	// The members that are left are healthy after a node has been reset, and so is one above its quota until the next write.
+	isUrgent := r.Unsafe || r.Procedure == etcdops.ProcedureFixCause || r.Procedure == etcdops.ProcedureJoin || r.Procedure == etcdops.ProcedureDefrag
+	if v.State == etcdops.ClusterHealthy && !isUrgent && (k == etcdops.KubernetesWorking || k == etcdops.KubernetesAbsent) {
 		return Next{Works: true}
 	}
 	causes := listRootCauses(v)

@@ -89,3 +89,11 @@ func TestUnreachableNodeNeedsAPerson(t *testing.T) {
 		t.Errorf("it is waited for: %+v", next)
 	}
 }
+
+func TestExceededQuotaIsNotRepairedYet(t *testing.T) {
+	v := etcdops.Verdict{State: etcdops.ClusterHealthy, Recommended: etcdops.Recommendation{Procedure: etcdops.ProcedureDefrag}}
+	v.Kubernetes.State = etcdops.KubernetesAbsent
+	if next := ChooseNext(v, []Assessed{{Procedure: etcdops.ProcedureDefrag, Verdict: Allowed}}); !next.IsRunnable() {
+		t.Errorf("no defragmentation follows: %+v", next)
+	}
+}

@@ -22,7 +22,7 @@ func recommend(view clusterView, causes causeList, seats seatList) (etcdops.Reco
 	} else {
 		r = certsFirst(causes, r)
 		r = relieved(f, causes, r)
-		r = adviseQuota(f, view.nodes, causes, r)
+		r = adviseQuota(f, view.nodes, causes, forestallAlarm(view, r))
 	}
 	r, causes = adviseAuth(f, causes, r)
 	causes = forgetAsides(f, causes)

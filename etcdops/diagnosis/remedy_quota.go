@@ -33,6 +33,16 @@ func deferAlarm(view clusterView, causes causeList, seats seatList) {
 	copy(seats, assessMembers(view, causes))
 }
 
+// forestallAlarm recommends to defragment where a database is over its quota without an alarm, as after the rejoin of
+// the member that raised it. Such a cluster looks healthy only until the next write.
+func forestallAlarm(view clusterView, r etcdops.Recommendation) etcdops.Recommendation {
+	isOver := func(n etcdops.NodeFacts) bool { return n.Endpoint.Healthy && n.QuotaPercent() >= 100 }
+	if !isAllWell(r) || !slices.ContainsFunc(view.facts.Nodes, isOver) {
+		return r
+	}
+	return act(etcdops.ProcedureDefrag, view.nodes.listMemberNodes(), "defrag-before-alarm")
+}
+
 // adviseQuota replaces the recommendation to defragment where the live data alone fills the quota. Deleting what has
 // leaked comes first; where nothing stands out or no API server could delete it, the quota is raised.
 func adviseQuota(f etcdops.Facts, nodes nodeList, causes causeList, r etcdops.Recommendation) etcdops.Recommendation {

@@ -21,3 +21,13 @@ func TestMemberIsRepairedBeforeItsAlarm(t *testing.T) {
 		}
 	}
 }
+
+func TestQuotaIsExceededWithoutAnAlarm(t *testing.T) {
+	for size, want := range map[int64]etcdops.Procedure{99: etcdops.ProcedureNone, 102: etcdops.ProcedureDefrag} {
+		f := cluster(3)
+		f.Nodes[0].Endpoint.DBSize, f.Nodes[0].Endpoint.DBSizeQuota = size<<20, 100<<20
+		if v := Diagnose(f); v.Recommended.Procedure != want {
+			t.Errorf("at %d%% of the quota, want %s:\n%s", size, want, describe(v))
+		}
+	}
+}
