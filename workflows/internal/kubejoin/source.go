@@ -183,6 +183,7 @@ func (s Source) ListFiles() []string {
 		add("own", "/var/lib/kubelet/"+name)
 	}
 	etcd, _ := s.Plane.Manifest(controlplane.Etcd)
+	add("own", path.Dir(etcd.Path))
 	add("held", etcd.Path)
 	for _, name := range controlplane.StaticPods()[1:] {
 		m, _ := s.Plane.Manifest(name)
