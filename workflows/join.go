@@ -138,7 +138,7 @@ func joinGuards(in *planning.Input, node string) []guard.Rule {
 	nodes := []string{node}
 	helper, _ := in.ChooseJoinHelper(node)
 	return []guard.Rule{
-		guard.RequireJoinSource(node, helper.Node, msg.Msg{}),
+		guard.RequireJoinSource(node, helper.Node, msg.M("kubejoin.lack.layout", "node", helper.Node)),
 		guard.RequireReachable(nodes),
 		guard.RequireNoEtcd(node),
 		guard.RequireQuorumAfterRemoval(node),

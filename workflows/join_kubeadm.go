@@ -94,14 +94,24 @@ func replacesData(in *planning.Input) bool {
 	return !source.KeepsMember() && query.Node(in.Stored.Facts, node).Data.HasMember
 }
 
+// replacesUnreadData reports whether a join replaces a member whose data directory was not probed.
+func replacesUnreadData(in *planning.Input) bool {
+	if !in.JoinsKubeadmNode() || len(in.Request.Nodes) != 1 {
+		return false
+	}
+	node := in.Request.Nodes[0]
+	_, listed := in.Stored.Facts.MemberOf(node)
+	return listed && query.Node(in.Stored.Facts, node).Data.Path != in.Node(node).Data.Path
+}
+
 func listKubeadmJoinGuards(in *planning.Input, node string) []guard.Rule {
 	nodes := []string{node}
 	helper, _ := in.ChooseJoinHelper(node)
 	source, lack := kubejoin.Choose(in.Stored.Facts, in.Verdict, node)
 	rules := []guard.Rule{
 		guard.RequireReachable(nodes), requireNoControlPlane(in, node), guard.RequireQuorumAfterRemoval(node), guard.RequireUnhealthy(node),
-		guard.RequireJoinSource(node, source.Peer.Node, lack), requireKubeadmPrograms(in, node), guard.RequireSameMachine(in.Facts, nodes),
-		guard.RequireChangeable(nodes), guard.CheckClocks(),
+		guard.RequireJoinSource(node, source.Peer.Node, lack), requireKubeadmPrograms(in, node), requireNoWorker(in, node),
+		guard.RequireSameMachine(in.Facts, nodes), guard.RequireChangeable(nodes), guard.CheckClocks(),
 	}
 	if source.KeepsMember() {
 		return append(rules, guard.RequireWAL(nodes), guard.RequireSameHistory(nodes), guard.RequireConsistent(nodes))
@@ -123,6 +133,18 @@ func requireNoControlPlane(in *planning.Input, node string) guard.Rule {
 			return guard.Block(msg.M("guard.no-etcd.manifest", "node", node))
 		}
 		return guard.Pass(msg.M("guard.no-etcd.idle", "node", node))
+	}}
+}
+
+// requireNoWorker blocks on a node whose kubelet is logged in without a control plane. A cluster file may list a former
+// control-plane node, which is a worker by now, of this cluster or of another.
+func requireNoWorker(in *planning.Input, node string) guard.Rule {
+	return guard.Rule{ID: "no-worker", Evaluate: func(etcdops.Facts, etcdops.Verdict) guard.Result {
+		plane, _ := in.Stored.Facts.ControlPlane.Node(node)
+		if _, hasJoined := plane.Cert("kubernetes/kubelet.conf"); hasJoined && plane.Kubelet.Up() && !plane.HasCAKey {
+			return guard.BlockOverridable(msg.M("guard.no-worker.block", "node", node))
+		}
+		return guard.Pass(msg.M("guard.no-worker.pass", "node", node))
 	}}
 }
 

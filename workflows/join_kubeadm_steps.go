@@ -49,8 +49,15 @@ func (sb kubeadmJoinSteps) installFiles() []engine.Step {
 	install := sb.changeFiles("install", configFiles, msg.M("command.join-install"))
 	return []engine.Step{
 		sb.prepareFiles(), sb.setUnit(stepKubeletOff, "kubelet", false, unitStopped),
-		sb.newStep(stepJoinFiles, install, "check"), sb.setUnit("join-kubelet", "kubelet", true, unitStarted),
+		sb.newStep(stepJoinFiles, install, "check"), sb.setUnit("join-kubelet", "kubelet", true, unitStarted), sb.awaitKubelet(),
 	}
+}
+
+// awaitKubelet keeps the run from changing the cluster for a node that could not start its member.
+func (sb kubeadmJoinSteps) awaitKubelet() engine.Step {
+	s := stepkit.New("join-kubelet-up", sb.Node, remote.Read)
+	s.Commands = []engine.NodeCommand{sb.On(sb.Node, script.Command("join-kubelet.sh", remote.Read, podStartLimit, msg.M("command.join-kubelet")), nil)}
+	return s
 }
 
 // prepareFiles passes the peer's files to the node, which adapts them and issues its own in the run's directory.

@@ -55,6 +55,8 @@ func stateLoss(in *planning.Input) dataloss.Statement {
 		return stateSalvageLoss(in)
 	case r.Procedure == etcdops.ProcedurePractice:
 		return stateAtMost(query.LastRevision(in.Facts), time.Time{}, msg.M("practice.lost"))
+	case replacesUnreadData(in):
+		return stateUnknown(msg.M("loss.reason.uncompared"), msg.M("loss.settle.unread", "node", r.Nodes[0], "path", in.Node(r.Nodes[0]).Data.Path))
 	case (r.Procedure == etcdops.ProcedureRejoin || replacesData(in)) && in.Verdict.Quorum.Holds:
 		return stateRejoinLoss(in)
 	case r.Procedure == etcdops.ProcedureRejoin:

@@ -1,5 +1,5 @@
-# fix-image.sh check|send|receive ROOT IMAGE: copies an image between two containerds. The image "sandbox" is the one that
-# containerd starts every pod with. check changes nothing; its status 4 means that the image is missing.
+# fix-image.sh check|send|receive|pull ROOT IMAGE: copies an image between two containerds. The image "sandbox" is the one
+# that containerd starts every pod with. check changes nothing; its status 4 means that the image is missing.
 #include lib.sh
 #include pod.sh
 what=$1 root=$2 image=$3
@@ -16,6 +16,7 @@ if [ "$what" = check ]; then
 	pod_crictl inspecti -q -- "$image" >/dev/null || exit 4
 	exit 0
 fi
+if [ "$what" = pull ]; then exec crictl -r "$runtime" pull "$image"; fi
 have ctr || refuse 'there is no ctr, which copies images'
 if [ "$what" = send ]; then exec ctr -a "${runtime#unix://}" -n k8s.io images export - "$image"; fi
 ctr -a "${runtime#unix://}" -n k8s.io images import - || fail "importing $image"

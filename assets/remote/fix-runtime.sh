@@ -5,7 +5,9 @@
 what=$1 tag=$2
 wider_path
 
-dir=$(lim 20 containerd config dump 2>/dev/null | sed -n "s/^root *= *[\"']\\([^\"']*\\).*/\\1/p" | head -n 1)
+read_config() { lim 20 containerd config dump 2>/dev/null | sed -n "s/^$1 *= *[\"']\\([^\"']*\\).*/\\1/p" | head -n 1; }
+
+dir=$(read_config root) state=$(read_config state)
 [ -d "$dir/" ] && [ -n "$dir" ] || refuse "containerd's root directory is unknown"
 sane "$dir"
 kept=$dir/novatui-$tag
@@ -15,6 +17,10 @@ if [ "$what" = check ]; then
 	exit 0
 fi
 if [ ! -d "$kept" ]; then
+	# Containers outlive containerd, which would not know them any more.
+	for f in "${state:-/run/containerd}"/io.containerd.runtime.v2.task/*/*/init.pid; do
+		if [ -s "$f" ] && [ -d "/proc/$(cat -- "$f")" ]; then refuse 'containers still run on this node: reboot it, then resume'; fi
+	done
 	systemctl stop containerd || fail 'systemctl stop containerd'
 	# After a power cut in the middle, containerd has made new directories in the place of those that were moved.
 	part=$kept.part/$(date +%s)

@@ -48,7 +48,11 @@ for pod in "$@"; do
 	# crictl fails for other reasons too.
 	if [ -n "$image" ]; then
 		pod_runtime
-		case $(lim 5 crictl -r "$runtime" inspecti -q -- "$image" 2>&1 >/dev/null) in *'no such image'*) printf '@no-image %s\n' "$name" ;; esac
+		case $(lim 5 crictl -r "$runtime" inspecti -q -- "$image" 2>&1 >/dev/null) in *'no such image'*)
+			printf '@no-image %s\n' "$name"
+			pod_crictl images | awk -v name="${image%:*}" '$1 == name && ++seen <= 20 { print "|" $1 ":" $2 }'
+			;;
+		esac
 	fi
 	[ -n "$ids" ] || continue
 	printf '@attempt %s\n' "$name"

@@ -78,3 +78,5 @@ fix.stale: "{{.name}} on {{.node}} has not restarted, so it still runs with the 
 fix.action.move-state: "Rename the state of {{.name}}, which ends the node's containers and hides its images"
 command.fix-runtime.move: "stop containerd, rename its state, and start it"
 command.fix-runtime.check: "check containerd's state"
+command.fix-image.pull: "pull the image {{.name}}, if it cannot be copied"
+command.fix-pod: "stop the container of {{.name}}"

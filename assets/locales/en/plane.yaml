@@ -207,6 +207,7 @@ plane.fault.advertised.why: "{{.subject}} has {{.value}}, which the node does no
 plane.fault.probe.title: "{{.name}}=false rejects the kubelet's probes"
 plane.fault.probe.why: "The API server responds to its {{.value}} with 401, so the kubelet kills it every few minutes. Either the flag has to go, or the probes need credentials."
 plane.fault.do.like-peers: "Correct {{.setting}} in {{.path}}. On {{.peer}} it is {{.value}}{{if .own}}; use this node's own name or address{{end}}. Keep backups outside that directory."
+plane.fault.do.set: "Set {{.setting}} in {{.path}} to {{.value}}. Keep backups outside the manifest directory."
 plane.fault.do.edit: "Correct {{.subject}}. Keep backups outside the manifest directory."
 plane.fault.do.keep: "First back up the current file: `{{.command}}`"
 plane.fault.do.restore-or-edit: "Restore {{.path}} from a backup or, if that path is wrong, correct {{.setting}} in {{.file}}."
@@ -245,3 +246,4 @@ threat.node-name: "{{.node}} is now called {{.name}}, and its kubelet's certific
 plane.node-ip.title: "stale --node-ip"
 plane.node-ip.why: "The kubelet was given {{.address}}, which the node does not have. kubectl logs and exec cannot reach its pods."
 plane.node-ip.by-hand: "Put the node's address into that flag, and restart the kubelet."
+plane.runtime-corrupt.reboot: "Containers still run on the node, and containerd cannot stop them. Reboot the node when the other members have quorum without it, then run `novatui repair`."

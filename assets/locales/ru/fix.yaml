@@ -79,3 +79,5 @@ fix.stale: "{{.name}} на {{.node}} не перезапустился и по-�
 fix.action.move-state: "Переименовать состояние {{.name}}: контейнеры узла завершатся, а его образы станут недоступны"
 command.fix-runtime.move: "остановить containerd, переименовать его состояние и запустить"
 command.fix-runtime.check: "проверить состояние containerd"
+command.fix-image.pull: "скачать образ {{.name}}, если его не удалось скопировать"
+command.fix-pod: "остановить контейнер {{.name}}"

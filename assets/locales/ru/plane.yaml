@@ -207,6 +207,7 @@ plane.fault.advertised.why: "{{.subject}} содержит {{.value}}, но у �
 plane.fault.probe.title: "{{.name}}=false отклоняет пробы kubelet"
 plane.fault.probe.why: "API-сервер отвечает на {{.value}} кодом 401, поэтому kubelet завершает его каждые несколько минут. Нужно либо убрать флаг, либо дать пробам учётные данные."
 plane.fault.do.like-peers: "Исправьте {{.setting}} в {{.path}}. Значение на {{.peer}}: {{.value}}{{if .own}}; имя или адрес подставьте от исправляемого узла{{end}}. Резервные копии храните вне этого каталога."
+plane.fault.do.set: "Задайте {{.setting}} в {{.path}}: {{.value}}. Резервные копии храните вне каталога манифестов."
 plane.fault.do.edit: "Исправьте {{.subject}}. Резервные копии храните вне каталога манифестов."
 plane.fault.do.keep: "Сначала сохраните копию текущего файла: `{{.command}}`"
 plane.fault.do.restore-or-edit: "Восстановите {{.path}} из бэкапа, а если путь неверен, исправьте {{.setting}} в {{.file}}."
@@ -245,3 +246,4 @@ threat.node-name: "{{.node}} теперь называется {{.name}}, а с�
 plane.node-ip.title: "устаревший --node-ip"
 plane.node-ip.why: "kubelet получил адрес {{.address}}, которого на узле нет. kubectl logs и exec не могут подключиться к его подам."
 plane.node-ip.by-hand: "Укажите в этом флаге адрес узла и перезапустите kubelet."
+plane.runtime-corrupt.reboot: "На узле ещё работают контейнеры, и containerd не может их остановить. Перезагрузите узел, когда у остальных участников есть кворум без него, затем выполните `novatui repair`."

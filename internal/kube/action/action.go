@@ -28,7 +28,7 @@ const (
 	SwapOff Kind = "swap-off"
 	// StartUnit starts the unit Name, and unmasks or enables it as UnitFile requires.
 	StartUnit Kind = "start-unit"
-	// MoveState restarts the container runtime Name without its state, which it keeps. That ends all containers of the node.
+	// MoveState restarts the container runtime Name without its state, which it keeps. No container may run on the node.
 	MoveState Kind = "move-state"
 	// CopyImage copies the image Name, and the pods' sandbox image if that is missing too, from Peer.
 	CopyImage Kind = "copy-image"

@@ -208,6 +208,8 @@ type Details struct {
 	RuntimeLog []LogLine `json:"runtime_log,omitempty"`
 	// WithoutImage lists the components whose image the runtime does not have.
 	WithoutImage []string `json:"without_image,omitempty"`
+	// OtherImages are the other versions that it has of those images.
+	OtherImages []string `json:"other_images,omitempty"`
 	// EtcdDials are the failed connections from the node to the API server's --etcd-servers.
 	EtcdDials   []Reply  `json:"etcd_dials,omitempty"`
 	Balancers   []Unit   `json:"balancers,omitempty"`

@@ -168,6 +168,9 @@ func parseDetails(out []byte, kubelet Unit) (Details, error) {
 			d.Balancers = parseUnits(s.lines)
 		case "no-image":
 			d.WithoutImage = append(d.WithoutImage, s.arg)
+			for _, image := range s.quoted {
+				d.OtherImages = append(d.OtherImages, clip(image))
+			}
 		case "negotiated":
 			d.CgroupNegotiated = true
 		case "kubelet":

@@ -47,10 +47,15 @@ func (t Translation) Apply(value string) string {
 // other, such as an image or a token's issuer, a node's name means that node for everybody.
 const ownLines = `advertise\|--listen-\|--bind-address=\|--name=\|--etcd-servers=[^,]*$\|^ *host:\|^address:\|^healthzBindAddress:\|^KUBELET_KUBEADM_ARGS=`
 
-// FormatScript returns Apply as a sed script for a whole file. It drops the peer's identity at its cloud provider.
+// FormatScript returns Apply as a sed script for a whole file. It drops the peer's identity at its cloud provider, and
+// its labels, of which the kubelet would write the zone into an existing Node. No further address of the peer's stays.
 func (t Translation) FormatScript() string {
 	const boundary = `[^[:alnum:]_.-]`
-	script := []string{`/^providerID:/d`, `/^KUBELET_KUBEADM_ARGS=/s/--provider-id=[^ "]* *//`}
+	const inFlags = `/^KUBELET_KUBEADM_ARGS=/s/`
+	script := []string{
+		`/^providerID:/d`, inFlags + `--provider-id=[^ "]* *//`, inFlags + `--node-labels=[^ "]* *//`,
+		inFlags + `--node-ip=[^ "]*/--node-ip=` + t.To.Address + "/",
+	}
 	for _, pair := range t.listPairs() {
 		from := strings.ReplaceAll(pair[0], ".", `\.`)
 		script = append(script, fmt.Sprintf(`/%[4]s/s#\(%[1]s\)%[2]s\(%[1]s\)#\1%[3]s\2#g`, boundary, from, pair[1], ownLines),

@@ -108,8 +108,8 @@ func (n *node) listProbeListeners(component string, m controlplane.Manifest) []l
 	return []listener{{m.Value("bind-address"), cmp.Or(port.Value, defaultPorts[component]), n.suspectFlag(m, "bind-address"), n.suspectFlag(m, "secure-port")}}
 }
 
-// checkDial checks that a setting dials one of the listeners. With plausible, it is the listener that is suspected first.
-func checkDial(dialler Suspect, host, port string, plausible bool, listeners []listener) []violation {
+// checkDial checks that a setting dials one of the node's listeners. With plausible, it is the listener that is suspected first.
+func (n *node) checkDial(dialler Suspect, host, port string, plausible bool, listeners []listener) []violation {
 	if len(listeners) == 0 || acceptsAny(listeners, host, port) {
 		return nil
 	}
@@ -123,7 +123,7 @@ func checkDial(dialler Suspect, host, port string, plausible bool, listeners []l
 	}
 	address := net.JoinHostPort(host, port)
 	return []violation{{
-		kind: NoListener, suspects: suspects, value: address,
+		kind: NoListener, suspects: suspects, value: address, replacements: n.pairDial(dialler, host, port, listeners),
 		evidence: fmt.Sprintf("%s in %s has %s, and the listeners are %v", dialler.Setting, path.Base(dialler.Path), address, listeners),
 	}}
 }
@@ -136,7 +136,7 @@ func (n *node) checkEndpoints() []violation {
 		samePlace := func(a, b controlplane.HTTPProbe) bool { return a.Host == b.Host && a.Port == b.Port }
 		for _, probe := range slices.CompactFunc(slices.Clone(m.Probes), samePlace) {
 			if at := (Suspect{Node: n.Name, Path: m.Path, Setting: probe.Name}); ok {
-				violations = append(violations, checkDial(at, probe.Host, strconv.Itoa(probe.Port), true, n.listProbeListeners(component, m))...)
+				violations = append(violations, n.checkDial(at, probe.Host, strconv.Itoa(probe.Port), true, n.listProbeListeners(component, m))...)
 			}
 		}
 	}
@@ -177,9 +177,11 @@ func (n *node) checkListenAddresses() []violation {
 	// An address behind NAT is foreign too, but it is usually public, or in the certificate.
 	api, _ := n.findManifest(controlplane.APIServer)
 	if host := api.Value("advertise-address"); isForeign(host) && net.ParseIP(host).IsPrivate() && !n.mayServeName(host) {
+		flag := n.suspectFlag(api, "advertise-address")
 		violations = append(violations, violation{
-			kind: ForeignAdvertised, suspects: []Suspect{n.suspectFlag(api, "advertise-address")}, value: host, nonFatal: true,
-			evidence: fmt.Sprintf("--advertise-address has %s, which is on no interface and not in the API server's certificate", host),
+			kind: ForeignAdvertised, suspects: []Suspect{flag}, value: host, nonFatal: true,
+			replacements: map[Suspect]replacement{flag: {host, n.findProbedAddress(api)}},
+			evidence:     fmt.Sprintf("--advertise-address has %s, which is on no interface and not in the API server's certificate", host),
 		})
 	}
 	for _, component := range controlplane.StaticPods() {
@@ -215,7 +217,7 @@ func (n *node) checkAdvertised() []violation {
 				host = ""
 			}
 			plausible := u.Port() == usualPort && n.resolve(u.Hostname()) == n
-			violations = append(violations, checkDial(n.suspectFlag(m, flag), host, u.Port(), plausible, listeners)...)
+			violations = append(violations, n.checkDial(n.suspectFlag(m, flag), host, u.Port(), plausible, listeners)...)
 		}
 	}
 	check("advertise-client-urls", clientPort, n.listEtcdListeners("listen-client-urls"))
@@ -241,7 +243,7 @@ func (n *node) checkEtcdServers() []violation {
 		if target == nil || n.Read.OK() || n.Ready.OK() {
 			return nil
 		}
-		found := checkDial(n.suspectFlag(m, "etcd-servers"), u.Hostname(), u.Port(), u.Port() == clientPort, target.listEtcdListeners("listen-client-urls"))
+		found := target.checkDial(n.suspectFlag(m, "etcd-servers"), u.Hostname(), u.Port(), u.Port() == clientPort, target.listEtcdListeners("listen-client-urls"))
 		if len(found) == 0 {
 			return nil
 		}

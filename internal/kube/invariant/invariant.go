@@ -66,6 +66,8 @@ type violation struct {
 	// evidence says what was observed.
 	evidence string
 	nonFatal bool
+	// replacements has the change that would end it, for those suspects that have an evident one.
+	replacements map[Suspect]replacement
 }
 
 // Fault is a suspect that is blamed, with the first violation that it accounts for.
@@ -84,6 +86,8 @@ type Fault struct {
 	Evidence []string
 	// NonFatal says that the readers start and serve in spite of it, so that it explains no crash.
 	NonFatal bool
+	// Correction is zero unless the right value of a setting is evident.
+	Correction Correction
 }
 
 // Result is what Check has found.
@@ -268,6 +272,9 @@ func (n *node) describeFault(culprit Suspect, violations []violation) Fault {
 		f.Kind, f.Value, f.Other = WrongFile, n.findUsualFile(r), Suspect{Node: n.Name, Path: r.Path}
 	} else if at := slices.IndexFunc(first.suspects, func(s Suspect) bool { return s != culprit }); at >= 0 {
 		f.Other = first.suspects[at]
+	}
+	if f.Correction = n.correctFlag(culprit, violations); f.Kind == Missing || f.Kind == Unmounted {
+		f.Correction = n.correctPath(culprit)
 	}
 	for _, v := range violations {
 		if !slices.Contains(f.Evidence, v.evidence) {

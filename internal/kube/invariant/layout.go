@@ -42,12 +42,7 @@ func (n *node) findUsualFile(r controlplane.Reference) string {
 	if !isKubeadms || slices.Contains(flags, r.Setting.Name) {
 		return ""
 	}
-	for file, flags := range kubeadmFiles {
-		if f, _ := n.File(dir + file); slices.Contains(flags, r.Setting.Name) && f.State == controlplane.FilePresent {
-			return f.Path
-		}
-	}
-	return ""
+	return n.findKubeadmFile(r)
 }
 
 // suspectSetting returns the setting of a reference if it names an unusual file; zero otherwise.

@@ -157,6 +157,10 @@ func (n faultCheck) adviseOnFault(f *Finding, fault invariant.Fault) {
 		}
 		return
 	}
+	if c := fault.Correction; c.New != "" && len(f.act(n.sources().setValue(c)...).Actions) > 0 {
+		f.Do = append(f.Do, msg.M("plane.fault.do.set", "setting", c.Setting, "path", c.File, "value", c.New))
+		return
+	}
 	if fault.Setting != "" || fault.Kind == invariant.NoListener {
 		f.Do = append(f.Do, msg.M("plane.fault.do.edit", "subject", n.describeSuspect(fault.Suspect)))
 		if fault.Setting == "" && !n.etcdMustStayDown() {

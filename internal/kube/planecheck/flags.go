@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/internal/kube/controlplane"
+	"github.com/novatui/novatui/internal/kube/invariant"
 )
 
 // removedFlags are flags that Kubernetes has removed without a successor on the command line, so deleting them is safe.
@@ -45,31 +46,10 @@ func (n manifestCheck) guessFlag(name string, m controlplane.Manifest, rejected 
 	slices.Sort(known)
 	near := slices.DeleteFunc(slices.Compact(known), func(flag string) bool {
 		_, present := m.Flag(flag)
-		return present || countEdits(flag, rejected) > min(mostEdits, len(flag)/4)
+		return present || invariant.CountEdits(flag, rejected) > min(mostEdits, len(flag)/4)
 	})
 	if len(near) != 1 {
 		return ""
 	}
 	return near[0]
-}
-
-// countEdits returns the Levenshtein distance of two ASCII words.
-func countEdits(a, b string) int {
-	row := make([]int, len(b)+1)
-	for j := range row {
-		row[j] = j
-	}
-	for i := range len(a) {
-		diagonal := row[0]
-		row[0] = i + 1
-		for j := range len(b) {
-			replace := diagonal
-			if a[i] != b[j] {
-				replace++
-			}
-			diagonal = row[j+1]
-			row[j+1] = min(replace, row[j]+1, row[j+1]+1)
-		}
-	}
-	return row[len(b)]
 }

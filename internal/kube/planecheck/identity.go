@@ -19,17 +19,24 @@ const kubeadmFlags = "/var/lib/kubelet/kubeadm-flags.env"
 func (n kubeletCheck) checkNodeName() {
 	certified, renamed := n.FindCertifiedName()
 	refused := grep(grep(n.Details.KubeletLog, "forbidden"), certified)
-	if !renamed || len(refused) == 0 {
+	if !renamed || len(refused) == 0 || n.isPeersNode(certified) { // That certificate is blamed itself.
 		return
 	}
 	file, flag := n.path(kubeadmFlags), "--hostname-override="+certified
 	f := n.report(etcdops.LayerKubelet, "node-name-changed", "node-name", "name", n.KubeletFlags.Name, "certified", certified).
 		cite("certs", "the kubelet's certificate is for system:node:"+certified).citeLog("kubelet", refused)
-	if controlplane.IsPlainHost(certified) && !n.KubeletFlags.OverridesName && n.hasKubeadmFlags() {
+	// kubeadm names a member after its Node. Any other name may be that of a worker, whose certificate was copied.
+	if certified == n.host.Env.Name() && controlplane.IsPlainHost(certified) && !n.KubeletFlags.OverridesName && n.hasKubeadmFlags() {
 		f.act(editFile(file, `s/^KUBELET_KUBEADM_ARGS="/&`+flag+` /`, `KUBELET_KUBEADM_ARGS="`, `KUBELET_KUBEADM_ARGS="`+flag), restartKubelet)
 		return
 	}
 	f.Do = append(f.Do, msg.M("plane.node-name.by-hand", "flag", flag))
+}
+
+func (n *node) isPeersNode(name string) bool {
+	return n.cluster.anyNode(func(peer *node) bool {
+		return peer != n && (strings.EqualFold(peer.host.Host.Hostname, name) || peer.KubeletFlags.Name == name)
+	})
 }
 
 func (n kubeletCheck) hasKubeadmFlags() bool {
@@ -41,7 +48,7 @@ func (n kubeletCheck) hasKubeadmFlags() bool {
 func (c *cluster) warnOfRenaming() (warnings []msg.Msg) {
 	for _, n := range c.nodes {
 		isReported := slices.ContainsFunc(n.findings, func(f Finding) bool { return f.ID == "node-name-changed" })
-		if certified, renamed := n.FindCertifiedName(); renamed && !isReported && n.runsStaticPods() {
+		if certified, renamed := n.FindCertifiedName(); renamed && !isReported && !n.isPeersNode(certified) && n.runsStaticPods() {
 			warnings = append(warnings, msg.M("threat.node-name", "node", n.Name, "name", n.KubeletFlags.Name, "certified", certified))
 		}
 	}

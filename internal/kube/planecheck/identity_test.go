@@ -23,6 +23,10 @@ func TestKubeletNameAndAddress(t *testing.T) {
 			s.giveKubelet(cp.KubeletFlags{Name: "cp-1"})
 			s.Details.KubeletLog = lines(refusal)
 		}, stillWorks, "kubelet node-name-changed", "--hostname-override=kube1"},
+		{"with a worker's certificate", func(s scene) {
+			s.giveKubelet(cp.KubeletFlags{Name: "cp-1"})
+			s.Details.KubeletLog, s.host.Env.Values["ETCD_NAME"], s.Members[0].Name = lines(refusal), "cp-1", "cp-1"
+		}, stillWorks, "kubelet node-name-changed", ""},
 		{"a wrong override", func(s scene) {
 			s.giveKubelet(cp.KubeletFlags{Name: "cp-1", OverridesName: true})
 			s.Details.KubeletLog = lines(refusal)
@@ -42,6 +46,9 @@ func TestRuntimeWithoutCRI(t *testing.T) {
 	}
 	checkVerdicts(t, []verdictCase{
 		{"a wrong config", loseCRI(`failed to load plugin: invalid plugin config`), down, "runtime runtime-down", ""},
+		{"a corrupt database under running containers", func(s scene) {
+			s.Details.CRIError, s.Details.RuntimeLog = "unknown service runtime.v1.RuntimeService", lines(`error="invalid database"`)
+		}, stillWorks, "runtime runtime-down", ""},
 		{"a corrupt database", loseCRI(`failed to load plugin io.containerd.metadata.v1.bolt error="invalid database"`), down, "runtime runtime-down", "novatui plan fix-cause"},
 	})
 }

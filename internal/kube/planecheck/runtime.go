@@ -62,7 +62,13 @@ func (n runtimeCheck) checkRuntimeState() bool {
 	if len(corrupt) == 0 || n.Runtime.Name != containerdUnit || n.Runtime.Stopped() {
 		return false
 	}
-	f := n.reportSupervisor(etcdops.LayerRuntime, "runtime-down", "runtime-corrupt").citeLog("containerd", corrupt).act(action.Action{Kind: action.MoveState, Name: "containerd"})
+	f := n.reportSupervisor(etcdops.LayerRuntime, "runtime-down", "runtime-corrupt").citeLog("containerd", corrupt)
+	// Containers outlive containerd. Without its state they would run on, unknown to it, beside the kubelet's new ones.
+	if len(n.host.Running) > 0 || slices.ContainsFunc(n.Components, func(c controlplane.Component) bool { return c.Running && !c.ByUnit }) {
+		f.Do = append(f.Do, msg.M("plane.runtime-corrupt.reboot"))
+		return true
+	}
+	f.act(action.Action{Kind: action.MoveState, Name: "containerd"})
 	for _, name := range controlplane.StaticPods() {
 		if m, ok := n.Manifest(name); ok {
 			f.act(n.sources().copyImage(name, m.Image)...)

@@ -13,7 +13,7 @@ import (
 	"github.com/novatui/novatui/remote"
 )
 
-// sources finds the right content for a file or a setting: on a peer, or from the CA. It never takes kubeadm's defaults,
+// sources finds the right content for a file or a setting: on a peer, on the node, or from the CA. It never takes kubeadm's defaults,
 // which have another etcd version and lack the cluster's own flags.
 type sources struct{ *node }
 
@@ -139,13 +139,26 @@ func (n sources) issueKubeconfig(fault invariant.Fault) []action.Action {
 	return append([]action.Action{{Kind: action.Issue, Path: fault.Path, Args: args}}, n.reload(fault.Readers)...)
 }
 
-// correctServer returns the actions that give a kubeconfig the server which it has on a healthy peer.
+// correctServer returns the actions that give a kubeconfig the server which it has on a healthy peer. Without such a peer
+// it gets the node's own API server, or for admin.conf the kubelet's server, which may be a load balancer.
 func (n sources) correctServer(fault invariant.Fault) []action.Action {
-	own, _ := n.Cert(strings.TrimPrefix(fault.Path, n.host.Root+"/etc/"))
+	file := strings.TrimPrefix(fault.Path, n.host.Root+"/etc/")
+	own, _ := n.Cert(file)
+	var servers []string
 	for _, peer := range n.listHealthyPeers() {
-		theirs, _ := peer.Cert(strings.TrimPrefix(fault.Path, n.host.Root+"/etc/"))
-		t, translates := n.translateFrom(peer)
-		if server := t.Apply(theirs.Server); translates && server != own.Server && plainURL.MatchString(server) && plainURL.MatchString(own.Server) {
+		theirs, _ := peer.Cert(file)
+		if t, translates := n.translateFrom(peer); translates {
+			servers = append(servers, t.Apply(theirs.Server))
+		}
+	}
+	if kubelets, _ := n.Cert(kubeletConfig); len(servers) == 0 && file == adminConfig && !n.isBlamed(kubelets.Path) {
+		servers = append(servers, kubelets.Server)
+	}
+	if len(servers) == 0 && n.serves() {
+		servers = append(servers, n.AdvertisedServer())
+	}
+	for _, server := range servers {
+		if server != own.Server && plainURL.MatchString(server) && plainURL.MatchString(own.Server) {
 			edit := editFile(fault.Path, `s#^\( *server: \).*#\1`+server+"#", "server: "+own.Server, "server: "+server)
 			return append([]action.Action{edit}, n.reload(fault.Readers)...)
 		}
@@ -186,15 +199,33 @@ func (n sources) fixLikePeer(f *Finding, d etcdops.Difference) {
 			return
 		}
 	}
-	isManifest := slices.ContainsFunc(n.Manifests, func(m controlplane.Manifest) bool { return m.Path == d.Path })
-	if !isManifest || n.etcdMustStayDown() || !plainValue.MatchString(d.Setting+d.Value+d.PeerValue) {
-		return
+	f.act(n.setValue(invariant.Correction{File: d.Path, Setting: d.Setting, Old: d.Value, New: d.PeerValue})...)
+}
+
+// setValue returns the actions that change a flag or a key in a manifest or in the kubelet's config.
+func (n sources) setValue(c invariant.Correction) []action.Action {
+	isManifest := slices.ContainsFunc(n.Manifests, func(m controlplane.Manifest) bool { return m.Path == c.File })
+	if !isManifest && c.File != n.Kubelet.Config || n.etcdMustStayDown() || !plainValue.MatchString(c.Setting+c.Old+c.New) {
+		return nil
 	}
-	key := d.Setting + "="
-	if d.Setting == "image" {
-		key = "image: "
+	key := c.Setting + ": "
+	if strings.HasPrefix(c.Setting, "--") {
+		key = c.Setting + "="
 	}
-	f.act(editFile(d.Path, "s#"+key+strings.ReplaceAll(d.Value, ".", `\.`)+"#"+key+d.PeerValue+"#", key+d.Value, key+d.PeerValue), restartKubelet)
+	return []action.Action{editFile(c.File, "s#"+key+strings.ReplaceAll(c.Old, ".", `\.`)+"#"+key+c.New+"#", key+c.Old, key+c.New), restartKubelet}
+}
+
+var imageMinor = regexp.MustCompile(`^[^@]*:v?\d+\.\d+\.`)
+
+// usePresentImage returns the actions that go back from an image that cannot be pulled to the only one of the same minor
+// version which the node has. Within a minor version neither etcd nor Kubernetes changes what it stores.
+func (n sources) usePresentImage(m controlplane.Manifest) []action.Action {
+	minor := imageMinor.FindString(m.Image)
+	alike := slices.DeleteFunc(slices.Clone(n.Details.OtherImages), func(image string) bool { return !strings.HasPrefix(image, minor) })
+	if minor == "" || len(alike) != 1 {
+		return nil
+	}
+	return n.setValue(invariant.Correction{File: m.Path, Setting: "image", Old: m.Image, New: alike[0]})
 }
 
 // regenerateManifest returns the commands with which kubeadm writes a manifest from the cluster's own configuration,

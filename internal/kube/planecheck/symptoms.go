@@ -34,6 +34,9 @@ func (n manifestCheck) checkImage(name string, m controlplane.Manifest) {
 	if !differs && !n.etcdMustStayDown() {
 		f.act(n.sources().copyImage(name, m.Image)...)
 	}
+	if len(f.Actions) == 0 && len(failed) > 0 {
+		f.act(n.sources().usePresentImage(m)...)
+	}
 }
 
 // dependencyErrors are those of a component that exits because etcd or the API server is away.

@@ -2,6 +2,7 @@ package fixcause
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"path"
 	"slices"
@@ -130,8 +131,13 @@ func probeAll(checks []engine.NodeCommand) func(context.Context, *engine.Exec) (
 	}
 }
 
-// buildLines returns the very lines that the diagnosis prints for a change without a file.
+// buildLines returns the very lines that the diagnosis prints for a change without a file. Only crictl needs a script,
+// because it may be outside sudo's PATH, and must be told the kubelet's runtime.
 func (sb Steps) buildLines(c change) []engine.NodeCommand {
+	if c.Kind == action.RestartPod {
+		args := append([]string{sb.In.Node(c.node).Root}, strings.Split(c.Name, "|")...)
+		return []engine.NodeCommand{sb.On(c.node, script.Command("fix-pod.sh", remote.Change, commandTimeout, msg.M("command.fix-pod", "name", c.Name), args...), nil)}
+	}
 	var commands []engine.NodeCommand
 	for _, line := range c.FormatLines("") {
 		commands = append(commands, sb.On(c.node, remote.Command{
@@ -187,7 +193,7 @@ func (sb Steps) copyImages(s engine.Step, peer string, images ...string) engine.
 		return sb.On(node, command, nil)
 	}
 	for _, image := range append([]string{"sandbox"}, images...) {
-		s.Commands = append(s.Commands, build(peer, "send", image, remote.Read), build(s.Node, "receive", image, remote.Change))
+		s.Commands = append(s.Commands, build(peer, "send", image, remote.Read), build(s.Node, "receive", image, remote.Change), build(s.Node, "pull", image, remote.Change))
 		s.Checks = append(s.Checks, build(s.Node, "check", image, remote.Read))
 	}
 	s.Probe = probeAll(s.Checks)
@@ -195,7 +201,7 @@ func (sb Steps) copyImages(s engine.Step, peer string, images ...string) engine.
 		for i := range s.Checks {
 			found, err := probeAll(s.Checks[i:i+1])(ctx, x)
 			if found == engine.NotDone {
-				err = x.Copy(ctx, peer, s.Commands[2*i].Command, s.Node, s.Commands[2*i+1].Command, 0)
+				err = fetchImage(ctx, x, s.Commands[3*i], s.Commands[3*i+1], s.Commands[3*i+2])
 			}
 			if err != nil {
 				return err
@@ -204,6 +210,18 @@ func (sb Steps) copyImages(s engine.Step, peer string, images ...string) engine.
 		return nil
 	}
 	return s
+}
+
+// fetchImage pulls an image that cannot be copied. With discard_unpacked_layers, containerd cannot export any.
+func fetchImage(ctx context.Context, x *engine.Exec, send, receive, pull engine.NodeCommand) error {
+	copyErr := x.Copy(ctx, send.Node, send.Command, receive.Node, receive.Command, 0)
+	if copyErr == nil {
+		return nil
+	}
+	if _, err := x.Run(ctx, pull.Node, pull.Command); err != nil {
+		return errors.Join(copyErr, err)
+	}
+	return nil
 }
 
 // putBack returns the step that takes back what a change of the run with the tag has done to files.
