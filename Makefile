@@ -165,7 +165,8 @@ ROUNDS ?= 5
 .PHONY: bench-e2e
 bench-e2e: need-hosts ## a restore of 1 GiB beside Ansible's, repairs on kubeadm, and diagnose (root, and ansible-core; ROUNDS=5, over an hour)
 	go test -tags e2e -vet=off -run '^$$' -bench '^Benchmark(Restore|Kubeadm|Diagnose)' -benchtime $(ROUNDS)x -timeout 3h ./e2e
-	go test -tags e2e -vet=off -run '^$$' -bench . -benchtime 15x -timeout 60m ./e2e/kubeadm
+	go test -tags e2e -vet=off -run '^$$' -bench Diagnose -benchtime 15x -timeout 60m ./e2e/kubeadm
+	go test -tags e2e -vet=off -run '^$$' -bench Repair -benchtime $(ROUNDS)x -timeout 60m ./e2e/kubeadm
 
 .PHONY: bench-8gb
 bench-8gb: need-hosts ## a restore of 8 GB beside one of 0.8 GB (root, and 60 GB of disk; ROUNDS=5, over an hour)

@@ -95,6 +95,8 @@ func fixTodo(v etcdops.Verdict) []Todo {
 				nodes = append(nodes, o.Node)
 			}
 		}
+		// Several causes on a node may share the command that plans their fix.
+		nodes, commands = slices.Compact(nodes), slices.Compact(commands)
 		todo = append(todo, Todo{Text: msg.M("advice.todo.cause", "nodes", nodes, "title", c.Title, "why", c.Why), Commands: commands, IsCause: true})
 	}
 	return todo

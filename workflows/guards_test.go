@@ -40,7 +40,7 @@ var (
 	warns   = guardtest.Expect[guardState](engine.Warn, false)
 	passes  = guardtest.Expect[guardState](engine.Pass, false)
 
-	guardTable = slices.Concat(planRows, newerRows, rollbackRows)
+	guardTable = slices.Concat(planRows, newerRows, rollbackRows, kubeadmJoinRows)
 )
 
 func TestGuards(t *testing.T) {

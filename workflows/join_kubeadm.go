@@ -170,15 +170,18 @@ func rollbackKubeadmJoin(pl *planner, r Request) (engine.Plan, error) {
 	source, _ := kubejoin.Choose(u.Facts, u.Verdict, node)
 	p := pl.newRollback(r)
 	p.Kept(msg.M("kubejoin.rollback.kept", "dir", in.Host(node).RunDir(u.Request.Tag)))
-	notStarted := guard.Rule{ID: "rollback-serving", Evaluate: func(etcdops.Facts, etcdops.Verdict) guard.Result {
+	p.Guards(rollbackPossible(in), requireMemberUntouched(u, node), guard.RequireReachable(u.Request.Nodes), in.RequireIdentity(u.Request.Nodes))
+	steps := newKubeadmJoinSteps(pl.Builder, node, source)
+	p.Stage("files-back", msg.M("kubejoin.stage.files-back", "node", node), steps.removeFiles()...)
+	p.Stage("prove", msg.M("rollback.stage.prove"), steps.verifyRemoved())
+	return p.finish()
+}
+
+func requireMemberUntouched(u *planning.UndoneRun, node string) guard.Rule {
+	return guard.Rule{ID: "rollback-serving", Evaluate: func(etcdops.Facts, etcdops.Verdict) guard.Result {
 		if slices.ContainsFunc([]StepKind{StepAside, StepStart}, func(kind StepKind) bool { return u.HasBegun(kind, node) }) {
 			return guard.Block(msg.M("kubejoin.rollback.started", "node", node, "done", u.Done, "run", u.Run))
 		}
 		return guard.Pass(msg.M("guard.rollback-serving.pass"))
 	}}
-	p.Guards(rollbackPossible(in), notStarted, guard.RequireReachable(u.Request.Nodes), in.RequireIdentity(u.Request.Nodes))
-	steps := newKubeadmJoinSteps(pl.Builder, node, source)
-	p.Stage("files-back", msg.M("kubejoin.stage.files-back", "node", node), steps.removeFiles()...)
-	p.Stage("prove", msg.M("rollback.stage.prove"), steps.verifyRemoved())
-	return p.finish()
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/internal/kube/controlplane"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/guard"
 	"github.com/novatui/novatui/workflows/internal/planning"
@@ -88,11 +89,13 @@ func TestJoinRefused(t *testing.T) {
 		says  string
 	}{
 		{"nothing", func(*etcdops.Facts) {}, "", ""},
-		{"kubeadm joins machines itself", func(f *etcdops.Facts) {
+		{"kubeadm without a healthy control plane", func(f *etcdops.Facts) {
 			f.Config.Platform = "kubeadm"
 			for i := range f.Nodes[:3] {
 				f.Nodes[i].Platform = etcdops.PlatformKubeadm
 			}
+			f.Nodes[3].Host.Kubeadm = "/usr/bin/kubeadm"
+			f.ControlPlane.Nodes = []controlplane.Node{{Name: "master-4", Kubelet: controlplane.Unit{Name: "kubelet.service", Active: "inactive"}}}
 		}, "join-platform", "kubeadm token create --print-join-command"},
 		{"data", func(f *etcdops.Facts) {
 			f.Nodes[3].Data.Exists, f.Nodes[3].Data.HasMember = true, true

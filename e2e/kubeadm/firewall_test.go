@@ -16,12 +16,13 @@ func TestFirewallIsOpenedByThePrintedCommands(t *testing.T) {
 	c := startCluster(t, kit.Places()[0], 3)
 	c.must(c.EnableFirewalls(c.ctx))
 	c.perform(on("systemctl start prepare-node containerd"), (*cluster).startKubelets, waitUntilWorking)
+	nodes := c.Address(node1) + "-" + c.Address(node3) // The test's own client of etcd has to get through.
 	for _, in := range []struct {
 		blamed       []string
 		script, rule string
 		symptom      func(truth) bool
 	}{
-		{c.Nodes(), `nft 'table inet filter { chain input { type filter hook input priority 0; ` +
+		{c.Nodes(), `nft 'table inet filter { chain input { type filter hook input priority 0; ip saddr != ` + nodes + ` accept; ` +
 			`iifname "eth0" tcp dport {2379,2380} reject with icmp type admin-prohibited; }; }'`,
 			`iifname "eth0" tcp dport { 2379, 2380 } reject`, noQuorum},
 		// This one also drops the responses to the node's own connections.

@@ -203,7 +203,8 @@ func claimOf(works bool) etcdops.Claim {
 // external etcd, or on a machine that has not joined yet, is no fault.
 func (n *node) runsStaticPods() bool {
 	_, api := n.Manifest(controlplane.APIServer)
-	return api || n.host.API.Installed() || n.etcdIsPod()
+	hasLostManifests := n.lacksEtcdManifest() && len(n.Components) > 0
+	return api || n.host.API.Installed() || n.etcdIsPod() || hasLostManifests
 }
 
 func (n *node) etcdIsPod() bool { return n.host.Service.Pod() && !n.host.Service.Missing }

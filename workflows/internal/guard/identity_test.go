@@ -44,6 +44,7 @@ var identityRows = []testRow{
 			passes("boot ids unknown", "identity.pass", func(c *cluster) { c.node().Host.BootID, c.Nodes[0].Host.BootID = "", "" }),
 			passes("its twin is unreachable", "identity.pass", func(c *cluster) { c.node().Host.BootID, c.Nodes[0].Reachable = c.Nodes[0].Host.BootID, false }),
 			refuses("probe cut off", "identity.unseen", func(c *cluster) { c.node().Env.Path = "" }),
+			refuses("no manifest", "identity.no-manifest", func(c *cluster) { c.Config.Platform, c.node().Platform = "kubeadm", etcdops.PlatformNone }),
 			refuses("no env file", "identity.env", func(c *cluster) { c.node().Env.Exists = false }),
 			refuses("env file unreadable", "identity.env", func(c *cluster) { c.node().Env.Error = "denied" }),
 			passes("flags instead of an env file", "identity.pass", func(c *cluster) {

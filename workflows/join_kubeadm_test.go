@@ -1,0 +1,58 @@
+package workflows
+
+import (
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/kube/controlplane"
+	"github.com/novatui/novatui/workflows/internal/guard"
+)
+
+// resetNode leaves the second node as `kubeadm reset` does, and plans its join.
+func resetNode(c *guardState) {
+	c.plan(etcdops.ProcedureJoin)
+	c.node().Endpoint, c.node().Running = etcdops.EndpointFacts{}, nil
+	c.planned().Platform, c.planned().Host.Kubeadm = etcdops.PlatformNone, "/usr/bin/kubeadm"
+	c.base.Facts.ControlPlane.Nodes = []controlplane.Node{{Name: guardNode, Kubelet: controlplane.Unit{Name: "kubelet.service", Active: "inactive"}}}
+}
+
+func (c *guardState) plane() *controlplane.Node { return &c.base.Facts.ControlPlane.Nodes[0] }
+
+func logKubeletIn(c *guardState) {
+	c.plane().Kubelet.Active, c.plane().Certs = "active", []controlplane.Cert{{Path: "/etc/kubernetes/kubelet.conf"}}
+}
+
+var kubeadmJoinRows = []guardRow{
+	{
+		Func: "requireNoControlPlane", ID: "no-etcd", Setup: resetNode,
+		Rule: func(c *guardState) guard.Rule { return requireNoControlPlane(c.planner().In, guardNode) },
+		Cases: []guardCase{
+			refuses("etcd runs", "no-etcd.runs", func(c *guardState) { c.node().Running = []etcdops.ProcessFacts{{PID: 7}} }),
+			refuses("it has a manifest", "no-etcd.manifest", func(c *guardState) { c.planned().Platform = etcdops.PlatformKubeadm }),
+		},
+	},
+	{
+		Func: "requireNoWorker", ID: "no-worker", Setup: resetNode,
+		Rule: func(c *guardState) guard.Rule { return requireNoWorker(c.planner().In, guardNode) },
+		Cases: []guardCase{
+			asks("a worker", "no-worker.block", logKubeletIn),
+			passes("it has lost only its manifests", "no-worker.pass", func(c *guardState) { logKubeletIn(c); c.plane().HasCAKey = true }),
+			passes("its kubelet runs on without /etc/kubernetes", "no-worker.pass", func(c *guardState) { c.plane().Kubelet.Active = "active" }),
+		},
+	},
+	{
+		Func: "requireKubeadmPrograms", ID: "join-programs", Setup: resetNode,
+		Rule: func(c *guardState) guard.Rule { return requireKubeadmPrograms(c.planner().In, guardNode) },
+		Cases: []guardCase{
+			refuses("no kubeadm", "join-programs.block", func(c *guardState) { c.planned().Host.Kubeadm = "" }),
+			refuses("no kubelet", "join-programs.block", func(c *guardState) { c.plane().Kubelet = controlplane.Unit{} }),
+		},
+	},
+	{
+		Func: "requireMemberUntouched", ID: "rollback-serving",
+		Setup: func(c *guardState) { resetNode(c); c.begin(stepJoinFiles) },
+		Rule:  func(c *guardState) guard.Rule { return requireMemberUntouched(c.rollback().In.Undone, guardNode) },
+		Cases: []guardCase{
+			refuses("started", "kubejoin.rollback.started", func(c *guardState) { c.begin(StepStart) }),
+			refuses("its data is renamed", "kubejoin.rollback.started", func(c *guardState) { c.begin(StepAside) }),
+		},
+	},
+}
