@@ -59,3 +59,20 @@ func TestFileChangesAreRefusedOrUndoneExactly(t *testing.T) {
 		t.Errorf("a file that was changed since is put back with status %d\n%s", status, out)
 	}
 }
+
+func TestLinkIsReplacedAndPutBack(t *testing.T) {
+	dir := t.TempDir()
+	link, keep := filepath.Join(dir, "current.pem"), filepath.Join(dir, "keep")
+	if err := os.Symlink("old.pem", link); err != nil {
+		t.Fatal(err)
+	}
+	for _, step := range []struct {
+		what, target string
+		status       int
+	}{{"edit", "old.pem", script.Refused}, {"link", "new.pem", 0}, {"check", "new.pem", 0}, {"back", "old.pem", 0}, {"check-back", "old.pem", 0}} {
+		out, status := runFileScript(t, "", step.what, keep, link, "new.pem")
+		if target, err := os.Readlink(link); status != step.status || target != step.target {
+			t.Fatalf("%s: status %d, and it leads to %q (%v)\n%s", step.what, status, target, err, out)
+		}
+	}
+}

@@ -51,6 +51,12 @@ func ChooseNext(v etcdops.Verdict, assessed []Assessed) Next {
 	return next
 }
 
+// DescribeWorking returns the last words of a repair, for a verdict whose Next works.
+func DescribeWorking(v etcdops.Verdict, isRepaired bool) msg.Msg {
+	works := v.Kubernetes.State == etcdops.KubernetesWorking
+	return msg.M("fix.loop.works", "repaired", isRepaired, "kubernetes", works, "unverified", isRepaired && works && v.Kubernetes.Deploys != etcdops.ClaimWorking)
+}
+
 // canFollow reports whether a recommendation can be planned and run as it stands.
 func canFollow(r etcdops.Recommendation, a Assessed) bool {
 	lacksSource := r.Procedure == etcdops.ProcedureRestore && r.Snapshot == "" && r.Recovery != etcdops.RecoveryRescue

@@ -3,13 +3,15 @@
 #   edit SCRIPT            applies a sed script
 #   receive SCRIPT DATA OWNER   stores what "send" has printed on a peer, with the script applied. DATA, if given, must have
 #                          a WAL with the metadata OWNER, in hexadecimal.
-#   issue KUBEADM WORD…    has kubeadm write a kubeconfig
+#   issue KUBEADM WORD…    has kubeadm write a kubeconfig. A FILE that ends in .pem gets the certificate and key of the kubelet's.
+#   link TARGET            makes it a symbolic link
 #   take SOURCE TAG        copies SOURCE here. Its image must have TAG, if that is given.
 #   remove
 #   back                   puts the earlier file back, and keeps the replaced one as "undone"
 #   check, check-back      change nothing; status 4 means "not yet"
 #   send                   prints the file behind a line with its sha256, owner and mode
 #include lib.sh
+#include kubelet-pem.sh
 #include wal-owner.sh
 what=$1 keep=$2 file=$3
 shift 3
@@ -18,7 +20,13 @@ case $file/ in */../* | */./* | *//* | /proc/* | /sys/* | /dev/*) refuse "$file 
 # The kubelet ignores a manifest whose name begins with a dot.
 new=${file%/*}/.${file##*/}.novatui-new
 
-describe() { if [ -f "$1" ]; then sum "$1"; elif exists "$1"; then echo other; else echo absent; fi; }
+describe() {
+	if [ -L "$1" ]; then printf 'link %s\n' "$(readlink -- "$1")"
+	elif [ -f "$1" ]; then sum "$1"
+	elif exists "$1"; then echo other
+	else echo absent; fi
+}
+is_plain() { [ -f "$1" ] && [ ! -L "$1" ]; }
 is_as() { [ -f "$keep/$1" ] && [ "$(describe "$file")" = "$(cat -- "$keep/$1")" ]; }
 record() {
 	printf '%s\n' "$2" >"$keep/$1.part" || fail "writing $keep/$1.part"
@@ -37,13 +45,13 @@ case $what in
 	check-back) [ ! -f "$keep/after" ] || is_as before || exit 4; exit 0 ;;
 esac
 
-no_links "$keep" "$new"
-[ ! -L "$file" ] || refuse "$file is a link: fix the file that it leads to by hand"
+no_links "$keep"
+case $what in link | back) ;; *) [ ! -L "$file" ] || refuse "$file is a link: fix the file that it leads to by hand" ;; esac
 [ "$(describe "$file")" != other ] || refuse "$file is not a plain file"
 
 # commit: replaces the file with $new, or moves it away if there is none. Both states are on the disk before that.
 commit() {
-	if [ -f "$new" ]; then
+	if exists "$new"; then
 		settle "$new"
 		mv -- "$new" "$file" || fail "mv $new"
 		if have restorecon; then restorecon "$file" >/dev/null 2>&1; fi
@@ -51,8 +59,9 @@ commit() {
 	settle "${file%/*}"
 }
 
+case $file in *.pem) issued=$keep/issued/kubelet.conf ;; *) issued=$keep/issued/${file##*/} ;; esac
 # They are copies, and may hold a key.
-clear_temporary() { rm -f -- "$new" "$keep/received" "$keep/issued/${file##*/}"; }
+clear_temporary() { rm -f -- "$new" "$keep/received" "$issued"; }
 clear_temporary
 trap clear_temporary EXIT
 if [ "$what" = back ]; then
@@ -61,11 +70,14 @@ if [ "$what" = back ]; then
 		exit 0
 	fi
 	is_as after || refuse "$file was changed since the run: what it was before is in $keep"
-	if [ -f "$file" ]; then keep_old "$file" "$keep/undone"; fi
-	if [ "$(cat -- "$keep/before")" != absent ]; then
-		cp -p -- "$keep/old" "$new" || fail "cp $keep/old"
-		[ "$(sum "$new")" = "$(cat -- "$keep/before")" ] || fail "$keep/old is not the file that was kept"
-	fi
+	if is_plain "$file"; then keep_old "$file" "$keep/undone"; fi
+	before=$(cat -- "$keep/before")
+	case $before in
+		absent) ;;
+		link\ *) ln -s -- "${before#link }" "$new" || fail "ln $new" ;;
+		*) cp -p -- "$keep/old" "$new" || fail "cp $keep/old" ;;
+	esac
+	[ "$(describe "$new")" = "$before" ] || fail "$keep/old is not the file that was kept"
 	commit
 	echo 'result=restored'
 	exit 0
@@ -96,8 +108,11 @@ case $what in
 	issue)
 		# Without a version kubeadm asks the internet for the newest one.
 		"$@" --kubeconfig-dir "$keep/issued" --kubernetes-version "$("$1" version -o short)" >&2 || fail "$*"
-		cp -p -- "$keep/issued/${file##*/}" "$new" || fail "cp $keep/issued/${file##*/}"
+		(umask 022 && mkdir -p -- "${file%/*}") || fail "mkdir ${file%/*}"
+		cp -p -- "$issued" "$new" || fail "cp $issued"
+		case $file in *.pem) print_credentials "$issued" >"$new" ;; esac
 		;;
+	link) ln -s -- "$1" "$new" || fail "ln $new" ;;
 	take)
 		[ ! -f "$file" ] || refuse "$file exists"
 		no_links "$1"
@@ -108,7 +123,7 @@ case $what in
 	*) refuse "unknown operation $what" ;;
 esac
 before=$(describe "$file")
-if [ -f "$file" ]; then
+if is_plain "$file"; then
 	keep_old "$file" "$keep/old"
 	[ "$(sum "$keep/old")" = "$before" ] || fail "$keep/old is not a copy of $file"
 fi

@@ -7,6 +7,7 @@
 #   pod       is a manifest, and taken likewise
 #   held      is etcd's manifest, which stays outside the kubelet's directory
 #include lib.sh
+#include kubelet-pem.sh
 #include wal-owner.sh
 root=$1 dir=$2 kubeadm=$3 runtime=$4 name=$5 address=$6 port=$7 translate=$8 join=$9
 shift 9
@@ -84,9 +85,7 @@ issue() {
 # add_kubelet: as after kubeadm's kubelet-finalize, the certificate is where the kubelet rotates it.
 add_kubelet() {
 	current=/var/lib/kubelet/pki/kubelet-client-current.pem first=/var/lib/kubelet/pki/kubelet-client-${dir##*/}.pem
-	for part in certificate key; do
-		sed -n "s/^ *client-$part-data: //p" "$kube/kubelet.conf" | base64 -d || fail "reading the kubelet's $part"
-	done >"$work/adapted"
+	print_credentials "$kube/kubelet.conf" >"$work/adapted"
 	add file 0:0 600 "$first" <"$work/adapted"
 	printf '%s' "$root$first" >"$work/adapted"
 	add link 0:0 777 "$current" <"$work/adapted"

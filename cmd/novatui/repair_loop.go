@@ -65,7 +65,7 @@ func (o *repairLoop) repair(ctx context.Context) error {
 		case d.isInRun():
 			return o.stop(d, "fix.loop.stop.run")
 		case next.Works:
-			o.term.printWrapped("fix.loop.works", "repaired", decision == workflows.Repaired, "kubernetes", d.verdict.Kubernetes.State == etcdops.KubernetesWorking)
+			o.term.printMsg(workflows.DescribeWorking(d.verdict, decision == workflows.Repaired))
 			return nil
 		case decision != workflows.RunNext:
 			return o.stop(d, stopReasons[decision])

@@ -72,7 +72,7 @@ func TestJoinIsRolledBackAndKeepsTheMember(t *testing.T) {
 	if kind != "join-kubelet" {
 		t.Fatalf("killed in %q: %v", kind, err)
 	}
-	c.requireOutput("novatui rollback --confirm="+hosts.ClusterName, "")
+	c.requireOutput(`novatui rollback "$(ls state/novatui/runs)" --confirm=`+hosts.ClusterName, "")
 	if after, _ := c.shell(node2, listFiles); after != before {
 		t.Errorf("before the run:\n%s\nafter the rollback:\n%s", before, after)
 	}

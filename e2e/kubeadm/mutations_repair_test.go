@@ -33,7 +33,11 @@ func (m *mutator) repair(mu mutation) repairResult {
 	out, err := m.operate(repairCommand)
 	m.note("$ %s\n%s", repairCommand, out)
 	r, limit := repairResult{tried: true}, time.Duration(0)
-	if err == nil {
+	switch {
+	case err != nil:
+	case strings.Contains(unwrap(out), "Deploys were not verified"):
+		limit = reviveLimit + time.Minute // That is what it has asked for.
+	default:
 		limit = reviveLimit // The judge's own requests can time out on a busy machine.
 	}
 	harm := m.waitFor(limit, func() error {

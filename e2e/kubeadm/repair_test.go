@@ -37,6 +37,9 @@ var incidents = []incident{
 	{"kubelet-config-empty", []string{node2}, []step{on(removeAllPods+": >"+kubeletConfig+"; systemctl start kubelet", node2), kubeletLogged("was empty", node2)}, true},
 	{"signing-key-missing", []string{node3}, []step{on("rm "+pkiDir+"sa.key; kill_containers kube-apiserver", node3), logged("kube-apiserver", "sa.key", node3)}, true},
 	{"kubeconfig-empty", []string{node1}, []step{on(": >"+kubernetesDir+"scheduler.conf; kill_containers kube-scheduler", node1)}, false},
+	{"kubelet-certificate-empty", []string{node3}, []step{
+		on(": >/var/lib/kubelet/pki/kubelet-client-current.pem; systemctl restart kubelet", node3), kubeletLogged("command failed", node3),
+	}, false},
 	{"scheduler-manifest-deleted", []string{node3}, []step{on("rm $manifests/kube-scheduler.yaml", node3), until(`[ -z "$(containers kube-scheduler)" ]`, node3)}, true},
 	{"etcd-manifest-deleted", []string{node3}, []step{on("rm $manifests/etcd.yaml", node3), until(`[ -z "$(containers etcd)" ]`, node3)}, false},
 	{"images-gone", []string{node3}, []step{on(removeAllPods+"crictl rmi -a >/dev/null; systemctl start kubelet", node3), kubeletLogged("CreatePodSandbox|ErrImagePull", node3)}, true},
@@ -48,10 +51,18 @@ var incidents = []incident{
 	{"host-name-changed", []string{node2}, []step{
 		on("hostname cp-2.example.internal; sed -i 's/ *--hostname-override=[^ \"]*//' "+kubeletFlags+"; systemctl restart kubelet", node2), kubeletLogged("cp-2.*forbidden", node2),
 	}, false},
+	{"new-pki", []string{node2}, []step{func(c *cluster) error { return on(fmt.Sprintf(createPKI, c.Address(node2)), node2)(c) }}, false},
 	{"two-faults", []string{node1, node2}, []step{
 		on(stopKubeletAndPods, node1), on(wrongEndpoint, node2), logged("kube-apiserver", "2739", node2),
 	}, false},
 }
+
+// createPKI has kubeadm make new CAs and all that they sign, as some guides advise for expired certificates.
+const createPKI = `cd /etc/kubernetes; rm -r pki admin.conf controller-manager.conf scheduler.conf
+flags="--kubernetes-version $(kubeadm version -o short) --apiserver-advertise-address %s"
+kubeadm init phase certs all $flags
+for user in admin controller-manager scheduler; do kubeadm init phase kubeconfig $user $flags; done
+kill_containers 'etcd|kube-apiserver|kube-controller-manager|kube-scheduler'; systemctl restart kubelet`
 
 // corruptTwoDatabases is one power cut that hits etcd's database on one node and containerd's on another, and so costs the quorum.
 func corruptTwoDatabases(c *cluster) error {

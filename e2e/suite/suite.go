@@ -103,7 +103,7 @@ var Cases = []Case{
 }
 
 // NewMachine is a machine that was set up anew under its old name and address. It is no case of
-// Cases: where kubeadm joins the machines, novatui does not.
+// Cases: on kubeadm a join needs a real control plane, and is tested in e2e/kubeadm.
 var NewMachine = Case{Name: "new-machine", Fault: "new-machine", Nodes: []int{1}, Procedure: "join", On: []int{1}, Cause: "new-machine"}
 
 // Clock is a wrong clock. It is no case of Cases either, since every member stays healthy.

@@ -43,13 +43,7 @@ func (ch repairChooser) withQuorum() etcdops.Recommendation {
 		return act(etcdops.ProcedureReaddress, nodes, "readdress")
 	}
 	if nodes := ch.seats.listWith(fixable); len(nodes) > 0 {
-		if ch.causes.provesBadData(nodes[0], ch.hashes) {
-			return act(etcdops.ProcedureFixCause, nodes, "fix-first", "cause", ch.causes.nameOutside(nodes[0]))
-		}
-		if lacksKubernetesDir(ch.facts, nodes[0]) {
-			return act(etcdops.ProcedureJoin, nodes[:1], "join-files")
-		}
-		return ch.fixThenRestart(nodes, "fix-outside")
+		return ch.recommendFix(nodes)
 	}
 	if len(ch.seats.listWith(unseen)) > 0 {
 		return hostsFirst(ch.facts, "host-first", ch.seats.listWith(unseen))
@@ -73,6 +67,17 @@ func (ch repairChooser) withQuorum() etcdops.Recommendation {
 		return unsafeTo("unknown-failure", "nodes", nodes)
 	}
 	return ch.nothingBroken()
+}
+
+// recommendFix is for members that are down beside a quorum, for a cause outside their data.
+func (ch repairChooser) recommendFix(nodes []string) etcdops.Recommendation {
+	switch {
+	case ch.causes.provesBadData(nodes[0], ch.hashes):
+		return act(etcdops.ProcedureFixCause, nodes, "fix-first", "cause", ch.causes.nameOutside(nodes[0]))
+	case lacksKubernetesDir(ch.facts, nodes[0]):
+		return act(etcdops.ProcedureJoin, nodes[:1], "join-files")
+	}
+	return ch.fixThenRestart(nodes, "fix-outside")
 }
 
 // nothingBroken: the cluster serves, and no member has to be repaired. Something else may

@@ -73,7 +73,7 @@ func TestScriptsDeleteNothing(t *testing.T) {
 		}
 		if name == "fix-file.sh" {
 			// These are its own unfinished copies of the new file.
-			text = strings.Replace(text, `rm -f -- "$new" "$keep/received" "$keep/issued/${file##*/}";`, "", 1)
+			text = strings.Replace(text, `rm -f -- "$new" "$keep/received" "$issued";`, "", 1)
 		}
 		if name == "join-files.sh" {
 			// That is its own working directory, with copies of a peer's files.

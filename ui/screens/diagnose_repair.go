@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/keys"
@@ -82,7 +81,7 @@ func (d *Diagnose) renderRepairOutcome(w int) []string {
 	}
 	switch decision := s.repair.decision; {
 	case decision == workflows.Repaired:
-		works := msg.M("fix.loop.works", "repaired", true, "kubernetes", s.Verdict.Kubernetes.State == etcdops.KubernetesWorking)
+		works := workflows.DescribeWorking(s.Verdict, true)
 		return s.paint().WrapMarked(theme.Done, theme.Good, theme.Good, works, w)
 	case !s.repair.loop.HasFixed():
 	case decision == workflows.Settle && d.showsDashboard():

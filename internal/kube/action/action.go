@@ -22,7 +22,8 @@ const (
 	Edit Kind = "edit"
 	// Copy puts the file Source of Peer at Path, with Script applied if there is one.
 	Copy Kind = "copy"
-	// Issue has kubeadm write the kubeconfig Path anew, with Args.
+	// Issue has kubeadm write the kubeconfig Path anew, with Args. With Target it writes the kubelet's credentials there, and
+	// Path becomes a link to them: the kubelet's rotation fails on a plain file.
 	Issue Kind = "issue"
 	// SwapOff turns all swap off.
 	SwapOff Kind = "swap-off"

@@ -1,6 +1,7 @@
 package invariant
 
 import (
+	"bytes"
 	"maps"
 	"regexp"
 	"slices"
@@ -99,4 +100,40 @@ func (v value) format() string {
 		return "(set)"
 	}
 	return strings.TrimPrefix(v.shown, "=")
+}
+
+// acquitShared takes from the suspects each shared file that a peer has too, and gets along with. Without that, a CA that
+// was put back would be blamed for all the certificates which another one has signed meanwhile.
+func (c *cluster) acquitShared(violations []violation) []violation {
+	if !c.together || len(violations) == 0 {
+		return violations
+	}
+	values := map[string]map[place]value{}
+	for _, n := range c.nodes {
+		values[n.Name] = n.listValues()
+	}
+	isVouchedFor := func(s Suspect) bool {
+		own := values[s.Node][place{path: s.Path}]
+		return s.Setting == "" && own != (value{}) && slices.ContainsFunc(c.nodes, func(peer *node) bool {
+			return peer.Name != s.Node && values[peer.Name][place{path: s.Path}] == own && c.find(s.Node).hasSameCerts(peer, s.Path) &&
+				!slices.ContainsFunc(violations, func(v violation) bool { return v.isWithin(peer.Name) })
+		})
+	}
+	acquitted := slices.Clone(violations)
+	for i, v := range violations {
+		if rest := slices.DeleteFunc(slices.Clone(v.suspects), isVouchedFor); len(rest) > 0 {
+			acquitted[i].suspects = rest
+		}
+	}
+	return acquitted
+}
+
+func (v violation) isWithin(node string) bool {
+	return !slices.ContainsFunc(v.suspects, func(s Suspect) bool { return s.Node != node })
+}
+
+func (n *node) hasSameCerts(peer *node, file string) bool {
+	own, _ := n.File(file)
+	theirs, _ := peer.File(file)
+	return own.Credentials != nil && theirs.Credentials != nil && slices.EqualFunc(own.Credentials.Certs, theirs.Credentials.Certs, bytes.Equal)
 }

@@ -110,7 +110,7 @@ func Check(f etcdops.Facts, together bool) Result {
 			violations = append(violations, check(n)...)
 		}
 	}
-	r.Faults = c.blame(violations, r.Differences)
+	r.Faults = c.blame(c.acquitShared(violations), r.Differences)
 	for _, n := range c.nodes {
 		if n.isVerified() {
 			r.Verified = append(r.Verified, n.Name)

@@ -169,3 +169,18 @@ func TestProcessThatStartedSinceOverrules(t *testing.T) {
 		}
 	}
 }
+
+// Once a node with a PKI of its own has the cluster's CAs back, it is their turn to stand, and its certificates are blamed.
+func TestCAThatThePeersShareIsNotBlamed(t *testing.T) {
+	t.Parallel()
+	nodes, foreign := newCluster(t, testkit.SEC1), newCluster(t, testkit.SEC1)[1]
+	var want []string
+	for _, file := range []string{"admin.conf", "controller-manager.conf", "pki/apiserver-kubelet-client.crt", "pki/apiserver.crt", "scheduler.conf"} {
+		key := strings.Replace(file, ".crt", ".key", 1)
+		nodes[1][kube+file], nodes[1][kube+key], want = foreign[kube+file], foreign[kube+key], append(want, "kube2 "+kube+file)
+	}
+	r := invariant.Check(newFacts([]controlplane.Node{probe(t, 0, nodes[0]), probe(t, 1, nodes[1]), probe(t, 2, nodes[2])}), true)
+	if !slices.Equal(listBlamed(r), want) {
+		t.Errorf("blamed %q, want %q", listBlamed(r), want)
+	}
+}

@@ -172,7 +172,7 @@ func (n faultCheck) adviseOnFault(f *Finding, fault invariant.Fault) {
 	if f.Renewable || n.etcdMustStayDown() {
 		return
 	}
-	if len(f.act(n.sources().issueKubeconfig(fault)...).Actions) == 0 {
+	if len(f.act(n.sources().issueKubeconfig(fault)...).act(n.sources().issueKubeletCert(fault)...).Actions) == 0 {
 		f.act(n.sources().copyFile(fault)...)
 	}
 }

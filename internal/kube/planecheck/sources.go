@@ -110,7 +110,18 @@ func (n sources) copyFile(fault invariant.Fault) []action.Action {
 	default:
 		return nil
 	}
-	return append([]action.Action{copied}, n.reload(fault.Readers)...)
+	return slices.Concat([]action.Action{copied}, n.copyKeyOf(fault.Path, peers[0]), n.reload(fault.Readers))
+}
+
+// copyKeyOf returns the action that replaces the key beside a CA's certificate, if the node has another one than the peer.
+func (n sources) copyKeyOf(cert string, peer *node) []action.Action {
+	base, isCert := strings.CutSuffix(cert, ".crt")
+	own, _ := n.File(base + ".key")
+	theirs, _ := peer.File(peer.path(strings.TrimPrefix(own.Path, n.host.Root)))
+	if !isCert || own.Credentials == nil || theirs.Credentials == nil || theirs.Credentials.Key == "" || own.Credentials.Key == theirs.Credentials.Key {
+		return nil
+	}
+	return []action.Action{{Kind: action.Copy, Path: own.Path, Peer: peer.Name, Source: theirs.Path}}
 }
 
 // isSharedConfig reports whether a file configures a static pod, such as an audit policy or the encryption keys.
@@ -124,8 +135,7 @@ func (n sources) issueKubeconfig(fault invariant.Fault) []action.Action {
 	name := strings.TrimSuffix(strings.TrimPrefix(fault.Path, n.path("/etc/kubernetes/")), ".conf")
 	m, _ := n.Manifest(controlplane.APIServer)
 	address, port := m.Value("advertise-address"), m.Value("secure-port")
-	if !slices.Contains([]string{"admin", "controller-manager", "scheduler"}, name) || address == "" || port == "" ||
-		!n.host.Platform.Traits().MakesCerts || !n.explainNoSigner(name).Zero() {
+	if !slices.Contains([]string{"admin", "controller-manager", "scheduler"}, name) || address == "" || port == "" || !n.mayIssue(name) {
 		return nil
 	}
 	args := []string{"init", "phase", "kubeconfig", name, "--apiserver-advertise-address", address, "--apiserver-bind-port", port}
@@ -137,6 +147,23 @@ func (n sources) issueKubeconfig(fault invariant.Fault) []action.Action {
 		}
 	}
 	return append([]action.Action{{Kind: action.Issue, Path: fault.Path, Args: args}}, n.reload(fault.Readers)...)
+}
+
+// issueKubeletCert returns the actions that replace the kubelet's lost client certificate. kubeadm names a member after
+// its Node, which is how that name is known without the certificate.
+func (n sources) issueKubeletCert(fault invariant.Fault) []action.Action {
+	name := n.host.Env.Name()
+	if path.Base(fault.Path) != kubeletRotated || !n.etcdIsPod() || !controlplane.IsPlainHost(name) || n.findAddress() == "" || !n.mayIssue(kubelet) {
+		return nil
+	}
+	args := []string{"init", "phase", "kubeconfig", kubelet, "--node-name", name, "--apiserver-advertise-address", n.findAddress()}
+	target := path.Join(path.Dir(fault.Path), "kubelet-client-novatui.pem")
+	return []action.Action{{Kind: action.Issue, Path: fault.Path, Target: target, Args: args}, restartKubelet}
+}
+
+// mayIssue reports whether the node's kubeadm can sign a credential, with a CA that is not in doubt.
+func (n sources) mayIssue(name string) bool {
+	return n.host.Platform.Traits().MakesCerts && n.explainNoSigner(name).Zero() && !n.isBlamed(n.pkiPath("ca.crt")) && !n.isBlamed(n.pkiPath("ca.key"))
 }
 
 // correctServer returns the actions that give a kubeconfig the server which it has on a healthy peer. Without such a peer

@@ -74,7 +74,11 @@ func (sb Steps) listFileChanges(c change, tag string) []fileChange {
 	case action.Copy:
 		return []fileChange{{keep, c.Path, "receive", []string{c.Script, c.DataDir, c.Owner}}}
 	case action.Issue:
-		return []fileChange{{keep, c.Path, "issue", append([]string{sb.In.Node(c.node).Host.Kubeadm}, c.Args...)}}
+		kubeadm := append([]string{sb.In.Node(c.node).Host.Kubeadm}, c.Args...)
+		if c.Target != "" {
+			return []fileChange{{keep + "-target", c.Target, "issue", kubeadm}, {keep, c.Path, "link", []string{c.Target}}}
+		}
+		return []fileChange{{keep, c.Path, "issue", kubeadm}}
 	default:
 		return nil
 	}
