@@ -91,6 +91,7 @@ take_away() {
 	for f in "$to" "${to%/*}/.${to##*/}.novatui-new"; do keep "$f"; done
 	if [ "$kind" = held ]; then
 		for f in "${to##*/}" ".${to##*/}.novatui"; do keep "$root/etc/kubernetes/manifests/$f"; done
+		keep "$held/held-by"
 	fi
 }
 

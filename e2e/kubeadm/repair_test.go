@@ -126,7 +126,7 @@ func listChangedFiles(before, after nodeFiles) []string {
 
 func (c *cluster) requireNoKeyInRuns() {
 	stored, err := c.operate("find state/novatui/runs -type f -exec cat {} +")
-	if leaked := secretInLog.FindString(stored); err != nil || leaked != "" {
+	if leaked := regexp.MustCompile("(?m)" + storedSecret).FindString(stored); err != nil || leaked != "" {
 		c.t.Errorf("the stored runs have %q (%v)", leaked, err)
 	}
 }

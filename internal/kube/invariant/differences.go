@@ -122,7 +122,7 @@ func (c *cluster) acquitShared(violations []violation) []violation {
 	acquitted := slices.Clone(violations)
 	for i, v := range violations {
 		if rest := slices.DeleteFunc(slices.Clone(v.suspects), isVouchedFor); len(rest) > 0 {
-			acquitted[i].suspects = rest
+			acquitted[i].suspects, acquitted[i].parties = rest, v.suspects
 		}
 	}
 	return acquitted

@@ -61,6 +61,8 @@ type violation struct {
 	kind Kind
 	// suspects begin with the one that is more often at fault.
 	suspects []Suspect
+	// parties are the suspects together with those that were acquitted; nil if none was.
+	parties []Suspect
 	// value is the path, address or name in question.
 	value string
 	// evidence says what was observed.
@@ -266,12 +268,13 @@ func (n *node) findOriginal(s Suspect) string {
 
 func (n *node) describeFault(culprit Suspect, violations []violation) Fault {
 	first := violations[0]
+	parties := slices.Concat(first.suspects, first.parties)
 	f := Fault{Suspect: culprit, Kind: first.kind, Value: first.value, CopyOf: n.findOriginal(culprit)}
 	f.NonFatal = !slices.ContainsFunc(violations, func(v violation) bool { return !v.nonFatal })
 	if r, unusual := n.findMisdirected(culprit); unusual {
 		f.Kind, f.Value, f.Other = WrongFile, n.findUsualFile(r), Suspect{Node: n.Name, Path: r.Path}
-	} else if at := slices.IndexFunc(first.suspects, func(s Suspect) bool { return s != culprit }); at >= 0 {
-		f.Other = first.suspects[at]
+	} else if at := slices.IndexFunc(parties, func(s Suspect) bool { return s != culprit }); at >= 0 {
+		f.Other = parties[at]
 	}
 	if f.Correction = n.correctFlag(culprit, violations); f.Kind == Missing || f.Kind == Unmounted {
 		f.Correction = n.correctPath(culprit)

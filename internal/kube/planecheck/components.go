@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/kube/controlplane"
 	"github.com/novatui/novatui/internal/kube/encryption"
+	"github.com/novatui/novatui/internal/kube/invariant"
 	"github.com/novatui/novatui/internal/kube/speaker"
 )
 
@@ -44,7 +45,10 @@ func (n *node) recordAPIServerState() (controlplane.Reply, bool) {
 	switch {
 	case failed:
 		n.layers[etcdops.LayerAPIServer] = etcdops.ClaimFailing
-	case n.serves():
+	// With a certificate of another CA, it serves only the node's own clients, which have that CA too.
+	case n.serves() && !slices.ContainsFunc(n.listFaults(), func(f invariant.Fault) bool {
+		return f.Kind == invariant.Untrusted && f.Path == n.pkiPath(servingLeaf+".crt")
+	}):
 		n.layers[etcdops.LayerAPIServer] = etcdops.ClaimWorking
 	default:
 		n.layers[etcdops.LayerAPIServer] = etcdops.ClaimUnknown
