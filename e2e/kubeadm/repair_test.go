@@ -52,6 +52,10 @@ var incidents = []incident{
 		on("hostname cp-2.example.internal; sed -i 's/ *--hostname-override=[^ \"]*//' "+kubeletFlags+"; systemctl restart kubelet", node2), kubeletLogged("cp-2.*forbidden", node2),
 	}, false},
 	{"new-pki", []string{node2}, []step{func(c *cluster) error { return on(fmt.Sprintf(createPKI, c.Address(node2)), node2)(c) }}, false},
+	{"two-credentials", []string{node1, node3}, []step{
+		on(": >"+pkiDir+"apiserver.crt; kill_containers kube-apiserver", node1), on("rm "+pkiDir+"ca.crt; kill_containers kube-apiserver", node3),
+		logged("kube-apiserver", "ca.crt", node3),
+	}, false},
 	{"two-faults", []string{node1, node2}, []step{
 		on(stopKubeletAndPods, node1), on(wrongEndpoint, node2), logged("kube-apiserver", "2739", node2),
 	}, false},

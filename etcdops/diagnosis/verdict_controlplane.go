@@ -37,7 +37,7 @@ func (p planeAdviser) addControlPlane(v *etcdops.Verdict) {
 		v.Recommended, v.Second = recommendFix("plane.rec.first", blocking)
 	case p.needsNothing(*v) && len(findings) > 0:
 		v.Causes = append(listCauses(findings), v.Causes...)
-		v.Recommended, v.Second = recommendFix("plane.rec.fix", findings)
+		v.Recommended, v.Second = recommendFix("plane.rec.fix", skipReissued(findings))
 	case p.needsNothing(*v) && v.Kubernetes.State == etcdops.KubernetesDown:
 		v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureFixCause, Why: msg.M("plane.rec.unexplained")}
 	case p.needsNothing(*v) && v.Quorum.Healthy < v.Quorum.Needed:
@@ -53,6 +53,15 @@ func (p planeAdviser) addControlPlane(v *etcdops.Verdict) {
 		v.Headline = msg.M("plane.head.data-hidden")
 	}
 	doubtLostQuorum(v, blocking)
+}
+
+// skipReissued leaves out the certificates that renew will replace, where it waits for a fix that can run now.
+func skipReissued(findings []planecheck.Finding) []planecheck.Finding {
+	others := slices.DeleteFunc(slices.Clone(findings), func(f planecheck.Finding) bool { return f.Reissued })
+	if len(others) > 0 && len(others[0].Actions) > 0 {
+		return others
+	}
+	return findings
 }
 
 // addManifestActions gives the cause for a missing manifest of etcd the actions that replace it.
