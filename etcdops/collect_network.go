@@ -3,6 +3,7 @@ package etcdops
 import (
 	"context"
 	"net/netip"
+	"math"
 	"net/url"
 	"slices"
 	"strconv"
@@ -61,10 +62,10 @@ func listNetworkPorts(n NodeFacts, m Member, plane controlplane.Node) []netprobe
 			if err != nil || OnlyLocal(text) != local {
 				continue
 			}
-			if port, err := strconv.ParseUint(u.Port(), 10, 16); err == nil {
-				listening := slices.ContainsFunc(n.Ports, func(p PortFact) bool { return p.Port == int(port) && p.Listening })
+			if port, err := strconv.Atoi(u.Port()); err == nil && port <= math.MaxUint16 {
+				listening := slices.ContainsFunc(n.Ports, func(p PortFact) bool { return p.Port == port && p.Listening })
 				listening = listening || use == netprobe.API && plane.Ready.Status != 0
-				ports = append(ports, netprobe.Port{Use: use, Host: u.Hostname(), Port: int(port), Listening: listening})
+				ports = append(ports, netprobe.Port{Use: use, Host: u.Hostname(), Port: port, Listening: listening})
 				return
 			}
 		}
