@@ -152,6 +152,11 @@ func TestFixIsResumedAndRolledBack(t *testing.T) {
 			c.must(err)
 			break
 		}
+		if strings.HasPrefix(kind, "fix-") && len(killed) <= 3 { // These change the files.
+			c.must(c.PowerCut(node2))
+			c.must(c.Boot(c.ctx, node2))
+			c.perform(on("systemctl start prepare-node containerd kubelet", node2))
+		}
 	}
 	if len(killed) < 5 {
 		t.Errorf("killed only in %v", killed)
