@@ -29,6 +29,8 @@ type diagnoser interface {
 const (
 	// startLimit is how long a node may take to start what the fix has repaired or restarted.
 	startLimit = 2 * time.Minute
+	// podEndTime is how long a restarted kubelet may take to end a pod whose manifest is gone.
+	podEndTime = 20 * time.Second
 	// pollInterval is long because each diagnosis takes processor time from the components that are starting.
 	pollInterval = 2 * time.Second
 )
@@ -158,16 +160,28 @@ func (sb Steps) awaitOutcome(ctx context.Context, x *engine.Exec, nodes []string
 	if !ok {
 		return outcome{}, errors.New("the control plane cannot be probed here")
 	}
-	last, deadline := outcome{}, time.Now().Add(startLimit)
+	last, deadline, earliest := outcome{}, time.Now().Add(startLimit), time.Now()
+	if awaitsStart && sb.removesManifest(nodes) {
+		earliest = earliest.Add(podEndTime)
+	}
 	err := live.Poll(ctx, x, 2*startLimit, pollInterval, msg.M("fix.wait", "nodes", nodes), func(ctx context.Context) (bool, error) {
 		f, now, err := site.Diagnose(ctx)
 		if err != nil {
 			return false, fmt.Errorf("diagnosing after the fix: %w", err)
 		}
 		last = compareStates(sb.In, f, now, nodes)
+		last.isStarting = last.isStarting || time.Now().Before(earliest)
 		return last.isUrgent || last.isFixed() && !(awaitsStart && last.isStarting) || time.Now().After(deadline), nil
 	})
 	return last, err
+}
+
+// removesManifest reports whether the fix takes away a second manifest. No fact says which of the two a pod runs from, so
+// there is no restart to wait for.
+func (sb Steps) removesManifest(nodes []string) bool {
+	return slices.ContainsFunc(nodes, func(node string) bool {
+		return slices.ContainsFunc(listChanges(sb.In.Verdict, node), func(c change) bool { return c.Kind == action.MoveAside })
+	})
 }
 
 // explain returns why a fix is not verified; nil if it is.
