@@ -2,8 +2,8 @@ package etcdops
 
 import (
 	"context"
-	"net/netip"
 	"math"
+	"net/netip"
 	"net/url"
 	"slices"
 	"strconv"
