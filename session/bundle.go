@@ -40,7 +40,9 @@ func (s *Session) readLocal(f etcdops.Facts, v etcdops.Verdict) bundle.Local {
 	if len(attempts) == 0 {
 		return local
 	}
-	if advised, _ := workflows.Advise(f, v, attempts); advised.Recommended.Procedure != v.Recommended.Procedure {
+	// What is advised after a failure has the procedure fix-cause, so a failed fix-cause differs only in its reason.
+	advised, _ := workflows.Advise(f, v, attempts)
+	if advised.Recommended.Procedure != v.Recommended.Procedure || advised.Recommended.Why.ID == "advice.rec.failed" {
 		local.Failed, local.Instead = v.Recommended.Procedure, advised.Recommended
 	}
 	return local

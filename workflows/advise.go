@@ -42,9 +42,6 @@ func Advise(f etcdops.Facts, v etcdops.Verdict, attempts []Attempt) (etcdops.Ver
 		v.Recommended = unblock(r, a, all)
 	case runnable:
 		v.Recommended = avoidRepeat(f, v, attempts)
-		if r.Procedure == etcdops.ProcedureFixCause && v.Recommended.Why.ID != r.Why.ID { // It has failed, so it is left to a person.
-			all = slices.DeleteFunc(all, func(a Assessed) bool { return a.Procedure == r.Procedure })
-		}
 	case r.Procedure == etcdops.ProcedureNone && strings.HasPrefix(r.Why.ID, "diagnosis.rec.healthy"):
 		k := v.Kubernetes
 		if k.State == etcdops.KubernetesDown || k.State == etcdops.KubernetesDegraded {

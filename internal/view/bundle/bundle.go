@@ -53,6 +53,9 @@ func (l Local) Advise(f etcdops.Facts, v etcdops.Verdict) (etcdops.Verdict, []wo
 	v, assessed := workflows.Advise(f, v, nil)
 	if l.Failed != "" && v.Recommended.Procedure == l.Failed {
 		v.Recommended = l.Instead
+		if l.Failed == etcdops.ProcedureFixCause { // It is left to a person.
+			assessed = slices.DeleteFunc(assessed, func(a workflows.Assessed) bool { return a.Procedure == l.Failed })
+		}
 	}
 	return v, assessed
 }
