@@ -48,16 +48,6 @@ func (l listener) replacePort(port string) replacement {
 	return replacement{l.String(), net.JoinHostPort(l.host, port)}
 }
 
-// findProbedAddress returns the address of the node at which the kubelet probes a pod. kubeadm takes the advertised one.
-func (n *node) findProbedAddress(m controlplane.Manifest) string {
-	for _, probe := range m.Probes {
-		if n.host.HasAddress(probe.Host) && !net.ParseIP(probe.Host).IsLoopback() {
-			return probe.Host
-		}
-	}
-	return ""
-}
-
 // correctFlag returns the change to a blamed flag on which all its violations agree; zero if there is none.
 func (n *node) correctFlag(culprit Suspect, violations []violation) Correction {
 	var found []replacement
@@ -84,11 +74,21 @@ func (n *node) correctPath(culprit Suspect) Correction {
 	for _, r := range n.references {
 		isBlamed := culprit.Setting == "" && r.Path == culprit.Path || r.Setting.File == culprit.Path && r.Setting.Name == culprit.Setting
 		_, isKubeadms := kubeadmFiles[strings.TrimPrefix(r.Path, n.Root+"/etc/kubernetes/")]
-		if usual := n.findKubeadmFile(r); isBlamed && !isKubeadms && usual != "" && usual != r.Path && CountEdits(usual, r.Path) <= mostEdits {
+		if usual := n.findKubeadmFile(r); isBlamed && !isKubeadms && usual != "" && usual != r.Path && CountEdits(usual, r.Path) <= mostEdits && !n.mayBeRetired(usual, r) {
 			return Correction{r.Setting.File, r.Setting.Name, r.Path, usual}
 		}
 	}
 	return Correction{}
+}
+
+// mayBeRetired reports whether a missing file may be the successor of kubeadm's, as after the rotation of a key: a peer has
+// it, or nothing else on the node uses kubeadm's CA or key any more.
+func (n *node) mayBeRetired(usual string, r controlplane.Reference) bool {
+	isOnPeer := slices.ContainsFunc(n.listPeers(), func(peer *node) bool {
+		f, _ := peer.File(r.Path)
+		return f.State == controlplane.FilePresent
+	})
+	return isOnPeer || IsShared(r) && !slices.ContainsFunc(n.references, func(other controlplane.Reference) bool { return other.Path == usual })
 }
 
 // findKubeadmFile returns the file that kubeadm gives a setting; empty if the node does not have it.

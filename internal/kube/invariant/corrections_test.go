@@ -31,7 +31,7 @@ func TestCorrectionUndoesTheEdit(t *testing.T) {
 		edit("manifests/kube-apiserver.yaml", "--service-account-signing-key-file", "sa.key", "sa2.key"),
 		edit("manifests/kube-scheduler.yaml", "--kubeconfig", `(--kubeconfig=\S+)scheduler`, "${2}scheduler2"),
 	}, edits...) {
-		if !strings.Contains(m.blamed, " --") || strings.Contains(m.name, "ROOT/opt") {
+		if !strings.Contains(m.blamed, " --") || strings.Contains(m.name, "ROOT/opt") || strings.HasSuffix(m.blamed, "--advertise-address") {
 			continue
 		}
 		own := maps.Clone(intact)
@@ -47,13 +47,16 @@ func TestCorrectionUndoesTheEdit(t *testing.T) {
 	}
 }
 
-func TestLostFileIsNoTypo(t *testing.T) {
+func TestWhatMayBeIntendedIsNotCorrected(t *testing.T) {
 	t.Parallel()
 	intact := newCluster(t, testkit.SEC1)[0]
 	for _, m := range []mutation{
 		{name: "remove sa.key", apply: func(f files) { delete(f, kube+"pki/sa.key") }},
 		{name: "remove scheduler.conf", apply: func(f files) { delete(f, kube+"scheduler.conf") }},
 		edit("manifests/kube-apiserver.yaml", "--client-ca-file", `(--client-ca-file=\S+)ca.crt`, "${2}corporate.crt"),
+		edit("manifests/kube-apiserver.yaml", "--service-account-key-file", "sa.pub", "sa2.pub"),
+		edit("manifests/kube-apiserver.yaml", "--advertise-address", `--advertise-address=\S+`, "--advertise-address=10.78.0.99"),
+		edit("manifests/kube-apiserver.yaml", "livenessProbe", "port: (6443|probe-port)", "port: 6444"),
 	} {
 		own := maps.Clone(intact)
 		m.apply(own)

@@ -134,9 +134,14 @@ func (n *node) checkEndpoints() []violation {
 	for _, component := range controlplane.StaticPods() {
 		m, ok := n.findManifest(component)
 		samePlace := func(a, b controlplane.HTTPProbe) bool { return a.Host == b.Host && a.Port == b.Port }
-		for _, probe := range slices.CompactFunc(slices.Clone(m.Probes), samePlace) {
+		probes := slices.CompactFunc(slices.Clone(m.Probes), samePlace)
+		for _, probe := range probes {
 			if at := (Suspect{Node: n.Name, Path: m.Path, Setting: probe.Name}); ok {
-				violations = append(violations, n.checkDial(at, probe.Host, strconv.Itoa(probe.Port), true, n.listProbeListeners(component, m))...)
+				found := n.checkDial(at, probe.Host, strconv.Itoa(probe.Port), true, n.listProbeListeners(component, m))
+				if len(found) > 0 && len(probes) > 1 { // Probes that disagree do not show where to listen.
+					found[0].replacements = nil
+				}
+				violations = append(violations, found...)
 			}
 		}
 	}
@@ -177,11 +182,9 @@ func (n *node) checkListenAddresses() []violation {
 	// An address behind NAT is foreign too, but it is usually public, or in the certificate.
 	api, _ := n.findManifest(controlplane.APIServer)
 	if host := api.Value("advertise-address"); isForeign(host) && net.ParseIP(host).IsPrivate() && !n.mayServeName(host) {
-		flag := n.suspectFlag(api, "advertise-address")
 		violations = append(violations, violation{
-			kind: ForeignAdvertised, suspects: []Suspect{flag}, value: host, nonFatal: true,
-			replacements: map[Suspect]replacement{flag: {host, n.findProbedAddress(api)}},
-			evidence:     fmt.Sprintf("--advertise-address has %s, which is on no interface and not in the API server's certificate", host),
+			kind: ForeignAdvertised, suspects: []Suspect{n.suspectFlag(api, "advertise-address")}, value: host, nonFatal: true,
+			evidence: fmt.Sprintf("--advertise-address has %s, which is on no interface and not in the API server's certificate", host),
 		})
 	}
 	for _, component := range controlplane.StaticPods() {

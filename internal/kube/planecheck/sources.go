@@ -1,6 +1,7 @@
 package planecheck
 
 import (
+	"cmp"
 	"path"
 	"regexp"
 	"slices"
@@ -113,12 +114,15 @@ func (n sources) copyFile(fault invariant.Fault) []action.Action {
 	return slices.Concat([]action.Action{copied}, n.copyKeyOf(fault.Path, peers[0]), n.reload(fault.Readers))
 }
 
-// copyKeyOf returns the action that replaces the key beside a CA's certificate, if the node has another one than the peer.
+// copyKeyOf returns the action that replaces the key beside a CA's certificate, if the node has another one and the peer the right one.
 func (n sources) copyKeyOf(cert string, peer *node) []action.Action {
 	base, isCert := strings.CutSuffix(cert, ".crt")
 	own, _ := n.File(base + ".key")
 	theirs, _ := peer.File(peer.path(strings.TrimPrefix(own.Path, n.host.Root)))
-	if !isCert || own.Credentials == nil || theirs.Credentials == nil || theirs.Credentials.Key == "" || own.Credentials.Key == theirs.Credentials.Key {
+	if !isCert || own.Credentials == nil || theirs.Credentials == nil || own.Credentials.Key == theirs.Credentials.Key {
+		return nil
+	}
+	if ca := peer.readCerts(peer.path(strings.TrimPrefix(cert, n.host.Root))); len(ca) == 0 || controlplane.IdentifyKey(ca[0].PublicKey) != theirs.Credentials.Key {
 		return nil
 	}
 	return []action.Action{{Kind: action.Copy, Path: own.Path, Peer: peer.Name, Source: theirs.Path}}
@@ -150,10 +154,11 @@ func (n sources) issueKubeconfig(fault invariant.Fault) []action.Action {
 }
 
 // issueKubeletCert returns the actions that replace the kubelet's lost client certificate. kubeadm names a member after
-// its Node, which is how that name is known without the certificate.
+// its Node, so that name is taken as known where the member and the kubelet agree on it.
 func (n sources) issueKubeletCert(fault invariant.Fault) []action.Action {
 	name := n.host.Env.Name()
-	if path.Base(fault.Path) != kubeletRotated || !n.etcdIsPod() || !controlplane.IsPlainHost(name) || n.findAddress() == "" || !n.mayIssue(kubelet) {
+	isAgreed := n.etcdIsPod() && name == cmp.Or(n.KubeletFlags.Name, strings.ToLower(n.host.Host.Hostname))
+	if path.Base(fault.Path) != kubeletRotated || !isAgreed || !controlplane.IsPlainHost(name) || n.findAddress() == "" || !n.mayIssue(kubelet) {
 		return nil
 	}
 	args := []string{"init", "phase", "kubeconfig", kubelet, "--node-name", name, "--apiserver-advertise-address", n.findAddress()}
@@ -227,6 +232,16 @@ func (n sources) fixLikePeer(f *Finding, d etcdops.Difference) {
 		}
 	}
 	f.act(n.setValue(invariant.Correction{File: d.Path, Setting: d.Setting, Old: d.Value, New: d.PeerValue})...)
+}
+
+// worksOnPeer reports whether a healthy peer has the very value that a correction would change in a manifest.
+func (n sources) worksOnPeer(c invariant.Correction) bool {
+	return slices.ContainsFunc(n.listHealthyPeers(), func(peer *node) bool {
+		t, _ := n.translateFrom(peer)
+		return slices.ContainsFunc(peer.Manifests, func(m controlplane.Manifest) bool {
+			return m.Path == c.File && t.Apply(m.Value(strings.TrimPrefix(c.Setting, "--"))) == c.Old
+		})
+	})
 }
 
 // setValue returns the actions that change a flag or a key in a manifest or in the kubelet's config.
