@@ -7,6 +7,7 @@ import (
 	yaml "go.yaml.in/yaml/v3"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/text/typo"
 	"github.com/novatui/novatui/internal/text/untrusted"
 	"github.com/novatui/novatui/remote"
 )
@@ -163,31 +164,12 @@ func nearest(s string, words []string) string {
 	s = strings.ToLower(strings.ReplaceAll(s, "-", "_"))
 	best, distance := "", 3
 	for _, w := range words {
-		if d := levenshtein(s, w); d < distance && 2*d < len(w) {
+		if len(s) > 2*len(w) {
+			continue // It cannot be near, and may be too long to compare quickly.
+		}
+		if d := typo.CountEdits(s, w); d < distance && 2*d < len(w) {
 			best, distance = w, d
 		}
 	}
 	return best
-}
-
-func levenshtein(a, b string) int {
-	if len(a) > 64 {
-		return len(a) // No key is that long; do not compare at length.
-	}
-	row := make([]int, len(b)+1)
-	for j := range row {
-		row[j] = j
-	}
-	for i := 1; i <= len(a); i++ {
-		diagonal := row[0]
-		row[0] = i
-		for j := 1; j <= len(b); j++ {
-			cost := diagonal
-			if a[i-1] != b[j-1] {
-				cost = 1 + min(diagonal, row[j], row[j-1])
-			}
-			diagonal, row[j] = row[j], cost
-		}
-	}
-	return row[len(b)]
 }

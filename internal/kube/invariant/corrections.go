@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/internal/kube/controlplane"
+	"github.com/novatui/novatui/internal/text/typo"
 )
 
 // Correction is the value that the node's other settings and files show a blamed setting to need. It is what is left
@@ -74,7 +75,7 @@ func (n *node) correctPath(culprit Suspect) Correction {
 	for _, r := range n.references {
 		isBlamed := culprit.Setting == "" && r.Path == culprit.Path || r.Setting.File == culprit.Path && r.Setting.Name == culprit.Setting
 		_, isKubeadms := kubeadmFiles[strings.TrimPrefix(r.Path, n.Root+"/etc/kubernetes/")]
-		if usual := n.findKubeadmFile(r); isBlamed && !isKubeadms && usual != "" && usual != r.Path && CountEdits(usual, r.Path) <= mostEdits && !n.mayBeRetired(usual, r) {
+		if usual := n.findKubeadmFile(r); isBlamed && !isKubeadms && usual != "" && usual != r.Path && typo.CountEdits(usual, r.Path) <= mostEdits && !n.mayBeRetired(usual, r) {
 			return Correction{r.Setting.File, r.Setting.Name, r.Path, usual}
 		}
 	}
@@ -106,25 +107,4 @@ func (n *node) findKubeadmFile(r controlplane.Reference) string {
 		return f.Path
 	}
 	return ""
-}
-
-// CountEdits returns the Levenshtein distance of two ASCII words.
-func CountEdits(a, b string) int {
-	row := make([]int, len(b)+1)
-	for j := range row {
-		row[j] = j
-	}
-	for i := range len(a) {
-		diagonal := row[0]
-		row[0] = i + 1
-		for j := range len(b) {
-			replace := diagonal
-			if a[i] != b[j] {
-				replace++
-			}
-			diagonal = row[j+1]
-			row[j+1] = min(replace, row[j]+1, row[j+1]+1)
-		}
-	}
-	return row[len(b)]
 }
