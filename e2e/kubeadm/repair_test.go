@@ -20,6 +20,9 @@ const (
 	// removeAllPods leaves a node as after a boot.
 	removeAllPods = "systemctl stop kubelet; crictl rmp -fa >/dev/null\n"
 	kubeletFlags  = "/var/lib/kubelet/kubeadm-flags.env"
+	kubeletCert   = "/var/lib/kubelet/pki/kubelet-client-current.pem"
+	containerdDB  = "/var/lib/containerd/io.containerd.metadata.v1.bolt/meta.db"
+	zeroPagesOf   = "dd if=/dev/zero bs=4096 count=2 conv=notrunc,fsync status=none of="
 )
 
 // incident is a fault that one `novatui repair` must end.
@@ -38,7 +41,7 @@ var incidents = []incident{
 	{"signing-key-missing", []string{node3}, []step{on("rm "+pkiDir+"sa.key; kill_containers kube-apiserver", node3), logged("kube-apiserver", "sa.key", node3)}, true},
 	{"kubeconfig-empty", []string{node1}, []step{on(": >"+kubernetesDir+"scheduler.conf; kill_containers kube-scheduler", node1)}, false},
 	{"kubelet-certificate-empty", []string{node3}, []step{
-		on(": >/var/lib/kubelet/pki/kubelet-client-current.pem; systemctl restart kubelet", node3), kubeletLogged("command failed", node3),
+		on(": >"+kubeletCert+"; systemctl restart kubelet", node3), kubeletLogged("command failed", node3),
 	}, false},
 	{"scheduler-manifest-deleted", []string{node3}, []step{on("rm $manifests/kube-scheduler.yaml", node3), until(`[ -z "$(containers kube-scheduler)" ]`, node3)}, true},
 	{"etcd-manifest-deleted", []string{node3}, []step{on("rm $manifests/etcd.yaml", node3), until(`[ -z "$(containers etcd)" ]`, node3)}, false},
@@ -56,10 +59,19 @@ var incidents = []incident{
 		on(": >"+pkiDir+"apiserver.crt; kill_containers kube-apiserver", node1), on("rm "+pkiDir+"ca.crt; kill_containers kube-apiserver", node3),
 		logged("kube-apiserver", "ca.crt", node3),
 	}, false},
+	// Without an API server the restarted kubelet would leave the old etcd running beside the new one.
+	{"peer-port-without-api", []string{node2}, []step{
+		on(`edit etcd 's/\(--listen-peer-urls=.*\):2380/\1:12380/'`, node2), logged("etcd", "listen-peer-urls.*:12380", node2),
+		on("cp "+pkiDir+"front-proxy-ca.key "+pkiDir+"apiserver-etcd-client.key; kill_containers kube-apiserver", node2),
+		logged("kube-apiserver", "private key does not match", node2),
+	}, false},
 	{"two-faults", []string{node1, node2}, []step{
 		on(stopKubeletAndPods, node1), on(wrongEndpoint, node2), logged("kube-apiserver", "2739", node2),
 	}, false},
 }
+
+// hasOneEtcdPod fails if the etcd that runs is not that of the newest pod, which the kubelet keeps alive.
+const hasOneEtcdPod = `[ -n "$(crictl ps -q --name '^etcd$' --pod "$(crictl pods -q --latest --name '^etcd-')")" ]`
 
 // createPKI has kubeadm make new CAs and all that they sign, as some guides advise for expired certificates.
 const createPKI = `cd /etc/kubernetes; rm -r pki admin.conf controller-manager.conf scheduler.conf
@@ -70,10 +82,9 @@ kill_containers 'etcd|kube-apiserver|kube-controller-manager|kube-scheduler'; sy
 
 // corruptTwoDatabases is one power cut that hits etcd's database on one node and containerd's on another, and so costs the quorum.
 func corruptTwoDatabases(c *cluster) error {
-	const zero = "dd if=/dev/zero bs=4096 count=2 conv=notrunc,fsync status=none of="
 	for _, s := range []step{
 		on(removeAllPods+"systemctl stop containerd", node2, node3),
-		on(zero+"/var/lib/etcd/member/snap/db", node2), on(zero+"/var/lib/containerd/io.containerd.metadata.v1.bolt/meta.db", node3),
+		on(zeroPagesOf+"/var/lib/etcd/member/snap/db", node2), on(zeroPagesOf+containerdDB, node3),
 		on("systemctl start containerd kubelet || true", node2, node3), exited("etcd", node2),
 	} {
 		if err := s(c); err != nil {
@@ -99,6 +110,7 @@ func TestRepair(t *testing.T) {
 		c.perform(in.steps...)
 		c.requireOutput(repairCommand, "Repaired: etcd is healthy, and Kubernetes works")
 		c.must(c.checkRepaired())
+		c.perform(on(hasOneEtcdPod))
 		for node, files := range c.readAllFiles() {
 			if changed := listChangedFiles(before[node], files); len(changed) > 0 && (in.exact || !slices.Contains(in.blamed, node)) {
 				t.Errorf("%s: %s has other files than before the incident: %s", in.name, node, changed)
@@ -138,6 +150,39 @@ func (c *cluster) requireNoKeyInRuns() {
 // lastRun prints the ID of the newest run.
 const lastRun = `"$(ls -t state/novatui/runs | grep fix-cause | head -n 1)"`
 
+// fixWithInterruptions kills fix-cause once in each of its steps. In the first few the node loses its power too.
+func (c *cluster) fixWithInterruptions(node string, powerCuts int) {
+	killed := map[string]bool{}
+	for line := "novatui fix-cause --node " + node; ; line = "novatui resume" {
+		kind, err := killAtNewKind(c.Operate(c.ctx, "bash", "-c", fmt.Sprintf("exec %s/%s --confirm=%s -o json", binDir, line, hosts.ClusterName)), killed)
+		if c.note("killed in %q", kind); kind == "" {
+			c.must(err)
+			break
+		}
+		if strings.HasPrefix(kind, "fix-") && len(killed) <= powerCuts {
+			c.must(c.PowerCut(node))
+			c.must(c.Boot(c.ctx, node))
+			c.perform(on("systemctl start prepare-node containerd kubelet || true", node)) // They may be what is broken.
+		}
+	}
+	if len(killed) < powerCuts+2 {
+		c.t.Errorf("killed only in %v", killed)
+	}
+}
+
+func TestFixesOfRuntimeAndKubeletAreResumed(t *testing.T) {
+	labtest.OnlyFull(t)
+	c := startCluster(t, kit.Places()[0], 3)
+	c.perform((*cluster).startKubelets, waitUntilWorking,
+		on(removeAllPods+"systemctl stop containerd; "+zeroPagesOf+containerdDB+"; systemctl start containerd kubelet || true", node3))
+	c.fixWithInterruptions(node3, 2)
+	c.perform(waitUntilWorking, on("find /var/lib/containerd/novatui-* -name meta.db | grep .", node3),
+		on(": >"+kubeletCert+"; systemctl restart kubelet", node2), kubeletLogged("command failed", node2))
+	c.fixWithInterruptions(node2, 1)
+	c.perform(waitUntilWorking, until("kubectl --kubeconfig "+kubernetesDir+"kubelet.conf get node "+node2, node2))
+	c.requireNoKeyInRuns()
+}
+
 func TestFixIsResumedAndRolledBack(t *testing.T) {
 	labtest.OnlyFull(t)
 	c := startCluster(t, kit.Places()[0], 3)
@@ -145,22 +190,7 @@ func TestFixIsResumedAndRolledBack(t *testing.T) {
 		on("rm "+pkiDir+"sa.key; cp $manifests/kube-scheduler.yaml $manifests/kube-scheduler.yaml.bak; "+misspellFlag, node2),
 		logged("kube-apiserver", "unknown flag", node2))
 	broken := c.readAllFiles()
-	killed := map[string]bool{}
-	for line := "novatui fix-cause --node " + node2; ; line = "novatui resume" {
-		kind, err := killAtNewKind(c.Operate(c.ctx, "bash", "-c", fmt.Sprintf("exec %s/%s --confirm=%s -o json", binDir, line, hosts.ClusterName)), killed)
-		if c.note("killed in %q", kind); kind == "" {
-			c.must(err)
-			break
-		}
-		if strings.HasPrefix(kind, "fix-") && len(killed) <= 3 { // These change the files.
-			c.must(c.PowerCut(node2))
-			c.must(c.Boot(c.ctx, node2))
-			c.perform(on("systemctl start prepare-node containerd kubelet", node2))
-		}
-	}
-	if len(killed) < 5 {
-		t.Errorf("killed only in %v", killed)
-	}
+	c.fixWithInterruptions(node2, 3)
 	c.perform(waitUntilWorking)
 	c.requireOutput("novatui rollback "+lastRun+" || true", "take it down again")
 	c.requireOutput("novatui rollback "+lastRun+" --override 'rollback-serving=rollback-serving "+hosts.ClusterName+"'", "")
