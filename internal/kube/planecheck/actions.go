@@ -31,6 +31,7 @@ func (f *Finding) ReplaceFix(do ...msg.Msg) { f.Commands, f.Actions, f.Do = nil,
 func (n *node) renderCommands() {
 	for i := range n.findings {
 		f := &n.findings[i]
+		f.Actions = n.stopOldPods(f.Actions)
 		var lines []string
 		needsPlan := false
 		for _, a := range f.Actions {
@@ -48,6 +49,22 @@ func (n *node) renderCommands() {
 			f.Actions = nil
 		}
 	}
+}
+
+// stopOldPods adds, after the edit of a manifest, the stop of the container that still runs from the old one. A kubelet
+// that has not reached an API server since its start never ends that pod, so the new one would find its ports taken.
+func (n *node) stopOldPods(actions []action.Action) []action.Action {
+	for _, name := range controlplane.StaticPods() {
+		m, _ := n.Manifest(name)
+		process, _ := n.Component(name)
+		isRunning := process.Running || name == controlplane.Etcd && len(n.host.Running) > 0
+		at := slices.IndexFunc(actions, func(a action.Action) bool { return a.Kind == action.Edit && a.Path == m.Path })
+		// The kubelet has kept the pod of an invalid manifest, and that may be the right one.
+		if at >= 0 && isRunning && m.Error == "" {
+			actions = slices.Insert(actions, at+1, restartPods(name))
+		}
+	}
+	return actions
 }
 
 // FormatPlanCommand returns the command that plans the actions on a node.
@@ -81,7 +98,7 @@ func restartPods(names ...string) action.Action {
 }
 
 var (
-	// restartKubelet follows the edit of a manifest too: a kubelet that has not reached an API server since its start keeps the old pod.
+	// restartKubelet follows the edit of a manifest too: a kubelet without an API server waits forever for the old pod's end.
 	restartKubelet    = action.Action{Kind: action.RestartUnit, Name: kubelet}
 	restartContainerd = action.Action{Kind: action.RestartUnit, Name: "containerd"}
 )

@@ -157,7 +157,7 @@ func (n faultCheck) adviseOnFault(f *Finding, fault invariant.Fault) {
 		}
 		return
 	}
-	if c := fault.Correction; c.New != "" && !n.sources().worksOnPeer(c) && len(f.act(n.sources().setValue(c)...).Actions) > 0 {
+	if c := fault.Correction; c.New != "" && !n.sources().worksOnPeer(fault) && len(f.act(n.sources().setValue(c)...).Actions) > 0 {
 		f.Do = append(f.Do, msg.M("plane.fault.do.set", "setting", c.Setting, "path", c.File, "value", c.New))
 		return
 	}

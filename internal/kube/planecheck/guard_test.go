@@ -1,6 +1,7 @@
 package planecheck_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -64,5 +65,20 @@ func TestBlamedKeyIsBackedUpBeforeItIsReplaced(t *testing.T) {
 	s.Files = append(s.Files, cp.File{Path: key, State: cp.FilePresent, Credentials: &cp.Credentials{}})
 	if advice := readFirstAdvice(diagnosis.Diagnose(*s.Facts)); !strings.Contains(advice, "cp -p "+key+" "+key+".novatui-") {
 		t.Errorf("advice: %s", advice)
+	}
+}
+
+// A kubelet without an API server would leave the old process running, on the ports of the new one.
+func TestEditStopsTheOldContainer(t *testing.T) {
+	t.Parallel()
+	for _, isRunning := range []bool{true, false} {
+		s := newScene(t)
+		s.setFlag(cp.APIServer, "etcd-servers", cp.Flag{Name: "etcd-servers", Value: "https://127.0.0.1:2739"})
+		s.stop(cp.APIServer, "dial tcp 127.0.0.1:2739: connect: connection refused")
+		s.Components[slices.IndexFunc(s.Components, func(c cp.Component) bool { return c.Name == cp.APIServer })].Running = isRunning
+		commands := listCommands(diagnosis.Diagnose(*s.Facts))
+		if !strings.Contains(commands, "sed ") || strings.Contains(commands, "crictl stop") != isRunning {
+			t.Errorf("running: %t\n%s", isRunning, commands)
+		}
 	}
 }

@@ -234,9 +234,11 @@ func (n sources) fixLikePeer(f *Finding, d etcdops.Difference) {
 	f.act(n.setValue(invariant.Correction{File: d.Path, Setting: d.Setting, Old: d.Value, New: d.PeerValue})...)
 }
 
-// worksOnPeer reports whether a healthy peer has the very value that a correction would change in a manifest.
-func (n sources) worksOnPeer(c invariant.Correction) bool {
-	return slices.ContainsFunc(n.listHealthyPeers(), func(peer *node) bool {
+// worksOnPeer reports whether a healthy peer has the very value that the fault's correction would change in a manifest.
+// That says nothing for a path, which is corrected only if no peer has the file: a standby has not read it yet.
+func (n sources) worksOnPeer(fault invariant.Fault) bool {
+	c, isPath := fault.Correction, fault.Kind == invariant.Missing || fault.Kind == invariant.Unmounted
+	return !isPath && slices.ContainsFunc(n.listHealthyPeers(), func(peer *node) bool {
 		t, _ := n.translateFrom(peer)
 		return slices.ContainsFunc(peer.Manifests, func(m controlplane.Manifest) bool {
 			return m.Path == c.File && t.Apply(m.Value(strings.TrimPrefix(c.Setting, "--"))) == c.Old
@@ -261,10 +263,16 @@ var imageMinor = regexp.MustCompile(`^[^@]*:v?\d+\.\d+\.`)
 
 // usePresentImage returns the actions that go back from an image that cannot be pulled to the only one of the same minor
 // version which the node has. Within a minor version neither etcd nor Kubernetes changes what it stores.
-func (n sources) usePresentImage(m controlplane.Manifest) []action.Action {
+// An image that runs on a peer is no mistake, and stays.
+func (n sources) usePresentImage(name string, m controlplane.Manifest) []action.Action {
 	minor := imageMinor.FindString(m.Image)
 	alike := slices.DeleteFunc(slices.Clone(n.Details.OtherImages), func(image string) bool { return !strings.HasPrefix(image, minor) })
-	if minor == "" || len(alike) != 1 {
+	isOnPeer := n.cluster.anyNode(func(peer *node) bool {
+		theirs, _ := peer.Manifest(name)
+		process, _ := peer.Component(name)
+		return peer != n.node && theirs.Image == m.Image && (process.Running || name == controlplane.Etcd && peer.host.Endpoint.Healthy)
+	})
+	if minor == "" || len(alike) != 1 || isOnPeer {
 		return nil
 	}
 	return n.setValue(invariant.Correction{File: m.Path, Setting: "image", Old: m.Image, New: alike[0]})

@@ -35,7 +35,7 @@ func (n manifestCheck) checkImage(name string, m controlplane.Manifest) {
 		f.act(n.sources().copyImage(name, m.Image)...)
 	}
 	if len(f.Actions) == 0 && len(failed) > 0 {
-		f.act(n.sources().usePresentImage(m)...)
+		f.act(n.sources().usePresentImage(name, m)...)
 	}
 }
 

@@ -102,7 +102,7 @@ func compareStates(in *planning.Input, f etcdops.Facts, now etcdops.Verdict, nod
 			}
 		}
 		isAway := len(query.Without(listWorking(before, node), listWorking(now, node))) > 0
-		o.isStarting = o.isStarting || isAway || is.BrokenLayer != "" && !hasNextCause(now, node)
+		o.isStarting = o.isStarting || isAway || mayRecover(now, is)
 	}
 	return o
 }
@@ -143,6 +143,11 @@ func findStale(in *planning.Input, f etcdops.Facts, node string) string {
 func isSameCause(a, b etcdops.Cause) bool {
 	english := msg.New("en")
 	return a.ID == b.ID && english.S(a.Title) == english.S(b.Title)
+}
+
+// mayRecover reports whether a node is broken in a way that waiting can end. No certificate becomes right by itself.
+func mayRecover(v etcdops.Verdict, n etcdops.KubernetesNode) bool {
+	return n.BrokenLayer != "" && n.BrokenLayer != etcdops.LayerCertificates && !hasNextCause(v, n.Node)
 }
 
 // hasNextCause reports whether a certain cause explains why a node is still broken, so that waiting does not help. It may
