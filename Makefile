@@ -145,7 +145,7 @@ fmt: ## format the Go code
 
 .PHONY: golden
 golden: ## write the golden files again; look at the diff before committing it
-	go test ./ui ./workflows ./inventory ./assets/msg ./cmd/novatui -run 'Golden|Colours' -golden-update
+	go test ./ui ./workflows ./inventory ./assets/msg ./cmd/novatui ./cmd/novatui/internal/output -run 'Golden|Colours' -golden-update
 
 .PHONY: regression
 regression: ## turn a reported bundle into a test: make regression BUNDLE=FILE NAME=what-it-shows

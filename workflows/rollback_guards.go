@@ -7,6 +7,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/guard"
 	"github.com/novatui/novatui/workflows/internal/planning"
 	"github.com/novatui/novatui/workflows/internal/query"
@@ -307,4 +308,10 @@ func renewedCerts(in *planning.Input) []query.Renewal {
 	return slices.DeleteFunc(query.Renewals(u.Facts, u.Request.Nodes), func(r query.Renewal) bool {
 		return !u.HasBegun(planning.CertKind(r.Spec.Use), r.Node)
 	})
+}
+
+// IsRollbackCost reports whether a finding says what a rollback costs. To accept that is the decision to roll back, so
+// at a prompt the cluster's name confirms it, and it needs no phrase of its own.
+func IsRollbackCost(f engine.Finding) bool {
+	return f.Stops() && f.Override != "" && (f.ID == "rollback-serving" || f.ID == WritesGuard)
 }

@@ -25,6 +25,7 @@ func (o *runOptions) register(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&o.confirm, "confirm", "", "help.flag.confirm")
 	cmd.Flags().StringArrayVar(&o.overrides, "override", nil, "help.flag.override")
 	cmd.Flags().BoolVar(&o.takeOver, "take-over", false, "help.flag.take-over")
+	o.term.addVerboseFlag(cmd)
 }
 
 func (o *runOptions) approval() (engine.Approval, error) {

@@ -22,10 +22,11 @@ type diagnoseOptions struct {
 	from      offlineSource
 	save      string
 	anonymize bool
+	// isBrief makes it `novatui status`.
+	isBrief bool
 }
 
-func newDiagnose(term *terminal, sessions *connector) *cobra.Command {
-	o := &diagnoseOptions{term: term, sessions: sessions}
+func newDiagnose(o *diagnoseOptions) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "diagnose",
 		GroupID: groupInspect,
@@ -38,7 +39,7 @@ func newDiagnose(term *terminal, sessions *connector) *cobra.Command {
   novatui diagnose --from bundle.json
   novatui diagnose --from must-gather.tar.gz`,
 		Args:    refuseBarePath,
-		PreRunE: term.offerFormats("table", "json", "chat", "wide"),
+		PreRunE: o.term.offerFormats("table", "json", "chat", "wide"),
 		RunE:    func(cmd *cobra.Command, _ []string) error { return o.run(cmd) },
 	}
 	o.from.register(cmd)
@@ -63,7 +64,7 @@ func (o *diagnoseOptions) diagnoseCluster(ctx context.Context) error {
 		return err
 	}
 	defer s.Close()
-	var d diagnosed
+	d := diagnosed{isBrief: o.isBrief}
 	if d.facts, d.verdict, err = s.Diagnose(ctx); err != nil {
 		return err
 	}
@@ -93,6 +94,8 @@ type diagnosed struct {
 	held     *engine.LockedError
 	runs     []engine.RunInfo
 	bundle   *output.BundleInfo
+	// isBrief asks for the form that fits one screen.
+	isBrief bool
 }
 
 func (d diagnosed) print(term *terminal) error {
@@ -111,6 +114,9 @@ func (d diagnosed) print(term *terminal) error {
 	}
 	if term.wantsJSON() {
 		return output.WriteJSON(term.stdout, out)
+	}
+	if d.isBrief {
+		return term.console().WriteStatus(out)
 	}
 	return term.console().WriteDiagnosis(out)
 }

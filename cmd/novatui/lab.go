@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"path/filepath"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -11,6 +12,7 @@ import (
 	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
 	"github.com/novatui/novatui/lab"
+	"github.com/novatui/novatui/remote"
 )
 
 // labOptions are those of the subcommands that work on a running lab.
@@ -57,7 +59,11 @@ func newLabUp(term *terminal) *cobra.Command {
 			if err != nil {
 				return drill.WrapLabError(err)
 			}
-			return output.WriteText(term.stdout, "the path of the cluster file", l.ClusterFile()+"\n")
+			if err := output.WriteText(term.stdout, "the path of the cluster file", l.ClusterFile()+"\n"); err != nil {
+				return err
+			}
+			term.advise("cmd.lab.next", "file", remote.Quote(l.ClusterFile()), "dir", remote.Quote(filepath.Dir(l.ClusterFile())))
+			return nil
 		},
 	}
 	cmd.Flags().StringVar(&o.Dir, "dir", "", "help.flag.new-dir")

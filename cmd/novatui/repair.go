@@ -140,6 +140,9 @@ func (o *repairOptions) showPlan(plan engine.Plan, approval engine.Approval) err
 	if err := o.term.runner().CheckGuards(plan, approval.Overrides); err != nil {
 		return err
 	}
+	if o.confirm == plan.Cluster && !o.term.wantsJSON() && !o.term.verbose {
+		return output.WritePlanTerms(o.term.stderr, plan, o.term.advicePrinter())
+	}
 	return output.WritePlanSummary(o.term.stderr, plan, o.term.advicePrinter())
 }
 

@@ -72,7 +72,7 @@ func TestCommonTasksOnATerminal(t *testing.T) {
 	a.requireText(a.runOnTerminal(0, defrag, "Type yes", "yes\n"), "etcd is healthy")
 	a.requireText(a.run(0, undelete...), "Source: the WALs", "name: mail")
 
-	said = a.runOnTerminal(130, restore, "Type the cluster name", "nova-lab\n", "$ systemctl stop", "\x03")
+	said = a.runOnTerminal(130, append(restore, "--verbose"), "Type the cluster name", "nova-lab\n", "$ systemctl stop", "\x03")
 	before, _, _ := strings.Cut(said, "Interrupted.")
 	a.requireText(before, "etcd is stopped on master-1.")
 	if strings.Count(said, "novatui resume") != 1 || strings.Count(said, "Interrupted") != 1 {
@@ -84,12 +84,12 @@ func TestCommonTasksOnATerminal(t *testing.T) {
 
 	rollback := []string{"rollback", regexp.MustCompile(`novatui resume (\S+)`).FindStringSubmatch(said)[1]}
 	a.requireText(a.run(2, "rollback"), "needs a run")
-	a.runOnTerminal(3, rollback, "To override", "\n")
-	a.runOnTerminal(0, rollback[:1:1], "To override", "rollback-writes nova-lab\n", "Type the cluster name", "nova-lab\n")
+	a.runOnTerminal(3, rollback, "Type the cluster name", "\n")
+	a.requireText(a.runOnTerminal(0, rollback[:1:1], "Type the cluster name", "nova-lab\n"), "What this rollback costs: - the rollback discards")
 	a.requireKeys(1)
 
 	// A colleague's machine knows of a run and its rollback only from the nodes.
-	said = a.runOnTerminal(130, restore, "Type the cluster name", "nova-lab\n", "$ systemctl stop", "\x03")
+	said = a.runOnTerminal(130, append(restore, "--verbose"), "Type the cluster name", "nova-lab\n", "$ systemctl stop", "\x03")
 	stopped := regexp.MustCompile(`novatui resume (\S+)`).FindStringSubmatch(said)[1]
 	a.run(0, "rollback", stopped, "--confirm=nova-lab")
 	a.check(os.Rename(filepath.Join(a.home, "novatui/runs"), filepath.Join(a.home, "other-machine")))
@@ -117,4 +117,28 @@ func TestRepairFollowsTheRecommendations(t *testing.T) {
 
 	a.check(a.Break(t.Context(), "lose-all"))
 	a.requireText(a.run(3, confirmed...), "needs your decision")
+}
+
+func TestRunsPrintALineForEachStep(t *testing.T) {
+	labtest.OnlyMore(t)
+	t.Parallel()
+	a := newArchiveLab(t, 3)
+	requireShort := func(args ...string) {
+		t.Helper()
+		said := a.run(0, append(args, "--confirm=nova-lab")...)
+		steps := regexp.MustCompile(`(?m)^Step \d+ of 10: `).FindAllString(said, -1)
+		timed := regexp.MustCompile(`(?m)\((master-\d|all nodes), [0-9.ms]+\)$`).FindAllString(said, -1)
+		_, ending, _ := strings.Cut(said, "etcd is healthy")
+		if lines := strings.Count(said, "\n"); lines > 50 || len(steps) != 10 || len(timed) != 10 || !strings.Contains(ending, "Data loss: none") {
+			t.Errorf("%v prints %d lines:\n%s", args, lines, said)
+		}
+	}
+	a.requireText(a.run(0, "backup", "./backups"), "backups/etcd_snapshot_")
+	a.put("later", "")
+	a.check(a.Break(t.Context(), "corrupt-db"))
+	requireShort("rejoin", "--node", "master-2")
+	a.check(a.Break(t.Context(), "lose-databases"))
+	requireShort("restore", "./backups", "--replay")
+	a.requireKeys(1)
+	a.requireText(a.run(0, "defrag", "--verbose", "--confirm=nova-lab"), "[master-1] $ ")
 }

@@ -44,6 +44,7 @@ func newRepairLoop(term *terminal, finder *clusterFinder, sessions *connector) *
 		RunE:              func(cmd *cobra.Command, _ []string) error { return o.repair(cmd.Context()) },
 	}
 	cmd.Flags().StringVar(&o.confirm, "confirm", "", "help.flag.confirm-loop")
+	term.addVerboseFlag(cmd)
 	return cmd
 }
 
@@ -68,6 +69,7 @@ func (o *repairLoop) repair(ctx context.Context) error {
 			o.term.printMsg(workflows.DescribeWorking(d.verdict, decision == workflows.Repaired))
 			return nil
 		case decision != workflows.RunNext:
+			d.isBrief = d.isBrief && !next.IsRunnable() // The brief form would only recommend this command again.
 			return o.stop(d, stopReasons[decision])
 		}
 		switch err := o.runNext(ctx, s, d, next); {
@@ -98,6 +100,7 @@ func (o *repairLoop) awaitDecision(ctx context.Context, s *session.Session) (d d
 		}
 		d.verdict, d.assessed = s.Advise(d.facts, d.verdict)
 		d.held, d.runs = s.Unfinished(ctx, d.facts)
+		d.isBrief = !o.term.verbose
 		next = workflows.ChooseNext(d.verdict, d.assessed)
 		if decision = o.loop.Decide(next, time.Now()); decision != workflows.Settle || d.isInRun() {
 			return d, next, decision, nil

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"io/fs"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/cmd/novatui/internal/runner"
 	"github.com/novatui/novatui/session"
+	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -126,13 +128,22 @@ func (o *runOptions) openUndoable(ctx context.Context, id string, approval engin
 	return s, nil
 }
 
-// askRollback shows the plan on a terminal, and asks for what a script gives as flags.
+// askRollback shows the plan and its costs on a terminal, and asks once for what a script gives as flags.
 func (o *runOptions) askRollback(ctx context.Context, plan engine.Plan, approval *engine.Approval, named bool) error {
-	if err := o.term.runner().AskOverrides(ctx, plan, approval); err != nil {
+	r, shown := o.term.runner(), plan
+	costs := slices.DeleteFunc(runner.FindBlocking(plan, approval.Overrides), func(g engine.Finding) bool { return !workflows.IsRollbackCost(g) })
+	shown.Guards = slices.DeleteFunc(slices.Clone(plan.Guards), workflows.IsRollbackCost)
+	if err := r.AskOverrides(ctx, shown, approval); err != nil {
 		return err
 	}
-	if err := output.WritePlanSummary(o.term.stderr, plan, o.term.advicePrinter()); err != nil || named && !plan.Destroys() {
+	if err := output.WritePlanSummary(o.term.stderr, shown, o.term.advicePrinter()); err != nil {
 		return err
+	}
+	switch {
+	case len(costs) > 0:
+		return r.AskCosts(ctx, plan, costs, approval)
+	case named && !plan.Destroys():
+		return nil
 	}
 	return o.confirmPlan(ctx, plan, approval)
 }

@@ -25,6 +25,7 @@ func newRoot(p *program) *cobra.Command {
 	term, finder := sessions.term, sessions.finder
 	runs := runStore{term: term}
 	w := &wizard{term: term, finder: finder, sessions: sessions}
+	var wantsVersion bool
 	root := &cobra.Command{
 		Use:           "novatui",
 		SilenceErrors: true,
@@ -32,6 +33,9 @@ func newRoot(p *program) *cobra.Command {
 		Args:          rootArgs,
 		PreRunE:       term.offerFormats(""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if wantsVersion {
+				return printVersion(term)
+			}
 			if len(w.from) > 0 {
 				return w.runOffline(cmd)
 			}
@@ -48,6 +52,7 @@ func newRoot(p *program) *cobra.Command {
 	})
 	p.globalFlags(root)
 	w.from.register(root)
+	root.Flags().BoolVar(&wantsVersion, "version", false, "help.flag.version")
 	root.AddGroup(
 		&cobra.Group{ID: groupCommon, Title: "help.group.common"},
 		&cobra.Group{ID: groupInspect, Title: "help.group.inspect"},
@@ -59,7 +64,7 @@ func newRoot(p *program) *cobra.Command {
 	root.AddCommand(newRepairs(term, finder, sessions)...)
 	root.AddCommand(
 		newStatus(term, sessions), newRepairLoop(term, finder, sessions), newBackup(term, sessions), newUndelete(term, sessions),
-		newDiagnose(term, sessions), newExplain(term), newPlan(term, finder, sessions), newApply(term, sessions), newRebuild(term, sessions),
+		newDiagnose(&diagnoseOptions{term: term, sessions: sessions}), newExplain(term), newPlan(term, finder, sessions), newApply(term, sessions), newRebuild(term, sessions),
 		newSnapshot(term, finder, sessions), newWho(term, sessions), newStarVault(term, sessions),
 		newHistory(term, finder, sessions, runs), newWatch(term, sessions, runs), newResume(term, sessions, runs), newRollback(term, sessions, runs),
 		newReport(term, runs), newPlayback(term, runs), newEvents(term, finder, runs), newUnlock(term, sessions),

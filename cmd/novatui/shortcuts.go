@@ -18,7 +18,9 @@ func makeShortcut(cmd *cobra.Command, path, name string) *cobra.Command {
 }
 
 func newStatus(term *terminal, sessions *connector) *cobra.Command {
-	return makeShortcut(newDiagnose(term, sessions), "diagnose", "status")
+	cmd := makeShortcut(newDiagnose(&diagnoseOptions{term: term, sessions: sessions, isBrief: true}), "diagnose", "status")
+	cmd.Annotations, cmd.Example = nil, "  novatui status\n  novatui status --nodes ops@m1\n  novatui status -o wide"
+	return cmd
 }
 
 func newBackup(term *terminal, sessions *connector) *cobra.Command {

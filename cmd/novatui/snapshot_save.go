@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -27,6 +28,8 @@ type saveOptions struct {
 	follow   bool
 	interval time.Duration
 	every    time.Duration
+	// isDir says that the path is a directory, even if it does not exist yet.
+	isDir bool
 }
 
 func newSnapshotSave(term *terminal, sessions *connector) *cobra.Command {
@@ -45,6 +48,8 @@ func newSnapshotSave(term *terminal, sessions *connector) *cobra.Command {
 			if err := cmp.Or(o.checkFollow(cmd, path), o.checkFlags(cmd)); err != nil {
 				return err
 			}
+			// A script may have always given `snapshot save` a file without an extension.
+			o.isDir = strings.HasSuffix(path, "/") || cmd.Name() == "backup" && path != "" && filepath.Ext(path) == ""
 			return o.run(cmd.Context(), path)
 		},
 	}
@@ -75,6 +80,11 @@ func (o *saveOptions) run(ctx context.Context, path string) error {
 		return err
 	}
 	defer s.Close()
+	if o.isDir && !o.follow {
+		if err := os.Mkdir(path, 0o700); err != nil && !errors.Is(err, fs.ErrExist) {
+			return badFile(err, msg.M("usage.hint.out-no-folder"))
+		}
+	}
 	o.setSchedule(s.Inventory().Name, path)
 	o.JSON, o.FindVault = format == "json", findStarVault
 	recordAccess := func(err error) {

@@ -28,6 +28,8 @@ type terminal struct {
 	// These are --lang, --output, --no-color and --batch.
 	lang, output   string
 	noColor, batch bool
+	// verbose is --verbose of the commands that follow a run.
+	verbose bool
 	// origin is --cluster, --nodes and --unit, as clusterFinder keeps them up to date. Commands that are shown to be
 	// pasted get these flags; they are empty where the cluster was found without any.
 	origin engine.Origin
@@ -116,7 +118,14 @@ func (t *terminal) wantsJSON() bool { return t.format == "json" }
 
 // console is where to print now. A cluster file may change the language, so ask for it after that was read.
 func (t *terminal) console() output.Console {
-	return output.Console{Stdout: t.stdout, Stderr: t.stderr, Printer: t.msgs(), Origin: t.origin, Wide: t.format == "wide", Attended: t.attended() && onTerminal(t.stdout) && !t.wantsJSON()}
+	return output.Console{
+		Stdout: t.stdout, Stderr: t.stderr, Printer: t.msgs(), Origin: t.origin, Wide: t.format == "wide", Verbose: t.verbose,
+		Attended: t.attended() && onTerminal(t.stdout) && !t.wantsJSON(),
+	}
+}
+
+func (t *terminal) addVerboseFlag(cmd *cobra.Command) {
+	cmd.Flags().BoolVarP(&t.verbose, "verbose", "v", false, "help.flag.verbose")
 }
 
 // runner has the console of this moment, too.

@@ -34,18 +34,20 @@ func newVersion(term *terminal) *cobra.Command {
   novatui version -o json`,
 		Args:    exactly(),
 		PreRunE: term.offerFormats("table", "json"),
-		RunE: func(*cobra.Command, []string) error {
-			v := currentVersion()
-			if term.wantsJSON() {
-				return output.WriteJSON(term.stdout, v)
-			}
-			text := "novatui " + v.Version
-			if v.Revision != "" {
-				text += " (" + v.Revision + ")"
-			}
-			return output.WriteText(term.stdout, "the version", fmt.Sprintf("%s\netcd %s\n%s %s\n", text, v.Etcd, v.Go, v.Platform))
-		},
+		RunE:    func(*cobra.Command, []string) error { return printVersion(term) },
 	}
+}
+
+func printVersion(term *terminal) error {
+	v := currentVersion()
+	if term.wantsJSON() {
+		return output.WriteJSON(term.stdout, v)
+	}
+	text := "novatui " + v.Version
+	if v.Revision != "" {
+		text += " (" + v.Revision + ")"
+	}
+	return output.WriteText(term.stdout, "the version", fmt.Sprintf("%s\netcd %s\n%s %s\n", text, v.Etcd, v.Go, v.Platform))
 }
 
 func currentVersion() versionInfo {

@@ -28,5 +28,6 @@ func newWatch(term *terminal, sessions *connector, runs runStore) *cobra.Command
 		},
 	}
 	cmd.Flags().BoolVar(&stop, "stop", false, "help.flag.stop")
+	term.addVerboseFlag(cmd)
 	return cmd
 }

@@ -76,6 +76,8 @@ help.apply.long: |-
   130 interrupted.
 help.flag.confirm: "full `CLUSTER` name; required to remove a member or replace a data directory"
 help.flag.dry-run: "run only read-only probes and preflight checks; change nothing"
+help.flag.verbose: "print every command and its output, instead of a line for each step"
+help.flag.version: "print the version"
 help.flag.override: "override a preflight check with its phrase: `CHECK=PHRASE`"
 help.flag.take-over: "take the lock from a run with no heartbeat for 30s"
 

@@ -2,7 +2,13 @@
 help.head.aliases: "Aliases:"
 help.group.common: "Common commands:"
 help.group.inspect: "Inspect:"
-help.status.short: "Show the cluster's health and the fix (same as diagnose)"
+help.status.short: "Show the cluster's health, the cause and the command to run"
+help.status.long: |-
+  Print the state of the cluster, the cause and the command that repairs it, followed
+  by the members and the main evidence. Nothing is changed.
+
+  With -o wide, it also prints all evidence, the last changes, the other fixes and the
+  snapshots. The flags, the JSON and the exit statuses are those of diagnose.
 help.backup.short: "Back up etcd to a verified snapshot (same as snapshot save)"
 help.restore.short: "Restore the cluster from a snapshot"
 help.defrag.short: "Defrag the databases: compact and defragment to free space"
@@ -29,7 +35,7 @@ help.procedure.long: |-
   Signals and exit statuses are the same as for apply.
 help.flag.confirm-repair: "full `CLUSTER` name: run without asking"
 usage.hint.restore: "name a file, a directory or NODE:PATH. To list the snapshots: `novatui snapshot list`"
-usage.hint.as-file: "{{.more}}\nfor a file with that name, use ./{{.given}}"
+usage.hint.as-file: "{{.more}}\nfor a directory with that name, use ./{{.given}}"
 cmd.confirm.yes: "Run {{.procedure}} on cluster {{.cluster}}? Type yes to confirm:"
 cmd.confirm.declined: "Not confirmed; nothing was changed."
 cmd.confirm.unattended: "Nothing was changed. To run this plan without a prompt, add --confirm={{.cluster}}"

@@ -75,6 +75,11 @@ cmd.diagnose.more-snapshots:
   one: "… and {{.n}} older (-o wide shows all)"
   other: "… and {{.n}} older (-o wide shows all)"
 
+cmd.status.asks: "It shows the plan before anything changes."
+cmd.status.recovers: "It {{if .replay}}replays the WAL on top of the snapshot{{else}}rescues the corrupt database{{end}}, and then states the data loss."
+cmd.status.cause: "{{.where}}: {{.title}} ({{.confidence}})"
+cmd.status.more: "For all evidence, the other fixes and the snapshots, use status -o wide."
+
 cmd.plan.head: "{{.title}}. Cluster {{.cluster}} ({{.environment}})."
 cmd.plan.size: "{{.stages}}, about {{.seconds}}s."
 cmd.plan.stages:
@@ -119,7 +124,11 @@ cmd.script.no-etcdctl: "A saved script uses the etcdctl on each node. That is no
 cmd.script.note: "For review and copying only, not for running: the commands run on different nodes, wait for each other, and contain @{name} values known only at run time. `novatui apply` runs them, verifies every step and writes a journal."
 cmd.script.refusal: "this script is for reading only; `novatui apply` runs the plan"
 
+cmd.rollback.costs: "What this rollback costs:"
 cmd.run.stage: "Step {{.i}} of {{.of}}: {{.title}}"
+cmd.run.step-done: "({{if .all}}all nodes, {{else if .nodes}}{{.nodes}}, {{end}}{{.time}})"
+cmd.run.step-skipped: "(already done)"
+cmd.run.step-continued: " Done"
 cmd.run.skipped: "{{.title}}: already done"
 cmd.run.failed: "{{.title}}: FAILED: {{.error}}"
 cmd.explain.waiting: "Paste the log lines, then press Ctrl-D on an empty line."
@@ -253,6 +262,7 @@ cmd.lab.col.unit: "UNIT"
 cmd.lab.col.etcd: "ETCD"
 cmd.lab.col.faults: "FAULTS"
 cmd.lab.leader: "healthy, leader"
+cmd.lab.next: "The lab is running. To break it: `novatui lab break corrupt-db --dir {{.dir}}` To open the wizard: `novatui --cluster {{.file}}` To remove it: `novatui lab down --dir {{.dir}}`"
 cmd.lab.broken: "Fault {{.fault}} is active."
 cmd.lab.col.fault: "FAULT"
 cmd.lab.col.nodes: "NODES"

@@ -2,7 +2,13 @@
 help.head.aliases: "Другие имена:"
 help.group.common: "Основные команды:"
 help.group.inspect: "Диагностика:"
-help.status.short: "Показать состояние кластера и решение (то же, что diagnose)"
+help.status.short: "Показать состояние кластера, причину и нужную команду"
+help.status.long: |-
+  Выводит состояние кластера, причину и команду для восстановления, а затем участников
+  и главные факты. Ничего не меняется.
+
+  С -o wide выводит также все факты, последние изменения, другие варианты и снапшоты.
+  Флаги, JSON и коды выхода такие же, как у diagnose.
 help.backup.short: "Сделать и проверить бэкап (то же, что snapshot save)"
 help.restore.short: "Восстановить кластер из снапшота"
 help.defrag.short: "Дефрагментировать базы после compaction, освободив место"
@@ -29,7 +35,7 @@ help.procedure.long: |-
   Сигналы и коды выхода те же, что у apply.
 help.flag.confirm-repair: "полное имя кластера `CLUSTER`: выполнить без вопроса"
 usage.hint.restore: "укажите файл, каталог или NODE:PATH. Список снапшотов: `novatui snapshot list`"
-usage.hint.as-file: "{{.more}}\nесли это имя файла, укажите ./{{.given}}"
+usage.hint.as-file: "{{.more}}\nесли это имя каталога, укажите ./{{.given}}"
 cmd.confirm.yes: "Выполнить {{.procedure}} в кластере {{.cluster}}? Для подтверждения введите «да»:"
 cmd.confirm.declined: "Не подтверждено; ничего не изменено."
 cmd.confirm.unattended: "Ничего не изменено. Чтобы выполнить план без вопроса, добавьте --confirm={{.cluster}}"

@@ -79,6 +79,11 @@ cmd.diagnose.more-snapshots:
   many: "… более старых: {{.n}} (все — в -o wide)"
   other: "… более старых: {{.n}} (все — в -o wide)"
 
+cmd.status.asks: "Перед изменениями команда покажет план."
+cmd.status.recovers: "Она {{if .replay}}применит WAL поверх снапшота{{else}}извлечёт данные из повреждённой базы{{end}} и сообщит о потерях."
+cmd.status.cause: "{{.where}}: {{.title}} ({{.confidence}})"
+cmd.status.more: "Все факты, другие варианты и снапшоты покажет status -o wide."
+
 cmd.plan.head: "{{.title}}. Кластер {{.cluster}} ({{.environment}})."
 cmd.plan.size: "{{.stages}}, около {{.seconds}} с."
 cmd.plan.stages:
@@ -127,7 +132,11 @@ cmd.script.no-etcdctl: "Сохранённый скрипт использует
 cmd.script.note: "Для чтения, проверки и копирования, не для запуска: команды относятся к разным узлам, ждут друг друга и содержат значения @{name}, которые известны только во время выполнения. `novatui apply` выполняет их, проверяет каждый шаг и ведёт журнал."
 cmd.script.refusal: "этот скрипт только для чтения; план выполняет `novatui apply`"
 
+cmd.rollback.costs: "Последствия отката:"
 cmd.run.stage: "Шаг {{.i}} из {{.of}}: {{.title}}"
+cmd.run.step-done: "({{if .all}}все узлы, {{else if .nodes}}{{.nodes}}, {{end}}{{.time}})"
+cmd.run.step-skipped: "(уже выполнено)"
+cmd.run.step-continued: " Готово"
 cmd.run.skipped: "{{.title}}: уже сделано"
 cmd.run.failed: "{{.title}}: НЕ УДАЛОСЬ: {{.error}}"
 cmd.explain.waiting: "Вставьте строки лога и нажмите Ctrl-D на пустой строке."
@@ -263,6 +272,7 @@ cmd.lab.col.unit: "СЛУЖБА"
 cmd.lab.col.etcd: "ETCD"
 cmd.lab.col.faults: "НЕИСПРАВНОСТИ"
 cmd.lab.leader: "исправен, лидер"
+cmd.lab.next: "Стенд работает. Внести неисправность: `novatui lab break corrupt-db --dir {{.dir}}` Открыть интерфейс: `novatui --cluster {{.file}}` Удалить стенд: `novatui lab down --dir {{.dir}}`"
 cmd.lab.broken: "Неисправность {{.fault}} внесена."
 cmd.lab.col.fault: "НЕИСПРАВНОСТЬ"
 cmd.lab.col.nodes: "УЗЛЫ"

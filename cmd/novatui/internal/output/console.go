@@ -31,6 +31,8 @@ type Console struct {
 	Origin engine.Origin
 	// Wide is -o wide: tables have all their columns and rows, uncut.
 	Wide bool
+	// Verbose is --verbose: a run prints every command and its output.
+	Verbose bool
 	// Attended means that an operator reads and answers at a terminal.
 	Attended bool
 	// Columns is the width that tables must fit. With 0 it is that of Stdout, if that is a terminal.

@@ -23,12 +23,7 @@ func (c Console) writeAdvice(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
 		b.WriteString("\n" + Wrap(r.Why, "", Width) + "\n")
 		return
 	}
-	name := procedureText(pr, r.Procedure)
-	line := pr.T("cmd.diagnose.recommended", "procedure", name)
-	if len(r.Nodes) > 0 {
-		line = pr.T("cmd.diagnose.recommended-on", "procedure", name, "nodes", r.Nodes)
-	}
-	b.WriteString("\n" + line + "\n")
+	b.WriteString("\n" + formatRecommended(r, pr) + "\n")
 	if r.Why != "" {
 		b.WriteString(Wrap(r.Why, "  ", Width) + "\n")
 	}
@@ -45,13 +40,17 @@ func (c Console) writeAdvice(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
 	}
 }
 
+func formatRecommended(r recommendedJSON, pr *msg.Printer) string {
+	if len(r.Nodes) > 0 {
+		return pr.T("cmd.diagnose.recommended-on", "procedure", procedureText(pr, r.Procedure), "nodes", r.Nodes)
+	}
+	return pr.T("cmd.diagnose.recommended", "procedure", procedureText(pr, r.Procedure))
+}
+
 // writeNextCommand writes the command for the recommended fix.
 func (c Console) writeNextCommand(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
 	r := d.Recommended
-	var assessed procedureJSON
-	if i := slices.IndexFunc(d.Procedures, func(p procedureJSON) bool { return p.Name == r.Procedure }); i >= 0 {
-		assessed = d.Procedures[i]
-	}
+	assessed := d.findProcedure(r.Procedure)
 	c.Attended = c.Attended && assessed.Runbook == "" // A runbook is only printed.
 	command := c.completeCommand(planCommand(r, d), "")
 	switch {

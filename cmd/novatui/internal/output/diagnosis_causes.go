@@ -50,16 +50,23 @@ func (c Console) writeCauses(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
 	}
 }
 
-func writeRoot(b *strings.Builder, c causeJSON, pr *msg.Printer) {
-	label := pr.T("cmd.confidence." + c.Confidence)
+func (c causeJSON) formatConfidence(pr *msg.Printer) string {
 	if c.Symptom {
-		label = pr.T("diagnosis.confidence.symptom")
+		return pr.T("diagnosis.confidence.symptom")
 	}
-	head := pr.T("cmd.diagnose.cause", "where", cmp.Or(c.Node, pr.T("cmd.diagnose.cluster")), "title", cmp.Or(c.Title, c.ID), "id", c.ID, "confidence", label)
+	return pr.T("cmd.confidence." + c.Confidence)
+}
+
+func writeRoot(b *strings.Builder, c causeJSON, pr *msg.Printer) {
+	head := pr.T("cmd.diagnose.cause", "where", cmp.Or(c.Node, pr.T("cmd.diagnose.cluster")), "title", cmp.Or(c.Title, c.ID), "id", c.ID, "confidence", c.formatConfidence(pr))
 	fmt.Fprintf(b, "\n%s\n", remote.OneLine(head))
 	if c.Why != "" {
 		b.WriteString(Wrap(c.Why, "  ", Width) + "\n")
 	}
+	writeEvidence(b, c, pr)
+}
+
+func writeEvidence(b *strings.Builder, c causeJSON, pr *msg.Printer) {
 	for i, e := range c.Evidence {
 		if i == maxEvidence {
 			fmt.Fprintf(b, "  | %s\n", pr.T("cmd.diagnose.more", "n", len(c.Evidence)-i))
@@ -78,9 +85,13 @@ func writeConsequence(b *strings.Builder, c causeJSON, nodes []string, depth int
 	}
 }
 
-// writeCauseEvidence quotes a line as it is and not wrapped: it must stay greppable. The line of another node's log names
-// that node.
+// writeCauseEvidence quotes a line as it is and not wrapped: it must stay greppable.
 func writeCauseEvidence(b *strings.Builder, e etcdops.Evidence, subject, indent string) {
+	fmt.Fprintf(b, "%s| %s\n", indent, formatEvidence(e, subject))
+}
+
+// formatEvidence returns a line of evidence behind its source. The line of another node's log names that node.
+func formatEvidence(e etcdops.Evidence, subject string) string {
 	source := e.Source
 	if e.Line > 0 {
 		source += ":" + strconv.Itoa(e.Line)
@@ -88,7 +99,7 @@ func writeCauseEvidence(b *strings.Builder, e etcdops.Evidence, subject, indent 
 	if e.Line > 0 && e.Node != "" && e.Node != subject {
 		source += " (" + e.Node + ")"
 	}
-	fmt.Fprintf(b, "%s| %s\n", indent, remote.OneLine(source+": "+text.Compact(e.Text)))
+	return remote.OneLine(source + ": " + text.Compact(e.Text))
 }
 
 // writeItems writes each text once.

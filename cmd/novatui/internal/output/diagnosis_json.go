@@ -1,6 +1,7 @@
 package output
 
 import (
+	"slices"
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
@@ -75,6 +76,9 @@ type Diagnosis struct {
 	Unfinished []engine.RunInfo `json:"-"`
 	// backups are Snapshots and what this machine remembers having saved, for the text.
 	backups []snapshotOnNode
+	// next is what `novatui repair` would do, and fixLoss says what the recommended fix loses.
+	next    workflows.Next
+	fixLoss string
 	// noSnapshot says why Snapshots is empty.
 	noSnapshot msg.Msg
 	// RunNames name them in the commands of the table.
@@ -125,13 +129,27 @@ func NewDiagnosis(f etcdops.Facts, v etcdops.Verdict, assessed []workflows.Asses
 	if d.Recommended.Nodes == nil {
 		d.Recommended.Nodes = []string{}
 	}
+	d.next = workflows.ChooseNext(v, assessed)
+	if v.Recommended.Recovery != "" { // What it gets back is known only once it is planned.
+		d.fixLoss = pr.T("cmd.status.recovers", "replay", v.Recommended.Recovery == etcdops.RecoveryReplay)
+	}
 	for _, a := range assessed {
+		if a.Procedure == v.Recommended.Procedure && a.Loss.Kind != "" && d.fixLoss == "" {
+			d.fixLoss = pr.S(a.Loss.DescribeBriefly())
+		}
 		d.Procedures = append(d.Procedures, procedureJSON{
 			Name: string(a.Procedure), Verdict: a.Verdict, Runbook: a.Runbook, Nodes: a.Nodes, Gone: a.Gone, Why: pr.S(a.Why),
 			Guards: encodeGuards(a.Guards, pr), Loss: encodeLoss(a.Loss, pr),
 		})
 	}
 	return d
+}
+
+func (d Diagnosis) findProcedure(name string) procedureJSON {
+	if i := slices.IndexFunc(d.Procedures, func(p procedureJSON) bool { return p.Name == name }); i >= 0 {
+		return d.Procedures[i]
+	}
+	return procedureJSON{}
 }
 
 type uninspectedJSON struct {

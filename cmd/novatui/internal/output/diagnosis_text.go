@@ -27,7 +27,8 @@ func (c Console) WriteDiagnosis(d Diagnosis) error {
 		return writeUnsupported(w, d, pr)
 	}
 	writeRuns(&b, d, pr)
-	writeSummary(&b, d, pr)
+	b.WriteString(Wrap(d.Headline, "", Width) + "\n")
+	writeImpact(&b, d, pr)
 	writeOthers(&b, d, pr)
 	b.WriteString("\n" + c.formatTable(c.buildMembersTable(d.Members)))
 	if len(d.Kubernetes.ShownLayers()) > 0 {
@@ -38,12 +39,7 @@ func (c Console) WriteDiagnosis(d Diagnosis) error {
 	writePotentialLoss(&b, d)
 	writeUsage(&b, d.Usage, pr)
 	c.writeCauses(&b, d, pr)
-	if len(d.Threats) > 0 {
-		b.WriteString("\n" + pr.T("cmd.diagnose.threats") + "\n")
-	}
-	for _, threat := range d.Threats {
-		b.WriteString(WrapItem(threat, "  ! ", Width) + "\n")
-	}
+	writeThreats(&b, d, pr)
 	if mustFinishRunFirst(d) {
 		// What the cluster looks like half way is no ground for another procedure.
 		b.WriteString("\n" + pr.T("runs.first") + "\n" + formatRunCommands(d.Unfinished[0], d.RunNames, pr))
@@ -81,6 +77,15 @@ func writeProblems(b *strings.Builder, d Diagnosis) {
 	}
 }
 
+func writeThreats(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
+	if len(d.Threats) > 0 {
+		b.WriteString("\n" + pr.T("cmd.diagnose.threats") + "\n")
+	}
+	for _, threat := range d.Threats {
+		b.WriteString(WrapItem(threat, "  ! ", Width) + "\n")
+	}
+}
+
 // writeUsage says what fills the database.
 func writeUsage(b *strings.Builder, usage etcdops.UsageFacts, pr *msg.Printer) {
 	for i, line := range usage.Lines() {
@@ -101,9 +106,9 @@ func mustFinishRunFirst(d Diagnosis) bool {
 	return run.Active || run.Changed && !workflows.Superseded(run, etcdops.Procedure(d.Recommended.Procedure))
 }
 
-// writeSummary writes the lines above the table of members.
-func writeSummary(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
-	b.WriteString(Wrap(d.Headline, "", Width) + "\n" + Wrap(d.Impact, "", Width) + "\n")
+// writeImpact says what the state means for the cluster's users.
+func writeImpact(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
+	b.WriteString(Wrap(d.Impact, "", Width) + "\n")
 	if d.StarVault != nil && d.StarVault.Why != "" {
 		b.WriteString(Wrap(d.StarVault.Why, "", Width) + "\n")
 	}

@@ -27,6 +27,10 @@ type Follower struct {
 	// HoldsStop keeps the line that ends a stopped run for PrintStop, so that the state of the cluster can precede it.
 	HoldsStop bool
 
+	// step is the one under way, and findings are those that were printed.
+	step     stepLine
+	findings []engine.Finding
+
 	stop    string
 	cursor  uint64
 	lines   map[string]uint64
@@ -57,6 +61,7 @@ func (f *Follower) SkipTo(cursor uint64) { f.cursor = cursor }
 // AnnounceSignal says what a signal leads to, naming the steps under way.
 func (f *Follower) AnnounceSignal(id string, s os.Signal) {
 	name := signalName(s)
+	f.endLine()
 	if len(f.working) == 0 {
 		f.console.Printf("%s", f.console.T(id+"-none", "signal", name))
 		return
@@ -82,14 +87,19 @@ type timedLine struct {
 	text string
 }
 
-// Print writes everything that is new, events and lines of all nodes in the
-// order in which they happened.
+// Print writes what is new: a line for each step, or with Verbose the events and the lines of all nodes in their order.
 func (f *Follower) Print() {
 	events, next := f.run.Feed().Since(f.cursor, 0)
 	f.cursor = next
-	var all []timedLine
 	for _, e := range events {
 		f.track(e)
+	}
+	if !f.JSON && !f.Outline && !f.console.Verbose {
+		f.printSteps(events)
+		return
+	}
+	var all []timedLine
+	for _, e := range events {
 		switch {
 		case f.JSON:
 			f.WriteEvent(e)
@@ -142,9 +152,11 @@ func (f *Follower) markReplayed(e engine.Event, words string) string {
 	return words
 }
 
-// track keeps the list of steps under way.
+// track keeps the list of steps under way, and notices a dry run.
 func (f *Follower) track(e engine.Event) {
 	switch e.Type {
+	case engine.RunStarted: // The commands are all that a dry run has to show.
+		f.console.Verbose = f.console.Verbose || e.DryRun
 	case engine.StepIntent:
 		f.working[e.Step] = true
 	case engine.StepDone, engine.StepFailed, engine.StepSkipped:

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -20,6 +21,19 @@ func WritePlanSummary(w io.Writer, plan engine.Plan, pr *msg.Printer) error {
 		fmt.Fprintf(&b, "%2d  %s\n", i+1, remote.OneLine(pr.S(stage.Title)))
 	}
 	b.WriteString("\n")
+	WriteTerms(&b, plan, pr)
+	writeGuardSummary(&b, plan, pr)
+	return WriteText(w, "the plan", msg.Unmarked(b.String()))
+}
+
+// WritePlanTerms is WritePlanSummary for a plan that starts without a question. It leaves out the steps, which the
+// run is about to print.
+func WritePlanTerms(w io.Writer, plan engine.Plan, pr *msg.Printer) error {
+	var b strings.Builder
+	b.WriteString(Wrap(pr.S(plan.Title), "", Width) + "\n")
+	if plan.Loss.Kind == dataloss.None {
+		plan.Lost = nil // It says up to when that holds, which is now.
+	}
 	WriteTerms(&b, plan, pr)
 	writeGuardSummary(&b, plan, pr)
 	return WriteText(w, "the plan", msg.Unmarked(b.String()))

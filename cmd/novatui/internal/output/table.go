@@ -19,7 +19,9 @@ type Table struct {
 	Columns []Column
 	// Hint says how to get what did not fit the terminal. The default names -o wide.
 	Hint string
-	rows [][]string
+	// isQuiet leaves the hint out, where the text around the table has one.
+	isQuiet bool
+	rows    [][]string
 }
 
 // Column says how a column is printed, and what happens to it in a terminal that is too narrow.
@@ -76,7 +78,7 @@ func (c Console) formatTable(t Table) string {
 		gap = narrowGap
 	}
 	table := t.formatRows(shown, gap)
-	if !cut && len(hidden) == 0 {
+	if t.isQuiet || !cut && len(hidden) == 0 {
 		return table
 	}
 	hint := cmp.Or(t.Hint, c.T("cmd.table.use-wide", "flag", text.Glued("-o wide")))

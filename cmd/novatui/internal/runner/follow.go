@@ -179,20 +179,29 @@ func (r Runner) concludeRun(ctx context.Context, s *session.Session, run *engine
 		r.PrintWrapped(r.Printer.S(written.Summary.Headline))
 	}
 	err = r.ExplainResult(result, asJSON)
-	for _, m := range []msg.Msg{written.Summary.Kubernetes, written.Summary.StarVault} {
+	r.printSummary(written.Summary, err == nil)
+	return err
+}
+
+// printSummary prints what follows the result of a run: the state of Kubernetes, the data loss and what is left to do.
+func (r Runner) printSummary(summary report.Summary, isDone bool) {
+	if r.Continues && isDone { // The next diagnosis is newer, and its fix needs no asking.
+		summary.Kubernetes = msg.Msg{}
+		summary.Todo = slices.DeleteFunc(summary.Todo, func(t report.Todo) bool {
+			return t.Procedure != "" && t.Procedure != etcdops.ProcedurePostRestore || t.IsCause
+		})
+	}
+	var loss msg.Msg
+	if isDone && summary.Loss.Kind != "" {
+		loss = summary.Loss.DescribeBriefly()
+	}
+	for _, m := range []msg.Msg{summary.Kubernetes, summary.StarVault, loss} {
 		if !m.Zero() {
 			r.PrintWrapped(r.Printer.S(m))
 		}
 	}
-	todo := written.Summary.Todo
-	if r.Continues && err == nil {
-		todo = slices.DeleteFunc(todo, func(t report.Todo) bool {
-			return t.Procedure != "" && t.Procedure != etcdops.ProcedurePostRestore || t.IsCause
-		})
-	}
-	r.printTodo(todo)
-	r.Printf("%s", r.T("cmd.run.report", "path", written.Summary.Path))
-	return err
+	r.printTodo(summary.Todo)
+	r.Printf("%s", r.T("cmd.run.report", "path", summary.Path))
 }
 
 // printTodo lists what is left to do: whoever reads that the cluster is healthy may not open the report.

@@ -148,7 +148,7 @@ func TestResumeHeadsWhatWasBefore(t *testing.T) {
 	newRunner(said, said).Follow(t.Context(), again, plan, false)()
 	text := said.String()
 	_, behind, found := strings.Cut(text, "resumed: a test")
-	if !found || !strings.HasPrefix(text, "Earlier in this run:") || strings.Contains(text, "you can resume") || !strings.Contains(behind, "> next") {
+	if !found || !strings.HasPrefix(text, "Earlier in this run:") || strings.Contains(text, "you can resume") || !strings.Contains(behind, "Step 2 of 2: B") {
 		t.Errorf("it says:\n%s", text)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -182,6 +183,22 @@ func (r Runner) AskOverrides(ctx context.Context, plan engine.Plan, approval *en
 		approval.Overrides[g.ID] = typed
 	}
 	return r.CheckGuards(plan, approval.Overrides)
+}
+
+// AskCosts lists what a rollback costs, and asks for the cluster's name, which accepts all of it.
+func (r Runner) AskCosts(ctx context.Context, plan engine.Plan, costs []engine.Finding, approval *engine.Approval) error {
+	r.Printf("\n%s", r.T("cmd.rollback.costs"))
+	overrides := map[string]string{}
+	maps.Copy(overrides, approval.Overrides)
+	for _, g := range costs {
+		overrides[g.ID] = g.Override
+		r.Printf("%s", output.WrapItem(r.AdvicePrinter().S(g.Reason), "  - ", output.Width))
+	}
+	if err := r.AskName(ctx, plan, approval); err != nil {
+		return err
+	}
+	approval.Overrides = overrides
+	return r.CheckGuards(plan, overrides)
 }
 
 // Replan builds a saved plan again from fresh facts, and refuses one that may not run.

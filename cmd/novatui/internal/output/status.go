@@ -1,0 +1,195 @@
+package output
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/ui/text"
+	"github.com/novatui/novatui/workflows"
+)
+
+// statusHeight leaves a terminal of 24 rows one for the prompt.
+const statusHeight = 23
+
+// detail is how much the status says of each cause.
+type detail int
+
+// Each level adds to the one before it.
+const (
+	titleOnly detail = iota
+	withEvidence
+	withReason
+	withWarnings
+	withAdvice
+)
+
+// WriteStatus prints the state, the cause and the command to run, and then as much of the evidence as fits one screen.
+// Advice that the operator has to follow by hand is never left out.
+func (c Console) WriteStatus(d Diagnosis) error {
+	// A bundle's reader cannot run the fix, and the others are short as they are.
+	if c.Wide || d.Bundle != nil || d.undiagnosed || d.Recommended.Procedure == string(etcdops.ProcedureRebuild) {
+		return c.WriteDiagnosis(d)
+	}
+	pr := c.Printer.Marked()
+	command := c.chooseCommand(d)
+	head := c.formatAnswer(d, command, pr) + c.formatMembers(d, pr)
+	tail := formatNotes(d, pr)
+	causes, level := mergeRoots(d.Causes), withAdvice
+	if command != "" || isHeldByRun(d) {
+		level = withWarnings
+		for level > titleOnly && strings.Count(head+c.formatCauses(causes, level, d, pr)+tail, "\n") > statusHeight {
+			level--
+		}
+	}
+	return WriteText(c.Stdout, "the status", msg.Unmarked(head+c.formatCauses(causes, level, d, pr)+tail))
+}
+
+// isHeldByRun reports whether the state may be the work of a run, and so is no ground for another fix.
+func isHeldByRun(d Diagnosis) bool { return mustFinishRunFirst(d) || d.Holder != nil }
+
+// chooseCommand returns the command that carries out the recommendation; empty if there is none.
+func (c Console) chooseCommand(d Diagnosis) string {
+	r := d.Recommended
+	switch {
+	case isHeldByRun(d):
+		return ""
+	case d.next.IsRunnable():
+		return strings.TrimSpace("novatui repair " + d.Origin.Flags())
+	case r.Procedure == string(etcdops.ProcedureFixCause) || !isPlannable(etcdops.Procedure(r.Procedure)):
+		return ""
+	}
+	c.Attended = c.Attended && d.findProcedure(r.Procedure).Runbook == "" // A runbook is only printed.
+	return c.completeCommand(planCommand(r, d), "")
+}
+
+// formatAnswer returns the first lines: the state, the cause, and what to do.
+func (c Console) formatAnswer(d Diagnosis, command string, pr *msg.Printer) string {
+	var b strings.Builder
+	r := d.Recommended
+	if isHeldByRun(d) {
+		state, _, _ := strings.Cut(d.Headline, "\n")
+		writeRuns(&b, d, pr)
+		answer := Wrap(state, "", Width) + "\n" + strings.TrimRight(b.String(), "\n") + "\n"
+		if mustFinishRunFirst(d) {
+			answer += formatRunCommands(d.Unfinished[0], d.RunNames, pr)
+		}
+		return answer
+	}
+	b.WriteString(Wrap(d.Headline, "", Width) + "\n")
+	switch {
+	case command != "":
+		if len(r.Nodes) > 1 && workflows.ScopeOf(etcdops.Procedure(r.Procedure)) == workflows.AllNodes {
+			r.Nodes = nil
+		}
+		b.WriteString(Wrap(formatRecommended(r, pr), "", Width) + "\n" + commandIndent + command + "\n")
+		b.WriteString(Wrap(pr.T("cmd.status.asks")+" "+d.fixLoss, "", Width) + "\n")
+	case !d.next.Works || r.Procedure != string(etcdops.ProcedureNone):
+		b.WriteString(Wrap(r.Why, "", Width) + "\n")
+		if r.Procedure == string(etcdops.ProcedureRestore) {
+			b.WriteString(Wrap(pr.T("advice.next.find-snapshot", "flags", d.Origin.Flags()), "", Width) + "\n")
+		}
+	}
+	c.writeIfGone(&b, d, pr)
+	if len(d.Unfinished) > 0 {
+		b.WriteString("\n")
+		writeRuns(&b, d, pr)
+	}
+	return strings.TrimRight(b.String(), "\n") + "\n"
+}
+
+// formatMembers returns the members' table, the layers of a broken control plane, and what the state means for users.
+func (c Console) formatMembers(d Diagnosis, pr *msg.Printer) string {
+	var b strings.Builder
+	tables := []Table{c.buildMembersTable(d.Members)}
+	if d.Kubernetes.IsBroken() && len(d.Kubernetes.ShownLayers()) > 0 {
+		tables = append(tables, c.buildLayersTable(d.Kubernetes))
+	}
+	for _, t := range tables {
+		t.isQuiet = !d.next.Works
+		b.WriteString("\n" + c.formatTable(t))
+	}
+	b.WriteString("\n")
+	writeImpact(&b, d, pr)
+	writeOthers(&b, d, pr)
+	// The cause of a member says more than its state does.
+	d.Members = slices.DeleteFunc(slices.Clone(d.Members), func(m memberJSON) bool {
+		return slices.ContainsFunc(d.Causes, func(c causeJSON) bool { return c.Node == m.Node }) ||
+			slices.ContainsFunc(d.Nodes, func(n nodeJSON) bool { return n.Name == m.Node && n.Error != "" })
+	})
+	writeProblems(&b, d)
+	return b.String()
+}
+
+// formatNotes returns what needs attention beside the cause, and where the rest is.
+func formatNotes(d Diagnosis, pr *msg.Printer) string {
+	var b strings.Builder
+	writeStarVault(&b, d.StarVault)
+	writePotentialLoss(&b, d)
+	writeThreats(&b, d, pr)
+	if !d.next.Works {
+		b.WriteString("\n" + Wrap(pr.T("cmd.status.more"), "", Width) + "\n")
+	}
+	return b.String()
+}
+
+// sharedCause is a root cause, with all the nodes that have it.
+type sharedCause struct {
+	causeJSON
+	nodes []string
+}
+
+// mergeRoots returns the causes that no other explains, equal ones once. The evidence is that of the first node.
+func mergeRoots(causes []causeJSON) []sharedCause {
+	var merged []sharedCause
+	for _, c := range causes {
+		if c.ExplainedBy != (etcdops.CauseRef{}) {
+			continue
+		}
+		at := slices.IndexFunc(merged, func(m sharedCause) bool { return m.ID == c.ID && m.Title == c.Title && m.Confidence == c.Confidence })
+		if at < 0 {
+			merged = append(merged, sharedCause{c, []string{c.Node}})
+			continue
+		}
+		m := &merged[at]
+		if !slices.Contains(m.nodes, c.Node) {
+			m.nodes = append(m.nodes, c.Node)
+		}
+		if m.Why != c.Why { // It would be true of one node only.
+			m.Why = ""
+		}
+		m.Do, m.DoNot, m.Commands = slices.Concat(m.Do, c.Do), slices.Concat(m.DoNot, c.DoNot), slices.Concat(m.Commands, c.Commands)
+	}
+	return merged
+}
+
+func (c Console) formatCauses(causes []sharedCause, level detail, d Diagnosis, pr *msg.Printer) string {
+	var b strings.Builder
+	for i, cause := range causes {
+		if i == 0 || level > withEvidence {
+			b.WriteString("\n")
+		}
+		where := cmp.Or(strings.Join(cause.nodes, ", "), pr.T("cmd.diagnose.cluster"))
+		b.WriteString(Wrap(remote.OneLine(pr.T("cmd.status.cause", "where", where, "title", cmp.Or(cause.Title, cause.ID), "confidence", cause.formatConfidence(pr))), "", Width) + "\n")
+		if level >= withReason && cause.Why != "" {
+			b.WriteString(Wrap(cause.Why, "  ", Width) + "\n")
+		}
+		switch {
+		case level == withAdvice: // What is fixed by hand is read whole.
+			writeEvidence(&b, cause.causeJSON, pr)
+			writeItems(&b, cause.Do, "  + ")
+		case level >= withEvidence && len(cause.Evidence) > 0:
+			b.WriteString(text.Cut("  | "+formatEvidence(cause.Evidence[0], cause.Node), Width) + "\n")
+		}
+		if level >= withWarnings {
+			writeItems(&b, cause.DoNot, "  - ")
+		}
+		if level == withAdvice {
+			b.WriteString(FormatCommands(c.CompleteFixes(cause.Commands, d.Origin.Flags()), pr))
+		}
+	}
+	return b.String()
+}
