@@ -46,6 +46,8 @@ show_iptables() {
 	case $(lim 5 "$1" --version 2>/dev/null) in *nf_tables*) other=$1-legacy ;; esac
 	for program in "$1" "$other"; do
 		if have "$program-save" && saved=$(show iptables "$program-save"); then
+			# Up to 1.8.7, the header of iptables-save does not name the backend.
+			printf 'iptables=# %s\n' "$(lim 5 "$program" --version 2>/dev/null)"
 			printf '%s\n' "$saved" | sed '/^iptables=\*nat$/,/^iptables=COMMIT$/d'
 			printf 'read=%s\n' "$program"
 		fi

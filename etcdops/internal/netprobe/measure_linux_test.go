@@ -2,10 +2,14 @@ package netprobe
 
 import (
 	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/remote/script/scripttest"
 )
 
@@ -106,6 +110,17 @@ nft 'insert rule ip f in tcp dport != 2380 accept'`, "n3>n1:2380", []string{"uns
 			}
 		})
 	}
+}
+
+func TestSaveHeaderWithoutBackend(t *testing.T) {
+	t.Parallel()
+	n, dir := newNetwork(t, "10.9.0.", "iptables-save"), t.TempDir()
+	save, err := exec.LookPath("iptables-save")
+	testkit.Must(t, err)
+	testkit.Must(t, os.WriteFile(filepath.Join(dir, "iptables-save"), []byte("#!/bin/sh\n"+save+" | sed 's/ (nf_tables)//'\n"), 0o700))
+	n.env = append(n.env, "PATH="+dir+":"+os.Getenv("PATH"))
+	n.mustRun("n1", "iptables -A INPUT -p tcp --dport 2380 -j DROP")
+	n.requireFix(peerPort, "n1 iptables unsure=false")
 }
 
 func TestFailuresThatNoRuleExplains(t *testing.T) {
