@@ -40,7 +40,7 @@ func FormatCommands(openings []Opening) (lines []string, complete bool) {
 			continue
 		}
 		at := place{block: o.Block, ipv6: o.Peer.Is6()}
-		at.block.Rule, at.block.Rejects, at.block.Unsure = "", false, false
+		at.block.Rule, at.block.Rejects, at.block.Unsure, at.block.Suspect = "", false, false, false
 		if ports[at] == nil {
 			places, ports[at] = append(places, at), map[netip.Addr][]int{}
 		}

@@ -73,6 +73,8 @@ type Block struct {
 	Rejects bool `json:"rejects,omitempty"`
 	// Unsure is set if this rule, or an earlier one that would accept the packet, has a condition that is not known.
 	Unsure bool `json:"unsure,omitempty"`
+	// Suspect is set if the rule itself may not match. It serves to choose among the blocks, and is not stored.
+	Suspect bool `json:"-"`
 }
 
 // answer is whether a condition holds. The order makes min the conjunction, and max the disjunction.
@@ -228,7 +230,7 @@ func (s Ruleset) FindBlocks(p Packet) []Block {
 			if r, sure := w.findBlock(c); r != nil {
 				b := Block{
 					Tool: t.tool, Table: clip(t.name), Chain: clip(c.name), Zone: clip(w.zone), Rule: clip(r.text),
-					Inbound: p.Inbound, Reply: p.Reply, Rejects: r.verdict == reject, Unsure: !sure,
+					Inbound: p.Inbound, Reply: p.Reply, Rejects: r.verdict == reject, Unsure: !sure, Suspect: w.suspect != nil,
 				}
 				if t.tool == Nft || t.tool == Firewalld {
 					b.Family = t.family

@@ -28,7 +28,7 @@ type path struct {
 	sure, testsPort bool
 }
 
-// findBlock returns the rule that stops the packet in a base chain, or nil.
+// findBlock returns the rule that stops the packet in a base chain, or nil. It keeps the suspect only if it returns it.
 func (w *walk) findBlock(base *chain) (r *rule, sure bool) {
 	last := w.follow(base, path{sure: true})
 	if last == nil {
@@ -40,6 +40,7 @@ func (w *walk) findBlock(base *chain) (r *rule, sure bool) {
 	case last == nil || last.verdict == accept:
 		return w.suspect, false
 	}
+	w.suspect = nil
 	return last, !w.doubted
 }
 

@@ -202,14 +202,15 @@ func readRules(ctx context.Context, run Runner, node string, links []Link) nodeR
 }
 
 // findBlocks follows a failed link's SYN and SYN-ACK through both nodes. Rules that only may match are returned if none
-// surely does, and never for a refusal, which needs no rule to explain it.
+// surely stops it, and never for a refusal, which needs no rule to explain it. A rule that surely matches counts even if
+// an earlier one may accept the packet: Calico and Cilium accept by mark ahead of all other rules.
 func findBlocks(l Link, client, server nodeRules) []Block {
 	source, err := netip.ParseAddr(l.Source)
 	address, addressErr := netip.ParseAddr(l.Address)
 	if err != nil || addressErr != nil || l.Result == Open || l.Result == NotTested {
 		return nil
 	}
-	var sure, unsure []Block
+	var blocks []Block
 	for _, pass := range []struct{ reply, inbound bool }{{false, false}, {false, true}, {true, false}, {true, true}} {
 		node, rules, device := l.From, client, l.device
 		if pass.reply != pass.inbound {
@@ -217,18 +218,19 @@ func findBlocks(l Link, client, server nodeRules) []Block {
 		}
 		p := firewall.Packet{Client: source, Server: address, Port: l.Port, Reply: pass.reply, Inbound: pass.inbound, Device: device}
 		for _, b := range rules.FindBlocks(p) {
-			if b.Unsure {
-				unsure = append(unsure, Block{node, b})
-			} else {
-				sure = append(sure, Block{node, b})
-			}
+			blocks = append(blocks, Block{node, b})
 		}
 	}
-	switch {
-	case l.Result == Refused && !slices.ContainsFunc(sure, func(b Block) bool { return b.Rejects }):
-		return nil
-	case len(sure) > 0:
-		return sure
+	return chooseBlocks(l, blocks)
+}
+
+func chooseBlocks(l Link, blocks []Block) []Block {
+	if l.Result == Refused || slices.ContainsFunc(blocks, func(b Block) bool { return !b.Unsure }) {
+		blocks = slices.DeleteFunc(blocks, func(b Block) bool { return b.Suspect })
 	}
-	return unsure
+	refuses := func(b Block) bool { return b.Rejects && (!b.Unsure || l.Listening) }
+	if l.Result == Refused && !slices.ContainsFunc(blocks, refuses) {
+		return nil
+	}
+	return blocks
 }

@@ -63,6 +63,7 @@ const (
 iptables -A KUBE-FIREWALL ! -s 127.0.0.0/8 -d 127.0.0.0/8 -m comment --comment "block -j ACCEPT" -m conntrack ! --ctstate RELATED,ESTABLISHED,DNAT -j DROP
 iptables -A KUBE-FIREWALL -m mark --mark 0x8000/0x8000 -j DROP
 `
+	acceptByMark = "iptables -A INPUT -m mark --mark 0x200/0xf00 -j ACCEPT\n"
 )
 
 func nftInput(policy, rules string) string {
@@ -97,6 +98,11 @@ nft 'insert rule ip f in tcp dport != 2380 accept'`, "n3>n1:2380", []string{"uns
 			"n1>n2:2380 n1>n2:2379 n2>n1:2380 n2>n1:2379", []string{"unsure=false -P INPUT DROP"}, ""},
 		{"iptables raw", "10.9.0.", "iptables -t raw -A PREROUTING -p tcp --dport 2380 -j DROP", peerPort, []string{"unsure=false -A PREROUTING"}, ""},
 		{"ip6tables", "fd09::", "ip6tables -A INPUT -p tcp --dport 2380 -j DROP", peerPort, []string{"n1 ip6tables unsure=false"}, ""},
+		{"a refusal behind an accept by mark", "10.9.0.", acceptByMark + "iptables -A INPUT -p tcp --dport 2380 -j REJECT --reject-with tcp-reset", peerPort,
+			[]string{"unsure=true -A INPUT -p tcp -m tcp --dport 2380 -j REJECT"}, ""},
+		{"a sure block, one behind an accept by mark, and a suspect", "10.9.0.", acceptByMark + nftInput("accept", "tcp dport 2380 drop") +
+			"iptables -A INPUT -p tcp --dport 2380 -j DROP; iptables -t raw -A PREROUTING -p tcp --dport 2380 -m mark --mark 1 -j DROP", peerPort,
+			[]string{"n1 nft unsure=false", "unsure=true -A INPUT -p tcp -m tcp --dport 2380 -j DROP"}, ""},
 		{"both backends", "10.9.0.", "iptables-legacy -w -A INPUT -p tcp --dport 2380 -j DROP\n" + nftInput("accept", "tcp dport 2380 drop") +
 			"nft 'table inet off { flags dormant; chain input { type filter hook input priority 0; policy drop; }; }'", peerPort,
 			[]string{"unsure=false -A INPUT -p tcp -m tcp --dport 2380 -j DROP", "n1 nft unsure=false"}, ""},

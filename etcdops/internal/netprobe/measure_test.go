@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/novatui/novatui/etcdops/internal/firewall"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -37,6 +38,22 @@ func TestWhatSaysNothingOfTheNetworkIsNotTested(t *testing.T) {
 		run := func(context.Context, string, remote.Command) ([]byte, error) { return []byte(c.output), c.err }
 		if got := Measure(t.Context(), run, listTwoNodes(c.host)).Links[0].Result; got != c.want {
 			t.Errorf("%s: %s, want %s", c.name, got, c.want)
+		}
+	}
+}
+
+func TestRefusalsThatNameNoRule(t *testing.T) {
+	for _, c := range []struct {
+		name      string
+		listening bool
+		block     firewall.Block
+	}{
+		{"no listener", false, firewall.Block{Rejects: true, Unsure: true}},
+		{"a suspect", true, firewall.Block{Rejects: true, Unsure: true, Suspect: true}},
+		{"a drop", true, firewall.Block{Unsure: true}},
+	} {
+		if got := chooseBlocks(Link{Result: Refused, Listening: c.listening}, []Block{{"n1", c.block}}); len(got) > 0 {
+			t.Errorf("%s: %+v", c.name, got)
 		}
 	}
 }
