@@ -63,7 +63,7 @@ type Block struct {
 	Table  string `json:"table"`
 	// Chain is the base chain from which the rule is reached.
 	Chain string `json:"chain"`
-	// Zone is firewalld's zone of the packet.
+	// Zone is firewalld's zone of the packet; empty if the rule comes before the zone's own.
 	Zone string `json:"zone,omitempty"`
 	// Rule is the rule as the tool lists it.
 	Rule    string `json:"rule"`

@@ -19,7 +19,9 @@ type walk struct {
 	// suspect is the first rule that may stop the packet and is about its port. Rules that may stop any packet, as by
 	// its mark, are on every Kubernetes node.
 	suspect *rule
-	zone    string
+	// entered is the first of firewalld's zones that the packet enters. zone is set once the packet comes to where a
+	// command for that zone would accept it, and suspectZone is what it was at the suspect.
+	entered, zone, suspectZone string
 }
 
 // path is what is known of the jumps that have led to a chain.
@@ -38,6 +40,7 @@ func (w *walk) findBlock(base *chain) (r *rule, sure bool) {
 	case *w.steps <= 0:
 		return nil, false
 	case last == nil || last.verdict == accept:
+		w.zone = w.suspectZone
 		return w.suspect, false
 	}
 	w.suspect = nil
@@ -80,15 +83,20 @@ func (w *walk) apply(r *rule, via path) *rule {
 	case r.verdict == accept:
 		w.doubted = true
 	case via.testsPort && w.suspect == nil:
-		w.suspect = r
+		w.suspect, w.suspectZone = r, w.zone
 	}
 	return nil
 }
 
-// noteZone keeps the first of firewalld's zones that the packet enters. Its policies have chains of the same form.
+// noteZone waits for the zone's chain of early rich rules, because firewalld's policies may decide before it. Their
+// chains have names of the same form.
 func (w *walk) noteZone(chain string) {
 	zone, ok := strings.CutPrefix(chain, "filter_IN_")
-	if ok && w.table.tool == Firewalld && w.zone == "" && !strings.HasPrefix(zone, "policy_") {
-		w.zone = zone
+	switch {
+	case !ok || w.table.tool != Firewalld || strings.HasPrefix(zone, "policy_"):
+	case w.entered == "":
+		w.entered = zone
+	case zone == w.entered+"_pre":
+		w.zone = w.entered
 	}
 }

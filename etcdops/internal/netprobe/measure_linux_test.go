@@ -164,3 +164,27 @@ firewall-cmd --zone=work --add-rich-rule='rule port port=2380 protocol=tcp drop'
 		t.Errorf("after a reload: %s", left)
 	}
 }
+
+func TestFirewalldPolicies(t *testing.T) {
+	t.Parallel()
+	n := newNetwork(t, "10.9.0.", "firewalld", "dbus-daemon")
+	n.startFirewalld("n1")
+	n.mustRun("n1", `add() {
+	firewall-cmd --permanent --new-policy=$1
+	firewall-cmd --permanent --policy=$1 --set-priority=$2
+	firewall-cmd --permanent --policy=$1 --add-ingress-zone=ANY
+	firewall-cmd --permanent --policy=$1 --add-egress-zone=HOST
+	firewall-cmd --permanent --policy=$1 --add-rich-rule="rule port port=$3 protocol=tcp drop"
+}
+add early -1 2380; add late 1 2379; firewall-cmd --reload`)
+	f := n.measure()
+	lines, complete := FormatCommands(f.Links, "n1")
+	commands := strings.Join(lines, "\n")
+	if named := listRules(f); complete || strings.Contains(commands, "2380") || !strings.Contains(named, "policy_early") {
+		t.Errorf("named:\n%s\ncomplete=%t:\n%s", named, complete, commands)
+	}
+	n.mustRun("n1", commands)
+	if left := formatFailures(n.measure()); left != peerPort {
+		t.Errorf("still failing: %s", left)
+	}
+}
