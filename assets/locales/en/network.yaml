@@ -10,7 +10,7 @@ diagnosis.network-partition.firewall-unsure.why: "Connections to etcd's ports fa
 diagnosis.network-partition.measured.title: "network partition"
 diagnosis.network-partition.measured.said: "peer connections fail"
 diagnosis.network-partition.measured.was: "{{.who}} could not reach the other members."
-diagnosis.network-partition.measured.why: "Connections between this node and its peers fail. None of the firewall rules that could be read matches them. Security groups are not read."
+diagnosis.network-partition.measured.why: "Connections between this node and its peers fail. novatui found no firewall rule that stops them, but it cannot evaluate every condition. Security groups are not read."
 network.why.open: "etcd has logged that it cannot reach its peers, but connections between the peer ports succeed now. The fault may be over, or affect only large packets (MTU)."
 network.do.accept: "Run the commands below. They accept only the nodes' addresses on the blocked ports, and delete no rule."
 network.do.change-rule: "Change the rule so that the nodes can reach each other's etcd ports. novatui has no command for this rule."

@@ -113,11 +113,11 @@ const (
 
 type rule struct {
 	conditions []condition
-	// testsPort is set if a condition is about a port.
-	testsPort bool
-	verdict   verdict
-	target    string
-	text      string
+	// aimed is set if a condition is about a port, or about an ipset of sources.
+	aimed   bool
+	verdict verdict
+	target  string
+	text    string
 }
 
 func (r *rule) match(p Packet) answer {

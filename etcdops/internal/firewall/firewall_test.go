@@ -20,9 +20,11 @@ func formatSaved(policy string, rules ...string) string {
 }
 
 func TestUnknownConditions(t *testing.T) {
-	const odd, closed = "-m set --match-set peers src", "-A INPUT -p tcp -m tcp --dport 2380 -j DROP"
+	const odd, closed = "-m mark --mark 0x1", "-A INPUT -p tcp -m tcp --dport 2380 -j DROP"
 	for _, c := range []struct{ name, saved, want string }{
 		{"a drop that is not about the port", formatSaved("ACCEPT", "-A INPUT "+odd+" -j DROP"), ""},
+		{"a set of sources", formatSaved("ACCEPT", "-A INPUT -m set --match-set banned src -j DROP"), "-A INPUT -m set --match-set banned src -j DROP?"},
+		{"a set of destinations", formatSaved("ACCEPT", "-A INPUT -m set --match-set KUBE-IPVS-IPS dst -j REJECT"), ""},
 		{"a drop below a jump for the port", formatSaved("ACCEPT", "-A INPUT -p tcp --dport 2380 -j sub", "-A sub "+odd+" -j DROP"), "-A sub " + odd + " -j DROP?"},
 		{"an accept before the policy", formatSaved("DROP", "-A INPUT "+odd+" -j ACCEPT"), "-P INPUT DROP?"},
 		{"an accept below a jump", formatSaved("ACCEPT", "-A INPUT "+odd+" -j sub", "-A sub -j ACCEPT", closed), closed + "?"},

@@ -70,10 +70,18 @@ func parseIptablesRule(t *table, words []string) (r rule) {
 				c = negate(c)
 			}
 			r.conditions = append(r.conditions, c)
-			r.testsPort = r.testsPort || !negated && slices.Contains([]string{"--dport", "--dports", "--ports"}, option)
+			r.aimed = r.aimed || isAimed(option, values, negated)
 		}
 	}
 	return r
+}
+
+// isAimed leaves out the sets of destinations, with which kube-proxy guards its Services.
+func isAimed(option string, values []string, negated bool) bool {
+	if option == "--match-set" {
+		return len(values) == 2 && strings.HasPrefix(values[1], "src")
+	}
+	return !negated && slices.Contains([]string{"--dport", "--dports", "--ports"}, option)
 }
 
 func findIptablesVerdict(t *table, option, target string) verdict {

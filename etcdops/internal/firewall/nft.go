@@ -131,19 +131,23 @@ func (r *rule) setVerdict(statement any) {
 }
 
 func (r *rule) addMatch(s nftSets, operator string, left, right any) {
-	name := nameExpression(left)
-	header, _, _ := strings.Cut(name, " ")
-	c := s.parseComparison(operator, left, right)
-	switch {
-	case slices.Contains(otherProtocols, header):
-		c = always(no)
-	case header == "ip":
-		r.conditions = append(r.conditions, matchAny(ipVersion, []string{"ipv4"}))
-	case header == "ip6":
-		r.conditions = append(r.conditions, matchAny(ipVersion, []string{"ipv6"}))
+	parts, joined := get(left, "concat").([]any)
+	if !joined {
+		parts = []any{left}
 	}
-	r.conditions = append(r.conditions, c)
-	r.testsPort = r.testsPort || strings.HasSuffix(name, " dport") && operator != "!="
+	for _, part := range parts {
+		name := nameExpression(part)
+		switch header, _, _ := strings.Cut(name, " "); {
+		case slices.Contains(otherProtocols, header):
+			r.conditions = append(r.conditions, always(no))
+		case header == "ip":
+			r.conditions = append(r.conditions, matchAny(ipVersion, []string{"ipv4"}))
+		case header == "ip6":
+			r.conditions = append(r.conditions, matchAny(ipVersion, []string{"ipv6"}))
+		}
+		r.aimed = r.aimed || strings.HasSuffix(name, " dport") && (joined || operator != "!=")
+	}
+	r.conditions = append(r.conditions, s.parseComparison(operator, left, right))
 }
 
 func (s nftSets) parseComparison(operator string, left, right any) condition {

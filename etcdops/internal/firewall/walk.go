@@ -16,8 +16,8 @@ type walk struct {
 	steps  *int // that are left
 	// doubted is set once the packet may have left the path that is followed.
 	doubted bool
-	// suspect is the first rule that may stop the packet and is about its port. Rules that may stop any packet, as by
-	// its mark, are on every Kubernetes node.
+	// suspect is the first rule that may stop the packet and is aimed. Rules that may stop any packet, as by its
+	// mark, are on every Kubernetes node.
 	suspect *rule
 	// entered is the first of firewalld's zones that the packet enters. zone is set once the packet comes to where a
 	// command for that zone would accept it, and suspectZone is what it was at the suspect.
@@ -26,8 +26,8 @@ type walk struct {
 
 // path is what is known of the jumps that have led to a chain.
 type path struct {
-	depth           int
-	sure, testsPort bool
+	depth       int
+	sure, aimed bool
 }
 
 // findBlock returns the rule that stops the packet in a base chain, or nil. It keeps the suspect only if it returns it.
@@ -61,7 +61,7 @@ func (w *walk) follow(c *chain, via path) *rule {
 		if matches == no || r.verdict == proceed {
 			continue
 		}
-		if last := w.apply(r, path{via.depth + 1, via.sure && matches == yes, via.testsPort || r.testsPort}); last != nil {
+		if last := w.apply(r, path{via.depth + 1, via.sure && matches == yes, via.aimed || r.aimed}); last != nil {
 			return last
 		}
 		if matches == yes && r.verdict != jump {
@@ -82,7 +82,7 @@ func (w *walk) apply(r *rule, via path) *rule {
 		return r
 	case r.verdict == accept:
 		w.doubted = true
-	case via.testsPort && w.suspect == nil:
+	case via.aimed && w.suspect == nil:
 		w.suspect, w.suspectZone = r, w.zone
 	}
 	return nil
