@@ -169,6 +169,7 @@ func Parse(output string) Ruleset {
 	var s Ruleset
 	var saved, listed []string
 	var translated []*table // These are in nftables too, where nft cannot show their conditions.
+	decoded := true
 	for line := range strings.Lines(output) {
 		switch key, value, _ := strings.Cut(strings.TrimSuffix(line, "\n"), "="); {
 		case key == "iptables":
@@ -176,7 +177,9 @@ func Parse(output string) Ruleset {
 		case key == "nft-text":
 			listed = append(listed, value)
 		case key == "nft-json":
-			if t := parseNft(value, listed); t != nil {
+			objects, ok := decodeNft(value)
+			decoded = decoded && ok
+			if t := parseNft(objects, listed); t != nil {
 				s.tables = append(s.tables, dropTranslated(t, translated))
 			}
 			listed = nil
@@ -186,7 +189,7 @@ func Parse(output string) Ruleset {
 				translated = append(translated, tables...)
 			}
 			s.tables, s.Read, saved = append(s.tables, tables...), append(s.Read, Tool(value)), nil
-		case key == "read" && Tool(value) == Nft:
+		case key == "read" && Tool(value) == Nft && decoded:
 			s.Read = append(s.Read, Nft)
 		}
 	}

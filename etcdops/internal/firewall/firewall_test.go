@@ -62,6 +62,14 @@ func TestSureBlockHoldsForAnyUnknown(t *testing.T) {
 	}
 }
 
+func TestUndecodedTableIsNotRead(t *testing.T) {
+	for _, broken := range []string{`{"nftables":[`, `{"nftables":[{"rule":{"expr":1}}]}`} {
+		if s := Parse("nft-json=" + broken + "\nnft-json={}\nread=nft\n"); len(s.Read) > 0 {
+			t.Errorf("%s: read %v", broken, s.Read)
+		}
+	}
+}
+
 func TestOddNamesGetNoCommand(t *testing.T) {
 	for _, b := range []Block{
 		{Tool: Nft, Family: "inet", Table: "f; flush ruleset", Chain: "input"},

@@ -15,7 +15,7 @@ type nftObject struct {
 	Type                              any
 	Handle                            int
 	Elem                              []any
-	Expr                              []map[string]any
+	Expr                              []any // A statement that nft cannot write as JSON is a string.
 }
 
 // nftFields has the fields by nameExpression.
@@ -38,28 +38,41 @@ var (
 // nftSets has the elements of a table's named sets and maps.
 type nftSets map[string][]any
 
-// parseNft reads one table as JSON, and takes the rules' texts from its listing with handles. It returns nil for a table
-// that is invalid or switched off.
-func parseNft(encoded string, listing []string) *table {
-	var doc struct{ Nftables []map[string]nftObject }
+// decodeNft returns the objects of a listing by their kind. It skips the kinds that do not matter, whose fields may have
+// the same names and other types.
+func decodeNft(encoded string) (objects map[string][]nftObject, ok bool) {
+	var doc struct{ Nftables []map[string]json.RawMessage }
 	if json.Unmarshal([]byte(encoded), &doc) != nil {
-		return nil
+		return nil, false
 	}
-	t, sets, texts := &table{tool: Nft}, nftSets{}, indexByHandle(listing)
-	var rules []nftObject
+	objects = map[string][]nftObject{}
 	for _, entry := range doc.Nftables {
-		for kind, o := range entry {
-			switch kind {
-			case "table":
-				t.family, t.name = o.Family, o.Name
-			case "set", "map":
-				sets["@"+o.Name] = o.Elem
-			case "chain":
-				addNftChain(t, o)
-			case "rule":
-				rules = append(rules, o)
+		for kind, raw := range entry {
+			if !slices.Contains([]string{"table", "set", "map", "chain", "rule"}, kind) {
+				continue
 			}
+			var o nftObject
+			if json.Unmarshal(raw, &o) != nil {
+				return nil, false
+			}
+			objects[kind] = append(objects[kind], o)
 		}
+	}
+	return objects, true
+}
+
+// parseNft reads one table's objects, and takes the rules' texts from its listing with handles. It returns nil for a
+// table that is invalid or switched off.
+func parseNft(objects map[string][]nftObject, listing []string) *table {
+	t, sets, texts := &table{tool: Nft}, nftSets{}, indexByHandle(listing)
+	for _, o := range objects["table"] {
+		t.family, t.name = o.Family, o.Name
+	}
+	for _, o := range slices.Concat(objects["set"], objects["map"]) {
+		sets["@"+o.Name] = o.Elem
+	}
+	for _, o := range objects["chain"] {
+		addNftChain(t, o)
 	}
 	if !slices.Contains([]string{"inet", "ip", "ip6"}, t.family) || slices.ContainsFunc(listing, isDormant) {
 		return nil
@@ -67,7 +80,7 @@ func parseNft(encoded string, listing []string) *table {
 	if t.name == string(Firewalld) {
 		t.tool = Firewalld
 	}
-	for _, o := range rules {
+	for _, o := range objects["rule"] {
 		c := t.chain(o.Chain)
 		text := fmt.Sprintf("chain %s: %s", o.Chain, cmp.Or(texts[o.Handle], "handle "+strconv.Itoa(o.Handle)))
 		c.rules = append(c.rules, sets.parseRule(o.Expr, text)...)
@@ -83,7 +96,16 @@ func isDormant(line string) bool {
 func indexByHandle(listing []string) map[int]string {
 	const mark = " # handle "
 	texts := map[int]string{}
+	opening := ""
 	for _, line := range listing {
+		// A rule with a chain of its own has its handle on the closing line.
+		switch {
+		case strings.HasPrefix(line, "\t\t\t"):
+		case strings.HasPrefix(line, "\t\t}"):
+			line = opening + " ... " + strings.TrimSpace(line)
+		default:
+			opening = line
+		}
 		// A table's own handle is from another sequence, and it comes first.
 		if at := strings.LastIndex(line, mark); at >= 0 {
 			if handle, err := strconv.Atoi(line[at+len(mark):]); err == nil {
@@ -105,11 +127,13 @@ func addNftChain(t *table, o nftObject) {
 }
 
 // parseRule returns one rule, or one for each entry of a verdict map.
-func (s nftSets) parseRule(statements []map[string]any, text string) []rule {
+func (s nftSets) parseRule(statements []any, text string) []rule {
 	r := rule{text: text}
 	for _, statement := range statements {
 		kind, body := unwrap(statement)
-		switch {
+		switch plain, _ := statement.(string); {
+		case strings.HasPrefix(plain, "jump {") || strings.HasPrefix(plain, "goto {"):
+			return expandInlineChain(r, plain)
 		case kind == "match":
 			operator, _ := get(body, "op").(string)
 			r.addMatch(s, operator, get(body, "left"), get(body, "right"))
@@ -122,6 +146,18 @@ func (s nftSets) parseRule(statements []map[string]any, text string) []rule {
 		}
 	}
 	return []rule{r}
+}
+
+// expandInlineChain stands in for a chain that nft gives only as text: it may accept, and may do what its words say.
+func expandInlineChain(r rule, text string) []rule {
+	r.conditions, r.verdict = append(r.conditions, always(unknown)), accept
+	rules := []rule{r}
+	for _, word := range strings.Fields(text) {
+		if r.verdict = nftVerdicts[word]; r.verdict == drop || r.verdict == reject {
+			return append(rules, r)
+		}
+	}
+	return rules
 }
 
 func (r *rule) setVerdict(statement any) {

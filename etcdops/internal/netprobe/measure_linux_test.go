@@ -105,6 +105,10 @@ nft 'insert rule ip f in tcp dport != 2380 accept'`, "n3>n1:2380", []string{"uns
 			[]string{"n1 nft unsure=false", "unsure=true -A INPUT -p tcp -m tcp --dport 2380 -j DROP"}, ""},
 		{"nft concatenation", "10.9.0.", nftInput("accept", "ip saddr . udp dport { 10.9.0.2 . 2380 } drop; ip saddr . tcp dport { 10.9.0.2 . 2380 } drop"),
 			"n2>n1:2380", []string{"unsure=true chain input: ip saddr . tcp dport"}, ""},
+		{"nft inline chain", "10.9.0.", nftInput("accept", "tcp dport 2380 jump { ip saddr 10.9.0.3 accept; drop; }"), "n2>n1:2380",
+			[]string{"unsure=true chain input: tcp dport 2380 jump { ... } # handle"}, ""},
+		{"nft ct timeout", "10.9.0.", nftInput("accept", "tcp dport 2380 drop") +
+			"nft 'add ct timeout inet filter short { protocol tcp; l3proto ip; policy = { established: 100 }; }'", peerPort, []string{"n1 nft unsure=false"}, ""},
 		{"both backends", "10.9.0.", "iptables-legacy -w -A INPUT -p tcp --dport 2380 -j DROP\n" + nftInput("accept", "tcp dport 2380 drop") +
 			"nft 'table inet off { flags dormant; chain input { type filter hook input priority 0; policy drop; }; }'", peerPort,
 			[]string{"unsure=false -A INPUT -p tcp -m tcp --dport 2380 -j DROP", "n1 nft unsure=false"}, ""},
