@@ -114,6 +114,8 @@ func explainKeeping(tool firewall.Tool) msg.Msg {
 		return msg.M("network.do.keep-nft")
 	case firewall.Firewalld:
 		return msg.M("network.do.keep-firewalld")
+	case firewall.IP6tables, firewall.IP6tablesLegacy, firewall.IP6tablesNft:
+		return msg.M("network.do.keep-ip6tables")
 	default:
 		return msg.M("network.do.keep-iptables")
 	}

@@ -16,6 +16,7 @@ network.do.accept: "Run the commands below. They accept only the nodes' addresse
 network.do.change-rule: "Change the rule so that the nodes can reach each other's etcd ports. novatui has no command for this rule."
 network.do.keep-nft: "The new rules last until a reload or a reboot. To keep them, add them at the top of the same chain in the file that loads the ruleset, usually /etc/nftables.conf or /etc/sysconfig/nftables.conf."
 network.do.keep-iptables: "The new rules last until a reload or a reboot. To keep them, add them ahead of the blocking rule where that is defined, usually /etc/iptables/rules.v4, /etc/sysconfig/iptables or /etc/ufw/before.rules."
+network.do.keep-ip6tables: "The new rules last until a reload or a reboot. To keep them, add them ahead of the blocking rule where that is defined, usually /etc/iptables/rules.v6, /etc/sysconfig/ip6tables or /etc/ufw/before6.rules."
 network.do.keep-firewalld: "The new rules last until a reload or a reboot. To keep them, run each command again with --permanent."
 network.do.install-nft: "The nftables rules of {{.nodes}} could not be read. Install the nftables package there, and diagnose again as root."
 network.command.connect: "connect to the other nodes' ports"

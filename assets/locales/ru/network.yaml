@@ -16,6 +16,7 @@ network.do.accept: "Выполните команды ниже. Они откр�
 network.do.change-rule: "Измените правило так, чтобы узлам были доступны порты etcd друг друга. Для этого правила у novatui нет команды."
 network.do.keep-nft: "Новые правила действуют до перезагрузки файрвола или узла. Чтобы сохранить их, добавьте их в начало той же цепочки в файле с правилами: обычно это /etc/nftables.conf или /etc/sysconfig/nftables.conf."
 network.do.keep-iptables: "Новые правила действуют до перезагрузки файрвола или узла. Чтобы сохранить их, добавьте их перед блокирующим правилом там, где оно задано: обычно это /etc/iptables/rules.v4, /etc/sysconfig/iptables или /etc/ufw/before.rules."
+network.do.keep-ip6tables: "Новые правила действуют до перезагрузки файрвола или узла. Чтобы сохранить их, добавьте их перед блокирующим правилом там, где оно задано: обычно это /etc/iptables/rules.v6, /etc/sysconfig/ip6tables или /etc/ufw/before6.rules."
 network.do.keep-firewalld: "Новые правила действуют до перезагрузки файрвола или узла. Чтобы сохранить их, повторите каждую команду с --permanent."
 network.do.install-nft: "Не удалось прочитать правила nftables на {{.nodes}}. Установите там пакет nftables и повторите диагностику от root."
 network.command.connect: "подключиться к портам других узлов"
