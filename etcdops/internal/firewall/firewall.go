@@ -136,6 +136,8 @@ type chain struct {
 	hook   string
 	policy *rule
 	rules  []rule
+	// lookups has an entry for each rule that nft lists: what it was read as if it has a set or a map, and otherwise nil.
+	lookups [][]rule
 }
 
 type table struct {
@@ -202,10 +204,26 @@ func Parse(output string) Ruleset {
 func dropTranslated(t *table, translated []*table) *table {
 	for _, o := range translated {
 		if o.family == t.family && o.name == t.name {
+			for _, c := range t.chains {
+				restoreLookups(o.byName[c.name], c)
+			}
 			t.chains = slices.DeleteFunc(t.chains, func(c *chain) bool { return o.byName[c.name] != nil })
 		}
 	}
 	return t
+}
+
+// restoreLookups takes the rules with a set or a map from nft, since iptables-save shows them without that condition.
+// The others stay, since nft cannot show theirs. Only the position tells which rules are the same.
+func restoreLookups(saved, listed *chain) {
+	if saved == nil || len(saved.rules) != len(listed.lookups) {
+		return
+	}
+	for i, rules := range slices.Backward(listed.lookups) {
+		if rules != nil {
+			saved.rules = slices.Replace(saved.rules, i, i+1, rules...)
+		}
+	}
 }
 
 const (

@@ -83,9 +83,21 @@ func parseNft(objects map[string][]nftObject, listing []string) *table {
 	for _, o := range objects["rule"] {
 		c := t.chain(o.Chain)
 		text := fmt.Sprintf("chain %s: %s", o.Chain, cmp.Or(texts[o.Handle], "handle "+strconv.Itoa(o.Handle)))
-		c.rules = append(c.rules, sets.parseRule(o.Expr, text)...)
+		rules := sets.parseRule(o.Expr, text)
+		c.rules = append(c.rules, rules...)
+		if !slices.ContainsFunc(o.Expr, sets.isLookup) {
+			rules = nil
+		}
+		c.lookups = append(c.lookups, rules)
 	}
 	return t
+}
+
+func (s nftSets) isLookup(statement any) bool {
+	right := get(get(statement, "match"), "right")
+	name, _ := right.(string)
+	_, named := s[name]
+	return named || get(right, "set") != nil || get(statement, "vmap") != nil
 }
 
 // isDormant reads the listing, because nft 1.0 leaves a table's flags out of its JSON.

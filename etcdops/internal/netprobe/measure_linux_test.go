@@ -109,6 +109,10 @@ nft 'insert rule ip f in tcp dport != 2380 accept'`, "n3>n1:2380", []string{"uns
 			[]string{"unsure=true chain input: tcp dport 2380 jump { ... } # handle"}, ""},
 		{"nft ct timeout", "10.9.0.", nftInput("accept", "tcp dport 2380 drop") +
 			"nft 'add ct timeout inet filter short { protocol tcp; l3proto ip; policy = { established: 100 }; }'", peerPort, []string{"n1 nft unsure=false"}, ""},
+		{"an nft set accepts in a chain of iptables", "10.9.0.", "nft 'add rule ip filter INPUT tcp dport { 22, 6443 } accept'\n" +
+			"iptables -A INPUT -p tcp -m multiport --dports 2380 -j REJECT", peerPort, []string{"unsure=false -A INPUT -p tcp -m multiport"}, ""},
+		{"an nft map drops in a chain of iptables", "10.9.0.", "nft 'add rule ip filter INPUT tcp dport vmap { 22: accept, 2380: drop }'", peerPort,
+			[]string{"n1 iptables unsure=false chain INPUT: tcp dport vmap"}, ""},
 		{"both backends", "10.9.0.", "iptables-legacy -w -A INPUT -p tcp --dport 2380 -j DROP\n" + nftInput("accept", "tcp dport 2380 drop") +
 			"nft 'table inet off { flags dormant; chain input { type filter hook input priority 0; policy drop; }; }'", peerPort,
 			[]string{"unsure=false -A INPUT -p tcp -m tcp --dport 2380 -j DROP", "n1 nft unsure=false"}, ""},
