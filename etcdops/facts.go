@@ -58,6 +58,8 @@ type Facts struct {
 	Network NetworkFacts `json:"network,omitzero"`
 	// Copies are all copies of the data, where they were looked for.
 	Copies CopiesFacts `json:"copies,omitzero"`
+	// Stops are the times at which earlier runs stopped etcd, the oldest first. They are read only while a member is stopped.
+	Stops []RunStop `json:"stops,omitempty"`
 	// Encryption is whether the API servers can read the data of a restore or a salvage. Only a plan's facts have it.
 	Encryption encryption.Check `json:"encryption,omitzero"`
 }

@@ -25,6 +25,7 @@ type prober struct {
 	programs       *etcdops.NodePrograms
 	collector      *etcdops.Collector
 	findFullBackup func(etcdops.Facts) string
+	listStops      func(etcdops.Facts) []etcdops.RunStop
 	// ahead is of the look for nodes that nobody named, or of lookAhead. A diagnosis uses it once, and only while it is fresh.
 	ahead atomic.Pointer[etcdops.Facts]
 
@@ -76,6 +77,7 @@ func (p *prober) keep(f etcdops.Facts, err error) (etcdops.Facts, error) {
 		return f, fmt.Errorf("looking at the cluster: %w", err)
 	}
 	f = p.programs.NoteUninspected(f, etcdops.ProgramFacts{System: runtime.GOOS, Processor: runtime.GOARCH})
+	f.Stops = p.listStops(f)
 	if f.IsBlank() {
 		f.FullBackup = p.findFullBackup(f)
 		f.FullBackupContinued = isContinued(f.FullBackup)

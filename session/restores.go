@@ -33,6 +33,7 @@ type loggedRun struct {
 	record       etcdops.RestoreRecord
 	// undid is the run that it has rolled back.
 	undid string
+	stops []etcdops.RunStop
 }
 
 // changesHistory reports whether the ID of a run names a procedure that begins or abandons a history.
@@ -46,9 +47,6 @@ func changesHistory(id string) bool {
 func (l *restoreLog) list(ctx context.Context, f etcdops.Facts) (records []etcdops.RestoreRecord) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.read == nil {
-		l.read = map[string]loggedRun{}
-	}
 	local := engine.ListRunIDs(l.session.Dirs.Runs())
 	l.readLocal(local)
 	l.readReplicas(ctx, f, local)
@@ -73,6 +71,9 @@ func selectNewest(ids []string) []string {
 
 func (l *restoreLog) readLocal(ids []string) {
 	s := l.session
+	if l.read == nil {
+		l.read = map[string]loggedRun{}
+	}
 	for _, id := range selectNewest(ids) {
 		if size, _ := engine.JournalSize(s.Dirs.Runs(), id); size > l.read[id].journalBytes {
 			l.read[id] = loggedRun{journalBytes: size}
@@ -115,6 +116,7 @@ func (l *restoreLog) summarize(plan engine.Plan, state engine.State, journalByte
 	if err != nil || !wasRunOn(l.session.cluster, opened) {
 		return run
 	}
+	run.stops = findStops(plan, state)
 	if run.record = opened.RecordRestore(state); state.Outcome == engine.OutcomeDone {
 		run.undid = plan.Undoes
 	}

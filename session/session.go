@@ -87,7 +87,9 @@ func (s *Session) collects() {
 	s.collector.UseStarVault(s.cluster.StarVault.Address, s.cluster.StarVault.CAFile)
 	s.collector.PassOver(s.PassOver)
 	s.collector.UseFailures(func() []etcdops.FailedSource { return s.localRuns().listFailedSources() })
-	s.collector.UseRestores((&restoreLog{session: s}).list)
+	restores := &restoreLog{session: s}
+	s.collector.UseRestores(restores.list)
+	s.prober.listStops = restores.listStops
 	s.collector.UseLocalBackups(s.backups.list)
 	s.prober.collector = s.collector
 }

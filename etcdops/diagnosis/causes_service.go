@@ -30,7 +30,7 @@ func checkService(causes *causeBuilder, f etcdops.Facts, quorum etcdops.Quorum, 
 	case u.Missing:
 		checkMissing(causes, f, quorum, c)
 	default:
-		checkEnd(causes, c)
+		checkEnd(causes, f, c)
 	}
 }
 
@@ -137,7 +137,7 @@ func asideByRun(f etcdops.Facts, n etcdops.NodeFacts) string {
 }
 
 // checkEnd reads how a service that is down came to its end.
-func checkEnd(causes *causeBuilder, c *nodeCase) {
+func checkEnd(causes *causeBuilder, f etcdops.Facts, c *nodeCase) {
 	u := c.facts.Service
 	switch {
 	case u.Result == etcdops.ResultOutOfMemory || causes.list.has(c.facts.Node, "oom-killed"):
@@ -146,9 +146,45 @@ func checkEnd(causes *causeBuilder, c *nodeCase) {
 			fmt.Sprintf("the host booted %d s ago; etcd wrote no word of a stop before; %s", c.facts.Host.UptimeSeconds, serviceText(u)))
 	case u.State == etcdops.ServiceStopped && endedCleanly(u):
 		causes.addFact(c, "stopped-by-supervisor", "", etcdops.Certain, "unit", "", serviceText(u))
+		if run := c.findStoppingRun(f.Stops); run != "" {
+			blameRun(causes, c.facts.Node, run)
+		}
 	case killed(u):
 		causes.addFact(c, "unknown", "killed", etcdops.Likely, "unit", "", serviceText(u))
 	}
+}
+
+// blameRun says that a run has stopped a member. Its name is the first evidence, which no screen cuts off.
+func blameRun(causes *causeBuilder, node, run string) {
+	cause := causes.find(node, "stopped-by-supervisor")
+	causes.say(cause, "run", run, "")
+	cause.Evidence = slices.Insert(cause.Evidence, 0, etcdops.Evidence{Source: "unit", Node: node, Text: "run " + run + " stopped etcd"})
+}
+
+// findStoppingRun returns the run during whose stop step a stopped etcd wrote its last line, or its service came to rest.
+// A crash loop may have been between two starts, and systemd forgets the time of a unit that it unloads.
+func (c *nodeCase) findStoppingRun(stops []etcdops.RunStop) string {
+	// Both times are cut to whole seconds, and the service's age is read a moment after the probe has begun.
+	const early, late = 3 * time.Second, time.Second
+	var ends []time.Time
+	if since := c.facts.Service.SinceSeconds; since >= 0 {
+		ends = append(ends, c.collectedAt.Add(-time.Duration(since)*time.Second))
+	}
+	if r := c.newest(); r != nil {
+		for _, l := range slices.Backward(r.lines) {
+			if l.Origin == etcdlog.Etcd {
+				ends = append(ends, l.Time.Add(-time.Duration(c.facts.Host.SkewMillis)*time.Millisecond))
+				break
+			}
+		}
+	}
+	for _, stop := range slices.Backward(stops) {
+		isDuring := func(t time.Time) bool { return t.After(stop.Started.Add(-early)) && t.Before(stop.Ended.Add(late)) }
+		if stop.Node == c.facts.Node && slices.ContainsFunc(ends, isDuring) {
+			return stop.Run
+		}
+	}
+	return ""
 }
 
 // suspended reports whether the service's own process was stopped by a signal.

@@ -4,7 +4,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 )
 
@@ -53,6 +55,34 @@ func TestDataThatWereSetAside(t *testing.T) {
 		}
 		if !slices.Equal(got, want) || v.Recommended.Why.ID != "diagnosis.rec.resume" {
 			t.Errorf("%s: %v, want %v\n%s", aside, got, want, describe(v))
+		}
+		checkWords(t, v)
+	}
+}
+
+// TestTheRunThatStoppedAMemberIsNamed also checks that no run is blamed for a stop before or after its own.
+func TestTheRunThatStoppedAMemberIsNamed(t *testing.T) {
+	const run = "20261103-140000-rollback-ab12"
+	for name, c := range map[string]struct {
+		node            string
+		since, lastLine int64 // in seconds before the probe; the run's step was from 62 to 60
+		want            string
+	}{
+		"by the unit's age":  {"master-2", 61, 70, "The novatui run " + run},
+		"by the last line":   {"master-2", -1, 61, "The novatui run " + run},
+		"stopped before":     {"master-2", 300, 300, "A user or a tool"},
+		"stopped afterwards": {"master-2", 20, 20, "A user or a tool"},
+		"on another node":    {"master-3", 61, 61, "A user or a tool"},
+	} {
+		f := cluster(3)
+		ago := func(seconds int64) time.Time { return f.CollectedAt.Add(-time.Duration(seconds) * time.Second) }
+		n := stopped(&f, 2)
+		n.Service.SinceSeconds, n.Host.SkewMillis = c.since, 0
+		n.Journal = []etcdops.LogLine{{N: 1, Time: ago(c.lastLine), PID: 7, Unit: "etcd", Text: saysElection}}
+		f.Stops = []etcdops.RunStop{{Run: run, Node: c.node, Started: ago(62), Ended: ago(60)}}
+		v := Diagnose(f)
+		if got := msg.New("en").S(v.Causes[0].Why); !strings.Contains(got, c.want) || v.Recommended.Procedure != etcdops.ProcedureRestart {
+			t.Errorf("%s: %q and %s, want %q and a restart", name, got, v.Recommended.Procedure, c.want)
 		}
 		checkWords(t, v)
 	}

@@ -158,7 +158,9 @@ func isSymptom(c etcdops.Cause) bool {
 	case "unknown", "host-crash", "network-partition":
 		return true
 	case "stopped-by-supervisor":
-		return c.Title.ID == "diagnosis.stopped-by-supervisor.title" || c.Title.ID == "diagnosis.stopped-by-supervisor.kubelet.title"
+		return slices.Contains([]string{
+			"diagnosis.stopped-by-supervisor.title", "diagnosis.stopped-by-supervisor.kubelet.title", "diagnosis.stopped-by-supervisor.run.title",
+		}, c.Title.ID)
 	}
 	return false
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/kube/action"
 	"github.com/novatui/novatui/internal/kube/planecheck"
 )
@@ -24,6 +25,23 @@ func TestSurvivorWarningNeedsAPossibleSurvivor(t *testing.T) {
 		warns := slices.ContainsFunc(Diagnose(f).Causes, func(c etcdops.Cause) bool { return says(c.DoNot, []string{"restart-survivor"}) })
 		if warns != (name != "crashes") {
 			t.Errorf("the third member %s: warning is %v", name, warns)
+		}
+	}
+}
+
+func TestBackupIsAdvisedOnlyIfADatabaseMayBeIntact(t *testing.T) {
+	for corrupt, want := range map[int]bool{2: true, 3: false} {
+		f := cluster(3)
+		f.Copies.LookedAt = when
+		for i := 1; i <= 3; i++ {
+			if n := badDB(&f, i); i <= corrupt {
+				var own etcdops.Copy
+				own.Node, own.Kind, own.Condition, own.Path = n.Node, history.Data, history.Torn, "/var/lib/etcd/member/snap/db"
+				f.Copies.List = append(f.Copies.List, own)
+			}
+		}
+		if got := slices.ContainsFunc(Diagnose(f).Causes, func(c etcdops.Cause) bool { return says(c.Do, []string{"snapshot-survivors"}) }); got != want {
+			t.Errorf("%d corrupt databases: a backup is advised: %v", corrupt, got)
 		}
 	}
 }

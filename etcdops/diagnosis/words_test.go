@@ -17,9 +17,9 @@ func TestSecondNamesAllOfThem(t *testing.T) {
 		en, ru  string
 	}{
 		{"one", func(f *etcdops.Facts) { wiped(f, 2) },
-			"etcd2 on master-2: lost its data and is trying", "etcd2 на master-2: потерял данные и пытается"},
+			"etcd2 on master-2: lost its data and tried", "etcd2 на master-2: потерял данные и пытался"},
 		{"two", func(f *etcdops.Facts) { wiped(f, 2); wiped(f, 3); noLeader(f) },
-			"etcd2 and etcd3: lost their data and are trying", "etcd2 и etcd3: потеряли данные и пытаются"},
+			"etcd2 and etcd3: lost their data and tried", "etcd2 и etcd3: потеряли данные и пытались"},
 		{"three", func(f *etcdops.Facts) { badDB(f, 1); badDB(f, 2); badDB(f, 3); noLeader(f) },
 			"etcd1, etcd2 and etcd3: databases are corrupt (certain)", "etcd1, etcd2 и etcd3: базы повреждены (точно)"},
 		{"two of two kinds", func(f *etcdops.Facts) { badDB(f, 2); badWAL(f, 3); noLeader(f) },

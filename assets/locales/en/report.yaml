@@ -95,6 +95,7 @@ diagnosis.stopped-by-supervisor.kubelet.was: "The kubelet of {{.who}} was not ru
 diagnosis.stopped-by-supervisor.held.was: "An interrupted novatui run was blocking {{.who}} from starting."
 diagnosis.stopped-by-supervisor.left.was: "A novatui run that no longer existed was blocking {{.who}} from starting."
 diagnosis.stopped-by-supervisor.aside.was: "An interrupted novatui run had renamed the data directory of {{.who}} and blocked it from starting."
+diagnosis.stopped-by-supervisor.run.was: "An earlier novatui run had stopped {{.who}}."
 diagnosis.snapshot-file-bad.was: "A snapshot file was corrupt."
 diagnosis.data-dir-exists.was: "The target directory of a restore was already in use."
 diagnosis.unknown.was: "{{.who}} was down for an unknown reason."

@@ -96,6 +96,7 @@ diagnosis.stopped-by-supervisor.kubelet.was: "У {{.who}} не работал ku
 diagnosis.stopped-by-supervisor.held.was: "Прерванная операция novatui блокировала запуск {{.who}}."
 diagnosis.stopped-by-supervisor.left.was: "Запуск {{.who}} блокировала операция novatui, которой уже не было."
 diagnosis.stopped-by-supervisor.aside.was: "Прерванная операция novatui переименовала каталог данных {{.who}} и заблокировала его запуск."
+diagnosis.stopped-by-supervisor.run.was: "Предыдущая операция novatui остановила {{.who}}."
 diagnosis.snapshot-file-bad.was: "Файл снапшота был повреждён."
 diagnosis.data-dir-exists.was: "Целевой каталог восстановления был занят."
 diagnosis.unknown.was: "{{.who}} не работал по неизвестной причине."

@@ -1,0 +1,37 @@
+package session
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/engine"
+)
+
+// listStops returns the stops of the restores and rollbacks that are known, if the facts have a stopped member that no
+// run holds down. It asks no node: the runs of other machines are among them once the copies were searched for.
+func (l *restoreLog) listStops(f etcdops.Facts) (stops []etcdops.RunStop) {
+	if !slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool { return n.Service.State == etcdops.ServiceStopped && !n.Service.Held }) {
+		return nil
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.readLocal(engine.ListRunIDs(l.session.Dirs.Runs()))
+	for _, id := range slices.Sorted(maps.Keys(l.read)) { // They begin with a time.
+		stops = append(stops, l.read[id].stops...)
+	}
+	return stops
+}
+
+// findStops returns the steps of a run that have stopped etcd.
+func findStops(plan engine.Plan, state engine.State) (stops []etcdops.RunStop) {
+	for _, stage := range plan.Stages {
+		for _, step := range stage.Steps {
+			if kind, node := workflows.About(step.ID); kind == workflows.StepStop && state.Step(step.ID).Status == engine.StatusDone {
+				stops = append(stops, etcdops.RunStop{Run: state.Run, Node: node, Started: state.Step(step.ID).Started, Ended: state.Step(step.ID).Ended})
+			}
+		}
+	}
+	return stops
+}
