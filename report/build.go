@@ -71,6 +71,7 @@ func (r *Report) judge(plan workflows.Opened, state engine.State, after Look) {
 	if after.Known {
 		r.LookedAt = after.Facts.CollectedAt
 		r.Summary.StillDown = plan.StillDown(after.Verdict)
+		r.Summary.ClusterState = after.Verdict.State
 	}
 	switch {
 	case state.Outcome == engine.OutcomeDone:

@@ -89,6 +89,8 @@ type Summary struct {
 	// Kubernetes says what was seen of the control plane after the run. Proved is about etcd alone.
 	Kubernetes      msg.Msg                 `json:"Kubernetes,omitzero"`
 	KubernetesState etcdops.KubernetesState `json:"KubernetesState,omitempty"`
+	// ClusterState is that of etcd after the run. It is empty if the cluster was not diagnosed then.
+	ClusterState etcdops.ClusterState `json:"ClusterState,omitempty"`
 	// StarVault names its nodes' states after the run, and LoginsFail says that it was seen not to serve.
 	StarVault  msg.Msg `json:"StarVault,omitzero"`
 	LoginsFail bool    `json:"LoginsFail,omitempty"`

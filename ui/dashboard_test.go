@@ -170,7 +170,7 @@ func TestSameCauseOnTwoNodesIsShownOnce(t *testing.T) {
 
 func TestOutdatedHeadlineIsWithdrawn(t *testing.T) {
 	for _, width := range []int{100, 200} {
-		d := drive(t, "en", "one-down", width, 36, nil)
+		d := drive(t, "en", "one-down", width, 42, nil)
 		d.toDiagnose().shows("Writes work", "Deploys work")
 		d.f.scenario, d.f.hold = "quorum-lost", "screens.FactsCollected"
 		d.pass(time.Second)
@@ -247,4 +247,11 @@ func TestTabKeyLeavesAViewer(t *testing.T) {
 	d := drive(t, "en", "healthy", 120, 36, nil).toDiagnose()
 	d.press("enter", "/", "3", "esc").hides("By kind")
 	d.press("3").shows("By kind")
+}
+
+func TestSpaceStacksItsPartsAndDropsEmptyRankings(t *testing.T) {
+	d := drive(t, "en", "healthy", 80, 24, func(f *fake) { f.noWriters = true }).toDiagnose().press("3")
+	d.shows("██▄▄", "▄▄▁▁", "█ live data 80 MB ▄ old revisions 18 MB ▁ unused space 53 MB")
+	d.hides("By field manager", "none recorded")
+	d.press("tab", "tab", "enter").shows("written by helm")
 }

@@ -142,3 +142,12 @@ func TestWaitStaysVisible(t *testing.T) {
 		d.shows("Awaiting quorum")
 	}
 }
+
+func TestZoomedPaneHidesNothing(t *testing.T) {
+	d := drive(t, "en", "one-down", 120, 36, func(f *fake) { f.slow = time.Minute }).toExecute()
+	d.f.started.lines["master-3"] = []engine.OutputLine{{Kind: engine.LineErr, Text: `{"level":"warn","msg":"lost TCP streaming connection with remote peer"}`}}
+	d.pass(time.Second)
+	d.hides("lost TCP")
+	d.press("z").shows("lost TCP")
+	d.press("esc").hides("lost TCP")
+}

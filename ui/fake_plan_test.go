@@ -89,7 +89,7 @@ func (f *fake) plan(r backend.PlanRequest) engine.Plan {
 
 // rollbackPlan takes a full restore back whose new cluster was started.
 func (f *fake) rollbackPlan(p engine.Plan, r backend.PlanRequest) engine.Plan {
-	p.Undoes = r.Run
+	p.Undoes, p.Guards = r.Run, append(p.Guards, f.blocks...)
 	p.Title = f.say("Roll back run "+r.Run+" (Restore the cluster)", "Откатить операцию "+r.Run+" (Восстановить кластер)")
 	p.Kept = f.say("Nothing is deleted: the old data is moved back, the restored data is kept.", "Ничего не удаляется: старые данные вернутся на место, восстановленные останутся рядом.")
 	p.Loss = loseAtMost(f.say("Writes to the restored cluster will no longer be served.", "Записанное клиентами в восстановленный кластер перестанет быть доступно."))

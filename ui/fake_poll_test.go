@@ -44,7 +44,7 @@ func (f *fake) ReadMetrics(_ context.Context, n etcdops.NodeFacts) ([]byte, erro
 }
 
 func (f *fake) MeasureUsage(_ context.Context, n etcdops.NodeFacts) etcdops.UsageFacts {
-	return etcdops.UsageFacts{
+	u := etcdops.UsageFacts{
 		Node: n.Node, QuotaBytes: n.Quota(), SizeBytes: 151e6, LiveBytes: 80e6, HistoryBytes: 18e6, FreeBytes: 53e6,
 		Usage: objects.Usage{
 			Kinds:      []objects.Share{{Name: "Event", Bytes: 41e6}, {Name: "Secret", Objects: 80, Bytes: 19e6}, {Name: "Pod", Bytes: 9e6}},
@@ -53,6 +53,10 @@ func (f *fake) MeasureUsage(_ context.Context, n etcdops.NodeFacts) etcdops.Usag
 			Largest:    []objects.Weight{{Object: objects.Object{Kind: "Secret", Namespace: "shop", Name: "chart"}, Bytes: 1e6, Writer: "helm"}},
 		},
 	}
+	if f.noWriters {
+		u.Writers = nil
+	}
+	return u
 }
 
 // WatchDeletions returns at once, because the driver runs one command at a time. Without an error the watch counts as open.

@@ -54,8 +54,11 @@ type fake struct {
 	causes     []etcdops.Cause // in place of those of the scenario
 	then       []string        // the scenarios that completed runs leave, before one cures the cluster
 	kubernetes etcdops.KubernetesState
-	todo       []backend.Todo // in place of the report's
-	hold       string         // the type of a message that the driver loses, so that its sender seems to hang
+	todo       []backend.Todo       // in place of the report's
+	noWriters  bool                 // no object has a field manager
+	leaves     etcdops.ClusterState // as the report has it
+	blocks     []engine.Finding     // of a rollback
+	hold       string               // the type of a message that the driver loses, so that its sender seems to hang
 
 	mu         sync.Mutex
 	cured      bool
@@ -202,7 +205,7 @@ func (f *fake) Report(_ context.Context, run backend.Run) (backend.Report, error
 		return workflows.Proof{Title: f.say(en, ru), Result: workflows.Proved, Detail: msg.Raw(d), Evidence: []msg.Msg{msg.Raw("etcdctl endpoint status --cluster -w json"), msg.Raw(d)}}
 	}
 	r := backend.Report{
-		Loss: loseNothing().Done(),
+		Loss: loseNothing().Done(), ClusterState: f.leaves,
 		Happened: []msg.Msg{
 			msg.M("diagnosis.db-corrupt.was", "who", msg.M("report.who", "member", "etcd2", "node", "master-2")),
 			msg.M("incident.impact.works.done"), msg.M("report.writes.kept"),

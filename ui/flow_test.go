@@ -21,7 +21,8 @@ import (
 
 func unfinished(f *fake) {
 	f.unfinished = []engine.RunInfo{{ID: "20261103-135500-rejoin-1", Title: f.say("Rejoin etcd2 on master-2", "Заменить etcd2 на master-2"),
-		Stage: f.say("Rename the old data dir", "Переименовать каталог данных"), Started: epoch.Add(-9 * time.Minute), Ended: epoch.Add(-8 * time.Minute), Outcome: engine.OutcomeStopped, Resumable: true, Changed: true, Undoable: true}}
+		Stage: f.say("Rename the old data dir", "Переименовать каталог данных"), StageAt: 4, Stages: 7,
+		Started: epoch.Add(-9 * time.Minute), Ended: epoch.Add(-8 * time.Minute), Outcome: engine.OutcomeStopped, Resumable: true, Changed: true, Undoable: true}}
 }
 
 func hostKey(f *fake) {

@@ -8,6 +8,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/x/ansi"
 
+	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
@@ -49,7 +50,7 @@ func (m *model) render() string {
 		lines = append(lines, "")
 	}
 	if rules {
-		lines = append(lines, m.s.T.Line(w))
+		lines = append(lines, m.renderLowerRule(lines[0], w))
 	}
 	lines = append(lines, m.footer(w))
 	if len(lines) > m.h {
@@ -127,7 +128,7 @@ func (m *model) sheet(lines []string, top overlay.Overlay, w, h int) []string {
 // opensBlock reports whether a line is the top of a panel, or indented like a table.
 func opensBlock(line string) bool {
 	plain := ansi.Strip(line)
-	return strings.HasPrefix(plain, "╭") || strings.HasPrefix(plain, "  ")
+	return strings.HasPrefix(plain, "╭") || strings.HasPrefix(plain, "──") || strings.HasPrefix(plain, "  ")
 }
 
 func isConfirmation(o overlay.Overlay) bool {
@@ -208,7 +209,7 @@ func (m *model) renderMode() string {
 		case m.s.Paused:
 			word = "ui.paused"
 		}
-		mode = t.S(theme.Alarm, " "+p.T(word)+" ")
+		mode = widget.Badge(t, theme.Accent, p.T(word))
 	}
 	return mode
 }
@@ -237,7 +238,11 @@ func (m *model) place(room int) string {
 		return ""
 	}
 	if _, ok := m.findActiveTab(); ok {
-		return m.renderTabs(room)
+		all, active := m.renderTabs()
+		if text.Width(all) <= room {
+			return all
+		}
+		return text.Cut(active, room)
 	}
 	top := m.s.Top()
 	if own := top.Place(); !own.Zero() {

@@ -65,6 +65,7 @@ var views = []struct {
 		d.press("down", "down", "enter")
 		d.pass(time.Second)
 	}},
+	{"confirm-rollback", "healthy", costlyRollback, func(d *driver) { d.toRollback().press("enter") }},
 	{"commands", "one-down", nil, func(d *driver) { d.toReview().press("c") }},
 	{"confirm", "one-down", nil, func(d *driver) { d.toReview().press("enter"); d.write("nova-pr") }},
 	{"confirm-override", "one-down", nil, func(d *driver) {

@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	tea "charm.land/bubbletea/v2"
+
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/backend"
@@ -227,4 +229,20 @@ func TestScoreIsProvisionalUntilGraded(t *testing.T) {
 	d = drive(t, "en", "one-down", 80, 24, blind)
 	d.toGrade().shows("Passed: 100 of 100")
 	d.hides("Provisional")
+}
+
+func TestHelpOpensOnTheFirstScreenOfADrill(t *testing.T) {
+	d := drive(t, "en", "one-down", 80, 24, blind)
+	d.press("?").shows("On every screen")
+	d.press("esc").shows("Inspect the cluster", "? help")
+}
+
+func TestHelpExplainsFixAndChecks(t *testing.T) {
+	drive(t, "en", "healthy", 80, 24, nil).toDiagnose().press("?").shows("f fix: list the repairs", "g checks: list what is verified")
+}
+
+func TestTabsKeepTheirNamesOnASmallScreen(t *testing.T) {
+	d, _ := openSnapshots(t, "ru", "healthy")
+	d.update(tea.WindowSizeMsg{Width: 80, Height: 24})
+	d.shows("1 Кластер 2 Снапшоты 3 Место")
 }

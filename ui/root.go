@@ -311,7 +311,10 @@ func (m *model) key(k tea.KeyPressMsg) tea.Cmd {
 	if cmd, left := m.leaveViewer(k); left {
 		return cmd
 	}
-	if _, ok := m.s.Overlays.Top(); ok {
+	if top, ok := m.s.Overlays.Top(); ok {
+		if p, _ := top.Keys().Find(k); p.Action == keys.Help {
+			return m.act(keys.Help)
+		}
 		return m.s.Overlays.Press(k, m.s.Now())
 	}
 	return m.routeKey(k)

@@ -183,12 +183,21 @@ func TestGoldenSnapshotViews(t *testing.T) {
 func TestSnapshotBackup(t *testing.T) {
 	d, f := openSnapshots(t, "en", "healthy")
 	f.saveErr = msg.WithHint(msg.Error{Msg: msg.M("copies.save-empty")}, msg.M("copies.save-empty.hint"))
-	d.pressAndWait("b")
+	d.pressAndWait("b", "y")
 	d.shows("Backup failed", "etcd has lost the cluster's objects", "--allow-empty", "novatui snapshot save")
 	f.saveErr = nil
-	d.pressAndWait("esc", "b")
+	d.pressAndWait("esc", "b", "y")
 	d.shows("Snapshot saved", "Taken from master-1")
 	d.press("esc").shows("✓ verified", "$ novatui snapshot list /home/ops/new.db")
+}
+
+func TestBackupShowsItsDestinationFirst(t *testing.T) {
+	d, f := openSnapshots(t, "en", "healthy")
+	before := len(f.snapshots)
+	d.press("1", "b").shows("working directory on this machine: /home/ops", "all Secrets", "y: save the snapshot")
+	if d.press("enter", "esc").hides("all Secrets"); len(f.snapshots) != before {
+		t.Error("a snapshot was saved without a yes")
+	}
 }
 
 func TestSnapshotIsVerifiedOnlyIfEveryCopyIs(t *testing.T) {
@@ -270,7 +279,8 @@ func TestSnapshotWorkCanBeCancelledOrLeft(t *testing.T) {
 	}
 	d.hides("Changed since")
 
-	_, save := d.m.Update(key("b"))
+	_, save := d.press("b").m.Update(key("y"))
+	d.pass(overlay.Grace)
 	d.press("1").run(save)
 	d.shows("Snapshot saved: see tab 2")
 	d.press("2").shows("Taken from master-1")

@@ -81,12 +81,13 @@ func TestDeletionLeadsToUndelete(t *testing.T) {
 	deletions(d.f)
 	d.begin(newModel(&snapshotFake{fake: d.f}, look{lang: "en"}, d.world()), 120, 36).toDiagnose()
 	d.shows("deleted: Namespace shop", "If it is still")
-	d.press("6", "down").hides("web-1")
+	d.press("Z").shows("Select a deleted object", "Namespace shop", "Deployment shop/web")
+	d.press("down").hides("web-1")
 	if _, cmd := d.m.Update(key("Z")); cmd() != launch.Request("novatui undelete deployment shop/web") {
 		t.Errorf("the key runs %v", cmd())
 	}
 }
 
 func TestUndeleteWithoutADeletionNamesTheCommand(t *testing.T) {
-	drive(t, "en", "healthy", 120, 36, nil).toDiagnose().press("Z").shows("Needs attention", ":undelete KIND NAME")
+	drive(t, "en", "healthy", 120, 36, nil).toDiagnose().press("Z").shows(":undelete KIND NAME")
 }

@@ -97,12 +97,12 @@ func (m *model) switchTab(action keys.Action) tea.Cmd {
 	}
 	for _, s := range shortcuts {
 		if s.Action == action {
-			origin, _ := m.findActiveTab()
 			opened := m.switchTab(s.tab)
-			pressed := m.s.Top().Press(keys.Press{Action: action})
-			if action == keys.Undelete { // Its result is not shown on a tab.
-				return tea.Batch(pressed, m.switchTab(origin))
+			if events, ok := m.s.Top().(interface{ OfferDeletions() }); ok { // The operator chooses what to recover.
+				events.OfferDeletions()
+				return opened
 			}
+			pressed := m.s.Top().Press(keys.Press{Action: action})
 			return tea.Batch(opened, pressed)
 		}
 	}
@@ -137,22 +137,26 @@ func (m *model) leaveViewer(k tea.KeyPressMsg) (tea.Cmd, bool) {
 	return m.switchTab(press.Action), true
 }
 
-// renderTabs returns the tabs in at most w cells. Where that is too little, only the active one has its label.
-func (m *model) renderTabs(w int) string {
-	active, _ := m.findActiveTab()
-	var full, short []string
+// renderTabs returns all tabs with their labels, and the active one alone.
+func (m *model) renderTabs() (all, active string) {
+	action, _ := m.findActiveTab()
 	for _, b := range m.listTabKeys() {
 		digit, label := keys.Label(b.Action), m.s.P.T(b.Help)
-		if b.Action == active {
-			badge := widget.Badge(m.s.T, theme.Accent, digit+" "+label)
-			full, short = append(full, badge), append(short, badge)
-			continue
+		if b.Action == action {
+			active = widget.Badge(m.s.T, theme.Accent, digit+" "+label)
+			all += active
+		} else {
+			all += markKey(b.Action, " "+m.s.T.S(theme.Accent, digit)+" "+m.s.T.S(theme.Dim, label)+" ")
 		}
-		full = append(full, markKey(b.Action, " "+m.s.T.S(theme.Accent, digit)+" "+m.s.T.S(theme.Dim, label)+" "))
-		short = append(short, markKey(b.Action, m.s.T.S(theme.Accent, digit)))
 	}
-	if line := strings.Join(full, ""); text.Width(line) <= w {
-		return line
+	return all, active
+}
+
+// renderLowerRule returns the rule above the footer. It carries the tabs where the header has no space for them.
+func (m *model) renderLowerRule(header string, w int) string {
+	all, _ := m.renderTabs()
+	if strings.Contains(header, all) {
+		return m.s.T.Line(w)
 	}
-	return text.Cut(strings.Join(short, " "), w)
+	return text.Cut(all+m.s.T.Line(w-text.Width(all)), w)
 }

@@ -25,7 +25,8 @@ func TestSnapshotsTabUndeletesANamespace(t *testing.T) {
 	s.sees(0, time.Minute, "Snapshots")
 	s.types("2", "master-1, master-2, master-3") // the lab's own backup, as one row
 	mark := s.mark()
-	s.types("b", "Snapshot saved")
+	s.types("b", "save the snapshot")
+	s.types("y", "Snapshot saved")
 	s.sees(mark, time.Minute, "this machine")
 	snapshot := findPrivateFile(t, filepath.Join(dir, "*"))
 

@@ -121,6 +121,8 @@ func (c *Confirm) describeKeys() msg.Msg {
 		return msg.M("ui.confirm.keys.plan")
 	case "ui.connect.resume-title":
 		return msg.M("ui.confirm.keys.resume")
+	case "ui.backup.title":
+		return msg.M("ui.confirm.keys.backup")
 	case "host.end.one", "host.end.all":
 		return msg.M("ui.confirm.keys.dismiss")
 	}

@@ -1,6 +1,8 @@
 package overlay
 
 import (
+	"cmp"
+
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/text"
@@ -38,10 +40,17 @@ func NewHelp(k Kit, about msg.Msg, here, everywhere keys.Map) *Viewer {
 	})
 }
 
+// explanations are what the help says in place of a label that the footer keeps too short to explain its key.
+var explanations = map[string]string{"ui.key.tochoose": "ui.help.key.fix", "ui.key.guards": "ui.help.key.checks"}
+
 func keyLines(k Kit, m keys.Map, w int) []string {
 	var out []string
 	for _, b := range m.ListShown() {
-		out = append(out, text.Cut("  "+k.T.S(theme.Accent, text.Left(k.AllKeys(b.Action), 16))+" "+k.P.T(b.Help), w))
+		const keyWidth = 16
+		lead := k.T.S(theme.Accent, text.Left(k.AllKeys(b.Action), keyWidth))
+		for _, line := range text.Wrap(k.P.T(cmp.Or(explanations[b.Help], b.Help)), max(1, w-keyWidth-3)) {
+			out, lead = append(out, text.Cut("  "+lead+" "+line, w)), text.Spaces(keyWidth)
+		}
 	}
 	return out
 }

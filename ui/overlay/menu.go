@@ -79,6 +79,7 @@ func (m *Menu) Keys() keys.Map {
 		{Action: keys.Enter, Help: "ui.key.choose", Foot: true},
 		{Action: keys.Down, Help: "ui.key.next", Foot: true},
 		{Action: keys.Back, Help: "ui.key.back", Foot: true},
+		{Action: keys.Help, Help: "ui.key.help", Foot: true},
 	}
 }
 

@@ -128,6 +128,7 @@ func (c *Connect) Update(m tea.Msg) tea.Cmd {
 			c.asked = false
 			return c.s.askUnfinished()
 		}
+		return c.refreshState()
 	case unfinishedRuns:
 		return c.unfinished(m)
 	}
@@ -211,9 +212,18 @@ func (c *Connect) count() (ready, failed, open int) {
 func (c *Connect) advance() tea.Cmd {
 	ready, _, _ := c.count()
 	if c.gone || !c.asked || c.finding == finds || ready < len(c.links) || len(c.s.Unfinished) > 0 {
-		return nil
+		return c.refreshState()
 	}
 	return c.diagnose()
+}
+
+// refreshState keeps the diagnosis current while an unfinished run waits for a decision: that run may have left etcd down.
+func (c *Connect) refreshState() tea.Cmd {
+	ready, _, open := c.count()
+	if c.s.Top() != Screen(c) || len(c.s.Unfinished) == 0 || c.finding == finds || ready == 0 || open > 0 || c.actions.isBusy() {
+		return nil
+	}
+	return c.s.Refresh()
 }
 
 func (c *Connect) diagnose() tea.Cmd {

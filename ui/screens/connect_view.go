@@ -7,6 +7,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/view/runhistory"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
@@ -26,6 +27,8 @@ func (c *Connect) Lines(w, h int) []string {
 		head, token = msg.M("ui.connect.none", "cluster", c.s.Info.Name), theme.Bad
 	case open == 0 && failed > 0:
 		head = msg.M("ui.connect.some", "ready", ready, "all", len(c.links), "n", failed)
+	case open == 0 && len(c.s.Unfinished) > 0: // It would read as an all-clear.
+		head = msg.Msg{}
 	case open == 0:
 		head = msg.M("ui.connect.all", "n", len(c.links))
 	}
@@ -56,12 +59,29 @@ func (c *Connect) Lines(w, h int) []string {
 }
 
 func (c *Connect) columns() []column {
-	return []column{
+	cols := []column{
 		{title: c.s.P.T("ui.col.node")},
 		{title: c.s.P.T("ui.col.address"), drop: 2},
 		{title: c.s.P.T("ui.col.connection"), min: 22},
 		{title: c.s.P.T("ui.col.time"), right: true, min: 6, drop: 1},
 	}
+	if len(c.s.Unfinished) > 0 {
+		cols[2].min = 0
+		return slices.Insert(cols, 1, column{title: c.s.P.T("ui.col.etcd")})
+	}
+	return cols
+}
+
+// formatState returns the state of a node's member as the diagnosis has it.
+func (c *Connect) formatState(node string) cell {
+	members := c.s.listMembers()
+	switch at := slices.IndexFunc(members, func(m member) bool { return m.node == node }); {
+	case c.s.HaveFacts && at >= 0:
+		return formatStateCell(c.s.paint(), members[at])
+	case c.s.collecting:
+		return cell{c.s.T.Glyph(theme.Busy) + " " + c.s.P.T("ui.checking"), theme.Accent}
+	}
+	return formatStateCell(c.s.paint(), member{state: etcdops.StateUnknown})
 }
 
 func (c *Connect) rows() [][]cell {
@@ -83,6 +103,12 @@ func (c *Connect) rows() [][]cell {
 		rows[i] = []cell{
 			{text: l.node}, {text: c.node(l.node).Address, token: theme.Dim},
 			{c.s.T.Glyph(mark) + " " + word, token}, {c.s.P.Short(took), theme.Dim},
+		}
+		if len(c.s.Unfinished) > 0 {
+			if token == theme.Good { // Only etcd's own state may look healthy.
+				rows[i][2] = cell{word, theme.Dim}
+			}
+			rows[i] = slices.Insert(rows[i], 1, c.formatState(l.node))
 		}
 	}
 	return rows
@@ -123,7 +149,7 @@ func (c *Connect) unfinishedWords(w int) []string {
 	if last.IsZero() { // it died
 		last = run.Started
 	}
-	out := c.s.paint().Paragraph(theme.Warn, msg.M("ui.connect.unfinished", "what", run.Title, "stage", run.Stage,
+	out := c.s.paint().Paragraph(theme.Warn, msg.M("ui.connect.unfinished", "what", run.Title, "stage", runhistory.DescribeStage(run),
 		"age", c.s.P.Ago(c.s.Now().Sub(last)), "run", run.ID), w, 3)
 	if len(run.Nodes) > 0 {
 		out = append(out, c.s.paint().Paragraph(theme.Plain, msg.M("ui.connect.unfinished-elsewhere", "nodes", run.Nodes,

@@ -9,6 +9,8 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/view/monitor"
+	"github.com/novatui/novatui/ui/internal/dashboard"
 	"github.com/novatui/novatui/ui/internal/rowquery"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
@@ -323,23 +325,14 @@ func (d *Diagnose) waiting(w, h int) []string {
 	return pack(d.s.paint(), h, block{lines: lines})
 }
 
-// tone of the headline.
+// tone returns the colour of the headline, which is that of the band. A headline that only counts members stays plain.
 func (d *Diagnose) tone() theme.Token {
-	kubernetes := d.s.Verdict.Kubernetes.State
-	if kubernetes == etcdops.KubernetesDown {
-		return theme.Bad
+	v := d.s.Verdict
+	token, _ := dashboard.DescribeState(monitor.ConvertStates(v.State, v.Kubernetes.State))
+	if token == theme.Warn && v.State != etcdops.ClusterHealthy {
+		return theme.Strong
 	}
-	switch d.s.Verdict.State {
-	case etcdops.ClusterHealthy:
-		if kubernetes == etcdops.KubernetesDegraded {
-			return theme.Warn
-		}
-		return theme.Good
-	case etcdops.ClusterQuorumLost, etcdops.ClusterReplaced, etcdops.ClusterSplit:
-		return theme.Bad
-	case etcdops.ClusterDegraded, etcdops.ClusterNotFormed, etcdops.ClusterUnknown:
-	}
-	return theme.Strong
+	return token
 }
 
 // goOn offers to go on with a run that did not end, or to take it back. What the

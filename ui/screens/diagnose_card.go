@@ -105,16 +105,16 @@ func serviceLine(p widget.Painter, u etcdops.ServiceFacts) string {
 	return text.Clean(strings.Join(parts, ", "))
 }
 
-// logTail is the last lines of a node's log that mean something.
+// logTail returns the lines of a node's log that mean most: its errors, or else its end.
 func (v causeView) logTail(n etcdops.NodeFacts, most int) []string {
 	t := v.logs[n.Node]
-	from := max(0, len(t.Lines)-most)
-	out := make([]string, 0, most)
-	for i, l := range t.Lines[from:] {
-		if i == 0 && t.Trouble >= 0 && t.Trouble < from {
-			l = t.Lines[t.Trouble]
-		}
-		out = append(out, v.logLine(l))
+	lines := t.Lines[max(0, len(t.Lines)-most):]
+	if _, found := t.FindError(); found {
+		lines = t.Lines[:len(lines)]
+	}
+	out := make([]string, len(lines))
+	for i, l := range lines {
+		out[i] = v.logLine(l)
 	}
 	return out
 }

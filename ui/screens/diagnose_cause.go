@@ -161,13 +161,12 @@ func (v causeView) renderCause(group []causechain.Chain, w int) []string {
 	return lines
 }
 
-// findLastError returns the last error in the log of a member that is not healthy.
+// findLastError returns the last error of a member that is not healthy.
 func (v causeView) findLastError(r member) string {
-	log := v.logs[r.node]
-	if r.state == etcdops.StateHealthy || len(log.Lines) == 0 || log.Trouble < 0 {
-		return ""
+	if line, found := v.logs[r.node].FindError(); found && r.state != etcdops.StateHealthy {
+		return line.Text
 	}
-	return log.Lines[log.Trouble].Text
+	return ""
 }
 
 // describeData calls data intact only if it was read or serves with the quorum.

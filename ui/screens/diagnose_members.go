@@ -22,11 +22,14 @@ func newMemberQuery(s *Session) *rowquery.Query[member] {
 		rowquery.By("ui.col.db", func(r member) int64 { return -r.endpoint.DBSize }))
 }
 
-// rows returns the members that pass the filter, in the state that the status band counts.
-func (d *Diagnose) rows() []member {
-	status := d.s.evaluateStatus()
-	return d.query.SelectRows(d.s.seen.fillAged(judged(status.Facts, etcdops.Verdict{Members: status.Members}), d.s.Now()))
+// listMembers returns the members in the state that the status band counts.
+func (s *Session) listMembers() []member {
+	status := s.evaluateStatus()
+	return s.seen.fillAged(judged(status.Facts, etcdops.Verdict{Members: status.Members}), s.Now())
 }
+
+// rows returns the members that pass the filter.
+func (d *Diagnose) rows() []member { return d.query.SelectRows(d.s.listMembers()) }
 
 // selectsMember reports whether the cursor is on a member, which enter then opens. In a drill, enter leads on.
 func (d *Diagnose) selectsMember() bool {

@@ -179,18 +179,20 @@ func (d *Diagnose) renderMembers(w int) []string {
 	return renderTable(s.T, zone.Member, cols, cells, d.findCursor(rows), w)
 }
 
-// buildTimeline returns what the services and logs of the last diagnosis say about the past.
+// buildTimeline returns what the services and logs of the last diagnosis say about the past. It ends in the states of
+// the member table.
 func (d *Diagnose) buildTimeline() timeline.View {
 	v := timeline.View{T: d.s.T, P: d.s.P, At: d.s.Facts.CollectedAt.In(d.s.Now().Location()), WritesStopped: d.s.Verdict.NoWritesSince}
 	v.Snapshot = dashboard.FindNewestSnapshot(d.s.Facts)
-	for _, n := range d.s.Facts.Nodes {
-		verdict, _ := d.s.Verdict.MemberOn(n.Node)
-		m := timeline.Member{Node: text.Clean(n.Node), Healthy: verdict.Healthy}
-		if service := n.Service; service.Seen() && service.SinceSeconds >= 0 {
-			m.Running, m.Down = service.Running(), service.Down()
+	for _, r := range d.s.listMembers()[:len(d.s.Facts.Nodes)] { // The rest are on no known node.
+		log, service := d.s.telling[r.node], r.service
+		m := timeline.Member{Node: text.Clean(r.node), Processes: log.Processes, Errors: log.Errors, Healthy: r.state == etcdops.StateHealthy}
+		m.Colour = formatStateCell(d.s.paint(), r).token
+		if service.Seen() && service.SinceSeconds >= 0 {
+			m.Down = service.Down() || service.FailsAgainAndAgain()
+			m.Running = service.Up() && !m.Down
 			m.Since = v.At.Add(-time.Duration(service.SinceSeconds) * time.Second)
 		}
-		m.Processes, m.Errors = d.s.telling[n.Node].Processes, d.s.telling[n.Node].Errors
 		v.Members = append(v.Members, m)
 	}
 	return v

@@ -37,7 +37,7 @@ func (*eventsTab) About() msg.Msg { return msg.M("ui.events.about") }
 func (*eventsTab) Coach() msg.Msg { return msg.Msg{} }
 func (*eventsTab) Place() msg.Msg { return msg.Msg{} }
 
-// Init drops the last filter and order, and selects the newest deletion, which the key for undelete on another tab means.
+// Init drops the last filter and order, and selects the newest deletion.
 func (t *eventsTab) Init() tea.Cmd {
 	describe := func(e monitor.Event) string { return t.s.P.S(e.Text) }
 	t.Query = rowquery.New(describe,
@@ -45,6 +45,15 @@ func (t *eventsTab) Init() tea.Cmd {
 	events, _ := t.listShown()
 	t.selectRow(max(0, slices.IndexFunc(events, monitor.Event.IsDeletion)))
 	return nil
+}
+
+// OfferDeletions says what to do on the list, when the key for undelete on another tab has opened it.
+func (t *eventsTab) OfferDeletions() {
+	if t.selected.IsDeletion() {
+		t.s.Flash(msg.M("ui.events.choose-deletion", "key", keys.Label(keys.Undelete)))
+	} else {
+		t.s.Flash(msg.M("ui.events.no-deletion"))
+	}
 }
 
 // listShown returns the rows, and the position of the cursor among them.
@@ -101,8 +110,6 @@ func (t *eventsTab) Press(p keys.Press) tea.Cmd {
 	at, _ = keys.MoveCursor(p.Action, at, len(events), t.page)
 	switch t.selectRow(at); {
 	case t.HandleAction(p.Action):
-	case p.Action == keys.Undelete:
-		t.s.Flash(msg.M("ui.events.no-deletion"))
 	case p.Action == keys.Back:
 		t.s.Pop()
 	case p.Action == keys.Enter, p.Action == keys.Evidence:

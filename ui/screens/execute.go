@@ -52,7 +52,9 @@ type Execute struct {
 	liveBusy bool
 	// endedSteps counts the ends of steps and of the run, and liveSteps is that count when live was asked for.
 	endedSteps, liveSteps int
-	reached               map[string]time.Time // when each host answered last
+	// stoppedAt has that count for each node whose stop step has ended.
+	stoppedAt map[string]int
+	reached   map[string]time.Time // when each host answered last
 }
 
 type (
@@ -90,7 +92,7 @@ const (
 // NewExecute makes the screen of a run.
 func NewExecute(s *Session, plan engine.Plan, run backend.Run) *Execute {
 	e := &Execute{
-		s: s, run: run, facts: s.Facts, verdict: s.Verdict, live: s.Facts, liveAt: s.FactsAt, reached: map[string]time.Time{},
+		s: s, run: run, facts: s.Facts, verdict: s.Verdict, live: s.Facts, liveAt: s.FactsAt, reached: map[string]time.Time{}, stoppedAt: map[string]int{},
 		progress: runProgress{plan: plan, state: engine.Replay(nil), active: map[string]activity{}, notes: map[string]msg.Msg{}, touched: map[string]bool{}},
 	}
 	e.reach(s.Facts)
@@ -99,7 +101,9 @@ func NewExecute(s *Session, plan engine.Plan, run backend.Run) *Execute {
 		e.nodes = s.NodeNames()
 	}
 	for _, n := range e.nodes {
-		e.panes = append(e.panes, newPane(n, s.P.S))
+		p := newPane(n, s.P.S)
+		p.expectsPeerLoss = interruptsMembers(plan)
+		e.panes = append(e.panes, p)
 	}
 	return e
 }
@@ -191,6 +195,7 @@ func (e *Execute) recordStatus(m statusSeen) tea.Cmd {
 		e.live, e.liveAt = m.facts, e.s.Now()
 		e.s.seen.record(m.facts, e.s.Now())
 		e.reach(m.facts)
+		e.applyStops(m.steps)
 	}
 	if e.liveSteps != e.endedSteps && e.s.Top() == Screen(e) {
 		return e.status()
@@ -219,7 +224,7 @@ func (e *Execute) take(m fed) tea.Cmd {
 		}
 		switch ev.Type {
 		case engine.StepDone, engine.StepSkipped, engine.StepFailed:
-			e.endedSteps++ // the table must not tell of before the step
+			e.recordStepEnd(ev)
 		case engine.Warning:
 			e.s.Flash(ev.Text)
 		default:

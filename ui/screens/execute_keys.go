@@ -82,7 +82,7 @@ func (e *Execute) Press(p keys.Press) tea.Cmd {
 	case keys.Follow:
 		pane.Follow(!pane.Following())
 	case keys.Zoom:
-		e.zoom = !e.zoom
+		e.setZoom(!e.zoom)
 	case keys.NextHit, keys.PrevHit:
 		e.hit(p.Action == keys.NextHit)
 	default:
@@ -90,6 +90,9 @@ func (e *Execute) Press(p keys.Press) tea.Cmd {
 	}
 	return nil
 }
+
+// setZoom also switches the filter: the zoomed pane is for reading the whole log.
+func (e *Execute) setZoom(on bool) { e.zoom, e.raw = on, on }
 
 // upDown scrolls the pane, or moves between the choices once the run has
 // stopped.
@@ -154,7 +157,7 @@ func (e *Execute) pressMore(a keys.Action) tea.Cmd {
 func (e *Execute) back() tea.Cmd {
 	switch {
 	case e.zoom:
-		e.zoom = false
+		e.setZoom(false)
 	case e.focusedPane().Query() != "":
 		e.focusedPane().Search("")
 	case e.progress.paused:

@@ -8,7 +8,6 @@ import (
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
-	"github.com/novatui/novatui/workflows/engine"
 )
 
 // runView lays out a progress bar, the grid of steps by nodes, a pane per node and the endpoint status table.
@@ -21,7 +20,9 @@ type runView struct {
 	// status table. All three are styled lines.
 	status, menu, table []string
 
-	panes []*pane
+	// colour is that of the progress bar.
+	colour theme.Token
+	panes  []*pane
 	// focus is the index of the pane that the keys act on.
 	focus     int
 	zoom, raw bool
@@ -105,13 +106,7 @@ func (v runView) renderBar(w int) string {
 			}
 		}
 	}
-	token := theme.Accent
-	if v.run.result.Outcome == engine.OutcomeDone {
-		token = theme.Good
-	} else if v.run.result.Outcome != "" {
-		token = theme.Warn
-	}
-	gauge := widget.Gauge(t, token, int64(done), int64(unit*len(stages)), room-text.Width(title))
+	gauge := widget.Gauge(t, v.colour, int64(done), int64(unit*len(stages)), room-text.Width(title))
 	return text.Cut(title+gauge+"  "+figures, w)
 }
 

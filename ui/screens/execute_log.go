@@ -2,21 +2,25 @@ package screens
 
 import (
 	"regexp"
+	"slices"
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/ui/logpane"
 	"github.com/novatui/novatui/ui/text"
+	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
-// pane is a node's output in two forms: raw, and filtered of info lines and with JSON summarized. Each has a scrollback
+// pane is a node's output in two forms: raw, and filtered of info lines and expected noise, with JSON summarized. Each has a scrollback
 // of its own, so that a flood of info lines cannot push the commands out of the filtered one.
 type pane struct {
 	node          string
 	raw, filtered *logpane.Pane
 	// hidden is how many lines the filtered scrollback lacks.
 	hidden int
+	// expectsPeerLoss is set in a run that stops or starts members.
+	expectsPeerLoss bool
 	// cursor is the pane's place in the feed. lastOutput is zero until the node has sent a byte.
 	cursor     uint64
 	lastOutput time.Time
@@ -40,6 +44,36 @@ func (p *pane) scrollback(raw bool) *logpane.Pane {
 var infoLine = regexp.MustCompile(`^(?:\d{4}-\S+ (?:\S+ [^\s:]+:|std(?:out|err) [FP]) )?` +
 	`(?:\{"level":"(?:info|debug)"|\d{4}-\S+\s+(?:info|debug)\s|\d{4}-\S+ \S+ [ID] \| |raft\d{4}/\S+ \S+ INFO: )`)
 
+// routineLine matches what says nothing about a step's outcome: the sizes and digests that a script returns to the run,
+// etcdctl's retries, whose last error it prints anyway, and a compaction that was already done.
+var routineLine = regexp.MustCompile(`^(?:size=\d+|\w+=[0-9a-f]{32,})$|retrying of unary invoker failed|` +
+	`^Error: etcdserver: mvcc: required revision has been compacted$`)
+
+// peerLossLine matches the warnings that members log while one of them is stopped or has yet to join.
+var peerLossLine = regexp.MustCompile(`\{"level":"warn".*"msg":"(?:(?:lost|closed) TCP streaming connection|peer became inactive|` +
+	`failed to (?:reach the peer URL|get version|publish local member|find remote peer)|prober detected unhealthy status|` +
+	`rejected stream from remote peer because it was removed|dropped internal Raft message|` +
+	`waiting for ReadIndex response|timed out waiting for read index|apply request took too long.*key:\\"health\\")`)
+
+// tlsError matches a reason for such a warning that no stop explains.
+var tlsError = regexp.MustCompile(`x509: |tls: `)
+
+// interruptsMembers reports whether a plan stops or starts etcd on some node.
+func interruptsMembers(plan engine.Plan) bool {
+	return slices.ContainsFunc(plan.Stages, func(stage engine.Stage) bool {
+		return slices.ContainsFunc(stage.Steps, func(step engine.Step) bool {
+			kind, _ := workflows.About(step.ID)
+			return kind == workflows.StepStop || kind == workflows.StepStart || kind == workflows.StepRestart
+		})
+	})
+}
+
+// isNoise reports whether a line of output is to be expected in a run that goes well.
+func (p *pane) isNoise(line string) bool {
+	return infoLine.MatchString(line) || routineLine.MatchString(line) ||
+		p.expectsPeerLoss && peerLossLine.MatchString(line) && !tlsError.MatchString(line)
+}
+
 // milestones are the info lines that stay, as short labels. A pattern's group is the raft term.
 var milestones = []struct {
 	pattern *regexp.Regexp
@@ -57,7 +91,7 @@ func (p *pane) add(lines []engine.OutputLine) {
 	p.raw.Append(lines)
 	var kept []engine.OutputLine
 	for _, line := range lines {
-		if (line.Kind == engine.LineOut || line.Kind == engine.LineErr) && infoLine.MatchString(line.Text) {
+		if (line.Kind == engine.LineOut || line.Kind == engine.LineErr) && p.isNoise(line.Text) {
 			line.Kind, line.Msg = engine.LineOut, findMilestone(line.Text)
 			if line.Msg.Zero() {
 				p.hidden++

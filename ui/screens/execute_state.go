@@ -7,6 +7,8 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/theme"
+	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/engine"
 )
 
 // RenderRunState returns what stopping the run on the screen would leave.
@@ -63,4 +65,25 @@ func (e *Execute) describeState() (theme.Token, msg.Msg) {
 	}
 	join := func(nodes []string) string { return strings.Join(nodes, ", ") }
 	return theme.Warn, msg.M("ui.run.state.mixed", "serving", join(serving), "down", join(down), "unknown", join(unknown))
+}
+
+// recordStepEnd outdates the status, which must not tell of before the step.
+func (e *Execute) recordStepEnd(ev engine.Event) {
+	e.endedSteps++
+	if kind, node := workflows.About(ev.Step); kind == workflows.StepStop && ev.Type != engine.StepFailed {
+		e.stoppedAt[node] = e.endedSteps
+		e.applyStops(e.endedSteps - 1)
+	}
+}
+
+// applyStops corrects a status that was asked for when the given number of steps had ended. A later stop step has
+// verified that its etcd is down, and the next status may wait for seconds on members without quorum.
+func (e *Execute) applyStops(steps int) {
+	e.live.Nodes = slices.Clone(e.live.Nodes)
+	for i, n := range e.live.Nodes {
+		if e.stoppedAt[n.Node] > steps {
+			n.Service.State, n.Running, n.Endpoint = etcdops.ServiceStopped, nil, etcdops.EndpointFacts{Asked: true}
+			e.live.Nodes[i] = n
+		}
+	}
 }

@@ -156,3 +156,26 @@ func TestLogHidesOnlyInfoLines(t *testing.T) {
 		t.Errorf("the raw log shows %d of %d info lines", n, len(hidden))
 	}
 }
+
+func TestPaneHidesOnlyExpectedNoise(t *testing.T) {
+	const lost = `{"level":"warn","ts":"1","msg":"lost TCP streaming connection with remote peer","error":"%s"}`
+	for _, c := range []struct {
+		line          string
+		stops, hidden bool
+	}{
+		{fmt.Sprintf(lost, "EOF"), true, true},
+		{fmt.Sprintf(lost, "EOF"), false, false},
+		{fmt.Sprintf(lost, "x509: certificate has expired"), true, false},
+		{`{"level":"warn","msg":"slow fdatasync"}`, true, false},
+		{"etcd=" + strings.Repeat("9c", 32), false, true},
+		{"hash=ok", false, false},
+		{"Error: etcdserver: mvcc: required revision has been compacted", false, true},
+		{"Error: etcdserver: mvcc: database space exceeded", false, false},
+	} {
+		p := newPane("a", newPainter().P.S)
+		p.expectsPeerLoss = c.stops
+		if p.add([]engine.OutputLine{{Kind: engine.LineErr, Text: c.line}}); (p.filtered.Len() == 0) != c.hidden || p.raw.Len() != 1 {
+			t.Errorf("%+v: %d lines are shown, and %d kept", c, p.filtered.Len(), p.raw.Len())
+		}
+	}
+}

@@ -30,12 +30,24 @@ func (e *Execute) Coach() msg.Msg {
 func (e *Execute) Lines(w, h int) []string {
 	view := runView{
 		Painter: e.s.paint(), now: e.s.Now(), run: &e.progress, status: e.head(w), table: e.table(w - widget.PanelFrame),
-		panes: e.panes, focus: e.at, zoom: e.zoom, raw: e.raw, search: e.search,
+		panes: e.panes, focus: e.at, zoom: e.zoom, raw: e.raw, search: e.search, colour: e.chooseColour(),
 	}
 	if e.progress.stopped() {
 		view.menu = e.choiceLines(w)
 	}
 	return view.render(w, h)
+}
+
+// chooseColour returns the colour of the progress bar. A full bar turns green only with the result.
+func (e *Execute) chooseColour() theme.Token {
+	switch {
+	case e.summary != nil:
+		colour, _ := describeResult(*e.summary)
+		return colour
+	case e.progress.stopped():
+		return theme.Warn
+	}
+	return theme.Accent
 }
 
 // table is the state of etcd, as it is now or with its age.

@@ -42,6 +42,8 @@ func guardLine(p widget.Painter, f engine.Finding, facts bool, w int) []string {
 	word, prompt := p.P.Or("ui.guard."+string(f.Result), string(f.Result)), "ui.guard.override"
 	if planterms.NeedsConsent(f) {
 		word, prompt = p.P.T("ui.guard.warn"), "recovery.guard.accept"
+	} else if planterms.IsRollbackCost(f) {
+		prompt = "ui.guard.rollback-cost"
 	}
 	lead := p.T.Status(l.mark, l.token, word)
 	out := []string{text.Cut(text.Left(lead, 12)+" "+title, w)}

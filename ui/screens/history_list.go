@@ -210,8 +210,8 @@ func formatOutcome(p widget.Painter, r runhistory.Run, _ time.Time) string {
 	case r.RolledBack:
 		mark, style, id = theme.Idle, theme.Dim, "cmd.outcome.rolled-back"
 	case r.Outcome == engine.OutcomeDone && r.Report != nil && r.Report.Summary.Proved:
-		if summary := r.Report.Summary; len(summary.StillDown) == 0 && !summary.KubernetesFails() && !summary.LoginsFail {
-			mark, style = theme.Done, theme.Good
+		if style, _ = describeResult(r.Report.Summary); style == theme.Good {
+			mark = theme.Done
 		}
 	case r.Outcome == engine.OutcomeDone:
 		id = "ui.history.status.unverified"

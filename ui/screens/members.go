@@ -38,7 +38,7 @@ var looks = map[etcdops.MemberState]look{
 	etcdops.StateFailed:       {theme.Fail, theme.Bad},
 	etcdops.StateStopped:      {theme.Fail, theme.Bad},
 	etcdops.StateNotAnswering: {theme.Fail, theme.Bad},
-	etcdops.StateNoQuorum:     {theme.Caution, theme.Warn},
+	etcdops.StateNoQuorum:     {theme.Caution, theme.Bad},
 	etcdops.StateRemoved:      {theme.Idle, theme.Dim},
 	etcdops.StateUnreachable:  {theme.Unknown, theme.Warn},
 	etcdops.StateNoAccess:     {theme.Unknown, theme.Warn},

@@ -7,7 +7,9 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/internal/text/nodepath"
+	"github.com/novatui/novatui/internal/view/monitor"
 	"github.com/novatui/novatui/report"
+	"github.com/novatui/novatui/ui/internal/dashboard"
 	"github.com/novatui/novatui/ui/internal/planterms"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/text"
@@ -30,16 +32,24 @@ const (
 	maxPending = 3
 )
 
+// describeResult returns the colour of a run's result, and the ID of its label. An outage that the run leaves behind has
+// the band's, however well the run itself went.
+func describeResult(r report.Summary) (theme.Token, string) {
+	switch state := monitor.ConvertStates(r.ClusterState, r.KubernetesState); {
+	case !r.Proved:
+		return theme.Bad, "ui.outcome.not-verified"
+	case state.IsOutage():
+		return dashboard.DescribeState(state)
+	case len(r.StillDown) > 0 || r.KubernetesFails() || r.LoginsFail:
+		return theme.Warn, "ui.outcome.incomplete"
+	}
+	return theme.Good, "ui.outcome.verified"
+}
+
 // renderResult returns the outcome, what Kubernetes does now, and the data loss.
 func (v reportView) renderResult(w int) []string {
 	r := v.report
-	colour, label := theme.Good, "ui.outcome.verified"
-	switch {
-	case !r.Proved:
-		colour, label = theme.Bad, "ui.outcome.not-verified"
-	case len(r.StillDown) > 0 || r.KubernetesFails() || r.LoginsFail:
-		colour, label = theme.Warn, "ui.outcome.incomplete"
-	}
+	colour, label := describeResult(r)
 	lines := v.renderBeside(colour, label, r.Headline, w)
 	lines = append(lines, v.Wrap(theme.Plain, r.Kubernetes, w)...)
 	lines = append(lines, v.Wrap(theme.Plain, r.StarVault, w)...)
@@ -76,8 +86,11 @@ func (v reportView) renderPending(w int) []string {
 	}
 	lines := v.renderBeside(theme.Warn, "ui.outcome.pending", msg.M("ui.outcome.pending-count", "count", len(todo)), w)
 	for _, t := range todo[:min(len(todo), maxPending)] {
-		summary, _, _ := strings.Cut(v.P.S(t.Text), ": ") // Half a command must not be shown.
-		lines = append(lines, text.Cut("[ ] "+summary, w))
+		wrapped := v.Wrap(theme.Plain, t.Text, w-len("[ ] ")-2) // Half a command must not be shown, and each has its own line.
+		if len(wrapped) > 1 {
+			wrapped = []string{text.More(strings.TrimSuffix(wrapped[0], ":"), w)}
+		}
+		lines = append(lines, widget.Hang("[ ] ", wrapped)...)
 	}
 	return lines
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -226,7 +227,7 @@ func (r *Review) replan() tea.Cmd {
 }
 
 // confirm asks for what the plan needs: each override's phrase, the cluster's
-// name when something is destroyed, otherwise a yes.
+// name when something is destroyed or a rollback has a cost, otherwise a yes.
 func (r *Review) confirm() tea.Cmd {
 	if r.starting || r.again {
 		return nil
@@ -243,17 +244,22 @@ func (r *Review) confirm() tea.Cmd {
 		return nil
 	}
 	var fields []overlay.Field
-	for i, label := range planterms.LabelOverrides(soft) {
-		fields = append(fields, overlay.Field{Label: label, Want: soft[i].Override})
+	phrased := slices.DeleteFunc(slices.Clone(soft), planterms.IsRollbackCost)
+	for i, label := range planterms.LabelOverrides(phrased) {
+		fields = append(fields, overlay.Field{Label: label, Want: phrased[i].Override})
 	}
-	if r.plan.Destroys() {
-		fields = append(fields, overlay.Field{Label: msg.M("ui.confirm.name", "cluster", r.plan.Cluster), Want: r.plan.Cluster})
+	if r.needsName() {
+		label := "ui.confirm.name"
+		if len(phrased) < len(soft) {
+			label = "ui.confirm.rollback"
+		}
+		fields = append(fields, overlay.Field{Label: msg.M(label, "cluster", r.plan.Cluster), Want: r.plan.Cluster})
 	}
 	destroys := r.plan.Destroys()
 	r.confirmation = overlay.NewConfirm(r.s.Kit, msg.M("ui.plan.confirm.title"), r.renderConfirmation, fields, func(typed []string) tea.Cmd {
 		a := engine.Approval{Overrides: map[string]string{}}
-		for i, f := range soft {
-			a.Overrides[f.ID] = typed[i]
+		for _, f := range soft { // Every field has been typed in full by now.
+			a.Overrides[f.ID] = f.Override
 		}
 		if destroys {
 			a.Confirm = typed[len(typed)-1]
@@ -262,6 +268,11 @@ func (r *Review) confirm() tea.Cmd {
 	})
 	r.s.Open(r.confirmation)
 	return nil
+}
+
+// needsName reports whether the confirmation asks for the cluster's name.
+func (r *Review) needsName() bool {
+	return r.plan.Destroys() || slices.ContainsFunc(r.plan.Guards, planterms.IsRollbackCost)
 }
 
 func (r *Review) start(a engine.Approval) tea.Cmd {

@@ -14,7 +14,7 @@ import (
 // renderConfirmation returns what the operator agrees to, in full. The losses come first, because a small screen
 // shows the rest on later pages.
 func (v planView) renderConfirmation(w int) []string {
-	width := v.MeasureLabels("ui.plan.loss", "ui.plan.source", "ui.plan.nodes", "ui.plan.downtime", "ui.plan.rollback", "ui.plan.kept", "ui.plan.next")
+	width := v.MeasureLabels("ui.plan.loss", "ui.plan.source", "ui.plan.nodes", "ui.plan.downtime", v.nameRollbackTile(), "ui.plan.kept", "ui.plan.next")
 	w = min(w, planterms.MaxTextWidth) - width
 	var source, downtime []string
 	if v.Source.Path != "" {
@@ -25,17 +25,18 @@ func (v planView) renderConfirmation(w int) []string {
 	}
 	return slices.Concat(
 		v.Wrap(theme.Strong, v.Plan.Title, w+width),
+		v.RenderRollbackCosts(w+width),
 		v.Label("ui.plan.loss", width, v.RenderLoss(w)),
 		v.Label("ui.plan.source", width, source),
 		v.Label("ui.plan.nodes", width, text.Wrap(text.Clean(strings.Join(v.listChangedNodes(), ", ")), w)),
 		v.Label("ui.plan.downtime", width, downtime),
-		v.Label("ui.plan.rollback", width, v.renderRollbackTerms(w)),
+		v.Label(v.nameRollbackTile(), width, v.renderRollbackTerms(w)),
 		v.Label("ui.plan.kept", width, v.Wrap(theme.Plain, v.DescribeKept(), w)),
 		v.Label("ui.plan.next", width, v.Wrap(theme.Plain, v.Plan.Afterwards, w)))
 }
 
-// renderBriefConfirmation returns what stands below renderUncut, which has the loss: what starts, and why a rollback
-// is limited.
+// renderBriefConfirmation returns what stands below renderUncut, which has the loss: what starts, why a rollback
+// is limited, and what this one costs.
 func (v planView) renderBriefConfirmation(w int) []string {
 	var lines []string
 	if !v.Plan.Destroys() { // One key starts it.
@@ -45,12 +46,12 @@ func (v planView) renderBriefConfirmation(w int) []string {
 		limit := msg.M("ui.plan.confirm.from-step", "at", at, "costs", v.Plan.NoReturnCosts, "why", v.Plan.NoReturn)
 		lines = append(lines, v.Wrap(theme.Warn, limit, w)...)
 	}
-	return lines
+	return append(lines, v.RenderRollbackCosts(w)...)
 }
 
 // renderRollbackTerms returns from which step a rollback is impossible or loses data, and why.
 func (v planView) renderRollbackTerms(w int) []string {
-	at, limit, how := v.Plan.NoReturnAt(), v.Plan.NoReturn, v.DescribeWayBack()
+	at, limit, how := v.Plan.NoReturnAt(), v.OmitIfChecked(v.Plan.NoReturn), v.DescribeWayBack()
 	switch {
 	case at > 0 && v.Plan.NoReturnCosts:
 		limit = msg.M("ui.plan.confirm.no-return-costs", "at", at, "why", limit)

@@ -103,7 +103,7 @@ func (v planView) renderWarnings(w, h int, boxed bool) []string {
 	if !boxed {
 		return lines
 	}
-	return widget.Panel{Title: v.P.T("ui.plan.warnings"), Lines: lines}.Render(v.T, w, len(lines)+border)
+	return widget.Panel{Title: v.P.T("ui.plan.notes"), Lines: lines}.Render(v.T, w, len(lines)+border)
 }
 
 // shorten returns at most h lines. If some are left out, the last one is the message id, which says how to open them.

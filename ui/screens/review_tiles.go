@@ -129,9 +129,18 @@ func (v planView) buildDowntimeTile() tile {
 	return t
 }
 
+// nameRollbackTile returns the ID of that tile's title. On a rollback's own plan, "Rollback: not possible" would read
+// as a refusal.
+func (v planView) nameRollbackTile() string {
+	if v.Plan.Undoes != "" {
+		return "ui.plan.rollback.of-rollback"
+	}
+	return "ui.plan.rollback"
+}
+
 // buildRollbackTile states up to which step the run can be rolled back.
 func (v planView) buildRollbackTile() tile {
-	t := tile{title: "ui.plan.rollback"}
+	t := tile{title: v.nameRollbackTile()}
 	switch at := v.Plan.NoReturnAt(); {
 	case at > 0 && v.Plan.NoReturnCosts:
 		t.value = v.Say(theme.Good, "ui.plan.rollback.lossless", "at", at)

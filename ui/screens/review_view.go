@@ -21,7 +21,7 @@ func (r *Review) Coach() msg.Msg {
 		return msg.M("ui.coach.review-gone")
 	case len(soft) > 0 && !r.recommended && !planterms.NeedsOnlyConfirmation(soft):
 		return msg.M("ui.coach.review-advised-against")
-	case r.plan.Destroys():
+	case r.needsName():
 		return msg.M("ui.coach.review-typed", "cluster", r.plan.Cluster)
 	}
 	return msg.M("ui.coach.review-yes")

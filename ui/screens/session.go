@@ -285,7 +285,7 @@ func (s *Session) Apply(m FactsCollected) {
 	s.repair.decide(workflows.ChooseNext(m.Verdict, m.Assessed), s.Now())
 	s.telling = make(map[string]logtail.Tail, len(m.Facts.Nodes))
 	for _, n := range m.Facts.Nodes {
-		s.telling[n.Node] = logtail.Extract(n.Journal, time.Duration(n.Host.SkewMillis)*time.Millisecond)
+		s.telling[n.Node] = logtail.Extract(n, m.Facts.CollectedAt)
 	}
 	s.seen.record(m.Facts, s.Now())
 	s.polls().logEvents = dashboard.FindLogEvents(m.Facts)

@@ -39,6 +39,9 @@ func NewSpace(s *Session) Screen {
 // listRankings returns the rows that are shown, and the position of the cursor in the focused ranking.
 func (p *space) listRankings() ([]dashboard.Ranking, int) {
 	rankings := dashboard.ListRankings(p.s.polls().usage)
+	// The first stays even if it is empty, so that the focus has a place.
+	rankings = append(rankings[:1], slices.DeleteFunc(rankings[1:], func(r dashboard.Ranking) bool { return len(r.Rows) == 0 })...)
+	p.focus = min(p.focus, len(rankings)-1)
 	for i := range rankings {
 		rankings[i].Rows = p.SelectRows(rankings[i].Rows)
 	}
@@ -159,9 +162,10 @@ func (p *space) Lines(w, h int) []string {
 	v := dashboard.Space{
 		Renderer: dashboard.Renderer{Painter: p.s.paint(), Now: p.s.Now()},
 		Usage:    polls.usage, UsageAt: polls.usageAt, Measuring: polls.inFlight[pollKey{kind: pollUsage}], Planning: p.planning,
-		Query: p.FormatQuery(p.s.Kit), Focus: p.focus,
+		Query: p.FormatQuery(p.s.Kit),
 	}
 	v.Rankings, v.Selected = p.listRankings()
+	v.Focus = p.focus
 	if n, ok := p.findLargest(); ok {
 		v.Largest = n
 		v.GrowthPerHour, v.GrowthKnown = polls.GrowthPerHour(n.Node)

@@ -24,7 +24,7 @@ const (
 	Warn           // look here
 	Bad            // failed, destroys
 	Command        // text that is run or was printed by a machine
-	Alarm          // PRODUCTION, RUNNING: on a coloured ground
+	Alarm          // PRODUCTION, an outage: on a coloured ground
 	Calm           // staging and lab: on a coloured ground
 	selected       // the background of the selected row
 	tokens

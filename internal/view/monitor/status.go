@@ -70,7 +70,7 @@ func (m *Monitor) Evaluate(f etcdops.Facts, v etcdops.Verdict, diagnosedAt time.
 		return !isSameState(a.Endpoint, b.Endpoint) || a.Readyz.OK != b.Readyz.OK
 	})
 	s.Alarms, s.AlarmsKnown = listAlarms(now)
-	switch s.State = convertVerdict(v); {
+	switch s.State = ConvertStates(v.State, v.Kubernetes.State); {
 	case anyNode(func(a, b etcdops.NodeFacts) bool { return a.Endpoint.Healthy && !b.Endpoint.Healthy }):
 		s.recountQuorum(m.countVoters(now, v))
 	case s.State == QuorumLost && anyNode(func(a, b etcdops.NodeFacts) bool { return !a.Endpoint.Healthy && b.Endpoint.Healthy }):
@@ -83,7 +83,7 @@ func (m *Monitor) Evaluate(f etcdops.Facts, v etcdops.Verdict, diagnosedAt time.
 		s.State = WritesBlocked
 	}
 	s.KubernetesDegraded = s.State == Degraded && v.State == etcdops.ClusterHealthy && s.Quorum == v.Quorum
-	s.Superseded = supersedes(s.State, convertVerdict(v)) && s.Outdated
+	s.Superseded = supersedes(s.State, ConvertStates(v.State, v.Kubernetes.State)) && s.Outdated
 	m.evaluateWrites(&s, diagnosedAt)
 	s.Facts = now
 	s.updateMembers(f, v)
@@ -146,8 +146,12 @@ func (m *Monitor) findOldest(f etcdops.Facts, diagnosedAt time.Time) time.Time {
 	return latest(diagnosedAt, slices.MinFunc(times, time.Time.Compare))
 }
 
-func convertVerdict(v etcdops.Verdict) State {
-	switch v.State {
+// IsOutage reports whether the cluster cannot be used in this state. Every screen shows such a state in red.
+func (s State) IsOutage() bool { return s != Healthy && s != Degraded && s != Unknown }
+
+// ConvertStates returns the one word for what a verdict says of etcd and of Kubernetes.
+func ConvertStates(cluster etcdops.ClusterState, kubernetes etcdops.KubernetesState) State {
+	switch cluster {
 	case etcdops.ClusterQuorumLost, etcdops.ClusterNotFormed:
 		return QuorumLost
 	case etcdops.ClusterSplit:
@@ -159,9 +163,9 @@ func convertVerdict(v etcdops.Verdict) State {
 		return Unknown
 	}
 	switch {
-	case v.Kubernetes.State == etcdops.KubernetesDown:
+	case kubernetes == etcdops.KubernetesDown:
 		return KubernetesDown
-	case v.State == etcdops.ClusterDegraded, v.Kubernetes.State == etcdops.KubernetesDegraded:
+	case cluster == etcdops.ClusterDegraded, kubernetes == etcdops.KubernetesDegraded:
 		return Degraded
 	}
 	return Healthy

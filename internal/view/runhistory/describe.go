@@ -14,6 +14,14 @@ type Printer interface {
 	Short(d time.Duration) string
 }
 
+// DescribeStage returns the number and the title of the last step that a run has begun.
+func DescribeStage(r engine.RunInfo) msg.Msg {
+	if r.StageAt == 0 {
+		return msg.M("runs.stage.none")
+	}
+	return msg.M("runs.stage", "at", r.StageAt, "of", r.Stages, "stage", r.Stage)
+}
+
 // Describe says in a few sentences what a run is doing, since when and where, or how far
 // it came and when it stopped. The first one is the one that matters.
 func Describe(p Printer, r engine.RunInfo, now time.Time) []string {
@@ -24,10 +32,7 @@ func Describe(p Printer, r engine.RunInfo, now time.Time) []string {
 	if by.Since.IsZero() {
 		by.Since = r.Started
 	}
-	stage := msg.M("runs.stage", "at", r.StageAt, "of", r.Stages, "stage", r.Stage)
-	if r.StageAt == 0 {
-		stage = msg.M("runs.stage.none")
-	}
+	stage := DescribeStage(r)
 	var said []string
 	say := func(id string, pairs ...any) { said = append(said, p.T(id, pairs...)) }
 	if !r.Active {

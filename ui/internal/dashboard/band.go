@@ -25,26 +25,34 @@ type Renderer struct {
 	Saved bool
 }
 
-var stateTokens = map[monitor.State]theme.Token{
-	monitor.Healthy: theme.Good, monitor.Degraded: theme.Warn, monitor.Unknown: theme.Warn,
-	monitor.WritesBlocked: theme.Bad, monitor.QuorumLost: theme.Bad, monitor.KubernetesDown: theme.Bad,
-	monitor.Split: theme.Bad, monitor.Replaced: theme.Bad,
+// DescribeState returns the colour of a state, and the ID of its label.
+func DescribeState(state monitor.State) (theme.Token, string) {
+	token := theme.Warn
+	if state.IsOutage() {
+		token = theme.Bad
+	} else if state == monitor.Healthy {
+		token = theme.Good
+	}
+	return token, "ui.dash.state." + string(state)
 }
 
 // RenderBand returns the state of the cluster and the age of the data in w cells. Details are dropped from the right
-// where they do not fit. Stale data is dimmed.
+// where they do not fit. Stale data is dimmed, unless it shows an outage.
 func (r Renderer) RenderBand(s monitor.Status, staleAfter time.Duration, w int) string {
 	age := r.Now.Sub(s.At)
 	style := r.T.S
 	freshness := r.T.Status(theme.OK, theme.Dim, r.P.T("ui.dash.age", "age", r.P.Age(age)))
-	badge := stateTokens[s.State]
+	badge, id := DescribeState(s.State)
 	if r.Saved {
 		freshness = r.T.S(theme.Warn, r.P.T("ui.offline.as-of", "time", r.Now.Format("2006-01-02 15:04 MST")))
 	} else if age > staleAfter {
 		style = func(_ theme.Token, t string) string { return r.T.S(theme.Dim, t) }
-		freshness, badge = r.T.Status(theme.Caution, theme.Warn, r.P.T("ui.dash.stale", "age", r.P.Age(age))), theme.Dim
+		freshness = r.T.Status(theme.Caution, theme.Warn, r.P.T("ui.dash.stale", "age", r.P.Age(age)))
+		if !s.State.IsOutage() {
+			badge = theme.Dim
+		}
 	}
-	label := r.P.T("ui.dash.state." + string(s.State))
+	label := r.P.T(id)
 	line := widget.Badge(r.T, badge, label)
 	if badge == theme.Bad { // An outage colours the entire band.
 		style = func(_ theme.Token, t string) string { return t }

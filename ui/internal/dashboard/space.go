@@ -2,13 +2,16 @@ package dashboard
 
 import (
 	"cmp"
+	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
+	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 )
 
@@ -30,7 +33,7 @@ type Space struct {
 	Focus, Selected int
 }
 
-// Render returns at most h lines of w cells: the totals, and below them four rankings.
+// Render returns at most h lines of w cells: the totals, and below them the rankings in up to two rows.
 func (s Space) Render(w, h int) []string {
 	totals := s.buildTotals(w - widget.PanelFrame)
 	lines := totals.Render(s.T, w, min(h, len(totals.Lines)+2))
@@ -38,11 +41,21 @@ func (s Space) Render(w, h int) []string {
 	if !u.Measured() {
 		return lines
 	}
+	// row returns the rankings from first on, two at most.
 	row := func(first, h int) []string {
-		return widget.Row(s.T, w, h, s.buildRanking(first, widget.ShareWidth(w, 2, 0), h), s.buildRanking(first+1, widget.ShareWidth(w, 2, 1), h))
+		panels := make([]widget.Panel, min(2, len(s.Rankings)-first))
+		for i := range panels {
+			panels[i] = s.buildRanking(first+i, widget.ShareWidth(w, len(panels), i), h)
+		}
+		return widget.Row(s.T, w, h, panels...)
 	}
-	need := func(first int) int { return max(1, len(s.Rankings[first].Rows), len(s.Rankings[first+1].Rows)) + 2 }
-	upper := min(need(0), max(rest-need(2), rest-rest/2))
+	if len(s.Rankings) <= 2 {
+		return append(lines, row(0, rest)...)
+	}
+	need := func(rankings []Ranking) int {
+		return max(1, len(rankings[0].Rows), len(rankings[len(rankings)-1].Rows)) + 2
+	}
+	upper := min(need(s.Rankings[:2]), max(rest-need(s.Rankings[2:]), rest-rest/2))
 	return slices.Concat(lines, row(0, upper), row(2, rest-upper))
 }
 
@@ -82,16 +95,15 @@ func (s Space) buildTotals(w int) widget.Panel {
 		return panel
 	}
 	size, quota := n.Endpoint.DBSize, n.Quota()
-	bars := []bar{{s.P.T("ui.space.size"), size, warnIf(n.NearQuota())}}
+	panel.Lines = s.renderBars([]bar{{s.P.T("ui.space.size"), size, warnIf(n.NearQuota())}}, max(quota, size), w)
 	if u.Measured() {
 		panel.Note = s.T.S(theme.Dim, s.P.T("ui.dash.usage.measured", "node", u.Node, "age", s.P.Age(s.Now.Sub(s.UsageAt))))
-		bars = append(bars, bar{s.P.T("ui.space.live"), u.LiveBytes, theme.Accent},
-			bar{s.P.T("ui.dash.usage.history"), u.HistoryBytes, theme.Warn}, bar{s.P.T("ui.dash.usage.unused"), u.FreeBytes, theme.Warn})
+		panel.Lines = append(panel.Lines, s.renderParts(w)...)
 	}
 	if quota > 0 {
 		panel.Title = s.P.T("ui.space.title-quota", "quota", s.P.Bytes(quota))
 	}
-	panel.Lines = append(s.renderBars(bars, max(quota, size), w), s.formatGrowth(quota-size))
+	panel.Lines = append(panel.Lines, s.formatGrowth(quota-size))
 	switch {
 	case s.Planning:
 		panel.Lines = append(panel.Lines, s.T.Status(theme.Busy, theme.Accent, s.P.T("ui.space.planning")))
@@ -101,6 +113,31 @@ func (s Space) buildTotals(w int) widget.Panel {
 		panel.Lines = append(panel.Lines, s.WrapMarked(theme.Caution, theme.Warn, theme.Plain, msg.M("ui.dash.usage.failed", "error", u.Error), w)...)
 	}
 	return panel
+}
+
+// renderParts returns one bar that the parts of the database fill together, and its legend. Beside the quota each part
+// would be a single cell. The parts differ in shape too, for a terminal without colours.
+func (s Space) renderParts(w int) []string {
+	u := s.Usage
+	parts := []bar{
+		{s.P.T("ui.space.live"), u.LiveBytes, theme.Accent}, {s.P.T("ui.dash.usage.history"), u.HistoryBytes, theme.Warn},
+		{s.P.T("ui.dash.usage.unused"), u.FreeBytes, theme.Dim},
+	}
+	total := max(1, u.LiveBytes+u.HistoryBytes+u.FreeBytes)
+	lines, sum := []string{"", ""}, int64(0)
+	for i, glyph := range []string{"█", "▄", "▁"} {
+		part := parts[i]
+		sum += part.bytes
+		end := min(w, int(math.Round(float64(sum)/float64(total)*float64(w))))
+		lines[0] += s.T.S(part.token, strings.Repeat(glyph, max(0, end-text.Width(lines[0]))))
+		entry := s.T.S(part.token, glyph) + " " + part.label + " " + s.P.Bytes(part.bytes)
+		if last := len(lines) - 1; text.Width(lines[last]+entry) <= w {
+			lines[last] += entry + "   "
+		} else {
+			lines = append(lines, entry+"   ")
+		}
+	}
+	return lines
 }
 
 // formatGrowth returns how fast the database grows, and how long the given bytes last at that rate.

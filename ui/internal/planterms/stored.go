@@ -40,7 +40,9 @@ func (v View) OmitIfChecked(m msg.Msg) msg.Msg {
 // LabelWayBack says in a few words whether a plan that has no point of no return can be rolled back.
 func (v View) LabelWayBack() (theme.Token, msg.Msg) {
 	switch id := v.Plan.WayBack.ID; {
-	case v.Plan.Undoes != "", id == "renew.no-way-back":
+	case v.Plan.Undoes != "":
+		return theme.Warn, msg.M("ui.plan.rollback.no-undo")
+	case id == "renew.no-way-back":
 		return theme.Warn, msg.M("ui.plan.rollback.none")
 	case id == "":
 		return theme.Warn, msg.M("ui.plan.unknown")

@@ -205,10 +205,9 @@ func (p *screen) Press(press keys.Press) tea.Cmd {
 		return p.move(press.Action)
 	}
 	switch {
-	case press.Action == keys.Backup && (p.job == nil || p.job.lists): // A backup lists again afterwards.
-		p.job.stop()
-		p.closeChanges()
-		return p.saveSnapshot()
+	case press.Action == keys.Backup && (p.job == nil || p.job.lists):
+		p.confirmBackup()
+		return nil
 	case p.job != nil:
 		if press.Action == keys.Back {
 			p.job.stop()

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/novatui/novatui/ui/internal/logtail"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 )
@@ -14,14 +15,15 @@ import (
 // Member is what is known of one member, by the operator's clock.
 type Member struct {
 	Node string
-	// Processes are the first and the last log line of each process, and Errors the times of crashes and errors.
-	Processes [][2]time.Time
+	// Processes are those of its log, the oldest first, and Errors the times of crashes and errors.
+	Processes []logtail.Process
 	Errors    []time.Time
 	// Running or Down is its service's state since Since. Neither is set if that is unknown.
 	Running, Down bool
 	Since         time.Time
-	// Healthy says that it serves now.
+	// Healthy says that it serves now. Colour is that of its state in the member table.
 	Healthy bool
+	Colour  theme.Token
 }
 
 // View is the history of an incident.
@@ -41,12 +43,13 @@ const (
 	snapshotReach = 8
 )
 
-// findStart returns where the axis begins: somewhat before the first sign of the incident.
+// findStart returns where the axis begins: somewhat before the first sign of the incident, but not before anything is
+// known of a member.
 func (v View) findStart() (time.Time, bool) {
 	signs := []time.Time{v.WritesStopped}
 	for _, m := range v.Members {
 		if !m.Healthy {
-			signs = append(append(signs, m.Errors...), m.findFailure())
+			signs = append(signs, m.listSigns()...)
 		}
 	}
 	signs = slices.DeleteFunc(signs, func(t time.Time) bool { return t.IsZero() || t.After(v.At) })
@@ -57,14 +60,29 @@ func (v View) findStart() (time.Time, bool) {
 	if age := v.At.Sub(v.Snapshot); !v.Snapshot.IsZero() && age/snapshotReach < span {
 		span = max(span, age)
 	}
-	return v.At.Add(-span - span/2), true
+	known := signs
+	for _, m := range v.Members {
+		if m.Running || m.Down {
+			known = append(known, m.Since)
+		}
+		if len(m.Processes) > 0 {
+			known = append(known, m.Processes[0].First)
+		}
+	}
+	return v.At.Add(-min(span+span/2, max(time.Second, v.At.Sub(slices.MinFunc(known, time.Time.Compare))))), true
 }
 
-func (m Member) findFailure() time.Time {
+// hasServed reports whether the log has nothing against the newest process having served.
+func (m Member) hasServed() bool {
+	return len(m.Processes) == 0 || m.Processes[len(m.Processes)-1].Served
+}
+
+// listSigns returns the times of a member's present trouble. The errors before a running process are no part of it.
+func (m Member) listSigns() []time.Time {
 	if m.Down {
-		return m.Since
+		return append(slices.Clone(m.Errors), m.Since)
 	}
-	return time.Time{}
+	return slices.DeleteFunc(slices.Clone(m.Errors), func(at time.Time) bool { return m.Running && at.Before(m.Since) })
 }
 
 // Render returns a line of w cells for each member, and the axis. It returns nothing if no time of the incident is known.
@@ -119,24 +137,41 @@ func (v View) renderMember(m Member, a axis) string {
 			cells[x] = c
 		}
 	}
-	for _, span := range m.Processes {
-		fill(span[0], span[1], running)
-	}
+	m.drawProcesses(fill, v.At)
 	switch {
 	case m.Down:
 		fill(m.Since, v.At, down)
-	case m.Running:
+	case m.Running && m.Healthy:
 		fill(m.Since, v.At, running)
-		if !m.Healthy && !v.WritesStopped.IsZero() {
-			fill(slices.MaxFunc([]time.Time{m.Since, v.WritesStopped}, time.Time.Compare), v.At, degraded)
-		} else if !m.Healthy {
-			fill(v.At, v.At, degraded)
+	case m.Running && m.hasServed() && v.WritesStopped.After(m.Since):
+		fill(m.Since, v.WritesStopped, running)
+		fill(v.WritesStopped, v.At, cell{degraded.glyph, m.Colour})
+	case m.Running: // Nothing shows since when it has not served, so none of its time is green.
+		if last := len(m.Processes) - 1; last >= 0 && m.Processes[last].Last.After(m.Since) { // Since is not exact.
+			fill(m.Processes[last].First, v.At, cell{degraded.glyph, m.Colour})
 		}
+		fill(m.Since, v.At, cell{degraded.glyph, m.Colour})
 	}
 	for _, at := range m.Errors {
 		fill(at, at, failure)
 	}
 	return renderCells(v.T, cells)
+}
+
+// drawProcesses draws what the log shows. A start that has failed leaves the member down until the next.
+func (m Member) drawProcesses(fill func(from, to time.Time, c cell), now time.Time) {
+	for i, p := range m.Processes {
+		if p.Served {
+			fill(p.First, p.Last, running)
+			continue
+		}
+		if i+1 < len(m.Processes) {
+			fill(p.Last, m.Processes[i+1].First, down)
+		} else if m.Down {
+			fill(p.Last, now, down)
+		}
+		fill(p.First, p.Last, degraded)
+	}
 }
 
 func renderCells(t *theme.Theme, cells []cell) string {

@@ -2,11 +2,13 @@ package timeline
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/charmbracelet/x/ansi"
 
+	"github.com/novatui/novatui/ui/internal/logtail"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 )
@@ -27,7 +29,7 @@ func render(v View, w int) []string {
 func TestShowsOnlyWhatWasObserved(t *testing.T) {
 	got := render(View{WritesStopped: ago(20), Snapshot: ago(40), Members: []Member{
 		{Node: "a", Running: true, Healthy: true, Since: ago(30)},
-		{Node: "b", Processes: [][2]time.Time{{ago(45), ago(24)}}, Errors: []time.Time{ago(24)}, Down: true, Since: ago(15)},
+		{Node: "b", Processes: []logtail.Process{{First: ago(45), Last: ago(24), Served: true}}, Errors: []time.Time{ago(24)}, Down: true, Since: ago(15)},
 		{Node: "c"},
 		{Node: "d", Running: true, Since: ago(90)},
 	}}, 63)
@@ -45,6 +47,25 @@ func TestShowsOnlyWhatWasObserved(t *testing.T) {
 
 func TestIsLeftOutWithoutAnyTime(t *testing.T) {
 	if got := render(View{Snapshot: ago(5), Members: []Member{{Node: "a"}, {Node: "b", Running: true, Healthy: true, Since: ago(9)}}}, 80); got != nil {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestFailingMembersAreNotDrawnAsServing(t *testing.T) {
+	loop := []logtail.Process{{First: ago(20), Last: ago(20)}, {First: ago(10), Last: ago(10)}}
+	got := render(View{Members: []Member{
+		{Node: "a", Processes: loop, Errors: []time.Time{ago(20)}, Down: true, Since: ago(1)},
+		{Node: "b", Processes: []logtail.Process{{First: ago(10), Last: ago(5), Served: true}}, Running: true, Since: ago(10)},
+	}}, 23)
+	// The axis begins with the first event.
+	if want := []string{"a  ✗╌╌╌╌╌╌╌╌╌┅╌╌╌╌╌╌╌╌╌", "b  ··········┅┅┅┅┅┅┅┅┅┅"}; !slices.Equal(got[:2], want) {
+		t.Errorf("got\n%q\nwant\n%q", got, want)
+	}
+}
+
+func TestAnErrorBeforeTheRunningProcessDoesNotStretchTheAxis(t *testing.T) {
+	got := render(View{WritesStopped: ago(2), Members: []Member{{Node: "a", Errors: []time.Time{ago(90)}, Running: true, Since: ago(10)}}}, 63)
+	if strings.ContainsAny(got[0], "·✗") {
 		t.Errorf("got %q", got)
 	}
 }

@@ -22,7 +22,8 @@ type Panel struct {
 	Title, Note string
 	Lines       []string
 	Focused     bool
-	// Open leaves out the side borders, which a selection with the mouse would copy along with a command.
+	// Open draws a plain rule above the lines instead of a box, whose sides a selection with the mouse would copy along
+	// with a command.
 	Open bool
 	// Zone, if set, is what a click anywhere on the panel selects.
 	Zone zone.Target
@@ -42,11 +43,11 @@ func (p Panel) Render(t *theme.Theme, w, h int) []string {
 		note = " " + p.Note + " "
 	}
 	rule := strings.Repeat("─", max(0, w-PanelFrame-text.Width(title)-text.Width(note)))
-	lines := []string{t.S(border, "╭─") + t.S(theme.Strong, title) + t.S(border, rule) + note + t.S(border, "─╮")}
-	side := t.S(border, "│")
+	left, right, side, bottom := "╭─", "─╮", t.S(border, "│"), t.S(border, "╰"+strings.Repeat("─", w-2)+"╯")
 	if p.Open {
-		side = " "
+		left, right, side, bottom = "──", "──", " ", text.Spaces(w)
 	}
+	lines := []string{t.S(border, left) + t.S(theme.Strong, title) + t.S(border, rule) + note + t.S(border, right)}
 	for i := range h - 2 {
 		line := ""
 		if i < len(p.Lines) {
@@ -54,7 +55,7 @@ func (p Panel) Render(t *theme.Theme, w, h int) []string {
 		}
 		lines = append(lines, side+" "+text.Left(line, w-PanelFrame)+" "+side)
 	}
-	lines = append(lines, t.S(border, "╰"+strings.Repeat("─", w-2)+"╯"))
+	lines = append(lines, bottom)
 	if p.Zone.Kind != "" {
 		return p.Zone.MarkAll(lines)
 	}
