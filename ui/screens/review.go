@@ -244,7 +244,7 @@ func (r *Review) confirm() tea.Cmd {
 		return nil
 	}
 	var fields []overlay.Field
-	phrased := slices.DeleteFunc(slices.Clone(soft), planterms.IsRollbackCost)
+	phrased := slices.DeleteFunc(slices.Clone(soft), workflows.IsRollbackCost)
 	for i, label := range planterms.LabelOverrides(phrased) {
 		fields = append(fields, overlay.Field{Label: label, Want: phrased[i].Override})
 	}
@@ -272,7 +272,7 @@ func (r *Review) confirm() tea.Cmd {
 
 // needsName reports whether the confirmation asks for the cluster's name.
 func (r *Review) needsName() bool {
-	return r.plan.Destroys() || slices.ContainsFunc(r.plan.Guards, planterms.IsRollbackCost)
+	return r.plan.Destroys() || slices.ContainsFunc(r.plan.Guards, workflows.IsRollbackCost)
 }
 
 func (r *Review) start(a engine.Approval) tea.Cmd {

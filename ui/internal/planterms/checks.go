@@ -20,17 +20,11 @@ func NeedsConsent(f engine.Finding) bool {
 	return f.Stops() && f.Override != "" && f.ID == checkRescueExact
 }
 
-// IsRollbackCost reports whether a finding says what a rollback costs. To accept that is the decision to roll back, so
-// the cluster's name confirms it and it needs no phrase of its own.
-func IsRollbackCost(f engine.Finding) bool {
-	return f.Stops() && f.Override != "" && (f.ID == "rollback-serving" || f.ID == workflows.WritesGuard)
-}
-
-// RenderRollbackCosts returns the reasons of those findings, each once.
+// RenderRollbackCosts returns what a rollback costs, each reason once.
 func (v View) RenderRollbackCosts(w int) []string {
 	var reasons []msg.Msg
 	for _, f := range v.Plan.Guards {
-		if IsRollbackCost(f) {
+		if workflows.IsRollbackCost(f) {
 			reasons = append(reasons, f.Reason)
 		}
 	}
@@ -41,7 +35,7 @@ func (v View) RenderRollbackCosts(w int) []string {
 // NeedsOnlyConfirmation reports whether nothing but consent, the cost of a rollback, or a permanently lost node has to
 // be confirmed.
 func NeedsOnlyConfirmation(findings []engine.Finding) bool {
-	rest := slices.DeleteFunc(slices.Clone(findings), func(f engine.Finding) bool { return NeedsConsent(f) || IsRollbackCost(f) })
+	rest := slices.DeleteFunc(slices.Clone(findings), func(f engine.Finding) bool { return NeedsConsent(f) || workflows.IsRollbackCost(f) })
 	return !slices.ContainsFunc(rest, engine.Finding.Stops) || workflows.OnlyIfGone(rest)
 }
 
