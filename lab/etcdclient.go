@@ -57,16 +57,20 @@ func dialEtcd(nodes ...nodeInfo) (*clientv3.Client, error) {
 	return c, nil
 }
 
+func buildPuts(pairs []dataset.Pair) []clientv3.Op {
+	ops := make([]clientv3.Op, len(pairs))
+	for i, p := range pairs {
+		ops[i] = clientv3.OpPut(p.Key, p.Value)
+	}
+	return ops
+}
+
 // putAll writes pairs in transactions, some at once.
 func putAll(ctx context.Context, c *clientv3.Client, pairs []dataset.Pair) error {
 	var batches [][]clientv3.Op
 	for len(pairs) > 0 {
 		n := min(txnOps, len(pairs))
-		ops := make([]clientv3.Op, n)
-		for i, p := range pairs[:n] {
-			ops[i] = clientv3.OpPut(p.Key, p.Value)
-		}
-		batches = append(batches, ops)
+		batches = append(batches, buildPuts(pairs[:n]))
 		pairs = pairs[n:]
 	}
 	return parallel(len(batches), 4, func(i int) error {

@@ -25,7 +25,7 @@ func faultLoseDatabases(ctx context.Context, _ *supervisor, nodes []*node) error
 	return startAndDie(ctx, nodes, "failed to open database")
 }
 
-// faultOldBackup replaces the lab's snapshot with one whose name and leases are a day old, and writes on.
+// faultOldBackup replaces the lab's snapshot with one whose name, file and leases are a day old, and writes on.
 func faultOldBackup(ctx context.Context, s *supervisor, nodes []*node) error {
 	c, err := dialEtcd(nodes[0].nodeInfo)
 	if err != nil {

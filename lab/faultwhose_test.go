@@ -15,6 +15,7 @@ import (
 	core "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
+	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/lab/etcdnode"
 	"github.com/novatui/novatui/lab/labtest"
 )
@@ -104,6 +105,23 @@ func TestRestoredAlone(t *testing.T) {
 	}
 	if nodes := status(t, l); nodes["master-3"].Etcd.ClusterID == nodes["master-1"].Etcd.ClusterID {
 		t.Errorf("it is no cluster of its own: %s", describe(nodes))
+	}
+}
+
+func TestOldBackupIsADayOldByItsContent(t *testing.T) {
+	labtest.OnlyMore(t)
+	t.Parallel()
+	l := newLab(t, Options{})
+	if err := l.Break(testContext(t), "old-backup"); err != nil {
+		t.Fatal(err)
+	}
+	archives, _ := filepath.Glob(filepath.Join(l.NodeRoot("master-1"), "tmp/*.tar.gz"))
+	db := filepath.Join(t.TempDir(), "db")
+	if len(archives) != 1 || etcdnode.UnpackSnapshot(archives[0], db) != nil {
+		t.Fatalf("want one readable snapshot, got %v", archives)
+	}
+	if age := time.Since(history.Read(db).Kubernetes.AsOf); age.Round(time.Hour) != 24*time.Hour {
+		t.Errorf("its data is %s old", age)
 	}
 }
 

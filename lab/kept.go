@@ -68,11 +68,7 @@ const workObjects = 20
 
 // simulateWork writes what a Kubernetes does in a moment of work: some new objects, and the leases of its kubelets.
 func simulateWork(ctx context.Context, k dataset.Kubernetes, c *clientv3.Client) error {
-	now := time.Now()
-	var ops []clientv3.Op
-	for _, p := range append(dataset.GenerateObjects("configmaps", workObjects), k.BuildLeases(now)...) {
-		ops = append(ops, clientv3.OpPut(p.Key, p.Value))
-	}
+	ops := buildPuts(append(dataset.GenerateObjects("configmaps", workObjects), k.BuildLeases(time.Now())...))
 	if err := eachOp(ctx, c, ops); err != nil {
 		return fmt.Errorf("writing keys: %w", err)
 	}

@@ -39,10 +39,7 @@ func seed(ctx context.Context, nodes []nodeInfo, scratch string, data dataset.Da
 	if err := putAll(ctx, c, data.Before); err != nil {
 		return info, fmt.Errorf("writing keys: %w", err)
 	}
-	var ops []clientv3.Op
-	for _, p := range data.Updates {
-		ops = append(ops, clientv3.OpPut(p.Key, p.Value))
-	}
+	ops := buildPuts(append(data.Updates, k.BuildLeases(time.Now())...))
 	for _, key := range data.Deletes {
 		ops = append(ops, clientv3.OpDelete(key))
 	}
@@ -52,7 +49,7 @@ func seed(ctx context.Context, nodes []nodeInfo, scratch string, data dataset.Da
 	if info, err = placeSnapshot(ctx, nodes, scratch, time.Now()); err != nil {
 		return info, err
 	}
-	if err := putAll(ctx, c, append(data.After, k.BuildLeases(time.Now())...)); err != nil {
+	if err := eachOp(ctx, c, buildPuts(append(data.After, k.BuildLeases(time.Now())...))); err != nil {
 		return info, fmt.Errorf("writing keys after the snapshot: %w", err)
 	}
 	return info, nil
@@ -126,6 +123,11 @@ func putArchives(nodes []nodeInfo, db, path string, at time.Time) error {
 	for _, n := range nodes[1:] {
 		if err := copySparse(first, n.path(path)); err != nil {
 			return fmt.Errorf("saving the snapshot: %w", err)
+		}
+	}
+	for _, n := range nodes {
+		if err := os.Chtimes(n.path(path), at, at); err != nil {
+			return fmt.Errorf("dating the snapshot: %w", err)
 		}
 	}
 	return nil

@@ -1,5 +1,6 @@
 level: 3
 faults:
+  - { name: old-backup }
   - { name: old-database }
 causes: [snap-missing, quorum-lost]
 repairs: [restore]

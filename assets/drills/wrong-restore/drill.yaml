@@ -1,5 +1,6 @@
 level: 3
 faults:
+  - { name: old-backup }
   - { name: stop, nodes: [master-2, master-3] }
 begun: { procedure: restore, until: place }
 causes: [stopped-by-supervisor]

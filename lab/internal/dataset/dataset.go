@@ -10,8 +10,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // Pair is one key with its value.
@@ -47,12 +45,12 @@ var namespaces = []string{
 	"nova-backup", "billing", "orders", "payments", "warehouse",
 }
 
+// kinds has no Leases. Their times date the data, so only Kubernetes.BuildLeases writes any.
 var kinds = []kind{
-	{"pods", "v1", "Pod", 16, false, podPayload},
+	{"pods", "v1", "Pod", 22, false, podPayload},
 	{"configmaps", "v1", "ConfigMap", 12, false, textPayload},
 	{"secrets", "v1", "Secret", 10, false, secretPayload},
 	{"events", "v1", "Event", 24, false, eventPayload},
-	{"leases", "coordination.k8s.io/v1", "Lease", 6, false, leasePayload},
 	{"replicasets", "apps/v1", "ReplicaSet", 8, false, workloadPayload},
 	{"deployments", "apps/v1", "Deployment", 5, false, workloadPayload},
 	{"serviceaccounts", "v1", "ServiceAccount", 6, false, emptyPayload},
@@ -177,13 +175,6 @@ func eventPayload(r *rand.Rand) map[string]any {
 		"reason": "Scheduled", "type": "Normal", "count": r.IntN(50), "message": makeProse(r, 12),
 		"source": map[string]string{"component": "default-scheduler"},
 	}
-}
-
-func leasePayload(r *rand.Rand) map[string]any {
-	return map[string]any{"spec": map[string]any{
-		"holderIdentity": fmt.Sprintf("master-%d", 1+r.IntN(3)), "leaseDurationSeconds": 40,
-		"renewTime": time.Now().UTC().Format(meta.RFC3339Micro),
-	}}
 }
 
 func podPayload(r *rand.Rand) map[string]any {
