@@ -54,6 +54,14 @@ type Only struct {
 // Count is how many objects were changed.
 func (o Only) Count() int { return len(o.Objects) + o.More }
 
+// countRevisions raises Changes to the revisions by which a copy is ahead in one history. Each is a write, also where no
+// change is left of it: a running member lists no deletions, and a compaction drops them. Only a restore skips revisions.
+func (o *Only) countRevisions(ahead int64) {
+	if o.Changes > 0 && ahead < Bumped {
+		o.Changes = max(o.Changes, ahead)
+	}
+}
+
 // Loses reports whether anything is lost with the first copy where the second one stays.
 func (r Relation) Loses() bool { return r.Line == Newer || r.Line == Parted || r.Line == Foreign }
 
@@ -99,6 +107,10 @@ func CompareStates(first, second []Index) Relation {
 	}
 	if moreB {
 		r.Second = sb[0].only(r.Common, sa[0])
+	}
+	if conflict == never {
+		r.First.countRevisions(a.Revision - r.Common)
+		r.Second.countRevisions(b.Revision - r.Common)
 	}
 	switch {
 	case moreA && moreB:

@@ -138,6 +138,9 @@ func TestCompare(t *testing.T) {
 	if r := Compare(index(t, late), index(t, since.copy())); r.Line != Older || !slices.Equal(r.Absent.Objects, []string{"/registry/configmaps/default/after3"}) {
 		t.Errorf("a key was deleted, and its history dropped: %+v", r)
 	}
+	if r := Compare(index(t, late), asked(index(t, since.copy()))); r.Second.Changes != 2 {
+		t.Errorf("a deletion and a write are %d changes", r.Second.Changes)
+	}
 	if r := Compare(index(t, late), Index{}); r.Line != Unknown {
 		t.Errorf("nothing is known of one: %+v", r)
 	}
