@@ -10,6 +10,8 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
+	"path"
+	"regexp"
 	"strings"
 	"time"
 
@@ -128,6 +130,23 @@ func (c Copy) Moment() time.Time {
 		return named
 	}
 	return c.Modified
+}
+
+// stampedName matches the time in the names that novatui and the vendor give to snapshots.
+var stampedName = regexp.MustCompile(`[0-9]{4}-[0-9]{2}-[0-9]{2}_[0-9]{6}`)
+
+// DateTaking returns when a snapshot was taken, if its name and its file agree on that: a name has no time zone, and a
+// download changes the file's time. Otherwise it returns Moment, as it does for data that was stale when it was saved,
+// which must not look new.
+func (c Copy) DateTaking() time.Time {
+	const saving, stale = 10 * time.Minute, time.Hour
+	for _, zone := range []*time.Location{time.UTC, time.Local} {
+		named, err := time.ParseInLocation("2006-01-02_150405", stampedName.FindString(path.Base(c.File())), zone)
+		if err == nil && c.Modified.Sub(named).Abs() < saving && named.Sub(c.Moment()) < stale {
+			return named
+		}
+	}
+	return c.Moment()
 }
 
 // FileOf returns ARCHIVE of a path ARCHIVE#MEMBER, and any path as it is where member is empty.

@@ -24,7 +24,7 @@ func (p *screen) newQuery() *rowquery.Query[snapshotview.Snapshot] {
 	return rowquery.New(
 		func(s snapshotview.Snapshot) string {
 			// A cell that changes by itself would move another snapshot under the cursor.
-			return fmt.Sprintln(p.formatTime(s.Copy.Moment()), s.Copy.Revision, p.formatWhere(s), s.Copy.Path)
+			return fmt.Sprintln(p.formatTime(s.Copy.DateTaking()), s.Copy.Revision, p.formatWhere(s), s.Copy.Path)
 		},
 		rowquery.By("ui.snapshots.col.revision", func(s snapshotview.Snapshot) int64 { return -s.Copy.Revision }),
 		rowquery.By("ui.snapshots.col.size", func(s snapshotview.Snapshot) int64 { return -s.Copy.SizeBytes }),
@@ -152,7 +152,7 @@ func (p *screen) saveSnapshot() tea.Cmd {
 			p.verified[saved.File] = saved
 			blocks := append(describeVerification(saved), block{token: theme.Warn, text: msg.M("ui.snapshots.holds-secrets")})
 			p.showResult(p.newSheet(msg.M("ui.snapshots.title.saved"), append(blocks, describeCommands(command)...)))
-			return p.loadList(saved.File)
+			return tea.Batch(p.loadList(saved.File), p.s.Collect()) // The diagnosis says which writes are at risk.
 		}
 	})
 }

@@ -131,7 +131,7 @@ func (p *screen) formatUnknown() string { return p.s.T.S(theme.Dim, p.s.P.T("ui.
 func (p *screen) formatSnapshotRow(snap snapshotview.Snapshot) listRow {
 	c, unknown := snap.Copy, p.formatUnknown()
 	row := listRow{unknown, unknown, unknown, p.s.P.Bytes(c.SizeBytes), p.formatStatus(snap), unknown, p.formatWhere(snap)}
-	if taken := c.Moment(); !taken.IsZero() {
+	if taken := c.DateTaking(); !taken.IsZero() {
 		row[colTaken], row[colAge] = p.formatTime(taken), p.formatAge(p.s.Now().Sub(taken))
 	}
 	if c.Condition == history.Whole {
