@@ -7,3 +7,4 @@ common.unknown: "unknown"
 common.nodes:
   one: "{{.n}} node"
   other: "{{.n}} nodes"
+number.tenths: "{{.whole}}.{{.tenth}}"

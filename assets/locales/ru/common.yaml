@@ -7,3 +7,4 @@ common.nodes:
   few: "{{.n}} узла"
   many: "{{.n}} узлов"
   other: "{{.n}} узла"
+number.tenths: "{{.whole}},{{.tenth}}"

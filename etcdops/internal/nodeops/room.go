@@ -10,8 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dustin/go-humanize"
-
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
@@ -301,14 +299,17 @@ func (u UseFacts) ByHand(r RoomFacts) string {
 	}
 }
 
-// SizeText formats a size in a unit that leaves two to four digits, so that sizes can be compared without fractions.
+// SizeText formats a size as the wizard's tables do: 5.9 MB, 31 MB.
 func SizeText(n int64) msg.Msg {
-	value, prefix := humanize.ComputeSI(float64(max(n, 0)) / 10)
-	unit, ok := map[string]string{"k": "kb", "M": "mb", "G": "gb", "T": "tb"}[prefix]
-	if !ok {
-		return msg.M("ui.unit.b", "v", max(n, 0))
+	units := []string{"b", "kb", "mb", "gb", "tb"}
+	value, unit := float64(max(n, 0)), 0
+	for value >= 999.5 && unit < len(units)-1 {
+		value, unit = value/1000, unit+1
 	}
-	return msg.M("ui.unit."+unit, "v", int64(value*10+0.5))
+	if tenths := int64(value*10 + 0.5); unit > 0 && tenths < 100 {
+		return msg.M("ui.unit."+units[unit], "v", msg.M("number.tenths", "whole", tenths/10, "tenth", tenths%10))
+	}
+	return msg.M("ui.unit."+units[unit], "v", int64(value+0.5))
 }
 
 // HasPackages reports whether the package cache is large enough to report.
