@@ -179,7 +179,6 @@ func (sb defragSteps) defragment(node string, heirs []string) engine.Step {
 			if !now.Answers || !now.Defragmented() && now.DBSize >= before {
 				return msg.Error{Msg: msg.M("defrag.not-smaller", "member", sb.In.Label(node), "free", etcdops.SizeText(now.FreeInside()), "size", etcdops.SizeText(now.DBSize))}
 			}
-			x.Note(sb.shrunk(n))
 			return nil
 		},
 	}
@@ -224,7 +223,8 @@ func (sb defragSteps) waitServes(node string) engine.Step {
 	}
 }
 
-// shrunk says how large a member's database was when the run was planned, and is now.
+// shrunk says how large a member's database was when the run was planned, and is now. Only the last
+// verification states it, because a database grows again with its first write.
 func (sb defragSteps) shrunk(n etcdops.NodeFacts) msg.Msg {
 	return msg.M("defrag.shrunk", "member", sb.In.Label(n.Node),
 		"before", etcdops.SizeText(sb.In.Node(n.Node).Endpoint.DBSize), "after", etcdops.SizeText(n.Endpoint.DBSize))

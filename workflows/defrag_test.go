@@ -178,7 +178,7 @@ func TestRoomMadeIsTold(t *testing.T) {
 	}
 	proofs := defragSteps{pl.Builder}.roomMade(nil, after)
 	said := msg.New("en").S(proofs[1].Detail)
-	if want := "etcd1 2147 MB → 126 MB, etcd2 2147 MB → 126 MB, etcd3 2147 MB → 126 MB"; said != want {
+	if want := "etcd1 2.1 GB → 126 MB, etcd2 2.1 GB → 126 MB, etcd3 2.1 GB → 126 MB"; said != want {
 		t.Errorf("%q, want %q", said, want)
 	}
 }
@@ -214,6 +214,18 @@ func TestOnlyASmallerFileWasDefragmented(t *testing.T) {
 		now := etcdops.EndpointFacts{Answers: true, DBSize: c.size, DBSizeInUse: c.used}
 		if got := rewritten(now, 2<<30); got != c.want {
 			t.Errorf("%s: %t", name, got)
+		}
+	}
+}
+
+func TestDefragIsReportedInThePastTense(t *testing.T) {
+	f, v := factsOf(3)
+	quotaFull(&f, &v)
+	for _, stage := range mustBuild(t, noSite{}, f, v, defragRequest()).Stages {
+		for _, step := range stage.Steps {
+			if kind, _ := About(step.ID); kind == StepDefrag && step.Title.Done().ID == step.Title.ID {
+				t.Errorf("%s has no past tense", step.Title.ID)
+			}
 		}
 	}
 }

@@ -30,6 +30,7 @@ step.defrag.title-of-many: "Defragment {{.member}}, moving leadership first if i
 step.defrag.why: "Rewrites the database without free pages. The member is blocked for a few seconds per gigabyte; the others keep serving."
 step.defrag.fail: "The old database stays in use until the new one is complete. Resume to retry."
 step.defrag.done: "Defragmented {{.member}}"
+step.defrag.title-of-many.done: "Defragmented {{.member}}"
 step.disarm-nospace.title: "Disarm the NOSPACE alarm"
 step.disarm-nospace.why: "Space has been freed, but etcd rejects writes until the alarm is disarmed."
 step.disarm-nospace.fail: "Writes are still rejected. Resume to retry."

@@ -30,6 +30,7 @@ step.defrag.title-of-many: "Дефрагментировать {{.member}}; ес
 step.defrag.why: "База переписывается без свободных страниц. Участник не отвечает несколько секунд на гигабайт; остальные работают."
 step.defrag.fail: "Пока новая база не готова, используется прежняя. resume повторит попытку."
 step.defrag.done: "{{.member}} дефрагментирован"
+step.defrag.title-of-many.done: "{{.member}} дефрагментирован"
 step.disarm-nospace.title: "Снять alarm NOSPACE"
 step.disarm-nospace.why: "Место уже есть, но etcd отклоняет запись, пока alarm не снят."
 step.disarm-nospace.fail: "Запись всё ещё не работает. resume повторит попытку."
