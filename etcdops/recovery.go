@@ -98,18 +98,31 @@ const (
 	LossSourceUnknown  LossSource = "unknown"
 )
 
-// Describe returns both estimates as one label, or zero if there are none.
-func (p PotentialLoss) Describe(formatAge func(time.Duration) string) msg.Msg {
+// ListRisks returns a label for each estimate, some time after they were made; nothing if there are none.
+func (p PotentialLoss) ListRisks(elapsed time.Duration, formatAge func(time.Duration) string) []msg.Msg {
 	if p.DisksLost.Source == "" {
-		return msg.Msg{}
+		return nil
 	}
 	describe := func(e LossEstimate) msg.Msg {
 		if e.Seconds == nil {
 			return msg.M("archive.loss.unknown")
 		}
-		return msg.M("archive.loss."+string(e.Source), "age", formatAge(time.Duration(*e.Seconds)*time.Second))
+		age := time.Duration(*e.Seconds) * time.Second
+		if e.Source == LossSourceSnapshot { // An archive goes on copying.
+			age += max(0, elapsed)
+		}
+		return msg.M("archive.loss."+string(e.Source), "age", formatAge(age))
 	}
-	return msg.M("archive.loss", "databases", describe(p.DatabasesLost), "disks", describe(p.DisksLost))
+	return []msg.Msg{msg.M("archive.risk.databases", "loss", describe(p.DatabasesLost)), msg.M("archive.risk.disks", "loss", describe(p.DisksLost))}
+}
+
+// Describe returns both estimates as one text, or zero if there are none.
+func (p PotentialLoss) Describe(formatAge func(time.Duration) string) msg.Msg {
+	risks := p.ListRisks(0, formatAge)
+	if risks == nil {
+		return msg.Msg{}
+	}
+	return msg.M("archive.risks", "databases", risks[0], "disks", risks[1])
 }
 
 // parseFirstEntry reads the name of a WAL's file, SEQUENCE-INDEX.wal. etcd gives the very first one the index 0.

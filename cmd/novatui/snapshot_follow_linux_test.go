@@ -199,7 +199,7 @@ func TestArchiveRestoresAClusterWithoutDisks(t *testing.T) {
 
 	a.put("restored", "")
 	a.awaitLine("The WAL continues", 1)
-	a.requireText(a.run(0, "diagnose"), "if all databases get corrupt: none; if all disks are lost:", "(WAL archive)")
+	a.requireText(strings.Join(strings.Fields(a.run(0, "diagnose")), " "), "if all databases get corrupt: none", "if all disks fail:", "(WAL archive)")
 	a.put("second-history", "")
 	a.awaitCopy()
 	a.check(errors.Join(a.follower.Process.Signal(syscall.SIGTERM), a.follower.Wait()))

@@ -42,3 +42,4 @@ report.todo.replace-kubeadm:
   other: "{{.n}} members are left, failure tolerance {{.spare}}. Replace a lost control-plane node. To print the join command, run on a healthy node: `{{.line}}`"
 diagnosis.do.join-kubeadm: "Run that command on the new node."
 diagnosis.rec.join-kubeadm: "Join {{.nodes}} with kubeadm, using the commands shown for the cause. novatui has nothing to repair there."
+archive.loss: "Writes at risk if all databases get corrupt: {{.databases}}; if all disks are lost: {{.disks}}"

@@ -39,7 +39,9 @@ archive.intermediate.hint.replay: "составьте план заново из
 archive.intermediate.hint.rescue: "составьте план заново: `novatui plan restore --rescue --out new-plan.json`"
 archive.intermediate.lost.more: "Команда для полного списка будет показана, когда план пройдёт проверки."
 
-archive.loss: "Что пропадёт при порче всех баз: {{.databases}}; при потере всех дисков: {{.disks}}"
+archive.risk.databases: "Потери при порче всех баз: {{.loss}}"
+archive.risk.disks: "Потери при отказе всех дисков: {{.loss}}"
+archive.risks: "{{.databases}}. {{.disks}}."
 archive.loss.wal: "ничего"
 archive.loss.archive: "{{.age}} (архив WAL)"
 archive.loss.snapshot: "записи за {{.age}}"

@@ -46,3 +46,4 @@ report.todo.replace-kubeadm:
   other: "Осталось участников: {{.n}}, запас отказов: {{.spare}}. Замените потерянный узел control plane. Чтобы получить команду для нового, выполните на исправном узле: `{{.line}}`"
 diagnosis.do.join-kubeadm: "Выполните эту команду на новом узле."
 diagnosis.rec.join-kubeadm: "Добавьте {{.nodes}} через kubeadm, команды указаны рядом с причиной. novatui там исправлять нечего."
+archive.loss: "Что пропадёт при порче всех баз: {{.databases}}; при потере всех дисков: {{.disks}}"

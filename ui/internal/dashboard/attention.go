@@ -54,10 +54,13 @@ func (v View) ListAttention(w int) []string {
 		lines = append(lines, v.WrapMarked(theme.Caution, theme.Warn, theme.Plain, m, w)...)
 	}
 	// What a disaster would lose counts as a passed check only with a WAL archive that runs.
-	if loss := v.Verdict.PotentialLoss; v.Confirmed && loss.DisksLost.Source == etcdops.LossSourceArchive && len(loss.Warnings) == 0 {
-		passed = append(passed, loss.Describe(v.P.Age))
-	} else if v.Confirmed {
-		lines = append(lines, v.WrapMarked(theme.Unknown, theme.Dim, theme.Plain, loss.Describe(v.P.Age), w)...)
+	loss := v.Verdict.PotentialLoss
+	for _, risk := range loss.ListRisks(v.Now.Sub(v.Facts.CollectedAt), v.P.Age) {
+		if v.Confirmed && loss.DisksLost.Source == etcdops.LossSourceArchive && len(loss.Warnings) == 0 {
+			passed = append(passed, risk)
+		} else if v.Confirmed {
+			lines = append(lines, v.WrapMarked(theme.Unknown, theme.Dim, theme.Plain, risk, w)...)
+		}
 	}
 	if v.Verdict.Kubernetes.Deploys == etcdops.ClaimWorking {
 		passed = append(passed, v.Impact)

@@ -1,6 +1,7 @@
 package dashboard
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -35,9 +36,18 @@ func TestAttentionShowsThePotentialLoss(t *testing.T) {
 		Warnings:      []msg.Msg{msg.M("archive.stopped", "time", "03:00", "dir", "/backup")},
 	}
 	got := strings.Join(v.ListAttention(200), "\n")
-	for _, want := range []string{"corrupt: unknown", "disks are lost: 10m (WAL archive)", "novatui snapshot save --follow /backup"} {
+	for _, want := range []string{"corrupt: unknown", "disks fail: 10m (WAL archive)", "novatui snapshot save --follow /backup"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("no %q in\n%s", want, got)
 		}
+	}
+}
+
+func TestWritesAtRiskAgeWithTheSnapshot(t *testing.T) {
+	v := View{Renderer: Renderer{Painter: widget.Painter{Kit: overlay.Kit{T: theme.New(false, false), P: text.New("en")}}}, Confirmed: true}
+	v.Verdict.PotentialLoss.DisksLost = etcdops.LossEstimate{Source: etcdops.LossSourceSnapshot, Seconds: new(int64(14))}
+	v.Now = v.Facts.CollectedAt.Add(54 * time.Second)
+	if got := v.ListAttention(200); !slices.Contains(got, "? Loss if all disks fail: writes of the last 68s") {
+		t.Errorf("got %q", got)
 	}
 }
