@@ -88,7 +88,7 @@ func heirs(order []string, at int) []string {
 }
 
 // defragTakes is for databases of some hundred megabytes.
-func defragTakes(n int) time.Duration { return time.Duration(20+10*n) * time.Second }
+func defragTakes(n int) time.Duration { return time.Duration(6+3*n) * time.Second }
 
 // defragOffered gives all nodes where the alarm is raised, or soon will be, or where much
 // would be freed. Elsewhere it is only a pause for each member, and is not listed.

@@ -41,9 +41,9 @@ func (d *draft) NoReturnCosts(stage string, what msg.Msg) {
 // Guards adds rules that are asked when the plan is made and again before it starts.
 func (d *draft) Guards(rules ...guard.Rule) { d.Builder.Guards(d.pl.Guards(rules...)...) }
 
-// Estimate is how long the run takes as a rule, unless operators take longer.
+// Estimate states how long the run takes, given its time with a small database.
 func (d *draft) Estimate(own time.Duration) {
-	d.Builder.Estimate(max(own, operatorsTake(d.pl.In.Request.Procedure, d.pl.In.Facts)))
+	d.Builder.Estimate(scaleEstimate(own, d.pl.In.Request.Procedure, d.pl.In.Facts))
 }
 
 // Stage adds a stage; one without steps is left out.

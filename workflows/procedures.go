@@ -35,8 +35,10 @@ type procedure struct {
 	// gone: it can do without machines that are gone for good (Request.Gone).
 	gone  bool
 	build func(*planner, Request) (engine.Plan, error)
-	// takes is how long it takes on n nodes as a rule.
-	takes func(n int) time.Duration
+	// takes is how long it takes on n nodes as a rule, with a small database. perGB is added for each gigabyte, and inPods
+	// where it waits for kubelets (docs/dev/benchmarks.md).
+	takes         func(n int) time.Duration
+	perGB, inPods time.Duration
 	// offered gives the nodes for which it is judged as long as nobody has chosen any. A
 	// procedure without nodes is not listed among those that could be run.
 	offered func(etcdops.Facts, etcdops.Verdict) []string
@@ -74,7 +76,7 @@ func procedures() []procedure {
 			again: again{needless: noneBegun(StepRestart), right: restartRight},
 		},
 		{
-			name: etcdops.ProcedureDefrag, build: defrag, takes: defragTakes, waits: 3 * stepkit.DefragRest,
+			name: etcdops.ProcedureDefrag, build: defrag, takes: defragTakes, perGB: copyingPerGB, waits: 3 * stepkit.DefragRest,
 			offered: defragOffered, guards: defragGuards,
 			again: again{needless: defragNeedless, right: sameData},
 		},
@@ -85,7 +87,7 @@ func procedures() []procedure {
 			again: again{needless: noneBegun(StepAddress, StepEnv), right: restartRight},
 		},
 		{
-			name: etcdops.ProcedureRejoin, scope: OneNode, build: rejoin, waits: 15 * time.Minute, takes: always(20 * time.Second),
+			name: etcdops.ProcedureRejoin, scope: OneNode, build: rejoin, waits: 15 * time.Minute, takes: always(20 * time.Second), perGB: copyingPerGB,
 			offered: func(f etcdops.Facts, v etcdops.Verdict) []string {
 				nodes := repairable(etcdops.ProcedureRejoin)(f, v)
 				return nodes[:min(1, len(nodes))]
@@ -106,12 +108,14 @@ func procedures() []procedure {
 			guards: removeGuards,
 		},
 		{
-			name: etcdops.ProcedureSalvage, gone: true, build: salvage, waits: 15 * time.Minute, takes: always(30 * time.Second),
+			name: etcdops.ProcedureSalvage, gone: true, build: salvage, waits: 15 * time.Minute,
+			takes: always(10 * time.Second), perGB: copyingPerGB, inPods: 20 * time.Second,
 			offered: all, guards: salvageGuards,
 			again: replacing,
 		},
 		{
-			name: etcdops.ProcedureRestore, gone: true, build: restore, waits: 30 * time.Minute, takes: always(30 * time.Second),
+			name: etcdops.ProcedureRestore, gone: true, build: restore, waits: 30 * time.Minute,
+			takes: always(10 * time.Second), perGB: copyingPerGB, inPods: 20 * time.Second,
 			offered: all,
 			guards: func(in *planning.Input, nodes []string) []guard.Rule {
 				return append(restoreGuards(in, nodes, in.ChosenCopy), newerThanSnapshot(in))
@@ -124,7 +128,7 @@ func procedures() []procedure {
 			again: again{needless: quorumIsBack},
 		},
 		{
-			name: etcdops.ProcedureJoin, scope: OneNode, gone: true, build: join, takes: always(time.Minute),
+			name: etcdops.ProcedureJoin, scope: OneNode, gone: true, build: join, takes: always(time.Minute), perGB: copyingPerGB,
 			offered: joinable,
 			guards:  func(in *planning.Input, nodes []string) []guard.Rule { return joinGuards(in, nodes[0]) },
 			again:   again{needless: noneBegun(StepRemove, StepAdd, StepStart), right: joinRight},
@@ -212,11 +216,34 @@ func Repairs() []string {
 	})
 }
 
-// Takes is Estimate on the platform of a cluster.
+// ReplacesCluster reports whether a procedure replaces the data of every member.
+func ReplacesCluster(name etcdops.Procedure) bool { return planning.Replaces(name) }
+
+// Takes is Estimate for the platform and the database of a cluster.
 func Takes(name etcdops.Procedure, f etcdops.Facts, n int) time.Duration {
 	own := Estimate(name, n)
 	if name == etcdops.ProcedureRenew {
 		own += estimateKubeCerts(f, n)
+	}
+	return scaleEstimate(own, name, f)
+}
+
+// copyingPerGB is what a restore takes for each gigabyte. The other procedures that copy a database are assumed to match it.
+const copyingPerGB = 25 * time.Second
+
+// scaleEstimate returns how long a procedure takes on a cluster, given its time with a small database under systemd.
+func scaleEstimate(own time.Duration, name etcdops.Procedure, f etcdops.Facts) time.Duration {
+	p, _ := procedureOf(name)
+	var size int64
+	for _, n := range f.Nodes {
+		size = max(size, n.Endpoint.DBSize, n.Data.DBBytes)
+	}
+	if name == etcdops.ProcedureRestore { // The members may have no data left.
+		size = max(size, FindRecommendedSnapshot(f, etcdops.Verdict{}).ContentBytes)
+	}
+	own += time.Duration(float64(p.perGB) * float64(size) / 1e9).Round(5 * time.Second)
+	if f.Platform().Traits().Pods {
+		own += p.inPods
 	}
 	return max(own, operatorsTake(name, f))
 }
