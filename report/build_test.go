@@ -213,3 +213,14 @@ func opened(t *testing.T, p engine.Plan) workflows.Opened {
 	}
 	return o
 }
+
+// The Run screen shows a to-do up to its first colon.
+func TestRecommendedTodoBeginsWithTheFix(t *testing.T) {
+	plan := engine.Plan{Input: []byte("{}"), Basis: []byte("{}")}
+	salvage := etcdops.Recommendation{Procedure: etcdops.ProcedureSalvage, Why: msg.Raw("Salvage from m1: it has the newest data.")}
+	after := Look{Known: true, Verdict: etcdops.Verdict{Recommended: salvage}}
+	todo := Build(t.TempDir(), opened(t, plan), engine.State{Outcome: engine.OutcomeDone}, after, GoneFile{}).Summary.Todo
+	if len(todo) == 0 || !strings.HasPrefix(msg.New("en").S(todo[0].Text), "Salvage from m1") {
+		t.Errorf("what remains: %+v", todo)
+	}
+}

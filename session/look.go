@@ -16,6 +16,7 @@ import (
 	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/inventory"
 	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/workflows"
 )
 
 // prober collects facts about the cluster, and keeps the newest with their verdict.
@@ -28,6 +29,8 @@ type prober struct {
 	listStops      func(etcdops.Facts) []etcdops.RunStop
 	// ahead is of the look for nodes that nobody named, or of lookAhead. A diagnosis uses it once, and only while it is fresh.
 	ahead atomic.Pointer[etcdops.Facts]
+	// outage is the last diagnosis that knew since when writes fail.
+	outage atomic.Pointer[workflows.Stored]
 
 	mu sync.Mutex
 	// The newest facts, and the judgement over them, which is made when somebody first
@@ -88,9 +91,20 @@ func (p *prober) keep(f etcdops.Facts, err error) (etcdops.Facts, error) {
 		if p.options.Log != nil { // The diagnosis is a pure function, so the facts reproduce a wrong one.
 			logDiagnosis(p.options.Log, f)
 		}
-		return diagnosis.Diagnose(f)
+		return p.dateOutage(f, diagnosis.Diagnose(f))
 	})
 	return f, nil
+}
+
+// dateOutage returns a verdict with the start of its outage, if an earlier one knew it.
+func (p *prober) dateOutage(f etcdops.Facts, v etcdops.Verdict) etcdops.Verdict {
+	if earlier := p.outage.Load(); earlier != nil {
+		v.NoWritesSince = workflows.DateOutage(*earlier, workflows.Stored{Facts: f, Verdict: v})
+	}
+	if !v.NoWritesSince.IsZero() {
+		p.outage.Store(&workflows.Stored{Facts: f, Verdict: v})
+	}
+	return v
 }
 
 func (p *prober) diagnose(ctx context.Context) (f etcdops.Facts, v etcdops.Verdict, err error) {

@@ -80,18 +80,27 @@ func neverMember(v etcdops.Verdict, node string) bool {
 
 // StillToFindOut names what a repair does not answer: who stopped or killed a
 // member, what broke its files. What the diagnosis after the run still shows is not
-// among it.
+// among it. Each question is asked once, for all its members.
 func (o Opened) StillToFindOut(now etcdops.Verdict) []msg.Msg {
 	stored := o.Before
 	if u := o.input().Undone; u != nil && u.PreparedDrill() {
 		return nil // it was the drill's
 	}
 	var left []msg.Msg
+	english, nodes, places := msg.New("en"), map[string][]msg.Msg{}, map[string]int{}
 	for _, c := range toTell(stored.Verdict) {
 		id := strings.TrimSuffix(c.Title.ID, ".title") + ".left"
 		open := slices.ContainsFunc(now.Causes, func(o etcdops.Cause) bool { return o.ID == c.ID && o.Node == c.Node })
-		if !open && msg.Known(id) {
-			left = append(left, sentences(msg.M(id, "who", who(stored.Facts, c.Node)), tookRoom(stored.Facts, c)))
+		if open || !msg.Known(id) {
+			continue
+		}
+		ask := func(who any) msg.Msg { return sentences(msg.M(id, "who", who), tookRoom(stored.Facts, c)) }
+		question := english.S(ask("")) // Several causes share one.
+		nodes[question] = append(nodes[question], who(stored.Facts, c.Node))
+		if at, asked := places[question]; asked {
+			left[at] = ask(nodes[question])
+		} else {
+			places[question], left = len(left), append(left, ask(nodes[question][0]))
 		}
 	}
 	return left
@@ -182,6 +191,26 @@ type Outage struct {
 	ByRun bool `json:"by_run,omitempty"`
 	// Lasts: the last look at the cluster shows that it is not over.
 	Lasts bool `json:"lasts,omitempty"`
+}
+
+// DateOutage returns since when a cluster takes no writes, with what an earlier diagnosis knew. The log line that tells
+// the start leaves the log's tail within a minute, because a member without quorum logs every election.
+func DateOutage(earlier, now Stored) time.Time {
+	since, known := earlier.Verdict.NoWritesSince, now.Verdict.NoWritesSince
+	if since.IsZero() || !known.IsZero() || earlier.Verdict.State != etcdops.ClusterQuorumLost || now.Verdict.State != etcdops.ClusterQuorumLost {
+		return known
+	}
+	for _, n := range now.Facts.Nodes { // Only a member that stands where it stood shows that quorum was not back in between.
+		was := query.Node(earlier.Facts, n.Node)
+		answers, hasLog := n.Endpoint.Answers && was.Endpoint.Answers, n.Log.Known() && was.Log.Known()
+		if answers && n.Endpoint.RaftIndex != was.Endpoint.RaftIndex || hasLog && n.Log.Index != was.Log.Index {
+			return time.Time{}
+		}
+		if answers || hasLog {
+			known = since
+		}
+	}
+	return known
 }
 
 // WritesStopped measures how long nothing could be written, from the plan's

@@ -215,3 +215,46 @@ func TestVerificationEndsAnOutage(t *testing.T) {
 		}
 	}
 }
+
+func TestQuestionIsAskedOnceForAllMembers(t *testing.T) {
+	v := etcdops.Verdict{Causes: []etcdops.Cause{cause("db-corrupt", "m1"), cause("wal-corrupt", "m2"), cause("db-corrupt", "m3")}}
+	got := said("en", opened(t, storyPlan(t, v)).StillToFindOut(etcdops.Verdict{}))
+	if strings.Count(got, "Find out") != 1 || !strings.Contains(got, "etcd1 on m1, etcd2 on m2, etcd3 on m3") {
+		t.Errorf("got\n%s", got)
+	}
+}
+
+func TestOutageKeepsItsStart(t *testing.T) {
+	diagnose := func(state etcdops.ClusterState, since time.Time, index uint64) Stored {
+		survivor := etcdops.NodeFacts{Node: "m1", Endpoint: etcdops.EndpointFacts{Answers: index > 0, RaftIndex: index}}
+		return Stored{Facts: etcdops.Facts{Nodes: []etcdops.NodeFacts{survivor}}, Verdict: etcdops.Verdict{State: state, NoWritesSince: since}}
+	}
+	var unknown time.Time
+	later := noon.Add(time.Hour)
+	for name, c := range map[string]struct {
+		now  Stored
+		want time.Time
+	}{
+		"the log no longer tells": {diagnose(etcdops.ClusterQuorumLost, unknown, 90), noon},
+		"written to in between":   {diagnose(etcdops.ClusterQuorumLost, unknown, 91), unknown},
+		"no member shows it":      {diagnose(etcdops.ClusterQuorumLost, unknown, 0), unknown},
+		"another outage":          {diagnose(etcdops.ClusterQuorumLost, later, 91), later},
+		"it is over":              {diagnose(etcdops.ClusterHealthy, unknown, 90), unknown},
+	} {
+		if got := DateOutage(diagnose(etcdops.ClusterQuorumLost, noon, 90), c.now); !got.Equal(c.want) {
+			t.Errorf("%s: since %s, want %s", name, got, c.want)
+		}
+	}
+}
+
+func TestEstimateScalesWithTheDatabase(t *testing.T) {
+	f, _ := factsOf(3)
+	for size, want := range map[int64]time.Duration{5e6: 10 * time.Second, 2e9: time.Minute} {
+		for i := range f.Nodes {
+			f.Nodes[i].Endpoint.DBSize, f.Nodes[i].Data.DBBytes = size, size
+		}
+		if got := Takes(etcdops.ProcedureSalvage, f, 1); got != want {
+			t.Errorf("%d bytes take %s, want %s", size, got, want)
+		}
+	}
+}

@@ -128,6 +128,7 @@ func collectBasis(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Ver
 		if s := infos[0]; diagnosed.IsUnread(s.Node, s.Path) && !stored.Facts.Copies.IsUnread(s.Node, s.Path) {
 			// The backup may show that the cluster was replaced, which changes the plan. apply diagnoses with it too.
 			stored.Verdict = diagnosis.Diagnose(stored.Facts)
+			stored.Verdict.NoWritesSince = DateOutage(Stored{Facts: f, Verdict: v}, stored)
 		}
 		if slices.ContainsFunc(infos, func(s etcdops.Snapshot) bool { return s.Packing != history.Plain }) {
 			stored.Facts = site.Equip(ctx, stored.Facts) // it unpacks them
@@ -166,6 +167,7 @@ func Reapply(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Verdict,
 		}
 		r.Overrides[id] = phrase
 	}
+	v.NoWritesSince = DateOutage(o.Before, Stored{Facts: f, Verdict: v})
 	fresh, err := buildKnowing(ctx, site, f, v, r, o.Before)
 	if err != nil {
 		return engine.Plan{}, err

@@ -61,7 +61,7 @@ func TestRollbackToAnEmptyCluster(t *testing.T) {
 	if a.Exit != 0 || !strings.Contains(said, "has replaced yours") {
 		t.Fatalf("want a report of the replaced cluster, got exit %d\n%s", a.Exit, a.Stderr)
 	}
-	if repair := strings.Index(said, "Recommended now:"); repair < 0 || strings.Index(said, "Restart the API servers") < repair {
+	if repair := strings.Index(said, "Restore your cluster from"); repair < 0 || strings.Index(said, "Restart the API servers") < repair {
 		t.Errorf("want the repair before the restart of Kubernetes, got\n%s", a.Stderr)
 	}
 }

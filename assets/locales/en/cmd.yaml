@@ -203,7 +203,7 @@ report.todo.held: "etcd is stopped on {{.nodes}} and will not start until this r
 report.todo.resume: "Resume this run: `novatui resume {{.run}}`"
 report.todo.look: "Check the cluster: `novatui diagnose`"
 report.todo.look-at: "Check the cluster: `novatui diagnose {{.flags}}`"
-report.todo.procedure: "Recommended now: {{.why}}"
+report.todo.procedure: "{{.why}}"
 report.file.report: "this report"
 report.file.run: "plan, journal and node transcripts"
 report.file.aside: "renamed data directory"

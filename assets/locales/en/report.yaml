@@ -106,9 +106,9 @@ diagnosis.disk-full.left: "Find out what filled the disk of {{.who}}, or it will
 diagnosis.disk-full.past.left: "Find out what filled the disk of {{.who}}, or it will fill up again."
 diagnosis.oom-killed.left: "Find out what used up the memory, or add memory for {{.who}}; otherwise it will be OOM-killed again."
 diagnosis.host-crash.left: "Find out why the node running {{.who}} went down."
-diagnosis.db-corrupt.left: "Find out what corrupted the files of {{.who}}: check the node's kernel log for disk errors (`dmesg`)."
+diagnosis.db-corrupt.left: "Find out what corrupted the files of {{.who}}: check the kernel log for disk errors (`dmesg`)."
 diagnosis.snap-missing.left: "Find out who or what removed files of {{.who}}."
-diagnosis.wal-corrupt.left: "Find out what corrupted the files of {{.who}}: check the node's kernel log for disk errors (`dmesg`)."
+diagnosis.wal-corrupt.left: "Find out what corrupted the files of {{.who}}: check the kernel log for disk errors (`dmesg`)."
 diagnosis.wal-corrupt.gone.left: "Find out who or what removed the WAL of {{.who}}."
 diagnosis.already-bootstrapped.left: "Find out who or what removed the data of {{.who}}."
 diagnosis.already-bootstrapped.gone.left: "Find out who or what removed the data of {{.who}}."
@@ -122,9 +122,9 @@ diagnosis.stopped-by-supervisor.suspended.left: "Find out who suspended the proc
 diagnosis.stopped-by-supervisor.masked.left: "Find out who blocked {{.who}} from starting and why, or it will recur."
 diagnosis.stopped-by-supervisor.manifest.left: "Find out who moved the manifest of {{.who}} and why, or it will recur."
 diagnosis.stopped-by-supervisor.kubelet.left: "Find out why the kubelet of {{.who}} was not running, or it will recur."
-diagnosis.unknown.left: "It is still unknown why {{.who}} was down, so it may recur. Watch its log."
+diagnosis.unknown.left: "It is still unknown why {{.who}} went down, so it may recur. Watch the log."
 diagnosis.unknown.killed.left: "Find out what killed {{.who}} (OOM killer, a person, a script, a watchdog), or it will recur."
-diagnosis.unknown.silent.left: "It is still unknown why {{.who}} stopped responding, so it may recur. Watch its log."
+diagnosis.unknown.silent.left: "It is still unknown why {{.who}} stopped responding, so it may recur. Watch the log."
 
 restore.done:
   one: "Restored the cluster ({{.n}} node) from a snapshot"

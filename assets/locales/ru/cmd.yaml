@@ -213,7 +213,7 @@ report.todo.held: "На {{.nodes}} etcd остановлен и не запус�
 report.todo.resume: "Продолжить операцию: `novatui resume {{.run}}`"
 report.todo.look: "Проверить кластер: `novatui diagnose`"
 report.todo.look-at: "Проверить кластер: `novatui diagnose {{.flags}}`"
-report.todo.procedure: "Текущая рекомендация: {{.why}}"
+report.todo.procedure: "{{.why}}"
 report.file.report: "этот отчёт"
 report.file.run: "план, журнал операции и вывод каждого узла"
 report.file.aside: "переименованный каталог данных"

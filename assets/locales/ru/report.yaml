@@ -107,9 +107,9 @@ diagnosis.disk-full.left: "Выясните, что заполнило диск 
 diagnosis.disk-full.past.left: "Выясните, что заполнило диск {{.who}}, иначе он заполнится снова."
 diagnosis.oom-killed.left: "Выясните, что заняло память, или добавьте её узлу с {{.who}}, иначе OOM повторится."
 diagnosis.host-crash.left: "Выясните, почему упал узел с {{.who}}."
-diagnosis.db-corrupt.left: "Выясните, что повредило файлы {{.who}}: поищите ошибки диска в логе ядра этого узла (`dmesg`)."
+diagnosis.db-corrupt.left: "Выясните, что повредило файлы {{.who}}: поищите ошибки диска в логе ядра (`dmesg`)."
 diagnosis.snap-missing.left: "Выясните, кто или что удалило файлы {{.who}}."
-diagnosis.wal-corrupt.left: "Выясните, что повредило файлы {{.who}}: поищите ошибки диска в логе ядра этого узла (`dmesg`)."
+diagnosis.wal-corrupt.left: "Выясните, что повредило файлы {{.who}}: поищите ошибки диска в логе ядра (`dmesg`)."
 diagnosis.wal-corrupt.gone.left: "Выясните, кто или что удалило WAL {{.who}}."
 diagnosis.already-bootstrapped.left: "Выясните, кто или что удалило данные {{.who}}."
 diagnosis.already-bootstrapped.gone.left: "Выясните, кто или что удалило данные {{.who}}."
@@ -125,7 +125,7 @@ diagnosis.stopped-by-supervisor.manifest.left: "Выясните, кто и за
 diagnosis.stopped-by-supervisor.kubelet.left: "Выясните, почему у {{.who}} не работал kubelet, иначе это повторится."
 diagnosis.unknown.left: "Причина отказа {{.who}} всё ещё неизвестна, он может повториться. Следите за логом."
 diagnosis.unknown.killed.left: "Выясните, что убило {{.who}}, иначе это повторится: OOM killer, человек, скрипт или watchdog."
-diagnosis.unknown.silent.left: "Почему {{.who}} перестал отвечать, всё ещё неизвестно, это может повториться. Следите за логом."
+diagnosis.unknown.silent.left: "Почему не было ответа от {{.who}}, всё ещё неизвестно, это может повториться. Следите за логом."
 
 restore.done:
   one: "Кластер ({{.n}} узел) восстановлен из снапшота"
