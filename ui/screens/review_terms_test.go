@@ -37,7 +37,7 @@ func TestConfirmationNamesTheAction(t *testing.T) {
 	v := newPlanView()
 	v.Plan.NoReturn, v.Plan.NoReturnStage, v.Plan.NoReturnCosts = msg.Raw("why"), "env", true
 	c := overlay.NewConfirm(v.Kit, msg.M("ui.plan.confirm.title"), v.renderBriefConfirmation, nil, nil)
-	if got := flatten(c.Lines(80, 24)); !strings.HasPrefix(got, "Title Rollback loses data from step 1: why. y: start this plan.") {
+	if got := flatten(c.Lines(80, 24)); !strings.HasPrefix(got, "Title From step 1, a rollback loses new writes. y: start this plan.") {
 		t.Errorf("got %q", got)
 	}
 }

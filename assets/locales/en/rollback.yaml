@@ -1,6 +1,6 @@
 # Rollback: the command, lists, report and wizard.
 rollback.no-return: "No rollback from step {{.at}} ({{.stage}}): {{.why}}."
-rollback.no-return-costs: "From step {{.at}} ({{.stage}}), rollback loses data: {{.why}}."
+rollback.no-return-costs: "From step {{.at}} ({{.stage}}), a rollback loses new writes."
 rollback.here-costs: "from here, rollback loses new writes"
 rollback.runs.rolled-back: "rolled back by {{.run}}"
 rollback.runs.rolling-back: "being rolled back by {{.run}}"

@@ -1,6 +1,6 @@
 # Откат: команда, списки, отчёт и интерфейс.
 rollback.no-return: "С шага {{.at}} ({{.stage}}) откат невозможен: {{.why}}."
-rollback.no-return-costs: "С шага {{.at}} ({{.stage}}) откат только с потерями: {{.why}}."
+rollback.no-return-costs: "С шага {{.at}} ({{.stage}}) откат теряет новые записи."
 rollback.here-costs: "дальше откат только с потерями"
 rollback.runs.rolled-back: "выполнен откат {{.run}}"
 rollback.runs.rolling-back: "идёт откат {{.run}}"

@@ -15,9 +15,9 @@ func TestNoReturnIncludesTheNamedStep(t *testing.T) {
 		want  string
 	}{
 		{"en", false, "No rollback from step 2 (B): why."},
-		{"en", true, "From step 2 (B), rollback loses data: why."},
+		{"en", true, "From step 2 (B), a rollback loses new writes."},
 		{"ru", false, "С шага 2 (B) откат невозможен: why."},
-		{"ru", true, "С шага 2 (B) откат только с потерями: why."},
+		{"ru", true, "С шага 2 (B) откат теряет новые записи."},
 	} {
 		plan := engine.Plan{
 			Stages:   []engine.Stage{{ID: "a", Title: msg.Raw("A")}, {ID: "b", Title: msg.Raw("B")}},
