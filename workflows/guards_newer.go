@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/etcdops/objects"
+	"github.com/novatui/novatui/internal/format/backupfile"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/guard"
 	"github.com/novatui/novatui/workflows/internal/planning"
@@ -59,6 +60,9 @@ func newerDataExists(in *planning.Input, stays func(etcdops.Facts) (etcdops.Copy
 
 // whyUnread says why the data of a node could not be compared; empty where nobody knows.
 func whyUnread(f etcdops.Facts, node string, own etcdops.Copy) any {
+	if isWiped(query.Node(f, node), own) {
+		return msg.M("guard.newer-data-exists.wiped")
+	}
 	// Not copies.state.*: in Russian those agree with "snapshot", not with "data".
 	if own.Condition == history.Torn {
 		return msg.M("guard.newer-data-exists.torn")
@@ -67,6 +71,12 @@ func whyUnread(f etcdops.Facts, node string, own etcdops.Copy) any {
 		return msg.M("guard.newer-data-exists.damaged")
 	}
 	return f.Copies.Unseen[node]
+}
+
+// isWiped reports whether a node has only what a failed start leaves in an empty data directory: no WAL, and a database
+// without a bucket for keys.
+func isWiped(n etcdops.NodeFacts, own etcdops.Copy) bool {
+	return !n.WAL.HasWAL && own.Unreadable != nil && own.Unreadable.Cause == backupfile.CauseOtherBolt
 }
 
 // fate is what it means that the data of a node are set aside.
@@ -137,7 +147,7 @@ func lostWith(in *planning.Input, stays func(etcdops.Facts) (etcdops.Copy, bool)
 	told := map[string]bool{}
 	for _, node := range goes {
 		args := []any{"node", node, "aside", in.AsidePath(node)}
-		switch how, _, r := fateOf(in, in.Facts, stays, node); how {
+		switch how, own, r := fateOf(in, in.Facts, stays, node); how {
 		case goesAlone:
 			id := "lost.newer"
 			if told[keysOf(r.First)] {
@@ -150,6 +160,10 @@ func lostWith(in *planning.Input, stays func(etcdops.Facts) (etcdops.Copy, bool)
 		case goesPerhaps:
 			lost = append(lost, msg.M("lost.absent", append(args, "n", r.Absent.Count(), "objects", objectNames(r.Absent), "all", allObjects(r.Absent))...))
 		case goesUnread:
+			if isWiped(in.Node(node), own) {
+				lost = append(lost, msg.M("lost.wiped", "node", node))
+				continue
+			}
 			lost = append(lost, msg.M("lost.unread", append(args, "member", in.Label(node))...))
 		case nothingGoes, goesCovered, goesHeld:
 		}

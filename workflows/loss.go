@@ -1,6 +1,7 @@
 package workflows
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -197,7 +198,34 @@ func stateSalvageLoss(in *planning.Input) dataloss.Statement {
 	if isLive && s.AfterRevision == revision { // Only then does the source's revision bound the loss.
 		s.Summary = msg.M("salvage.lost", "member", in.Label(source.Node), "revision", source.Endpoint.Revision)
 	}
+	return noteNoneSeen(in, s, source, others)
+}
+
+// noteNoneSeen adds to a salvage's at-most statement that no node shows a write which the source lacks.
+func noteNoneSeen(in *planning.Input, s dataloss.Statement, source etcdops.NodeFacts, others []string) dataloss.Statement {
+	own, _ := in.Facts.Copies.Of(source.Node)
+	revision, lastEntry := max(own.Revision, source.Endpoint.Revision), max(source.Log.Index, source.Endpoint.RaftIndex)
+	mayBeAhead := func(node string) bool {
+		how, theirs, r := fateOf(in, in.Facts, ofNode(source.Node), node)
+		n := in.Node(node)
+		return how == goesPerhaps || r.Loses() || n.Log.Index > lastEntry || max(theirs.Revision, n.Endpoint.Revision, n.Log.SeenRevision) > revision
+	}
+	isNewest := own.Reference || own.To.Line == history.Same
+	if s.Kind != dataloss.AtMost || !s.Reason.Zero() || in.Verdict.Quorum.Holds || !isNewest || slices.ContainsFunc(others, mayBeAhead) {
+		return s
+	}
+	s.Reason, s.Seen.None = msg.M("loss.reason.none-seen", "revision", revision), wasCurrent(in, source, own)
 	return s
+}
+
+// wasCurrent reports whether a member had the cluster's writes until they stopped. One that has been down for a week also
+// has the newest data once the others have lost theirs.
+func wasCurrent(in *planning.Input, n etcdops.NodeFacts, own etcdops.Copy) bool {
+	const tolerance = 10 * time.Minute
+	stopped := in.Verdict.NoWritesSince
+	started := in.Facts.CollectedAt.Add(-time.Duration(n.Service.SinceSeconds) * time.Second)
+	ranThen := n.Endpoint.Answers && started.Before(stopped)
+	return ranThen || cmp.Or(stopped, in.Facts.CollectedAt).Sub(own.Kubernetes.AsOf) < tolerance
 }
 
 // mayHaveReusedRevisions reports whether only time can bound a loss. After a restore without a bump, the cluster uses
@@ -249,7 +277,7 @@ func widenByReplaced(in *planning.Input, s dataloss.Statement, stays func(etcdop
 			s.AfterRevision = e.Revision
 		}
 		if r.Loses() {
-			s.Objects = max(s.Objects, r.First.Count())
+			s.Objects, s.Seen.Writes = max(s.Objects, r.First.Count()), max(s.Seen.Writes, r.First.Changes)
 		}
 	}
 	return s

@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/etcdops/objects"
 	"github.com/novatui/novatui/internal/dataloss"
+	"github.com/novatui/novatui/internal/format/backupfile"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/planning"
 )
@@ -183,5 +184,72 @@ func TestObjectsGainedOverABackupAreNoLoss(t *testing.T) {
 	got := stateLoss(planning.NewInput(stored, request))
 	if got.Kind != dataloss.None || slices.ContainsFunc(got.Details, func(m msg.Msg) bool { return m.ID == "restore.lost.objects" }) {
 		t.Errorf("an exact rescue states %+v", got)
+	}
+}
+
+// survivedCluster returns a member at revision 413 without quorum, two wiped ones, and a snapshot that lacks 27 writes.
+func survivedCluster() (etcdops.Facts, etcdops.Verdict) {
+	f, v := factsOf(3)
+	down(&f, &v, 1, brokenDB)
+	down(&f, &v, 2, brokenDB)
+	v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureSalvage, Nodes: []string{"master-1"}}
+	f.Nodes[0].Endpoint.Revision, f.Nodes[0].Endpoint.Healthy = 413, false
+	recent := history.Kubernetes{AsOf: f.CollectedAt.Add(-time.Minute)}
+	f.Copies.List = []etcdops.Copy{
+		{Reference: true, Copy: history.Copy{Node: "master-1", Kind: history.Member, Condition: history.Whole, Revision: 413, Kubernetes: recent}},
+		{
+			Copy: history.Copy{Node: "master-1", Kind: history.Snapshot, Path: "/s.db", Condition: history.Whole, Revision: 386, Kubernetes: recent},
+			To:   history.Relation{Line: history.Older, Common: 386, Second: history.Only{Changes: 27}},
+		},
+	}
+	for i := 1; i < 3; i++ {
+		f.Nodes[i].Data.HasDB, f.Nodes[i].WAL.HasWAL, f.Nodes[i].Log = true, false, etcdops.LogFacts{}
+		f.Copies.List = append(f.Copies.List, etcdops.Copy{Copy: history.Copy{
+			Node: f.Nodes[i].Node, Kind: history.Data, Path: "/db", Condition: history.Damaged, Revision: 1,
+			Unreadable: &backupfile.UnreadableError{Cause: backupfile.CauseOtherBolt},
+		}})
+	}
+	return f, v
+}
+
+func TestSalvageSaysWhenNoLossWasSeen(t *testing.T) {
+	age := func(f *etcdops.Facts) { f.Copies.List[0].Kubernetes.AsOf = f.CollectedAt.Add(-7 * 24 * time.Hour) }
+	for name, c := range map[string]struct {
+		change func(*etcdops.Facts, *etcdops.Verdict)
+		want   bool
+	}{
+		"the others are wiped":      {func(*etcdops.Facts, *etcdops.Verdict) {}, true},
+		"the survivor is stale":     {func(f *etcdops.Facts, _ *etcdops.Verdict) { age(f) }, false},
+		"another WAL is longer":     {func(f *etcdops.Facts, _ *etcdops.Verdict) { f.Nodes[1].Log.Index = f.Nodes[0].Endpoint.RaftIndex + 1 }, false},
+		"corrupt pages are further": {func(f *etcdops.Facts, _ *etcdops.Verdict) { f.Copies.List[2].Revision = 414 }, false},
+		"a backup is newer":         {func(f *etcdops.Facts, _ *etcdops.Verdict) { f.Copies.List[0].Reference = false }, false},
+		"it ran until the outage": {func(f *etcdops.Facts, v *etcdops.Verdict) {
+			age(f)
+			f.Nodes[0].Service.SinceSeconds, v.NoWritesSince = 7200, f.CollectedAt.Add(-time.Hour)
+		}, true},
+	} {
+		f, v := survivedCluster()
+		c.change(&f, &v)
+		got := AssessLoss(f, v, Request{Procedure: etcdops.ProcedureSalvage, Nodes: []string{"master-1"}}, etcdops.Snapshot{}, "")
+		if got.Kind != dataloss.AtMost || got.Seen.None != c.want {
+			t.Errorf("%s: got %+v and %+v", name, got.Bounds, got.Seen)
+		}
+	}
+}
+
+func TestWipedDataIsNotCalledKept(t *testing.T) {
+	f, v := survivedCluster()
+	loss := AssessLoss(f, v, Request{Procedure: etcdops.ProcedureSalvage, Nodes: []string{"master-1"}}, etcdops.Snapshot{}, "")
+	got := said("en", loss.Done().ListSentences())
+	if !strings.Contains(got, "after revision 413 was found") || !strings.Contains(got, "master-2 was already gone") || strings.Contains(got, "Kept at") {
+		t.Errorf("the report says:\n%s", got)
+	}
+}
+
+func TestRestoreCountsTheWritesThatASurvivorHas(t *testing.T) {
+	f, v := survivedCluster()
+	got := AssessLoss(f, v, Request{Procedure: etcdops.ProcedureRestore}, etcdops.Snapshot{Node: "master-1", Path: "/s.db", Revision: 386}, "")
+	if got.Kind != dataloss.AtMost || got.Seen != (dataloss.Seen{Writes: 27}) {
+		t.Errorf("got %+v and %+v", got.Bounds, got.Seen)
 	}
 }

@@ -46,6 +46,16 @@ type Statement struct {
 	Details []msg.Msg `json:"details,omitempty"`
 	// Settle says what would settle an unknown loss.
 	Settle msg.Msg `json:"settle,omitzero"`
+	// Seen tells apart fixes whose bounds are alike. It is not stored.
+	Seen Seen `json:"-"`
+}
+
+// Seen is what the members' data shows of an at-most loss. It is no bound: data that cannot be read may have more.
+type Seen struct {
+	// Writes is how many are certainly lost.
+	Writes int64
+	// None means that the data which stays is the newest that was found, and was current when the writes stopped.
+	None bool
 }
 
 // ListSentences returns the whole statement, the most important sentence first.

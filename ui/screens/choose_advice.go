@@ -1,6 +1,7 @@
 package screens
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -54,6 +55,19 @@ func (v adviceView) explainFix(a fix) msg.Msg {
 	return msg.Msg{}
 }
 
+// shortenPath returns a reason with only the end of its path, which would otherwise fill the lines that a small panel has.
+func shortenPath(why msg.Msg, w int) msg.Msg {
+	why.Args = maps.Clone(why.Args)
+	for name, arg := range why.Args {
+		if nested, ok := arg.(msg.Msg); ok {
+			why.Args[name] = shortenPath(nested, w)
+		} else if path, ok := arg.(string); ok && name == "path" {
+			why.Args[name] = text.End(text.Clean(path), w)
+		}
+	}
+	return why
+}
+
 // verdictWord is the verdict on a procedure in a word or two.
 func (v adviceView) verdictWord(a backend.Assessed) string {
 	if a.OnlyIfGone() {
@@ -62,7 +76,16 @@ func (v adviceView) verdictWord(a backend.Assessed) string {
 	if a.Verdict == workflows.Confirm && a.Procedure == v.verdict.Recommended.Procedure {
 		return v.P.T("ui.plan.preflight.confirm")
 	}
-	return v.P.Or("ui.verdict."+a.Verdict, a.Verdict)
+	return v.P.Or("ui.verdict."+v.rate(a), a.Verdict)
+}
+
+// rate returns the verdict to show. Replacing every member's data is never just available: the preflight checks may
+// allow it where a milder fix keeps all writes.
+func (v adviceView) rate(a backend.Assessed) string {
+	if a.Verdict == backend.Allowed && workflows.ReplacesCluster(a.Procedure) && a.Procedure != v.verdict.Recommended.Procedure {
+		return backend.Confirm
+	}
+	return a.Verdict
 }
 
 // runbookID is where the catalogue has the text of a procedure. A cause that lies with hosts
@@ -162,7 +185,7 @@ func (v adviceView) assessment(a backend.Assessed, w int) []string {
 
 // verdictLook: what may be done looks good only where nothing speaks against it.
 func (v adviceView) verdictLook(a backend.Assessed) look {
-	switch a.Verdict {
+	switch v.rate(a) {
 	case backend.Allowed:
 		if a.Why.Zero() || a.Procedure == v.verdict.Recommended.Procedure {
 			return look{theme.OK, theme.Good}

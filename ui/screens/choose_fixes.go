@@ -160,15 +160,23 @@ func (f fix) describeRecovery() msg.Msg {
 // formatLoss returns the cell for what the fix loses. Only the recommended fix is green, so that one which loses nothing
 // because it mends nothing does not look better.
 func (f fix) formatLoss(p *text.Printer, loss dataloss.Statement, now time.Time) cell {
+	label, age := loss.Label(), now.Sub(loss.After)
 	switch {
 	case loss.Kind == dataloss.None && !f.Recommended && f.Recovery == "":
-		return cell{p.S(loss.Label()), theme.Dim}
-	case loss.Kind == dataloss.AtMost && now.Sub(loss.After) < 10*time.Minute: // A count of seconds would seem to grow while it is read.
-		return cell{p.T("ui.incident.loss.after", "time", loss.After.In(now.Location()).Format("15:04")), planterms.ColourLoss(loss)}
-	case loss.Kind == dataloss.AtMost && !loss.After.IsZero():
-		return cell{p.T("ui.incident.loss.since", "d", p.Age(now.Sub(loss.After))), planterms.ColourLoss(loss)}
+		return cell{p.S(label), theme.Dim}
+	case loss.Kind != dataloss.AtMost:
+	case loss.Seen.None:
+		label = msg.M("loss.label.none-seen")
+	case !loss.After.IsZero() && age >= 10*time.Minute: // Younger data of two sources would get the same label.
+		label = msg.M("ui.incident.loss.since", "d", p.Age(age))
+	case loss.Seen.Writes > 0:
+		label = msg.M("loss.label.at-least", "n", loss.Seen.Writes)
+	case f.Recovery != "" && loss.AfterRevision > 0:
+		label = msg.M("loss.label.after-revision", "revision", loss.AfterRevision)
+	case !loss.After.IsZero(): // A count of seconds would seem to grow while it is read.
+		label = msg.M("ui.incident.loss.after", "time", loss.After.In(now.Location()).Format("15:04"))
 	}
-	return cell{p.S(loss.Label()), planterms.ColourLoss(loss)}
+	return cell{p.S(label), planterms.ColourLoss(loss)}
 }
 
 // explainNoReplay says why no replay is listed beside a recommended salvage; zero if one is, or for any other fix.

@@ -101,6 +101,9 @@ func (c *Choose) fillPanel(panel widget.Panel, a fix, w, h int) widget.Panel {
 	}
 	list, cut := c.renderProcedures(w, max(2, h-3))
 	why := s.buildAdvice().explainFix(a)
+	if a.needsSnapshot() && a.Recommended { // The line of the source names the file again.
+		why = shortenPath(why, w/3)
+	}
 	if why.Zero() {
 		why = msg.M(s.buildAdvice().runbookID(a.Procedure))
 	}

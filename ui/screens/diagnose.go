@@ -253,7 +253,6 @@ func (d *Diagnose) open(action keys.Action) tea.Cmd {
 
 // Coach implements Screen.
 func (d *Diagnose) Coach() msg.Msg {
-	r := d.s.Verdict.Recommended
 	switch {
 	case !d.s.HaveFacts && d.s.CollectErr != nil:
 		return msg.M("ui.coach.collect-failed")
@@ -277,7 +276,8 @@ func (d *Diagnose) Coach() msg.Msg {
 	if advice, found := d.fix.coachOnObstacle(); found {
 		return advice
 	}
-	return msg.M("ui.coach.diagnose", "goal", d.s.drill.describeGoal(d.s.P), "procedure", d.s.buildAdvice().nameFix(r.Procedure))
+	selected, _ := d.fix.current()
+	return msg.M("ui.coach.diagnose", "goal", d.s.drill.describeGoal(d.s.P), "procedure", d.s.buildAdvice().nameRow(selected))
 }
 
 // about opens the runbook; a trainee gets the story of his drill instead.

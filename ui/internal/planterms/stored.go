@@ -94,7 +94,7 @@ func (v View) repeatsLoss(f engine.Finding) bool {
 	}
 	nodes := pernode.ListValues(f.Reason.Args["node"])
 	for _, m := range v.Plan.Loss.ListSentences() {
-		if m.ID == lostUncompared {
+		if m.ID == lostUncompared || m.ID == "lost.wiped" {
 			nodes = slices.DeleteFunc(nodes, func(node string) bool { return m.Args["node"] == node })
 		}
 	}
