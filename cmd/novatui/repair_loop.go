@@ -144,6 +144,7 @@ func (o *repairLoop) runNext(ctx context.Context, s *session.Session, d diagnose
 	}
 	if !o.mayAsk() && (mayLoseData(plan) || len(runner.FindBlocking(plan, nil)) > 0) {
 		pl.discardIntermediate(session.FindIntermediate(plan))
+		d.isBrief = false // The decision needs the other fixes and the snapshots.
 		err := d.print(o.term)
 		o.term.printParagraph("\n" + o.term.text("fix.loop.stop.loss", "title", plan.Title, "loss", plan.Loss.Label()))
 		return errors.Join(err, fmt.Errorf("%w: %w", engine.ErrRefused, errSilent))

@@ -18,36 +18,62 @@ import (
 // -o json has all.
 const maxEvidence = 3
 
-// writeCauses writes each root in full, with a line for each consequence. The warnings of the consequences join the root's.
-func (c Console) writeCauses(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
+// rootCause is a cause that no other explains. Its advice includes that of its consequences.
+type rootCause struct {
+	causeJSON
+	consequences []consequence
+}
+
+type consequence struct {
+	causeJSON
+	nodes []string
+	depth int
+}
+
+func (c Console) listRoots(d Diagnosis) (roots []rootCause) {
 	causes := make([]etcdops.Cause, len(d.Causes))
 	for i, cause := range d.Causes {
 		causes[i] = etcdops.Cause{ID: cause.ID, Node: cause.Node, Title: msg.Raw(cause.Title), ExplainedBy: cause.ExplainedBy}
 	}
-	saidBelow := ""
-	if mustFinishRunFirst(d) { // The text ends with the commands for that very run.
-		saidBelow = c.AdvicePrinter().T("diagnosis.do.resume-run")
+	saidElsewhere := ""
+	if mustFinishRunFirst(d) { // The text has the commands for that very run.
+		saidElsewhere = c.AdvicePrinter().T("diagnosis.do.resume-run")
 	}
 	for _, chain := range causechain.List(causes) {
-		root := d.Causes[chain.Root]
-		writeRoot(b, root, pr)
+		root := rootCause{causeJSON: d.Causes[chain.Root]}
 		var do []string
-		doNot := slices.Clone(root.DoNot)
 		for _, link := range chain.Links {
-			writeConsequence(b, d.Causes[link.Causes[0]], link.ListNodes(causes), link.Depth, pr)
+			root.consequences = append(root.consequences, consequence{d.Causes[link.Causes[0]], link.ListNodes(causes), link.Depth})
 			for _, i := range link.Causes {
 				if causechain.ShowsAdvice(causes[i]) {
 					do = append(do, d.Causes[i].Do...)
 				}
-				doNot = append(doNot, d.Causes[i].DoNot...)
+				root.DoNot = slices.Concat(root.DoNot, d.Causes[i].DoNot)
 			}
 		}
 		// The snapshot that a lost quorum asks for comes before any fix.
-		do = slices.DeleteFunc(append(do, root.Do...), func(item string) bool { return item == saidBelow })
-		writeItems(b, do, "  + ")
-		writeItems(b, doNot, "  - ")
-		b.WriteString(FormatCommands(c.CompleteFixes(root.Commands, d.Origin.Flags()), pr))
+		root.Do = slices.DeleteFunc(append(do, root.Do...), func(item string) bool { return item == saidElsewhere })
+		root.Commands = c.CompleteFixes(root.Commands, d.Origin.Flags())
+		roots = append(roots, root)
 	}
+	return roots
+}
+
+// writeCauses writes each root in full, with a line for each consequence.
+func (c Console) writeCauses(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
+	for _, root := range c.listRoots(d) {
+		writeRoot(b, root.causeJSON, pr)
+		for _, follows := range root.consequences {
+			writeConsequence(b, follows.causeJSON, follows.nodes, follows.depth, pr)
+		}
+		root.writeAdvice(b, pr)
+	}
+}
+
+func (c causeJSON) writeAdvice(b *strings.Builder, pr *msg.Printer) {
+	writeItems(b, c.Do, "  + ")
+	writeItems(b, c.DoNot, "  - ")
+	b.WriteString(FormatCommands(c.Commands, pr))
 }
 
 func (c causeJSON) formatConfidence(pr *msg.Printer) string {

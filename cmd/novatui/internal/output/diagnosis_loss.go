@@ -14,15 +14,15 @@ type potentialLossJSON struct {
 	DisksLost     etcdops.LossEstimate `json:"disks_lost"`
 	Warnings      []string             `json:"warnings"`
 
-	label string
+	risks []string
 }
 
 func encodePotentialLoss(loss etcdops.PotentialLoss, pr *msg.Printer) *potentialLossJSON {
-	label := loss.Describe(text.New(pr.Lang()).Age)
-	if label.Zero() {
+	risks := loss.ListRisks(0, text.New(pr.Lang()).Age)
+	if len(risks) == 0 {
 		return nil
 	}
-	return &potentialLossJSON{DatabasesLost: loss.DatabasesLost, DisksLost: loss.DisksLost, Warnings: translateAll(pr, loss.Warnings), label: pr.S(label)}
+	return &potentialLossJSON{DatabasesLost: loss.DatabasesLost, DisksLost: loss.DisksLost, Warnings: translateAll(pr, loss.Warnings), risks: translateAll(pr, risks)}
 }
 
 // writePotentialLoss leaves out a broken cluster, which has more urgent things to read.
@@ -30,7 +30,7 @@ func writePotentialLoss(b *strings.Builder, d Diagnosis) {
 	if d.PotentialLoss == nil || d.State != string(etcdops.ClusterHealthy) {
 		return
 	}
-	b.WriteString("\n" + Wrap(d.PotentialLoss.label, "", Width) + "\n")
+	b.WriteString("\n" + Wrap(strings.Join(d.PotentialLoss.risks, "\n"), "", Width) + "\n")
 	for _, warning := range d.PotentialLoss.Warnings {
 		b.WriteString(WrapItem(warning, "  ! ", Width) + "\n")
 	}

@@ -28,7 +28,11 @@ type stepLine struct {
 
 // printSteps writes a line for each step, and whatever the operator must not miss.
 func (f *Follower) printSteps(events []engine.Event) {
+	notes := f.takeNotes()
 	for _, e := range events {
+		for ; len(notes) > 0 && !notes[0].Time.After(e.Time); notes = notes[1:] {
+			f.printNote(notes[0])
+		}
 		switch e.Type {
 		case engine.StageStarted:
 			f.endLine()
@@ -56,7 +60,9 @@ func (f *Follower) printSteps(events []engine.Event) {
 			f.printLine(f.markReplayed(e, f.eventText(e)))
 		}
 	}
-	f.printProgress()
+	for _, note := range notes {
+		f.printNote(note)
+	}
 }
 
 func (f *Follower) printLine(line string) {
@@ -75,7 +81,7 @@ func (f *Follower) endLine() {
 }
 
 func (f *Follower) finishStep(now time.Time) {
-	if f.step.began.IsZero() { // It began before this Follower did.
+	if f.step.began.IsZero() { // Its line was not printed, and its time is unknown.
 		return
 	}
 	nodes := slices.DeleteFunc(slices.Clone(f.plan.Nodes), func(node string) bool { return !slices.Contains(f.step.nodes, node) })
@@ -108,10 +114,10 @@ func (f *Follower) printFinding(e engine.Event) {
 	f.printLine(f.eventText(e))
 }
 
-// printFailure prints the last output of the step's nodes, and then why it has failed.
+// printFailure prints the last output of the step's node, or else of the others, and then why it has failed.
 func (f *Follower) printFailure(e engine.Event) {
 	var all []engine.OutputLine
-	for _, node := range f.step.nodes {
+	for _, node := range f.plan.Nodes {
 		lines, _ := f.run.Feed().Output(node, 0, 0)
 		all = append(all, slices.DeleteFunc(lines, func(l engine.OutputLine) bool { return l.Time.Before(f.step.began) || l.Time.After(e.Time) })...)
 	}
@@ -125,16 +131,24 @@ func (f *Follower) printFailure(e engine.Event) {
 	f.printLine(f.eventText(e))
 }
 
-// printProgress prints a note of a slow step now and then, such as what it waits for, so that it does not look hung.
-func (f *Follower) printProgress() {
+// takeNotes returns the new notes of all nodes, the oldest first.
+func (f *Follower) takeNotes() (notes []engine.OutputLine) {
 	for _, node := range f.plan.Nodes {
 		var lines []engine.OutputLine
 		lines, f.lines[node] = f.run.Feed().Output(node, f.lines[node], 0)
-		for _, l := range lines {
-			if l.Kind == engine.LineNote && !f.step.began.IsZero() && l.Time.After(f.step.quietUntil) {
-				f.step.quietUntil = l.Time.Add(notePause)
-				f.printLine("  " + f.console.FormatLine(l.Msg))
-			}
-		}
+		notes = append(notes, slices.DeleteFunc(lines, func(l engine.OutputLine) bool { return l.Kind != engine.LineNote })...)
 	}
+	slices.SortStableFunc(notes, func(a, b engine.OutputLine) int { return a.Time.Compare(b.Time) })
+	return notes
+}
+
+// printNote prints what a step has achieved, such as the space that it has freed. The engine's notes are progress, which
+// only a slow step shows now and then, so that it does not look hung.
+func (f *Follower) printNote(note engine.OutputLine) {
+	isProgress := strings.HasPrefix(note.Msg.ID, "engine.")
+	if note.Time.Before(f.step.began) || isProgress && note.Time.Before(f.step.quietUntil) {
+		return
+	}
+	f.step.quietUntil = note.Time.Add(notePause)
+	f.printLine("  " + f.console.FormatLine(note.Msg))
 }

@@ -18,7 +18,7 @@ func TestOnlyAFailedStepShowsItsOutput(t *testing.T) {
 	t.Parallel()
 	newStep := func(id string, err error) engine.Step {
 		return engine.Step{ID: id, Title: msg.Raw(id), Why: msg.Raw(id), Node: "n1", Effect: remote.Read, Do: func(_ context.Context, x *engine.Exec) error {
-			x.Note(msg.Raw("output of " + id))
+			x.Note(msg.M("engine.waiting", "what", id))
 			return err
 		}}
 	}
@@ -29,8 +29,8 @@ func TestOnlyAFailedStepShowsItsOutput(t *testing.T) {
 	testkit.Must(t, err)
 	run.Wait()
 	for verbose, want := range map[bool]string{
-		false: `\nStep 1 of 2: A \(n1, [0-9.]+s\)\nStep 2 of 2: B\n\[n1\] # output of bad\n\[n1\] bad: FAILED: .*broken`,
-		true:  `\nStep 1 of 2: A\n\[n1\] > good\n\[n1\] # output of good\n`,
+		false: `\nStep 1 of 2: A \(n1, [0-9.]+s\)\nStep 2 of 2: B\n\[n1\] # Waiting for: bad\n\[n1\] bad: FAILED: .*broken`,
+		true:  `\nStep 1 of 2: A\n\[n1\] > good\n\[n1\] # Waiting for: good\n`,
 	} {
 		var out strings.Builder
 		NewFollower(Console{Stdout: &out, Printer: msg.New("en"), Verbose: verbose}, run, plan, false).Print()

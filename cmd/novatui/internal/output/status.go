@@ -7,7 +7,6 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/workflows"
 )
@@ -15,20 +14,18 @@ import (
 // statusHeight leaves a terminal of 24 rows one for the prompt.
 const statusHeight = 23
 
-// detail is how much the status says of each cause.
+// detail is how much the status says of a cause that the recommended command deals with.
 type detail int
 
 // Each level adds to the one before it.
 const (
-	titleOnly detail = iota
+	withWarnings detail = iota
 	withEvidence
 	withReason
-	withWarnings
-	withAdvice
 )
 
 // WriteStatus prints the state, the cause and the command to run, and then as much of the evidence as fits one screen.
-// Advice that the operator has to follow by hand is never left out.
+// It never leaves out a warning, or the advice for a cause that the command does not deal with.
 func (c Console) WriteStatus(d Diagnosis) error {
 	// A bundle's reader cannot run the fix, and the others are short as they are.
 	if c.Wide || d.Bundle != nil || d.undiagnosed || d.Recommended.Procedure == string(etcdops.ProcedureRebuild) {
@@ -37,19 +34,23 @@ func (c Console) WriteStatus(d Diagnosis) error {
 	pr := c.Printer.Marked()
 	command := c.chooseCommand(d)
 	head := c.formatAnswer(d, command, pr) + c.formatMembers(d, pr)
-	tail := formatNotes(d, pr)
-	causes, level := mergeRoots(d.Causes), withAdvice
-	if command != "" || isHeldByRun(d) {
-		level = withWarnings
-		for level > titleOnly && strings.Count(head+c.formatCauses(causes, level, d, pr)+tail, "\n") > statusHeight {
-			level--
+	causes := mergeRoots(c.listRoots(d), func(node string) bool {
+		isFixed := node == "" || slices.Contains(d.Recommended.Nodes, node) || workflows.ScopeOf(etcdops.Procedure(d.Recommended.Procedure)) == workflows.AllNodes
+		return isHeldByRun(d) || command != "" && isFixed
+	})
+	var status string
+	for level := withReason; level >= withWarnings; level-- {
+		if status = head + formatCauses(causes, level, pr) + formatNotes(d, pr); strings.Count(status, "\n") <= statusHeight {
+			break
 		}
 	}
-	return WriteText(c.Stdout, "the status", msg.Unmarked(head+c.formatCauses(causes, level, d, pr)+tail))
+	return WriteText(c.Stdout, "the status", msg.Unmarked(status))
 }
 
 // isHeldByRun reports whether the state may be the work of a run, and so is no ground for another fix.
-func isHeldByRun(d Diagnosis) bool { return mustFinishRunFirst(d) || d.Holder != nil }
+func isHeldByRun(d Diagnosis) bool {
+	return mustFinishRunFirst(d) || d.Holder != nil && !d.Holder.Stale
+}
 
 // chooseCommand returns the command that carries out the recommendation; empty if there is none.
 func (c Console) chooseCommand(d Diagnosis) string {
@@ -94,16 +95,18 @@ func (c Console) formatAnswer(d Diagnosis, command string, pr *msg.Printer) stri
 		}
 	}
 	c.writeIfGone(&b, d, pr)
-	if len(d.Unfinished) > 0 {
+	if len(d.Unfinished) > 0 || d.Holder != nil {
 		b.WriteString("\n")
 		writeRuns(&b, d, pr)
 	}
 	return strings.TrimRight(b.String(), "\n") + "\n"
 }
 
-// formatMembers returns the members' table, the layers of a broken control plane, and what the state means for users.
+// formatMembers returns what the state means for users, the members' table, and the layers of a broken control plane.
 func (c Console) formatMembers(d Diagnosis, pr *msg.Printer) string {
 	var b strings.Builder
+	writeImpact(&b, d, pr)
+	writeOthers(&b, d, pr)
 	tables := []Table{c.buildMembersTable(d.Members)}
 	if d.Kubernetes.IsBroken() && len(d.Kubernetes.ShownLayers()) > 0 {
 		tables = append(tables, c.buildLayersTable(d.Kubernetes))
@@ -112,13 +115,9 @@ func (c Console) formatMembers(d Diagnosis, pr *msg.Printer) string {
 		t.isQuiet = !d.next.Works
 		b.WriteString("\n" + c.formatTable(t))
 	}
-	b.WriteString("\n")
-	writeImpact(&b, d, pr)
-	writeOthers(&b, d, pr)
-	// The cause of a member says more than its state does.
+	// A cause or a node's error says more than the reason for a member's state.
 	d.Members = slices.DeleteFunc(slices.Clone(d.Members), func(m memberJSON) bool {
-		return slices.ContainsFunc(d.Causes, func(c causeJSON) bool { return c.Node == m.Node }) ||
-			slices.ContainsFunc(d.Nodes, func(n nodeJSON) bool { return n.Name == m.Node && n.Error != "" })
+		return len(d.Causes) > 0 || slices.ContainsFunc(d.Nodes, func(n nodeJSON) bool { return n.Name == m.Node && n.Error != "" })
 	})
 	writeProblems(&b, d)
 	return b.String()
@@ -140,18 +139,17 @@ func formatNotes(d Diagnosis, pr *msg.Printer) string {
 type sharedCause struct {
 	causeJSON
 	nodes []string
+	// isByHand means that it is left to the operator, who needs all of its advice.
+	isByHand bool
 }
 
-// mergeRoots returns the causes that no other explains, equal ones once. The evidence is that of the first node.
-func mergeRoots(causes []causeJSON) []sharedCause {
+// mergeRoots returns equal causes once, with the evidence of the first node.
+func mergeRoots(roots []rootCause, isDealtWith func(node string) bool) []sharedCause {
 	var merged []sharedCause
-	for _, c := range causes {
-		if c.ExplainedBy != (etcdops.CauseRef{}) {
-			continue
-		}
+	for _, c := range roots {
 		at := slices.IndexFunc(merged, func(m sharedCause) bool { return m.ID == c.ID && m.Title == c.Title && m.Confidence == c.Confidence })
 		if at < 0 {
-			merged = append(merged, sharedCause{c, []string{c.Node}})
+			merged = append(merged, sharedCause{c.causeJSON, []string{c.Node}, !isDealtWith(c.Node)})
 			continue
 		}
 		m := &merged[at]
@@ -166,30 +164,26 @@ func mergeRoots(causes []causeJSON) []sharedCause {
 	return merged
 }
 
-func (c Console) formatCauses(causes []sharedCause, level detail, d Diagnosis, pr *msg.Printer) string {
+func formatCauses(causes []sharedCause, level detail, pr *msg.Printer) string {
 	var b strings.Builder
-	for i, cause := range causes {
-		if i == 0 || level > withEvidence {
+	for i, c := range causes {
+		if i == 0 || level == withReason || c.isByHand {
 			b.WriteString("\n")
 		}
-		where := cmp.Or(strings.Join(cause.nodes, ", "), pr.T("cmd.diagnose.cluster"))
-		b.WriteString(Wrap(remote.OneLine(pr.T("cmd.status.cause", "where", where, "title", cmp.Or(cause.Title, cause.ID), "confidence", cause.formatConfidence(pr))), "", Width) + "\n")
-		if level >= withReason && cause.Why != "" {
-			b.WriteString(Wrap(cause.Why, "  ", Width) + "\n")
+		where := cmp.Or(strings.Join(c.nodes, ", "), pr.T("cmd.diagnose.cluster"))
+		b.WriteString(Wrap(pr.T("cmd.status.cause", "where", where, "title", cmp.Or(c.Title, c.ID), "confidence", c.formatConfidence(pr)), "", Width) + "\n")
+		if (level == withReason || c.isByHand) && c.Why != "" {
+			b.WriteString(Wrap(c.Why, "  ", Width) + "\n")
 		}
-		switch {
-		case level == withAdvice: // What is fixed by hand is read whole.
-			writeEvidence(&b, cause.causeJSON, pr)
-			writeItems(&b, cause.Do, "  + ")
-		case level >= withEvidence && len(cause.Evidence) > 0:
-			b.WriteString(text.Cut("  | "+formatEvidence(cause.Evidence[0], cause.Node), Width) + "\n")
+		if c.isByHand {
+			writeEvidence(&b, c.causeJSON, pr)
+			c.writeAdvice(&b, pr)
+			continue
 		}
-		if level >= withWarnings {
-			writeItems(&b, cause.DoNot, "  - ")
+		if level >= withEvidence && len(c.Evidence) > 0 {
+			b.WriteString(text.Cut("  | "+formatEvidence(c.Evidence[0], c.Node), Width) + "\n")
 		}
-		if level == withAdvice {
-			b.WriteString(FormatCommands(c.CompleteFixes(cause.Commands, d.Origin.Flags()), pr))
-		}
+		writeItems(&b, c.DoNot, "  - ")
 	}
 	return b.String()
 }
