@@ -104,6 +104,8 @@ func (sb Steps) perform(c change) engine.Step {
 		return sb.copyImages(sb.newStep(c), c.Peer, c.Name)
 	case c.Kind == action.MoveState:
 		return sb.moveState(c)
+	case c.Kind == action.RestartPod && c.Name == controlplane.Etcd:
+		return sb.stopOldEtcd(c)
 	case !c.ChangesFile():
 		return sb.runLines(sb.newStep(c), c)
 	}
@@ -165,6 +167,26 @@ func (sb Steps) runLines(s engine.Step, c change) engine.Step {
 			return err
 		}
 		return x.Set(slot, "yes")
+	}
+	return s
+}
+
+// stopOldEtcd is done once the processes that the plan has seen are gone. By the time of a resume the cluster may need
+// the new one for its quorum.
+func (sb Steps) stopOldEtcd(c change) engine.Step {
+	s := sb.runLines(sb.newStep(c), c)
+	for _, p := range sb.In.Node(c.node).Running {
+		line := fmt.Sprintf("[ ! -d /proc/%d ] || exit 4", p.PID)
+		s.Checks = append(s.Checks, sb.On(c.node, stepkit.Quiet(remote.Command{
+			Argv: []string{"/bin/sh", "-c", line}, Summary: line, Effect: remote.Read, Timeout: commandTimeout,
+		}), nil))
+	}
+	hasRun, areGone := s.Probe, probeAll(s.Checks)
+	s.Probe = func(ctx context.Context, x *engine.Exec) (engine.Probed, error) {
+		if found, err := hasRun(ctx, x); found == engine.Done {
+			return found, err
+		}
+		return areGone(ctx, x)
 	}
 	return s
 }
