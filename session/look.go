@@ -101,7 +101,9 @@ func (p *prober) dateOutage(f etcdops.Facts, v etcdops.Verdict) etcdops.Verdict 
 	if earlier := p.outage.Load(); earlier != nil {
 		v.NoWritesSince = workflows.DateOutage(*earlier, workflows.Stored{Facts: f, Verdict: v})
 	}
-	if !v.NoWritesSince.IsZero() {
+	if v.Quorum.Holds {
+		p.outage.Store(nil)
+	} else if !v.NoWritesSince.IsZero() {
 		p.outage.Store(&workflows.Stored{Facts: f, Verdict: v})
 	}
 	return v

@@ -208,10 +208,12 @@ func noteNoneSeen(in *planning.Input, s dataloss.Statement, source etcdops.NodeF
 	mayBeAhead := func(node string) bool {
 		how, theirs, r := fateOf(in, in.Facts, ofNode(source.Node), node)
 		n := in.Node(node)
-		return how == goesPerhaps || r.Loses() || n.Log.Index > lastEntry || max(theirs.Revision, n.Endpoint.Revision, n.Log.SeenRevision) > revision
+		isUnseen := !n.Reachable || how == goesUnread && !isWiped(n, theirs) && !n.Log.Known()
+		return isUnseen || how == goesPerhaps || r.Loses() || n.Log.Index > lastEntry || max(theirs.Revision, n.Endpoint.Revision, n.Log.SeenRevision) > revision
 	}
 	isNewest := own.Reference || own.To.Line == history.Same
-	if s.Kind != dataloss.AtMost || !s.Reason.Zero() || in.Verdict.Quorum.Holds || !isNewest || slices.ContainsFunc(others, mayBeAhead) {
+	hasGone := len(in.Gone()) > 0 // They may be cut off, and still take writes.
+	if s.Kind != dataloss.AtMost || !s.Reason.Zero() || in.Verdict.Quorum.Holds || !isNewest || hasGone || slices.ContainsFunc(others, mayBeAhead) {
 		return s
 	}
 	s.Reason, s.Seen.None = msg.M("loss.reason.none-seen", "revision", revision), wasCurrent(in, source, own)

@@ -222,6 +222,7 @@ func TestSalvageSaysWhenNoLossWasSeen(t *testing.T) {
 		"the survivor is stale":     {func(f *etcdops.Facts, _ *etcdops.Verdict) { age(f) }, false},
 		"another WAL is longer":     {func(f *etcdops.Facts, _ *etcdops.Verdict) { f.Nodes[1].Log.Index = f.Nodes[0].Endpoint.RaftIndex + 1 }, false},
 		"corrupt pages are further": {func(f *etcdops.Facts, _ *etcdops.Verdict) { f.Copies.List[2].Revision = 414 }, false},
+		"a node is unreachable":     {func(f *etcdops.Facts, _ *etcdops.Verdict) { f.Nodes[2].Reachable = false }, false},
 		"a backup is newer":         {func(f *etcdops.Facts, _ *etcdops.Verdict) { f.Copies.List[0].Reference = false }, false},
 		"it ran until the outage": {func(f *etcdops.Facts, v *etcdops.Verdict) {
 			age(f)
@@ -241,7 +242,7 @@ func TestWipedDataIsNotCalledKept(t *testing.T) {
 	f, v := survivedCluster()
 	loss := AssessLoss(f, v, Request{Procedure: etcdops.ProcedureSalvage, Nodes: []string{"master-1"}}, etcdops.Snapshot{}, "")
 	got := said("en", loss.Done().ListSentences())
-	if !strings.Contains(got, "after revision 413 was found") || !strings.Contains(got, "master-2 was already gone") || strings.Contains(got, "Kept at") {
+	if !strings.Contains(got, "after revision 413 was found") || !strings.Contains(got, "master-2 had no data") || strings.Contains(got, "Kept at") {
 		t.Errorf("the report says:\n%s", got)
 	}
 }

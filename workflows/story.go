@@ -206,7 +206,7 @@ func DateOutage(earlier, now Stored) time.Time {
 		if answers && n.Endpoint.RaftIndex != was.Endpoint.RaftIndex || hasLog && n.Log.Index != was.Log.Index {
 			return time.Time{}
 		}
-		if answers || hasLog {
+		if answers { // One that is down stands still whatever the others do.
 			known = since
 		}
 	}
