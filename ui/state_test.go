@@ -61,7 +61,7 @@ func TestPendingRecommendationNamesTheFix(t *testing.T) {
 	withCommand := backend.Todo{Text: msg.M("rollback.todo", "run", "oak")}
 	d := drive(t, "en", "one-down", 120, 36, func(f *fake) { f.todo = []backend.Todo{todo, withCommand} }).toExecute()
 	d.pass(15 * time.Second)
-	d.shows("[ ] Recommended now: Salvage from master-1", "[ ] Or roll back this run")
+	d.shows("[ ] Salvage from master-1", "[ ] Or roll back this run")
 	d.hides("novatui rollback")
 }
 

@@ -55,6 +55,18 @@ func (v adviceView) explainFix(a fix) msg.Msg {
 	return msg.Msg{}
 }
 
+// describeFix returns the reason for a fix, or else what it does, for a panel of width w.
+func (v adviceView) describeFix(a fix, w int) msg.Msg {
+	switch why := v.explainFix(a); {
+	case why.Zero():
+		return msg.M(v.runbookID(a.Procedure))
+	case a.needsSnapshot() && a.Recommended: // The line of the source names the file again.
+		return shortenPath(why, w/3)
+	default:
+		return why
+	}
+}
+
 // shortenPath returns a reason with only the end of its path, which would otherwise fill the lines that a small panel has.
 func shortenPath(why msg.Msg, w int) msg.Msg {
 	why.Args = maps.Clone(why.Args)

@@ -100,13 +100,7 @@ func (c *Choose) fillPanel(panel widget.Panel, a fix, w, h int) widget.Panel {
 		panel.Title += "  " + s.T.S(theme.Dim, a.formatArguments())
 	}
 	list, cut := c.renderProcedures(w, max(2, h-3))
-	why := s.buildAdvice().explainFix(a)
-	if a.needsSnapshot() && a.Recommended { // The line of the source names the file again.
-		why = shortenPath(why, w/3)
-	}
-	if why.Zero() {
-		why = msg.M(s.buildAdvice().runbookID(a.Procedure))
-	}
+	why := s.buildAdvice().describeFix(a, w)
 	reason := block{lines: s.paint().Paragraph(theme.Plain, why, w, wholeText), rank: 1, min: 1, width: w}
 	reason.lines = append(c.renderCheck(a, w), reason.lines...)
 	remarks := block{lines: append(c.renderRemarks(w), s.paint().Paragraph(theme.Dim, a.explainNoReplay(c.ranked()), w, wholeText)...), rank: 2, min: 1, width: w}

@@ -45,8 +45,8 @@ var infoLine = regexp.MustCompile(`^(?:\d{4}-\S+ (?:\S+ [^\s:]+:|std(?:out|err) 
 	`(?:\{"level":"(?:info|debug)"|\d{4}-\S+\s+(?:info|debug)\s|\d{4}-\S+ \S+ [ID] \| |raft\d{4}/\S+ \S+ INFO: )`)
 
 // routineLine matches what says nothing about a step's outcome: the sizes and digests that a script returns to the run,
-// etcdctl's retries, whose last error it prints anyway, and a compaction that was already done.
-var routineLine = regexp.MustCompile(`^(?:size=\d+|\w+=[0-9a-f]{32,})$|retrying of unary invoker failed|` +
+// and a compaction that was already done. Any other retry of etcdctl has the cause that its last error lacks.
+var routineLine = regexp.MustCompile(`^(?:size=\d+|\w+=[0-9a-f]{32,})$|retrying of unary invoker failed.*revision has been compacted|` +
 	`^Error: etcdserver: mvcc: required revision has been compacted$`)
 
 // peerLossLine matches the warnings that members log while one of them is stopped or has yet to join.
