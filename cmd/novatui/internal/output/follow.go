@@ -94,29 +94,32 @@ func (f *Follower) Print() {
 	for _, e := range events {
 		f.track(e)
 	}
-	if !f.JSON && !f.Outline && !f.console.Verbose {
-		f.printSteps(events)
-		return
-	}
-	var all []timedLine
-	for _, e := range events {
-		switch {
-		case f.JSON:
+	switch {
+	case f.JSON:
+		for _, e := range events {
 			f.WriteEvent(e)
-		case f.Outline:
+		}
+	case f.Outline:
+		for _, e := range events {
 			if e.Type == engine.StageStarted || e.Type == engine.StepFailed {
 				f.console.Printf("%s", strings.TrimSpace(f.eventText(e)))
 			}
-		case f.HoldsStop && e.Type == engine.RunStopped:
-			f.stop = f.markReplayed(e, f.eventText(e))
-		default:
-			if words := f.markReplayed(e, f.eventText(e)); words != "" {
-				all = append(all, timedLine{e.Time, words})
-			}
 		}
+	case f.console.Verbose:
+		f.printAll(events)
+	default:
+		f.printSteps(events)
 	}
-	if f.JSON || f.Outline {
-		return
+}
+
+func (f *Follower) printAll(events []engine.Event) {
+	var all []timedLine
+	for _, e := range events {
+		if words := f.markReplayed(e, f.eventText(e)); f.HoldsStop && e.Type == engine.RunStopped {
+			f.stop = words
+		} else if words != "" {
+			all = append(all, timedLine{e.Time, words})
+		}
 	}
 	for _, node := range f.plan.Nodes {
 		lines, next := f.run.Feed().Output(node, f.lines[node], 0)

@@ -83,8 +83,11 @@ func WriteList(c output.Console, all []drills.Scenario, done []drills.Result, as
 		words, grade := s.In(c.Printer.Lang()), best[s.Name]
 		list[i] = drillJSON{Name: s.Name, Nodes: []string{}, Level: s.Level, Title: words.Title, Goal: words.Goal,
 			Incident: s.Incident, Points: grade.Points, Passed: grade.Passed, Missing: s.Missing}
-		if len(s.Faults) > 0 {
-			list[i].Nodes = append(list[i].Nodes, s.Faults[0].Nodes...)
+		for _, fault := range s.Faults {
+			if fault.Name != "old-backup" { // It only sets the scene.
+				list[i].Nodes = append(list[i].Nodes, fault.Nodes...)
+				break
+			}
 		}
 		t.Add(s.Name, strconv.Itoa(s.Level), words.Title, formatGrade(c, grade))
 	}
