@@ -64,7 +64,7 @@ func TestLongPathLeavesTheReasonReadable(t *testing.T) {
 func TestBackupRefreshesTheDiagnosis(t *testing.T) {
 	d, _ := openSnapshots(t, "en", "healthy")
 	before := d.f.looks
-	if d.press("b"); d.f.looks == before {
+	if d.press("b", "y"); d.f.looks == before {
 		t.Error("the writes at risk are still those from before the backup")
 	}
 }
