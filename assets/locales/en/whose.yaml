@@ -78,7 +78,7 @@ lost.unread: "The data of {{.member}}{{if ne .member .node}} on {{.node}}{{end}}
 lost.unread.done: "The data of {{.member}}{{if ne .member .node}} on {{.node}}{{end}} could not be compared, so it may have been newer. Kept at {{.aside}}."
 lost.wiped: "The data directory on {{.node}} has no data to compare."
 lost.wiped.done: "The data directory on {{.node}} had no data to compare."
-guard.newer-data-exists.wiped: "the data directory is empty"
+guard.newer-data-exists.wiped: "it is not in the data directory"
 diagnosis.head.newer: "The running members reverted to an earlier state: only {{.node}} has the newest data ({{.n}} objects)."
 ui.col.lacks: "changes missing"
 incident.impact.replaced.done: "Kubernetes showed an empty cluster: your objects were missing."

@@ -74,7 +74,7 @@ lost.unread: "Данные {{.member}}{{if ne .member .node}} на {{.node}}{{en
 lost.unread.done: "Данные {{.member}}{{if ne .member .node}} на {{.node}}{{end}} не удалось сравнить, они могли быть новее. Сохранены в {{.aside}}."
 lost.wiped: "В каталоге данных на {{.node}} нет данных для сравнения."
 lost.wiped.done: "В каталоге данных на {{.node}} не было данных для сравнения."
-guard.newer-data-exists.wiped: "каталог данных пуст"
+guard.newer-data-exists.wiped: "их нет в каталоге данных"
 diagnosis.head.newer: "Работающие участники откатились к более раннему состоянию: самые новые данные только на {{.node}} (объектов: {{.n}})."
 ui.col.lacks: "отставание"
 incident.impact.replaced.done: "Kubernetes показывал пустой кластер: ваших объектов не было."
