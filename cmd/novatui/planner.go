@@ -88,7 +88,9 @@ func (pl planner) planReplay(ctx context.Context, plain engine.Plan, until repla
 	if err != nil {
 		return plain, err
 	}
-	pl.term.advise("replay.reading")
+	if pl.term.attended() { // Nobody waits for it in a log.
+		pl.term.advise("replay.reading")
+	}
 	result, err := pl.makeSnapshot(ctx, rollforward.Run, rollforward.Request{
 		Facts: opened.Before.Facts, Name: session.FileName(plain.Cluster), Snapshot: opened.Before.Snapshots[0], Until: until,
 	})

@@ -7,8 +7,10 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -31,6 +33,9 @@ func WritePlanSummary(w io.Writer, plan engine.Plan, pr *msg.Printer) error {
 func WritePlanTerms(w io.Writer, plan engine.Plan, pr *msg.Printer) error {
 	var b strings.Builder
 	b.WriteString(Wrap(pr.S(plan.Title), "", Width) + "\n")
+	if workflows.ReplacesCluster(etcdops.Procedure(plan.Procedure)) {
+		plan.Afterwards = msg.Msg{} // The run ends with the commands for it.
+	}
 	if plan.Loss.Kind == dataloss.None {
 		plan.Lost = nil // It says up to when that holds, which is now.
 	}

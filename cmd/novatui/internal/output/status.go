@@ -36,8 +36,11 @@ func (c Console) WriteStatus(d Diagnosis) error {
 	head := c.formatAnswer(d, command, pr) + c.formatMembers(d, pr)
 	causes := mergeRoots(c.listRoots(d), func(node string) bool {
 		isFixed := node == "" || slices.Contains(d.Recommended.Nodes, node) || workflows.ScopeOf(etcdops.Procedure(d.Recommended.Procedure)) == workflows.AllNodes
-		return isHeldByRun(d) || command != "" && isFixed
+		return command != "" && isFixed
 	})
+	if isHeldByRun(d) { // Their advice may forbid what the run is about to do.
+		causes = nil
+	}
 	var status string
 	for level := withReason; level >= withWarnings; level-- {
 		if status = head + formatCauses(causes, level, pr) + formatNotes(d, pr); strings.Count(status, "\n") <= statusHeight {
@@ -76,7 +79,7 @@ func (c Console) formatAnswer(d Diagnosis, command string, pr *msg.Printer) stri
 		writeRuns(&b, d, pr)
 		answer := Wrap(state, "", Width) + "\n" + strings.TrimRight(b.String(), "\n") + "\n"
 		if mustFinishRunFirst(d) {
-			answer += formatRunCommands(d.Unfinished[0], d.RunNames, pr)
+			answer += Wrap(pr.T("cmd.status.run-first"), "", Width) + "\n" + formatRunCommands(d.Unfinished[0], d.RunNames, pr)
 		}
 		return answer
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/novatui/novatui/internal/view/bundle"
 	"github.com/novatui/novatui/lab"
 	"github.com/novatui/novatui/ui/text"
+	"github.com/novatui/novatui/workflows/engine"
 )
 
 var updateGolden = flag.Bool("golden-update", false, "write the golden files")
@@ -78,6 +79,31 @@ func TestWideStatusLeavesNothingOut(t *testing.T) {
 	for _, part := range []string{"Fixes that were checked", "Snapshots found", "\nmaster-2: corrupt database"} {
 		if strings.Contains(brief, part) || !strings.Contains(wide, part) {
 			t.Errorf("%q belongs in the wide form only:\n%s\n%s", part, brief, wide)
+		}
+	}
+}
+
+func TestStatusOfAnInterruptedRunOffersOnlyThatRun(t *testing.T) {
+	t.Parallel()
+	b, err := bundle.Read(t.Context(), "testdata/faults/lose-quorum.json.gz")
+	testkit.Must(t, err)
+	verdict, assessed := b.Diagnose()
+	for name, c := range map[string]struct {
+		holder      *Holder
+		runs        []engine.RunInfo
+		want, avoid string
+	}{
+		"interrupted": {nil, []engine.RunInfo{{ID: "run-7", Procedure: "salvage", Changed: true}}, "novatui resume run-7", "novatui repair"},
+		"elsewhere":   {&Holder{Run: "run-7"}, nil, "Make no manual changes", "Do not"},
+		"stale lock":  {&Holder{Run: "run-7", Stale: true}, nil, "Recommended: salvage", "Make no manual changes"},
+	} {
+		var out strings.Builder
+		console := Console{Stdout: &out, Printer: msg.New("en")}
+		d := NewDiagnosis(b.Facts, verdict, assessed, console.AdvicePrinter())
+		d.Holder, d.Unfinished = c.holder, c.runs
+		testkit.Must(t, console.WriteStatus(d))
+		if !strings.Contains(out.String(), c.want) || strings.Contains(out.String(), c.avoid) {
+			t.Errorf("%s:\n%s", name, &out)
 		}
 	}
 }
