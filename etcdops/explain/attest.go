@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops/logrules"
 	"github.com/novatui/novatui/internal/kube/speaker"
 	"github.com/novatui/novatui/internal/logs/logread"
+	"github.com/novatui/novatui/internal/text/substring"
 )
 
 var loadIndex = sync.OnceValue(func() *logrules.Index { return logrules.NewIndex(logrules.Known()) })
@@ -75,8 +76,8 @@ func managesEtcd(l speaker.Line) bool {
 	case speaker.Etcdctl, speaker.EtcdClient:
 		return true
 	case speaker.K3s, speaker.RKE2, speaker.Kubeadm:
-		return containsAny(l.Message, "etcd", "ETCD", "snapshot", "level=fatal", "FATA[", "cluster-reset", "Port-23", "learner") &&
-			!containsAny(l.Message, ":6443", ":9345", ":6444")
+		return substring.ContainsAny(l.Message, "etcd", "ETCD", "snapshot", "level=fatal", "FATA[", "cluster-reset", "Port-23", "learner") &&
+			!substring.ContainsAny(l.Message, ":6443", ":9345", ":6444")
 	default:
 		return false
 	}
@@ -84,14 +85,14 @@ func managesEtcd(l speaker.Line) bool {
 
 // quotesEtcd matches the lines in which a client passes an error of etcd on.
 func quotesEtcd(l speaker.Line) bool {
-	return l.Speaker != speaker.Shell && containsAny(l.Message, "etcdserver: ", "etcd member", "etcd cluster is")
+	return l.Speaker != speaker.Shell && substring.ContainsAny(l.Message, "etcdserver: ", "etcd member", "etcd cluster is")
 }
 
 // supervisesEtcd matches what the kubelet or the runtime says of etcd's container or of the node.
 func supervisesEtcd(l speaker.Line) bool {
 	switch l.Speaker {
 	case speaker.Kubelet, speaker.Containerd, speaker.Crictl, speaker.Kubectl, speaker.Kubernetes:
-		return l.AboutEtcd || containsAny(l.Message, "etcd", "low on resource", "DiskPressure", "ephemeral-storage") || isEvent(l)
+		return l.AboutEtcd || substring.ContainsAny(l.Message, "etcd", "low on resource", "DiskPressure", "ephemeral-storage") || isEvent(l)
 	default:
 		return false
 	}
@@ -112,7 +113,7 @@ var (
 
 // isClientDial matches an unknown program's connection to anything but a peer.
 func isClientDial(l speaker.Line) bool {
-	return l.Speaker == speaker.Unknown && strings.Contains(l.Message, "dial tcp") && !containsAny(l.Message, "2380", ":7001", "peer", "member", "stream", "raft")
+	return l.Speaker == speaker.Unknown && strings.Contains(l.Message, "dial tcp") && !substring.ContainsAny(l.Message, "2380", ":7001", "peer", "member", "stream", "raft")
 }
 
 // findAttestable returns which of etcd's causes a line can be evidence of, or nil for all.
@@ -121,7 +122,7 @@ func (l line) findAttestable() func(cause string) bool {
 		return nil
 	}
 	manages, quotes, supervises := l.IsOwn() || managesEtcd(l.Line), quotesEtcd(l.Line), supervisesEtcd(l.Line)
-	joins := containsAny(l.Message, "from peer urls", "from the given URLs")
+	joins := substring.ContainsAny(l.Message, "from peer urls", "from the given URLs")
 	return func(cause string) bool {
 		return manages && (joins || !slices.Contains(memberOnlyCauses, cause)) ||
 			quotes && slices.Contains(quotedCauses, cause) || supervises && slices.Contains(supervisedCauses, cause)

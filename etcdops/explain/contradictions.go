@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/internal/logs/logfacts"
+	"github.com/novatui/novatui/internal/text/substring"
 )
 
 // findLoner finds an entry that is alone in one table, and has company and another value in a second one.
@@ -160,7 +161,7 @@ var (
 func (x *input) findLongRequest() (found line, value string) {
 	longest := time.Second
 	for _, l := range x.recent {
-		if !containsAny(l.Text, "race[", "took too long") {
+		if !substring.ContainsAny(l.Text, "race[", "took too long") {
 			continue
 		}
 		if m := l.match(measuredTime); m != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/internal/kube/speaker"
 	"github.com/novatui/novatui/internal/logs/logfacts"
 	"github.com/novatui/novatui/internal/logs/logread"
+	"github.com/novatui/novatui/internal/text/substring"
 )
 
 // input is what was given and read. It knows no causes.
@@ -70,8 +71,8 @@ func newInput(in Input, sources []*said, all logread.Text) *input {
 	}
 	for _, l := range x.lines[:min(len(x.lines), platformLines)] {
 		x.platform = x.platform.Refine(l.Text)
-		x.staticPod = x.staticPod || l.of.IsDumped || containsAny(l.Text, "crictl logs", "crictl ps", "logs etcd-", "kube-system_etcd-", "k8s_etcd")
-		x.etcdUnit = x.etcdUnit || containsAny(l.Text, " etcd[", "etcd.service", "-u etcd", "TASK [etcd", "if etcd cluster is healthy", "/etc/etcd.env", "/etc/ssl/etcd/", "/etc/etcd/")
+		x.staticPod = x.staticPod || l.of.IsDumped || substring.ContainsAny(l.Text, "crictl logs", "crictl ps", "logs etcd-", "kube-system_etcd-", "k8s_etcd")
+		x.etcdUnit = x.etcdUnit || substring.ContainsAny(l.Text, " etcd[", "etcd.service", "-u etcd", "TASK [etcd", "if etcd cluster is healthy", "/etc/etcd.env", "/etc/ssl/etcd/", "/etc/etcd/")
 	}
 	x.findVersion()
 	x.countMembers()
@@ -166,8 +167,4 @@ func (x *input) heardOnlyOthers() bool {
 		speaker.Kubeadm, speaker.Containerd, speaker.K3s, speaker.RKE2,
 	}
 	return !x.heard(speaker.Etcd) && slices.ContainsFunc(others, x.heard)
-}
-
-func containsAny(s string, parts ...string) bool {
-	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(s, part) })
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/novatui/novatui/etcdops/logrules"
 	"github.com/novatui/novatui/internal/kube/effect"
 	"github.com/novatui/novatui/internal/kube/kuberules"
+	"github.com/novatui/novatui/internal/text/substring"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
@@ -101,7 +102,7 @@ func TestUnrelatedPodsChangeNoAnswer(t *testing.T) {
 	logs := listFaultLogs(t)
 	for _, p := range readPastes(t) {
 		// Below a command, a line is that command's output. A broken line has no place for another.
-		if !containsAny(p.text, "$ ", "# ", "FAILED! => ", "probe failed", "pod=") && !strings.Contains(p.text, "\n ") {
+		if !substring.ContainsAny(p.text, "$ ", "# ", "FAILED! => ", "probe failed", "pod=") && !strings.Contains(p.text, "\n ") {
 			logs[p.name] = strings.Split(strings.TrimSpace(p.text), "\n")
 		}
 	}
@@ -156,7 +157,7 @@ func TestNoCommandRemovesOrReplaces(t *testing.T) {
 		commands = append(commands, s.commands...)
 	}
 	for _, command := range commands {
-		if effect.OfCommand(command).Has(effect.RemovesMember|effect.ReplacesMember|effect.ReplacesData) || containsAny(" "+command, " rm ", " delete ", " del ", "mv {data}") {
+		if effect.OfCommand(command).Has(effect.RemovesMember|effect.ReplacesMember|effect.ReplacesData) || substring.ContainsAny(" "+command, " rm ", " delete ", " del ", "mv {data}") {
 			t.Errorf("%s is printed", command)
 		}
 	}

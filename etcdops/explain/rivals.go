@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/internal/kube/failure"
 	"github.com/novatui/novatui/internal/kube/kuberules"
 	"github.com/novatui/novatui/internal/kube/speaker"
+	"github.com/novatui/novatui/internal/text/substring"
 )
 
 // rival is a fault or an error that the first cause does not account for.
@@ -156,7 +157,7 @@ func (x *ranker) showsOtherFailure(roots []kuberules.Finding, own []Evidence) bo
 // limitConfidence lowers a finding whose lines have a harmless or a second reading.
 func limitConfidence(f finding, run *run) finding {
 	says := func(phrases ...string) bool {
-		return !slices.ContainsFunc(f.hits, func(h *logrules.Hit) bool { return !containsAny(strings.ToLower(h.Line.Text), phrases...) })
+		return !slices.ContainsFunc(f.hits, func(h *logrules.Hit) bool { return !substring.ContainsAny(strings.ToLower(h.Line.Text), phrases...) })
 	}
 	switch {
 	case f.cause == "wal-corrupt" && f.sure == etcdops.Certain && says("wal: snapshot not found", "wal: snapshot mismatch", "wal: conflicting metadata"):

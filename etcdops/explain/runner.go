@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/kube/kuberules"
 	"github.com/novatui/novatui/internal/kube/speaker"
+	"github.com/novatui/novatui/internal/text/substring"
 )
 
 var (
@@ -42,7 +43,7 @@ func (x *input) findUnit(r reading) string {
 		return x.platform.Macros()["unit"]
 	case r.by == speaker.Kubelet, r.by == speaker.Containerd, r.Program == "etcd" && x.runsAsUnit():
 		return r.Program
-	case r.Program != "" && slices.ContainsFunc(x.recent, func(l line) bool { return containsAny(l.Text, r.Program+".service", " "+r.Program+"[") }):
+	case r.Program != "" && slices.ContainsFunc(x.recent, func(l line) bool { return substring.ContainsAny(l.Text, r.Program+".service", " "+r.Program+"[") }):
 		return r.Program
 	}
 	return ""

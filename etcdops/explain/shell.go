@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/kube/speaker"
 	"github.com/novatui/novatui/internal/text/lazyregexp"
+	"github.com/novatui/novatui/internal/text/substring"
 )
 
 var (
@@ -23,7 +24,7 @@ func (l line) isUserDenied() bool {
 		return false
 	}
 	for _, e := range slices.Backward(l.of.Entries[:l.Place-1]) {
-		if containsAny(e.Text, "$ ", "# ") {
+		if substring.ContainsAny(e.Text, "$ ", "# ") {
 			return userLooks().MatchString(e.Text)
 		}
 	}
@@ -52,7 +53,7 @@ const allKeys = `(?:""|''|["']?/(?:registry/?)?["']?)`
 
 // deletes reports whether a line has the command, and the path in its group is not that of a backup.
 func (l line) deletes(command *regexp.Regexp) bool {
-	if !containsAny(l.Text, "rm ", " del ") {
+	if !substring.ContainsAny(l.Text, "rm ", " del ") {
 		return false
 	}
 	m := l.match(command)
@@ -61,7 +62,7 @@ func (l line) deletes(command *regexp.Regexp) bool {
 
 // isBackupPath goes by the name. The directory of a restore is often named after its source, and is in use.
 func isBackupPath(path string) bool {
-	return containsAny(path, "backup", "bak", "snapshot", "archive", "-old", ".old") && !containsAny(path, "from-", "restore")
+	return substring.ContainsAny(path, "backup", "bak", "snapshot", "archive", "-old", ".old") && !substring.ContainsAny(path, "from-", "restore")
 }
 
 // addDeletion names a pasted command that destroys data. The input does not show that it ran, so no remedy rests on it.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/internal/logs/logfacts"
+	"github.com/novatui/novatui/internal/text/substring"
 )
 
 // toolFacts are what the outputs of etcdctl show as a whole.
@@ -25,7 +26,7 @@ func (t *toolFacts) read(l line) {
 	lower := strings.ToLower(l.Message)
 	t.timeouts += strings.Count(lower, "context deadline exceeded") + strings.Count(lower, "etcdserver: request timed out")
 	t.isChanging = t.isChanging && l.Place > 1 || memberChange.MatchString(lower)
-	if !containsAny(lower, "context deadline exceeded", "no leader", "cluster is unavailable", "request timed out", "timed out, possibly due to connection lost") {
+	if !substring.ContainsAny(lower, "context deadline exceeded", "no leader", "cluster is unavailable", "request timed out", "timed out, possibly due to connection lost") {
 		return
 	}
 	if t.noQuorum == "" {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/etcdops/etcdlog"
+	"github.com/novatui/novatui/internal/text/substring"
 )
 
 // maxValueLine bounds the part of a line in which values are looked for.
@@ -89,8 +90,8 @@ func findFullMount(inodes bool) func(*input) (line, string) {
 	return func(x *input) (found line, dir string) {
 		countsInodes := false
 		for _, l := range x.recent {
-			if containsAny(l.Text, "Use%", "df -") {
-				countsInodes = containsAny(l.Text, "IUse%", "df -i", "df -hi")
+			if substring.ContainsAny(l.Text, "Use%", "df -") {
+				countsInodes = substring.ContainsAny(l.Text, "IUse%", "df -i", "df -hi")
 			}
 			if countsInodes != inodes || !strings.Contains(l.Text, "% ") {
 				continue

@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logrules"
 	"github.com/novatui/novatui/internal/kube/speaker"
+	"github.com/novatui/novatui/internal/text/substring"
 )
 
 // judge lets every rule speak about one text.
@@ -53,7 +54,7 @@ var stackFrame = regexp.MustCompile(`^\w+(\.\w+)+/\S+\(`)
 func (x *ranker) hasForeignStack() bool {
 	found := false
 	for _, l := range x.recent {
-		if l.Speaker == speaker.Etcd || containsAny(l.Message, "go.etcd.io/", "coreos/etcd/", "-io/etcd/") {
+		if l.Speaker == speaker.Etcd || substring.ContainsAny(l.Message, "go.etcd.io/", "coreos/etcd/", "-io/etcd/") {
 			return false
 		}
 		found = found || stackFrame.MatchString(l.Message)

@@ -167,8 +167,8 @@ type Rule struct {
 	// Pasted says that the rule is only for texts without facts beside them, where weaker
 	// signs must do.
 	Pasted bool `yaml:"pasted"`
-	// Passes says that the line is a symptom that is over once there is a leader again, on
-	// a member that runs.
+	// Passes marks a symptom that a healthy member logs too. Its lines are no fault by themselves (Hit.Harmless), and no
+	// evidence once Facts.IsOver says that the member is well. When a line of a log is over is decided by logread.
 	Passes bool `yaml:"passes"`
 	// Peers is how many different peers the lines must be about.
 	Peers int `yaml:"peers"`

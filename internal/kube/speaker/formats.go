@@ -3,6 +3,8 @@ package speaker
 import (
 	"slices"
 	"strings"
+
+	"github.com/novatui/novatui/internal/text/substring"
 )
 
 // programs maps the names of binaries, units and containers to speakers.
@@ -97,9 +99,9 @@ func ofKlogText(text string) Speaker {
 	switch {
 	case isKubeadmPhase(text):
 		return Kubeadm
-	case containsAny(text, []string{"run Kubelet", "kubelet config file", "kubelet flag", "ensure lease exists", "Started kubelet", "Kubelet version"}):
+	case substring.ContainsAny(text, "run Kubelet", "kubelet config file", "kubelet flag", "ensure lease exists", "Started kubelet", "Kubelet version"):
 		return Kubelet
-	case containsAny(text, []string{"storage/cacher.go", "external host was not specified", "addrConn.createTransport"}):
+	case substring.ContainsAny(text, "storage/cacher.go", "external host was not specified", "addrConn.createTransport"):
 		return APIServer
 	case strings.Contains(text, "kube-system/kube-controller-manager"):
 		return ControllerManager
@@ -115,11 +117,11 @@ const zapHeadBytes = 150
 // clientMarks are loggers and callers of etcd's client library.
 var clientMarks = []string{`client","caller"`, "retry_interceptor.go", "unary invoker", "v3_snapshot.go"}
 
-func isClientRecord(head string) bool { return containsAny(head, clientMarks) }
+func isClientRecord(head string) bool { return substring.ContainsAny(head, clientMarks...) }
 
 // isZap matches zap's JSON and console encodings.
 func isZap(head string) bool {
-	return strings.Contains(head, `{"level":"`) || containsAny(head, []string{"\tinfo\t", "\twarn\t", "\terror\t"}) && strings.Contains(head, ".go:")
+	return strings.Contains(head, `{"level":"`) || substring.ContainsAny(head, "\tinfo\t", "\twarn\t", "\terror\t") && strings.Contains(head, ".go:")
 }
 
 // isCapnslog matches the text format of etcd up to 3.4: "2019-05-11 03:20:18.227869 C | etcdmain: …".
@@ -151,7 +153,7 @@ func IsFatal(message string) bool {
 	if _, text, ok := cutKlog(message); ok {
 		return message[0] == 'F' || strings.HasPrefix(text, `"command failed"`) || strings.HasPrefix(text, `"Failed to run kubelet"`)
 	}
-	return hasAnyPrefix(message, fatalPrefixes) || containsAny(message[:min(len(message), 80)], fatalMarks)
+	return hasAnyPrefix(message, fatalPrefixes) || substring.ContainsAny(message[:min(len(message), 80)], fatalMarks...)
 }
 
 func isCrash(message string) bool {
@@ -204,10 +206,6 @@ func isKubeadmPhase(message string) bool {
 	rest, ok := strings.CutPrefix(message, "[")
 	end := strings.IndexAny(rest[:min(len(rest), 24)], "]/")
 	return ok && end > 0 && slices.Contains(kubeadmPhases, rest[:end]) && !strings.Contains(message, "host [") // That is RKE.
-}
-
-func containsAny(s string, parts []string) bool {
-	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(s, part) })
 }
 
 func hasAnyPrefix(s string, prefixes []string) bool {

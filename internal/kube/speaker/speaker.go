@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/etcdops/etcdlog"
+	"github.com/novatui/novatui/internal/text/substring"
 )
 
 // Speaker is a program that writes lines.
@@ -210,9 +211,9 @@ func (t *Tracker) ofLogrus(tagged Speaker, message string) Speaker {
 		return RKE2
 	case strings.Contains(message, "k3s"):
 		return cmp.Or(t.wrapper, K3s) // RKE2 shares K3s's code and some of its paths.
-	case containsAny(message, containerdPhrases):
+	case substring.ContainsAny(message, containerdPhrases...):
 		return Containerd
-	case containsAny(message, wrapperPhrases):
+	case substring.ContainsAny(message, wrapperPhrases...):
 		return cmp.Or(t.wrapper, K3s)
 	}
 	return cmp.Or(t.wrapper, t.ofWording(message))

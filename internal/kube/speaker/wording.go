@@ -3,6 +3,8 @@ package speaker
 import (
 	"cmp"
 	"strings"
+
+	"github.com/novatui/novatui/internal/text/substring"
 )
 
 // wordings are messages that only one program writes. People often quote them without the header of the line.
@@ -32,10 +34,10 @@ func (t *Tracker) ofWording(message string) Speaker {
 	}
 	for _, w := range wordings {
 		switch {
-		case !containsAny(message[:min(len(message), headBytes)], w.phrases):
+		case !substring.ContainsAny(message[:min(len(message), headBytes)], w.phrases...):
 		case w.speaker != K3s:
 			return w.speaker
-		case containsAny(message, []string{"rke2", ":9345"}):
+		case substring.ContainsAny(message, "rke2", ":9345"):
 			return RKE2
 		default:
 			return cmp.Or(t.wrapper, K3s)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/internal/kube/speaker"
+	"github.com/novatui/novatui/internal/text/substring"
 )
 
 const (
@@ -60,7 +61,7 @@ func (s *Source) endStragglers() {
 		success := last[e.about[0]]
 		how, _ := success.findSuccess()
 		gap, ok := success.Until(e)
-		if ok && gap < settlesWithin && (how.isFinal || containsAny(e.lower, "prober detected", "health check for peer", "closed tcp streaming", "closed an existing")) {
+		if ok && gap < settlesWithin && (how.isFinal || substring.ContainsAny(e.lower, "prober detected", "health check for peer", "closed tcp streaming", "closed an existing")) {
 			e.End = success
 		} else if !e.IsRemark() {
 			delete(last, e.about[0]) // It is a new fault.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops/etcdlog"
 	"github.com/novatui/novatui/internal/kube/speaker"
+	"github.com/novatui/novatui/internal/text/substring"
 )
 
 // Process is one life of etcd, with what others said meanwhile.
@@ -36,7 +37,7 @@ var serverPackages = []string{
 func (e *Entry) isOfServer() bool {
 	pkg, _, _ := strings.Cut(e.Parsed.Caller, "/")
 	return e.Speaker == speaker.Etcd && slices.Contains(serverPackages, pkg) ||
-		containsAny(e.Text, `"local-member-id":"`, `"logger":"raft"`, `"environment-variable":"ETCD_`, " etcd[", ": etcd.service: ", " INFO: raft.node: ")
+		substring.ContainsAny(e.Text, `"local-member-id":"`, `"logger":"raft"`, `"environment-variable":"ETCD_`, " etcd[", ": etcd.service: ", " INFO: raft.node: ")
 }
 
 // IsOwn reports whether etcd or its host wrote a line, or nothing says otherwise.
@@ -45,7 +46,7 @@ func (e *Entry) IsOwn() bool {
 	case speaker.Etcd, speaker.Kernel, speaker.Systemd:
 		return true
 	case speaker.Unknown:
-		return !containsAny(e.Message, ":6443", ":8443", ":8080", ":10250", "http: TLS handshake error") // These are the API server's and the kubelet's.
+		return !substring.ContainsAny(e.Message, ":6443", ":8443", ":8080", ":10250", "http: TLS handshake error") // These are the API server's and the kubelet's.
 	case speaker.K3s, speaker.RKE2:
 		return e.Speaker == speaker.Systemd // Their unit is etcd's.
 	default:
@@ -63,7 +64,7 @@ func (e *Entry) IsFatal() bool {
 
 // IsStart reports whether K3s, RKE2 or the API server begins to run with a line. etcd's starts divide its processes.
 func (e *Entry) IsStart() bool {
-	return containsAny(e.lower, "starting k3s v", "starting rke2 v") || e.Speaker == speaker.APIServer && strings.Contains(e.lower, "serving securely on")
+	return substring.ContainsAny(e.lower, "starting k3s v", "starting rke2 v") || e.Speaker == speaker.APIServer && strings.Contains(e.lower, "serving securely on")
 }
 
 // showsConfig matches the first line of an embedded etcd, which has no banner.
@@ -104,8 +105,8 @@ func (p *Process) endsBefore(e *Entry) bool {
 func (p *Process) take(e *Entry) {
 	l := e.Parsed
 	if l.Origin == etcdlog.Systemd {
-		p.HasEnded = p.HasEnded || containsAny(e.lower, "exited", "stopped ", "stopping ")
-		p.HasFailed = p.HasFailed || containsAny(e.lower, "status=1/failure", "status=2/invalidargument")
+		p.HasEnded = p.HasEnded || substring.ContainsAny(e.lower, "exited", "stopped ", "stopping ")
+		p.HasFailed = p.HasFailed || substring.ContainsAny(e.lower, "status=1/failure", "status=2/invalidargument")
 	}
 	if l.Origin != etcdlog.Etcd {
 		return
@@ -114,7 +115,7 @@ func (p *Process) take(e *Entry) {
 		p.pid = cmp.Or(p.pid, l.PID)
 	}
 	p.HasSpoken, p.HasBanner, p.hasConfig = true, p.HasBanner || l.IsBanner(), p.hasConfig || showsConfig(l)
-	p.isBare = p.isBare || containsAny(e.Message, "flag provided but not defined", " for flag -", "etcd [flags]", "-- Boot ", "-- Reboot --")
+	p.isBare = p.isBare || substring.ContainsAny(e.Message, "flag provided but not defined", " for flag -", "etcd [flags]", "-- Boot ", "-- Reboot --")
 	p.hasDied = p.hasDied || e.Speaker == speaker.Etcd && e.IsFatal()
 	if l.HasServed() {
 		p.Served = e.Place
@@ -122,7 +123,7 @@ func (p *Process) take(e *Entry) {
 	if l.HasLoaded() {
 		p.Loaded = e.Place
 	}
-	if containsAny(e.lower, "lost leader", "is starting a new election") {
+	if substring.ContainsAny(e.lower, "lost leader", "is starting a new election") {
 		p.Leaderless = e.Place
 	} else if etcdlog.FindsLeader(e.lower) {
 		p.Led = e.Place
@@ -183,7 +184,7 @@ func (m Member) Update(later Member) Member {
 
 // isSame goes by the address and the name first, because a member that was replaced has had two IDs.
 func (m Member) isSame(other Member) bool {
-	if m.PeerURL != "" && m.PeerURL == other.PeerURL && !containsAny(m.PeerURL, "//localhost:", "//127.0.0.1:", "//0.0.0.0:") {
+	if m.PeerURL != "" && m.PeerURL == other.PeerURL && !substring.ContainsAny(m.PeerURL, "//localhost:", "//127.0.0.1:", "//0.0.0.0:") {
 		return true
 	}
 	if m.Name != "" && other.Name != "" {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops/etcdlog"
 	"github.com/novatui/novatui/internal/kube/speaker"
+	"github.com/novatui/novatui/internal/text/substring"
 )
 
 // maxSources bounds the sources of one input. Further logs are added to the last one, which is then mixed.
@@ -136,7 +137,7 @@ func (e *Entry) findOrigin() origin {
 	if m := composePrefix.FindStringSubmatch(e.Text); m != nil && e.Speaker == speaker.Etcd {
 		return origin{host: m[1]}
 	}
-	return origin{host: etcdlog.Sanitize(e.Host), isRuntime: e.Host == "" && containsAny(e.Text[:min(len(e.Text), 60)], " stderr ", " stdout ")}
+	return origin{host: etcdlog.Sanitize(e.Host), isRuntime: e.Host == "" && substring.ContainsAny(e.Text[:min(len(e.Text), 60)], " stderr ", " stdout ")}
 }
 
 // splitByPrefix separates the pods and hosts that prefixes name. A line without one belongs to the line before it.
@@ -235,14 +236,10 @@ func isAboutOthers(l speaker.Line) bool {
 
 func namesOthers(m string) bool {
 	switch {
-	case containsAny(m, "ed process ", "ill process ", ",task="):
+	case substring.ContainsAny(m, "ed process ", "ill process ", ",task="):
 		return killedTask.MatchString(m) && !ownTask.MatchString(m)
 	case strings.Contains(m, "probe failed: ") && failedProbe.MatchString(m), strings.Contains(m, "pod") && namedPod.MatchString(m):
 		return !controlPlane.MatchString(m)
 	}
 	return false
-}
-
-func containsAny(s string, parts ...string) bool {
-	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(s, part) })
 }

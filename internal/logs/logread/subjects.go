@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/internal/kube/speaker"
+	"github.com/novatui/novatui/internal/text/substring"
 )
 
 // subject is what a line is about. A success of a subject ends the earlier faults of that subject.
@@ -141,8 +142,8 @@ func (e *Entry) classify() {
 }
 
 func (e *Entry) findSuccess() (success, bool) {
-	at := slices.IndexFunc(successes, func(s success) bool { return containsAny(e.lower, s.phrases...) })
-	if at < 0 || !successes[at].isAnswer && (e.Parsed.IsError() || containsAny(e.lower, "failed to", "could not", "wait for", "waiting for")) {
+	at := slices.IndexFunc(successes, func(s success) bool { return substring.ContainsAny(e.lower, s.phrases...) })
+	if at < 0 || !successes[at].isAnswer && (e.Parsed.IsError() || substring.ContainsAny(e.lower, "failed to", "could not", "wait for", "waiting for")) {
 		return success{}, false
 	}
 	if successes[at].isIndirect && !strings.HasPrefix(e.Parsed.Field("current-db-size-bytes-diff"), "-") {
@@ -155,7 +156,7 @@ func (e *Entry) findSuccess() (success, bool) {
 func (e *Entry) listOwnSubjects() []subject {
 	id := e.findPeer()
 	for _, t := range topics {
-		if containsAny(e.lower, t.phrases...) && (t.about[0] != peer || id == "") {
+		if substring.ContainsAny(e.lower, t.phrases...) && (t.about[0] != peer || id == "") {
 			return t.about
 		}
 	}
@@ -164,7 +165,7 @@ func (e *Entry) listOwnSubjects() []subject {
 		return []subject{{ofPeer, id}}
 	case e.IsRemark():
 		return nil
-	case strings.Contains(e.lower, "took too long") && !containsAny(e.Text, "context canceled", "deadline exceeded"):
+	case strings.Contains(e.lower, "took too long") && !substring.ContainsAny(e.Text, "context canceled", "deadline exceeded"):
 		return []subject{speed, etcd}
 	case strings.Contains(e.lower, "took too long"):
 		return []subject{leader}
@@ -177,19 +178,19 @@ func (e *Entry) listOtherSubjects() []subject {
 	if strings.Contains(e.Message, "Trace[") {
 		return []subject{speed}
 	}
-	if e.IsRemark() && !containsAny(e.lower, "fail", "error", "waiting", "unable", "refused", "not ready", "timeout") {
+	if e.IsRemark() && !substring.ContainsAny(e.lower, "fail", "error", "waiting", "unable", "refused", "not ready", "timeout") {
 		return nil
 	}
 	switch text := e.Message; {
-	case containsAny(text, "database space exceeded", "NOSPACE"):
+	case substring.ContainsAny(text, "database space exceeded", "NOSPACE"):
 		return []subject{quota, alarm}
-	case containsAny(text, "code = DeadlineExceeded", "Handler timeout", "etcdserver: request timed out", "etcdserver: leader changed"):
+	case substring.ContainsAny(text, "code = DeadlineExceeded", "Handler timeout", "etcdserver: request timed out", "etcdserver: leader changed"):
 		return []subject{speed, leader}
-	case containsAny(text, "NetworkPluginNotReady", "cni plugin not initialized", "cni config uninitialized"):
+	case substring.ContainsAny(text, "NetworkPluginNotReady", "cni plugin not initialized", "cni config uninitialized"):
 		return []subject{{kind: ofNetworkPlugin}}
-	case containsAny(text, ":6443", ":8443", ":6444", "kube-apiserver", "request did not complete", "getting node", "getting the current node"):
+	case substring.ContainsAny(text, ":6443", ":8443", ":6444", "kube-apiserver", "request did not complete", "getting node", "getting the current node"):
 		return []subject{api}
-	case containsAny(text, ":2379", "etcdserver: ", "/etcd-", "container=etcd"):
+	case substring.ContainsAny(text, ":2379", "etcdserver: ", "/etcd-", "container=etcd"):
 		return []subject{etcd}
 	case e.Subject == speaker.Kubelet && strings.Contains(text, "kube-controller-manager"):
 		return []subject{program(speaker.ControllerManager)}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/etcdlog"
+	"github.com/novatui/novatui/internal/format/ctxio"
 	"github.com/novatui/novatui/internal/kube/speaker"
 	"github.com/novatui/novatui/internal/logs/logread"
 	"github.com/novatui/novatui/internal/recovery/collected"
@@ -112,7 +113,7 @@ func readText(ctx context.Context, file collected.File, origin logread.Origin) (
 		} else if err != nil {
 			return err
 		}
-		lines := bufio.NewReaderSize(contextReader{ctx, decoded}, maxToolBytes)
+		lines := bufio.NewReaderSize(ctxio.NewReader(ctx, decoded), maxToolBytes)
 		head, _ = lines.Peek(maxToolBytes)                                                                                     // Reading meets an error again.
 		if head = slices.Clone(head); bytes.IndexByte(head[:min(len(head), 16)], 0) >= 0 && !rotation.MatchString(file.Name) { // copytruncate leaves zeros.
 			return nil
@@ -121,16 +122,4 @@ func readText(ctx context.Context, file collected.File, origin logread.Origin) (
 		return err
 	})
 	return text, head, err
-}
-
-type contextReader struct {
-	ctx context.Context //nolint:containedctx // io.Reader has no parameter for it.
-	r   io.Reader
-}
-
-func (c contextReader) Read(b []byte) (int, error) {
-	if err := c.ctx.Err(); err != nil {
-		return 0, err
-	}
-	return c.r.Read(b)
 }
