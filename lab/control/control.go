@@ -13,6 +13,7 @@ import (
 	"io"
 	"net"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"time"
 
@@ -131,8 +132,8 @@ func (a Address) Call(ctx context.Context, r Request, stdout, stderr io.Writer) 
 // environment names, or that the link lies in, and returns the exit status.
 func Play(args []string) int {
 	tool, dir, name := filepath.Base(args[0]), os.Getenv(EnvLab), os.Getenv(EnvNode)
-	if (dir == "" || name == "") && filepath.IsAbs(args[0]) {
-		root := filepath.Dir(filepath.Dir(filepath.Dir(args[0]))) // ROOT/usr/bin/systemctl
+	if dir == "" || name == "" {
+		root := locateNode(args[0])
 		dir, name = filepath.Dir(root), filepath.Base(root)
 	}
 	var supervisor Address
@@ -163,6 +164,18 @@ func Play(args []string) int {
 		return 1
 	}
 	return answer.Exit
+}
+
+// locateNode returns the node's directory for the name that ROOT/usr/bin/TOOL was started by. The link is not
+// followed, because it leads out of the lab.
+func locateNode(name string) string {
+	if found, _ := exec.LookPath(name); found != "" { // A relative entry of PATH gives both a path and an error.
+		name = found
+	}
+	if abs, err := filepath.Abs(name); err == nil {
+		name = abs
+	}
+	return filepath.Dir(filepath.Dir(filepath.Dir(name)))
 }
 
 // waitForHangup returns when the other side of an output is closed.
