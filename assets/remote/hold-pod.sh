@@ -1,6 +1,6 @@
 # hold-pod.sh hold|release|restart ROOT GRACE NAME…: keeps the kubelet from running static
 # pods, also after a reboot, and ends them; or lets them run again; or starts etcd's
-# container anew. GRACE: the seconds that the runtime gives a container to end.
+# container anew. GRACE: the most seconds that the runtime gives a container to end.
 #include lib.sh
 #include pod.sh
 what=$1 root=$2 grace=$3
@@ -97,7 +97,11 @@ move_away() {
 # still there.
 end_pod() {
 	# An API server uses up its grace, so that begins at once. If the runtime is too busy, it is asked again below.
-	if [ "$name" = kube-apiserver ] && [ "$grace" -lt 10 ]; then (stop_containers) 2>/dev/null; fi
+	if [ "$name" = kube-apiserver ] && [ "$grace" -lt 10 ]; then
+		# Its controllers stop with it only when all members stop, and then no client gains from a request that still ends.
+		[ "$names" = "$name" ] || grace=0
+		(stop_containers) 2>/dev/null
+	fi
 	# Such a kubelet keeps the pod even if the runtime has nothing of it, as just after a boot.
 	if knows_no_api; then return 5; fi
 	if until_gone "$((grace < 10 ? 1 : 11))"; then return 0; fi
