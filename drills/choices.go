@@ -4,6 +4,8 @@ import (
 	"hash/fnv"
 	"math/rand/v2"
 	"slices"
+
+	"github.com/novatui/novatui/assets/msg"
 )
 
 // Resume and Rollback are answers beside the procedures where somebody has left one half-way.
@@ -46,4 +48,12 @@ func (s Scenario) Choices() []string {
 	all = append(all, others[:asked-len(all)]...)
 	dice.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
 	return all
+}
+
+// DescribeCause returns a cause as an answer of the quiz. "" stands for a trainee who does not know.
+func DescribeCause(id string) msg.Msg {
+	if id == "stopped-by-supervisor" { // The diagnosis names the variant, and its plain title fits only one of them.
+		return msg.M("drill.answer.stopped")
+	}
+	return titled("diagnosis."+id+".title", id)
 }

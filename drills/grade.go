@@ -67,7 +67,7 @@ func (s Scenario) Judge(a Attempt) Grade {
 		}
 		return p
 	}
-	cause := func(id string) msg.Msg { return titled("diagnosis."+id+".title", id) }
+	cause := DescribeCause
 	way := func(name string) msg.Msg { return titled("ui.procedure."+name, name) }
 	if s.Task != "" {
 		cause, way = s.Task.Describe, s.Task.Describe

@@ -137,6 +137,11 @@ func (d Difference) String() string {
 	return strings.TrimSpace(d.Path+" "+d.Setting) + ": " + d.Value + "; on " + d.Peer + ": " + d.PeerValue
 }
 
+// Describe is String for a reader of any language.
+func (d Difference) Describe() msg.Msg {
+	return msg.M("evidence.differs", "what", strings.TrimSpace(d.Path+" "+d.Setting), "value", d.Value, "peer", d.Peer, "theirs", d.PeerValue)
+}
+
 // ListChanges returns the node's last change and its first differences, a line for each.
 func (n KubernetesNode) ListChanges() []msg.Msg {
 	const most = 3
@@ -145,7 +150,7 @@ func (n KubernetesNode) ListChanges() []msg.Msg {
 		lines = append(lines, msg.M("plane.last-change", "node", n.Node, "path", c.Path, "time", msg.Stamp(c.Time)))
 	}
 	for _, d := range n.Differences[:min(len(n.Differences), most)] {
-		lines = append(lines, msg.M("plane.differs", "node", n.Node, "what", d.String()))
+		lines = append(lines, msg.M("plane.differs", "node", n.Node, "what", d.Describe()))
 	}
 	return lines
 }

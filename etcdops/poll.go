@@ -29,6 +29,17 @@ func (c *Collector) PollForScreen(ctx context.Context, n NodeFacts) EndpointFact
 	return c.pollMember(ctx, n, (*endpoint).askStatusBriefly)
 }
 
+// PollService returns the state of etcd's service, which is not Seen if it cannot be read. It runs one command on the
+// node, and needs a Collect before it.
+func (c *Collector) PollService(ctx context.Context, n NodeFacts) ServiceFacts {
+	if s, probed := c.clients.state(n.Node); probed {
+		if service, err := c.access.showService(ctx, n, s.limit); err == nil {
+			return service
+		}
+	}
+	return ServiceFacts{Name: n.Service.Name, SinceSeconds: -1}
+}
+
 type statusRequest func(e *endpoint, ctx context.Context, limit time.Duration, f *EndpointFacts) error
 
 func (c *Collector) pollMember(ctx context.Context, n NodeFacts, askStatus statusRequest) EndpointFacts {

@@ -216,28 +216,25 @@ func (r *Report) todo(dir string, plan workflows.Opened, state engine.State, aft
 	}
 	say(plan.DescribeSavedEdits(dir, state)...)
 	if !after.Known {
-		look := msg.M("report.todo.look")
-		if flags := engine.OriginOf(dir).Flags(); flags != "" {
-			look = msg.M("report.todo.look-at", "flags", flags)
-		}
-		say(look)
+		say(adviseDiagnosis(engine.OriginOf(dir).Flags()))
 		if r.Outcome == engine.OutcomeDone {
 			say(plan.StillToFindOut(after.Verdict)...)
 		}
 		return append(todo, later...)
 	}
-	rec := after.Verdict.Recommended
+	rec, causes := after.Verdict.Recommended, workflows.OpenCauses(after.Facts, after.Verdict)
+	if workflows.ReplacesCluster(rec.Procedure) { // It replaces the data of their nodes too, so their advice comes before it.
+		say(causes...)
+		causes = nil
+	}
 	switch {
 	case r.Outcome != engine.OutcomeDone && rec.Why.ID == "diagnosis.rec.resume" && rec.Why.Args["run"] == r.Run: // To resume it, which is listed.
 	case rec.Procedure != etcdops.ProcedureNone && rec.Procedure != "":
-		todo = append(todo, Todo{
-			Text:      msg.M("report.todo.procedure", "why", rec.Why),
-			Procedure: rec.Procedure, Nodes: rec.Nodes,
-		})
+		todo = append(todo, r.recommend(rec, engine.OriginOf(dir).Flags()))
 	case (after.Verdict.State != etcdops.ClusterHealthy || len(later) > 0) && !rec.Why.Zero():
 		say(rec.Why)
 	}
-	say(workflows.OpenCauses(after.Facts, after.Verdict)...)
+	say(causes...)
 	todo = slices.Concat(todo, fixTodo(after.Verdict), later)
 	if r.Outcome == engine.OutcomeDone {
 		say(plan.StillToFindOut(after.Verdict)...)
@@ -336,30 +333,4 @@ func (r *Report) listRecoveredSnapshot(plan workflows.Opened) {
 	if made := plan.Request.IsRecovered(); made && len(plan.Before.Snapshots) > 0 {
 		r.Summary.Files = append(r.Summary.Files, File{Title: msg.M("recovery.report.file"), Path: plan.Before.Snapshots[0].Path})
 	}
-}
-
-// rolledBack says of a rollback what the run itself proved: that everything is as
-// before. What the cluster is worth now is said beside it, and never called proved.
-func (r *Report) rolledBack(plan workflows.Opened, after Look) {
-	r.Summary.Cleanup = nil
-	r.moveSilencedToStory()
-	switch {
-	case !r.Summary.Proved:
-		r.Summary.Headline = r.headline()
-	case after.Known:
-		r.Summary.Headline = msg.M("rollback.headline.now", "run", plan.Undoes, "how", after.Verdict.Headline)
-	default:
-		r.Summary.Headline = msg.M("rollback.headline", "run", plan.Undoes)
-	}
-}
-
-// moveSilencedToStory takes the members that no longer respond out of the passed checks. A rollback records them among
-// its proofs, but they are what it has cost.
-func (r *Report) moveSilencedToStory() {
-	at := slices.IndexFunc(r.Summary.Proofs, func(p workflows.Proof) bool { return p.Title.ID == "proof.rollback.silenced" })
-	if at < 0 {
-		return
-	}
-	r.Summary.Happened = append(r.Summary.Happened, msg.M("rollback.silenced", "names", r.Summary.Proofs[at].Title.Args["names"]))
-	r.Summary.Proofs = slices.Delete(r.Summary.Proofs, at, at+1)
 }

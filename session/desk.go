@@ -133,8 +133,8 @@ func (d *Desk) Plan(ctx context.Context, r backend.PlanRequest) (engine.Plan, er
 	if r.Recovery == "" {
 		return d.buildPlan(ctx, convertRequest(r))
 	}
-	plan, err := d.planRecovery(ctx, r, d.buildPlan)
-	if err == nil {
+	plan, err := d.reuseOrRecover(ctx, r, d.buildPlan)
+	if err == nil && d.recovered != nil {
 		d.recovered.shown = true
 	}
 	return plan, err

@@ -17,6 +17,11 @@ func (d *Desk) PollEndpoint(ctx context.Context, n etcdops.NodeFacts) etcdops.En
 	return d.collector.PollForScreen(ctx, n)
 }
 
+// PollService implements monitor.Source.
+func (d *Desk) PollService(ctx context.Context, n etcdops.NodeFacts) etcdops.ServiceFacts {
+	return d.collector.PollService(ctx, n)
+}
+
 // PollReadyz implements monitor.Source.
 func (d *Desk) PollReadyz(ctx context.Context, n etcdops.NodeFacts) etcdops.ReadyzFacts {
 	return d.collector.Readyz(ctx, n.Node)

@@ -2,13 +2,9 @@ package session
 
 import (
 	"context"
-	"fmt"
-	"slices"
 
-	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/dataloss"
-	"github.com/novatui/novatui/internal/recovery/rollforward"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
@@ -39,7 +35,7 @@ func (d *Desk) CheckLoss(ctx context.Context, r backend.PlanRequest) (dataloss.S
 	d.mu.Unlock()
 	d.planning.Lock()
 	defer d.planning.Unlock()
-	plan, err := d.planRecovery(ctx, r, func(ctx context.Context, request workflows.Request) (engine.Plan, error) {
+	plan, err := d.reuseOrRecover(ctx, r, func(ctx context.Context, request workflows.Request) (engine.Plan, error) {
 		d.choosing.Lock()
 		defer d.choosing.Unlock()
 		return d.buildPlan(ctx, request)
@@ -76,25 +72,27 @@ func (d *Desk) dropRecovered() {
 	d.recovered = nil
 }
 
-// planRecovery plans with a snapshot that it makes first, on this machine, unless the last one still holds.
-func (d *Desk) planRecovery(ctx context.Context, r backend.PlanRequest, build planBuilder) (engine.Plan, error) {
+// reuseOrRecover is PlanRecovery, unless the last snapshot still holds.
+func (d *Desk) reuseOrRecover(ctx context.Context, r backend.PlanRequest, build planBuilder) (engine.Plan, error) {
 	if plan, reused := d.reuseRecovered(ctx, r, build); reused || ctx.Err() != nil {
 		return plan, ctx.Err()
 	}
 	d.dropRecovered()
-	job := rollforward.Request{Conns: d.Session, Dir: d.Dirs.Saved(), Name: FileName(d.cluster.Name), Progress: r.Progress}
-	var request workflows.Request
+	job := RecoveryRequest{Recovery: r.Recovery, Gone: r.Gone, Build: build, Progress: r.Progress}
 	var err error
 	if r.Recovery == etcdops.RecoveryRescue {
-		request, err = d.rescueData(ctx, convertRequest(r), &job)
+		job.Facts, _, err = d.Diagnose(ctx)
 	} else {
-		request, err = d.replayWALs(ctx, convertRequest(r), &job, build)
+		job.Plain, err = build(ctx, convertRequest(r))
 	}
 	if err != nil {
 		return engine.Plan{}, err
 	}
-	d.recovered = &recovered{situation: r.IdentifySituation(job.Facts), request: request}
-	return build(ctx, request)
+	made, err := d.PlanRecovery(ctx, job)
+	if err == nil && made.Path != "" {
+		d.recovered = &recovered{situation: r.IdentifySituation(made.facts), request: made.request}
+	}
+	return made.Plan, err
 }
 
 // reuseRecovered plans with the last snapshot, and reports whether the plan's fresh facts are those it was made from.
@@ -109,33 +107,4 @@ func (d *Desk) reuseRecovered(ctx context.Context, r backend.PlanRequest, build 
 	}
 	opened, err := workflows.Open(plan)
 	return plan, err == nil && d.recovered.situation == r.IdentifySituation(opened.Before.Facts)
-}
-
-func (d *Desk) rescueData(ctx context.Context, plain workflows.Request, job *rollforward.Request) (_ workflows.Request, err error) {
-	if job.Facts, _, err = d.Diagnose(ctx); err != nil {
-		return plain, err
-	}
-	result, err := rollforward.Rescue(ctx, *job)
-	return result.BuildRequest(plain.Gone, nil), err
-}
-
-func (d *Desk) replayWALs(ctx context.Context, plain workflows.Request, job *rollforward.Request, build planBuilder) (workflows.Request, error) {
-	plan, err := build(ctx, plain)
-	if err != nil {
-		return plain, err
-	}
-	checks := rollforward.SelectSourceChecks(plan, plan.Guards)
-	if i := slices.IndexFunc(checks, engine.Finding.Stops); i >= 0 {
-		return plain, fmt.Errorf("%w: %w", engine.ErrRefused, msg.Error{Msg: checks[i].Reason})
-	}
-	opened, err := workflows.Open(plan)
-	if err != nil {
-		return plain, err
-	}
-	job.Facts, job.Snapshot = opened.Before.Facts, opened.Before.Snapshots[0]
-	result, err := rollforward.Run(ctx, *job)
-	if err != nil {
-		return plain, err
-	}
-	return result.ReplaceSource(opened, nil)
 }

@@ -85,7 +85,12 @@ func (f *fake) facts() etcdops.Facts {
 		if n.Node == f.mute {
 			n.Endpoint = etcdops.EndpointFacts{ClientURL: n.Endpoint.ClientURL, Asked: true, Error: "context deadline exceeded"}
 		}
-		n.Endpoint.Alarms = f.alarms
+		if n.Node == f.stopped {
+			stopServer(&n)
+		}
+		if f.alarmed == "" || n.Node == f.alarmed {
+			n.Endpoint.Alarms = f.alarms
+		}
 		n.OtherEtcd = f.beside
 		facts.Nodes = append(facts.Nodes, n)
 		facts.Members = append(facts.Members, etcdops.Member{ID: n.Endpoint.MemberID, Name: fmt.Sprintf("etcd%d", i+1), Node: n.Node, Learner: n.Node == f.learning})

@@ -196,3 +196,8 @@ func (f *manualFake) joinOthers() {
 func (f *manualFake) PollEndpoint(_ context.Context, n etcdops.NodeFacts) etcdops.EndpointFacts {
 	return n.Endpoint
 }
+
+// PollService agrees with the last probe.
+func (f *manualFake) PollService(_ context.Context, n etcdops.NodeFacts) etcdops.ServiceFacts {
+	return n.Service
+}

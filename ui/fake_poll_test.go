@@ -28,6 +28,11 @@ func (f *fake) PollEndpoint(_ context.Context, n etcdops.NodeFacts) etcdops.Endp
 	return now.Endpoint
 }
 
+func (f *fake) PollService(_ context.Context, n etcdops.NodeFacts) etcdops.ServiceFacts {
+	now, _ := f.facts().NodeByName(n.Node)
+	return now.Service
+}
+
 func (f *fake) PollReadyz(_ context.Context, n etcdops.NodeFacts) etcdops.ReadyzFacts {
 	now, _ := f.facts().NodeByName(n.Node)
 	return now.Readyz

@@ -46,11 +46,13 @@ type fake struct {
 	slow       time.Duration // what the first step of a run takes more
 	late       time.Duration // what its last step takes more
 	mute       string        // the node whose etcd stops answering
+	stopped    string        // the node whose service is stopped
 	stopper    error         // what a run that is stopped names as the cause; nil: the operator
 	learning   string        // the node whose member does not vote yet
 	beside     []string      // units of further etcd
 	busy       bool          // the cluster takes writes, and the disk of master-3 is slow
 	alarms     []string
+	alarmed    string          // the only node that has the alarms
 	causes     []etcdops.Cause // in place of those of the scenario
 	then       []string        // the scenarios that completed runs leave, before one cures the cluster
 	kubernetes etcdops.KubernetesState

@@ -47,7 +47,7 @@ func TestLatinYInRussian(t *testing.T) {
 	d := drive(t, "ru", "one-down", 80, 24, unfinished)
 	d.pass(2 * time.Second)
 	d.press("enter", "y")
-	d.shows("Включена латиница")
+	d.shows("Если вы имели в виду")
 	d.press("n")
 	if d.f.runs != 0 {
 		t.Fatal("started")

@@ -26,6 +26,8 @@ func (m *model) askQuit() tea.Cmd {
 	case m.s.Info.Drill != "":
 		about = msg.M("ui.quit.drill")
 		later, running = about, msg.M("ui.quit.running-drill")
+	case m.s.Starting():
+		about = msg.M("ui.quit.starting")
 	}
 	switch {
 	case !m.s.Running && about.Zero() && !m.s.Starting():

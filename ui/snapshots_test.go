@@ -285,3 +285,43 @@ func TestSnapshotWorkCanBeCancelledOrLeft(t *testing.T) {
 	d.shows("Snapshot saved: see tab 2")
 	d.press("2").shows("Taken from master-1")
 }
+
+func TestSnapshotCountsSayWhatTheyOmit(t *testing.T) {
+	d, _ := openSnapshots(t, "en", "healthy")
+	d.shows("VS LIVE omits Events and Leases")
+	d.update(tea.WindowSizeMsg{Width: 80, Height: 24}) // The changes take the place of the list.
+	d.pressAndWait("enter")
+	d.shows("without Events and Leases")
+}
+
+func TestSnapshotListFollowsTheCluster(t *testing.T) {
+	d, f := openSnapshots(t, "en", "healthy")
+	d.shows("etcd.db")
+	d.hides("recommended fix")
+	f.scenario, f.snapshots = "quorum-lost", f.snapshots[1:]
+	d.pass(5 * time.Second)
+	d.hides("etcd.db")
+	d.hides("serving")
+	d.shows("press 1 for the recommended fix")
+}
+
+func TestLastLeaseOnlyBoundsTheAgeOfASnapshot(t *testing.T) {
+	d, f := openSnapshots(t, "en", "healthy")
+	saved := &f.snapshots[0].Copy
+	saved.Kubernetes.AsOf = saved.Modified.Add(-5 * time.Second)
+	d.press("ctrl+r", "e").shows("data as of")
+	saved.Kubernetes.AsOf = saved.Modified.Add(-time.Hour)
+	d.press("esc", "ctrl+r").showsRow("etcd.db", "<2h")
+	d.press("e").shows("last Kubernetes heartbeat")
+}
+
+func TestSnapshotListSaysThatItsComparisonIsOutdated(t *testing.T) {
+	d, f := openSnapshots(t, "en", "healthy")
+	d.pass(2 * time.Second)
+	d.hides("deleted after this comparison")
+	deletions(f.fake)
+	d.m.s.CloseWatch() // The fake reports deletions only when a watch opens.
+	d.pass(5 * time.Second)
+	d.shows("deleted after this comparison")
+	d.press("a").hides("deleted after this comparison")
+}

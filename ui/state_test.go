@@ -115,3 +115,76 @@ func (d *driver) toRollback() *driver {
 	d.press("down", "down", "enter").pass(time.Second)
 	return d
 }
+
+// stopManually has master-2 stopped, and diagnosed as that.
+func stopManually(f *fake) {
+	f.scenario, f.stopped = "one-down", "master-2"
+	f.causes = []etcdops.Cause{{ID: "stopped-by-supervisor", Node: "master-2", Confidence: etcdops.Certain, Title: msg.Raw("stopped manually")}}
+}
+
+func TestStoppedMemberIsStartedIntoACrashLoop(t *testing.T) {
+	d := drive(t, "en", "one-down", 120, 36, stopManually).toDiagnose()
+	d.shows("stopped manually")
+	d.f.stopped, d.f.causes, d.f.hold = "", nil, "screens.FactsCollected"
+	d.pass(3 * time.Second)
+	d.showsRow("master-2", "crash loop")
+	d.hides("stopped manually")
+	d.update(d.held)
+	d.shows("corrupt database")
+}
+
+func TestDiagnosisDuringAChangeIsRepeatedOnce(t *testing.T) {
+	d := drive(t, "en", "healthy", 120, 36, nil).toDiagnose()
+	stopManually(d.f)
+	d.pass(2 * time.Second)
+	d.shows("stopped manually")
+	d.f.causes = nil // No poll can tell.
+	d.pass(3 * time.Second)
+	d.shows("corrupt database")
+	looks := d.f.looks
+	if d.pass(5 * time.Second); d.f.looks != looks {
+		t.Errorf("%d more diagnoses of a cluster that has not changed", d.f.looks-looks)
+	}
+}
+
+func TestNoMemberIsGreenUnderNoSpace(t *testing.T) {
+	d := drive(t, "en", "healthy", 120, 36, nil).toDiagnose()
+	d.f.alarms, d.f.alarmed, d.f.hold = []string{etcdops.AlarmNoSpace}, "master-2", "screens.FactsCollected"
+	d.pass(time.Second)
+	d.shows("WRITES BLOCKED", "▲ NOSPACE")
+	d.hides("● healthy")
+}
+
+func TestTimelineAdvancesWithThePolls(t *testing.T) {
+	d := drive(t, "en", "one-down", 120, 50, nil).toDiagnose()
+	for range 3 {
+		d.pass(time.Second)
+		d.shows(d.now.Format(time.TimeOnly) + " │")
+	}
+}
+
+func TestDrillQuestionKeepsTheMembersCurrent(t *testing.T) {
+	d := drive(t, "en", "one-down", 120, 50, blind).toCommit()
+	d.f.scenario = "healthy"
+	d.pass(4 * time.Second)
+	d.showsRow("master-2", "healthy")
+}
+
+func TestDrillKeepsItsRepairBeforeTheScore(t *testing.T) {
+	d := drive(t, "en", "one-down", 120, 36, blind).toCommit()
+	d.press("enter", "enter", "enter", "enter", "enter").write(d.f.Cluster().Name)
+	if d.press("enter"); len(d.f.attempt.Runs) != 1 {
+		t.Errorf("kept during the run: %+v", d.f.attempt)
+	}
+	if d.pass(time.Minute); !d.f.attempt.Proved {
+		t.Errorf("kept after the run: %+v", d.f.attempt)
+	}
+}
+
+func TestNoticeOfAMissingDiagnosisEndsWithIt(t *testing.T) {
+	d := drive(t, "en", "one-down", 120, 36, stopManually).toDiagnose()
+	d.f.stopped, d.f.causes, d.f.hold = "", nil, "screens.FactsCollected"
+	d.pass(3 * time.Second)
+	d.press("enter").update(d.held)
+	d.hides("not ready yet")
+}

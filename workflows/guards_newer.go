@@ -310,13 +310,21 @@ func newerThanSnapshot(in *planning.Input) guard.Rule {
 	}}
 }
 
-// formatRestoreArguments returns the arguments of `novatui restore` for another source.
+// formatRestoreArguments returns the arguments of `novatui restore` for another source, with the request's options. There
+// are none after --until: a source that is newer than that point cannot be replayed up to it.
 func formatRestoreArguments(in *planning.Input, source etcdops.Copy) string {
+	r := in.Request
+	if r.Replay.Discarded != nil || !r.Replay.Moment.IsZero() {
+		return ""
+	}
 	name := nodepath.Join(source.Node, source.Path)
 	if source.Node == etcdops.LocalNode {
 		name = source.Path
 	}
 	words := []string{remote.Quote(name)}
+	if r.IsRecovered() && r.Rescue == nil { // --rescue takes no source.
+		words = append(words, "--replay")
+	}
 	for _, node := range in.Gone() {
 		words = append(words, "--gone", remote.Quote(node))
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/internal/planning"
 )
 
 // findingOf is what a guard of a plan has found.
@@ -109,6 +110,21 @@ func TestOlderSnapshotBesideANewerOne(t *testing.T) {
 	}
 	if text := said("en", []msg.Msg{got.Reason}); !strings.Contains(text, "at least 4 changes") || !strings.Contains(text, "novatui restore master-2:/newest.db") {
 		t.Errorf("the deletion or the command is missing in %q", text)
+	}
+}
+
+func TestSuggestedRestoreKeepsTheOptions(t *testing.T) {
+	f, v := factsOf(3)
+	newer := etcdops.Copy{Copy: history.Copy{Node: "master-2", Path: "/newest.db"}}
+	for want, r := range map[string]Request{
+		"master-2:/newest.db":                          {Rescue: &Rescue{}, Replay: Replay{BaseRevision: 5}},
+		"master-2:/newest.db --replay --gone master-3": {Replay: Replay{BaseRevision: 5}, Gone: []string{"master-3"}},
+		"": {Replay: Replay{BaseRevision: 5, Discarded: &Discarded{Revision: 9}}},
+	} {
+		r.Procedure = etcdops.ProcedureRestore
+		if got := formatRestoreArguments(planning.NewInput(Stored{Facts: f, Verdict: v}, r), newer); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
 	}
 }
 

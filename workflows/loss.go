@@ -48,7 +48,7 @@ func stateLoss(in *planning.Input) dataloss.Statement {
 	_, ahead := diagnosis.Ahead(in.Facts)
 	switch {
 	case in.Undone != nil && in.Undone.MayServe():
-		return stateAtMost(0, in.Undone.Facts.CollectedAt, msg.M("rollback.lost.writes", "aside", in.AsideSuffix()))
+		return stateAtMost(0, cmp.Or(in.Undone.ServesFrom, in.Undone.Facts.CollectedAt), msg.M("rollback.lost.writes", "aside", in.AsideSuffix()))
 	case in.Undone != nil:
 	case r.Procedure == etcdops.ProcedureRestore, r.Procedure == etcdops.ProcedureRebuild:
 		return stateRestoreLoss(in)

@@ -250,6 +250,9 @@ func dateSnapshot(f etcdops.Facts, s etcdops.Snapshot) time.Time {
 func describeWritesAfter(in *planning.Input, taken time.Time) msg.Msg {
 	revision, newest := in.Snapshots[0].Revision, query.LastRevision(in.Facts)
 	args := []any{"time", taken.UTC().Format("2006-01-02 15:04:05 MST"), "revision", revision}
+	if c, ok := fromFile(in.Snapshots[0].Node, in.Snapshots[0].Path)(in.Facts); ok && c.HasOldLeases() {
+		args = append(args, "idle", true)
+	}
 	// Nobody can count across a restore, or in another Kubernetes.
 	if newest > revision && newest-revision < history.Bumped && in.Verdict.State != etcdops.ClusterReplaced {
 		return msg.M("restore.lost.counted", append(args, "n", newest-revision)...)

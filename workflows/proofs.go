@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strconv"
 
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/workflows/internal/planning"
 	"github.com/novatui/novatui/workflows/internal/verify"
@@ -59,3 +60,6 @@ func (o Opened) RestoredRevision(values map[string]string, node string) (int64, 
 	in := o.input()
 	return revision + in.RevisionBump(in.Node(node)), nil
 }
+
+// IsServingNote reports whether a note says that the cluster serves while its verification continues.
+func IsServingNote(note msg.Msg) bool { return note.ID == verify.NoteServing }

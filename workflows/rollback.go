@@ -39,6 +39,9 @@ func Rollback(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Verdict
 		Begun: engine.Changing(stored, state), Joined: state.Values[planning.SlotCluster],
 		Done: state.Outcome == engine.OutcomeDone, Seq: state.LastSeq,
 	}
+	if u.MayServe() && !state.Taken { // The clock of another operator may be ahead, which would hide lost writes.
+		u.ServesFrom = findFirstStart(u.Hosts(), state)
+	}
 	u.Unapproved = Ahead(stored) != "" && state.Approval.Confirm == "" && !state.Taken && len(u.BegunOn(StepStop)) == 0
 	request := Request{Procedure: etcdops.ProcedureRollback, Run: state.Run, Tag: tagAfter(f.CollectedAt, stored.Tag)}
 	pl := newPlanner(site, Stored{Facts: f, Verdict: v, Undone: (*Undone)(u)}, request)
@@ -59,6 +62,20 @@ func Rollback(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Verdict
 		return back, &engine.RefusedError{Findings: []engine.Finding{found}}
 	}
 	return back, nil
+}
+
+// findFirstStart returns when a run first began to start etcd on any of the nodes. It is zero if a member was found
+// running: the journal does not say since when.
+func findFirstStart(nodes []string, state engine.State) (first time.Time) {
+	for _, node := range nodes {
+		switch step := state.Step(planning.StepID(StepStart, node)); {
+		case step.FirstIntent.IsZero() && step.Status.Finished():
+			return time.Time{}
+		case !step.FirstIntent.IsZero() && (first.IsZero() || step.FirstIntent.Before(first)):
+			first = step.FirstIntent
+		}
+	}
+	return first
 }
 
 // tagAfter is a tag of its own for the rollback, later than that of the run,

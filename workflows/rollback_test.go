@@ -4,10 +4,12 @@ import (
 	"maps"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/internal/planning"
 )
 
 // TestRollbackStopsAMemberWithoutALog: a run may have died before it came to stop
@@ -136,5 +138,28 @@ func TestRollbackKnowsWhatTheRunWrote(t *testing.T) {
 				t.Errorf("what clients wrote: %s, want %s", said.Status, c.writes)
 			}
 		})
+	}
+}
+
+func TestRollbackLosesWritesFromTheFirstStart(t *testing.T) {
+	f, v := factsOf(3)
+	at := func(seconds int) time.Time { return f.CollectedAt.Add(time.Duration(seconds) * time.Second) }
+	start := func(kind engine.EventType, node string, seconds int) engine.Event {
+		return engine.Event{Type: kind, Step: planning.StepID(StepStart, node), Time: at(seconds)}
+	}
+	begun := []engine.Event{start(engine.StepIntent, "master-1", 61), start(engine.StepIntent, "master-2", 60)}
+	for name, c := range map[string]struct {
+		events []engine.Event
+		want   time.Time
+	}{
+		"started":         {begun, at(60)},
+		"resumed":         {append(begun[:2:2], start(engine.StepIntent, "master-1", 900), start(engine.StepIntent, "master-2", 900)), at(60)},
+		"started by hand": {append(begun[:2:2], start(engine.StepSkipped, "master-3", 62)), at(0)},
+	} {
+		undone := &Undone{Facts: f, Verdict: v, Begun: []string{planning.StepID(StepPlace, "master-1"), planning.StepID(StepStart, "master-1")}}
+		undone.ServesFrom = findFirstStart(planning.RestoreHosts(f), engine.Replay(c.events))
+		if got := stateLoss(planning.NewInput(Stored{Facts: f, Verdict: v, Undone: undone}, Request{})).After; !got.Equal(c.want) {
+			t.Errorf("%s: got %s, want %s", name, got, c.want)
+		}
 	}
 }

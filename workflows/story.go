@@ -1,6 +1,7 @@
 package workflows
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -47,17 +48,18 @@ func (o Opened) WhatHappened() []msg.Msg {
 		}
 	}
 	if len(said) == 0 {
-		said = append(said, describeNoCause(stored.Verdict))
+		said = append(said, describeNoCause(stored.Verdict, o.Undoes != ""))
 	}
 	return append(said, Impact(stored.Facts, stored.Verdict).Done())
 }
 
-// describeNoCause tells a healthy cluster from one whose fault was not understood.
-func describeNoCause(v etcdops.Verdict) msg.Msg {
+// describeNoCause tells a healthy cluster from one whose fault was not understood. A rollback's report is about two
+// runs, so the sentence says which it means.
+func describeNoCause(v etcdops.Verdict, isRollback bool) msg.Msg {
 	if v.State == etcdops.ClusterHealthy {
-		return msg.M("report.cause.healthy")
+		return msg.M("report.cause.healthy", "rollback", isRollback)
 	}
-	return msg.M("report.cause.none")
+	return msg.M("report.cause.none", "rollback", isRollback)
 }
 
 // whoWasSilent tells of machines that nobody could look at: those that were confirmed to be
@@ -130,17 +132,46 @@ func tookRoom(f etcdops.Facts, c etcdops.Cause) msg.Msg {
 
 // OpenCauses are what the diagnosis after a run still holds for wrong, in its own
 // words, with the first thing to do. Suspicions are left out, and so are causes with commands and what its
-// recommendation is about.
+// recommendation is about. Members with the same cause and advice share an entry.
 func OpenCauses(f etcdops.Facts, v etcdops.Verdict) []msg.Msg {
 	var open []msg.Msg
+	english, places := msg.New("en").Marked(), map[string]int{}
+	var groups [][]etcdops.Cause
 	for _, c := range toTell(v) {
 		recommended := c.Node != "" && slices.Contains(v.Recommended.Nodes, c.Node)
 		if c.Confidence == etcdops.Possible || len(c.Do) == 0 || recommended || HasFix(c) {
 			continue
 		}
-		open = append(open, msg.M("report.todo.cause", "who", who(f, c.Node), "title", c.Title, "do", c.Do[0]))
+		key := english.S(sentences(c.Title, withSubjects(c.Do[0], "", "")))
+		if at, known := places[key]; known && key == msg.Unmarked(key) { // A command is for one node.
+			groups[at] = append(groups[at], c)
+			continue
+		}
+		places[key], groups = len(groups), append(groups, []etcdops.Cause{c})
+	}
+	for _, group := range groups {
+		first := group[0]
+		var subject any = who(f, first.Node)
+		advice := first.Do[0]
+		if len(group) > 1 {
+			var subjects []msg.Msg
+			var nodes, members []string
+			for _, c := range group {
+				subjects, nodes, members = append(subjects, who(f, c.Node)), append(nodes, c.Node), append(members, query.MemberName(f, c.Node))
+			}
+			subject, advice = subjects, withSubjects(advice, strings.Join(nodes, ", "), strings.Join(members, ", "))
+		}
+		open = append(open, msg.M("report.todo.cause", "who", subject, "title", first.Title, "do", advice))
 	}
 	return open
+}
+
+// withSubjects returns a cause's advice for other nodes and members.
+func withSubjects(advice msg.Msg, nodes, members string) msg.Msg {
+	args := msg.Args{}
+	maps.Copy(args, advice.Args)
+	args["node"], args["member"] = nodes, members
+	return msg.Msg{ID: advice.ID, Args: args}
 }
 
 // HasFix reports whether a cause is a root, is more than a suspicion and has commands that fix it.

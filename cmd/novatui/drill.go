@@ -163,7 +163,11 @@ func (o *drillOptions) train(ctx context.Context, t *drill.Training) error {
 		return fmt.Errorf("reading the drill's cluster file: %w", err)
 	}
 	err = o.wizard.openWizard(ctx, cluster, t, false)
-	switch now, there, _ := o.term.env.drillStore().Load(); {
+	now, there, _ := o.term.env.drillStore().Load()
+	if there {
+		o.term.printMsg(drill.DescribeScore(t.Scenario, now))
+	}
+	switch {
 	case there && !now.Graded:
 		o.term.printParagraph(stays)
 		return err
@@ -172,7 +176,11 @@ func (o *drillOptions) train(ctx context.Context, t *drill.Training) error {
 		return err
 	}
 	o.term.printf("%s", ends)
-	return errors.Join(err, o.end(ctx, ""))
+	if endErr := o.end(ctx, ""); endErr != nil {
+		return errors.Join(err, endErr)
+	}
+	o.term.advise("cmd.drill.over")
+	return err
 }
 
 func newDrillReport(o *drillOptions) *cobra.Command {

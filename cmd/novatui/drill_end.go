@@ -30,7 +30,11 @@ func newDrillEnd(o *drillOptions) *cobra.Command {
 			if err := o.end(cmd.Context(), o.staging.Confirm); err != nil {
 				return err
 			}
-			o.term.printLine("cmd.drill.ended")
+			if open.Graded {
+				o.term.printLine("cmd.drill.ended")
+			} else {
+				o.term.printLine("cmd.drill.ended-unscored")
+			}
 			return nil
 		},
 	}

@@ -110,7 +110,7 @@ func (p *taskPlayer) finish(cause, fix string) drills.Result {
 		state, _, _ := p.store.Load()
 		return len(done) > 0 && state.Graded
 	})
-	p.enter("q", "Stopping the lab")
+	p.enter("q", "(?s)of 100 points.*Stopping the lab.*The drill has ended")
 	if err := p.cmd.Wait(); err != nil {
 		p.t.Error(err)
 	}

@@ -66,7 +66,7 @@ func TestDrillOutlivesItsTerminal(t *testing.T) {
 	if _, errs, status := run(t, home, "drill", "stop"); status != 2 || !strings.Contains(errs, "another drill is open") {
 		t.Errorf("another one beside it: exit status %d\n%s", status, errs)
 	}
-	if _, errs, status := run(t, home, "drill", "end"); status != 0 || !strings.Contains(errs, "has ended") {
+	if _, errs, status := run(t, home, "drill", "end"); status != 0 || !strings.Contains(errs, "has ended without a score") {
 		t.Errorf("its end: exit status %d\n%s", status, errs)
 	}
 	if _, err := os.Stat(state[0]); !os.IsNotExist(err) {

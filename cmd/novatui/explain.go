@@ -142,7 +142,7 @@ func (o *explainOptions) openText(ctx context.Context, name string) (explain.Tex
 		if onTerminal(o.term.stdin) {
 			o.term.printLine("cmd.explain.waiting")
 		}
-		return explain.Text{Name: "-", R: contextReader{ctx: ctx, file: o.term.stdin}}, io.NopCloser(o.term.stdin), nil
+		return explain.Text{Name: "-", R: terminalReader{ctx: ctx, file: o.term.stdin}}, io.NopCloser(o.term.stdin), nil
 	}
 	if b, err := bundle.Read(ctx, name); err == nil && b.Summary.State != "" { // The log of --debug is a text like any other.
 		return explain.Text{}, nil, newNeedsFromError(name)

@@ -102,7 +102,7 @@ func (o *planOptions) addSourceFlags(cmd *cobra.Command) {
 
 func (o *planOptions) run(cmd *cobra.Command, procedure string) error {
 	return o.withPlan(cmd, procedure, func(pl planner, plan engine.Plan, facts etcdops.Facts, overrides map[string]string) error {
-		defer o.offerReplay(plan) // After the plan, where it is seen.
+		defer o.offerRecoveries(plan) // After the plan, where it is seen.
 		return o.printPlan(pl, plan, facts, overrides)
 	})
 }
@@ -152,22 +152,22 @@ func (o *planOptions) withPlan(cmd *cobra.Command, procedure string, use func(pl
 	return use(pl, plan, facts, request.Overrides)
 }
 
-func (o *planOptions) offerReplay(plan engine.Plan) {
-	if plan.Procedure == string(etcdops.ProcedureRestore) && !o.wantsReplay() && !o.rescue && mayReplay(plan) {
-		o.term.advise("replay.offer")
+func (o *planOptions) offerRecoveries(plan engine.Plan) {
+	if !o.wantsReplay() && !o.rescue {
+		offerRecoveries(o.term, plan)
 	}
 }
 
 // buildAsFlagged builds the plan. With --rescue, --replay or --until it makes the plan's snapshot first.
 func (o *planOptions) buildAsFlagged(ctx context.Context, pl planner, facts etcdops.Facts, verdict etcdops.Verdict, request workflows.Request, until replay.Target) (engine.Plan, error) {
 	if o.rescue {
-		return pl.planRescue(ctx, facts, request)
+		return pl.planRecovery(ctx, session.RecoveryRequest{Recovery: etcdops.RecoveryRescue, Facts: facts, Gone: request.Gone, Overrides: request.Overrides})
 	}
 	plan, err := pl.s.Build(ctx, facts, verdict, request)
-	if err != nil || !o.wantsReplay() || plan.Procedure == string(etcdops.ProcedureRejoin) { // A rebuild beside a quorum uses no snapshot.
+	if err != nil || !o.wantsReplay() {
 		return plan, runner.WrapRequestError(err)
 	}
-	return pl.planReplay(ctx, plan, until, request.Overrides)
+	return pl.planRecovery(ctx, session.RecoveryRequest{Recovery: etcdops.RecoveryReplay, Plain: plan, Until: until, Overrides: request.Overrides})
 }
 
 // printPlan prints a plan, and saves it unless a preflight check blocks it.

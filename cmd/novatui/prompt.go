@@ -69,7 +69,7 @@ func (t *promptDevice) prompt(text string) {
 
 // line reads an answer that is shown while it is typed.
 func (t *promptDevice) line(ctx context.Context) (string, error) {
-	answer, err := readLine(contextReader{ctx: ctx, file: t.in})
+	answer, err := readLine(terminalReader{ctx: ctx, file: t.in})
 	return strings.TrimSpace(answer), err
 }
 
@@ -100,7 +100,7 @@ func (t *promptDevice) secret(ctx context.Context, question string) (string, err
 	var answer string
 	remote.Each([]func(){
 		func() {
-			answer, err = readLine(contextReader{ctx: ctx, file: t.in})
+			answer, err = readLine(terminalReader{ctx: ctx, file: t.in})
 			signal.Stop(back)
 			close(back)
 		},
@@ -158,8 +158,8 @@ func (t *terminal) promptSecret(ctx context.Context, question string, hint msg.M
 	return tty.secret(ctx, question)
 }
 
-// contextReader reads a terminal until ctx ends, so that an interrupt does not wait for an answer.
-type contextReader struct {
+// terminalReader reads a terminal until ctx ends, so that an interrupt does not wait for an answer.
+type terminalReader struct {
 	ctx  context.Context
 	file *os.File
 	// drain first reads what is left. The terminal's end is not awaited: an ssh that stays in the background for later
@@ -168,7 +168,7 @@ type contextReader struct {
 }
 
 // Read implements io.Reader.
-func (r contextReader) Read(b []byte) (int, error) {
+func (r terminalReader) Read(b []byte) (int, error) {
 	ready := []unix.PollFd{{Fd: int32(r.file.Fd()), Events: unix.POLLIN}} //nolint:gosec // a descriptor
 	for {
 		ended := r.ctx.Err()

@@ -63,12 +63,13 @@ func (o *rebuildOptions) run(ctx context.Context, backup string) error {
 	plan, err := pl.buildPlan(ctx, workflows.Request{
 		Procedure: etcdops.ProcedureRebuild, Snapshots: []workflows.SnapshotRef{ref}, Gone: o.gone, Overrides: approval.Overrides,
 	})
-	if err == nil {
-		plan, err = pl.replayArchive(ctx, plan, o.replay, approval.Overrides)
+	if err == nil && o.replay {
+		plan, err = pl.planRecovery(ctx, session.RecoveryRequest{Recovery: etcdops.RecoveryReplay, Plain: plan, Overrides: approval.Overrides})
 	}
 	if err != nil {
 		return err
 	}
+	offerRecoveries(o.term, plan)
 	if err := o.approveRebuild(ctx, plan, &approval); err != nil {
 		pl.discardIntermediate(session.FindIntermediate(plan))
 		return err

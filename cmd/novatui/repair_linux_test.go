@@ -62,7 +62,7 @@ func TestCommonTasksOnATerminal(t *testing.T) {
 
 	said := a.runOnTerminal(0, undelete)
 	saved, _ := filepath.Glob(filepath.Join(a.home, "novatui/saved/undelete-*.yaml"))
-	a.requireText(said, "Source: etcd's recent", "has not changed the cluster", "kubectl create -f "+saved[0])
+	a.requireText(said, "Source: etcd's recent", "Deleted from the cluster", "has not changed the cluster", "kubectl create -f "+saved[0])
 	a.requireText(read(t, saved[0]), "name: mail")
 	if info, _ := os.Stat(saved[0]); info.Mode().Perm() != 0o600 {
 		t.Errorf("the YAML has mode %v", info.Mode())
@@ -146,7 +146,25 @@ func TestRunsPrintALineForEachStep(t *testing.T) {
 	a.check(a.Break(t.Context(), "corrupt-db"))
 	requireShort(a.recordTerminal(0, []string{"rejoin", "--node", "master-2"}, "Type the cluster name", "nova-lab\n"))
 	a.check(a.Break(t.Context(), "lose-databases"))
-	requireShort(a.recordTerminal(0, []string{"restore", "./backups", "--replay"}, "Type the cluster name", "nova-lab\n"))
+	restored := a.recordTerminal(0, []string{"restore", "./backups", "--replay"}, "Type the cluster name", "nova-lab\n")
+	requireShort(restored)
+	a.requireText(restored, "Step 10 of 10: Verify health; etcd already serves (")
 	a.requireKeys(1)
 	a.requireText(a.run(0, "defrag", "--verbose", "--confirm=nova-lab"), "[master-1] $ ")
+}
+
+func TestRollbackNamesTheNextCommand(t *testing.T) {
+	labtest.OnlyMore(t)
+	t.Parallel()
+	a := newArchiveLab(t, 3)
+	a.check(a.Break(t.Context(), "lose-quorum"))
+	salvaged := regexp.MustCompile(`\d{8}-\d{6}-salvage-\w+`).FindString(a.run(0, "salvage", "--confirm=nova-lab"))
+	said := a.run(0, "rollback", salvaged, "--confirm=nova-lab",
+		"--override", "rollback-serving=rollback-serving nova-lab", "--override", "rollback-writes=rollback-writes nova-lab")
+	a.requireText(said, "The rollback succeeded", "broken, as it was before that run")
+	next := regexp.MustCompile(`novatui (plan salvage .*? --out \S+)`).FindStringSubmatch(said)
+	if next == nil {
+		t.Fatalf("no command in\n%s", said)
+	}
+	a.requireText(a.run(0, strings.Fields(next[1])...), "Salvage the cluster")
 }

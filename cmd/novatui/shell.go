@@ -150,9 +150,9 @@ func (s *terminalCommand) run(record io.Writer, beside ...func(context.Context))
 		}
 	}}
 	jobs := []func(){
-		func() { _, _ = io.Copy(own, contextReader{ctx: ctx, file: s.stdin}) },
+		func() { _, _ = io.Copy(own, terminalReader{ctx: ctx, file: s.stdin}) },
 		func() {
-			_, _ = io.Copy(io.MultiWriter(s.stdout, plainWriter{lines}), contextReader{ctx: ctx, file: own, drain: true})
+			_, _ = io.Copy(io.MultiWriter(s.stdout, plainWriter{lines}), terminalReader{ctx: ctx, file: own, drain: true})
 		},
 		func() { s.resize(ctx, own, size) },
 		func() { defer ended(); err = s.cmd.Wait() },

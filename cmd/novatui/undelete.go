@@ -57,6 +57,11 @@ func (o *undeleteOptions) run(cmd *cobra.Command, args []string) error {
 		if err != nil {
 			return err
 		}
+		if o.from == session.Live { // Another source must work while the cluster is down.
+			if err := plan.MarkExisting(cmd.Context(), keys.Session, r); err != nil {
+				o.term.printWrapped("cmd.undelete.uncompared", "why", o.term.console().FormatError(err))
+			}
+		}
 		if onTerminal(o.term.stdout) {
 			err = o.savePlan(plan)
 		} else {

@@ -173,7 +173,7 @@ func showDrill(t *terminal) {
 	t.press("Enter")
 	t.waitFor("What is wrong")
 	t.shoot("quiz")
-	t.choose("stopped manually")
+	t.choose("stopped or killed externally")
 	t.choose("Restart members")
 	t.waitFor("correct")
 	for _, next := range []string{"★ recommended", "Preflight", "y: start"} {

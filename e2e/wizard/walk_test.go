@@ -261,7 +261,7 @@ func (w *walk) quitHalfway() bool {
 
 // followRun goes from a run that has begun through its result and its report to the next diagnosis.
 func (w *walk) followRun(name string) {
-	w.requireAgreement("the result of "+name, `(?s)(DONE|DEGRADED|LOST|REPLACED|DOWN|BRAIN|VERIFIED)   .*`+resultScreen+`|enter choose +esc back to`)
+	w.requireAgreement("the result of "+name, `(?s)(DONE|DEGRADED|LOST|REPLACED|DOWN|BRAIN|VERIFIED|BACK)   .*`+resultScreen+`|enter choose +esc back to`)
 	if screen := w.readScreen(); strings.Contains(screen, "enter choose") {
 		w.t.Fatalf("%s has stopped:\n%s", name, screen)
 	}

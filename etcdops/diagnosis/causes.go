@@ -89,7 +89,7 @@ func blameNobody(causes *causeBuilder, nodes nodeList) {
 		}
 		words := lastWords(c)
 		if u.Seen() {
-			words = append(words, etcdops.Evidence{Source: "unit", Node: c.facts.Node, Text: serviceText(u)})
+			words = append(words, wordEvidence("unit", c.facts.Node, describeService(u)))
 		}
 		if len(words) == 0 {
 			causes.add(f)

@@ -1,7 +1,6 @@
 package diagnosis
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -29,7 +28,7 @@ func checkCerts(causes *causeBuilder, f etcdops.Facts, c *nodeCase) {
 	slices.SortStableFunc(faults, func(a, b pki.Fault) int { return c.weighFault(b).Weight() - c.weighFault(a).Weight() })
 	for _, fault := range faults {
 		variant, file, evidence := describeFault(fault)
-		causes.addFact(c, causeCertBad, variant, c.weighFault(fault), "certs", file, evidence)
+		causes.addOwnFact(c, causeCertBad, variant, c.weighFault(fault), "certs", file, evidence)
 	}
 	// A log line only says that a connection failed, so the words are those of the file that was found wrong.
 	first, cause := faults[0], causes.find(c.facts.Node, causeCertBad)
@@ -73,24 +72,24 @@ func checkValidity(causes *causeBuilder, c *nodeCase, cert etcdops.CertFacts) bo
 }
 
 // describeFault returns the variant of cert-bad for a fault, the file that is wrong, and the evidence.
-func describeFault(f pki.Fault) (variant, file, evidence string) {
+func describeFault(f pki.Fault) (variant, file string, evidence msg.Msg) {
 	c := f.Cert
 	switch f.Kind {
 	case pki.NoKey:
-		return "no-key", c.Key, c.Path + ": " + c.Error
+		return "no-key", c.Key, msg.Raw(c.Path + ": " + c.Error)
 	case pki.KeyMismatch:
-		return "key", c.Path, c.Path + ": the key beside it is another certificate's"
+		return "key", c.Path, msg.M("evidence.cert-key", "path", c.Path)
 	case pki.Untrusted:
-		return "chain", c.Path, c.Path + ": not signed by the CA that etcd trusts; issuer " + c.Issuer
+		return "chain", c.Path, msg.M("evidence.cert-chain", "path", c.Path, "issuer", c.Issuer)
 	case pki.WrongUsage:
-		return "usage", c.Path, fmt.Sprintf("%s (%s): its key usage is %s, %s is needed", c.Path, c.Use, strings.Join(c.Usages, ", "), f.Lacks)
+		return "usage", c.Path, msg.M("evidence.cert-usage", "path", c.Path, "use", c.Use, "usages", strings.Join(c.Usages, ", "), "lacks", f.Lacks)
 	case pki.WrongName:
-		return "name", c.Path, fmt.Sprintf("%s (%s): %s is not among its names (%s)", c.Path, c.Use, f.Lacks, strings.Join(c.SANs, ", "))
+		return "name", c.Path, msg.M("evidence.cert-name", "path", c.Path, "use", c.Use, "lacks", f.Lacks, "names", strings.Join(c.SANs, ", "))
 	case pki.WrongCA:
-		return "ca", c.Path, fmt.Sprintf("%s: %s, valid from %s, is not the CA of the members' certificates", c.Path, c.Subject, stamp(c.NotBefore))
+		return "ca", c.Path, msg.M("evidence.cert-ca", "path", c.Path, "subject", c.Subject, "time", stamp(c.NotBefore))
 	case pki.Unreadable, pki.NoCert:
 	}
-	return "file", c.Path, c.Path + ": " + c.Error
+	return "file", c.Path, msg.Raw(c.Path + ": " + c.Error)
 }
 
 // weighFault returns how sure it is that a fault keeps the member down, or will.

@@ -21,15 +21,15 @@ import (
 func checkHashes(causes *causeBuilder, f etcdops.Facts, hashes hashComparison, nodes nodeList) {
 	for _, node := range hashes.odd {
 		c := nodes.find(node)
-		causes.addFact(c, "data-inconsistent", "", etcdops.Certain, "status", c.facts.Endpoint.Hash,
-			fmt.Sprintf("hash %s at revision %d; the majority has another", c.facts.Endpoint.Hash, f.HashRevision))
+		causes.addOwnFact(c, "data-inconsistent", "", etcdops.Certain, "status", c.facts.Endpoint.Hash,
+			msg.M("evidence.hash-differs", "hash", c.facts.Endpoint.Hash, "revision", f.HashRevision))
 	}
 	for _, node := range hashes.split {
 		c := nodes.find(node)
 		causes.add(finding{
 			cause: "data-inconsistent", confidence: etcdops.Certain, variant: "undecided",
-			evidence: etcdops.Evidence{Source: "status", Node: node, Text: fmt.Sprintf(
-				"hash %s at revision %d, compacted at %d", c.facts.Endpoint.Hash, f.HashRevision, c.facts.Endpoint.CompactRevision)},
+			evidence: wordEvidence("status", node,
+				msg.M("evidence.hash", "hash", c.facts.Endpoint.Hash, "revision", f.HashRevision, "compacted", c.facts.Endpoint.CompactRevision)),
 		})
 	}
 	for _, c := range nodes {
@@ -55,15 +55,15 @@ func checkStrangers(causes *causeBuilder, f etcdops.Facts, strangers strangerSet
 	}
 	for _, n := range f.Nodes {
 		e := n.Endpoint
-		text := fmt.Sprintf("serves %d bytes, revision %d, raft index %d", e.DBSize, e.Revision, e.RaftIndex)
+		text := msg.M("evidence.serves", "size", e.DBSize, "revision", e.Revision, "index", e.RaftIndex)
 		if slices.Contains(strangers.nodes, n.Node) {
-			text = fmt.Sprintf("%s: %d bytes of data, but %s never took part in the cluster that serves", n.Data.Path, n.Data.DBUsedBytes, nodes.memberName(n.Node))
+			text = msg.M("evidence.stranger", "path", n.Data.Path, "size", n.Data.DBUsedBytes, "member", nodes.memberName(n.Node))
 		} else if !e.Answers {
 			continue
 		}
 		causes.add(finding{
 			cause: "cluster-id-mismatch", confidence: etcdops.Certain, variant: variant, detail: strings.Join(strangers.nodes, ", "),
-			evidence: etcdops.Evidence{Source: "status", Node: n.Node, Text: text},
+			evidence: wordEvidence("status", n.Node, text),
 		})
 	}
 }
@@ -76,8 +76,8 @@ func checkYounger(causes *causeBuilder, f etcdops.Facts, younger etcdops.Snapsho
 	served, _, _ := servedBytes(f)
 	causes.add(finding{
 		cause: "cluster-id-mismatch", confidence: etcdops.Possible, variant: "younger", detail: nodepath.Join(younger.Node, younger.Path),
-		evidence: etcdops.Evidence{Source: "disk", Node: younger.Node, Text: fmt.Sprintf(
-			"%s: %d bytes, of %s; etcd serves %d bytes", younger.Path, younger.SizeBytes, stamp(younger.Modified), served)},
+		evidence: wordEvidence("disk", younger.Node,
+			msg.M("evidence.younger", "path", younger.Path, "size", younger.SizeBytes, "time", stamp(younger.Modified), "served", served)),
 	})
 }
 
@@ -94,10 +94,9 @@ func checkReplacement(causes *causeBuilder, f etcdops.Facts, replaced replacemen
 			msg.M("evidence.source", "path", replaced.theirs.Path, "uid", replaced.theirs.Kubernetes.UID, "time", stamp(replaced.theirs.Moment())))
 	case etcdops.LossCA:
 		e.confidence, e.variant, e.detail = etcdops.Likely, "replaced-lost", loss.Since.UTC().Format(time.DateOnly)
-		e.evidence = etcdops.Evidence{Source: "certs", Node: loss.Node, Text: fmt.Sprintf("%s: valid from %s", loss.Path, stamp(loss.Since))}
+		e.evidence = wordEvidence("certs", loss.Node, msg.M("evidence.issued", "path", loss.Path, "time", stamp(loss.Since)))
 	case etcdops.LossKubelet:
-		e.evidence = etcdops.Evidence{Source: "disk", Node: loss.Node, Text: fmt.Sprintf(
-			"%s: written at %s for a running cluster; etcd has no ConfigMap kubeadm-config", loss.Path, stamp(loss.Since))}
+		e.evidence = wordEvidence("disk", loss.Node, msg.M("evidence.written", "path", loss.Path, "time", stamp(loss.Since)))
 		fallthrough
 	case etcdops.LossOrphaned:
 		e.variant = "replaced-lost"
@@ -160,8 +159,8 @@ func checkEmptied(causes *causeBuilder, f etcdops.Facts, nodes nodeList) {
 	names, full := emptied(f)
 	for _, node := range names {
 		c := nodes.find(node)
-		causes.addFact(c, "raft-lost-log", "emptied", etcdops.Certain, "disk", full.Node,
-			fmt.Sprintf("%s: %d bytes of data; %d on %s", c.facts.Data.Path, c.facts.Data.DBUsedBytes, full.Data.DBUsedBytes, full.Node))
+		causes.addOwnFact(c, "raft-lost-log", "emptied", etcdops.Certain, "disk", full.Node,
+			msg.M("evidence.emptied", "path", c.facts.Data.Path, "size", c.facts.Data.DBUsedBytes, "theirs", full.Data.DBUsedBytes, "node", full.Node))
 	}
 }
 
@@ -184,7 +183,7 @@ func checkMounts(causes *causeBuilder, f etcdops.Facts, replaced replacement, no
 		cause := causes.find(n.Node, notMounted)
 		switch {
 		case dir != "":
-			causes.addFact(c, notMounted, "", etcdops.Certain, "disk", "", fmt.Sprintf("%s: restored, never started, %d keys", dir, restored.Keys))
+			causes.addOwnFact(c, notMounted, "", etcdops.Certain, "disk", "", msg.M("evidence.never-started", "path", dir, "keys", restored.Keys))
 			causes.reword(n.Node, notMounted, "diagnosis.data-dir-not-mounted.restored", "dir", dir, "time", shortTime(restored.Moment()))
 			cause.Commands = buildMountCommands(n, dir)
 		case n.Endpoint.Answers && !n.Endpoint.LacksKubernetes() && f.FindLoss(n.Endpoint).Evidence == "":
@@ -265,12 +264,13 @@ func checkDatabase(causes *causeBuilder, f etcdops.Facts, hashes hashComparison,
 		causes.addFact(c, "db-corrupt", "", etcdops.Certain, "disk", "", own.Path+": "+own.Error)
 	case causes.list.provesBadData(node, hashes):
 	case own.Empty && own.Keys > 0:
-		causes.addFact(c, "cluster-id-mismatch", "", etcdops.Certain, "disk", "", fmt.Sprintf("%s: %d keys, revision %d", own.Path, own.Keys, own.Revision))
+		causes.addOwnFact(c, "cluster-id-mismatch", "", etcdops.Certain, "disk", "",
+			msg.M("evidence.keys", "path", own.Path, "keys", own.Keys, "revision", own.Revision))
 		cause := causes.reword(node, "cluster-id-mismatch", "diagnosis.cluster-id-mismatch.emptied")
 		cause.Do, cause.DoNot = nil, nil
 	case WALBehindDatabase(f, node) && (!c.facts.Service.Up() && !c.facts.Service.ComingUp() || failsToPublish(c)):
-		causes.addFact(c, "wal-behind-db", "", etcdops.Certain, "disk", fmt.Sprint(own.Applied-c.facts.Log.Index), fmt.Sprintf(
-			"the WAL ends at index %d; %s has applied index %d", c.facts.Log.Index, own.Path, own.Applied))
+		causes.addOwnFact(c, "wal-behind-db", "", etcdops.Certain, "disk", fmt.Sprint(own.Applied-c.facts.Log.Index),
+			msg.M("evidence.wal-behind", "index", c.facts.Log.Index, "path", own.Path, "applied", own.Applied))
 	}
 }
 
@@ -296,8 +296,8 @@ func failsToPublish(c *nodeCase) bool {
 func checkExchanged(causes *causeBuilder, nodes nodeList) {
 	for _, c := range nodes {
 		if home := nodes.find(c.dataOf); home != nil {
-			causes.addFact(c, "bad-config", "exchanged", etcdops.Certain, "status", c.dataOf, fmt.Sprintf(
-				"%s runs as member %s, whose peer URL is that of %s (%s)", c.facts.Node, c.livingID(), c.dataOf, strings.Join(home.facts.Env.PeerURLs(), ",")))
+			causes.addOwnFact(c, "bad-config", "exchanged", etcdops.Certain, "status", c.dataOf,
+				msg.M("evidence.exchanged", "node", c.facts.Node, "id", c.livingID(), "other", c.dataOf, "urls", strings.Join(home.facts.Env.PeerURLs(), ",")))
 		}
 	}
 }

@@ -1,7 +1,6 @@
 package diagnosis
 
 import (
-	"fmt"
 	"net"
 	"net/url"
 	"slices"
@@ -55,7 +54,7 @@ func checkMarkers(causes *causeBuilder, c *nodeCase, layout *distro.Layout) {
 	if s, _ := d.Find("cluster-reset"); d.IsEnabled(s.Name) {
 		causes.add(finding{
 			cause: causeResetFlag, node: c.facts.Node, confidence: etcdops.Certain, variant: "configured", detail: s.File, outside: true,
-			evidence: etcdops.Evidence{Source: "env", Node: c.facts.Node, Text: s.File + ": cluster-reset is set"},
+			evidence: wordEvidence("env", c.facts.Node, msg.M("evidence.reset-set", "path", s.File)),
 		})
 	}
 	if d.ResetFlag != "" {
@@ -63,14 +62,14 @@ func checkMarkers(causes *causeBuilder, c *nodeCase, layout *distro.Layout) {
 		if c.facts.Endpoint.Answers {
 			variant = "running"
 		}
-		causes.addFact(c, causeResetFlag, variant, etcdops.Certain, "disk", d.ResetFlag, d.ResetFlag+" exists")
+		causes.addOwnFact(c, causeResetFlag, variant, etcdops.Certain, "disk", d.ResetFlag, msg.M("evidence.exists", "path", d.ResetFlag))
 	}
 	if d.Tombstone != "" {
 		variant := ""
 		if lacksJoinOption(d, layout) {
 			variant = "no-join"
 		}
-		causes.addFact(c, causeTombstone, variant, etcdops.Certain, "disk", d.ConfigFile, d.Tombstone+" exists")
+		causes.addOwnFact(c, causeTombstone, variant, etcdops.Certain, "disk", d.ConfigFile, msg.M("evidence.exists", "path", d.Tombstone))
 	}
 }
 
@@ -100,8 +99,8 @@ func checkAddressChange(causes *causeBuilder, c *nodeCase, layout *distro.Layout
 	}
 	// The server's next start issues certificates for the new address.
 	causes.removeOn(n.Node, addressAbsent, "cert-bad")
-	causes.addFact(c, causeAddressChanged, "", etcdops.Certain, "env", known+" → "+next,
-		fmt.Sprintf("member %s has the peer URL %s; the node's address is %s", c.memberName(), c.member.PeerURLs[0], next))
+	causes.addOwnFact(c, causeAddressChanged, "", etcdops.Certain, "env", known+" → "+next,
+		msg.M("evidence.peer-url", "member", c.memberName(), "url", c.member.PeerURLs[0], "address", next))
 }
 
 func hostOf(urls []string) string {
@@ -123,8 +122,8 @@ func checkStaleMember(causes *causeBuilder, f etcdops.Facts, c *nodeCase, layout
 		if m.ID == "" || isOwn || m.Node != "" && m.Node != n.Node || !layout.NamesMember(n.Distro, m.Name) {
 			continue
 		}
-		causes.addFact(c, causeDuplicateName, "", etcdops.Certain, "etcdctl", m.Name,
-			fmt.Sprintf("member %s (%s, %s) is listed; %s has no WAL", m.Name, m.ID, strings.Join(m.PeerURLs, ","), n.Data.Path))
+		causes.addOwnFact(c, causeDuplicateName, "", etcdops.Certain, "etcdctl", m.Name,
+			msg.M("evidence.listed", "member", m.Name, "id", m.ID, "urls", strings.Join(m.PeerURLs, ","), "path", n.Data.Path))
 	}
 }
 
@@ -134,15 +133,16 @@ func checkBootstrap(causes *causeBuilder, cluster identity, quorum etcdops.Quoru
 	if !lacksJoinOption(n.Distro, layout) {
 		return
 	}
-	setting := layout.JoinOption + " is not set in " + n.Distro.ConfigFile + " or " + n.Service.Name
+	setting := msg.M("evidence.unset", "option", layout.JoinOption, "path", n.Distro.ConfigFile, "unit", n.Service.Name)
 	switch e := n.Endpoint; {
 	case n.Distro.Datastore == distro.DatastoreSQLite:
-		causes.addFact(c, causeSecondCluster, "sqlite", etcdops.Likely, "env", layout.JoinOption, n.Distro.Path(layout.SQLiteFile)+" is its datastore; "+setting)
+		causes.addOwnFact(c, causeSecondCluster, "sqlite", etcdops.Likely, "env", layout.JoinOption,
+			msg.M("evidence.sqlite", "path", n.Distro.Path(layout.SQLiteFile), "option", setting))
 	case len(e.OwnMembers) == 1 && cluster.excludes(e) && causes.list.has(n.Node, "cluster-id-mismatch"):
-		causes.addFact(c, causeSecondCluster, "", etcdops.Certain, "status", layout.JoinOption,
-			fmt.Sprintf("the only member of cluster %s, at revision %d; %s", e.ClusterID, e.Revision, setting))
+		causes.addOwnFact(c, causeSecondCluster, "", etcdops.Certain, "status", layout.JoinOption,
+			msg.M("evidence.only-member", "cluster", e.ClusterID, "revision", e.Revision, "option", setting))
 	case n.LacksLog() && !e.Answers && quorum.Holds:
-		causes.addFact(c, causeNoJoin, "", etcdops.Certain, "env", layout.JoinOption, n.Data.Path+" has no WAL; "+setting)
+		causes.addOwnFact(c, causeNoJoin, "", etcdops.Certain, "env", layout.JoinOption, msg.M("evidence.no-wal", "path", n.Data.Path, "option", setting))
 	}
 }
 
@@ -153,16 +153,17 @@ func checkOrphan(causes *causeBuilder, c *nodeCase, layout *distro.Layout) {
 	if layout.Hosting == distro.HostingEmbedded || !n.Service.Down() || n.Service.Missing || at < 0 && !n.Endpoint.Answers {
 		return
 	}
-	text := "etcd responds at " + n.Endpoint.ClientURL
+	text := msg.M("evidence.responds", "url", n.Endpoint.ClientURL)
 	if at >= 0 {
-		text = fmt.Sprintf("etcd runs as process %d", n.Running[at].PID)
+		text = msg.M("evidence.process", "pid", n.Running[at].PID)
 	}
 	variant := ""
 	if layout.Hosting == distro.HostingPod {
 		variant = "pod"
 	}
 	causes.removeOn(n.Node, "stopped-by-supervisor")
-	causes.addFact(c, causeOrphaned, variant, etcdops.Certain, "unit", layout.Killall, text+"; "+serviceText(n.Service))
+	causes.addOwnFact(c, causeOrphaned, variant, etcdops.Certain, "unit", layout.Killall,
+		msg.M("evidence.both", "first", text, "second", describeService(n.Service)))
 }
 
 // holdsOwnPort reports whether a distribution's own server or etcd listens on a port. Neither need be the unit's main process.
@@ -174,8 +175,8 @@ func holdsOwnPort(n etcdops.NodeFacts, p etcdops.PortFact) bool {
 // checkToken reports a server that is down and is configured with another token than the cluster's.
 func checkToken(causes *causeBuilder, nodes nodeList, c *nodeCase) {
 	if want, differs := nodes.findTokenMismatch(c.facts); differs && !c.facts.Service.Running() {
-		causes.addFact(c, causeTokenMismatch, "", etcdops.Likely, "env", want.Node, fmt.Sprintf("the configured token has the hash %s; the one in %s on %s has %s",
-			c.facts.Distro.ConfiguredTokenHash, want.Distro.DataDir, want.Node, want.Distro.TokenHash))
+		causes.addOwnFact(c, causeTokenMismatch, "", etcdops.Likely, "env", want.Node,
+			msg.M("evidence.token", "own", c.facts.Distro.ConfiguredTokenHash, "path", want.Distro.DataDir, "node", want.Node, "theirs", want.Distro.TokenHash))
 	}
 }
 

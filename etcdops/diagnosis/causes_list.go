@@ -165,8 +165,9 @@ func (b *causeBuilder) addOwnFact(c *nodeCase, cause, variant string, sure etcdo
 
 // wordEvidence returns evidence that screens translate. Its text, which scripts read, is English.
 func wordEvidence(source, node string, words msg.Msg) etcdops.Evidence {
-	e := etcdops.Evidence{Source: source, Node: node, Text: msg.New("en").S(words)}
-	if etcdlog.Sanitize(e.Text) == e.Text { // Otherwise the words have what the text must not show.
+	text := msg.New("en").S(words)
+	e := etcdops.Evidence{Source: source, Node: node, Text: etcdlog.Sanitize(text)}
+	if e.Text == text { // Otherwise the words have what the text must not show.
 		e.Words = &words
 	}
 	return e

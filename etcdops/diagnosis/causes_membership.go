@@ -17,9 +17,8 @@ func checkSeparate(causes *causeBuilder, f etcdops.Facts, cluster identity) {
 	}
 	for _, n := range f.Nodes {
 		if e := n.Endpoint; e.Answers {
-			causes.add(finding{cause: "cluster-id-mismatch", confidence: etcdops.Certain, variant: "separate", evidence: etcdops.Evidence{
-				Source: "status", Node: n.Node, Text: fmt.Sprintf("cluster id %s, members %s", e.ClusterID, strings.Join(membersURLs(e.OwnMembers), ", ")),
-			}})
+			causes.add(finding{cause: "cluster-id-mismatch", confidence: etcdops.Certain, variant: "separate", evidence: wordEvidence("status", n.Node,
+				msg.M("evidence.cluster", "cluster", e.ClusterID, "members", strings.Join(membersURLs(e.OwnMembers), ", ")))})
 		}
 	}
 }
@@ -50,7 +49,9 @@ func checkCluster(causes *causeBuilder, f etcdops.Facts, cluster identity, c *no
 	case len(c.facts.Endpoint.OwnMembers) == 1 && len(f.Nodes) > 1:
 		variant = "alone"
 	}
-	e.Text = fmt.Sprintf("cluster id %s here, %s on the others", own, cluster.id)
+	line := e.Line
+	e = wordEvidence(e.Source, e.Node, msg.M("evidence.other-cluster", "own", own, "theirs", cluster.id))
+	e.Line = line
 	causes.add(finding{
 		cause: "cluster-id-mismatch", node: c.facts.Node, confidence: sure, variant: variant, detail: own, evidence: e,
 	})
@@ -66,7 +67,7 @@ func checkEnv(causes *causeBuilder, f etcdops.Facts, c *nodeCase) {
 	case c.facts.Platform.Traits().Operated, c.facts.Platform.Traits().Distro != nil:
 		return // the members are asked for at each start
 	case env.Missing():
-		causes.addFact(c, "bad-config", "env-missing", etcdops.Certain, "env", env.Path, env.Path+" does not exist")
+		causes.addOwnFact(c, "bad-config", "env-missing", etcdops.Certain, "env", env.Path, msg.M("evidence.missing", "path", env.Path))
 		return
 	case env.Error != "":
 		causes.addFact(c, "bad-config", "env-broken", etcdops.Likely, "env", env.Path, env.Path+": "+env.Error)
@@ -76,14 +77,13 @@ func checkEnv(causes *causeBuilder, f etcdops.Facts, c *nodeCase) {
 	}
 	if env.State() == "existing" {
 		if missing, extra := differ(initialURLs(env), membersURLs(f.Members)); len(missing)+len(extra) > 0 && env.InitialCluster() != "" {
-			causes.addFact(c, "initial-cluster-mismatch", "", etcdops.Likely, "env", strings.Join(append(missing, extra...), ", "),
-				fmt.Sprintf("ETCD_INITIAL_CLUSTER=%s; in the membership but not there: %v; there but not in it: %v",
-					env.InitialCluster(), extra, missing))
+			causes.addOwnFact(c, "initial-cluster-mismatch", "", etcdops.Likely, "env", strings.Join(append(missing, extra...), ", "),
+				msg.M("evidence.initial-cluster", "value", env.InitialCluster(), "extra", fmt.Sprint(extra), "missing", fmt.Sprint(missing)))
 		}
 	}
 	if c.member.Unstarted() && env.State() == "new" {
-		causes.addFact(c, "initial-cluster-mismatch", "state-new", etcdops.Certain, "env", env.Path,
-			"ETCD_INITIAL_CLUSTER_STATE=new, but the member was added to a cluster that exists")
+		causes.addOwnFact(c, "initial-cluster-mismatch", "state-new", etcdops.Certain, "env", env.Path,
+			msg.M("evidence.state-new"))
 	}
 }
 
@@ -135,8 +135,8 @@ func checkListed(causes *causeBuilder, f etcdops.Facts, c *nodeCase) {
 	if len(n.Env.PeerURLs()) == 0 || !belongs {
 		return
 	}
-	causes.addFact(c, "removed-member", "not-listed", etcdops.Certain, "etcdctl", "",
-		fmt.Sprintf("no member has the peer URL %s", strings.Join(n.Env.PeerURLs(), ", ")))
+	causes.addOwnFact(c, "removed-member", "not-listed", etcdops.Certain, "etcdctl", "",
+		msg.M("evidence.no-member", "urls", strings.Join(n.Env.PeerURLs(), ", ")))
 }
 
 const causeUnstarted = "member-unstarted"
@@ -149,9 +149,8 @@ func checkUnstarted(causes *causeBuilder, view clusterView) {
 		return
 	}
 	for _, m := range unstarted {
-		causes.add(finding{cause: causeUnstarted, confidence: etcdops.Certain, detail: strings.Join(membersURLs(unstarted), ", "), evidence: etcdops.Evidence{
-			Source: "status", Text: fmt.Sprintf("member %s (%s) has no name", m.ID, strings.Join(m.PeerURLs, ",")),
-		}})
+		causes.add(finding{cause: causeUnstarted, confidence: etcdops.Certain, detail: strings.Join(membersURLs(unstarted), ", "), evidence: wordEvidence("status", "",
+			msg.M("evidence.unnamed", "id", m.ID, "urls", strings.Join(m.PeerURLs, ",")))})
 	}
 }
 
@@ -215,8 +214,8 @@ func checkClientURLs(causes *causeBuilder, view clusterView) {
 		if e.AdvertisedError == "" || len(env.ClientURLs()) == 0 || !c.healthy || causes.list.has(c.facts.Node, "bad-config") {
 			continue
 		}
-		causes.addFact(c, "bad-config", "client-url", etcdops.Likely, "env", e.ClientURL,
-			fmt.Sprintf("%s advertises %s (%s)", env.Path, env.ClientURLs()[0], e.AdvertisedError))
+		causes.addOwnFact(c, "bad-config", "client-url", etcdops.Likely, "env", e.ClientURL,
+			msg.M("evidence.advertises", "path", env.Path, "url", env.ClientURLs()[0], "error", e.AdvertisedError))
 		// In a static pod the edit itself restarts etcd, so guardAdvice cannot withhold the restart.
 		if view.quorum.Spare() == 0 {
 			cause := causes.find(c.facts.Node, "bad-config")
@@ -240,8 +239,8 @@ func checkPeerURLs(causes *causeBuilder, f etcdops.Facts, hashes hashComparison,
 			variant, detail = "peer-url-old", c.member.ID+" --peer-urls="+own
 		}
 		// The setting was read: that the member is down for it is not even likely where its data are bad.
-		causes.addFact(c, "bad-config", variant, etcdops.Likely, "env", detail,
-			fmt.Sprintf("%s: ETCD_INITIAL_ADVERTISE_PEER_URLS=%s; the cluster knows %s at %s", c.facts.Env.Path, own, c.member.Name, known))
+		causes.addOwnFact(c, "bad-config", variant, etcdops.Likely, "env", detail,
+			msg.M("evidence.advertised-peer", "path", c.facts.Env.Path, "own", own, "member", c.member.Name, "known", known))
 	}
 }
 

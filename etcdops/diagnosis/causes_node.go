@@ -78,8 +78,8 @@ func checkOwner(causes *causeBuilder, c *nodeCase) {
 	user, d := c.facts.Service.User, c.facts.Data
 	if mode, err := strconv.ParseUint(d.Mode, 8, 32); err == nil && d.Exists && user != "" && user == d.Owner && user != "root" &&
 		mode&0o700 != 0o700 && !c.facts.Service.Running() {
-		causes.addFact(c, "permission", "mode", etcdops.Likely, "disk", d.Mode,
-			fmt.Sprintf("%s: owner %s:%s, mode %s; the unit runs as %s", d.Path, d.Owner, d.Group, d.Mode, user))
+		causes.addOwnFact(c, "permission", "mode", etcdops.Likely, "disk", d.Mode,
+			msg.M("evidence.owner", "path", d.Path, "owner", d.Owner, "group", d.Group, "mode", d.Mode, "user", user))
 		return
 	}
 	if user == "" || user == "root" || user == "0" || !d.Exists || d.Owner == "" || d.Owner == user || c.facts.Service.Running() {
@@ -88,8 +88,8 @@ func checkOwner(causes *causeBuilder, c *nodeCase) {
 	if isNumber(user) != isNumber(d.Owner) && !isNumber(d.Owner) {
 		return // an id and a name: whether they are one person is not known here
 	}
-	causes.addFact(c, "permission", "owner", etcdops.Likely, "disk", d.Owner+" / "+user,
-		fmt.Sprintf("%s: owner %s:%s, mode %s; the unit runs as %s", d.Path, d.Owner, d.Group, d.Mode, user))
+	causes.addOwnFact(c, "permission", "owner", etcdops.Likely, "disk", d.Owner+" / "+user,
+		msg.M("evidence.owner", "path", d.Path, "owner", d.Owner, "group", d.Group, "mode", d.Mode, "user", user))
 }
 
 func isNumber(s string) bool {
@@ -117,8 +117,8 @@ func checkPorts(causes *causeBuilder, c *nodeCase) {
 			}
 			sure = etcdops.Possible
 		}
-		causes.addFact(c, "port-in-use", "", sure, "ports", strconv.Itoa(p.Port),
-			fmt.Sprintf("port %d (%s) is held by %s, pid %d", p.Port, p.Use, cmp.Or(p.Process, "?"), p.PID))
+		causes.addOwnFact(c, "port-in-use", "", sure, "ports", strconv.Itoa(p.Port),
+			msg.M("evidence.port", "port", p.Port, "use", p.Use, "process", cmp.Or(p.Process, "?"), "pid", p.PID))
 	}
 }
 
@@ -126,7 +126,7 @@ func checkPorts(causes *causeBuilder, c *nodeCase) {
 func checkMemory(causes *causeBuilder, c *nodeCase) {
 	u := c.facts.Service
 	if u.Result == etcdops.ResultOutOfMemory {
-		causes.addFact(c, "oom-killed", "", etcdops.Certain, "unit", "", serviceText(u))
+		causes.addOwnFact(c, "oom-killed", "", etcdops.Certain, "unit", "", describeService(u))
 	}
 	if len(c.facts.OOM) == 0 {
 		return

@@ -1,7 +1,6 @@
 package diagnosis
 
 import (
-	"fmt"
 	"path"
 	"slices"
 	"strings"
@@ -19,12 +18,13 @@ func checkService(causes *causeBuilder, f etcdops.Facts, quorum etcdops.Quorum, 
 	case c.notNeeded:
 	case suspended(c.facts):
 		causes.addOwnFact(c, "stopped-by-supervisor", "suspended", etcdops.Certain, "unit", "",
-			msg.M("evidence.suspended", "pid", u.MainPID, "service", serviceText(u)))
+			msg.M("evidence.suspended", "pid", u.MainPID, "service", describeService(u)))
 	case u.Seen() && u.Restarts > 0 && killed(u) && len(c.facts.OOM) == 0:
-		causes.addFact(c, "unknown", "killed", etcdops.Likely, "unit", "", serviceText(u))
+		causes.addOwnFact(c, "unknown", "killed", etcdops.Likely, "unit", "", describeService(u))
 	case !u.Seen() || u.Running():
 	case !u.Missing && f.Spare(c.facts):
-		causes.addFact(c, "new-machine", "prepared", etcdops.Likely, "unit", "", serviceText(u)+"; no data in "+c.facts.Data.Path)
+		causes.addOwnFact(c, "new-machine", "prepared", etcdops.Likely, "unit", "",
+			msg.M("evidence.no-data", "service", describeService(u), "path", c.facts.Data.Path))
 	case u.Held:
 		checkHeld(causes, f, c)
 	case c.facts.Platform.Traits().Pods && checkPod(causes, f, quorum, c):
@@ -38,7 +38,7 @@ func checkService(causes *causeBuilder, f etcdops.Facts, quorum etcdops.Quorum, 
 // checkHeld says who keeps a service down.
 func checkHeld(causes *causeBuilder, f etcdops.Facts, c *nodeCase) {
 	if f.HeldByGone(c.facts) {
-		causes.addFact(c, "stopped-by-supervisor", "left", etcdops.Certain, "unit", c.facts.Service.HeldBy, heldText(c.facts.Service))
+		causes.addOwnFact(c, "stopped-by-supervisor", "left", etcdops.Certain, "unit", c.facts.Service.HeldBy, describeHeld(c.facts.Service))
 		return
 	}
 	variant, aside := "masked", asideByRun(f, c.facts)
@@ -50,7 +50,7 @@ func checkHeld(causes *causeBuilder, f etcdops.Facts, c *nodeCase) {
 	}
 	causes.add(finding{
 		cause: "stopped-by-supervisor", node: c.facts.Node, confidence: etcdops.Certain, variant: variant, detail: aside, outside: true,
-		evidence: etcdops.Evidence{Source: "unit", Node: c.facts.Node, Text: heldText(c.facts.Service)},
+		evidence: wordEvidence("unit", c.facts.Node, describeHeld(c.facts.Service)),
 	})
 }
 
@@ -61,11 +61,11 @@ func checkPod(causes *causeBuilder, f etcdops.Facts, quorum etcdops.Quorum, c *n
 	case u.Missing:
 		checkMissing(causes, f, quorum, c)
 	case u.State == etcdops.ServiceStopped:
-		causes.addFact(c, "stopped-by-supervisor", "manifest", etcdops.Certain, "unit", "", serviceText(u))
+		causes.addOwnFact(c, "stopped-by-supervisor", "manifest", etcdops.Certain, "unit", "", describeService(u))
 	case u.Result == etcdops.ResultSupervisorDown:
 		causes.add(finding{
 			cause: "stopped-by-supervisor", node: c.facts.Node, confidence: etcdops.Certain, variant: "kubelet", outside: true,
-			evidence: etcdops.Evidence{Source: "unit", Node: c.facts.Node, Text: serviceText(u)},
+			evidence: wordEvidence("unit", c.facts.Node, describeService(u)),
 		})
 	default:
 		return false
@@ -83,12 +83,12 @@ func checkMissing(causes *causeBuilder, f etcdops.Facts, quorum etcdops.Quorum, 
 		causes.addOwnFact(c, "new-machine", newMachine(f, quorum, c), etcdops.Likely, "disk", c.member.ID,
 			msg.M("evidence.no-etcd", "path", c.facts.Data.Path))
 	case lacksKubernetesDir(f, c.facts.Node):
-		causes.addFact(c, "bad-config", "no-directory", etcdops.Certain, "files", "", "/etc/kubernetes: no manifests, certificates or kubeconfigs")
+		causes.addOwnFact(c, "bad-config", "no-directory", etcdops.Certain, "files", "", msg.M("evidence.no-directory"))
 	case f.Platform().Traits().Pods:
 		manifest := f.Platform().Traits().Manifest("etcd")
-		causes.addFact(c, "bad-config", "no-manifest", etcdops.Likely, "unit", manifest, manifest+": not found")
+		causes.addOwnFact(c, "bad-config", "no-manifest", etcdops.Likely, "unit", manifest, msg.M("evidence.not-found", "name", manifest))
 	default:
-		causes.addFact(c, "bad-config", "no-unit", etcdops.Likely, "unit", u.Name, u.Name+": not found")
+		causes.addOwnFact(c, "bad-config", "no-unit", etcdops.Likely, "unit", u.Name, msg.M("evidence.not-found", "name", u.Name))
 	}
 }
 
@@ -143,15 +143,15 @@ func checkEnd(causes *causeBuilder, f etcdops.Facts, c *nodeCase) {
 	switch {
 	case u.Result == etcdops.ResultOutOfMemory || causes.list.has(c.facts.Node, "oom-killed"):
 	case c.wasRebooted():
-		causes.addFact(c, "host-crash", "", etcdops.Likely, "unit", "",
-			fmt.Sprintf("the host booted %d s ago; etcd wrote no word of a stop before; %s", c.facts.Host.UptimeSeconds, serviceText(u)))
+		causes.addOwnFact(c, "host-crash", "", etcdops.Likely, "unit", "",
+			msg.M("evidence.rebooted", "seconds", c.facts.Host.UptimeSeconds, "service", describeService(u)))
 	case u.State == etcdops.ServiceStopped && endedCleanly(u):
-		causes.addFact(c, "stopped-by-supervisor", "", etcdops.Certain, "unit", "", serviceText(u))
+		causes.addOwnFact(c, "stopped-by-supervisor", "", etcdops.Certain, "unit", "", describeService(u))
 		if run := c.findStoppingRun(f.Stops).Run; run != "" {
 			blameRun(causes, c.facts.Node, run)
 		}
 	case killed(u):
-		causes.addFact(c, "unknown", "killed", etcdops.Likely, "unit", "", serviceText(u))
+		causes.addOwnFact(c, "unknown", "killed", etcdops.Likely, "unit", "", describeService(u))
 	case u.State == etcdops.ServiceStopping && causes.list.has(c.facts.Node, "stopped-by-supervisor"): // A restart logs the same.
 		causes.say(causes.find(c.facts.Node, "stopped-by-supervisor"), "signal", "", "")
 	}
@@ -228,32 +228,13 @@ func saidFarewell(r *run) bool {
 	})
 }
 
-// heldText is serviceText of a service that is held down.
-func heldText(u etcdops.ServiceFacts) string {
-	text := serviceText(u)
-	if u.Enabled != "" {
-		text += ", masked (" + u.Enabled + ")"
-	}
-	if u.HeldBy != "" {
-		text += ", held by run " + u.HeldBy
-	}
-	return text
+// describeHeld is describeService for a service that is held down.
+func describeHeld(u etcdops.ServiceFacts) msg.Msg {
+	return msg.M("evidence.held", "service", describeService(u), "enabled", u.Enabled, "run", u.HeldBy)
 }
 
-// serviceText is what the platform says of a service, as evidence.
-func serviceText(u etcdops.ServiceFacts) string {
-	text := u.Name + ": " + u.Words()
-	if u.Result != "" {
-		text += ", result " + u.Result
-	}
-	if u.ExitCode != "" {
-		text += fmt.Sprintf(", last exit %s %d", u.ExitCode, u.ExitStatus)
-	}
-	if u.Restarts > 0 {
-		text += fmt.Sprintf(", %d restarts", u.Restarts)
-	}
-	if u.SinceSeconds > 0 {
-		text += fmt.Sprintf(", for %d s", u.SinceSeconds)
-	}
-	return text
+// describeService returns what the platform says of a service, as evidence. The platform's own values are not translated.
+func describeService(u etcdops.ServiceFacts) msg.Msg {
+	return msg.M("evidence.service", "name", u.Name, "state", u.Words(), "result", u.Result,
+		"code", u.ExitCode, "status", u.ExitStatus, "restarts", max(0, u.Restarts), "seconds", max(0, u.SinceSeconds))
 }

@@ -96,14 +96,11 @@ func adviseLoad(c *etcdops.Cause, n etcdops.NodeFacts) {
 		return
 	}
 	if l.Disk != "" {
-		text := fmt.Sprintf("%s: busy for %d of %d ms; %d writes took %d ms", l.Disk, l.BusyMillis, l.Millis, l.Writes, l.WriteMillis)
-		if l.Flushes > 0 {
-			text += fmt.Sprintf(", %d flushes %d ms", l.Flushes, l.FlushMillis)
-		}
-		c.Evidence = append(c.Evidence, evidence(n.Node, "%s", text))
+		c.Evidence = append(c.Evidence, wordEvidence("disk", n.Node, msg.M("evidence.busy", "disk", l.Disk, "busy", l.BusyMillis, "ms", l.Millis,
+			"writes", l.Writes, "writing", l.WriteMillis, "flushes", l.Flushes, "flushing", l.FlushMillis)))
 	}
 	for _, w := range l.Writers {
-		c.Evidence = append(c.Evidence, evidence(n.Node, "%s written by %s, pid %d", humanize.Bytes(uint64(max(w.Bytes, 0))), w.Process, w.PID)) //nolint:gosec // it is not negative
+		c.Evidence = append(c.Evidence, wordEvidence("disk", n.Node, msg.M("evidence.writer", "size", humanize.Bytes(uint64(max(w.Bytes, 0))), "process", w.Process, "pid", w.PID))) //nolint:gosec // it is not negative
 	}
 	own, other := l.Own()
 	args := []any{"node", n.Node, "own", etcdops.SizeText(own), "size", etcdops.SizeText(other.Bytes), "process", other.Process, "pid", other.PID}

@@ -12,6 +12,7 @@ import (
 	"syscall"
 
 	"github.com/novatui/novatui/internal/format/backupfile"
+	"github.com/novatui/novatui/internal/format/ctxio"
 )
 
 // backup is an open file that may hold databases of etcd. Its inspectAll is the one place that decides what such a file is:
@@ -223,26 +224,13 @@ func (b *backup) startSums(ctx context.Context) (wait func() checksums) {
 	go func() {
 		defer close(done)
 		s := newSums()
-		_, err := io.Copy(s, contextReader{ctx, io.NewSectionReader(b.file, 0, b.info.Size())})
+		_, err := io.Copy(s, ctxio.NewReader(ctx, io.NewSectionReader(b.file, 0, b.info.Size())))
 		result = s.result(err)
 	}()
 	return func() checksums {
 		<-done
 		return result
 	}
-}
-
-// contextReader ends a stream with its context.
-type contextReader struct {
-	ctx context.Context
-	r   io.Reader
-}
-
-func (c contextReader) Read(p []byte) (int, error) {
-	if err := c.ctx.Err(); err != nil {
-		return 0, err
-	}
-	return c.r.Read(p)
 }
 
 // inspectDatabase verifies one database: a plain one where it lies, any other in a temporary file. The error is that of

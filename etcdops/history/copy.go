@@ -149,6 +149,13 @@ func (c Copy) DateTaking() time.Time {
 	return c.Moment()
 }
 
+// HasOldLeases reports whether the file is clearly younger than its last Lease. Kubernetes was down then, the member
+// was stale, or the file is a copy. AsOf is then only the earliest time at which the snapshot can have been taken.
+func (c Copy) HasOldLeases() bool {
+	const renewal = 10 * time.Second
+	return !c.Kubernetes.AsOf.IsZero() && c.Modified.Sub(c.Kubernetes.AsOf) > 2*renewal
+}
+
 // FileOf returns ARCHIVE of a path ARCHIVE#MEMBER, and any path as it is where member is empty.
 func FileOf(path, member string) string {
 	if member == "" {

@@ -151,7 +151,9 @@ func (c *Choose) impossible(a fix) bool {
 	return a.Verdict == backend.Blocked && a.Procedure != c.s.Verdict.Recommended.Procedure && a.id() != c.on && !a.OnlyIfGone()
 }
 
-func (c *Choose) ranked() []fix { return listFixes(c.s.Facts, c.s.Verdict, c.s.Assessed) }
+func (c *Choose) ranked() []fix {
+	return listFixes(c.s.Facts, c.s.Verdict, c.s.Assessed, c.findOfferSource())
+}
 
 // at is the place of the cursor: it stays on its procedure when fresh facts
 // change the order, so that enter plans what was read.
@@ -298,8 +300,8 @@ func (c *Choose) Press(p keys.Press) tea.Cmd {
 		c.pane, c.snapMoved = 0, false
 		return c.s.LookAgain()
 	case keys.Enter, keys.Right:
-		if c.s.evaluateStatus().Superseded {
-			c.s.Flash(msg.M("ui.diagnose.not-yet"))
+		if c.s.EvaluateStatus().Superseded {
+			c.s.flashUntilDiagnosed()
 			return nil
 		}
 		return c.enter(a)

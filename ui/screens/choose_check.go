@@ -55,7 +55,7 @@ func (c *Choose) checkLoss() (cmd tea.Cmd) {
 	var req backend.PlanRequest
 	situation := ""
 	_, unfinished := s.halfDone()
-	if at := slices.IndexFunc(list, func(a fix) bool { return a.Recovery != "" && a.Verdict != backend.Blocked }); at >= 0 && !unfinished && s.Manual == nil {
+	if at := slices.IndexFunc(list, fix.isChecked); at >= 0 && !unfinished && s.Manual == nil {
 		if req = c.buildRequest(list[at]); req.Snapshot != "" || req.Recovery == etcdops.RecoveryRescue {
 			situation = req.IdentifySituation(s.Facts)
 		}

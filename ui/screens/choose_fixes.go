@@ -12,6 +12,7 @@ import (
 	"github.com/novatui/novatui/ui/internal/planterms"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
+	"github.com/novatui/novatui/workflows"
 )
 
 // fix is a row of the Fix panel. A restore or a rebuild may have two: with a recovery, and from the snapshot alone.
@@ -21,6 +22,8 @@ type fix struct {
 	Recommended bool
 	// besideReplay marks the restore from the snapshot alone.
 	besideReplay bool
+	// isFallback marks a replay that the recommendation does not need or trust. It is not moved up, and runs only on request.
+	isFallback bool
 }
 
 // fixID identifies a row while fresh facts change the order.
@@ -35,6 +38,11 @@ func (f fix) id() fixID { return fixID{f.Procedure, f.Recovery} }
 // needsSnapshot reports whether the fix starts from a snapshot that the operator can choose.
 func (f fix) needsSnapshot() bool {
 	return f.Procedure == etcdops.ProcedureRestore && f.Recovery != etcdops.RecoveryRescue
+}
+
+// isChecked reports whether the row's recovery may run unasked, to find out what it loses.
+func (f fix) isChecked() bool {
+	return f.Recovery != "" && !f.isFallback && f.Verdict != backend.Blocked
 }
 
 // isAdvice reports whether the row has no plan: there is nothing to do, or its cause has no actions.
@@ -54,8 +62,8 @@ func applyRunbookVerdicts(assessed []backend.Assessed) []backend.Assessed {
 }
 
 // listFixes returns the recommended fix, then those that are allowed, need a confirmation, and are blocked. A recommendation
-// that novatui does not run (fix the cause) is a row too.
-func listFixes(f etcdops.Facts, v etcdops.Verdict, assessed []backend.Assessed) []fix {
+// that novatui does not run (fix the cause) is a row too. source is as for workflows.AssessRecoveries.
+func listFixes(f etcdops.Facts, v etcdops.Verdict, assessed []backend.Assessed, source etcdops.Snapshot) []fix {
 	r := v.Recommended
 	if r.Procedure != "" && !slices.ContainsFunc(assessed, func(a backend.Assessed) bool { return a.Procedure == r.Procedure }) {
 		assessed = append([]backend.Assessed{{Procedure: r.Procedure, Nodes: r.Nodes, Verdict: backend.Allowed, Why: r.Why}}, assessed...)
@@ -63,13 +71,13 @@ func listFixes(f etcdops.Facts, v etcdops.Verdict, assessed []backend.Assessed) 
 	var list []fix
 	for _, a := range assessed {
 		plain := fix{Assessed: a}
-		if recovery := chooseRecovery(f, r, a); recovery != "" {
-			list, plain.besideReplay = append(list, fix{Assessed: a, Recovery: recovery}), recovery == etcdops.RecoveryReplay
+		for _, recovery := range workflows.AssessRecoveries(f, v, a.Procedure, source) {
+			isReplay := recovery == etcdops.RecoveryReplay
+			rivalsSalvage := r.Procedure == etcdops.ProcedureSalvage && a.Runbook == ""
+			row := fix{Assessed: a, Recovery: recovery, isFallback: isReplay && r.Recovery != recovery && !rivalsSalvage}
+			list, plain.besideReplay = append(list, row), plain.besideReplay || isReplay && !row.isFallback
 		}
 		list = append(list, plain)
-		if plain.besideReplay && r.Procedure == etcdops.ProcedureRestore && f.CanRescue() { // The pages may go further than the WALs.
-			list = append(list, fix{Assessed: a, Recovery: etcdops.RecoveryRescue})
-		}
 	}
 	for i := range list {
 		list[i].Recommended = list[i].id() == fixID{r.Procedure, r.Recovery}
@@ -78,28 +86,11 @@ func listFixes(f etcdops.Facts, v etcdops.Verdict, assessed []backend.Assessed) 
 	return list
 }
 
-// chooseRecovery returns the recovery that is offered for a procedure, if any.
-func chooseRecovery(f etcdops.Facts, r etcdops.Recommendation, a backend.Assessed) etcdops.Recovery {
-	switch {
-	case a.Procedure == etcdops.ProcedureRestore && r.Procedure == etcdops.ProcedureSalvage && a.Runbook == "":
-		// The other members' WALs may have writes that the survivor lacks.
-		if slices.ContainsFunc(f.Snapshots(), func(s etcdops.Snapshot) bool { return s.Usable() && f.CanReplay(s) }) {
-			return etcdops.RecoveryReplay
-		}
-	case a.Procedure != r.Procedure:
-	case r.Recovery == "" && r.Procedure == etcdops.ProcedureRestore && f.CanRescue():
-		return etcdops.RecoveryRescue
-	default:
-		return r.Recovery
-	}
-	return ""
-}
-
 func (f fix) rank() int {
 	switch {
 	case f.Recommended:
 		return 0
-	case (f.besideReplay || f.Recovery == etcdops.RecoveryReplay) && f.Verdict != backend.Blocked:
+	case (f.besideReplay || f.Recovery == etcdops.RecoveryReplay) && !f.isFallback && f.Verdict != backend.Blocked:
 		return 1
 	case f.Verdict == backend.Allowed:
 		return 2

@@ -103,6 +103,16 @@ func (c *Choose) findSnapshot() (etcdops.Snapshot, bool) {
 	return c.findDefaultSnapshot()
 }
 
+// findOfferSource returns the snapshot for which recoveries are listed. It is zero while a restore is only an
+// alternative, and for a replay that is recommended or selected, whose row must stay while its snapshot is chosen.
+func (c *Choose) findOfferSource() (source etcdops.Snapshot) {
+	r := c.s.Verdict.Recommended
+	if r.Procedure == etcdops.ProcedureRestore && r.Recovery != etcdops.RecoveryReplay && c.on.Recovery != etcdops.RecoveryReplay {
+		source, _ = c.findSnapshot()
+	}
+	return source
+}
+
 // towardsSnapshots reports whether enter opens the list of snapshots. Only the recommended one, or one that the
 // operator has selected, is planned without it.
 func (c *Choose) towardsSnapshots(a fix) bool {

@@ -85,7 +85,7 @@ func (c *Choose) buildPanel(w, h int, focused bool) widget.Panel {
 	if c.planning != 0 || c.enterWhenListed {
 		panel.Note = c.progress.render(s.T, s.P)
 	}
-	if s.evaluateStatus().Superseded {
+	if s.EvaluateStatus().Superseded {
 		panel.Note, panel.Lines = "", s.paint().WrapMarked(theme.Busy, theme.Accent, theme.Plain, msg.M("ui.diagnose.not-yet"), w)
 		return panel
 	}

@@ -60,6 +60,9 @@ func (c *Commit) Update(m tea.Msg) tea.Cmd {
 	if clicked, ok := m.(zone.Target); ok && clicked.Kind == zone.Row {
 		c.at = clicked.Index
 	}
+	if _, tick := m.(Tick); tick && c.s.Top() == Screen(c) && c.asks != compares { // The members stay above the question.
+		return c.s.Refresh()
+	}
 	return nil
 }
 
@@ -77,7 +80,7 @@ func (c *Commit) Keys() keys.Map {
 
 // answers are what can be chosen, the first being that one does not know.
 func (c *Commit) answers() (ids []string, words []string) {
-	list, name := c.s.drill.Choices(), causeTitle
+	list, name := c.s.drill.Choices(), drills.DescribeCause
 	if c.asks == asksProcedure {
 		isNoAnswer := func(id string) bool { return id == string(etcdops.ProcedureFixCause) } // Drills ask for the repair of etcd.
 		list = append(slices.DeleteFunc(workflows.Repairs(), isNoAnswer), string(etcdops.ProcedureRebuild))
@@ -200,13 +203,13 @@ func (c *Commit) compare(w int) []string {
 	}
 	cause, procedure := msg.M("drill.unsure"), msg.M("drill.unsure")
 	if d.Attempt.Cause != "" {
-		cause = causeTitle(d.Attempt.Cause)
+		cause = drills.DescribeCause(d.Attempt.Cause)
 	}
 	if d.Attempt.Procedure != "" {
 		procedure = msg.Raw(s.buildAdvice().nameFix(etcdops.Procedure(d.Attempt.Procedure)))
 	}
 	good := slices.Contains(d.Repairs, d.Attempt.Procedure)
-	out := line(slices.Contains(d.Causes, d.Attempt.Cause), d.Attempt.Cause, cause, causeTitle(d.Causes[0]))
+	out := line(slices.Contains(d.Causes, d.Attempt.Cause), d.Attempt.Cause, cause, drills.DescribeCause(d.Causes[0]))
 	out = append(out, line(good, d.Attempt.Procedure, procedure, msg.Raw(s.buildAdvice().nameFix(etcdops.Procedure(d.Repairs[0]))))...)
 	for _, a := range d.assessed {
 		if !good && string(a.Procedure) == d.Attempt.Procedure && !a.Why.Zero() {

@@ -159,14 +159,14 @@ func (d *Diagnose) Keys() keys.Map {
 func (d *Diagnose) Press(p keys.Press) tea.Cmd {
 	switch d.selected = d.findSelected().makeKey(); {
 	case (p.Action == keys.Enter || p.Action == keys.Fix) && !d.s.HaveFacts:
-		d.s.Flash(msg.M("ui.diagnose.not-yet"))
+		d.s.flashUntilDiagnosed()
 		return nil
 	case d.query.HandleAction(p.Action):
 		return nil
 	case p.Action == keys.Enter && d.selectsMember():
 		p.Action = keys.Evidence
 	case p.Action == keys.Enter && d.withholdsFixes():
-		d.s.Flash(msg.M("ui.diagnose.not-yet"))
+		d.s.flashWhile(msg.M("ui.diagnose.not-yet"), d.withholdsFixes)
 		return nil
 	case d.offersFixes():
 		if cmd, handled := d.pressOnFixes(p); handled {

@@ -34,7 +34,7 @@ type causeView struct {
 }
 
 func (d *Diagnose) buildCauses() causeView {
-	status, verdict := d.s.evaluateStatus(), d.s.Verdict
+	status, verdict := d.s.EvaluateStatus(), d.s.Verdict
 	if verdict.Members = status.Members; status.Superseded && !d.s.drill.isBlind() {
 		verdict.Second = msg.M("ui.checking")
 	}
@@ -141,7 +141,11 @@ func (v causeView) renderCause(group []causechain.Chain, w int) []string {
 	}
 	c := v.verdict.Causes[group[0].Root]
 	lines := wrapHanging(formatCauseTitle(v.Painter, c, math.MaxInt), w)
-	switch where := strings.Join(nodes, ", "); {
+	where := strings.Join(nodes, ", ")
+	if id := "diagnosis." + c.ID + ".where"; v.P.Or(id, "") != "" { // Its effect is not limited to these nodes.
+		where = v.P.T(id, "nodes", where)
+	}
+	switch {
 	case len(nodes) == 0:
 	case text.Width(lines[len(lines)-1]+where)+2 <= w:
 		lines[len(lines)-1] += "  " + where
@@ -186,7 +190,7 @@ func (v causeView) describeData(node string) cell {
 	switch {
 	case !m.SoundKnown && found && own.Kind == history.Data && own.Condition == history.Whole:
 		return mark(theme.Idle, theme.Plain, v.P.T("ui.dash.database-intact"))
-	case !m.SoundKnown || !m.Sound:
+	case !m.SoundKnown || !m.Sound || v.superseded && !m.Healthy:
 		return mark(theme.Unknown, theme.Warn, v.P.T("ui.state.unknown"))
 	case m.Healthy:
 		return mark(theme.Done, theme.Good, v.P.T("ui.incident.data.serving"))

@@ -32,7 +32,7 @@ func (d *Diagnose) dashboardKeys() keys.Map {
 
 // buildDashboard returns the dashboard with the newest polls.
 func (d *Diagnose) buildDashboard() dashboard.View {
-	s, p, status, selected := d.s, d.s.polls(), d.s.evaluateStatus(), d.findSelected()
+	s, p, status, selected := d.s, d.s.polls(), d.s.EvaluateStatus(), d.findSelected()
 	v := dashboard.View{
 		Renderer: dashboard.Renderer{Painter: s.paint(), Now: s.readClusterClock()},
 		Facts:    status.Facts, Verdict: s.Verdict, Monitor: &p.Monitor, Events: s.listEvents(),

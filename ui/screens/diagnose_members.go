@@ -6,6 +6,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/view/monitor"
 	"github.com/novatui/novatui/ui/internal/rowquery"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
@@ -24,7 +25,7 @@ func newMemberQuery(s *Session) *rowquery.Query[member] {
 
 // listMembers returns the members in the state that the status band counts.
 func (s *Session) listMembers() []member {
-	status := s.evaluateStatus()
+	status := s.EvaluateStatus()
 	return s.seen.fillAged(judged(status.Facts, etcdops.Verdict{Members: status.Members}), s.Now())
 }
 
@@ -89,7 +90,7 @@ func (d *Diagnose) renderProbed(w int) []string {
 	}
 	var probed etcdops.Facts
 	if d.s.collecting {
-		probed.Nodes = source.ListProbedNodes(d.s.lookingAt)
+		probed.Nodes = monitor.ShareQuotaAlarm(source.ListProbedNodes(d.s.lookingAt))
 	}
 	var rows [][]cell
 	for _, node := range d.s.NodeNames() {

@@ -61,7 +61,7 @@ func (d *Diagnose) withholdsFixes() bool {
 // buildFixPanel returns the fixes, or why none is offered, for w by h cells.
 func (d *Diagnose) buildFixPanel(w, h int) widget.Panel {
 	s := d.s
-	if !d.withholdsFixes() || s.evaluateStatus().Superseded {
+	if !d.withholdsFixes() || s.EvaluateStatus().Superseded {
 		return d.fix.buildPanel(w, h, !d.onMembers)
 	}
 	w -= widget.PanelFrame
@@ -82,7 +82,7 @@ func (d *Diagnose) buildFixPanel(w, h int) widget.Panel {
 // renderRepairOutcome returns how the recommended fixes have ended, unless a poll has contradicted the diagnosis since.
 func (d *Diagnose) renderRepairOutcome(w int) []string {
 	s := d.s
-	if _, half := s.halfDone(); half || s.Manual != nil || s.CollectErr != nil || s.evaluateStatus().Outdated {
+	if _, half := s.halfDone(); half || s.Manual != nil || s.CollectErr != nil || s.EvaluateStatus().Outdated {
 		return nil
 	}
 	switch decision := s.repair.decision; {

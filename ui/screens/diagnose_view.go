@@ -83,7 +83,7 @@ func (d *Diagnose) renderOverview(w, h int) []string {
 		lines = append(lines, s.P.T("ui.dash.members.title")+d.query.FormatQuery(s.Kit))
 	}
 	lines = append(lines, frame("ui.dash.members.title", d.onMembers || s.drill.isBlind(), d.renderMembers)...)
-	if s.evaluateStatus().Superseded { // The rest would still call healthy what has failed.
+	if s.EvaluateStatus().Superseded { // The rest would still call healthy what has failed.
 		return lines
 	}
 	// A broken layer beside etcd is the cause, so its table needs less to spare.
@@ -129,7 +129,10 @@ func (d *Diagnose) renderCauseAndFix(w, h int) []string {
 func (d *Diagnose) renderUndiagnosed(w, h int) []string {
 	lines := d.renderOverview(w, h)
 	selected, rest := d.findSelected(), h-len(lines)
-	panel := widget.Panel{Title: text.Clean(selected.node), Note: d.s.paint().FormatKey(keys.Evidence, "ui.key.details")}
+	panel := widget.Panel{Title: text.Clean(selected.node)}
+	if _, isCovered := d.s.Overlays.Top(); !isCovered { // The story takes all keys.
+		panel.Note = d.s.paint().FormatKey(keys.Evidence, "ui.key.details")
+	}
 	panel.Lines = d.buildCauses().fitCard(selected, w-widget.PanelFrame, rest-2, max(1, min(logtail.MaxLines, rest-4)))
 	return append(lines, panel.Render(d.s.T, w, rest)...)
 }
@@ -141,7 +144,7 @@ var plainHeadlines = []string{"diagnosis.head.down", "diagnosis.head.quorum-lost
 func (d *Diagnose) renderHeadline(w int) []string {
 	s := d.s
 	switch {
-	case !s.drill.isBlind() && s.evaluateStatus().Outdated:
+	case !s.drill.isBlind() && s.EvaluateStatus().Outdated:
 		return s.paint().Paragraph(theme.Warn, msg.M("ui.dash.changed"), w, 2)
 	case slices.Contains(plainHeadlines, s.Verdict.Headline.ID):
 		return nil
@@ -180,9 +183,13 @@ func (d *Diagnose) renderMembers(w int) []string {
 }
 
 // buildTimeline returns what the services and logs of the last diagnosis say about the past. It ends in the states of
-// the member table.
+// the member table, at the last poll that has confirmed them.
 func (d *Diagnose) buildTimeline() timeline.View {
-	v := timeline.View{T: d.s.T, P: d.s.P, At: d.s.Facts.CollectedAt.In(d.s.Now().Location()), WritesStopped: d.s.Verdict.NoWritesSince}
+	diagnosed, end := d.s.Facts.CollectedAt, d.s.Facts.CollectedAt
+	if status := d.s.EvaluateStatus(); !status.Outdated && status.At.After(d.s.FactsAt) {
+		end = status.At
+	}
+	v := timeline.View{T: d.s.T, P: d.s.P, At: end.In(d.s.Now().Location()), WritesStopped: d.s.Verdict.NoWritesSince}
 	v.Snapshot = dashboard.FindNewestSnapshot(d.s.Facts)
 	for _, r := range d.s.listMembers() {
 		if _, isKnown := d.s.Facts.NodeByName(r.node); !isKnown {
@@ -190,11 +197,11 @@ func (d *Diagnose) buildTimeline() timeline.View {
 		}
 		log, service := d.s.telling[r.node], r.service
 		m := timeline.Member{Node: text.Clean(r.node), Processes: log.Processes, Errors: log.Errors, Healthy: r.state == etcdops.StateHealthy}
-		m.Colour = formatStateCell(d.s.paint(), r).token
+		m.Colour, m.Served = formatStateCell(d.s.paint(), r).token, d.s.served[r.node]
 		if service.Seen() && service.SinceSeconds >= 0 {
 			m.Down = service.Down() || service.FailsAgainAndAgain()
 			m.Running = service.Up() && !m.Down
-			m.Since = v.At.Add(-time.Duration(service.SinceSeconds) * time.Second)
+			m.Since = diagnosed.Add(-time.Duration(service.SinceSeconds) * time.Second)
 		}
 		v.Members = append(v.Members, m)
 	}
@@ -203,7 +210,7 @@ func (d *Diagnose) buildTimeline() timeline.View {
 
 // describeImpact returns what the users of Kubernetes notice, unless a poll has outdated the diagnosis.
 func (s *Session) describeImpact() msg.Msg {
-	if s.evaluateStatus().Outdated {
+	if s.EvaluateStatus().Outdated {
 		return msg.Msg{}
 	}
 	return workflows.Impact(s.Facts, s.Verdict)

@@ -57,9 +57,12 @@ func (d *drilling) describeGoal(p *text.Printer) msg.Msg {
 	return msg.Raw(d.In(p.Lang()).Goal)
 }
 
-// keep notes the progress of the drill.
+// keep notes the progress of the drill, if there is one without a result.
 func (s *Session) keep() tea.Cmd {
 	d := s.drill
+	if d == nil || d.graded {
+		return nil
+	}
 	a := d.Attempt
 	return s.Do(func(ctx context.Context) tea.Msg {
 		if err := d.trainer.Keep(ctx, a); err != nil {
@@ -148,10 +151,8 @@ func (d *drilling) hints(degree int) msg.Msg {
 	case degree == 2:
 		return msg.M("drill.hint.headline", "text", d.verdict.Headline)
 	}
-	return msg.M("drill.hint.answer", "cause", causeTitle(d.Causes[0]), "procedure", procedureName(etcdops.Procedure(d.Repairs[0])))
+	return msg.M("drill.hint.answer", "cause", drills.DescribeCause(d.Causes[0]), "procedure", procedureName(etcdops.Procedure(d.Repairs[0])))
 }
-
-func causeTitle(id string) msg.Msg { return msg.M("diagnosis." + id + ".title") }
 
 // recordRun notes a procedure that the trainee has started.
 func (d *drilling) recordRun(procedure string) {

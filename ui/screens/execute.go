@@ -297,13 +297,14 @@ func (e *Execute) showReport(m reported) tea.Cmd {
 	}
 	e.s.mended.todo = len(m.report.Todo)
 	e.s.drill.recordReport(e.s.Now(), m.report)
+	kept := e.s.keep()         // A resumed drill would find a healthy cluster, and no repair to score.
 	if !e.progress.stopped() { // The result stays on this screen, above the panes.
 		if e.summary = &m.report; e.wantsReport {
-			return tea.Batch(e.status(), e.enter())
+			return tea.Batch(kept, e.status(), e.enter())
 		}
-		return e.status()
+		return tea.Batch(kept, e.status())
 	}
-	return e.s.Push(NewReport(e.s, m.report, e.run.ID()))
+	return tea.Batch(kept, e.s.Push(NewReport(e.s, m.report, e.run.ID())))
 }
 
 // resume goes on with the run that stopped.

@@ -26,7 +26,7 @@ type runProgress struct {
 	ended  bool
 	result engine.Result
 
-	startedAt time.Time     // of this attempt, without the staging before the approval
+	startedAt time.Time     // after the approval; as in the report, a resume does not move it
 	left      time.Duration // the run still took at leftAt, see forecast
 	leftAt    time.Time
 }
@@ -85,8 +85,11 @@ func (r *runProgress) record(ev engine.Event) (began bool) {
 	case engine.Paused:
 		r.paused = true
 	case engine.RunResumed:
+		if r.startedAt.IsZero() {
+			r.startedAt = ev.Time
+		}
 		// What was under way when the run was cut off is not under way now.
-		r.paused, r.startedAt = false, ev.Time
+		r.paused = false
 		r.active = map[string]activity{}
 		r.notes = map[string]msg.Msg{}
 	case engine.Continued, engine.StageStarted:

@@ -179,3 +179,22 @@ func TestPaneHidesOnlyExpectedNoise(t *testing.T) {
 		}
 	}
 }
+
+func TestTimerContinuesAfterAResume(t *testing.T) {
+	run := newRunView(1).run
+	at := func(seconds int) time.Time { return start.Add(time.Duration(seconds) * time.Second) }
+	for _, ev := range []engine.Event{
+		{Type: engine.RunStarted, Time: at(0)}, {Type: engine.RunStopped, Time: at(40)},
+		{Type: engine.RunResumed, Time: at(600)}, {Type: engine.StepIntent, Time: at(610)}, // Then it was killed.
+		{Type: engine.RunResumed, Time: at(900)},
+	} {
+		run.record(ev)
+	}
+	if got := run.measureElapsed(at(905)); got != 905*time.Second {
+		t.Errorf("while it runs: %v", got)
+	}
+	run.ended, run.state.Updated = true, at(907)
+	if got := run.measureElapsed(at(999)); got != 907*time.Second {
+		t.Errorf("after its end: %v", got)
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/view/monitor"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/text"
@@ -73,7 +74,7 @@ func formatMemberState(p widget.Painter, f etcdops.Facts, st etcdops.MemberState
 func judged(f etcdops.Facts, v etcdops.Verdict) []member {
 	var rows []member
 	placed := map[string]bool{}
-	for _, n := range f.Nodes {
+	for _, n := range monitor.ShareQuotaAlarm(f.Nodes) {
 		row := member{node: n.Node, state: etcdops.StateUnknown, service: n.Service, endpoint: n.Endpoint, lag: -1, name: n.Env.Name()}
 		if m, ok := v.MemberOn(n.Node); ok {
 			row.fill(m)
@@ -86,20 +87,6 @@ func judged(f etcdops.Facts, v etcdops.Verdict) []member {
 			row := member{node: m.Node, lag: -1}
 			row.fill(m)
 			rows = append(rows, row)
-		}
-	}
-	return shareQuotaAlarm(rows)
-}
-
-// shareQuotaAlarm gives NOSPACE to every member of a cluster in which one has raised it: all of them refuse writes.
-func shareQuotaAlarm(rows []member) []member {
-	const alarm = "NOSPACE"
-	for i, r := range rows {
-		hasRaised := func(o member) bool {
-			return o.endpoint.ClusterID == r.endpoint.ClusterID && slices.Contains(o.endpoint.Alarms, alarm)
-		}
-		if len(r.endpoint.Alarms) == 0 && r.endpoint.Answers && slices.ContainsFunc(rows, hasRaised) {
-			rows[i].endpoint.Alarms = []string{alarm}
 		}
 	}
 	return rows
@@ -120,7 +107,7 @@ func live(f etcdops.Facts) []member {
 		newest = max(newest, n.Endpoint.RaftIndex)
 	}
 	rows := make([]member, 0, len(f.Nodes))
-	for _, n := range f.Nodes {
+	for _, n := range monitor.ShareQuotaAlarm(f.Nodes) {
 		e := n.Endpoint
 		row := member{
 			node: n.Node, name: n.Env.Name(), state: liveState(f, n), service: n.Service, endpoint: e,
@@ -134,7 +121,7 @@ func live(f etcdops.Facts) []member {
 		}
 		rows = append(rows, row)
 	}
-	return shareQuotaAlarm(rows)
+	return rows
 }
 
 // liveState is what the facts say outright, and whether the cluster still knows the member.

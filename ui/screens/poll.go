@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/view/monitor"
 	"github.com/novatui/novatui/ui/internal/dashboard"
+	"github.com/novatui/novatui/ui/internal/timeline"
 	"github.com/novatui/novatui/workflows"
 )
 
@@ -27,6 +28,8 @@ type polling struct {
 	monitor.Monitor
 	ticks    int
 	inFlight map[pollKey]bool
+	// changing means that the last diagnosis may have been taken in the middle of a change.
+	changing bool
 	// logEvents are the warnings in the logs of the last diagnosis.
 	logEvents []dashboard.LogEvent
 	// usage is measured on request only.
@@ -39,6 +42,7 @@ type pollKind int
 const (
 	pollEndpoint pollKind = iota
 	pollMetrics
+	pollService
 	pollReadyz
 	pollUsage
 )
@@ -111,13 +115,25 @@ func (s *Session) pollMembers() tea.Cmd {
 		}
 		cmds = append(cmds, s.startPoll(pollKey{n.Node, pollEndpoint}, func(ctx context.Context) recordFunc {
 			e := source.PollEndpoint(ctx, n)
-			return func() bool { return p.RecordEndpoint(n.Node, at, e) }
+			return func() bool {
+				if e.Healthy {
+					s.served.record(n.Node, timeline.Span{From: at, To: at})
+				}
+				return p.RecordEndpoint(n.Node, at, e)
+			}
 		}))
 		if p.ticks%int(monitor.Step/time.Second) == 0 && n.Endpoint.Answers {
 			cmds = append(cmds, s.startPoll(pollKey{n.Node, pollMetrics}, func(ctx context.Context) recordFunc {
 				metrics, err := source.ReadMetrics(ctx, n)
 				fsyncs, ok := monitor.ParseFsyncs(metrics)
 				return func() bool { p.RecordFsyncs(n.Node, fsyncs, ok && err == nil); return false }
+			}))
+		}
+		// A member that is down refuses connections in the same way, whatever its service does.
+		if p.ticks%int(monitor.Step/time.Second) == 0 && !n.Endpoint.Answers && n.Service.Installed() {
+			cmds = append(cmds, s.startPoll(pollKey{n.Node, pollService}, func(ctx context.Context) recordFunc {
+				service := source.PollService(ctx, n)
+				return func() bool { p.RecordService(n.Node, at, service); return false }
 			}))
 		}
 		if p.ticks%readyzEvery == readyzEvery-1 && n.Readyz.Asked {
@@ -145,12 +161,13 @@ func (s *Session) measureUsage(node string) tea.Cmd {
 	})
 }
 
-func (s *Session) evaluateStatus() monitor.Status {
+// EvaluateStatus returns the state that the status band shows.
+func (s *Session) EvaluateStatus() monitor.Status {
 	return s.polls().Evaluate(s.Facts, s.Verdict, s.FactsAt)
 }
 
 // IsHealthy reports whether the status band says so.
-func (s *Session) IsHealthy() bool { return s.evaluateStatus().State == monitor.Healthy }
+func (s *Session) IsHealthy() bool { return s.EvaluateStatus().State == monitor.Healthy }
 
 // chooseRefreshInterval returns how old a diagnosis may get.
 func (s *Session) chooseRefreshInterval() time.Duration {
@@ -160,8 +177,8 @@ func (s *Session) chooseRefreshInterval() time.Duration {
 	if s.features().Monitor == nil || !s.HaveFacts || s.CollectErr != nil {
 		return refreshEvery
 	}
-	switch status := s.evaluateStatus(); {
-	case status.Outdated:
+	switch status := s.EvaluateStatus(); {
+	case status.Outdated, s.polls().changing:
 		return refreshWhenOutdated
 	case status.State == monitor.Healthy && len(s.Verdict.Causes) == 0:
 		return refreshWhileConfirmed
@@ -184,5 +201,10 @@ func (s *Session) RenderStatusBand(w int) string {
 	if s.features().Monitor != nil && slices.ContainsFunc(s.Facts.Nodes, monitor.CanPoll) {
 		staleAfter = dashboard.StaleAfter
 	}
-	return dashboard.Renderer{Painter: s.paint(), Now: s.readClusterClock(), Saved: s.IsOffline()}.RenderBand(s.evaluateStatus(), staleAfter, w)
+	return dashboard.Renderer{Painter: s.paint(), Now: s.readClusterClock(), Saved: s.IsOffline()}.RenderBand(s.EvaluateStatus(), staleAfter, w)
+}
+
+// HasSeenDeletion reports whether an object was seen to be deleted after a time.
+func (s *Session) HasSeenDeletion(after time.Time) bool {
+	return slices.ContainsFunc(s.polls().Events(), func(e monitor.Event) bool { return e.IsDeletion() && e.At.After(after) })
 }

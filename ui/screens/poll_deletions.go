@@ -47,7 +47,7 @@ func (s *Session) watchDeletions() tea.Cmd {
 	}
 	var healthy []etcdops.NodeFacts
 	if s.HaveFacts && !s.Running && !s.starting && s.Manual == nil && s.Info.Drill == "" {
-		healthy = slices.DeleteFunc(s.evaluateStatus().Facts.Nodes, func(n etcdops.NodeFacts) bool { return !n.Endpoint.Healthy || !monitor.CanPoll(n) })
+		healthy = slices.DeleteFunc(s.EvaluateStatus().Facts.Nodes, func(n etcdops.NodeFacts) bool { return !n.Endpoint.Healthy || !monitor.CanPoll(n) })
 	}
 	if w != nil && slices.ContainsFunc(healthy, func(n etcdops.NodeFacts) bool { return n.Node == w.node }) &&
 		(w.err == nil || s.Now().Sub(w.endedAt) < rewatchAfter) {

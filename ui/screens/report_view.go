@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/internal/view/monitor"
@@ -33,9 +32,18 @@ const (
 	maxPending = 3
 )
 
-// describeResult returns the colour of a run's result, and the ID of its label. An outage that the run leaves behind has
-// the band's, however well the run itself went.
+// describeResult returns the colour of a run's result, and the ID of its label. A rollback is not meant to repair the
+// cluster, so it is judged apart from that.
 func describeResult(r report.Summary) (theme.Token, string) {
+	if result, _ := r.SplitRollback(); !result.Zero() {
+		return theme.Good, "ui.outcome.rolled-back"
+	}
+	return describeCluster(r)
+}
+
+// describeCluster is describeResult for the cluster that a run leaves behind. An outage has the band's colour and label,
+// however well the run itself went.
+func describeCluster(r report.Summary) (theme.Token, string) {
 	switch state := monitor.ConvertStates(r.ClusterState, r.KubernetesState); {
 	case !r.Proved:
 		return theme.Bad, "ui.outcome.not-verified"
@@ -50,11 +58,7 @@ func describeResult(r report.Summary) (theme.Token, string) {
 // renderResult returns the outcome, what Kubernetes does now, and the data loss.
 func (v reportView) renderResult(w int) []string {
 	r := v.report
-	colour, label := describeResult(r)
-	if r.Headline.ID == "rollback.headline.now" && r.ClusterState == etcdops.ClusterQuorumLost { // The badge says the rest.
-		r.Headline.ID = "rollback.headline"
-	}
-	lines := v.renderBeside(colour, label, r.Headline, w)
+	lines := v.renderHeadline(w)
 	lines = append(lines, v.Wrap(theme.Plain, r.Kubernetes, w)...)
 	lines = append(lines, v.Wrap(theme.Plain, r.StarVault, w)...)
 	if r.Loss.Kind == dataloss.None {
@@ -74,6 +78,20 @@ func (v reportView) renderResult(w int) []string {
 		return append(lines, v.Wrap(planterms.ColourLoss(r.Loss), r.Loss.Summary, w)...)
 	}
 	return append(lines, v.renderLoss(r.Loss, w)...)
+}
+
+// renderHeadline returns the outcome beside its badge. After a rollback, the cluster's state has a line of its own.
+func (v reportView) renderHeadline(w int) []string {
+	colour, label := describeResult(v.report)
+	result, cluster := v.report.SplitRollback()
+	if result.Zero() {
+		return v.renderBeside(colour, label, v.report.Headline, w)
+	}
+	lines := v.renderBeside(colour, label, result, w)
+	if colour, label = describeCluster(v.report); colour == theme.Good || cluster.Zero() {
+		return append(lines, v.Wrap(theme.Plain, cluster, w)...)
+	}
+	return append(lines, v.renderBeside(colour, label, cluster, w)...)
 }
 
 // defersLossDetails reports whether all but the first sentence of the loss stands below the to-dos, which are more urgent.

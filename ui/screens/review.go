@@ -79,7 +79,7 @@ func (r *Review) Update(m tea.Msg) tea.Cmd {
 		r.s.drill.recordRun(r.plan.Procedure)
 		r.s.repair.recordStart(m.Run.ID(), r.req)
 		r.s.BackTo(StepDiagnose)
-		return r.s.Push(NewExecute(r.s, r.plan, m.Run))
+		return tea.Batch(r.s.keep(), r.s.Push(NewExecute(r.s, r.plan, m.Run)))
 	case replanned:
 		if !r.again {
 			return nil
@@ -159,7 +159,7 @@ func (r *Review) Press(p keys.Press) tea.Cmd {
 	switch p.Action {
 	case keys.Back:
 		if r.starting {
-			r.s.Flash(msg.M("ui.review.starting-stays"))
+			r.s.flashWhile(msg.M("ui.review.starting-stays"), func() bool { return r.s.Top() == Screen(r) })
 			return nil
 		}
 		r.withdraw()

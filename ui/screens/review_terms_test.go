@@ -5,9 +5,11 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/report"
 	"github.com/novatui/novatui/ui/overlay"
+	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -64,5 +66,14 @@ func TestTodoPrecedesTheDetailsOfALoss(t *testing.T) {
 	above, below, _ := strings.Cut(flatten(append(v.renderResult(80), v.renderSections(80)...)), "URGENT")
 	if !strings.Contains(above, "SUMMARY") || strings.Contains(above, "DETAIL") || !strings.Contains(below, "DETAIL") {
 		t.Errorf("%q stands above the to-do, and %q below", above, below)
+	}
+}
+
+func TestRollbackSucceedsAboveABrokenCluster(t *testing.T) {
+	v := reportView{Painter: newPainter(), report: report.Summary{Proved: true, ClusterState: etcdops.ClusterQuorumLost}}
+	v.report.Headline = msg.M("rollback.headline.now", "run", "r1", "how", msg.Raw("Writes fail."), "again", true)
+	own, cluster, _ := strings.Cut(flatten(v.renderHeadline(120)), "QUORUM LOST")
+	if colour, _ := describeResult(v.report); colour != theme.Good || !strings.Contains(own, "succeeded") || !strings.Contains(cluster, "as it was before") {
+		t.Errorf("colour %v: %q, and then %q", colour, own, cluster)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/internal/view/feature"
+	"github.com/novatui/novatui/internal/view/monitor"
 	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/dashboard"
 	"github.com/novatui/novatui/ui/internal/logtail"
@@ -139,8 +140,9 @@ type Session struct {
 	// deletions is nil while no member is watched.
 	deletions *deletionWatch
 
-	flash flash
-	stack []Screen
+	flash  flash
+	served servedTimes
+	stack  []Screen
 }
 
 // refreshEvery is how old facts get on a screen that shows them before they
@@ -207,11 +209,21 @@ func (s *Session) BackTo(step Step) {
 // Flash shows a sentence in the footer for a while.
 func (s *Session) Flash(m msg.Msg) { s.flash = flash{text: m, at: s.Now()} }
 
+// flashWhile is Flash for a sentence that can stop being true.
+func (s *Session) flashWhile(m msg.Msg, isTrue func() bool) {
+	s.flash = flash{text: m, at: s.Now(), isTrue: isTrue}
+}
+
+// flashUntilDiagnosed says that a key has to wait for the next diagnosis.
+func (s *Session) flashUntilDiagnosed() {
+	s.flashWhile(msg.M("ui.diagnose.not-yet"), func() bool { return !s.HaveFacts || s.EvaluateStatus().Superseded })
+}
+
 type flash struct {
 	text msg.Msg
 	at   time.Time
-	// untilCollected ends it early, when the next diagnosis arrives.
-	untilCollected bool
+	// isTrue, unless it is nil, ends it early.
+	isTrue func() bool
 }
 
 // flashFor is how long a flash stays.
@@ -219,7 +231,7 @@ const flashFor = 8 * time.Second
 
 // Flashing is the sentence to show in the footer now.
 func (s *Session) Flashing() (msg.Msg, bool) {
-	return s.flash.text, !s.flash.text.Zero() && s.Now().Sub(s.flash.at) < flashFor
+	return s.flash.text, !s.flash.text.Zero() && s.Now().Sub(s.flash.at) < flashFor && (s.flash.isTrue == nil || s.flash.isTrue())
 }
 
 // Collect looks at the cluster again, unless that is being done already.
@@ -237,7 +249,8 @@ func (s *Session) Collect() tea.Cmd {
 // LookAgain is Collect for an operator who wants it: the screen says at once that it looks, and what he has changed in
 // the cluster file counts.
 func (s *Session) LookAgain() tea.Cmd {
-	s.flash = flash{text: msg.M("ui.looking-again"), at: s.Now(), untilCollected: true}
+	tried := s.triedAt
+	s.flashWhile(msg.M("ui.looking-again"), func() bool { return s.collecting && s.triedAt.Equal(tried) })
 	if s.check != nil && s.check.loss.Kind == dataloss.Unknown { // It may have failed.
 		s.dropLossCheck()
 	}
@@ -271,15 +284,13 @@ func (s *Session) Refresh() tea.Cmd {
 // Apply takes new facts. A failed look keeps the old ones, with their age.
 func (s *Session) Apply(m FactsCollected) {
 	s.collecting = false
-	if s.flash.untilCollected {
-		s.flash = flash{}
-	}
 	s.CollectErr = m.Err
 	s.triedAt = s.Now()
 	if m.Err != nil {
 		return
 	}
 	m = s.drill.blindfold(m)
+	s.polls().changing = s.HaveFacts && monitor.IsChanging(s.Facts, m.Facts)
 	s.Facts, s.Verdict, s.Assessed = m.Facts, m.Verdict, applyRunbookVerdicts(m.Assessed)
 	s.HaveFacts, s.FactsAt = true, s.readClusterClock()
 	s.repair.decide(workflows.ChooseNext(m.Verdict, m.Assessed), s.Now())
@@ -288,6 +299,7 @@ func (s *Session) Apply(m FactsCollected) {
 		s.telling[n.Node] = logtail.Extract(n, m.Facts.CollectedAt)
 	}
 	s.seen.record(m.Facts, s.Now())
+	s.served.recordDiagnosis(m.Facts)
 	s.polls().logEvents = dashboard.FindLogEvents(m.Facts)
 }
 

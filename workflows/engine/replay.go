@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -31,6 +32,8 @@ type StepState struct {
 	Started, Ended time.Time
 	// FirstDone is when the step first ended well. A resume may repeat it.
 	FirstDone time.Time
+	// FirstIntent is when its action was first about to begin; zero if the step was only found done.
+	FirstIntent time.Time
 	// Error is why it failed, Why the same in words for people.
 	Error string
 	Why   msg.Msg
@@ -209,7 +212,10 @@ func (s *State) step(e Event, intent map[string]remote.Effect) {
 	case StepIntent:
 		s.Begun = true
 		intent[e.Step] = e.Effect
-		st = StepState{Status: StatusUnknown, Started: e.Time, FirstDone: st.FirstDone, Runs: st.Runs + 1, Effect: e.Effect}
+		st = StepState{
+			Status: StatusUnknown, Started: e.Time, FirstDone: st.FirstDone, FirstIntent: cmp.Or(st.FirstIntent, e.Time),
+			Runs: st.Runs + 1, Effect: e.Effect,
+		}
 	case StepFailed:
 		st.Status, st.Ended, st.Error, st.Why = StatusFailed, e.Time, e.Error, e.Why()
 		s.Whys = append(s.Whys, st.Why)

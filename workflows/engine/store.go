@@ -51,6 +51,8 @@ type RunInfo struct {
 	StageAt, Stages int
 	Step            msg.Msg
 	StepSince       time.Time
+	// IsStageDone means that Stage has ended, and no later one was begun.
+	IsStageDone bool
 	// Active: a process of this machine holds it, and Process is which.
 	Active    bool
 	Process   Holder
@@ -164,7 +166,7 @@ func (r *RunInfo) count(plan Plan, s State) {
 	r.Stages = len(plan.Stages)
 	for i, stage := range plan.Stages {
 		if stage.ID == s.Stage {
-			r.Stage, r.StageAt = stage.Title, i+1
+			r.Stage, r.StageAt, r.IsStageDone = stage.Title, i+1, slices.Contains(s.StagesDone, stage.ID)
 		}
 		for _, step := range stage.Steps {
 			switch st := s.Step(step.ID); {

@@ -51,9 +51,10 @@ help.apply.long: |-
   another version of novatui runs if this version makes the same changes; otherwise
   the error lists the steps that differ.
 
-  A plan that removes a member or replaces a data directory needs the cluster name:
-  rejoin, remove, restore, salvage, and some plans of join and readdress. Pass it with
-  --confirm, or type it at the terminal prompt; the nodes stage a restore meanwhile.
+  A plan that removes a member, replaces a data directory or deletes a Node object
+  needs the cluster name: rejoin, remove, restore, salvage, postrestore with
+  --delete-node, and some plans of join and readdress. Pass it with --confirm, or type
+  it at the terminal prompt; the nodes stage a restore meanwhile.
   Every other plan starts without asking, even one that cannot be rolled back, such as
   defrag, relieve or encrypt. "novatui plan" shows which applies. A wrong name is
   always refused.
@@ -74,7 +75,7 @@ help.apply.long: |-
   Exit status: 0 done, 1 failed and nothing changed, 2 bad plan file, 3 refused,
   4 stopped part-way, 5 another run holds the lock, 6 outcome unknown,
   130 interrupted.
-help.flag.confirm: "full `CLUSTER` name; required to remove a member or replace a data directory"
+help.flag.confirm: "full `CLUSTER` name; required to remove a member, replace a data directory or delete a Node (--delete-node)"
 help.flag.dry-run: "run only read-only probes and preflight checks; change nothing"
 help.flag.verbose: "print every command and its output, instead of a line for each step"
 help.flag.version: "print the version"

@@ -26,10 +26,11 @@ help.procedure.long: |-
   checks and lock. It shows the steps and the data loss, asks, and runs the plan.
   --dry-run prints every command of the plan instead.
 
-  Type the cluster name to confirm a plan that removes a member or replaces a data
-  directory, and yes for any other. Without a terminal, with --batch or with -o json,
-  nothing is changed unless you pass --confirm. On K3s, RKE2 and k0s the steps are
-  printed for you to run, and the exit status is 3.
+  Type the cluster name to confirm a plan that removes a member, replaces a data
+  directory or deletes a Node object (postrestore --delete-node), and yes for any
+  other. Without a terminal, with --batch or with -o json, nothing is changed unless
+  you pass --confirm. On K3s, RKE2 and k0s the steps are printed for you to run, and
+  the exit status is 3.
 
   Output (-o): text, json (one event per line on stdout, schema novatui/event/v1).
   Signals and exit statuses are the same as for apply.

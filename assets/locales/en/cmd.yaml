@@ -83,7 +83,7 @@ cmd.status.cause: "{{.where}}: {{.title}} ({{.confidence}})"
 cmd.status.more: "For all evidence, the other fixes and the snapshots, use status -o wide."
 
 cmd.plan.head: "{{.title}}. Cluster {{.cluster}} ({{.environment}})."
-cmd.plan.size: "{{.stages}}, about {{.seconds}}s."
+cmd.plan.size: "{{.stages}}, about {{.seconds}}s.{{if .omitted}} With --dry-run, novatui only lists their commands.{{end}}"
 cmd.plan.stages:
   one: "{{.n}} step"
   other: "{{.n}} steps"
@@ -178,6 +178,7 @@ cmd.outcome.rolled-back: "rolled back"
 
 cmd.confirm.preparing: "Meanwhile the nodes stage the snapshot next to their data. Nothing is stopped yet; if you do not confirm, the staged files are removed."
 cmd.confirm.needed: "This plan removes a member or replaces a data directory. Confirm with the cluster name: --confirm={{.cluster}}"
+cmd.confirm.mistyped: "The cluster name does not match. Nothing was changed."
 cmd.confirm.wrong: "--confirm={{.given}} does not match the cluster name ({{.cluster}})"
 
 
@@ -205,7 +206,7 @@ report.todo.held: "etcd is stopped on {{.nodes}} and will not start until this r
 report.todo.resume: "Resume this run: `novatui resume {{.run}}`"
 report.todo.look: "Check the cluster: `novatui diagnose`"
 report.todo.look-at: "Check the cluster: `novatui diagnose {{.flags}}`"
-report.todo.procedure: "{{.why}}"
+report.todo.procedure: "{{.why}}{{if .line}} Start with: `{{.line}}`{{end}}"
 report.file.report: "this report"
 report.file.run: "plan, journal and node transcripts"
 report.file.aside: "renamed data directory"

@@ -37,7 +37,7 @@ copies.differs.unknown: "not compared"
 copies.differs.foreign: "other cluster"
 copies.beside: "{{if .masters}}files of {{.masters}} {{if eq .masters 1}}node{{else}}nodes{{end}}{{end}}{{if and .masters .starvault}}, {{end}}{{if .starvault}}StarVault{{end}}"
 
-copies.sound: "{{.path}}: verified. Revision {{.revision}}, {{.keys}} keys, {{.size}}{{if .version}}, etcd {{.version}} format{{end}}.{{if .kubernetes}} Cluster created {{.created}}{{if .known}}, data as of {{.time}}{{end}}.{{else}} No readable Kubernetes data.{{end}}{{if not .hash}} Like any copied database, it has no checksum, so later disk corruption can go undetected.{{end}}"
+copies.sound: "{{.path}}: verified. Revision {{.revision}}, {{.keys}} keys, {{.size}}{{if .version}}, etcd {{.version}} format{{end}}.{{if .kubernetes}} Cluster created {{.created}}{{if .known}}, {{if .idle}}last Kubernetes heartbeat{{else}}data as of{{end}} {{.time}}{{end}}.{{else}} No readable Kubernetes data.{{end}}{{if not .hash}} Like any copied database, it has no checksum, so later disk corruption can go undetected.{{end}}"
 copies.needs-key:
   one: "One object is encrypted: the API servers need the key {{.key}} ({{.provider}}) in their encryption configuration."
   other: "{{.n}} objects are encrypted: the API servers need the key {{.key}} ({{.provider}}) in their encryption configuration."

@@ -2,7 +2,7 @@
 defrag.title: "Defrag (compact and defragment)"
 defrag.done: "Defragmented after compaction"
 defrag.kept: "All keys keep their values: only old revisions and free pages are removed."
-defrag.way-back: "Until then, the run only saves backups. It can be stopped at any time."
+defrag.way-back: "Until then, the run only saves safety snapshots. It can be stopped at any time."
 defrag.no-return: "old revisions are deleted; current values are kept"
 defrag.stage.compact: "Compact"
 defrag.stage.member: "Defragment {{.member}}"

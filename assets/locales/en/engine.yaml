@@ -32,7 +32,7 @@ engine.other-version-past: "This run was started by another version of novatui (
 engine.other-version-back: "This rollback was started by another version of novatui ({{.began}}; this is {{.now}}) and ran a step unknown to this one. Nothing was changed. Resume with the original version."
 engine.step-named: "“{{.title}}”"
 engine.newer-version: "This run was started by novatui {{.began}}. This is {{.now}}, which runs some remaining steps differently: {{.steps}}."
-engine.not-confirmed: "The cluster name does not match. Nothing was changed."
+engine.not-confirmed: "Not confirmed. Nothing was changed."
 engine.state-dir: "Cannot record runs on this machine, so nothing was changed: {{.error}}"
 engine.journal: "Cannot use the run's journal: {{.error}}"
 engine.run-done: "This run is already done. There is nothing to resume."

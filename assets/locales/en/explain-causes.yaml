@@ -92,4 +92,4 @@ diagnosis.cluster-id-mismatch.leaders.why: "Two members lead in the same term, w
 diagnosis.initial-cluster-mismatch.loopback.title: "the existing member's peer URL is a loopback address"
 diagnosis.initial-cluster-mismatch.loopback.said: "the existing member's peer URL is a loopback address"
 diagnosis.initial-cluster-mismatch.loopback.why: "This member asks for the member list at a loopback address{{with .detail}} ({{.}}){{end}}, and so dials its own node. The first member was registered with that address."
-diagnosis.do.move-off-loopback: "On the first member, set its real address in listen-peer-urls and with etcdctl member update, then join again. That needs quorum, which is lost if the new member was added as a voter: check the member list first."
+diagnosis.do.move-off-loopback: "On the first member, set its real address in listen-peer-urls and with etcdctl member update, then join again. That needs quorum, which is lost if the new member was added as a voter: check the member list first. This is untested."

@@ -561,7 +561,7 @@ explain.kube.auth-denied.password.why: "The user does not exist, or has another 
 explain.kube.auth-denied.password.do: "Retry with --user and the name alone, and type the password at the prompt. If that works, check the quoting and for a trailing newline. A changed or regenerated Secret does not change the password in etcd: try the earlier one. etcd's root user can set a new one with etcdctl user passwd."
 explain.kube.kube-cert-expired.embedded.title: "the certificate of the K3s inside Rancher has expired"
 explain.kube.kube-cert-expired.embedded.why: "A Rancher container runs its own K3s, and waits for it. K3s renews its certificates at a start, but keeps serving the old one from a Secret."
-explain.kube.kube-cert-expired.embedded.do: "In the Rancher container, delete the Secrets k3s-serving in kube-system and serving-cert in cattle-system (kubectl needs --insecure-skip-tls-verify), and move /var/lib/rancher/k3s/server/tls/dynamic-cert.json away. Then restart the container."
+explain.kube.kube-cert-expired.embedded.do: "In the Rancher container, delete the Secrets k3s-serving in kube-system and serving-cert in cattle-system (kubectl needs --insecure-skip-tls-verify), and move /var/lib/rancher/k3s/server/tls/dynamic-cert.json away. Then restart the container. This is untested."
 explain.kube.kube-cert-expired.embedded.dont: "Do not remove the container or its volume: they have Rancher's data."
 explain.kube.runtime-down.plugin.title: "containerd's CRI plugin has failed to load"
 explain.kube.runtime-down.plugin.why: "containerd runs without it, so the kubelet cannot start pods. The line below has the reason."

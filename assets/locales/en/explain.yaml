@@ -124,5 +124,5 @@ explain.verdict.over: "No current fault in this log. An earlier one is over: {{.
 explain.earlier: "Earlier in the log, and over:"
 explain.episode: "{{.title}}{{if gt .times 1}}, {{.times}} times{{end}}{{if .duration}}, for {{if gt .times 1}}up to {{end}}{{.duration}}{{end}}. {{if .line}}Line {{.line}} shows the recovery.{{else}}The log continues without it.{{end}}"
 explain.do.restart-failed: "The error comes back right after a start in this log, so another restart will not help."
-explain.do.serving-secret: "If it is the server's own certificate, {{.program}} keeps loading it from the Secret {{.program}}-serving in kube-system. Delete that Secret (kubectl needs --insecure-skip-tls-verify), move {{.server}}/tls/dynamic-cert.json away, and only then restart."
+explain.do.serving-secret: "If it is the server's own certificate, {{.program}} keeps loading it from the Secret {{.program}}-serving in kube-system. Delete that Secret (kubectl needs --insecure-skip-tls-verify), move {{.server}}/tls/dynamic-cert.json away, and only then restart. This is untested."
 explain.episode.alarm: "{{.title}}. The errors have stopped, but the log does not show whether the alarm was disarmed. Check that: `etcdctl alarm list`"

@@ -1,5 +1,5 @@
 # The optional procedure after a restore: restarts, stale Node objects and a smoke test.
-help.flag.delete-node: "for postrestore: save and delete the Node object `NAME`, whose node is permanently lost (repeatable)"
+help.flag.delete-node: "for postrestore: save and delete the Node object `NAME`, whose node is permanently lost (repeatable; confirm with the cluster name)"
 usage.delete-node: "only postrestore deletes Node objects"
 request.delete-node: "“{{.name}}” is not a valid Node name"
 

@@ -9,7 +9,7 @@ runs.underway.here: "Started by {{.owner}} on this machine at {{.since}} (proces
 runs.underway.elsewhere: "Started by {{.owner}} on {{.host}} at {{.since}}; last heartbeat {{.seconds}}s ago."
 runs.open: "Unfinished repair: {{.what}} (run {{.run}}). It may be the cause of what looks broken."
 runs.open.at: "Stopped at {{.stage}}, {{.age}}."
-runs.stage: "step {{.at}} of {{.of}}, “{{.stage}}”"
+runs.stage: "step {{.at}} of {{.of}}, “{{.stage}}”{{if .done}} (completed){{end}}"
 runs.stage.none: "the start"
 runs.way.watch: "watch:      `novatui watch {{.run}}`"
 runs.way.stop: "stop:       `novatui watch {{.run}} --stop`"

@@ -94,3 +94,6 @@ undelete.step.create: "Create the objects. Any that already exist are left uncha
 undelete.step.namespace: "Create only the namespace:"
 undelete.step.account: "Restore the default ServiceAccount's config. It applies only to Pods created afterwards:"
 undelete.step.rest: "Create the other objects. AlreadyExists is expected for the namespace and the default ServiceAccount:"
+undelete.title.deleted: "Deleted from the cluster, and in the output. Remove from it any that were deleted earlier, on purpose:"
+undelete.title.existing: "Still in the cluster, and also in the output (kubectl create leaves them unchanged):"
+cmd.undelete.uncompared: "Could not check which of the objects still exist: {{.why}}"

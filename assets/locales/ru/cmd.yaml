@@ -87,7 +87,7 @@ cmd.status.cause: "{{.where}}: {{.title}} ({{.confidence}})"
 cmd.status.more: "Все факты, другие варианты и снапшоты покажет status -o wide."
 
 cmd.plan.head: "{{.title}}. Кластер {{.cluster}} ({{.environment}})."
-cmd.plan.size: "{{.stages}}, около {{.seconds}} с."
+cmd.plan.size: "{{.stages}}, около {{.seconds}} с.{{if .omitted}} С флагом --dry-run novatui только покажет их команды.{{end}}"
 cmd.plan.stages:
   one: "{{.n}} шаг"
   few: "{{.n}} шага"
@@ -188,6 +188,7 @@ cmd.outcome.rolled-back: "откачена"
 
 cmd.confirm.preparing: "Тем временем узлы разворачивают снапшот рядом со своими данными. Ничего не останавливается; без подтверждения эти файлы будут удалены."
 cmd.confirm.needed: "Этот план удаляет участника или заменяет каталог данных. Подтвердите именем кластера: --confirm={{.cluster}}"
+cmd.confirm.mistyped: "Имя кластера не совпадает. Ничего не изменено."
 cmd.confirm.wrong: "--confirm={{.given}} не совпадает с именем кластера ({{.cluster}})"
 
 
@@ -215,7 +216,7 @@ report.todo.held: "На {{.nodes}} etcd остановлен и не запус�
 report.todo.resume: "Продолжить операцию: `novatui resume {{.run}}`"
 report.todo.look: "Проверить кластер: `novatui diagnose`"
 report.todo.look-at: "Проверить кластер: `novatui diagnose {{.flags}}`"
-report.todo.procedure: "{{.why}}"
+report.todo.procedure: "{{.why}}{{if .line}} Начните с команды: `{{.line}}`{{end}}"
 report.file.report: "этот отчёт"
 report.file.run: "план, журнал операции и вывод каждого узла"
 report.file.aside: "переименованный каталог данных"

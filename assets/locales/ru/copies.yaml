@@ -37,7 +37,7 @@ copies.differs.unknown: "не сравнивался"
 copies.differs.foreign: "другой кластер"
 copies.beside: "{{if .masters}}файлы узлов: {{.masters}}{{end}}{{if and .masters .starvault}}, {{end}}{{if .starvault}}StarVault{{end}}"
 
-copies.sound: "{{.path}}: снапшот проверен. Ревизия {{.revision}}, ключей {{.keys}}, {{.size}}{{if .version}}, формат данных etcd {{.version}}{{end}}.{{if .kubernetes}} Кластер создан {{.created}}{{if .known}}, данные на {{.time}}{{end}}.{{else}} Читаемых данных Kubernetes в нём нет.{{end}}{{if not .hash}} Контрольной суммы нет, как у любой скопированной базы: позднейшее повреждение на диске может остаться незамеченным.{{end}}"
+copies.sound: "{{.path}}: снапшот проверен. Ревизия {{.revision}}, ключей {{.keys}}, {{.size}}{{if .version}}, формат данных etcd {{.version}}{{end}}.{{if .kubernetes}} Кластер создан {{.created}}{{if .known}}, {{if .idle}}последний heartbeat Kubernetes{{else}}данные на{{end}} {{.time}}{{end}}.{{else}} Читаемых данных Kubernetes в нём нет.{{end}}{{if not .hash}} Контрольной суммы нет, как у любой скопированной базы: позднейшее повреждение на диске может остаться незамеченным.{{end}}"
 copies.needs-key:
   one: "В нём зашифрован {{.n}} объект: API-серверам нужен ключ {{.key}} ({{.provider}}) в конфигурации шифрования."
   few: "В нём зашифрованы {{.n}} объекта: API-серверам нужен ключ {{.key}} ({{.provider}}) в конфигурации шифрования."

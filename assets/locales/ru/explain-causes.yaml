@@ -92,4 +92,4 @@ diagnosis.cluster-id-mismatch.leaders.why: "Два участника — лид
 diagnosis.initial-cluster-mismatch.loopback.title: "peer URL действующего участника — loopback-адрес"
 diagnosis.initial-cluster-mismatch.loopback.said: "peer URL действующего участника — loopback-адрес"
 diagnosis.initial-cluster-mismatch.loopback.why: "Этот участник запрашивает список участников по loopback-адресу{{with .detail}} ({{.}}){{end}}, то есть обращается к собственному узлу. С таким адресом зарегистрирован первый участник."
-diagnosis.do.move-off-loopback: "На первом участнике задайте его настоящий адрес в listen-peer-urls и через etcdctl member update, затем повторите присоединение. Для этого нужен кворум, а он потерян, если новый участник добавлен с правом голоса: сначала проверьте список участников."
+diagnosis.do.move-off-loopback: "На первом участнике задайте его настоящий адрес в listen-peer-urls и через etcdctl member update, затем повторите присоединение. Для этого нужен кворум, а он потерян, если новый участник добавлен с правом голоса: сначала проверьте список участников. Этот способ не тестировался."

@@ -561,7 +561,7 @@ explain.kube.auth-denied.password.why: "Такого пользователя н
 explain.kube.auth-denied.password.do: "Повторите с --user и одним именем, а пароль введите по запросу. Если так работает, проверьте кавычки и перевод строки в конце. Изменённый или пересозданный Secret не меняет пароль в etcd: попробуйте прежний. Новый пароль может задать root в etcd через etcdctl user passwd."
 explain.kube.kube-cert-expired.embedded.title: "истёк сертификат K3s внутри Rancher"
 explain.kube.kube-cert-expired.embedded.why: "Контейнер Rancher запускает собственный K3s и ждёт его. При запуске K3s обновляет сертификаты, но продолжает отдавать старый из Secret."
-explain.kube.kube-cert-expired.embedded.do: "В контейнере Rancher удалите Secret k3s-serving в kube-system и serving-cert в cattle-system (kubectl нужен --insecure-skip-tls-verify) и перенесите /var/lib/rancher/k3s/server/tls/dynamic-cert.json в другой каталог. Затем перезапустите контейнер."
+explain.kube.kube-cert-expired.embedded.do: "В контейнере Rancher удалите Secret k3s-serving в kube-system и serving-cert в cattle-system (kubectl нужен --insecure-skip-tls-verify) и перенесите /var/lib/rancher/k3s/server/tls/dynamic-cert.json в другой каталог. Затем перезапустите контейнер. Этот способ не тестировался."
 explain.kube.kube-cert-expired.embedded.dont: "Не удаляйте контейнер и его том: в них данные Rancher."
 explain.kube.runtime-down.plugin.title: "CRI-плагин containerd не загрузился"
 explain.kube.runtime-down.plugin.why: "containerd работает без него, поэтому kubelet не может запускать поды. Причина указана в строке ниже."

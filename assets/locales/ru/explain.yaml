@@ -126,5 +126,5 @@ explain.verdict.over: "Текущего сбоя в этом логе нет. П
 explain.earlier: "Ранее в логе, уже закончилось:"
 explain.episode: "{{.title}}{{if gt .times 1}}, случаев: {{.times}}{{end}}{{if .duration}}, длительность {{if gt .times 1}}до {{end}}{{.duration}}{{end}}. {{if .line}}Восстановление видно в строке {{.line}}.{{else}}Дальше лог идёт без этой ошибки.{{end}}"
 explain.do.restart-failed: "В этом логе ошибка повторяется сразу после запуска, поэтому ещё один перезапуск не поможет."
-explain.do.serving-secret: "Если это сертификат самого сервера, {{.program}} каждый раз берёт его из Secret {{.program}}-serving в kube-system. Удалите этот Secret (kubectl нужен --insecure-skip-tls-verify), перенесите {{.server}}/tls/dynamic-cert.json в другой каталог и только потом перезапустите."
+explain.do.serving-secret: "Если это сертификат самого сервера, {{.program}} каждый раз берёт его из Secret {{.program}}-serving в kube-system. Удалите этот Secret (kubectl нужен --insecure-skip-tls-verify), перенесите {{.server}}/tls/dynamic-cert.json в другой каталог и только потом перезапустите. Этот способ не тестировался."
 explain.episode.alarm: "{{.title}}. Ошибки прекратились, но снят ли alarm, по логу не видно. Проверьте это: `etcdctl alarm list`"

@@ -1,5 +1,5 @@
 # The optional procedure after a restore: restarts, stale Node objects and a smoke test.
-help.flag.delete-node: "для postrestore: сохранить и удалить объект Node `NAME`, узел которого потерян навсегда (можно повторять)"
+help.flag.delete-node: "для postrestore: сохранить и удалить объект Node `NAME`, узел которого потерян навсегда (можно повторять; подтверждается именем кластера)"
 usage.delete-node: "объекты Node удаляет только postrestore"
 request.delete-node: "«{{.name}}» — недопустимое имя Node"
 

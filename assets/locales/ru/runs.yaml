@@ -9,7 +9,7 @@ runs.underway.here: "Начата на этой машине в {{.since}}, по
 runs.underway.elsewhere: "Начата на {{.host}} в {{.since}}, пользователь {{.owner}}; последний heartbeat {{.seconds}} с назад."
 runs.open: "Восстановление не завершено: {{.what}} (операция {{.run}}). Видимые сбои могут быть его следствием."
 runs.open.at: "Остановлена {{.age}}: {{.stage}}."
-runs.stage: "шаг {{.at}} из {{.of}}, «{{.stage}}»"
+runs.stage: "шаг {{.at}} из {{.of}}, «{{.stage}}»{{if .done}} (выполнен){{end}}"
 runs.stage.none: "самое начало"
 runs.way.watch: "наблюдать:   `novatui watch {{.run}}`"
 runs.way.stop: "остановить:  `novatui watch {{.run}} --stop`"

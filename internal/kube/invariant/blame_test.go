@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/kube/controlplane"
 	"github.com/novatui/novatui/internal/kube/invariant"
@@ -136,7 +137,7 @@ func TestWrongServerIsShownBesideTheOthers(t *testing.T) {
 	f := probeAll(t, nodes)
 	f.ControlPlane.Nodes[0].Balancer = controlplane.Reply{URL: "https://" + wrong, Failure: controlplane.FailureRefused}
 	r := requireBlamed(t, f, "kube1 "+kube+"admin.conf")
-	if evidence := strings.Join(r.Faults[0].Evidence, "\n"); !strings.Contains(evidence, ".conf has https://"+endpoint) {
+	if evidence := msg.New("en").S(r.Faults[0].Evidence[0]); !strings.Contains(evidence, ".conf has https://"+endpoint) {
 		t.Errorf("the other server is not named:\n%s", evidence)
 	}
 }

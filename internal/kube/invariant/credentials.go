@@ -3,11 +3,11 @@ package invariant
 import (
 	"cmp"
 	"crypto/x509"
-	"fmt"
 	"net/url"
 	"slices"
 	"strings"
 
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/kube/controlplane"
 )
 
@@ -158,7 +158,7 @@ func checkPair(cert, key credential) []violation {
 	}
 	return []violation{{
 		kind: KeyMismatch, suspects: listSuspects(key, cert),
-		evidence: fmt.Sprintf("the key in %s is not that of %s (%s)", key.Path, cert.Path, cert.certs[0].Subject),
+		evidence: msg.M("evidence.key-mismatch", "key", key.Path, "path", cert.Path, "subject", cert.certs[0].Subject.String()),
 	}}
 }
 
@@ -176,7 +176,7 @@ func (n *node) checkTokenKeys() []violation {
 			if signer.key != "" && len(verifiers) > 0 && !slices.ContainsFunc(verifiers, mayAccept) {
 				violations = append(violations, violation{
 					kind: KeyMismatch, suspects: listSuspects(signer, verifiers[0]),
-					evidence: fmt.Sprintf("tokens signed with %s on %s do not verify with %s on %s", signer.Path, n.Name, verifiers[0].Path, peer.Name),
+					evidence: msg.M("evidence.tokens", "key", signer.Path, "node", n.Name, "path", verifiers[0].Path, "peer", peer.Name),
 				})
 			}
 		}
@@ -206,6 +206,6 @@ func (n *node) checkUser(k kubeconfig) []violation {
 	}
 	return []violation{{
 		kind: WrongUser, suspects: listSuspects(k.client, credential{Suspect: k.Suspect}), value: user,
-		evidence: fmt.Sprintf("%s logs in as %s with %s", k.reader, user, k.Path),
+		evidence: msg.M("evidence.logs-in", "reader", k.reader, "user", user, "path", k.Path),
 	}}
 }

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/kube/controlplane"
 )
 
@@ -124,7 +125,8 @@ func (n *node) checkDial(dialler Suspect, host, port string, plausible bool, lis
 	address := net.JoinHostPort(host, port)
 	return []violation{{
 		kind: NoListener, suspects: suspects, value: address, replacements: n.pairDial(dialler, host, port, listeners),
-		evidence: fmt.Sprintf("%s in %s has %s, and the listeners are %v", dialler.Setting, path.Base(dialler.Path), address, listeners),
+		evidence: msg.M("evidence.listeners",
+			"flag", dialler.Setting, "path", path.Base(dialler.Path), "address", address, "listeners", fmt.Sprint(listeners)),
 	}}
 }
 
@@ -164,7 +166,7 @@ func (n *node) checkProbeLogin() []violation {
 	}
 	return []violation{{
 		kind: ProbeDenied, suspects: []Suspect{n.suspectFlag(m, "anonymous-auth")}, value: m.Probes[at].Name,
-		evidence: fmt.Sprintf("--anonymous-auth=false, and %s sends no credentials", m.Probes[at].Name),
+		evidence: msg.M("evidence.anonymous", "probe", m.Probes[at].Name),
 	}}
 }
 
@@ -184,7 +186,7 @@ func (n *node) checkListenAddresses() []violation {
 	if host := api.Value("advertise-address"); isForeign(host) && net.ParseIP(host).IsPrivate() && !n.mayServeName(host) {
 		violations = append(violations, violation{
 			kind: ForeignAdvertised, suspects: []Suspect{n.suspectFlag(api, "advertise-address")}, value: host, nonFatal: true,
-			evidence: fmt.Sprintf("--advertise-address has %s, which is on no interface and not in the API server's certificate", host),
+			evidence: msg.M("evidence.advertise", "address", host),
 		})
 	}
 	for _, component := range controlplane.StaticPods() {
@@ -200,7 +202,7 @@ func (n *node) checkListenAddresses() []violation {
 			if isForeign(l.host) {
 				violations = append(violations, violation{
 					kind: ForeignAddress, suspects: []Suspect{l.hostAt}, value: l.host,
-					evidence: fmt.Sprintf("%s has %s, which is on no interface", l.hostAt.Setting, l),
+					evidence: msg.M("evidence.no-interface", "flag", l.hostAt.Setting, "address", l.String()),
 				})
 			}
 		}
@@ -267,7 +269,8 @@ func (n *node) checkServer(k kubeconfig) []violation {
 	if at < 0 || target != nil && target.securePort() == port {
 		return nil
 	}
-	v := violation{kind: NoListener, suspects: []Suspect{k.Suspect}, value: k.server.Host, evidence: fmt.Sprintf("%s has the server %s: %s", k.Path, server, dials[at].Text)}
+	v := violation{kind: NoListener, suspects: []Suspect{k.Suspect}, value: k.server.Host, evidence: msg.M("evidence.server",
+		"path", k.Path, "server", server, "reply", dials[at].Text)}
 	if target != nil {
 		m, _ := target.Manifest(controlplane.APIServer)
 		if slices.ContainsFunc(m.Probes, func(p controlplane.HTTPProbe) bool { return strconv.Itoa(p.Port) == port }) {
@@ -278,21 +281,20 @@ func (n *node) checkServer(k kubeconfig) []violation {
 	if !n.isAloneWith(k) {
 		return nil
 	}
-	v.evidence += n.describeOtherServers(k)
+	v.evidence = n.appendOtherServers(v.evidence, k)
 	return []violation{v}
 }
 
-// describeOtherServers names the other servers in the node's kubeconfigs, since one of them is usually the right one.
-func (n *node) describeOtherServers(k kubeconfig) string {
-	var text strings.Builder
+// appendOtherServers names the other servers in the node's kubeconfigs, since one of them is usually the right one.
+func (n *node) appendOtherServers(text msg.Msg, k kubeconfig) msg.Msg {
 	seen := []string{"", k.server.String()}
 	for _, cert := range n.Certs {
 		if !slices.Contains(seen, cert.Server) {
 			seen = append(seen, cert.Server)
-			fmt.Fprintf(&text, "; %s has %s", path.Base(cert.Path), cert.Server)
+			text = msg.M("evidence.other-server", "first", text, "path", path.Base(cert.Path), "server", cert.Server)
 		}
 	}
-	return text.String()
+	return text
 }
 
 // isAloneWith reports whether no kubeconfig of another name has the same server, and something speaks against that server:

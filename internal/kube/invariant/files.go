@@ -1,11 +1,11 @@
 package invariant
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/kube/controlplane"
 )
 
@@ -15,7 +15,7 @@ func (n *node) checkFiles() []violation {
 	for _, r := range n.references {
 		f, _ := n.File(r.Path)
 		started, runs := n.findStart(r.Reader)
-		kind, evidence := findDefect(f, r.Holds)
+		kind, evidence := findDefect(f, r.Path, r.Holds)
 		suspect := Suspect{Node: n.Name, Path: r.Path}
 		switch {
 		case r.Reader == controlplane.Kubelet && r.Holds == controlplane.ContentOther && r.Setting.File != n.Kubelet.Name && !n.kubeletMentions(r.Path):
@@ -23,7 +23,7 @@ func (n *node) checkFiles() []violation {
 		case r.Unmounted && runs: // The image has it.
 			continue
 		case r.Unmounted:
-			kind, evidence = Unmounted, "is in no volume of the pod"
+			kind, evidence = Unmounted, msg.M("evidence.unmounted", "path", r.Path)
 			suspect = Suspect{Node: n.Name, Path: r.Setting.File, Setting: r.Setting.Name}
 		case kind == "", runs && kind == Empty && r.Holds == controlplane.ContentOther:
 			continue
@@ -34,7 +34,7 @@ func (n *node) checkFiles() []violation {
 		if kind == WrongContent { // It may be intact, and of another kind.
 			suspects = listSuspects(credential{Suspect: suspect, setting: n.suspectSetting(r)})
 		}
-		violations = append(violations, violation{kind: kind, suspects: suspects, value: r.Path, evidence: r.Path + " " + evidence})
+		violations = append(violations, violation{kind: kind, suspects: suspects, value: r.Path, evidence: evidence})
 	}
 	return violations
 }
@@ -44,23 +44,26 @@ func (n *node) kubeletMentions(file string) bool {
 }
 
 // findDefect returns what is wrong with a file in itself; empty if nothing is known to be.
-func findDefect(f controlplane.File, holds controlplane.Content) (kind Kind, evidence string) {
+func findDefect(f controlplane.File, file string, holds controlplane.Content) (kind Kind, evidence msg.Msg) {
 	switch f.State {
 	case controlplane.FileMissing:
-		return Missing, "does not exist"
+		return Missing, msg.M("evidence.missing", "path", file)
 	case controlplane.FileEmpty:
-		return Empty, "is empty"
+		return Empty, msg.M("evidence.empty", "path", file)
 	case controlplane.FileDirectory:
-		return Directory, "is a directory"
+		return Directory, msg.M("evidence.directory", "path", file)
 	case controlplane.FilePresent, controlplane.FileUnreadable:
 	}
 	if c := f.Credentials; c != nil && !holdsContent(*c, holds) {
-		return WrongContent, "has no valid " + map[controlplane.Content]string{
-			controlplane.ContentCertificate: "certificate", controlplane.ContentCA: "CA certificate", controlplane.ContentPrivateKey: "private key",
-			controlplane.ContentPublicKey: "public key", controlplane.ContentKubeconfig: "kubeconfig",
-		}[holds]
+		return WrongContent, msg.M("evidence.invalid", "path", file, "content", map[controlplane.Content]msg.Msg{
+			controlplane.ContentCertificate: msg.M("evidence.content.certificate"),
+			controlplane.ContentCA:          msg.M("evidence.content.ca"),
+			controlplane.ContentPrivateKey:  msg.M("evidence.content.private-key"),
+			controlplane.ContentPublicKey:   msg.M("evidence.content.public-key"),
+			controlplane.ContentKubeconfig:  msg.M("evidence.content.kubeconfig"),
+		}[holds])
 	}
-	return "", ""
+	return "", msg.Msg{}
 }
 
 func holdsContent(c controlplane.Credentials, holds controlplane.Content) bool {
@@ -95,7 +98,7 @@ func (n *node) checkDataDir() []violation {
 	}
 	return []violation{{
 		kind: DataElsewhere, suspects: []Suspect{n.suspectFlag(m, "data-dir")}, value: dir,
-		evidence: fmt.Sprintf("--data-dir=%s has no database, but %s exists", dir, former.Path),
+		evidence: msg.M("evidence.data-dir", "dir", dir, "former", former.Path),
 	}}
 }
 

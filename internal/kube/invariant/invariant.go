@@ -11,9 +11,11 @@ import (
 	"cmp"
 	"crypto/x509"
 	"path"
+	"reflect"
 	"slices"
 	"time"
 
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/kube/controlplane"
 )
@@ -66,7 +68,7 @@ type violation struct {
 	// value is the path, address or name in question.
 	value string
 	// evidence says what was observed.
-	evidence string
+	evidence msg.Msg
 	nonFatal bool
 	// replacements has the change that would end it, for those suspects that have an evident one.
 	replacements map[Suspect]replacement
@@ -85,7 +87,7 @@ type Fault struct {
 	Readers []string
 	// CopyOf is a file in the same directory with the same certificate or key.
 	CopyOf   string
-	Evidence []string
+	Evidence []msg.Msg
 	// NonFatal says that the readers start and serve in spite of it, so that it explains no crash.
 	NonFatal bool
 	// Correction is zero unless the right value of a setting is evident.
@@ -280,7 +282,7 @@ func (n *node) describeFault(culprit Suspect, violations []violation) Fault {
 		f.Correction = n.correctPath(culprit)
 	}
 	for _, v := range violations {
-		if !slices.Contains(f.Evidence, v.evidence) {
+		if !slices.ContainsFunc(f.Evidence, func(m msg.Msg) bool { return reflect.DeepEqual(m, v.evidence) }) {
 			f.Evidence = append(f.Evidence, v.evidence)
 		}
 	}

@@ -2,11 +2,11 @@ package invariant
 
 import (
 	"crypto/x509"
-	"fmt"
 	"net/url"
 	"slices"
 	"strings"
 
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/format/pemcert"
 	"github.com/novatui/novatui/internal/kube/controlplane"
@@ -84,14 +84,15 @@ func verify(cert, ca credential, usages ...x509.ExtKeyUsage) []violation {
 	if !pemcert.VerifyChain(cert.certs, ca.certs) {
 		return []violation{{
 			kind: Untrusted, suspects: listSuspects(cert, ca), value: cert.Path,
-			evidence: fmt.Sprintf("%s on %s (issuer %s) is not signed by %s on %s (%s)", cert.Path, cert.Node, leaf.Issuer, ca.Path, ca.Node, ca.certs[0].Subject),
+			evidence: msg.M("evidence.not-signed",
+				"path", cert.Path, "node", cert.Node, "issuer", leaf.Issuer.String(), "ca", ca.Path, "peer", ca.Node, "subject", ca.certs[0].Subject.String()),
 		}}
 	}
 	for _, usage := range usages {
 		if len(leaf.ExtKeyUsage) > 0 && !slices.Contains(leaf.ExtKeyUsage, usage) && !slices.Contains(leaf.ExtKeyUsage, x509.ExtKeyUsageAny) {
 			return []violation{{
 				kind: WrongUsage, suspects: listSuspects(cert), value: usageNames[usage],
-				evidence: fmt.Sprintf("%s (%s) lacks the key usage %s", cert.Path, leaf.Subject, usageNames[usage]),
+				evidence: msg.M("evidence.lacks-usage", "path", cert.Path, "subject", leaf.Subject.String(), "usage", usageNames[usage]),
 			}}
 		}
 	}
@@ -109,7 +110,7 @@ func checkIssuer(cert, ca credential) []violation {
 	}
 	return []violation{{
 		kind: NotCA, suspects: listSuspects(ca), value: ca.Path,
-		evidence: fmt.Sprintf("%s holds %s, not its issuer %s", ca.Path, leaf.Subject, leaf.Issuer),
+		evidence: msg.M("evidence.not-issuer", "path", ca.Path, "subject", leaf.Subject.String(), "issuer", leaf.Issuer.String()),
 	}}
 }
 
@@ -124,7 +125,8 @@ func verifyName(server credential, name string, dialler Suspect) []violation {
 	}
 	return []violation{{
 		kind: WrongName, suspects: listSuspects(server, credential{Suspect: dialler}), value: name,
-		evidence: fmt.Sprintf("%s on %s is for [%s], and %s on %s dials %s", server.Path, server.Node, strings.Join(names, " "), dialler.Path, dialler.Node, name),
+		evidence: msg.M("evidence.dialled-name",
+			"path", server.Path, "node", server.Node, "names", strings.Join(names, " "), "client", dialler.Path, "peer", dialler.Node, "name", name),
 	}}
 }
 
@@ -160,7 +162,7 @@ func (n *node) checkProxyName(proxy credential) []violation {
 	}
 	return []violation{{
 		kind: WrongUser, suspects: listSuspects(proxy, credential{Suspect: n.suspectFlag(m, "requestheader-allowed-names")}), value: user,
-		evidence: fmt.Sprintf("%s is for %s, and --requestheader-allowed-names=%s", proxy.Path, user, allowed),
+		evidence: msg.M("evidence.proxy-name", "path", proxy.Path, "user", user, "allowed", allowed),
 	}}
 }
 

@@ -40,7 +40,7 @@ func (n *node) checkBalancer() {
 	}
 	for _, unit := range n.Details.Balancers {
 		if isEnabledAndDown(unit) {
-			f.cite("unit", describeUnit(unit)).act(startUnit(unit))
+			f.citeWords("unit", describeUnit(unit)).act(startUnit(unit))
 		}
 	}
 }

@@ -46,7 +46,7 @@ func (n *node) findExpired(file string) (controlplane.Cert, bool) {
 }
 
 func (f *Finding) citeCert(c controlplane.Cert) *Finding {
-	return f.cite("certs", c.Path+": expired "+c.NotAfter.Format(time.RFC3339))
+	return f.citeWords("certs", msg.M("evidence.expired", "path", c.Path, "time", c.NotAfter.Format(time.RFC3339)))
 }
 
 // hasKubeadmCerts reports whether the node's control plane uses certificates in kubeadm's layout.

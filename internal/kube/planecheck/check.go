@@ -231,6 +231,13 @@ func (f *Finding) cite(source, text string) *Finding {
 	return f
 }
 
+// citeWords is cite for evidence in our own words, which screens translate. Its text, which scripts read, is English.
+func (f *Finding) citeWords(source string, words msg.Msg) *Finding {
+	f.cite(source, msg.New("en").S(words))
+	f.Evidence[len(f.Evidence)-1].Words = &words
+	return f
+}
+
 // citeLog adds the last lines of a log, the newest first.
 func (f *Finding) citeLog(source string, log []controlplane.LogLine) *Finding {
 	const most = 2

@@ -157,8 +157,7 @@ func (n componentCheck) checkEncryption() bool {
 	f := n.report(etcdops.LayerAPIServer, "encryption-key-missing", "encryption", "path", file)
 	f.DoNot = []msg.Msg{msg.M("plane.encryption.dont")}
 	if len(missing) > 0 {
-		f.cite("etcd", fmt.Sprintf("Secrets are encrypted with %s; keys in %s: %s",
-			strings.Join(missing, ", "), file, cmp.Or(strings.Join(n.host.KeyNames, ", "), "none")))
+		f.citeWords("etcd", msg.M("evidence.encrypted", "missing", missing, "path", file, "keys", n.host.KeyNames))
 	}
 	f.citeLog(controlplane.APIServer, logged)
 	for _, other := range n.cluster.nodes {

@@ -1,7 +1,6 @@
 package planecheck
 
 import (
-	"fmt"
 	"path"
 	"slices"
 	"strings"
@@ -122,25 +121,18 @@ func (n faultCheck) reportFault(fault invariant.Fault) {
 
 func (f *Finding) citeFault(fault invariant.Fault) {
 	if r := fault.Reference; r.Setting.Name != "" {
-		f.cite("config", describeSetting(r.Setting)+" names "+r.Path)
+		f.citeWords("config", msg.M("evidence.names", "flag", r.Setting.Name, "file", r.Setting.File, "line", r.Setting.Line, "path", r.Path))
 	}
 	if fault.CopyOf != "" {
-		f.cite("files", fault.Path+" has the same content as "+fault.CopyOf)
+		f.citeWords("files", msg.M("evidence.same-content", "path", fault.Path, "other", fault.CopyOf))
 	}
 	source := "files"
 	if fault.Setting != "" {
 		source = "config"
 	}
 	for _, text := range fault.Evidence[:min(len(fault.Evidence), 3)] {
-		f.cite(source, text)
+		f.citeWords(source, text)
 	}
-}
-
-func describeSetting(s controlplane.Setting) string {
-	if s.Line > 0 {
-		return fmt.Sprintf("%s in %s:%d", s.Name, s.File, s.Line)
-	}
-	return s.Name + " in " + s.File
 }
 
 // adviseOnFault says how to put a file or a setting right.
@@ -150,7 +142,7 @@ func (n faultCheck) adviseOnFault(f *Finding, fault invariant.Fault) {
 		setting = controlplane.Setting{File: fault.Path, Name: fault.Setting}
 	}
 	if d, differs := n.findDifference(setting); differs {
-		f.cite("peers", d.String())
+		f.citeWords("peers", d.Describe())
 		f.Do = append(f.Do, msg.M("plane.fault.do.like-peers", "setting", d.Setting, "path", d.Path, "peer", d.Peer, "value", d.PeerValue, "own", n.sources().namesPeer(d)))
 		if !f.HidesData {
 			n.sources().fixLikePeer(f, d)

@@ -24,7 +24,7 @@ func (n kubeletCheck) checkNodeName() {
 	}
 	file, flag := n.path(kubeadmFlags), "--hostname-override="+certified
 	f := n.report(etcdops.LayerKubelet, "node-name-changed", "node-name", "name", n.KubeletFlags.Name, "certified", certified).
-		cite("certs", "the kubelet's certificate is for system:node:"+certified).citeLog("kubelet", refused)
+		citeWords("certs", msg.M("evidence.kubelet-cert", "name", certified)).citeLog("kubelet", refused)
 	// kubeadm names a member after its Node. Any other name may be that of a worker, whose certificate was copied.
 	if certified == n.host.Env.Name() && controlplane.IsPlainHost(certified) && !n.KubeletFlags.OverridesName && n.hasKubeadmFlags() {
 		f.act(editFile(file, `s/^KUBELET_KUBEADM_ARGS="/&`+flag+` /`, `KUBELET_KUBEADM_ARGS="`, `KUBELET_KUBEADM_ARGS="`+flag), restartKubelet)

@@ -1,7 +1,6 @@
 package planecheck
 
 import (
-	"fmt"
 	"path"
 	"regexp"
 	"slices"
@@ -21,15 +20,8 @@ type kubeletCheck struct{ *node }
 
 var allComponents = []string{controlplane.APIServer, controlplane.ControllerManager, controlplane.Scheduler}
 
-func describeUnit(u controlplane.Unit) string {
-	text := fmt.Sprintf("%s: %s (%s)", u.Name, u.Active, u.Sub)
-	if u.File != "" {
-		text += ", " + u.File
-	}
-	if u.Restarts > 0 {
-		text += fmt.Sprintf(", %d restarts", u.Restarts)
-	}
-	return text
+func describeUnit(u controlplane.Unit) msg.Msg {
+	return msg.M("evidence.unit", "name", u.Name, "active", u.Active, "sub", u.Sub, "file", u.File, "restarts", u.Restarts)
 }
 
 // reportSupervisor reports a fault that keeps every static pod of the node from being started.
@@ -94,7 +86,7 @@ func (n kubeletCheck) checkKubelet() {
 		}
 		f.act(restartKubelet)
 	case n.Kubelet.Stopped(), n.kubeletFailedOnStop():
-		n.reportSupervisor(layer, "kubelet-down", "kubelet-stopped").cite("unit", describeUnit(n.Kubelet)).act(startUnit(n.Kubelet))
+		n.reportSupervisor(layer, "kubelet-down", "kubelet-stopped").citeWords("unit", describeUnit(n.Kubelet)).act(startUnit(n.Kubelet))
 	case isRemoved(kubelet, flag) && slices.Contains(n.Details.KubeadmFlags, "--"+flag):
 		file := n.path(kubeadmFlags)
 		n.reportSupervisor(layer, "unknown-flag", "flag-removed", "name", kubelet, "flag", flag, "path", file).cite("kubelet", flagLine).
@@ -104,7 +96,7 @@ func (n kubeletCheck) checkKubelet() {
 	case n.layers[etcdops.LayerRuntime] == etcdops.ClaimFailing, n.kubeletCertExpired(), n.hasKubeletFault():
 		// The kubelet exits because of these, which have their own findings.
 	default:
-		n.reportSupervisor(layer, "kubelet-down", "kubelet-failed").citeLog("kubelet", log).cite("unit", describeUnit(n.Kubelet)).Symptom = true
+		n.reportSupervisor(layer, "kubelet-down", "kubelet-failed").citeLog("kubelet", log).citeWords("unit", describeUnit(n.Kubelet)).Symptom = true
 	}
 }
 

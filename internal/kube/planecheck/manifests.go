@@ -88,11 +88,8 @@ func (n manifestCheck) checkDuplicates(name string, m controlplane.Manifest) {
 	f := n.report(etcdops.LayerManifest, "manifest-duplicate", words, "name", name, "path", m.Path, "copies", paths)
 	mayMove := !copyRuns && m.Error == "" // Beside an invalid manifest, the copy is the only one that can run.
 	for _, other := range copies {
-		text := other.Path + " defines the pod " + other.Pod
-		if dir := other.Value("data-dir"); dir != m.Value("data-dir") {
-			text += ", with --data-dir=" + dir
-		}
-		f.cite("manifest", text)
+		dir := other.Value("data-dir")
+		f.citeWords("manifest", msg.M("evidence.defines", "path", other.Path, "pod", other.Pod, "differs", dir != m.Value("data-dir"), "dir", dir))
 		if mayMove {
 			f.act(action.Action{Kind: action.MoveAside, Path: other.Path})
 		}
@@ -173,7 +170,7 @@ func (n manifestCheck) checkMissing(name string) {
 		}
 	case n.cluster.operated():
 	default:
-		f := n.report(layer, id, "missing", args...).cite("manifest", file+": not found").act(n.sources().copyManifest(name)...)
+		f := n.report(layer, id, "missing", args...).citeWords("manifest", msg.M("evidence.not-found", "name", file)).act(n.sources().copyManifest(name)...)
 		if len(f.Actions) == 0 && len(f.advise(n.sources().regenerateManifest(name)...).byHand) == 0 {
 			f.Do = append(f.Do, msg.M("plane.missing.by-hand"))
 		}

@@ -1,7 +1,6 @@
 package planecheck
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -36,7 +35,7 @@ func (n runtimeCheck) checkRuntime() {
 		if n.Runtime.Stopped() {
 			words = "runtime-stopped"
 		}
-		f := n.reportSupervisor(etcdops.LayerRuntime, "runtime-down", words, "unit", name).cite("unit", describeUnit(n.Runtime))
+		f := n.reportSupervisor(etcdops.LayerRuntime, "runtime-down", words, "unit", name).citeWords("unit", describeUnit(n.Runtime))
 		if n.Runtime.Stopped() {
 			f.act(startUnit(n.Runtime))
 		}
@@ -98,10 +97,10 @@ func (n runtimeCheck) checkCgroups() {
 	}
 	file := n.path(containerdConfig)
 	f := n.reportSupervisor(etcdops.LayerRuntime, "cgroup-driver-mismatch", "cgroups", "kubelet", ours, "runtime", theirs).
-		cite("config", "cgroup driver of the kubelet: "+ours+", of containerd: "+theirs).citeLog("kubelet", rejected)
+		citeWords("config", msg.M("evidence.cgroup", "kubelet", ours, "runtime", theirs)).citeLog("kubelet", rejected)
 	if len(rejected) == 0 {
 		a := n.Details.Attempts[looping]
-		f.cite("runtime", fmt.Sprintf("%s: %d restarts, %d pod sandboxes", a.Component, a.Restarts, a.Sandboxes))
+		f.citeWords("runtime", msg.M("evidence.sandboxes", "name", a.Component, "restarts", a.Restarts, "sandboxes", a.Sandboxes))
 		f.Confidence = etcdops.Likely
 	}
 	if n.SystemdCgroup == "" {

@@ -1,7 +1,6 @@
 package planecheck
 
 import (
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -22,12 +21,12 @@ func (n manifestCheck) checkImage(name string, m controlplane.Manifest) {
 	f := n.report(etcdops.LayerManifest, "image-missing", "image", "name", name, "image", m.Image, "quoted", remote.Quote(m.Image), "path", m.Path)
 	d, differs := n.findDifference(controlplane.Setting{File: m.Path, Name: "image"})
 	if differs {
-		f.cite("peers", d.String())
+		f.citeWords("peers", d.Describe())
 	}
 	failed := grep(grep(n.Details.KubeletLog, m.Image), "ErrImage", "ImagePull", "InvalidImageName", "PullImage")
 	switch f.citeLog("kubelet", failed); {
 	case len(failed) == 0: // The pull may still succeed, as on the first node of an upgrade.
-		f.cite("runtime", m.Image+" is not among the node's images").Confidence = etcdops.Likely
+		f.citeWords("runtime", msg.M("evidence.no-image", "image", m.Image)).Confidence = etcdops.Likely
 	case differs:
 		n.sources().fixLikePeer(f, d)
 	}
@@ -77,7 +76,7 @@ func (n componentCheck) reportComponent(name string) *Finding {
 func (n componentCheck) reportExit(m controlplane.Manifest, a controlplane.Attempt) *Finding {
 	name, layer := a.Component, layerOf[a.Component]
 	id, args := string(layer)+"-down", []any{"name", name, "path", m.Path}
-	status := fmt.Sprintf("container exited with code %d after %d restarts", a.ExitCode, a.Restarts)
+	status := msg.M("evidence.exited", "code", a.ExitCode, "restarts", a.Restarts)
 	last := a.Log[max(0, len(a.Log)-1):]
 	wasKilled := a.ExitCode == 0 || a.ExitCode > 128 && a.ExitCode != fatalExit
 	lackedDependency := len(grep(last, dependencyErrors...)) > 0
@@ -85,17 +84,17 @@ func (n componentCheck) reportExit(m controlplane.Manifest, a controlplane.Attem
 	var f *Finding
 	switch {
 	case wasKilled && a.Restarts > 2 && n.Details.Now.Sub(a.Created) < killLoopTurn && n.failedByItself(a):
-		f = n.report(layer, id, "killed", args...).cite("runtime", status).citeLog(name, last)
+		f = n.report(layer, id, "killed", args...).citeWords("runtime", status).citeLog(name, last)
 		f.Symptom = true
 	case wasKilled, (len(last) == 0 || lackedDependency) && !n.failedByItself(a):
-		f = n.report(layer, id, "back-off", args...).cite("runtime", status).citeLog(name, last).act(restartKubelet)
+		f = n.report(layer, id, "back-off", args...).citeWords("runtime", status).citeLog(name, last).act(restartKubelet)
 		f.Confidence = etcdops.Likely
 		return f
 	case named && !lackedDependency:
 		f = n.report(layer, id, "rejects-flag", append(args, "flag", flag.Name, "line", flag.Line)...).citeLog(name, last)
 		f.Confidence = etcdops.Likely
 	default:
-		f = n.report(layer, id, "crashes", args...).citeLog(name, a.Log).cite("runtime", status)
+		f = n.report(layer, id, "crashes", args...).citeLog(name, a.Log).citeWords("runtime", status)
 		f.Symptom = true
 	}
 	return n.citeDifferences(f, m)
@@ -127,7 +126,7 @@ func (n componentCheck) failedByItself(a controlplane.Attempt) bool {
 func (n componentCheck) citeDifferences(f *Finding, m controlplane.Manifest) *Finding {
 	for _, d := range n.cluster.invariants.Differences[n.Name] {
 		if d.Path == m.Path {
-			f.cite("peers", d.String())
+			f.citeWords("peers", d.Describe())
 		}
 	}
 	return f

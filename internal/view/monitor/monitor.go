@@ -16,6 +16,7 @@ import (
 // Source is a backend of the wizard that can be polled. Its methods may block, and change nothing in etcd.
 type Source interface {
 	PollEndpoint(ctx context.Context, n etcdops.NodeFacts) etcdops.EndpointFacts
+	PollService(ctx context.Context, n etcdops.NodeFacts) etcdops.ServiceFacts
 	PollReadyz(ctx context.Context, n etcdops.NodeFacts) etcdops.ReadyzFacts
 	ReadMetrics(ctx context.Context, n etcdops.NodeFacts) ([]byte, error)
 	MeasureUsage(ctx context.Context, n etcdops.NodeFacts) etcdops.UsageFacts
@@ -35,7 +36,11 @@ type member struct {
 	polledAt, changedAt time.Time
 	readyz              etcdops.ReadyzFacts
 	readyzChangedAt     time.Time
-	fsyncs              []Fsyncs
+	// service is polled only while the endpoint does not respond.
+	service          etcdops.ServiceFacts
+	serviceChangedAt time.Time
+	servicePolledAt  time.Time
+	fsyncs           []Fsyncs
 	// latency is the mean fsync duration of each step in seconds, and NaN for a step without one.
 	latency []float64
 	sizes   []size
@@ -170,8 +175,8 @@ func (m *Monitor) SlowFsyncPercent(node string) (int, bool) {
 // WriteRate returns the revisions per second for each step, oldest first. NaN is a step without a healthy member.
 func (m *Monitor) WriteRate() []float64 { return m.writes }
 
-// UpdateFacts returns the facts with the newest poll of each endpoint and API server. The hashes stay, which only a
-// diagnosis takes. A state that the polls already had before the diagnosis does not overrule it: the diagnosis knows
+// UpdateFacts returns the facts with the newest poll of each endpoint, service and API server. The hashes stay, which
+// only a diagnosis takes. A state that the polls already had before the diagnosis does not overrule it: the diagnosis knows
 // more, such as that another member responds at this address, or whose alarm it is.
 func (m *Monitor) UpdateFacts(f etcdops.Facts) etcdops.Facts {
 	f.Nodes = slices.Clone(f.Nodes)
@@ -181,6 +186,12 @@ func (m *Monitor) UpdateFacts(f etcdops.Facts) etcdops.Facts {
 			hash := n.Endpoint.Hash
 			n.Endpoint = polled.endpoint
 			n.Endpoint.Hash = hash
+		}
+		if polled.serviceChangedAt.After(f.CollectedAt) && !n.Endpoint.Answers && hasServiceChanged(n.Service, polled.service) {
+			n.Service = polled.service
+		}
+		if polled.servicePolledAt.After(f.CollectedAt) && !n.Endpoint.Answers {
+			n.Service.Restarts = max(n.Service.Restarts, polled.service.Restarts)
 		}
 		if polled.readyzChangedAt.After(f.CollectedAt) && polled.readyz.Asked {
 			n.Readyz = polled.readyz

@@ -212,3 +212,33 @@ func TestLastingDisagreementDoesNotRepeatTheDiagnosis(t *testing.T) {
 		t.Errorf("got %+v", s)
 	}
 }
+
+func TestServiceOfADownMember(t *testing.T) {
+	service := func(state etcdops.ServiceState, restarts int) etcdops.ServiceFacts {
+		return etcdops.ServiceFacts{State: state, Restarts: restarts}
+	}
+	stopped, looping := service(etcdops.ServiceStopped, 0), service(etcdops.ServiceRetrying, 3)
+	for name, c := range map[string]struct {
+		diagnosed, polled    etcdops.ServiceFacts
+		second               int
+		outdated, superseded bool
+	}{
+		"started into a crash loop":   {stopped, looping, 1, true, true},
+		"stopped in a crash loop":     {looping, stopped, 1, true, true},
+		"first crash":                 {service(etcdops.ServiceStarting, 0), looping, 1, true, false},
+		"start limit reached":         {looping, service(etcdops.ServiceFailed, 5), 1, true, false},
+		"restarted manually":          {looping, service(etcdops.ServiceRetrying, 1), 1, true, false},
+		"next turn of the crash loop": {looping, service(etcdops.ServiceRunning, 4), 1, false, false},
+		"unreadable":                  {looping, etcdops.ServiceFacts{}, 1, false, false},
+		"known before the diagnosis":  {stopped, looping, -1, false, false},
+	} {
+		f, v := newHealthyCluster()
+		f.Nodes[1].Endpoint, f.Nodes[1].Service, v.State = refused, c.diagnosed, etcdops.ClusterDegraded
+		var m Monitor
+		m.RecordService("b", after(c.second), c.polled)
+		m.RecordService("b", after(3), c.polled)
+		if s := m.Evaluate(f, v, start); s.Outdated != c.outdated || s.Superseded != c.superseded {
+			t.Errorf("%s: outdated %t, superseded %t", name, s.Outdated, s.Superseded)
+		}
+	}
+}

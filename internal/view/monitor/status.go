@@ -41,7 +41,8 @@ type Status struct {
 	At time.Time
 	// Outdated means that a poll contradicts the diagnosis, which should be repeated.
 	Outdated bool
-	// Superseded means that the causes and the advice no longer hold: a healthy cluster has failed, or quorum has gone or returned.
+	// Superseded means that the causes and the advice no longer hold: a healthy cluster has failed, quorum has gone or
+	// returned, or a member that is down was started or stopped.
 	Superseded bool
 	// Facts and Members are those of the diagnosis, as the polls have changed them.
 	Facts   etcdops.Facts
@@ -66,9 +67,7 @@ func (m *Monitor) Evaluate(f etcdops.Facts, v etcdops.Verdict, diagnosedAt time.
 		}
 		return false
 	}
-	s.Outdated = anyNode(func(a, b etcdops.NodeFacts) bool {
-		return !isSameState(a.Endpoint, b.Endpoint) || a.Readyz.OK != b.Readyz.OK
-	})
+	s.Outdated = anyNode(contradicts)
 	s.Alarms, s.AlarmsKnown = listAlarms(now)
 	switch s.State = ConvertStates(v.State, v.Kubernetes.State); {
 	case anyNode(func(a, b etcdops.NodeFacts) bool { return a.Endpoint.Healthy && !b.Endpoint.Healthy }):
@@ -83,11 +82,16 @@ func (m *Monitor) Evaluate(f etcdops.Facts, v etcdops.Verdict, diagnosedAt time.
 		s.State = WritesBlocked
 	}
 	s.KubernetesDegraded = s.State == Degraded && v.State == etcdops.ClusterHealthy && s.Quorum == v.Quorum
-	s.Superseded = supersedes(s.State, ConvertStates(v.State, v.Kubernetes.State)) && s.Outdated
+	s.Superseded = supersedes(s.State, ConvertStates(v.State, v.Kubernetes.State)) && s.Outdated || anyNode(wasStartedOrStopped)
 	m.evaluateWrites(&s, diagnosedAt)
 	s.Facts = now
+	s.Facts.Nodes = ShareQuotaAlarm(now.Nodes)
 	s.updateMembers(f, v)
 	return s
+}
+
+func contradicts(diagnosed, now etcdops.NodeFacts) bool {
+	return !isSameState(diagnosed.Endpoint, now.Endpoint) || diagnosed.Readyz.OK != now.Readyz.OK || hasServiceChanged(diagnosed.Service, now.Service)
 }
 
 func supersedes(now, diagnosed State) bool {
@@ -108,7 +112,7 @@ func (s *Status) updateMembers(diagnosed etcdops.Facts, v etcdops.Verdict) {
 			e.Healthy, e.LeaderID = false, ""
 		}
 		switch {
-		case before.Answers && !e.Answers, before.Healthy && !e.Healthy:
+		case before.Answers && !e.Answers, before.Healthy && !e.Healthy, hasServiceChanged(diagnosed.Nodes[at].Service, s.Facts.Nodes[at].Service):
 			member.State, member.Healthy, member.Leader = s.Facts.Nodes[at].PlainState(), false, false
 		case !before.Healthy && e.Healthy: // Only a diagnosis can tell whether it serves the right data.
 			member.State = etcdops.StateUnknown
@@ -241,4 +245,20 @@ func (m *Monitor) evaluateWrites(s *Status, diagnosedAt time.Time) {
 	case m.revisionAt.Sub(latest(diagnosedAt, m.writtenAt)) > writeSilence:
 		s.Writes, s.Outdated = etcdops.ClaimUnknown, true
 	}
+}
+
+// ShareQuotaAlarm returns the nodes with NOSPACE on every member of a cluster in which one has raised it. All of them
+// refuse writes, whichever has the alarm and whenever it was polled.
+func ShareQuotaAlarm(nodes []etcdops.NodeFacts) []etcdops.NodeFacts {
+	shared := slices.Clone(nodes)
+	for i := range shared {
+		e := &shared[i].Endpoint
+		hasRaised := func(o etcdops.NodeFacts) bool {
+			return o.Endpoint.ClusterID == e.ClusterID && slices.Contains(o.Endpoint.Alarms, etcdops.AlarmNoSpace)
+		}
+		if len(e.Alarms) == 0 && e.Answers && slices.ContainsFunc(nodes, hasRaised) {
+			e.Alarms = []string{etcdops.AlarmNoSpace}
+		}
+	}
+	return shared
 }

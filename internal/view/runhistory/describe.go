@@ -19,7 +19,7 @@ func DescribeStage(r engine.RunInfo) msg.Msg {
 	if r.StageAt == 0 {
 		return msg.M("runs.stage.none")
 	}
-	return msg.M("runs.stage", "at", r.StageAt, "of", r.Stages, "stage", r.Stage)
+	return msg.M("runs.stage", "at", r.StageAt, "of", r.Stages, "stage", r.Stage, "done", r.IsStageDone && r.Resumable && !r.Active)
 }
 
 // Describe says in a few sentences what a run is doing, since when and where, or how far

@@ -2,6 +2,7 @@ package dashboard
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
@@ -53,14 +54,9 @@ func (v View) ListAttention(w int) []string {
 	for _, m := range warnings {
 		lines = append(lines, v.WrapMarked(theme.Caution, theme.Warn, theme.Plain, m, w)...)
 	}
-	// What a disaster would lose counts as a passed check only with a WAL archive that runs.
-	loss := v.Verdict.PotentialLoss
-	for _, risk := range loss.ListRisksAt(findRevision(v.Facts), v.Now.Sub(v.Facts.CollectedAt), v.P.Age) {
-		if v.Confirmed && loss.DisksLost.Source == etcdops.LossSourceArchive && len(loss.Warnings) == 0 {
-			passed = append(passed, risk)
-		} else if v.Confirmed {
-			lines = append(lines, v.WrapMarked(theme.Unknown, theme.Dim, theme.Plain, risk, w)...)
-		}
+	if v.Confirmed {
+		open, covered := v.renderRisks(w)
+		lines, passed = append(lines, open...), append(passed, covered...)
 	}
 	if v.Verdict.Kubernetes.Deploys == etcdops.ClaimWorking {
 		passed = append(passed, v.Impact)
@@ -74,19 +70,40 @@ func (v View) ListAttention(w int) []string {
 	return widget.JoinBlocks(lines, ticks)
 }
 
+// renderRisks returns what a disaster would lose. That counts as a passed check only with a WAL archive that runs.
+func (v View) renderRisks(w int) (lines []string, passed []msg.Msg) {
+	loss := v.Verdict.PotentialLoss
+	for _, risk := range loss.ListRisksAt(findRevision(v.Facts), v.Now.Sub(v.Facts.CollectedAt), v.P.Age) {
+		// The labels of `status` are too terse here, where no heading says that the disaster has not happened.
+		amount, _ := risk.Args["loss"].(msg.Msg)
+		source, disks := strings.TrimPrefix(amount.ID, "archive.loss."), risk.ID == "archive.risk.disks"
+		outcome := msg.M("ui.dash.loss."+source, "age", amount.Args["age"], "disks", disks)
+		text, mark := msg.M("ui.dash.risk", "disks", disks, "outcome", outcome), theme.Idle
+		if source == string(etcdops.LossSourceUnknown) {
+			mark = theme.Unknown
+		}
+		if loss.DisksLost.Source == etcdops.LossSourceArchive && len(loss.Warnings) == 0 {
+			passed = append(passed, text)
+		} else {
+			lines = append(lines, v.WrapMarked(mark, theme.Dim, theme.Plain, text, w)...)
+		}
+	}
+	return lines, passed
+}
+
 // FindNewestSnapshot returns the time of the newest usable snapshot that was seen, or zero. A data directory is none.
 func FindNewestSnapshot(f etcdops.Facts) time.Time {
-	taken, _ := locateNewestSnapshot(f.Snapshots())
+	_, taken := findNewestSnapshot(f.Snapshots())
 	return taken
 }
 
-func locateNewestSnapshot(snapshots []etcdops.Snapshot) (taken time.Time, local bool) {
+func findNewestSnapshot(snapshots []etcdops.Snapshot) (newest etcdops.Snapshot, taken time.Time) {
 	for _, s := range snapshots {
 		if s.Usable() && s.Trusted() && !s.Foreign && (s.Kind == "" || s.Kind == history.Snapshot) && dateTaking(s).After(taken) {
-			taken, local = dateTaking(s), s.Node == etcdops.LocalNode
+			newest, taken = s, dateTaking(s)
 		}
 	}
-	return taken, local
+	return newest, taken
 }
 
 // dateTaking returns when a snapshot was saved, where that is known. Its last Lease is older by some seconds.
@@ -106,15 +123,16 @@ func findRevision(f etcdops.Facts) (revision int64) {
 
 // describeNewestSnapshot says where the snapshot is, because backups elsewhere are not seen.
 func (v View) describeNewestSnapshot() (m msg.Msg, recent bool) {
-	newest, local := locateNewestSnapshot(v.Verdict.PotentialLoss.ListSnapshots(v.Facts))
-	age := v.Now.Sub(newest)
+	newest, taken := findNewestSnapshot(v.Verdict.PotentialLoss.ListSnapshots(v.Facts))
+	age, local := v.Now.Sub(taken), newest.Node == etcdops.LocalNode
+	file := history.Copy{Modified: newest.Modified, Kubernetes: history.Kubernetes{AsOf: newest.AsOf}}
 	switch {
-	case newest.IsZero():
+	case taken.IsZero():
 		return msg.M("ui.dash.snapshot.none"), false
 	case age > maxSnapshotAge:
 		return msg.M("ui.dash.snapshot.old", "age", v.P.Age(age), "local", local), false
 	}
-	return msg.M("ui.dash.snapshot.recent", "age", v.P.Age(age), "local", local), true
+	return msg.M("ui.dash.snapshot.recent", "age", v.P.Age(age), "local", local, "bound", file.HasOldLeases() && taken.Equal(newest.AsOf)), true
 }
 
 // listPassedChecks returns what was observed on every node and is fine.

@@ -23,8 +23,8 @@ func TestLocalSnapshotIsNotCountedAsOneOnTheNodes(t *testing.T) {
 	}
 	for age, wantLocal := range map[time.Duration]bool{time.Minute: true, 2 * time.Hour: false} {
 		f := etcdops.Facts{Copies: etcdops.CopiesFacts{List: []etcdops.Copy{save("master-1", time.Hour), save(etcdops.LocalNode, age)}}}
-		if taken, local := locateNewestSnapshot(f.Snapshots()); local != wantLocal || !taken.Equal(now.Add(-min(age, time.Hour))) {
-			t.Errorf("with a local snapshot %v old, the newest is of %v, local: %t", age, taken, local)
+		if s, taken := findNewestSnapshot(f.Snapshots()); (s.Node == etcdops.LocalNode) != wantLocal || !taken.Equal(now.Add(-min(age, time.Hour))) {
+			t.Errorf("with a local snapshot %v old, the newest is of %v, on %s", age, taken, s.Node)
 		}
 	}
 }
@@ -37,7 +37,10 @@ func TestAttentionShowsThePotentialLoss(t *testing.T) {
 		Warnings:      []msg.Msg{msg.M("archive.stopped", "time", "03:00", "dir", "/backup")},
 	}
 	got := strings.Join(v.ListAttention(200), "\n")
-	for _, want := range []string{"corrupt: unknown", "disks fail: 10m (WAL archive)", "novatui snapshot save --follow /backup"} {
+	for _, want := range []string{
+		"? If all members' databases became corrupt now, the data loss would be unknown: no usable backup was found\n",
+		"· If all nodes' disks failed now, a restore from the WAL archive would lose the last 10m", "novatui snapshot save --follow /backup",
+	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("no %q in\n%s", want, got)
 		}
@@ -48,7 +51,7 @@ func TestWritesAtRiskAgeWithTheSnapshot(t *testing.T) {
 	v := View{Renderer: Renderer{Painter: widget.Painter{Kit: overlay.Kit{T: theme.New(false, false), P: text.New("en")}}}, Confirmed: true}
 	v.Verdict.PotentialLoss.DisksLost = etcdops.LossEstimate{Source: etcdops.LossSourceSnapshot, Seconds: new(int64(14))}
 	v.Now = v.Facts.CollectedAt.Add(54 * time.Second)
-	if got := v.ListAttention(200); !slices.Contains(got, "? Loss if all disks fail: writes of the last 68s") {
+	if got := v.ListAttention(200); !slices.Contains(got, "· If all nodes' disks failed now, a restore could lose the writes of the last 68s") {
 		t.Errorf("got %q", got)
 	}
 }
@@ -62,9 +65,9 @@ func TestFreshSnapshotHasItsOwnAgeAndNoWritesAtRisk(t *testing.T) {
 	v := View{Renderer: Renderer{Painter: widget.Painter{Kit: overlay.Kit{T: theme.New(false, false), P: text.New("en")}}}, Confirmed: true}
 	v.Verdict.PotentialLoss.DisksLost = etcdops.LossEstimate{Source: etcdops.LossSourceSnapshot, Seconds: new(int64(1)), Revision: 449}
 	v.Now, v.Monitor = v.Facts.CollectedAt.Add(14*time.Second), &monitor.Monitor{}
-	for revision, want := range map[int64]string{449: "none (no writes since the snapshot)", 450: "writes of the last 15s"} {
+	for revision, want := range map[int64]string{449: "would lose nothing: no writes since the snapshot", 450: "could lose the writes of the last 15s"} {
 		v.Facts.Nodes = []etcdops.NodeFacts{{Endpoint: etcdops.EndpointFacts{Healthy: true, Revision: revision}}}
-		if got := v.ListAttention(200); !slices.Contains(got, "? Loss if all disks fail: "+want) {
+		if got := v.ListAttention(200); !slices.Contains(got, "· If all nodes' disks failed now, a restore "+want) {
 			t.Errorf("at revision %d, got %q", revision, got)
 		}
 	}

@@ -74,7 +74,11 @@ func (v View) RenderNote(mark theme.Mark, token theme.Token, m msg.Msg, w int) [
 	if token == theme.Bad {
 		body = token
 	}
-	return v.WrapMarked(mark, token, body, m, w)
+	if m.Zero() {
+		return nil
+	}
+	lead := v.FormatMark(mark, token)
+	return widget.Hang(lead, v.WrapText(body, capitalize(v.P.Whole(m), m), w-text.Width(lead)))
 }
 
 // RenderNotes returns each message behind the same mark.

@@ -99,11 +99,9 @@ func (p *screen) pressOnList(a keys.Action) tea.Cmd {
 		p.s.Open(p.newSheet(msg.M("ui.snapshots.title.details"), slices.Concat(p.describeSelected(), p.describeSearch(), p.listCommands())))
 	case a == keys.File:
 		return p.s.PickFile()
-	case a == keys.Again && !selected:
-		return p.loadList(snapshotview.File{})
-	case !selected:
 	case a == keys.Again:
-		return p.loadList(snap.Files[0])
+		return p.reloadList()
+	case !selected:
 	case a == keys.Enter:
 		return p.loadChanges(p.chooseFile(snap), snap.Copy.Moment())
 	case a == keys.Versions:
@@ -122,6 +120,21 @@ func (p *screen) pressOnList(a keys.Action) tea.Cmd {
 	return nil
 }
 
+// recordLive takes the live data from a new diagnosis.
+func (p *screen) recordLive(live snapshotview.Live) {
+	before := p.listing.Live
+	p.isOutdated = p.isOutdated || !p.listedAt.IsZero() && (live.Members != before.Members || live.Healthy != before.Healthy)
+	p.listing.Live = live
+}
+
+// reloadList searches again, and keeps the selection.
+func (p *screen) reloadList() tea.Cmd {
+	if snap, selected := p.findSelected(); selected {
+		return p.loadList(snap.Files[0])
+	}
+	return p.loadList(snapshotview.File{})
+}
+
 // loadList searches for snapshots, and selects the given one if it is found.
 func (p *screen) loadList(selected snapshotview.File) tea.Cmd {
 	cmd := p.startJob(msg.M("ui.snapshots.busy.list"), func(ctx context.Context) apply {
@@ -136,7 +149,7 @@ func (p *screen) loadList(selected snapshotview.File) tea.Cmd {
 			return nil
 		}
 	})
-	p.job.lists = true
+	p.job.lists, p.isOutdated = true, false
 	return cmd
 }
 

@@ -12,9 +12,11 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/etcdops/objects"
+	"github.com/novatui/novatui/internal/view/monitor"
 	"github.com/novatui/novatui/internal/view/snapshotview"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
+	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 )
@@ -38,7 +40,22 @@ const noValue = "–"
 // countListLines returns the height that the list's panel needs.
 func (p *screen) countListLines() int {
 	const borders, headerAndLive = 2, 2
-	return borders + headerAndLive + max(1, len(p.listShown())) + min(1, len(p.listing.Warnings))
+	return borders + headerAndLive + max(1, len(p.listShown())) + len(p.listNotices())
+}
+
+// listNotices returns the lines below the list.
+func (p *screen) listNotices() (lines []string) {
+	add := func(m string) { lines = append(lines, "  "+p.s.T.Status(theme.Caution, theme.Warn, m)) }
+	if len(p.listing.Warnings) > 0 {
+		add(p.s.P.T("ui.snapshots.incomplete"))
+	}
+	if p.s.HasSeenDeletion(p.listing.SearchedAt) && !p.listedAt.IsZero() {
+		add(p.s.P.T("ui.snapshots.deleted-since", "key", keys.Label(keys.Again)))
+	}
+	if p.s.EvaluateStatus().State == monitor.QuorumLost && p.s.HasEtcdAccess() {
+		add(p.s.P.T("ui.snapshots.see-fix"))
+	}
+	return lines
 }
 
 func (p *screen) renderList(w, h int) []string {
@@ -59,7 +76,7 @@ func (p *screen) renderList(w, h int) []string {
 	}
 	lines := alignRows(rows, w-widget.PanelFrame-2)
 	panel.Lines = []string{"  " + lines[0], "  " + lines[1]}
-	n, visible := len(p.listShown()), max(1, h-4-min(1, len(p.listing.Warnings)))
+	n, visible := len(p.listShown()), max(1, h-4-len(p.listNotices()))
 	top := findTop(p.at, n, visible)
 	for i := top; i < min(n, top+visible); i++ {
 		panel.Lines = append(panel.Lines, widget.ListRow(t, zone.Target{Kind: zone.Row, Index: i}, i == p.at, lines[i+2], w-widget.PanelFrame))
@@ -69,10 +86,12 @@ func (p *screen) renderList(w, h int) []string {
 	} else if n == 0 {
 		panel.Lines = append(panel.Lines, "  "+t.Status(theme.Caution, theme.Warn, p.s.P.T("ui.snapshots.none")))
 	}
-	if len(p.listing.Warnings) > 0 {
-		panel.Lines = append(panel.Lines, "  "+t.Status(theme.Caution, theme.Warn, p.s.P.T("ui.snapshots.incomplete")))
-	}
+	panel.Lines = append(panel.Lines, p.listNotices()...)
 	panel.Note = t.S(theme.Dim, formatPosition(p.at, n, visible)+p.s.P.T("ui.snapshots.searched", "ago", p.s.P.Ago(p.s.Now().Sub(p.listing.SearchedAt))))
+	hasCounts := slices.ContainsFunc(p.listShown(), func(s snapshotview.Snapshot) bool { return s.Since != nil })
+	if note := t.S(theme.Dim, p.s.P.T("ui.snapshots.uncounted.list")+" · ") + panel.Note; hasCounts && panel.FitsNote(note, w) {
+		panel.Note = note
+	}
 	if panel.Focused {
 		p.page = visible
 	}
@@ -111,6 +130,13 @@ func alignRows(rows []listRow, w int) []string {
 
 func (p *screen) formatLiveRow() listRow {
 	t, live := p.s.T, p.listing.Live
+	if status := p.s.EvaluateStatus(); status.Outdated { // A poll has seen more than the listing.
+		live.Members = min(live.Members, status.Quorum.Voters-status.Unresponsive)
+		live.Healthy = min(live.Healthy, status.Quorum.Healthy)
+		if !status.Quorum.Holds {
+			live.Healthy = 0
+		}
+	}
 	row := listRow{p.s.P.T("ui.snapshots.live"), noValue, strconv.FormatInt(live.Revision, 10), p.s.P.Bytes(live.SizeBytes), "", noValue, p.s.P.T("ui.snapshots.members", "n", live.Members)}
 	switch {
 	case live.Members == 0:
@@ -133,6 +159,9 @@ func (p *screen) formatSnapshotRow(snap snapshotview.Snapshot) listRow {
 	row := listRow{unknown, unknown, unknown, p.s.P.Bytes(c.SizeBytes), p.formatStatus(snap), unknown, p.formatWhere(snap)}
 	if taken := c.DateTaking(); !taken.IsZero() {
 		row[colTaken], row[colAge] = p.formatTime(taken), p.formatAge(p.s.Now().Sub(taken))
+		if c.HasOldLeases() && taken.Equal(c.Kubernetes.AsOf) {
+			row[colTaken], row[colAge] = p.s.P.T("ui.snapshots.taken-after", "time", row[colTaken]), "<"+row[colAge]
+		}
 	}
 	if c.Condition == history.Whole {
 		row[colRevision] = strconv.FormatInt(c.Revision, 10)
@@ -245,7 +274,7 @@ func (p *screen) describeSelected() []block {
 	}
 	if c.Condition == history.Whole {
 		add(theme.Plain, msg.M("ui.snapshots.content", "revision", c.Revision, "keys", c.Keys, "size", etcdops.SizeText(c.SizeBytes),
-			"dated", !c.Kubernetes.AsOf.IsZero(), "time", c.Moment().In(p.s.Now().Location()).Format(time.DateTime+" MST")))
+			"dated", !c.Kubernetes.AsOf.IsZero(), "idle", c.HasOldLeases(), "time", c.Moment().In(p.s.Now().Location()).Format(time.DateTime+" MST")))
 	}
 	for _, k := range c.Sealed {
 		add(theme.Warn, msg.M("copies.needs-key", "n", k.Objects, "key", k.Key, "provider", k.Provider))

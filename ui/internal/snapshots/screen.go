@@ -44,9 +44,11 @@ type screen struct {
 
 	listing  snapshotview.Listing
 	listedAt time.Time // zero without a listing
-	at       int       // in listShown
-	query    *rowquery.Query[snapshotview.Snapshot]
-	verified map[snapshotview.File]snapshotview.Verification
+	// isOutdated means that a member has failed or returned since, so its data directory may have changed too.
+	isOutdated bool
+	at         int // in listShown
+	query      *rowquery.Query[snapshotview.Snapshot]
+	verified   map[snapshotview.File]snapshotview.Verification
 
 	changes *changeTree // nil on the list
 	preview preview
@@ -126,16 +128,10 @@ func (j *job) stop() {
 func (p *screen) Update(m tea.Msg) tea.Cmd {
 	switch m := m.(type) {
 	case screens.Tick:
-		if p.s.Running { // what was compared with the live data no longer holds
-			p.closeChanges()
-			p.listing, p.listedAt, p.at = snapshotview.Listing{}, time.Time{}, 0
-		}
-		if p.isOnTop() && p.job == nil && p.readJob == nil {
-			return p.s.Refresh()
-		}
+		return p.followCluster()
 	case screens.FactsCollected:
 		if m.Err == nil {
-			p.listing.Live = snapshotview.DescribeLive(m.Facts)
+			p.recordLive(snapshotview.DescribeLive(m.Facts))
 		}
 	case zone.Target:
 		return p.click(m)
@@ -159,6 +155,21 @@ func (p *screen) Update(m tea.Msg) tea.Cmd {
 		}
 	}
 	return nil
+}
+
+// followCluster drops or renews what the cluster has outdated.
+func (p *screen) followCluster() tea.Cmd {
+	if p.s.Running { // what was compared with the live data no longer holds
+		p.closeChanges()
+		p.listing, p.listedAt, p.at = snapshotview.Listing{}, time.Time{}, 0
+	}
+	switch {
+	case !p.isOnTop() || p.job != nil || p.readJob != nil:
+		return nil
+	case p.isOutdated && p.changes == nil:
+		return p.reloadList()
+	}
+	return p.s.Refresh()
 }
 
 func (p *screen) click(t zone.Target) tea.Cmd {

@@ -103,6 +103,9 @@ func (p *screen) renderTree(w, h int) []string {
 		summary = t.S(theme.Accent, p.s.P.T("ui.snapshots.marked", "n", len(tree.marked)))
 	}
 	left := p.formatCounts(tree.Counts)
+	if labelled := left + " " + t.S(theme.Dim, p.s.P.T("ui.snapshots.uncounted")); tree.history == nil && text.Width(labelled)+text.Width(summary) < inner {
+		left = labelled
+	}
 	switch {
 	case tree.typing:
 		left = t.S(theme.Accent, "/ ") + tree.filter.View(t.Glyph(theme.Caret), max(1, inner-text.Width(summary)-3))

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/novatui/novatui/internal/majority"
 	"github.com/novatui/novatui/ui/internal/logtail"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
@@ -21,10 +22,15 @@ type Member struct {
 	// Running or Down is its service's state since Since. Neither is set if that is unknown.
 	Running, Down bool
 	Since         time.Time
+	// Served are the times in which it was seen to serve, which its log may no longer reach back to.
+	Served []Span
 	// Healthy says that it serves now. Colour is that of its state in the member table.
 	Healthy bool
 	Colour  theme.Token
 }
+
+// Span is a stretch of time.
+type Span struct{ From, To time.Time }
 
 // View is the history of an incident.
 type View struct {
@@ -71,6 +77,9 @@ func (v View) findStart() (time.Time, bool) {
 		if len(m.Processes) > 0 {
 			known = append(known, m.Processes[0].First)
 		}
+		if len(m.Served) > 0 {
+			known = append(known, m.Served[0].From)
+		}
 	}
 	return v.At.Add(-min(span+span/2, max(time.Second, v.At.Sub(slices.MinFunc(known, time.Time.Compare))))), true
 }
@@ -99,9 +108,14 @@ func (v View) Render(w int) []string {
 	if !known || a.cells < 20 {
 		return nil
 	}
+	rows := make([][]cell, len(v.Members))
+	for i, m := range v.Members {
+		rows[i] = v.drawMember(m, a)
+	}
+	v.withdrawServing(rows, a)
 	var lines []string
-	for _, m := range v.Members {
-		lines = append(lines, text.Left(m.Node, nameWidth)+v.renderMember(m, a))
+	for i, m := range v.Members {
+		lines = append(lines, text.Left(m.Node, nameWidth)+renderCells(v.T, rows[i]))
 	}
 	return append(lines, text.Spaces(nameWidth)+v.renderLabels(a))
 }
@@ -133,12 +147,15 @@ var (
 	failure  = cell{"✗", theme.Bad}
 )
 
-func (v View) renderMember(m Member, a axis) string {
+func (v View) drawMember(m Member, a axis) []cell {
 	cells := slices.Repeat([]cell{unknown}, a.cells)
 	fill := func(from, to time.Time, c cell) {
 		for x := max(0, a.locate(from)); x <= a.locate(to); x++ {
 			cells[x] = c
 		}
+	}
+	for _, span := range m.Served {
+		fill(span.From, span.To, running)
 	}
 	m.drawProcesses(fill, v.At)
 	switch {
@@ -158,7 +175,26 @@ func (v View) renderMember(m Member, a axis) string {
 	for _, at := range m.Errors {
 		fill(at, at, failure)
 	}
-	return renderCells(v.T, cells)
+	return cells
+}
+
+// withdrawServing marks a member as only running while too many others were down for a quorum. Its own log says that
+// its process has served, but not until when.
+func (v View) withdrawServing(rows [][]cell, a axis) {
+	for x := range a.cells {
+		up := 0
+		for _, row := range rows {
+			if row[x] != down {
+				up++
+			}
+		}
+		for i, row := range rows {
+			servesNow := v.Members[i].Healthy && x == a.cells-1
+			if row[x] == running && !servesNow && !majority.IsReached(up, len(rows)) {
+				row[x] = degraded
+			}
+		}
+	}
 }
 
 // drawProcesses draws what the log shows. A start that has failed leaves the member down until the next.

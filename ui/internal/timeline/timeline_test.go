@@ -69,3 +69,22 @@ func TestAnErrorBeforeTheRunningProcessDoesNotStretchTheAxis(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestNobodyServesWithoutAQuorum(t *testing.T) {
+	served := []logtail.Process{{First: ago(30), Last: ago(10), Served: true}}
+	got := render(View{Members: []Member{
+		{Node: "a", Processes: served, Down: true, Since: ago(10)},
+		{Node: "b", Processes: served, Down: true, Since: ago(20)},
+		{Node: "c", Processes: served, Down: true, Since: ago(20)},
+	}}, 33)
+	if want := "a  ━━━━━━━━━━┅┅┅┅┅┅┅┅┅┅╌╌╌╌╌╌╌╌╌╌"; got[0] != want {
+		t.Errorf("got %q, want %q", got[0], want)
+	}
+}
+
+func TestKeepsWhatWasSeenBeforeTheLog(t *testing.T) {
+	got := render(View{Members: []Member{{Node: "a", Served: []Span{{ago(30), ago(21)}}, Down: true, Since: ago(20)}}}, 33)
+	if want := "a  ━━━━━━━━━━╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌"; got[0] != want {
+		t.Errorf("got %q, want %q", got[0], want)
+	}
+}

@@ -39,7 +39,7 @@ func (p Panel) Render(t *theme.Theme, w, h int) []string {
 		border = theme.Accent
 	}
 	title, note := " "+text.Cut(p.Title, w-PanelFrame-2)+" ", ""
-	if p.Note != "" && text.Width(title)+text.Width(p.Note)+3 <= w-PanelFrame {
+	if p.Note != "" && p.FitsNote(p.Note, w) {
 		note = " " + p.Note + " "
 	}
 	rule := strings.Repeat("─", max(0, w-PanelFrame-text.Width(title)-text.Width(note)))
@@ -60,6 +60,11 @@ func (p Panel) Render(t *theme.Theme, w, h int) []string {
 		return p.Zone.MarkAll(lines)
 	}
 	return lines
+}
+
+// FitsNote reports whether a note has space beside the title of a panel that is w cells wide.
+func (p Panel) FitsNote(note string, w int) bool {
+	return text.Width(p.Title)+text.Width(note)+5 <= w-PanelFrame
 }
 
 // ListRow returns an entry of a list in w cells, which a click selects. The selected one has a cursor and a background.

@@ -144,6 +144,9 @@ type Undone struct {
 	Done bool `json:"done,omitempty"`
 	// Unapproved: it has only prepared a restore, and was killed before it could take that away again.
 	Unapproved bool `json:"unapproved,omitempty"`
+	// ServesFrom is the earliest time at which the restored cluster can have accepted a write. Plans of earlier
+	// versions lack it.
+	ServesFrom time.Time `json:"serves_from,omitzero"`
 	// Seq is the number of the last event in its journal.
 	Seq uint64 `json:"seq"`
 }

@@ -93,6 +93,8 @@ type progress struct {
 	began    time.Time
 	// patient is since when etcd is proved, and only Kubernetes is waited for.
 	patient time.Time
+	// isServing means that the operator was told of the end of the outage.
+	isServing bool
 }
 
 const (
@@ -109,8 +111,12 @@ const (
 
 // poll collects facts once more, and reports whether everything is proved that can be.
 func (vr Verifier) poll(ctx context.Context, x *engine.Exec, e *progress) (bool, error) {
-	if time.Since(e.began) < apiStartLimit && vr.isAPIStarting(ctx) {
-		return false, nil
+	if isEarly := time.Since(e.began) < apiStartLimit; isEarly || e.Restored && !e.isServing {
+		isReady, isStarting := vr.askAPIs(ctx)
+		vr.noteServing(ctx, x, e, isReady)
+		if isEarly && isStarting {
+			return false, nil
+		}
 	}
 	if err := x.Refresh(ctx); err != nil {
 		return false, err
@@ -278,14 +284,6 @@ func OptionalAPIs(in *planning.Input, f etcdops.Facts) []Proof {
 		return nil
 	}
 	return []Proof{verifyAPI(f, nodes)}
-}
-
-// isAPIStarting reports whether an API server that the run has brought back is not ready yet.
-func (vr Verifier) isAPIStarting(ctx context.Context) bool {
-	return slices.ContainsFunc(vr.In.APIsToStop(), func(node string) bool {
-		now := vr.Live.Source.Readyz(ctx, node)
-		return now.Asked && !now.OK || now.Mute && !vr.In.Node(node).Readyz.Mute
-	})
 }
 
 // verifyKubernetes asks etcd whether Kubernetes works with it again. Each API server that has

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/ui/text"
+	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -157,6 +158,10 @@ func (f *Follower) takeNotes() (notes []engine.OutputLine) {
 func (f *Follower) printNote(note engine.OutputLine) {
 	isProgress := strings.HasPrefix(note.Msg.ID, "engine.")
 	if note.Time.Before(f.step.began) || isProgress && note.Time.Before(f.step.quietUntil) {
+		return
+	}
+	if f.step.isOpen && workflows.IsServingNote(note.Msg) {
+		f.write("; " + f.console.FormatLine(note.Msg))
 		return
 	}
 	f.step.quietUntil = note.Time.Add(notePause)

@@ -50,15 +50,15 @@ func writeAuditHint(b *strings.Builder, plan engine.Plan, pr *msg.Printer) {
 
 // WriteTerms prints how long a plan takes, and what it keeps and loses.
 func WriteTerms(b *strings.Builder, plan engine.Plan, pr *msg.Printer) {
-	writeCourse(b, plan, pr)
+	writeCourse(b, plan, pr, false)
 	b.WriteString("\n")
 	writeLoss(b, plan, pr)
 }
 
 // writeCourse prints how long a plan takes, what it keeps, and the way back.
-func writeCourse(b *strings.Builder, plan engine.Plan, pr *msg.Printer) {
+func writeCourse(b *strings.Builder, plan engine.Plan, pr *msg.Printer, omitsSteps bool) {
 	b.WriteString(Wrap(pr.T("cmd.plan.size", "stages", pr.T("cmd.plan.stages", "n", len(plan.Stages)),
-		"seconds", int(plan.Estimate)), "", Width) + "\n")
+		"seconds", int(plan.Estimate), "omitted", omitsSteps), "", Width) + "\n")
 	for _, m := range []msg.Msg{plan.Kept, describeNoReturn(plan), plan.WayBack, plan.Afterwards} {
 		if !m.Zero() {
 			b.WriteString(Wrap(pr.Marked().S(m), "", Width) + "\n")

@@ -41,7 +41,7 @@ func WritePlanTerms(w io.Writer, plan engine.Plan, pr *msg.Printer) error {
 	if plan.Loss.Kind == dataloss.None && len(plan.Lost) > len(plan.Loss.Details) {
 		plan.Loss.Reason = msg.Msg{} // A replay's sentence in Lost has the same revisions, and up to when that holds.
 	}
-	writeCourse(&b, plan, pr)
+	writeCourse(&b, plan, pr, true)
 	if plan.Loss.Kind != dataloss.None || len(plan.Loss.Details) > 0 { // Only a warning needs to stand apart.
 		b.WriteString("\n")
 	}

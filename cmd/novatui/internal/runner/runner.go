@@ -145,8 +145,10 @@ func (r Runner) AskName(ctx context.Context, plan engine.Plan, approval *engine.
 	switch {
 	case ctx.Err() != nil:
 		return engine.ErrInterrupted
-	case err != nil || approval.Confirm != plan.Cluster:
+	case err != nil || approval.Confirm == "":
 		return engine.ErrNotConfirmed
+	case approval.Confirm != plan.Cluster:
+		return fmt.Errorf("%w: %w", engine.ErrNotConfirmed, msg.Error{Msg: msg.M("cmd.confirm.mistyped")})
 	}
 	return nil
 }

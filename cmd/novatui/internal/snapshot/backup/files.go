@@ -184,7 +184,8 @@ func (c Client) Describe(x history.Inspection) string {
 // DescribeIntact returns what a verified file is, and the encryption keys that it needs.
 func DescribeIntact(x history.Inspection, size msg.Msg) []msg.Msg {
 	all := []msg.Msg{msg.M("copies.sound", "path", x.Path, "keys", x.Keys, "revision", x.Revision, "size", size, "kubernetes", x.Kubernetes.Known(),
-		"created", output.FormatDay(x.Kubernetes.Created), "known", !x.Kubernetes.AsOf.IsZero(), "time", msg.Stamp(x.Kubernetes.AsOf), "hash", x.Hash == history.HashOK, "version", x.Version)}
+		"created", output.FormatDay(x.Kubernetes.Created), "known", !x.Kubernetes.AsOf.IsZero(), "idle", x.HasOldLeases(),
+		"time", msg.Stamp(x.Kubernetes.AsOf), "hash", x.Hash == history.HashOK, "version", x.Version)}
 	for _, k := range x.Sealed {
 		all = append(all, msg.M("copies.needs-key", "n", k.Objects, "key", k.Key, "provider", k.Provider))
 	}

@@ -29,6 +29,8 @@ type Plan struct {
 	HasSecret bool
 	// Objects are those in YAML.
 	Objects []objects.Object
+	// Deleted and Existing divide Objects by whether the cluster has them now. MarkExisting sets them.
+	Deleted, Existing []objects.Object
 	// Recreated are left out because controllers create them.
 	Recreated []objects.Object
 	// Skipped are left out because creating them would do harm.

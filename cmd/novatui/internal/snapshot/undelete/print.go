@@ -113,9 +113,11 @@ func Print(c output.Console, plan Plan) error {
 		return err
 	}
 	c.PrintWrapped(c.T("undelete.bookkeeping"))
-	printRecreated(c, plan.ListRecreated())
+	printList(c, msg.M("undelete.title.recreated"), plan.ListRecreated())
+	printList(c, msg.M("undelete.title.existing"), listByKind(plan.Existing, fewNames))
 	printNotes(c, msg.M("undelete.title.skipped"), plan.Skipped)
 	printNotes(c, msg.M("undelete.title.changed"), plan.Changed)
+	printList(c, msg.M("undelete.title.deleted"), listByKind(plan.Deleted, len(plan.Deleted)))
 	printNotes(c, msg.M("undelete.title.warnings"), plan.Warnings)
 	printNotes(c, msg.M("undelete.title.steps"), plan.Steps)
 	printNotes(c, msg.M("undelete.title.missing"), plan.Missing)
@@ -125,27 +127,36 @@ func Print(c output.Console, plan Plan) error {
 	return nil
 }
 
-func printRecreated(c output.Console, lines []string) {
+func printList(c output.Console, title msg.Msg, lines []string) {
 	if len(lines) == 0 {
 		return
 	}
-	c.Printf("\n%s", output.WrapSentence(c.T("undelete.title.recreated"), ""))
+	c.Printf("\n%s", output.WrapSentence(c.Printer.S(title), ""))
 	for _, line := range lines {
 		c.Printf("%s", output.WrapItem(line, "  - ", output.Width))
 	}
 }
 
-// ListRecreated returns a line for each kind in Recreated, with its names. Events are only counted.
-func (p Plan) ListRecreated() []string {
+// fewNames of objects that need no decision are enough: more would push the notes off the screen.
+const fewNames = 3
+
+// ListRecreated returns a line for each kind in Recreated, with its first names. Events are only counted.
+func (p Plan) ListRecreated() []string { return listByKind(p.Recreated, fewNames) }
+
+func listByKind(ids []objects.Object, mostNames int) []string {
 	names := map[string][]string{}
-	for _, id := range p.Recreated {
+	for _, id := range ids {
 		names[id.Kind] = append(names[id.Kind], id.Name)
 	}
 	var lines []string
 	for _, kind := range slices.Sorted(maps.Keys(names)) {
 		line := fmt.Sprintf("%s (%d)", kind, len(names[kind]))
 		if kind != "Event" {
-			line += ": " + strings.Join(names[kind], ", ")
+			shown := names[kind]
+			if len(shown) > mostNames {
+				shown = append(shown[:mostNames], "…")
+			}
+			line += ": " + strings.Join(shown, ", ")
 		}
 		lines = append(lines, strings.ReplaceAll(line, "\n", " "))
 	}

@@ -3,6 +3,8 @@ package undelete
 import (
 	"slices"
 	"testing"
+
+	"github.com/novatui/novatui/etcdops/history"
 )
 
 func TestStepsNameTheSavedFile(t *testing.T) {
@@ -32,5 +34,21 @@ func TestStepsUseTheDistributionsKubectl(t *testing.T) {
 		if err != nil || !slices.Equal(got, want) {
 			t.Errorf("got %q, %v; want %q", got, err, want)
 		}
+	}
+}
+
+func TestDeletedObjectsAreToldFromExistingOnes(t *testing.T) {
+	plan, err := snapshot{
+		"namespaces/mail":      mailNamespace,
+		"configmaps/mail/kept": object("v1", "ConfigMap", "kept", "", ""),
+		"configmaps/mail/gone": object("v1", "ConfigMap", "gone", "", ""),
+	}.build(wholeMail)
+	if err != nil {
+		t.Fatal(err)
+	}
+	plan.divideObjects(history.Selected{Registry: "/registry", Values: map[string][]byte{"/registry/configmaps/mail/kept": nil, "/registry/secrets/mail/gone": nil}})
+	deleted, existing := listByKind(plan.Deleted, fewNames), listByKind(plan.Existing, fewNames)
+	if !slices.Equal(deleted, []string{"ConfigMap (1): gone", "Namespace (1): mail"}) || !slices.Equal(existing, []string{"ConfigMap (1): kept"}) {
+		t.Errorf("deleted %q, existing %q", deleted, existing)
 	}
 }

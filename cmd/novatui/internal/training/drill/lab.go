@@ -145,6 +145,8 @@ func WriteLabStatus(c output.Console, s lab.Status) error {
 
 func formatEtcdState(c output.Console, e lab.EtcdStatus) string {
 	switch {
+	case e.Healthy && e.NoSpace:
+		return c.T("ui.state.alarm", "alarm", "NOSPACE")
 	case e.Healthy && e.Leader:
 		return c.T("cmd.lab.leader")
 	case e.Healthy:

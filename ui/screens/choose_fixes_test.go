@@ -1,0 +1,89 @@
+package screens
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/testkit"
+	"github.com/novatui/novatui/internal/view/bundle"
+	"github.com/novatui/novatui/session"
+	"github.com/novatui/novatui/workflows"
+)
+
+// TestBothFrontEndsOfferTheSameRecoveries compares the wizard's rows with what the command line names below the plan of
+// a restore, on the facts of a cluster whose databases are all corrupt, and on variants of them.
+func TestBothFrontEndsOfferTheSameRecoveries(t *testing.T) {
+	const replay, rescue = etcdops.RecoveryReplay, etcdops.RecoveryRescue
+	setWALs := func(first, last uint64) func(*etcdops.Facts) {
+		return func(f *etcdops.Facts) {
+			for i := range f.Nodes {
+				f.Nodes[i].WAL.FirstEntry, f.Nodes[i].Log = first, etcdops.LogFacts{ClusterID: "c1", Term: 2, Index: last, Commit: last}
+			}
+		}
+	}
+	for name, c := range map[string]struct {
+		change func(*etcdops.Facts)
+		want   []etcdops.Recovery
+	}{
+		"the WALs' ends are unreadable":    {func(*etcdops.Facts) {}, []etcdops.Recovery{replay}},
+		"the WALs span the snapshot":       {setWALs(1, 900), []etcdops.Recovery{replay, rescue}},
+		"the WALs begin after it":          {setWALs(500, 900), []etcdops.Recovery{rescue}},
+		"the WALs end before it":           {setWALs(1, 300), []etcdops.Recovery{rescue}},
+		"the snapshot precedes a restore":  {func(f *etcdops.Facts) { setWALs(1, 900)(f); setDescent(f, history.OfAncestor) }, []etcdops.Recovery{rescue}},
+		"nothing is left but the snapshot": {func(f *etcdops.Facts) { setWALs(0, 0)(f); dropDatabases(f) }, nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			b, err := bundle.Read(t.Context(), "../../internal/view/bundle/testdata/all-corrupt.json.gz")
+			testkit.Must(t, err)
+			b.Facts = b.Planning.AddCopies(b.Facts)
+			c.change(&b.Facts)
+			b.Planning.Copies = b.Facts.Copies
+			verdict, assessed := b.Diagnose()
+
+			var wizard []etcdops.Recovery
+			choose := Choose{s: &Session{Facts: b.Facts, Verdict: verdict, Assessed: assessed}}
+			for _, row := range choose.ranked() {
+				if row.Recovery != "" {
+					wizard = append(wizard, row.Recovery)
+				}
+			}
+			source, _ := choose.findSnapshot()
+			plan, err := b.Plan(t.Context(), workflows.Request{
+				Procedure: etcdops.ProcedureRestore, Snapshots: []workflows.SnapshotRef{{Node: source.Node, Path: source.Path}},
+			})
+			testkit.Must(t, err)
+			if commandLine := session.ListRecoveries(plan); !slices.Equal(wizard, c.want) || !slices.Equal(commandLine, c.want) {
+				t.Errorf("the wizard offers %q and the command line %q, want %q", wizard, commandLine, c.want)
+			}
+		})
+	}
+}
+
+func setDescent(f *etcdops.Facts, descent history.Descent) {
+	for i := range f.Copies.List {
+		f.Copies.List[i].Descent = descent
+	}
+}
+
+func dropDatabases(f *etcdops.Facts) {
+	f.Copies.List = slices.DeleteFunc(f.Copies.List, func(c etcdops.Copy) bool { return c.Kind != history.Snapshot })
+}
+
+// A replay replaces every member's data, so it must not stand above a fix that keeps it.
+func TestAReplayDoesNotOvertakeAFixThatKeepsTheData(t *testing.T) {
+	b, err := bundle.Read(t.Context(), "../../internal/view/bundle/testdata/all-corrupt.json.gz")
+	testkit.Must(t, err)
+	verdict, _ := b.Diagnose()
+	verdict.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureFixCause}
+	var got []string
+	for _, row := range listFixes(b.Facts, verdict, []workflows.Assessed{
+		{Procedure: etcdops.ProcedureRestore, Verdict: workflows.Confirm}, {Procedure: etcdops.ProcedureRestart, Verdict: workflows.Allowed},
+	}, etcdops.Snapshot{}) {
+		got = append(got, row.formatArguments())
+	}
+	if want := []string{"fix-cause", "restart", "restore --replay", "restore"}; !slices.Equal(got, want) {
+		t.Errorf("the rows are %q, want %q", got, want)
+	}
+}
