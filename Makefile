@@ -156,7 +156,7 @@ regression: ## turn a reported bundle into a test: make regression BUNDLE=FILE N
 	@test -n '$(BUNDLE)' -a -n '$(NAME)' || { echo 'usage: make regression BUNDLE=FILE NAME=what-it-shows' >&2; exit 2; }
 	go test ./internal/view/bundle -count 1 -v -run 'TestReportedBundles/^$(NAME)$$' -add "$$(realpath '$(BUNDLE)')" -name '$(NAME)'
 
-LAB_BENCHMARKS = '^Benchmark(Version|FirstScreen|Diagnose|Procedure)$$'
+LAB_BENCHMARKS = '^Benchmark(Version|FirstScreen|Diagnose|Procedure|Outage)$$'
 .PHONY: bench
 bench: bin/novatui ## start-up, diagnose, and repairs beside a script in the lab (docs/dev/benchmarks.md; 5 minutes)
 	go test -vet=off -run '^$$' -bench $(LAB_BENCHMARKS) -benchtime 5x ./cmd/novatui ./e2e/suite ./etcdops/diagnosis

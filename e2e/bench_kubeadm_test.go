@@ -7,6 +7,8 @@ import (
 	_ "embed"
 	"errors"
 	"fmt"
+	"io"
+	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
@@ -21,49 +23,84 @@ import (
 
 const (
 	targetScript  = 1.0
+	targetOutage  = 0.8
 	benchSnapshot = "/root/snapshot.db"
 )
 
 //go:embed testdata/repair-kubeadm.sh
 var repairKubeadm string
 
-// contender repairs the hosts, and returns how long that took until all API servers were ready.
-type contender func(*testing.B, *hosts.Hosts) time.Duration
+// contender prepares a repair of the hosts. The repair returns when all API servers are ready.
+type contender func(*testing.B, *hosts.Hosts) (repair func())
 
 // BenchmarkKubeadm repairs etcd in static pods, in turn by novatui's apply and by a shell script without any guard or
-// proof.
+// proof. ratio compares the times until all API servers are ready. outage-ratio compares the times in which none of
+// them accepts a write, and verifying-s is how long the cluster has served when apply ends.
 func BenchmarkKubeadm(b *testing.B) {
 	b.Run("restore", func(b *testing.B) {
 		save := func(h *hosts.Hosts) error { return h.SaveSnapshot(b.Context(), "master-1", benchSnapshot) }
-		compareInPods(b, save, applyInPods("restore", "--snapshot", "master-1:"+benchSnapshot), restoreByScript)
+		ours, theirs := compareInPods(b, save, applyInPods("restore", "--snapshot", "master-1:"+benchSnapshot), restoreByScript)
+		testkit.ReportAgainst(b, "outage-ratio", ours.outage.Report(b, "outage")/theirs.outage.Report(b, "script-outage"), targetOutage)
+		ours.serving.Report(b, "verifying")
 	})
 	b.Run("rejoin", func(b *testing.B) {
 		corrupt := func(h *hosts.Hosts) error { return h.Break(b.Context(), "corrupt-db", "master-2") }
-		compareInPods(b, corrupt, applyInPods("rejoin", "--node", "master-2"), rejoinByScript)
+		ours, theirs := compareInPods(b, corrupt, applyInPods("rejoin", "--node", "master-2"), rejoinByScript)
+		ours.outage.Report(b, "outage")
+		theirs.outage.Report(b, "script-outage")
 	})
 }
 
+// repairTimes has the rounds of one contender: each repair, its outage, and the time from there to its end.
+type repairTimes struct{ total, outage, serving testkit.Rounds }
+
 // compareInPods gives each contender fresh hosts in every round, and checks what it leaves.
-func compareInPods(b *testing.B, prepare func(*hosts.Hosts) error, novatui, script contender) {
+func compareInPods(b *testing.B, prepare func(*hosts.Hosts) error, novatui, script contender) (ours, theirs repairTimes) {
 	b.Helper()
-	measure := func(repair contender) time.Duration {
+	measure := func(c contender, times *repairTimes) {
 		h := start(b, hosts.Options{Kubeadm: true, Versions: []string{etcd36}})
 		before, err := h.Keys(b.Context(), "master-1")
 		testkit.Must(b, err, prepare(h))
-		took := repair(b, h)
+		repair, api := c(b, h), h.API()
+		defer api.Close()
+		touchMemory(b)
+		var began, ended time.Time
+		outage := suite.MeasureOutage(b, len(h.Nodes()), writeConfigMap(api), func() {
+			began = time.Now()
+			repair()
+			ended = time.Now()
+		})
+		detail("outage from %.1f to %.1f s", outage.From.Sub(began).Seconds(), outage.To.Sub(began).Seconds())
+		times.total = append(times.total, ended.Sub(began))
+		times.outage = append(times.outage, outage.Duration())
+		times.serving = append(times.serving, ended.Sub(outage.To))
 		suite.Case{}.Proved(b, h, before)
-		return took
 	}
-	var ours, theirs testkit.Rounds
 	for b.Loop() {
-		ours = append(ours, measure(novatui))
-		theirs = append(theirs, measure(script))
+		measure(novatui, &ours)
+		measure(script, &theirs)
 	}
-	testkit.ReportAgainst(b, "ratio", ours.Report(b, "apply")/theirs.Report(b, "script"), targetScript)
+	testkit.ReportAgainst(b, "ratio", ours.total.Report(b, "apply")/theirs.total.Report(b, "script"), targetScript)
+	return ours, theirs
+}
+
+// writeConfigMap returns a write that reaches etcd each time, as kubectl apply of a changed object does.
+func writeConfigMap(api *hosts.API) func(context.Context, int) bool {
+	return func(ctx context.Context, node int) bool {
+		name := fmt.Sprintf("outage-%d", node)
+		object := fmt.Sprintf(`{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":%q},"data":{"at":"%d"}}`, name, time.Now().UnixNano())
+		path := "/api/v1/namespaces/default/configmaps/" + name + "?fieldManager=outage"
+		response, err := api.Ask(ctx, node, http.MethodPatch, path, strings.NewReader(object))
+		if err != nil {
+			return false
+		}
+		_, err = io.Copy(io.Discard, response.Body)
+		return errors.Join(err, response.Body.Close()) == nil && response.StatusCode < http.StatusMultipleChoices
+	}
 }
 
 func applyInPods(planArgs ...string) contender {
-	return func(b *testing.B, h *hosts.Hosts) time.Duration {
+	return func(b *testing.B, h *hosts.Hosts) func() {
 		b.Helper()
 		run := func(args ...string) suite.Answer { return h.Novatui(b.Context(), nil, args...) }
 		plan := filepath.Join(b.TempDir(), "plan.json")
@@ -71,68 +108,65 @@ func applyInPods(planArgs ...string) contender {
 		if a.Exit != done {
 			b.Fatalf("plan: exit %d\n%s", a.Exit, a.Stderr)
 		}
-		ended, began := clocked(b, h), time.Now()
-		a = run(append([]string{"apply", plan, "--confirm", h.Cluster(), "-o", "json"}, typed...)...)
-		if a.Exit != done {
-			b.Fatalf("apply: exit %d\n%s", a.Exit, a.Stderr)
+		return func() {
+			began := time.Now()
+			a = run(append([]string{"apply", plan, "--confirm", h.Cluster(), "-o", "json"}, typed...)...)
+			if a.Exit != done {
+				b.Fatalf("apply: exit %d\n%s", a.Exit, a.Stderr)
+			}
+			detail("where the time of apply went: from, to and how long in seconds\n%s", timeline(b, began, a.Stdout))
+			testkit.Must(b, h.Healthy(b.Context()))
 		}
-		detail("where the time of apply went: from, to and how long in seconds\n%s", timeline(b, began, a.Stdout))
-		testkit.Must(b, h.Healthy(b.Context()))
-		return ended().took
 	}
 }
 
-func rejoinByScript(b *testing.B, h *hosts.Hosts) time.Duration {
+func rejoinByScript(b *testing.B, h *hosts.Hosts) func() {
 	b.Helper()
-	ctx, cancel := context.WithTimeout(b.Context(), suite.Limit)
-	defer cancel()
-	ended, peerURL := clocked(b, h), "https://"+h.Address("master-2")+":2380"
-	run := func(node string, words ...string) string {
-		out, err := overSSH(ctx, h, node, repairKubeadm+strings.Join(words, " "))
-		testkit.Must(b, err)
-		detail("script: %s after %.1f s", words[0], ended().took.Seconds())
-		return strings.TrimSpace(string(out))
+	return func() {
+		ctx, cancel := context.WithTimeout(b.Context(), suite.Limit)
+		defer cancel()
+		began, peerURL := time.Now(), "https://"+h.Address("master-2")+":2380"
+		run := func(node string, words ...string) string {
+			out, err := overSSH(ctx, h, node, repairKubeadm+strings.Join(words, " "))
+			testkit.Must(b, err)
+			detail("script: %s after %.1f s", words[0], time.Since(began).Seconds())
+			return strings.TrimSpace(string(out))
+		}
+		run("master-2", "etcd_off")
+		id, initialCluster, _ := strings.Cut(run("master-1", "add_again", "master-2", peerURL), " ")
+		run("master-2", "join", initialCluster)
+		run("master-1", "promote", id)
+		testkit.Must(b, h.Healthy(ctx))
 	}
-	run("master-2", "etcd_off")
-	id, initialCluster, _ := strings.Cut(run("master-1", "add_again", "master-2", peerURL), " ")
-	run("master-2", "join", initialCluster)
-	run("master-1", "promote", id)
-	testkit.Must(b, h.Healthy(ctx))
-	return ended().took
 }
 
-func restoreByScript(b *testing.B, h *hosts.Hosts) time.Duration {
+func restoreByScript(b *testing.B, h *hosts.Hosts) func() {
 	b.Helper()
-	ctx, cancel := context.WithTimeout(b.Context(), suite.Limit)
-	defer cancel()
 	snapshot, err := os.ReadFile(h.Path("master-1", benchSnapshot))
-	if err != nil {
-		b.Fatal(err)
-	}
+	testkit.Must(b, err)
 	var members []string
 	for _, node := range h.Nodes() {
 		members = append(members, node+"=https://"+h.Address(node)+":2380")
 	}
-	ended := clocked(b, h)
-	stages := func(names ...string) {
-		for _, name := range names {
-			onAll(b, h, func(i int, node string) error {
-				_, err := overSSH(ctx, h, node, repairKubeadm+strings.Join([]string{name, benchSnapshot, members[i], strings.Join(members, ",")}, " "))
-				return err
-			})
-			detail("script: %s after %.1f s", name, ended().took.Seconds())
+	return func() {
+		ctx, cancel := context.WithTimeout(b.Context(), suite.Limit)
+		defer cancel()
+		began := time.Now()
+		stages := func(names ...string) {
+			for _, name := range names {
+				onAll(b, h, func(i int, node string) error {
+					_, err := overSSH(ctx, h, node, repairKubeadm+strings.Join([]string{name, benchSnapshot, members[i], strings.Join(members, ",")}, " "))
+					return err
+				})
+				detail("script: %s after %.1f s", name, time.Since(began).Seconds())
+			}
 		}
+		onAll(b, h, func(_ int, node string) error { return os.WriteFile(h.Path(node, benchSnapshot), snapshot, 0o600) })
+		stages("take_tool", "api_off", "etcd_off", "restore", "etcd_on")
+		testkit.Must(b, h.Answers(ctx))
+		stages("api_on")
+		testkit.Must(b, h.Healthy(ctx))
 	}
-	onAll(b, h, func(_ int, node string) error { return os.WriteFile(h.Path(node, benchSnapshot), snapshot, 0o600) })
-	stages("take_tool", "api_off", "etcd_off", "restore", "etcd_on")
-	if err := h.Answers(ctx); err != nil {
-		b.Fatal(err)
-	}
-	stages("api_on")
-	if err := h.Healthy(ctx); err != nil {
-		b.Fatal(err)
-	}
-	return ended().took
 }
 
 // onAll does something on all nodes at once.

@@ -10,17 +10,21 @@ import (
 	"testing"
 	"time"
 
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	clientv3 "go.etcd.io/etcd/client/v3"
+
 	"github.com/novatui/novatui/e2e/suite"
 	"github.com/novatui/novatui/internal/testkit"
 )
 
-// The targets: of apply, and of diagnose, plan and apply together, by the time of the script.
-const targetApply, targetAll = 0.9, 1.25
+// The targets, as shares of the script's: of apply, of diagnose, plan and apply together, and of a restore's outage.
+const targetApply, targetAll, targetOutage = 0.9, 1.25, 0.7
 
 // BenchmarkProcedure times novatui beside the same steps typed as one shell script over ssh (testdata), by turns on one
 // lab. ratio is the median time of apply, with its verification and report, by the script's. all-ratio also counts
 // diagnose and plan, which the script lacks. etcd delays every other learner by 7 s, whoever adds it
-// (docs/dev/etcd.md), so undelayed-ratio compares the rounds in which it did not.
+// (docs/dev/etcd.md), so undelayed-ratio compares the rounds in which it did not. outage-ratio compares the times from
+// the start of a restore to the first acknowledged write.
 func BenchmarkProcedure(b *testing.B) {
 	if _, err := exec.LookPath("ssh"); err != nil {
 		b.Skip("the scripts need ssh")
@@ -47,6 +51,9 @@ func BenchmarkProcedure(b *testing.B) {
 			baseline := theirs.rounds.Report(b, "script")
 			testkit.ReportAgainst(b, "ratio", ours.rounds.Report(b, "apply")/baseline, targetApply)
 			testkit.ReportAgainst(b, "all-ratio", all.Report(b, "all")/baseline, targetAll)
+			if script == "restore" {
+				testkit.ReportAgainst(b, "outage-ratio", ours.outage.Report(b, "outage")/theirs.outage.Report(b, "script-outage"), targetOutage)
+			}
 			if script == "rejoin" && len(ours.undelayed) > 0 && len(theirs.undelayed) > 0 {
 				b.ReportMetric(ours.undelayed.Report(b, "undelayed-apply")/theirs.undelayed.Report(b, "undelayed-script"), "undelayed-ratio")
 			}
@@ -54,15 +61,54 @@ func BenchmarkProcedure(b *testing.B) {
 	}
 }
 
+// BenchmarkOutage restores a cluster that still serves, so that only the time counts for which the restore itself
+// takes it down.
+func BenchmarkOutage(b *testing.B) {
+	if _, err := exec.LookPath("ssh"); err != nil {
+		b.Skip("the scripts need ssh")
+	}
+	w := quick(b)
+	snapshot, _, err := w.Snapshot(b.Context())
+	testkit.Must(b, err)
+	run := func(args ...string) suite.Answer { return w.Novatui(b.Context(), nil, args...) }
+	var ours, theirs contender
+	for b.Loop() {
+		ours.measure(b, w, func() {
+			if a, _ := suite.Typing([]string{"restore", snapshot, "--confirm", w.Cluster()}, run); a.Exit != 0 {
+				b.Fatalf("restore: exit %d\n%s", a.Exit, a.Stderr)
+			}
+		})
+		theirs.measure(b, w, func() { w.runbook(b, "restore") })
+	}
+	testkit.ReportAgainst(b, "outage-ratio", ours.outage.Report(b, "outage")/theirs.outage.Report(b, "script-outage"), targetOutage)
+}
+
 // contender has the rounds of novatui or of the script.
-type contender struct{ rounds, undelayed testkit.Rounds }
+type contender struct{ rounds, undelayed, outage testkit.Rounds }
 
 func (c *contender) measure(b *testing.B, w *labWorld, repair func()) time.Duration {
 	b.Helper()
-	began := time.Now()
-	repair()
-	took := time.Since(began)
-	c.rounds = append(c.rounds, took)
+	var clients []*clientv3.Client
+	for _, node := range w.nodes {
+		client, err := w.client(node)
+		testkit.Must(b, err)
+		defer func() { _ = client.Close() }()
+		clients = append(clients, client)
+	}
+	write := func(ctx context.Context, member int) bool {
+		// The client's own Put would wait for its connection, whose back-off would count as outage.
+		connection := clients[member].ActiveConnection()
+		connection.ResetConnectBackoff()
+		_, err := pb.NewKVClient(connection).Put(ctx, &pb.PutRequest{Key: []byte("outage")})
+		return err == nil
+	}
+	var took time.Duration
+	outage := suite.MeasureOutage(b, len(clients), write, func() {
+		began := time.Now()
+		repair()
+		took = time.Since(began)
+	})
+	c.rounds, c.outage = append(c.rounds, took), append(c.outage, outage.Duration())
 	journalctl := filepath.Join(w.dir, w.nodes[1], "usr/bin/journalctl")
 	journal, err := exec.CommandContext(b.Context(), journalctl, "-u", "etcd", "-o", "cat", "-n", "1000").Output() //nolint:gosec // The lab's own.
 	testkit.Must(b, err)

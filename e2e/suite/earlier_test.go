@@ -2,6 +2,7 @@ package suite_test
 
 import (
 	"context"
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"slices"
@@ -9,13 +10,17 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/e2e/suite"
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
-// promised are the first version with a promise of compatibility (docs/reference/promises.md), and the one that
-// extended it to replays and rescues.
-var promised = []string{"cd9cfaa", "1f6ce7f5"}
+// lastRelease is the version that users upgrade from.
+const lastRelease = "be749c49"
+
+// promised are the first version with a promise of compatibility (docs/reference/promises.md), the one that extended it
+// to replays and rescues, and the last release.
+var promised = []string{"cd9cfaa", "1f6ce7f5", lastRelease}
 
 // earlier are the versions whose runs must be finished by this one: those, and the release before them.
 var earlier = append([]string{"38e4429"}, promised...)
@@ -104,4 +109,42 @@ func TestEarlierVersionsAreRolledBack(t *testing.T) {
 			})
 		}
 	}
+}
+
+// TestEarlierVersionsBundlesAreRead: from a bundle, plain or anonymized, this version finds the state and the fix that
+// its writer found live. The wording may have changed since.
+func TestEarlierVersionsBundlesAreRead(t *testing.T) {
+	labtest.OnlyFull(t)
+	program := testkit.BuildCommit(t, lastRelease)
+	for _, fault := range []string{"corrupt-db", "lose-all"} {
+		t.Run(lastRelease+" "+fault, func(t *testing.T) {
+			t.Parallel()
+			w := quick(t)
+			named(t, fault).Break(t, w)
+			w.switchVersion(t, program)
+			for name, flags := range map[string][]string{"plain.json": nil, "anonymized.json.gz": {"--anonymize"}} {
+				path := filepath.Join(t.TempDir(), name)
+				live := w.Novatui(t.Context(), nil, append([]string{"diagnose", "-o", "json", "--save", path}, flags...)...)
+				want, got := parseConclusion(t, string(live.Stdout)), parseConclusion(t, diagnoseOffline(t, live.Exit, path))
+				if got != want || got.Recommended.Procedure == "" {
+					t.Errorf("%s gives %+v, want %+v", name, got, want)
+				}
+			}
+		})
+	}
+}
+
+// conclusion is the part of a diagnosis that has no names and no texts.
+type conclusion struct {
+	State       etcdops.ClusterState `json:"state"`
+	Recommended struct {
+		Procedure etcdops.Procedure `json:"procedure"`
+		Recovery  etcdops.Recovery  `json:"recovery"`
+	} `json:"recommended"`
+}
+
+func parseConclusion(t *testing.T, diagnosis string) (c conclusion) {
+	t.Helper()
+	testkit.Must(t, json.Unmarshal([]byte(diagnosis), &c))
+	return c
 }
