@@ -59,12 +59,19 @@ type Copy struct {
 	Empty bool `json:"empty,omitempty"`
 	// ArchivedUntil is the time of the last copy to the WAL archive that continues a snapshot on the operator's machine.
 	ArchivedUntil time.Time `json:"archived_until,omitzero"`
+	// CurrentAt is a time, by its node's clock, before which the cluster acknowledged no write that the snapshot lacks.
+	// Only the machine that has saved it knows one.
+	CurrentAt time.Time `json:"current_at,omitzero"`
 	// ReadLate means that the search had no time for it, and a plan has read it. A comparison would time out too.
 	ReadLate bool `json:"read_late,omitempty"`
 }
 
 // Saved is what the name of a snapshot says, where it is of the vendor's form.
 func (c Copy) Saved() (SnapshotName, bool) { return ParseSnapshotName(path.Base(c.Path)) }
+
+// DateWrites returns the latest time up to which the copy is known to have the cluster's writes, or zero. It does not
+// order copies, because most have only their Leases to go by.
+func (c Copy) DateWrites() time.Time { return nodeops.Latest(c.Kubernetes.AsOf, c.CurrentAt) }
 
 // own reports whether it is a member's copy, which goes when the member changes. Other files stay as they are.
 func (c Copy) own() bool { return c.Kind == history.Member || c.Kind == history.Data }

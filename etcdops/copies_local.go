@@ -55,6 +55,19 @@ func (l LocalBackups) markArchived(copies []Copy) {
 type SavedSnapshot struct {
 	Cluster  string       `json:"cluster"`
 	Snapshot history.Copy `json:"snapshot"`
+	// CurrentAt is as in Copy.
+	CurrentAt time.Time `json:"current_at,omitzero"`
+}
+
+// markCurrent dates the files that are as they were saved.
+func (l LocalBackups) markCurrent(copies []Copy) {
+	for i, c := range copies {
+		for _, s := range l.Saved {
+			if c.Condition == history.Whole && c.Stamp() == s.Snapshot.Stamp() && c.Revision == s.Snapshot.Revision {
+				copies[i].CurrentAt = s.CurrentAt
+			}
+		}
+	}
 }
 
 // localFiles is the collector's access to the operator's machine.
@@ -110,7 +123,14 @@ type localFindings struct {
 }
 
 // findCopies returns the chosen files, and this cluster's backups in the directories that snapshots were saved to.
-func (l *localFiles) findCopies(ctx context.Context, f Facts, local LocalBackups) (found localFindings) {
+func (l *localFiles) findCopies(ctx context.Context, f Facts, local LocalBackups) localFindings {
+	found := l.search(ctx, f, local)
+	local.markArchived(found.copies)
+	local.markCurrent(found.copies)
+	return found
+}
+
+func (l *localFiles) search(ctx context.Context, f Facts, local LocalBackups) (found localFindings) {
 	for _, path := range local.Chosen {
 		// Of any other file the plan says what is wrong with it.
 		if x, err := l.inspect(ctx, path); err == nil && (x.Problem == "" || x.Problem == history.ProblemEmpty) {

@@ -72,7 +72,7 @@ func (s *copySearch) find(ctx context.Context, f *Facts) error {
 	remote.Each([]func(){
 		func() { s.searchNodes(ctx, f) },
 		func() { stored = s.reader.access.readStoredMembers(ctx, before) },
-		func() { here = s.reader.local.findCopies(ctx, before, local); local.markArchived(here.copies) },
+		func() { here = s.reader.local.findCopies(ctx, before, local) },
 	}, func(_ int, search func()) error { search(); return nil })
 	f.Copies.List, f.Copies.LocalDirs, f.Copies.Stored = append(f.Copies.List, here.copies...), here.dirs, stored
 	if len(here.unsearched) > 0 {

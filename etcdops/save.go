@@ -37,14 +37,32 @@ func (f Facts) saver() (NodeFacts, bool) {
 // Save writes a snapshot of the data that a quorum serves, as etcdctl snapshot save does, and names the node whose
 // member sent it.
 func (c *Collector) Save(ctx context.Context, f Facts, to io.Writer) (node string, err error) {
+	origin, err := c.SaveCurrent(ctx, f, to)
+	return origin.Node, err
+}
+
+// SnapshotOrigin is where and when a snapshot was taken.
+type SnapshotOrigin struct {
+	Node string
+	// CurrentAt is as in Copy, and zero if the member had no quorum just before.
+	CurrentAt time.Time
+}
+
+// SaveCurrent is Save that also dates the snapshot. A member that serves a linearizable read has applied every write
+// that was acknowledged before that read began.
+func (c *Collector) SaveCurrent(ctx context.Context, f Facts, to io.Writer) (SnapshotOrigin, error) {
 	if f.Auth.LacksRoot() {
-		return "", f.Auth.lackError()
+		return SnapshotOrigin{}, f.Auth.lackError()
 	}
 	n, ok := f.saver()
 	if !ok {
-		return "", msg.WithHint(msg.Error{Msg: msg.M("archive.no-member")}, msg.M("copies.save-unhealthy.hint"))
+		return SnapshotOrigin{}, msg.WithHint(msg.Error{Msg: msg.M("archive.no-member")}, msg.M("copies.save-unhealthy.hint"))
 	}
-	return n.Node, c.SaveMember(ctx, f, n, to)
+	origin := SnapshotOrigin{Node: n.Node}
+	if began := time.Now(); c.PollEndpoint(ctx, n).Healthy {
+		origin.CurrentAt = began.Add(time.Duration(n.Host.SkewMillis) * time.Millisecond).UTC()
+	}
+	return origin, c.SaveMember(ctx, f, n, to)
 }
 
 // HasHealthyMember reports whether Save has a member to take a snapshot of.

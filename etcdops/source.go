@@ -11,6 +11,7 @@ import (
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/api/v3/mvccpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"google.golang.org/grpc"
 
@@ -146,16 +147,55 @@ func (e *endpoint) values(ctx context.Context, limit time.Duration, prefixes []s
 // Deleted gives what lay under each key below a prefix that the living cluster has deleted and not made again. It
 // remembers the last five to ten minutes, until an API server has the history dropped.
 func (c *Collector) Deleted(ctx context.Context, f Facts, prefix string) (map[string][]byte, error) {
+	deletions, err := c.ListDeletions(ctx, f, prefix)
+	return deletions.Values, err
+}
+
+// Deletions are deleted keys, with their last values and the revisions that have deleted them.
+type Deletions struct {
+	Values    map[string][]byte
+	Revisions map[string]int64
+	// Terminating has, by the key of a namespace, the revision at which Kubernetes began to delete it, or 1 if that
+	// was compacted.
+	Terminating map[string]int64
+}
+
+func (d Deletions) record(ev *mvccpb.Event, prefix string) {
+	key, revision := string(ev.GetKv().GetKey()), ev.GetKv().GetModRevision()
+	if !strings.HasPrefix(key, prefix) {
+		return
+	}
+	delete(d.Values, key)
+	delete(d.Revisions, key)
+	if ev.GetType() == clientv3.EventTypeDelete && ev.GetPrevKv() != nil {
+		d.Values[key], d.Revisions[key] = ev.GetPrevKv().GetValue(), revision
+	}
+	switch {
+	case !strings.HasPrefix(key, prefix+"namespaces/"):
+	case history.IsTerminating(ev.GetPrevKv().GetValue()):
+		d.Terminating[key] = max(1, d.Terminating[key])
+	case history.IsTerminating(ev.GetKv().GetValue()):
+		d.Terminating[key] = revision
+		if ev.GetPrevKv() == nil {
+			d.Terminating[key] = 1
+		}
+	default:
+		delete(d.Terminating, key)
+	}
+}
+
+// ListDeletions is Deleted with the revisions.
+func (c *Collector) ListDeletions(ctx context.Context, f Facts, prefix string) (Deletions, error) {
 	of, ok := f.Served()
 	if !ok {
-		return nil, errors.New("no member responds")
+		return Deletions{}, errors.New("no member responds")
 	}
 	n, _ := f.NodeByName(of.Node)
 	e, err := c.clients.endpointOf(n)
 	if err != nil {
-		return nil, err
+		return Deletions{}, err
 	}
-	var deleted map[string][]byte
+	var deleted Deletions
 	err = e.call(ctx, indexLimit, func(ctx context.Context) (err error) {
 		deleted, err = e.deleted(ctx, prefix, of.Revision)
 		return err
@@ -165,28 +205,28 @@ func (c *Collector) Deleted(ctx context.Context, f Facts, prefix string) (map[st
 
 // deleted replays the history up to a revision. It speaks the protocol itself, because the client's own watcher needs a
 // whole client around it.
-func (e *endpoint) deleted(ctx context.Context, prefix string, last int64) (map[string][]byte, error) {
+func (e *endpoint) deleted(ctx context.Context, prefix string, last int64) (Deletions, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	gone := map[string][]byte{}
+	gone := Deletions{Values: map[string][]byte{}, Revisions: map[string]int64{}, Terminating: map[string]int64{}}
 	for from := int64(1); ; {
 		stream, err := pb.NewWatchClient(e.conn).Watch(ctx)
 		if err != nil {
-			return nil, fmt.Errorf("reading the history: %w", err)
+			return Deletions{}, fmt.Errorf("reading the history: %w", err)
 		}
 		// All keys are watched: that of the last revision is the sign that everything was sent.
 		err = stream.Send(&pb.WatchRequest{RequestUnion: &pb.WatchRequest_CreateRequest{CreateRequest: &pb.WatchCreateRequest{
 			Key: []byte{0}, RangeEnd: []byte{0}, StartRevision: from, PrevKv: true, Fragment: true,
 		}}})
 		if err != nil {
-			return nil, fmt.Errorf("reading the history: %w", err)
+			return Deletions{}, fmt.Errorf("reading the history: %w", err)
 		}
 		begins, err := replay(stream, prefix, last, gone)
 		if err != nil || begins == 0 {
 			return gone, err
 		}
 		if begins <= from {
-			return nil, errors.New("reading the history: the watch was closed")
+			return Deletions{}, errors.New("reading the history: the watch was closed")
 		}
 		from = begins
 	}
@@ -197,7 +237,7 @@ func (e *endpoint) deleted(ctx context.Context, prefix string, last int64) (map[
 const quiet = time.Second
 
 // replay notes what was deleted. Where the history was dropped up to a later revision, it gives that one.
-func replay(stream pb.Watch_WatchClient, prefix string, last int64, gone map[string][]byte) (begins int64, err error) {
+func replay(stream pb.Watch_WatchClient, prefix string, last int64, gone Deletions) (begins int64, err error) {
 	ask := time.AfterFunc(quiet, func() {
 		_ = stream.Send(&pb.WatchRequest{RequestUnion: &pb.WatchRequest_ProgressRequest{ProgressRequest: &pb.WatchProgressRequest{}}})
 	})
@@ -216,12 +256,8 @@ func replay(stream pb.Watch_WatchClient, prefix string, last int64, gone map[str
 		ask.Reset(quiet)
 		seen := int64(0)
 		for _, ev := range r.GetEvents() {
-			key := string(ev.GetKv().GetKey())
 			seen = max(seen, ev.GetKv().GetModRevision())
-			delete(gone, key)
-			if ev.GetType() == clientv3.EventTypeDelete && ev.GetPrevKv() != nil && strings.HasPrefix(key, prefix) {
-				gone[key] = ev.GetPrevKv().GetValue()
-			}
+			gone.record(ev, prefix)
 		}
 		if told := len(r.GetEvents()) == 0 && !r.GetCreated(); told {
 			seen = r.GetHeader().GetRevision()

@@ -78,8 +78,8 @@ func TestReportOpensWithTheCause(t *testing.T) {
 		Threats: []msg.Msg{msg.M("threat.disk", "node", "m2", "percent", 97, "path", "/var/lib/etcd")},
 	}}
 	for lang, inOrder := range map[string][]string{
-		"en": {"# Restarted etcd2", "etcd2 on m2 had been killed", "Nothing could be deployed or rescheduled", "Writes were unavailable for 5m30s", "**The run finished", "## To do", "what killed etcd2", "97% full", "## Changes", "Restarted etcd on m2"},
-		"ru": {"# Выполнен перезапуск: etcd2", "etcd2 (m2) убили сигналом SIGKILL", "Деплой и перенос подов не работали", "Запись не работала 5 мин 30 с", "**Операция завершена", "## Что осталось", "что убило etcd2", "заполнен на 97%", "## Что сделано", "etcd на m2 перезапущен"},
+		"en": {"# Restarted etcd2", "etcd2 on m2 had been killed", "which stops deploys and rescheduling", "Writes were unavailable for 5m30s", "**The run finished", "## To do", "what killed etcd2", "97% full", "## Changes", "Restarted etcd on m2"},
+		"ru": {"# Выполнен перезапуск: etcd2", "etcd2 (m2) убили сигналом SIGKILL", "невозможны деплой и перенос подов", "Запись не работала 5 мин 30 с", "**Операция завершена", "## Что осталось", "что убило etcd2", "заполнен на 97%", "## Что сделано", "etcd на m2 перезапущен"},
 	} {
 		text := Build(t.TempDir(), opened(t, plan), state, after, GoneFile{}).Markdown(msg.New(lang))
 		rest := text

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
@@ -29,9 +30,10 @@ type Desk struct {
 	mu    sync.Mutex
 	plans map[string]engine.Plan // of the runs begun here, by run
 	runs  []*engine.Run
-	// last is the newest report, of the run lastRun.
+	// last is the newest report, written at lastAt for the run lastRun.
 	last    backend.Report
 	lastRun string
+	lastAt  time.Time
 	// seen are the runs of other processes that are watched, and leave ends that.
 	seen  []*engine.Watched
 	leave []context.CancelFunc
@@ -267,7 +269,7 @@ func (d *Desk) Report(ctx context.Context, run backend.Run) (backend.Report, err
 	if err == nil {
 		d.mu.Lock()
 		defer d.mu.Unlock()
-		d.last, d.lastRun = r.Summary, run.ID()
+		d.last, d.lastRun, d.lastAt = r.Summary, run.ID(), time.Now()
 	}
 	return r.Summary, err
 }
@@ -369,19 +371,22 @@ func (d *Desk) HasActiveRun() bool {
 	return false
 }
 
-// Last is the headline that the wizard has shown last, and the report that it belongs to; of a run without a
-// report it is empty.
+// Last is the headline that the wizard has shown last, and the last run's report; of a run without a
+// report it is empty. A fault that was diagnosed after the report replaces its headline.
 func (d *Desk) Last() (headline msg.Msg, file string) {
 	d.mu.Lock()
-	runs, last, of := d.runs, d.last, d.lastRun
+	runs, last, of, at := d.runs, d.last, d.lastRun, d.lastAt
 	d.mu.Unlock()
+	facts, verdict := d.prober.peek()
 	if n := len(runs); n > 0 {
-		if runs[n-1].ID() == of {
-			return last.Headline, last.Path
+		switch {
+		case runs[n-1].ID() != of:
+			return msg.Msg{}, ""
+		case facts.CollectedAt.After(at) && verdict().State != etcdops.ClusterHealthy:
+			return verdict().Headline, last.Path
 		}
-		return msg.Msg{}, ""
+		return last.Headline, last.Path
 	}
-	_, verdict := d.prober.peek()
 	if verdict != nil {
 		return verdict().Headline, ""
 	}

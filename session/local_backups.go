@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
@@ -74,11 +75,15 @@ func (d StateDir) writeRecord(saved etcdops.SavedSnapshot) error {
 
 // RememberSnapshot has later searches include the directory of a snapshot on this machine. Without a cluster's name,
 // it is offered to the cluster that has one of its peer URLs.
-func (d StateDir) RememberSnapshot(cluster string, snapshot history.Copy) (err error) {
-	if snapshot.Path, _, err = resolveLocal(snapshot.Path); err != nil || d == "" {
+func (d StateDir) RememberSnapshot(cluster string, snapshot history.Copy) error {
+	return d.rememberSaved(etcdops.SavedSnapshot{Cluster: cluster, Snapshot: snapshot})
+}
+
+func (d StateDir) rememberSaved(saved etcdops.SavedSnapshot) (err error) {
+	if saved.Snapshot.Path, _, err = resolveLocal(saved.Snapshot.Path); err != nil || d == "" {
 		return err
 	}
-	return d.writeRecord(etcdops.SavedSnapshot{Cluster: cluster, Snapshot: snapshot})
+	return d.writeRecord(saved)
 }
 
 // localBackups knows where this machine has backups of a cluster.
@@ -92,8 +97,9 @@ type localBackups struct {
 }
 
 // remember records a snapshot of this cluster. A failure must not fail the backup.
-func (b *localBackups) remember(snapshot history.Copy) {
-	if err := b.options.Dirs.RememberSnapshot(b.cluster.Name, snapshot); err != nil && b.options.Log != nil {
+func (b *localBackups) remember(snapshot history.Copy, currentAt time.Time) {
+	saved := etcdops.SavedSnapshot{Cluster: b.cluster.Name, Snapshot: snapshot, CurrentAt: currentAt}
+	if err := b.options.Dirs.rememberSaved(saved); err != nil && b.options.Log != nil {
 		b.options.Log.Warn("remember the backup directory", "error", err.Error())
 	}
 }

@@ -42,16 +42,17 @@ func (s *Session) save(ctx context.Context, path string, allowEmpty bool) (from 
 	if err != nil {
 		return "", x, err
 	}
-	x, err = s.saveSnapshot(ctx, facts, verdict, path, allowEmpty, func(to io.Writer) (node string, err error) {
-		from, err = s.collector.Save(ctx, facts, to)
-		return from, err
+	x, err = s.saveSnapshot(ctx, facts, verdict, path, allowEmpty, func(to io.Writer) (etcdops.SnapshotOrigin, error) {
+		origin, err := s.collector.SaveCurrent(ctx, facts, to)
+		from = origin.Node
+		return origin, err
 	})
 	return from, x, err
 }
 
 // saveSnapshot has write fill a new file with the snapshot of a node, and verifies and remembers that.
 func (s *Session) saveSnapshot(ctx context.Context, facts etcdops.Facts, verdict etcdops.Verdict, path string, allowEmpty bool,
-	write func(io.Writer) (node string, err error),
+	write func(io.Writer) (etcdops.SnapshotOrigin, error),
 ) (x history.Inspection, err error) {
 	path = nameSnapshot(s.cluster.Name, path)
 	empty := verdict.Kubernetes.Data == etcdops.DataEmpty
@@ -65,7 +66,7 @@ func (s *Session) saveSnapshot(ctx context.Context, facts etcdops.Facts, verdict
 	if _, err := os.Stat(filepath.Dir(path)); errors.Is(err, fs.ErrNotExist) {
 		return x, msg.Error{Msg: msg.M("copies.absent", "path", filepath.Dir(path))}
 	}
-	var from string
+	var from etcdops.SnapshotOrigin
 	err = saveFile(path, "a snapshot", func(part *os.File) (err error) {
 		from, err = write(part)
 		return err
@@ -73,10 +74,10 @@ func (s *Session) saveSnapshot(ctx context.Context, facts etcdops.Facts, verdict
 		if x, err = history.Inspect(ctx, filepath.Dir(path), part); err != nil {
 			return err
 		}
-		n, _ := facts.NodeByName(from)
+		n, _ := facts.NodeByName(from.Node)
 		x.Path = path
 		if x.Problem != "" || x.Hash != history.HashOK || n.Endpoint.Answers && x.Kubernetes.UID != n.Endpoint.Kubernetes.UID {
-			return msg.Error{Msg: msg.M("copies.unsound", "node", from)}
+			return msg.Error{Msg: msg.M("copies.unsound", "node", from.Node)}
 		}
 		if empty || facts.LacksObjects(x.Copy) { // the one member that sent it may have lost its data
 			x.Problem = history.ProblemNoObjects
@@ -87,7 +88,7 @@ func (s *Session) saveSnapshot(ctx context.Context, facts etcdops.Facts, verdict
 		return nil
 	})
 	if err == nil {
-		s.backups.remember(x.Copy)
+		s.backups.remember(x.Copy, from.CurrentAt)
 	}
 	return x, err
 }

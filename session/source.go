@@ -204,15 +204,21 @@ func (s *Session) Source(ctx context.Context, name string) (Source, error) {
 
 // Deleted gives what lay under the keys below a prefix that the living cluster has deleted lately.
 func (s *Session) Deleted(ctx context.Context, prefix string) (map[string][]byte, error) {
+	deletions, err := s.ListDeletions(ctx, prefix)
+	return deletions.Values, err
+}
+
+// ListDeletions is Deleted with the revisions.
+func (s *Session) ListDeletions(ctx context.Context, prefix string) (etcdops.Deletions, error) {
 	facts, err := s.LastFacts(ctx)
 	if err != nil {
-		return nil, err
+		return etcdops.Deletions{}, err
 	}
-	deleted, err := s.collector.Deleted(ctx, facts, prefix)
+	deletions, err := s.collector.ListDeletions(ctx, facts, prefix)
 	if err != nil {
-		return nil, fmt.Errorf("looking for what was deleted: %w", err)
+		return etcdops.Deletions{}, fmt.Errorf("looking for what was deleted: %w", err)
 	}
-	return deleted, nil
+	return deletions, nil
 }
 
 // Copies looks at the cluster, and finds and compares all copies of its data on the nodes.

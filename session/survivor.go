@@ -66,11 +66,12 @@ func (s *Session) SaveNewest(ctx context.Context, file string, allowEmpty bool) 
 			if from == FromMember && !n.Endpoint.Answers || from == FromFiles && !n.Data.HasDB {
 				continue
 			}
-			x, err := s.saveSnapshot(ctx, facts, verdict, file, allowEmpty, func(to io.Writer) (string, error) {
+			x, err := s.saveSnapshot(ctx, facts, verdict, file, allowEmpty, func(to io.Writer) (etcdops.SnapshotOrigin, error) {
+				origin := etcdops.SnapshotOrigin{Node: n.Node}
 				if from == FromMember {
-					return n.Node, s.collector.SaveMember(ctx, facts, n, to)
+					return origin, s.collector.SaveMember(ctx, facts, n, to)
 				}
-				return n.Node, nodeFiles{s.conns, etcdops.Host{Config: facts.Config, Facts: n}}.copyDatabase(ctx, to)
+				return origin, nodeFiles{s.conns, etcdops.Host{Config: facts.Config, Facts: n}}.copyDatabase(ctx, to)
 			})
 			if err == nil || ctx.Err() != nil {
 				return SavedData{Node: n.Node, From: from, Inspection: x}, err

@@ -39,4 +39,4 @@ func (f followed) PollEndpoint(ctx context.Context, n etcdops.NodeFacts) etcdops
 	return f.prober.collector.PollEndpoint(ctx, n)
 }
 
-func (f followed) RememberSnapshot(snapshot history.Copy) { f.backups.remember(snapshot) }
+func (f followed) RememberSnapshot(snapshot history.Copy) { f.backups.remember(snapshot, time.Time{}) }

@@ -185,6 +185,7 @@ func TestNoticeOfAMissingDiagnosisEndsWithIt(t *testing.T) {
 	d := drive(t, "en", "one-down", 120, 36, stopManually).toDiagnose()
 	d.f.stopped, d.f.causes, d.f.hold = "", nil, "screens.FactsCollected"
 	d.pass(3 * time.Second)
-	d.press("enter").update(d.held)
+	d.press("enter").shows("not ready yet")
+	d.update(d.held)
 	d.hides("not ready yet")
 }

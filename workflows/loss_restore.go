@@ -99,10 +99,11 @@ func stateRecoveryLoss(in *planning.Input, s dataloss.Statement, oneHistory bool
 }
 
 // matchSalvage gives a replay the salvage's "none seen" if it has reached the survivor's data, so that both lose the same.
+// That too few members have a WAL is the salvage's own doubt.
 func matchSalvage(in *planning.Input, s dataloss.Statement) dataloss.Statement {
-	r := in.Request.Replay
+	r, doubt := in.Request.Replay, in.Request.Caveats.Doubt
 	if s.Kind != dataloss.AtMost || in.Request.Rescue != nil || r.Discarded != nil || r.Missing > 0 || s.Objects > 0 ||
-		in.Verdict.Recommended.Procedure != etcdops.ProcedureSalvage || hasAdvanced(in) || !in.Request.Caveats.Doubt.Zero() {
+		in.Verdict.Recommended.Procedure != etcdops.ProcedureSalvage || hasAdvanced(in) || !doubt.Zero() && doubt.ID != "replay.minority" {
 		return s
 	}
 	survivor, _ := in.SalvageSource()
@@ -212,7 +213,10 @@ func narrowByMembers(in *planning.Input, s dataloss.Statement, goes []string) da
 		newest.Revision == source.Revision || newest.Revision-source.Revision >= history.Bumped {
 		return s
 	}
-	s.Kind, s.UntilRevision, s.Until = dataloss.Known, newest.Revision, newest.Kubernetes.AsOf
+	s.Kind, s.UntilRevision = dataloss.Known, newest.Revision
+	if !newest.Kubernetes.AsOf.Before(s.After) { // Otherwise no Lease was renewed since, and none dates the last write.
+		s.Until = newest.Kubernetes.AsOf
+	}
 	return s
 }
 
@@ -237,8 +241,8 @@ func findLastRevision(in *planning.Input, nodes []string) (last int64) {
 // count, because a copy has a later one. The time in its name stands in only for content that was not read: a member
 // without quorum gives snapshots of older data.
 func dateSnapshot(f etcdops.Facts, s etcdops.Snapshot) time.Time {
-	if c, ok := fromFile(s.Node, s.Path)(f); ok && !c.Kubernetes.AsOf.IsZero() {
-		return c.Kubernetes.AsOf
+	if c, ok := fromFile(s.Node, s.Path)(f); ok && !c.DateWrites().IsZero() {
+		return c.DateWrites()
 	}
 	if named, ok := etcdops.ParseSnapshotName(path.Base(s.Path)); ok && s.Condition != history.Whole {
 		return named.TakenAt
@@ -250,7 +254,7 @@ func dateSnapshot(f etcdops.Facts, s etcdops.Snapshot) time.Time {
 func describeWritesAfter(in *planning.Input, taken time.Time) msg.Msg {
 	revision, newest := in.Snapshots[0].Revision, query.LastRevision(in.Facts)
 	args := []any{"time", taken.UTC().Format("2006-01-02 15:04:05 MST"), "revision", revision}
-	if c, ok := fromFile(in.Snapshots[0].Node, in.Snapshots[0].Path)(in.Facts); ok && c.HasOldLeases() {
+	if c, ok := fromFile(in.Snapshots[0].Node, in.Snapshots[0].Path)(in.Facts); ok && c.HasOldLeases() && c.CurrentAt.IsZero() {
 		args = append(args, "idle", true)
 	}
 	// Nobody can count across a restore, or in another Kubernetes.

@@ -136,7 +136,7 @@ func (pl *planner) replaceCluster(p *draft, all []string, b etcdops.Snapshot, fr
 	// rollback).
 	empty, rest := splitByLog(pl.In, all)
 	p.Stage("stop-empty", msg.M("restore.stage.stop-empty"), stepkit.Each(empty, restoreSteps{pl.Builder}.stopOld)...)
-	p.Stage("stop", msg.M("restore.stage.stop"), stepkit.Each(rest, restoreSteps{pl.Builder}.stopOld)...)
+	p.Stage("stop", msg.M("restore.stage.stop", "others", len(empty) > 0), stepkit.Each(rest, restoreSteps{pl.Builder}.stopOld)...)
 	p.Stage("stopped", msg.M("restore.stage.stopped"), stepkit.Each(all, pl.service.VerifyStopped)...)
 	switch from {
 	case silent:

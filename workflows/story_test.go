@@ -114,7 +114,7 @@ func TestWhatHappenedIsWholeSentences(t *testing.T) {
 	}})
 	for lang, want := range map[string][2]string{
 		"en": {
-			"etcd2 on m2 had lost its data.\nThe same problem was found on etcd3.\netcd1 on m1 had been killed (SIGKILL); it had not crashed.\nNothing could be deployed",
+			"etcd2 on m2 had lost its data.\nThe same problem was found on etcd3.\netcd1 on m1 had been killed (SIGKILL); it had not crashed.\nWrites were failing",
 			"Find out what killed etcd1 on m1",
 		},
 		"ru": {

@@ -24,7 +24,7 @@ func speakHelp(pr *msg.Printer, root *cobra.Command) {
 		g.Title = pr.S(msg.Msg{ID: g.Title})
 	}
 	root.Example = "  " + strings.ReplaceAll(pr.T("help.novatui.examples"), "\n", "\n  ")
-	cobra.AddTemplateFunc("fit", fitFlags)
+	cobra.AddTemplateFunc("fit", func(usages string) string { return fitFlags(translateDefaults(pr, usages)) })
 	root.SetUsageTemplate(strings.NewReplacer(
 		".FlagUsages | trim", ".FlagUsages | fit | trim",
 		`Use "{{.CommandPath}} [command] --help" for more information about a command.`, pr.T("help.head.more", "command", "{{.CommandPath}}"),
@@ -46,6 +46,13 @@ func cutIntroduction(pr *msg.Printer, root *cobra.Command) string {
 
 // flagLine is a line of pflag's help: the flag with its value, and what it does.
 var flagLine = regexp.MustCompile(`^(\s+(?:-\w, )?--\S+(?: \S+)?\s{2,})(\S.*)$`)
+
+// flagDefault is what pflag appends to a flag's help, without the zero units of a duration.
+var flagDefault = regexp.MustCompile(`(?m)\(default (?:([0-9]+[hm])(?:0m)?0s|(\S+))\)$`)
+
+func translateDefaults(pr *msg.Printer, usages string) string {
+	return flagDefault.ReplaceAllString(usages, pr.T("help.head.default", "value", "${1}${2}"))
+}
 
 // fitFlags breaks the help of flags between words, below its own column. pflag can
 // wrap too, but counts bytes.

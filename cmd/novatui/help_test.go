@@ -59,3 +59,10 @@ func TestHelpSpeaksEveryLanguage(t *testing.T) {
 		ask(root)
 	}
 }
+
+func TestDefaultsAreTranslated(t *testing.T) {
+	got := translateDefaults(msg.New("ru"), "a (default 2h0m0s)\nb (default 20s)\nc (default \"live\")\nd (default 1h30m0s)")
+	if want := "a (по умолчанию 2h)\nb (по умолчанию 20s)\nc (по умолчанию \"live\")\nd (по умолчанию 1h30m0s)"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"io"
 	"os"
 	"path/filepath"
@@ -8,9 +9,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/creack/pty"
+	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/lab/labtest"
 )
 
@@ -56,13 +60,21 @@ func TestCommonTasksOnATerminal(t *testing.T) {
 	a.check(err)
 	a.requireText(a.run(2, undelete...), "exists in the cluster")
 	a.run(0, "backup", "with-mail.db")
-	_, err = a.etcd.Delete(t.Context(), key)
-	a.check(err)
+	const obsolete = "/registry/configmaps/mail/obsolete"
+	for _, op := range []clientv3.Op{
+		clientv3.OpPut(obsolete, `{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"obsolete","namespace":"mail"}}`),
+		clientv3.OpDelete(obsolete),
+		clientv3.OpPut(key, `{"apiVersion":"v1","kind":"Namespace","metadata":{"name":"mail","deletionTimestamp":"2027-01-01T00:00:00Z"}}`),
+		clientv3.OpDelete(key),
+	} {
+		_, err = a.etcd.Do(t.Context(), op)
+		a.check(err)
+	}
 	a.put("later", "")
 
 	said := a.runOnTerminal(0, undelete)
 	saved, _ := filepath.Glob(filepath.Join(a.home, "novatui/saved/undelete-*.yaml"))
-	a.requireText(said, "Source: etcd's recent", "Deleted from the cluster", "has not changed the cluster", "kubectl create -f "+saved[0])
+	a.requireText(said, "Source: etcd's recent", "in the output: - Namespace (1): mail", "on purpose: - ConfigMap (1): obsolete", "has not changed the cluster", "kubectl create -f "+saved[0])
 	a.requireText(read(t, saved[0]), "name: mail")
 	if info, _ := os.Stat(saved[0]); info.Mode().Perm() != 0o600 {
 		t.Errorf("the YAML has mode %v", info.Mode())
@@ -167,4 +179,34 @@ func TestRollbackNamesTheNextCommand(t *testing.T) {
 		t.Fatalf("no command in\n%s", said)
 	}
 	a.requireText(a.run(0, strings.Fields(next[1])...), "Salvage the cluster")
+}
+
+// Nothing renews the lab's Leases, so only the record of the backup can date it.
+func TestLossIsBoundedByTheTimeOfTheBackup(t *testing.T) {
+	labtest.OnlyMore(t)
+	t.Parallel()
+	a := newArchiveLab(t, 3)
+	before := time.Now()
+	a.run(0, "backup", "own.db")
+	lost := time.Now()
+	a.put("later", "")
+	a.check(a.Break(t.Context(), "lose-quorum"))
+	planLoss := func(args ...string) dataloss.Statement {
+		var plan struct{ Loss dataloss.Statement }
+		a.run(0, append([]string{"plan", "restore", "--out", "plan.json", "--override", "newer-data-exists=newer-data-exists nova-lab"}, args...)...)
+		a.check(json.Unmarshal([]byte(read(t, filepath.Join(a.home, "plan.json"))), &plan))
+		a.check(os.Remove(filepath.Join(a.home, "plan.json")))
+		return plan.Loss
+	}
+	const skew = time.Second // It is measured over SSH.
+	if got := planLoss("--snapshot", "own.db").After; got.Before(before.Add(-skew)) || got.After(lost) {
+		t.Errorf("the loss begins at %v, and the backup ran from %v to %v", got, before, lost)
+	}
+	a.check(os.WriteFile(filepath.Join(a.home, "copy.db"), []byte(read(t, filepath.Join(a.home, "own.db"))), 0o600))
+	if got := planLoss("--snapshot", "copy.db").After; !got.Before(before) {
+		t.Errorf("a copy is dated %v, after its last Lease", got)
+	}
+	if got := planLoss("--snapshot", "own.db", "--replay"); got.Kind != dataloss.AtMost || !got.Seen.None {
+		t.Errorf("a replay up to the survivor's data loses %+v, %+v", got.Bounds, got.Seen)
+	}
 }

@@ -24,6 +24,12 @@ func ReadObject(value []byte, to interface{ Unmarshal(value []byte) error }) boo
 	return u.Unmarshal(raw) == nil && to.Unmarshal(u.Raw) == nil
 }
 
+// IsTerminating reports whether the deletion of a stored object has begun. That of an encrypted one cannot be seen.
+func IsTerminating(value []byte) bool {
+	var object meta.PartialObjectMetadata
+	return ReadObject(value, &object) && object.DeletionTimestamp != nil
+}
+
 // KubernetesOf says which Kubernetes it is by its namespace kube-system, as it is stored.
 func KubernetesOf(namespace []byte) Kubernetes {
 	var n meta.PartialObjectMetadata

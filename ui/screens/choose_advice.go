@@ -46,6 +46,9 @@ func (v adviceView) describeIfGone() msg.Msg {
 func (v adviceView) explainFix(a fix) msg.Msg {
 	switch r := v.verdict.Recommended; {
 	case a.Recommended && !r.Why.Zero():
+		if note, _ := r.Why.Args["note"].(msg.Msg); note.ID == "recovery.rec.replay" { // A small panel cuts the end.
+			return msg.M("recovery.why.replay", "why", r.Why.Args["why"])
+		}
 		return r.Why
 	case !a.explain().Zero() && a.Verdict != backend.Blocked:
 		return a.explain()

@@ -155,6 +155,8 @@ func (f fix) formatLoss(p *text.Printer, loss dataloss.Statement, now time.Time)
 	switch {
 	case loss.Kind == dataloss.None && !f.Recommended && f.Recovery == "":
 		return cell{p.S(label), theme.Dim}
+	case f.Recovery != "" && loss.Reason.ID == "loss.reason.not-run."+string(f.Recovery):
+		return cell{p.T("loss.label.unchecked"), theme.Dim}
 	case !loss.IsLabelABound():
 	case !loss.After.IsZero() && age >= 10*time.Minute: // Younger data of two sources would get the same label.
 		label = msg.M("ui.incident.loss.since", "d", p.Age(age))

@@ -157,8 +157,8 @@ func (c *Commit) Lines(w, h int) []string {
 	default:
 		ids, words := c.answers()
 		for i, word := range words {
-			if c.asks == asksProcedure {
-				word = c.formatFix(ids[i], word)
+			if c.asks == asksProcedure && ids[i] != "" {
+				word = c.formatFix(ids[i])
 			}
 			panel.Lines = append(panel.Lines, widget.ListRow(s.T, zone.Target{Kind: zone.Row, Index: i}, i == c.at, word, inner))
 		}
@@ -175,15 +175,19 @@ func (c *Commit) Lines(w, h int) []string {
 	return append(above, panel.Render(s.T, w, h)...)
 }
 
-// formatFix returns an answer with its command. The restore includes the WAL replay in every drill, so that its label
-// gives none away.
-func (c *Commit) formatFix(id, name string) string {
-	p := c.s.P
-	label, restore := p.Or("ui.purpose."+id, name), p.T("drill.commit.restore")
+// nameAnswer returns the label of a fix. The restore includes the WAL replay in every drill, so that its label gives
+// none away.
+func (c *Commit) nameAnswer(id string) string {
 	if id == string(etcdops.ProcedureRestore) {
-		label = restore
+		return c.s.P.T("drill.commit.restore")
 	}
-	return text.Left(label, max(32, text.Width(restore))) + "  " + c.s.T.S(theme.Dim, id)
+	return c.s.P.Or("ui.purpose."+id, c.s.P.S(procedureName(etcdops.Procedure(id))))
+}
+
+// formatFix returns an answer with its command.
+func (c *Commit) formatFix(id string) string {
+	width := max(32, text.Width(c.nameAnswer(string(etcdops.ProcedureRestore))))
+	return text.Left(c.nameAnswer(id), width) + "  " + c.s.T.S(theme.Dim, id)
 }
 
 // compare says whether what the trainee has chosen is as good as what the program would do, and why not.
@@ -206,11 +210,11 @@ func (c *Commit) compare(w int) []string {
 		cause = drills.DescribeCause(d.Attempt.Cause)
 	}
 	if d.Attempt.Procedure != "" {
-		procedure = msg.Raw(s.buildAdvice().nameFix(etcdops.Procedure(d.Attempt.Procedure)))
+		procedure = msg.Raw(c.nameAnswer(d.Attempt.Procedure))
 	}
 	good := slices.Contains(d.Repairs, d.Attempt.Procedure)
 	out := line(slices.Contains(d.Causes, d.Attempt.Cause), d.Attempt.Cause, cause, drills.DescribeCause(d.Causes[0]))
-	out = append(out, line(good, d.Attempt.Procedure, procedure, msg.Raw(s.buildAdvice().nameFix(etcdops.Procedure(d.Repairs[0]))))...)
+	out = append(out, line(good, d.Attempt.Procedure, procedure, msg.Raw(c.nameAnswer(d.Repairs[0])))...)
 	for _, a := range d.assessed {
 		if !good && string(a.Procedure) == d.Attempt.Procedure && !a.Why.Zero() {
 			out = append(out, s.paint().Paragraph(theme.Plain, msg.M("drill.compare.why", "procedure", procedure, "why", a.Why), w, 4)...)

@@ -3,7 +3,7 @@ help.flag.replay: "for restore and rebuild: also replay the WALs, to keep the wr
 help.flag.until: "for restore: replay the WALs only up to `POINT`: a revision, a time, or a deletion"
 replay.usage.procedure: "only restore and rebuild replay WALs"
 replay.usage.until: "“{{.given}}” is not a revision, a past time or a deletion"
-replay.offer: "The members' WALs may still have the writes after this snapshot. To keep them, do not confirm this plan, and run the command again with --replay."
+replay.offer: "The members' WALs may still have the writes after this snapshot. This plan does not keep them; the same command with --replay does."
 replay.command.read: "read {{.path}}"
 replay.reading: "Downloading the snapshot and the WALs…"
 replay.progress: "Replaying"

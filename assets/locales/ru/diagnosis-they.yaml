@@ -48,7 +48,7 @@ diagnosis.snap-missing.index-behind.they: "в базах отстал consistent
 diagnosis.wal-corrupt.record-size.they: "записи WAL отклонены из-за размера"
 diagnosis.snap-missing.they: "нет raft-снапшотов"
 diagnosis.already-bootstrapped.they: "потеряли данные и пытались войти как новые"
-diagnosis.already-bootstrapped.gone.they: "каталоги данных пусты"
+diagnosis.already-bootstrapped.gone.they: "потеряли свои данные"
 diagnosis.wal-corrupt.they: "WAL повреждены"
 diagnosis.wal-corrupt.gone.they: "нет WAL"
 diagnosis.raft-lost-log.they: "запустились без raft-логов"

@@ -3,7 +3,7 @@ help.flag.replay: "для restore и rebuild: накатить WAL, чтобы �
 help.flag.until: "для restore: накатить WAL только до точки `POINT`: ревизии, времени или удаления"
 replay.usage.procedure: "WAL накатывают только restore и rebuild"
 replay.usage.until: "«{{.given}}» — не ревизия, не время в прошлом и не удаление"
-replay.offer: "В WAL участников могли остаться записи, сделанные после этого снапшота. Чтобы сохранить их, не подтверждайте этот план и повторите команду с --replay."
+replay.offer: "В WAL участников могли остаться записи, сделанные после этого снапшота. Этот план их не сохранит, а та же команда с --replay сохранит."
 replay.command.read: "прочитать {{.path}}"
 replay.reading: "Скачивание снапшота и WAL…"
 replay.progress: "Накат WAL"

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"go.etcd.io/etcd/server/v3/storage/mvcc"
-	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/history"
@@ -97,10 +96,5 @@ func isKeyOf(wanted kubeobject.Object, key []byte) bool {
 // cannot be seen.
 func (s *store) hasObject(ctx context.Context, key []byte, revision int64) bool {
 	found, err := s.kv.Range(ctx, key, nil, mvcc.RangeOptions{Rev: revision})
-	return err == nil && len(found.KVs) > 0 && !isTerminating(found.KVs[0].Value)
-}
-
-func isTerminating(value []byte) bool {
-	var object meta.PartialObjectMetadata
-	return history.ReadObject(value, &object) && object.DeletionTimestamp != nil
+	return err == nil && len(found.KVs) > 0 && !history.IsTerminating(found.KVs[0].Value)
 }

@@ -101,7 +101,7 @@ func classifyWrite(kv *mvccpb.KeyValue) Event {
 		return Deleted
 	case kv.Version == 1:
 		return Created
-	case isTerminating(kv.Value):
+	case history.IsTerminating(kv.Value):
 		return Terminating
 	}
 	return Modified

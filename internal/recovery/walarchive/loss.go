@@ -1,6 +1,7 @@
 package walarchive
 
 import (
+	"cmp"
 	"os"
 	"path/filepath"
 	"slices"
@@ -32,7 +33,7 @@ type backup struct {
 
 // localBackups is what is in the directories that snapshots were saved to.
 type localBackups struct {
-	snapshots []history.Copy
+	snapshots []etcdops.Copy
 	// histories are those with a snapshot beside them, the last copied first.
 	histories []historyDir
 }
@@ -40,7 +41,7 @@ type localBackups struct {
 func readLocalBackups(saved []etcdops.SavedSnapshot) (local localBackups) {
 	for _, s := range saved {
 		if info, err := os.Stat(s.Snapshot.File()); err == nil && info.Size() == s.Snapshot.SizeBytes {
-			local.snapshots = append(local.snapshots, s.Snapshot)
+			local.snapshots = append(local.snapshots, etcdops.Copy{Copy: s.Snapshot, CurrentAt: s.CurrentAt})
 		}
 		dir := filepath.Dir(s.Snapshot.File())
 		histories, _ := readArchives(dir) // What cannot be read does not count.
@@ -72,7 +73,11 @@ func EstimateLoss(f etcdops.Facts, m Machine) etcdops.PotentialLoss {
 		DatabasesLost: estimateByAge(f, now, backups),
 		DisksLost:     estimateByAge(f, now, slices.DeleteFunc(slices.Clone(backups), func(b backup) bool { return !b.offNode })),
 	}
-	loss.Saved = slices.DeleteFunc(slices.Clone(local.snapshots), func(s history.Copy) bool { return s.Kubernetes.UID != member.Kubernetes.UID })
+	for _, s := range local.snapshots {
+		if s.Kubernetes.UID == member.Kubernetes.UID {
+			loss.Saved = append(loss.Saved, s.Copy)
+		}
+	}
 	isReached := func(b backup) bool {
 		// An archive that runs may be ahead of what the member reported.
 		isRunning := b.source == etcdops.LossSourceArchive && f.CollectedAt.Sub(b.at) <= stoppedAfter
@@ -110,7 +115,7 @@ func listBackups(f etcdops.Facts, member etcdops.EndpointFacts, local localBacku
 		add(b)
 	}
 	for _, s := range local.snapshots {
-		add(backup{etcdops.LossSourceSnapshot, etcdops.Copy{Copy: s}.Moment(), locateSnapshot(s), offNode})
+		add(backup{etcdops.LossSourceSnapshot, cmp.Or(s.DateWrites(), s.Moment()), locateSnapshot(s.Copy), offNode})
 	}
 	for _, h := range local.histories {
 		if h.ClusterID == member.ClusterID && h.Base.mayPrecede(locateMember(member)) {

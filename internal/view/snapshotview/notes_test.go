@@ -24,3 +24,19 @@ func TestMergeNotesSaysEachSentenceOnce(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestMergeNotesCountsManyObjectsWithOneEdit(t *testing.T) {
+	var notes []Note
+	for _, name := range []string{"a", "b", "c", "d"} {
+		notes = append(notes,
+			Note{Text: msg.M(aboutObject, "object", name, "text", msg.M("undelete.edit.node", "node", name))},
+			Note{Text: msg.M(aboutObject, "object", name, "text", msg.Raw("same."))})
+	}
+	var got []string
+	for _, n := range MergeNotes(notes) {
+		got = append(got, msg.New("en").S(n.Text))
+	}
+	if want := []string{"nodeName is removed from 4 objects; the scheduler picks their nodes.", "a, b, c, d: same."}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -178,13 +178,13 @@ func (v View) drawMember(m Member, a axis) []cell {
 	return cells
 }
 
-// withdrawServing marks a member as only running while too many others were down for a quorum. Its own log says that
-// its process has served, but not until when.
+// withdrawServing marks a member as only running while too few others can have served for a quorum. Its own log
+// says that its process has served, but not until when.
 func (v View) withdrawServing(rows [][]cell, a axis) {
 	for x := range a.cells {
 		up := 0
 		for _, row := range rows {
-			if row[x] != down {
+			if row[x] != down && row[x] != degraded {
 				up++
 			}
 		}

@@ -1,9 +1,15 @@
 package undelete
 
 import (
+	"cmp"
 	"context"
+	"slices"
 
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/cmd/novatui/internal/output"
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/objects"
 	"github.com/novatui/novatui/session"
 )
 
@@ -33,4 +39,59 @@ func (p *Plan) divideObjects(now history.Selected) {
 			p.Deleted = append(p.Deleted, id)
 		}
 	}
+}
+
+// recordDeletions notes which objects were deleted before the namespace, and so perhaps on purpose.
+func (p *Plan) recordDeletions(registry, namespace string, d etcdops.Deletions) {
+	deletedAt := map[objects.Object]int64{}
+	for key, revision := range d.Revisions {
+		if id, ok := objects.Of(registry, key); ok {
+			deletedAt[id] = revision
+		}
+	}
+	var revisions []int64
+	for _, id := range p.Objects {
+		revisions = append(revisions, deletedAt[id])
+	}
+	began := cmp.Or(d.Terminating[registry+"/namespaces/"+namespace], findLastBurst(revisions))
+	p.deletedEarlier = map[objects.Object]bool{}
+	for id, revision := range deletedAt {
+		p.deletedEarlier[id] = revision < began
+	}
+}
+
+// findLastBurst returns the revision at which the last series of deletions began. It stands in for the start of a
+// namespace's deletion where the objects were deleted one by one, or in etcd directly.
+func findLastBurst(revisions []int64) int64 {
+	const maxGap = 20 // between two deletions of one command, with the writes that come in between
+	slices.Sort(revisions)
+	for i := len(revisions) - 1; i > 0; i-- {
+		if revisions[i]-revisions[i-1] > maxGap {
+			return revisions[i]
+		}
+	}
+	return 0
+}
+
+// divideDeleted returns the objects of the last deletion, and those that were deleted before it.
+func (p Plan) divideDeleted() (last, earlier []objects.Object) {
+	for _, id := range p.Deleted {
+		if p.deletedEarlier[id] {
+			earlier = append(earlier, id)
+		} else {
+			last = append(last, id)
+		}
+	}
+	return last, earlier
+}
+
+// printDeleted names every object of which the user has to decide whether it should come back.
+func printDeleted(c output.Console, p Plan) {
+	if len(p.deletedEarlier) == 0 { // etcd remembers no deletion.
+		printList(c, msg.M("undelete.title.deleted"), listByKind(p.Deleted, len(p.Deleted)))
+		return
+	}
+	last, earlier := p.divideDeleted()
+	printList(c, msg.M("undelete.title.deleted-last"), listByKind(last, len(last)))
+	printList(c, msg.M("undelete.title.deleted-earlier"), listByKind(earlier, len(earlier)))
 }

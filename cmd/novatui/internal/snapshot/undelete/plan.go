@@ -43,6 +43,8 @@ type Plan struct {
 	Missing []Note
 	// Steps restore the objects, with YAML saved as FILE. Their Object is not set.
 	Steps []Note
+	// deletedEarlier says, for each deletion that etcd still remembers, whether it came before that of the namespace.
+	deletedEarlier map[objects.Object]bool
 	// rank is that of the first object in YAML.
 	rank    int
 	kubectl kubectl

@@ -12,6 +12,7 @@ import (
 	"github.com/novatui/novatui/cmd/novatui/internal/clierr"
 	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/keyring"
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/etcdops/objects"
 	"github.com/novatui/novatui/internal/view/snapshotview"
@@ -25,14 +26,14 @@ func Load(ctx context.Context, keys *keyring.Keyring, from session.Source, r Req
 	if err != nil {
 		return Plan{}, clierr.BadFile(err, msg.Msg{})
 	}
+	var deleted etcdops.Deletions
 	if r.Live {
-		deleted, err := keys.Session.Deleted(ctx, selected.Registry+"/")
-		if err != nil {
+		if deleted, err = keys.Session.ListDeletions(ctx, selected.Registry+"/"); err != nil {
 			return Plan{}, err
 		}
 		// An object that was recreated between the two reads is taken as it is now.
-		maps.Copy(deleted, selected.Values)
-		selected.Values = deleted
+		maps.Copy(deleted.Values, selected.Values)
+		selected.Values = deleted.Values
 	}
 	if err := decrypt(ctx, keys, from, selected, r); err != nil {
 		return Plan{}, err
@@ -41,7 +42,9 @@ func Load(ctx context.Context, keys *keyring.Keyring, from session.Source, r Req
 		return Plan{}, err
 	}
 	r.keyFile = keys.File()
-	return buildOrRefuse(r, selected)
+	plan, err := buildOrRefuse(r, selected)
+	plan.recordDeletions(selected.Registry, r.Name, deleted)
+	return plan, err
 }
 
 // decrypt decrypts the values that some requests need. A Secret that only has the name of a requested Deployment must
@@ -117,7 +120,7 @@ func Print(c output.Console, plan Plan) error {
 	printList(c, msg.M("undelete.title.existing"), listByKind(plan.Existing, fewNames))
 	printNotes(c, msg.M("undelete.title.skipped"), plan.Skipped)
 	printNotes(c, msg.M("undelete.title.changed"), plan.Changed)
-	printList(c, msg.M("undelete.title.deleted"), listByKind(plan.Deleted, len(plan.Deleted)))
+	printDeleted(c, plan)
 	printNotes(c, msg.M("undelete.title.warnings"), plan.Warnings)
 	printNotes(c, msg.M("undelete.title.steps"), plan.Steps)
 	printNotes(c, msg.M("undelete.title.missing"), plan.Missing)

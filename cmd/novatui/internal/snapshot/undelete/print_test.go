@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
 )
 
@@ -50,5 +51,22 @@ func TestDeletedObjectsAreToldFromExistingOnes(t *testing.T) {
 	deleted, existing := listByKind(plan.Deleted, fewNames), listByKind(plan.Existing, fewNames)
 	if !slices.Equal(deleted, []string{"ConfigMap (1): gone", "Namespace (1): mail"}) || !slices.Equal(existing, []string{"ConfigMap (1): kept"}) {
 		t.Errorf("deleted %q, existing %q", deleted, existing)
+	}
+	const gone, mail = "/registry/configmaps/mail/gone", "/registry/namespaces/mail"
+	for name, c := range map[string]struct {
+		goneAt, terminatingAt int64
+		earlier               int
+	}{
+		"long before, in etcd":         {100, 0, 1},
+		"together, in etcd":            {499, 0, 0},
+		"by a slow controller":         {100, 90, 0},
+		"just before kubectl's delete": {498, 499, 1},
+	} {
+		plan.recordDeletions("/registry", "mail", etcdops.Deletions{
+			Revisions: map[string]int64{gone: c.goneAt, mail: 500}, Terminating: map[string]int64{mail: c.terminatingAt},
+		})
+		if last, earlier := plan.divideDeleted(); len(earlier) != c.earlier || len(last) != 2-c.earlier {
+			t.Errorf("%s: last %v, earlier %v", name, last, earlier)
+		}
 	}
 }
