@@ -59,7 +59,7 @@ type Copy struct {
 	Empty bool `json:"empty,omitempty"`
 	// ArchivedUntil is the time of the last copy to the WAL archive that continues a snapshot on the operator's machine.
 	ArchivedUntil time.Time `json:"archived_until,omitzero"`
-	// CurrentAt is a time, by its node's clock, before which the cluster acknowledged no write that the snapshot lacks.
+	// CurrentAt is a time before which the cluster acknowledged no write that the snapshot lacks.
 	// Only the machine that has saved it knows one.
 	CurrentAt time.Time `json:"current_at,omitzero"`
 	// ReadLate means that the search had no time for it, and a plan has read it. A comparison would time out too.

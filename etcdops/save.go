@@ -44,7 +44,7 @@ func (c *Collector) Save(ctx context.Context, f Facts, to io.Writer) (node strin
 // SnapshotOrigin is where and when a snapshot was taken.
 type SnapshotOrigin struct {
 	Node string
-	// CurrentAt is as in Copy, and zero if the member had no quorum just before.
+	// CurrentAt is as in Copy, and zero if the read does not show it.
 	CurrentAt time.Time
 }
 
@@ -60,9 +60,21 @@ func (c *Collector) SaveCurrent(ctx context.Context, f Facts, to io.Writer) (Sna
 	}
 	origin := SnapshotOrigin{Node: n.Node}
 	if began := time.Now(); c.PollEndpoint(ctx, n).Healthy {
-		origin.CurrentAt = began.Add(time.Duration(n.Host.SkewMillis) * time.Millisecond).UTC()
+		origin.CurrentAt = f.dateRead(n, began)
 	}
 	return origin, c.SaveMember(ctx, f, n, to)
+}
+
+// dateRead returns a time that neither the operator's clock nor the node's had passed when a read on it began. It is
+// zero unless all members follow one leader: a stale member that was forced into a cluster of its own serves reads too.
+func (f Facts) dateRead(n NodeFacts, began time.Time) time.Time {
+	isApart := func(other NodeFacts) bool {
+		return !other.Endpoint.Healthy || other.Endpoint.LeaderID != n.Endpoint.LeaderID
+	}
+	if n.Host.SkewErrorMillis < 0 || slices.ContainsFunc(f.Nodes, isApart) {
+		return time.Time{}
+	}
+	return began.Add(time.Duration(min(0, n.Host.SkewMillis-n.Host.SkewErrorMillis)) * time.Millisecond).UTC()
 }
 
 // HasHealthyMember reports whether Save has a member to take a snapshot of.

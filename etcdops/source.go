@@ -155,8 +155,8 @@ func (c *Collector) Deleted(ctx context.Context, f Facts, prefix string) (map[st
 type Deletions struct {
 	Values    map[string][]byte
 	Revisions map[string]int64
-	// Terminating has, by the key of a namespace, the revision at which Kubernetes began to delete it, or 1 if that
-	// was compacted.
+	// Terminating has, by the key of a namespace, the revision at which Kubernetes last began to delete it, or 1 if
+	// that was compacted. It stays if the namespace is created again, as GitOps tools do at once.
 	Terminating map[string]int64
 }
 
@@ -179,8 +179,6 @@ func (d Deletions) record(ev *mvccpb.Event, prefix string) {
 		if ev.GetPrevKv() == nil {
 			d.Terminating[key] = 1
 		}
-	default:
-		delete(d.Terminating, key)
 	}
 }
 

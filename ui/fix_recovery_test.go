@@ -39,7 +39,7 @@ func openRecovery(t *testing.T, recovery etcdops.Recovery, readableWALs int) *dr
 
 func TestReplayIsListedBesideTheSnapshotAlone(t *testing.T) {
 	d := openRecovery(t, etcdops.RecoveryReplay, 2)
-	d.shows("restore --replay", "› Restore + replay WAL unknown", "Restore snapshot only last 3h")
+	d.shows("restore --replay", "› Restore + replay WAL not checked", "Restore snapshot only last 3h")
 	d.press("enter", "esc", "down", "enter")
 	if got := d.f.planned; len(got) != 2 || got[0].Recovery != etcdops.RecoveryReplay || got[1].Recovery != "" || got[0].Snapshot != got[1].Snapshot {
 		t.Errorf("planned %+v, want one snapshot with a replay and without", got)
@@ -85,12 +85,12 @@ func TestReplayIsCheckedOncePerSituation(t *testing.T) {
 }
 
 func TestOneWALPromisesNothing(t *testing.T) {
-	openRecovery(t, etcdops.RecoveryReplay, 1).shows("› Restore + replay WAL unknown")
+	openRecovery(t, etcdops.RecoveryReplay, 1).shows("› Restore + replay WAL not checked")
 }
 
 func TestRescueNeedsNoSnapshot(t *testing.T) {
 	d := openRecovery(t, etcdops.RecoveryRescue, 1)
-	d.shows("› Restore + rescue data unknown")
+	d.shows("› Restore + rescue data not checked")
 	if d.press("enter"); len(d.f.planned) != 1 || d.f.planned[0].Recovery != etcdops.RecoveryRescue || d.f.planned[0].Snapshot != "" {
 		t.Errorf("planned %+v, want a rescue", d.f.planned)
 	}

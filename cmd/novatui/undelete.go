@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -67,6 +68,9 @@ func (o *undeleteOptions) run(cmd *cobra.Command, args []string) error {
 		} else {
 			err = undelete.Print(o.term.console(), plan)
 			o.term.printWrapped("cmd.undelete.not-done")
+		}
+		if slices.ContainsFunc(keys.Session.Inventory().Nodes, func(n remote.Node) bool { return n.Root != "" }) {
+			o.term.printWrapped("cmd.undelete.lab")
 		}
 		if plan.HasSecret {
 			recordSecretAccess(o.term, keys.Session, runevents.SecretRead, err == nil)

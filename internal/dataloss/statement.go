@@ -70,7 +70,7 @@ func (s Statement) ListSentences() []msg.Msg {
 
 // Describe returns the label and then the sentences, for a text that has no heading for them.
 func (s Statement) Describe() []msg.Msg {
-	return append([]msg.Msg{s.DescribeBriefly()}, s.ListSentences()...)
+	return append([]msg.Msg{s.DescribeWithBound()}, s.ListSentences()...)
 }
 
 // DescribeBriefly returns the label as a line of its own.
@@ -78,7 +78,7 @@ func (s Statement) DescribeBriefly() msg.Msg {
 	return msg.M("loss.line", "loss", s.Label(), "bound", s.IsLabelABound())
 }
 
-// DescribeWithBound is DescribeBriefly for a line that no sentence follows: "none seen" alone would read as "none".
+// DescribeWithBound is DescribeBriefly with the worst case: "none seen" alone would read as "none".
 func (s Statement) DescribeWithBound() msg.Msg {
 	switch {
 	case !s.Seen.None:

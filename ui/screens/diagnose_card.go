@@ -48,7 +48,7 @@ func (v causeView) card(r member, w, logs int) []string {
 		}
 		return append(out, v.Paragraph(theme.Plain, msg.M("ui.card.vendor"), w, 2)...)
 	}
-	out := []string{v.T.S(theme.Strong, n.Node+": ") + serviceLine(v.Painter, n.Service)}
+	out := []string{v.T.S(theme.Strong, n.Node+": ") + serviceLine(v.Painter, n.Service, v.probeAge)}
 	out = slices.Concat(out, v.logTail(n, logs), v.renderChanges(n.Node, w))
 	return append(out, v.T.S(theme.Dim, "  "+v.hostLine(n)))
 }
@@ -75,8 +75,8 @@ func errWords(kind string) string {
 	return "other"
 }
 
-// serviceLine is the service in one line.
-func serviceLine(p widget.Painter, u etcdops.ServiceFacts) string {
+// serviceLine is the service in one line, some time after it was probed.
+func serviceLine(p widget.Painter, u etcdops.ServiceFacts, probeAge time.Duration) string {
 	state := p.P.Or("ui.unit."+u.Active+"."+u.Sub, u.Words())
 	if u.Pod() {
 		state = p.P.Or("ui.pod."+string(u.State), u.Words())
@@ -85,7 +85,7 @@ func serviceLine(p widget.Painter, u etcdops.ServiceFacts) string {
 		state = p.P.T("common.unknown")
 	}
 	if u.SinceSeconds > 0 && u.Seen() { // "for 0 s" says nothing
-		state += " " + p.P.T("ui.card.since", "d", p.P.Duration(time.Duration(u.SinceSeconds)*time.Second))
+		state += " " + p.P.T("ui.card.since", "d", p.P.Duration(time.Duration(u.SinceSeconds)*time.Second+probeAge))
 	}
 	parts := []string{p.P.T("ui.card.unit", "state", state)}
 	if u.Held {

@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
@@ -25,8 +26,9 @@ type causeView struct {
 	facts   etcdops.Facts
 	verdict etcdops.Verdict
 	// logs are the lines of each node's log that mean something.
-	logs   map[string]logtail.Tail
-	impact msg.Msg
+	logs     map[string]logtail.Tail
+	impact   msg.Msg
+	probeAge time.Duration
 	// tight shortens the evidence, for a panel that cannot hold all of it.
 	tight bool
 	// superseded leaves out the causes, but not what they warn of.
@@ -38,7 +40,10 @@ func (d *Diagnose) buildCauses() causeView {
 	if verdict.Members = status.Members; status.Superseded && !d.s.drill.isBlind() {
 		verdict.Second = msg.M("ui.checking")
 	}
-	return causeView{Painter: d.s.paint(), facts: status.Facts, verdict: verdict, superseded: status.Superseded, logs: d.s.telling, impact: d.s.describeImpact()}
+	return causeView{
+		Painter: d.s.paint(), facts: status.Facts, verdict: verdict, superseded: status.Superseded,
+		logs: d.s.telling, impact: d.s.describeImpact(), probeAge: d.s.measureProbeAge(),
+	}
 }
 
 // renderCauses returns each root once, with the nodes that have it and its consequences, then what not to do, and what Kubernetes suffers.

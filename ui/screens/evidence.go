@@ -24,12 +24,16 @@ type evidenceView struct {
 	facts   etcdops.Facts
 	verdict etcdops.Verdict
 	// blind hides what would tell a trainee the answer.
-	blind bool
+	blind    bool
+	probeAge time.Duration
 }
 
 func (s *Session) buildEvidence() evidenceView {
-	return evidenceView{Painter: s.paint(), facts: s.Facts, verdict: s.Verdict, blind: s.drill.isBlind()}
+	return evidenceView{Painter: s.paint(), facts: s.Facts, verdict: s.Verdict, blind: s.drill.isBlind(), probeAge: s.measureProbeAge()}
 }
+
+// measureProbeAge returns how long ago the nodes were probed.
+func (s *Session) measureProbeAge() time.Duration { return max(0, s.Now().Sub(s.Facts.CollectedAt)) }
 
 // renderMember returns everything that a member's state rests on, what decides first.
 func (v evidenceView) renderMember(r member, w int) []string {
@@ -274,7 +278,7 @@ func (v evidenceView) unitEvidence(n etcdops.NodeFacts, w int) []string {
 	if n.Service.Name == "" {
 		return nil
 	}
-	out := v.pairs(w, "unit", n.Service.Name, "state", serviceLine(v.Painter, n.Service), "unit-file", n.Service.Enabled, "user", n.Service.User)
+	out := v.pairs(w, "unit", n.Service.Name, "state", serviceLine(v.Painter, n.Service, v.probeAge), "unit-file", n.Service.Enabled, "user", n.Service.User)
 	for _, p := range n.Running {
 		out = append(out, v.pairs(w, "process", strconv.Itoa(p.PID)+"  "+strings.Join(p.Argv, " "))...)
 	}

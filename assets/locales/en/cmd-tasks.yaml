@@ -72,3 +72,4 @@ cmd.undelete.not-found: "{{.object}} was not found (snapshots searched: {{.count
 cmd.undelete.hint.not-found: "check the kind and NAMESPACE/NAME, or name another backup with --from. To list the snapshots: `novatui snapshot list`"
 cmd.undelete.saved: "Saved to {{.path}} (objects: {{.count}}).{{if .secret}} The file contains Secrets: delete it when you are done.{{end}}"
 cmd.undelete.not-done: "Data on volumes is not in etcd and is not recovered. novatui has not changed the cluster: the objects come back when you create them with kubectl."
+cmd.undelete.lab: "A lab has no API server, so kubectl works only in a drill that starts one, such as namespace-gone."

@@ -156,7 +156,7 @@ cmd.run.outcome.unknown: "Stopped; the outcome of a step is UNKNOWN."
 cmd.run.outcome.interrupted: "Interrupted."
 cmd.run.outcome.running: "Not finished: still running, or exited without recording a result."
 cmd.run.unknown-step: "Outcome unknown: {{.step}}"
-cmd.hint.no-cluster: "specify one control-plane node to discover the rest: --nodes user@host; or practice on a lab: `novatui drill`"
+cmd.hint.no-cluster: "specify one control-plane node to discover the rest: --nodes user@host, or a cluster file, such as a lab's: --cluster FILE; or practice: `novatui drill`"
 cmd.run.how-to-resume: "To resume: `novatui resume {{.run}}`"
 cmd.run.report: "Report: {{.path}}"
 

@@ -59,7 +59,7 @@ ui.dash.slow-fsync: "{{.node}}: {{.percent}}% of fsyncs over {{.ms}}ms (want und
 ui.dash.risk: "If {{if .disks}}all nodes' disks failed{{else}}all members' databases became corrupt{{end}} now, {{.outcome}}"
 ui.dash.loss.wal: "a restore with WAL replay would lose no writes"
 ui.dash.loss.archive: "a restore from the WAL archive would lose the last {{.age}}"
-ui.dash.loss.snapshot: "a restore could lose the writes of the last {{.age}}{{if not .disks}}, unless a WAL replay keeps them{{end}}"
+ui.dash.loss.snapshot: "a restore could lose the writes of the last {{.age}}{{if .replay}}, unless a WAL replay keeps them{{end}}"
 ui.dash.loss.current: "a restore would lose nothing: no writes since the snapshot"
 ui.dash.loss.unknown: "the data loss would be unknown: no usable backup was found{{if .disks}} outside the nodes{{end}}"
 ui.dash.snapshot.none: "No snapshot found in the nodes' snapshot directories. To save one: `novatui snapshot save`"

@@ -59,7 +59,7 @@ loss.result.none: "Data loss: none. {{.reason}}"
 loss.result.none-seen: "Data loss: none seen. {{.reason}}"
 loss.moment: "Point in time: {{.local}}{{if ne .local .utc}} ({{.utc}}){{end}}."
 loss.check.failed: "The loss could not be checked: {{.why}}"
-loss.why.replay: "Applies the members' WALs to a snapshot. They may have writes that the survivor lacks."
+loss.why.replay: "The members' WALs may have writes that the survivor lacks. If salvage shows no loss, prefer it: it is simpler and needs no snapshot."
 loss.no-replay: "No WAL replay is offered: no snapshot was found that a WAL continues."
 guard.replay-warnings.title: "the replay must have no warnings"
 recovered.replay.title:

@@ -1,6 +1,6 @@
 # Аутентификация etcd: пользователи, роли и пароль.
 help.flag.etcd-user: "`NAME` — пользователь etcd (по умолчанию ETCDCTL_USER)"
-help.flag.etcd-password-file: "`FILE` с его паролем (по умолчанию ETCDCTL_PASSWORD или запрос)"
+help.flag.etcd-password-file: "`FILE` с паролем пользователя etcd (по умолчанию ETCDCTL_PASSWORD или запрос)"
 auth.usage.password-in-flag: "--etcd-user принимает только имя: пароль в командной строке виден всем пользователям этой машины"
 auth.usage.no-password: "в первой строке файла {{.path}} нет пароля"
 auth.usage.file-hint: "В первой строке файла должен быть пароль пользователя etcd."

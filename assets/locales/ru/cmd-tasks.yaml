@@ -71,3 +71,4 @@ cmd.undelete.not-found: "объект {{.object}} не найден (просм�
 cmd.undelete.hint.not-found: "проверьте kind и NAMESPACE/NAME или укажите другой бэкап в --from. Список снапшотов: `novatui snapshot list`"
 cmd.undelete.saved: "Сохранено в {{.path}} (объектов: {{.count}}).{{if .secret}} В файле есть секреты: удалите его, когда закончите.{{end}}"
 cmd.undelete.not-done: "Данные томов не хранятся в etcd и не возвращаются. novatui не менял кластер: объекты вернутся, когда вы создадите их через kubectl."
+cmd.undelete.lab: "На стенде нет API-сервера: kubectl работает только в тренировках, которые его запускают, например namespace-gone."

@@ -166,7 +166,7 @@ cmd.run.outcome.unknown: "Остановлено; результат одног�
 cmd.run.outcome.interrupted: "Прервано."
 cmd.run.outcome.running: "Не завершена: ещё идёт или оборвалась, не записав результат."
 cmd.run.unknown-step: "Результат неизвестен: {{.step}}"
-cmd.hint.no-cluster: "укажите один узел control plane, остальные найдутся по нему: --nodes user@host; или потренируйтесь на стенде: `novatui drill`"
+cmd.hint.no-cluster: "укажите один узел control plane, остальные найдутся по нему: --nodes user@host, или файл кластера, например стенда: --cluster FILE; или потренируйтесь: `novatui drill`"
 cmd.run.how-to-resume: "Продолжить: `novatui resume {{.run}}`"
 cmd.run.report: "Отчёт: {{.path}}"
 

@@ -61,7 +61,7 @@ ui.dash.slow-fsync: "{{.node}}: {{.percent}}% fsync дольше {{.ms}} мс (�
 ui.dash.risk: "Если сейчас {{if .disks}}откажут диски всех узлов{{else}}повредятся базы всех участников{{end}}, {{.outcome}}"
 ui.dash.loss.wal: "восстановление с накатом WAL сохранит все записи"
 ui.dash.loss.archive: "при восстановлении из архива WAL пропадут записи за {{.age}}"
-ui.dash.loss.snapshot: "при восстановлении могут пропасть записи за последние {{.age}}{{if not .disks}}, если их не вернёт накат WAL{{end}}"
+ui.dash.loss.snapshot: "при восстановлении могут пропасть записи за последние {{.age}}{{if .replay}}, если их не вернёт накат WAL{{end}}"
 ui.dash.loss.current: "ничего не пропадёт: после снапшота записей не было"
 ui.dash.loss.unknown: "потери неизвестны: пригодный бэкап{{if .disks}} вне узлов{{end}} не найден"
 ui.dash.snapshot.none: "В каталогах снапшотов на узлах ничего не найдено. Сохранить снапшот: `novatui snapshot save`"

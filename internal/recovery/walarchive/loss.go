@@ -41,7 +41,11 @@ type localBackups struct {
 func readLocalBackups(saved []etcdops.SavedSnapshot) (local localBackups) {
 	for _, s := range saved {
 		if info, err := os.Stat(s.Snapshot.File()); err == nil && info.Size() == s.Snapshot.SizeBytes {
-			local.snapshots = append(local.snapshots, etcdops.Copy{Copy: s.Snapshot, CurrentAt: s.CurrentAt})
+			saved := etcdops.Copy{Copy: s.Snapshot}
+			if info.ModTime().Equal(s.Snapshot.Modified) { // Databases often have the same size.
+				saved.CurrentAt = s.CurrentAt
+			}
+			local.snapshots = append(local.snapshots, saved)
 		}
 		dir := filepath.Dir(s.Snapshot.File())
 		histories, _ := readArchives(dir) // What cannot be read does not count.

@@ -73,11 +73,12 @@ func (v View) ListAttention(w int) []string {
 // renderRisks returns what a disaster would lose. That counts as a passed check only with a WAL archive that runs.
 func (v View) renderRisks(w int) (lines []string, passed []msg.Msg) {
 	loss := v.Verdict.PotentialLoss
+	isUnreached := slices.ContainsFunc(loss.Warnings, func(m msg.Msg) bool { return m.ID == "archive.unreached" })
 	for _, risk := range loss.ListRisksAt(findRevision(v.Facts), v.Now.Sub(v.Facts.CollectedAt), v.P.Age) {
 		// The labels of `status` are too terse here, where no heading says that the disaster has not happened.
 		amount, _ := risk.Args["loss"].(msg.Msg)
 		source, disks := strings.TrimPrefix(amount.ID, "archive.loss."), risk.ID == "archive.risk.disks"
-		outcome := msg.M("ui.dash.loss."+source, "age", amount.Args["age"], "disks", disks)
+		outcome := msg.M("ui.dash.loss."+source, "age", amount.Args["age"], "replay", !disks && !isUnreached, "disks", disks)
 		text, mark := msg.M("ui.dash.risk", "disks", disks, "outcome", outcome), theme.Idle
 		if source == string(etcdops.LossSourceUnknown) {
 			mark = theme.Unknown

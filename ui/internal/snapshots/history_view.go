@@ -28,7 +28,11 @@ func (p *screen) renderTimeline(w int) []string {
 	selected, _ := p.findSelected()
 	for _, snap := range p.listing.Snapshots {
 		if taken := snap.Copy.Moment(); snap.Copy.Condition == history.Whole && !snap.Foreign && !taken.IsZero() {
-			reach.Snapshots = append(reach.Snapshots, timeline.Snapshot{Taken: taken, Continued: snap.Continued, Selected: slices.Equal(snap.Files, selected.Files)})
+			point := timeline.Snapshot{Taken: taken, Continued: snap.Continued, Selected: slices.Equal(snap.Files, selected.Files)}
+			if snap.Copy.HasOldLeases() {
+				point.Written = snap.Copy.Modified
+			}
+			reach.Snapshots = append(reach.Snapshots, point)
 		}
 	}
 	panel := widget.Panel{Title: p.s.P.T("ui.snapshots.title.timeline"), Lines: reach.Render(w - widget.PanelFrame)}

@@ -154,13 +154,26 @@ func (p *screen) formatLiveRow() listRow {
 
 func (p *screen) formatUnknown() string { return p.s.T.S(theme.Dim, p.s.P.T("ui.snapshots.unknown")) }
 
+// formatSpan returns the times between which a snapshot was taken. A file from another day is probably a copy.
+func (p *screen) formatSpan(earliest, latest time.Time) string {
+	day, clock, _ := strings.Cut(p.formatTime(latest), " ")
+	switch from := p.formatTime(earliest); {
+	case from == p.formatTime(latest):
+		return from
+	case strings.HasPrefix(from, day+" "):
+		return from + "–" + clock
+	default:
+		return p.s.P.T("ui.snapshots.taken-after", "time", from)
+	}
+}
+
 func (p *screen) formatSnapshotRow(snap snapshotview.Snapshot) listRow {
 	c, unknown := snap.Copy, p.formatUnknown()
 	row := listRow{unknown, unknown, unknown, p.s.P.Bytes(c.SizeBytes), p.formatStatus(snap), unknown, p.formatWhere(snap)}
 	if taken := c.DateTaking(); !taken.IsZero() {
 		row[colTaken], row[colAge] = p.formatTime(taken), p.formatAge(p.s.Now().Sub(taken))
 		if c.HasOldLeases() && taken.Equal(c.Kubernetes.AsOf) {
-			row[colTaken], row[colAge] = p.s.P.T("ui.snapshots.taken-after", "time", row[colTaken]), "<"+row[colAge]
+			row[colTaken], row[colAge] = p.formatSpan(taken, c.Modified), "<"+row[colAge]
 		}
 	}
 	if c.Condition == history.Whole {

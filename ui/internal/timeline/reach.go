@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -11,6 +12,8 @@ import (
 // Snapshot is a point on the timeline of a Reach.
 type Snapshot struct {
 	Taken time.Time
+	// Written is the time of its file, if Taken is only the earliest time at which it can have been taken.
+	Written time.Time
 	// Continued means that the WALs lead from it to the last write.
 	Continued bool
 	Selected  bool
@@ -32,8 +35,8 @@ var (
 // FindStart returns the time of the oldest snapshot that the WALs continue; false if there is none.
 func (r Reach) FindStart() (start time.Time, found bool) {
 	for _, s := range r.Snapshots {
-		if s.Continued && (!found || s.Taken.Before(start)) {
-			start, found = s.Taken, true
+		if at := cmp.Or(s.Written, s.Taken); s.Continued && (!found || at.Before(start)) {
+			start, found = at, true
 		}
 	}
 	return start, found

@@ -50,8 +50,11 @@ func (p *Plan) recordDeletions(registry, namespace string, d etcdops.Deletions) 
 		}
 	}
 	var revisions []int64
-	for _, id := range p.Objects {
-		revisions = append(revisions, deletedAt[id])
+	for id, revision := range deletedAt {
+		// Pods and Events are not recovered, but their deletions lie between those of the other objects.
+		if id.Namespace == namespace || slices.Contains(p.Objects, id) {
+			revisions = append(revisions, revision)
+		}
 	}
 	began := cmp.Or(d.Terminating[registry+"/namespaces/"+namespace], findLastBurst(revisions))
 	p.deletedEarlier = map[objects.Object]bool{}
