@@ -288,7 +288,7 @@ func TestSnapshotWorkCanBeCancelledOrLeft(t *testing.T) {
 
 func TestSnapshotCountsSayWhatTheyOmit(t *testing.T) {
 	d, _ := openSnapshots(t, "en", "healthy")
-	d.shows("VS LIVE omits Events and Leases")
+	d.shows("VS LIVE: objects except Event and Lease")
 	d.update(tea.WindowSizeMsg{Width: 80, Height: 24}) // The changes take the place of the list.
 	d.pressAndWait("enter")
 	d.shows("without Events and Leases")

@@ -183,7 +183,7 @@ func stateSalvageLoss(in *planning.Input) dataloss.Statement {
 	}
 	others := query.Without(listReplacedNodes(in), []string{source.Node})
 	if compared || isManual(in.Facts) {
-		s.Details = lostWith(in, ofNode(source.Node), others)
+		s.Details = slices.Concat(lostWith(in, ofNode(source.Node), others), describeLaterRenamed(in.Facts, own))
 	}
 	if slices.Contains(diagnosis.Strangers(in.Facts), source.Node) {
 		s.Details = append(s.Details, msg.M("salvage.lost.anew"))
@@ -200,6 +200,16 @@ func stateSalvageLoss(in *planning.Input) dataloss.Statement {
 		s.Summary = msg.M("salvage.lost", "member", in.Label(source.Node), "revision", source.Endpoint.Revision)
 	}
 	return noteNoneSeen(in, s, source, others)
+}
+
+// describeLaterRenamed names a renamed data directory with a higher revision than a survivor's, as a rollback leaves one.
+func describeLaterRenamed(f etcdops.Facts, survivor etcdops.Copy) []msg.Msg {
+	for _, c := range f.Copies.List {
+		if c.Kind == history.Aside && c.Condition == history.Whole && survivor.Revision > 0 && c.Revision > survivor.Revision {
+			return []msg.Msg{msg.M("lost.renamed", "path", nodepath.Join(c.Node, c.Path))}
+		}
+	}
+	return nil
 }
 
 // noteNoneSeen adds to a salvage's at-most statement that no node shows a write which the source lacks.

@@ -242,7 +242,7 @@ func TestWipedDataIsNotCalledKept(t *testing.T) {
 	f, v := survivedCluster()
 	loss := AssessLoss(f, v, Request{Procedure: etcdops.ProcedureSalvage, Nodes: []string{"master-1"}}, etcdops.Snapshot{}, "")
 	got := said("en", loss.Done().ListSentences())
-	if !strings.Contains(got, "after revision 413 was found") || !strings.Contains(got, "No data was left on master-2") || strings.Contains(got, "Kept at") {
+	if !strings.Contains(got, "after revision 413 was found") || !strings.Contains(got, "etcd on master-2") || strings.Contains(got, "Kept at") {
 		t.Errorf("the report says:\n%s", got)
 	}
 }

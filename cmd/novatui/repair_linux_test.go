@@ -171,6 +171,7 @@ func TestRollbackNamesTheNextCommand(t *testing.T) {
 	a := newArchiveLab(t, 3)
 	a.check(a.Break(t.Context(), "lose-quorum"))
 	salvaged := regexp.MustCompile(`\d{8}-\d{6}-salvage-\w+`).FindString(a.run(0, "salvage", "--confirm=nova-lab"))
+	a.put("after-salvage", "")
 	said := a.run(0, "rollback", salvaged, "--confirm=nova-lab",
 		"--override", "rollback-serving=rollback-serving nova-lab", "--override", "rollback-writes=rollback-writes nova-lab")
 	a.requireText(said, "The rollback succeeded", "broken, as it was before that run")
@@ -178,7 +179,7 @@ func TestRollbackNamesTheNextCommand(t *testing.T) {
 	if next == nil {
 		t.Fatalf("no command in\n%s", said)
 	}
-	a.requireText(a.run(0, strings.Fields(next[1])...), "Salvage the cluster")
+	a.requireText(a.run(0, strings.Fields(next[1])...), "Salvage the cluster", "may have later writes")
 }
 
 // Nothing renews the lab's Leases, so only the record of the backup can date it.

@@ -84,7 +84,7 @@ func serviceLine(p widget.Painter, u etcdops.ServiceFacts, probeAge time.Duratio
 	if !u.Seen() {
 		state = p.P.T("common.unknown")
 	}
-	if u.SinceSeconds > 0 && u.Seen() { // "for 0 s" says nothing
+	if u.SinceSeconds > 0 && u.Seen() && !u.FailsAgainAndAgain() { // In a crash loop, the state changes between probes.
 		state += " " + p.P.T("ui.card.since", "d", p.P.Duration(time.Duration(u.SinceSeconds)*time.Second+probeAge))
 	}
 	parts := []string{p.P.T("ui.card.unit", "state", state)}

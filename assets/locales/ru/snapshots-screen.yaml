@@ -33,7 +33,7 @@ ui.snapshots.dir: "Рабочий каталог, куда сохраняет b:
 ui.snapshots.content: "Ревизия {{.revision}}, ключей: {{.keys}}, {{.size}}, {{if .idle}}последний heartbeat Kubernetes{{else if .dated}}данные на{{else}}файл изменён{{end}} {{.time}}"
 ui.snapshots.since: "Объекты с тех пор до последнего поиска: +{{.added}} добавлено, ~{{.changed}} изменено, -{{.deleted}} удалено. Event и Lease не учитываются."
 ui.snapshots.uncounted: "без Event и Lease"
-ui.snapshots.uncounted.list: "ОТЛИЧИЯ без Event и Lease"
+ui.snapshots.uncounted.list: "ОТЛИЧИЯ: объекты, кроме Event и Lease"
 ui.snapshots.since-unknown: "С текущими данными не сравнивался (enter)"
 ui.snapshots.not-verified: "Не удалось проверить {{.file}}: {{.why}}"
 ui.snapshots.holds-secrets: "Содержит Secret; доступно только вам (0600)."

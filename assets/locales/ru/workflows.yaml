@@ -228,7 +228,7 @@ proof.api-writes-not: "после восстановления не замече
 proof.line.writes: "последняя запись на ревизии {{.revision}}"
 proof.api-untold: "не удалось проверить готовность API Kubernetes на {{.node}}"
 proof.snapshot: "данные совпадают со снапшотом"
-proof.snapshot.detail: "исходное число ключей то же, {{.n}}; ревизия {{.revision}} не ниже, чем в снапшоте"
+proof.snapshot.detail: "ключей после запуска столько же, {{.n}}; ревизия {{.revision}} не ниже, чем в снапшоте"
 proof.snapshot-revision: "ревизия не ниже, чем в снапшоте"
 proof.keys-not-compared: "{{.revision}}; исходное число ключей {{.n}} (не сравнивается: утилиты до 3.6 считают иначе)"
 proof.keys-compacted: "{{.revision}}; исходное число ключей уже не узнать: API-сервер выполнил compaction"

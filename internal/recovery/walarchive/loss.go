@@ -31,6 +31,9 @@ type backup struct {
 	offNode bool
 }
 
+// isKnownToPrecede reports whether its content is known, and older than a time.
+func (b backup) isKnownToPrecede(t time.Time) bool { return b.data.Index > 0 && b.at.Before(t) }
+
 // localBackups is what is in the directories that snapshots were saved to.
 type localBackups struct {
 	snapshots []etcdops.Copy
@@ -92,7 +95,7 @@ func EstimateLoss(f etcdops.Facts, m Machine) etcdops.PotentialLoss {
 	case f.Platform().Traits().Operated || !isWALKnown || now.Index == 0:
 	case slices.ContainsFunc(backups, isReached):
 		loss.DatabasesLost = etcdops.LossEstimate{Source: etcdops.LossSourceWAL, Seconds: new(int64)}
-	case len(backups) > 0 && backups[0].data.Index > 0 && backups[0].at.Before(f.CollectedAt):
+	case len(backups) > 0 && backups[0].isKnownToPrecede(f.CollectedAt):
 		loss.Warnings = append(loss.Warnings, msg.M("archive.unreached", "time", msg.Stamp(backups[0].at)))
 	}
 	if warning := findStopped(f, m.Name, member.ClusterID, local.histories); !warning.Zero() {

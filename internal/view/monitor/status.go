@@ -115,7 +115,7 @@ func (s *Status) updateMembers(diagnosed etcdops.Facts, v etcdops.Verdict) {
 		case before.Answers && !e.Answers, before.Healthy && !e.Healthy, hasServiceChanged(diagnosed.Nodes[at].Service, s.Facts.Nodes[at].Service):
 			member.State, member.Healthy, member.Leader = s.Facts.Nodes[at].PlainState(), false, false
 		case !before.Healthy && e.Healthy: // Only a diagnosis can tell whether it serves the right data.
-			member.State = etcdops.StateUnknown
+			member.State, member.Leader = etcdops.StateUnknown, e.IsLeader()
 		case member.Healthy && e.RaftIndex != before.RaftIndex: // Members are polled at different moments, so each is compared with itself.
 			member.Leader, member.Lag = e.IsLeader(), int64(e.RaftIndex-min(e.Applied, e.RaftIndex)) //nolint:gosec // A negative lag is shown as unknown.
 		}

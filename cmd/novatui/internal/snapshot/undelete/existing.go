@@ -95,6 +95,10 @@ func printDeleted(c output.Console, p Plan) {
 		return
 	}
 	last, earlier := p.divideDeleted()
-	printList(c, msg.M("undelete.title.deleted-last"), listByKind(last, len(last)))
+	names := len(last)
+	if len(p.Existing) == 0 { // Everything else is among them.
+		names = fewNames
+	}
+	printList(c, msg.M("undelete.title.deleted-last"), listByKind(last, names))
 	printList(c, msg.M("undelete.title.deleted-earlier"), listByKind(earlier, len(earlier)))
 }
