@@ -55,6 +55,7 @@ func (r copyReader) compareChosen(ctx context.Context, f *Facts, chosen []int) {
 		indexes[i], err = r.indexOf(ctx, f, list[which])
 		return err
 	})
+	r.catchUpReference(ctx, f, list[chosen[0]], indexes)
 	past := pastStates{clients: r.clients, facts: f, listed: map[pastState]history.Index{}}
 	for i, which := range chosen[1:] {
 		to := history.Compare(indexes[i+1], indexes[0])
@@ -75,6 +76,28 @@ func (r copyReader) compareChosen(ctx context.Context, f *Facts, chosen []int) {
 		if to.Line != history.Foreign && to.Line != history.Unknown {
 			list[which].Instead = objects.Diff(indexes[0], indexes[i+1]).Count()
 		}
+	}
+}
+
+// catchUpReference reads a serving reference, the first of the indexes, again if another copy has a later revision.
+// Otherwise the writes between two reads would look like data that only one member has.
+func (r copyReader) catchUpReference(ctx context.Context, f *Facts, reference Copy, indexes []history.Index) {
+	isLater := func(x history.Index) bool { return x.Revision > indexes[0].Revision }
+	n, _ := f.NodeByName(reference.Node)
+	if reference.Kind != history.Member || !n.Endpoint.Healthy || !slices.ContainsFunc(indexes, isLater) {
+		return
+	}
+	e, err := r.clients.endpointOf(n)
+	if err != nil {
+		return
+	}
+	// A linearizable read waits for all that any member has applied. Without one, the later index is still the better.
+	_ = e.call(ctx, askTimeout, func(ctx context.Context) error {
+		_, err := e.kv.Get(ctx, "health")
+		return err //nolint:wrapcheck // It is ignored.
+	})
+	if x, err := e.index(ctx, indexLimit, reference.Kubernetes); err == nil {
+		indexes[0] = x
 	}
 }
 

@@ -1,9 +1,12 @@
 package etcdops
 
 import (
+	"context"
+	"fmt"
 	"os"
 	"runtime"
 	"slices"
+	"sync"
 	"testing"
 
 	"github.com/novatui/novatui/etcdops/history"
@@ -36,6 +39,44 @@ func TestChosenCopyIsCompared(t *testing.T) {
 	}
 	if f.Copies.List[at].To.Line != history.Unknown {
 		t.Error("the facts of the caller were changed")
+	}
+}
+
+// Members are read at different moments, and those without a common hash are compared key by key.
+func TestWritesDuringTheSearchAreNoSplit(t *testing.T) {
+	labtest.OnlyMore(t)
+	t.Parallel()
+	c, _, _ := labCluster(t, lab.Options{Nodes: 3})
+	f, err := c.Collect(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	e, err := c.clients.endpointOf(f.Nodes[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx, stop := context.WithCancel(t.Context())
+	var writers sync.WaitGroup
+	defer writers.Wait()
+	defer stop()
+	for w := range 8 {
+		writers.Go(func() {
+			for i := 0; ctx.Err() == nil; i++ {
+				_, _ = e.kv.Put(ctx, fmt.Sprint("/registry/configmaps/default/busy-", w, "-", i%100), "") // Enough of them succeed.
+			}
+		})
+	}
+	for range 30 {
+		f.Copies.List = nil
+		for _, n := range f.Nodes {
+			f.Copies.List = append(f.Copies.List, Copy{Copy: history.Copy{Node: n.Node, Kind: history.Member, Condition: history.Whole}})
+		}
+		c.reader.compareChosen(t.Context(), &f, []int{0, 1, 2})
+		for _, member := range f.Copies.List[1:] {
+			if member.To.Line != history.Same && member.To.Line != history.Older {
+				t.Fatalf("%s is %q", member.Node, member.To.Line)
+			}
+		}
 	}
 }
 
