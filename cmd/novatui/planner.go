@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
@@ -12,6 +13,7 @@ import (
 	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/pointintime"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/recovery/replay"
+	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
@@ -64,7 +66,7 @@ func (pl planner) planRecovery(ctx context.Context, r session.RecoveryRequest) (
 		if r.Recovery == etcdops.RecoveryRescue {
 			pl.term.advise("cmd.rescue.reading")
 		} else if pl.term.attended() { // Nobody waits for it in a log.
-			pl.term.advise("replay.reading")
+			pl.announceReplay(r.Plain)
 		}
 	}
 	r.Ended = func(notes []msg.Msg, err error) {
@@ -91,6 +93,16 @@ func (pl planner) confirmSource(ctx context.Context, plain engine.Plan, blocked 
 	}
 	source := engine.Plan{Procedure: plain.Procedure, Title: plain.Title, Guards: blocked}
 	return pl.term.runner().AskOverrides(ctx, source, &engine.Approval{Overrides: overrides})
+}
+
+// announceReplay names the snapshot that a replay starts from. The plan that follows has only the replay's result.
+func (pl planner) announceReplay(plain engine.Plan) {
+	opened, err := workflows.Open(plain)
+	if err != nil || len(opened.Before.Snapshots) == 0 {
+		pl.term.advise("replay.reading")
+		return
+	}
+	pl.term.advise("replay.reading.named", "name", remote.OneLine(filepath.Base(opened.Before.Snapshots[0].Path)))
 }
 
 func (pl planner) printNotes(notes []msg.Msg, err error) {

@@ -49,6 +49,9 @@ func (c *Commit) Coach() msg.Msg {
 	if c.asks == compares {
 		return msg.M("drill.coach.compared")
 	}
+	if ids, _ := c.answers(); c.asks == asksProcedure && c.at < len(ids) && msg.Known("ui.runbook."+ids[c.at]) {
+		return msg.M("ui.runbook." + ids[c.at])
+	}
 	return msg.M("drill.coach.commit")
 }
 

@@ -65,7 +65,7 @@ cmd.diagnose.next-confirm: "This command first shows what you must confirm, and 
 cmd.diagnose.reading-copies: "Reading snapshots and data directories on the nodes; this can take 30s."
 cmd.diagnose.doubt: "another user could have written it: {{.why}}"
 cmd.diagnose.look: "To inspect it, run as root on a node:"
-cmd.diagnose.snapshots: "Snapshots found:"
+cmd.diagnose.snapshots: "Snapshots found, dated by their last Kubernetes heartbeat if they have one:"
 cmd.diagnose.no-writes-since: "Writes unavailable since {{.time}}."
 cmd.diagnose.no-snapshots: "No snapshots found on the reachable nodes."
 cmd.diagnose.save-one: "A restore needs a snapshot. Save one to this machine: `{{.command}}`"

@@ -11,6 +11,7 @@ copies.folder: "{{.path}} is a directory. Specify a snapshot in it{{if .file}}: 
 copies.no-file: "\"live\" is not a file: use novatui diagnose to check the cluster"
 
 copies.col.as-of: "AS OF"
+copies.as-of.bound: "AS OF is the last Kubernetes heartbeat in a copy. Some were saved later, and may have later writes."
 copies.col.copy: "SNAPSHOT"
 copies.col.keys: "KEYS"
 copies.col.size: "SIZE"

@@ -60,7 +60,7 @@ drill.grade.diagnosis: "Diagnosis"
 drill.grade.repair: "Repair"
 drill.grade.points: "{{.n}}{{if .of}} of {{.of}}{{end}}"
 drill.grade.incident: "Real incident:"
-drill.grade.wait: "the timer only confirms that the repair lasts. If you quit now, you are scored on your progress so far."
+drill.grade.wait: "the score is recorded when the timer ends. Quitting costs no points: you can resume the drill later."
 drill.grade.coach: "press q to quit. `novatui drill` starts the next drill."
 
 cmd.drill.open: "Resuming the open drill: {{.title}} (started {{.ago}} ago). To end it: `novatui drill end`"

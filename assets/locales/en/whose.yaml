@@ -62,8 +62,8 @@ copy.growing: "not usable yet: still being written"
 copy.data: "the member's own database (revision {{.revision}})"
 copy.aside: "unused data directory (revision {{.revision}})"
 copy.lacks:
-  one: "1 change behind the newest data"
-  other: "{{.n}} changes behind the newest data"
+  one: "at least {{.n}} change behind the newest data"
+  other: "at least {{.n}} changes behind the newest data"
 lost.newer:
   one: "The latest changes to {{.n}} object from {{.member}}{{if ne .member .node}} on {{.node}}{{end}} will be lost ({{.objects}}). Its data will be kept at {{.aside}}."
   other: "The latest changes to {{.n}} objects from {{.member}}{{if ne .member .node}} on {{.node}}{{end}} will be lost ({{.objects}}). Its data will be kept at {{.aside}}."

@@ -67,7 +67,7 @@ cmd.diagnose.next-confirm: "Сначала эта команда покажет,
 cmd.diagnose.reading-copies: "Читаем снапшоты и каталоги данных на узлах; это может занять 30 с."
 cmd.diagnose.doubt: "его мог записать другой пользователь: {{.why}}"
 cmd.diagnose.look: "Для проверки выполните на узле от root:"
-cmd.diagnose.snapshots: "Найденные снапшоты:"
+cmd.diagnose.snapshots: "Найденные снапшоты (время — по последнему heartbeat Kubernetes, если он есть):"
 cmd.diagnose.no-writes-since: "Запись невозможна с {{.time}}."
 cmd.diagnose.no-snapshots: "На доступных узлах снапшотов не найдено."
 cmd.diagnose.save-one: "Для восстановления нужен снапшот. Сохранить его на этой машине: `{{.command}}`"

@@ -11,6 +11,7 @@ copies.folder: "{{.path}} — это каталог. Укажите снапшо
 copies.no-file: "live — не файл: состояние кластера покажет novatui diagnose"
 
 copies.col.as-of: "ДАННЫЕ НА"
+copies.as-of.bound: "ДАННЫЕ НА — последний heartbeat Kubernetes в копии. Часть копий сохранена позже, и в них могут быть более поздние записи."
 copies.col.copy: "СНАПШОТ"
 copies.col.keys: "КЛЮЧЕЙ"
 copies.col.size: "РАЗМЕР"

@@ -174,7 +174,7 @@ step.copy-snapshot.done: "Сделан снапшот с копии данных
 step.disarm.done: "Alarm снят"
 step.snapshot.done: "Сделан снапшот {{.member}}"
 step.copy.done: "Снапшот скопирован на {{.node}}"
-step.stop.done: "Остановили etcd на {{.node}} и запретили перезапуск"
+step.stop.done: "etcd на {{.node}} был остановлен с запретом перезапуска"
 step.api-off.done: "API-сервер на {{.node}} остановлен"
 step.api-on.done: "API-сервер на {{.node}} запущен"
 step.stopped.done: "Проверено, что etcd на {{.node}} остановлен"

@@ -24,6 +24,8 @@ type Process struct {
 	First, Last time.Time
 	// Served is also set for a process whose start lies before the log.
 	Served bool
+	// Stopping is when it was told to stop, if it was. It may log for seconds after that.
+	Stopping time.Time
 }
 
 // FindError returns the newest error of the present trouble, if there is one.
@@ -150,6 +152,9 @@ func findLogTimes(log []etcdops.LogLine, skew time.Duration) (processes []Proces
 		}
 		p := &processes[len(processes)-1]
 		p.Last, p.Served = at, p.Served && !strings.Contains(l.Text, starting) || strings.Contains(l.Text, serving)
+		if p.Stopping.IsZero() && strings.Contains(l.Text, shuttingDown) {
+			p.Stopping = at
+		}
 	}
 	return processes, errors
 }

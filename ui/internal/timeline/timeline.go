@@ -3,6 +3,7 @@
 package timeline
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -201,7 +202,7 @@ func (v View) withdrawServing(rows [][]cell, a axis) {
 func (m Member) drawProcesses(fill func(from, to time.Time, c cell), now time.Time) {
 	for i, p := range m.Processes {
 		if p.Served {
-			fill(p.First, p.Last, running)
+			fill(p.First, cmp.Or(p.Stopping, p.Last), running)
 			continue
 		}
 		if i+1 < len(m.Processes) {

@@ -99,6 +99,9 @@ func (c Console) WriteSnapshots(list []ListedSnapshot) error {
 			formatKeys(snap), saved.NovaVersion, cmp.Or(saved.KubernetesVersion, snap.Distro.Release), c.formatBeside(snap))
 	}
 	err := c.WriteTable(t)
+	if slices.ContainsFunc(list, func(row ListedSnapshot) bool { return row.Copy.HasOldLeases() }) {
+		c.PrintWrapped(c.T("copies.as-of.bound"))
+	}
 	if slices.ContainsFunc(list, func(row ListedSnapshot) bool { return row.Token == distro.TokenMismatch }) {
 		c.PrintWrapped(c.T("distro-backup.list.mismatch"))
 	}
