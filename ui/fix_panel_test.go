@@ -11,7 +11,7 @@ import (
 
 func TestFixesShowTheirCost(t *testing.T) {
 	d := openIncident(t, "en", "rejoin", 120, 36)
-	d.shows("Timeline", "› Rejoin member none ~20s ★ recommended", "Restart members none ~10s", "Restore snapshot from ")
+	d.shows("Timeline", "› Rejoin member none ~20s ★ recommended", "Restart members none ~10s", "Restore snapshot at most since ")
 	d.press("m", "down", "down", "down").shows("› Salvage survivor ✗ blocked")
 }
 

@@ -135,7 +135,7 @@ func TestChatMakesNoLinkOfANode(t *testing.T) {
 }
 
 func TestIncidentBoundsALossThatWasNotSeen(t *testing.T) {
-	for want, after := range map[string]time.Time{"revision 386.": {}, "2026-11-03 14:00:00 UTC.": time.Date(2026, 11, 3, 14, 0, 0, 0, time.UTC)} {
+	for want, after := range map[string]time.Time{"revision 386.": {}, "2026-11-03 14:00:00 UTC (the last Kubernetes heartbeat).": time.Date(2026, 11, 3, 14, 0, 0, 0, time.UTC)} {
 		i := Incident{Doing: msg.Raw("Salvage"), Loss: stateAtMost(386, after, msg.Msg{})}
 		i.Loss.Seen = dataloss.Seen{None: true}
 		if got := msg.New("en").S(i.doing()); !strings.HasSuffix(got, "none seen; at most, the writes after "+want) {

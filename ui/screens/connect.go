@@ -138,9 +138,10 @@ func (c *Connect) Update(m tea.Msg) tea.Cmd {
 }
 
 // stale reports whether the runs must be asked for again: what another process does changes
-// all the time.
+// all the time, and one may resume an unfinished run at any moment.
 func (c *Connect) stale() bool {
-	return c.s.underway() && c.asked && c.finding != finds && c.s.Now().Sub(c.askedAt) >= statusEvery
+	mayBeResumed := len(c.s.Unfinished) > 0 && c.s.Run == nil && !c.s.Starting() && c.s.FactsAt.After(c.askedAt)
+	return (c.s.underway() || mayBeResumed) && c.asked && c.finding != finds && c.s.Now().Sub(c.askedAt) >= statusEvery
 }
 
 // connected keeps how a login ended, and goes on when it was the last one.

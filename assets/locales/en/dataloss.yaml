@@ -52,7 +52,7 @@ guard.newer-data-exists.majority: "the healthy majority has every committed writ
 loss.label.checking: "checking…"
 loss.label.unchecked: "not checked"
 loss.line: "Data loss{{if .bound}}, at most{{end}}: {{.loss}}."
-loss.line.none-seen.time: "Data loss: none seen; at most, the writes after {{.time}}."
+loss.line.none-seen.time: "Data loss: none seen; at most, the writes after {{.time}} (the last Kubernetes heartbeat)."
 loss.line.none-seen.revision: "Data loss: none seen; at most, the writes after revision {{.revision}}."
 loss.tile.at-most: "at most"
 loss.result.none: "Data loss: none. {{.reason}}"

@@ -469,7 +469,7 @@ diagnosis.dont.new-certs-before-clock: "Do not issue certificates until the cloc
 diagnosis.dont.kill-blindly: "Do not kill an unidentified process."
 diagnosis.dont.disarm-first: "Do not disarm the alarm before freeing space."
 diagnosis.dont.restart-again: "Do not keep restarting failed members: they will fail the same way."
-diagnosis.dont.copy-data-dir: "Do not copy a data directory from one member to another."
+diagnosis.dont.copy-data-dir: "Do not copy data directories between members."
 diagnosis.dont.let-it-serve: "Do not let it serve: clients would use the wrong cluster."
 diagnosis.dont.rejoin-stranger: "Do not stop or rejoin these members: each belongs to its own cluster."
 diagnosis.dont.delete-snapshots: "Do not delete old snapshots until this is resolved."

@@ -58,7 +58,7 @@ guard.newer-data-exists.majority: "у исправного большинств�
 loss.label.checking: "проверка…"
 loss.label.unchecked: "не проверено"
 loss.line: "Потери{{if .bound}} в худшем случае{{end}}: {{.loss}}."
-loss.line.none-seen.time: "Потери не выявлены; в худшем случае это записи после {{.time}}."
+loss.line.none-seen.time: "Потери не выявлены; в худшем случае это записи после последнего heartbeat Kubernetes ({{.time}})."
 loss.line.none-seen.revision: "Потери не выявлены; в худшем случае это записи после ревизии {{.revision}}."
 loss.tile.at-most: "в худшем случае"
 loss.result.none: "Потерь нет. {{.reason}}"

@@ -82,7 +82,8 @@ func (m *Monitor) Evaluate(f etcdops.Facts, v etcdops.Verdict, diagnosedAt time.
 		s.State = WritesBlocked
 	}
 	s.KubernetesDegraded = s.State == Degraded && v.State == etcdops.ClusterHealthy && s.Quorum == v.Quorum
-	s.Superseded = supersedes(s.State, ConvertStates(v.State, v.Kubernetes.State)) && s.Outdated || anyNode(wasStartedOrStopped)
+	s.Superseded = supersedes(s.State, ConvertStates(v.State, v.Kubernetes.State)) && s.Outdated ||
+		anyNode(wasStartedOrStopped) || anyNode(hasReturned) || anyNode(hasNewAlarm)
 	m.evaluateWrites(&s, diagnosedAt)
 	s.Facts = now
 	s.Facts.Nodes = ShareQuotaAlarm(now.Nodes)
@@ -92,6 +93,15 @@ func (m *Monitor) Evaluate(f etcdops.Facts, v etcdops.Verdict, diagnosedAt time.
 
 func contradicts(diagnosed, now etcdops.NodeFacts) bool {
 	return !isSameState(diagnosed.Endpoint, now.Endpoint) || diagnosed.Readyz.OK != now.Readyz.OK || hasServiceChanged(diagnosed.Service, now.Service)
+}
+
+// hasReturned reports whether a member that was diagnosed as not responding serves again.
+func hasReturned(diagnosed, now etcdops.NodeFacts) bool {
+	return !diagnosed.Endpoint.Answers && now.Endpoint.Healthy
+}
+
+func hasNewAlarm(diagnosed, now etcdops.NodeFacts) bool {
+	return len(diagnosed.Endpoint.Alarms) == 0 && len(now.Endpoint.Alarms) > 0
 }
 
 func supersedes(now, diagnosed State) bool {
