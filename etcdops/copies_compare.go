@@ -84,7 +84,7 @@ func (r copyReader) compareChosen(ctx context.Context, f *Facts, chosen []int) {
 func (r copyReader) catchUpReference(ctx context.Context, f *Facts, reference Copy, indexes []history.Index) {
 	isLater := func(x history.Index) bool { return x.Revision > indexes[0].Revision }
 	n, _ := f.NodeByName(reference.Node)
-	if reference.Kind != history.Member || !n.Endpoint.Healthy || !slices.ContainsFunc(indexes, isLater) {
+	if reference.Kind != history.Member || !n.Endpoint.Healthy || indexes[0].Revision == 0 || !slices.ContainsFunc(indexes, isLater) {
 		return
 	}
 	e, err := r.clients.endpointOf(n)

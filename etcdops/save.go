@@ -69,7 +69,7 @@ func (c *Collector) SaveCurrent(ctx context.Context, f Facts, to io.Writer) (Sna
 // zero unless all members follow one leader: a stale member that was forced into a cluster of its own serves reads too.
 func (f Facts) dateRead(n NodeFacts, began time.Time) time.Time {
 	isApart := func(other NodeFacts) bool {
-		return !other.Endpoint.Healthy || other.Endpoint.LeaderID != n.Endpoint.LeaderID
+		return !other.Bare() && (!other.Endpoint.Healthy || other.Endpoint.LeaderID != n.Endpoint.LeaderID)
 	}
 	if n.Host.SkewErrorMillis < 0 || slices.ContainsFunc(f.Nodes, isApart) {
 		return time.Time{}

@@ -158,6 +158,8 @@ type Deletions struct {
 	// Terminating has, by the key of a namespace, the revision at which Kubernetes last began to delete it, or 1 if
 	// that was compacted. It stays if the namespace is created again, as GitOps tools do at once.
 	Terminating map[string]int64
+	// Created has, by the key of a namespace, the revision at which it was last created.
+	Created map[string]int64
 }
 
 func (d Deletions) record(ev *mvccpb.Event, prefix string) {
@@ -179,6 +181,8 @@ func (d Deletions) record(ev *mvccpb.Event, prefix string) {
 		if ev.GetPrevKv() == nil {
 			d.Terminating[key] = 1
 		}
+	case ev.GetKv().GetCreateRevision() == revision:
+		d.Created[key] = revision
 	}
 }
 
@@ -206,7 +210,7 @@ func (c *Collector) ListDeletions(ctx context.Context, f Facts, prefix string) (
 func (e *endpoint) deleted(ctx context.Context, prefix string, last int64) (Deletions, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	gone := Deletions{Values: map[string][]byte{}, Revisions: map[string]int64{}, Terminating: map[string]int64{}}
+	gone := Deletions{Values: map[string][]byte{}, Revisions: map[string]int64{}, Terminating: map[string]int64{}, Created: map[string]int64{}}
 	for from := int64(1); ; {
 		stream, err := pb.NewWatchClient(e.conn).Watch(ctx)
 		if err != nil {

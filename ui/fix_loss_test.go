@@ -24,10 +24,10 @@ func TestLossColumnTellsTheFixesApart(t *testing.T) {
 		age  time.Duration
 		seen dataloss.Seen
 	}{
-		"none seen":  {time.Hour, dataloss.Seen{None: true}},
-		"27+ writes": {time.Minute, dataloss.Seen{Writes: 27}},
-		"last 24h":   {24 * time.Hour, dataloss.Seen{Writes: 27}},
-		"at most since ":      {time.Minute, dataloss.Seen{}},
+		"none seen":      {time.Hour, dataloss.Seen{None: true}},
+		"27+ writes":     {time.Minute, dataloss.Seen{Writes: 27}},
+		"last 24h":       {24 * time.Hour, dataloss.Seen{Writes: 27}},
+		"at most since ": {time.Minute, dataloss.Seen{}},
 	} {
 		d := drive(t, "en", "quorum-lost", 80, 24, nil).toDiagnose()
 		loss := dataloss.Statement{Bounds: dataloss.Bounds{Kind: dataloss.AtMost, After: d.now.Add(-c.age)}, Seen: c.seen}

@@ -205,7 +205,8 @@ func stateSalvageLoss(in *planning.Input) dataloss.Statement {
 // describeLaterRenamed names a renamed data directory with a higher revision than a survivor's, as a rollback leaves one.
 func describeLaterRenamed(f etcdops.Facts, survivor etcdops.Copy) []msg.Msg {
 	for _, c := range f.Copies.List {
-		if c.Kind == history.Aside && c.Condition == history.Whole && survivor.Revision > 0 && c.Revision > survivor.Revision {
+		isOurs := c.Condition == history.Whole && !c.Empty && c.Kubernetes.UID == survivor.Kubernetes.UID
+		if c.Kind == history.Aside && isOurs && survivor.Revision > 0 && c.Revision > survivor.Revision {
 			return []msg.Msg{msg.M("lost.renamed", "path", nodepath.Join(c.Node, c.Path))}
 		}
 	}

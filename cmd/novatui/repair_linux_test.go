@@ -179,7 +179,14 @@ func TestRollbackNamesTheNextCommand(t *testing.T) {
 	if next == nil {
 		t.Fatalf("no command in\n%s", said)
 	}
-	a.requireText(a.run(0, strings.Fields(next[1])...), "Salvage the cluster", "may have later writes")
+	planned := a.run(0, strings.Fields(next[1])...)
+	a.requireText(planned, "Salvage the cluster", "may have later writes", "novatui snapshot recover")
+	renamed := regexp.MustCompile(`master-\d:(/\S+)/member/snap/db`).FindStringSubmatch(planned)
+	if renamed == nil {
+		t.Fatalf("no renamed data in\n%s", planned)
+	}
+	a.run(0, "snapshot", "recover", renamed[1], "--out", "later.db")
+	a.requireText(read(t, filepath.Join(a.home, "later.db")), "after-salvage")
 }
 
 // Nothing renews the lab's Leases, so only the record of the backup can date it.

@@ -140,7 +140,8 @@ func (c *Connect) Update(m tea.Msg) tea.Cmd {
 // stale reports whether the runs must be asked for again: what another process does changes
 // all the time, and one may resume an unfinished run at any moment.
 func (c *Connect) stale() bool {
-	mayBeResumed := len(c.s.Unfinished) > 0 && c.s.Run == nil && !c.s.Starting() && c.s.FactsAt.After(c.askedAt)
+	isLocal := len(c.s.Unfinished) > 0 && len(c.s.Unfinished[0].Nodes) == 0 // A failed SSH command would hide any other.
+	mayBeResumed := isLocal && c.s.Run == nil && !c.s.Starting() && c.s.FactsAt.After(c.askedAt)
 	return (c.s.underway() || mayBeResumed) && c.asked && c.finding != finds && c.s.Now().Sub(c.askedAt) >= statusEvery
 }
 

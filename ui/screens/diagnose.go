@@ -341,9 +341,13 @@ func (d *Diagnose) tone() theme.Token {
 func (d *Diagnose) goOn() overlay.Overlay {
 	s := d.s
 	connect := s.stack[0].(*Connect)
+	offered := s.Unfinished[0].ID
 	var items []overlay.Item
 	for _, choice := range connect.choices() {
 		item := overlay.Item{Label: msg.M("ui.connect.choice." + choice), Do: func() tea.Cmd {
+			if len(s.Unfinished) == 0 || s.Unfinished[0].ID != offered { // Another process has ended it meanwhile.
+				return nil
+			}
 			s.BackTo(StepConnect)
 			return connect.take(choice)
 		}}

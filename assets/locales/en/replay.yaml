@@ -6,7 +6,7 @@ replay.usage.until: "“{{.given}}” is not a revision, a past time or a deleti
 replay.offer: "The members' WALs may still have the writes after this snapshot. This plan does not keep them; the same command with --replay does."
 replay.command.read: "read {{.path}}"
 replay.reading: "Downloading the snapshot and the WALs…"
-replay.reading.named: "Downloading {{.name}} and the WALs…"
+replay.reading.named: "Reading {{.name}} and the WALs…"
 replay.progress: "Replaying"
 
 replay.node.unread: "{{.node}}: the WAL could not be read: {{.why}}"

@@ -78,7 +78,7 @@ lost.unread: "The data of {{.member}}{{if ne .member .node}} on {{.node}}{{end}}
 lost.unread.done: "The data of {{.member}}{{if ne .member .node}} on {{.node}}{{end}} could not be compared, so it may have been newer. Kept at {{.aside}}."
 lost.wiped: "etcd on {{.node}} has no data left to compare."
 lost.wiped.done: "etcd on {{.node}} had no data left to compare."
-lost.renamed: "The renamed data at {{.path}} may have later writes. They stay there, and do not come back into the cluster."
+lost.renamed: "The renamed data at {{.path}} may have later writes. They do not come back into the cluster, but `novatui snapshot recover` can read them."
 lost.renamed.done: "The renamed data at {{.path}} may have later writes. They were left there, and are not in the cluster."
 guard.newer-data-exists.wiped: "it is not in the data directory"
 diagnosis.head.newer: "The running members reverted to an earlier state: only {{.node}} has the newest data ({{.n}} objects)."

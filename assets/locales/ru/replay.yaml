@@ -6,7 +6,7 @@ replay.usage.until: "«{{.given}}» — не ревизия, не время в 
 replay.offer: "В WAL участников могли остаться записи, сделанные после этого снапшота. Этот план их не сохранит, а та же команда с --replay сохранит."
 replay.command.read: "прочитать {{.path}}"
 replay.reading: "Скачивание снапшота и WAL…"
-replay.reading.named: "Скачивание {{.name}} и WAL…"
+replay.reading.named: "Чтение {{.name}} и WAL…"
 replay.progress: "Накат WAL"
 
 replay.node.unread: "{{.node}}: не удалось прочитать WAL: {{.why}}"

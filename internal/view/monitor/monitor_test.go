@@ -213,6 +213,30 @@ func TestLastingDisagreementDoesNotRepeatTheDiagnosis(t *testing.T) {
 	}
 }
 
+func TestReturnAndNewAlarmSupersedeTheDiagnosis(t *testing.T) {
+	healthy, _ := newHealthyCluster()
+	serving := healthy.Nodes[1].Endpoint
+	alarmed := serving
+	alarmed.Alarms = []string{etcdops.AlarmNoSpace}
+	for name, c := range map[string]struct {
+		diagnosed, polled etcdops.EndpointFacts
+		superseded        bool
+	}{
+		"back":        {refused, serving, true},
+		"still down":  {refused, refused, false},
+		"new alarm":   {serving, alarmed, true},
+		"known alarm": {alarmed, alarmed, false},
+	} {
+		f, v := newHealthyCluster()
+		f.Nodes[1].Endpoint, v.State = c.diagnosed, etcdops.ClusterDegraded
+		var m Monitor
+		m.RecordEndpoint("b", after(1), c.polled)
+		if s := m.Evaluate(f, v, start); s.Superseded != c.superseded {
+			t.Errorf("%s: superseded %t", name, s.Superseded)
+		}
+	}
+}
+
 func TestServiceOfADownMember(t *testing.T) {
 	service := func(state etcdops.ServiceState, restarts int) etcdops.ServiceFacts {
 		return etcdops.ServiceFacts{State: state, Restarts: restarts}

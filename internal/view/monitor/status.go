@@ -82,8 +82,7 @@ func (m *Monitor) Evaluate(f etcdops.Facts, v etcdops.Verdict, diagnosedAt time.
 		s.State = WritesBlocked
 	}
 	s.KubernetesDegraded = s.State == Degraded && v.State == etcdops.ClusterHealthy && s.Quorum == v.Quorum
-	s.Superseded = supersedes(s.State, ConvertStates(v.State, v.Kubernetes.State)) && s.Outdated ||
-		anyNode(wasStartedOrStopped) || anyNode(hasReturned) || anyNode(hasNewAlarm)
+	s.Superseded = supersedes(s.State, ConvertStates(v.State, v.Kubernetes.State)) && s.Outdated || anyNode(hasOtherCause)
 	m.evaluateWrites(&s, diagnosedAt)
 	s.Facts = now
 	s.Facts.Nodes = ShareQuotaAlarm(now.Nodes)
@@ -95,13 +94,11 @@ func contradicts(diagnosed, now etcdops.NodeFacts) bool {
 	return !isSameState(diagnosed.Endpoint, now.Endpoint) || diagnosed.Readyz.OK != now.Readyz.OK || hasServiceChanged(diagnosed.Service, now.Service)
 }
 
-// hasReturned reports whether a member that was diagnosed as not responding serves again.
-func hasReturned(diagnosed, now etcdops.NodeFacts) bool {
-	return !diagnosed.Endpoint.Answers && now.Endpoint.Healthy
-}
-
-func hasNewAlarm(diagnosed, now etcdops.NodeFacts) bool {
-	return len(diagnosed.Endpoint.Alarms) == 0 && len(now.Endpoint.Alarms) > 0
+// hasOtherCause reports whether what the diagnosis has said of a member is over, or lacks an alarm.
+func hasOtherCause(diagnosed, now etcdops.NodeFacts) bool {
+	isBack := !diagnosed.Endpoint.Answers && now.Endpoint.Healthy
+	hasNewAlarm := len(diagnosed.Endpoint.Alarms) == 0 && len(now.Endpoint.Alarms) > 0
+	return isBack || hasNewAlarm || wasStartedOrStopped(diagnosed, now)
 }
 
 func supersedes(now, diagnosed State) bool {

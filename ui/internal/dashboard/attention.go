@@ -23,6 +23,7 @@ const recentDeletion = 5 * time.Minute
 // buildAttention returns the warnings and the passed checks for a panel of w by h cells.
 func (v View) buildAttention(w, h int) widget.Panel {
 	panel := widget.Panel{Title: v.P.T("ui.dash.attention"), Lines: v.ListAttention(w - widget.PanelFrame)}
+	panel.Note = v.T.S(theme.Dim, v.P.T("ui.dash.attention.checked", "ago", v.P.Ago(v.Now.Sub(v.Facts.CollectedAt))))
 	if rows := h - 2; len(panel.Lines) > rows && rows > 0 {
 		more := v.T.S(theme.Dim, v.P.T("ui.more", "n", len(panel.Lines)-rows+1))
 		panel.Lines[rows-1] = more + "  " + v.FormatKey(keys.More, "ui.dash.key.show-all")

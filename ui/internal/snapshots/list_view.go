@@ -137,7 +137,8 @@ func (p *screen) formatLiveRow() listRow {
 			live.Healthy = 0
 		}
 	}
-	row := listRow{p.s.P.T("ui.snapshots.live"), noValue, strconv.FormatInt(live.Revision, 10), p.s.P.Bytes(live.SizeBytes), "", noValue, p.s.P.T("ui.snapshots.members", "n", live.Members)}
+	age := p.formatAge(p.s.Now().Sub(p.listing.SearchedAt)) // The revision and the differences are those of the search.
+	row := listRow{p.s.P.T("ui.snapshots.live"), age, strconv.FormatInt(live.Revision, 10), p.s.P.Bytes(live.SizeBytes), "", noValue, p.s.P.T("ui.snapshots.members", "n", live.Members)}
 	switch {
 	case live.Members == 0:
 		row[colRevision], row[colSize] = p.formatUnknown(), p.formatUnknown()

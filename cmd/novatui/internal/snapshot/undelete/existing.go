@@ -1,7 +1,6 @@
 package undelete
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -49,14 +48,22 @@ func (p *Plan) recordDeletions(registry, namespace string, d etcdops.Deletions) 
 			deletedAt[id] = revision
 		}
 	}
+	var last int64
+	for _, id := range p.Objects {
+		last = max(last, deletedAt[id])
+	}
 	var revisions []int64
 	for id, revision := range deletedAt {
 		// Pods and Events are not recovered, but their deletions lie between those of the other objects.
-		if id.Namespace == namespace || slices.Contains(p.Objects, id) {
+		if revision <= last && (id.Namespace == namespace || slices.Contains(p.Objects, id)) {
 			revisions = append(revisions, revision)
 		}
 	}
-	began := cmp.Or(d.Terminating[registry+"/namespaces/"+namespace], findLastBurst(revisions))
+	key := registry + "/namespaces/" + namespace
+	began := d.Terminating[key]
+	if created := d.Created[key]; began == 0 || began < created && created < last { // The last deletion was not the namespace's.
+		began = findLastBurst(revisions)
+	}
 	p.deletedEarlier = map[objects.Object]bool{}
 	for id, revision := range deletedAt {
 		p.deletedEarlier[id] = revision < began

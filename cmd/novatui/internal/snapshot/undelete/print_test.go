@@ -54,16 +54,19 @@ func TestDeletedObjectsAreToldFromExistingOnes(t *testing.T) {
 	}
 	const gone, mail = "/registry/configmaps/mail/gone", "/registry/namespaces/mail"
 	for name, c := range map[string]struct {
-		goneAt, terminatingAt int64
-		earlier               int
+		goneAt, terminatingAt, createdAt int64
+		earlier                          int
 	}{
-		"long before, in etcd":         {100, 0, 1},
-		"together, in etcd":            {499, 0, 0},
-		"by a slow controller":         {100, 90, 0},
-		"just before kubectl's delete": {498, 499, 1},
+		"long before, in etcd":         {100, 0, 0, 1},
+		"together, in etcd":            {499, 0, 0, 0},
+		"by a slow controller":         {100, 90, 0, 0},
+		"just before kubectl's delete": {498, 499, 0, 1},
+		"created again since":          {100, 90, 600, 0},
+		"after an older deletion":      {100, 50, 60, 1},
 	} {
 		plan.recordDeletions("/registry", "mail", etcdops.Deletions{
-			Revisions: map[string]int64{gone: c.goneAt, mail: 500}, Terminating: map[string]int64{mail: c.terminatingAt},
+			Revisions:   map[string]int64{gone: c.goneAt, mail: 500, "/registry/events/mail/expired": 900},
+			Terminating: map[string]int64{mail: c.terminatingAt}, Created: map[string]int64{mail: c.createdAt},
 		})
 		if last, earlier := plan.divideDeleted(); len(earlier) != c.earlier || len(last) != 2-c.earlier {
 			t.Errorf("%s: last %v, earlier %v", name, last, earlier)
