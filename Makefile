@@ -1,6 +1,6 @@
 # make help lists the targets. Only Go (and git, for the version) is needed, and for those marked root, Debian and root.
 
-GOLANGCI_LINT = github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
+GOLANGCI_LINT = github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.16.0
 GOVULNCHECK = golang.org/x/vuln/cmd/govulncheck@v1.11.0
 GOSEC_SINCE = 0df1983a
 # It decides which tests run together: e2e/internal/testrun/selection.go.

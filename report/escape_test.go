@@ -7,11 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/yuin/goldmark"
-	"github.com/yuin/goldmark/ast"
-	"github.com/yuin/goldmark/extension"
-	extast "github.com/yuin/goldmark/extension/ast"
-	"github.com/yuin/goldmark/text"
+	"github.com/yuin/goldmark/v2/ast"
+	"github.com/yuin/goldmark/v2/extension"
+	extast "github.com/yuin/goldmark/v2/extension/ast"
+	"github.com/yuin/goldmark/v2/parser"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/dataloss"
@@ -48,22 +47,23 @@ func pageOf(markdown string) page {
 	p := page{kinds: map[string]int{}}
 	source := []byte(markdown)
 	var shown, outside strings.Builder
-	root := goldmark.New(goldmark.WithExtensions(extension.GFM, extension.Footnote)).Parser().Parse(text.NewReader(source))
+	root := parser.New(parser.WithExtensions(extension.GFMParser, extension.FootnoteParser)).Parse(source)
 	_ = ast.Walk(root, func(n ast.Node, entering bool) (ast.WalkStatus, error) {
 		if !entering {
 			return ast.WalkContinue, nil
 		}
 		p.kinds[n.Kind().String()]++
-		if l, ok := n.(*ast.AutoLink); ok {
-			p.linked = append(p.linked, string(l.Label(source)))
+		if extension.IsTask(n) {
+			p.kinds[checkBox]++
 		}
-		if t, ok := n.(*ast.Text); ok {
-			said := string(t.Segment.Value(source))
-			if n.Parent().Kind() != ast.KindCodeSpan {
-				said = unescaped.ReplaceAllString(said, "$1")
-				outside.WriteString(said)
-			}
-			shown.WriteString(said)
+		switch n := n.(type) {
+		case *ast.AutoLink:
+			p.linked = append(p.linked, n.Label.Value(source))
+		case *ast.CodeSpan:
+			shown.WriteString(n.Value.Value(source))
+		case *ast.Text:
+			outside.WriteString(n.Value.Value(source))
+			shown.WriteString(n.Value.Value(source))
 		}
 		return ast.WalkContinue, nil
 	})
@@ -71,13 +71,13 @@ func pageOf(markdown string) page {
 	return p
 }
 
-// unescaped: the parser leaves the backslashes to whoever prints the page.
-var unescaped = regexp.MustCompile("\\\\([!-/:-@\\[-`{-~])")
+// checkBox is counted like a kind of node, although the parser only marks the list item.
+const checkBox = "TaskCheckBox"
 
 // links are the kinds of nodes that lead elsewhere, fetch something, or are HTML.
 var links = []string{
 	ast.KindLink.String(), ast.KindImage.String(), ast.KindAutoLink.String(), ast.KindRawHTML.String(), ast.KindHTMLBlock.String(),
-	extast.KindFootnoteLink.String(), extast.KindStrikethrough.String(), extast.KindTaskCheckBox.String(),
+	extast.KindFootnoteReference.String(), extast.KindStrikethrough.String(), checkBox,
 }
 
 // harmless reports what a page holds that only a text from elsewhere can have brought.
@@ -147,7 +147,7 @@ func TestReportHoldsNoLinkOfANode(t *testing.T) {
 			text := reportOf(func() string { return "w" + hostileText(r) }).Markdown(msg.New(lang))
 			p := pageOf(text)
 			p.harmless(t, text)
-			for _, kind := range []string{"Heading", "List", "ListItem", "Paragraph", "Blockquote", "Table", "TableRow", "TableCell", "FencedCodeBlock", "CodeBlock", "ThematicBreak", "Emphasis"} {
+			for _, kind := range []string{"Heading", "List", "ListItem", "Paragraph", "Blockquote", "Table", "TableRow", "TableCell", "CodeBlock", "ThematicBreak", "Emphasis"} {
 				if p.kinds[kind] != plain.kinds[kind] {
 					t.Errorf("%d of %s instead of %d in\n%s", p.kinds[kind], kind, plain.kinds[kind], text)
 				}

@@ -2,7 +2,9 @@ package objects
 
 import (
 	"bytes"
-	"encoding/json"
+	jsonv1 "encoding/json"
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"errors"
 	"fmt"
 	"regexp"
@@ -126,13 +128,13 @@ var (
 
 // encodeYAML returns a document that kubectl's parser reads back as exactly these fields.
 func encodeYAML(fields map[string]any) ([]byte, error) {
-	want, err := json.Marshal(fields)
+	// kubectl's parser writes JSON with the options of v1, which would replace invalid bytes.
+	want, err := json.Marshal(fields, jsonv1.DefaultOptionsV1(), jsonv1.ReportErrorsWithLegacySemantics(false), jsontext.AllowInvalidUTF8(false))
+	if _, isText := errors.AsType[*jsontext.SyntacticError](err); isText {
+		return nil, errNotUTF8
+	}
 	if err != nil {
 		return nil, err
-	}
-	// Marshal writes this escape only in place of invalid bytes.
-	if bytes.Contains(bytes.ReplaceAll(want, []byte(`\\`), nil), []byte(`\ufffd`)) {
-		return nil, errNotUTF8
 	}
 	escaped := unsafeInYAML.ReplaceAllFunc(want, func(char []byte) []byte {
 		return fmt.Appendf(nil, `\u%04x`, bytes.Runes(char)[0])

@@ -1,6 +1,7 @@
 package objects
 
 import (
+	"errors"
 	"math/rand/v2"
 	"reflect"
 	"strings"
@@ -48,7 +49,7 @@ func TestManifestRefusesInvalidUTF8(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if manifest, err := o.Manifest(); err == nil {
-		t.Errorf("the byte was changed silently:\n%s", manifest)
+	if manifest, err := o.Manifest(); !errors.Is(err, errNotUTF8) {
+		t.Errorf("got %v and\n%s", err, manifest)
 	}
 }

@@ -52,7 +52,7 @@ func newSample(t *testing.T, testsByDir map[string]string) sample {
 	s := sample{t: t, said: new(strings.Builder)}
 	s.tree = tree{dir: t.TempDir(), results: t.TempDir(), lanes: 1, grace: time.Minute, out: s.said}
 	t.Setenv("SAMPLE_LOG", filepath.Join(t.TempDir(), "log"))
-	s.write("go.mod", "module sample\ngo 1.26\n")
+	s.write("go.mod", "module sample\ngo 1.27\n")
 	for dir, tests := range testsByDir {
 		s.write(dir+"/sample_test.go", sampleHelpers+tests)
 	}
