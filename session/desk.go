@@ -202,7 +202,7 @@ func (d *Desk) Unfinished(ctx context.Context) ([]engine.RunInfo, error) {
 	if nodes := d.conns.connected(); len(nodes) > 0 {
 		runs = d.LookElsewhere(ctx, nodes, "").Merge(runs)
 	}
-	return Underway(runs), nil
+	return d.localRuns().dropOutlived(Underway(runs)), nil
 }
 
 // Watch implements backend.Watcher.

@@ -305,7 +305,7 @@ func (r replicas) fetchFile(ctx context.Context, c copyAt, file string) ([]byte,
 }
 
 // isOf reports whether the ID of a run names a procedure.
-func isOf(id string, p etcdops.Procedure) bool { return strings.Contains(id, "-"+string(p)+"-") }
+func isOf(id string, p etcdops.Procedure) bool { return engine.IsRunOf(id, string(p)) }
 
 // mayFollow reports whether a run may have begun after another. Their IDs begin with the times of two machines, whose
 // clocks may differ by a time zone.

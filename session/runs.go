@@ -259,5 +259,5 @@ func Here(r engine.RunInfo) bool { return r.Active && r.Holder == nil }
 // to be started. Nodes that were not reached are not waited for again.
 func (s *Session) Unfinished(ctx context.Context, f etcdops.Facts) (*engine.LockedError, []engine.RunInfo) {
 	h := s.LookElsewhere(ctx, s.replicas().listReachable(f), "")
-	return h.Holder, Underway(h.Merge(s.Resumable()))
+	return h.Holder, s.localRuns().dropOutlived(Underway(h.Merge(s.Resumable())))
 }

@@ -95,6 +95,38 @@ func TestStoppedRestartGivesWay(t *testing.T) {
 	}
 }
 
+func TestStoppedDefragGivesWay(t *testing.T) {
+	defrag := engine.RunInfo{Procedure: "defrag", Outcome: engine.OutcomeInterrupted}
+	rollback := engine.RunInfo{Procedure: "rollback", Undoes: "20270104-120000-defrag-0a1b", Outcome: engine.OutcomeStopped}
+	if !Superseded(defrag, etcdops.ProcedureRestore) || Superseded(defrag, etcdops.ProcedureDefrag) || !Superseded(rollback, etcdops.ProcedureDefrag) {
+		t.Error("a defrag, or its rollback, hides the recommendation")
+	}
+	if rollback.Undoes = "20270104-120000-restore-0a1b"; Superseded(rollback, etcdops.ProcedureRestore) {
+		t.Error("the rollback of a restore gives way")
+	}
+}
+
+func TestOnlyALaterReplacementOutlivesARun(t *testing.T) {
+	noon := time.Date(2027, 1, 4, 12, 0, 0, 0, time.UTC)
+	for name, change := range map[string]func(run, later *engine.RunInfo){
+		"":                 func(_, _ *engine.RunInfo) {},
+		"edits config":     func(run, _ *engine.RunInfo) { run.Procedure = "encrypt" },
+		"resumed since":    func(run, _ *engine.RunInfo) { run.Ended = noon.Add(2 * time.Hour) },
+		"active":           func(run, _ *engine.RunInfo) { run.Active = true },
+		"another machine":  func(run, _ *engine.RunInfo) { run.Nodes = []string{"master-1"} },
+		"replaces nothing": func(_, later *engine.RunInfo) { later.Procedure = "restart" },
+		"failed":           func(_, later *engine.RunInfo) { later.Outcome = engine.OutcomeStopped },
+		"rolled back":      func(_, later *engine.RunInfo) { later.UndoneBy = "a rollback" },
+		"earlier":          func(_, later *engine.RunInfo) { later.Started = noon.Add(-time.Hour) },
+	} {
+		run := engine.RunInfo{Procedure: "rejoin", Started: noon}
+		later := engine.RunInfo{Procedure: "restore", Started: noon.Add(time.Hour), Outcome: engine.OutcomeDone}
+		if change(&run, &later); IsOutlivedBy(run, later) != (name == "") {
+			t.Errorf("%q: outlived is %t", name, name != "")
+		}
+	}
+}
+
 func TestRestartedAPIServersAreNotLeftToRestart(t *testing.T) {
 	f, _ := factsOf(3)
 	for i := range f.Nodes {

@@ -74,6 +74,9 @@ func (v reportView) renderResult(w int) []string {
 			return lines
 		}
 	}
+	if r.Proved && r.Loss.Kind == dataloss.AtMost && !r.Loss.Seen.None {
+		lines = append(lines, v.Wrap(planterms.ColourLoss(r.Loss), r.Loss.DescribeBriefly(), w)...)
+	}
 	if v.defersLossDetails() {
 		return append(lines, v.Wrap(planterms.ColourLoss(r.Loss), r.Loss.Summary, w)...)
 	}

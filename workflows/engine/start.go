@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 )
 
 // Start begins a run. What refuses it comes back here, with nothing changed
@@ -83,6 +84,9 @@ func newRunID(p Plan) (string, error) {
 	}
 	return p.Tag + "-" + p.Procedure + "-" + hex.EncodeToString(b[:]), nil
 }
+
+// IsRunOf reports whether the ID of a run names a procedure.
+func IsRunOf(id, procedure string) bool { return strings.Contains(id, "-"+procedure+"-") }
 
 // admitPlan asks the plan's guards on fresh facts.
 func (r *Run) admitPlan(ctx context.Context) ([]Finding, error) {
