@@ -188,8 +188,8 @@ func TestWhatWasLostIsRead(t *testing.T) {
 		Proved: true, Headline: msg.Raw("Verified healthy."), Loss: loseAtMost(msg.Raw("What was written since noon is lost.")),
 		Cleanup: []backend.Cleanup{{Node: "master-1", Line: long}},
 	}, "1"))
-	if lines := strings.Split(d.screen(), "\n"); !strings.Contains(lines[3], "since noon is lost") {
-		t.Errorf("the second line is %q", lines[3])
+	if lines := strings.Split(d.screen(), "\n"); !strings.Contains(lines[3], "Data loss") || !strings.Contains(lines[4], "since noon is lost") {
+		t.Errorf("the headline is followed by %q", lines[3:5])
 	}
 	if all := strings.Join(strings.Fields(d.screen()), ""); !strings.Contains(all, strings.Repeat("x", 70)) && !strings.Contains(all, "/end") {
 		t.Errorf("the command is cut:\n%s", d.screen())

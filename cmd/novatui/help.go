@@ -2,6 +2,7 @@ package main
 
 import (
 	"errors"
+	"fmt"
 	"regexp"
 	"strings"
 
@@ -45,7 +46,7 @@ func cutIntroduction(pr *msg.Printer, root *cobra.Command) string {
 }
 
 // flagLine is a line of pflag's help: the flag with its value, and what it does.
-var flagLine = regexp.MustCompile(`^(\s+(?:-\w, )?--\S+(?: \S+)?\s{2,})(\S.*)$`)
+var flagLine = regexp.MustCompile(`^(\s+(?:-\w, )?--\S+(?: \S+)?)\s{2,}(\S.*)$`)
 
 // flagDefault is what pflag appends to a flag's help, without the zero units of a duration.
 var flagDefault = regexp.MustCompile(`(?m)\(default (?:([0-9]+[hm])(?:0m)?0s|(\S+))\)$`)
@@ -55,12 +56,18 @@ func translateDefaults(pr *msg.Printer, usages string) string {
 }
 
 // fitFlags breaks the help of flags between words, below its own column. pflag can
-// wrap too, but counts bytes.
+// wrap too, but counts bytes. It also offers a value for each switch, which nobody needs.
 func fitFlags(usages string) string {
-	lines := strings.Split(usages, "\n")
+	lines := strings.Split(strings.ReplaceAll(usages, "[=true|false]", ""), "\n")
+	width := 0
+	for _, l := range lines {
+		if m := flagLine.FindStringSubmatch(l); m != nil {
+			width = max(width, len(m[1]))
+		}
+	}
 	for i, l := range lines {
 		if m := flagLine.FindStringSubmatch(l); m != nil {
-			lines[i] = output.WrapItem(m[2], m[1], output.Width)
+			lines[i] = output.WrapItem(m[2], fmt.Sprintf("%-*s   ", width, m[1]), output.Width)
 		}
 	}
 	return strings.Join(lines, "\n")

@@ -66,3 +66,12 @@ func TestDefaultsAreTranslated(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestSwitchesAreListedWithoutAValue(t *testing.T) {
+	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
+	flags.Bool("batch", false, "never prompt")
+	flags.StringP("output", "o", "", "`FORMAT` of it")
+	if got, want := fitFlags(flags.FlagUsages()), "      --batch           never prompt\n  -o, --output FORMAT   FORMAT of it\n"; got != want {
+		t.Errorf("got\n%swant\n%s", got, want)
+	}
+}
