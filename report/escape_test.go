@@ -47,7 +47,7 @@ func pageOf(markdown string) page {
 	p := page{kinds: map[string]int{}}
 	source := []byte(markdown)
 	var shown, outside strings.Builder
-	root := parser.New(parser.WithExtensions(extension.GFMParser, extension.FootnoteParser)).Parse(source)
+	root := parser.New(parser.WithExtensions(extension.NewGFMParser(), extension.NewFootnoteParser())).Parse(source)
 	_ = ast.Walk(root, func(n ast.Node, entering bool) (ast.WalkStatus, error) {
 		if !entering {
 			return ast.WalkContinue, nil

@@ -42,10 +42,10 @@ func TestAnotherKubernetesInTheirPlace(t *testing.T) {
 		"a new one, and a snapshot of theirs": {newcomer, []etcdops.Copy{snapshotOf(theirs)}, old, etcdops.ClusterReplaced, "master-1:/backup/etcd.db"},
 		"theirs":                              {theirs, []etcdops.Copy{snapshotOf(theirs)}, old, etcdops.ClusterHealthy, ""},
 		"theirs, restored, and the new one set aside": {theirs, []etcdops.Copy{snapshotOf(newcomer)}, old, etcdops.ClusterHealthy, ""},
-		"really just made":                            {newcomer, nil, recent, etcdops.ClusterHealthy, ""},
-		"made anew on purpose":                        {newcomer, []etcdops.Copy{snapshotOf(theirs)}, recent, etcdops.ClusterHealthy, ""},
-		"a new one, and no copy left":                 {newcomer, nil, old, etcdops.ClusterReplaced, ""},
-		"nothing is known of any":                     {history.Kubernetes{}, nil, old, etcdops.ClusterHealthy, ""},
+		"really just made":            {newcomer, nil, recent, etcdops.ClusterHealthy, ""},
+		"made anew on purpose":        {newcomer, []etcdops.Copy{snapshotOf(theirs)}, recent, etcdops.ClusterHealthy, ""},
+		"a new one, and no copy left": {newcomer, nil, old, etcdops.ClusterReplaced, ""},
+		"nothing is known of any":     {history.Kubernetes{}, nil, old, etcdops.ClusterHealthy, ""},
 	} {
 		f := cluster(3)
 		serves(&f, c.served)
