@@ -13,7 +13,7 @@ import (
 	"slices"
 	"strings"
 
-	yaml "go.yaml.in/yaml/v4"
+	yaml "go.yaml.in/yaml/v3"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/text/textfile"

@@ -4,29 +4,46 @@ import (
 	"errors"
 	"io"
 	"regexp"
+	"strconv"
 	"strings"
 
+	yaml "go.yaml.in/yaml/v3"
+
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/text/yamlerror"
 )
 
-var yamlUnknownField = regexp.MustCompile(`^field (.+) not found in type`)
+var (
+	yamlLine         = regexp.MustCompile(`^(?:yaml: )?(?:line (\d+): )?(.*)`)
+	yamlUnknownField = regexp.MustCompile(`^field (.+) not found in type`)
+)
 
 // describeYAMLError rewords an error of the YAML library, which speaks of Go types and tokens.
 func describeYAMLError(err error, text []byte) msg.Msg {
 	if errors.Is(err, io.EOF) {
 		return msg.M("scenario-file.empty")
 	}
-	p := yamlerror.Locate(err, text)
-	switch field := yamlUnknownField.FindStringSubmatch(p.Message); {
-	case field != nil:
-		return msg.M("scenario-file.unknown-field", "line", p.Line, "field", field[1])
-	case strings.HasPrefix(p.Message, "cannot construct"):
-		return msg.M("scenario-file.wrong-type", "line", p.Line)
-	case p.IsTab:
-		return msg.M("scenario-file.tab", "line", p.Line)
+	first := err.Error()
+	var typeErr *yaml.TypeError
+	if errors.As(err, &typeErr) && len(typeErr.Errors) > 0 {
+		first = typeErr.Errors[0]
 	}
-	return msg.M("scenario-file.syntax", "line", p.Line, "error", p.Message)
+	parts := yamlLine.FindStringSubmatch(first) // It matches any text.
+	line, _ := strconv.Atoi(parts[1])           // The library leaves out line 1.
+	line = max(line, 1)
+	if field := yamlUnknownField.FindStringSubmatch(parts[2]); field != nil {
+		return msg.M("scenario-file.unknown-field", "line", line, "field", field[1])
+	}
+	if strings.HasPrefix(parts[2], "cannot unmarshal") {
+		return msg.M("scenario-file.wrong-type", "line", line)
+	}
+	// The library reports a tab on its own line or on the one before.
+	lines := strings.Split(string(text), "\n")
+	for n := line; n <= min(line+1, len(lines)); n++ {
+		if strings.HasPrefix(strings.TrimLeft(lines[n-1], " "), "\t") {
+			return msg.M("scenario-file.tab", "line", n)
+		}
+	}
+	return msg.M("scenario-file.syntax", "line", line, "error", parts[2])
 }
 
 // inFile adds the name of the file to an error, and keeps it translatable.

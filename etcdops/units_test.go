@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	yaml "go.yaml.in/yaml/v4"
+	yaml "go.yaml.in/yaml/v3"
 
 	"github.com/novatui/novatui/etcdops/internal/etcdconf"
 	"github.com/novatui/novatui/lab"

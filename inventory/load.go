@@ -7,13 +7,14 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
-	yaml "go.yaml.in/yaml/v4"
+	yaml "go.yaml.in/yaml/v3"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/text/yamlerror"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -160,6 +161,8 @@ func once(problems []Problem) []Problem {
 	})
 }
 
+var yamlLine = regexp.MustCompile(`^yaml: (?:line (\d+): )?(.*)$`)
+
 // document is the one mapping that the file must be.
 func (p *parser) document(data []byte) *yaml.Node {
 	decoder := yaml.NewDecoder(strings.NewReader(string(data)))
@@ -188,12 +191,22 @@ func (p *parser) document(data []byte) *yaml.Node {
 }
 
 func (p *parser) syntax(err error, data []byte) {
-	problem := yamlerror.Locate(err, data)
-	if problem.IsTab {
-		p.fail(problem.Line, msg.M("inventory.tab"))
-		return
+	line, text := 1, err.Error()
+	if m := yamlLine.FindStringSubmatch(text); m != nil {
+		if n, err := strconv.Atoi(m[1]); err == nil {
+			line = n
+		}
+		text = m[2]
 	}
-	p.fail(problem.Line, msg.M("inventory.not-yaml", "error", remote.Clean(problem.Message)))
+	// YAML speaks of "any token" there, on the line of the tab or the one before.
+	lines := strings.Split(string(data), "\n")
+	for n := line; n <= min(line+1, len(lines)); n++ {
+		if indent := lines[n-1][:len(lines[n-1])-len(strings.TrimLeft(lines[n-1], " \t"))]; strings.Contains(indent, "\t") {
+			p.fail(n, msg.M("inventory.tab"))
+			return
+		}
+	}
+	p.fail(line, msg.M("inventory.not-yaml", "error", remote.Clean(text)))
 }
 
 func (p *parser) cluster(root *yaml.Node, c *Cluster) {

@@ -15,7 +15,7 @@ import (
 	"strings"
 	"syscall"
 
-	"go.yaml.in/yaml/v4"
+	"go.yaml.in/yaml/v3"
 
 	"github.com/novatui/novatui/remote"
 )

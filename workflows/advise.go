@@ -160,6 +160,9 @@ func Superseded(run engine.RunInfo, recommended etcdops.Procedure) bool {
 	if was == etcdops.ProcedureFixCause && run.Outcome == engine.OutcomeStopped {
 		return !run.Active // The next fix starts from what the nodes show, however far this one got.
 	}
+	if was == etcdops.ProcedureDefrag && recommended == etcdops.ProcedureRestart {
+		return false // etcd may still be defragmenting, and is silent until it is done. A resume waits for that.
+	}
 	movedNoData := was == etcdops.ProcedureRestart || was == etcdops.ProcedureRelieve || isOrUndoes(run, etcdops.ProcedureDefrag)
 	return !run.Active && movedNoData && !slices.Contains([]etcdops.Procedure{"", etcdops.ProcedureNone, was}, recommended)
 }

@@ -101,6 +101,9 @@ func TestStoppedDefragGivesWay(t *testing.T) {
 	if !Superseded(defrag, etcdops.ProcedureRestore) || Superseded(defrag, etcdops.ProcedureDefrag) || !Superseded(rollback, etcdops.ProcedureDefrag) {
 		t.Error("a defrag, or its rollback, hides the recommendation")
 	}
+	if Superseded(defrag, etcdops.ProcedureRestart) {
+		t.Error("a member is restarted that may still be defragmenting")
+	}
 	if rollback.Undoes = "20270104-120000-restore-0a1b"; Superseded(rollback, etcdops.ProcedureRestore) {
 		t.Error("the rollback of a restore gives way")
 	}

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"sync"
 
-	yaml "go.yaml.in/yaml/v4"
+	yaml "go.yaml.in/yaml/v3"
 
 	"github.com/novatui/novatui/assets"
 	"github.com/novatui/novatui/etcdops"

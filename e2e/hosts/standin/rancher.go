@@ -17,7 +17,7 @@ import (
 	"strings"
 	"syscall"
 
-	"go.yaml.in/yaml/v4"
+	"go.yaml.in/yaml/v3"
 )
 
 // The flags of "server". A name after "=" is the flag's variable, without the program's prefix.

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	kyaml "sigs.k8s.io/yaml"
 )
 
 // configFiles writes configuration files of etcd in the ways in which people do.
@@ -80,4 +82,14 @@ func changedLines(old, text string) int {
 		}
 	}
 	return n
+}
+
+// TestConfigIsValidWhereEtcdSaysSo has the forms on which YAML libraries disagree. The judge is the one that etcd uses.
+func TestConfigIsValidWhereEtcdSaysSo(t *testing.T) {
+	for _, text := range []string{`name: "m1"# ours`, "log-outputs: [stderr]#x", "name: m1\n\t\ndata-dir: /d", "log-outputs:\n-\tstderr"} {
+		_, want := kyaml.YAMLToJSON([]byte(text))
+		if _, got := parseConfig([]byte(text)); (got == nil) != (want == nil) {
+			t.Errorf("%q: got %v, and etcd %v", text, got, want)
+		}
+	}
 }

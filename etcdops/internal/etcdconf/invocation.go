@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	yaml "go.yaml.in/yaml/v4"
+	yaml "go.yaml.in/yaml/v3"
 )
 
 // etcd takes a setting from a flag, a variable, or a config file, which disables the other two

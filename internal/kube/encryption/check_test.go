@@ -181,7 +181,7 @@ func TestNothingQuotesAKey(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                     "kind or resources is missing",
 		secret:                 "line 1",
-		"kind: *" + secret[:7]: "line 1",
+		"kind: *" + secret[:7]: "not YAML",
 		et.Config(et.Rule("secrets", "{aescbc: {keys: "+secret+"}}")):                          "line 5",
 		et.Config(et.Rule("secrets", "{aescbc: {keys: [{name: a, secret: "+secret+"x}]}}")):    "not base64",
 		et.Config(et.Rule("secrets", "{aesgcm: {keys: [{name: a, secret: "+secret[:8]+"}]}}")): "no secret of 6 bytes",

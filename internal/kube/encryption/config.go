@@ -11,16 +11,16 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
-	"go.yaml.in/yaml/v4"
+	"go.yaml.in/yaml/v3"
 	"k8s.io/apiserver/pkg/storage/value"
 	kubeaes "k8s.io/apiserver/pkg/storage/value/encrypt/aes"
 	"k8s.io/apiserver/pkg/storage/value/encrypt/secretbox"
 
 	"github.com/novatui/novatui/internal/text/textfile"
-	"github.com/novatui/novatui/internal/text/yamlerror"
 )
 
 // Provider is a way to store objects, named as in the configuration.
@@ -82,12 +82,16 @@ var ErrInvalid = errors.New("not a valid EncryptionConfiguration")
 // configKind also begins the kind of Kubernetes before 1.13, which old backups have.
 const configKind = "EncryptionConfig"
 
+var yamlLine = regexp.MustCompile(`^yaml:(?: unmarshal errors:\s+| )line (\d+):`)
+
 // Parse reads a configuration in YAML or JSON.
 func Parse(text []byte) (Config, error) {
 	var file configFile
-	decoded := textfile.Decode(text)
-	if err := yaml.Unmarshal(decoded, &file); err != nil { // Its message can quote a key.
-		return Config{}, fmt.Errorf("%w: a YAML error in line %d", ErrInvalid, yamlerror.Locate(err, decoded).Line)
+	if err := yaml.Unmarshal(textfile.Decode(text), &file); err != nil {
+		if line := yamlLine.FindStringSubmatch(err.Error()); line != nil { // the rest of the error can quote a key
+			return Config{}, fmt.Errorf("%w: a YAML error in line %s", ErrInvalid, line[1])
+		}
+		return Config{}, fmt.Errorf("%w: it is not YAML", ErrInvalid)
 	}
 	if !strings.HasPrefix(file.Kind, configKind) || len(file.Resources) == 0 {
 		return Config{}, fmt.Errorf("%w: kind or resources is missing", ErrInvalid)

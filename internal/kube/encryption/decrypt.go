@@ -57,10 +57,11 @@ func (k key) decrypt(etcdKey string, stored []byte) (plaintext []byte, ok bool) 
 
 const cbcBlockBytes = 16
 
-// isObject reports whether a plaintext is in one of the API server's storage formats: protobuf, CBOR or JSON.
+// isObject reports whether a plaintext is in one of the API server's storage formats: protobuf, CBOR or JSON, or
+// any of them in a compression frame.
 func isObject(plaintext []byte) bool {
 	return bytes.HasPrefix(plaintext, []byte("k8s\x00")) || bytes.HasPrefix(plaintext, []byte("\xd9\xd9\xf7")) ||
-		bytes.HasPrefix(plaintext, []byte(`{"`)) && json.Valid(plaintext)
+		bytes.HasPrefix(plaintext, []byte("\x00k8s")) || bytes.HasPrefix(plaintext, []byte(`{"`)) && json.Valid(plaintext)
 }
 
 // Decrypt returns the plaintext of those values that a key of the configuration decrypts, whichever resources it is for.

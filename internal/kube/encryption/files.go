@@ -17,7 +17,7 @@ import (
 	"syscall"
 	"time"
 
-	"go.yaml.in/yaml/v4"
+	"go.yaml.in/yaml/v3"
 
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/format/backupfile"

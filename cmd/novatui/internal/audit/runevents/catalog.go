@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"go.yaml.in/yaml/v4"
+	"go.yaml.in/yaml/v3"
 
 	"github.com/novatui/novatui/assets/msg"
 )
