@@ -69,7 +69,7 @@ func (o *undeleteOptions) run(cmd *cobra.Command, args []string) error {
 			err = undelete.Print(o.term.console(), plan)
 			o.term.printWrapped("cmd.undelete.not-done")
 		}
-		if slices.ContainsFunc(keys.Session.Inventory().Nodes, func(n remote.Node) bool { return n.Root != "" }) {
+		if s := keys.Session; s != nil && slices.ContainsFunc(s.Inventory().Nodes, func(n remote.Node) bool { return n.Root != "" }) {
 			o.term.printWrapped("cmd.undelete.lab")
 		}
 		if plan.HasSecret {

@@ -48,7 +48,7 @@ func (d deletedSearch) findLastVersion(ctx context.Context, live sources) (undel
 	if !found && !isNotFound(err) {
 		return recent, err
 	}
-	if !found || len(recent.Missing) > 0 {
+	if !found || len(recent.Missing) > 0 || recent.LacksNamespace {
 		d.term.printWrapped("cmd.undelete.not-live", "object", formatObject(d.request), "partly", found)
 		replayed, err := d.searchWALs(ctx)
 		if err == nil || ctx.Err() != nil {
@@ -56,8 +56,10 @@ func (d deletedSearch) findLastVersion(ctx context.Context, live sources) (undel
 		}
 		d.term.printWrapped("cmd.undelete.no-replay", "why", d.term.console().FormatError(err))
 	}
-	if !found {
-		return d.searchSnapshots(ctx)
+	if !found || recent.LacksNamespace {
+		if older, err := d.searchSnapshots(ctx); !found || err == nil || ctx.Err() != nil {
+			return older, err
+		}
 	}
 	d.term.printWrapped("cmd.undelete.from.live")
 	return recent, nil
@@ -126,7 +128,7 @@ func (d deletedSearch) searchSnapshots(ctx context.Context) (plan undelete.Plan,
 				return plan, err
 			}
 		}
-		if plan, err = loadObjects(ctx, d.keys, sources{labels: []string{name}, from: []session.Source{source}}, d.request); !isNotFound(err) {
+		if plan, err = loadObjects(ctx, d.keys, sources{labels: []string{name}, from: []session.Source{source}}, d.request); !isNotFound(err) && !plan.LacksNamespace {
 			asOf := c.Kubernetes.AsOf
 			d.term.printWrapped("cmd.undelete.from.snapshot", "name", name, "dated", !asOf.IsZero(), "time", asOf.UTC().Format(time.DateTime))
 			return plan, err

@@ -24,6 +24,8 @@ type Note struct {
 
 // Plan is the answer to a Request.
 type Plan struct {
+	// LacksNamespace means that the source has contents of the namespace, but not the Namespace object.
+	LacksNamespace bool
 	// YAML holds the manifests in the order of their creation.
 	YAML      string
 	HasSecret bool
@@ -172,6 +174,7 @@ func (b *builder) checkNamespace() {
 		b.warn(id, msg.M("undelete.warn.live"), "")
 	}
 	if _, present := b.store[id]; !present {
+		b.plan.LacksNamespace = true
 		b.warn(id, msg.M("undelete.warn.no-namespace"), b.kubectl.format("create", "namespace", b.Name))
 	}
 	namespace, ok := b.store.lookUp(id.Kind, "", id.Name)
