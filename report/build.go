@@ -285,6 +285,18 @@ func threatsLeft(dir string, plan workflows.Opened, v etcdops.Verdict, todo []To
 	})
 }
 
+// isReleasedBy reports whether a path is the drop-in with which a run kept a member stopped. Every run uses the same name.
+func isReleasedBy(plan workflows.Opened, node, path string) bool {
+	before, _ := plan.Before.Facts.NodeByName(node)
+	stops := slices.ContainsFunc(plan.Stages, func(stage engine.Stage) bool {
+		return slices.ContainsFunc(stage.Steps, func(step engine.Step) bool {
+			kind, about := workflows.About(step.ID)
+			return kind == workflows.StepStop && about == node
+		})
+	})
+	return strings.HasSuffix(path, etcdops.ReleasedSuffix) && (stops || !slices.Contains(before.Kept, path))
+}
+
 // files says where everything lies: on this machine, and what the run set
 // aside on the nodes (its names carry the plan's tag).
 func (r *Report) files(dir string, plan workflows.Opened, after Look) {
@@ -312,7 +324,7 @@ func (r *Report) files(dir string, plan workflows.Opened, after Look) {
 		for _, n := range after.Facts.Nodes {
 			for _, path := range paths(n) {
 				base := filepath.Base(path)
-				if strings.Contains(base, plan.Tag) || strings.HasSuffix(base, etcdops.ReleasedSuffix) { // else another run's
+				if strings.Contains(base, plan.Tag) || isReleasedBy(plan, n.Node, path) { // else another run's
 					tell(title, remove, n, path)
 				}
 			}

@@ -44,6 +44,18 @@ func TestReportOffersNoCleanupBeforeTheProof(t *testing.T) {
 	}
 }
 
+func TestReportListsOnlyItsOwnDropIn(t *testing.T) {
+	facts := etcdops.Facts{Nodes: []etcdops.NodeFacts{{Node: "m1", Kept: []string{"/etc/90" + etcdops.ReleasedSuffix}}}}
+	for step, want := range map[string]int{"stop/m1": 1, "stop/m2": 0, "defrag/m1": 0} {
+		plan := engine.Plan{Tag: "20261121-120000", Stages: []engine.Stage{{Steps: []engine.Step{{ID: step}}}}}
+		var r Report
+		r.files("", workflows.Opened{Plan: plan, Before: workflows.Stored{Facts: facts}}, Look{Known: true, Facts: facts})
+		if len(r.Summary.Files) != want {
+			t.Errorf("after %s, with a drop-in from before: %+v", step, r.Summary.Files)
+		}
+	}
+}
+
 // TestReportOpensWithTheCause: before the result stand the cause, what it meant for
 // users and how long nothing could be written; what was done is told in the past
 // tense; who killed the member and the full disk remain, so that nothing is "nothing".

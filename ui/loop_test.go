@@ -29,7 +29,7 @@ func TestEnterLeadsFromOneFixToTheNext(t *testing.T) {
 	d.write("nova-prod")
 	d.press("enter").pass(time.Minute)
 	d.press("enter").shows("REPORT", "enter continue")
-	d.press("enter").shows("Diagnosing again")
+	d.press("enter").shows("Waiting up to 90s")
 	d.press("enter")
 	if len(d.f.planned) != 1 {
 		t.Fatalf("a fault that was seen once after a run is planned: %+v", d.f.planned)

@@ -74,6 +74,14 @@ func TestRowIsStoppedAsSoonAsItsStepEnds(t *testing.T) {
 	d.hides("crash loop")
 }
 
+func TestRowIsStartingAsSoonAsItsStepEnds(t *testing.T) {
+	d := drive(t, "en", "one-down", 120, 36, func(f *fake) { f.hold = "screens.statusSeen" }).toExecute()
+	for i := 0; i < 100 && !strings.Contains(d.screen(), "starting"); i++ {
+		d.pass(200 * time.Millisecond)
+	}
+	d.showsRow("master-2", "starting")
+}
+
 func TestRollbackAsksOnce(t *testing.T) {
 	d := drive(t, "en", "healthy", 80, 24, costlyRollback).toRollback()
 	d.shows("Undo not possible", "needs confirmation")

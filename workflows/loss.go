@@ -228,6 +228,9 @@ func noteNoneSeen(in *planning.Input, s dataloss.Statement, source etcdops.NodeF
 	if s.Kind != dataloss.AtMost || !s.Reason.Zero() || in.Verdict.Quorum.Holds || !isNewest || hasGone || slices.ContainsFunc(others, mayBeAhead) {
 		return s
 	}
+	if len(describeLaterRenamed(in.Facts, own)) > 0 {
+		return s
+	}
 	s.Reason, s.Seen.None = msg.M("loss.reason.none-seen", "revision", revision), wasCurrent(in, source, own)
 	return s
 }

@@ -99,6 +99,9 @@ func TestCommonTasksOnATerminal(t *testing.T) {
 	a.run(0, "resume")
 	a.requireKeys(0)
 	a.requireText(a.run(0, undelete...), "Source: snapshot", "name: mail")
+	_, err = a.etcd.Put(t.Context(), obsolete, `{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"obsolete","namespace":"mail"}}`)
+	a.check(err)
+	a.requireText(a.run(0, undelete...), "only part of", "Source: snapshot", "kind: Namespace")
 
 	rollback := []string{"rollback", regexp.MustCompile(`novatui resume (\S+)`).FindStringSubmatch(said)[1]}
 	a.requireText(a.run(2, "rollback"), "needs a run")
@@ -181,6 +184,9 @@ func TestRollbackNamesTheNextCommand(t *testing.T) {
 	}
 	planned := a.run(0, strings.Fields(next[1])...)
 	a.requireText(planned, "Salvage the cluster", "may have later writes", "novatui snapshot recover")
+	if strings.Contains(planned, "none seen") {
+		t.Errorf("later writes were seen:\n%s", planned)
+	}
 	renamed := regexp.MustCompile(`master-\d:(/\S+)/member/snap/db`).FindStringSubmatch(planned)
 	if renamed == nil {
 		t.Fatalf("no renamed data in\n%s", planned)

@@ -133,7 +133,7 @@ func (w *walk) walk(fault string) {
 		w.t.Errorf("the confirmation does not warn that the survivor will not respond: %s", question)
 	}
 	w.followRun("the rollback")
-	if screen := w.readScreen(); strings.Contains(screen, "Diagnosing again") {
+	if screen := w.readScreen(); strings.Contains(screen, "to take effect") {
 		w.t.Errorf("the wizard waits for the effect of a rollback:\n%s", screen)
 	}
 }

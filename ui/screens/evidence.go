@@ -57,6 +57,10 @@ func (v evidenceView) renderMember(r member, w int) []string {
 
 func (v evidenceView) stateEvidence(r member, w int) []string {
 	out := []string{text.Cut("  "+formatMemberState(v.Painter, v.facts, r.state, r.node), w)}
+	if r.state == etcdops.StateHealthy && len(r.endpoint.Alarms) > 0 {
+		state := formatStateCell(v.Painter, r)
+		out[0] = text.Cut("  "+v.T.S(state.token, state.text), w)
+	}
 	if m, ok := v.verdict.MemberOn(r.node); ok {
 		out = append(out, widget.Indent(v.Paragraph(theme.Plain, m.Why, w-2, 6), 2)...)
 		newer := slices.ContainsFunc(v.verdict.Causes, func(c etcdops.Cause) bool { return c.Node == r.node && c.ID == "data-parted" })

@@ -52,9 +52,9 @@ type Execute struct {
 	liveBusy bool
 	// endedSteps counts the ends of steps and of the run, and liveSteps is that count when live was asked for.
 	endedSteps, liveSteps int
-	// stoppedAt and addedAt have that count for each node whose step to stop or to add its member has ended.
-	stoppedAt, addedAt map[string]int
-	reached            map[string]time.Time // when each host answered last
+	// stoppedAt, startedAt and addedAt have that count for each node whose step to stop, start or add its member has ended.
+	stoppedAt, startedAt, addedAt map[string]int
+	reached                       map[string]time.Time // when each host answered last
 }
 
 type (
@@ -93,7 +93,7 @@ const (
 func NewExecute(s *Session, plan engine.Plan, run backend.Run) *Execute {
 	e := &Execute{
 		s: s, run: run, facts: s.Facts, verdict: s.Verdict, live: s.Facts, liveAt: s.FactsAt, reached: map[string]time.Time{},
-		stoppedAt: map[string]int{}, addedAt: map[string]int{},
+		stoppedAt: map[string]int{}, startedAt: map[string]int{}, addedAt: map[string]int{},
 		progress: runProgress{plan: plan, state: engine.Replay(nil), active: map[string]activity{}, notes: map[string]msg.Msg{}, touched: map[string]bool{}},
 	}
 	e.reach(s.Facts)

@@ -78,6 +78,8 @@ func (e *Execute) recordStepEnd(ev engine.Event) {
 	case ev.Type == engine.StepFailed:
 	case kind == workflows.StepStop:
 		e.stoppedAt[node] = e.endedSteps
+	case kind == workflows.StepStart:
+		e.startedAt[node] = e.endedSteps
 	case kind == workflows.StepAside, kind == stepRestoredAside: // What the member last reported is of the renamed data.
 		delete(e.s.seen, node)
 	case kind == workflows.StepAdd:
@@ -87,14 +89,17 @@ func (e *Execute) recordStepEnd(ev engine.Event) {
 }
 
 // applySteps corrects a status that was asked for when the given number of steps had ended. A later step has verified
-// that its etcd is down or its member is added, and the next status may wait for seconds on members that do not respond.
+// that its etcd is down or started, or its member is added, and the next status may wait for seconds on silent members.
 func (e *Execute) applySteps(steps int) {
 	e.live.Nodes = slices.Clone(e.live.Nodes)
 	for i, n := range e.live.Nodes {
 		if e.stoppedAt[n.Node] > steps {
 			n.Service.State, n.Running, n.Endpoint = etcdops.ServiceStopped, nil, etcdops.EndpointFacts{Asked: true}
-			e.live.Nodes[i] = n
 		}
+		if e.startedAt[n.Node] > max(steps, e.stoppedAt[n.Node]) && n.PlainState() == etcdops.StateStopped {
+			n.Service = etcdops.ServiceFacts{Name: n.Service.Name, State: etcdops.ServiceStarting} // Without its earlier failures.
+		}
+		e.live.Nodes[i] = n
 		if _, isListed := e.live.MemberOf(n.Node); !isListed && e.addedAt[n.Node] > steps {
 			e.live.Members = append(slices.Clone(e.live.Members), etcdops.Member{Node: n.Node})
 		}

@@ -77,7 +77,7 @@ cmd.diagnose.more-snapshots:
   other: "… and {{.n}} older (-o wide shows all)"
 
 cmd.status.asks: "It shows the plan before anything changes."
-cmd.status.recovers: "It {{if .replay}}replays the WAL on top of the snapshot{{else}}rescues the corrupt database{{end}}, and then states the data loss."
+cmd.status.recovers: "It {{if .replay}}replays the WAL on top of {{.snapshot}}{{else}}rescues the corrupt database{{end}}, and then states the data loss."
 cmd.status.run-first: "Change nothing by hand until that run has ended."
 cmd.status.cause: "{{.where}}: {{.title}} ({{.confidence}})"
 cmd.status.more: "For all evidence, the other fixes and the snapshots, use status -o wide."

@@ -48,7 +48,7 @@ diagnosis.snap-missing.index-behind.they: "databases have a stale consistent ind
 diagnosis.wal-corrupt.record-size.they: "WAL records rejected as too large"
 diagnosis.snap-missing.they: "raft snapshots are missing"
 diagnosis.already-bootstrapped.they: "lost their data and tried to bootstrap again"
-diagnosis.already-bootstrapped.gone.they: "have lost their data"
+diagnosis.already-bootstrapped.gone.they: "lost their data"
 diagnosis.wal-corrupt.they: "WALs are corrupt"
 diagnosis.wal-corrupt.gone.they: "WALs are missing"
 diagnosis.raft-lost-log.they: "restarted without their raft logs"

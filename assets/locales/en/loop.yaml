@@ -3,7 +3,7 @@ loop.stop.limit: "Not repaired: each fix has been followed by another cause. Rea
 loop.stale: "The cluster changed before the plan began, so it was not run."
 ui.loop.key.replan: "plan again"
 ui.loop.key.continue: "continue"
-ui.loop.waiting: "Diagnosing again for up to 90s, because components may still be starting."
+ui.loop.waiting: "Waiting up to 90s for the last run to take effect. The diagnosis repeats by itself."
 ui.loop.by-hand: "Not repaired yet: novatui cannot run the next step itself."
 ui.loop.unknown: "No cause was found, but Kubernetes was not seen to work either."
 ui.loop.tried: "Not repaired: the recommended fix ({{.procedure}}) has already run for these causes, and has not helped."

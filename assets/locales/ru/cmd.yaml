@@ -81,7 +81,7 @@ cmd.diagnose.more-snapshots:
   other: "… более старых: {{.n}} (все — в -o wide)"
 
 cmd.status.asks: "Перед изменениями команда покажет план."
-cmd.status.recovers: "Она {{if .replay}}применит WAL поверх снапшота{{else}}извлечёт данные из повреждённой базы{{end}} и сообщит о потерях."
+cmd.status.recovers: "Она {{if .replay}}применит WAL поверх {{.snapshot}}{{else}}извлечёт данные из повреждённой базы{{end}} и сообщит о потерях."
 cmd.status.run-first: "Ничего не меняйте вручную, пока эта операция не завершена."
 cmd.status.cause: "{{.where}}: {{.title}} ({{.confidence}})"
 cmd.status.more: "Все факты, другие варианты и снапшоты покажет status -o wide."

@@ -1,6 +1,7 @@
 package output
 
 import (
+	"path"
 	"slices"
 	"time"
 
@@ -131,7 +132,8 @@ func NewDiagnosis(f etcdops.Facts, v etcdops.Verdict, assessed []workflows.Asses
 	}
 	d.next = workflows.ChooseNext(v, assessed)
 	if v.Recommended.Recovery != "" { // What it gets back is known only once it is planned.
-		d.fixLoss = pr.T("cmd.status.recovers", "replay", v.Recommended.Recovery == etcdops.RecoveryReplay)
+		snapshot := remote.OneLine(path.Base(v.Recommended.Snapshot))
+		d.fixLoss = pr.T("cmd.status.recovers", "replay", v.Recommended.Recovery == etcdops.RecoveryReplay, "snapshot", snapshot)
 	}
 	for _, a := range assessed {
 		if a.Procedure == v.Recommended.Procedure && a.Loss.Kind != "" && d.fixLoss == "" {
