@@ -89,7 +89,7 @@ func (r response) parseCause() cause {
 
 func (c *Client) request(ctx context.Context, method, path, contentType string, body []byte) (response, error) {
 	path, query, _ := strings.Cut(path, "?")
-	address := c.base.JoinPath(path)
+	address := c.base.JoinPath(path) //nolint:gosec // The callers escape the one part that the operator gives, the index pattern.
 	address.RawQuery = query
 	req, err := http.NewRequestWithContext(ctx, method, address.String(), bytes.NewReader(body))
 	if err != nil {
