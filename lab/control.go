@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"bufio"
 	"context"
 	"crypto/subtle"
 	"encoding/json"
@@ -96,7 +97,9 @@ func (c *controlServer) serve(ctx context.Context) {
 func (c *controlServer) client(ctx context.Context, conn net.Conn) {
 	_ = conn.SetReadDeadline(time.Now().Add(requestTime))
 	var r control.Request
-	if err := json.NewDecoder(io.LimitReader(conn, maxRequest)).Decode(&r); err != nil {
+	// A decoder may leave the newline unread. Closing then resets the connection, and the client loses the reply's end.
+	line, err := bufio.NewReader(io.LimitReader(conn, maxRequest)).ReadBytes('\n')
+	if err != nil || json.Unmarshal(line, &r) != nil {
 		return
 	}
 	w := &replyWriter{conn: conn, enc: json.NewEncoder(conn)}
