@@ -209,7 +209,7 @@ func TestArchiveRestoresAClusterWithoutDisks(t *testing.T) {
 		a.check(errors.Join(a.Break(t.Context(), "stop", node), os.RemoveAll(filepath.Join(a.NodeRoot(node), "var/lib/etcd/member"))))
 	}
 	a.requireText(a.run(0, "diagnose", "-o", "json"), `"recovery": "replay"`)
-	a.requireText(a.run(0, "plan", "restore", "--snapshot", a.dir), "again with --replay")
+	a.requireText(a.run(0, "plan", "restore", "--snapshot", a.dir), "with --replay does")
 	a.requireText(a.run(0, "plan", "restore", "--snapshot", a.dir, "--replay", "--out", "again.json"), "The WAL archive has every write")
 	a.run(0, "apply", "again.json", "--confirm=nova-lab")
 	a.requireKeys(7)
