@@ -249,9 +249,13 @@ func (c *cluster) judge(s situation, before truth, intact bool) (j judgement) {
 			judgeClaims(j.diagnosis, before, c.Nodes(), intact && before.works()),
 			judgeCauses(j.diagnosis, s, c.Nodes(), func(id, node string) bool { return c.confirmCause(before, began, id, node) }),
 			judgeSummary(j.diagnosis), judgeWords(j.screen, before, c.hasBackup))
-		// The text and the JSON are two diagnoses. They must agree if a JSON after the text is the same.
-		if differ := judgeAgreement(j.screen, j.diagnosis); len(differ) > 0 && c.readDiagnosis().String() == j.diagnosis.String() {
-			j.findings = append(j.findings, differ...)
+		// The text and the JSON are two diagnoses. They must agree in what a JSON after the text still has. The commands
+		// for one cause change when its container exits.
+		if differ := judgeAgreement(j.screen, j.diagnosis); len(differ) > 0 {
+			if after := c.readDiagnosis(); after.String() == j.diagnosis.String() {
+				still := judgeAgreement(j.screen, after)
+				j.findings = append(j.findings, slices.DeleteFunc(differ, func(f string) bool { return !slices.Contains(still, f) })...)
+			}
 		}
 		if len(j.findings) == 0 {
 			return j

@@ -248,7 +248,7 @@ func judgeAgreement(screen string, d diagnosis) (f findings) {
 	for _, cause := range d.Causes {
 		f.require(cause.ID == "unknown" || cause.ID == "slow-disk" || strings.Contains(text, cause.ID), "the screen lacks the cause %s of the JSON", cause.ID)
 		for _, c := range cause.Commands {
-			f.require(strings.Contains(dropTimes(screen), "\n    "+dropTimes(c.Command)), "the screen lacks a command of the JSON: %s", c.Command)
+			f.require(strings.Contains(dropTimes(screen), "\n    "+dropTimes(c.Command)), "the screen lacks a command of the JSON: %s", dropTimes(c.Command))
 		}
 	}
 	return f
