@@ -155,13 +155,13 @@ func TestKeepAlive(t *testing.T) {
 	t.Parallel()
 	s := newServer(t, remotetest.ServerOptions{})
 	o := patient()
-	o.KeepAlive, o.KeepAliveMissed = 100*time.Millisecond, 3
+	o.KeepAlive, o.KeepAliveMissed = 100*time.Millisecond, 25 // A loaded machine can take a second to start a command.
 	c := connect(t, o, s.Node("n1"))
 	before := c.Alive()
 	eventually(t, "a keepalive is answered", func() bool { return c.Alive().After(before) })
 	s.SilentKeepAlive.Store(true)
-	// Output is a sign of life too.
-	if r := run(t, c, "for i in 1 2 3 4 5 6 7 8 9 10 11 12; do echo $i; sleep 0.1; done"); r.Exit != 0 {
+	// Output is a sign of life too. It lasts longer than the connection would without it.
+	if r := run(t, c, "for i in 1 2 3 4 5 6 7 8 9 10 11 12; do echo $i; sleep 0.3; done"); r.Exit != 0 {
 		t.Errorf("got %+v", r)
 	}
 	faster(t, 10*time.Second, func() {
