@@ -198,11 +198,11 @@ func (d *Desk) began(run *engine.Run, plan engine.Plan) backend.Run {
 // Unfinished implements backend.Backend: those of this machine, and those that
 // the nodes know of which are connected by now.
 func (d *Desk) Unfinished(ctx context.Context) ([]engine.RunInfo, error) {
-	runs := d.Resumable()
+	var elsewhere Elsewhere
 	if nodes := d.conns.connected(); len(nodes) > 0 {
-		runs = d.LookElsewhere(ctx, nodes, "").Merge(runs)
+		elsewhere = d.LookElsewhere(ctx, nodes, "")
 	}
-	return d.localRuns().dropOutlived(Underway(runs)), nil
+	return elsewhere.ListUnfinished(d.Session), nil
 }
 
 // Watch implements backend.Watcher.

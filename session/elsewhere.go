@@ -135,6 +135,11 @@ func (h Elsewhere) Merge(runs []engine.RunInfo) []engine.RunInfo {
 	return all
 }
 
+// ListUnfinished returns the runs, here or on the nodes, that are under way or still worth a resume.
+func (h Elsewhere) ListUnfinished(s *Session) []engine.RunInfo {
+	return s.localRuns().dropOutlived(Underway(h.Merge(s.Resumable())))
+}
+
 // Adopt puts a run that the nodes know better than this machine among those of
 // this machine, unless it was rolled back. Somebody else who is at it is named before anything is written.
 func (s *Session) Adopt(ctx context.Context, h Elsewhere, id string, takeOver bool) error {

@@ -195,6 +195,12 @@ func (s *Session) lookAfterRun(ctx context.Context, plan engine.Plan, look func(
 	ctx, cancel := context.WithTimeout(ctx, lookAfter)
 	defer cancel()
 	facts, verdict, err := look(ctx)
+	// A probe that a reboot has cut off lacks the files that the run has left on its node.
+	if err == nil && slices.ContainsFunc(facts.Nodes, func(n etcdops.NodeFacts) bool { return n.Reachable && n.Error != "" }) {
+		if f, v, againErr := s.Diagnose(ctx); againErr == nil {
+			facts, verdict = f, v
+		}
+	}
 	if err != nil || ctx.Err() != nil {
 		return report.Look{}
 	}
@@ -259,5 +265,5 @@ func Here(r engine.RunInfo) bool { return r.Active && r.Holder == nil }
 // to be started. Nodes that were not reached are not waited for again.
 func (s *Session) Unfinished(ctx context.Context, f etcdops.Facts) (*engine.LockedError, []engine.RunInfo) {
 	h := s.LookElsewhere(ctx, s.replicas().listReachable(f), "")
-	return h.Holder, s.localRuns().dropOutlived(Underway(h.Merge(s.Resumable())))
+	return h.Holder, h.ListUnfinished(s)
 }

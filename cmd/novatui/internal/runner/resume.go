@@ -165,9 +165,12 @@ func (r Runner) LoadResumable(ctx context.Context, s *session.Session, id string
 		h = s.LookElsewhere(ctx, s.Inventory().Nodes, id) // with what it wrote last
 	}
 	if id == "" {
-		runs := session.Underway(h.Merge(s.Resumable()))
+		runs := h.ListUnfinished(s)
 		if len(runs) == 0 {
 			runs = s.LastUnreported()
+		}
+		if len(runs) == 0 { // A run that a restore has outlived is refused with the reason, or closed.
+			runs = session.Underway(h.Merge(s.Resumable()))
 		}
 		if len(runs) == 0 {
 			return "", engine.Plan{}, clierr.Usage(msg.M("usage.nothing-to-resume", "cluster", s.Inventory().Name), msg.M("usage.hint.runs"))
