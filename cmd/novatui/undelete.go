@@ -20,7 +20,8 @@ import (
 
 type undeleteOptions struct {
 	snapshotOptions
-	from string
+	from        string
+	deletedOnly bool
 }
 
 func newUndelete(term *terminal, sessions *connector) *cobra.Command {
@@ -36,12 +37,19 @@ func newUndelete(term *terminal, sessions *connector) *cobra.Command {
 		PreRunE:           term.offerFormats("yaml"),
 		RunE:              o.run,
 	}))
-	cmd.Flags().StringVar(&o.from, "from", session.Live, "help.flag.undelete-from")
+	cmd.Flags().StringVar(&o.from, "from", "", "help.flag.undelete-from")
+	cmd.Flags().BoolVar(&o.deletedOnly, "deleted-only", false, "help.flag.undelete-deleted-only")
 	return cmd
 }
 
 func (o *undeleteOptions) run(cmd *cobra.Command, args []string) error {
 	r, until := parseObject(cmd, args[0], args[1]), cmd.Flag(untilFlag)
+	if o.deletedOnly && (!r.IsNamespace() || cmd.Flag("from").Changed || until.Changed) {
+		return wrongUsage(msg.M("cmd.undelete.deleted-only.usage"), helpHint(cmd))
+	}
+	if !cmd.Flag("from").Changed {
+		o.from = session.Live
+	}
 	if info, err := os.Stat(o.from); err == nil && info.IsDir() && o.from != session.Live && !until.Changed {
 		// Only a point in time can choose among a directory's snapshots.
 		if err := cmd.Flags().Set(untilFlag, formatDeletion(r)); err != nil {
@@ -50,10 +58,13 @@ func (o *undeleteOptions) run(cmd *cobra.Command, args []string) error {
 	}
 	return o.withKeys(cmd, []string{o.from}, func(keys *keyring.Keyring, read sources) (err error) {
 		var plan undelete.Plan
-		if cmd.Flag("from").Changed || until.Changed {
+		switch search := (deletedSearch{o.term, keys, r}); {
+		case cmd.Flag("from").Changed || until.Changed:
 			plan, err = loadObjects(cmd.Context(), keys, read, r)
-		} else {
-			plan, err = deletedSearch{o.term, keys, r}.findLastVersion(cmd.Context(), read)
+		case o.deletedOnly:
+			plan, err = search.findDeletedContents(cmd.Context(), read)
+		default:
+			plan, err = search.findLastVersion(cmd.Context(), read)
 		}
 		if err != nil {
 			return err

@@ -40,8 +40,15 @@ func isNotFound(err error) bool {
 }
 
 func (d deletedSearch) findLastVersion(ctx context.Context, live sources) (undelete.Plan, error) {
-	if err := d.requireDeleted(ctx, live.from[0]); err != nil {
+	existing, err := d.findExisting(ctx, live.from[0])
+	switch {
+	case err != nil:
 		return undelete.Plan{}, err
+	case existing.Kind == "Namespace" && onTerminal(d.term.stdout): // A script may pipe the output into kubectl unread.
+		return d.findDeletedContents(ctx, live)
+	case existing.Kind != "": // A namespace that was created again would come back empty, as if that were all it had.
+		return undelete.Plan{}, wrongUsage(msg.M("cmd.undelete.exists", "object", existing.String()), msg.M("cmd.undelete.hint.exists",
+			"again", d.formatEarlierCommand(), "namespace", existing.Kind == "Namespace", "contents", d.formatCommand("--deleted-only")))
 	}
 	recent, err := loadObjects(ctx, d.keys, live, d.request)
 	found := err == nil
@@ -65,13 +72,34 @@ func (d deletedSearch) findLastVersion(ctx context.Context, live sources) (undel
 	return recent, nil
 }
 
-// requireDeleted refuses an object that exists. A namespace that was created again would otherwise come back empty,
-// as if that were all it had.
-func (d deletedSearch) requireDeleted(ctx context.Context, live session.Source) error {
+// findDeletedContents returns the objects whose deletion from a namespace etcd still remembers.
+func (d deletedSearch) findDeletedContents(ctx context.Context, live sources) (undelete.Plan, error) {
+	d.request.DeletedOnly = true
+	plan, err := loadObjects(ctx, d.keys, live, d.request)
+	if isNotFound(err) || err == nil && len(plan.Objects)+len(plan.Missing)+len(plan.Skipped) == 0 {
+		return plan, wrongUsage(msg.M("cmd.undelete.nothing-deleted", "name", d.request.Name), d.adviseOlderSources())
+	}
+	if err == nil {
+		d.term.printWrapped("cmd.undelete.from.contents", "name", d.request.Name)
+		d.term.printMsg(d.adviseOlderSources())
+	}
+	return plan, err
+}
+
+func (d deletedSearch) adviseOlderSources() msg.Msg {
+	return msg.M("cmd.undelete.hint.older", "again", d.formatEarlierCommand())
+}
+
+func (d deletedSearch) formatEarlierCommand() string {
+	return d.formatCommand("--until", formatDeletion(d.request))
+}
+
+// findExisting returns the requested object if the cluster has it, and it is not being deleted.
+func (d deletedSearch) findExisting(ctx context.Context, live session.Source) (objects.Object, error) {
 	r := d.request
 	now, err := session.Select(ctx, live, history.Selection{Suffixes: []string{"/" + r.Name}})
 	if err != nil {
-		return badFile(err, msg.Msg{})
+		return objects.Object{}, badFile(err, msg.Msg{})
 	}
 	for key, value := range now.Values {
 		id, ok := objects.Of(now.Registry, key)
@@ -82,10 +110,9 @@ func (d deletedSearch) requireDeleted(ctx context.Context, live session.Source) 
 			d.term.printWrapped("cmd.undelete.terminating", "object", id.String())
 			continue
 		}
-		return wrongUsage(msg.M("cmd.undelete.exists", "object", id.String()), msg.M("cmd.undelete.hint.exists",
-			"again", d.formatCommand("--until", formatDeletion(r)), "namespace", id.Kind == "Namespace", "contents", d.formatCommand("--from", session.Live)))
+		return id, nil
 	}
-	return nil
+	return objects.Object{}, nil
 }
 
 func (d deletedSearch) formatCommand(flags ...string) string {

@@ -50,7 +50,8 @@ help.undelete.long: |-
   Find the last version of a deleted object, or of a namespace with its contents.
   novatui tries etcd's recent revisions, then the members' WALs, then this cluster's
   five newest snapshots, and says which it used. With --from or --until it reads only
-  that source, as "novatui snapshot get" does.
+  that source, as "novatui snapshot get" does. On a terminal, a namespace that still
+  exists implies --deleted-only.
 
   The cluster is only read: you create the objects with the printed kubectl commands.
   On a terminal the YAML is saved to a file that only you can read; otherwise it goes
@@ -60,12 +61,17 @@ help.undelete.long: |-
   Exit status: 1 if the output is incomplete; 2 if the object still exists, is not
   found or cannot be decrypted.
 help.flag.undelete-from: "read only this `SOURCE`: a snapshot, a backup directory, NODE:PATH or live"
+help.flag.undelete-deleted-only: "recover only the objects that were recently deleted from a namespace"
 cmd.undelete.exists: "{{.object}} exists in the cluster"
-cmd.undelete.hint.exists: "if it was deleted and created again, get the earlier one:\n`{{.again}}`{{if .namespace}}\nto get its contents, including recently deleted objects:\n`{{.contents}}`{{end}}"
+cmd.undelete.hint.exists: "{{if .namespace}}to get the objects that were recently deleted from it:\n`{{.contents}}`\n{{end}}if it was deleted and created again, get the earlier one:\n`{{.again}}`"
+cmd.undelete.deleted-only.usage: "--deleted-only is for a namespace of the live cluster, without --from and --until"
+cmd.undelete.nothing-deleted: "etcd's recent revisions have no object to recover in namespace {{.name}}"
+cmd.undelete.hint.older: "An object that was deleted earlier has to be requested by its name. If the namespace itself was deleted and created again, get the earlier one:\n`{{.again}}`"
 cmd.undelete.terminating: "{{.object}} is still being deleted. Wait until it is gone before you create it again."
 cmd.undelete.not-live: "etcd's recent revisions have {{if .partly}}only part of{{else}}no{{end}} {{.object}}."
 cmd.undelete.no-replay: "Not recovered from the WALs: {{.why}}"
 cmd.undelete.from.live: "Source: etcd's recent revisions."
+cmd.undelete.from.contents: "Source: etcd's recent revisions. The output has only the objects that were deleted from namespace {{.name}} since the last compaction."
 cmd.undelete.from.wal: "Source: the WALs, just before the deletion (revision {{.revision}})."
 cmd.undelete.from.snapshot: "Source: snapshot {{.name}}{{if .dated}}, as of {{.time}} UTC{{end}}. Any later changes are missing."
 cmd.undelete.not-found: "{{.object}} was not found (snapshots searched: {{.count}})"

@@ -49,7 +49,8 @@ help.undelete.long: |-
   Находит последнюю версию удалённого объекта или namespace со всем содержимым.
   novatui ищет в недавних ревизиях etcd, затем в WAL участников, затем в пяти самых
   новых снапшотах этого кластера и называет источник. С --from или --until читается
-  только указанный источник, как в "novatui snapshot get".
+  только указанный источник, как в "novatui snapshot get". В терминале для
+  существующего namespace подразумевается --deleted-only.
 
   Кластер только читается: объекты создаёте вы выведенными командами kubectl.
   В терминале YAML сохраняется в файл, доступный только вам, иначе идёт в stdout.
@@ -59,12 +60,17 @@ help.undelete.long: |-
   Код выхода: 1, если вывод неполный; 2, если объект ещё существует, не найден или
   не расшифрован.
 help.flag.undelete-from: "читать только источник `SOURCE`: снапшот, каталог бэкапов, NODE:PATH или live"
+help.flag.undelete-deleted-only: "вернуть только объекты, недавно удалённые из namespace"
 cmd.undelete.exists: "{{.object}} существует в кластере"
-cmd.undelete.hint.exists: "если объект удалили и создали заново, получите прежний:\n`{{.again}}`{{if .namespace}}\nполучить его содержимое вместе с недавно удалёнными объектами:\n`{{.contents}}`{{end}}"
+cmd.undelete.hint.exists: "{{if .namespace}}получить объекты, недавно удалённые из него:\n`{{.contents}}`\n{{end}}если объект удалили и создали заново, получите прежний:\n`{{.again}}`"
+cmd.undelete.deleted-only.usage: "--deleted-only подходит только для namespace работающего кластера, без --from и --until"
+cmd.undelete.nothing-deleted: "в недавних ревизиях etcd нет объектов namespace {{.name}}, которые нужно вернуть"
+cmd.undelete.hint.older: "Объект, удалённый раньше, нужно запросить по имени. Если удалили и создали заново сам namespace, получите прежний:\n`{{.again}}`"
 cmd.undelete.terminating: "{{.object}} ещё удаляется. Дождитесь конца удаления, прежде чем создавать объект заново."
 cmd.undelete.not-live: "В недавних ревизиях etcd {{if .partly}}есть только часть{{else}}нет{{end}} {{.object}}."
 cmd.undelete.no-replay: "Получить из WAL не удалось: {{.why}}"
 cmd.undelete.from.live: "Источник: недавние ревизии etcd."
+cmd.undelete.from.contents: "Источник: недавние ревизии etcd. В выводе только объекты, удалённые из namespace {{.name}} после последнего compaction."
 cmd.undelete.from.wal: "Источник: WAL, непосредственно перед удалением (ревизия {{.revision}})."
 cmd.undelete.from.snapshot: "Источник: снапшот {{.name}}{{if .dated}}, состояние на {{.time}} UTC{{end}}. Более поздних изменений в нём нет."
 cmd.undelete.not-found: "объект {{.object}} не найден (просмотрено снапшотов: {{.count}})"

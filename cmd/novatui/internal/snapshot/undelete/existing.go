@@ -14,7 +14,7 @@ import (
 
 // MarkExisting divides the objects of a namespace's plan into those that the cluster has now, and the deleted ones.
 func (p *Plan) MarkExisting(ctx context.Context, s *session.Session, r Request) error {
-	if !r.wholeNamespace() {
+	if !r.IsNamespace() {
 		return nil
 	}
 	live, err := s.Source(ctx, session.Live)
@@ -38,6 +38,17 @@ func (p *Plan) divideObjects(now history.Selected) {
 			p.Deleted = append(p.Deleted, id)
 		}
 	}
+}
+
+// findAbsent returns the deleted objects that do not exist again.
+func findAbsent(deleted, now history.Selected) map[objects.Object]bool {
+	absent, current := map[objects.Object]bool{}, newStore(now)
+	for id := range newStore(deleted) {
+		if _, exists := current[id]; !exists {
+			absent[id] = true
+		}
+	}
+	return absent
 }
 
 // recordDeletions notes which objects were deleted before the namespace, and so perhaps on purpose.

@@ -85,7 +85,7 @@ func (b *builder) describeService(id objects.Object, spec core.ServiceSpec) {
 		b.warn(id, msg.M("undelete.warn.load-balancer"), "")
 	}
 	endpoints := objects.Object{Kind: "Endpoints", Namespace: id.Namespace, Name: id.Name}
-	if _, present := b.store[endpoints]; present && (!b.wholeNamespace() || !b.wants(endpoints)) && len(spec.Selector) == 0 {
+	if _, present := b.store[endpoints]; present && (!b.IsNamespace() || !b.wants(endpoints)) && len(spec.Selector) == 0 {
 		b.warn(id, msg.M("undelete.warn.endpoints"), b.getCommand(endpoints))
 	}
 }

@@ -75,7 +75,7 @@ func Build(r Request, selected history.Selected) (Plan, error) {
 		return Plan{}, err
 	}
 	for _, id := range found {
-		if err := b.add(id); err != nil && r.wholeNamespace() {
+		if err := b.add(id); err != nil && r.IsNamespace() {
 			b.plan.Missing = append(b.plan.Missing, Note{Object: id, Text: reason(err)})
 		} else if err != nil {
 			return Plan{}, b.unreadable(id, err)
@@ -129,7 +129,7 @@ func (b *builder) unreadable(id objects.Object, err error) error {
 
 // add decides whether an object comes back. One that was requested by name always does.
 func (b *builder) add(id objects.Object) error {
-	if b.createsNamespace() && id.Generated() {
+	if b.isUnchosen() && id.Generated() {
 		b.plan.Recreated = append(b.plan.Recreated, id)
 		return nil
 	}
@@ -137,7 +137,7 @@ func (b *builder) add(id objects.Object) error {
 	switch {
 	case err != nil:
 		return err
-	case !b.createsNamespace():
+	case !b.isUnchosen():
 	case b.isRecreated(id, o):
 		b.plan.Recreated = append(b.plan.Recreated, id)
 		return nil

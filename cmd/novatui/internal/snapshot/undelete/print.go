@@ -31,6 +31,9 @@ func Load(ctx context.Context, keys *keyring.Keyring, from session.Source, r Req
 		if deleted, err = keys.Session.ListDeletions(ctx, selected.Registry+"/"); err != nil {
 			return Plan{}, err
 		}
+		if r.DeletedOnly {
+			r.Only = findAbsent(history.Selected{Registry: selected.Registry, Values: deleted.Values}, selected)
+		}
 		// An object that was recreated between the two reads is taken as it is now.
 		maps.Copy(deleted.Values, selected.Values)
 		selected.Values = deleted.Values
@@ -54,7 +57,7 @@ func decrypt(ctx context.Context, keys *keyring.Keyring, from session.Source, se
 	maps.DeleteFunc(needed, func(key string, _ []byte) bool {
 		id, ok := objects.Of(selected.Registry, key)
 		return !ok || !slices.ContainsFunc(requests, func(r Request) bool {
-			return r.wholeNamespace() && r.wants(id) || id.Is(r.Kind) || id.Kind == "PersistentVolume"
+			return r.IsNamespace() && r.wants(id) || id.Is(r.Kind) || id.Kind == "PersistentVolume"
 		})
 	})
 	err := keys.Decrypt(ctx, needed, from)

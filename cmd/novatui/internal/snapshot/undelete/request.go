@@ -30,6 +30,8 @@ type Request struct {
 	Kind, Namespace, Name string
 	// Only, unless it is nil, limits a namespace to some objects. It need not have the Namespace itself.
 	Only map[objects.Object]bool
+	// DeletedOnly limits a live namespace to the objects that were deleted from it. Load sets Only to them.
+	DeletedOnly bool
 	// kubectl is set by Load and LoadEach.
 	kubectl kubectl
 	// keyFile is the encryption config that the user has named. Load sets it.
@@ -41,7 +43,8 @@ type Error struct{ What, Hint msg.Msg }
 
 func (e *Error) Error() string { return msg.Error{Msg: e.What}.Error() }
 
-func (r Request) wholeNamespace() bool { return objects.Object{Kind: "Namespace"}.Is(r.Kind) }
+// IsNamespace reports whether the request is for a namespace with its contents.
+func (r Request) IsNamespace() bool { return objects.Object{Kind: "Namespace"}.Is(r.Kind) }
 
 // SplitByNamespace returns copies of a request for exactly some objects: one for each namespace, and for each
 // cluster-scoped object.
@@ -68,14 +71,17 @@ func (r Request) wants(id objects.Object) bool { return r.Only == nil || r.Only[
 
 // createsNamespace reports whether the Namespace itself comes back, and its controllers with it.
 func (r Request) createsNamespace() bool {
-	return r.wholeNamespace() && r.wants(objects.Object{Kind: "Namespace", Name: r.Name})
+	return r.IsNamespace() && r.wants(objects.Object{Kind: "Namespace", Name: r.Name})
 }
+
+// isUnchosen reports whether the user has not picked the objects, so that those which must not come back are left out.
+func (r Request) isUnchosen() bool { return r.createsNamespace() || r.DeletedOnly }
 
 // Selection returns the keys that Build needs, so that the source is read once.
 func (r Request) Selection() history.Selection {
 	const volumes = "/persistentvolumes/"
 	switch {
-	case r.wholeNamespace():
+	case r.IsNamespace():
 		return history.Selection{
 			Suffixes: []string{"/namespaces/" + r.Name},
 			Contains: append(namespacePatterns(r.Name), volumes, "/clusterrolebindings/"),
@@ -133,7 +139,7 @@ func isCustom(id objects.Object) bool { return strings.Contains(id.Kind, ".") }
 // find returns the requested objects, and those of other API groups that a built-in kind took precedence over.
 func (r Request) find(s store) (found, shadowed []objects.Object, err error) {
 	found = s.list(func(id objects.Object) bool {
-		if r.wholeNamespace() {
+		if r.IsNamespace() {
 			return (id.Namespace == r.Name || id.Kind == "Namespace" && id.Name == r.Name) && r.wants(id)
 		}
 		// Without a namespace it is kubectl's, where the kind has one.
@@ -142,7 +148,7 @@ func (r Request) find(s store) (found, shadowed []objects.Object, err error) {
 	switch {
 	case len(found) == 0:
 		return nil, nil, r.notFound(s)
-	case len(found) == 1 || r.wholeNamespace():
+	case len(found) == 1 || r.IsNamespace():
 		return found, nil, nil
 	case !isCustom(found[0]): // built-in kinds sort first, and kubectl prefers them too
 		return found[:1], found[1:], nil
@@ -165,7 +171,7 @@ func (r Request) notFound(s store) error {
 	for _, id := range s.list(func(id objects.Object) bool { return id.Name == r.Name && id.Namespace != "" && id.Is(r.Kind) }) {
 		elsewhere = append(elsewhere, path(id))
 	}
-	if elsewhere = slices.Compact(elsewhere); len(elsewhere) > 0 && !r.wholeNamespace() {
+	if elsewhere = slices.Compact(elsewhere); len(elsewhere) > 0 && !r.IsNamespace() {
 		const shown = 5
 		if len(elsewhere) > shown {
 			elsewhere = append(elsewhere[:shown], "…")
