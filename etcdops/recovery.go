@@ -29,6 +29,9 @@ func (f Facts) CanReplay(s Snapshot) bool {
 		return false
 	}
 	base := f.Copies.List[i]
+	if base.EndsAtRestore() { // It shares no write with the WALs, so the replay could not show that they continue it.
+		return false
+	}
 	isOfOtherWALs := base.Descent == history.OfAncestor || base.Descent == history.OfOther
 	return base.Kind == history.Snapshot && (!base.ArchivedUntil.IsZero() && base.Descent != history.OfOther || !isOfOtherWALs && f.WALSpans(base.Copy))
 }

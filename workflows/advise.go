@@ -1,6 +1,7 @@
 package workflows
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -165,6 +166,29 @@ func Superseded(run engine.RunInfo, recommended etcdops.Procedure) bool {
 	}
 	movedNoData := was == etcdops.ProcedureRestart || was == etcdops.ProcedureRelieve || isOrUndoes(run, etcdops.ProcedureDefrag)
 	return !run.Active && movedNoData && !slices.Contains([]etcdops.Procedure{"", etcdops.ProcedureNone, was}, recommended)
+}
+
+// MustFinishFirst reports whether an unfinished run takes the place of the recommendation: what a cluster looks like half
+// way is no ground for another procedure.
+func MustFinishFirst(run engine.RunInfo, recommended etcdops.Procedure) bool {
+	return run.Active || run.Changed && !Superseded(run, recommended)
+}
+
+// RankUnfinished returns unfinished runs with the one to deal with first: those under way, then those that must finish
+// first, then the others, each newest first. So a failed restart cannot hide an older restore that is half done.
+func RankUnfinished(runs []engine.RunInfo, recommended etcdops.Procedure) []engine.RunInfo {
+	rank := func(run engine.RunInfo) int {
+		switch {
+		case run.Active:
+			return 0
+		case MustFinishFirst(run, recommended):
+			return 1
+		}
+		return 2
+	}
+	return slices.SortedStableFunc(slices.Values(runs), func(a, b engine.RunInfo) int {
+		return cmp.Or(cmp.Compare(rank(a), rank(b)), b.Started.Compare(a.Started))
+	})
 }
 
 // IsOutlivedBy reports whether a later run on the same machine has replaced the cluster that an unfinished run worked

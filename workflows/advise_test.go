@@ -157,3 +157,23 @@ func TestWarningLeavesSomethingToDo(t *testing.T) {
 		}
 	}
 }
+
+func TestHalfDoneRunIsNotHiddenByALaterOne(t *testing.T) {
+	at := time.Date(2027, 1, 4, 13, 0, 0, 0, time.UTC)
+	restore := engine.RunInfo{ID: "restore", Procedure: "restore", Changed: true, Started: at}
+	restart := engine.RunInfo{ID: "restart", Procedure: "restart", Changed: true, Started: at.Add(time.Minute)}
+	unchanged := engine.RunInfo{ID: "unchanged", Procedure: "rejoin", Started: at.Add(2 * time.Minute)}
+	active := engine.RunInfo{ID: "active", Procedure: "defrag", Active: true, Started: at.Add(-time.Minute)}
+	for recommended, want := range map[etcdops.Procedure][]string{
+		etcdops.ProcedureSalvage: {"active", "restore", "unchanged", "restart"},
+		etcdops.ProcedureRestart: {"active", "restart", "restore", "unchanged"},
+	} {
+		var got []string
+		for _, run := range RankUnfinished([]engine.RunInfo{unchanged, restart, restore, active}, recommended) {
+			got = append(got, run.ID)
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("with a %s recommended: got %q, want %q", recommended, got, want)
+		}
+	}
+}

@@ -99,15 +99,16 @@ type diagnosed struct {
 }
 
 func (d diagnosed) print(term *terminal) error {
+	ranked := workflows.RankUnfinished(d.runs, d.verdict.Recommended.Procedure)
 	if term.format == "chat" {
-		return term.console().WriteChat(d.facts, d.verdict, d.held, d.runs)
+		return term.console().WriteChat(d.facts, d.verdict, d.held, ranked)
 	}
 	pr := term.msgs()
 	if !term.wantsJSON() {
 		pr = term.advicePrinter()
 	}
 	out := output.NewDiagnosis(d.facts, d.verdict, d.assessed, pr)
-	out.Holder, out.Unfinished, out.RunNames, out.Origin = output.NewHolder(d.held), d.runs, term.runner().RunNames(), term.origin
+	out.Holder, out.Unfinished, out.RunNames, out.Origin = output.NewHolder(d.held), ranked, term.runner().RunNames(), term.origin
 	out.Bundle = d.bundle
 	for _, r := range d.runs {
 		out.Runs = append(out.Runs, output.NewRun(r, d.bundle == nil && drill.IsOver(r), term.msgs()))

@@ -12,6 +12,7 @@ import (
 	"github.com/novatui/novatui/cmd/novatui/internal/runner"
 	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/pointintime"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/recovery/lineage"
 	"github.com/novatui/novatui/internal/recovery/replay"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/session"
@@ -82,6 +83,9 @@ func (pl planner) planRecovery(ctx context.Context, r session.RecoveryRequest) (
 	made, err := pl.s.PlanRecovery(ctx, r)
 	if err != nil {
 		pl.discardIntermediate(made.Path) // This says whether it is gone.
+	}
+	if _, isRefused := errors.AsType[lineage.Refusal](err); isRefused && r.Until.IsZero() && slices.Contains(session.ListRecoveries(r.Plain), etcdops.RecoveryRescue) {
+		err = msg.WithHint(err, msg.M("recovery.offer.rescue"))
 	}
 	return made.Plan, err
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/novatui/novatui/cmd/novatui/internal/runner"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/dataloss"
+	"github.com/novatui/novatui/internal/recovery/lineage"
 	"github.com/novatui/novatui/internal/recovery/replay"
 	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows"
@@ -88,7 +89,7 @@ func (d diagnosed) isInRun() bool {
 	return d.held != nil || slices.ContainsFunc(d.runs, func(run engine.RunInfo) bool {
 		// A fix that was cut off is planned again from what the nodes show, also where it cannot be resumed.
 		isFix := run.Procedure == string(etcdops.ProcedureFixCause)
-		return run.Active || run.Changed && !isFix && !workflows.Superseded(run, d.verdict.Recommended.Procedure)
+		return run.Active || !isFix && workflows.MustFinishFirst(run, d.verdict.Recommended.Procedure)
 	})
 }
 
@@ -139,6 +140,12 @@ func (o *repairLoop) runNext(ctx context.Context, s *session.Session, d diagnose
 	}
 	pl := planner{term: o.term, s: s, asks: o.mayAsk()}
 	plan, err := o.plan.buildAsFlagged(ctx, pl, d.facts, d.verdict, request, replay.Target{})
+	// Only the replay shows whether the WALs continue a snapshot, so the next diagnosis would recommend it again.
+	if _, ok := errors.AsType[lineage.Refusal](err); ok && o.plan.replay && d.facts.CanRescue() {
+		o.term.printWrapped("recovery.rescue-instead")
+		o.plan.replay, o.plan.rescue, d.verdict.Recommended.Recovery = false, true, etcdops.RecoveryRescue
+		plan, err = o.plan.buildAsFlagged(ctx, pl, d.facts, d.verdict, request, replay.Target{})
+	}
 	if err != nil {
 		return err
 	}

@@ -134,7 +134,8 @@ func (sc *sourceChooser) addRecovery(r etcdops.Recommendation) etcdops.Recommend
 	if i := slices.IndexFunc(snapshots, func(s etcdops.Snapshot) bool { return nodepath.Join(s.Node, s.Path) == r.Snapshot }); i >= 0 {
 		source = snapshots[i]
 	}
-	precedesRestore := source.Descent == history.OfAncestor || source.Descent == history.OfOther || sc.facts.WasRestoredSince(source.Revision)
+	precedesRestore := source.Descent == history.OfAncestor || source.Descent == history.OfOther || sc.facts.WasRestoredSince(source.Revision) ||
+		slices.ContainsFunc(sc.facts.Copies.List, func(c etcdops.Copy) bool { return c.Node == source.Node && c.Path == source.Path && c.EndsAtRestore() })
 	switch {
 	case r.Procedure == etcdops.ProcedureRestore && !sc.replaced.is && sc.facts.CanRescue() && precedesRestore:
 		r = act(etcdops.ProcedureRestore, listNodeNames(sc.facts), "rescue-restored", "source", r.Snapshot)

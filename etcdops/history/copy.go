@@ -111,6 +111,12 @@ type Copy struct {
 	Distro  Distro         `json:"distro,omitzero"`
 }
 
+// EndsAtRestore reports whether the cluster had no write between a restore and this copy. The restore has marked its
+// bumped revision as compacted, and Kubernetes has not renewed a lease since.
+func (c Copy) EndsAtRestore() bool {
+	return c.LeaseRevision > 0 && c.Revision == c.Compacted && c.Revision-c.LeaseRevision >= Bumped
+}
+
 // File returns Path without the member of an archive.
 func (c Copy) File() string { return FileOf(c.Path, c.Member) }
 

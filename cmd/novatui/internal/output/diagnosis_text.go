@@ -42,7 +42,6 @@ func (c Console) WriteDiagnosis(d Diagnosis) error {
 	c.writeCauses(&b, d, pr)
 	writeThreats(&b, d, pr)
 	if mustFinishRunFirst(d) {
-		// What the cluster looks like half way is no ground for another procedure.
 		b.WriteString("\n" + pr.T("runs.first") + "\n" + formatRunCommands(d.Unfinished[0], d.RunNames, pr))
 	} else {
 		c.writeAdvice(&b, d, pr)
@@ -100,11 +99,7 @@ func writeUsage(b *strings.Builder, usage etcdops.UsageFacts, pr *msg.Printer) {
 
 // mustFinishRunFirst reports whether an unfinished run takes the place of the advice.
 func mustFinishRunFirst(d Diagnosis) bool {
-	if len(d.Unfinished) == 0 {
-		return false
-	}
-	run := d.Unfinished[0]
-	return run.Active || run.Changed && !workflows.Superseded(run, etcdops.Procedure(d.Recommended.Procedure))
+	return len(d.Unfinished) > 0 && workflows.MustFinishFirst(d.Unfinished[0], etcdops.Procedure(d.Recommended.Procedure))
 }
 
 // writeImpact says what the state means for the cluster's users.
