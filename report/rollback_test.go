@@ -49,7 +49,7 @@ func TestRollbackListsEachTaskOnceWithItsCommand(t *testing.T) {
 	for _, todo := range summary.Todo {
 		list += pr.S(todo.Text) + "\n"
 	}
-	if !strings.Contains(list, "mounted on m2, m3.\nSalvage. Start with: novatui plan salvage\n") || strings.Count(list, "First") != 1 {
+	if !strings.Contains(list, "mounted on m2, m3.\nSalvage. Start with: novatui repair\n") || strings.Count(list, "First") != 1 {
 		t.Errorf("got\n%s", list)
 	}
 	if got := pr.S(summary.Happened[0]); !strings.Contains(got, "before this rollback") {

@@ -251,7 +251,7 @@ func TestTabKeyLeavesAViewer(t *testing.T) {
 
 func TestSpaceStacksItsPartsAndDropsEmptyRankings(t *testing.T) {
 	d := drive(t, "en", "healthy", 80, 24, func(f *fake) { f.noWriters = true }).toDiagnose().press("3")
-	d.shows("██▄▄", "▄▄▁▁", "█ live data 80 MB ▄ old revisions 18 MB ▁ unused space 53 MB")
+	d.shows("██▄▄", "▄▄▁▁", "█ live data 80 MB ▄ old revisions 18 MB ▁ free + overhead 53 MB")
 	d.hides("By field manager", "none recorded")
 	d.press("tab", "tab", "enter").shows("written by helm")
 }

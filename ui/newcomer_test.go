@@ -229,6 +229,7 @@ func TestScoreIsProvisionalUntilGraded(t *testing.T) {
 	d = drive(t, "en", "one-down", 80, 24, blind)
 	d.toGrade().shows("Passed: 100 of 100")
 	d.hides("Provisional")
+	d.press("m").shows("half of a page", "esc close")
 }
 
 func TestHelpOpensOnTheFirstScreenOfADrill(t *testing.T) {

@@ -2,10 +2,12 @@ package ui
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/etcdops/objects"
 	"github.com/novatui/novatui/ui/internal/launch"
 	"github.com/novatui/novatui/ui/screens"
 )
@@ -85,6 +87,21 @@ func TestDeletionLeadsToUndelete(t *testing.T) {
 	d.press("down").hides("web-1")
 	if _, cmd := d.m.Update(key("Z")); cmd() != launch.Request("novatui undelete deployment shop/web") {
 		t.Errorf("the key runs %v", cmd())
+	}
+}
+
+func TestSeveralDeletionsInANamespaceAreOfferedTogether(t *testing.T) {
+	for row, want := range map[int]string{0: "novatui undelete configmap shop/", 1: "novatui undelete namespace shop"} {
+		d := &driver{t: t, now: epoch}
+		d.f = newFake("en", "healthy", func() time.Time { return d.now })
+		d.f.deleted = []objects.Object{{Kind: "ConfigMap", Namespace: "shop", Name: "a"}, {Kind: "ConfigMap", Namespace: "shop", Name: "b"}}
+		d.begin(newModel(&snapshotFake{fake: d.f}, look{lang: "en"}, d.world()), 120, 36).toDiagnose()
+		d.press("Z", "Z").shows("Only ConfigMap shop/", "Everything recently deleted from namespace shop")
+		d.press(slices.Repeat([]string{"down"}, row)...)
+		_, cmd := d.m.Update(key("enter"))
+		if got, _ := cmd().(launch.Request); !strings.HasPrefix(string(got), want) {
+			t.Errorf("choice %d runs %q", row, got)
+		}
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/internal/distro/runbook"
 	"github.com/novatui/novatui/internal/text/nodepath"
+	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/manual"
 	"github.com/novatui/novatui/workflows/internal/planning"
@@ -48,7 +49,7 @@ func stateLoss(in *planning.Input) dataloss.Statement {
 	_, ahead := diagnosis.Ahead(in.Facts)
 	switch {
 	case in.Undone != nil && in.Undone.MayServe():
-		return stateAtMost(0, cmp.Or(in.Undone.ServesFrom, in.Undone.Facts.CollectedAt), msg.M("rollback.lost.writes", "aside", in.AsideSuffix()))
+		return stateRollbackLoss(in)
 	case in.Undone != nil:
 	case r.Procedure == etcdops.ProcedureRestore, r.Procedure == etcdops.ProcedureRebuild:
 		return stateRestoreLoss(in)
@@ -69,6 +70,16 @@ func stateLoss(in *planning.Input) dataloss.Statement {
 		return stateUnknown(msg.M("loss.reason.not-recovered"), msg.M("loss.settle.recommended"))
 	}
 	return stateNone(msg.M("loss.reason.untouched"))
+}
+
+// stateRollbackLoss counts the writes that the restored cluster has accepted. More may follow until it is stopped.
+func stateRollbackLoss(in *planning.Input) dataloss.Statement {
+	u := in.Undone
+	s := stateAtMost(0, cmp.Or(u.ServesFrom, u.Facts.CollectedAt), msg.M("rollback.lost.writes", "aside", in.AsideSuffix()))
+	if n := u.CountWrites(in.Stored.Facts); n > 0 {
+		s.Details = []msg.Msg{msg.M("rollback.lost.count", "n", n)}
+	}
+	return s
 }
 
 func stateNone(reason msg.Msg) dataloss.Statement {
@@ -204,13 +215,19 @@ func stateSalvageLoss(in *planning.Input) dataloss.Statement {
 
 // describeLaterRenamed names a renamed data directory with a higher revision than a survivor's, as a rollback leaves one.
 func describeLaterRenamed(f etcdops.Facts, survivor etcdops.Copy) []msg.Msg {
-	for _, c := range f.Copies.List {
-		isOurs := c.Condition == history.Whole && !c.Empty && c.Kubernetes.UID == survivor.Kubernetes.UID
-		if c.Kind == history.Aside && isOurs && survivor.Revision > 0 && c.Revision > survivor.Revision {
-			return []msg.Msg{msg.M("lost.renamed", "path", nodepath.Join(c.Node, c.Path))}
-		}
+	later := listLaterRenamed(f, survivor)
+	if len(later) == 0 {
+		return nil
 	}
-	return nil
+	path := nodepath.Join(later[0].Node, later[0].Path)
+	return []msg.Msg{msg.M("lost.renamed", "path", path, "source", remote.Quote(path), "rolledBack", later[0].Descent == history.OfOther)}
+}
+
+func listLaterRenamed(f etcdops.Facts, survivor etcdops.Copy) []etcdops.Copy {
+	return slices.DeleteFunc(slices.Clone(f.Copies.List), func(c etcdops.Copy) bool {
+		isOurs := c.Condition == history.Whole && !c.Empty && c.Kubernetes.UID == survivor.Kubernetes.UID
+		return c.Kind != history.Aside || !isOurs || survivor.Revision == 0 || c.Revision <= survivor.Revision || c.EndsAtRestore()
+	})
 }
 
 // noteNoneSeen adds to a salvage's at-most statement that no node shows a write which the source lacks.
@@ -228,10 +245,13 @@ func noteNoneSeen(in *planning.Input, s dataloss.Statement, source etcdops.NodeF
 	if s.Kind != dataloss.AtMost || !s.Reason.Zero() || in.Verdict.Quorum.Holds || !isNewest || hasGone || slices.ContainsFunc(others, mayBeAhead) {
 		return s
 	}
-	if len(describeLaterRenamed(in.Facts, own)) > 0 {
+	later := listLaterRenamed(in.Facts, own)
+	if slices.ContainsFunc(later, func(c etcdops.Copy) bool { return c.Descent != history.OfOther }) {
 		return s
 	}
-	s.Reason, s.Seen.None = msg.M("loss.reason.none-seen", "revision", revision), wasCurrent(in, source, own)
+	isCurrent := wasCurrent(in, source, own)
+	s.Reason = msg.M("loss.reason.none-seen", "revision", revision)
+	s.Seen.None, s.Seen.OnlyRolledBack = isCurrent && len(later) == 0, isCurrent && len(later) > 0
 	return s
 }
 

@@ -42,7 +42,7 @@ func stateRestoreLoss(in *planning.Input) dataloss.Statement {
 	case source.Revision == 0: // It has not been read, so only its time is known.
 		s.Summary, s.Settle = msg.Msg{}, msg.M("loss.settle.plan")
 	case (compared || !taken.IsZero() || source.Condition == history.Whole) && mayHaveReusedRevisions(in, stays, goes):
-		return boundUncompared(s, chosen, oneHistory, taken)
+		return matchSurvivor(in, boundUncompared(s, chosen, oneHistory, taken), chosen)
 	case oneHistory:
 		return narrowByMembers(in, s, goes)
 	}
@@ -102,14 +102,32 @@ func stateRecoveryLoss(in *planning.Input, s dataloss.Statement, oneHistory bool
 // That too few members have a WAL is the salvage's own doubt.
 func matchSalvage(in *planning.Input, s dataloss.Statement) dataloss.Statement {
 	r, doubt := in.Request.Replay, in.Request.Caveats.Doubt
-	if s.Kind != dataloss.AtMost || in.Request.Rescue != nil || r.Discarded != nil || r.Missing > 0 || s.Objects > 0 ||
-		in.Verdict.Recommended.Procedure != etcdops.ProcedureSalvage || hasAdvanced(in) || !doubt.Zero() && doubt.ID != "replay.minority" {
+	if in.Request.Rescue != nil || r.Discarded != nil || r.Missing > 0 || hasAdvanced(in) || !doubt.Zero() && doubt.ID != "replay.minority" {
+		return s
+	}
+	return adoptSalvageLoss(in, s, s.AfterRevision)
+}
+
+// matchSurvivor is matchSalvage for a snapshot as it was saved. A stopped survivor's WAL can be ahead of its database.
+func matchSurvivor(in *planning.Input, s dataloss.Statement, snapshot etcdops.Copy) dataloss.Statement {
+	survivor, _ := in.SalvageSource()
+	if !s.Reason.Zero() || !survivor.Endpoint.Answers && (!survivor.Log.Known() || survivor.Log.Index > snapshot.Applied) {
+		return s
+	}
+	return adoptSalvageLoss(in, s, snapshot.Revision)
+}
+
+// adoptSalvageLoss says that a source loses what the recommended salvage does, if it has the survivor's data up to the same revision.
+func adoptSalvageLoss(in *planning.Input, s dataloss.Statement, revision int64) dataloss.Statement {
+	if s.Kind != dataloss.AtMost || s.Objects > 0 || in.Verdict.Recommended.Procedure != etcdops.ProcedureSalvage {
 		return s
 	}
 	survivor, _ := in.SalvageSource()
 	how, _, _ := fateOf(in, in.Facts, in.ChosenCopy, survivor.Node)
 	salvage := stateSalvageLoss(in).Seen
-	s.Seen.None = how == goesCovered && salvage.None && salvage.Revision == s.AfterRevision
+	if how == goesCovered && salvage.Revision == revision {
+		s.Seen.None, s.Seen.OnlyRolledBack = salvage.None, salvage.OnlyRolledBack
+	}
 	return s
 }
 

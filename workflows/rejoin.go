@@ -13,7 +13,7 @@ import (
 )
 
 // rejoin replaces one broken member. It differs from the vendor's runbook
-// (docs/reference/procedures.md) where that loses data or skips a check: a
+// (docs/dev/procedures.md) where that loses data or skips a check: a
 // snapshot comes first, the data directory is moved aside instead of deleted,
 // the unit is masked so that nothing starts it halfway, the member comes back
 // as a learner where etcd has learners (a learner cannot cost quorum), and the

@@ -16,9 +16,9 @@ func TestRescueLossNamesTheWorstObjects(t *testing.T) {
 		Keys: []string{"/registry/secrets/shop/tls", "/registry/deployments/shop/web"},
 	})
 	for language, want := range map[string]string{
-		"en": "Rescued objects: 680 exact, 3 may be older, 1 lost, 2 writes to unknown objects lost, unknown objects lost in 1 range of revisions. " +
+		"en": "Rescued objects: 680 recovered exactly, 3 may be older, 1 lost, 2 writes to unknown objects lost, unknown objects lost in 1 range of revisions. " +
 			"Report: /saved/rescued.tsv\nObjects to check: Secret shop/tls, Deployment shop/web.",
-		"ru": "Извлечённые объекты: точных — 680, возможно устаревших — 3, потерянных — 1, потеряно 2 изменения неизвестных объектов, " +
+		"ru": "Извлечённые объекты: точно восстановленных — 680, возможно устаревших — 3, потерянных — 1, потеряно 2 изменения неизвестных объектов, " +
 			"потеряны неизвестные объекты в 1 диапазоне ревизий. Отчёт: /saved/rescued.tsv\nНужно проверить: Secret shop/tls, Deployment shop/web.",
 	} {
 		var lines []string

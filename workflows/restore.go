@@ -17,7 +17,7 @@ import (
 )
 
 // restore brings the whole cluster back from one snapshot. The vendor's runbook
-// (docs/reference/procedures.md) deletes the data first and unpacks afterwards; here the snapshot is
+// (docs/dev/procedures.md) deletes the data first and unpacks afterwards; here the snapshot is
 // verified, distributed and restored into a fresh directory beside the final one on all
 // nodes before anything is stopped, so that a bad file, a full disk or a wrong name costs
 // nothing. replaceCluster has the stages.

@@ -42,6 +42,7 @@ func Rollback(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Verdict
 	if u.MayServe() && !state.Taken { // The clock of another operator may be ahead, which would hide lost writes.
 		u.ServesFrom = findFirstStart(u.Hosts(), state)
 	}
+	_, u.StartRevision = o.RevisionJump(state.Values)
 	u.Unapproved = Ahead(stored) != "" && state.Approval.Confirm == "" && !state.Taken && len(u.BegunOn(StepStop)) == 0
 	request := Request{Procedure: etcdops.ProcedureRollback, Run: state.Run, Tag: tagAfter(f.CollectedAt, stored.Tag)}
 	pl := newPlanner(site, Stored{Facts: f, Verdict: v, Undone: (*Undone)(u)}, request)

@@ -241,7 +241,7 @@ func rollbackWrites(in *planning.Input) guard.Rule {
 		if in.Undone.PreparedDrill() {
 			return judgeDrillWrites(f, in.AsideSuffix())
 		}
-		said := guard.BlockOverridable(msg.M("guard.rollback-writes.block", "aside", in.AsideSuffix()))
+		said := guard.BlockOverridable(msg.M("guard.rollback-writes.block", "aside", in.AsideSuffix(), "n", in.Undone.CountWrites(f)))
 		if newest := query.LastRevision(f); newest > 0 {
 			return said.WithFact("revision %d now", newest)
 		}

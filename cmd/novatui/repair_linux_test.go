@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -174,25 +175,62 @@ func TestRollbackNamesTheNextCommand(t *testing.T) {
 	a := newArchiveLab(t, 3)
 	a.check(a.Break(t.Context(), "lose-quorum"))
 	salvaged := regexp.MustCompile(`\d{8}-\d{6}-salvage-\w+`).FindString(a.run(0, "salvage", "--confirm=nova-lab"))
-	a.put("after-salvage", "")
+	_, err := a.etcd.Put(t.Context(), "/registry/configmaps/mail/after-salvage", `{"apiVersion":"v1","kind":"ConfigMap"}`)
+	a.check(err)
+	a.put("uncounted-by-diff", "")
+	a.requireText(a.run(3, "rollback", salvaged, "--confirm=nova-lab"), "since the restored cluster started (2 so far)")
 	said := a.run(0, "rollback", salvaged, "--confirm=nova-lab",
 		"--override", "rollback-serving=rollback-serving nova-lab", "--override", "rollback-writes=rollback-writes nova-lab")
-	a.requireText(said, "The rollback succeeded", "broken, as it was before that run")
-	next := regexp.MustCompile(`novatui (plan salvage .*? --out \S+)`).FindStringSubmatch(said)
-	if next == nil {
-		t.Fatalf("no command in\n%s", said)
+	a.requireText(said, "The rollback succeeded", "broken again")
+	a.requireText(a.run(0, "report"), "when the rollback was planned: 2.")
+	a.requireText(said, "Start with: novatui repair --cluster "+a.ClusterFile())
+	// The salvage has staged a snapshot of the survivor, so a restore loses no more.
+	staged, _ := filepath.Glob(filepath.Join(a.NodeRoot("master-1"), "var/lib/novatui/*/snapshot.db"))
+	older, _ := filepath.Glob(filepath.Join(a.NodeRoot("master-1"), "tmp/*.tar.gz"))
+	for file, isNewest := range map[string]bool{staged[0]: true, older[0]: false} {
+		out, _ := a.buildCommand("plan", "restore", "--snapshot", "master-1:"+file, "-o", "json").Output() // The older one is blocked.
+		if !strings.Contains(string(out), `"loss"`) || strings.Contains(string(out), `"only_rolled_back"`) != isNewest {
+			t.Errorf("the loss of a restore from %s:\n%.3000s", file, out)
+		}
 	}
-	planned := a.run(0, strings.Fields(next[1])...)
-	a.requireText(planned, "Salvage the cluster", "may have later writes", "novatui snapshot recover")
-	if strings.Contains(planned, "none seen") {
-		t.Errorf("later writes were seen:\n%s", planned)
+	a.requireText(a.runOnTerminal(0, []string{"repair"}, "Type the cluster name", "nova-lab\n"), "has the writes that were rolled back",
+		"Data loss: none seen, apart from the writes that were rolled back; at most")
+	report := a.run(0, "report")
+	list := regexp.MustCompile(`novatui (snapshot diff live [^\s` + "`" + `]+)`).FindStringSubmatch(report)
+	if list == nil {
+		t.Fatalf("no command for the renamed data in\n%s", report)
 	}
-	renamed := regexp.MustCompile(`master-\d:(/\S+)/member/snap/db`).FindStringSubmatch(planned)
-	if renamed == nil {
-		t.Fatalf("no renamed data in\n%s", planned)
+	a.requireText(a.run(0, strings.Fields(list[1])...), "+ added ConfigMap mail after-salvage")
+}
+
+// A backup from right after a restore shares no write with the WALs. Without Leases, only the replay notices that.
+func TestRepairNeedsNoReplayOntoTheBackupOfARestore(t *testing.T) {
+	labtest.OnlyMore(t)
+	t.Parallel()
+	for _, hasLeases := range []bool{true, false} {
+		t.Run(fmt.Sprint("leases=", hasLeases), func(t *testing.T) {
+			a := newArchiveLab(t, 3)
+			if !hasLeases {
+				_, err := a.etcd.Delete(t.Context(), "/registry/leases/", clientv3.WithPrefix())
+				a.check(err)
+			}
+			a.check(a.Break(t.Context(), "lose-quorum"))
+			a.run(0, "salvage", "--confirm=nova-lab")
+			a.run(0, "backup", "./backups")
+			a.put("later", "")
+			for _, member := range a.etcd.Endpoints() { // A rescue needs a write that both the pages and the WALs have.
+				_, err := a.etcd.Defragment(t.Context(), member)
+				a.check(err)
+			}
+			a.check(a.Break(t.Context(), "lose-databases"))
+			a.requireText(a.run(3, "restore", "./backups", "--replay", "--confirm=nova-lab"), "before the first write in the WALs", "novatui plan restore --rescue")
+			repaired := a.run(0, "repair", "--confirm=nova-lab")
+			if triedReplay := strings.Contains(repaired, "cannot be replayed"); triedReplay == hasLeases {
+				t.Errorf("a replay was tried: %t\n%s", triedReplay, repaired)
+			}
+			a.requireKeys(1)
+		})
 	}
-	a.run(0, "snapshot", "recover", renamed[1], "--out", "later.db")
-	a.requireText(read(t, filepath.Join(a.home, "later.db")), "after-salvage")
 }
 
 // Nothing renews the lab's Leases, so only the record of the backup can date it.

@@ -171,7 +171,7 @@ func showDrill(t *terminal) {
 	t.press("Enter")
 	t.waitFor("enter answer")
 	t.press("Enter")
-	t.waitFor("What is wrong")
+	t.waitFor("What is the root cause")
 	t.shoot("quiz")
 	t.choose("stopped or killed externally")
 	t.choose("Restart members")

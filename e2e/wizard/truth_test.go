@@ -118,7 +118,7 @@ var (
 	stateWord  = regexp.MustCompile(`^[a-zA-Z]+( [a-z]+)?`)
 	badge      = regexp.MustCompile(`(?m)^  (HEALTHY|DEGRADED|QUORUM LOST|STILL DEGRADED)  `)
 	headCount  = regexp.MustCompile(`  (\d)/\d (healthy|not responding)  `)
-	serving    = regexp.MustCompile(`etcd serves on ([^.]+)\.|etcd is down: no member serves`)
+	serving    = regexp.MustCompile(`etcd serves on ([^.]+)\.|etcd is down: no member is healthy`)
 	notServing = regexp.MustCompile(`Not serving: ([^.]+)\.`)
 )
 

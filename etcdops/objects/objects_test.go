@@ -186,7 +186,7 @@ func TestCountsInWords(t *testing.T) {
 		"2 objects were deleted, 1 object is new. This includes a PersistentVolume: its disk and contents are unchanged.":                            msg.New("en").S(c.Message(false)),
 		"2 объекта будут удалены, 1 удалённый объект будет восстановлен. Среди них 1 PersistentVolume: его диск и данные на нём останутся как есть.": msg.New("ru").S(c.Message(true)),
 		"2 objects were deleted, 1 deleted object was restored. This includes a PersistentVolume: its disk and contents are unchanged.":              msg.New("en").S(c.Message(true).Done()),
-		"No objects differ.": msg.New("en").S(Counts{}.Message(true)),
+		"No Kubernetes objects differ. Other keys are not compared.":                                                                                 msg.New("en").S(Counts{}.Message(true)),
 	} {
 		if got != want {
 			t.Errorf("it says\n%s\nand should\n%s", got, want)

@@ -58,10 +58,12 @@ type Seen struct {
 	Revision int64 `json:"-"`
 	// None means that the data which stays is the newest that was found, and was current when the writes stopped.
 	None bool `json:"none"`
+	// OnlyRolledBack is None, except that a rollback has left later writes in a renamed data directory.
+	OnlyRolledBack bool `json:"only_rolled_back,omitempty"`
 }
 
 // IsZero reports whether nothing of it is stored.
-func (s Seen) IsZero() bool { return !s.None }
+func (s Seen) IsZero() bool { return !s.None && !s.OnlyRolledBack }
 
 // ListSentences returns the whole statement, the most important sentence first.
 func (s Statement) ListSentences() []msg.Msg {
@@ -75,23 +77,26 @@ func (s Statement) Describe() []msg.Msg {
 
 // DescribeBriefly returns the label as a line of its own.
 func (s Statement) DescribeBriefly() msg.Msg {
+	if s.Seen.OnlyRolledBack {
+		return msg.M("loss.line.rolled-back")
+	}
 	return msg.M("loss.line", "loss", s.Label(), "bound", s.IsLabelABound())
 }
 
 // DescribeWithBound is DescribeBriefly with the worst case: "none seen" alone would read as "none".
 func (s Statement) DescribeWithBound() msg.Msg {
 	switch {
-	case !s.Seen.None:
+	case s.Seen.IsZero():
 	case !s.After.IsZero():
-		return msg.M("loss.line.none-seen.time", "time", msg.Stamp(s.After))
+		return msg.M("loss.line.none-seen.time", "time", msg.Stamp(s.After), "rolledBack", s.Seen.OnlyRolledBack)
 	case s.AfterRevision > 0:
-		return msg.M("loss.line.none-seen.revision", "revision", s.AfterRevision)
+		return msg.M("loss.line.none-seen.revision", "revision", s.AfterRevision, "rolledBack", s.Seen.OnlyRolledBack)
 	}
 	return s.DescribeBriefly()
 }
 
 // IsLabelABound reports whether the label names the most that may be lost.
-func (s Statement) IsLabelABound() bool { return s.Kind == AtMost && !s.Seen.None }
+func (s Statement) IsLabelABound() bool { return s.Kind == AtMost && s.Seen.IsZero() }
 
 // Label returns the loss in a few words, for a table's cell or a tile.
 func (s Statement) Label() msg.Msg {
@@ -100,6 +105,8 @@ func (s Statement) Label() msg.Msg {
 		return msg.M("loss.label.none")
 	case s.Seen.None:
 		return msg.M("loss.label.none-seen")
+	case s.Seen.OnlyRolledBack:
+		return msg.M("loss.label.rolled-back")
 	case s.Objects > 0 && (s.Kind == Known || s.Kind == AtMost && s.UntilRevision > 0 && s.After.IsZero()):
 		return msg.M("loss.label.objects", "n", s.Objects)
 	case s.Kind == Known && s.UntilRevision > 0:

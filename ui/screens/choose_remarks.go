@@ -35,8 +35,8 @@ func (c *Choose) renderRemarks(w int) []string {
 	default:
 		remarks = append(remarks, msg.M("ui.diagnose.no-help", "what", run.Title))
 	}
-	if c.s.Verdict.Recommended.Procedure == etcdops.ProcedureNone && c.s.mended.todo > 0 {
-		remarks = append(remarks, msg.M("ui.diagnose.remains", "n", c.s.mended.todo))
+	if c.s.Verdict.Recommended.Procedure == etcdops.ProcedureNone {
+		remarks = append(remarks, c.s.tasks.describe()...)
 	}
 	remarks = append(remarks, c.s.buildAdvice().describeIfGone())
 	if usage := c.s.Facts.Usage; !usage.Measured() { // A measurement is drawn in the Cause panel.

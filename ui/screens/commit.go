@@ -142,7 +142,8 @@ func (c *Commit) choose(id string) tea.Cmd {
 	c.asks = compares
 	d := c.s.drill
 	d.Attempt.Cause, d.Attempt.Procedure, d.Attempt.DecidedMS = c.cause, id, d.sinceBegin(c.s.Now())
-	c.s.Verdict, c.s.Assessed, c.s.Unfinished = d.verdict, d.assessed, d.left // from here on the program says what it knows
+	c.s.Verdict, c.s.Assessed = d.verdict, d.assessed // from here on the program says what it knows
+	c.s.setUnfinished(d.left)
 	return c.s.keep()
 }
 
@@ -223,5 +224,5 @@ func (c *Commit) compare(w int) []string {
 			out = append(out, s.paint().Paragraph(theme.Plain, msg.M("drill.compare.why", "procedure", procedure, "why", a.Why), w, 4)...)
 		}
 	}
-	return append(append(out, ""), s.paint().Paragraph(theme.Plain, d.verdict.Recommended.Why, w, 4)...)
+	return append(append(out, ""), s.paint().Paragraph(theme.Plain, shortenPath(d.verdict.Recommended.Why, w/3), w, 4)...)
 }

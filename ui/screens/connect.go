@@ -161,7 +161,7 @@ func (c *Connect) connected(m connected) tea.Cmd {
 // unfinished keeps which repairs are under way or were cut off.
 func (c *Connect) unfinished(m unfinishedRuns) tea.Cmd {
 	c.asked, c.askedAt = true, c.s.Now()
-	c.s.Unfinished = m.runs
+	c.s.setUnfinished(m.runs)
 	if c.s.drill.isBlind() { // it would say what is wrong
 		c.s.drill.left, c.s.Unfinished = m.runs, nil
 	}

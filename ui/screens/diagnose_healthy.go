@@ -46,9 +46,7 @@ func (d *Diagnose) buildDashboard() dashboard.View {
 	if s.CollectErr != nil {
 		v.Warnings = append(v.Warnings, d.asOf(s.FactsAt, s.CollectErr))
 	}
-	if s.mended.todo > 0 {
-		v.Warnings = append(v.Warnings, msg.M("ui.diagnose.remains", "n", s.mended.todo))
-	}
+	v.Warnings = append(v.Warnings, s.tasks.describe()...)
 	if units := s.Facts.OtherEtcd(); len(units) > 0 {
 		v.Warnings = append(v.Warnings, msg.M("ui.other.there", "units", units, "key", keys.Label(keys.Other)))
 	}

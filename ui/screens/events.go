@@ -8,6 +8,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops/objects"
 	"github.com/novatui/novatui/internal/view/monitor"
 	"github.com/novatui/novatui/ui/internal/dashboard"
 	"github.com/novatui/novatui/ui/internal/launch"
@@ -104,7 +105,7 @@ func (t *eventsTab) Type(k tea.KeyPressMsg) tea.Cmd {
 
 func (t *eventsTab) Press(p keys.Press) tea.Cmd {
 	if command := t.formatUndelete(t.selected); p.Action == keys.Undelete && command != "" { // Newer events may have pushed it out.
-		return launch.Run(command)
+		return t.startUndelete(t.selected, command)
 	}
 	events, at := t.listShown()
 	at, _ = keys.MoveCursor(p.Action, at, len(events), t.page)
@@ -115,6 +116,25 @@ func (t *eventsTab) Press(p keys.Press) tea.Cmd {
 	case p.Action == keys.Enter, p.Action == keys.Evidence:
 		t.openEvent(t.selected)
 	}
+	return nil
+}
+
+// startUndelete runs the command for one deletion. If its namespace has had more, it first offers to recover them all.
+func (t *eventsTab) startUndelete(e monitor.Event, command string) tea.Cmd {
+	namespace := e.Deleted.Namespace
+	hasMore := namespace != "" && slices.ContainsFunc(t.s.listEvents(), func(other monitor.Event) bool {
+		return other.Deleted.Namespace == namespace && other.Deleted != e.Deleted
+	})
+	whole := e
+	whole.Deleted = objects.Object{Kind: "Namespace", Name: namespace}
+	all := t.formatUndelete(whole)
+	if !hasMore || all == "" {
+		return launch.Run(command)
+	}
+	t.s.Open(overlay.NewMenu(t.s.Kit, msg.M("ui.events.undelete.title"), msg.Msg{}, []overlay.Item{
+		{Label: msg.M("ui.events.undelete.one", "object", e.Deleted.String()), Do: func() tea.Cmd { return launch.Run(command) }},
+		{Label: msg.M("ui.events.undelete.all", "namespace", namespace), Do: func() tea.Cmd { return launch.Run(all) }},
+	}))
 	return nil
 }
 

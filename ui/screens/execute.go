@@ -273,6 +273,7 @@ func (e *Execute) end(r engine.Result) tea.Cmd {
 	if r.Outcome == engine.OutcomeDone {
 		e.s.repair.recordCompletion(e.run.ID(), e.progress.plan, e.s.Now())
 		e.s.mended = mended{title: e.progress.plan.Title, at: e.s.Now(), loss: e.progress.plan.Loss}
+		e.s.tasks.record(etcdops.Procedure(e.progress.plan.Procedure), 0) // until its report is there
 		return tea.Batch(e.s.askUnfinished(), e.report())
 	}
 	return tea.Batch(e.s.askUnfinished(), e.status())
@@ -295,7 +296,9 @@ func (e *Execute) showReport(m reported) tea.Cmd {
 		e.s.Open(refusal(e.s, msg.M("ui.report.failed"), m.err))
 		return nil
 	}
-	e.s.mended.todo = len(m.report.Todo)
+	if !e.progress.stopped() {
+		e.s.tasks.record(etcdops.Procedure(e.progress.plan.Procedure), len(m.report.Todo))
+	}
 	e.s.drill.recordReport(e.s.Now(), m.report)
 	kept := e.s.keep()         // A resumed drill would find a healthy cluster, and no repair to score.
 	if !e.progress.stopped() { // The result stays on this screen, above the panes.

@@ -173,7 +173,7 @@ func (e *Execute) back() tea.Cmd {
 // lookAgain goes back to the diagnosis with a fresh look.
 func (e *Execute) lookAgain() tea.Cmd {
 	if e.reporting { // The result would reach no screen.
-		e.s.Flash(msg.M("ui.execute.proving"))
+		e.s.Flash(e.describeReporting())
 		return nil
 	}
 	e.s.BackTo(StepDiagnose)

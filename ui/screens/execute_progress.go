@@ -52,7 +52,7 @@ func (r *runProgress) measureElapsed(now time.Time) time.Duration {
 	case r.startedAt.IsZero():
 		return 0
 	case r.ended:
-		return r.state.Updated.Sub(r.startedAt)
+		return r.state.Updated.Sub(r.startedAt).Round(time.Second) // as the result's headline does
 	}
 	return now.Sub(r.startedAt)
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
@@ -67,6 +68,11 @@ func (e *Execute) table(w int) []string {
 	return out
 }
 
+// describeReporting says why the result is not there yet.
+func (e *Execute) describeReporting() msg.Msg {
+	return msg.M("ui.execute.proving", "waits", e.verdict.Kubernetes.State != etcdops.KubernetesAbsent)
+}
+
 // head is the one sentence on what goes on, or how it ended.
 func (e *Execute) head(w int) []string {
 	s := e.s
@@ -76,7 +82,7 @@ func (e *Execute) head(w int) []string {
 	case e.resuming:
 		return s.paint().Paragraph(theme.Accent, msg.M("ui.connect.resuming"), w, 2)
 	case e.reporting:
-		return s.paint().Paragraph(theme.Accent, msg.M("ui.execute.proving"), w, 2)
+		return s.paint().Paragraph(theme.Accent, e.describeReporting(), w, 2)
 	case e.progress.stopped():
 		return append(e.renderState(w), e.progress.renderFailure(s.paint(), w)...)
 	case e.summary != nil:

@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/drills"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/keys"
+	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 )
@@ -71,15 +72,26 @@ func (g *Grade) Update(m tea.Msg) tea.Cmd {
 
 // Keys implements Screen.
 func (g *Grade) Keys() keys.Map {
-	return keys.Map{{Action: keys.Back, Help: "ui.key.back", Foot: true}, {Action: keys.Quit, Help: "ui.key.quit", Foot: true}}
+	return keys.Map{{Action: keys.More, Help: "drill.key.debrief", Foot: true}, {Action: keys.Back, Help: "ui.key.back", Foot: true}, {Action: keys.Quit, Help: "ui.key.quit", Foot: true}}
 }
 
 // Press implements Screen.
 func (g *Grade) Press(p keys.Press) tea.Cmd {
 	if p.Action == keys.Back {
 		g.s.Pop()
+	} else if p.Action == keys.More {
+		g.s.Open(overlay.NewViewer(g.s.Kit, msg.M("ui.drills.debrief"), g.renderDebrief))
 	}
 	return nil
+}
+
+func (g *Grade) renderDebrief(w int) []string {
+	s, d := g.s, g.s.drill
+	lines := s.paint().Paragraph(theme.Plain, msg.Raw(d.In(s.P.Lang()).Debrief), w, wholeText)
+	if d.Incident != "" {
+		lines = append(lines, s.T.S(theme.Dim, s.P.T("drill.grade.incident")+" ")+s.T.S(theme.Command, text.Clean(d.Incident)))
+	}
+	return lines
 }
 
 // Lines implements Screen. The score shows at once, and becomes final when the cluster has stayed healthy.
@@ -105,10 +117,7 @@ func (g *Grade) Lines(w, h int) []string {
 	inner := w - widget.PanelFrame
 	score := widget.Panel{Title: s.P.T("ui.drills.score"), Focused: true}
 	score.Lines = append(g.parts("drill.grade.diagnosis", grade.Diagnosis, inner), g.parts("drill.grade.repair", grade.Repair, inner)...)
-	debrief := widget.Panel{Title: s.P.T("ui.drills.debrief"), Lines: s.paint().Paragraph(theme.Plain, msg.Raw(d.In(s.P.Lang()).Debrief), inner, wholeText)}
-	if d.Incident != "" {
-		debrief.Lines = append(debrief.Lines, s.T.S(theme.Dim, s.P.T("drill.grade.incident")+" ")+s.T.S(theme.Command, text.Clean(d.Incident)))
-	}
+	debrief := widget.Panel{Title: s.P.T("ui.drills.debrief"), Lines: g.renderDebrief(inner)}
 	lines := append(head, score.Render(s.T, w, len(score.Lines)+2)...)
 	if h-len(lines) < minCauseHeight { // No space for borders.
 		return append(lines, s.paint().Shorten(debrief.Lines, h-len(lines))...)

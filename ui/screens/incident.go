@@ -20,7 +20,6 @@ type mended struct {
 	title msg.Msg
 	at    time.Time
 	loss  dataloss.Statement
-	todo  int // things that its report says remain to be done
 }
 
 // tell copies the message for the incident chat, and shows it too: not every

@@ -138,7 +138,7 @@ func (v planView) renderLossNotes(w int) (lines []string) {
 	for i, m := range planterms.ListLossSentences(loss) {
 		switch {
 		case v.OmitIfChecked(m).Zero():
-		case loss.Seen.None && m.ID == "loss.reason.none-seen": // It is good news, but no proof.
+		case !loss.Seen.IsZero() && m.ID == "loss.reason.none-seen": // It is good news, but no proof.
 			lines = append(lines, v.RenderNote(theme.Bullet, theme.Plain, m, w)...)
 		case i > 0 || loss.Kind == dataloss.None && loss.Reason.Zero():
 			lines = append(lines, v.RenderNote(theme.Caution, theme.Warn, m, w)...)

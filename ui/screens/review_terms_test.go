@@ -73,7 +73,7 @@ func TestRollbackSucceedsAboveABrokenCluster(t *testing.T) {
 	v := reportView{Painter: newPainter(), report: report.Summary{Proved: true, ClusterState: etcdops.ClusterQuorumLost}}
 	v.report.Headline = msg.M("rollback.headline.now", "run", "r1", "how", msg.Raw("Writes fail."), "again", true)
 	own, cluster, _ := strings.Cut(flatten(v.renderHeadline(120)), "QUORUM LOST")
-	if colour, _ := describeResult(v.report); colour != theme.Good || !strings.Contains(own, "succeeded") || !strings.Contains(cluster, "as it was before") {
+	if colour, _ := describeResult(v.report); colour != theme.Good || !strings.Contains(own, "succeeded") || !strings.Contains(cluster, "broken again") {
 		t.Errorf("colour %v: %q, and then %q", colour, own, cluster)
 	}
 }

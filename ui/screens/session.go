@@ -114,7 +114,7 @@ type Session struct {
 	// Manual is the repair by hand that is in progress, if any.
 	Manual ManualRepair
 
-	// Unfinished are the runs of the cluster that did not end, the newest first.
+	// Unfinished are the runs of the cluster that did not end, as setUnfinished orders them.
 	Unfinished []engine.RunInfo
 
 	Facts     etcdops.Facts
@@ -124,6 +124,7 @@ type Session struct {
 	// telling are the lines of each node's log that mean something.
 	telling map[string]logtail.Tail
 	mended  mended
+	tasks   openTasks
 	repair  repairState
 	// check is nil while the Fix panel lists no recovery, and recovery is how far the latest one is.
 	check      *lossCheck
@@ -293,6 +294,7 @@ func (s *Session) Apply(m FactsCollected) {
 	s.polls().changing = s.HaveFacts && monitor.IsChanging(s.Facts, m.Facts)
 	s.Facts, s.Verdict, s.Assessed = m.Facts, m.Verdict, applyRunbookVerdicts(m.Assessed)
 	s.HaveFacts, s.FactsAt = true, s.readClusterClock()
+	s.setUnfinished(s.Unfinished)
 	s.repair.decide(workflows.ChooseNext(m.Verdict, m.Assessed), s.Now())
 	s.telling = make(map[string]logtail.Tail, len(m.Facts.Nodes))
 	for _, n := range m.Facts.Nodes {

@@ -23,6 +23,13 @@ func (s *Session) askUnfinished() tea.Cmd {
 	})
 }
 
+// setUnfinished keeps the runs with the one that the screens speak of first. Without a verdict, that is the newest.
+func (s *Session) setUnfinished(runs []engine.RunInfo) {
+	if s.Unfinished = runs; s.HaveFacts {
+		s.Unfinished = workflows.RankUnfinished(runs, s.Verdict.Recommended.Procedure)
+	}
+}
+
 // halfDone is the unfinished run that has to be decided on before another procedure can
 // be thought of. A restart that has failed leaves nothing half done: where the diagnosis
 // recommends another procedure by now, that comes first. In a healthy cluster there is

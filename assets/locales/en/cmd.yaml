@@ -60,6 +60,7 @@ cmd.diagnose.more:
   other: "… and {{.n}} more lines (-o json shows all)"
 cmd.diagnose.recommended: "Recommended: {{.procedure}}"
 cmd.diagnose.recommended-on: "Recommended: {{.procedure}} on {{.nodes}}"
+cmd.diagnose.rescue: "restore from rescued data"
 cmd.diagnose.next: "To see the plan:"
 cmd.diagnose.next-confirm: "This command first shows what you must confirm, and the phrase for it (--override)."
 cmd.diagnose.reading-copies: "Reading snapshots and data directories on the nodes; this can take 30s."
@@ -77,7 +78,7 @@ cmd.diagnose.more-snapshots:
   other: "… and {{.n}} older (-o wide shows all)"
 
 cmd.status.asks: "It shows the plan before anything changes."
-cmd.status.recovers: "It {{if .replay}}replays the WAL on top of {{.snapshot}}{{else}}rescues the corrupt database{{end}}, and then states the data loss."
+cmd.status.recovers: "{{if .replay}}It replays the WAL on top of {{.snapshot}}{{else}}No backup was found to replay the WAL onto, so it reads what is intact in the corrupt databases{{end}}, and then states the data loss."
 cmd.status.run-first: "Change nothing by hand until that run has ended."
 cmd.status.cause: "{{.where}}: {{.title}} ({{.confidence}})"
 cmd.status.more: "For all evidence, the other fixes and the snapshots, use status -o wide."

@@ -59,7 +59,7 @@ copies.changed-last: "Last changed: {{.objects}}"
 copies.foreign: "{{.from}} and {{.to}} are from different Kubernetes clusters, created {{.first}} and {{.second}}"
 copies.diff.from: "From {{.from}}{{if .known}} (as of {{.since}}){{end}} to {{.to}}{{if .known}} (as of {{.time}}){{end}}:"
 copies.diff.from-revision: "From {{.from}} (revision {{.first}}) to {{.to}} (revision {{.second}}):"
-copies.diff.same: "No objects differ."
+copies.diff.same: "No Kubernetes objects differ. Other keys are not compared."
 copies.diff.parts: "{{.parts}}."
 copies.diff.disks:
   one: "{{.parts}}. This includes a PersistentVolume: its disk and contents are unchanged."

@@ -230,7 +230,7 @@ guard.rollback-serving.empty: "the rollback brings back the empty cluster. Once 
 guard.rollback-serving.block: "the cluster works now, but did not before the run. A rollback takes it down again{{if .survivors}}. {{.survivors}}{{end}}"
 guard.rollback-writes.title: "restored cluster must have no new writes"
 guard.rollback-writes.pass: "the restored cluster was never started"
-guard.rollback-writes.block: "the rollback discards all writes since the restored cluster started. The restored data will be kept on disk as *{{.aside}}"
+guard.rollback-writes.block: "the rollback discards all writes since the restored cluster started{{if .n}} ({{.n}} so far){{end}}. The restored data will be kept on disk as *{{.aside}}"
 guard.old-data-back.title: "old data must be back on every node"
 guard.old-data-back.pass: "the old data is back on every node"
 guard.old-data-back.block: "{{.node}}: the old data is still in {{.aside}}. Nothing starts until it is back on every node."

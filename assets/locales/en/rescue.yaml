@@ -12,7 +12,7 @@ rescue.end-unknown: "The WALs do not continue the rescued data to their end, so 
 rescue.counts: "Objects at revision {{.revision}}: {{.counts}}."
 rescue.report: "Report by object: {{.path}}"
 
-rescue.count.exact: "{{.count}} exact"
+rescue.count.exact: "{{.count}} recovered exactly"
 rescue.count.unverified: "{{.count}} unverified (the value may be corrupt)"
 rescue.count.older: "{{.count}} may be older"
 rescue.count.deleted: "{{.count}} may have been deleted"

@@ -25,7 +25,7 @@ ui.outcome.pending-count: "{{.count}} left; enter shows the details and commands
 ui.report.section.incident: "Incident"
 ui.run.state.step: "Under way, and may change this: {{.step}}."
 ui.run.state.unknown: "The state of etcd is unknown; checking…"
-ui.run.state.down: "etcd is down: no member serves. Reads and writes fail."
+ui.run.state.down: "etcd is down: no member is healthy. Writes fail."
 ui.run.state.up: "etcd serves on all nodes."
 ui.run.state.mixed: "etcd serves on {{or .serving \"no node that responds\"}}.{{if .down}} Not serving: {{.down}}.{{end}}{{if .unknown}} Unknown: {{.unknown}}.{{end}}"
 ui.run.state.alarm: "Alarm {{.alarms}} is active, so writes fail."

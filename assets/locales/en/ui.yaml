@@ -288,8 +288,8 @@ ui.diagnose.unfinished-past: "Recommended: resume the unfinished run ({{.what}})
 ui.diagnose.no-help: "{{.what}}: already tried, did not help."
 ui.diagnose.needless: "{{.what}}: unfinished, but the cluster is healthy. A resume closes the run if its work is already done, and otherwise runs its remaining steps: novatui resume {{.run}}"
 ui.diagnose.remains:
-  one: "{{.n}} task remains outside etcd: see the repair report."
-  other: "{{.n}} tasks remain outside etcd: see the repair report."
+  one: "The last {{.procedure}} left you {{.n}} task outside etcd: see its report in History."
+  other: "The last {{.procedure}} left you {{.n}} tasks outside etcd: see its report in History."
 ui.diagnose.if-gone:
   one: "If {{.nodes}} is permanently lost and will never run again, choose: {{.ways}}."
   other: "If {{.nodes}} are permanently lost and will never run again, choose: {{.ways}}."
@@ -509,7 +509,7 @@ ui.execute.stopping-on: "Stopping: waiting for the step on {{.nodes}} to finish.
 ui.execute.lacking: "Not healthy yet: {{.who}}."
 ui.execute.pausing: "Pausing after this step; p to cancel."
 ui.execute.paused: "Paused before: {{.next}}. Press p to continue."
-ui.execute.proving: "All steps are done. Writing the report, which may wait up to 45s for Kubernetes…"
+ui.execute.proving: "All steps are done. Writing the report{{if .waits}}, which may wait up to 45s for Kubernetes{{end}}…"
 ui.execute.done: "Done. Press enter for the report."
 ui.execute.working: "running {{.d}}"
 ui.execute.waiting: "waiting"

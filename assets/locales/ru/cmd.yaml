@@ -62,6 +62,7 @@ cmd.diagnose.more:
   other: "… и ещё {{.n}} строки (все — в -o json)"
 cmd.diagnose.recommended: "Рекомендация: {{.procedure}}"
 cmd.diagnose.recommended-on: "Рекомендация: {{.procedure}} ({{.nodes}})"
+cmd.diagnose.rescue: "восстановление из извлечённых данных"
 cmd.diagnose.next: "Посмотреть план:"
 cmd.diagnose.next-confirm: "Сначала эта команда покажет, что нужно подтвердить и какой фразой (--override)."
 cmd.diagnose.reading-copies: "Читаем снапшоты и каталоги данных на узлах; это может занять 30 с."
@@ -81,7 +82,7 @@ cmd.diagnose.more-snapshots:
   other: "… более старых: {{.n}} (все — в -o wide)"
 
 cmd.status.asks: "Перед изменениями команда покажет план."
-cmd.status.recovers: "Она {{if .replay}}применит WAL поверх {{.snapshot}}{{else}}извлечёт данные из повреждённой базы{{end}} и сообщит о потерях."
+cmd.status.recovers: "{{if .replay}}Она применит WAL поверх {{.snapshot}}{{else}}Подходящего для наката WAL бэкапа нет, поэтому она прочитает уцелевшие части повреждённых баз{{end}} и сообщит о потерях."
 cmd.status.run-first: "Ничего не меняйте вручную, пока эта операция не завершена."
 cmd.status.cause: "{{.where}}: {{.title}} ({{.confidence}})"
 cmd.status.more: "Все факты, другие варианты и снапшоты покажет status -o wide."

@@ -12,7 +12,7 @@ rescue.end-unknown: "Накатить WAL на извлечённые данны
 rescue.counts: "Объекты на ревизии {{.revision}}: {{.counts}}."
 rescue.report: "Отчёт по объектам: {{.path}}"
 
-rescue.count.exact: "точных — {{.count}}"
+rescue.count.exact: "точно восстановленных — {{.count}}"
 rescue.count.unverified: "непроверенных (значение может быть повреждено) — {{.count}}"
 rescue.count.older: "возможно устаревших — {{.count}}"
 rescue.count.deleted: "возможно удалённых — {{.count}}"

@@ -27,7 +27,7 @@ ui.outcome.pending-count: "задач: {{.count}}; enter покажет подр
 ui.report.section.incident: "Инцидент"
 ui.run.state.step: "Состояние может измениться: идёт шаг «{{.step}}»."
 ui.run.state.unknown: "Состояние etcd неизвестно, проверяем…"
-ui.run.state.down: "Ни один участник etcd не обслуживает клиентов: чтение и запись не работают."
+ui.run.state.down: "etcd не работает: исправных участников нет, запись невозможна."
 ui.run.state.up: "etcd обслуживает клиентов на всех узлах."
 ui.run.state.mixed: "etcd {{if .serving}}обслуживает клиентов на {{.serving}}{{else}}не обслуживает клиентов ни на одном из доступных узлов{{end}}.{{if .down}} Не обслуживает: {{.down}}.{{end}}{{if .unknown}} Неизвестно: {{.unknown}}.{{end}}"
 ui.run.state.alarm: "Активен alarm {{.alarms}}, запись не работает."

@@ -44,7 +44,13 @@ func (v View) ListAttention(w int) []string {
 	}
 	if at := slices.IndexFunc(v.Events, monitor.Event.IsDeletion); at >= 0 && v.Now.Sub(v.Events[at].At) < recentDeletion {
 		e := v.Events[at]
-		warnings = append(warnings, msg.M("ui.dash.deleted", "object", e.Deleted.String(), "age", v.P.Age(v.Now.Sub(e.At)), "key", keys.Label(keys.Undelete)))
+		others := 0
+		for _, other := range v.Events[at+1:] {
+			if other.IsDeletion() && v.Now.Sub(other.At) < recentDeletion {
+				others++
+			}
+		}
+		warnings = append(warnings, msg.M("ui.dash.deleted", "object", e.Deleted.String(), "age", v.P.Age(v.Now.Sub(e.At)), "others", others, "key", keys.Label(keys.Undelete)))
 	}
 	if m, recent := v.describeNewestSnapshot(); recent {
 		passed = append(passed, m)

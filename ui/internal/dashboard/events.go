@@ -26,7 +26,7 @@ type LogEvent struct {
 
 // routineWarning matches what etcd says about its config at every start, and about a client that only tested the port.
 var routineWarning = regexp.MustCompile(`(?i)^(simple token is not|running http and grpc server on single port|check file permission|` +
-	`it isn't recommended to use default name|unrecognized environment variable|rejected connection[^:]*: EOF)|deprecated`)
+	`it isn't recommended to use default name|unrecognized environment variable|failed to (update storage|detect schema) version|rejected connection[^:]*: EOF)|deprecated`)
 
 // FindLogEvents returns the warnings and errors in the nodes' logs. Lines with the same message are one event.
 func FindLogEvents(f etcdops.Facts) []LogEvent {

@@ -20,6 +20,9 @@ func NeedsConsent(f engine.Finding) bool {
 	return f.Stops() && f.Override != "" && f.ID == checkRescueExact
 }
 
+// isCost reports whether a finding is the price of what was asked for, rather than a reason against it.
+func isCost(f engine.Finding) bool { return NeedsConsent(f) || workflows.IsRollbackCost(f) }
+
 // RenderRollbackCosts returns what a rollback costs, each reason once.
 func (v View) RenderRollbackCosts(w int) []string {
 	var reasons []msg.Msg
@@ -29,13 +32,13 @@ func (v View) RenderRollbackCosts(w int) []string {
 		}
 	}
 	merged, _ := pernode.MergeSentences(reasons)
-	return v.RenderNotes(theme.Fail, theme.Bad, merged, w)
+	return v.RenderNotes(theme.Caution, theme.Bad, merged, w)
 }
 
 // NeedsOnlyConfirmation reports whether nothing but consent, the cost of a rollback, or a permanently lost node has to
 // be confirmed.
 func NeedsOnlyConfirmation(findings []engine.Finding) bool {
-	rest := slices.DeleteFunc(slices.Clone(findings), func(f engine.Finding) bool { return NeedsConsent(f) || workflows.IsRollbackCost(f) })
+	rest := slices.DeleteFunc(slices.Clone(findings), isCost)
 	return !slices.ContainsFunc(rest, engine.Finding.Stops) || workflows.OnlyIfGone(rest)
 }
 
@@ -46,7 +49,7 @@ func (v View) RenderFindings(w int) (blocks, warnings []string) {
 		switch {
 		case f.Stops() && f.Override == "":
 			hard = append(hard, f.Reason)
-		case NeedsConsent(f):
+		case isCost(f):
 			asked = append(asked, f.Reason)
 		case f.Stops():
 			soft = append(soft, f.Reason)
@@ -75,7 +78,7 @@ func (v View) FormatCheckCounts() string {
 	var passed, warned, blocked int
 	for _, f := range v.Plan.Guards {
 		switch {
-		case f.Stops() && !NeedsConsent(f):
+		case f.Stops() && !isCost(f):
 			blocked++
 		case f.Result == engine.Pass:
 			passed++

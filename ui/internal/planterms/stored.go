@@ -24,8 +24,9 @@ const (
 
 // saidByCheck maps a sentence of a plan to the reason of the preflight check that says the same.
 var saidByCheck = map[string]string{
-	lostByRollback:  "guard.rollback-writes.block",
-	"rollback.ends": "guard.rollback-serving.block",
+	lostByRollback:        "guard.rollback-writes.block",
+	"rollback.lost.count": "guard.rollback-writes.block",
+	"rollback.ends":       "guard.rollback-serving.block",
 }
 
 // OmitIfChecked returns a sentence of the plan, or nothing if RenderFindings says the same.

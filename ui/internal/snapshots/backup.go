@@ -23,7 +23,8 @@ func (p *screen) confirmBackup() {
 	p.s.Open(overlay.NewConfirm(p.s.Kit, msg.M("ui.backup.title"), func(w int) []string {
 		paint := widget.Painter{Kit: p.s.Kit}
 		return slices.Concat(paint.Wrap(theme.Plain, msg.M("ui.backup.destination"), w),
-			widget.Indent(paint.WrapText(theme.Strong, text.Clean(dir), w-2), 2), paint.Wrap(theme.Warn, msg.M("ui.backup.secrets"), w))
+			widget.Indent(paint.WrapText(theme.Strong, text.Clean(dir), w-2), 2), paint.Wrap(theme.Dim, msg.M("ui.backup.elsewhere"), w),
+			paint.Wrap(theme.Warn, msg.M("ui.backup.secrets"), w))
 	}, nil, func([]string) tea.Cmd {
 		p.job.stop() // A backup lists again afterwards.
 		p.closeChanges()

@@ -198,19 +198,22 @@ func (v View) withdrawServing(rows [][]cell, a axis) {
 	}
 }
 
-// drawProcesses draws what the log shows. A start that has failed leaves the member down until the next.
+// drawProcesses draws what the log shows. A stop, or a start that has failed, leaves the member down until the next.
 func (m Member) drawProcesses(fill func(from, to time.Time, c cell), now time.Time) {
 	for i, p := range m.Processes {
+		idleFrom := p.First
 		if p.Served {
 			fill(p.First, cmp.Or(p.Stopping, p.Last), running)
-			continue
+			if idleFrom = p.Stopping; idleFrom.IsZero() {
+				continue
+			}
 		}
 		if i+1 < len(m.Processes) {
 			fill(p.Last, m.Processes[i+1].First, down)
 		} else if m.Down {
 			fill(p.Last, now, down)
 		}
-		fill(p.First, p.Last, degraded)
+		fill(idleFrom, p.Last, degraded)
 	}
 }
 

@@ -82,6 +82,16 @@ func TestNobodyServesWithoutAQuorum(t *testing.T) {
 	}
 }
 
+func TestNobodyServesOnceTheOthersAreStopping(t *testing.T) {
+	stopped := Member{Node: "b", Processes: []logtail.Process{{First: ago(30), Stopping: ago(20), Last: ago(15), Served: true}}, Down: true, Since: ago(10)}
+	got := render(View{Members: []Member{
+		{Node: "a", Processes: []logtail.Process{{First: ago(30), Last: ago(10), Served: true}}, Errors: []time.Time{ago(30)}, Down: true, Since: ago(10)}, stopped, stopped,
+	}}, 33)
+	if want := []string{"a  ✗━━━━━━━━━┅┅┅┅┅┅┅┅┅┅╌╌╌╌╌╌╌╌╌╌", "b  ━━━━━━━━━━┅┅┅┅┅┅╌╌╌╌╌╌╌╌╌╌╌╌╌╌"}; !slices.Equal(got[:2], want) {
+		t.Errorf("got %q, want %q", got[:2], want)
+	}
+}
+
 func TestKeepsWhatWasSeenBeforeTheLog(t *testing.T) {
 	got := render(View{Members: []Member{{Node: "a", Served: []Span{{ago(30), ago(21)}}, Down: true, Since: ago(20)}}}, 33)
 	if want := "a  ━━━━━━━━━━╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌"; got[0] != want {

@@ -147,6 +147,8 @@ type Undone struct {
 	// ServesFrom is the earliest time at which the restored cluster can have accepted a write. Plans of earlier
 	// versions lack it.
 	ServesFrom time.Time `json:"serves_from,omitzero"`
+	// StartRevision is the revision with which the restored cluster began; 0 if that is unknown.
+	StartRevision int64 `json:"start_revision,omitempty"`
 	// Seq is the number of the last event in its journal.
 	Seq uint64 `json:"seq"`
 }
@@ -157,6 +159,14 @@ type UndoneRun Undone
 // Input returns the input from which the run was planned, without its snapshots.
 func (u *UndoneRun) Input() *Input {
 	return NewInput(Stored{Facts: u.Facts, Verdict: u.Verdict}, u.Request)
+}
+
+// CountWrites returns how many writes of the restored cluster the responding members show; 0 if that is unknown.
+func (u *UndoneRun) CountWrites(f etcdops.Facts) int64 {
+	if u.StartRevision == 0 {
+		return 0
+	}
+	return max(0, query.LastRevision(f)-u.StartRevision)
 }
 
 // HasBegun reports whether the run has begun a step of a kind that is about a node.

@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/kube/leaseclock"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/ui/text"
@@ -41,10 +42,14 @@ func (c Console) writeAdvice(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
 }
 
 func formatRecommended(r recommendedJSON, pr *msg.Printer) string {
-	if len(r.Nodes) > 0 {
-		return pr.T("cmd.diagnose.recommended-on", "procedure", procedureText(pr, r.Procedure), "nodes", r.Nodes)
+	name := procedureText(pr, r.Procedure)
+	if r.Recovery == etcdops.RecoveryRescue { // It uses no snapshot, which is what a restore is known for.
+		name = pr.T("cmd.diagnose.rescue")
 	}
-	return pr.T("cmd.diagnose.recommended", "procedure", procedureText(pr, r.Procedure))
+	if len(r.Nodes) > 0 {
+		return pr.T("cmd.diagnose.recommended-on", "procedure", name, "nodes", r.Nodes)
+	}
+	return pr.T("cmd.diagnose.recommended", "procedure", name)
 }
 
 // writeNextCommand writes the command for the recommended fix.
@@ -223,6 +228,8 @@ func describeSnapshot(s snapshotOnNode, pr *msg.Printer) []string {
 		lines = append(lines, pr.T("copy.data", "revision", s.Revision))
 	case s.Kind == string(history.Aside):
 		lines = append(lines, pr.T("copy.aside", "revision", s.Revision))
+	case s.Revision > 0 && s.saved.Sub(s.Taken) > leaseclock.Period: // Several may have the same last heartbeat.
+		lines = append(lines, pr.T("copy.saved", "time", msg.Stamp(s.saved), "revision", s.Revision))
 	}
 	if s.Descent == history.OfOther {
 		lines = append(lines, pr.T("copy.abandoned"))

@@ -73,7 +73,7 @@ type Diagnosis struct {
 	// Runs are those of this cluster that are under way or did not end, the ones under
 	// way first.
 	Runs []Run `json:"runs,omitempty"`
-	// Unfinished are the same runs, for the text.
+	// Unfinished are the same runs for the text, as workflows.RankUnfinished orders them.
 	Unfinished []engine.RunInfo `json:"-"`
 	// backups are Snapshots and what this machine remembers having saved, for the text.
 	backups []snapshotOnNode
@@ -274,6 +274,8 @@ type snapshotOnNode struct {
 	// Lacks is how many changes of the newest data are not in it, as far as they were compared.
 	Lacks   int64           `json:"lacks,omitempty"`
 	Descent history.Descent `json:"descent,omitempty"`
+	// saved is when the file was last written.
+	saved time.Time
 }
 
 // findAlarm returns a member's own alarm, or NOSPACE if any member of its cluster has raised it: all of them refuse writes.
@@ -381,7 +383,7 @@ func encodeSnapshots(snapshots []etcdops.Snapshot, pr *msg.Printer) []snapshotOn
 	out := []snapshotOnNode{}
 	for _, s := range snapshots {
 		out = append(out, snapshotOnNode{Node: s.Node, Path: s.Path, SizeBytes: s.SizeBytes, Taken: s.Time(), Doubt: pr.S(s.Doubt.Message()),
-			Kind: string(s.Kind), Condition: string(s.Condition), Revision: s.Revision, Lacks: s.Lacks.Changes, Descent: s.Descent})
+			Kind: string(s.Kind), Condition: string(s.Condition), Revision: s.Revision, Lacks: s.Lacks.Changes, Descent: s.Descent, saved: s.Modified})
 	}
 	return out
 }
