@@ -86,6 +86,8 @@ func weighLine(view clusterView, e finding, l etcdlog.Line) (left finding, holds
 		return weighDrift(view, e, l)
 	case "cert-expired":
 		return e, !hasMeasuredCerts(c) || hasCertOutOfDate(n, c.now())
+	case causeCertBad: // A client with the wrong CA stops no member, and says nothing against one that has answered us.
+		return e, !strings.Contains(l.Msg, "on client endpoint") || n.Service.Up() && !n.Endpoint.Answers
 	case "nospace-alarm":
 		return e, !n.Endpoint.Answers || len(view.facts.OutOfSpace()) > 0
 	case "cluster-id-mismatch": // Both sides log it.

@@ -181,6 +181,25 @@ func TestMeasurementNamesTheFault(t *testing.T) {
 	}
 }
 
+// A client with the wrong CA must not block the salvage of a survivor.
+func TestStrangersHandshakeIsNoFault(t *testing.T) {
+	for _, c := range []struct {
+		endpoint         string
+		answers, isFault bool
+	}{{"client", true, false}, {"client", false, true}, {"peer", true, true}} {
+		f := cluster(3)
+		wiped(&f, 2)
+		wiped(&f, 3)
+		if noLeader(&f); !c.answers {
+			silent(&f, 1)
+		}
+		journal(&f.Nodes[0], 1001, saysRejected(c.endpoint, 9, "remote error: tls: bad certificate"))
+		if v := Diagnose(f); slices.ContainsFunc(v.Causes, func(cause etcdops.Cause) bool { return cause.ID == causeCertBad }) != c.isFault {
+			t.Errorf("%+v: %s", c, describe(v))
+		}
+	}
+}
+
 func TestDiskErrorHoldsBackRejoin(t *testing.T) {
 	for _, c := range []struct {
 		breakIt func(*etcdops.Facts, int) *etcdops.NodeFacts
