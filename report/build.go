@@ -40,6 +40,7 @@ func Build(dir string, plan workflows.Opened, state engine.State, after Look, fi
 	destroyed := r.timeline(plan, state)
 	if destroyed || state.Outcome == engine.OutcomeDone {
 		r.Loss = plan.Loss.Done()
+		leadToCluster(r.Loss.Details, engine.OriginOf(dir).Flags())
 	}
 	if r.Summary.Loss = r.Loss; destroyed {
 		for _, lost := range plan.Lost {

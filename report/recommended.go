@@ -1,6 +1,7 @@
 package report
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -20,6 +21,16 @@ func (r *Report) recommend(rec etcdops.Recommendation, flags string) Todo {
 		text.Args["line"] = strings.TrimSpace("novatui repair " + flags)
 	}
 	return Todo{Text: text, Procedure: rec.Procedure, Nodes: rec.Nodes}
+}
+
+// leadToCluster gives the cluster's flags to the sentences whose command reads a source. A plan does not know them.
+func leadToCluster(sentences []msg.Msg, flags string) {
+	for i, m := range sentences {
+		if _, hasSource := m.Args["source"]; hasSource && flags != "" {
+			sentences[i].Args = maps.Clone(m.Args)
+			sentences[i].Args["flags"] = flags
+		}
+	}
 }
 
 // adviseDiagnosis returns the to-do for a run after which nobody has looked at the cluster.

@@ -220,13 +220,13 @@ func describeLaterRenamed(f etcdops.Facts, survivor etcdops.Copy) []msg.Msg {
 		return nil
 	}
 	path := nodepath.Join(later[0].Node, later[0].Path)
-	return []msg.Msg{msg.M("lost.renamed", "path", path, "source", remote.Quote(path), "rolledBack", later[0].Descent == history.OfOther)}
+	return []msg.Msg{msg.M("lost.renamed", "path", path, "source", remote.Quote(path), "abandoned", later[0].Descent == history.OfOther)}
 }
 
 func listLaterRenamed(f etcdops.Facts, survivor etcdops.Copy) []etcdops.Copy {
 	return slices.DeleteFunc(slices.Clone(f.Copies.List), func(c etcdops.Copy) bool {
 		isOurs := c.Condition == history.Whole && !c.Empty && c.Kubernetes.UID == survivor.Kubernetes.UID
-		return c.Kind != history.Aside || !isOurs || survivor.Revision == 0 || c.Revision <= survivor.Revision || c.EndsAtRestore()
+		return c.Kind != history.Aside || !isOurs || survivor.Revision == 0 || c.Revision <= survivor.Revision
 	})
 }
 
@@ -251,7 +251,7 @@ func noteNoneSeen(in *planning.Input, s dataloss.Statement, source etcdops.NodeF
 	}
 	isCurrent := wasCurrent(in, source, own)
 	s.Reason = msg.M("loss.reason.none-seen", "revision", revision)
-	s.Seen.None, s.Seen.OnlyRolledBack = isCurrent && len(later) == 0, isCurrent && len(later) > 0
+	s.Seen.None, s.Seen.OnlyAbandoned = isCurrent && len(later) == 0, isCurrent && len(later) > 0
 	return s
 }
 

@@ -126,7 +126,7 @@ func adoptSalvageLoss(in *planning.Input, s dataloss.Statement, revision int64) 
 	how, _, _ := fateOf(in, in.Facts, in.ChosenCopy, survivor.Node)
 	salvage := stateSalvageLoss(in).Seen
 	if how == goesCovered && salvage.Revision == revision {
-		s.Seen.None, s.Seen.OnlyRolledBack = salvage.None, salvage.OnlyRolledBack
+		s.Seen.None, s.Seen.OnlyAbandoned = salvage.None, salvage.OnlyAbandoned
 	}
 	return s
 }

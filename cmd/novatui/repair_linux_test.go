@@ -189,14 +189,14 @@ func TestRollbackNamesTheNextCommand(t *testing.T) {
 	older, _ := filepath.Glob(filepath.Join(a.NodeRoot("master-1"), "tmp/*.tar.gz"))
 	for file, isNewest := range map[string]bool{staged[0]: true, older[0]: false} {
 		out, _ := a.buildCommand("plan", "restore", "--snapshot", "master-1:"+file, "-o", "json").Output() // The older one is blocked.
-		if !strings.Contains(string(out), `"loss"`) || strings.Contains(string(out), `"only_rolled_back"`) != isNewest {
+		if !strings.Contains(string(out), `"loss"`) || strings.Contains(string(out), `"only_abandoned"`) != isNewest {
 			t.Errorf("the loss of a restore from %s:\n%.3000s", file, out)
 		}
 	}
-	a.requireText(a.runOnTerminal(0, []string{"repair"}, "Type the cluster name", "nova-lab\n"), "has the writes that were rolled back",
-		"Data loss: none seen, apart from the writes that were rolled back; at most")
+	a.requireText(a.runOnTerminal(0, []string{"repair"}, "Type the cluster name", "nova-lab\n"), "discarded are in the renamed data",
+		"Data loss: none seen, beyond what an earlier repair or rollback discarded; at most")
 	report := a.run(0, "report")
-	list := regexp.MustCompile(`novatui (snapshot diff live [^\s` + "`" + `]+)`).FindStringSubmatch(report)
+	list := regexp.MustCompile(`novatui (snapshot diff live \S+ --cluster \S+)`).FindStringSubmatch(report)
 	if list == nil {
 		t.Fatalf("no command for the renamed data in\n%s", report)
 	}
@@ -223,7 +223,7 @@ func TestRepairNeedsNoReplayOntoTheBackupOfARestore(t *testing.T) {
 				a.check(err)
 			}
 			a.check(a.Break(t.Context(), "lose-databases"))
-			a.requireText(a.run(3, "restore", "./backups", "--replay", "--confirm=nova-lab"), "before the first write in the WALs", "novatui plan restore --rescue")
+			a.requireText(a.run(3, "restore", "./backups", "--replay", "--confirm=nova-lab"), "cannot be matched to this snapshot", "novatui plan restore --rescue")
 			repaired := a.run(0, "repair", "--confirm=nova-lab")
 			if triedReplay := strings.Contains(repaired, "cannot be replayed"); triedReplay == hasLeases {
 				t.Errorf("a replay was tried: %t\n%s", triedReplay, repaired)

@@ -9,11 +9,13 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/cmd/novatui/internal/runner"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/internal/recovery/lineage"
 	"github.com/novatui/novatui/internal/recovery/replay"
+	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
@@ -140,10 +142,12 @@ func (o *repairLoop) runNext(ctx context.Context, s *session.Session, d diagnose
 	}
 	pl := planner{term: o.term, s: s, asks: o.mayAsk()}
 	plan, err := o.plan.buildAsFlagged(ctx, pl, d.facts, d.verdict, request, replay.Target{})
-	// Only the replay shows whether the WALs continue a snapshot, so the next diagnosis would recommend it again.
-	if _, ok := errors.AsType[lineage.Refusal](err); ok && o.plan.replay && d.facts.CanRescue() {
-		o.term.printWrapped("recovery.rescue-instead")
-		o.plan.replay, o.plan.rescue, d.verdict.Recommended.Recovery = false, true, etcdops.RecoveryRescue
+	// Only the replay shows whether the WALs continue a snapshot, so the next diagnosis would recommend it again. A
+	// snapshot that is ahead of the WALs is better than a rescue.
+	if refusal, ok := errors.AsType[lineage.Refusal](err); ok && o.plan.replay && refusal.Reason != lineage.Behind && d.facts.CanRescue() {
+		o.term.printWrapped("recovery.rescue-instead", "snapshot", remote.OneLine(r.Snapshot), "why", refusal.Msg)
+		o.plan.replay, o.plan.rescue = false, true
+		d.verdict.Recommended = etcdops.Recommendation{Procedure: r.Procedure, Nodes: r.Nodes, Recovery: etcdops.RecoveryRescue, Why: msg.M("recovery.why.rescue")}
 		plan, err = o.plan.buildAsFlagged(ctx, pl, d.facts, d.verdict, request, replay.Target{})
 	}
 	if err != nil {

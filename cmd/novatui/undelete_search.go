@@ -77,17 +77,13 @@ func (d deletedSearch) findDeletedContents(ctx context.Context, live sources) (u
 	d.request.DeletedOnly = true
 	plan, err := loadObjects(ctx, d.keys, live, d.request)
 	if isNotFound(err) || err == nil && len(plan.Objects)+len(plan.Missing)+len(plan.Skipped) == 0 {
-		return plan, wrongUsage(msg.M("cmd.undelete.nothing-deleted", "name", d.request.Name), d.adviseOlderSources())
+		return plan, wrongUsage(msg.M("cmd.undelete.nothing-deleted", "name", d.request.Name), msg.M("cmd.undelete.hint.older", "again", d.formatEarlierCommand()))
 	}
 	if err == nil {
 		d.term.printWrapped("cmd.undelete.from.contents", "name", d.request.Name)
-		d.term.printMsg(d.adviseOlderSources())
+		d.term.advise("cmd.undelete.hint.older", "again", d.formatEarlierCommand())
 	}
 	return plan, err
-}
-
-func (d deletedSearch) adviseOlderSources() msg.Msg {
-	return msg.M("cmd.undelete.hint.older", "again", d.formatEarlierCommand())
 }
 
 func (d deletedSearch) formatEarlierCommand() string {

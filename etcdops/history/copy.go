@@ -112,7 +112,8 @@ type Copy struct {
 }
 
 // EndsAtRestore reports whether the cluster had no write between a restore and this copy. The restore has marked its
-// bumped revision as compacted, and Kubernetes has not renewed a lease since.
+// bumped revision as compacted, and Kubernetes has not renewed a lease since. Other clients' writes go unnoticed if they
+// were compacted up to the last one, so it must not support a claim that nothing is lost.
 func (c Copy) EndsAtRestore() bool {
 	return c.LeaseRevision > 0 && c.Revision == c.Compacted && c.Revision-c.LeaseRevision >= Bumped
 }

@@ -58,12 +58,12 @@ type Seen struct {
 	Revision int64 `json:"-"`
 	// None means that the data which stays is the newest that was found, and was current when the writes stopped.
 	None bool `json:"none"`
-	// OnlyRolledBack is None, except that a rollback has left later writes in a renamed data directory.
-	OnlyRolledBack bool `json:"only_rolled_back,omitempty"`
+	// OnlyAbandoned is None, except for a renamed data directory whose history an earlier repair or rollback has abandoned.
+	OnlyAbandoned bool `json:"only_abandoned,omitempty"`
 }
 
 // IsZero reports whether nothing of it is stored.
-func (s Seen) IsZero() bool { return !s.None && !s.OnlyRolledBack }
+func (s Seen) IsZero() bool { return !s.None && !s.OnlyAbandoned }
 
 // ListSentences returns the whole statement, the most important sentence first.
 func (s Statement) ListSentences() []msg.Msg {
@@ -77,8 +77,8 @@ func (s Statement) Describe() []msg.Msg {
 
 // DescribeBriefly returns the label as a line of its own.
 func (s Statement) DescribeBriefly() msg.Msg {
-	if s.Seen.OnlyRolledBack {
-		return msg.M("loss.line.rolled-back")
+	if s.Seen.OnlyAbandoned {
+		return msg.M("loss.line.only-abandoned")
 	}
 	return msg.M("loss.line", "loss", s.Label(), "bound", s.IsLabelABound())
 }
@@ -88,9 +88,9 @@ func (s Statement) DescribeWithBound() msg.Msg {
 	switch {
 	case s.Seen.IsZero():
 	case !s.After.IsZero():
-		return msg.M("loss.line.none-seen.time", "time", msg.Stamp(s.After), "rolledBack", s.Seen.OnlyRolledBack)
+		return msg.M("loss.line.none-seen.time", "time", msg.Stamp(s.After), "abandoned", s.Seen.OnlyAbandoned)
 	case s.AfterRevision > 0:
-		return msg.M("loss.line.none-seen.revision", "revision", s.AfterRevision, "rolledBack", s.Seen.OnlyRolledBack)
+		return msg.M("loss.line.none-seen.revision", "revision", s.AfterRevision, "abandoned", s.Seen.OnlyAbandoned)
 	}
 	return s.DescribeBriefly()
 }
@@ -105,8 +105,8 @@ func (s Statement) Label() msg.Msg {
 		return msg.M("loss.label.none")
 	case s.Seen.None:
 		return msg.M("loss.label.none-seen")
-	case s.Seen.OnlyRolledBack:
-		return msg.M("loss.label.rolled-back")
+	case s.Seen.OnlyAbandoned:
+		return msg.M("loss.label.only-abandoned")
 	case s.Objects > 0 && (s.Kind == Known || s.Kind == AtMost && s.UntilRevision > 0 && s.After.IsZero()):
 		return msg.M("loss.label.objects", "n", s.Objects)
 	case s.Kind == Known && s.UntilRevision > 0:

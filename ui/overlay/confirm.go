@@ -110,7 +110,9 @@ func (c *Confirm) pressYesNo(k tea.KeyPressMsg) (bool, tea.Cmd) {
 		c.hint = msg.M("ui.confirm.unsure")
 		return false, nil
 	}
-	c.hint = c.describeKeys()
+	if c.hint = c.describeKeys(); k.Keystroke() == "enter" {
+		c.hint = msg.M("ui.confirm.not-enter", "keys", c.hint)
+	}
 	return false, nil
 }
 

@@ -50,6 +50,9 @@ func (c *Commit) Coach() msg.Msg {
 		return msg.M("drill.coach.compared")
 	}
 	if ids, _ := c.answers(); c.asks == asksProcedure && c.at < len(ids) && msg.Known("ui.runbook."+ids[c.at]) {
+		if ids[c.at] == string(etcdops.ProcedureRestore) { // It stands for both kinds, as in nameAnswer.
+			return msg.M("drill.commit.restore.about")
+		}
 		return msg.M("ui.runbook." + ids[c.at])
 	}
 	return msg.M("drill.coach.commit")

@@ -78,7 +78,7 @@ cmd.diagnose.more-snapshots:
   other: "… and {{.n}} older (-o wide shows all)"
 
 cmd.status.asks: "It shows the plan before anything changes."
-cmd.status.recovers: "{{if .replay}}It replays the WAL on top of {{.snapshot}}{{else}}No backup was found to replay the WAL onto, so it reads what is intact in the corrupt databases{{end}}, and then states the data loss."
+cmd.status.recovers: "{{if .replay}}It replays the WAL on top of {{.snapshot}}{{else}}{{if .lacks}}No usable backup was found{{else}}After the last restore or salvage, the WALs no longer fit your backups{{end}}, so it reads what is intact in the corrupt databases{{end}}, and then states the data loss."
 cmd.status.run-first: "Change nothing by hand until that run has ended."
 cmd.status.cause: "{{.where}}: {{.title}} ({{.confidence}})"
 cmd.status.more: "For all evidence, the other fixes and the snapshots, use status -o wide."

@@ -484,7 +484,7 @@ diagnosis.dont.force: "Do not force a new cluster while old members could still 
 diagnosis.dont.skip-hash-check: "Do not skip the hash check of a saved snapshot."
 diagnosis.dont.destroy-on-suspicion: "Do not wipe anything on suspicion."
 diagnosis.dont.interrupt-quorum: "Do not make this change without a snapshot: it needs a restart, and without this member there is no quorum and writes fail."
-diagnosis.dont.restart-survivor: "Do not restart {{if .survivors}}etcd on {{.survivors}}{{else}}a member that still responds{{end}}: without quorum it would stop responding."
+diagnosis.dont.restart-survivor: "Do not restart {{if .survivors}}etcd on {{.survivors}}{{else}}a member that still responds{{end}} by hand: without quorum it would stop responding."
 
 # -- risks
 threat.data-part: "{{.node}} runs etcd {{.version}}, whose data may diverge undetected after a kill. Install {{.repaired}} or later."

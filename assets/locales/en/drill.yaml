@@ -26,6 +26,7 @@ drill.commit.about: "Choose the cause and the fix. novatui then shows its diagno
 drill.commit.cause: "What is the root cause?"
 drill.commit.procedure: "What would you do?"
 drill.commit.restore: "Restore snapshot / replay WAL"
+drill.commit.restore.about: "Restores all nodes from a snapshot. Later writes are lost, unless the members' WALs are intact and can be replayed onto it."
 drill.compare.head: "novatui's diagnosis:"
 drill.compare.right: "{{.said}}: correct."
 drill.compare.wrong: "{{.said}}: wrong. Correct answer: {{.best}}."

@@ -2,7 +2,7 @@
 recovery.rec.replay: "Replay the WAL to keep later writes."
 recovery.rec.may-rescue: "No WAL continues it. A rescue of the corrupt data (--rescue) may give newer objects."
 recovery.offer.rescue: "The corrupt databases may have newer objects than this snapshot. To see them: `novatui plan restore --rescue`"
-recovery.rescue-instead: "The WALs cannot be replayed onto that snapshot. Rescuing the corrupt databases instead."
+recovery.rescue-instead: "The WALs cannot be replayed onto {{.snapshot}}: {{.why}}. Trying a rescue of the corrupt databases first."
 diagnosis.rec.rescue-restored: "Rescue what is intact in the corrupt data: the newest intact source, {{.source}}, has no write from after the cluster's last restore. The plan lists what comes back before anything is changed, and asks for --override if that is not exact."
 diagnosis.rec.rescue: "Rescue what is intact in the corrupt data: no usable snapshot was found. The plan lists what comes back before anything is changed. If you have a backup elsewhere, choose it instead."
 recovery.next.confirm: "Unless every object comes back exactly, this command asks for a phrase (--override)."

@@ -34,7 +34,7 @@ replay.behind: "the WALs end at entry {{.end}}, before the snapshot's entry {{.i
 replay.too-old: "no WAL has entry {{.index}}, where the snapshot ends. Choose a newer snapshot, or restore this one alone"
 replay.other-term: "the WALs do not continue this snapshot: its entry {{.index}} has term {{.term}}, and theirs {{.other}}. Choose a snapshot from after the cluster's last restore, or restore this one alone"
 replay.other-writes: "the WALs do not continue this snapshot: up to entry {{.index}}, they lack its last writes. Choose a snapshot from after the cluster's last restore, or restore this one alone"
-replay.no-writes: "the snapshot was saved before the first write in the WALs, as right after a restore, so nothing shows that they continue it. Choose a later snapshot, or restore this one alone"
+replay.no-writes: "the WALs cannot be matched to this snapshot, because they have no write from before it. That happens if it was saved right after a restore. Choose a later snapshot, or restore this one alone"
 replay.superseded: "the cluster was restored or salvaged after this snapshot: the WALs on {{.nodes}} are of a newer history. Choose a later snapshot, or use --rescue. To return to the older history, add --until {{.revision}}"
 replay.diverged: "the WALs do not continue this snapshot: at entry {{.index}}, their clients have seen revisions beyond its {{.revision}}. Choose a snapshot from after the cluster's last restore, or restore this one alone"
 replay.revision-before: "revision {{.revision}} is before the snapshot's ({{.first}}). Choose an older snapshot"

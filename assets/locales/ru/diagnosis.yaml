@@ -502,7 +502,7 @@ diagnosis.dont.force: "Не создавайте кластер принудит
 diagnosis.dont.skip-hash-check: "Не пропускайте проверку хеша сохранённого снапшота."
 diagnosis.dont.destroy-on-suspicion: "Ничего не стирайте на основании догадок."
 diagnosis.dont.interrupt-quorum: "Не вносите это изменение без снапшота: оно требует перезапуска, а без этого участника нет кворума и запись невозможна."
-diagnosis.dont.restart-survivor: "Не перезапускайте {{if .survivors}}etcd на {{.survivors}}{{else}}участника, который ещё отвечает{{end}}: без кворума он перестанет отвечать."
+diagnosis.dont.restart-survivor: "Не перезапускайте вручную {{if .survivors}}etcd на {{.survivors}}{{else}}участника, который ещё отвечает{{end}}: без кворума он перестанет отвечать."
 
 # -- риски
 threat.data-part: "На {{.node}} работает etcd {{.version}}: после аварийного завершения его данные могут незаметно разойтись с остальными. Установите {{.repaired}} или новее."

@@ -26,6 +26,7 @@ drill.commit.about: "Выберите причину и исправление. 
 drill.commit.cause: "В чём первопричина?"
 drill.commit.procedure: "Что бы вы сделали?"
 drill.commit.restore: "Восстановить снапшот / накатить WAL"
+drill.commit.restore.about: "Восстанавливает все узлы из снапшота. Более поздние записи сохранятся, только если WAL участников целы и их можно накатить."
 drill.compare.head: "Диагноз novatui:"
 drill.compare.right: "{{.said}}: верно."
 drill.compare.wrong: "{{.said}}: неверно. Правильный ответ: {{.best}}."

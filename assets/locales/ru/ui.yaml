@@ -504,6 +504,7 @@ ui.confirm.press-y: "д: начать.   н или esc: нет.   «Да» ла�
 ui.confirm.field: "({{.at}} из {{.of}})"
 ui.confirm.page: "Страница {{.at}} из {{.of}}: PgDn/PgUp — листать"
 ui.confirm.unsure: "На клавише y стоит «н», то есть «нет». Если вы имели в виду «да», нажмите enter."
+ui.confirm.not-enter: "Один enter не подтверждает.   {{.keys}}"
 ui.confirm.blank: "Пустой ввод — не подтверждение. Введите {{.want}} полностью или нажмите esc."
 ui.confirm.wrong: "Не совпадает с {{.want}}. Введите полностью или нажмите esc."
 ui.refused.unchanged: "Ничего не изменено."

@@ -81,7 +81,11 @@ func (v View) ListAttention(w int) []string {
 func (v View) renderRisks(w int) (lines []string, passed []msg.Msg) {
 	loss := v.Verdict.PotentialLoss
 	isUnreached := slices.ContainsFunc(loss.Warnings, func(m msg.Msg) bool { return m.ID == "archive.unreached" })
-	for _, risk := range loss.ListRisksAt(findRevision(v.Facts), v.Now.Sub(v.Facts.CollectedAt), v.P.Age) {
+	revision := findRevision(v.Facts)
+	if slices.ContainsFunc(v.Events, func(e monitor.Event) bool { return e.IsDeletion() && e.At.After(v.Facts.CollectedAt) }) {
+		revision++ // The watch reports a write before the next poll does.
+	}
+	for _, risk := range loss.ListRisksAt(revision, v.Now.Sub(v.Facts.CollectedAt), v.P.Age) {
 		// The labels of `status` are too terse here, where no heading says that the disaster has not happened.
 		amount, _ := risk.Args["loss"].(msg.Msg)
 		source, disks := strings.TrimPrefix(amount.ID, "archive.loss."), risk.ID == "archive.risk.disks"

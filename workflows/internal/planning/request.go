@@ -166,6 +166,7 @@ func (u *UndoneRun) CountWrites(f etcdops.Facts) int64 {
 	if u.StartRevision == 0 {
 		return 0
 	}
+	f.Nodes = query.Nodes(f, u.BegunOn(StepStart)) // A lost node may be back, with the revisions of the old cluster.
 	return max(0, query.LastRevision(f)-u.StartRevision)
 }
 

@@ -133,7 +133,7 @@ func NewDiagnosis(f etcdops.Facts, v etcdops.Verdict, assessed []workflows.Asses
 	d.next = workflows.ChooseNext(v, assessed)
 	if v.Recommended.Recovery != "" { // What it gets back is known only once it is planned.
 		snapshot := remote.OneLine(path.Base(v.Recommended.Snapshot))
-		d.fixLoss = pr.T("cmd.status.recovers", "replay", v.Recommended.Recovery == etcdops.RecoveryReplay, "snapshot", snapshot)
+		d.fixLoss = pr.T("cmd.status.recovers", "replay", v.Recommended.Recovery == etcdops.RecoveryReplay, "snapshot", snapshot, "lacks", v.Recommended.LacksSnapshot)
 	}
 	for _, a := range assessed {
 		if a.Procedure == v.Recommended.Procedure && a.Loss.Kind != "" && d.fixLoss == "" {
