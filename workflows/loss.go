@@ -40,7 +40,18 @@ func FindRecommendedSnapshot(f etcdops.Facts, v etcdops.Verdict) etcdops.Snapsho
 	if len(usable) == 0 {
 		return etcdops.Snapshot{}
 	}
-	return usable[max(0, slices.IndexFunc(usable, func(s etcdops.Snapshot) bool { return nodepath.Join(s.Node, s.Path) == v.Recommended.Snapshot }))]
+	at := slices.IndexFunc(usable, func(s etcdops.Snapshot) bool { return nodepath.Join(s.Node, s.Path) == v.Recommended.Snapshot })
+	if at < 0 {
+		at = slices.IndexFunc(usable, func(s etcdops.Snapshot) bool { return !IsSalvageSource(s, v) })
+	}
+	return usable[max(0, at)]
+}
+
+// IsSalvageSource reports whether a source is the database that the recommended salvage starts from, and so no
+// alternative to it.
+func IsSalvageSource(s etcdops.Snapshot, v etcdops.Verdict) bool {
+	r := v.Recommended
+	return r.Procedure == etcdops.ProcedureSalvage && s.Kind == history.Data && slices.Contains(r.Nodes, s.Node)
 }
 
 // stateLoss is the one place that decides what a plan loses.

@@ -61,7 +61,7 @@ func replayedCluster() (Stored, Request) {
 	end := etcdops.LogFacts{ClusterID: "c1", Term: 3, Index: 900}
 	f, v := factsOf(3)
 	v.Quorum.Holds = false
-	f.Copies.List = []etcdops.Copy{{Reference: true, Copy: history.Copy{Node: etcdops.LocalNode, Kind: history.Snapshot, Path: "/r.db", Condition: history.Whole, Revision: 413}}}
+	f.Copies.List = []etcdops.Copy{{Reference: true, Copy: history.Copy{Node: etcdops.LocalNode, Kind: history.Snapshot, Path: "/r.db", Condition: history.Whole, Revision: 413, Keys: 9}}}
 	for i, n := range f.Nodes {
 		f.Nodes[i].Endpoint, f.Nodes[i].Log, f.Nodes[i].WAL.HasWAL = etcdops.EndpointFacts{}, end, true
 		f.Copies.List = append(f.Copies.List, etcdops.Copy{Copy: history.Copy{Node: n.Node, Kind: history.Data, Path: "/db", Condition: history.Damaged}})
@@ -252,6 +252,20 @@ func TestRestoreCountsTheWritesThatASurvivorHas(t *testing.T) {
 	got := AssessLoss(f, v, Request{Procedure: etcdops.ProcedureRestore}, etcdops.Snapshot{Node: "master-1", Path: "/s.db", Revision: 386}, "")
 	if got.Kind != dataloss.AtMost || got.Seen != (dataloss.Seen{Writes: 27, Revision: 386}) {
 		t.Errorf("got %+v and %+v", got.Bounds, got.Seen)
+	}
+}
+
+func TestRestoreBesideASalvageDoesNotUseTheSurvivorsDatabase(t *testing.T) {
+	f, v := factsOf(3)
+	f.Copies.List = []etcdops.Copy{
+		{Copy: history.Copy{Node: "master-1", Kind: history.Data, Path: "/db", Condition: history.Whole, Revision: 413, Keys: 9}},
+		{Copy: history.Copy{Node: "master-1", Kind: history.Snapshot, Path: "/s.db", Condition: history.Whole, Revision: 386, Keys: 9}},
+	}
+	for p, want := range map[etcdops.Procedure]string{etcdops.ProcedureSalvage: "/s.db", etcdops.ProcedureRestart: "/db"} {
+		v.Recommended = etcdops.Recommendation{Procedure: p, Nodes: []string{"master-1"}}
+		if got := FindRecommendedSnapshot(f, v).Path; got != want {
+			t.Errorf("beside a %s: got %q, want %q", p, got, want)
+		}
 	}
 }
 

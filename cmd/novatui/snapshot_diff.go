@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/backup"
 	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/keyring"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/objects"
 )
 
 func newSnapshotDiff(o *snapshotOptions) *cobra.Command {
@@ -50,6 +51,10 @@ func (o *snapshotOptions) diffObjects(ctx context.Context, keys *keyring.Keyring
 	} else {
 		o.term.printWrapped("copies.diff.from", "from", read.labels[0], "since", msg.Stamp(since), "to", read.labels[1], "time", msg.Stamp(until), "known", known)
 	}
-	o.term.printMsg(d.Count().Message(older))
+	if counts := d.Count(); older && counts != (objects.Counts{}) {
+		o.term.printMsg(msg.M("copies.diff.if-restored", "changes", counts.Message(true)))
+	} else {
+		o.term.printMsg(counts.Message(false))
+	}
 	return o.term.console().WriteChanges(d)
 }

@@ -148,7 +148,7 @@ func checkEnd(causes *causeBuilder, f etcdops.Facts, c *nodeCase) {
 	case u.State == etcdops.ServiceStopped && endedCleanly(u):
 		causes.addOwnFact(c, "stopped-by-supervisor", "", etcdops.Certain, "unit", "", describeService(u))
 		if run := c.findStoppingRun(f.Stops).Run; run != "" {
-			blameRun(causes, c.facts.Node, run)
+			blameRun(causes, c.facts, run)
 		}
 	case killed(u):
 		causes.addOwnFact(c, "unknown", "killed", etcdops.Likely, "unit", "", describeService(u))
@@ -158,10 +158,10 @@ func checkEnd(causes *causeBuilder, f etcdops.Facts, c *nodeCase) {
 }
 
 // blameRun says that a run has stopped a member. Its name is the first evidence, which no screen cuts off.
-func blameRun(causes *causeBuilder, node, run string) {
-	cause := causes.find(node, "stopped-by-supervisor")
+func blameRun(causes *causeBuilder, n etcdops.NodeFacts, run string) {
+	cause := causes.find(n.Node, "stopped-by-supervisor")
 	causes.say(cause, "run", run, "")
-	cause.Evidence = slices.Insert(cause.Evidence, 0, wordEvidence("unit", node, msg.M("evidence.stopped-by-run", "run", run)))
+	cause.Evidence = slices.Insert(cause.Evidence, 0, wordEvidence("unit", n.Node, msg.M("evidence.stopped-by-run", "run", run, "empty", n.LacksLog())))
 }
 
 // findStoppingRun returns the stop step of a run during which a stopped etcd wrote its last line, or its service came to rest.

@@ -159,7 +159,8 @@ func (f fix) formatLoss(p *text.Printer, loss dataloss.Statement, now time.Time)
 		return cell{p.T("loss.label.unchecked"), theme.Dim}
 	case !loss.IsLabelABound():
 	case !loss.After.IsZero() && age >= 10*time.Minute: // Younger data of two sources would get the same label.
-		label = msg.M("ui.incident.loss.since", "d", p.Age(age), "bound", loss.Reason.ID == "loss.reason.none-seen")
+		const slack = 100 // so that yesterday's backup is 24h old for a quarter of an hour
+		label = msg.M("ui.incident.loss.since", "d", p.AgeAtMost(age-age/slack), "bound", loss.Reason.ID == "loss.reason.none-seen")
 	case loss.Seen.Writes > 0:
 		label = msg.M("loss.label.at-least", "n", loss.Seen.Writes)
 	case f.Recovery != "" && loss.AfterRevision > 0:

@@ -17,6 +17,7 @@ import (
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
+	"github.com/novatui/novatui/workflows"
 )
 
 // PickFile asks the root model for the file picker, which is in a package above this one.
@@ -72,7 +73,9 @@ func (c *Choose) takeSnapshots(m snapshotsListed) tea.Cmd {
 	}
 	c.snapDone, c.snapErr, c.snapshots = true, m.err, m.files
 	etcdops.SortSnapshots(c.snapshots)
-	c.snapAt = max(0, slices.IndexFunc(c.snapshots, c.isRecommendedSnapshot))
+	if c.snapAt = slices.IndexFunc(c.snapshots, c.isRecommendedSnapshot); c.snapAt < 0 {
+		c.snapAt = max(0, slices.IndexFunc(c.snapshots, func(s etcdops.Snapshot) bool { return !workflows.IsSalvageSource(s, c.s.Verdict) }))
+	}
 	waiting := c.enterWhenListed
 	c.enterWhenListed = false
 	if a, ok := c.current(); ok && waiting && a.needsSnapshot() {
@@ -87,12 +90,8 @@ func (c *Choose) isRecommendedSnapshot(f etcdops.Snapshot) bool {
 
 // findDefaultSnapshot returns the recommended snapshot, or else the first usable one that the diagnosis has seen.
 func (c *Choose) findDefaultSnapshot() (etcdops.Snapshot, bool) {
-	usable := slices.DeleteFunc(c.s.Facts.Snapshots(), func(f etcdops.Snapshot) bool { return !f.Usable() })
-	if len(usable) == 0 {
-		return etcdops.Snapshot{}, false
-	}
-	etcdops.SortSnapshots(usable)
-	return usable[max(0, slices.IndexFunc(usable, c.isRecommendedSnapshot))], true
+	source := workflows.FindRecommendedSnapshot(c.s.Facts, c.s.Verdict)
+	return source, source.Path != ""
 }
 
 // findSnapshot returns the snapshot that a restore would use.

@@ -26,7 +26,11 @@ func newMemberQuery(s *Session) *rowquery.Query[member] {
 // listMembers returns the members in the state that the status band counts.
 func (s *Session) listMembers() []member {
 	status := s.EvaluateStatus()
-	return s.seen.fillAged(judged(status.Facts, etcdops.Verdict{Members: status.Members}), s.Now())
+	rows := judged(status.Facts, etcdops.Verdict{Members: status.Members})
+	for i := range rows {
+		rows[i].lacksQuorum = status.State == monitor.QuorumLost
+	}
+	return s.seen.fillAged(rows, s.Now())
 }
 
 // rows returns the members that pass the filter.

@@ -26,6 +26,8 @@ type Grade struct {
 	grade drills.Grade
 	err   error
 	done  bool
+	// isCut means that the screen has no space for the entire debrief.
+	isCut bool
 }
 
 // NewGrade makes the screen.
@@ -72,7 +74,7 @@ func (g *Grade) Update(m tea.Msg) tea.Cmd {
 
 // Keys implements Screen.
 func (g *Grade) Keys() keys.Map {
-	return keys.Map{{Action: keys.More, Help: "drill.key.debrief", Foot: true}, {Action: keys.Back, Help: "ui.key.back", Foot: true}, {Action: keys.Quit, Help: "ui.key.quit", Foot: true}}
+	return keys.Map{{Action: keys.More, Help: "drill.key.debrief", Foot: g.isCut}, {Action: keys.Back, Help: "ui.key.back", Foot: true}, {Action: keys.Quit, Help: "ui.key.quit", Foot: true}}
 }
 
 // Press implements Screen.
@@ -119,6 +121,7 @@ func (g *Grade) Lines(w, h int) []string {
 	score.Lines = append(g.parts("drill.grade.diagnosis", grade.Diagnosis, inner), g.parts("drill.grade.repair", grade.Repair, inner)...)
 	debrief := widget.Panel{Title: s.P.T("ui.drills.debrief"), Lines: g.renderDebrief(inner)}
 	lines := append(head, score.Render(s.T, w, len(score.Lines)+2)...)
+	g.isCut = len(lines)+len(debrief.Lines)+2 > h
 	if h-len(lines) < minCauseHeight { // No space for borders.
 		return append(lines, s.paint().Shorten(debrief.Lines, h-len(lines))...)
 	}

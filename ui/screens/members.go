@@ -21,6 +21,8 @@ type member struct {
 	leader     bool
 	endpoint   etcdops.EndpointFacts
 	lag        int64
+	// lacksQuorum means that the cluster has none, so that a member which is starting cannot finish.
+	lacksQuorum bool
 	// age is how long ago the values were true, zero for now.
 	age time.Duration
 }
@@ -202,6 +204,9 @@ func newValueColumn(title string, minWidth, drop int, read func(*text.Printer, m
 
 func formatStateCell(p widget.Painter, r member) cell {
 	l, word := stateLook(p, r.state, r.service)
+	if r.lacksQuorum && r.state == etcdops.StateStarting && !r.service.FailsAgainAndAgain() {
+		word = p.P.T("ui.state.starting.no-quorum")
+	}
 	if r.state == etcdops.StateHealthy && len(r.endpoint.Alarms) > 0 { // it answers, and refuses writes
 		l, word = look{theme.Caution, theme.Warn}, p.P.T("ui.state.alarm", "alarm", r.endpoint.Alarms[0])
 	}

@@ -69,6 +69,20 @@ func (p *Printer) Age(d time.Duration) string {
 	return p.T("ui.unit.d", "v", int(d/day))
 }
 
+// AgeAtMost is Age rounded up, for a bound: 3m58s are not "at most 3m".
+func (p *Printer) AgeAtMost(d time.Duration) string {
+	unit := 24 * time.Hour
+	switch {
+	case d < 2*time.Minute:
+		unit = time.Second
+	case d < 2*time.Hour:
+		unit = time.Minute
+	case d < 2*unit:
+		unit = time.Hour
+	}
+	return p.Age(d + unit - 1)
+}
+
 // Short is a duration in tenths of a second below ten seconds, so that a
 // living pane is seen to live: "0.3s", "12s", "2m".
 func (p *Printer) Short(d time.Duration) string {

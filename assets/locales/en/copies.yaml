@@ -60,6 +60,7 @@ copies.foreign: "{{.from}} and {{.to}} are from different Kubernetes clusters, c
 copies.diff.from: "From {{.from}}{{if .known}} (as of {{.since}}){{end}} to {{.to}}{{if .known}} (as of {{.time}}){{end}}:"
 copies.diff.from-revision: "From {{.from}} (revision {{.first}}) to {{.to}} (revision {{.second}}):"
 copies.diff.same: "No Kubernetes objects differ. Other keys are not compared."
+copies.diff.if-restored: "If you restore it, {{.changes}}"
 copies.diff.parts: "{{.parts}}."
 copies.diff.disks:
   one: "{{.parts}}. This includes a PersistentVolume: its disk and contents are unchanged."

@@ -1,7 +1,7 @@
 # Evidence in our own words. The JSON has the English text in every language.
 evidence.suspended: "process {{.pid}} is in state T (stopped by a signal); {{.service}}"
 evidence.no-etcd: "no manifest of etcd, no unit, no process; no data in {{.path}}"
-evidence.stopped-by-run: "run {{.run}} stopped etcd"
+evidence.stopped-by-run: "run {{.run}} stopped etcd{{if .empty}}; without its data it could start an empty cluster{{end}}"
 evidence.nospace: "alarm NOSPACE, which blocks writes on all members; database {{.size}} bytes, {{.used}} in use, quota {{.quota}}"
 evidence.disk: "{{.path}}: {{.free}} of {{.total}} bytes free{{if .counted}}, {{.inodes}} inodes free{{end}}"
 evidence.clock: "clock differs by {{.ms}} ms (±{{.error}})"

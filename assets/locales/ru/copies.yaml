@@ -64,6 +64,7 @@ copies.foreign: "{{.from}} и {{.to}} — от разных кластеров K
 copies.diff.from: "Что изменится от {{.from}}{{if .known}} (состояние на {{.since}}){{end}} к {{.to}}{{if .known}} (состояние на {{.time}}){{end}}:"
 copies.diff.from-revision: "Что изменится от {{.from}} (ревизия {{.first}}) к {{.to}} (ревизия {{.second}}):"
 copies.diff.same: "Объекты Kubernetes не отличаются. Остальные ключи не сравниваются."
+copies.diff.if-restored: "Если восстановить кластер из него, {{.changes}}"
 copies.diff.parts: "{{.parts}}."
 copies.diff.disks:
   one: "{{.parts}}. Среди них {{.n}} PersistentVolume: его диск и данные на нём останутся как есть."

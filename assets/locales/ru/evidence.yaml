@@ -1,7 +1,7 @@
 # Факты, изложенные нашими словами. В JSON всегда английский текст.
 evidence.suspended: "процесс {{.pid}} в состоянии T (остановлен сигналом); {{.service}}"
 evidence.no-etcd: "нет ни манифеста etcd, ни юнита, ни процесса; в {{.path}} нет данных"
-evidence.stopped-by-run: "etcd остановлен операцией {{.run}}"
+evidence.stopped-by-run: "etcd остановлен операцией {{.run}}{{if .empty}}; без данных он мог бы создать пустой кластер{{end}}"
 evidence.nospace: "alarm NOSPACE блокирует запись на всех участниках; в байтах: база {{.size}}, занято {{.used}}, квота {{.quota}}"
 evidence.disk: "{{.path}}: свободно байт: {{.free}} из {{.total}}{{if .counted}}, свободно inode: {{.inodes}}{{end}}"
 evidence.clock: "часы расходятся на {{.ms}} мс (±{{.error}})"

@@ -85,7 +85,7 @@ func (v View) renderRisks(w int) (lines []string, passed []msg.Msg) {
 	if slices.ContainsFunc(v.Events, func(e monitor.Event) bool { return e.IsDeletion() && e.At.After(v.Facts.CollectedAt) }) {
 		revision++ // The watch reports a write before the next poll does.
 	}
-	for _, risk := range loss.ListRisksAt(revision, v.Now.Sub(v.Facts.CollectedAt), v.P.Age) {
+	for _, risk := range loss.ListRisksAt(revision, v.Now.Sub(v.Facts.CollectedAt), v.P.AgeAtMost) {
 		// The labels of `status` are too terse here, where no heading says that the disaster has not happened.
 		amount, _ := risk.Args["loss"].(msg.Msg)
 		source, disks := strings.TrimPrefix(amount.ID, "archive.loss."), risk.ID == "archive.risk.disks"

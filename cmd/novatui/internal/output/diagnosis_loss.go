@@ -18,7 +18,7 @@ type potentialLossJSON struct {
 }
 
 func encodePotentialLoss(loss etcdops.PotentialLoss, pr *msg.Printer) *potentialLossJSON {
-	risks := loss.ListRisks(0, text.New(pr.Lang()).Age)
+	risks := loss.ListRisks(0, text.New(pr.Lang()).AgeAtMost)
 	if len(risks) == 0 {
 		return nil
 	}
