@@ -260,9 +260,9 @@ func noteNoneSeen(in *planning.Input, s dataloss.Statement, source etcdops.NodeF
 	if slices.ContainsFunc(later, func(c etcdops.Copy) bool { return c.Descent != history.OfOther }) {
 		return s
 	}
-	isCurrent := wasCurrent(in, source, own)
-	s.Reason = msg.M("loss.reason.none-seen", "revision", revision)
-	s.Seen.None, s.Seen.OnlyAbandoned = isCurrent && len(later) == 0, isCurrent && len(later) > 0
+	if s.Reason = msg.M("loss.reason.none-seen", "revision", revision); wasCurrent(in, source, own) {
+		s.Seen.None, s.Seen.OnlyAbandoned = len(later) == 0, len(later) > 0
+	}
 	return s
 }
 

@@ -61,7 +61,7 @@ func replayedCluster() (Stored, Request) {
 	end := etcdops.LogFacts{ClusterID: "c1", Term: 3, Index: 900}
 	f, v := factsOf(3)
 	v.Quorum.Holds = false
-	f.Copies.List = []etcdops.Copy{{Reference: true, Copy: history.Copy{Node: etcdops.LocalNode, Kind: history.Snapshot, Path: "/r.db", Condition: history.Whole, Revision: 413, Keys: 9}}}
+	f.Copies.List = []etcdops.Copy{{Reference: true, Copy: history.Copy{Node: etcdops.LocalNode, Kind: history.Snapshot, Path: "/r.db", Condition: history.Whole, Revision: 413}}}
 	for i, n := range f.Nodes {
 		f.Nodes[i].Endpoint, f.Nodes[i].Log, f.Nodes[i].WAL.HasWAL = etcdops.EndpointFacts{}, end, true
 		f.Copies.List = append(f.Copies.List, etcdops.Copy{Copy: history.Copy{Node: n.Node, Kind: history.Data, Path: "/db", Condition: history.Damaged}})

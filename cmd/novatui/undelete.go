@@ -42,24 +42,34 @@ func newUndelete(term *terminal, sessions *connector) *cobra.Command {
 	return cmd
 }
 
-func (o *undeleteOptions) run(cmd *cobra.Command, args []string) error {
-	r, until := parseObject(cmd, args[0], args[1]), cmd.Flag(untilFlag)
-	if o.deletedOnly && (!r.IsNamespace() || cmd.Flag("from").Changed || until.Changed) {
-		return wrongUsage(msg.M("cmd.undelete.deleted-only.usage"), helpHint(cmd))
+// chooseSource completes --from and --until, and reports whether the user has named a source with them.
+func (o *undeleteOptions) chooseSource(cmd *cobra.Command, r undelete.Request) (isNamed bool, err error) {
+	hasFrom, hasUntil := cmd.Flag("from").Changed, cmd.Flag(untilFlag).Changed
+	if o.deletedOnly && (!r.IsNamespace() || hasFrom || hasUntil) {
+		return false, wrongUsage(msg.M("cmd.undelete.deleted-only.usage"), helpHint(cmd))
 	}
-	if !cmd.Flag("from").Changed {
+	if !hasFrom {
 		o.from = session.Live
 	}
-	if info, err := os.Stat(o.from); err == nil && info.IsDir() && o.from != session.Live && !until.Changed {
+	if info, err := os.Stat(o.from); err == nil && info.IsDir() && o.from != session.Live && !hasUntil {
 		// Only a point in time can choose among a directory's snapshots.
 		if err := cmd.Flags().Set(untilFlag, formatDeletion(r)); err != nil {
-			return badFile(err, helpHint(cmd))
+			return false, badFile(err, helpHint(cmd))
 		}
+	}
+	return hasFrom || hasUntil, nil
+}
+
+func (o *undeleteOptions) run(cmd *cobra.Command, args []string) error {
+	r := parseObject(cmd, args[0], args[1])
+	isNamed, err := o.chooseSource(cmd, r)
+	if err != nil {
+		return err
 	}
 	return o.withKeys(cmd, []string{o.from}, func(keys *keyring.Keyring, read sources) (err error) {
 		var plan undelete.Plan
 		switch search := (deletedSearch{o.term, keys, r}); {
-		case cmd.Flag("from").Changed || until.Changed:
+		case isNamed:
 			plan, err = loadObjects(cmd.Context(), keys, read, r)
 		case o.deletedOnly:
 			plan, err = search.findDeletedContents(cmd.Context(), read)

@@ -127,17 +127,18 @@ func unreadSince(f etcdops.Facts, at time.Time) msg.Msg {
 	return msg.M("diagnosis.rec.unread", "files", shortened(files))
 }
 
+// predatesWrites reports whether a source (NODE:PATH) has no write from after the members' last restore.
+func (sc *sourceChooser) predatesWrites(source string) bool {
+	isSource := func(node, path string) bool { return nodepath.Join(node, path) == source }
+	return slices.ContainsFunc(sc.facts.Snapshots(), func(s etcdops.Snapshot) bool {
+		return isSource(s.Node, s.Path) && (s.Descent == history.OfAncestor || s.Descent == history.OfOther || sc.facts.WasRestoredSince(s.Revision))
+	}) || slices.ContainsFunc(sc.facts.Copies.List, func(c etcdops.Copy) bool { return isSource(c.Node, c.Path) && c.EndsAtRestore() })
+}
+
 // addRecovery makes a restore get back the writes that no snapshot has, where the members' files may still have them.
 func (sc *sourceChooser) addRecovery(r etcdops.Recommendation) etcdops.Recommendation {
-	snapshots := sc.facts.Snapshots()
-	var source etcdops.Snapshot
-	if i := slices.IndexFunc(snapshots, func(s etcdops.Snapshot) bool { return nodepath.Join(s.Node, s.Path) == r.Snapshot }); i >= 0 {
-		source = snapshots[i]
-	}
-	precedesRestore := source.Descent == history.OfAncestor || source.Descent == history.OfOther || sc.facts.WasRestoredSince(source.Revision) ||
-		slices.ContainsFunc(sc.facts.Copies.List, func(c etcdops.Copy) bool { return c.Node == source.Node && c.Path == source.Path && c.EndsAtRestore() })
 	switch {
-	case r.Procedure == etcdops.ProcedureRestore && !sc.replaced.is && sc.facts.CanRescue() && precedesRestore:
+	case r.Procedure == etcdops.ProcedureRestore && !sc.replaced.is && sc.facts.CanRescue() && sc.predatesWrites(r.Snapshot):
 		r = act(etcdops.ProcedureRestore, listNodeNames(sc.facts), "rescue-restored", "source", r.Snapshot)
 		r.Recovery, sc.fromOwn = etcdops.RecoveryRescue, false
 	case sc.fromOwn:

@@ -111,11 +111,12 @@ func (s Statement) Label() msg.Msg {
 		return msg.M("loss.label.objects", "n", s.Objects)
 	case s.Kind == Known && s.UntilRevision > 0:
 		return msg.M("loss.label.writes", "n", s.UntilRevision-s.AfterRevision)
-	case s.Kind == AtMost && !s.After.IsZero():
+	case s.Kind != AtMost:
+	case !s.After.IsZero():
 		return msg.M("loss.label.after-time", "time", s.After.UTC().Format("2006-01-02 15:04:05 MST"))
-	case s.Kind == AtMost && s.AfterRevision > 0 && s.Settle.Zero():
+	case s.AfterRevision > 0 && s.Settle.Zero():
 		return msg.M("loss.label.latest")
-	case s.Kind == AtMost && s.AfterRevision > 0: // The bound is not where the data ends.
+	case s.AfterRevision > 0: // The bound is not where the data ends.
 		return msg.M("loss.label.after-revision", "revision", s.AfterRevision)
 	}
 	return msg.M("loss.label.unknown")
