@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 
@@ -111,7 +112,8 @@ func (t tree) runCall(ctx context.Context, c call, path string, watch func(line 
 
 	args := []string{"test", "-json", "-vet=off"} // make lint vets.
 	if len(c.dirs) == 1 {                         // go test links a package again for each call, unless it may keep the binary.
-		args = append(args, "-o", filepath.Join(t.scratch, "bin", c.nameBinary()))
+		args = append(args, "-o", t.locateBinary(c))
+		t.buildShared(ctx, c)
 	}
 	cmd := exec.CommandContext(ctx, "go", append(args, c.listArguments()...)...) //nolint:gosec // They name the tree's own tests.
 	cmd.Dir, cmd.Env = t.dir, c.listEnvironment()
@@ -132,6 +134,28 @@ func (t tree) runCall(ctx context.Context, c call, path string, watch func(line 
 	}
 	return nil
 }
+
+// building is held while a binary is built that several calls share.
+var building sync.Mutex
+
+// buildShared builds the binary of a call for some tests, unless that exists. Go's cache shares only finished work, so
+// the first calls of a package would each compile all of its imports. An error is left for the call to report.
+func (t tree) buildShared(ctx context.Context, c call) {
+	isBuilt := func() bool { _, err := os.Stat(t.locateBinary(c)); return err == nil }
+	if len(c.tests) == 0 || isBuilt() {
+		return
+	}
+	building.Lock()
+	defer building.Unlock()
+	if isBuilt() {
+		return
+	}
+	cmd := exec.CommandContext(ctx, "go", append([]string{"test", "-c", "-vet=off", "-o", t.locateBinary(c)}, c.listArguments()...)...) //nolint:gosec // They name the tree's own tests.
+	cmd.Dir, cmd.Env = t.dir, c.listEnvironment()
+	_ = cmd.Run()
+}
+
+func (t tree) locateBinary(c call) string { return filepath.Join(t.scratch, "bin", c.nameBinary()) }
 
 // nameBinary returns a path that only calls with the same build flags share.
 func (c call) nameBinary() string {
