@@ -40,18 +40,20 @@ func FindRecommendedSnapshot(f etcdops.Facts, v etcdops.Verdict) etcdops.Snapsho
 	if len(usable) == 0 {
 		return etcdops.Snapshot{}
 	}
-	at := slices.IndexFunc(usable, func(s etcdops.Snapshot) bool { return nodepath.Join(s.Node, s.Path) == v.Recommended.Snapshot })
-	if at < 0 {
-		at = slices.IndexFunc(usable, func(s etcdops.Snapshot) bool { return !IsSalvageSource(s, v) })
-	}
-	return usable[max(0, at)]
+	return usable[FindDefaultSource(usable, v)]
 }
 
-// IsSalvageSource reports whether a source is the database that the recommended salvage starts from, and so no
-// alternative to it.
-func IsSalvageSource(s etcdops.Snapshot, v etcdops.Verdict) bool {
+// FindDefaultSource returns the index of the source that a restore uses unless the operator chooses, in a sorted list.
+// The database that a recommended salvage starts from is no alternative to it, so any other good source comes first.
+func FindDefaultSource(sources []etcdops.Snapshot, v etcdops.Verdict) int {
 	r := v.Recommended
-	return r.Procedure == etcdops.ProcedureSalvage && s.Kind == history.Data && slices.Contains(r.Nodes, s.Node)
+	at := slices.IndexFunc(sources, func(s etcdops.Snapshot) bool { return nodepath.Join(s.Node, s.Path) == r.Snapshot })
+	if at < 0 && r.Procedure == etcdops.ProcedureSalvage {
+		at = slices.IndexFunc(sources, func(s etcdops.Snapshot) bool {
+			return s.Usable() && s.Trusted() && !s.Foreign && (s.Kind != history.Data || !slices.Contains(r.Nodes, s.Node))
+		})
+	}
+	return max(0, at)
 }
 
 // stateLoss is the one place that decides what a plan loses.

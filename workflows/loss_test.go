@@ -267,6 +267,11 @@ func TestRestoreBesideASalvageDoesNotUseTheSurvivorsDatabase(t *testing.T) {
 			t.Errorf("beside a %s: got %q, want %q", p, got, want)
 		}
 	}
+	v.Recommended.Procedure = etcdops.ProcedureSalvage
+	sources := f.Snapshots()
+	if sources[1].Foreign = true; FindDefaultSource(sources, v) != 0 {
+		t.Error("another cluster's snapshot is preferred to the survivor's database")
+	}
 }
 
 func TestUnreadDataGetsOnlyItsOwnReason(t *testing.T) {

@@ -193,7 +193,7 @@ func TestRollbackNamesTheNextCommand(t *testing.T) {
 			t.Errorf("the loss of a restore from %s:\n%.3000s", file, out)
 		}
 	}
-	a.requireText(a.runOnTerminal(0, []string{"repair"}, "Type the cluster name", "nova-lab\n"), "discarded are in the renamed data",
+	a.requireText(a.runOnTerminal(0, []string{"repair"}, "Type the cluster name", "nova-lab\n"), "discarded may be in the renamed data",
 		"Data loss: none seen, beyond what an earlier repair or rollback discarded; at most")
 	report := a.run(0, "report")
 	list := regexp.MustCompile(`novatui (snapshot diff live \S+ --cluster \S+)`).FindStringSubmatch(report)

@@ -159,8 +159,11 @@ func (f fix) formatLoss(p *text.Printer, loss dataloss.Statement, now time.Time)
 		return cell{p.T("loss.label.unchecked"), theme.Dim}
 	case !loss.IsLabelABound():
 	case !loss.After.IsZero() && age >= 10*time.Minute: // Younger data of two sources would get the same label.
-		const slack = 100 // so that yesterday's backup is 24h old for a quarter of an hour
-		label = msg.M("ui.incident.loss.since", "d", p.AgeAtMost(age-age/slack), "bound", loss.Reason.ID == "loss.reason.none-seen")
+		isBound := loss.Reason.ID == "loss.reason.none-seen"
+		if !isBound { // Yesterday's backup is 24h old for a quarter of an hour.
+			age -= age / 100
+		}
+		label = msg.M("ui.incident.loss.since", "d", p.AgeAtMost(age), "bound", isBound)
 	case loss.Seen.Writes > 0:
 		label = msg.M("loss.label.at-least", "n", loss.Seen.Writes)
 	case f.Recovery != "" && loss.AfterRevision > 0:

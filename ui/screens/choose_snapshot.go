@@ -73,9 +73,7 @@ func (c *Choose) takeSnapshots(m snapshotsListed) tea.Cmd {
 	}
 	c.snapDone, c.snapErr, c.snapshots = true, m.err, m.files
 	etcdops.SortSnapshots(c.snapshots)
-	if c.snapAt = slices.IndexFunc(c.snapshots, c.isRecommendedSnapshot); c.snapAt < 0 {
-		c.snapAt = max(0, slices.IndexFunc(c.snapshots, func(s etcdops.Snapshot) bool { return !workflows.IsSalvageSource(s, c.s.Verdict) }))
-	}
+	c.snapAt = workflows.FindDefaultSource(c.snapshots, c.s.Verdict)
 	waiting := c.enterWhenListed
 	c.enterWhenListed = false
 	if a, ok := c.current(); ok && waiting && a.needsSnapshot() {
