@@ -56,12 +56,12 @@ func (e *endpoint) whose(ctx context.Context) (history.Kubernetes, error) {
 	}
 	k := history.KubernetesOf(namespace)
 	k.Kubeadm, k.Orphaned = kubeadm, len(namespace) == 0 && len(leases) > 0
-	slices.SortFunc(leases, func(a, b *mvccpb.KeyValue) int { return cmp.Compare(b.GetModRevision(), a.GetModRevision()) })
-	var newest [][]byte
-	for _, l := range leases[:min(len(leases), history.LastLeases)] {
-		newest = append(newest, l.GetValue())
+	slices.SortFunc(leases, func(a, b *mvccpb.KeyValue) int { return cmp.Compare(a.GetModRevision(), b.GetModRevision()) })
+	var values [][]byte
+	for _, l := range leases {
+		values = append(values, l.GetValue())
 	}
-	k.AsOf = history.AsOf(newest)
+	k.AsOf = history.DateByLeases(values)
 	if k.Known() || k.Orphaned || kubeadm || bytes.HasPrefix(namespace, []byte("k8s:enc:")) {
 		return k, nil
 	}

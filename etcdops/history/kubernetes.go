@@ -56,10 +56,11 @@ func AsOf(leases [][]byte) time.Time {
 	return times[len(times)/2]
 }
 
-// dateByLeases returns the time of the last renewals, which are in the order of their revisions. One node writes most of
+// DateByLeases returns the time of the last renewals, which are in the order of their revisions. One node writes most of
 // them, so where clocks disagree, the nodes vote.
-func dateByLeases(leases [][]byte) time.Time {
+func DateByLeases(leases [][]byte) time.Time {
 	var clock leaseclock.Clock
+	var renewals []leaseclock.Renewal
 	for _, lease := range leases {
 		var l coordination.Lease
 		if !ReadObject(lease, &l) {
@@ -67,12 +68,17 @@ func dateByLeases(leases [][]byte) time.Time {
 		}
 		if r, ok := leaseclock.FindRenewal(&l); ok {
 			clock.Add(r)
+			renewals = append(renewals, r)
 		}
 	}
 	if clock.FindDispute().By > 0 && clock.CountNodes() >= leaseclock.Quorum {
 		return clock.Read()
 	}
-	return AsOf(leases[max(0, len(leases)-LastLeases):])
+	middle := AsOf(leases[max(0, len(leases)-LastLeases):])
+	if resumed := leaseclock.FindEndOfPause(renewals); resumed.After(middle) {
+		return resumed
+	}
+	return middle
 }
 
 // KubeadmConfigKey is the key of kubeadm's ConfigMap, below the API server's prefix.

@@ -244,7 +244,7 @@ var (
 	ofLeases    = []byte("/leases/")
 )
 
-// LastLeases is how many of the newest leases are read. They are written within seconds of each
+// LastLeases is how many of the newest leases are read. They are mostly written within seconds of each
 // other, and the middle one is told, because a single clock may be years off.
 const LastLeases = 16
 
@@ -267,6 +267,6 @@ func (s *signs) take(r *record) {
 
 func (s *signs) kubernetes() Kubernetes {
 	k := KubernetesOf(s.namespace)
-	k.AsOf, k.Kubeadm, k.Orphaned = dateByLeases(s.leases), s.kubeadm, s.written && len(s.namespace) == 0
+	k.AsOf, k.Kubeadm, k.Orphaned = DateByLeases(s.leases), s.kubeadm, s.written && len(s.namespace) == 0
 	return k
 }

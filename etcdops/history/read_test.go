@@ -99,7 +99,8 @@ func (s *store) kubernetes(uid string) {
 
 func (s *store) renew(node string, at time.Time) {
 	s.put("/registry/leases/kube-node-lease/"+node, object(s.t, map[string]any{
-		"spec": map[string]any{"holderIdentity": node, "renewTime": at.Format("2006-01-02T15:04:05.000000Z")},
+		"metadata": map[string]any{"namespace": "kube-node-lease", "name": node},
+		"spec":     map[string]any{"holderIdentity": node, "renewTime": at.Format("2006-01-02T15:04:05.000000Z")},
 	}))
 }
 
@@ -128,6 +129,21 @@ func TestReadSaysWhoseDataAreAndAsOfWhen(t *testing.T) {
 		if c.Revision != s.kv.Rev() || c.Compacted != 20 || c.Keys != 42 {
 			t.Errorf("%s: revision %d, compacted at %d, %d keys; etcd has revision %d", name, c.Revision, c.Compacted, c.Keys, s.kv.Rev())
 		}
+	}
+}
+
+func TestNodesThatAreLongGoneDoNotDateACompactedDatabase(t *testing.T) {
+	s := openStore(t, filepath.Join(t.TempDir(), "db"))
+	served := born.AddDate(1, 0, 0)
+	for i := range 9 {
+		s.renew(fmt.Sprint("worker-", i), born)
+	}
+	for i := range 30 {
+		s.renew(fmt.Sprint("master-", i%3), served.Add(time.Duration(i-29)*3*time.Second))
+	}
+	s.compact(s.kv.Rev())
+	if got := Read(s.copy()).Kubernetes.AsOf; got.After(served) || served.Sub(got) > 6*time.Second {
+		t.Errorf("as of %s, and it was served until %s", got, served)
 	}
 }
 
