@@ -181,7 +181,6 @@ func TestWrongClock(t *testing.T) {
 	if err := h.ClockShift(ctx, node, "+400d"); err != nil {
 		t.Fatal(err)
 	}
-	suite.Diagnose(t, h) // which brings novatui to the nodes, to read the data there
 	files := allFiles(t, h)
 	a := h.Novatui(ctx, nil, "plan", "rejoin", "--node", node, "--out", filepath.Join(t.TempDir(), "plan.json"))
 	if a.Exit != refused || !strings.Contains(string(a.Stderr), "clock") && !strings.Contains(string(a.Stderr), "certs-valid") {

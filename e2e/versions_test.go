@@ -3,6 +3,7 @@
 package e2e_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/novatui/novatui/e2e/hosts"
@@ -91,12 +92,13 @@ func TestDebianEtcd(t *testing.T) {
 	}
 }
 
-// unchanged: no file came or went on any node.
+// unchanged: no file came or went on any node, except for the agent, which even a refused plan may upload.
 func unchanged(t *testing.T, before, after map[string]map[string]bool) {
 	t.Helper()
 	for node := range before {
 		for path := range after[node] {
-			if !before[node][path] {
+			isAgent := path == "/var/lib/novatui" || strings.HasPrefix(path+"/", "/var/lib/novatui/bin/")
+			if !before[node][path] && !isAgent {
 				t.Errorf("%s: %s is new", node, path)
 			}
 		}
