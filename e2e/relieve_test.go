@@ -31,7 +31,7 @@ func TestRelieve(t *testing.T) {
 			before := c.Break(t, h)
 			d := suite.Diagnose(t, h)
 			if d.Recommended.Procedure != "relieve" || len(d.Recommended.Nodes) != 1 || d.Recommended.Nodes[0] != h.Nodes()[1] {
-				t.Fatalf("recommended %+v:\n%s", d.Recommended, h.Novatui(t.Context(), nil, "diagnose").Stdout)
+				t.Fatalf("recommended %+v:\n%s", d.Recommended, d)
 			}
 			if options.VarMount {
 				namesWhatFillsIt(t, h, options.Kubeadm)

@@ -118,6 +118,9 @@ var NewAddress = Case{Name: "new-address", Fault: "new-address", Nodes: []int{1}
 // Limit bounds one call of novatui.
 const Limit = 3 * time.Minute
 
+// String returns what was printed.
+func (d Diagnosis) String() string { return d.printed }
+
 // Diagnose runs diagnose -o json.
 func Diagnose(t testing.TB, w World) Diagnosis {
 	t.Helper()

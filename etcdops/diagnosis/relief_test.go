@@ -33,6 +33,11 @@ func TestReliefIsRecommended(t *testing.T) {
 			journal(crashing(f, 2), 77, saysRunning, saysNoSpace)
 			full(f, 2, 30<<20)
 		}), degraded, "disk-full master-2", fixCause, "master-2", false},
+		{"a full disk, and a member that is up between two crashes", brokenBy(3, func(f *etcdops.Facts) {
+			n := full(f, 2, 300<<20)
+			n.Service.Restarts, n.Service.SinceSeconds = 3, 1
+			n.Endpoint.Healthy, n.Endpoint.HealthError, n.Endpoint.LeaderID, n.Endpoint.Hash = false, "context deadline exceeded", "", ""
+		}), degraded, "disk-full master-2", relieve, "master-2", false},
 		{"two full disks, no quorum", brokenBy(3, func(f *etcdops.Facts) {
 			for _, i := range []int{1, 2} {
 				journal(crashing(f, i), 77, saysRunning, saysNoSpace)

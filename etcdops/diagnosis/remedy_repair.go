@@ -116,6 +116,9 @@ func (ch repairChooser) nothingBroken() etcdops.Recommendation {
 		return act(etcdops.ProcedureFixCause, away, "host-away")
 	}
 	leaderless := ch.seats.filter(func(s *seat) bool { return s.listed && s.State == etcdops.StateNoQuorum })
+	if crashing := leaderless.filter(ch.isBetweenCrashes); len(crashing) > 0 {
+		return ch.recommendFix(crashing.listNodes())
+	}
 	if len(leaderless) > 0 {
 		return unsafeTo("no-leader-there", "nodes", leaderless.listNodes())
 	}
@@ -123,6 +126,13 @@ func (ch repairChooser) nothingBroken() etcdops.Recommendation {
 		return act(etcdops.ProcedureRenew, nodes, "renew-soon")
 	}
 	return allWell(ch.nodes)
+}
+
+// isBetweenCrashes reports whether a member that responds was restarted, and what has ended it is certainly still there.
+func (ch repairChooser) isBetweenCrashes(s *seat) bool {
+	return s.node != nil && s.node.facts.Service.Restarts > 0 && slices.ContainsFunc(ch.causes.listOutside(s.Node), func(c etcdops.Cause) bool {
+		return c.Confidence == etcdops.Certain && !slices.Contains(borne, c.ID)
+	})
 }
 
 // withoutQuorum: nothing can be written. Members that only have to be brought
