@@ -38,6 +38,11 @@ func TestReliefIsRecommended(t *testing.T) {
 			n.Service.Restarts, n.Service.SinceSeconds = 3, 1
 			n.Endpoint.Healthy, n.Endpoint.HealthError, n.Endpoint.LeaderID, n.Endpoint.Hash = false, "context deadline exceeded", "", ""
 		}), degraded, "disk-full master-2", relieve, "master-2", false},
+		{"a full disk, and a member without a leader that was restarted long ago", brokenBy(3, func(f *etcdops.Facts) {
+			n := full(f, 2, 300<<20)
+			n.Service.Restarts, n.Service.SinceSeconds = 3, 86400
+			n.Endpoint.Healthy, n.Endpoint.HealthError, n.Endpoint.LeaderID, n.Endpoint.Hash = false, "context deadline exceeded", "", ""
+		}), degraded, "disk-full master-2", none, "", true},
 		{"two full disks, no quorum", brokenBy(3, func(f *etcdops.Facts) {
 			for _, i := range []int{1, 2} {
 				journal(crashing(f, i), 77, saysRunning, saysNoSpace)

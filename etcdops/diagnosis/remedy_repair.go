@@ -128,9 +128,14 @@ func (ch repairChooser) nothingBroken() etcdops.Recommendation {
 	return allWell(ch.nodes)
 }
 
-// isBetweenCrashes reports whether a member that responds was restarted, and what has ended it is certainly still there.
+// isBetweenCrashes reports whether a member has just been restarted, and has a certain fault that etcd does not bear.
 func (ch repairChooser) isBetweenCrashes(s *seat) bool {
-	return s.node != nil && s.node.facts.Service.Restarts > 0 && slices.ContainsFunc(ch.causes.listOutside(s.Node), func(c etcdops.Cause) bool {
+	if s.node == nil {
+		return false
+	}
+	u := s.node.facts.Service
+	isJustRestarted := u.Restarts > 0 && u.SinceSeconds >= 0 && u.SinceSeconds < isolatedAfter
+	return isJustRestarted && slices.ContainsFunc(ch.causes.listOutside(s.Node), func(c etcdops.Cause) bool {
 		return c.Confidence == etcdops.Certain && !slices.Contains(borne, c.ID)
 	})
 }
