@@ -90,7 +90,7 @@ type Copy struct {
 	// Revision is the last one in it, and Compacted up to where its history was dropped.
 	Revision  int64 `json:"revision,omitempty"`
 	Compacted int64 `json:"compacted,omitempty"`
-	// LeaseRevision is the revision of the lease that Kubernetes.AsOf is taken from.
+	// LeaseRevision is the revision of the middle one of the LastLeases.
 	LeaseRevision int64 `json:"lease_revision,omitempty"`
 	// Keys are those that exist at Revision.
 	Keys int64 `json:"keys,omitempty"`

@@ -71,14 +71,14 @@ func DateByLeases(leases [][]byte) time.Time {
 			renewals = append(renewals, r)
 		}
 	}
+	date := AsOf(leases[max(0, len(leases)-LastLeases):])
 	if clock.FindDispute().By > 0 && clock.CountNodes() >= leaseclock.Quorum {
-		return clock.Read()
+		date = clock.Read()
 	}
-	middle := AsOf(leases[max(0, len(leases)-LastLeases):])
-	if resumed := leaseclock.FindEndOfPause(renewals); resumed.After(middle) {
+	if resumed := leaseclock.FindEndOfPause(renewals); resumed.After(date) {
 		return resumed
 	}
-	return middle
+	return date
 }
 
 // KubeadmConfigKey is the key of kubeadm's ConfigMap, below the API server's prefix.

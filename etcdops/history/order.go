@@ -12,7 +12,7 @@ func Precedes(a, b Index) bool {
 	return first.Before(second)
 }
 
-// hasStaleLeases reports whether the lease that gives the time of x was written before a restore.
+// hasStaleLeases reports whether most of the last leases of x were written before a restore.
 func (x Index) hasStaleLeases() bool {
 	var newest []int64
 	for _, c := range slices.Backward(x.Changes) {

@@ -141,10 +141,20 @@ func TestNodesThatAreLongGoneDoNotDateACompactedDatabase(t *testing.T) {
 	for i := range 30 {
 		s.renew(fmt.Sprint("master-", i%3), served.Add(time.Duration(i-29)*3*time.Second))
 	}
-	s.compact(s.kv.Rev())
-	if got := Read(s.copy()).Kubernetes.AsOf; got.After(served) || served.Sub(got) > 6*time.Second {
-		t.Errorf("as of %s, and it was served until %s", got, served)
+	check := func(name string) {
+		s.compact(s.kv.Rev())
+		if got := Read(s.copy()).Kubernetes.AsOf; got.After(served) || served.Sub(got) > 6*time.Second {
+			t.Errorf("%s: as of %s, and it was served until %s", name, got, served)
+		}
 	}
+	check("the clocks agree")
+
+	s.renew("master-0", served.Add(30*time.Second))
+	s.renew("master-1", served.Add(-time.Second))
+	s.put("/registry/leases/kube-system/kube-scheduler", object(t, map[string]any{
+		"spec": map[string]any{"holderIdentity": "master-1_8c1e", "renewTime": served.Format("2006-01-02T15:04:05.000000Z")},
+	}))
+	check("the nodes vote")
 }
 
 // A file of which any part is missing, or any byte is another one, is told as it is, or read, and never ends the program.

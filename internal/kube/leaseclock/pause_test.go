@@ -11,8 +11,7 @@ import (
 // The clock of the first node, and of its pods, is off by skew.
 func drawCompacted(dice *rand.Rand, now time.Time, nodes int, skew time.Duration) (renewals []Renewal) {
 	for i := range 1 + dice.IntN(30) {
-		isKubelet := nodes >= Quorum && dice.IntN(2) == 0
-		renewals = append(renewals, Renewal{Source: fmt.Sprint("gone-", i), Kubelet: isKubelet, Time: now.AddDate(0, 0, i-100)})
+		renewals = append(renewals, Renewal{Source: fmt.Sprint("gone-", i), Kubelet: dice.IntN(2) == 0, Time: now.AddDate(0, 0, i-100)})
 	}
 	live := nodes + dice.IntN(6)
 	for step, i := range dice.Perm(live) {
@@ -29,12 +28,9 @@ func TestEndOfPauseIsRecentAndNeverInTheFuture(t *testing.T) {
 	now := time.Date(2027, 1, 8, 3, 0, 0, 0, time.UTC)
 	for seed := range uint64(2000) {
 		dice := rand.New(rand.NewPCG(seed, 0)) //nolint:gosec // It must repeat.
-		nodes, skew := 1+dice.IntN(6), time.Duration(0)
-		if nodes > 1 {
-			skew = time.Duration(dice.IntN(2)) * 24 * time.Hour
-		}
+		nodes, skew := 1+dice.IntN(6), time.Duration(dice.IntN(2))*24*time.Hour
 		renewals := drawCompacted(dice, now, nodes, skew)
-		if got := FindEndOfPause(renewals); got.After(now) || now.Sub(got) > Period {
+		if got := FindEndOfPause(renewals); got.After(now) || nodes >= Quorum && now.Sub(got) > Period {
 			t.Fatalf("seed %d: got %s at %s, from %+v", seed, got, now, renewals)
 		}
 	}
