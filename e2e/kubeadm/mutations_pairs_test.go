@@ -9,6 +9,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/novatui/novatui/lab/labtest"
 )
 
 // drawPairs returns pairs of mutations of one node each, which may be the same node, and of different files.
@@ -25,9 +27,9 @@ func drawPairs(drawn []mutation, count int) (pairs [][2]mutation) {
 // TestPairsOfMutations has `novatui repair` mend two generated faults at once. PAIRS says how many pairs of SEED.
 func TestPairsOfMutations(t *testing.T) {
 	if os.Getenv("PAIRS") == "" {
-		t.Skip("PAIRS is not set")
+		labtest.OnlyFull(t)
 	}
-	count, countErr := readNumber("PAIRS", 0)
+	count, countErr := readNumber("PAIRS", 20)
 	seed, seedErr := readNumber("SEED", 1)
 	if err := errors.Join(countErr, seedErr); err != nil {
 		t.Fatal(err)
@@ -35,7 +37,11 @@ func TestPairsOfMutations(t *testing.T) {
 	place := kit.Places()[0]
 	m := startMutator(startCluster(t, place, 3), place)
 	var scores []score
+	budget := labtest.StartBudget(t)
 	for _, pair := range drawPairs(drawMutations(m.listFaults(), uint64(seed)), count) {
+		if budget.IsSpent() {
+			break
+		}
 		began := time.Now()
 		both := mutation{name: pair[0].name + " + " + pair[1].name, nodes: slices.Concat(pair[0].nodes, pair[1].nodes)}
 		m.note("PAIR %s", both.name)

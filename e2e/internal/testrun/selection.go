@@ -55,12 +55,13 @@ type search struct {
 }
 
 var searches = map[string]search{
-	"e2e/chaos TestChaos":         {count: "NOVATUI_CHAOS_RUNS=300", from: "NOVATUI_CHAOS_FROM", limit: 8 * time.Minute},
-	"e2e/chaos TestChaosRebuild":  {count: "NOVATUI_CHAOS_RUNS=30", from: "NOVATUI_CHAOS_FROM", limit: 2 * time.Minute},
-	"e2e/chaos TestChaosRecovery": {count: "NOVATUI_CHAOS_RUNS=40", from: "NOVATUI_CHAOS_FROM", limit: 3 * time.Minute},
-	"e2e/chaos TestHosts":         {count: "NOVATUI_CHAOS_RUNS=40", from: "NOVATUI_CHAOS_FROM", limit: 3 * time.Minute},
-	"e2e/kubeadm TestMutations":   {count: "COUNT=100", from: "SEED", limit: 5 * time.Minute, slice: []string{"COUNT=4"}},
-	"e2e/past TestPast":           {count: "NOVATUI_PAST_RUNS=200", from: "NOVATUI_PAST_FROM", limit: 8 * time.Minute},
+	"e2e/chaos TestChaos":              {count: "NOVATUI_CHAOS_RUNS=300", from: "NOVATUI_CHAOS_FROM", limit: 8 * time.Minute},
+	"e2e/chaos TestChaosRebuild":       {count: "NOVATUI_CHAOS_RUNS=30", from: "NOVATUI_CHAOS_FROM", limit: 2 * time.Minute},
+	"e2e/chaos TestChaosRecovery":      {count: "NOVATUI_CHAOS_RUNS=40", from: "NOVATUI_CHAOS_FROM", limit: 3 * time.Minute},
+	"e2e/chaos TestHosts":              {count: "NOVATUI_CHAOS_RUNS=40", from: "NOVATUI_CHAOS_FROM", limit: 3 * time.Minute},
+	"e2e/kubeadm TestMutations":        {count: "COUNT=100", from: "SEED", limit: 5 * time.Minute, slice: []string{"COUNT=4"}},
+	"e2e/kubeadm TestPairsOfMutations": {count: "PAIRS=20", from: "SEED", limit: 3 * time.Minute, slice: []string{"PAIRS=1"}},
+	"e2e/past TestPast":                {count: "NOVATUI_PAST_RUNS=200", from: "NOVATUI_PAST_FROM", limit: 8 * time.Minute},
 }
 
 func (s search) listVariables(in scope) []string {
