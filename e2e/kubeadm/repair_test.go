@@ -70,8 +70,10 @@ var incidents = []incident{
 	}, false},
 }
 
-// hasOneEtcdPod fails if the etcd that runs is not that of the newest pod, which the kubelet keeps alive.
-const hasOneEtcdPod = `[ -n "$(crictl ps -q --name '^etcd$' --pod "$(crictl pods -q --latest --name '^etcd-')")" ]`
+// hasOneEtcdPod fails if the etcd that runs is not that of the newest pod, which the kubelet keeps alive. A
+// kubelet that has had another name leaves a pod of that name, which does not count.
+const hasOneEtcdPod = `[ -n "$(crictl ps -q --name '^etcd$' --pod "$(crictl pods -q --latest --name '^etcd-master-')")" ] ||
+	{ crictl pods --name '^etcd-'; crictl ps -a --name '^etcd$'; exit 1; }`
 
 // createPKI has kubeadm make new CAs and all that they sign, as some guides advise for expired certificates.
 const createPKI = `cd /etc/kubernetes; rm -r pki admin.conf controller-manager.conf scheduler.conf
