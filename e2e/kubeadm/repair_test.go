@@ -72,7 +72,8 @@ var incidents = []incident{
 
 // hasOneEtcdPod fails if the etcd that runs is not that of the newest pod, which the kubelet keeps alive. A
 // kubelet that has had another name leaves a pod of that name, which does not count.
-const hasOneEtcdPod = `[ -n "$(crictl ps -q --name '^etcd$' --pod "$(crictl pods -q --latest --name '^etcd-master-')")" ] ||
+const hasOneEtcdPod = `pod=$(crictl pods -q --latest --name '^etcd-master-')
+[ -n "$pod" ] && [ -n "$(crictl ps -q --name '^etcd$' --pod "$pod")" ] ||
 	{ crictl pods --name '^etcd-'; crictl ps -a --name '^etcd$'; exit 1; }`
 
 // createPKI has kubeadm make new CAs and all that they sign, as some guides advise for expired certificates.
