@@ -235,6 +235,27 @@ type judgement struct {
 	findings  findings
 }
 
+// compareTextWithJSON judges two separate diagnoses. They must agree in what a JSON after the text still has.
+func (c *cluster) compareTextWithJSON(screen string, d diagnosis) findings {
+	differences := judgeAgreement(screen, d)
+	if len(differences) == 0 {
+		return nil
+	}
+	after := c.readDiagnosis()
+	if after.String() != d.String() {
+		return nil
+	}
+	still := judgeAgreement(screen, after)
+	differences = slices.DeleteFunc(differences, func(f string) bool { return !slices.Contains(still, f) })
+	// A container's stop is advised only while it runs, and one that crashes can have been down for the text alone.
+	isStop := func(f string) bool { return strings.Contains(f, "xargs -r crictl stop") }
+	for pair := 0; pair < 3 && slices.ContainsFunc(differences, isStop); pair++ {
+		again := judgeAgreement(c.readScreen(), c.readDiagnosis())
+		differences = slices.DeleteFunc(differences, func(f string) bool { return isStop(f) && !slices.Contains(again, f) })
+	}
+	return differences
+}
+
 // judge compares a diagnosis with the truth that was observed before it. A finding stands if the truth
 // is the same afterwards; otherwise the cluster changed meanwhile, and the comparison is repeated.
 func (c *cluster) judge(s situation, before truth, intact bool) (j judgement) {
@@ -249,14 +270,7 @@ func (c *cluster) judge(s situation, before truth, intact bool) (j judgement) {
 			judgeClaims(j.diagnosis, before, c.Nodes(), intact && before.works()),
 			judgeCauses(j.diagnosis, s, c.Nodes(), func(id, node string) bool { return c.confirmCause(before, began, id, node) }),
 			judgeSummary(j.diagnosis), judgeWords(j.screen, before, c.hasBackup))
-		// The text and the JSON are two diagnoses. They must agree in what a JSON after the text still has. The commands
-		// for one cause change when its container exits.
-		if differ := judgeAgreement(j.screen, j.diagnosis); len(differ) > 0 {
-			if after := c.readDiagnosis(); after.String() == j.diagnosis.String() {
-				still := judgeAgreement(j.screen, after)
-				j.findings = append(j.findings, slices.DeleteFunc(differ, func(f string) bool { return !slices.Contains(still, f) })...)
-			}
-		}
+		j.findings = append(j.findings, c.compareTextWithJSON(j.screen, j.diagnosis)...)
 		if len(j.findings) == 0 {
 			return j
 		}
