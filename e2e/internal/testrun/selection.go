@@ -23,6 +23,10 @@ var coreRace = []string{
 	"remote/ssh", "workflows/engine", "workflows/onnodes", "etcdops", "etcdops/history", "session", "ui", "remote",
 }
 
+// withoutRace are tests of concurrent packages that parse so much that the race detector would take them past their
+// timeout. TestDiagnoseFrom still reads a log under it.
+var withoutRace = []string{"cmd/novatui TestHealthyLogsHaveNoCause"}
+
 // longest are the packages with which make test begins, so that nothing waits for one of them alone.
 var longest = []string{"cmd/novatui", "e2e/suite", "etcdops", "remote/ssh", "workflows/engine", "workflows/onnodes", "lab", "e2e/chaos"}
 

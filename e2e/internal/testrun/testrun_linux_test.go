@@ -225,7 +225,7 @@ func TestEveryTestBelongsToACampaign(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	named := slices.Concat(coreRace, longest, slices.Collect(maps.Keys(optional)), slices.Collect(maps.Keys(parts)), slices.Collect(maps.Keys(searches)))
+	named := slices.Concat(coreRace, withoutRace, longest, slices.Collect(maps.Keys(optional)), slices.Collect(maps.Keys(parts)), slices.Collect(maps.Keys(searches)))
 	for _, u := range core {
 		u.test, _, _ = strings.Cut(u.test, "/")
 		named = append(named, u.String())

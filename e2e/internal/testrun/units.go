@@ -111,7 +111,8 @@ func (p testPackage) listUnits() (units []unit) {
 		units = append(units, unit{dir: p.dir, race: race})
 	}
 	for _, test := range p.tests {
-		u := unit{dir: p.dir, test: test.name, needsHosts: test.needsHosts, race: race}
+		u := unit{dir: p.dir, test: test.name, needsHosts: test.needsHosts}
+		u.race = race && !slices.Contains(withoutRace, u.nameTest())
 		if strings.HasPrefix(test.name, "Fuzz") {
 			units = append(units, unit{dir: p.dir, test: test.name, fuzz: true})
 		}
