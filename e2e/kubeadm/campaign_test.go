@@ -247,7 +247,8 @@ func (c *cluster) compareTextWithJSON(screen string, d diagnosis) findings {
 	}
 	still := judgeAgreement(screen, after)
 	differences = slices.DeleteFunc(differences, func(f string) bool { return !slices.Contains(still, f) })
-	// A container's stop is advised only while it runs, and one that crashes can have been down for the text alone.
+	// After an edit, a container's stop is advised only while it runs, and one that crashes can have been down for the
+	// text alone. So a stop counts as missing only if three more JSONs have it, and their texts do not.
 	isStop := func(f string) bool { return strings.Contains(f, "xargs -r crictl stop") }
 	for pair := 0; pair < 3 && slices.ContainsFunc(differences, isStop); pair++ {
 		again := judgeAgreement(c.readScreen(), c.readDiagnosis())

@@ -18,7 +18,7 @@ var core = []unit{
 }
 
 // coreRace are the packages that make race runs, whose job is concurrency. As units, all concurrent packages run under
-// the race detector.
+// the race detector, except for the tests in withoutRace.
 var coreRace = []string{
 	"remote/ssh", "workflows/engine", "workflows/onnodes", "etcdops", "etcdops/history", "session", "ui", "remote",
 }
