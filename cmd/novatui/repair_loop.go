@@ -9,13 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/runner"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/dataloss"
-	"github.com/novatui/novatui/internal/recovery/lineage"
-	"github.com/novatui/novatui/internal/recovery/replay"
-	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
@@ -127,49 +121,3 @@ func (o *repairLoop) stop(d diagnosed, why string) error {
 	o.term.printParagraph("\n" + o.term.text(why))
 	return fmt.Errorf("%w: %w", engine.ErrRefused, errSilent)
 }
-
-// runNext plans the next fix, has it confirmed, and follows its run.
-func (o *repairLoop) runNext(ctx context.Context, s *session.Session, d diagnosed, next workflows.Next) (err error) {
-	request, r := workflows.Request{Procedure: next.Procedure, Nodes: next.Nodes, Overrides: map[string]string{}}, d.verdict.Recommended
-	o.plan.replay, o.plan.rescue = r.Recovery == etcdops.RecoveryReplay, r.Recovery == etcdops.RecoveryRescue
-	if r.Procedure == etcdops.ProcedureRestore && !o.plan.rescue {
-		if request.Snapshots, err = parseSnapshots(r.Procedure, []string{r.Snapshot}); err != nil {
-			return err
-		}
-		if request.Snapshots, err = o.term.backups().ChooseSources(ctx, s, request); err != nil {
-			return runner.WrapRequestError(err)
-		}
-	}
-	pl := planner{term: o.term, s: s, asks: o.mayAsk()}
-	plan, err := o.plan.buildAsFlagged(ctx, pl, d.facts, d.verdict, request, replay.Target{})
-	// Only the replay shows whether the WALs continue a snapshot, so the next diagnosis would recommend it again. A
-	// snapshot that is ahead of the WALs is better than a rescue.
-	if refusal, ok := errors.AsType[lineage.Refusal](err); ok && o.plan.replay && refusal.Reason != lineage.Behind && d.facts.CanRescue() {
-		o.term.printWrapped("recovery.rescue-instead", "snapshot", remote.OneLine(r.Snapshot), "why", refusal.Msg)
-		o.plan.replay, o.plan.rescue = false, true
-		d.verdict.Recommended = etcdops.Recommendation{Procedure: r.Procedure, Nodes: r.Nodes, Recovery: etcdops.RecoveryRescue, Why: msg.M("recovery.why.rescue")}
-		plan, err = o.plan.buildAsFlagged(ctx, pl, d.facts, d.verdict, request, replay.Target{})
-	}
-	if err != nil {
-		return err
-	}
-	if !o.mayAsk() && (mayLoseData(plan) || len(runner.FindBlocking(plan, nil)) > 0) {
-		pl.discardIntermediate(session.FindIntermediate(plan))
-		d.isBrief = false // The decision needs the other fixes and the snapshots.
-		err := d.print(o.term)
-		o.term.printParagraph("\n" + o.term.text("fix.loop.stop.loss", "title", plan.Title, "loss", plan.Loss.Label()))
-		return errors.Join(err, fmt.Errorf("%w: %w", engine.ErrRefused, errSilent))
-	}
-	o.term.printParagraph("\n" + o.term.msgs().S(d.verdict.Headline) + " " + o.term.msgs().S(d.verdict.Second) + "\n")
-	run, plan, err := o.beginRun(ctx, pl, plan, engine.Approval{Confirm: o.confirm, Overrides: request.Overrides})
-	if err != nil {
-		return err
-	}
-	follower := o.term.runner()
-	follower.Continues = true
-	return follower.Finish(ctx, s, run, plan, false)
-}
-
-// mayLoseData reports whether a plan replaces data without being known to lose none. Any other plan's loss is unknown
-// only because the cluster's is.
-func mayLoseData(plan engine.Plan) bool { return plan.Destroys() && plan.Loss.Kind != dataloss.None }
