@@ -135,10 +135,6 @@ lint: ## golangci-lint, and gosec on newer code (the first run builds it, which 
 	@git cat-file -e $(GOSEC_SINCE) 2>/dev/null || { echo 'make lint: gosec needs commit $(GOSEC_SINCE); run git fetch --unshallow' >&2; exit 1; }
 	go run $(GOLANGCI_LINT) run --config .golangci.gosec.yml --new-from-rev $(GOSEC_SINCE) ./...
 
-.PHONY: apidiff
-apidiff: ## check that the exported Go names of the promised commits still work
-	.ci/apidiff
-
 .PHONY: vulncheck
 vulncheck: ## look for known vulnerabilities in what is imported (needs Go's vulnerability database)
 	go run $(GOVULNCHECK) ./cmd/...

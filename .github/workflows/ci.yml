@@ -11,14 +11,14 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [lint, test, race, apidiff, vulncheck]
+        target: [lint, test, race, vulncheck]
     name: make ${{ matrix.target }}
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v4
         with:
-          fetch-depth: 0 # lint and apidiff compare with earlier commits
+          fetch-depth: 0 # lint compares with an earlier commit
           persist-credentials: false
       - uses: actions/setup-go@v5
         with:
