@@ -1,18 +1,13 @@
 package planecheck
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
-	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/kube/controlplane"
-	"github.com/novatui/novatui/internal/kube/encryption"
 	"github.com/novatui/novatui/internal/kube/invariant"
-	"github.com/novatui/novatui/internal/kube/speaker"
 )
 
 var layerOf = map[string]etcdops.Layer{
@@ -135,76 +130,4 @@ func (n componentCheck) checkEtcdServers() bool {
 		f.act(editFile(m.Path, fmt.Sprintf(`%ds#--etcd-servers=[^ "]*#%s#`, flag.Line, setting), "--etcd-servers="+flag.Value, setting), restartKubelet)
 	}
 	return true
-}
-
-// checkEncryption reports Secrets that the API server cannot decrypt. One that has reloaded its keys stays ready and
-// lists Secrets from its cache, so the key names in etcd are compared too.
-func (n componentCheck) checkEncryption() bool {
-	m, inPlace := n.Manifest(controlplane.APIServer)
-	if !inPlace || m.Error != "" || n.cluster.operated() {
-		return false
-	}
-	var missing []string
-	if _, configured := m.Flag("encryption-provider-config"); !configured || len(n.host.KeyNames) > 0 {
-		missing = slices.DeleteFunc(slices.Clone(n.cluster.facts.ControlPlane.Keys), func(key string) bool { return encryption.MayHaveKey(n.host.KeyNames, key) })
-	}
-	attempt, _ := n.Attempt(controlplane.APIServer)
-	logged := recognize(attempt.Log, speaker.APIServer, "encryption-key-missing")
-	if len(missing) == 0 && len(logged) == 0 {
-		return false
-	}
-	file := cmp.Or(n.host.KeyFile, m.Path)
-	f := n.report(etcdops.LayerAPIServer, "encryption-key-missing", "encryption", "path", file)
-	f.DoNot = []msg.Msg{msg.M("plane.encryption.dont")}
-	if len(missing) > 0 {
-		f.citeWords("etcd", msg.M("evidence.encrypted", "missing", missing, "path", file, "keys", n.host.KeyNames))
-	}
-	f.citeLog(controlplane.APIServer, logged)
-	for _, other := range n.cluster.nodes {
-		if len(missing) > 0 && !slices.ContainsFunc(missing, func(key string) bool { return !encryption.MayHaveKey(other.host.KeyNames, key) }) {
-			f.Do = append(f.Do, msg.M("plane.encryption.other", "node", other.host.Node, "path", other.host.KeyFile))
-			break
-		}
-	}
-	return true
-}
-
-func (n *node) etcdJustStarted() bool {
-	since := n.host.Service.SinceSeconds
-	return since >= 0 && time.Duration(since)*time.Second < startupTime
-}
-
-// checkController evaluates the controller manager or the scheduler. Standbys show nothing but their process, so a
-// running one counts as working only while some instance renews the lease.
-func (n componentCheck) checkController(name string) {
-	layer := layerOf[name]
-	process, _ := n.Component(name)
-	if _, inPlace := n.Manifest(name); !inPlace && !n.expects(name) || n.cluster.operated() {
-		return
-	}
-	n.layers[layer] = claimOf(process.Running)
-	if lease, ok := n.cluster.facts.ControlPlane.Lease(name); process.Running && (!ok || !n.cluster.facts.LeaseRenewed(lease) || n.isCutOff(name)) {
-		n.layers[layer] = etcdops.ClaimUnknown
-	}
-	attempt, _ := n.Attempt(name)
-	rejected := grep(attempt.Log, "Unauthorized", "x509: ", "no such host")
-	api, _ := n.Component(controlplane.APIServer)
-	switch {
-	case n.isStopped(name):
-		if _, expired := n.findExpired("kubernetes/" + string(layer) + ".conf"); expired && len(rejected) > 0 {
-			n.layers[layer] = etcdops.ClaimFailing
-		}
-	case !n.serves() || !n.cluster.etcdServes() || n.cluster.etcdRejectsWrites():
-	case !process.Running, len(rejected) > 0 && !api.Younger(startupTime):
-		n.reportComponent(name)
-	}
-}
-
-// isCutOff reports whether the controller manager or the scheduler may not work although it runs and renewed its lease:
-// it has just started with a wrong file, or its kubeconfig names the node's own API server, which does not serve.
-func (n *node) isCutOff(name string) bool {
-	config, _ := n.Cert("kubernetes/" + string(layerOf[name]) + ".conf")
-	usesOwn := config.Server == n.AdvertisedServer() || config.Server == n.LocalServer()
-	process, _ := n.Component(name)
-	return n.isStopped(name) && process.Younger(startupTime) || usesOwn && n.layers[etcdops.LayerAPIServer] == etcdops.ClaimFailing && !n.serves()
 }
