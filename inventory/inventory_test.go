@@ -206,7 +206,7 @@ func TestLoadSaysWhyAFileCannotBeRead(t *testing.T) {
 	for path, want := range map[string]string{
 		filepath.Join(dir, "none.yaml"): "No such file",
 		dir:                             "not a regular file",
-		write(t, dir, "big.yaml", strings.Repeat("#\n", maxFile)): "larger than",
+		write(t, dir, "big.yaml", strings.Repeat("#\n", maxFile)): "too large",
 	} {
 		_, _, err := Load(path)
 		var p Problem

@@ -21,6 +21,14 @@ import (
 // maxFile bounds a cluster file, in bytes: hundreds of nodes fit many times.
 const maxFile = 1 << 20
 
+// maxList bounds the output of ansible-inventory --list, which repeats all variables for each host.
+const maxList = 128 << 20
+
+// maxProblems is how many errors, and how many warnings, are listed. More than that are one mistake, such as a wrong file.
+const maxProblems = 20
+
+var errTooLarge = errors.New("too large")
+
 // Load reads and checks a cluster file, an Ansible inventory or a kubeconfig, which are told
 // by their content. The problems returned beside a nil
 // error are warnings; an error is a Problem (the file cannot be read) or
@@ -52,6 +60,8 @@ func load(path string, known func(sum string) bool) (Cluster, []Problem, error) 
 		text := msg.M("inventory.cannot-read", "error", msg.Raw(reason(err)))
 		if errors.Is(err, fs.ErrNotExist) {
 			text = msg.M("inventory.no-such-file")
+		} else if errors.Is(err, errTooLarge) {
+			text = msg.M("inventory.too-large", "file", maxFile>>20, "list", maxList>>20)
 		}
 		return Cluster{}, nil, Problem{File: path, Text: text}
 	}
@@ -92,7 +102,7 @@ func parseAny(data []byte, shown, dir, abs, home string) (Cluster, []Problem, er
 	return p.done(c)
 }
 
-// read returns at most maxFile bytes of a regular file, and who else has a say in it; a FIFO
+// read returns the text of a regular file, and who else has a say in it; a FIFO
 // or a device under the name of a cluster file must not hang the start.
 func read(path string) ([]byte, *Stranger, error) {
 	f, theirs, err := open(path)
@@ -107,14 +117,17 @@ func read(path string) ([]byte, *Stranger, error) {
 	if !info.Mode().IsRegular() {
 		return nil, theirs, errors.New("not a regular file")
 	}
-	data, err := io.ReadAll(io.LimitReader(f, maxFile+1))
+	data, err := io.ReadAll(io.LimitReader(f, maxList+1))
 	if err != nil {
 		return nil, theirs, err
 	}
-	if len(data) > maxFile {
-		return nil, theirs, fmt.Errorf("larger than %d bytes", maxFile)
+	if len(data) <= maxFile {
+		return data, theirs, nil
 	}
-	return data, theirs, nil
+	if pruned, ok := pruneList(decoded(data)); ok && len(data) <= maxList {
+		return pruned, theirs, nil
+	}
+	return nil, theirs, errTooLarge
 }
 
 // reason is an error of the file system without the path, which the problem
@@ -144,11 +157,20 @@ func (p *parser) done(c Cluster) (Cluster, []Problem, error) {
 	byLine := func(a, b Problem) int { return a.Line - b.Line }
 	slices.SortStableFunc(p.errors, byLine)
 	slices.SortStableFunc(p.warnings, byLine)
-	p.errors, p.warnings = once(p.errors), once(p.warnings)
+	p.errors, p.warnings = p.abridge(once(p.errors)), p.abridge(once(p.warnings))
 	if len(p.errors) > 0 {
 		return Cluster{}, p.warnings, p.errors
 	}
 	return c, p.warnings, nil
+}
+
+// abridge replaces the end of a long list by its length.
+func (p *parser) abridge(problems []Problem) []Problem {
+	if len(problems) <= maxProblems+1 {
+		return problems
+	}
+	rest := Problem{File: p.file, Line: problems[maxProblems].Line, Text: msg.M("inventory.more-problems", "n", len(problems)-maxProblems)}
+	return append(problems[:maxProblems], rest)
 }
 
 // once leaves out what was said before: a line of an inventory is read for every host of its group.

@@ -57,6 +57,10 @@ func (p *parser) nodes(n *yaml.Node, common sshSettings) []remote.Node {
 		p.fail(n.Line, msg.M("inventory.no-nodes"))
 		return nil
 	}
+	if len(items) > maxMembers {
+		p.fail(n.Line, msg.M("inventory.too-many-nodes", "count", len(items), "max", maxMembers))
+		return nil
+	}
 	var nodes []remote.Node
 	names, addresses := map[string]int{}, map[string]int{}
 	for _, item := range items {
