@@ -15,13 +15,14 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/fullbackup"
+	"github.com/novatui/novatui/internal/scratch"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
-// An intermediate file is the snapshot that a replay or a rescue makes for one plan. It contains Secrets, so it is
-// deleted when that plan is blocked or has run, and otherwise expires. A name proves nothing: only a file with a marker
-// beside it is deleted.
+// An intermediate file is the snapshot that a replay or a rescue makes for one plan, or one that came from a pipe. It
+// contains Secrets, so it is deleted when that plan is blocked or has run, and otherwise expires. A name proves nothing:
+// only a file with a marker beside it is deleted.
 
 const (
 	// intermediateDays lets a saved plan wait over a weekend.
@@ -29,7 +30,7 @@ const (
 	markerSuffix     = ".expiry.json"
 )
 
-var intermediateName = regexp.MustCompile(`^(replayed|rescued)_.*\.db$`)
+var intermediateName = regexp.MustCompile(`^((replayed|rescued)_.*\.db|` + streamPattern + `)$`)
 
 // marker identifies an intermediate file.
 type marker struct {
@@ -137,6 +138,8 @@ func (s *Session) cleanIntermediates() {
 	if s.Dirs == "" {
 		return
 	}
+	scratch.Sweep(s.Dirs.Saved())
+	scratch.Sweep(os.TempDir())
 	if err := s.Dirs.expireIntermediates(time.Now()); err != nil && s.Log != nil {
 		s.Log.Warn("delete intermediate files", "error", err.Error())
 	}
@@ -147,7 +150,11 @@ func findLocalSource(r workflows.Request) string {
 	if len(r.Snapshots) == 0 || r.Snapshots[0].Node != etcdops.LocalNode {
 		return ""
 	}
-	return r.Snapshots[0].Path
+	path := r.Snapshots[0].Path
+	if file, _, _ := strings.Cut(path, "#"); isStream(file) {
+		return file
+	}
+	return path
 }
 
 // isRecovery reports whether a request's snapshot was made for it.
@@ -169,7 +176,7 @@ func (d StateDir) claimSource(r workflows.Request) error {
 		return d.TrackIntermediate(path)
 	}
 	m, found := readMarker(path)
-	if !found || m.Expires.IsZero() {
+	if !found || m.Expires.IsZero() || isStream(path) {
 		return nil
 	}
 	m.Expires = time.Time{}
@@ -184,6 +191,9 @@ func isFinallyBlocked(plan engine.Plan) bool {
 // checkIntermediate refuses a saved plan whose intermediate file is gone.
 func checkIntermediate(r workflows.Request) error {
 	path := findLocalSource(r)
+	if isStream(path) && isMissing(path) {
+		return fmt.Errorf("%w: %w", engine.ErrRefused, msg.Error{Msg: msg.M("local.stream.gone", "path", path)})
+	}
 	if !isRecovery(r) || !intermediateName.MatchString(filepath.Base(path)) || !isMissing(path) {
 		return nil
 	}

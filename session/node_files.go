@@ -148,7 +148,7 @@ func (n nodeFiles) saveArchive(ctx context.Context, path string) (m MasterFiles,
 	if err != nil {
 		return m, err
 	}
-	err = saveFile(path, "the files of "+node.Node, func(part *os.File) error {
+	err = SaveFile(path, "the files of "+node.Node, func(part *os.File) error {
 		result, err := download.Copy(ctx, conn, download.Request{Node: node.Node, Command: n.host.Archive(), Limit: etcdops.MaxArchive, TooLarge: errTooMuch}, part)
 		if errors.Is(err, errTooMuch) || result.Truncated {
 			return msg.Error{Msg: msg.M("full.too-much")}

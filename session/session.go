@@ -63,6 +63,8 @@ type Session struct {
 	backups   *localBackups
 	collector *etcdops.Collector
 	prober    *prober
+	// streams are the piped snapshots that end with the session.
+	streams []string
 }
 
 var (
@@ -97,8 +99,9 @@ func (s *Session) collects() {
 // Inventory is the cluster as its file, or the list of its nodes, describes it.
 func (s *Session) Inventory() inventory.Cluster { return s.cluster }
 
-// Close ends every connection, and deletes the intermediate files that have expired.
+// Close ends every connection, and deletes the intermediate files that nothing needs.
 func (s *Session) Close() {
+	s.discardStreams()
 	s.cleanIntermediates()
 	_ = s.collector.Close() // Nothing depends on how a connection ends that is no longer needed.
 	s.conns.close()

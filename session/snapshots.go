@@ -16,6 +16,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/fullbackup"
+	"github.com/novatui/novatui/internal/scratch"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -67,7 +68,7 @@ func (s *Session) saveSnapshot(ctx context.Context, facts etcdops.Facts, verdict
 		return x, msg.Error{Msg: msg.M("copies.absent", "path", filepath.Dir(path))}
 	}
 	var from etcdops.SnapshotOrigin
-	err = saveFile(path, "a snapshot", func(part *os.File) (err error) {
+	err = SaveFile(path, "a snapshot", func(part *os.File) (err error) {
 		from, err = write(part)
 		return err
 	}, func(part string) (err error) {
@@ -140,14 +141,18 @@ func (s *Session) SaveMasters(ctx context.Context, snapshot string) ([]MasterFil
 	return all, nil
 }
 
-// saveFile writes a new file, which gets its name only when it is on disk and verify has accepted it. Otherwise
+// SaveFile writes a new file, which gets its name only when it is on disk and verify has accepted it. Otherwise
 // nothing of it stays. Only its owner can read it: there are Secrets or private keys in it.
-func saveFile(path, what string, write func(part *os.File) error, verify func(part string) error) error {
-	part, err := os.CreateTemp(filepath.Dir(path), ".novatui-*")
+func SaveFile(path, what string, write func(part *os.File) error, verify func(part string) error) error {
+	dir, err := scratch.New(filepath.Dir(path))
 	if err != nil {
 		return fmt.Errorf("saving %s: %w", what, err)
 	}
-	defer func() { _ = os.Remove(part.Name()) }()
+	defer dir.Remove()
+	part, err := dir.Create("part")
+	if err != nil {
+		return fmt.Errorf("saving %s: %w", what, err)
+	}
 	if err := errors.Join(write(part), part.Sync(), part.Close()); err != nil {
 		return err
 	}

@@ -55,7 +55,7 @@ func TestSaveFileLeavesNoPart(t *testing.T) {
 		"complete": {}, "short": {write: io.ErrUnexpectedEOF}, "cancelled": {write: context.Canceled}, "rejected": {verify: invalid},
 	} {
 		path := filepath.Join(t.TempDir(), "snapshot.db")
-		err := saveFile(path, "a snapshot", func(part *os.File) error {
+		err := SaveFile(path, "a snapshot", func(part *os.File) error {
 			_, err := part.WriteString("data")
 			return cmp.Or(err, c.write)
 		}, func(string) error { return c.verify })

@@ -2,28 +2,27 @@ package main
 
 import (
 	"context"
-	"fmt"
-	"os"
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/internal/recovery/collected"
+	"github.com/novatui/novatui/internal/scratch"
 	"github.com/novatui/novatui/internal/view/fromfiles"
 	"github.com/novatui/novatui/ui"
 )
 
 // readFiles diagnoses a cluster from copied data directories and logs.
 func readFiles(ctx context.Context, term *terminal, paths []string) (d fromfiles.Diagnosis, err error) {
-	scratch, err := os.MkdirTemp("", "novatui-files-")
+	unpacked, err := scratch.New("")
 	if err != nil {
-		return d, fmt.Errorf("creating a directory to unpack archives in: %w", err)
+		return d, err
 	}
-	defer func() { _ = os.RemoveAll(scratch) }() // Only its owner can read what may be left.
+	defer unpacked.Remove()
 	if term.console().Attended {
 		term.printLine("files.reading")
 	}
-	set, err := collected.Open(ctx, scratch, paths)
+	set, err := collected.Open(ctx, unpacked.Path, paths)
 	var hint msg.Msg
 	if err == nil {
 		hint = msg.M("files.hint")

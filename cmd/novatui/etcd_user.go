@@ -2,14 +2,14 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"fmt"
-	"io"
-	"os"
 	"strings"
 	"unicode"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/format/ctxio"
 	"github.com/novatui/novatui/internal/text/textfile"
 )
 
@@ -21,7 +21,7 @@ type etcdLogin struct {
 
 // read takes the credentials from the flags, or else from etcdctl's variables. As for etcdctl, ETCDCTL_USER may
 // be NAME:PASSWORD unless ETCDCTL_PASSWORD is set.
-func (l *etcdLogin) read(env environment) error {
+func (l *etcdLogin) read(ctx context.Context, env environment) error {
 	if strings.Contains(l.user, ":") {
 		return wrongUsage(msg.M("auth.usage.password-in-flag"), msg.M("auth.how"))
 	}
@@ -35,7 +35,7 @@ func (l *etcdLogin) read(env environment) error {
 	user = cmp.Or(l.user, user)
 	if path := l.passwordFile; path != "" {
 		var err error
-		if password, err = readPasswordFile(path); err != nil {
+		if password, err = readPasswordFile(ctx, path); err != nil {
 			return badFile(err, msg.M("auth.usage.file-hint"))
 		}
 	}
@@ -48,8 +48,8 @@ func (l *etcdLogin) read(env environment) error {
 }
 
 // readPasswordFile returns the first line of a file. The file may be a pipe, as with <(pass show etcd).
-func readPasswordFile(path string) (string, error) {
-	data, err := readAtMost(path, maxAnswer)
+func readPasswordFile(ctx context.Context, path string) (string, error) {
+	data, err := ctxio.ReadAtMost(ctx, path, maxAnswer)
 	if err != nil {
 		return "", fmt.Errorf("--etcd-password-file: %w", err)
 	}
@@ -66,14 +66,4 @@ func (l *etcdLogin) credentials(term *terminal) etcdops.Credentials {
 	c.Prompt = term.attended() || c.User != "" && term.interactive()
 	c.PromptFirst = l.user != ""
 	return c
-}
-
-// readAtMost returns the first bytes of a file, which may be a pipe.
-func readAtMost(path string, limit int64) ([]byte, error) {
-	file, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer file.Close()
-	return io.ReadAll(io.LimitReader(file, limit))
 }

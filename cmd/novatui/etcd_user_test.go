@@ -15,7 +15,7 @@ func TestReadPasswordFile(t *testing.T) {
 		if err := os.WriteFile(file, []byte(content), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if got, err := readPasswordFile(file); got != want || (err == nil) != (want != "") {
+		if got, err := readPasswordFile(t.Context(), file); got != want || (err == nil) != (want != "") {
 			t.Errorf("%q: %q, %v", content, got, err)
 		}
 	}
@@ -23,7 +23,7 @@ func TestReadPasswordFile(t *testing.T) {
 
 func TestEtcdUserFlagTakesNoPassword(t *testing.T) {
 	login := etcdLogin{user: "root:hunter2"}
-	if login.read(nil) == nil {
+	if login.read(t.Context(), nil) == nil {
 		t.Error("a password on the command line was accepted")
 	}
 }

@@ -97,7 +97,7 @@ func (o *eventsOptions) checkFlags(cmd *cobra.Command, args []string) error {
 func (o *eventsOptions) exportEvents(cmd *cobra.Command, args []string) error {
 	export := func(documents []runevents.Document) error { return runevents.WriteLines(o.term.stdout, documents) }
 	if o.target.URL != "" {
-		client, err := runevents.NewClient(o.target)
+		client, err := runevents.NewClient(cmd.Context(), o.target)
 		if err != nil {
 			return badFile(err, helpHint(cmd))
 		}

@@ -86,7 +86,7 @@ func (o *eventSearchOptions) parseFlags(cmd *cobra.Command) (err error) {
 	case strings.Trim(s.Index, ".") == "" || strings.Contains(s.Index, "/"): // It is one segment of a URL's path.
 		return wrongUsage(msg.M("usage.bad-value", "flag", "--index", "given", s.Index), helpHint(cmd))
 	}
-	if s.Catalog, err = runevents.LoadCatalog(o.catalog); err == nil {
+	if s.Catalog, err = runevents.LoadCatalog(cmd.Context(), o.catalog); err == nil {
 		err = s.Catalog.Narrow(o.sources, o.kinds)
 	}
 	return badFile(err, helpHint(cmd))
@@ -106,7 +106,7 @@ func (o *eventSearchOptions) parseTime(flag, given string, fallback time.Time) (
 
 // run prints what was found, also if the search then failed.
 func (o *eventSearchOptions) run(cmd *cobra.Command) error {
-	client, err := runevents.NewClient(o.target)
+	client, err := runevents.NewClient(cmd.Context(), o.target)
 	if err != nil {
 		return badFile(err, helpHint(cmd))
 	}

@@ -39,7 +39,7 @@ func exitStatus(ctx context.Context, err error) int {
 	outcome := engine.OutcomeOf(err)
 	switch {
 	case outcome != engine.OutcomeFailed:
-	case errors.As(err, &usage):
+	case errors.As(err, &usage) && runner.InterruptedBy(ctx) == "": // An interrupted read looks like a bad file.
 		return exitUsage
 	case runner.InterruptedBy(ctx) != "":
 		return exitInterrupted

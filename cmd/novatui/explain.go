@@ -13,6 +13,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/etcdops/explain"
+	"github.com/novatui/novatui/internal/format/ctxio"
 	"github.com/novatui/novatui/internal/view/bundle"
 )
 
@@ -142,12 +143,12 @@ func (o *explainOptions) openText(ctx context.Context, name string) (explain.Tex
 		if onTerminal(o.term.stdin) {
 			o.term.printLine("cmd.explain.waiting")
 		}
-		return explain.Text{Name: "-", R: terminalReader{ctx: ctx, file: o.term.stdin}}, io.NopCloser(o.term.stdin), nil
+		return explain.Text{Name: "-", R: ctxio.NewReader(ctx, o.term.stdin)}, io.NopCloser(o.term.stdin), nil
 	}
 	if b, err := bundle.Read(ctx, name); err == nil && b.Summary.State != "" { // The log of --debug is a text like any other.
 		return explain.Text{}, nil, newNeedsFromError(name)
 	}
-	f, err := os.Open(name)
+	f, err := ctxio.Open(name)
 	if err != nil {
 		return explain.Text{}, nil, badFile(err, msg.Msg{})
 	}
@@ -159,5 +160,5 @@ func (o *explainOptions) openText(ctx context.Context, name string) (explain.Tex
 		_ = f.Close()
 		return explain.Text{}, nil, badFile(err, msg.Msg{})
 	}
-	return explain.Text{Name: name, R: f}, f, nil
+	return explain.Text{Name: name, R: ctxio.NewReader(ctx, f)}, f, nil
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/drills"
+	"github.com/novatui/novatui/internal/format/ctxio"
 	"github.com/novatui/novatui/ui/backend"
 )
 
@@ -47,7 +48,7 @@ func (d *desk) PrepareCommand(ctx context.Context, line, lang string) (backend.S
 	}
 	cmd := exec.CommandContext(ctx, self, args...) //nolint:gosec // The operator has typed or selected it.
 	cmd.Env = d.term.env
-	return &subcommand{d.term.attach(cmd), line, msg.New(lang).T("ui.palette.return"), terminalReader{ctx: ctx, file: d.term.stdin}}, nil
+	return &subcommand{d.term.attach(cmd), line, msg.New(lang).T("ui.palette.return"), ctxio.NewReader(ctx, d.term.stdin)}, nil
 }
 
 // buildArguments returns the arguments of a line after the wizard's own flags, so that the line's win.

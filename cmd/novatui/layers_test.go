@@ -21,7 +21,7 @@ var layers = []struct {
 	{"procedures", []string{"workflows", "drills", "lab"}},
 	{"facts", []string{"etcdops", "internal/agent", "internal/distro", "internal/fullbackup", "internal/kube", "internal/logs", "internal/starvault"}},
 	{"nodes", []string{"remote", "inventory", "internal/debuglog", "internal/download"}},
-	{"base", []string{"assets", "internal/dataloss", "internal/format", "internal/majority", "internal/testkit", "internal/text"}},
+	{"base", []string{"assets", "internal/dataloss", "internal/format", "internal/majority", "internal/scratch", "internal/sideeffect", "internal/testkit", "internal/text"}},
 }
 
 // forbidden lists what the layers would allow, and a package must still not depend on, directly or through others.

@@ -84,5 +84,5 @@ func (p *program) checkGlobals(cmd *cobra.Command) error {
 	if err := p.debug.open(cmd, p.term.env.stateDir()); err != nil {
 		return err
 	}
-	return p.login.read(p.term.env)
+	return p.login.read(cmd.Context(), p.term.env)
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/cmd/novatui/internal/output"
+	"github.com/novatui/novatui/internal/format/ctxio"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -69,7 +70,7 @@ func (t *promptDevice) prompt(text string) {
 
 // line reads an answer that is shown while it is typed.
 func (t *promptDevice) line(ctx context.Context) (string, error) {
-	answer, err := readLine(terminalReader{ctx: ctx, file: t.in})
+	answer, err := readLine(ctxio.NewReader(ctx, t.in))
 	return strings.TrimSpace(answer), err
 }
 
@@ -100,7 +101,7 @@ func (t *promptDevice) secret(ctx context.Context, question string) (string, err
 	var answer string
 	remote.Each([]func(){
 		func() {
-			answer, err = readLine(terminalReader{ctx: ctx, file: t.in})
+			answer, err = readLine(ctxio.NewReader(ctx, t.in))
 			signal.Stop(back)
 			close(back)
 		},
@@ -156,33 +157,4 @@ func (t *terminal) promptSecret(ctx context.Context, question string, hint msg.M
 	}
 	defer tty.Close()
 	return tty.secret(ctx, question)
-}
-
-// terminalReader reads a terminal until ctx ends, so that an interrupt does not wait for an answer.
-type terminalReader struct {
-	ctx  context.Context
-	file *os.File
-	// drain first reads what is left. The terminal's end is not awaited: an ssh that stays in the background for later
-	// connections keeps it open.
-	drain bool
-}
-
-// Read implements io.Reader.
-func (r terminalReader) Read(b []byte) (int, error) {
-	ready := []unix.PollFd{{Fd: int32(r.file.Fd()), Events: unix.POLLIN}} //nolint:gosec // a descriptor
-	for {
-		ended := r.ctx.Err()
-		if ended != nil && !r.drain {
-			return 0, ended
-		}
-		n, err := unix.Poll(ready, 100) // ms
-		switch {
-		case err != nil && !errors.Is(err, unix.EINTR):
-			return 0, fmt.Errorf("waiting for the answer: %w", err)
-		case n > 0:
-			return r.file.Read(b)
-		case ended != nil:
-			return 0, io.EOF
-		}
-	}
 }

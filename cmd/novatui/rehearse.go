@@ -3,13 +3,12 @@ package main
 import (
 	"cmp"
 	"context"
-	"fmt"
-	"os"
 	"path/filepath"
 
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/rehearsal"
+	"github.com/novatui/novatui/internal/scratch"
 )
 
 type rehearseOptions struct {
@@ -22,9 +21,10 @@ type rehearseOptions struct {
 func newRehearse(term *terminal, sessions *connector) *cobra.Command {
 	o := &rehearseOptions{term: term, sessions: sessions}
 	cmd := &cobra.Command{
-		Use:     "rehearse [FILE]",
+		Use:     "rehearse [FILE|DIR]",
 		GroupID: groupLearn,
 		Example: `  novatui rehearse backup.db.tar.gz
+  novatui rehearse /backup
   novatui rehearse --nodes ops@m1
   novatui rehearse backup.db --out report.txt --sign ~/.ssh/id_ed25519
   echo "ops $(cat id_ed25519.pub)" >signers
@@ -46,12 +46,12 @@ func (o *rehearseOptions) run(ctx context.Context, file string) error {
 	}
 	o.JSON, o.Version = format == "json", currentVersion().Version
 	if file == "" {
-		dir, err := os.MkdirTemp("", "novatui-rehearsal-") // readable by its owner alone
+		dir, err := scratch.New("")
 		if err != nil {
-			return fmt.Errorf("creating a temporary directory: %w", err)
+			return err
 		}
-		defer func() { _ = os.RemoveAll(dir) }()
-		if file, err = o.saveInto(ctx, dir); err != nil {
+		defer dir.Remove()
+		if file, err = o.saveInto(ctx, dir.Path); err != nil {
 			return err
 		}
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/cmd/novatui/internal/training/drilltask"
+	"github.com/novatui/novatui/internal/format/ctxio"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/ssh"
 	"github.com/novatui/novatui/session"
@@ -150,9 +151,9 @@ func (s *terminalCommand) run(record io.Writer, beside ...func(context.Context))
 		}
 	}}
 	jobs := []func(){
-		func() { _, _ = io.Copy(own, terminalReader{ctx: ctx, file: s.stdin}) },
+		func() { _, _ = io.Copy(own, ctxio.NewReader(ctx, s.stdin)) },
 		func() {
-			_, _ = io.Copy(io.MultiWriter(s.stdout, plainWriter{lines}), terminalReader{ctx: ctx, file: own, drain: true})
+			_, _ = io.Copy(io.MultiWriter(s.stdout, plainWriter{lines}), drainingReader{ctx, own})
 		},
 		func() { s.resize(ctx, own, size) },
 		func() { defer ended(); err = s.cmd.Wait() },
@@ -277,4 +278,26 @@ func (s *taskShell) Run() error {
 		return err
 	}
 	return nil
+}
+
+// drainingReader reads a terminal until ctx has ended and nothing is left. The terminal's end is not awaited: an ssh that
+// stays in the background for later connections keeps it open.
+type drainingReader struct {
+	ctx  context.Context
+	file *os.File
+}
+
+// Read implements io.Reader.
+func (r drainingReader) Read(b []byte) (int, error) {
+	for {
+		ended := r.ctx.Err() != nil
+		switch ready, err := ctxio.Poll(r.file); {
+		case err != nil:
+			return 0, err
+		case ready:
+			return r.file.Read(b)
+		case ended:
+			return 0, io.EOF
+		}
+	}
 }

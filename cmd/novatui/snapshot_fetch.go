@@ -91,7 +91,7 @@ func (o *fetchOptions) inRepository(ctx context.Context, use func(*backup.Scan) 
 	if err != nil {
 		return err
 	}
-	defer func() { _ = r.Close() }() // a temporary folder of ours
+	defer r.Close()
 	return use(&backup.Scan{Repository: r, Client: o.term.backups(), Name: o.name, Before: before, Full: o.full, State: o.term.env.stateDir()})
 }
 

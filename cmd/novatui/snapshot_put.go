@@ -29,7 +29,7 @@ func (o *snapshotOptions) putSnapshot(ctx context.Context, file, to string) erro
 	if _, path := nodepath.Split(to); path != "" {
 		name = filepath.Base(path)
 	}
-	local, remove, err := o.term.backups().OpenLocal(file, name)
+	local, remove, err := o.term.backups().OpenSnapshot(ctx, nil, file, name)
 	if err != nil {
 		return err
 	}

@@ -80,7 +80,7 @@ func (o *saveOptions) run(ctx context.Context, path string) error {
 		return err
 	}
 	defer s.Close()
-	if o.isDir && !o.follow {
+	if o.createsDir() {
 		if err := os.Mkdir(path, 0o700); err != nil && !errors.Is(err, fs.ErrExist) {
 			return badFile(err, msg.M("usage.hint.out-no-folder"))
 		}
@@ -103,7 +103,9 @@ func (o *saveOptions) run(ctx context.Context, path string) error {
 // openSession checks the directory and reads the token before it connects.
 func (o *saveOptions) openSession(ctx context.Context, path string) (*session.Session, error) {
 	var err error
-	if o.Full || o.KeepDays > 0 {
+	if _, statErr := os.Stat(path); o.createsDir() && errors.Is(statErr, fs.ErrNotExist) {
+		err = requireDir(filepath.Dir(filepath.Clean(path)), msg.M("full.hint.no-folder"))
+	} else if o.Full || o.KeepDays > 0 {
 		err = requireDir(cmp.Or(path, "."), msg.M("full.hint.no-folder"))
 	} else if o.isScheduled() {
 		err = requireDir(cmp.Or(path, "."), msg.M("backupjob.hint.dir"))
@@ -116,6 +118,9 @@ func (o *saveOptions) openSession(ctx context.Context, path string) (*session.Se
 	}
 	return o.sessions.open(ctx, toRead)
 }
+
+// createsDir reports whether a missing directory is created. For a recurring job it may be a share that is not mounted.
+func (o *saveOptions) createsDir() bool { return o.isDir && !o.follow && !o.isScheduled() }
 
 // isScheduled reports whether this is a run of a recurring job. The timer of every version passes --batch and --keep.
 func (o *saveOptions) isScheduled() bool {

@@ -60,33 +60,29 @@ func reportTime(term *terminal, flag string, at time.Time) {
 
 // withCopies calls use with the copies that were named: files of this machine, and what a cluster has, for which it
 // is connected to.
-func (o *snapshotOptions) withCopies(ctx context.Context, names []string, use func(*session.Session, []session.Source) error) error {
-	sources := make([]session.Source, len(names))
+func (o *snapshotOptions) withCopies(ctx context.Context, names []string, use func(*session.Session, []session.Source) error) (err error) {
+	if i := slices.IndexFunc(names, backup.IsStdin); i >= 0 && slices.ContainsFunc(names[i+1:], backup.IsStdin) {
+		return wrongUsage(msg.M("usage.stdin-twice"), msg.M("usage.hint.stdin-twice"))
+	}
 	var s *session.Session
-	for i, name := range names {
-		if !session.OnNode(name) {
-			if backup.IsStdin(name) && slices.ContainsFunc(names[:i], backup.IsStdin) {
-				return wrongUsage(msg.M("usage.stdin-twice"), msg.M("usage.hint.stdin-twice"))
-			}
-			file, remove, err := o.term.backups().OpenLocal(name, "stdin")
-			if err != nil {
-				return err
-			}
-			defer remove()
-			sources[i] = file
-			continue
-		}
-		if s == nil {
-			var err error
-			if s, err = o.sessions.open(ctx, toRead); err != nil {
-				return err
-			}
-			defer s.Close()
-		}
-		var err error
-		if sources[i], err = s.Source(ctx, name); err != nil {
+	if slices.ContainsFunc(names, session.OnNode) {
+		if s, err = o.sessions.open(ctx, toRead); err != nil {
 			return err
 		}
+		defer s.Close()
+	}
+	sources := make([]session.Source, len(names))
+	for i, name := range names {
+		remove := func() {}
+		if session.OnNode(name) {
+			sources[i], err = s.Source(ctx, name)
+		} else {
+			sources[i], remove, err = o.term.backups().OpenSnapshot(ctx, s, name, "stdin")
+		}
+		if err != nil {
+			return err
+		}
+		defer remove()
 	}
 	return use(s, sources)
 }
@@ -128,7 +124,7 @@ func (o *snapshotOptions) withSources(cmd *cobra.Command, names []string, use fu
 		}
 		r := pointintime.Request{Session: s, Dirs: o.term.env.stateDir(), Name: names[at], Until: until}
 		if !session.OnNode(r.Name) {
-			file, remove, err := o.term.backups().OpenLocal(r.Name, "stdin")
+			file, remove, err := o.term.backups().OpenLocal(ctx, r.Name, "stdin")
 			if err != nil {
 				return err
 			}

@@ -16,6 +16,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/cmd/novatui/internal/vault/sharefile"
 	"github.com/novatui/novatui/internal/format/backupfile"
+	"github.com/novatui/novatui/internal/format/ctxio"
 	"github.com/novatui/novatui/internal/starvault"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/session"
@@ -74,7 +75,7 @@ func readToken(ctx context.Context, term *terminal, path string) (starvault.Secr
 		data = []byte(answer)
 	} else {
 		var err error
-		if data, err = readSecretFile(path); err != nil {
+		if data, err = readSecretFile(ctx, path); err != nil {
 			return "", badFile(err, hint)
 		}
 	}
@@ -138,7 +139,7 @@ func readSharesAt(ctx context.Context, term *terminal, path string) ([]starvault
 }
 
 func readSharesFile(ctx context.Context, term *terminal, path string) ([]starvault.Secret, error) {
-	data, err := readSecretUpTo(path, sharefile.MaxArchive)
+	data, err := readSecretUpTo(ctx, path, sharefile.MaxArchive)
 	if err != nil {
 		return nil, err
 	}
@@ -158,12 +159,14 @@ func readSharesFile(ctx context.Context, term *terminal, path string) ([]starvau
 	return found.Shares, err
 }
 
-func readSecretFile(path string) ([]byte, error) { return readSecretUpTo(path, maxSecretFile) }
+func readSecretFile(ctx context.Context, path string) ([]byte, error) {
+	return readSecretUpTo(ctx, path, maxSecretFile)
+}
 
 // readSecretUpTo reads a file, which may be a pipe, as with <(pass show starvault). Its errors omit the path:
 // the secret itself may have been typed in its place.
-func readSecretUpTo(path string, limit int64) ([]byte, error) {
-	data, err := readAtMost(path, limit+1)
+func readSecretUpTo(ctx context.Context, path string, limit int64) ([]byte, error) {
+	data, err := ctxio.ReadAtMost(ctx, path, limit+1)
 	var withPath *os.PathError
 	switch {
 	case errors.As(err, &withPath):

@@ -15,6 +15,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/cmd/novatui/internal/vault/ldaplogin"
+	"github.com/novatui/novatui/internal/format/ctxio"
 	"github.com/novatui/novatui/internal/starvault"
 	"github.com/novatui/novatui/internal/text/textfile"
 	"github.com/novatui/novatui/remote"
@@ -105,7 +106,7 @@ func (o *ldapLoginOptions) run(ctx context.Context, user string, check func(cont
 	}
 	request := ldaplogin.Request{User: user, Client: o.client, Provider: o.provider}
 	if o.configFile != "" {
-		if request.Config, err = readLDAPConfig(o.configFile); err != nil {
+		if request.Config, err = readLDAPConfig(ctx, o.configFile); err != nil {
 			return badFile(err, msg.M("ldap.config.hint"))
 		}
 	}
@@ -222,8 +223,8 @@ func connectWithoutLeader(ctx context.Context, s *session.Session, cluster starv
 	return nil, errors.Join(errs...)
 }
 
-func readLDAPConfig(path string) (ldaplogin.Config, error) {
-	data, err := readAtMost(path, maxLDAPConfig+1)
+func readLDAPConfig(ctx context.Context, path string) (ldaplogin.Config, error) {
+	data, err := ctxio.ReadAtMost(ctx, path, maxLDAPConfig+1)
 	if err != nil {
 		return ldaplogin.Config{}, fmt.Errorf("--ldap-config: %w", err)
 	}
@@ -240,7 +241,7 @@ func (o *ldapLoginOptions) readDirectoryAccount(ctx context.Context, config ldap
 	case o.passwordFile != "" && dn == "":
 		return ldaplogin.Account{}, wrongUsage(msg.M("ldap.usage.no-account"), hint)
 	case o.passwordFile != "":
-		data, err := readSecretFile(o.passwordFile)
+		data, err := readSecretFile(ctx, o.passwordFile)
 		if err != nil {
 			return ldaplogin.Account{}, badFile(err, hint)
 		}

@@ -123,7 +123,7 @@ func (u kopiaUser) fetches(t *testing.T, repository, to string) {
 		t.Errorf("the copy lies at %q, want %q", put, to)
 	}
 	u.run(t, fetch+`"$TMPDIR/" --name "$4" && cmp "$TMPDIR/$4" "${3#*:}"`, args...)
-	if left, _ := filepath.Glob(scratch + "/novatui-*"); len(left) > 0 {
+	if left, _ := filepath.Glob(scratch + "/.novatui-*"); len(left) > 0 {
 		t.Errorf("left behind: %v", left)
 	}
 	if now := u.run(t, `ls -lR "$1"`, repository); now != stored {

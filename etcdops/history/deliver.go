@@ -142,7 +142,7 @@ func (d Delivery) unpack(ctx context.Context, from io.ReaderAt, size int64) (str
 func (d Delivery) walk(ctx context.Context, from io.ReaderAt, size int64, visit func(backupfile.Database) error) error {
 	return backupfile.Walk(ctx, from, size, backupfile.Options{
 		Limits:   backupfile.Limits{Bytes: math.MaxInt64, Entries: math.MaxInt32},
-		TempFile: func() (*os.File, error) { return os.CreateTemp(filepath.Dir(d.Dest), scratchPrefix+"*") },
+		TempFile: func() (*os.File, error) { return os.CreateTemp(filepath.Dir(d.Dest), unpackedPattern) },
 	}, visit)
 }
 

@@ -16,6 +16,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/novatui/novatui/internal/format/backupfile"
+	"github.com/novatui/novatui/internal/scratch"
 )
 
 // What looking through folders may cost.
@@ -156,7 +157,7 @@ func (s *search) mayHang(path string) bool {
 func (s *search) folder(ctx context.Context, p area, left *int, all bool) {
 	info, err := os.Lstat(p.path)
 	s.skipOnError(p.path, err)
-	if err != nil || !info.IsDir() || p.path == filepath.Join(s.Root, ScratchDir) {
+	if err != nil || !info.IsDir() || scratch.IsName(info.Name()) {
 		return
 	}
 	if !p.mixed && !p.homes {

@@ -6,8 +6,6 @@ import (
 	"bytes"
 	"compress/gzip"
 	"os"
-	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -80,41 +78,27 @@ func zipped(t testing.TB, files ...entry) []byte {
 	return out.Bytes()
 }
 
-// TestScratchIsCleared: what a killed look left is deleted by the next one, unless another one
-// still works there.
-func TestScratchIsCleared(t *testing.T) {
+func TestSearchesShareTheScratchDirectory(t *testing.T) {
 	root := t.TempDir()
-	lay(t, root+ScratchDir+"/unpacked-1", []byte("x"))
-	lay(t, root+ScratchDir+"/somebody's", []byte("x"))
-	first, err := openScratch(root)
-	if err != nil {
-		t.Fatal(err)
-	}
-	f, err := first.file()
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer f.Close()
-	if info, err := f.Stat(); err != nil || info.Mode().Perm() != 0o600 {
-		t.Errorf("%v %v", info.Mode(), err)
-	}
-	second, err := openScratch(root)
-	if err != nil {
-		t.Fatal(err)
+	first, second := &lazyScratch{root: root}, &lazyScratch{root: root}
+	var names []string
+	for _, s := range []*lazyScratch{first, second} {
+		f, err := s.createFile()
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer f.Close()
+		if info, err := f.Stat(); err != nil || info.Mode().Perm() != 0o600 {
+			t.Errorf("%v %v", info.Mode(), err)
+		}
+		names = append(names, f.Name())
 	}
 	second.close()
-	names := func() (all []string) {
-		files, _ := os.ReadDir(root + ScratchDir)
-		for _, f := range files {
-			all = append(all, f.Name())
-		}
-		return all
-	}
-	if got := names(); len(got) != 2 || !slices.Contains(got, filepath.Base(f.Name())) {
-		t.Errorf("while the first one works: %v", got)
+	if _, err := os.Stat(names[0]); err != nil {
+		t.Errorf("while the first one works: %v", err)
 	}
 	first.close()
-	if got := names(); len(got) != 1 || got[0] != "somebody's" {
-		t.Errorf("afterwards: %v", got)
+	if left, _ := os.ReadDir(root + "/var/lib"); len(left) > 0 {
+		t.Errorf("afterwards: %v", left)
 	}
 }

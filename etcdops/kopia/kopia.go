@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/scratch"
 	"github.com/novatui/novatui/internal/text/textfile"
 	"github.com/novatui/novatui/remote"
 )
@@ -89,22 +90,22 @@ func (p Place) storage() ([]string, error) {
 type Repository struct {
 	program string
 	env     []string
-	dir     string // kopia's settings, cache and logs
+	dir     *scratch.Dir // kopia's settings, cache and logs
 }
 
 // Open connects to a repository with the program at a path. env has the Secrets of the place.
 func Open(ctx context.Context, program string, env []string, at Place) (*Repository, error) {
 	// kopia writes the keys of S3 into its settings. Only its owner can enter this folder, and the operator's own
 	// connection to a repository stays as it is.
-	dir, err := os.MkdirTemp("", "novatui-kopia-")
+	dir, err := scratch.New("")
 	if err != nil {
-		return nil, fmt.Errorf("creating a directory: %w", err)
+		return nil, err
 	}
 	r := &Repository{program: program, dir: dir, env: append(slices.Clone(env),
-		"KOPIA_CONFIG_PATH="+filepath.Join(dir, "settings"), "KOPIA_CACHE_DIRECTORY="+filepath.Join(dir, "cache"),
-		"KOPIA_LOG_DIR="+filepath.Join(dir, "logs"), "KOPIA_PERSIST_CREDENTIALS_ON_CONNECT=false", "KOPIA_CHECK_FOR_UPDATES=false")}
+		"KOPIA_CONFIG_PATH="+dir.Join("settings"), "KOPIA_CACHE_DIRECTORY="+dir.Join("cache"),
+		"KOPIA_LOG_DIR="+dir.Join("logs"), "KOPIA_PERSIST_CREDENTIALS_ON_CONNECT=false", "KOPIA_CHECK_FOR_UPDATES=false")}
 	if err := r.connect(ctx, at); err != nil {
-		_ = r.Close() // a temporary folder of ours
+		r.Close()
 		return nil, at.explained(err)
 	}
 	return r, nil
@@ -116,7 +117,7 @@ func (r *Repository) connect(ctx context.Context, at Place) error {
 		if err != nil {
 			return fmt.Errorf("reading the CA certificate: %w", err)
 		}
-		at.Authority = filepath.Join(r.dir, "ca.pem")
+		at.Authority = r.dir.Join("ca.pem")
 		if err := os.WriteFile(at.Authority, textfile.Decode(pem), 0o600); err != nil { //nolint:gosec // in our own temporary directory
 			return fmt.Errorf("copying the CA certificate: %w", err)
 		}
@@ -149,7 +150,7 @@ func (p Place) explained(err error) error {
 }
 
 // Close takes away all that kopia has kept.
-func (r *Repository) Close() error { return os.RemoveAll(r.dir) }
+func (r *Repository) Close() { r.dir.Remove() }
 
 // Fetch writes the content of a snapshot.
 func (r *Repository) Fetch(ctx context.Context, s Snapshot, to io.Writer) error {
@@ -170,6 +171,7 @@ func (r *Repository) run(ctx context.Context, limit time.Duration, out *bounded,
 	var said bytes.Buffer
 	c := exec.CommandContext(limited, r.program, args...) //nolint:gosec // the operator's own program
 	c.Env, c.Stdout, c.Stderr, c.WaitDelay = r.env, out, &bounded{to: &said, left: mostSaid}, time.Second
+	r.dir.Share(c)
 	err := c.Run()
 	switch {
 	case err == nil:

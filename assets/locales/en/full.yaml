@@ -75,7 +75,8 @@ help.snapshot.save.long: |-
 
   If FILE is a directory, or is omitted (the current directory), the snapshot is
   named etcd_snapshot_CLUSTER_TIME.db. A missing directory is created if FILE ends
-  with a slash or, for the command backup, has no extension.
+  with a slash or, for the command backup, has no extension. A scheduled backup
+  creates none, because the directory may be on a share that is not mounted.
 
   --full also saves an archive per control-plane node, master_files_….tar.gz, with
   the files a new node needs that are not in etcd: all of /etc/kubernetes, the files

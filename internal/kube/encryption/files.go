@@ -21,6 +21,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/format/backupfile"
+	"github.com/novatui/novatui/internal/format/ctxio"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/internal/text/textfile"
 )
@@ -220,12 +221,7 @@ func parseStream(r io.Reader) (Config, error) {
 // Load returns the configurations in a file that the user has named: a configuration, or an archive with some. It may
 // be a pipe, so that a key from a password manager need not touch the disk.
 func Load(ctx context.Context, path string) ([]Config, error) {
-	file, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = file.Close() }()
-	content, err := io.ReadAll(io.LimitReader(file, maxArchiveBytes+1))
+	content, err := ctxio.ReadAtMost(ctx, path, maxArchiveBytes+1)
 	switch {
 	case err != nil:
 		return nil, err

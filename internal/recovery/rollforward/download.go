@@ -19,6 +19,7 @@ import (
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/download"
 	"github.com/novatui/novatui/internal/format/raftlog"
+	tempdir "github.com/novatui/novatui/internal/scratch"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 )
@@ -31,35 +32,26 @@ const (
 
 	listTimeout     = time.Minute
 	downloadTimeout = 30 * time.Minute
-	abandonedAfter  = 6 * time.Hour
 )
 
 // scratch is a private directory of this machine for what is read from the nodes.
 type scratch struct {
-	conns etcdops.Conns
-	dir   string
+	conns  etcdops.Conns
+	dir    string
+	remove func()
 }
 
-const scratchPrefix = ".replay-"
-
-// newScratch creates a directory inside parent. It removes those that a killed process has left: they contain Secrets.
-func newScratch(conns etcdops.Conns, parent string) (s scratch, err error) {
-	siblings, _ := os.ReadDir(parent)
-	for _, entry := range siblings {
-		if info, err := entry.Info(); err == nil && strings.HasPrefix(entry.Name(), scratchPrefix) && time.Since(info.ModTime()) > abandonedAfter {
-			scratch{dir: filepath.Join(parent, entry.Name())}.remove()
-		}
+// newScratch creates a directory inside parent.
+func newScratch(conns etcdops.Conns, parent string) (scratch, error) {
+	if err := os.MkdirAll(parent, 0o700); err != nil {
+		return scratch{}, fmt.Errorf("creating a directory for the replay: %w", err)
 	}
-	if err = os.MkdirAll(parent, 0o700); err == nil {
-		s.dir, err = os.MkdirTemp(parent, scratchPrefix)
+	dir, err := tempdir.New(parent)
+	if err != nil {
+		return scratch{}, err
 	}
-	if s.conns = conns; err != nil {
-		return s, fmt.Errorf("creating a directory for the replay: %w", err)
-	}
-	return s, nil
+	return scratch{conns: conns, dir: dir.Path, remove: dir.Remove}, nil
 }
-
-func (s scratch) remove() { _ = os.RemoveAll(s.dir) }
 
 // fetchSnapshot returns an uncompressed copy of a snapshot that was inspected.
 func (s scratch) fetchSnapshot(ctx context.Context, f etcdops.Facts, snapshot etcdops.Snapshot) (history.Copy, error) {

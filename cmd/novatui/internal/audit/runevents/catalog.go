@@ -2,6 +2,7 @@ package runevents
 
 import (
 	"bytes"
+	"context"
 	_ "embed"
 	"maps"
 	"slices"
@@ -32,10 +33,10 @@ type Source struct {
 }
 
 // LoadCatalog reads a catalog from a file, or the default one if path is empty.
-func LoadCatalog(path string) (c Catalog, err error) {
+func LoadCatalog(ctx context.Context, path string) (c Catalog, err error) {
 	text := []byte(DefaultCatalog)
 	if path != "" {
-		if text, err = readText("--catalog", path); err != nil {
+		if text, err = readText(ctx, "--catalog", path); err != nil {
 			return c, err
 		}
 	}

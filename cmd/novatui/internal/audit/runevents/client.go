@@ -34,16 +34,16 @@ type Client struct {
 }
 
 // NewClient checks a target and reads its files, without connecting. Every error is one of usage.
-func NewClient(t Target) (*Client, error) {
+func NewClient(ctx context.Context, t Target) (*Client, error) {
 	base, err := t.parseURL()
 	if err != nil {
 		return nil, err
 	}
-	credentials, err := t.loadCredentials()
+	credentials, err := t.loadCredentials(ctx)
 	if err != nil {
 		return nil, err
 	}
-	config, err := t.loadTLS()
+	config, err := t.loadTLS(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -35,7 +35,7 @@ func TestBrokenSearchIsNeverComplete(t *testing.T) {
 			}
 			fmt.Fprint(w, body)
 		}))
-		client, err := NewClient(Target{URL: server.URL})
+		client, err := NewClient(t.Context(), Target{URL: server.URL})
 		testkit.Must(t, err)
 		found, err := client.Search(t.Context(), Search{Index: "*", Limit: 10})
 		if !found.Incomplete || !strings.Contains(fmt.Sprint(err), want) || (responses[0] == first) != (len(found.Events) == 1) {
@@ -61,7 +61,7 @@ func TestSummaryHidesSecrets(t *testing.T) {
 }
 
 func FuzzHitIsPrintable(f *testing.F) {
-	catalog, err := LoadCatalog("")
+	catalog, err := LoadCatalog(f.Context(), "")
 	testkit.Must(f, err)
 	f.Add(`{"message":"a\u001b[2J\r\nb","host":{"name":["x\u0007"]}}`)
 	f.Add(`{"log":"` + strings.Repeat("я", 3000) + `","msg":1,"kubernetes":null,"host":{}}`)

@@ -130,7 +130,7 @@ func (s *server) send(t *testing.T, documents []Document) (Result, error) {
 }
 
 func (s *server) sendTo(t *testing.T, target Target, documents []Document) (Result, error) {
-	c, err := NewClient(target)
+	c, err := NewClient(t.Context(), target)
 	must(t, err)
 	c.pause = func(_ context.Context, d time.Duration) error {
 		s.pauses = append(s.pauses, d)
@@ -309,7 +309,7 @@ func TestHangingServerIsGivenUp(t *testing.T) {
 		<-r.Context().Done()
 		panic(http.ErrAbortHandler) // Returning would send a 200, which a client that is closing TLS may still read.
 	}
-	c, err := NewClient(s.start(t))
+	c, err := NewClient(t.Context(), s.start(t))
 	must(t, err)
 	if c.http.Timeout == 0 {
 		t.Fatal("no deadline")
@@ -334,7 +334,7 @@ func FuzzResponsesAreCountedOnce(f *testing.F) {
 		f.Add(429, []byte(seed))
 	}
 	f.Fuzz(func(t *testing.T, status int, body []byte) {
-		c, err := NewClient(Target{URL: "http://127.0.0.1"})
+		c, err := NewClient(t.Context(), Target{URL: "http://127.0.0.1"})
 		must(t, err)
 		s, batch := sender{Client: c, result: Result{Total: 1}}, []entry{{id: "0"}}
 		items, err := s.parseItems(response{status, body}, batch)

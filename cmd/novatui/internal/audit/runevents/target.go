@@ -1,17 +1,17 @@
 package runevents
 
 import (
+	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/base64"
 	"fmt"
-	"io"
 	"net/url"
-	"os"
 	"strings"
 	"unicode"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/format/ctxio"
 	"github.com/novatui/novatui/internal/text/textfile"
 )
 
@@ -47,7 +47,7 @@ type credentials struct {
 	secrets []string
 }
 
-func (t Target) loadCredentials() (credentials, error) {
+func (t Target) loadCredentials(ctx context.Context) (credentials, error) {
 	switch {
 	case strings.Contains(t.User, ":"):
 		return credentials{}, msg.Error{Msg: msg.M("events.usage.secret-in-flag")}
@@ -58,15 +58,15 @@ func (t Target) loadCredentials() (credentials, error) {
 	case t.User == "" && t.PasswordFile != "":
 		return credentials{}, msg.Error{Msg: msg.M("events.usage.requires", "flag", "--password-file", "other", "--user")}
 	case t.TokenFile != "":
-		return loadToken(t.TokenFile)
+		return loadToken(ctx, t.TokenFile)
 	case t.User != "":
-		return loadPassword(t.User, t.PasswordFile)
+		return loadPassword(ctx, t.User, t.PasswordFile)
 	}
 	return credentials{}, nil
 }
 
-func loadPassword(user, path string) (credentials, error) {
-	text, err := readText("--password-file", path)
+func loadPassword(ctx context.Context, user, path string) (credentials, error) {
+	text, err := readText(ctx, "--password-file", path)
 	if err != nil {
 		return credentials{}, err
 	}
@@ -78,8 +78,8 @@ func loadPassword(user, path string) (credentials, error) {
 	return credentials{header: "Basic " + encoded, secrets: []string{encoded, password}}, nil
 }
 
-func loadToken(path string) (credentials, error) {
-	text, err := readText("--token-file", path)
+func loadToken(ctx context.Context, path string) (credentials, error) {
+	text, err := readText(ctx, "--token-file", path)
 	if err != nil {
 		return credentials{}, err
 	}
@@ -90,10 +90,10 @@ func loadToken(path string) (credentials, error) {
 	return credentials{header: "Bearer " + token, secrets: []string{token}}, nil
 }
 
-func (t Target) loadTLS() (*tls.Config, error) {
+func (t Target) loadTLS(ctx context.Context) (*tls.Config, error) {
 	config := &tls.Config{MinVersion: tls.VersionTLS12}
 	if t.CAFile != "" {
-		pem, err := readText("--cacert", t.CAFile)
+		pem, err := readText(ctx, "--cacert", t.CAFile)
 		if err != nil {
 			return nil, err
 		}
@@ -105,7 +105,7 @@ func (t Target) loadTLS() (*tls.Config, error) {
 	if t.CertFile == "" && t.KeyFile == "" {
 		return config, nil
 	}
-	pair, err := t.loadKeyPair()
+	pair, err := t.loadKeyPair(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -113,14 +113,14 @@ func (t Target) loadTLS() (*tls.Config, error) {
 	return config, nil
 }
 
-func (t Target) loadKeyPair() (tls.Certificate, error) {
+func (t Target) loadKeyPair(ctx context.Context) (tls.Certificate, error) {
 	if t.CertFile == "" {
 		return tls.Certificate{}, msg.Error{Msg: msg.M("events.usage.requires", "flag", "--key", "other", "--cert")}
 	}
-	cert, err := readText("--cert", t.CertFile)
+	cert, err := readText(ctx, "--cert", t.CertFile)
 	key := cert
 	if err == nil && t.KeyFile != "" {
-		key, err = readText("--key", t.KeyFile)
+		key, err = readText(ctx, "--key", t.KeyFile)
 	}
 	if err != nil {
 		return tls.Certificate{}, err
@@ -133,13 +133,8 @@ func (t Target) loadKeyPair() (tls.Certificate, error) {
 }
 
 // readText returns the decoded content of the file that a flag names. The file may be a pipe.
-func readText(flag, path string) ([]byte, error) {
-	file, err := os.Open(path)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", flag, err)
-	}
-	defer file.Close()
-	data, err := io.ReadAll(io.LimitReader(file, maxFile+1))
+func readText(ctx context.Context, flag, path string) ([]byte, error) {
+	data, err := ctxio.ReadAtMost(ctx, path, maxFile+1)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", flag, err)
 	}

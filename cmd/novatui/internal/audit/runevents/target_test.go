@@ -91,12 +91,12 @@ func TestUnusableTargetsAreRefused(t *testing.T) {
 		"large-file":  {{URL: url, CAFile: writeFile(t, strings.Repeat("x", maxFile+1))}},
 	} {
 		for _, target := range targets {
-			if _, err := NewClient(target); findMessageID(err) != "events.usage."+want || strings.Contains(err.Error(), planted) {
+			if _, err := NewClient(t.Context(), target); findMessageID(err) != "events.usage."+want || strings.Contains(err.Error(), planted) {
 				t.Errorf("%+v: %v, want %s", target, err, want)
 			}
 		}
 	}
-	if _, err := NewClient(Target{URL: url, TokenFile: secret + "-missing"}); !errors.Is(err, os.ErrNotExist) {
+	if _, err := NewClient(t.Context(), Target{URL: url, TokenFile: secret + "-missing"}); !errors.Is(err, os.ErrNotExist) {
 		t.Error(err)
 	}
 }

@@ -2,11 +2,8 @@ package backup
 
 import (
 	"context"
-	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
-	"time"
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/fullbackup"
@@ -67,11 +64,10 @@ func isDirectory(path string) bool {
 	return err == nil && info.IsDir()
 }
 
-// keepStream saves a valid snapshot that arrives through standard input or a pipe, because apply reads it again. It
-// returns "" for the name of a file.
+// keepStream hands the session a valid snapshot that arrives through standard input or a pipe, because apply and resume
+// read it again. It returns "" for the name of a file.
 func (c Client) keepStream(ctx context.Context, s *session.Session, name string) (string, error) {
-	dir := s.Dirs.Saved()
-	file, remove, err := c.spoolStream(name, dir, "stream")
+	file, remove, err := c.spoolStream(ctx, name, s.Dirs.Saved(), "stream")
 	if err != nil || file.Name == "" {
 		return "", err
 	}
@@ -80,9 +76,9 @@ func (c Client) keepStream(ctx context.Context, s *session.Session, name string)
 	if err != nil {
 		return "", err
 	}
-	kept := filepath.Join(dir, fmt.Sprintf("stream_%s_%.8s", time.Now().UTC().Format("2006-01-02_150405"), x.SHA256))
-	if err := os.Rename(x.File(), kept); err != nil {
-		return "", fmt.Errorf("keeping the snapshot: %w", err)
+	kept, err := s.HoldStream(x.File(), x.SHA256)
+	if err != nil {
+		return "", err
 	}
 	c.Console.PrintWrapped(c.Console.T("local.kept", "path", kept))
 	if x.Member != "" {

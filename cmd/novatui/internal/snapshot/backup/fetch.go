@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"time"
@@ -155,11 +154,11 @@ func (scan *Scan) fetch(ctx context.Context, dir string, check func(kopia.Snapsh
 			return false, err
 		}
 		console.PrintWrapped(console.T("fetch.fetching", "name", s.Name, "time", msg.Stamp(s.Saved), "size", console.FormatBytes(s.SizeBytes)))
-		file, err := writeTemp(dir, s.Name, func(w io.Writer) error { return scan.Repository.Fetch(ctx, s, w) })
+		file, remove, err := writeTemp(dir, s.Name, func(w *os.File) error { return scan.Repository.Fetch(ctx, s, w) })
 		if err != nil {
 			return false, err
 		}
-		defer func() { _ = os.RemoveAll(filepath.Dir(file)) }()
+		defer remove()
 		x, err := scan.Client.VerifyLocal(ctx, session.File{Path: file, Scratch: scan.Client.ScratchDir})
 		if x.Problem != "" {
 			console.PrintWrapped(console.Printer.Marked().T("fetch.older", "time", formatBefore(s)))

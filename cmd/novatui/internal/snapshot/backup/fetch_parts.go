@@ -59,11 +59,11 @@ func (scan *Scan) fetchParts(ctx context.Context, of kopia.Snapshot, dir string)
 
 // fetchPart gives a file its name in dir only after verify has accepted it, and prints its path.
 func (scan *Scan) fetchPart(ctx context.Context, part kopia.Snapshot, dir string, verify func(context.Context, string) error) error {
-	file, err := writeTemp(dir, part.Name, func(w io.Writer) error { return scan.Repository.Fetch(ctx, part, w) })
+	file, remove, err := writeTemp(dir, part.Name, func(w *os.File) error { return scan.Repository.Fetch(ctx, part, w) })
 	if err != nil {
 		return err
 	}
-	defer func() { _ = os.RemoveAll(filepath.Dir(file)) }()
+	defer remove()
 	if err := verify(ctx, file); err != nil {
 		return err
 	}

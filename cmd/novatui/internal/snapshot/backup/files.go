@@ -4,14 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
-
-	"golang.org/x/term"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/cmd/novatui/internal/clierr"
@@ -19,8 +16,8 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/distro"
-	"github.com/novatui/novatui/internal/format/backupfile"
 	"github.com/novatui/novatui/internal/recovery/walarchive"
+	"github.com/novatui/novatui/internal/scratch"
 	"github.com/novatui/novatui/internal/starvault"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
@@ -245,7 +242,7 @@ func (c Client) listDir(ctx context.Context, dir string) ([]etcdops.Copy, error)
 	}
 	var list []etcdops.Copy
 	err := filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
-		if err == nil && d.IsDir() && walarchive.IsArchive(path) {
+		if err == nil && d.IsDir() && (walarchive.IsArchive(path) || scratch.IsName(d.Name())) {
 			return fs.SkipDir
 		}
 		var found []history.Copy
@@ -268,87 +265,4 @@ func (c Client) listDir(ctx context.Context, dir string) ([]etcdops.Copy, error)
 		return nil
 	})
 	return list, err
-}
-
-// IsStdin reports whether a backup's name is that of standard input, with or without #MEMBER.
-func IsStdin(name string) bool {
-	file, _, _ := strings.Cut(name, "#")
-	return file == "-" || file == "/dev/stdin"
-}
-
-// openStream returns the stream that a backup's name stands for: standard input, or a pipe as <(…) makes it. It is nil for a file.
-func (c Client) openStream(name string) (io.ReadCloser, error) {
-	if IsStdin(name) {
-		if term.IsTerminal(int(c.Stdin.Fd())) {
-			return nil, clierr.Usage(msg.M("backup.stdin.terminal"), msg.M("backup.stdin.hint"))
-		}
-		return io.NopCloser(c.Stdin), nil
-	}
-	// Opening a named pipe would wait for a writer.
-	if info, err := os.Stat(name); err == nil && info.Mode()&fs.ModeNamedPipe != 0 && strings.HasPrefix(name, "/dev/fd/") {
-		return os.Open(name)
-	}
-	return nil, nil
-}
-
-// OpenLocal returns a backup file on this machine. A stream is first written to a private temporary file called
-// stdinName, which remove deletes.
-func (c Client) OpenLocal(name, stdinName string) (file session.File, remove func(), err error) {
-	return c.spoolStream(strings.TrimPrefix(name, etcdops.LocalNode+":"), "", stdinName)
-}
-
-// spoolStream is OpenLocal with the directory of the temporary file, as for writeTemp.
-func (c Client) spoolStream(name, parent, stdinName string) (file session.File, remove func(), err error) {
-	file, remove = session.File{Path: name, Scratch: c.ScratchDir}, func() {}
-	stream, err := c.openStream(name)
-	if stream == nil || err != nil {
-		return file, remove, err
-	}
-	defer func() { _ = stream.Close() }()
-	limits, err := backupfile.LimitsFromEnv()
-	if err != nil {
-		return file, remove, clierr.BadFile(err, msg.Msg{})
-	}
-	if parent != "" {
-		if err := os.MkdirAll(parent, 0o700); err != nil {
-			return file, remove, fmt.Errorf("keeping a snapshot: %w", err)
-		}
-	}
-	var size int64
-	path, err := writeTemp(parent, stdinName, func(w io.Writer) (err error) {
-		size, err = io.Copy(w, io.LimitReader(stream, limits.Bytes+1))
-		return err
-	})
-	if err != nil {
-		return file, remove, err
-	}
-	remove = func() { _ = os.RemoveAll(filepath.Dir(path)) }
-	if size > limits.Bytes {
-		remove()
-		tooLarge := history.Inspection{Copy: history.Copy{Path: name}, Problem: history.ProblemLarge, MaxBytes: limits.Bytes}
-		return file, remove, clierr.Usage(tooLarge.Explain(), msg.Msg{})
-	}
-	file.Path, file.Name = path, name
-	if _, member, chosen := strings.Cut(name, "#"); chosen {
-		file.Path += "#" + member
-	}
-	return file, remove, nil
-}
-
-// writeTemp has a snapshot written to a file in a new folder, which only its owner can enter and the caller removes.
-// That lies in parent, or without one among the temporary files.
-func writeTemp(parent, name string, write func(io.Writer) error) (string, error) {
-	dir, err := os.MkdirTemp(parent, "novatui-snapshot-")
-	if err != nil {
-		return "", fmt.Errorf("making a folder: %w", err)
-	}
-	path := filepath.Join(dir, name)
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
-	if err == nil {
-		err = errors.Join(write(f), f.Close())
-	}
-	if err != nil {
-		return "", errors.Join(fmt.Errorf("keeping a snapshot: %w", err), os.RemoveAll(dir))
-	}
-	return path, nil
 }

@@ -2,12 +2,10 @@ package backup
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"os"
-	"path/filepath"
 	"slices"
 	"time"
 
@@ -108,23 +106,19 @@ func saveVaultFile(ctx context.Context, cluster starvault.Cluster, token starvau
 		return f, "", err
 	}
 	node = leader.Node()
-	part, err := os.CreateTemp(filepath.Dir(path), ".novatui-*")
-	if err != nil {
-		return f, "", fmt.Errorf("saving StarVault's snapshot: %w", err)
-	}
-	defer func() { _ = os.Remove(part.Name()) }()
-	err = downloadVault(ctx, leader.WithToken(token), part)
-	if err = errors.Join(err, part.Sync(), part.Close()); err != nil {
-		return f, node, err
-	}
 	f.Path = path
-	if f.Snapshot, err = readVaultFile(ctx, part.Name()); err != nil {
-		return f, node, fmt.Errorf("verifying the snapshot from %s: %w", node, err)
-	}
-	if f.Problem != "" {
-		return f, node, msg.Error{Msg: msg.M("vaultbackup.problem."+string(f.Problem), "path", node, "detail", f.Detail)}
-	}
-	return f, node, session.IntoPlace(part.Name(), path)
+	err = session.SaveFile(path, "StarVault's snapshot", func(part *os.File) error {
+		return downloadVault(ctx, leader.WithToken(token), part)
+	}, func(part string) (err error) {
+		if f.Snapshot, err = readVaultFile(ctx, part); err != nil {
+			return fmt.Errorf("verifying the snapshot from %s: %w", node, err)
+		}
+		if f.Problem != "" {
+			return msg.Error{Msg: msg.M("vaultbackup.problem."+string(f.Problem), "path", node, "detail", f.Detail)}
+		}
+		return nil
+	})
+	return f, node, err
 }
 
 // expireVault deletes old snapshots of the same StarVault as a new one. One that was initialised anew has other CA

@@ -17,6 +17,7 @@ import (
 	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/internal/recovery/replay"
 	"github.com/novatui/novatui/internal/recovery/rollforward"
+	"github.com/novatui/novatui/internal/scratch"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -39,12 +40,12 @@ func Run(ctx context.Context, c output.Console, r Request) error {
 	const gcPercent = 25
 	defer debug.SetGCPercent(debug.SetGCPercent(gcPercent))
 	// The work files are as large and as secret as the result, so they go where that does.
-	dir, err := os.MkdirTemp(filepath.Dir(r.Out), ".novatui-recover-")
+	work, err := scratch.New(filepath.Dir(r.Out))
 	if err != nil {
 		return clierr.BadFile(err, msg.M("usage.hint.writable"))
 	}
-	defer func() { _ = os.RemoveAll(dir) }()
-	files, err := openFiles(ctx, c, dir, r.Paths)
+	defer work.Remove()
+	files, err := openFiles(ctx, c, work.Path, r.Paths)
 	if err != nil {
 		return err
 	}
@@ -73,7 +74,7 @@ func Run(ctx context.Context, c output.Console, r Request) error {
 	if !r.JSON {
 		printer = printer.Marked() // A command must not be wrapped: the first half of Talos's reset erases the node.
 	}
-	doc.Restore = buildRestore(printer, findPlatform(ctx, dir, made), findVersion(files, made), made)
+	doc.Restore = buildRestore(printer, findPlatform(ctx, work.Path, made), findVersion(files, made), made)
 	if r.JSON {
 		return output.WriteJSON(c.Stdout, doc)
 	}

@@ -33,7 +33,7 @@ type Options struct {
 // Run rehearses the restore of a file and prints the report. It returns drill.ErrRehearsal if the file does not serve.
 func Run(ctx context.Context, d drill.Driver, backups backup.Client, file string, o Options) error {
 	r := Result{Schema: "novatui/rehearsal/v1", At: time.Now().UTC().Truncate(time.Second)}
-	local, remove, err := backups.OpenLocal(file, "stdin.db")
+	local, remove, err := backups.OpenSnapshot(ctx, nil, file, "stdin.db")
 	if err != nil {
 		return err
 	}
