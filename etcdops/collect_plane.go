@@ -65,10 +65,15 @@ func (p *clientPool) finishPlane(ctx context.Context, nodes []NodeFacts, probes 
 	if probes == nil {
 		return plane
 	}
+	probes = slices.DeleteFunc(probes, func(probe *controlplane.Probe) bool { return probe == nil })
 	serving := slices.IndexFunc(nodes, func(n NodeFacts) bool { return n.Reachable && n.Endpoint.Healthy })
 	if serving >= 0 {
 		if e, err := p.endpointOf(nodes[serving]); err == nil {
-			plane = e.readPlaneState(ctx, nodes[serving].Platform.Traits().Registry)
+			registry := nodes[serving].Platform.Traits().Registry
+			plane = e.readPlaneState(ctx, registry)
+			for _, probe := range probes {
+				e.readMirrorPods(ctx, registry, &probe.Node)
+			}
 		}
 	}
 	var idle []string
@@ -77,7 +82,6 @@ func (p *clientPool) finishPlane(ctx context.Context, nodes []NodeFacts, probes 
 			idle = append(idle, l.Name)
 		}
 	}
-	probes = slices.DeleteFunc(probes, func(probe *controlplane.Probe) bool { return probe == nil })
 	remote.Each(probes, func(_ int, probe *controlplane.Probe) error {
 		n, _ := (Facts{Nodes: nodes}).NodeByName(probe.Node.Name)
 		if n.Distro.HasAPIServer() {

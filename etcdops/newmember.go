@@ -25,6 +25,15 @@ func (f Facts) Spare(n NodeFacts) bool {
 	return len(f.Members) > 0 && (!listed || m.Unstarted()) && (n.Bare() || prepared)
 }
 
+// IsRetired reports whether a node was taken out of the cluster on purpose: etcd's own member list does not have it, and its
+// unit is stopped and disabled, or masked by somebody else than novatui.
+func (f Facts) IsRetired(n NodeFacts) bool {
+	_, listed := f.MemberOf(n.Node)
+	isKnown := len(f.Members) > 0 && f.MembersFrom != FromEnv && !slices.ContainsFunc(f.Members, func(m Member) bool { return m.Node == "" })
+	s := n.Service
+	return isKnown && !listed && n.Platform == PlatformSystemd && s.Down() && !s.HeldByUs && (s.Held || s.Enabled == "disabled") && !f.Spare(n)
+}
+
 // SetUpLike foresees the facts of a machine without etcd, once it is set up like a healthy
 // member: the same layout and the same settings, with this machine's names, addresses and
 // paths in the place of the other's. Where these cannot be known, lack says what is missing.

@@ -131,7 +131,7 @@ func assessProcedure(p procedure, f etcdops.Facts, v etcdops.Verdict) (Assessed,
 	if no, refused := notHere(p, f); refused {
 		return assessed(p.name, nodes, pl.Guards(no)), true
 	}
-	a := assessed(p.name, nodes, pl.Guards(slices.Concat(goneRules(pl.In), authRules(pl.In), p.guards(pl.In, nodes))...))
+	a := assessed(p.name, nodes, pl.Guards(slices.Concat(goneRules(pl.In), authRules(pl.In), listConsentRules(pl.In), p.guards(pl.In, nodes))...))
 	a.Gone = pl.In.Gone()
 	a.Stages, a.Lost = stagesOf(f, v, p, nodes, gone)
 	return a, true

@@ -89,7 +89,7 @@ func (d *draft) finish() (engine.Plan, error) {
 	if err != nil {
 		return engine.Plan{}, err
 	}
-	plan.Guards = refused.Guards
+	plan.Guards, plan.SideEffects = refused.Guards, listSideEffects(d.pl.In)
 	if !d.pl.In.Operated() { // An operator restarts members that no step names.
 		_, now := d.pl.Live.Latest()
 		plan.Downtime = describeDowntime(plan.Stages, now)

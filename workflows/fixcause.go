@@ -1,10 +1,12 @@
 package workflows
 
 import (
+	"slices"
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/sideeffect"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/fixcause"
 	"github.com/novatui/novatui/workflows/internal/query"
@@ -19,7 +21,8 @@ func fixCause(pl *planner, r Request) (engine.Plan, error) {
 	p := newPlan(pl, r, msg.M("fix-cause.title", "nodes", r.Nodes))
 	p.Estimate(Estimate(etcdops.ProcedureFixCause, len(r.Nodes)))
 	p.Kept(msg.M("fix.kept", "dir", fixcause.KeepDir(pl.In, r.Nodes[0], r.Tag)))
-	p.WayBack(msg.M("fix.way-back", "held", fixcause.KeepsEtcdDown(pl.In.Verdict, r.Nodes)))
+	masks := slices.ContainsFunc(listSideEffects(pl.In), func(e sideeffect.Effect) bool { return e.Kind == sideeffect.MaskedUnit })
+	p.WayBack(msg.M("fix.way-back", "held", fixcause.KeepsEtcdDown(pl.In.Verdict, r.Nodes), "masks", masks))
 	p.Guards(fixcause.ListGuards(pl.In, r.Nodes)...)
 	p.stages = fixcause.Steps{Builder: pl.Builder}.BuildStages()
 	return p.finish()

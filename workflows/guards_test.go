@@ -49,9 +49,9 @@ func TestGuards(t *testing.T) {
 
 func TestEveryGuardHasRow(t *testing.T) {
 	covered := slices.Concat(guardtest.ListCovered(guardTable), guardtest.ListCovered(rebuildGuardTable))
-	// These have no state in which a rule passes, or return no rule. TestAgain and guards_special_test.go test them.
+	// These have no state in which a rule passes, or return no rule. TestAgain, consent_test.go and guards_special_test.go test them.
 	// pinFacts only gives another rule its facts.
-	guardtest.CheckComplete(t, covered, "again", "refuseOnPlatform", "taken", "pinFacts")
+	guardtest.CheckComplete(t, covered, "listConsentRules", "again", "refuseOnPlatform", "taken", "pinFacts")
 }
 
 func newGuardState() *guardState {

@@ -136,12 +136,11 @@ func requireNoControlPlane(in *planning.Input, node string) guard.Rule {
 	}}
 }
 
-// requireNoWorker blocks on a node whose kubelet is logged in without a control plane. A cluster file may list a former
-// control-plane node, which is a worker by now, of this cluster or of another.
+// requireNoWorker blocks on a node whose kubelet has joined without a control plane, whether it runs or not. A cluster file
+// may list a former control-plane node, which is a worker by now, of this cluster or of another.
 func requireNoWorker(in *planning.Input, node string) guard.Rule {
 	return guard.Rule{ID: "no-worker", Evaluate: func(etcdops.Facts, etcdops.Verdict) guard.Result {
-		plane, _ := in.Stored.Facts.ControlPlane.Node(node)
-		if _, hasJoined := plane.Cert("kubernetes/kubelet.conf"); hasJoined && plane.Kubelet.Up() && !plane.HasCAKey {
+		if plane, _ := in.Stored.Facts.ControlPlane.Node(node); plane.IsWorker() {
 			return guard.BlockOverridable(msg.M("guard.no-worker.block", "node", node))
 		}
 		return guard.Pass(msg.M("guard.no-worker.pass", "node", node))
@@ -158,6 +157,8 @@ func requireKubeadmPrograms(in *planning.Input, node string) guard.Rule {
 			return guard.Block(msg.M("guard.join-programs.block", "node", node, "names", []string{"kubeadm", "kubelet", "kubectl", "crictl"}))
 		case plane.Kubelet.Name == "":
 			return guard.Block(msg.M("guard.join-programs.block", "node", node, "names", []string{"kubelet"}))
+		case plane.Kubelet.IsMasked():
+			return guard.Block(msg.M("guard.join-programs.masked", "node", node))
 		}
 		return guard.Pass(msg.M("guard.join-programs.pass"))
 	}}

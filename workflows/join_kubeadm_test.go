@@ -34,6 +34,7 @@ var kubeadmJoinRows = []guardRow{
 		Rule: func(c *guardState) guard.Rule { return requireNoWorker(c.planner().In, guardNode) },
 		Cases: []guardCase{
 			asks("a worker", "no-worker.block", logKubeletIn),
+			asks("a worker whose kubelet is down", "no-worker.block", func(c *guardState) { logKubeletIn(c); c.plane().Kubelet.Active = "failed" }),
 			passes("it has lost only its manifests", "no-worker.pass", func(c *guardState) { logKubeletIn(c); c.plane().HasCAKey = true }),
 			passes("its kubelet runs on without /etc/kubernetes", "no-worker.pass", func(c *guardState) { c.plane().Kubelet.Active = "active" }),
 		},
@@ -44,6 +45,7 @@ var kubeadmJoinRows = []guardRow{
 		Cases: []guardCase{
 			refuses("no kubeadm", "join-programs.block", func(c *guardState) { c.planned().Host.Kubeadm = "" }),
 			refuses("no kubelet", "join-programs.block", func(c *guardState) { c.plane().Kubelet = controlplane.Unit{} }),
+			refuses("a masked kubelet", "join-programs.masked", func(c *guardState) { c.plane().Kubelet.File = "masked" }),
 		},
 	},
 	{

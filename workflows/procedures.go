@@ -44,6 +44,8 @@ type procedure struct {
 	// procedure without nodes is not listed among those that could be run.
 	offered func(etcdops.Facts, etcdops.Verdict) []string
 	guards  func(in *planning.Input, nodes []string) []guard.Rule
+	// sideEffects declare what it undoes or widens.
+	sideEffects []declaration
 	again
 }
 
@@ -63,8 +65,12 @@ type again struct {
 func procedures() []procedure {
 	all := func(f etcdops.Facts, _ etcdops.Verdict) []string { return planning.RestoreHosts(f) }
 	replacing := again{needless: quorumIsBack, right: replaceRight}
+	replacingEffects := []declaration{declareUnmasking, declareReturn, declareMove, declareMovedManifest}
 	return append([]procedure{
-		{name: etcdops.ProcedureFixCause, scope: SomeNodes, build: fixCause, takes: estimateFix, offered: listFixable, guards: fixcause.ListGuards},
+		{
+			name: etcdops.ProcedureFixCause, scope: SomeNodes, build: fixCause, takes: estimateFix,
+			offered: listFixable, guards: fixcause.ListGuards, sideEffects: []declaration{declareActions},
+		},
 		{
 			name: etcdops.ProcedureRenew, scope: SomeNodes, build: renew, takes: renewTakes,
 			offered: renewable, guards: renewGuards,
@@ -73,7 +79,7 @@ func procedures() []procedure {
 		{
 			name: etcdops.ProcedureRestart, scope: SomeNodes, build: restart,
 			takes:   func(n int) time.Duration { return time.Duration(5+5*n) * time.Second },
-			offered: repairable(etcdops.ProcedureRestart), guards: restartGuards,
+			offered: repairable(etcdops.ProcedureRestart), guards: restartGuards, sideEffects: []declaration{declareMovedManifest},
 			again: again{needless: noneBegun(StepRestart), right: restartRight},
 		},
 		{
@@ -81,10 +87,13 @@ func procedures() []procedure {
 			offered: defragOffered, guards: defragGuards,
 			again: again{needless: defragNeedless, right: sameData},
 		},
-		{name: etcdops.ProcedureRelieve, scope: SomeNodes, build: relieve, takes: always(30 * time.Second), offered: ailing, guards: relieveGuards},
+		{
+			name: etcdops.ProcedureRelieve, scope: SomeNodes, build: relieve, takes: always(30 * time.Second),
+			offered: ailing, guards: relieveGuards, sideEffects: []declaration{declareVacuum},
+		},
 		{
 			name: etcdops.ProcedureReaddress, scope: SomeNodes, build: readdress,
-			takes: readdressTakes, offered: movedNodes, guards: readdressGuards,
+			takes: readdressTakes, offered: movedNodes, guards: readdressGuards, sideEffects: []declaration{declareUnmasking, declareMove},
 			again: again{needless: noneBegun(StepAddress, StepEnv), right: restartRight},
 		},
 		{
@@ -93,8 +102,9 @@ func procedures() []procedure {
 				nodes := repairable(etcdops.ProcedureRejoin)(f, v)
 				return nodes[:min(1, len(nodes))]
 			},
-			guards: func(in *planning.Input, nodes []string) []guard.Rule { return rejoinGuards(in, nodes[0]) },
-			again:  again{needless: noneBegun(StepRemove, StepAdd), right: rejoinRight},
+			guards:      func(in *planning.Input, nodes []string) []guard.Rule { return rejoinGuards(in, nodes[0]) },
+			again:       again{needless: noneBegun(StepRemove, StepAdd), right: rejoinRight},
+			sideEffects: []declaration{declareUnmasking, declareAddition, declareMovedManifest},
 		},
 		{
 			name: etcdops.ProcedureRemove, scope: SomeNodes, build: remove,
@@ -112,7 +122,7 @@ func procedures() []procedure {
 			name: etcdops.ProcedureSalvage, gone: true, build: salvage, waits: 15 * time.Minute,
 			takes: always(10 * time.Second), perGB: copyingPerGB, inPods: 20 * time.Second,
 			offered: all, guards: salvageGuards,
-			again: replacing,
+			again: replacing, sideEffects: replacingEffects,
 		},
 		{
 			name: etcdops.ProcedureRestore, gone: true, build: restore, waits: 30 * time.Minute,
@@ -121,7 +131,7 @@ func procedures() []procedure {
 			guards: func(in *planning.Input, nodes []string) []guard.Rule {
 				return append(restoreGuards(in, nodes, in.ChosenCopy), newerThanSnapshot(in))
 			},
-			again: replacing,
+			again: replacing, sideEffects: replacingEffects,
 		},
 		{
 			name: etcdops.ProcedureRebuild, gone: true, build: rebuildCluster, takes: always(time.Minute),
@@ -130,9 +140,10 @@ func procedures() []procedure {
 		},
 		{
 			name: etcdops.ProcedureJoin, scope: OneNode, gone: true, build: join, takes: always(time.Minute), perGB: copyingPerGB,
-			offered: joinable,
-			guards:  func(in *planning.Input, nodes []string) []guard.Rule { return joinGuards(in, nodes[0]) },
-			again:   again{needless: noneBegun(StepRemove, StepAdd, StepStart), right: joinRight},
+			offered:     joinable,
+			guards:      func(in *planning.Input, nodes []string) []guard.Rule { return joinGuards(in, nodes[0]) },
+			again:       again{needless: noneBegun(StepRemove, StepAdd, StepStart), right: joinRight},
+			sideEffects: []declaration{declareUnmasking, declareAddition, declareKeys, declarePattern},
 		},
 		{
 			name: etcdops.ProcedurePostRestore, build: postRestore, takes: always(30 * time.Second),

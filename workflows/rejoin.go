@@ -74,6 +74,9 @@ func (pl *planner) addMemberAgain(p *draft, helper etcdops.NodeFacts, node strin
 	p.Stage("add", msg.M("rejoin.stage.add", "member", label), pl.member.Add(helper, node))
 	p.Stage("env", msg.M("rejoin.stage.env"), pl.config.WriteRejoinEnv(node), pl.data.MakeDir(node))
 	p.Stage("start", msg.M("rejoin.stage.start", "member", label), pl.service.UnmaskAndStart(node), pl.service.WaitCaughtUp(node))
+	if pl.In.Node(node).Service.Enabled == "disabled" { // The member would be down after the next boot.
+		p.Stage("enable", msg.M("rebuild.stage.enable"), joinSteps{pl.Builder}.enable(node))
+	}
 	if helper.Versions.CanLearner() {
 		p.Stage("promote", msg.M("rejoin.stage.promote", "member", label), pl.member.Promote(helper, node))
 	}

@@ -242,6 +242,7 @@ func newPlan(pl *planner, r Request, title msg.Msg) *draft {
 		b.Again(pl.again)
 		d.Guards(goneRules(pl.In)...)
 		d.Guards(authRules(pl.In)...)
+		d.Guards(listConsentRules(pl.In)...)
 	}
 	return d
 }

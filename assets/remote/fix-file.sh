@@ -9,6 +9,7 @@
 #   remove
 #   back                   puts the earlier file back, and keeps the replaced one as "undone"
 #   check, check-back      change nothing; status 4 means "not yet"
+#   preview SCRIPT         prints the file with the script applied
 #   send                   prints the file behind a line with its sha256, owner and mode
 #include lib.sh
 #include kubelet-pem.sh
@@ -41,6 +42,7 @@ case $what in
 		printf '%s %s\n' "$(sum "$file")" "$(stat -L -c '%U:%G %a' -- "$file")"
 		exec cat -- "$file"
 		;;
+	preview) exec sed -e "$1" "$file" ;;
 	check) is_as after || exit 4; exit 0 ;;
 	check-back) [ ! -f "$keep/after" ] || is_as before || exit 4; exit 0 ;;
 esac

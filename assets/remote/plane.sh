@@ -65,6 +65,18 @@ report_component() {
 	find_processes "$1" "$1.service" | while read -r origin pid _; do
 		if [ "$origin" != other ]; then printf 'origin=%s\nage=%s\n' "$origin" "$(ps -o etimes= -p "$pid" 2>/dev/null)"; fi
 	done
+	if [ -f "$manifests/$1$yaml" ] || operated; then return 0; fi
+	if [ -n "$away" ]; then send_file moved "$away"; fi
+	report_last_container "$1"
+}
+
+# report_last_container NAME: the image and the command of its newest container, until the kubelet removes that.
+report_last_container() {
+	ids=$(patience=2 pod_containers "$1" -a) && [ -n "$ids" ] || return 0
+	echo '@last'
+	patience=2 pod_crictl inspect -o go-template --template '{{.status.image.image}}
+{{range .info.runtimeSpec.process.args}}{{.}}
+{{end}}' "${ids%%[!0-9a-f]*}" | head -n 300 | sed 's/^/|/'
 }
 
 # report_usual_files: those of kubeadm that exist. plane-files.sh is asked for whatever else the configuration names.
@@ -73,6 +85,7 @@ report_usual_files() {
 	for f in "$kube"/*.conf "$root/var/lib/kubelet/pki/kubelet-client-current.pem" "$root/root/.kube/config" \
 		"$kube"/pki/*.crt "$kube"/pki/*.key "$kube"/pki/*.pub "$kube"/pki/etcd/*.crt "$kube"/pki/etcd/*.key; do
 		case $f in *"$newline"*) continue ;; esac
+		if [ "$f" = "$root/root/.kube/config" ] && [ -L "$f" ] && [ "$f" -ef "$kube/admin.conf" ]; then continue; fi # no copy
 		if [ -e "$f" ] && [ "$#" -lt 100 ]; then set -- "$@" "$f"; fi
 	done
 	report_credentials "$@"

@@ -8,7 +8,6 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/cmd/novatui/internal/runner"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/internal/recovery/lineage"
 	"github.com/novatui/novatui/internal/recovery/replay"
 	"github.com/novatui/novatui/remote"
@@ -42,12 +41,9 @@ func (o *repairLoop) runNext(ctx context.Context, s *session.Session, d diagnose
 	if err != nil {
 		return err
 	}
-	if !o.mayAsk() && (mayLoseData(plan) || len(runner.FindBlocking(plan, nil)) > 0) {
+	if questions := workflows.ListQuestions(plan); !o.mayAsk() && len(questions)+len(runner.FindBlocking(plan, nil)) > 0 {
 		pl.discardIntermediate(session.FindIntermediate(plan))
-		d.isBrief = false // The decision needs the other fixes and the snapshots.
-		err := d.print(o.term)
-		o.term.printParagraph("\n" + o.term.text("fix.loop.stop.loss", "title", plan.Title, "loss", plan.Loss.Label()))
-		return errors.Join(err, fmt.Errorf("%w: %w", engine.ErrRefused, errSilent))
+		return o.leaveToOperator(d, plan, questions)
 	}
 	o.term.printParagraph("\n" + o.term.msgs().S(d.verdict.Headline) + " " + o.term.msgs().S(d.verdict.Second) + "\n")
 	run, plan, err := o.beginRun(ctx, pl, plan, engine.Approval{Confirm: o.confirm, Overrides: request.Overrides})
@@ -59,6 +55,19 @@ func (o *repairLoop) runNext(ctx context.Context, s *session.Session, d diagnose
 	return follower.Finish(ctx, s, run, plan, false)
 }
 
-// mayLoseData reports whether a plan replaces data without being known to lose none. Any other plan's loss is unknown
-// only because the cluster's is.
-func mayLoseData(plan engine.Plan) bool { return plan.Destroys() && plan.Loss.Kind != dataloss.None }
+// leaveToOperator ends an unattended repair before a plan that --confirm does not cover.
+func (o *repairLoop) leaveToOperator(d diagnosed, plan engine.Plan, questions []workflows.Question) error {
+	d.isBrief = false // The decision needs the other fixes and the snapshots.
+	err := d.print(o.term)
+	text := "\n" + o.term.text("fix.loop.stop.asks", "title", plan.Title)
+	for _, q := range questions {
+		text += "\n" + o.term.msgs().S(q.Text)
+	}
+	for _, g := range runner.FindBlocking(plan, nil) {
+		if g.Override != "" {
+			text += "\n" + o.term.text("fix.loop.stop.override", "flag", remote.Quote(g.ID+"="+g.Override))
+		}
+	}
+	o.term.printParagraph(text + "\n" + o.term.text("fix.loop.stop.how"))
+	return errors.Join(err, fmt.Errorf("%w: %w", engine.ErrRefused, errSilent))
+}

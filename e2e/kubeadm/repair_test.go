@@ -46,11 +46,11 @@ var incidents = []incident{
 	{"scheduler-manifest-deleted", []string{node3}, []step{on("rm $manifests/kube-scheduler.yaml", node3), until(`[ -z "$(containers kube-scheduler)" ]`, node3)}, true},
 	{"etcd-manifest-deleted", []string{node3}, []step{on("rm $manifests/etcd.yaml", node3), until(`[ -z "$(containers etcd)" ]`, node3)}, false},
 	{"images-gone", []string{node3}, []step{on(removeAllPods+"crictl rmi -a >/dev/null; systemctl start kubelet", node3), kubeletLogged("CreatePodSandbox|ErrImagePull", node3)}, true},
-	{"kubeadm-reset", []string{node3}, []step{on("kubeadm reset -f >/dev/null", node3)}, false},
+	{"kubeadm-reset", []string{node3}, []step{on("kubeadm reset -f --skip-phases=remove-etcd-member >/dev/null; rm -rf /var/lib/etcd", node3)}, false},
 	{"etc-kubernetes-deleted", []string{node2}, []step{on("rm -rf /etc/kubernetes", node2), until(`[ -z "$(containers etcd)" ]`, node2)}, false},
 	{"manifests-deleted", []string{node1}, []step{on("rm -r $manifests", node1), until(`[ -z "$(containers etcd)" ]`, node1)}, false},
 	{"two-databases-corrupt", []string{node2}, []step{corruptTwoDatabases}, false},
-	{"node-ip-stale", []string{node3}, []step{on(`sed -i 's/--node-ip=[0-9.]*/--node-ip=192.0.2.7/' `+kubeletFlags+"; systemctl restart kubelet", node3)}, true},
+	{"node-ip-stale", []string{node3}, []step{on(`sed -i 's/\(--node-ip=[0-9.]*\)\.[0-9]*/\1.254/' `+kubeletFlags+"; systemctl restart kubelet", node3)}, true},
 	{"host-name-changed", []string{node2}, []step{
 		on("hostname cp-2.example.internal; sed -i 's/ *--hostname-override=[^ \"]*//' "+kubeletFlags+"; systemctl restart kubelet", node2), kubeletLogged("cp-2.*forbidden", node2),
 	}, false},

@@ -20,13 +20,12 @@ func unusedMachines(f *etcdops.Facts, n int) {
 	}
 }
 
-// TestSpareMachines: a machine is to join where more members may fail afterwards. A fourth one
-// only has to be kept alive.
+// TestSpareMachines: a machine is to join where the cluster is even in number, or has one member and can get three.
 func TestSpareMachines(t *testing.T) {
 	for _, c := range []struct {
 		members, spare int
 		joins          bool
-	}{{1, 1, false}, {3, 1, false}, {5, 1, false}, {2, 1, true}, {4, 1, true}, {3, 2, true}, {1, 2, true}} {
+	}{{1, 1, false}, {3, 1, false}, {5, 1, false}, {2, 1, true}, {4, 1, true}, {3, 2, false}, {1, 2, true}} {
 		t.Run(fmt.Sprintf("%d and %d", c.members, c.spare), func(t *testing.T) {
 			node := fmt.Sprintf("master-%d", c.members+1)
 			facts := brokenBy(c.members+c.spare, func(f *etcdops.Facts) { unusedMachines(f, c.spare) })

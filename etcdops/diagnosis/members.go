@@ -57,6 +57,8 @@ func (a memberAssessor) stateOf(s *seat, c *nodeCase) (etcdops.MemberState, msg.
 	switch {
 	case n.Distro.NeedsNoMember() && !s.listed:
 		return etcdops.StateNoEtcd, msg.M("distro.state.no-member", "agent", n.Distro.Agent)
+	case c.notNeeded && a.facts.IsRetired(n):
+		return etcdops.StateNoEtcd, why("retired")
 	case a.servesOtherData(e):
 		if a.cluster.excludes(e) {
 			return etcdops.StateWrongCluster, why("wrong-cluster", "id", e.ClusterID)

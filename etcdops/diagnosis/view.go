@@ -164,14 +164,16 @@ func isLogGone(f etcdops.Facts, c *nodeCase, formed bool) bool {
 	return formed && c.facts.LacksLog() && c.listed && !c.member.Unstarted() && !f.SetUpAgain(c.facts)
 }
 
-// isNotNeeded reports whether a machine without etcd may stay as it is: it is the only one, and the
-// members are all well and odd in number. One more could fail, and every write would need it.
+// isNotNeeded reports whether a node without a member may stay as it is. A worker and a retired node are meant to. A spare
+// machine may while the members are all well and odd in number, unless two spares could give an only member a quorum.
 func isNotNeeded(f etcdops.Facts, nodes nodeList, quorum etcdops.Quorum, c *nodeCase) bool {
-	if needsNoMember(c) {
+	plane, _ := f.ControlPlane.Node(c.facts.Node)
+	neverHadMember := func(c *nodeCase) bool { return len(f.Members) > 0 && !c.listed && (c.facts.Bare() || f.Spare(c.facts)) }
+	if needsNoMember(c) || quorum.Holds && f.IsRetired(c.facts) || neverHadMember(c) && plane.IsWorker() {
 		return true
 	}
-	neverHadMember := func(c *nodeCase) bool { return len(f.Members) > 0 && !c.listed && (c.facts.Bare() || f.Spare(c.facts)) }
-	return neverHadMember(c) && len(nodes.listNames(neverHadMember)) == 1 && quorum.Healthy == quorum.Voters && quorum.Voters%2 == 1
+	isEnough := quorum.Voters%2 == 1 && (quorum.Voters > 1 || len(nodes.listNames(neverHadMember)) == 1)
+	return neverHadMember(c) && quorum.Healthy == quorum.Voters && isEnough
 }
 
 // needsNoMember reports whether a node is set up to do without etcd: by its distribution, or as a control-plane node whose

@@ -26,6 +26,7 @@ func (v planView) renderConfirmation(w int) []string {
 	return slices.Concat(
 		v.Wrap(theme.Strong, v.Plan.Title, w+width),
 		v.RenderRollbackCosts(w+width),
+		v.RenderSideEffects(w+width),
 		v.Label("ui.plan.loss", width, v.RenderLoss(w)),
 		v.Label("ui.plan.source", width, source),
 		v.Label("ui.plan.nodes", width, text.Wrap(text.Clean(strings.Join(v.listChangedNodes(), ", ")), w)),
@@ -36,7 +37,7 @@ func (v planView) renderConfirmation(w int) []string {
 }
 
 // renderBriefConfirmation returns what stands below renderUncut, which has the loss: what starts, why a rollback
-// is limited, and what this one costs.
+// is limited, what this one costs, and the side effects.
 func (v planView) renderBriefConfirmation(w int) []string {
 	var lines []string
 	if !v.Plan.Destroys() { // One key starts it.
@@ -46,7 +47,7 @@ func (v planView) renderBriefConfirmation(w int) []string {
 		limit := msg.M("ui.plan.confirm.from-step", "at", at, "costs", v.Plan.NoReturnCosts, "why", v.Plan.NoReturn)
 		lines = append(lines, v.Wrap(theme.Warn, limit, w)...)
 	}
-	return append(lines, v.RenderRollbackCosts(w)...)
+	return slices.Concat(lines, v.RenderRollbackCosts(w), v.RenderSideEffects(w))
 }
 
 // renderRollbackTerms returns from which step a rollback is impossible or loses data, and why.

@@ -15,6 +15,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/dataloss"
+	"github.com/novatui/novatui/internal/sideeffect"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -61,6 +62,8 @@ type Plan struct {
 	NoReturnStage string    `json:"no_return_stage,omitempty"` // ID of the stage
 	// Loss is what the plan loses, and all that is shown of that. Lost is kept for scripts. Neither is part of Hash.
 	Loss dataloss.Statement `json:"loss,omitzero"`
+	// SideEffects are what the plan undoes or widens. They are not part of Hash, and plans of earlier versions lack them.
+	SideEffects []sideeffect.Effect `json:"side_effects,omitempty"`
 	// NoReturnCosts: there is a rollback from that stage on, but it costs what
 	// NoReturn says.
 	NoReturnCosts bool `json:"no_return_costs,omitempty"`

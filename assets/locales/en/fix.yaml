@@ -4,12 +4,13 @@ fix-cause.title: "Fix the cause on {{.nodes}}"
 fix-cause.done: "Fixed the cause on {{.nodes}}"
 help.fix-cause.short: "Fix the cause in a control-plane file, unit or image"
 help.repair.short: "Run the recommended fixes until Kubernetes works"
-help.flag.confirm-loop: "full `CLUSTER` name: run fixes that lose no data without asking"
+help.flag.confirm-loop: "full `CLUSTER` name: run fixes without data loss or side effects unasked"
 help.repair.long: |-
   Diagnoses the cluster, shows the plan of the recommended fix, asks, and runs it.
   Then it diagnoses again, until the cluster works or no fix is left to run.
 
-  --confirm covers the plans that lose no data and need no override. repair stops
+  --confirm covers the plans that lose no data, need no override and have no side
+  effect, such as unmasking a unit, adding a member or deleting logs. repair stops
   before any other, and prints the command for it.
 
   Exit status: 0 if etcd is healthy and Kubernetes works or is not on these nodes,
@@ -20,7 +21,7 @@ fix.action.edit: "Edit {{.path}}{{if .new}}: {{.old}} → {{.new}}{{else if .old
 fix.action.copy: "Copy {{.path}} from {{.peer}}{{if .adapted}}, with this node's name and address{{end}}"
 fix.action.issue: "Issue a new {{.path}} with kubeadm"
 fix.action.swap-off: "Turn swap off"
-fix.action.start-unit: "Start {{if .enables}}and enable {{end}}{{.name}}"
+fix.action.start-unit: "{{if .unmasks}}Unmask, start{{else}}Start{{end}} {{if .enables}}and enable {{end}}{{.name}}"
 fix.action.copy-image: "Copy the image {{.name}} from {{.peer}}"
 fix.action.restart-pod: "Restart {{.name}}"
 fix.action.restart-unit: "Restart {{.name}}"
@@ -61,7 +62,7 @@ fix.proof.back: "Each replaced file is as it was before the run"
 fix.headline: "Verified at {{.time}}, {{.took}} after the start: the cause is gone."
 fix.request.nothing: "the diagnosis finds no cause on {{.nodes}} that novatui can fix"
 fix.kept: "etcd's data is not touched. Any replaced file is kept on its node, in {{.dir}}."
-fix.way-back: "A rollback puts the files back{{if .held}}, except the manifest of the etcd that must stay down{{end}}. Started units and copied images stay."
+fix.way-back: "A rollback puts the files back{{if .held}}, except the manifest of the etcd that must stay down{{end}}. {{if .masks}}It masks again what was unmasked. Other started{{else}}Started{{end}} units and copied images stay."
 fix.guard.fault-returns: "etcd or the API server runs on {{.node}}, and the earlier files can take it down again."
 fix.guard.taken: "This run changes files of the control plane, which cannot be checked against the nodes. Resume it or roll it back where it was started, or plan again: `novatui repair`"
 fix.loop.works: "{{if .repaired}}Repaired{{else}}Nothing to repair{{end}}: etcd is healthy{{if .kubernetes}}, and Kubernetes works.{{else}}. These nodes have no API server, so Kubernetes was not checked.{{end}}{{if .unverified}} Deploys were not verified: controllers that have just started can need a minute.{{end}}"
@@ -70,7 +71,10 @@ fix.loop.stop.by-hand: "Not repaired: novatui cannot run the next step itself. F
 fix.loop.stop.run: "Not repaired: another run is under way or unfinished. Wait for it, resume it or roll it back, as shown above."
 fix.loop.stop.tried: "Not repaired: the recommended fix has run, and has not helped. The diagnosis above is the current one."
 fix.loop.stop.unknown: "No cause was found, but Kubernetes was not seen to work either. The diagnosis above says what is unknown."
-fix.loop.stop.loss: "Not repaired: the next plan needs your decision. {{.title}}; data loss: {{.loss}}. Run repair at a terminal without --confirm, or continue as shown above."
+fix.loop.stop.asks: "Not repaired: the next plan needs your decision. {{.title}}."
+fix.loop.stop.loss: "Data loss: {{.loss}}."
+fix.loop.stop.override: "It needs --override {{.flag}}"
+fix.loop.stop.how: "Run repair at a terminal without --confirm, or continue as shown above."
 guard.fix-one-cluster.title: "the fix must not start a second cluster"
 guard.fix-one-cluster.pass: "nothing shows that a member which this starts belongs to another cluster"
 guard.fix-one-cluster.block: "the fix would start etcd on {{.node}}, which is not known to be a member of the current cluster. First move etcd's manifest there to /etc/kubernetes"

@@ -25,7 +25,7 @@ diagnosis.new-machine.spare.was: "{{.who}} had no etcd and was not a member."
 diagnosis.new-machine.spare.why: "The node is in your node list but is not a member, and no etcd unit, config, process or data was found."
 diagnosis.do.join: "Join {{.node}} as a member (`novatui plan join --node {{.node}}`): it is set up like the other members and syncs from them."
 diagnosis.rec.join: "Join {{.nodes}} as a new member: the others are healthy. It is set up like them and syncs from them."
-diagnosis.rec.healthy-spare: "{{if .warned}}All members are healthy, but check the warnings.{{else}}Nothing to do: all members are healthy.{{end}} {{.node}} can stay without etcd: an even member count adds no fault tolerance."
+diagnosis.rec.healthy-spare: "{{if .warned}}All members are healthy, but check the warnings.{{else}}Nothing to do: all members are healthy.{{end}} {{.node}} can stay without etcd: it is not a member."
 diagnosis.rec.join-again: "Join {{.nodes}} again: the node no longer has etcd. It is set up like the others, its old member is removed, and it syncs from them."
 inventory.member-url: "The entry for {{.node}} has an etcd URL but no {{.key}}. Set both peer_url and client_url, or neither."
 

@@ -75,7 +75,7 @@ command.join-mark: "задать метки и taint объекту Node, ког
 kubejoin.stage.node: "Зарегистрировать Node"
 guard.identity.no-manifest: "на {{.node}} нет манифеста etcd"
 guard.no-worker.title: "узел не должен быть рабочим узлом кластера"
-guard.no-worker.block: "kubelet на {{.node}} работает с kubeconfig, как на рабочем узле. Узел получит ключи CA кластера и другие учётные данные"
+guard.no-worker.block: "на {{.node}} есть kubelet.conf и нет ключа CA, как на рабочем узле. Узел получит ключи CA кластера и другие учётные данные"
 guard.no-worker.pass: "{{.node}} не является рабочим узлом"
 loss.settle.unread: "Если в {{.path}} на {{.node}} есть данные, скопируйте их в ./etcd и выполните `novatui diagnose --from ./etcd`."
 command.join-kubelet: "дождаться, пока kubelet откроет порт"

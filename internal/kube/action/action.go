@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/novatui/novatui/internal/sideeffect"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -59,6 +60,16 @@ type Action struct {
 	Owner   string `json:"owner,omitempty"`
 	// Version is the tag that the image of a moved manifest must have, if it is known.
 	Version string `json:"version,omitempty"`
+	// SideEffects are what it may undo or widen, besides an unmasking.
+	SideEffects []sideeffect.Effect `json:"side_effects,omitempty"`
+}
+
+// Unmasks reports whether the action starts a masked unit.
+func (a Action) Unmasks() bool { return a.Kind == StartUnit && strings.HasPrefix(a.UnitFile, "masked") }
+
+// FormatMaskLine returns the shell line that takes an unmasking back.
+func (a Action) FormatMaskLine() string {
+	return "systemctl mask --now " + formatScope(a.UnitFile) + remote.Quote(a.Name)
 }
 
 // ChangesFile reports whether the action writes, moves or removes Path.
@@ -128,9 +139,17 @@ func (a Action) FormatLines(backup string) []string {
 func formatStart(unit, state string) []string {
 	switch {
 	case strings.HasPrefix(state, "masked"):
-		return []string{"systemctl unmask " + unit, "systemctl enable --now " + unit}
+		return []string{"systemctl unmask " + formatScope(state) + unit, "systemctl enable --now " + unit}
 	case state == "disabled":
 		return []string{"systemctl enable --now " + unit}
 	}
 	return []string{"systemctl start " + unit}
+}
+
+// formatScope returns the option for a mask that ends with the next boot.
+func formatScope(state string) string {
+	if state == "masked-runtime" {
+		return "--runtime "
+	}
+	return ""
 }

@@ -130,6 +130,9 @@ func (u Unit) Up() bool { return u.Active == "active" || u.Active == "reloading"
 // Down reports whether the unit exists and does not run.
 func (u Unit) Down() bool { return u.Name != "" && !u.Up() }
 
+// IsMasked reports whether an administrator has forbidden any start of the unit.
+func (u Unit) IsMasked() bool { return strings.HasPrefix(u.File, "masked") }
+
 // Stopped reports whether the unit was stopped or never started, as opposed to having failed.
 func (u Unit) Stopped() bool { return u.Active == "inactive" || u.Active == "deactivating" }
 
@@ -144,6 +147,10 @@ type Component struct {
 	// Away is where its manifest was moved to. Copies lists the candidates if there are several.
 	Away   string `json:"away,omitempty"`
 	Copies string `json:"copies,omitempty"`
+	// Moved is the file at Away; nil if it was not read.
+	Moved *Manifest `json:"moved,omitempty"`
+	// Last has the image and the flags of its last container or its mirror pod, while it has no manifest; nil if neither is left.
+	Last *Manifest `json:"last,omitempty"`
 }
 
 // Younger reports whether the component runs, and has for less than d.
@@ -274,6 +281,13 @@ func (n Node) LacksDirectory() bool {
 	return n.Kubelet.Name != "" && len(n.Manifests) == 0 && !slices.ContainsFunc(n.Files, func(f File) bool {
 		return f.State == FilePresent && strings.HasPrefix(f.Path, n.Root+"/etc/kubernetes/")
 	})
+}
+
+// IsWorker reports whether the node's kubelet has joined a cluster, and the node has no key of its CA.
+func (n Node) IsWorker() bool {
+	config, _ := n.File(n.Root + "/etc/kubernetes/kubelet.conf")
+	_, hasCert := n.Cert("kubernetes/kubelet.conf")
+	return (hasCert || config.State == FilePresent) && !n.HasCAKey
 }
 
 // Manifest returns the manifest of a component: the one with the usual file name, or else any that defines its pod.

@@ -107,6 +107,14 @@ func ParseManifest(file string, content []byte) Manifest {
 	return m
 }
 
+// describeContainer returns the image and the flags of a container that no file defines; nil if it has no flags.
+func describeContainer(c core.Container) *Manifest {
+	if flags := readFlags(c, nil); len(flags) > 0 {
+		return &Manifest{Flags: flags, Image: clip(c.Image)}
+	}
+	return nil
+}
+
 func readMounts(c core.Container, volumes []core.Volume) []Mount {
 	var mounts []Mount
 	for _, in := range c.VolumeMounts[:min(len(c.VolumeMounts), maxFlags)] {

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"time"
 
+	core "k8s.io/api/core/v1"
+
 	"github.com/novatui/novatui/internal/text/untrusted"
 	"github.com/novatui/novatui/remote"
 )
@@ -88,6 +90,10 @@ func parseProbe(out []byte) (n Node, admin []byte, err error) {
 			}
 		case "component":
 			n.Components = append(n.Components, parseComponent(s))
+		case "moved", "last":
+			if last := len(n.Components) - 1; last >= 0 {
+				n.Components[last].addEarlier(s)
+			}
 		case "admin":
 			admin, _ = s.decodeFile()
 		case "host":
@@ -145,6 +151,15 @@ func parseComponent(s section) Component {
 		c.AgeSeconds = -1
 	}
 	return c
+}
+
+// addEarlier adds what is left of a component without a manifest: a file elsewhere, or a container.
+func (c *Component) addEarlier(s section) {
+	if s.name == "last" && len(s.quoted) > 1 {
+		c.Last = describeContainer(core.Container{Image: s.quoted[0], Command: s.quoted[1:]})
+	} else if content, ok := s.decodeFile(); ok && s.name == "moved" {
+		c.Moved = new(ParseManifest(s.arg, content))
+	}
 }
 
 // ParseCerts reads the output of kube-certs.sh show.

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	coordination "k8s.io/api/coordination/v1"
+	core "k8s.io/api/core/v1"
 
 	"github.com/novatui/novatui/etcdops/history"
 )
@@ -26,6 +27,15 @@ func ParseLease(value []byte) (Lease, bool) {
 		}
 	}
 	return l, true
+}
+
+// ParseMirrorPod returns the image and the flags of a pod as etcd stores it; nil if it cannot be read.
+func ParseMirrorPod(value []byte) *Manifest {
+	var pod core.Pod
+	if !history.ReadObject(value, &pod) || len(pod.Spec.Containers) == 0 {
+		return nil
+	}
+	return describeContainer(pod.Spec.Containers[0])
 }
 
 // ParseKeyName returns the name of the key with which a stored object is encrypted.

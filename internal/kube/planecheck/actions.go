@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/kube/action"
 	"github.com/novatui/novatui/internal/kube/controlplane"
+	"github.com/novatui/novatui/internal/sideeffect"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -16,6 +17,16 @@ import (
 func (f *Finding) act(actions ...action.Action) *Finding {
 	f.Actions = append(f.Actions, actions...)
 	return f
+}
+
+// declare gives the finding's last change of a file side effects.
+func (f *Finding) declare(effects ...sideeffect.Effect) {
+	for i, a := range slices.Backward(f.Actions) {
+		if a.ChangesFile() {
+			f.Actions[i].SideEffects = append(a.SideEffects, effects...)
+			return
+		}
+	}
 }
 
 // advise adds lines that only a person runs. The fix is then theirs as a whole, with the actions that it has so far.
@@ -36,7 +47,8 @@ func (n *node) renderCommands() {
 		needsPlan := false
 		for _, a := range f.Actions {
 			own := a.FormatLines(n.backupOfFile(a.Path))
-			lines, needsPlan = append(lines, own...), needsPlan || own == nil
+			// A line to paste would not say what it undoes.
+			lines, needsPlan = append(lines, own...), needsPlan || own == nil || len(a.SideEffects) > 0
 		}
 		if needsPlan {
 			f.Commands = FormatPlanCommand(n.Name)
@@ -91,6 +103,15 @@ func editFile(file, script, from, to string) action.Action {
 
 func startUnit(u controlplane.Unit) action.Action {
 	return action.Action{Kind: action.StartUnit, Name: strings.TrimSuffix(u.Name, ".service"), UnitFile: u.File}
+}
+
+// reportStopped reports a stopped unit below the static pods.
+func (n *node) reportStopped(layer etcdops.Layer, id, words string, u controlplane.Unit) {
+	start := startUnit(u)
+	if start.Unmasks() {
+		words = "unit-masked"
+	}
+	n.reportSupervisor(layer, id, words, "unit", start.Name).citeWords("unit", describeUnit(u)).act(start)
 }
 
 func restartPods(names ...string) action.Action {

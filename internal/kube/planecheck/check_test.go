@@ -138,6 +138,13 @@ func (s scene) remove(name string) {
 	s.Manifests = slices.DeleteFunc(s.Manifests, func(m cp.Manifest) bool { return m.NamedAfter(name) })
 }
 
+func (s scene) move(name, to string) {
+	c := &s.Components[slices.IndexFunc(s.Components, func(c cp.Component) bool { return c.Name == name })]
+	c.Away, c.Moved = to, new(*s.manifest(name))
+	s.remove(name)
+	s.stop(name)
+}
+
 func (s scene) removeFile(name string) {
 	s.Files = append(s.Files, cp.File{Path: "/etc/kubernetes/pki/" + name, State: cp.FileMissing, Changed: now.Add(-time.Minute)})
 }
@@ -241,8 +248,16 @@ var cases = []verdictCase{
 		s.stop(cp.Scheduler)
 		s.Details.KubeletLog = lines(`"Could not process manifest file" err="invalid pod" path="/etc/kubernetes/manifests/kube-scheduler.yaml"`)
 	}, noDeploys, "manifest manifest-invalid", ""},
-	{"manifest moved", func(s scene) { s.remove(cp.Scheduler); s.stop(cp.Scheduler); s.Components[2].Away = "/root/s.yaml" },
+	{"manifest moved", func(s scene) { s.move(cp.Scheduler, "/root/s.yaml") },
 		noDeploys, "manifest manifest-missing", "mv -n /root/s.yaml /etc/kubernetes/manifests/kube-scheduler.yaml"},
+	{"manifest moved one directory up", func(s scene) { s.move(cp.Scheduler, "/etc/kubernetes/kube-scheduler.yaml") },
+		noDeploys, "manifest manifest-missing", "mv -n /etc/kubernetes/kube-scheduler.yaml"},
+	{"manifest that may be a backup", func(s scene) { s.move(cp.Scheduler, "/root/kube-scheduler.yaml") },
+		noDeploys, "manifest manifest-missing", "novatui plan fix-cause"},
+	{"manifest from before the encryption", func(s scene) {
+		s.move(cp.APIServer, "/etc/kubernetes/kube-apiserver.yaml")
+		s.ControlPlane.Keys = []string{"key1"}
+	}, down, "manifest manifest-missing", ""},
 	{"manifest deleted", func(s scene) { s.remove(cp.Scheduler); s.stop(cp.Scheduler) },
 		noDeploys, "manifest manifest-missing", "kubeadm init phase control-plane scheduler --config"},
 	{"copy of a manifest", scene.copyEtcdManifest, stillWorks, "manifest manifest-duplicate", "mv -n /etc/kubernetes/manifests/etcd.yaml.bak /etc/kubernetes/etcd.yaml.bak."},

@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/kube/controlplane"
 	"github.com/novatui/novatui/internal/kube/invariant"
+	"github.com/novatui/novatui/internal/sideeffect"
 )
 
 var layerOf = map[string]etcdops.Layer{
@@ -121,13 +122,41 @@ func (n componentCheck) checkEtcdServers() bool {
 	}
 	m, _ := n.Manifest(controlplane.APIServer)
 	flag, _ := m.Flag("etcd-servers")
-	f := n.report(etcdops.LayerAPIServer, "apiserver-etcd-endpoint", "etcd-endpoint", "path", m.Path, "line", flag.Line, "urls", urls, "right", right)
+	// After a move to an external etcd, the old members may still run with the state of that day.
+	isOwn := slices.ContainsFunc(etcdops.HostsOf(urls), n.isMemberHost)
+	isThisEtcd, words := isOwn || n.cluster.anyNode((*node).usesThisEtcd), "etcd-endpoint"
+	if !isThisEtcd {
+		words = "etcd-unreachable"
+	}
+	f := n.report(etcdops.LayerAPIServer, "apiserver-etcd-endpoint", words, "path", m.Path, "line", flag.Line, "urls", urls, "right", right)
 	for _, dial := range dials {
 		f.cite("dial", describeReply(dial))
 	}
-	if len(right) > 0 && flag.Line > 0 && !slices.ContainsFunc(right, func(url string) bool { return !plainURL.MatchString(url) }) {
-		setting := "--etcd-servers=" + strings.Join(right, ",")
-		f.act(editFile(m.Path, fmt.Sprintf(`%ds#--etcd-servers=[^ "]*#%s#`, flag.Line, setting), "--etcd-servers="+flag.Value, setting), restartKubelet)
+	if !isThisEtcd || len(right) == 0 || flag.Line == 0 || slices.ContainsFunc(right, func(url string) bool { return !plainURL.MatchString(url) }) {
+		return true
+	}
+	setting := "--etcd-servers=" + strings.Join(right, ",")
+	f.act(editFile(m.Path, fmt.Sprintf(`%ds#--etcd-servers=[^ "']*#%s#`, flag.Line, setting), "--etcd-servers="+flag.Value, setting), restartKubelet)
+	// Two nodes seldom have the same typo, but do in the middle of such a move.
+	if !isOwn && n.cluster.anyNode(func(peer *node) bool { return peer != n.node && slices.Equal(peer.EtcdServers(), urls) }) {
+		f.declare(sideeffect.New(sideeffect.EtcdServers, n.Name, "etcd-servers", "old", urls, "new", right))
 	}
 	return true
+}
+
+// usesThisEtcd reports whether the node's API server is configured with one of the members.
+func (n *node) usesThisEtcd() bool {
+	return slices.ContainsFunc(n.EtcdServers(), func(url string) bool { return n.findMemberAt(url) != nil })
+}
+
+// isMemberHost reports whether a host in one of this node's URLs is a machine with a member.
+func (n *node) isMemberHost(host string) bool {
+	return n.cluster.anyNode(func(other *node) bool {
+		m, isMember := n.cluster.facts.MemberOf(other.host.Node)
+		names := append(etcdops.HostsOf(slices.Concat(m.ClientURLs, m.PeerURLs)), other.host.Host.Hostname)
+		if other == n {
+			names = append(names, "localhost", "127.0.0.1", "::1")
+		}
+		return isMember && (slices.Contains(names, host) || other.host.HasAddress(host))
+	})
 }

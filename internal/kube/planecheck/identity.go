@@ -2,12 +2,14 @@ package planecheck
 
 import (
 	"cmp"
+	"net/netip"
 	"slices"
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/kube/controlplane"
+	"github.com/novatui/novatui/internal/sideeffect"
 )
 
 // This file compares the name and the address that the kubelet uses with those that its node has.
@@ -66,11 +68,31 @@ func (n kubeletCheck) checkNodeIP() {
 	}
 	f := n.report(etcdops.LayerKubelet, "node-ip-stale", "node-ip", "address", stale[0]).
 		cite("config", cmp.Or(flags.NodeIPFile, n.Kubelet.Name)+": --node-ip="+flags.NodeIP)
-	address := n.findAddress()
+	address, isNear := n.findReplacement(stale[0])
 	if flags.NodeIPFile == "" || stale[0] != flags.NodeIP || !controlplane.IsPlainHost(flags.NodeIP) || !controlplane.IsPlainHost(address) {
 		f.Do = append(f.Do, msg.M("plane.node-ip.by-hand"))
 		return
 	}
 	script := `s/\(--node-ip[= ]\)` + strings.ReplaceAll(flags.NodeIP, ".", `\.`) + `/\1` + address + "/"
 	f.act(editFile(flags.NodeIPFile, script, "--node-ip="+flags.NodeIP, "--node-ip="+address), restartKubelet)
+	if !isNear { // The interface with the old address may only be down.
+		f.declare(sideeffect.New(sideeffect.NodeNetwork, n.Name, "network", "name", kubelet, "old", flags.NodeIP, "new", address))
+	}
+}
+
+// findReplacement returns the address that takes the place of one which the node has lost, and whether it is in the same
+// network: that of the control plane if it is, and else the node's only address there.
+func (n *node) findReplacement(lost string) (address string, isNear bool) {
+	old, _ := netip.ParseAddr(lost)
+	var near []string
+	for _, a := range n.host.Host.Addresses {
+		ip, _ := netip.ParseAddr(a.IP)
+		if network, err := ip.Prefix(a.Bits); err == nil && a.Bits > 0 && !a.Extra && network.Contains(old) {
+			near = append(near, a.IP)
+		}
+	}
+	if address = n.findAddress(); len(near) == 1 {
+		return near[0], true
+	}
+	return address, slices.Contains(near, address)
 }

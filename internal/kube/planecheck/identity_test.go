@@ -8,7 +8,7 @@ import (
 )
 
 func (s scene) giveKubelet(flags cp.KubeletFlags) {
-	s.KubeletFlags, s.host.Host.Addresses = flags, []etcdops.AddressFacts{{IP: "10.78.0.11"}}
+	s.KubeletFlags, s.host.Host.Addresses = flags, []etcdops.AddressFacts{{IP: "10.78.0.11", Bits: 24}}
 	s.Files = append(s.Files, cp.File{Path: "/var/lib/kubelet/kubeadm-flags.env", State: cp.FilePresent})
 }
 
@@ -32,7 +32,7 @@ func TestKubeletNameAndAddress(t *testing.T) {
 			s.Details.KubeletLog = lines(refusal)
 		}, stillWorks, "kubelet node-name-changed", ""},
 		{"a stale address", func(s scene) {
-			s.giveKubelet(cp.KubeletFlags{Name: "kube1", NodeIP: "192.0.2.7", NodeIPFile: "/etc/default/kubelet"})
+			s.giveKubelet(cp.KubeletFlags{Name: "kube1", NodeIP: "10.78.0.7", NodeIPFile: "/etc/default/kubelet"})
 		}, stillWorks, "kubelet node-ip-stale", `\110.78.0.11/' /etc/default/kubelet`},
 	})
 }

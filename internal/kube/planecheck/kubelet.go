@@ -86,7 +86,7 @@ func (n kubeletCheck) checkKubelet() {
 		}
 		f.act(restartKubelet)
 	case n.Kubelet.Stopped(), n.kubeletFailedOnStop():
-		n.reportSupervisor(layer, "kubelet-down", "kubelet-stopped").citeWords("unit", describeUnit(n.Kubelet)).act(startUnit(n.Kubelet))
+		n.reportStopped(layer, "kubelet-down", "kubelet-stopped", n.Kubelet)
 	case isRemoved(kubelet, flag) && slices.Contains(n.Details.KubeadmFlags, "--"+flag):
 		file := n.path(kubeadmFlags)
 		n.reportSupervisor(layer, "unknown-flag", "flag-removed", "name", kubelet, "flag", flag, "path", file).cite("kubelet", flagLine).

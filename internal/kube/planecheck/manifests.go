@@ -161,13 +161,13 @@ func (n manifestCheck) checkMissing(name string) {
 		n.report(layer, id, "held", args...).cite("manifest", c.Away)
 	case c.Copies != "":
 		n.report(layer, id, "moved-several", args...).cite("manifest", c.Copies)
-	case c.Away != "":
-		f := n.report(layer, id, "moved", args...).cite("manifest", c.Away)
-		if back := (action.Action{Kind: action.Move, Path: c.Away, Target: file, Version: n.findVersion()}); path.Base(c.Away) == path.Base(file) {
-			f.act(back)
-		} else { // It may be an old backup, which a person has to look at.
-			f.advise(back.FormatLines("")...)
+	case c.Away != "" && !n.cluster.operated() && n.sources().isOutdated(c):
+		f := n.report(layer, id, "outdated-copy", append(args, "copy", c.Away)...).cite("manifest", c.Away).act(n.sources().copyManifest(name)...)
+		if len(f.Actions) == 0 {
+			f.Do = append(f.Do, msg.M("plane.outdated-copy.by-hand", "path", file, "copy", c.Away))
 		}
+	case c.Away != "":
+		n.reportMoved(c, file, args)
 	case n.cluster.operated():
 	default:
 		f := n.report(layer, id, "missing", args...).citeWords("manifest", msg.M("evidence.not-found", "name", file)).act(n.sources().copyManifest(name)...)
@@ -177,12 +177,16 @@ func (n manifestCheck) checkMissing(name string) {
 	}
 }
 
-// findVersion returns the image tag of the node's other components; empty if it has none.
-func (n manifestCheck) findVersion() string {
-	for _, name := range allComponents {
-		if m, _ := n.Manifest(name); strings.Contains(path.Base(m.Image), ":") && !strings.Contains(m.Image, "@") {
-			return m.Image[strings.LastIndex(m.Image, ":")+1:]
-		}
+// reportMoved reports a manifest that lies elsewhere, and belongs at file.
+func (n manifestCheck) reportMoved(c controlplane.Component, file string, args []any) {
+	f := n.report(etcdops.LayerManifest, "manifest-missing", "moved", args...).cite("manifest", c.Away)
+	back := action.Action{Kind: action.Move, Path: c.Away, Target: file, Version: n.findVersion()}
+	if path.Base(c.Away) != path.Base(file) { // It may be an old backup, which a person has to look at.
+		f.advise(back.FormatLines("")...)
+		return
 	}
-	return ""
+	if c.Moved != nil {
+		back.SideEffects = n.sources().declareMovedFlags(c)
+	}
+	f.act(back)
 }

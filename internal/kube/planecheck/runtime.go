@@ -30,15 +30,10 @@ func (n runtimeCheck) checkRuntime() {
 	name := strings.TrimSuffix(n.Runtime.Name, ".service")
 	switch noCRI := recognize(n.Details.KubeletLog, speaker.Kubelet, "runtime-down/cri"); {
 	case (n.Runtime.Down() && !answered || n.Details.CRIError != "") && n.checkRuntimeState():
+	case n.Runtime.Stopped() && !answered:
+		n.reportStopped(etcdops.LayerRuntime, "runtime-down", "runtime-stopped", n.Runtime)
 	case n.Runtime.Down() && !answered:
-		words := "runtime-failed"
-		if n.Runtime.Stopped() {
-			words = "runtime-stopped"
-		}
-		f := n.reportSupervisor(etcdops.LayerRuntime, "runtime-down", words, "unit", name).citeWords("unit", describeUnit(n.Runtime))
-		if n.Runtime.Stopped() {
-			f.act(startUnit(n.Runtime))
-		}
+		n.reportSupervisor(etcdops.LayerRuntime, "runtime-down", "runtime-failed", "unit", name).citeWords("unit", describeUnit(n.Runtime))
 	case len(noCRI) > 0 && n.Details.CRIDisabled:
 		file := n.path(containerdConfig)
 		n.reportSupervisor(etcdops.LayerRuntime, "runtime-down", "cri-disabled", "path", file).citeLog("kubelet", noCRI).

@@ -48,20 +48,6 @@ func (n sources) listHealthyPeers() []*node {
 	})
 }
 
-// copyManifest returns the action that gives the node a healthy peer's manifest; none if there is no such peer.
-func (n sources) copyManifest(name string) []action.Action {
-	for _, peer := range n.listHealthyPeers() {
-		m, ok := peer.Manifest(name)
-		process, _ := peer.Component(name)
-		t, translates := n.translateFrom(peer)
-		if ok && m.Error == "" && translates && (process.Running || name == controlplane.Etcd && peer.host.Endpoint.Healthy) {
-			file := n.path(n.host.Platform.Traits().Manifest(name))
-			return []action.Action{{Kind: action.Copy, Path: file, Peer: peer.Name, Source: m.Path, Script: t.FormatScript()}, restartKubelet}
-		}
-	}
-	return nil
-}
-
 // copyEtcdManifest is copyManifest for a member that the cluster still lists.
 func (n sources) copyEtcdManifest() []action.Action {
 	actions := n.copyManifest(controlplane.Etcd)
@@ -223,10 +209,14 @@ func (n sources) namesPeer(d etcdops.Difference) bool {
 		slices.ContainsFunc(peer.Host.Addresses, func(a etcdops.AddressFacts) bool { return strings.Contains(d.PeerValue, a.IP) })
 }
 
+func (n *node) findPeer(d etcdops.Difference) *node {
+	return n.cluster.nodes[slices.IndexFunc(n.cluster.nodes, func(peer *node) bool { return peer.Name == d.Peer })]
+}
+
 // fixLikePeer adds the actions that give a flag or the image its value on the peers, with this node's name and address.
 func (n sources) fixLikePeer(f *Finding, d etcdops.Difference) {
 	if n.namesPeer(d) {
-		t, translates := n.translateFrom(n.cluster.nodes[slices.IndexFunc(n.cluster.nodes, func(peer *node) bool { return peer.Name == d.Peer })])
+		t, translates := n.translateFrom(n.findPeer(d))
 		if d.PeerValue = t.Apply(d.PeerValue); !translates || n.namesPeer(d) {
 			return
 		}

@@ -24,17 +24,24 @@ func (n manifestCheck) checkImage(name string, m controlplane.Manifest) {
 		f.citeWords("peers", d.Describe())
 	}
 	failed := grep(grep(n.Details.KubeletLog, m.Image), "ErrImage", "ImagePull", "InvalidImageName", "PullImage")
-	switch f.citeLog("kubelet", failed); {
-	case len(failed) == 0: // The pull may still succeed, as on the first node of an upgrade.
+	if f.citeLog("kubelet", failed); len(failed) == 0 { // The pull may still succeed, as on the first node of an upgrade.
 		f.citeWords("runtime", msg.M("evidence.no-image", "image", m.Image)).Confidence = etcdops.Likely
-	case differs:
-		n.sources().fixLikePeer(f, d)
 	}
 	if !differs && !n.etcdMustStayDown() {
 		f.act(n.sources().copyImage(name, m.Image)...)
 	}
-	if len(f.Actions) == 0 && len(failed) > 0 {
+	if len(f.Actions) > 0 || len(failed) == 0 {
+		return
+	}
+	if differs && !n.changesMinor(name, m.Image, n.findPeer(d)) {
+		n.sources().fixLikePeer(f, d)
+	}
+	if len(f.Actions) == 0 {
 		f.act(n.sources().usePresentImage(name, m)...)
+	}
+	if len(f.Actions) == 0 && differs { // Another minor version is the last resort.
+		n.sources().fixLikePeer(f, d)
+		f.declare(n.declareVersion(name, m.Image, n.findPeer(d))...)
 	}
 }
 

@@ -42,7 +42,15 @@ func NeedsOnlyConfirmation(findings []engine.Finding) bool {
 	return !slices.ContainsFunc(rest, engine.Finding.Stops) || workflows.OnlyIfGone(rest)
 }
 
-// RenderFindings returns the blocks, those without an override first, and the warnings, each merged across nodes.
+// RenderSideEffects returns what the plan undoes or widens.
+func (v View) RenderSideEffects(w int) (lines []string) {
+	for _, e := range v.Plan.SideEffects {
+		lines = append(lines, v.Wrap(theme.Warn, e.Text, w)...)
+	}
+	return lines
+}
+
+// RenderFindings returns the blocks, those without an override first, with the side effects, and the warnings, each merged across nodes.
 func (v View) RenderFindings(w int) (blocks, warnings []string) {
 	var hard, soft, asked, warned []msg.Msg
 	for _, f := range v.Plan.Guards {
@@ -55,6 +63,11 @@ func (v View) RenderFindings(w int) (blocks, warnings []string) {
 			soft = append(soft, f.Reason)
 		case f.Result != engine.Pass && !v.repeatsLoss(f):
 			warned = append(warned, f.Reason)
+		}
+	}
+	for _, q := range workflows.ListQuestions(engine.Plan{Procedure: v.Plan.Procedure, SideEffects: v.Plan.SideEffects}) {
+		if q.Override == "" { // The others are among the checks.
+			asked = append(asked, q.Text)
 		}
 	}
 	render := func(mark theme.Mark, token theme.Token, messages []msg.Msg) []string {

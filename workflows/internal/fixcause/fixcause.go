@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/kube/action"
+	"github.com/novatui/novatui/internal/sideeffect"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/guard"
 	"github.com/novatui/novatui/workflows/internal/query"
@@ -40,6 +41,17 @@ func FilterFixable(v etcdops.Verdict, nodes []string) []string {
 // KeepsEtcdDown reports whether the fix on some nodes takes away a manifest of etcd.
 func KeepsEtcdDown(v etcdops.Verdict, nodes []string) bool {
 	return slices.ContainsFunc(nodes, func(node string) bool { return slices.ContainsFunc(listChanges(v, node), change.keepsEtcdDown) })
+}
+
+// ListSideEffects returns what the fix on a node undoes or widens.
+func ListSideEffects(v etcdops.Verdict, node string) []sideeffect.Effect {
+	var effects []sideeffect.Effect
+	for _, c := range listChanges(v, node) {
+		if effects = append(effects, c.SideEffects...); c.Unmasks() {
+			effects = append(effects, sideeffect.New(sideeffect.MaskedUnit, node, "unmask", "unit", c.Name))
+		}
+	}
+	return effects
 }
 
 func listChanges(v etcdops.Verdict, node string) []change {
@@ -111,13 +123,13 @@ func groupChanges(v etcdops.Verdict, nodes []string) [][]change {
 }
 
 // BuildRollback returns the stages that take back a run, one node at a time and the last one first. A node on which no file
-// was touched is left alone.
+// or mask was touched is left alone.
 func (sb Steps) BuildRollback() []engine.Stage {
 	u := sb.In.Undone
 	var stages []engine.Stage
 	var checks []engine.NodeCommand
 	for _, node := range slices.Backward(slices.Concat(groupNodes(u.Verdict, u.Request.Nodes)...)) {
-		changes := slices.DeleteFunc(listChanges(u.Verdict, node), func(c change) bool { return c.ChangesFile() && !u.HasBegun(c.kind(), node) })
+		changes := slices.DeleteFunc(listChanges(u.Verdict, node), func(c change) bool { return (c.ChangesFile() || c.Unmasks()) && !u.HasBegun(c.kind(), node) })
 		for _, s := range sb.undo(changes, u.Request.Tag) {
 			s.Guards, checks = sb.Guards(guard.RequireSameMachine(u.Facts, []string{node})), append(checks, s.Checks...)
 			stages = append(stages, engine.Stage{ID: "back-" + strconv.Itoa(len(stages)+1), Title: s.Title, Steps: []engine.Step{s}})

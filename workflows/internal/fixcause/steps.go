@@ -1,6 +1,7 @@
 package fixcause
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -47,7 +48,7 @@ func (c change) keepsEtcdDown() bool {
 // describe returns what the change does, without its node.
 func (c change) describe() msg.Msg {
 	return msg.M("fix.action."+string(c.Kind), "path", c.Path, "target", c.Target, "name", c.Name, "peer", c.Peer,
-		"old", c.Old, "new", c.New, "adapted", c.Script != "", "enables", c.UnitFile == "disabled" || strings.HasPrefix(c.UnitFile, "masked"))
+		"old", c.Old, "new", c.New, "adapted", c.Script != "", "enables", c.UnitFile == "disabled" || c.Unmasks(), "unmasks", c.Unmasks())
 }
 
 // fileChange is one call of fix-file.sh.
@@ -121,6 +122,31 @@ func (sb Steps) perform(c change) engine.Step {
 		s.Do = func(ctx context.Context, x *engine.Exec) error {
 			return x.Copy(ctx, send.Node, send.Command, receive.Node, receive.Command, 0)
 		}
+	}
+	if c.Script != "" && path.Base(path.Dir(c.Path)) == "manifests" {
+		return sb.parseFirst(s, c)
+	}
+	return s
+}
+
+// parseFirst makes a step fail before it changes anything if its script would leave a manifest that the kubelet rejects.
+func (sb Steps) parseFirst(s engine.Step, c change) engine.Step {
+	preview := sb.buildFileCommand(cmp.Or(c.Peer, c.node), fileChange{keep: "-", path: cmp.Or(c.Source, c.Path)}, "preview", remote.Read, c.Script)
+	preview.Command.Quiet = true // A flag may have a secret.
+	commands, install := s.Commands, s.Do
+	s.Commands = append([]engine.NodeCommand{preview}, commands...)
+	s.Do = func(ctx context.Context, x *engine.Exec) error {
+		edited, err := x.Run(ctx, preview.Node, preview.Command)
+		if err != nil {
+			return fmt.Errorf("trying the edit of %s: %w", c.Path, err)
+		}
+		if m := controlplane.ParseManifest(c.Path, edited.Stdout); m.Error != "" {
+			return msg.Error{Msg: msg.M("fix.edit-invalid", "path", c.Path, "error", m.Error)}
+		}
+		if install != nil {
+			return install(ctx, x)
+		}
+		return x.RunAll(ctx, commands)
 	}
 	return s
 }
@@ -262,13 +288,29 @@ func (sb Steps) putBack(c change, tag string) engine.Step {
 	return s
 }
 
-// undo returns the steps that take changes of one node back: its files in reverse order, and then the restarts that make
-// their readers see them. Units that were started stay up, and images stay.
+// maskAgain returns the step that takes an unmasking back.
+func (sb Steps) maskAgain(c change) engine.Step {
+	build := func(line string, effect remote.Effect) remote.Command {
+		return remote.Command{Argv: []string{"/bin/sh", "-c", line}, Summary: line, Effect: effect, Timeout: commandTimeout}
+	}
+	s := stepkit.New("fix-mask", c.node, remote.Change, "unit", c.Name)
+	s.ID = planning.StepID(c.kind()+"-back", c.node)
+	s.Commands = []engine.NodeCommand{sb.On(c.node, build(c.FormatMaskLine(), remote.Change), nil)}
+	isMasked := "systemctl is-enabled " + remote.Quote(c.Name) + " | grep -q ^masked || exit " + strconv.Itoa(script.Differs)
+	s.Checks = []engine.NodeCommand{sb.On(c.node, stepkit.Quiet(build(isMasked, remote.Read)), nil)}
+	s.Probe = probeAll(s.Checks)
+	return s
+}
+
+// undo returns the steps that take changes of one node back: its files in reverse order, the restarts that make their
+// readers see them, and the masks. Other units that were started stay up, and images stay.
 func (sb Steps) undo(changes []change, tag string) []engine.Step {
-	var files, restarts []engine.Step
+	var files, restarts, masks []engine.Step
 	for _, c := range changes {
 		switch {
 		case c.keepsEtcdDown():
+		case c.Unmasks():
+			masks = slices.Insert(masks, 0, sb.maskAgain(c))
 		case c.ChangesFile():
 			files = slices.Insert(files, 0, sb.putBack(c, tag))
 		case c.Kind == action.RestartPod, c.Kind == action.RestartUnit:
@@ -276,7 +318,7 @@ func (sb Steps) undo(changes []change, tag string) []engine.Step {
 		}
 	}
 	if len(files) == 0 {
-		return nil
+		return masks
 	}
-	return append(files, restarts...)
+	return slices.Concat(files, restarts, masks)
 }

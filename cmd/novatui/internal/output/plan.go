@@ -66,6 +66,7 @@ func writeCourse(b *strings.Builder, plan engine.Plan, pr *msg.Printer, omitsSte
 	}
 }
 
+// writeLoss prints what a plan loses, and its side effects.
 func writeLoss(b *strings.Builder, plan engine.Plan, pr *msg.Printer) {
 	mark := ""
 	for _, m := range describeLoss(plan) {
@@ -73,6 +74,12 @@ func writeLoss(b *strings.Builder, plan engine.Plan, pr *msg.Printer) {
 			b.WriteString(WrapItem(pr.Marked().S(m), mark, Width) + "\n")
 			mark = "  - "
 		}
+	}
+	if len(plan.SideEffects) > 0 {
+		b.WriteString(pr.T("side-effect.label") + ":\n")
+	}
+	for _, e := range plan.SideEffects {
+		b.WriteString(WrapItem(pr.Marked().S(e.Text), "  - ", Width) + "\n")
 	}
 }
 
