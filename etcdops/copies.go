@@ -32,6 +32,8 @@ type CopiesFacts struct {
 	LocalDirs []string `json:"local_dirs,omitempty"`
 	// Stored has the member lists in the nodes' WALs. They are read only while no member is healthy.
 	Stored map[string]StoredMembers `json:"stored_members,omitempty"`
+	// Restores are the records of the runs that have restored the cluster, the oldest first.
+	Restores []RestoreRecord `json:"restores,omitempty"`
 	// failures is how many failed runs were known at the search, and files what describeFiles returned.
 	failures int
 	files    string

@@ -21,15 +21,39 @@ func (c *Collector) UseRestores(list func(context.Context, Facts) []RestoreRecor
 	c.search.restores = list
 }
 
+// FindFork is ancestry.FindFork.
+func FindFork(restores []RestoreRecord, later, earlier []string) (revision int64, found bool) {
+	return ancestry.FindFork(restores, later, earlier)
+}
+
+// WasRolledBack reports whether some members are those of a restore that was rolled back.
+func WasRolledBack(restores []RestoreRecord, members []string) bool {
+	return slices.ContainsFunc(restores, func(r RestoreRecord) bool { return r.RolledBack && ShareMember(r.Founded, members) })
+}
+
+// ShareMember reports whether two lists have a member ID in common, and so are of one history.
+func ShareMember(a, b []string) bool {
+	return slices.ContainsFunc(a, func(id string) bool { return slices.Contains(b, id) })
+}
+
+// ListRestores returns the cluster's restores, the oldest first. A search for copies puts them into the facts.
+func (c *Collector) ListRestores(ctx context.Context, f Facts) []RestoreRecord {
+	return c.search.listRestores(ctx, f)
+}
+
+func (s *copySearch) listRestores(ctx context.Context, f Facts) []RestoreRecord {
+	if s.restores == nil {
+		return nil
+	}
+	return s.restores(ctx, f)
+}
+
 // rankCopies sorts f.Copies.List in the order in which a restore should choose, and marks what decides that.
 func (s *copySearch) rankCopies(ctx context.Context, f *Facts) {
-	var restores []RestoreRecord
-	if s.restores != nil {
-		restores = s.restores(ctx, *f)
-	}
+	f.Copies.Restores = s.listRestores(ctx, *f)
 	SortCopies(f.Copies.List)
 	f.markEmptyCopies()
-	f.markDescents(restores)
+	f.markDescents(f.Copies.Restores)
 	SortCopies(f.Copies.List)
 }
 

@@ -21,19 +21,27 @@ const (
 	RecoveryRescue Recovery = "rescue"
 )
 
-// CanReplay reports whether a node's WAL, or the WAL archive beside a snapshot, spans the snapshot's last entry. Only the
-// replay proves that both are of one history, and that the WAL is intact.
+// CanReplay reports whether a node's WAL, or the WAL archive beside a snapshot, spans the snapshot's last entry, or has
+// begun with its restore. Only the replay proves that the WAL continues it, and is intact.
 func (f Facts) CanReplay(s Snapshot) bool {
 	i := slices.IndexFunc(f.Copies.List, func(c Copy) bool { return c.Node == s.Node && c.Path == s.Path })
 	if i < 0 || f.Platform().Traits().Operated {
 		return false
 	}
 	base := f.Copies.List[i]
-	if base.EndsAtRestore() { // It shares no write with the WALs, so the replay could not show that they continue it.
-		return false
-	}
+	isArchived := !base.ArchivedUntil.IsZero() && base.Descent != history.OfOther
 	isOfOtherWALs := base.Descent == history.OfAncestor || base.Descent == history.OfOther
-	return base.Kind == history.Snapshot && (!base.ArchivedUntil.IsZero() && base.Descent != history.OfOther || !isOfOtherWALs && f.WALSpans(base.Copy))
+	return base.Kind == history.Snapshot && (isArchived || f.WasRestoredFrom(base.Copy) || !isOfOtherWALs && f.WALSpans(base.Copy))
+}
+
+// WasRestoredFrom reports whether a node has the whole WAL of a restore whose source had a copy's history and revision.
+func (f Facts) WasRestoredFrom(c history.Copy) bool {
+	return slices.ContainsFunc(f.Copies.Restores, func(r RestoreRecord) bool {
+		isSource := r.Source.Revision == c.Revision && (len(r.Source.Members) == 0 || ShareMember(r.Source.Members, c.ListMemberIDs()))
+		return isSource && slices.ContainsFunc(f.Nodes, func(n NodeFacts) bool {
+			return n.Reachable && n.WAL.FirstEntry == 1 && slices.Contains(r.Founded, n.Log.MemberID)
+		})
+	})
 }
 
 // WALSpans reports whether a node's WAL spans the last entry of a snapshot.

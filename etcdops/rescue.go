@@ -7,12 +7,24 @@ import (
 	"github.com/novatui/novatui/internal/majority"
 )
 
-// CanRescue reports whether a member's database is corrupt, and its first page or its WAL is still readable.
+// CanRescue reports whether a member's database is corrupt, and a rescue has something to read: records in such a
+// database, or WALs that continue an empty cluster or a snapshot.
 func (f Facts) CanRescue() bool {
-	return !f.Platform().Traits().Operated && slices.ContainsFunc(f.Nodes, func(n NodeFacts) bool {
+	corrupt := slices.DeleteFunc(slices.Clone(f.Nodes), func(n NodeFacts) bool {
 		own, _ := f.Copies.Of(n.Node)
-		return (own.Condition == history.Damaged || own.Condition == history.Torn) && (n.Log.Known() || n.Data.DBUsedBytes > 0)
+		return own.Condition != history.Damaged && own.Condition != history.Torn || !n.Log.Known() && n.Data.DBUsedBytes == 0
 	})
+	hasRecords := slices.ContainsFunc(f.Copies.List, func(c Copy) bool { return c.own() && !c.Blank && !c.Empty })
+	return !f.Platform().Traits().Operated && len(corrupt) > 0 &&
+		(hasRecords || slices.ContainsFunc(f.Nodes, f.mayHaveAllWrites) || slices.ContainsFunc(f.Snapshots(), f.CanReplay))
+}
+
+// mayHaveAllWrites reports whether a node's WAL begins with its first entry, and nothing shows that a restore wrote that.
+func (f Facts) mayHaveAllWrites(n NodeFacts) bool {
+	_, tag := n.Env.Founded()
+	isRestored := tag != "" || n.Log.SeenRevision > int64(n.Log.Index)+1 || //nolint:gosec // A log is far shorter than that.
+		slices.ContainsFunc(f.Copies.Restores, func(r RestoreRecord) bool { return slices.Contains(r.Founded, n.Log.MemberID) })
+	return n.WAL.FirstEntry == 1 && n.Log.Known() && !isRestored
 }
 
 // WasRestoredSince reports whether a member's WAL shows that a restore has bumped the revision since it was at some

@@ -44,23 +44,46 @@ func changesHistory(id string) bool {
 }
 
 // list returns the records, the oldest first. A run that cannot be read is left out, like another tool's restore.
-func (l *restoreLog) list(ctx context.Context, f etcdops.Facts) (records []etcdops.RestoreRecord) {
+func (l *restoreLog) list(ctx context.Context, f etcdops.Facts) []etcdops.RestoreRecord {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	local := engine.ListRunIDs(l.session.Dirs.Runs())
 	l.readLocal(local)
 	l.readReplicas(ctx, f, local)
+	return listRecords(l.read)
+}
+
+func listRecords(read map[string]loggedRun) (records []etcdops.RestoreRecord) {
 	undone := map[string]bool{}
-	for _, run := range l.read {
+	for _, run := range read {
 		undone[run.undid] = true
 	}
-	for _, id := range slices.Sorted(maps.Keys(l.read)) { // They begin with a time.
-		if r := l.read[id].record; len(r.Founded) > 0 {
+	for _, id := range slices.Sorted(maps.Keys(read)) { // They begin with a time.
+		if r := read[id].record; len(r.Founded) > 0 {
 			r.RolledBack = undone[id]
 			records = append(records, r)
 		}
 	}
 	return records
+}
+
+// ListRestores returns the records of the cluster's restores, the oldest first.
+func (s *Session) ListRestores(ctx context.Context, f etcdops.Facts) []etcdops.RestoreRecord {
+	return s.collector.ListRestores(ctx, f)
+}
+
+// ListRestores returns the records of this machine's restores of any cluster, the oldest first. They are for files that
+// come without a cluster, whose member IDs tell which ones apply.
+func (d StateDir) ListRestores() []etcdops.RestoreRecord {
+	read := map[string]loggedRun{}
+	for _, id := range selectNewest(engine.ListRunIDs(d.Runs())) {
+		if plan, state, err := d.loadRun(id); err == nil {
+			if opened, err := workflows.Open(plan); err == nil {
+				read[id] = logRun(plan, opened, state)
+			}
+		}
+	}
+	return listRecords(read)
 }
 
 // selectNewest returns the IDs of the runs that matter.
@@ -111,12 +134,16 @@ func (l *restoreLog) readReplicas(ctx context.Context, f etcdops.Facts, local []
 }
 
 func (l *restoreLog) summarize(plan engine.Plan, state engine.State, journalBytes int64) loggedRun {
-	run := loggedRun{journalBytes: journalBytes}
-	opened, err := workflows.Open(plan)
-	if err != nil || !wasRunOn(l.session.cluster, opened) {
-		return run
+	var run loggedRun
+	if opened, err := workflows.Open(plan); err == nil && wasRunOn(l.session.cluster, opened) {
+		run = logRun(plan, opened, state)
 	}
-	run.stops = findStops(plan, state)
+	run.journalBytes = journalBytes
+	return run
+}
+
+func logRun(plan engine.Plan, opened workflows.Opened, state engine.State) loggedRun {
+	run := loggedRun{stops: findStops(plan, state)}
 	if run.record = opened.RecordRestore(state); state.Outcome == engine.OutcomeDone {
 		run.undid = plan.Undoes
 	}

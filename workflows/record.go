@@ -1,8 +1,10 @@
 package workflows
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/workflows/engine"
@@ -35,8 +37,30 @@ func (o Opened) RecordRestore(state engine.State) (r etcdops.RestoreRecord) {
 	r.Source = describeRestored(in, r.Replaced)
 	// A stopped member applies its WAL before it gives a snapshot.
 	saved, _ := strconv.ParseInt(state.Values[planning.SlotRevision], 10, 64) // 0 if the run did not get so far
-	r.Source.Revision = max(in.SourceRevision(), saved)
+	r.Source.Revision, r.SourceSHA256 = max(in.SourceRevision(), saved), state.Values[planning.SlotSum]
+	if r.SourceSHA256 == "" && len(in.Snapshots) > 0 {
+		r.SourceSHA256 = in.Snapshots[0].ContentSHA256
+	}
+	if targets := in.Targets(); len(targets) > 0 {
+		r.Bump = in.RevisionBump(in.Node(targets[0]))
+	}
+	r.StartedBy = boundStart(o.Before.Facts, state, r.Served)
 	return r
+}
+
+// boundStart returns the time, by the fastest of the nodes' clocks, by which a run's members have started.
+func boundStart(f etcdops.Facts, state engine.State, served bool) time.Time {
+	// A member that the run has not seen serving may have been waiting for the others, or for its restart.
+	const drift, unobserved = time.Second, 5 * time.Minute
+	var skew int64
+	for _, n := range f.Nodes {
+		skew = max(skew, n.Host.SkewMillis+n.Host.SkewErrorMillis)
+	}
+	at := cmp.Or(state.Ended, state.Updated).Add(time.Duration(skew)*time.Millisecond + drift)
+	if !served {
+		return at.Add(unobserved)
+	}
+	return at
 }
 
 // describeRestored returns the members and the time of a run's source.

@@ -29,7 +29,7 @@ func newSnapshotRecover(term *terminal) *cobra.Command {
 				}
 				reportTime(term, "--until", r.Until.Time)
 			}
-			r.Paths, r.JSON = args, term.wantsJSON()
+			r.Paths, r.JSON, r.Restores = args, term.wantsJSON(), term.env.stateDir().ListRestores()
 			return recovered.Run(cmd.Context(), term.console(), r)
 		},
 	}

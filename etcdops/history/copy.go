@@ -77,6 +77,8 @@ type Copy struct {
 
 	Condition Condition `json:"condition,omitempty"`
 	Error     string    `json:"error,omitempty"` // why it is not whole, or could not be read
+	// Blank means that a member's corrupt database has no trace of any record, so that a rescue could read nothing in it.
+	Blank bool `json:"blank,omitempty"`
 	// Unreadable is the recognised reason why the file cannot be read as a backup of etcd.
 	Unreadable *backupfile.UnreadableError `json:"unreadable,omitempty"`
 
@@ -116,6 +118,14 @@ type Copy struct {
 // were compacted up to the last one, so it must not support a claim that nothing is lost.
 func (c Copy) EndsAtRestore() bool {
 	return c.LeaseRevision > 0 && c.Revision == c.Compacted && c.Revision-c.LeaseRevision >= Bumped
+}
+
+// ListMemberIDs returns the IDs of Members.
+func (c Copy) ListMemberIDs() (ids []string) {
+	for _, m := range c.Members {
+		ids = append(ids, m.ID)
+	}
+	return ids
 }
 
 // File returns Path without the member of an archive.

@@ -178,6 +178,7 @@ func (b *backup) list(ctx context.Context, inBackupDir bool) ([]Copy, error) {
 			x.fail(errChanging)
 		}
 		copies[i] = x.listed()
+		copies[i].Blank = b.kind == Data && (x.Condition == Damaged || x.Condition == Torn) && isBlank(ctx, b.file)
 	}
 	return copies, nil
 }

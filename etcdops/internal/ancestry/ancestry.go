@@ -16,21 +16,27 @@ import (
 // Restore is the record of a run that has bootstrapped the cluster anew.
 type Restore struct {
 	// At is when the old members had stopped, at the latest.
-	At time.Time
+	At time.Time `json:"at"`
+	// StartedBy is when the new members had started, at the latest and by the nodes' clocks.
+	StartedBy time.Time `json:"started_by,omitzero"`
 	// Founded are the IDs of the new members, and Replaced those of the old ones, if they were known.
-	Founded, Replaced []string
-	// Source is what was restored.
-	Source Source
+	Founded  []string `json:"founded"`
+	Replaced []string `json:"replaced,omitempty"`
+	// Source is what was restored, SourceSHA256 the sum of its uncompressed file, and Bump what was added to its revision.
+	Source       Source `json:"source"`
+	SourceSHA256 string `json:"source_sha256,omitempty"`
+	Bump         int64  `json:"bump,omitempty"`
 	// Served means that a new member became healthy.
-	Served, RolledBack bool
+	Served     bool `json:"served,omitempty"`
+	RolledBack bool `json:"rolled_back,omitempty"`
 }
 
 // Source is a copy of the data.
 type Source struct {
-	Members  []string
-	Revision int64
+	Members  []string `json:"members,omitempty"`
+	Revision int64    `json:"revision"`
 	// At is the time of its content.
-	At time.Time
+	At time.Time `json:"at,omitzero"`
 }
 
 // Evidence is all that is known about the histories of a cluster.
@@ -72,6 +78,17 @@ func Trace(e Evidence) []history.Descent {
 		}
 	}
 	return descents
+}
+
+// FindFork returns the last revision of an earlier history that restores have carried into a later one. Each is given by
+// some of its member IDs.
+func FindFork(restores []Restore, later, earlier []string) (revision int64, found bool) {
+	t := newTracer(Evidence{Restores: restores, Running: [][]string{later, earlier}})
+	if t.identify(earlier) == unknown {
+		return 0, false
+	}
+	revision, found = t.listAncestors(t.identify(later))[t.identify(earlier)]
+	return revision, found
 }
 
 // historyID names a history by one of its member IDs.

@@ -9,9 +9,7 @@ package lineage
 import (
 	"cmp"
 	"slices"
-	"strconv"
 
-	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/format/raftlog"
 )
 
@@ -142,16 +140,6 @@ func (h *History) findStarted() (last raftlog.Stamp) {
 
 // isNewer goes by the members' clocks, so it never decides alone that writes do not count.
 func (h *History) isNewer(other *History) bool { return h.findStarted().IsAfter(other.findStarted()) }
-
-// HasOutlived reports whether a snapshot is of other members than the history's, which have started again since it was taken.
-// A rollback leaves that behind.
-func (h *History) HasOutlived(snapshot history.Copy) bool {
-	isOwn := slices.ContainsFunc(h.WALs, func(w *raftlog.WAL) bool {
-		return slices.ContainsFunc(snapshot.Members, func(m history.ListedMember) bool { return m.ID == strconv.FormatUint(w.MemberID, 16) })
-	})
-	taken := snapshot.Kubernetes.AsOf
-	return !isOwn && len(snapshot.Members) > 0 && !taken.IsZero() && h.findStarted().IsAfter(raftlog.NewStamp(taken))
-}
 
 // ChooseCurrent returns the history that has the cluster's data: the newest, unless that has begun empty beside an older
 // one with writes. kubeadm's first node bootstraps such a cluster unasked when its data directory is lost.

@@ -11,7 +11,7 @@ const (
 	Behind                // The WALs end before the snapshot.
 	TooOld                // They begin after it.
 	OtherHistory          // They have another term or other writes where it ends.
-	NoWrites              // They have no write to compare with it.
+	NoWrites              // They have no write to compare with it, and nothing else shows that they continue it.
 	Diverged              // Applying them to it gave another result than the cluster got.
 	RevisionBefore        // The revision precedes it.
 	TimeBefore            // The time precedes it.

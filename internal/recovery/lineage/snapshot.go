@@ -29,10 +29,15 @@ func FindFirstNeeded(base history.Copy) uint64 {
 // MatchSnapshot returns the newest history that an intact, uncompressed snapshot on this machine was made from. If there
 // is none, the error is a msg.Error about the longest one.
 func (s *Set) MatchSnapshot(ctx context.Context, base history.Copy) (*History, error) {
+	return s.Match(func(h *History) error { return h.VerifySnapshot(ctx, base) })
+}
+
+// Match returns the newest history that verify does not refuse with a msg.Error, or else the refusal of the longest one.
+func (s *Set) Match(verify func(*History) error) (*History, error) {
 	var refusal error
 	var furthest uint64
 	for _, h := range s.histories {
-		err := verifySnapshot(ctx, base, h.Log)
+		err := verify(h)
 		if !errors.As(err, new(msg.Error)) {
 			return h, err
 		}
@@ -45,10 +50,7 @@ func (s *Set) MatchSnapshot(ctx context.Context, base history.Copy) (*History, e
 
 // VerifySnapshot is MatchSnapshot for a history that was chosen.
 func (h *History) VerifySnapshot(ctx context.Context, base history.Copy) error {
-	return verifySnapshot(ctx, base, h.Log)
-}
-
-func verifySnapshot(ctx context.Context, base history.Copy, log raftlog.Log) error {
+	log := h.Log
 	term, found := log.FindTerm(base.Applied)
 	switch {
 	case !found && base.Applied > log.End.Index:

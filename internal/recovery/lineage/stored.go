@@ -26,7 +26,8 @@ type stored struct {
 	mayRefuse bool
 }
 
-func viewDatabase(path string, view func(*bolt.Tx) error) error {
+// ViewDatabase reads an intact database that nothing writes to.
+func ViewDatabase(path string, view func(*bolt.Tx) error) error {
 	db, err := bolt.Open(path, 0, &bolt.Options{ReadOnly: true})
 	if err != nil {
 		return fmt.Errorf("opening the database: %w", err)
@@ -36,7 +37,7 @@ func viewDatabase(path string, view func(*bolt.Tx) error) error {
 
 func readStored(path string, wanted map[string][]loggedPut) (stored, error) {
 	s := stored{last: map[string]storedPut{}}
-	err := viewDatabase(path, func(tx *bolt.Tx) error {
+	err := ViewDatabase(path, func(tx *bolt.Tx) error {
 		keys, alarms, auth := tx.Bucket(schema.Key.Name()), tx.Bucket(schema.Alarm.Name()), tx.Bucket(schema.Auth.Name())
 		s.mayRefuse = alarms != nil && alarms.Stats().KeyN > 0 || auth != nil && string(auth.Get(schema.AuthEnabledKeyName)) == "\x01"
 		if keys == nil {
@@ -81,7 +82,7 @@ func (s *stored) readKeys(cursor *bolt.Cursor, wanted map[string][]loggedPut) er
 // That list alone will not do: a restore leaves the former members in it.
 func ReadMembers(path string) (map[uint64]bool, error) {
 	votes, open := map[uint64]bool{}, false
-	err := viewDatabase(path, func(tx *bolt.Tx) error {
+	err := ViewDatabase(path, func(tx *bolt.Tx) error {
 		members := tx.Bucket(schema.Members.Name())
 		if members == nil {
 			return nil

@@ -3,14 +3,17 @@
 package replay
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
 	"os"
+	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/format/raftlog"
 	"github.com/novatui/novatui/internal/recovery/lineage"
@@ -23,6 +26,8 @@ type Job struct {
 	WALs []*raftlog.WAL
 	// History, if set, is the only one of the WALs that Base may belong to.
 	History *lineage.History
+	// Restores are the cluster's, the oldest first. They prove which snapshot the log of a restored cluster continues.
+	Restores []etcdops.RestoreRecord
 	// Until is zero for the end of the log.
 	Until Target
 	// Progress, if set, is called with the number of entries that are done.
@@ -36,6 +41,9 @@ type Result struct {
 	// Last is the last entry in the new snapshot, and Revision its revision.
 	Last     raftlog.EntryID
 	Revision int64
+	// Base is the job's. If the log began with its restore, it has the revision and the position that it got then.
+	Base     history.Copy
+	Restored bool
 	// Missing counts the entries that the replay should have reached, but which begin with one that no WAL has.
 	Missing uint64
 	// History is the one that was replayed.
@@ -48,18 +56,11 @@ type Result struct {
 
 // Run writes the new snapshot to a file, which it overwrites. A refusal is a msg.Error.
 func Run(ctx context.Context, job Job, path string) (Result, error) {
-	h, err := job.findHistory(ctx)
+	p, err := job.choosePass(ctx, path)
 	if err != nil {
 		return Result{}, err
 	}
-	log := h.Log
-	p := pass{Job: job, log: log, path: path}
-	_, p.last = log.FindSpan(job.Base.Applied)
-	reachable := p.last
-	if err := p.resolveTarget(ctx); err != nil {
-		return Result{}, err
-	}
-	apply, err := newApplier(ctx, job, path)
+	apply, err := newApplier(ctx, p.Job, path)
 	if err != nil {
 		return Result{}, err
 	}
@@ -76,18 +77,62 @@ func Run(ctx context.Context, job Job, path string) (Result, error) {
 	if result.Revision < p.Until.Revision {
 		return Result{}, msg.Error{Msg: msg.M("replay.revision-after", "revision", p.Until.Revision, "last", result.Revision)}
 	}
-	result.Warnings = p.warnings
-	if result.History = h; job.Until.IsZero() {
-		result.Missing = log.End.Index - min(log.End.Index, reachable)
+	result.Warnings, result.Base, result.Restored = p.warnings, p.Base, p.restore != nil
+	if result.History = p.history; job.Until.IsZero() {
+		result.Missing = p.log.End.Index - min(p.log.End.Index, p.last)
 	}
 	return result, appendHash(path)
 }
 
-func (job Job) findHistory(ctx context.Context) (*lineage.History, error) {
-	if job.History != nil {
-		return job.History, job.History.VerifySnapshot(ctx, job.Base)
+// Verify returns nil if the WALs continue the base, up to whichever point, and otherwise the refusal of Run. It may
+// overwrite a scratch file.
+func Verify(ctx context.Context, job Job, scratch string) error {
+	job.Until = Target{}
+	_, err := job.choosePass(ctx, scratch)
+	return err
+}
+
+// choosePass returns the pass over the newest history that leads from the base to the target. A point before a restore
+// is in the history that the restore has replaced.
+func (job Job) choosePass(ctx context.Context, path string) (chosen pass, err error) {
+	var missed, failed error
+	try := func(h *lineage.History) (err error) {
+		if chosen, err = (pass{Job: job, history: h, log: h.Log, path: path}).fit(ctx); err != nil {
+			return err
+		}
+		_, chosen.last = h.Log.FindSpan(chosen.Base.Applied)
+		failed = chosen.resolveTarget(ctx)
+		refusal, _ := errors.AsType[lineage.Refusal](failed)
+		if chosen.restore != nil && slices.Contains([]lineage.Reason{lineage.RevisionBefore, lineage.TimeBefore, lineage.NotDeleted}, refusal.Reason) {
+			missed = cmp.Or(missed, failed)
+			return failed
+		}
+		return nil
 	}
-	return lineage.Group(job.WALs).MatchSnapshot(ctx, job.Base)
+	if job.History != nil {
+		err = try(job.History)
+	} else {
+		_, err = lineage.Group(job.WALs).Match(try)
+	}
+	if err != nil {
+		return chosen, cmp.Or(ctx.Err(), missed, err)
+	}
+	return chosen, failed
+}
+
+// fit returns the pass from where its history continues the base, or a refusal.
+func (p pass) fit(ctx context.Context) (pass, error) {
+	unmatched := p.history.VerifySnapshot(ctx, p.Base)
+	refusal, refused := errors.AsType[lineage.Refusal](unmatched)
+	if !refused {
+		return p, unmatched
+	}
+	first, _ := p.log.FindSpan(p.Base.Applied)
+	fitted, proved, err := p.fitRestored(ctx, refusal.Reason == lineage.NoWrites && first == 1 && lineage.FindFirstNeeded(p.Base) == 0)
+	if proved || err != nil {
+		return fitted, err
+	}
+	return p, unmatched
 }
 
 // Copy is Run without any entry, for an intact database that no WAL continues.
@@ -108,20 +153,32 @@ func Copy(base history.Copy, path string) error {
 // pass is one walk over the entries after the snapshot, with a fresh copy of it at path.
 type pass struct {
 	Job
-	log  raftlog.Log
-	last uint64
-	path string
+	history *lineage.History
+	log     raftlog.Log
+	last    uint64
+	path    string
+	// restore is set if the log began with a restore of the snapshot. Base then describes the edited copy.
+	restore *restoreEdit
 	// warnings are those of resolveTarget.
 	warnings []msg.Msg
 }
 
+// openCopy opens a fresh copy of the snapshot.
+func (p pass) openCopy(use func(*store) error) error {
+	err := copyDatabase(p.Base.Path, p.path)
+	if err == nil && p.restore != nil {
+		err = p.restore.write(p.path, p.Base.Revision)
+	}
+	if err != nil {
+		return fmt.Errorf("copying the snapshot: %w", err)
+	}
+	return withStore(p.path, use)
+}
+
 // run calls visit for each entry with a request, until it says to stop before that entry.
 func (p pass) run(ctx context.Context, visit func(*store, raftlog.Entry) (stop bool)) (result Result, err error) {
-	if err := copyDatabase(p.Base.Path, p.path); err != nil {
-		return result, fmt.Errorf("copying the snapshot: %w", err)
-	}
 	first := p.Base.Applied
-	err = withStore(p.path, func(s *store) error {
+	err = p.openCopy(func(s *store) error {
 		result.Last = raftlog.EntryID{Term: p.Base.Term, Index: first}
 		var divergence lineage.Divergence
 		for e, err := range p.log.ReadRequests(ctx, first+1, p.last) {

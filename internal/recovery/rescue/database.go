@@ -25,6 +25,9 @@ type database struct {
 	name string
 	// isSnapshot means that the file has a correct checksum.
 	isSnapshot bool
+	// members and fork are as in Source.
+	members []string
+	fork    int64
 	// records are in the order of their revisions, those of the tree first.
 	records []*record
 	// holes are the revisions of which the tree cannot tell what it has.
@@ -55,7 +58,7 @@ func readDatabase(name string, data []byte, isSnapshot bool) *database {
 	t := db.chooseTree(leaves)
 	db.root, db.holes, db.records = t.root, newSpans(t.holes...), t.records
 	db.treeLast = max(t.last, db.compacting)
-	db.last = db.treeLast
+	db.last, db.members = db.treeLast, db.listMembers()
 	if !isSnapshot {
 		db.addFreeLeaves(leaves, t)
 		db.addCarved()
@@ -294,36 +297,6 @@ func (db *database) hasSuperseded(other *database) bool {
 
 func (db *database) hasRemoved() bool {
 	return slices.ContainsFunc(db.records, func(r *record) bool { return r.inTree && db.removed.contains(r.revision) })
-}
-
-// compareRevisions reports whether two files have a write in common, and whether they have different keys at a revision.
-func (db *database) compareRevisions(other *database) (agree, differ bool) {
-	for _, r := range other.records {
-		if i, found := slices.BinarySearchFunc(db.records, r, compareRecords); found && !r.carved && !db.records[i].carved {
-			own := db.records[i]
-			agree = agree || own.key == r.key && own.equals(r)
-			differ = differ || own.key != r.key || own.deleted != r.deleted
-		}
-	}
-	return agree, differ
-}
-
-// doubtEnd handles a file from before a restore, which may have discarded its writes after the last one that the
-// restored database has too. They may still fill that one's holes, but do not show that a key is gone.
-func (db *database) doubtEnd(restored *database) {
-	shared := int64(0)
-	for _, r := range db.records {
-		if _, found := slices.BinarySearchFunc(restored.records, r, compareRecords); found {
-			shared = r.revision
-		}
-	}
-	db.records = slices.DeleteFunc(db.records, func(r *record) bool {
-		return r.revision > shared && (r.deleted || restored.hasCompacted([]*record{r}))
-	})
-	db.holes = newSpans(append(db.holes, Span{shared + 1, db.last})...)
-	if db.compacting > shared { // Those writes decided what its compaction removed.
-		db.holes, db.removed = newSpans(Span{0, db.last}), nil
-	}
 }
 
 // hasCompacted reports whether the file shows that a compaction has removed a write, of which these are all copies.

@@ -1,11 +1,8 @@
 package rescue
 
 import (
-	"cmp"
 	"slices"
 	"sort"
-
-	"github.com/novatui/novatui/etcdops/history"
 )
 
 // ledger is all known writes of one history, and the revisions of which some may be unknown.
@@ -27,44 +24,6 @@ type ledger struct {
 	endLost bool
 	// putsAlone means that no put shares its revision, as is the case for all writes of an API server.
 	putsAlone bool
-}
-
-// selectHistory returns the files of the history that goes furthest, and the names of the others.
-func selectHistory(members, snapshots []*database) (dbs []*database, unused []string) {
-	members = slices.DeleteFunc(slices.Clone(members), func(db *database) bool { return len(db.records) == 0 })
-	if len(members) == 0 {
-		return nil, nil
-	}
-	slices.SortStableFunc(members, func(a, b *database) int {
-		return cmp.Or(cmp.Compare(b.last, a.last), cmp.Compare(b.index, a.index), cmp.Compare(len(a.holes), len(b.holes)))
-	})
-	first := members[0]
-	dbs = members[:1:1]
-	for _, db := range slices.Concat(members[1:], snapshots) {
-		agree, differ := first.compareRevisions(db)
-		// Writes that an older file has, and the cluster has not, were discarded by a restore.
-		superseded := first.hasSuperseded(db) && !first.stale
-		// A restore that no member shows may have been rolled back. Its compaction would pass for that of their later writes.
-		restoredSince := db.last-first.last >= history.Bumped
-		if !agree || differ || restoredSince || superseded && (db.isSnapshot || db.last <= first.compacted) {
-			unused = append(unused, db.name)
-			continue
-		}
-		if dbs = append(dbs, db); superseded {
-			first.markStale()
-		}
-		if db.hasSuperseded(first) {
-			db.markStale()
-		}
-	}
-	for _, db := range dbs {
-		for _, restored := range dbs {
-			if restored.last-db.last >= history.Bumped {
-				db.doubtEnd(restored)
-			}
-		}
-	}
-	return dbs, unused
 }
 
 func newLedger(dbs []*database) *ledger {

@@ -13,13 +13,20 @@ import (
 	"go.etcd.io/etcd/server/v3/storage/schema"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/format/boltpages"
 	"github.com/novatui/novatui/internal/format/raftlog"
 )
 
 // Source is a file of this machine that nothing writes to. Name labels it in messages.
-type Source struct{ Name, Path string }
+type Source struct {
+	Name, Path string
+	// Members are IDs of its history, if other files show them.
+	Members []string
+	// Fork is set for a snapshot of a history that a restore has replaced: the last revision that it has carried over.
+	Fork int64
+}
 
 // Files are databases that were read.
 type Files struct {
@@ -36,7 +43,12 @@ func (f *Files) AddSnapshot(s Source) error { return f.add(&f.snapshots, s, true
 func (f *Files) add(to *[]*database, s Source, isSnapshot bool) error {
 	data, unmap, err := boltpages.Map(s.Path)
 	if err == nil {
-		*to, f.unmap = append(*to, readDatabase(s.Name, data, isSnapshot)), append(f.unmap, unmap)
+		db := readDatabase(s.Name, data, isSnapshot)
+		if len(s.Members) > 0 && !etcdops.ShareMember(db.members, s.Members) { // A free page may have the list from before a restore.
+			db.members = nil
+		}
+		db.members, db.fork = append(db.members, s.Members...), s.Fork
+		*to, f.unmap = append(*to, db), append(f.unmap, unmap)
 	}
 	return err
 }

@@ -250,7 +250,7 @@ func TestRescue(t *testing.T) {
 
 	t.Run("the WAL gives everything back", func(t *testing.T) {
 		dir := t.TempDir()
-		source, path := Source{"member", filepath.Join(dir, "db")}, filepath.Join(dir, "rescued.db")
+		source, path := Source{Name: "member", Path: filepath.Join(dir, "db")}, filepath.Join(dir, "rescued.db")
 		// bbolt's layout differs from run to run, so the fault is chosen by content: all copies of some late writes.
 		data := slices.Clone(noMeta)
 		for _, r := range readDatabase("", c.file, false).records {
@@ -317,7 +317,7 @@ func TestRescue(t *testing.T) {
 			replayed []byte
 			agree    bool
 		}{"the same": {c.file, true}, "behind": {c.snapshot, false}} {
-			source, files := Source{name, filepath.Join(t.TempDir(), "db")}, readMembers(noMeta)
+			source, files := Source{Name: name, Path: filepath.Join(t.TempDir(), "db")}, readMembers(noMeta)
 			check(t, os.WriteFile(source.Path, want.replayed, 0o600))
 			report, excess, err := files.CheckReplayed(source)
 			agree := len(excess) == 0

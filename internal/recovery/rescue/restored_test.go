@@ -113,3 +113,50 @@ func TestSnapshotOfARestoreThatWasRolledBack(t *testing.T) {
 		}
 	}
 }
+
+// TestDiscardedWritesStayDiscarded: the record of a restore, or the members' IDs alone, keep the writes that it discarded
+// out of a rescue, also when no page is left that contradicts them.
+func TestDiscardedWritesStayDiscarded(t *testing.T) {
+	for seed := range uint64(6) {
+		before := makeCluster(t, seed, 240)
+		source := readDatabase("", before.snapshot, true)
+		bumped := restoreCluster(t, before.snapshot)
+		for name, c := range map[string]struct {
+			file []byte
+			fork int64
+		}{"with a bump and a record": {bumped.file, source.last}, "with no write since, and no record": {before.snapshot, 0}} {
+			contradicts := func(r *record) bool {
+				return r.revision <= source.last && before.states[before.stored][r.key].GetModRevision() != r.revision
+			}
+			files, later := readMembers(eraseRecords(c.file, contradicts)), readDatabase("later", before.file, true)
+			files.members[0].members, later.members, later.fork = []string{"new"}, []string{"old"}, c.fork
+			files.snapshots = []*database{later}
+			report, found, err := files.find(t.Context(), raftlog.Log{}, nil)
+			check(t, err)
+			for _, r := range found.records {
+				if source.last < r.revision && r.revision < history.Bumped {
+					t.Errorf("seed %d, %s: %s is back with its discarded revision %d", seed, name, r.key, r.revision)
+				}
+			}
+			if report.Revision != files.members[0].last {
+				t.Errorf("seed %d, %s: the rescue ends at revision %d, and the member at %d", seed, name, report.Revision, files.members[0].last)
+			}
+		}
+	}
+}
+
+// TestSnapshotOfARolledBackRestoreWithoutABump: its writes have the revisions that follow the members' last one.
+func TestSnapshotOfARolledBackRestoreWithoutABump(t *testing.T) {
+	for seed := range uint64(6) {
+		c := makeCluster(t, seed, 240)
+		files, abandoned := readMembers(c.snapshot), readDatabase("abandoned", c.file, true)
+		files.members[0].members, abandoned.members = []string{"old"}, []string{"new"}
+		files.snapshots = []*database{abandoned}
+		want, _, err := readMembers(c.snapshot).find(t.Context(), raftlog.Log{}, nil)
+		check(t, err)
+		got, _, err := files.find(t.Context(), raftlog.Log{}, nil)
+		if check(t, err); got.Revision != want.Revision || len(got.Objects) != len(want.Objects) || got.Count(Exact) < want.Count(Exact) {
+			t.Errorf("seed %d: revision %d with %d objects, and without the snapshot %d with %d", seed, got.Revision, len(got.Objects), want.Revision, len(want.Objects))
+		}
+	}
+}

@@ -2,34 +2,39 @@ package rollforward
 
 import (
 	"context"
+	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/internal/format/raftlog"
 	"github.com/novatui/novatui/internal/recovery/replay"
 	"github.com/novatui/novatui/internal/recovery/walarchive"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
-// addArchive returns the nodes' WALs with those of the archive beside a snapshot on this machine, if there is one.
-func addArchive(ctx context.Context, snapshot etcdops.Snapshot, base history.Copy, nodes []*raftlog.WAL) (archive walarchive.Archive, wals []*raftlog.WAL, notes []msg.Msg) {
+// addArchives adds to a job the WALs of the archive beside a snapshot on this machine, if there is one.
+func (s scratch) addArchives(ctx context.Context, snapshot etcdops.Snapshot, job *replay.Job) (archives []walarchive.Archive, notes []msg.Msg) {
 	if snapshot.Node != etcdops.LocalNode {
-		return archive, nodes, nil
+		return nil, nil
 	}
-	archive, err := walarchive.Open(ctx, snapshot.Path, base)
+	archives, err := walarchive.Open(ctx, snapshot.Path, *job, filepath.Join(s.dir, "probed.db"))
 	if err != nil {
 		notes = []msg.Msg{msg.M("archive.unread", "why", engine.Rewritten(engine.Explain(err), remote.OneLine))}
 	}
-	return archive, append(nodes, archive.WALs...), notes
+	for _, a := range archives {
+		job.WALs = append(job.WALs, a.WALs...)
+	}
+	return archives, notes
 }
 
-// dateByArchive returns the time of the archive's last copy if a replay has reached its entries, or else zero.
-func dateByArchive(archive walarchive.Archive, replayed replay.Result) time.Time {
-	if replayed.Last.Index < archive.LastIndex {
-		return time.Time{}
+// dateByArchive returns the time of an archive's last copy if a replay has reached its entries, or else zero.
+func dateByArchive(archives []walarchive.Archive, replayed replay.Result) time.Time {
+	for _, a := range archives {
+		if slices.ContainsFunc(a.WALs, replayed.History.Includes) && replayed.Last.Index >= a.LastIndex {
+			return a.CopiedAt.Truncate(time.Second)
+		}
 	}
-	return archive.CopiedAt.Truncate(time.Second)
+	return time.Time{}
 }

@@ -27,6 +27,12 @@ type newest struct {
 	excess []rescue.Excess
 }
 
+// setBase takes the base of the replay, whose file has some time where it was found.
+func (n *newest) setBase(modified time.Time) {
+	n.base = n.Base
+	n.base.Modified = modified
+}
+
 // listDoubts returns every reason why the cluster may have acknowledged writes that the snapshot lacks, the gravest
 // first. Only an empty list means that nothing is lost.
 func (n *newest) listDoubts(f etcdops.Facts) (doubts []lineage.Doubt, err error) {
@@ -60,6 +66,7 @@ func (n *newest) findLaterCopy(f etcdops.Facts) lineage.Doubt {
 	for _, c := range f.Copies.List {
 		switch {
 		case c.Condition != history.Whole || c.Revision <= n.Revision || c.Kubernetes.UID != kubernetes:
+		case c.Kind == history.Snapshot && n.History.HasLeftBehind(c.Copy, f.Copies.Restores):
 		case c.Kind == history.Snapshot && c.Doubt.Reason == "" && c.Modified.After(n.base.Modified):
 			return lineage.Doubt{Gravity: lineage.Evident, Reason: msg.M("replay.later-snapshot", "node", etcdops.DescribeNode(c.Node), "path", c.Path, "revision", c.Revision, "reached", n.Revision)}
 		case (c.Kind == history.Member || c.Kind == history.Data) && !n.History.ExcludesDatabase(c.Node):
@@ -138,6 +145,14 @@ func describeWALs(wals []*raftlog.WAL, h *lineage.History) (notes []msg.Msg, use
 		}
 	}
 	return notes, slices.Compact(used)
+}
+
+// describeReplay says from where to where the WALs of some names were applied.
+func describeReplay(replayed replay.Result, names []string) (notes []msg.Msg) {
+	if replayed.Restored {
+		notes = append(notes, msg.M("replay.restored", "revision", replayed.Base.Revision))
+	}
+	return append(notes, msg.M("replay.reached", "nodes", names, "from", replayed.Base.Revision, "to", replayed.Revision))
 }
 
 func listReasons(doubts []lineage.Doubt) (reasons []msg.Msg) {

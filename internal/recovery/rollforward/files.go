@@ -54,16 +54,18 @@ type Files struct {
 
 	wals []*raftlog.WAL
 	dir  string
+	// restores are the records of the runs that may have restored the cluster.
+	restores []etcdops.RestoreRecord
 }
 
 // OpenFiles reads the data under some paths. dir is a private directory for the work files, which the caller removes.
-// progress counts bytes.
-func OpenFiles(ctx context.Context, dir string, paths []string, progress func(done, total uint64)) (*Files, error) {
+// restores may be of any cluster. progress counts bytes.
+func OpenFiles(ctx context.Context, dir string, paths []string, restores []etcdops.RestoreRecord, progress func(done, total uint64)) (*Files, error) {
 	set, err := collected.Open(ctx, dir, paths)
 	if err != nil {
 		return nil, err
 	}
-	f := &Files{dir: dir, Notes: set.Skipped}
+	f := &Files{dir: dir, restores: restores, Notes: set.Skipped}
 	var done, total uint64
 	for _, d := range set.DataDirs {
 		total += sumSizes(d.Database) + sumSizes(d.WALs...)
@@ -106,10 +108,11 @@ func (f *Files) addDatabase(ctx context.Context, in *Input, d collected.DataDir,
 	suspect := d.Database.Partial
 	if len(d.WALs) == 0 && d.Database.Size%sector == sha256.Size {
 		x, err := history.Inspect(ctx, f.dir, d.Database.Path)
+		isRestored := slices.ContainsFunc(f.restores, func(r etcdops.RestoreRecord) bool { return r.SourceSHA256 == x.ContentSHA256 })
 		switch {
 		case err != nil || x.Hash != history.HashOK || x.Condition != history.Whole:
 			suspect = true
-		case x.Applied == 0: // An earlier rescue has made it, so it may not be exact.
+		case x.Applied == 0 && !isRestored: // An earlier rescue has made it, so it may not be exact.
 			f.Notes = append(f.Notes, msg.M("recover.rescued-before", "name", in.Name))
 			return nil
 		default:
@@ -173,6 +176,7 @@ func (f *Files) listIntact(kind InputKind, h *lineage.History) []Input {
 
 // buildFacts lists the databases as a probe would, each under its input's name.
 func (f *Files) buildFacts() (facts etcdops.Facts) {
+	facts.Copies.Restores = f.restores
 	for _, in := range f.Inputs {
 		c := in.Database
 		if c.Kind, c.Node, c.Path = history.Data, in.Name, in.Name; in.Kind == InputSnapshot {

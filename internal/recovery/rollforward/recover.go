@@ -34,7 +34,9 @@ type Options struct {
 	Out string
 	// History is Files.Current or one of Files.Histories.
 	History *lineage.History
-	Until   replay.Target
+	// Chosen means that the user has named that history, so that no later snapshot takes its place.
+	Chosen bool
+	Until  replay.Target
 	// Rescue trusts no member's database, even if its structure is intact.
 	Rescue bool
 	// Stopped is the user's word that no member has run since its files were copied. No file can show that.
@@ -50,6 +52,8 @@ type Recovered struct {
 	Base    string
 	Content history.Copy
 	Loss    dataloss.Statement
+	// passedOver means that it has taken the place of another method's result.
+	passedOver bool
 }
 
 // recovery tries one method after another, until no input shows a later write.
@@ -82,7 +86,7 @@ func (f *Files) Recover(ctx context.Context, o Options) (Recovered, error) {
 		}
 	}
 	if o.Until.IsZero() && !o.Rescue {
-		if err := r.tryBases(ctx, attempt{MethodCopy, r.selectLater(snapshots)}); err != nil {
+		if err := r.tryBases(ctx, attempt{MethodCopy, r.selectLater(snapshots, o.Chosen)}); err != nil {
 			return Recovered{}, err
 		}
 	}
@@ -94,18 +98,19 @@ func (f *Files) Recover(ctx context.Context, o Options) (Recovered, error) {
 
 // selectLater returns the snapshots that are newer than the best result, the newest first. Their Leases decide, because
 // a higher revision may be of a history that a restore has discarded.
-func (r *recovery) selectLater(snapshots []Input) []Input {
+func (r *recovery) selectLater(snapshots []Input, chosen bool) []Input {
 	slices.SortStableFunc(snapshots, func(a, b Input) int { return b.Database.Kubernetes.AsOf.Compare(a.Database.Kubernetes.AsOf) })
 	switch {
-	case r.best.Path == "":
-		return snapshots
-	case len(snapshots) == 0 || r.history != r.copied.Current:
+	case r.best.Path == "": // One of a restore that was rolled back is the last resort.
+		wasRolledBack := func(in Input) bool { return etcdops.WasRolledBack(r.copied.restores, in.Database.ListMemberIDs()) }
+		return slices.Concat(slices.DeleteFunc(slices.Clone(snapshots), wasRolledBack), snapshots)
+	case len(snapshots) == 0 || chosen:
 		return nil
 	}
 	reached := history.Read(r.best.Path).Kubernetes
 	return slices.DeleteFunc(snapshots, func(in Input) bool {
 		k := in.Database.Kubernetes
-		return in.Database.Revision <= r.best.Revision || k.UID != reached.UID || !k.AsOf.After(reached.AsOf) || r.history.HasOutlived(in.Database)
+		return in.Database.Revision <= r.best.Revision || k.UID != reached.UID || !k.AsOf.After(reached.AsOf) || r.history.HasLeftBehind(in.Database, r.copied.restores)
 	})
 }
 
@@ -134,7 +139,7 @@ func (r *recovery) tryBases(ctx context.Context, a attempt) error {
 		case err != nil:
 			return err
 		case result.Revision > r.best.Revision && !r.leavesHistory(base, result):
-			r.best = Recovered{Result: result, Method: a.method, Base: base.Name}
+			r.best = Recovered{Result: result, Method: a.method, Base: base.Name, passedOver: r.best.Path != ""}
 			return nil
 		default:
 			own.remove()

@@ -49,6 +49,12 @@ func (f *Files) keepRecovered(made Recovered, o Options) (Recovered, error) {
 // describeUnused names the inputs that may have later writes than a database which was taken as it is.
 func (f *Files) describeUnused(made Recovered, h *lineage.History) (notes []msg.Msg) {
 	var wals, snapshots []string
+	isOfOthers := func(in Input) bool {
+		return in.Name == made.Base && in.Kind == InputSnapshot && !h.HasMemberOf(in.Database)
+	}
+	if at := slices.Index(f.Histories, h); at >= 0 && made.Method == MethodCopy && made.passedOver && slices.ContainsFunc(f.Inputs, isOfOthers) {
+		return []msg.Msg{msg.M("replay.later-history", "name", made.Base, "history", at+1)}
+	}
 	for _, in := range f.Inputs {
 		switch {
 		case made.Method != MethodCopy, in.Name == made.Base && h.Includes(in.WAL):
@@ -105,6 +111,7 @@ func (f *Files) findLaterSnapshot(made Recovered, o Options) msg.Msg {
 	}
 	for _, in := range f.listIntact(InputSnapshot, o.History) {
 		switch c := in.Database; {
+		case o.History.HasLeftBehind(c, f.restores):
 		case c.Revision > end && c.Kubernetes.AsOf.IsZero():
 			return msg.M("replay.later-snapshot", "node", etcdops.DescribeNode(etcdops.LocalNode), "path", in.Name, "revision", c.Revision, "reached", end)
 		case c.Revision <= made.Revision && in.Name != made.Base && made.Rescue == nil && c.Kubernetes.AsOf.After(made.Content.Kubernetes.AsOf):

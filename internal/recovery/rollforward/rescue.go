@@ -90,9 +90,9 @@ func (j *rescueJob) replayWALs(ctx context.Context) (made rescued, err error) {
 	if made.Result, err = replay.RunFromBootstrap(ctx, j.current, j.Progress, made.path); !errors.Is(err, replay.ErrNeedsSnapshot) {
 		return made, err
 	}
-	for made.base = range j.fetchOlderSnapshots(ctx) {
-		made.Result, err = replay.Run(ctx, replay.Job{Base: made.base, WALs: j.current.WALs, Progress: j.Progress}, made.path)
-		if made.History = j.current; !errors.As(err, new(msg.Error)) { // Only that knows the other nodes' histories.
+	for base := range j.fetchOlderSnapshots(ctx) {
+		made.Result, err = replay.Run(ctx, replay.Job{Base: base, History: j.current, Restores: j.Facts.Copies.Restores, Progress: j.Progress}, made.path)
+		if made.setBase(base.Modified); !errors.As(err, new(msg.Error)) {
 			return made, err
 		}
 	}
@@ -169,8 +169,8 @@ func (j *rescueJob) describe(made rescued, result Result, doubts []lineage.Doubt
 	for _, name := range made.report.Unused {
 		add(msg.M("rescue.unused", "source", name))
 	}
-	if made.Last.Index > 0 && made.Revision > made.base.Revision {
-		add(msg.M("replay.reached", "nodes", used, "from", made.base.Revision, "to", made.Revision))
+	if made.Base = made.base; made.Last.Index > 0 && made.Revision > made.base.Revision {
+		add(describeReplay(made.Result, used)...)
 	}
 	add(listReasons(doubts)...)
 	add(msg.M("rescue.counts", "revision", made.Revision, "counts", result.Rescue.ListCounts()))

@@ -14,6 +14,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/format/raftlog"
 	"github.com/novatui/novatui/internal/recovery/lineage"
 	"github.com/novatui/novatui/internal/recovery/rescue"
 	"github.com/novatui/novatui/internal/text/nodepath"
@@ -51,7 +52,12 @@ func addDatabases(files *rescue.Files, dbs []database, h *lineage.History) (note
 	for _, db := range dbs {
 		if h.ExcludesDatabase(db.Name) {
 			notes = append(notes, msg.M("rescue.unused", "source", db.Name))
-		} else if err := cmp.Or(db.err, files.AddMember(db.Source)); err != nil {
+			continue
+		}
+		if slices.ContainsFunc(h.WALs, func(w *raftlog.WAL) bool { return w.Name == db.Name }) {
+			db.Members = h.ListMembers()
+		}
+		if err := cmp.Or(db.err, files.AddMember(db.Source)); err != nil {
 			notes = append(notes, msg.M("rescue.database.unread", "node", db.Name, "why", remote.OneLine(err.Error())))
 		}
 	}
@@ -70,33 +76,45 @@ func (s scratch) fetchFile(ctx context.Context, f etcdops.Facts, node, from, to 
 	return s.downloadFile(ctx, node, read, to, limit)
 }
 
-// fetchOlderSnapshots yields the newest snapshots that a restore would accept, and adds them to the files.
+// fetchOlderSnapshots yields the snapshots onto which the WALs may be replayed, and adds them to the files.
 func (j *rescueJob) fetchOlderSnapshots(ctx context.Context) iter.Seq[history.Copy] {
 	return func(yield func(history.Copy) bool) {
-		tried := map[int64]bool{}
-		for _, s := range dropOtherHistories(j.Facts.Snapshots()) {
-			if s.Kind != history.Snapshot || s.Condition != history.Whole || !s.Trusted() || tried[s.Revision] || len(tried) == maxOlderSnapshots {
-				continue
-			}
-			tried[s.Revision] = true
-			name := nodepath.Join(s.Node, s.Path)
+		for _, s := range j.listOlderSnapshots() {
+			source := rescue.Source{Name: nodepath.Join(s.Node, s.Path), Members: s.MemberIDs}
 			if j.copied != nil { // There are no nodes to tell apart.
-				name = s.Path
+				source.Name = s.Path
 			}
 			base, err := j.from.readListed(ctx, s)
-			if err == nil && base.Applied == 0 { // An earlier rescue has made it, so it may not be exact.
-				continue
-			}
-			if err == nil {
-				err = j.files.AddSnapshot(rescue.Source{Name: name, Path: base.Path})
+			// Without an index, an earlier rescue has made it. It may not be exact, so it counts only if it was restored.
+			if source.Path = base.Path; err == nil && base.Applied > 0 {
+				source.Fork, _ = etcdops.FindFork(j.Facts.Copies.Restores, j.current.ListMembers(), s.MemberIDs)
+				err = j.files.AddSnapshot(source)
 			}
 			if err != nil {
-				j.notes = append(j.notes, msg.M("rescue.snapshot.unread", "source", name, "why", remote.OneLine(err.Error())))
+				j.notes = append(j.notes, msg.M("rescue.snapshot.unread", "source", source.Name, "why", remote.OneLine(err.Error())))
 			} else if base.Modified = s.Modified; !yield(base) {
 				return
 			}
 		}
 	}
+}
+
+// listOlderSnapshots returns the newest snapshots that a restore would accept, and then the files that may be the source
+// of the restore with which the WALs begin. Each node keeps that in the directory of the run.
+func (j *rescueJob) listOlderSnapshots() (listed []etcdops.Snapshot) {
+	restore, recorded := j.current.FindRestore(j.Facts.Copies.Restores)
+	for _, s := range dropOtherHistories(j.Facts.Snapshots()) {
+		mayBeSource := recorded && s.Revision == restore.Source.Revision
+		isRepeated := slices.ContainsFunc(listed, func(other etcdops.Snapshot) bool {
+			isSameData := other.Revision == s.Revision && (len(s.MemberIDs) == 0 || etcdops.ShareMember(other.MemberIDs, s.MemberIDs))
+			// Only a file's checksum identifies the source, so each that has its revision is worth a try.
+			return isSameData && (!mayBeSource || other.Path == s.Path)
+		})
+		if s.Kind == history.Snapshot && s.Condition == history.Whole && s.Trusted() && !isRepeated && (mayBeSource || len(listed) < maxOlderSnapshots) {
+			listed = append(listed, s)
+		}
+	}
+	return listed
 }
 
 // dropOtherHistories leaves out the snapshots whose writes may have been discarded, if any is known to lead to the members'
@@ -127,7 +145,8 @@ func (n nodeSource) readListed(ctx context.Context, s etcdops.Snapshot) (base hi
 	if err != nil {
 		return base, err
 	}
-	if inspected.Hash != history.HashOK {
+	isRestored := slices.ContainsFunc(n.facts.Copies.Restores, func(r etcdops.RestoreRecord) bool { return r.SourceSHA256 == inspected.ContentSHA256 })
+	if inspected.Hash != history.HashOK && !isRestored { // A member's database that was restored has none.
 		return base, errors.New("its checksum is missing or wrong")
 	}
 	s.ContentBytes, s.ContentSHA256 = inspected.ContentBytes, inspected.ContentSHA256

@@ -75,17 +75,17 @@ func Run(ctx context.Context, r Request) (result Result, err error) {
 	}
 	readAt := time.Now().UTC().Truncate(time.Second)
 	wals, notes := from.readWALs(ctx, lineage.FindFirstNeeded(base))
-	archive, wals, archiveNotes := addArchive(ctx, r.Snapshot, base, wals)
+	job := replay.Job{Base: base, WALs: wals, History: r.history, Restores: r.Facts.Copies.Restores, Until: r.Until, Progress: r.Progress, OnVersion: r.OnVersion}
+	archives, archiveNotes := work.addArchives(ctx, r.Snapshot, &job)
 	if result.Notes = append(notes, archiveNotes...); ctx.Err() != nil {
 		return result, ctx.Err()
 	}
 	if r.Snapshot.Path == "" {
-		if base, err = replay.MakeFirstSnapshot(ctx, r.chooseHistory(wals), r.Progress, filepath.Join(work.dir, "base.db")); err != nil {
+		if job.Base, err = replay.MakeFirstSnapshot(ctx, r.chooseHistory(wals), r.Progress, filepath.Join(work.dir, "base.db")); err != nil {
 			return result, err
 		}
 	}
 	part := filepath.Join(work.dir, "replayed.db")
-	job := replay.Job{Base: base, WALs: wals, History: r.history, Until: r.Until, Progress: r.Progress, OnVersion: r.OnVersion}
 	replayed, err := replay.Run(ctx, job, part)
 	if err != nil {
 		return result, err
@@ -93,9 +93,9 @@ func Run(ctx context.Context, r Request) (result Result, err error) {
 	if err := r.refuseSuperseded(replayed); err != nil {
 		return result, err
 	}
-	notes, used := describeWALs(wals, replayed.History)
-	result.Notes = append(append(result.Notes, notes...), msg.M("replay.reached", "nodes", used, "from", base.Revision, "to", replayed.Revision))
-	result.Revision, result.Replay = replayed.Revision, workflows.Replay{BaseRevision: base.Revision, Moment: r.Until.Time}
+	notes, used := describeWALs(job.WALs, replayed.History)
+	result.Notes = slices.Concat(result.Notes, notes, describeReplay(replayed, used))
+	result.Revision, result.Replay = replayed.Revision, workflows.Replay{BaseRevision: replayed.Base.Revision, Moment: r.Until.Time}
 	result.Caveats.Warnings = replayed.Warnings
 	end := newest{Result: replayed, path: part}
 	doubts, err := work.checkEnd(ctx, r, job, &end, &result)
@@ -103,7 +103,7 @@ func Run(ctx context.Context, r Request) (result Result, err error) {
 		return result, err
 	}
 	result.recordEnd(replayed, doubts)
-	archivedAt := dateByArchive(archive, replayed)
+	archivedAt := dateByArchive(archives, replayed)
 	if r.Until.IsZero() {
 		result.describeEnd(doubts, end.excess, readAt, archivedAt)
 		result.fallsShort = end.fallsShort(doubts)
@@ -147,8 +147,7 @@ func RunTemporary(ctx context.Context, r Request) (result Result, remove func(),
 // checkEnd returns the doubts about the end of a job's log, and adds to the result what its target discards. That takes
 // a replay to the end, because no database may be left to compare with. It moves end there.
 func (s scratch) checkEnd(ctx context.Context, r Request, job replay.Job, end *newest, result *Result) (doubts []lineage.Doubt, err error) {
-	end.base = job.Base
-	end.base.Modified = r.Snapshot.Modified
+	end.setBase(r.Snapshot.Modified)
 	if r.temporary { // Nothing is replaced, so the databases are not worth their download.
 		return end.listDoubts(r.Facts)
 	}
@@ -158,6 +157,7 @@ func (s scratch) checkEnd(ctx context.Context, r Request, job replay.Job, end *n
 		if end.Result, err = replay.Run(ctx, job, end.path); err != nil {
 			return nil, fmt.Errorf("replaying the writes after the point in time: %w", err)
 		}
+		end.setBase(r.Snapshot.Modified)
 		if result.Replay.Discarded, err = findDiscarded(*end, reached, r.copied != nil); err != nil {
 			return nil, err
 		}
@@ -171,8 +171,12 @@ func (s scratch) checkEnd(ctx context.Context, r Request, job replay.Job, end *n
 func (s scratch) fetchWALs(ctx context.Context, nodes []etcdops.NodeFacts, after uint64) (wals []*raftlog.WAL, notes []msg.Msg) {
 	wals = make([]*raftlog.WAL, len(nodes))
 	for i, err := range remote.Each(nodes, func(i int, n etcdops.NodeFacts) (err error) {
+		from := after
+		if n.WAL.FirstEntry == 1 { // It may have begun with a restore, and then the snapshot's index means nothing in it.
+			from = 0
+		}
 		if n.Reachable && n.WAL.Exists {
-			wals[i], err = s.fetchWAL(ctx, n, after)
+			wals[i], err = s.fetchWAL(ctx, n, from)
 		}
 		return err
 	}) {

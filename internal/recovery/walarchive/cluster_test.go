@@ -24,6 +24,7 @@ import (
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/format/raftlog"
 	"github.com/novatui/novatui/internal/format/raftlog/waltest"
+	"github.com/novatui/novatui/internal/recovery/replay"
 	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/remote"
 )
@@ -169,10 +170,16 @@ func (c *testCluster) pass(events ...string) {
 	}
 }
 
+// openFirst returns the newest history that continues a snapshot, or zero.
+func openFirst(t testing.TB, base history.Copy) (Archive, error) {
+	archives, err := Open(t.Context(), base.Path, replay.Job{Base: base}, filepath.Join(t.TempDir(), "scratch"))
+	return append(archives, Archive{})[0], err
+}
+
 // requireArchived requires that the archive beside a snapshot has exactly the cluster's entries after it.
 func (c *testCluster) requireArchived(base history.Copy) Archive {
 	c.t.Helper()
-	archive, err := Open(c.t.Context(), base.Path, base)
+	archive, err := openFirst(c.t, base)
 	check(c.t, err)
 	log, err := raftlog.Merge(archive.WALs)
 	check(c.t, err)

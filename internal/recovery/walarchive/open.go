@@ -13,12 +13,13 @@ import (
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/format/raftlog"
 	"github.com/novatui/novatui/internal/recovery/lineage"
+	"github.com/novatui/novatui/internal/recovery/replay"
 )
 
 // shareTimeout is how long a diagnosis waits for the directories of this machine.
 const shareTimeout = 2 * time.Second
 
-// Archive is the part of a WAL archive that continues one snapshot. It is zero if there is none.
+// Archive is the part of a WAL archive that continues one snapshot.
 type Archive struct {
 	// WALs have EndLost set: the cluster may have acknowledged writes after the last copy.
 	WALs []*raftlog.WAL
@@ -27,36 +28,50 @@ type Archive struct {
 	CopiedAt  time.Time
 }
 
-// Open returns the archived WALs beside a snapshot on this machine, FILE or ARCHIVE#MEMBER, which are verified to
-// continue it. base is that snapshot, or its uncompressed copy. An error means that there may be such WALs.
-func Open(ctx context.Context, snapshot string, base history.Copy) (Archive, error) {
+// Open returns the archived histories beside a snapshot on this machine, FILE or ARCHIVE#MEMBER, that are verified to
+// continue it, the last copied first: its own, and those that began with its restore. job.Base is that snapshot, or its
+// uncompressed copy, and scratch is as for replay.Verify. An error means that there may be more.
+func Open(ctx context.Context, snapshot string, job replay.Job, scratch string) (archives []Archive, err error) {
 	file, err := filepath.Abs(snapshot)
 	if err == nil {
 		_, file, err = history.ResolveLinks(file)
 	}
 	if err != nil {
-		return Archive{}, fmt.Errorf("locating the WAL archive: %w", err)
+		return nil, fmt.Errorf("locating the WAL archive: %w", err)
 	}
 	histories, unread := readArchives(filepath.Dir(file))
 	for _, h := range histories {
-		if !h.continues(base) {
-			continue
+		isOwn, from := h.continues(job.Base), uint64(0)
+		if !h.mayFollowRestore(job.Base) {
+			if from = lineage.FindFirstNeeded(job.Base); !isOwn {
+				continue
+			}
 		}
-		wals, err := h.scanStreams(ctx, lineage.FindFirstNeeded(base))
+		job.WALs, err = h.scanStreams(ctx, from)
 		// For a snapshot that others could have written, a restore already needs an override.
 		if err == nil && history.CheckLocalWriters(file).Reason == "" {
 			err = h.checkWriters()
 		}
 		if err != nil {
-			return Archive{}, err
+			return archives, err
 		}
-		if _, err = lineage.Group(wals).MatchSnapshot(ctx, base); err == nil {
-			return Archive{WALs: wals, LastIndex: h.LastIndex, CopiedAt: h.CopiedAt}, nil
-		} else if !errors.As(err, new(msg.Error)) {
-			return Archive{}, err
+		switch err = replay.Verify(ctx, job, scratch); {
+		case err == nil:
+			// Only a point in time can lie in an earlier history than the one that began with a restore.
+			if archives = append(archives, Archive{WALs: job.WALs, LastIndex: h.LastIndex, CopiedAt: h.CopiedAt}); job.Until.IsZero() || isOwn {
+				return archives, nil
+			}
+		case !errors.As(err, new(msg.Error)):
+			return archives, err
 		}
 	}
-	return Archive{}, unread
+	return archives, unread
+}
+
+// mayFollowRestore reports whether the history has its first entry, and has begun with a later state than a snapshot's.
+func (h historyDir) mayFollowRestore(snapshot history.Copy) bool {
+	kept, _ := raftlog.ListSegments(h.streams[0].path, 0)
+	return len(kept) > 0 && raftlog.ParseFirstIndex(kept[0]) == 0 && h.Base.Kubernetes == snapshot.Kubernetes.UID && h.Base.Revision > snapshot.Revision
 }
 
 func (h historyDir) scanStreams(ctx context.Context, from uint64) (wals []*raftlog.WAL, err error) {

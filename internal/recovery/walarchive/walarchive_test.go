@@ -71,7 +71,7 @@ func TestOnlyNewBytesAreSentIntoPrivateFiles(t *testing.T) {
 		return err
 	}))
 	check(t, os.Chmod(c.stream.dir, 0o777))
-	if _, err := Open(t.Context(), c.saved[0].Path, c.saved[0]); err == nil && history.CheckLocalWriters(c.saved[0].Path).Reason == "" {
+	if _, err := openFirst(t, c.saved[0]); err == nil && history.CheckLocalWriters(c.saved[0].Path).Reason == "" {
 		t.Error("entries that any user can replace were offered for a replay")
 	}
 }
@@ -98,7 +98,7 @@ func TestAnotherMemberContinuesTheHistory(t *testing.T) {
 	if err := c.copyEntries(t.Context()); err == nil {
 		t.Error("a pass without a healthy member succeeded")
 	}
-	later, err := Open(t.Context(), c.saved[0].Path, c.saved[0])
+	later, err := openFirst(t, c.saved[0])
 	if check(t, err); later.WALs[1].End().Index != uint64(len(c.puts)) || !later.CopiedAt.Equal(archive.CopiedAt) {
 		t.Errorf("the archive ends at %v as of %v", later.WALs[1].End(), later.CopiedAt)
 	}

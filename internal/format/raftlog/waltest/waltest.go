@@ -20,7 +20,8 @@ import (
 // SegmentBytes is the size of a file, which is 64 MB in etcd.
 const SegmentBytes = 64 << 10
 
-var shrinkSegments = sync.OnceFunc(func() { wal.SegmentSizeBytes = SegmentBytes })
+// ShrinkSegments makes every WAL of the process use SegmentBytes.
+var ShrinkSegments = sync.OnceFunc(func() { wal.SegmentSizeBytes = SegmentBytes })
 
 // Writer writes the WAL of one member.
 type Writer struct {
@@ -32,7 +33,7 @@ type Writer struct {
 // Create starts a WAL, which is closed when the test ends.
 func Create(t testing.TB, cluster, member uint64) *Writer {
 	t.Helper()
-	shrinkSegments()
+	ShrinkSegments()
 	w := &Writer{Dir: filepath.Join(t.TempDir(), "wal"), t: t}
 	metadata, err := proto.Marshal(&etcdserverpb.Metadata{ClusterID: &cluster, NodeID: &member})
 	w.check(err)

@@ -30,7 +30,8 @@ const (
 func MayContinue(facts etcdops.Facts, c etcdops.Copy) bool {
 	// After a restore the nodes' indexes start anew, so they may span the snapshot's by chance.
 	served, _ := facts.Served()
-	if c.Condition != history.Whole || served.Revision-c.Revision >= history.Bumped && c.ArchivedUntil.IsZero() {
+	isEarlier := served.Revision-c.Revision >= history.Bumped && !facts.WasRestoredFrom(c.Copy)
+	if c.Condition != history.Whole || isEarlier && c.ArchivedUntil.IsZero() {
 		return false
 	}
 	facts.Copies.List = []etcdops.Copy{c}

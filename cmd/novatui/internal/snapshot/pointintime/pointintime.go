@@ -87,7 +87,11 @@ func (r Request) collectFacts(ctx context.Context) (facts etcdops.Facts, err err
 	case r.Name == session.Live:
 		return r.Session.Copies(ctx)
 	case r.Session != nil:
-		facts, _, err = r.Session.Diagnose(ctx)
+		if facts, _, err = r.Session.Diagnose(ctx); err == nil { // That of a healthy cluster does not read them.
+			facts.Copies.Restores = r.Session.ListRestores(ctx, facts)
+		}
+	default:
+		facts.Copies.Restores = r.Dirs.ListRestores()
 	}
 	return facts, err
 }

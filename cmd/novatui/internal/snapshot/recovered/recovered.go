@@ -15,6 +15,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/cmd/novatui/internal/clierr"
 	"github.com/novatui/novatui/cmd/novatui/internal/output"
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/recovery/replay"
 	"github.com/novatui/novatui/internal/recovery/rollforward"
 	"github.com/novatui/novatui/internal/scratch"
@@ -25,6 +26,8 @@ import (
 type Request struct {
 	Paths []string
 	Out   string
+	// Restores are those that this machine has run.
+	Restores []etcdops.RestoreRecord
 	// History counts from 1. With 0 it is chosen as in a rescue.
 	History               int
 	Until                 replay.Target
@@ -45,7 +48,7 @@ func Run(ctx context.Context, c output.Console, r Request) error {
 		return clierr.BadFile(err, msg.M("usage.hint.writable"))
 	}
 	defer work.Remove()
-	files, err := openFiles(ctx, c, work.Path, r.Paths)
+	files, err := openFiles(ctx, c, work.Path, r.Paths, r.Restores)
 	if err != nil {
 		return err
 	}
@@ -53,7 +56,7 @@ func Run(ctx context.Context, c output.Console, r Request) error {
 	if r.History < 0 || r.History > len(files.Histories) {
 		return clierr.Usage(msg.M("recover.no-history", "given", r.History, "count", len(files.Histories)), msg.Msg{})
 	} else if r.History > 0 {
-		o.History = files.Histories[r.History-1]
+		o.History, o.Chosen = files.Histories[r.History-1], true
 	}
 	doc := describeFiles(files, o.History)
 	if !r.JSON {
@@ -81,10 +84,10 @@ func Run(ctx context.Context, c output.Console, r Request) error {
 	return doc.writeResult(c, made)
 }
 
-func openFiles(ctx context.Context, c output.Console, dir string, paths []string) (*rollforward.Files, error) {
+func openFiles(ctx context.Context, c output.Console, dir string, paths []string, restores []etcdops.RestoreRecord) (*rollforward.Files, error) {
 	bar := c.NewProgressBar(c.T("recover.reading"))
 	bar.Update(0, 1)
-	files, err := rollforward.OpenFiles(ctx, dir, paths, bar.Update)
+	files, err := rollforward.OpenFiles(ctx, dir, paths, restores, bar.Update)
 	if bar.Close(); err != nil {
 		return nil, cmp.Or(ctx.Err(), clierr.BadFile(err, msg.Msg{}))
 	}
