@@ -170,7 +170,7 @@ func rollbackKubeadmJoin(pl *planner, r Request) (engine.Plan, error) {
 	node := u.Request.Nodes[0]
 	source, _ := kubejoin.Choose(u.Facts, u.Verdict, node)
 	p := pl.newRollback(r)
-	p.Kept(msg.M("kubejoin.rollback.kept", "dir", in.Host(node).RunDir(u.Request.Tag)))
+	p.Kept(msg.M("kubejoin.rollback.kept", "dir", in.Host(node).RunDir(u.Request.Tag), "deletes", true))
 	p.Guards(rollbackPossible(in), requireMemberUntouched(u, node), guard.RequireReachable(u.Request.Nodes), in.RequireIdentity(u.Request.Nodes))
 	steps := newKubeadmJoinSteps(pl.Builder, node, source)
 	p.Stage("files-back", msg.M("kubejoin.stage.files-back", "node", node), steps.removeFiles()...)

@@ -59,7 +59,7 @@ func TestRepairAddsNoRemovedMember(t *testing.T) {
 		return err == nil
 	})
 	a.systemctl("master-3", "stop", "etcd")
-	a.requireText(a.run(3, "repair", confirmLab), "needs your decision", "master-3 becomes a member", "rejoin --node master-3")
+	a.requireText(a.run(3, "repair", confirmLab), "needs your decision", "master-3 becomes a member", "plan rejoin")
 
 	a.systemctl("master-3", "disable", "etcd")
 	status := a.run(0, "status")
