@@ -146,7 +146,7 @@ func (sb kubeCertSteps) buildRenewCommand(node string, c planecheck.DueCert) rem
 }
 
 // SkipDeadAPI keeps a command of cert-kubeadm.sh from asking the API where that cannot succeed. kubeadm would try for
-// ten seconds for each certificate, and then use its default validity and key type all the same.
+// ten seconds for each certificate. It asks only on a node without openssl, where the script cannot read the old one.
 func (sb kubeCertSteps) SkipDeadAPI(node string, renew remote.Command) remote.Command {
 	for _, r := range sb.Due.Nodes {
 		adminExpired := slices.ContainsFunc(r.Certs, func(c planecheck.DueCert) bool {

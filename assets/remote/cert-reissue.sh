@@ -8,6 +8,7 @@
 #   back TAG KEEP FILE…                           undoes the run of TAG, and keeps its files as FILE.novatui-KEEP
 #   restored TAG FILE…                            answers whether each file is as it was before the run of TAG
 #include lib.sh
+#include cert-model.sh
 what=$1
 shift
 have openssl || refuse "this node has no openssl"
@@ -75,7 +76,7 @@ case $what in
 				*[4567]) if [ -n "$3" ]; then chown -- "$3" "$pending.part" || fail "chown $3 $pending.part"; fi ;;
 			esac
 			chmod o-rwx -- "$pending.part" || fail "chmod $pending.part"
-			openssl genpkey -algorithm RSA -pkeyopt rsa_keygen_bits:2048 >"$pending.part" 2>/dev/null </dev/null || fail "making a private key"
+			make_key_like "$1" >"$pending.part" || fail "making a private key"
 			settle "$pending.part"
 			mv -- "$pending.part" "$pending" || fail "mv $pending.part"
 		fi

@@ -6,6 +6,7 @@
 #   restored TAG FILE…              answers whether each file is as it was before the run of TAG
 #include lib.sh
 #include credentials.sh
+#include cert-model.sh
 what=$1
 shift
 
@@ -59,8 +60,11 @@ case $what in
 		# The kubelet's next rotation fails unless kubelet-client-current.pem is still a link.
 		file=$(resolve "$1") tag=$2
 		# Without a configuration kubeadm asks the API server, and then the internet.
-		issued=$(lim 60 "$3" config print init-defaults </dev/null |
-			lim 60 "$3" kubeconfig user --config /dev/stdin --org system:nodes --client-name "$4") || fail 'kubeadm kubeconfig user'
+		config=$(print_kubeadm_config "$3" "$file" || lim 60 "$3" config print init-defaults </dev/null) || fail 'kubeadm config print'
+		# This command ignores the lifetime in its configuration.
+		period=$(printf '%s\n' "$config" | sed -n 's/^certificateValidityPeriod: //p')
+		issued=$(printf '%s\n' "$config" | lim 60 "$3" kubeconfig user --config /dev/stdin --org system:nodes --client-name "$4" \
+			${period:+--validity-period "$period"}) || fail 'kubeadm kubeconfig user'
 		take_credentials "$issued"
 		case $1 in *.pem) replace print_pem ;; *) replace print_kubeconfig ;; esac
 		;;
