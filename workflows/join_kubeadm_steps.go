@@ -73,7 +73,7 @@ func (sb kubeadmJoinSteps) prepareFiles() engine.Step {
 	receive := script.Command("join-files.sh", remote.Change, filesTimeout, msg.M("command.join-files", "name", own.Name, "address", own.Address),
 		sb.root(), h.RunDir(sb.tag()), sb.In.Node(sb.Node).Host.Kubeadm, sb.From.Runtime, own.Name, own.Address, api.Value("secure-port"),
 		source.Translation.FormatScript(), action.FormatJoinScript(own.Name, source.FormatInitialCluster(sb.In.Facts.Members)), data, source.Owner)
-	s := stepkit.New("join-prepare", sb.Node, remote.Change, "peer", source.Peer.Node)
+	s := stepkit.New(stepJoinPrepare, sb.Node, remote.Change, "peer", source.Peer.Node)
 	s.Commands = []engine.NodeCommand{sb.On(sb.Node, mkdir, err), sb.On(source.Peer.Node, send, nil), sb.On(sb.Node, receive, nil)}
 	s.Guards = sb.GuardIdentity(sb.Node) // It gets the cluster's private keys.
 	s.Do = func(ctx context.Context, x *engine.Exec) error {
@@ -131,6 +131,9 @@ func (sb kubeadmJoinSteps) removeFiles() (steps []engine.Step) {
 	if sb.hasBegun(stepJoinFiles) {
 		remove := sb.changeFiles("remove", configFiles, sb.describeRemoval())
 		steps = append(steps, sb.setUnit(stepKubeletOff, "kubelet", false, unitStopped), sb.newStep("join-files-back", remove, "check-removed"))
+	}
+	if sb.hasBegun(stepJoinPrepare) {
+		steps = append(steps, sb.deleteCopies())
 	}
 	if sb.hasBegun(stepKubeletOff) {
 		plane, _ := sb.In.Facts.ControlPlane.Node(sb.Node)

@@ -220,7 +220,7 @@ func listRoots(f etcdops.Facts) (roots []string) {
 func rollbackRebuild(pl *planner, r Request) (engine.Plan, error) {
 	in, u := pl.In, pl.In.Undone
 	p := pl.newRollback(r)
-	p.Kept(msg.M("rebuild.rollback.kept", "aside", in.AsideSuffix(), "dir", in.Host(in.Rebuild.Nodes()[0]).RunDir(u.Request.Tag)))
+	p.Kept(msg.M("rebuild.rollback.kept", "deletes", true, "aside", in.AsideSuffix(), "dir", in.Host(in.Rebuild.Nodes()[0]).RunDir(u.Request.Tag)))
 	nodes := in.Rebuild.Nodes()
 	p.Guards(rollbackPossible(in), guard.RequireReachable(nodes), in.RequireIdentity(nodes), laterChanges(in), rollbackServing(in), rollbackWrites(in))
 	p.Guards(requireBlank(query.Without(nodes, u.BegunOn(StepPlace)))) // It would be that of somebody else's repair.

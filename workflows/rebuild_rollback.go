@@ -32,13 +32,16 @@ func (sb rebuildSteps) StopAll(rules ...guard.Rule) (steps []engine.Step) {
 	return steps
 }
 
-// RemoveFiles moves what the run has written into its directory, and brings back what that had replaced.
+// RemoveFiles takes away what the run has written, and brings back what that had replaced.
 func (sb rebuildSteps) RemoveFiles() (steps []engine.Step) {
 	if sb.hasBegun(stepPods) {
 		steps = append(steps, sb.removeGroup("static-pods-back", podFiles))
 	}
 	if sb.hasBegun(stepFiles) {
 		steps = append(steps, sb.removeGroup("files-back", configFiles))
+	}
+	if sb.hasBegun(stepUploadFiles) {
+		steps = append(steps, sb.deleteBackupCopies())
 	}
 	return steps
 }

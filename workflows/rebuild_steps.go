@@ -84,7 +84,7 @@ func (sb rebuildSteps) UploadFiles() []engine.Step {
 	dest := path.Join(h.RunDir(sb.tag()), "files.tar")
 	mkdir, mkErr := h.MakeRunDir(sb.tag())
 	put, putErr := h.PutFile(dest, strconv.FormatInt(sb.From.BundleBytes, 10), sb.From.BundleSHA256)
-	s := stepkit.New("upload-files", sb.Node, remote.Change, "path", sb.From.Archive)
+	s := stepkit.New(stepUploadFiles, sb.Node, remote.Change, "path", sb.From.Archive)
 	s.Commands = []engine.NodeCommand{sb.On(sb.Node, mkdir, mkErr), sb.On(sb.Node, put, putErr)}
 	s.Guards = sb.GuardIdentity(sb.Node) // They have the cluster's private keys.
 	s.Do = func(ctx context.Context, x *engine.Exec) error {

@@ -1,6 +1,6 @@
 # cert-request.sh DIR NAME KEY USER GROUP MODE LABEL SUBJECT EXTENSION…: makes DIR/NAME.csr, a
 # signing request for a private key of this node, which never leaves it. A key that is not there
-# yet is made, with the given owner, mode and SELinux label.
+# yet is made, with the given owner, mode and SELinux label, and noted in DIR/NAME.generated for a rollback.
 #include lib.sh
 dir=$1 name=$2 key=$3 user=$4 group=$5 mode=$6 selinux=$7 subject=$8
 shift 8
@@ -14,7 +14,8 @@ if ! exists "$key"; then
 	openssl genpkey -algorithm RSA -pkeyopt rsa_keygen_bits:2048 -out "$key.part" 2>/dev/null </dev/null ||
 		fail "making a private key"
 	give "$key.part" "$user" "$group" "$mode" "$selinux"
-	settle "$key.part"
+	printf '%s %s\n' "$(sum "$key.part")" "$key" >"$dir/$name.generated" || fail "writing $dir/$name.generated"
+	settle_all "$key.part" "$dir"
 	mv -- "$key.part" "$key" || fail "mv $key.part"
 	settle "${key%/*}"
 fi

@@ -1,6 +1,7 @@
-# rebuild-files.sh install|check|remove|check-removed files|pods ROOT DIR TAG: writes the files of the bundle DIR/files.tar
+# rebuild-files.sh install|check|remove|check-removed|delete|check-deleted files|pods ROOT DIR TAG: writes the files of the bundle DIR/files.tar
 # (internal/fullbackup), or its other static pods, or takes them away again. What is in the way is renamed to
-# PATH.novatui-TAG, and comes back with remove. The checks change nothing; their status 4 means no.
+# PATH.novatui-TAG, and comes back with remove. delete then leaves no copy of a private key in DIR. The checks change
+# nothing; their status 4 means no.
 #include lib.sh
 what=$1 group=$2 root=$3 dir=$4 tag=$5
 sane "$dir"
@@ -78,6 +79,42 @@ install() {
 	[ -z "$written" ] || printf '%s\n' "$written" | tr '\n' '\0' | xargs -0 sync 2>/dev/null || sync
 	: >"$dir/$group.done" || fail "writing $dir/$group.done"
 	settle "$dir"
+	# The pods come last. A key that stayed here would outlive a `kubeadm reset`.
+	if [ "$group" = pods ]; then group=files && delete_bundle; fi
+}
+
+# delete_bundle: the checksums stay, by which delete recognizes the installed files.
+delete_bundle() {
+	if [ -f "$items/index" ]; then each delete_item "$items/index"; fi
+	rm -rf -- "$dir/files.tar" "$dir/files.tar.part" "$dir/join" || fail "rm $dir/files.tar"
+}
+
+delete_item() {
+	[ -f "$from" ] || return 0
+	printf '%s\n' "$(sum "$from")" >>"$dir/files.sums" && rm -f -- "$from" || fail "rm $from"
+}
+
+# list_copies: what remove has taken away unchanged or half written.
+list_copies() {
+	[ -d "$dir/removed" ] && [ -f "$dir/files.sums" ] || return 0
+	find "$dir/removed" -type f | while IFS= read -r f; do
+		case $f in *.novatui-new | *.novatui-new.again*) ;; *) grep -qxF -- "$(sum "$f")" "$dir/files.sums" || continue ;; esac
+		printf '%s\n' "$f"
+	done
+}
+
+delete() {
+	[ ! -f "$chosen" ] || refuse "the files of $dir are still installed"
+	# An unpacking that was cut short has no index yet.
+	[ -f "$items/index" ] || rm -rf -- "$items" || fail "rm $items"
+	delete_bundle
+	list_copies | while IFS= read -r f; do rm -f -- "$f" || fail "rm $f"; done || exit
+	sync
+}
+
+check_deleted() {
+	for f in "$dir/files.tar" "$dir/files.tar.part" "$dir/join"; do ! exists "$f" || exit 4; done
+	[ -z "$(list_copies)" ] || exit 4
 }
 
 # is_there: the run itself edits a held manifest and moves it, and the kubelet rotates its certificate.
@@ -136,5 +173,7 @@ case $what in
 		[ ! -f "$chosen" ] || exit 4
 		if [ -f "$items/index" ]; then each check_back "$items/index"; fi
 		;;
+	delete) delete && echo 'result=gone' ;;
+	check-deleted) check_deleted ;;
 	*) fail "argument $what" ;;
 esac

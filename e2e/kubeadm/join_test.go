@@ -76,7 +76,9 @@ func TestJoinIsRolledBackAndKeepsTheMember(t *testing.T) {
 	if after, _ := c.shell(node2, listFiles); after != before {
 		t.Errorf("before the run:\n%s\nafter the rollback:\n%s", before, after)
 	}
+	c.perform(on(hasNoKeyCopies, node2))
 	c.requireOutput(repairCommand, "Repaired")
+	c.perform(on(hasNoKeyCopies, node2))
 	c.must(c.checkRepaired())
 	if now := listMembers(); now != members {
 		t.Errorf("members before:\n%s\nnow:\n%s", members, now)

@@ -182,6 +182,9 @@ func acceptPostRestore(c *cluster) error {
 	return nil
 }
 
+// hasNoKeyCopies fails if a run's directory has a private key, in PEM or in a kubeconfig. A snapshot has the cluster's Secrets.
+const hasNoKeyCopies = `[ -z "$(grep -rlE --exclude='*.db' --exclude-dir=bin -e '^-----BEGIN [A-Z ]*PRIVATE KEY' -e 'client-key-data: LS0' /var/lib/novatui | tee /dev/stderr)" ]`
+
 func rollBackRebuild(c *cluster) error { return rollBackRebuildIn(c, "state") }
 
 func rollBackOnThirdMachine(c *cluster) error { return rollBackRebuildIn(c, "third") }
@@ -194,6 +197,7 @@ func rollBackRebuildIn(c *cluster, stateDir string) error {
 	return errors.Join(operate(line)(c), c.onNodes(nil, `[ -z "$(crictl pods -q; find /etc/kubernetes ! -type d ! -path '*/novatui/*')" ]
 [ ! -e /var/lib/etcd ] && [ ! -e /var/lib/kubelet/config.yaml ]
 ls /var/lib/etcd.novatui-*/member/snap/db
+`+hasNoKeyCopies+`
 systemctl is-enabled kubelet`))
 }
 

@@ -1,6 +1,7 @@
 package suite_test
 
 import (
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -105,4 +106,19 @@ func TestJoinFinishedByHand(t *testing.T) {
 	}
 	w.does(t, 0, "resume", "-o", "json")
 	suite.NewMachine.Proved(t, w, before)
+}
+
+// TestRolledBackJoinLeavesNoKeys: the node's certificates would give it all of etcd. It can still join later.
+func TestRolledBackJoinLeavesNoKeys(t *testing.T) {
+	labtest.OnlyFull(t)
+	t.Parallel()
+	w := quickWith(t, "--spare", "1")
+	spare := w.nodes[3]
+	if a := w.call(t, []string{"NOVATUI_KILL_AT=step-done:ready/" + spare}, "apply", planWithout(t, w, nil, "join", "--node", spare), "--confirm", w.Cluster()); !a.WasKilled() {
+		t.Fatal("the run was not killed")
+	}
+	w.age(t)
+	w.does(t, 0, "rollback", w.last(t, "join").ID, "--confirm", w.Cluster())
+	requireNoKeys(t, filepath.Join(w.dir, spare))
+	suite.Apply(t, w, nil, planWithout(t, w, nil, "join", "--node", spare))
 }

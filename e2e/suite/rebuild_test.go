@@ -87,6 +87,9 @@ func TestRebuildFromAnotherMachine(t *testing.T) {
 	// An override holds only where it was typed, and the nodes' copy may not show yet that its step is done.
 	second.does(t, 0, append([]string{"resume", "--take-over", "--confirm", first.Cluster(), "--backup", copied}, accepted...)...)
 	expectSaid(t, second.does(t, 0, "diagnose"), "newly installed")
+	for _, node := range first.nodes {
+		requireNoKeys(t, filepath.Join(first.dir, node))
+	}
 }
 
 // TestRebuildOneNode rebuilds a node beside a quorum.
@@ -116,5 +119,15 @@ func TestRebuildWithoutGoneNode(t *testing.T) {
 	checkKeys("master-1", "master-2")
 	if d := suite.Diagnose(t, w); d.State != "healthy" || len(d.Members) != 2 {
 		t.Errorf("the cluster is %s, with %+v", d.State, d.Members)
+	}
+}
+
+// requireNoKeys fails if a node has a private key in PEM, other than in a database or a program.
+func requireNoKeys(t *testing.T, root string) {
+	t.Helper()
+	out, _ := exec.CommandContext(t.Context(), "grep", "-rlE", "--exclude=*db", "--exclude=*.wal", "--exclude-dir=bin", "--exclude-dir=ssh",
+		"^-----BEGIN (EC |RSA )?PRIVATE KEY", root+"/etc", root+"/var/lib").Output()
+	if len(out) > 0 {
+		t.Errorf("private keys are left:\n%s", out)
 	}
 }

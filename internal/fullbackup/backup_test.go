@@ -207,6 +207,52 @@ func TestInstallAndRemove(t *testing.T) {
 	if _, err := os.Stat(root + HeldDir + "/etcd.yaml"); err == nil || scripttest.Read(t, root+kubeletConfig) != "the package's" {
 		t.Error("the manifest is still there, or the old config is not back")
 	}
+	scripttest.Write(t, root+"/run/removed"+kubeletConfig, "edited on the node")
+	expect(4, "check-deleted")
+	expect(0, "delete")
+	expect(0, "delete")
+	expect(0, "check-deleted")
+	expect(0, "check-removed")
+	requireNoSecret(t, root)
+	if scripttest.Read(t, root+"/run/removed"+kubeletConfig) != "edited on the node" {
+		t.Error("a file that is no copy was changed")
+	}
+}
+
+func requireNoSecret(t *testing.T, dir string) {
+	t.Helper()
+	for name, content := range scripttest.Listing(t, dir) {
+		if strings.Contains(content, secret) {
+			t.Errorf("%s has a private key", name)
+		}
+	}
+}
+
+func TestFinishedInstallKeepsKeysOnlyInTheirPlace(t *testing.T) {
+	if os.Getuid() != 0 {
+		t.Skip("the files belong to root")
+	}
+	bundle, err := readBackup(t, kubeadmFiles().pack()).Nodes[0].ReadBundle()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, shell := range scripttest.Shells(t) {
+		root := scripttest.Tree(t, map[string]string{"run/files.tar": string(bundle)})
+		run := func(lines ...string) {
+			t.Helper()
+			for _, line := range lines {
+				if _, stderr, status := scripttest.Run(shell, "", "rebuild-files.sh", append(strings.Fields(line), root, root+"/run", "tag")...); status != 0 {
+					t.Fatalf("%s: status %d\n%s", line, status, stderr)
+				}
+			}
+		}
+		run("install files", "install pods", "install pods", "check files", "check pods")
+		if requireNoSecret(t, root+"/run"); scripttest.Read(t, root+kubeDir+"/pki/ca.key") != secret {
+			t.Error("the key is missing")
+		}
+		run("remove pods", "remove files", "delete files", "check-deleted files")
+		requireNoSecret(t, root)
+	}
 }
 
 // TestReadUnitBelowRoot: a lab's node has its root in every path of its config, but not in its archive.
@@ -220,6 +266,9 @@ func TestReadUnitBelowRoot(t *testing.T) {
 	n, _ := readNode(archive, "", "/tmp/lab/m", root)
 	if _, err := n.ReadBundle(); err != nil || len(n.Files) != 4 || n.Env().DataDir() != "/var/lib/etcd" {
 		t.Fatalf("files %v, data in %s: %v", n.Files, n.Env().DataDir(), err)
+	}
+	if guessed, _ := readNode(archive); guessed.BundleSHA256 != n.BundleSHA256 {
+		t.Errorf("without the roots, as in a rehearsal: %v", guessed.Problem)
 	}
 	env := Target{From: n}.assume(etcdops.NodeFacts{Root: root}).Env
 	if env.Path != root+"/etc/etcd.env" || env.DataDir() != root+"/var/lib/etcd" || n.Env().DataDir() != "/var/lib/etcd" {

@@ -171,6 +171,9 @@ func describeNode(a archive, file string, roots ...string) (Node, []byte) {
 	if layout := a.findDistro(); layout != nil {
 		return Node{Archive: file, Problem: msg.M("distro-backup.rebuild", "path", file, "distro", layout.Title, "token", layout.TokenFile != "")}, nil
 	}
+	if len(roots) == 0 {
+		roots = a.findLabRoots()
+	}
 	n, pods := Node{Archive: file}, a.readPods()
 	var used, wanted []string
 	if _, isPod := pods[locateManifest("etcd")]; !isPod {

@@ -85,6 +85,28 @@ func (n *Node) listEtcdFiles(a archive, roots []string) (used, wanted []string) 
 	return used, wanted
 }
 
+// findLabRoots returns the root of a lab's node where no cluster file tells it: the prefix with which a unit names an
+// archived env file, and that file the data directory.
+func (a archive) findLabRoots() (roots []string) {
+	for _, name := range sortKeys(a) {
+		if !unitFile.MatchString(name) {
+			continue
+		}
+		for _, setting := range unitSetting.FindAllStringSubmatch(string(a.readFile(name)), -1) {
+			for i, c := range setting[2] {
+				if setting[1] != "EnvironmentFile" || c != '/' || i == 0 {
+					continue
+				}
+				values, _ := etcdops.ParseEnv(a.readFile(setting[2][i:])) // Without values it is not etcd's.
+				if root := setting[2][:i]; isBelow(values["ETCD_DATA_DIR"], root) {
+					roots = append(roots, root)
+				}
+			}
+		}
+	}
+	return roots
+}
+
 // trimRoot returns a path of the node's config as the archive names it, and records the root that it was below.
 func (n *Node) trimRoot(name string, roots []string) string {
 	for _, root := range roots {

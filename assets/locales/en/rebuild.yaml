@@ -23,7 +23,7 @@ rebuild-member.afterwards: "{{.node}} gets the config of the backup. Repeat on i
 rebuild.kept: "Nothing is deleted: a file that differs from the backup's is kept as *{{.aside}}."
 rebuild.way-back: "`novatui rollback` leaves the nodes blank again."
 rebuild.no-return: "the rebuilt cluster accepts writes"
-rebuild.rollback.kept: "Nothing is deleted: the restored data is kept as *{{.aside}}, and the backup's files, with their private keys, in {{.dir}}."
+rebuild.rollback.kept: "The restored data is kept as *{{.aside}}. The copies of the backup's files, with their private keys, {{if .deletes}}are deleted from{{else}}stay in{{end}} {{.dir}}."
 rebuild.stage.images: "Pull the missing images"
 rebuild.stage.upload: "Upload the backup"
 rebuild.stage.files: "Install PKI and config"

@@ -1,0 +1,15 @@
+# What a rollback deletes, so that a node outside the cluster keeps no keys.
+rollback.stage.delete-keys: "Delete the new private keys"
+command.delete-keys: "delete the private keys that the run generated"
+step.delete-keys.title: "Delete the new private keys on {{.node}}"
+step.delete-keys.done: "Deleted the new private keys on {{.node}}"
+step.delete-keys.why: "They give access to etcd, and the node is not a member. Keys that it had before are kept."
+step.delete-keys.fail: "Fix the cause, then resume."
+command.delete-copies: "delete the copied files and private keys in {{.path}}"
+step.delete-copies.title: "Delete the copied private keys on {{.node}}"
+step.delete-copies.done: "Deleted the copied private keys on {{.node}}"
+step.delete-copies.why: "The originals remain at their source. Files that were changed on the node are kept."
+step.delete-copies.fail: "The keys are still in the run directory. Fix the cause, then resume."
+
+cmd.follow.upgraded: "{{.path}} was replaced. Restarting with the new version"
+cmd.fetch.too-few: "The snapshot lists {{.members}} members, but the backup has the archives of only {{.archives}}."
