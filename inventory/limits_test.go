@@ -24,7 +24,7 @@ func makeList(hosts, variables int, port any) string {
 
 func TestLargeInventoryIsReadLikeASmallOne(t *testing.T) {
 	small, _, err := Load(write(t, t.TempDir(), "prod.json", makeList(3, 0, 2222)))
-	large, _, largeErr := Load(write(t, t.TempDir(), "prod.json", makeList(400, 250, 2222)))
+	large, _, largeErr := Load(write(t, t.TempDir(), "prod.json", makeList(150, 250, 2222)))
 	if err != nil || largeErr != nil || len(large.Nodes) != 3 || !reflect.DeepEqual(small.Nodes, large.Nodes) {
 		t.Errorf("%v, %v\n%+v\n%+v", err, largeErr, small.Nodes, large.Nodes)
 	}

@@ -184,6 +184,12 @@ func (o *eventsOptions) sendEvents(ctx context.Context, client *runevents.Client
 // recordSecretAccess keeps for `novatui events` that a command handled secrets. s is nil if it read a local file.
 // A failure to record is only a warning: a full disk on this machine must not stop a recovery.
 func recordSecretAccess(term *terminal, s *session.Session, action runevents.Action, completed bool) {
+	if err := appendSecretAccess(term, s, action, completed); err != nil {
+		term.printWrapped("events.record.failed", "error", err.Error())
+	}
+}
+
+func appendSecretAccess(term *terminal, s *session.Session, action runevents.Action, completed bool) error {
 	r := runevents.Record{Action: action, Outcome: runevents.Failure}
 	if completed {
 		r.Outcome = runevents.Success
@@ -194,7 +200,5 @@ func recordSecretAccess(term *terminal, s *session.Session, action runevents.Act
 		r.Drill = s.Led.Drill != "" || drill.IsPractice(engine.RunInfo{Cluster: r.Cluster, Environment: r.Environment})
 	}
 	r.Operator = engine.IdentifyOperator(sshUsers)
-	if err := runevents.AppendRecord(string(term.env.stateDir()), r); err != nil {
-		term.printWrapped("events.record.failed", "error", err.Error())
-	}
+	return runevents.AppendRecord(string(term.env.stateDir()), r)
 }

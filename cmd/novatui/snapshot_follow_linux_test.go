@@ -346,3 +346,23 @@ func (a *archiveLab) readCPUTime(pid int) (total time.Duration) {
 	}
 	return total
 }
+
+func TestFollowerRestartsAfterAnUpgrade(t *testing.T) {
+	labtest.OnlyMore(t)
+	t.Parallel()
+	a := newArchiveLab(t, 1)
+	a.program = filepath.Join(t.TempDir(), "novatui")
+	install := func() {
+		a.check(exec.CommandContext(t.Context(), "cp", binary, a.program+".new").Run())
+		a.check(os.Rename(a.program+".new", a.program))
+	}
+	install()
+	a.follow("--batch", "--interval", "1s")
+	install()
+	a.awaitLine("Copying the WAL", 2)
+	a.put("after", "the upgrade")
+	a.awaitCopy()
+	if running, err := os.Readlink(fmt.Sprint("/proc/", a.follower.Process.Pid, "/exe")); err != nil || running != a.program {
+		t.Errorf("the follower runs %s: %v", running, err)
+	}
+}

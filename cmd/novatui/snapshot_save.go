@@ -4,10 +4,13 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -17,6 +20,7 @@ import (
 	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/backup"
 	"github.com/novatui/novatui/internal/recovery/backupjob"
 	"github.com/novatui/novatui/internal/recovery/walarchive"
+	"github.com/novatui/novatui/internal/starvault"
 	"github.com/novatui/novatui/session"
 )
 
@@ -30,6 +34,8 @@ type saveOptions struct {
 	every    time.Duration
 	// isDir says that the path is a directory, even if it does not exist yet.
 	isDir bool
+	// program is what a follower starts after an upgrade; empty if it cannot.
+	program string
 }
 
 func newSnapshotSave(term *terminal, sessions *connector) *cobra.Command {
@@ -50,7 +56,11 @@ func newSnapshotSave(term *terminal, sessions *connector) *cobra.Command {
 			}
 			// A script may have always given `snapshot save` a file without an extension.
 			o.isDir = strings.HasSuffix(path, "/") || cmd.Name() == "backup" && path != "" && filepath.Ext(path) == ""
-			return o.run(cmd.Context(), path)
+			o.program = o.findRestartable()
+			if err := o.run(cmd.Context(), path); !errors.Is(err, backup.ErrUpgraded) {
+				return err
+			}
+			return fmt.Errorf("starting the new novatui: %w", syscall.Exec(o.program, os.Args, o.term.env)) //nolint:gosec // this program
 		},
 	}
 	registerSaveFlags(cmd, &o.SaveOptions, 0)
@@ -88,12 +98,18 @@ func (o *saveOptions) run(ctx context.Context, path string) error {
 	o.setSchedule(s.Inventory().Name, path)
 	o.JSON, o.FindVault = format == "json", findStarVault
 	recordAccess := func(err error) {
+		action := runevents.Backup
 		if o.Full {
-			recordSecretAccess(o.term, s, runevents.FullBackup, err == nil)
+			action = runevents.FullBackup
 		}
+		recordSecretAccess(o.term, s, action, err == nil)
 	}
 	if o.follow {
-		return o.term.backups().Follow(ctx, s, path, backup.FollowOptions{SaveOptions: o.SaveOptions, Interval: o.interval, Saved: recordAccess})
+		follow := backup.FollowOptions{SaveOptions: o.SaveOptions, Interval: o.interval, Saved: recordAccess, Program: o.program}
+		if isRegular(o.TokenFile) {
+			follow.ReadToken = func(ctx context.Context) (starvault.Secret, error) { return readToken(ctx, o.term, o.TokenFile) }
+		}
+		return o.term.backups().Follow(ctx, s, path, follow)
 	}
 	err = o.term.backups().Save(ctx, s, path, o.SaveOptions)
 	recordAccess(err)
@@ -117,6 +133,31 @@ func (o *saveOptions) openSession(ctx context.Context, path string) (*session.Se
 		return nil, err
 	}
 	return o.sessions.open(ctx, toRead)
+}
+
+// findRestartable returns the path of this program, if a follower could start again without a prompt or a pipe.
+func (o *saveOptions) findRestartable() string {
+	for _, file := range []string{o.TokenFile, o.sessions.login.passwordFile} {
+		if file != "" && !isRegular(file) {
+			return ""
+		}
+	}
+	if !o.follow || !o.term.batch {
+		return ""
+	}
+	self, _ := os.Executable() // It is empty if it is unknown.
+	// A link that leads to this program is preferred, because an upgrade may move it.
+	if called, err := exec.LookPath(os.Args[0]); err == nil {
+		if target, _ := filepath.EvalSymlinks(called); target == self {
+			return called
+		}
+	}
+	return self
+}
+
+func isRegular(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.Mode().IsRegular()
 }
 
 // createsDir reports whether a missing directory is created. For a recurring job it may be a share that is not mounted.

@@ -61,6 +61,11 @@ etcdctl put /registry/namespaces/default '{"apiVersion":"v1","kind":"Namespace",
 			t.Errorf("a Secret's value is on the screen or in the debug log: %s", token[1])
 		}
 	}
+	// The masked Secret is no access, and get has read a local file, which belongs to no cluster.
+	events, _, _ := run(t, f.home, "events", "--cluster", f.file)
+	if strings.Count(events, `"action":"backup"`) != 1 || strings.Count(events, `"action":"secret-read"`) != 1 {
+		t.Errorf("want one event for the backup, and one for the file:\n%s", events)
+	}
 }
 
 // TestSnapshotsTabUndeletesAVersion: a Secret that no snapshot has comes back from the WALs, as it was last.

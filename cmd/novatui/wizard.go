@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/cmd/novatui/internal/audit/runevents"
 	"github.com/novatui/novatui/cmd/novatui/internal/runner"
 	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/snapshotbrowser"
 	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
@@ -82,7 +83,11 @@ func (w *wizard) wizardOn(ctx context.Context, cluster inventory.Cluster, traini
 	}
 	d := &desk{term: w.term, login: w.sessions.login, commands: w.commands, sum: inventory.Sum(cluster.Path)}
 	d.Backend = &drill.Backend{Desk: session.NewDesk(s, questions), Training: training}
-	d.Browser = snapshotbrowser.New(d.Desk)
+	d.Browser = snapshotbrowser.New(d.Desk, func(action runevents.Action, completed bool) {
+		if err := appendSecretAccess(w.term, s, action, completed); err != nil {
+			warnings.add("novatui", msg.M("events.record.failed", "error", err.Error()))
+		}
+	})
 	screen := w.term.screen()
 	screen.List = listed
 	var shown backend.Backend = d

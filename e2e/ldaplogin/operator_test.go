@@ -151,7 +151,7 @@ func (f *fixture) checkRecordedCommands() {
 			f.t.Errorf("no operator in %s", line)
 		}
 	}
-	if want := []string{"full-backup failure", "unseal success", "full-backup success", "secret-read success"}; !slices.Equal(got, want) {
+	if want := []string{"full-backup failure", "unseal success", "backup success", "full-backup success", "secret-read success"}; !slices.Equal(got, want) {
 		f.t.Errorf("the events are %q, want %q", got, want)
 	}
 	if again, _ := f.mustRun(0, "events"); again != lines || strings.Contains(lines, backups) || strings.Contains(lines, "orders") {
@@ -218,7 +218,7 @@ func (f *fixture) sendEventsInVain() {
 		{"--user", "anna", "--password-file", f.writeFile("password", servicePassword)},
 		{"--token-file", f.writeFile("opensearch-token", token)},
 	} {
-		if _, all := f.mustRun(1, append([]string{"events", "--send", server.URL, "--cacert", ca}, login...)...); !strings.Contains(all, "4 not confirmed") {
+		if _, all := f.mustRun(1, append([]string{"events", "--send", server.URL, "--cacert", ca}, login...)...); !strings.Contains(all, "5 not confirmed") {
 			f.t.Errorf("the records were not sent:\n%s", all)
 		}
 	}

@@ -112,7 +112,8 @@ help.snapshot.long: |-
   SOURCE is a FILE on this machine, compressed or not; "-" for standard input;
   NODE:PATH for a file on a node; or "live" for the cluster's current data. Only
   the last two connect to a cluster. ARCHIVE#MEMBER selects one of several
-  databases in an archive.
+  databases in an archive. A directory on this machine stands for its newest
+  intact snapshot.
 help.snapshot.list.short: "List snapshots and data directories on the nodes"
 help.snapshot.list.long: |-
   Search every node for snapshots, copied databases, and renamed or current data

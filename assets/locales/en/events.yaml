@@ -9,9 +9,9 @@ help.events.long: |-
   Without RUN, all runs stored on this machine are included, oldest first. With
   --cluster or --nodes, only that cluster's runs are included.
 
-  Without RUN, each "snapshot save --full", "snapshot get" of a Secret and "starvault
-  unseal" on this machine is an event too. A Secret read from a local file belongs to
-  no cluster.
+  Without RUN, each backup, each Secret that a command or the wizard shows or saves,
+  and each "starvault unseal" on this machine is an event too. A Secret that a command
+  reads from a local file belongs to no cluster.
 
   --send stores the events in the monthly indices novatui-YYYY.MM instead of printing
   them. Sending again creates no duplicates. The account needs the cluster permission
@@ -44,6 +44,7 @@ events.check-overridden: "Preflight check overridden: {{.title}}"
 events.check-blocked: "Preflight check blocked the run: {{.title}}"
 events.check-warned: "Preflight check warned: {{.title}}"
 events.command: "Command {{if .completed}}completed{{else}}did not complete, and may have partly succeeded{{end}}: {{.title}}"
+events.command.backup: "save a snapshot, which includes all Secrets"
 events.command.full-backup: "save a full backup, which includes private keys"
 events.command.secret-read: "print a Secret from a snapshot or etcd"
 events.command.unseal: "send unseal shares to StarVault"

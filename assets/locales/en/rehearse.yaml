@@ -21,6 +21,7 @@ help.rehearse.long: |-
   and print a report. No existing cluster is changed.
 
   FILE may be "-" for standard input, or ARCHIVE#MEMBER for one of several databases.
+  DIR stands for its newest intact snapshot.
   Without FILE, a snapshot is taken from the cluster first. For the snapshot of a full
   backup, the report also says whether its archives are enough for "novatui rebuild".
 

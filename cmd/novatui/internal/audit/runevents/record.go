@@ -30,6 +30,7 @@ type Action string
 
 // The recorded commands.
 const (
+	Backup     Action = "backup"
 	FullBackup Action = "full-backup"
 	SecretRead Action = "secret-read"
 	Unseal     Action = "unseal"
@@ -129,6 +130,8 @@ func MergeRecords(documents []Document, records []Record) []Document {
 func convertRecord(r Record, english *msg.Printer) Document {
 	typ, title := Access, msg.Raw(string(r.Action)) // A later version may record other commands.
 	switch r.Action {
+	case Backup:
+		title = msg.M("events.command.backup")
 	case FullBackup:
 		title = msg.M("events.command.full-backup")
 	case SecretRead:

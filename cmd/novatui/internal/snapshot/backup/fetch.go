@@ -141,7 +141,7 @@ func (scan *Scan) FetchToDir(ctx context.Context, dir string) error {
 		if _, err := fmt.Fprintln(console.Stdout, path); err != nil || !scan.Full {
 			return err //nolint:wrapcheck // it names the stream
 		}
-		return scan.fetchParts(ctx, s, dir)
+		return scan.fetchParts(ctx, s, len(x.Members), dir)
 	})
 }
 

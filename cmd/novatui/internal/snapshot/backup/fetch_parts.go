@@ -21,7 +21,8 @@ import (
 var errPartsMissing = fmt.Errorf("%w: the backup is incomplete", clierr.ErrReported)
 
 // fetchParts downloads the other files of a snapshot's backup into dir. One that fails does not stop the others.
-func (scan *Scan) fetchParts(ctx context.Context, of kopia.Snapshot, dir string) error {
+// members is how many the snapshot lists: each should have an archive.
+func (scan *Scan) fetchParts(ctx context.Context, of kopia.Snapshot, members int, dir string) error {
 	console := scan.Client.Console
 	parts, err := scan.Repository.FindParts(ctx, of)
 	if err != nil {
@@ -50,7 +51,10 @@ func (scan *Scan) fetchParts(ctx context.Context, of kopia.Snapshot, dir string)
 		return ctx.Err()
 	}
 	console.PrintWrapped(console.T("vaultbackup.fetch.done", "archives", archives, "starvault", vault))
-	if !vault || archives == 0 || archives < len(parts.Archives) || len(parts.Unreadable) > 0 {
+	if len(parts.Archives) < members {
+		console.PrintWrapped(console.T("cmd.fetch.too-few", "members", members, "archives", len(parts.Archives)))
+	}
+	if !vault || archives < max(1, members, len(parts.Archives)) || len(parts.Unreadable) > 0 {
 		console.PrintWrapped(console.Printer.Marked().T("vaultbackup.fetch.incomplete", "time", formatBefore(of)))
 		return errPartsMissing
 	}

@@ -74,12 +74,13 @@ func TestFetchPartsOfAllNodes(t *testing.T) {
 		"Node archives: 2. StarVault snapshot: verified": {files{m2: archive}, files{etcd: nil, m1: archive, vault: archive}, []string{m1, m2, vault}},
 		"snapshot is truncated":                          {files{m2: archive}, files{etcd: nil, m1: archive, vault: archive[:5000]}, []string{m1, m2}},
 		m2 + " was not fetched":                          {files{m2: archive[:len(archive)-4]}, files{etcd: nil, m1: archive, vault: archive}, []string{m1, vault}},
+		"lists 2 members":                                {files{}, files{etcd: nil, m1: archive, vault: archive}, []string{m1, vault}},
 		"cannot be read":                                 {nil, files{etcd: nil, m1: archive, vault: archive}, []string{m1, vault}},
 	} {
 		var printed bytes.Buffer
 		dir := t.TempDir()
 		scan := Scan{Repository: openReplay(t, c.first, c.second), Client: Client{Console: output.Console{Stdout: &printed, Stderr: &printed, Printer: msg.New("en")}}}
-		err := scan.each(t.Context(), func(s kopia.Snapshot) (bool, error) { return true, scan.fetchParts(t.Context(), s, dir) })
+		err := scan.each(t.Context(), func(s kopia.Snapshot) (bool, error) { return true, scan.fetchParts(t.Context(), s, 2, dir) })
 		entries, _ := os.ReadDir(dir)
 		var got []string
 		for _, e := range entries {

@@ -3,6 +3,7 @@ package backup
 import (
 	"cmp"
 	"context"
+	"errors"
 	"strings"
 	"sync"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/recovery/walarchive"
+	"github.com/novatui/novatui/internal/starvault"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/session"
 )
@@ -21,6 +23,10 @@ type FollowOptions struct {
 	Interval time.Duration
 	// Saved is told the outcome of each backup.
 	Saved func(error)
+	// ReadToken, if set, is called before each backup: the operator may have replaced the token.
+	ReadToken func(context.Context) (starvault.Secret, error)
+	// Program, if set, is the path of this program. Follow ends with ErrUpgraded once that is replaced.
+	Program string
 }
 
 // Follow archives the cluster's WAL in a directory, whose path is absolute, until the context ends. It prints a line for
@@ -39,6 +45,7 @@ func (c Client) Follow(ctx context.Context, s *session.Session, dir string, o Fo
 	archive := walarchive.Options{
 		Dir: dir, Interval: o.Interval, KeepDays: o.KeepDays, Report: report, Warn: warn,
 		Save: func(ctx context.Context) (history.Copy, error) {
+			o := o.refreshToken(ctx, warn)
 			from, x, err := takeFreshSnapshot(ctx, s, dir, o.SaveOptions)
 			var out SaveResult
 			defer func() {
@@ -60,17 +67,36 @@ func (c Client) Follow(ctx context.Context, s *session.Session, dir string, o Fo
 	}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	err := cmp.Or(remote.Each([]func() error{
+	tasks := []func() error{
 		func() error { return s.FollowWAL(ctx, archive) },
 		func() error { refreshMetrics(ctx, o, report); return nil },
-	}, func(_ int, task func() error) error {
+	}
+	if o.Program != "" {
+		tasks = append(tasks, func() error { return awaitUpgrade(ctx, o.Program, o.Interval) })
+	}
+	err := cmp.Or(remote.Each(tasks, func(_ int, task func() error) error {
 		defer stop()
 		return task()
 	})...)
 	if err == nil {
 		report(msg.M("archive.ended"))
+	} else if errors.Is(err, ErrUpgraded) {
+		report(msg.M("cmd.follow.upgraded", "path", o.Program))
 	}
 	return err
+}
+
+// refreshToken returns the options with the token that is in the file now, or else with the first one.
+func (o FollowOptions) refreshToken(ctx context.Context, warn func(error)) FollowOptions {
+	if o.ReadToken == nil {
+		return o
+	}
+	if token, err := o.ReadToken(ctx); err != nil {
+		warn(err)
+	} else {
+		o.Token = token
+	}
+	return o
 }
 
 // takeFreshSnapshot diagnoses first, because the session may be months old.

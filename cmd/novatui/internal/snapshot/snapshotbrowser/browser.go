@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/cmd/novatui/internal/audit/runevents"
 	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/backup"
 	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/keyring"
 	"github.com/novatui/novatui/etcdops"
@@ -26,10 +27,14 @@ type Browser struct {
 	busy chan struct{}
 	// listed holds the content of the local files of the last listing, so that an unchanged one is read once.
 	listed map[snapshotview.File][]history.Copy
+	// record is told whenever the values of Secrets are shown or saved.
+	record func(action runevents.Action, completed bool)
 }
 
 // New returns a Browser for the cluster of a desk.
-func New(desk *session.Desk) *Browser { return &Browser{desk: desk, busy: make(chan struct{}, 1)} }
+func New(desk *session.Desk, record func(runevents.Action, bool)) *Browser {
+	return &Browser{desk: desk, busy: make(chan struct{}, 1), record: record}
+}
 
 func (b *Browser) lock(ctx context.Context) error {
 	select {
@@ -100,7 +105,7 @@ func (b *Browser) SaveSnapshot(ctx context.Context) (snapshotview.Verification, 
 		return snapshotview.Verification{}, err
 	}
 	saved, err := b.desk.SaveNewest(ctx, dir, false)
-	if err != nil {
+	if b.record(runevents.Backup, err == nil); err != nil {
 		return snapshotview.Verification{}, err
 	}
 	x := saved.Inspection

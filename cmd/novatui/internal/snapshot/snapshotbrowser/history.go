@@ -49,7 +49,7 @@ func (b *Browser) ReadHistory(ctx context.Context, f snapshotview.File, progress
 		store.Close()
 		return h, err
 	}
-	store.keys.Backup = state.Base
+	store.keys.Backup, store.show = state.Base, b.showObject
 	h.Revision, h.Complete, h.Values = state.Revision, state.Complete, store
 	h.Changes, h.Versions = listChanges(store.compareEnds()), map[objects.Object][]snapshotview.Version{}
 	for _, change := range h.List {
@@ -89,6 +89,7 @@ type versionStore struct {
 	writeErr error
 	keys     *keyring.Keyring
 	objects  map[objects.Object]*storedObject
+	show     func(id objects.Object, value []byte, reveal bool) (snapshotview.Manifest, error)
 }
 
 type storedObject struct {
@@ -114,7 +115,7 @@ func newVersionStore(dir string, keys *keyring.Keyring) (*versionStore, error) {
 	if err != nil {
 		return nil, fmt.Errorf("keeping the versions: %w", err)
 	}
-	return &versionStore{file: file, keys: keys, objects: map[objects.Object]*storedObject{}}, nil
+	return &versionStore{file: file, keys: keys, show: formatObject, objects: map[objects.Object]*storedObject{}}, nil
 }
 
 func (s *versionStore) Close() { _ = s.file.Close() }
@@ -170,5 +171,5 @@ func (s *versionStore) ReadVersion(ctx context.Context, id objects.Object, v sna
 	if err := s.keys.Decrypt(ctx, values); err != nil {
 		return snapshotview.Manifest{}, err
 	}
-	return formatObject(id, values[o.key], reveal)
+	return s.show(id, values[o.key], reveal)
 }

@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/cmd/novatui/internal/audit/runevents"
 	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/undelete"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/etcdops/objects"
@@ -38,7 +39,7 @@ func (b *Browser) ReadObject(ctx context.Context, f snapshotview.File, id object
 			if err := b.openKeyring().Decrypt(ctx, values, from); err != nil {
 				return snapshotview.Manifest{}, err
 			}
-			manifest, err := formatObject(id, values[key], reveal)
+			manifest, err := b.showObject(id, values[key], reveal)
 			manifest.Key = key
 			return manifest, err
 		}
@@ -56,7 +57,16 @@ func (b *Browser) ReadLiveObject(ctx context.Context, id objects.Object, key str
 	if err := b.openKeyring().Decrypt(ctx, values); err != nil {
 		return snapshotview.Manifest{}, err
 	}
-	return formatObject(id, values[key], reveal)
+	return b.showObject(id, values[key], reveal)
+}
+
+// showObject is formatObject for the screen, and reports a Secret that it reveals.
+func (b *Browser) showObject(id objects.Object, value []byte, reveal bool) (snapshotview.Manifest, error) {
+	manifest, err := formatObject(id, value, reveal)
+	if manifest.Secret && reveal {
+		b.record(runevents.SecretRead, true)
+	}
+	return manifest, err
 }
 
 const mask = "(hidden)"
@@ -132,6 +142,9 @@ func (b *Browser) savePlan(ctx context.Context, result undelete.Result) snapshot
 	}
 	if plan.YAML == "" {
 		return e
+	}
+	if plan.HasSecret {
+		b.record(runevents.SecretRead, true)
 	}
 	path, err := b.desk.Save(ctx, nameFile(e.Object), []byte(plan.YAML))
 	if e.Err = err; err == nil {
