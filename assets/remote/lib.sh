@@ -3,6 +3,8 @@
 # nothing changed, 4 a check whose answer is no.
 set -u
 export LC_ALL=C
+# By this, is_ours knows the programs that a script starts.
+export NOVATUI_SCRIPT=1
 unset CDPATH
 umask 077
 # A script that has asked id -u keeps the answer here.
@@ -250,7 +252,24 @@ is_mount() {
 	[ "$(stat -f %d "$1" 2>/dev/null)" != "$(stat -f %d "$1/.." 2>/dev/null)" ]
 }
 
-# holders DIR: pids of the processes that have DIR or a file below it open. Where
+# is_ours PID: the process is novatui or its agent, one of these scripts, or was started by one.
+# One that has ended meanwhile counts too: it holds nothing.
+is_ours() {
+	program=$(cat "/proc/$1/comm" 2>/dev/null) || return 0
+	case $program in novatui*) return 0 ;; etcd) return 1 ;; esac
+	tr '\0' '\n' 2>/dev/null <"/proc/$1/environ" | grep -q -x 'NOVATUI_SCRIPT=1' && return 0
+	[ "$(tr '\0\n' '\n ' 2>/dev/null <"/proc/$1/cmdline" | sed -n 4p)" = novatui ]
+}
+
+# name_processes PID…: each with its program, on one line.
+name_processes() {
+	for process in "$@"; do
+		printf '%s (%s)\n' "$process" "$({ cat "/proc/$process/comm" || ps -o comm= -p "$process"; } 2>/dev/null | tr -c -d '[:graph:]')"
+	done | tr '\n' ' '
+}
+
+# holders DIR: pids of the processes that have DIR or a file below it open, except for a novatui
+# that only reads there: a rename harms neither it nor the data. Where
 # DIR is not ours alone, an etcd that we may not look into is listed as well.
 # Status 1: there is no way to tell.
 holders() {
@@ -270,9 +289,13 @@ holders() {
 					split(substr($0, RSTART, RLENGTH), part, "/")
 					owner = part[3]
 				}
-				if (owner == ENVIRON["self"] || told[owner]) next
-				if (target == dir || index(target, dir "/") == 1) { told[owner] = 1; print owner }
-			}'
+				if (owner == ENVIRON["self"] || target != dir && index(target, dir "/") != 1) next
+				if (!(owner in use)) { use[owner] = "reads"; order[n++] = owner }
+				if (substr($0, 3, 1) == "w" && $0 !~ /\/cwd -> /) use[owner] = "writes"
+			}
+			END { for (i = 0; i < n; i++) print order[i], use[order[i]] }' | while read -r opener use; do
+			if [ "$use" = writes ] || ! is_ours "$opener"; then printf '%s\n' "$opener"; fi
+		done
 		# Another user's etcd would have made files of its own in it.
 		if [ "${own_uid:-$(id -u)}" != 0 ] && [ -n "$(find "$1" ! -user "$(id -u)" 2>/dev/null | head -n 1)" ]; then
 			for p in /proc/[0-9]*; do
@@ -317,7 +340,8 @@ not_held() {
 	for d in "$@"; do
 		[ -d "$d" ] || continue
 		pids=$(lasting_holders "$d") || refuse "cannot tell whether a process holds $d (no /proc and no lsof)"
-		[ -z "$pids" ] || refuse "$d is held by process $(printf '%s' "$pids" | tr '\n' ' ')"
+		# shellcheck disable=SC2086 # numbers
+		[ -z "$pids" ] || refuse "$d is held by process $(name_processes $pids)"
 	done
 }
 

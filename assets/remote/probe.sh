@@ -288,6 +288,8 @@ directory() {
 	pids=''
 	for pid in $(holders "$real"); do pids="$pids$pid "; done
 	say holders "$pids"
+	# shellcheck disable=SC2086 # numbers
+	say holder_names "$(name_processes $pids)"
 	beside "$real"
 }
 

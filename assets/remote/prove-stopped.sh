@@ -40,7 +40,8 @@ for a in "$@"; do
 			d=${a#dir:}
 			[ -d "$d" ] || continue
 			pids=$(lasting_holders "$d") || fail "cannot tell whether a process holds $d"
-			[ -z "$pids" ] || say "$d is held by process $(printf '%s' "$pids" | tr '\n' ' ')" ;;
+			# shellcheck disable=SC2086 # numbers
+			[ -z "$pids" ] || say "$d is held by process $(name_processes $pids)" ;;
 		*) fail "argument $a" ;;
 	esac
 done

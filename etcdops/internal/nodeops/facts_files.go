@@ -54,8 +54,10 @@ type DirFacts struct {
 	// FirstEntry is the raft index with which the oldest .wal file begins, by its name; 0 if that is unknown.
 	FirstEntry uint64 `json:"first_entry,omitempty"`
 	// Holders are pids with an open file inside.
-	Holders []int  `json:"holders,omitempty"`
-	Error   string `json:"error,omitempty"`
+	Holders []int `json:"holders,omitempty"`
+	// HolderNames has each of them with its program: "4711 (rsync)".
+	HolderNames string `json:"holder_names,omitempty"`
+	Error       string `json:"error,omitempty"`
 }
 
 // Actual returns the directory's path with symbolic links resolved.

@@ -1,7 +1,9 @@
 package guard
 
 import (
+	"cmp"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -164,7 +166,7 @@ func RequireStopped(node string) Rule {
 		case !n.Service.Held:
 			return Block(msg.M("guard.stopped-first.mask", "node", node))
 		case len(n.Data.Holders) > 0:
-			return Block(msg.M("guard.stopped-first.held", "node", node, "path", n.Data.Path)).WithFact("pids %v", n.Data.Holders)
+			return Block(msg.M("guard.stopped-first.held", "node", node, "path", n.Data.Path)).WithFact("held by process %s", cmp.Or(n.Data.HolderNames, fmt.Sprint(n.Data.Holders)))
 		}
 		for _, p := range n.Ports {
 			if p.Listening && p.Use != "metrics" {
