@@ -60,14 +60,14 @@ func (x *run) wentBack() Disks {
 	return x.disks
 }
 
-// backSince waits for disks that are about to be put back, and reports whether that was after a
+// brokeSince waits for disks that are about to be put back and for an aftershock, and reports whether that was after a
 // moment: then what was repaired until there need not be so any more.
-func (x *run) backSince(t time.Time) bool {
-	if !slices.ContainsFunc(x.s.Faults, func(f Fault) bool { return f.Kind == DisksBack }) {
+func (x *run) brokeSince(t time.Time) bool {
+	if !slices.ContainsFunc(x.s.Faults, func(f Fault) bool { return f.Kind == DisksBack || f.Kind == Aftershock }) {
 		return false
 	}
 	x.world.Wait()
-	return x.wentBack().At.After(t)
+	return x.wentBack().At.After(t) || x.shakenAt().After(t)
 }
 
 // bySight plans what the screen recommends, and types the phrases that it names. Nobody could say

@@ -15,7 +15,8 @@
 //   - F: after disks were put back, nothing that one of them still had was set aside
 //     unless it was named;
 //
-// and the membership, the hashes, and every write that was acknowledged.
+// and the membership, the hashes, and every acknowledged write that a file still had. After an interruption the operator
+// runs what `novatui status` names, and that must lead to a healthy cluster.
 //
 // A failure prints its seed and the command that repeats it. The scenario is the
 // same every time; at what microsecond a process dies is not.

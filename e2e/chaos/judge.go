@@ -263,6 +263,8 @@ type wanted struct {
 	base  map[string]string // keys and digests that nobody wrote to since
 	exact bool              // and no other
 	skip  string            // prefix of keys that the breaking itself changes
+	// isKept reports whether a write to an earlier cluster is still in some file, so that it must not be lost.
+	isKept func(write) bool
 }
 
 // wrongKeys compares the keys of one node with what must be there.
@@ -305,7 +307,7 @@ func (k wanted) wrongKeys(node string, have map[string]string, writes []write, c
 func (k wanted) allowed(key string, writes []write, cluster uint64) map[string]bool {
 	allowed := map[string]bool{k.base[key]: true}
 	for _, w := range writes {
-		if w.acked && (w.cluster == cluster || !k.exact) {
+		if w.acked && (w.cluster == cluster || !k.exact || k.isKept != nil && k.isKept(w)) {
 			clear(allowed)
 			for _, v := range writes { // what was not acknowledged may have come later
 				allowed[digest([]byte(v.value))] = !v.acked

@@ -18,15 +18,19 @@ import (
 )
 
 func TestScenariosComeFromTheirSeed(t *testing.T) {
-	kinds, procedures := map[Kind]int{}, map[string]int{}
+	kinds, procedures, isolated := map[Kind]int{}, map[string]int{}, map[string]int{}
 	for seed := range uint64(3000) {
 		s := New(seed, LabKinds)
 		if again := New(seed, LabKinds); !reflect.DeepEqual(s, again) {
 			t.Fatalf("%v\nand %v", s, again)
 		}
 		before := s
-		before.Faults = slices.DeleteFunc(slices.Clone(s.Faults), func(f Fault) bool { return f.Kind == DisksBack })
-		if old := New(seed, slices.DeleteFunc(slices.Clone(LabKinds), func(k Kind) bool { return k == DisksBack })); !reflect.DeepEqual(before, old) {
+		before.Faults = slices.DeleteFunc(slices.Clone(s.Faults), func(f Fault) bool { return f.Kind == DisksBack || f.Kind == Aftershock })
+		if s.Damage.Extra == Isolated {
+			isolated[s.Damage.Fault]++
+			before.Damage.Name, before.Damage.Extra = s.Damage.Fault, NothingElse
+		}
+		if old := New(seed, listPassing(LabKinds)); !reflect.DeepEqual(before, old) {
 			t.Fatalf("beside the disks it is another run: %v\nand %v", before, old)
 		}
 		procedures[s.Damage.Procedure]++
@@ -45,8 +49,8 @@ func TestScenariosComeFromTheirSeed(t *testing.T) {
 			t.Errorf("%s came %d times", k, kinds[k])
 		}
 	}
-	if len(procedures) != 4 {
-		t.Errorf("procedures %v", procedures)
+	if len(procedures) != 4 || len(isolated) != 2 {
+		t.Errorf("procedures %v, isolated %v", procedures, isolated)
 	}
 }
 

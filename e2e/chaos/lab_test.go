@@ -46,9 +46,9 @@ func (w *labWorld) fit(d chaos.Damage) bool {
 
 // note remembers what a damage will lead to.
 func (w *labWorld) note(s chaos.Scenario) {
-	back := slices.ContainsFunc(s.Faults, func(f chaos.Fault) bool { return f.Kind == chaos.DisksBack })
+	back := slices.ContainsFunc(s.Faults, func(f chaos.Fault) bool { return f.Kind == chaos.DisksBack || f.Kind == chaos.Aftershock })
 	switch p := s.Damage.Procedure; {
-	case p == "rejoin", back: // whatever it is that mends disks
+	case p == "rejoin", back, s.Damage.Extra == chaos.Isolated: // whatever it is that mends them
 		w.rejoined = true
 	case p == "restore", p == "salvage":
 		w.rejoined = false

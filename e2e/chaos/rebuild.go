@@ -18,7 +18,7 @@ func NewRebuild(seed uint64, kinds []Kind) Scenario {
 		Seed: seed, Patient: r.IntN(2) == 0,
 		Damage: Damage{Name: "blank machines", Fault: "blank-machine", Nodes: []int{0, 1, 2}, Procedure: "rebuild"},
 	}
-	kinds = slices.DeleteFunc(slices.Clone(kinds), func(k Kind) bool { return k == DisksBack }) // A new disk has no past.
+	kinds = listPassing(kinds) // A new disk has no past.
 	for range 1 + r.IntN(3) {
 		s.Faults = append(s.Faults, s.fault(r, kinds))
 	}

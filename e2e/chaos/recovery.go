@@ -23,6 +23,8 @@ const (
 	CorruptWAL  Extra = "a corrupt WAL"
 	LostDisk    Extra = "a ruined data directory"
 	NoBackup    Extra = "no backup"
+	// Isolated is for wiped members, and not for a power cut.
+	Isolated Extra = "isolated"
 )
 
 const loseDatabases = "lose-databases"
@@ -37,7 +39,7 @@ func NewRecovery(seed uint64, kinds []Kind) Scenario {
 		Seed: seed, Patient: r.IntN(2) == 0,
 		Damage: Damage{Name: strings.TrimSuffix("power cut, "+string(extra), ", "), Fault: loseDatabases, Nodes: r.Perm(3), Procedure: "restore", Extra: extra},
 	}
-	kinds = slices.DeleteFunc(slices.Clone(kinds), func(k Kind) bool { return k == DisksBack })
+	kinds = listPassing(kinds)
 	for range 1 + r.IntN(3) {
 		s.Faults = append(s.Faults, s.fault(r, kinds))
 	}
@@ -65,6 +67,8 @@ func (x *run) addExtra(ctx context.Context) error {
 		return etcdnode.Ruin(filepath.Join(data, "member/snap/db"), filepath.Join(data, "member/wal"))
 	case NoBackup:
 		return x.removeSnapshots(ctx)
+	case Isolated:
+		return x.isolate(ctx)
 	case NothingElse:
 	}
 	return nil

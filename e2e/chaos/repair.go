@@ -1,6 +1,7 @@
 package chaos
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -29,9 +30,12 @@ const (
 // operator is somebody who goes by the exit statuses.
 type operator struct {
 	*run
-	resume                 bool // next; otherwise begin anew
+	resume                 bool // a run was interrupted, so status says what is next
 	refused, waits, locked int
 	typed                  []string // the phrases for the plan at hand, as flags
+	// screen is the last status, and futile how many of the commands that it has named have failed in a row.
+	screen string
+	futile int
 }
 
 // repair does what an operator does until novatui says that the cluster is
@@ -44,8 +48,8 @@ func (x *run) repair(ctx context.Context) time.Time {
 			x.world.Wait()
 		}
 		began := time.Now()
-		args, end := o.next(ctx)
-		if end && x.backSince(began) {
+		args, isPrinted, end := o.next(ctx)
+		if end && x.brokeSince(began) {
 			continue
 		}
 		if end {
@@ -53,19 +57,31 @@ func (x *run) repair(ctx context.Context) time.Time {
 		}
 		if args == nil {
 			if o.waits++; o.waits > 40 {
-				x.breaks("the end: for 40 looks there was no plan")
+				x.breaks("the end: for 40 looks there was no command:\n%s", o.screen)
 				return time.Time{}
 			}
 			after(time.Second, ctx.Done())
 			continue
 		}
-		a := x.try(ctx, args)
+		var a Answer
+		if args[0] == "apply" || args[0] == "resume" {
+			a = x.try(ctx, args)
+		} else {
+			a = o.follow(ctx, args)
+		}
+		if isPrinted && !o.checkProgress(a, began) {
+			return time.Time{}
+		}
+		if a.Exit == exitDone && args[0] != "repair" && !o.isAsDamaged() {
+			o.resume = false // It has mended one fault, and there may be another.
+			continue
+		}
 		if a.Exit == exitDone {
 			x.result.Outcome = "proved"
 			if seen, err := x.atOnce(ctx); err != nil {
 				x.breaks("E: novatui said proved, and %v (%+v)", err, seen.members)
 			}
-			if x.backSince(began) {
+			if x.brokeSince(began) {
 				o.resume = false
 				continue
 			}
@@ -79,33 +95,40 @@ func (x *run) repair(ctx context.Context) time.Time {
 	return time.Time{}
 }
 
-// next is what to call now; nothing when there is no plan. end: the cluster is
-// healthy.
-func (o *operator) next(ctx context.Context) (args []string, end bool) {
-	args = []string{"resume"}
-	if !o.resume {
-		plan, end := o.begin(ctx)
-		if end {
-			o.result.Outcome = "healthy"
-			return nil, true
+// isAsDamaged reports whether the cluster has had no other fault than the one of which the right repair is known.
+func (x *run) isAsDamaged() bool { return x.shakenAt().IsZero() && x.s.Damage.Extra != Isolated }
+
+// next is what to call now; nothing when there is no plan. Once a try has failed, it is what status prints. end: the
+// cluster is healthy.
+func (o *operator) next(ctx context.Context) (args []string, isPrinted, end bool) {
+	if o.resume || !o.isAsDamaged() && o.result.Tries > 0 {
+		if args = o.askStatus(ctx); args != nil {
+			return args, true, false
 		}
-		if plan == "" {
-			return nil, false
+		if _, err := healthy(ctx, o.World, o.clients); err != nil || strings.Contains(o.screen, "Repair in progress") {
+			return nil, false, false
 		}
-		args = append([]string{"apply", plan, "--confirm", o.World.Cluster()}, o.typed...)
 	}
+	plan, end := o.begin(ctx)
+	if end {
+		o.result.Outcome = cmp.Or(o.result.Outcome, "healthy")
+		return nil, false, true
+	}
+	if plan == "" {
+		return nil, false, false
+	}
+	args = append([]string{"apply", plan, "--confirm", o.World.Cluster()}, o.typed...)
 	if o.locked > 0 && o.seats > 0 {
 		args = append(args, "--take-over") // as it says itself
 	}
-	return args, false
+	return args, false, false
 }
 
 // learn draws the conclusions from an exit status; false: there are none.
 func (o *operator) learn(ctx context.Context, a Answer) bool {
 	switch a.Exit {
 	case exitStopped, exitUnknown, exitInterrupted, exitKilled:
-		// Once disks went back, what was under way may lead nowhere: he looks again.
-		o.resume, o.refused = a.Exit != exitStopped || o.wentBack().At.IsZero(), 0
+		o.resume, o.refused = true, 0
 	case exitLocked:
 		if o.locked++; o.locked > 20 {
 			o.breaks("the end: locked for ever, exits %v", o.result.Exits)
@@ -157,7 +180,7 @@ func (o *operator) begin(ctx context.Context) (plan string, end bool) {
 	plan = filepath.Join(o.Dir, fmt.Sprintf("plan-%d.json", o.result.Tries))
 	before := fingerprint(o.World)
 	planned := false
-	if o.typed = nil; o.wentBack().At.IsZero() && o.s.Damage.Fault != loseDatabases {
+	if o.typed = nil; o.wentBack().At.IsZero() && o.s.Damage.Fault != loseDatabases && o.isAsDamaged() {
 		a, planned = o.asExpected(ctx, d, plan)
 	} else {
 		a, planned = o.bySight(ctx, plan)

@@ -54,7 +54,8 @@ type run struct {
 	want    wanted
 	units   map[string]string // the fingerprint of before
 	blanked blanked
-	disks   Disks // as they were put back; mu guards them too
+	disks   Disks     // as they were put back; mu guards them too
+	shaken  time.Time // when an aftershock was over; mu guards it
 }
 
 // Run breaks the cluster, repairs it under the scenario's faults, and judges.
@@ -154,6 +155,10 @@ func (x *run) prepare(ctx context.Context) error {
 	for i := range 16 {
 		chosen = append(chosen, old[i*len(old)/16])
 	}
+	broken, _, err := member(ctx, nodes[0], x.clients[nodes[0]], len(nodes))
+	if err != nil {
+		return err
+	}
 	x.want = wanted{base: before}
 	if x.s.Damage.Fault == "stale-data" {
 		x.want.skip = leases
@@ -161,7 +166,8 @@ func (x *run) prepare(ctx context.Context) error {
 	if x.s.Damage.Procedure == "restore" && x.s.Damage.Fault != loseDatabases {
 		x.want = wanted{base: archived, exact: true}
 	}
-	x.writer = &writer{nodes: nodes, clients: x.clients, seed: x.s.Seed, old: chosen, fresh: true}
+	x.want.isKept = func(w write) bool { return w.cluster != broken.cluster }
+	x.writer = &writer{isWary: x.s.Damage.Extra == Isolated, nodes: nodes, clients: x.clients, seed: x.s.Seed, old: chosen, fresh: true}
 	x.watcher = &watcher{nodes: nodes, clients: x.clients}
 	x.units = unitFiles(fingerprint(x.World))
 	return nil
@@ -185,10 +191,6 @@ func (x *run) damage(ctx context.Context) error {
 	limited, cancel := context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()
 	d := x.s.Damage
-	var names []string
-	for _, i := range d.Nodes {
-		names = append(names, x.World.Nodes()[i])
-	}
 	if d.Fault == loseDatabases {
 		if err := x.waitForWrites(limited); err != nil {
 			return err
@@ -196,7 +198,10 @@ func (x *run) damage(ctx context.Context) error {
 	} else if slices.Contains([]string{"restore", "salvage", "rebuild"}, d.Procedure) {
 		x.writer.onlyOld()
 	}
-	if err := x.World.Break(limited, d.Fault, names...); err != nil {
+	if err := x.World.Break(limited, d.Fault, x.listDamaged()...); err != nil {
+		return err
+	}
+	if err := x.noteSurvivor(limited); err != nil {
 		return err
 	}
 	if err := x.addExtra(limited); err != nil {
@@ -209,18 +214,31 @@ func (x *run) damage(ctx context.Context) error {
 	if d.Procedure == "rebuild" {
 		return x.noteBlanked(limited)
 	}
-	if d.Procedure != "salvage" {
+	return nil
+}
+
+func (x *run) listDamaged() (names []string) {
+	for _, i := range x.s.Damage.Nodes {
+		names = append(names, x.World.Nodes()[i])
+	}
+	return names
+}
+
+// noteSurvivor takes stock of what a salvage has to keep: the survivor's keys, and the writes in its WAL.
+func (x *run) noteSurvivor(ctx context.Context) error {
+	if x.s.Damage.Procedure != "salvage" {
 		return nil
 	}
-	for i, node := range x.World.Nodes() {
-		if slices.Contains(d.Nodes, i) {
-			continue
-		}
-		keys, err := survivorKeys(limited, x.clients[node])
-		x.want = wanted{base: keys, exact: true}
+	nodes := x.World.Nodes()
+	node := nodes[slices.IndexFunc(nodes, func(node string) bool { return !slices.Contains(x.listDamaged(), node) })]
+	keys, err := survivorKeys(ctx, x.clients[node])
+	if err != nil {
 		return err
 	}
-	return nil
+	wal, err := readWALs(x.World, node)
+	isLater := x.want.isKept
+	x.want = wanted{base: keys, exact: true, isKept: func(w write) bool { return isLater(w) || w.isIn(wal) }}
+	return err
 }
 
 // judge looks at everything when the repair is over.

@@ -36,6 +36,8 @@ const (
 	DiskFull     Kind = "disk-full" // of the data, by somebody else, who cleans up
 	// DisksBack: the data of one node, of two or of all are put back to what they were a while ago.
 	DisksBack Kind = "disks-back"
+	// Aftershock breaks further members for good, after the point of no return. A world that has it is an Isolator too.
+	Aftershock Kind = "second-fault"
 )
 
 // ofOperator are the kinds that hit novatui's own process.
@@ -49,7 +51,7 @@ var inMiddle = []Kind{KillMiddle, TornJournal, MachineLost}
 var (
 	LabKinds = []Kind{
 		KillBoundary, KillBoundary, KillMiddle, KillMiddle, KillMiddle, TornJournal, MachineLost, Freeze, Terminate, Hangup,
-		Interrupt, Second, Reset, Refuse, Hole, Slow, EtcdKill, DisksBack,
+		Interrupt, Second, Reset, Refuse, Hole, Slow, EtcdKill, DisksBack, Aftershock,
 	}
 	HostKinds = []Kind{
 		Reboot, Reboot, PowerCut, PowerCut, CableOut, CableOut, PeersCut, SSHDFrozen, SSHDFrozen, EtcdKill,
@@ -58,7 +60,7 @@ var (
 )
 
 // ofNode are the kinds that take a node's member away for some time.
-var ofNode = []Kind{EtcdKill, Reboot, PowerCut, CableOut, PeersCut, DiskFull, DisksBack}
+var ofNode = []Kind{EtcdKill, Reboot, PowerCut, CableOut, PeersCut, DiskFull, DisksBack, Aftershock}
 
 // isolates are the kinds that keep a node's member from its peers while it runs
 // or starts.
@@ -88,6 +90,9 @@ type Fault struct {
 	Lasts time.Duration
 	// Twice: the signal comes again this much later; 0: once.
 	Twice time.Duration
+	// Breaks is the fault of suite.World.Break that an Aftershock does, and Kills says that novatui dies with it.
+	Breaks string
+	Kills  bool
 }
 
 // String names a fault as a result does.
@@ -141,14 +146,22 @@ func New(seed uint64, kinds []Kind) Scenario {
 			break
 		}
 	}
-	others := slices.DeleteFunc(slices.Clone(kinds), func(k Kind) bool { return k == DisksBack })
+	others := listPassing(kinds)
 	for range 1 + r.IntN(3) {
 		s.Faults = append(s.Faults, s.fault(r, others))
 	}
-	if len(others) < len(kinds) {
+	if slices.Contains(kinds, DisksBack) {
 		s.disksBack()
 	}
+	if slices.Contains(kinds, Aftershock) {
+		s.addAftershock()
+	}
 	return s
+}
+
+// listPassing returns the kinds that leave no damage of their own.
+func listPassing(kinds []Kind) []Kind {
+	return slices.DeleteFunc(slices.Clone(kinds), func(k Kind) bool { return k == DisksBack || k == Aftershock })
 }
 
 // disksBack adds disks that are put back to half of the repairs that move no data by themselves: of the
@@ -200,7 +213,7 @@ func (s Scenario) fault(r *rand.Rand, kinds []Kind) Fault {
 func (s Scenario) bearable(f Fault) bool {
 	broken := slices.Contains(s.Damage.Nodes, f.Node)
 	switch {
-	case !slices.Contains(ofNode, f.Kind):
+	case !slices.Contains(ofNode, f.Kind), f.Kind == Aftershock:
 		return true
 	case s.Damage.Fault == "lose-quorum" && !broken:
 		return false
@@ -217,6 +230,8 @@ func (s Scenario) String() string {
 		text := fmt.Sprintf("%s %.2f %s +%v", f.Kind, f.Place, f.Event, f.After)
 		if f.Kind == DisksBack {
 			text += fmt.Sprintf(" by %v on %d from master-%d on", f.Lasts, f.Nodes, f.Node+1)
+		} else if f.Kind == Aftershock {
+			text += fmt.Sprintf(" %s on %d from master-%d on, kills %t", f.Breaks, f.Nodes, f.Node+1, f.Kills)
 		} else if !f.hitsOperator() || f.Kind == Freeze {
 			text += fmt.Sprintf(" for %v on master-%d", f.Lasts, f.Node+1)
 		} else if f.Twice > 0 {

@@ -26,6 +26,7 @@ type strikes struct {
 	torn    bool      // the journal is to be torn when the process has ended
 	hurt    time.Time // when the last fault of a node was over; the future while one lasts
 	begun   time.Time // when the first fault struck
+	last    time.Time // when the last one is over
 }
 
 // strike is one fault, aimed at a step of the plan.
@@ -53,7 +54,7 @@ func (s *strikes) aim(file string, p Plan) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.plan = file
-	steps := p.steps()
+	steps, late := p.steps(), p.listPastReturn()
 	clear(s.stageOf)
 	for _, step := range steps {
 		s.stageOf[step.id] = step.stage
@@ -65,8 +66,11 @@ func (s *strikes) aim(file string, p Plan) {
 		}
 		switch {
 		case f.struck:
-		case f.Kind == DisksBack && p.Procedure != "restart":
+		case f.Kind == DisksBack && p.Procedure != "restart", f.Kind == Aftershock && len(late) == 0:
 			f.step, f.stage = "", math.MaxInt // not in this plan
+		case f.Kind == Aftershock:
+			at = late[int(f.Place*float64(len(late)))]
+			f.step, f.stage = at.id, at.stage
 		default:
 			f.step, f.stage = at.id, at.stage
 		}
@@ -104,7 +108,7 @@ func (s *strikes) on(e Event, p *os.Process, beside *sync.WaitGroup, ended <-cha
 		if f.struck || f.coming || f.Kind == KillBoundary || !known {
 			continue
 		}
-		now := e.Step == f.step && (e.Type == f.Event || f.Event == "command" && e.Type == "value")
+		now := e.Step == f.step && (e.Type == f.Event || f.Event == "command" && e.Type == "value" || f.Kind == Aftershock && e.Type == "step-done")
 		if !now && stage <= f.stage {
 			continue
 		}
@@ -147,6 +151,8 @@ func (s *strikes) strike(f *strike, p *os.Process, ended <-chan struct{}) {
 		signal(f, p, syscall.SIGINT, ended)
 	case Second:
 		s.secondOne(ctx, f, ended)
+	case Aftershock:
+		s.aftershock(ctx, f, p)
 	default:
 		s.onNode(ctx, f)
 	}
@@ -156,7 +162,7 @@ func (s *strikes) strike(f *strike, p *os.Process, ended <-chan struct{}) {
 func (s *strikes) note(f *strike) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	f.struck = true
+	f.struck, s.last = true, time.Now().Add(f.Lasts)
 	s.torn = s.torn || f.Kind == TornJournal
 	s.lost = s.lost || f.Kind == MachineLost
 	s.killed = s.killed || f.Kind == TornJournal || f.Kind == MachineLost || f.Kind == KillMiddle
@@ -180,8 +186,12 @@ func (s *strikes) onNode(ctx context.Context, f *strike) {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()
 	do := s.run.World.Strike
-	if f.Kind == DisksBack {
+	switch f.Kind {
+	case DisksBack:
 		do = s.run.disksBack
+	case Aftershock:
+		do = s.run.breakAgain
+	default:
 	}
 	if err := do(ctx, f.Fault); err != nil {
 		s.run.Log("%s: %v", f.Kind, err)
@@ -202,6 +212,13 @@ func (s *strikes) nodeHurtSince(t time.Time) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.hurt.After(t)
+}
+
+// hasStruckSince reports whether any fault was under way since then.
+func (s *strikes) hasStruckSince(t time.Time) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.last.After(t) || s.hurt.After(t)
 }
 
 // first is when the first fault struck.
@@ -272,7 +289,7 @@ func (s *strikes) endTry(a Answer) (torn bool) {
 
 // boundary notes that novatui killed itself where it was told to.
 func (s *strikes) boundary(f *strike, at time.Time) {
-	f.struck = true
+	f.struck, s.last = true, at
 	if s.begun.IsZero() {
 		s.begun = at
 	}

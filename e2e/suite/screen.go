@@ -75,7 +75,7 @@ func Phrases(refusal []byte) []string {
 	var all []string
 	for _, line := range strings.Split(string(refusal), "\n") {
 		if _, flag, found := strings.Cut(line, "--override "); found {
-			all = append(all, words(flag)[0])
+			all = append(all, SplitWords(flag)[0])
 		}
 	}
 	return all
@@ -88,11 +88,11 @@ func Recommended(screen []byte) []string {
 		return nil
 	}
 	line, _, _ := strings.Cut(string(last), "\n")
-	return append([]string{"plan"}, words(line)...)
+	return append([]string{"plan"}, SplitWords(line)...)
 }
 
-// words takes apart what a shell would, as far as novatui quotes: within '…', and \' between them.
-func words(line string) []string {
+// SplitWords takes apart what a shell would, as far as novatui quotes: within '…', and \' between them.
+func SplitWords(line string) []string {
 	all, quoted, begun := []string{""}, false, false
 	for i := 0; i < len(line); i++ {
 		last := &all[len(all)-1]
