@@ -60,6 +60,8 @@ type Facts struct {
 	Copies CopiesFacts `json:"copies,omitzero"`
 	// Stops are the times at which earlier runs stopped etcd, the oldest first. They are read only while a member is stopped.
 	Stops []RunStop `json:"stops,omitempty"`
+	// EndedHolders are the runs that keep etcd stopped on a node, and that nobody can resume.
+	EndedHolders []string `json:"ended_holders,omitempty"`
 	// Encryption is whether the API servers can read the data of a restore or a salvage. Only a plan's facts have it.
 	Encryption encryption.Check `json:"encryption,omitzero"`
 }
@@ -100,10 +102,13 @@ func (f Facts) Unit() string {
 	return Host{Config: f.Config}.Unit()
 }
 
-// HeldByGone reports whether a run of novatui keeps etcd from starting on a node and is not there any more:
-// no node has a copy of it, so nobody could go on with it. A node that cannot be seen may have one.
+// HeldByGone reports whether a run of novatui keeps etcd from starting on a node and cannot be resumed: it has
+// ended, or no node has a copy of it. A node that cannot be seen may have one.
 func (f Facts) HeldByGone(n NodeFacts) bool {
 	run := n.Service.HeldBy
+	if slices.Contains(f.EndedHolders, run) {
+		return true
+	}
 	return n.Service.HeldByUs && !slices.ContainsFunc(f.Nodes, func(o NodeFacts) bool {
 		return !o.Reachable || slices.ContainsFunc(o.Runs, func(dir string) bool { return run == "" || strings.HasPrefix(run, path.Base(dir)) })
 	})

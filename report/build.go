@@ -49,6 +49,12 @@ func Build(dir string, plan workflows.Opened, state engine.State, after Look, fi
 	}
 	r.NoWrites = plan.WritesStopped(state, after.Facts, after.Verdict)
 	r.Summary.Happened = append(plan.WhatHappened(), outage(r.NoWrites))
+	if r.History = listTurns(plan, state); state.Resumes > 0 {
+		r.Summary.Happened = append(r.Summary.Happened, msg.M("report.resumed", "n", state.Resumes, "failures", len(state.Whys)))
+	}
+	for _, run := range after.Closed {
+		r.Summary.Happened = append(r.Summary.Happened, msg.M("runs.closed", "run", run))
+	}
 	r.explainBump(plan, state)
 	r.judge(plan, state, after)
 	r.Summary.Proved = state.Outcome == engine.OutcomeDone && allProved(r.Summary.Proofs)
@@ -207,13 +213,7 @@ func (r *Report) todo(dir string, plan workflows.Opened, state engine.State, aft
 		todo = append(todo, followUpTodo(plan.FollowUp(after.Facts, after.Verdict), engine.OriginOf(dir).Flags())...)
 		say(afterDone(dir, plan, after, file)...)
 	} else {
-		if held := heldBy(r.Run, after); len(held) > 0 {
-			say(msg.M("report.todo.held", "nodes", held))
-		}
-		say(msg.M("report.todo.resume", "run", r.Run))
-		if engine.CanUndo(plan.Plan, state) == nil {
-			todo = append(todo, Todo{Text: msg.M("rollback.todo", "run", r.Run), Procedure: etcdops.ProcedureRollback, Run: r.Run})
-		}
+		todo = listWaysOn(dir, plan, state, after)
 	}
 	say(plan.DescribeSavedEdits(dir, state)...)
 	if !after.Known {

@@ -85,6 +85,12 @@ func (r Report) Markdown(pr *msg.Printer) string {
 		fmt.Fprintf(&b, "- %s: %s\n", md(pr.S(f.Title)), code(nodepath.Join(f.Node, f.Path)))
 	}
 	r.writeCleanup(&b, pr)
+	if len(r.History) > 0 {
+		section("history")
+	}
+	for _, turn := range r.History {
+		fmt.Fprintf(&b, "- %s: %s\n", msg.Stamp(turn.Time), md(strings.ReplaceAll(pr.S(turn.Text), "\n", " ")))
+	}
 	section("timeline")
 	r.writeTimeline(&b, pr)
 	return b.String()

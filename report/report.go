@@ -49,7 +49,9 @@ type Report struct {
 	Loss     dataloss.Statement `json:"loss,omitzero"`
 	Summary  Summary            `json:"report"`
 	Timeline []Step             `json:"timeline"`
-	Approval []string           `json:"overrides,omitempty"`
+	// History is empty for a run that went through at the first attempt, and has not been rolled back.
+	History  []Turn   `json:"history,omitempty"`
+	Approval []string `json:"overrides,omitempty"`
 	// Timing is missing from the stored reports of earlier versions.
 	Timing Timing `json:"timing,omitzero"`
 }
@@ -154,6 +156,8 @@ type Look struct {
 	Known   bool
 	Facts   etcdops.Facts
 	Verdict etcdops.Verdict
+	// Closed are the earlier runs that this one has superseded.
+	Closed []string
 }
 
 // Stored reads the report that lies in a run's folder. One that was written before the run went on, and so

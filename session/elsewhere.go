@@ -31,6 +31,8 @@ type Elsewhere struct {
 	Failed map[string]error    // nodes that could not be asked
 	// Bad are the runs of which no copy can be used.
 	Bad map[string]error
+	// closed has the runs of which a node says that they were closed.
+	closed map[string]bool
 }
 
 // LookElsewhere asks the given nodes for runs that this machine does not have,
@@ -41,7 +43,7 @@ func (s *Session) LookElsewhere(ctx context.Context, nodes []remote.Node, only s
 }
 
 func (r replicas) findRuns(ctx context.Context, nodes []remote.Node, only string) Elsewhere {
-	h := Elsewhere{Found: map[string]engine.Found{}, Bad: map[string]error{}}
+	h := Elsewhere{Found: map[string]engine.Found{}, Bad: map[string]error{}, closed: map[string]bool{}}
 	listed, failed := r.list(ctx, nodes)
 	h.Failed = failed
 	asked := slices.DeleteFunc(slices.Clone(nodes), func(n remote.Node) bool { return failed[n.Name] != nil })
@@ -49,9 +51,14 @@ func (r replicas) findRuns(ctx context.Context, nodes []remote.Node, only string
 		return h
 	}
 	h.Holder, _ = r.newLease(asked, false).Holder(ctx)
+	if h.Holder != nil && h.Holder.Ours {
+		_, isAlive := engine.LocalLease{Dir: r.dir}.Holder(r.cluster.Name) // It proves at once what a heartbeat shows in 30s.
+		h.Holder.Stale = !isAlive
+	}
 	byRun := groupByRun(asked, listed)
 	var ids []string
 	for id, at := range byRun {
+		h.closed[id] = slices.ContainsFunc(at, func(c copyAt) bool { return c.LastType == string(engine.RunOvertaken) })
 		if (only == "" || id == only) && r.wanted(id, at, only != "") {
 			ids = append(ids, id)
 		}
@@ -126,6 +133,9 @@ func (h Elsewhere) Merge(runs []engine.RunInfo) []engine.RunInfo {
 		}
 	}
 	for i := range all { // also where this machine has as much of it as the nodes
+		if h.closed[all[i].ID] && all[i].Resumable { // The machine that closed it may have had less of its journal.
+			all[i].Overtaken, all[i].Resumable = true, false
+		}
 		if held := h.Holder; held != nil && !held.Ours && !held.Stale && held.Holder.Run == all[i].ID {
 			all[i].Active, all[i].Resumable, all[i].Outcome, all[i].Holder = true, false, "", held
 		}
@@ -137,7 +147,7 @@ func (h Elsewhere) Merge(runs []engine.RunInfo) []engine.RunInfo {
 
 // ListUnfinished returns the runs, here or on the nodes, that are under way or still worth a resume.
 func (h Elsewhere) ListUnfinished(s *Session) []engine.RunInfo {
-	return s.localRuns().dropOutlived(Underway(h.Merge(s.Resumable())))
+	return Underway(h.Merge(s.Resumable()))
 }
 
 // Adopt puts a run that the nodes know better than this machine among those of

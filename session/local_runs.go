@@ -140,18 +140,6 @@ func listUnfinished(dir string) []engine.RunInfo {
 	})
 }
 
-// dropOutlived leaves out the unfinished runs whose cluster a later run has replaced. They would take the place of the
-// advice in every later incident, although their resume is refused. They stay in the history.
-func (l localRuns) dropOutlived(unfinished []engine.RunInfo) []engine.RunInfo {
-	if !slices.ContainsFunc(unfinished, func(r engine.RunInfo) bool { return !r.Active }) {
-		return unfinished
-	}
-	later := engine.SelectRuns(l.dirs.Runs(), func(id string, _ engine.Event) bool { return changesHistory(id) })
-	return slices.DeleteFunc(unfinished, func(run engine.RunInfo) bool {
-		return len(l.keepOurs(slices.Clone(later), func(r engine.RunInfo) bool { return workflows.IsOutlivedBy(run, r) })) > 0
-	})
-}
-
 // keepOurs returns the wanted runs that belong to this cluster.
 func (l localRuns) keepOurs(runs []engine.RunInfo, wanted func(engine.RunInfo) bool) []engine.RunInfo {
 	return slices.DeleteFunc(runs, func(r engine.RunInfo) bool {

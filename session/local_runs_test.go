@@ -70,24 +70,3 @@ func TestUnfinishedRunsAreFoundByTheirLastEvent(t *testing.T) {
 		}
 	}
 }
-
-// TestRunBeforeARestoreIsNoLongerAdvised cuts the journals of a real rejoin, and of the restore that followed it.
-func TestRunBeforeARestoreIsNoLongerAdvised(t *testing.T) {
-	t.Parallel()
-	desk := openStoredRuns(t, "0df1983a")
-	runs, _ := engine.Runs(desk.Dirs.Runs())
-	restore, rejoin := runs[0], runs[1]
-	for i, c := range []struct {
-		cut     engine.RunInfo
-		advised int
-	}{{rejoin, 0}, {restore, 2}} {
-		file := filepath.Join(c.cut.Dir, "journal.jsonl")
-		info, err := os.Stat(file)
-		testkit.Must(t, err)
-		testkit.Must(t, os.Truncate(file, info.Size()/2))
-		advised, err := desk.Unfinished(t.Context())
-		if err != nil || len(advised) != c.advised || len(desk.Resumable()) != i+1 {
-			t.Errorf("with the %s cut: %d runs are advised, and %d resumable: %v", c.cut.Procedure, len(advised), len(desk.Resumable()), err)
-		}
-	}
-}

@@ -28,6 +28,8 @@ type prober struct {
 	collector      *etcdops.Collector
 	findFullBackup func(etcdops.Facts) string
 	listStops      func(etcdops.Facts) []etcdops.RunStop
+	// endedHolders is what the last diagnosis has found, for the facts that a run collects.
+	endedHolders atomic.Pointer[[]string]
 	// ahead is of the look for nodes that nobody named, or of lookAhead. A diagnosis uses it once, and only while it is fresh.
 	ahead atomic.Pointer[etcdops.Facts]
 	// outage is the last diagnosis that knew since when writes fail.
@@ -42,7 +44,16 @@ type prober struct {
 
 // Diagnose collects facts and judges them.
 func (s *Session) Diagnose(ctx context.Context) (etcdops.Facts, etcdops.Verdict, error) {
-	return s.prober.diagnose(ctx)
+	f, v, err := s.prober.diagnose(ctx)
+	if err != nil {
+		return f, v, err
+	}
+	if ended := s.findEndedHolders(ctx, f, v); !slices.Equal(ended, f.EndedHolders) {
+		s.prober.endedHolders.Store(&ended)
+		f, err = s.prober.keep(f, nil)
+		f, v = s.prober.judgeKept(f)
+	}
+	return f, v, err
 }
 
 // LastFacts returns the newest facts, and collects them if there are none yet.
@@ -82,6 +93,9 @@ func (p *prober) keep(f etcdops.Facts, err error) (etcdops.Facts, error) {
 	}
 	f = p.programs.NoteUninspected(f, etcdops.ProgramFacts{System: runtime.GOOS, Processor: runtime.GOARCH})
 	f.Stops = p.listStops(f)
+	if ended := p.endedHolders.Load(); ended != nil {
+		f.EndedHolders = *ended
+	}
 	if f.IsBlank() {
 		f.FullBackup = p.findFullBackup(f)
 		f.FullBackupContinued = isContinued(f.FullBackup)

@@ -2,9 +2,11 @@ package session
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
@@ -22,7 +24,22 @@ func (s *Session) replanIfContended(ctx context.Context, plan engine.Plan, overr
 	if s.replicas().isIdleSince(ctx, opened.Before.Facts) {
 		return plan, nil
 	}
+	if err := s.checkUndoneAsPlanned(ctx, plan, opened.Before.Facts); err != nil {
+		return plan, err
+	}
 	return s.Reapply(ctx, plan, overrides)
+}
+
+// checkUndoneAsPlanned refuses a rollback whose run another machine has resumed or rolled back since it was planned.
+func (s *Session) checkUndoneAsPlanned(ctx context.Context, plan engine.Plan, f etcdops.Facts) error {
+	if plan.Undoes == "" {
+		return nil
+	}
+	h := s.LookElsewhere(ctx, s.replicas().listReachable(f), plan.Undoes)
+	if h.Found[plan.Undoes].Info.Events > plan.UndoesSeq {
+		return fmt.Errorf("%w: %w", engine.ErrPlanStale, msg.Error{Msg: msg.M("rollback.advanced", "run", plan.Undoes)})
+	}
+	return h.checkNotUndone(plan.Undoes, true)
 }
 
 // isIdleSince reports whether every node that the facts have reached says that no run has written to it since then.

@@ -24,9 +24,7 @@ func (s *Session) Begin(ctx context.Context, plan engine.Plan, approval engine.A
 	s.backups.choose(nil) // The plan has them now; the report must not recommend them.
 	o := s.options(plan, approval)
 	o.DryRun = dry
-	if plan.Undoes == "" { // A rollback is made from a journal, not from a request.
-		o.Replan = func() (engine.Plan, error) { return s.replanIfContended(ctx, plan, approval.Overrides) }
-	}
+	o.Replan = func() (engine.Plan, error) { return s.replanIfContended(ctx, plan, approval.Overrides) }
 	return engine.Start(context.WithoutCancel(ctx), o)
 }
 
@@ -182,6 +180,15 @@ func (s *Session) writeReport(ctx context.Context, id string, attended bool) (re
 	after := s.lookAfterRun(ctx, plan, look)
 	if state.Outcome == engine.OutcomeDone && (plan.Undoes != "" || plan.Destroys() && attended) {
 		after = s.awaitControlPlane(ctx, plan, after, state.Ended, attended)
+	}
+	if state.Outcome == engine.OutcomeDone && after.Known && plan.Undoes == "" {
+		// A run that stays open is judged obsolete by the next diagnosis, and repair closes it.
+		after.Closed, _ = s.CloseSuperseded(ctx, after.Facts, after.Verdict, opened)
+	}
+	for _, earlier := range append(slices.Clone(after.Closed), plan.Undoes) {
+		if earlier != "" {
+			_ = report.Rewrite(s.Dirs.Runs(), earlier, s.Words()) // `novatui report` brings it up to date anyway.
+		}
 	}
 	file := report.GoneFileOf(dir, opened, after)
 	if state.Outcome == engine.OutcomeDone {

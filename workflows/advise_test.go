@@ -83,53 +83,6 @@ func TestStalePlanSaysWhatChanged(t *testing.T) {
 	}
 }
 
-func TestStoppedRestartGivesWay(t *testing.T) {
-	for _, outcome := range []engine.Outcome{engine.OutcomeStopped, engine.OutcomeUnknown} {
-		run := engine.RunInfo{Procedure: "restart", Outcome: outcome}
-		if !Superseded(run, etcdops.ProcedureRejoin) || Superseded(run, etcdops.ProcedureRestart) {
-			t.Errorf("a restart that ended as %s", outcome)
-		}
-	}
-	if Superseded(engine.RunInfo{Procedure: "restore"}, etcdops.ProcedureRejoin) {
-		t.Error("a restore that is half done gives way")
-	}
-}
-
-func TestStoppedDefragGivesWay(t *testing.T) {
-	defrag := engine.RunInfo{Procedure: "defrag", Outcome: engine.OutcomeInterrupted}
-	rollback := engine.RunInfo{Procedure: "rollback", Undoes: "20270104-120000-defrag-0a1b", Outcome: engine.OutcomeStopped}
-	if !Superseded(defrag, etcdops.ProcedureRestore) || Superseded(defrag, etcdops.ProcedureDefrag) || !Superseded(rollback, etcdops.ProcedureDefrag) {
-		t.Error("a defrag, or its rollback, hides the recommendation")
-	}
-	if Superseded(defrag, etcdops.ProcedureRestart) {
-		t.Error("a member is restarted that may still be defragmenting")
-	}
-	if rollback.Undoes = "20270104-120000-restore-0a1b"; Superseded(rollback, etcdops.ProcedureRestore) {
-		t.Error("the rollback of a restore gives way")
-	}
-}
-
-func TestOnlyALaterReplacementOutlivesARun(t *testing.T) {
-	noon := time.Date(2027, 1, 4, 12, 0, 0, 0, time.UTC)
-	for name, change := range map[string]func(run, later *engine.RunInfo){
-		"":                 func(_, _ *engine.RunInfo) {},
-		"edits config":     func(run, _ *engine.RunInfo) { run.Procedure = "encrypt" },
-		"resumed since":    func(run, _ *engine.RunInfo) { run.Ended = noon.Add(2 * time.Hour) },
-		"active":           func(run, _ *engine.RunInfo) { run.Active = true },
-		"another machine":  func(run, _ *engine.RunInfo) { run.Nodes = []string{"master-1"} },
-		"replaces nothing": func(_, later *engine.RunInfo) { later.Procedure = "restart" },
-		"failed":           func(_, later *engine.RunInfo) { later.Outcome = engine.OutcomeStopped },
-		"rolled back":      func(_, later *engine.RunInfo) { later.UndoneBy = "a rollback" },
-		"earlier":          func(_, later *engine.RunInfo) { later.Started = noon.Add(-time.Hour) },
-	} {
-		run := engine.RunInfo{Procedure: "rejoin", Started: noon}
-		later := engine.RunInfo{Procedure: "restore", Started: noon.Add(time.Hour), Outcome: engine.OutcomeDone}
-		if change(&run, &later); IsOutlivedBy(run, later) != (name == "") {
-			t.Errorf("%q: outlived is %t", name, name != "")
-		}
-	}
-}
-
 func TestRestartedAPIServersAreNotLeftToRestart(t *testing.T) {
 	f, _ := factsOf(3)
 	for i := range f.Nodes {
@@ -154,26 +107,6 @@ func TestWarningLeavesSomethingToDo(t *testing.T) {
 		v.Threats = threats
 		if got, _ := Advise(f, v, nil); !strings.Contains(msg.New("en").S(got.Recommended.Why), want) {
 			t.Errorf("got %v, want %q", got.Recommended.Why, want)
-		}
-	}
-}
-
-func TestHalfDoneRunIsNotHiddenByALaterOne(t *testing.T) {
-	at := time.Date(2027, 1, 4, 13, 0, 0, 0, time.UTC)
-	restore := engine.RunInfo{ID: "restore", Procedure: "restore", Changed: true, Started: at}
-	restart := engine.RunInfo{ID: "restart", Procedure: "restart", Changed: true, Started: at.Add(time.Minute)}
-	unchanged := engine.RunInfo{ID: "unchanged", Procedure: "rejoin", Started: at.Add(2 * time.Minute)}
-	active := engine.RunInfo{ID: "active", Procedure: "defrag", Active: true, Started: at.Add(-time.Minute)}
-	for recommended, want := range map[etcdops.Procedure][]string{
-		etcdops.ProcedureSalvage: {"active", "restore", "unchanged", "restart"},
-		etcdops.ProcedureRestart: {"active", "restart", "restore", "unchanged"},
-	} {
-		var got []string
-		for _, run := range RankUnfinished([]engine.RunInfo{unchanged, restart, restore, active}, recommended) {
-			got = append(got, run.ID)
-		}
-		if !slices.Equal(got, want) {
-			t.Errorf("with a %s recommended: got %q, want %q", recommended, got, want)
 		}
 	}
 }

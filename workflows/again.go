@@ -25,13 +25,15 @@ func (pl *planner) again(s engine.State) engine.Again {
 	later := resumeCheck{pl.In}
 	f, v := pl.Live.Latest()
 	j := journalled{s}
-	changed := later.foreign(f, j)
-	healthy := healthyNow(pl.In, f, v)
-	if changed.Zero() && healthy && later.needless(j) {
-		changed = msg.M("again.healthy")
-	}
+	changed, healthy := later.findObsolete(f, v, j), healthyNow(pl.In, f, v)
 	if changed.Zero() {
-		return engine.Again{Guards: pl.Guards(append(later.stillRight(j), later.authRules(f)...)...)}
+		rules := append(later.stillRight(j), later.authRules(f)...)
+		if fix := v.Recommended; needsQuorum(pl.In.Request.Procedure) && !v.Quorum.Holds && ReplacesCluster(fix.Procedure) {
+			rules = []guard.Rule{{ID: "run-fits", Evaluate: func(etcdops.Facts, etcdops.Verdict) guard.Result {
+				return guard.Block(DescribeDeadEnd(engine.RunInfo{ID: s.Run, Standing: engine.Superseded, Why: msg.M("runs.why.no-quorum")}, v))
+			}}}
+		}
+		return engine.Again{Guards: pl.Guards(rules...)}
 	}
 	held, unseen := later.heldBy(f, j)
 	if off, parts := later.planeKeptOff(f, j); len(held) == 0 && !unseen && off != "" {
@@ -82,6 +84,15 @@ func (j journalled) done(kind StepKind, node string) bool {
 	return j.Step(planning.StepID(kind, node)).Status.Finished()
 }
 
+// findObsolete returns what shows that the cluster was repaired or replaced without the run, or zero.
+func (rc resumeCheck) findObsolete(f etcdops.Facts, v etcdops.Verdict, j journalled) msg.Msg {
+	changed := rc.foreign(f, j)
+	if changed.Zero() && rc.needless(j) && healthyNow(rc.in, f, v) {
+		return msg.M("again.healthy")
+	}
+	return changed
+}
+
 // foreign says what shows that the cluster is not, or no longer, the one that the run
 // has worked on and left behind; zero when nothing does.
 func (rc resumeCheck) foreign(f etcdops.Facts, j journalled) msg.Msg {
@@ -90,7 +101,7 @@ func (rc resumeCheck) foreign(f etcdops.Facts, j journalled) msg.Msg {
 	}
 	if rc.in.Replaces() && j.begun(StepStart, "") {
 		for _, n := range query.Nodes(f, rc.in.Targets()) { // a machine that was given up may be back, as it was
-			if other, known := rc.in.InOtherCluster(n); known && other {
+			if other, known := rc.in.InOtherCluster(n); known && other && !rc.hasRejoined(f, n) {
 				return msg.M("again.restored", "node", n.Node)
 			}
 		}
@@ -103,6 +114,14 @@ func (rc resumeCheck) foreign(f etcdops.Facts, j journalled) msg.Msg {
 		return msg.Msg{}
 	}
 	return rc.otherMember(f, j)
+}
+
+// hasRejoined reports whether a node is in one cluster with a member that the run has restored.
+func (rc resumeCheck) hasRejoined(f etcdops.Facts, n etcdops.NodeFacts) bool {
+	return n.Endpoint.ClusterID != "" && slices.ContainsFunc(query.Nodes(f, rc.in.Targets()), func(peer etcdops.NodeFacts) bool {
+		other, known := rc.in.InOtherCluster(peer)
+		return known && !other && peer.Endpoint.ClusterID == n.Endpoint.ClusterID
+	})
 }
 
 // otherMachine names a node behind whose address another machine stands by now.

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/workflows/internal/query"
 )
 
 // HalfDone reports whether the cluster shows work of a procedure that was begun and not ended:
@@ -18,16 +17,6 @@ func HalfDone(p etcdops.Procedure, f etcdops.Facts, v etcdops.Verdict) bool {
 		slices.ContainsFunc(f.Members, func(m etcdops.Member) bool { return m.Learner || m.Unstarted() }) ||
 		slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool {
 			return n.Service.Held || len(n.HeldPlane()) > 0 || p == etcdops.ProcedureReaddress && namesOldAddress(f, n)
-		})
-}
-
-// StartFirst reports whether members have to be started before anybody goes on with an unfinished run: they went down
-// beside it, and without them there is no quorum.
-func StartFirst(f etcdops.Facts, v etcdops.Verdict) bool {
-	r := v.Recommended
-	return r.Procedure == etcdops.ProcedureRestart && !v.Quorum.Holds && len(r.Nodes) > 0 &&
-		!slices.ContainsFunc(r.Nodes, func(node string) bool {
-			return query.Node(f, node).Service.Held
 		})
 }
 

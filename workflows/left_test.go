@@ -45,27 +45,3 @@ func TestHalfDone(t *testing.T) {
 		}
 	}
 }
-
-// TestStartFirst: who went down beside an unfinished run comes first where quorum is gone without him, and nobody whom
-// a run holds down.
-func TestStartFirst(t *testing.T) {
-	stopped := func(held bool) (etcdops.Facts, etcdops.Verdict) {
-		f, v := factsOf(3)
-		down(&f, &v, 1, brokenDB)
-		down(&f, &v, 2, etcdops.Cause{})
-		f.Nodes[2].Service.Held = held
-		v.Quorum.Holds = false
-		v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureRestart, Nodes: []string{"master-3"}}
-		return f, v
-	}
-	f, v := stopped(false)
-	if !StartFirst(f, v) {
-		t.Error("the stopped member is not started first")
-	}
-	if v.Quorum.Holds = true; StartFirst(f, v) {
-		t.Error("it is started first although quorum holds")
-	}
-	if StartFirst(stopped(true)) {
-		t.Error("what a run holds down is started")
-	}
-}

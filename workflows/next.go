@@ -54,7 +54,10 @@ func ChooseNext(v etcdops.Verdict, assessed []Assessed) Next {
 // DescribeWorking returns the last words of a repair, for a verdict whose Next works.
 func DescribeWorking(v etcdops.Verdict, isRepaired bool) msg.Msg {
 	works := v.Kubernetes.State == etcdops.KubernetesWorking
-	return msg.M("fix.loop.works", "repaired", isRepaired, "kubernetes", works, "unverified", isRepaired && works && v.Kubernetes.Deploys != etcdops.ClaimWorking)
+	said := msg.M("fix.loop.works", "repaired", isRepaired, "kubernetes", works, "unverified", isRepaired && works && v.Kubernetes.Deploys != etcdops.ClaimWorking)
+	// kubectl on a node is how the operator will check the result.
+	broken := slices.DeleteFunc(slices.Clone(v.Threats), func(m msg.Msg) bool { return m.ID != "threat.stale-kubeconfig" && m.ID != "threat.stale-lease" })
+	return sentences(append([]msg.Msg{said}, broken...)...)
 }
 
 // canFollow reports whether a recommendation can be planned and run as it stands.

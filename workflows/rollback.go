@@ -158,7 +158,10 @@ func rollback(pl *planner, r Request) (engine.Plan, error) {
 	p.Stage("encryption-config", msg.M("rollback.stage.encryption-config"), stepkit.Encryption(undo).Revert()...)
 	p.Stage("units", msg.M("rollback.stage.units"), units...)
 	p.Stage("api-list", msg.M("servers.stage.back"), stepkit.Each(query.Without(u.BegunOn(StepAPIEtcd), alone), undo.revertEndpoints)...)
-	p.Stage("api-on", msg.M("stage.api-on"), pl.api.Start(off)...)
+	// An API server on an empty cluster makes the kubelets stop every workload. The next restore starts them.
+	if u.Verdict.State != etcdops.ClusterReplaced {
+		p.Stage("api-on", msg.M("stage.api-on"), pl.api.Start(off)...)
+	}
 	pl.restartAPIsInTurn(p, alone, undo.revertEndpoints)
 	if u.Unapproved {
 		p.Stage("withdraw", msg.M("rollback.stage.withdraw"), stepkit.Each(u.Hosts(), undo.withdraw)...)

@@ -49,12 +49,8 @@ func (pc planComparison) unlike(f etcdops.Facts, unseen []string) msg.Msg {
 	if pc.in.Rebuild != nil && pc.resurvey == nil { // It was not made by PlanResume.
 		return msg.M("guard.run-known.rebuild")
 	}
-	// Its commands come from the stored causes, which the run has removed.
-	if u := pc.in.Undone; pc.in.Request.Procedure == etcdops.ProcedureFixCause || u != nil && u.Request.Procedure == etcdops.ProcedureFixCause {
-		return msg.M("fix.guard.taken")
-	}
-	if pc.in.JoinsKubeadmNode() { // The stored facts say which of the peer's files are sent.
-		return msg.M("kubejoin.taken")
+	if why := findUntakeable(pc.in); !why.Zero() {
+		return why
 	}
 	would, err := stepsOf(pc.in.Stored, pc.in.Request)
 	if err != nil {
@@ -81,6 +77,18 @@ func (pc planComparison) unlike(f etcdops.Facts, unseen []string) msg.Msg {
 	}
 	if len(should) > len(would) {
 		return msg.M("guard.run-known.steps", "node", should[len(would)].Node)
+	}
+	return msg.Msg{}
+}
+
+// findUntakeable returns why a run can go on only on the machine that began it, or zero.
+func findUntakeable(in *planning.Input) msg.Msg {
+	// Its commands come from the stored causes, which the run has removed.
+	if u := in.Undone; in.Request.Procedure == etcdops.ProcedureFixCause || u != nil && u.Request.Procedure == etcdops.ProcedureFixCause {
+		return msg.M("fix.guard.taken")
+	}
+	if in.JoinsKubeadmNode() { // The stored facts say which of the peer's files are sent.
+		return msg.M("kubejoin.taken")
 	}
 	return msg.Msg{}
 }

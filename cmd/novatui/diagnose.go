@@ -94,12 +94,12 @@ type diagnosed struct {
 	held     *engine.LockedError
 	runs     []engine.RunInfo
 	bundle   *output.BundleInfo
-	// isBrief asks for the form that fits one screen.
-	isBrief bool
+	// isBrief asks for the form that fits one screen, and isNextStep for only the advice in it.
+	isBrief, isNextStep bool
 }
 
 func (d diagnosed) print(term *terminal) error {
-	ranked := workflows.RankUnfinished(d.runs, d.verdict.Recommended.Procedure)
+	ranked := workflows.JudgeRuns(d.runs, d.facts, d.verdict)
 	if term.format == "chat" {
 		return term.console().WriteChat(d.facts, d.verdict, d.held, ranked)
 	}
@@ -115,6 +115,9 @@ func (d diagnosed) print(term *terminal) error {
 	}
 	if term.wantsJSON() {
 		return output.WriteJSON(term.stdout, out)
+	}
+	if d.isBrief && d.isNextStep {
+		return term.console().WriteNextStep(out)
 	}
 	if d.isBrief {
 		return term.console().WriteStatus(out)

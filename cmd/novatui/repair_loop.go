@@ -4,12 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
@@ -27,6 +25,8 @@ var stopReasons = map[workflows.Decision]string{
 type repairLoop struct {
 	repairOptions
 	loop workflows.Loop
+	// resumed are the runs that have been resumed since the last fix.
+	resumed []string
 }
 
 func newRepairLoop(term *terminal, finder *clusterFinder, sessions *connector) *cobra.Command {
@@ -41,6 +41,7 @@ func newRepairLoop(term *terminal, finder *clusterFinder, sessions *connector) *
 		RunE:              func(cmd *cobra.Command, _ []string) error { return o.repair(cmd.Context()) },
 	}
 	cmd.Flags().StringVar(&o.confirm, "confirm", "", "help.flag.confirm-loop")
+	cmd.Flags().BoolVar(&o.takeOver, "take-over", false, "help.flag.take-over")
 	term.addVerboseFlag(cmd)
 	return cmd
 }
@@ -57,49 +58,85 @@ func (o *repairLoop) repair(ctx context.Context) error {
 	o.loop = workflows.StartLoop(time.Now())
 	for {
 		d, next, decision, err := o.awaitDecision(ctx, s)
-		switch {
-		case err != nil:
+		if err != nil {
 			return err
-		case d.isInRun():
+		}
+		run, isRunFirst := d.findRunFirst()
+		switch {
+		case d.isLocked() && d.held.Stale && o.takeOver:
+			o.takeOver = false
+			err = o.takeStaleLock(ctx, s, d.held)
+		case d.isLocked(), isRunFirst && !o.mayResume(run):
 			return o.stop(d, "fix.loop.stop.run")
+		case isRunFirst:
+			err = o.continueRun(ctx, s, run)
 		case next.Works:
-			o.term.printMsg(workflows.DescribeWorking(d.verdict, decision == workflows.Repaired))
+			o.closeObsolete(ctx, s, d)
+			o.term.printParagraph(o.term.advicePrinter().S(workflows.DescribeWorking(d.verdict, decision == workflows.Repaired)))
 			return nil
 		case decision != workflows.RunNext:
-			d.isBrief = d.isBrief && !next.IsRunnable() // The brief form would only recommend this command again.
 			return o.stop(d, stopReasons[decision])
-		}
-		switch err := o.runNext(ctx, s, d, next); {
-		case err == nil:
-			o.loop.RecordRun(next.Key, time.Now())
-		case errors.Is(err, engine.ErrPlanStale) && o.loop.RecordStalePlan(time.Now()):
-			o.term.printWrapped("loop.stale")
 		default:
+			err = o.runFix(ctx, s, d, next)
+		}
+		if err != nil {
 			return err
 		}
 	}
 }
 
-// isInRun reports whether the cluster may be broken because a run is under way or was interrupted.
-func (d diagnosed) isInRun() bool {
-	return d.held != nil || slices.ContainsFunc(d.runs, func(run engine.RunInfo) bool {
-		// A fix that was cut off is planned again from what the nodes show, also where it cannot be resumed.
-		isFix := run.Procedure == string(etcdops.ProcedureFixCause)
-		return run.Active || !isFix && workflows.MustFinishFirst(run, d.verdict.Recommended.Procedure)
-	})
+// runFix runs the recommended fix. A plan that has gone stale is no error, because the next diagnosis makes another.
+func (o *repairLoop) runFix(ctx context.Context, s *session.Session, d diagnosed, next workflows.Next) error {
+	switch err := o.runNext(ctx, s, d, next); {
+	case err == nil:
+		o.loop.RecordRun(next.Key, time.Now())
+		o.resumed = nil
+	case errors.Is(err, engine.ErrPlanStale) && o.loop.RecordStalePlan(time.Now()):
+		o.term.printWrapped("loop.stale")
+	default:
+		return err
+	}
+	return nil
+}
+
+// continueRun resumes a run. Its failure is no error if it has brought to light a fault that has a fix of its own.
+func (o *repairLoop) continueRun(ctx context.Context, s *session.Session, run engine.RunInfo) error {
+	o.resumed = append(o.resumed, run.ID)
+	err := o.resumeRun(ctx, s, run)
+	if err == nil || errors.Is(err, engine.ErrOvertaken) {
+		o.loop.RecordRun(run.ID, time.Now())
+		return nil
+	}
+	if engine.OutcomeOf(err) != engine.OutcomeStopped {
+		return err
+	}
+	d, next, diagnoseErr := o.diagnose(ctx, s)
+	if _, isRunFirst := d.findRunFirst(); diagnoseErr != nil || isRunFirst || !next.IsRunnable() {
+		return err
+	}
+	return nil
+}
+
+func (o *repairLoop) diagnose(ctx context.Context, s *session.Session) (d diagnosed, next workflows.Next, err error) {
+	if d.facts, d.verdict, err = s.Diagnose(ctx); err != nil {
+		return d, next, err
+	}
+	d.verdict, d.assessed = s.Advise(d.facts, d.verdict)
+	d.held, d.runs = s.Unfinished(ctx, d.facts)
+	d.runs, d.isBrief = workflows.JudgeRuns(d.runs, d.facts, d.verdict), !o.term.verbose
+	return d, workflows.ChooseNext(d.verdict, d.assessed), nil
 }
 
 // awaitDecision diagnoses until the loop no longer waits, or another run turns out to hold the cluster.
 func (o *repairLoop) awaitDecision(ctx context.Context, s *session.Session) (d diagnosed, next workflows.Next, decision workflows.Decision, err error) {
 	for isFirst := true; ; isFirst = false {
-		if d.facts, d.verdict, err = s.Diagnose(ctx); err != nil {
+		if d, next, err = o.diagnose(ctx, s); err != nil {
 			return d, next, decision, err
 		}
-		d.verdict, d.assessed = s.Advise(d.facts, d.verdict)
-		d.held, d.runs = s.Unfinished(ctx, d.facts)
-		d.isBrief = !o.term.verbose
-		next = workflows.ChooseNext(d.verdict, d.assessed)
-		if decision = o.loop.Decide(next, time.Now()); decision != workflows.Settle || d.isInRun() {
+		if _, isRunFirst := d.findRunFirst(); isRunFirst || d.isLocked() {
+			return d, next, decision, nil
+		}
+		if decision = o.loop.Decide(next, time.Now()); decision != workflows.Settle {
 			return d, next, decision, nil
 		}
 		if isFirst {
@@ -113,8 +150,9 @@ func (o *repairLoop) awaitDecision(ctx context.Context, s *session.Session) (d d
 	}
 }
 
-// stop prints the diagnosis with which the operator has to continue, and the text of the reason.
+// stop prints the advice with which the operator has to continue, and the text of the reason.
 func (o *repairLoop) stop(d diagnosed, why string) error {
+	d.isNextStep = why != stopReasons[workflows.StopUnknown] // Without a cause, the tables are all there is.
 	if err := errors.Join(d.print(o.term), requireDiagnosis(d.facts)); err != nil {
 		return err
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io/fs"
 	"slices"
 
@@ -32,7 +33,7 @@ func newRollback(term *terminal, sessions *connector, runs runStore) *cobra.Comm
 		PreRunE:           term.offerFormats("text", "json"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 0 {
-				return o.rollback(cmd.Context(), args[0], true)
+				return o.rollback(cmd.Context(), args[0])
 			}
 			if !o.mayAsk() {
 				return exactly(msg.M("usage.arg.run"))(cmd, args)
@@ -41,7 +42,7 @@ func newRollback(term *terminal, sessions *connector, runs runStore) *cobra.Comm
 			if err != nil {
 				return err
 			}
-			return o.rollback(cmd.Context(), id, false)
+			return o.rollback(cmd.Context(), id)
 		},
 	}
 	o.registerStored(cmd)
@@ -62,8 +63,7 @@ func (o *runOptions) findLastRun(ctx context.Context, runs runStore) (string, er
 	return "", wrongUsage(msg.M("rollback.no-last", "cluster", s.Inventory().Name), msg.M("usage.hint.runs"))
 }
 
-// rollback rolls a run back. One that the operator has not named is always confirmed.
-func (o *runOptions) rollback(ctx context.Context, id string, named bool) error {
+func (o *runOptions) rollback(ctx context.Context, id string) error {
 	approval, err := o.approval()
 	if err != nil {
 		return err
@@ -80,10 +80,12 @@ func (o *runOptions) rollback(ctx context.Context, id string, named bool) error 
 	}
 	plan, err := s.PlanRollback(ctx, id)
 	if err != nil {
-		return o.term.runner().ExplainRollbackError(err)
+		return o.term.runner().ExplainRollbackError(nameWayOn(ctx, s, id, err))
 	}
 	if o.mayAsk() && !o.dry {
-		err = o.askRollback(ctx, plan, &approval, named)
+		if err = o.askRollback(ctx, plan, &approval); err == nil { // The cluster may have changed while the plan was read.
+			plan, err = o.term.runner().Replan(ctx, s, plan, approval)
+		}
 	} else {
 		err = o.showRollback(plan, approval)
 	}
@@ -97,6 +99,19 @@ func (o *runOptions) rollback(ctx context.Context, id string, named bool) error 
 	return o.term.runner().Finish(ctx, s, run, plan, o.term.wantsJSON())
 }
 
+// nameWayOn replaces the advice to resume a run that cannot be rolled back, if it cannot be resumed either.
+func nameWayOn(ctx context.Context, s *session.Session, id string, refusal error) error {
+	if !errors.Is(refusal, engine.ErrPastReturn) {
+		return refusal
+	}
+	next := s.ExplainDeadEnd(ctx, id)
+	plan, _, err := s.Load(id)
+	if next.Zero() || err != nil {
+		return refusal
+	}
+	return fmt.Errorf("%w: %w", engine.ErrRefused, msg.Error{Msg: msg.M("rollback.past-dead-end", "why", plan.NoReturn, "next", next)})
+}
+
 // openUndoable opens the session of a run's cluster. A run that this machine does not have is loaded from the nodes.
 func (o *runOptions) openUndoable(ctx context.Context, id string, approval engine.Approval) (*session.Session, error) {
 	if err := o.sessions.finder.leadTo(id); err != nil {
@@ -105,6 +120,11 @@ func (o *runOptions) openUndoable(ctx context.Context, id string, approval engin
 	switch _, _, err := o.term.env.stateDir().Undoable(id); {
 	case err == nil:
 		return o.sessions.open(ctx, toChange)
+	case errors.Is(err, engine.ErrPastReturn): // What to do instead depends on the cluster.
+		if s, openErr := o.sessions.open(ctx, toChange); openErr == nil {
+			return s, nil
+		}
+		return nil, o.term.runner().ExplainRollbackError(err)
 	case !errors.Is(err, fs.ErrNotExist):
 		return nil, o.term.runner().ExplainRollbackError(err)
 	}
@@ -129,7 +149,7 @@ func (o *runOptions) openUndoable(ctx context.Context, id string, approval engin
 }
 
 // askRollback shows the plan and its costs on a terminal, and asks once for what a script gives as flags.
-func (o *runOptions) askRollback(ctx context.Context, plan engine.Plan, approval *engine.Approval, named bool) error {
+func (o *runOptions) askRollback(ctx context.Context, plan engine.Plan, approval *engine.Approval) error {
 	r, shown := o.term.runner(), plan
 	costs := slices.DeleteFunc(runner.FindBlocking(plan, approval.Overrides), func(g engine.Finding) bool { return !workflows.IsRollbackCost(g) })
 	shown.Guards = slices.DeleteFunc(slices.Clone(plan.Guards), workflows.IsRollbackCost)
@@ -139,11 +159,8 @@ func (o *runOptions) askRollback(ctx context.Context, plan engine.Plan, approval
 	if err := output.WritePlanSummary(o.term.stderr, shown, o.term.advicePrinter()); err != nil {
 		return err
 	}
-	switch {
-	case len(costs) > 0:
+	if len(costs) > 0 {
 		return r.AskCosts(ctx, plan, costs, approval)
-	case named && !plan.Destroys():
-		return nil
 	}
 	return o.confirmPlan(ctx, plan, approval)
 }

@@ -5,10 +5,11 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/view/runhistory"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/theme"
-	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/engine"
 )
 
 // renderUnfinished returns the advice on a run that has to be resumed or rolled back before anything else.
@@ -17,6 +18,8 @@ func (c *Choose) renderUnfinished(w int) []string {
 	switch {
 	case run.Active: // The top of the screen describes it.
 		return c.s.paint().Paragraph(theme.Strong, msg.M("runs.coach"), w, wholeText)
+	case run.Standing == engine.MustRollBack:
+		return c.s.paint().Paragraph(theme.Strong, msg.M("runs.open.remark", "what", run.Title, "standing", runhistory.DescribeStanding(run)), w, wholeText)
 	case run.Undoable:
 		return c.s.paint().Paragraph(theme.Strong, msg.M("ui.diagnose.unfinished", "what", run.Title), w, wholeText)
 	}
@@ -30,10 +33,12 @@ func (c *Choose) renderRemarks(w int) []string {
 	case len(c.s.Unfinished) == 0 || half:
 	case c.s.healed():
 		remarks = append(remarks, msg.M("ui.diagnose.needless", "what", run.Title, "run", run.ID))
-	case workflows.StartFirst(c.s.Facts, c.s.Verdict):
+	case run.Standing == engine.Waiting:
 		remarks = append(remarks, msg.M("ui.diagnose.then", "what", run.Title))
-	default:
+	case run.Why.ID == "runs.why.replanned":
 		remarks = append(remarks, msg.M("ui.diagnose.no-help", "what", run.Title))
+	default:
+		remarks = append(remarks, msg.M("runs.open.remark", "what", run.Title, "standing", runhistory.DescribeStanding(run)))
 	}
 	if c.s.Verdict.Recommended.Procedure == etcdops.ProcedureNone {
 		remarks = append(remarks, c.s.tasks.describe()...)

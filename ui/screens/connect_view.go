@@ -151,6 +151,9 @@ func (c *Connect) unfinishedWords(w int) []string {
 	}
 	out := c.s.paint().Paragraph(theme.Warn, msg.M("ui.connect.unfinished", "what", run.Title, "stage", runhistory.DescribeStage(run),
 		"age", c.s.P.Ago(c.s.Now().Sub(last)), "run", run.ID), w, 3)
+	if standing := runhistory.DescribeStanding(run); !standing.Zero() && run.Why.ID != "runs.why.replanned" {
+		out = append(out, c.s.paint().Paragraph(theme.Plain, standing, w, 3)...)
+	}
 	if len(run.Nodes) > 0 {
 		out = append(out, c.s.paint().Paragraph(theme.Plain, msg.M("ui.connect.unfinished-elsewhere", "nodes", run.Nodes,
 			"done", run.Done, "left", run.Left, "unknown", len(run.Unknown)), w, 2)...)
@@ -187,8 +190,12 @@ func (c *Connect) choices() []string {
 		return choices
 	}
 	run := c.s.Unfinished[0]
-	if run.Procedure == string(etcdops.ProcedureRestart) && run.Outcome == engine.OutcomeStopped && run.Error != "" {
-		choices = []string{"diagnose", "resume"} // The member may need more than a restart.
+	hasFailedRestart := run.Procedure == string(etcdops.ProcedureRestart) && run.HasFailed()
+	switch {
+	case run.Standing == engine.MustRollBack:
+		return []string{"rollback", "diagnose"}
+	case hasFailedRestart, run.Standing == engine.Waiting, run.Standing == engine.Superseded:
+		choices = []string{"diagnose", "resume"}
 	}
 	if run.Undoable {
 		choices = append(choices, "rollback")

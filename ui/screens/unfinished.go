@@ -26,27 +26,18 @@ func (s *Session) askUnfinished() tea.Cmd {
 // setUnfinished keeps the runs with the one that the screens speak of first. Without a verdict, that is the newest.
 func (s *Session) setUnfinished(runs []engine.RunInfo) {
 	if s.Unfinished = runs; s.HaveFacts {
-		s.Unfinished = workflows.RankUnfinished(runs, s.Verdict.Recommended.Procedure)
+		s.Unfinished = workflows.JudgeRuns(runs, s.Facts, s.Verdict)
 	}
 }
 
-// halfDone is the unfinished run that has to be decided on before another procedure can
-// be thought of. A restart that has failed leaves nothing half done: where the diagnosis
-// recommends another procedure by now, that comes first. In a healthy cluster there is
-// nothing to go on with.
+// halfDone is the unfinished run that has to be decided on before another procedure can be thought of. In a healthy
+// cluster there is nothing to go on with.
 func (s *Session) halfDone() (run engine.RunInfo, half bool) {
 	if len(s.Unfinished) == 0 {
 		return run, false
 	}
 	run = s.Unfinished[0]
-	if s.healed() {
-		return run, false
-	}
-	restarts := run.Procedure == string(etcdops.ProcedureRestart) || run.Procedure == string(etcdops.ProcedureRelieve)
-	if !run.Active && !restarts && workflows.StartFirst(s.Facts, s.Verdict) {
-		return run, false
-	}
-	return run, !workflows.Superseded(run, s.Verdict.Recommended.Procedure)
+	return run, !s.healed() && (run.ComesFirst() || run.Standing == engine.Optional)
 }
 
 // healed reports whether the cluster is healthy although a run has not come to its end, and shows

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
+	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 )
@@ -64,13 +66,32 @@ func (r *Run) admitAgain(ctx context.Context) (findings []Finding, overtaken msg
 	return findings, msg.Msg{}, refusal("", findings)
 }
 
-// overtake closes the run, here and in its copies, and says so as an error.
+// overtake closes the run, here and in its copies.
 func (r *Run) overtake(why msg.Msg, mirror Mirror) error {
-	r.startMirror(mirror)
 	_, err := r.emit(Event{Type: RunOvertaken, Text: why})
+	r.startMirror(mirror)
 	r.mirror.close()
-	if err = errors.Join(err, r.closeFiles()); err != nil {
+	return errors.Join(err, r.closeFiles())
+}
+
+// Close ends an unfinished run for good, here and in its copies. Options.Plan is the stored one: none of it is run.
+func Close(ctx context.Context, o Options, id string, why msg.Msg) (err error) {
+	r := &Run{id: id, dir: filepath.Join(o.Dir, id), plan: o.Plan, conns: o.Conns, now: time.Now, feed: newFeed(o.Plan.nodes())}
+	if err := r.acquire(ctx, o); err != nil {
 		return err
 	}
-	return &OvertakenError{Run: r.id, Why: why}
+	defer func() { err = errors.Join(err, r.release()) }()
+	_, journal, err := loadRun(o.Dir, id)
+	if err != nil {
+		return err
+	}
+	state := Replay(journal.events)
+	if state.Outcome == OutcomeDone || !state.Overtaken.Zero() {
+		return nil
+	}
+	r.seq = state.LastSeq
+	if r.journal, err = openJournal(r.dir, journal.size, o.openJournal); err != nil {
+		return err
+	}
+	return r.overtake(why, o.Mirror)
 }

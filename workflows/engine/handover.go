@@ -93,7 +93,7 @@ func read(dir, id string, c Copy) (Found, error) {
 	if err != nil {
 		return Found{}, err
 	}
-	f := Found{Info: infoOf(dir, id, plan, d.events, false), Plan: plan, plan: c.Plan, Journal: c.Journal[:d.size]}
+	f := Found{Info: NewInfo(dir, id, plan, Replay(d.events), false), Plan: plan, plan: c.Plan, Journal: c.Journal[:d.size]}
 	f.Info.Title, f.Info.Stage, f.Info.Step = cleaned(f.Info.Title), cleaned(f.Info.Stage), cleaned(f.Info.Step)
 	f.Info.Procedure, f.Info.Error = remote.Clean(f.Info.Procedure), remote.Clean(f.Info.Error)
 	return f, nil

@@ -74,9 +74,36 @@ type State struct {
 	// repaired without it.
 	Overtaken msg.Msg
 	Resumes   int
-	LastSeq   uint64
+	// Breaks are the failures, stops and resumes, in their order.
+	Breaks  []Break
+	LastSeq uint64
 	// Timing says where the time of each stage went.
 	Timing []StageTiming
+}
+
+// Break is an event at which a run did not simply go on. A crash is a RunStopped without an Outcome, at the last event before it.
+type Break struct {
+	Time    time.Time
+	Type    EventType
+	Outcome Outcome
+	Step    string
+	Why     msg.Msg
+}
+
+// noteBreak takes in an event before anything else does.
+func (s *State) noteBreak(e Event) {
+	if (e.Type == RunResumed || e.Type == RunOvertaken) && s.Outcome == "" {
+		s.Breaks = append(s.Breaks, Break{Time: s.Updated, Type: RunStopped})
+	}
+	switch e.Type {
+	case StepFailed:
+		s.Breaks = append(s.Breaks, Break{Time: e.Time, Type: e.Type, Step: e.Step, Why: e.Why()})
+	case RunOvertaken:
+		s.Breaks = append(s.Breaks, Break{Time: e.Time, Type: e.Type, Why: e.Text})
+	case RunStopped, RunResumed:
+		s.Breaks = append(s.Breaks, Break{Time: e.Time, Type: e.Type, Outcome: e.Outcome})
+	default:
+	}
 }
 
 // Step is the state of a step, pending when no event names it.
@@ -106,6 +133,7 @@ func Replay(events []Event) State {
 	s.Timing = measureStages(events)
 	intent := map[string]remote.Effect{}
 	for _, e := range events {
+		s.noteBreak(e)
 		s.LastSeq = max(s.LastSeq, e.Seq)
 		s.Taken = s.Taken || e.Taken
 		if !e.Time.IsZero() {

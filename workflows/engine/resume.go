@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -84,7 +85,7 @@ func (r *Run) restore(ctx context.Context, o Options) error {
 	findings, overtaken, err := r.admitAgain(ctx)
 	if err == nil && !overtaken.Zero() {
 		if err = open(); err == nil {
-			err = r.overtake(overtaken, o.Mirror)
+			err = cmp.Or(r.overtake(overtaken, o.Mirror), error(&OvertakenError{Run: r.id, Why: overtaken}))
 		}
 	}
 	if err == nil {

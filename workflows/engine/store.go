@@ -79,6 +79,11 @@ type RunInfo struct {
 	// Holder is who runs it on another machine now.
 	Nodes  []string
 	Holder *LockedError
+	// Standing is set by whoever has compared the run with the cluster. Why says what keeps it from being resumed.
+	Standing Standing `json:"-"`
+	Why      msg.Msg  `json:"-"`
+
+	stored *storedRun
 }
 
 // Problem is a folder among the runs that cannot be read as one.
@@ -128,7 +133,7 @@ func Info(dir, id string) (RunInfo, error) {
 		return RunInfo{}, err
 	}
 	holder, held := LocalLease{Dir: dir}.Holder(plan.Cluster)
-	info := infoOf(dir, id, plan, events, held && holder.Run == id)
+	info := NewInfo(dir, id, plan, Replay(events), held && holder.Run == id)
 	info.Origin = OriginOf(info.Dir)
 	if info.Active {
 		info.Process = holder
@@ -136,9 +141,8 @@ func Info(dir, id string) (RunInfo, error) {
 	return info, nil
 }
 
-// infoOf is a run in short, from its plan and events.
-func infoOf(dir, id string, plan Plan, events []Event, active bool) RunInfo {
-	s := Replay(events)
+// NewInfo returns a run in short, from its plan and state.
+func NewInfo(dir, id string, plan Plan, s State, active bool) RunInfo {
 	info := RunInfo{
 		ID: id, Dir: filepath.Join(dir, id), Procedure: plan.Procedure, Cluster: plan.Cluster,
 		Environment: plan.Environment, Title: plan.Title, Lost: plan.Lost, Loss: plan.Loss, Started: s.Started, Ended: s.Ended,
@@ -158,6 +162,9 @@ func infoOf(dir, id string, plan Plan, events []Event, active bool) RunInfo {
 	unapproved := plan.Destroys() && s.Approval.Confirm == "" // it died while its plan was still being read
 	info.Awaits = info.Active && unapproved
 	info.Resumable = !info.Active && s.Outcome != OutcomeDone && !info.Overtaken && !unapproved
+	if info.Resumable {
+		info.stored = &storedRun{plan, s}
+	}
 	return info
 }
 

@@ -28,8 +28,11 @@ func CanUndo(p Plan, s State) error {
 	case s.Outcome == OutcomeDone:
 		return refuse(msg.M("rollback.past-done", "run", s.Run, "why", p.NoReturn))
 	}
-	return refuse(msg.M("rollback.past", "run", s.Run, "why", p.NoReturn))
+	return fmt.Errorf("%w: %w", ErrPastReturn, refuse(msg.M("rollback.past", "run", s.Run, "why", p.NoReturn)))
 }
+
+// ErrPastReturn says that an unfinished run is past its point of no return.
+var ErrPastReturn = errors.New("past the point of no return")
 
 // Changing are the changing steps of a plan whose action was begun, whatever is
 // known of its end. A step that was found done before it was ever begun is somebody

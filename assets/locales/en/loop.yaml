@@ -9,3 +9,5 @@ ui.loop.unknown: "No cause was found, but Kubernetes was not seen to work either
 ui.loop.tried: "Not repaired: the recommended fix ({{.procedure}}) has already run for these causes, and has not helped."
 ui.loop.coach: "{{if .waiting}}wait while the wizard checks the cluster again.{{else}}read the details, then press f to choose a fix.{{end}}"
 diagnosis.rec.defrag-before-alarm: "Defrag (compact and defragment): the quota is exceeded, so the next write will raise the NOSPACE alarm. No data is lost."
+loop.resume: "Run {{.run}} is unfinished, and has to be resumed first."
+loop.take-over: "Taking the lock over from {{.owner}} on {{.host}}, whose run has no heartbeat."

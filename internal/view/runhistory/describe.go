@@ -40,8 +40,15 @@ func Describe(p Printer, r engine.RunInfo, now time.Time) []string {
 		if last.IsZero() { // it died
 			last = r.Started
 		}
-		say("runs.open", "what", r.Title, "run", r.ID)
+		if r.Why.Zero() {
+			say("runs.open", "what", r.Title, "run", r.ID)
+		} else {
+			say("runs.open.judged", "what", r.Title, "run", r.ID)
+		}
 		say("runs.open.at", "stage", stage, "age", p.Ago(now.Sub(last)))
+		if standing := DescribeStanding(r); !standing.Zero() {
+			said = append(said, p.T(standing.ID, "why", r.Why))
+		}
 		return said
 	}
 	if r.Awaits {
@@ -63,4 +70,16 @@ func Describe(p Printer, r engine.RunInfo, now time.Time) []string {
 		say("runs.underway.elsewhere", "since", since, "owner", by.Owner, "host", by.Host, "seconds", int(r.Holder.Age.Seconds()))
 	}
 	return said
+}
+
+// DescribeStanding returns what keeps a judged run from being resumed now, and what becomes of it; zero if nothing does.
+func DescribeStanding(r engine.RunInfo) msg.Msg {
+	id, known := map[engine.Standing]string{
+		engine.MustRollBack: "runs.standing.roll-back", engine.Waiting: "runs.standing.waiting",
+		engine.Superseded: "runs.standing.superseded", engine.Obsolete: "runs.standing.obsolete",
+	}[r.Standing]
+	if !known || r.Why.Zero() {
+		return msg.Msg{}
+	}
+	return msg.M(id, "why", r.Why)
 }

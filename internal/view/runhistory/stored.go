@@ -39,6 +39,7 @@ func LoadReport(runsDir, id string, stored engine.Plan, events []engine.Event) (
 	case err != nil:
 		return r, fmt.Errorf("the report of run %s: %w", id, err)
 	}
+	r.Update(runsDir, plan, state)
 	if len(r.Summary.Happened) == 0 { // Early versions did not write it.
 		r.Summary.Happened = plan.WhatHappened()
 	}

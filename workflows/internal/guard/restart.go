@@ -13,12 +13,24 @@ import (
 // RequireNoOutsideCause blocks on a cause that new data would not cure. While a cause outside the data is open on
 // the node, taking its data away would not help. The causes in mended are those that the run itself takes away.
 func RequireNoOutsideCause(nodes []string, mended ...string) Rule {
-	return Rule{ID: "cause-outside-data", Evaluate: func(_ etcdops.Facts, v etcdops.Verdict) Result {
-		if c, found := findOutsideCause(v, nodes, mended...); found {
+	return Rule{ID: "cause-outside-data", Evaluate: func(f etcdops.Facts, v etcdops.Verdict) Result {
+		if c, found := findOutsideCause(withoutOwnStops(f, v), nodes, mended...); found {
 			return BlockOverridable(describeOutsideCause(c)).WithFact("cause %s (%s)", c.ID, c.Confidence)
 		}
 		return Pass(msg.M("guard.cause-outside-data.pass"))
 	}}
+}
+
+// withoutOwnStops returns a verdict without the stops of novatui's own runs, which the next run takes over. They stay
+// while the run that has made them can be resumed, and is the recommended fix.
+func withoutOwnStops(f etcdops.Facts, v etcdops.Verdict) etcdops.Verdict {
+	if v.Recommended.Why.ID == "diagnosis.rec.resume" && !slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool { return !n.Reachable }) {
+		return v
+	}
+	v.Causes = slices.DeleteFunc(slices.Clone(v.Causes), func(c etcdops.Cause) bool {
+		return c.ID == "stopped-by-supervisor" && query.Node(f, c.Node).Service.HeldByUs
+	})
+	return v
 }
 
 func findOutsideCause(v etcdops.Verdict, nodes []string, mended ...string) (etcdops.Cause, bool) {

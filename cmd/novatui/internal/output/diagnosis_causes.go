@@ -41,6 +41,9 @@ func (c Console) listRoots(d Diagnosis) (roots []rootCause) {
 	}
 	for _, chain := range causechain.List(causes) {
 		root := rootCause{causeJSON: d.Causes[chain.Root]}
+		if d.isSupersededStop(root.causeJSON) {
+			continue
+		}
 		var do []string
 		for _, link := range chain.Links {
 			root.consequences = append(root.consequences, consequence{d.Causes[link.Causes[0]], link.ListNodes(causes), link.Depth})

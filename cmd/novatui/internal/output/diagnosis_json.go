@@ -73,8 +73,12 @@ type Diagnosis struct {
 	// Runs are those of this cluster that are under way or did not end, the ones under
 	// way first.
 	Runs []Run `json:"runs,omitempty"`
-	// Unfinished are the same runs for the text, as workflows.RankUnfinished orders them.
+	// Unfinished are the same runs for the text, as workflows.JudgeRuns orders them.
 	Unfinished []engine.RunInfo `json:"-"`
+	// obstacles are the certain causes outside the data that are no run's own work.
+	obstacles []etcdops.CauseRef
+	// heldNodes are those on which a run keeps etcd stopped.
+	heldNodes []string
 	// backups are Snapshots and what this machine remembers having saved, for the text.
 	backups []snapshotOnNode
 	// next is what `novatui repair` would do, and fixLoss says what the recommended fix loses.
@@ -119,8 +123,16 @@ func NewDiagnosis(f etcdops.Facts, v etcdops.Verdict, assessed []workflows.Asses
 	d.at = f.CollectedAt.Add(time.Duration(f.Took) * time.Millisecond)
 	d.undiagnosed, d.lookCommands = !f.Diagnosed(), f.ListLookCommands()
 	for _, n := range f.Nodes {
+		if n.Service.HeldByUs {
+			d.heldNodes = append(d.heldNodes, n.Node)
+		}
 		if d.Datastore == "" || n.Distro.HasMember() {
 			d.Datastore = string(n.Distro.Datastore)
+		}
+	}
+	for _, c := range v.Causes {
+		if c.Outside && c.IsRoot() && c.Confidence == etcdops.Certain && c.ID != "stopped-by-supervisor" {
+			d.obstacles = append(d.obstacles, c.Ref())
 		}
 	}
 	d.withoutEtcd = d.undiagnosed && d.Datastore != ""

@@ -42,7 +42,7 @@ func (c Console) WriteDiagnosis(d Diagnosis) error {
 	c.writeCauses(&b, d, pr)
 	writeThreats(&b, d, pr)
 	if mustFinishRunFirst(d) {
-		b.WriteString("\n" + pr.T("runs.first") + "\n" + formatRunCommands(d.Unfinished[0], d.RunNames, pr))
+		b.WriteString("\n" + pr.T("runs.first") + "\n" + d.formatRunCommands(pr))
 	} else {
 		c.writeAdvice(&b, d, pr)
 	}
@@ -99,7 +99,7 @@ func writeUsage(b *strings.Builder, usage etcdops.UsageFacts, pr *msg.Printer) {
 
 // mustFinishRunFirst reports whether an unfinished run takes the place of the advice.
 func mustFinishRunFirst(d Diagnosis) bool {
-	return len(d.Unfinished) > 0 && workflows.MustFinishFirst(d.Unfinished[0], etcdops.Procedure(d.Recommended.Procedure))
+	return len(d.Unfinished) > 0 && d.Unfinished[0].ComesFirst()
 }
 
 // writeImpact says what the state means for the cluster's users.
@@ -130,7 +130,7 @@ func (c Console) writeBlank(w io.Writer, d Diagnosis, pr *msg.Printer) error {
 		}
 	}
 	if mustFinishRunFirst(d) {
-		b.WriteString("\n" + pr.T("runs.first") + "\n" + formatRunCommands(d.Unfinished[0], d.RunNames, pr))
+		b.WriteString("\n" + pr.T("runs.first") + "\n" + d.formatRunCommands(pr))
 		return WriteText(w, "the diagnosis", msg.Unmarked(b.String()))
 	}
 	b.WriteString(Wrap(d.Recommended.Why, "", Width) + "\n")
@@ -187,11 +187,11 @@ func formatVendorSteps(way []vendorStepJSON) string {
 // writeRuns says before anything else that a run is under way or did not end.
 func writeRuns(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
 	known := func(r engine.RunInfo) bool { return d.Holder != nil && r.ID == d.Holder.Run && r.Active }
-	if h := d.Holder; h != nil && !slices.ContainsFunc(d.Unfinished, known) {
+	if h := d.Holder; h != nil && !h.isOwnDead && !slices.ContainsFunc(d.Unfinished, known) {
 		b.WriteString(Wrap(FormatHolder(h, d.Cluster, pr), "", Width) + "\n")
 		advice := pr.T("cmd.diagnose.held")
 		if h.Stale {
-			advice = pr.T("cmd.diagnose.stale", "run", d.RunNames.Format(h.Run))
+			advice = pr.T("runs.stale-lock")
 		}
 		b.WriteString(Wrap(advice, "", Width) + "\n\n")
 	}
@@ -200,12 +200,26 @@ func writeRuns(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
 	}
 	b.WriteString(describeRun(d.Unfinished[0], d.at, pr))
 	if !mustFinishRunFirst(d) { // Otherwise they end the text.
-		b.WriteString(formatRunCommands(d.Unfinished[0], d.RunNames, pr))
+		b.WriteString(d.formatRunCommands(pr))
 	}
 	if more := len(d.Unfinished) - 1; more > 0 {
 		b.WriteString(Wrap(pr.T("runs.more", "n", more), "", Width) + "\n")
 	}
 	b.WriteString("\n")
+}
+
+// formatRunCommands returns the commands for the first unfinished run.
+func (d Diagnosis) formatRunCommands(pr *msg.Printer) string {
+	names := d.RunNames
+	names.takesOver = d.Holder.needsTakeOver() && !d.Unfinished[0].Active
+	if fix := d.Recommended.Procedure; d.Unfinished[0].Standing == engine.Superseded && fix == string(etcdops.ProcedureSalvage) {
+		command := []string{"novatui", fix, d.Origin.Flags()} // It is the one such fix that needs no arguments.
+		if names.takesOver {
+			command = append(command, "--take-over")
+		}
+		return commandIndent + strings.Join(slices.DeleteFunc(command, func(word string) bool { return word == "" }), " ") + "\n"
+	}
+	return formatRunCommands(d.Unfinished[0], names, pr)
 }
 
 func memberLabel(m memberJSON) string {
@@ -339,4 +353,9 @@ func (c Console) WriteChat(f etcdops.Facts, v etcdops.Verdict, held *engine.Lock
 		}
 	}
 	return nil
+}
+
+// isSupersededStop reports whether a cause is the stop of a run whose place the recommended fix takes. Its advice would be to resume that run.
+func (d Diagnosis) isSupersededStop(c causeJSON) bool {
+	return len(d.Unfinished) > 0 && d.Unfinished[0].Standing == engine.Superseded && c.ID == "stopped-by-supervisor" && slices.Contains(d.heldNodes, c.Node)
 }

@@ -92,7 +92,12 @@ type Holder struct {
 	Stale      bool      `json:"stale"`
 	Doing      string    `json:"doing"`
 	Nodes      []string  `json:"nodes"`
+	// isOwnDead means that the holder ran on this machine and has died, so that the next run here just takes the lock.
+	isOwnDead bool
 }
+
+// needsTakeOver reports whether the next run needs --take-over.
+func (h *Holder) needsTakeOver() bool { return h != nil && h.Stale && !h.isOwnDead }
 
 // NewHolder returns who holds the lease, or nil.
 func NewHolder(e *engine.LockedError) *Holder {
@@ -101,7 +106,7 @@ func NewHolder(e *engine.LockedError) *Holder {
 	}
 	return &Holder{
 		Owner: e.Holder.Owner, Host: e.Holder.Host, Run: e.Holder.Run, Since: e.Holder.Since,
-		AgeSeconds: int(e.Age.Seconds()), Stale: e.Stale, Doing: e.Doing, Nodes: e.Nodes,
+		AgeSeconds: int(e.Age.Seconds()), Stale: e.Stale, Doing: e.Doing, Nodes: e.Nodes, isOwnDead: e.Ours && e.Stale,
 	}
 }
 
@@ -137,6 +142,9 @@ func formatRunCommands(r engine.RunInfo, names RunNames, pr *msg.Printer) string
 		ways = []string{"watch", "stop", "take-over"}
 	case r.Active:
 		ways = []string{"watch", "take-over-live"}
+	case r.Standing == engine.MustRollBack:
+		ways = []string{"rollback"}
+	case r.IsDeadEnd():
 	case r.Undoable:
 		ways = []string{"resume", "rollback"}
 	default:
@@ -151,14 +159,21 @@ func formatRunCommands(r engine.RunInfo, names RunNames, pr *msg.Printer) string
 // RunNames name a run in a command that can be copied. The name alone is enough for a
 // run of this machine, which knows its cluster; to one that is only on the nodes the
 // flags lead by which the nodes were found.
-type RunNames struct{ Dir, Flags string }
+type RunNames struct {
+	Dir, Flags string
+	takesOver  bool
+}
 
 // Format returns the arguments that name a run.
 func (n RunNames) Format(run string) string {
-	if _, known := engine.JournalSize(n.Dir, run); known {
-		return run
+	words := run
+	if n.takesOver {
+		words += " --take-over"
 	}
-	return strings.TrimSpace(run + " " + n.Flags)
+	if _, known := engine.JournalSize(n.Dir, run); known {
+		return words
+	}
+	return strings.TrimSpace(words + " " + n.Flags)
 }
 
 // WriteRuns prints a table of runs, and below it what somebody may have to act on.

@@ -34,25 +34,52 @@ func (c Console) WriteStatus(d Diagnosis) error {
 	pr := c.Printer.Marked()
 	command := c.chooseCommand(d)
 	head := c.formatAnswer(d, command, pr) + c.formatMembers(d, pr)
-	causes := mergeRoots(c.listRoots(d), func(node string) bool {
-		isFixed := node == "" || slices.Contains(d.Recommended.Nodes, node) || workflows.ScopeOf(etcdops.Procedure(d.Recommended.Procedure)) == workflows.AllNodes
-		return command != "" && isFixed
-	})
-	if isHeldByRun(d) { // Their advice may forbid what the run is about to do.
-		causes = nil
-	}
+	causes := c.listCauses(d, command)
+	_, second, _ := strings.Cut(d.Headline, "\n")
 	var status string
 	for level := withReason; level >= withWarnings; level-- {
-		if status = head + formatCauses(causes, level, pr) + formatNotes(d, pr); strings.Count(status, "\n") <= statusHeight {
+		if status = head + formatCauses(causes, level, second, pr) + formatNotes(d, pr); strings.Count(status, "\n") <= statusHeight {
 			break
 		}
 	}
 	return WriteText(c.Stdout, "the status", msg.Unmarked(status))
 }
 
+// WriteNextStep prints what a repair leaves to the operator: the status without its tables and notes.
+func (c Console) WriteNextStep(d Diagnosis) error {
+	if d.undiagnosed || d.Recommended.Procedure == string(etcdops.ProcedureRebuild) {
+		return c.WriteDiagnosis(d)
+	}
+	pr := c.Printer.Marked()
+	if !d.Holder.needsTakeOver() {
+		d.next.Procedure = "" // The command would be repair once more.
+	}
+	command := c.chooseCommand(d)
+	var problems strings.Builder
+	writeProblems(&problems, Diagnosis{Nodes: d.Nodes})
+	text := c.formatAnswer(d, command, pr) + problems.String() + formatCauses(c.listCauses(d, command), withEvidence, "", pr)
+	return WriteText(c.Stdout, "the next step", msg.Unmarked(text))
+}
+
+// listCauses returns the root causes that a status shows beside its command.
+func (c Console) listCauses(d Diagnosis, command string) []sharedCause {
+	causes := mergeRoots(c.listRoots(d), func(node string) bool {
+		isFixed := node == "" || slices.Contains(d.Recommended.Nodes, node) || workflows.ScopeOf(etcdops.Procedure(d.Recommended.Procedure)) == workflows.AllNodes
+		return command != "" && isFixed
+	})
+	return slices.DeleteFunc(causes, func(c sharedCause) bool { return d.isLeftToRun(c.causeJSON) })
+}
+
 // isHeldByRun reports whether the state may be the work of a run, and so is no ground for another fix.
 func isHeldByRun(d Diagnosis) bool {
 	return mustFinishRunFirst(d) || d.Holder != nil && !d.Holder.Stale
+}
+
+// isLeftToRun reports whether the advice for a cause may forbid what an unfinished run is about to do. After a failure,
+// the operator has to see the causes outside the data, which a resume would meet again.
+func (d Diagnosis) isLeftToRun(c causeJSON) bool {
+	hasFailed := mustFinishRunFirst(d) && d.Unfinished[0].HasFailed()
+	return isHeldByRun(d) && !(hasFailed && slices.Contains(d.obstacles, etcdops.CauseRef{ID: c.ID, Node: c.Node}))
 }
 
 // chooseCommand returns the command that carries out the recommendation; empty if there is none.
@@ -61,6 +88,8 @@ func (c Console) chooseCommand(d Diagnosis) string {
 	switch {
 	case isHeldByRun(d):
 		return ""
+	case d.next.IsRunnable() && d.Holder.needsTakeOver():
+		return strings.TrimSpace("novatui repair --take-over " + d.Origin.Flags())
 	case d.next.IsRunnable():
 		return strings.TrimSpace("novatui repair " + d.Origin.Flags())
 	case r.Procedure == string(etcdops.ProcedureFixCause) || !isPlannable(etcdops.Procedure(r.Procedure)):
@@ -79,7 +108,11 @@ func (c Console) formatAnswer(d Diagnosis, command string, pr *msg.Printer) stri
 		writeRuns(&b, d, pr)
 		answer := Wrap(state, "", Width) + "\n" + strings.TrimRight(b.String(), "\n") + "\n"
 		if mustFinishRunFirst(d) {
-			answer += Wrap(pr.T("cmd.status.run-first"), "", Width) + "\n" + formatRunCommands(d.Unfinished[0], d.RunNames, pr)
+			advice := "cmd.status.run-first"
+			if d.Unfinished[0].HasFailed() && len(d.obstacles) > 0 {
+				advice = "runs.obstacles-first"
+			}
+			answer += Wrap(pr.T(advice), "", Width) + "\n" + d.formatRunCommands(pr)
 		}
 		return answer
 	}
@@ -167,26 +200,38 @@ func mergeRoots(roots []rootCause, isDealtWith func(node string) bool) []sharedC
 	return merged
 }
 
-func formatCauses(causes []sharedCause, level detail, pr *msg.Printer) string {
+// formatCauses leaves out a first cause that would only repeat second, the line below the headline.
+func formatCauses(causes []sharedCause, level detail, second string, pr *msg.Printer) string {
 	var b strings.Builder
 	for i, c := range causes {
-		if i == 0 || level == withReason || c.isByHand {
+		details := c.formatDetails(level, pr)
+		isNamed := second != "" && (len(c.nodes) == 1 || !slices.ContainsFunc(c.nodes, func(node string) bool { return !strings.Contains(second, node) }))
+		if i == 0 && details == "" && isNamed {
+			continue
+		}
+		if b.Len() == 0 || level == withReason || c.isByHand {
 			b.WriteString("\n")
 		}
 		where := cmp.Or(strings.Join(c.nodes, ", "), pr.T("cmd.diagnose.cluster"))
-		b.WriteString(Wrap(pr.T("cmd.status.cause", "where", where, "title", cmp.Or(c.Title, c.ID), "confidence", c.formatConfidence(pr)), "", Width) + "\n")
-		if (level == withReason || c.isByHand) && c.Why != "" {
-			b.WriteString(Wrap(c.Why, "  ", Width) + "\n")
-		}
-		if c.isByHand {
-			writeEvidence(&b, c.causeJSON, pr)
-			c.writeAdvice(&b, pr)
-			continue
-		}
-		if level >= withEvidence && len(c.Evidence) > 0 {
-			b.WriteString(text.Cut("  | "+formatEvidence(c.Evidence[0], c.Node, pr), Width) + "\n")
-		}
-		writeItems(&b, c.DoNot, "  - ")
+		b.WriteString(Wrap(pr.T("cmd.status.cause", "where", where, "title", cmp.Or(c.Title, c.ID), "confidence", c.formatConfidence(pr)), "", Width) + "\n" + details)
 	}
+	return b.String()
+}
+
+// formatDetails returns the lines below a cause's heading.
+func (c sharedCause) formatDetails(level detail, pr *msg.Printer) string {
+	var b strings.Builder
+	if (level == withReason || c.isByHand) && c.Why != "" {
+		b.WriteString(Wrap(c.Why, "  ", Width) + "\n")
+	}
+	if c.isByHand {
+		writeEvidence(&b, c.causeJSON, pr)
+		c.writeAdvice(&b, pr)
+		return b.String()
+	}
+	if level >= withEvidence && len(c.Evidence) > 0 {
+		b.WriteString(text.Cut("  | "+formatEvidence(c.Evidence[0], c.Node, pr), Width) + "\n")
+	}
+	writeItems(&b, c.DoNot, "  - ")
 	return b.String()
 }

@@ -93,7 +93,7 @@ func TestStatusOfAnInterruptedRunOffersOnlyThatRun(t *testing.T) {
 		runs        []engine.RunInfo
 		want, avoid string
 	}{
-		"interrupted": {nil, []engine.RunInfo{{ID: "run-7", Procedure: "salvage", Changed: true}}, "novatui resume run-7", "novatui repair"},
+		"interrupted": {nil, []engine.RunInfo{{ID: "run-7", Procedure: "salvage", Changed: true, Standing: engine.MustResume}}, "novatui resume run-7", "novatui repair"},
 		"elsewhere":   {&Holder{Run: "run-7"}, nil, "Make no manual changes", "Do not"},
 		"stale lock":  {&Holder{Run: "run-7", Stale: true}, nil, "Recommended: salvage", "Make no manual changes"},
 	} {

@@ -169,9 +169,6 @@ func (r Runner) LoadResumable(ctx context.Context, s *session.Session, id string
 		if len(runs) == 0 {
 			runs = s.LastUnreported()
 		}
-		if len(runs) == 0 { // A run that a restore has outlived is refused with the reason, or closed.
-			runs = session.Underway(h.Merge(s.Resumable()))
-		}
 		if len(runs) == 0 {
 			return "", engine.Plan{}, clierr.Usage(msg.M("usage.nothing-to-resume", "cluster", s.Inventory().Name), msg.M("usage.hint.runs"))
 		}
