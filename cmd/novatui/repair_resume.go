@@ -28,14 +28,15 @@ func (d diagnosed) findRunFirst() (run engine.RunInfo, found bool) {
 func (d diagnosed) isLocked() bool { return d.held != nil && (!d.held.Ours || !d.held.Stale) }
 
 // mayResume reports whether repair resumes a run. Without a person, that is a repair which needs no consent, or one whose
-// consent was given on this machine and that a crash has cut off. Whoever stops such a run may have changed their mind.
+// consent was given on this machine. Whoever stops such a run before its point of no return may have changed their mind.
 func (o *repairLoop) mayResume(run engine.RunInfo) bool {
 	plan, state, _ := run.Stored()
 	if run.Standing != engine.MustResume || slices.Contains(o.resumed, run.ID) {
 		return false
 	}
 	needsConsent := len(workflows.ListQuestions(plan))+len(state.Approval.Overrides) > 0
-	hasConsent := state.Outcome == "" && !state.Taken && len(run.Nodes) == 0
+	hasCrashed, isPastReturn := state.Outcome == "", slices.Contains(state.StagesDone, plan.NoReturnStage)
+	hasConsent := (hasCrashed || isPastReturn) && !state.Taken && len(run.Nodes) == 0
 	return o.mayAsk() || slices.Contains(workflows.Repairs(), run.Procedure) && (!needsConsent || hasConsent)
 }
 

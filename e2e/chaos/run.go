@@ -142,9 +142,10 @@ func (x *run) prepare(ctx context.Context) error {
 		return err
 	}
 	const leases = "/registry/leases/" // the breaking itself writes some of them
+	const identity = "/registry/namespaces/kube-system" // Overwritten, it would make this another cluster.
 	var old []string
 	for _, key := range slices.Sorted(maps.Keys(archived)) {
-		if _, there := before[key]; there && !strings.HasPrefix(key, leases) {
+		if _, there := before[key]; there && !strings.HasPrefix(key, leases) && key != identity {
 			old = append(old, key)
 		}
 	}
