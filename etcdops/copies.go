@@ -73,7 +73,12 @@ func (c Copy) Saved() (SnapshotName, bool) { return ParseSnapshotName(path.Base(
 
 // DateWrites returns the latest time up to which the copy is known to have the cluster's writes, or zero. It does not
 // order copies, because most have only their Leases to go by.
-func (c Copy) DateWrites() time.Time { return nodeops.Latest(c.Kubernetes.AsOf, c.CurrentAt) }
+func (c Copy) DateWrites() time.Time {
+	if c.Descent == history.OfOther { // It was current only in a history that lacked the members' last writes.
+		return c.Kubernetes.AsOf
+	}
+	return nodeops.Latest(c.Kubernetes.AsOf, c.CurrentAt)
+}
 
 // own reports whether it is a member's copy, which goes when the member changes. Other files stay as they are.
 func (c Copy) own() bool { return c.Kind == history.Member || c.Kind == history.Data }

@@ -33,6 +33,11 @@ func (f Facts) WasRestoredSince(revision int64) bool {
 	return revision > 0 && slices.ContainsFunc(f.Nodes, func(n NodeFacts) bool { return n.Log.SeenRevision-revision >= history.Bumped })
 }
 
+// HasLogBeyond reports whether another node's WAL has entries that a responding member has not applied.
+func (f Facts) HasLogBeyond(member NodeFacts) bool {
+	return slices.ContainsFunc(f.Nodes, func(n NodeFacts) bool { return n.Node != member.Node && n.Log.Index > member.Endpoint.Applied })
+}
+
 // HasMajorityOfWALs reports whether most nodes have a WAL with a readable end. One of them has each acknowledged write.
 func (f Facts) HasMajorityOfWALs() bool {
 	readable := 0

@@ -3,15 +3,16 @@ package session
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
-	"fmt"
+	"errors"
 	"io"
-	"path"
+	"os"
+	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/recovery/rollforward"
 )
 
 // DataOrigin is what a saved snapshot was taken from.
@@ -21,7 +22,7 @@ type DataOrigin string
 const (
 	FromQuorum DataOrigin = "quorum" // a healthy member
 	FromMember DataOrigin = "member" // a member that responds without quorum
-	FromFiles  DataOrigin = "files"  // the database file of a member that gives no snapshot
+	FromFiles  DataOrigin = "files"  // the members' databases and WALs
 )
 
 // SavedData is a snapshot that SaveNewest has written.
@@ -31,20 +32,24 @@ type SavedData struct {
 	Inspection history.Inspection
 	// ahead is a node with changes that the quorum lacks.
 	ahead string
+	// doubt says what the members' files leave open.
+	doubt msg.Msg
 }
 
 // Caveat says which writes the snapshot may lack. It is zero if none are known to be elsewhere.
 func (s SavedData) Caveat() msg.Msg {
 	switch {
-	case s.From != FromQuorum:
-		return msg.M("copies.saved-from."+string(s.From), "node", s.Node)
+	case s.From == FromMember:
+		return msg.M("copies.saved-from.member", "node", s.Node)
+	case s.From == FromFiles:
+		return msg.M("copies.saved-from.files", "doubt", s.doubt)
 	case s.ahead != "":
 		return msg.M("copies.saved-one-side", "node", s.ahead)
 	}
 	return msg.Msg{}
 }
 
-// SaveNewest is Save, and without quorum saves the newest member's data that proves intact.
+// SaveNewest is Save, and without quorum saves the newest state that the members and their files have.
 func (s *Session) SaveNewest(ctx context.Context, file string, allowEmpty bool) (saved SavedData, err error) {
 	facts, verdict, err := s.prober.lastFacts(ctx)
 	if err != nil {
@@ -60,37 +65,66 @@ func (s *Session) SaveNewest(ctx context.Context, file string, allowEmpty bool) 
 		}
 		return saved, err
 	}
-	var first error
-	for _, n := range facts.ListSurvivors() {
-		for _, from := range []DataOrigin{FromMember, FromFiles} {
-			if from == FromMember && !n.Endpoint.Answers || from == FromFiles && !n.Data.HasDB {
-				continue
-			}
-			x, err := s.saveSnapshot(ctx, facts, verdict, file, allowEmpty, func(to io.Writer) (etcdops.SnapshotOrigin, error) {
-				origin := etcdops.SnapshotOrigin{Node: n.Node}
-				if from == FromMember {
-					return origin, s.collector.SaveMember(ctx, facts, n, to)
-				}
-				return origin, nodeFiles{s.conns, etcdops.Host{Config: facts.Config, Facts: n}}.copyDatabase(ctx, to)
-			})
-			if err == nil || ctx.Err() != nil {
-				return SavedData{Node: n.Node, From: from, Inspection: x}, err
-			}
-			first = cmp.Or(first, err)
-		}
-	}
-	return saved, cmp.Or(first, msg.WithHint(msg.Error{Msg: msg.M("copies.save-nothing")}, msg.M("copies.save-nothing.hint")))
+	return s.saveWithoutQuorum(ctx, facts, func(node string, write func(io.Writer) error) (history.Inspection, error) {
+		return s.saveSnapshot(ctx, facts, verdict, file, allowEmpty, func(to io.Writer) (etcdops.SnapshotOrigin, error) {
+			return etcdops.SnapshotOrigin{Node: node}, write(to)
+		})
+	})
 }
 
-// copyDatabase writes the member's database as a snapshot, which is that file followed by its SHA-256.
-func (n nodeFiles) copyDatabase(ctx context.Context, to io.Writer) error {
-	const growth = 64 << 20 // A member in a crash loop may extend it meanwhile.
-	data, sum := n.host.Facts.Data, sha256.New()
-	if err := n.download(ctx, path.Join(data.Actual(), "member/snap/db"), io.MultiWriter(to, sum), data.DBBytes+growth); err != nil {
-		return err
+// snapshotSaver saves what write gives as the snapshot of a node.
+type snapshotSaver func(node string, write func(io.Writer) error) (history.Inspection, error)
+
+// saveWithoutQuorum takes the snapshot of the newest member if that responds, unless the members' files go further.
+func (s *Session) saveWithoutQuorum(ctx context.Context, facts etcdops.Facts, save snapshotSaver) (saved SavedData, err error) {
+	survivors := facts.ListSurvivors()
+	responding := slices.DeleteFunc(slices.Clone(survivors), func(n etcdops.NodeFacts) bool { return !n.Endpoint.Answers })
+	if len(survivors) > 0 && survivors[0].Endpoint.Answers && !facts.HasLogBeyond(survivors[0]) {
+		if saved, err = s.saveFirstMember(ctx, facts, responding, save); err == nil || ctx.Err() != nil {
+			return saved, err
+		}
+		responding = nil
 	}
-	if _, err := to.Write(sum.Sum(nil)); err != nil {
-		return fmt.Errorf("appending the checksum: %w", err)
+	made, remove, failure := rollforward.RecoverMembers(ctx, rollforward.Request{Conns: s, Facts: facts, Dir: s.Dirs.Saved()})
+	defer remove()
+	if len(responding) > 0 && made.Revision <= responding[0].Endpoint.Revision {
+		if saved, err = s.saveFirstMember(ctx, facts, responding, save); err == nil {
+			return saved, nil
+		}
 	}
-	return nil
+	if errors.As(failure, new(msg.Error)) {
+		failure = msg.WithHint(msg.Error{Msg: msg.M("copies.save-nothing")}, msg.M("copies.save-nothing.hint"))
+	}
+	if failure != nil {
+		return SavedData{}, cmp.Or(ctx.Err(), err, failure)
+	}
+	return saveRecovered(made, save)
+}
+
+// saveFirstMember saves the first intact snapshot that one of some responding members gives, or returns the first error.
+func (s *Session) saveFirstMember(ctx context.Context, facts etcdops.Facts, members []etcdops.NodeFacts, save snapshotSaver) (saved SavedData, first error) {
+	for _, n := range members {
+		x, err := save(n.Node, func(to io.Writer) error { return s.collector.SaveMember(ctx, facts, n, to) })
+		if err == nil || ctx.Err() != nil {
+			return SavedData{Node: n.Node, From: FromMember, Inspection: x}, err
+		}
+		first = cmp.Or(first, err)
+	}
+	return saved, first
+}
+
+func saveRecovered(made rollforward.Recovered, save snapshotSaver) (saved SavedData, err error) {
+	saved = SavedData{Node: made.Member, From: FromFiles, doubt: made.Caveats.Doubt}
+	if made.Rescue != nil && len(made.Rescue.ListDoubts()) > 0 {
+		saved.doubt = msg.M("rescue.counts", "revision", made.Revision, "counts", made.Rescue.ListCounts())
+	}
+	saved.Inspection, err = save(saved.Node, func(to io.Writer) error {
+		file, err := os.Open(made.Path)
+		if err != nil {
+			return err
+		}
+		_, err = io.Copy(to, file)
+		return errors.Join(err, file.Close())
+	})
+	return saved, err
 }

@@ -70,5 +70,5 @@ diagnosis.rec.restart-beside-quorum: "Restart {{.nodes}}{{if .several}} first, t
 copies.save-nothing: "no member has intact data that could be saved"
 copies.save-nothing.hint: "To find the cause and a repair, run `novatui diagnose`"
 copies.saved-from.member: "There is no quorum. {{.node}} may lack the last writes of other members."
-copies.saved-from.files: "There is no quorum, so this is the database file of {{.node}}. It lacks any writes that are only in the WAL or on other members."
+copies.saved-from.files: "There is no quorum, so this snapshot is made from the members' databases and WALs.{{if .doubt}} {{.doubt}}{{end}}"
 copies.saved-one-side: "The data has diverged. This snapshot lacks the changes that only {{.node}} has."

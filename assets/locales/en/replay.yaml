@@ -18,6 +18,7 @@ replay.node.corrupt: "{{.node}}: the WAL is corrupt (places: {{.places}}){{if .e
 replay.reached: "Replayed the WALs of {{.nodes}}: from revision {{.from}} to {{.to}}."
 replay.restored: "The cluster was restored from this snapshot, and began at revision {{.revision}}."
 replay.later-history: "{{.name}} is newer than the members' files, and is from a restored cluster. If that restore was rolled back, add --history {{.history}}."
+replay.disputed: "The replay refused transactions that the cluster's older etcd may have applied (count: {{.count}})."
 replay.gap: "The replay stopped at a gap: no WAL has entry {{.index}}. Entries that are lost from there on: {{.missing}}."
 replay.minority: "Only {{.intact}} of {{.members}} voting members have a WAL of this history that is intact at its end, so the last writes may be missing."
 replay.voters-unknown: "Neither the data nor the WALs list the members, so the WALs that were read may not be a majority."

@@ -70,5 +70,5 @@ diagnosis.rec.restart-beside-quorum: "Перезапустите {{if .several}}
 copies.save-nothing: "ни у одного участника нет целых данных, которые можно сохранить"
 copies.save-nothing.hint: "Найти причину и способ восстановления: `novatui diagnose`"
 copies.saved-from.member: "Кворума нет. На {{.node}} может не быть последних записей других участников."
-copies.saved-from.files: "Кворума нет, поэтому сохранён файл базы с {{.node}}. В нём нет записей, которые есть только в WAL или у других участников."
+copies.saved-from.files: "Кворума нет, поэтому снапшот собран из баз и WAL участников.{{if .doubt}} {{.doubt}}{{end}}"
 copies.saved-one-side: "Данные разошлись. В этом снапшоте нет изменений, которые есть только на {{.node}}."

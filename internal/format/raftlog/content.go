@@ -87,8 +87,8 @@ type MemberChange struct {
 
 // The fields of etcdserverpb.InternalRaftRequest that a scan reads. Decoding all of it would copy every value.
 const (
-	idField, headerField            protowire.Number = 1, 100
-	putField, deleteField, txnField protowire.Number = 4, 5, 6
+	idField, headerField, versionField protowire.Number = 1, 100, 1300
+	putField, deleteField, txnField    protowire.Number = 4, 5, 6
 )
 
 func (s *scanner) noteContent(entry *raftpb.Entry) {
@@ -108,7 +108,9 @@ func (s *scanner) noteContent(entry *raftpb.Entry) {
 
 func (s *scanner) noteRequest(data []byte) {
 	if isV2Request(data) {
-		s.noteID(data)
+		if s.noteID(data); string(findField(data, v2PathField)) == "/0/version" {
+			s.noteVersion(findField(data, v2ValueField))
+		}
 		return
 	}
 	for len(data) > 0 {
@@ -119,11 +121,20 @@ func (s *scanner) noteRequest(data []byte) {
 		switch {
 		case number == putField || number == deleteField || number == txnField:
 			s.HasWrites = true
+		case number == versionField:
+			s.noteVersion(findField(findField(data, versionField), 1))
 		case number == headerField && kind == protowire.BytesType:
 			header, _ := protowire.ConsumeBytes(data[protowire.SizeTag(number):n])
 			s.noteID(header)
 		}
 		data = data[n:]
+	}
+}
+
+// noteVersion ignores the 3.0.0 with which a cluster of etcd 3.4 or 3.5 begins.
+func (s *scanner) noteVersion(version []byte) {
+	if s.ClusterVersion == "" && string(version) != "3.0.0" {
+		s.ClusterVersion = string(version)
 	}
 }
 

@@ -82,6 +82,8 @@ type WAL struct {
 	HasRequests, HasWrites bool
 	// Commit is the highest commit index that it mentions, also of an entry that it lacks.
 	Commit uint64
+	// ClusterVersion is the first one that an entry sets, such as "3.5.0". A cluster's first entries do, and an upgrade.
+	ClusterVersion string
 	// Begun is the stamp of its first request, and Started the latest of any.
 	Begun, Started Stamp
 

@@ -61,7 +61,7 @@ func RunFromBootstrap(ctx context.Context, h *lineage.History, progress func(don
 		}
 		s.writeMembers(members)
 		s.finish(result.Last)
-		result.Revision, result.members = s.kv.Rev(), members
+		result.Revision, result.Disputed, result.members = s.kv.Rev(), s.countDisputed(h, ""), members
 		return nil
 	})
 	if err != nil {

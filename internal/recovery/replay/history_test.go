@@ -99,3 +99,33 @@ func TestClientsThatSawOtherDataEndAReplay(t *testing.T) {
 		}
 	}
 }
+
+func TestARefusalThatOlderReleasesDoNotShareIsCounted(t *testing.T) {
+	put := &pb.RequestOp{Request: &pb.RequestOp_RequestPut{RequestPut: putKey("c", "3").Put}}
+	txn := func(ops ...*pb.RequestOp) *pb.InternalRaftRequest {
+		return &pb.InternalRaftRequest{Txn: &pb.TxnRequest{Success: ops}}
+	}
+	compact := &pb.InternalRaftRequest{Compaction: &pb.CompactionRequest{Revision: 3}}
+	alarm := &pb.InternalRaftRequest{Alarm: &pb.AlarmRequest{Action: pb.AlarmRequest_ACTIVATE, MemberID: 1, Alarm: pb.AlarmType_NOSPACE}}
+	readPast := &pb.RequestOp{Request: &pb.RequestOp_RequestRange{RequestRange: &pb.RangeRequest{Key: []byte("a"), Revision: 2}}}
+	nested := &pb.RequestOp{Request: &pb.RequestOp_RequestTxn{RequestTxn: txn(put).Txn}}
+	for name, c := range map[string]struct {
+		requests []*pb.InternalRaftRequest
+		// disputedIn are the versions that may have applied the last request.
+		disputedIn []string
+	}{
+		"a write that reads a compacted revision": {[]*pb.InternalRaftRequest{compact, txn(readPast, put)}, []string{"3.4.0", "3.6.0"}},
+		"such a read alone":                       {[]*pb.InternalRaftRequest{compact, txn(readPast)}, nil},
+		"a nested put without space":              {[]*pb.InternalRaftRequest{alarm, txn(nested)}, []string{"3.4.0"}},
+		"Kubernetes' put without space":           {[]*pb.InternalRaftRequest{alarm, putIf("c", 0, "3")}, nil},
+	} {
+		before := []*pb.InternalRaftRequest{putKey("a", "1"), putKey("b", "2")}
+		job := Job{Base: makeSnapshot(t, before...), WALs: []*raftlog.WAL{writeWAL(t, 1, 1, append(before, c.requests...)...)}}
+		for _, job.Base.ClusterVersion = range []string{"3.4.0", "3.6.0", "3.7.0"} {
+			result, err := Run(t.Context(), job, filepath.Join(t.TempDir(), "replayed.db"))
+			if check(t, err); result.Revision != 3 || result.Disputed > 0 != slices.Contains(c.disputedIn, job.Base.ClusterVersion) {
+				t.Errorf("%s, on etcd %s: revision %d with %d disputed", name, job.Base.ClusterVersion, result.Revision, result.Disputed)
+			}
+		}
+	}
+}

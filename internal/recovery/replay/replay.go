@@ -46,6 +46,8 @@ type Result struct {
 	Restored bool
 	// Missing counts the entries that the replay should have reached, but which begin with one that no WAL has.
 	Missing uint64
+	// Disputed counts the transactions that were refused, and that the cluster's older etcd may have applied.
+	Disputed int
 	// History is the one that was replayed.
 	History *lineage.History
 	// Warnings say why the replay may have stopped at another moment than its target.
@@ -196,7 +198,7 @@ func (p pass) run(ctx context.Context, visit func(*store, raftlog.Entry) (stop b
 			}
 		}
 		s.finish(result.Last)
-		result.Revision = s.kv.Rev()
+		result.Revision, result.Disputed = s.kv.Rev(), s.countDisputed(p.history, p.Base.ClusterVersion)
 		return nil
 	})
 	return result, err

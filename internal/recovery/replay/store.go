@@ -46,6 +46,8 @@ type store struct {
 	// five minutes.
 	compactTo                 int64
 	uncommitted, sinceCompact int
+	// refused counts transactions by findRefusingVersion.
+	refused map[string]int
 }
 
 // noRaft supplies the headers of responses, which nobody reads.
@@ -65,7 +67,7 @@ func withStore(path string, use func(*store) error) (err error) {
 	config := backend.DefaultBackendConfig(log)
 	// Without a timer, commits and their panics stay in this goroutine.
 	config.Path, config.UnsafeNoFsync, config.BatchInterval = path, true, math.MaxInt64
-	s, cluster := &store{backend: backend.New(config)}, membership.NewCluster(log)
+	s, cluster := &store{backend: backend.New(config), refused: map[string]int{}}, membership.NewCluster(log)
 	s.lessor = lease.NewLessor(log, s.backend, cluster, lease.LessorConfig{MinLeaseTTL: minLeaseTTL})
 	defer s.lessor.Stop()
 	s.kv = mvcc.NewStore(log, s.backend, s.lessor, mvcc.StoreConfig{CompactionSleepInterval: time.Nanosecond})
@@ -88,7 +90,8 @@ func withStore(path string, use func(*store) error) (err error) {
 	return errors.Join(err, s.kv.Close(), s.backend.Close())
 }
 
-// apply has etcd apply a request of some size. A request that etcd refuses now was refused then.
+// apply has etcd apply a request of some size. A request that etcd refuses now was refused then, except as
+// findRefusingVersion says.
 func (s *store) apply(r *pb.InternalRaftRequest, size int) {
 	if r.Compaction != nil && len(s.alarms.Get(pb.AlarmType_CORRUPT)) == 0 {
 		if r.Compaction.Revision <= s.kv.Rev() {
@@ -99,7 +102,9 @@ func (s *store) apply(r *pb.InternalRaftRequest, size int) {
 	if s.sinceCompact += size; s.sinceCompact > compactBytes || r.Alarm != nil || readsPast(r.Txn) {
 		s.compact()
 	}
-	s.applier.Apply(&apply.InternalRaftRequestWrapper{InternalRaftRequest: r, SkipRangeExecution: true}, membership.ApplyBoth)
+	if result := s.applier.Apply(&apply.InternalRaftRequestWrapper{InternalRaftRequest: r, SkipRangeExecution: true}, membership.ApplyBoth); result != nil {
+		s.refused[findRefusingVersion(r.Txn, result.Err)]++
+	}
 	if s.uncommitted += size; s.uncommitted > commitBytes {
 		s.backend.ForceCommit()
 		s.uncommitted = 0

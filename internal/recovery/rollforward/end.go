@@ -50,6 +50,9 @@ func (n *newest) listDoubts(f etcdops.Facts) (doubts []lineage.Doubt, err error)
 	if len(doubts) == 0 {
 		doubts = append(doubts, n.findLaterCopy(f))
 	}
+	if n.Disputed > 0 {
+		doubts = append(doubts, lineage.Doubt{Gravity: lineage.Unbounded, Reason: msg.M("replay.disputed", "count", n.Disputed)})
+	}
 	if n.Last.Index == 0 {
 		doubts = append(doubts, n.History.CheckRivals(), lineage.Doubt{Gravity: lineage.Unproved, Reason: msg.M("rescue.end-unknown", "revision", n.Revision)})
 	} else {

@@ -130,11 +130,16 @@ func (f *Files) addDatabase(ctx context.Context, in *Input, d collected.DataDir,
 	if failed, ok := errors.AsType[*fs.PathError](in.copyErr); ok && (failed.Path == path || failed.Op == "open") {
 		return in.copyErr // A full disk or a missing permission must not pass for corruption.
 	}
+	in.readDatabase(path, suspect)
+	return nil
+}
+
+// readDatabase reads the copy of a member's database. A suspect one counts as corrupt, whatever its structure.
+func (in *Input) readDatabase(path string, suspect bool) {
 	if in.Database = history.Read(path); in.Database.Condition == history.Whole && (suspect || in.copyErr != nil) {
 		in.Database.Condition = history.Damaged
 	}
 	in.Database.Modified = in.Database.Kubernetes.AsOf // The file's time is that of a copy.
-	return nil
 }
 
 func copyInChunks(ctx context.Context, to io.Writer, from io.Reader, progress func(copied uint64)) error {

@@ -42,6 +42,8 @@ type Options struct {
 	// Stopped is the user's word that no member has run since its files were copied. No file can show that.
 	Stopped  bool
 	Progress func(done, total uint64)
+	// onlyMembers never takes a snapshot as it is.
+	onlyMembers bool
 }
 
 // Recovered is a snapshot that was made from copied files.
@@ -49,7 +51,9 @@ type Recovered struct {
 	Result
 	Method Method
 	// Base names the input that was replayed or copied, if any.
-	Base    string
+	Base string
+	// Member names the member whose WAL goes furthest, or else one whose database was read.
+	Member  string
 	Content history.Copy
 	Loss    dataloss.Statement
 	// passedOver means that it has taken the place of another method's result.
@@ -85,7 +89,7 @@ func (f *Files) Recover(ctx context.Context, o Options) (Recovered, error) {
 			return Recovered{}, err
 		}
 	}
-	if o.Until.IsZero() && !o.Rescue {
+	if o.Until.IsZero() && !o.Rescue && !o.onlyMembers {
 		if err := r.tryBases(ctx, attempt{MethodCopy, r.selectLater(snapshots, o.Chosen)}); err != nil {
 			return Recovered{}, err
 		}

@@ -18,7 +18,7 @@ import (
 const reportSuffix = ".tsv"
 
 // ListOutputs returns the files that Recover may write.
-func ListOutputs(out string) []string { return []string{out, out + reportSuffix, out + summarySuffix} }
+func ListOutputs(out string) []string { return []string{out, out + reportSuffix} }
 
 // keepRecovered states the loss of a snapshot in the work directory, and moves it to its place.
 func (f *Files) keepRecovered(made Recovered, o Options) (Recovered, error) {
@@ -33,17 +33,24 @@ func (f *Files) keepRecovered(made Recovered, o Options) (Recovered, error) {
 	if made.Rescue != nil {
 		moves = append(moves, move{made.Rescue.Report, o.Out + reportSuffix})
 		made.Rescue.Report = o.Out + reportSuffix
-		if err := writeSummary(made.Path, *made.Rescue); err != nil {
-			return Recovered{}, fmt.Errorf("writing the summary of the rescue: %w", err)
-		}
-		if len(made.Rescue.ListDoubts()) > 0 {
-			moves = append(moves, move{made.Path + summarySuffix, o.Out + summarySuffix})
-		}
 	}
-	made.Path = o.Out
+	made.Path, made.Member = o.Out, f.findNewestMember(made, o.History)
 	made.stateLoss(f.findOpenQuestion(made, members, o))
 	made.Notes = append(slices.DeleteFunc(made.Notes, isAboutPlan), f.describeUnused(made, o.History)...)
 	return made, moveFiles(moves)
+}
+
+func (f *Files) findNewestMember(made Recovered, h *lineage.History) string {
+	i := slices.IndexFunc(f.Inputs, func(in Input) bool { return in.Kind == InputMember && !h.ExcludesDatabase(in.Name) })
+	switch {
+	case made.Method == MethodCopy:
+		return made.Base
+	case len(h.WALs) > 0:
+		return h.WALs[0].Name
+	case i >= 0:
+		return f.Inputs[i].Name
+	}
+	return ""
 }
 
 // describeUnused names the inputs that may have later writes than a database which was taken as it is.

@@ -124,8 +124,7 @@ func (j *rescueJob) keep(made rescued, readAt time.Time) (result Result, err err
 	}
 	// A plan takes a file's time for that of its data, unless the data has Kubernetes' leases.
 	asOf := cmp.Or(content.Kubernetes.AsOf, readAt)
-	err = errors.Join(os.Chtimes(made.path, asOf, asOf), writeFile(result.Rescue.Report, made.report.Write),
-		writeSummary(result.Path, *result.Rescue))
+	err = errors.Join(writeSummary(made.path, *result.Rescue), os.Chtimes(made.path, asOf, asOf), writeFile(result.Rescue.Report, made.report.Write))
 	if err == nil {
 		err = os.Rename(made.path, result.Path)
 	}

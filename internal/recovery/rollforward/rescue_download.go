@@ -79,7 +79,7 @@ func (s scratch) fetchFile(ctx context.Context, f etcdops.Facts, node, from, to 
 // fetchOlderSnapshots yields the snapshots onto which the WALs may be replayed, and adds them to the files.
 func (j *rescueJob) fetchOlderSnapshots(ctx context.Context) iter.Seq[history.Copy] {
 	return func(yield func(history.Copy) bool) {
-		for _, s := range j.listOlderSnapshots() {
+		for _, s := range listOlderSnapshots(j.Facts, j.current) {
 			source := rescue.Source{Name: nodepath.Join(s.Node, s.Path), Members: s.MemberIDs}
 			if j.copied != nil { // There are no nodes to tell apart.
 				source.Name = s.Path
@@ -100,17 +100,18 @@ func (j *rescueJob) fetchOlderSnapshots(ctx context.Context) iter.Seq[history.Co
 }
 
 // listOlderSnapshots returns the newest snapshots that a restore would accept, and then the files that may be the source
-// of the restore with which the WALs begin. Each node keeps that in the directory of the run.
-func (j *rescueJob) listOlderSnapshots() (listed []etcdops.Snapshot) {
-	restore, recorded := j.current.FindRestore(j.Facts.Copies.Restores)
-	for _, s := range dropOtherHistories(j.Facts.Snapshots()) {
+// of the restore with which the WALs begin. That is in the directory of the run, or is a database that the run has renamed.
+func listOlderSnapshots(f etcdops.Facts, h *lineage.History) (listed []etcdops.Snapshot) {
+	restore, recorded := h.FindRestore(f.Copies.Restores)
+	for _, s := range dropOtherHistories(f.Snapshots()) {
 		mayBeSource := recorded && s.Revision == restore.Source.Revision
 		isRepeated := slices.ContainsFunc(listed, func(other etcdops.Snapshot) bool {
 			isSameData := other.Revision == s.Revision && (len(s.MemberIDs) == 0 || etcdops.ShareMember(other.MemberIDs, s.MemberIDs))
 			// Only a file's checksum identifies the source, so each that has its revision is worth a try.
 			return isSameData && (!mayBeSource || other.Path == s.Path)
 		})
-		if s.Kind == history.Snapshot && s.Condition == history.Whole && s.Trusted() && !isRepeated && (mayBeSource || len(listed) < maxOlderSnapshots) {
+		isWanted := s.Kind == history.Snapshot && len(listed) < maxOlderSnapshots || mayBeSource && s.Kind != history.Data
+		if isWanted && s.Condition == history.Whole && s.Trusted() && !isRepeated {
 			listed = append(listed, s)
 		}
 	}
