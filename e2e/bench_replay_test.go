@@ -36,7 +36,6 @@ func BenchmarkRestoreWithReplay(b *testing.B) {
 			testkit.Must(b, err)
 		}
 		backups := b.TempDir()
-		putKeys(ctx, b, h, "/before-the-backup/", 1) // No WAL continues a snapshot from right after a restore.
 		run("backup", backups)
 		putKeys(ctx, b, h, laterPrefix, laterWrites)
 		for _, node := range h.Nodes() {
@@ -46,7 +45,7 @@ func BenchmarkRestoreWithReplay(b *testing.B) {
 		syscall.Sync()
 
 		ended := clocked(b, h)
-		run("restore", backups, "--replay", "--confirm", h.Cluster())
+		run("restore", backups, "--confirm", h.Cluster())
 		rounds = append(rounds, ended().took)
 
 		requireWritesAfterBackup(ctx, b, h)

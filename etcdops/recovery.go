@@ -31,7 +31,7 @@ func (f Facts) CanReplay(s Snapshot) bool {
 	base := f.Copies.List[i]
 	isArchived := !base.ArchivedUntil.IsZero() && base.Descent != history.OfOther
 	isOfOtherWALs := base.Descent == history.OfAncestor || base.Descent == history.OfOther
-	return base.Kind == history.Snapshot && (isArchived || f.WasRestoredFrom(base.Copy) || !isOfOtherWALs && f.WALSpans(base.Copy))
+	return (base.Kind == history.Snapshot || base.Kind == history.Data) && (isArchived || f.WasRestoredFrom(base.Copy) || !isOfOtherWALs && f.WALSpans(base.Copy))
 }
 
 // WasRestoredFrom reports whether a node has the whole WAL of a restore whose source had a copy's history and revision.

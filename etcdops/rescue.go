@@ -27,12 +27,6 @@ func (f Facts) mayHaveAllWrites(n NodeFacts) bool {
 	return n.WAL.FirstEntry == 1 && n.Log.Known() && !isRestored
 }
 
-// WasRestoredSince reports whether a member's WAL shows that a restore has bumped the revision since it was at some
-// value. That is the only trace of another tool's restore that has kept the member IDs; Copy.Descent shows the others.
-func (f Facts) WasRestoredSince(revision int64) bool {
-	return revision > 0 && slices.ContainsFunc(f.Nodes, func(n NodeFacts) bool { return n.Log.SeenRevision-revision >= history.Bumped })
-}
-
 // HasLogBeyond reports whether another node's WAL has entries that a responding member has not applied.
 func (f Facts) HasLogBeyond(member NodeFacts) bool {
 	return slices.ContainsFunc(f.Nodes, func(n NodeFacts) bool { return n.Node != member.Node && n.Log.Index > member.Endpoint.Applied })

@@ -132,7 +132,7 @@ func (d *Desk) Plan(ctx context.Context, r backend.PlanRequest) (engine.Plan, er
 	}
 	d.planning.Lock()
 	defer d.planning.Unlock()
-	if r.Recovery == "" {
+	if !workflows.ReplacesCluster(r.Procedure) {
 		return d.buildPlan(ctx, convertRequest(r))
 	}
 	plan, err := d.reuseOrRecover(ctx, r, d.buildPlan)

@@ -24,8 +24,6 @@ type lossCheck struct {
 	cancel  context.CancelFunc
 }
 
-type planBuilder func(context.Context, workflows.Request) (engine.Plan, error)
-
 // CheckLoss implements backend.LossChecker.
 func (d *Desk) CheckLoss(ctx context.Context, r backend.PlanRequest) (dataloss.Statement, error) {
 	ctx, cancel := context.WithCancel(ctx)
@@ -72,23 +70,24 @@ func (d *Desk) dropRecovered() {
 	d.recovered = nil
 }
 
-// reuseOrRecover is PlanRecovery, unless the last snapshot still holds.
-func (d *Desk) reuseOrRecover(ctx context.Context, r backend.PlanRequest, build planBuilder) (engine.Plan, error) {
+// reuseOrRecover is PlanData, unless the last snapshot still holds.
+func (d *Desk) reuseOrRecover(ctx context.Context, r backend.PlanRequest, build PlanBuilder) (engine.Plan, error) {
 	if plan, reused := d.reuseRecovered(ctx, r, build); reused || ctx.Err() != nil {
 		return plan, ctx.Err()
 	}
 	d.dropRecovered()
-	job := RecoveryRequest{Recovery: r.Recovery, Gone: r.Gone, Build: build, Progress: r.Progress}
+	job := DataRequest{Request: convertRequest(r), SourceOnly: r.SourceOnly, IsFinal: true, BuildSource: build, Build: build, Progress: r.Progress}
 	var err error
 	if r.Recovery == etcdops.RecoveryRescue {
+		job.Recovery = r.Recovery
 		job.Facts, _, err = d.Diagnose(ctx)
 	} else {
-		job.Plain, err = build(ctx, convertRequest(r))
+		job.Facts, err = d.LastFacts(ctx)
 	}
 	if err != nil {
 		return engine.Plan{}, err
 	}
-	made, err := d.PlanRecovery(ctx, job)
+	made, err := d.PlanData(ctx, job)
 	if err == nil && made.Path != "" {
 		d.recovered = &recovered{situation: r.IdentifySituation(made.facts), request: made.request}
 	}
@@ -96,7 +95,7 @@ func (d *Desk) reuseOrRecover(ctx context.Context, r backend.PlanRequest, build 
 }
 
 // reuseRecovered plans with the last snapshot, and reports whether the plan's fresh facts are those it was made from.
-func (d *Desk) reuseRecovered(ctx context.Context, r backend.PlanRequest, build planBuilder) (engine.Plan, bool) {
+func (d *Desk) reuseRecovered(ctx context.Context, r backend.PlanRequest, build PlanBuilder) (engine.Plan, bool) {
 	last, err := d.LastFacts(ctx)
 	if err != nil || d.recovered == nil || d.recovered.situation != r.IdentifySituation(last) || isMissing(d.recovered.request.Snapshots[0].Path) {
 		return engine.Plan{}, false

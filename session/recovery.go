@@ -1,9 +1,11 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
@@ -15,114 +17,224 @@ import (
 	"github.com/novatui/novatui/workflows/engine"
 )
 
-// ListRecoveries returns the recoveries that are offered instead of a plan that uses its snapshot as it is.
-func ListRecoveries(plan engine.Plan) []etcdops.Recovery {
-	opened, err := workflows.Open(plan)
-	if err != nil || len(opened.Before.Snapshots) == 0 || isRecovery(opened.Request) {
-		return nil
-	}
-	f, source := opened.Before.Facts, opened.Before.Snapshots[0]
-	if opened.Request.Procedure == etcdops.ProcedureRebuild { // The facts are about the newest backup, not the chosen one.
-		f.FullBackupContinued = walarchive.MayContinue(source)
-	}
-	return workflows.AssessRecoveries(f, opened.Before.Verdict, opened.Request.Procedure, source)
-}
-
-// RecoveryRequest asks for a plan whose snapshot a replay or a rescue makes first, on this machine.
-type RecoveryRequest struct {
+// DataRequest asks for a plan whose new data, if it has any, is the newest that the cluster's files allow.
+type DataRequest struct {
+	// Request names the source, which a rescue does not need. Confirm adds to its overrides.
+	Request workflows.Request
+	Facts   etcdops.Facts
+	// Recovery is the operator's flag. With a replay, the source is never used as it is. A rescue uses none.
 	Recovery etcdops.Recovery
-	// Plain is the restore or the rebuild whose snapshot a replay continues, up to Until if that is set.
-	Plain engine.Plan
+	// Until makes it a replay of the named source that ends there.
 	Until replay.Target
-	// Facts and Gone are for a rescue, which has no plan to take them from.
-	Facts     etcdops.Facts
-	Gone      []string
-	Overrides map[string]string
-	// Build plans from fresh facts.
-	Build func(context.Context, workflows.Request) (engine.Plan, error)
-	// Confirm gets the checks that block Plain's snapshot, and adds their phrases to Overrides or fails. If it is nil, they refuse.
-	Confirm func(blocked []engine.Finding) error
-	// Progress is called while the snapshot is made, Began before that, and Ended after it. Each may be nil.
+	// SourceOnly plans with the source as it is. If that may lose writes which could be kept, the plan needs a phrase.
+	SourceOnly bool
+	// IsFinal means that the plan is not made again once its phrases are typed.
+	IsFinal bool
+	// BuildSource plans with the named source, and Build with a new snapshot, for which it needs fresh facts.
+	BuildSource, Build PlanBuilder
+	// Confirm gets the checks that block the source, and adds their phrases to the overrides or fails. It may be nil.
+	Confirm func(plain engine.Plan, blocked []engine.Finding) error
+	// Progress is called while a snapshot is made, Began before that, and Ended after it. Each may be nil.
 	Progress func(done, total uint64)
-	Began    func()
+	Began    func(source etcdops.Snapshot)
 	Ended    func(notes []msg.Msg, err error)
 }
 
-// Recovered is the result of PlanRecovery.
-type Recovered struct {
+// PlanBuilder plans with a request's source as it is.
+type PlanBuilder func(context.Context, workflows.Request) (engine.Plan, error)
+
+// Planned is the result of PlanData.
+type Planned struct {
 	Plan engine.Plan
-	// Path is the new snapshot, or "" if none was made. Beside an error it has been discarded.
+	// Path is the snapshot that was made for the plan, or "". Beside an error it has been discarded.
 	Path string
 	// request plans with that snapshot again, and facts are what it was made from.
 	request workflows.Request
 	facts   etcdops.Facts
+	isLater bool
 }
 
-// PlanRecovery runs a replay or a rescue, and plans with its snapshot. A rebuild beside a quorum uses no snapshot, and
-// keeps its plain plan.
-func (s *Session) PlanRecovery(ctx context.Context, r RecoveryRequest) (out Recovered, err error) {
-	job := rollforward.Request{Conns: s, Dir: s.Dirs.Saved(), Name: FileName(s.cluster.Name), Facts: r.Facts, Until: r.Until, Progress: r.Progress}
-	run, plain := rollforward.Rescue, workflows.Opened{}
-	plain.Request.Gone = r.Gone
-	if r.Recovery != etcdops.RecoveryRescue {
-		if plain, err = workflows.Open(r.Plain); err != nil || !usesSnapshot(plain) {
-			return Recovered{Plan: r.Plain}, err
-		}
-		if err := r.checkSource(); err != nil {
-			return out, err
-		}
-		run, job.Facts, job.Snapshot = rollforward.Run, plain.Before.Facts, plain.Before.Snapshots[0]
+// KeepsLaterWrites reports whether the plan's data goes beyond the source that the request has named.
+func (p Planned) KeepsLaterWrites() bool { return p.isLater }
+
+// PlanData is the one planner that chooses a cluster's new data. It reads the files that may have writes after the
+// request's source, and plans with a snapshot of the newest state. Any other procedure is planned as it is.
+func (s *Session) PlanData(ctx context.Context, r DataRequest) (Planned, error) {
+	if !r.Until.IsZero() {
+		r.Recovery = etcdops.RecoveryReplay
 	}
-	result, err := r.makeSnapshot(ctx, run, job)
-	if err != nil {
-		return out, err
+	if r.Recovery != "" && r.Facts.Platform().Traits().Operated {
+		return Planned{}, refuse(msg.Error{Msg: msg.M("newest.openshift")})
 	}
-	out.Path, out.facts = result.Path, job.Facts
-	if err = s.Dirs.TrackIntermediate(out.Path); err == nil {
-		out.request, err = result.ReplaceSource(plain, r.Overrides)
+	p := dataPlanner{Session: s, r: r, job: rollforward.Request{
+		Conns: s, Dir: s.Dirs.Saved(), Name: FileName(s.cluster.Name), Facts: r.Facts, Until: r.Until, Progress: r.Progress,
+	}}
+	if r.Recovery == etcdops.RecoveryRescue {
+		p.opened.Request.Gone = r.Request.Gone
+		return p.planWith(ctx, rollforward.Rescue)
 	}
-	if err == nil {
-		out.Plan, err = r.Build(ctx, out.request)
+	var err error
+	if p.plain, err = r.BuildSource(ctx, r.Request); err == nil {
+		p.opened, err = workflows.Open(p.plain)
 	}
 	if err != nil {
-		_ = s.Dirs.DiscardIntermediate(out.Path) // What stays expires.
+		return Planned{}, err
 	}
-	return out, err
+	return p.choose(ctx)
 }
 
-// usesSnapshot reports whether a plan has a snapshot that a replay can continue.
-func usesSnapshot(plan workflows.Opened) bool {
-	p := plan.Request.Procedure
-	return len(plan.Before.Snapshots) > 0 && (p == etcdops.ProcedureRestore || p == etcdops.ProcedureRebuild && !plan.Before.Verdict.Quorum.Holds)
+// dataPlanner is one call of PlanData. plain is the plan that uses the source as it is.
+type dataPlanner struct {
+	*Session
+	r      DataRequest
+	job    rollforward.Request
+	plain  engine.Plan
+	opened workflows.Opened
 }
 
-// checkSource evaluates the checks of the plain snapshot, which the plan with the replayed one cannot repeat.
-func (r RecoveryRequest) checkSource() error {
-	blocked := slices.DeleteFunc(rollforward.SelectSourceChecks(r.Plain, r.Plain.Blocked()), func(f engine.Finding) bool {
-		return f.Override != "" && r.Overrides[f.ID] == f.Override
+func (p dataPlanner) choose(ctx context.Context) (Planned, error) {
+	sources, isAsked := p.listSources(ctx), p.r.Recovery != ""
+	discards := p.r.SourceOnly || workflows.DiscardsLaterWrites(p.r.Request.Overrides, p.plain.Cluster)
+	switch {
+	case sources.Named.Path == "", !isAsked && (!sources.MayHaveLaterWrites() || isFinallyBlocked(p.plain) && !p.plain.Manual):
+		return Planned{Plan: p.plain}, nil
+	case !isAsked && discards:
+		return p.planSource(ctx, msg.M("guard.newer-data-exists.discarded"))
+	}
+	if blocked := p.listSourceBlocks(); len(blocked) > 0 {
+		switch {
+		case p.r.Confirm != nil:
+			if err := p.r.Confirm(p.plain, blocked); err != nil {
+				return Planned{}, err
+			}
+		case isAsked:
+			return Planned{}, &SourceBlockedError{Procedure: p.plain.Procedure, Blocked: blocked}
+		case p.r.IsFinal:
+			return p.planSource(ctx, msg.M("guard.newer-data-exists.discarded"))
+		default:
+			return Planned{Plan: p.plain}, nil
+		}
+	}
+	p.job.Facts, p.job.Snapshot = p.opened.Before.Facts, sources.Named
+	if discards || !p.r.Until.IsZero() {
+		return p.planWith(ctx, rollforward.Run)
+	}
+	sources.MayContinue = sources.MayContinue || isAsked
+	return p.planNewest(ctx, sources)
+}
+
+// listSources adds what only this machine knows of a rebuild's backup: its WAL archive, and a later snapshot that has no
+// archives of the nodes.
+func (p dataPlanner) listSources(ctx context.Context) workflows.Sources {
+	sources := workflows.ListSources(p.opened)
+	if p.opened.Request.Procedure != etcdops.ProcedureRebuild || sources.Named.Path == "" {
+		return sources
+	}
+	sources.MayContinue = walarchive.MayContinue(sources.Named)
+	// A directory whose newest file cannot be chosen has no newer source.
+	if path, err := p.collector.ChooseLocalSnapshot(ctx, p.r.Facts, filepath.Dir(sources.Named.File())); err == nil && path != sources.Named.Path {
+		newest, err := p.collector.InspectLocalSnapshot(ctx, path)
+		if err == nil && newest.HasChecksum && newest.Trusted() && newest.ClusterUID == sources.Named.ClusterUID {
+			sources.Newer = newest
+		}
+	}
+	return sources
+}
+
+// listSourceBlocks returns the checks that block the source, which a plan with a new snapshot cannot repeat.
+func (p dataPlanner) listSourceBlocks() []engine.Finding {
+	return slices.DeleteFunc(rollforward.SelectSourceChecks(p.plain, p.plain.Blocked()), func(f engine.Finding) bool {
+		return f.Override != "" && p.r.Request.Overrides[f.ID] == f.Override
+	})
+}
+
+// SourceBlockedError refuses a replay that was asked for, because preflight checks block its source.
+type SourceBlockedError struct {
+	Procedure string
+	Blocked   []engine.Finding
+}
+
+// Error returns the first reason in English.
+func (e *SourceBlockedError) Error() string { return e.Unwrap().Error() }
+
+// Unwrap returns the refusal with the first reason.
+func (e *SourceBlockedError) Unwrap() error { return refuse(msg.Error{Msg: e.Blocked[0].Reason}) }
+
+// planSource plans with the source as it is. unkept, unless it is zero, says what that loses, and needs a phrase.
+func (p dataPlanner) planSource(ctx context.Context, unkept msg.Msg) (Planned, error) {
+	if unkept.Zero() {
+		return Planned{Plan: p.plain}, nil
+	}
+	request := p.r.Request
+	request.Unkept = unkept
+	plan, err := p.r.BuildSource(ctx, request)
+	return Planned{Plan: plan}, err
+}
+
+// planNewest plans with the newest state, which may be that of the source itself.
+func (p dataPlanner) planNewest(ctx context.Context, sources workflows.Sources) (Planned, error) {
+	var found rollforward.Newest
+	result, err := p.makeSnapshot(ctx, func(ctx context.Context, job rollforward.Request) (_ rollforward.Result, err error) {
+		found, err = rollforward.FindNewest(ctx, job, sources)
+		switch isSalvage := p.opened.Request.Procedure == etcdops.ProcedureSalvage; {
+		case err != nil:
+		case found.Path == "" && p.r.Recovery != "":
+			return found.Result, found.Refusal
+		case isSalvage && (found.Path == "" || found.Rescue == nil && workflows.IsReachedBySalvage(p.opened, found.Replay, found.Revision)):
+			return rollforward.Result{}, found.Discard()
+		case found.Path == "" && found.Unkept.Zero():
+			found.Notes = append(found.Notes, msg.M("newest.nothing-later"))
+		}
+		return found.Result, err
 	})
 	switch {
-	case len(blocked) == 0:
-		return nil
-	case r.Confirm != nil:
-		return r.Confirm(blocked)
+	case err != nil:
+		return Planned{}, err
+	case result.Path == "":
+		return p.planSource(ctx, found.Unkept)
 	}
-	return fmt.Errorf("%w: %w", engine.ErrRefused, msg.Error{Msg: blocked[0].Reason})
+	return p.planResult(ctx, result, found.Unkept)
 }
 
 type recoverer func(context.Context, rollforward.Request) (rollforward.Result, error)
 
-// makeSnapshot runs the recovery. An error with a message is a refusal: nothing has been changed.
-func (r RecoveryRequest) makeSnapshot(ctx context.Context, run recoverer, job rollforward.Request) (rollforward.Result, error) {
-	if r.Began != nil {
-		r.Began()
+// planWith plans with the result of one method.
+func (p dataPlanner) planWith(ctx context.Context, run recoverer) (Planned, error) {
+	result, err := p.makeSnapshot(ctx, run)
+	if err != nil {
+		return Planned{}, err
 	}
-	result, err := run(ctx, job)
-	if r.Ended != nil {
-		r.Ended(result.Notes, err)
+	return p.planResult(ctx, result, msg.Msg{})
+}
+
+func (p dataPlanner) planResult(ctx context.Context, result rollforward.Result, unkept msg.Msg) (out Planned, err error) {
+	out.Path, out.facts, out.isLater = result.Path, p.job.Facts, result.Revision != p.job.Snapshot.Revision
+	if err = p.Dirs.TrackIntermediate(out.Path); err == nil {
+		out.request, err = result.ReplaceSource(p.opened, p.r.Request.Overrides)
+	}
+	if err == nil {
+		out.request.Unkept, out.request.Unasked = unkept, p.r.Recovery == "" && !p.r.IsFinal
+		out.Plan, err = p.r.Build(ctx, out.request)
+	}
+	if err != nil {
+		_ = p.Dirs.DiscardIntermediate(out.Path) // What stays expires.
+	}
+	return out, err
+}
+
+// makeSnapshot runs a method. An error with a message is a refusal: nothing has been changed.
+func (p dataPlanner) makeSnapshot(ctx context.Context, run recoverer) (rollforward.Result, error) {
+	if p.r.Began != nil {
+		p.r.Began(p.job.Snapshot)
+	}
+	result, err := run(ctx, p.job)
+	if p.r.Ended != nil {
+		p.r.Ended(result.Notes, err)
 	}
 	if errors.As(err, new(msg.Error)) {
-		err = fmt.Errorf("%w: %w", engine.ErrRefused, err)
+		err = refuse(err)
 	}
-	return result, err
+	return result, cmp.Or(err, ctx.Err())
 }
+
+func refuse(why error) error { return fmt.Errorf("%w: %w", engine.ErrRefused, why) }

@@ -1,9 +1,9 @@
 package session
 
 import (
-	"errors"
 	"testing"
 
+	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -12,10 +12,10 @@ func TestAReplayNeedsThePhrasesOfItsSnapshot(t *testing.T) {
 		{ID: "snapshot-cluster", Result: engine.Block, Override: "phrase"},
 		{ID: "space", Result: engine.Block}, // The plan with the replayed snapshot evaluates it again.
 	}}
-	for typed, want := range map[string]error{"": engine.ErrRefused, "other": engine.ErrRefused, "phrase": nil} {
-		r := RecoveryRequest{Plain: plain, Overrides: map[string]string{"snapshot-cluster": typed}}
-		if err := r.checkSource(); !errors.Is(err, want) {
-			t.Errorf("with %q: %v, want %v", typed, err, want)
+	for typed, want := range map[string]int{"": 1, "other": 1, "phrase": 0} {
+		p := dataPlanner{plain: plain, r: DataRequest{Request: workflows.Request{Overrides: map[string]string{"snapshot-cluster": typed}}}}
+		if blocked := p.listSourceBlocks(); len(blocked) != want {
+			t.Errorf("with %q: %v, want %d", typed, blocked, want)
 		}
 	}
 }

@@ -39,9 +39,9 @@ func openRecovery(t *testing.T, recovery etcdops.Recovery, readableWALs int) *dr
 
 func TestReplayIsListedBesideTheSnapshotAlone(t *testing.T) {
 	d := openRecovery(t, etcdops.RecoveryReplay, 2)
-	d.shows("restore --replay", "› Restore + replay WAL not checked", "Restore snapshot only last 3h")
+	d.shows("› Restore, keep writes not checked", "Restore snapshot only last 3h")
 	d.press("enter", "esc", "down", "enter")
-	if got := d.f.planned; len(got) != 2 || got[0].Recovery != etcdops.RecoveryReplay || got[1].Recovery != "" || got[0].Snapshot != got[1].Snapshot {
+	if got := d.f.planned; len(got) != 2 || got[0].Recovery != etcdops.RecoveryReplay || !got[1].SourceOnly || got[0].Snapshot != got[1].Snapshot {
 		t.Errorf("planned %+v, want one snapshot with a replay and without", got)
 	}
 }
@@ -73,19 +73,19 @@ func TestReplayIsCheckedOncePerSituation(t *testing.T) {
 		return cmd
 	}
 	outdated := diagnose(90)
-	d.shows("› Restore + replay WAL checking…")
+	d.shows("› Restore, keep writes checking…")
 	d.run(diagnose(91))
 	d.run(outdated)
 	d.run(diagnose(91))
-	if d.shows("› Restore + replay WAL none", "385 + 28 = 413"); checker.ran != 1 || checker.cancelled != 1 {
+	if d.shows("› Restore, keep writes none", "385 + 28 = 413"); checker.ran != 1 || checker.cancelled != 1 {
 		t.Errorf("%d checks ran and %d were cancelled, want one of each", checker.ran, checker.cancelled)
 	}
 	diagnose(92)
-	d.shows("› Restore + replay WAL checking…")
+	d.shows("› Restore, keep writes checking…")
 }
 
 func TestOneWALPromisesNothing(t *testing.T) {
-	openRecovery(t, etcdops.RecoveryReplay, 1).shows("› Restore + replay WAL not checked")
+	openRecovery(t, etcdops.RecoveryReplay, 1).shows("› Restore, keep writes not checked")
 }
 
 func TestRescueNeedsNoSnapshot(t *testing.T) {
@@ -114,7 +114,7 @@ func TestEscCancelsAReplay(t *testing.T) {
 	_, replay := d.m.Update(key("enter"))
 	d.shows("esc cancel")
 	d.press("esc").run(replay)
-	if d.shows("Cancelled", "› Restore + replay WAL"); err == nil {
+	if d.shows("Cancelled", "› Restore, keep writes"); err == nil {
 		t.Error("the replay was not cancelled")
 	}
 }
@@ -127,7 +127,7 @@ func TestRebuildIsListedWithAndWithoutTheArchive(t *testing.T) {
 	}
 	verdict, assessed := workflows.Advise(facts, diagnosis.Diagnose(facts), nil)
 	d.update(screens.FactsCollected{Facts: facts, Verdict: verdict, Assessed: assessed})
-	d.shows("› Rebuild + replay WAL", "Rebuild, backup only")
+	d.shows("› Rebuild, keep writes", "Rebuild, backup only")
 	d.press("r").shows("The WAL archive beside the backup")
 	d.hides("Old data directories")
 }

@@ -6,36 +6,26 @@ import (
 	"github.com/novatui/novatui/etcdops"
 )
 
-// AssessRecoveries returns the recoveries that are offered beside a procedure, because they may keep writes that its
-// snapshot lacks. source is that snapshot; while none is chosen it is zero, and any usable one counts.
-func AssessRecoveries(f etcdops.Facts, v etcdops.Verdict, p etcdops.Procedure, source etcdops.Snapshot) (offered []etcdops.Recovery) {
+// AssessRecovery returns how a procedure is expected to keep writes that its snapshot lacks, or "". source is that
+// snapshot; while none is chosen it is zero, and any usable one counts. Only the plan shows which method gets furthest.
+func AssessRecovery(f etcdops.Facts, v etcdops.Verdict, p etcdops.Procedure, source etcdops.Snapshot) etcdops.Recovery {
 	r := v.Recommended
-	if p == etcdops.ProcedureRebuild && f.FullBackupContinued && !v.Quorum.Holds { // Beside a quorum the snapshot is not used.
-		return []etcdops.Recovery{etcdops.RecoveryReplay}
+	switch {
+	case p == etcdops.ProcedureRebuild && f.FullBackupContinued && !v.Quorum.Holds: // Beside a quorum the snapshot is not used.
+		return etcdops.RecoveryReplay
+	case p != etcdops.ProcedureRestore:
+		return ""
+	case r.Procedure == p && r.Recovery != "":
+		return r.Recovery
+	case v.State != etcdops.ClusterQuorumLost && r.Procedure != etcdops.ProcedureSalvage:
+		return ""
 	}
-	if p != etcdops.ProcedureRestore {
-		return nil
+	sources := []etcdops.Snapshot{source}
+	if source.Path == "" {
+		sources = f.Snapshots()
 	}
-	if isReplayOffered(f, v, source) {
-		offered = append(offered, etcdops.RecoveryReplay)
+	if slices.ContainsFunc(sources, func(s etcdops.Snapshot) bool { return s.Usable() && (f.CanReplay(s) || f.CanRescue()) }) {
+		return etcdops.RecoveryReplay
 	}
-	// Also beside a replay: the pages may go further than the WALs.
-	if r.Procedure == etcdops.ProcedureRestore && (r.Recovery == etcdops.RecoveryRescue || f.CanRescue()) {
-		offered = append(offered, etcdops.RecoveryRescue)
-	}
-	return offered
-}
-
-// isReplayOffered reports whether a restore would discard writes that WALs have, and that no member can serve any more.
-// Where a salvage is recommended, the other members' WALs may have writes that the survivor lacks.
-func isReplayOffered(f etcdops.Facts, v etcdops.Verdict, source etcdops.Snapshot) bool {
-	r := v.Recommended
-	isRecommended := r.Procedure == etcdops.ProcedureRestore && r.Recovery == etcdops.RecoveryReplay
-	if !isRecommended && v.State != etcdops.ClusterQuorumLost && r.Procedure != etcdops.ProcedureSalvage {
-		return false
-	}
-	if source.Path != "" {
-		return f.CanReplay(source)
-	}
-	return isRecommended || slices.ContainsFunc(f.Snapshots(), func(s etcdops.Snapshot) bool { return s.Usable() && f.CanReplay(s) })
+	return ""
 }

@@ -23,7 +23,7 @@ import (
 // changes that the data which stay lack is named, and goes only when a phrase is typed. stays is the
 // copy that stays, goes are the nodes whose data are set aside.
 func newerDataExists(in *planning.Input, stays func(etcdops.Facts) (etcdops.Copy, bool), goes []string) guard.Rule {
-	return guard.Rule{ID: "newer-data-exists", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) guard.Result {
+	return guard.Rule{ID: newerDataID, Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) guard.Result {
 		said, compared, unread := map[fate]msg.Msg{}, 0, []string(nil)
 		for _, node := range goes {
 			switch how, own, r := fateOf(in, f, stays, node); how {
@@ -288,7 +288,7 @@ func setsAside(p etcdops.Procedure) bool {
 // revision says less: a member that goes further, or of which nobody knows how far it goes, is worth
 // more than a snapshot.
 func newerThanSnapshot(in *planning.Input) guard.Rule {
-	return guard.Rule{ID: "newer-data-exists", Evaluate: func(f etcdops.Facts, v etcdops.Verdict) guard.Result {
+	return guard.Rule{ID: newerDataID, Evaluate: func(f etcdops.Facts, v etcdops.Verdict) guard.Result {
 		if c, ok := in.ChosenCopy(f); ok && (c.Reference || c.To.Line != history.Unknown) {
 			said := newerDataExists(in, in.ChosenCopy, query.Without(query.NodeNames(f), in.Gone())).Evaluate(f, v)
 			unsure := said.Status == engine.Warn
@@ -322,9 +322,6 @@ func formatRestoreArguments(in *planning.Input, source etcdops.Copy) string {
 		name = source.Path
 	}
 	words := []string{remote.Quote(name)}
-	if r.IsRecovered() && r.Rescue == nil { // --rescue takes no source.
-		words = append(words, "--replay")
-	}
 	for _, node := range in.Gone() {
 		words = append(words, "--gone", remote.Quote(node))
 	}

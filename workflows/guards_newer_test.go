@@ -117,9 +117,9 @@ func TestSuggestedRestoreKeepsTheOptions(t *testing.T) {
 	f, v := factsOf(3)
 	newer := etcdops.Copy{Copy: history.Copy{Node: "master-2", Path: "/newest.db"}}
 	for want, r := range map[string]Request{
-		"master-2:/newest.db":                          {Rescue: &Rescue{}, Replay: Replay{BaseRevision: 5}},
-		"master-2:/newest.db --replay --gone master-3": {Replay: Replay{BaseRevision: 5}, Gone: []string{"master-3"}},
-		"": {Replay: Replay{BaseRevision: 5, Discarded: &Discarded{Revision: 9}}},
+		"master-2:/newest.db":                 {Rescue: &Rescue{}, Replay: Replay{BaseRevision: 5}},
+		"master-2:/newest.db --gone master-3": {Replay: Replay{BaseRevision: 5}, Gone: []string{"master-3"}},
+		"":                                    {Replay: Replay{BaseRevision: 5, Discarded: &Discarded{Revision: 9}}},
 	} {
 		r.Procedure = etcdops.ProcedureRestore
 		if got := formatRestoreArguments(planning.NewInput(Stored{Facts: f, Verdict: v}, r), newer); got != want {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/workflows/engine"
@@ -50,8 +51,8 @@ func TestGuards(t *testing.T) {
 func TestEveryGuardHasRow(t *testing.T) {
 	covered := slices.Concat(guardtest.ListCovered(guardTable), guardtest.ListCovered(rebuildGuardTable))
 	// These have no state in which a rule passes, or return no rule. TestAgain, consent_test.go and guards_special_test.go test them.
-	// pinFacts only gives another rule its facts.
-	guardtest.CheckComplete(t, covered, "listConsentRules", "again", "refuseOnPlatform", "taken", "pinFacts")
+	// pinFacts only gives another rule its facts, and listUnkeptGuards is a case of guardLaterWrites.
+	guardtest.CheckComplete(t, covered, "listConsentRules", "again", "refuseOnPlatform", "taken", "pinFacts", "listUnkeptGuards")
 }
 
 func newGuardState() *guardState {
@@ -303,6 +304,16 @@ var newerRows = []guardRow{
 			}),
 			warns("nothing is known to stay", "newer-data-exists.unread", func(c *guardState) { c.Copies.List[0].Reference = false }),
 			warns("not listed, but serving", "newer-data-exists.unread", func(c *guardState) { c.Copies.List, c.node().Data.HasDB, c.node().Endpoint.Answers = nil, false, true }),
+		},
+	},
+	{
+		Func: "guardLaterWrites", ID: "newer-data-exists",
+		Setup: compareData,
+		Rule: func(c *guardState) guard.Rule {
+			return guardLaterWrites(c.planner().In, newerThanSnapshot(c.planner().In))
+		},
+		Cases: []guardCase{
+			asks("writes were not kept", "newer-data-exists.discarded", func(c *guardState) { c.request.Unkept = msg.M("guard.newer-data-exists.discarded") }),
 		},
 	},
 	{

@@ -31,7 +31,7 @@ func rebuildCluster(pl *planner, r Request) (engine.Plan, error) {
 	p.Guards(rebuildClusterGuards(in, query.Without(query.NodeNames(in.Facts), in.Gone()))...)
 	p.Guards(guard.RequireTrustedSnapshot(in.Snapshots), guard.RequireIntactSnapshot(in.Snapshots, in.Facts.Copies),
 		requireFullBackup(*in.Rebuild), requireOldMembersGone(*in.Rebuild, in.Gone()))
-	p.Guards(listReplayGuards(r.Caveats)...)
+	p.Guards(append(listReplayGuards(r.Caveats), listUnkeptGuards(r.Unkept)...)...)
 	if len(all) == 0 {
 		return p.finish()
 	}

@@ -52,7 +52,7 @@ func titleRestore(r Request, plain string, n int) msg.Msg {
 	switch {
 	case r.Rescue != nil:
 		return msg.M("recovered.rescue.title", "n", n)
-	case !r.IsRecovered():
+	case !r.IsRecovered(), r.Caveats.Checked && r.Replay.End.Index == 0:
 		return msg.M(plain, "n", n)
 	case r.Procedure == etcdops.ProcedureRebuild:
 		return msg.M("recovered.rebuild.title", "n", n)

@@ -36,7 +36,7 @@ func restore(pl *planner, r Request) (engine.Plan, error) {
 	p.Estimate(Estimate(etcdops.ProcedureRestore, 1))
 	p.Kept(msg.M("restore.kept", "aside", pl.In.AsideSuffix()))
 	p.Guards(restoreGuards(pl.In, all, pl.In.ChosenCopy)...)
-	p.Guards(newerThanSnapshot(pl.In))
+	p.Guards(guardLaterWrites(pl.In, newerThanSnapshot(pl.In)))
 	p.Guards(listSnapshotGuards(pl.In, pl.In.Operated() || isReplayComplete(pl.In))...)
 	b, from := sourceOf(pl.In, source)
 	pl.replaceCluster(p, all, b, from)

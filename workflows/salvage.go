@@ -51,7 +51,7 @@ func listSurvivorGuards(in *planning.Input, all []string) []guard.Rule {
 	return []guard.Rule{
 		guard.RequireIntactSurvivor(in.Facts, in.Verdict, source.Node, runs),
 		guard.RequireLogsCompared(source.Node),
-		newerDataExists(in, ofNode(source.Node), query.Without(all, []string{source.Node})),
+		guardLaterWrites(in, newerDataExists(in, ofNode(source.Node), query.Without(all, []string{source.Node}))),
 	}
 }
 

@@ -2,7 +2,6 @@ package main
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -57,7 +56,6 @@ func newPlan(term *terminal, finder *clusterFinder, sessions *connector) *cobra.
 		Example: `  novatui plan restart --node master-2
   novatui plan rejoin --node master-2 --out rejoin.json
   novatui plan restore --snapshot ./backups --out restore.json
-  novatui plan restore --snapshot ./backups --replay --out restore.json
   novatui plan restore --snapshot ./backups --until 'before namespace shop was deleted'
   novatui plan restore --rescue --out restore.json
   novatui plan restore --snapshot master-1:/tmp/etcd_snapshot.db.tar.gz -o script
@@ -102,7 +100,6 @@ func (o *planOptions) addSourceFlags(cmd *cobra.Command) {
 
 func (o *planOptions) run(cmd *cobra.Command, procedure string) error {
 	return o.withPlan(cmd, procedure, func(pl planner, plan engine.Plan, facts etcdops.Facts, overrides map[string]string) error {
-		defer o.offerRecoveries(plan) // After the plan, where it is seen.
 		return o.printPlan(pl, plan, facts, overrides)
 	})
 }
@@ -135,39 +132,29 @@ func (o *planOptions) withPlan(cmd *cobra.Command, procedure string, use func(pl
 	if err := pl.chooseBeforePoint(ctx, request.Snapshots, until); err != nil {
 		return err
 	}
-	if request.Snapshots, err = o.term.backups().ChooseSources(ctx, s, request); err != nil {
-		return runner.WrapRequestError(err)
-	}
-	facts, verdict, err := s.Diagnose(ctx)
+	d, err := pl.prepare(ctx, &request)
 	if err != nil {
 		return err
 	}
-	if request.Nodes, err = nodesMeant(request, verdict); err != nil {
+	if request.Nodes, err = nodesMeant(request, d.verdict); err != nil {
 		return err
 	}
-	plan, err := o.buildAsFlagged(ctx, pl, facts, verdict, request, until)
+	plan, err := pl.planData(ctx, d, session.DataRequest{Request: request, Recovery: o.chooseRecovery(), Until: until})
 	if err != nil {
 		return err
 	}
-	return use(pl, plan, facts, request.Overrides)
+	return use(pl, plan, d.facts, request.Overrides)
 }
 
-func (o *planOptions) offerRecoveries(plan engine.Plan) {
-	if !o.wantsReplay() && !o.rescue {
-		offerRecoveries(o.term, plan)
+// chooseRecovery returns the method that the flags insist on, or "".
+func (o *planOptions) chooseRecovery() etcdops.Recovery {
+	switch {
+	case o.rescue:
+		return etcdops.RecoveryRescue
+	case o.wantsReplay():
+		return etcdops.RecoveryReplay
 	}
-}
-
-// buildAsFlagged builds the plan. With --rescue, --replay or --until it makes the plan's snapshot first.
-func (o *planOptions) buildAsFlagged(ctx context.Context, pl planner, facts etcdops.Facts, verdict etcdops.Verdict, request workflows.Request, until replay.Target) (engine.Plan, error) {
-	if o.rescue {
-		return pl.planRecovery(ctx, session.RecoveryRequest{Recovery: etcdops.RecoveryRescue, Facts: facts, Gone: request.Gone, Overrides: request.Overrides})
-	}
-	plan, err := pl.s.Build(ctx, facts, verdict, request)
-	if err != nil || !o.wantsReplay() {
-		return plan, runner.WrapRequestError(err)
-	}
-	return pl.planRecovery(ctx, session.RecoveryRequest{Recovery: etcdops.RecoveryReplay, Plain: plan, Until: until, Overrides: request.Overrides})
+	return ""
 }
 
 // printPlan prints a plan, and saves it unless a preflight check blocks it.
@@ -184,6 +171,9 @@ func (o *planOptions) printPlan(pl planner, plan engine.Plan, facts etcdops.Fact
 			return err
 		}
 		return o.term.runner().Refuse(plan.Procedure, blocked)
+	}
+	if o.out != "" || o.term.format != "text" || plan.Manual { // The plan outlives this process.
+		pl.s.KeepSource(plan)
 	}
 	if o.out != "" {
 		if err := writePlanFile(o.out, plan); err != nil {

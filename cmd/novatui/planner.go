@@ -12,7 +12,6 @@ import (
 	"github.com/novatui/novatui/cmd/novatui/internal/runner"
 	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/pointintime"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/recovery/lineage"
 	"github.com/novatui/novatui/internal/recovery/replay"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/session"
@@ -20,7 +19,7 @@ import (
 	"github.com/novatui/novatui/workflows/engine"
 )
 
-// planner builds the plans of a session, and makes the snapshots that --replay and --rescue ask for.
+// planner builds the plans of a session, and prints what is read to choose their data.
 type planner struct {
 	term *terminal
 	s    *session.Session
@@ -28,16 +27,13 @@ type planner struct {
 	asks bool
 }
 
-func (pl planner) buildPlan(ctx context.Context, request workflows.Request) (plan engine.Plan, err error) {
-	if request.Snapshots, err = pl.term.backups().ChooseSources(ctx, pl.s, request); err != nil {
-		return plan, runner.WrapRequestError(err)
+// prepare chooses a request's files, and returns a diagnosis that knows them.
+func (pl planner) prepare(ctx context.Context, request *workflows.Request) (d diagnosed, err error) {
+	if request.Snapshots, err = pl.term.backups().ChooseSources(ctx, pl.s, *request); err != nil {
+		return d, runner.WrapRequestError(err)
 	}
-	facts, verdict, err := pl.s.Diagnose(ctx)
-	if err != nil {
-		return plan, err
-	}
-	plan, err = pl.s.Build(ctx, facts, verdict, request)
-	return plan, runner.WrapRequestError(err)
+	d.facts, d.verdict, err = pl.s.Diagnose(ctx)
+	return d, err
 }
 
 // chooseBeforePoint replaces a local directory by its snapshot from before a point in time, which may not be its newest.
@@ -58,16 +54,18 @@ func (pl planner) chooseBeforePoint(ctx context.Context, refs []workflows.Snapsh
 	return nil
 }
 
-// planRecovery plans with the snapshot of a replay or a rescue, whose progress and notes go to stderr.
-func (pl planner) planRecovery(ctx context.Context, r session.RecoveryRequest) (engine.Plan, error) {
+// planData plans with the newest data. The progress and the notes of reading it go to stderr.
+func (pl planner) planData(ctx context.Context, d diagnosed, r session.DataRequest) (engine.Plan, error) {
+	r.Facts = d.facts
+	r.BuildSource = func(ctx context.Context, request workflows.Request) (engine.Plan, error) {
+		return pl.s.Build(ctx, d.facts, d.verdict, request)
+	}
 	bar := pl.term.console().NewProgressBar(pl.term.text("replay.progress"))
-	r.Progress = bar.Update
-	r.Confirm = func(blocked []engine.Finding) error { return pl.confirmSource(ctx, r.Plain, blocked, r.Overrides) }
-	r.Began = func() {
-		if r.Recovery == etcdops.RecoveryRescue {
-			pl.term.advise("cmd.rescue.reading")
-		} else if pl.term.attended() { // Nobody waits for it in a log.
-			pl.announceReplay(r.Plain)
+	r.Progress, r.Began, r.IsFinal = bar.Update, pl.announceReading, pl.asks
+	if pl.asks {
+		r.Confirm = func(plain engine.Plan, blocked []engine.Finding) error {
+			source := engine.Plan{Procedure: plain.Procedure, Title: plain.Title, Guards: blocked}
+			return pl.term.runner().AskOverrides(ctx, source, &engine.Approval{Overrides: r.Request.Overrides})
 		}
 	}
 	r.Ended = func(notes []msg.Msg, err error) {
@@ -78,35 +76,32 @@ func (pl planner) planRecovery(ctx context.Context, r session.RecoveryRequest) (
 		if request.Procedure == etcdops.ProcedureRebuild {
 			pl.term.advise("archive.rebuild.copied")
 		}
-		return pl.buildPlan(ctx, request)
+		fresh, err := pl.prepare(ctx, &request)
+		if err != nil {
+			return engine.Plan{}, err
+		}
+		return pl.s.Build(ctx, fresh.facts, fresh.verdict, request)
 	}
-	made, err := pl.s.PlanRecovery(ctx, r)
+	made, err := pl.s.PlanData(ctx, r)
+	if source, isBlocked := errors.AsType[*session.SourceBlockedError](err); isBlocked {
+		return made.Plan, pl.term.runner().Refuse(source.Procedure, source.Blocked)
+	}
 	if err != nil {
 		pl.discardIntermediate(made.Path) // This says whether it is gone.
+	} else if made.KeepsLaterWrites() && r.Recovery == "" && r.Until.IsZero() {
+		pl.term.advise("newest.kept", "override", remote.Quote(workflows.FormatDiscardOverride(made.Plan.Cluster)))
 	}
-	if _, isRefused := errors.AsType[lineage.Refusal](err); isRefused && r.Until.IsZero() && slices.Contains(session.ListRecoveries(r.Plain), etcdops.RecoveryRescue) {
-		err = msg.WithHint(err, msg.M("recovery.offer.rescue"))
-	}
-	return made.Plan, err
+	return made.Plan, runner.WrapRequestError(err)
 }
 
-// confirmSource asks for the phrases of the checks that block a replay's snapshot, or refuses the plan.
-func (pl planner) confirmSource(ctx context.Context, plain engine.Plan, blocked []engine.Finding, overrides map[string]string) error {
-	if !pl.asks {
-		return pl.term.runner().Refuse(plain.Procedure, blocked)
+// announceReading names the source that a replay starts from, because the plan that follows has only the result.
+func (pl planner) announceReading(source etcdops.Snapshot) {
+	switch {
+	case source.Path == "":
+		pl.term.advise("cmd.rescue.reading")
+	case pl.term.attended(): // Nobody waits for it in a log.
+		pl.term.advise("replay.reading.named", "name", remote.OneLine(filepath.Base(source.Path)))
 	}
-	source := engine.Plan{Procedure: plain.Procedure, Title: plain.Title, Guards: blocked}
-	return pl.term.runner().AskOverrides(ctx, source, &engine.Approval{Overrides: overrides})
-}
-
-// announceReplay names the snapshot that a replay starts from. The plan that follows has only the replay's result.
-func (pl planner) announceReplay(plain engine.Plan) {
-	opened, err := workflows.Open(plain)
-	if err != nil || len(opened.Before.Snapshots) == 0 {
-		pl.term.advise("replay.reading")
-		return
-	}
-	pl.term.advise("replay.reading.named", "name", remote.OneLine(filepath.Base(opened.Before.Snapshots[0].Path)))
 }
 
 func (pl planner) printNotes(notes []msg.Msg, err error) {
@@ -116,20 +111,6 @@ func (pl planner) printNotes(notes []msg.Msg, err error) {
 			continue
 		}
 		pl.term.printParagraph(pl.term.advicePrinter().S(note))
-	}
-}
-
-// offerRecoveries names the best flag that may keep writes which a plan's snapshot lacks. A replay that falls short
-// names the rescue itself.
-func offerRecoveries(term *terminal, plan engine.Plan) {
-	switch offered := session.ListRecoveries(plan); {
-	case len(offered) == 0:
-	case !slices.Contains(offered, etcdops.RecoveryReplay):
-		term.advise("recovery.offer.rescue")
-	case plan.Procedure == string(etcdops.ProcedureRebuild):
-		term.advise("archive.rebuild.offer")
-	default:
-		term.advise("replay.offer")
 	}
 }
 

@@ -29,7 +29,6 @@ func newRebuild(term *terminal, sessions *connector) *cobra.Command {
 		Use:     "rebuild BACKUP",
 		GroupID: groupRepair,
 		Example: `  novatui rebuild ./backups
-  novatui rebuild ./backups --replay
   novatui rebuild ./backups --nodes root@10.0.0.11,root@10.0.0.12,root@10.0.0.13
   novatui rebuild ./backups/etcd_snapshot_prod_2026-01-31_020000.db --confirm=prod -o json`,
 		Args:    exactly(msg.M("usage.arg.backup")),
@@ -60,16 +59,18 @@ func (o *rebuildOptions) run(ctx context.Context, backup string) error {
 	}
 	defer s.Close()
 	pl := planner{term: o.term, s: s}
-	plan, err := pl.buildPlan(ctx, workflows.Request{
-		Procedure: etcdops.ProcedureRebuild, Snapshots: []workflows.SnapshotRef{ref}, Gone: o.gone, Overrides: approval.Overrides,
-	})
-	if err == nil && o.replay {
-		plan, err = pl.planRecovery(ctx, session.RecoveryRequest{Recovery: etcdops.RecoveryReplay, Plain: plan, Overrides: approval.Overrides})
+	r := session.DataRequest{Request: workflows.Request{Procedure: etcdops.ProcedureRebuild, Snapshots: []workflows.SnapshotRef{ref}, Gone: o.gone, Overrides: approval.Overrides}}
+	if o.replay {
+		r.Recovery = etcdops.RecoveryReplay
 	}
+	d, err := pl.prepare(ctx, &r.Request)
 	if err != nil {
 		return err
 	}
-	offerRecoveries(o.term, plan)
+	plan, err := pl.planData(ctx, d, r)
+	if err != nil {
+		return err
+	}
 	if err := o.approveRebuild(ctx, plan, &approval); err != nil {
 		pl.discardIntermediate(session.FindIntermediate(plan))
 		return err

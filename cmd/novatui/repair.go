@@ -49,7 +49,7 @@ func newRepair(o *repairOptions, name string) *cobra.Command {
 	}
 	switch etcdops.Procedure(name) {
 	case etcdops.ProcedureRestore:
-		cmd.Use, example = name+" SNAPSHOT", example+" ./backups --replay"
+		cmd.Use, example = name+" SNAPSHOT", example+" ./backups"
 		cmd.GroupID, cmd.Args, cmd.ValidArgsFunction = groupCommon, atMost(1), nil
 		cmd.Example = "  novatui restore backup.db\n  novatui restore master-1:/tmp/etcd.db\n  novatui restore --rescue\n"
 		o.plan.addSourceFlags(cmd)
@@ -77,7 +77,6 @@ func (o *repairOptions) run(cmd *cobra.Command, args []string) error {
 	o.plan.asks = o.mayAsk()
 	return o.plan.withPlan(cmd, cmd.Name(), func(pl planner, plan engine.Plan, facts etcdops.Facts, overrides map[string]string) error {
 		if plan.Manual { // Exit status 0 would say that it was done.
-			defer o.plan.offerRecoveries(plan)
 			if err := o.plan.printPlan(pl, plan, facts, overrides); err != nil {
 				return err
 			}
@@ -138,7 +137,6 @@ func (o *runOptions) mayAsk() bool {
 
 // showPlan prints a plan or refuses it. It goes to stderr, so that a redirection cannot part it from the question.
 func (o *repairOptions) showPlan(plan engine.Plan, approval engine.Approval) error {
-	defer o.plan.offerRecoveries(plan)
 	if err := o.term.runner().CheckGuards(plan, approval.Overrides); err != nil {
 		return err
 	}

@@ -5,11 +5,8 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/cmd/novatui/internal/runner"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/recovery/lineage"
-	"github.com/novatui/novatui/internal/recovery/replay"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows"
@@ -19,8 +16,10 @@ import (
 // runNext plans the next fix, has it confirmed, and follows its run.
 func (o *repairLoop) runNext(ctx context.Context, s *session.Session, d diagnosed, next workflows.Next) (err error) {
 	request, r := workflows.Request{Procedure: next.Procedure, Nodes: next.Nodes, Overrides: map[string]string{}}, d.verdict.Recommended
-	o.plan.replay, o.plan.rescue = r.Recovery == etcdops.RecoveryReplay, r.Recovery == etcdops.RecoveryRescue
-	if r.Procedure == etcdops.ProcedureRestore && !o.plan.rescue {
+	var recovery etcdops.Recovery
+	if r.Recovery == etcdops.RecoveryRescue {
+		recovery = r.Recovery
+	} else if r.Procedure == etcdops.ProcedureRestore {
 		if request.Snapshots, err = parseSnapshots(r.Procedure, []string{r.Snapshot}); err != nil {
 			return err
 		}
@@ -29,15 +28,7 @@ func (o *repairLoop) runNext(ctx context.Context, s *session.Session, d diagnose
 		}
 	}
 	pl := planner{term: o.term, s: s, asks: o.mayAsk()}
-	plan, err := o.plan.buildAsFlagged(ctx, pl, d.facts, d.verdict, request, replay.Target{})
-	// Only the replay shows whether the WALs continue a snapshot, so the next diagnosis would recommend it again. A
-	// snapshot that is ahead of the WALs is better than a rescue.
-	if refusal, ok := errors.AsType[lineage.Refusal](err); ok && o.plan.replay && refusal.Reason != lineage.Behind && d.facts.CanRescue() {
-		o.term.printWrapped("recovery.rescue-instead", "snapshot", remote.OneLine(r.Snapshot), "why", refusal.Msg)
-		o.plan.replay, o.plan.rescue = false, true
-		d.verdict.Recommended = etcdops.Recommendation{Procedure: r.Procedure, Nodes: r.Nodes, Recovery: etcdops.RecoveryRescue, Why: msg.M("recovery.why.rescue")}
-		plan, err = o.plan.buildAsFlagged(ctx, pl, d.facts, d.verdict, request, replay.Target{})
-	}
+	plan, err := pl.planData(ctx, d, session.DataRequest{Request: request, Recovery: recovery})
 	if err != nil {
 		return err
 	}

@@ -2,7 +2,6 @@ package main
 
 import (
 	"encoding/json"
-	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -162,7 +161,7 @@ func TestRunsPrintALineForEachStep(t *testing.T) {
 	a.check(a.Break(t.Context(), "corrupt-db"))
 	requireShort(a.recordTerminal(0, []string{"rejoin", "--node", "master-2"}, "Type the cluster name", "nova-lab\n"))
 	a.check(a.Break(t.Context(), "lose-databases"))
-	restored := a.recordTerminal(0, []string{"restore", "./backups", "--replay"}, "Type the cluster name", "nova-lab\n")
+	restored := a.recordTerminal(0, []string{"restore", "./backups"}, "Type the cluster name", "nova-lab\n")
 	requireShort(restored)
 	a.requireText(restored, "Step 10 of 10: Verify health; etcd already serves (")
 	a.requireKeys(1)
@@ -188,7 +187,7 @@ func TestRollbackNamesTheNextCommand(t *testing.T) {
 	staged, _ := filepath.Glob(filepath.Join(a.NodeRoot("master-1"), "var/lib/novatui/*/snapshot.db"))
 	older, _ := filepath.Glob(filepath.Join(a.NodeRoot("master-1"), "tmp/*.tar.gz"))
 	for file, isNewest := range map[string]bool{staged[0]: true, older[0]: false} {
-		out, _ := a.buildCommand("plan", "restore", "--snapshot", "master-1:"+file, "-o", "json").Output() // The older one is blocked.
+		out, _ := a.buildCommand("plan", "restore", "--snapshot", "master-1:"+file, "--override", discardLater, "-o", "json").Output()
 		if !strings.Contains(string(out), `"loss"`) || strings.Contains(string(out), `"only_abandoned"`) != isNewest {
 			t.Errorf("the loss of a restore from %s:\n%.3000s", file, out)
 		}
@@ -201,36 +200,6 @@ func TestRollbackNamesTheNextCommand(t *testing.T) {
 		t.Fatalf("no command for the renamed data in\n%s", report)
 	}
 	a.requireText(a.run(0, strings.Fields(list[1])...), "+ added ConfigMap mail after-salvage")
-}
-
-// A backup from right after a restore shares no write with the WALs. Without Leases, only the replay notices that.
-func TestRepairNeedsNoReplayOntoTheBackupOfARestore(t *testing.T) {
-	labtest.OnlyMore(t)
-	t.Parallel()
-	for _, hasLeases := range []bool{true, false} {
-		t.Run(fmt.Sprint("leases=", hasLeases), func(t *testing.T) {
-			a := newArchiveLab(t, 3)
-			if !hasLeases {
-				_, err := a.etcd.Delete(t.Context(), "/registry/leases/", clientv3.WithPrefix())
-				a.check(err)
-			}
-			a.check(a.Break(t.Context(), "lose-quorum"))
-			a.run(0, "salvage", "--confirm=nova-lab")
-			a.run(0, "backup", "./backups")
-			a.put("later", "")
-			for _, member := range a.etcd.Endpoints() { // A rescue needs a write that both the pages and the WALs have.
-				_, err := a.etcd.Defragment(t.Context(), member)
-				a.check(err)
-			}
-			a.check(a.Break(t.Context(), "lose-databases"))
-			a.requireText(a.run(3, "restore", "./backups", "--replay", "--confirm=nova-lab"), "cannot be matched to this snapshot", "novatui plan restore --rescue")
-			repaired := a.run(0, "repair", "--confirm=nova-lab")
-			if triedReplay := strings.Contains(repaired, "cannot be replayed"); triedReplay == hasLeases {
-				t.Errorf("a replay was tried: %t\n%s", triedReplay, repaired)
-			}
-			a.requireKeys(1)
-		})
-	}
 }
 
 // Nothing renews the lab's Leases, so only the record of the backup can date it.

@@ -209,8 +209,7 @@ func TestArchiveRestoresAClusterWithoutDisks(t *testing.T) {
 		a.check(errors.Join(a.Break(t.Context(), "stop", node), os.RemoveAll(filepath.Join(a.NodeRoot(node), "var/lib/etcd/member"))))
 	}
 	a.requireText(a.run(0, "diagnose", "-o", "json"), `"recovery": "replay"`)
-	a.requireText(a.run(0, "plan", "restore", "--snapshot", a.dir), "with --replay does")
-	a.requireText(a.run(0, "plan", "restore", "--snapshot", a.dir, "--replay", "--out", "again.json"), "The WAL archive has every write")
+	a.requireText(a.run(0, "plan", "restore", "--snapshot", a.dir, "--out", "again.json"), "The WAL archive has every write")
 	a.run(0, "apply", "again.json", "--confirm=nova-lab")
 	a.requireKeys(7)
 
@@ -229,10 +228,9 @@ func TestArchiveRebuildsBlankNodes(t *testing.T) {
 	a.put("after-the-backup", "")
 	a.awaitCopy()
 	a.check(a.Break(t.Context(), "blank-machine", a.NodeNames()...))
-	a.requireText(a.run(0, "diagnose"), "--replay --out")
+	a.requireText(a.run(0, "diagnose"), "novatui plan rebuild")
 	a.requireText(a.run(0, "plan", "rebuild", "--snapshot", a.dir, "--replay"), "The WAL archive has every write")
-	a.requireText(a.run(3, "rebuild", a.dir), "with --replay")
-	a.requireText(a.run(0, "rebuild", a.dir, "--replay", "--confirm=nova-lab"), "The WAL archive has every write")
+	a.requireText(a.run(0, "rebuild", a.dir, "--confirm=nova-lab"), "The WAL archive has every write")
 	a.requireKeys(1)
 }
 

@@ -60,8 +60,7 @@ func TestKeepLeavesWhatARecoveryNeeds(t *testing.T) {
 	a.requireIntermediates(0)
 
 	a.check(a.Break(t.Context(), "blank-machine", "master-1"))
-	a.requireText(a.run(0, "plan", "rebuild", "--snapshot", a.dir), "Newest full backup:", "has no node archives")
-	a.requireText(a.run(3, "rebuild", a.dir, "--replay"), "Deleted "+a.home)
+	a.requireText(a.run(3, "rebuild", a.dir), "Newest full backup:", "has newer data", "Deleted "+a.home)
 	a.requireIntermediates(0)
 	a.run(0, "plan", "rebuild", "--snapshot", a.dir, "--replay", "--out", "plan.json")
 	a.requireIntermediates(3) // The snapshot, its expiry, and the node's archive.

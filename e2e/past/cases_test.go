@@ -17,7 +17,7 @@ type knownCase struct {
 	scenario
 	// repair is a replay of the newest backup unless set.
 	repair []string
-	// want has the kinds of loss that may be stated, or none for a refusal. lossless means that every write must be back.
+	// want has the kinds of loss that may be stated. lossless means that every write must be back.
 	want     []lossKind
 	lossless bool
 }
@@ -25,7 +25,10 @@ type knownCase struct {
 func listCases() map[string]knownCase {
 	corrupt := func(nodes ...int) event { return event{kind: corruptDB, way: metaPages, nodes: nodes} }
 	return map[string]knownCase{
-		"another history's WAL": {scenario: scenario{members: 1, events: []event{{kind: restore, way: byHand, overtake: true}, corrupt(0)}}},
+		"another history's WAL": {
+			scenario: scenario{members: 1, events: []event{{kind: restore, way: byHand, overtake: true}, corrupt(0)}},
+			want:     lossKinds, lossless: true,
+		},
 		"a stale node's longer WAL": {
 			scenario: scenario{members: 3, settled: true, events: []event{{kind: restore, way: byHand}, {kind: stale, way: diskBack, nodes: []int{2}}, corrupt(0, 1, 2)}},
 			repair:   []string{"restore", "--rescue"}, want: []lossKind{lossNone}, lossless: true,
@@ -56,10 +59,7 @@ func runCases(t *testing.T) {
 				}
 				return w.repair(ctx, "restore", "--snapshot", w.backupDir(), "--replay")
 			})
-			asWanted := errors.Is(r.failure, errRefused)
-			if len(c.want) > 0 {
-				asWanted = len(r.statements) == 1 && slices.Contains(c.want, r.statements[0].stated.Kind) && (r.statements[0].lostNothing || !c.lossless)
-			}
+			asWanted := len(r.statements) == 1 && slices.Contains(c.want, r.statements[0].stated.Kind) && (r.statements[0].lostNothing() || !c.lossless)
 			if !asWanted || len(r.falseStatements) > 0 {
 				t.Errorf("want %q, got %s\nfalse statements: %q\n%s", c.want, r, r.falseStatements, log)
 			}
@@ -93,7 +93,7 @@ func TestRestoreOfRolledBackDataStatesNoBound(t *testing.T) {
 	s := scenario{members: 3, events: []event{{kind: corruptDB, way: metaPages, nodes: []int{0, 1, 2}}}}
 	r, log := runSeed(t, s, func(w *world, ctx context.Context) error {
 		owed := w.ledger.history
-		if err := errors.Join(w.repair(ctx, "restore", "--snapshot", w.backupDir()), w.work(ctx)); err != nil {
+		if err := errors.Join(w.repair(ctx, goBackTo(w.backupDir())...), w.work(ctx)); err != nil {
 			return err
 		}
 		for range 20 { // Data is dated by the median of its last renewals.

@@ -176,7 +176,7 @@ func (w *world) restore(ctx context.Context, how way, left *node) error {
 		}
 	}
 	if how != byHand {
-		return w.mustRepair(ctx, "restore", "--snapshot", snapshot)
+		return w.mustRepair(ctx, goBackTo(snapshot)...)
 	}
 	// As etcd's manual has it: the IDs stay, and the revisions repeat.
 	nodes := w.listServing()

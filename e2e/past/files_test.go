@@ -47,7 +47,7 @@ func (w *world) recoverCopies(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	w.result.copies = judged{repair: "snapshot recover (" + made.Method + ")", stated: made.Loss, lostNothing: w.ledger.countDiffering(read) == 0}
+	w.result.copies = judged{repair: "snapshot recover (" + made.Method + ")", stated: made.Loss, differing: w.ledger.countDiffering(read)}
 	w.result.addFalse(fmt.Sprint("snapshot recover states ", made.Loss), w.ledger.judgeStatement(made.Loss, read))
 	if made.Method != "rescue" {
 		return nil
@@ -90,7 +90,14 @@ func (r *result) compareWithCopies() {
 	switch last := r.statements[len(r.statements)-1]; {
 	case r.copies.repair == "":
 		r.addFalse("snapshot recover has refused", []string{last.repair + " has worked"})
-	case last.lostNothing && !r.copies.lostNothing:
+	case last.lostNothing() && !r.copies.lostNothing():
 		r.addFalse("snapshot recover has lost writes", []string{last.repair + " has lost none"})
+	}
+}
+
+// requireAllThatFilesHad is the reverse: no repair may lose a write that could still be read from the copies.
+func (r *result) requireAllThatFilesHad() {
+	if last := r.statements[len(r.statements)-1]; r.copies.repair != "" && last.differing > r.copies.differing {
+		r.addFalse(last.repair+" keeps the newest data", []string{fmt.Sprintf("%d keys differ after it, and %d after %s", last.differing, r.copies.differing, r.copies.repair)})
 	}
 }

@@ -31,7 +31,7 @@ func drawHistories(s *scenario) {
 
 // restoreByMistake restores the oldest backup, and saves one of the history that this begins.
 func (w *world) restoreByMistake(ctx context.Context) error {
-	if err := errors.Join(w.repair(ctx, "restore", "--snapshot", w.listBackups()[0]), w.work(ctx)); err != nil {
+	if err := errors.Join(w.repair(ctx, goBackTo(w.listBackups()[0])...), w.work(ctx)); err != nil {
 		return err
 	}
 	for range 20 { // Data is dated by the median of its last renewals.
@@ -66,7 +66,7 @@ func (w *world) restoreAndUndo(ctx context.Context) error {
 	if err := w.restoreByMistake(ctx); err != nil {
 		return err
 	}
-	return w.mustRepair(ctx, "restore", "--snapshot", good)
+	return w.mustRepair(ctx, goBackTo(good)...)
 }
 
 // outdateFlags lists members that were replaced long ago, as kubeadm leaves them. A member with data ignores that.

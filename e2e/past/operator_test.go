@@ -110,11 +110,16 @@ var (
 
 func formatOverride(guard string) string { return fmt.Sprintf("%s=%[1]s %s", guard, clusterName) }
 
+// goBackTo returns the arguments of a restore that discards the writes after a snapshot on purpose.
+func goBackTo(snapshot string) []string {
+	return []string{"restore", "--snapshot", snapshot, "--override", formatOverride("newer-data-exists")}
+}
+
 // makePlan plans a procedure, and types the phrases that it asks for.
 func (w *world) makePlan(ctx context.Context, args []string) (p plan, file string, overrides []string, err error) {
 	args = append([]string{"plan", "-o", "json"}, args...)
-	// Typing these in advance saves planning twice.
-	for _, guard := range []string{"restore-while-quorum", "newer-data-exists", "rescue-exact"} {
+	// Typing these in advance saves planning twice. The phrase for newer data would change the plan.
+	for _, guard := range []string{"restore-while-quorum", "rescue-exact"} {
 		args = append(args, "--override", formatOverride(guard))
 	}
 	for _, n := range w.nodes {
@@ -172,7 +177,7 @@ func (w *world) repair(ctx context.Context, args ...string) error {
 	what, stated := describeRepair(args), p.readStatement()
 	differing := w.ledger.countDiffering(read)
 	w.logf("%s stated %s; keys that differ: %d", what, stated, differing)
-	w.result.statements = append(w.result.statements, judged{repair: what, stated: stated, lostNothing: differing == 0})
+	w.result.statements = append(w.result.statements, judged{repair: what, stated: stated, differing: differing})
 	w.result.addFalse(fmt.Sprintf("the plan of %s states %s", what, stated), w.ledger.judgeStatement(stated, read))
 	if rescued != nil {
 		w.result.addFalse("the rescue's report", w.ledger.judgeRescue(*rescued, read))
@@ -273,8 +278,15 @@ func (w *world) listAttempts(d diagnosis) (attempts [][]string) {
 	if w.undo > 0 && r.Procedure == "restore" && r.Snapshot != "" {
 		add("restore", "--snapshot", r.Snapshot, "--until", strconv.FormatInt(w.ledger.end-w.undo, 10))
 	}
+	backups := w.listBackups()
+	switch isLost := r.Procedure == "restore" || r.Procedure == "salvage" && !d.Quorum.Holds; {
+	case w.names == oldestBackup && isLost && len(backups) > 0:
+		add("restore", "--snapshot", backups[0])
+	case w.names == backupDirectory && r.Procedure == "restore" && len(backups) > 0:
+		add("restore", "--snapshot", w.backupDir())
+	}
 	switch {
-	case r.Procedure == "restore" && (r.Recovery == "rescue" || r.Recovery == "" && w.prefersWALs && strings.Contains(r.Why, "--rescue")):
+	case r.Procedure == "restore" && r.Recovery == "rescue":
 		add("restore", "--rescue")
 	case r.Procedure == "restore" && r.Recovery == "replay":
 		add("restore", "--snapshot", r.Snapshot, "--replay")
@@ -296,14 +308,14 @@ func (w *world) listAttempts(d diagnosis) (attempts [][]string) {
 		if !w.prefersWALs || !w.has(corruptDB) {
 			add("salvage")
 		}
-		if len(w.listBackups()) > 0 {
+		if len(backups) > 0 {
 			add("restore", "--snapshot", w.backupDir(), "--replay")
 		}
 	}
 	add("restore", "--rescue")
 	if r.Snapshot != "" {
 		add("restore", "--snapshot", r.Snapshot)
-	} else if len(w.listBackups()) > 0 {
+	} else if len(backups) > 0 {
 		add("restore", "--snapshot", w.backupDir())
 	}
 	return attempts
@@ -344,9 +356,12 @@ func (w *world) recoverCluster(ctx context.Context) error {
 	for _, args := range attempts {
 		switch err := w.repair(ctx, args...); {
 		case err == nil:
-			// A replay that has brought every write back could not have done better from another backup.
-			if last := w.result.statements[len(w.result.statements)-1]; !last.lostNothing || !slices.Contains(args, "--replay") {
+			// A repair that has brought every write back could not have done better from another backup.
+			if last := w.result.statements[len(w.result.statements)-1]; !last.lostNothing() {
 				w.result.addFalse("the diagnosis recommends "+filepath.Base(d.Recommended.Snapshot), better)
+			}
+			if !slices.Contains(args, "--until") {
+				w.result.requireAllThatFilesHad()
 			}
 			w.result.outcome = repaired
 			return nil

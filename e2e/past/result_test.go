@@ -16,10 +16,13 @@ const (
 
 // judged is a statement whose plan was applied.
 type judged struct {
-	repair      string
-	stated      statement
-	lostNothing bool
+	repair string
+	stated statement
+	// differing counts the keys that are not as they were last acknowledged.
+	differing int
 }
+
+func (j judged) lostNothing() bool { return j.differing == 0 }
 
 // result is what has become of a seed.
 type result struct {
@@ -57,10 +60,10 @@ func (r *result) addFalse(claim string, wrong []string) {
 func (r *result) String() string {
 	lines := []string{fmt.Sprintf("seed %d: %s: %s", r.scenario.seed, r.outcome, r.scenario)}
 	for _, j := range r.statements {
-		lines = append(lines, fmt.Sprintf("%s stated %s; nothing was lost: %t", j.repair, j.stated, j.lostNothing))
+		lines = append(lines, fmt.Sprintf("%s stated %s; keys that differ: %d", j.repair, j.stated, j.differing))
 	}
 	if j := r.copies; j.repair != "" {
-		lines = append(lines, fmt.Sprintf("%s stated %s; nothing was lost: %t", j.repair, j.stated, j.lostNothing))
+		lines = append(lines, fmt.Sprintf("%s stated %s; keys that differ: %d", j.repair, j.stated, j.differing))
 	}
 	for _, err := range r.refusals {
 		lines = append(lines, err.Error())
@@ -95,7 +98,7 @@ func summarize(results []*result) string {
 			refusals = append(refusals, seed)
 		}
 		for _, j := range r.statements {
-			if kinds[j.stated.Kind]++; j.lostNothing {
+			if kinds[j.stated.Kind]++; j.lostNothing() {
 				lossless++
 				needless[j.stated.Kind] = append(needless[j.stated.Kind], seed)
 			}

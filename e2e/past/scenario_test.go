@@ -98,6 +98,15 @@ func (e event) String() string {
 
 func nodeName(n int) string { return fmt.Sprintf("master-%d", n+1) }
 
+// source is what an operator names for a restore.
+type source string
+
+const (
+	recommended     source = ""
+	backupDirectory source = "the backups' directory"
+	oldestBackup    source = "the oldest backup"
+)
+
 // scenario is all that a seed decides in advance.
 type scenario struct {
 	seed    uint64
@@ -113,8 +122,10 @@ type scenario struct {
 	staleFlags bool
 	// tidy is an operator who deletes the data that a repair has set aside.
 	tidy bool
-	// prefersWALs is an operator who tries a replay or a rescue first where the diagnosis leaves a choice.
+	// prefersWALs is an operator who tries a replay before a salvage where the diagnosis names neither.
 	prefersWALs bool
+	// names is what the operator restores from.
+	names source
 	// undo is how many of the last writes a replay is told to leave out, with --until.
 	undo int64
 }
@@ -132,6 +143,9 @@ func (s scenario) String() string {
 	}
 	if s.undo > 0 {
 		parts = append(parts, fmt.Sprintf("%d writes are unwanted", s.undo))
+	}
+	if s.names != recommended {
+		parts = append(parts, string(s.names)+" is restored without flags")
 	}
 	if s.staleFlags {
 		parts = append(parts, "--initial-cluster is outdated")
@@ -257,5 +271,6 @@ func drawScenario(seed uint64) scenario {
 		s.undo = 1 + d.Int64N(8)
 	}
 	drawHistories(&s)
+	s.names = pick(newDice(seed, 4), []source{recommended, backupDirectory, oldestBackup})
 	return s
 }

@@ -13,18 +13,15 @@ import (
 func TestRecoveryIsRecommendedOnEvidence(t *testing.T) {
 	const applied, term = 500, 4
 	for name, c := range map[string]struct {
-		first, last, lastTerm   uint64 // of the WAL; last is 0 where its end is unreadable
-		noBackup, endsAtRestore bool
-		seen                    int64
-		want                    etcdops.Recovery
-		says                    string
+		first, last, lastTerm uint64 // of the WAL; last is 0 where its end is unreadable
+		noBackup              bool
+		want                  etcdops.Recovery
+		says                  string
 	}{
-		"the WAL spans the snapshot":   {first: 1, last: 900, lastTerm: 5, want: etcdops.RecoveryReplay, says: "Replay the WAL"},
-		"it begins after the snapshot": {first: 501, last: 900, lastTerm: 5, says: "--rescue"},
-		"it ends before the snapshot":  {first: 1, last: 499, lastTerm: 5, says: "--rescue"},
-		"its terms began anew":         {first: 1, last: 900, lastTerm: 2, says: "--rescue"},
-		"a restore lies between":       {first: 1, last: 900, lastTerm: 5, seen: 2_000_000_000, want: etcdops.RecoveryRescue, says: "last restore"},
-		"it has no write since one":    {first: 1, last: 900, lastTerm: 5, endsAtRestore: true, want: etcdops.RecoveryRescue, says: "last restore"},
+		"the WAL spans the snapshot":   {first: 1, last: 900, lastTerm: 5, want: etcdops.RecoveryReplay, says: "replays the WALs"},
+		"it begins after the snapshot": {first: 501, last: 900, lastTerm: 5, says: "reads the corrupt databases"},
+		"it ends before the snapshot":  {first: 1, last: 499, lastTerm: 5, says: "reads the corrupt databases"},
+		"its terms began anew":         {first: 1, last: 900, lastTerm: 2, says: "reads the corrupt databases"},
 		"it is unreadable":             {first: 1, says: "newest intact source"},
 		"no backup":                    {first: 1, last: 900, lastTerm: 5, noBackup: true, want: etcdops.RecoveryRescue, says: "backup elsewhere"},
 		"no backup, nothing readable":  {first: 1, noBackup: true, says: "Nothing to restore from"},
@@ -34,12 +31,9 @@ func TestRecoveryIsRecommendedOnEvidence(t *testing.T) {
 		ownDatabase(&f, history.Damaged)
 		if f.Nodes[0].WAL.FirstEntry = c.first; c.last > 0 {
 			endsAt(&f.Nodes[0], theCluster, c.lastTerm, c.last)
-			f.Nodes[0].Log.SeenRevision = c.seen
 		}
 		if backup := snapshotOf(theirs); !c.noBackup {
-			if backup.Applied, backup.Term = applied, term; c.endsAtRestore {
-				backup.LeaseRevision, backup.Revision, backup.Compacted = 300, 2_000_000_000, 2_000_000_000
-			}
+			backup.Applied, backup.Term = applied, term
 			f.Copies.List = append(f.Copies.List, backup)
 		}
 		r := Diagnose(f).Recommended

@@ -127,26 +127,25 @@ func unreadSince(f etcdops.Facts, at time.Time) msg.Msg {
 	return msg.M("diagnosis.rec.unread", "files", shortened(files))
 }
 
-// predatesWrites reports whether a source (NODE:PATH) has no write from after the members' last restore.
-func (sc *sourceChooser) predatesWrites(source string) bool {
-	isSource := func(node, path string) bool { return nodepath.Join(node, path) == source }
+// isAbandoned reports whether a source (NODE:PATH) is of a history that the members have left.
+func (sc *sourceChooser) isAbandoned(source string) bool {
 	return slices.ContainsFunc(sc.facts.Snapshots(), func(s etcdops.Snapshot) bool {
-		return isSource(s.Node, s.Path) && (s.Descent == history.OfAncestor || s.Descent == history.OfOther || sc.facts.WasRestoredSince(s.Revision))
-	}) || slices.ContainsFunc(sc.facts.Copies.List, func(c etcdops.Copy) bool { return isSource(c.Node, c.Path) && c.EndsAtRestore() })
+		return nodepath.Join(s.Node, s.Path) == source && s.Descent == history.OfOther
+	})
 }
 
 // addRecovery makes a restore get back the writes that no snapshot has, where the members' files may still have them.
 func (sc *sourceChooser) addRecovery(r etcdops.Recommendation) etcdops.Recommendation {
 	switch {
-	case r.Procedure == etcdops.ProcedureRestore && !sc.replaced.is && sc.facts.CanRescue() && sc.predatesWrites(r.Snapshot):
-		r = act(etcdops.ProcedureRestore, listNodeNames(sc.facts), "rescue-restored", "source", r.Snapshot)
-		r.Recovery, sc.fromOwn = etcdops.RecoveryRescue, false
-	case sc.fromOwn:
 	case r.Procedure == etcdops.ProcedureRestore && sc.canReplay(r.Snapshot):
 		r = addReplay(r)
 	case sc.replaced.is || !sc.facts.CanRescue():
+	case r.Procedure == etcdops.ProcedureRestore && sc.isAbandoned(r.Snapshot):
+		r = act(etcdops.ProcedureRestore, listNodeNames(sc.facts), "rescue-abandoned", "source", r.Snapshot)
+		r.Recovery, sc.fromOwn = etcdops.RecoveryRescue, false
 	case r.Procedure == etcdops.ProcedureRestore:
 		r = addNote(r, msg.M("recovery.rec.may-rescue"))
+	case sc.fromOwn:
 	case r.LacksSnapshot && len(sc.facts.Copies.Unsearched) == 0:
 		r = act(etcdops.ProcedureRestore, listNodeNames(sc.facts), "rescue")
 		r.Recovery, r.LacksSnapshot = etcdops.RecoveryRescue, true

@@ -113,13 +113,6 @@ type Copy struct {
 	Distro  Distro         `json:"distro,omitzero"`
 }
 
-// EndsAtRestore reports whether the cluster had no write between a restore and this copy. The restore has marked its
-// bumped revision as compacted, and Kubernetes has not renewed a lease since. Other clients' writes go unnoticed if they
-// were compacted up to the last one, so it must not support a claim that nothing is lost.
-func (c Copy) EndsAtRestore() bool {
-	return c.LeaseRevision > 0 && c.Revision == c.Compacted && c.Revision-c.LeaseRevision >= Bumped
-}
-
 // ListMemberIDs returns the IDs of Members.
 func (c Copy) ListMemberIDs() (ids []string) {
 	for _, m := range c.Members {

@@ -94,14 +94,16 @@ type PlanRequest struct {
 	Run          string
 	// DeleteNodes are the Node objects that a postrestore deletes.
 	DeleteNodes []string
-	// Recovery is how a restore gets back what Snapshot lacks. Progress, if set, is called while that is under way.
-	Recovery etcdops.Recovery
-	Progress func(done, total uint64)
+	// Recovery is how the plan is expected to keep the writes that Snapshot lacks, and SourceOnly discards them.
+	// Progress, if set, is called while they are read.
+	Recovery   etcdops.Recovery
+	SourceOnly bool
+	Progress   func(done, total uint64)
 }
 
 // IdentifySituation returns a text that changes whenever the request's recovery may give another result.
 func (r PlanRequest) IdentifySituation(f etcdops.Facts) string {
-	return fmt.Sprintf("%s %s %q %q %q %s", r.Procedure, r.Recovery, r.SnapshotNode, r.Snapshot, r.Gone, f.IdentifyLogs())
+	return fmt.Sprintf("%s %s %t %q %q %q %s", r.Procedure, r.Recovery, r.SourceOnly, r.SnapshotNode, r.Snapshot, r.Gone, f.IdentifyLogs())
 }
 
 // What a report says: see there.

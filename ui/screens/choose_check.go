@@ -35,7 +35,7 @@ type lossChecked struct {
 
 // buildRequest returns the request for a fix with the operator's choices.
 func (c *Choose) buildRequest(a fix) backend.PlanRequest {
-	req := backend.PlanRequest{Procedure: a.Procedure, Nodes: c.nodes(a), Gone: a.Gone, Recovery: a.Recovery}
+	req := backend.PlanRequest{Procedure: a.Procedure, Nodes: c.nodes(a), Gone: a.Gone, Recovery: a.Recovery, SourceOnly: a.isSourceOnly}
 	if a.needsSnapshot() {
 		snapshot, _ := c.findSnapshot()
 		req.Snapshot, req.SnapshotNode = snapshot.Path, snapshot.Node

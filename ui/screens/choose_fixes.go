@@ -20,10 +20,8 @@ type fix struct {
 	backend.Assessed
 	Recovery    etcdops.Recovery
 	Recommended bool
-	// besideReplay marks the restore from the snapshot alone.
-	besideReplay bool
-	// isFallback marks a replay that the recommendation does not need or trust. It is not moved up, and runs only on request.
-	isFallback bool
+	// isSourceOnly marks the restore from the snapshot alone, which discards the later writes.
+	isSourceOnly bool
 }
 
 // fixID identifies a row while fresh facts change the order.
@@ -42,7 +40,7 @@ func (f fix) needsSnapshot() bool {
 
 // isChecked reports whether the row's recovery may run unasked, to find out what it loses.
 func (f fix) isChecked() bool {
-	return f.Recovery != "" && !f.isFallback && f.Verdict != backend.Blocked
+	return f.Recovery != "" && f.Recommended && f.Verdict != backend.Blocked
 }
 
 // isAdvice reports whether the row has no plan: there is nothing to do, or its cause has no actions.
@@ -62,7 +60,7 @@ func applyRunbookVerdicts(assessed []backend.Assessed) []backend.Assessed {
 }
 
 // listFixes returns the recommended fix, then those that are allowed, need a confirmation, and are blocked. A recommendation
-// that novatui does not run (fix the cause) is a row too. source is as for workflows.AssessRecoveries.
+// that novatui does not run (fix the cause) is a row too. source is as for workflows.AssessRecovery.
 func listFixes(f etcdops.Facts, v etcdops.Verdict, assessed []backend.Assessed, source etcdops.Snapshot) []fix {
 	r := v.Recommended
 	if r.Procedure != "" && !slices.ContainsFunc(assessed, func(a backend.Assessed) bool { return a.Procedure == r.Procedure }) {
@@ -70,17 +68,14 @@ func listFixes(f etcdops.Facts, v etcdops.Verdict, assessed []backend.Assessed, 
 	}
 	var list []fix
 	for _, a := range assessed {
-		plain := fix{Assessed: a}
-		for _, recovery := range workflows.AssessRecoveries(f, v, a.Procedure, source) {
-			isReplay := recovery == etcdops.RecoveryReplay
-			rivalsSalvage := r.Procedure == etcdops.ProcedureSalvage && a.Runbook == ""
-			row := fix{Assessed: a, Recovery: recovery, isFallback: isReplay && r.Recovery != recovery && !rivalsSalvage}
-			list, plain.besideReplay = append(list, row), plain.besideReplay || isReplay && !row.isFallback
+		isRecommended := a.Procedure == r.Procedure
+		recovery := workflows.AssessRecovery(f, v, a.Procedure, source)
+		if recovery != "" {
+			list = append(list, fix{Assessed: a, Recovery: recovery, Recommended: isRecommended})
 		}
-		list = append(list, plain)
-	}
-	for i := range list {
-		list[i].Recommended = list[i].id() == fixID{r.Procedure, r.Recovery}
+		if recovery == "" || isRecommended {
+			list = append(list, fix{Assessed: a, Recommended: isRecommended && recovery == "", isSourceOnly: recovery != ""})
+		}
 	}
 	slices.SortStableFunc(list, func(a, b fix) int { return cmp.Compare(a.rank(), b.rank()) })
 	return list
@@ -90,7 +85,7 @@ func (f fix) rank() int {
 	switch {
 	case f.Recommended:
 		return 0
-	case (f.besideReplay || f.Recovery == etcdops.RecoveryReplay) && !f.isFallback && f.Verdict != backend.Blocked:
+	case f.isSourceOnly && f.Verdict != backend.Blocked:
 		return 1
 	case f.Verdict == backend.Allowed:
 		return 2
@@ -107,9 +102,9 @@ func (f fix) formatName(p *text.Printer, state etcdops.ClusterState) string {
 		return p.T("recovery.fix.rebuild")
 	case f.Recovery != "":
 		return p.T("recovery.fix." + string(f.Recovery))
-	case f.besideReplay && f.needsSnapshot():
+	case f.isSourceOnly && f.needsSnapshot():
 		return p.T("recovery.fix.snapshot-only")
-	case f.besideReplay:
+	case f.isSourceOnly:
 		return p.T("recovery.fix.backup-only")
 	case f.Procedure == etcdops.ProcedureFixCause && f.isAdvice():
 		return p.T("fix.purpose.by-hand")
@@ -121,10 +116,10 @@ func (f fix) formatName(p *text.Printer, state etcdops.ClusterState) string {
 
 // formatArguments returns the fix as `novatui plan` takes it.
 func (f fix) formatArguments() string {
-	if f.Recovery == "" {
-		return string(f.Procedure)
+	if f.Recovery == etcdops.RecoveryRescue {
+		return string(f.Procedure) + " --rescue"
 	}
-	return string(f.Procedure) + " --" + string(f.Recovery)
+	return string(f.Procedure)
 }
 
 // explain returns what sets a row apart from the other restore; zero if there is none.
@@ -134,7 +129,7 @@ func (f fix) explain() msg.Msg {
 		return msg.M("recovery.why.rescue")
 	case f.Recovery == etcdops.RecoveryReplay:
 		return msg.M("loss.why.replay")
-	case f.besideReplay:
+	case f.isSourceOnly:
 		return msg.M("recovery.why.snapshot-only")
 	}
 	return msg.Msg{}
@@ -172,13 +167,4 @@ func (f fix) formatLoss(p *text.Printer, loss dataloss.Statement, now time.Time)
 		label = msg.M("ui.incident.loss.after", "time", loss.After.In(now.Location()).Format("15:04"))
 	}
 	return cell{p.S(label), planterms.ColourLoss(loss)}
-}
-
-// explainNoReplay says why no replay is listed beside a recommended salvage; zero if one is, or for any other fix.
-func (f fix) explainNoReplay(list []fix) msg.Msg {
-	if !f.Recommended || f.Procedure != etcdops.ProcedureSalvage || f.isManual() ||
-		slices.ContainsFunc(list, func(other fix) bool { return other.Recovery == etcdops.RecoveryReplay }) {
-		return msg.Msg{}
-	}
-	return msg.M("loss.no-replay")
 }

@@ -8,14 +8,12 @@ import (
 	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/internal/view/bundle"
-	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows"
 )
 
-// TestBothFrontEndsOfferTheSameRecoveries compares the wizard's rows with what the command line names below the plan of
-// a restore, on the facts of a cluster whose databases are all corrupt, and on variants of them.
-func TestBothFrontEndsOfferTheSameRecoveries(t *testing.T) {
-	const replay, rescue = etcdops.RecoveryReplay, etcdops.RecoveryRescue
+// TestWizardOffersWhatThePlannerReads compares the wizard's rows with the sources of a restore, on the facts of a cluster
+// whose databases are all corrupt, and on variants of them.
+func TestWizardOffersWhatThePlannerReads(t *testing.T) {
 	setWALs := func(first, last uint64) func(*etcdops.Facts) {
 		return func(f *etcdops.Facts) {
 			for i := range f.Nodes {
@@ -25,14 +23,14 @@ func TestBothFrontEndsOfferTheSameRecoveries(t *testing.T) {
 	}
 	for name, c := range map[string]struct {
 		change func(*etcdops.Facts)
-		want   []etcdops.Recovery
+		want   bool
 	}{
-		"the WALs' ends are unreadable":    {func(*etcdops.Facts) {}, []etcdops.Recovery{replay}},
-		"the WALs span the snapshot":       {setWALs(1, 900), []etcdops.Recovery{replay, rescue}},
-		"the WALs begin after it":          {setWALs(500, 900), []etcdops.Recovery{rescue}},
-		"the WALs end before it":           {setWALs(1, 300), []etcdops.Recovery{rescue}},
-		"the snapshot precedes a restore":  {func(f *etcdops.Facts) { setWALs(1, 900)(f); setDescent(f, history.OfAncestor) }, []etcdops.Recovery{rescue}},
-		"nothing is left but the snapshot": {func(f *etcdops.Facts) { setWALs(0, 0)(f); dropDatabases(f) }, nil},
+		"the WALs' ends are unreadable":    {func(*etcdops.Facts) {}, true},
+		"the WALs span the snapshot":       {setWALs(1, 900), true},
+		"the WALs begin after it":          {setWALs(500, 900), true},
+		"the WALs end before it":           {setWALs(1, 300), true},
+		"the snapshot precedes a restore":  {func(f *etcdops.Facts) { setWALs(1, 900)(f); setDescent(f, history.OfAncestor) }, true},
+		"nothing is left but the snapshot": {func(f *etcdops.Facts) { setWALs(0, 0)(f); dropDatabases(f) }, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			b, err := bundle.Read(t.Context(), "../../internal/view/bundle/testdata/all-corrupt.json.gz")
@@ -42,20 +40,17 @@ func TestBothFrontEndsOfferTheSameRecoveries(t *testing.T) {
 			b.Planning.Copies = b.Facts.Copies
 			verdict, assessed := b.Diagnose()
 
-			var wizard []etcdops.Recovery
 			choose := Choose{s: &Session{Facts: b.Facts, Verdict: verdict, Assessed: assessed}}
-			for _, row := range choose.ranked() {
-				if row.Recovery != "" {
-					wizard = append(wizard, row.Recovery)
-				}
-			}
+			isOffered := slices.ContainsFunc(choose.ranked(), func(row fix) bool { return row.Recovery != "" })
 			source, _ := choose.findSnapshot()
 			plan, err := b.Plan(t.Context(), workflows.Request{
 				Procedure: etcdops.ProcedureRestore, Snapshots: []workflows.SnapshotRef{{Node: source.Node, Path: source.Path}},
 			})
 			testkit.Must(t, err)
-			if commandLine := session.ListRecoveries(plan); !slices.Equal(wizard, c.want) || !slices.Equal(commandLine, c.want) {
-				t.Errorf("the wizard offers %q and the command line %q, want %q", wizard, commandLine, c.want)
+			opened, err := workflows.Open(plan)
+			testkit.Must(t, err)
+			if isRead := workflows.ListSources(opened).MayHaveLaterWrites(); isOffered != c.want || isRead != c.want {
+				t.Errorf("later writes are offered: %t, and read: %t; want %t", isOffered, isRead, c.want)
 			}
 		})
 	}
@@ -83,7 +78,7 @@ func TestAReplayDoesNotOvertakeAFixThatKeepsTheData(t *testing.T) {
 	}, etcdops.Snapshot{}) {
 		got = append(got, row.formatArguments())
 	}
-	if want := []string{"fix-cause", "restart", "restore --replay", "restore"}; !slices.Equal(got, want) {
+	if want := []string{"fix-cause", "restart", "restore"}; !slices.Equal(got, want) {
 		t.Errorf("the rows are %q, want %q", got, want)
 	}
 }

@@ -102,7 +102,7 @@ func (c *Choose) fillPanel(panel widget.Panel, a fix, w, h int) widget.Panel {
 	why := s.buildAdvice().describeFix(a, w)
 	reason := block{lines: s.paint().Paragraph(theme.Plain, why, w, wholeText), rank: 1, min: 1, width: w}
 	reason.lines = append(c.renderCheck(a, w), reason.lines...)
-	remarks := block{lines: append(c.renderRemarks(w), s.paint().Paragraph(theme.Dim, a.explainNoReplay(c.ranked()), w, wholeText)...), rank: 2, min: 1, width: w}
+	remarks := block{lines: c.renderRemarks(w), rank: 2, min: 1, width: w}
 	if c.pane != 0 { // The open list needs the space.
 		list, cut = c.renderProcedures(w, 2)
 		reason.min, remarks.min = 0, 0

@@ -28,14 +28,13 @@ archive.untrusted: "one of its files is not trusted: {{.why}}"
 archive.unread: "The WAL archive beside the snapshot is not used: {{.why}}"
 archive.reached: "The WAL archive has every write that was acknowledged by {{.time}}. Later writes may be lost."
 
-help.flag.replay-archive: "also replay the WAL archive beside the snapshot, to keep later writes"
-archive.rebuild.offer: "The WAL archive beside the snapshot may have later writes. To keep them, run this command with --replay."
+help.flag.replay-archive: "refuse the backup if no later write can be read, instead of using it as it is"
 archive.rebuild.copied: "Copies of the nodes' archives are beside it. They contain private keys, and are deleted with it."
-archive.rebuild.older: "Newest full backup: {{.path}} on this machine. The newer snapshot {{.newest}} has no node archives. Its later writes come back only as far as --replay reaches, or if you restore it after the rebuild."
+archive.rebuild.older: "Newest full backup: {{.path}} on this machine. It has the nodes' files, and {{.newest}} has newer data."
 
 archive.intermediate.deleted: "Deleted {{.path}}: it contains Secrets, and the plan was not run or saved."
 archive.intermediate.gone: "the plan's snapshot {{.path}} does not exist. The result of a replay or rescue is deleted when its plan is blocked, after the restore, or after three days"
-archive.intermediate.hint.replay: "plan again from the original backup, with the same --replay or --until"
+archive.intermediate.hint.replay: "plan again from the original backup, with the same flags"
 archive.intermediate.hint.rescue: "plan again: `novatui plan restore --rescue --out new-plan.json`"
 archive.intermediate.lost.more: "The command that lists all of them is shown once the plan passes its preflight checks."
 

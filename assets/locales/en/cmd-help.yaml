@@ -20,7 +20,7 @@ help.novatui.examples: |-
   novatui --cluster prod.yaml    open the wizard with this cluster file
   novatui drill                  practice on a lab with a broken member
   novatui status -o json         print the diagnosis as JSON
-  novatui restore ./backups --replay
+  novatui restore ./backups
   novatui undelete namespace shop
 help.novatui.long: |-
   novatui repairs a broken etcd under Kubernetes.
@@ -246,8 +246,9 @@ help.plan.long: |-
   newest snapshot. An absolute path is looked for on the nodes first, and
   @local:PATH only on this machine.
 
-  --replay rolls the snapshot forward with the members' write-ahead logs (WALs), so
-  that the writes after it are kept. --until stops at an earlier point: a revision,
+  A restore, a salvage and a rebuild keep every later write that the write-ahead
+  logs (WALs), the databases or a newer backup still have. The override
+  newer-data-exists discards them. --until stops at an earlier point: a revision,
   a time ("2026-01-31 14:05", 90m), or "before KIND NAMESPACE/NAME was deleted".
 
   If a preflight check blocks the plan, the exit status is 3 and no file is written.

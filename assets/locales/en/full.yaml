@@ -107,7 +107,7 @@ help.snapshot.save.long: |-
   of the same StarVault is verified.
 
   --follow runs until it is stopped, and copies new entries of a member's WAL to
-  DIR/wal_CLUSTER. If all disks are lost, "plan restore --snapshot DIR --replay" then
+  DIR/wal_CLUSTER. If all disks are lost, "plan restore --snapshot DIR" then
   loses only the last interval. It saves a snapshot if DIR has none from the last 25
   hours that the WAL continues. Entries reach back as far as --keep says; without it,
   seven days, and all snapshots stay. Entries since the newest full backup are kept

@@ -49,7 +49,7 @@ diagnosis.rec.restart-quorum.only: "Restart etcd on {{.nodes}}. {{if .verified}}
 diagnosis.rec.fix-majority.only: "Fix the cause on {{.nodes}} ({{.cause}}), then restart etcd."
 diagnosis.rec.no-leader.only: "etcd is running but not ready. Check its log and the disk."
 diagnosis.rec.restore-copy.only: "Restore from {{.path}} on {{.node}}, the newest intact source (as of {{.time}}): the member's data is unusable.{{if .unread}} {{.unread}}{{end}}"
-diagnosis.rec.restore-own.only: "Restore from the member's own database ({{.path}} on {{.node}}). It is intact, and nothing newer was found (revision {{.revision}}, as of {{.time}}).{{if .unread}} {{.unread}}{{end}}"
+diagnosis.rec.restore-own.only: "Restore from the member's own database ({{.path}} on {{.node}}). It is intact (revision {{.revision}}, as of {{.time}}).{{if .unread}} {{.unread}}{{end}}"
 diagnosis.db-corrupt.why.only: "member/snap/db is corrupt, usually after a power cut or disk failure. A restart won't fix this."
 diagnosis.wal-corrupt.why.only: "etcd cannot read its WAL, usually after a power cut or disk failure. A restart won't fix this."
 diagnosis.wal-corrupt.gone.why.only: "{{.detail}} has a database but no readable WAL, usually after a power cut, disk failure or file deletion."

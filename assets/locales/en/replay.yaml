@@ -1,11 +1,9 @@
 # A restore that rolls its snapshot forward with the members' WALs.
-help.flag.replay: "for restore and rebuild: also replay the WALs, to keep the writes after the snapshot"
+help.flag.replay: "for restore and rebuild: refuse the snapshot if no later write can be read, instead of using it as it is"
 help.flag.until: "for restore: replay the WALs only up to `POINT`: a revision, a time, or a deletion"
 replay.usage.procedure: "only restore and rebuild replay WALs"
 replay.usage.until: "“{{.given}}” is not a revision, a past time or a deletion"
-replay.offer: "The members' WALs may still have the writes after this snapshot. This plan does not keep them; the same command with --replay does."
 replay.command.read: "read {{.path}}"
-replay.reading: "Downloading the snapshot and the WALs…"
 replay.reading.named: "Reading {{.name}} and the WALs…"
 replay.progress: "Replaying"
 

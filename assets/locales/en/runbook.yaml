@@ -128,7 +128,7 @@ guard.bare-reset.warn: "After a reset without a snapshot, members have ended up 
 guard.bare-reset.tombstone: "{{.node}} was removed from the cluster, and refuses a reset of its data. Make a snapshot from the members' data, and restore that: `novatui plan restore --rescue`"
 guard.restore-format.title: "snapshot format must be accepted"
 guard.restore-format.pass: "{{.product}} can restore this snapshot."
-guard.restore-format.checksum: "{{.product}} refuses a database without a checksum, such as a copied member/snap/db. Add --replay to make a snapshot from it, or use --rescue."
+guard.restore-format.checksum: "{{.product}} refuses a database without a checksum, such as a copied member/snap/db. Make a snapshot from the members' data instead: `novatui plan restore --rescue`"
 guard.restore-format.k0s: "This is a backup of k0s, not of {{.product}}."
 guard.restore-format.incomplete: "This k0s backup lacks {{.missing}}. Extract its etcd-snapshot.db, and restore that file."
 guard.restore-format.packing: "The steps cannot unpack a {{.packing}} file. Unpack it, and restore the result."

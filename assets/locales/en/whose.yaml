@@ -55,7 +55,7 @@ guard.newer-data-exists.file:
 guard.newer-data-exists.none: "no data would be replaced"
 guard.newer-data-exists.compared: "compared: nothing in the replaced data would be lost"
 diagnosis.rec.restore-copy: "Restore all members from {{.path}} on {{.node}}, the newest valid source found (as of {{.time}}): no member has usable data.{{if .unread}} {{.unread}}{{end}}"
-diagnosis.rec.restore-own: "Restore all members from the database on {{.node}} ({{.path}}). No member can start, but this database is intact, and nothing newer was found (revision {{.revision}}, as of {{.time}}).{{if .unread}} {{.unread}}{{end}}"
+diagnosis.rec.restore-own: "Restore all members from the database on {{.node}} ({{.path}}). No member can start, but this database is intact (revision {{.revision}}, as of {{.time}}).{{if .unread}} {{.unread}}{{end}}"
 copy.torn: "unusable: truncated"
 copy.damaged: "unusable: corrupt"
 copy.growing: "not usable yet: still being written"

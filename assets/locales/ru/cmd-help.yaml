@@ -20,7 +20,7 @@ help.novatui.examples: |-
   novatui --cluster prod.yaml    интерфейс; открыть этот файл кластера
   novatui drill                  тренировка на стенде со сбоем
   novatui status -o json         диагноз в машиночитаемом виде
-  novatui restore ./backups --replay
+  novatui restore ./backups
   novatui undelete namespace shop
 help.novatui.long: |-
   novatui чинит сломанный etcd под Kubernetes.
@@ -242,8 +242,9 @@ help.plan.long: |-
   самый новый. Абсолютный путь сначала ищется на узлах, а @local:PATH — только на
   этой машине.
 
-  --replay накатывает на снапшот WAL участников, чтобы сохранить записи,
-  сделанные после него. --until останавливает накат раньше: на ревизии, на моменте
+  restore, salvage и rebuild сохраняют все более поздние записи, которые остались
+  в WAL, базах или более новом бэкапе. Обход проверки newer-data-exists
+  отбрасывает их. --until останавливает накат раньше: на ревизии, на моменте
   времени ("2026-01-31 14:05", 90m) или "before KIND NAMESPACE/NAME was deleted".
 
   Если проверка блокирует план, код выхода 3 и файл не записывается. Некоторые проверки

@@ -49,7 +49,7 @@ diagnosis.rec.restart-quorum.only: "Перезапустите etcd на {{.node
 diagnosis.rec.fix-majority.only: "Устраните причину на {{.nodes}} ({{.cause}}), затем перезапустите etcd."
 diagnosis.rec.no-leader.only: "etcd запущен, но не готов. Проверьте его лог и диск."
 diagnosis.rec.restore-copy.only: "Восстановите кластер из {{.path}} на {{.node}} (состояние на {{.time}}): данные участника непригодны, а это самый новый целый источник.{{if .unread}} {{.unread}}{{end}}"
-diagnosis.rec.restore-own.only: "Восстановите кластер из собственной базы участника ({{.path}} на {{.node}}). Она цела, ничего новее не найдено (ревизия {{.revision}}, состояние на {{.time}}).{{if .unread}} {{.unread}}{{end}}"
+diagnosis.rec.restore-own.only: "Восстановите кластер из собственной базы участника ({{.path}} на {{.node}}). Она цела (ревизия {{.revision}}, состояние на {{.time}}).{{if .unread}} {{.unread}}{{end}}"
 diagnosis.db-corrupt.why.only: "Файл member/snap/db повреждён, перезапуск не поможет. Обычные причины: отключение питания или неисправный диск."
 diagnosis.wal-corrupt.why.only: "etcd не может прочитать свой WAL, перезапуск не поможет. Обычные причины: отключение питания или неисправный диск."
 diagnosis.wal-corrupt.gone.why.only: "В {{.detail}} есть база, но нет файла WAL, который etcd мог бы прочитать. Обычные причины: отключение питания, неисправный диск или удаление файлов."

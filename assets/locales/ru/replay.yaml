@@ -1,11 +1,9 @@
 # Восстановление с накатом WAL участников на снапшот.
-help.flag.replay: "для restore и rebuild: накатить WAL, чтобы сохранить записи после снапшота"
+help.flag.replay: "для restore и rebuild: отказать, если поздние записи прочитать нельзя, а не брать снапшот как есть"
 help.flag.until: "для restore: накатить WAL только до точки `POINT`: ревизии, времени или удаления"
 replay.usage.procedure: "WAL накатывают только restore и rebuild"
 replay.usage.until: "«{{.given}}» — не ревизия, не время в прошлом и не удаление"
-replay.offer: "В WAL участников могли остаться записи, сделанные после этого снапшота. Этот план их не сохранит, а та же команда с --replay сохранит."
 replay.command.read: "прочитать {{.path}}"
-replay.reading: "Скачивание снапшота и WAL…"
 replay.reading.named: "Чтение {{.name}} и WAL…"
 replay.progress: "Накат WAL"
 

@@ -128,7 +128,7 @@ guard.bare-reset.warn: "После сброса без снапшота данн
 guard.bare-reset.tombstone: "{{.node}} удалён из кластера и не позволит сбросить свои данные. Соберите снапшот из данных участников и восстановите его: `novatui plan restore --rescue`"
 guard.restore-format.title: "формат снапшота должен поддерживаться"
 guard.restore-format.pass: "{{.product}} может восстановить этот снапшот."
-guard.restore-format.checksum: "{{.product}} не принимает базу без контрольной суммы, например скопированный member/snap/db. Добавьте --replay, чтобы получить из неё снапшот, или используйте --rescue."
+guard.restore-format.checksum: "{{.product}} не принимает базу без контрольной суммы, например скопированный member/snap/db. Вместо этого соберите снапшот из данных участников: `novatui plan restore --rescue`"
 guard.restore-format.k0s: "Это резервная копия k0s, а не {{.product}}."
 guard.restore-format.incomplete: "В этой копии k0s не хватает {{.missing}}. Извлеките из неё etcd-snapshot.db и восстановите этот файл."
 guard.restore-format.packing: "Шаги не умеют распаковывать {{.packing}}. Распакуйте файл и восстановите результат."

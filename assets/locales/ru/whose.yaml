@@ -53,7 +53,7 @@ guard.newer-data-exists.file:
 guard.newer-data-exists.none: "заменяемых данных нет"
 guard.newer-data-exists.compared: "данные сравнены: при замене ничего не теряется"
 diagnosis.rec.restore-copy: "Восстановите всех участников из {{.path}} на {{.node}}: это самый новый целый источник из найденных (состояние на {{.time}}), а у участников пригодных данных нет.{{if .unread}} {{.unread}}{{end}}"
-diagnosis.rec.restore-own: "Восстановите всех участников из базы на {{.node}} ({{.path}}). Ни один участник не может запуститься, но эта база цела, и ничего новее не найдено (ревизия {{.revision}}, состояние на {{.time}}).{{if .unread}} {{.unread}}{{end}}"
+diagnosis.rec.restore-own: "Восстановите всех участников из базы на {{.node}} ({{.path}}). Ни один участник не может запуститься, но эта база цела (ревизия {{.revision}}, состояние на {{.time}}).{{if .unread}} {{.unread}}{{end}}"
 copy.torn: "непригоден: файл обрезан"
 copy.damaged: "непригоден: файл повреждён"
 copy.growing: "пока непригоден: файл ещё пишется"

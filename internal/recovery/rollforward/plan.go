@@ -14,7 +14,7 @@ import (
 // archives.
 func SelectSourceChecks(plain engine.Plan, findings []engine.Finding) []engine.Finding {
 	return slices.DeleteFunc(slices.Clone(findings), func(f engine.Finding) bool {
-		return plain.Procedure == string(etcdops.ProcedureRestore) && !strings.HasPrefix(f.ID, "snapshot-") && f.ID != "rescue-exact"
+		return plain.Procedure != string(etcdops.ProcedureRebuild) && !strings.HasPrefix(f.ID, "snapshot-") && f.ID != "rescue-exact"
 	})
 }
 

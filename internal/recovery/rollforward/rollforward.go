@@ -1,4 +1,4 @@
-// Package rollforward makes the snapshot for `plan restore --replay`. It downloads a snapshot and the nodes' WALs, and
+// Package rollforward makes the snapshot that keeps the writes after a backup. It downloads a snapshot and the nodes' WALs, and
 // replays them on this machine: the nodes are only read, and their agent needs no etcd server code. `snapshot
 // recover` does the same with files that were copied from the nodes.
 package rollforward
@@ -75,6 +75,9 @@ func Run(ctx context.Context, r Request) (result Result, err error) {
 	}
 	readAt := time.Now().UTC().Truncate(time.Second)
 	wals, notes := from.readWALs(ctx, lineage.FindFirstNeeded(base))
+	if r.copied == nil {
+		wals = append(wals, work.readWALBeside(ctx, r.Snapshot, lineage.FindFirstNeeded(base))...)
+	}
 	job := replay.Job{Base: base, WALs: wals, History: r.history, Restores: r.Facts.Copies.Restores, Until: r.Until, Progress: r.Progress, OnVersion: r.OnVersion}
 	archives, archiveNotes := work.addArchives(ctx, r.Snapshot, &job)
 	if result.Notes = append(notes, archiveNotes...); ctx.Err() != nil {

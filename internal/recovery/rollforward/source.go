@@ -13,7 +13,7 @@ import (
 
 // source has the files of a replay or a rescue: the nodes, or what was copied from them.
 type source interface {
-	// readBase returns a snapshot that was inspected, and readListed one that was not, as a plain file on this machine.
+	// readBase returns a snapshot or a database, and readListed a snapshot with a checksum, as a plain file on this machine.
 	readBase(ctx context.Context, s etcdops.Snapshot) (history.Copy, error)
 	readListed(ctx context.Context, s etcdops.Snapshot) (history.Copy, error)
 	// readWALs returns at least the entries after an index, and a note for each member without a WAL.
@@ -44,6 +44,12 @@ type nodeSource struct {
 }
 
 func (n nodeSource) readBase(ctx context.Context, s etcdops.Snapshot) (history.Copy, error) {
+	switch {
+	case s.Own, s.Kind == history.Data, s.Kind == history.Aside && s.ContentSHA256 == "":
+		return n.work.copyDatabase(ctx, n.facts, s)
+	case s.ContentSHA256 == "":
+		return n.readListed(ctx, s)
+	}
 	return n.work.fetchSnapshot(ctx, n.facts, s)
 }
 

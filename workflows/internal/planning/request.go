@@ -28,6 +28,10 @@ type Request struct {
 	Rescue *Rescue `json:"rescue,omitempty"`
 	// Caveats go with Replay and Rescue.
 	Caveats Caveats `json:"caveats,omitzero"`
+	// Unkept says which writes the source lacks although they exist or may exist. Losing them takes a phrase.
+	Unkept msg.Msg `json:"unkept,omitzero"`
+	// Unasked means that no flag has asked for the replay or the rescue.
+	Unasked bool `json:"unasked,omitempty"`
 	// Run is what a rollback takes back.
 	Run string `json:"run,omitempty"`
 	// Tag names what the plan leaves behind; see engine.Plan.Tag.

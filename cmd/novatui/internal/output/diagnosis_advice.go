@@ -257,8 +257,8 @@ func planCommand(r recommendedJSON, d Diagnosis) string {
 		}
 		parts = append(parts, "--snapshot", remote.Quote(r.Snapshot))
 	}
-	if r.Recovery != "" {
-		parts = append(parts, "--"+string(r.Recovery))
+	if r.Recovery == etcdops.RecoveryRescue {
+		parts = append(parts, "--rescue")
 	}
 	if procedure == etcdops.ProcedureRestore && r.Recovery != etcdops.RecoveryRescue {
 		newest := ""

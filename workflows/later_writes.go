@@ -1,0 +1,160 @@
+package workflows
+
+import (
+	"path"
+	"slices"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/internal/guard"
+	"github.com/novatui/novatui/workflows/internal/planning"
+	"github.com/novatui/novatui/workflows/internal/query"
+	"github.com/novatui/novatui/workflows/internal/stepkit"
+)
+
+// newerDataID is the check that guards every write which could be kept.
+const newerDataID = "newer-data-exists"
+
+// Sources are the files that the new data of a cluster can be made from, as far as the facts show.
+type Sources struct {
+	// Named is the plan's own source: its snapshot, or the database of a salvage's survivor.
+	Named etcdops.Snapshot
+	// Newer has writes that Named lacks, and Archived is a backup whose WAL archive may have some. Either can be zero.
+	Newer, Archived etcdops.Snapshot
+	// MayContinue means that a WAL may continue Named, and MayRescue that corrupt databases may have later writes.
+	MayContinue, MayRescue bool
+}
+
+// MayHaveLaterWrites reports whether reading the files could add to the named source.
+func (s Sources) MayHaveLaterWrites() bool {
+	return s.MayContinue || s.MayRescue || s.Newer.Path != "" || s.Archived.Path != ""
+}
+
+// ListSources returns the sources of a restore, a salvage or a rebuild. Named is zero for a plan that replaces no
+// cluster, and the rest is empty while a quorum serves the cluster's data: replacing that is deliberate.
+func ListSources(plan Opened) (s Sources) {
+	in := planning.NewInput(plan.Before, plan.Request)
+	f := plan.Before.Facts
+	var named etcdops.Copy
+	switch p := plan.Request.Procedure; {
+	case p == etcdops.ProcedureRebuild && len(in.Snapshots) > 0 && !plan.Before.Verdict.Quorum.Holds:
+		return Sources{Named: in.Snapshots[0]} // Blank nodes have nothing to add.
+	case p == etcdops.ProcedureRestore && len(in.Snapshots) > 0:
+		s.Named = in.Snapshots[0]
+		named, _ = in.ChosenCopy(f)
+		hasWALBeside := s.Named.CopiedDB && !s.Named.Own && path.Base(path.Dir(s.Named.Path)) == "snap"
+		s.MayContinue, s.MayRescue = hasWALBeside || f.CanReplay(s.Named), f.CanRescue()
+	case p == etcdops.ProcedureSalvage:
+		survivor, _ := in.SalvageSource()
+		if survivor.Node == "" {
+			return s
+		}
+		s.Named = locateDatabase(survivor)
+		named, _ = f.Copies.Of(survivor.Node)
+		s.MayContinue = mayOutrunSurvivor(f, survivor)
+		s.MayRescue = s.MayContinue && f.CanRescue()
+	default:
+		return s
+	}
+	// Beside a quorum, a salvage is the choice of one side of a split.
+	if in.Operated() || in.Verdict.Quorum.Holds && (!notTheirs(in) || plan.Request.Procedure == etcdops.ProcedureSalvage) {
+		return Sources{Named: s.Named}
+	}
+	s.Newer, s.Archived = findNewerSource(f, named), findArchivedSource(f, named)
+	return s
+}
+
+func locateDatabase(n etcdops.NodeFacts) etcdops.Snapshot {
+	return etcdops.Snapshot{Node: n.Node, Path: path.Join(n.Data.Actual(), "member/snap/db"), SizeBytes: n.Data.DBBytes, Kind: history.Data, Own: true}
+}
+
+// mayOutrunSurvivor reports whether a member's files may have an entry that a salvage does not reach. A survivor that
+// responds gives only what it has applied, but the leader may have acknowledged the next entries in its WAL.
+func mayOutrunSurvivor(f etcdops.Facts, survivor etcdops.NodeFacts) bool {
+	reached := survivor.Log
+	if survivor.Endpoint.Answers {
+		reached.Index = survivor.Endpoint.Applied
+	}
+	return slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool {
+		if n.Log.Known() {
+			return n.Log.ClusterID == reached.ClusterID && n.Log.Newer(reached)
+		}
+		return n.Node != survivor.Node && n.Reachable && n.Data.DBUsedBytes > 0 // Only its pages can tell.
+	})
+}
+
+// findNewerSource returns the newest data of the same Kubernetes, if that has writes which a source lacks.
+func findNewerSource(f etcdops.Facts, named etcdops.Copy) etcdops.Snapshot {
+	newest, known := f.Copies.Reference()
+	if !known || named.To.Second.Changes == 0 || named.To.Line == history.Foreign || newest.Descent == history.OfOther {
+		return etcdops.Snapshot{}
+	}
+	if newest.Kind == history.Member {
+		return locateDatabase(query.Node(f, newest.Node))
+	}
+	return findListed(f, func(s etcdops.Snapshot) bool { return s.Node == newest.Node && s.Path == newest.Path })
+}
+
+// findArchivedSource returns the newest other backup whose WAL archive was written after a source.
+func findArchivedSource(f etcdops.Facts, named etcdops.Copy) etcdops.Snapshot {
+	if !named.ArchivedUntil.IsZero() {
+		return etcdops.Snapshot{}
+	}
+	return findListed(f, func(s etcdops.Snapshot) bool {
+		c, _ := query.FindFile(f.Copies, s.Node, s.Path)
+		return c.ArchivedUntil.After(named.Kubernetes.AsOf) && c.Descent != history.OfOther && c.Kubernetes.UID == named.Kubernetes.UID
+	})
+}
+
+// findListed returns the first source that is wanted, intact and trusted, and has not failed in an earlier run.
+func findListed(f etcdops.Facts, wanted func(etcdops.Snapshot) bool) etcdops.Snapshot {
+	for _, s := range f.Snapshots() {
+		if _, failed := f.Copies.FindFailure(s.Node, s.Path); !failed && s.Condition == history.Whole && s.Trusted() && wanted(s) {
+			return s
+		}
+	}
+	return etcdops.Snapshot{}
+}
+
+// IsReachedBySalvage reports whether a salvage gets as far as a replay onto its survivor's database has.
+func IsReachedBySalvage(plan Opened, replayed Replay, revision int64) bool {
+	survivor, runs := planning.NewInput(plan.Before, plan.Request).SalvageSource()
+	if runs {
+		return revision <= survivor.Endpoint.Revision
+	}
+	return survivor.Log.Known() && replayed.End.ClusterID == survivor.Log.ClusterID && replayed.End.Index > 0 && !replayed.End.Newer(survivor.Log)
+}
+
+// DiscardsLaterWrites reports whether the operator has said that the writes after a plan's source are to be lost.
+func DiscardsLaterWrites(overrides map[string]string, cluster string) bool {
+	return overrides[newerDataID] == stepkit.OverridePhrase(newerDataID, cluster)
+}
+
+// FormatDiscardOverride returns the value of --override that says so.
+func FormatDiscardOverride(cluster string) string {
+	return newerDataID + "=" + stepkit.OverridePhrase(newerDataID, cluster)
+}
+
+// guardLaterWrites amends the check for newer data with what reading the WALs and the databases has found.
+func guardLaterWrites(in *planning.Input, byFacts guard.Rule) guard.Rule {
+	return guard.Rule{ID: newerDataID, Evaluate: func(f etcdops.Facts, v etcdops.Verdict) guard.Result {
+		said := byFacts.Evaluate(f, v)
+		switch {
+		case said.Status != engine.Block && !in.Request.Unkept.Zero():
+			return guard.BlockOverridable(in.Request.Unkept)
+		case said.Overridable && in.Request.Unasked: // The usual phrase would also discard what has been recovered.
+			said.Phrase = stepkit.OverridePhrase(newerDataID+" after recovery", f.Config.Cluster)
+		}
+		return said
+	}}
+}
+
+// listUnkeptGuards is guardLaterWrites for blank nodes, which have no data to compare.
+func listUnkeptGuards(unkept msg.Msg) []guard.Rule {
+	if unkept.Zero() {
+		return nil
+	}
+	return []guard.Rule{{ID: newerDataID, Evaluate: func(etcdops.Facts, etcdops.Verdict) guard.Result { return guard.BlockOverridable(unkept) }}}
+}
