@@ -345,6 +345,7 @@ func parseDir(text []byte) DirFacts {
 	d.HasWAL = nodeops.ParseFloatOr(v["walfiles"], 0) > 0
 	d.FirstEntry = parseFirstEntry(v["walfirst"])
 	d.SizeBytes = nodeops.ParseKiB(v["du"])
+	d.HolderNames = nodeops.TruncateLine(remote.Clean(strings.TrimSpace(v["holder_names"])))
 	for _, f := range strings.Fields(v["holders"]) {
 		if pid, err := strconv.Atoi(f); err == nil {
 			d.Holders = append(d.Holders, pid)

@@ -27,9 +27,9 @@ func (f Facts) mayHaveAllWrites(n NodeFacts) bool {
 	return n.WAL.FirstEntry == 1 && n.Log.Known() && !isRestored
 }
 
-// HasLogBeyond reports whether another node's WAL has entries that a responding member has not applied.
+// HasLogBeyond reports whether any node's WAL has entries that a responding member has not applied.
 func (f Facts) HasLogBeyond(member NodeFacts) bool {
-	return slices.ContainsFunc(f.Nodes, func(n NodeFacts) bool { return n.Node != member.Node && n.Log.Index > member.Endpoint.Applied })
+	return slices.ContainsFunc(f.Nodes, func(n NodeFacts) bool { return n.Log.Index > member.Endpoint.Applied })
 }
 
 // HasMajorityOfWALs reports whether most nodes have a WAL with a readable end. One of them has each acknowledged write.

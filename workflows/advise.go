@@ -1,7 +1,6 @@
 package workflows
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -13,7 +12,6 @@ import (
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/fixcause"
 	"github.com/novatui/novatui/workflows/internal/guard"
-	"github.com/novatui/novatui/workflows/internal/planning"
 )
 
 // Attempt is an earlier run on the cluster.
@@ -148,62 +146,4 @@ func (a Attempt) sawTheSame(f etcdops.Facts, v etcdops.Verdict) bool {
 	}
 	before := a.Plan.Before
 	return len(listChanges(before, Stored{Facts: f, Verdict: v})) == 0 && slices.Equal(causes(before.Verdict), causes(v))
-}
-
-// Superseded reports whether an unfinished run gives way to the recommendation. A restart, a relief or a defragmentation
-// that has ended moved no data, so where something else is needed now, neither resuming it nor rolling it back helps. A
-// postrestore is optional, and what made it fail has to be fixed first.
-func Superseded(run engine.RunInfo, recommended etcdops.Procedure) bool {
-	was := etcdops.Procedure(run.Procedure)
-	if was == etcdops.ProcedurePostRestore {
-		return !run.Active
-	}
-	if was == etcdops.ProcedureFixCause && run.Outcome == engine.OutcomeStopped {
-		return !run.Active // The next fix starts from what the nodes show, however far this one got.
-	}
-	if was == etcdops.ProcedureDefrag && recommended == etcdops.ProcedureRestart {
-		return false // etcd may still be defragmenting, and is silent until it is done. A resume waits for that.
-	}
-	movedNoData := was == etcdops.ProcedureRestart || was == etcdops.ProcedureRelieve || isOrUndoes(run, etcdops.ProcedureDefrag)
-	return !run.Active && movedNoData && !slices.Contains([]etcdops.Procedure{"", etcdops.ProcedureNone, was}, recommended)
-}
-
-// MustFinishFirst reports whether an unfinished run takes the place of the recommendation: what a cluster looks like half
-// way is no ground for another procedure.
-func MustFinishFirst(run engine.RunInfo, recommended etcdops.Procedure) bool {
-	return run.Active || run.Changed && !Superseded(run, recommended)
-}
-
-// RankUnfinished returns unfinished runs with the one to deal with first: those under way, then those that must finish
-// first, then the others, each newest first. So a failed restart cannot hide an older restore that is half done.
-func RankUnfinished(runs []engine.RunInfo, recommended etcdops.Procedure) []engine.RunInfo {
-	rank := func(run engine.RunInfo) int {
-		switch {
-		case run.Active:
-			return 0
-		case MustFinishFirst(run, recommended):
-			return 1
-		}
-		return 2
-	}
-	return slices.SortedStableFunc(slices.Values(runs), func(a, b engine.RunInfo) int {
-		return cmp.Or(cmp.Compare(rank(a), rank(b)), b.Started.Compare(a.Started))
-	})
-}
-
-// IsOutlivedBy reports whether a later run on the same machine has replaced the cluster that an unfinished run worked
-// on. That does not finish a run that edits certificates or config files, because a restore keeps those.
-func IsOutlivedBy(run, later engine.RunInfo) bool {
-	worksOnData := isOrUndoes(run, etcdops.ProcedureRestart, etcdops.ProcedureRelieve, etcdops.ProcedureDefrag,
-		etcdops.ProcedureRejoin, etcdops.ProcedureRestore, etcdops.ProcedureSalvage)
-	hasReplaced := planning.Replaces(etcdops.Procedure(later.Procedure)) && later.Outcome == engine.OutcomeDone && later.UndoneBy == ""
-	isLocal := len(run.Nodes) == 0 && len(later.Nodes) == 0 // The clocks of two machines do not compare.
-	return worksOnData && hasReplaced && isLocal && !run.Active && later.Started.After(run.Started) && later.Started.After(run.Ended)
-}
-
-// isOrUndoes reports whether a run, or the run that it rolls back, is of one of the procedures.
-func isOrUndoes(run engine.RunInfo, procedures ...etcdops.Procedure) bool {
-	return slices.ContainsFunc(procedures, func(p etcdops.Procedure) bool {
-		return run.Procedure == string(p) || engine.IsRunOf(run.Undoes, string(p))
-	})
 }

@@ -152,6 +152,7 @@ func rollback(pl *planner, r Request) (engine.Plan, error) {
 	}
 	p.Stage("certs", msg.M("renew.stage.back"), append(stepkit.Each(renewedCerts(pl.In), undo.revertRenewedCert), reissueSteps(undo).revertCAs()...)...)
 	undo.revertKubernetesCerts(p)
+	undo.deleteJoinKeys(p)
 	p.Stage("address-certs", msg.M("rollback.stage.address-certs"), undo.revertAddressCerts()...)
 	p.Stage("kube", msg.M("rollback.stage.kube"), stepkit.Each(u.BegunOn(StepKube), undo.revertKubeAddresses)...)
 	p.Stage("address", msg.M("rollback.stage.address"), stepkit.Each(u.BegunOn(StepAddress), undo.revertPeerURLs)...)

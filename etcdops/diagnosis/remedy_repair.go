@@ -27,8 +27,8 @@ func (ch repairChooser) withQuorum() etcdops.Recommendation {
 	if nodes := ch.seats.listWith(doubtful); len(nodes) > 0 {
 		return unsafeTo("hashes-undecided", "nodes", nodes)
 	}
-	if nodes := listHeldByRuns(ch.facts); len(nodes) > 0 {
-		return act(etcdops.ProcedureFixCause, nodes, "resume", "run", findHolder(ch.facts, nodes))
+	if r, ok := ch.recommendBesideHeld(); ok {
+		return r
 	}
 	if r, ok := ch.recommendRenewal("renew"); ok {
 		return r
@@ -149,10 +149,8 @@ func (ch repairChooser) withoutQuorum(sources *sourceChooser) etcdops.Recommenda
 	curable := listCurable(ch.causes, ch.seats)
 	down, fix := len(voters.with(restartable)), len(curable)
 	needed := ch.quorum.Needed
-	if nodes := listHeldByRuns(ch.facts); len(nodes) >= needed {
-		// Only a restore or a salvage stops so many. What it has set aside or put
-		// into place by now says nothing of what is lost.
-		return act(etcdops.ProcedureFixCause, nodes, "resume", "run", findHolder(ch.facts, nodes))
+	if r, ok := ch.recommendBesideHeld(); ok {
+		return r
 	}
 	// Members with expired or wrong certificates do not talk to each other, whatever else is wrong.
 	if r, ok := ch.recommendRenewal("renew-all"); ok {

@@ -288,7 +288,8 @@ help.resume.short: "Resume an unfinished run"
 help.resume.long: |-
   Resume a run that failed, was stopped, or whose process died. Completed steps are
   skipped. Every other step is first checked on the nodes, so nothing unsafe to repeat
-  runs twice. RUN defaults to this cluster's latest resumable run.
+  runs twice. RUN defaults to this cluster's latest resumable run. If a second fault
+  has made the run impossible, resume names the fix to run instead.
 
   A run started on another machine is loaded from the copies of its plan and journal
   on the nodes; the most advanced copy that is verified intact is used.
@@ -315,15 +316,16 @@ help.rollback.long: |-
 
     restart   units return to their previous state; a member that is now healthy is
               not stopped
-    fix-cause each replaced file is put back; started units and copied images stay
+    fix-cause replaced files and masks are put back; other started units and
+              copied images stay
     rejoin    possible only until the member is removed from the cluster
     restore   possible while the renamed data directories exist; once the restored
     salvage   cluster has started, its new writes are no longer served after a
               rollback, which you must confirm (--override)
 
-  A rollback that replaces a data directory needs --confirm with the cluster name;
-  without it the plan is shown and refused. Any other rollback of a named run
-  starts without asking, unless it needs an override: use --dry-run to see it first.
+  On a terminal, novatui shows the plan and asks. In a script, a rollback that replaces
+  a data directory needs --confirm with the cluster name; without it the plan is shown
+  and refused.
   A rollback is a separate run: it can be stopped, killed and resumed, and
   "novatui history" lists it. A rolled-back run cannot be resumed, and a rollback
   cannot be rolled back.

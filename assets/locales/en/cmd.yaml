@@ -51,7 +51,6 @@ cmd.guard.overridden: "overridden"
 cmd.guard.override: "To override: --override {{.flag}}"
 
 cmd.diagnose.held: "Make no manual changes during this run: it may be the cause of these findings."
-cmd.diagnose.stale: "The run may have died. If its operator has stopped working, resume it first: `novatui resume {{.run}} --take-over`"
 cmd.diagnose.cluster: "cluster"
 cmd.diagnose.cause: "{{.where}}: {{.title}} ({{.confidence}}, {{.id}})"
 cmd.diagnose.consequence: "{{.where}}: {{.title}} ({{.id}})"

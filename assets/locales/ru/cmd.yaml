@@ -51,7 +51,6 @@ cmd.guard.overridden: "обойдено"
 cmd.guard.override: "Чтобы обойти: --override {{.flag}}"
 
 cmd.diagnose.held: "Пока идёт операция, ничего не меняйте вручную: найденные проблемы могут быть вызваны ею."
-cmd.diagnose.stale: "Возможно, операция оборвалась. Если её владелец больше не работает, сначала продолжите её: `novatui resume {{.run}} --take-over`"
 cmd.diagnose.cluster: "весь кластер"
 cmd.diagnose.cause: "{{.where}}: {{.title}} ({{.confidence}}, {{.id}})"
 cmd.diagnose.consequence: "{{.where}}: {{.title}} ({{.id}})"

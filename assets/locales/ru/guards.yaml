@@ -234,7 +234,7 @@ guard.rollback-healthy.pass: "ни один исправный участник 
 guard.rollback-healthy.block: "{{.member}}{{if ne .member .node}} на {{.node}}{{end}} сейчас исправен. Откат только остановил бы его снова."
 guard.rollback-serving.title: "работающий кластер не должен остановиться"
 guard.rollback-serving.pass: "откат не вызовет нового простоя"
-guard.rollback-serving.empty: "откат вернёт пустой кластер. Когда на нём запустится API-сервер, kubelet может остановить ваши поды"
+guard.rollback-serving.empty: "откат вернёт пустой кластер. Если на нём запустится API-сервер, kubelet может остановить ваши поды"
 guard.rollback-serving.block: "кластер сейчас работает, а до операции не работал. Откат снова его остановит{{if .survivors}}. {{.survivors}}{{end}}"
 guard.rollback-writes.title: "после восстановления не должно быть новых записей"
 guard.rollback-writes.pass: "восстановленный кластер не запускался"

@@ -178,7 +178,7 @@ func (r Result) Discard() (err error) {
 	if r.Path == "" {
 		return nil
 	}
-	files := []string{r.Path, r.Path + summarySuffix}
+	files := []string{r.Path}
 	if r.Rescue != nil {
 		files = append(files, r.Rescue.Report)
 	}
