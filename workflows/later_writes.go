@@ -132,11 +132,6 @@ func DiscardsLaterWrites(overrides map[string]string, cluster string) bool {
 	return overrides[newerDataID] == stepkit.OverridePhrase(newerDataID, cluster)
 }
 
-// FormatDiscardOverride returns the value of --override that says so.
-func FormatDiscardOverride(cluster string) string {
-	return newerDataID + "=" + stepkit.OverridePhrase(newerDataID, cluster)
-}
-
 // guardLaterWrites amends the check for newer data with what reading the WALs and the databases has found.
 func guardLaterWrites(in *planning.Input, byFacts guard.Rule) guard.Rule {
 	return guard.Rule{ID: newerDataID, Evaluate: func(f etcdops.Facts, v etcdops.Verdict) guard.Result {

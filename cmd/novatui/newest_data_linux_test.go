@@ -37,7 +37,7 @@ func TestNewDataHasEveryWriteThatCanBeKept(t *testing.T) {
 			a.run(0, "backup", a.dir)
 			a.put("later", "")
 			a.check(a.Break(a.t.Context(), "lose-databases"))
-			a.requireText(a.run(0, "restore", a.dir, "--confirm=nova-lab"), "Data loss: none", "--override '"+discardLater+"'")
+			a.requireText(a.run(0, "restore", a.dir, "--confirm=nova-lab"), "Data loss: none", "keeps the writes after this source")
 		},
 		"a newer backup": func(a *archiveLab) {
 			a.run(0, "backup", filepath.Join(a.dir, "older.db"))

@@ -89,7 +89,7 @@ func (pl planner) planData(ctx context.Context, d diagnosed, r session.DataReque
 	if err != nil {
 		pl.discardIntermediate(made.Path) // This says whether it is gone.
 	} else if made.KeepsLaterWrites() && r.Recovery == "" && r.Until.IsZero() {
-		pl.term.advise("newest.kept", "override", remote.Quote(workflows.FormatDiscardOverride(made.Plan.Cluster)))
+		pl.term.advise("newest.kept")
 	}
 	return made.Plan, runner.WrapRequestError(err)
 }

@@ -38,7 +38,12 @@ func TestRestoreUndoneByRestoreIsKnownElsewhere(t *testing.T) {
 	for _, operator := range []*labWorld{w, w.elsewhere(t)} {
 		for file, want := range map[string]string{between: "unknown", good: "at-most"} {
 			var plan struct{ Loss struct{ Kind string } }
-			testkit.Must(t, json.Unmarshal(operator.does(t, 0, "plan", "restore", "--snapshot", w.nodes[0]+":"+file, "-o", "json").Stdout, &plan))
+			args := []string{"plan", "restore", "--snapshot", w.nodes[0] + ":" + file, "-o", "json"}
+			if file == between { // It lacks the precious key.
+				operator.does(t, 3, args...)
+				args = append(args, "--override", "newer-data-exists=newer-data-exists "+w.Cluster())
+			}
+			testkit.Must(t, json.Unmarshal(operator.does(t, 0, args...).Stdout, &plan))
 			if plan.Loss.Kind != want {
 				t.Errorf("the loss with %s is %s, want %s", filepath.Base(file), plan.Loss.Kind, want)
 			}

@@ -101,7 +101,7 @@ func TestLocalSnapshotsMeetTheGuards(t *testing.T) {
 	l.says(3, "--override 'newer-data-exists=", restore(l.archive)...)
 
 	suite.Case{Fault: "lose-all"}.Break(t, l)
-	l.says(0, "a newer source exists: "+l.saved+" on this machine", restore(l.archive)...)
+	l.says(0, l.saved+", which leads to newer data", restore(l.archive)...)
 	l.says(3, "--override 'snapshot-ours=", restore(other.saved)...)
 	l.says(2, "does not exist", restore("@local:"+l.saved+".absent")...)
 	l.says(2, "no intact snapshot", restore(t.TempDir())...)

@@ -247,8 +247,9 @@ help.plan.long: |-
   @local:PATH only on this machine.
 
   A restore, a salvage and a rebuild keep every later write that the write-ahead
-  logs (WALs), the databases or a newer backup still have. The override
-  newer-data-exists discards them. --until stops at an earlier point: a revision,
+  logs (WALs), the databases or a newer backup still have. To discard them, pass
+  --override 'newer-data-exists=newer-data-exists CLUSTER'.
+  --until stops at an earlier point: a revision,
   a time ("2026-01-31 14:05", 90m), or "before KIND NAMESPACE/NAME was deleted".
 
   If a preflight check blocks the plan, the exit status is 3 and no file is written.

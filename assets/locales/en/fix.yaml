@@ -8,6 +8,7 @@ help.flag.confirm-loop: "full `CLUSTER` name: run fixes without data loss or sid
 help.repair.long: |-
   Diagnoses the cluster, shows the plan of the recommended fix, asks, and runs it.
   Then it diagnoses again, until the cluster works or no fix is left to run.
+  An interrupted repair is resumed first.
 
   --confirm covers the plans that lose no data, need no override and have no side
   effect, such as unmasking a unit, adding a member or deleting logs. repair stops

@@ -119,7 +119,7 @@ func (s *search) compare(ctx context.Context, made Result, base etcdops.Snapshot
 	switch line := history.Compare(found, kept).Line; {
 	case line == history.Newer, isLater && (line == history.Parted || line == history.Unknown):
 		if base.Path != "" {
-			note := msg.M("newest.other-base", "base", nodepath.Join(base.Node, base.Path), "named", nodepath.Join(s.named.Node, s.named.Path))
+			note := msg.M("newest.other-base", "base", formatSource(base), "named", formatSource(s.named))
 			made.Caveats.Warnings = append(made.Caveats.Warnings, note)
 		}
 		return made, nil
@@ -164,13 +164,20 @@ func adoptBase(ctx context.Context, r Request) (result Result, err error) {
 	}
 	// No WAL was read to its end, so a corrupt database may still have more.
 	result = Result{Revision: base.Revision, Replay: workflows.Replay{BaseRevision: base.Revision}, fallsShort: true}
-	result.Caveats = workflows.Caveats{Checked: true, Doubt: msg.M("recover.not-continued", "name", nodepath.Join(r.Snapshot.Node, r.Snapshot.Path))}
+	result.Caveats = workflows.Caveats{Checked: true, Doubt: msg.M("recover.not-continued", "name", formatSource(r.Snapshot))}
 	result.Path = filepath.Join(r.Dir, fmt.Sprintf("replayed_%s_%s_%d.db", r.Name, time.Now().UTC().Format("2006-01-02_150405"), base.Revision))
 	asOf := cmp.Or(base.Kubernetes.AsOf, r.Snapshot.Modified)
 	if err := errors.Join(os.Chtimes(part, asOf, asOf), os.Rename(part, result.Path)); err != nil {
 		return Result{}, fmt.Errorf("keeping the copy of %s: %w", r.Snapshot.Path, err)
 	}
 	return result, nil
+}
+
+func formatSource(s etcdops.Snapshot) string {
+	if s.Node == etcdops.LocalNode {
+		return s.Path
+	}
+	return nodepath.Join(s.Node, s.Path)
 }
 
 // Discard deletes the files of a result that no plan will use.
