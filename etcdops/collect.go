@@ -248,7 +248,7 @@ func (c *Collector) probeNode(ctx context.Context, conn remote.Conn, n NodeFacts
 	n.Readyz, n.OldAddressTaken = ready, taken
 	if !a.facts.Answers || a.facts.LeaderID == "" {
 		askPeerPort(ctx, conn, &n, s)
-		n.Endpoint.PeerOnly = c.clients.isPeerOnly(ctx, n, a, s.limit)
+		n.Endpoint.PeerOnly = c.isPeerOnly(ctx, n, a, s.limit)
 	}
 	return n, a
 }

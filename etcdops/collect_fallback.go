@@ -85,10 +85,28 @@ func (a answer) findResponder() (Member, bool) {
 
 func hasPeerURL(n NodeFacts, m Member) bool { return nodeOf([]NodeFacts{n}, m) != "" }
 
-// isPeerOnly reports whether a member's client port rejects connections both before and after its peer port responded.
-// That is no sign of lost quorum: etcd binds its client ports before it serves peers (embed.StartEtcd), so a member that
-// waits for quorum lets a connection to its listen URL time out.
-func (p *clientPool) isPeerOnly(ctx context.Context, n NodeFacts, before answer, limit time.Duration) bool {
-	isRejected := func(a answer) bool { return a.dialErr != nil && !errors.Is(a.dialErr, context.DeadlineExceeded) }
-	return n.Endpoint.PeerAnswers && isRejected(before) && isRejected(p.askURL(ctx, n.Node, n.Endpoint.ClientURL, limit))
+// isPeerOnly reports whether a member runs while something stops the queries before they reach it: a wrong address, a
+// certificate or a firewall. That is no sign of lost quorum. etcd binds its client ports before it serves peers
+// (embed.StartEtcd), so a member that waits for quorum, or is frozen, accepts the connection and lets it time out.
+func (c *Collector) isPeerOnly(ctx context.Context, n NodeFacts, before answer, limit time.Duration) bool {
+	listens := len(n.Listeners) > 0 || slices.ContainsFunc(n.Ports, func(p PortFact) bool { return p.Listening })
+	if e := n.Endpoint; e.Answers || e.Denied || e.ClientURL == "" || !e.PeerAnswers && (!listens || !n.Service.Running()) {
+		return false
+	}
+	if _, moved := n.Moved(); moved || slices.ContainsFunc(n.Running, func(p ProcessFacts) bool { return p.StoppedState }) {
+		return false
+	}
+	// The member may have started or ended since it was probed.
+	if before.timedOut {
+		if e, err := c.clients.client(n.Node, n.Endpoint.ClientURL); err != nil || e.acceptsConnections(ctx, limit) {
+			return false
+		}
+	} else if again := c.clients.askURL(ctx, n.Node, n.Endpoint.ClientURL, limit); again.timedOut || again.facts.Answers {
+		return false
+	}
+	now, err := c.access.showService(ctx, n, limit)
+	if err != nil || !now.Seen() {
+		return true
+	}
+	return now.Up() && now.MainPID == n.Service.MainPID && now.Restarts == n.Service.Restarts
 }

@@ -179,6 +179,8 @@ type answer struct {
 	confirmed []Member
 	// dialErr is set if the connection or its TLS handshake failed.
 	dialErr error
+	// timedOut is set if the request for the status got neither a response nor an error.
+	timedOut bool
 }
 
 // ask puts all questions to the endpoint at once.
@@ -222,7 +224,7 @@ func (e *endpoint) ask(ctx context.Context, limit time.Duration) answer {
 		return e.call(ctx, limit, q)
 	})
 	if errs[0] != nil {
-		a.facts.Error = remote.Clean(errs[0].Error())
+		a.facts.Error, a.timedOut = remote.Clean(errs[0].Error()), errors.Is(errs[0], context.DeadlineExceeded)
 		if e.broken() {
 			a.dialErr = errs[0]
 		}

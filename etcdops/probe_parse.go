@@ -63,6 +63,7 @@ func (o probeOutput) fill(n *NodeFacts, cfg Config) material {
 	config, _ := decode(o.find("env.config")) // there is none before a server's first start
 	managed := nodeops.FillDistro(n, o.find("distro"), o.find("distro.version"), config)
 	n.Ports = parsePorts(o.find("ports"), etcdconf.ListenPorts(n.Env))
+	n.Listeners = parseListeners(o.find("ports"), findMemberPID(ownProcesses(parseProcesses(o.find("running")), n.Root), n.Service))
 	m.tools = o.fillVersions(&n.Versions)
 	o.fillDirs(n)
 	switch j := ParseJournal(o.find("journal")); {

@@ -1,6 +1,8 @@
 package etcdops
 
 import (
+	"cmp"
+	"net/netip"
 	"slices"
 	"strconv"
 	"strings"
@@ -76,6 +78,37 @@ func parsePorts(text []byte, wanted []PortFact) []PortFact {
 		}
 	}
 	return wanted
+}
+
+// findMemberPID returns the process of the node's member among those that an administrator has started; 0 if it is not clear.
+func findMemberPID(trusted []ProcessFacts, s ServiceFacts) int {
+	switch {
+	case slices.ContainsFunc(trusted, func(p ProcessFacts) bool { return p.PID == s.MainPID }):
+		return s.MainPID
+	case len(trusted) == 1 && s.Pod() && s.Running():
+		return trusted[0].PID
+	}
+	return 0
+}
+
+// parseListeners returns the addresses of one process in the lines that parsePorts reads, the lowest port first, because
+// that is the client port as a rule. Lines without an address or a process, as from /proc/net/tcp, give none.
+func parseListeners(text []byte, pid int) []string {
+	const most = 16
+	var sockets []netip.AddrPort
+	for line := range strings.Lines(string(text)) {
+		addr, process, _ := strings.Cut(strings.TrimSpace(line), " ")
+		socket, err := netip.ParseAddrPort(strings.Replace(addr, "*:", "0.0.0.0:", 1))
+		if _, owner := parseListener(process); err == nil && owner == pid && pid != 0 {
+			sockets = append(sockets, netip.AddrPortFrom(socket.Addr().Unmap().WithZone(""), socket.Port()))
+		}
+	}
+	slices.SortFunc(sockets, func(a, b netip.AddrPort) int { return cmp.Or(cmp.Compare(a.Port(), b.Port()), a.Compare(b)) })
+	var listeners []string
+	for _, socket := range sockets[:min(len(sockets), most)] {
+		listeners = append(listeners, socket.String())
+	}
+	return listeners
 }
 
 // parseListener reads users:(("etcd",pid=42,fd=3)) of ss, or etcd,pid=42, of

@@ -170,6 +170,7 @@
     peer-url: { do: [write-peer-url], do_not: [remove-listed] }
     peer-url-old: { do: [update-peer-url], do_not: [remove-listed] }
     client-url: { do: [fix-client-url], do_not: [rejoin-now] }
+    unapplied: { do: [undo-or-apply-edit], do_not: [rejoin-now] }
     moved: { do: [match-peer-url], do_not: [rejoin-now] }
     proxy: { do: [exempt-from-proxy, then-restart], do_not: [rejoin-now] }
 - id: lock-held
@@ -402,6 +403,7 @@
   do_not: [destroy-on-suspicion]
   variants:
     exits: { do: [read-exit], do_not: [destroy-on-suspicion] }
+    unqueried: { do: [check-own-query], do_not: [destroy-on-suspicion] }
     killed: { do: [look-for-oom, find-killer], do_not: [destroy-on-suspicion] }
 - id: quorum-lost
   remedy: unsafe-to-act

@@ -115,7 +115,7 @@ unguarded:
     issue-own-certs look-at-log look-for-oom look-for-release match-peer-url match-scheme measure-load migrate-v2 move-off-loopback new-serial other-snapshot
     raise-fd-limit read-exit read-reason readdress renew-certs repair-disk repair-others-first resume-run salvage-there save-before-mount
     set-join-option set-token snapshot-survivors start-second start-together stop-foreign try-newer unset-reset update-peer-url upgrade
-    upgrade-back upgrade-stepwise wait-or-promote write-peer-url
+    check-own-query undo-or-apply-edit upgrade-back upgrade-stepwise wait-or-promote write-peer-url
   diagnosis.dont.*: add-another assume-stopped auth-rebuild delete-db delete-in-data-dir delete-snapshots delete-wal disarm-first
     interrupt-quorum kill-blindly let-it-serve new-certs-before-clock newer-in-vain old-address-elsewhere rejoin-stranger remove-listed
     remove-without-quorum renew-same-names replace-on-bad-disk reset-again restart-survivor skip-hash-check start-there start-unjoined

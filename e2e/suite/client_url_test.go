@@ -64,7 +64,36 @@ func TestWrongAdvertisedClientURLs(t *testing.T) {
 	suite.Kept(t, w, w.Nodes(), before)
 }
 
-// TestUnqueriedClusterIsNotReplaced edits the client URLs of a running cluster, so that no config tells where it listens.
+// TestEditedURLs edits the URLs of a running cluster, so that no config tells where it listens.
+func TestEditedURLs(t *testing.T) {
+	t.Parallel()
+	w := quick(t)
+	for _, edit := range []string{
+		`/_CLIENT_URLS=/s|127.0.0.1|[::1]|g`,
+		`/_CLIENT_URLS=/s|=.*|=https://127.0.0.1:0|`,
+		`/_URLS=/s|127.0.0.1|[::1]|g`,
+	} {
+		for _, node := range w.Nodes() {
+			w.ssh(t, node, `sed -i.bak '`+edit+`' `+w.settings(node))
+		}
+		d := suite.Diagnose(t, w)
+		if d.State != "healthy" || d.Recommended.Procedure != "fix-cause" || !slices.Equal(listMisconfigured(d), w.Nodes()) {
+			t.Errorf("%s: want three healthy members with a wrong config, got %+v", edit, d)
+		}
+		if out := string(w.mustRun(t, "diagnose").Stdout); strings.Contains(out, "member update") || !strings.Contains(out, "without a restart") {
+			t.Errorf("%s:\n%s", edit, out)
+		}
+		refuses(t, w, "plan", "salvage")
+		for _, node := range w.Nodes() {
+			w.ssh(t, node, "mv "+w.settings(node)+".bak "+w.settings(node))
+		}
+	}
+	if d := suite.Diagnose(t, w); d.State != "healthy" || len(d.Causes) > 0 {
+		t.Errorf("after the edits were undone: %+v", d)
+	}
+}
+
+// TestUnqueriedClusterIsNotReplaced leaves a running cluster with configs by which no query succeeds.
 func TestUnqueriedClusterIsNotReplaced(t *testing.T) {
 	t.Parallel()
 	w := quick(t)
@@ -72,12 +101,25 @@ func TestUnqueriedClusterIsNotReplaced(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, node := range w.Nodes() {
-		w.ssh(t, node, `sed -i.bak '/_CLIENT_URLS=/s|=.*|=https://127.0.0.1:0|' `+w.settings(node))
-	}
-	for _, args := range [][]string{{"plan", "salvage"}, {"plan", "restore", "--snapshot", archive}} {
-		if a := refuses(t, w, args...); !strings.Contains(string(a.Stderr), "the cluster may have quorum") {
-			t.Errorf("%q is refused for another reason: %s", args, a.Stderr)
+	for _, edit := range []string{
+		`/_CLIENT_URLS=/s|https:|http:|g`,
+		`/^ETCD.*\(CACERT\|CA_FILE\)=/d`,
+	} {
+		for _, node := range w.Nodes() {
+			w.ssh(t, node, `sed -i.bak '`+edit+`' `+w.settings(node))
+		}
+		d := suite.Diagnose(t, w)
+		if out := string(w.mustRun(t, "diagnose").Stdout); d.State != "unknown" || strings.Contains(out, "uorum lost") || strings.Contains(out, "Writes fail") ||
+			!slices.Contains([]string{"none", "fix-cause"}, d.Recommended.Procedure) {
+			t.Errorf("%s: %s, recommended %s:\n%s", edit, d.State, d.Recommended.Procedure, out)
+		}
+		for _, args := range [][]string{{"plan", "salvage"}, {"plan", "restore", "--snapshot", archive}} {
+			if a := refuses(t, w, args...); !strings.Contains(string(a.Stderr), "the cluster may have quorum") {
+				t.Errorf("%s: %q is refused for another reason: %s", edit, args, a.Stderr)
+			}
+		}
+		for _, node := range w.Nodes() {
+			w.ssh(t, node, "mv "+w.settings(node)+".bak "+w.settings(node))
 		}
 	}
 }

@@ -40,6 +40,7 @@ func findCauses(view clusterView) *causeBuilder {
 	}
 	checkExchanged(causes, nodes)
 	checkPeerURLs(causes, f, data.hashes, nodes)
+	checkUnappliedURLs(causes, view)
 	checkClientURLs(causes, view)
 	checkDistro(causes, view)
 	checkNetwork(causes, f)
@@ -84,10 +85,12 @@ func blameNobody(causes *causeBuilder, nodes nodeList) {
 		}
 		u := c.facts.Service
 		f := finding{cause: "unknown", node: c.facts.Node, confidence: etcdops.Possible}
-		if u.Running() {
+		words := lastWords(c)
+		if e := c.facts.Endpoint; e.PeerOnly {
+			f.variant, words = "unqueried", []etcdops.Evidence{{Source: "status", Node: c.facts.Node, Text: e.ClientURL + ": " + e.Error}}
+		} else if u.Running() {
 			f.variant = "silent"
 		}
-		words := lastWords(c)
 		if u.Seen() {
 			words = append(words, wordEvidence("unit", c.facts.Node, describeService(u)))
 		}
@@ -117,13 +120,13 @@ func quoteFatalLine(causes *causeBuilder, c *nodeCase, line etcdops.Evidence) {
 // on its way.
 func (c *nodeCase) isFaultless() bool {
 	e := c.facts.Endpoint
-	return c.notNeeded || c.facts.Unasked() || e.Answers || e.Learner || c.member.Learner || c.member.Unstarted() && c.listed || c.onItsWay
+	return c.notNeeded || c.facts.Unasked() || e.Answers || e.Learner || c.member.Learner || c.member.Unstarted() && c.listed || c.onItsWay && !e.PeerOnly
 }
 
 // blameQuorum says that quorum is lost, or may be, once it is known who could be asked.
 func blameQuorum(causes *causeBuilder, view clusterView, seats seatList) {
 	// Of a cluster that nobody saw nothing is known.
-	if view.nodes.isAnyReachable() && !view.quorum.Holds && !view.data.servesEmpty() && !view.cluster.separate && view.formed {
+	if !seats.mayHideQuorum(view.quorum) && view.nodes.isAnyReachable() && !view.quorum.Holds && !view.data.servesEmpty() && !view.cluster.separate && view.formed {
 		sure := etcdops.Certain
 		if seats.countUnseen(view.quorum) > 0 {
 			sure = etcdops.Possible

@@ -96,14 +96,22 @@ func (seats seatList) listWith(p prospect) []string {
 	}).listNodes()
 }
 
-// countUnseen counts the voters that nobody could look at, where they could make up a
+// isUnqueried reports whether the member runs, and may vote, but could not be queried.
+func (s *seat) isUnqueried() bool { return s.node != nil && s.node.facts.Endpoint.PeerOnly }
+
+// countUnseen counts the voters that nobody could look at or query, where they could make up a
 // quorum with the healthy ones: that quorum is lost is not proved then.
 func (seats seatList) countUnseen(quorum etcdops.Quorum) int {
-	n := len(seats.voters().with(unseen, elsewhere))
+	n := len(seats.voters().filter(func(s *seat) bool { return s.prospect == unseen || s.prospect == elsewhere || s.isUnqueried() }))
 	if (majority.Tally{Voters: quorum.Voters, Healthy: quorum.Healthy, Unseen: n}).IsLost() {
 		return 0
 	}
 	return n
+}
+
+// mayHideQuorum reports whether no quorum was seen, and members that run without being queried could be part of one.
+func (seats seatList) mayHideQuorum(quorum etcdops.Quorum) bool {
+	return !quorum.Holds && seats.countUnseen(quorum) > 0 && slices.ContainsFunc(seats.voters(), (*seat).isUnqueried)
 }
 
 // listLearners returns the members that do not vote yet.

@@ -156,7 +156,9 @@ func (ch repairChooser) withoutQuorum(sources *sourceChooser) etcdops.Recommenda
 	if r, ok := ch.recommendRenewal("renew-all"); ok {
 		return r
 	}
-	switch {
+	switch unqueried := voters.filter((*seat).isUnqueried).listNodes(); {
+	case ch.seats.mayHideQuorum(ch.quorum):
+		return ch.reachFirst(unqueried)
 	case len(voters.with(doubtful)) > 0:
 		return unsafeTo("hashes-undecided", "nodes", ch.seats.listWith(doubtful))
 	case up >= needed && down == 0 && fix == 0:
@@ -178,6 +180,15 @@ func (ch repairChooser) withoutQuorum(sources *sourceChooser) etcdops.Recommenda
 		return ch.describeFailing(ch.seats.listWith(failing))
 	}
 	return ch.oldMajorityGone(sources)
+}
+
+// reachFirst advises on members that run, and may have a quorum that could not be seen. Even a restart could end it.
+func (ch repairChooser) reachFirst(nodes []string) etcdops.Recommendation {
+	explained := slices.DeleteFunc(slices.Clone(nodes), func(node string) bool { return len(ch.causes.listOutside(node)) == 0 })
+	if len(explained) > 0 {
+		return act(etcdops.ProcedureFixCause, explained, "fix-only", "cause", ch.causes.nameOutside(explained[0]))
+	}
+	return unsafeTo("unqueried", "nodes", nodes)
 }
 
 // describeFailing advises on members that are down for no known reason. One that is still shutting down has not failed

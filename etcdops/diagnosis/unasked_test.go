@@ -41,3 +41,25 @@ func TestUnreadSettings(t *testing.T) {
 	// One that is stopped is down, whatever can be read.
 	check(t, verdictCase{"", brokenBy(3, func(f *etcdops.Facts) { stopped(f, 2); unread(f, 2) }), degraded, "bad-config master-2", fixCause, "master-2", false})
 }
+
+// Whatever the other members do, quorum is lost only if those that cannot be queried could not have one.
+func TestUnqueriedMembers(t *testing.T) {
+	for unqueried := range 4 {
+		for _, wiped := range []bool{false, true} {
+			f := brokenBy(3, func(f *etcdops.Facts) {
+				for i := range f.Nodes {
+					if n := &f.Nodes[i]; i < unqueried {
+						n.Endpoint = etcdops.EndpointFacts{ClientURL: n.Endpoint.ClientURL, Asked: true, Error: "TLS: bad certificate", PeerOnly: true}
+					} else if stopped(f, i+1); wiped {
+						badDB(f, i+1)
+					}
+				}
+			})()
+			v := Diagnose(f)
+			if said := describe(v); unqueried < 2 && v.State != lost ||
+				unqueried >= 2 && (v.State != unknown || v.Recommended.Procedure != none || strings.Contains(said, "lost") || !strings.Contains(said, "cannot be queried")) {
+				t.Errorf("%d unqueried, the others corrupt: %t: %s", unqueried, wiped, said)
+			}
+		}
+	}
+}

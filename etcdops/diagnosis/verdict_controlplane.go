@@ -78,7 +78,7 @@ func addManifestActions(v *etcdops.Verdict, result planecheck.Result) {
 func doubtLostQuorum(v *etcdops.Verdict, blocking []planecheck.Finding) {
 	misdirected := slices.ContainsFunc(blocking, func(f planecheck.Finding) bool { return f.ID == "endpoint-wrong" })
 	reads := slices.ContainsFunc(v.Kubernetes.Nodes, func(n etcdops.KubernetesNode) bool { return n.API == etcdops.ClaimWorking })
-	if v.State == etcdops.ClusterQuorumLost && misdirected && reads {
+	if (v.State == etcdops.ClusterQuorumLost || v.State == etcdops.ClusterUnknown && !v.Quorum.Holds) && misdirected && reads {
 		v.State, v.NoWritesSince, v.Headline = etcdops.ClusterUnknown, time.Time{}, msg.M("plane.head.misdirected")
 		v.Causes = slices.DeleteFunc(v.Causes, func(c etcdops.Cause) bool { return c.ID == causeQuorumLost })
 		for i, c := range v.Causes {

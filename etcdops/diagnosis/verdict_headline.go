@@ -88,7 +88,7 @@ func describeDegraded(f etcdops.Facts, nodes nodeList, seats seatList, args []an
 			unasked++
 			continue
 		}
-		if s.State == etcdops.StateNoAccess {
+		if s.State == etcdops.StateNoAccess || s.isUnqueried() && s.State == etcdops.StateNotAnswering {
 			closed++
 			continue
 		}

@@ -23,8 +23,8 @@ diagnosis.head.quorum-unseen:
   other: "Quorum is unknown: {{.healthy}} of {{.voters}} voting members healthy, {{.needed}} needed, {{.n}} could not be checked."
 diagnosis.head.learning: "All voting members are healthy. Still a learner: {{.learners}}. Quorum holds: {{.healthy}} healthy, {{.needed}} needed."
 diagnosis.head.closed:
-  one: "Quorum holds: {{.healthy}} healthy, {{.needed}} needed. {{.writes}} State unknown for {{.n}} member: its node could not be checked."
-  other: "Quorum holds: {{.healthy}} healthy, {{.needed}} needed. {{.writes}} State unknown for {{.n}} members: their nodes could not be checked."
+  one: "Quorum holds: {{.healthy}} healthy, {{.needed}} needed. {{.writes}} State unknown for {{.n}} member: it could not be checked."
+  other: "Quorum holds: {{.healthy}} healthy, {{.needed}} needed. {{.writes}} State unknown for {{.n}} members: they could not be checked."
 diagnosis.head.split: "Members report different clusters or leaders. Change nothing until you know which is right."
 diagnosis.head.separate: "These nodes belong to {{.clusters}} separate clusters. This is not an etcd fault: fix the cluster file."
 diagnosis.head.empty: "An almost empty cluster has replaced the real one. The data is on {{.nodes}}, where etcd is down. Do not start it there."

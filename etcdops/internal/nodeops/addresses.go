@@ -59,7 +59,8 @@ func (n NodeFacts) findMissingAddresses() []netip.Addr {
 				continue
 			}
 			ip, err := netip.ParseAddr(u.Hostname())
-			if err == nil && !ip.IsLoopback() && !ip.IsUnspecified() && !slices.Contains(gone, ip) && !n.HasAddress(ip.String()) {
+			isOnlyEdited := len(n.Listeners) > 0 && !n.hasSocketOn(u.Hostname())
+			if err == nil && !ip.IsLoopback() && !ip.IsUnspecified() && !slices.Contains(gone, ip) && !n.HasAddress(ip.String()) && !isOnlyEdited {
 				gone = append(gone, ip)
 			}
 		}

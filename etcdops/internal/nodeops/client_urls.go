@@ -4,16 +4,14 @@ import (
 	"net"
 	"net/url"
 	"slices"
-
-	"github.com/novatui/novatui/etcdops/internal/etcdconf"
 )
 
 // maxFallbackURLs bounds the connections that one node's config can cause.
 const maxFallbackURLs = 8
 
-// ListFallbackURLs returns where else to query a member that does not respond at its advertised client URL: at its
-// listen URLs, with loopback last because other nodes cannot use it. The list is empty if the config shows that etcd
-// listens at the advertised URL, which saves a second wait for a frozen member. DNS names are not resolved for that.
+// ListFallbackURLs returns where else to query a member that does not respond at its advertised client URL: where
+// it listens, with loopback last because other nodes cannot use it. The list is empty if etcd is known to
+// listen at the advertised URL, which saves a second wait for a frozen member. DNS names are not resolved for that.
 func ListFallbackURLs(n NodeFacts, advertised string) []string {
 	if n.Platform.Traits().Distro != nil { // A distribution generates both settings.
 		return nil
@@ -24,9 +22,9 @@ func ListFallbackURLs(n NodeFacts, advertised string) []string {
 		hosts = append(hosts, u.Hostname())
 	}
 	var external, loopback []string
-	for _, listener := range parseHTTPURLs(etcdconf.ListenClientURLs(n.Env)) {
+	for _, listener := range n.listClientListeners(advertised) {
 		candidates := []string{listener.Hostname()}
-		if listener.Hostname() == "" || net.ParseIP(listener.Hostname()).IsUnspecified() {
+		if isWildcard(listener.Hostname()) {
 			candidates = hosts
 		}
 		for _, host := range candidates {

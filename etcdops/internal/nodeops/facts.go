@@ -93,6 +93,8 @@ type NodeFacts struct {
 	Endpoint      EndpointFacts `json:"endpoint"`
 	// Running are the command lines of etcd processes on the node.
 	Running []ProcessFacts `json:"running,omitempty"`
+	// Listeners are the TCP addresses at which the member's process listens, as HOST:PORT; empty if unknown.
+	Listeners []string `json:"listeners,omitempty"`
 	// Asides are backups of earlier data directories, next to the current one.
 	Asides []string `json:"asides,omitempty"`
 	// Kept are files left by earlier runs: env file backups, markers next to the data directory, and the drop-in that
@@ -254,7 +256,7 @@ type EndpointFacts struct {
 	Denied bool `json:"denied,omitempty"`
 	// PeerAnswers is set if the peer port was queried and responded.
 	PeerAnswers bool `json:"peer_answers,omitempty"`
-	// PeerOnly is set if the peer port responds while the client URL rejects connections. The member may be voting.
+	// PeerOnly is set if the member runs, but no query gets through to it. Its peers may still reach it, and count its vote.
 	PeerOnly bool `json:"peer_only,omitempty"`
 	// Via is the node through whose tunnel the endpoint was queried, if its own node was unreachable.
 	Via string `json:"via,omitempty"`

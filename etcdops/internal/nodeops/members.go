@@ -39,7 +39,7 @@ func (n NodeFacts) OtherPeerURL(m Member) (listens, other bool) {
 	}) {
 		return false, false
 	}
-	return !listensAt(n, own) || listensAt(n, m.PeerURLs), true
+	return !listensAt(n, own) || listensAt(n, m.PeerURLs) || slices.ContainsFunc(parseHTTPURLs(m.PeerURLs), n.isListeningAt) && len(n.ListUnappliedURLs()) > 0, true
 }
 
 // listensAt reports whether the node's etcd is configured to listen for peers at one of urls.

@@ -186,7 +186,7 @@ func (n *node) checkEtcd() {
 	m, ok := n.cluster.verdict.MemberOn(n.host.Node)
 	switch {
 	case !ok || m.State == etcdops.StateNoEtcd:
-	case slices.Contains([]etcdops.MemberState{etcdops.StateUnknown, etcdops.StateUnreachable, etcdops.StateNoAccess, etcdops.StateLearner}, m.State):
+	case n.host.Endpoint.PeerOnly, slices.Contains([]etcdops.MemberState{etcdops.StateUnknown, etcdops.StateUnreachable, etcdops.StateNoAccess, etcdops.StateLearner}, m.State):
 		n.layers[etcdops.LayerEtcd] = etcdops.ClaimUnknown
 	default:
 		n.layers[etcdops.LayerEtcd] = claimOf(m.Healthy && len(n.host.Endpoint.Alarms) == 0)

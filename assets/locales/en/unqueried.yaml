@@ -1,0 +1,13 @@
+# Members that run, but not where their config says, or that cannot be queried.
+diagnosis.bad-config.unapplied.title: "listen URLs edited without a restart"
+diagnosis.bad-config.unapplied.said: "listen URLs were edited without a restart"
+diagnosis.bad-config.unapplied.why: "etcd listens at other addresses than {{.detail}} names. Its next start applies the edit."
+diagnosis.do.undo-or-apply-edit: "If the edit on {{.node}} is a mistake, undo it. Otherwise finish the change one member at a time, so that the others keep quorum."
+evidence.unapplied: "{{.path}} has {{.urls}}; the process listens on {{.listeners}}"
+diagnosis.unknown.unqueried.title: "cannot be queried"
+diagnosis.unknown.unqueried.said: "running, but cannot be queried"
+diagnosis.unknown.unqueried.they: "running, but cannot be queried"
+diagnosis.unknown.unqueried.why: "etcd is running, but a query from its own node does not get through. It may still vote and serve its clients."
+diagnosis.do.check-own-query: "On {{.node}}, check etcd's client URLs, the certificates that etcdctl uses, and the firewall."
+diagnosis.rec.unqueried: "etcd is running on {{.nodes}}, but cannot be queried, and may have quorum. Do not restart it or replace its data. Fix what stops the queries, then diagnose again."
+diagnosis.bad-config.unapplied.they: "listen URLs were edited without a restart"

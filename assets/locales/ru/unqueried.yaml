@@ -1,0 +1,13 @@
+# Members that run, but not where their config says, or that cannot be queried.
+diagnosis.bad-config.unapplied.title: "listen-URL изменены без перезапуска"
+diagnosis.bad-config.unapplied.said: "listen-URL изменены без перезапуска"
+diagnosis.bad-config.unapplied.why: "etcd слушает не те адреса, что указаны в {{.detail}}. Правка вступит в силу при следующем запуске."
+diagnosis.do.undo-or-apply-edit: "Если правка на {{.node}} ошибочна, отмените её. Иначе применяйте её по одному участнику, чтобы остальные сохраняли кворум."
+evidence.unapplied: "в {{.path}} указано {{.urls}}; процесс слушает {{.listeners}}"
+diagnosis.unknown.unqueried.title: "не удаётся опросить"
+diagnosis.unknown.unqueried.said: "запущен, но опросить его не удаётся"
+diagnosis.unknown.unqueried.they: "запущены, но опросить их не удаётся"
+diagnosis.unknown.unqueried.why: "etcd запущен, но запрос с его же узла до него не доходит. Возможно, он голосует и обслуживает клиентов."
+diagnosis.do.check-own-query: "Проверьте на {{.node}} клиентские URL etcd, сертификаты для etcdctl и файрвол."
+diagnosis.rec.unqueried: "etcd на {{.nodes}} запущен, но опросить его не удаётся; кворум, возможно, есть. Не перезапускайте его и не заменяйте данные. Устраните то, что мешает запросам, и повторите диагностику."
+diagnosis.bad-config.unapplied.they: "listen-URL изменены без перезапуска"
