@@ -80,7 +80,7 @@ func TestEditedURLs(t *testing.T) {
 		if d.State != "healthy" || d.Recommended.Procedure != "fix-cause" || !slices.Equal(listMisconfigured(d), w.Nodes()) {
 			t.Errorf("%s: want three healthy members with a wrong config, got %+v", edit, d)
 		}
-		if out := string(w.mustRun(t, "diagnose").Stdout); strings.Contains(out, "member update") || !strings.Contains(out, "without a restart") {
+		if out := string(w.Novatui(t.Context(), nil, "diagnose").Stdout); strings.Contains(out, "member update") || !strings.Contains(out, "without a restart") {
 			t.Errorf("%s:\n%s", edit, out)
 		}
 		refuses(t, w, "plan", "salvage")
@@ -109,7 +109,7 @@ func TestUnqueriedClusterIsNotReplaced(t *testing.T) {
 			w.ssh(t, node, `sed -i.bak '`+edit+`' `+w.settings(node))
 		}
 		d := suite.Diagnose(t, w)
-		if out := string(w.mustRun(t, "diagnose").Stdout); d.State != "unknown" || strings.Contains(out, "uorum lost") || strings.Contains(out, "Writes fail") ||
+		if out := string(w.Novatui(t.Context(), nil, "diagnose").Stdout); d.State != "unknown" || strings.Contains(out, "uorum lost") || strings.Contains(out, "Writes fail") ||
 			!slices.Contains([]string{"none", "fix-cause"}, d.Recommended.Procedure) {
 			t.Errorf("%s: %s, recommended %s:\n%s", edit, d.State, d.Recommended.Procedure, out)
 		}
