@@ -59,6 +59,12 @@ func (r copyReader) compareChosen(ctx context.Context, f *Facts, chosen []int) {
 	past := pastStates{clients: r.clients, facts: f, listed: map[pastState]history.Index{}}
 	for i, which := range chosen[1:] {
 		to := history.Compare(indexes[i+1], indexes[0])
+		if to.Line == history.Parted {
+			// Where the values cannot be read, the revisions decide.
+			_ = r.digestValues(ctx, f, list[which], indexes[i+1], listSuspects(indexes[i+1], indexes[0]))
+			_ = r.digestValues(ctx, f, list[chosen[0]], indexes[0], listSuspects(indexes[0], indexes[i+1]))
+			to = history.Compare(indexes[i+1], indexes[0])
+		}
 		if a, b := list[which], list[chosen[0]]; a.Empty != b.Empty && a.Kubernetes.Known() != b.Kubernetes.Known() && min(a.Revision, b.Revision) > 1 {
 			to = history.Relation{Line: history.Foreign} // without kube-system there is no UID that says so
 		}

@@ -7,7 +7,7 @@ import (
 	"github.com/novatui/novatui/etcdops/history"
 )
 
-// IndexAt lists the keys that the cluster served at a revision that is not compacted away yet.
+// IndexAt is IndexValues for what the cluster served at a revision that is not compacted away yet.
 func (c *Collector) IndexAt(ctx context.Context, f Facts, revision int64) (history.Index, error) {
 	served, ok := f.Served()
 	if !ok {
@@ -18,5 +18,9 @@ func (c *Collector) IndexAt(ctx context.Context, f Facts, revision int64) (histo
 	if err != nil {
 		return history.Index{}, err
 	}
-	return e.indexAt(ctx, indexLimit, served.Kubernetes, revision)
+	x, err := e.indexAt(ctx, indexLimit, served.Kubernetes, revision)
+	if err != nil {
+		return x, err
+	}
+	return x, e.digestValues(ctx, x, listLasting(x))
 }

@@ -1,6 +1,8 @@
 package etcdops
 
 import (
+	"errors"
+	"fmt"
 	"net"
 	"net/url"
 	"path/filepath"
@@ -12,6 +14,7 @@ import (
 	"go.etcd.io/etcd/server/v3/embed"
 
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/objects"
 )
 
 // startMember runs a single etcd in this process.
@@ -59,5 +62,47 @@ func TestLiveIndexDigestsLeasesAsTheFileDoes(t *testing.T) {
 	file.Changes[4].Digest = 0 // The namespace is no lease.
 	if !slices.Equal(live.Changes, file.Changes) {
 		t.Errorf("the member lists\n%+v\nand its file has\n%+v", live.Changes, file.Changes)
+	}
+}
+
+// Two members get the same writes with partly different values, so that every object has one revision in both.
+func TestDiffComparesValuesAcrossHistories(t *testing.T) {
+	t.Parallel()
+	var files, live [2]history.Index
+	var want []string
+	for side := range files {
+		member, e := startMember(t)
+		for i := range 3 * valuesPerRequest * valueReaders / 2 {
+			name, value := fmt.Sprintf("c%04d", i), strings.Repeat("x", i*37)
+			if side == 1 && i%7 == 0 {
+				want, value = append(want, name), value+"y"
+			} else {
+				value += "x"
+			}
+			if _, err := e.kv.Put(t.Context(), "/registry/configmaps/default/"+name, value); err != nil {
+				t.Fatal(err)
+			}
+		}
+		// Writing a value again changes nothing.
+		if _, err := e.kv.Put(t.Context(), fmt.Sprintf("/registry/configmaps/default/c%04d", 1+side), strings.Repeat("x", (1+side)*37+1)); err != nil {
+			t.Fatal(err)
+		}
+		member.Server.Backend().ForceCommit()
+		var errs [3]error
+		files[side], errs[0] = history.ReadIndex(filepath.Join(member.Config().Dir, "member/snap/db"))
+		live[side], errs[1] = e.index(t.Context(), time.Minute, history.Kubernetes{})
+		errs[2] = e.digestValues(t.Context(), live[side], listLasting(live[side]))
+		if err := errors.Join(errs[:]...); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for name, pair := range map[string][2]history.Index{"files": files, "members": live, "a file and a member": {files[0], live[1]}} {
+		var got []string
+		for _, o := range objects.Diff(pair[0], pair[1]).Changed {
+			got = append(got, o.Name)
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("%s: changed are %v, want %v", name, got, want)
+		}
 	}
 }

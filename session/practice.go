@@ -114,7 +114,7 @@ func (s *Session) DiffSince(ctx context.Context, f etcdops.Facts, tag string) (i
 	if err != nil {
 		return 0, objects.Difference{}, err
 	}
-	now, err := live.Index(ctx)
+	now, err := ReadLatestIndex(ctx, live)
 	if err != nil {
 		return 0, objects.Difference{}, fmt.Errorf("reading what the cluster serves: %w", err)
 	}

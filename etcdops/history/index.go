@@ -45,16 +45,21 @@ func (c Change) WithValue(value []byte) Change {
 	return c
 }
 
+// LeavesSameValue reports whether two changes of a key leave it with the same value. Two histories can write different
+// values at one revision, so the revisions decide only where a value was not read.
+func (c Change) LeavesSameValue(d Change) bool {
+	if c.Digest != 0 && d.Digest != 0 {
+		return c.Digest == d.Digest
+	}
+	return c.Revision == d.Revision && c.Created == d.Created && c.Version == d.Version
+}
+
 // MaxChanges bounds an index. A database of 1 GiB has some 130,000, and 8 GiB is the most that
 // etcd's documentation recommends.
 const MaxChanges = 1_200_000
 
 // ErrTooLarge says that a copy has more changes than can be compared.
 var ErrTooLarge = fmt.Errorf("more than %d changes", MaxChanges)
-
-// digested is how much of a value is looked at. Most objects are smaller; of larger ones the
-// length counts as well.
-const digested = 4 << 10
 
 // ReadIndex reads the index of a database file. Like Read it takes no lock and writes nothing.
 func ReadIndex(path string) (Index, error) {
@@ -97,13 +102,8 @@ func buildIndex(path string, prune func([]Change) []Change, readAll func(visit f
 	return x, err
 }
 
-func digestOf(value []byte) uint32 {
-	sum := crc32.ChecksumIEEE(value[:min(len(value), digested)])
-	if len(value) > digested {
-		sum ^= uint32(len(value)) //nolint:gosec // a length, mixed in
-	}
-	return max(sum, 1)
-}
+// digestOf is never 0, which stands for a value that was not read.
+func digestOf(value []byte) uint32 { return max(crc32.ChecksumIEEE(value), 1) }
 
 // The form in which an index travels: gzip around numbers as varints. A key is told by how much
 // of the one before it has, and the rest.

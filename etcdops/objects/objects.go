@@ -77,13 +77,13 @@ type Difference struct {
 	Added   []Object `json:"added"`
 }
 
-// Diff compares the objects of two copies of one Kubernetes. One is changed where it was written to at another
-// revision, which is what Kubernetes calls its resourceVersion.
+// Diff compares the objects of two copies of one Kubernetes. One is changed where its value differs; see
+// history.Change.LeavesSameValue.
 func Diff(from, to history.Index) Difference {
 	d := Difference{Removed: []Object{}, Changed: []Object{}, Added: []Object{}}
-	was := map[Object]int64{}
+	was := map[Object]history.Change{}
 	for _, o := range List(from) {
-		was[o.Object] = o.Change.Revision
+		was[o.Object] = o.Change
 	}
 	for _, o := range List(to) {
 		before, there := was[o.Object]
@@ -91,7 +91,7 @@ func Diff(from, to history.Index) Difference {
 		switch {
 		case !there:
 			d.Added = append(d.Added, o.Object)
-		case before != o.Change.Revision:
+		case !before.LeavesSameValue(o.Change):
 			d.Changed = append(d.Changed, o.Object)
 		}
 	}

@@ -36,29 +36,29 @@ func findDiscarded(end newest, path string, withKeys bool) (*workflows.Discarded
 	}, nil
 }
 
-// listPlainKeys returns the mod revision of each existing key that is neither an object nor the API server's own.
-func listPlainKeys(x history.Index) map[string]int64 {
-	registry, keys := objects.Registry(x), map[string]int64{}
+// listPlainKeys returns the last change of each existing key that is neither an object nor the API server's own.
+func listPlainKeys(x history.Index) map[string]history.Change {
+	registry, keys := objects.Registry(x), map[string]history.Change{}
 	for _, c := range x.Changes {
 		_, isObject := objects.Of(registry, c.Key)
 		isInternal := x.Kubernetes.Known() && (strings.HasPrefix(c.Key, registry+"/") || c.Key == "compact_rev_key")
 		if delete(keys, c.Key); !c.Deleted && !isObject && !isInternal {
-			keys[c.Key] = c.Revision
+			keys[c.Key] = c
 		}
 	}
 	return keys
 }
 
-func addPlainKeys(d *objects.Difference, from, to map[string]int64) {
+func addPlainKeys(d *objects.Difference, from, to map[string]history.Change) {
 	all := maps.Clone(from)
 	maps.Copy(all, to)
 	for _, key := range slices.Sorted(maps.Keys(all)) {
 		switch o := (objects.Object{Kind: "key", Name: shortenKey(key)}); {
-		case to[key] == 0:
+		case to[key].Revision == 0:
 			d.Removed = append(d.Removed, o)
-		case from[key] == 0:
+		case from[key].Revision == 0:
 			d.Added = append(d.Added, o)
-		case from[key] != to[key]:
+		case !from[key].LeavesSameValue(to[key]):
 			d.Changed = append(d.Changed, o)
 		}
 	}

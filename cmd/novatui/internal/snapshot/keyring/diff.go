@@ -48,8 +48,7 @@ func listCandidates(changed []objects.Object, x []history.Index) map[string]obje
 	for _, index := range x {
 		registry := objects.Registry(index)
 		for _, c := range index.Changes {
-			// The index of a live member has no values but the leases'. Whatever else is encrypted, Secrets are.
-			if !c.Encrypted && (c.Digest != 0 || !strings.HasPrefix(c.Key, registry+"/secrets/")) {
+			if !c.Encrypted {
 				continue
 			}
 			if o, ok := objects.Of(registry, c.Key); ok && isChanged[o] {
