@@ -131,6 +131,8 @@ func (c *Collector) collect(ctx context.Context, probes planeProbes) (Facts, err
 			},
 		}, func(_ int, fn func()) error { fn(); return nil })
 		f.ControlPlane, f.StarVault, f.Network = plane, vault, network
+		c.clients.awaitTakeover(ctx, &f)
+		c.access.findLostKeys(ctx, &f)
 		f.Took = Millis(time.Since(f.CollectedAt).Milliseconds())
 	}
 	return f, err

@@ -66,6 +66,7 @@ func writeVerdict(view clusterView, causes causeList, seats seatList, r etcdops.
 		v.NoWritesSince = noWritesSince(f, view.quorum, seats)
 	}
 	planeAdviser{facts: f, seats: seats}.addControlPlane(&v)
+	v.Threats = append(v.Threats, describeSilentKubelets(view, v.Kubernetes)...)
 	if layout := f.Platform().Traits().Distro; layout != nil {
 		rewordForDistro(f, view.nodes, &v, layout)
 	}

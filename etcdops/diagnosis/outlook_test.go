@@ -246,3 +246,12 @@ func TestSilentKubeletGetsTimeAfterARestart(t *testing.T) {
 		}
 	}
 }
+
+func TestSilentKubeletIsNoWarningBesideItsCause(t *testing.T) {
+	f := cluster(3)
+	f.Kubernetes.Nodes = []etcdops.Heartbeat{{Name: "w1", At: when}, {Name: f.Nodes[0].Node, At: when.Add(-time.Minute)}}
+	stopped(&f, 1)
+	if threats := Diagnose(f).Threats; len(threats) > 0 {
+		t.Errorf("got %v", threats)
+	}
+}

@@ -37,7 +37,6 @@ func listThreats(view clusterView, causes causeList, seats seatList, absent []st
 	}
 	platform := view.facts.Platform().Traits()
 	list = append(list, warnOfConfiguredMembers(view)...)
-	list = append(list, describeSilentKubelets(view)...)
 	requests := view.facts.Kubernetes.Requests
 	for _, r := range requests[:min(len(requests), enough)] {
 		list = append(list, msg.M("threat.request", "by", r.By, "name", r.Name, "client", platform.AdminClient))
@@ -51,10 +50,16 @@ func listThreats(view clusterView, causes causeList, seats seatList, absent []st
 	return list
 }
 
-// describeSilentKubelets names the nodes that have stopped reporting to Kubernetes. The kubelet of a control-plane node may
-// report through that node's own API server, and a node that was just probed is not lost.
-func describeSilentKubelets(view clusterView) []msg.Msg {
-	var explained, restarted, others []string
+// describeSilentKubelets names the nodes that have stopped reporting to Kubernetes, unless a fault on them explains that:
+// the kubelet of a control-plane node may report through that node's own API server. A node that was just probed is not lost.
+func describeSilentKubelets(view clusterView, k etcdops.KubernetesVerdict) []msg.Msg {
+	harmless := []etcdops.Layer{"", etcdops.LayerControllerManager, etcdops.LayerScheduler}
+	isBroken := func(c *nodeCase) bool {
+		return c.isControlPlaneDown() || slices.ContainsFunc(k.Nodes, func(n etcdops.KubernetesNode) bool {
+			return n.Node == c.facts.Node && !slices.Contains(harmless, n.BrokenLayer)
+		})
+	}
+	var restarted, others []string
 	mayBeLost := ""
 	for _, name := range view.facts.Kubernetes.SilentNodes() {
 		at := slices.IndexFunc(view.nodes, func(c *nodeCase) bool {
@@ -63,8 +68,7 @@ func describeSilentKubelets(view clusterView) []msg.Msg {
 		switch {
 		case at < 0:
 			others, mayBeLost = append(others, name), cmp.Or(mayBeLost, remote.Quote(name))
-		case view.nodes[at].isControlPlaneDown():
-			explained = append(explained, name)
+		case isBroken(view.nodes[at]):
 		case hasJustStarted(view.nodes[at].facts):
 			restarted = append(restarted, name)
 		default:
@@ -72,9 +76,6 @@ func describeSilentKubelets(view clusterView) []msg.Msg {
 		}
 	}
 	var list []msg.Msg
-	if len(explained) > 0 {
-		list = append(list, msg.M("threat.node-silent-symptom", "nodes", explained))
-	}
 	if len(restarted) > 0 {
 		list = append(list, msg.M("threat.node-silent-restarted", "nodes", restarted, "client", view.facts.Platform().Traits().Client))
 	}

@@ -118,6 +118,10 @@ type NodeFacts struct {
 	// if the file could not be read.
 	KeyFile  string   `json:"key_file,omitempty"`
 	KeyNames []string `json:"key_names,omitempty"`
+	// KeyCopies are the other files on the node that name a key which KeyFile lacks. KeyManifests are the copies of the
+	// API server's manifest that have an encryption configuration. Both are searched only where a key is missing.
+	KeyCopies    []string `json:"key_copies,omitempty"`
+	KeyManifests []string `json:"key_manifests,omitempty"`
 	// OpenShift is zero on other platforms.
 	OpenShift OpenShiftFacts `json:"openshift,omitzero"`
 	// Distro is zero except on K3s, RKE2 and k0s.

@@ -105,32 +105,6 @@ func (n *node) explainNoSigner(names ...string) msg.Msg {
 // kubeadmName returns the name of a file's certificate in `kubeadm certs renew`.
 func kubeadmName(file string) string { return strings.TrimSuffix(path.Base(file), ".crt") }
 
-// homeCopiesAdmin reports whether root's kubeconfig is a copy of admin.conf, possibly of an older one.
-func (n *node) homeCopiesAdmin() bool {
-	admin, _ := n.Cert(adminConfig)
-	home, _ := n.Cert(homeConfig)
-	return home.Subject != "" && home.Subject == admin.Subject && home.Server == admin.Server
-}
-
-// refreshHomeCopy returns the command that replaces root's copy of admin.conf, and whether that copy has expired.
-func (n *node) refreshHomeCopy() (line string, stale bool) {
-	admin, _ := n.Cert(adminConfig)
-	home, expired := n.findExpired(homeConfig)
-	file := remote.Quote(home.Path)
-	return "cp -p " + file + " " + remote.Quote(n.backupOf(home.Path)) + " && cp " + remote.Quote(admin.Path) + " " + file, expired && n.homeCopiesAdmin()
-}
-
-// warnOfStaleCopies covers the copies of admin.conf that kubeadm has not renewed with it. Only kubectl reads them.
-func (c *cluster) warnOfStaleCopies() (warnings []msg.Msg) {
-	for _, n := range c.nodes {
-		_, adminExpired := n.findExpired(adminConfig)
-		if line, stale := n.refreshHomeCopy(); stale && !adminExpired && n.hasKubeadmCerts() {
-			warnings = append(warnings, msg.M("threat.stale-kubeconfig", "node", n.Name, "line", line))
-		}
-	}
-	return warnings
-}
-
 func (n certCheck) checkLeafCerts() {
 	var expired []controlplane.Cert
 	var names, readers, stopped []string

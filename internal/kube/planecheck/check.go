@@ -63,13 +63,14 @@ func Check(f etcdops.Facts, v etcdops.Verdict, keepDown ...string) Result {
 	r := Result{Renewal: planRenewal(c.nodes), EtcdManifests: map[string][]action.Action{}}
 	for _, n := range c.nodes {
 		n.check()
+		n.fixHomeCopyToo()
 		n.renderCommands()
 		r.EtcdManifests[n.Name] = n.etcdManifest
 		r.Findings, r.Consequences = append(r.Findings, n.findings...), append(r.Consequences, n.listConsequences()...)
 	}
 	r.Findings = append(r.Findings, c.checkRefusal()...)
 	slices.SortStableFunc(r.Findings, func(a, b Finding) int { return rank(a) - rank(b) })
-	r.Kubernetes, r.Threats = c.claim(), slices.Concat(c.warnOfExpiry(), c.warnOfStaleCopies(), c.warnOfRenaming(), c.warnOfTimeouts())
+	r.Kubernetes, r.Threats = c.claim(), slices.Concat(c.warnOfExpiry(), c.warnOfStaleCopies(), c.warnOfRenaming(), c.warnOfTimeouts(), c.warnOfStaleLeases())
 	return r
 }
 

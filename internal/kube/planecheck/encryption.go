@@ -19,8 +19,9 @@ func (n componentCheck) checkEncryption() bool {
 		return false
 	}
 	var missing []string
-	if _, configured := m.Flag("encryption-provider-config"); !configured || len(n.host.KeyNames) > 0 {
-		missing = slices.DeleteFunc(slices.Clone(n.cluster.facts.ControlPlane.Keys), func(key string) bool { return encryption.MayHaveKey(n.host.KeyNames, key) })
+	_, configured := m.Flag("encryption-provider-config")
+	if !configured || len(n.host.KeyNames) > 0 {
+		missing = n.cluster.facts.ListMissingKeys(n.host.KeyNames)
 	}
 	attempt, _ := n.Attempt(controlplane.APIServer)
 	logged := recognize(attempt.Log, speaker.APIServer, "encryption-key-missing")
@@ -34,11 +35,25 @@ func (n componentCheck) checkEncryption() bool {
 		f.citeWords("etcd", msg.M("evidence.encrypted", "missing", missing, "path", file, "keys", n.host.KeyNames))
 	}
 	f.citeLog(controlplane.APIServer, logged)
+	if !configured {
+		f.Do = []msg.Msg{msg.M("plane.encryption.no-flag", "path", m.Path, "manifests", n.host.KeyManifests)}
+	}
+	f.Do = append(f.Do, n.locateKeys(missing)...)
+	return true
+}
+
+// locateKeys says where keys of the missing names were seen, or else where to look.
+func (n componentCheck) locateKeys(missing []string) (places []msg.Msg) {
+	if len(n.host.KeyCopies) > 0 {
+		places = append(places, msg.M("plane.encryption.other", "node", n.Name, "path", n.host.KeyCopies))
+	}
 	for _, other := range n.cluster.nodes {
 		if len(missing) > 0 && !slices.ContainsFunc(missing, func(key string) bool { return !encryption.MayHaveKey(other.host.KeyNames, key) }) {
-			f.Do = append(f.Do, msg.M("plane.encryption.other", "node", other.host.Node, "path", other.host.KeyFile))
-			break
+			return append(places, msg.M("plane.encryption.other", "node", other.host.Node, "path", other.host.KeyFile))
 		}
 	}
-	return true
+	if len(places) == 0 {
+		return []msg.Msg{msg.M("plane.encryption.search")}
+	}
+	return places
 }
