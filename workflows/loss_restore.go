@@ -31,6 +31,7 @@ func stateRestoreLoss(in *planning.Input) dataloss.Statement {
 	s.Summary, s.Seen.Revision = describeWritesAfter(in, s.After), source.Revision
 	s.Details = listRestoreDetails(in, goes)
 	chosen, compared := stays(in.Facts)
+	s.Seen.ByHeartbeat = compared && chosen.HasOldLeases() && chosen.CurrentAt.IsZero()
 	s = widenByReplaced(in, s, stays, goes)
 	if s.Kind == dataloss.AtMost && s.AfterRevision == 0 && source.Revision > 0 && taken.IsZero() {
 		s = boundByTime(s, taken) // Only the file's own time is left, and a copy has a later one than its data.

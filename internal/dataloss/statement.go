@@ -56,6 +56,8 @@ type Seen struct {
 	Writes int64 `json:"-"`
 	// Revision is that of the data which stays, where that was read.
 	Revision int64 `json:"-"`
+	// ByHeartbeat means that the data which stays is dated by a Kubernetes heartbeat from well before its file was written.
+	ByHeartbeat bool `json:"-"`
 	// None means that the data which stays is the newest that was found, and was current when the writes stopped.
 	None bool `json:"none"`
 	// OnlyAbandoned is None, except for a renamed data directory whose history an earlier repair or rollback has abandoned.

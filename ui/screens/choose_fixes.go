@@ -154,7 +154,7 @@ func (f fix) formatLoss(p *text.Printer, loss dataloss.Statement, now time.Time)
 		return cell{p.T("loss.label.unchecked"), theme.Dim}
 	case !loss.IsLabelABound():
 	case !loss.After.IsZero() && age >= 10*time.Minute: // Younger data of two sources would get the same label.
-		isBound := loss.Reason.ID == "loss.reason.none-seen"
+		isBound := loss.Reason.ID == "loss.reason.none-seen" || loss.Seen.ByHeartbeat
 		if !isBound { // Yesterday's backup is 24h old for a quarter of an hour.
 			age -= age / 100
 		}

@@ -94,7 +94,7 @@ func (d *Diagnose) findSelected() member {
 
 // aim points at the first member that needs a look, until the operator has
 // chosen one. Where all are healthy, that is the one of the first cause: a wrong
-// clock, say, whose evidence the next key shows.
+// clock, say, whose evidence the next key shows. Without a cause it is the one that the fix is for.
 func (d *Diagnose) aim() {
 	rows := d.rows()
 	d.selected = d.findSelected().makeKey()
@@ -107,8 +107,12 @@ func (d *Diagnose) aim() {
 			return
 		}
 	}
+	var nodes []string
 	for _, c := range d.s.Verdict.Causes {
-		if i := slices.IndexFunc(rows, func(r member) bool { return r.node == c.Node }); i >= 0 {
+		nodes = append(nodes, c.Node)
+	}
+	for _, node := range append(nodes, d.s.Verdict.Recommended.Nodes...) {
+		if i := slices.IndexFunc(rows, func(r member) bool { return r.node == node }); i >= 0 {
 			d.selected = rows[i].makeKey()
 			return
 		}

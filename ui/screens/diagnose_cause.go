@@ -55,7 +55,7 @@ func (v causeView) renderCauses(selected member, w, h int) []string {
 	if len(blocks) == 0 {
 		blocks = append(blocks, block{lines: v.Paragraph(theme.Plain, v.verdict.Second, w, wholeText)})
 	}
-	blocks = append(blocks, block{lines: v.renderWarnings(w), rank: 1, min: 1, width: w})
+	blocks = append(blocks, block{lines: v.renderThreats(w), rank: 2, min: 1, width: w}, block{lines: v.renderWarnings(w), rank: 1, min: 1, width: w})
 	if v.facts.Usage.Measured() {
 		blocks = append(blocks, block{lines: dashboard.Renderer{Painter: v.Painter}.RenderQuota(v.facts.Usage, w), rank: len(blocks) + 2})
 	}
@@ -71,6 +71,23 @@ func (v causeView) renderCauses(selected member, w, h int) []string {
 		blocks = append(blocks, block{lines: v.fitCard(selected, w, h-measureBlocks(blocks)-1, max(0, min(logtail.MaxLines, h-minPanelHeight))), rank: len(blocks) + 2, whole: len(v.verdict.Causes) > 0, width: w})
 	}
 	return pack(v.Painter, h, blocks...)
+}
+
+// renderThreats returns the warnings about a healthy cluster in which no cause was found. They are the reason for its fix.
+func (v causeView) renderThreats(w int) (lines []string) {
+	if v.superseded || v.verdict.State != etcdops.ClusterHealthy || len(v.verdict.Causes) > 0 {
+		return nil
+	}
+	caution := v.T.S(theme.Warn, v.T.Glyph(theme.Caution)) + " "
+	warnings := slices.Concat(v.verdict.Threats, v.verdict.PotentialLoss.Warnings)
+	if v.verdict.Recommended.Procedure == etcdops.ProcedureRenew {
+		isOther := func(m msg.Msg) bool { return !strings.Contains(m.ID, "cert") }
+		warnings = append(slices.DeleteFunc(slices.Clone(warnings), isOther), slices.DeleteFunc(warnings, func(m msg.Msg) bool { return !isOther(m) })...)
+	}
+	for _, m := range warnings {
+		lines = append(lines, widget.Hang(caution, v.Paragraph(theme.Plain, m, w-text.Width(caution), wholeText))...)
+	}
+	return lines
 }
 
 // groupChains returns the chains, with those together whose roots read alike.

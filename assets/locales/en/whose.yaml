@@ -45,8 +45,8 @@ guard.newer-data-exists.lost:
   one: "{{.member}}{{if ne .member .node}} on {{.node}}{{end}} has {{.n}} object that is missing or older in the data that the cluster will use: {{.objects}}"
   other: "{{.member}}{{if ne .member .node}} on {{.node}}{{end}} has {{.n}} objects that are missing or older in the data that the cluster will use: {{.objects}}"
 guard.newer-data-exists.lost-since:
-  one: "{{.member}}{{if ne .member .node}} on {{.node}}{{end}} has {{.n}} object, changed after {{.since}}, that is missing or older in the data that the cluster will use: {{.objects}}"
-  other: "{{.member}}{{if ne .member .node}} on {{.node}}{{end}} has {{.n}} objects, changed after {{.since}}, that are missing or older in the data that the cluster will use: {{.objects}}"
+  one: "{{.member}}{{if ne .member .node}} on {{.node}}{{end}} has {{.n}} object, changed after the Kubernetes heartbeat of {{.since}}, that is missing or older in the data that the cluster will use: {{.objects}}"
+  other: "{{.member}}{{if ne .member .node}} on {{.node}}{{end}} has {{.n}} objects, changed after the Kubernetes heartbeat of {{.since}}, that are missing or older in the data that the cluster will use: {{.objects}}"
 guard.newer-data-exists.unread: "{{if .wiped}}the data directory on {{.node}} has no data to compare{{else}}the data on {{.node}} could not be compared{{if .why}} ({{.why}}){{end}}, so it may be newer. Its data directory is renamed and kept{{end}}"
 guard.newer-data-exists.foreign: "{{.node}} has a different Kubernetes from the one being kept: its objects remain only in the renamed data directory"
 guard.newer-data-exists.file:

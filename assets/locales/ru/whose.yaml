@@ -42,7 +42,7 @@ diagnosis.rec.fewer-there: "Оставьте данные работающего
 incident.impact.replaced: "Kubernetes показывает пустой кластер: ваших объектов нет, а всё созданное сейчас пропадёт."
 guard.restore-while-quorum.not-theirs: "у кворума не те данные, которые нужно сохранить"
 guard.newer-data-exists.lost: "у {{.member}}{{if ne .member .node}} на {{.node}}{{end}} есть объекты ({{.n}}), которые в итоговых данных кластера отсутствуют или устарели: {{.objects}}"
-guard.newer-data-exists.lost-since: "у {{.member}}{{if ne .member .node}} на {{.node}}{{end}} есть изменённые после {{.since}} объекты ({{.n}}), которые в итоговых данных кластера отсутствуют или устарели: {{.objects}}"
+guard.newer-data-exists.lost-since: "у {{.member}}{{if ne .member .node}} на {{.node}}{{end}} есть изменённые после heartbeat Kubernetes в {{.since}} объекты ({{.n}}), которые в итоговых данных кластера отсутствуют или устарели: {{.objects}}"
 guard.newer-data-exists.unread: "{{if .wiped}}в каталоге данных на {{.node}} нет данных для сравнения{{else}}данные на {{.node}} не удалось сравнить{{if .why}} ({{.why}}){{end}}, они могут быть новее. Каталог данных будет переименован и сохранён{{end}}"
 guard.newer-data-exists.foreign: "на {{.node}} не тот Kubernetes, который сохраняется: его объекты останутся только в переименованном каталоге данных"
 guard.newer-data-exists.file:

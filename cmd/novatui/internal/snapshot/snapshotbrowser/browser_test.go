@@ -3,6 +3,7 @@ package snapshotbrowser
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
@@ -64,5 +65,28 @@ func TestFileNameIsSafe(t *testing.T) {
 	got := nameFile(objects.Object{Kind: ".x", Namespace: "../..", Name: "a b\n$(c)" + strings.Repeat("n", 300)})
 	if !strings.HasPrefix(got, "x-..-..-a-b-c-n") || len(got) > 110 {
 		t.Errorf("got %q", got)
+	}
+}
+
+func TestNewestBackupComesFirst(t *testing.T) {
+	var facts etcdops.Facts
+	add := func(path string, kind history.Kind, minute int, descent history.Descent) *etcdops.Copy {
+		at := time.Date(2026, 12, 1, 11, minute, 0, 0, time.UTC)
+		c := etcdops.Copy{Copy: history.Copy{Node: "m1", Kind: kind, Path: path, Condition: history.Whole, Revision: int64(minute), Modified: at}}
+		c.Descent = descent
+		facts.Copies.List = append(facts.Copies.List, c)
+		return &facts.Copies.List[len(facts.Copies.List)-1]
+	}
+	add("empty", history.Aside, 59, "").Empty = true
+	add("renamed", history.Aside, 58, "")
+	add("51", history.Snapshot, 51, history.OfAncestor)
+	add("52", history.Snapshot, 52, history.OfOther)
+	add("53", history.Snapshot, 53, "")
+	var got []string
+	for _, s := range groupCopies(facts, nil) {
+		got = append(got, s.Copy.Path)
+	}
+	if strings.Join(got, " ") != "53 52 51 renamed empty" {
+		t.Error(got)
 	}
 }

@@ -1,6 +1,7 @@
 package snapshotbrowser
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"os"
@@ -93,8 +94,8 @@ func statFile(path string) (snapshotview.File, error) {
 	return snapshotview.File{Path: path, Size: info.Size(), Modified: info.ModTime().UnixNano()}, nil
 }
 
-// groupCopies returns the files on the nodes and the local ones, newest first, with identical ones on different nodes
-// as one.
+// groupCopies returns the files on the nodes and the local ones, the newest usable backup first, with identical ones on
+// different nodes as one.
 func groupCopies(facts etcdops.Facts, local []etcdops.Copy) []snapshotview.Snapshot {
 	reference, _ := facts.Copies.Reference()
 	served, _ := facts.Served()
@@ -121,7 +122,22 @@ func groupCopies(facts etcdops.Facts, local []etcdops.Copy) []snapshotview.Snaps
 			s.Since = &objects.Counts{Removed: c.Instead.Added, Changed: c.Instead.Changed, Added: c.Instead.Removed, Disks: c.Instead.Disks}
 		}
 	}
+	slices.SortStableFunc(all, func(a, b snapshotview.Snapshot) int {
+		return cmp.Or(cmp.Compare(rankByUse(a), rankByUse(b)), b.Copy.DateTaking().Compare(a.Copy.DateTaking()))
+	})
 	return all
+}
+
+// rankByUse puts the backups of this cluster before its data directories, and what should not be restored last. The
+// first row is the selected one.
+func rankByUse(s snapshotview.Snapshot) int {
+	switch c := s.Copy; {
+	case c.Condition != history.Whole || c.Empty || s.Foreign || c.Doubt.Reason != "":
+		return 2
+	case c.Kind != history.Snapshot:
+		return 1
+	}
+	return 0
 }
 
 // isReplica reports whether c is the same snapshot as s on a further node. Only intact files can be known to be.
