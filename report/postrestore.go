@@ -32,6 +32,9 @@ func followUpTodo(left workflows.FollowUp, flags string) []Todo {
 	for _, name := range left.Unmarked {
 		todo = append(todo, Todo{Text: msg.M("postrestore.todo.unmarked", "name", name, "quoted", remote.Quote(name))})
 	}
+	if left.NeedsBackup {
+		todo = append(todo, Todo{Text: msg.M("postrestore.todo.backup", "line", workflows.FormatBackupCommand(left.LastBackup, flags))})
+	}
 	return todo
 }
 

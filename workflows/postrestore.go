@@ -88,18 +88,25 @@ type FollowUp struct {
 	// Unmarked are the Node objects of the control plane that a postrestore registered again, which a kubelet does
 	// without their labels and taints.
 	Unmarked []string
+	// NeedsBackup says that the cluster has begun a history of which there is no backup yet. LastBackup is as in FindLastBackup.
+	NeedsBackup bool
+	LastBackup  string
 }
 
-// FollowUp returns what is left after the run, by the facts after it. It is zero after other procedures, and where a
-// postrestore cannot run.
+// FollowUp returns what is left after the run, by the facts after it. It is zero after other procedures, and has only
+// the backup where a postrestore cannot run.
 func (o Opened) FollowUp(f etcdops.Facts, v etcdops.Verdict) FollowUp {
 	procedure := o.Request.Procedure
 	restored := procedure == etcdops.ProcedureRestore || procedure == etcdops.ProcedureSalvage || procedure == etcdops.ProcedureRebuild
+	var left FollowUp
+	if restored {
+		left.NeedsBackup, left.LastBackup = true, FindLastBackup(append(v.PotentialLoss.ListSnapshots(f), o.Before.Facts.Snapshots()...))
+	}
 	if !restored && procedure != etcdops.ProcedurePostRestore || !canPostRestore(f, v) {
-		return FollowUp{}
+		return left
 	}
 	kubelets := findKubelets(f)
-	left := FollowUp{Offered: restored}
+	left.Offered = restored
 	left.Stale = slices.DeleteFunc(query.StaleNodes(f), func(name string) bool { return !isKubeNodeName(name) })
 	left.Workers = query.Without(query.HeartbeatNames(f.Kubernetes.Nodes), slices.Concat(query.KubeNames(f, kubelets), left.Stale))
 	if restored {

@@ -38,9 +38,10 @@ func TestFollowUp(t *testing.T) {
 		want      FollowUp
 	}{
 		"restore": {etcdops.ProcedureRestore, func(_, _ *etcdops.Facts) {}, FollowUp{
-			Offered: true, ControlPlanes: []string{"master-2"}, Kubelets: []string{"master-1", "master-2"}, Workers: workers, Stale: stale,
+			NeedsBackup: true,
+			Offered:     true, ControlPlanes: []string{"master-2"}, Kubelets: []string{"master-1", "master-2"}, Workers: workers, Stale: stale,
 		}},
-		"restore without a kubeconfig": {etcdops.ProcedureRestore, func(_, after *etcdops.Facts) { after.ControlPlane = controlplane.Facts{} }, FollowUp{}},
+		"restore without a kubeconfig": {etcdops.ProcedureRestore, func(_, after *etcdops.Facts) { after.ControlPlane = controlplane.Facts{} }, FollowUp{NeedsBackup: true}},
 		"rejoin":                       {etcdops.ProcedureRejoin, func(_, _ *etcdops.Facts) {}, FollowUp{}},
 		"postrestore that registered a node": {
 			etcdops.ProcedurePostRestore, func(before, _ *etcdops.Facts) { before.Kubernetes.Nodes = before.Kubernetes.Nodes[:3] },

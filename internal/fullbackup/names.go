@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/novatui/novatui/remote"
 )
 
 // The names of a full backup: etcd_snapshot_CLUSTER_TIME.db, and master_files_CLUSTER_TIME_NODE.tar.gz beside it.
@@ -69,4 +71,17 @@ func filterArchives(names []string, prefix string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
 		return !strings.HasPrefix(name, prefix) || !strings.HasSuffix(name, ArchiveSuffix)
 	})
+}
+
+// FormatSaveArgs returns the arguments with which `novatui backup` saves the next backup like one of this machine, and
+// beside it. It is empty for a file that novatui has not named.
+func FormatSaveArgs(snapshot string) string {
+	if !savedName.MatchString(filepath.Base(snapshot)) {
+		return ""
+	}
+	dir := remote.Quote(filepath.Dir(snapshot))
+	if len(ListArchives(snapshot)) > 0 {
+		return "--full " + dir
+	}
+	return dir
 }

@@ -32,6 +32,7 @@ postrestore.wait.cleanup: "the test objects to be deleted"
 postrestore.file.node: "YAML of Node {{.name}} (kubectl create -f recreates it)"
 
 postrestore.todo.offer: "Optional, for when pods or nodes look stale: let novatui {{if .planes}}restart the control plane on {{.planes}}, {{end}}{{if .kubelets}}restart the kubelets on {{.kubelets}}, {{end}}{{if or .planes .kubelets}}and {{end}}test Kubernetes with kubectl: `{{.line}}`"
+postrestore.todo.backup: "Take a backup of the restored cluster: `{{.line}}`"
 postrestore.todo.stale: "Nodes whose kubelet does not report: {{.count}}. Check them, and delete only those that are permanently lost; their YAML is saved first: `{{.line}}`"
 postrestore.todo.workers: "Restart the kubelet yourself on the other nodes: {{.nodes}}{{if .more}} and {{.more}} more{{end}}. On each, as root: `systemctl restart kubelet`"
 postrestore.todo.unmarked: "{{.name}} registered again without its labels and taints, so workloads may be scheduled on it. To mark it as a control-plane node: `kubectl label node {{.quoted}} node-role.kubernetes.io/control-plane= && kubectl taint node {{.quoted}} node-role.kubernetes.io/control-plane:NoSchedule`"

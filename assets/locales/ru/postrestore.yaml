@@ -32,6 +32,7 @@ postrestore.wait.cleanup: "удаление тестовых объектов"
 postrestore.file.node: "YAML объекта Node {{.name}} (kubectl create -f создаст его заново)"
 
 postrestore.todo.offer: "Необязательно; нужно, если состояние подов или узлов выглядит устаревшим. novatui {{if .planes}}перезапустит control plane на {{.planes}}, {{end}}{{if .kubelets}}перезапустит kubelet на {{.kubelets}}, {{end}}{{if or .planes .kubelets}}затем {{end}}проверит Kubernetes через kubectl: `{{.line}}`"
+postrestore.todo.backup: "Сделайте бэкап восстановленного кластера: `{{.line}}`"
 postrestore.todo.stale: "Объектов Node без сигнала от kubelet: {{.count}}. Проверьте эти узлы и удаляйте только потерянные навсегда; их YAML будет сохранён: `{{.line}}`"
 postrestore.todo.workers: "На остальных узлах перезапустите kubelet сами: {{.nodes}}{{if .more}} и ещё {{.more}}{{end}}. На каждом, от root: `systemctl restart kubelet`"
 postrestore.todo.unmarked: "{{.name}} зарегистрировался заново без меток и taint, и на него могут попасть поды приложений. Чтобы пометить его как узел control plane: `kubectl label node {{.quoted}} node-role.kubernetes.io/control-plane= && kubectl taint node {{.quoted}} node-role.kubernetes.io/control-plane:NoSchedule`"

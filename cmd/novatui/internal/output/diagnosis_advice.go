@@ -213,7 +213,11 @@ const maxSnapshotAge = 24 * time.Hour
 // writeSaveNow says how a snapshot is taken, where a quorum serves data that is worth it, and no outage comes first.
 func writeSaveNow(b *strings.Builder, d Diagnosis, pr *msg.Printer, id string, about ...any) {
 	if k := d.Kubernetes; d.Quorum.Holds && k.Data != etcdops.DataEmpty && k.State != etcdops.KubernetesDown {
-		b.WriteString(WrapSentence(pr.T(id, append(about, "command", strings.TrimSpace("novatui backup "+d.Origin.Flags()))...), "  ") + "\n")
+		last := ""
+		if at := slices.IndexFunc(d.backups, func(s snapshotOnNode) bool { return s.Node == etcdops.LocalNode }); at >= 0 {
+			last = d.backups[at].Path
+		}
+		b.WriteString(WrapSentence(pr.T(id, append(about, "command", workflows.FormatBackupCommand(last, d.Origin.Flags()))...), "  ") + "\n")
 	}
 }
 
