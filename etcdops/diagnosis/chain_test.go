@@ -157,8 +157,8 @@ func TestOnlyALostNodeIsToBeDeleted(t *testing.T) {
 		want    string
 		deletes bool
 	}{
-		"its etcd is down":       {func(f *etcdops.Facts) { badDB(f, 2) }, "do not delete", false},
-		"its API server is down": {func(f *etcdops.Facts) { f.Nodes[1].Readyz.Asked = true }, "do not delete", false},
+		"its etcd is down":       {func(f *etcdops.Facts) { badDB(f, 2) }, "", false},
+		"its API server is down": {func(f *etcdops.Facts) { f.Nodes[1].Readyz.Asked = true }, "", false},
 		"it responds":            {func(*etcdops.Facts) {}, "systemctl status kubelet", false},
 		"it does not respond":    {func(f *etcdops.Facts) { unreachable(f, 2) }, "systemctl status kubelet", true},
 	} {
@@ -167,7 +167,7 @@ func TestOnlyALostNodeIsToBeDeleted(t *testing.T) {
 		f.Kubernetes.Nodes[0].Name, f.Kubernetes.Nodes[0].At = "master-1", when
 		f.Kubernetes.Nodes[1].Name, f.Kubernetes.Nodes[1].At = "master-2", when.Add(-time.Hour)
 		said := msg.New("en").T("diagnosis.rec.with-note", "why", Diagnose(f).Threats, "note", "")
-		if !strings.Contains(said, c.want) || strings.Contains(said, "delete node master-2") != c.deletes {
+		if !strings.Contains(said, c.want) || strings.Contains(said, "master-2") != (c.want != "") || strings.Contains(said, "delete node master-2") != c.deletes {
 			t.Errorf("%s: %s", name, said)
 		}
 	}

@@ -99,6 +99,11 @@ func (seats seatList) listWith(p prospect) []string {
 // isUnqueried reports whether the member runs, and may vote, but could not be queried.
 func (s *seat) isUnqueried() bool { return s.node != nil && s.node.facts.Endpoint.PeerOnly }
 
+// isClosed reports whether the member may well serve, although its node or its client port refuses novatui.
+func (s *seat) isClosed() bool {
+	return s.State == etcdops.StateNoAccess || s.isUnqueried() && s.State == etcdops.StateNotAnswering
+}
+
 // countUnseen counts the voters that nobody could look at or query, where they could make up a
 // quorum with the healthy ones: that quorum is lost is not proved then.
 func (seats seatList) countUnseen(quorum etcdops.Quorum) int {

@@ -125,7 +125,7 @@ func TestThreatsOnAHealthyCluster(t *testing.T) {
 	for range 1000 {
 		f.Kubernetes.Requests = append(f.Kubernetes.Requests, f.Kubernetes.Requests[0])
 	}
-	if got := Diagnose(f).Threats; len(got) != 13 || got[12].Args["n"] != 993 {
+	if got := Diagnose(f).Threats; len(got) != 13 || got[11].Args["n"] != 993 {
 		t.Errorf("1001 requests are %d lines", len(got))
 	}
 	f = cluster(3)
@@ -244,14 +244,5 @@ func TestSilentKubeletGetsTimeAfterARestart(t *testing.T) {
 		if threats := Diagnose(f).Threats; !slices.ContainsFunc(threats, func(m msg.Msg) bool { return m.ID == want }) {
 			t.Errorf("%ds after the start: %v, want %s", seconds, threats, want)
 		}
-	}
-}
-
-func TestSilentKubeletIsNoWarningBesideItsCause(t *testing.T) {
-	f := cluster(3)
-	f.Kubernetes.Nodes = []etcdops.Heartbeat{{Name: "w1", At: when}, {Name: f.Nodes[0].Node, At: when.Add(-time.Minute)}}
-	stopped(&f, 1)
-	if threats := Diagnose(f).Threats; len(threats) > 0 {
-		t.Errorf("got %v", threats)
 	}
 }

@@ -228,7 +228,7 @@ func headlineWithClaims(f etcdops.Facts, v etcdops.Verdict) msg.Msg {
 		head.Args["writes"] = msg.M("plane.writes." + string(k.Writes))
 	}
 	switch {
-	case v.State == etcdops.ClusterDegraded && k.State == etcdops.KubernetesDown, v.State == etcdops.ClusterHealthy && f.Auth.APIDenied():
+	case (v.State == etcdops.ClusterDegraded || v.State == etcdops.ClusterUnknown) && k.State == etcdops.KubernetesDown, v.State == etcdops.ClusterHealthy && f.Auth.APIDenied():
 		return msg.M("plane.head.down-too", "etcd", head)
 	case v.State != etcdops.ClusterHealthy:
 		return head

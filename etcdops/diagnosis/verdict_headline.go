@@ -71,24 +71,21 @@ func headOfReplacement(replaced replacement) msg.Msg {
 // describeDegraded returns the headline while quorum holds: how many are down, or what else keeps
 // the cluster from being healthy.
 func describeDegraded(f etcdops.Facts, nodes nodeList, seats seatList, args []any) msg.Msg {
-	writes := msg.M(writesUnverified)
-	for _, c := range nodes {
-		for _, alarm := range c.facts.Endpoint.Alarms {
-			writes = msg.M("diagnosis.writes." + strings.ToLower(alarm))
-		}
-	}
+	writes := describeWrites(nodes)
 	args = append(args, "writes", writes)
 	// Of a member on a host that does not answer nobody has seen that it is down.
 	down, away, odd := 0, 0, 0
 	// A member without a node is that of an unreachable node that no member is known
 	// to have, or else nobody was asked about it.
 	lost, unasked, closed := 0, 0, 0
-	for _, s := range seats {
+	isRemoved := func(s *seat) bool { return s.State == etcdops.StateRemoved && !s.listed }
+	removed := seats.filter(isRemoved).listNodes()
+	for _, s := range seats.filter(func(s *seat) bool { return !isRemoved(s) }) {
 		if s.prospect == elsewhere {
 			unasked++
 			continue
 		}
-		if s.State == etcdops.StateNoAccess || s.isUnqueried() && s.State == etcdops.StateNotAnswering {
+		if s.isClosed() {
 			closed++
 			continue
 		}
@@ -107,7 +104,7 @@ func describeDegraded(f etcdops.Facts, nodes nodeList, seats seatList, args []an
 	}
 	both := min(lost, unasked)
 	unasked -= both
-	both += seats.countSpares()
+	both += seats.countSpares() + len(removed)
 	args = append(args, "total", number("of", len(seats)-both))
 	switch missing := down + away; {
 	case missing > 0:
@@ -115,13 +112,26 @@ func describeDegraded(f etcdops.Facts, nodes nodeList, seats seatList, args []an
 	case odd > 0:
 		return msg.M("diagnosis.head.differ", append(args, "n", odd, "count", number("count", odd))...)
 	}
-	if closed > 0 {
+	switch {
+	case closed > 0:
 		return msg.M("diagnosis.head.closed", append(args, "n", closed)...)
-	}
-	if unasked > 0 {
+	case unasked > 0:
 		return msg.M("diagnosis.head.unasked", "writes", writes, "unasked", unasked, "members", len(seats)-both)
+	case len(removed) > 0:
+		return msg.M("diagnosis.head.removed", append(args, "nodes", removed)...)
 	}
 	return msg.M("diagnosis.head.alarm", args...)
+}
+
+// describeWrites names the alarm that blocks writes, if there is one.
+func describeWrites(nodes nodeList) msg.Msg {
+	writes := msg.M(writesUnverified)
+	for _, c := range nodes {
+		for _, alarm := range c.facts.Endpoint.Alarms {
+			writes = msg.M("diagnosis.writes." + strings.ToLower(alarm))
+		}
+	}
+	return writes
 }
 
 // missingID is the headline for members that are down, and others on hosts that do not answer.

@@ -21,6 +21,7 @@ diagnosis.head.quorum-lost: "Quorum is lost: {{.healthy}} of {{.voters}} voting 
 diagnosis.head.quorum-unseen:
   one: "Quorum is unknown: {{.healthy}} of {{.voters}} voting members healthy, {{.needed}} needed, {{.n}} could not be checked."
   other: "Quorum is unknown: {{.healthy}} of {{.voters}} voting members healthy, {{.needed}} needed, {{.n}} could not be checked."
+diagnosis.head.removed: "Not in the member list: {{.nodes}}. Quorum holds: {{.healthy}} healthy, {{.needed}} needed. {{.writes}}"
 diagnosis.head.learning: "All voting members are healthy. Still a learner: {{.learners}}. Quorum holds: {{.healthy}} healthy, {{.needed}} needed."
 diagnosis.head.closed:
   one: "Quorum holds: {{.healthy}} healthy, {{.needed}} needed. {{.writes}} State unknown for {{.n}} member: it could not be checked."

@@ -31,6 +31,7 @@ diagnosis.head.quorum-unseen:
   few: "Неизвестно, есть ли кворум: исправных {{.healthy}} из {{.voters}}, нужно {{.needed}}, не удалось проверить {{.n}}."
   many: "Неизвестно, есть ли кворум: исправных {{.healthy}} из {{.voters}}, нужно {{.needed}}, не удалось проверить {{.n}}."
   other: "Неизвестно, есть ли кворум: исправных {{.healthy}} из {{.voters}}, нужно {{.needed}}, не удалось проверить {{.n}}."
+diagnosis.head.removed: "Нет в списке участников: {{.nodes}}. Кворум есть: исправных {{.healthy}}, нужно {{.needed}}. {{.writes}}"
 diagnosis.head.learning: "Все голосующие участники исправны. Пока learner: {{.learners}}. Кворум есть: исправных {{.healthy}}, нужно {{.needed}}."
 diagnosis.head.closed:
   one: "Кворум есть: исправных {{.healthy}}, нужно {{.needed}}. {{.writes}} Состояние {{.n}} участника неизвестно: его не удалось проверить."

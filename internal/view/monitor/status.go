@@ -179,7 +179,9 @@ func ConvertStates(cluster etcdops.ClusterState, kubernetes etcdops.KubernetesSt
 		return Replaced
 	case etcdops.ClusterHealthy, etcdops.ClusterDegraded:
 	default:
-		return Unknown
+		if kubernetes != etcdops.KubernetesDown {
+			return Unknown
+		}
 	}
 	switch {
 	case kubernetes == etcdops.KubernetesDown:

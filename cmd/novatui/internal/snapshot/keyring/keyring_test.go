@@ -38,7 +38,8 @@ func TestDiffIgnoresReencryption(t *testing.T) {
 		"encrypted for a first time": {plaintext, r.Rewritten, et.Rotated, 0, nil},
 		"another key and content":    {r.Values[et.SecretKey], r.Changed, et.Rotated, 1, nil},
 		"one key is missing":         {r.Values[et.SecretKey], r.Rewritten, et.Original, 1, []string{"encryption.diff.unknown"}},
-		"never encrypted":            {plaintext, plaintext, et.Rotated, 1, nil},
+		"never encrypted":            {plaintext, append(slices.Clone(plaintext), 0), et.Rotated, 1, nil},
+		"written again as it was":    {plaintext, plaintext, et.Rotated, 0, nil},
 	} {
 		newer := t.TempDir()
 		et.WriteArchive(t, newer+"/node.tar.gz", map[string]string{"etc/enc.yaml": c.config})
