@@ -59,7 +59,7 @@ func TestRootsKubeconfigFollowsAdminConf(t *testing.T) {
 	for _, damage := range []string{`sed -i 's/\(client-certificate-data: \)..../\1/'`, `sed -i 's/\(server: .*\):6443/\1:6444/'`} {
 		c.perform(on(damage + " " + adminLogin + "; cp " + adminLogin + " " + homeLogin + "; cp " + homeLogin + " /run/damaged; if " + plainKubectl + "; then exit 1; fi"))
 		c.requireOutput(repairCommand, "Repaired: etcd is healthy, and Kubernetes works")
-		c.perform(on(plainKubectl), operatorRuns("novatui rollback "+lastRun+" --confirm="+hosts.ClusterName+" || true"), on("cmp "+homeLogin+" /run/damaged"))
+		c.perform(on(plainKubectl), operatorRuns("novatui rollback "+lastRun+" --override 'rollback-serving=rollback-serving "+hosts.ClusterName+"'"), on("cmp "+homeLogin+" /run/damaged"))
 		c.requireOutput(repairCommand, "Repaired")
 	}
 
