@@ -100,14 +100,20 @@ func (x *run) shakenAt() time.Time {
 	return x.shaken
 }
 
-// isolate lets the wiped members start while they cannot see their peers, so that nobody turns them away.
+// isolate lets a wiped member start while it cannot see its peers, so that nobody turns it away. A second one stays down.
 func (x *run) isolate(ctx context.Context) error {
 	const lasts = 2 * time.Second
 	w, can := x.World.(Isolator)
 	if !can {
 		return fmt.Errorf("isolating members: %w", errors.ErrUnsupported)
 	}
-	return w.StartIsolated(ctx, x.listDamaged(), lasts)
+	wiped := x.listDamaged()
+	for _, node := range wiped[1:] {
+		if err := x.World.Break(ctx, "stop", node); err != nil {
+			return err
+		}
+	}
+	return w.StartIsolated(ctx, wiped[:1], lasts)
 }
 
 // readWALs returns the content of a node's WAL files.

@@ -141,7 +141,7 @@ func (x *run) prepare(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	const leases = "/registry/leases/" // the breaking itself writes some of them
+	const leases = "/registry/leases/"                  // the breaking itself writes some of them
 	const identity = "/registry/namespaces/kube-system" // Overwritten, it would make this another cluster.
 	var old []string
 	for _, key := range slices.Sorted(maps.Keys(archived)) {
@@ -168,7 +168,7 @@ func (x *run) prepare(ctx context.Context) error {
 		x.want = wanted{base: archived, exact: true}
 	}
 	x.want.isKept = func(w write) bool { return w.cluster != broken.cluster }
-	x.writer = &writer{isWary: x.s.Damage.Extra == Isolated, nodes: nodes, clients: x.clients, seed: x.s.Seed, old: chosen, fresh: true}
+	x.writer = &writer{nodes: nodes, clients: x.clients, seed: x.s.Seed, old: chosen, fresh: true}
 	x.watcher = &watcher{nodes: nodes, clients: x.clients}
 	x.units = unitFiles(fingerprint(x.World))
 	return nil

@@ -31,9 +31,6 @@ type writer struct {
 	clients map[string]*clientv3.Client
 	seed    uint64
 	old     []string // keys that exist, and may be written over
-	// isWary disregards what wiped members acknowledge in a history of their own, which has the same cluster ID.
-	isWary   bool
-	revision int64 // the highest that was acknowledged
 
 	mu     sync.Mutex
 	fresh  bool // also makes keys
@@ -63,8 +60,8 @@ func (w *writer) put(ctx context.Context, i int) {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 	r, err := w.clients[w.nodes[i%len(w.nodes)]].Put(ctx, a.key, a.value)
-	if a.seen = time.Now(); err == nil && (!w.isWary || r.Header.Revision > w.revision) {
-		a.acked, a.cluster, w.revision = true, r.Header.ClusterId, r.Header.Revision
+	if a.seen = time.Now(); err == nil {
+		a.acked, a.cluster = true, r.Header.ClusterId
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()

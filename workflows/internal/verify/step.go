@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -95,6 +96,25 @@ type progress struct {
 	patient time.Time
 	// isServing means that the operator was told of the end of the outage.
 	isServing bool
+	// brokenSince is since when a member has been seen to exit because of its data.
+	brokenSince time.Time
+}
+
+var errBrokenData = errors.New("a member keeps exiting because of its data")
+
+// isHopeless reports whether a member has been exiting because of its data for a while. To wait for the time limit would
+// only delay the next fix.
+func (e *progress) isHopeless(v etcdops.Verdict) bool {
+	isBroken := func(c etcdops.Cause) bool {
+		m, _ := v.MemberOn(c.Node)
+		return c.Data && c.Confidence == etcdops.Certain && m.State == etcdops.StateFailed && slices.Contains(e.expected, c.Node)
+	}
+	if !slices.ContainsFunc(v.Causes, isBroken) {
+		e.brokenSince = time.Time{}
+		return false
+	}
+	e.brokenSince = cmp.Or(e.brokenSince, time.Now())
+	return time.Since(e.brokenSince) > brokenLimit
 }
 
 const (
@@ -107,6 +127,8 @@ const (
 	muteLimit = 30 * time.Second
 	// reportLimit is how long nodes may take to report again: they do it every ten seconds.
 	reportLimit = 15 * time.Second
+	// brokenLimit outlasts one more start of a member that has just been given new data.
+	brokenLimit = 12 * time.Second
 )
 
 // poll collects facts once more, and reports whether everything is proved that can be.
@@ -123,6 +145,9 @@ func (vr Verifier) poll(ctx context.Context, x *engine.Exec, e *progress) (bool,
 	}
 	f, v := vr.Live.Latest()
 	e.seen = Cluster(vr.In, f, v, e.expected)
+	if e.isHopeless(v) {
+		return false, errBrokenData
+	}
 	silent := false
 	if OnlyUnverifiable(Missing(e.seen)) {
 		since := query.LastRevision(vr.In.Facts)
