@@ -1,11 +1,15 @@
 package suite_test
 
 import (
+	"bufio"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/creack/pty"
 
 	"github.com/novatui/novatui/e2e/suite"
 	"github.com/novatui/novatui/internal/testkit"
@@ -74,22 +78,25 @@ func TestQuorumLostDuringARejoin(t *testing.T) {
 func TestRepairAfterAKill(t *testing.T) {
 	labtest.OnlyMore(t)
 	var cases []labtest.Case
+	systemd, kubeadm, five := []string{"systemd"}, []string{"kubeadm"}, []string{"systemd", "--nodes", "5"}
 	for name, c := range map[string]struct {
-		fault, at, second string
-		nodes             []string
-		isResumed         bool
+		lab                     []string
+		fault, at, second, node string
+		isResumed               bool
 	}{
-		"no second fault":              {"corrupt-db", "step-done:remove/master-2", "", nil, true},
-		"a voter stops":                {"corrupt-db", "step-done:remove/master-2", "stop", []string{"master-3"}, true},
-		"the new member is corrupt":    {"corrupt-db", "step-done:caught-up/master-2", "corrupt-db", []string{"master-2"}, false},
-		"a salvaged member is corrupt": {"lose-quorum", "step-done:wait/master-2", "corrupt-db", []string{"master-2"}, true},
+		"no second fault":              {systemd, "corrupt-db", "step-done:remove/master-2", "", "", true},
+		"a voter stops":                {systemd, "corrupt-db", "step-done:remove/master-2", "stop", "master-3", true},
+		"one more of five is corrupt":  {five, "corrupt-db", "step-done:remove/master-2", "corrupt-db", "master-1", true},
+		"the new member is corrupt":    {systemd, "corrupt-db", "step-done:caught-up/master-2", "corrupt-db", "master-2", false},
+		"a salvaged member is corrupt": {systemd, "lose-quorum", "step-done:wait/master-2", "corrupt-db", "master-2", true},
+		"a salvaged pod is corrupt":    {kubeadm, "lose-quorum", "step-done:wait/master-2", "corrupt-db", "master-2", true},
 	} {
 		cases = append(cases, labtest.Case{Name: name, Traits: []string{name}, Run: func(t *testing.T) {
 			t.Parallel()
-			w := quick(t)
+			w := quickOf(t, c.lab[0], c.lab[1:]...)
 			keys, run := w.killRepair(t, c.fault, c.at)
 			if c.second != "" {
-				testkit.Must(t, w.Break(t.Context(), c.second, c.nodes...))
+				testkit.Must(t, w.Break(t.Context(), c.second, c.node))
 			}
 			w.says(t, 0, []string{"repair", "--confirm", w.Cluster()}, "Repaired")
 			suite.Kept(t, w, w.nodes, keys)
@@ -135,4 +142,33 @@ func TestRepairLeavesRunsToTheirOwners(t *testing.T) {
 	w.says(t, refused, repair, "novatui resume "+run)
 	w.says(t, 0, []string{"rollback", run, "--confirm", w.Cluster()})
 	w.says(t, 0, []string{"report", run}, "Failures, resumes and rollbacks", "Rolled back by run")
+}
+
+// TestRollbackOfARunThatEndsMeanwhile leaves the rollback's question open while another machine finishes the run.
+func TestRollbackOfARunThatEndsMeanwhile(t *testing.T) {
+	labtest.OnlyMore(t)
+	t.Parallel()
+	w := quick(t)
+	keys, run := w.killRepair(t, "corrupt-db", "step-done:stop/master-2")
+	rollback := w.prepare(t.Context(), w.operator, []string{"TERM=xterm"}, "rollback", run)
+	tty, err := pty.Start(rollback)
+	testkit.Must(t, err)
+	defer tty.Close()
+	screen := bufio.NewReader(tty)
+	for shown := ""; !strings.Contains(shown, "Type yes to confirm:"); {
+		more, err := screen.ReadString(':')
+		if shown += more; err != nil {
+			t.Fatalf("the rollback has not asked: %v\n%s", err, shown)
+		}
+	}
+
+	w.age(t)
+	w.elsewhere(t).says(t, 0, []string{"resume", run, "--take-over"})
+	_, err = tty.WriteString("yes\n")
+	testkit.Must(t, err)
+	said, _ := io.ReadAll(screen) // Reading fails when the program ends.
+	if err := rollback.Wait(); rollback.ProcessState.ExitCode() != refused || len(runFolders(t, w)) != 1 {
+		t.Errorf("the rollback has begun: %v\n%s", err, said)
+	}
+	suite.Kept(t, w, w.nodes, keys)
 }
