@@ -51,8 +51,9 @@ func (c *Choose) renderRemarks(w int) []string {
 	for _, m := range remarks {
 		lines = append(lines, c.s.paint().Paragraph(theme.Plain, m, w, wholeText)...)
 	}
-	if c.s.Verdict.State == etcdops.ClusterHealthy { // A broken cluster has more urgent things to read.
-		for _, m := range c.s.Verdict.Threats {
+	// A broken cluster has more urgent things to read. Without a cause, they are in the Cause panel or on the dashboard.
+	if v := c.s.Verdict; v.State == etcdops.ClusterHealthy && len(v.Causes) > 0 {
+		for _, m := range slices.Concat(v.Threats, v.PotentialLoss.Warnings) {
 			lines = append(lines, c.s.paint().Paragraph(theme.Warn, m, w, wholeText)...)
 		}
 	}
