@@ -49,7 +49,7 @@ func TestOnlyIntactCopiesOnDifferentNodesAreMerged(t *testing.T) {
 			t.Errorf("%v: changes since it are %+v", names, s.Since)
 		}
 	}
-	if got, want := strings.Join(rows, " "), "/local m1:/a+m2:/a m3:/u m3:/b m1:/c m2:/c"; got != want {
+	if got, want := strings.Join(rows, " "), "/local m1:/a+m2:/a m3:/b m3:/u m1:/c m2:/c"; got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 }
