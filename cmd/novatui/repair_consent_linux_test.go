@@ -63,7 +63,7 @@ func TestRepairAddsNoRemovedMember(t *testing.T) {
 
 	a.systemctl("master-3", "disable", "etcd")
 	status := a.run(0, "status")
-	if a.requireText(status, "master-3 can stay without etcd"); strings.Contains(status, "is down") {
+	if a.requireText(status, "All 2 members are healthy"); strings.Contains(status, "is down") {
 		t.Errorf("the retired node counts as a member:\n%s", status)
 	}
 	a.requireText(a.run(0, "repair", confirmLab), "Nothing to repair")
