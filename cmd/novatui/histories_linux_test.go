@@ -211,6 +211,8 @@ func TestABackupFromFilesPassesOverAMemberThatLags(t *testing.T) {
 	}
 	a.run(0, "backup", "files.db")
 	a.requireObject("files.db", "last", true)
-	a.check(a.Break(t.Context(), "lose-all"))
-	a.run(1, "backup", "nothing.db")
+	for _, node := range a.NodeNames() {
+		a.check(os.RemoveAll(filepath.Join(a.NodeRoot(node), "var/lib/etcd/member")))
+	}
+	a.requireText(a.run(1, "backup", "nothing.db"), "no member has intact data")
 }
