@@ -10,9 +10,12 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/recovery/replay"
 	"github.com/novatui/novatui/internal/recovery/rollforward"
 	"github.com/novatui/novatui/internal/recovery/walarchive"
+	"github.com/novatui/novatui/internal/text/nodepath"
+	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -110,7 +113,7 @@ func (p dataPlanner) choose(ctx context.Context) (Planned, error) {
 		case isAsked:
 			return Planned{}, &SourceBlockedError{Procedure: p.plain.Procedure, Blocked: blocked}
 		case p.r.IsFinal:
-			return p.planSource(ctx, msg.M("guard.newer-data-exists.discarded"))
+			return p.planSource(ctx, msg.M("newest.source-first", "source", remote.Quote(nodepath.Join(sources.Named.Node, sources.Named.Path))))
 		default:
 			return Planned{Plan: p.plain}, nil
 		}
@@ -212,6 +215,9 @@ func (p dataPlanner) planResult(ctx context.Context, result rollforward.Result, 
 	if err = p.Dirs.TrackIntermediate(out.Path); err == nil {
 		out.request, err = result.ReplaceSource(p.opened, p.r.Request.Overrides)
 	}
+	if err == nil && p.opened.Before.Rebuild != nil {
+		out.request.Caveats.NewKeys, err = p.listNewKeys(ctx, out.Path)
+	}
 	if err == nil {
 		out.request.Unkept, out.request.Unasked = unkept, p.r.Recovery == "" && !p.r.IsFinal
 		out.Plan, err = p.r.Build(ctx, out.request)
@@ -220,6 +226,21 @@ func (p dataPlanner) planResult(ctx context.Context, result rollforward.Result, 
 		_ = p.Dirs.DiscardIntermediate(out.Path) // What stays expires.
 	}
 	return out, err
+}
+
+// listNewKeys returns the encryption keys that a new snapshot needs, and the named one does not.
+func (p dataPlanner) listNewKeys(ctx context.Context, path string) (keys []string, err error) {
+	needed := history.Read(path).Sealed
+	if len(needed) == 0 {
+		return nil, nil
+	}
+	named, err := File{Path: p.job.Snapshot.Path, Scratch: string(p.Dirs)}.Inspect(ctx)
+	for _, key := range needed {
+		if !slices.ContainsFunc(named.Sealed, func(s history.Sealed) bool { return s.Provider == key.Provider && s.Key == key.Key }) {
+			keys = append(keys, key.Provider+":"+key.Key)
+		}
+	}
+	return keys, err
 }
 
 // makeSnapshot runs a method. An error with a message is a refusal: nothing has been changed.

@@ -51,8 +51,8 @@ func TestGuards(t *testing.T) {
 func TestEveryGuardHasRow(t *testing.T) {
 	covered := slices.Concat(guardtest.ListCovered(guardTable), guardtest.ListCovered(rebuildGuardTable))
 	// These have no state in which a rule passes, or return no rule. TestAgain, consent_test.go and guards_special_test.go test them.
-	// pinFacts only gives another rule its facts, and listUnkeptGuards is a case of guardLaterWrites.
-	guardtest.CheckComplete(t, covered, "listConsentRules", "again", "refuseOnPlatform", "taken", "pinFacts", "listUnkeptGuards")
+	// pinFacts only gives another rule its facts, and listRebuildDataGuards has a test of its own.
+	guardtest.CheckComplete(t, covered, "listConsentRules", "again", "refuseOnPlatform", "taken", "pinFacts", "listRebuildDataGuards")
 }
 
 func newGuardState() *guardState {

@@ -45,7 +45,8 @@ func ListSources(plan Opened) (s Sources) {
 		s.Named = in.Snapshots[0]
 		named, _ = in.ChosenCopy(f)
 		hasWALBeside := s.Named.CopiedDB && !s.Named.Own && path.Base(path.Dir(s.Named.Path)) == "snap"
-		s.MayContinue, s.MayRescue = hasWALBeside || f.CanReplay(s.Named), f.CanRescue()
+		hasWholeWAL := !notTheirs(in) && slices.ContainsFunc(f.Nodes, hasWholeLog)
+		s.MayContinue, s.MayRescue = hasWALBeside || hasWholeWAL || f.CanReplay(s.Named), hasWholeWAL || f.CanRescue()
 	case p == etcdops.ProcedureSalvage:
 		survivor, _ := in.SalvageSource()
 		if survivor.Node == "" {
@@ -64,6 +65,12 @@ func ListSources(plan Opened) (s Sources) {
 	}
 	s.Newer, s.Archived = findNewerSource(f, named), findArchivedSource(f, named)
 	return s
+}
+
+// hasWholeLog reports whether a node has every entry of a log that has had a leader. Such a log may begin at a restore
+// by another tool, of which only a replay finds the source.
+func hasWholeLog(n etcdops.NodeFacts) bool {
+	return n.Reachable && n.WAL.FirstEntry == 1 && n.Log.Known() && n.Log.Term > 1
 }
 
 func locateDatabase(n etcdops.NodeFacts) etcdops.Snapshot {
@@ -136,20 +143,26 @@ func DiscardsLaterWrites(overrides map[string]string, cluster string) bool {
 func guardLaterWrites(in *planning.Input, byFacts guard.Rule) guard.Rule {
 	return guard.Rule{ID: newerDataID, Evaluate: func(f etcdops.Facts, v etcdops.Verdict) guard.Result {
 		said := byFacts.Evaluate(f, v)
-		switch {
-		case said.Status != engine.Block && !in.Request.Unkept.Zero():
-			return guard.BlockOverridable(in.Request.Unkept)
-		case said.Overridable && in.Request.Unasked: // The usual phrase would also discard what has been recovered.
+		if said.Status != engine.Block && !in.Request.Unkept.Zero() {
+			said = guard.BlockOverridable(in.Request.Unkept)
+		}
+		if said.Overridable && in.Request.Unasked { // The usual phrase would also discard what has been recovered.
 			said.Phrase = stepkit.OverridePhrase(newerDataID+" after recovery", f.Config.Cluster)
 		}
 		return said
 	}}
 }
 
-// listUnkeptGuards is guardLaterWrites for blank nodes, which have no data to compare.
-func listUnkeptGuards(unkept msg.Msg) []guard.Rule {
-	if unkept.Zero() {
-		return nil
+// listRebuildDataGuards is guardLaterWrites for blank nodes, which have no data to compare. They get the encryption config
+// of the full backup, which may be older than a key of the new data.
+func listRebuildDataGuards(in *planning.Input) (rules []guard.Rule) {
+	r := in.Request
+	if !r.Unkept.Zero() {
+		rules = append(rules, guardLaterWrites(in, guard.Rule{Evaluate: func(etcdops.Facts, etcdops.Verdict) guard.Result { return guard.Result{} }}))
 	}
-	return []guard.Rule{{ID: newerDataID, Evaluate: func(etcdops.Facts, etcdops.Verdict) guard.Result { return guard.BlockOverridable(unkept) }}}
+	if len(r.Caveats.NewKeys) > 0 {
+		reason := msg.M("guard.newer-keys.block", "keys", r.Caveats.NewKeys)
+		rules = append(rules, guard.Rule{ID: "newer-keys", Evaluate: func(etcdops.Facts, etcdops.Verdict) guard.Result { return guard.BlockOverridable(reason) }})
+	}
+	return rules
 }

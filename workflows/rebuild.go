@@ -31,7 +31,7 @@ func rebuildCluster(pl *planner, r Request) (engine.Plan, error) {
 	p.Guards(rebuildClusterGuards(in, query.Without(query.NodeNames(in.Facts), in.Gone()))...)
 	p.Guards(guard.RequireTrustedSnapshot(in.Snapshots), guard.RequireIntactSnapshot(in.Snapshots, in.Facts.Copies),
 		requireFullBackup(*in.Rebuild), requireOldMembersGone(*in.Rebuild, in.Gone()))
-	p.Guards(append(listReplayGuards(r.Caveats), listUnkeptGuards(r.Unkept)...)...)
+	p.Guards(append(listReplayGuards(r.Caveats), listRebuildDataGuards(in)...)...)
 	if len(all) == 0 {
 		return p.finish()
 	}
@@ -98,7 +98,7 @@ func (pl *planner) installFiles(p *draft, uploads ...engine.Step) {
 // balance.
 func (pl *planner) installPods(p *draft) {
 	at := slices.IndexFunc(p.stages, func(s engine.Stage) bool { return s.ID == "api-on" })
-	p.stages = slices.Insert(p.stages, at, engine.Stage{ID: "static-pods", Title: msg.M("rebuild.stage.pods"), Steps: buildPerBlankNode(pl.Builder, rebuildSteps.InstallPods)})
+	p.stages = slices.Insert(p.stages, at, engine.Stage{ID: "static-pods", Title: msg.M("rebuild.stage.finish-files"), Steps: buildPerBlankNode(pl.Builder, rebuildSteps.InstallPods)})
 }
 
 // rebuildClusterGuards are those that need no backup.
@@ -235,6 +235,7 @@ func rollbackRebuild(pl *planner, r Request) (engine.Plan, error) {
 		return s
 	})...)
 	p.Stage("units", msg.M("rollback.stage.units"), buildPerBlankNode(pl.Builder, rebuildSteps.RevertUnits)...)
+	p.Stage("delete-keys", msg.M("rollback.stage.delete-keys"), buildPerBlankNode(pl.Builder, rebuildSteps.DeleteBackupCopies)...)
 	p.Stage("prove", msg.M("rollback.stage.prove"), verifyBlank(pl.Builder))
 	return p.finish()
 }

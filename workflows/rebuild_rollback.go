@@ -40,9 +40,6 @@ func (sb rebuildSteps) RemoveFiles() (steps []engine.Step) {
 	if sb.hasBegun(stepFiles) {
 		steps = append(steps, sb.removeGroup("files-back", configFiles))
 	}
-	if sb.hasBegun(stepUploadFiles) {
-		steps = append(steps, sb.deleteBackupCopies())
-	}
 	return steps
 }
 

@@ -183,10 +183,12 @@ func (sb rebuildSteps) EnableEtcd() []engine.Step {
 	return []engine.Step{sb.setUnit(stepEnable, sb.From.Unit.Name, true, unitStopped)}
 }
 
-// InstallPods writes the manifests of the node's other static pods, such as a load balancer's.
+// InstallPods writes the manifests of the node's other static pods, such as a load balancer's. They are the last files, so
+// the bundle with its private keys is deleted then.
 func (sb rebuildSteps) InstallPods() []engine.Step {
 	if len(sb.From.Manifests) == 0 {
-		return nil
+		brief := msg.M("command.delete-copies", "path", sb.Host(sb.Node).RunDir(sb.tag()))
+		return []engine.Step{sb.newStep("delete-copies", sb.changeFiles("delete-bundle", configFiles, brief), "check-deleted")}
 	}
 	return []engine.Step{sb.installGroup(stepPods, podFiles, sb.From.Manifests)}
 }

@@ -74,7 +74,8 @@ func (pl *planner) addMemberAgain(p *draft, helper etcdops.NodeFacts, node strin
 	p.Stage("add", msg.M("rejoin.stage.add", "member", label), pl.member.Add(helper, node))
 	p.Stage("env", msg.M("rejoin.stage.env"), pl.config.WriteRejoinEnv(node), pl.data.MakeDir(node))
 	p.Stage("start", msg.M("rejoin.stage.start", "member", label), pl.service.UnmaskAndStart(node), pl.service.WaitCaughtUp(node))
-	if pl.In.Node(node).Service.Enabled == "disabled" { // The member would be down after the next boot.
+	// A node that is added on request must not be down after its next boot. A rebuild has enabled the unit already.
+	if _, listed := pl.In.Facts.MemberOf(node); !listed && pl.In.Rebuild == nil && pl.In.Node(node).Service.Enabled == "disabled" {
 		p.Stage("enable", msg.M("rebuild.stage.enable"), joinSteps{pl.Builder}.enable(node))
 	}
 	if helper.Versions.CanLearner() {

@@ -26,9 +26,15 @@ func (sb rebuildSteps) deleteCopies() engine.Step {
 	return sb.newStep("delete-copies", sb.changeFiles("delete", configFiles, brief), "check-deleted")
 }
 
-// deleteBackupCopies is deleteCopies, unless the node's copies have become the only ones.
-func (sb rebuildSteps) deleteBackupCopies() engine.Step {
+// DeleteBackupCopies is deleteCopies, unless the node's copies have become the only ones.
+func (sb rebuildSteps) DeleteBackupCopies() []engine.Step {
+	if !sb.hasBegun(stepUploadFiles) {
+		return nil
+	}
 	s := sb.deleteCopies()
+	if sb.In.Undone.Request.IsRecovered() { // The run has read copies of the archives, which went with its snapshot.
+		return []engine.Step{s}
+	}
 	commands := s.Commands
 	s.Do = func(ctx context.Context, x *engine.Exec) error {
 		if _, err := sb.From.ReadBundle(); err != nil {
@@ -36,7 +42,7 @@ func (sb rebuildSteps) deleteBackupCopies() engine.Step {
 		}
 		return x.RunAll(ctx, commands)
 	}
-	return s
+	return []engine.Step{s}
 }
 
 // deleteJoinKeys deletes the keys that a join under systemd has generated. With them the node could read and write all

@@ -1,4 +1,4 @@
-# rebuild-files.sh install|check|remove|check-removed|delete|check-deleted files|pods ROOT DIR TAG: writes the files of the bundle DIR/files.tar
+# rebuild-files.sh install|check|remove|check-removed|delete|delete-bundle|check-deleted files|pods ROOT DIR TAG: writes the files of the bundle DIR/files.tar
 # (internal/fullbackup), or its other static pods, or takes them away again. What is in the way is renamed to
 # PATH.novatui-TAG, and comes back with remove. delete then leaves no copy of a private key in DIR. The checks change
 # nothing; their status 4 means no.
@@ -77,10 +77,10 @@ install() {
 	if have restorecon; then printf '%s\n' "$written" | restorecon -f - >/dev/null 2>&1; fi
 	if [ "$group" = files ] && [ -f "$held/etcd.yaml" ]; then lease_run "$root" >"$held/held-by"; fi
 	[ -z "$written" ] || printf '%s\n' "$written" | tr '\n' '\0' | xargs -0 sync 2>/dev/null || sync
+	# The pods come last. A key that stayed here would outlive a `kubeadm reset`.
+	if [ "$group" = pods ]; then group=files && delete_bundle && group=pods; fi
 	: >"$dir/$group.done" || fail "writing $dir/$group.done"
 	settle "$dir"
-	# The pods come last. A key that stayed here would outlive a `kubeadm reset`.
-	if [ "$group" = pods ]; then group=files && delete_bundle; fi
 }
 
 # delete_bundle: the checksums stay, by which delete recognizes the installed files.
@@ -174,6 +174,7 @@ case $what in
 		if [ -f "$items/index" ]; then each check_back "$items/index"; fi
 		;;
 	delete) delete && echo 'result=gone' ;;
+	delete-bundle) delete_bundle && echo 'result=gone' ;;
 	check-deleted) check_deleted ;;
 	*) fail "argument $what" ;;
 esac

@@ -34,8 +34,9 @@ func (o *repairLoop) mayResume(run engine.RunInfo) bool {
 	if run.Standing != engine.MustResume || slices.Contains(o.resumed, run.ID) {
 		return false
 	}
-	needsConsent := len(workflows.ListQuestions(plan))+len(state.Approval.Overrides) > 0
-	hasCrashed, isPastReturn := state.Outcome == "", slices.Contains(state.StagesDone, plan.NoReturnStage)
+	// Another version may not have declared its side effects.
+	needsConsent := !plan.IsOfThisVersion() || len(workflows.ListQuestions(plan))+len(state.Approval.Overrides) > 0
+	hasCrashed, isPastReturn := state.Outcome == "", engine.HasPassedNoReturn(plan, state)
 	hasConsent := (hasCrashed || isPastReturn) && !state.Taken && len(run.Nodes) == 0
 	return o.mayAsk() || slices.Contains(workflows.Repairs(), run.Procedure) && (!needsConsent || hasConsent)
 }

@@ -26,8 +26,9 @@ func TestRestoreWithTwoGone(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	file := planWithout(t, w, dead, "restore", "--snapshot", path, "--gone", strings.Join(dead, ","))
-	w.does(t, 0, append([]string{"apply", file, "--confirm", w.Cluster()}, sayGone(dead)...)...)
+	discard := "--override=newer-data-exists=newer-data-exists " + w.Cluster()
+	file := planWithout(t, w, dead, "restore", "--snapshot", path, "--gone", strings.Join(dead, ","), discard)
+	w.does(t, 0, append([]string{"apply", file, "--confirm", w.Cluster(), discard}, sayGone(dead)...)...)
 	w.listsAgain(t)
 	w.must(t, "lab", "power-on", "--dir", w.dir)
 	testkit.WaitFor(t, time.Minute, "a rejoin of another node than "+w.nodes[0]+" is recommended", func() error {

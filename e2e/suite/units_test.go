@@ -37,7 +37,7 @@ func TestSettingsElsewhere(t *testing.T) {
 	for i := range w.nodes {
 		suite.Run(t, w, suite.Case{Fault: "corrupt-db", Nodes: []int{i}, Procedure: "rejoin", On: []int{i}, Cause: "db-corrupt"})
 	}
-	suite.Run(t, w, suite.Case{Fault: "corrupt-db", Nodes: []int{0, 1, 2}, Procedure: "restore", Restored: true})
+	suite.Run(t, w, suite.Case{Fault: "corrupt-db", Nodes: []int{0, 1, 2}, Procedure: "restore"})
 	for node, unit := range units {
 		if now := w.ssh(t, node, "systemctl cat etcd"); now != unit {
 			t.Errorf("%s: the unit was\n%s\nand is\n%s", node, unit, now)

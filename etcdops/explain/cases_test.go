@@ -51,10 +51,10 @@ const least = 92
 // score counts right answers.
 type score struct{ cases, causes, remedies, heldBack int }
 
-// heldBack are the cases that show only a symptom, or no evidence that data is bad or that other members exist, so that
-// no remedy may be named. They are misses in the figures, and not against least.
+// heldBack are the cases that show only a symptom, or no evidence that data is bad, so that no remedy may be named. They
+// are misses in the figures, and not against least.
 var heldBack = strings.Fields(`etcd-13670 etcd-17467 etcd-15941 etcd-10310 trident-249 kubeadm-2759 rke2-10424
-	talos-5350 talos-5794 etcd-3329 etcd-6103 etcd-11488 etcd-14252`)
+	talos-5350 talos-5794 etcd-3329 etcd-6103`)
 
 func (s *score) add(o score) {
 	s.cases, s.causes, s.remedies = s.cases+o.cases, s.causes+o.causes, s.remedies+o.remedies

@@ -57,8 +57,11 @@ func Changing(p Plan, s State) []string {
 
 // pastReturn reports whether a changing step of the stage from which there is no
 // rollback is done.
-func pastReturn(p Plan, s State) bool {
-	return !p.NoReturnCosts && slices.ContainsFunc(p.Stages, func(stage Stage) bool {
+func pastReturn(p Plan, s State) bool { return !p.NoReturnCosts && HasPassedNoReturn(p, s) }
+
+// HasPassedNoReturn is pastReturn, also for a stage after which a rollback is possible at a cost.
+func HasPassedNoReturn(p Plan, s State) bool {
+	return slices.ContainsFunc(p.Stages, func(stage Stage) bool {
 		return stage.ID == p.NoReturnStage && slices.ContainsFunc(stage.Steps, func(step Step) bool {
 			return step.Effect != remote.Read && s.Step(step.ID).Status.Finished()
 		})

@@ -489,7 +489,6 @@ diagnosis.dont.restart-survivor: "Do not restart {{if .survivors}}etcd on {{.sur
 
 # -- risks
 threat.data-part: "{{.node}} runs etcd {{.version}}, whose data may diverge undetected after a kill. Install {{.repaired}} or later."
-threat.node-silent-symptom: "These nodes stopped reporting to Kubernetes: {{.nodes}}. Their etcd or API server is down, which can silence the kubelet. Fix that first, and do not delete the nodes."
 
 # -- recommendations
 diagnosis.rec.nothing-known: "No nodes specified, so nothing to diagnose."

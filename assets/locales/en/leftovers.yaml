@@ -13,3 +13,4 @@ step.delete-copies.fail: "The keys are still in the run directory. Fix the cause
 
 cmd.follow.upgraded: "{{.path}} was replaced. Restarting with the new version"
 cmd.fetch.too-few: "The snapshot lists {{.members}} members, but the backup has the archives of only {{.archives}}."
+rebuild.stage.finish-files: "Start any other static pods, delete copied keys"

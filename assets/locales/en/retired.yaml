@@ -50,3 +50,5 @@ replay.offer: "The members' WALs may still have the writes after this snapshot. 
 archive.rebuild.offer: "The WAL archive beside the snapshot may have later writes. To keep them, run this command with --replay."
 replay.reading: "Downloading the snapshot and the WALs…"
 loss.no-replay: "No WAL replay is offered: no snapshot was found that a WAL continues."
+rebuild.stage.pods: "Start the other static pods"
+threat.node-silent-symptom: "These nodes stopped reporting to Kubernetes: {{.nodes}}. Their etcd or API server is down, which can silence the kubelet. Fix that first, and do not delete the nodes."

@@ -13,3 +13,4 @@ step.delete-copies.fail: "Ключи остались в каталоге опе
 
 cmd.follow.upgraded: "Файл {{.path}} заменён. Перезапуск с новой версией"
 cmd.fetch.too-few: "Участников в снапшоте: {{.members}}, а архивов узлов в бэкапе только {{.archives}}."
+rebuild.stage.finish-files: "Запустить прочие поды, удалить копии ключей"

@@ -72,6 +72,8 @@ type Caveats struct {
 	Unbounded bool `json:"unbounded,omitempty"`
 	// Stale has the last index of each node whose WAL is of a history that the restored one has replaced.
 	Stale map[string]uint64 `json:"stale,omitempty"`
+	// NewKeys are the encryption keys that the new snapshot needs, and the full backup's own does not.
+	NewKeys []string `json:"new_keys,omitempty"`
 	// Warnings are shown in the plan.
 	Warnings []msg.Msg `json:"warnings,omitempty"`
 }

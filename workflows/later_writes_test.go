@@ -1,0 +1,45 @@
+package workflows
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/workflows/internal/guard"
+	"github.com/novatui/novatui/workflows/internal/planning"
+)
+
+func TestRebuildAsksAboutLostWritesAndNewKeys(t *testing.T) {
+	f, v := factsOf(3)
+	for name, c := range map[string]struct {
+		request Request
+		want    []string
+	}{
+		"neither":     {},
+		"lost writes": {Request{Unkept: msg.M("guard.newer-data-exists.discarded")}, []string{newerDataID}},
+		"a new key":   {Request{Caveats: Caveats{NewKeys: []string{"aescbc:second"}}}, []string{"newer-keys"}},
+	} {
+		var asked []string
+		for _, rule := range listRebuildDataGuards(planning.NewInput(Stored{Facts: f, Verdict: v}, c.request)) {
+			if rule.Evaluate(f, v).Overridable {
+				asked = append(asked, rule.ID)
+			}
+		}
+		if !slices.Equal(asked, c.want) {
+			t.Errorf("%s: asked for %q, want %q", name, asked, c.want)
+		}
+	}
+}
+
+// A script that passes back the phrase of a refusal must not switch the recovery off by that.
+func TestPhraseOfARecoveredPlanDiscardsNothing(t *testing.T) {
+	f, v := factsOf(3)
+	in := planning.NewInput(Stored{Facts: f, Verdict: v}, Request{Unasked: true, Unkept: msg.M("guard.newer-data-exists.discarded")})
+	for _, byFacts := range []guard.Result{guard.Pass(msg.Msg{}), guard.BlockOverridable(msg.Msg{})} {
+		said := guardLaterWrites(in, guard.Rule{Evaluate: func(etcdops.Facts, etcdops.Verdict) guard.Result { return byFacts }}).Evaluate(f, v)
+		if !said.Overridable || said.Phrase == "" || DiscardsLaterWrites(map[string]string{newerDataID: said.Phrase}, f.Config.Cluster) {
+			t.Errorf("got %+v, want a block with a phrase of its own", said)
+		}
+	}
+}
