@@ -1,6 +1,7 @@
 package etcdnode
 
 import (
+	"bytes"
 	"context"
 	"crypto/rand"
 	"encoding/binary"
@@ -65,7 +66,12 @@ func Ruin(db, walDir string) error {
 		return err
 	}
 	for _, path := range segments {
-		if err := Scribble(path, 0, 1<<20); err != nil {
+		content, err := os.ReadFile(path) //nolint:gosec // The lab's own file.
+		if err != nil {
+			return fmt.Errorf("corrupting a WAL: %w", err)
+		}
+		// Any intact record could still be replayed.
+		if err := Scribble(path, 0, max(1<<20, int64(len(bytes.TrimRight(content, "\x00"))))); err != nil {
 			return err
 		}
 	}
