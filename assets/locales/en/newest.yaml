@@ -6,6 +6,6 @@ newest.other-history: "the cluster's files have {{if .foreign}}another Kubernete
 newest.other-base: "The plan starts from {{.base}}, which leads to newer data than {{.named}}."
 newest.openshift: "OpenShift restores only its own backups, so --replay, --rescue and --until are not supported there"
 newest.nothing-later: "No write after this source could be read from the WALs or the databases."
-guard.newer-keys.title: "the backup has the encryption keys of the newer data"
+guard.newer-keys.title: "new encryption keys must be confirmed"
 guard.newer-keys.block: "the newer data is encrypted with keys that the full backup does not use ({{.keys}}), so its encryption config may lack them. Continue only if you have those keys. Otherwise discard the later writes with the override newer-data-exists"
 newest.source-first: "later writes may exist, but they are read only after you have accepted the snapshot. This command asks for that first, and keeps them: `novatui restore {{.source}}`"

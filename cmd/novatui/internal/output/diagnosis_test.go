@@ -19,6 +19,7 @@ func TestDiagnosisNamesTheRunAtWork(t *testing.T) {
 		for _, stale := range []bool{false, true} {
 			var b strings.Builder
 			d := Diagnosis{Headline: "x", Holder: &Holder{Owner: "ann", Run: "run-7", Stale: stale}}
+			d.Unfinished = []engine.RunInfo{{ID: "run-7", Changed: true, Standing: engine.MustResume}}
 			if err := (Console{Stdout: &b, Printer: msg.New(lang)}).WriteDiagnosis(d); err != nil {
 				t.Fatal(err)
 			}
@@ -36,9 +37,9 @@ func TestStoppedRestartDoesNotHideTheRejoin(t *testing.T) {
 		run     engine.RunInfo
 		advised bool
 	}{
-		{engine.RunInfo{Procedure: "restart", Changed: true}, true},
+		{engine.RunInfo{Procedure: "restart", Changed: true, Standing: engine.Superseded}, true},
 		{engine.RunInfo{Procedure: "restart", Changed: true, Active: true}, false},
-		{engine.RunInfo{Procedure: "rejoin", Changed: true}, false},
+		{engine.RunInfo{Procedure: "rejoin", Changed: true, Standing: engine.MustResume}, false},
 	} {
 		var b strings.Builder
 		d := Diagnosis{Recommended: recommendedJSON{Procedure: "rejoin", Nodes: []string{"m3"}}, Unfinished: []engine.RunInfo{c.run}}
