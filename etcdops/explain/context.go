@@ -11,6 +11,16 @@ import (
 	"github.com/novatui/novatui/internal/logs/logread"
 )
 
+// maybeAlone reports signs that the cluster has one member only. They are no
+// proof: kubeadm's first member is started with itself alone in its initial
+// cluster, also when two more have joined since.
+func (x *input) maybeAlone() bool {
+	return slices.ContainsFunc(x.said, func(s *said) bool {
+		f := s.facts
+		return s.source == logrules.Log && len(f.Peers) == 0 && f.Voters <= 1 && f.Voters+len(f.Initial) > 0 && len(f.Initial) <= 1
+	})
+}
+
 // context adds what follows from members, down and the unit, and from what was
 // not said.
 func (x *ranker) context() {

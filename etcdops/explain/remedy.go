@@ -108,10 +108,10 @@ func (x *ranker) openOutside() bool {
 	})
 }
 
-// oneDown reports whether one member is down, and the log shows that the cluster has enough others for a quorum.
+// oneDown: all that is known of the numbers is that one member is down, and
+// nothing shows that it is the only one.
 func (x *input) oneDown() bool {
-	hasThree := func(s *said) bool { return max(s.facts.Voters, len(s.facts.Initial), len(s.facts.Peers)+1) >= 3 }
-	return x.down == 1 && x.members < 0 && x.tool.noQuorum == "" && slices.ContainsFunc(x.said, hasThree)
+	return x.down == 1 && x.members < 0 && x.tool.noQuorum == "" && !x.maybeAlone()
 }
 
 // livesWith reports whether a member runs on with such a cause.
