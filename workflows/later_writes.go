@@ -88,7 +88,8 @@ func mayOutrunSurvivor(f etcdops.Facts, survivor etcdops.NodeFacts) bool {
 		if n.Log.Known() {
 			return n.Log.ClusterID == reached.ClusterID && n.Log.Newer(reached)
 		}
-		return n.Node != survivor.Node && n.Reachable && n.Data.DBUsedBytes > 0 // Only its pages can tell.
+		own, _ := f.Copies.Of(n.Node)
+		return n.Node != survivor.Node && n.Data.DBUsedBytes > 0 && !isWiped(n, own) // Only its pages can tell.
 	})
 }
 

@@ -5,15 +5,15 @@ import (
 	"errors"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/cmd/novatui/internal/runner"
 	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/pointintime"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/recovery/replay"
-	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
@@ -88,7 +88,7 @@ func (pl planner) planData(ctx context.Context, d diagnosed, r session.DataReque
 	}
 	if err != nil {
 		pl.discardIntermediate(made.Path) // This says whether it is gone.
-	} else if made.KeepsLaterWrites() && r.Recovery == "" && r.Until.IsZero() {
+	} else if made.KeepsLaterWrites() && r.Recovery == "" && r.Until.IsZero() && !pl.asks { // A person reads it in the plan.
 		pl.term.advise("newest.kept")
 	}
 	return made.Plan, runner.WrapRequestError(err)
@@ -100,7 +100,7 @@ func (pl planner) announceReading(source etcdops.Snapshot) {
 	case source.Path == "":
 		pl.term.advise("cmd.rescue.reading")
 	case pl.term.attended(): // Nobody waits for it in a log.
-		pl.term.advise("replay.reading.named", "name", remote.OneLine(filepath.Base(source.Path)))
+		pl.term.advise("replay.reading.named", "name", output.ShortenSource(nodepath.Join(source.Node, source.Path)))
 	}
 }
 

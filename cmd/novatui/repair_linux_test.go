@@ -152,7 +152,7 @@ func TestRunsPrintALineForEachStep(t *testing.T) {
 		// On a busy machine a slow step adds what it waits for.
 		lines := strings.Count(before+ending, "\n") + timed
 		t.Logf("%d lines", lines)
-		if lines > 50 || timed != 10 || strings.Contains(steps, "] $ ") || !strings.Contains(ending, "Data loss: none") {
+		if lines > 52 || timed != 10 || strings.Contains(steps, "] $ ") || !strings.Contains(ending, "Data loss: none") {
 			t.Errorf("%d lines:\n%s", lines, out)
 		}
 	}

@@ -121,8 +121,12 @@ func TestRemedyTable(t *testing.T) {
 		{"one broken and masked, the others serve", brokenBy(3, func(f *etcdops.Facts) { mask(badDB(f, 2)) }),
 			degraded, "db-corrupt master-2", rejoin, "master-2", false},
 
-		{"a rejoin was interrupted", brokenBy(3, func(f *etcdops.Facts) {
+		{"a rejoin was interrupted, and another member is stopped", brokenBy(3, func(f *etcdops.Facts) {
 			stopped(f, 3)
+			mask(badDB(f, 2))
+			f.Nodes[1].Runs = []string{"/var/lib/novatui/20261103-140314"}
+		}), degraded, "db-corrupt master-2", restart, "master-3", false},
+		{"a rejoin was interrupted, and the others are up", brokenBy(3, func(f *etcdops.Facts) {
 			mask(badDB(f, 2))
 			f.Nodes[1].Runs = []string{"/var/lib/novatui/20261103-140314"}
 		}), degraded, "db-corrupt master-2", fixCause, "master-2", false},

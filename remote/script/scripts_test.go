@@ -79,6 +79,17 @@ func TestScriptsDeleteNothing(t *testing.T) {
 			// That is its own working directory, with copies of a peer's files.
 			text = strings.Replace(text, `rm -rf -- "$work";`, "", 1)
 		}
+		if name == "rebuild-files.sh" {
+			// These are the run's copies of the backup's files, which have private keys.
+			for _, own := range []string{`rm -rf -- "$dir/files.tar"`, `rm -f -- "$from"`, `rm -rf -- "$items"`, `rm -f -- "$f"`} {
+				text = strings.Replace(text, own, "", 1)
+			}
+			text = strings.ReplaceAll(text, `fail "rm `, "")
+		}
+		if name == "join-keys.sh" {
+			// These are the keys that a join has generated (TestRolledBackJoinLeavesNoKeys, in e2e/suite).
+			text = strings.NewReplacer(`rm -f -- "$key"`, "", `fail "rm `, "").Replace(text)
+		}
 		if name == "inject-fault.sh" {
 			// A drill corrupts a copy of the data (TestNothingIsInjectedWithoutTheOriginalData, in drills/staging).
 			text = strings.Replace(text, "dd if=/dev/urandom ", "", 1)

@@ -3,6 +3,7 @@ package output
 import (
 	"cmp"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -283,4 +284,12 @@ func planCommand(r recommendedJSON, d Diagnosis) string {
 		parts = append(parts, "--node", n)
 	}
 	return strings.Join(parts, " ")
+}
+
+// ShortenSource returns the file name of NODE:PATH, or all of it for a database, which is always named db.
+func ShortenSource(source string) string {
+	if name := path.Base(source); name != "db" {
+		source = name
+	}
+	return remote.OneLine(source)
 }

@@ -1,7 +1,6 @@
 package output
 
 import (
-	"path"
 	"slices"
 	"time"
 
@@ -144,7 +143,7 @@ func NewDiagnosis(f etcdops.Facts, v etcdops.Verdict, assessed []workflows.Asses
 	}
 	d.next = workflows.ChooseNext(v, assessed)
 	if v.Recommended.Recovery != "" { // What it gets back is known only once it is planned.
-		snapshot := remote.OneLine(path.Base(v.Recommended.Snapshot))
+		snapshot := ShortenSource(v.Recommended.Snapshot)
 		d.fixLoss = pr.T("cmd.status.recovers", "replay", v.Recommended.Recovery == etcdops.RecoveryReplay, "snapshot", snapshot, "lacks", v.Recommended.LacksSnapshot)
 	}
 	for _, a := range assessed {
