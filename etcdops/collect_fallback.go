@@ -85,15 +85,21 @@ func (a answer) findResponder() (Member, bool) {
 
 func hasPeerURL(n NodeFacts, m Member) bool { return nodeOf([]NodeFacts{n}, m) != "" }
 
-// isPeerOnly reports whether a member runs while something stops the queries before they reach it: a wrong address, a
-// certificate or a firewall. That is no sign of lost quorum. etcd binds its client ports before it serves peers
-// (embed.StartEtcd), so a member that waits for quorum, or is frozen, accepts the connection and lets it time out.
-func (c *Collector) isPeerOnly(ctx context.Context, n NodeFacts, before answer, limit time.Duration) bool {
+// mayRunUnqueried reports whether a member that has not responded shows a sign of life, and is neither frozen nor moved.
+func mayRunUnqueried(n NodeFacts) bool {
 	listens := len(n.Listeners) > 0 || slices.ContainsFunc(n.Ports, func(p PortFact) bool { return p.Listening })
 	if e := n.Endpoint; e.Answers || e.Denied || e.ClientURL == "" || !e.PeerAnswers && (!listens || !n.Service.Running()) {
 		return false
 	}
-	if _, moved := n.Moved(); moved || slices.ContainsFunc(n.Running, func(p ProcessFacts) bool { return p.StoppedState }) {
+	_, moved := n.Moved()
+	return !moved && !slices.ContainsFunc(n.Running, func(p ProcessFacts) bool { return p.StoppedState })
+}
+
+// isPeerOnly reports whether a member runs while something stops the queries before they reach it: a wrong address, a
+// certificate or a firewall. That is no sign of lost quorum. etcd binds its client ports before it serves peers
+// (embed.StartEtcd), so a member that waits for quorum, or is frozen, accepts the connection and lets it time out.
+func (c *Collector) isPeerOnly(ctx context.Context, n NodeFacts, before answer, limit time.Duration) bool {
+	if !mayRunUnqueried(n) {
 		return false
 	}
 	// The member may have started or ended since it was probed.

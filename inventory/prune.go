@@ -40,13 +40,18 @@ func pruneList(data []byte) (pruned []byte, ok bool) {
 		if isUnread {
 			continue
 		}
-		if needsComma && kind != '}' && kind != ']' {
-			pruned = append(pruned, ',')
-		}
-		if pruned = append(pruned, bytes.TrimLeft(text, " \t\r\n,:")...); isName {
-			pruned = append(pruned, ": "...)
-		}
-		needsComma = !isName && kind != '{' && kind != '['
+		pruned, needsComma = appendToken(pruned, text, kind, isName, needsComma)
 	}
 	return nil, false
+}
+
+// appendToken writes a token with its separators, and reports whether a comma has to precede the next one.
+func appendToken(out, text []byte, kind jsontext.Kind, isName, needsComma bool) ([]byte, bool) {
+	if needsComma && kind != '}' && kind != ']' {
+		out = append(out, ',')
+	}
+	if out = append(out, bytes.TrimLeft(text, " \t\r\n,:")...); isName {
+		out = append(out, ": "...)
+	}
+	return out, !isName && kind != '{' && kind != '['
 }

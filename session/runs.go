@@ -149,6 +149,21 @@ func (s *Session) WriteReport(ctx context.Context, id string) (report.Report, er
 	return s.writeReport(ctx, id, s.Waits != nil)
 }
 
+// settleEarlierRuns closes the runs whose place a finished run has taken, and returns them. It updates their reports, and
+// that of a run which was rolled back.
+func (s *Session) settleEarlierRuns(ctx context.Context, plan workflows.Opened, state engine.State, after report.Look) (closed []string) {
+	if state.Outcome == engine.OutcomeDone && after.Known && plan.Undoes == "" {
+		// A run that stays open is judged obsolete by the next diagnosis, and repair closes it.
+		closed, _ = s.CloseSuperseded(ctx, after.Facts, after.Verdict, plan)
+	}
+	for _, earlier := range append(slices.Clone(closed), plan.Undoes) {
+		if earlier != "" {
+			_ = report.Rewrite(s.Dirs.Runs(), earlier, s.Words()) // `novatui report` brings it up to date anyway.
+		}
+	}
+	return closed
+}
+
 func (s *Session) writeReport(ctx context.Context, id string, attended bool) (report.Report, error) {
 	defer s.cleanIntermediates()
 	plan, state, err := s.Load(id)
@@ -181,15 +196,7 @@ func (s *Session) writeReport(ctx context.Context, id string, attended bool) (re
 	if state.Outcome == engine.OutcomeDone && (plan.Undoes != "" || plan.Destroys() && attended) {
 		after = s.awaitControlPlane(ctx, plan, after, state.Ended, attended)
 	}
-	if state.Outcome == engine.OutcomeDone && after.Known && plan.Undoes == "" {
-		// A run that stays open is judged obsolete by the next diagnosis, and repair closes it.
-		after.Closed, _ = s.CloseSuperseded(ctx, after.Facts, after.Verdict, opened)
-	}
-	for _, earlier := range append(slices.Clone(after.Closed), plan.Undoes) {
-		if earlier != "" {
-			_ = report.Rewrite(s.Dirs.Runs(), earlier, s.Words()) // `novatui report` brings it up to date anyway.
-		}
-	}
+	after.Closed = s.settleEarlierRuns(ctx, opened, state, after)
 	file := report.GoneFileOf(dir, opened, after)
 	if state.Outcome == engine.OutcomeDone {
 		file = file.TakeOut(after)

@@ -149,7 +149,7 @@ func TestRestartThatDidNotHelp(t *testing.T) {
 		f.unfinished[0].Procedure, f.unfinished[0].Title = "restart", f.say("Restart etcd2", "Перезапустить etcd2")
 	})
 	d.pass(2 * time.Second)
-	d.press("down", "enter")
+	d.press("enter") // Another fix is due, so the diagnosis comes before the resume.
 	d.pass(time.Second)
 	d.shows("1 Cluster", "Restart etcd2: already tried, did not help", "› Rejoin member", "★ recommended")
 	d.press("enter")

@@ -42,11 +42,8 @@ func ListSources(plan Opened) (s Sources) {
 	case p == etcdops.ProcedureRebuild && len(in.Snapshots) > 0 && !plan.Before.Verdict.Quorum.Holds:
 		return Sources{Named: in.Snapshots[0]} // Blank nodes have nothing to add.
 	case p == etcdops.ProcedureRestore && len(in.Snapshots) > 0:
-		s.Named = in.Snapshots[0]
+		s = listRestoreSources(in)
 		named, _ = in.ChosenCopy(f)
-		hasWALBeside := s.Named.CopiedDB && !s.Named.Own && path.Base(path.Dir(s.Named.Path)) == "snap"
-		hasWholeWAL := !notTheirs(in) && slices.ContainsFunc(f.Nodes, hasWholeLog)
-		s.MayContinue, s.MayRescue = hasWALBeside || hasWholeWAL || f.CanReplay(s.Named), hasWholeWAL || f.CanRescue()
 	case p == etcdops.ProcedureSalvage:
 		survivor, _ := in.SalvageSource()
 		if survivor.Node == "" {
@@ -65,6 +62,13 @@ func ListSources(plan Opened) (s Sources) {
 	}
 	s.Newer, s.Archived = findNewerSource(f, named), findArchivedSource(f, named)
 	return s
+}
+
+func listRestoreSources(in *planning.Input) Sources {
+	f, named := in.Facts, in.Snapshots[0]
+	hasWALBeside := named.CopiedDB && !named.Own && path.Base(path.Dir(named.Path)) == "snap"
+	hasWholeWAL := !notTheirs(in) && slices.ContainsFunc(f.Nodes, hasWholeLog)
+	return Sources{Named: named, MayContinue: hasWALBeside || hasWholeWAL || f.CanReplay(named), MayRescue: hasWholeWAL || f.CanRescue()}
 }
 
 // hasWholeLog reports whether a node has every entry of a log that has had a leader. Such a log may begin at a restore

@@ -63,10 +63,7 @@ type again struct {
 
 // procedures lists them in the order in which they are offered: what loses least first.
 func procedures() []procedure {
-	all := func(f etcdops.Facts, _ etcdops.Verdict) []string { return planning.RestoreHosts(f) }
-	replacing := again{needless: quorumIsBack, right: replaceRight}
-	replacingEffects := []declaration{declareUnmasking, declareReturn, declareMove, declareMovedManifest}
-	return append([]procedure{
+	return slices.Concat([]procedure{
 		{
 			name: etcdops.ProcedureFixCause, scope: SomeNodes, build: fixCause, takes: estimateFix,
 			offered: listFixable, guards: fixcause.ListGuards, sideEffects: []declaration{declareActions},
@@ -118,6 +115,30 @@ func procedures() []procedure {
 			},
 			guards: removeGuards,
 		},
+	}, replacingProcedures(), []procedure{
+		{
+			name: etcdops.ProcedureJoin, scope: OneNode, gone: true, build: join, takes: always(time.Minute), perGB: copyingPerGB,
+			offered:     joinable,
+			guards:      func(in *planning.Input, nodes []string) []guard.Rule { return joinGuards(in, nodes[0]) },
+			again:       again{needless: noneBegun(StepRemove, StepAdd, StepStart), right: joinRight},
+			sideEffects: []declaration{declareUnmasking, declareAddition, declareKeys, declarePattern},
+		},
+		{
+			name: etcdops.ProcedurePostRestore, build: postRestore, takes: always(30 * time.Second),
+			offered: postRestoreOffered, guards: postRestoreGuards,
+			again: again{right: postRestoreRight},
+		},
+		{name: etcdops.ProcedureRollback, build: rollback, takes: always(15 * time.Second)},
+		{name: etcdops.ProcedurePractice, build: practice, takes: always(30 * time.Second), again: again{needless: quorumIsBack, right: replaceRight}},
+	}, operatedProcedures())
+}
+
+// replacingProcedures are those that give the whole cluster new data.
+func replacingProcedures() []procedure {
+	all := func(f etcdops.Facts, _ etcdops.Verdict) []string { return planning.RestoreHosts(f) }
+	replacing := again{needless: quorumIsBack, right: replaceRight}
+	replacingEffects := []declaration{declareUnmasking, declareReturn, declareMove, declareMovedManifest}
+	return []procedure{
 		{
 			name: etcdops.ProcedureSalvage, gone: true, build: salvage, waits: 15 * time.Minute,
 			takes: always(10 * time.Second), perGB: copyingPerGB, inPods: 20 * time.Second,
@@ -138,21 +159,7 @@ func procedures() []procedure {
 			offered: rebuildable, guards: rebuildGuards,
 			again: again{needless: quorumIsBack},
 		},
-		{
-			name: etcdops.ProcedureJoin, scope: OneNode, gone: true, build: join, takes: always(time.Minute), perGB: copyingPerGB,
-			offered:     joinable,
-			guards:      func(in *planning.Input, nodes []string) []guard.Rule { return joinGuards(in, nodes[0]) },
-			again:       again{needless: noneBegun(StepRemove, StepAdd, StepStart), right: joinRight},
-			sideEffects: []declaration{declareUnmasking, declareAddition, declareKeys, declarePattern},
-		},
-		{
-			name: etcdops.ProcedurePostRestore, build: postRestore, takes: always(30 * time.Second),
-			offered: postRestoreOffered, guards: postRestoreGuards,
-			again: again{right: postRestoreRight},
-		},
-		{name: etcdops.ProcedureRollback, build: rollback, takes: always(15 * time.Second)},
-		{name: etcdops.ProcedurePractice, build: practice, takes: always(30 * time.Second), again: replacing},
-	}, operatedProcedures()...)
+	}
 }
 
 func operatedProcedures() []procedure {

@@ -38,6 +38,22 @@ type operator struct {
 	futile int
 }
 
+// execute strikes an apply and a resume with the scenario's faults, and runs any other command undisturbed.
+func (o *operator) execute(ctx context.Context, args []string) Answer {
+	if args[0] == "apply" || args[0] == "resume" {
+		return o.try(ctx, args)
+	}
+	return o.follow(ctx, args)
+}
+
+// checkProof looks at the cluster right after novatui has called it healthy.
+func (x *run) checkProof(ctx context.Context) {
+	x.result.Outcome = "proved"
+	if seen, err := x.atOnce(ctx); err != nil {
+		x.breaks("E: novatui said proved, and %v (%+v)", err, seen.members)
+	}
+}
+
 // repair does what an operator does until novatui says that the cluster is
 // proved healthy or that there is nothing to repair. It tells when; never when
 // it did not.
@@ -63,12 +79,7 @@ func (x *run) repair(ctx context.Context) time.Time {
 			after(time.Second, ctx.Done())
 			continue
 		}
-		var a Answer
-		if args[0] == "apply" || args[0] == "resume" {
-			a = x.try(ctx, args)
-		} else {
-			a = o.follow(ctx, args)
-		}
+		a := o.execute(ctx, args)
 		if isPrinted && !o.checkProgress(a, began) {
 			return time.Time{}
 		}
@@ -77,10 +88,7 @@ func (x *run) repair(ctx context.Context) time.Time {
 			continue
 		}
 		if a.Exit == exitDone {
-			x.result.Outcome = "proved"
-			if seen, err := x.atOnce(ctx); err != nil {
-				x.breaks("E: novatui said proved, and %v (%+v)", err, seen.members)
-			}
+			x.checkProof(ctx)
 			if x.brokeSince(began) {
 				o.resume = false
 				continue

@@ -48,6 +48,13 @@ func assessMembers(view clusterView, causes causeList) seatList {
 	return seats
 }
 
+func (a memberAssessor) explainOtherData(e etcdops.EndpointFacts) msg.Msg {
+	if a.cluster.excludes(e) {
+		return why("wrong-cluster", "id", e.ClusterID)
+	}
+	return why("empty-cluster", "revision", e.Revision)
+}
+
 // stateOf is the state of a member, and why it is that.
 func (a memberAssessor) stateOf(s *seat, c *nodeCase) (etcdops.MemberState, msg.Msg) {
 	n, e := c.facts, c.facts.Endpoint
@@ -60,10 +67,7 @@ func (a memberAssessor) stateOf(s *seat, c *nodeCase) (etcdops.MemberState, msg.
 	case c.notNeeded && a.facts.IsRetired(n):
 		return etcdops.StateNoEtcd, why("retired")
 	case a.servesOtherData(e):
-		if a.cluster.excludes(e) {
-			return etcdops.StateWrongCluster, why("wrong-cluster", "id", e.ClusterID)
-		}
-		return etcdops.StateWrongCluster, why("empty-cluster", "revision", e.Revision)
+		return etcdops.StateWrongCluster, a.explainOtherData(e)
 	case slices.Contains(a.data.hashes.odd, n.Node):
 		return etcdops.StateInconsistent, why("inconsistent")
 	case a.isRemoved(s, c):

@@ -88,7 +88,7 @@ func TestScriptsDeleteNothing(t *testing.T) {
 		}
 		if name == "join-keys.sh" {
 			// These are the keys that a join has generated (TestRolledBackJoinLeavesNoKeys, in e2e/suite).
-			text = strings.NewReplacer(`rm -f -- "$key"`, "", `fail "rm `, "").Replace(text)
+			text = strings.NewReplacer(`rm -f -- "$f"`, "", `fail "rm `, "").Replace(text)
 		}
 		if name == "inject-fault.sh" {
 			// A drill corrupts a copy of the data (TestNothingIsInjectedWithoutTheOriginalData, in drills/staging).

@@ -18,7 +18,7 @@ rejoin.way-back: "До этого шага `novatui rollback` отменит в�
 rejoin.no-return: "etcd больше не примет старые данные {{.member}}"
 rejoin.no-return-added: "добавление {{.member}} отменит только повторное удаление"
 rejoin.stage.copy: "Скопировать снапшот на другой узел"
-rejoin.stage.stop: "Остановить участника {{.member}}"
+rejoin.stage.stop: "Остановить etcd"
 rejoin.stage.remove: "Удалить участника {{.member}}"
 rejoin.stage.add: "Добавить участника {{.member}}"
 rejoin.stage.env: "Обновить конфигурацию etcd"

@@ -106,6 +106,16 @@ func (n *node) findMemberAt(url string) *node {
 	return nil
 }
 
+// listRightEtcdServers returns the URLs of the node's own member, or of all voters if etcd is no static pod.
+func (n componentCheck) listRightEtcdServers() (urls []string) {
+	for _, m := range n.cluster.facts.Members {
+		if !m.Learner && (m.Node == n.Name || !n.etcdIsPod()) {
+			urls = append(urls, m.ClientURLs...)
+		}
+	}
+	return urls
+}
+
 // checkEtcdServers reports --etcd-servers at which no member is configured, and nobody accepts a connection.
 func (n componentCheck) checkEtcdServers() bool {
 	urls, dials := n.EtcdServers(), n.Details.EtcdDials
@@ -114,12 +124,7 @@ func (n componentCheck) checkEtcdServers() bool {
 	if !unreachable && !slices.ContainsFunc(n.listFaults(), blamesEtcdServers) {
 		return false
 	}
-	var right []string
-	for _, m := range n.cluster.facts.Members {
-		if !m.Learner && (m.Node == n.Name || !n.etcdIsPod()) {
-			right = append(right, m.ClientURLs...)
-		}
-	}
+	right := n.listRightEtcdServers()
 	m, _ := n.Manifest(controlplane.APIServer)
 	flag, _ := m.Flag("etcd-servers")
 	// After a move to an external etcd, the old members may still run with the state of that day.

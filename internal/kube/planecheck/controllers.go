@@ -14,6 +14,13 @@ func (n *node) etcdJustStarted() bool {
 	return since >= 0 && time.Duration(since)*time.Second < startupTime
 }
 
+func (n componentCheck) claimByLease(name string, isRunning bool) etcdops.Claim {
+	if lease, ok := n.cluster.facts.ControlPlane.Lease(name); isRunning && (!ok || !n.cluster.facts.LeaseRenewed(lease) || n.isCutOff(name)) {
+		return etcdops.ClaimUnknown
+	}
+	return claimOf(isRunning)
+}
+
 // checkController evaluates the controller manager or the scheduler. Standbys show nothing but their process, so a
 // running one counts as working only while some instance renews the lease.
 func (n componentCheck) checkController(name string) {
@@ -22,14 +29,12 @@ func (n componentCheck) checkController(name string) {
 	if _, inPlace := n.Manifest(name); !inPlace && !n.expects(name) || n.cluster.operated() {
 		return
 	}
-	n.layers[layer] = claimOf(process.Running)
-	if lease, ok := n.cluster.facts.ControlPlane.Lease(name); process.Running && (!ok || !n.cluster.facts.LeaseRenewed(lease) || n.isCutOff(name)) {
-		n.layers[layer] = etcdops.ClaimUnknown
-	}
+	n.layers[layer] = n.claimByLease(name, process.Running)
 	attempt, _ := n.Attempt(name)
 	rejected := grep(attempt.Log, "Unauthorized", "x509: ", "no such host")
 	api, _ := n.Component(controlplane.APIServer)
-	lacksLeader := n.serves() && n.cluster.etcdServes() && !n.cluster.etcdRejectsWrites() && n.cluster.facts.LacksLeader(n.Node, name)
+	canWrite := n.serves() && n.cluster.etcdServes() && !n.cluster.etcdRejectsWrites()
+	lacksLeader := canWrite && n.cluster.facts.LacksLeader(n.Node, name)
 	if lacksLeader {
 		n.layers[layer] = etcdops.ClaimFailing
 	}
@@ -38,7 +43,7 @@ func (n componentCheck) checkController(name string) {
 		if _, expired := n.findExpired("kubernetes/" + string(layer) + ".conf"); expired && len(rejected) > 0 {
 			n.layers[layer] = etcdops.ClaimFailing
 		}
-	case !n.serves() || !n.cluster.etcdServes() || n.cluster.etcdRejectsWrites():
+	case !canWrite:
 	case !process.Running, len(rejected) > 0 && !api.Younger(startupTime):
 		n.reportComponent(name)
 	case lacksLeader && !n.usesFailedEndpoint(name):

@@ -99,6 +99,15 @@ type BundleInfo struct {
 	Anonymized bool   `json:"anonymized"`
 }
 
+func listObstacles(causes []etcdops.Cause) (obstacles []etcdops.CauseRef) {
+	for _, c := range causes {
+		if c.Outside && c.IsRoot() && c.Confidence == etcdops.Certain && c.ID != "stopped-by-supervisor" {
+			obstacles = append(obstacles, c.Ref())
+		}
+	}
+	return obstacles
+}
+
 // NewDiagnosis puts facts, verdict and the assessment of the procedures together.
 func NewDiagnosis(f etcdops.Facts, v etcdops.Verdict, assessed []workflows.Assessed, pr *msg.Printer) Diagnosis {
 	d := Diagnosis{
@@ -129,11 +138,7 @@ func NewDiagnosis(f etcdops.Facts, v etcdops.Verdict, assessed []workflows.Asses
 			d.Datastore = string(n.Distro.Datastore)
 		}
 	}
-	for _, c := range v.Causes {
-		if c.Outside && c.IsRoot() && c.Confidence == etcdops.Certain && c.ID != "stopped-by-supervisor" {
-			d.obstacles = append(d.obstacles, c.Ref())
-		}
-	}
+	d.obstacles = listObstacles(v.Causes)
 	d.withoutEtcd = d.undiagnosed && d.Datastore != ""
 	if second := pr.S(v.Second); second != "" {
 		d.Headline += "\n" + second
