@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/internal/recovery/lineage"
 	"github.com/novatui/novatui/internal/recovery/replay"
 	"github.com/novatui/novatui/internal/recovery/rollforward"
 	"github.com/novatui/novatui/internal/recovery/walarchive"
@@ -104,6 +105,15 @@ func (p dataPlanner) choose(ctx context.Context) (Planned, error) {
 	case !isAsked && discards:
 		return p.planSource(ctx, msg.M("guard.newer-data-exists.discarded"))
 	}
+	if err := workflows.CheckDiscardPhrase(p.r.Request.Overrides, p.plain.Cluster); err != nil {
+		return Planned{}, err
+	}
+	return p.recoverFrom(ctx, sources, discards)
+}
+
+// recoverFrom reads the later writes, once the source itself is accepted. With discards it only replays onto that.
+func (p dataPlanner) recoverFrom(ctx context.Context, sources workflows.Sources, discards bool) (Planned, error) {
+	isAsked := p.r.Recovery != ""
 	if blocked := p.listSourceBlocks(); len(blocked) > 0 {
 		switch {
 		case p.r.Confirm != nil:
@@ -120,7 +130,11 @@ func (p dataPlanner) choose(ctx context.Context) (Planned, error) {
 	}
 	p.job.Facts, p.job.Snapshot = p.opened.Before.Facts, sources.Named
 	if discards || !p.r.Until.IsZero() {
-		return p.planWith(ctx, rollforward.Run)
+		made, err := p.planWith(ctx, rollforward.Run)
+		if errors.As(err, new(lineage.Refusal)) && p.r.Until.Revision == sources.Named.Revision && sources.Named.Revision > 0 {
+			return Planned{Plan: p.plain}, nil // That point needs no WAL.
+		}
+		return made, err
 	}
 	sources.MayContinue = sources.MayContinue || isAsked
 	return p.planNewest(ctx, sources)

@@ -1,12 +1,14 @@
 package workflows
 
 import (
+	"fmt"
 	"path"
 	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/internal/guard"
 	"github.com/novatui/novatui/workflows/internal/planning"
@@ -144,6 +146,20 @@ func DiscardsLaterWrites(overrides map[string]string, cluster string) bool {
 	return overrides[newerDataID] == stepkit.OverridePhrase(newerDataID, cluster)
 }
 
+// CheckDiscardPhrase refuses a mistyped phrase for newer data. To ignore it would keep the writes that were to be discarded.
+func CheckDiscardPhrase(overrides map[string]string, cluster string) error {
+	typed, isGiven := overrides[newerDataID]
+	if !isGiven || DiscardsLaterWrites(overrides, cluster) || typed == formatRecoveredPhrase(cluster) {
+		return nil
+	}
+	right := remote.Quote(newerDataID + "=" + stepkit.OverridePhrase(newerDataID, cluster))
+	return fmt.Errorf("%w: %w", engine.ErrRefused, msg.Error{Msg: msg.M("newest.wrong-phrase", "override", right)})
+}
+
+func formatRecoveredPhrase(cluster string) string {
+	return stepkit.OverridePhrase(newerDataID+" after recovery", cluster)
+}
+
 // guardLaterWrites amends the check for newer data with what reading the WALs and the databases has found.
 func guardLaterWrites(in *planning.Input, byFacts guard.Rule) guard.Rule {
 	return guard.Rule{ID: newerDataID, Evaluate: func(f etcdops.Facts, v etcdops.Verdict) guard.Result {
@@ -152,7 +168,7 @@ func guardLaterWrites(in *planning.Input, byFacts guard.Rule) guard.Rule {
 			said = guard.BlockOverridable(in.Request.Unkept)
 		}
 		if said.Overridable && in.Request.Unasked { // The usual phrase would also discard what has been recovered.
-			said.Phrase = stepkit.OverridePhrase(newerDataID+" after recovery", f.Config.Cluster)
+			said.Phrase = formatRecoveredPhrase(f.Config.Cluster)
 		}
 		return said
 	}}

@@ -20,6 +20,8 @@ type Next struct {
 	Key string
 	// MayPass means that no cause is known, as while components are starting.
 	MayPass bool
+	// IsUnexplained means that a member is down for no known reason, as is one that crashes and has just been started again.
+	IsUnexplained bool
 	// NeedsPerson means that all that is left are certain causes for which there is no plan, so waiting changes nothing.
 	NeedsPerson bool
 }
@@ -38,7 +40,10 @@ func ChooseNext(v etcdops.Verdict, assessed []Assessed) Next {
 	causes := listRootCauses(v)
 	a, offered := findAssessed(assessed, r.Procedure)
 	if !offered || !canFollow(r, a) {
-		return Next{Key: fmt.Sprint(causes), MayPass: len(causes) == 0 && !r.Unsafe && v.Quorum.Holds, NeedsPerson: len(causes) > 0 && !isSettling(v)}
+		return Next{
+			Key: fmt.Sprint(causes), MayPass: len(causes) == 0 && !r.Unsafe && v.Quorum.Holds, NeedsPerson: len(causes) > 0 && !isSettling(v),
+			IsUnexplained: slices.ContainsFunc(v.Causes, func(c etcdops.Cause) bool { return c.ID == "unknown" && c.Node != "" }),
+		}
 	}
 	next := Next{Procedure: r.Procedure, Nodes: r.Nodes}
 	if r.Procedure == etcdops.ProcedureFixCause {
@@ -107,6 +112,8 @@ const (
 	maxFixes = 12
 	// maxStalePlans ends a loop on a cluster that never stays as it was planned on.
 	maxStalePlans = 3
+	// maxUnexplained is how many diagnoses it takes a member in a crash loop to crash again, and to log why.
+	maxUnexplained = 4
 )
 
 // Decision is what a Loop does after a diagnosis.
@@ -131,6 +138,8 @@ type Loop struct {
 	tried []string
 	// stalePlans counts the plans that were out of date before they began.
 	stalePlans int
+	// unexplained counts the diagnoses before any change that had such a member.
+	unexplained int
 	// waitUntil is zero while no wait is under way, and hasChanged tells a wait after a change from the first one.
 	waitUntil  time.Time
 	hasChanged bool
@@ -195,7 +204,10 @@ func (l *Loop) Decide(next Next, now time.Time) Decision {
 // like a new fault, so the same has to be found twice in a row. A fix that has run may yet take effect.
 func (l *Loop) shouldWait(next Next) bool {
 	if !l.hasChanged {
-		return next.MayPass
+		if next.IsUnexplained {
+			l.unexplained++
+		}
+		return next.MayPass || next.IsUnexplained && l.unexplained <= maxUnexplained
 	}
 	isConclusive := next.NeedsPerson || next.IsRunnable() && !slices.Contains(l.tried, next.Key)
 	return !isConclusive || next.Key != l.lastKey

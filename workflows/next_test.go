@@ -97,3 +97,16 @@ func TestExceededQuotaIsNotRepairedYet(t *testing.T) {
 		t.Errorf("no defragmentation follows: %+v", next)
 	}
 }
+
+func TestLoopLooksAgainAtAnUnexplainedMember(t *testing.T) {
+	now := time.Now()
+	loop, unexplained := StartLoop(now), Next{Key: "unknown", IsUnexplained: true}
+	for range maxUnexplained {
+		if got := loop.Decide(unexplained, now); got != Settle {
+			t.Fatalf("got the decision %d, want another diagnosis", got)
+		}
+	}
+	if got := loop.Decide(unexplained, now); got != StopByHand {
+		t.Errorf("got the decision %d, want a stop", got)
+	}
+}

@@ -117,6 +117,7 @@ func TestOnlyTheOverrideDiscardsLaterWrites(t *testing.T) {
 	a.requireText(a.run(3, "restore", a.dir, "--confirm=nova-lab"), "BLOCKED newer-data-exists", "reading them failed")
 	a.check(os.Remove(saved))
 
+	a.requireText(a.run(3, "restore", a.dir, "--confirm=nova-lab", "--override", "newer-data-exists=newer-data-exists prod"), discardLater)
 	a.run(0, "plan", "restore", "--snapshot", a.dir, "--override", discardLater, "--out", "plan.json")
 	a.requireText(a.run(3, "apply", "plan.json", "--confirm=nova-lab"), "BLOCKED newer-data-exists")
 	a.run(0, "apply", "plan.json", "--confirm=nova-lab", "--override", discardLater)

@@ -51,7 +51,8 @@ func newRepair(o *repairOptions, name string) *cobra.Command {
 	case etcdops.ProcedureRestore:
 		cmd.Use, example = name+" SNAPSHOT", example+" ./backups"
 		cmd.GroupID, cmd.Args, cmd.ValidArgsFunction = groupCommon, atMost(1), nil
-		cmd.Example = "  novatui restore backup.db\n  novatui restore master-1:/tmp/etcd.db\n  novatui restore --rescue\n"
+		cmd.Example = "  novatui restore backup.db\n  novatui restore master-1:/tmp/etcd.db\n  novatui restore --rescue\n" +
+			"  novatui restore backup.db --override 'newer-data-exists=newer-data-exists prod'\n"
 		o.plan.addSourceFlags(cmd)
 		o.plan.addNodesFlag(cmd, &o.plan.gone, "gone")
 	case etcdops.ProcedureSalvage, etcdops.ProcedureJoin:

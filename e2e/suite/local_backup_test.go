@@ -153,6 +153,12 @@ func TestUploadIsResumedAndRolledBack(t *testing.T) {
 	l.check(os.Remove(kept))
 	l.undo(t, l.last(t, "restore").ID, before)
 
+	for _, newer := range []string{"*/var/lib/novatui/*/snapshot.db", "*/var/lib/etcd.novatui-*"} { // A restore would prefer them.
+		found, _ := filepath.Glob(filepath.Join(l.dir, newer))
+		for _, path := range found {
+			l.check(os.RemoveAll(path))
+		}
+	}
 	l.does(t, 0, "plan", "restore", "--snapshot", l.archive, "--out", l.plan)
 	suite.KillAgainAndAgain(t, l, l.plan)
 	lost.Proved(t, l, archived)

@@ -10,7 +10,7 @@ help.status.long: |-
   With -o wide, it also prints all evidence, the last changes, the other fixes and the
   snapshots. The flags, the JSON and the exit statuses are those of diagnose.
 help.backup.short: "Back up etcd to a verified snapshot (same as snapshot save)"
-help.restore.short: "Restore the cluster from a snapshot"
+help.restore.short: "Restore the cluster from a snapshot and the writes after it"
 help.defrag.short: "Defrag the databases: compact and defragment to free space"
 help.restart.short: "Restart members that are down"
 help.rejoin.short: "Rejoin a member with bad data: remove it and add it empty"

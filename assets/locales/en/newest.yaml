@@ -9,3 +9,4 @@ newest.nothing-later: "No write after this source could be read from the WALs or
 guard.newer-keys.title: "new encryption keys must be confirmed"
 guard.newer-keys.block: "the newer data is encrypted with keys that the full backup does not use ({{.keys}}), so its encryption config may lack them. Continue only if you have those keys. Otherwise discard the later writes with the override newer-data-exists"
 newest.source-first: "later writes may exist, but they are read only after you have accepted the snapshot. This command asks for that first, and keeps them: `novatui restore {{.source}}`"
+newest.wrong-phrase: "the phrase for newer-data-exists is wrong. To discard the later writes, pass --override {{.override}}"

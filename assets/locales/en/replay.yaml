@@ -14,7 +14,7 @@ replay.node.empty: "{{.node}}: the WAL is not used, because it has no readable r
 replay.node.short: "{{.node}}: the WAL is cut short, so its last entries may be missing."
 replay.node.corrupt: "{{.node}}: the WAL is corrupt (places: {{.places}}){{if .end}}, also at its end{{end}}. Its intact entries are used."
 replay.reached: "Replayed the WALs of {{.nodes}}: from revision {{.from}} to {{.to}}."
-replay.restored: "The cluster was restored from this snapshot, and began at revision {{.revision}}."
+replay.restored: "The WALs begin with a restore, at revision {{.revision}}."
 replay.later-history: "{{.name}} is newer than the members' files, and is from a restored cluster. If that restore was rolled back, add --history {{.history}}."
 replay.disputed: "The replay refused transactions that the cluster's older etcd may have applied (count: {{.count}})."
 replay.gap: "The replay stopped at a gap: no WAL has entry {{.index}}. Entries that are lost from there on: {{.missing}}."

@@ -95,6 +95,7 @@ func EstimateLoss(f etcdops.Facts, m Machine) etcdops.PotentialLoss {
 	case f.Platform().Traits().Operated || !isWALKnown || now.Index == 0:
 	case slices.ContainsFunc(backups, isReached):
 		loss.DatabasesLost = etcdops.LossEstimate{Source: etcdops.LossSourceWAL, Seconds: new(int64)}
+	case slices.ContainsFunc(f.Nodes, beginsAtRestore): // It continues the copy of the restore's source on the nodes.
 	case len(backups) > 0 && backups[0].isKnownToPrecede(f.CollectedAt):
 		loss.Warnings = append(loss.Warnings, msg.M("archive.unreached", "time", msg.Stamp(backups[0].at)))
 	}
@@ -102,6 +103,12 @@ func EstimateLoss(f etcdops.Facts, m Machine) etcdops.PotentialLoss {
 		loss.Warnings = append(loss.Warnings, warning)
 	}
 	return loss
+}
+
+// beginsAtRestore reports whether a node has the whole WAL of a cluster that novatui has restored.
+func beginsAtRestore(n etcdops.NodeFacts) bool {
+	_, tag := n.Env.Founded()
+	return tag != "" && n.WAL.FirstEntry == 1
 }
 
 // listBackups returns the backups of the Kubernetes that a member serves, newest first.
