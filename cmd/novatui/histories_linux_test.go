@@ -117,7 +117,7 @@ func TestWALsAfterARestoreAreReplayed(t *testing.T) {
 			a.awaitCopy()
 			a.check(a.follower.Process.Kill())
 			a.check(a.Break(a.t.Context(), "lose-all"))
-			a.requireText(a.run(0, "restore", source, "--replay", "--confirm=nova-lab"), "The cluster was restored from this snapshot")
+			a.requireText(a.run(0, "restore", source, "--replay", "--confirm=nova-lab"), "The WALs begin with a restore")
 			a.requireKeys(3)
 		},
 	})
