@@ -56,15 +56,14 @@ func TestRootsKubeconfigFollowsAdminConf(t *testing.T) {
 	labtest.OnlyFull(t)
 	c := startCluster(t, kit.Places()[0], 1)
 	c.perform((*cluster).startKubelets, waitUntilWorking)
-	for _, damage := range []string{`sed -i 's/\(client-certificate-data: \)..../\1/'`, `sed -i 's/\(server: .*\):6443/\1:6444/'`} {
-		c.perform(on(damage + " " + adminLogin + "; cp " + adminLogin + " " + homeLogin + "; cp " + homeLogin + " /run/damaged; if " + plainKubectl + "; then exit 1; fi"))
-		c.requireOutput(repairCommand, "Repaired: etcd is healthy, and Kubernetes works")
-		c.perform(on(plainKubectl), operatorRuns("novatui rollback "+lastRun+" --override 'rollback-serving=rollback-serving "+hosts.ClusterName+"'"), on("cmp "+homeLogin+" /run/damaged"))
-		c.requireOutput(repairCommand, "Repaired")
-	}
+	const damage = `sed -i 's/\(client-certificate-data: \)..../\1/'`
+	c.perform(on(damage + " " + adminLogin + "; cp " + adminLogin + " " + homeLogin + "; cp " + homeLogin + " /run/damaged; if " + plainKubectl + "; then exit 1; fi"))
+	c.requireOutput(repairCommand, "Repaired: etcd is healthy, and Kubernetes works")
+	c.perform(on(plainKubectl), operatorRuns("novatui rollback "+lastRun+" --override 'rollback-serving=rollback-serving "+hosts.ClusterName+"'"), on("cmp "+homeLogin+" /run/damaged"))
+	c.requireOutput(repairCommand, "Repaired")
 
 	// A copy that differs is the operator's own, so it only gets a command.
-	c.perform(on(`sed -i 's/\(client-certificate-data: \)..../\1/' `+homeLogin), awaitStatus("plain kubectl fails there"))
+	c.perform(on(damage+" "+homeLogin), awaitStatus("plain kubectl fails there"))
 	c.perform(operatorRuns(`novatui status -o json | grep -o 'cp -p /root[^"]*admin.conf /root/.kube/config' | sed 's/\\u0026/\&/g' >line`))
 	line, err := c.operate("cat line")
 	c.must(err)

@@ -68,12 +68,7 @@ func readLocalBackups(saved []etcdops.SavedSnapshot) (local localBackups) {
 
 // EstimateLoss returns what a disaster would lose of a cluster that has a quorum. It reads no snapshot and no WAL.
 func EstimateLoss(f etcdops.Facts, m Machine) etcdops.PotentialLoss {
-	var member etcdops.EndpointFacts
-	for _, n := range f.Nodes {
-		if n.Endpoint.Healthy && n.Endpoint.Applied >= member.Applied {
-			member = n.Endpoint
-		}
-	}
+	member := findMostAdvanced(f)
 	local := history.ReadLocal(shareTimeout, func() localBackups { return readLocalBackups(m.Saved) })
 	backups, now := listBackups(f, member, local, !m.IsNode), locateMember(member)
 	loss := etcdops.PotentialLoss{
@@ -103,6 +98,15 @@ func EstimateLoss(f etcdops.Facts, m Machine) etcdops.PotentialLoss {
 		loss.Warnings = append(loss.Warnings, warning)
 	}
 	return loss
+}
+
+func findMostAdvanced(f etcdops.Facts) (member etcdops.EndpointFacts) {
+	for _, n := range f.Nodes {
+		if n.Endpoint.Healthy && n.Endpoint.Applied >= member.Applied {
+			member = n.Endpoint
+		}
+	}
+	return member
 }
 
 // beginsAtRestore reports whether a node has the whole WAL of a cluster that novatui has restored.
