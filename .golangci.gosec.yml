@@ -14,7 +14,7 @@ linters:
       excludes: [G204, G304]
   exclusions:
     presets: [std-error-handling]
-    paths: [^e2e/, ^docs/]
+    paths: [^test/, ^docs/]
 
 issues:
   max-issues-per-linter: 0

@@ -84,7 +84,7 @@ linters:
     rules:
       # The lab speaks with the words of systemd and parses as systemd does;
       # its errors decide nothing: they end a drill or a test.
-      - path: ^(lab|remote/remotetest)/
+      - path: ^(app/practice/lab|test/testkit/remotetest)/
         linters: [cyclop, staticcheck, wrapcheck]
       # A process or a listener that outlives the call belongs to no context.
       - linters: [noctx]

@@ -3,8 +3,8 @@
 GOLANGCI_LINT = github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.16.0
 GOVULNCHECK = golang.org/x/vuln/cmd/govulncheck@v1.11.0
 GOSEC_SINCE = 0df1983a
-# It decides which tests run together: e2e/internal/testrun/selection.go.
-TESTRUN = go run ./e2e/internal/testrun
+# It decides which tests run together: test/testrun/selection.go.
+TESTRUN = go run ./test/testrun
 
 VERSION := $(shell git describe --tags --always --dirty 2>/dev/null)
 LDFLAGS := $(if $(VERSION),-X main.version=$(VERSION))
@@ -91,7 +91,7 @@ need-hosts:
 
 .PHONY: e2e
 e2e: need-hosts ## repair etcd on machines with systemd, kubelet and OpenSSH, etcd 3.4 to 3.7 (Linux, Debian, root; 12 minutes, longer where etcd and Kubernetes have to be built)
-	go test -tags e2e -count=1 -vet=off -timeout 45m ./e2e
+	go test -tags e2e -count=1 -vet=off -timeout 45m ./test/e2e
 
 .PHONY: e2e-full
 e2e-full: need-hosts ## the same with every fault in every version, and a reboot of every node at every stage (several hours)
@@ -99,35 +99,35 @@ e2e-full: need-hosts ## the same with every fault in every version, and a reboot
 
 .PHONY: e2e-kubeadm
 e2e-kubeadm: need-hosts ## check every claim and follow every screen on broken kubeadm clusters (root; ONLY=REGEX, or SLICE=N SEED=N, for a part)
-	go test -tags e2e -count=1 -vet=off -v -timeout 3h ./e2e/kubeadm
+	go test -tags e2e -count=1 -vet=off -v -timeout 3h ./test/kubeadm
 
 .PHONY: e2e-mutations
 e2e-mutations: need-hosts ## diagnose and repair faults that are generated from a kubeadm cluster's own files (root; COUNT=100 SEED=1, ONLY=REGEX for a part, REPAIR=0)
-	COUNT=$${COUNT:-100} REPAIR=$${REPAIR:-1} go test -tags e2e -count=1 -vet=off -v -timeout 3h -run '^TestMutations$$' ./e2e/kubeadm
+	COUNT=$${COUNT:-100} REPAIR=$${REPAIR:-1} go test -tags e2e -count=1 -vet=off -v -timeout 3h -run '^TestMutations$$' ./test/kubeadm
 
 .PHONY: e2e-distro
 e2e-distro: need-hosts ## diagnose faults and follow the runbooks on stand-ins for K3s, RKE2 and k0s (root; ONLY=TestScenarios/k0s for a part)
-	NOVATUI_TEST_TIER=full go test -tags e2e -count=1 -vet=off -v -timeout 3h -run '$(ONLY)' ./e2e/distro
+	NOVATUI_TEST_TIER=full go test -tags e2e -count=1 -vet=off -v -timeout 3h -run '$(ONLY)' ./test/distro
 
 .PHONY: samples
 samples: need-hosts ## break etcd 3.4 to 3.7 in every way and keep what it says for the diagnosis (root; ONLY=TestMakeSamples/wal-crc for a part)
-	NOVATUI_MAKE_SAMPLES=$(CURDIR)/etcdops/diagnosis/testdata/samples go test -tags e2e -count=1 -v -timeout 90m -run '$(or $(ONLY),TestMakeSamples)' ./e2e/samples
+	NOVATUI_MAKE_SAMPLES=$(CURDIR)/etcdops/diagnosis/testdata/samples go test -tags e2e -count=1 -v -timeout 90m -run '$(or $(ONLY),TestMakeSamples)' ./test/samples
 
 .PHONY: healthy-logs
 healthy-logs: need-hosts ## keep the whole logs of clusters that end healthy, for the log reader (root; ONLY=3.5-nospace or ONLY=kubeadm for a part; 20 minutes)
-	NOVATUI_MAKE_HEALTHY_LOGS=$(CURDIR)/etcdops/explain/testdata/healthy go test -tags e2e -p 1 -count=1 -vet=off -v -timeout 60m -run 'TestMakeHealthyLogs/$(ONLY)' ./e2e/samples ./e2e/kubeadm
+	NOVATUI_MAKE_HEALTHY_LOGS=$(CURDIR)/etcdops/diagnosis/explain/testdata/healthy go test -tags e2e -p 1 -count=1 -vet=off -v -timeout 60m -run 'TestMakeHealthyLogs/$(ONLY)' ./test/samples ./test/kubeadm
 
 .PHONY: chaos
 chaos: ## random faults at random moments of random procedures in the lab, 300 seeds (NOVATUI_CHAOS_RUNS, _FROM, _LABS at once; an hour or two)
-	NOVATUI_CHAOS_RUNS=$${NOVATUI_CHAOS_RUNS:-300} go test -count=1 -v -timeout 6h -run TestChaos ./e2e/chaos
+	NOVATUI_CHAOS_RUNS=$${NOVATUI_CHAOS_RUNS:-300} go test -count=1 -v -timeout 6h -run TestChaos ./test/chaos
 
 .PHONY: chaos-e2e
 chaos-e2e: need-hosts ## the same on real machines, 40 seeds (root; half an hour)
-	NOVATUI_CHAOS_RUNS=$${NOVATUI_CHAOS_RUNS:-40} go test -tags e2e -count=1 -v -timeout 4h -run TestHosts ./e2e/chaos
+	NOVATUI_CHAOS_RUNS=$${NOVATUI_CHAOS_RUNS:-40} go test -tags e2e -count=1 -v -timeout 4h -run TestHosts ./test/chaos
 
 .PHONY: past
 past: ## judge every loss statement on clusters with a past, 200 seeds (NOVATUI_PAST_RUNS, _FROM, _LABS at once; NOVATUI=PROGRAM tests that one)
-	NOVATUI_PAST_RUNS=$${NOVATUI_PAST_RUNS:-200} go test -count=1 -vet=off -v -timeout 6h -parallel $${NOVATUI_PAST_LABS:-4} -run TestPast ./e2e/past
+	NOVATUI_PAST_RUNS=$${NOVATUI_PAST_RUNS:-200} go test -count=1 -vet=off -v -timeout 6h -parallel $${NOVATUI_PAST_LABS:-4} -run TestPast ./test/past
 
 .PHONY: lint
 lint: ## golangci-lint, and gosec on newer code (the first run builds it, which takes minutes)
@@ -145,17 +145,17 @@ fmt: ## format the Go code
 
 .PHONY: golden
 golden: ## write the golden files again; look at the diff before committing it
-	go test ./ui ./workflows ./inventory ./assets/msg ./cmd/novatui ./cmd/novatui/internal/output -run 'Golden|Colours' -golden-update
+	go test ./ui ./workflows ./remote/inventory ./assets/msg ./cmd/novatui ./app/output -run 'Golden|Colours' -golden-update
 
 .PHONY: regression
 regression: ## turn a reported bundle into a test: make regression BUNDLE=FILE NAME=what-it-shows
 	@test -n '$(BUNDLE)' -a -n '$(NAME)' || { echo 'usage: make regression BUNDLE=FILE NAME=what-it-shows' >&2; exit 2; }
-	go test ./internal/view/bundle -count 1 -v -run 'TestReportedBundles/^$(NAME)$$' -add "$$(realpath '$(BUNDLE)')" -name '$(NAME)'
+	go test ./app/bundle -count 1 -v -run 'TestReportedBundles/^$(NAME)$$' -add "$$(realpath '$(BUNDLE)')" -name '$(NAME)'
 
 LAB_BENCHMARKS = '^Benchmark(Version|FirstScreen|Diagnose|Procedure|Outage)$$'
 .PHONY: bench
 bench: bin/novatui ## start-up, diagnose, and repairs beside a script in the lab (docs/dev/benchmarks.md; 5 minutes)
-	go test -vet=off -run '^$$' -bench $(LAB_BENCHMARKS) -benchtime 5x ./cmd/novatui ./e2e/suite ./etcdops/diagnosis
+	go test -vet=off -run '^$$' -bench $(LAB_BENCHMARKS) -benchtime 5x ./cmd/novatui ./test/suite ./etcdops/diagnosis
 
 .PHONY: bench-large
 bench-large: bin/novatui ## the other benchmarks that need no hosts: copies, large snapshots, logs and screens
@@ -164,13 +164,13 @@ bench-large: bin/novatui ## the other benchmarks that need no hosts: copies, lar
 ROUNDS ?= 5
 .PHONY: bench-e2e
 bench-e2e: need-hosts ## a restore of 1 GiB beside Ansible's, repairs on kubeadm, and diagnose (root, and ansible-core; ROUNDS=5, over an hour)
-	go test -tags e2e -vet=off -run '^$$' -bench '^Benchmark(Restore|Kubeadm|Diagnose)' -benchtime $(ROUNDS)x -timeout 3h ./e2e
-	go test -tags e2e -vet=off -run '^$$' -bench Diagnose -benchtime 15x -timeout 60m ./e2e/kubeadm
-	go test -tags e2e -vet=off -run '^$$' -bench Repair -benchtime $(ROUNDS)x -timeout 60m ./e2e/kubeadm
+	go test -tags e2e -vet=off -run '^$$' -bench '^Benchmark(Restore|Kubeadm|Diagnose)' -benchtime $(ROUNDS)x -timeout 3h ./test/e2e
+	go test -tags e2e -vet=off -run '^$$' -bench Diagnose -benchtime 15x -timeout 60m ./test/kubeadm
+	go test -tags e2e -vet=off -run '^$$' -bench Repair -benchtime $(ROUNDS)x -timeout 60m ./test/kubeadm
 
 .PHONY: bench-8gb
 bench-8gb: need-hosts ## a restore of 8 GB beside one of 0.8 GB (root, and 60 GB of disk; ROUNDS=5, over an hour)
-	go test -tags e2e -vet=off -run '^$$' -bench '^BenchmarkScaling$$' -benchtime $(ROUNDS)x -timeout 6h ./e2e
+	go test -tags e2e -vet=off -run '^$$' -bench '^BenchmarkScaling$$' -benchtime $(ROUNDS)x -timeout 6h ./test/e2e
 
 .PHONY: pictures
 pictures: bin/novatui ## make the manual's pictures, or with ALL=DIR every screen, size and language there (needs tmux; 4 minutes)

@@ -9,10 +9,10 @@ import (
 	"sync"
 	"time"
 
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/etcdops/internal/nodeops"
-	"github.com/novatui/novatui/internal/agent/protocol"
-	"github.com/novatui/novatui/internal/format/backupfile"
+	"github.com/novatui/novatui/etcdops/agent/protocol"
+	"github.com/novatui/novatui/etcdops/data/backupfile"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 )
@@ -63,7 +63,7 @@ func (p *NodePrograms) InspectSnapshot(ctx context.Context, conn remote.Conn, h 
 	nodeops.ApplyInspection(&s, x)
 	p.on(s.Node).keepInspected(x)
 	owner, err := h.SnapshotOwner(s.File())
-	if err != nil || x.Problem == history.ProblemAbsent {
+	if err != nil || x.Problem == etcddb.ProblemAbsent {
 		return s, err
 	}
 	res, err := nodeops.RunChecked(ctx, conn, s.Node, owner)

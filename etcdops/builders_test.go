@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
+	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
 // The builders, used on real etcd in the order in which the procedures use

@@ -14,7 +14,7 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/novatui/novatui/internal/format/raftlog"
+	"github.com/novatui/novatui/etcdops/data/raftlog"
 )
 
 // A member that was removed hears so from every member of its cluster, and stops itself (etcd

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/novatui/novatui/etcdops/internal/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // identity is what a TLS client on the node would use.

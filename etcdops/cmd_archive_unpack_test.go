@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/novatui/novatui/internal/testkit"
+	"github.com/novatui/novatui/test/testkit"
 )
 
 // advisedUnpacking returns the tar command that a help text advises.

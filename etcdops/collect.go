@@ -7,10 +7,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/novatui/novatui/etcdops/internal/etcdconf"
-	"github.com/novatui/novatui/etcdops/internal/netprobe"
-	"github.com/novatui/novatui/internal/kube/controlplane"
-	"github.com/novatui/novatui/internal/starvault"
+	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/network/netprobe"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
+	"github.com/novatui/novatui/etcdops/starvault"
 	"github.com/novatui/novatui/remote"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/novatui/novatui/internal/kube/controlplane"
+	"github.com/novatui/novatui/etcdops/controlplane"
 )
 
 const (

@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/novatui/novatui/internal/testkit"
-	"github.com/novatui/novatui/lab"
-	"github.com/novatui/novatui/lab/labtest"
+	"github.com/novatui/novatui/app/practice/lab"
 	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/test/testkit"
+	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
 // A member in a crash loop is down at the probe and at the search, and has applied entries between the two.

@@ -3,7 +3,7 @@ package etcdops
 import (
 	"context"
 
-	"github.com/novatui/novatui/internal/kube/controlplane"
+	"github.com/novatui/novatui/etcdops/controlplane"
 )
 
 // readMirrorPods gives each component that has lost its manifest and its containers the flags of its mirror pod. A kubelet

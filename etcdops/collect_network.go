@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/novatui/novatui/etcdops/internal/netprobe"
-	"github.com/novatui/novatui/internal/kube/controlplane"
+	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/network/netprobe"
 	"github.com/novatui/novatui/remote"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
-	"github.com/novatui/novatui/internal/kube/controlplane"
+	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/remote"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/novatui/novatui/internal/starvault"
+	"github.com/novatui/novatui/etcdops/starvault"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 )

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/etcdops/internal/nodeops"
-	"github.com/novatui/novatui/etcdops/objects"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // CopiesFacts is what is known of all copies of the data: what members serve, and what lies on the
@@ -41,10 +41,10 @@ type CopiesFacts struct {
 
 // Copy is one copy, and how it lies to the reference: what a quorum serves, or else the newest.
 type Copy struct {
-	history.Copy
+	etcddb.Copy
 	// Reference says that the others were compared with this one.
-	Reference bool             `json:"reference,omitempty"`
-	To        history.Relation `json:"to,omitzero"`
+	Reference bool            `json:"reference,omitempty"`
+	To        etcddb.Relation `json:"to,omitzero"`
 	// Instead is what happens to the objects where this copy takes the place of that one.
 	Instead objects.Counts `json:"instead,omitzero"`
 	// Mark is what the node's member was when this was its copy: another one has other data.
@@ -52,7 +52,7 @@ type Copy struct {
 	// Edits are set for a member with changes that the serving cluster lacks, if the objects of both could be read.
 	Edits *Edits `json:"edits,omitempty"`
 	// Descent is how it relates to the history that the members have run last.
-	Descent history.Descent `json:"descent,omitempty"`
+	Descent etcddb.Descent `json:"descent,omitempty"`
 	// WrittenAt is set only in the plans of earlier versions.
 	//
 	// Deprecated: use Descent.
@@ -74,14 +74,14 @@ func (c Copy) Saved() (SnapshotName, bool) { return ParseSnapshotName(path.Base(
 // DateWrites returns the latest time up to which the copy is known to have the cluster's writes, or zero. It does not
 // order copies, because most have only their Leases to go by.
 func (c Copy) DateWrites() time.Time {
-	if c.Descent == history.OfOther { // It was current only in a history that lacked the members' last writes.
+	if c.Descent == etcddb.OfOther { // It was current only in a history that lacked the members' last writes.
 		return c.Kubernetes.AsOf
 	}
 	return nodeops.Latest(c.Kubernetes.AsOf, c.CurrentAt)
 }
 
 // own reports whether it is a member's copy, which goes when the member changes. Other files stay as they are.
-func (c Copy) own() bool { return c.Kind == history.Member || c.Kind == history.Data }
+func (c Copy) own() bool { return c.Kind == etcddb.Member || c.Kind == etcddb.Data }
 
 // markOf changes when a node's member serves, stops, or gets other data.
 func markOf(n NodeFacts) string {
@@ -142,7 +142,7 @@ const (
 
 // slow reports whether comparing a copy takes long.
 func (c Copy) slow() bool {
-	return c.ReadLate || c.Packing != history.Plain && c.ContentBytes > smallPacked
+	return c.ReadLate || c.Packing != etcddb.Plain && c.ContentBytes > smallPacked
 }
 
 func (c CopiesFacts) lasts() time.Duration {
@@ -205,8 +205,8 @@ func portsOf(urls []string) []string {
 func copiesWith(n NodeFacts, found []Copy) []Copy {
 	e := n.Endpoint
 	for i := range found {
-		if found[i].Kind == history.Data && n.Env.Volume.Unmounted { // the member does not see that directory
-			found[i].Kind = history.Aside
+		if found[i].Kind == etcddb.Data && n.Env.Volume.Unmounted { // the member does not see that directory
+			found[i].Kind = etcddb.Aside
 		}
 		if found[i].own() {
 			found[i].Mark = markOf(n)
@@ -217,13 +217,13 @@ func copiesWith(n NodeFacts, found []Copy) []Copy {
 	}
 	var file Copy
 	found = slices.DeleteFunc(found, func(c Copy) bool {
-		if c.Kind == history.Data {
+		if c.Kind == etcddb.Data {
 			file = c
 		}
-		return c.Kind == history.Data
+		return c.Kind == etcddb.Data
 	})
-	return append(found, Copy{Mark: markOf(n), Copy: history.Copy{
-		Node: n.Node, Kind: history.Member, Condition: history.Whole, Kubernetes: e.Kubernetes,
+	return append(found, Copy{Mark: markOf(n), Copy: etcddb.Copy{
+		Node: n.Node, Kind: etcddb.Member, Condition: etcddb.Whole, Kubernetes: e.Kubernetes,
 		Revision: e.Revision, Compacted: max(file.Compacted, e.CompactRevision), SizeBytes: e.DBSize, Applied: e.Applied, Term: e.RaftTerm,
 		Sealed: file.Sealed, LeaseRevision: file.LeaseRevision, Distro: file.Distro,
 	}})
@@ -235,7 +235,7 @@ func SortCopies(list []Copy) {
 		return nodeops.Recency{Descent: c.Descent, AsOf: c.Moment(), Revision: c.Revision, Saved: c.Modified}
 	})
 	slices.SortStableFunc(list, func(a, b Copy) int {
-		if whole := a.Condition == history.Whole; whole != (b.Condition == history.Whole) {
+		if whole := a.Condition == etcddb.Whole; whole != (b.Condition == etcddb.Whole) {
 			if whole {
 				return -1
 			}

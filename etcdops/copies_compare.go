@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/etcdops/objects"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/data/objects"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -32,7 +32,7 @@ func (s *copySearch) compareOne(ctx context.Context, f Facts, node, path string)
 	list := slices.Clone(f.Copies.List)
 	reference := slices.IndexFunc(list, func(one Copy) bool { return one.Reference })
 	at := slices.IndexFunc(list, func(one Copy) bool {
-		return one.Node == node && one.Path == path && !one.Reference && one.Condition == history.Whole && one.To.Line == history.Unknown && !one.slow()
+		return one.Node == node && one.Path == path && !one.Reference && one.Condition == etcddb.Whole && one.To.Line == etcddb.Unknown && !one.slow()
 	})
 	if reference < 0 || at < 0 {
 		return f
@@ -50,27 +50,27 @@ func (r copyReader) compareChosen(ctx context.Context, f *Facts, chosen []int) {
 	if chosen = r.access.reuseComparisons(list, chosen); len(chosen) == 1 || list[chosen[0]].ReadLate { // reading the reference takes its time
 		return
 	}
-	indexes := make([]history.Index, len(chosen))
+	indexes := make([]etcddb.Index, len(chosen))
 	remote.Each(chosen, func(i, which int) (err error) {
 		indexes[i], err = r.indexOf(ctx, f, list[which])
 		return err
 	})
 	r.catchUpReference(ctx, f, list[chosen[0]], indexes)
-	past := pastStates{clients: r.clients, facts: f, listed: map[pastState]history.Index{}}
+	past := pastStates{clients: r.clients, facts: f, listed: map[pastState]etcddb.Index{}}
 	for i, which := range chosen[1:] {
-		to := history.Compare(indexes[i+1], indexes[0])
-		if to.Line == history.Parted {
+		to := etcddb.Compare(indexes[i+1], indexes[0])
+		if to.Line == etcddb.Parted {
 			// Where the values cannot be read, the revisions decide.
 			_ = r.digestValues(ctx, f, list[which], indexes[i+1], listSuspects(indexes[i+1], indexes[0]))
 			_ = r.digestValues(ctx, f, list[chosen[0]], indexes[0], listSuspects(indexes[0], indexes[i+1]))
-			to = history.Compare(indexes[i+1], indexes[0])
+			to = etcddb.Compare(indexes[i+1], indexes[0])
 		}
 		if a, b := list[which], list[chosen[0]]; a.Empty != b.Empty && a.Kubernetes.Known() != b.Kubernetes.Known() && min(a.Revision, b.Revision) > 1 {
-			to = history.Relation{Line: history.Foreign} // without kube-system there is no UID that says so
+			to = etcddb.Relation{Line: etcddb.Foreign} // without kube-system there is no UID that says so
 		}
-		if to.MayHaveParted || list[which].own() && (to.Line == history.Parted || to.Absent.Count() > 0) {
+		if to.MayHaveParted || list[which].own() && (to.Line == etcddb.Parted || to.Absent.Count() > 0) {
 			common := min(indexes[i+1].Revision, indexes[0].Revision)
-			to = history.CompareStates(past.list(ctx, list[which], indexes[i+1], common), past.list(ctx, list[chosen[0]], indexes[0], common))
+			to = etcddb.CompareStates(past.list(ctx, list[which], indexes[i+1], common), past.list(ctx, list[chosen[0]], indexes[0], common))
 		}
 		for _, keys := range [][]string{to.First.Objects, to.Second.Objects, to.Absent.Objects} {
 			for k := range keys {
@@ -79,7 +79,7 @@ func (r copyReader) compareChosen(ctx context.Context, f *Facts, chosen []int) {
 		}
 		list[which].To = to
 		list[which].Edits = r.findEdits(ctx, f, list[which], list[chosen[0]], indexes[i+1], indexes[0])
-		if to.Line != history.Foreign && to.Line != history.Unknown {
+		if to.Line != etcddb.Foreign && to.Line != etcddb.Unknown {
 			list[which].Instead = objects.Diff(indexes[0], indexes[i+1]).Count()
 		}
 	}
@@ -87,10 +87,10 @@ func (r copyReader) compareChosen(ctx context.Context, f *Facts, chosen []int) {
 
 // catchUpReference reads a serving reference, the first of the indexes, again if another copy has a later revision.
 // Otherwise the writes between two reads would look like data that only one member has.
-func (r copyReader) catchUpReference(ctx context.Context, f *Facts, reference Copy, indexes []history.Index) {
-	isLater := func(x history.Index) bool { return x.Revision > indexes[0].Revision }
+func (r copyReader) catchUpReference(ctx context.Context, f *Facts, reference Copy, indexes []etcddb.Index) {
+	isLater := func(x etcddb.Index) bool { return x.Revision > indexes[0].Revision }
 	n, _ := f.NodeByName(reference.Node)
-	if reference.Kind != history.Member || !n.Endpoint.Healthy || indexes[0].Revision == 0 || !slices.ContainsFunc(indexes, isLater) {
+	if reference.Kind != etcddb.Member || !n.Endpoint.Healthy || indexes[0].Revision == 0 || !slices.ContainsFunc(indexes, isLater) {
 		return
 	}
 	e, err := r.clients.endpointOf(n)
@@ -112,7 +112,7 @@ func (r copyReader) catchUpReference(ctx context.Context, f *Facts, reference Co
 type pastStates struct {
 	clients *clientPool
 	facts   *Facts
-	listed  map[pastState]history.Index
+	listed  map[pastState]etcddb.Index
 }
 
 type pastState struct {
@@ -122,43 +122,43 @@ type pastState struct {
 
 // list returns the current index of a copy and, for a running member, its index at a revision, or at the
 // oldest one that is not compacted.
-func (p pastStates) list(ctx context.Context, of Copy, current history.Index, revision int64) []history.Index {
+func (p pastStates) list(ctx context.Context, of Copy, current etcddb.Index, revision int64) []etcddb.Index {
 	at := pastState{of.Node, max(revision, of.Compacted)}
-	if of.Kind != history.Member || at.revision >= current.Revision {
-		return []history.Index{current}
+	if of.Kind != etcddb.Member || at.revision >= current.Revision {
+		return []etcddb.Index{current}
 	}
 	if _, ok := p.listed[at]; !ok {
 		n, _ := p.facts.NodeByName(of.Node)
 		e, err := p.clients.endpointOf(n)
 		if err != nil {
-			return []history.Index{current}
+			return []etcddb.Index{current}
 		}
 		readable, err := e.findReadable(ctx, indexLimit, at.revision, current.Revision)
 		if err != nil || readable == current.Revision {
-			return []history.Index{current}
+			return []etcddb.Index{current}
 		}
 		x, err := e.indexAt(ctx, indexLimit, of.Kubernetes, readable)
 		if err != nil { // compacted meanwhile: the comparison says what it cannot tell
-			return []history.Index{current}
+			return []etcddb.Index{current}
 		}
 		p.listed[at] = x
 	}
-	return []history.Index{current, p.listed[at]}
+	return []etcddb.Index{current, p.listed[at]}
 }
 
 // toCompare chooses the reference, the members and the newest of the others. Members that have said
 // that they hold what the reference holds are not read for it.
 func toCompare(f *Facts, list []Copy, reference int, compareFiles bool) []int {
 	chosen, others := []int{reference}, 0
-	if n, _ := f.NodeByName(list[reference].Node); !compareFiles && list[reference].Kind == history.Member && n.Endpoint.Healthy {
+	if n, _ := f.NodeByName(list[reference].Node); !compareFiles && list[reference].Kind == etcddb.Member && n.Endpoint.Healthy {
 		others = mostCompared // a quorum serves: nobody restores from a file
 	}
 	for i, one := range list {
 		switch {
 		case i == reference:
 		case sameHash(f, one, list[reference]):
-			list[i].To.Line = history.Same
-		case one.Condition != history.Whole, one.ReadLate, one.slow() && !list[reference].slow(), !one.own() && others == mostCompared:
+			list[i].To.Line = etcddb.Same
+		case one.Condition != etcddb.Whole, one.ReadLate, one.slow() && !list[reference].slow(), !one.own() && others == mostCompared:
 		default:
 			if !one.own() {
 				others++
@@ -173,7 +173,7 @@ func toCompare(f *Facts, list []Copy, reference int, compareFiles bool) []int {
 // one snapshot often lies on several nodes.
 func compareTwins(list []Copy) {
 	for i, one := range list {
-		if one.Reference || one.own() || one.Condition != history.Whole || one.To.Line != history.Unknown {
+		if one.Reference || one.own() || one.Condition != etcddb.Whole || one.To.Line != etcddb.Unknown {
 			continue
 		}
 		for _, twin := range list {
@@ -181,10 +181,10 @@ func compareTwins(list []Copy) {
 				continue
 			}
 			if twin.Reference {
-				list[i].To.Line = history.Same
+				list[i].To.Line = etcddb.Same
 				break
 			}
-			if twin.To.Line != history.Unknown {
+			if twin.To.Line != etcddb.Unknown {
 				list[i].To, list[i].Instead = twin.To, twin.Instead
 				break
 			}
@@ -201,7 +201,7 @@ func (c Copy) holdsAs(d Copy) bool {
 func sameHash(f *Facts, a, b Copy) bool {
 	m, _ := f.NodeByName(a.Node)
 	n, _ := f.NodeByName(b.Node)
-	return a.Kind == history.Member && b.Kind == history.Member && m.Endpoint.Hash != "" &&
+	return a.Kind == etcddb.Member && b.Kind == etcddb.Member && m.Endpoint.Hash != "" &&
 		m.Endpoint.Hash == n.Endpoint.Hash && m.Endpoint.ClusterID == n.Endpoint.ClusterID
 }
 
@@ -224,7 +224,7 @@ func referenceAt(f *Facts, list []Copy) int {
 		n, _ := f.NodeByName(c.Node)
 		e := n.Endpoint
 		// The cluster comes first, because a member may have failed to give its hash.
-		if weight := [2]int{clusters[e.ClusterID], alike[e.ClusterID+e.Hash]}; c.Kind == history.Member && e.Healthy && slices.Compare(weight[:], most[:]) > 0 {
+		if weight := [2]int{clusters[e.ClusterID], alike[e.ClusterID+e.Hash]}; c.Kind == etcddb.Member && e.Healthy && slices.Compare(weight[:], most[:]) > 0 {
 			best, most = i, weight
 		}
 	}
@@ -232,10 +232,10 @@ func referenceAt(f *Facts, list []Copy) int {
 		return best
 	}
 	canServe := func(c Copy) bool {
-		return c.Condition == history.Whole && !c.Empty && !c.slow() && !f.isOfOtherCluster(c)
+		return c.Condition == etcddb.Whole && !c.Empty && !c.slow() && !f.isOfOtherCluster(c)
 	}
 	if i := slices.IndexFunc(list, canServe); i >= 0 {
 		return i
 	}
-	return slices.IndexFunc(list, func(c Copy) bool { return c.Condition == history.Whole })
+	return slices.IndexFunc(list, func(c Copy) bool { return c.Condition == etcddb.Whole })
 }

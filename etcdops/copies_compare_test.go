@@ -9,9 +9,9 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/lab"
-	"github.com/novatui/novatui/lab/labtest"
+	"github.com/novatui/novatui/app/practice/lab"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
 // TestChosenCopyIsCompared: a snapshot that the search has only listed is compared when somebody chooses it.
@@ -26,7 +26,7 @@ func TestChosenCopyIsCompared(t *testing.T) {
 	if err == nil {
 		err = c.FindCopies(t.Context(), &f)
 	}
-	at := slices.IndexFunc(f.Copies.List, func(one Copy) bool { return !one.own() && one.To.Line == history.Unknown })
+	at := slices.IndexFunc(f.Copies.List, func(one Copy) bool { return !one.own() && one.To.Line == etcddb.Unknown })
 	if err != nil || at < 0 {
 		t.Fatalf("no snapshot is left to compare: %v, %+v", err, f.Copies)
 	}
@@ -34,10 +34,10 @@ func TestChosenCopyIsCompared(t *testing.T) {
 		t.Errorf("the search is incomplete: %v", f.Copies.Unsearched)
 	}
 	listed := f.Copies.List[at]
-	if got := c.CompareCopy(t.Context(), f, listed.Node, listed.Path).Copies.List[at]; got.To.Line != history.Older {
+	if got := c.CompareCopy(t.Context(), f, listed.Node, listed.Path).Copies.List[at]; got.To.Line != etcddb.Older {
 		t.Errorf("the snapshot is not found older than the member: %+v", got)
 	}
-	if f.Copies.List[at].To.Line != history.Unknown {
+	if f.Copies.List[at].To.Line != etcddb.Unknown {
 		t.Error("the facts of the caller were changed")
 	}
 }
@@ -69,11 +69,11 @@ func TestWritesDuringTheSearchAreNoSplit(t *testing.T) {
 	for range 30 {
 		f.Copies.List = nil
 		for _, n := range f.Nodes {
-			f.Copies.List = append(f.Copies.List, Copy{Copy: history.Copy{Node: n.Node, Kind: history.Member, Condition: history.Whole}})
+			f.Copies.List = append(f.Copies.List, Copy{Copy: etcddb.Copy{Node: n.Node, Kind: etcddb.Member, Condition: etcddb.Whole}})
 		}
 		c.reader.compareChosen(t.Context(), &f, []int{0, 1, 2})
 		for _, member := range f.Copies.List[1:] {
-			if member.To.Line != history.Same && member.To.Line != history.Older {
+			if member.To.Line != etcddb.Same && member.To.Line != etcddb.Older {
 				t.Fatalf("%s is %q", member.Node, member.To.Line)
 			}
 		}

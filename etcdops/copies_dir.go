@@ -6,15 +6,15 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 )
 
 // ChooseInDirectory is Collector.ChooseLocalSnapshot without a cluster. It refuses a directory that several clusters
-// share. root is as for history.Inspect.
+// share. root is as for etcddb.Inspect.
 func ChooseInDirectory(ctx context.Context, root, dir string) (string, error) {
 	search, cancel := context.WithTimeout(ctx, treeLimit)
 	defer cancel()
-	findings := history.SearchLocal(search, root, []string{dir}, nil)
+	findings := etcddb.SearchLocal(search, root, []string{dir}, nil)
 	if err := ctx.Err(); err != nil {
 		return "", fmt.Errorf("searching %s: %w", dir, err)
 	}
@@ -26,7 +26,7 @@ func ChooseInDirectory(ctx context.Context, root, dir string) (string, error) {
 	MarkEmptyFiles(f.Copies.List)
 	var clusters, newest []string
 	for _, c := range f.Copies.List {
-		if uid := c.Kubernetes.UID; c.Condition == history.Whole && !c.Empty && uid != "" && !slices.Contains(clusters, uid) {
+		if uid := c.Kubernetes.UID; c.Condition == etcddb.Whole && !c.Empty && uid != "" && !slices.Contains(clusters, uid) {
 			clusters, newest = append(clusters, uid), append(newest, c.Path)
 		}
 	}

@@ -4,14 +4,14 @@ import (
 	"context"
 	"slices"
 
-	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 )
 
 // A search reads for seconds only, but the guards of a restore go by its result. So a large backup gets its content
 // from the inspection, which has no such limit.
 
 // keepInspected keeps the content of a file whose only database is intact.
-func (n *nodeProgram) keepInspected(x history.Inspection) {
+func (n *nodeProgram) keepInspected(x etcddb.Inspection) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if x.Problem != "" || x.Path != x.File() {
@@ -21,17 +21,17 @@ func (n *nodeProgram) keepInspected(x history.Inspection) {
 	if n.inspected == nil {
 		n.inspected = knownFiles{}
 	}
-	if x.Packing == history.Plain {
+	if x.Packing == etcddb.Plain {
 		x.ContentBytes = 0 // as in a search
 	}
-	n.inspected[x.Stamp()] = []history.Copy{x.Copy}
+	n.inspected[x.Stamp()] = []etcddb.Copy{x.Copy}
 }
 
 // fillInspected returns a listed file with its content, if that was inspected.
-func (n *nodeProgram) fillInspected(file history.Copy) []history.Copy {
+func (n *nodeProgram) fillInspected(file etcddb.Copy) []etcddb.Copy {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return n.inspected.fill([]history.Copy{file})
+	return n.inspected.fill([]etcddb.Copy{file})
 }
 
 // IsUnread reports whether the search has listed a backup, but had no time to read it.
@@ -39,7 +39,7 @@ func (c CopiesFacts) IsUnread(node, path string) bool { return c.findUnread(node
 
 func (c CopiesFacts) findUnread(node, path string) int {
 	return slices.IndexFunc(c.List, func(one Copy) bool {
-		return one.Node == node && one.Path == path && !one.own() && one.Condition == history.Unread && one.Error == ""
+		return one.Node == node && one.Path == path && !one.own() && one.Condition == etcddb.Unread && one.Error == ""
 	})
 }
 
@@ -51,7 +51,7 @@ func (s *copySearch) addInspected(ctx context.Context, f Facts, node, path strin
 	}
 	n, _ := f.NodeByName(node)
 	read := ofThisEtcd(f, n, s.sanitizeCopies(n, programs.on(node).fillInspected(f.Copies.List[at].Copy)))
-	if len(read) == 0 || read[0].Condition != history.Whole {
+	if len(read) == 0 || read[0].Condition != etcddb.Whole {
 		return f
 	}
 	list := make([]Copy, len(f.Copies.List))

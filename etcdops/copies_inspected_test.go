@@ -9,10 +9,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/internal/testkit"
-	"github.com/novatui/novatui/lab"
-	"github.com/novatui/novatui/lab/labtest"
+	"github.com/novatui/novatui/app/practice/lab"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/test/testkit"
+	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
 // TestInspectionCompletesASearch judges by a search that had the time for the file.
@@ -31,7 +31,7 @@ func TestInspectionCompletesASearch(t *testing.T) {
 	at := slices.IndexFunc(want, func(one Copy) bool { return filepath.Ext(one.Path) == ".gz" })
 	archive := want[at]
 	f.Copies.List = slices.Clone(want)
-	f.Copies.List[at] = Copy{Copy: history.Copy{
+	f.Copies.List[at] = Copy{Copy: etcddb.Copy{
 		Node: archive.Node, Kind: archive.Kind, Path: archive.Path, SizeBytes: archive.SizeBytes, Modified: archive.Modified,
 		Owner: archive.Owner, Mode: archive.Mode, Doubt: archive.Doubt, Beside: archive.Beside,
 	}}

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/etcdops/internal/nodeops"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -53,8 +53,8 @@ func (l LocalBackups) markArchived(copies []Copy) {
 
 // SavedSnapshot is a snapshot as it was when it was saved to the operator's machine.
 type SavedSnapshot struct {
-	Cluster  string       `json:"cluster"`
-	Snapshot history.Copy `json:"snapshot"`
+	Cluster  string      `json:"cluster"`
+	Snapshot etcddb.Copy `json:"snapshot"`
 	// CurrentAt is as in Copy.
 	CurrentAt time.Time `json:"current_at,omitzero"`
 }
@@ -63,7 +63,7 @@ type SavedSnapshot struct {
 func (l LocalBackups) markCurrent(copies []Copy) {
 	for i, c := range copies {
 		for _, s := range l.Saved {
-			if c.Condition == history.Whole && c.Stamp() == s.Snapshot.Stamp() && c.Revision == s.Snapshot.Revision {
+			if c.Condition == etcddb.Whole && c.Stamp() == s.Snapshot.Stamp() && c.Revision == s.Snapshot.Revision {
 				copies[i].CurrentAt = s.CurrentAt
 			}
 		}
@@ -80,7 +80,7 @@ type localFiles struct {
 }
 
 type localInspection struct {
-	history.Inspection
+	etcddb.Inspection
 	file os.FileInfo
 }
 
@@ -133,7 +133,7 @@ func (l *localFiles) findCopies(ctx context.Context, f Facts, local LocalBackups
 func (l *localFiles) search(ctx context.Context, f Facts, local LocalBackups) (found localFindings) {
 	for _, path := range local.Chosen {
 		// Of any other file the plan says what is wrong with it.
-		if x, err := l.inspect(ctx, path); err == nil && (x.Problem == "" || x.Problem == history.ProblemEmpty) {
+		if x, err := l.inspect(ctx, path); err == nil && (x.Problem == "" || x.Problem == etcddb.ProblemEmpty) {
 			found.copies = append(found.copies, toLocalCopy(x.Copy))
 		}
 	}
@@ -150,7 +150,7 @@ func (l *localFiles) search(ctx context.Context, f Facts, local LocalBackups) (f
 	}
 	ctx, cancel := context.WithTimeout(ctx, readFor)
 	defer cancel()
-	findings := history.SearchLocal(ctx, local.Scratch, nil, files)
+	findings := etcddb.SearchLocal(ctx, local.Scratch, nil, files)
 	found.unsearched = findings.Unsearched
 	for _, one := range findings.Copies {
 		listed := slices.ContainsFunc(found.copies, func(c Copy) bool { return c.Path == one.Path })
@@ -163,16 +163,16 @@ func (l *localFiles) search(ctx context.Context, f Facts, local LocalBackups) (f
 
 // isOwnBackup reports whether a local file is of this cluster: several may share a directory. The name of a file
 // decides only if its content does not, because it is unread or corrupt.
-func (f Facts) isOwnBackup(file history.Copy, saved []SavedSnapshot) bool {
+func (f Facts) isOwnBackup(file etcddb.Copy, saved []SavedSnapshot) bool {
 	return f.knowsPeer(file.PeerURLs) || slices.ContainsFunc(saved, func(s SavedSnapshot) bool {
-		if file.Condition == history.Whole {
+		if file.Condition == etcddb.Whole {
 			return slices.ContainsFunc(file.PeerURLs, func(url string) bool { return slices.Contains(s.Snapshot.PeerURLs, url) })
 		}
 		return file.Path == s.Snapshot.Path || strings.HasPrefix(filepath.Base(file.Path), "etcd_snapshot_"+s.Cluster+"_")
 	})
 }
 
-func toLocalCopy(c history.Copy) Copy {
+func toLocalCopy(c etcddb.Copy) Copy {
 	c.Node, c.Error, c.PeerURLs = LocalNode, remote.Clean(c.Error), slices.Clone(c.PeerURLs)
 	for i, url := range c.PeerURLs {
 		c.PeerURLs[i] = remote.Clean(url)
@@ -181,14 +181,14 @@ func toLocalCopy(c history.Copy) Copy {
 }
 
 // inspect verifies a file, unless it is unchanged since the last time.
-func (l *localFiles) inspect(ctx context.Context, path string) (history.Inspection, error) {
+func (l *localFiles) inspect(ctx context.Context, path string) (etcddb.Inspection, error) {
 	l.mu.Lock()
 	known, ok := l.inspected[path]
 	l.mu.Unlock()
 	if ok && known.isCurrent() {
 		return known.Inspection, nil
 	}
-	x, err := history.InspectLocal(ctx, l.listBackups().Scratch, path)
+	x, err := etcddb.InspectLocal(ctx, l.listBackups().Scratch, path)
 	if err != nil {
 		return x, err
 	}
@@ -232,7 +232,7 @@ const treeLimit = 20 * time.Second
 func (c *Collector) ChooseLocalSnapshot(ctx context.Context, f Facts, dir string) (string, error) {
 	search, cancel := context.WithTimeout(ctx, treeLimit)
 	defer cancel()
-	findings := history.SearchLocal(search, c.reader.local.listBackups().Scratch, []string{dir}, nil)
+	findings := etcddb.SearchLocal(search, c.reader.local.listBackups().Scratch, []string{dir}, nil)
 	if err := ctx.Err(); err != nil {
 		return "", fmt.Errorf("searching %s: %w", dir, err)
 	}
@@ -251,9 +251,9 @@ func (f Facts) chooseNewest(dir string, unsearched []string) (string, error) {
 	list := f.Copies.List
 	isOwn := func(c Copy) bool { return f.knowsPeer(c.PeerURLs) }
 	if slices.ContainsFunc(list, isOwn) {
-		list = slices.DeleteFunc(list, func(c Copy) bool { return c.Condition == history.Whole && !isOwn(c) })
+		list = slices.DeleteFunc(list, func(c Copy) bool { return c.Condition == etcddb.Whole && !isOwn(c) })
 	}
-	at := slices.IndexFunc(list, func(c Copy) bool { return c.Condition == history.Whole && !c.Empty })
+	at := slices.IndexFunc(list, func(c Copy) bool { return c.Condition == etcddb.Whole && !c.Empty })
 	// Only root can read lost+found, and no backup is saved there.
 	unsearched = slices.DeleteFunc(unsearched, func(dir string) bool { return filepath.Base(dir) == "lost+found" })
 	switch {
@@ -263,7 +263,7 @@ func (f Facts) chooseNewest(dir string, unsearched []string) (string, error) {
 		return "", msg.Error{Msg: msg.M("local.dir.none", "dir", dir, "quoted", remote.Quote(dir))}
 	}
 	for _, c := range list {
-		if c.Condition != history.Whole && c.Modified.After(list[at].Modified) {
+		if c.Condition != etcddb.Whole && c.Modified.After(list[at].Modified) {
 			return "", msg.Error{Msg: msg.M("local.dir.newer", "newer", c.Path, "path", list[at].Path)}
 		}
 	}

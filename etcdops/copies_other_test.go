@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 )
 
 // TestCopiesOfAnotherEtcd: of two etcd on a machine each has its own copies, also from before a new address,
@@ -12,10 +12,10 @@ import (
 func TestCopiesOfAnotherEtcd(t *testing.T) {
 	found := func() []Copy {
 		return []Copy{
-			{Copy: history.Copy{Path: "/now", PeerURLs: []string{"https://10.0.0.1:2380"}}},
-			{Copy: history.Copy{Path: "/moved", PeerURLs: []string{"https://192.168.0.1:2380"}}},
-			{Copy: history.Copy{Path: "/unread.gz", Condition: history.Unread}},
-			{Copy: history.Copy{Path: "/events", PeerURLs: []string{"https://10.0.0.1:2382"}}},
+			{Copy: etcddb.Copy{Path: "/now", PeerURLs: []string{"https://10.0.0.1:2380"}}},
+			{Copy: etcddb.Copy{Path: "/moved", PeerURLs: []string{"https://192.168.0.1:2380"}}},
+			{Copy: etcddb.Copy{Path: "/unread.gz", Condition: etcddb.Unread}},
+			{Copy: etcddb.Copy{Path: "/events", PeerURLs: []string{"https://10.0.0.1:2382"}}},
 		}
 	}
 	n := NodeFacts{Env: EnvFacts{Values: map[string]string{"ETCD_INITIAL_ADVERTISE_PEER_URLS": "https://10.0.0.1:2380"}}}

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/etcdops/internal/nodeops"
-	"github.com/novatui/novatui/internal/agent/protocol"
+	"github.com/novatui/novatui/etcdops/agent/protocol"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 )
@@ -146,7 +146,7 @@ func (s *copySearch) copiesOn(ctx context.Context, n NodeFacts) (found []Copy, u
 	_, _, _ = h.ChooseAgent(ctx, s.reader.access.programs.own)
 	ctx, cancel := context.WithTimeout(ctx, searchLimit)
 	defer cancel()
-	request := &protocol.Search{Copies: protocol.Copies{Places: history.Places{Root: n.Root}}}
+	request := &protocol.Search{Copies: protocol.Copies{Places: etcddb.Places{Root: n.Root}}}
 	if dir := n.Data.Actual(); dir != "" {
 		request.Data = []string{dir}
 	}
@@ -172,7 +172,7 @@ func (s *copySearch) copiesOn(ctx context.Context, n NodeFacts) (found []Copy, u
 }
 
 // sanitizeCopies returns the files that a node's agent reported, made safe to print and to use in commands.
-func (s *copySearch) sanitizeCopies(n NodeFacts, copies []history.Copy) []Copy {
+func (s *copySearch) sanitizeCopies(n NodeFacts, copies []etcddb.Copy) []Copy {
 	var found []Copy
 	for _, copied := range copies {
 		if script.CheckPath(copied.Path) != nil || s.passed.hides(copied.Path) {

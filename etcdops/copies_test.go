@@ -3,16 +3,16 @@ package etcdops
 import (
 	"testing"
 
-	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 )
 
 // TestReferenceIsQuickToRead: where nobody serves, the newest copy is the one that others are compared
 // with; a large packed one only where there is nothing else.
 func TestReferenceIsQuickToRead(t *testing.T) {
-	large := Copy{Copy: history.Copy{Condition: history.Whole, Packing: history.Zip, ContentBytes: 1 << 30}}
+	large := Copy{Copy: etcddb.Copy{Condition: etcddb.Whole, Packing: etcddb.Zip, ContentBytes: 1 << 30}}
 	small, torn := large, large
-	small.ContentBytes, torn.Condition = 1<<20, history.Torn
-	plain := Copy{Copy: history.Copy{Condition: history.Whole, SizeBytes: 1 << 30}}
+	small.ContentBytes, torn.Condition = 1<<20, etcddb.Torn
+	plain := Copy{Copy: etcddb.Copy{Condition: etcddb.Whole, SizeBytes: 1 << 30}}
 	for i, c := range []struct {
 		list []Copy
 		want int

@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/etcdops/internal/ancestry"
-	"github.com/novatui/novatui/etcdops/internal/nodeops"
+	"github.com/novatui/novatui/etcdops/data/ancestry"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 type (
@@ -62,9 +62,9 @@ func (f *Facts) markDescents(restores []RestoreRecord) {
 	e := ancestry.Evidence{Nodes: len(f.Nodes)}
 	for _, c := range f.Copies.List {
 		source := RestoredSource{Revision: c.Revision, At: c.Moment()}
-		if c.Condition == history.Whole && !c.Empty && !f.isOfOtherCluster(c) {
+		if c.Condition == etcddb.Whole && !c.Empty && !f.isOfOtherCluster(c) {
 			source.Members = nodeops.ListMemberIDs(c.Members)
-			if n, _ := f.NodeByName(c.Node); c.Kind == history.Member {
+			if n, _ := f.NodeByName(c.Node); c.Kind == etcddb.Member {
 				source.Members = f.listRunningIDs(n)
 			}
 		}
@@ -104,7 +104,7 @@ func (f Facts) listRunningIDs(n NodeFacts) (ids []string) {
 		}
 	case n.Log.Known() && n.Log.Term > 1 && n.Log.MemberID != "": // A bootstrap and a restore write term 1.
 		ids = append(nodeops.ListMemberIDs(f.Copies.Stored[n.Node].Members), n.Log.MemberID)
-	case !n.Log.Known() && own.Condition == history.Whole:
+	case !n.Log.Known() && own.Condition == etcddb.Whole:
 		ids = nodeops.ListMemberIDs(own.Members)
 	}
 	return ids

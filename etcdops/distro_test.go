@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/novatui/novatui/internal/distro"
-	"github.com/novatui/novatui/lab/labtest"
+	"github.com/novatui/novatui/etcdops/distro"
 	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
 const (

@@ -11,24 +11,24 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/etcdops/internal/authored"
-	"github.com/novatui/novatui/etcdops/objects"
+	"github.com/novatui/novatui/etcdops/data/authored"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/data/objects"
 	"github.com/novatui/novatui/remote"
 )
 
 // Edits are the objects that people have created, changed or deleted on each side of a split.
 type Edits struct {
 	// Own are those of a member, and Served those of the reference.
-	Own    history.Only `json:"own,omitzero"`
-	Served history.Only `json:"served,omitzero"`
+	Own    etcddb.Only `json:"own,omitzero"`
+	Served etcddb.Only `json:"served,omitzero"`
 	// OwnAreCertain means that a person has run a command on the member after the split, and that none of Own can be an
 	// object that the reference has deleted instead.
 	OwnAreCertain bool `json:"own_are_certain,omitempty"`
 }
 
 // CompareEdits returns To with only the objects that people have changed, where those are known.
-func (c Copy) CompareEdits() history.Relation {
+func (c Copy) CompareEdits() etcddb.Relation {
 	to := c.To
 	if e := c.Edits; e != nil {
 		to.First.Objects, to.First.More = e.Own.Objects, e.Own.More
@@ -40,12 +40,12 @@ func (c Copy) CompareEdits() history.Relation {
 // splitSide is one side of a split, with the last change of each of its keys.
 type splitSide struct {
 	Copy
-	last   map[string]history.Change
+	last   map[string]etcddb.Change
 	values map[string][]byte
 }
 
-func newSplitSide(c Copy, x history.Index) *splitSide {
-	s := &splitSide{Copy: c, last: map[string]history.Change{}}
+func newSplitSide(c Copy, x etcddb.Index) *splitSide {
+	s := &splitSide{Copy: c, last: map[string]etcddb.Change{}}
 	for _, change := range x.Changes {
 		s.last[change.Key] = change
 	}
@@ -53,7 +53,7 @@ func newSplitSide(c Copy, x history.Index) *splitSide {
 }
 
 // findLive returns the last change of a key that exists.
-func (s *splitSide) findLive(key string) (history.Change, bool) {
+func (s *splitSide) findLive(key string) (etcddb.Change, bool) {
 	change, ok := s.last[key]
 	return change, ok && !change.Deleted
 }
@@ -80,7 +80,7 @@ type split struct {
 const mostSplitDirs = 1000
 
 // readSplit reads the keys in which two copies differ, and decides who has changed them. own.To is their relation.
-func (r copyReader) readSplit(ctx context.Context, f *Facts, own, served Copy, ownIndex, servedIndex history.Index) (split, error) {
+func (r copyReader) readSplit(ctx context.Context, f *Facts, own, served Copy, ownIndex, servedIndex etcddb.Index) (split, error) {
 	s := split{own: newSplitSide(own, ownIndex), served: newSplitSide(served, servedIndex), registry: objects.Registry(servedIndex)}
 	keys, dirs := s.listDiffering()
 	if len(dirs) > mostSplitDirs {
@@ -138,7 +138,7 @@ const compactionKey = "compact_rev_key"
 // mostEditsNamed is how many objects of a side the facts keep by name.
 const mostEditsNamed = 20
 
-func nameEdits(keys []string) (named history.Only) {
+func nameEdits(keys []string) (named etcddb.Only) {
 	for _, key := range keys[:min(len(keys), mostEditsNamed)] {
 		named.Objects = append(named.Objects, remote.Clean(key))
 	}
@@ -147,8 +147,8 @@ func nameEdits(keys []string) (named history.Only) {
 }
 
 // findEdits returns nil unless a member has changes that the serving cluster lacks, and both can be read.
-func (r copyReader) findEdits(ctx context.Context, f *Facts, own, served Copy, ownIndex, servedIndex history.Index) *Edits {
-	if !own.own() || served.Kind != history.Member || own.To.Line != history.Parted && own.To.Line != history.Newer || own.To.First.Count() == 0 {
+func (r copyReader) findEdits(ctx context.Context, f *Facts, own, served Copy, ownIndex, servedIndex etcddb.Index) *Edits {
+	if !own.own() || served.Kind != etcddb.Member || own.To.Line != etcddb.Parted && own.To.Line != etcddb.Newer || own.To.First.Count() == 0 {
 		return nil
 	}
 	s, err := r.readSplit(ctx, f, own, served, ownIndex, servedIndex)
@@ -186,8 +186,8 @@ func (c *Collector) ExportEdits(ctx context.Context, f Facts, node string) (expo
 	own, _ := f.Copies.Of(node)
 	served, _ := f.Copies.Reference()
 	ownIndex, err := c.reader.indexOf(ctx, &f, own)
-	if n, _ := f.NodeByName(node); err != nil && own.Kind == history.Member { // It has stopped since.
-		own.Kind, own.Path = history.Data, path.Join(n.Data.Actual(), "member/snap/db")
+	if n, _ := f.NodeByName(node); err != nil && own.Kind == etcddb.Member { // It has stopped since.
+		own.Kind, own.Path = etcddb.Data, path.Join(n.Data.Actual(), "member/snap/db")
 		ownIndex, err = c.reader.indexOf(ctx, &f, own)
 	}
 	servedIndex, servedErr := c.reader.indexOf(ctx, &f, served)

@@ -3,7 +3,7 @@ package etcdops
 import (
 	"testing"
 
-	"github.com/novatui/novatui/etcdops/internal/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // WithPlatform adds a row to the table of platforms for a test. like is the platform whose driver it has;

@@ -12,10 +12,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/internal/kube/controlplane"
-	"github.com/novatui/novatui/internal/kube/encryption"
-	"github.com/novatui/novatui/internal/starvault"
+	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/data/encryption"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/starvault"
 )
 
 // Facts is everything that is known about a cluster at one moment. It is plain
@@ -138,12 +138,12 @@ func BumpAfter(f Facts) int64 { return ChooseBump(f, 0) }
 // had reached since. So the number grows with the time, faster than any etcd writes. It also takes the source beyond
 // every revision that a member still reports.
 func ChooseBump(f Facts, source int64) int64 {
-	const aSecond = history.BumpUnit
+	const aSecond = etcddb.BumpUnit
 	since := time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC)
 	bump := max(DefaultBump, aSecond*int64(f.CollectedAt.Sub(since)/time.Second))
 	for _, n := range f.Nodes {
 		if lead := min(n.Endpoint.Revision, MaxRevision) - source; lead > 0 {
-			bump = max(bump, (lead/history.BumpUnit+1)*history.BumpUnit+DefaultBump)
+			bump = max(bump, (lead/etcddb.BumpUnit+1)*etcddb.BumpUnit+DefaultBump)
 		}
 	}
 	return bump

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 )
 
 // FailedSource is data that etcd found corrupt during a restore or a salvage.
@@ -14,9 +14,9 @@ type FailedSource struct {
 	// Path is empty for a salvage, whose source is the member: its database and its log.
 	Path string `json:"path,omitempty"`
 	// File, Copy and Log are the source as the plan of that run saw it.
-	File Snapshot     `json:"-"`
-	Copy history.Copy `json:"-"`
-	Log  LogFacts     `json:"-"`
+	File Snapshot    `json:"-"`
+	Copy etcddb.Copy `json:"-"`
+	Log  LogFacts    `json:"-"`
 	// RestoredRevision is that of the data directories which the run made of the source.
 	RestoredRevision int64 `json:"-"`
 }
@@ -49,7 +49,7 @@ func (c CopiesFacts) FailedSalvage(node string) bool {
 // FindCorrupt returns the database of a node's member if it is corrupt or truncated.
 func (c CopiesFacts) FindCorrupt(node string) (Copy, bool) {
 	own, _ := c.Of(node)
-	return own, own.Condition == history.Damaged || own.Condition == history.Torn
+	return own, own.Condition == etcddb.Damaged || own.Condition == etcddb.Torn
 }
 
 // markFailedSources finds the content of each failed source on the nodes, under whatever name, and marks it corrupt.
@@ -67,14 +67,14 @@ func (r copyReader) markFailedSources(ctx context.Context, f *Facts, failed []Fa
 			continue
 		}
 		for i, one := range f.Copies.List {
-			if one.Kind != history.Member && one.toSnapshot().Usable() && r.hasSameContent(ctx, *f, one.Copy, source) {
+			if one.Kind != etcddb.Member && one.toSnapshot().Usable() && r.hasSameContent(ctx, *f, one.Copy, source) {
 				add(one.Node, one.Path)
-				f.Copies.List[i].Condition, f.Copies.List[i].Error = history.Damaged, "etcd found it corrupt in run "+source.Run
+				f.Copies.List[i].Condition, f.Copies.List[i].Error = etcddb.Damaged, "etcd found it corrupt in run "+source.Run
 			}
 		}
 		for _, n := range f.Nodes {
 			for _, s := range f.Copies.listMissed(n) {
-				if r.hasSameContent(ctx, *f, history.Copy{Node: s.Node, Path: s.Path, SizeBytes: s.SizeBytes}, source) {
+				if r.hasSameContent(ctx, *f, etcddb.Copy{Node: s.Node, Path: s.Path, SizeBytes: s.SizeBytes}, source) {
 					add(s.Node, s.Path)
 				}
 			}
@@ -98,15 +98,15 @@ func (s FailedSource) isSameMember(f Facts) bool {
 
 // hasSameContent reports whether a file holds the database of a failed source. Only a file that agrees in all
 // that is already known is read for its checksum.
-func (r copyReader) hasSameContent(ctx context.Context, f Facts, file history.Copy, source FailedSource) bool {
-	was, read := source.File, file.Condition == history.Whole
+func (r copyReader) hasSameContent(ctx context.Context, f Facts, file etcddb.Copy, source FailedSource) bool {
+	was, read := source.File, file.Condition == etcddb.Whole
 	switch {
-	case read && file.Revision == source.RestoredRevision && file.Kind != history.Snapshot:
+	case read && file.Revision == source.RestoredRevision && file.Kind != etcddb.Snapshot:
 		return true
 	case read && (file.Revision != was.Revision || file.ContentBytes > 0 && !was.Own && file.ContentBytes != was.ContentBytes):
 		return false
 	case was.Own: // each start of etcd rewrites some pages, so the checksum says nothing
-		return read && file.Node == was.Node && file.Kind != history.Snapshot && (source.Copy.Keys == 0 || file.Keys == source.Copy.Keys)
+		return read && file.Node == was.Node && file.Kind != etcddb.Snapshot && (source.Copy.Keys == 0 || file.Keys == source.Copy.Keys)
 	case !read && file.SizeBytes != was.SizeBytes:
 		return false
 	}
@@ -114,7 +114,7 @@ func (r copyReader) hasSameContent(ctx context.Context, f Facts, file history.Co
 }
 
 // hasSameChecksum compares a file with a snapshot: by the database in it if it was read, or else as it is.
-func (r copyReader) hasSameChecksum(ctx context.Context, f Facts, file history.Copy, was Snapshot) bool {
+func (r copyReader) hasSameChecksum(ctx context.Context, f Facts, file etcddb.Copy, was Snapshot) bool {
 	samePlace := file.Node == was.Node && file.Path == was.Path // decides where the file cannot be read
 	if file.Node == LocalNode {
 		now, err := r.local.inspect(ctx, file.Path)
@@ -126,7 +126,7 @@ func (r copyReader) hasSameChecksum(ctx context.Context, f Facts, file history.C
 		return samePlace
 	}
 	h := r.access.host(n)
-	if file.Condition != history.Whole {
+	if file.Condition != etcddb.Whole {
 		sum, err := h.SumFile(ctx, conn, file.Path)
 		return err != nil && samePlace || err == nil && sum.SHA256 == was.SHA256
 	}

@@ -1,6 +1,6 @@
 package etcdops
 
-import "github.com/novatui/novatui/remote/script/scripttest"
+import "github.com/novatui/novatui/test/testkit/scripttest"
 
 // The tests of this package run scripts on files of this machine.
 var (

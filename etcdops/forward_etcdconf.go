@@ -1,6 +1,6 @@
 package etcdops
 
-import "github.com/novatui/novatui/etcdops/internal/etcdconf"
+import "github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 
 // The exported names of package etcdconf, which documents them.
 

@@ -2,7 +2,7 @@ package etcdops
 
 import (
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops/internal/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
 

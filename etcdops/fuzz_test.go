@@ -17,9 +17,9 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/etcdops/internal/nodeops"
-	"github.com/novatui/novatui/internal/format/pemcert"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/pemcert"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 )
@@ -227,7 +227,7 @@ func FuzzSnapshotName(f *testing.F) {
 				t.Errorf("%q: %v", name, v)
 			}
 		}
-		for _, file := range nodeops.ParseSnapshotFiles([]byte(name), "n", history.Writers{}) {
+		for _, file := range nodeops.ParseSnapshotFiles([]byte(name), "n", etcddb.Writers{}) {
 			if script.CheckPath(file.Path) != nil {
 				t.Errorf("%q is no path", file.Path)
 			}

@@ -14,8 +14,8 @@ import (
 	certificates "k8s.io/api/certificates/v1"
 	coordination "k8s.io/api/coordination/v1"
 
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/etcdops/internal/nodeops"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -231,7 +231,7 @@ func kubernetesFacts(servers, nodes, reports, requests []pair) KubernetesFacts {
 		if i := slices.IndexFunc(reports, func(r pair) bool { return r.name == n.name }); i >= 0 {
 			h.Revision = reports[i].revision
 			var l coordination.Lease
-			if history.ReadObject(reports[i].value, &l) && l.Spec.RenewTime != nil {
+			if etcddb.ReadObject(reports[i].value, &l) && l.Spec.RenewTime != nil {
 				h.At = l.Spec.RenewTime.UTC()
 			}
 		}
@@ -239,7 +239,7 @@ func kubernetesFacts(servers, nodes, reports, requests []pair) KubernetesFacts {
 	}
 	for _, q := range requests {
 		var c certificates.CertificateSigningRequest
-		if history.ReadObject(q.value, &c) && c.Spec.SignerName == certificates.KubeAPIServerClientKubeletSignerName &&
+		if etcddb.ReadObject(q.value, &c) && c.Spec.SignerName == certificates.KubeAPIServerClientKubeletSignerName &&
 			len(c.Status.Conditions) == 0 && len(c.Status.Certificate) == 0 {
 			k.Requests = append(k.Requests, CertificateRequest{Name: q.name, By: nodeops.TruncateLine(remote.Clean(c.Spec.Username))})
 		}

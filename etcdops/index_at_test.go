@@ -13,8 +13,8 @@ import (
 
 	"go.etcd.io/etcd/server/v3/embed"
 
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/etcdops/objects"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/data/objects"
 )
 
 // startMember runs a single etcd in this process.
@@ -51,11 +51,11 @@ func TestLiveIndexDigestsLeasesAsTheFileDoes(t *testing.T) {
 	}
 	member.Server.Backend().ForceCommit()
 
-	file, err := history.ReadIndex(filepath.Join(member.Config().Dir, "member/snap/db"))
+	file, err := etcddb.ReadIndex(filepath.Join(member.Config().Dir, "member/snap/db"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	live, err := e.index(t.Context(), time.Minute, history.Kubernetes{})
+	live, err := e.index(t.Context(), time.Minute, etcddb.Kubernetes{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -68,7 +68,7 @@ func TestLiveIndexDigestsLeasesAsTheFileDoes(t *testing.T) {
 // Two members get the same writes with partly different values, so that every object has one revision in both.
 func TestDiffComparesValuesAcrossHistories(t *testing.T) {
 	t.Parallel()
-	var files, live [2]history.Index
+	var files, live [2]etcddb.Index
 	var want []string
 	for side := range files {
 		member, e := startMember(t)
@@ -89,14 +89,14 @@ func TestDiffComparesValuesAcrossHistories(t *testing.T) {
 		}
 		member.Server.Backend().ForceCommit()
 		var errs [3]error
-		files[side], errs[0] = history.ReadIndex(filepath.Join(member.Config().Dir, "member/snap/db"))
-		live[side], errs[1] = e.index(t.Context(), time.Minute, history.Kubernetes{})
+		files[side], errs[0] = etcddb.ReadIndex(filepath.Join(member.Config().Dir, "member/snap/db"))
+		live[side], errs[1] = e.index(t.Context(), time.Minute, etcddb.Kubernetes{})
 		errs[2] = e.digestValues(t.Context(), live[side], listLasting(live[side]))
 		if err := errors.Join(errs[:]...); err != nil {
 			t.Fatal(err)
 		}
 	}
-	for name, pair := range map[string][2]history.Index{"files": files, "members": live, "a file and a member": {files[0], live[1]}} {
+	for name, pair := range map[string][2]etcddb.Index{"files": files, "members": live, "a file and a member": {files[0], live[1]}} {
 		var got []string
 		for _, o := range objects.Diff(pair[0], pair[1]).Changed {
 			got = append(got, o.Name)

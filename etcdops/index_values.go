@@ -9,8 +9,8 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc"
 
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/etcdops/objects"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/data/objects"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -23,7 +23,7 @@ const (
 )
 
 // IndexValues is Index with the digest of every lasting object's value, for which a running member has to send them all.
-func (c *Collector) IndexValues(ctx context.Context, f Facts, of Copy) (history.Index, error) {
+func (c *Collector) IndexValues(ctx context.Context, f Facts, of Copy) (etcddb.Index, error) {
 	x, err := c.Index(ctx, f, of)
 	if err != nil {
 		return x, err
@@ -32,7 +32,7 @@ func (c *Collector) IndexValues(ctx context.Context, f Facts, of Copy) (history.
 }
 
 // listLasting returns the positions of the objects in an index that Kubernetes does not write all the time.
-func listLasting(x history.Index) (positions []int) {
+func listLasting(x etcddb.Index) (positions []int) {
 	registry := objects.Registry(x)
 	for i, c := range x.Changes {
 		if o, ok := objects.Of(registry, c.Key); ok && !o.Fleeting() {
@@ -44,7 +44,7 @@ func listLasting(x history.Index) (positions []int) {
 
 // listSuspects returns the positions in x of the newest objects that another history has written at the same revision.
 // Those that it has written after the two parted are the newest of them.
-func listSuspects(x, other history.Index) []int {
+func listSuspects(x, other etcddb.Index) []int {
 	revisions := make(map[string]int64, len(other.Changes))
 	for _, c := range other.Changes {
 		revisions[c.Key] = c.Revision
@@ -54,8 +54,8 @@ func listSuspects(x, other history.Index) []int {
 }
 
 // digestValues adds the digests at some positions to the index of a running member. That of a file has them all.
-func (r copyReader) digestValues(ctx context.Context, f *Facts, of Copy, x history.Index, positions []int) error {
-	if of.Kind != history.Member {
+func (r copyReader) digestValues(ctx context.Context, f *Facts, of Copy, x etcddb.Index, positions []int) error {
+	if of.Kind != etcddb.Member {
 		return nil
 	}
 	n, _ := f.NodeByName(of.Node)
@@ -67,7 +67,7 @@ func (r copyReader) digestValues(ctx context.Context, f *Facts, of Copy, x histo
 }
 
 // digestValues keeps nothing of a value but its digest.
-func (e *endpoint) digestValues(ctx context.Context, x history.Index, positions []int) error {
+func (e *endpoint) digestValues(ctx context.Context, x etcddb.Index, positions []int) error {
 	shares := slices.Collect(slices.Chunk(positions, len(positions)/valueReaders+1))
 	return errors.Join(remote.Each(shares, func(_ int, share []int) error {
 		for batch := range slices.Chunk(share, valuesPerRequest) {
@@ -79,7 +79,7 @@ func (e *endpoint) digestValues(ctx context.Context, x history.Index, positions 
 	})...)
 }
 
-func (e *endpoint) digestBatch(ctx context.Context, x history.Index, positions []int) error {
+func (e *endpoint) digestBatch(ctx context.Context, x etcddb.Index, positions []int) error {
 	var request pb.TxnRequest
 	for _, i := range positions {
 		get := &pb.RangeRequest{Key: []byte(x.Changes[i].Key), Revision: x.Revision, Serializable: true}

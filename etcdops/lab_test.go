@@ -8,14 +8,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/novatui/novatui/etcdops/internal/nodeops"
-	"github.com/novatui/novatui/internal/testkit"
-	"github.com/novatui/novatui/inventory"
-	"github.com/novatui/novatui/lab"
-	"github.com/novatui/novatui/lab/labtest"
+	"github.com/novatui/novatui/app/practice/lab"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/remote/inventory"
 	"github.com/novatui/novatui/remote/script"
 	"github.com/novatui/novatui/remote/ssh"
+	"github.com/novatui/novatui/test/testkit"
+	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
 // sshConns gives connections over real SSH.

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/etcdops/internal/etcdconf"
-	"github.com/novatui/novatui/etcdops/internal/nodeops"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 )
 
 // An etcd that has lost its data starts again under the old IDs, and the control plane fills it at once. So neither
@@ -69,7 +69,7 @@ func (f Facts) FindLoss(e EndpointFacts) Loss {
 }
 
 // findLoss evaluates a Kubernetes that was last in use at lastUsed.
-func (f Facts) findLoss(k history.Kubernetes, lastUsed time.Time) Loss {
+func (f Facts) findLoss(k etcddb.Kubernetes, lastUsed time.Time) Loss {
 	lacks := k.Absent || k.Orphaned
 	if !lacks && (!k.Known() || lastUsed.Sub(k.Created) >= NewClusterAge) {
 		return Loss{}
@@ -93,18 +93,18 @@ func (f Facts) findLoss(k history.Kubernetes, lastUsed time.Time) Loss {
 
 // holdsObjects reports whether a file is an intact copy of the Kubernetes that the nodes were set up for.
 func (f Facts) holdsObjects(c Copy) bool {
-	return c.Kind != history.Member && c.Condition == history.Whole && c.Kubernetes.Known() && !c.Empty &&
+	return c.Kind != etcddb.Member && c.Condition == etcddb.Whole && c.Kubernetes.Known() && !c.Empty &&
 		!f.CAsCreatedAfter(c.Moment()) && (f.knowsPeer(c.PeerURLs) || c.IsRestoredAlone())
 }
 
 // precedes reports whether k is another Kubernetes, created after the last use of the copy.
-func (c Copy) precedes(k history.Kubernetes) bool {
+func (c Copy) precedes(k etcddb.Kubernetes) bool {
 	return c.Kubernetes.UID != k.UID && k.Created.After(c.Kubernetes.Created) && k.Created.After(c.Moment().Add(-clockSlack))
 }
 
 // IsRestoredAlone reports whether the copy is a data directory that etcdutl restored without any cluster flags.
 func (c Copy) IsRestoredAlone() bool {
-	return c.Kind == history.Aside && slices.Equal(c.PeerURLs, []string{defaultPeerURL})
+	return c.Kind == etcddb.Aside && slices.Equal(c.PeerURLs, []string{defaultPeerURL})
 }
 
 // servesOwnAPI reports whether the node's API server keeps its objects in this etcd, and not only its events.
@@ -121,9 +121,9 @@ func (f *Facts) markEmptyCopies() {
 		lastUsed[c.Kubernetes.UID] = nodeops.Latest(lastUsed[c.Kubernetes.UID], c.Moment())
 	}
 	for i, c := range slices.Backward(list) {
-		if n, _ := f.NodeByName(c.Node); c.Kind == history.Member {
+		if n, _ := f.NodeByName(c.Node); c.Kind == etcddb.Member {
 			list[i].Empty = f.FindLoss(n.Endpoint).Evidence != ""
-		} else if c.Condition == history.Whole {
+		} else if c.Condition == etcddb.Whole {
 			list[i].Empty = c.Keys == 0 || f.findLoss(c.Kubernetes, lastUsed[c.Kubernetes.UID]).Evidence != "" && !f.isOfOtherCluster(c)
 		}
 	}
@@ -142,7 +142,7 @@ func (f Facts) isOfOtherCluster(c Copy) bool {
 }
 
 // LacksObjects reports whether an intact database file lacks the objects of this cluster.
-func (f Facts) LacksObjects(c history.Copy) bool {
+func (f Facts) LacksObjects(c etcddb.Copy) bool {
 	return f.findLoss(c.Kubernetes, Copy{Copy: c}.Moment()).Evidence != "" && !f.isOfOtherCluster(Copy{Copy: c})
 }
 
@@ -154,7 +154,7 @@ func MarkEmptyFiles(list []Copy) {
 		refilled := k.Known() && !k.Kubeadm && c.Moment().Sub(k.Created) < NewClusterAge && slices.ContainsFunc(list, func(d Copy) bool {
 			return d.Kubernetes.Kubeadm && d.precedes(k) && slices.ContainsFunc(c.PeerURLs, func(u string) bool { return slices.Contains(d.PeerURLs, u) })
 		})
-		list[i].Empty = c.Condition == history.Whole && (c.Keys == 0 || k.Orphaned || refilled)
+		list[i].Empty = c.Condition == etcddb.Whole && (c.Keys == 0 || k.Orphaned || refilled)
 	}
 }
 

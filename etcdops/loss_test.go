@@ -5,23 +5,23 @@ import (
 	"testing"
 	"time"
 
-	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 )
 
 func TestEmptyCopiesAreNoBackups(t *testing.T) {
 	now := time.Date(2026, 11, 3, 14, 0, 0, 0, time.UTC)
 	ago := func(hours int) time.Time { return now.Add(-time.Duration(hours) * time.Hour) }
 	peers := []string{"https://10.0.0.1:2380"}
-	snapshot := func(path string, k history.Kubernetes) Copy {
-		return Copy{Copy: history.Copy{Node: "m1", Kind: history.Snapshot, Path: path, Condition: history.Whole, Keys: 300, PeerURLs: peers, Kubernetes: k}}
+	snapshot := func(path string, k etcddb.Kubernetes) Copy {
+		return Copy{Copy: etcddb.Copy{Node: "m1", Kind: etcddb.Snapshot, Path: path, Condition: etcddb.Whole, Keys: 300, PeerURLs: peers, Kubernetes: k}}
 	}
 	list := func() []Copy {
 		return []Copy{
-			snapshot("/refilled-again", history.Kubernetes{UID: "c", Created: ago(2), AsOf: ago(1)}),
-			snapshot("/refilled", history.Kubernetes{UID: "b", Created: ago(4), AsOf: ago(3)}),
-			snapshot("/orphaned", history.Kubernetes{Orphaned: true, AsOf: ago(5)}),
-			snapshot("/good", history.Kubernetes{UID: "a", Created: ago(9000), AsOf: ago(6), Kubeadm: true}),
-			snapshot("/not-kubernetes", history.Kubernetes{}),
+			snapshot("/refilled-again", etcddb.Kubernetes{UID: "c", Created: ago(2), AsOf: ago(1)}),
+			snapshot("/refilled", etcddb.Kubernetes{UID: "b", Created: ago(4), AsOf: ago(3)}),
+			snapshot("/orphaned", etcddb.Kubernetes{Orphaned: true, AsOf: ago(5)}),
+			snapshot("/good", etcddb.Kubernetes{UID: "a", Created: ago(9000), AsOf: ago(6), Kubeadm: true}),
+			snapshot("/not-kubernetes", etcddb.Kubernetes{}),
 		}
 	}
 	onNodes := Facts{CollectedAt: now, Nodes: []NodeFacts{{Node: "m1"}}, Members: []Member{{PeerURLs: peers}}, Copies: CopiesFacts{LookedAt: now, List: list()}}
@@ -45,8 +45,8 @@ func TestYoungerClusterElsewhereIsNeitherEmptyNorPreferred(t *testing.T) {
 	now := time.Date(2026, 11, 3, 14, 0, 0, 0, time.UTC)
 	const own = "https://10.0.0.1:2380"
 	snapshot := func(peer, uid string, created time.Time) Copy {
-		k := history.Kubernetes{UID: uid, Created: created, AsOf: created.Add(time.Hour)}
-		return Copy{Copy: history.Copy{Kind: history.Snapshot, Path: uid, Condition: history.Whole, Keys: 300, PeerURLs: []string{peer}, Kubernetes: k}}
+		k := etcddb.Kubernetes{UID: uid, Created: created, AsOf: created.Add(time.Hour)}
+		return Copy{Copy: etcddb.Copy{Kind: etcddb.Snapshot, Path: uid, Condition: etcddb.Whole, Keys: 300, PeerURLs: []string{peer}, Kubernetes: k}}
 	}
 	for peer, want := range map[string]bool{own: true, defaultPeerURL: true, "https://10.9.0.1:2380": false} {
 		f := Facts{CollectedAt: now, Members: []Member{{PeerURLs: []string{own}}}}
@@ -67,7 +67,7 @@ func TestNodesLeftOutOfARestoreAreNoReference(t *testing.T) {
 		n.Env.Values = map[string]string{"ETCD_INITIAL_CLUSTER_TOKEN": token}
 		n.Endpoint.Answers, n.Endpoint.Healthy, n.Endpoint.ClusterID = true, true, token
 		f.Nodes = append(f.Nodes, n)
-		f.Copies.List = append(f.Copies.List, Copy{Copy: history.Copy{Node: n.Node, Kind: history.Member, Condition: history.Whole, Revision: int64(100 - i)}})
+		f.Copies.List = append(f.Copies.List, Copy{Copy: etcddb.Copy{Node: n.Node, Kind: etcddb.Member, Condition: etcddb.Whole, Revision: int64(100 - i)}})
 	}
 	if got := f.Copies.List[referenceAt(&f, f.Copies.List)].Node; got != "m3" {
 		t.Errorf("the reference is %s, want the restored m3", got)
@@ -75,7 +75,7 @@ func TestNodesLeftOutOfARestoreAreNoReference(t *testing.T) {
 }
 
 func TestNoSnapshotIsClaimedOnlyAfterASearch(t *testing.T) {
-	empty := Copy{Empty: true, Copy: history.Copy{Kind: history.Snapshot, Condition: history.Whole}}
+	empty := Copy{Empty: true, Copy: etcddb.Copy{Kind: etcddb.Snapshot, Condition: etcddb.Whole}}
 	for want, copies := range map[string]CopiesFacts{
 		"copies.unsearched":         {},
 		"copies.only-empty":         {LookedAt: time.Now(), List: []Copy{empty}},
@@ -92,7 +92,7 @@ func TestIncompleteSearchKeepsWhatTheProbeSaw(t *testing.T) {
 	f := Facts{Nodes: []NodeFacts{{Node: "m1", Snapshots: []Snapshot{{Node: "m1", Path: "/backup/found"}, {Node: "m1", Path: "/backup/missed"}}}}}
 	f.Copies = CopiesFacts{
 		LookedAt: time.Now(), Unsearched: map[string][]string{"m1": {"/backup"}},
-		List: []Copy{{Copy: history.Copy{Node: "m1", Kind: history.Snapshot, Path: "/backup/found"}}},
+		List: []Copy{{Copy: etcddb.Copy{Node: "m1", Kind: etcddb.Snapshot, Path: "/backup/found"}}},
 	}
 	if got := f.Snapshots(); len(got) != 2 || got[0].Path == got[1].Path {
 		t.Errorf("got %+v", got)

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/novatui/novatui/etcdops/internal/etcdconf"
-	"github.com/novatui/novatui/etcdops/internal/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 )
 
 // The values of Facts.MembersFrom.

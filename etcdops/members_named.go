@@ -3,7 +3,7 @@ package etcdops
 import (
 	"slices"
 
-	"github.com/novatui/novatui/etcdops/internal/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // A member's peer URL in the settings of its node is read once in its life, when it gets its

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/etcdops/internal/nodeops"
-	"github.com/novatui/novatui/internal/agent/protocol"
+	"github.com/novatui/novatui/etcdops/agent/protocol"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/majority"
 	"github.com/novatui/novatui/remote"
 )
@@ -18,7 +18,7 @@ import (
 
 // StoredMembers is the member list in the raft snapshot and the WAL of a stopped member.
 type StoredMembers struct {
-	Members []history.ListedMember `json:"members"`
+	Members []etcddb.ListedMember `json:"members"`
 	// MemberID is that of the WAL. The list is outdated once the node has another.
 	MemberID string `json:"member_id"`
 }
@@ -34,7 +34,7 @@ func (a *nodeAccess) readStoredMembers(ctx context.Context, f Facts) map[string]
 	if f.HasHealthyMember() {
 		return nil
 	}
-	lists := make([][]history.ListedMember, len(f.Nodes))
+	lists := make([][]etcddb.ListedMember, len(f.Nodes))
 	remote.Each(f.Nodes, func(i int, n NodeFacts) (err error) {
 		if n.Log.Known() && !n.Endpoint.Answers {
 			request := &protocol.Members{WAL: n.WAL.Actual(), Snap: path.Join(n.Data.Actual(), "member/snap")}
@@ -52,15 +52,15 @@ func (a *nodeAccess) readStoredMembers(ctx context.Context, f Facts) map[string]
 }
 
 // findStoredMembers returns the list in a node's WAL, or else in its database.
-func (f Facts) findStoredMembers(n NodeFacts) []history.ListedMember {
+func (f Facts) findStoredMembers(n NodeFacts) []etcddb.ListedMember {
 	if stored := f.Copies.Stored[n.Node]; len(stored.Members) > 0 && stored.MemberID == n.Log.MemberID {
 		return stored.Members
 	}
 	// A database may lack a learner's promotion (etcd-io/etcd#19557), and may keep the members from before a restore.
 	own, _ := f.Copies.Of(n.Node)
-	isDoubtful := slices.ContainsFunc(own.Members, func(m history.ListedMember) bool { return m.Learner }) ||
+	isDoubtful := slices.ContainsFunc(own.Members, func(m etcddb.ListedMember) bool { return m.Learner }) ||
 		len(slices.Compact(slices.Sorted(slices.Values(own.PeerURLs)))) < len(own.PeerURLs)
-	if own.Condition != history.Whole || isDoubtful {
+	if own.Condition != etcddb.Whole || isDoubtful {
 		return nil
 	}
 	return own.Members
@@ -70,7 +70,7 @@ func (f Facts) findStoredMembers(n NodeFacts) []history.ListedMember {
 // cannot run alone on such data.
 func (f Facts) IsStoredLearner(node string) bool {
 	n, _ := f.NodeByName(node)
-	return slices.ContainsFunc(f.findStoredMembers(n), func(m history.ListedMember) bool { return m.Learner && m.ID == n.Log.MemberID })
+	return slices.ContainsFunc(f.findStoredMembers(n), func(m etcddb.ListedMember) bool { return m.Learner && m.ID == n.Log.MemberID })
 }
 
 // adoptStoredMembers replaces the list from the config by that of the most up-to-date stopped member.
@@ -122,7 +122,7 @@ func (f Facts) chooseListingNode() (best NodeFacts, found bool) {
 	var nodes []NodeFacts
 	count := map[string]int{}
 	for _, n := range f.Nodes {
-		if own, _ := f.Copies.Of(n.Node); len(f.listRunningIDs(n)) > 0 && own.Descent != history.OfOther && own.Descent != history.OfAncestor {
+		if own, _ := f.Copies.Of(n.Node); len(f.listRunningIDs(n)) > 0 && own.Descent != etcddb.OfOther && own.Descent != etcddb.OfAncestor {
 			nodes = append(nodes, n)
 			count[n.Log.ClusterID]++
 		}

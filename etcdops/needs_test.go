@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
 // TestLockedPlaces: a place that nobody can write to is told, also where it is a folder that a run would

@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops/internal/etcdconf"
-	"github.com/novatui/novatui/etcdops/internal/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 )
 
 // Spare reports whether a machine never took part in the cluster, as far as is seen: it has nothing

@@ -17,9 +17,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/app/practice/lab"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops/internal/nodeops"
-	"github.com/novatui/novatui/lab"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
 

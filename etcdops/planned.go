@@ -3,7 +3,7 @@ package etcdops
 import (
 	"slices"
 
-	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 )
 
 // UsePlanned spares the next probes and searches what a saved plan has read from files that are unchanged: the
@@ -28,7 +28,7 @@ func (a *nodeAccess) listPlannedTools(node string) toolsKnown {
 }
 
 // knownFiles has the databases in each file of a node, by the file's stamp.
-type knownFiles map[string][]history.Copy
+type knownFiles map[string][]etcddb.Copy
 
 // listPlannedFiles returns the files of a node that the plan found intact. Any other is read again: the cause of a problem
 // may lie outside the file, and guards know more of a file that this search has time for.
@@ -44,7 +44,7 @@ func (a *nodeAccess) listPlannedFiles(node string) knownFiles {
 		}
 	}
 	for stamp, databases := range known {
-		if slices.ContainsFunc(databases, func(c history.Copy) bool { return c.Condition != history.Whole }) {
+		if slices.ContainsFunc(databases, func(c etcddb.Copy) bool { return c.Condition != etcddb.Whole }) {
 			delete(known, stamp)
 		}
 	}
@@ -53,10 +53,10 @@ func (a *nodeAccess) listPlannedFiles(node string) knownFiles {
 
 // fill puts the known databases in the place of the files that the agent has only listed. What can change while a
 // file's stamp stays the same is taken from the listing.
-func (k knownFiles) fill(listed []history.Copy) (filled []history.Copy) {
+func (k knownFiles) fill(listed []etcddb.Copy) (filled []etcddb.Copy) {
 	for _, file := range listed {
 		databases := k[file.Stamp()]
-		if len(databases) == 0 || file.Kind == history.Data || file.Condition != history.Unread || file.Error != "" {
+		if len(databases) == 0 || file.Kind == etcddb.Data || file.Condition != etcddb.Unread || file.Error != "" {
 			filled = append(filled, file)
 			continue
 		}
@@ -96,7 +96,7 @@ func (a *nodeAccess) reuseComparisons(list []Copy, chosen []int) []int {
 	}
 	remaining, before := []int{chosen[0]}, planned.Copies.List
 	for _, i := range chosen[1:] {
-		if at := slices.IndexFunc(before, list[i].isSameBackup); at >= 0 && before[at].To.Line != history.Unknown {
+		if at := slices.IndexFunc(before, list[i].isSameBackup); at >= 0 && before[at].To.Line != etcddb.Unknown {
 			list[i].To, list[i].Instead = before[at].To, before[at].Instead
 		} else {
 			remaining = append(remaining, i)

@@ -8,10 +8,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/internal/testkit"
-	"github.com/novatui/novatui/lab"
-	"github.com/novatui/novatui/lab/labtest"
+	"github.com/novatui/novatui/app/practice/lab"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/test/testkit"
+	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
 // TestOnlyUnchangedFilesAreTakenFromAPlan forges what a plan has read, so that the result shows what was read again.
@@ -32,7 +32,7 @@ func TestOnlyUnchangedFilesAreTakenFromAPlan(t *testing.T) {
 		f, err := c.Collect(t.Context())
 		testkit.Must(t, err, c.FindCopies(t.Context(), &f))
 		at := slices.IndexFunc(f.Copies.List, func(one Copy) bool { return filepath.Ext(one.Path) == ".gz" })
-		if database, _ := f.Copies.Of(f.Nodes[0].Node); at < 0 || database.Kind != history.Data || database.Keys == forgedKeys {
+		if database, _ := f.Copies.Of(f.Nodes[0].Node); at < 0 || database.Kind != etcddb.Data || database.Keys == forgedKeys {
 			t.Fatalf("want the archive, and the member's database read anew: %+v", f.Copies)
 		}
 		return f, f.Copies.List[at]
@@ -48,7 +48,7 @@ func TestOnlyUnchangedFilesAreTakenFromAPlan(t *testing.T) {
 	content, err := os.ReadFile(archive.Path)
 	testkit.Must(t, err, os.WriteFile(added, content, 0o600), os.Chmod(archive.Path, 0o666)) //nolint:gosec // To raise a doubt.
 	f, got := look(&planned)
-	if got.Keys != forgedKeys || got.Condition != history.Whole || f.Nodes[0].Versions.Etcdutl != forgedVersion {
+	if got.Keys != forgedKeys || got.Condition != etcddb.Whole || f.Nodes[0].Versions.Etcdutl != forgedVersion {
 		t.Errorf("unchanged files were read again: %+v, %+v", got, f.Nodes[0].Versions)
 	}
 	if got.Mode != "0666" || got.Doubt.Reason == "" {
@@ -61,9 +61,9 @@ func TestOnlyUnchangedFilesAreTakenFromAPlan(t *testing.T) {
 	unread := planned
 	unread.Copies.List = slices.Clone(planned.Copies.List)
 	for i := range unread.Copies.List {
-		unread.Copies.List[i].Condition = history.Unread
+		unread.Copies.List[i].Condition = etcddb.Unread
 	}
-	if _, got = look(&unread); got.Keys != archive.Keys || got.Condition != history.Whole {
+	if _, got = look(&unread); got.Keys != archive.Keys || got.Condition != etcddb.Whole {
 		t.Errorf("a file that the plan had no time for was not read: %+v", got)
 	}
 
@@ -83,21 +83,21 @@ func TestOnlyComparisonsOfUnchangedBackupsAreReused(t *testing.T) {
 		"size":     func(c *Copy) { c.SizeBytes++ },
 		"time":     func(c *Copy) { c.Modified = c.Modified.Add(1) },
 		"revision": func(c *Copy) { c.Revision++ },
-		"in use":   func(c *Copy) { c.Kind = history.Data },
+		"in use":   func(c *Copy) { c.Kind = etcddb.Data },
 		"empty":    func(c *Copy) { c.Empty = true },
 	}
 	for name, change := range changes {
 		for changed := range 2 {
 			list := []Copy{
-				{Copy: history.Copy{Kind: history.Snapshot, Path: "/new.db"}, Reference: true},
-				{Copy: history.Copy{Kind: history.Snapshot, Path: "/old.db"}},
+				{Copy: etcddb.Copy{Kind: etcddb.Snapshot, Path: "/new.db"}, Reference: true},
+				{Copy: etcddb.Copy{Kind: etcddb.Snapshot, Path: "/old.db"}},
 			}
 			planned := Facts{Copies: CopiesFacts{List: slices.Clone(list)}}
-			planned.Copies.List[1].To.Line = history.Older
-			wantLine, wantRemaining := history.Older, []int{0}
+			planned.Copies.List[1].To.Line = etcddb.Older
+			wantLine, wantRemaining := etcddb.Older, []int{0}
 			if change != nil {
 				change(&list[changed])
-				wantLine, wantRemaining = history.Unknown, []int{0, 1}
+				wantLine, wantRemaining = etcddb.Unknown, []int{0, 1}
 			}
 			var access nodeAccess
 			access.planned.Store(&planned)

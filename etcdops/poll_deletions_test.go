@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/novatui/novatui/etcdops/objects"
-	"github.com/novatui/novatui/internal/testkit"
+	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/test/testkit"
 )
 
 func TestWatchReportsOnlyDeletedObjects(t *testing.T) {

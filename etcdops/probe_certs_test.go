@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/test/testkit"
 )
 
 // TestProbeComparesKeys: a key beside a certificate that it does not belong to is

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/remote/script/scripttest"
+	"github.com/novatui/novatui/test/testkit"
+	"github.com/novatui/novatui/test/testkit/scripttest"
 )
 
 // mountFailingDisk returns a file system whose device has just failed a write: it is a sparse image without room to grow.

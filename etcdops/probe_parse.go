@@ -12,10 +12,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/novatui/novatui/etcdops/internal/etcdconf"
-	"github.com/novatui/novatui/etcdops/internal/nodeops"
-	"github.com/novatui/novatui/internal/format/boltformat"
-	"github.com/novatui/novatui/internal/format/pemcert"
+	"github.com/novatui/novatui/etcdops/data/boltformat"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
+	"github.com/novatui/novatui/internal/pemcert"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 )

@@ -3,7 +3,7 @@ package etcdops
 import (
 	"strings"
 
-	"github.com/novatui/novatui/etcdops/internal/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote/script"
 )
 

@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/novatui/novatui/lab/labtest"
+	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
 const (

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/novatui/novatui/etcdops/internal/nodeops"
-	"github.com/novatui/novatui/etcdops/objects"
+	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // deletableKinds are the built-in kinds that leak, and that an API server deletes without writing first. Under the alarm

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/novatui/novatui/etcdops/objects"
+	"github.com/novatui/novatui/etcdops/data/objects"
 )
 
 func TestPlanDeletions(t *testing.T) {

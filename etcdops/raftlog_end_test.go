@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/test/testkit"
 )
 
 // TestLogEndIsTheSameWithoutCmp: the script halves a WAL with cmp, or else with od.

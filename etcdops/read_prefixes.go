@@ -3,7 +3,7 @@ package etcdops
 import (
 	"context"
 
-	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 )
 
 // ReadPrefixes is Values for prefixes that few keys have: a live member is not asked for the list of all its keys first.
@@ -12,8 +12,8 @@ func (c *Collector) ReadPrefixes(ctx context.Context, f Facts, of Copy, prefixes
 }
 
 func (r copyReader) readPrefixes(ctx context.Context, f *Facts, of Copy, prefixes []string) (map[string][]byte, error) {
-	if of.Kind != history.Member {
-		found, err := r.selectKeys(ctx, f, of, history.Selection{Prefixes: prefixes})
+	if of.Kind != etcddb.Member {
+		found, err := r.selectKeys(ctx, f, of, etcddb.Selection{Prefixes: prefixes})
 		return found.Values, err
 	}
 	n, _ := f.NodeByName(of.Node)

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 )
 
 // Recovery is a way to get back data that no snapshot has. Its result is a new snapshot, which a restore uses.
@@ -29,13 +29,13 @@ func (f Facts) CanReplay(s Snapshot) bool {
 		return false
 	}
 	base := f.Copies.List[i]
-	isArchived := !base.ArchivedUntil.IsZero() && base.Descent != history.OfOther
-	isOfOtherWALs := base.Descent == history.OfAncestor || base.Descent == history.OfOther
-	return (base.Kind == history.Snapshot || base.Kind == history.Data) && (isArchived || f.WasRestoredFrom(base.Copy) || !isOfOtherWALs && f.WALSpans(base.Copy))
+	isArchived := !base.ArchivedUntil.IsZero() && base.Descent != etcddb.OfOther
+	isOfOtherWALs := base.Descent == etcddb.OfAncestor || base.Descent == etcddb.OfOther
+	return (base.Kind == etcddb.Snapshot || base.Kind == etcddb.Data) && (isArchived || f.WasRestoredFrom(base.Copy) || !isOfOtherWALs && f.WALSpans(base.Copy))
 }
 
 // WasRestoredFrom reports whether a node has the whole WAL of a restore whose source had a copy's history and revision.
-func (f Facts) WasRestoredFrom(c history.Copy) bool {
+func (f Facts) WasRestoredFrom(c etcddb.Copy) bool {
 	return slices.ContainsFunc(f.Copies.Restores, func(r RestoreRecord) bool {
 		isSource := r.Source.Revision == c.Revision && (len(r.Source.Members) == 0 || ShareMember(r.Source.Members, c.ListMemberIDs()))
 		return isSource && slices.ContainsFunc(f.Nodes, func(n NodeFacts) bool {
@@ -45,7 +45,7 @@ func (f Facts) WasRestoredFrom(c history.Copy) bool {
 }
 
 // WALSpans reports whether a node's WAL spans the last entry of a snapshot.
-func (f Facts) WALSpans(base history.Copy) bool {
+func (f Facts) WALSpans(base etcddb.Copy) bool {
 	return slices.ContainsFunc(f.Nodes, func(n NodeFacts) bool {
 		endsBefore := n.Log.Known() && (n.Log.Index < base.Applied || n.Log.Term < base.Term)
 		return n.Reachable && n.WAL.FirstEntry > 0 && n.WAL.FirstEntry <= base.Applied && !endsBefore
@@ -74,7 +74,7 @@ type PotentialLoss struct {
 	DisksLost     LossEstimate `json:"disks_lost"`
 	Warnings      []msg.Msg    `json:"warnings,omitempty"`
 	// Saved are the snapshots on the operator's machine that the estimates count. They were verified when they were saved.
-	Saved []history.Copy `json:"-"`
+	Saved []etcddb.Copy `json:"-"`
 }
 
 // ListSnapshots is Facts.Snapshots with those in Saved. A healthy cluster's diagnosis does not search for them.
@@ -83,7 +83,7 @@ func (p PotentialLoss) ListSnapshots(f Facts) []Snapshot {
 	for _, saved := range p.Saved {
 		if !f.Copies.Has(LocalNode, saved.Path) {
 			s := toLocalCopy(saved).toSnapshot()
-			s.Condition = history.Unread
+			s.Condition = etcddb.Unread
 			all = append(all, s)
 		}
 	}

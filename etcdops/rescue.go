@@ -3,7 +3,7 @@ package etcdops
 import (
 	"slices"
 
-	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/internal/majority"
 )
 
@@ -12,7 +12,7 @@ import (
 func (f Facts) CanRescue() bool {
 	corrupt := slices.DeleteFunc(slices.Clone(f.Nodes), func(n NodeFacts) bool {
 		own, _ := f.Copies.Of(n.Node)
-		return own.Condition != history.Damaged && own.Condition != history.Torn || !n.Log.Known() && n.Data.DBUsedBytes == 0
+		return own.Condition != etcddb.Damaged && own.Condition != etcddb.Torn || !n.Log.Known() && n.Data.DBUsedBytes == 0
 	})
 	hasRecords := slices.ContainsFunc(f.Copies.List, func(c Copy) bool { return c.own() && !c.Blank && !c.Empty })
 	return !f.Platform().Traits().Operated && len(corrupt) > 0 &&

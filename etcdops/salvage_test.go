@@ -12,10 +12,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/novatui/novatui/internal/testkit"
-	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
+	"github.com/novatui/novatui/test/testkit"
+	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
 // TestSalvageWithTheBuilders saves the data of a stopped member from a copy of them. The etcd

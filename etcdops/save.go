@@ -12,8 +12,8 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/etcdops/internal/nodeops"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // silence is how long a member may send nothing while a snapshot is taken.
@@ -93,7 +93,7 @@ func (f Facts) ListSurvivors() (nodes []NodeFacts) {
 		}
 	}
 	rank := func(n NodeFacts) int {
-		if i := slices.IndexFunc(f.Copies.List, func(c Copy) bool { return c.Node == n.Node && c.own() && c.Condition == history.Whole }); i >= 0 {
+		if i := slices.IndexFunc(f.Copies.List, func(c Copy) bool { return c.Node == n.Node && c.own() && c.Condition == etcddb.Whole }); i >= 0 {
 			return i
 		}
 		return len(f.Copies.List) // It was not read, so only its WAL can tell.

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote/script"
+	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
 func zipped(t testing.TB, b string) string {

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/etcdops/internal/nodeops"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -92,9 +92,9 @@ func TestPlantedSnapshotIsNeverChosenByItself(t *testing.T) {
 // newer than any other copy.
 func TestEmptyDatabaseIsNoSnapshot(t *testing.T) {
 	now := time.Now()
-	empty := history.Copy{Node: "a", Kind: history.Data, Path: "/var/lib/etcd/member/snap/db", Condition: history.Whole, Revision: 1, Modified: now}
-	full := history.Copy{Node: "b", Kind: history.Snapshot, Path: "/root/a.db", Condition: history.Whole, Revision: 490, Keys: 2979, Modified: now.Add(-time.Hour)}
-	unread := history.Copy{Node: "b", Kind: history.Snapshot, Path: "/root/b.db", Condition: history.Unread, Modified: now.Add(-time.Hour)}
+	empty := etcddb.Copy{Node: "a", Kind: etcddb.Data, Path: "/var/lib/etcd/member/snap/db", Condition: etcddb.Whole, Revision: 1, Modified: now}
+	full := etcddb.Copy{Node: "b", Kind: etcddb.Snapshot, Path: "/root/a.db", Condition: etcddb.Whole, Revision: 490, Keys: 2979, Modified: now.Add(-time.Hour)}
+	unread := etcddb.Copy{Node: "b", Kind: etcddb.Snapshot, Path: "/root/b.db", Condition: etcddb.Unread, Modified: now.Add(-time.Hour)}
 	f := Facts{Copies: CopiesFacts{LookedAt: now, List: []Copy{{Copy: empty}, {Copy: full}, {Copy: unread}}}}
 	if got := f.Snapshots(); len(got) != 2 || got[0].Path != full.Path || got[1].Path != unread.Path {
 		t.Errorf("%+v", got)

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/etcdops/internal/nodeops"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/nodepath"
 )
 
@@ -19,8 +19,8 @@ func (f Facts) Snapshots() []Snapshot {
 		all = append(all, f.Copies.listMissed(n)...)
 	}
 	for _, c := range f.Copies.List {
-		empty := c.Empty || c.Condition == history.Whole && c.Keys == 0 // a member that was started without its data leaves one
-		if c.Kind != history.Member && !empty {
+		empty := c.Empty || c.Condition == etcddb.Whole && c.Keys == 0 // a member that was started without its data leaves one
+		if c.Kind != etcddb.Member && !empty {
 			s := c.toSnapshot()
 			s.Foreign = f.isOfOtherCluster(c)
 			all = append(all, s)
@@ -28,7 +28,7 @@ func (f Facts) Snapshots() []Snapshot {
 	}
 	for i, s := range all {
 		if _, failed := f.Copies.FindFailure(s.Node, s.Path); failed {
-			all[i].Condition = history.Damaged
+			all[i].Condition = etcddb.Damaged
 		}
 	}
 	SortSnapshots(all)
@@ -90,7 +90,7 @@ func (f Facts) ExplainNoSnapshot() msg.Msg {
 			}
 		}
 		return msg.M("copies.unsearched", "dirs", dirs)
-	case slices.ContainsFunc(f.Copies.List, func(c Copy) bool { return c.Kind == history.Snapshot }):
+	case slices.ContainsFunc(f.Copies.List, func(c Copy) bool { return c.Kind == etcddb.Snapshot }):
 		return msg.M("copies.only-empty")
 	}
 	return msg.M("cmd.diagnose.no-snapshots")

@@ -15,10 +15,10 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"google.golang.org/grpc"
 
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/etcdops/internal/nodeops"
-	"github.com/novatui/novatui/etcdops/objects"
-	"github.com/novatui/novatui/internal/agent/protocol"
+	"github.com/novatui/novatui/etcdops/agent/protocol"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // Served is what the cluster serves now, as a copy: by the member that has the most of it.
@@ -43,20 +43,20 @@ type copyReader struct {
 }
 
 // indexOf is the index of one copy.
-func (r copyReader) indexOf(ctx context.Context, f *Facts, of Copy) (history.Index, error) {
+func (r copyReader) indexOf(ctx context.Context, f *Facts, of Copy) (etcddb.Index, error) {
 	if of.Node == LocalNode {
-		return history.ReadPackedIndex(ctx, r.local.listBackups().Scratch, of.Path)
+		return etcddb.ReadPackedIndex(ctx, r.local.listBackups().Scratch, of.Path)
 	}
 	n, _ := f.NodeByName(of.Node)
-	if of.Kind == history.Member {
+	if of.Kind == etcddb.Member {
 		e, err := r.clients.endpointOf(n)
 		if err != nil {
-			return history.Index{}, err
+			return etcddb.Index{}, err
 		}
 		return e.index(ctx, indexLimit, of.Kubernetes)
 	}
 	limit := indexLimit
-	if of.Packing != history.Plain {
+	if of.Packing != etcddb.Plain {
 		limit = packedLimit
 	}
 	request := &protocol.Index{Target: protocol.Target{File: of.Path, Root: n.Root}}
@@ -64,12 +64,12 @@ func (r copyReader) indexOf(ctx context.Context, f *Facts, of Copy) (history.Ind
 }
 
 // Index lists the changes in a copy. The living cluster tells the last one of each key alone.
-func (c *Collector) Index(ctx context.Context, f Facts, of Copy) (history.Index, error) {
+func (c *Collector) Index(ctx context.Context, f Facts, of Copy) (etcddb.Index, error) {
 	return c.reader.indexOf(ctx, &f, of)
 }
 
 // Inspect looks into a file on a node.
-func (c *Collector) Inspect(ctx context.Context, f Facts, of Copy) (x history.Inspection, err error) {
+func (c *Collector) Inspect(ctx context.Context, f Facts, of Copy) (x etcddb.Inspection, err error) {
 	if of.Node == LocalNode {
 		return c.reader.local.inspect(ctx, of.Path)
 	}
@@ -83,21 +83,21 @@ const valuesOutput = 400 << 20
 
 // Values reads what lies under the keys that begin with one of some prefixes.
 func (c *Collector) Values(ctx context.Context, f Facts, of Copy, prefixes []string) (map[string][]byte, error) {
-	found, err := c.Select(ctx, f, of, history.Selection{Prefixes: prefixes})
+	found, err := c.Select(ctx, f, of, etcddb.Selection{Prefixes: prefixes})
 	return found.Values, err
 }
 
 // Select reads the selected keys of a file on a node, or of a live member.
-func (c *Collector) Select(ctx context.Context, f Facts, of Copy, sel history.Selection) (found history.Selected, err error) {
+func (c *Collector) Select(ctx context.Context, f Facts, of Copy, sel etcddb.Selection) (found etcddb.Selected, err error) {
 	return c.reader.selectKeys(ctx, &f, of, sel)
 }
 
-func (r copyReader) selectKeys(ctx context.Context, f *Facts, of Copy, sel history.Selection) (found history.Selected, err error) {
+func (r copyReader) selectKeys(ctx context.Context, f *Facts, of Copy, sel etcddb.Selection) (found etcddb.Selected, err error) {
 	if of.Node == LocalNode {
-		return history.Select(ctx, r.local.listBackups().Scratch, of.Path, sel)
+		return etcddb.Select(ctx, r.local.listBackups().Scratch, of.Path, sel)
 	}
 	n, _ := f.NodeByName(of.Node)
-	if of.Kind == history.Member {
+	if of.Kind == etcddb.Member {
 		e, err := r.clients.endpointOf(n)
 		if err != nil {
 			return found, err
@@ -109,10 +109,10 @@ func (r copyReader) selectKeys(ctx context.Context, f *Facts, of Copy, sel histo
 }
 
 // selectKeys lists the member's keys, and then reads the directories that have a selected one.
-func (e *endpoint) selectKeys(ctx context.Context, sel history.Selection) (history.Selected, error) {
-	x, err := e.index(ctx, indexLimit, history.Kubernetes{})
+func (e *endpoint) selectKeys(ctx context.Context, sel etcddb.Selection) (etcddb.Selected, error) {
+	x, err := e.index(ctx, indexLimit, etcddb.Kubernetes{})
 	if err != nil {
-		return history.Selected{}, err
+		return etcddb.Selected{}, err
 	}
 	dirs := map[string]bool{}
 	for _, c := range x.Changes {
@@ -122,7 +122,7 @@ func (e *endpoint) selectKeys(ctx context.Context, sel history.Selection) (histo
 	}
 	values, err := e.values(ctx, indexLimit, slices.Sorted(maps.Keys(dirs)))
 	maps.DeleteFunc(values, func(key string, _ []byte) bool { return !sel.Matches(key) })
-	return history.Selected{Registry: objects.Registry(x), Values: values}, err
+	return etcddb.Selected{Registry: objects.Registry(x), Values: values}, err
 }
 
 func (e *endpoint) values(ctx context.Context, limit time.Duration, prefixes []string) (map[string][]byte, error) {
@@ -174,9 +174,9 @@ func (d Deletions) record(ev *mvccpb.Event, prefix string) {
 	}
 	switch {
 	case !strings.HasPrefix(key, prefix+"namespaces/"):
-	case history.IsTerminating(ev.GetPrevKv().GetValue()):
+	case etcddb.IsTerminating(ev.GetPrevKv().GetValue()):
 		d.Terminating[key] = max(1, d.Terminating[key])
-	case history.IsTerminating(ev.GetKv().GetValue()):
+	case etcddb.IsTerminating(ev.GetKv().GetValue()):
 		d.Terminating[key] = revision
 		if ev.GetPrevKv() == nil {
 			d.Terminating[key] = 1

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/novatui/novatui/etcdops/internal/etcdconf"
-	"github.com/novatui/novatui/etcdops/internal/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 )

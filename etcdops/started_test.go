@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/novatui/novatui/etcdops/internal/etcdconf"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 )
 
 // TestSettingsElsewhere: the forms in which units really start etcd, as systemd shows them.

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/etcdops/internal/nodeops"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -122,7 +122,7 @@ func (c *Collector) ReadNamespaces(ctx context.Context, n NodeFacts) ([]Namespac
 	}
 	all := make([]Namespace, 0, len(values))
 	for key, value := range values {
-		all = append(all, Namespace{Name: remote.OneLine(path.Base(key)), UID: remote.OneLine(history.KubernetesOf(value).UID)})
+		all = append(all, Namespace{Name: remote.OneLine(path.Base(key)), UID: remote.OneLine(etcddb.KubernetesOf(value).UID)})
 	}
 	slices.SortFunc(all, func(a, b Namespace) int { return strings.Compare(a.Name, b.Name) })
 	return all, nil

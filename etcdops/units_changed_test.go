@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/novatui/novatui/etcdops/internal/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // changesOnlyThese: a member that joins, or that is restored, is told so where the value in force stands, and

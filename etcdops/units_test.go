@@ -15,8 +15,8 @@ import (
 
 	yaml "go.yaml.in/yaml/v3"
 
-	"github.com/novatui/novatui/etcdops/internal/etcdconf"
-	"github.com/novatui/novatui/lab"
+	"github.com/novatui/novatui/app/practice/lab"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/remote"
 )
 

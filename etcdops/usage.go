@@ -2,8 +2,8 @@ package etcdops
 
 import (
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops/internal/nodeops"
-	"github.com/novatui/novatui/etcdops/objects"
+	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // shownShares is how many of each list a screen shows. The JSON has more.

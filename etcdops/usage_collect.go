@@ -8,9 +8,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/novatui/novatui/etcdops/internal/nodeops"
-	"github.com/novatui/novatui/etcdops/objects"
-	"github.com/novatui/novatui/internal/agent/protocol"
+	"github.com/novatui/novatui/etcdops/agent/protocol"
+	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
 

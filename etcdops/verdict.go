@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/kube/action"
+	"github.com/novatui/novatui/etcdops/controlplane/action"
 )
 
 // ClusterState is the state of the whole (the JSON contract's "state").

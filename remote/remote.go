@@ -1,7 +1,7 @@
 // Package remote is the contract between novatui and the machines it works on:
 // what a node is, what a command is, what running it may answer, and what a
 // connection must be able to do. It holds no transport; remote/ssh has the real
-// one and remote/remotetest a strict scripted one.
+// one and test/testkit/remotetest a strict scripted one.
 //
 // The contract in short: a command is an argument vector, never a shell line
 // put together from strings; everything has a deadline; output is bounded; and

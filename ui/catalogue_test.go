@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/ui/text"
+	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/novatui/novatui/drills"
-	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/app/backend"
+	"github.com/novatui/novatui/app/practice/drills"
 )
 
 // launcher records the commands that the wizard asks for. cmd/novatui runs real ones in a terminal.

@@ -8,12 +8,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/distro"
-	"github.com/novatui/novatui/internal/distro/runbook"
-	"github.com/novatui/novatui/internal/view/monitor"
-	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/etcdops/distro"
+	"github.com/novatui/novatui/etcdops/distro/runbook"
+	"github.com/novatui/novatui/etcdops/monitor"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )

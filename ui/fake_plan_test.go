@@ -6,11 +6,11 @@ import (
 	"strings"
 	"time"
 
+	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/workflows/engine"
 )
 

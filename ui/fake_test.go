@@ -8,11 +8,11 @@ import (
 	"sync"
 	"time"
 
+	"github.com/novatui/novatui/app/backend"
+	"github.com/novatui/novatui/app/practice/drills"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/drills"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/objects"
-	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/etcdops/data/objects"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )

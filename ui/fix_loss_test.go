@@ -5,10 +5,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/dataloss"
-	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/screens"
 )
 

@@ -7,12 +7,12 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/diagnosis"
-	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/internal/dataloss"
-	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/screens"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
@@ -28,7 +28,7 @@ func openRecovery(t *testing.T, recovery etcdops.Recovery, readableWALs int) *dr
 		t.Fatal(err)
 	}
 	newest := snapshots[len(snapshots)-1]
-	facts.Copies.List = []etcdops.Copy{{Copy: history.Copy{Node: newest.Node, Path: newest.Path, Kind: history.Snapshot, Applied: 50}}}
+	facts.Copies.List = []etcdops.Copy{{Copy: etcddb.Copy{Node: newest.Node, Path: newest.Path, Kind: etcddb.Snapshot, Applied: 50}}}
 	for i := range readableWALs {
 		facts.Nodes[i].WAL.FirstEntry, facts.Nodes[i].Log = 1, etcdops.LogFacts{ClusterID: "c1", Index: 90}
 	}

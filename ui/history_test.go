@@ -12,14 +12,14 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/view/runhistory"
-	"github.com/novatui/novatui/report"
-	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/report"
+	"github.com/novatui/novatui/workflows/report/runhistory"
 )
 
 const historyDir = "/home/ops/.local/state/novatui/runs"

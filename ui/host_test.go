@@ -10,9 +10,9 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/novatui/novatui/app/backend"
+	"github.com/novatui/novatui/app/practice/drills"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/drills"
-	"github.com/novatui/novatui/ui/backend"
 )
 
 // fakeClass is a class of trainees, each at another place.

@@ -7,10 +7,10 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/screens"
-	"github.com/novatui/novatui/ui/text"
 )
 
 // click clicks the first place where the screen shows a label.

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/screens"
 	"github.com/novatui/novatui/workflows/engine"

@@ -5,7 +5,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
-	"github.com/novatui/novatui/internal/distro"
+	"github.com/novatui/novatui/etcdops/distro"
 	"github.com/novatui/novatui/ui/screens"
 	"github.com/novatui/novatui/workflows"
 )

@@ -10,8 +10,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/keys"
-	"github.com/novatui/novatui/ui/text"
 )
 
 // TestGoldenScreensFollowTheRules reads the golden files, so that no screen which has one can be left out.

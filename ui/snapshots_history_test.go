@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/app/backend/snapshotview"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops/objects"
-	"github.com/novatui/novatui/internal/view/snapshotview"
+	"github.com/novatui/novatui/etcdops/data/objects"
 )
 
 // fakeVersions renders a version with its revision as the value.

@@ -12,11 +12,11 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/novatui/novatui/app/backend/snapshotview"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/etcdops/objects"
-	"github.com/novatui/novatui/internal/view/snapshotview"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/data/objects"
 	"github.com/novatui/novatui/ui/overlay"
 )
 
@@ -33,9 +33,9 @@ type snapshotFake struct {
 	closed    int   // histories
 }
 
-func fakeSnapshot(age time.Duration, condition history.Condition, path string, nodes ...string) snapshotview.Snapshot {
-	s := snapshotview.Snapshot{Copy: etcdops.Copy{Copy: history.Copy{
-		Node: nodes[0], Kind: history.Snapshot, Path: path, Condition: condition, SizeBytes: 148e6, Modified: epoch.Add(-age),
+func fakeSnapshot(age time.Duration, condition etcddb.Condition, path string, nodes ...string) snapshotview.Snapshot {
+	s := snapshotview.Snapshot{Copy: etcdops.Copy{Copy: etcddb.Copy{
+		Node: nodes[0], Kind: etcddb.Snapshot, Path: path, Condition: condition, SizeBytes: 148e6, Modified: epoch.Add(-age),
 		Revision: 370000 - int64(age.Minutes()), Keys: 3004,
 	}}}
 	for _, node := range nodes {
@@ -55,7 +55,7 @@ func (f *snapshotFake) SaveSnapshot(context.Context) (snapshotview.Verification,
 	if f.saveErr != nil {
 		return snapshotview.Verification{}, f.saveErr
 	}
-	saved := fakeSnapshot(0, history.Whole, "/home/ops/new.db", "")
+	saved := fakeSnapshot(0, etcddb.Whole, "/home/ops/new.db", "")
 	f.snapshots = append(f.snapshots, saved)
 	return snapshotview.Verification{File: saved.Files[0], Valid: true, Notes: []msg.Msg{msg.M("copies.saved", "node", "master-1")}}, nil
 }
@@ -131,10 +131,10 @@ func openSnapshots(t *testing.T, lang, scenario string) (*driver, *snapshotFake)
 	d := &driver{t: t, now: epoch}
 	d.f = newFake(lang, scenario, func() time.Time { return d.now })
 	f := &snapshotFake{fake: d.f, snapshots: []snapshotview.Snapshot{
-		fakeSnapshot(time.Hour, history.Whole, "/backup/etcd.db", "master-1", "master-2"),
-		fakeSnapshot(25*time.Hour, history.Whole, "/home/ops/old.db", ""),
-		fakeSnapshot(50*time.Hour, history.Torn, "/backup/cut.db", "master-1"),
-		fakeSnapshot(80*time.Hour, history.Unread, "/backup/big.db.gz", "master-2"),
+		fakeSnapshot(time.Hour, etcddb.Whole, "/backup/etcd.db", "master-1", "master-2"),
+		fakeSnapshot(25*time.Hour, etcddb.Whole, "/home/ops/old.db", ""),
+		fakeSnapshot(50*time.Hour, etcddb.Torn, "/backup/cut.db", "master-1"),
+		fakeSnapshot(80*time.Hour, etcddb.Unread, "/backup/big.db.gz", "master-2"),
 	}}
 	f.snapshots[0].Since, f.snapshots[0].Continued = &objects.Counts{Removed: 12, Changed: 2, Added: 1}, true
 	d.begin(newModel(f, look{lang: lang, colour: true}, d.world()), 120, 36).toDiagnose().press("2")

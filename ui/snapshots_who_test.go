@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/app/backend"
+	"github.com/novatui/novatui/app/backend/snapshotview"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops/objects"
-	"github.com/novatui/novatui/internal/view/snapshotview"
-	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/etcdops/data/objects"
 	"github.com/novatui/novatui/ui/screens"
 )
 

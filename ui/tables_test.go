@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/novatui/novatui/etcdops/objects"
+	"github.com/novatui/novatui/etcdops/data/objects"
 	"github.com/novatui/novatui/ui/internal/launch"
 	"github.com/novatui/novatui/ui/screens"
 )

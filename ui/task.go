@@ -1,8 +1,8 @@
 package ui
 
 import (
-	"github.com/novatui/novatui/internal/view/feature"
-	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/app/backend"
+	"github.com/novatui/novatui/app/backend/feature"
 	"github.com/novatui/novatui/ui/internal/drillsview"
 )
 

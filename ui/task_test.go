@@ -8,11 +8,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/app/backend"
+	"github.com/novatui/novatui/app/practice/drills"
 	"github.com/novatui/novatui/assets"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/drills"
-	"github.com/novatui/novatui/ui/backend"
-	"github.com/novatui/novatui/ui/text"
+	"github.com/novatui/novatui/internal/text"
 )
 
 // taskLab is the backend of a drill with a task. cmd/novatui plays the same drills against the real servers.

@@ -16,7 +16,7 @@ import (
 	"github.com/charmbracelet/colorprofile"
 	"golang.org/x/term"
 
-	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/app/backend"
 )
 
 // What the program implements and gets; see package backend.

@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/screens"
 	"github.com/novatui/novatui/workflows/engine"
 )

@@ -7,7 +7,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
-	"github.com/novatui/novatui/workflows/internal/guard"
+	"github.com/novatui/novatui/workflows/guard"
 )
 
 // TestReasonsAdviseOnlyWhatCanRun: the reasons of all procedures stand below each other,

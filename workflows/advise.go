@@ -10,8 +10,8 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/fixcause"
-	"github.com/novatui/novatui/workflows/internal/guard"
+	"github.com/novatui/novatui/workflows/fixcause"
+	"github.com/novatui/novatui/workflows/guard"
 )
 
 // Attempt is an earlier run on the cluster.

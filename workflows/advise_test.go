@@ -10,7 +10,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/planning"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // needsRejoin returns a cluster whose second member has a corrupt database.

@@ -7,10 +7,10 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/guard"
-	"github.com/novatui/novatui/workflows/internal/planning"
-	"github.com/novatui/novatui/workflows/internal/query"
-	"github.com/novatui/novatui/workflows/internal/verify"
+	"github.com/novatui/novatui/workflows/guard"
+	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/query"
+	"github.com/novatui/novatui/workflows/verify"
 )
 
 // again judges a run that is to be gone on with. Hours or days may lie between, and a

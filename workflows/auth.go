@@ -5,10 +5,10 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/workflows/internal/guard"
-	"github.com/novatui/novatui/workflows/internal/planning"
+	"github.com/novatui/novatui/workflows/guard"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 const authGuard = "etcd-auth"
@@ -41,7 +41,7 @@ func runsEtcdctl(in *planning.Input) bool {
 }
 
 // restoredAuth returns the authentication that a restore or a salvage brings back with its source, if it is enabled.
-func restoredAuth(in *planning.Input) (history.Auth, bool) {
+func restoredAuth(in *planning.Input) (etcddb.Auth, bool) {
 	var source etcdops.Copy
 	switch {
 	case in.Request.Procedure == etcdops.ProcedureRestore && len(in.Snapshots) > 0:
@@ -76,7 +76,7 @@ func requireCredentials(in *planning.Input) guard.Rule {
 }
 
 // checkStoredRoots judges the credentials by the users in the data that the run brings back.
-func checkStoredRoots(f etcdops.Facts, stored history.Auth) guard.Result {
+func checkStoredRoots(f etcdops.Facts, stored etcddb.Auth) guard.Result {
 	switch {
 	case !slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool { return n.Reachable && !slices.Contains(stored.Roots, n.ClientUser()) }):
 		return guard.Pass(msg.M("guard.etcd-auth.certificate"))

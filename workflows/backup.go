@@ -8,10 +8,10 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/guard"
-	"github.com/novatui/novatui/workflows/internal/planning"
-	"github.com/novatui/novatui/workflows/internal/stepkit"
-	"github.com/novatui/novatui/workflows/internal/verify"
+	"github.com/novatui/novatui/workflows/guard"
+	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/stepkit"
+	"github.com/novatui/novatui/workflows/verify"
 )
 
 // backup has OpenShift's script save a snapshot and the files of the control plane on one master, and checks both. The

@@ -8,8 +8,8 @@ import (
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/internal/sideeffect"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/guard"
-	"github.com/novatui/novatui/workflows/internal/planning"
+	"github.com/novatui/novatui/workflows/guard"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // Question is something in a plan that only a person can accept, so `repair --confirm` stops before it.

@@ -11,9 +11,9 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	cp "github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/diagnosis"
-	cp "github.com/novatui/novatui/internal/kube/controlplane"
-	"github.com/novatui/novatui/internal/testkit"
+	"github.com/novatui/novatui/test/testkit"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -26,7 +26,7 @@ type kubeadmScene struct {
 
 func newKubeadmScene(t *testing.T) kubeadmScene {
 	t.Helper()
-	packed, err := os.ReadFile("../internal/view/bundle/testdata/kubeadm-swapped-cert.json.gz")
+	packed, err := os.ReadFile("../app/bundle/testdata/kubeadm-swapped-cert.json.gz")
 	testkit.Must(t, err)
 	unpacked, err := gzip.NewReader(bytes.NewReader(packed))
 	testkit.Must(t, err)

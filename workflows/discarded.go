@@ -2,9 +2,9 @@ package workflows
 
 import (
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops/objects"
+	"github.com/novatui/novatui/etcdops/data/objects"
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/workflows/internal/planning"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // Discarded is what the WALs have after the point in time that a restore returns to.

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops/objects"
+	"github.com/novatui/novatui/etcdops/data/objects"
 )
 
 func TestDiscardedObjectsAreNamedOrSaidToBeUnknown(t *testing.T) {

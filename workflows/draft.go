@@ -8,9 +8,9 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/guard"
-	"github.com/novatui/novatui/workflows/internal/query"
-	"github.com/novatui/novatui/workflows/internal/stepkit"
+	"github.com/novatui/novatui/workflows/guard"
+	"github.com/novatui/novatui/workflows/query"
+	"github.com/novatui/novatui/workflows/stepkit"
 )
 
 // draft is a plan while a procedure writes it. It keeps the guards apart from

@@ -6,10 +6,10 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/internal/kube/encryption"
-	"github.com/novatui/novatui/workflows/internal/planning"
-	"github.com/novatui/novatui/workflows/internal/query"
+	"github.com/novatui/novatui/etcdops/data/encryption"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/query"
 )
 
 // encryptionChecker is a Site that can try the API servers' keys. With any other, only their names are compared.
@@ -27,7 +27,7 @@ func checkEncryption(ctx context.Context, site Site, in *planning.Input) encrypt
 	configured := slices.ContainsFunc(in.Facts.Nodes, func(n etcdops.NodeFacts) bool { return n.KeyFile != "" })
 	// The check reads the data once more, which a cluster without encryption is spared.
 	needless := !configured && len(listed.Sealed) == 0 &&
-		(listed.Condition == history.Whole && listed.Kind != history.Member || len(query.ListAPIServers(in.Facts)) == 0)
+		(listed.Condition == etcddb.Whole && listed.Kind != etcddb.Member || len(query.ListAPIServers(in.Facts)) == 0)
 	if source.Path == "" || needless {
 		return encryption.Check{}
 	}

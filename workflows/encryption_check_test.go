@@ -13,10 +13,10 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/kube/encryption"
-	et "github.com/novatui/novatui/internal/kube/encryption/encryptiontest"
+	"github.com/novatui/novatui/etcdops/data/encryption"
+	et "github.com/novatui/novatui/test/testkit/encryptiontest"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/stepkit"
+	"github.com/novatui/novatui/workflows/stepkit"
 )
 
 // keySite has the nodes' encryption configs, a snapshot and a node's backups in one directory.

@@ -2,7 +2,7 @@ package workflows
 
 import (
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/workflows/internal/guardtest"
+	"github.com/novatui/novatui/test/testkit/guardtest"
 )
 
 // The tests of plans start from the same facts as those of guards.

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -35,12 +35,12 @@ func TestOnlyCorruptDataBlamesTheSource(t *testing.T) {
 }
 
 func TestSalvageRefusesACorruptDatabase(t *testing.T) {
-	for condition, want := range map[history.Condition]bool{history.Whole: false, history.Damaged: true, history.Torn: true} {
+	for condition, want := range map[etcddb.Condition]bool{etcddb.Whole: false, etcddb.Damaged: true, etcddb.Torn: true} {
 		f, v := factsOf(3)
 		loseAll(&f, &v)
 		v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureSalvage, Nodes: []string{"master-1"}}
 		f.Copies = etcdops.CopiesFacts{LookedAt: f.CollectedAt, List: []etcdops.Copy{
-			{Copy: history.Copy{Node: "master-1", Kind: history.Data, Path: "/db", Condition: condition, Error: "page 7"}},
+			{Copy: etcddb.Copy{Node: "master-1", Kind: etcddb.Data, Path: "/db", Condition: condition, Error: "page 7"}},
 		}}
 		p := mustBuild(t, noSite{}, f, v, Request{Procedure: etcdops.ProcedureSalvage})
 		refused := slices.ContainsFunc(p.Guards, func(g engine.Finding) bool {

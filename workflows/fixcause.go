@@ -8,8 +8,8 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/sideeffect"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/fixcause"
-	"github.com/novatui/novatui/workflows/internal/query"
+	"github.com/novatui/novatui/workflows/fixcause"
+	"github.com/novatui/novatui/workflows/query"
 )
 
 // fixCause performs the actions of the causes on some nodes: it corrects, copies or moves files of the control plane, copies

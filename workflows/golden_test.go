@@ -15,7 +15,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 	"github.com/novatui/novatui/workflows/engine"
@@ -209,14 +209,14 @@ func besideAPI(f *etcdops.Facts) {
 // replaced makes what the first member serves a new Kubernetes, and the snapshot that of before.
 func replaced(f *etcdops.Facts, v *etcdops.Verdict) {
 	v.State = etcdops.ClusterReplaced
-	copied := func(node string, kind history.Kind, path, kubernetes string, to history.Line) etcdops.Copy {
-		return etcdops.Copy{Reference: to == "", To: history.Relation{Line: to}, Copy: history.Copy{
-			Node: node, Kind: kind, Path: path, Condition: history.Whole, Kubernetes: history.Kubernetes{UID: kubernetes},
+	copied := func(node string, kind etcddb.Kind, path, kubernetes string, to etcddb.Line) etcdops.Copy {
+		return etcdops.Copy{Reference: to == "", To: etcddb.Relation{Line: to}, Copy: etcddb.Copy{
+			Node: node, Kind: kind, Path: path, Condition: etcddb.Whole, Kubernetes: etcddb.Kubernetes{UID: kubernetes},
 		}}
 	}
 	f.Copies = etcdops.CopiesFacts{LookedAt: f.CollectedAt, List: []etcdops.Copy{
-		copied("master-1", history.Member, "", "new", ""), copied("master-1", history.Snapshot, archive, "theirs", history.Foreign),
-		copied("master-2", history.Data, "/db", "", history.Older), copied("master-3", history.Data, "/db", "", history.Older),
+		copied("master-1", etcddb.Member, "", "new", ""), copied("master-1", etcddb.Snapshot, archive, "theirs", etcddb.Foreign),
+		copied("master-2", etcddb.Data, "/db", "", etcddb.Older), copied("master-3", etcddb.Data, "/db", "", etcddb.Older),
 	}}
 }
 

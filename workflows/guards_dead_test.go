@@ -7,8 +7,8 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/guard"
-	"github.com/novatui/novatui/workflows/internal/query"
+	"github.com/novatui/novatui/workflows/guard"
+	"github.com/novatui/novatui/workflows/query"
 )
 
 // TestOnlySilentHostsMayBeDeclaredDead: of a host that answers in any way nobody is

@@ -11,8 +11,8 @@ import (
 	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/guard"
-	"github.com/novatui/novatui/workflows/internal/query"
+	"github.com/novatui/novatui/workflows/guard"
+	"github.com/novatui/novatui/workflows/query"
 )
 
 // silence makes a node's host give no sign of life, as without power.

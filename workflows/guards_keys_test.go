@@ -4,17 +4,17 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/guard"
+	"github.com/novatui/novatui/workflows/guard"
 )
 
 // TestEncryptionKeys: data that the API servers could not read are restored only when a phrase is typed.
 func TestEncryptionKeys(t *testing.T) {
 	const id = "guard.encryption-keys."
-	sealed := []history.Sealed{{Provider: "aescbc", Key: "march", Objects: 41}}
+	sealed := []etcddb.Sealed{{Provider: "aescbc", Key: "march", Objects: 41}}
 	for name, c := range map[string]struct {
-		sealed []history.Sealed
+		sealed []etcddb.Sealed
 		file   string
 		keys   []string
 		result engine.GuardResult
@@ -32,7 +32,7 @@ func TestEncryptionKeys(t *testing.T) {
 				f.Nodes[i].APIEtcd, f.Nodes[i].KeyFile, f.Nodes[i].KeyNames = []string{"https://127.0.0.1:2379"}, c.file, c.keys
 			}
 			data := func(etcdops.Facts) (etcdops.Copy, bool) {
-				return etcdops.Copy{Copy: history.Copy{Kind: history.Snapshot, Condition: history.Whole, Sealed: c.sealed}}, true
+				return etcdops.Copy{Copy: etcddb.Copy{Kind: etcddb.Snapshot, Condition: etcddb.Whole, Sealed: c.sealed}}, true
 			}
 			if said := guard.RequireEncryptionKeys(data).Evaluate(f, etcdops.Verdict{}); said.Status != c.result || said.Reason.ID != c.reason {
 				t.Errorf("it says %+v", said)

@@ -7,16 +7,16 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/data/backupfile"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/data/objects"
 	"github.com/novatui/novatui/etcdops/diagnosis"
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/etcdops/objects"
-	"github.com/novatui/novatui/internal/format/backupfile"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/guard"
-	"github.com/novatui/novatui/workflows/internal/planning"
-	"github.com/novatui/novatui/workflows/internal/query"
+	"github.com/novatui/novatui/workflows/guard"
+	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/query"
 )
 
 // newerDataExists is the one rule for every procedure that sets data aside: what has
@@ -87,10 +87,10 @@ func describeUnread(f etcdops.Facts, nodes []string) msg.Msg {
 // whyUnread says why the data of a node could not be compared; empty where nobody knows.
 func whyUnread(f etcdops.Facts, node string, own etcdops.Copy) any {
 	// Not copies.state.*: in Russian those agree with "snapshot", not with "data".
-	if own.Condition == history.Torn {
+	if own.Condition == etcddb.Torn {
 		return msg.M("guard.newer-data-exists.torn")
 	}
-	if own.Condition == history.Damaged {
+	if own.Condition == etcddb.Damaged {
 		return msg.M("guard.newer-data-exists.damaged")
 	}
 	return f.Copies.Unseen[node]
@@ -117,7 +117,7 @@ const (
 
 // fateOf compares a node's data with those that stay. A rejoin's reference may be a member of another cluster, and
 // agreeing with that proves nothing.
-func fateOf(in *planning.Input, f etcdops.Facts, stays func(etcdops.Facts) (etcdops.Copy, bool), node string) (fate, etcdops.Copy, history.Relation) {
+func fateOf(in *planning.Input, f etcdops.Facts, stays func(etcdops.Facts) (etcdops.Copy, bool), node string) (fate, etcdops.Copy, etcddb.Relation) {
 	how, own, r := compareWithKept(in, f, stays, node)
 	keep, _ := stays(f)
 	agrees := how == goesCovered || how == goesHeld || isSameCopy(own, keep)
@@ -129,18 +129,18 @@ func fateOf(in *planning.Input, f etcdops.Facts, stays func(etcdops.Facts) (etcd
 
 func isInWrongCluster(v etcdops.Verdict, c etcdops.Copy) bool {
 	holder, _ := v.MemberOn(c.Node)
-	return c.Kind == history.Member && holder.State == etcdops.StateWrongCluster
+	return c.Kind == etcddb.Member && holder.State == etcdops.StateWrongCluster
 }
 
-func compareWithKept(in *planning.Input, f etcdops.Facts, stays func(etcdops.Facts) (etcdops.Copy, bool), node string) (fate, etcdops.Copy, history.Relation) {
+func compareWithKept(in *planning.Input, f etcdops.Facts, stays func(etcdops.Facts) (etcdops.Copy, bool), node string) (fate, etcdops.Copy, etcddb.Relation) {
 	n, _ := f.NodeByName(node)
 	keep, known := stays(f)
 	own, found := f.Copies.Of(node)
 	if !found || !known {
 		if n.Data.HasDB || n.Endpoint.Answers {
-			return goesUnread, own, history.Relation{}
+			return goesUnread, own, etcddb.Relation{}
 		}
-		return nothingGoes, own, history.Relation{}
+		return nothingGoes, own, etcddb.Relation{}
 	}
 	switch r := relation(own, keep); {
 	case isSameCopy(own, keep):
@@ -149,13 +149,13 @@ func compareWithKept(in *planning.Input, f etcdops.Facts, stays func(etcdops.Fac
 		return goesAlone, own, r
 	case anotherKubernetes(own, r):
 		return goesForeign, own, r
-	case r.Line == history.Unknown && isReplayed(in, n):
+	case r.Line == etcddb.Unknown && isReplayed(in, n):
 		return goesCovered, own, r
 	case isInconclusive(r) && isHeldByMajority(in, n, own):
 		return goesHeld, own, r
-	case r.Line == history.Unknown:
+	case r.Line == etcddb.Unknown:
 		return goesUnread, own, r
-	case r.Line == history.Older && r.Absent.Count() > 0:
+	case r.Line == etcddb.Older && r.Absent.Count() > 0:
 		return goesPerhaps, own, r
 	default:
 		return goesCovered, own, r
@@ -196,25 +196,25 @@ func lostWith(in *planning.Input, stays func(etcdops.Facts) (etcdops.Copy, bool)
 
 // anotherKubernetes reports whether a copy is of another Kubernetes than the one that stays: nothing in it
 // can be compared. An empty database is of none.
-func anotherKubernetes(c etcdops.Copy, r history.Relation) bool {
-	return r.Line == history.Foreign && (c.Kubernetes.Known() || c.Kubernetes.Orphaned || c.Kubernetes.Absent && c.Revision > 1)
+func anotherKubernetes(c etcdops.Copy, r etcddb.Relation) bool {
+	return r.Line == etcddb.Foreign && (c.Kubernetes.Known() || c.Kubernetes.Orphaned || c.Kubernetes.Absent && c.Revision > 1)
 }
 
 // relation says how one copy lies to another. All were compared with the reference alone.
-func relation(a, b etcdops.Copy) history.Relation {
+func relation(a, b etcdops.Copy) etcddb.Relation {
 	switch {
 	case b.Reference:
 		return a.CompareEdits()
 	case a.Reference:
 		return b.CompareEdits().Turned()
-	case a.To.Line == history.Same || a.To.Line == history.Older: // the reference has all of it
+	case a.To.Line == etcddb.Same || a.To.Line == etcddb.Older: // the reference has all of it
 		return b.CompareEdits().Turned()
 	}
-	return history.Relation{}
+	return etcddb.Relation{}
 }
 
 // explainLoss returns what goes with a copy.
-func explainLoss(in *planning.Input, f etcdops.Facts, c etcdops.Copy, r history.Relation) msg.Msg {
+func explainLoss(in *planning.Input, f etcdops.Facts, c etcdops.Copy, r etcddb.Relation) msg.Msg {
 	member := in.Label(c.Node)
 	args := []any{"member", member, "node", c.Node, "n", r.First.Count(), "changes", r.First.Changes, "objects", objectNames(r.First)}
 	if r.Since.IsZero() {
@@ -227,12 +227,12 @@ func explainLoss(in *planning.Input, f etcdops.Facts, c etcdops.Copy, r history.
 const named = 4
 
 // objectNames returns the first objects, as people call them: "ConfigMap default/settings".
-func objectNames(o history.Only) []string { return firstObjects(o, named) }
+func objectNames(o etcddb.Only) []string { return firstObjects(o, named) }
 
 // allObjects are those that the comparison has kept by name, for a report.
-func allObjects(o history.Only) []string { return firstObjects(o, len(o.Objects)) }
+func allObjects(o etcddb.Only) []string { return firstObjects(o, len(o.Objects)) }
 
-func firstObjects(o history.Only, n int) []string {
+func firstObjects(o etcddb.Only, n int) []string {
 	var names []string
 	for _, key := range o.Objects[:min(n, len(o.Objects))] {
 		names = append(names, formatKey(key))
@@ -252,7 +252,7 @@ func formatKey(key string) string {
 	return short
 }
 
-func keysOf(o history.Only) string {
+func keysOf(o etcddb.Only) string {
 	return strings.Join(o.Objects, " ")
 }
 
@@ -289,7 +289,7 @@ func setsAside(p etcdops.Procedure) bool {
 // more than a snapshot.
 func newerThanSnapshot(in *planning.Input) guard.Rule {
 	return guard.Rule{ID: newerDataID, Evaluate: func(f etcdops.Facts, v etcdops.Verdict) guard.Result {
-		if c, ok := in.ChosenCopy(f); ok && (c.Reference || c.To.Line != history.Unknown) {
+		if c, ok := in.ChosenCopy(f); ok && (c.Reference || c.To.Line != etcddb.Unknown) {
 			said := newerDataExists(in, in.ChosenCopy, query.Without(query.NodeNames(f), in.Gone())).Evaluate(f, v)
 			unsure := said.Status == engine.Warn
 			if rest := newerByRevision(in, f, selectUncompared(in, f, v)); unsure && rest.Status != engine.Pass {
@@ -346,7 +346,7 @@ func selectUncompared(in *planning.Input, f etcdops.Facts, v etcdops.Verdict) et
 func newerFile(f etcdops.Facts, chosen etcdops.Copy) (etcdops.Copy, bool) {
 	newest, known := f.Copies.Reference()
 	return newest, known && newest.Doubt.Reason == "" && chosen.To.Second.Changes > 0 &&
-		(newest.Kind == history.Snapshot || newest.Kind == history.Aside)
+		(newest.Kind == etcddb.Snapshot || newest.Kind == etcddb.Aside)
 }
 
 func newerByRevision(in *planning.Input, f etcdops.Facts, v etcdops.Verdict) guard.Result {

@@ -7,10 +7,10 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/planning"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // findingOf is what a guard of a plan has found.
@@ -26,30 +26,30 @@ func findingOf(t *testing.T, p engine.Plan, guard string) engine.Finding {
 // TestNothingNewerGoesUnsaid: what the plan sets aside decides what must be typed, and what the plan
 // says of it.
 func TestNothingNewerGoesUnsaid(t *testing.T) {
-	some := history.Only{Changes: 7, Objects: []string{"/registry/a/b/1", "/registry/a/b/2", "/registry/a/b/3", "/registry/a/b/4", "/registry/a/b/5"}, More: 1}
+	some := etcddb.Only{Changes: 7, Objects: []string{"/registry/a/b/1", "/registry/a/b/2", "/registry/a/b/3", "/registry/a/b/4", "/registry/a/b/5"}, More: 1}
 	const guard = "guard.newer-data-exists."
 	for name, c := range map[string]struct {
-		to           history.Relation
+		to           etcddb.Relation
 		kubernetes   string
 		result       engine.GuardResult
 		reason, lost string
 	}{
-		"contained":          {history.Relation{Line: history.Older}, "theirs", engine.Pass, guard + "compared", ""},
-		"newer":              {history.Relation{Line: history.Newer, First: some}, "theirs", engine.Block, guard + "lost", "lost.newer"},
-		"parted":             {history.Relation{Line: history.Parted, First: some, Second: some}, "theirs", engine.Block, guard + "lost", "lost.newer"},
-		"deleted, or lost":   {history.Relation{Line: history.Older, Absent: some}, "theirs", engine.Warn, guard + "absent", "lost.absent"},
-		"perhaps parted":     {history.Relation{Line: history.Older, Absent: some, MayHaveParted: true}, "theirs", engine.Block, guard + "unproved", "lost.absent"},
-		"another Kubernetes": {history.Relation{Line: history.Foreign}, "another", engine.Warn, guard + "foreign", "lost.foreign"},
-		"not compared":       {history.Relation{}, "theirs", engine.Warn, guard + "unread", "lost.unread"},
+		"contained":          {etcddb.Relation{Line: etcddb.Older}, "theirs", engine.Pass, guard + "compared", ""},
+		"newer":              {etcddb.Relation{Line: etcddb.Newer, First: some}, "theirs", engine.Block, guard + "lost", "lost.newer"},
+		"parted":             {etcddb.Relation{Line: etcddb.Parted, First: some, Second: some}, "theirs", engine.Block, guard + "lost", "lost.newer"},
+		"deleted, or lost":   {etcddb.Relation{Line: etcddb.Older, Absent: some}, "theirs", engine.Warn, guard + "absent", "lost.absent"},
+		"perhaps parted":     {etcddb.Relation{Line: etcddb.Older, Absent: some, MayHaveParted: true}, "theirs", engine.Block, guard + "unproved", "lost.absent"},
+		"another Kubernetes": {etcddb.Relation{Line: etcddb.Foreign}, "another", engine.Warn, guard + "foreign", "lost.foreign"},
+		"not compared":       {etcddb.Relation{}, "theirs", engine.Warn, guard + "unread", "lost.unread"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f, v := factsOf(3)
 			down(&f, &v, 2, brokenDB)
 			f.Nodes[2].Data.HasDB = true
-			theirs := history.Kubernetes{UID: "theirs"}
+			theirs := etcddb.Kubernetes{UID: "theirs"}
 			f.Copies = etcdops.CopiesFacts{LookedAt: f.CollectedAt, List: []etcdops.Copy{
-				{Reference: true, Copy: history.Copy{Node: "master-1", Kind: history.Member, Condition: history.Whole, Kubernetes: theirs}},
-				{To: c.to, Copy: history.Copy{Node: "master-3", Kind: history.Data, Path: "/db", Condition: history.Whole, Kubernetes: history.Kubernetes{UID: c.kubernetes}}},
+				{Reference: true, Copy: etcddb.Copy{Node: "master-1", Kind: etcddb.Member, Condition: etcddb.Whole, Kubernetes: theirs}},
+				{To: c.to, Copy: etcddb.Copy{Node: "master-3", Kind: etcddb.Data, Path: "/db", Condition: etcddb.Whole, Kubernetes: etcddb.Kubernetes{UID: c.kubernetes}}},
 			}}
 			p := mustBuild(t, noSite{}, f, v, Request{Procedure: etcdops.ProcedureRejoin, Nodes: []string{"master-3"}})
 			if got := findingOf(t, p, "newer-data-exists"); got.Result != c.result || got.Reason.ID != c.reason || (got.Override != "") != (c.result == engine.Block) {
@@ -71,16 +71,16 @@ func TestNothingNewerGoesUnsaid(t *testing.T) {
 
 // TestUnreadDataNamesItsCondition, in Russian in the plural that «данные» takes.
 func TestUnreadDataNamesItsCondition(t *testing.T) {
-	for condition, words := range map[history.Condition]map[string]string{
-		history.Torn:    {"en": "could not be compared (truncated)", "ru": "данные на master-3 не удалось сравнить (обрезаны)"},
-		history.Damaged: {"en": "could not be compared (corrupt)", "ru": "данные на master-3 не удалось сравнить (повреждены)"},
+	for condition, words := range map[etcddb.Condition]map[string]string{
+		etcddb.Torn:    {"en": "could not be compared (truncated)", "ru": "данные на master-3 не удалось сравнить (обрезаны)"},
+		etcddb.Damaged: {"en": "could not be compared (corrupt)", "ru": "данные на master-3 не удалось сравнить (повреждены)"},
 	} {
 		f, v := factsOf(3)
 		down(&f, &v, 2, brokenDB)
 		f.Nodes[2].Data.HasDB = true
 		f.Copies = etcdops.CopiesFacts{LookedAt: f.CollectedAt, List: []etcdops.Copy{
-			{Reference: true, Copy: history.Copy{Node: "master-1", Kind: history.Member, Condition: history.Whole}},
-			{Copy: history.Copy{Node: "master-3", Kind: history.Data, Path: "/db", Condition: condition}},
+			{Reference: true, Copy: etcddb.Copy{Node: "master-1", Kind: etcddb.Member, Condition: etcddb.Whole}},
+			{Copy: etcddb.Copy{Node: "master-3", Kind: etcddb.Data, Path: "/db", Condition: condition}},
 		}}
 		reason := findingOf(t, mustBuild(t, noSite{}, f, v, rejoinOf("master-3")), "newer-data-exists").Reason
 		for lang, want := range words {
@@ -98,10 +98,10 @@ func TestOlderSnapshotBesideANewerOne(t *testing.T) {
 	for i := range f.Nodes {
 		f.Nodes[i].Data.HasDB = false
 	}
-	older := history.Relation{Line: history.Older, Second: history.Only{Changes: 3, More: 3}, Absent: history.Only{Changes: 1, More: 1}}
+	older := etcddb.Relation{Line: etcddb.Older, Second: etcddb.Only{Changes: 3, More: 3}, Absent: etcddb.Only{Changes: 1, More: 1}}
 	f.Copies = etcdops.CopiesFacts{LookedAt: f.CollectedAt, List: []etcdops.Copy{
-		{Reference: true, Copy: history.Copy{Node: "master-2", Kind: history.Snapshot, Path: "/newest.db", Condition: history.Whole}},
-		{To: older, Copy: history.Copy{Node: "master-1", Kind: history.Snapshot, Path: archive, Condition: history.Whole}},
+		{Reference: true, Copy: etcddb.Copy{Node: "master-2", Kind: etcddb.Snapshot, Path: "/newest.db", Condition: etcddb.Whole}},
+		{To: older, Copy: etcddb.Copy{Node: "master-1", Kind: etcddb.Snapshot, Path: archive, Condition: etcddb.Whole}},
 	}}
 	p := mustBuild(t, noSite{found: []etcdops.Snapshot{goodSnapshot("master-1")}}, f, v, restoreFrom("master-1"))
 	got := findingOf(t, p, "newer-data-exists")
@@ -115,7 +115,7 @@ func TestOlderSnapshotBesideANewerOne(t *testing.T) {
 
 func TestSuggestedRestoreKeepsTheOptions(t *testing.T) {
 	f, v := factsOf(3)
-	newer := etcdops.Copy{Copy: history.Copy{Node: "master-2", Path: "/newest.db"}}
+	newer := etcdops.Copy{Copy: etcddb.Copy{Node: "master-2", Path: "/newest.db"}}
 	for want, r := range map[string]Request{
 		"master-2:/newest.db":                 {Rescue: &Rescue{}, Replay: Replay{BaseRevision: 5}},
 		"master-2:/newest.db --gone master-3": {Replay: Replay{BaseRevision: 5}, Gone: []string{"master-3"}},
@@ -130,36 +130,36 @@ func TestSuggestedRestoreKeepsTheOptions(t *testing.T) {
 
 // TestFateOf reaches each way in which a node's data can relate to those that stay, and each condition alone.
 func TestFateOf(t *testing.T) {
-	type relation = history.Relation
-	some := history.Only{Objects: []string{"/registry/a"}}
-	stays := history.Copy{Node: "master-1", Kind: history.Data, Path: "/db"}
+	type relation = etcddb.Relation
+	some := etcddb.Only{Objects: []string{"/registry/a"}}
+	stays := etcddb.Copy{Node: "master-1", Kind: etcddb.Data, Path: "/db"}
 	own := func(to relation, kubernetes string) []etcdops.Copy {
-		c := history.Copy{Node: "master-2", Kind: history.Data, Path: "/db", Kubernetes: history.Kubernetes{UID: kubernetes}}
+		c := etcddb.Copy{Node: "master-2", Kind: etcddb.Data, Path: "/db", Kubernetes: etcddb.Kubernetes{UID: kubernetes}}
 		return []etcdops.Copy{{Copy: c, To: to}}
 	}
-	same := own(relation{Line: history.Same}, "")
-	sameNode := history.Copy{Node: "master-2", Kind: history.Snapshot, Path: "/snapshot.db"}
+	same := own(relation{Line: etcddb.Same}, "")
+	sameNode := etcddb.Copy{Node: "master-2", Kind: etcddb.Snapshot, Path: "/snapshot.db"}
 	for name, c := range map[string]struct {
 		copies         []etcdops.Copy
-		stays          history.Copy // the zero value where that is not known
+		stays          etcddb.Copy // the zero value where that is not known
 		hasDB, answers bool
 		want           fate
 	}{
 		"no data":                    {nil, stays, false, false, nothingGoes},
 		"an unread database":         {nil, stays, true, false, goesUnread},
 		"an unread member":           {nil, stays, false, true, goesUnread},
-		"what stays is unknown":      {same, history.Copy{}, true, false, goesUnread},
+		"what stays is unknown":      {same, etcddb.Copy{}, true, false, goesUnread},
 		"they are what stays":        {same, same[0].Copy, true, false, nothingGoes},
 		"a file beside them stays":   {same, sameNode, true, false, goesCovered},
 		"the same":                   {same, stays, true, false, goesCovered},
-		"newer objects":              {own(relation{Line: history.Newer, First: some}, ""), stays, true, false, goesAlone},
-		"newer heartbeats only":      {own(relation{Line: history.Newer}, ""), stays, true, false, goesCovered},
-		"older, with own objects":    {own(relation{Line: history.Older, First: some}, ""), stays, true, false, goesCovered},
-		"another Kubernetes":         {own(relation{Line: history.Foreign}, "another"), stays, true, false, goesForeign},
-		"an empty foreign database":  {own(relation{Line: history.Foreign}, ""), stays, true, false, goesCovered},
-		"not compared":               {own(relation{Line: history.Unknown}, ""), stays, true, false, goesUnread},
-		"older, with absent objects": {own(relation{Line: history.Older, Absent: some}, ""), stays, true, false, goesPerhaps},
-		"newer, with absent objects": {own(relation{Line: history.Newer, Absent: some}, ""), stays, true, false, goesCovered},
+		"newer objects":              {own(relation{Line: etcddb.Newer, First: some}, ""), stays, true, false, goesAlone},
+		"newer heartbeats only":      {own(relation{Line: etcddb.Newer}, ""), stays, true, false, goesCovered},
+		"older, with own objects":    {own(relation{Line: etcddb.Older, First: some}, ""), stays, true, false, goesCovered},
+		"another Kubernetes":         {own(relation{Line: etcddb.Foreign}, "another"), stays, true, false, goesForeign},
+		"an empty foreign database":  {own(relation{Line: etcddb.Foreign}, ""), stays, true, false, goesCovered},
+		"not compared":               {own(relation{Line: etcddb.Unknown}, ""), stays, true, false, goesUnread},
+		"older, with absent objects": {own(relation{Line: etcddb.Older, Absent: some}, ""), stays, true, false, goesPerhaps},
+		"newer, with absent objects": {own(relation{Line: etcddb.Newer, Absent: some}, ""), stays, true, false, goesCovered},
 	} {
 		f, _ := factsOf(3)
 		f.Copies.List, f.Nodes[1].Data.HasDB, f.Nodes[1].Endpoint.Answers = c.copies, c.hasDB, c.answers
@@ -175,8 +175,8 @@ func TestFateOf(t *testing.T) {
 func TestMemberOfAnotherClusterBoundsNoLoss(t *testing.T) {
 	f, _ := factsOf(3)
 	f.Copies.List = []etcdops.Copy{
-		{Copy: history.Copy{Node: "master-1", Kind: history.Member, Condition: history.Whole}, Reference: true},
-		{Copy: history.Copy{Node: "master-2", Kind: history.Member, Condition: history.Whole}, To: history.Relation{Line: history.Newer, First: someKeys}},
+		{Copy: etcddb.Copy{Node: "master-1", Kind: etcddb.Member, Condition: etcddb.Whole}, Reference: true},
+		{Copy: etcddb.Copy{Node: "master-2", Kind: etcddb.Member, Condition: etcddb.Whole}, To: etcddb.Relation{Line: etcddb.Newer, First: someKeys}},
 	}
 	in := newPlanner(nil, Stored{Facts: f}, Request{Procedure: etcdops.ProcedureRejoin, Nodes: []string{"master-2"}}).In
 	if got := stateRejoinLoss(in).Kind; got == dataloss.Unknown {
@@ -189,12 +189,12 @@ func TestMemberOfAnotherClusterBoundsNoLoss(t *testing.T) {
 }
 
 func TestSalvageOfADivergedMemberDoesNotNameItsRevision(t *testing.T) {
-	for line, bound := range map[history.Line]int64{history.Newer: 406, history.Parted: 385} {
+	for line, bound := range map[etcddb.Line]int64{etcddb.Newer: 406, etcddb.Parted: 385} {
 		f, v := factsOf(2)
 		f.Nodes[0].Endpoint.Revision, f.Nodes[1].Endpoint.Revision = 417, 406
 		f.Copies.List = []etcdops.Copy{
-			{Copy: history.Copy{Node: "master-1", Kind: history.Member, Condition: history.Whole}, Reference: true},
-			{Copy: history.Copy{Node: "master-2", Kind: history.Member, Condition: history.Whole}, To: history.Relation{Line: line, Common: 385, First: someKeys}},
+			{Copy: etcddb.Copy{Node: "master-1", Kind: etcddb.Member, Condition: etcddb.Whole}, Reference: true},
+			{Copy: etcddb.Copy{Node: "master-2", Kind: etcddb.Member, Condition: etcddb.Whole}, To: etcddb.Relation{Line: line, Common: 385, First: someKeys}},
 		}
 		s := AssessLoss(f, v, Request{Procedure: etcdops.ProcedureSalvage, Nodes: []string{"master-2"}}, etcdops.Snapshot{}, "")
 		if text := msg.New("en").S(s.Summary); s.AfterRevision != bound || strings.Contains(text, "406") != (bound == 406) {
@@ -218,8 +218,8 @@ func TestEmptyMemberThatAcceptsWritesBoundsNoLoss(t *testing.T) {
 		f, _ := factsOf(3)
 		f.Nodes[1].Endpoint.Healthy = serves
 		f.Copies.List = []etcdops.Copy{
-			{Copy: history.Copy{Node: "master-1", Kind: history.Member, Condition: history.Whole}, Reference: true},
-			{Copy: history.Copy{Node: "master-2", Kind: history.Member, Condition: history.Whole, Revision: 1}, To: history.Relation{Line: history.Foreign}},
+			{Copy: etcddb.Copy{Node: "master-1", Kind: etcddb.Member, Condition: etcddb.Whole}, Reference: true},
+			{Copy: etcddb.Copy{Node: "master-2", Kind: etcddb.Member, Condition: etcddb.Whole, Revision: 1}, To: etcddb.Relation{Line: etcddb.Foreign}},
 		}
 		in := newPlanner(nil, Stored{Facts: f}, Request{Procedure: etcdops.ProcedureRejoin, Nodes: []string{"master-2"}}).In
 		in.Verdict.Members = []etcdops.MemberVerdict{{Node: "master-2", State: etcdops.StateWrongCluster}}
@@ -237,7 +237,7 @@ func TestLostObjectsAreNamedByKind(t *testing.T) {
 		"/registry/ranges/serviceips":           "ranges/serviceips",
 		"/calico/ipam/block":                    "/calico/ipam/block",
 	} {
-		if got := objectNames(history.Only{Objects: []string{key}}); len(got) != 1 || got[0] != want {
+		if got := objectNames(etcddb.Only{Objects: []string{key}}); len(got) != 1 || got[0] != want {
 			t.Errorf("%s is called %q, want %q", key, got, want)
 		}
 	}

@@ -4,9 +4,9 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/test/testkit/guardtest"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/guardtest"
-	"github.com/novatui/novatui/workflows/internal/planning"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 func TestNoRevisionsAreCountedFromAnUnreadSnapshot(t *testing.T) {

@@ -6,11 +6,11 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/test/testkit/guardtest"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/guard"
-	"github.com/novatui/novatui/workflows/internal/guardtest"
-	"github.com/novatui/novatui/workflows/internal/planning"
+	"github.com/novatui/novatui/workflows/guard"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // guardState is what a guard of this package is given: the plan's basis, and the newest facts. Both are of three
@@ -122,8 +122,8 @@ func restoreUsers(c *guardState) {
 		c.Nodes[i].Certs = []etcdops.CertFacts{{Use: "client", Name: []string{"CN=admin"}}}
 	}
 	c.base.Snapshots = []etcdops.Snapshot{{Node: guardNode, Path: "/a.db"}}
-	auth := history.Auth{Enabled: true, Roots: []string{"admin", "root"}}
-	c.base.Facts.Copies.List = []etcdops.Copy{{Copy: history.Copy{Node: guardNode, Path: "/a.db", Auth: auth}}}
+	auth := etcddb.Auth{Enabled: true, Roots: []string{"admin", "root"}}
+	c.base.Facts.Copies.List = []etcdops.Copy{{Copy: etcddb.Copy{Node: guardNode, Path: "/a.db", Auth: auth}}}
 }
 
 // giveUp plans to do without the second node, while the others are stopped.
@@ -247,7 +247,7 @@ var planRows = []guardRow{
 	},
 }
 
-var someKeys = history.Only{Changes: 7, Objects: []string{"/registry/a/b/1"}}
+var someKeys = etcddb.Only{Changes: 7, Objects: []string{"/registry/a/b/1"}}
 
 // compareData lists a snapshot that stays, and the second node's data, all of which is in it.
 func compareData(c *guardState) {
@@ -255,19 +255,19 @@ func compareData(c *guardState) {
 	c.Nodes[0].Data.HasDB, c.Nodes[2].Data.HasDB = false, false
 	c.base.Snapshots = []etcdops.Snapshot{{Node: "master-1", Path: "/a.db", Revision: 1000}}
 	c.Copies.List = []etcdops.Copy{
-		{Reference: true, Copy: history.Copy{Node: "master-1", Kind: history.Snapshot, Path: "/a.db"}},
-		{To: history.Relation{Line: history.Older}, Copy: history.Copy{Node: guardNode, Kind: history.Data, Path: "/db"}},
+		{Reference: true, Copy: etcddb.Copy{Node: "master-1", Kind: etcddb.Snapshot, Path: "/a.db"}},
+		{To: etcddb.Relation{Line: etcddb.Older}, Copy: etcddb.Copy{Node: guardNode, Kind: etcddb.Data, Path: "/db"}},
 	}
 }
 
-func (c *guardState) relation() *history.Relation { return &c.Copies.List[1].To }
+func (c *guardState) relation() *etcddb.Relation { return &c.Copies.List[1].To }
 
 // chooseOlderFile plans to restore a file that lacks changes of the listed snapshot.
 func chooseOlderFile(c *guardState) {
 	c.base.Snapshots[0].Path = "/old.db"
 	c.Copies.List = append(c.Copies.List, etcdops.Copy{
-		To:   history.Relation{Line: history.Older, Second: history.Only{Changes: 3}},
-		Copy: history.Copy{Node: "master-1", Kind: history.Snapshot, Path: "/old.db"},
+		To:   etcddb.Relation{Line: etcddb.Older, Second: etcddb.Only{Changes: 3}},
+		Copy: etcddb.Copy{Node: "master-1", Kind: etcddb.Snapshot, Path: "/old.db"},
 	})
 }
 
@@ -283,23 +283,23 @@ var newerRows = []guardRow{
 		Setup: compareData,
 		Rule:  func(c *guardState) guard.Rule { return newerDataExists(c.planner().In, served, []string{guardNode}) },
 		Cases: []guardCase{
-			asks("newer", "newer-data-exists.lost", func(c *guardState) { *c.relation() = history.Relation{Line: history.Newer, First: someKeys} }),
+			asks("newer", "newer-data-exists.lost", func(c *guardState) { *c.relation() = etcddb.Relation{Line: etcddb.Newer, First: someKeys} }),
 			asks("parted at a known time", "newer-data-exists.lost-since", func(c *guardState) {
-				*c.relation() = history.Relation{Line: history.Parted, First: someKeys, Since: c.CollectedAt}
+				*c.relation() = etcddb.Relation{Line: etcddb.Parted, First: someKeys, Since: c.CollectedAt}
 			}),
 			asks("perhaps parted", "newer-data-exists.unproved", func(c *guardState) { c.relation().Absent, c.relation().MayHaveParted = someKeys, true }),
 			warns("deleted since", "newer-data-exists.absent", func(c *guardState) { c.relation().Absent = someKeys }),
-			warns("not compared", "newer-data-exists.unread", func(c *guardState) { *c.relation() = history.Relation{} }),
+			warns("not compared", "newer-data-exists.unread", func(c *guardState) { *c.relation() = etcddb.Relation{} }),
 			warns("not listed", "newer-data-exists.unread", func(c *guardState) { c.Copies.List = c.Copies.List[:1] }),
-			warns("another Kubernetes", "newer-data-exists.foreign", func(c *guardState) { c.relation().Line, c.Copies.List[1].Kubernetes.UID = history.Foreign, "other" }),
-			passes("newer without objects", "newer-data-exists.compared", func(c *guardState) { c.relation().Line = history.Newer }),
+			warns("another Kubernetes", "newer-data-exists.foreign", func(c *guardState) { c.relation().Line, c.Copies.List[1].Kubernetes.UID = etcddb.Foreign, "other" }),
+			passes("newer without objects", "newer-data-exists.compared", func(c *guardState) { c.relation().Line = etcddb.Newer }),
 			passes("no data", "newer-data-exists.none", func(c *guardState) { c.Copies.List, c.node().Data.HasDB = nil, false }),
 			asks("newer, at the same path", "newer-data-exists.lost", func(c *guardState) {
-				c.Copies.List[0].Path, *c.relation() = "/db", history.Relation{Line: history.Newer, First: someKeys}
+				c.Copies.List[0].Path, *c.relation() = "/db", etcddb.Relation{Line: etcddb.Newer, First: someKeys}
 			}),
 			passes("it is what stays", "newer-data-exists.none", func(c *guardState) { c.Copies.List[0].Reference, c.Copies.List[1].Reference = false, true }),
 			warns("compared with another cluster's member", "newer-data-exists.unread", func(c *guardState) {
-				c.request.Procedure, c.Copies.List[0].Kind = etcdops.ProcedureRejoin, history.Member
+				c.request.Procedure, c.Copies.List[0].Kind = etcdops.ProcedureRejoin, etcddb.Member
 				c.base.Verdict.Members = []etcdops.MemberVerdict{{Node: "master-1", State: etcdops.StateWrongCluster}}
 			}),
 			warns("nothing is known to stay", "newer-data-exists.unread", func(c *guardState) { c.Copies.List[0].Reference = false }),
@@ -321,15 +321,15 @@ var newerRows = []guardRow{
 		Setup: compareData,
 		Rule:  func(c *guardState) guard.Rule { return newerThanSnapshot(c.planner().In) },
 		Cases: []guardCase{
-			asks("newer", "newer-data-exists.lost", func(c *guardState) { *c.relation() = history.Relation{Line: history.Newer, First: someKeys} }),
+			asks("newer", "newer-data-exists.lost", func(c *guardState) { *c.relation() = etcddb.Relation{Line: etcddb.Newer, First: someKeys} }),
 			asks("the snapshot was not compared", "newer-data-exists.stopped", func(c *guardState) { c.Copies.List[0].Reference = false }),
 			asks("a newer file, and newer data", "newer-data-exists.lost", func(c *guardState) { chooseOlderFile(c); c.Copies.List[2].To.Second = someKeys }),
 			warns("a newer file", "newer-data-exists.file", chooseOlderFile),
 			asks("the database was too large to read", "newer-data-exists.stopped", func(c *guardState) {
-				*c.relation(), c.Copies.List[1].Condition = history.Relation{}, history.Unread
+				*c.relation(), c.Copies.List[1].Condition = etcddb.Relation{}, etcddb.Unread
 			}),
 			warns("the database is corrupt", "newer-data-exists.unread", func(c *guardState) {
-				*c.relation(), c.Copies.List[1].Condition = history.Relation{}, history.Damaged
+				*c.relation(), c.Copies.List[1].Condition = etcddb.Relation{}, etcddb.Damaged
 			}),
 		},
 	},

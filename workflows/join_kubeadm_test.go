@@ -2,8 +2,8 @@ package workflows
 
 import (
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/kube/controlplane"
-	"github.com/novatui/novatui/workflows/internal/guard"
+	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/workflows/guard"
 )
 
 // resetNode leaves the second node as `kubeadm reset` does, and plans its join.

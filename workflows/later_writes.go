@@ -7,13 +7,13 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/guard"
-	"github.com/novatui/novatui/workflows/internal/planning"
-	"github.com/novatui/novatui/workflows/internal/query"
-	"github.com/novatui/novatui/workflows/internal/stepkit"
+	"github.com/novatui/novatui/workflows/guard"
+	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/query"
+	"github.com/novatui/novatui/workflows/stepkit"
 )
 
 // newerDataID is the check that guards every write which could be kept.
@@ -80,7 +80,7 @@ func hasWholeLog(n etcdops.NodeFacts) bool {
 }
 
 func locateDatabase(n etcdops.NodeFacts) etcdops.Snapshot {
-	return etcdops.Snapshot{Node: n.Node, Path: path.Join(n.Data.Actual(), "member/snap/db"), SizeBytes: n.Data.DBBytes, Kind: history.Data, Own: true}
+	return etcdops.Snapshot{Node: n.Node, Path: path.Join(n.Data.Actual(), "member/snap/db"), SizeBytes: n.Data.DBBytes, Kind: etcddb.Data, Own: true}
 }
 
 // mayOutrunSurvivor reports whether a member's files may have an entry that a salvage does not reach. A survivor that
@@ -102,10 +102,10 @@ func mayOutrunSurvivor(f etcdops.Facts, survivor etcdops.NodeFacts) bool {
 // findNewerSource returns the newest data of the same Kubernetes, if that has writes which a source lacks.
 func findNewerSource(f etcdops.Facts, named etcdops.Copy) etcdops.Snapshot {
 	newest, known := f.Copies.Reference()
-	if !known || named.To.Second.Changes == 0 || named.To.Line == history.Foreign || newest.Descent == history.OfOther {
+	if !known || named.To.Second.Changes == 0 || named.To.Line == etcddb.Foreign || newest.Descent == etcddb.OfOther {
 		return etcdops.Snapshot{}
 	}
-	if newest.Kind == history.Member {
+	if newest.Kind == etcddb.Member {
 		return locateDatabase(query.Node(f, newest.Node))
 	}
 	return findListed(f, func(s etcdops.Snapshot) bool { return s.Node == newest.Node && s.Path == newest.Path })
@@ -118,14 +118,14 @@ func findArchivedSource(f etcdops.Facts, named etcdops.Copy) etcdops.Snapshot {
 	}
 	return findListed(f, func(s etcdops.Snapshot) bool {
 		c, _ := query.FindFile(f.Copies, s.Node, s.Path)
-		return c.ArchivedUntil.After(named.Kubernetes.AsOf) && c.Descent != history.OfOther && c.Kubernetes.UID == named.Kubernetes.UID
+		return c.ArchivedUntil.After(named.Kubernetes.AsOf) && c.Descent != etcddb.OfOther && c.Kubernetes.UID == named.Kubernetes.UID
 	})
 }
 
 // findListed returns the first source that is wanted, intact and trusted, and has not failed in an earlier run.
 func findListed(f etcdops.Facts, wanted func(etcdops.Snapshot) bool) etcdops.Snapshot {
 	for _, s := range f.Snapshots() {
-		if _, failed := f.Copies.FindFailure(s.Node, s.Path); !failed && s.Condition == history.Whole && s.Trusted() && wanted(s) {
+		if _, failed := f.Copies.FindFailure(s.Node, s.Path); !failed && s.Condition == etcddb.Whole && s.Trusted() && wanted(s) {
 			return s
 		}
 	}

@@ -7,16 +7,16 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/diagnosis"
-	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/distro/runbook"
 	"github.com/novatui/novatui/internal/dataloss"
-	"github.com/novatui/novatui/internal/distro/runbook"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/manual"
-	"github.com/novatui/novatui/workflows/internal/planning"
-	"github.com/novatui/novatui/workflows/internal/query"
+	"github.com/novatui/novatui/workflows/manual"
+	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/query"
 )
 
 // AssessLoss returns what the plan for a request would state, by the facts alone. source is the snapshot of a restore
@@ -50,7 +50,7 @@ func FindDefaultSource(sources []etcdops.Snapshot, v etcdops.Verdict) int {
 	at := slices.IndexFunc(sources, func(s etcdops.Snapshot) bool { return nodepath.Join(s.Node, s.Path) == r.Snapshot })
 	if at < 0 && r.Procedure == etcdops.ProcedureSalvage {
 		at = slices.IndexFunc(sources, func(s etcdops.Snapshot) bool {
-			return s.Usable() && s.Trusted() && !s.Foreign && (s.Kind != history.Data || !slices.Contains(r.Nodes, s.Node))
+			return s.Usable() && s.Trusted() && !s.Foreign && (s.Kind != etcddb.Data || !slices.Contains(r.Nodes, s.Node))
 		})
 	}
 	return max(0, at)
@@ -130,7 +130,7 @@ func stateRejoinLoss(in *planning.Input) dataloss.Statement {
 			if s.Reason = (msg.Msg{}); how != goesAlone { // Only leases and events differ, which no detail names.
 				s.Summary = msg.M("loss.summary.ahead", "node", node, "revision", r.Common)
 			}
-			if own.Kind == history.Data { // Its WAL may go further than its database.
+			if own.Kind == etcddb.Data { // Its WAL may go further than its database.
 				s.UntilRevision = 0
 			}
 		}
@@ -152,8 +152,8 @@ func withoutBound(s dataloss.Statement, settle msg.Msg) dataloss.Statement {
 }
 
 // isInconclusive reports whether a comparison shows neither that a copy is contained in another nor that they parted.
-func isInconclusive(r history.Relation) bool {
-	return r.Line == history.Unknown || r.Line == history.Older && r.Absent.Count() > 0 && !r.MayHaveParted
+func isInconclusive(r etcddb.Relation) bool {
+	return r.Line == etcddb.Unknown || r.Line == etcddb.Older && r.Absent.Count() > 0 && !r.MayHaveParted
 }
 
 // isHeldByMajority reports whether the quorum has every write that the member with this database has acknowledged,
@@ -233,13 +233,13 @@ func describeLaterRenamed(f etcdops.Facts, survivor etcdops.Copy) []msg.Msg {
 		return nil
 	}
 	path := nodepath.Join(later[0].Node, later[0].Path)
-	return []msg.Msg{msg.M("lost.renamed", "path", path, "source", remote.Quote(path), "abandoned", later[0].Descent == history.OfOther)}
+	return []msg.Msg{msg.M("lost.renamed", "path", path, "source", remote.Quote(path), "abandoned", later[0].Descent == etcddb.OfOther)}
 }
 
 func listLaterRenamed(f etcdops.Facts, survivor etcdops.Copy) []etcdops.Copy {
 	return slices.DeleteFunc(slices.Clone(f.Copies.List), func(c etcdops.Copy) bool {
-		isOurs := c.Condition == history.Whole && !c.Empty && c.Kubernetes.UID == survivor.Kubernetes.UID
-		return c.Kind != history.Aside || !isOurs || survivor.Revision == 0 || c.Revision <= survivor.Revision
+		isOurs := c.Condition == etcddb.Whole && !c.Empty && c.Kubernetes.UID == survivor.Kubernetes.UID
+		return c.Kind != etcddb.Aside || !isOurs || survivor.Revision == 0 || c.Revision <= survivor.Revision
 	})
 }
 
@@ -253,13 +253,13 @@ func noteNoneSeen(in *planning.Input, s dataloss.Statement, source etcdops.NodeF
 		isUnseen := !n.Reachable || how == goesUnread && !isWiped(n, theirs) && !n.Log.Known()
 		return isUnseen || how == goesPerhaps || r.Loses() || n.Log.Index > lastEntry || max(theirs.Revision, n.Endpoint.Revision, n.Log.SeenRevision) > revision
 	}
-	isNewest := own.Reference || own.To.Line == history.Same
+	isNewest := own.Reference || own.To.Line == etcddb.Same
 	hasGone := len(in.Gone()) > 0 // They may be cut off, and still take writes.
 	if s.Kind != dataloss.AtMost || !s.Reason.Zero() || in.Verdict.Quorum.Holds || !isNewest || hasGone || slices.ContainsFunc(others, mayBeAhead) {
 		return s
 	}
 	later := listLaterRenamed(in.Facts, own)
-	if slices.ContainsFunc(later, func(c etcdops.Copy) bool { return c.Descent != history.OfOther }) {
+	if slices.ContainsFunc(later, func(c etcdops.Copy) bool { return c.Descent != etcddb.OfOther }) {
 		return s
 	}
 	if s.Reason = msg.M("loss.reason.none-seen", "revision", revision); wasCurrent(in, source, own) {
@@ -321,7 +321,7 @@ func widenByReplaced(in *planning.Input, s dataloss.Statement, stays func(etcdop
 			s.AfterRevision = 0 // The member counts from 1 again, and nothing shows which history the lost data had.
 		case how == goesForeign, how == goesPerhaps && r.MayHaveParted:
 			return withoutBound(s, msg.M("loss.settle.compare"))
-		case r.Line == history.Parted && r.Common < s.AfterRevision:
+		case r.Line == etcddb.Parted && r.Common < s.AfterRevision:
 			s.AfterRevision, s.After = r.Common, r.Since
 		case e.Healthy && e.Revision < s.AfterRevision: // Its next write gets a revision that the kept data has used.
 			s.AfterRevision = e.Revision

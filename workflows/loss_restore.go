@@ -8,12 +8,12 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/etcdops/objects"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/data/objects"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/internal/majority"
-	"github.com/novatui/novatui/workflows/internal/planning"
-	"github.com/novatui/novatui/workflows/internal/query"
+	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/query"
 )
 
 // stateRestoreLoss is for a restore or a rebuild, from a snapshot as it was saved, replayed or rescued.
@@ -42,7 +42,7 @@ func stateRestoreLoss(in *planning.Input) dataloss.Statement {
 		return stateRecoveryLoss(in, s, oneHistory, goes)
 	case source.Revision == 0: // It has not been read, so only its time is known.
 		s.Summary, s.Settle = msg.Msg{}, msg.M("loss.settle.plan")
-	case (compared || !taken.IsZero() || source.Condition == history.Whole) && mayHaveReusedRevisions(in, stays, goes):
+	case (compared || !taken.IsZero() || source.Condition == etcddb.Whole) && mayHaveReusedRevisions(in, stays, goes):
 		return matchSurvivor(in, boundUncompared(s, chosen, oneHistory, taken), chosen)
 	case oneHistory:
 		return narrowByMembers(in, s, goes)
@@ -54,7 +54,7 @@ func stateRestoreLoss(in *planning.Input) dataloss.Statement {
 // lead to the members' history may lack writes that are older than its own, so not even its time bounds the loss.
 func boundUncompared(s dataloss.Statement, source etcdops.Copy, oneHistory bool, taken time.Time) dataloss.Statement {
 	switch {
-	case source.Descent == history.OfOther, source.Descent == history.Undecided:
+	case source.Descent == etcddb.OfOther, source.Descent == etcddb.Undecided:
 		s.Reason, s.After = msg.M("loss.reason.unlinked"), time.Time{}
 		return withoutBound(s, msg.M("loss.settle.compare"))
 	case !oneHistory:
@@ -72,7 +72,7 @@ func listRestoreDetails(in *planning.Input, goes []string) []msg.Msg {
 	details := append(describeMoment(in.Request.Replay.Moment), describeRescueLoss(in.Request.Rescue)...)
 	if c, compared := stays(in.Facts); compared {
 		// Against an older reference, the counts would be what the restore gains.
-		if c.Instead != (objects.Counts{}) && c.To.Line != history.Newer {
+		if c.Instead != (objects.Counts{}) && c.To.Line != etcddb.Newer {
 			details = append(details, msg.M("restore.lost.objects", "objects", c.Instead.Message(true)))
 		}
 		details = append(details, lostWith(in, stays, goes)...)
@@ -229,7 +229,7 @@ func narrowByMembers(in *planning.Input, s dataloss.Statement, goes []string) da
 	reference, _ := in.Facts.Copies.Reference()
 	voters := max(len(in.Facts.Nodes), in.Verdict.Quorum.Voters)
 	if len(in.Gone()) > 0 || !majority.IsReached(len(clusters), voters) || len(slices.Compact(clusters)) > 1 || reference.Revision > newest.Revision ||
-		newest.Revision == source.Revision || newest.Revision-source.Revision >= history.Bumped {
+		newest.Revision == source.Revision || newest.Revision-source.Revision >= etcddb.Bumped {
 		return s
 	}
 	s.Kind, s.UntilRevision = dataloss.Known, newest.Revision
@@ -240,8 +240,8 @@ func narrowByMembers(in *planning.Input, s dataloss.Statement, goes []string) da
 }
 
 // mayHideWrites reports whether a node may have writes that its database does not show.
-func mayHideWrites(n etcdops.NodeFacts, how fate, r history.Relation, logApplied bool) bool {
-	return how == goesUnread || how == goesPerhaps || r.Line == history.Parted || !n.Reachable || n.WAL.HasWAL && !logApplied || n.SkipsFsync()
+func mayHideWrites(n etcdops.NodeFacts, how fate, r etcddb.Relation, logApplied bool) bool {
+	return how == goesUnread || how == goesPerhaps || r.Line == etcddb.Parted || !n.Reachable || n.WAL.HasWAL && !logApplied || n.SkipsFsync()
 }
 
 // findLastRevision returns the highest revision among the members on some nodes that may continue the snapshot.
@@ -249,7 +249,7 @@ func findLastRevision(in *planning.Input, nodes []string) (last int64) {
 	source := in.Snapshots[0]
 	for _, node := range nodes {
 		_, own, r := fateOf(in, in.Facts, fromFile(source.Node, source.Path), node)
-		if r.Line != history.Older && r.Line != history.Same && !isStale(in, in.Node(node)) {
+		if r.Line != etcddb.Older && r.Line != etcddb.Same && !isStale(in, in.Node(node)) {
 			last = max(last, own.Revision, in.Node(node).Endpoint.Revision)
 		}
 	}
@@ -263,7 +263,7 @@ func dateSnapshot(f etcdops.Facts, s etcdops.Snapshot) time.Time {
 	if c, ok := fromFile(s.Node, s.Path)(f); ok && !c.DateWrites().IsZero() {
 		return c.DateWrites()
 	}
-	if named, ok := etcdops.ParseSnapshotName(path.Base(s.Path)); ok && s.Condition != history.Whole {
+	if named, ok := etcdops.ParseSnapshotName(path.Base(s.Path)); ok && s.Condition != etcddb.Whole {
 		return named.TakenAt
 	}
 	return s.AsOf
@@ -277,7 +277,7 @@ func describeWritesAfter(in *planning.Input, taken time.Time) msg.Msg {
 		args = append(args, "idle", true)
 	}
 	// Nobody can count across a restore, or in another Kubernetes.
-	if newest > revision && newest-revision < history.Bumped && in.Verdict.State != etcdops.ClusterReplaced {
+	if newest > revision && newest-revision < etcddb.Bumped && in.Verdict.State != etcdops.ClusterReplaced {
 		return msg.M("restore.lost.counted", append(args, "n", newest-revision)...)
 	}
 	return msg.M("restore.lost", args...)

@@ -8,12 +8,12 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/etcdops/objects"
+	"github.com/novatui/novatui/etcdops/data/backupfile"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/data/objects"
 	"github.com/novatui/novatui/internal/dataloss"
-	"github.com/novatui/novatui/internal/format/backupfile"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/planning"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 func TestLossOfReplacingACorruptMember(t *testing.T) {
@@ -29,7 +29,7 @@ func TestLossOfReplacingACorruptMember(t *testing.T) {
 		"a power cut, and its WAL goes further":            {func(f *etcdops.Facts, _ *etcdops.Copy) { cutPower(f, 1) }, dataloss.Unknown},
 		"its readable pages are ahead":                     {func(f *etcdops.Facts, own *etcdops.Copy) { own.Revision = f.Nodes[0].Endpoint.Revision + 1 }, dataloss.Unknown},
 		"it is ahead by leases only": {func(_ *etcdops.Facts, own *etcdops.Copy) {
-			own.To = history.Relation{Line: history.Newer, Common: 5, First: history.Only{Changes: 3}}
+			own.To = etcddb.Relation{Line: etcddb.Newer, Common: 5, First: etcddb.Only{Changes: 3}}
 		}, dataloss.AtMost},
 	} {
 		f, v := factsOf(3)
@@ -37,8 +37,8 @@ func TestLossOfReplacingACorruptMember(t *testing.T) {
 		f.Nodes[2].Data.HasDB = true
 		f.Nodes[0].Service.SinceSeconds, f.Nodes[1].Service.SinceSeconds = 3600, 10
 		f.Copies = etcdops.CopiesFacts{LookedAt: f.CollectedAt, List: []etcdops.Copy{
-			{Reference: true, Copy: history.Copy{Node: "master-1", Kind: history.Member, Condition: history.Whole}},
-			{Copy: history.Copy{Node: "master-3", Kind: history.Data, Path: "/db", Condition: history.Damaged, Modified: f.CollectedAt.Add(-time.Minute)}},
+			{Reference: true, Copy: etcddb.Copy{Node: "master-1", Kind: etcddb.Member, Condition: etcddb.Whole}},
+			{Copy: etcddb.Copy{Node: "master-3", Kind: etcddb.Data, Path: "/db", Condition: etcddb.Damaged, Modified: f.CollectedAt.Add(-time.Minute)}},
 		}}
 		c.change(&f, &f.Copies.List[1])
 		p := mustBuild(t, noSite{}, f, v, Request{Procedure: etcdops.ProcedureRejoin, Nodes: []string{"master-3"}})
@@ -61,10 +61,10 @@ func replayedCluster() (Stored, Request) {
 	end := etcdops.LogFacts{ClusterID: "c1", Term: 3, Index: 900}
 	f, v := factsOf(3)
 	v.Quorum.Holds = false
-	f.Copies.List = []etcdops.Copy{{Reference: true, Copy: history.Copy{Node: etcdops.LocalNode, Kind: history.Snapshot, Path: "/r.db", Condition: history.Whole, Revision: 413}}}
+	f.Copies.List = []etcdops.Copy{{Reference: true, Copy: etcddb.Copy{Node: etcdops.LocalNode, Kind: etcddb.Snapshot, Path: "/r.db", Condition: etcddb.Whole, Revision: 413}}}
 	for i, n := range f.Nodes {
 		f.Nodes[i].Endpoint, f.Nodes[i].Log, f.Nodes[i].WAL.HasWAL = etcdops.EndpointFacts{}, end, true
-		f.Copies.List = append(f.Copies.List, etcdops.Copy{Copy: history.Copy{Node: n.Node, Kind: history.Data, Path: "/db", Condition: history.Damaged}})
+		f.Copies.List = append(f.Copies.List, etcdops.Copy{Copy: etcddb.Copy{Node: n.Node, Kind: etcddb.Data, Path: "/db", Condition: etcddb.Damaged}})
 	}
 	return Stored{Facts: f, Verdict: v, Snapshots: []etcdops.Snapshot{{Node: etcdops.LocalNode, Path: "/r.db", Revision: 413}}},
 		Request{Procedure: etcdops.ProcedureRestore, Replay: planning.Replay{BaseRevision: 385, End: end, CompleteAt: f.CollectedAt}, Caveats: Caveats{Checked: true}}
@@ -76,7 +76,7 @@ func TestLossOfARestore(t *testing.T) {
 		r.Replay = planning.Replay{}
 		for i := range s.Facts.Nodes {
 			c := &s.Facts.Copies.List[i+1]
-			c.Revision, c.Applied, c.To = 420, applied, history.Relation{Line: history.Newer, Common: 413}
+			c.Revision, c.Applied, c.To = 420, applied, etcddb.Relation{Line: etcddb.Newer, Common: 413}
 		}
 	}
 	emptied := func(s *Stored, r *Request) {
@@ -144,14 +144,14 @@ func TestLossOfARestore(t *testing.T) {
 }
 
 func TestLossFollowsTheDescentOfTheSnapshot(t *testing.T) {
-	for descent, says := range map[history.Descent]string{
-		history.OfCurrent: "All writes after", history.OfAncestor: "All writes after", "": "This assumes",
-		history.OfOther: "another history", history.Undecided: "another history",
+	for descent, says := range map[etcddb.Descent]string{
+		etcddb.OfCurrent: "All writes after", etcddb.OfAncestor: "All writes after", "": "This assumes",
+		etcddb.OfOther: "another history", etcddb.Undecided: "another history",
 	} {
 		for _, deleted := range []bool{false, true} {
 			stored, _ := replayedCluster()
 			source := &stored.Facts.Copies.List[0]
-			source.Descent, source.Members, source.Kubernetes.AsOf = descent, []history.ListedMember{{ID: "1"}}, time.Unix(1e9, 0)
+			source.Descent, source.Members, source.Kubernetes.AsOf = descent, []etcddb.ListedMember{{ID: "1"}}, time.Unix(1e9, 0)
 			for i := range stored.Facts.Nodes {
 				stored.Facts.Nodes[i].Data.HasDB = !deleted
 			}
@@ -160,7 +160,7 @@ func TestLossFollowsTheDescentOfTheSnapshot(t *testing.T) {
 			}
 			got := stateLoss(planning.NewInput(stored, Request{Procedure: etcdops.ProcedureRestore}))
 			said := msg.New("en").S(sentences(got.ListSentences()...))
-			unbounded := descent == history.OfOther || descent == history.Undecided
+			unbounded := descent == etcddb.OfOther || descent == etcddb.Undecided
 			if got.Kind == dataloss.Unknown != unbounded || got.After.IsZero() != unbounded || !strings.Contains(said, says) {
 				t.Errorf("%q, databases deleted %t: the loss is %+v: %s", descent, deleted, got.Bounds, said)
 			}
@@ -179,7 +179,7 @@ func TestNoFsyncRulesOutALossOfNone(t *testing.T) {
 func TestObjectsGainedOverABackupAreNoLoss(t *testing.T) {
 	stored, request := replayedCluster()
 	made := &stored.Facts.Copies.List[0]
-	made.Reference, made.To.Line, made.Instead = false, history.Newer, objects.Counts{Added: 5}
+	made.Reference, made.To.Line, made.Instead = false, etcddb.Newer, objects.Counts{Added: 5}
 	request.Rescue = &Rescue{Complete: true, Exact: 400}
 	got := stateLoss(planning.NewInput(stored, request))
 	if got.Kind != dataloss.None || slices.ContainsFunc(got.Details, func(m msg.Msg) bool { return m.ID == "restore.lost.objects" }) {
@@ -194,18 +194,18 @@ func survivedCluster() (etcdops.Facts, etcdops.Verdict) {
 	down(&f, &v, 2, brokenDB)
 	v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureSalvage, Nodes: []string{"master-1"}}
 	f.Nodes[0].Endpoint.Revision, f.Nodes[0].Endpoint.Healthy = 413, false
-	recent := history.Kubernetes{AsOf: f.CollectedAt.Add(-time.Minute)}
+	recent := etcddb.Kubernetes{AsOf: f.CollectedAt.Add(-time.Minute)}
 	f.Copies.List = []etcdops.Copy{
-		{Reference: true, Copy: history.Copy{Node: "master-1", Kind: history.Member, Condition: history.Whole, Revision: 413, Kubernetes: recent}},
+		{Reference: true, Copy: etcddb.Copy{Node: "master-1", Kind: etcddb.Member, Condition: etcddb.Whole, Revision: 413, Kubernetes: recent}},
 		{
-			Copy: history.Copy{Node: "master-1", Kind: history.Snapshot, Path: "/s.db", Condition: history.Whole, Revision: 386, Kubernetes: recent},
-			To:   history.Relation{Line: history.Older, Common: 386, Second: history.Only{Changes: 27}},
+			Copy: etcddb.Copy{Node: "master-1", Kind: etcddb.Snapshot, Path: "/s.db", Condition: etcddb.Whole, Revision: 386, Kubernetes: recent},
+			To:   etcddb.Relation{Line: etcddb.Older, Common: 386, Second: etcddb.Only{Changes: 27}},
 		},
 	}
 	for i := 1; i < 3; i++ {
 		f.Nodes[i].Data.HasDB, f.Nodes[i].WAL.HasWAL, f.Nodes[i].Log = true, false, etcdops.LogFacts{}
-		f.Copies.List = append(f.Copies.List, etcdops.Copy{Copy: history.Copy{
-			Node: f.Nodes[i].Node, Kind: history.Data, Path: "/db", Condition: history.Damaged, Revision: 1,
+		f.Copies.List = append(f.Copies.List, etcdops.Copy{Copy: etcddb.Copy{
+			Node: f.Nodes[i].Node, Kind: etcddb.Data, Path: "/db", Condition: etcddb.Damaged, Revision: 1,
 			Unreadable: &backupfile.UnreadableError{Cause: backupfile.CauseOtherBolt},
 		}})
 	}
@@ -258,8 +258,8 @@ func TestRestoreCountsTheWritesThatASurvivorHas(t *testing.T) {
 func TestRestoreBesideASalvageDoesNotUseTheSurvivorsDatabase(t *testing.T) {
 	f, v := factsOf(3)
 	f.Copies.List = []etcdops.Copy{
-		{Copy: history.Copy{Node: "master-1", Kind: history.Data, Path: "/db", Condition: history.Whole, Revision: 413, Keys: 9}},
-		{Copy: history.Copy{Node: "master-1", Kind: history.Snapshot, Path: "/s.db", Condition: history.Whole, Revision: 386, Keys: 9}},
+		{Copy: etcddb.Copy{Node: "master-1", Kind: etcddb.Data, Path: "/db", Condition: etcddb.Whole, Revision: 413, Keys: 9}},
+		{Copy: etcddb.Copy{Node: "master-1", Kind: etcddb.Snapshot, Path: "/s.db", Condition: etcddb.Whole, Revision: 386, Keys: 9}},
 	}
 	for p, want := range map[etcdops.Procedure]string{etcdops.ProcedureSalvage: "/s.db", etcdops.ProcedureRestart: "/db"} {
 		v.Recommended = etcdops.Recommendation{Procedure: p, Nodes: []string{"master-1"}}

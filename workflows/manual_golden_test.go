@@ -8,11 +8,11 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/internal/distro/runbook"
-	"github.com/novatui/novatui/workflows/internal/guardtest"
-	"github.com/novatui/novatui/workflows/internal/manual"
-	"github.com/novatui/novatui/workflows/internal/planning"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/distro/runbook"
+	"github.com/novatui/novatui/test/testkit/guardtest"
+	"github.com/novatui/novatui/workflows/manual"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // TestGoldenRunbooks is TestGoldenPlans for the procedures that are performed by hand.
@@ -32,7 +32,7 @@ func TestGoldenRunbooks(t *testing.T) {
 			}
 			compareGolden(t, name, formatRunbook(s, r))
 			if platform == etcdops.PlatformK0s && procedure == etcdops.ProcedureRestore {
-				s.Snapshots[0].Distro.K0s = &history.K0sArchive{PeerAddress: "10.0.0.2"}
+				s.Snapshots[0].Distro.K0s = &etcddb.K0sArchive{PeerAddress: "10.0.0.2"}
 				compareGolden(t, name+"-archive", formatRunbook(s, r))
 			}
 		}

@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/distro"
+	"github.com/novatui/novatui/etcdops/distro"
+	"github.com/novatui/novatui/test/testkit/guardtest"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/guardtest"
 )
 
 func buildOn(t *testing.T, s Stored, r Request) Opened {

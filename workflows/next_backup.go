@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/fullbackup"
+	"github.com/novatui/novatui/etcdops/data/fullbackup"
 )
 
 // FindLastBackup returns the path of the newest snapshot that is on the operator's machine; empty if there is none.

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/fullbackup"
-	"github.com/novatui/novatui/internal/testkit"
+	"github.com/novatui/novatui/etcdops/data/fullbackup"
+	"github.com/novatui/novatui/test/testkit"
 )
 
 func TestNextBackupIsLikeTheLast(t *testing.T) {

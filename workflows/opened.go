@@ -4,9 +4,9 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"github.com/novatui/novatui/internal/distro/runbook"
+	"github.com/novatui/novatui/etcdops/distro/runbook"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/planning"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // Opened is a plan with what it was made of. Whatever is to be known of a plan or its run is a method

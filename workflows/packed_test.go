@@ -7,9 +7,9 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/query"
+	"github.com/novatui/novatui/workflows/query"
 )
 
 // TestPackedSnapshots: novatui's own program unpacks on the nodes that can run it, and is brought there
@@ -17,17 +17,17 @@ import (
 // unpacked.
 func TestPackedSnapshots(t *testing.T) {
 	for _, c := range []struct {
-		packing history.Packing
+		packing etcddb.Packing
 		cannot  string // the node on which the program does not run
 		shell   string // the last argument of the script there
 		blocked string
 	}{
-		{history.Tar, "", "", ""},
-		{history.Zip, "", "", ""},
-		{history.Tar, "master-2", strings.Repeat("b", 64), ""},
-		{history.Gzip, "master-2", "gz", ""},
-		{history.Zstd, "master-2", "", "zstd -d " + archive},
-		{history.Zip, "master-2", "", "unzip -d /tmp " + archive},
+		{etcddb.Tar, "", "", ""},
+		{etcddb.Zip, "", "", ""},
+		{etcddb.Tar, "master-2", strings.Repeat("b", 64), ""},
+		{etcddb.Gzip, "master-2", "gz", ""},
+		{etcddb.Zstd, "master-2", "", "zstd -d " + archive},
+		{etcddb.Zip, "master-2", "", "unzip -d /tmp " + archive},
 	} {
 		f, v := factsOf(3)
 		loseAll(&f, &v)

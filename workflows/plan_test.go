@@ -10,7 +10,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -38,12 +38,12 @@ func (s noSite) Equip(_ context.Context, f etcdops.Facts) etcdops.Facts {
 func (noSite) FindCopies(_ context.Context, f etcdops.Facts, _ bool) (etcdops.Facts, error) {
 	f.Copies.LookedAt = f.CollectedAt
 	for _, n := range f.Nodes {
-		c := etcdops.Copy{Copy: history.Copy{Node: n.Node, Kind: history.Data, Condition: history.Whole}, To: history.Relation{Line: history.Older}}
+		c := etcdops.Copy{Copy: etcddb.Copy{Node: n.Node, Kind: etcddb.Data, Condition: etcddb.Whole}, To: etcddb.Relation{Line: etcddb.Older}}
 		if n.Endpoint.Answers {
-			c.Kind, c.To.Line = history.Member, history.Same
+			c.Kind, c.To.Line = etcddb.Member, etcddb.Same
 		}
 		if n.Endpoint.Answers && !slices.ContainsFunc(f.Copies.List, func(c etcdops.Copy) bool { return c.Reference }) {
-			c.Reference, c.To = true, history.Relation{}
+			c.Reference, c.To = true, etcddb.Relation{}
 		}
 		f.Copies.List = append(f.Copies.List, c)
 	}

@@ -8,10 +8,10 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/workflows/internal/live"
-	"github.com/novatui/novatui/workflows/internal/planning"
-	"github.com/novatui/novatui/workflows/internal/stepkit"
-	"github.com/novatui/novatui/workflows/internal/verify"
+	"github.com/novatui/novatui/workflows/live"
+	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/stepkit"
+	"github.com/novatui/novatui/workflows/verify"
 )
 
 // planner is what a procedure lists its stages with. Steps, guards and verifications never see it: they get its

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/kube/controlplane"
+	"github.com/novatui/novatui/etcdops/controlplane"
 )
 
 // afterRestore makes a kubeadm cluster whose etcd started a minute ago. master-2's scheduler is older, master-3's

@@ -4,9 +4,9 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/guard"
-	"github.com/novatui/novatui/workflows/internal/planning"
-	"github.com/novatui/novatui/workflows/internal/stepkit"
+	"github.com/novatui/novatui/workflows/guard"
+	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/stepkit"
 )
 
 // practice prepares a cluster for a drill: it goes on with a copy of its data, and what it had lies aside, whole.

@@ -7,7 +7,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/guard"
+	"github.com/novatui/novatui/workflows/guard"
 )
 
 // addressGone is what the diagnosis says of a member whose machine has moved.

@@ -8,14 +8,14 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/internal/fullbackup"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/data/fullbackup"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/guard"
-	"github.com/novatui/novatui/workflows/internal/planning"
-	"github.com/novatui/novatui/workflows/internal/query"
-	"github.com/novatui/novatui/workflows/internal/stepkit"
+	"github.com/novatui/novatui/workflows/guard"
+	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/query"
+	"github.com/novatui/novatui/workflows/stepkit"
 )
 
 // rebuildCluster brings a cluster back on nodes that have only the packages, from a full backup. The manifests stay
@@ -199,7 +199,7 @@ func prepareRebuild(ctx context.Context, site Site, stored Stored, r Request, kn
 	stored.Rebuild = &prepared
 	assumed := prepared.Assume(stored.Facts)
 	lacksTool := slices.ContainsFunc(query.Nodes(assumed, prepared.Nodes()), func(n etcdops.NodeFacts) bool { return !n.Versions.CanBump() })
-	if lacksTool || source.Packing != history.Plain { // The agent restores then, or unpacks.
+	if lacksTool || source.Packing != etcddb.Plain { // The agent restores then, or unpacks.
 		stored.Facts.Nodes = slices.Clone(stored.Facts.Nodes)
 		for i, n := range site.Equip(ctx, assumed).Nodes {
 			stored.Facts.Nodes[i].Versions.Own = n.Versions.Own

@@ -6,10 +6,10 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/guard"
-	"github.com/novatui/novatui/workflows/internal/planning"
-	"github.com/novatui/novatui/workflows/internal/stepkit"
-	"github.com/novatui/novatui/workflows/internal/verify"
+	"github.com/novatui/novatui/workflows/guard"
+	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/stepkit"
+	"github.com/novatui/novatui/workflows/verify"
 )
 
 func (sb rebuildSteps) hasBegun(kind planning.StepKind) bool {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/planning"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // RecordRestore returns which history a run has begun, and from which data. It is zero unless the run bootstraps the cluster

@@ -6,10 +6,10 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/guard"
-	"github.com/novatui/novatui/workflows/internal/planning"
-	"github.com/novatui/novatui/workflows/internal/query"
-	"github.com/novatui/novatui/workflows/internal/verify"
+	"github.com/novatui/novatui/workflows/guard"
+	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/query"
+	"github.com/novatui/novatui/workflows/verify"
 )
 
 // rejoin replaces one broken member. It differs from the vendor's runbook

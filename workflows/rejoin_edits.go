@@ -10,11 +10,11 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/planning"
-	"github.com/novatui/novatui/workflows/internal/stepkit"
+	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/stepkit"
 )
 
 // editExporter is a Site that can read a member's objects.
@@ -33,7 +33,7 @@ const (
 // saveEdits returns the step that saves what people have changed only on a node's member. One that runs may get such
 // changes until then.
 func saveEdits(sb *stepkit.Builder, node string) []engine.Step {
-	if own, _ := sb.In.Facts.Copies.Of(node); own.Edits == nil || own.Edits.Own.Count() == 0 && own.Kind != history.Member {
+	if own, _ := sb.In.Facts.Copies.Of(node); own.Edits == nil || own.Edits.Own.Count() == 0 && own.Kind != etcddb.Member {
 		return nil
 	}
 	return []engine.Step{{

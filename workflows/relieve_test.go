@@ -10,9 +10,9 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/testkit"
+	"github.com/novatui/novatui/test/testkit"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/query"
+	"github.com/novatui/novatui/workflows/query"
 )
 
 func relieveOf(nodes ...string) Request {

@@ -4,11 +4,11 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/kube/controlplane"
-	"github.com/novatui/novatui/internal/kube/planecheck"
+	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/controlplane/planecheck"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/query"
-	"github.com/novatui/novatui/workflows/internal/stepkit"
+	"github.com/novatui/novatui/workflows/query"
+	"github.com/novatui/novatui/workflows/stepkit"
 )
 
 // listFilesReadBy returns the renewed files that a component reads when it starts.

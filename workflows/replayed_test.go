@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/workflows/internal/planning"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 func TestCompleteReplayCoversOnlyTheWALsItRead(t *testing.T) {
@@ -25,8 +25,8 @@ func TestCompleteReplayCoversOnlyTheWALsItRead(t *testing.T) {
 		f, _ := factsOf(1)
 		f.Nodes[0].Log, f.Nodes[0].Endpoint = c.log, etcdops.EndpointFacts{}
 		f.Copies.List = []etcdops.Copy{
-			{Reference: true, Copy: history.Copy{Node: etcdops.LocalNode, Kind: history.Snapshot, Path: "/replayed.db", Condition: history.Whole}},
-			{Copy: history.Copy{Node: "master-1", Kind: history.Data, Path: "/db", Condition: history.Damaged}},
+			{Reference: true, Copy: etcddb.Copy{Node: etcdops.LocalNode, Kind: etcddb.Snapshot, Path: "/replayed.db", Condition: etcddb.Whole}},
+			{Copy: etcddb.Copy{Node: "master-1", Kind: etcddb.Data, Path: "/db", Condition: etcddb.Damaged}},
 		}
 		r := Request{Procedure: etcdops.ProcedureRestore, Replay: planning.Replay{End: end}}
 		if c.complete {

@@ -2,8 +2,8 @@ package workflows
 
 import (
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/workflows/internal/guard"
-	"github.com/novatui/novatui/workflows/internal/planning"
+	"github.com/novatui/novatui/workflows/guard"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // Rescue says how sure a snapshot is that was made from corrupt databases and WALs.

@@ -8,13 +8,13 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/guard"
-	"github.com/novatui/novatui/workflows/internal/planning"
-	"github.com/novatui/novatui/workflows/internal/query"
-	"github.com/novatui/novatui/workflows/internal/stepkit"
+	"github.com/novatui/novatui/workflows/guard"
+	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/query"
+	"github.com/novatui/novatui/workflows/stepkit"
 )
 
 // restoreBeside restores the snapshot into a fresh directory beside the final
@@ -179,6 +179,6 @@ func isOwnDatabase(f etcdops.Facts, s etcdops.Snapshot) bool {
 	}
 	// The folder in it may be a link to another disk.
 	return slices.ContainsFunc(f.Copies.List, func(c etcdops.Copy) bool {
-		return c.Kind == history.Data && c.Node == s.Node && c.Path == s.Path
+		return c.Kind == etcddb.Data && c.Node == s.Node && c.Path == s.Path
 	})
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/guard"
+	"github.com/novatui/novatui/workflows/guard"
 )
 
 // TestSalvageOfASilentMember: whoever restarted the last sound member before he

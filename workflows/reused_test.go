@@ -6,7 +6,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
-	"github.com/novatui/novatui/workflows/internal/guardtest"
+	"github.com/novatui/novatui/test/testkit/guardtest"
 )
 
 func TestReapplyAfterAnEarlierRun(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/planning"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // A node whose run was rolled back is not part of the cluster, so it must not keep keys that the cluster trusts. They

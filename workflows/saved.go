@@ -7,7 +7,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/query"
+	"github.com/novatui/novatui/workflows/query"
 )
 
 // OtherVersionError refuses a plan that another version of novatui saved, because this version would make other

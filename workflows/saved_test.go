@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/diagnosis"
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/workflows/internal/guardtest"
+	"github.com/novatui/novatui/test/testkit/guardtest"
 )
 
 // TestMembersWithoutIDsAreNotCompared uses the members of a stopped cluster, which only its configuration files name.
@@ -49,12 +49,12 @@ func TestPlanAndApplyAgreeOnALargeBackup(t *testing.T) {
 	besideAPI(&unread)
 	now := unread.CollectedAt
 	for i := range unread.Nodes {
-		unread.Nodes[i].Endpoint.Kubernetes = history.Kubernetes{UID: "new", Created: now.Add(-time.Minute), Kubeadm: true}
+		unread.Nodes[i].Endpoint.Kubernetes = etcddb.Kubernetes{UID: "new", Created: now.Add(-time.Minute), Kubeadm: true}
 	}
-	backup := history.Copy{Node: "master-1", Kind: history.Snapshot, Path: archive}
+	backup := etcddb.Copy{Node: "master-1", Kind: etcddb.Snapshot, Path: archive}
 	unread.Copies = etcdops.CopiesFacts{LookedAt: now, List: []etcdops.Copy{{Copy: backup}}}
-	backup.Condition, backup.PeerURLs = history.Whole, unread.Members[0].PeerURLs
-	backup.Kubernetes = history.Kubernetes{UID: "old", Created: now.AddDate(-1, 0, 0), AsOf: now.Add(-time.Hour)}
+	backup.Condition, backup.PeerURLs = etcddb.Whole, unread.Members[0].PeerURLs
+	backup.Kubernetes = etcddb.Kubernetes{UID: "old", Created: now.AddDate(-1, 0, 0), AsOf: now.Add(-time.Hour)}
 	read := unread
 	read.Copies.List = []etcdops.Copy{{Copy: backup}}
 	atPlan, atApply := diagnosis.Diagnose(unread), diagnosis.Diagnose(read)

@@ -11,10 +11,10 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/planning"
-	"github.com/novatui/novatui/workflows/internal/query"
-	"github.com/novatui/novatui/workflows/internal/stepkit"
-	"github.com/novatui/novatui/workflows/internal/verify"
+	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/query"
+	"github.com/novatui/novatui/workflows/stepkit"
+	"github.com/novatui/novatui/workflows/verify"
 )
 
 // An API server may list etcd's members one by one: kubespray writes it so, and kubeadm where

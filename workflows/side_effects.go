@@ -6,12 +6,12 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/kube/controlplane"
+	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/internal/sideeffect"
-	"github.com/novatui/novatui/workflows/internal/fixcause"
-	"github.com/novatui/novatui/workflows/internal/kubejoin"
-	"github.com/novatui/novatui/workflows/internal/planning"
-	"github.com/novatui/novatui/workflows/internal/query"
+	"github.com/novatui/novatui/workflows/fixcause"
+	"github.com/novatui/novatui/workflows/kubejoin"
+	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/query"
 )
 
 // listSideEffects returns what a plan undoes or widens. A rollback has none: it returns to what its run has found.

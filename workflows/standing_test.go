@@ -9,8 +9,8 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/test/testkit"
 	"github.com/novatui/novatui/workflows/engine"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/format/pemcert"
+	"github.com/novatui/novatui/internal/pemcert"
 	"github.com/novatui/novatui/workflows/engine"
 )
 

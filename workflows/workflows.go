@@ -20,11 +20,11 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/diagnosis"
-	"github.com/novatui/novatui/etcdops/history"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/internal/planning"
-	"github.com/novatui/novatui/workflows/internal/query"
+	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/query"
 )
 
 // ErrRequest is a request that makes no sense as it stands (an unknown node,
@@ -130,7 +130,7 @@ func collectBasis(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Ver
 			stored.Verdict = diagnosis.Diagnose(stored.Facts)
 			stored.Verdict.NoWritesSince = DateOutage(Stored{Facts: f, Verdict: v}, stored)
 		}
-		if slices.ContainsFunc(infos, func(s etcdops.Snapshot) bool { return s.Packing != history.Plain }) {
+		if slices.ContainsFunc(infos, func(s etcdops.Snapshot) bool { return s.Packing != etcddb.Plain }) {
 			stored.Facts = site.Equip(ctx, stored.Facts) // it unpacks them
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/novatui/novatui/internal/testkit/pinned"
+	"github.com/novatui/novatui/test/testkit/pinned"
 )
 
 // neverStored matches the ids of screens and commands, which no plan, journal or report holds.

@@ -1,5 +1,5 @@
 # rebuild-files.sh install|check|remove|check-removed|delete|delete-bundle|check-deleted files|pods ROOT DIR TAG: writes the files of the bundle DIR/files.tar
-# (internal/fullbackup), or its other static pods, or takes them away again. What is in the way is renamed to
+# (etcdops/data/fullbackup), or its other static pods, or takes them away again. What is in the way is renamed to
 # PATH.novatui-TAG, and comes back with remove. delete then leaves no copy of a private key in DIR. The checks change
 # nothing; their status 4 means no.
 #include lib.sh

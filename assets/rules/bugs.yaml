@@ -1,6 +1,6 @@
 # Defects of releases of etcd. They stand before the rules of the other files, so that of two that
 # are as sure these give the words. Which releases have one, and which repairs it, stands in
-# etcdops/internal/nodeops/defects.go; what is to be done about it, and whether the data are whole, in the
+# etcdops/nodeops/defects.go; what is to be done about it, and whether the data are whole, in the
 # variants of known-bug in causes.yaml.
 
 - id: known-bug/wal-crc-after-purge

@@ -419,7 +419,7 @@
   remedy: none
 
 # The programs around etcd, lowest layer first. These have no remedy and no texts here: see rules/kubernetes, and
-# internal/kube/planecheck.
+# etcdops/controlplane/planecheck.
 - { id: runtime-down, explains: [kubelet-down, etcd-down] }
 - { id: swap-on, explains: [kubelet-down, etcd-down] }
 - { id: cgroup-driver-mismatch, explains: [kubelet-down, etcd-down] }

@@ -1,4 +1,4 @@
-# Rules that compare values from several lines. etcdops/logrules/compare.go has the comparisons. They stand before the
+# Rules that compare values from several lines. etcdops/logs/logrules/compare.go has the comparisons. They stand before the
 # rules that know the same lines by their wording, so that these give the words.
 
 - id: version-mismatch/minor-skipped

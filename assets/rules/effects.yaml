@@ -1,4 +1,4 @@
-# What each piece of advice does. internal/kube/effect decides from this whether it may be given.
+# What each piece of advice does. etcdops/diagnosis/fixeffect decides from this whether it may be given.
 #
 # Under an effect, a key is a message ID with a *, and its value has the words that replace the *. A text may stand under
 # several effects. The key command is a regular expression for the shell lines that have the effect.

@@ -5,7 +5,7 @@ package main
 import (
 	"os"
 
-	"github.com/novatui/novatui/internal/agent"
+	"github.com/novatui/novatui/etcdops/agent"
 )
 
 func main() { os.Exit(agent.Main(os.Args)) }

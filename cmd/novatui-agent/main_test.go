@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/novatui/novatui/internal/agent/agentfile"
-	"github.com/novatui/novatui/lab/labtest"
+	"github.com/novatui/novatui/etcdops/agent/agentfile"
+	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
 // maxUpload bounds what a first diagnosis sends to a node.

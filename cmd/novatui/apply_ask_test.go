@@ -11,9 +11,9 @@ import (
 
 	"github.com/creack/pty"
 
-	"github.com/novatui/novatui/internal/testkit"
-	"github.com/novatui/novatui/lab"
-	"github.com/novatui/novatui/lab/labtest"
+	"github.com/novatui/novatui/app/practice/lab"
+	"github.com/novatui/novatui/test/testkit"
+	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
 // TestApplyAsksForTheName: at a terminal, apply asks for the name that no flag gave, and the nodes prepare the restore

@@ -12,7 +12,7 @@ import (
 
 	"github.com/creack/pty"
 
-	"github.com/novatui/novatui/lab"
+	"github.com/novatui/novatui/app/practice/lab"
 )
 
 // TestHostKeyIsAskedFor: an unknown host key is shown with its fingerprint, and

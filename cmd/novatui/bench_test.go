@@ -10,7 +10,7 @@ import (
 
 	"github.com/creack/pty"
 
-	"github.com/novatui/novatui/lab"
+	"github.com/novatui/novatui/app/practice/lab"
 )
 
 // The benchmarks measure bin/novatui, as `make build` leaves it and as an

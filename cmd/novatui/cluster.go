@@ -10,13 +10,13 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/novatui/novatui/app/practice/drill"
+	"github.com/novatui/novatui/app/session"
+	"github.com/novatui/novatui/app/session/trust"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
-	"github.com/novatui/novatui/cmd/novatui/internal/trust"
 	"github.com/novatui/novatui/internal/text/lazyregexp"
-	"github.com/novatui/novatui/inventory"
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/session"
+	"github.com/novatui/novatui/remote/inventory"
 	"github.com/novatui/novatui/workflows/engine"
 )
 

@@ -10,16 +10,16 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/novatui/novatui/app/backend"
+	"github.com/novatui/novatui/app/session"
+	"github.com/novatui/novatui/app/session/runner"
+	"github.com/novatui/novatui/app/session/trust"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/runner"
-	"github.com/novatui/novatui/cmd/novatui/internal/trust"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/inventory"
 	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/remote/inventory"
 	"github.com/novatui/novatui/remote/ssh"
-	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/ui"
-	"github.com/novatui/novatui/ui/backend"
 )
 
 const (

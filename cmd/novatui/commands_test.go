@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/novatui/novatui/app/output"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/etcdops"
 )
 

@@ -7,8 +7,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/novatui/novatui/internal/debuglog"
-	"github.com/novatui/novatui/session"
+	"github.com/novatui/novatui/app/session"
+	"github.com/novatui/novatui/remote/debuglog"
 )
 
 // debugLog is the log of --debug.

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/snapshotbrowser"
-	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
-	"github.com/novatui/novatui/internal/view/feature"
-	"github.com/novatui/novatui/inventory"
+	"github.com/novatui/novatui/app/backend/feature"
+	"github.com/novatui/novatui/app/backend/snapshotbrowser"
+	"github.com/novatui/novatui/app/practice/drill"
+	"github.com/novatui/novatui/remote/inventory"
 )
 
 // desk is the session as the wizard works with it, with a shell on the terminal that shows the wizard.

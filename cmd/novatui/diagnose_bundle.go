@@ -10,10 +10,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/novatui/novatui/app/bundle"
+	"github.com/novatui/novatui/app/output"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/internal/text/untrusted"
-	"github.com/novatui/novatui/internal/view/bundle"
 )
 
 // checkSave refuses before anything is connected. An earlier bundle may be the only record of an incident, so only an

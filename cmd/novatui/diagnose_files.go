@@ -4,11 +4,11 @@ import (
 	"context"
 	"strings"
 
+	"github.com/novatui/novatui/app/output"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/output"
-	"github.com/novatui/novatui/internal/recovery/collected"
+	"github.com/novatui/novatui/etcdops/data/collected"
+	"github.com/novatui/novatui/etcdops/diagnosis/fromfiles"
 	"github.com/novatui/novatui/internal/scratch"
-	"github.com/novatui/novatui/internal/view/fromfiles"
 	"github.com/novatui/novatui/ui"
 )
 

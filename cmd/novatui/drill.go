@@ -10,10 +10,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/novatui/novatui/app/practice/drill"
+	"github.com/novatui/novatui/app/practice/drills"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
-	"github.com/novatui/novatui/drills"
-	"github.com/novatui/novatui/inventory"
+	"github.com/novatui/novatui/remote/inventory"
 )
 
 // drillOptions are those of `novatui drill` and its subcommands.

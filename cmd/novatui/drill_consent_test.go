@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/testkit"
-	"github.com/novatui/novatui/lab/labtest"
+	"github.com/novatui/novatui/test/testkit"
+	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
 // TestDrillUndoOnProduction leaves a drill open, and then takes the cluster out of staging.

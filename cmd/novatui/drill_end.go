@@ -7,8 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/novatui/novatui/app/practice/drill"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
 )
 
 func newDrillEnd(o *drillOptions) *cobra.Command {

@@ -10,10 +10,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/novatui/novatui/app/practice/classroom"
+	"github.com/novatui/novatui/app/practice/drill"
+	"github.com/novatui/novatui/app/practice/drills"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/training/classroom"
-	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
-	"github.com/novatui/novatui/drills"
 )
 
 // mostTrainees is how many a session has.

@@ -18,10 +18,10 @@ import (
 
 	"github.com/creack/pty"
 
-	"github.com/novatui/novatui/cmd/novatui/internal/training/classroom"
-	"github.com/novatui/novatui/lab/etcdnode"
-	"github.com/novatui/novatui/lab/labtest"
-	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/app/backend"
+	"github.com/novatui/novatui/app/practice/classroom"
+	"github.com/novatui/novatui/app/practice/lab/etcdnode"
+	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
 // hosted is a session with a trainer, as its trainees reach it.

@@ -10,11 +10,11 @@ import (
 	"os"
 	"regexp"
 
+	"github.com/novatui/novatui/app/backend"
+	"github.com/novatui/novatui/app/practice/classroom"
+	"github.com/novatui/novatui/app/practice/drills"
+	"github.com/novatui/novatui/app/session/runner"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/runner"
-	"github.com/novatui/novatui/cmd/novatui/internal/training/classroom"
-	"github.com/novatui/novatui/drills"
-	"github.com/novatui/novatui/ui/backend"
 )
 
 // termName is a terminal's, which a trainee's ssh is free to choose.

@@ -14,14 +14,14 @@ import (
 
 	"github.com/creack/pty"
 
+	"github.com/novatui/novatui/app/practice/drill"
+	"github.com/novatui/novatui/app/practice/drills"
+	"github.com/novatui/novatui/app/practice/drilltask"
+	"github.com/novatui/novatui/app/practice/lab"
+	"github.com/novatui/novatui/app/session"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
-	"github.com/novatui/novatui/cmd/novatui/internal/training/drilltask"
-	"github.com/novatui/novatui/drills"
-	"github.com/novatui/novatui/e2e/vaulttest"
-	"github.com/novatui/novatui/lab"
-	"github.com/novatui/novatui/lab/labtest"
-	"github.com/novatui/novatui/session"
+	"github.com/novatui/novatui/test/testkit/labtest"
+	"github.com/novatui/novatui/test/testkit/vaulttest"
 )
 
 // taskPlayer is a trainee at the terminal of a drill that has a task.

@@ -9,8 +9,8 @@ import (
 
 	"github.com/creack/pty"
 
-	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
-	"github.com/novatui/novatui/lab/labtest"
+	"github.com/novatui/novatui/app/practice/drill"
+	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
 // TestDrillsCanBePlayed: the diagnosis finds what the scenario calls right, and the repair leads to health.

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/novatui/novatui/cmd/novatui/internal/training/classroom"
-	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
-	"github.com/novatui/novatui/session"
+	"github.com/novatui/novatui/app/practice/classroom"
+	"github.com/novatui/novatui/app/practice/drill"
+	"github.com/novatui/novatui/app/session"
 )
 
 // environment is the variables that the program was started with, and the directories that they name.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/format/ctxio"
+	"github.com/novatui/novatui/internal/ctxio"
 	"github.com/novatui/novatui/internal/text/textfile"
 )
 

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/novatui/novatui/cmd/novatui/internal/audit/runevents"
+	"github.com/novatui/novatui/app/audit/runevents"
 )
 
 // unpackStoredRuns returns a state directory with the rejoin and the restore of an earlier commit.

@@ -5,10 +5,10 @@ import (
 	"errors"
 	"syscall"
 
+	"github.com/novatui/novatui/app/output"
+	"github.com/novatui/novatui/app/output/clierr"
+	"github.com/novatui/novatui/app/session/runner"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/clierr"
-	"github.com/novatui/novatui/cmd/novatui/internal/output"
-	"github.com/novatui/novatui/cmd/novatui/internal/runner"
 	"github.com/novatui/novatui/workflows/engine"
 )
 

@@ -10,11 +10,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/novatui/novatui/app/bundle"
+	"github.com/novatui/novatui/app/output"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/output"
-	"github.com/novatui/novatui/etcdops/explain"
-	"github.com/novatui/novatui/internal/format/ctxio"
-	"github.com/novatui/novatui/internal/view/bundle"
+	"github.com/novatui/novatui/etcdops/diagnosis/explain"
+	"github.com/novatui/novatui/internal/ctxio"
 )
 
 // explainOptions are those of `novatui explain`.

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/novatui/novatui/lab/labtest"
+	"github.com/novatui/novatui/test/testkit/labtest"
 	"github.com/novatui/novatui/workflows/engine"
 )
 

@@ -12,8 +12,8 @@ import (
 	"github.com/klauspost/compress/zstd"
 	"github.com/rogpeppe/go-internal/txtar"
 
-	"github.com/novatui/novatui/internal/testkit"
-	"github.com/novatui/novatui/lab/labtest"
+	"github.com/novatui/novatui/test/testkit"
+	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
 // TestHealthyLogsHaveNoCause reads the whole logs of real clusters that ended healthy, which `make healthy-logs` writes.
@@ -21,7 +21,7 @@ import (
 func TestHealthyLogsHaveNoCause(t *testing.T) {
 	t.Parallel()
 	const suffix = ".txtar.zst"
-	archives, err := filepath.Glob("../../etcdops/explain/testdata/healthy/*" + suffix)
+	archives, err := filepath.Glob("../../etcdops/diagnosis/explain/testdata/healthy/*" + suffix)
 	testkit.Must(t, err, testkit.Expect(len(archives) > 0, "no logs are stored"))
 	for i, path := range archives {
 		if i%8 != 0 && !labtest.More() {

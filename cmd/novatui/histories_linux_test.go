@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/novatui/novatui/lab/labtest"
+	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
 // editDatabases stops all members, and changes the database of each.

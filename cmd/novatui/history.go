@@ -5,13 +5,13 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/novatui/novatui/app/output"
+	"github.com/novatui/novatui/app/practice/drill"
+	"github.com/novatui/novatui/app/session/trust"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/output"
-	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
-	"github.com/novatui/novatui/cmd/novatui/internal/trust"
-	"github.com/novatui/novatui/internal/view/runhistory"
-	"github.com/novatui/novatui/inventory"
+	"github.com/novatui/novatui/remote/inventory"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/report/runhistory"
 )
 
 type historyOptions struct {

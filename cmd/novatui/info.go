@@ -8,10 +8,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/novatui/novatui/cmd/novatui/internal/output"
-	"github.com/novatui/novatui/internal/agent/agentfile"
-	"github.com/novatui/novatui/inventory"
+	"github.com/novatui/novatui/app/output"
+	"github.com/novatui/novatui/etcdops/agent/agentfile"
 	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/remote/inventory"
 	"github.com/novatui/novatui/remote/ssh"
 )
 

@@ -8,14 +8,14 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/novatui/novatui/app/backend"
+	"github.com/novatui/novatui/app/output"
+	"github.com/novatui/novatui/app/session"
+	"github.com/novatui/novatui/app/session/runner"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/output"
-	"github.com/novatui/novatui/cmd/novatui/internal/runner"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/inventory"
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/session"
-	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/remote/inventory"
 )
 
 type initOptions struct {

@@ -8,10 +8,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/novatui/novatui/app/output"
+	"github.com/novatui/novatui/app/practice/drill"
+	"github.com/novatui/novatui/app/practice/lab"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/output"
-	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
-	"github.com/novatui/novatui/lab"
 	"github.com/novatui/novatui/remote"
 )
 

@@ -12,10 +12,10 @@ import (
 	"golang.org/x/term"
 	"mvdan.cc/sh/v3/shell"
 
+	"github.com/novatui/novatui/app/backend"
+	"github.com/novatui/novatui/app/practice/drills"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/drills"
-	"github.com/novatui/novatui/internal/format/ctxio"
-	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/internal/ctxio"
 )
 
 // labCommands get no flags of the wizard's cluster: with --cluster, a drill would break that cluster and not a lab.

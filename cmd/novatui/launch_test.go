@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
-	"github.com/novatui/novatui/session"
+	"github.com/novatui/novatui/app/practice/drill"
+	"github.com/novatui/novatui/app/session"
 )
 
 // TestDrillFromTheWizardNeverGetsItsCluster: with --cluster, a drill would break that cluster.

@@ -17,11 +17,11 @@ var layers = []struct {
 }{
 	{"commands", []string{"cmd", "docs", "e2e"}},
 	{"wizard", []string{"ui"}},
-	{"session", []string{"session", "ui/backend", "report", "internal/recovery", "internal/view"}},
+	{"session", []string{"session", "app/backend", "report", "internal/recovery", "internal/view"}},
 	{"procedures", []string{"workflows", "drills", "lab"}},
-	{"facts", []string{"etcdops", "internal/agent", "internal/distro", "internal/fullbackup", "internal/kube", "internal/logs", "internal/starvault"}},
-	{"nodes", []string{"remote", "inventory", "internal/debuglog", "internal/download"}},
-	{"base", []string{"assets", "internal/dataloss", "internal/format", "internal/majority", "internal/scratch", "internal/sideeffect", "internal/testkit", "internal/text"}},
+	{"facts", []string{"etcdops", "etcdops/agent", "etcdops/distro", "etcdops/data/fullbackup", "internal/kube", "internal/logs", "etcdops/starvault"}},
+	{"nodes", []string{"remote", "inventory", "remote/debuglog", "remote/download"}},
+	{"base", []string{"assets", "internal/dataloss", "internal/format", "internal/majority", "internal/scratch", "internal/sideeffect", "test/testkit", "internal/text"}},
 }
 
 // forbidden lists what the layers would allow, and a package must still not depend on, directly or through others.
@@ -33,10 +33,10 @@ var forbidden = []struct {
 }{
 	{
 		from: []string{"ui"}, to: []string{"session", "remote/ssh"},
-		reason: "the wizard reaches a cluster only through ui/backend, so its screens can be tested without one",
+		reason: "the wizard reaches a cluster only through app/backend, so its screens can be tested without one",
 	},
 	{
-		from: []string{"ui"}, to: []string{"etcdops/diagnosis", "etcdops/logrules", "internal/kube"}, direct: true,
+		from: []string{"ui"}, to: []string{"etcdops/diagnosis", "etcdops/logs/logrules", "internal/kube"}, direct: true,
 		reason: "the wizard shows a verdict and never makes one, so it cannot disagree with novatui diagnose",
 	},
 	{
@@ -46,13 +46,13 @@ var forbidden = []struct {
 	{
 		from: []string{
 			"ui", "session", "workflows", "drills", "report", "internal",
-			"cmd/novatui/internal/runner", "cmd/novatui/internal/output", "cmd/novatui/internal/snapshot/backup",
+			"app/session/runner", "app/output", "app/backup",
 		},
 		to:     []string{"lab"},
 		reason: "the lab injects faults, so the code that repairs or backs up a real cluster must not reach it",
 	},
 	{
-		from: []string{"workflows/engine", "workflows/onnodes"}, to: []string{"etcdops"},
+		from: []string{"workflows/engine", "workflows/engine/onnodes"}, to: []string{"etcdops"},
 		reason: "the engine runs any plan, and knows nothing about etcd",
 	},
 	{
@@ -61,7 +61,7 @@ var forbidden = []struct {
 	},
 	{
 		from:   []string{"cmd/novatui-agent"},
-		to:     []string{"lab", "remote", "workflows", "etcdops/objects", "etcdops/diagnosis", "internal/recovery"},
+		to:     []string{"lab", "remote", "workflows", "etcdops/data/objects", "etcdops/diagnosis", "internal/recovery"},
 		reason: "the agent is uploaded and runs as root: it stays small, with no server, no fault injection and no connections",
 	},
 }
@@ -124,7 +124,7 @@ func TestGoroutinesHaveOwners(t *testing.T) {
 		dirs = append(dirs, layer.dirs...)
 	}
 	for _, file := range goFiles(t, dirs...) {
-		if isIn(file, "remote", "workflows/engine", "etcdops/history", "lab", "e2e", "internal/testkit") {
+		if isIn(file, "remote", "workflows/engine", "etcdops/data/etcddb", "lab", "e2e", "test/testkit") {
 			continue
 		}
 		for _, line := range goStatements(t, file) {
@@ -138,7 +138,7 @@ func isIn(name string, dirs ...string) bool {
 }
 
 func isTestHelper(name string) bool {
-	return strings.HasSuffix(name, "test") || isIn(name, "internal/testkit")
+	return strings.HasSuffix(name, "test") || isIn(name, "test/testkit")
 }
 
 // findLayer returns the index of a package's layer, or -1.

@@ -8,8 +8,8 @@ import (
 	"os"
 	"os/user"
 
-	"github.com/novatui/novatui/internal/agent"
-	"github.com/novatui/novatui/lab"
+	"github.com/novatui/novatui/app/practice/lab"
+	"github.com/novatui/novatui/etcdops/agent"
 	"github.com/novatui/novatui/remote/ssh"
 )
 

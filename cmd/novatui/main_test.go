@@ -17,8 +17,8 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"github.com/novatui/novatui/lab"
-	"github.com/novatui/novatui/lab/labtest"
+	"github.com/novatui/novatui/app/practice/lab"
+	"github.com/novatui/novatui/test/testkit/labtest"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -34,7 +34,7 @@ func TestMain(m *testing.M) {
 // binary is novatui without the race detector, which makes a start several times as
 // long: tests start it hundreds of times, as the operator's program and as the parts of
 // a lab. What runs in the tests' own process has the detector on, and so has the
-// operator's program of e2e/suite.
+// operator's program of test/suite.
 var binary string
 
 // withProgram has it as long as the tests run.

@@ -15,7 +15,7 @@ import (
 	"mvdan.cc/sh/v3/expand"
 	"mvdan.cc/sh/v3/syntax"
 
-	"github.com/novatui/novatui/internal/testkit"
+	"github.com/novatui/novatui/test/testkit"
 )
 
 var (

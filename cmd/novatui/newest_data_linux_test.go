@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/novatui/novatui/lab/labtest"
+	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
 const discardLater = "newer-data-exists=newer-data-exists nova-lab"

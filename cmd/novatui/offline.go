@@ -8,10 +8,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/novatui/novatui/app/bundle"
+	"github.com/novatui/novatui/app/session"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/text/untrusted"
-	"github.com/novatui/novatui/internal/view/bundle"
-	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/ui"
 )
 

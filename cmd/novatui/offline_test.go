@@ -8,7 +8,7 @@ import (
 )
 
 func TestDiagnoseFrom(t *testing.T) {
-	const saved, log = "../../internal/view/bundle/testdata/corrupt-member.json.gz", "../../etcdops/diagnosis/testdata/corrupt-wal.log"
+	const saved, log = "../../app/bundle/testdata/corrupt-member.json.gz", "../../etcdops/diagnosis/testdata/corrupt-wal.log"
 	dir := t.TempDir()
 	copied := filepath.Join(dir, "bundle.json")
 	for _, c := range []struct {

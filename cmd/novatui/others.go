@@ -3,14 +3,14 @@ package main
 import (
 	"context"
 
+	"github.com/novatui/novatui/app/backend"
+	"github.com/novatui/novatui/app/output"
+	"github.com/novatui/novatui/app/session"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
-	"github.com/novatui/novatui/inventory"
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/session"
-	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/remote/inventory"
 )
 
 // rounds is how often what was found may lead to more: the settings of a static pod

@@ -10,13 +10,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/novatui/novatui/app/backend"
+	"github.com/novatui/novatui/app/practice/lab"
+	"github.com/novatui/novatui/app/session"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/inventory"
-	"github.com/novatui/novatui/lab"
+	"github.com/novatui/novatui/remote/inventory"
 	"github.com/novatui/novatui/remote/ssh"
-	"github.com/novatui/novatui/session"
-	"github.com/novatui/novatui/ui/backend"
 )
 
 // TestOthersOfALab: of a real cluster one node is given, as --nodes gives it. While its etcd

@@ -12,17 +12,17 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/novatui/novatui/app/backup"
+	"github.com/novatui/novatui/app/output"
+	"github.com/novatui/novatui/app/output/planscript"
+	"github.com/novatui/novatui/app/recovery/replay"
+	"github.com/novatui/novatui/app/session"
+	"github.com/novatui/novatui/app/session/runner"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/output"
-	"github.com/novatui/novatui/cmd/novatui/internal/planscript"
-	"github.com/novatui/novatui/cmd/novatui/internal/runner"
-	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/backup"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/internal/recovery/replay"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -313,7 +313,7 @@ func parseSnapshot(s string) (workflows.SnapshotRef, error) {
 	if node, path := nodepath.Split(s); node == etcdops.LocalNode || nodepath.Matches(s) {
 		return workflows.SnapshotRef{Node: node, Path: path}, nil
 	}
-	if _, _, err := history.ResolveLinks(s); s == "" || errors.Is(err, fs.ErrNotExist) && !backup.IsStdin(s) {
+	if _, _, err := etcddb.ResolveLinks(s); s == "" || errors.Is(err, fs.ErrNotExist) && !backup.IsStdin(s) {
 		return ref, wrongUsage(msg.M("usage.snapshot-path", "given", s), msg.M("usage.hint.snapshot-path"))
 	}
 	ref.Node = etcdops.LocalNode

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/novatui/novatui/lab"
-	"github.com/novatui/novatui/lab/labtest"
+	"github.com/novatui/novatui/app/practice/lab"
+	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
 // TestScriptRepairs: the script of a rejoin repairs a real cluster of static pods. One that is stopped half-way

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/novatui/novatui/cmd/novatui/internal/clierr"
+	"github.com/novatui/novatui/app/output/clierr"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/workflows"
 )

@@ -11,11 +11,11 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/novatui/novatui/app/output"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/remote/remotetest"
-	"github.com/novatui/novatui/ui/text"
+	"github.com/novatui/novatui/internal/text"
+	"github.com/novatui/novatui/test/testkit/remotetest"
 )
 
 const k3sDB = "var/lib/rancher/k3s/server/db"

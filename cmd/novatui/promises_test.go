@@ -13,27 +13,27 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/novatui/novatui/cmd/novatui/internal/audit/auditlog"
-	"github.com/novatui/novatui/cmd/novatui/internal/audit/runevents"
-	"github.com/novatui/novatui/cmd/novatui/internal/output"
-	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/backup"
-	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/recovered"
-	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/rehearsal"
-	"github.com/novatui/novatui/cmd/novatui/internal/training/classroom"
-	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
-	"github.com/novatui/novatui/cmd/novatui/internal/vault/ldaplogin"
-	"github.com/novatui/novatui/drills"
+	"github.com/novatui/novatui/app/audit/auditlog"
+	"github.com/novatui/novatui/app/audit/runevents"
+	"github.com/novatui/novatui/app/backup"
+	"github.com/novatui/novatui/app/backup/rehearsal"
+	"github.com/novatui/novatui/app/bundle"
+	"github.com/novatui/novatui/app/output"
+	"github.com/novatui/novatui/app/practice/classroom"
+	"github.com/novatui/novatui/app/practice/drill"
+	"github.com/novatui/novatui/app/practice/drills"
+	"github.com/novatui/novatui/app/practice/lab"
+	"github.com/novatui/novatui/app/recovery/recovered"
+	"github.com/novatui/novatui/app/starvault/ldaplogin"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/etcdops/logrules"
-	"github.com/novatui/novatui/internal/kube/kuberules"
-	"github.com/novatui/novatui/internal/testkit/pinned"
-	"github.com/novatui/novatui/internal/view/bundle"
-	"github.com/novatui/novatui/lab"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/logs/kuberules"
+	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/report"
+	"github.com/novatui/novatui/test/testkit/pinned"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/report"
 )
 
 // listCommands returns a command with its flags and subcommands, under each of its names.
@@ -95,7 +95,7 @@ func TestGoldenJSON(t *testing.T) {
 	if !slices.Equal(verify, want) {
 		t.Errorf("snapshot verify has the fields %q, want %q", verify, want)
 	}
-	lines = append(lines, pinned.ListJSONFields("copies .copies", reflect.TypeFor[[]history.Copy]())...)
+	lines = append(lines, pinned.ListJSONFields("copies .copies", reflect.TypeFor[[]etcddb.Copy]())...)
 	lines = append(lines, pinned.ListJSONFields("lease-on-node ", reflect.TypeFor[engine.Holder]())...)
 	pinned.Check(t, "testdata/promised/json.txt", lines)
 }
@@ -156,8 +156,8 @@ var convertedFields = map[string]reflect.Type{
 	"diagnose .nodes[].error_kind":           reflect.TypeFor[remote.Failure](),
 	"diagnose .recommended.procedure":        reflect.TypeFor[etcdops.Procedure](),
 	"diagnose .procedures[].guards[].result": reflect.TypeFor[engine.GuardResult](),
-	"diagnose .snapshots[].condition":        reflect.TypeFor[history.Condition](),
-	"diagnose .snapshots[].kind":             reflect.TypeFor[history.Kind](),
+	"diagnose .snapshots[].condition":        reflect.TypeFor[etcddb.Condition](),
+	"diagnose .snapshots[].kind":             reflect.TypeFor[etcddb.Kind](),
 	"diagnose,explain .causes[].confidence":  reflect.TypeFor[etcdops.Confidence](),
 	"diagnose,runs .runs[].outcome":          reflect.TypeFor[engine.Outcome](),
 	"explain .platform":                      reflect.TypeFor[kuberules.Platform](),

@@ -13,9 +13,9 @@ import (
 	"golang.org/x/sys/unix"
 	"golang.org/x/term"
 
+	"github.com/novatui/novatui/app/output"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/output"
-	"github.com/novatui/novatui/internal/format/ctxio"
+	"github.com/novatui/novatui/internal/ctxio"
 	"github.com/novatui/novatui/remote"
 )
 

@@ -3,7 +3,7 @@ package main
 import (
 	"testing"
 
-	"github.com/novatui/novatui/cmd/novatui/internal/runner"
+	"github.com/novatui/novatui/app/session/runner"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/remote"
 )

@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/rehearsal"
+	"github.com/novatui/novatui/app/backup/rehearsal"
 	"github.com/novatui/novatui/internal/scratch"
 )
 

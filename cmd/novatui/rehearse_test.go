@@ -8,10 +8,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/rehearsal"
-	"github.com/novatui/novatui/inventory"
-	"github.com/novatui/novatui/lab/labtest"
-	"github.com/novatui/novatui/session"
+	"github.com/novatui/novatui/app/backup/rehearsal"
+	"github.com/novatui/novatui/app/session"
+	"github.com/novatui/novatui/remote/inventory"
+	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
 // TestRehearsalIsSigned: with the operator's own key, so that whoever has its public half can check who has seen the

@@ -11,8 +11,8 @@ import (
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 
-	"github.com/novatui/novatui/lab"
-	"github.com/novatui/novatui/lab/labtest"
+	"github.com/novatui/novatui/app/practice/lab"
+	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
 const confirmLab = "--confirm=nova-lab"

@@ -5,10 +5,10 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/novatui/novatui/cmd/novatui/internal/runner"
+	"github.com/novatui/novatui/app/session"
+	"github.com/novatui/novatui/app/session/runner"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/novatui/novatui/internal/testkit"
-	"github.com/novatui/novatui/lab/labtest"
+	"github.com/novatui/novatui/test/testkit"
+	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
 // wizardTerminal is the wizard on a lab, in tmux: it redraws only the cells that change, so its output cannot be searched.

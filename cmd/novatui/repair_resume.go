@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/novatui/novatui/cmd/novatui/internal/output"
+	"github.com/novatui/novatui/app/output"
+	"github.com/novatui/novatui/app/session"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )

@@ -7,12 +7,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/novatui/novatui/app/output"
+	"github.com/novatui/novatui/app/practice/drill"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/output"
-	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
-	"github.com/novatui/novatui/internal/view/runhistory"
-	"github.com/novatui/novatui/report"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/report"
+	"github.com/novatui/novatui/workflows/report/runhistory"
 )
 
 func newReport(term *terminal, runs runStore) *cobra.Command {

@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"sync"
 
+	"github.com/novatui/novatui/app/practice/drill"
+	"github.com/novatui/novatui/app/session"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
-	"github.com/novatui/novatui/inventory"
+	"github.com/novatui/novatui/remote/inventory"
 	"github.com/novatui/novatui/remote/ssh"
-	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/workflows/engine"
 )
 

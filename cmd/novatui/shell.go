@@ -17,14 +17,14 @@ import (
 	"github.com/creack/pty"
 	"golang.org/x/term"
 
+	"github.com/novatui/novatui/app/backend"
+	"github.com/novatui/novatui/app/output"
+	"github.com/novatui/novatui/app/practice/drilltask"
+	"github.com/novatui/novatui/app/session"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/output"
-	"github.com/novatui/novatui/cmd/novatui/internal/training/drilltask"
-	"github.com/novatui/novatui/internal/format/ctxio"
+	"github.com/novatui/novatui/internal/ctxio"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/ssh"
-	"github.com/novatui/novatui/session"
-	"github.com/novatui/novatui/ui/backend"
 )
 
 // terminalCommand runs a program on a pseudo-terminal of its own. What is typed reaches it as it is, Ctrl-C too: to

@@ -15,8 +15,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/novatui/novatui/lab"
-	"github.com/novatui/novatui/lab/labtest"
+	"github.com/novatui/novatui/app/practice/lab"
+	"github.com/novatui/novatui/test/testkit/labtest"
 	"github.com/novatui/novatui/workflows/engine"
 )
 

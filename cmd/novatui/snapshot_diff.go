@@ -5,12 +5,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/novatui/novatui/app/backup"
+	"github.com/novatui/novatui/app/output"
+	"github.com/novatui/novatui/app/undelete/keyring"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/output"
-	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/backup"
-	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/keyring"
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/etcdops/objects"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/data/objects"
 )
 
 func newSnapshotDiff(o *snapshotOptions) *cobra.Command {
@@ -43,7 +43,7 @@ func (o *snapshotOptions) diffObjects(ctx context.Context, keys *keyring.Keyring
 		return output.WriteJSON(o.term.stdout, output.Diff{Schema: "novatui/diff/v1", From: names[0], To: names[1], Difference: d})
 	}
 	d = d.Lasting()
-	older := history.Precedes(x[1], x[0])
+	older := etcddb.Precedes(x[1], x[0])
 	since, until := x[0].Kubernetes.AsOf, x[1].Kubernetes.AsOf
 	known := !since.IsZero() && !until.IsZero()
 	if known && msg.Stamp(since) == msg.Stamp(until) && x[0].Revision != x[1].Revision { // Only Kubernetes' own writes have a time.

@@ -10,9 +10,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/novatui/novatui/app/backup"
+	"github.com/novatui/novatui/app/backup/kopia"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/backup"
-	"github.com/novatui/novatui/etcdops/kopia"
 	"github.com/novatui/novatui/internal/text/nodepath"
 )
 

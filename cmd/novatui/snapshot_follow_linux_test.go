@@ -23,10 +23,10 @@ import (
 	"go.uber.org/zap"
 	"golang.org/x/sys/unix"
 
-	"github.com/novatui/novatui/internal/recovery/walarchive"
-	"github.com/novatui/novatui/internal/testkit"
-	"github.com/novatui/novatui/lab"
-	"github.com/novatui/novatui/lab/labtest"
+	"github.com/novatui/novatui/app/backup/walarchive"
+	"github.com/novatui/novatui/app/practice/lab"
+	"github.com/novatui/novatui/test/testkit"
+	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
 // archiveLab is a lab with a directory for its backups.

@@ -6,11 +6,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/novatui/novatui/app/audit/runevents"
+	"github.com/novatui/novatui/app/session"
+	"github.com/novatui/novatui/app/undelete"
+	"github.com/novatui/novatui/app/undelete/keyring"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/audit/runevents"
-	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/keyring"
-	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/undelete"
-	"github.com/novatui/novatui/session"
 )
 
 func newSnapshotGet(o *snapshotOptions) *cobra.Command {

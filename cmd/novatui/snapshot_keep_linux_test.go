@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/novatui/novatui/lab/labtest"
+	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
 // backdate gives the files of a backup the name and time of one that was saved earlier.

@@ -3,8 +3,8 @@ package main
 import (
 	"github.com/spf13/cobra"
 
+	"github.com/novatui/novatui/app/recovery/recovered"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/recovered"
 )
 
 func newSnapshotRecover(term *terminal) *cobra.Command {

@@ -15,13 +15,13 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/novatui/novatui/app/audit/runevents"
+	"github.com/novatui/novatui/app/backup"
+	"github.com/novatui/novatui/app/backup/backupjob"
+	"github.com/novatui/novatui/app/backup/walarchive"
+	"github.com/novatui/novatui/app/session"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/audit/runevents"
-	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/backup"
-	"github.com/novatui/novatui/internal/recovery/backupjob"
-	"github.com/novatui/novatui/internal/recovery/walarchive"
-	"github.com/novatui/novatui/internal/starvault"
-	"github.com/novatui/novatui/session"
+	"github.com/novatui/novatui/etcdops/starvault"
 )
 
 type saveOptions struct {

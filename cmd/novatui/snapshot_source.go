@@ -8,13 +8,13 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/novatui/novatui/app/backup"
+	"github.com/novatui/novatui/app/recovery/pointintime"
+	"github.com/novatui/novatui/app/recovery/replay"
+	"github.com/novatui/novatui/app/session"
+	"github.com/novatui/novatui/app/undelete/keyring"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/backup"
-	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/keyring"
-	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/pointintime"
 	"github.com/novatui/novatui/cmd/novatui/internal/timearg"
-	"github.com/novatui/novatui/internal/recovery/replay"
-	"github.com/novatui/novatui/session"
 )
 
 const untilFlag = "until"

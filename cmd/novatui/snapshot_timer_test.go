@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/backup"
-	"github.com/novatui/novatui/inventory"
+	"github.com/novatui/novatui/app/backup"
+	"github.com/novatui/novatui/remote/inventory"
 )
 
 // TestTimerLeadsToItsCluster: the service names the cluster file, and asks no questions.

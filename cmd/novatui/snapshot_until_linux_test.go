@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/novatui/novatui/lab/labtest"
+	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
 // TestUntilReadsAnArchive: with a WAL archive, a deleted object comes back without the cluster. Ctrl-C leaves no file.

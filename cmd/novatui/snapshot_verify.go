@@ -6,10 +6,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/novatui/novatui/app/backup"
+	"github.com/novatui/novatui/app/session"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/backup"
-	"github.com/novatui/novatui/internal/starvault"
-	"github.com/novatui/novatui/session"
+	"github.com/novatui/novatui/etcdops/starvault"
 )
 
 // maxShares is how many shares there can be, and so how many are prompted for if a snapshot does not say.

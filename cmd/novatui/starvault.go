@@ -13,13 +13,13 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/novatui/novatui/app/session"
+	"github.com/novatui/novatui/app/starvault/sharefile"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/vault/sharefile"
-	"github.com/novatui/novatui/internal/format/backupfile"
-	"github.com/novatui/novatui/internal/format/ctxio"
-	"github.com/novatui/novatui/internal/starvault"
+	"github.com/novatui/novatui/etcdops/data/backupfile"
+	"github.com/novatui/novatui/etcdops/starvault"
+	"github.com/novatui/novatui/internal/ctxio"
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/session"
 )
 
 // maxSecretFile bounds a file with a token or shares, in bytes.

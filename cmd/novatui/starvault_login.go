@@ -12,14 +12,14 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/novatui/novatui/app/output"
+	"github.com/novatui/novatui/app/session"
+	"github.com/novatui/novatui/app/starvault/ldaplogin"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/output"
-	"github.com/novatui/novatui/cmd/novatui/internal/vault/ldaplogin"
-	"github.com/novatui/novatui/internal/format/ctxio"
-	"github.com/novatui/novatui/internal/starvault"
+	"github.com/novatui/novatui/etcdops/starvault"
+	"github.com/novatui/novatui/internal/ctxio"
 	"github.com/novatui/novatui/internal/text/textfile"
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/session"
 )
 
 const (

@@ -6,11 +6,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/novatui/novatui/app/audit/runevents"
+	"github.com/novatui/novatui/app/output"
+	"github.com/novatui/novatui/app/session"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/audit/runevents"
-	"github.com/novatui/novatui/cmd/novatui/internal/output"
-	"github.com/novatui/novatui/internal/starvault"
-	"github.com/novatui/novatui/session"
+	"github.com/novatui/novatui/etcdops/starvault"
 	"github.com/novatui/novatui/workflows/engine"
 )
 

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/novatui/novatui/internal/testkit"
+	"github.com/novatui/novatui/test/testkit"
 )
 
 // startReading starts a command on a pipe that stays open, and returns once it reads: no pipe holds that much.

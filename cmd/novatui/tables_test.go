@@ -8,12 +8,12 @@ import (
 	"charm.land/lipgloss/v2"
 	"github.com/creack/pty"
 
+	"github.com/novatui/novatui/app/backend"
+	"github.com/novatui/novatui/app/output"
+	"github.com/novatui/novatui/app/practice/drill"
+	"github.com/novatui/novatui/app/practice/drills"
+	"github.com/novatui/novatui/app/practice/lab"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/output"
-	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
-	"github.com/novatui/novatui/drills"
-	"github.com/novatui/novatui/lab"
-	"github.com/novatui/novatui/ui/backend"
 )
 
 // captureTerminal returns what write prints to a terminal of that width.
@@ -59,7 +59,7 @@ func requireFit(t *testing.T, shown string, width int) {
 	}
 }
 
-// TestListsFitTheTerminal covers the tables that cmd/novatui/internal/output does not build itself.
+// TestListsFitTheTerminal covers the tables that app/output does not build itself.
 func TestListsFitTheTerminal(t *testing.T) {
 	home := t.TempDir() + strings.Repeat("/a-long-directory", 6)
 	env := []string{"HOME=" + home, "XDG_STATE_HOME=" + home}

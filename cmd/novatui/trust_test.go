@@ -13,7 +13,7 @@ import (
 	"github.com/creack/pty"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/inventory"
+	"github.com/novatui/novatui/remote/inventory"
 	"github.com/novatui/novatui/workflows/engine"
 )
 

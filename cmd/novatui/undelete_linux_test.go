@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/novatui/novatui/lab/labtest"
+	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
 func TestUndeleteOfAnExistingNamespaceHasOnlyWhatIsMissing(t *testing.T) {

@@ -8,16 +8,16 @@ import (
 	"strings"
 	"time"
 
+	"github.com/novatui/novatui/app/recovery/pointintime"
+	"github.com/novatui/novatui/app/session"
+	"github.com/novatui/novatui/app/undelete"
+	"github.com/novatui/novatui/app/undelete/keyring"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/keyring"
-	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/pointintime"
-	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/undelete"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/etcdops/objects"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/data/objects"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/session"
 )
 
 // maxSearchedSnapshots bounds the wait for an object whose name was mistyped.
@@ -93,7 +93,7 @@ func (d deletedSearch) formatEarlierCommand() string {
 // findExisting returns the requested object if the cluster has it, and it is not being deleted.
 func (d deletedSearch) findExisting(ctx context.Context, live session.Source) (objects.Object, error) {
 	r := d.request
-	now, err := session.Select(ctx, live, history.Selection{Suffixes: []string{"/" + r.Name}})
+	now, err := session.Select(ctx, live, etcddb.Selection{Suffixes: []string{"/" + r.Name}})
 	if err != nil {
 		return objects.Object{}, badFile(err, msg.Msg{})
 	}
@@ -165,7 +165,7 @@ func (d deletedSearch) searchSnapshots(ctx context.Context) (plan undelete.Plan,
 func selectOwnSnapshots(newestFirst []etcdops.Copy, clusterUID string) (own []etcdops.Copy) {
 	for _, c := range newestFirst {
 		seen := slices.ContainsFunc(own, func(other etcdops.Copy) bool { return other.Revision == c.Revision })
-		if !seen && c.Kind == history.Snapshot && c.Condition == history.Whole && c.Doubt.Reason == "" && c.Kubernetes.UID == clusterUID {
+		if !seen && c.Kind == etcddb.Snapshot && c.Condition == etcddb.Whole && c.Doubt.Reason == "" && c.Kubernetes.UID == clusterUID {
 			own = append(own, c)
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	etcdversion "go.etcd.io/etcd/api/v3/version"
 
-	"github.com/novatui/novatui/cmd/novatui/internal/output"
+	"github.com/novatui/novatui/app/output"
 )
 
 // version is set by the linker (see the Makefile); empty in other builds.

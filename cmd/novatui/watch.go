@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/novatui/novatui/cmd/novatui/internal/runner"
+	"github.com/novatui/novatui/app/session/runner"
 )
 
 // newWatch follows a run that another process has under way. Its end is the end of this

@@ -7,12 +7,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/novatui/novatui/app/audit/auditlog"
+	"github.com/novatui/novatui/app/output"
+	"github.com/novatui/novatui/app/session/runner"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/audit/auditlog"
-	"github.com/novatui/novatui/cmd/novatui/internal/output"
-	"github.com/novatui/novatui/cmd/novatui/internal/runner"
 	"github.com/novatui/novatui/cmd/novatui/internal/timearg"
-	"github.com/novatui/novatui/internal/kube/kubeobject"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/remote"
 )
 

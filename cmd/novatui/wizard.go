@@ -7,16 +7,16 @@ import (
 	"fmt"
 	"sync"
 
+	"github.com/novatui/novatui/app/audit/runevents"
+	"github.com/novatui/novatui/app/backend"
+	"github.com/novatui/novatui/app/backend/snapshotbrowser"
+	"github.com/novatui/novatui/app/practice/drill"
+	"github.com/novatui/novatui/app/session"
+	"github.com/novatui/novatui/app/session/runner"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/audit/runevents"
-	"github.com/novatui/novatui/cmd/novatui/internal/runner"
-	"github.com/novatui/novatui/cmd/novatui/internal/snapshot/snapshotbrowser"
-	"github.com/novatui/novatui/cmd/novatui/internal/training/drill"
-	"github.com/novatui/novatui/inventory"
+	"github.com/novatui/novatui/remote/inventory"
 	"github.com/novatui/novatui/remote/ssh"
-	"github.com/novatui/novatui/session"
 	"github.com/novatui/novatui/ui"
-	"github.com/novatui/novatui/ui/backend"
 )
 
 // wizard shows clusters in the terminal UI.

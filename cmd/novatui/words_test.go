@@ -11,8 +11,8 @@ import (
 
 	"charm.land/lipgloss/v2"
 
+	"github.com/novatui/novatui/app/output"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/cmd/novatui/internal/output"
 	"github.com/novatui/novatui/workflows/engine"
 )
 

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/etcdlog/logtest"
+	"github.com/novatui/novatui/test/testkit/logtest"
 )
 
 // excluding are pieces of advice of which one member may get one only: what to do, and

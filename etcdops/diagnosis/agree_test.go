@@ -7,9 +7,9 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
-	"github.com/novatui/novatui/etcdops/etcdlog/logtest"
-	"github.com/novatui/novatui/etcdops/explain"
-	"github.com/novatui/novatui/etcdops/logrules"
+	"github.com/novatui/novatui/etcdops/diagnosis/explain"
+	"github.com/novatui/novatui/etcdops/logs/logrules"
+	"github.com/novatui/novatui/test/testkit/logtest"
 )
 
 // texts are those of a case, with the numbers of members as far as they are known.

@@ -8,7 +8,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
-	"github.com/novatui/novatui/etcdops/etcdlog/logtest"
+	"github.com/novatui/novatui/test/testkit/logtest"
 	"github.com/novatui/novatui/workflows"
 )
 
@@ -35,7 +35,7 @@ func TestRecordedCasesAreAllowed(t *testing.T) {
 func checkAllowed(t *testing.T, f etcdops.Facts, v etcdops.Verdict) {
 	t.Helper()
 	if f.Platform().Foreign() {
-		return // apply refuses everything there; e2e/distro follows the recommended runbooks
+		return // apply refuses everything there; test/distro follows the recommended runbooks
 	}
 	f.Nodes = slices.Clone(f.Nodes)
 	for i := range f.Nodes { // of the tools and of room on the disk no case tells

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/novatui/novatui/internal/testkit"
+	"github.com/novatui/novatui/test/testkit"
 )
 
 var local = net.IPv4(127, 0, 0, 1)

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/etcdlog/logtest"
+	"github.com/novatui/novatui/test/testkit/logtest"
 )
 
 // caseFacts are what the nodes of a sample's cluster would have shown: the log as

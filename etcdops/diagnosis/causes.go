@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/etcdlog"
-	"github.com/novatui/novatui/etcdops/logrules"
+	"github.com/novatui/novatui/etcdops/logs/etcdlog"
+	"github.com/novatui/novatui/etcdops/logs/logrules"
 )
 
 // findCauses runs every check. A check is a function that takes the builder and what it reads of the view. The order

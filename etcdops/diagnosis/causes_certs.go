@@ -6,7 +6,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/kube/pki"
+	"github.com/novatui/novatui/etcdops/controlplane/pki"
 )
 
 const causeCertBad = "cert-bad"

@@ -10,9 +10,9 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/etcdlog"
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/internal/kube/planecheck"
+	"github.com/novatui/novatui/etcdops/controlplane/planecheck"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/logs/etcdlog"
 	"github.com/novatui/novatui/internal/text/nodepath"
 )
 
@@ -147,7 +147,7 @@ func checkAhead(causes *causeBuilder, ahead etcdops.Copy) {
 }
 
 // lastCommon is when two copies had the same for the last time: a moment where the data tell one.
-func lastCommon(r history.Relation) string {
+func lastCommon(r etcddb.Relation) string {
 	if r.Since.IsZero() {
 		return fmt.Sprintf("revision %d", r.Common)
 	}
@@ -206,7 +206,7 @@ func findRestoredDir(f etcdops.Facts, replaced replacement, n etcdops.NodeFacts)
 		at, isDir := strings.CutSuffix(c.Path, "/member/snap/db")
 		// A restore leaves one raft entry for each member, and the first start adds more.
 		unused := c.Applied <= 1 && len(c.PeerURLs) == 1 && !strings.Contains(path.Base(at), "novatui")
-		ours := c.Condition == history.Whole && c.Doubt.Reason == "" && c.Kubernetes.UID == replaced.theirs.Kubernetes.UID
+		ours := c.Condition == etcddb.Whole && c.Doubt.Reason == "" && c.Kubernetes.UID == replaced.theirs.Kubernetes.UID
 		if isDir && unused && ours && replaced.theirs.Moment().Sub(c.Modified) < restoreLead && c.Modified.After(restored.Modified) {
 			restored, dir = c, at
 		}
@@ -255,7 +255,7 @@ func dropBootstrapSymptoms(causes *causeBuilder, nodes nodeList) {
 func checkDatabase(causes *causeBuilder, f etcdops.Facts, hashes hashComparison, c *nodeCase) {
 	node := c.facts.Node
 	own, corrupt := f.Copies.FindCorrupt(node)
-	if own.Kind != history.Data || !c.facts.HasLog() {
+	if own.Kind != etcddb.Data || !c.facts.HasLog() {
 		return
 	}
 	_, failed := f.Copies.FindFailure(node, own.Path)
@@ -279,7 +279,7 @@ func checkDatabase(causes *causeBuilder, f etcdops.Facts, hashes hashComparison,
 func WALBehindDatabase(f etcdops.Facts, node string) bool {
 	own, _ := f.Copies.Of(node)
 	n, _ := f.NodeByName(node)
-	return own.Kind == history.Data && own.Condition == history.Whole && n.Log.Known() &&
+	return own.Kind == etcddb.Data && own.Condition == etcddb.Whole && n.Log.Known() &&
 		all(f.Nodes, func(o etcdops.NodeFacts) bool { return o.LacksLog() || o.Log.Known() && o.Log.Index < own.Applied })
 }
 

@@ -8,10 +8,10 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/distro"
-	"github.com/novatui/novatui/internal/kube/kuberules"
-	"github.com/novatui/novatui/internal/kube/speaker"
-	"github.com/novatui/novatui/internal/logs/logread"
+	"github.com/novatui/novatui/etcdops/distro"
+	"github.com/novatui/novatui/etcdops/logs/kuberules"
+	"github.com/novatui/novatui/etcdops/logs/logread"
+	"github.com/novatui/novatui/etcdops/logs/logsource"
 )
 
 // The causes that only K3s, RKE2 and k0s have. assets/rules/causes.yaml names their sources.
@@ -218,7 +218,7 @@ func readServerLog(causes *causeBuilder, f etcdops.Facts, quorum etcdops.Quorum,
 	}
 	lines := listCurrentLines(n)
 	checkEmptyDatastore(causes, f, quorum, c, lines)
-	for _, match := range logread.Recognize(speaker.Speaker(layout.Program), lines) {
+	for _, match := range logread.Recognize(logsource.Speaker(layout.Program), lines) {
 		evidence := etcdops.Evidence{Source: "log", Node: n.Node, Text: match.Evidence[0].Text}
 		switch proven := provenByFacts[match.ID]; {
 		case causes.list.has(n.Node, proven):

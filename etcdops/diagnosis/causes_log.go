@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/etcdlog"
-	"github.com/novatui/novatui/etcdops/logrules"
+	"github.com/novatui/novatui/etcdops/logs/etcdlog"
+	"github.com/novatui/novatui/etcdops/logs/logrules"
 )
 
 // readLog adds what the rules say to a node's journal. It returns the fatal line of the deciding run, if no rule has used it.

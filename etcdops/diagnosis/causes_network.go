@@ -7,9 +7,9 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/etcdlog"
-	"github.com/novatui/novatui/etcdops/internal/firewall"
-	"github.com/novatui/novatui/etcdops/internal/netprobe"
+	"github.com/novatui/novatui/etcdops/logs/etcdlog"
+	"github.com/novatui/novatui/etcdops/network/firewall"
+	"github.com/novatui/novatui/etcdops/network/netprobe"
 )
 
 const causePartition = "network-partition"

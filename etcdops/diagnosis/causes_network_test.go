@@ -3,7 +3,7 @@ package diagnosis
 import (
 	"testing"
 
-	"github.com/novatui/novatui/etcdops/internal/firewall"
+	"github.com/novatui/novatui/etcdops/network/firewall"
 )
 
 func TestKeepingNamesTheFilesOfTheFamily(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/etcdlog"
+	"github.com/novatui/novatui/etcdops/logs/etcdlog"
 )
 
 // checkService reads who or what ended an etcd that did not end itself.

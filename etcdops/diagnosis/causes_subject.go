@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/etcdlog"
-	"github.com/novatui/novatui/etcdops/logrules"
-	"github.com/novatui/novatui/internal/kube/pki"
+	"github.com/novatui/novatui/etcdops/controlplane/pki"
+	"github.com/novatui/novatui/etcdops/logs/etcdlog"
+	"github.com/novatui/novatui/etcdops/logs/logrules"
 )
 
 // A log line is a report of one node at an earlier moment. This file finds the node that it is about, and compares it with

@@ -8,8 +8,8 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
-	"github.com/novatui/novatui/etcdops/explain"
-	"github.com/novatui/novatui/etcdops/logrules"
+	"github.com/novatui/novatui/etcdops/diagnosis/explain"
+	"github.com/novatui/novatui/etcdops/logs/logrules"
 )
 
 const (

@@ -21,7 +21,7 @@ package diagnosis
 import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/kube/planecheck"
+	"github.com/novatui/novatui/etcdops/controlplane/planecheck"
 	"github.com/novatui/novatui/internal/text/nodepath"
 )
 

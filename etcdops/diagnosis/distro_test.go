@@ -9,9 +9,9 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/etcdops/logrules"
-	"github.com/novatui/novatui/internal/distro"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/distro"
+	"github.com/novatui/novatui/etcdops/logs/logrules"
 )
 
 // servers returns n servers of a distribution, of which the first has no join option, broken by breakIt.
@@ -119,8 +119,8 @@ var distroCases = []verdictCase{
 	{"another one has bootstrapped beside the restored server", servers(k3s, 2, func(f *etcdops.Facts) {
 		unlist(f, 1)
 		alone(f, 1)
-		f.Nodes[0].Endpoint.Kubernetes = history.Kubernetes{UID: "new", Created: when}
-		f.Nodes[1].Endpoint.Kubernetes = history.Kubernetes{UID: "old", Created: when.AddDate(-1, 0, 0)}
+		f.Nodes[0].Endpoint.Kubernetes = etcddb.Kubernetes{UID: "new", Created: when}
+		f.Nodes[1].Endpoint.Kubernetes = etcddb.Kubernetes{UID: "old", Created: when.AddDate(-1, 0, 0)}
 	}), split, causeSecondCluster + " master-1", rejoin, "master-1", false},
 
 	{"a reset that is not finished", servers(k3s, 3, func(f *etcdops.Facts) { stopAll(f); f.Nodes[1].Distro.ResetFlag = "/reset-flag" }),

@@ -8,10 +8,10 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
-	"github.com/novatui/novatui/etcdops/etcdlog"
-	"github.com/novatui/novatui/etcdops/etcdlog/logtest"
-	"github.com/novatui/novatui/etcdops/explain"
-	"github.com/novatui/novatui/etcdops/logrules"
+	"github.com/novatui/novatui/etcdops/diagnosis/explain"
+	"github.com/novatui/novatui/etcdops/logs/etcdlog"
+	"github.com/novatui/novatui/etcdops/logs/logrules"
+	"github.com/novatui/novatui/test/testkit/logtest"
 )
 
 // TestEveryLineAgrees gives single lines to both commands: those that the rules

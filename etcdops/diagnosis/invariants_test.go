@@ -13,9 +13,9 @@ import (
 	"github.com/novatui/novatui/assets"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/etcdlog/logtest"
-	"github.com/novatui/novatui/etcdops/logrules"
-	"github.com/novatui/novatui/internal/kube/kuberules"
+	"github.com/novatui/novatui/etcdops/logs/kuberules"
+	"github.com/novatui/novatui/etcdops/logs/logrules"
+	"github.com/novatui/novatui/test/testkit/logtest"
 )
 
 var (

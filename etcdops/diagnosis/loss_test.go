@@ -13,15 +13,15 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 )
 
 func TestEtcdWithoutTheObjects(t *testing.T) {
-	orphaned, initialised := history.Kubernetes{Orphaned: true, AsOf: when}, newcomer
+	orphaned, initialised := etcddb.Kubernetes{Orphaned: true, AsOf: when}, newcomer
 	initialised.Kubeadm = true
 	backup, before := []etcdops.Copy{snapshotOf(theirs)}, when.Add(-time.Hour)
 	for name, c := range map[string]struct {
-		served history.Kubernetes
+		served etcddb.Kubernetes
 		copies []etcdops.Copy
 		joined time.Time
 		data   etcdops.DataState
@@ -29,15 +29,15 @@ func TestEtcdWithoutTheObjects(t *testing.T) {
 	}{
 		"API servers kept running":       {orphaned, backup, before, etcdops.DataEmpty, "replaced"},
 		"the same without a backup":      {orphaned, nil, time.Time{}, etcdops.DataEmpty, "no-copy"},
-		"API servers are off":            {history.Kubernetes{Absent: true}, backup, time.Time{}, etcdops.DataEmpty, "replaced"},
+		"API servers are off":            {etcddb.Kubernetes{Absent: true}, backup, time.Time{}, etcdops.DataEmpty, "replaced"},
 		"refilled":                       {newcomer, backup, before, etcdops.DataEmpty, "replaced"},
 		"refilled, without a backup":     {newcomer, nil, before, etcdops.DataEmpty, "no-copy"},
 		"just set up by kubeadm":         {initialised, nil, before, etcdops.DataPresent, ""},
 		"just set up by another tool":    {newcomer, nil, when, etcdops.DataPresent, ""},
 		"the cluster's own":              {theirs, backup, before, etcdops.DataPresent, ""},
-		"not Kubernetes' etcd":           {history.Kubernetes{Absent: true}, nil, time.Time{}, etcdops.DataUnknown, ""},
-		"an etcd for events on the node": {history.Kubernetes{Absent: true}, nil, before, etcdops.DataUnknown, ""},
-		"the keys cannot be read":        {history.Kubernetes{}, backup, before, etcdops.DataUnknown, ""},
+		"not Kubernetes' etcd":           {etcddb.Kubernetes{Absent: true}, nil, time.Time{}, etcdops.DataUnknown, ""},
+		"an etcd for events on the node": {etcddb.Kubernetes{Absent: true}, nil, before, etcdops.DataUnknown, ""},
+		"the keys cannot be read":        {etcddb.Kubernetes{}, backup, before, etcdops.DataUnknown, ""},
 	} {
 		for _, size := range []int{1, 3} {
 			f := cluster(size)
@@ -92,9 +92,9 @@ func TestOutdatedInitialClusterDoesNotBlockARejoin(t *testing.T) {
 	}
 }
 
-func ownDatabase(f *etcdops.Facts, condition history.Condition) *etcdops.Copy {
+func ownDatabase(f *etcdops.Facts, condition etcddb.Condition) *etcdops.Copy {
 	own := snapshotOf(theirs)
-	own.Kind, own.Path, own.Condition, own.Applied = history.Data, "/var/lib/etcd/member/snap/db", condition, 900
+	own.Kind, own.Path, own.Condition, own.Applied = etcddb.Data, "/var/lib/etcd/member/snap/db", condition, 900
 	f.Copies = etcdops.CopiesFacts{LookedAt: when, List: []etcdops.Copy{own}}
 	return &f.Copies.List[0]
 }
@@ -115,32 +115,32 @@ func TestOnlyMember(t *testing.T) {
 		snapshot, says string
 	}{
 		"stopped, not read": {func(f *etcdops.Facts) { stopped(f, 1) }, "stopped-by-supervisor", etcdops.ProcedureRestart, "", "was not verified"},
-		"stopped, intact": {func(f *etcdops.Facts) { stopped(f, 1); ownDatabase(f, history.Whole) },
+		"stopped, intact": {func(f *etcdops.Facts) { stopped(f, 1); ownDatabase(f, etcddb.Whole) },
 			"stopped-by-supervisor", etcdops.ProcedureRestart, "", "is intact"},
 		"killed": {func(f *etcdops.Facts) { killLooped(f, 1) }, "unknown", etcdops.ProcedureRestart, "", "Restart etcd"},
 		"hung":   {func(f *etcdops.Facts) { hung(f, 1) }, "stopped-by-supervisor", etcdops.ProcedureRestart, "", "Restart etcd"},
-		"stopped, corrupt": {func(f *etcdops.Facts) { stopped(f, 1); ownDatabase(f, history.Damaged); withBackup(f) },
+		"stopped, corrupt": {func(f *etcdops.Facts) { stopped(f, 1); ownDatabase(f, etcddb.Damaged); withBackup(f) },
 			"db-corrupt", etcdops.ProcedureRestore, backup, "disk failure"},
-		"stopped, emptied": {func(f *etcdops.Facts) { stopped(f, 1); ownDatabase(f, history.Whole).Empty = true; withBackup(f) },
+		"stopped, emptied": {func(f *etcdops.Facts) { stopped(f, 1); ownDatabase(f, etcddb.Whole).Empty = true; withBackup(f) },
 			"cluster-id-mismatch", etcdops.ProcedureRestore, backup, "lost the cluster's objects"},
-		"corrupt, no backup": {func(f *etcdops.Facts) { badDB(f, 1); ownDatabase(f, history.Damaged) },
+		"corrupt, no backup": {func(f *etcdops.Facts) { badDB(f, 1); ownDatabase(f, etcddb.Damaged) },
 			"db-corrupt", etcdops.ProcedureNone, "", "no usable snapshot or data directory"},
-		"corrupt WAL": {func(f *etcdops.Facts) { badWAL(f, 1); ownDatabase(f, history.Whole) }, "wal-corrupt", etcdops.ProcedureRestore, own, "disk failure"},
-		"corrupt WAL and database": {func(f *etcdops.Facts) { badWAL(f, 1); ownDatabase(f, history.Damaged) },
+		"corrupt WAL": {func(f *etcdops.Facts) { badWAL(f, 1); ownDatabase(f, etcddb.Whole) }, "wal-corrupt", etcdops.ProcedureRestore, own, "disk failure"},
+		"corrupt WAL and database": {func(f *etcdops.Facts) { badWAL(f, 1); ownDatabase(f, etcddb.Damaged) },
 			"db-corrupt", etcdops.ProcedureNone, "", "no usable snapshot or data directory"},
-		"WAL behind, stopped": {func(f *etcdops.Facts) { endsAt(stopped(f, 1), theCluster, 5, 400); ownDatabase(f, history.Whole) },
+		"WAL behind, stopped": {func(f *etcdops.Facts) { endsAt(stopped(f, 1), theCluster, 5, 400); ownDatabase(f, etcddb.Whole) },
 			"wal-behind-db", etcdops.ProcedureRestore, own, "missing: 500"},
 		"WAL behind, start not in the log": {func(f *etcdops.Facts) {
 			n := silent(f, 1)
 			endsAt(n, theCluster, 5, 400)
 			journal(n, 0, saysRunning, saysServing, noPublish)
-			ownDatabase(f, history.Whole)
+			ownDatabase(f, etcddb.Whole)
 		}, "wal-behind-db", etcdops.ProcedureRestore, own, "own database"},
 		"WAL behind, running": {func(f *etcdops.Facts) {
 			n := silent(f, 1)
 			endsAt(n, theCluster, 5, 400)
 			journal(n, 1001, saysRunning, loaded, noPublish)
-			ownDatabase(f, history.Whole)
+			ownDatabase(f, etcddb.Whole)
 		}, "wal-behind-db", etcdops.ProcedureRestore, own, "own database"},
 	} {
 		f := cluster(1)
@@ -180,7 +180,7 @@ func TestWALBehindIsHarmlessBesideALongerOne(t *testing.T) {
 	for i, index := range []uint64{400, 900, 400} {
 		endsAt(stopped(&f, i+1), theCluster, 5, index)
 	}
-	ownDatabase(&f, history.Whole)
+	ownDatabase(&f, etcddb.Whole)
 	if v := Diagnose(f); v.Recommended.Procedure != etcdops.ProcedureRestart {
 		t.Errorf("recommended %+v", v.Recommended)
 	}
@@ -189,15 +189,15 @@ func TestWALBehindIsHarmlessBesideALongerOne(t *testing.T) {
 func TestUnmountedDataDir(t *testing.T) {
 	const manifest = "    - --data-dir=/var/lib/etcd-new\n    - mountPath: /var/lib/etcd\n      path: /var/lib/etcd\n      path: /etc/kubernetes/pki/etcd\n"
 	restored := snapshotOf(theirs)
-	restored.Kind, restored.Path, restored.Applied, restored.Modified = history.Aside, "/var/lib/etcd-new/member/snap/db", 1, when
+	restored.Kind, restored.Path, restored.Applied, restored.Modified = etcddb.Aside, "/var/lib/etcd-new/member/snap/db", 1, when
 	restored.PeerURLs = []string{"http://localhost:2380"}
 	for name, c := range map[string]struct {
 		size   int
-		served history.Kubernetes
+		served etcddb.Kubernetes
 		dir    string
 	}{
-		"the only member":              {1, history.Kubernetes{Orphaned: true}, "/var/lib/etcd-new"},
-		"one of three":                 {3, history.Kubernetes{Orphaned: true}, "/var/lib/etcd"},
+		"the only member":              {1, etcddb.Kubernetes{Orphaned: true}, "/var/lib/etcd-new"},
+		"one of three":                 {3, etcddb.Kubernetes{Orphaned: true}, "/var/lib/etcd"},
 		"the data is in the container": {1, theirs, ""},
 	} {
 		f := cluster(c.size)

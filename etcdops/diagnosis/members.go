@@ -6,8 +6,8 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/etcdlog"
-	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/logs/etcdlog"
 )
 
 // memberAssessor weighs one member at a time with the causes that were found.
@@ -206,7 +206,7 @@ func (a memberAssessor) isLesserCluster(n etcdops.NodeFacts) bool {
 		return false
 	}
 	own, _ := a.facts.Copies.Of(n.Node)
-	if to := own.To; to.Line != history.Unknown && to.Line != history.Foreign && to.First.Count() == 0 && !to.MayHaveParted {
+	if to := own.To; to.Line != etcddb.Unknown && to.Line != etcddb.Foreign && to.First.Count() == 0 && !to.MayHaveParted {
 		return true
 	}
 	for _, other := range a.facts.Nodes {

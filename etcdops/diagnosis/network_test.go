@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/internal/firewall"
-	"github.com/novatui/novatui/etcdops/internal/netprobe"
+	"github.com/novatui/novatui/etcdops/network/firewall"
+	"github.com/novatui/novatui/etcdops/network/netprobe"
 )
 
 // measure gives the facts open links, which change may alter. The nodes are counted from 1.

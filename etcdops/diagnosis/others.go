@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/etcdlog"
+	"github.com/novatui/novatui/etcdops/logs/etcdlog"
 )
 
 // FromLog is the source of a member that only the log of another one names; the other

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/etcdlog/logtest"
-	"github.com/novatui/novatui/etcdops/logrules"
-	"github.com/novatui/novatui/lab/labtest"
+	"github.com/novatui/novatui/etcdops/logs/logrules"
+	"github.com/novatui/novatui/test/testkit/labtest"
+	"github.com/novatui/novatui/test/testkit/logtest"
 )
 
 // sampleFacts puts a sample onto the second of three members, the others healthy.

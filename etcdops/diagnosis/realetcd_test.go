@@ -18,8 +18,8 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/server/v3/etcdmain"
 
-	"github.com/novatui/novatui/internal/testkit"
-	"github.com/novatui/novatui/lab/labtest"
+	"github.com/novatui/novatui/test/testkit"
+	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
 // asEtcd makes the test binary run as etcd itself: what the tests break and

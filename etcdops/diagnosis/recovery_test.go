@@ -7,7 +7,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 )
 
 func TestRecoveryIsRecommendedOnEvidence(t *testing.T) {
@@ -28,7 +28,7 @@ func TestRecoveryIsRecommendedOnEvidence(t *testing.T) {
 	} {
 		f := cluster(1)
 		badDB(&f, 1)
-		ownDatabase(&f, history.Damaged)
+		ownDatabase(&f, etcddb.Damaged)
 		if f.Nodes[0].WAL.FirstEntry = c.first; c.last > 0 {
 			endsAt(&f.Nodes[0], theCluster, c.lastTerm, c.last)
 		}
@@ -60,7 +60,7 @@ func TestAMemberThatWasBootstrappedAnewIsNoSource(t *testing.T) {
 	for revision, want := range map[int64]bool{1: true, 400: false} {
 		f := cluster(3)
 		crashing(&f, 1)
-		ownDatabase(&f, history.Whole).Revision = revision
+		ownDatabase(&f, etcddb.Whole).Revision = revision
 		endsAt(&f.Nodes[0], theCluster, 1, 3)
 		f.Nodes[1].Log = etcdops.LogFacts{ClusterID: theCluster, Term: 2, Index: 900, SeenRevision: 800}
 		if got := PassedOver(f, f.Nodes[0].Node); got != want {

@@ -5,7 +5,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 )
 
 // recommend chooses the remedy, and returns it with the causes, whose advice it changes in place to agree with it.
@@ -107,7 +107,7 @@ func chooseSide(view clusterView) etcdops.Recommendation {
 	ahead, quorum := view.data.ahead, view.quorum
 	// On a member that has run as a cluster of its own, controllers write too, and old objects may be back from a snapshot.
 	n, _ := view.facts.NodeByName(ahead.Node)
-	ranAlone := ahead.To.Line == history.Parted && (ahead.Descent == history.OfOther || len(n.Endpoint.OwnMembers)+len(ahead.Members) == 1)
+	ranAlone := ahead.To.Line == etcddb.Parted && (ahead.Descent == etcddb.OfOther || len(n.Endpoint.OwnMembers)+len(ahead.Members) == 1)
 	isCertain := !ranAlone || ahead.Edits != nil && ahead.Edits.OwnAreCertain
 	to, nodes := ahead.CompareEdits(), []string{ahead.Node}
 	own, served := to.First.Count(), to.Second.Count()

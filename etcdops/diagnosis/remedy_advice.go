@@ -6,7 +6,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/kube/effect"
+	"github.com/novatui/novatui/etcdops/diagnosis/fixeffect"
 )
 
 // remedy is a recommendation with what it implies for the members that it does not name.
@@ -17,41 +17,41 @@ type remedy struct {
 }
 
 // courseOf decides on the member of a node; the empty node is the whole cluster.
-func courseOf(seats seatList, node string, r remedy) effect.Course {
+func courseOf(seats seatList, node string, r remedy) fixeffect.Course {
 	named := slices.Contains(r.Nodes, node)
 	switch {
 	case slices.Contains(r.keepDown, node):
-		return effect.KeptDown
+		return fixeffect.KeptDown
 	case r.Procedure == etcdops.ProcedureSalvage, r.Procedure == etcdops.ProcedureRestore, r.fromOwn:
-		return effect.Rebuilt
+		return fixeffect.Rebuilt
 	case named && r.Procedure == etcdops.ProcedureRejoin:
-		return effect.Rejoined
+		return fixeffect.Rejoined
 	case named && r.Procedure == etcdops.ProcedureRenew:
-		return effect.Renewed
+		return fixeffect.Renewed
 	case named && (slices.Contains([]etcdops.Procedure{etcdops.ProcedureRestart, etcdops.ProcedureFixCause, etcdops.ProcedureRelieve}, r.Procedure)):
-		return effect.Started
+		return fixeffect.Started
 	}
 	for _, s := range seats {
 		if s.Node == node && node != "" {
 			switch s.prospect {
 			case broken:
-				return effect.Rejoined
+				return fixeffect.Rejoined
 			case restartable, fixable:
-				return effect.Started
+				return fixeffect.Started
 			default:
 			}
 		}
 	}
-	return effect.Undecided
+	return fixeffect.Undecided
 }
 
 // settleAdvice takes out of the causes what contradicts the course of their member.
 func settleAdvice(causes causeList, seats seatList, r remedy) {
 	for i := range causes {
 		c := &causes[i]
-		now := effect.Situation{Course: courseOf(seats, c.Node, r), Advised: causes.sumEffects(c.Node)}
+		now := fixeffect.Situation{Course: courseOf(seats, c.Node, r), Advised: causes.sumEffects(c.Node)}
 		c.Do, c.DoNot = now.Filter(c.Do), now.Filter(c.DoNot)
-		if now.Course == effect.KeptDown && !says(c.DoNot, []string{"start-there", "start-it"}) {
+		if now.Course == fixeffect.KeptDown && !says(c.DoNot, []string{"start-there", "start-it"}) {
 			c.DoNot = append(c.DoNot, msg.M("diagnosis.dont.start-it", "node", c.Node))
 		}
 	}
@@ -70,10 +70,10 @@ func leaveQuorumToRoot(v *etcdops.Verdict) {
 }
 
 // sumEffects returns what the causes on a node advise and warn of together.
-func (causes causeList) sumEffects(node string) (e effect.Effect) {
+func (causes causeList) sumEffects(node string) (e fixeffect.Effect) {
 	for _, c := range causes {
 		if c.Node == node {
-			e |= effect.OfTexts(c.Do...) | effect.OfTexts(c.DoNot...)
+			e |= fixeffect.OfTexts(c.Do...) | fixeffect.OfTexts(c.DoNot...)
 		}
 	}
 	return e
@@ -90,7 +90,7 @@ func forgetAsides(f etcdops.Facts, causes causeList) causeList {
 
 // AdvisesStart reports whether one of the things that are to be done is to start or restart
 // the member.
-func AdvisesStart(do []msg.Msg) bool { return effect.OfTexts(do...).Has(effect.RestartsEtcd) }
+func AdvisesStart(do []msg.Msg) bool { return fixeffect.OfTexts(do...).Has(fixeffect.RestartsEtcd) }
 
 // adviceName is the name of an advice in rules/causes.yaml.
 func adviceName(m msg.Msg) string { return m.ID[strings.LastIndex(m.ID, ".")+1:] }

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/kube/pki"
+	"github.com/novatui/novatui/etcdops/controlplane/pki"
 	"github.com/novatui/novatui/internal/majority"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/distro"
+	"github.com/novatui/novatui/etcdops/distro"
 	"github.com/novatui/novatui/remote"
 )
 

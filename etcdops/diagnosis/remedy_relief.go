@@ -9,7 +9,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/etcdlog"
+	"github.com/novatui/novatui/etcdops/logs/etcdlog"
 )
 
 // What a closer look found is told here: what fills a disk, who slows it, what a clock

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -267,7 +267,7 @@ func (ch repairChooser) restartForQuorum() etcdops.Recommendation {
 // isVerified reports whether the database of a node's member was read and is intact.
 func (ch repairChooser) isVerified(node string) bool {
 	own, _ := ch.facts.Copies.Of(node)
-	return own.Kind == history.Data && own.Condition == history.Whole
+	return own.Kind == etcddb.Data && own.Condition == etcddb.Whole
 }
 
 // rebuiltMoved recommends what helps where so many masters have new addresses that no

@@ -9,7 +9,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/internal/text/nodepath"
 )
 
@@ -34,10 +34,10 @@ func (sc *sourceChooser) salvageOrRestore(intact []string) etcdops.Recommendatio
 	newer, objects := findNewerCopy(sc.facts, first)
 	behind, args := objects > 0, []any{"behind", first, "n", objects}
 	switch {
-	case behind && newer.Kind != history.Snapshot && slices.Contains(intact, newer.Node):
+	case behind && newer.Kind != etcddb.Snapshot && slices.Contains(intact, newer.Node):
 		return act(etcdops.ProcedureSalvage, []string{newer.Node}, "salvage-newer", append(args, "source", newer.Node)...)
 	case behind && newer.Path != "":
-		sc.fromOwn = newer.Kind == history.Data
+		sc.fromOwn = newer.Kind == etcddb.Data
 		return sc.restoreFrom(newer.Node, newer.Path, newer.Moment(), "restore-newer", args...)
 	}
 	return act(etcdops.ProcedureSalvage, intact[:1], "salvage", "source", first)
@@ -66,11 +66,11 @@ func (sc *sourceChooser) withoutSoundMember(stale []string, files []OwnDatabase)
 // may be the database of a member that does not start.
 func (sc *sourceChooser) fromNewestCopy() (etcdops.Recommendation, bool) {
 	list := sc.facts.Snapshots()
-	if len(list) == 0 || list[0].Condition != history.Whole || !list[0].Trusted() || list[0].Foreign {
+	if len(list) == 0 || list[0].Condition != etcddb.Whole || !list[0].Trusted() || list[0].Foreign {
 		return etcdops.Recommendation{}, false
 	}
 	s, why := list[0], "restore-copy"
-	if s.Kind == history.Data {
+	if s.Kind == etcddb.Data {
 		why, sc.fromOwn = "restore-own", true
 	}
 	return sc.restoreFrom(s.Node, s.Path, s.Time(), why, "revision", s.Revision, "unread", unreadSince(sc.facts, s.Time())), true
@@ -116,7 +116,7 @@ func (sc *sourceChooser) withoutVerifiedCopy() etcdops.Recommendation {
 func unreadSince(f etcdops.Facts, at time.Time) msg.Msg {
 	files := slices.Sorted(maps.Keys(f.Copies.Unseen))
 	for _, c := range f.Copies.List {
-		if c.Condition == history.Unread && c.Doubt.Reason == "" && c.Modified.After(at) {
+		if c.Condition == etcddb.Unread && c.Doubt.Reason == "" && c.Modified.After(at) {
 			files = append(files, nodepath.Join(c.Node, c.Path))
 		}
 	}
@@ -130,7 +130,7 @@ func unreadSince(f etcdops.Facts, at time.Time) msg.Msg {
 // isAbandoned reports whether a source (NODE:PATH) is of a history that the members have left.
 func (sc *sourceChooser) isAbandoned(source string) bool {
 	return slices.ContainsFunc(sc.facts.Snapshots(), func(s etcdops.Snapshot) bool {
-		return nodepath.Join(s.Node, s.Path) == source && s.Descent == history.OfOther
+		return nodepath.Join(s.Node, s.Path) == source && s.Descent == etcddb.OfOther
 	})
 }
 
@@ -198,18 +198,18 @@ func findNewerCopy(f etcdops.Facts, node string) (newer etcdops.Copy, objects in
 	own, _ := f.Copies.Of(node)
 	n, _ := f.NodeByName(node)
 	for _, c := range f.Copies.List {
-		var to history.Relation
+		var to etcddb.Relation
 		switch {
 		case c.Reference:
 			to = own.To
 		case own.Reference:
 			to = c.To.Turned()
 		}
-		usable := c.Kind != history.Aside && c.Doubt.Reason == "" && (c.Kind == history.Snapshot || !slices.Contains(LeftOut(f), c.Node))
+		usable := c.Kind != etcddb.Aside && c.Doubt.Reason == "" && (c.Kind == etcddb.Snapshot || !slices.Contains(LeftOut(f), c.Node))
 		// The database of a stopped member lags behind its log, which a salvage replays.
 		known := n.Endpoint.Answers || n.Log.Known() && n.Log.Index < c.Applied
-		abandoned := c.Descent == history.OfOther && own.Descent != history.OfOther || own.Revision-c.Revision >= history.Bumped
-		if usable && known && !abandoned && to.Line == history.Older && !to.MayHaveParted && to.Second.Count() > 0 {
+		abandoned := c.Descent == etcddb.OfOther && own.Descent != etcddb.OfOther || own.Revision-c.Revision >= etcddb.Bumped
+		if usable && known && !abandoned && to.Line == etcddb.Older && !to.MayHaveParted && to.Second.Count() > 0 {
 			return c, to.Second.Count()
 		}
 	}
@@ -240,7 +240,7 @@ func findAbandonedSource(f etcdops.Facts, chosen string) (etcdops.Snapshot, bool
 	list := f.Snapshots()
 	at := slices.IndexFunc(list, func(s etcdops.Snapshot) bool { return nodepath.Join(s.Node, s.Path) == chosen })
 	for _, s := range list[at+1:] {
-		if at >= 0 && s.Descent == history.OfOther && s.Trusted() && cmp.Or(s.Time().Compare(list[at].Time()), cmp.Compare(s.Revision, list[at].Revision)) > 0 {
+		if at >= 0 && s.Descent == etcddb.OfOther && s.Trusted() && cmp.Or(s.Time().Compare(list[at].Time()), cmp.Compare(s.Revision, list[at].Revision)) > 0 {
 			return s, true
 		}
 	}

@@ -11,7 +11,7 @@ import (
 	"go.etcd.io/etcd/api/v3/version"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/etcdlog"
+	"github.com/novatui/novatui/etcdops/logs/etcdlog"
 )
 
 // makeSamples set to a folder breaks etcd anew in every way and writes what it

@@ -7,8 +7,8 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/kube/controlplane"
-	"github.com/novatui/novatui/internal/starvault"
+	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/starvault"
 )
 
 func TestStarVaultOutageDoesNotCallAFailingEtcdHealthy(t *testing.T) {

@@ -8,24 +8,24 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 )
 
 // theirs is the Kubernetes of the tests, a year old; newcomer is one of today.
 var (
-	theirs   = history.Kubernetes{UID: "8c1e", Created: when.AddDate(-1, 0, 0), AsOf: when.Add(-time.Hour)}
-	newcomer = history.Kubernetes{UID: "77aa", Created: when.Add(-10 * time.Minute), AsOf: when}
+	theirs   = etcddb.Kubernetes{UID: "8c1e", Created: when.AddDate(-1, 0, 0), AsOf: when.Add(-time.Hour)}
+	newcomer = etcddb.Kubernetes{UID: "77aa", Created: when.Add(-10 * time.Minute), AsOf: when}
 )
 
-func serves(f *etcdops.Facts, k history.Kubernetes) {
+func serves(f *etcdops.Facts, k etcddb.Kubernetes) {
 	for i := range f.Nodes {
 		f.Nodes[i].Endpoint.Kubernetes = k
 	}
 }
 
-func snapshotOf(k history.Kubernetes) etcdops.Copy {
-	return etcdops.Copy{Copy: history.Copy{
-		Node: "master-1", Kind: history.Snapshot, Path: "/backup/etcd.db", Condition: history.Whole, Kubernetes: k,
+func snapshotOf(k etcddb.Kubernetes) etcdops.Copy {
+	return etcdops.Copy{Copy: etcddb.Copy{
+		Node: "master-1", Kind: etcddb.Snapshot, Path: "/backup/etcd.db", Condition: etcddb.Whole, Kubernetes: k,
 		Revision: 300000, Keys: 9000, PeerURLs: []string{"https://10.0.0.1:2380"},
 	}}
 }
@@ -33,7 +33,7 @@ func snapshotOf(k history.Kubernetes) etcdops.Copy {
 func TestAnotherKubernetesInTheirPlace(t *testing.T) {
 	old, recent := when.AddDate(-1, 0, 0), when.Add(-11*time.Minute)
 	for name, c := range map[string]struct {
-		served    history.Kubernetes
+		served    etcddb.Kubernetes
 		copies    []etcdops.Copy
 		authority time.Time
 		state     etcdops.ClusterState
@@ -45,7 +45,7 @@ func TestAnotherKubernetesInTheirPlace(t *testing.T) {
 		"really just made":            {newcomer, nil, recent, etcdops.ClusterHealthy, ""},
 		"made anew on purpose":        {newcomer, []etcdops.Copy{snapshotOf(theirs)}, recent, etcdops.ClusterHealthy, ""},
 		"a new one, and no copy left": {newcomer, nil, old, etcdops.ClusterReplaced, ""},
-		"nothing is known of any":     {history.Kubernetes{}, nil, old, etcdops.ClusterHealthy, ""},
+		"nothing is known of any":     {etcddb.Kubernetes{}, nil, old, etcdops.ClusterHealthy, ""},
 	} {
 		f := cluster(3)
 		serves(&f, c.served)
@@ -92,25 +92,25 @@ func TestTurnedAwayByTheNewCluster(t *testing.T) {
 }
 
 func TestAMemberThatIsAhead(t *testing.T) {
-	one, two := history.Only{Changes: 3, Objects: []string{"/registry/configmaps/default/a"}},
-		history.Only{Changes: 3, Objects: []string{"/registry/configmaps/default/b", "/registry/configmaps/default/c"}}
+	one, two := etcddb.Only{Changes: 3, Objects: []string{"/registry/configmaps/default/a"}},
+		etcddb.Only{Changes: 3, Objects: []string{"/registry/configmaps/default/b", "/registry/configmaps/default/c"}}
 	for name, c := range map[string]struct {
-		to        history.Relation
+		to        etcddb.Relation
 		state     etcdops.ClusterState
 		procedure etcdops.Procedure
 	}{
-		"older":                         {history.Relation{Line: history.Older, Second: two}, etcdops.ClusterDegraded, etcdops.ProcedureRestart},
-		"newer":                         {history.Relation{Line: history.Newer, First: one}, etcdops.ClusterSplit, etcdops.ProcedureSalvage},
-		"parted, more there":            {history.Relation{Line: history.Parted, First: two, Second: one}, etcdops.ClusterSplit, etcdops.ProcedureRejoin},
-		"parted, fewer there":           {history.Relation{Line: history.Parted, First: one, Second: two}, etcdops.ClusterSplit, etcdops.ProcedureRejoin},
-		"parted, but for signs of life": {history.Relation{Line: history.Parted, First: history.Only{Changes: 9}, Second: two}, etcdops.ClusterDegraded, etcdops.ProcedureRestart},
-		"not known":                     {history.Relation{}, etcdops.ClusterDegraded, etcdops.ProcedureRestart},
+		"older":                         {etcddb.Relation{Line: etcddb.Older, Second: two}, etcdops.ClusterDegraded, etcdops.ProcedureRestart},
+		"newer":                         {etcddb.Relation{Line: etcddb.Newer, First: one}, etcdops.ClusterSplit, etcdops.ProcedureSalvage},
+		"parted, more there":            {etcddb.Relation{Line: etcddb.Parted, First: two, Second: one}, etcdops.ClusterSplit, etcdops.ProcedureRejoin},
+		"parted, fewer there":           {etcddb.Relation{Line: etcddb.Parted, First: one, Second: two}, etcdops.ClusterSplit, etcdops.ProcedureRejoin},
+		"parted, but for signs of life": {etcddb.Relation{Line: etcddb.Parted, First: etcddb.Only{Changes: 9}, Second: two}, etcdops.ClusterDegraded, etcdops.ProcedureRestart},
+		"not known":                     {etcddb.Relation{}, etcdops.ClusterDegraded, etcdops.ProcedureRestart},
 	} {
 		f := cluster(3)
 		stopped(&f, 3)
 		f.Copies.List = []etcdops.Copy{
-			{Copy: history.Copy{Node: "master-1", Kind: history.Member, Condition: history.Whole}, Reference: true},
-			{Copy: history.Copy{Node: "master-3", Kind: history.Data, Path: "/var/lib/etcd/member/snap/db", Condition: history.Whole}, To: c.to},
+			{Copy: etcddb.Copy{Node: "master-1", Kind: etcddb.Member, Condition: etcddb.Whole}, Reference: true},
+			{Copy: etcddb.Copy{Node: "master-3", Kind: etcddb.Data, Path: "/var/lib/etcd/member/snap/db", Condition: etcddb.Whole}, To: c.to},
 		}
 		v := Diagnose(f)
 		if v.State != c.state || v.Recommended.Procedure != c.procedure {
@@ -121,16 +121,16 @@ func TestAMemberThatIsAhead(t *testing.T) {
 
 // Kubernetes has written more objects on the member than on the quorum, which decides nothing.
 func TestSplitIsDecidedByEdits(t *testing.T) {
-	edit := history.Only{Objects: []string{"/registry/configmaps/default/a"}}
-	to := history.Relation{Line: history.Parted, First: history.Only{Changes: 90, More: 30}, Second: history.Only{Changes: 9, More: 3}}
+	edit := etcddb.Only{Objects: []string{"/registry/configmaps/default/a"}}
+	to := etcddb.Relation{Line: etcddb.Parted, First: etcddb.Only{Changes: 90, More: 30}, Second: etcddb.Only{Changes: 9, More: 3}}
 	for want, edits := range map[string]etcdops.Edits{
-		"keep-quorum": {}, "keep-member": {Own: edit}, "keep-quorum-and-save": {Own: history.Only{More: 9}, Served: edit},
+		"keep-quorum": {}, "keep-member": {Own: edit}, "keep-quorum-and-save": {Own: etcddb.Only{More: 9}, Served: edit},
 	} {
 		f := cluster(3)
 		stopped(&f, 3)
 		f.Copies.List = []etcdops.Copy{
-			{Copy: history.Copy{Node: "master-1", Kind: history.Member, Condition: history.Whole}, Reference: true},
-			{Copy: history.Copy{Node: "master-3", Kind: history.Data, Path: "/var/lib/etcd/member/snap/db", Condition: history.Whole}, To: to, Edits: &edits},
+			{Copy: etcddb.Copy{Node: "master-1", Kind: etcddb.Member, Condition: etcddb.Whole}, Reference: true},
+			{Copy: etcddb.Copy{Node: "master-3", Kind: etcddb.Data, Path: "/var/lib/etcd/member/snap/db", Condition: etcddb.Whole}, To: to, Edits: &edits},
 		}
 		if v := Diagnose(f); v.State != etcdops.ClusterSplit || v.Recommended.Why.ID != "diagnosis.rec."+want {
 			t.Errorf("got %s and %s, want %s", v.State, v.Recommended.Why.ID, want)
@@ -146,10 +146,10 @@ func TestTheNewestSoundCopyIsRecommended(t *testing.T) {
 	}
 	f.MembersFrom = "env"
 	own := snapshotOf(theirs)
-	own.Kind, own.Node, own.Path = history.Data, "master-2", "/var/lib/etcd/member/snap/db"
+	own.Kind, own.Node, own.Path = etcddb.Data, "master-2", "/var/lib/etcd/member/snap/db"
 	older, torn := snapshotOf(theirs), snapshotOf(theirs)
 	older.Kubernetes.AsOf = when.Add(-24 * time.Hour)
-	torn.Condition, torn.Kubernetes.AsOf, torn.Path = history.Torn, when, "/backup/half.db"
+	torn.Condition, torn.Kubernetes.AsOf, torn.Path = etcddb.Torn, when, "/backup/half.db"
 	f.Copies = etcdops.CopiesFacts{LookedAt: when, List: []etcdops.Copy{torn, older, own}}
 	v := Diagnose(f)
 	if v.Recommended.Procedure != etcdops.ProcedureRestore || v.Recommended.Snapshot != "master-2:/var/lib/etcd/member/snap/db" {
@@ -159,7 +159,7 @@ func TestTheNewestSoundCopyIsRecommended(t *testing.T) {
 	if strings.Contains(said(v), "possibly newer") {
 		t.Errorf("all was read: %s", said(v))
 	}
-	unread := etcdops.Copy{Copy: history.Copy{Node: "master-1", Kind: history.Snapshot, Path: "/backup/last.db", Modified: when}}
+	unread := etcdops.Copy{Copy: etcddb.Copy{Node: "master-1", Kind: etcddb.Snapshot, Path: "/backup/last.db", Modified: when}}
 	f.Copies.List = append(f.Copies.List, unread)
 	f.Copies.Unseen = map[string]string{"master-3": "no answer"}
 	if v := Diagnose(f); !strings.HasSuffix(said(v), "possibly newer: master-3, master-1:/backup/last.db.") {

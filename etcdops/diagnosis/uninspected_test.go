@@ -8,7 +8,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 )
 
 func TestUninspectedData(t *testing.T) {
@@ -20,7 +20,7 @@ func TestUninspectedData(t *testing.T) {
 	}
 	young := func(f *etcdops.Facts) { serves(f, newcomer) }
 	empty := func(f *etcdops.Facts) {
-		serves(f, history.Kubernetes{})
+		serves(f, etcddb.Kubernetes{})
 		for i := range f.Nodes {
 			f.Nodes[i].Endpoint.DBSizeInUse = 20 << 10
 		}
@@ -41,12 +41,12 @@ func TestUninspectedData(t *testing.T) {
 	}
 	largeUnread := func(f *etcdops.Facts) {
 		f.Copies.List = append(f.Copies.List, f.Copies.List[0])
-		f.Copies.List[0].Condition, f.Copies.List[1].Path = history.Damaged, "/backup/new.db"
+		f.Copies.List[0].Condition, f.Copies.List[1].Path = etcddb.Damaged, "/backup/new.db"
 	}
 	newerRead := func(f *etcdops.Facts) {
 		n := &f.Nodes[0]
 		n.Snapshots = append(n.Snapshots, etcdops.Snapshot{Node: n.Node, Path: "/backup/own.db", SizeBytes: 1 << 20, Modified: when.Add(-time.Millisecond)})
-		own := history.Copy{Node: n.Node, Kind: history.Snapshot, Path: "/backup/own.db", Condition: history.Whole, Keys: 90, Kubernetes: newcomer}
+		own := etcddb.Copy{Node: n.Node, Kind: etcddb.Snapshot, Path: "/backup/own.db", Condition: etcddb.Whole, Keys: 90, Kubernetes: newcomer}
 		f.Copies.List = append(f.Copies.List, etcdops.Copy{Copy: own})
 	}
 	authority := func(at time.Time) func(*etcdops.Facts) {
@@ -57,7 +57,7 @@ func TestUninspectedData(t *testing.T) {
 		}
 	}
 	unread := func(f *etcdops.Facts) {
-		f.Copies.List = []etcdops.Copy{{Copy: history.Copy{Node: "master-1", Kind: history.Snapshot, Path: backup, Condition: history.Unread}}}
+		f.Copies.List = []etcdops.Copy{{Copy: etcddb.Copy{Node: "master-1", Kind: etcddb.Snapshot, Path: backup, Condition: etcddb.Unread}}}
 	}
 	incomplete := func(f *etcdops.Facts) {
 		f.Copies.LookedAt, f.Copies.Unsearched = when, map[string][]string{"master-1": {"/backup"}}
@@ -122,7 +122,7 @@ func TestUninspectedData(t *testing.T) {
 func TestIncompleteSearchRulesOutNoSnapshot(t *testing.T) {
 	f := cluster(1)
 	badDB(&f, 1)
-	ownDatabase(&f, history.Damaged)
+	ownDatabase(&f, etcddb.Damaged)
 	f.Copies.Unsearched = map[string][]string{"master-1": {"/srv/backup"}}
 	v, en := Diagnose(f), msg.New("en")
 	if why := en.S(v.Recommended.Why); strings.Contains(why, "Nothing to restore from") || !strings.Contains(why, "master-1:/srv/backup") {
@@ -150,17 +150,17 @@ func TestRestartClaimsOnlyWhatWasRead(t *testing.T) {
 // TestUselessFileHidesNoUnreadBackup: a file that the search has rejected says nothing of the cluster, whatever its date.
 func TestUselessFileHidesNoUnreadBackup(t *testing.T) {
 	const node, backup, useless = "master-1", "/backup/etcd.db", "/backup/useless.db"
-	found := func(path string, condition history.Condition, doubt history.Doubt) []etcdops.Copy {
-		return []etcdops.Copy{{Copy: history.Copy{Node: node, Kind: history.Snapshot, Path: path, Condition: condition, Doubt: doubt}}}
+	found := func(path string, condition etcddb.Condition, doubt etcddb.Doubt) []etcdops.Copy {
+		return []etcdops.Copy{{Copy: etcddb.Copy{Node: node, Kind: etcddb.Snapshot, Path: path, Condition: condition, Doubt: doubt}}}
 	}
 	for name, rejected := range map[string][]etcdops.Copy{
 		"no database": nil,
-		"empty":       found(useless, history.Whole, history.Doubt{}),
-		"truncated":   found(useless, history.Torn, history.Doubt{}),
-		"corrupt":     found(useless, history.Damaged, history.Doubt{}),
-		"growing":     found(useless, history.Growing, history.Doubt{}),
-		"encrypted":   found(useless, history.Unreadable, history.Doubt{}),
-		"untrusted":   found(useless, history.Unread, history.Doubt{Reason: "owner"}),
+		"empty":       found(useless, etcddb.Whole, etcddb.Doubt{}),
+		"truncated":   found(useless, etcddb.Torn, etcddb.Doubt{}),
+		"corrupt":     found(useless, etcddb.Damaged, etcddb.Doubt{}),
+		"growing":     found(useless, etcddb.Growing, etcddb.Doubt{}),
+		"encrypted":   found(useless, etcddb.Unreadable, etcddb.Doubt{}),
+		"untrusted":   found(useless, etcddb.Unread, etcddb.Doubt{Reason: "owner"}),
 	} {
 		for _, backupAge := range []time.Duration{time.Second, 2 * time.Hour} {
 			for _, uselessAge := range []time.Duration{0, time.Hour, 3 * time.Hour} {
@@ -174,7 +174,7 @@ func TestUselessFileHidesNoUnreadBackup(t *testing.T) {
 					{Node: node, Path: backup, SizeBytes: 1 << 20, Modified: when.Add(-backupAge)},
 					{Node: node, Path: useless, SizeBytes: 1 << 20, Modified: when.Add(-uselessAge)},
 				}
-				f.Copies.LookedAt, f.Copies.List = when, slices.Concat(rejected, found(backup, history.Unread, history.Doubt{}))
+				f.Copies.LookedAt, f.Copies.List = when, slices.Concat(rejected, found(backup, etcddb.Unread, etcddb.Doubt{}))
 				v := Diagnose(f)
 				if note := msg.New("en").S(v.Uninspected.Note); v.State != etcdops.ClusterUnknown || !strings.Contains(note, backup) {
 					t.Errorf("%s, %s old, beside a backup %s old: state %s, note %q", name, uselessAge, backupAge, v.State, note)
@@ -189,18 +189,18 @@ func TestBackupIsOpenUntilOneLikeItIsRead(t *testing.T) {
 	const node = "master-1"
 	backup := etcdops.Snapshot{Node: node, Path: "/nfs/etcd.db", SizeBytes: 1 << 20, Modified: when.Add(-2 * time.Hour)}
 	newer := etcdops.Snapshot{Node: node, Path: "/backup/newer.db", SizeBytes: 1 << 20, Modified: when.Add(-time.Hour)}
-	found := func(s etcdops.Snapshot, condition history.Condition, k history.Kubernetes) etcdops.Copy {
-		return etcdops.Copy{Copy: history.Copy{
-			Node: node, Kind: history.Snapshot, Path: s.Path, SizeBytes: s.SizeBytes, Modified: s.Modified.Add(time.Millisecond),
+	found := func(s etcdops.Snapshot, condition etcddb.Condition, k etcddb.Kubernetes) etcdops.Copy {
+		return etcdops.Copy{Copy: etcddb.Copy{
+			Node: node, Kind: etcddb.Snapshot, Path: s.Path, SizeBytes: s.SizeBytes, Modified: s.Modified.Add(time.Millisecond),
 			Condition: condition, Kubernetes: k, Keys: 90, PeerURLs: []string{"https://192.0.2.9:2380"},
 		}}
 	}
-	var none history.Kubernetes
+	var none etcddb.Kubernetes
 	resolved := backup
 	resolved.Path = "/mnt/share/etcd.db"
-	unread, torn := found(backup, history.Unread, none), found(newer, history.Torn, none)
+	unread, torn := found(backup, etcddb.Unread, none), found(newer, etcddb.Torn, none)
 	untrusted := unread
-	untrusted.Path, untrusted.Doubt = "/tmp/etcd.db", history.Doubt{Reason: "owner"}
+	untrusted.Path, untrusted.Doubt = "/tmp/etcd.db", etcddb.Doubt{Reason: "owner"}
 	for name, c := range map[string]struct {
 		copies     []etcdops.Copy
 		unsearched []string
@@ -209,11 +209,11 @@ func TestBackupIsOpenUntilOneLikeItIsRead(t *testing.T) {
 		"not reached, beside a truncated file": {[]etcdops.Copy{torn}, []string{"/nfs"}, etcdops.ClusterUnknown},
 		"not reached, and copied by a user":    {[]etcdops.Copy{torn, untrusted}, []string{"/nfs"}, etcdops.ClusterUnknown},
 		"no database, beside a truncated file": {[]etcdops.Copy{torn}, nil, etcdops.ClusterHealthy},
-		"unread behind a link":                 {[]etcdops.Copy{torn, found(resolved, history.Unread, none)}, nil, etcdops.ClusterUnknown},
-		"read behind a link":                   {[]etcdops.Copy{torn, found(resolved, history.Whole, newcomer)}, []string{"/home"}, etcdops.ClusterHealthy},
-		"unread beside another cluster's":      {[]etcdops.Copy{found(newer, history.Whole, theirs), unread}, nil, etcdops.ClusterUnknown},
-		"unread beside one without Kubernetes": {[]etcdops.Copy{found(newer, history.Whole, none), unread}, nil, etcdops.ClusterUnknown},
-		"unread beside this cluster's":         {[]etcdops.Copy{found(newer, history.Whole, newcomer), unread}, nil, etcdops.ClusterHealthy},
+		"unread behind a link":                 {[]etcdops.Copy{torn, found(resolved, etcddb.Unread, none)}, nil, etcdops.ClusterUnknown},
+		"read behind a link":                   {[]etcdops.Copy{torn, found(resolved, etcddb.Whole, newcomer)}, []string{"/home"}, etcdops.ClusterHealthy},
+		"unread beside another cluster's":      {[]etcdops.Copy{found(newer, etcddb.Whole, theirs), unread}, nil, etcdops.ClusterUnknown},
+		"unread beside one without Kubernetes": {[]etcdops.Copy{found(newer, etcddb.Whole, none), unread}, nil, etcdops.ClusterUnknown},
+		"unread beside this cluster's":         {[]etcdops.Copy{found(newer, etcddb.Whole, newcomer), unread}, nil, etcdops.ClusterHealthy},
 	} {
 		f := cluster(3)
 		serves(&f, newcomer)

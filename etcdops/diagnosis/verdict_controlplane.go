@@ -6,9 +6,9 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/kube/controlplane"
-	"github.com/novatui/novatui/internal/kube/pki"
-	"github.com/novatui/novatui/internal/kube/planecheck"
+	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/controlplane/pki"
+	"github.com/novatui/novatui/etcdops/controlplane/planecheck"
 )
 
 // planeAdviser weighs the findings of the control plane against the verdict on etcd.

@@ -5,9 +5,9 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/kube/controlplane"
-	"github.com/novatui/novatui/internal/kube/effect"
-	"github.com/novatui/novatui/internal/kube/planecheck"
+	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/controlplane/planecheck"
+	"github.com/novatui/novatui/etcdops/diagnosis/fixeffect"
 )
 
 // guardAdvice takes out of the causes what the guards of a plan would refuse. It runs last, so that it sees etcd's
@@ -30,8 +30,8 @@ func guardAdvice(view clusterView, seats seatList, v *etcdops.Verdict) {
 }
 
 // describeSituation returns what the facts say about a member, or about the cluster alone if s is nil.
-func describeSituation(f etcdops.Facts, quorum etcdops.Quorum, s *seat) effect.Situation {
-	now := effect.Situation{
+func describeSituation(f etcdops.Facts, quorum etcdops.Quorum, s *seat) fixeffect.Situation {
+	now := fixeffect.Situation{
 		NoQuorum: !quorum.Holds, NoKubeadm: f.Platform() != etcdops.PlatformKubeadm, UnitRunsEtcd: f.Platform().Traits().Distro != nil,
 	}
 	if s != nil {
@@ -87,11 +87,11 @@ func guardFindings(f etcdops.Facts, quorum etcdops.Quorum, seats seatList, findi
 		runs := n.Endpoint.Answers || len(n.Running) > 0 && now.BadData
 		var warning msg.Msg
 		switch reason := now.Check(findEffectsOfFix(finding, runs)); {
-		case reason == effect.HasBadData && len(n.Running) > 0:
+		case reason == fixeffect.HasBadData && len(n.Running) > 0:
 			warning = msg.M("plane.guard.keep-running")
-		case reason == effect.HasBadData:
+		case reason == fixeffect.HasBadData:
 			warning = msg.M("plane.guard.stay-down")
-		case reason != effect.Allowed:
+		case reason != fixeffect.Allowed:
 			warning = msg.M("plane.guard.needed")
 		default:
 			continue
@@ -101,23 +101,23 @@ func guardFindings(f etcdops.Facts, quorum etcdops.Quorum, seats seatList, findi
 }
 
 // findEffectsOfFix returns what the fix of a finding does to etcd that it does not do now.
-func findEffectsOfFix(finding planecheck.Finding, runs bool) (e effect.Effect) {
+func findEffectsOfFix(finding planecheck.Finding, runs bool) (e fixeffect.Effect) {
 	for _, a := range finding.Actions {
 		e |= a.Effects()
 	}
 	switch {
 	case finding.StartsEtcdOnceFixed(runs):
 		if finding.Layer == etcdops.LayerManifest { // An edit by hand has no action.
-			e |= effect.RestartsEtcd
+			e |= fixeffect.RestartsEtcd
 		}
-		return e | effect.LetsEtcdStart
-	case slices.Contains(finding.Stops, controlplane.Etcd), finding.HidesData, e.Has(effect.StopsEtcd):
-		return effect.None // etcd stays down, or gets other data than was probed.
+		return e | fixeffect.LetsEtcdStart
+	case slices.Contains(finding.Stops, controlplane.Etcd), finding.HidesData, e.Has(fixeffect.StopsEtcd):
+		return fixeffect.None // etcd stays down, or gets other data than was probed.
 	}
-	return e & effect.RestartsEtcd // The fault is not what keeps etcd from starting.
+	return e & fixeffect.RestartsEtcd // The fault is not what keeps etcd from starting.
 }
 
 // mayRestart reports whether anything may tell the operator to restart a member.
 func mayRestart(f etcdops.Facts, quorum etcdops.Quorum, s *seat) bool {
-	return describeSituation(f, quorum, s).Check(effect.RestartsEtcd) == effect.Allowed
+	return describeSituation(f, quorum, s).Check(fixeffect.RestartsEtcd) == fixeffect.Allowed
 }

@@ -6,9 +6,9 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/internal/kube/action"
-	"github.com/novatui/novatui/internal/kube/planecheck"
+	"github.com/novatui/novatui/etcdops/controlplane/action"
+	"github.com/novatui/novatui/etcdops/controlplane/planecheck"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 )
 
 func TestSurvivorWarningNeedsAPossibleSurvivor(t *testing.T) {
@@ -36,7 +36,7 @@ func TestBackupIsAdvisedOnlyIfADatabaseMayBeIntact(t *testing.T) {
 		for i := 1; i <= 3; i++ {
 			if n := badDB(&f, i); i <= corrupt {
 				var own etcdops.Copy
-				own.Node, own.Kind, own.Condition, own.Path = n.Node, history.Data, history.Torn, "/var/lib/etcd/member/snap/db"
+				own.Node, own.Kind, own.Condition, own.Path = n.Node, etcddb.Data, etcddb.Torn, "/var/lib/etcd/member/snap/db"
 				f.Copies.List = append(f.Copies.List, own)
 			}
 		}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 )
 
 // writeHeadline returns the one sentence for the top of the screen: what is down, what
@@ -54,7 +54,7 @@ func writeHeadline(view clusterView, seats seatList, state etcdops.ClusterState)
 // describeSplit counts what people have changed on each side.
 func describeSplit(ahead etcdops.Copy) msg.Msg {
 	to := ahead.CompareEdits()
-	if to.Line == history.Newer && to.First.Count() > 0 {
+	if to.Line == etcddb.Newer && to.First.Count() > 0 {
 		return msg.M("diagnosis.head.newer", "node", ahead.Node, "n", to.First.Count())
 	}
 	return msg.M("diagnosis.head.diverged", "node", ahead.Node, "mine", to.First.Count(), "theirs", to.Second.Count())

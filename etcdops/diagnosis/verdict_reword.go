@@ -5,7 +5,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/kube/effect"
+	"github.com/novatui/novatui/etcdops/diagnosis/fixeffect"
 )
 
 // isOnlyMember reports whether the cluster has one member. A node that was named alone may be one of several.
@@ -23,7 +23,7 @@ func rewordForOnlyMember(v *etcdops.Verdict) {
 		}
 	}
 	v.Causes = slices.DeleteFunc(v.Causes, func(c etcdops.Cause) bool { return c.ID == "quorum-lost" || c.ID == "network-partition" })
-	alone := effect.Situation{OnlyMember: true}
+	alone := fixeffect.Situation{OnlyMember: true}
 	for i := range v.Causes {
 		c := &v.Causes[i]
 		c.Do, c.DoNot = alone.Filter(c.Do), alone.Filter(c.DoNot)

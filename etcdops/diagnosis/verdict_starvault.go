@@ -6,7 +6,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/kube/controlplane"
+	"github.com/novatui/novatui/etcdops/controlplane"
 )
 
 // addStarVault adds StarVault's state. It changes neither etcd's state nor the procedure: none repairs StarVault.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/etcdlog"
-	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/logs/etcdlog"
 )
 
 // Only novatui's own binary reads database files on a node. Where it did not, a verdict says so, and withholds what
@@ -104,7 +104,7 @@ func whyUnread(f etcdops.Facts, n etcdops.NodeFacts) msg.Msg {
 	older := olderFile(f, n)
 	for _, c := range f.Copies.List {
 		// Old backups are often left unread for lack of time. They count only where they could change the verdict.
-		if c.Node == n.Node && c.Condition == history.Unread && c.Doubt.Reason == "" && (c.Kind == history.Data || c.Path == older) {
+		if c.Node == n.Node && c.Condition == etcddb.Unread && c.Doubt.Reason == "" && (c.Kind == etcddb.Data || c.Path == older) {
 			return msg.M("uninspected.why.unread", "path", etcdlog.Sanitize(c.Path), "error", c.Error)
 		}
 	}
@@ -168,9 +168,9 @@ func findUnreadSnapshot(f etcdops.Facts, n etcdops.NodeFacts, served etcdops.End
 		case !found && incomplete:
 			return s.Path
 		case !found, c.Doubt.Reason != "":
-		case c.Condition == history.Unread:
+		case c.Condition == etcddb.Unread:
 			return c.Path
-		case c.Condition == history.Whole && !c.Empty && c.Keys > 0 && (replaced || c.Kubernetes.UID == served.Kubernetes.UID):
+		case c.Condition == etcddb.Whole && !c.Empty && c.Keys > 0 && (replaced || c.Kubernetes.UID == served.Kubernetes.UID):
 			return ""
 		}
 	}
@@ -197,7 +197,7 @@ func findCopy(f etcdops.Facts, n etcdops.NodeFacts, s etcdops.Snapshot) (etcdops
 // uncompared reports whether a member is down and has a database that was not compared with the quorum's.
 func uncompared(f etcdops.Facts, n etcdops.NodeFacts) bool {
 	own, _ := f.Copies.Of(n.Node)
-	return !n.Endpoint.Answers && n.Data.HasDB && own.To.Line == history.Unknown
+	return !n.Endpoint.Answers && n.Data.HasDB && own.To.Line == etcddb.Unknown
 }
 
 // provedUseless reports whether a member's data is unusable whatever the others hold. Data that merely differs from

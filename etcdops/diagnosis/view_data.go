@@ -5,11 +5,11 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/internal/majority"
 )
 
-// Whose data are right is judged by what is in them (etcdops/history), and never by who is alive:
+// Whose data are right is judged by what is in them (etcdops/data/etcddb), and never by who is alive:
 // an empty cluster serves as well as a full one, and a majority may be back on old disks.
 
 // dataComparison is what comparing the members' data with each other, and with its copies, gave.
@@ -104,7 +104,7 @@ func (h *hashComparison) sortGroup(group map[string][]string, voters int) {
 // replacement is an etcd without the cluster's objects that serves in its place.
 type replacement struct {
 	is     bool
-	served history.Kubernetes
+	served etcddb.Kubernetes
 	// theirs is the newest copy with the objects; without a Kind none was found.
 	theirs etcdops.Copy
 	loss   etcdops.Loss
@@ -143,12 +143,12 @@ func servingNode(f etcdops.Facts) (etcdops.NodeFacts, bool) {
 // has to be stopped before anything else.
 func Ahead(f etcdops.Facts) (etcdops.Copy, bool) {
 	serves, _ := f.Copies.Reference()
-	if n, _ := f.NodeByName(serves.Node); serves.Kind != history.Member || !n.Endpoint.Healthy {
+	if n, _ := f.NodeByName(serves.Node); serves.Kind != etcddb.Member || !n.Endpoint.Healthy {
 		return etcdops.Copy{}, false // nobody serves
 	}
 	for _, c := range f.Copies.List {
-		own := c.Kind == history.Member || c.Kind == history.Data
-		if own && !c.Reference && (c.To.Line == history.Newer || c.To.Line == history.Parted) && c.To.First.Count() > 0 && !f.IsLeftBehind(c.Node) {
+		own := c.Kind == etcddb.Member || c.Kind == etcddb.Data
+		if own && !c.Reference && (c.To.Line == etcddb.Newer || c.To.Line == etcddb.Parted) && c.To.First.Count() > 0 && !f.IsLeftBehind(c.Node) {
 			return c, true
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/etcdlog"
+	"github.com/novatui/novatui/etcdops/logs/etcdlog"
 )
 
 // nodeCase is one node with its journal read.

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
+	"github.com/novatui/novatui/test/testkit"
 )
 
 // TestEndingHolderIsWaitedFor lets the process end during the script's first pause, so that no timing decides.

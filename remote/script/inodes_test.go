@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/remote/script"
-	"github.com/novatui/novatui/remote/script/scripttest"
+	"github.com/novatui/novatui/test/testkit/scripttest"
 )
 
 // With nr_inodes=0 a tmpfs has no limit, and reports 0 of 0 inodes as btrfs does. Its root takes one inode.

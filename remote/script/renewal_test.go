@@ -19,8 +19,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/novatui/novatui/internal/testkit"
-	"github.com/novatui/novatui/remote/script/scripttest"
+	"github.com/novatui/novatui/test/testkit"
+	"github.com/novatui/novatui/test/testkit/scripttest"
 )
 
 const (

@@ -11,9 +11,9 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/assets"
-	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote/script"
-	"github.com/novatui/novatui/remote/script/scripttest"
+	"github.com/novatui/novatui/test/testkit/labtest"
+	"github.com/novatui/novatui/test/testkit/scripttest"
 )
 
 func allScripts(t testing.TB) []string {
@@ -57,7 +57,7 @@ func TestScriptsPassShellcheck(t *testing.T) {
 // the only thing that ever goes away is an empty directory (rmdir refuses any
 // other), and the copy that was unpacked to look into an archive: a refused
 // restore must leave nothing behind (TestDiscardTakesOnlyItsCopy, in etcdops); and a lease
-// that is given back (TestLeaseTakesOnlyItsFiles, in workflows/onnodes); and older versions of
+// that is given back (TestLeaseTakesOnlyItsFiles, in workflows/engine/onnodes); and older versions of
 // novatui's own program (TestNodeProgramTakesOnlyItsOwn, in etcdops); and what a restore prepared
 // that nobody approved (TestWithdrawTakesOnlyWhatWasPrepared, in etcdops).
 func TestScriptsDeleteNothing(t *testing.T) {
@@ -87,7 +87,7 @@ func TestScriptsDeleteNothing(t *testing.T) {
 			text = strings.ReplaceAll(text, `fail "rm `, "")
 		}
 		if name == "join-keys.sh" {
-			// These are the keys that a join has generated (TestRolledBackJoinLeavesNoKeys, in e2e/suite).
+			// These are the keys that a join has generated (TestRolledBackJoinLeavesNoKeys, in test/suite).
 			text = strings.NewReplacer(`rm -f -- "$f"`, "", `fail "rm `, "").Replace(text)
 		}
 		if name == "inject-fault.sh" {

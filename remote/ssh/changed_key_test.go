@@ -8,9 +8,9 @@ import (
 
 	xssh "golang.org/x/crypto/ssh"
 
-	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/remote/remotetest"
+	"github.com/novatui/novatui/test/testkit/labtest"
+	"github.com/novatui/novatui/test/testkit/remotetest"
 )
 
 func TestReplaceKey(t *testing.T) {

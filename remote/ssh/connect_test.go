@@ -15,7 +15,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/remote/remotetest"
+	"github.com/novatui/novatui/test/testkit/remotetest"
 )
 
 // untranslated matches the id of a message that should have been its text.

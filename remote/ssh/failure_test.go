@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/remote/remotetest"
+	"github.com/novatui/novatui/test/testkit/remotetest"
 )
 
 // swallows gives an address where nobody answers a call: a socket whose queue is

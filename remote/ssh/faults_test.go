@@ -18,9 +18,9 @@ import (
 
 	xssh "golang.org/x/crypto/ssh"
 
-	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/remote/remotetest"
+	"github.com/novatui/novatui/test/testkit/labtest"
+	"github.com/novatui/novatui/test/testkit/remotetest"
 )
 
 // These are faults of the network and of sudo, injected into connections to OpenSSH's own sshd.

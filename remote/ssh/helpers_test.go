@@ -16,7 +16,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/remote/remotetest"
+	"github.com/novatui/novatui/test/testkit/remotetest"
 )
 
 // proxyTo makes the test binary a ProxyCommand: it joins its standard input and

@@ -16,9 +16,9 @@ import (
 
 	xssh "golang.org/x/crypto/ssh"
 
-	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/remote/remotetest"
+	"github.com/novatui/novatui/test/testkit/labtest"
+	"github.com/novatui/novatui/test/testkit/remotetest"
 )
 
 // answered is a node where talk has the word on every connection.

@@ -13,9 +13,9 @@ import (
 	xssh "golang.org/x/crypto/ssh"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/remote/remotetest"
+	"github.com/novatui/novatui/test/testkit/labtest"
+	"github.com/novatui/novatui/test/testkit/remotetest"
 )
 
 func fileLines(t *testing.T, path string) []string {

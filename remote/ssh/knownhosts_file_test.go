@@ -10,7 +10,7 @@ import (
 	xssh "golang.org/x/crypto/ssh"
 
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/remote/remotetest"
+	"github.com/novatui/novatui/test/testkit/remotetest"
 )
 
 // TestForeignLine: what real known_hosts files have in them, and what other files have.

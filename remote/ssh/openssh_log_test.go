@@ -10,7 +10,7 @@ import (
 	xssh "golang.org/x/crypto/ssh"
 
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/remote/remotetest"
+	"github.com/novatui/novatui/test/testkit/remotetest"
 )
 
 // forged are lines by which somebody in between would have a login look accepted.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/remote/remotetest"
+	"github.com/novatui/novatui/test/testkit/remotetest"
 )
 
 func pool(t *testing.T, o Options, nodes ...remote.Node) *Pool {

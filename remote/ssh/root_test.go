@@ -9,9 +9,9 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/assets"
-	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
+	"github.com/novatui/novatui/test/testkit"
 )
 
 // TestEveryScriptFitsEveryWayToRoot fails while a growing script still has room for its arguments.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/novatui/novatui/internal/testkit"
+	"github.com/novatui/novatui/test/testkit"
 )
 
 func FuzzTrailerFilter(f *testing.F) {

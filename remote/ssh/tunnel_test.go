@@ -14,9 +14,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/remote/remotetest"
+	"github.com/novatui/novatui/test/testkit/labtest"
+	"github.com/novatui/novatui/test/testkit/remotetest"
 )
 
 func TestTunnelDeadlinesWork(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"charm.land/bubbles/v2/textinput"
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/novatui/novatui/ui/text"
+	"github.com/novatui/novatui/internal/text"
 )
 
 // maxInput bounds what can be typed or pasted into a field.

@@ -5,12 +5,12 @@ import (
 	"slices"
 	"time"
 
+	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/dataloss"
-	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/planterms"
-	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows"
 )

@@ -4,10 +4,10 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/novatui/novatui/app/bundle"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/internal/testkit"
-	"github.com/novatui/novatui/internal/view/bundle"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/test/testkit"
 	"github.com/novatui/novatui/workflows"
 )
 
@@ -29,11 +29,11 @@ func TestWizardOffersWhatThePlannerReads(t *testing.T) {
 		"the WALs span the snapshot":       {setWALs(1, 900), true},
 		"the WALs begin after it":          {setWALs(500, 900), true},
 		"the WALs end before it":           {setWALs(1, 300), true},
-		"the snapshot precedes a restore":  {func(f *etcdops.Facts) { setWALs(1, 900)(f); setDescent(f, history.OfAncestor) }, true},
+		"the snapshot precedes a restore":  {func(f *etcdops.Facts) { setWALs(1, 900)(f); setDescent(f, etcddb.OfAncestor) }, true},
 		"nothing is left but the snapshot": {func(f *etcdops.Facts) { setWALs(0, 0)(f); dropDatabases(f) }, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			b, err := bundle.Read(t.Context(), "../../internal/view/bundle/testdata/all-corrupt.json.gz")
+			b, err := bundle.Read(t.Context(), "../../app/bundle/testdata/all-corrupt.json.gz")
 			testkit.Must(t, err)
 			b.Facts = b.Planning.AddCopies(b.Facts)
 			c.change(&b.Facts)
@@ -56,19 +56,19 @@ func TestWizardOffersWhatThePlannerReads(t *testing.T) {
 	}
 }
 
-func setDescent(f *etcdops.Facts, descent history.Descent) {
+func setDescent(f *etcdops.Facts, descent etcddb.Descent) {
 	for i := range f.Copies.List {
 		f.Copies.List[i].Descent = descent
 	}
 }
 
 func dropDatabases(f *etcdops.Facts) {
-	f.Copies.List = slices.DeleteFunc(f.Copies.List, func(c etcdops.Copy) bool { return c.Kind != history.Snapshot })
+	f.Copies.List = slices.DeleteFunc(f.Copies.List, func(c etcdops.Copy) bool { return c.Kind != etcddb.Snapshot })
 }
 
 // A replay replaces every member's data, so it must not stand above a fix that keeps it.
 func TestAReplayDoesNotOvertakeAFixThatKeepsTheData(t *testing.T) {
-	b, err := bundle.Read(t.Context(), "../../internal/view/bundle/testdata/all-corrupt.json.gz")
+	b, err := bundle.Read(t.Context(), "../../app/bundle/testdata/all-corrupt.json.gz")
 	testkit.Must(t, err)
 	verdict, _ := b.Diagnose()
 	verdict.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureFixCause}

@@ -8,14 +8,14 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/internal/text/nodepath"
-	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
-	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows"
 )
@@ -122,7 +122,7 @@ func lacks(f etcdops.Snapshot) cell {
 	switch {
 	case f.Lacks.Changes > 0:
 		return cell{strconv.FormatInt(f.Lacks.Changes, 10), theme.Warn}
-	case f.Condition == history.Whole && f.Kind == history.Data:
+	case f.Condition == etcddb.Whole && f.Kind == etcddb.Data:
 		return cell{text: "0"}
 	}
 	return cell{"–", theme.Dim}

@@ -8,12 +8,12 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/internal/view/causechain"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/diagnosis/causechain"
+	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/dashboard"
 	"github.com/novatui/novatui/ui/internal/logtail"
 	"github.com/novatui/novatui/ui/internal/widget"
-	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 )
 
@@ -210,13 +210,13 @@ func (v causeView) describeData(node string) cell {
 	m, _ := v.verdict.MemberOn(node)
 	own, found := v.facts.Copies.Of(node)
 	switch {
-	case !m.SoundKnown && found && own.Kind == history.Data && own.Condition == history.Whole:
+	case !m.SoundKnown && found && own.Kind == etcddb.Data && own.Condition == etcddb.Whole:
 		return mark(theme.Idle, theme.Plain, v.P.T("ui.dash.database-intact"))
 	case !m.SoundKnown || !m.Sound || v.superseded && !m.Healthy:
 		return mark(theme.Unknown, theme.Warn, v.P.T("ui.state.unknown"))
 	case m.Healthy:
 		return mark(theme.Done, theme.Good, v.P.T("ui.incident.data.serving"))
-	case found && own.Kind == history.Data && own.Condition == history.Whole:
+	case found && own.Kind == etcddb.Data && own.Condition == etcddb.Whole:
 		return mark(theme.Done, theme.Good, v.P.T("ui.incident.data.intact"))
 	}
 	return mark(theme.Idle, theme.Plain, v.P.T("ui.incident.data.no-fault"))

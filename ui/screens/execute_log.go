@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/logpane"
-	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )

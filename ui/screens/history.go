@@ -8,14 +8,14 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/view/runhistory"
-	"github.com/novatui/novatui/report"
 	"github.com/novatui/novatui/ui/internal/launch"
 	"github.com/novatui/novatui/ui/internal/rowquery"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/theme"
+	"github.com/novatui/novatui/workflows/report"
+	"github.com/novatui/novatui/workflows/report/runhistory"
 )
 
 // How often the list is read while it is shown. Reading parses every journal and runs a script on each node.

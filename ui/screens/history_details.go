@@ -10,15 +10,15 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/dataloss"
+	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/internal/text/nodepath"
-	"github.com/novatui/novatui/internal/view/runhistory"
-	"github.com/novatui/novatui/report"
 	"github.com/novatui/novatui/ui/internal/planterms"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/keys"
-	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/report"
+	"github.com/novatui/novatui/workflows/report/runhistory"
 )
 
 // minSummaryHeight is how many lines the summary keeps before the commands are cut.

@@ -3,8 +3,8 @@ package screens
 import (
 	"slices"
 
+	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/widget"
-	"github.com/novatui/novatui/ui/text"
 )
 
 // block is a group of lines that is set off from the next by a blank line.

@@ -3,9 +3,9 @@ package screens
 import (
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/view/monitor"
-	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/etcdops/monitor"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/workflows/engine"
 )

@@ -9,8 +9,8 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/objects"
-	"github.com/novatui/novatui/internal/view/monitor"
+	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/monitor"
 	"github.com/novatui/novatui/ui/internal/dashboard"
 	"github.com/novatui/novatui/ui/theme"
 )

@@ -5,16 +5,16 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops/monitor"
 	"github.com/novatui/novatui/internal/dataloss"
+	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/internal/text/nodepath"
-	"github.com/novatui/novatui/internal/view/monitor"
-	"github.com/novatui/novatui/report"
 	"github.com/novatui/novatui/ui/internal/dashboard"
 	"github.com/novatui/novatui/ui/internal/planterms"
 	"github.com/novatui/novatui/ui/internal/widget"
-	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/report"
 )
 
 // reportView draws the result of a run: its outcome, what is left to do, and the sections of its report.

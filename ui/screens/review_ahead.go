@@ -6,8 +6,8 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/x/ansi"
 
+	"github.com/novatui/novatui/app/backend/feature"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/view/feature"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows/engine"

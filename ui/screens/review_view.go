@@ -1,9 +1,9 @@
 package screens
 
 import (
+	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/ui/backend"
 	"github.com/novatui/novatui/ui/internal/planterms"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"

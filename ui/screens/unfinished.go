@@ -8,11 +8,11 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/internal/view/runhistory"
-	"github.com/novatui/novatui/ui/text"
+	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/report/runhistory"
 )
 
 // askUnfinished asks for the runs that did not end; Connect takes the answer.

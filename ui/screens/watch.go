@@ -5,7 +5,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/workflows/engine"
 )

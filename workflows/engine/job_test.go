@@ -13,12 +13,12 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/remote/remotetest"
 	"github.com/novatui/novatui/remote/ssh"
+	"github.com/novatui/novatui/test/testkit"
+	"github.com/novatui/novatui/test/testkit/remotetest"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/onnodes"
+	"github.com/novatui/novatui/workflows/engine/onnodes"
 )
 
 // site is one node behind a real SSH server, with real jobs.

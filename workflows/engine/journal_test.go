@@ -14,8 +14,8 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
 // stopped makes a run that was stopped after the step "first", and returns its

@@ -13,8 +13,8 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/lab/labtest"
 	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
 // The environment of a child: the folder of its nodes, the run to resume

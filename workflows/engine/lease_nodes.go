@@ -19,7 +19,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/majority"
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/workflows/onnodes"
+	"github.com/novatui/novatui/workflows/engine/onnodes"
 )
 
 const (

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/testkit"
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/remote/remotetest"
 	"github.com/novatui/novatui/remote/ssh"
+	"github.com/novatui/novatui/test/testkit"
+	"github.com/novatui/novatui/test/testkit/remotetest"
 	"github.com/novatui/novatui/workflows/engine"
 )
 

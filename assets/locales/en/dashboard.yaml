@@ -1,4 +1,4 @@
-# The status band and the screen of a healthy cluster (ui/internal/dashboard, internal/view/monitor).
+# The status band and the screen of a healthy cluster (ui/internal/dashboard, etcdops/monitor).
 ui.dash.state.healthy: "HEALTHY"
 ui.dash.state.degraded: "DEGRADED"
 ui.dash.state.writes-blocked: "WRITES BLOCKED"

@@ -1,4 +1,4 @@
-# Drills that are solved in a shell (drills/task.go, cmd/novatui/internal/training/drilltask, ui/internal/drillsview).
+# Drills that are solved in a shell (drills/task.go, app/practice/drilltask, ui/internal/drillsview).
 task.about: "Investigate and fix the incident in a shell. The drill checks the result in the lab."
 task.place: "INCIDENT"
 task.key.shell: "shell"

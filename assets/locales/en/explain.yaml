@@ -1,4 +1,4 @@
-# Texts of novatui explain (etcdops/explain, cmd/novatui/explain.go).
+# Texts of novatui explain (etcdops/diagnosis/explain, cmd/novatui/explain.go).
 explain.this-node: "this node"
 explain.this-member: "this member"
 explain.verdict: "Cause: {{.cause}} ({{.sure}}). Fix: {{.remedy}}"

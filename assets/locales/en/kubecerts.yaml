@@ -1,4 +1,4 @@
-# Renewal of the certificates of a kubeadm control plane (internal/kube/planecheck, workflows/renew_kube*.go).
+# Renewal of the certificates of a kubeadm control plane (etcdops/controlplane/planecheck, workflows/renew_kube*.go).
 command.kube-certs.show: "inspect the Kubernetes certificates"
 command.kube-certs.kubelet: "back up {{.path}}, then issue a kubelet certificate with kubeadm"
 command.kube-certs.copy: "back up {{.path}}, then copy the certificate of admin.conf into it"

@@ -1,4 +1,4 @@
-# The control plane in the diagnosis (internal/kube/planecheck): FINDING.title, .why and .do.
+# The control plane in the diagnosis (etcdops/controlplane/planecheck): FINDING.title, .why and .do.
 plane.command: "probe the control plane"
 
 plane.head.down: "Kubernetes is down, but etcd is healthy: {{.healthy}} of {{.voters}} members."
@@ -173,7 +173,7 @@ plane.rejects-flag.title: "{{.name}} rejects --{{.flag}}"
 plane.rejects-flag.why: "The error with which {{.name}} exits names --{{.flag}} or its value."
 plane.rejects-flag.do: "Correct --{{.flag}} in {{.path}}{{if .line}}, line {{.line}}{{end}}, or the file that it names. Keep backups outside that directory. Then reset the back-off: `systemctl restart kubelet`"
 
-# Files and settings that violate an invariant (internal/kube/invariant).
+# Files and settings that violate an invariant (etcdops/controlplane/invariant).
 plane.fault.suspect: "{{if .setting}}{{.setting}} in {{end}}{{.path}}{{if .node}} on {{.node}}{{end}}"
 plane.fault.missing.title: "missing {{.name}}"
 plane.fault.missing.why: "The file does not exist. Used by: {{.readers}}."

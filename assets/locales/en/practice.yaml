@@ -1,4 +1,4 @@
-# Drills on staging clusters (workflows/practice.go, drills/staging, cmd/novatui/internal/training/drill).
+# Drills on staging clusters (workflows/practice.go, drills/staging, app/practice/drill).
 practice.title: "Prepare {{.cluster}} for a drill"
 practice.done: "Prepared {{.cluster}} for a drill"
 practice.kept: "All cluster data stays intact on the nodes, as *{{.aside}}. The drill breaks a copy."

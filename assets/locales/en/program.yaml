@@ -1,4 +1,4 @@
-# Why the agent cannot be used on a node (etcdops/internal/nodeops/agent.go). Each text follows
+# Why the agent cannot be used on a node (etcdops/nodeops/agent.go). Each text follows
 # the node's name; the fallback is described next to it.
 program.machine: "the agent cannot run: the node is {{.system}} on {{.processor}}, but this build is for {{.ours}}"
 program.dynamic: "this novatui is dynamically linked and cannot run on nodes; build it with `make build`, or with CGO_ENABLED=0"

@@ -1,4 +1,4 @@
-# Why an etcd tool on a node cannot be used (etcdops/internal/nodeops/tools.go). Anyone who can replace a binary that
+# Why an etcd tool on a node cannot be used (etcdops/nodeops/tools.go). Anyone who can replace a binary that
 # root runs can become root; tar run as root keeps the owner recorded in a release archive.
 tool.refused.owner: "refusing to run {{.tool}} as root: {{.path}} is owned by {{.who}}, who could replace it; if you trust the binary: `{{.command}}`"
 tool.refused.mode: "refusing to run {{.tool}} as root: {{.path}} is writable by non-root users; if you trust the binary: `{{.command}}`"

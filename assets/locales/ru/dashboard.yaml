@@ -1,4 +1,4 @@
-# Строка состояния и экран исправного кластера (ui/internal/dashboard, internal/view/monitor).
+# Строка состояния и экран исправного кластера (ui/internal/dashboard, etcdops/monitor).
 ui.dash.state.healthy: "ИСПРАВЕН"
 ui.dash.state.degraded: "ДЕГРАДАЦИЯ"
 ui.dash.state.writes-blocked: "ЗАПИСЬ ЗАБЛОКИРОВАНА"

@@ -1,4 +1,4 @@
-# Тренировки, которые решаются в консоли (drills/task.go, cmd/novatui/internal/training/drilltask, ui/internal/drillsview).
+# Тренировки, которые решаются в консоли (drills/task.go, app/practice/drilltask, ui/internal/drillsview).
 task.about: "Разберитесь в инциденте и устраните его в консоли. Тренировка проверит результат на стенде."
 task.place: "ИНЦИДЕНТ"
 task.key.shell: "консоль"

@@ -1,4 +1,4 @@
-# Тексты novatui explain (etcdops/explain, cmd/novatui/explain.go).
+# Тексты novatui explain (etcdops/diagnosis/explain, cmd/novatui/explain.go).
 explain.this-node: "этом узле"
 explain.this-member: "этого участника"
 explain.verdict: "Причина: {{.cause}} ({{.sure}}). Что делать: {{.remedy}}"

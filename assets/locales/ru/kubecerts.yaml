@@ -1,4 +1,4 @@
-# Обновление сертификатов control plane в kubeadm (internal/kube/planecheck, workflows/renew_kube*.go).
+# Обновление сертификатов control plane в kubeadm (etcdops/controlplane/planecheck, workflows/renew_kube*.go).
 command.kube-certs.show: "проверить сертификаты Kubernetes"
 command.kube-certs.kubelet: "выпустить сертификат kubelet через kubeadm, сохранив старый {{.path}}"
 command.kube-certs.copy: "скопировать сертификат из admin.conf в {{.path}}, сохранив старый файл"

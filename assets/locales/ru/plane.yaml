@@ -1,4 +1,4 @@
-# Control plane в диагностике (internal/kube/planecheck): FINDING.title, .why и .do.
+# Control plane в диагностике (etcdops/controlplane/planecheck): FINDING.title, .why и .do.
 plane.command: "проверка control plane"
 
 plane.head.down: "Kubernetes не работает, но etcd исправен: {{.healthy}} из {{.voters}}."
@@ -173,7 +173,7 @@ plane.rejects-flag.title: "{{.name}} не принимает --{{.flag}}"
 plane.rejects-flag.why: "В ошибке, с которой завершается {{.name}}, указан флаг --{{.flag}} или его значение."
 plane.rejects-flag.do: "Исправьте --{{.flag}} в {{.path}}{{if .line}}, строка {{.line}},{{end}} или указанный в нём файл. Резервные копии храните вне этого каталога. Затем отмените ожидание перезапуска: `systemctl restart kubelet`"
 
-# Файлы и параметры, нарушающие инвариант (internal/kube/invariant).
+# Файлы и параметры, нарушающие инвариант (etcdops/controlplane/invariant).
 plane.fault.suspect: "{{if .setting}}{{.setting}} в {{end}}{{.path}}{{if .node}} на {{.node}}{{end}}"
 plane.fault.missing.title: "нет файла {{.name}}"
 plane.fault.missing.why: "Файл не существует. Кто его использует: {{.readers}}."

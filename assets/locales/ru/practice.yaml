@@ -1,4 +1,4 @@
-# Тренировки на staging-кластерах (workflows/practice.go, drills/staging, cmd/novatui/internal/training/drill).
+# Тренировки на staging-кластерах (workflows/practice.go, drills/staging, app/practice/drill).
 practice.title: "Подготовить {{.cluster}} к тренировке"
 practice.done: "Кластер {{.cluster}} подготовлен к тренировке"
 practice.kept: "Все данные кластера остаются на узлах нетронутыми, как *{{.aside}}. Тренировка ломает копию."

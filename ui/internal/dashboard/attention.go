@@ -7,8 +7,8 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/internal/view/monitor"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/monitor"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/theme"
@@ -111,7 +111,7 @@ func FindNewestSnapshot(f etcdops.Facts) time.Time {
 
 func findNewestSnapshot(snapshots []etcdops.Snapshot) (newest etcdops.Snapshot, taken time.Time) {
 	for _, s := range snapshots {
-		if s.Usable() && s.Trusted() && !s.Foreign && (s.Kind == "" || s.Kind == history.Snapshot) && dateTaking(s).After(taken) {
+		if s.Usable() && s.Trusted() && !s.Foreign && (s.Kind == "" || s.Kind == etcddb.Snapshot) && dateTaking(s).After(taken) {
 			newest, taken = s, dateTaking(s)
 		}
 	}
@@ -120,7 +120,7 @@ func findNewestSnapshot(snapshots []etcdops.Snapshot) (newest etcdops.Snapshot, 
 
 // dateTaking returns when a snapshot was saved, where that is known. Its last Lease is older by some seconds.
 func dateTaking(s etcdops.Snapshot) time.Time {
-	return history.Copy{Path: s.Path, Member: s.Member, Modified: s.Modified, Kubernetes: history.Kubernetes{AsOf: s.Time()}}.DateTaking()
+	return etcddb.Copy{Path: s.Path, Member: s.Member, Modified: s.Modified, Kubernetes: etcddb.Kubernetes{AsOf: s.Time()}}.DateTaking()
 }
 
 // findRevision returns the highest revision of a healthy member, or 0.
@@ -137,7 +137,7 @@ func findRevision(f etcdops.Facts) (revision int64) {
 func (v View) describeNewestSnapshot() (m msg.Msg, recent bool) {
 	newest, taken := findNewestSnapshot(v.Verdict.PotentialLoss.ListSnapshots(v.Facts))
 	age, local := v.Now.Sub(taken), newest.Node == etcdops.LocalNode
-	file := history.Copy{Modified: newest.Modified, Kubernetes: history.Kubernetes{AsOf: newest.AsOf}}
+	file := etcddb.Copy{Modified: newest.Modified, Kubernetes: etcddb.Kubernetes{AsOf: newest.AsOf}}
 	switch {
 	case taken.IsZero():
 		return msg.M("ui.dash.snapshot.none"), false

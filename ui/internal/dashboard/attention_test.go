@@ -8,18 +8,18 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/internal/view/monitor"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/monitor"
+	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/overlay"
-	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 )
 
 func TestLocalSnapshotIsNotCountedAsOneOnTheNodes(t *testing.T) {
 	now := time.Date(2026, 1, 31, 3, 0, 0, 0, time.UTC)
 	save := func(node string, age time.Duration) etcdops.Copy {
-		return etcdops.Copy{Copy: history.Copy{Node: node, Kind: history.Snapshot, Condition: history.Whole, Keys: 1, Modified: now.Add(-age)}}
+		return etcdops.Copy{Copy: etcddb.Copy{Node: node, Kind: etcddb.Snapshot, Condition: etcddb.Whole, Keys: 1, Modified: now.Add(-age)}}
 	}
 	for age, wantLocal := range map[time.Duration]bool{time.Minute: true, 2 * time.Hour: false} {
 		f := etcdops.Facts{Copies: etcdops.CopiesFacts{List: []etcdops.Copy{save("master-1", time.Hour), save(etcdops.LocalNode, age)}}}

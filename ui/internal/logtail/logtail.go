@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/ui/text"
+	"github.com/novatui/novatui/internal/text"
 )
 
 // Tail is what the card tells of a log.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/novatui/novatui/ui/text"
+	"github.com/novatui/novatui/internal/text"
 )
 
 // TestFittedCommandsMeanTheSame runs each command as it is shown at several widths, with the screen's indentation.

@@ -4,9 +4,9 @@ import (
 	"strconv"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/distro/runbook"
+	"github.com/novatui/novatui/etcdops/distro/runbook"
+	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/overlay"
-	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 )
 

@@ -8,10 +8,10 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/distro/runbook"
-	"github.com/novatui/novatui/internal/view/monitor"
-	"github.com/novatui/novatui/ui/backend"
+	"github.com/novatui/novatui/etcdops/distro/runbook"
+	"github.com/novatui/novatui/etcdops/monitor"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"

@@ -9,9 +9,9 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/novatui/novatui/app/backend/snapshotview"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops/objects"
-	"github.com/novatui/novatui/internal/view/snapshotview"
+	"github.com/novatui/novatui/etcdops/data/objects"
 	"github.com/novatui/novatui/ui/keys"
 )
 

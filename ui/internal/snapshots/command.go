@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/novatui/novatui/ui/text"
+	"github.com/novatui/novatui/internal/text"
 )
 
 const commandIndent, continued = "  ", ` \`

@@ -8,10 +8,10 @@ import (
 	"github.com/aymanbagabas/go-udiff"
 	"github.com/charmbracelet/x/ansi"
 
+	"github.com/novatui/novatui/app/backend/snapshotview"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/view/snapshotview"
+	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/keys"
-	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 )
 

@@ -5,13 +5,13 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/novatui/novatui/app/backend/snapshotview"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/internal/view/snapshotview"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/timeline"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
-	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 )
 
@@ -27,7 +27,7 @@ func (p *screen) renderTimeline(w int) []string {
 	reach := timeline.Reach{T: p.s.T, P: p.s.P, Now: p.s.Now()}
 	selected, _ := p.findSelected()
 	for _, snap := range p.listing.Snapshots {
-		if taken := snap.Copy.Moment(); snap.Copy.Condition == history.Whole && !snap.Foreign && !taken.IsZero() {
+		if taken := snap.Copy.Moment(); snap.Copy.Condition == etcddb.Whole && !snap.Foreign && !taken.IsZero() {
 			point := timeline.Snapshot{Taken: taken, Continued: snap.Continued, Selected: slices.Equal(snap.Files, selected.Files)}
 			if snap.Copy.HasOldLeases() {
 				point.Written = snap.Copy.Modified
@@ -54,7 +54,7 @@ func (p *screen) describeReach(snap snapshotview.Snapshot) msg.Msg {
 	switch {
 	case snap.Continued:
 		return msg.M("ui.snapshots.continued")
-	case p.listing.WALsSeen && snap.Copy.Condition == history.Whole && !snap.Foreign:
+	case p.listing.WALsSeen && snap.Copy.Condition == etcddb.Whole && !snap.Foreign:
 		return msg.M("ui.snapshots.not-continued")
 	}
 	return msg.Msg{}

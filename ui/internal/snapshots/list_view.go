@@ -8,16 +8,16 @@ import (
 	"strings"
 	"time"
 
+	"github.com/novatui/novatui/app/backend/snapshotview"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/history"
-	"github.com/novatui/novatui/etcdops/objects"
-	"github.com/novatui/novatui/internal/view/monitor"
-	"github.com/novatui/novatui/internal/view/snapshotview"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/monitor"
+	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
-	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 )
 
@@ -177,7 +177,7 @@ func (p *screen) formatSnapshotRow(snap snapshotview.Snapshot) listRow {
 			row[colTaken], row[colAge] = p.formatSpan(taken, c.Modified), "<"+row[colAge]
 		}
 	}
-	if c.Condition == history.Whole {
+	if c.Condition == etcddb.Whole {
 		row[colRevision] = strconv.FormatInt(c.Revision, 10)
 	}
 	switch {
@@ -229,7 +229,7 @@ func (p *screen) formatStatus(snap snapshotview.Snapshot) string {
 	switch {
 	case c.Empty:
 		return t.Status(theme.Fail, theme.Bad, p.s.P.T("copies.state.empty"))
-	case !verified && c.Condition != history.Whole && c.Condition != history.Unread:
+	case !verified && c.Condition != etcddb.Whole && c.Condition != etcddb.Unread:
 		return t.Status(theme.Fail, theme.Bad, p.s.P.Or("cmd.snapshot.status."+string(c.Condition), string(c.Condition)))
 	case failed:
 		return t.Status(theme.Fail, theme.Bad, p.s.P.T("ui.snapshots.status.failed"))
@@ -237,7 +237,7 @@ func (p *screen) formatStatus(snap snapshotview.Snapshot) string {
 		return t.Status(theme.Caution, theme.Warn, p.s.P.T("copies.doubt"))
 	case verified:
 		return t.Status(theme.Done, theme.Good, p.s.P.T("ui.snapshots.status.verified"))
-	case c.Condition == history.Whole:
+	case c.Condition == etcddb.Whole:
 		return t.Status(theme.Idle, theme.Plain, p.s.P.T("cmd.snapshot.status.whole"))
 	}
 	return t.Status(theme.Unknown, theme.Dim, p.s.P.T("ui.snapshots.unknown"))
@@ -253,9 +253,9 @@ func (p *screen) formatWhere(snap snapshotview.Snapshot) string {
 	}
 	slices.Sort(nodes)
 	name := path.Base(snap.Copy.Path)
-	if snap.Copy.Kind == history.Aside { // A node may have several, which differ only in their names.
+	if snap.Copy.Kind == etcddb.Aside { // A node may have several, which differ only in their names.
 		name = p.s.P.T("ui.snapshots.renamed-dir", "name", path.Base(strings.TrimSuffix(snap.Copy.Path, "/member/snap/db")))
-	} else if snap.Copy.Kind != history.Snapshot {
+	} else if snap.Copy.Kind != etcddb.Snapshot {
 		name = p.s.P.T("ui.snapshots.data-dir")
 	}
 	return text.Clean(strings.Join(nodes, ", ")) + " " + p.s.T.S(theme.Dim, text.Clean(name))
@@ -286,7 +286,7 @@ func (p *screen) describeSelected() []block {
 			add(theme.Strong, msg.Raw(f.Name()))
 		}
 	}
-	if c.Condition == history.Whole {
+	if c.Condition == etcddb.Whole {
 		add(theme.Plain, msg.M("ui.snapshots.content", "revision", c.Revision, "keys", c.Keys, "size", etcdops.SizeText(c.SizeBytes),
 			"dated", !c.Kubernetes.AsOf.IsZero(), "idle", c.HasOldLeases(), "time", c.Moment().In(p.s.Now().Location()).Format(time.DateTime+" MST")))
 	}

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/novatui/novatui/etcdops/objects"
-	"github.com/novatui/novatui/internal/view/monitor"
-	"github.com/novatui/novatui/internal/view/snapshotview"
+	"github.com/novatui/novatui/app/backend/snapshotview"
+	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/monitor"
 	"github.com/novatui/novatui/ui/overlay"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/novatui/novatui/ui/text"
+	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/theme"
 )
 

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/internal/majority"
+	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/logtail"
-	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 )
 

@@ -4,7 +4,7 @@ import (
 	"math"
 	"strings"
 
-	"github.com/novatui/novatui/ui/text"
+	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/theme"
 )
 

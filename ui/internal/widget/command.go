@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/zone"
-	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 )
 

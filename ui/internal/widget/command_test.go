@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/novatui/novatui/ui/text"
+	"github.com/novatui/novatui/internal/text"
 )
 
 func TestLongPathsCanBePastedFromANarrowScreen(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/novatui/novatui/ui/text"
+	"github.com/novatui/novatui/internal/text"
 )
 
 var arrows = strings.NewReplacer("up", "↑", "down", "↓", "left", "←", "right", "→")

@@ -2,9 +2,9 @@ package widget
 
 import (
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
-	"github.com/novatui/novatui/ui/text"
 	"github.com/novatui/novatui/ui/theme"
 )
 

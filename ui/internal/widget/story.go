@@ -3,7 +3,7 @@ package widget
 import (
 	"strings"
 
-	"github.com/novatui/novatui/ui/text"
+	"github.com/novatui/novatui/internal/text"
 )
 
 // Story returns a drill's incident channel in lines of at most w cells.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
-	"github.com/novatui/novatui/ui/text"
+	"github.com/novatui/novatui/internal/text"
 )
 
 // TestMarksSurviveCutting: wherever a line is cut, every visible cell of a zone leads to it, and no mark is left over.

@@ -12,7 +12,7 @@ import (
 	_ "time/tzdata"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/ui/text"
+	"github.com/novatui/novatui/internal/text"
 )
 
 var zones = strings.Fields(`UTC Europe/Moscow Europe/Berlin Europe/Dublin America/New_York America/Chicago America/Havana America/Santiago

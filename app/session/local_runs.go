@@ -1,0 +1,193 @@
+package session
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/remote/inventory"
+	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/report"
+)
+
+// localRuns reads the runs of a cluster that this machine has stored. It needs no connection.
+type localRuns struct {
+	dirs    StateDir
+	cluster inventory.Cluster
+}
+
+func (s *Session) localRuns() localRuns { return localRuns{s.Dirs, s.cluster} }
+
+// Ours refuses a plan or a run of another cluster than the one that the
+// cluster file describes. The name alone does not decide: labs come and go under
+// one name, and what a plan says of their nodes' folders is true of one only. Machines that the
+// plan takes for gone may have left the file since.
+func (s *Session) Ours(plan engine.Plan) error { return checkOurs(s.cluster, plan) }
+
+// Load reads a run of this machine.
+func (s *Session) Load(id string) (engine.Plan, engine.State, error) { return s.Dirs.loadRun(id) }
+
+// Resumable lists the runs of this cluster that are under way on this machine or can be resumed, newest first.
+func (s *Session) Resumable() []engine.RunInfo {
+	return s.localRuns().keepOurs(listUnfinished(s.Dirs.Runs()), func(r engine.RunInfo) bool { return r.Resumable || r.Active })
+}
+
+// Unreported reports whether a run of this machine ended well and has no report:
+// the program died between the last proof and the report, and nobody was told.
+func (s *Session) Unreported(id string) bool {
+	_, state, err := s.Dirs.loadRun(id)
+	if err != nil || state.Outcome != engine.OutcomeDone || engine.CheckUndone(s.Dirs.Runs(), id) != nil {
+		return false
+	}
+	_, err = report.Stored(filepath.Join(s.Dirs.Runs(), id), state.Ended)
+	return errors.Is(err, fs.ErrNotExist)
+}
+
+// LastUnreported is the newest run of this cluster, when it is one that nobody was told
+// the end of.
+func (s *Session) LastUnreported() []engine.RunInfo {
+	all, _ := engine.Runs(s.Dirs.Runs())
+	runs := s.localRuns().keepOurs(all, func(engine.RunInfo) bool { return true })
+	if len(runs) == 0 || runs[0].Active || !s.Unreported(runs[0].ID) {
+		return nil
+	}
+	return runs[:1]
+}
+
+func checkOurs(c inventory.Cluster, plan engine.Plan) error {
+	hint := msg.M("usage.hint.other-cluster")
+	foreign := func(id string, pairs ...any) error {
+		return msg.WithHint(fmt.Errorf("%w: %w", engine.ErrPlanStale, msg.Error{Msg: msg.M(id, pairs...)}), hint)
+	}
+	if plan.Cluster != c.Name {
+		return foreign("usage.other-cluster", "plan", plan.Cluster, "cluster", c.Name)
+	}
+	opened, err := workflows.Open(plan)
+	if err != nil {
+		return err //nolint:wrapcheck // it names what cannot be read
+	}
+	for _, n := range opened.Before.Facts.Nodes {
+		at := slices.IndexFunc(c.Nodes, func(m remote.Node) bool { return m.Name == n.Node })
+		switch {
+		case slices.Contains(opened.Gone(), n.Node):
+		case at < 0 && c.Path != "": // as after the removal of a machine that is back
+			hint = msg.M("usage.hint.unlisted", "path", c.Path)
+			return foreign("usage.unlisted", "node", n.Node, "path", c.Path)
+		case at < 0 || c.Nodes[at].Root != n.Root:
+			return foreign("usage.same-name", "cluster", c.Name, "node", n.Node)
+		}
+	}
+	if nodes := opened.Before.Facts.Nodes; c.Environment == "lab" && isLabReplaced(nodes) {
+		return foreign("usage.same-name", "cluster", c.Name, "node", nodes[0].Node)
+	}
+	return nil
+}
+
+// isLabReplaced reports whether another lab has been created in the directories of these nodes. Machine IDs decide,
+// because a restore changes the cluster ID. A fault can reinstall a node, so one that is still the same is enough.
+func isLabReplaced(nodes []etcdops.NodeFacts) (replaced bool) {
+	for _, n := range nodes {
+		if n.Root == "" || n.Host.MachineID == "" {
+			continue
+		}
+		id, err := os.ReadFile(filepath.Join(n.Root, "etc", "machine-id"))
+		if err != nil || strings.TrimSpace(string(id)) == n.Host.MachineID {
+			return false
+		}
+		replaced = true
+	}
+	return replaced
+}
+
+func (d StateDir) loadRun(id string) (engine.Plan, engine.State, error) {
+	plan, events, err := engine.LoadRun(d.Runs(), id)
+	if err != nil {
+		return plan, engine.State{}, fmt.Errorf("reading run %s: %w", id, err)
+	}
+	return plan, engine.Replay(events), nil
+}
+
+// Undoable reads a run and says, before anything is connected to, why it cannot
+// be taken back.
+func (d StateDir) Undoable(id string) (engine.Plan, engine.State, error) {
+	stored, state, err := d.loadRun(id)
+	if err != nil {
+		return stored, state, err
+	}
+	if h, held := (engine.LocalLease{Dir: d.Runs()}).Holder(stored.Cluster); held && h.Run == id {
+		return stored, state, &engine.LockedError{Holder: h}
+	}
+	if err := engine.CheckUndone(d.Runs(), id); err != nil {
+		return stored, state, err //nolint:wrapcheck // it speaks for itself
+	}
+	return stored, state, engine.CanUndo(stored, state) //nolint:wrapcheck // as above
+}
+
+// listUnfinished returns at least the runs that have not ended well, newest first, with their rollbacks noted. A folder
+// that cannot be read as a run is not among them; `novatui history` names it.
+func listUnfinished(dir string) []engine.RunInfo {
+	return engine.SelectRuns(dir, func(id string, last engine.Event) bool {
+		return last.Type != engine.RunDone || isOf(id, etcdops.ProcedureRollback)
+	})
+}
+
+// keepOurs returns the wanted runs that belong to this cluster.
+func (l localRuns) keepOurs(runs []engine.RunInfo, wanted func(engine.RunInfo) bool) []engine.RunInfo {
+	return slices.DeleteFunc(runs, func(r engine.RunInfo) bool {
+		if !wanted(r) {
+			return true
+		}
+		plan, _, err := l.dirs.loadRun(r.ID)
+		return err != nil || checkOurs(l.cluster, plan) != nil
+	})
+}
+
+// loadAttempts returns the wanted runs that belong to this cluster, with their plans.
+func (l localRuns) loadAttempts(runs []engine.RunInfo, wanted func(engine.RunInfo) bool) (attempts []workflows.Attempt) {
+	for _, run := range runs {
+		if !wanted(run) {
+			continue
+		}
+		plan, state, err := l.dirs.loadRun(run.ID)
+		opened, openErr := workflows.Open(plan)
+		if err == nil && openErr == nil && checkOurs(l.cluster, plan) == nil {
+			attempts = append(attempts, workflows.Attempt{Plan: opened, State: state})
+		}
+	}
+	return attempts
+}
+
+// listRecentAttempts returns the runs that have ended since a time, newest first. If all of them ended well, there is
+// no failure to learn from, and it returns none.
+func (l localRuns) listRecentAttempts(since time.Time) []workflows.Attempt {
+	isRecent := func(_ string, last engine.Event) bool { return !last.Time.Before(since) }
+	hasFailed := func(id string, last engine.Event) bool { return isRecent(id, last) && last.Type != engine.RunDone }
+	if len(engine.SelectRuns(l.dirs.Runs(), hasFailed)) == 0 {
+		return nil
+	}
+	return l.loadAttempts(engine.SelectRuns(l.dirs.Runs(), isRecent), func(r engine.RunInfo) bool { return !r.Active && !r.Ended.Before(since) })
+}
+
+// listFailedSources returns the sources that etcd found corrupt in the runs.
+func (l localRuns) listFailedSources() (failed []etcdops.FailedSource) {
+	hasFailed := func(r engine.RunInfo) bool { return r.Outcome != engine.OutcomeDone && !r.Active }
+	for _, a := range l.loadAttempts(listUnfinished(l.dirs.Runs()), hasFailed) {
+		failed = append(failed, a.Plan.FailedSources(a.State)...)
+	}
+	return failed
+}
+
+// Advise is workflows.Advise with this machine's recent runs on the cluster. It adds the potential loss, and the
+// warnings of scheduled backups.
+func (s *Session) Advise(f etcdops.Facts, v etcdops.Verdict) (etcdops.Verdict, []workflows.Assessed) {
+	return s.readLocal(f, v).Advise(f, v)
+}

@@ -1,0 +1,140 @@
+package planecheck
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/controlplane/action"
+	"github.com/novatui/novatui/internal/sideeffect"
+	"github.com/novatui/novatui/remote"
+)
+
+// act adds actions to a finding's fix.
+func (f *Finding) act(actions ...action.Action) *Finding {
+	f.Actions = append(f.Actions, actions...)
+	return f
+}
+
+// declare gives the finding's last change of a file side effects.
+func (f *Finding) declare(effects ...sideeffect.Effect) {
+	for i, a := range slices.Backward(f.Actions) {
+		if a.ChangesFile() {
+			f.Actions[i].SideEffects = append(a.SideEffects, effects...)
+			return
+		}
+	}
+}
+
+// advise adds lines that only a person runs. The fix is then theirs as a whole, with the actions that it has so far.
+func (f *Finding) advise(lines ...string) *Finding {
+	f.byHand = append(f.byHand, lines...)
+	return f
+}
+
+// ReplaceFix withdraws the finding's commands and actions, and gives it other advice.
+func (f *Finding) ReplaceFix(do ...msg.Msg) { f.Commands, f.Actions, f.Do = nil, nil, do }
+
+// renderCommands gives each finding the commands that its actions stand for.
+func (n *node) renderCommands() {
+	for i := range n.findings {
+		f := &n.findings[i]
+		f.Actions = n.stopOldPods(f.Actions)
+		var lines []string
+		needsPlan := false
+		for _, a := range f.Actions {
+			own := a.FormatLines(n.backupOfFile(a.Path))
+			// A line to paste would not say what it undoes.
+			lines, needsPlan = append(lines, own...), needsPlan || own == nil || len(a.SideEffects) > 0
+		}
+		if needsPlan {
+			f.Commands = FormatPlanCommand(n.Name)
+			continue
+		}
+		for _, line := range append(lines, f.byHand...) {
+			f.Commands = append(f.Commands, etcdops.FixCommand{Node: n.Name, Line: line})
+		}
+		if len(f.byHand) > 0 {
+			f.Actions = nil
+		}
+	}
+}
+
+// stopOldPods adds, after the edit of a manifest, the stop of the container that still runs from the old one. A kubelet
+// that has not reached an API server since its start never ends that pod, so the new one would find its ports taken.
+func (n *node) stopOldPods(actions []action.Action) []action.Action {
+	for _, name := range controlplane.StaticPods() {
+		m, _ := n.Manifest(name)
+		process, _ := n.Component(name)
+		isRunning := process.Running || name == controlplane.Etcd && len(n.host.Running) > 0
+		at := slices.IndexFunc(actions, func(a action.Action) bool { return a.Kind == action.Edit && a.Path == m.Path })
+		// The kubelet has kept the pod of an invalid manifest, and that may be the right one.
+		if at >= 0 && isRunning && m.Error == "" {
+			actions = slices.Insert(actions, at+1, restartPods(name))
+		}
+	}
+	return actions
+}
+
+// FormatPlanCommand returns the command that plans the actions on a node.
+func FormatPlanCommand(node string) []etcdops.FixCommand {
+	return []etcdops.FixCommand{{Line: "novatui plan " + string(etcdops.ProcedureFixCause) + " --node " + remote.Quote(node)}}
+}
+
+// backupOf returns the name under which a command keeps the old version of a file or directory.
+func (n *node) backupOf(file string) string {
+	return file + ".novatui-" + n.cluster.facts.CollectedAt.UTC().Format("20060102-150405")
+}
+
+// backupOfFile is backupOf, but outside the manifest directory.
+func (n *node) backupOfFile(file string) string {
+	if slices.ContainsFunc(n.Manifests, func(m controlplane.Manifest) bool { return m.Path == file }) {
+		file = n.path("/etc/kubernetes/" + path.Base(file))
+	}
+	return n.backupOf(file)
+}
+
+func editFile(file, script, from, to string) action.Action {
+	return action.Action{Kind: action.Edit, Path: file, Script: script, Old: from, New: to}
+}
+
+func startUnit(u controlplane.Unit) action.Action {
+	return action.Action{Kind: action.StartUnit, Name: strings.TrimSuffix(u.Name, ".service"), UnitFile: u.File}
+}
+
+// reportStopped reports a stopped unit below the static pods.
+func (n *node) reportStopped(layer etcdops.Layer, id, words string, u controlplane.Unit) {
+	start := startUnit(u)
+	if start.Unmasks() {
+		words = "unit-masked"
+	}
+	n.reportSupervisor(layer, id, words, "unit", start.Name).citeWords("unit", describeUnit(u)).act(start)
+}
+
+func restartPods(names ...string) action.Action {
+	return action.Action{Kind: action.RestartPod, Name: strings.Join(names, "|")}
+}
+
+var (
+	// restartKubelet follows the edit of a manifest too: a kubelet without an API server waits forever for the old pod's end.
+	restartKubelet    = action.Action{Kind: action.RestartUnit, Name: kubelet}
+	restartContainerd = action.Action{Kind: action.RestartUnit, Name: "containerd"}
+)
+
+// reload returns the actions after which the readers of a file use its new content. etcd reads its credentials for each
+// connection, and kubectl at each call.
+func (n *node) reload(readers []string) []action.Action {
+	var actions []action.Action
+	for _, name := range allComponents {
+		if process, _ := n.Component(name); slices.Contains(readers, name) && process.Running {
+			actions = append(actions, restartPods(name))
+		}
+	}
+	if slices.ContainsFunc(readers, func(r string) bool { return r != controlplane.Kubectl }) {
+		actions = append(actions, restartKubelet)
+	}
+	return actions
+}

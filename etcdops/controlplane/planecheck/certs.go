@@ -1,0 +1,189 @@
+package planecheck
+
+import (
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/remote"
+)
+
+// renewable lists kubeadm's certificates outside etcd: the file, and the component that must restart to read a new one.
+// `kubeadm certs renew` names each like its file without ".crt".
+var renewable = []struct{ file, reader string }{
+	{"pki/apiserver.crt", controlplane.APIServer},
+	{"pki/apiserver-etcd-client.crt", controlplane.APIServer},
+	{"pki/apiserver-kubelet-client.crt", controlplane.APIServer},
+	{frontProxyClient, controlplane.APIServer},
+	{"kubernetes/controller-manager.conf", controlplane.ControllerManager},
+	{"kubernetes/scheduler.conf", controlplane.Scheduler},
+	{adminConfig, ""},
+	{superAdmin, ""},
+}
+
+// The ends of the paths of some certificates.
+const (
+	clusterCA        = "pki/ca.crt"
+	frontProxyCA     = "pki/front-proxy-ca.crt"
+	frontProxyClient = "pki/front-proxy-client.crt"
+	adminConfig      = "kubernetes/admin.conf"
+	homeConfig       = ".kube/config"
+	kubeletConfig    = "kubernetes/kubelet.conf"
+	kubeletRotated   = "kubelet-client-current.pem"
+	// superAdmin is renewed with the others, but nothing fails while it alone has expired.
+	superAdmin = "kubernetes/super-admin.conf"
+)
+
+// findExpired returns the certificate in a file, if it has expired.
+func (n *node) findExpired(file string) (controlplane.Cert, bool) {
+	c, ok := n.Cert(file)
+	return c, ok && n.cluster.facts.Expired(n.host, etcdops.CertFacts{NotAfter: c.NotAfter})
+}
+
+func (f *Finding) citeCert(c controlplane.Cert) *Finding {
+	return f.citeWords("certs", msg.M("evidence.expired", "path", c.Path, "time", c.NotAfter.Format(time.RFC3339)))
+}
+
+// hasKubeadmCerts reports whether the node's control plane uses certificates in kubeadm's layout.
+func (n *node) hasKubeadmCerts() bool {
+	_, ok := n.Cert(clusterCA)
+	return ok && n.probed && n.runsStaticPods() && !n.cluster.operated()
+}
+
+func (n *node) findExpiredCA() (controlplane.Cert, bool) {
+	if ca, expired := n.findExpired(clusterCA); expired {
+		return ca, true
+	}
+	return n.findExpired(frontProxyCA)
+}
+
+// certCheck evaluates the expiry of the certificates.
+type certCheck struct{ *node }
+
+func (n certCheck) checkCerts() {
+	if !n.hasKubeadmCerts() {
+		return
+	}
+	n.layers[etcdops.LayerCertificates] = etcdops.ClaimUnknown
+	if slices.Contains(n.cluster.invariants.Verified, n.Name) {
+		n.layers[etcdops.LayerCertificates] = etcdops.ClaimWorking
+	}
+	first := len(n.findings)
+	if ca, expired := n.findExpiredCA(); expired {
+		n.report(etcdops.LayerCertificates, "kube-cert-expired", "ca-expired", "path", ca.Path).citeCert(ca).Stops = allComponents
+	} else {
+		n.checkLeafCerts()
+		n.checkKubeletCert()
+	}
+	for i := first; i < len(n.findings); i++ {
+		n.findings[i].Renewable = true
+	}
+}
+
+// explainNoSigner returns why kubeadm cannot renew the named certificates on the node, with the steps to take; zero if it can.
+func (n *node) explainNoSigner(names ...string) msg.Msg {
+	external := func(key string) msg.Msg {
+		return msg.M("kubecerts.external-ca", "node", n.Name, "key", n.path(pkiDir+"/"+key))
+	}
+	proxy := kubeadmName(frontProxyClient)
+	switch {
+	case !n.HasCAKey && slices.ContainsFunc(names, func(name string) bool { return name != proxy }):
+		return external("ca.key")
+	case !n.HasFrontProxyKey && slices.Contains(names, proxy):
+		return external("front-proxy-ca.key")
+	case n.host.Host.Kubeadm == "" && len(names) > 0:
+		return msg.M("kubecerts.no-kubeadm", "node", n.Name)
+	}
+	return msg.Msg{}
+}
+
+// kubeadmName returns the name of a file's certificate in `kubeadm certs renew`.
+func kubeadmName(file string) string { return strings.TrimSuffix(path.Base(file), ".crt") }
+
+func (n certCheck) checkLeafCerts() {
+	var expired []controlplane.Cert
+	var names, readers, stopped []string
+	for _, r := range renewable {
+		if c, ok := n.findExpired(r.file); ok && (r.file != superAdmin || len(expired) > 0) {
+			expired, names = append(expired, c), append(names, kubeadmName(r.file))
+			if r.reader != "" && !slices.Contains(readers, r.reader) {
+				readers = append(readers, r.reader)
+			}
+			// The API server serves without these two, so they explain no crash.
+			if r.reader != "" && r.file != frontProxyClient && kubeadmName(r.file) != kubeletClientLeaf {
+				stopped = append(stopped, r.reader)
+			}
+		}
+	}
+	if len(expired) == 0 {
+		return
+	}
+	f := n.report(etcdops.LayerCertificates, "kube-cert-expired", "certs-expired", "names", names)
+	for _, c := range expired {
+		f.citeCert(c)
+	}
+	f.Stops = stopped
+	if steps := n.explainNoSigner(names...); !steps.Zero() {
+		f.Do = []msg.Msg{steps}
+		return
+	}
+	dir := n.path("/etc/kubernetes")
+	f.advise("cp -a " + remote.Quote(dir) + " " + remote.Quote(n.backupOf(dir)))
+	// Without a kubeconfig kubeadm does not wait for an API server that is down. It takes all names from the old certificate.
+	f.advise("for c in " + strings.Join(names, " ") + `; do kubeadm certs renew "$c" --kubeconfig /dev/null; done`)
+	if line, stale := n.refreshHomeCopy(); stale {
+		f.advise(line)
+	}
+	if len(readers) > 0 {
+		f.advise(restartPods(readers...).FormatLines("")...).advise(restartKubelet.FormatLines("")...)
+	}
+}
+
+// kubeletCertFile returns the file with the kubelet's client certificate: its kubeconfig if that embeds one, or else the
+// file that it rotates.
+func (n *node) kubeletCertFile() string {
+	if config, joined := n.Cert(kubeletConfig); joined && config.NotAfter.IsZero() {
+		return kubeletRotated
+	}
+	return kubeletConfig
+}
+
+func (n *node) kubeletCertExpired() bool {
+	_, expired := n.findExpired(n.kubeletCertFile())
+	return expired && !n.cluster.operated()
+}
+
+// plainURL matches a URL that is safe to put into a sed script.
+var plainURL = regexp.MustCompile(`^https?://[\w.:\[\]-]+$`)
+
+// checkKubeletCert gives the kubelet a bootstrap kubeconfig, with which it starts and requests a new certificate itself.
+func (n certCheck) checkKubeletCert() {
+	c, expired := n.findExpired(n.kubeletCertFile())
+	if !expired {
+		return
+	}
+	report := n.report
+	if n.Kubelet.Down() {
+		report = n.reportSupervisor
+	}
+	f := report(etcdops.LayerCertificates, "kubelet-cert-expired", "kubelet-cert").citeCert(c).
+		citeLog("kubelet", grep(n.Details.KubeletLog, "expired", "bootstrap kubeconfig"))
+	if steps := n.explainNoSigner(kubelet); !steps.Zero() {
+		f.Do = append(f.Do, steps)
+		return
+	}
+	config, _ := n.Cert(kubeletConfig)
+	if !strings.HasPrefix(c.Subject, "system:node:") || !plainURL.MatchString(config.Server) {
+		f.Do = append(f.Do, msg.M("plane.no-ca-key"))
+		return
+	}
+	// Without a configuration kubeadm asks the internet for the newest version of Kubernetes.
+	f.advise("(umask 077; kubeadm config print init-defaults | kubeadm kubeconfig user --config /dev/stdin --org system:nodes --client-name " + remote.Quote(c.Subject) + " --validity-period 24h | sed " +
+		remote.Quote("s#server: .*#server: "+config.Server+"#") + " > " + remote.Quote(n.path("/etc/kubernetes/bootstrap-kubelet.conf")) + ")").
+		advise(restartKubelet.FormatLines("")...)
+}

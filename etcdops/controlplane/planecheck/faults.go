@@ -1,0 +1,243 @@
+package planecheck
+
+import (
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/controlplane/invariant"
+	"github.com/novatui/novatui/remote"
+)
+
+// faultIDs are the causes that the kinds of violation are reported as.
+var faultIDs = map[invariant.Kind]string{
+	invariant.Missing: "file-missing", invariant.Unmounted: "file-missing",
+	invariant.Empty: "file-invalid", invariant.Directory: "file-invalid", invariant.WrongContent: "file-invalid",
+	invariant.DataElsewhere:  "data-dir-wrong",
+	invariant.ForeignAddress: "endpoint-wrong", invariant.NoListener: "endpoint-wrong", invariant.ForeignAdvertised: "endpoint-wrong",
+	invariant.ProbeDenied: "probe-denied",
+	invariant.KeyMismatch: "credential-wrong", invariant.Untrusted: "credential-wrong", invariant.WrongUsage: "credential-wrong",
+	invariant.WrongName: "credential-wrong", invariant.WrongUser: "credential-wrong", invariant.WrongFile: "credential-wrong",
+	invariant.NotCA: "credential-wrong",
+}
+
+// listFaults returns the faults on the node.
+func (n *node) listFaults() []invariant.Fault {
+	return slices.DeleteFunc(slices.Clone(n.cluster.invariants.Faults), func(f invariant.Fault) bool { return f.Node != n.Name })
+}
+
+// faultCheck turns the violated invariants into findings.
+type faultCheck struct{ *node }
+
+// checkFaults reports the files and settings that violate an invariant.
+func (n faultCheck) checkFaults() {
+	for _, fault := range n.listFaults() {
+		// A misspelt flag leaves its setting at the default, which then disagrees with the others.
+		followsTypo := fault.Setting != "" && slices.ContainsFunc(n.findings, func(f Finding) bool {
+			return f.ID == "unknown-flag" && slices.Equal(f.Stops, fault.Readers)
+		})
+		if !followsTypo && !blamesEtcdServers(fault) {
+			n.reportFault(fault)
+		}
+	}
+}
+
+// NotMounted is the cause, in the verdict on etcd, for a static pod that does not mount its data.
+const NotMounted = "data-dir-not-mounted"
+
+// adoptUnmountedData makes that cause a finding of the manifest, so that the layers above it are explained by it.
+func (n manifestCheck) adoptUnmountedData() {
+	for _, c := range n.cluster.verdict.CausesOn(n.Name) {
+		if c.ID == NotMounted {
+			f := Finding{Cause: c, Layer: etcdops.LayerManifest, Stops: []string{controlplane.Etcd}, HidesData: true, BlocksEtcd: true}
+			n.layers[f.Layer], n.findings = etcdops.ClaimFailing, append(n.findings, f)
+		}
+	}
+}
+
+// blamesEtcdServers reports whether a fault is left to checkEtcdServers, which knows where etcd is.
+func blamesEtcdServers(f invariant.Fault) bool {
+	return f.Setting == "--etcd-servers" && f.Kind == invariant.NoListener
+}
+
+func findLayer(f invariant.Fault) etcdops.Layer {
+	switch {
+	case f.Reference.Holds != "" && f.Reference.Holds != controlplane.ContentOther:
+		return etcdops.LayerCertificates
+	case slices.Contains(f.Readers, controlplane.Kubelet):
+		return etcdops.LayerKubelet
+	}
+	return etcdops.LayerManifest
+}
+
+// describeSuspect names a file or a setting, with its node if that is another one.
+func (n faultCheck) describeSuspect(s invariant.Suspect) msg.Msg {
+	elsewhere := ""
+	if s.Node != n.Name {
+		elsewhere = s.Node
+	}
+	return msg.M("plane.fault.suspect", "setting", s.Setting, "path", s.Path, "node", elsewhere)
+}
+
+func (n faultCheck) reportFault(fault invariant.Fault) {
+	words := "fault." + string(fault.Kind)
+	if fault.Kind == invariant.Untrusted && fault.Value != fault.Path || fault.Kind == invariant.WrongName && fault.Reference.Holds != controlplane.ContentCertificate {
+		words += "-verifier"
+	}
+	name := fault.Path
+	if fault.Setting != "" {
+		name = fault.Setting
+	}
+	args := []any{
+		"name", name, "subject", n.describeSuspect(fault.Suspect), "value", fault.Value, "readers", fault.Readers,
+		"other", n.describeSuspect(fault.Other), "paired", fault.Other.Path != "",
+	}
+	report := n.report
+	if n.Kubelet.Down() && slices.Contains(fault.Readers, controlplane.Kubelet) {
+		report = n.reportSupervisor
+	}
+	f := report(findLayer(fault), faultIDs[fault.Kind], words, args...)
+	if !fault.NonFatal {
+		n.stop(f, fault.Readers...)
+	}
+	f.Reissued = n.issuer().isRenewable(fault)
+	f.Renewable = f.Reissued
+	if fault.Kind == invariant.DataElsewhere {
+		f.HidesData, f.BlocksEtcd, f.DoNot = true, true, []msg.Msg{msg.M("plane.fault.data.dont")}
+	}
+	if fault.Kind == invariant.DataElsewhere || fault.Kind == invariant.ForeignAdvertised {
+		f.Confidence = etcdops.Likely
+	}
+	f.citeFault(fault)
+	if fault.Kind == invariant.WrongFile && n.layers[etcdops.LayerCertificates] == etcdops.ClaimWorking {
+		n.layers[etcdops.LayerCertificates] = etcdops.ClaimUnknown // The right file was compared with nothing.
+	}
+	n.adviseOnFault(f, fault)
+}
+
+func (f *Finding) citeFault(fault invariant.Fault) {
+	if r := fault.Reference; r.Setting.Name != "" {
+		f.citeWords("config", msg.M("evidence.names", "flag", r.Setting.Name, "file", r.Setting.File, "line", r.Setting.Line, "path", r.Path))
+	}
+	if fault.CopyOf != "" {
+		f.citeWords("files", msg.M("evidence.same-content", "path", fault.Path, "other", fault.CopyOf))
+	}
+	source := "files"
+	if fault.Setting != "" {
+		source = "config"
+	}
+	for _, text := range fault.Evidence[:min(len(fault.Evidence), 3)] {
+		f.citeWords(source, text)
+	}
+}
+
+// adviseOnFault says how to put a file or a setting right.
+func (n faultCheck) adviseOnFault(f *Finding, fault invariant.Fault) {
+	setting := fault.Reference.Setting
+	if fault.Setting != "" {
+		setting = controlplane.Setting{File: fault.Path, Name: fault.Setting}
+	}
+	if d, differs := n.findDifference(setting); differs {
+		f.citeWords("peers", d.Describe())
+		f.Do = append(f.Do, msg.M("plane.fault.do.like-peers", "setting", d.Setting, "path", d.Path, "peer", d.Peer, "value", d.PeerValue, "own", n.sources().namesPeer(d)))
+		if !f.HidesData {
+			n.sources().fixLikePeer(f, d)
+		}
+		return
+	}
+	if c := fault.Correction; c.New != "" && !n.sources().worksOnPeer(fault) && len(f.act(n.sources().setValue(c)...).Actions) > 0 {
+		f.Do = append(f.Do, msg.M("plane.fault.do.set", "setting", c.Setting, "path", c.File, "value", c.New))
+		return
+	}
+	if fault.Setting != "" || fault.Kind == invariant.NoListener {
+		f.Do = append(f.Do, msg.M("plane.fault.do.edit", "subject", n.describeSuspect(fault.Suspect)))
+		if fault.Setting == "" && !n.etcdMustStayDown() {
+			f.act(n.sources().correctServer(fault)...)
+		}
+		return
+	}
+	n.adviseOnFile(f, fault)
+	if f.Renewable || n.etcdMustStayDown() {
+		return
+	}
+	if len(f.act(n.sources().issueKubeconfig(fault)...).act(n.sources().issueKubeletCert(fault)...).Actions) == 0 {
+		f.act(n.sources().copyFile(fault)...)
+	}
+}
+
+// adviseOnFile says where the right content of a file comes from.
+func (n faultCheck) adviseOnFile(f *Finding, fault invariant.Fault) {
+	setting := fault.Reference.Setting
+	// The blame may be wrong, and the file the only copy of a key.
+	if file, _ := n.File(fault.Path); file.State == controlplane.FilePresent {
+		f.Do = append(f.Do, msg.M("plane.fault.do.keep", "command", "cp -p "+remote.Quote(fault.Path)+" "+remote.Quote(n.backupOf(fault.Path))))
+	}
+	switch source, issue := n.findIntactCopy(fault.Path), n.sources().issueKubeconfig(fault); {
+	case len(issue) > 0:
+		f.Do = append(f.Do, msg.M("plane.fault.do.regenerate", "path", fault.Path, "command", remote.Command{Argv: append([]string{"kubeadm"}, issue[0].Args...)}.Line()))
+	case fault.Kind == invariant.Missing && setting.Name != "" && source == "":
+		f.Do = append(f.Do, msg.M("plane.fault.do.restore-or-edit", "path", fault.Path, "setting", setting.Name, "file", setting.File))
+	case source != "" && (invariant.IsShared(fault.Reference) || fault.Reference.Holds == controlplane.ContentOther):
+		f.Do = append(f.Do, msg.M("plane.fault.do.copy", "path", fault.Path, "peer", source))
+	default:
+		f.Do = append(f.Do, msg.M("plane.fault.do.restore", "path", fault.Path))
+	}
+	if invariant.IsShared(fault.Reference) {
+		f.DoNot = append(f.DoNot, msg.M("plane.fault.dont.create"))
+	}
+	if readers := slices.DeleteFunc(slices.Clone(fault.Readers), func(r string) bool { return r == controlplane.Kubectl }); len(readers) > 0 && !n.etcdMustStayDown() {
+		f.Do = append(f.Do, msg.M("plane.fault.do.retry"))
+	}
+}
+
+func (n *node) findDifference(s controlplane.Setting) (etcdops.Difference, bool) {
+	differences := n.cluster.invariants.Differences[n.Name]
+	at := slices.IndexFunc(differences, func(d etcdops.Difference) bool { return d.Path == s.File && d.Setting == s.Name })
+	if at < 0 {
+		return etcdops.Difference{}, false
+	}
+	return differences[at], true
+}
+
+// findIntactCopy returns another node that has the file, and no fault in it.
+func (n faultCheck) findIntactCopy(file string) string {
+	file = strings.TrimPrefix(file, n.host.Root)
+	for _, other := range n.cluster.nodes {
+		there, _ := other.File(other.path(file))
+		if other != n.node && there.State == controlplane.FilePresent && !other.isBlamed(there.Path) {
+			return other.Name
+		}
+	}
+	return ""
+}
+
+// findLastChange returns the newest change among the files that configure the node.
+func (n *node) findLastChange() etcdops.FileChange {
+	references := n.References()
+	var last etcdops.FileChange
+	for _, f := range n.Files {
+		named := slices.ContainsFunc(references, func(r controlplane.Reference) bool { return r.Path == f.Path })
+		// The kubelet rotates its certificate, and nothing reads a credential that nothing names.
+		if path.Base(f.Path) == kubeletRotated || f.Credentials != nil && !named || f.State == controlplane.FileDirectory {
+			continue
+		}
+		if f.Changed.After(last.Time) {
+			last = etcdops.FileChange{Path: f.Path, Time: f.Changed}
+			if f.State == controlplane.FileMissing { // The time is that of its directory.
+				last.Path = path.Dir(f.Path) + "/"
+			}
+		}
+	}
+	if !last.Time.IsZero() {
+		last.Time = last.Time.Add(-n.measureSkew()).Round(time.Second)
+	}
+	return last
+}
+
+func (n *node) measureSkew() time.Duration {
+	return time.Duration(n.host.Host.SkewMillis) * time.Millisecond
+}

@@ -1,0 +1,138 @@
+package planecheck
+
+import (
+	"path"
+	"regexp"
+	"slices"
+
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/controlplane/action"
+	"github.com/novatui/novatui/etcdops/controlplane/invariant"
+	"github.com/novatui/novatui/etcdops/logs/logsource"
+)
+
+const manifestDir = "/etc/kubernetes/manifests"
+
+// kubeletCheck evaluates the kubelet.
+type kubeletCheck struct{ *node }
+
+var allComponents = []string{controlplane.APIServer, controlplane.ControllerManager, controlplane.Scheduler}
+
+func describeUnit(u controlplane.Unit) msg.Msg {
+	return msg.M("evidence.unit", "name", u.Name, "active", u.Active, "sub", u.Sub, "file", u.File, "restarts", u.Restarts)
+}
+
+// reportSupervisor reports a fault that keeps every static pod of the node from being started.
+func (n *node) reportSupervisor(layer etcdops.Layer, id, words string, args ...any) *Finding {
+	f := n.report(layer, id, words, args...)
+	f.BlocksEtcd = n.etcdIsPod()
+	f.Stops = allComponents
+	if n.etcdMustStayDown() {
+		manifest := n.path(n.host.Platform.Traits().Manifest(controlplane.Etcd))
+		f.Do = append(f.Do, msg.M("plane.keep-etcd-down"))
+		if len(n.findings) == 1 {
+			f.act(action.Action{Kind: action.Move, Path: manifest, Target: n.path("/etc/kubernetes/" + path.Base(manifest))})
+		}
+	}
+	return f
+}
+
+// etcdMustStayDown reports whether a kubelet that comes back would start an etcd that does harm: without its data
+// it can found a new, empty cluster, and beside such a cluster it can lose the only good data.
+func (n *node) etcdMustStayDown() bool {
+	_, inPlace := n.Manifest(controlplane.Etcd)
+	if !inPlace || !n.etcdIsPod() || len(n.host.Running) > 0 {
+		return false
+	}
+	v := n.cluster.verdict
+	member, _ := v.MemberOn(n.Name)
+	return member.LogGone || slices.Contains(n.cluster.keepDown, n.Name) || v.State == etcdops.ClusterSplit || v.State == etcdops.ClusterReplaced
+}
+
+var unknownFlag = regexp.MustCompile(`(?:unknown flag: -|flag provided but not defined: )-([\w.-]+)`)
+
+// findUnknownFlag returns the flag that a program rejected, with the line that says so.
+func findUnknownFlag(log []controlplane.LogLine) (flag, line string) {
+	for _, l := range slices.Backward(log) {
+		if found := unknownFlag.FindStringSubmatch(l.Text); found != nil {
+			return found[1], l.Text
+		}
+	}
+	return "", ""
+}
+
+func (n kubeletCheck) checkKubelet() {
+	const layer = etcdops.LayerKubelet
+	if n.Kubelet.Name == "" {
+		n.layers[layer] = etcdops.ClaimUnknown
+		return
+	}
+	n.layers[layer] = claimOf(n.Kubelet.Up())
+	log := n.Details.KubeletLog
+	swap := recognize(log, logsource.Kubelet, "swap-on")
+	flag, flagLine := findUnknownFlag(log)
+	switch {
+	case n.Kubelet.Up():
+		n.checkStaticPodPath()
+		n.checkSandboxes()
+		n.checkNodeName()
+		n.checkNodeIP()
+	case len(swap) > 0 && len(n.Details.Swap) > 0:
+		f := n.reportSupervisor(layer, "swap-on", "swap", "devices", n.Details.Swap).citeLog("kubelet", swap).act(action.Action{Kind: action.SwapOff})
+		if file := n.path("/etc/fstab"); n.Details.SwapInFstab {
+			f.act(editFile(file, `/^[^#].*[[:space:]]swap[[:space:]]/s/^/#/`, "… swap …", "#… swap …"))
+		}
+		f.act(restartKubelet)
+	case n.Kubelet.Stopped(), n.kubeletFailedOnStop():
+		n.reportStopped(layer, "kubelet-down", "kubelet-stopped", n.Kubelet)
+	case isRemoved(kubelet, flag) && slices.Contains(n.Details.KubeadmFlags, "--"+flag):
+		file := n.path(kubeadmFlags)
+		n.reportSupervisor(layer, "unknown-flag", "flag-removed", "name", kubelet, "flag", flag, "path", file).cite("kubelet", flagLine).
+			act(editFile(file, "s/--"+flag+`=[^ "]* *//`, "--"+flag, ""), restartKubelet)
+	case flag != "":
+		n.reportSupervisor(layer, "unknown-flag", "kubelet-flag", "flag", flag).cite("kubelet", flagLine)
+	case n.layers[etcdops.LayerRuntime] == etcdops.ClaimFailing, n.kubeletCertExpired(), n.hasKubeletFault():
+		// The kubelet exits because of these, which have their own findings.
+	default:
+		n.reportSupervisor(layer, "kubelet-down", "kubelet-failed").citeLog("kubelet", log).citeWords("unit", describeUnit(n.Kubelet)).Symptom = true
+	}
+}
+
+func (n kubeletCheck) hasKubeletFault() bool {
+	return slices.ContainsFunc(n.listFaults(), func(f invariant.Fault) bool {
+		// The kubelet runs on while it cannot reach its server, or is rejected there.
+		return slices.Contains(f.Readers, kubelet) && faultIDs[f.Kind] != "endpoint-wrong" && f.Kind != invariant.Untrusted && f.Kind != invariant.WrongName
+	})
+}
+
+// kubeletFailedOnStop reports whether the unit is failed only because the kubelet did not exit cleanly when it was
+// stopped. systemd restarts one that crashes, and the kubelet logs why it gives up.
+func (n kubeletCheck) kubeletFailedOnStop() bool {
+	return n.Kubelet.Active == "failed" && n.Kubelet.Restarts == 0 && len(grep(n.Details.KubeletLog, "command failed", "panic: ")) == 0
+}
+
+// checkSandboxes reports a static pod that does not run because its sandbox cannot be created.
+func (n kubeletCheck) checkSandboxes() {
+	for _, c := range n.Components {
+		failed := grep(grep(n.Details.KubeletLog, "CreatePodSandbox for pod failed"), `pod="kube-system/`+c.Name+"-")
+		if len(n.findings) == 0 && !c.Running && len(failed) > 0 {
+			n.reportSupervisor(etcdops.LayerRuntime, "runtime-down", "no-sandbox").citeLog("kubelet", failed)
+		}
+	}
+}
+
+// checkStaticPodPath reports a kubelet that runs no API server because it reads another directory.
+func (n kubeletCheck) checkStaticPodPath() {
+	api, wanted := n.Component(controlplane.APIServer)
+	_, inPlace := n.Manifest(controlplane.APIServer)
+	dir := n.path(manifestDir)
+	if !wanted || api.Running || !inPlace || n.KubeletConfig == nil || n.KubeletConfig.StaticPodPath == "" || path.Clean(n.KubeletConfig.StaticPodPath) == dir {
+		return
+	}
+	file := n.path("/var/lib/kubelet/config.yaml")
+	n.reportSupervisor(etcdops.LayerKubelet, "kubelet-down", "static-pod-path", "path", dir).
+		cite("config", file+": staticPodPath: "+n.KubeletConfig.StaticPodPath).
+		act(editFile(file, "s#^staticPodPath:.*#staticPodPath: "+dir+"#", "staticPodPath: "+n.KubeletConfig.StaticPodPath, "staticPodPath: "+dir), restartKubelet)
+}

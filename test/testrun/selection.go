@@ -1,0 +1,85 @@
+package main
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/novatui/novatui/test/testkit/labtest"
+)
+
+// This file says what runs where. A test that it does not name is in the rotation, the release check and the campaigns.
+
+// core are the slow tests that CI runs on every commit, at the ci tier.
+var core = []unit{
+	{dir: "test/kubeadm", test: "TestCampaign/data-gone-1", needsHosts: true},
+	{dir: "test/e2e", test: "TestRestoreWithNovatuiAlone", needsHosts: true},
+	{dir: "test/suite", test: "TestRejoinAndRestoreKilledAtEach"},
+	{dir: "test/suite", test: "TestUnlock"}, // No quick test notices an unlock that needs no --force.
+}
+
+// coreRace are the packages that make race runs, whose job is concurrency. As units, all concurrent packages run under
+// the race detector, except for the tests in withoutRace.
+var coreRace = []string{
+	"remote/ssh", "workflows/engine", "workflows/engine/onnodes", "etcdops", "etcdops/data/etcddb", "app/session", "ui", "remote",
+}
+
+// withoutRace are tests of concurrent packages that parse so much that the race detector would take them past their
+// timeout. TestDiagnoseFrom still reads a log under it.
+var withoutRace = []string{"cmd/novatui TestHealthyLogsHaveNoCause"}
+
+// longest are the packages with which make test begins, so that nothing waits for one of them alone.
+var longest = []string{"cmd/novatui", "test/suite", "etcdops", "remote/ssh", "workflows/engine", "workflows/engine/onnodes", "app/practice/lab", "test/chaos"}
+
+// parts splits the tests whose sample takes more than about five minutes. They choose with labtest.ChooseCases.
+var parts = map[string]int{
+	"e2e TestFaults":                         2,
+	"e2e TestKubeadm":                        2,
+	"e2e TestOpenShift":                      9,
+	"e2e TestOpenShiftUntil417":              2,
+	"e2e TestPodsKilledAgainAndAgain":        5,
+	"e2e TestReboot":                         3,
+	"test/distro TestScenarios":              8,
+	"test/kubeadm TestCampaign":              24,
+	"test/suite TestHandedOverAtEach":        9,
+	"test/suite TestKilledAtEach":            14,
+	"test/suite TestKilledAtEveryBoundary":   3,
+	"test/suite TestKilledInTheMiddle":       4,
+	"test/wizard TestScreensAgreeWithTheLab": 5,
+}
+
+// search is a test that draws its cases from seeds.
+type search struct {
+	// count is the variable that says how many a campaign draws, with its value. from is the one for the first seed.
+	count, from string
+	// limit is for how long the release check draws.
+	limit time.Duration
+	// slice replaces count in the rotation, for a test that has no short list of seeds of its own. A fresh seed would
+	// fail a commit for a bug that is older.
+	slice []string
+}
+
+var searches = map[string]search{
+	"test/chaos TestChaos":              {count: "NOVATUI_CHAOS_RUNS=300", from: "NOVATUI_CHAOS_FROM", limit: 8 * time.Minute},
+	"test/chaos TestChaosRebuild":       {count: "NOVATUI_CHAOS_RUNS=30", from: "NOVATUI_CHAOS_FROM", limit: 2 * time.Minute},
+	"test/chaos TestChaosRecovery":      {count: "NOVATUI_CHAOS_RUNS=40", from: "NOVATUI_CHAOS_FROM", limit: 3 * time.Minute},
+	"test/chaos TestHosts":              {count: "NOVATUI_CHAOS_RUNS=40", from: "NOVATUI_CHAOS_FROM", limit: 3 * time.Minute},
+	"test/kubeadm TestMutations":        {count: "COUNT=100", from: "SEED", limit: 5 * time.Minute, slice: []string{"COUNT=4"}},
+	"test/kubeadm TestPairsOfMutations": {count: "PAIRS=20", from: "SEED", limit: 3 * time.Minute, slice: []string{"PAIRS=1"}},
+	"test/past TestPast":                {count: "NOVATUI_PAST_RUNS=200", from: "NOVATUI_PAST_FROM", limit: 8 * time.Minute},
+}
+
+func (s search) listVariables(in scope) []string {
+	switch in.purpose {
+	case forCampaign:
+		return []string{s.count}
+	case forRelease:
+		return []string{s.count, fmt.Sprint(s.from, "=", in.freshSeed), labtest.TimeVariable + "=" + s.limit.String()}
+	default:
+		return s.slice
+	}
+}
+
+var fuzzTimes = map[purpose]string{forCampaign: "1m", forRelease: "5s"}
+
+// timeouts end a test binary that hangs. The core's leaves room to build the hosts' images and Kubernetes.
+var timeouts = map[purpose]string{forCampaign: "8h", forRelease: "1h", forRotation: "30m", forCore: "45m"}

@@ -1,0 +1,20 @@
+package manual
+
+import (
+	"os/exec"
+	"testing"
+
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
+)
+
+func TestMemberIsExtractedWithOrWithoutADot(t *testing.T) {
+	extract, _ := formatExtraction(etcdops.Snapshot{Packing: etcddb.Tar, Member: "a.db"}, "b.tgz")
+	for _, stored := range []string{"a.db", "./a.db"} {
+		cmd := exec.CommandContext(t.Context(), "sh", "-c", "printf data >a.db && tar -czf b.tgz "+stored+" && "+extract)
+		cmd.Dir = t.TempDir()
+		if out, err := cmd.CombinedOutput(); err != nil || string(out) != "data" {
+			t.Errorf("%s: %q, %v", stored, out, err)
+		}
+	}
+}

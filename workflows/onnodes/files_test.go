@@ -1,9 +1,0 @@
-package onnodes
-
-import "github.com/novatui/novatui/remote/script/scripttest"
-
-// The tests of this package run scripts on files of this machine.
-var (
-	tree, listing, read, write = scripttest.Tree, scripttest.Listing, scripttest.Read, scripttest.Write
-	shells                     = scripttest.Shells
-)
